@@ -40,7 +40,12 @@ func Main(own ...declare.Protocol) {
 	}
 	collect(garbageOfMany)
 	c := &command{catalog: catalog.For(name), name: name, again: again, own: own, out: os.Stdout, err: os.Stderr}
-	code := c.execute(os.Args[1:])
+	go c.guardMemory()
+	exit(c.execute(os.Args[1:]))
+}
+
+// exit ends the process and its children.
+func exit(code int) {
 	maelstrom.Shutdown() // an interrupt abandons runs in flight
 	programs.Shutdown()
 	os.Exit(code)

@@ -42,16 +42,19 @@ func spareMemory(s *sweep.Sweep) {
 // memory tracks the memory use of concurrent runs against the machine's free memory.
 type memory struct {
 	free   uint64 // bytes free at the start; 0 if unknown
+	source string // the limit that sets free
 	runs   int    // the number of concurrent runs
 	live   func() uint64
 	most   atomic.Uint64 // the peak live heap, in bytes
 	spared atomic.Bool   // whether GOGC has been lowered for long runs
 }
 
-// newMemory measures free memory and sets the runtime's soft memory limit to 90 % of it, unless GOMEMLIMIT is set.
+// newMemory measures free memory and sets the runtime's soft memory limit to 90 % of it, unless GOMEMLIMIT is the
+// tightest limit.
 func newMemory(runs int) *memory {
-	m := &memory{free: freeMemory(), runs: runs, live: heldBytes}
-	if m.free > 0 && os.Getenv("GOMEMLIMIT") == "" {
+	a := freeMemory()
+	m := &memory{free: a.bytes, source: a.source, runs: runs, live: heldBytes}
+	if m.free > 0 && a.source != chosenLimit {
 		debug.SetMemoryLimit(int64(m.free / 10 * 9))
 	}
 	return m
@@ -60,6 +63,11 @@ func newMemory(runs int) *memory {
 // room returns the number of bytes that runs may keep live. The other half of free memory is reserved for garbage and
 // for the checks and files at the end.
 func (m *memory) room() uint64 { return m.free / 2 }
+
+// available says how much memory runs may keep live, and which limit is the cause.
+func (m *memory) available() string {
+	return fmt.Sprintf("only %s is available (half of %s)", space(float64(m.room())), m.source)
+}
 
 // roomFor returns an error if the given number of concurrent runs will not fit in memory. It assumes that each needs as
 // much as the largest of the sequential runs so far.

@@ -85,6 +85,7 @@ func (c *command) planSweep(arg string, g gridFlags, dir string) error {
 	}
 	fmt.Fprint(c.out, derivedLines(s.Derived()))
 	e := s.Extent()
+	s.Watch = monitorMany(1) // the estimate executes runs
 	cost, err := estimate(s.Task(), e)
 	if err == nil && !g.yes {
 		err = allowed(s.Scenario.Name, e, cost, 1000)

@@ -21,7 +21,7 @@ const (
 // whenever its elapsed time has doubled.
 const slowAfter = 15 * time.Second
 
-// runMonitor watches runs in progress. It stops a run that exhausts memory, and shows the progress of a long one.
+// runMonitor watches runs in progress. It stops a run that exhausts memory or is bound to, and shows the progress of a long one.
 type runMonitor struct {
 	*memory
 	lock   sync.Mutex
@@ -32,6 +32,7 @@ type runMonitor struct {
 	shown  time.Time     // zero if no progress line is on the screen
 	warned time.Duration // the elapsed time at the last warning about a slow run
 	growth growth
+	trends trends
 }
 
 // monitorOne returns a monitor for a command's only run.
@@ -48,15 +49,18 @@ func (o *runMonitor) Look(p *scenario.Plan, now sim.Time, events uint64) error {
 	if !fits {
 		return o.full(p, now, held)
 	}
+	o.lock.Lock()
+	defer o.lock.Unlock()
+	if err := o.refuse(p, point{now, held}, events); err != nil {
+		return err
+	}
 	if o.err == nil {
 		return nil
 	}
-	o.lock.Lock()
-	defer o.lock.Unlock()
 	if need, news := o.growth.until(p.Config.Until, now, held); news && o.free > 0 && need > float64(o.room()) {
 		o.clear()
-		fmt.Fprintf(o.err, "%s: the run will need about %s of memory, but only %s is available, so it will stop at about %v; %s\n",
-			p.Scenario.Name, space(need), space(float64(o.room())), o.growth.reaches(o.room()), smaller(p, o.growth.reaches(o.room())))
+		fmt.Fprintf(o.err, "%s: the run will need about %s of memory, but %s, so it will stop at about %v; %s\n",
+			p.Scenario.Name, space(need), o.available(), o.growth.reaches(o.room()), smaller(p, o.growth.reaches(o.room())))
 	}
 	o.warnIfSlow(p, now, events)
 	o.show(p, now, events)
@@ -84,7 +88,7 @@ func (o *runMonitor) warnIfSlow(p *scenario.Plan, now sim.Time, events uint64) {
 
 // full returns the out-of-memory error, with advice.
 func (o *runMonitor) full(p *scenario.Plan, now sim.Time, held uint64) error {
-	text := fmt.Sprintf("%s of memory is in use, but only %s is available", space(float64(held)), space(float64(o.room())))
+	text := fmt.Sprintf("%s of memory is in use, but %s", space(float64(held)), o.available())
 	if o.runs > 1 {
 		return fmt.Errorf("%s with up to %d runs at once; use fewer (--workers 1) or a shorter duration", text, o.runs)
 	}
@@ -93,6 +97,9 @@ func (o *runMonitor) full(p *scenario.Plan, now sim.Time, held uint64) error {
 
 // smaller suggests settings for a run that exhausts memory; full is the virtual time at which it does.
 func smaller(p *scenario.Plan, full time.Duration) string {
+	if full < time.Millisecond { // the nodes alone fill the memory
+		return "to fit, use fewer nodes"
+	}
 	text := fmt.Sprintf("to fit, use --set duration=%v", roundDown(full/10*9))
 	if p.Scenario.Clients != nil {
 		text += ", or fewer client requests (clients.count, clients.workload)"

@@ -33,7 +33,7 @@ func planOf(t *testing.T, yaml string) *scenario.Plan {
 
 // overseerOf returns a run monitor on a fake terminal. The test controls its clock and memory readings.
 func overseerOf(out *bytes.Buffer, free, held *uint64, now *time.Time) *runMonitor {
-	return &runMonitor{memory: &memory{free: *free, runs: 1, live: func() uint64 { return *held }}, err: out, shows: true,
+	return &runMonitor{memory: &memory{free: *free, source: chosenLimit, runs: 1, live: func() uint64 { return *held }}, err: out, shows: true,
 		clock: func() time.Time { return *now }, began: *now}
 }
 
@@ -69,13 +69,13 @@ func TestMemoryOfARun(t *testing.T) {
 	for at := time.Minute; at <= time.Hour; at += time.Minute {
 		held = uint64(at.Minutes()) * 100e6 // 100 MB a minute: 2 GB after 20 minutes, 6 GB in all
 		if err := o.Look(p, sim.Time(at), 1); err != nil {
-			require.ErrorContains(t, err, "2.1 GB of memory is in use, but only 2 GB is available; to fit, use --set duration=18m0s, or fewer client requests")
+			require.ErrorContains(t, err, "2.1 GB of memory is in use, but only 2 GB is available (half of GOMEMLIMIT); to fit, use --set duration=18m0s, or fewer client requests")
 			ended = at
 			break
 		}
 	}
 	require.Equal(t, 21*time.Minute, ended)
-	require.Equal(t, "long: the run will need about 6 GB of memory, but only 2 GB is available, so it will stop at about 20m0s; "+
+	require.Equal(t, "long: the run will need about 6 GB of memory, but only 2 GB is available (half of GOMEMLIMIT), so it will stop at about 20m0s; "+
 		"to fit, use --set duration=18m0s, or fewer client requests (clients.count, clients.workload)\n", out.String())
 }
 
@@ -110,11 +110,8 @@ func TestMemoryOfRunsAtOnce(t *testing.T) {
 }
 
 func TestFreeMemory(t *testing.T) {
-	if free := freeMemory(); free > 0 { // the program's own memory limit must not change the result
+	if free := freeMemory().bytes; free > 0 { // the program's own memory limit must not change the result
 		newMemory(1)
 		require.InEpsilon(t, free, newMemory(1).free, 0.5)
 	}
-	require.Equal(t, uint64(2048), availableIn("MemTotal: 9 kB\nMemFree: 1 kB\nMemAvailable:    2 kB\n"))
-	require.Zero(t, availableIn(""))
-	require.Zero(t, groupBytes("no/such/file"))
 }

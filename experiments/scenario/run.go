@@ -2,12 +2,14 @@ package scenario
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
 	"lightcone/experiments/internal/metrics"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
+	"lightcone/internal/refused"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
@@ -187,6 +189,10 @@ func (p *Plan) prepare(x Execution) (*running, error) {
 func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 	p := r.plan
 	o := &Outcome{Plan: p, Result: res}
+	var refusal *refused.Error
+	if errors.As(o.Stopped(), &refusal) { // checking its history would only delay the error
+		return nil, refusal
+	}
 	o.Result.Properties = slices.DeleteFunc(o.Result.Properties, func(r sim.PropertyResult) bool {
 		return r.Name == meter.ProgressName || r.Name == measure.PropertyName // they only observe, and cannot fail
 	})

@@ -16,12 +16,16 @@ type Steady struct {
 	changed     bool       // there has been a fault since the last Look
 	lastFault   sim.Time   // when a fault on a server or the network last started or ended
 	lastFaultOn []sim.Time // each server's last fault event, including instantaneous ones such as a clock step
-	since       []sim.Time // for each pair, when it became connected; sim.Never if it is not connected
+
+	// since says for each pair when it became connected, or sim.Never if it is not connected. It is nil until the first
+	// fault, since it is large with many servers. Its rows are allocated one by one, so that a caller who watches the
+	// heap can stop before memory runs out.
+	since [][]sim.Time
 }
 
 // NewSteady returns a [Steady] for the given number of servers. Use a new one for each run.
 func NewSteady(servers int) *Steady {
-	s := &Steady{Servers: servers, lastFaultOn: make([]sim.Time, servers), since: make([]sim.Time, servers*servers)}
+	s := &Steady{Servers: servers, lastFaultOn: make([]sim.Time, servers)}
 	return s
 }
 
@@ -54,9 +58,12 @@ func (s *Steady) Look(v sim.View) bool {
 
 func (s *Steady) look(v sim.View) {
 	s.changed = false
+	for len(s.since) < s.Servers {
+		s.since = append(s.since, make([]sim.Time, s.Servers))
+	}
 	for a := range sim.NodeID(s.Servers) {
 		for b := range sim.NodeID(s.Servers) {
-			since := &s.since[int(a)*s.Servers+int(b)]
+			since := &s.since[a][b]
 			switch {
 			case !v.Reaches(a, b) || s.Troubled(a) || s.Troubled(b):
 				*since = sim.Never
@@ -82,7 +89,10 @@ func (s *Steady) Troubled(id sim.NodeID) bool {
 // For reports whether two servers have been healthy and connected for at least the given duration. A healthy server is
 // connected to itself.
 func (s *Steady) For(a, b sim.NodeID, now sim.Time, long time.Duration) bool {
-	since := s.since[int(a)*s.Servers+int(b)]
+	var since sim.Time
+	if s.since != nil {
+		since = s.since[a][b]
+	}
 	return since != sim.Never && now.Sub(since) >= long
 }
 
