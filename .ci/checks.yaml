@@ -268,6 +268,12 @@ checks:
     minutes: 2
     seeded: true
     steps: [{test: ./experiments, tier: full, run: Relations}]
+  - name: settings
+    about: in 1,000 random command lines, each setting reaches every run, and each saved or printed copy gives the same runs
+    level: soak
+    minutes: 4
+    seeded: true
+    steps: [{test: ./cmd/internal/settingscheck, tier: full}]
   - name: coverage
     about: how often the confidence intervals of a queue contain the true value
     level: soak

@@ -1,0 +1,12 @@
+// Package settingscheck tests that what the user sets is what runs. It has only tests.
+//
+// The tests sample command lines that combine flags, --set, --vary, cases and short forms, and make two checks:
+//
+//   - Each setting reaches the scenario of every run, or is refused, or is named in a warning.
+//   - Each file or command that lightcone offers as the same run gives the same digests.
+//
+// Both checks watch the runs that a command executes, so neither needs expected numbers or the wording of a message.
+// To cover a new flag or short form, add a row to the table in knobs_test.go.
+//
+// The tests have a package of their own because they turn off drawing, which would take most of their time.
+package settingscheck
