@@ -89,6 +89,9 @@ func (c *command) shown(name string, f showing) (text string, data []scenario.At
 			return "", nil, err
 		}
 	}
+	for _, warning := range s.SetInVain() {
+		fmt.Fprintln(c.err, wrapped("warning: "+warning))
+	}
 	text, err = asfile.Text(s, f.expand)
 	return text, s.Files(), err
 }

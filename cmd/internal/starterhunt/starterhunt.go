@@ -13,6 +13,7 @@ import (
 	"lightcone/internal/adversary"
 	"lightcone/internal/adversary/declared"
 	"lightcone/internal/adversary/kinds"
+	"lightcone/internal/precedence"
 	"lightcone/internal/prose"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -59,10 +60,15 @@ func Of(starter *scenario.Scenario, also []string) (*scenario.Scenario, kinds.Li
 	// last, win, and keep a swarm from varying their keys.
 	var later []string
 	for _, set := range starter.Set() {
-		if strings.HasPrefix(set, "network=") {
+		switch precedence.Path(set) {
+		case "network":
 			w.sets = append(w.sets, set)
 			later = append(later, networkKeys(starter)...)
-		} else {
+		case "clients.rate": // as a short form, it would give the hunt's clients the defaults of the short ones
+			later = append(later, overrideOf(starter, "clients.workload.rate")...)
+		case "clients.reads":
+			later = append(later, overrideOf(starter, "clients.workload.mix")...)
+		default:
 			later = append(later, set)
 		}
 	}
@@ -96,6 +102,15 @@ func networkKeys(starter *scenario.Scenario) (sets []string) {
 		}
 	}
 	return sets
+}
+
+// overrideOf returns the override that gives a key the value that it has in a starter, or nothing if it has none.
+func overrideOf(starter *scenario.Scenario, path string) []string {
+	v := starter.Document().Given(path)
+	if v == nil {
+		return nil
+	}
+	return []string{document.Override{Path: path, Value: v}.String()}
 }
 
 // writer collects the overrides that turn a starter into a hunt. Its rates are rough, since a swarm varies them widely.
@@ -264,7 +279,7 @@ func (w *writer) addClients() {
 		return slices.Contains(p.Refuses, operation)
 	})
 	workload := fmt.Sprintf(`{think: "exponential(mean=%s)", keys: {count: 3}, mix: {%s}}`, amount.Short(timeout/5), strings.Join(mix, ", "))
-	if overrides(w.starter.Set(), "clients.workload") {
+	if overrides(w.starter.Set(), "clients.workload") || overrides(w.starter.Set(), "clients.rate") {
 		workload = w.starter.Document().Given("clients.workload").Typable() // the override may fit only the starter's open loop
 	}
 	w.set("clients={%s, workload: %s}", keys, workload)
