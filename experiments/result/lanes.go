@@ -3,10 +3,13 @@ package result
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 
 	"lightcone/experiments/chart"
 	"lightcone/experiments/document"
+	"lightcone/experiments/internal/stall"
 	"lightcone/internal/readable"
 	"lightcone/models/fault"
 	"lightcone/sim"
@@ -72,11 +75,31 @@ func (l *Lanes) Files(name string) ([]File, error) {
 	if len(l.Names) > shownNodes {
 		caption += fmt.Sprintf("; the %d of %d nodes that were down or paused longest", shownNodes, len(l.Names))
 	}
-	layers := []chart.Layer{chart.Bands{Name: "partition", Spans: divisions(l.Faults, s.From, s.To, in)}, all}
+	layers := []chart.Layer{l.bands(s, in), all}
 	if notes := l.causes(s, in); len(notes.Marks) > 0 {
 		layers = append(layers, notes)
 	}
 	return FigureFiles(&chart.Figure{Title: l.Title, Caption: caption, X: x, Y: chart.Axis{Categories: names}, Layers: layers}, name)
+}
+
+// bands shades the faults that the lanes of the nodes do not show.
+func (l *Lanes) bands(s measure.Span, in func(sim.Time) float64) chart.Bands {
+	bands := chart.Bands{Name: "partition", Spans: divisions(l.Faults, s.From, s.To, in)}
+	slowdowns := stall.Slowdowns(l.Faults, s)
+	if len(slowdowns) == 0 {
+		return bands
+	}
+	names := stall.Names(slowdowns)
+	if len(bands.Spans) > 0 {
+		names = append(names, bands.Name)
+	}
+	bands.Name = strings.Join(names, " or ")
+	for _, slow := range slowdowns {
+		if band := (chart.Band{From: in(slow.From), To: in(slow.To)}); !slices.Contains(bands.Spans, band) {
+			bands.Spans = append(bands.Spans, band)
+		}
+	}
+	return bands
 }
 
 // service returns the spans of the first lane, which shows when the service was up.
@@ -110,6 +133,9 @@ func (l *Lanes) node(i, lane int, s measure.Span, in func(sim.Time) float64) []c
 	return spans
 }
 
+// faultName matches the name by which a plan heals a fault.
+var faultName = regexp.MustCompile(` as [^ ;]+`)
+
 // causes labels each outage with its faults.
 func (l *Lanes) causes(s measure.Span, in func(sim.Time) float64) (notes chart.Notes) {
 	for i := range l.Report.Outages {
@@ -117,12 +143,15 @@ func (l *Lanes) causes(s measure.Span, in func(sim.Time) float64) (notes chart.N
 		if o.From >= s.To {
 			break
 		}
-		label := document.Shorten(BlameText(o), 48)
+		label := document.Shorten(faultName.ReplaceAllString(BlameText(o), ""), 48)
 		switch {
 		case label == "" && o.After != "":
 			label = "after " + o.After
 		case label == "":
 			label = "no fault"
+		}
+		if mainTerm(o) == measure.Stall.String() {
+			label = "stall: " + label
 		}
 		notes.Marks = append(notes.Marks, chart.Note{At: in(o.From), Text: fmt.Sprintf("%s (%s)", label, Brief(o.Length()))})
 	}

@@ -22,7 +22,11 @@ func OutageFigure(r *measure.Report, caption string) ([]File, error) {
 	groups := map[string][]float64{}
 	for i := range r.Outages {
 		o := &r.Outages[i]
-		groups[mainTerm(o)] = append(groups[mainTerm(o)], scale*seconds[i])
+		name := mainTerm(o)
+		if o.Parts == nil && r.Term(measure.Stall) > 0 { // only the stalls have a cause
+			name = measure.Unaccounted.String()
+		}
+		groups[name] = append(groups[name], scale*seconds[i])
 	}
 	f := &chart.Figure{
 		Title:   "Distribution of outage durations",
@@ -47,7 +51,7 @@ func mainTerm(o *measure.Outage) string {
 // termOrder returns the names of the groups in the order of measure.Terms.
 func termOrder(groups map[string][]float64) []string {
 	var names []string
-	for _, t := range append(measure.Terms(), measure.Unaccounted) {
+	for _, t := range append(measure.Terms(), measure.Stall, measure.Unaccounted) {
 		if _, ok := groups[t.String()]; ok {
 			names = append(names, t.String())
 		}

@@ -108,6 +108,7 @@ var metricLabels = labels{
 	"time in which clients were served": "uptime seen by clients",
 	"latency of good answers,":          "success latency",
 	"downtime by impaired leader":       "downtime from an impaired leader",
+	"downtime by stall":                 "downtime from stalls",
 	"downtime by quorum":                "downtime from quorum loss",
 	"downtime by correlation":           "downtime from correlated failures",
 	"downtime by partition":             "downtime from partitions",

@@ -16,8 +16,8 @@ func (p *Plan) watchLinks(cfg *sim.Config) *notes.Links {
 	return links
 }
 
-// deadService returns a warning if the clients got almost nothing, or the service is down at the end. It needs the
-// run's other caveats. A system of services keeps no history, and adds its own warning.
+// deadService returns a warning if the clients got almost nothing, or the service is down at the end, and a note on stalls.
+// It needs the run's other caveats. A system of services keeps no history, and adds its own warning.
 func (o *Outcome) deadService(links *notes.Links, end sim.View) []caveats.Note {
 	p, s := o.Plan, o.Plan.Scenario
 	isCutShort := o.Result.Err != nil && o.Result.Now < p.Config.Until
@@ -25,13 +25,16 @@ func (o *Outcome) deadService(links *notes.Links, end sim.View) []caveats.Note {
 		return nil
 	}
 	service := notes.Service{
-		Clients:   o.clients(),
-		Instance:  &p.Instance,
-		Servers:   s.NodeCount(),
-		Network:   p.unthrottled(),
-		Links:     links,
-		Limit:     "clients.timeout",
-		Saturated: caveats.Has(o.caveats, caveats.Saturated),
+		Clients:    o.clients(),
+		Instance:   &p.Instance,
+		Servers:    s.NodeCount(),
+		Network:    p.unthrottled(),
+		Links:      links,
+		Limit:      "clients.timeout",
+		Saturated:  caveats.Has(o.caveats, caveats.Saturated),
+		Slowdowns:  p.slowdowns,
+		DiskWrite:  s.diskWrite(),
+		DiskQueues: s.Disk.Sync == "serial",
 	}
 	if !s.IsExternal() {
 		service.View = &end
@@ -44,7 +47,12 @@ func (o *Outcome) deadService(links *notes.Links, end sim.View) []caveats.Note {
 			service.LastFault = max(service.LastFault, f.Time)
 		}
 	}
-	return service.Dead()
+	dead := service.Dead()
+	stalls := o.stalls
+	if n := len(stalls); dead != nil && n > 0 && stalls[n-1].Open { // the warning describes that one
+		stalls = stalls[:n-1]
+	}
+	return append(dead, service.Stalled(stalls)...)
 }
 
 // unthrottled returns the run's network with unlimited bandwidth, which tells a long round trip from a narrow link.

@@ -102,6 +102,9 @@ func (o *Outcome) metricCaveats() (list []caveats.Note) {
 		return list
 	}
 	list = append(list, notes.LateStart(o.Served, s.availabilityFrom())...)
+	if s.seesStalls() && !o.Plan.declaresService() && len(o.Plan.Faults) > 0 {
+		list = append(list, notes.OnlyStalls(s.Protocol))
+	}
 	if s.Clients != nil && s.Availability == nil { // clientCaveats compares the two figures that such a run shows
 		return list
 	}

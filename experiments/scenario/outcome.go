@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/internal/origin"
+	"lightcone/experiments/internal/stall"
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/internal/caveats"
@@ -45,6 +46,7 @@ type Outcome struct {
 	Simulated       *measure.Report // like Served, but in simulated time if that is compressed
 	counterexamples []counterexample
 	waits           []kv.Wait         // one per operation in History, followed past the end if possible; nil for a Quick run
+	stalls          []stall.Stall     // those among the outages of Served
 	seenAtEnd       *meter.Seen       // set only while the run is being concluded; nil without clients
 	studied         []string          // the metrics that the study computed or checked, or whose names the protocol has taken
 	labels          map[string]string // the study's Report.Labels

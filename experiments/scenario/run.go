@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/internal/metrics"
+	"lightcone/experiments/internal/stall"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/internal/refused"
@@ -194,7 +195,7 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 		return nil, refusal
 	}
 	o.Result.Properties = slices.DeleteFunc(o.Result.Properties, func(r sim.PropertyResult) bool {
-		return r.Name == meter.ProgressName || r.Name == measure.PropertyName // they only observe, and cannot fail
+		return r.Name == meter.ProgressName || r.Name == measure.PropertyName || r.Name == stall.PropertyName // they only observe, and cannot fail
 	})
 	if d, ok := r.measuring.stats.(Driver); ok {
 		o.History, o.waits = d.Finish(res)

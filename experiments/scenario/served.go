@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/internal/stall"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario/internal/uptime"
@@ -63,7 +64,7 @@ func (c *checker) availability() {
 	}
 	if c.has("availability", "works") {
 		c.works(a, path+".works")
-	} else if entry, ok := c.entry(); ok && !concerns(c.given, "$.params") && c.Hosts() == nil {
+	} else if entry, ok := c.entry(); ok && !concerns(c.given, "$.params") && c.Hosts() == nil && !c.seesStalls() {
 		if in, err := entry.Build(c.Params, c.nodes); err == nil && in.Serving == nil && in.ServesAt == nil {
 			c.bad(path+".works", "nothing with "+c.Protocol+", which has no service to measure", "a diagram over the nodes, such as kofn(2, n0, n1, n2)")
 		}
@@ -137,6 +138,7 @@ type tracker struct {
 	works   string        // the block diagram, or "" if the protocol decides
 	covered *uptime.Level // the share of the operations that could succeed; nil unless it can be between 0 and 1
 	note    string        // says which keys were assumed
+	stalls  *stall.Watch  // nil unless the run sees stalls
 }
 
 // conclude returns the report of a finished run, in which a slow start counts as an outage.
@@ -154,13 +156,15 @@ func (t *tracker) serving(p *Plan) (func(sim.View) bool, error) {
 	nodes := p.Scenario.NodeCount()
 	if t.works == "" {
 		in := &p.Instance
-		if in.Serving == nil && in.ServesAt == nil {
+		switch {
+		case !p.declaresService() && !p.Scenario.seesStalls():
 			return nil, nil
-		}
-		if p.Scenario.losesEveryRequest() {
+		case p.Scenario.losesEveryRequest():
 			return func(sim.View) bool { return false }, nil
-		}
-		if in.Covers != nil {
+		case !p.declaresService(): // any other outage is a stall
+			t.Passive = true
+			in = &declare.Instance{Serving: func(sim.View) bool { return true }}
+		case in.Covers != nil:
 			return t.covering(p)
 		}
 		return func(v sim.View) bool { return in.Available(v, nodes) }, nil
@@ -171,6 +175,9 @@ func (t *tracker) serving(p *Plan) (func(sim.View) bool, error) {
 	}
 	return uptime.DiagramServes(d), nil
 }
+
+// declaresService reports whether the protocol says when it can serve.
+func (p *Plan) declaresService() bool { return p.Instance.Serving != nil || p.Instance.ServesAt != nil }
 
 // covering returns the predicate for a store that is up while it can serve all keys and operations that clients use.
 func (t *tracker) covering(p *Plan) (func(sim.View) bool, error) {
@@ -271,6 +278,7 @@ func (p *Plan) serve(cfg *sim.Config, x Execution) (*tracker, error) {
 	t, err := p.track(p.Scenario.availability())
 	if t != nil {
 		t.Attach(cfg)
+		t.stalls = p.Scenario.watchStalls(cfg)
 	}
 	return t, err
 }
@@ -281,7 +289,7 @@ func (s *Scenario) availability() *Availability { return cmp.Or(s.Availability, 
 // needsAvailability reports whether a run measures availability although its scenario has no such section.
 func (p *Plan) needsAvailability(x Execution) bool {
 	s := p.Scenario
-	isService := s.system == nil && (p.Instance.Serving != nil || p.Instance.ServesAt != nil)
+	isService := s.system == nil && (p.declaresService() || s.seesStalls())
 	switch {
 	case !isService:
 		return false

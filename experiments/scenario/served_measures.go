@@ -23,6 +23,7 @@ func (o *Outcome) servedRun() *uptime.Run {
 		Sampled:      s.faultsAreRandom(),
 		Memoryless:   s.faultsAreMemoryless(o.Served.Length()),
 		HasClients:   s.keepsHistory(),
+		SeesStalls:   s.seesStalls(),
 	}
 	if len(o.History) > 0 {
 		r.Requests = uptime.Requests(o.History, o.seenAtEnd)
@@ -50,6 +51,7 @@ func (o *Outcome) report(t *tracker, stats Books, x Execution) error {
 		return nil
 	}
 	o.Served = served
+	o.addStalls(t.stalls)
 	if d, ok := stats.(Driver); ok && o.Plan.Scenario.availability().Works == "" {
 		d.Outages(o.Served)
 	}

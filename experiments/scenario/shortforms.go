@@ -74,15 +74,22 @@ func (s *Scenario) delayOf(root *document.Value) time.Duration {
 	t.document.LoadMetrics(t.files.Metrics)
 	new(document.Decoder).Into(t.document, t, "$")
 
-	n := &t.Network
-	delay := slowEnd(n.Latency)
-	if n.Matrix != "" && (&checker{Scenario: t}).latencies() {
-		delay = t.longestRoundTrip()/2 + slowEnd(n.Jitter)
+	if t.Network.Matrix != "" && !(&checker{Scenario: t}).latencies() {
+		t.Network.Matrix = ""
 	}
-	if n.Timing != nil && n.Timing.Delta != nil {
-		delay = slowEnd(n.Timing.Delta)
+	return t.messageDelay() + slowEnd(t.Disk.Latency)
+}
+
+// messageDelay returns the 99th percentile of the delay between the most distant nodes, or the bound of the timing model.
+func (s *Scenario) messageDelay() time.Duration {
+	n := &s.Network
+	switch {
+	case n.Timing != nil && n.Timing.Delta != nil:
+		return slowEnd(n.Timing.Delta)
+	case n.Matrix != "":
+		return s.longestRoundTrip()/2 + slowEnd(n.Jitter)
 	}
-	return delay + slowEnd(t.Disk.Latency)
+	return slowEnd(n.Latency)
 }
 
 // slowEnd returns the 99th percentile of a distribution, which may be nil.

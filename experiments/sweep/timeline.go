@@ -7,11 +7,13 @@ import (
 
 	"lightcone/experiments/chart"
 	"lightcone/experiments/figure"
+	"lightcone/experiments/internal/stall"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/readable"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/check"
+	"lightcone/sim/measure"
 )
 
 // timeline is the course of one run of a service, for the plot of a comparison. Times are in seconds.
@@ -48,6 +50,12 @@ func timelineOf(o *scenario.Outcome) *timeline {
 	t := &timeline{From: seconds(o.Served.From), To: seconds(end)}
 	for _, f := range faults.Clip(0, end) {
 		t.Faults = append(t.Faults, [2]float64{seconds(f.From), seconds(f.To)})
+	}
+	for _, slow := range stall.Slowdowns(o.Plan.RealFaults(), measure.Span{To: end}) {
+		// A slow link belongs to no node, so the faults above lack it.
+		if span := [2]float64{seconds(slow.From), seconds(slow.To)}; len(t.Faults) < 2*mostSpans && !slices.Contains(t.Faults, span) {
+			t.Faults = append(t.Faults, span)
+		}
 	}
 	for i := range o.Served.Outages {
 		if outage := &o.Served.Outages[i]; outage.From < end {

@@ -105,6 +105,7 @@ var metricGroups = []struct {
 		{"downtime by failover", "of the time", "Downtime spent detecting a failure and electing a leader."},
 		{"downtime by restart and catch-up", "of the time", "Downtime after a repair, before there is a leader again."},
 		{"downtime by impaired leader", "of the time", "Downtime without an election: the leader cannot serve, but its followers still hear it, or it resumes before they replace it."},
+		{"downtime by stall", "of the time", "Downtime that only the clients' history shows: all reads or all writes went without success for longer than the clients wait, as with a slow disk."},
 		{"mean nodes down", "nodes", "Number of servers that have crashed and not restarted, averaged over time. Paused servers count as up. Every run with faults reports it."},
 	}},
 	{"Services", []metric{

@@ -18,10 +18,11 @@ const (
 	Failover                // a majority is up and connected, but must still detect a failure and elect a leader
 	CatchUp                 // like Failover, but after a repair: the quorum has returned, or a restarted server has disrupted it
 	Impaired                // the leader cannot serve, but no election takes place: its followers still hear it, or it resumes in time
+	Stall                   // only the clients' history shows the outage, as with a slow disk; a [Track] never finds this cause
 	terms
 )
 
-var termNames = [...]string{"unaccounted", "quorum", "correlation", "partition", "failover", "restart and catch-up", "impaired leader"}
+var termNames = [...]string{"unaccounted", "quorum", "correlation", "partition", "failover", "restart and catch-up", "impaired leader", "stall"}
 
 func (t Term) String() string {
 	if t < terms {
@@ -30,7 +31,7 @@ func (t Term) String() string {
 	return fmt.Sprintf("term(%d)", uint8(t))
 }
 
-// Terms returns all causes that downtime can be attributed to.
+// Terms returns all causes that a [Track] attributes downtime to.
 func Terms() []Term { return []Term{Quorum, Failover, CatchUp, Partition, Correlation, Impaired} }
 
 // term classifies the cause of the current downtime, given the first n recorded changes in the service's state.

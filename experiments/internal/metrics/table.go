@@ -163,6 +163,7 @@ var table = []row{
 	{name: "downtime by failover", roles: detail},
 	{name: "downtime by restart and catch-up", roles: detail},
 	{name: "downtime by impaired leader", roles: detail},
+	{name: "downtime by stall", roles: detail},
 }
 
 // With returns the general metrics that have all of some roles, the most important first.

@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"lightcone/experiments/internal/stall"
 	"lightcone/internal/caveats"
 	"lightcone/internal/deadservice"
 	"lightcone/internal/prose"
@@ -13,6 +14,7 @@ import (
 	"lightcone/sim"
 	"lightcone/sim/brief"
 	"lightcone/sim/check"
+	"lightcone/sim/measure"
 )
 
 // Service holds what a finished run shows about its service.
@@ -29,6 +31,10 @@ type Service struct {
 	Links     *Links      // nil unless the bandwidth is limited
 	Limit     string      // the key that sets Timeout, such as clients.deadline
 	Saturated bool        // a processor was saturated
+
+	Slowdowns  func(within measure.Span) []stall.Slowdown // may be nil
+	DiskWrite  time.Duration                              // the median time of a write
+	DiskQueues bool                                       // each write waits for the earlier ones
 }
 
 // Dead returns a warning if the clients got almost nothing, or the service is down at the end.

@@ -17,9 +17,11 @@ import (
 // timeoutBelowRoundTrip names the cause for both the protocol's timeouts and those of the clients.
 const timeoutBelowRoundTrip = "a timeout below the round trip"
 
+const overloadedProcessor = "an overloaded processor"
+
 // cause returns the first cause that the end of the run shows. A queue comes before the late responses that it explains.
 func (s *Service) cause() deadservice.Cause {
-	return s.firstCause(s.lastingCause, s.fullLink, s.busyProcessor, s.lateResponses, s.shortProtocolTimeouts, s.lossyNetwork)
+	return s.firstCause(s.lastingCause, s.finalSlowdown, s.fullLink, s.busyProcessor, s.busyDisk, s.lateResponses, s.shortProtocolTimeouts, s.lossyNetwork)
 }
 
 // lastingCause returns a cause from which no service recovers by itself.
@@ -161,7 +163,7 @@ func (s *Service) lossyNetwork() deadservice.Cause {
 func (s *Service) busyProcessor() deadservice.Cause {
 	for _, id := range s.servers(s.View.Works) {
 		if usage, _ := s.View.Usage(id); s.Saturated && usage.Queued > 0 {
-			return causeOf("an overloaded processor", "messages are still queued at %v", id)
+			return causeOf(overloadedProcessor, "messages are still queued at %v", id)
 		}
 	}
 	return deadservice.Cause{}

@@ -28,6 +28,7 @@ type Run struct {
 	Memoryless   bool    // the rate of failures does not depend on how long the service has been up
 
 	HasClients bool
+	SeesStalls bool // the outages include the stalls of the clients' history
 	Requests   []measure.Request
 
 	HasBudget bool
@@ -79,6 +80,9 @@ func (p *Run) Measures() []result.Measure {
 		for _, t := range measure.Terms() {
 			list = append(list, result.ShareOfTime("downtime by "+t.String(), "of the time", r.Term(t), r.Length(), 1))
 		}
+	}
+	if p.SeesStalls {
+		list = append(list, result.ShareOfTime("downtime by "+measure.Stall.String(), "of the time", r.Term(measure.Stall), r.Length(), 1))
 	}
 	if p.HasBudget {
 		list = append(list, result.ShareOfTime(result.ExcusedName, "of the downtime", result.ExcusedTime(r, p.Excused), r.Down(), max(1, len(r.Outages))))

@@ -1,0 +1,73 @@
+package scenario
+
+import (
+	"slices"
+	"time"
+
+	"lightcone/experiments/internal/stall"
+	"lightcone/sim"
+	"lightcone/sim/measure"
+)
+
+// seesStalls reports whether the run has a history in which stalls can be found. A block diagram means just what it says,
+// and a System takes all of its outages from its own records.
+func (s *Scenario) seesStalls() bool {
+	return s.Clients != nil && s.system == nil && s.availability().Works == ""
+}
+
+// watchStalls attaches the watch that stalls need, or returns nil if the run cannot see any.
+func (s *Scenario) watchStalls(cfg *sim.Config) *stall.Watch {
+	if !s.seesStalls() {
+		return nil
+	}
+	contacts := make([][]sim.NodeID, s.Clients.Count)
+	for i := range contacts {
+		contacts[i] = s.contacts(i)
+	}
+	return stall.Attach(cfg, s.NodeCount(), contacts)
+}
+
+// addStalls adds the stalls of the clients' history to the outages of a run.
+func (o *Outcome) addStalls(w *stall.Watch) {
+	if w == nil {
+		return
+	}
+	s := o.Plan.Scenario
+	h := &stall.History{
+		Operations: o.History,
+		Waits:      o.waits,
+		Refused:    s.Declaration().Refuses,
+		Client:     s.client(0),
+		RoundTrip:  2 * s.messageDelay(),
+	}
+	if loss := s.Network.Loss; loss != nil {
+		h.Loss = float64(*loss)
+	}
+	if bursts := s.Network.Bursts; bursts != nil {
+		h.Loss = 1 - (1-h.Loss)*(1-float64(bursts.Loss))
+		h.Repeats = 1 - 1/bursts.Length
+	}
+	o.stalls = slices.DeleteFunc(h.Find(w, o.Served), o.isOrdinaryStart)
+	w.AddTo(o.Served, o.stalls, h.Patience())
+}
+
+// isOrdinaryStart reports whether a stall is only the time that a store needs to come up. The start of a store that says
+// when it serves is not measured anyway.
+func (o *Outcome) isOrdinaryStart(s stall.Stall) bool {
+	isBeforeFaults := !slices.ContainsFunc(o.Plan.Faults, func(f sim.At) bool { return f.Time < s.To })
+	isFirst := s.From < sim.Time(o.Plan.Scenario.Clients.Start).Add(o.Plan.patience()) || s.Begun
+	return isFirst && isBeforeFaults && !s.Open && !isSlowStart(s.Length(), o.Served.Length())
+}
+
+// slowdowns returns the faults that slow the service in a span.
+func (p *Plan) slowdowns(within measure.Span) []stall.Slowdown {
+	return stall.Slowdowns(p.Happened(), within)
+}
+
+// diskWrite returns the median time of a disk write without faults.
+func (s *Scenario) diskWrite() time.Duration {
+	if s.Disk.Latency == nil || s.Disk.Latency.Dist == nil {
+		return 0
+	}
+	return time.Duration(s.Disk.Latency.Dist.Quantile(0.5))
+}
