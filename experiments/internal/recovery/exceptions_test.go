@@ -25,7 +25,7 @@ func exceptions() []exception {
 				return false
 			}
 			longestElection := 2 * ourRaft().timeout(s).Seconds()
-			elections := a.run.terms.begun(a.run.longestOutage(a.run.traffic.period))
+			elections := a.run.terms.begun(a.outage)
 			// In etcd's library, a candidate with a shorter log restarts the timer of the server that rejects it. With two
 			// servers left, most elections then fail, so a long series is no surprise.
 			isPlausible := elections <= 8 || s.protocol == "etcdraft"

@@ -17,31 +17,45 @@ type subject struct {
 	name  string
 	modes []keys
 	check func(*trial)
+	// checkGray is nil for a protocol without clients, since only clients show a stall.
+	checkGray func(*trial)
 }
 
 func subjects() []subject {
 	var all []subject
 	for _, st := range stores() {
-		all = append(all, subject{st.name, st.modes, st.check})
+		all = append(all, subject{st.name, st.modes, st.check, st.checkGray})
 	}
 	for _, l := range replicatedLogs() {
-		all = append(all, subject{l.name, l.modes, l.check})
+		all = append(all, subject{l.name, l.modes, l.check, nil})
 	}
 	return all
 }
 
 func TestRecovery(t *testing.T) {
 	long.Only(t, "it simulates minutes of load for each setting")
-	counts := &tally{byException: map[string]int{}}
+	counts := &tally{byProtocol: map[string]*count{}, byException: map[string]int{}}
 	// The settings run one at a time, because all runs of etcdraft share a lock.
 	first := tier.Offset()
 	for i := first; i < first+tier.Size(0, 4, 100); i++ {
 		runs := map[string]*run{}
 		for _, sub := range subjects() {
 			t.Run(sub.name+"/"+strconv.Itoa(i), func(t *testing.T) {
-				tr := &trial{t: t, setting: draw(sub.name, sub.modes, i), runs: runs}
-				sub.check(tr)
-				counts.add(sub.name, explain(tr))
+				var o outcome
+				apply := func(name string, check func(*trial)) (needed []string) {
+					t.Run(name, func(t *testing.T) {
+						tr := &trial{t: t, setting: draw(sub.name, sub.modes, i), runs: runs}
+						check(tr)
+						needed = explain(tr)
+						o.isExempt = o.isExempt || tr.isExempt
+					})
+					return needed
+				}
+				o.plain = apply("plain", sub.check)
+				if sub.checkGray != nil {
+					o.gray = apply("gray", sub.checkGray)
+				}
+				counts.add(sub.name, o)
 			})
 		}
 	}
@@ -64,19 +78,44 @@ func explain(t *trial) (needed []string) {
 	return needed
 }
 
+// outcome says what a setting needed to pass.
+type outcome struct {
+	plain, gray []string // the exceptions, without and with gray failures
+	isExempt    bool     // see trial
+}
+
+// count is a number of settings.
+type count struct {
+	settings int
+	excepted int // those that needed an exception
+	onlyGray int // those that needed one only for gray failures
+	exempt   int
+}
+
 // tally counts the settings that needed exceptions.
 type tally struct {
-	settings    int
-	excepted    int
+	byProtocol  map[string]*count
 	byException map[string]int // by protocol and exception
 }
 
-func (c *tally) add(protocol string, needed []string) {
-	c.settings++
-	if len(needed) > 0 {
-		c.excepted++
+func (c *tally) add(protocol string, o outcome) {
+	if c.byProtocol[protocol] == nil {
+		c.byProtocol[protocol] = &count{}
 	}
-	for _, name := range needed {
+	n := c.byProtocol[protocol]
+	n.settings++
+	needed := slices.Concat(o.plain, o.gray)
+	if len(needed) > 0 {
+		n.excepted++
+	}
+	if len(o.plain) == 0 && len(o.gray) > 0 {
+		n.onlyGray++
+	}
+	if o.isExempt {
+		n.exempt++
+	}
+	slices.Sort(needed)
+	for _, name := range slices.Compact(needed) {
 		c.byException[protocol+": "+name]++
 	}
 }
@@ -87,9 +126,17 @@ func (c *tally) report(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(c.byException)) {
 		t.Logf("%3d %s", c.byException[name], name)
 	}
-	t.Logf("%d of %d settings needed an exception", c.excepted, c.settings)
+	var all count
+	for _, protocol := range slices.Sorted(maps.Keys(c.byProtocol)) {
+		n := c.byProtocol[protocol]
+		t.Logf("%s: %d of %d settings needed an exception, %d of them only for gray failures; %d were outside its assumptions",
+			protocol, n.excepted, n.settings, n.onlyGray, n.exempt)
+		all.settings += n.settings
+		all.excepted += n.excepted
+	}
+	t.Logf("%d of %d settings needed an exception", all.excepted, all.settings)
 	const largeSample = 500
-	if c.settings >= largeSample {
-		assert.LessOrEqual(t, c.excepted, c.settings/10, "too many settings need an exception")
+	if all.settings >= largeSample {
+		assert.LessOrEqual(t, all.excepted, all.settings/10, "too many settings need an exception")
 	}
 }

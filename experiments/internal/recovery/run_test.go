@@ -28,6 +28,8 @@ type run struct {
 	replicas *replicas
 	terms    *terms
 	etcd     *etcdTraffic
+	members  *members
+	backlog  *backlog
 }
 
 // period is a part of a run, from its start up to, but excluding, its end.
@@ -51,13 +53,17 @@ func simulate(t *testing.T, s keys, seed uint64, measured period) *run {
 		replicas: &replicas{at: sim.Time(measured.end), servers: sim.NodeID(read.NodeCount())},
 		terms:    &terms{},
 		etcd:     newEtcdTraffic(measured),
+		members:  newMembers(read.NodeCount()),
+		backlog:  &backlog{at: sim.Time(measured.end), servers: sim.NodeID(read.NodeCount())},
 	}
-	plan.Config.Observers = append(plan.Config.Observers, r.traffic, r.etcd)
+	plan.Config.Observers = append(plan.Config.Observers, r.traffic, r.etcd, r.members)
 	plan.Config.Properties = append(plan.Config.Properties,
 		sim.Property{Name: "replicas", Check: r.replicas.look},
 		sim.Property{Name: "terms", Check: r.terms.look},
+		sim.Property{Name: "backlog", Check: r.backlog.look},
 	)
-	r.Outcome, err = plan.Execute(scenario.Execution{Quick: true})
+	needsOutages := s["availability"] != nil
+	r.Outcome, err = plan.Execute(scenario.Execution{Quick: !needsOutages, Lean: needsOutages})
 	require.NoError(t, err, "%s", text(s))
 	return r
 }
@@ -237,20 +243,31 @@ func milliseconds(d time.Duration) float64 { return 1000 * d.Seconds() }
 
 // longestOutage returns the longest part of a period in which no write succeeded.
 func (r *run) longestOutage(p period) period {
-	times := []time.Duration{p.start, p.end}
-	for _, op := range r.History {
-		if op.Op.Kind.Writes() && op.Outcome == check.OK && p.contains(op.Return) {
-			times = append(times, op.Return.Sub(0))
-		}
-	}
-	slices.Sort(times)
 	var longest period
-	for i := 1; i < len(times); i++ {
-		if gap := (period{times[i-1], times[i]}); gap.length() > longest.length() {
+	for _, gap := range r.gaps(p, writes) {
+		if gap.length() > longest.length() {
 			longest = gap
 		}
 	}
 	return longest
+}
+
+func writes(op check.Operation) bool { return op.Op.Kind.Writes() }
+func reads(op check.Operation) bool  { return !writes(op) }
+
+// gaps divides a period at the times when an operation of one kind succeeded.
+func (r *run) gaps(p period, isOfKind func(check.Operation) bool) (gaps []period) {
+	times := []time.Duration{p.start, p.end}
+	for _, op := range r.History {
+		if isOfKind(op) && op.Outcome == check.OK && p.contains(op.Return) {
+			times = append(times, op.Return.Sub(0))
+		}
+	}
+	slices.Sort(times)
+	for i := 1; i < len(times); i++ {
+		gaps = append(gaps, period{times[i-1], times[i]})
+	}
+	return gaps
 }
 
 func (p period) length() time.Duration { return p.end - p.start }

@@ -45,6 +45,9 @@ type setting struct {
 	tight      bool   // the failure timeout is as short as the protocol allows, instead of five round trips
 	fault      string // a kind of fault
 	hitsLeader bool
+
+	gray grayFailure
+	sync string // disk.sync in the runs with that failure
 }
 
 func pick[T any](r *sim.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }
@@ -76,6 +79,8 @@ func draw(protocol string, modes []keys, i int) setting {
 		hitsLeader: r.Bool(0.5),
 	}
 	s.regions = s.roundTrip == 150*ms && r.Bool(0.5)
+	s.gray = drawGray(&r)
+	s.sync = pick(&r, "parallel", "serial", "group")
 	return s
 }
 
@@ -137,6 +142,9 @@ func (s setting) network() keys {
 	return network
 }
 
+// deadline is how long the clients retry an operation.
+const deadline = 2 * time.Second
+
 // clients returns two clients that retry, in an open loop.
 func (s setting) clients(start time.Duration) keys {
 	const count = 2
@@ -148,7 +156,7 @@ func (s setting) clients(start time.Duration) keys {
 		"count":    count,
 		"start":    start.String(),
 		"timeout":  max(250*time.Millisecond, 5*s.roundTrip).String(),
-		"deadline": "2s",
+		"deadline": deadline.String(),
 		"sticky":   !s.has("follower-reads"),
 		"retry":    keys{"policy": "full-jitter", "base": "20ms", "cap": "500ms"},
 		"workload": keys{
@@ -165,8 +173,8 @@ func faultAt(kind string, node any, at, length time.Duration) keys {
 	return keys{"kind": kind, "node": node, "at": at.String(), "for": length.String()}
 }
 
-// text returns a scenario as JSON, which lightcone run accepts.
-func text(scenario keys) []byte {
+// text returns a scenario, or a part of one, as JSON, which lightcone run accepts.
+func text(scenario any) []byte {
 	data, err := json.Marshal(scenario)
 	if err != nil {
 		panic(err)

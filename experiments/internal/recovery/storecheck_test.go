@@ -33,8 +33,24 @@ const (
 	divergedFigure     = "the number of keys on which replicas differ"
 )
 
-// check applies all rules to a setting of the store.
+// check applies the rules on load, crashes, pauses and partitions to a setting of the store.
 func (st store) check(t *trial) {
+	st.fit(t)
+	calm := t.simulate(st.scenario(t.setting, steady), steady)
+	st.checkTextbook(t, calm)
+	st.checkLoad(t, calm)
+	recovered := t.simulate(st.withFault(t.setting), steady)
+	st.checkRecovery(t, recovered, calm)
+	inTurn := st.crashInTurn(t)
+	st.checkOutage(t, inTurnRule, inTurn, inTurn.traffic.period)
+
+	if st.name == "raft" {
+		compareWithEtcd(t, calm, recovered, inTurn)
+	}
+}
+
+// fit keeps a setting within the assumptions of the store and the capacity of the links.
+func (st store) fit(t *trial) {
 	if st.restrict != nil {
 		st.restrict(&t.setting)
 	}
@@ -43,18 +59,6 @@ func (st store) check(t *trial) {
 		capacity = min(ourRaft().capacity(t), etcdRaft().capacity(t))
 	}
 	t.rate = min(t.rate, capacity/2)
-
-	calm := t.simulate(st.scenario(t.setting, steady), steady)
-	st.checkTextbook(t, calm)
-	st.checkLoad(t, calm)
-	recovered := t.simulate(st.withFault(t.setting), steady)
-	st.checkRecovery(t, recovered, calm)
-	inTurn := st.crashInTurn(t)
-	t.atMost(inTurnRule, inTurn, outageFigure, inTurn.outage().Seconds(), st.shortOutage(t.setting).Seconds(), tolerance{})
-
-	if st.name == "raft" {
-		compareWithEtcd(t, calm, recovered, inTurn)
-	}
 }
 
 func (st store) timeoutIn(s setting) time.Duration {
@@ -205,6 +209,11 @@ func (t *trial) compare(r rule, of *run, want service, within tolerance) {
 // shortOutage returns the longest time for which one crash may stop all writes.
 func (st store) shortOutage(s setting) time.Duration { return max(2*time.Second, 6*st.timeoutIn(s)) }
 
+// checkOutage requires that writes stop for no more than a short outage in a period.
+func (st store) checkOutage(t *trial, r rule, of *run, during period) {
+	t.outageAtMost(r, of, during, st.shortOutage(t.setting), tolerance{})
+}
+
 // crashInTurn crashes one server after the other. Each stays down for longer than a short outage, so that its restart
 // cannot end one.
 func (st store) crashInTurn(t *trial) *run {
@@ -236,5 +245,5 @@ func compareWithEtcd(t *trial, calm, recovered, inTurn *run) {
 
 	// Election timeouts are random, and so are split votes.
 	chance := tolerance{slack: 4 * etcd.timeout(t.setting).Seconds()}
-	t.atMost(etcdRule, inTurn, outageFigure, inTurn.outage().Seconds(), etcd.crashInTurn(t).outage().Seconds(), chance)
+	t.outageAtMost(etcdRule, inTurn, inTurn.traffic.period, etcd.crashInTurn(t).outage(), chance)
 }

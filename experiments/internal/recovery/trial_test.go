@@ -3,6 +3,7 @@ package recovery
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"lightcone/sim"
 )
@@ -17,6 +18,9 @@ const (
 	inTurnRule   rule = "crash in turn" // every outage is short
 	etcdRule     rule = "etcd"          // raft is not much worse than etcdraft
 	verdictRule  rule = "verdict"       // no check of the scenario fails
+	followerRule rule = "slow follower" // a gray failure of one follower causes at most a short outage
+	countedRule  rule = "counted"       // whatever stops the clients is an outage
+	debtRule     rule = "debt"          // a crash after a gray failure, or during a mild one, causes at most a short outage
 )
 
 // An anomaly is a figure that breaks a rule.
@@ -24,7 +28,8 @@ type anomaly struct {
 	rule      rule
 	figure    string
 	got, want float64
-	run       *run // the run with the figure
+	run       *run   // the run with the figure
+	outage    period // with outageFigure: the outage
 }
 
 func (a anomaly) String() string {
@@ -37,6 +42,7 @@ type trial struct {
 	t *testing.T
 	setting
 	anomalies []anomaly
+	isExempt  bool // the gray failure is outside the protocol's declared assumptions
 	// runs holds the runs so far, by scenario. The trials of raft and etcdraft share it, since both need etcd's runs.
 	runs map[string]*run
 }
@@ -47,7 +53,17 @@ type tolerance struct{ share, slack float64 }
 // atMost records an anomaly if a figure is too high.
 func (t *trial) atMost(r rule, of *run, figure string, got, want float64, within tolerance) {
 	if !(got <= want*(1+within.share)+within.slack) { // NaN is an anomaly too
-		t.anomalies = append(t.anomalies, anomaly{r, figure, got, want, of})
+		t.anomalies = append(t.anomalies, anomaly{rule: r, figure: figure, got: got, want: want, run: of})
+	}
+}
+
+// outageAtMost records an anomaly if no write succeeded for too long in a period.
+func (t *trial) outageAtMost(r rule, of *run, during period, want time.Duration, within tolerance) {
+	outage := of.longestOutage(during)
+	known := len(t.anomalies)
+	t.atMost(r, of, outageFigure, outage.length().Seconds(), want.Seconds(), within)
+	if len(t.anomalies) > known {
+		t.anomalies[known].outage = outage
 	}
 }
 
