@@ -222,11 +222,11 @@ checks:
     seeded: true
     steps: [{test: ./experiments/internal/calibration, tier: full}]
   - name: recovery
-    about: the stores carry their load and recover, in 100 random settings each
+    about: the stores carry their load and recover, also from gray failures, in 100 random settings each
     level: soak
-    minutes: 6
+    minutes: 8
     seeded: true
-    steps: [{test: ./experiments/internal/recovery, tier: full, run: Recovery}]
+    steps: [{test: ./experiments/internal/recovery, tier: full, run: Recovery|Starter}]
   - name: alarms
     about: 10,000 random scenarios of each protocol raise no false alarm
     level: soak

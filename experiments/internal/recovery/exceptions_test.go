@@ -1,6 +1,9 @@
 package recovery
 
-import "strings"
+import (
+	"strings"
+	"time"
+)
 
 // An exception is a property of a protocol that explains an anomaly.
 type exception struct {
@@ -86,6 +89,18 @@ func exceptions() []exception {
 			// A full window batches the entries, so the messages per entry depend on the leader's round trips.
 			isTraffic := a.figure == bytesFigure || a.figure == messagesFigure
 			return s.isRaft() && s.regions && a.rule == recoveryRule && isTraffic && a.below(1.5)
+		}},
+		{"a backup that keeps confirming stays in the view, however long its backlog", func(s setting, a anomaly) bool {
+			if s.protocol != "primary-backup" || s.gray.target != onFollower {
+				return false
+			}
+			// Writes wait for the backlog at once, or from a crash on if the mode lets the backup lag.
+			keepsConfirming := s.gray.kind == slowProcessor && s.gray.step < primaryBackup().timeout(s)
+			return a.rule == followerRule && keepsConfirming || a.rule == debtRule && s.has("replication")
+		}},
+		{"each message of a large window waits for a sync of its own", func(s setting, a anomaly) bool {
+			window, _ := s.mode["window"].(int)
+			return s.protocol == "raft" && a.rule == debtRule && time.Duration(window)*mildStep > allowedDebt
 		}},
 	}
 }

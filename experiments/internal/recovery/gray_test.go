@@ -56,7 +56,14 @@ func drawGray(r *sim.Rand) grayFailure {
 	}
 }
 
-func (g grayFailure) hitsDisk() bool { return g.kind == slowDisk || g.kind == fullDisk }
+// syncModes returns the values of disk.sync with which the failure ends on time. A write keeps the latency that the disk
+// had when it was issued, so a serial disk would stay slow for its whole queue.
+func (g grayFailure) syncModes() []string {
+	if g.kind == slowDisk || g.kind == slowProcessor {
+		return []string{"parallel", "group"}
+	}
+	return []string{"parallel", "group", "serial"}
+}
 
 // hardware returns the keys that a scenario needs for the fault to have an effect.
 func (g grayFailure) hardware(sync string) keys {
@@ -90,7 +97,7 @@ func (g grayFailure) fault(nodes []sim.NodeID, during period) keys {
 // breaks reports whether the failure delays messages for longer than a protocol's declaration allows. usual is the
 // longest delay without the failure.
 func (g grayFailure) breaks(a declare.Assumptions, usual time.Duration) bool {
-	if a.MaxDelay == 0 || g.hitsDisk() {
+	if a.MaxDelay == 0 || g.kind == slowDisk || g.kind == fullDisk {
 		return false
 	}
 	// Messages queue at a slow processor, so their delay has no bound.

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/sim"
+	"lightcone/sim/check"
 	"lightcone/sim/measure"
 )
 
@@ -15,6 +16,9 @@ const (
 	// grayRate limits the load, in operations per second. Runs that measure outages are expensive, and so are the
 	// retries during a stall.
 	grayRate = 100
+	// allowedDebt is the longest queue at a slow disk that a crash may reveal. A pipeline keeps a few syncs waiting,
+	// whereas a backlog grows by a second or two each second.
+	allowedDebt = time.Second
 )
 
 var (
@@ -62,10 +66,14 @@ func (st store) checkGrayFailure(t *trial, calm *run, hardware keys) {
 	if t.gray.target == onFollower {
 		st.checkOutage(t, followerRule, r, grayPeriod)
 	}
-	st.checkRecovery(t, r, calm)
+	var detour time.Duration
+	if calm.Plan.Scenario.Declaration().LeadingRole() == "" {
+		detour = 2 * t.longestDelay() // the clients have moved, perhaps to a coordinator that has no copy of their keys
+	}
+	st.checkRecovery(t, r, calm, detour)
 	// A batch makes the number jump, but a backlog holds seconds of load.
 	t.atMost(recoveryRule, r, backlogFigure, r.backlog.longest, calm.backlog.longest, tolerance{slack: t.rate / 2})
-	st.checkOutage(t, debtRule, r, afterCrash)
+	st.checkOutage(t, laterRule, r, afterCrash)
 }
 
 // checkDebt gives some servers a disk that is too slow for one sync for each write. A store may be overloaded by that.
@@ -81,13 +89,25 @@ func (st store) checkDebt(t *trial) {
 	slow := st.hit(m, g.target)
 	require.NotEmpty(t.t, slow, "no server is the %s at %v", g.target, faultStart)
 	faults := append(crash, g.fault(slow, period{faultStart, afterCrash.end + finishTime}))
-	r := t.simulate(merged(st.scenario(t.setting, afterCrash, faults...), hardware, keys{"availability": keys{}}), afterCrash)
+	s := merged(st.scenario(t.setting, afterCrash, faults...), hardware, keys{"availability": keys{}})
+	s["clients"] = merged(t.clients(clientsStart), keys{"timeout": allowedDebt.String()})
+	r := t.simulate(s, afterCrash)
 
 	t.checkCounted(r)
-	beforeCrash := period{crashAt - finishTime - deadline, crashAt - finishTime}
-	if errorRate(r.operations(beforeCrash)) <= t.chanceErrors().slack {
+	before := r.operations(period{crashAt - 2*finishTime, crashAt - finishTime})
+	seemsToCope := errorRate(before) <= t.chanceErrors().slack && writeLatencies(before).median() <= milliseconds(t.clientTimeout())
+	if seemsToCope {
 		st.checkOutage(t, debtRule, r, afterCrash)
 	}
+}
+
+func writeLatencies(operations check.History) (l latencies) {
+	for _, op := range operations {
+		if writes(op) && op.Outcome == check.OK {
+			l = append(l, op.Return.Sub(op.Invoke))
+		}
+	}
+	return l
 }
 
 // crashOfAnother returns the crash of a server other than the slow one, and a period from then on that is longer than

@@ -80,7 +80,7 @@ func draw(protocol string, modes []keys, i int) setting {
 	}
 	s.regions = s.roundTrip == 150*ms && r.Bool(0.5)
 	s.gray = drawGray(&r)
-	s.sync = pick(&r, "parallel", "serial", "group")
+	s.sync = pick(&r, s.gray.syncModes()...)
 	return s
 }
 
@@ -145,6 +145,9 @@ func (s setting) network() keys {
 // deadline is how long the clients retry an operation.
 const deadline = 2 * time.Second
 
+// clientTimeout is how long the clients wait for one attempt.
+func (s setting) clientTimeout() time.Duration { return max(250*time.Millisecond, 5*s.roundTrip) }
+
 // clients returns two clients that retry, in an open loop.
 func (s setting) clients(start time.Duration) keys {
 	const count = 2
@@ -155,7 +158,7 @@ func (s setting) clients(start time.Duration) keys {
 	return keys{
 		"count":    count,
 		"start":    start.String(),
-		"timeout":  max(250*time.Millisecond, 5*s.roundTrip).String(),
+		"timeout":  s.clientTimeout().String(),
 		"deadline": deadline.String(),
 		"sticky":   !s.has("follower-reads"),
 		"retry":    keys{"policy": "full-jitter", "base": "20ms", "cap": "500ms"},

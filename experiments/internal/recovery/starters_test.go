@@ -17,6 +17,7 @@ import (
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
+	"lightcone/sim/measure"
 	"lightcone/sim/simtest/long"
 )
 
@@ -91,6 +92,9 @@ func TestStarterMeasuresASteadyState(t *testing.T) {
 			for _, set := range []string{"duration=30s", "duration=3m", "warm-up=20s"} {
 				other := execute(t, s.plan(t, seed, set))
 				for _, m := range leading {
+					if m.Kind == measure.KindCount {
+						continue // a total, such as the committed entries, grows with the measured time
+					}
 					delta := within.share*m.Value + within.slack
 					assert.InDelta(t, m.Value, metric(other, m.Name), delta, "%s in %s", m.Name, s.command(seed, set))
 				}

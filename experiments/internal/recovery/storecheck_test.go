@@ -40,7 +40,7 @@ func (st store) check(t *trial) {
 	st.checkTextbook(t, calm)
 	st.checkLoad(t, calm)
 	recovered := t.simulate(st.withFault(t.setting), steady)
-	st.checkRecovery(t, recovered, calm)
+	st.checkRecovery(t, recovered, calm, 0)
 	inTurn := st.crashInTurn(t)
 	st.checkOutage(t, inTurnRule, inTurn, inTurn.traffic.period)
 
@@ -166,12 +166,13 @@ func (st store) checkLoad(t *trial, calm *run) {
 	t.atMost(loadRule, calm, bytesFigure, calm.service().bytes, want.bytes, tolerance{share: 0.3})
 }
 
-// checkRecovery requires that a fault leaves no trace in the service, the traffic or the replicas.
-func (st store) checkRecovery(t *trial, recovered, calm *run) {
+// checkRecovery requires that a fault leaves no trace in the service, the traffic or the replicas. Operations may
+// take longer by a detour.
+func (st store) checkRecovery(t *trial, recovered, calm *run, detour time.Duration) {
 	within := tolerance{share: 0.2}
 	got := recovered.service()
 	want := calm.service()
-	t.compare(recoveryRule, recovered, want, within)
+	t.compare(recoveryRule, recovered, want, within, detour)
 	t.atMost(recoveryRule, recovered, bytesFigure, got.bytes, want.bytes, within)
 	if st.shrinks {
 		return
@@ -185,7 +186,7 @@ func (st store) checkRecovery(t *trial, recovered, calm *run) {
 }
 
 // compare requires that a run's errors, latencies and messages are not much worse than those of another run.
-func (t *trial) compare(r rule, of *run, want service, within tolerance) {
+func (t *trial) compare(r rule, of *run, want service, within tolerance, detour time.Duration) {
 	got := of.service()
 	t.atMost(r, of, errorsFigure, got.errorRate, want.errorRate, t.chanceErrors())
 	if want.errorRate > t.chanceErrors().slack {
@@ -199,6 +200,7 @@ func (t *trial) compare(r rule, of *run, want service, within tolerance) {
 		within.slack += 10
 	}
 	within.slack += t.transmission() // messages differ in size
+	within.slack += milliseconds(detour)
 	if t.regions {
 		within.slack += 2 * milliseconds(t.roundTrip) // the leader may be in another region
 	}
@@ -238,7 +240,7 @@ func compareWithEtcd(t *trial, calm, recovered, inTurn *run) {
 		want := t.simulate(theirs, steady).service()
 		// While the library probes, it sends few and large messages. The textbook's number is never too many.
 		want.messages = max(want.messages, raftCost(t.setting, 0).messages(want))
-		t.compare(etcdRule, ours, want, tolerance{share: 0.1})
+		t.compare(etcdRule, ours, want, tolerance{share: 0.1}, 0)
 	}
 	compare(calm, etcd.scenario(t.setting, steady))
 	compare(recovered, etcd.withFault(t.setting))

@@ -20,7 +20,8 @@ const (
 	verdictRule  rule = "verdict"       // no check of the scenario fails
 	followerRule rule = "slow follower" // a gray failure of one follower causes at most a short outage
 	countedRule  rule = "counted"       // whatever stops the clients is an outage
-	debtRule     rule = "debt"          // a crash after a gray failure, or during a mild one, causes at most a short outage
+	laterRule    rule = "later crash"   // a crash after a gray failure causes at most a short outage
+	debtRule     rule = "debt"          // so does a crash while the store seems to cope with a slow disk
 )
 
 // An anomaly is a figure that breaks a rule.
