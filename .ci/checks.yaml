@@ -226,7 +226,7 @@ checks:
     level: soak
     minutes: 8
     seeded: true
-    steps: [{test: ./experiments/internal/recovery, tier: full, run: Recovery|Starter}]
+    steps: [{test: ./experiments/internal/recovery, tier: full, run: Recovery Starter}]
   - name: alarms
     about: 10,000 random scenarios of each protocol raise no false alarm
     level: soak
