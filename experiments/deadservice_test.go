@@ -127,7 +127,7 @@ func TestDeadServiceIsNamedWithItsCause(t *testing.T) {
 		{"deadline below two round trips", nothing + ` \(responses come too late\)`, []string{"clients.deadline=15ms"}},
 		{"loss", `\(message loss\)`, []string{"network.loss=0.9"}},
 		{"outage that ended", nothing + ": no operation succeeded from", []string{"duration=20s", "faults=[{kind: crash, nodes: [0, 1], at: 600ms, for: 18.5s}]"}},
-		{"slow disks, with an ample link", down + ": ", []string{"disk.latency=2s", "network.bandwidth=1Gbit/s"}},
+		{"slow disks, with an ample link", down + ` \(a slow disk\): `, []string{"disk.latency=2s", "network.bandwidth=1Gbit/s"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			o := notedRun(t, healthyStore, c.sets...)

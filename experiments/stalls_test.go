@@ -33,10 +33,11 @@ func starterRun(t *testing.T, c *scenario.Catalog, store string, seed uint64, se
 	return o
 }
 
-// longestWithoutWrite returns the longest time between two successful writes, which needs none of the rules for stalls.
-func longestWithoutWrite(h check.History) (longest time.Duration) {
-	var returns []sim.Time
-	for _, op := range h {
+// longestWithoutWrite returns the longest time after a successful write without another, which needs none of the rules for
+// stalls. The chain's run ends with a slow link, since messages then overtake each other.
+func longestWithoutWrite(o *scenario.Outcome) (longest time.Duration) {
+	returns := []sim.Time{o.Result.Now}
+	for _, op := range o.History {
 		if op.Outcome == check.OK && op.Op.Kind.Writes() {
 			returns = append(returns, op.Return)
 		}
@@ -82,7 +83,7 @@ func TestStallIsMeasuredToWithinOneDeadline(t *testing.T) {
 						continue
 					}
 					require.GreaterOrEqual(t, o.Served.Down(), fault-deadline)
-					require.InDelta(t, longestWithoutWrite(o.History).Seconds(), o.Served.Down().Seconds(), deadline.Seconds())
+					require.InDelta(t, longestWithoutWrite(o).Seconds(), o.Served.Down().Seconds(), deadline.Seconds())
 					if o.Served.Term(measure.Stall) > 0 {
 						require.Contains(t, strings.Join(o.Notes(), "\n"), "the service stalled ("+cause+")")
 					}

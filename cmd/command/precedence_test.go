@@ -86,12 +86,15 @@ func TestSettingThatLosesIsNamed(t *testing.T) {
 	writeSweeps(t)
 	const plan = "plan --duration 2s --seeds 1 --yes "
 	for flags, warning := range map[string]string{
-		"raft --loss 20% --vary network.loss=0,0.1": "network.loss=20% has no effect",
-		"raft --loss 20% --set network.loss=0.1":    "--loss 20% has no effect",
-		"raft --latency 5ms --vary network=lan,wan": "the levels lan and wan of network are the same",
-		"raft --loss 20% --vary network=lan,wan":    "",
-		"raft --crash 1 --crash 2":                  "",
-		"cases.yaml --network wan":                  "network=wan has no effect",
+		"raft --loss 20% --vary network.loss=0,0.1":                   "network.loss=20% has no effect",
+		"raft --loss 20% --set network.loss=0.1":                      "--loss 20% has no effect",
+		"raft --latency 5ms --vary network=lan,wan":                   "the levels lan and wan of network are the same",
+		"raft --loss 20% --vary network=lan,wan":                      "",
+		"raft --crash 1 --crash 2":                                    "",
+		"quorum --set params.r=2 --set params.read=1":                 "params.r=2 has no effect",
+		"raft --loss 1% --set network={\"loss\":0.5}":                 "has no effect on network.loss",
+		"raft --vary network.loss=0,0.1 --set network={\"loss\":0.5}": "has no effect on network.loss",
+		"cases.yaml --network wan":                                    "network=wan has no effect",
 	} {
 		code, out, errs := lightcone(t, strings.Fields(plan+flags+" --out "+t.TempDir())...)
 		require.Equal(t, exitPass, code, errs)

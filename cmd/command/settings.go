@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/precedence"
 	"lightcone/internal/prose"
@@ -102,9 +103,10 @@ func (c *command) gatherSettings(cmd *cobra.Command, hasSettingFlags bool) error
 	if settings == nil {
 		return nil
 	}
+	settings = precedence.Order(settings, func(s setting) string { return precedence.Path(s.override) })
 	c.warnOfRepeatedKeys(settings)
 	set.Changed = true
-	return list.Replace(precedence.Sets(prose.Strings(settings, func(s setting) string { return s.override })))
+	return list.Replace(prose.Strings(settings, func(s setting) string { return s.override }))
 }
 
 // flagSettings returns the settings that the settingFlags of a command line stand for.
@@ -125,21 +127,31 @@ func flagSettings(cmd *cobra.Command) (settings []setting, err error) {
 	return settings, nil
 }
 
-// warnOfRepeatedKeys names each setting that a later one of the same key replaces. Items of lists are left out, since a
+// warnOfRepeatedKeys names each setting whose key another one sets too, and wins. Items of lists are left out, since a
 // path such as faults[-1].at can name another item each time.
 func (c *command) warnOfRepeatedKeys(settings []setting) {
 	for i, s := range settings {
-		path := precedence.Path(s.override)
-		last := s
-		for _, later := range settings[i+1:] {
-			if precedence.Path(later.override) == path {
-				last = later
+		for _, later := range slices.Backward(settings[i+1:]) {
+			if path := precedence.Path(later.override); s.gives(path) {
+				if later.override != s.override && !strings.ContainsAny(path, "[+") {
+					fmt.Fprintln(c.err, wrapped(fmt.Sprintf("warning: %s has no effect on %s, since %s sets it too", s.typed, path, later.typed)))
+				}
+				break
 			}
 		}
-		if last.override != s.override && !strings.ContainsAny(path, "[+") {
-			fmt.Fprintln(c.err, wrapped(fmt.Sprintf("warning: %s has no effect, since %s sets %s too", s.typed, last.typed, path)))
-		}
 	}
+}
+
+// gives reports whether a setting gives a key a value, under any of its names or inside a mapping.
+func (s setting) gives(path string) bool {
+	o, _ := document.ParseOverride(s.override)
+	switch {
+	case o.Value == nil: // reading the scenario reports that
+		return false
+	case precedence.Contains(o.Path, path):
+		return o.Value.Given(path[len(o.Path)+1:]) != nil
+	}
+	return o.Path == path || slices.Contains(document.OtherNames(o.Path), path)
 }
 
 // addProtocolFlag lets --protocol NAME take the place of a command's scenario argument.

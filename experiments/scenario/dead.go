@@ -20,8 +20,7 @@ func (p *Plan) watchLinks(cfg *sim.Config) *notes.Links {
 // It needs the run's other caveats. A system of services keeps no history, and adds its own warning.
 func (o *Outcome) deadService(links *notes.Links, end sim.View) []caveats.Note {
 	p, s := o.Plan, o.Plan.Scenario
-	isCutShort := o.Result.Err != nil && o.Result.Now < p.Config.Until
-	if isCutShort || o.Result.Now <= sim.Time(s.WarmUp) || !s.hasServiceToWatch() {
+	if o.Result.Now <= sim.Time(s.WarmUp) || !s.hasServiceToWatch() {
 		return nil
 	}
 	service := notes.Service{
@@ -46,6 +45,9 @@ func (o *Outcome) deadService(links *notes.Links, end sim.View) []caveats.Note {
 		if f.Time <= o.Result.Now {
 			service.LastFault = max(service.LastFault, f.Time)
 		}
+	}
+	if isCutShort := o.Result.Err != nil && o.Result.Now < p.Config.Until; isCutShort {
+		return service.Stalled(o.stalls)
 	}
 	dead := service.Dead()
 	stalls := o.stalls

@@ -42,11 +42,22 @@ func (s *Scenario) whyInVain(f grid.Variable, set string) string {
 	case f.Name == s.document.FactorName(path) && !f.Cases:
 		return fmt.Sprintf(", since %s is varied: use --vary %s to run only this value", path, document.Shorten(set, 80))
 	case labels == nil:
-		return ""
+		return variedPart(f, set)
 	case len(labels) < len(f.Levels):
 		return fmt.Sprintf(" at %s=%s, since a case sets %s itself", f.Name, strings.Join(labels, ", "), path)
 	}
 	return fmt.Sprintf(", since every case of %s sets %s", f.Name, path)
+}
+
+// variedPart returns the rest of the note if a factor sets a key that the value of an override spells out, and otherwise "".
+func variedPart(f grid.Variable, set string) string {
+	o, _ := document.ParseOverride(set) // the scenario has been read
+	for _, varied := range f.Paths() {
+		if precedence.Contains(o.Path, varied.Path) && o.Value.Given(varied.Path[len(o.Path)+1:]) != nil {
+			return fmt.Sprintf(" on %s, since that is varied", varied.Path)
+		}
+	}
+	return ""
 }
 
 // mostLevelsCompared limits the work for a note.

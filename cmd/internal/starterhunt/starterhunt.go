@@ -267,7 +267,11 @@ func (w *writer) addClients() {
 		return
 	}
 	timeout := time.Duration(w.starter.Clients.Timeout)
-	keys := "count: 4, timeout: " + amount.Short(timeout)
+	count := 4
+	if overrides(w.starter.Set(), "clients.rate") { // it has been divided among the starter's clients
+		count = w.starter.Clients.Count
+	}
+	keys := fmt.Sprintf("count: %d, timeout: %s", count, amount.Short(timeout))
 	mix := []string{"get: 4", "put: 4"}
 	if w.hasTokens() { // without them, a retry would take effect twice
 		keys += fmt.Sprintf(", deadline: %s, tokens: true, sticky: true, retry: {policy: full-jitter, base: %s, cap: %s}",

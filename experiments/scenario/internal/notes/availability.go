@@ -36,12 +36,13 @@ func (c Clients) Omissions(r *measure.Report, lossy bool, metrics []result.Measu
 	differs := math.Abs(excess) > c.tolerance(r)
 	var kind string
 	switch {
-	case len(left) > 0 && math.IsNaN(seen):
-		kind = "a run without clients cannot see stalls, so availability by time leaves out " + prose.And(left)
-	case len(left) > 0 && len(c.Waits) > 0:
-		kind = "except in stalls, availability by time leaves out " + prose.And(left)
 	case len(left) > 0:
 		kind = "availability by time leaves out " + prose.And(left)
+		if math.IsNaN(seen) {
+			kind += ", since a run without clients cannot see stalls"
+		} else if len(c.Waits) > 0 {
+			kind += ", except in stalls"
+		}
 	case differs && excess > 0:
 		kind = "availability by time leaves out overload, slow responses, catching up, and clients that use the wrong server"
 	case differs && PartialOutages(r, metrics) == nil:
