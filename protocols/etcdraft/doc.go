@@ -16,6 +16,15 @@
 //
 // A Get goes through the log or uses raft's ReadIndex, either safe or lease-based, at the leader or at any server.
 //
+// # Snapshots
+//
+// A snapshot travels in one message, and the leader keeps the entries after it until the follower acknowledges it. raft
+// relies on its transport to report a failed transfer. In place of a connection that breaks, the driver sends a probe
+// after the snapshot, every two election timeouts. It reports a failure if the follower replies to a probe and has not
+// acknowledged the snapshot one election timeout later, or is silent for 400 election timeouts. A slow link or disk
+// delays the reply too, and so causes no second snapshot. A snapshot that a probe overtakes by more than an election
+// timeout counts as lost.
+//
 // # Determinism
 //
 // raft samples its election timeouts from crypto/rand.Reader, a global variable. This package replaces that reader
@@ -48,9 +57,8 @@
 //
 // # Not modeled
 //
-// Membership changes and leadership transfer, although raft supports both. A snapshot travels in one message; if the
-// follower does not respond within two election timeouts, the driver reports a failure to raft, as a transport would. A
-// Process is not a sim.Cloner, because a RawNode cannot be copied, so Fork and time travel are unavailable.
+// Membership changes and leadership transfer, although raft supports both. A Process is not a sim.Cloner, because a
+// RawNode cannot be copied, so Fork and time travel are unavailable.
 //
 // # References
 //

@@ -32,6 +32,8 @@ type Process struct {
 	store   *kv.Store
 	arrived *Snapshot // the last snapshot received; raft returns its metadata when it should be installed
 
+	transfers []int // by follower: the number of snapshots sent to it, which identifies the latest transfer
+
 	checkpointed uint64 // index of the snapshot in the latest checkpoint
 	reads        []read
 	asked        uint64 // read indexes requested in this incarnation
@@ -42,17 +44,14 @@ type Process struct {
 // Elected is the note that a server records when it wins an election.
 type Elected struct{ Term consensus.Term }
 
-// Timer tags.
-type (
-	tick struct{}
-	// overdue fires when a follower should have received a snapshot.
-	overdue struct{ Follower sim.NodeID }
-)
+// tick is the tag of the timer that drives raft's clock.
+type tick struct{}
 
 // New returns a server. The configuration must pass Validate.
 func New(id sim.NodeID, cfg Config) *Process {
 	cfg = cfg.withDefaults()
 	p := &Process{cfg: cfg, id: id, log: &storage{snapshot: &Snapshot{}}, store: kv.NewStore(cfg.SessionExpiry)}
+	p.transfers = make([]int, cfg.Servers)
 	for i := range sim.NodeID(cfg.Servers) {
 		p.servers = append(p.servers, i)
 		p.log.voters = append(p.log.voters, number(i))
@@ -94,6 +93,10 @@ func (p *Process) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 		p.onWritten(env, m)
 	case saved:
 		p.onSaved(env, m)
+	case snapshotProbe:
+		p.onSnapshotProbe(env, from, m)
+	case snapshotProbeReply:
+		p.onSnapshotProbeReply(env, from, m)
 	case kv.Request:
 		p.onRequest(env, from, m)
 	default:
@@ -111,8 +114,9 @@ func (p *Process) Timeout(env *sim.Env, tag any) {
 		env.After(p.cfg.Tick, tick{})
 		p.raft.Tick()
 	case overdue:
-		// in case the snapshot was lost; raft ignores this if the follower has responded
-		p.raft.ReportSnapshot(number(tag.Follower), etcd.SnapshotFailure)
+		p.onOverdue(env, tag)
+	case lost:
+		p.reportFailure(tag.Follower, tag.Transfer)
 	default:
 		panic(fmt.Sprintf("etcdraft: unknown timer %T", tag))
 	}
@@ -196,7 +200,7 @@ func (p *Process) send(env *sim.Env, m *pb.Message) {
 	to := node(m.GetTo())
 	env.Send(to, plain(m, p.log.snapshot))
 	if m.GetType() == pb.MsgSnap {
-		env.After(2*p.cfg.ElectionMin, overdue{to})
+		p.watchTransfer(env, to)
 	}
 }
 

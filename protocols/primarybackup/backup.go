@@ -33,7 +33,7 @@ func (p *Replica) follow(env *sim.Env, v View) {
 
 // onAppend handles replication on the receiving side.
 func (p *Replica) onAppend(env *sim.Env, from sim.NodeID, m Append) {
-	if !p.accepts(env, from, m.View) {
+	if !p.accepts(env, from, m.View) || p.sitsOut(m.View) {
 		return
 	}
 	p.reordering.learn(env, m, p.cfg.Ping)
@@ -149,7 +149,7 @@ func (p *Replica) confirm(env *sim.Env) {
 	if p.cfg.Bug == AckBeforeDurable {
 		match = p.matched
 	}
-	env.Send(p.source.node, Appended{p.source.number, match})
+	env.Send(p.source.node, Appended{Number: p.source.number, Match: match, stalled: p.stall.active()})
 }
 
 // onSeal promises not to take part in any view before the given number.

@@ -6,7 +6,7 @@ import (
 	"lightcone/sim"
 )
 
-// chooseBackups determines which backups the view should have: current ones that respond, and other servers that have
+// chooseBackups determines which backups the view should have: current ones that are healthy, and other servers that have
 // caught up. A proposal that the view service may have received stays in place until it replies.
 func (p *Replica) chooseBackups(env *sim.Env) {
 	if p.proposed {
@@ -19,16 +19,16 @@ func (p *Replica) chooseBackups(env *sim.Env) {
 	}
 }
 
-// wanted returns the backups that respond and are not behind, current members first.
+// wanted returns the backups that are healthy and are not behind, current members first.
 func (p *Replica) wanted(env *sim.Env) []sim.NodeID {
 	want := []sim.NodeID{}
 	for _, id := range p.view.Backups {
-		if p.answers(env, id) {
+		if p.healthy(env, id) {
 			want = append(want, id)
 		}
 	}
 	for id := sim.NodeID(p.cfg.first()); int(id) < p.cfg.Servers; id++ {
-		if q := &p.peers[id]; !p.view.has(id) && p.answers(env, id) && q.current && q.match >= q.mark {
+		if q := &p.peers[id]; !p.view.has(id) && p.healthy(env, id) && q.current && q.match >= q.mark {
 			want = append(want, id)
 		}
 	}
@@ -40,7 +40,7 @@ func (p *Replica) wanted(env *sim.Env) []sim.NodeID {
 func (p *Replica) moveMarks(env *sim.Env) {
 	for id := range p.peers {
 		q := &p.peers[id]
-		if !p.answers(env, sim.NodeID(id)) {
+		if !p.healthy(env, sim.NodeID(id)) {
 			q.current = false
 		}
 		if !q.current {
@@ -51,6 +51,11 @@ func (p *Replica) moveMarks(env *sim.Env) {
 
 func (p *Replica) answers(env *sim.Env, id sim.NodeID) bool {
 	return env.Now().Sub(p.peers[id].heard) <= p.cfg.Timeout
+}
+
+// healthy reports whether a server responds and can write. A server with a stalled disk still answers heartbeats.
+func (p *Replica) healthy(env *sim.Env, id sim.NodeID) bool {
+	return p.answers(env, id) && !p.peers[id].stalled
 }
 
 // propose asks the view service for the wanted backups, which have every acknowledged write. With naive failover, the

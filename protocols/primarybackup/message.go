@@ -60,6 +60,8 @@ type (
 	Appended struct {
 		Number Number
 		Match  uint64
+
+		stalled bool // the sender's disk has stalled, and has not passed its probes since
 	}
 	// Missing says that the log lacks the entry that precedes an Append. It asks for entries from Want on; 0 asks for a
 	// snapshot.
@@ -112,6 +114,7 @@ type (
 	logged      struct{ at Position }
 	snapshotted struct{ at Position }
 	decided     struct{ number Number }
+	probed      struct{}
 )
 
 func (Ping) primarybackup()        {}
@@ -130,6 +133,7 @@ func (Chunked) primarybackup()     {}
 func (logged) primarybackup()      {}
 func (snapshotted) primarybackup() {}
 func (decided) primarybackup()     {}
+func (probed) primarybackup()      {}
 
 // entryOverhead is the size of an entry on the wire without its key and values, in bytes.
 const entryOverhead = 64

@@ -14,6 +14,7 @@ type peer struct {
 	sure             bool             // the peer has confirmed next, so entries are sent as they are appended
 	beyond           bool             // the peer's snapshot extends beyond this log; an unfenced primary can cause that
 	moved            bool             // match grew, or a gap was filled, since the last tick
+	stalled          bool             // the peer's latest confirmation reported a stalled disk
 	heard            sim.Local        // when the peer last responded
 	confirmed        sim.Local        // when match last grew
 	snapshotTransfer snapshotTransfer // the snapshot transfer in progress
@@ -192,6 +193,7 @@ func (p *Replica) onAppended(env *sim.Env, from sim.NodeID, m Appended) {
 	if q == nil {
 		return
 	}
+	q.stalled = m.stalled
 	match := min(m.Match, p.log.last())
 	q.sure, q.beyond, q.snapshotTransfer = true, false, snapshotTransfer{}
 	q.next = max(q.next, match+1)

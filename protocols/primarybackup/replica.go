@@ -64,6 +64,7 @@ type Replica struct {
 	silence sim.Timer // with naive failover: the timer for self-promotion
 
 	reordering reordering
+	stall      stall
 
 	peers    []peer       // by node, while candidate or primary
 	took     uint64       // the end of the log when the replica became candidate or primary
@@ -144,6 +145,7 @@ func (p *Replica) onTick(env *sim.Env) {
 	if p.role == Primary || p.role == Candidate && p.cfg.Failover == ViewService {
 		p.tend(env)
 	}
+	p.watchDisk(env) // last, since messages that follow a write wait for it
 }
 
 func (p *Replica) ping(env *sim.Env) {
@@ -183,6 +185,8 @@ func (p *Replica) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 		p.onLogged(env, m)
 	case snapshotted:
 		p.onSnapshotted(env, m)
+	case probed:
+		p.onProbed()
 	case decided:
 		p.onDecided(env, m)
 	default:
@@ -200,6 +204,7 @@ func (p *Replica) onLogged(env *sim.Env, m logged) {
 
 // afterWrite resumes the work that was waiting for a disk write.
 func (p *Replica) afterWrite(env *sim.Env) {
+	p.stall.ticks = 0
 	p.confirm(env)
 	if p.role != Backup {
 		p.advance(env)

@@ -34,7 +34,7 @@ func (p *Replica) onTransferRequest(env *sim.Env, m TransferRequest) {
 		return
 	}
 	i := slices.IndexFunc(p.view.Backups, func(id sim.NodeID) bool {
-		return (m.To == id || m.To == sim.Nobody) && p.answers(env, id)
+		return (m.To == id || m.To == sim.Nobody) && p.healthy(env, id)
 	})
 	if i < 0 {
 		env.Note("refuses the switchover: the successor must be a backup that responds")

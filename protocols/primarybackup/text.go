@@ -44,7 +44,12 @@ func (m Append) String() string {
 	return fmt.Sprintf("Append{view %d, after %v: %v, acknowledged %d}", m.View.Number, m.Prev, m.Entries, m.Commit)
 }
 
-func (m Appended) String() string { return fmt.Sprintf("Appended{view %d, to %d}", m.Number, m.Match) }
+func (m Appended) String() string {
+	if m.stalled {
+		return fmt.Sprintf("Appended{view %d, to %d, disk stalled}", m.Number, m.Match)
+	}
+	return fmt.Sprintf("Appended{view %d, to %d}", m.Number, m.Match)
+}
 
 func (m Missing) String() string {
 	if m.Want == 0 {
@@ -98,6 +103,8 @@ func (m logged) String() string { return fmt.Sprintf("log durable to %v", m.at) 
 func (m snapshotted) String() string { return fmt.Sprintf("snapshot durable to %v", m.at) }
 
 func (m decided) String() string { return fmt.Sprintf("view %d durable", m.number) }
+
+func (probed) String() string { return "probe durable" }
 
 func (n Serving) String() string { return fmt.Sprintf("serves in view %d", n.Number) }
 

@@ -98,7 +98,7 @@ func (p *Replica) onChunked(env *sim.Env, from sim.NodeID, m Chunked) {
 
 // onChunk collects a snapshot, and installs it when it is complete.
 func (p *Replica) onChunk(env *sim.Env, from sim.NodeID, m Chunk) {
-	if !p.accepts(env, from, m.View) || p.saving {
+	if !p.accepts(env, from, m.View) || p.saving || p.sitsOut(m.View) {
 		return
 	}
 	if m.Replaces && p.matched == 0 {

@@ -31,6 +31,12 @@
 // term (Config.NoEntryAtTermStart), batching (MaxBatch 1), pipelining (Window 1), Pre-Vote and CheckQuorum. Config.Bug
 // plants one of the implementation bugs listed under Bug.
 //
+// # Batching
+//
+// A leader has at most Config.Window messages in flight to each follower, and as many records in flight to its own
+// disk. Further entries wait, and then share a message or a record. A disk that does one sync at a time therefore has a
+// bounded backlog at any request rate. The leader counts its own copy of an entry only once that copy is durable.
+//
 // # Assumptions
 //
 // Servers crash and recover with their durable state. Writes become durable in order, and a crash may lose, keep or
@@ -50,9 +56,9 @@
 //
 // # Not modeled
 //
-// A lost RequestVote is not resent within its term; the next election takes its place. There is no group commit: each
-// handler writes at most one record, and writes overlap. A leader replies to a client from memory once the entry is
-// committed, and forgets clients that it can no longer answer. Witnesses and lease transfer are not implemented.
+// A lost RequestVote is not resent within its term; the next election takes its place. A follower does not combine the
+// entries of several messages in one write. A leader replies to a client from memory once the entry is committed, and
+// forgets clients that it can no longer answer. Witnesses and lease transfer are not implemented.
 //
 // # References
 //

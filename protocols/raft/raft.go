@@ -219,6 +219,7 @@ func (p *Process) members() *members { return &p.configs[len(p.configs)-1] }
 func (p *Process) follow(env *sim.Env, term Term, leader sim.NodeID) {
 	if p.role == Leader {
 		p.stepDown(env)
+		p.writeBatch(env) // this handler may go on to replace the log
 	}
 	if term > p.term {
 		vote := sim.Nobody

@@ -30,6 +30,7 @@ func (p *Process) maybeSnapshot(env *sim.Env) {
 	if p.cfg.SnapshotEvery == 0 || p.applied < p.disk.snapshot.Index+Index(p.cfg.SnapshotEvery) || p.disk.checking {
 		return
 	}
+	p.writeBatch(env) // the followers alone may have committed the batch, so the snapshot may cover it
 	term, _ := p.log.term(p.applied)
 	s := snapshot{Index: p.applied, Term: term, Config: p.configAt(p.applied), Data: p.encodeStore()}
 	p.compact(s)

@@ -11,14 +11,16 @@ import (
 // (§10.2.1).
 //
 // A server writes a sequence of numbered records. Each holds the changes made by one handler: the term, the vote and
-// any new entries. A checkpoint, written with each snapshot, supersedes all earlier records. Records alternate between
-// two banks of keys: once a checkpoint is durable, new records start at the beginning of the other bank, overwriting
-// records that an earlier checkpoint superseded.
+// any new entries. A leader whose disk is busy puts the entries of several handlers into one record.
+//
+// A checkpoint, written with each snapshot, supersedes all earlier records. Records alternate between two banks of keys:
+// once a checkpoint is durable, new records start at the beginning of the other bank, overwriting records that an
+// earlier checkpoint superseded.
 //
 // A crash may lose or tear any write in flight while keeping a later one. Recovery reads records as long as their
 // numbers are consecutive, and recognizes leftovers from before a crash by their incarnation.
 
-// record holds the changes made by one handler. A long run has millions of records, so the narrow fields are packed
+// record holds the changes since the previous record. A long run has millions of records, so the narrow fields are packed
 // together.
 type record struct {
 	Generation  uint64 // generation of the last durable checkpoint
@@ -69,6 +71,7 @@ type inFlight struct {
 	term       Term // the term and vote that the write holds
 	vote       sim.NodeID
 	checkpoint uint64 // the checkpoint's generation; 0 for a record
+	syncing    bool   // false if the write was durable at once, and only its notification is pending
 }
 
 // promise is a message that waits for a write.
@@ -138,11 +141,29 @@ func (d *disk) forget(from Index) {
 
 // flush runs at the end of every handler and writes any changes.
 func (p *Process) flush(env *sim.Env) {
-	if p.disk.changed {
+	if p.disk.changed && !p.batches() {
 		p.write(env)
 	}
 	p.keepPromises(env)
 	p.maybeSnapshot(env)
+}
+
+// batches reports whether the leader keeps its new entries for a later record (§10.2.2). A record for each request can
+// be more than the disk syncs, and the followers would hide that backlog for as long as they form a quorum by
+// themselves.
+//
+// The window bounds a follower's writes in flight, so the same bound lets the leader keep pace with its followers. A
+// bound of one would make entries wait needlessly for a disk whose syncs overlap.
+func (p *Process) batches() bool {
+	flight := p.disk.flight
+	return p.role == Leader && len(flight) >= p.cfg.Window && flight[len(flight)-1].syncing
+}
+
+// writeBatch writes the entries that a leader has kept back. Call it before they can leave the log.
+func (p *Process) writeBatch(env *sim.Env) {
+	if p.disk.from > 0 {
+		p.write(env)
+	}
 }
 
 // promise sends a message once all changes so far, including writes in flight, are durable (§3.8).
@@ -199,7 +220,7 @@ func (p *Process) ballotToKeep() (Term, sim.NodeID) {
 // await arranges for the server to be notified when the write just issued is durable.
 func (p *Process) await(env *sim.Env, checkpoint uint64) {
 	p.disk.issued++
-	p.disk.flight = append(p.disk.flight, inFlight{p.log.last(), p.term, p.vote, checkpoint})
+	p.disk.flight = append(p.disk.flight, inFlight{p.log.last(), p.term, p.vote, checkpoint, env.Syncing()})
 	env.Send(p.id, written{uint32(env.Incarnation())})
 }
 

@@ -1,0 +1,70 @@
+package primarybackup
+
+import (
+	"time"
+
+	"lightcone/sim"
+)
+
+// stall is a backup's watch on its own disk. A backup whose disk is slow or full answers heartbeats but confirms
+// nothing. The backup times that wait itself, because the primary cannot tell it from a long round trip, a lost entry or
+// a queue on the link.
+//
+// Waits are counted in ticks, so that a pause of the process does not look like a slow disk.
+type stall struct {
+	ticks      int  // ticks at which entries were waiting for the disk, since the last write finished
+	probesLeft int  // probes that the disk must still pass; 0 if it has not stalled
+	probing    bool // a probe is in flight
+	probeTicks int  // ticks since that probe was issued
+}
+
+// probes is the number of consecutive writes that a stalled disk must finish in time. Catching up proves nothing, since
+// any disk does so when clients are idle, and the server would then stall the service again. A slow disk may also finish
+// one write in time by chance.
+const probes = 4
+
+const probeKey = "probe"
+
+func (s *stall) active() bool { return s.probesLeft > 0 }
+
+// timedOut reports whether a number of whole ticks adds up to the timeout.
+func (c *Config) timedOut(ticks int) bool { return time.Duration(ticks)*c.Ping >= c.Timeout }
+
+// watchDisk runs on every tick. It detects a stall, reports it to the primary, and probes the disk until it recovers.
+func (p *Replica) watchDisk(env *sim.Env) {
+	s := &p.stall
+	if p.role == Backup && p.durable < p.log.last() {
+		if p.cfg.timedOut(s.ticks) {
+			s.probesLeft = probes
+		}
+		s.ticks++
+	}
+	if !s.active() {
+		return
+	}
+	if p.role == Backup && p.view.has(p.id) {
+		p.confirm(env)
+	}
+	if s.probing {
+		s.probeTicks++
+		return
+	}
+	s.probing = true
+	s.probeTicks = 0
+	env.Persist(probeKey, true)
+	env.Send(p.id, probed{})
+}
+
+func (p *Replica) onProbed() {
+	s := &p.stall
+	s.probing = false
+	if p.cfg.timedOut(s.probeTicks) {
+		s.probesLeft = probes
+	} else if s.active() {
+		s.probesLeft--
+	}
+}
+
+// sitsOut reports whether the replica ignores the entries and snapshots of a view, which would only add to the backlog
+// of its disk. A member of the view takes them even so, since a write or a view change may be waiting for it.
+func (p *Replica) sitsOut(v View) bool { return p.stall.active() && !v.has(p.id) }
