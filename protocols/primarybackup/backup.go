@@ -16,6 +16,7 @@ func (p *Replica) accepts(env *sim.Env, from sim.NodeID, v View) bool {
 	if s := (source{from, v.Number}); s != p.source {
 		p.source, p.matched, p.restart = s, 0, false
 		p.reordering.early = nil
+		p.echo = 0
 	}
 	return true
 }
@@ -36,6 +37,7 @@ func (p *Replica) onAppend(env *sim.Env, from sim.NodeID, m Append) {
 	if !p.accepts(env, from, m.View) || p.sitsOut(m.View) {
 		return
 	}
+	p.echo = max(p.echo, m.beat)
 	p.reordering.learn(env, m, p.cfg.Ping)
 	want, ok := p.fits(m)
 	switch {
@@ -149,7 +151,7 @@ func (p *Replica) confirm(env *sim.Env) {
 	if p.cfg.Bug == AckBeforeDurable {
 		match = p.matched
 	}
-	env.Send(p.source.node, Appended{Number: p.source.number, Match: match, stalled: p.stall.active()})
+	env.Send(p.source.node, Appended{Number: p.source.number, Match: match, stalled: p.stall.active(), echo: p.echo})
 }
 
 // onSeal promises not to take part in any view before the given number.

@@ -50,7 +50,7 @@ type Config struct {
 	Drift       PPM           // for leases: the assumed maximum drift of any clock from true time
 	Reads       Reads         // default Replicated
 	Ping        time.Duration // how often servers ping the view service, and primaries their backups; default 50ms
-	Timeout     time.Duration // silence after which a server counts as failed; default 200ms
+	Timeout     time.Duration // silence, or a stall of a backup's disk, after which a server counts as failed; default 200ms
 	Compact     int           // applied entries after which a server replaces its log with a snapshot; 0 means never
 	Chunk       int           // bytes per snapshot chunk; default 16 KiB
 	Batch       int           // maximum entries per message; default 64

@@ -22,7 +22,7 @@ type Params struct {
 	DriftBound    int           `yaml:"drift-bound" jsonschema:"minimum=0,maximum=999999" jsonschema_description:"for leases: maximum drift of any clock from true time, in parts per million"`
 	Reads         string        `yaml:"reads" jsonschema:"enum=replicated,enum=local" jsonschema_description:"how a get is served: through the log (replicated), or from the primary's store (local), which is unsafe without a lease"`
 	Ping          time.Duration `yaml:"ping" jsonschema:"description=interval at which servers ping the view service and primaries ping their backups"`
-	Timeout       time.Duration `yaml:"timeout" jsonschema:"description=how long a server may be silent before it is considered failed"`
+	Timeout       time.Duration `yaml:"timeout" jsonschema:"description=how long a server may be silent or a backup's disk may stall before the server is considered failed"`
 	SnapshotEvery int           `yaml:"snapshot-every" jsonschema:"minimum=0,description=applied entries between snapshots; 0 means no snapshots"`
 	SnapshotChunk int           `yaml:"snapshot-chunk" jsonschema:"minimum=1,description=bytes per snapshot chunk"`
 	MaxBatch      int           `yaml:"max-batch" jsonschema:"minimum=1,description=maximum entries per message"`

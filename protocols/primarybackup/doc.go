@@ -24,7 +24,7 @@
 //
 // A [View] consists of a number, a primary, and the backups that have every acknowledged write. Node 0, the view
 // service, writes each view to disk before it takes effect. It creates a new view when the primary asks to drop
-// unresponsive backups or add ones that have caught up, and when the primary goes silent, restarts or gives up.
+// failed backups or add ones that have caught up, and when the primary goes silent, restarts or gives up.
 //
 // To replace a primary, the view service asks the view's servers to seal it. Each durably promises to take part in no
 // view before the new number, and reports where its log ends. The view service waits until the respondents must include
@@ -52,9 +52,20 @@
 // switchover sends what is held back at once, and so does a server that prepares to lead a new view. The other modes
 // ignore the lag.
 //
+// # Slow backups
+//
+// The primary drops a backup that is silent for Timeout, or that confirms nothing because its disk has finished no write
+// for Timeout. The backup reports such a stall itself, so an idle primary, a lag, a lost entry and a long transfer cause
+// no drop. Neither does a backlog, as long as the backup makes progress.
+//
+// A dropped server is a spare. One with a stalled disk takes no entries until four test writes in a row have each
+// finished within Timeout. A spare becomes a backup again once it has caught up and, unless replication is asynchronous,
+// its round trip is within Timeout. These times are measured in whole Pings. A disk or a link that stays slow therefore
+// interrupts the service once. A primary is not replaced for a stall of its own disk.
+//
 // # Strict mode
 //
-// By default a primary drops unresponsive backups and continues, alone if need be. With Config.Strict it refuses writes
+// By default a primary drops failed backups and continues, alone if need be. With Config.Strict it refuses writes
 // while its view has fewer than Acks backups, and pending writes wait. Replicated reads are refused too, since they go
 // through the log. Local reads continue.
 //

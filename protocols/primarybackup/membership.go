@@ -2,6 +2,7 @@ package primarybackup
 
 import (
 	"slices"
+	"time"
 
 	"lightcone/sim"
 )
@@ -28,7 +29,9 @@ func (p *Replica) wanted(env *sim.Env) []sim.NodeID {
 		}
 	}
 	for id := sim.NodeID(p.cfg.first()); int(id) < p.cfg.Servers; id++ {
-		if q := &p.peers[id]; !p.view.has(id) && p.healthy(env, id) && q.current && q.match >= q.mark {
+		q := &p.peers[id]
+		caughtUp := q.current && q.match >= q.mark
+		if !p.view.has(id) && p.healthy(env, id) && caughtUp && !p.wouldDelayWrites(q) {
 			want = append(want, id)
 		}
 	}
@@ -56,6 +59,13 @@ func (p *Replica) answers(env *sim.Env, id sim.NodeID) bool {
 // healthy reports whether a server responds and can write. A server with a stalled disk still answers heartbeats.
 func (p *Replica) healthy(env *sim.Env, id sim.NodeID) bool {
 	return p.answers(env, id) && !p.peers[id].stalled
+}
+
+// wouldDelayWrites reports whether writes would wait for a spare for longer than the timeout. A server behind a slow
+// link responds without a pause and reaches any mark, but each of its responses is late.
+func (p *Replica) wouldDelayWrites(q *peer) bool {
+	roundTrip := time.Duration(q.beat-q.echo-1) * p.cfg.Ping // rounded down to whole ticks
+	return p.cfg.Replication != Async && roundTrip > p.cfg.Timeout
 }
 
 // propose asks the view service for the wanted backups, which have every acknowledged write. With naive failover, the

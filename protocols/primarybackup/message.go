@@ -55,6 +55,7 @@ type (
 		Commit  uint64
 
 		original bool // the entry was sent as soon as it could be, and so for the first time
+		beat     int  // the receiver's peer.beat when the message was sent; 0 in a streamed entry
 	}
 	// Appended confirms that the log agrees with the primary's, and is durable, up to Match.
 	Appended struct {
@@ -62,6 +63,7 @@ type (
 		Match  uint64
 
 		stalled bool // the sender's disk has stalled, and has not passed its probes since
+		echo    int  // the highest beat that the sender has received in this view
 	}
 	// Missing says that the log lacks the entry that precedes an Append. It asks for entries from Want on; 0 asks for a
 	// snapshot.

@@ -21,6 +21,8 @@ type peer struct {
 
 	current bool   // since it last fell behind or went silent, the peer has been sent the whole log
 	mark    uint64 // commit as of the last tick on which the peer was not current; a spare that reaches it has caught up
+	beat    int    // ticks that the peer has spent as a spare
+	echo    int    // the highest beat that the peer has replied to; it trails beat by a round trip
 }
 
 // prepare makes this replica the primary-elect (Candidate) of view v, starting from its current log.
@@ -142,6 +144,9 @@ func (p *Replica) tend(env *sim.Env) {
 			q.sure, q.next = false, p.shipped()+1
 		}
 		q.moved = false
+		if !p.view.has(to) {
+			q.beat++
+		}
 		p.send(env, to)
 	}
 	if p.role == Primary {
@@ -169,7 +174,7 @@ func (p *Replica) send(env *sim.Env, to sim.NodeID) {
 func (p *Replica) sendEntries(env *sim.Env, to sim.NodeID, first uint64, n int) uint64 {
 	available := max(0, int(p.shipped()+1)-int(first))
 	entries := p.log.part(first, min(n, available))
-	env.Send(to, Append{View: p.view, Prev: p.log.position(first - 1), Entries: entries, Commit: p.commit})
+	env.Send(to, Append{View: p.view, Prev: p.log.position(first - 1), Entries: entries, Commit: p.commit, beat: p.peers[to].beat})
 	return uint64(len(entries))
 }
 
@@ -194,6 +199,7 @@ func (p *Replica) onAppended(env *sim.Env, from sim.NodeID, m Appended) {
 		return
 	}
 	q.stalled = m.stalled
+	q.echo = max(q.echo, m.echo)
 	match := min(m.Match, p.log.last())
 	q.sure, q.beyond, q.snapshotTransfer = true, false, snapshotTransfer{}
 	q.next = max(q.next, match+1)

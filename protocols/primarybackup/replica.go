@@ -59,6 +59,7 @@ type Replica struct {
 
 	source  source    // the server whose log this replica follows
 	matched uint64    // the log matches the source's up to here
+	echo    int       // the highest beat received from the source
 	partial partial   // the snapshot being received
 	restart bool      // the snapshot conflicts with the source's log, so a new one is needed
 	silence sim.Timer // with naive failover: the timer for self-promotion

@@ -21,7 +21,7 @@ type Config struct {
 	CheckQuorum bool          // a leader without a majority steps down (§6.2), and voters that hear from a leader reject candidates (§4.2.3)
 
 	MaxBatch           int  // maximum entries per AppendEntries; default 64; 1 disables batching
-	Window             int  // maximum non-empty AppendEntries, or snapshot chunks, in flight per follower; default 16; 1 disables pipelining (§10.2.2)
+	Window             int  // maximum non-empty AppendEntries, or snapshot chunks, in flight per follower, and the leader's log writes in flight; default 16; 1 disables pipelining (§10.2.2)
 	NoEntryAtTermStart bool // omit a new leader's empty entry (§6.4), which would mask §3.6.2; reads then wait for the term's first command
 
 	Reads         ReadMode      // how a Get is served (§6.4)

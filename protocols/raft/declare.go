@@ -18,7 +18,7 @@ type Params struct {
 	PreVote            bool          `yaml:"pre-vote" jsonschema:"description=check that an election could be won before starting it (section 9.6)"`
 	CheckQuorum        bool          `yaml:"check-quorum" jsonschema_description:"make a leader step down when it loses its majority, and make voters reject candidates while they hear from a leader (sections 6.2 and 4.2.3)"`
 	MaxBatch           int           `yaml:"max-batch" jsonschema:"minimum=1,description=maximum entries per AppendEntries"`
-	Window             int           `yaml:"window" jsonschema:"minimum=1,description=maximum non-empty AppendEntries or snapshot chunks in flight per follower; 1 disables pipelining"`
+	Window             int           `yaml:"window" jsonschema:"minimum=1,description=maximum non-empty AppendEntries or snapshot chunks in flight per follower and log writes in flight at the leader; 1 disables pipelining"`
 	NoEntryAtTermStart bool          `yaml:"no-entry-at-term-start" jsonschema:"description=skip the empty entry that a new leader normally appends"`
 	Reads              string        `yaml:"reads" jsonschema:"enum=log,enum=read-index,enum=lease,enum=local,description=how a get is served; local is unsafe"`
 	FollowerReads      bool          `yaml:"follower-reads" jsonschema:"description=followers serve gets at a read index obtained from the leader"`
