@@ -219,7 +219,6 @@ func (p *Process) members() *members { return &p.configs[len(p.configs)-1] }
 func (p *Process) follow(env *sim.Env, term Term, leader sim.NodeID) {
 	if p.role == Leader {
 		p.stepDown(env)
-		p.writeBatch(env) // this handler may go on to replace the log
 	}
 	if term > p.term {
 		vote := sim.Nobody
@@ -233,6 +232,7 @@ func (p *Process) follow(env *sim.Env, term Term, leader sim.NodeID) {
 		p.role, p.leader = Follower, leader
 		p.version++
 	}
+	p.writeBatch(env) // a former leader may have a batch, and this handler may go on to replace the log
 }
 
 // setTerm starts a new term with the given vote.
