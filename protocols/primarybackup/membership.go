@@ -2,11 +2,12 @@ package primarybackup
 
 import (
 	"slices"
+	"time"
 
 	"lightcone/sim"
 )
 
-// chooseBackups determines which backups the view should have: current ones that respond, and other servers that have
+// chooseBackups determines which backups the view should have: current ones that are healthy, and other servers that have
 // caught up. A proposal that the view service may have received stays in place until it replies.
 func (p *Replica) chooseBackups(env *sim.Env) {
 	if p.proposed {
@@ -19,16 +20,18 @@ func (p *Replica) chooseBackups(env *sim.Env) {
 	}
 }
 
-// wanted returns the backups that respond and are not behind, current members first.
+// wanted returns the backups that are healthy and are not behind, current members first.
 func (p *Replica) wanted(env *sim.Env) []sim.NodeID {
 	want := []sim.NodeID{}
 	for _, id := range p.view.Backups {
-		if p.answers(env, id) {
+		if p.healthy(env, id) {
 			want = append(want, id)
 		}
 	}
 	for id := sim.NodeID(p.cfg.first()); int(id) < p.cfg.Servers; id++ {
-		if q := &p.peers[id]; !p.view.has(id) && p.answers(env, id) && q.current && q.match >= q.mark {
+		q := &p.peers[id]
+		caughtUp := q.current && q.match >= q.mark
+		if !p.view.has(id) && p.healthy(env, id) && caughtUp && !p.wouldDelayWrites(q) {
 			want = append(want, id)
 		}
 	}
@@ -40,7 +43,7 @@ func (p *Replica) wanted(env *sim.Env) []sim.NodeID {
 func (p *Replica) moveMarks(env *sim.Env) {
 	for id := range p.peers {
 		q := &p.peers[id]
-		if !p.answers(env, sim.NodeID(id)) {
+		if !p.healthy(env, sim.NodeID(id)) {
 			q.current = false
 		}
 		if !q.current {
@@ -51,6 +54,18 @@ func (p *Replica) moveMarks(env *sim.Env) {
 
 func (p *Replica) answers(env *sim.Env, id sim.NodeID) bool {
 	return env.Now().Sub(p.peers[id].heard) <= p.cfg.Timeout
+}
+
+// healthy reports whether a server responds and can write. A server with a stalled disk still answers heartbeats.
+func (p *Replica) healthy(env *sim.Env, id sim.NodeID) bool {
+	return p.answers(env, id) && !p.peers[id].stalled
+}
+
+// wouldDelayWrites reports whether writes would wait for a spare for longer than the timeout. A server behind a slow
+// link responds without a pause and reaches any mark, but each of its responses is late.
+func (p *Replica) wouldDelayWrites(q *peer) bool {
+	roundTrip := time.Duration(q.beat-q.echo-1) * p.cfg.Ping // rounded down to whole ticks
+	return p.cfg.Replication != Async && roundTrip > p.cfg.Timeout
 }
 
 // propose asks the view service for the wanted backups, which have every acknowledged write. With naive failover, the
