@@ -13,7 +13,7 @@ import (
 )
 
 // recordRevision changes when a release corrects a metric or a verdict. Records of 0.1.0 and 0.2.0 have none.
-const recordRevision = 6
+const recordRevision = 7
 
 // record is the part of a run's outcome that a sweep stores.
 type record struct {
