@@ -55,11 +55,15 @@ type (
 		Commit  uint64
 
 		original bool // the entry was sent as soon as it could be, and so for the first time
+		beat     int  // the receiver's peer.beat when the message was sent; 0 in a streamed entry
 	}
 	// Appended confirms that the log agrees with the primary's, and is durable, up to Match.
 	Appended struct {
 		Number Number
 		Match  uint64
+
+		stalled bool // the sender's disk has stalled, and has not passed its probes since
+		echo    int  // the highest beat that the sender has received in this view
 	}
 	// Missing says that the log lacks the entry that precedes an Append. It asks for entries from Want on; 0 asks for a
 	// snapshot.
@@ -112,6 +116,7 @@ type (
 	logged      struct{ at Position }
 	snapshotted struct{ at Position }
 	decided     struct{ number Number }
+	probed      struct{}
 )
 
 func (Ping) primarybackup()        {}
@@ -130,6 +135,7 @@ func (Chunked) primarybackup()     {}
 func (logged) primarybackup()      {}
 func (snapshotted) primarybackup() {}
 func (decided) primarybackup()     {}
+func (probed) primarybackup()      {}
 
 // entryOverhead is the size of an entry on the wire without its key and values, in bytes.
 const entryOverhead = 64

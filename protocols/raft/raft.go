@@ -232,6 +232,7 @@ func (p *Process) follow(env *sim.Env, term Term, leader sim.NodeID) {
 		p.role, p.leader = Follower, leader
 		p.version++
 	}
+	p.writeBatch(env) // a former leader may have a batch, and this handler may go on to replace the log
 }
 
 // setTerm starts a new term with the given vote.
