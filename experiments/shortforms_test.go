@@ -17,8 +17,8 @@ import (
 
 const (
 	shortRaft  = "protocol: raft\nnodes: 3\nduration: 3s\n"
-	shortKeys  = "start: 1s, timeout: 250ms, deadline: 1s, tokens: true, sticky: true, retry: {policy: fixed, base: 20ms}"
-	longClient = "sticky: true, workload: {loop: open, rate: 10/s}"
+	shortKeys  = "start: 1s, timeout: 250ms, deadline: 1s, tokens: true, preregister: true, sticky: true, spread: true, retry: {policy: fixed, base: 20ms}"
+	longClient = "sticky: true, spread: true, workload: {loop: open, rate: 10/s}"
 )
 
 // shortForms pairs scenarios with what the manual says that they stand for.
@@ -49,7 +49,7 @@ var shortForms = []struct{ name, short, long string }{
 	{"drift in percent", shortRaft + "clocks: {drift: -1%..1%}", shortRaft + `clocks: {drift: "uniform(-10000ppm, 10000ppm)"}`},
 	{"drift in ms/s", shortRaft + "clocks: {drift: [2ms/s, -2ms/s, 0.1%]}", shortRaft + "clocks: {drift: [2000ppm, -2000ppm, 1000ppm]}"},
 	{"clients", shortRaft + "clients: 2",
-		shortRaft + "clients: {count: 2, start: 1s, timeout: 250ms, deadline: 1s, tokens: true, retry: {policy: fixed, base: 20ms}, " + longClient + "}"},
+		shortRaft + "clients: {count: 2, start: 1s, timeout: 250ms, deadline: 1s, tokens: true, preregister: true, retry: {policy: fixed, base: 20ms}, " + longClient + "}"},
 	{"rate and reads", shortRaft + "clients: {count: 2, rate: 100/s, reads: 90%}",
 		shortRaft + "clients: {count: 2, " + shortKeys + ", workload: {loop: open, rate: 50/s, mix: {get: 90, put: 10}}}"},
 	{"rate with a timeout", shortRaft + "clients: {rate: 30/s, timeout: 250ms}", shortRaft + "clients: 3"},
@@ -63,7 +63,7 @@ var shortForms = []struct{ name, short, long string }{
 	{"slow network", "{protocol: raft, nodes: 3, duration: 12s, network: wan, timers: auto, params: {heartbeat: 60ms}, clients: 2}",
 		`{protocol: raft, nodes: 3, duration: 12s, network: {latency: "uniform(50ms, 100ms)", fifo: true}, ` +
 			"params: {heartbeat: 60ms, election-min: 750ms, election-max: 1500ms}, " +
-			"clients: {count: 2, start: 5s, timeout: 1250ms, deadline: 5s, tokens: true, retry: {policy: fixed, base: 100ms}, " + longClient + "}}"},
+			"clients: {count: 2, start: 5s, timeout: 1250ms, deadline: 5s, tokens: true, preregister: true, retry: {policy: fixed, base: 100ms}, " + longClient + "}}"},
 }
 
 const shortQuorum = "protocol: quorum\nnodes: 3\nduration: 3s\nclients: 2\n"
@@ -117,7 +117,7 @@ func TestOverridesTakeShortFormsAndReachTheirExpansions(t *testing.T) {
 		{shortRaft + "network: lan", []string{"network.loss=5%"}, shortRaft + "network: {latency: 0.5ms..1.5ms, fifo: true, loss: 0.05}"},
 		{shortRaft + "faults: [{crash: 1}]", []string{"faults[0].at=2s", "faults[0].node=2"}, shortRaft + "faults: [{crash: 2, at: 2s}]"},
 		{shortRaft + "clients: 2", []string{"clients.timeout=3ms"},
-			shortRaft + "clients: {count: 2, start: 1s, timeout: 3ms, deadline: 1s, tokens: true, retry: {policy: fixed, base: 20ms}, " + longClient + "}"},
+			shortRaft + "clients: {count: 2, start: 1s, timeout: 3ms, deadline: 1s, tokens: true, preregister: true, retry: {policy: fixed, base: 20ms}, " + longClient + "}"},
 	} {
 		want := digestOfText(t, c.same)
 		require.Equal(t, want, digestOfText(t, c.text, c.sets...), c.sets)

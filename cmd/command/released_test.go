@@ -50,9 +50,7 @@ func TestReleasedFilesOpen(t *testing.T) {
 
 			code, out, errs = lightcone(t, "sweep", "half.yaml", "--out", "half")
 			require.Zero(t, code, "%s%s", out, errs)
-			if filepath.Base(dir) != "0.8.0" { // no metric has been corrected since, so its journal is resumed
-				require.Contains(t, errs, "its runs are repeated")
-			}
+			require.Contains(t, errs, "its runs are repeated")
 			code, anew, _ := lightcone(t, "sweep", "half.yaml", "--out", "anew")
 			require.Zero(t, code)
 			require.Equal(t, strings.ReplaceAll(anew, "open: anew", "open: half"), out)

@@ -1,14 +1,17 @@
 package scenario
 
 import (
+	"slices"
 	"time"
 
+	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
 
 // withClients extends the servers' process constructor with the scenario's clients.
-func (s *Scenario) withClients(server func(sim.NodeID) sim.Process, edits *Edits) (func(sim.NodeID) sim.Process, error) {
+func (s *Scenario) withClients(servers *declare.Instance, edits *Edits) (func(sim.NodeID) sim.Process, error) {
+	server := servers.New
 	if s.Clients == nil || s.system != nil {
 		return server, nil
 	}
@@ -30,6 +33,9 @@ func (s *Scenario) withClients(server func(sim.NodeID) sim.Process, edits *Edits
 			configs[i].Workload = kv.Some{Of: configs[i].Workload, Numbers: edits.Operations[i]}
 		}
 	}
+	if s.Clients.Spread {
+		s.spread(configs, servers.Helpers)
+	}
 	configs[0].Script = s.Clients.script()
 	first := sim.NodeID(s.NodeCount())
 	return func(id sim.NodeID) sim.Process {
@@ -48,7 +54,41 @@ func (s *Scenario) client(i int) kv.ClientConfig {
 		Retry: c.Retry.Retrier(), Budget: c.Retry.Bucket(), Hedge: time.Duration(c.Hedge), Tokens: c.Tokens, Sticky: c.Sticky, Lanes: c.Lanes,
 		NoDuplicates: s.Network.Duplicate == nil, Repeat: c.Repeat, Propagate: c.Propagate,
 		Start: time.Duration(c.Start),
+
+		Preregister: c.Preregister,
 	}
+}
+
+// spread gives each client its first server. Clients with the same contacts take those in turn.
+func (s *Scenario) spread(configs []kv.ClientConfig, helpers []declare.Helper) {
+	type group struct {
+		first sim.NodeID // no two regions share a server
+		size  int        // tells a region's servers from all servers
+	}
+	turns := map[group]int{}
+	for i := range configs {
+		candidates := s.firstServers(configs[i].Contacts, helpers)
+		if len(candidates) == 0 { // the client can reach only helpers
+			continue
+		}
+		g := group{candidates[0], len(candidates)}
+		configs[i].First = new(candidates[turns[g]%len(candidates)])
+		turns[g]++
+	}
+}
+
+// firstServers returns the contacts of a client that are not helpers. Nil contacts mean all servers.
+func (s *Scenario) firstServers(contacts []sim.NodeID, helpers []declare.Helper) (servers []sim.NodeID) {
+	isHelper := map[sim.NodeID]bool{}
+	for _, h := range helpers {
+		isHelper[sim.NodeID(h.Node)] = true
+	}
+	for id := range sim.NodeID(s.NodeCount()) {
+		if !isHelper[id] && (contacts == nil || slices.Contains(contacts, id)) {
+			servers = append(servers, id)
+		}
+	}
+	return servers
 }
 
 // contacts returns the servers in a client's region if clients.near is set. It returns nil, which means all servers, if

@@ -46,6 +46,9 @@ func (p *Plan) watchCaveats(cfg *sim.Config, load *hardware.Watch) (sources []no
 	if s.Clients != nil && len(s.Clients.Script) > 0 { // only such a run prints what its reads returned
 		add(&notes.Siblings{})
 	}
+	if coordinators := p.watchCoordinators(); coordinators != nil {
+		add(coordinators)
+	}
 	if s.Clocks.Sync != nil {
 		add(notes.NewClockSync(s.Clocks.Sync.model(), cfg.Nodes))
 	}
@@ -76,6 +79,7 @@ func (p *Plan) disturbed() bool {
 func (o *Outcome) collectCaveats(sources []notes.Source, study *Analysis, end sim.View) {
 	run := notes.Run{End: end, Faults: o.Plan.Happened()}
 	o.caveats = append(o.caveats, o.damage(run)...)
+	o.caveats = append(o.caveats, o.sessionsInTail(end)...)
 	for _, source := range sources {
 		o.caveats = append(o.caveats, source.Caveats(run)...)
 	}

@@ -21,6 +21,7 @@ type Clients struct {
 	Repeat     bool              `yaml:"repeat" jsonschema_description:"retry a write even without a token, so that it may take effect more than once; by default, a write whose first attempt may have taken effect ends as unknown"`
 	Propagate  bool              `yaml:"propagate" jsonschema_description:"send the deadline with every attempt, so that a server can drop queued requests that the client has given up on"`
 	Sticky     bool              `yaml:"sticky" jsonschema_description:"keep using the server that responded last; default: a random server"`
+	Spread     bool              `yaml:"spread" jsonschema_description:"with 'sticky': the clients start at different servers, round robin, and not at a helper such as a view service; default: each starts at a random server"`
 	Workload   Workload          `yaml:"workload" jsonschema_description:"what each client requests, and when"`
 	Trace      string            `yaml:"trace" jsonschema_description:"a load curve or a request log, played in an open loop: a CSV file next to the scenario, or inline CSV. A load curve has the columns time and rps; each row gives the total rate of all clients until the next row. In a request log, each row is one request. The column time is required; operation (get, put, append, cas, delete, or an HTTP method), key, value and client are optional. Missing fields are sampled from workload.keys and workload.mix, and rows without a client are assigned round robin"`
 	Zero       *document.Moment  `yaml:"zero" jsonschema_description:"the timestamp in the 'trace' file that marks the start of the run, for files with dates or Unix times, such as 2026-01-05 10:00:00; default for a load curve: its first row"`
@@ -28,6 +29,8 @@ type Clients struct {
 	LoadFactor float64           `yaml:"load-factor" jsonschema:"exclusiveMinimum=0,maximum=1000000" jsonschema_description:"load curve: multiplies every rate; default: 1"`
 	Speedup    float64           `yaml:"speedup" jsonschema:"minimum=0.001,maximum=1000000" jsonschema_description:"load curve: divides every time and keeps the rates, so 24 plays a day in an hour; default: 1"`
 	Script     []Request         `yaml:"requests" jsonschema:"maxItems=1000" jsonschema_description:"single requests that the first client sends at given times to given servers, in addition to its workload"`
+
+	Preregister bool `yaml:"preregister" jsonschema_description:"with 'tokens': open sessions before operations need them, beginning halfway to 'start', so that latencies include no registration; default: an operation that finds no idle session opens one"`
 
 	To       string  `yaml:"to" jsonschema_description:"with services: the service that clients call; default: the first"`
 	Endpoint string  `yaml:"endpoint" jsonschema_description:"with services: the endpoint that clients call, if the service has endpoints"`

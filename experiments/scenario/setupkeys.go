@@ -47,6 +47,7 @@ var setupTopics = []struct {
 		present("clients.near", "using their own region's servers"),
 		omitted("clients.start clients.timeout clients.deadline clients.sticky clients.tokens clients.repeat clients.retry.*",
 			"the short form sets them in every starter, and a warning names a timeout that is too short"),
+		omitted("clients.spread clients.preregister", "the short form sets them, and a warning says if their absence decides a figure"),
 		omitted("clients.regions clients.propagate clients.workload.arrivals clients.workload.bursts.* clients.requests.* "+
 			"clients.zero clients.column clients.load-factor clients.speedup", "they refine a load that the line names"),
 		omitted("clients.to clients.endpoint clients.entries.* clients.cancel clients.surges.*", onlySystems),

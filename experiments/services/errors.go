@@ -88,6 +88,8 @@ func (c *composer) surroundings() {
 	c.refuse("availability.window", "no such key: queues carry state from one fault to the next")
 	c.refuse("clients.near", "no such key: the service's balancer chooses the instance")
 	c.refuse("clients.sticky", "no such key: the service's balancer chooses the instance")
+	c.refuse("clients.spread", "no such key: the service's balancer chooses the instance")
+	c.refuse("clients.preregister", "no such key: services have no sessions")
 	c.refuse("clients.lanes", "no such key: in a closed loop, clients.count limits the operations in flight")
 	c.refuse("clients.tokens", "no such key: set effects: once on a service to use tokens")
 	c.refuse("clients.repeat", "no such key: clients.retry also retries writes")

@@ -13,7 +13,14 @@ import (
 )
 
 // recordRevision changes when a release corrects a metric or a verdict. Records of 0.1.0 and 0.2.0 have none.
-const recordRevision = 6
+const recordRevision = 7
+
+// Short clients spread and preregister from steadyRevision on. A record does not name its version, so the last one before
+// that revision stands for all earlier ones.
+const (
+	steadyRevision      = 7
+	lastUnsteadyVersion = "0.8.0"
+)
 
 // record is the part of a run's outcome that a sweep stores.
 type record struct {

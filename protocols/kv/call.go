@@ -15,6 +15,7 @@ type lane struct {
 	number  int
 	session uint64 // 0 if not yet registered or expired
 	serial  uint64 // serial number of the session's last operation
+	spare   bool   // the session was opened in advance, and not by an operation
 
 	busy bool
 	task task
@@ -24,11 +25,12 @@ type lane struct {
 // call is a request and all its attempts. The request is either a client operation or the session registration that
 // precedes it.
 type call struct {
-	second bool // a repeated registration, because the first one returned a session number already in use
+	clash uint64 // in a repeated registration: the session number that the last one returned, which was already in use
 
 	request Request
 	waiting bool          // between two attempts
 	target  sim.NodeID    // server of the latest attempt
+	sentAt  sim.Local     // when the latest attempt was sent; set only for a registration
 	attempt int           // from 1
 	wait    time.Duration // backoff before this attempt; 0 for the first
 	hops    int           // redirects followed in this attempt
@@ -50,6 +52,13 @@ func (l *lane) stop(env *sim.Env) {
 // freeLane returns an idle slot (lane) for a new operation, adding one if needed. It returns nil if the client is at
 // its concurrency limit.
 func (c *Client) freeLane() *lane {
+	if c.cfg.Preregister {
+		for i := range c.lanes {
+			if l := &c.lanes[i]; !l.busy && l.session != 0 {
+				return l
+			}
+		}
+	}
 	for i := range c.lanes {
 		if !c.lanes[i].busy {
 			return &c.lanes[i]
@@ -111,6 +120,9 @@ func (c *Client) send(env *sim.Env, l *lane, to sim.NodeID) {
 	}
 	k := &l.call
 	k.waiting, k.target = false, to
+	if k.request.Register {
+		k.sentAt = env.Now()
+	}
 	if c.cfg.Propagate {
 		k.request.Within = within
 	}
@@ -184,13 +196,26 @@ func (c *Client) onReply(env *sim.Env, from sim.NodeID, m Reply) {
 		c.onRefusal(env, from, l, sim.Nobody)
 	case Expired:
 		l.call.refused++
-		l.session = 0
-		c.Counts.Expired++
-		c.giveUp(env, l)
+		c.onExpired(env, l)
 	}
 }
 
-// onOK finishes the operation or, after a registration, sends the operation in the new session.
+// onExpired ends an operation whose session the store does not know. If a spare session was lost before its first use,
+// the operation starts again in a new one. That is safe only if no attempt can have taken effect.
+func (c *Client) onExpired(env *sim.Env, l *lane) {
+	wasUnused := l.spare && l.serial == 1
+	l.session = 0
+	l.spare = false
+	if wasUnused && c.cfg.NoDuplicates && l.call.refused == l.call.sent {
+		l.stop(env)
+		c.begin(env, l, l.task)
+		return
+	}
+	c.Counts.Expired++
+	c.giveUp(env, l)
+}
+
+// onOK finishes an operation or a registration.
 func (c *Client) onOK(env *sim.Env, from sim.NodeID, l *lane, m Reply) {
 	if m.Relayed {
 		c.relayed = true
@@ -204,18 +229,42 @@ func (c *Client) onOK(env *sim.Env, from sim.NodeID, l *lane, m Reply) {
 		c.finish(env, l, check.OK, m.Result)
 		return
 	}
+	c.onRegistered(env, l, m.Session)
+}
+
+// onRegistered gives a lane its session, and sends the operation that has waited for it, if any.
+func (c *Client) onRegistered(env *sim.Env, l *lane, session uint64) {
 	l.stop(env)
-	taken := m.Session != 0 && slices.ContainsFunc(c.lanes, func(other lane) bool { return other.session == m.Session })
-	if taken && !l.call.second {
-		// A failover lost another lane's registration, and the store has assigned the same session number to this lane.
-		// The other lane keeps the number, and this lane registers again.
+	if c.mustRegisterAgain(l, session) {
 		c.Counts.Registrations++
-		l.call = call{request: Request{ID: c.number(), Register: true}, attempt: 1, second: true}
-	} else {
-		l.session, l.serial = m.Session, 0
-		c.address(l)
+		l.call = call{request: Request{ID: c.number(), Register: true}, attempt: 1, clash: session}
+		c.send(env, l, c.firstServer(env, l))
+		return
 	}
-	c.send(env, l, c.firstServer(env, l))
+	roundTrip := env.Now().Sub(l.call.sentAt)
+	l.session = session
+	l.serial = 0
+	l.spare = l.task.sessionOnly
+	if l.task.sessionOnly {
+		c.finish(env, l, check.OK, Result{})
+	} else {
+		c.address(l)
+		c.send(env, l, c.firstServer(env, l))
+	}
+	if c.cfg.Preregister && c.planned == 0 && session != 0 { // a store that opens no session needs no reserve
+		c.planSessions(env, roundTrip)
+	}
+}
+
+// mustRegisterAgain reports whether another lane holds the session number that l has received. That happens if a failover
+// has lost the other lane's registration. The other lane keeps the number.
+func (c *Client) mustRegisterAgain(l *lane, session uint64) bool {
+	taken := session != 0 && slices.ContainsFunc(c.lanes, func(other lane) bool { return other.session == session })
+	if c.cfg.Preregister {
+		// Several registrations in a row may have been lost. A store that repeats itself has no other number to give.
+		return taken && session != l.call.clash
+	}
+	return taken && l.call.clash == 0
 }
 
 // onRefusal follows a redirect to the leader, or backs off before the next attempt. It ignores replies from any server

@@ -61,6 +61,11 @@ type ClientConfig struct {
 
 	// Start is when the workload begins, on the client's clock. It does not delay the Script, and must be 0 for a Timetable.
 	Start time.Duration
+	// First is the server that a Sticky client tries first. If it is nil, the client picks one at random.
+	First *sim.NodeID
+	// Preregister makes a client with Tokens open its sessions before operations need them, so that a latency does not include
+	// a registration. The client begins halfway to Start, and opens more sessions whenever few are idle.
+	Preregister bool
 	// Script lists operations to issue at fixed times and to given servers, in addition to the workload.
 	Script []Scripted
 	// Propagate enables deadline propagation: each attempt tells the server how long the client will wait
@@ -86,6 +91,9 @@ func (c ClientConfig) Validate() error {
 		if id < 0 || int(id) >= c.Servers {
 			bad("Contacts[%d] is %v, want one of the %d servers", i, id, c.Servers)
 		}
+	}
+	if c.First != nil && (*c.First < 0 || int(*c.First) >= c.Servers) {
+		bad("First is %v, want one of the %d servers", *c.First, c.Servers)
 	}
 	for i, s := range c.Script {
 		if s.To < 0 || int(s.To) >= c.Servers {
@@ -143,6 +151,7 @@ type Client struct {
 	thinking  bool       // next is waiting for its timer, not for a response
 	due       sim.Local  // when next is due
 	lanes     []lane     // as many as the peak number of operations in flight
+	planned   int        // for Preregister: the least number of sessions to keep open; 0 if no reserve is kept
 	queue     []task     // operations waiting for a lane
 	tokens    int64      // level of the Budget, in billionths of a token
 	preferred sim.NodeID // for Sticky: the server that responded last, or Nobody
@@ -159,6 +168,8 @@ type task struct {
 	id    uint64
 	op    Op
 	asked sim.Local
+
+	sessionOnly bool // the task has no operation, and ends when its lane has a session
 
 	directed bool       // the operation is scripted
 	to       sim.NodeID // if so, the server for its first attempt
@@ -185,9 +196,13 @@ func (c *Client) Init(env *sim.Env) {
 	}
 	c.tokens = c.cfg.Budget.Full()
 	c.seen = map[string]string{}
+	if c.cfg.First != nil {
+		c.preferred = *c.cfg.First
+	}
 	c.draw()
 	c.think(env)
 	c.scheduleScript(env)
+	c.scheduleFirstSession(env)
 }
 
 // Position returns the number of the workload's operations that the client has issued, or has skipped because they were
@@ -222,6 +237,8 @@ func (c *Client) Timeout(env *sim.Env, tag any) {
 		c.onAttemptOver(env, &c.lanes[a.lane()])
 	case hedgeDue:
 		c.onHedgeDue(env, &c.lanes[a.lane()])
+	case firstSessionDue:
+		c.onFirstSessionDue(env)
 	}
 }
 
@@ -230,12 +247,13 @@ func (c *Client) Timeout(env *sim.Env, tag any) {
 type alarm uint32
 
 const (
-	arrival     = iota // the next operation is due
-	attemptOver        // the attempt has timed out, or the backoff is over
-	hedgeDue           // time to try a second server
+	arrival         = iota // the next operation is due
+	attemptOver            // the attempt has timed out, or the backoff is over
+	hedgeDue               // time to try a second server
+	firstSessionDue        // time to preregister
 )
 
-var alarmNames = [...]string{"next operation", "attempt", "hedge"}
+var alarmNames = [...]string{"next operation", "attempt", "hedge", "first session"}
 
 func newAlarm(reason, lane int) alarm { return alarm(lane<<2 | reason) }
 func (a alarm) reason() int           { return int(a & 3) }
@@ -298,6 +316,7 @@ func (c *Client) arrive(env *sim.Env) {
 	c.draw()
 	c.think(env)
 	c.start(env, t)
+	c.replenish(env)
 }
 
 // note records the start or the end of an operation.
@@ -348,11 +367,23 @@ func (c *Client) value(id uint64) string {
 	return string(strconv.AppendUint(append(b, '.'), id&(1<<32-1), 10))
 }
 
-// finish ends the lane's operation.
+// finish ends the lane's task.
 func (c *Client) finish(env *sim.Env, l *lane, outcome check.Outcome, result Result) {
 	l.stop(env)
 	t := l.task
 	l.busy, l.task, l.call = false, task{}, call{}
+	if !t.sessionOnly {
+		c.record(env, t, outcome, result)
+	}
+	if len(c.queue) > 0 {
+		t, c.queue = c.queue[0], c.queue[1:]
+		c.begin(env, l, t)
+	}
+	c.think(env)
+}
+
+// record notes and counts the outcome of an operation.
+func (c *Client) record(env *sim.Env, t task, outcome check.Outcome, result Result) {
 	c.note(env, Returned{t.id, outcome, result})
 	switch outcome {
 	case check.OK:
@@ -364,11 +395,6 @@ func (c *Client) finish(env *sim.Env, l *lane, outcome check.Outcome, result Res
 	case check.Unknown:
 		c.Counts.Unknown++
 	}
-	if len(c.queue) > 0 {
-		t, c.queue = c.queue[0], c.queue[1:]
-		c.begin(env, l, t)
-	}
-	c.think(env)
 }
 
 // learn records the key's current value, if the operation reveals it.

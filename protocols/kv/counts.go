@@ -93,7 +93,7 @@ func (c *Client) Badge() (role, text string) {
 	for i := range c.lanes {
 		l := &c.lanes[i]
 		switch {
-		case !l.busy:
+		case !l.busy || l.task.sessionOnly:
 			continue
 		case n > 1:
 			return "client", fmt.Sprintf("%d under way", n)

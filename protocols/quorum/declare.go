@@ -84,7 +84,7 @@ func (p Params) unshown(value func(string) float64) string {
 	if p.Read+p.Write > votes || value("stale reads") != 0 {
 		return ""
 	}
-	return "R + W <= N allows stale reads, but they need a replica that lags; try --network async"
+	return "R + W <= N allows stale reads, but no client read from a replica that lagged; try --network async or, with faults, --set clients.sticky=false"
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {

@@ -96,7 +96,7 @@ func (x *expander) duration() {
 }
 
 // clients expands "clients: N", or a mapping that starts from it, into clients that behave like those of a production
-// store. They send a steady load, stay with a server that responds, and retry until a deadline.
+// store. They send a steady load, spread over the servers, stay with one that responds, and retry until a deadline.
 func (x *expander) clients() {
 	v := x.shortClients()
 	if v == nil {
@@ -104,6 +104,7 @@ func (x *expander) clients() {
 		return
 	}
 	x.Used = true
+	x.HasShortClients = true
 	given := v.Clone()
 	count := x.clientCount()
 	written := x.writtenClients(given)
@@ -181,7 +182,7 @@ func (x *expander) defaultClients(given, written *document.Value) *document.Valu
 	p, _ := x.Protocol(x.root) // validation reports an unknown protocol
 
 	timeout, deadline := 250*time.Millisecond, time.Second
-	retries := "tokens: true,"
+	retries := "tokens: true, preregister: true,"
 	switch {
 	case !slices.Contains(p.Refuses, "tokens"):
 	case x.hasUnboundedDelays():
@@ -194,7 +195,7 @@ func (x *expander) defaultClients(given, written *document.Value) *document.Valu
 	default: // a repeated write may take effect twice, which breaks the store's promise
 		retries = ""
 	}
-	keys := fmt.Sprintf("{count: %s, start: %s, timeout: %s, deadline: %s, sticky: true, retry: {policy: fixed, base: %s}, %s workload: {loop: open, rate: 10/s}}",
+	keys := fmt.Sprintf("{count: %s, start: %s, timeout: %s, deadline: %s, sticky: true, spread: true, retry: {policy: fixed, base: %s}, %s workload: {loop: open, rate: 10/s}}",
 		usualCount,
 		amount.Short(x.clientsStart()),
 		amount.Short(x.scaled(timeout)),

@@ -59,6 +59,8 @@ type Expansion struct {
 	Used bool
 	// Opened lists the sections whose short forms an override has changed, which can then only be written in full.
 	Opened []string
+	// HasShortClients is set if the clients have the defaults of "clients: N".
+	HasShortClients bool
 	// ShortClients is the mapping that short clients and the overrides inside them can be written as, or nil.
 	ShortClients *document.Value
 	// Derived has a sentence for each value that the user did not write, and that depends on other keys.

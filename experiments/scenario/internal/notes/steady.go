@@ -1,0 +1,118 @@
+package notes
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"lightcone/internal/caveats"
+	"lightcone/internal/stats"
+	"lightcone/protocols/kv"
+	"lightcone/sim"
+	"lightcone/sim/brief"
+	"lightcone/sim/check"
+)
+
+// enoughOperations is the least number of operations for a warning on how the clients behave.
+const enoughOperations = 20
+
+// Coordinators watches which servers of a store without a leader respond to the clients. It is a sim.Observer and a Source.
+type Coordinators struct {
+	From sim.Time // the end of the warm-up
+	Fix  string   // the setting that makes the clients use several servers
+
+	responses int
+	last      sim.NodeID // the server that responded last
+	several   bool
+}
+
+// Wants selects sends.
+func (c *Coordinators) Wants(k sim.Kind) bool { return k == sim.Send }
+
+// Observe records the sender of a successful response.
+func (c *Coordinators) Observe(e *sim.Event) {
+	reply, ok := e.Value.(kv.Reply)
+	if !ok || reply.Status != kv.OK || e.Time < c.From {
+		return
+	}
+	if c.responses > 0 && e.From != c.last {
+		c.several = true
+	}
+	c.last = e.From
+	c.responses++
+}
+
+// Caveats warns if one server sent all the responses.
+func (c *Coordinators) Caveats(Run) []caveats.Note {
+	if c.several || c.responses < enoughOperations {
+		return nil
+	}
+	return []caveats.Note{caveats.New(caveats.Setup, "one server coordinated every operation").
+		More(", so the figures show only its clock, its data and its place; set " + c.Fix)}
+}
+
+// SessionsInTail warns if registrations inside operations have raised the 99th percentile of the latency. The clients must
+// send tokens and must not preregister. lanes is their limit on operations in flight, or 0.
+func (c Clients) SessionsInTail(lanes int) []caveats.Note {
+	const notable = 1.2 // the ratio of the two percentiles
+	var steady, opening []time.Duration
+	for i, opens := range c.opensSession(lanes) {
+		switch op := &c.History[i]; {
+		case op.Outcome != check.OK || op.Invoke < c.From:
+		case opens:
+			opening = append(opening, c.Waits[i].Length())
+		default:
+			steady = append(steady, c.Waits[i].Length())
+		}
+	}
+	if len(opening) == 0 || len(steady) < enoughOperations {
+		return nil
+	}
+	slices.Sort(steady)
+	measured := slices.Concat(steady, opening)
+	// A registration takes about as long as an operation. The rest of a long wait has another cause, such as an outage.
+	registration := stats.Quantile(steady, 0.5)
+	corrected := steady
+	for _, latency := range opening {
+		corrected = append(corrected, latency-registration)
+	}
+	slices.Sort(measured)
+	slices.Sort(corrected)
+	with := stats.Quantile(measured, 0.99)
+	without := stats.Quantile(corrected, 0.99)
+	if float64(with) <= notable*float64(without) {
+		return nil
+	}
+	return []caveats.Note{caveats.New(caveats.Setup, "the 99th percentile includes opening sessions").
+		Detail(", without which it is about %v", brief.Time(without)).
+		More("; set clients.preregister=true and clients.start, or a longer warm-up")}
+}
+
+// opensSession reports for each operation whether it had to open a session. That is so if its client has never had as many
+// operations in flight.
+func (c Clients) opensSession(lanes int) []bool {
+	type client struct {
+		ends     []sim.Time // of the operations in flight, in order
+		sessions int
+	}
+	clients := map[int]*client{}
+	opens := make([]bool, len(c.Waits))
+	for i, w := range c.Waits {
+		op := &c.History[i]
+		k := clients[op.Client]
+		if k == nil {
+			k = &client{}
+			clients[op.Client] = k
+		}
+		for len(k.ends) > 0 && k.ends[0] <= op.Invoke {
+			k.ends = k.ends[1:]
+		}
+		place := sort.Search(len(k.ends), func(j int) bool { return k.ends[j] > w.Until })
+		k.ends = slices.Insert(k.ends, place, w.Until)
+		if len(k.ends) > k.sessions && (lanes == 0 || k.sessions < lanes) {
+			k.sessions++
+			opens[i] = true
+		}
+	}
+	return opens
+}
