@@ -241,6 +241,7 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 	r.measuring.reportLoad(o, r.Execution)
 	o.addReadsAndWrites()
 	if !r.Quick {
+		o.caveats = append(o.caveats, r.unusedModels(o, r.trail.World)...)
 		o.collectCaveats(r.caveats, r.analysis, end)
 		o.caveats = append(o.caveats, o.deadService(r.links, end)...)
 		o.withholdLostWrites()

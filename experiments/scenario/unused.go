@@ -1,0 +1,103 @@
+package scenario
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+
+	"lightcone/experiments/scenario/internal/skew"
+	"lightcone/internal/caveats"
+	"lightcone/protocols/kv"
+	"lightcone/sim"
+)
+
+// unusedModels returns a warning for each model that the scenario gives and the run never consulted. It uses only counters that
+// the engine keeps anyway.
+func (r *running) unusedModels(o *Outcome, w *sim.World) (list []caveats.Note) {
+	s := r.plan.Scenario
+	isPartial := o.Result.Err != nil || r.plan.window != nil // the rest of the run might have used the model
+	if s.system != nil || isPartial {
+		return nil
+	}
+	warn := func(why string, keys ...string) {
+		for _, key := range keys {
+			if s.gives(key) {
+				list = append(list, noEffect(key, why))
+			}
+		}
+	}
+	stats := &o.Result.Stats
+	if stats.Writes == 0 {
+		warn("no node wrote to its disk", "disk")
+	}
+	if stats.Sent == 0 {
+		warn("no node sent a message", "network.bandwidth", "network.loss", "network.bursts", "network.duplicate",
+			"network.reorder", "network.corrupt")
+	}
+	if s.Processor != nil && processorsIdle(w.View()) {
+		warn("nothing that the nodes did has a cost", "processor")
+	}
+	if s.gives("clients.hedge") && neverHedged(w.View(), s.NodeCount()) {
+		warn("no request was sent to a second server", "clients.hedge")
+	}
+	if !w.WallRead() && !r.studiesClocks(stats) {
+		list = append(list, s.unreadWallClocks()...)
+	}
+	return list
+}
+
+func noEffect(what, why string) caveats.Note {
+	return caveats.New(caveats.Setup, what+" had no effect").More(": " + why)
+}
+
+// gives reports whether the key at a dotted path has a value other than zero.
+func (s *Scenario) gives(key string) bool {
+	v := valueAt(reflect.ValueOf(s), key)
+	return v.IsValid() && !v.IsZero()
+}
+
+// processorsIdle reports whether no processor has worked or dropped a message.
+func processorsIdle(end sim.View) bool {
+	for id := range sim.NodeID(end.Nodes()) {
+		if usage, _ := end.Usage(id); usage.Busy > 0 || usage.Dropped > 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// neverHedged reports whether the clients are known to have sent no hedge.
+func neverHedged(end sim.View, servers int) bool {
+	for id := sim.NodeID(servers); int(id) < end.Nodes(); id++ {
+		if !end.Up(id) || end.Incarnation(id) > 0 { // a crash erases a client's counters
+			return false
+		}
+	}
+	counts := kv.CountsOf(end)
+	return counts.Asked > 0 && counts.Hedges == 0 && counts.Throttled == 0
+}
+
+// studiesClocks reports whether the clocks themselves may be the subject of the run, so that no process needs to read them.
+func (r *running) studiesClocks(stats *sim.Stats) bool {
+	s := r.plan.Scenario
+	named := cmp.Or(r.Sweep, s).NamedMetrics()
+	hasOnlyClocks := stats.Sent == 0
+	return skew.AnyNamed(named) || s.Clocks.SkewLimit > 0 || cmp.Or(r.Sweep, s).Study != "" || hasOnlyClocks
+}
+
+// unreadWallClocks returns the warnings for a run in which no process read its wall clock.
+func (s *Scenario) unreadWallClocks() (list []caveats.Note) {
+	const why = "no process read its wall clock"
+	if s.gives("clocks.offset") {
+		// The offset also shifts the monotonic clock. A run cannot show whether such readings from two nodes were compared.
+		list = append(list, caveats.New(caveats.Setup, why).
+			More(", so clocks.offset had no effect unless nodes compare their monotonic clocks"))
+	}
+	if len(s.Clocks.Steps) > 0 {
+		list = append(list, noEffect("clocks.steps", why))
+	}
+	if slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Kind == "wall-step" }) {
+		list = append(list, noEffect("the wall-step fault", why))
+	}
+	return list
+}
