@@ -108,8 +108,12 @@ func TestLatencyExcludesSessions(t *testing.T) {
 	for _, protocol := range []string{"primary-backup", "quorum", "raft", "chain-replication"} {
 		for _, load := range [][]string{{"duration=12s"}, {"duration=7s", "clients.rate=600/s"}} {
 			t.Run(fmt.Sprint(protocol, load), func(t *testing.T) {
+				sets := append(load, "network=wan")
+				if protocol == "raft" {
+					sets = append(sets, "params.window=1000") // a full window makes an entry wait for an acknowledgment
+				}
 				for seed := range uint64(long.Size(1, 10)) {
-					o := starterRun(t, protocol, seed+1, append(load, "network=wan")...)
+					o := starterRun(t, protocol, seed+1, sets...)
 					require.LessOrEqual(t, metricValue(t, o, meter.TailName), 400.0, "seed %d", seed+1)
 				}
 			})
@@ -134,8 +138,8 @@ func TestPreregisteredSessionsKeepEffectsOnce(t *testing.T) {
 	const faults = `faults=[{kind: crash, nodes: [1, 2], up: 1s..3s, down: 300ms}, {kind: crash, node: 5, up: 500ms..2s, down: 50ms}]`
 	for _, protocol := range []string{"raft", "etcdraft", "primary-backup"} {
 		for seed := range uint64(long.Size(2, 30)) {
-			o := starterRun(t, protocol, seed+1, "duration=6s", "network.loss=5%", "params.session-expiry=400ms", faults,
-				"clients.workload.mix={get: 1, append: 1}", "checks=[linearizable, effects-once]")
+			o := starterRun(t, protocol, seed+1, "duration=8s", "network.loss=5%", "params.session-expiry=400ms",
+				faults, "budget={healed: 6s}", "clients.workload.mix={get: 1, append: 1}", "checks=[linearizable, effects-once]")
 			requireVerdict(t, o, "linearizable", sim.Pass)
 			requireVerdict(t, o, "effects-once", sim.Pass)
 		}

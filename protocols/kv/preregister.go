@@ -36,7 +36,8 @@ func (c *Client) planSessions(env *sim.Env, roundTrip time.Duration) {
 	if !c.more || !c.next.Open {
 		return // a closed loop needs one session
 	}
-	overlap := c.overlap(roundTrip)
+	// The round trip is a single sample from an idle store, and operations under load take longer.
+	overlap := c.overlap(roundTrip * 3 / 2)
 	// The number of operations in flight is about Poisson, and rarely exceeds its mean by four standard deviations.
 	c.planned = overlap + 4*ceilSqrt(overlap) + 2
 	c.replenish(env)
