@@ -90,12 +90,13 @@ func exceptions() []exception {
 			isTraffic := a.figure == bytesFigure || a.figure == messagesFigure
 			return s.isRaft() && s.regions && a.rule == recoveryRule && isTraffic && a.below(1.5)
 		}},
-		{"a backup that keeps confirming stays in the view, however long its backlog", func(s setting, a anomaly) bool {
+		{"a backup that keeps confirming stays in the view, however late its confirmations are", func(s setting, a anomaly) bool {
 			if s.protocol != "primary-backup" || s.gray.target != onFollower {
 				return false
 			}
-			// Writes wait for the backlog at once, or from a crash on if the mode lets the backup lag.
-			keepsConfirming := s.gray.kind == slowProcessor && s.gray.step < primaryBackup().timeout(s)
+			// Writes wait for such a backup at once, or from a crash on if the mode lets the backup lag.
+			delaysMessages := s.gray.kind == slowProcessor || s.gray.kind == slowLink
+			keepsConfirming := delaysMessages && s.gray.step < primaryBackup().timeout(s)
 			return a.rule == followerRule && keepsConfirming || a.rule == debtRule && s.has("replication")
 		}},
 		{"each message of a large window waits for a sync of its own", func(s setting, a anomaly) bool {

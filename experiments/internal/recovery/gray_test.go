@@ -104,21 +104,22 @@ func (g grayFailure) breaks(a declare.Assumptions, usual time.Duration) bool {
 	return g.kind == slowProcessor || usual+g.step > a.MaxDelay
 }
 
-// members is an observer that finds the store's leader and a follower, just before faultStart. Faults then name them by
-// number, because a role can move to another server between two faults.
+// members is an observer that finds the store's leader and a follower at one time. Faults then name them by number,
+// because a role can move to another server between two faults.
 type members struct {
+	at      sim.Time
 	roles   map[sim.NodeID]string
 	servers int
 }
 
-func newMembers(servers int) *members {
-	return &members{roles: map[sim.NodeID]string{}, servers: servers}
+func newMembers(servers int, at time.Duration) *members {
+	return &members{at: sim.Time(at), roles: map[sim.NodeID]string{}, servers: servers}
 }
 
 func (m *members) Wants(k sim.Kind) bool { return k == sim.BadgeSet }
 
 func (m *members) Observe(e *sim.Event) {
-	if e.Time < sim.Time(faultStart) {
+	if e.Time < m.at {
 		m.roles[e.Node] = e.Role
 	}
 }

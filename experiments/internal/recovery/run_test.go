@@ -53,7 +53,7 @@ func simulate(t *testing.T, s keys, seed uint64, measured period) *run {
 		replicas: &replicas{at: sim.Time(measured.end), servers: sim.NodeID(read.NodeCount())},
 		terms:    &terms{},
 		etcd:     newEtcdTraffic(measured),
-		members:  newMembers(read.NodeCount()),
+		members:  newMembers(read.NodeCount(), faultStart),
 		backlog:  &backlog{at: sim.Time(measured.end), servers: sim.NodeID(read.NodeCount())},
 	}
 	plan.Config.Observers = append(plan.Config.Observers, r.traffic, r.etcd, r.members)

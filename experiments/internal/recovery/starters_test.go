@@ -132,20 +132,23 @@ func TestStarterWithoutALeaderSpreadsItsClients(t *testing.T) {
 }
 
 func TestStarterIsNoMoreAvailableThanItsClientsSee(t *testing.T) {
-	// The failure takes half of the run, so a stall that is missed makes a difference of 50 points.
+	// The failure takes about half of the run, so a stall that is missed makes a difference of 40 points or more.
 	const allowed = 0.15
-	during := period{faultStart, faultStart + 15*time.Second}
-	duration := "duration=" + (2 * during.length()).String()
+	during := period{10 * time.Second, 25 * time.Second} // on a WAN, the clients start after several seconds
+	duration := "duration=" + (during.end + during.start).String()
 	forEachStarter(t, func(t *testing.T, s starter) {
 		seed := seeds(1)[0]
-		calm := s.plan(t, seed, "duration="+faultStart.String())
-		m := newMembers(calm.Scenario.NodeCount())
+		calm := s.plan(t, seed, "duration="+during.start.String())
+		m := newMembers(calm.Scenario.NodeCount(), during.start)
 		execute(t, calm, m)
 		// The clients' deadline depends on the network.
 		step := 2 * time.Duration(s.plan(t, seed).Scenario.Clients.Deadline)
 
 		for _, kind := range grayKinds() {
 			for _, target := range tier.Size(nil, []target{onAll}, targets()) {
+				if target == onFollower && m.servers == 1 {
+					continue
+				}
 				g := grayFailure{kind, target, step}
 				sets := []string{duration, "faults=" + string(text([]keys{g.fault(s.hit(m, target), during)}))}
 				for key, value := range g.hardware("parallel") {
@@ -153,6 +156,9 @@ func TestStarterIsNoMoreAvailableThanItsClientsSee(t *testing.T) {
 				}
 				slices.Sort(sets)
 				o := execute(t, s.plan(t, seed, sets...))
+				if scenario.Failed(o.Verdict()) && g.breaks(o.Plan.Instance.Assumes, 0) {
+					continue // the violation has ended the run before the clients could give up
+				}
 				got := min(metric(o, meter.ReadsName), metric(o, meter.WritesName))
 				assert.LessOrEqual(t, metric(o, result.ByTimeName), got+allowed, s.command(seed, sets...))
 			}
