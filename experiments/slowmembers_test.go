@@ -34,6 +34,18 @@ func TestRaftLeaderKeepsPaceOnASerialDisk(t *testing.T) {
 	}
 }
 
+// A server has at most 16 syncs in flight, and a new record waits for one more to finish. The four messages take 1 ms
+// each. With a large window, only that bound keeps a follower from falling behind.
+func TestEtcdKeepsPaceOnASerialDisk(t *testing.T) {
+	const longest = (1+16)*4 + 4 // ms
+	for _, window := range []string{"params.window=16", "params.window=256"} {
+		o := input(t, "leader-disk-debt", 1, "protocol=etcdraft", "duration=5s", "faults[0].at=3s", window)
+		require.False(t, scenario.Failed(o.Verdict()))
+		require.Equal(t, 100.0, percent(t, o, meter.AvailabilityName), window)
+		require.LessOrEqual(t, scenariotest.MeasureNamed(t, o, meter.MaximumName).Value, float64(longest), window)
+	}
+}
+
 // No message is lost, so one snapshot is enough, although it takes several election timeouts.
 func TestEtcdSendsASlowSnapshotOnce(t *testing.T) {
 	s, _, err := Catalog().Open("testdata/inputs/slow-snapshot.yaml")

@@ -51,6 +51,8 @@ type disk struct {
 	durable uint64  // the log on disk is correct up to this index, counting only finished writes
 	hard    hard    // the durable hard state
 
+	syncs []uint64 // the number of the last record of each sync in flight, in order
+
 	checkpoints uint64 // checkpoints started so far
 	saving      bool   // the last checkpoint is not durable yet
 	trimmed     uint64 // records before this one have been deleted
@@ -145,6 +147,9 @@ func (p *Process) finish(env *sim.Env) {
 // issue starts writing the records that have not been issued. It runs last in a handler, because messages sent after it
 // wait for the disk.
 func (p *Process) issue(env *sim.Env) {
+	if p.batches() {
+		return
+	}
 	issued := false
 	for i := range p.disk.queue {
 		if w := &p.disk.queue[i]; w.record != nil && w.number == 0 {
@@ -154,16 +159,33 @@ func (p *Process) issue(env *sim.Env) {
 			issued = true
 		}
 	}
+	if issued && env.Syncing() {
+		p.disk.syncs = append(p.disk.syncs, p.disk.next-1)
+	}
 	if issued {
 		env.Send(p.id, written{env.Incarnation(), p.disk.next - 1})
 	}
 	p.checkpoint(env)
 }
 
+// maxSyncs bounds a server's syncs in flight. A bound of one would make records wait needlessly for a disk whose syncs
+// overlap.
+const maxSyncs = 16
+
+// batches reports whether new records wait, to share a later sync. A sync for each request can be more than the disk
+// does, and the other servers would hide that backlog for as long as they form a quorum by themselves.
+func (p *Process) batches() bool {
+	// A checkpoint holds the changes of all records so far, so none of them may be issued after it.
+	return len(p.disk.syncs) >= maxSyncs && !p.needsCheckpoint()
+}
+
 // onWritten finishes all writes up to a record.
 func (p *Process) onWritten(env *sim.Env, m written) {
 	if m.Life != env.Incarnation() {
 		return
+	}
+	for len(p.disk.syncs) > 0 && p.disk.syncs[0] <= m.Number {
+		p.disk.syncs = p.disk.syncs[1:]
 	}
 	for len(p.disk.queue) > 0 {
 		if w := p.disk.queue[0]; w.record != nil && (w.number == 0 || w.number > m.Number) {
@@ -177,7 +199,7 @@ func (p *Process) onWritten(env *sim.Env, m written) {
 // key's previous value, so checkpoints alternate between two keys, and a new one starts only when the previous one is
 // durable.
 func (p *Process) checkpoint(env *sim.Env) {
-	if p.disk.saving || p.checkpointed == p.log.snapshot.Index {
+	if !p.needsCheckpoint() {
 		return
 	}
 	p.checkpointed = p.log.snapshot.Index
@@ -187,6 +209,10 @@ func (p *Process) checkpoint(env *sim.Env) {
 		env.Incarnation(), p.disk.next, p.log.hard, p.log.snapshot, p.log.base, p.log.baseTerm, plainEntries(p.log.entries),
 	})
 	env.Send(p.id, saved{env.Incarnation(), p.disk.next})
+}
+
+func (p *Process) needsCheckpoint() bool {
+	return !p.disk.saving && p.checkpointed != p.log.snapshot.Index
 }
 
 // onSaved deletes the records that the checkpoint replaced.
