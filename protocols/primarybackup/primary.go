@@ -201,8 +201,12 @@ func (p *Replica) onAppended(env *sim.Env, from sim.NodeID, m Appended) {
 	q.stalled = m.stalled
 	q.echo = max(q.echo, m.echo)
 	match := min(m.Match, p.log.last())
-	q.sure, q.beyond, q.snapshotTransfer = true, false, snapshotTransfer{}
+	q.sure = true
+	q.beyond = false
 	q.next = max(q.next, match+1)
+	if !p.keepsTransfer(q, match) {
+		q.snapshotTransfer = snapshotTransfer{}
+	}
 	if match > q.match {
 		q.match, q.moved = match, true
 		q.confirmed = env.Now()

@@ -67,10 +67,20 @@ func (p *Replica) sendPiece(env *sim.Env, to sim.NodeID) {
 // after the timeout.
 func (p *Replica) maySendChunk(env *sim.Env, to sim.NodeID, length int) bool {
 	w := &p.peers[to].snapshotTransfer
-	if length <= p.cfg.Batch*entryOverhead {
+	if !p.cfg.exceedsBatch(length) {
 		return true
 	}
 	return p.answers(env, to) && (!w.inFlight || env.Now().Sub(w.sent) > p.cfg.Timeout)
+}
+
+func (c *Config) exceedsBatch(bytes int) bool { return bytes > c.Batch*entryOverhead }
+
+// keepsTransfer reports whether a transfer goes on although its receiver has confirmed entries up to match. A server that
+// was paused confirms many old entries at once, and starting a large snapshot again for each would fill the link.
+func (p *Replica) keepsTransfer(q *peer, match uint64) bool {
+	w := &q.snapshotTransfer
+	isNeeded := w.snapshot != nil && match < w.snapshot.At.Index && q.next <= p.log.floor()
+	return isNeeded && p.cfg.exceedsBatch(w.size)
 }
 
 // outgoing returns the snapshot to send to other servers.
