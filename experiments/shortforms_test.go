@@ -59,6 +59,8 @@ var shortForms = []struct{ name, short, long string }{
 		shortRaft + "clients: {count: 3, " + shortKeys + ", workload: {think: 50ms}}"},
 	{"replicas", "{protocol: quorum, nodes: 5 replicas, duration: 3s, clients: 1, params: {read: 1}}",
 		"{protocol: quorum, nodes: 5, duration: 3s, clients: 1, params: {replicas: 5, read: 1, write: 3}}"},
+	{"replicas of a lone server", "{protocol: kv, nodes: 5 replicas, duration: 3s, clients: 1}", "{protocol: kv, nodes: 1, duration: 3s, clients: 1}"},
+	{"long timeout", shortRaft + "network: {loss: 30%}\nclients: {rate: 30/s, timeout: 1s}", shortRaft + "network: {loss: 30%}\nclients: {rate: 30/s, timeout: 1s, deadline: 4s}"},
 	{"replicas and a helper", "{protocol: primary-backup, nodes: 2 replicas, duration: 3s}", "{protocol: primary-backup, nodes: 3, duration: 3s}"},
 	{"slow network", "{protocol: raft, nodes: 3, duration: 12s, network: wan, timers: auto, params: {heartbeat: 60ms}, clients: 2}",
 		`{protocol: raft, nodes: 3, duration: 12s, network: {latency: "uniform(50ms, 100ms)", fifo: true}, ` +
@@ -238,6 +240,8 @@ func TestOverridesChangeAMappingOfShortClients(t *testing.T) {
 		{"clients: {rate: 100/s}", []string{"clients.workload.rate=7/s"}, "{loop: open, rate: 7/s}"},
 		{"clients: {rate: 100/s}", []string{"clients.rate=null"}, "{loop: open, rate: 10/s}"},
 		{"clients: {reads: 90%}", []string{"clients.workload.mix.put=30"}, "{loop: open, rate: 10/s, mix: {get: 90, put: 30}}"},
+		{"clients: {rate: 90/s, reads: 90%}", []string{"clients.workload={keys: {count: 5}}"}, "{keys: {count: 5}, loop: open, rate: 30/s, mix: {get: 90, put: 10}}"},
+		{"clients: {rate: 90/s}", []string{"clients.workload={think: 5ms}"}, "{think: 5ms}"},
 		{closed, []string{"clients.rate=100/s"}, "{loop: open, rate: 50/s}"},
 		{closed, []string{"clients.reads=25%"}, "{think: 5ms, mix: {get: 25, put: 75}}"},
 		{"clients: {rate: 9/s, workload: {rate: 3/s}}", nil, "both clients.rate and clients.workload.rate"},

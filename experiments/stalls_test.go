@@ -93,28 +93,43 @@ func TestStallIsMeasuredToWithinOneDeadline(t *testing.T) {
 	}
 }
 
+func TestLossElsewhereHidesNoStall(t *testing.T) {
+	for _, set := range []string{
+		"faults[]={kind: disturb, from: [3], to: [4], loss: 60%, at: 2s}",
+		"faults[]={kind: omit-send, node: 3, p: 0.9, at: 2s}",
+		"faults[]={kind: omit-send, node: 2, p: 0.4, at: 2s}",
+		"network.bursts={loss: 0.01%, length: 10}",
+		"network.loss=10%",
+	} {
+		o := starterRun(t, Catalog(), "raft", 1, append(slowdownOf("raft", "a slow disk"), set)...)
+		require.Greater(t, o.Served.Down(), 5*time.Second, set)
+	}
+}
+
 func TestHealthyStoreHasNoStall(t *testing.T) {
 	const closedLoop = "clients={count: 1, start: 1s, timeout: 250ms, workload: {think: 10ms}}"
 	const onlyClient = "clients.count=1"
 	cases := map[string][]string{
-		"as it is":            nil,
-		"loss":                {"network.loss=10%"},
-		"bursts of loss":      {"network.bursts={loss: 5%, length: 8}"},
-		"closed loop":         {closedLoop},
-		"closed loop, loss":   {closedLoop, "network.loss=10%"},
-		"no retries, loss":    {"clients.retry=null", "network.loss=10%"},
-		"one lane, loss":      {onlyClient, "clients.lanes=1", "network.loss=10%"},
-		"one a second, loss":  {"clients.rate=1/s", "network.loss=10%", "duration=1m"},
-		"mostly reads, loss":  {"clients.reads=99%", "network.loss=10%"},
-		"a lossy fault":       {"faults=[{kind: disturb, loss: 10%, at: 3s, for: 8s}]"},
-		"a client's crash":    {onlyClient, "faults=[{kind: crash, node: CLIENT, at: 3s, for: 6s}]"},
-		"a client's pause":    {onlyClient, "faults=[{kind: pause, node: CLIENT, at: 3s, for: 6s}]"},
-		"a client cut off":    {onlyClient, "faults=[{kind: isolate, node: CLIENT, at: 3s, for: 6s}]"},
-		"a client's own link": {onlyClient, "faults=[{kind: disturb, from: [CLIENT], delay: 2s, at: 3s, for: 6s}]", "network.fifo=false"},
-		"idle periods":        {"clients.workload.arrivals=bursts", "clients.workload.bursts={on: 500ms, off: 4s}", "network.loss=5%"},
-		"short timeout":       {"network=wan", "clients.timeout=100ms", "clients.deadline=100ms"},
-		"marginal timeout":    {"network=wan", "clients.timeout=250ms", "clients.deadline=250ms"},
-		"a crash":             {"faults=[{crash: leader, at: 4s}]"},
+		"as it is":                       nil,
+		"loss":                           {"network.loss=10%"},
+		"bursts of loss":                 {"network.bursts={loss: 5%, length: 8}"},
+		"closed loop":                    {closedLoop},
+		"closed loop, loss":              {closedLoop, "network.loss=10%"},
+		"no retries, loss":               {"clients.retry=null", "network.loss=10%"},
+		"one lane, loss":                 {onlyClient, "clients.lanes=1", "network.loss=10%"},
+		"one a second, loss":             {"clients.rate=1/s", "network.loss=10%", "duration=1m"},
+		"mostly reads, loss":             {"clients.reads=99%", "network.loss=10%"},
+		"a lossy fault":                  {"faults=[{kind: disturb, loss: 10%, at: 3s, for: 8s}]"},
+		"a client's crash":               {onlyClient, "faults=[{kind: crash, node: CLIENT, at: 3s, for: 6s}]"},
+		"a client's pause":               {onlyClient, "faults=[{kind: pause, node: CLIENT, at: 3s, for: 6s}]"},
+		"a client cut off":               {onlyClient, "faults=[{kind: isolate, node: CLIENT, at: 3s, for: 6s}]"},
+		"a client's own link":            {onlyClient, "faults=[{kind: disturb, from: [CLIENT], delay: 2s, at: 3s, for: 6s}]", "network.fifo=false"},
+		"a client's link to the servers": {onlyClient, "faults=[{kind: disturb, from: [CLIENT], to: [0, 1, 2], delay: 2s, at: 3s, for: 6s}]"},
+		"a lossy server":                 {"faults=[{kind: omit-send, node: leader, p: 0.3, at: 3s, for: 8s}]"},
+		"idle periods":                   {"clients.workload.arrivals=bursts", "clients.workload.bursts={on: 500ms, off: 4s}", "network.loss=5%"},
+		"short timeout":                  {"network=wan", "clients.timeout=100ms", "clients.deadline=100ms"},
+		"marginal timeout":               {"network=wan", "clients.timeout=250ms", "clients.deadline=250ms"},
+		"a crash":                        {"faults=[{crash: leader, at: 4s}]"},
 	}
 	for _, store := range stallingStores {
 		client := "3"

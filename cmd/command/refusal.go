@@ -42,7 +42,7 @@ func (o *runMonitor) refuse(p *scenario.Plan, now point, events uint64) error {
 		return nil
 	}
 
-	end := float64(p.Config.Until)
+	end := float64(steadyUntil(p, now.at))
 	lastEvent := float64(now.at) * float64(p.Config.Limits.Events) / float64(events)
 	if p.Scenario.Limits.Events > 0 { // the user may mean this limit to end the run
 		end = min(end, lastEvent)
@@ -81,6 +81,21 @@ func growsToTheEnd(p *scenario.Plan) bool {
 		return false
 	}
 	return s.Clients.Trace == "" && s.Clients.Workload.Operations == 0 && s.Clients.Workload.Loop != "none"
+}
+
+// steadyUntil returns the time up to which a run's clients keep their pace. In a closed loop, a fault that is still to come
+// may slow them down for good.
+func steadyUntil(p *scenario.Plan, now sim.Time) sim.Time {
+	end := p.Config.Until
+	if p.Scenario.Clients.Workload.Loop == "open" {
+		return end
+	}
+	for _, f := range p.Faults {
+		if f.Time > now {
+			end = min(end, f.Time)
+		}
+	}
+	return end
 }
 
 // trend holds samples of the live heap, by the virtual time of one run.

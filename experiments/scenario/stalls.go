@@ -44,8 +44,7 @@ func (o *Outcome) addStalls(w *stall.Watch) {
 		h.Loss = float64(*loss)
 	}
 	if bursts := s.Network.Bursts; bursts != nil {
-		h.Loss = 1 - (1-h.Loss)*(1-float64(bursts.Loss))
-		h.Repeats = 1 - 1/bursts.Length
+		h.Bursts = stall.Bursts{Loss: float64(bursts.Loss), Length: bursts.Length}
 	}
 	o.stalls = slices.DeleteFunc(h.Find(w, o.Served), o.isOrdinaryStart)
 	w.AddTo(o.Served, o.stalls, h.Patience())
@@ -61,7 +60,10 @@ func (o *Outcome) isOrdinaryStart(s stall.Stall) bool {
 
 // slowdowns returns the faults that slow the service in a span.
 func (p *Plan) slowdowns(within measure.Span) []stall.Slowdown {
-	return stall.Slowdowns(p.Happened(), within)
+	return slices.DeleteFunc(stall.Slowdowns(p.Happened(), within), func(s stall.Slowdown) bool {
+		node, hasNode := sim.Subject(s.Action)
+		return hasNode && int(node) >= p.Scenario.NodeCount()
+	})
 }
 
 // diskWrite returns the median time of a disk write without faults.

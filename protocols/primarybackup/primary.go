@@ -137,10 +137,10 @@ func (p *Replica) tend(env *sim.Env) {
 			continue
 		}
 		q := &p.peers[id]
-		stalled := q.sure && !q.moved && q.match < p.shipped() // a message was lost, or the peer is down
+		isSilent := q.sure && !q.moved && q.match < p.shipped() // a message was lost, or the peer is down
 		// A peer that is catching up may just be more than a tick away. Skipping to the end would make it start over.
 		catchingUp := q.next <= p.shipped() && p.answers(env, to)
-		if stalled && !catchingUp {
+		if isSilent && !catchingUp {
 			q.sure, q.next = false, p.shipped()+1
 		}
 		q.moved = false

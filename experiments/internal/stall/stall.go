@@ -35,8 +35,13 @@ type History struct {
 	Client    kv.ClientConfig // the timeouts, retries and lanes of each client
 	RoundTrip time.Duration   // a slow round trip without faults or queues
 	Loss      float64         // the share of messages that the network loses without faults
-	// Repeats is the probability that a message is lost if the previous one on its link was. It is 0 without bursts.
-	Repeats float64
+	Bursts    Bursts
+}
+
+// Bursts describes the part of a network's loss that comes in bursts. The zero value means none.
+type Bursts struct {
+	Loss   float64 // the share of all messages
+	Length float64 // the mean number of messages on one link; at least 1
 }
 
 const (
@@ -46,6 +51,8 @@ const (
 	unlucky = 0.09
 	// hops is the number of messages that a response may need, going through a follower and a quorum.
 	hops = 8
+	// hopsAtOneServer is how many of those one server sends, or receives.
+	hopsAtOneServer = 3
 	// fewestSuccesses are needed to estimate from the history how often attempts fail.
 	fewestSuccesses = 10
 	// mostRoundTrips is what an operation may take in a store that works. It includes a redirect and two phases.
@@ -102,8 +109,9 @@ func (h *History) ofKind(isWrite bool, w *Watch, r *measure.Report) *kind {
 			k.successes = append(k.successes, op.Return)
 		}
 		for _, span := range h.failedAttempts(op, h.Waits[i]) {
-			fails := max(h.failsAt(span.From, op.Client, w), h.failsAt(span.To, op.Client, w))
-			if fails < 1 && isUpThroughout(r, span) {
+			client := op.Client % w.nodes // each incarnation has a number of its own
+			fails := max(h.failsAt(span.From, client, w), h.failsAt(span.To, client, w))
+			if fails < 1 && isUpThroughout(r, span) && !w.hasOwnFault(sim.NodeID(client), span) {
 				k.failures = append(k.failures, attempt{span, fails})
 			}
 		}
@@ -139,12 +147,12 @@ func (h *History) failedAttempts(op *check.Operation, wait kv.Wait) (attempts []
 	return attempts
 }
 
-// failsAt returns the probability that a client's attempt fails although the service works. It is 1 if the client has a
-// fault of its own, or reaches no server.
+// failsAt returns the probability that a client's attempt fails although the service works. It is 1 if the client reaches
+// no server.
 func (h *History) failsAt(at sim.Time, client int, w *Watch) float64 {
 	c := w.at(at)
-	arrives := math.Pow((1-h.Loss)*(1-c.loss), hops)
-	return max(1-c.reached(client%w.nodes-w.servers)*arrives*(1-unlucky), h.Repeats)
+	arrives := math.Pow((1-h.Loss)*(1-h.Bursts.Loss), hops) * c.spares
+	return 1 - c.reached(client-w.servers)*arrives*(1-unlucky)
 }
 
 // isUpThroughout reports whether a span is measured, and overlaps no known outage.
@@ -289,15 +297,21 @@ func (k *kind) upIn(s measure.Span) (parts measure.Intervals) {
 
 // evidence returns minus the logarithm of the probability that a working service fails all of some attempts.
 func (k *kind) evidence(attempts []attempt, usual float64) float64 {
+	count := float64(len(attempts))
+	if lanes := k.Client.Lanes; lanes > 0 { // an operation that waits for a lane makes no attempt
+		length := attempts[len(attempts)-1].To.Sub(attempts[0].From)
+		count = min(count, float64(k.clients*lanes)*length.Seconds()/k.Client.Timeout.Seconds())
+	}
 	sum := 0.0
 	for _, a := range attempts {
 		sum -= math.Log(max(a.fails, usual))
 	}
-	if k.Client.Lanes == 0 {
-		return sum
+	independent := sum * count / float64(len(attempts))
+	b := k.Bursts
+	if b.Loss == 0 || b.Length <= 1 {
+		return independent
 	}
-	// An operation that waits for a lane makes no attempt.
-	length := attempts[len(attempts)-1].To.Sub(attempts[0].From)
-	possible := float64(k.clients*k.Client.Lanes) * length.Seconds() / k.Client.Timeout.Seconds()
-	return sum * min(1, possible/float64(len(attempts)))
+	// One burst on a link that all attempts need may also have begun, and lasted for all of them.
+	begins := min(1, hops*b.Loss/b.Length)
+	return min(independent, -math.Log(begins)-count*math.Log(1-1/b.Length))
 }

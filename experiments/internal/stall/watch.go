@@ -1,6 +1,7 @@
 package stall
 
 import (
+	"math"
 	"slices"
 	"sort"
 	"strings"
@@ -15,10 +16,19 @@ type Watch struct {
 	servers, nodes int
 	contacts       [][]sim.NodeID // by client; nil stands for all servers
 
-	active     []activeFault
-	hasChanged bool // a fault has begun or ended since the last condition
+	active     []activeFault // of the servers and the network
+	hasChanged bool          // the links or the active faults may have changed since the last condition
 	isAttached bool
 	conditions []condition // in time order; the first is without faults
+
+	own map[sim.NodeID][]ownFault // by client, in the order of their starts
+}
+
+// ownFault is a fault of one client.
+type ownFault struct {
+	measure.Span // To is sim.Never while it lasts
+	kind         sim.Kind
+	name         string
 }
 
 // activeFault is a fault that lasts, with the action that began it.
@@ -33,7 +43,7 @@ type activeFault struct {
 type condition struct {
 	from   sim.Time
 	faults []activeFault
-	loss   float64   // the largest share of messages that a fault drops at random
+	spares float64   // the probability that no fault drops a message of an attempt at random
 	reach  []float32 // by client: the share of its contacts that work and that it reaches; nil if all are 1
 }
 
@@ -50,7 +60,7 @@ const PropertyName = "stalls are measured"
 // Attach adds a watch to a configuration whose first nodes are servers. contacts has the servers that each client uses, or
 // nil for all.
 func Attach(cfg *sim.Config, servers int, contacts [][]sim.NodeID) *Watch {
-	w := &Watch{servers: servers, nodes: cfg.Nodes, contacts: contacts, conditions: []condition{{}}}
+	w := &Watch{servers: servers, nodes: cfg.Nodes, contacts: contacts, conditions: []condition{{spares: 1}}, own: map[sim.NodeID][]ownFault{}}
 	fresh := func() func(sim.View) error {
 		if w.isAttached { // a fork
 			return func(sim.View) error { return nil }
@@ -72,37 +82,56 @@ func (w *Watch) Wants(k sim.Kind) bool {
 func (w *Watch) Observe(e *sim.Event) {
 	switch {
 	case e.Kind == sim.Crashed:
-		w.end(sim.Paused, e.Node, "")
+		w.end(e, sim.Paused, "")
 		w.begin(e, "crash "+e.Node.String(), "")
 	case e.Kind == sim.Paused:
 		w.begin(e, "pause "+e.Node.String(), "")
 	case e.Kind == sim.CutMade:
 		w.begin(e, strings.TrimSpace("cut "+e.Text), e.Text)
 	case e.Kind == sim.Recovered:
-		w.end(sim.Crashed, e.Node, "")
+		w.end(e, sim.Crashed, "")
 	case e.Kind == sim.Resumed:
-		w.end(sim.Paused, e.Node, "")
+		w.end(e, sim.Paused, "")
 	case e.Kind == sim.CutHealed:
-		w.end(sim.CutMade, e.Node, e.Text)
+		w.end(e, sim.CutMade, e.Text)
 	case e.Impairment.Ends():
-		w.end(sim.Custom, e.Node, e.Impairment.Name)
+		w.end(e, sim.Custom, e.Impairment.Name)
 	case measure.StartsFault(e):
 		w.begin(e, e.Text, e.Impairment.Name)
 	}
 }
 
+func (w *Watch) isServer(id sim.NodeID) bool { return int(id) < w.servers }
+
 func (w *Watch) begin(e *sim.Event, text, name string) {
+	if !w.isServer(e.Node) {
+		w.own[e.Node] = append(w.own[e.Node], ownFault{measure.Span{From: e.Time, To: sim.Never}, e.Kind, name})
+		return
+	}
 	fault := measure.Fault{Text: text, Node: e.Node, Since: e.Time}
 	w.active = append(w.active, activeFault{Fault: fault, kind: e.Kind, name: name, action: e.Action()})
 	w.hasChanged = true
 }
 
-func (w *Watch) end(kind sim.Kind, node sim.NodeID, name string) {
-	i := slices.IndexFunc(w.active, func(f activeFault) bool { return f.kind == kind && f.Node == node && f.name == name })
+func (w *Watch) end(e *sim.Event, kind sim.Kind, name string) {
+	if !w.isServer(e.Node) {
+		own := w.own[e.Node]
+		if i := slices.IndexFunc(own, func(f ownFault) bool { return f.To == sim.Never && f.kind == kind && f.name == name }); i >= 0 {
+			own[i].To = e.Time
+			w.hasChanged = w.hasChanged || kind == sim.Custom // an omission may have cut the client's links
+		}
+		return
+	}
+	i := slices.IndexFunc(w.active, func(f activeFault) bool { return f.kind == kind && f.Node == e.Node && f.name == name })
 	if i >= 0 {
 		w.active = slices.Delete(w.active, i, i+1)
 		w.hasChanged = true
 	}
+}
+
+// hasOwnFault reports whether a client had a fault of its own at some time in a span.
+func (w *Watch) hasOwnFault(client sim.NodeID, s measure.Span) bool {
+	return slices.ContainsFunc(w.own[client], func(f ownFault) bool { return f.From <= s.To && s.From <= f.To })
 }
 
 // look records a new condition after a step that changed the faults.
@@ -111,7 +140,7 @@ func (w *Watch) look(v sim.View) error {
 		return nil
 	}
 	w.hasChanged = false
-	c := condition{from: v.Now()}
+	c := condition{from: v.Now(), spares: 1}
 	if len(w.active) > 0 {
 		c.reach = make([]float32, len(w.contacts))
 		for client := range c.reach {
@@ -119,12 +148,14 @@ func (w *Watch) look(v sim.View) error {
 		}
 	}
 	for _, f := range w.active {
-		c.loss = max(c.loss, randomLoss(f.action))
-		if int(f.Node) < w.servers {
-			c.faults = append(c.faults, f)
-		} else {
-			c.reach[int(f.Node)-w.servers] = 0
+		if clients, isOwn := w.clientsOf(f.action); isOwn {
+			for _, id := range clients {
+				c.reach[int(id)-w.servers] = 0
+			}
+			continue
 		}
+		c.faults = append(c.faults, f)
+		c.spares *= w.spares(f.action)
 	}
 	if last := w.conditions[len(w.conditions)-1]; slices.Equal(last.reach, c.reach) {
 		c.reach = last.reach // there may be thousands of clients and of faults
@@ -133,7 +164,7 @@ func (w *Watch) look(v sim.View) error {
 	return nil
 }
 
-// reach returns the share of a client's contacts that work and that it reaches. If no server works, the service is to
+// reach returns the share of a client's contacts that work and that it is linked to. If no server works, the service is to
 // blame, so the result is 1.
 func (w *Watch) reach(v sim.View, client int) float32 {
 	id := sim.NodeID(w.servers + client)
@@ -147,7 +178,7 @@ func (w *Watch) reach(v sim.View, client int) float32 {
 			continue
 		}
 		all++
-		if v.Reaches(id, server) && !w.isDelayedAlone(id) {
+		if v.Works(server) && v.Linked(id, server) {
 			reached++
 		}
 	}
@@ -157,36 +188,49 @@ func (w *Watch) reach(v sim.View, client int) float32 {
 	return float32(reached) / float32(all)
 }
 
-// isDelayedAlone reports whether a disturbance names a client, and no server on the same side. The slow link is then the
-// client's own.
-func (w *Watch) isDelayedAlone(client sim.NodeID) bool {
-	isServer := func(id sim.NodeID) bool { return int(id) < w.servers }
-	isOwnSide := func(side []sim.NodeID) bool {
-		return slices.Contains(side, client) && !slices.ContainsFunc(side, isServer)
+// clientsOf reports whether an action disturbs only links that belong to some clients, and returns those that lose their way to
+// the servers. The links between the servers and all of several clients belong to the service.
+func (w *Watch) clientsOf(action sim.Action) (clients []sim.NodeID, isOwn bool) {
+	d, ok := action.(sim.Disturb)
+	if !ok {
+		return nil, false
 	}
-	return slices.ContainsFunc(w.active, func(f activeFault) bool {
-		d, ok := f.action.(sim.Disturb)
-		return ok && (isOwnSide(d.From) && d.To == nil || isOwnSide(d.To) && d.From == nil)
-	})
+	hasOnlyClients := func(side []sim.NodeID) bool { return side != nil && !slices.ContainsFunc(side, w.isServer) }
+	switch {
+	case hasOnlyClients(d.From) && hasOnlyClients(d.To):
+		return nil, true
+	case hasOnlyClients(d.From):
+		clients = d.From
+	case hasOnlyClients(d.To):
+		clients = d.To
+	default:
+		return nil, false
+	}
+	return clients, len(clients) < len(w.contacts) || len(w.contacts) == 1
 }
 
-// randomLoss returns the share of messages or requests that an action drops. A total loss counts as 0, since it cuts a link.
-func randomLoss(action sim.Action) float64 {
-	var share float64
+// spares returns the probability that an action drops none of the messages of an attempt at random. A total loss is not
+// random, since it cuts a link.
+func (w *Watch) spares(action sim.Action) float64 {
+	var loss float64
+	messages := hopsAtOneServer
 	switch a := action.(type) {
 	case sim.OmitSends:
-		share = a.P
+		loss = a.P
 	case sim.OmitReceives:
-		share = a.P
-	case sim.Disturb:
-		share = a.Loss
+		loss = a.P
 	case sim.FailRequests:
-		share = a.P
+		loss = a.P
+	case sim.Disturb:
+		loss = a.Loss
+		if len(a.From) != 1 && len(a.To) != 1 {
+			messages = hops
+		}
 	}
-	if share >= 1 {
-		return 0
+	if loss >= 1 {
+		return 1
 	}
-	return share
+	return math.Pow(1-loss, float64(messages))
 }
 
 // at returns the condition at a time.

@@ -112,7 +112,9 @@ func (x *expander) clients() {
 	defaults := x.defaultClients(given, written)
 	x.reportClients(given, defaults)
 	*v = *defaults
-	x.expandLoad(written, count)
+	if x.wholeWorkload() == nil { // otherwise rate and reads are narrower, and apply after it
+		x.expandLoad(written, count)
+	}
 	overlay(v, written)
 	for _, o := range x.ofClients {
 		x.graft(o)
@@ -160,6 +162,9 @@ func (x *expander) writtenClients(given *document.Value) *document.Value {
 	written := whole.Clone()
 	workload := written.Get("workload")
 	for _, l := range loadKeys {
+		if replacement := x.wholeWorkload(); replacement != nil && l.isReplacedBy(replacement) {
+			remove(written, l.short)
+		}
 		if !x.overridesClients(l.short) {
 			continue
 		}
@@ -169,6 +174,16 @@ func (x *expander) writtenClients(given *document.Value) *document.Value {
 		}
 	}
 	return written
+}
+
+// wholeWorkload returns the value of the last override of the whole workload, or nil.
+func (x *expander) wholeWorkload() (workload *document.Value) {
+	for _, o := range x.ofClients {
+		if o.Path == "clients.workload" {
+			workload = o.Value
+		}
+	}
+	return workload
 }
 
 // overridesClients reports whether an override sets a key of the clients, or a part of it.
@@ -203,6 +218,12 @@ func (x *expander) defaultClients(given, written *document.Value) *document.Valu
 		amount.Short(x.scaled(20*time.Millisecond)),
 		retries)
 	defaults := generated(keys, given)
+
+	// A deadline within one attempt would cancel the given timeout. Only "clients: N" is released with that behavior.
+	isMapping := hasLoadKey(given) || !isCount(given) && !isCount(x.wholeClients)
+	if own := durationOf(given.Get("timeout")); isMapping && own >= x.scaled(deadline) {
+		*defaults.Get("deadline") = *generated(amount.Short(own*(deadline/timeout)), given)
+	}
 
 	loop := given.Given("workload.loop")
 	isClosed := loop != nil && loop.Raw == "closed" || loop == nil && workloadKey(written, "think") != nil

@@ -2,6 +2,7 @@ package short
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
 	"lightcone/experiments/document"
@@ -20,6 +21,11 @@ type loadKey struct {
 var loadKeys = []loadKey{
 	{"rate", "rate", []string{"rate", "loop", "think"}, (*expander).totalRate},
 	{"reads", "mix", []string{"mix"}, (*expander).shareOfReads},
+}
+
+// isReplacedBy reports whether a workload has a key that says what the short key says.
+func (l loadKey) isReplacedBy(workload *document.Value) bool {
+	return slices.ContainsFunc(l.replaces, func(key string) bool { return workload.Key(key) != nil })
 }
 
 // expandLoad replaces rate and reads in a mapping of clients by the keys of the workload that they stand for.
@@ -57,7 +63,8 @@ func (x *expander) expandLoad(clients *document.Value, count int) {
 func (x *expander) refuseTwoLoads() {
 	for _, l := range loadKeys {
 		v := x.root.Get("clients").Get(l.short)
-		if v != nil && x.overridesClients("workload."+l.long) {
+		whole := x.wholeWorkload()
+		if v != nil && (x.overridesClients("workload."+l.long) || whole != nil && whole.Key(l.long) != nil) {
 			x.twoLoads(v, l)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
+	"lightcone/protocols/declare"
 )
 
 // This file has the forms that let one sweep run several protocols.
@@ -35,8 +36,7 @@ func (x *expander) replicas() {
 		return
 	}
 
-	_, fixed := Smallest(p)
-	*nodes = *generated(strconv.Itoa(fixed), &short) // a protocol with one server sets nothing
+	*nodes = *generated(starterNodes(p), &short) // a protocol with one server sets nothing
 	count, _ := strconv.Atoi(parts[1])
 	for _, set := range p.Starter.Replicas(count) {
 		o, problems := document.ParseOverride(set)
@@ -46,6 +46,17 @@ func (x *expander) replicas() {
 			x.graft(Override{Override: o})
 		}
 	}
+}
+
+// starterNodes returns the value of nodes in a protocol's starter.
+func starterNodes(p declare.Protocol) string {
+	for _, set := range p.Starter.Set {
+		if nodes, ok := strings.CutPrefix(set, "nodes="); ok {
+			return nodes
+		}
+	}
+	_, nodes := Smallest(p)
+	return strconv.Itoa(nodes)
 }
 
 // foreignParams removes the parameters that only other protocols of the document's sweep have. One that no protocol has
