@@ -76,7 +76,10 @@ func exceptions() []exception {
 		{"concurrent writes are kept as siblings", func(s setting, a anomaly) bool {
 			// Their number also varies over time, since a sticky client moves to another coordinator after each timeout.
 			hasVaried := a.rule == recoveryRule && a.figure == bytesFigure && a.below(1.3)
-			return s.mode["versions"] == "vector" && (hasVaried || a.rule == loadRule && a.below(2))
+			// A key has a sibling for each write in flight, which takes two round trips. A tenth of the load has a tenth as many.
+			concurrent := s.rate * (1 - s.reads) / float64(s.keyCount) * 2 * s.roundTrip.Seconds()
+			growth := max(2, (1+concurrent)/(1+concurrent/10))
+			return s.mode["versions"] == "vector" && (hasVaried || a.rule == loadRule && a.below(growth))
 		}},
 		{"disk writes are committed in groups", func(s setting, a anomaly) bool {
 			return (s.protocol == "quorum" || s.protocol == "abd") && s.disk > 0 && a.rule == textbookRule && a.isLatency() && a.below(2)
@@ -96,7 +99,7 @@ func exceptions() []exception {
 			}
 			// Writes wait for such a backup at once, or from a crash on if the mode lets the backup lag.
 			delaysMessages := s.gray.kind == slowProcessor || s.gray.kind == slowLink
-			keepsConfirming := delaysMessages && s.gray.step < primaryBackup().timeout(s)
+			keepsConfirming := delaysMessages && s.gray.step <= primaryBackup().timeout(s)
 			return a.rule == followerRule && keepsConfirming || a.rule == debtRule && s.has("replication")
 		}},
 		{"each message of a large window waits for a sync of its own", func(s setting, a anomaly) bool {
