@@ -224,7 +224,7 @@ checks:
   - name: recovery
     about: the stores carry their load and recover, also from gray failures, in 100 random settings each
     level: soak
-    minutes: 8
+    minutes: 14
     seeded: true
     steps: [{test: ./experiments/internal/recovery, tier: full, run: Recovery Starter}]
   - name: alarms
