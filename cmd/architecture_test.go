@@ -93,7 +93,7 @@ var parts = map[string][]string{"abd": {"quorum"}, "clocks": {"hlc", "lamport", 
 // studies. A package that is not listed is a study's code, or forwards to it.
 var floors = [][]string{
 	{"internal/survival"},
-	{"batch", "chart", "internal/followup", "internal/origin", "report", "runs"},
+	{"batch", "chart", "internal/followup", "internal/origin", "internal/stall", "report", "runs"},
 	{"document/internal/promtext", "internal/effect", "internal/metrics"},
 	{"document", "figure", "table"},
 	{"assumed", "formula", "result", "schematest"},

@@ -21,8 +21,8 @@ import (
 
 var stallingStores = []string{"raft", "etcdraft", "primary-backup", "quorum", "abd", "chain-replication"}
 
-// starterRun runs a store's starter for 14 s, and measures its outages.
-func starterRun(t *testing.T, c *scenario.Catalog, store string, seed uint64, sets ...string) *scenario.Outcome {
+// availabilityRun runs a store's starter for 14 s, and measures its outages.
+func availabilityRun(t *testing.T, c *scenario.Catalog, store string, seed uint64, sets ...string) *scenario.Outcome {
 	t.Helper()
 	s, _, err := c.StartersFirst().Open(store, slices.Concat([]string{"duration=14s", "availability={}"}, sets)...)
 	require.NoError(t, err)
@@ -77,7 +77,7 @@ func TestStallIsMeasuredToWithinOneDeadline(t *testing.T) {
 		for cause := range slowdowns {
 			t.Run(store+"/"+cause, func(t *testing.T) {
 				for seed := range uint64(long.Size(1, 10)) {
-					o := starterRun(t, Catalog(), store, 1+seed+uint64(tier.Offset()), slowdownOf(store, cause)...)
+					o := availabilityRun(t, Catalog(), store, 1+seed+uint64(tier.Offset()), slowdownOf(store, cause)...)
 					if store == "chain-replication" && cause == "a slow disk" { // it never writes
 						require.Zero(t, o.Served.Down())
 						continue
@@ -101,7 +101,7 @@ func TestLossElsewhereHidesNoStall(t *testing.T) {
 		"network.bursts={loss: 0.01%, length: 10}",
 		"network.loss=10%",
 	} {
-		o := starterRun(t, Catalog(), "raft", 1, append(slowdownOf("raft", "a slow disk"), set)...)
+		o := availabilityRun(t, Catalog(), "raft", 1, append(slowdownOf("raft", "a slow disk"), set)...)
 		require.Greater(t, o.Served.Down(), 5*time.Second, set)
 	}
 }
@@ -146,7 +146,7 @@ func TestHealthyStoreHasNoStall(t *testing.T) {
 					sets[i] = strings.ReplaceAll(sets[i], "CLIENT", client)
 				}
 				for seed := range uint64(tier.Size(1, 5, 50)) {
-					o := starterRun(t, Catalog(), store, 1+seed+uint64(tier.Offset()), sets...)
+					o := availabilityRun(t, Catalog(), store, 1+seed+uint64(tier.Offset()), sets...)
 					require.Zero(t, o.Served.Term(measure.Stall), "seed %d: %v", o.Plan.Seed, o.Notes())
 				}
 			})
@@ -169,9 +169,9 @@ func TestStoreWithoutServingHasStalls(t *testing.T) {
 	c, err := scenario.NewCatalog([]declare.Protocol{p}, nil)
 	require.NoError(t, err)
 
-	require.Zero(t, starterRun(t, c, "mine", 1).Served.Down())
+	require.Zero(t, availabilityRun(t, c, "mine", 1).Served.Down())
 	for _, down := range []string{"[0, 1]", "[0, 1, 2]"} {
-		o := starterRun(t, c, "mine", 1, fmt.Sprintf("faults=[{crash: %s, at: 3s, for: 6s}]", down))
+		o := availabilityRun(t, c, "mine", 1, fmt.Sprintf("faults=[{crash: %s, at: 3s, for: 6s}]", down))
 		require.InDelta(t, 6, o.Served.Down().Seconds(), 1, down)
 		require.Contains(t, o.Served.Outages[0].Blame[0].Text, "crash n")
 	}
@@ -180,11 +180,11 @@ func TestStoreWithoutServingHasStalls(t *testing.T) {
 func TestOverloadIsAStallOnlyWhileNothingSucceeds(t *testing.T) {
 	// The server takes 100 requests a second, and 150 arrive.
 	const load = "clients={count: 3, timeout: 500ms, workload: {loop: open, rate: 50/s}}"
-	sheds := starterRun(t, Catalog(), "kv", 1, load, "processor={receive: 10ms, queue: 10}")
+	sheds := availabilityRun(t, Catalog(), "kv", 1, load, "processor={receive: 10ms, queue: 10}")
 	require.Zero(t, sheds.Served.Down())
 
 	// The queue grows by half a second each second, so it outlasts the timeout after 1 s.
-	queues := starterRun(t, Catalog(), "kv", 1, load, "processor.receive=10ms")
+	queues := availabilityRun(t, Catalog(), "kv", 1, load, "processor.receive=10ms")
 	require.InDelta(t, 13, queues.Served.Term(measure.Stall).Seconds(), 1.5)
 	require.Contains(t, strings.Join(queues.Notes(), "\n"), "an overloaded processor")
 }
@@ -196,7 +196,7 @@ func TestStallNamesASaturatedDiskOrLink(t *testing.T) {
 		"a slow disk":      "disk.latency=2s",
 		"a full link":      "network.bandwidth=8kbit/s",
 	} {
-		o := starterRun(t, Catalog(), "kv", 1, load, set)
+		o := availabilityRun(t, Catalog(), "kv", 1, load, set)
 		require.Greater(t, o.Served.Term(measure.Stall), 10*time.Second, cause)
 		require.Contains(t, strings.Join(o.Notes(), "\n"), cause)
 	}
