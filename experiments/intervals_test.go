@@ -100,7 +100,7 @@ func TestARunSaysWhatItsMetricsCannotTell(t *testing.T) {
 	notes := func(name string, sets ...string) string {
 		return strings.Join(input(t, name, 1, sets...).Notes(), "\n")
 	}
-	require.Regexp(t, `leaves out partial message loss; see the uptime seen by clients`, notes("omission-is-no-outage", "faults[0].p=0.9"))
+	require.Regexp(t, `leaves out partial message loss, except in stalls; see the uptime seen by clients`, notes("omission-is-no-outage", "faults[0].p=0.9"))
 	require.NotContains(t, notes("omission-is-no-outage"), "availability by time")
 	require.Contains(t, notes("overload-recovered-late", "duration=25s"), "too soon after the outage")
 	require.Empty(t, notes("warm-up-hides-first-outage"))

@@ -189,6 +189,15 @@ func TestOverloadIsAStallOnlyWhileNothingSucceeds(t *testing.T) {
 	require.Contains(t, strings.Join(queues.Notes(), "\n"), "an overloaded processor")
 }
 
+func TestStallAfterAnOutageExtendsIt(t *testing.T) {
+	// The server takes 100 requests a second. With their retries, the clients send more than that once it has been paused.
+	const load = "clients={count: 3, timeout: 200ms, deadline: 1s, repeat: true, retry: {policy: fixed, base: 1ms}, workload: {loop: open, rate: 20/s}}"
+	o := availabilityRun(t, Catalog(), "kv", 1, load, "processor.receive=10ms", "faults=[{pause: 0, at: 3s, for: 3s}]")
+	require.Len(t, o.Served.Outages, 1)
+	require.Equal(t, 11*time.Second, o.Served.Down())
+	require.Equal(t, 8*time.Second, o.Served.Term(measure.Stall))
+}
+
 func TestStallNamesASaturatedDiskOrLink(t *testing.T) {
 	const load = "clients={count: 3, timeout: 500ms, workload: {loop: open, rate: 50/s, mix: {put: 1}}}"
 	for cause, set := range map[string]string{

@@ -170,13 +170,15 @@ func (k *kind) stalls() (stalls measure.Intervals) {
 	usual := 0.0
 	if len(k.successes) >= fewestSuccesses {
 		usual = usualFailures(gaps)
-	} else if k.Patience() < mostRoundTrips*k.RoundTrip {
-		return nil // the timeout may simply be too short
 	}
 	// Each success begins another gap, and so another chance of bad luck.
 	needed := math.Log(float64(len(gaps)) / byChance)
 	longestIdle := k.longestIdle()
 
+	// A short timeout explains the failures, until some operations have shown that it is long enough.
+	if k.Patience() < mostRoundTrips*k.RoundTrip {
+		gaps = gaps[min(fewestSuccesses, len(gaps)):]
+	}
 	for _, g := range gaps {
 		if g.Length() <= k.Patience() {
 			continue
@@ -261,8 +263,8 @@ func (k *kind) periodsOfTrying(g gap, longestIdle time.Duration) (periods [][]at
 	return periods
 }
 
-// extent returns the time that some attempts in a gap cover. It reaches the end of the gap, or the start of the measurement,
-// if no whole operation could have failed in between.
+// extent returns the time that some attempts in a gap cover. It reaches the end of the gap, and back to a known outage or the
+// start of the measurement, if no whole operation could have failed in between.
 func (k *kind) extent(attempts []attempt, g gap) measure.Span {
 	s := measure.Span{From: attempts[0].From, To: attempts[len(attempts)-1].To}
 	for _, a := range attempts {
@@ -271,8 +273,13 @@ func (k *kind) extent(attempts []attempt, g gap) measure.Span {
 	if g.To.Sub(s.To) <= k.Patience() {
 		s.To = g.To
 	}
-	if start := k.report.From; g.From < start && s.From.Sub(start) <= k.Patience() {
-		s.From = start
+	upSince := k.report.From
+	outages := k.report.Outages
+	if next := sort.Search(len(outages), func(i int) bool { return outages[i].To > s.From }); next > 0 {
+		upSince = outages[next-1].To
+	}
+	if g.From < upSince && s.From.Sub(upSince) <= k.Patience() {
+		s.From = upSince
 	}
 	return s
 }
