@@ -11,6 +11,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/caveats"
 	"lightcone/internal/precedence"
 	"lightcone/internal/prose"
 )
@@ -193,6 +194,15 @@ func (c *command) addScenarioFlags(root *cobra.Command) {
 		}
 		if takesSettings || name == "explore" {
 			c.addProtocolFlag(cmd)
+		}
+	}
+}
+
+// warnOfSetup prints the warnings that a scenario has before any run. It is for commands whose standard output is a file.
+func (c *command) warnOfSetup(s *scenario.Scenario) {
+	for _, note := range s.ClassifiedReservations() {
+		if note.Class == caveats.Setup {
+			fmt.Fprintln(c.err, wrapped("warning: "+note.Text))
 		}
 	}
 }

@@ -89,6 +89,7 @@ func (c *command) shown(name string, f showing) (text string, data []scenario.At
 			return "", nil, err
 		}
 	}
+	c.warnOfSetup(s)
 	for _, warning := range s.SetInVain() {
 		fmt.Fprintln(c.err, wrapped("warning: "+warning))
 	}

@@ -75,6 +75,7 @@ func (c *command) traceRun(run tracedRun, strict bool, d drawing) error {
 	for _, problem := range d.unsupported() {
 		fmt.Fprintf(c.err, "note: %s\n", problem)
 	}
+	c.warnOfSetup(p.Scenario)
 	fmt.Fprint(c.err, derivedLines(p.Scenario.Derived()))
 	watch := c.monitorOne()
 	o, err := p.Execute(scenario.Execution{Study: run.study, Strict: strict, Record: true, From: sim.Time(d.from), To: sim.Time(d.to), Watch: watch})

@@ -20,7 +20,6 @@ func (o *Outcome) reservations() []caveats.Note {
 		o.unanswered(),
 		o.caveats,
 		o.Plan.Scenario.oneSidedMix(),
-		o.Plan.Scenario.addedDrifts(),
 		o.setupCaveats(),
 		o.metricCaveats(),
 		notes.Unsent(o.unsent, "clients.trace", "due while the client was down"),
@@ -70,6 +69,7 @@ func (s *Scenario) ClassifiedReservations() []caveats.Note {
 		caveats.All(caveats.Ordinary, s.askedTooLate()...),
 		caveats.All(caveats.Ordinary, s.refused()...),
 		s.assumedLatencies(),
+		s.addedDrifts(),
 	)
 }
 

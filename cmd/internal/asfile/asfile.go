@@ -66,12 +66,12 @@ func compare(s *scenario.Scenario, text string) (point string, isSame bool) {
 	}
 	for _, i := range somePoints(s.Vary) {
 		p := s.Vary.Point(i)
-		want, err := s.At(p)
-		if err != nil {
-			continue // the sweep refuses it either way
-		}
+		want, refusal := s.At(p)
 		got, err := copied.At(copied.Vary.Point(i))
-		if err != nil || !haveSameSettings(want, got) {
+		if refusal != nil && err != nil {
+			continue // the sweep refuses the point either way
+		}
+		if refusal != nil || err != nil || !haveSameSettings(want, got) {
 			return p.Label, false
 		}
 	}
