@@ -52,6 +52,9 @@ func (c *command) compareProtocols(cmd *cobra.Command, names []string, f compari
 	if err != nil {
 		return err
 	}
+	if w.Rewritten == "" {
+		fmt.Fprintln(c.err, "warning: study.yaml cannot hold these flags; the report has the command that repeats the sweep")
+	}
 	if err := possible(w.Scenario.Name, w.Extent()); err != nil {
 		return err
 	}

@@ -117,6 +117,7 @@ func TestShownSweepHasTheSamePoints(t *testing.T) {
 	for _, arguments := range []string{
 		"cases.yaml --crash leader --crash 2@1s --loss 1%",
 		"protocols.yaml --set clients.timeout=100ms",
+		"protocols.yaml --set clients.timeout=50ms --set vary.clients.timeout=[50ms,90ms]",
 		"protocols.yaml --set clients.rate=50/s --crash leader",
 	} {
 		require.NoError(t, os.WriteFile("shown.yaml", []byte(passes(t, "show "+arguments)), 0o644))

@@ -170,13 +170,12 @@ func shortForms(s *scenario.Scenario, overrides document.Overrides, keys []strin
 	root, _ := document.Parse("", []byte(s.Source())) // the scenario has been read
 	for _, key := range keys {
 		value := root.Get(key)
-		isOpened := false
 		for _, o := range overrides {
 			if o.Path == key {
 				value = o.Value
 			}
-			isOpened = isOpened || precedence.Contains(key, o.Path)
 		}
+		isOpened := slices.ContainsFunc(s.Set(), func(set string) bool { return precedence.Contains(key, precedence.Path(set)) })
 		if value == nil {
 			value = &document.Value{Shape: document.Null}
 		}
