@@ -27,7 +27,7 @@ func (p *Plan) watchCoordinators() *notes.Coordinators {
 	if s.Clients.Spread || s.Clients.Count == 1 {
 		fix = "clients.sticky=false"
 	}
-	return &notes.Coordinators{From: sim.Time(s.WarmUp), Fix: fix}
+	return &notes.Coordinators{Servers: s.NodeCount(), From: sim.Time(s.WarmUp), Fix: fix}
 }
 
 // sessionsInTail warns if opening sessions decides the 99th percentile of the latency, and that figure leads.

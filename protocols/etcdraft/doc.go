@@ -14,8 +14,8 @@
 // are durable. Committed entries go to the state machine, a kv.Store, which replies to clients. After a crash, the
 // process restarts from the newer of two checkpoints and the records after it.
 //
-// A server has at most 16 syncs in flight. Further records wait, and then share a sync, so a disk that does one sync at
-// a time has a bounded backlog.
+// Once a server has 16 syncs of records in flight, further records wait and then share a sync, unless a checkpoint is
+// due. A disk that does one sync at a time therefore has a bounded backlog.
 //
 // A Get goes through the log or uses raft's ReadIndex, either safe or lease-based, at the leader or at any server.
 //

@@ -201,12 +201,13 @@ func (c *Client) onReply(env *sim.Env, from sim.NodeID, m Reply) {
 }
 
 // onExpired ends an operation whose session the store does not know. If a spare session was lost before its first use,
-// the operation starts again in a new one. That is safe only if no attempt can have taken effect.
+// the operation starts again in a new one. That is safe for a read, and for a write only if no attempt can have taken effect.
 func (c *Client) onExpired(env *sim.Env, l *lane) {
 	wasUnused := l.spare && l.serial == 1
 	l.session = 0
 	l.spare = false
-	if wasUnused && c.cfg.NoDuplicates && l.call.refused == l.call.sent {
+	hadNoEffect := l.task.op.Kind == Get || c.cfg.NoDuplicates && l.call.refused == l.call.sent
+	if wasUnused && hadNoEffect {
 		l.stop(env)
 		c.begin(env, l, l.task)
 		return

@@ -97,10 +97,12 @@ func exceptions() []exception {
 			if s.protocol != "primary-backup" || s.gray.target != onFollower {
 				return false
 			}
-			// Writes wait for such a backup at once, or from a crash on if the mode lets the backup lag.
 			delaysMessages := s.gray.kind == slowProcessor || s.gray.kind == slowLink
 			keepsConfirming := delaysMessages && s.gray.step <= primaryBackup().timeout(s)
-			return a.rule == followerRule && keepsConfirming || a.rule == debtRule && s.has("replication")
+			return a.rule == followerRule && keepsConfirming
+		}},
+		{"a slow backup that the mode lets lag is needed after a crash", func(s setting, a anomaly) bool {
+			return s.protocol == "primary-backup" && s.gray.target == onFollower && a.rule == debtRule && s.has("replication")
 		}},
 		{"each message of a large window waits for a sync of its own", func(s setting, a anomaly) bool {
 			window, _ := s.mode["window"].(int)

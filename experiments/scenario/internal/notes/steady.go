@@ -18,8 +18,9 @@ const enoughOperations = 20
 
 // Coordinators watches which servers of a store without a leader respond to the clients. It is a sim.Observer and a Source.
 type Coordinators struct {
-	From sim.Time // the end of the warm-up
-	Fix  string   // the setting that makes the clients use several servers
+	Servers int
+	From    sim.Time // the end of the warm-up
+	Fix     string   // the setting that makes the clients use several servers
 
 	responses int
 	last      sim.NodeID // the server that responded last
@@ -42,9 +43,15 @@ func (c *Coordinators) Observe(e *sim.Event) {
 	c.responses++
 }
 
-// Caveats warns if one server sent all the responses.
-func (c *Coordinators) Caveats(Run) []caveats.Note {
-	if c.several || c.responses < enoughOperations {
+// Caveats warns if one server sent all the responses, although another is running.
+func (c *Coordinators) Caveats(run Run) []caveats.Note {
+	running := 0
+	for id := range sim.NodeID(c.Servers) {
+		if run.End.Works(id) {
+			running++
+		}
+	}
+	if c.several || c.responses < enoughOperations || running < 2 {
 		return nil
 	}
 	return []caveats.Note{caveats.New(caveats.Setup, "one server coordinated every operation").
@@ -72,7 +79,7 @@ func (c Clients) SessionsInTail(lanes int) []caveats.Note {
 	measured := slices.Concat(steady, opening)
 	// A registration takes about as long as an operation. The rest of a long wait has another cause, such as an outage.
 	registration := stats.Quantile(steady, 0.5)
-	corrected := steady
+	corrected := slices.Clone(steady)
 	for _, latency := range opening {
 		corrected = append(corrected, latency-registration)
 	}
@@ -84,8 +91,8 @@ func (c Clients) SessionsInTail(lanes int) []caveats.Note {
 		return nil
 	}
 	return []caveats.Note{caveats.New(caveats.Setup, "the 99th percentile includes opening sessions").
-		Detail(", without which it is about %v", brief.Time(without)).
-		More("; set clients.preregister=true and clients.start, or a longer warm-up")}
+		Detail(", and is %v for the other operations", brief.Time(stats.Quantile(steady, 0.99))).
+		More("; set clients.preregister=true with a clients.start, or a longer warm-up")}
 }
 
 // opensSession reports for each operation whether it had to open a session. That is so if its client has never had as many
