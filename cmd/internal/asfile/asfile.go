@@ -175,7 +175,10 @@ func shortForms(s *scenario.Scenario, overrides document.Overrides, keys []strin
 				value = o.Value
 			}
 		}
-		isOpened := slices.ContainsFunc(s.Set(), func(set string) bool { return precedence.Contains(key, precedence.Path(set)) })
+		isOpened := slices.ContainsFunc(s.Set(), func(set string) bool {
+			path := precedence.Path(set)
+			return precedence.Contains(key, path) && !precedence.Appends(path) // a further item leaves the others short
+		})
 		if value == nil {
 			value = &document.Value{Shape: document.Null}
 		}

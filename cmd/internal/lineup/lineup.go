@@ -93,8 +93,10 @@ func write(c *scenario.Catalog, r Request) (string, sweep.Options, error) {
 	return fmt.Sprintf("%sseeds: %d\nvary:\n  protocol:\n    cases:\n%s", first, seeds, cases), options, document.Distinct(errs...)
 }
 
+// isVaried reports whether a factor has a key, under any of its names.
 func isVaried(r Request, path string) bool {
-	return slices.ContainsFunc(r.Options.Vary, func(factor string) bool { return precedence.Path(factor) == path })
+	names := append(document.OtherNames(path), path)
+	return slices.ContainsFunc(r.Options.Vary, func(factor string) bool { return slices.Contains(names, precedence.Path(factor)) })
 }
 
 // factors returns the further factors of the sweep, as for --vary. own has the overrides that are written into the cases.
