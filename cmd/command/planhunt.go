@@ -111,6 +111,7 @@ func (c *command) planHunt(cmd *cobra.Command, arg string, g gridFlags, h huntPl
 	if err != nil {
 		return err
 	}
+	c.warnOfSetup(s)
 	fmt.Fprint(c.out, derivedLines(s.Derived()))
 	h.search.Swarm = isSwarm
 	if h.search.Unguided && !h.search.Swarm {
