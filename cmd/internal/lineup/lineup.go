@@ -107,6 +107,8 @@ func factors(r Request, own []string) (vary []string, err error) {
 			return nil, fmt.Errorf("lightcone: got --set %s, want the protocols of a comparison as its arguments", set)
 		case isVaried(r, path):
 			return nil, fmt.Errorf("lightcone: got both --set %s and --vary %s, want one of them", set, path)
+		case isVaried(r, topKey(set)): // the cases then lack that key
+			return nil, fmt.Errorf("lightcone: got both --set %s and --vary %s, want the setting in each level", set, topKey(set))
 		}
 	}
 	for _, factor := range r.Options.Vary {
