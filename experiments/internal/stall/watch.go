@@ -169,7 +169,7 @@ func (w *Watch) look(v sim.View) error {
 func (w *Watch) reach(v sim.View, client int) float32 {
 	id := sim.NodeID(w.servers + client)
 	contacts := w.contacts[client]
-	reached, all, working := 0, 0, 0
+	var reached, all, working int
 	for server := range sim.NodeID(w.servers) {
 		if v.Works(server) {
 			working++

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim/amount"
 )
 
-// electionTimeout is the parameter that stands for all timers of a Raft.
+// electionTimeout is the parameter that stands for all of Raft's timers.
 const electionTimeout = "election-timeout"
 
 // takesElectionTimeout reports whether a protocol declares the timers that electionTimeout stands for, and has no parameter
