@@ -43,7 +43,7 @@ func Protocol() declare.Protocol {
 	return declare.Of(Params{Each: 1, Operations: 3}, build, declare.Protocol{
 		Name:     "transactions",
 		About:    "Strict two-phase locking across two shards, with a deadlock detector",
-		MaxNodes: 1_000_000,
+		MaxNodes: 50_000, // the wait-for graph has an edge for each pair of conflicting clients
 		Terms:    declare.Terms{Source: "Eswaran, Gray, Lorie and Traiger 1976", Guarantees: "serializable; every deadlock is broken", Timing: "asynchronous", Failures: "none; messages may be duplicated"},
 		Roles:    []string{"running", "shard", "committed", "queue"},
 		Bugs: []declare.Bug{
