@@ -121,8 +121,12 @@
 // on its own, so it can keep a later write and lose an earlier one.
 //
 // Messages sent after a Persist in the same handler wait until the write is durable, so a node cannot announce a
-// promise before recording it. Messages sent before the Persist do not wait. [CrashDuring] injects a crash after the
-// k-th effect of a handler, which exposes many bugs. A pause stops a node as a crash does, but loses nothing.
+// promise before recording it. Messages sent before the Persist do not wait. Nor do the messages of a later handler that
+// writes nothing, although that handler sees the new state. After [Env.Barrier], a handler's messages wait for all of the
+// node's earlier writes.
+//
+// [CrashDuring] injects a crash after the k-th effect of a handler, which exposes many bugs. A pause stops a node as a
+// crash does, but loses nothing.
 //
 // # Computation
 //

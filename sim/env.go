@@ -94,9 +94,9 @@ func (e *Env) Lying(how string) bool {
 func (e *Env) Rand() *Rand { return e.world().nodeRand(e.id) }
 
 // Send sends m to a node. The network may lose, duplicate, delay or reorder the message, and the sender is not told. A
-// message that a node sends to itself arrives without delay and is never lost. After a Persist in the same handler, the
-// message leaves only once that write is durable, and never leaves if the node crashes first. The same holds
-// for a message that waits for the node's [Processor].
+// message that a node sends to itself arrives without delay and is never lost. After a Persist or a Barrier in the same
+// handler, the message leaves only once the node's writes so far are durable, and never leaves if the node crashes first.
+// The same holds for a message that waits for the node's [Processor].
 func (e *Env) Send(to NodeID, m Message) {
 	w := e.w
 	if m == nil || w == nil || w.step.crashing || e.barrier != 0 || w.net.order != nil || uint32(to) >= uint32(len(w.nodes)) {
@@ -152,6 +152,7 @@ func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
 	} else {
 		s.kind, s.value = slotMessage, m
 	}
+	s.link = w.totals.records // see lateSend
 	barrier := e.barrier
 	if w.net.order != nil {
 		barrier = w.orderedBarrier(e.id, to, barrier)
@@ -197,7 +198,8 @@ func (e *Env) Cancel(t Timer) bool { return e.world().cancelTimer(e.id, t) }
 
 // Persist writes value to the node's durable storage under key. The write becomes durable after the Disk's latency;
 // until then, a crash may lose or tear it. Messages sent later in the same handler wait for the write, and messages
-// sent earlier do not. Like a message, the value must not be modified afterward. A nil value removes the key.
+// sent earlier do not. Nor do the messages of later handlers, unless those call Persist or [Env.Barrier] too. Like a
+// message, the value must not be modified afterward. A nil value removes the key.
 func (e *Env) Persist(key string, value any) {
 	if w := e.effect(); w != nil {
 		w.persist(e, key, value)
@@ -206,8 +208,24 @@ func (e *Env) Persist(key string, value any) {
 	e.w.step.unwritten = append(e.w.step.unwritten, write{key: key, value: value})
 }
 
-// Syncing reports whether a write of this handler may not be durable yet. To wait for it, as fsync does, send a message to
-// this node, and go on when that arrives. A model checker decides later how long a write takes, so there it is always true.
+// Barrier makes the messages that this handler sends afterward wait until all of the node's earlier writes are durable,
+// including those of other handlers. Call it before a message that relies on a write of an earlier handler, such as the
+// acknowledgment of a repeated request:
+//
+//	if !p.has(m) {
+//		p.add(m)
+//		env.Persist("log", p.copyOfLog())
+//	}
+//	env.Barrier() // the first copy of m may not be durable yet
+//	env.Send(from, Ack{m.ID})
+//
+// Barrier returns at once, and does nothing if no write is in flight. Timers and notes do not wait. Like Persist, it trusts
+// a disk that acknowledges a write too early ([LoseWrites]). [CrashDuring] does not count it as an effect.
+func (e *Env) Barrier() { e.world().awaitWrites(e) }
+
+// Syncing reports whether a write of this handler may not be durable yet. After a Barrier, the node's earlier writes count
+// too. To wait for the writes, as fsync does, send a message to this node, and go on when that arrives. A model checker
+// decides later how long a write takes, so there it is always true.
 func (e *Env) Syncing() bool {
 	w := e.world()
 	return e.barrier != 0 && View{w}.Unsynced(e.id) > 0 || w.nodes[e.id].rand.isDictated()

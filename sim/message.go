@@ -125,10 +125,11 @@ func (w *World) inspectSend(i uint32, s *slot) bool {
 	if w.cfg.Strict {
 		w.pending.seals[i] = w.seal(s.message())
 	}
-	if s.from == s.to {
+	if s.from == s.to && !w.step.withheld {
 		return true
 	}
-	if len(w.net.toDrop) > 0 && w.net.isToDrop(s) {
+	if w.step.withheld || len(w.net.toDrop) > 0 && w.net.isToDrop(s) {
+		w.step.withheld = false
 		w.drop(s, Edited, w.now)
 	} else if len(w.net.cuts) > 0 && w.severed(s.from, s.to) {
 		w.drop(s, Partition, w.now)

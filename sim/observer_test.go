@@ -133,7 +133,7 @@ func TestNoMessageIsLostTrackOf(t *testing.T) {
 		for id := range trial.nodes { // release the backlogs of paused nodes
 			require.NoError(t, w.Act(sim.Resume{Node: sim.NodeID(id)}))
 		}
-		require.NoError(t, w.RunUntil(at(300)))
+		require.NoError(t, w.RunUntil(at(1000))) // the programs have spent their budgets by then
 		s := w.View().Stats()
 		require.Equal(t, s.Sent+s.Duplicated, s.Delivered+s.Lost()+s.InFlight)
 		require.Zero(t, s.InFlight)

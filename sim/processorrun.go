@@ -207,7 +207,7 @@ func (w *World) finishOutgoing(id NodeID) {
 		w.checkUnsent(j.slot)
 		s := &w.pending.slots[j.slot]
 		s.kind -= slotSend - slotMessage
-		w.launch(j.slot, id, s.to)
+		w.launchLate(j.slot, id, s.to)
 	}
 	p.finished = finishedJob{} // a handler's own notes are not jobs
 }

@@ -14,10 +14,12 @@ type program struct {
 	budget int         // actions left
 	timers []sim.Timer // every timer that it has set, including stale ones
 	sent   int
+
+	barriers bool // it also calls Barrier
 }
 
 func newProgram(seed uint64, nodes int, id sim.NodeID) *program {
-	return &program{rand: sim.NewRand(seed, sim.ForStudy, uint64(id)), nodes: nodes, budget: 80}
+	return &program{rand: sim.NewRand(seed, sim.ForStudy, uint64(id)), nodes: nodes, budget: 80, barriers: seed%4 == 3}
 }
 
 func (p *program) Init(env *sim.Env)                                    { p.init(env) }
@@ -65,6 +67,9 @@ func (p *program) act(h host, n int) {
 func (p *program) actOnce(h host) {
 	to := sim.NodeID(p.rand.IntN(p.nodes))
 	p.sent++
+	if p.barriers && p.rand.IntN(4) == 0 {
+		h.Barrier()
+	}
 	switch p.rand.IntN(14) {
 	case 0, 1, 2:
 		h.Send(to, p.sent)

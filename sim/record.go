@@ -20,6 +20,8 @@ type observerState struct {
 	wanted   kinds          // the kinds of events that any observer or trigger wants
 	event    Event          // reused for every call of Observe
 	badges   []badge        // each node's last status; allocated when first wanted
+
+	onBarrier func() // is set only by a Solo; Env.Barrier has no event, so that a needless call cannot change a run
 }
 
 // subscribe recomputes steppers and wanted.

@@ -152,6 +152,13 @@ func (e *refEnv) Persist(key string, value any) {
 	})
 }
 
+func (e *refEnv) Barrier() {
+	if len(e.n.flight) > 0 {
+		e.waits = true
+		e.barrier = e.n.last
+	}
+}
+
 func (r *reference) durable(n *refNode, x *refWrite) {
 	n.data[x.key] = x.value
 	r.record(sim.Event{Kind: sim.Durable, Node: n.id, Text: x.key, Value: x.value, Link: x.link})

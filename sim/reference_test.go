@@ -79,6 +79,7 @@ type host interface {
 	Reset(t sim.Timer, d time.Duration) bool
 	Cancel(t sim.Timer) bool
 	Persist(key string, value any)
+	Barrier()
 	Recall(key string) (any, bool)
 	Note(v any)
 }

@@ -78,6 +78,23 @@ func (r rehearsal) Disk(id NodeID) []Stored {
 	return disk
 }
 
+// Called must be called with a Send event. It returns the ID of the latest event at the call that sent the message, which is
+// in the past if the message has waited for a write or a processor.
+func (r rehearsal) Called(e *Event) uint64 {
+	if late := r.w.step.late; late.record == e.ID {
+		return late.called
+	}
+	return e.ID - 1
+}
+
+// Withhold must be called during a Send event. It drops the message, even one to the sender itself, and so changes the run.
+func (r rehearsal) Withhold() { r.w.step.withheld = true }
+
+// Keep must be called with a WriteLost event. It lets the write survive the crash after all, and so changes the run.
+func (r rehearsal) Keep(e *Event) {
+	r.w.cold[e.Node].store.data.put(e.Text, e.Value, r.w.seal(e.Value))
+}
+
 // Process is View.Process.
 func (r rehearsal) Process(id NodeID) Process { return View(r).Process(id) }
 

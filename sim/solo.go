@@ -18,7 +18,7 @@ type Solo struct {
 
 // Handled describes what one handler did. Its slices are valid until the next handler.
 type Handled struct {
-	Effects   []Effect        // in order; [CrashDuring] counts these
+	Effects   []Effect        // in order; [CrashDuring] counts these, except for the barriers
 	Timers    []time.Duration // the lengths of the timers that it set or reset
 	Chosen    Chosen
 	ReadClock bool
@@ -29,9 +29,9 @@ type Handled struct {
 	BlindSpots []string
 }
 
-// Effect is one effect of a handler.
+// Effect is one effect of a handler. A call of [Env.Barrier] has the kind Durable.
 type Effect struct {
-	Kind  Kind   // Send, Persist, Note or WallStepped
+	Kind  Kind   // Send, Persist, Note, WallStepped or Durable
 	To    NodeID // for Send
 	Key   string // for Persist
 	Value any
@@ -49,6 +49,7 @@ func NewSolo(cfg Config, id NodeID) (*Solo, error) {
 	s.print = nodePrint{w: w, id: id}
 	s.printer = printer{node: &s.print, cache: &printCache{}}
 	w.Observe(soloObserver{s})
+	w.observers.onBarrier = s.recordBarrier
 	return s, nil
 }
 
@@ -69,6 +70,13 @@ func (o soloObserver) Observe(e *Event) {
 		sealed = o.w.strict.seal(e.Value)
 	}
 	o.seals = append(o.seals, sealed)
+}
+
+// recordBarrier records every barrier, since only the model checker knows whether a write is in flight.
+func (s *Solo) recordBarrier() {
+	if isQuiet := s.w.observers.wanted == 0; !isQuiet {
+		soloObserver{s}.Observe(&Event{Kind: Durable, To: Nobody})
+	}
 }
 
 // Quiet turns the recording of effects and timers off or on. A quiet Solo is faster.

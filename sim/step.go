@@ -9,6 +9,10 @@ type stepState struct {
 	control   Control
 	rand      Rand // the random stream of the message or write in hand
 
+	// These serve a rehearsal.
+	late     lateSend // of the latest message that has waited at its sender
+	withheld bool     // the message in hand must be dropped
+
 	// These describe a handler that a CrashDuring interrupts.
 	crashing    bool
 	effectsLeft int     // before the crash

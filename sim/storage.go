@@ -68,6 +68,24 @@ func (w *World) persist(e *Env, under string, value any) {
 	e.barrier = done
 }
 
+// awaitWrites implements Env.Barrier. Writes complete in order, so it is enough to wait for the latest.
+func (w *World) awaitWrites(e *Env) {
+	if w.observers.onBarrier != nil {
+		w.observers.onBarrier()
+	}
+	x := w.cold[e.id]
+	if x == nil || len(x.store.flight) == 0 {
+		return
+	}
+	st := &x.store
+	if st.flight[len(st.flight)-1].wait { // a full disk holds up only the writes that were issued since it filled
+		e.barrier = whenThereIsRoom
+		return
+	}
+	// In a steered world, a write may be overdue. 0 would mean no barrier.
+	e.barrier = max(st.last, w.now, 1)
+}
+
 // durableAt returns when a write that starts now becomes durable. It never completes before an earlier write.
 func (w *World) durableAt(id NodeID, x *write) Time {
 	st := &w.cold[id].store
@@ -295,5 +313,17 @@ func (w *World) leaveDisk(i uint32) {
 		w.queueSend(i, m.from, m.to)
 		return
 	}
-	w.launch(i, m.from, m.to)
+	w.launchLate(i, m.from, m.to)
+}
+
+// lateSend connects the Send record of a message that has waited at its sender with the call that sent the message.
+type lateSend struct {
+	record uint64 // the Send
+	called uint64 // the latest record at the call of Env.Send; the slot's link holds it while the message waits
+}
+
+// launchLate launches the message in slot i, which has waited for a write or a processor.
+func (w *World) launchLate(i uint32, from, to NodeID) {
+	w.step.late = lateSend{record: w.totals.records + 1, called: w.pending.slots[i].link}
+	w.launch(i, from, to)
 }

@@ -99,10 +99,13 @@ func (t *table) run(l *local, in *input, c sim.Choices) *run {
 		t.fail(fmt.Errorf("%w: %s changes its argument, but messages and tags are immutable", ErrNotRepeatable, t.handlerName(in)))
 	}
 	r.changed = in.do == Start || versionOf(n.solo.Process()) != version
-	for _, e := range handled.Effects {
-		r.effects = append(r.effects, t.effect(l.node, e))
+	raw, beforeBarrier := withoutBarriers(handled.Effects)
+	for i, e := range raw {
+		added := t.effect(l.node, e)
+		added.afterBarrier = i >= beforeBarrier
+		r.effects = append(r.effects, added)
 	}
-	step.loans = t.checkLoans(step, handled.Effects, r.effects)
+	step.loans = t.checkLoans(step, raw, r.effects)
 	t.finish(r, step, due)
 	return r
 }
@@ -167,14 +170,15 @@ func (t *table) repeat(h *history, loans []*loan) bool {
 	lends := slices.ContainsFunc(loans, func(x *loan) bool { return x.lentIn == h })
 	t.nodes[h.input.node].solo.Quiet(!lends)
 	handled := t.execute(h)
+	effects, _ := withoutBarriers(handled.Effects)
 	for _, x := range loans {
 		if x.lentIn != h {
 			continue
 		}
-		if x.effect >= len(handled.Effects) {
+		if x.effect >= len(effects) {
 			return false
 		}
-		x.value = handled.Effects[x.effect].Value
+		x.value = effects[x.effect].Value
 	}
 	return handled.Err == nil
 }

@@ -38,11 +38,13 @@ func (o *outcome) touched() sim.NodeID {
 	return o.to.node
 }
 
-// effect is one effect of a handler. At most one field is set: none for an effect that the search cannot observe.
+// effect is one effect of a handler. At most one pointer is set: none for an effect that the search cannot observe.
 type effect struct {
 	send  *input
 	write *write
 	note  *note
+
+	afterBarrier bool // the handler has called Env.Barrier before this effect
 }
 
 // note is a note for the judges.
@@ -53,6 +55,8 @@ type note struct {
 
 func (e effect) hash() uint64 {
 	switch {
+	case e.send != nil && e.afterBarrier:
+		return hash(e.send.hash, 1)
 	case e.send != nil:
 		return e.send.hash
 	case e.write != nil:
@@ -65,6 +69,17 @@ func (e effect) hash() uint64 {
 
 // isLasting reports whether the effect outlasts a crash, and cannot be undone by losing a message.
 func (e effect) isLasting() bool { return e.write != nil || e.note != nil }
+
+// withoutBarriers returns the effects of a handler that sim.CrashDuring counts, and how many of them precede the first
+// barrier.
+func withoutBarriers(all []sim.Effect) (counted []sim.Effect, beforeBarrier int) {
+	isBarrier := func(e sim.Effect) bool { return e.Kind == sim.Durable }
+	first := slices.IndexFunc(all, isBarrier)
+	if first < 0 {
+		return all, len(all)
+	}
+	return slices.DeleteFunc(slices.Clone(all), isBarrier), first
+}
 
 func (t *table) effect(node sim.NodeID, e sim.Effect) effect {
 	switch {
@@ -100,6 +115,10 @@ func (t *table) affected(l *local, in *input, effects []effect) (local, outcome)
 	isLatent := len(t.Fates) > 0
 	awaitsWrite := false
 	for _, e := range effects {
+		if e.afterBarrier {
+			awaitsWrite = len(next.flight) > 0
+			e.afterBarrier = false // the reason why a message waits is no part of a state
+		}
 		switch {
 		case e.note != nil:
 			o.notes = append(o.notes, e.note)

@@ -20,6 +20,8 @@ import (
 type automaton struct {
 	rules [2][stateCount][inputCount][]rule // by kind of node, state and input; the alternatives
 
+	barriers bool // handlers call Env.Barrier before some of their effects
+
 	// The planted violation: a follower has been in the state trigger, and then the nodes look like this.
 	trigger int
 	target  appearance
@@ -57,7 +59,7 @@ const (
 
 func generate(seed uint64) *automaton {
 	r := sim.NewRand(seed)
-	a := &automaton{trigger: -1}
+	a := &automaton{trigger: -1, barriers: seed/10%2 == 1}
 	for kind := range a.rules {
 		for state := range stateCount {
 			for input := range inputCount {
@@ -137,6 +139,9 @@ func (m *machine) handle(env *sim.Env, from sim.NodeID, input int) {
 		env.After(env.Rand().Duration(1e6, 1e9), nil)
 	}
 	for _, e := range x.effects {
+		if m.rules.barriers && e.value == 2 {
+			env.Barrier()
+		}
 		if e.to == toDisk {
 			env.Persist(fmt.Sprint(e.key), e.value)
 			continue

@@ -43,6 +43,9 @@ const maxHops = 3
 type operation func(j *juggler, env *sim.Env, in parcel)
 
 func forward(env *sim.Env, to sim.NodeID, in parcel, c contents) {
+	if in.hops == 2 {
+		env.Barrier()
+	}
 	if in.hops < maxHops {
 		env.Send(to, parcel{max(in.hops+1, 2), c})
 	}
