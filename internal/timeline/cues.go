@@ -10,6 +10,9 @@ import (
 // rehearsal is what a world offers to its Watcher. sim/rehearsal.go describes the methods.
 type rehearsal interface {
 	Cue(*sim.Event) func(sim.Process, []sim.Stored) sim.Handled
+	Called(*sim.Event) uint64
+	Withhold()
+	Keep(*sim.Event)
 	Process(sim.NodeID) sim.Process
 	Outermost(sim.NodeID) sim.Process
 	Disk(sim.NodeID) []sim.Stored

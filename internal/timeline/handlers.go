@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -43,6 +44,7 @@ func (r *Run) handlers() (all []*handler) {
 	latest := map[sim.NodeID]*handler{}
 	senders := map[uint64]*handler{}
 	writers := map[uint64]*handler{}
+	byID := map[uint64]*handler{}
 	synced := map[sim.NodeID]*trace.Event{} // the latest write that has become durable
 	for i := range r.Trace.Events {
 		e := &r.Trace.Events[i]
@@ -53,7 +55,9 @@ func (r *Run) handlers() (all []*handler) {
 		case e.Kind == sim.Durable:
 			synced[e.Node] = e
 		case e.Kind == sim.Send && h != nil && h.Time < e.Time && write != nil && write.Time == e.Time:
-			h = writers[write.Link] // the message has waited for that write, while other handlers ran
+			// The message has waited for that write, while other handlers ran. Its sender is the writer, unless it has waited at
+			// a barrier, which only the watcher can tell.
+			h = cmp.Or(byID[r.Watcher.senders[e.ID]], writers[write.Link])
 		}
 		switch s, isEffect := effects[e]; {
 		case e.Kind.Handler() && r.Last > 0 && e.ID > r.Last: // a history is checked only after the run
@@ -63,6 +67,7 @@ func (r *Run) handlers() (all []*handler) {
 			h.disturbed = e.Kind == sim.Deliver && isDisturbed[e.Name()]
 			h.cue = r.Watcher.cues.byHandler[e.ID]
 			latest[e.Node] = h
+			byID[e.ID] = h
 			all = append(all, h)
 		case h == nil:
 		case e.Kind == sim.Send && followsRequest(r.Trace.Events, i):

@@ -42,6 +42,10 @@ type Run struct {
 	// has reached its end. It may be nil.
 	Repeat func(sim.Property) bool
 
+	// Passes executes the run again, with a further observer that changes it. It reports whether that run passes all checks. If
+	// it is nil, Lines gives no advice about barriers.
+	Passes func(sim.Observer) bool
+
 	calls riskyCalls
 }
 
@@ -58,10 +62,11 @@ const (
 	mostSliceLines    = 15 // a slice finds more steps that matter than a reader needs
 )
 
-// Lines returns the faults and then the steps, each under a heading and in time order.
+// Lines returns the faults and then the steps, each under a heading and in time order. Advice may follow.
 func (r *Run) Lines() []string {
 	r.Watcher = cmp.Or(r.Watcher, NewWatcher(0, 0))
-	return append(r.needs(), r.steps()...)
+	advice := r.barrierAdvice() // its runs come first, since choosing the steps may change package variables
+	return slices.Concat(r.needs(), r.steps(), advice)
 }
 
 // Repeats reports whether Lines may run handlers or properties in states that never occurred.

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"slices"
 	"strings"
 
 	"lightcone/sim"
@@ -18,6 +19,9 @@ type Watcher struct {
 	badges    map[sim.NodeID]trace.Event
 	down      map[sim.NodeID]bool
 	running   []sim.Event // the handlers since the last check
+
+	handlers map[sim.NodeID][]uint64 // the IDs of the handlers' events, in order
+	senders  map[uint64]uint64       // the ID of the handler that has sent a message, by the ID of the Send event
 
 	world     rehearsal // nil until the world exists
 	cues      cues
@@ -39,6 +43,8 @@ func NewWatcher(from, last uint64) *Watcher {
 		types:     map[sim.MessageName]string{},
 		badges:    map[sim.NodeID]trace.Event{},
 		down:      map[sim.NodeID]bool{},
+		handlers:  map[sim.NodeID][]uint64{},
+		senders:   map[uint64]uint64{},
 	}
 }
 
@@ -72,9 +78,21 @@ func (w *Watcher) Observe(e *sim.Event) {
 	}
 	if e.Kind.Handler() {
 		w.running = append(w.running, *e)
+		w.handlers[e.Node] = append(w.handlers[e.Node], e.ID)
+	}
+	if e.Kind == sim.Send && w.world != nil {
+		w.noteSender(e)
 	}
 	if typed, ok := e.Value.(sim.Typed); ok && e.From != sim.Nobody {
 		w.types[e.Name()] = typed.MessageType()
+	}
+}
+
+// noteSender records which handler has sent a message. A trace cannot tell, since other handlers run while a message waits.
+func (w *Watcher) noteSender(e *sim.Event) {
+	lane := w.handlers[e.Node]
+	if later, _ := slices.BinarySearch(lane, w.world.Called(e)+1); later > 0 {
+		w.senders[e.ID] = lane[later-1]
 	}
 }
 

@@ -125,6 +125,7 @@ func (s *swarm) timeline(f *finding, newWatcher func(from, last uint64) *timelin
 		_, err := s.record(failed, 1, watch{properties: []sim.Property{p}})
 		return err == nil // without the run, a step loses only its mark
 	}
+	run.Passes = func(change sim.Observer) bool { return s.passesWith(failed, change) }
 	for _, m := range a.messageFaults {
 		run.MessageFaults = append(run.MessageFaults, m.Name)
 	}
@@ -133,6 +134,16 @@ func (s *swarm) timeline(f *finding, newWatcher func(from, last uint64) *timelin
 		run.More = append(run.More, run.Overtakings()...)
 	}
 	return run
+}
+
+// passesWith reports whether a failing run passes once an observer changes it.
+func (s *swarm) passesWith(failed search.Run, change sim.Observer) bool {
+	const share = 4 // as in record
+	ctx, cancel := harness.WithinTimeout(context.Background(), s.t, share)
+	defer cancel()
+	w := watch{ctx: ctx, strict: attemptOf(failed.Outcome).strict, observers: []sim.Observer{change}}
+	a, err := s.execute(failed.Trial, w)
+	return err == nil && !a.failed()
 }
 
 // timelineEvents is the number of events before a failure that its timeline covers.
