@@ -166,6 +166,9 @@ checks:
       - test: ./cmd/command
         tier: long
         run: ^TestGoTestAndHuntShrinkToTheSameResult$ ^TestGoTestSimulatesWholeProcess$ ^TestGoTestExplainsAndReplays$
+      - test: ./protocols/kv
+        tier: long
+        run: ^TestOneCallChecksSafetyAndProgress$
       - test: ./cmd/detvet
         tier: long
         run: ^TestAnalyzerFindsEachPlantedBug$

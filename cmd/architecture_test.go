@@ -34,7 +34,7 @@ func forbidden(from, to string) bool {
 		return !in(from, "internal/tier") && !in(from, "notebooks/solutions/internal/labtest") // used only by tests
 	case from == "lightcone/sim":
 		return true
-	case hostLayer(to) >= 0 && (in(from, "sim/simtest") || in(from, "protocols/consensus/consensustest")):
+	case hostLayer(to) >= 0 && (in(from, "sim/simtest") || in(from, "protocols/consensus/consensustest") || in(from, "protocols/kv/kvtest")):
 		// simtest.Main rebuilds a test, but simulates no kernel.
 		return !slices.Contains([]string{"host", "launch", "patch", "build", "retest"}, path.Base(to))
 	case hostLayer(to) >= 0 && !in(from, "experiments") && !in(from, "cmd") && !in(from, "notebooks"):

@@ -23,7 +23,7 @@ var forUsers = expand(map[string]string{
 	"cmd":         "command",
 	"experiments": "hunttest scenario",
 	"models":      "clock dist fault network reliability workload",
-	"protocols":   "classics declare",
+	"protocols":   "classics declare kv/kvtest",
 	"sim":         ". brief check check/bank check/jepsen check/txn clustertest explore measure property simtest trace",
 	// The labs are copied into students' modules.
 	"notebooks": ". checks/judge checks/judge/raftlog checks/judge/wire solutions/election solutions/once solutions/replication solutions/threads",

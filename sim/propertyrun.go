@@ -47,6 +47,8 @@ type propertyRun struct {
 	event uint64
 	at    Time
 
+	awaitsLaterFaults bool // it has asked View.FaultsEnded, whose result a later fault may reverse
+
 	awaited []NodeID // once the property has held: the nodes that have yet to satisfy EachNode, in ascending order
 
 	allHold func(View) bool // see Jointly: one fast check of properties from this one through upTo; set only on the first
@@ -101,6 +103,9 @@ func (w *World) check(touched NodeID) {
 
 // settle records the result of a property's check, and reports whether an invariant was violated.
 func (w *World) settle(p *propertyRun, err error) (violated bool) {
+	if err == nil && p.awaitsLaterFaults {
+		err = ErrHoldsForNow
+	}
 	if err == ErrHoldsForNow && p.why != err {
 		p.event, p.at = w.totals.records, w.now
 	}

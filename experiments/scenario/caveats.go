@@ -79,7 +79,7 @@ func (p *Plan) disturbed() bool {
 func (o *Outcome) collectCaveats(sources []notes.Source, study *Analysis, end sim.View) {
 	run := notes.Run{End: end, Faults: o.Plan.Happened()}
 	o.caveats = append(o.caveats, o.damage(run)...)
-	o.caveats = append(o.caveats, o.sessionsInTail(end)...)
+	o.caveats = append(o.caveats, o.sessionCaveats(end)...)
 	for _, source := range sources {
 		o.caveats = append(o.caveats, source.Caveats(run)...)
 	}

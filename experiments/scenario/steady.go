@@ -30,14 +30,30 @@ func (p *Plan) watchCoordinators() *notes.Coordinators {
 	return &notes.Coordinators{Servers: s.NodeCount(), From: sim.Time(s.WarmUp), Fix: fix}
 }
 
-// sessionsInTail warns if opening sessions decides the 99th percentile of the latency, and that figure leads.
-func (o *Outcome) sessionsInTail(end sim.View) []caveats.Note {
+// sessionCaveats warns if opening sessions distorts the figures.
+func (o *Outcome) sessionCaveats(end sim.View) []caveats.Note {
 	s := o.Plan.Scenario
-	if s.system != nil || s.Clients == nil || !s.Clients.Tokens || s.Clients.Preregister {
+	if s.system != nil || s.Clients == nil || !s.Clients.Tokens {
+		return nil
+	}
+	counts := kv.CountsOf(end)
+	if counts.WithoutSession == 0 {
+		return o.sessionsInTail(counts)
+	}
+	note := caveats.New(caveats.Setup, s.Protocol+` opens no sessions, but its declaration offers them`).
+		More(`, so each operation costs an extra round trip, and a retried write can take effect twice; ` +
+			`add Refuses: []string{"tokens"} to the declaration, or use a declare.Store without "tokens" in Offers`)
+	return []caveats.Note{note}
+}
+
+// sessionsInTail warns if opening sessions decides the 99th percentile of the latency, and that figure leads.
+func (o *Outcome) sessionsInTail(counts kv.Counts) []caveats.Note {
+	s := o.Plan.Scenario
+	if s.Clients.Preregister {
 		return nil
 	}
 	const negligible = 500 // operations per registration; most runs are spared the sorting of their latencies
-	if counts := kv.CountsOf(end); counts.Asked > negligible*counts.Registrations {
+	if counts.Asked > negligible*counts.Registrations {
 		return nil
 	}
 	list := o.clients().SessionsInTail(s.Clients.Lanes)

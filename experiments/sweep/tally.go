@@ -56,12 +56,14 @@ func (list *tallies) count(point int, kind string) *tally {
 	return t
 }
 
-// about returns the number of a point's runs that had the note with a topic.
-func (list tallies) about(topic caveats.Topic, point int) int {
-	if i := slices.IndexFunc(list, func(t tally) bool { return t.note.Topic == topic }); i >= 0 {
-		return list[i].runs[point]
+// about returns the number of a point's runs that had a note with a topic. The note's text may differ between points.
+func (list tallies) about(topic caveats.Topic, point int) (runs int) {
+	for _, t := range list {
+		if t.note.Topic == topic {
+			runs = max(runs, t.runs[point])
+		}
 	}
-	return 0
+	return runs
 }
 
 // at returns the number of a point's runs that had a kind.

@@ -220,8 +220,17 @@ func (w *Swept) damageRow(heading, metric string, topic caveats.Topic, needs str
 func (w *Swept) conclusions(metrics []int) (sentences []string) {
 	var unsettled []string
 	var mostAvailable []int
+	onlyStalls := w.pointsWhere(func(p int) bool { return w.caveats.about(caveats.OnlyStalls, p) > 0 })
 	for _, m := range metrics {
 		t := w.telling(m)
+		name := w.Table.Measures[m].Name
+		if name == result.ByTimeName || name == result.LongestName { // a store that reports fewer of its outages would win
+			t.points = t.where(func(p int) bool { return !slices.Contains(onlyStalls, p) })
+		}
+		if name == result.ByTimeName && len(onlyStalls) > 0 {
+			sentences = append(sentences, fmt.Sprintf("Availability by time is not compared for %s: without ServesAt in a declaration, "+
+				"it leaves out the outages that clients wait out.", prose.And(prose.Strings(onlyStalls, w.caseName))))
+		}
 		lowest, highest := t.ends()
 		if len(t.where(func(p int) bool { return t.means[p].Value != t.means[t.points[0]].Value })) == 0 {
 			continue // the table says it all
@@ -230,7 +239,7 @@ func (w *Swept) conclusions(metrics []int) (sentences []string) {
 			unsettled = append(unsettled, t.name)
 			continue
 		}
-		switch w.Table.Measures[m].Name {
+		switch name {
 		case result.ByTimeName:
 			mostAvailable = highest
 		case result.LongestName:

@@ -54,6 +54,7 @@ func NewLiveness(g *Guard, properties []sim.Property) (*Liveness, []sim.Property
 func (l *Liveness) Begin(v sim.View) *hunted.Run {
 	l.run = hunted.Of(v)
 	l.run.Phase = hunted.Faulty
+	l.run.ChecksLiveness = l.needed
 	return l.run
 }
 

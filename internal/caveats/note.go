@@ -59,6 +59,7 @@ const (
 	Down          Topic = "down"           // the service is down at the end, for reads too
 	AlmostNothing Topic = "almost-nothing" // what the clients got in the whole run
 	OnlyFailovers Topic = "only-failovers" // availability by time leaves out the loss of a quorum
+	OnlyStalls    Topic = "only-stalls"    // availability by time leaves out the outages that clients wait out
 )
 
 // Note is a sentence that qualifies a result. A run's notes have no final period.

@@ -21,10 +21,11 @@ const (
 // Run is what the properties of one run share with the hunt.
 type Run struct {
 	// The hunt sets these.
-	Phase       Phase
-	IsLong      bool         // the run is meant for bugs that need a long history
-	IsLastCheck bool         // the run is over; see WantsLastCheck
-	Observer    sim.Observer // from a FreshObserver, or nil
+	Phase          Phase
+	ChecksLiveness bool         // the run has Eventually properties
+	IsLong         bool         // the run is meant for bugs that need a long history
+	IsLastCheck    bool         // the run is over; see WantsLastCheck
+	Observer       sim.Observer // from a FreshObserver, or nil
 
 	// The properties set these.
 	WantsLastCheck bool             // some property has put off a part of its work
@@ -58,6 +59,12 @@ type key struct{}
 
 // Of returns the Run of a world. Outside a hunt, its phase is NoHunt, and nothing reads it.
 func Of(v sim.View) *Run { return v.Shared(key{}, func() any { return &Run{} }).(*Run) }
+
+// HasPhases is called by sim.View.FaultsEnded.
+func (r *Run) HasPhases() bool { return r.Phase != NoHunt }
+
+// IsSettling is called by sim.View.FaultsEnded.
+func (r *Run) IsSettling() bool { return r.Phase == Settling }
 
 // Goal adds a goal that has not been reached yet.
 func (r *Run) Goal(missing string) *Goal {

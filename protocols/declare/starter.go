@@ -1,5 +1,10 @@
 package declare
 
+import (
+	"strconv"
+	"strings"
+)
+
 // Starter adjusts the scenario that a protocol's name stands for, as in "lightcone run raft". With the zero Starter, that
 // scenario has the smallest usual number of nodes that Build accepts, a LAN, and three clients if the protocol serves any.
 type Starter struct {
@@ -13,6 +18,17 @@ type Starter struct {
 	Replicas func(n int) []string
 	// Needs says what the user must supply before the scenario can run, such as "your own program"; "" if nothing.
 	Needs string
+}
+
+// Nodes returns the number that Set gives to the key nodes, or 0 if it gives none.
+func (s Starter) Nodes() int {
+	for _, set := range s.Set {
+		if value, ok := strings.CutPrefix(set, "nodes="); ok {
+			nodes, _ := strconv.Atoi(value)
+			return nodes
+		}
+	}
+	return 0
 }
 
 // Helper is a node that holds no data, such as a view service.

@@ -255,6 +255,9 @@ func (c *Client) onRegistered(env *sim.Env, l *lane, session uint64) {
 		c.send(env, l, c.firstServer(env, l))
 		return
 	}
+	if session == 0 {
+		c.Counts.WithoutSession++
+	}
 	roundTrip := env.Now().Sub(l.call.sentAt)
 	l.session = session
 	l.serial = 0

@@ -15,6 +15,7 @@ type Counts struct {
 	Redirects                  int // requests sent because a server named the leader
 	Hedges                     int // requests sent to a second server
 	Registrations              int // session registrations requested
+	WithoutSession             int // registrations that a server confirmed without a session
 	Expired                    int // operations whose session had expired
 	Throttled                  int // retries and hedges that the budget did not allow
 	Late                       int // replies that arrived after their operation had ended
@@ -31,6 +32,7 @@ func (a Counts) Add(b Counts) Counts {
 	a.Redirects += b.Redirects
 	a.Hedges += b.Hedges
 	a.Registrations += b.Registrations
+	a.WithoutSession += b.WithoutSession
 	a.Expired += b.Expired
 	a.Throttled += b.Throttled
 	a.Late += b.Late
@@ -48,6 +50,7 @@ func (a Counts) Sub(b Counts) Counts {
 	a.Redirects -= b.Redirects
 	a.Hedges -= b.Hedges
 	a.Registrations -= b.Registrations
+	a.WithoutSession -= b.WithoutSession
 	a.Expired -= b.Expired
 	a.Throttled -= b.Throttled
 	a.Late -= b.Late

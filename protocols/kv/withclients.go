@@ -18,17 +18,22 @@ type Clients struct {
 	// Count is the number of clients. Zero means 3.
 	Count int
 	// Model names a check of [check.All], such as "sequential", "causal" or "read-your-writes". "" means "linearizable".
+	// Commas separate several models, and "none" leaves the history unchecked.
 	Model string
+	// Progress adds the liveness property "progress": each client completes a read and a write that it begins after the faults
+	// have ended (see sim.View.FaultsEnded). A client that only reads or only writes must complete ten operations. A client
+	// whose workload has fewer than 45 operations left by then is not checked.
+	Progress bool
 	// Config configures each client. Servers defaults to all servers, and Timeout to 100 ms. The default Workload gets or
 	// puts one of two keys about every 20 ms; for "effects-once" it appends instead. With any model but "linearizable", it
-	// ends after about 120 operations of all clients, except in the long runs of simtest.Hunt, and in a hunt with LogGrows.
+	// ends after about 120 operations of all clients, except in the long runs of simtest.Hunt, and in a hunt with Progress or LogGrows.
 	Config ClientConfig
 }
 
 // WithClients returns cfg with clients after its nodes, and with the invariant that their history meets a consistency
 // model. The invariant fails at the response that breaks it. It needs no observer, so a hunt uses all cores.
 //
-//	simtest.Hunt(t, kv.WithClients(cfg, kv.Clients{}), simtest.HuntOptions{Also: simtest.Everyday, NoDuplicates: true})
+//	simtest.Hunt(t, kv.WithClients(cfg, kv.Clients{Progress: true}), simtest.HuntOptions{Also: simtest.Everyday, NoDuplicates: true})
 //
 // The servers must answer a [Request] with a [Reply], and use Env.Servers and Env.BroadcastToServers to leave the clients
 // out. If messages can be duplicated, set ClientConfig.Tokens, so that a [Store] executes each write only once.
@@ -38,7 +43,7 @@ type Clients struct {
 // or if the checker gives up, the run is undecided. simtest.Hunt makes long runs of its own accord, so it checks such a
 // history at growing intervals and at its end, until a check has covered 5,000 operations. A pass says how many runs had more.
 //
-// A hunt is undecided if some kind of operation never succeeds.
+// A hunt is undecided if some kind of operation never succeeds. A pass says so if the hunt has checked no liveness property.
 //
 // WithClients panics if c is invalid.
 func WithClients(cfg sim.Config, c Clients) sim.Config {
@@ -60,18 +65,40 @@ func WithClients(cfg sim.Config, c Clients) sim.Config {
 			return client
 		}
 	}
-	model, _ := check.Find(c.Model)
-	fresh := func() func(sim.View) error {
-		h := newHistoryCheck(model, firstClient, c.Count)
-		if hasDefaultWorkload {
-			h.defaultWorkload = c.Config.Workload.(Plain)
+	cfg.Properties = slices.Clip(cfg.Properties)
+	for _, name := range c.models() {
+		model, _ := check.Find(name)
+		fresh := func() func(sim.View) error {
+			h := newHistoryCheck(model, firstClient, c.Count)
+			if hasDefaultWorkload {
+				h.defaultWorkload = c.Config.Workload.(Plain)
+				h.checksProgress = c.Progress
+			}
+			return h.check
 		}
-		return h.check
+		cfg.Properties = append(cfg.Properties, sim.Property{Name: name, Fresh: fresh})
 	}
-	cfg.Properties = append(slices.Clip(cfg.Properties),
-		sim.Property{Name: c.Model, Fresh: fresh},
-		sim.Property{Name: "a client's operation succeeds", Mode: sim.Sometimes, Fresh: someSuccess})
+	cfg.Properties = append(cfg.Properties, sim.Property{Name: "a client's operation succeeds", Mode: sim.Sometimes, Fresh: someSuccess})
+	if c.Progress {
+		fresh := func() func(sim.View) error {
+			p := &progressCheck{firstClient: firstClient, clients: make([]clientProgress, c.Count)}
+			return p.check
+		}
+		cfg.Properties = append(cfg.Properties, sim.Property{Name: "progress", Mode: sim.Eventually, Fresh: fresh})
+	}
 	return cfg
+}
+
+// models returns the names in Model.
+func (c *Clients) models() []string {
+	if c.Model == "none" {
+		return nil
+	}
+	names := strings.Split(c.Model, ",")
+	for i := range names {
+		names[i] = strings.TrimSpace(names[i])
+	}
+	return names
 }
 
 const linearizable = "linearizable"
@@ -85,10 +112,10 @@ func (c *Clients) setDefaults(servers int) {
 		return
 	}
 	workload := Plain{Keys: 2, Think: 20 * time.Millisecond, Gets: 1, Puts: 1}
-	if c.Model != linearizable {
+	if slices.ContainsFunc(c.models(), func(name string) bool { return name != linearizable }) {
 		workload.Ops = max(120/c.Count, 2)
 	}
-	if c.Model == "effects-once" {
+	if slices.Contains(c.models(), "effects-once") {
 		workload.Puts = 0
 		workload.Appends = 1
 	}
@@ -106,8 +133,10 @@ func (c *Clients) validate() error {
 			models = append(models, model.Name)
 		}
 	}
-	if !slices.Contains(models, c.Model) {
-		errs = append(errs, fmt.Errorf("kv: Clients.Model is %q, want one of %s", c.Model, strings.Join(models, ", ")))
+	for _, name := range c.models() {
+		if !slices.Contains(models, name) {
+			errs = append(errs, fmt.Errorf("kv: Clients.Model is %q, want one of %s", name, strings.Join(models, ", ")))
+		}
 	}
 	return errors.Join(errs...)
 }
@@ -118,7 +147,11 @@ func someSuccess() func(sim.View) error {
 	var goal *hunted.Goal
 	return func(v sim.View) error {
 		if goal == nil {
-			goal = hunted.Of(v).Goal("no operation of a client has succeeded in any run; check that the servers reply, within the clients' timeout")
+			run := hunted.Of(v)
+			goal = run.Goal("no operation of a client has succeeded in any run; check that the servers reply, within the clients' timeout")
+			if !run.ChecksLiveness {
+				run.Caveat("liveness was not checked, so a store that stops for good would pass; set kv.Clients.Progress")
+			}
 		}
 		if id := v.Touched(); id != sim.Nobody {
 			if c, ok := v.Process(id).(*Client); ok && c.Counts.OK > 0 {

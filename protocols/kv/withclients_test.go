@@ -53,6 +53,7 @@ func ExampleWithClients() {
 type recordingT struct {
 	*testing.T
 	failure string
+	log     string
 }
 
 func (t *recordingT) Errorf(format string, args ...any) { t.failure += fmt.Sprintf(format, args...) }

@@ -2,14 +2,13 @@ package tolerates
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"math/bits"
 	"slices"
+	"strings"
 	"time"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/hunted"
 	"lightcone/internal/prose"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
@@ -57,10 +56,9 @@ func (s *Subject) addClients(plan *scenario.Plan) {
 		Sticky:   written.Sticky,
 		Repeat:   written.Repeat,
 	}}
-	s.Config = withClients(s.Config, clients, models)
-	if plan.Scenario.Enables(scenario.CheckProgress) {
-		s.Config.Properties = append(s.Config.Properties, progress(load, s.Config.Nodes))
-	}
+	clients.Model = cmp.Or(strings.Join(models, ","), "none")
+	clients.Progress = plan.Scenario.Enables(scenario.CheckProgress)
+	s.Config = kv.WithClients(s.Config, clients)
 	s.Setup += fmt.Sprintf(" Two keys are read and written by %s, ", prose.Count(written.Count, "client"))
 	if len(models) == 0 {
 		s.Setup += "whose history is not checked."
@@ -69,19 +67,7 @@ func (s *Subject) addClients(plan *scenario.Plan) {
 	}
 }
 
-// withClients is like kv.WithClients, for any number of consistency models.
-func withClients(servers sim.Config, clients kv.Clients, models []string) sim.Config {
-	historyCheck := len(servers.Properties) // the index at which kv.WithClients adds it
-	cfg := kv.WithClients(servers, clients)
-	cfg.Properties = slices.Delete(cfg.Properties, historyCheck, historyCheck+1)
-	for _, model := range models {
-		clients.Model = model
-		cfg.Properties = append(cfg.Properties, kv.WithClients(servers, clients).Properties[historyCheck])
-	}
-	return cfg
-}
-
-// workload is a closed loop in which an operation's number gives its kind, so a client's counters show what has succeeded.
+// workload is a closed loop that never makes more than two reads or two writes in a row.
 type workload struct {
 	kv.Plain
 	write kv.Kind
@@ -97,56 +83,4 @@ func (w workload) Next(n uint64, r *sim.Rand) (kv.Ask, bool) {
 		ask.Kind = w.write
 	}
 	return ask, ok
-}
-
-// progress returns the liveness property that each client completes a read and a write that it begins after the faults.
-func progress(load workload, nodes int) sim.Property {
-	return sim.Property{Name: scenario.CheckProgress, Mode: sim.Eventually, Fresh: func() func(sim.View) error {
-		clients := make([]clientProgress, nodes)
-		return func(v sim.View) (err error) {
-			hasSettled := hunted.Of(v).Phase == hunted.Settling
-			for id := range clients {
-				if c, ok := v.Process(sim.NodeID(id)).(*kv.Client); ok {
-					clients[id].update(&c.Counts, hasSettled)
-					err = cmp.Or(err, clients[id].check(load))
-				}
-			}
-			return err
-		}
-	}}
-}
-
-type clientProgress struct {
-	early       int // the operations that began before the faults ended
-	succeeded   int
-	read, wrote bool // in a later operation
-}
-
-func (p *clientProgress) update(c *kv.Counts, hasSettled bool) {
-	if !hasSettled {
-		p.early = c.Asked
-	}
-	latest := c.OK + c.Failed + c.Unknown - 1
-	if c.OK > p.succeeded && latest >= p.early {
-		p.wrote = p.wrote || isWrite(uint64(latest))
-		p.read = p.read || !isWrite(uint64(latest))
-	}
-	p.succeeded = c.OK
-}
-
-var (
-	errNoWrite = errors.New("a client has completed no write since the faults ended")
-	errNoRead  = errors.New("a client has completed no read since the faults ended")
-)
-
-func (p *clientProgress) check(load workload) error {
-	switch {
-	case load.Ops > 0 && p.early > load.Ops/4: // its remaining operations might all fail while the servers recover
-		return nil
-	case !p.wrote:
-		return errNoWrite
-	case !p.read:
-		return errNoRead
-	}
-	return nil
 }

@@ -194,5 +194,9 @@ func defaultCluster(c *scenario.Catalog, p declare.Protocol) string {
 		isTooSmall := m.CrashesAreFaulty && m.MaxFaulty == 0
 		return err == nil && !isTooSmall
 	})
-	return fmt.Sprintf("nodes: %d\n", sizes[max(i, 0)]) // if no size fits, reading the scenario says why
+	nodes := sizes[max(i, 0)] // if no size fits, reading the scenario says why
+	if p.Serves {
+		nodes = max(nodes, p.Starter.Nodes()) // a store with a helper needs more for as many replicas
+	}
+	return fmt.Sprintf("nodes: %d\n", nodes)
 }

@@ -96,5 +96,6 @@ func (s *Service) busyDisk() deadservice.Cause {
 // OnlyStalls returns the note for a store that does not say when it can serve.
 func OnlyStalls(protocol string) caveats.Note {
 	return caveats.New(caveats.Ordinary, "availability by time misses outages that clients wait out").
-		More(", since " + protocol + " declares no Serving")
+		More(", since " + protocol + " declares no ServesAt").
+		About(caveats.OnlyStalls)
 }

@@ -63,12 +63,10 @@ func (x *expander) addReplicaParams(p declare.Protocol, copies int, at *document
 
 // starterNodes returns the value of nodes in a protocol's starter.
 func starterNodes(p declare.Protocol) string {
-	for _, set := range p.Starter.Set {
-		if nodes, ok := strings.CutPrefix(set, "nodes="); ok {
-			return nodes
-		}
+	nodes := p.Starter.Nodes()
+	if nodes == 0 {
+		_, nodes = Smallest(p)
 	}
-	_, nodes := Smallest(p)
 	return strconv.Itoa(nodes)
 }
 

@@ -1,0 +1,10 @@
+// Command mine is the lightcone command with this module's store added. Try go run . compare store raft --crash 1.
+package main
+
+import (
+	"example.org/mine/store"
+
+	"lightcone/cmd/command"
+)
+
+func main() { command.Main(store.Store.Protocol()) }

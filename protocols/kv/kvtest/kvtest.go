@@ -1,0 +1,159 @@
+// Package kvtest tests a declared key-value store under go test, for safety and for progress:
+//
+//	func TestStore(t *testing.T) { kvtest.Hunt(t, Store.Protocol()) }
+//
+// The declaration, usually a declare.Store, gives the servers, the operations, the consistency model and the faults that the
+// store must tolerate. The package imports no scenario or plotting code, so the test builds quickly.
+package kvtest
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"lightcone/internal/adversary/declared"
+	"lightcone/internal/adversary/kinds"
+	"lightcone/protocols/declare"
+	"lightcone/protocols/kv"
+	"lightcone/sim"
+	"lightcone/sim/check"
+	"lightcone/sim/simtest"
+)
+
+// Hunt searches for a run in which the clients' history breaks the store's promises, or in which a client completes no read or
+// no write after the faults have ended. It is simtest.Hunt with the result of [Setup], and takes the same test flags.
+func Hunt(t testing.TB, store declare.Protocol) {
+	t.Helper()
+	cfg, options := Setup(t, store, 0)
+	simtest.Hunt(t, cfg, options)
+}
+
+// Setup returns the arguments of simtest.Hunt for a store with its default parameters, so that a test can change them:
+//
+//	cfg, options := kvtest.Setup(t, Store.Protocol(), 5)
+//	options.Also |= simtest.LastingFaults
+//	simtest.Hunt(t, cfg, options)
+//
+// nodes counts the servers, including helpers. Zero means the number in the store's Starter, or else 3. Three clients use every
+// operation that the store offers. The options have the store's assumptions, and those of simtest.Everyday's faults that
+// the assumptions allow. Setup ends the test if the declaration is invalid.
+func Setup(t testing.TB, store declare.Protocol, nodes int) (sim.Config, simtest.HuntOptions) {
+	t.Helper()
+	if !store.Serves || store.Build == nil || store.Params == nil {
+		t.Fatalf("kvtest: the protocol %q serves no clients, want the Protocol of a declare.Store, or a declaration with Serves", store.Name)
+	}
+	if nodes == 0 {
+		nodes = cmp.Or(store.Starter.Nodes(), 3)
+	}
+	in, err := store.Build(store.Params(), nodes)
+	if err != nil {
+		t.Fatalf("kvtest: %v", err)
+	}
+	models := historyModels(t, in.Promises)
+	servers := sim.Config{Nodes: nodes, New: in.New, Properties: in.Properties}
+	cfg := kv.WithClients(servers, kv.Clients{
+		Model:    strings.Join(models, ","),
+		Progress: true,
+		Config:   clientConfig(store, models),
+	})
+
+	options := optionsOf(in.Assumes, nodes)
+	options.Learners = len(in.Learners)
+	if !store.OperationsOnRequest {
+		options.Operations = store.Operations
+	}
+	return cfg, options
+}
+
+// historyModels returns the values of kv.Clients.Model that cover a store's promises.
+func historyModels(t testing.TB, promises []string) (models []string) {
+	t.Helper()
+	for _, name := range promises {
+		model, ok := check.Find(name)
+		switch {
+		case !ok:
+			t.Fatalf("kvtest: Promises has %q, want names of checks, such as \"linearizable\" or \"causal\"", name)
+		case model.ComparesReplicas():
+			t.Logf("kvtest: %s is not checked; add property.ConvergesAfter to the configuration that Setup returns", name)
+		default:
+			models = append(models, name)
+		}
+	}
+	switch {
+	case slices.Contains(models, "linearizable"): // it implies the others
+		return []string{"linearizable"}
+	case models == nil:
+		t.Logf("kvtest: the store promises no consistency model, so its history is not checked")
+		return []string{"none"}
+	}
+	return models
+}
+
+func clientConfig(store declare.Protocol, models []string) kv.ClientConfig {
+	weight := func(operation string, usual int) int {
+		if slices.Contains(store.Refuses, operation) {
+			return 0
+		}
+		return usual
+	}
+	workload := kv.Plain{
+		Keys:    2,
+		Think:   20 * time.Millisecond,
+		Gets:    weight("get", 4),
+		Puts:    weight("put", 4),
+		Appends: weight("append", 1),
+		Swaps:   weight("cas", 1),
+		Deletes: weight("delete", 1),
+	}
+	if slices.Contains(models, "effects-once") && workload.Appends > 0 { // any other write would erase a repeated effect
+		workload = kv.Plain{Keys: workload.Keys, Think: workload.Think, Gets: 1, Appends: 1}
+	}
+	return kv.ClientConfig{
+		Workload: workload,
+		Timeout:  150 * time.Millisecond,
+		Retry:    kv.Fixed{Wait: 50 * time.Millisecond, Attempts: 3},
+		Tokens:   !slices.Contains(store.Refuses, "tokens"),
+	}
+}
+
+// optionsOf returns the options under which no run breaks some assumptions.
+func optionsOf(a declare.Assumptions, nodes int) simtest.HuntOptions {
+	m := declared.Model(a)
+	o := simtest.HuntOptions{
+		Also:          simtest.Everyday,
+		ReliableLinks: m.ReliableLinks,
+		FIFOLinks:     m.FIFOLinks,
+		NoDuplicates:  m.NoDuplicates,
+		NoCrashes:     m.NoCrashes,
+		NoRestarts:    m.NoRestarts,
+		NeverCrash:    m.NeverCrash,
+		BoundedClocks: m.BoundedClocks,
+		MaxDrift:      m.MaxDrift,
+		MaxDelay:      m.MaxDelay,
+		Stabilizes:    m.Stabilizes,
+	}
+	if declared.Excluded(a).Has(kinds.Pauses) {
+		o.Also &^= simtest.Pauses
+	}
+	if m.MaxDelay > 0 { // a message waits for the writes before it, and would be late
+		o.Also &^= simtest.SlowWrites
+	}
+	if m.CrashesAreFaulty { // the bound is on the crashes of a whole run, and MaxDown only on those at once
+		o.NeverCrash = allBut(m.MaxFaulty, nodes, m.NeverCrash)
+	}
+	return o
+}
+
+// allBut returns all nodes except the first few that may crash.
+func allBut(few, nodes int, neverCrash []sim.NodeID) (others []sim.NodeID) {
+	for id := range sim.NodeID(nodes) {
+		if few > 0 && !slices.Contains(neverCrash, id) {
+			few--
+			continue
+		}
+		others = append(others, id)
+	}
+	return others
+}

@@ -1,0 +1,98 @@
+package kv_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/protocols/declare"
+	"lightcone/protocols/kv"
+	"lightcone/protocols/kv/kvtest"
+	"lightcone/sim"
+	"lightcone/sim/simtest"
+	"lightcone/sim/simtest/long"
+)
+
+// The tests of package kvtest are here, which saves linking another test binary.
+
+func declared(newServer func(sim.NodeID) sim.Process) declare.Store[struct{}] {
+	return declare.Store[struct{}]{
+		Name: "mine",
+		New:  func(_ struct{}, id sim.NodeID) sim.Process { return newServer(id) },
+	}
+}
+
+func huntDeclared(t *testing.T, store declare.Store[struct{}], nodes int) string {
+	t.Setenv("TMPDIR", t.TempDir())
+	recorder := &recordingT{T: t}
+	cfg, options := kvtest.Setup(recorder, store.Protocol(), nodes)
+	options.Events = 60_000
+	simtest.Hunt(recorder, cfg, options)
+	return recorder.failure
+}
+
+func TestOneCallChecksSafetyAndProgress(t *testing.T) {
+	long.Only(t, "minimizes a failure")
+	require.Contains(t, huntDeclared(t, declared(newForgetful), 1), `"linearizable"`)
+
+	stops := declared(stallingStore(everything).New)
+	stops.Extend = func(in *declare.Instance, _ struct{}, _ int) error {
+		in.Promises = nil // it answers a get before an earlier put is durable
+		return nil
+	}
+	require.Contains(t, huntDeclared(t, stops, 1), "since the faults ended")
+
+	whole := declared(newDurable)
+	whole.Offers = []string{"tokens", "append", "cas", "delete"}
+	require.Empty(t, huntDeclared(t, whole, 1))
+}
+
+func TestHuntKeepsToTheDeclaredAssumptions(t *testing.T) {
+	long.Only(t, "minimizes a failure")
+	store := declared(newForgetful)
+	store.Assumes = declare.Benign(declare.Crashes)
+	require.Empty(t, huntDeclared(t, store, 1))
+
+	store.Offers = []string{"tokens"} // it ignores them, so a duplicate takes effect twice
+	require.Contains(t, huntDeclared(t, store, 1), `"linearizable"`)
+}
+
+func TestSetupTranslatesAssumptions(t *testing.T) {
+	store := declared(newForgetful)
+	store.Helper = "master"
+	store.Assumes = declare.Benign(declare.Reordering).WithMaxDrift(500).WithMaxDelay(time.Second).WithMaxFaulty(1)
+	cfg, options := kvtest.Setup(t, store.Protocol(), 0)
+	require.Equal(t, 4, cfg.Servers)
+	require.Equal(t, simtest.HuntOptions{
+		Also:          simtest.WallSteps,
+		ReliableLinks: true,
+		FIFOLinks:     true,
+		NoDuplicates:  true,
+		NeverCrash:    []sim.NodeID{0, 2, 3},
+		BoundedClocks: true,
+		MaxDrift:      500,
+		MaxDelay:      time.Second,
+	}, options)
+}
+
+func TestInvalidStoreIsReportedAtOnce(t *testing.T) {
+	store := declare.Store[int]{Helper: "master", Offers: []string{"sessions"}}.Protocol()
+	_, err := store.Build(store.Params(), 1)
+	for _, problem := range []string{"Name is empty", "New is nil", "Params is a int", `Offers[0] is "sessions"`, "want at least 2"} {
+		require.ErrorContains(t, err, problem)
+	}
+}
+
+func TestClientCountsRegistrationsWithoutASession(t *testing.T) {
+	for _, c := range []struct {
+		newServer func(sim.NodeID) sim.Process
+		want      bool
+	}{{newForgetful, true}, {newDurable, false}} {
+		cfg := kv.WithClients(sim.Config{Nodes: 1, New: c.newServer, Until: sim.Time(time.Second)}, kv.Clients{Config: kv.ClientConfig{Tokens: true}})
+		w, err := sim.New(cfg)
+		require.NoError(t, err)
+		w.Run()
+		require.Equal(t, c.want, kv.CountsOf(w.View()).WithoutSession > 0)
+	}
+}
