@@ -53,6 +53,7 @@ var clockReaders = map[string]string{
 	"sim/simtest/picture.go":                   "ends the recording of a diagram before -timeout",
 	"sim/simtest/slowchecks.go":                "times the properties, only for advice",
 	"sim/simtest/storm.go":                     "ends the report of a storm before -timeout",
+	"sim/simtest/summary.go":                   "ends the reruns for advice before -timeout",
 	"sim/simtest/supervised.go":                "ends the pilot runs before -timeout",
 }
 

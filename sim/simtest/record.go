@@ -16,7 +16,8 @@ import (
 //	// did.Sends is [{To: 1, Message: Ping{0}}], did.Timers is [{After: 1s}]
 //
 // Messages that the process sends are never delivered, and its timers never fire. The test calls Receive and Timeout
-// itself. If the process panics, the test fails. Clocks read true time, and writes are durable immediately.
+// itself. If the process panics, the test fails. Clocks read true time, and writes are durable immediately, so
+// Env.Barrier has no effect.
 type Recorder struct {
 	t       testing.TB
 	world   *sim.World
