@@ -69,6 +69,7 @@ func watched(o *scenario.Outcome, check string) *timeline.Run {
 		run.Last = o.Trace.Events[event].ID
 	}
 	run.Repeat = func(p sim.Property) bool { return repeat(o, p) }
+	run.Passes = func(change sim.Observer) bool { return passesWith(o, change) }
 	run.Trace, run.Watcher = watch(o, run.Last)
 	return run
 }
@@ -102,6 +103,17 @@ func repeat(o *scenario.Outcome, first sim.Property, observers ...sim.Observer) 
 	// Only strict mode ends a run that breaks the simulator's rules.
 	again, err := p.Execute(scenario.Execution{Quick: true, Strict: o.Result.Verdict > sim.Violation})
 	return err == nil && again.Result.Digest == o.Result.Digest
+}
+
+// passesWith reports whether a failed run passes once an observer changes it.
+func passesWith(o *scenario.Outcome, change sim.Observer) bool {
+	p, err := o.Plan.Again()
+	if err != nil {
+		return false
+	}
+	p.Config.Observers = append(slices.Clip(p.Config.Observers), change)
+	changed, err := p.Execute(scenario.Execution{Quick: true, Strict: o.Result.Verdict > sim.Violation})
+	return err == nil && scenario.FirstFailed(changed.Verdicts, sim.Liveness).Verdict < sim.Liveness
 }
 
 // verdictOf returns the verdict of a check. An invariant's detail lacks the time and the event, which the steps show.
