@@ -75,6 +75,31 @@ func TestStoreWithoutServesAtIsNotRankedByAvailability(t *testing.T) {
 	require.Contains(t, out, "Availability by time is higher with store than with raft.")
 }
 
+func TestOwnCommandPrintsNoResultsOfEarlierCode(t *testing.T) {
+	long.Only(t, "draws two reports")
+	inEmptyDir(t)
+	sweep := func(p declare.Protocol) string {
+		catalog, err := experiments.With(p)
+		require.NoError(t, err)
+		var out, errs bytes.Buffer
+		c := &command{catalog: catalog, name: "mine", own: []declare.Protocol{p}, out: &out, err: &errs}
+		require.Equal(t, exitPass, c.execute(strings.Fields("sweep store --duration 3s --seeds 2 --vary network.loss=0,5%")), errs.String())
+		return regexp.MustCompile(`digest \w+`).FindString(out.String())
+	}
+	edited := store.Store
+	edited.New = func(p store.Params, _ sim.NodeID) sim.Process {
+		p.Resend /= 2
+		return &store.Replica{Params: p}
+	}
+	require.NotEqual(t, sweep(store.Store.Protocol()), sweep(edited.Protocol()))
+}
+
+func TestCommandMayHaveTheNameOfItsProtocol(t *testing.T) {
+	inEmptyDir(t)
+	require.NoError(t, os.WriteFile("store", make([]byte, 2<<20), 0o755))
+	require.Contains(t, withStores(t, "run store --duration 2s", store.Store.Protocol()), "store seed 1 pass")
+}
+
 func TestNewStoreExcludesOtherTemplates(t *testing.T) {
 	code, _, errs := lightcone(t, "new", "--store", "--from", "paxos", filepath.Join(t.TempDir(), "mine"))
 	require.Equal(t, exitUsage, code)

@@ -119,7 +119,9 @@ func (c *command) runSweep(s *sweep.Sweep, f sweeping) error {
 	watch.question = f.question
 	s.Watch = watch
 	work := dest.work()
-	if done, err := dest.prepare(f.fresh || begun(work)); done || err != nil { // a sweep that has started may replace existing results
+	done, err := dest.prepare(f.fresh || begun(work)) // a sweep that has started may replace existing results
+	mayBeOutdated := len(c.own) > 0                   // nothing records the code of the user's protocols, which may have changed
+	if done && !mayBeOutdated || err != nil {
 		return errors.Join(err, c.printFinished(dest, done))
 	}
 	if f.fresh {

@@ -131,13 +131,15 @@ func (c *Catalog) hidden(name string) bool {
 	return slices.ContainsFunc(c.or().unlisted, func(s Study) bool { return s.Name() == name }) && isOnDisk(name)
 }
 
-// isOnDisk reports whether a name is that of a file, or of a folder with a scenario.
+// isOnDisk reports whether a name is that of a file that may be a scenario, or of a folder with one.
 func isOnDisk(name string) bool {
 	info, err := os.Stat(name)
 	if err == nil && info.IsDir() {
 		_, err = os.Stat(filepath.Join(name, Declared))
+		return err == nil
 	}
-	return err == nil
+	// A user's command is often named after its protocol, and is far too large for a scenario.
+	return err == nil && info.Size() <= document.MaxSize
 }
 
 // openIn reads the scenario in a folder. A scenario without a name gets the folder's.

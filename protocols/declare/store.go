@@ -33,16 +33,18 @@ type Store[P any] struct {
 	// message is duplicated, since both copies of a put would take effect.
 	Assumes Assumptions
 
-	// Helper names node 0 if that node holds no data, such as "membership service". It is assumed never to crash. The store
-	// then starts with four nodes, of which three are replicas.
+	// Helper names node 0 if that node holds no data, such as "membership service". The store then starts with four nodes, of
+	// which three are replicas. Hunts never crash the helper, but stress shows what its loss does.
 	Helper string
 	// Offers lists what the servers support besides gets and puts: "append", "cas", "delete", and "tokens" for sessions. With
 	// sessions, clients also retry writes. A kv.Store implements all four.
 	Offers []string
-	// Roles is as for Protocol.Roles. With a role "leader" or "primary", a fault can follow the node that has it.
+	// Roles lists the roles that the servers report (sim.StatusReporter), so that a fault can name one.
 	Roles []string
-	// ServesAt reports whether a request that arrived at a replica now would be served. It is called only for replicas that
-	// are up and not paused. Without it, availability by time counts only the outages that outlast the clients' deadline.
+	// Leader is the role that a fault of "leader" follows. The default is "leader" or "primary", if Roles has it.
+	Leader string
+	// ServesAt reports whether a replica could serve both gets and puts now, by itself or with others. It is called only for
+	// replicas that are up and not paused. Without it, availability by time counts only the outages that outlast the clients' deadline.
 	ServesAt func(v sim.View, replica sim.NodeID) bool
 	// Extend completes the instance for some parameters, for example with Properties, metrics or weaker Promises. It returns
 	// an error if the parameters or the number of nodes are invalid. It may be nil.
@@ -59,6 +61,7 @@ func (s Store[P]) Protocol() Protocol {
 		About:  "A key-value store",
 		Serves: true,
 		Roles:  s.Roles,
+		Leader: s.Leader,
 	}
 	for _, feature := range optionalFeatures {
 		if !slices.Contains(s.Offers, feature) {

@@ -184,7 +184,7 @@ func (c *Client) choose(env *sim.Env, l *lane, not sim.NodeID) sim.NodeID {
 // onReply handles a reply. A reply to an operation that has already ended is only counted.
 func (c *Client) onReply(env *sim.Env, from sim.NodeID, m Reply) {
 	if c.cfg.InOrder {
-		c.heardFrom(from, m)
+		c.heardFrom(env, from, m)
 	}
 	l := c.laneOf(m.ID)
 	if l == nil {

@@ -60,17 +60,19 @@ func (c *Client) probe(env *sim.Env, l *lane) {
 
 // heardFrom ends the avoidance of a server that works again, and returns to it if it has served a get and is better
 // than the present one.
-func (c *Client) heardFrom(server sim.NodeID, m Reply) {
+func (c *Client) heardFrom(env *sim.Env, server sim.NodeID, m Reply) {
 	works := m.Status == OK || m.Status == NotLeader && m.Leader != sim.Nobody
 	if int(server) >= len(c.avoided) || c.avoided[server] == 0 || !works {
 		return
 	}
 	c.avoided[server] = 0
-	if l := c.laneOf(m.ID); l != nil && c.preference(l) == &c.head {
-		return // a server that takes updates may still lack the quorum for gets
-	}
 	rank := slices.Index(c.contacts, server)
 	if m.Status != OK || rank < 0 || rank >= slices.Index(c.contacts, c.preferred) {
+		return
+	}
+	if l := c.laneOf(m.ID); l != nil && c.preference(l) == &c.head {
+		// A server that takes updates may still lack the quorum for gets, so the next get probes it.
+		c.avoid(env, server, 0)
 		return
 	}
 	c.preferred = server

@@ -63,7 +63,7 @@ type Request struct {
 type Reply struct {
 	ID      uint64 // ID of the Request
 	Status  Status
-	Relayed bool       // with OK: updates enter at another server than this one, as in chain replication
+	Relayed bool       // with OK: the client should send its gets here, and its updates where it sent this one, as to a chain's tail and head
 	Result  Result     // set if Status is OK
 	Session uint64     // the new session, after a successful registration
 	Leader  sim.NodeID // with NotLeader, the server to try instead; sim.Nobody if unknown
@@ -78,7 +78,7 @@ func (m Request) Size() int { return 64 + len(m.Op.Key) + len(m.Op.Value) + len(
 // Size is the size of a reply on the wire, in bytes.
 func (m Reply) Size() int { return 64 + len(m.Result.Value) }
 
-// Status is the outcome that a server reports for a Request.
+// Status is the outcome that a server reports for a Request: OK, NotLeader, Unavailable, Uncertain or Expired.
 type Status uint8
 
 // The statuses of a Reply.
