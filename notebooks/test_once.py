@@ -42,6 +42,7 @@ WRONG = {
                + "type shared struct{ state state }\nvar disk shared\n", 0, "package variable disk"),
     "waits-out-the-faults": (edit(SOLVED, ("\tc.send(env)\n}\n\nfunc", '\tenv.After(56*time.Second, "start")\n}\n\nfunc')), 0,
                              "before the faults end"),
+    "table-by-item": (SOLVED.replace("Latest[from]", "Latest[r.Item]").replace("map[sim.NodeID]response", "map[string]response"), 0, FOREIGN),
     "never-retries": ((SOLUTIONS / "_wrong" / "never-retries.go").read_text(), 1, STUCK),
     "gives-up": (edit(SOLVED, (FIELD, FIELD + "tries int\n"), ("c.waiting = true", "c.waiting = true; c.tries = 0"),
                       ("env.Send(server, c.latest)", "if c.tries++; c.tries > 10 { return }; env.Send(server, c.latest)")), 1, STUCK),

@@ -72,11 +72,11 @@ func (n star) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
 }
 
 // config returns the server and the clients. Each user pauses before its last request.
-func config(net sim.Network, pause time.Duration) sim.Config {
+func config(net sim.Network, item func(sim.NodeID) string, pause time.Duration) sim.Config {
 	return sim.Config{
 		Nodes:      1 + clients,
 		Servers:    1,
-		New:        func(id sim.NodeID) sim.Process { return newNode(id, pause) },
+		New:        func(id sim.NodeID) sim.Process { return newNode(id, item(id), pause) },
 		Network:    star{net},
 		Until:      deadline,
 		Limits:     sim.Limits{Events: 200_000}, // stops a solution that floods the network
@@ -84,15 +84,20 @@ func config(net sim.Network, pause time.Duration) sim.Config {
 	}
 }
 
-// run runs the server and the clients with many seeds.
+// run runs the server and the clients with many seeds. If those pass, it runs them again with one item for all clients.
 func run(t *testing.T, net sim.Network, faults ...fault.Law) {
 	t.Helper()
 	judge.RefuseSharedVariables(t, "once.go")
-	cfg := config(net, longPause)
-	if len(faults) > 0 {
-		cfg.Faults = []sim.Fault{fault.Model{Laws: faults, Until: healed}}
+	for _, item := range []func(sim.NodeID) string{ownItem, sameItem} {
+		if t.Failed() {
+			return
+		}
+		cfg := config(net, item, longPause)
+		if len(faults) > 0 {
+			cfg.Faults = []sim.Fault{fault.Model{Laws: faults, Until: healed}}
+		}
+		simtest.Run(t, cfg, simtest.Options{})
 	}
-	simtest.Run(t, cfg, simtest.Options{})
 }
 
 // hunt lets the simulator choose the faults, if the seeds of run have passed.
@@ -101,7 +106,7 @@ func hunt(t *testing.T, o simtest.HuntOptions) {
 	if t.Failed() {
 		return
 	}
-	cfg := config(network.Latency{Law: millis(5, 60)}, 0)
+	cfg := config(network.Latency{Law: millis(5, 60)}, ownItem, 0)
 	cfg.Until = sim.Time(10 * time.Second)
 	o.BoundedClocks = true
 	// The network becomes timely within 20 times the time scale, so no message is more than ten seconds late.

@@ -3,6 +3,7 @@ package once_test
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,7 +21,7 @@ const (
 )
 
 // user makes requests through a Client, one at a time. All of a user's items are equal, as two payments may be, so an
-// item does not identify its request.
+// item does not identify its request. In some runs, it does not identify its user either.
 type user struct {
 	client   once.Client
 	progress `summary:"-"` // a failure summary shows only the student's variables
@@ -37,11 +38,15 @@ type progress struct {
 // nextRequest is the tag of the user's own timer.
 type nextRequest struct{}
 
-func newNode(id sim.NodeID, pause time.Duration) sim.Process {
+// ownItem and sameItem give each user its item.
+func ownItem(id sim.NodeID) string { return string(rune('a' + id - 1)) }
+func sameItem(sim.NodeID) string   { return "a" }
+
+func newNode(id sim.NodeID, item string, pause time.Duration) sim.Process {
 	if id == server {
 		return &once.Server{}
 	}
-	return &user{progress: progress{id: id, item: string(rune('a' + id - 1)), pause: pause}}
+	return &user{progress: progress{id: id, item: item, pause: pause}}
 }
 
 func (u *user) Init(env *sim.Env) {
@@ -126,8 +131,9 @@ func oneResponse(u *user, ledger string, _ []*user) error {
 func atMostOnce(u *user, ledger string, all []*user) error {
 	rest := ledger
 	for _, author := range all {
-		if n := strings.Count(ledger, author.item); n > author.started {
-			return fmt.Errorf("%v got %q, which has %d of %q, but %v has requested only %d", u.id, ledger, n, author.item, author.id, author.started)
+		who, started := requested(author, all)
+		if n := strings.Count(ledger, author.item); n > started {
+			return fmt.Errorf("%v got %q, which has %d of %q, but %s requested only %d", u.id, ledger, n, author.item, who, started)
 		}
 		rest = strings.ReplaceAll(rest, author.item, "")
 	}
@@ -137,10 +143,47 @@ func atMostOnce(u *user, ledger string, all []*user) error {
 	return nil
 }
 
-func belongs(u *user, ledger string, _ []*user) error {
+// sharing returns the users that have the same item as u, including u.
+func sharing(u *user, all []*user) []*user {
+	return slices.DeleteFunc(slices.Clone(all), func(other *user) bool { return other.item != u.item })
+}
+
+// requested returns who has requested a user's item, with a verb, and how often.
+func requested(u *user, all []*user) (who string, started int) {
+	authors := sharing(u, all)
+	for _, author := range authors {
+		started += author.started
+	}
+	if len(authors) > 1 {
+		return "the clients have", started
+	}
+	return u.id.String() + " has", started
+}
+
+func belongs(u *user, ledger string, all []*user) error {
 	request := len(u.responses)
+	if authors := sharing(u, all); len(authors) > 1 {
+		return addsAnItem(u, ledger, authors)
+	}
 	if !strings.HasSuffix(ledger, u.item) || strings.Count(ledger, u.item) != request {
 		return fmt.Errorf("%v got %q for its request %d, want a ledger that has %d of %q and ends with one", u.id, ledger, request, request, u.item)
+	}
+	return nil
+}
+
+// addsAnItem is for users with the same item. Each request makes the ledger longer, so no two get the same one.
+func addsAnItem(u *user, ledger string, authors []*user) error {
+	request := len(u.responses)
+	for _, other := range authors {
+		for i, seen := range other.responses {
+			isSameRequest := other == u && i+1 == request
+			if seen == ledger && !isSameRequest {
+				return fmt.Errorf("%v got %q for its request %d, and so did %v for its request %d, but each request must add an item", u.id, ledger, request, other.id, i+1)
+			}
+		}
+	}
+	if ledger == "" || request > 1 && len(ledger) < len(u.responses[request-2]) {
+		return fmt.Errorf("%v got %q for its request %d, want a ledger with a new item", u.id, ledger, request)
 	}
 	return nil
 }
