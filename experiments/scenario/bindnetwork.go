@@ -106,18 +106,27 @@ func (t *Timing) model(inner sim.Network, seed uint64) network.TimingModel {
 		if t.GST != nil {
 			n.GST = sim.Time(Drawn(t.GST, seed, drawGST))
 		}
+		if t.Held > 0 || t.Starved != nil || t.Reversed != nil {
+			n.Before = t.asynchronous(inner)
+		}
 		return n
 	case "asynchronous":
-		n := &network.Asynchronous{Inner: inner, Held: float64(t.Held)}
-		if t.Starved != nil {
-			n.Starved, n.Starvation = float64(t.Starved.Share), time.Duration(t.Starved.For)
-		}
-		if t.Reversed != nil {
-			n.Reversed, n.Window = float64(t.Reversed.Share), time.Duration(t.Reversed.For)
-		}
-		return n
+		return t.asynchronous(inner)
 	}
 	panic(fmt.Sprintf("experiments: unknown timing model %q", t.Model)) // the schema allows no other model
+}
+
+func (t *Timing) asynchronous(inner sim.Network) *network.Asynchronous {
+	n := &network.Asynchronous{Inner: inner, Held: float64(t.Held)}
+	if t.Starved != nil {
+		n.Starved = float64(t.Starved.Share)
+		n.Starvation = time.Duration(t.Starved.For)
+	}
+	if t.Reversed != nil {
+		n.Reversed = float64(t.Reversed.Share)
+		n.Window = time.Duration(t.Reversed.For)
+	}
+	return n
 }
 
 // Drawn samples a distribution once for a whole run. The result is at least 1ns.

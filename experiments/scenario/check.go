@@ -99,9 +99,12 @@ func (c *checker) timing(t *Timing) {
 	only("delta", synchronous, partially)
 	only("gst", partially)
 	only("early-loss", partially)
-	only("held", asynchronous)
-	only("starved", asynchronous)
-	only("reversed", asynchronous)
+	for _, key := range []string{"held", "starved", "reversed"} {
+		only(key, asynchronous, partially)
+		if t.Model == partially && c.has("network", "timing", key) && (t.GST == nil || t.EarlyLoss) {
+			c.bad("$.network.timing."+key, key+" with the model "+partially, "this key only with gst, before which it applies, and without early-loss")
+		}
+	}
 	if !c.has("network", "timing", "delta") && (t.Model == synchronous || t.Model == partially) {
 		c.bad("$.network.timing.delta", "nothing", "the bound on a message's delay, such as 100ms")
 	}

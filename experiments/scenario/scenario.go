@@ -199,9 +199,9 @@ type Timing struct {
 	Delta     *document.Law        `yaml:"delta" jsonschema_description:"upper bound on message delay, required unless asynchronous; for partially-synchronous it may be a distribution, sampled once per run"`
 	GST       *document.Law        `yaml:"gst" jsonschema_description:"partially-synchronous: the global stabilization time, after which delta holds, or its distribution; default: delta always holds, but the nodes do not know it"`
 	EarlyLoss bool                 `yaml:"early-loss" jsonschema_description:"partially-synchronous: messages lost before 'gst' stay lost"`
-	Held      document.Probability `yaml:"held" jsonschema_description:"asynchronous: share of messages that get a long delay, with a mean of 300ms and infinite variance"`
-	Starved   *Spells              `yaml:"starved" jsonschema_description:"asynchronous: periods in which a link holds all messages, and then delivers them at once"`
-	Reversed  *Spells              `yaml:"reversed" jsonschema_description:"asynchronous: periods in which a link delivers in reverse order"`
+	Held      document.Probability `yaml:"held" jsonschema_description:"asynchronous, or before gst: share of messages that get a long delay, with a mean of 300ms and infinite variance"`
+	Starved   *Spells              `yaml:"starved" jsonschema_description:"asynchronous, or before gst: periods in which a link holds all messages, and then delivers them at once"`
+	Reversed  *Spells              `yaml:"reversed" jsonschema_description:"asynchronous, or before gst: periods in which a link delivers in reverse order"`
 }
 
 // Spells describes recurring periods by their share of the time and their mean length.

@@ -107,6 +107,8 @@ func (s curveTelling) shape() []string {
 		clauses = append(clauses, fmt.Sprintf("%s %s %s at %s", it, is, s.mean(0), s.label(0)))
 	}
 	switch {
+	case from > 0 && c.Same(from, last) && c.Means[last].Value == 0 && s.hasNoSafeTimeout():
+		clauses = append(clauses, fmt.Sprintf("these runs have none from %s to %s, but no timeout is safe while delays have no bound", s.label(from), s.label(last)))
 	case from > 0 && c.Same(from, last):
 		clauses = append(clauses, fmt.Sprintf("%s %s %s from %s on", it, is, s.mean(last), s.label(from)))
 	case from > 0:

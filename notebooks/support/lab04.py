@@ -13,6 +13,15 @@ MODELS: dict[str, dict[str, Any]] = {  # settings of scenarios/detector.yaml
     "asynchronous": {"network.timing": {"model": "asynchronous", "held": 0.2}, "network.latency": "exponential(mean=40ms)"},
 }
 
+STARVED = {"starved": {"share": 0.3, "for": "700ms"}}  # the link sometimes holds all messages
+PARTIAL = {"network.timing": {"model": "partially-synchronous", "delta": "80ms", "gst": "10s"} | STARVED}
+SWEPT: dict[str, dict[str, Any]] = {  # the curves of the sweep, which differ only in their timing model
+    "synchronous": {},
+    "partially synchronous": PARTIAL,
+    "asynchronous": {"network.timing": {"model": "asynchronous"} | STARVED},
+    "partially synchronous, after GST": PARTIAL | {"warm-up": "11s", "duration": "41s", "faults": None},
+}
+
 PREY = {  # the detectors of exercise 5
     "timeout 2 s": {"params.algorithm": "timeout", "params.timeout": "2s"},
     "growing by 500 ms": {"params.algorithm": "growing", "params.timeout": "500ms", "params.step": "500ms"},
@@ -54,13 +63,16 @@ def heartbeats(seed: int) -> pandas.DataFrame:
 def plot_mistakes(timeouts: list[int]) -> None:
     """Plot the mistakes against the timeout in ms, for each timing model."""
     figure, ax = lc.axes("timeout T (ms)", "mistakes in 30 s", "30 seeds; mean and 95 % confidence interval")
-    for i, (name, model) in enumerate(MODELS.items()):
+    for i, (name, model) in enumerate(SWEPT.items()):
         m = lc.sweep("detector", {"params.timeout": [f"{t}ms" for t in timeouts]}, 30, model).mean("mistakes")
         lc.points(ax, timeouts, m["mean"].clip(lower=0.02), m["low"].clip(lower=0.02), m["high"].clip(lower=0.02), name, i)
     fine = range(102, 179)
     lc.curve(ax, fine, [150 * ((180 - t) / 80) ** 2 for t in fine], "300 · ½((η+δ−T)/δ)²", 0)
     ax.set_yscale("log")
+    ax.set_xscale("log")
+    ax.set_xticks([100, 200, 500, 1000, 2000], labels=["100", "200", "500", "1000", "2000"])
+    ax.tick_params(axis="x", which="minor", labelbottom=False)
     ax.legend()
-    lc.show(figure, "Mistakes against the timeout, on a logarithmic axis. In the synchronous model they follow the closed form down to "
-                    "none at 180 ms. In the partially synchronous and asynchronous models they decline more slowly: twenty or more at "
-                    "190 ms, about one at 350 ms, and still one in some runs at 500 ms.")
+    lc.show(figure, "Mistakes against the timeout, on logarithmic axes. In the synchronous model they follow the closed form down to "
+                    "none at 180 ms, and so they do in the partially synchronous model after GST. Before GST and in the asynchronous "
+                    "model they become rarer, but remain at 2 s.")

@@ -10,18 +10,27 @@ network:
 
 seeds: 30
 vary:
-  params.timeout: {from: 210ms, to: 390ms, step: 30ms}
+  params.timeout: [150ms, 175ms, 200ms, 300ms, 600ms, 1s, 2s]
   timing:
     cases:
       synchronous: {network.timing: {model: synchronous, delta: 100ms}}
-      partially synchronous: {network.timing: {model: partially-synchronous, delta: 100ms, gst: 20s}}
-      asynchronous: {network.timing: {model: asynchronous, held: 0.05}}
+      partially synchronous:
+        network.timing: {model: partially-synchronous, delta: 100ms, gst: 20s, starved: {share: 0.3, for: 700ms}}
+      the same after GST: # a minute again, which begins when the last late heartbeat has arrived
+        network.timing: {model: partially-synchronous, delta: 100ms, gst: 20s, starved: {share: 0.3, for: 700ms}}
+        warm-up: 21s
+        duration: 81s
+      asynchronous: {network.timing: {model: asynchronous, starved: {share: 0.3, for: 700ms}}}
 metrics: [mistakes]
 expect:
-  # Two heartbeats arrive at most interval + delta apart. With a shorter timeout, each of them can be late.
+  # Two heartbeats arrive less than interval + delta apart. With a shorter timeout, each of them can be late.
   - metric: mistakes
     statistic: max
-    at-most: "params.timeout > params.interval + network.timing.delta ? 0 : duration / params.interval"
+    at-most: "params.timeout >= params.interval + network.timing.delta ? 0 : duration / params.interval"
     where: {timing: synchronous}
+  - metric: mistakes
+    statistic: max
+    at-most: "params.timeout >= params.interval + network.timing.delta ? 0 : duration / params.interval"
+    where: {timing: the same after GST}
 plot:
   - {name: suspicions, title: False suspicions in one minute, x: params.timeout, y: mistakes, by: timing, y-label: false suspicions}
