@@ -48,7 +48,7 @@ func forbidden(from, to string) bool {
 	case in(from, "models"):
 		return !in(to, "models") && !in(to, "sim")
 	case from == "lightcone/protocols":
-		return !in(to, "protocols") && !in(to, "sim") && to != "lightcone/internal/given" // through the logical clocks
+		return !in(to, "protocols") && !in(to, "sim") && !in(to, "internal/given") // through the logical clocks and Raft
 	case from == "lightcone/protocols/declare":
 		return !in(to, "sim") // packages that every protocol imports must stay small
 	case in(from, "protocols/classics") && in(to, "protocols/classics"):

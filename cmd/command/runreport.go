@@ -261,11 +261,11 @@ func passedLine(o *scenario.Outcome, notes shownNotes, passed []string) string {
 	return fmt.Sprintf("%s: %s; and %d more", line, name, len(passed)-1)
 }
 
-// givenExecution prints the timestamps and the concurrent pairs of a given execution, or the snapshot of given transfers.
+// givenExecution prints the answer for a given execution, given transfers or given logs.
 func (c *command) givenExecution(a answer.Answer) {
 	if len(a.Rows) > 0 {
 		var t table
-		t.row(answer.Columns()...)
+		t.row(a.Columns...)
 		for _, row := range a.Rows {
 			t.row(row...)
 		}

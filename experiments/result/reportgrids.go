@@ -78,7 +78,14 @@ func RunFigures(files []File) []report.Figure {
 			last = append(last, report.Figure{Name: name, Caption: "The space-time diagram of the run, or of its most relevant part. trace.html has the whole run.", SVG: f.Data})
 			continue
 		}
-		figures = append(figures, report.Figure{Name: name, Caption: "From the file " + f.Name + ".", SVG: f.Data})
+		caption := "From the file " + f.Name + "."
+		switch name {
+		case "logs":
+			caption = "The logs from which the run starts. logs-question.svg has them without the answer."
+		case "logs-question":
+			continue
+		}
+		figures = append(figures, report.Figure{Name: name, Caption: caption, SVG: f.Data})
 	}
 	return append(figures, last...)
 }

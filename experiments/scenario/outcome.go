@@ -12,6 +12,7 @@ import (
 	"lightcone/experiments/internal/stall"
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/render"
 	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
 	"lightcone/internal/undrawn"
@@ -98,6 +99,7 @@ func (o *Outcome) resultFiles(drawn bool) ([]result.File, error) {
 	}
 	files = append(append(files, history...), o.Files...)
 	if drawn {
+		files = append(files, render.GivenLogs(o.Plan.Scenario.Params)...)
 		for _, draw := range o.plots {
 			files = append(files, draw()...)
 		}

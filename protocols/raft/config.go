@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"lightcone/internal/given/raftlogs"
 	"lightcone/internal/voting"
 	"lightcone/sim"
 )
@@ -40,6 +41,8 @@ type Config struct {
 	SessionExpiry time.Duration // idle time after which a session expires; 0 means never
 
 	Bug Bug // the bug to plant, if any
+
+	given *raftlogs.Cluster // the state to start from; nil for empty logs
 }
 
 // ReadMode says how a leader serves a Get.

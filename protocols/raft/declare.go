@@ -32,8 +32,10 @@ type Params struct {
 	SessionExpiry      time.Duration `yaml:"session-expiry" jsonschema:"description=idle time after which a session expires; 0s means never"`
 	Bug                string        `yaml:"bug" jsonschema:"description=a bug to plant; empty for none"`
 
-	// Learners is a pointer so that Params stays comparable.
-	Learners *[]int `yaml:"learners" jsonschema_description:"servers that start as learners, by node number: they receive the log, but do not vote and never lead"`
+	// The lists are pointers so that Params stays comparable.
+	Learners *[]int    `yaml:"learners" jsonschema_description:"servers that start as learners, by node number: they receive the log, but do not vote and never lead"`
+	Logs     *[]string `yaml:"logs" jsonschema_description:"the log that each server starts with, as the terms of its entries, such as [1 1 2, 1 1, 1]"`
+	Terms    *[]int    `yaml:"terms" jsonschema_description:"with logs: the current term of each server; default: the earliest in which the logs can occur"`
 }
 
 func defaults() Params {
@@ -77,8 +79,10 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	learners, errLearners := voting.Learners(p.Learners, nodes)
 	cfg := p.config(nodes)
 	cfg.Learners = learners
+	given, errLogs := p.givenCluster(nodes)
+	cfg.given = given
 	servers, err := Factory(cfg)
-	if err := errors.Join(declare.AtLeast("raft", 1, nodes), errLearners, err); err != nil {
+	if err := errors.Join(declare.AtLeast("raft", 1, nodes), errLearners, errLogs, err); err != nil {
 		return declare.Instance{}, err
 	}
 	return counting(p, nodes).Of(declare.Instance{

@@ -291,11 +291,10 @@ func (p *Process) check(env *sim.Env, s snapshot, partial func(checkpoint) check
 func (p *Process) recover(env *sim.Env) {
 	d := &p.disk
 	c := latestCheckpoint(env)
-	p.term, p.vote = c.Term, c.Vote
 	if c.Generation == 0 {
-		p.vote = sim.Nobody
-		c.Base = Configuration{Voters: p.cfg.Voters, Learners: p.cfg.Learners}
+		c = p.cfg.firstCheckpoint(p.id)
 	}
+	p.term, p.vote = c.Term, c.Vote
 	d.snapshot = c.Snapshot
 	p.log = newLog(c.Offset, c.OffsetTerm, c.Entries)
 	d.generation, d.number = c.Generation, c.Number

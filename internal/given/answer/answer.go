@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/internal/given"
+	"lightcone/internal/given/raftlogs"
 	"lightcone/internal/prose"
 	"lightcone/sim"
 	"lightcone/sim/trace"
@@ -15,12 +16,11 @@ import (
 // maxPairs is the most concurrent pairs that a sentence lists. The table has all of them.
 const maxPairs = 40
 
-// Columns returns the headings of Answer.Rows.
-func Columns() []string { return []string{"event", "node", "action", "timestamp", "concurrent with"} }
-
-// Answer is the result of a given execution. It is empty for any other run.
+// Answer is the result of a given execution, or of given logs. It has no sentences for any other run.
 type Answer struct {
-	Rows      [][]string // the events that happened, node by node
+	Heading   string
+	Columns   []string
+	Rows      [][]string // the events that happened, node by node, or the servers
 	Sentences []string
 }
 
@@ -33,6 +33,16 @@ type stamped struct {
 
 // Of returns the answer for a run, given its trace, which may be nil, and its protocol's parameters.
 func Of(t *trace.Trace, params any) Answer {
+	if q := raftlogs.Of(params); q != nil {
+		return ofLogs(q, t)
+	}
+	a := ofExecution(t, params)
+	a.Heading = "The given execution"
+	a.Columns = []string{"event", "node", "action", "timestamp", "concurrent with"}
+	return a
+}
+
+func ofExecution(t *trace.Trace, params any) Answer {
 	if t == nil {
 		return Answer{}
 	}

@@ -2,17 +2,19 @@ package render
 
 import (
 	"lightcone/experiments/report"
+	"lightcone/experiments/result"
 	"lightcone/internal/given/answer"
+	"lightcone/internal/given/raftlogs"
 )
 
-// Answer returns the section of a report with the result of a given execution.
+// Answer returns the section of a report with the result of a given execution, or of given logs.
 func Answer(a answer.Answer) report.Section {
-	section := report.Section{Heading: "The given execution", Text: a.Sentences}
+	section := report.Section{Heading: a.Heading, Text: a.Sentences}
 	if len(a.Rows) == 0 {
 		return section
 	}
 	section.Table = &report.Grid{}
-	for _, name := range answer.Columns() {
+	for _, name := range a.Columns {
 		section.Table.Columns = append(section.Table.Columns, report.Column{Name: name})
 	}
 	for _, row := range a.Rows {
@@ -23,4 +25,13 @@ func Answer(a answer.Answer) report.Section {
 		section.Table.Rows = append(section.Table.Rows, cells)
 	}
 	return section
+}
+
+// GivenLogs returns the pictures of the logs in a protocol's parameters, with and without the answer. It returns nil if there are none.
+func GivenLogs(params any) []result.File {
+	q := raftlogs.Of(params)
+	if q == nil {
+		return nil
+	}
+	return []result.File{{Name: "logs.svg", Data: q.SVG(true)}, {Name: "logs-question.svg", Data: q.SVG(false)}}
 }

@@ -115,9 +115,19 @@ func (x *expander) clientRegions() []string {
 }
 
 // duration gives a scenario with short clients the duration of its protocol's starter, since those clients never stop.
+// Nor does a cluster that starts from given logs, which needs only the time for an election.
 func (x *expander) duration() {
+	if x.root.Key("duration") != nil {
+		return
+	}
 	clients := x.shortClients()
-	if clients == nil || x.root.Key("duration") != nil {
+	if clients == nil {
+		if logs := x.root.Given("params.logs"); logs != nil {
+			const forElection = "2s"
+			x.Used = true
+			add(x.root, "duration", generated(forElection, logs))
+			x.Derived = append(x.Derived, "duration is "+forElection+", the default with params.logs")
+		}
 		return
 	}
 	p, _ := x.Protocol(x.root) // validation reports an unknown protocol

@@ -1,0 +1,62 @@
+package raftlogs
+
+import (
+	"slices"
+
+	"lightcone/sim"
+)
+
+// Fate says whether an entry can be overwritten on all servers. That takes a leader which lacks the entry.
+type Fate uint8
+
+// The fates.
+const (
+	Safe         Fate = iota
+	Losable           // the next leader may lack it
+	LosableLater      // the leader after that may
+	Undecided
+)
+
+// Fate returns the fate of an entry, which is the last of the given prefix of some log.
+func (q *Question) Fate(entry Log) Fate { return q.fate(entry, q.Electable()) }
+
+func (q *Question) fate(entry Log, electable []sim.NodeID) Fate {
+	holders := q.holders(entry)
+	var rival Log // the most up-to-date log without the entry
+	for i, log := range q.Logs {
+		server := sim.NodeID(i)
+		if slices.Contains(holders, server) {
+			continue
+		}
+		if slices.Contains(electable, server) {
+			return Losable
+		}
+		if log.isAheadOf(rival) {
+			rival = log
+		}
+	}
+
+	// The next leader has the entry. But when it replaces a follower's conflicting entries, that follower's log can become less up
+	// to date, and win the rival a vote. Every holder keeps the entry, so the rival must be ahead of the entry itself.
+	if !rival.isAheadOf(entry) {
+		return Safe
+	}
+	if !q.IsQuorum(q.votersAfter(holders, rival)) {
+		return Safe
+	}
+	for _, leader := range electable {
+		if q.IsQuorum(q.votersAfter([]sim.NodeID{leader}, rival)) {
+			return LosableLater
+		}
+	}
+	return Undecided
+}
+
+// votersAfter returns the servers that can vote for a candidate with the given log, if any of some leaders may first change theirs.
+func (q *Question) votersAfter(leaders []sim.NodeID, candidate Log) []sim.NodeID {
+	return q.where(func(voter sim.NodeID) bool {
+		return slices.ContainsFunc(leaders, func(leader sim.NodeID) bool {
+			return !q.Logs[voter].leastAfter(q.Logs[leader]).isAheadOf(candidate)
+		})
+	})
+}

@@ -1,0 +1,74 @@
+package raft
+
+import (
+	"errors"
+
+	"lightcone/internal/given/raftlogs"
+	"lightcone/sim"
+)
+
+// This file lets a scenario start from given logs.
+
+// givenCluster returns the state that the parameters give, or nil if they give none.
+func (p Params) givenCluster(servers int) (*raftlogs.Cluster, error) {
+	var terms []int
+	if p.Terms != nil {
+		terms = append([]int{}, *p.Terms...) // not nil, so that an empty list is an error
+	}
+	switch {
+	case p.Logs == nil && terms == nil:
+		return nil, nil
+	case p.Logs == nil:
+		return nil, errors.New(`params.terms: terms without logs, want params.logs too, such as [1 1, "1", ""]`)
+	case p.Learners != nil && len(*p.Learners) > 0:
+		return nil, errors.New("params.logs: logs together with learners, want only voters")
+	case len(*p.Logs) > maxServers:
+		return nil, errors.New("params.logs: more than 64 logs, want one for each node")
+	}
+	return raftlogs.Parse(*p.Logs, terms, servers)
+}
+
+// GivenLogs returns the question that Logs and Terms pose, for reports. It returns nil if they are unset or invalid.
+func (p Params) GivenLogs() *raftlogs.Question {
+	if p.Logs == nil {
+		return nil
+	}
+	cluster, err := p.givenCluster(len(*p.Logs))
+	if err != nil || len(cluster.Logs) == 0 {
+		return nil
+	}
+	cfg := p.config(len(cluster.Logs)).withDefaults()
+	cfg.given = cluster
+	servers := make([]Process, cfg.Servers)
+	for id := range servers {
+		start := cfg.firstCheckpoint(sim.NodeID(id))
+		servers[id].cfg = cfg
+		servers[id].log = newLog(0, 0, start.Entries)
+		servers[id].configs = []members{membersOf(0, start.Base)}
+	}
+	return &raftlogs.Question{
+		Cluster: cluster,
+		Grants: func(voter, candidate sim.NodeID) bool {
+			log := &servers[candidate].log
+			return servers[voter].upToDate(RequestVote{LastIndex: log.last(), LastTerm: log.lastTerm()})
+		},
+		IsQuorum: func(voters []sim.NodeID) bool { return servers[0].quorum(setOf(voters)) },
+	}
+}
+
+// firstCheckpoint returns the state of a server that has written nothing. Given logs are part of it, so they are durable from
+// the start. Their entries are empty.
+func (c *Config) firstCheckpoint(id sim.NodeID) checkpoint {
+	first := checkpoint{Vote: sim.Nobody, Base: Configuration{Voters: c.Voters, Learners: c.Learners}}
+	if c.given == nil {
+		return first
+	}
+	first.Term = Term(c.given.Terms[id])
+	if first.Term > 0 {
+		first.Vote = id // otherwise it could help to elect a second leader of its term
+	}
+	for _, term := range c.given.Logs[id] {
+		first.Entries = append(first.Entries, Entry{Term: Term(term)})
+	}
+	return first
+}
