@@ -10,7 +10,7 @@ import (
 
 func TestRunAnswersAQuestionOnGivenLogs(t *testing.T) {
 	inEmptyDir(t)
-	require.NoError(t, os.WriteFile("q.yaml", []byte("protocol: raft\nnodes: 3\nparams:\n  logs: [1 2, 1 1 1, 1]\n"), 0o644))
+	require.NoError(t, os.WriteFile("q.yaml", []byte("protocol: raft\nnodes: 3\nparams:\n  logs: [1 2, 1 1 1, \"1\"]\n"), 0o644))
 	code, out, errs := lightcone(t, "run", "q.yaml")
 	require.Equal(t, exitPass, code, errs)
 	require.Regexp(t, `n0 +2 +1 2 +yes, from term 3 +n0 n1 n2\n +n1 +2 +1 1 1 +yes, from term 3 +n1 n2\n +n2 +2 +1 +no +n2\n`, out)
@@ -24,7 +24,7 @@ func TestRunAnswersAQuestionOnGivenLogs(t *testing.T) {
 		require.Equal(t, hasAnswer, strings.Contains(string(data), `class="losable"`), file)
 	}
 
-	code, _, errs = lightcone(t, "run", "q.yaml", "--set", "params.logs=[1 2, 1 1 2, 1]")
+	code, _, errs = lightcone(t, "run", "q.yaml", "--set", "params.logs=[1 2, 1 1 2, 1 1]")
 	require.Equal(t, exitUsage, code)
 	require.Contains(t, errs, "$.params.logs[1]: got term 2 after [1 1], but n0 has it after [1]")
 }

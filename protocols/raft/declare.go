@@ -34,7 +34,7 @@ type Params struct {
 
 	// The lists are pointers so that Params stays comparable.
 	Learners *[]int    `yaml:"learners" jsonschema_description:"servers that start as learners, by node number: they receive the log, but do not vote and never lead"`
-	Logs     *[]string `yaml:"logs" jsonschema_description:"the log that each server starts with, as the terms of its entries, such as [1 1 2, 1 1, 1]"`
+	Logs     *[]string `yaml:"logs" jsonschema_description:"the log that each server starts with, as the terms of its entries, such as [1 1 2, 1 1, 1 1 1]"`
 	Terms    *[]int    `yaml:"terms" jsonschema_description:"with logs: the current term of each server; default: the earliest in which the logs can occur"`
 }
 
