@@ -42,4 +42,9 @@ func TestSweepCallsNoTimeoutSafeWithoutABound(t *testing.T) {
 	for _, network := range []string{"{" + latency + "}", "{" + latency + ", timing: {model: asynchronous}}"} {
 		require.Contains(t, sweep(network), "these runs have none from 5s to 7s, but no timeout is safe")
 	}
+
+	code, out, _ := lightcone(t, "sweep", "detector", "--nodes", "2", "--seeds", "5", "--set", "faults=null", "--network", "async",
+		"--vary", "params.timeout=1h,2h,3h", "--goal", "mistakes<=0")
+	require.Equal(t, exitUndecided, code, out)
+	require.Equal(t, 2, strings.Count(strings.Join(strings.Fields(out), " "), "no timeout is safe"), out)
 }

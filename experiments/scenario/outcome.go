@@ -54,6 +54,7 @@ type Outcome struct {
 	studied         []string          // the metrics that the study computed or checked, or whose names the protocol has taken
 	labels          map[string]string // the study's Report.Labels
 	listed          []int             // the indexes in History of the requests of clients.requests
+	hasExpectation  bool              // the scenario has one, or the sweep that the run belongs to
 	unscripted      int               // requests of clients.requests that were never sent
 	unsent          int               // requests of clients.trace that were due while their client was down
 }

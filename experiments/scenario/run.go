@@ -190,6 +190,7 @@ func (p *Plan) prepare(x Execution) (*running, error) {
 func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 	p := r.plan
 	o := &Outcome{Plan: p, Result: res}
+	o.hasExpectation = len(p.Scenario.Expect) > 0 || r.Sweep != nil && len(r.Sweep.Expect) > 0
 	var refusal *refused.Error
 	if errors.As(o.Stopped(), &refusal) { // checking its history would only delay the error
 		return nil, refusal

@@ -85,7 +85,7 @@ func (o *Outcome) mixedPhases() []caveats.Note {
 		return nil
 	}
 	gst := sim.Time(Drawn(s.Network.Timing.GST, o.Plan.Seed, drawGST))
-	if gst <= sim.Time(s.WarmUp) || gst >= o.Result.Now || s.Duration == 0 || len(s.Expect) > 0 {
+	if gst <= sim.Time(s.WarmUp) || gst >= o.Result.Now || s.Duration == 0 || o.hasExpectation {
 		return nil
 	}
 	return []caveats.Note{caveats.New(caveats.Setup, "the figures include the time before gst").

@@ -128,6 +128,9 @@ func (t *telling) variation(effects []effect.Effect) []string {
 		if len(t.points) < len(t.means) {
 			text += " that have a value"
 		}
+		if t.means[first].Value == 0 && t.w.rulesOutZero(t.metric, t.points...) {
+			text += ", but " + noSafeTimeout
+		}
 		return []string{text}
 	case len(effects) == 0: // no two points with a value differ in only one factor
 		return []string{t.name + " " + t.verb("have") + " a value at only " + prose.Count(len(t.points), "point") + "; " + t.extremes()}

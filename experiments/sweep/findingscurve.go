@@ -28,6 +28,8 @@ func (s curveTelling) predicate() string {
 	base := s.baseline()
 	last := len(c.Levels) - 1
 	switch {
+	case c.Flat() && last > 1 && c.Means[last].Value == 0 && s.w.rulesOutZero(s.metric, c.Points[last]...):
+		return fmt.Sprintf("%s 0 in these runs, but %s", s.verb("are"), noSafeTimeout)
 	case c.Flat() && last > 1 && s.doubt(c.Means) == "":
 		return fmt.Sprintf("%s %s for every %s", s.verb("are"), s.mean(0), s.factor)
 	case c.Numeric && (base <= 0 || base == last || last >= mostLevels):
@@ -107,8 +109,8 @@ func (s curveTelling) shape() []string {
 		clauses = append(clauses, fmt.Sprintf("%s %s %s at %s", it, is, s.mean(0), s.label(0)))
 	}
 	switch {
-	case from > 0 && c.Same(from, last) && c.Means[last].Value == 0 && s.hasNoSafeTimeout():
-		clauses = append(clauses, fmt.Sprintf("these runs have none from %s to %s, but no timeout is safe while delays have no bound", s.label(from), s.label(last)))
+	case from > 0 && c.Same(from, last) && c.Means[last].Value == 0 && s.w.rulesOutZero(s.metric, c.Points[last]...):
+		clauses = append(clauses, fmt.Sprintf("these runs have none from %s to %s, but %s", s.label(from), s.label(last), noSafeTimeout))
 	case from > 0 && c.Same(from, last):
 		clauses = append(clauses, fmt.Sprintf("%s %s %s from %s on", it, is, s.mean(last), s.label(from)))
 	case from > 0:

@@ -165,6 +165,9 @@ func (w *Swept) findingsOf(g sweptGoal) (findings []goal.Finding, err error) {
 		case f.Judgment == goal.Met && slices.ContainsFunc(w.Table.At(p), lacksVerdict):
 			f.Judgment = goal.Undecided
 			f.Why = "some runs ended without a verdict"
+		case f.Judgment == goal.Met && b.Upper && b.Limit == 0 && w.rulesOutZero(g.metric, p):
+			f.Judgment = goal.Undecided
+			f.Why = noSafeTimeout + "; ask for a rate, such as mistakes<1/hour"
 		}
 		findings = append(findings, f)
 	}
@@ -196,10 +199,12 @@ func (w *Swept) judgment(x grid.Expectation, metric int, b goal.Bound) goal.Judg
 		high = math.NaN()
 	}
 	byInterval := b.Judge(low, high)
+	// No number of runs shows that a share is exactly 0 or 100 %, and any weaker goal would be harder to meet.
+	asksForPerfection := w.Table.Kind(metric).IsShare() && e.Value == b.Limit && (b.Limit == 0 || b.Limit == 1)
 	switch {
 	case byInterval == goal.Missed || x.Agrees == result.Differs:
 		return goal.Missed
-	case x.Agrees != result.Agrees || b.Judge(e.Value, e.Value) != goal.Met:
+	case x.Agrees != result.Agrees || b.Judge(e.Value, e.Value) != goal.Met || asksForPerfection:
 		return goal.Undecided
 	case byInterval == goal.Met:
 		return goal.Met

@@ -3,8 +3,6 @@ package sweep
 import (
 	"math"
 	"slices"
-	"strings"
-	"time"
 
 	"lightcone/experiments/scenario"
 )
@@ -12,18 +10,15 @@ import (
 // mistakesName is the metric of a failure detector that counts its false suspicions.
 const mistakesName = "mistakes"
 
-// hasNoSafeTimeout reports whether a curve varies a timeout in a network that can make any timeout expire. Runs without a
-// mistake then show only that mistakes are rare.
-func (s curveTelling) hasNoSafeTimeout() bool {
-	last := len(s.curve.Levels) - 1
-	if _, err := time.ParseDuration(s.label(last)); err != nil || !strings.HasPrefix(s.factor, "params.") {
-		return false
-	}
-	countsMistakes := s.w.Table.Measures[s.metric].Name == mistakesName
-	return slices.ContainsFunc(s.curve.Points[last], func(point int) bool {
-		at, err := s.w.Sweep.cache.get(s.w.Sweep, point)
-		// A timing model says that delays are the subject. Without one, another metric may have nothing to do with them.
-		return err == nil && (countsMistakes || at.Network.Timing != nil) && hasUnboundedDelays(at)
+// noSafeTimeout says why runs without a mistake do not show that there are none.
+const noSafeTimeout = "no timeout is safe while delays have no bound"
+
+// rulesOutZero reports whether the metric counts false suspicions, and the network of one of some points can make any timeout
+// expire. Runs without a mistake then show only that mistakes are rare.
+func (w *Swept) rulesOutZero(metric int, points ...int) bool {
+	return w.Table.Measures[metric].Name == mistakesName && slices.ContainsFunc(points, func(point int) bool {
+		at, err := w.Sweep.cache.get(w.Sweep, point)
+		return err == nil && hasUnboundedDelays(at)
 	})
 }
 

@@ -85,6 +85,8 @@ func (g Goal) In(unit string) (Bound, error) {
 	case q.kind == number && isShare && q.value > 1:
 		return Bound{}, fmt.Errorf("--goal '%s': %s is a share, want a number up to 1, or a percentage such as %s%%", g, g.Metric, g.Value)
 	case q.kind == number:
+	case q.kind == timeShare && isShare && !b.Upper:
+		return Bound{}, fmt.Errorf("--goal '%s': %s is a budget of downtime, want it as an upper bound, or a percentage such as 99.9%%", g, g.Value)
 	case (q.kind == percentage || q.kind == timeShare) && (isShare || unit == ""):
 	case q.kind == duration && isTime:
 		b.Limit /= length

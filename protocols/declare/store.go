@@ -24,8 +24,8 @@ import (
 type Store[P any] struct {
 	// Name is the store's name in commands and scenarios.
 	Name string
-	// Params holds the default parameters, in a struct with the tags of Protocol.Params. Every time.Duration in it counts as a
-	// timer that grows with the network's delays; see Starter.Timers.
+	// Params holds the default parameters, in a struct with the tags of Protocol.Params. Each of its own fields that is a
+	// time.Duration with a yaml tag counts as a timer, which grows with the network's delays; see Starter.Timers.
 	Params P
 	// New creates the process of a server, at the start and after each crash.
 	New func(params P, id sim.NodeID) sim.Process

@@ -12,7 +12,6 @@ import (
 // run out of operations nor fail for having too many.
 type huntedHistory struct {
 	defaultWorkload Plain // zero if the test has its own workload
-	checksProgress  bool  // Clients.Progress needs the workload to go on after the faults
 
 	succeeds map[Kind]*hunted.Goal // for each kind that was invoked
 	noReads  *hunted.Caveat        // nil unless the history began without a get
@@ -38,7 +37,7 @@ func (h *historyCheck) extendWorkload(w *watchedClient) {
 		return
 	}
 	w.phase = h.run.Phase
-	if w.phase == hunted.Faulty && h.run.IsLong || h.run.NeedsUpdates || h.checksProgress {
+	if w.phase == hunted.Faulty && h.run.IsLong || h.run.NeedsUpdates {
 		workload.Ops = 0
 	}
 	w.client.cfg.Workload = workload

@@ -139,6 +139,7 @@ func TestProgressIsCheckedAfterTheLastScheduledFault(t *testing.T) {
 		cfg := stallingStore(ignores)
 		cfg.Faults = []sim.Fault{restart}
 		require.Equal(t, want, runFor(5*time.Second, kv.WithClients(cfg, kv.Clients{Progress: true})).Verdict)
+		require.Equal(t, want, runFor(5*time.Second, kv.WithClients(cfg, kv.Clients{Progress: true, Model: "causal"})).Verdict)
 
 		cfg.Properties = []sim.Property{{Name: "ten more", Mode: sim.Eventually, Fresh: tenMore}}
 		require.Equal(t, want, runFor(5*time.Second, kv.WithClients(cfg, kv.Clients{})).Verdict)

@@ -22,11 +22,12 @@ type Clients struct {
 	Model string
 	// Progress adds the liveness property "progress": each client completes a read and a write that it begins after the faults
 	// have ended (see sim.View.FaultsEnded). A client that only reads or only writes must complete ten operations. A client
-	// whose workload has fewer than 45 operations left by then is not checked.
+	// whose workload has fewer than 45 operations left by then is not checked, and a test fails if no client ever is.
 	Progress bool
 	// Config configures each client. Servers defaults to all servers, and Timeout to 100 ms. The default Workload gets or
 	// puts one of two keys about every 20 ms; for "effects-once" it appends instead. With any model but "linearizable", it
-	// ends after about 120 operations of all clients, except in the long runs of simtest.Hunt, and in a hunt with Progress or LogGrows.
+	// ends after about 120 operations of all clients, except with Progress, in the long runs of simtest.Hunt, and in a hunt with
+	// LogGrows.
 	Config ClientConfig
 }
 
@@ -72,7 +73,6 @@ func WithClients(cfg sim.Config, c Clients) sim.Config {
 			h := newHistoryCheck(model, firstClient, c.Count)
 			if hasDefaultWorkload {
 				h.defaultWorkload = c.Config.Workload.(Plain)
-				h.checksProgress = c.Progress
 			}
 			return h.check
 		}
@@ -112,7 +112,7 @@ func (c *Clients) setDefaults(servers int) {
 		return
 	}
 	workload := Plain{Keys: 2, Think: 20 * time.Millisecond, Gets: 1, Puts: 1}
-	if slices.ContainsFunc(c.models(), func(name string) bool { return name != linearizable }) {
+	if slices.ContainsFunc(c.models(), func(name string) bool { return name != linearizable }) && !c.Progress {
 		workload.Ops = max(120/c.Count, 2)
 	}
 	if slices.Contains(c.models(), "effects-once") {

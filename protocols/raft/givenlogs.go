@@ -28,8 +28,9 @@ func (p Params) givenCluster(servers int) (*raftlogs.Cluster, error) {
 	return raftlogs.Parse(*p.Logs, terms, servers)
 }
 
-// GivenLogs returns the question that Logs and Terms pose, for reports. It returns nil if they are unset or invalid.
-func (p Params) GivenLogs() *raftlogs.Question {
+// GivenLogs returns the question that Logs and Terms pose, or nil if they are unset or invalid. It is for lightcone's own
+// reports, and the type of its result may change.
+func (p Params) GivenLogs() any {
 	if p.Logs == nil {
 		return nil
 	}

@@ -43,10 +43,10 @@ var figure7 = []string{
 
 func TestElectionsInFigure7(t *testing.T) {
 	const a, b, c, d, e, f, leader = 0, 1, 2, 3, 4, 5, 6
-	q := withLogs(figure7, nil).GivenLogs()
+	q := raftlogs.Of(withLogs(figure7, nil))
 	require.Equal(t, []sim.NodeID{a, c, d, leader}, q.Electable())
 	require.Equal(t, []sim.NodeID{a, b, e, f}, q.Voters(a))
-	require.Equal(t, []sim.NodeID{a, c, d}, withLogs(figure7[:leader], nil).GivenLogs().Electable())
+	require.Equal(t, []sim.NodeID{a, c, d}, raftlogs.Of(withLogs(figure7[:leader], nil)).Electable())
 
 	// The log of a is the least that a leader can have.
 	sentences := strings.Join(q.Sentences(), "\n")
@@ -57,15 +57,16 @@ func TestElectionsInFigure7(t *testing.T) {
 // In figure 8 of the paper, a majority has the entry of term 2. It is safe only once a majority has the one of term 4 too.
 func TestFatesInFigure8(t *testing.T) {
 	entry := raftlogs.Log{1, 2}
-	require.Equal(t, raftlogs.Losable, withLogs([]string{"1 2 4", "1 2", "1 2", "1", "1 3"}, nil).GivenLogs().Fate(entry))
-	require.Equal(t, raftlogs.Safe, withLogs([]string{"1 2 4", "1 2 4", "1 2 4", "1", "1 3"}, nil).GivenLogs().Fate(entry))
+	require.Equal(t, raftlogs.Losable, raftlogs.Of(withLogs([]string{"1 2 4", "1 2", "1 2", "1", "1 3"}, nil)).Fate(entry))
+	require.Equal(t, raftlogs.Safe, raftlogs.Of(withLogs([]string{"1 2 4", "1 2 4", "1 2 4", "1", "1 3"}, nil)).Fate(entry))
 }
 
 func TestVotesComeFromTheProtocol(t *testing.T) {
 	p := withLogs([]string{"1 2", "1 1 1", "1"}, nil)
-	require.Equal(t, []sim.NodeID{0, 1}, p.GivenLogs().Electable())
+	require.Equal(t, []sim.NodeID{0, 1}, raftlogs.Of(p).Electable())
 	p.Bug = string(raft.VoteWithoutLogCheck)
-	require.Equal(t, []sim.NodeID{0, 1, 2}, p.GivenLogs().Electable())
+	require.Equal(t, []sim.NodeID{0, 1, 2}, raftlogs.Of(p).Electable())
+	require.Contains(t, raftlogs.Of(p).Sentences()[0], "planted bug")
 }
 
 func TestImpossibleLogsAreRefusedWithTheReason(t *testing.T) {
@@ -89,8 +90,8 @@ func TestImpossibleLogsAreRefusedWithTheReason(t *testing.T) {
 
 // The logs need a leader of term 3 that has spread an old entry.
 func TestDefaultTermsLetTheLogsOccur(t *testing.T) {
-	require.Equal(t, []int{2, 2, 2}, withLogs([]string{"1 1", "1", "1 2"}, nil).GivenLogs().Terms)
-	require.Equal(t, []int{3, 3, 3}, withLogs([]string{"1 1", "1 1", "1 2"}, nil).GivenLogs().Terms)
+	require.Equal(t, []int{2, 2, 2}, raftlogs.Of(withLogs([]string{"1 1", "1", "1 2"}, nil)).Terms)
+	require.Equal(t, []int{3, 3, 3}, raftlogs.Of(withLogs([]string{"1 1", "1 1", "1 2"}, nil)).Terms)
 }
 
 func TestExactlyTheUnreachableLogsAreRefused(t *testing.T) {
@@ -183,7 +184,7 @@ func TestAnswerAgreesWithElectionsThatAreRun(t *testing.T) {
 		}
 		require.NoError(t, refusal(logs, terms), "%q %v", logs, terms)
 		p := withLogs(logs, terms)
-		q := p.GivenLogs()
+		q := raftlogs.Of(p)
 		for candidate := range sim.NodeID(len(logs)) {
 			voters, servers := election(t, p, candidate)
 			about := fmt.Sprintf("%v with %q %v", candidate, logs, terms)
@@ -214,7 +215,7 @@ func TestFatesAgreeWithAnExhaustiveSearch(t *testing.T) {
 	counts := map[raftlogs.Fate]int{}
 	check := func(r abstractRaft) {
 		logs, _ := r.given()
-		q := withLogs(logs, nil).GivenLogs()
+		q := raftlogs.Of(withLogs(logs, nil))
 		for s, log := range q.Logs {
 			for i := range log {
 				fate := q.Fate(log[:i+1])
@@ -255,7 +256,7 @@ func FuzzGivenLogs(f *testing.F) {
 		if term != 0 {
 			terms = slices.Repeat([]int{term}, len(logs))
 		}
-		if q := withLogs(logs, terms).GivenLogs(); q != nil {
+		if q := raftlogs.Of(withLogs(logs, terms)); q != nil {
 			require.NotEmpty(t, q.Electable(), "the most up-to-date log can always win")
 			require.NotContains(t, string(q.SVG(false)), "elected by")
 			require.Contains(t, string(q.SVG(true)), "elected by")

@@ -5,12 +5,14 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"lightcone/experiments/availability"
 	"lightcone/experiments/document"
 	"lightcone/internal/goal"
 	"lightcone/internal/readable"
 	"lightcone/models/reliability"
+	"lightcone/sim/amount"
 )
 
 // metric is a figure of a diagram that a goal can name.
@@ -23,7 +25,7 @@ type metric struct {
 var metrics = map[string]metric{
 	"availability":   {unit: "of the time"},
 	"unavailability": {unit: "of the time"},
-	"nines":          {},
+	"nines":          {unit: "nines"},
 	"downtime":       {unit: "h/year"},
 	"failures":       {"1/year", func(r *availability.Report) *float64 { return r.FailuresYear }},
 	"mean_up_time":   {"h", func(r *availability.Report) *float64 { return r.MUT }},
@@ -48,6 +50,9 @@ func ParseGoal(text string) (Goal, error) {
 	if !ok {
 		return Goal{}, fmt.Errorf("lightcone: --goal %q has the metric %q, want %s",
 			text, written.Metric, document.OneOf(written.Metric, slices.Sorted(maps.Keys(metrics))))
+	}
+	if _, err := amount.Number(written.Value); err == nil && strings.HasPrefix(m.unit, "h") { // the output shows times in any unit
+		return Goal{}, fmt.Errorf("lightcone: --goal %q has a time without a unit, want one such as %s%s", text, written.Value, m.unit)
 	}
 	b, err := written.In(m.unit)
 	if err != nil {

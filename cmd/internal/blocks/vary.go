@@ -42,6 +42,9 @@ func Vary(source availability.DiagramText, factors []string) ([]Point, error) {
 		case len(points)*len(values) > mostPoints:
 			return nil, fmt.Errorf("lightcone: --vary gives more than %d combinations, want fewer", mostPoints)
 		}
+		if other := sameSlot(source.Text, key, keys); other != "" {
+			return nil, fmt.Errorf("lightcone: --vary %s and --vary %s set the same value, want only one of them", other, key)
+		}
 		keys = append(keys, key)
 		var next []Point
 		for _, p := range points {
@@ -58,6 +61,20 @@ func Vary(source availability.DiagramText, factors []string) ([]Point, error) {
 		points = next
 	}
 	return points, nil
+}
+
+// sameSlot returns the first of some keys that replaces the same text as a key, or "".
+func sameSlot(text, key string, others []string) string {
+	own, err := find(text, key)
+	if err != nil { // Vary reports it
+		return ""
+	}
+	for _, other := range others {
+		if s, err := find(text, other); err == nil && s.from == own.from {
+			return other
+		}
+	}
+	return ""
 }
 
 // slot is a part of a diagram's text that --vary can replace.

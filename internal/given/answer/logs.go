@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"slices"
 	"fmt"
 
 	"lightcone/internal/given/raftlogs"
@@ -16,11 +17,12 @@ func ofLogs(q *raftlogs.Question, t *trace.Trace) Answer {
 	if t == nil || t.Header.LeftBefore > 0 {
 		return a
 	}
-	for i := range t.Events {
-		if e := &t.Events[i]; e.Value.Type == electedType {
-			a.Sentences = append(a.Sentences, fmt.Sprintf("In this run, %v is elected first.", e.Node))
-			break
-		}
+	i := slices.IndexFunc(t.Events, func(e trace.Event) bool { return e.Value.Type == electedType })
+	switch {
+	case i >= 0:
+		a.Sentences = append(a.Sentences, fmt.Sprintf("In this run, %v is elected first.", t.Events[i].Node))
+	case t.Header.LeftAfter == 0 && t.Header.Level != trace.Faults:
+		a.Sentences = append(a.Sentences, "This run ends before any server is elected; raise duration to see an election.")
 	}
 	return a
 }

@@ -21,8 +21,9 @@ type Question struct {
 
 // Of returns the question in a protocol's parameters, or nil if they give no logs.
 func Of(params any) *Question {
-	if p, ok := params.(interface{ GivenLogs() *Question }); ok {
-		return p.GivenLogs()
+	if p, ok := params.(interface{ GivenLogs() any }); ok {
+		q, _ := p.GivenLogs().(*Question)
+		return q
 	}
 	return nil
 }
@@ -71,8 +72,11 @@ func (q *Question) votes(candidate sim.NodeID) string {
 
 // Sentences says who can be elected, and what can become of each entry.
 func (q *Question) Sentences() []string {
-	sentences := []string{fmt.Sprintf("%s can be elected. A server votes for a candidate whose last entry has a later term than its own, "+
-		"or the same term and no lower index.", names(q.Electable()))}
+	rule := "A server votes for a candidate whose last entry has a later term than its own, or the same term and no lower index."
+	if !q.followsThePaper() {
+		rule = "With the planted bug, the votes differ from those of correct Raft."
+	}
+	sentences := []string{names(q.Electable()) + " can be elected. " + rule}
 	byFate := map[Fate][]string{}
 	for _, r := range q.runs() {
 		byFate[r.fate] = append(byFate[r.fate], r.String())
@@ -91,6 +95,17 @@ func (q *Question) Sentences() []string {
 		}
 	}
 	return sentences
+}
+
+// followsThePaper reports whether exactly the servers that are not ahead of a candidate vote for it.
+func (q *Question) followsThePaper() bool {
+	for candidate, log := range q.Logs {
+		byRule := q.where(func(voter sim.NodeID) bool { return !q.Logs[voter].isAheadOf(log) })
+		if !slices.Equal(byRule, q.Voters(sim.NodeID(candidate))) {
+			return false
+		}
+	}
+	return true
 }
 
 // run is a range of entries with the same term and the same fate.
