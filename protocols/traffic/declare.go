@@ -44,8 +44,8 @@ func Protocol[S any](name, about string, newProcess func(sim.NodeID, int, Params
 			concurrentPairs, oneClockOrders,
 			clocksOrder("Lamport clocks"), clocksOrder("vector clocks"), clocksOrder("hybrid clocks"), clocksOrder("wall clocks"),
 		},
-		// Few events fit in one diagram, and these delays make many of them concurrent.
-		Starter: declare.Starter{Set: []string{"duration=200ms", "network=1ms..20ms"}},
+		// About a dozen events fit in a textbook's diagram, and these delays make many of them concurrent.
+		Starter: declare.Starter{Set: []string{"duration=60ms", "network=1ms..20ms"}},
 	})
 }
 

@@ -92,8 +92,8 @@ func scoped(style string) string {
 
 // writeSVG writes a space-time diagram as SVG, with lanes from top to bottom and time from left to right.
 func writeSVG(w io.Writer, t *Trace, o Options) error {
-	if isTextbook(t, o) {
-		_, err := w.Write(writeTextbook(t, o))
+	if execution := asGiven(t); isTextbook(execution, o) {
+		_, err := w.Write(writeTextbook(execution, o))
 		return err
 	}
 	p := &picture{layout: layOut(t, o, svgLimit, !o.Full && !o.Collapse), canvas: newCanvas(), named: map[string][]point{}}

@@ -92,6 +92,11 @@ func drawTextbook(t *Trace, o Options) *textbook {
 		b.dots[i].at.y = b.laneY(b.dots[i].node)
 	}
 	height := b.laneY(sim.NodeID(t.Header.Nodes-1)) + 56
+	inFlight := 0
+	b.eachInFlight(func(*bookEvent, sim.NodeID) { inFlight++ })
+	if inFlight > 0 {
+		height += bookLine
+	}
 	b.Begin("lightcone", b.width, height, titleOf(t, o), b.describe(), svg.Markup(colored(scoped(bookStyle))))
 	b.rect("paper", point{}, b.width, height)
 	for i, line := range b.heading {
@@ -104,6 +109,10 @@ func drawTextbook(t *Trace, o Options) *textbook {
 	}
 	b.drawCut()
 	b.drawMessages()
+	if inFlight > 0 {
+		b.drawInFlight()
+		b.text("book", point{b.width / 2, height - 8}, "dashed arrow: still in flight at the end")
+	}
 	for i := range b.dots {
 		b.drawEvent(&b.dots[i])
 	}
@@ -127,6 +136,9 @@ func (b *textbook) placeEvents(wanted float64) {
 		}
 		dot := bookEvent{Stamped: given.ParseStamped(e.Value.Text), node: e.Node, index: i}
 		x = max(x+bookStep, free[e.Node]+dot.width()/2)
+		for b.arrowHitsDot(i, x) {
+			x += bookStep / 2
+		}
 		free[e.Node] = x + dot.width()/2 + 12
 		dot.at.x = x
 		b.dots = append(b.dots, dot)
@@ -136,6 +148,25 @@ func (b *textbook) placeEvents(wanted float64) {
 	for i := range b.dots {
 		b.dots[i].at.x = b.left + mul(b.dots[i].at.x, (b.width-b.left)/span)
 	}
+}
+
+// arrowHitsDot reports whether the arrow to a note, if its dot were at x, would run through a dot on a lane between. It
+// would then look like two messages.
+func (b *textbook) arrowHitsDot(note int, x float64) bool {
+	events := b.trace.Events
+	handler := note
+	for handler > 0 && events[handler].Kind != sim.Deliver && events[handler].Kind != sim.Timeout {
+		handler--
+	}
+	deliver := &events[handler]
+	if deliver.Kind != sim.Deliver {
+		return false
+	}
+	send, _ := b.dotsAround(deliver.From, b.trace.Cause(handler))
+	return send != nil && slices.ContainsFunc(b.dots, func(dot bookEvent) bool {
+		share := float64(dot.node-send.node) / float64(deliver.To-send.node)
+		return 0 < share && share < 1 && math.Abs(send.at.x+mul(share, x-send.at.x)-dot.at.x) < 2*bookDot
+	})
 }
 
 // dotsAround returns a node's last event before an index of the trace, and its first one after it. Either may be nil.
@@ -193,6 +224,35 @@ func (b *textbook) drawMessages() {
 	})
 }
 
+// eachInFlight calls f for each message that had neither arrived nor been lost by the end of the run.
+func (b *textbook) eachInFlight(f func(send *bookEvent, to sim.NodeID)) {
+	ended := make([]bool, len(b.trace.Events))
+	for i, e := range b.trace.Events {
+		if sent := b.trace.Cause(i); sent >= 0 && (e.Kind == sim.Deliver || e.Kind == sim.Drop) {
+			ended[sent] = true
+		}
+	}
+	for i, e := range b.trace.Events {
+		if e.Kind != sim.Send || ended[i] {
+			continue
+		}
+		if send, _ := b.dotsAround(e.From, i); send != nil {
+			f(send, e.To)
+		}
+	}
+}
+
+// drawInFlight draws dashed arrows that stop short of their lanes. Without them, sends would look like local events.
+func (b *textbook) drawInFlight() {
+	b.eachInFlight(func(send *bookEvent, to sim.NodeID) {
+		tip := point{min(send.at.x+bookStep, b.width-12), b.laneY(to) + math.Copysign(bookLaneGap/2, send.at.y-b.laneY(to))}
+		d, _ := send.at.direction(tip)
+		b.Put(`<path class="bookline" stroke-dasharray="4 3" d="M%v"/>`, coordinates([]point{send.at, tip}, " ", "L"))
+		b.polygon("bookdot", tip, tip.along(d, -11, 4), tip.along(d, -11, -4))
+		b.canvas.trace(send.at, tip)
+	})
+}
+
 // drawEvent draws a dot, with its name and stamp.
 func (b *textbook) drawEvent(e *bookEvent) {
 	b.circle("bookdot", e.at, bookDot)
@@ -223,6 +283,9 @@ func (b *textbook) describe() string {
 		} else {
 			sentences = append(sentences, fmt.Sprintf("A message goes from %s to %s.", send.Name(), receive.Name()))
 		}
+	})
+	b.eachInFlight(func(send *bookEvent, to sim.NodeID) {
+		sentences = append(sentences, fmt.Sprintf("A message from %s to %s is still in flight.", send.Name(), b.names.of(to)))
 	})
 	sentences = append(sentences, b.describeCut()...)
 	return strings.Join(sentences, " ")
