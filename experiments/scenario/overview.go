@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/experiments/internal/metrics"
 	"lightcone/experiments/result"
 	"lightcone/internal/prose"
 	"lightcone/internal/readable"
@@ -48,7 +49,26 @@ func (o *Outcome) Overview() Overview {
 			return (m.Name == meter.ReadsName || m.Name == meter.WritesName) && m.Value > 0
 		})
 	}
+	o.showAsDowntime(&v)
 	return v
+}
+
+// showAsDowntime replaces the availability by its complement if other metrics of the overview are downtimes. One column
+// would otherwise mix the two.
+func (o *Outcome) showAsDowntime(v *Overview) {
+	const down = "of the time down"
+	up := slices.IndexFunc(v.Metrics, func(m result.Measure) bool { return m.Name == result.ByTimeName })
+	complement := slices.IndexFunc(o.Measures, func(m result.Measure) bool { return m.Name == metrics.Unavailability })
+	if up < 0 || complement < 0 || !slices.ContainsFunc(v.Metrics, func(m result.Measure) bool { return m.Unit == down }) {
+		return
+	}
+	m := o.Measures[complement]
+	m.Unit = down
+	m.Expected = 1 - v.Metrics[up].Expected
+	v.Details[m.Name] = v.Details[result.ByTimeName]
+	v.Metrics[up] = m
+	isRepeat := func(other result.Measure) bool { return other.Name == m.Name && other.Unit != down }
+	v.Metrics = slices.DeleteFunc(v.Metrics, isRepeat)
 }
 
 // Consistency returns the checks of the clients' history that passed.

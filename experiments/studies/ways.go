@@ -182,8 +182,8 @@ func NinesFigure(title, caption string, x figure.Axis, least, most int, all []Di
 		figure.Curve{Form: "exact", Data: Each(all, func(i int, w DiagramWays) figure.XY {
 			return figure.XY{X: float64(i), Y: -math.Log10(w.Exact.Unavailability)}
 		})},
-		figure.Points{Name: "renewals", Data: simulated(func(w DiagramWays) reliability.Estimate { return w.Renewals })},
-		figure.Points{Name: "world", Data: simulated(func(w DiagramWays) reliability.Estimate { return w.World })},
+		figure.Points{Name: "renewal simulation", Data: simulated(func(w DiagramWays) reliability.Estimate { return w.Renewals })},
+		figure.Points{Name: "full simulation", Data: simulated(func(w DiagramWays) reliability.Estimate { return w.World })},
 	}}
 }
 

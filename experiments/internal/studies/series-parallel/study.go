@@ -16,7 +16,7 @@ import (
 	"lightcone/models/renewal"
 )
 
-// New returns the study. It combines components that are each up 95% or 99% of the time: in series, in parallel, two
+// New returns the study. It combines components that are each up 95% of the time: in series, in parallel, two
 // out of three, mixed, and with common-cause failures. Each system is evaluated exactly, by renewal simulation and by a
 // full simulation.
 //
@@ -34,27 +34,40 @@ type system struct {
 	formula    float64
 }
 
+// up is the availability of every component, so that the systems differ only in their arrangement.
+const up = 0.95
+
+// The availabilities of two and of three components in parallel, and of two out of three.
+const (
+	oneOfTwo   = 1 - (1-up)*(1-up)
+	oneOfThree = 1 - (1-up)*(1-up)*(1-up)
+	twoOfThree = up*up*up + 3*up*up*(1-up)
+)
+
 var course = []system{
-	{"4 in series", "series(4 * 0.99)", math.Pow(.99, 4)},
-	{"5 in series", "series(5 * 0.99)", math.Pow(.99, 5)},
-	{"2 in parallel", "parallel(2 * 0.95)", 1 - .05*.05},
-	{"3 in parallel", "parallel(3 * 0.95)", 1 - .05*.05*.05},
-	{"2 of 3", "kofn(2, 3 * 0.99)", .99*.99*.99 + 3*.99*.99*.01},
-	{"mixed", "series(parallel(3 * 0.95), parallel(2 * 0.99), kofn(2, 3 * 0.9))", (1 - .05*.05*.05) * (1 - .01*.01) * (.9*.9*.9 + 3*.9*.9*.1)},
-	{"shared front", "series(front=0.99, parallel(2 * 0.95))", .99 * (1 - .05*.05)},
-	{"3 dependent", "parallel(common(beta=0.1, 3 * 0.95))", (1 - .1*.05) * (1 - math.Pow(.9*.05, 3))},
+	{"4 in series", "series(4 * 0.95)", math.Pow(up, 4)},
+	{"5 in series", "series(5 * 0.95)", math.Pow(up, 5)},
+	{"2 in parallel", "parallel(2 * 0.95)", oneOfTwo},
+	{"3 in parallel", "parallel(3 * 0.95)", oneOfThree},
+	{"2 of 3", "kofn(2, 3 * 0.95)", twoOfThree},
+	{"mixed", "series(parallel(3 * 0.95), parallel(2 * 0.95), kofn(2, 3 * 0.95))", oneOfThree * oneOfTwo * twoOfThree},
+	{"shared front", "series(front=0.95, parallel(2 * 0.95))", up * oneOfTwo},
+	{"3 dependent", "parallel(common(beta=0.1, 3 * 0.95))", (1 - .1*(1-up)) * (1 - math.Pow(.9*(1-up), 3))},
 }
+
+// drawn holds the indices in course of the systems whose block diagrams open the report.
+var drawn = []int{0, 2, 3, 4}
 
 // labels names the components behind each metric.
 func labels() map[string]string {
 	return map[string]string{
-		"4 in series":                       "4 in series, each 99 % up",
-		"5 in series":                       "5 in series, each 99 % up",
+		"4 in series":                       "4 in series, each 95 % up",
+		"5 in series":                       "5 in series, each 95 % up",
 		"2 in parallel":                     "2 in parallel, each 95 % up",
 		"3 in parallel":                     "3 in parallel, each 95 % up",
-		"2 of 3":                            "2 of 3, each 99 % up",
-		"mixed":                             "1 of 3 at 95 %, 1 of 2 at 99 %, 2 of 3 at 90 %",
-		"shared front":                      "1 at 99 %, then 2 in parallel at 95 %",
+		"2 of 3":                            "2 of 3, each 95 % up",
+		"mixed":                             "1 of 3, 1 of 2 and 2 of 3 in series, each 95 % up",
+		"shared front":                      "1, then 2 in parallel, each 95 % up",
 		"3 dependent":                       "3 in parallel at 95 %, with a common cause",
 		"3 tries, a minute apart":           "3 tries a minute apart, on 1 at 99 %",
 		"3 tries, if they were independent": "3 independent tries, on 1 at 99 %",
@@ -91,8 +104,11 @@ func report(outages int, r *studies.Report, all []studies.DiagramWays) {
 	r.Check("retries inside an outage are worthless", again.Value > .9*once,
 		"%.3g of requests fail with %d tries a minute apart, %.3g with one, %.1g if tries were independent", again.Value, retries+1, once, naive)
 
-	r.Figure("ladder", studies.NinesFigure("What parts of 90 to 99 % make together",
-		fmt.Sprintf("%d outages by renewal simulation, about %d by full simulation; error bars: ±4 standard errors", outages, studies.WorldOutages), figure.Axis{}, 1, 4, all))
+	if !r.MetricsOnly {
+		r.Add(drawing(r, all))
+	}
+	r.Figure("ladder", studies.NinesFigure("Systems of components that are each up 95 % of the time",
+		fmt.Sprintf("%d outages by renewal simulation, about %d by full simulation; error bars: ±4 standard errors", outages, studies.WorldOutages), figure.Axis{}, 0, 4, all))
 	narrowing, err := convergence(r.Plan.Seed)
 	r.Fail(err)
 	r.Figure("convergence", narrowing)
@@ -153,6 +169,6 @@ func convergence(seed uint64) (*figure.Figure, error) {
 		Caption: fmt.Sprintf("%s, unavailability %.3g; one run; error bars: 95%% confidence intervals from outage cycles", text, exact.Unavailability),
 		X:       figure.Axis{Label: "outages seen", Log: true},
 		Y:       figure.Axis{Label: "estimate over exact value", Log: true},
-		Layers:  []figure.Layer{figure.Points{Name: "renewals", Data: points}, figure.Curve{Form: form, Data: above}, figure.Curve{Form: form, Data: below}},
+		Layers:  []figure.Layer{figure.Points{Name: "renewal simulation", Data: points}, figure.Curve{Form: form, Data: above}, figure.Curve{Form: form, Data: below}},
 	}, nil
 }
