@@ -136,25 +136,10 @@ func (r *plotting) estimate(point int) (runs.Estimate, bool) {
 	case e.Rare:
 		r.rare++
 	case e.Known() && e.Low < e.High:
-		r.method(e.Method)
+		r.anyInterval = true
 	}
 	e.Value, e.Low, e.High = e.Value*r.unit[1].by, e.Low*r.unit[1].by, e.High*r.unit[1].by
 	return e, true
-}
-
-// method records how a confidence interval was computed. If one description extends another, as "Student, longer for
-// skew" does, it keeps the longer.
-func (r *plotting) method(name string) {
-	for i, m := range r.methods {
-		switch {
-		case strings.HasPrefix(m, name):
-			return
-		case strings.HasPrefix(name, m+","):
-			r.methods[i] = name
-			return
-		}
-	}
-	r.methods = append(r.methods, name)
 }
 
 // count records the number of runs that a plotted value is based on.

@@ -150,7 +150,7 @@ func (r *plotting) pooledCaption() string {
 	case r.pool.open == 0:
 		return text
 	case hasLengths(r.t, r.y):
-		return fmt.Sprintf("%s; the Kaplan-Meier estimate allows for %d still open when a run ended", text, r.pool.open)
+		return fmt.Sprintf("%s; the estimate allows for %d still open when a run ended", text, r.pool.open)
 	}
 	return fmt.Sprintf("%s; %d got no response and count with their time so far, so the true tail is longer", text, r.pool.open)
 }

@@ -34,11 +34,11 @@ type plotting struct {
 	// factors, and its values are the x coordinates.
 	across *plotting
 
-	annotated [2]bool  // heat map: whether any cell shows an expected value, or a confidence interval
-	banded    bool     // whether any distribution has a confidence band
-	low, high int      // the smallest and largest number of runs behind a drawn value
-	methods   []string // the methods of the confidence intervals
-	left      []string // what was omitted, and why
+	annotated   [2]bool  // heat map: whether any cell shows an expected value, or a confidence interval
+	banded      bool     // whether any distribution has a confidence band
+	low, high   int      // the smallest and largest number of runs behind a drawn value
+	anyInterval bool     // some plotted value has a confidence interval
+	left        []string // what was omitted, and why
 
 	pool     struct{ n, open int } // the pooled samples that are drawn, and how many of them are lower bounds
 	rare     int                   // the drawn values that rest on too few events

@@ -189,19 +189,15 @@ func (r *plotting) intervals() string {
 	if r.spec.Pooled {
 		return r.pooledCaption()
 	}
-	if r.across != nil && len(r.methods)+len(r.across.methods) > 0 {
+	if r.across != nil && (r.anyInterval || r.across.anyInterval) {
 		return fmt.Sprintf("bars: %g %% confidence intervals of each metric", 100*runs.Confidence)
-	}
-	method := ""
-	if len(r.methods) == 1 {
-		method = " (" + r.methods[0] + ")"
 	}
 	switch r.kind {
 	case "cdf", "ccdf":
 		if !r.banded {
 			return "no confidence bands"
 		}
-		return "bands: 95 % confidence (Dvoretzky-Kiefer-Wolfowitz)"
+		return "bands: 95 % confidence"
 	case "box":
 		return "box: quartiles and median, whiskers: up to 1.5 times the interquartile range, circles: outliers"
 	case "violin":
@@ -209,21 +205,21 @@ func (r *plotting) intervals() string {
 	case "histogram":
 		return ""
 	case "heat":
-		return r.small(method)
+		return r.small()
 	}
-	if len(r.methods) == 0 {
+	if !r.anyInterval {
 		return "no confidence intervals"
 	}
 	around := map[string]string{"lines": "bands: ", "bars": "whiskers: "}[r.kind]
 	if around == "" {
 		around = "bars: "
 	}
-	return fmt.Sprintf("%s%g %% confidence intervals%s", around, 100*runs.Confidence, method)
+	return fmt.Sprintf("%s%g %% confidence intervals", around, 100*runs.Confidence)
 }
 
 // small explains the small print below the value in each cell of a heat map.
-func (r *plotting) small(method string) string {
-	intervals := fmt.Sprintf("%g %% confidence intervals%s", 100*runs.Confidence, method)
+func (r *plotting) small() string {
+	intervals := fmt.Sprintf("%g %% confidence intervals", 100*runs.Confidence)
 	switch r.annotated {
 	case [2]bool{true, true}:
 		return "small print: expected values, otherwise " + intervals

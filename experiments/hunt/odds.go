@@ -52,7 +52,7 @@ func oddsFigure(check string, odds []Odds, step int, event string) *chart.Figure
 	}
 	f := &chart.Figure{
 		Title:   fmt.Sprintf("Probability over time that %q fails", runs.CheckLabel(check)),
-		Caption: fmt.Sprintf("%d reruns from each point, with new random faults, delays and timeouts from there on; 95 %% Clopper-Pearson confidence intervals", search.Branches),
+		Caption: fmt.Sprintf("%d reruns from each point, with new random faults, delays and timeouts from there on; 95 %% confidence intervals", search.Branches),
 		X:       chart.Axis{Label: unit.Label("start of the rerun")},
 		Y:       chart.Axis{Label: "share of reruns that fail", Max: 1},
 		Layers:  []chart.Layer{line},

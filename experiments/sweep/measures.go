@@ -35,6 +35,9 @@ func (w *Swept) measureSections() (sections []report.Section) {
 		measured := w.measuredGrid(m, unit)
 		measured.Caption = "Measured"
 		add(bounded(measured, "summary.csv"), about)
+		if methods := w.intervalMethods(m); len(methods) > 0 {
+			s.Text = append(s.Text, "Method of the confidence intervals: "+strings.Join(methods, "; ")+".")
+		}
 		if of := slices.DeleteFunc(slices.Clone(differences), func(d Difference) bool { return d.Measure != m }); len(of) > 0 {
 			g := w.differenceGrid(of, unit)
 			g.Caption = "Differences from " + w.Sweep.Scenario.Baseline.String()
@@ -43,6 +46,17 @@ func (w *Swept) measureSections() (sections []report.Section) {
 		sections = append(sections, s)
 	}
 	return sections
+}
+
+// intervalMethods names the methods behind the confidence intervals of a metric's means.
+func (w *Swept) intervalMethods(metric int) (methods []string) {
+	for p := range w.Table.Points {
+		e := w.Table.Estimate(p, metric, runs.Mean, runs.Confidence)
+		if e.Known() && e.Low < e.High && !slices.Contains(methods, e.Method) {
+			methods = append(methods, e.Method)
+		}
+	}
+	return methods
 }
 
 const intervalHeading = "95 % confidence interval"
@@ -126,6 +140,9 @@ func (w *Swept) measuredAbout() string {
 	text := "Each row estimates the mean at a point from all its runs, with a 95 % confidence interval that allows for skew and for rare events. " +
 		"A ratio is the sum of its numerators over the sum of its denominators, and a pooled percentile comes from the samples of all runs. " +
 		"The columns after the interval describe the runs' own values, whose average can be far from such an estimate."
+	if slices.ContainsFunc(w.Sweep.Scenario.Plot, func(p grid.PlotSpec) bool { return p.Kind == "cdf" || p.Kind == "ccdf" }) {
+		text += " A confidence band around a distribution is that of Dvoretzky, Kiefer and Wolfowitz."
+	}
 	if slices.ContainsFunc(w.Table.Rows, func(r runs.Row) bool { return r.Random }) {
 		text += " Under random faults, a mean duration such as MTTF or MTTR comes from survival analysis, which also uses the intervals that are still open when a run ends." +
 			" With too few events, add seeds or raise the duration; if the runs are too short, only a longer duration helps."
