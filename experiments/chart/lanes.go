@@ -11,6 +11,7 @@ type Span struct {
 	Lane     int
 	From, To float64
 	State    State
+	Label    string // a few characters above the span; may be empty
 }
 
 // State is the state of a lane.

@@ -204,6 +204,11 @@ func (l lanes) words(p *Panel) string {
 			list = append(list, fmt.Sprintf("%s %d times", stateName(state, l.Role), n))
 		}
 	}
+	for _, s := range l.Spans {
+		if s.Label != "" {
+			list = append(list, fmt.Sprintf("%s: %s (%s)", p.Y.Categories[s.Lane], stateName(s.State, l.Role), s.Label))
+		}
+	}
 	return strings.Join(list, ", ")
 }
 

@@ -1,6 +1,8 @@
 package figure
 
 import (
+	"cmp"
+	"image/color"
 	"slices"
 	"strings"
 
@@ -16,7 +18,10 @@ func stateName(s State, role string) string {
 	return [...]string{"up", "paused", "service up", "leader", "down", "outage"}[s]
 }
 
-const laneHeight vg.Length = 21
+const (
+	laneHeight        vg.Length = 21
+	labeledLaneHeight vg.Length = 35 // with room for a line of text above the bar
+)
 
 func (l lanes) downward(*Panel) bool { return true }
 
@@ -27,7 +32,11 @@ func (l lanes) tall(p *pane) vg.Length {
 			room += r.room(p)
 		}
 	}
-	return max(2, vg.Length(len(p.panel.Y.Categories)))*laneHeight + room
+	height := laneHeight
+	if slices.ContainsFunc(l.Spans, func(s Span) bool { return s.Label != "" }) {
+		height = labeledLaneHeight
+	}
+	return max(2, vg.Length(len(p.panel.Y.Categories)))*height + room
 }
 
 func (l lanes) extent(r *extents) {
@@ -63,6 +72,37 @@ func (l lanes) draw(p *pane) {
 			}
 			l.drawState(&p.Canvas, state, from, max(to, from+1.5), p.y.at(float64(s.Lane)))
 		}
+	}
+	for lane := range p.panel.Y.Categories {
+		l.drawLabels(p, lane)
+	}
+}
+
+// drawLabels writes the labels of a lane above the middles of their spans, and moves them apart where they would overlap.
+func (l lanes) drawLabels(p *pane, lane int) {
+	const space = 6
+	style := aligned(typeface(smallSize), text.XLeft, text.YBottom)
+	spans := slices.DeleteFunc(slices.Clone(l.Spans), func(s Span) bool {
+		return s.Lane != lane || s.Label == "" || s.To < p.x.min || s.From > p.x.max
+	})
+	slices.SortStableFunc(spans, func(a, b Span) int { return cmp.Compare(a.From, b.From) })
+	lefts := make([]vg.Length, len(spans))
+	free := p.Min.X + space/2
+	for i, s := range spans {
+		from := max(p.x.at(s.From), p.Min.X)
+		to := min(p.x.at(s.To), p.Max.X)
+		// A label that is wider than its span starts with it, and so keeps clear of a line that marks the span's cause.
+		lefts[i] = max((from+to-style.Width(s.Label))/2, from+space/2, free)
+		free = lefts[i] + style.Width(s.Label) + space
+	}
+	limit := p.Max.X
+	bottom := p.y.at(float64(lane)) + 7
+	for i, s := range slices.Backward(spans) {
+		left := min(lefts[i], limit-style.Width(s.Label))
+		limit = left - space
+		p.SetColor(color.White)
+		p.Fill(vg.Rectangle{Min: vg.Point{X: left - 1, Y: bottom}, Max: vg.Point{X: left + style.Width(s.Label) + 1, Y: bottom + smallSize}}.Path())
+		p.FillText(style, vg.Point{X: left, Y: bottom}, s.Label)
 	}
 }
 

@@ -243,10 +243,10 @@ func (l rug) extent(r *extents) {
 	}
 }
 
-// rugMark draws a small cross, which no series uses as its glyph.
+// rugMark draws a small cross. It is black, so that it does not seem to belong to a colored series.
 func rugMark(c *draw.Canvas, at vg.Point) {
 	const half = 2.5
-	line := draw.LineStyle{Color: vermillion, Width: vg.Points(0.9)}
+	line := draw.LineStyle{Color: black, Width: vg.Points(0.9)}
 	c.StrokeLine2(line, at.X-half, at.Y-half, at.X+half, at.Y+half)
 	c.StrokeLine2(line, at.X-half, at.Y+half, at.X+half, at.Y-half)
 }

@@ -13,7 +13,7 @@ import (
 // scenario and how to repeat the sweep are folded.
 func (w *Swept) document(figures []illustration, notes []caveats.Note) *report.Document {
 	s := w.Sweep.Scenario
-	d := &report.Document{Title: s.Name, Lead: s.About}
+	d := &report.Document{Title: s.Name, Lead: w.Sweep.lead()}
 	add := func(section report.Section, there bool) {
 		if there {
 			d.Sections = append(d.Sections, section)
@@ -53,11 +53,31 @@ func (w *Swept) document(figures []illustration, notes []caveats.Note) *report.D
 	return d
 }
 
+// lead returns the sentence below the report's title. If the scenario has none, it names the protocol of all points.
+func (s *Sweep) lead() string {
+	c := s.Scenario
+	if c.About != "" || c.System() != nil {
+		return c.About
+	}
+	for _, f := range c.Vary {
+		if f.Cases || f.Name == "protocol" {
+			return ""
+		}
+	}
+	return "Protocol: " + c.Protocol
+}
+
 // opening returns the first section of the report, without its plot.
 func (w *Swept) opening(notes caveats.Sorted) report.Section {
 	section := report.Section{Heading: "Result", Beside: true}
 	c := w.comparison()
-	section.Text = slices.Concat(result.Sentences(w.Sweep.setupLines()), caveats.Labeled("Damage", notes.Damage), caveats.Labeled("Warning", notes.Warnings))
+	setup := w.Sweep.setupLines()
+	if c != nil {
+		if faults, differ := w.caseFaults(); differ {
+			setup = append(setup, "faults: "+faults)
+		}
+	}
+	section.Text = slices.Concat(result.Sentences(setup), caveats.Labeled("Damage", notes.Damage), caveats.Labeled("Warning", notes.Warnings))
 	if c == nil {
 		section.Text = slices.Concat(section.Text, w.findings(), w.result())
 		section.Table = w.overview()

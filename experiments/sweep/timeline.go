@@ -2,18 +2,15 @@ package sweep
 
 import (
 	"fmt"
-	"math"
 	"slices"
+	"strings"
 
-	"lightcone/experiments/chart"
-	"lightcone/experiments/figure"
-	"lightcone/experiments/internal/stall"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/readable"
-	"lightcone/models/fault"
+	"lightcone/internal/faultwords"
+	"lightcone/internal/prose"
+	"lightcone/internal/zoom"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/measure"
 )
 
 // timeline is the course of one run of a service, for the plot of a comparison. Times are in seconds.
@@ -21,18 +18,25 @@ type timeline struct {
 	From    float64      `json:"from"` // when the measurement of availability began
 	To      float64      `json:"to"`
 	Outages [][2]float64 `json:"outages,omitempty"`
-	Faults  [][2]float64 `json:"faults,omitempty"`
-	// Slowest has the longest latency of the successful operations that began in each of timelineParts parts of the run,
-	// or 0 if there were none.
-	Slowest []float64 `json:"slowest,omitempty"`
+	Open    bool         `json:"open,omitempty"` // the last outage had not ended by To
+	Marks   []faultMark  `json:"marks,omitempty"`
+	Slowest float64      `json:"slowest_response,omitempty"` // of the successful operations; 0 if there were none
 }
 
-const (
-	timelineParts = 120
-	mostSpans     = 100 // a timeline ends where it would get more outages or faults
-)
+// faultMark is the start or the end of a fault.
+type faultMark struct {
+	At     float64 `json:"at"`
+	Name   string  `json:"name"` // such as "crash" or "restart"
+	Repair bool    `json:"repair,omitempty"`
+}
+
+// mostSpans limits a record: a timeline ends where it would get more outages or marks.
+const mostSpans = 100
 
 func seconds(t sim.Time) float64 { return t.Sub(0).Seconds() }
+
+// timeAt is the inverse of seconds.
+func timeAt(seconds float64) sim.Time { return sim.Time(seconds*1e9 + 0.5) }
 
 // timelineOf returns the timeline of a run, or nil if it has no service.
 func timelineOf(o *scenario.Outcome) *timeline {
@@ -40,107 +44,93 @@ func timelineOf(o *scenario.Outcome) *timeline {
 		return nil
 	}
 	end := o.Served.To
-	faults := fault.Excused(o.Plan.RealFaults(), o.Plan.Config.Nodes, 0, end)
-	if len(faults) > mostSpans {
-		end = faults[mostSpans].From
-	}
 	if outages := o.Served.Outages; len(outages) > mostSpans {
-		end = min(end, outages[mostSpans].From)
+		end = outages[mostSpans].From
 	}
-	t := &timeline{From: seconds(o.Served.From), To: seconds(end)}
-	for _, f := range faults.Clip(0, end) {
-		t.Faults = append(t.Faults, [2]float64{seconds(f.From), seconds(f.To)})
-	}
-	for _, slow := range stall.Slowdowns(o.Plan.RealFaults(), measure.Span{To: end}) {
-		// A slow link belongs to no node, so the faults above lack it.
-		if span := [2]float64{seconds(slow.From), seconds(slow.To)}; len(t.Faults) < 2*mostSpans && !slices.Contains(t.Faults, span) {
-			t.Faults = append(t.Faults, span)
+	t := &timeline{From: seconds(o.Served.From)}
+	for _, f := range o.Plan.RealFaults() {
+		if f.Time >= end {
+			break
 		}
+		mark := markOfFault(f)
+		if faultwords.Announces(f.Action) || slices.Contains(t.Marks, mark) {
+			continue
+		}
+		if len(t.Marks) >= mostSpans && f.Time > o.Served.From {
+			end = f.Time
+			break
+		}
+		t.Marks = append(t.Marks, mark)
 	}
+	t.To = seconds(end)
 	for i := range o.Served.Outages {
 		if outage := &o.Served.Outages[i]; outage.From < end {
 			t.Outages = append(t.Outages, [2]float64{seconds(outage.From), seconds(min(outage.To, end))})
+			t.Open = outage.Open || outage.To > end
 		}
 	}
-	if len(o.History) == 0 {
-		return t
-	}
-	t.Slowest = make([]float64, timelineParts)
 	for i := range o.History {
-		if op := &o.History[i]; op.Outcome == check.OK && op.Invoke < end {
-			part := min(int(timelineParts*seconds(op.Invoke)/t.To), timelineParts-1)
-			t.Slowest[part] = max(t.Slowest[part], op.Return.Sub(op.Invoke).Seconds())
+		if op := &o.History[i]; op.Outcome == check.OK {
+			t.Slowest = max(t.Slowest, op.Return.Sub(op.Invoke).Seconds())
 		}
 	}
 	return t
 }
 
-// timelineFigure plots the cases of a comparison over time. ok is false unless each has a timeline.
-func (w *Swept) timelineFigure() (f Figure, ok bool) {
-	if len(w.timelines) != len(w.Table.Points) {
-		return Figure{}, false
+func markOfFault(f sim.At) faultMark {
+	mark := faultMark{At: seconds(f.Time), Repair: true}
+	switch f.Action.(type) {
+	case sim.Recover:
+		mark.Name = "restart"
+	case sim.Resume:
+		mark.Name = "resume"
+	case sim.Heal:
+		mark.Name = "heal"
+	default:
+		mark.Name, _ = sim.Classify(f.Action)
+		mark.Repair = false
 	}
-	end := 0.0
-	for _, t := range w.timelines {
-		end = max(end, t.To)
-	}
-	unit := readable.AxisUnitFor("s", end)
-	scale := unit.Scale
-	x := chart.Axis{Label: "time (" + unit.Name + ")", Max: end * scale}
-	faults := w.faultBands(scale)
-	service := chart.Panel{X: x}
-	latency := chart.Panel{X: x, Y: chart.Axis{Label: "slowest response (ms)", Log: true}, Layers: []chart.Layer{faults}}
-	var lanes chart.Lanes
-	for p, t := range w.timelines {
-		service.Y.Categories = append(service.Y.Categories, w.caseName(p))
-		lanes.Spans = append(lanes.Spans, t.spans(p, scale)...)
-		if dots := t.dots(scale); len(dots) > 0 {
-			latency.Layers = append(latency.Layers, chart.Dots{Name: w.caseName(p), Data: dots})
-		}
-	}
-	service.Layers = []chart.Layer{faults, lanes}
-	panels := []chart.Panel{service}
-	const mostDotted = 8 // the series that a figure can tell apart
-	if dotted := len(latency.Layers) - 1; 0 < dotted && dotted <= mostDotted {
-		panels = append(panels, latency)
-	}
-	caption := fmt.Sprintf("seed %d of each", w.Sweep.Seeds().First)
-	return Figure{Name: "timeline", Figure: &figure.Figure{Title: "When each could serve", Caption: caption, Panels: panels}}, true
+	return mark
 }
 
-// faultBands returns the periods in which any case had a fault.
-func (w *Swept) faultBands(scale float64) chart.Bands {
-	var all [][2]float64
-	for _, t := range w.timelines {
-		all = append(all, t.Faults...)
-	}
-	slices.SortStableFunc(all, func(a, b [2]float64) int { return slices.Compare(a[:], b[:]) })
-	bands := chart.Bands{Name: "fault"}
-	for _, span := range all {
-		from, to := span[0]*scale, span[1]*scale
-		if n := len(bands.Spans); n > 0 && from <= bands.Spans[n-1].To {
-			bands.Spans[n-1].To = math.Max(bands.Spans[n-1].To, to)
-		} else {
-			bands.Spans = append(bands.Spans, chart.Band{From: from, To: to})
-		}
-	}
-	return bands
+func spanOf(outage [2]float64) zoom.Span {
+	return zoom.Span{From: timeAt(outage[0]), To: timeAt(outage[1])}
 }
 
-func (t *timeline) spans(lane int, scale float64) []chart.Span {
-	spans := []chart.Span{{Lane: lane, From: t.From * scale, To: t.To * scale, State: chart.Serving}}
-	for _, o := range t.Outages {
-		spans = append(spans, chart.Span{Lane: lane, From: o[0] * scale, To: o[1] * scale, State: chart.Outage})
-	}
-	return spans
-}
-
-func (t *timeline) dots(scale float64) (dots []chart.XY) {
-	for part, latency := range t.Slowest {
-		if latency > 0 {
-			middle := (float64(part) + 0.5) * t.To / timelineParts
-			dots = append(dots, chart.XY{X: middle * scale, Y: latency * 1000})
+// withCause extends an outage back to the fault before it, if that is close enough to share a plot with it.
+func (t *timeline) withCause(outage zoom.Span) zoom.Span {
+	const furthest = 5 // times the outage's length
+	for _, mark := range slices.Backward(t.Marks) {
+		if at := timeAt(mark.At); at <= outage.From && (outage.From-at)/furthest <= outage.Length() {
+			outage.From = at
+			break
 		}
 	}
-	return dots
+	return outage
+}
+
+// caseFaults names the faults of a comparison's cases, in the words of their scenarios. It returns "" if there are none.
+// differ is true if the setup lines, which say only what all cases share, lack them.
+func (w *Swept) caseFaults() (text string, differ bool) {
+	var faults []string
+	cases := map[string][]string{}
+	for point, setup := range w.Sweep.setups() { // with one factor, that is one for each point
+		for _, fact := range setup {
+			if fact.Topic != "faults" {
+				continue
+			}
+			if cases[fact.Text] == nil {
+				faults = append(faults, fact.Text)
+			}
+			cases[fact.Text] = append(cases[fact.Text], w.caseName(point))
+		}
+	}
+	if len(faults) < 2 {
+		return strings.Join(faults, ""), false
+	}
+	faults = slices.DeleteFunc(faults, func(fault string) bool { return fault == "" })
+	named := prose.Strings(faults, func(fault string) string {
+		return fmt.Sprintf("%s (%s)", strings.ReplaceAll(fault, "; ", " and "), prose.And(cases[fault]))
+	})
+	return strings.Join(named, "; "), true
 }
