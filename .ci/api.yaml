@@ -46,6 +46,8 @@ added:
   - protocols/meter.Seen.LatenciesByKind
   - protocols/meter.Seen.LatenciesOfClients
   - experiments/report.Section.SideBySide
+  - experiments/report.Figure.Link
+  - experiments/chart.Span.Label
   - protocols/services.Record.ByAccess
   - experiments/result.Summary.ClassifiedNotes
   - experiments/sweep.Summary.ClassifiedNotes

@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"html"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -267,7 +268,11 @@ func (w *page) figure(f *Figure) {
 		w.picture(f, p, id)
 	}
 	if f.Caption != "" {
-		w.put("<figcaption>", text(f.Caption), "</figcaption>\n")
+		w.put("<figcaption>", text(f.Caption))
+		if f.Link != "" {
+			w.put(` <a href="./`, text(url.PathEscape(f.Link)), `">`, text(f.Link), "</a>")
+		}
+		w.put("</figcaption>\n")
 	}
 	w.put("</figure>\n")
 }

@@ -33,7 +33,11 @@ func (d *Document) Markdown() []byte {
 		}
 		for _, f := range s.Figures {
 			block("![" + span(f.words("")) + "](" + url.PathEscape(f.Name+".svg") + ")")
-			block(paragraph(f.Caption))
+			caption := paragraph(f.Caption)
+			if f.Link != "" {
+				caption += " [" + span(f.Link) + "](./" + url.PathEscape(f.Link) + ")"
+			}
+			block(caption)
 		}
 		block(fenced(s.Code))
 	}

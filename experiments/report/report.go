@@ -58,4 +58,5 @@ type Figure struct {
 	Caption string
 	Alt     string // a description for screen readers
 	SVG     []byte
+	Link    string // the name of a file next to the report, to which the end of the caption links; may be empty
 }

@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/internal/stall"
 	"lightcone/internal/readable"
+	"lightcone/internal/zoom"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/measure"
@@ -28,11 +29,20 @@ type Lanes struct {
 // shownOutages is the number of outages that fit in a plot with their labels.
 const shownOutages = 10
 
-// span returns the part of the run to draw, which has at most shownOutages outages.
+// span returns the part of the run to draw, which has at most shownOutages outages. If all outages are short and close
+// together, it is the time around them.
 func (l *Lanes) span() measure.Span {
 	s := l.Report.Span
 	if o := l.Report.Outages; len(o) > shownOutages {
 		s.To = min(s.To, o[shownOutages].From)
+		return s
+	}
+	var outages []zoom.Span
+	for _, o := range l.Report.Outages {
+		outages = append(outages, zoom.Span{From: o.From, To: o.To})
+	}
+	if windows := zoom.Around(zoom.Span{From: s.From, To: s.To}, outages); len(windows) == 1 {
+		return measure.Span{From: windows[0].From, To: windows[0].To}
 	}
 	return s
 }
@@ -46,7 +56,7 @@ func (l *Lanes) shown(s measure.Span) []int {
 	for i := range nodes {
 		nodes[i] = i
 		for _, d := range slices.Concat(l.Report.Nodes[i].Down, l.Report.Nodes[i].Paused) {
-			downtime[i] += max(0, min(d.To, s.To)-d.From)
+			downtime[i] += max(0, min(d.To, s.To)-max(d.From, s.From))
 		}
 	}
 	slices.SortStableFunc(nodes, func(a, b int) int { return cmp.Compare(downtime[b], downtime[a]) })
@@ -59,8 +69,11 @@ func (l *Lanes) Files(name string) ([]File, error) {
 	unit := readable.AxisUnitFor("s", Seconds(s.To))
 	in := func(t sim.Time) float64 { return unit.Scale * Seconds(t) }
 	caption := l.Caption + "; each outage is labeled with the faults active at its start, and its duration"
-	if s.To < l.Report.To {
+	switch {
+	case len(l.Report.Outages) > shownOutages:
 		caption += fmt.Sprintf("; the first %d of %d outages", shownOutages, len(l.Report.Outages))
+	case s != l.Report.Span:
+		caption += "; no other outage in " + Brief(l.Report.To.Sub(0))
 	}
 	x := chart.Axis{Label: unit.Label("time"), Min: in(s.From), Max: in(s.To)}
 	if x.Max <= x.Min {
@@ -123,7 +136,7 @@ func (l *Lanes) node(i, lane int, s measure.Span, in func(sim.Time) float64) []c
 	spans := []chart.Span{{Lane: lane, From: in(s.From), To: in(s.To), State: chart.Up}}
 	add := func(list []measure.Span, state chart.State) {
 		for _, d := range list {
-			if d.From < s.To {
+			if d.From < s.To && d.To >= s.From {
 				spans = append(spans, chart.Span{Lane: lane, From: in(d.From), To: in(min(d.To, s.To)), State: state})
 			}
 		}

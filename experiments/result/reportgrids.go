@@ -75,7 +75,12 @@ func RunFigures(files []File) []report.Figure {
 			continue
 		}
 		if name == "trace" {
-			last = append(last, report.Figure{Name: name, Caption: "The space-time diagram of the run, or of its most relevant part. trace.html has the whole run.", SVG: f.Data})
+			diagram := report.Figure{Name: name, Caption: "The space-time diagram.", SVG: f.Data}
+			if slices.Contains(Names(files), "trace.html") {
+				diagram.Caption += " Step through the whole trace:"
+				diagram.Link = "trace.html"
+			}
+			last = append(last, diagram)
 			continue
 		}
 		figures = append(figures, report.Figure{Name: name, Caption: "From the file " + f.Name + ".", SVG: f.Data})

@@ -83,7 +83,7 @@ func (o *Outcome) resultFiles(drawn bool) ([]result.File, error) {
 		files = append(files, result.File{Name: "faults.txt", Data: []byte(o.faultText())})
 	}
 	if o.Trace != nil {
-		events, err := o.traceFile("jsonl", trace.Options{})
+		events, err := traceFile(o.Trace, "jsonl", trace.Options{})
 		if err != nil {
 			return nil, fmt.Errorf("experiments: trace.jsonl: %w", err)
 		}
@@ -112,16 +112,22 @@ func (o *Outcome) resultFiles(drawn bool) ([]result.File, error) {
 	return append(files, result.File{Name: result.ManifestName, Data: result.Indented(o.manifest(files))}), result.Unique(files)
 }
 
-// traceFile writes the trace in one format.
-func (o *Outcome) traceFile(format string, options trace.Options) ([]result.File, error) {
+// traceFile writes a trace in one format.
+func traceFile(t *trace.Trace, format string, options trace.Options) ([]result.File, error) {
 	var b bytes.Buffer
-	err := trace.Write(&b, o.Trace, format, options)
+	err := trace.Write(&b, t, format, options)
 	return []result.File{{Name: "trace." + format, Data: b.Bytes()}}, err
 }
 
 // diagram draws the space-time diagram in one format.
 func (o *Outcome) diagram(format string) []result.File {
-	return undrawn.Or("trace."+format, func() ([]result.File, error) { return o.traceFile(format, o.picture(format)) })
+	return undrawn.Or("trace."+format, func() ([]result.File, error) {
+		t, options := o.Trace, o.picture(format)
+		if format == "svg" { // the reader of an HTML diagram can move through the run
+			t, options = o.aroundFirstFault(options)
+		}
+		return traceFile(t, format, options)
+	})
 }
 
 // picture returns the options for drawing the space-time diagram in the given file format. A system of services has its

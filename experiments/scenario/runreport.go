@@ -1,14 +1,17 @@
 package scenario
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/render"
 	"lightcone/internal/caveats"
+	"lightcone/internal/given"
 	"lightcone/internal/given/answer"
 	"lightcone/sim"
 )
@@ -19,7 +22,7 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 	s := o.Plan.Scenario
 	notes := caveats.Sort(o.notes())
 	verdict := o.Headline(sim.Verdict.String) + notes.Suffix(o.Overall() == sim.Pass)
-	d := &report.Document{Title: fmt.Sprintf("%s, seed %d: %s", s.Name, o.Plan.Seed, verdict), Lead: s.About}
+	d := &report.Document{Title: fmt.Sprintf("%s, seed %d: %s", s.Name, o.Plan.Seed, verdict), Lead: s.lead()}
 	add := func(section report.Section, there bool) {
 		if there {
 			d.Sections = append(d.Sections, section)
@@ -35,9 +38,16 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 		opening.Figures = figures[:1]
 		figures = figures[1:]
 	}
+	var rest report.Section
+	if len(opening.Figures) > 0 && o.needsFullWidth(opening.Figures[0]) && len(opening.More) > 0 {
+		opening.Beside = false
+		rest.More = opening.More[1:]
+		opening.More = opening.More[:1]
+	}
 	add(opening, true)
-	given := answer.Of(o.Trace, s.Params)
-	add(render.Answer(given), len(given.Sentences) > 0)
+	add(rest, len(rest.More) > 0)
+	solution := answer.Of(o.Trace, s.Params)
+	add(render.Answer(solution), len(solution.Sentences) > 0)
 	add(report.Section{Heading: "Notes", Text: result.Sentences(caveats.Texts(notes.Others))}, len(notes.Others) > 0)
 	add(report.Section{Heading: "Services", Text: o.Account.Findings, Table: o.Account.Table}, o.Account.Table != nil)
 	add(report.Section{Heading: "Plots and diagrams", Figures: figures}, len(figures) > 0)
@@ -47,6 +57,42 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 	fold(report.Section{Heading: "Scenario", Text: slices.Concat(result.OverridesText(s.Set()), result.Sentences(s.Derived())), Code: s.Source()}, true)
 	fold(o.runSection(), true)
 	return d
+}
+
+// lead returns the sentence below a report's title. If the scenario has none, it names or describes the protocol.
+func (s *Scenario) lead() string {
+	switch p := s.Declaration(); {
+	case s.About != "" || s.system != nil:
+		return s.About
+	case s.Name == p.Name && given.KeysOf(s.Params) == (given.Keys{}): // a starter, whose title has the name
+		return p.About
+	}
+	return "Protocol: " + s.Protocol
+}
+
+// diagramShowsFailure reports whether the run has failed, and its space-time diagram is the best picture of that.
+func (o *Outcome) diagramShowsFailure() bool {
+	return Failed(o.Overall()) && o.Plan.Scenario.system == nil
+}
+
+// needsFullWidth reports whether a figure is a space-time diagram that would be cut off or too small next to the tables.
+func (o *Outcome) needsFullWidth(f report.Figure) bool {
+	const widestBeside = 1100 // pixels; a report scales a figure up to this width, and scrolls a wider one
+	return f.Name == "trace" && (o.diagramShowsFailure() || svgWidth(f.SVG) > widestBeside)
+}
+
+// svgWidth returns the width in pixels of a space-time diagram, whose first attribute of that name is the root's.
+func svgWidth(svg []byte) float64 {
+	_, rest, _ := bytes.Cut(svg, []byte(` width="`))
+	text, _, _ := bytes.Cut(rest, []byte(`"`))
+	width, _ := strconv.ParseFloat(string(text), 64) // 0 if there is none
+	return width
+}
+
+// hasEmptyDiagram reports whether the space-time diagram has no messages, no failure and no given events to show.
+func (o *Outcome) hasEmptyDiagram() bool {
+	s := o.Plan.Scenario
+	return o.Result.Stats.Sent == 0 && !Failed(o.Overall()) && s.system == nil && given.KeysOf(s.Params) == (given.Keys{})
 }
 
 // opening returns the first section of the report, without its picture.
@@ -81,9 +127,8 @@ func (o *Outcome) figures(files []result.File) []report.Figure {
 	case o.Served != nil:
 		general = []string{"load", "lanes", "clock-skew", "trace", "outages"}
 	}
-	showsFailure := Failed(o.Overall()) && o.Plan.Scenario.system == nil
 	rank := func(f report.Figure) int {
-		if f.Name == "trace" && showsFailure {
+		if f.Name == "trace" && o.diagramShowsFailure() {
 			return -2
 		}
 		return slices.Index(general, f.Name)
@@ -91,6 +136,9 @@ func (o *Outcome) figures(files []result.File) []report.Figure {
 	const fewestOutages = 3 // for a distribution
 	if o.Served != nil && len(o.Served.Outages) < fewestOutages {
 		figures = slices.DeleteFunc(figures, func(f report.Figure) bool { return f.Name == "outages" })
+	}
+	if o.hasEmptyDiagram() {
+		figures = slices.DeleteFunc(figures, func(f report.Figure) bool { return f.Name == "trace" })
 	}
 	if len(figures) == 0 {
 		return nil
