@@ -58,7 +58,7 @@ func requireServes(t *testing.T, dir, program string, args []string, env ...stri
 	t.Cleanup(func() { _ = serve.Wait() }) // the error only says that it was killed
 	line, err := bufio.NewReader(out).ReadString('\n')
 	require.NoError(t, err)
-	response, err := http.Get(regexp.MustCompile(`http://127\.0\.0\.1:\d+/`).FindString(line) + "raft.wasm.gz")
+	response, err := http.Get(regexp.MustCompile(`http://127\.0\.0\.1:\d+/`).FindString(line) + "protocols.wasm.gz")
 	require.NoError(t, err)
 	defer response.Body.Close()
 	size, err := io.Copy(io.Discard, response.Body)

@@ -18,6 +18,7 @@ import (
 	"lightcone/protocols/pingpong"
 	"lightcone/protocols/primarybackup"
 	"lightcone/protocols/quorum"
+	"lightcone/protocols/raft"
 	"lightcone/protocols/vector"
 )
 
@@ -40,7 +41,7 @@ func Catalog() []declare.Protocol {
 		quorum.Protocol(),
 		abd.Protocol(),
 		primarybackup.Protocol(),
-		ourRaft(),
+		raft.Protocol(),
 		etcd(),
 		generals.Protocol(),
 	}

@@ -18,10 +18,10 @@ import (
 )
 
 // builtInEngines names the programs in cmd/engines.
-var builtInEngines = []string{"raft", "protocols", "services", "classics", "etcd"}
+var builtInEngines = []string{"protocols", "etcd"}
 
 // builtInTags are the build tags of those programs.
-const builtInTags = "norafts,noviewer"
+const builtInTags = "noetcd"
 
 // engines compiles the built-in engines, and an engine for program if it is not empty. The engines are compressed here
 // and decompressed by the page, so that they are small whichever web server sends them.
@@ -37,7 +37,7 @@ func engines(source, program string, progress func(done, all int)) ([]result.Fil
 		if err != nil {
 			return nil, fmt.Errorf("site: cannot find the source of %s; run the command inside its module: %w", program, err)
 		}
-		dir, builds = ".", [][]string{{"own", "-tags", "noviewer", "-overlay", overlay, program}}
+		dir, builds = ".", [][]string{{"own", "-overlay", overlay, program}}
 	}
 	for _, name := range builtInEngines {
 		builds = append(builds, []string{name, "-tags", builtInTags, "lightcone/cmd/engines/" + name})
@@ -46,33 +46,23 @@ func engines(source, program string, progress func(done, all int)) ([]result.Fil
 	if err != nil {
 		return nil, err
 	}
-	files, errs := make([]result.File, len(builds)), make([]error, len(builds))
-	finished := make(chan struct{})
-	build := func(i int) {
-		files[i].Name = builds[i][0] + ".wasm.gz"
-		files[i].Data, errs[i] = compile(dir, filepath.Join(temp, builds[i][0]), builds[i][1:])
-	}
+	var files []result.File
 	progress(0, len(builds))
-	if build(0); errs[0] != nil { // the first build compiles the shared packages
-		return nil, errs[0]
-	}
-	progress(1, len(builds))
-	for i := 1; i < len(builds); i++ {
-		go func() {
-			build(i)
-			finished <- struct{}{}
-		}()
-	}
-	for done := 2; done <= len(builds); done++ {
-		<-finished
-		progress(done, len(builds))
+	for _, build := range builds {
+		name := build[0]
+		code, err := compile(dir, filepath.Join(temp, name), build[1:])
+		if err != nil {
+			return nil, err
+		}
+		files = append(files, result.File{Name: name + ".wasm.gz", Data: code})
+		progress(len(files), len(builds))
 	}
 	glue, err := os.ReadFile(filepath.Join(root, "lib", "wasm", "wasm_exec.js"))
-	return append(files, result.File{Name: "wasm_exec.js", Data: glue}), errors.Join(append(errs, err)...)
+	return append(files, result.File{Name: "wasm_exec.js", Data: glue}), err
 }
 
-// rare lists the packages in which a run spends little time. They are compiled without inlining to make the engines
-// smaller.
+// rare lists the packages in which a run spends little time. They are compiled without inlining to keep a visit
+// below 8 MB.
 var rare = []string{"compress", "crypto", "encoding/csv", "encoding/json", "net", "regexp", "github.com/goccy", "github.com/invopop", "google.golang.org/protobuf",
 	"lightcone/experiments", "lightcone/models/fault", "lightcone/models/reliability", "lightcone/models/sheet",
 	"lightcone/internal/caveats", "lightcone/internal/prose", "lightcone/internal/search", "lightcone/internal/timeline"}

@@ -2,6 +2,7 @@ package site
 
 import (
 	"bytes"
+	"cmp"
 	"embed"
 	"encoding/json"
 	"errors"
@@ -40,8 +41,9 @@ type Site struct {
 // contents is what the page needs to know before it loads an engine.
 type contents struct {
 	Version, Program string
-	Engines          map[string]string // keyed by protocol
+	Engines          map[string]string // keyed by protocol, unless its engine is "protocols"
 	Scenarios        []entry
+	Starters         []starter
 	Tours            []*Tour
 	Cover            *cover // nil if there is none
 	OpensScenario    bool   // without a fragment, the page shows the first scenario instead of the start page
@@ -116,31 +118,27 @@ func precompiled(dir string) ([]result.File, error) {
 }
 
 func (s *Site) contents() (*contents, error) {
-	c := &contents{Version: scenario.Version, Program: s.Catalog.Program(), Engines: map[string]string{}}
-	for _, p := range s.Catalog.Protocols() {
-		if _, external := p.Params().(scenario.External); !external { // a page cannot start programs
-			c.Engines[p.Name] = "protocols"
-		}
-	}
-	c.Engines["raft"], c.Engines["etcdraft"], c.Engines["services"] = "raft", "etcd", "services"
+	c := &contents{Version: scenario.Version, Program: s.Catalog.Program(), Starters: startersOf(s.Catalog)}
+	c.Engines = map[string]string{"etcdraft": "etcd"}
+	groups := map[string]string{"raft": "Raft", "etcdraft": "Raft", "services": "Systems of services"} // by protocol
 	for _, p := range classics.All() {
-		c.Engines[p.Name] = "classics"
+		groups[p.Name] = "Classics"
 	}
 	for _, p := range s.Own {
 		c.Engines[p.Name] = "own"
+		groups[p.Name] = "Start here"
 	}
 	for _, own := range s.Scenarios {
 		c.Scenarios = append(c.Scenarios, entry{"Start here", own.Name, own.Source(), own.Files(), own.About})
 	}
 	c.Scenarios = append(c.Scenarios, entry{"Start here", welcomeName, string(welcome), nil, document.About(welcome)})
-	groups := map[string]string{"protocols": "Protocols", "raft": "Raft", "etcd": "Raft", "services": "Systems of services", "classics": "Classics", "own": "Start here"}
 	for _, study := range slices.Concat(s.Catalog.Studies(), s.Catalog.Unlisted()) {
 		one, _, err := s.Catalog.Open(study.Name())
 		if err != nil {
 			return nil, err
 		}
-		if engine := c.Engines[one.Protocol]; engine != "classics" || len(one.Vary) == 0 {
-			c.Scenarios = append(c.Scenarios, entry{groups[engine], study.Name(), one.Source(), one.Files(), one.About})
+		if group := cmp.Or(groups[one.Protocol], "Protocols"); group != "Classics" || len(one.Vary) == 0 {
+			c.Scenarios = append(c.Scenarios, entry{group, study.Name(), one.Source(), one.Files(), one.About})
 		}
 	}
 	c.Tours, c.OpensScenario = withBuiltInTours(s.Catalog, s.Tours), len(s.Scenarios) > 0

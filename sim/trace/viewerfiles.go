@@ -1,5 +1,3 @@
-//go:build !noviewer
-
 package trace
 
 import "embed"

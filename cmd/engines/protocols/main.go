@@ -1,16 +1,22 @@
 //go:build js
 
-// Protocols is the web page's engine for the built-in protocols other than Raft. It is built with the tag norafts.
+// Protocols is the web page's engine for all built-in protocols except etcd's Raft. It is built with the tag noetcd.
 package main
 
 import (
 	"slices"
 
 	"lightcone/experiments/page"
+	"lightcone/experiments/services"
 	"lightcone/protocols"
+	"lightcone/protocols/classics"
 	"lightcone/protocols/declare"
 )
 
 func main() {
-	page.Main(slices.DeleteFunc(protocols.Catalog(), func(p declare.Protocol) bool { return p.Name == "" })...)
+	all := slices.DeleteFunc(protocols.Catalog(), func(p declare.Protocol) bool { return p.Name == "" })
+	for _, family := range classics.Families() {
+		all = append(all, family.Protocols...)
+	}
+	page.Main(services.Beside(all)...)
 }

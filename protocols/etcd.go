@@ -1,15 +1,13 @@
-//go:build !norafts
+//go:build !noetcd
 
 package protocols
 
 import (
 	"lightcone/protocols/declare"
 	"lightcone/protocols/etcdraft"
-	"lightcone/protocols/raft"
 )
 
-func ourRaft() declare.Protocol { return raft.Protocol() }
-func etcd() declare.Protocol    { return etcdraft.Protocol() }
+func etcd() declare.Protocol { return etcdraft.Protocol() }
 
 // Deprecated: Use etcdraft.Params instead.
 type EtcdRaftParams = etcdraft.Params
