@@ -54,3 +54,8 @@ added:
   - experiments/sweep.Options.Goals
   - experiments/sweep.Sweep.Rewritten
   - experiments/sweep.Manifest.Rewritten
+  - experiments/page.Question.Violation
+  - experiments/page.Reading.Conditions
+  - experiments/page.Reading.Replicas
+  - experiments/site.Tour.Algorithm
+  - experiments/site.Tour.Violation

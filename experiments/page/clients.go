@@ -28,6 +28,9 @@ func headline(o *scenario.Outcome, stale map[int]int, views *overview.Overview) 
 	return strings.TrimSpace(saw + " " + cmp.Or(failure(o), passed(o, saw == "")))
 }
 
+// detailRunes limits the details of a failed check in a sentence.
+const detailRunes = 300
+
 func failure(o *scenario.Outcome) string {
 	v := scenario.FirstFailed(o.Verdicts, max(o.Overall(), sim.Undecided))
 	if v.Name == "" {
@@ -37,7 +40,7 @@ func failure(o *scenario.Outcome) string {
 	if v.Verdict <= sim.LimitReached {
 		result = "did not finish"
 	}
-	return fmt.Sprintf("The check “%s” %s (%v): %s.", v.Label(), result, v.Verdict, document.Shorten(v.Detail, 300))
+	return fmt.Sprintf("The check “%s” %s (%v): %s.", v.Label(), result, v.Verdict, document.Shorten(v.Detail, detailRunes))
 }
 
 // passed says that no check failed and, if named is set, gives the first check as an example.

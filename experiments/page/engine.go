@@ -49,6 +49,8 @@ type Question struct {
 	Changes *Changes          // run, diverge and draw: what a hunt changed in the run; may be nil
 	Other   string            // diverge: the override of the second run
 	Hunts   map[string]string // bugs: the sources of the scenarios in which the protocol's bugs are hunted, by name
+
+	Violation string // run: a tour's words for a failed check, which replace the name of the check
 }
 
 // Changes holds the parts of a minimized repro that a scenario cannot express.

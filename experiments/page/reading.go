@@ -3,10 +3,12 @@ package page
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/page/internal/overview"
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/declare"
 )
@@ -16,6 +18,7 @@ type Reading struct {
 	Source, About, Protocol string
 	Healed                  time.Duration `json:",omitzero"` // the time from which the budget allows no faults
 	Servers                 int           // the number of nodes that are not clients
+	Replicas                int           // the servers without helpers such as a view service
 	Serves                  bool          // the nodes respond to reads and writes
 	Duration                time.Duration `json:",omitzero"` // 0 if the run lasts until no events remain
 	OperationTimeout        time.Duration `json:",omitzero"` // about how long a client waits for one operation
@@ -24,11 +27,14 @@ type Reading struct {
 	Services                []string          // the paths of the services
 	Faults                  []string          // as written in the source
 	Values, Defaults        map[string]string // keyed by path, as in --set
+	Conditions              overview.Conditions
 }
 
 func readingOf(s *scenario.Scenario, source string) *Reading {
 	r := &Reading{Source: source, About: s.About, Protocol: s.Protocol, Bugs: s.Declaration().Bugs,
 		Values: map[string]string{}, Defaults: map[string]string{}}
+	r.Replicas = replicasOf(s)
+	r.Conditions = overview.ConditionsOf(s)
 	r.Duration = time.Duration(s.Duration)
 	r.Servers, r.Serves = s.NodeCount(), s.Declaration().Serves
 	if s.Clients != nil {
@@ -56,6 +62,18 @@ func readingOf(s *scenario.Scenario, source string) *Reading {
 		}
 	}
 	return r
+}
+
+func replicasOf(s *scenario.Scenario) int {
+	nodes := s.NodeCount()
+	if sized := s.Declaration().Starter.Replicas; sized != nil {
+		for replicas := nodes; replicas > 0; replicas-- {
+			if slices.Contains(sized(replicas), fmt.Sprint("nodes=", nodes)) {
+				return replicas
+			}
+		}
+	}
+	return nodes
 }
 
 // noteExpansions adds the values that the short forms of the source stand for, so that their controls are not empty.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/experiments/document"
 	"lightcone/experiments/page/internal/overview"
 	"lightcone/experiments/report"
 	"lightcone/experiments/scenario"
@@ -58,6 +59,26 @@ func markMisordered(o *scenario.Outcome, c *overview.Clocks) {
 	}
 }
 
+// rewordFailure puts a tour's words in the place of the name of a failed check. Only the headline keeps the details.
+func (r *Run) rewordFailure(o *scenario.Outcome, words string) {
+	if o.Overall() != sim.Violation && o.Overall() != sim.Liveness {
+		return
+	}
+	failed := scenario.FirstFailed(o.Verdicts, o.Overall())
+	detail := failed.Detail
+	for _, p := range o.Result.Properties {
+		if p.Name == failed.Name {
+			detail = p.Detail // without the time and the number of the event
+		}
+	}
+	reworded := words + ": " + document.Shorten(detail, detailRunes) + "."
+	r.Headline = strings.Replace(r.Headline, failure(o), reworded, 1)
+	r.Moment.Says = "" // it would repeat the headline
+	if len(o.Picture.Marks) > 0 {
+		o.Picture.Marks[0].Caption = trace.Caption(words)
+	}
+}
+
 func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 	target := q.At
 	if slices.Contains(s.Checks, scenario.CheckRecord) { // that check needs the whole trace
@@ -93,6 +114,9 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 		a.Clip(r.Scene.From, r.Scene.To)
 	}
 	markMisordered(o, r.Overview.Clocks)
+	if q.Violation != "" {
+		r.rewordFailure(o, q.Violation)
+	}
 	if q.Changes != nil {
 		r.Repro = string(o.Repro().JSON())
 	}

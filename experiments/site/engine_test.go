@@ -125,3 +125,32 @@ func TestOpenTellsMetricsFromScenarios(t *testing.T) {
 	require.Equal(t, source, opened.Source)
 	require.Len(t, opened.Files, 5)
 }
+
+func TestConditionsInAnyForm(t *testing.T) {
+	const source = "protocol: pingpong\nnodes: 2\nduration: 100ms\n"
+	require.Zero(t, ownRun(t, source).Reading.Conditions)
+	got := ownRun(t, source, "network=partial(gst=1s)", "network.loss=5%", "clocks.drift=[100ppm, -2%]").Reading.Conditions
+	require.Equal(t, "partially-synchronous", got.Model)
+	require.InDelta(t, 0.05, got.Loss, 1e-9)
+	require.InDelta(t, 0.02, got.Drift, 1e-9)
+}
+
+func TestHeadlineSaysThatAsynchronyHadNoEffect(t *testing.T) {
+	const source = "protocol: pingpong\nnodes: 2\nduration: 100ms\n"
+	require.Contains(t, ownRun(t, source, "network={latency: 5ms, timing: {model: asynchronous}}").Headline, "had no effect")
+	require.NotContains(t, ownRun(t, source, "network=async").Headline, "had no effect")
+}
+
+// A primary-backup store has a view service besides its replicas.
+func TestComparedProtocolKeepsTheReplicas(t *testing.T) {
+	starters := map[string]starter{}
+	for _, s := range startersOf(builtIn()) {
+		starters[s.Name] = s
+	}
+	require.NotContains(t, starters, "programs")
+	require.Nil(t, starters["services"].Set)
+	sets := append(starters["primary-backup"].Set, "nodes=5 replicas", "duration=1s")
+	got := ownRun(t, string(welcome), sets...).Reading
+	require.Equal(t, []any{"primary-backup", 6, 5}, []any{got.Protocol, got.Servers, got.Replicas})
+	require.Equal(t, "uniform(10ms, 30ms)", got.Values["network.latency"])
+}

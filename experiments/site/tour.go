@@ -1,6 +1,7 @@
 package site
 
 import (
+	"cmp"
 	_ "embed"
 	"errors"
 	"fmt"
@@ -26,6 +27,8 @@ const welcomeName = "five-servers"
 // Tour is a question on the start page, and the steps that answer it. See docs/web-page.md.
 type Tour struct {
 	Name, Question, Topic string
+	Algorithm             string // named on the start page; the first step's protocol unless the file gives it
+	Violation             string `json:",omitempty"` // the words for a failed check; if "", the page names the check
 	Seed                  uint64 `json:",string"`
 	Files                 []scenario.Attachment
 	Steps                 []Step
@@ -48,11 +51,13 @@ type Step struct {
 
 // tourFile is the format of a tour.
 type tourFile struct {
-	Question string     `yaml:"question" jsonschema:"required,minLength=1,maxLength=200" jsonschema_description:"the question that the tour answers"`
-	Topic    string     `yaml:"topic" jsonschema:"required,minLength=1,maxLength=60" jsonschema_description:"the heading under which the start page lists the question"`
-	Scenario any        `yaml:"scenario" jsonschema:"required" jsonschema_description:"a built-in name, a file next to the tour, or the scenario itself"`
-	Seed     uint64     `yaml:"seed" jsonschema:"minimum=0" jsonschema_description:"the seed; default: 1"`
-	Steps    []stepFile `yaml:"steps" jsonschema:"required,minItems=1,maxItems=50" jsonschema_description:"the steps, in order"`
+	Question  string     `yaml:"question" jsonschema:"required,minLength=1,maxLength=200" jsonschema_description:"the question that the tour answers"`
+	Topic     string     `yaml:"topic" jsonschema:"required,minLength=1,maxLength=60" jsonschema_description:"the heading under which the start page lists the question"`
+	Algorithm string     `yaml:"algorithm" jsonschema:"maxLength=60" jsonschema_description:"the algorithm's name on the start page; default: the protocol of the first step"`
+	Violation string     `yaml:"violation" jsonschema:"maxLength=100" jsonschema_description:"the words for a failed check, such as: The promise is broken; default: the name of the check"`
+	Scenario  any        `yaml:"scenario" jsonschema:"required" jsonschema_description:"a built-in name, a file next to the tour, or the scenario itself"`
+	Seed      uint64     `yaml:"seed" jsonschema:"minimum=0" jsonschema_description:"the seed; default: 1"`
+	Steps     []stepFile `yaml:"steps" jsonschema:"required,minItems=1,maxItems=50" jsonschema_description:"the steps, in order"`
 }
 
 type stepFile struct {
@@ -79,7 +84,7 @@ func parseTour(catalog *scenario.Catalog, dir fs.FS, file string, data []byte) (
 	f, d := tourFile{Seed: 1}, &document.Decoder{}
 	d.Into(root, &f, "$")
 	problems = append(problems, document.Merge(d.Problems, tourSchema().Check(root))...)
-	t := &Tour{Name: scenario.NameOf(file), Question: f.Question, Topic: f.Topic, Seed: f.Seed, root: root}
+	t := &Tour{Name: scenario.NameOf(file), Question: f.Question, Topic: f.Topic, Algorithm: f.Algorithm, Violation: f.Violation, Seed: f.Seed, root: root}
 	if root.Get("scenario") == nil {
 		return nil, problems
 	}
@@ -106,6 +111,7 @@ func parseTour(catalog *scenario.Catalog, dir fs.FS, file string, data []byte) (
 			cells, bad := t.readTable(i, s, step.Table)
 			problems = append(problems, bad...)
 			t.Files = s.files
+			t.Algorithm = cmp.Or(t.Algorithm, s.protocol)
 			t.Steps = append(t.Steps, Step{
 				Caption:  step.Caption,
 				Try:      step.Try,
@@ -124,11 +130,12 @@ func parseTour(catalog *scenario.Catalog, dir fs.FS, file string, data []byte) (
 
 // tourScenario is the scenario of a tour at one step.
 type tourScenario struct {
-	catalog *scenario.Catalog
-	dir     fs.FS // nil for a built-in scenario
-	name    string
-	source  string
-	files   []scenario.Attachment
+	catalog  *scenario.Catalog
+	dir      fs.FS // nil for a built-in scenario
+	name     string
+	source   string
+	files    []scenario.Attachment
+	protocol string
 }
 
 // with returns the scenario with overrides written into its source, or an error if the result is not valid.
@@ -148,6 +155,7 @@ func (s tourScenario) with(sets []string) (*tourScenario, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.protocol = read.Protocol
 	for _, f := range read.Files() { // earlier steps may need files that this one does not
 		if !slices.Contains(s.files, f) {
 			s.files = append(slices.Clip(s.files), f)

@@ -100,7 +100,7 @@ func (t *Tour) check(catalog *scenario.Catalog) (problems document.Problems) {
 
 // show returns the headline and the narration of a step, and the time at which the page shows it.
 func (t *Tour) show(catalog *scenario.Catalog, step Step) (text string, at sim.Time, err error) {
-	run, err := runOnPage(catalog, page.Question{Name: t.Name, Source: step.Source, Files: t.Files, Seed: t.Seed, At: step.At})
+	run, err := runOnPage(catalog, page.Question{Name: t.Name, Source: step.Source, Files: t.Files, Seed: t.Seed, At: step.At, Violation: t.Violation})
 	if err != nil {
 		return "", 0, err
 	}

@@ -1,5 +1,6 @@
 question: How far do clocks drift apart, and why does it matter?
 topic: Time and order
+algorithm: Physical clocks
 scenario:
   protocol: idle
   nodes: 2

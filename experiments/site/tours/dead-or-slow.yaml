@@ -1,5 +1,6 @@
 question: Why is a slow dependency worse than a dead one?
 topic: Overload
+algorithm: Timeouts and bulkheads
 scenario: dead-or-slow
 steps:
   - set: [duration=30s, warm-up=null, vary=null, seeds=null, full=null, metrics=null, plot=null, expect=null, "faults=[{kind: crash, service: reviews, at: 5s}]"]

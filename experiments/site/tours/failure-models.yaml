@@ -1,5 +1,7 @@
 question: Which failures can a broadcast survive?
 topic: Failure models
+algorithm: Byzantine generals
+violation: The promise is broken
 scenario:
   protocol: generals
   params: {m: 0, start: 5ms, round: 30ms}
@@ -17,7 +19,7 @@ steps:
     from: 0s
     set: ["faults=[{kind: crash, node: 0, at: 4ms, effect: 1}]"]
     caption: "Crash-stop: a faulty node halts for good. n0 crashes after its first send. n1 attacks while n2 retreats, which breaks the promise."
-    try: Set m to 1, and press Play. Each node now relays what it heard, and takes the majority.
+    try: Set m to 1, and press Play. To tolerate m faulty nodes, each node relays what it heard for m more rounds, and takes the majority.
     settings: [params.m]
     expect: ["n1 obeys attack, n2 obeys retreat"]
   - at: 65ms

@@ -1,5 +1,6 @@
 question: How can nodes order events without a shared clock?
 topic: Time and order
+algorithm: Lamport clocks
 scenario:
   protocol: lamport
   params:

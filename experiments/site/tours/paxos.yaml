@@ -1,5 +1,6 @@
 question: Why can Paxos never choose two values?
 topic: Consensus
+algorithm: Paxos
 scenario: paxos
 steps:
   - at: 25ms

@@ -1,5 +1,6 @@
 question: Why did I read an old value after my write succeeded?
 topic: Replication
+algorithm: Read and write quorums
 scenario:
   protocol: quorum
   params: {replicas: 3, read: 1, write: 2, repair: false, hand-off: 0s, sync-every: 0s, timeout: 100ms}

@@ -1,5 +1,6 @@
 question: How do five servers agree on a leader?
 topic: Consensus
+algorithm: Raft leader election
 seed: 2
 scenario:
   protocol: raft

@@ -1,5 +1,6 @@
 question: What happens to a write when the leader is cut off?
 topic: Consensus
+algorithm: Raft log replication
 seed: 2
 scenario:
   protocol: raft

@@ -1,5 +1,6 @@
 question: How can a 3-second stall take a service down for good?
 topic: Overload
+algorithm: Retries and load shedding
 scenario:
   services:
     api: {workers: 1, time: exponential(mean=10ms), queue: 10000}

@@ -1,5 +1,6 @@
 question: How does a backup take over without losing a write?
 topic: Replication
+algorithm: Primary-backup with a view service
 scenario:
   protocol: primary-backup
   params: {replication: sync, strict: false, ping: 50ms, timeout: 200ms}

@@ -1,5 +1,6 @@
 question: How available are components in series and in parallel?
 topic: Availability
+algorithm: Reliability block diagrams
 scenario:
   protocol: idle
   nodes: 3

@@ -1,5 +1,6 @@
 question: How does a cluster end up with two primaries?
 topic: Replication
+algorithm: Primary-backup with naive failover
 scenario:
   protocol: primary-backup
   params: {failover: naive, ping: 50ms, timeout: 200ms}

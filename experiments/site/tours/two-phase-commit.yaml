@@ -1,5 +1,6 @@
 question: Why does two-phase commit block when the coordinator crashes?
 topic: Transactions
+algorithm: Two-phase commit
 scenario:
   protocol: two-phase-commit
   params: {timeout: 30ms, against: []}

@@ -1,5 +1,6 @@
 question: How can you tell that two events are concurrent?
 topic: Time and order
+algorithm: Vector clocks
 scenario:
   protocol: vector
   params:

@@ -90,6 +90,9 @@ func (r *Recorder) Finish(o *scenario.Outcome) *Overview {
 	}
 	if r.timing != nil {
 		v.Timing = r.timing.finish(v.End)
+		if lacksAdversary(o.Plan.Scenario.Network) {
+			v.Timing.Says += " The asynchronous model had no effect, since it adds delays only with held, starved or reversed."
+		}
 	}
 	if r.clocks != nil {
 		v.Clocks = r.clocks.finish(o)

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"lightcone/experiments/scenario"
 	"lightcone/internal/prose"
 	"lightcone/models/network"
 	"lightcone/sim"
@@ -31,6 +32,14 @@ func claimOf(n sim.Network) (network.Claim, bool) {
 		return n.Claim(), true
 	}
 	return network.Claim{}, false
+}
+
+// lacksAdversary reports whether a network is asynchronous in name only. The model turns each lost message into a late one.
+func lacksAdversary(n scenario.Network) bool {
+	t := n.Timing
+	delays := t == nil || t.Held > 0 || t.Starved != nil || t.Reversed != nil
+	loses := n.Loss != nil && *n.Loss > 0 || n.Bursts != nil
+	return !delays && !loses && t.Model == "asynchronous"
 }
 
 // suspicion is the note of a failure detector that has changed its opinion.
