@@ -88,7 +88,9 @@ func (p tab) await(expression string) {
 	require.True(p, ask[bool](p, `await new Promise((done) => { setTimeout(done, 120000, false); (function look() { if (%s) done(true); else requestAnimationFrame(look); })(); })`, expression), expression)
 }
 
-func (p tab) idle()                  { p.await(`!('busy' in document.body.dataset)`) }
+// idle waits until the run has come, and has played from a cause to its effect.
+func (p tab) idle() { p.await(`!document.body.matches('[data-busy], [data-replaying]')`) }
+
 func (p tab) text(id string) string  { return ask[string](p, `$(%q).textContent`, id) }
 func (p tab) value(id string) string { return ask[string](p, `$(%q).value`, id) }
 func (p tab) digest() string         { return ask[string](p, `document.body.dataset.digest`) }

@@ -7,7 +7,7 @@ import { bySite } from './sites.js';
 import { nodesNow, showState } from './state.js';
 import { stepMentions } from './tourview.js';
 
-const CHOOSE = 'Select a node first, in the row of nodes or on its lane.';
+const CHOOSE = 'Select a node first: press its name, or click its lane.';
 const CHOOSE_MESSAGE = 'Select a message first: click its arrow, or step to it.';
 
 const UNITS = { us: 1e3, µs: 1e3, ms: 1e6, s: 1e9 }; // in nanoseconds
@@ -58,7 +58,7 @@ function extended(how) {
 // request sends a read or a write to the selected server. A scenario without clients gets one that sends nothing else.
 function request(operation) {
   const { Servers, Values, Written } = session.runs[0].Reading, At = actionTime(), key = $('key').value.trim() || 'x';
-  if (chosen.length !== 1 || chosen[0] >= Servers) return 'Select one server first, in the row of nodes or on its lane.';
+  if (chosen.length !== 1 || chosen[0] >= Servers) return 'Select one server first: press its name, or click its lane.';
   let value;
   for (let i = 0; operation === 'put' && (!value || Written?.includes(value)); i++) value = String.fromCharCode(65 + i % 26) + (Math.floor(i / 26) || '');
   const fields = `at: ${written(At)}, to: ${chosen[0]}, operation: ${operation}, key: ${JSON.stringify(key)}${value ? `, value: "${value}"` : ''}`;
@@ -123,12 +123,19 @@ const OVER = 'The run was stopped here, as the headline says. Go back in time fi
 
 const plan = (id) => !['undo', 'lose', 'delay'].includes(id) && session.runs[0].Stopped && session.now >= player.stages[0].r.head.end ? OVER : ACTS[id]();
 
+// act runs the scenario with an action. After a fault, the run plays on to the effect, so that the reader sees the timers run out.
+function act(id, how) {
+  const playsFrom = how.Request ? undefined : how.At;
+  const field = id === 'move' ? $('by') : undefined;
+  return change({}, { ...extended(how), Acted: true, keepsView: !how.times, playsFrom, field });
+}
+
 for (const id in ACTS) {
   $(id).onclick = async () => {
     const how = plan(id);
     if (typeof how === 'string') $('sentence').textContent = how;
     else if (id === 'undo') await undo();
-    else if (await change({}, { ...extended(how), Acted: true, keepsView: !how.times })) used = true;
+    else if (await act(id, how)) used = true;
     showNodes();
   };
 }
@@ -158,11 +165,15 @@ export function showNodes(pointed) {
   stage.ask();
 }
 
-// showPicks repeats the names of the servers next to the actions, for tours, whose actions stay on screen.
+// showPicks repeats the names of the servers next to the actions, which stay on screen.
 function showPicks() {
   const row = $('picks'), { Servers } = session.runs[0].Reading, count = Servers > MOST_PICKS ? 0 : Servers;
-  if (row.children.length !== count) row.replaceChildren(...nodes.slice(0, count).map((_, j) => element('button', { id: 'pick-' + j, onclick: () => toggle(j) }, 'n' + j)));
-  [...row.children].forEach((pick, j) => { pick.ariaPressed = chosen.includes(j); });
+  if (row.children.length !== count) row.replaceChildren(...nodes.slice(0, count).map((_, j) => element('button', { id: 'pick-' + j, onclick: () => toggle(j) })));
+  [...row.children].forEach((pick, j) => {
+    const name = (nodes[j].leads ? '♛ n' : 'n') + j;
+    if (pick.textContent !== name) pick.textContent = name;
+    pick.ariaPressed = chosen.includes(j);
+  });
 }
 
 function toggle(j) {

@@ -24,7 +24,25 @@ export function notify(sentence, ways = {}, ...more) {
   $('notice').replaceChildren(element('p', {}, sentence), ...more, element('div', { class: 'row' }, ...buttons));
 }
 
-export const quiet = () => $('notice').replaceChildren();
+// complainAt shows an error at the field whose value caused it.
+export function complainAt(field, message) {
+  quiet();
+  const error = element('p', { id: 'field-error', class: 'bad', role: 'alert' }, message);
+  const row = field.closest('.row');
+  if (row) row.append(error); else field.after(error);
+  field.ariaInvalid = true;
+  field.setAttribute('aria-errormessage', error.id);
+  error.scrollIntoView({ block: 'nearest' });
+}
+
+// quiet removes the notice, and the error at a field.
+export function quiet() {
+  $('notice').replaceChildren();
+  $('field-error')?.remove();
+  const field = document.querySelector('[aria-invalid]');
+  field?.removeAttribute('aria-invalid');
+  field?.removeAttribute('aria-errormessage');
+}
 
 export function download(name, text) {
   const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }));

@@ -1,6 +1,7 @@
 // Links. All is in the fragment, which a browser sends to no server; docs/web-page.md has the format.
 
 import { contents } from './engine.js';
+import { starterOf } from './starters.js';
 
 const MOST = 8 << 20; // bytes that a link unpacks to
 
@@ -29,9 +30,10 @@ export async function fragmentOf(state, digest, now) {
 
 // readFragment throws if the link is damaged.
 export async function readFragment(fragment) {
-  const p = new URLSearchParams(fragment.slice(1)), Name = p.get('name') ?? (p.size ? 'scenario' : contents.Scenarios[0].Name);
+  const p = new URLSearchParams(fragment.slice(1)), Name = p.get('name') ?? p.get('protocol') ?? (p.size ? 'scenario' : contents.Scenarios[0].Name);
+  const listed = p.has('protocol') ? starterOf(p.get('protocol')) : contents.Scenarios.find((s) => s.Name === Name) ?? starterOf(Name);
   const scenario = p.has('yaml') ? { Source: await unpack(p.get('yaml')), Files: p.has('files') ? JSON.parse(await unpack(p.get('files'))) : [] }
-    : !p.has('digest') && contents.Scenarios.find((s) => s.Name === Name);
+    : !p.has('digest') && listed;
   const state = { Name, Source: scenario?.Source, Files: scenario?.Files, Seed: p.get('seed') ?? '1', other: p.get('compare') };
   state.Changes = p.has('changes') ? JSON.parse(await unpack(p.get('changes'))) : null;
   if (!scenario || !isSeed(state.Seed)) throw new Error('damaged');

@@ -34,7 +34,9 @@ export function showOverview() {
   const buttons = () => [...document.querySelectorAll('.panel button')];
   const focused = buttons().indexOf(document.activeElement);
   views = session.runs.flatMap(viewsOf);
-  $('overview').replaceChildren(...views.filter((v) => !v.folded).map(panel));
+  const follows = (view) => view.follows && !document.body.classList.contains('touring'); // a tour arranges its own pictures
+  $('overview').replaceChildren(...views.filter((v) => !v.folded && !follows(v)).map(panel));
+  $('delays').replaceChildren(...views.filter(follows).map(panel));
   $('clock-errors').replaceChildren(...views.filter((v) => v.folded).map(panel));
   $('clocks-box').hidden = !views.some((v) => v.folded);
   buttons()[focused]?.focus({ preventScroll: true }); // going to another time may record the run again

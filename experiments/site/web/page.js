@@ -1,17 +1,19 @@
 // The page: the choice of a scenario, its text, links, and the start.
 
 import { forgetChoice, showNodes } from './acts.js';
+import { showConditions } from './conditions.js';
 import { showDivergence } from './divergence.js';
-import { $, download, element, notify, option, verbatim } from './dom.js';
+import { $, complainAt, download, element, notify, option, verbatim } from './dom.js';
 import { Engine, contents } from './engine.js';
 import { showBugs } from './hunt.js';
 import { base64, fragmentOf, isSeed, readFragment } from './link.js';
 import { forgetOverview, showOverview } from './overview.js';
-import { player, showRuns } from './player.js';
+import { player, restingTime, showRuns } from './player.js';
 import { showResults, showSections } from './results.js';
 import { change, session, settled } from './session.js';
 import { showSettings } from './settings.js';
 import { leaveStartPage, onStartPage, showStartPage, wantsStartPage } from './start.js';
+import { starterOf } from './starters.js';
 import { showSystem } from './system.js';
 import { enterTour, leaveTour, showTourChange, showTourMove, tourQuestion, withTour } from './tour.js';
 import { showOfferedSettings } from './toursettings.js';
@@ -23,14 +25,25 @@ let opened; // the fragment that the page has opened or written
 
 const fileName = () => (session.state.Name.replace(/[^\w.-]/g, '-').replace(/^[.-]+/, '') || 'scenario') + '.yaml';
 
+// optionOf returns a scenario's value in the menu: its index, the name of a starter, or '' for the user's own.
+function optionOf({ Name, Source }) {
+  const starter = starterOf(Name);
+  const listed = contents.Scenarios.findIndex((s) => s.Name === Name);
+  if (starter && (listed < 0 || starter.Source === Source)) return Name; // a classic shares its name with its starter
+  return listed < 0 ? '' : listed;
+}
+
+// titleOf returns the title of a scenario without a description. A starter has that of its protocol.
+const titleOf = (name, protocol) => name === protocol && starterOf(name)?.About ? `${name}: ${starterOf(name).About}` : name;
+
 async function showScenario(how) {
   if (how.stays && !session.runs[0].Scene) showSections();
   if (how.stays || onStartPage()) return;
-  const { state, runs: [run] } = session, listed = contents.Scenarios.findIndex((s) => s.Name === state.Name);
+  const { state, runs: [run] } = session;
   document.title = `${state.Name}, seed ${state.Seed} · lightcone`;
-  $('scenario').value = tourQuestion() ? '-' : listed < 0 ? '' : listed;
+  $('scenario').value = tourQuestion() ? '-' : optionOf(state);
   $('seed').value = state.Seed;
-  $('about').textContent = tourQuestion() || run.Reading.About || state.Name;
+  $('about').textContent = tourQuestion() || run.Reading.About || titleOf(state.Name, run.Reading.Protocol);
   $('headline').textContent = run.Headline;
   $('headline').className = run.Verdict === 'pass' ? '' : 'bad';
   $('sentence').textContent = [how.says, how.Acted && !how.Request && run.Scene && run.Moment.Says].filter(Boolean).join(' ');
@@ -45,7 +58,7 @@ async function showScenario(how) {
 }
 
 async function writeLink() {
-  const before = location.hash, link = await fragmentOf(session.state, session.runs[0].Digest, session.now);
+  const before = location.hash, link = await fragmentOf(session.state, session.runs[0].Digest, restingTime());
   if (location.hash === before && opened === before) history.replaceState(null, '', withTour(link)); // unless the reader has moved on
   if (opened === before) opened = location.hash;
 }
@@ -84,7 +97,7 @@ async function openLink() {
 // reopen shows the run of a link or a file, and says so if another was made from it before.
 async function reopen(what, link) {
   const origin = link.version && link.version !== contents.Version ? `This ${what} is from lightcone ${link.version}, and this page is ${contents.Version}. ` : '';
-  if (!await change(link.state, { Set: link.Set, At: link.At, times: link.times, origin })) return;
+  if (!await change(link.state, { Set: link.Set, At: link.At, times: link.times, playsFrom: link.playsFrom, origin })) return;
   if (link.digest && link.digest !== session.runs[0].Digest) {
     notify(`${origin}The scenario and seed are those of the ${what}, but they run differently here. To see the original run, give the YAML to the program that made the ${what}.`,
       { 'Download the YAML': $('download').onclick, 'Look for a seed that fails'() { $('hunt-box').open = true; $('hunt-go').focus(); } });
@@ -94,12 +107,15 @@ async function reopen(what, link) {
 $('scenario').append(element('option', { value: '-', hidden: '', disabled: '' }, 'Open a scenario'), element('option', { value: '' }, 'Your own (paste)'), ...[...new Set(contents.Scenarios.map((s) => s.Group))].map((label) =>
   element('optgroup', { label }, ...contents.Scenarios.flatMap((s, i) => s.Group === label ? option(i, s.Name) : []))));
 
+const firstGroup = $('scenario').querySelector('optgroup');
+firstGroup.after(element('optgroup', { label: 'A protocol by its name' }, ...contents.Starters.map((s) => option(s.Name))));
+
 $('scenario').onchange = ({ target }) => {
   const first = onStartPage() && !session.state;
   leaveStartPage();
   leaveTour();
   if (first && !target.value) $('headline').textContent = 'Paste a scenario below, and press Run.';
-  if (target.value) return choose(contents.Scenarios[target.value]);
+  if (target.value) return choose(starterOf(target.value) ?? contents.Scenarios[target.value]);
   session.draft = { Name: 'mine', Files: [], Seed: '1', other: null, Changes: null };
   $('source-box').open = true;
   $('source').focus();
@@ -108,7 +124,7 @@ $('scenario').onchange = ({ target }) => {
 
 $('seed').onchange = ({ target }) => {
   const Seed = target.value.trim();
-  if (isSeed(Seed)) change({ Seed, Changes: null }); else notify(`The seed is “${Seed}”, want a whole number such as 7.`);
+  if (isSeed(Seed)) change({ Seed, Changes: null }); else complainAt(target, `The seed is “${Seed}”, want a whole number such as 7.`);
 };
 
 $('share').onclick = async () => {
@@ -161,7 +177,7 @@ $('open').onchange = async ({ target }) => {
   scrollTo(0, 0);
 };
 
-session.shown.push(revealRun, forgetChoice, forgetOverview, showSystem, showRuns, showOverview, redrawPictures, showDivergence, showTourChange, showOfferedSettings, showScenario);
+session.shown.push(revealRun, forgetChoice, forgetOverview, showSystem, showConditions, showRuns, showOverview, redrawPictures, showDivergence, showTourChange, showOfferedSettings, showScenario);
 player.moved.push(showNodes, showTourMove);
 addEventListener('hashchange', openLink);
 await openLink();

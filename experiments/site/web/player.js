@@ -9,8 +9,18 @@ export const player = {
   looked: [], // called when the diagram's window moves
 };
 
+const CROSSING = 4000; // milliseconds that playing takes to cross the diagram's window
+const REPLAY = 3000; // milliseconds from a cause to its effect
+
 const { stages } = player, frames = [];
 let playing = 0, following = false, asked = false, refill; // asked: the user has said whether details are wanted
+
+let destination = null; // the time at which the replay from a cause stops; null if none is playing
+
+// restingTime returns the time of the cursor, or the time that it is on its way to.
+export const restingTime = () => destination ?? session.now;
+
+const wantsNoMotion = () => matchMedia('(prefers-reduced-motion: reduce)').matches;
 
 const visible = () => stages.slice(0, session.runs.length);
 const end = () => Math.max(...visible().map((s) => s.r.head.end));
@@ -58,7 +68,14 @@ export async function showRuns(how) {
   if (times) stages[0].showTimes(...times); else host.looked(stages[0]);
   if (!how.stays) play(false);
   $('controls').inert = false;
-  seek(how.stays ? session.now : runs[0].Moment.At);
+  if (how.stays) seek(session.now); else arrive(how.playsFrom, runs[0].Moment.At);
+}
+
+// arrive moves the cursor to a moment. If a cause comes before the moment, the run plays from there.
+function arrive(cause, moment) {
+  const from = Math.max(cause ?? moment, stages[0].r.head.from); // nothing earlier is recorded
+  if (from >= moment || wantsNoMotion()) return seek(moment);
+  play(true, { from, to: moment });
 }
 
 export function showMore(on) {
@@ -97,23 +114,27 @@ async function record() {
   if (lacking() && !await change({}, { At: session.now, stays: true })) play(false);
 }
 
-// play crosses the window in four seconds; for those who want no motion, in jumps.
-function play(on) {
+// play starts or stops playing, to the end of the run or through the period of a replay. For those who want no motion, it jumps.
+function play(on, replay) {
   cancelAnimationFrame(playing);
   playing = 0;
+  destination = replay?.to ?? null;
+  document.body.toggleAttribute('data-replaying', Boolean(replay));
   $('narration').ariaLive = on ? 'off' : 'polite';
   $('play').textContent = on ? 'Pause' : 'Play';
   if (!on) return;
-  if (session.now >= end()) seek(0);
-  const least = matchMedia('(prefers-reduced-motion: reduce)').matches ? 500 : 1;
+  if (replay) seek(replay.from); else if (session.now >= end()) seek(0);
+  const least = wantsNoMotion() ? 500 : 1;
   let last = performance.now();
   const tick = (now) => {
     playing = requestAnimationFrame(tick);
     if (now - last < least) return;
     const [from, to] = stages[0].times();
-    if (!lacking()) seek(session.now + Math.max(1, (to - from) * Math.min(now - last, 500) / 4000));
+    const speed = replay ? (replay.to - replay.from) / REPLAY : (to - from) / CROSSING;
+    const stop = Math.min(destination ?? Infinity, end());
+    if (!lacking()) seek(Math.min(session.now + Math.max(1, speed * Math.min(now - last, 500)), stop));
     last = now;
-    if (session.now >= end()) play(false);
+    if (session.now >= stop) play(false);
   };
   playing = requestAnimationFrame(tick);
 }
@@ -122,6 +143,7 @@ function zoom(factor) { stages[0].zoom(factor, stages[0].presentPlace()); }
 
 // step goes to the next event. Beside the stretch there are only faults and changes of role, so the run is recorded on first.
 async function step(by) {
+  if (destination !== null) play(false);
   const [stage] = stages, { r, sel } = stage, next = r.time[sel < 0 ? stage.edge(by) : sel + by];
   if (next === undefined ? (by > 0 ? r.head.leftAfter : r.head.from) > 0 : beyond(r, next)) {
     if ('busy' in document.body.dataset || !await change({}, { At: session.now, stays: true })) return;
@@ -138,6 +160,9 @@ $('step').onclick = () => step(1);
 $('zoom-in').onclick = () => zoom(1 / 2);
 $('zoom-out').onclick = () => zoom(2);
 $('more').onclick = () => { asked = true; showMore($('more').ariaPressed !== 'true'); };
-$('time').oninput = ({ target }) => seek(target.value / target.max * end());
+$('time').oninput = ({ target }) => {
+  if (destination !== null) play(false); // a replay would move the cursor away again
+  seek(target.value / target.max * end());
+};
 $('skip').onclick = (e) => { e.preventDefault(); $('play').focus(); };
 frame(0);

@@ -3,6 +3,7 @@
 import { $, element } from './dom.js';
 import { change, session, settled } from './session.js';
 import { valueOf } from './settings.js';
+import { starterOf } from './starters.js';
 
 function table(name, columns, rows) {
   const cell = (tag) => (text, i) => element(text ? tag : 'td', columns[i].Numeric ? { class: 'number' } : {}, text);
@@ -38,7 +39,9 @@ export function showResults() {
 }
 
 function differences() {
-  const { runs, state } = session, [, key, other] = state.other.match(/^([^=]*)=?(.*)$/s), values = [valueOf(key), other === 'null' ? 'none' : other];
+  const { runs, state } = session;
+  const override = starterOf(state.other) ? 'protocol=' + state.other : state.other;
+  const [, key, other] = override.match(/^([^=]*)=?(.*)$/s), values = [valueOf(key), other === 'null' ? 'none' : other];
   runs.forEach((run, side) => { $('caption-' + side).textContent = `${key} = ${values[side]}: ${run.Verdict}`; });
   const [a, b] = runs.map((run) => new Map(texts(run.Sections?.find((s) => s.Heading === 'Metrics')?.Table).map((row) => [row[0], row])));
   const rows = [...new Map([...a, ...b])].map(([name, row]) => [name, a.get(name)?.[1] ?? '', b.get(name)?.[1] ?? '', row[2] ?? '']).filter((row) => row[1] !== row[2]);

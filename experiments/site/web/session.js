@@ -1,16 +1,22 @@
 // The session: a scenario with a seed, and its run. It changes only when a run has come, so what is on the screen is always one.
 
-import { $, notify, quiet, span, verbatim } from './dom.js';
+import { $, complainAt, notify, quiet, span, verbatim } from './dom.js';
 import { Engine, Refusal, Stopped } from './engine.js';
+import { overridesOf, starterOf } from './starters.js';
 
 const PATIENCE = 4000; // milliseconds, after which a run says how long it will take
 
+
+// An error points into the YAML, with a position and an indented excerpt. Neither means anything at a field.
+const withoutPosition = (message) => message.replace(/\n .*/g, '').replace(/^.*?: \$\./gm, '');
+
 export const session = {
-  state: null, // Name, Source, Files, Seed, Changes (a hunt's, or null), and other: the setting of the run beside it
+  state: null, // Name, Source, Files, Seed, Changes (a hunt's, or null), and other: the setting or the protocol of a second run
   runs: [],
   divergence: null, // where two runs first differ
   past: [], // what Undo goes back to
   now: 0,
+  violation: '', // the current tour's words for a failed check
   shown: [], // who is told of new runs, in this order
 };
 
@@ -31,7 +37,7 @@ function joined(changes, how) {
 // change makes the run of another state, with overrides (how.Set), and reports whether it is shown. how.At and how.Acted choose the
 // moment, how.says comes before its sentence, how.back is the step of the past that Undo returns to, how.stays keeps window and
 // sentence and is no such step. how.diverge shows two runs where they first differ, how.times sets the diagram's window, and
-// how.keepsView continues it.
+// how.keepsView continues it. The run plays from how.playsFrom to its moment, and a refusal appears at the control how.field.
 export function change(changes, how = {}) {
   coming = joined(changes, how);
   return latest = make(coming);
@@ -43,15 +49,16 @@ async function make({ changes, how }) {
   quiet();
   try {
     if (engines[1].pending) engines[1].stop();
-    const ask = (side, more) => engines[side].ask({ Verb: 'run', LoadTest: $('results-box').open || Boolean(state.other), ...state, ...more }, watcher(state, how));
-    const diverge = (more) => ask(1, { Verb: 'diverge', Other: state.other, ...more }).catch((e) => { if (!(e instanceof Refusal)) throw e; });
+    const ask = (side, more) => engines[side].ask({ Verb: 'run', LoadTest: $('results-box').open || Boolean(state.other), Violation: session.violation, ...state, ...more }, watcher(state, how));
+    const canDiverge = !starterOf(state.other); // two protocols differ from their first message on
+    const diverge = (more) => canDiverge && ask(1, { Verb: 'diverge', Other: state.other, ...more }).catch((e) => { if (!(e instanceof Refusal)) throw e; });
     if (engines[0].pending) engines[0].stop();
     let divergence = how.stays ? session.divergence : state.other && (how.diverge || how.At === undefined) && await diverge({ Set: how.Set, Only: how.Only });
     const At = divergence?.Found && !how.stays ? divergence.At : how.At;
     const runs = [await ask(0, { Set: how.Set, Only: how.Only, At, Acted: how.Acted, Request: how.Request })];
     state.Source = runs[0].Reading.Source;
     if (state.other === session.state?.other && how.back === undefined && how.origin === undefined) state.other = followed(state.other, runs[0].Reading);
-    if (state.other) runs.push(await ask(1, { Set: [state.other], At: how.stays ? how.At : runs[0].Moment.At }));
+    if (state.other) runs.push(await ask(1, { Set: overridesOf(state.other, runs[0].Reading), At: how.stays ? how.At : runs[0].Moment.At }));
     divergence = state.other && (divergence || await diverge());
     clearTimeout(timer);
     coming = null;
@@ -103,6 +110,9 @@ function complain(e, state, how) {
   if (!shown) $('headline').textContent = 'There is no run yet. Fix the scenario, or choose another.';
   if (!(e instanceof Refusal)) {
     return notify(`The simulator has stopped: ${e.message}. A very large run needs the command.${stays}`, { 'Try again': () => change(state, how), 'Edit the scenario': () => edit(state, 0) });
+  }
+  if (how.field?.isConnected && shown && !state.Changes) { // a hunt's changes need the notice's way out
+    return complainAt(how.field, withoutPosition(e.message));
   }
   const ways = { [line ? `Go to line ${line}` : 'Edit the scenario']: () => edit(state, line) };
   if (e.message.includes('$.faults[')) ways['Without the faults'] = () => change(state, { Set: [...how.Set ?? [], 'faults=null'] });

@@ -1,8 +1,10 @@
-// Settings: controls that are made from the schema, the list of faults, and the choice of a setting to compare.
+// Settings: controls that are made from the schema, the list of faults, and the choice of a setting or a protocol to compare.
 
+import { chooseModel } from './conditions.js';
 import { $, button, element, option } from './dom.js';
 import { fetched } from './engine.js';
 import { change, session } from './session.js';
+import { alternativesTo } from './starters.js';
 
 const loaded = fetched('schema.json').then((r) => r.json());
 let schema, fields = [], shape;
@@ -11,7 +13,18 @@ const longForm = (s) => s.anyOf?.[0].$ref ? s.anyOf[0] : s; // a section that al
 const resolved = (s) => longForm(s).$ref ? { ...schema.$defs[longForm(s).$ref.split('/').pop()], ...s } : s;
 const reading = () => session.runs[0].Reading;
 const choicesOf = (s) => s.type === 'boolean' ? ['true', 'false'] : s.enum?.filter(Boolean);
-export const changeSetting = (key, value) => change({}, { Set: [`${key}=${value.trim() || 'null'}`], At: session.now, keepsView: true, says: value.trim() ? `${key} is now ${value}.` : `${key} was removed.` });
+
+// A timing model alone leaves the delays as they are, so it gets those of the network switch.
+const MODEL_ALONE = /^(?:\{\s*model:\s*)?(synchronous|partially-synchronous|asynchronous)\s*\}?$/;
+
+// changeSetting sets a key, or removes it if the value is blank. An error appears at the field, if there is one.
+export function changeSetting(key, value, field) {
+  const text = value.trim();
+  const model = key === 'network.timing' && text.match(MODEL_ALONE)?.[1];
+  if (model) return chooseModel(model, field);
+  const says = text ? `${key} is now ${value}.` : `${key} was removed.`;
+  return change({}, { Set: [`${key}=${text || 'null'}`], At: session.now, keepsView: true, says, field });
+}
 
 // groupsOf returns the fields of a scenario: [title, [{path, name, of}]].
 function groupsOf({ Protocol, Services, Values }) {
@@ -27,7 +40,7 @@ function groupsOf({ Protocol, Services, Values }) {
 
 function control(field) {
   const id = 'set-' + encodeURIComponent(field.path), choices = choicesOf(field.of), usual = reading().Defaults[field.path];
-  const common = { id, 'aria-describedby': id + '-about', onchange(e) { field.typing = false; changeSetting(field.path, e.target.value); } };
+  const common = { id, 'aria-describedby': id + '-about', onchange(e) { field.typing = false; changeSetting(field.path, e.target.value, e.target); } };
   field.input = choices ? element('select', common, option('', usual ? `${usual} (default)` : 'default'), ...choices.map((c) => option(c)))
     : element('input', { ...common, oninput() { field.typing = true; }, onblur() { field.typing = false; }, placeholder: usual ?? '', autocomplete: 'off', autocapitalize: 'off', spellcheck: false });
   const keys = field.of.properties ? `: {${Object.keys(field.of.properties).join(', ')}}` : '';
@@ -49,6 +62,15 @@ export async function showSettings() {
   $('compare-key').replaceChildren(...fields.map((f) => option(f.path, `${f.path} (${valueOf(f.path).slice(0, 24)})`)), ...faults.map((text, i) => option(`faults[${i}]`, text.slice(0, 60))));
   if ([...$('compare-key').options].some((o) => o.value === key)) $('compare-key').value = key;
   if (!$('compare-value').value || $('compare-key').value !== key) $('compare-key').onchange({ target: $('compare-key') });
+  showAlternatives();
+}
+
+function showAlternatives() {
+  const names = alternativesTo(reading()).map((s) => s.Name);
+  const chosen = [session.state.other, $('compare-protocol').value].find((name) => names.includes(name));
+  $('compare-protocols').hidden = !names.length;
+  $('compare-protocol').replaceChildren(...names.map((name) => option(name)));
+  if (chosen) $('compare-protocol').value = chosen;
 }
 
 export const valueOf = (path) => reading().Values[path] ?? reading().Faults?.[path.match(/^faults\[(\d+)\]$/)?.[1]] ?? (reading().Defaults[path] || 'not set');
@@ -62,7 +84,14 @@ $('compare-key').onchange = ({ target }) => {
 $('compare').onsubmit = async (e) => {
   e.preventDefault();
   const other = `${$('compare-key').value}=${$('compare-value').value.trim() || 'null'}`;
-  if (await change({ other }, { At: session.now, diverge: true, says: 'These two runs have the same seed and differ in one setting. Your actions apply to both.' })) scrollTo(0, 0);
+  if (await change({ other }, { At: session.now, diverge: true, field: $('compare-value'), says: 'These two runs have the same seed and differ in one setting. Your actions apply to both.' })) scrollTo(0, 0);
+};
+
+$('compare-protocols').onsubmit = async (e) => {
+  e.preventDefault();
+  const field = $('compare-protocol');
+  const says = 'Both protocols have the same seed, network, clients and faults. Your actions apply to the same node numbers in both.';
+  if (await change({ other: field.value }, { At: session.now, field, says })) scrollTo(0, 0);
 };
 
 $('compare-end').onclick = () => change({ other: null }, { At: session.now });

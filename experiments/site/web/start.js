@@ -5,9 +5,14 @@ import { contents } from './engine.js';
 
 const grouped = (items, keyOf) => [...new Set(items.map(keyOf))].map((key) => [key, items.filter((item) => keyOf(item) === key)]);
 
-function question({ Name, Question, Steps }) {
+function question({ Name, Question, Algorithm, Steps }) {
   const href = '#' + new URLSearchParams({ tour: Name, step: 1 });
-  return element('li', {}, element('a', { href }, Question, ' ', element('small', {}, Steps.length > 1 ? `${Steps.length} steps` : '1 step')));
+  const length = Steps.length > 1 ? `${Steps.length} steps` : '1 step';
+  return element('li', {}, element('a', { href }, Question, ' ', element('small', {}, element('b', {}, Algorithm), ` · ${length}`)));
+}
+
+function starter({ Name, About }) {
+  return element('li', {}, element('a', { href: '#' + new URLSearchParams({ protocol: Name }), title: About }, Name));
 }
 
 function scenario({ Name, About }) {
@@ -62,4 +67,5 @@ export function leaveStartPage() {
 }
 
 $('topics').append(...sections(grouped(contents.Tours ?? [], (t) => t.Topic), question));
+$('starters').querySelector('ul').append(...contents.Starters.map(starter));
 $('all-scenarios').append(element('summary', {}, `All ${contents.Scenarios.length} scenarios`), ...sections(grouped(contents.Scenarios, (s) => s.Group), scenario));

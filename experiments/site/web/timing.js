@@ -52,5 +52,8 @@ export function timingView(run) {
   const keys = series.map((s) => s.key);
   if (view.Delta) keys.push(view.GST ? '╍ the bound: earlier messages are due at GST + Δ' : '╍ the bound');
   if (view.Delays.Thinned) keys.push('Where messages are dense, the plot keeps the fastest and the slowest.');
-  return { name: 'timing', main: [element('h2', {}, view.Model), plot.svg, key(keys.join('\u2003'))], aside: [], update: plot.update };
+  const main = [element('h2', {}, view.Model), plot.svg, key(keys.join('\u2003'))];
+  // Delays are the subject of a failure detector. For other protocols, the plot must not push the diagram away from the network switch.
+  const follows = run.Reading.Protocol !== 'detector';
+  return { name: 'timing', main, aside: [], update: plot.update, follows };
 }

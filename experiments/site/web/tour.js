@@ -2,12 +2,14 @@
 
 import { $ } from './dom.js';
 import { contents } from './engine.js';
+import { restingTime } from './player.js';
 import { session } from './session.js';
 import { offerSettings } from './toursettings.js';
 import { offerTable, showsCell } from './tourtable.js';
 import { presentStep } from './tourview.js';
 
 let current = null; // the tour and the index of its step
+let pressedNext = false; // the reader is on the way to the next step
 
 const fragment = (tour, index) => '#' + new URLSearchParams({ tour: tour.Name, step: index + 1 });
 
@@ -24,12 +26,15 @@ function unchanged() {
 export function enterTour(link) {
   const fields = new URLSearchParams(link.slice(1)), name = fields.get('tour'), tour = contents.Tours?.find((t) => t.Name === name);
   current = tour ? { tour, index: Math.min(Math.max(parseInt(fields.get('step'), 10) || 1, 1), tour.Steps.length) - 1 } : null;
+  const plays = pressedNext;
+  pressedNext = false;
+  session.violation = tour?.Violation ?? '';
   showStep();
   if (name === null || fields.has('yaml') || fields.has('digest')) return null;
   if (!tour) throw new Error('unknown tour');
   const step = tour.Steps[current.index], At = /^\d{1,18}$/.test(fields.get('at')) ? Number(fields.get('at')) : step.At;
   const times = step.From < At ? [step.From, At + (At - step.From) / 6] : undefined;
-  return { state: stateOf(current), Set: fields.getAll('set'), At, times };
+  return { state: stateOf(current), Set: fields.getAll('set'), At, times, playsFrom: plays ? step.From : undefined };
 }
 
 export const leaveTour = () => enterTour('');
@@ -43,7 +48,7 @@ export function withTour(link) {
   if (!current) return link;
   const step = fragment(current.tour, current.index);
   if (!unchanged()) return `${step}&${link.slice(1)}`;
-  return session.now === opensAt() ? step : `${step}&at=${session.now}`;
+  return restingTime() === opensAt() ? step : `${step}&at=${restingTime()}`;
 }
 
 function showStep() {
@@ -73,13 +78,14 @@ export function showTourChange() {
 // showTourMove brings in the narration once the cursor has left the moment that the caption describes.
 export function showTourMove() {
   if (!current || 'stale' in document.body.dataset) return;
-  if (session.now !== opensAt()) document.body.classList.add('moved');
+  if (restingTime() !== opensAt()) document.body.classList.add('moved');
 }
 
 function go(by) {
   const { tour } = current, index = current.index + by;
   if (index < 0) return;
   const target = index < tour.Steps.length ? fragment(tour, index) : '#start';
+  pressedNext = by > 0;
   if (location.hash === target) dispatchEvent(new HashChangeEvent('hashchange')); else location.hash = target;
 }
 

@@ -11,7 +11,7 @@ function field(path) {
   const input = element('input', { name: path, autocomplete: 'off', autocapitalize: 'off', spellcheck: false, enterkeyhint: 'done' });
   input.onchange = () => {
     input.defaultValue = input.value;
-    changeSetting(path, input.value);
+    changeSetting(path, input.value, input);
   };
   return element('label', { title: path }, shortName(path), ' ', input);
 }
