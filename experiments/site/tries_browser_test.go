@@ -255,13 +255,13 @@ var sampledTries = []string{
 
 // tries checks the layout of every step and follows its Try, on a laptop and on a phone. LIGHTCONE_SHOTS may name a directory for screenshots.
 func (s served) tries(t *testing.T) {
-	page := s.open(t, "#start")
 	tours := ask[[]struct {
 		Name  string
 		Steps []struct{ Try string }
-	}](page, `(await import('./engine.js')).contents.Tours`)
+	}](s.open(t, "#start"), `(await import('./engine.js')).contents.Tours`)
 	require.Len(t, tours, len(tries))
 	for _, screen := range [][2]int64{{390, 844}, {1366, 768}} {
+		page := s.open(t, "#start") // a tab has a time limit, and every fault plays for a few seconds
 		page.do(chromedp.EmulateViewport(screen[0], screen[1]))
 		for _, tour := range tours {
 			require.Len(t, tries[tour.Name], len(tour.Steps), "%s needs a test for each Try", tour.Name)
