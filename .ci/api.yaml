@@ -54,6 +54,7 @@ added:
   - experiments/sweep.Options.Goals
   - experiments/sweep.Sweep.Rewritten
   - experiments/sweep.Manifest.Rewritten
+  - experiments/page.Opened.Violation
   - experiments/page.Question.Violation
   - experiments/page.Reading.Conditions
   - experiments/page.Reading.Replicas
