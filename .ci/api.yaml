@@ -56,3 +56,9 @@ added:
   - experiments/sweep.Options.Goals
   - experiments/sweep.Sweep.Rewritten
   - experiments/sweep.Manifest.Rewritten
+  - experiments/page.Opened.Violation
+  - experiments/page.Question.Violation
+  - experiments/page.Reading.Conditions
+  - experiments/page.Reading.Replicas
+  - experiments/site.Tour.Algorithm
+  - experiments/site.Tour.Violation
