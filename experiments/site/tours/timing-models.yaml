@@ -1,5 +1,6 @@
 question: When can a timeout tell a crashed node from a slow network?
 topic: Time and order
+algorithm: Timeout failure detector
 scenario:
   protocol: detector
   params: {algorithm: timeout, pairs: star, interval: 100ms, timeout: 210ms}
