@@ -1,8 +1,12 @@
 package recovery
 
 import (
+	"slices"
 	"strings"
 	"time"
+
+	"lightcone/experiments/result"
+	"lightcone/protocols/declare"
 )
 
 // An exception is a property of a protocol that explains an anomaly.
@@ -110,9 +114,14 @@ func exceptions() []exception {
 			if s.protocol != "primary-backup" || s.gray.target != onFollower {
 				return false
 			}
-			delaysMessages := s.gray.kind == slowProcessor || s.gray.kind == slowLink
-			keepsConfirming := delaysMessages && s.gray.step <= primaryBackup().timeout(s)
+			onlyDelays := s.gray.kind == slowProcessor || s.gray.kind == slowLink || s.gray.kind == slowDisk
+			keepsConfirming := onlyDelays && s.gray.step <= primaryBackup().timeout(s)
 			return a.rule == followerRule && keepsConfirming
+		}},
+		{"with naive failover, a slow backup promotes itself", func(s setting, a anomaly) bool {
+			// It hears the primary too late, and the service then has a slow primary, which nothing replaces.
+			hadTwoPrimaries := slices.ContainsFunc(a.run.Measures, func(m result.Measure) bool { return m.Name == declare.TwoPrimaries && m.Value > 0 })
+			return s.mode["failover"] == "naive" && a.rule == followerRule && hadTwoPrimaries
 		}},
 		{"a slow backup that the mode lets lag is needed after a crash", func(s setting, a anomaly) bool {
 			return s.protocol == "primary-backup" && s.gray.target == onFollower && a.rule == debtRule && s.has("replication")
