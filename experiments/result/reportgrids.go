@@ -77,7 +77,7 @@ func RunFigures(files []File) []report.Figure {
 		if name == "trace" {
 			diagram := report.Figure{Name: name, Caption: "The space-time diagram.", SVG: f.Data}
 			if slices.Contains(Names(files), "trace.html") {
-				diagram.Caption += " Step through the whole trace:"
+				diagram.Caption += " Step through the recorded trace:"
 				diagram.Link = "trace.html"
 			}
 			last = append(last, diagram)

@@ -107,6 +107,12 @@ func (s served) conditions(t *testing.T) {
 	other := s.open(t, r.link())
 	require.Equal(t, []string{"partially-synchronous", "±1 %", "5 %", "2"}, ask[[]string](other, positions))
 	require.Equal(t, r.digest(), other.digest())
+
+	r = s.openLow(t, "#name=raft-wan") // the models keep the delays between its regions
+	for _, model := range []string{"asynchronous", "partially-synchronous"} {
+		changes(fmt.Sprintf("#models [value=%q]", model), kb.Enter)
+		require.Contains(t, r.value("source"), "matrix")
+	}
 }
 
 func (s served) lowWindow(t *testing.T) {

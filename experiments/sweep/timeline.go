@@ -30,7 +30,7 @@ type faultMark struct {
 	Repair bool    `json:"repair,omitempty"`
 }
 
-// mostSpans limits a record: a timeline ends where it would get more outages or marks.
+// mostSpans limits a record: a timeline ends where it would get more outages, and it leaves out further marks.
 const mostSpans = 100
 
 func seconds(t sim.Time) float64 { return t.Sub(0).Seconds() }
@@ -57,8 +57,7 @@ func timelineOf(o *scenario.Outcome) *timeline {
 			continue
 		}
 		if len(t.Marks) >= mostSpans && f.Time > o.Served.From {
-			end = f.Time
-			break
+			break // the later outages still count
 		}
 		t.Marks = append(t.Marks, mark)
 	}

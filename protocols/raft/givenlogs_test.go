@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/tier"
 	"lightcone/internal/given/raftlogs"
+	"lightcone/internal/tier"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"

@@ -45,20 +45,38 @@ function lossSentence(percent) {
   return `The network now loses ${percent} % of the messages.`;
 }
 
-/**
- * Returns the short form of a timing model, and a sentence about it.
- * @param {string} model
- * @returns {{network: string, says: string}}
- */
-function networkOf(model) {
-  if (model === 'synchronous') return { network: 'sync(delta=10ms)', says: 'Every message now arrives within 10ms.' };
-  if (model === 'asynchronous') return { network: 'async', says: 'Delays now have no bound: any message may be held back.' };
-
-  // The default of 20s would come after the end of a short run.
+/** Returns a GST within the run. The default of 20s would come after the end of a short one. */
+function gstOfRun() {
   const { Reading, Stage } = session.runs[0];
   const length = Reading.Duration || Stage.head.end || DEFAULT_LENGTH;
-  const gst = span(Number((length / 3).toPrecision(1)));
-  return { network: `partial(gst=${gst}, delta=10ms)`, says: `Messages now take up to 2s until GST = ${gst}, and at most 10ms afterward.` };
+  return span(Number((length / 3).toPrecision(1)));
+}
+
+const UNBOUNDED = 'Delays now have no bound: any message may be held back.';
+
+/**
+ * Returns the override with the short form of a timing model, and a sentence about it.
+ * @param {string} model
+ * @returns {{override: string, says: string}}
+ */
+function networkOf(model) {
+  if (model === 'synchronous') return { override: 'network=sync(delta=10ms)', says: 'Every message now arrives within 10ms.' };
+  if (model === 'asynchronous') return { override: 'network=async', says: UNBOUNDED };
+  const gst = gstOfRun();
+  return { override: `network=partial(gst=${gst}, delta=10ms)`, says: `Messages now take up to 2s until GST = ${gst}, and at most 10ms afterward.` };
+}
+
+/**
+ * Is like networkOf, but keeps the delays between sites, which the short forms would replace.
+ * @param {string} model
+ * @returns {{override: string, says: string}}
+ */
+function timingBetweenSites(model) {
+  const timing = (/** @type {string} */ keys) => `network.timing={model: ${model}, ${keys}}`;
+  if (model === 'synchronous') return { override: timing('delta: 250ms'), says: 'Every message now arrives within 250ms.' };
+  if (model === 'asynchronous') return { override: timing('held: 0.2'), says: UNBOUNDED };
+  const gst = gstOfRun();
+  return { override: timing(`delta: 250ms, gst: ${gst}, held: 0.2`), says: `Delays now have no bound until GST = ${gst}, and are at most 250ms afterward.` };
 }
 
 /**
@@ -82,10 +100,12 @@ async function apply(overrides, says, field) {
  * @param {HTMLElement} field the control at which an error appears
  */
 export function chooseModel(model, field) {
-  const { network, says } = networkOf(model);
-  const overrides = ['network=' + network];
+  const { HasSites, HasDrops } = conditions();
+  const { override, says } = HasSites ? timingBetweenSites(model) : networkOf(model);
+  const overrides = [override];
   if (loss) overrides.push(SLIDERS.loss.override(loss));
-  return apply(overrides, says, field);
+  const caveat = HasDrops && !HasSites ? ' The messages that you dropped now arrive.' : '';
+  return apply(overrides, says + caveat, field);
 }
 
 /**

@@ -1,8 +1,8 @@
 package answer
 
 import (
-	"slices"
 	"fmt"
+	"slices"
 
 	"lightcone/internal/given/raftlogs"
 	"lightcone/sim/trace"

@@ -60,6 +60,10 @@ func (t *Timing) Watch(n sim.Network) sim.Network {
 		n.Inner = tap{n.Inner, t.count}
 		return n
 	case network.PartiallySynchronous:
+		if n.Before != nil {
+			t.adversary = true
+			n.Before = tap{n.Before, t.count}
+		}
 		n.Inner = tap{n.Inner, t.count}
 		return n
 	case *network.Asynchronous:

@@ -16,7 +16,7 @@ vary:
       synchronous: {network.timing: {model: synchronous, delta: 100ms}}
       partially synchronous:
         network.timing: {model: partially-synchronous, delta: 100ms, gst: 20s, starved: {share: 0.3, for: 700ms}}
-      the same after GST: # a minute again, which begins when the last late heartbeat has arrived
+      partially synchronous after GST: # a minute again, which begins when the last late heartbeat has arrived
         network.timing: {model: partially-synchronous, delta: 100ms, gst: 20s, starved: {share: 0.3, for: 700ms}}
         warm-up: 21s
         duration: 81s
@@ -31,6 +31,6 @@ expect:
   - metric: mistakes
     statistic: max
     at-most: "params.timeout >= params.interval + network.timing.delta ? 0 : duration / params.interval"
-    where: {timing: the same after GST}
+    where: {timing: partially synchronous after GST}
 plot:
-  - {name: suspicions, title: False suspicions in one minute, x: params.timeout, y: mistakes, by: timing, y-label: false suspicions}
+  - {name: suspicions, title: False suspicions in one minute, x: params.timeout, y: mistakes, by: timing, log: x, y-label: false suspicions}
