@@ -59,7 +59,7 @@ func markMisordered(o *scenario.Outcome, c *overview.Clocks) {
 	}
 }
 
-// rewordFailure puts a tour's words in the place of the name of a failed check. Only the headline keeps the details.
+// rewordFailure replaces the name of a failed check with a tour's words. Only the headline keeps the details.
 func (r *Run) rewordFailure(o *scenario.Outcome, words string) {
 	if o.Overall() != sim.Violation && o.Overall() != sim.Liveness {
 		return

@@ -64,7 +64,7 @@ func (w *Swept) whyUndecided(g sweptGoal, point int, e runs.Estimate) string {
 	switch {
 	case w.coversOnlyFailovers(point, g.metric):
 		return onlyFailovers + "; " + w.gaps[point].Size()
-	case t.Kind(g.metric).IsShare() && e.Value == b.Limit && (b.Limit == 0 || b.Limit == 1):
+	case w.asksForPerfection(g.metric, b, e):
 		return "no run saw an exception, but runs cannot prove that there is none; ask for a bound such as 99.9% or 0.1%"
 	case e.N == 0 || e.Partial:
 		return "some runs have no value"

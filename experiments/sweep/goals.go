@@ -199,12 +199,10 @@ func (w *Swept) judgment(x grid.Expectation, metric int, b goal.Bound) goal.Judg
 		high = math.NaN()
 	}
 	byInterval := b.Judge(low, high)
-	// No number of runs shows that a share is exactly 0 or 100 %, and any weaker goal would be harder to meet.
-	asksForPerfection := w.Table.Kind(metric).IsShare() && e.Value == b.Limit && (b.Limit == 0 || b.Limit == 1)
 	switch {
 	case byInterval == goal.Missed || x.Agrees == result.Differs:
 		return goal.Missed
-	case x.Agrees != result.Agrees || b.Judge(e.Value, e.Value) != goal.Met || asksForPerfection:
+	case x.Agrees != result.Agrees || b.Judge(e.Value, e.Value) != goal.Met || w.asksForPerfection(metric, b, e):
 		return goal.Undecided
 	case byInterval == goal.Met:
 		return goal.Met
@@ -222,4 +220,10 @@ func (w *Swept) judgment(x grid.Expectation, metric int, b goal.Bound) goal.Judg
 		return goal.Met
 	}
 	return goal.Undecided
+}
+
+// asksForPerfection reports whether a goal wants a share of exactly 0 or 100 %, and the runs saw no exception. No number of
+// runs proves such a goal.
+func (w *Swept) asksForPerfection(metric int, b goal.Bound, e runs.Estimate) bool {
+	return w.Table.Kind(metric).IsShare() && e.Value == b.Limit && (b.Limit == 0 || b.Limit == 1)
 }
