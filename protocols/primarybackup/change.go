@@ -81,7 +81,11 @@ func (s *Service) onSealed(env *sim.Env, from sim.NodeID, m Sealed) {
 		s.granted = false // the primary has promised never to use its lease again
 	}
 	missing := len(c.asked) - len(c.answers)
-	if missing == 0 || missing == 1 && c.answer(s.view.Primary) == nil || s.cfg.Bug == StalePromotion {
+	heardAllBackups := missing == 0 || missing == 1 && c.answer(s.view.Primary) == nil
+	if s.cfg.Bug == StalePromotion {
+		heardAllBackups = true
+	}
+	if heardAllBackups {
 		s.choose(env)
 	}
 }
@@ -105,9 +109,12 @@ func (s *Service) choose(env *sim.Env) {
 	best := c.answers[0]
 	for _, id := range c.asked {
 		a := c.answer(id)
-		if a != nil && s.cfg.Bug != StalePromotion && (best.last.less(a.last) || best.last == a.last && s.before(id, best.from)) {
+		if a != nil && (best.last.less(a.last) || best.last == a.last && s.before(id, best.from)) {
 			best = *a
 		}
+	}
+	if s.cfg.Bug == StalePromotion {
+		best = c.answers[0]
 	}
 	best = s.preferSuccessor(best)
 	c.view = View{Number: c.number, Primary: best.from, Incarnation: best.incarnation}

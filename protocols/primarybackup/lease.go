@@ -67,5 +67,12 @@ func (p *Replica) Serving(now sim.Local) bool { return p.reigns(now) && !p.refus
 
 // reigns reports whether the replica is a primary that may serve local reads at the given local time.
 func (p *Replica) reigns(now sim.Local) bool {
-	return p.role == Primary && (p.cfg.Lease == 0 || p.holds(now) || p.cfg.Bug == LeaseByTimer && p.serving)
+	if p.role != Primary {
+		return false
+	}
+	leased := p.cfg.Lease == 0 || p.holds(now)
+	if p.cfg.Bug == LeaseByTimer {
+		leased = leased || p.serving
+	}
+	return leased
 }

@@ -149,7 +149,10 @@ func (p *Process) onInstallSnapshot(env *sim.Env, from sim.NodeID, m InstallSnap
 		*in = incoming{term: m.Term, index: m.Index}
 	}
 	reply := InstallSnapshotReply{Term: p.term, Index: m.Index, Contact: m.Contact}
-	reply.Done = m.Index <= p.commit && p.cfg.Bug != OldSnapshotInstalled
+	reply.Done = m.Index <= p.commit
+	if p.cfg.Bug == OldSnapshotInstalled {
+		reply.Done = false
+	}
 	if !reply.Done && m.Data != "" {
 		in.add(m)
 	}

@@ -87,7 +87,10 @@ func (p *Process) onTransferTimeout(env *sim.Env, term Term) {
 		return
 	}
 	env.Send(p.handover.asker, TransferReply{ID: p.handover.id, Status: kv.Unavailable, Leader: sim.Nobody})
-	p.handover = handover{to: sim.Nobody, spent: p.handover.spent && p.cfg.Bug != LeaseAfterTransfer}
+	p.handover = handover{to: sim.Nobody, spent: p.handover.spent}
+	if p.cfg.Bug == LeaseAfterTransfer {
+		p.handover.spent = false
+	}
 }
 
 // onTimeoutNow starts an election immediately, skipping Pre-Vote because the leader requested it.
