@@ -25,7 +25,7 @@ func (v View) CanRespond(id NodeID) bool {
 // [Hold] or [Block] of all messages, or a [Silencer].
 func (v View) Delivers(from, to NodeID) bool {
 	v.w.checks.read.Faults = true
-	if from == to {
+	if from == to || v.w.allLinksDeliver() {
 		return true
 	}
 	for i := range v.w.faults.conditions {
@@ -45,7 +45,15 @@ func (v View) Delivers(from, to NodeID) bool {
 type Silencer interface{ Silences(to NodeID) bool }
 
 // Linked reports whether the links between two nodes deliver in both directions.
-func (v View) Linked(a, b NodeID) bool { return v.Delivers(a, b) && v.Delivers(b, a) }
+func (v View) Linked(a, b NodeID) bool {
+	v.w.checks.read.Faults = true
+	return v.w.allLinksDeliver() || v.Delivers(a, b) && v.Delivers(b, a)
+}
+
+// allLinksDeliver reports whether no fault is active that [View.Delivers] has to examine, as in most steps of most runs.
+func (w *World) allLinksDeliver() bool {
+	return len(w.faults.conditions) == 0 && len(w.net.lying.now) == 0 && len(w.net.cuts) == 0
+}
 
 // Reaches reports whether two nodes can communicate: both work, and they are linked. A working node reaches itself.
 func (v View) Reaches(a, b NodeID) bool { return v.Works(a) && v.Works(b) && v.Linked(a, b) }

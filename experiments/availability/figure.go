@@ -19,16 +19,20 @@ import (
 // mostBars is the largest number of components in a plot.
 const mostBars = 12
 
+type picture = undrawn.Picture[result.File]
+
 // ResultFiles returns the report as files: the diagram's text, tables, figures, the summary and the manifest, which
 // comes last.
 func (r *Report) ResultFiles(source DiagramText) ([]result.File, error) {
 	files := []result.File{{Name: "diagram.rbd", Data: []byte(source.Text)}}
 	if !r.Estimated { // the tables and figures show exact results
 		files = append(files, result.File{Name: "parts.csv", Data: r.partsTable()}, result.File{Name: "cuts.csv", Data: r.cutsTable()})
-		files = append(files, undrawn.Or("nines", r.ladderFigure)...)
-		files = append(files, undrawn.Or("importance", r.importanceFigure)...)
-		files = append(files, undrawn.Or("convergence", r.convergenceFigure)...)
-		files = append(files, undrawn.Or("simulated", r.againstFigure)...)
+		files = append(files, undrawn.All(
+			picture{Name: "nines", Draw: r.ladderFigure},
+			picture{Name: "importance", Draw: r.importanceFigure},
+			picture{Name: "convergence", Draw: r.convergenceFigure},
+			picture{Name: "simulated", Draw: r.againstFigure},
+		)...)
 	}
 	files = append(files, result.File{Name: "summary.json", Data: nil})
 	r.Files = result.Names(append(files, result.File{Name: result.ManifestName}))

@@ -17,6 +17,10 @@ func paletted(img image.Image) image.Image {
 	for y := range rgba.Rect.Dy() {
 		from, to := rgba.Pix[y*rgba.Stride:], small.Pix[y*small.Stride:]
 		for x := range rgba.Rect.Dx() {
+			if x > 0 && [4]byte(from[4*x:]) == [4]byte(from[4*(x-1):]) { // most pixels are like their neighbors
+				to[x] = to[x-1]
+				continue
+			}
 			c := color.RGBA{from[4*x], from[4*x+1], from[4*x+2], from[4*x+3]}
 			i, ok := index[c]
 			if !ok {

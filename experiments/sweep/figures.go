@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/grid"
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
+	"lightcone/internal/search/pool"
 	"lightcone/internal/undrawn"
 )
 
@@ -25,19 +26,11 @@ func (w *Swept) figures() (drawn []illustration, missing []string) {
 	failed := func(name string, err error) {
 		missing = append(missing, fmt.Sprintf("%s could not be drawn: %s.", name, strings.ReplaceAll(err.Error(), "\n", "; ")))
 	}
+	// The table caches its estimates, so only the rendering is parallel.
+	var built []attempt
 	add := func(name string, build func() (*figure.Figure, error)) {
-		i, err := undrawn.Try(func() (illustration, error) {
-			f, err := build()
-			if err != nil {
-				return illustration{}, err
-			}
-			return illustrated(Figure{name, f})
-		})
-		if err != nil {
-			failed("The plot "+name, err)
-			return
-		}
-		drawn = append(drawn, i)
+		f, err := undrawn.Try(build)
+		built = append(built, attempt{figure: Figure{name, f}, err: err})
 	}
 	var own []Figure
 	if study, ok := w.Sweep.Study.(Study); ok {
@@ -65,7 +58,28 @@ func (w *Swept) figures() (drawn []illustration, missing []string) {
 	for _, f := range own {
 		add(f.Name, func() (*figure.Figure, error) { return f.Figure, nil })
 	}
+	for a := range pool.InOrder(0, slices.Values(built), attempt.rendered) {
+		if a.err != nil {
+			failed("The plot "+a.figure.Name, a.err)
+			continue
+		}
+		drawn = append(drawn, a.illustration)
+	}
 	return drawn, missing
+}
+
+// attempt is a plot on its way into the report. It stops at its first error.
+type attempt struct {
+	figure       Figure
+	illustration illustration
+	err          error
+}
+
+func (a attempt) rendered() attempt {
+	if a.err == nil {
+		a.illustration, a.err = undrawn.Try(func() (illustration, error) { return illustrated(a.figure) })
+	}
+	return a
 }
 
 // illustrated renders a figure. The caption is part of the image.

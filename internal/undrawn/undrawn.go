@@ -4,7 +4,10 @@ package undrawn
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+
+	"lightcone/internal/search/pool"
 )
 
 // Suffix follows the name of a picture in the name of the file that replaces it.
@@ -35,6 +38,23 @@ func Or[F ~file](name string, draw func() ([]F, error)) []F {
 	reason := strings.ReplaceAll(err.Error(), "\n", "; ")
 	note := fmt.Sprintf("the picture %s could not be drawn: %s\n", name, reason)
 	return []F{{Name: name + Suffix, Data: []byte(note)}}
+}
+
+// Picture is a named picture that has not been drawn yet.
+type Picture[F ~file] struct {
+	Name string
+	Draw func() ([]F, error)
+}
+
+// All calls [Or] for the pictures on all cores, and returns their files in order. The pictures may share only data that
+// none of them changes.
+func All[F ~file](pictures ...Picture[F]) []F {
+	draw := func(p Picture[F]) []F { return Or(p.Name, p.Draw) }
+	var files []F
+	for drawn := range pool.InOrder(0, slices.Values(pictures), draw) {
+		files = append(files, drawn...)
+	}
+	return files
 }
 
 // Notes returns a sentence, without a final period, for each picture that is missing from the files.

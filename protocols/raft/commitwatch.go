@@ -54,11 +54,16 @@ func (w *commitWatch) Stepped(v sim.View) {
 		}
 	}
 	l.last = p.log.last()
-	for len(l.pending) > 0 && l.pending[0].index <= p.commit {
-		if at := l.pending[0].at; at >= w.from { // like a client's operation, it belongs to the period in which it began
+	done := 0
+	for ; done < len(l.pending) && l.pending[done].index <= p.commit; done++ {
+		if at := l.pending[done].at; at >= w.from { // like a client's operation, it belongs to the period in which it began
 			w.commits = append(w.commits, measure.Between(at, v.Now(), v.Now()))
 		}
-		l.pending = l.pending[1:]
+	}
+	if done == len(l.pending) {
+		l.pending = l.pending[:0] // reuses the memory
+	} else {
+		l.pending = l.pending[done:]
 	}
 }
 

@@ -156,3 +156,36 @@ func TestKnowingTheFutureIsCaught(t *testing.T) {
 	require.Equal(t, sim.Violation, r.Verdict)
 	require.ErrorContains(t, r.Err, "nobody knows the future")
 }
+
+// forgetful is a clock whose own count falls back to zero, below what another node knows of it.
+type forgetful struct{ events *int }
+
+func (f forgetful) Local(*sim.Env) vector.Vector {
+	if *f.events++; *f.events > 20 {
+		return vector.Vector{0, 0}
+	}
+	return vector.Vector{uint64(*f.events), 0}
+}
+func (f forgetful) Send(env *sim.Env) vector.Vector                     { return f.Local(env) }
+func (f forgetful) Receive(env *sim.Env, _ vector.Vector) vector.Vector { return f.Local(env) }
+func (f forgetful) Clone() traffic.Clock[vector.Vector]                 { return f }
+
+// The check reads only the pairs with the node that stepped, so it must fail in that very step, whichever side the node is on.
+func TestForgettingOwnEventsIsCaughtAtOnce(t *testing.T) {
+	events := 0
+	cfg := config()
+	cfg.Nodes = 2
+	cfg.New = func(id sim.NodeID) sim.Process {
+		p := vector.NewTraffic(id, 2, traffic.Params{Interval: time.Millisecond})
+		if id == 0 {
+			p.Clock, p.Before = forgetful{&events}, nil
+		}
+		return p
+	}
+	w, err := sim.New(cfg)
+	require.NoError(t, err)
+	r := w.Run()
+	require.ErrorContains(t, r.Err, "events at n0, which has had only 0")
+	require.Equal(t, 21, events)
+	require.Equal(t, w.View().Process(0).(*traffic.Process[vector.Vector]).Last, vector.Vector{0, 0})
+}

@@ -54,17 +54,17 @@ func writeViewer(w io.Writer, title string, data []byte) error {
 	if err != nil {
 		return err
 	}
-	return fillPage(w, page, map[string]string{
-		"policy": contentPolicy(style, script),
-		"title":  html.EscapeString(title),
-		"style":  style,
-		"data":   string(data),
-		"script": script,
+	return fillPage(w, page, map[string][]byte{
+		"policy": []byte(contentPolicy(style, script)),
+		"title":  []byte(html.EscapeString(title)),
+		"style":  []byte(style),
+		"data":   data,
+		"script": []byte(script),
 	})
 }
 
 // fillPage writes the page with each {{name}} replaced. Replacement text is not scanned again.
-func fillPage(w io.Writer, page string, parts map[string]string) error {
+func fillPage(w io.Writer, page string, parts map[string][]byte) error {
 	out := bufio.NewWriter(w)
 	for {
 		before, after, more := strings.Cut(page, "{{")
@@ -77,7 +77,7 @@ func fillPage(w io.Writer, page string, parts map[string]string) error {
 		if !ok {
 			return fmt.Errorf("trace: viewer.html asks for %q, want policy, title, style, data or script", name)
 		}
-		out.WriteString(part)
+		out.Write(part)
 		page = rest
 	}
 }

@@ -72,7 +72,7 @@ func (r *Recorder) rotate(e Event) {
 	}
 	r.size += sizeOf(&e)
 	if !r.full && len(r.events) < most && (r.size <= size || len(r.events) == 0) {
-		r.events = append(r.events, e)
+		r.keep(&e, most)
 		return
 	}
 	r.full = true

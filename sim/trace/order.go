@@ -29,6 +29,15 @@ const eagerLanes = 64
 
 // NewOrder returns the happened-before order of a trace. The trace must not change while the order is in use.
 func NewOrder(t *Trace) *Order {
+	o := newLazyOrder(t)
+	if o.nodes <= eagerLanes {
+		o.computeRows()
+	}
+	return o
+}
+
+// newLazyOrder is like NewOrder, but precomputes no vector clocks. It suits a drawing, which needs at most one.
+func newLazyOrder(t *Trace) *Order {
 	o := &Order{
 		trace: t,
 		nodes: t.Header.Nodes,
@@ -48,9 +57,6 @@ func NewOrder(t *Trace) *Order {
 		}
 	}
 	o.findHandlers()
-	if o.nodes <= eagerLanes {
-		o.computeRows()
-	}
 	return o
 }
 

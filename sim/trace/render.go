@@ -68,7 +68,7 @@ func appendText(dst []byte, v any) []byte {
 		dst = appendWords(dst, v)
 	default:
 		p := printer{dst: dst, limit: start + maxText}
-		p.top(reflect.ValueOf(v))
+		p.top(v)
 		dst = p.dst
 	}
 	return tidy(dst, start)
@@ -117,7 +117,12 @@ type printer struct {
 func (p *printer) puts(s string) { p.dst = append(p.dst, s...) }
 
 // top prints a top-level value. Unlike nested values, a named struct or number is printed with its type name.
-func (p *printer) top(v reflect.Value) {
+func (p *printer) top(value any) {
+	v := reflect.ValueOf(value)
+	if s, ok := value.(fmt.Stringer); ok && v.Kind() != reflect.Pointer { // the usual case needs no search of methods
+		p.puts(s.String())
+		return
+	}
 	if p.byMethod(v) {
 		return
 	}

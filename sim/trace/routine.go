@@ -62,14 +62,20 @@ type series struct {
 // classifier holds the state of findRoutine.
 type classifier struct {
 	routine
-	order   *Order
-	events  []Event
-	client  []bool
-	did     []effects // for each handler
-	ends    []int32   // for each Send: its first delivery, or else its loss, or else 0
-	pinned  []bool    // for each event: it is news whatever it says
-	counts  map[string]int
-	travels map[string]bool // the types of messages that go to other nodes
+	order  *Order
+	events []Event
+	client []bool
+	did    []effects    // for each handler
+	ends   []int32      // for each Send: its first delivery, or else its loss, or else 0
+	pinned []bool       // for each event: it is news whatever it says
+	types  []*eventType // for each Send, Note and Persist
+}
+
+// eventType describes all events that typeName gives one name.
+type eventType struct {
+	name    string
+	count   int
+	travels bool // such messages go to other nodes
 }
 
 // findRoutine classifies the events of the order's trace.
@@ -78,7 +84,7 @@ func findRoutine(o *Order, marks []Mark) *routine {
 	c := &classifier{
 		routine: routine{make([]weight, n), make([]int32, n), make([]int32, n), busyView},
 		order:   o, events: o.trace.Events, client: o.trace.Header.clients(),
-		did: make([]effects, n), ends: make([]int32, n), pinned: make([]bool, n), counts: map[string]int{}, travels: map[string]bool{},
+		did: make([]effects, n), ends: make([]int32, n), pinned: make([]bool, n), types: make([]*eventType, n),
 	}
 	for _, m := range marks {
 		for _, id := range m.Events {
@@ -112,13 +118,20 @@ func typeName(e *Event) string {
 func (c *classifier) survey() (changes []bool) {
 	changes = make([]bool, len(c.events))
 	roles := map[sim.NodeID]string{}
+	types := map[string]*eventType{}
 	for i := range c.events {
 		e, h := &c.events[i], c.order.Handler(i)
 		switch e.Kind {
 		case sim.Send, sim.Note, sim.Persist:
 			name := typeName(e)
-			c.counts[name]++
-			c.travels[name] = c.travels[name] || e.From != e.To
+			t := types[name]
+			if t == nil {
+				t = &eventType{name: name}
+				types[name] = t
+			}
+			t.count++
+			t.travels = t.travels || e.From != e.To
+			c.types[i] = t
 		case sim.BadgeSet:
 			before, known := roles[e.Node]
 			changes[i], roles[e.Node] = known && before != e.Role, e.Role
@@ -185,8 +198,8 @@ func (c *classifier) weighMessages() {
 		if e.Kind != sim.Send {
 			continue
 		}
-		l := link{c.group(e.From), c.group(e.To), kindOf(e.Value)}
-		if !c.travels[l.typ] {
+		l := link{c.group(e.From), c.group(e.To), c.types[i].name}
+		if !c.types[i].travels {
 			c.weight[i], c.hub[i] = repeated, int32(sim.Nobody)
 			continue
 		}
@@ -217,7 +230,7 @@ func (c *classifier) weighMessages() {
 		case c.pinned[i] || did.role || !known:
 		case blocked && s.blocked, quiet && (same && (s.arrived || !arrives) || periodic && s.similar >= periodicRun):
 			c.weight[i] = repeated
-		case c.counts[l.typ] >= manyOfType:
+		case c.types[i].count >= manyOfType:
 			c.weight[i] = steady
 		}
 		if request >= 0 {
@@ -296,7 +309,7 @@ func (c *classifier) weighOthers() {
 			if e.Value.Type == logType { // log lines share a type, but each may say something new
 				break
 			}
-			if c.counts[typeName(e)] >= manyOfType && (h < 0 || !c.did[h].role || e.Kind == sim.Persist) {
+			if c.types[i].count >= manyOfType && (h < 0 || !c.did[h].role || e.Kind == sim.Persist) {
 				c.weight[i] = steady
 			}
 		case sim.Custom:
@@ -316,7 +329,10 @@ func (c *classifier) weighOthers() {
 		}
 	}
 	for i := range c.events {
-		if set := c.order.trace.Cause(i); set >= 0 && c.events[i].Kind == sim.Timeout {
+		if c.events[i].Kind != sim.Timeout {
+			continue
+		}
+		if set := c.order.trace.Cause(i); set >= 0 {
 			c.weight[set] = min(c.weight[set], c.weight[i])
 		}
 	}
@@ -352,7 +368,7 @@ func shortName(v Value) string {
 		_, text, _ = strings.Cut(text, " ")
 	}
 	wordEnd := func(s string) int {
-		return strings.IndexFunc(s+" ", func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_' })
+		return len(s) - len(strings.TrimLeftFunc(s, isWordRune))
 	}
 	end := wordEnd(text)
 	if first := text[:end]; (numbered || first == "not" || first == "no") && strings.HasPrefix(text[end:], " ") {
@@ -379,6 +395,10 @@ func shortName(v Value) string {
 	return name
 }
 
+func isWordRune(r rune) bool {
+	return unicode.IsLetter(r) || unicode.IsDigit(r) || r == '-' || r == '_'
+}
+
 // refusedSuffix is also known to viewer/words.js.
 const refusedSuffix = " (refused)"
 
@@ -396,8 +416,9 @@ func isRefusal(v Value) bool {
 }
 
 // kindOf returns the name under which a band counts a message: its short name, without the key of a request.
-func kindOf(v Value) string {
-	name := shortName(v)
+func kindOf(v Value) string { return withoutKey(shortName(v)) }
+
+func withoutKey(name string) string {
 	if first, _, _ := strings.Cut(name, " "); first != "not" && first != "no" {
 		return first
 	}

@@ -12,6 +12,7 @@ import (
 	"math"
 	"slices"
 	"sort"
+	"sync"
 	"time"
 
 	"lightcone/protocols/kv"
@@ -173,7 +174,7 @@ func (k *kind) stalls() (stalls measure.Intervals) {
 	}
 	// Each success begins another gap, and so another chance of bad luck.
 	needed := math.Log(float64(len(gaps)) / byChance)
-	longestIdle := k.longestIdle()
+	longestIdle := sync.OnceValue(k.longestIdle) // most runs have no gap that needs it
 
 	// A short timeout explains the failures, until some operations have shown that it is long enough.
 	if k.Patience() < mostRoundTrips*k.RoundTrip {
@@ -183,7 +184,7 @@ func (k *kind) stalls() (stalls measure.Intervals) {
 		if g.Length() <= k.Patience() {
 			continue
 		}
-		for _, attempts := range k.periodsOfTrying(g, longestIdle) {
+		for _, attempts := range k.periodsOfTrying(g, longestIdle()) {
 			parts := k.upIn(k.extent(attempts, g))
 			if parts.Total().Duration > k.Patience() && k.evidence(attempts, usual) >= needed {
 				stalls = append(stalls, parts...)

@@ -53,10 +53,11 @@ func isHarmless(metrics []declare.Measure) bool {
 // LostWrites returns a caveat if, for some key, every replica ends with an older value than an acknowledged write gave
 // it. It misses a lost write whose key was written again.
 func LostWrites(h check.History, replicas []check.Replica, end sim.Time) []caveats.Note {
+	kept := keptKeys(h, replicas)
 	writes := map[string]check.History{}
-	for _, op := range h {
-		if op.Op.Kind.Writes() {
-			writes[op.Op.Key] = append(writes[op.Op.Key], op)
+	for i := range h {
+		if op := &h[i]; op.Op.Kind.Writes() && !kept[op.Op.Key] {
+			writes[op.Op.Key] = append(writes[op.Op.Key], *op)
 		}
 	}
 	keys := 0
@@ -69,6 +70,23 @@ func LostWrites(h check.History, replicas []check.Replica, end sim.Time) []cavea
 		return nil
 	}
 	return []caveats.Note{lostWrites().Detail(": for %s, no replica that is up ends with the latest write", prose.Count(keys, "key"))}
+}
+
+// keptKeys finds the keys that need no search, which are nearly all: the last write is a put that may have succeeded, and
+// some replica ends with its value.
+func keptKeys(h check.History, replicas []check.Replica) map[string]bool {
+	kept := map[string]bool{}
+	for i := len(h) - 1; i >= 0; i-- {
+		op := &h[i]
+		if _, hasLaterWrite := kept[op.Op.Key]; hasLaterWrite || !op.Op.Kind.Writes() || op.Outcome == check.Failed {
+			continue
+		}
+		kept[op.Op.Key] = op.Op.Kind == check.Put && slices.ContainsFunc(replicas, func(r check.Replica) bool {
+			value, found := r.State[op.Op.Key]
+			return found && value == op.Op.Value
+		})
+	}
+	return kept
 }
 
 // staleEverywhere reports whether a read of a key after the run would be stale at every replica.

@@ -21,16 +21,18 @@ func (p *Run) Tables() []result.File {
 // Figures plots the distribution of outage lengths, and a timeline of the outages and their causes. sites is nil, or
 // has the site of each node.
 func (p *Run) Figures(caption string, faults fault.Plan, nodeNames, sites []string) []result.File {
-	var files []result.File
+	type picture = undrawn.Picture[result.File]
+	var pictures []picture
 	if len(p.Report.Outages) > 0 {
-		files = undrawn.Or("outages", func() ([]result.File, error) { return result.OutageFigure(p.Report, caption) })
+		draw := func() ([]result.File, error) { return result.OutageFigure(p.Report, caption) }
+		pictures = append(pictures, picture{Name: "outages", Draw: draw})
 	}
 	l := &result.Lanes{Title: "When the service was available", Caption: caption, Report: p.Report, Faults: faults, Names: nodeNames}
 	if sites != nil {
 		groupBySite(l, sites)
 	}
-	lanes := undrawn.Or("lanes", func() ([]result.File, error) { return l.Files("lanes") })
-	return append(files, lanes...)
+	drawLanes := func() ([]result.File, error) { return l.Files("lanes") }
+	return undrawn.All(append(pictures, picture{Name: "lanes", Draw: drawLanes})...)
 }
 
 // groupBySite reorders the lanes of the nodes, so that those of a site are together.
