@@ -39,10 +39,10 @@ $(CHECKS):
 	@$(RUNNER) -range $(RANGE) $@
 
 figures: ## regenerate the committed tables, plots, command output and reference pages
-	go test -count=1 -run 'Figures|SchemaIsCurrent' ./experiments -update
+	go test -count=1 -run 'Figures|SchemaIsCurrent' ./experiments/tests -update
 	go test -count=1 -run 'Pictures|Sweeps|Page' ./experiments/exam -update
-	go test -count=1 -run 'Gallery' ./experiments -update
-	LIGHTCONE_LONG=full go test -count=1 -timeout 30m -run 'Documented|README(Diagram|Questions)|ExerciseDiagram|TestingTutorial' ./cmd -update
+	go test -count=1 -run 'Gallery' ./experiments/tests -update
+	LIGHTCONE_LONG=full go test -count=1 -timeout 30m -run 'Documented|README(Diagram|Questions)|ExerciseDiagram|TestingTutorial' ./cmd/tests -update
 
 dist: ## build release archives for Linux, macOS and Windows, with checksums, in bin/dist (needs git)
 	go run ./cmd/internal/dist -o bin/dist

@@ -111,13 +111,13 @@ checks:
     level: release
     needs: [git, jupyter]
     steps:
-      - {test: ./cmd, tier: full, run: TestingTutorial LibraryPage EtcdReproduction GradingCommand}
+      - {test: ./cmd/tests, tier: full, run: TestingTutorial LibraryPage EtcdReproduction GradingCommand}
       - {test: ./cmd/command, tier: full, run: ^TestNew FailingTestIsTheAnswer OnesOwn NoBuildCache}
   - name: install-check
     about: installing from an archive, from a git URL and by version
     level: release
     needs: [git]
-    steps: [{test: ./cmd, tier: full, run: Installation WaysToInstall}]
+    steps: [{test: ./cmd/tests, tier: full, run: Installation WaysToInstall}]
   - name: race
     about: the packages that run simulations in parallel, under the race detector
     level: release
@@ -143,7 +143,7 @@ checks:
         flags: -short
         # The web page is built with -trimpath too, so all WebAssembly shares one compiled standard library.
         env: &wasm PATH="$PATH:$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFLAGS="$(go env GOFLAGS) -trimpath"
-      - {test: ./cmd, tier: full, run: AProgramForAPage}
+      - {test: ./cmd/tests, tier: full, run: AProgramForAPage}
 
   # The samples that .ci/run adds to test, check, lint and api/latest.
 
@@ -151,13 +151,13 @@ checks:
     about: the studies' digests, the manual's commands, and a few long tests of each way to run code
     needs: [python3, node, gcc]
     steps:
-      - test: ./experiments
+      - test: ./experiments/tests
         tier: long
         run: ^TestDigests$
       - test: ./experiments/internal/recovery
         tier: long
         run: ^TestRecovery$
-      - test: ./cmd
+      - test: ./cmd/tests
         tier: long
         run: ^TestDocumentedCommands$ ^TestDocumentedPartition$
           ^TestREADMEDiagram$ ^TestREADMEQuestions$ ^TestFlakySeedsAreSkippedOnlyWithoutVariation$
@@ -241,7 +241,7 @@ checks:
     level: soak
     minutes: 15
     seeded: true
-    steps: [{test: ./experiments, tier: full, run: NoFalseAlarm}]
+    steps: [{test: ./experiments/tests, tier: full, run: NoFalseAlarm}]
   - name: role-alarms
     about: 2,000 hunted runs of each Raft with learners, a witness and a placed leader raise no false alarm
     level: soak
@@ -265,7 +265,7 @@ checks:
     level: soak
     minutes: 3
     seeded: true
-    steps: [{test: ./experiments, tier: full, run: LevelsRaiseNoAlarm}]
+    steps: [{test: ./experiments/tests, tier: full, run: LevelsRaiseNoAlarm}]
   - name: fuzz
     about: each fuzz target for FUZZTIME (30s)
     level: soak
@@ -300,7 +300,7 @@ checks:
     level: soak
     minutes: 2
     seeded: true
-    steps: [{test: ./experiments, tier: full, run: Relations}]
+    steps: [{test: ./experiments/tests, tier: full, run: Relations}]
   - name: settings
     about: in 1,300 random command lines, each setting reaches every run, and each saved or printed copy gives the same runs
     level: soak
@@ -311,7 +311,7 @@ checks:
     about: how often the confidence intervals of a queue contain the true value
     level: soak
     minutes: 8
-    steps: [{test: ./experiments, tier: full, run: IntervalsCoverAtEveryLoad}]
+    steps: [{test: ./experiments/tests, tier: full, run: IntervalsCoverAtEveryLoad}]
   - name: checkers
     about: the checkers of transactions against brute force, on 10,000 histories of each kind
     level: soak
@@ -324,7 +324,7 @@ checks:
     minutes: 8
     steps:
       - {test: ./experiments/exam, tier: full, run: ^TestExam$ ^TestChord}
-      - {test: ./experiments, tier: full, run: ^TestVeryWrong$}
+      - {test: ./experiments/tests, tier: full, run: ^TestVeryWrong$}
   - name: large-samples/models
     about: the models and the checkers against their formulas and oracles
     level: soak
@@ -344,12 +344,12 @@ checks:
     about: every planted bug in its own scenario, and a copy of every study
     level: soak
     minutes: 15
-    steps: [{test: ./experiments, tier: full, run: ^TestBugsAreCaught$ ^TestFigures$}]
+    steps: [{test: ./experiments/tests, tier: full, run: ^TestBugsAreCaught$ ^TestFigures$}]
   - name: fixes
     about: replay confirms the fixes of ten planted bugs, and rejects thirty other edits
     level: soak
     minutes: 10
-    steps: [{test: ./experiments, tier: full, run: RealFixes}]
+    steps: [{test: ./experiments/tests, tier: full, run: RealFixes}]
   - name: published
     about: simtest.Hunt on ten published bugs, and on their fixed protocols
     level: soak
@@ -395,7 +395,7 @@ checks:
     about: the commands on the pages of the studies
     level: soak
     minutes: 8
-    steps: [{test: ./cmd, tier: full, run: StudyCommands}]
+    steps: [{test: ./cmd/tests, tier: full, run: StudyCommands}]
   - name: race-all
     about: every package with concurrent code or tests, and the studies, under the race detector
     level: soak
@@ -406,7 +406,7 @@ checks:
           {{end}}{{range .XTestGoFiles}}{{$.Dir}}/{{.}} {{end}}' ./... | xargs grep -lE '^\s*go |sync\.|\.Go\(' | xargs -n 1 dirname | sort -u)
         flags: -race -short
         env: CGO_ENABLED=1
-      - test: ./experiments ./cmd/command
+      - test: ./experiments/tests ./cmd/command
         tier: long
         run: ^TestFigures$ ^TestBugsAreCaught$ ^TestSweepKilled$
         flags: -race -short
@@ -418,9 +418,9 @@ checks:
     steps:
       - {test: &simulations ./sim/... ./models/... ./protocols/... ./experiments/explore, tier: long, env: GOAMD64=v3}
       - {test: *simulations, tier: long, env: GODEBUG=cpu.fma=off}
-      - {test: ./experiments, tier: long, run: Digests, env: GOAMD64=v3}
-      - {test: ./experiments, tier: long, run: Digests, env: GODEBUG=cpu.fma=off}
-      - {test: ./experiments, tier: long, run: Digests, env: GOMAXPROCS=1}
+      - {test: ./experiments/tests, tier: long, run: Digests, env: GOAMD64=v3}
+      - {test: ./experiments/tests, tier: long, run: Digests, env: GODEBUG=cpu.fma=off}
+      - {test: ./experiments/tests, tier: long, run: Digests, env: GOMAXPROCS=1}
   - name: platforms/others
     about: the same on arm64 and wasm, and the builds for macOS and Windows
     level: soak
@@ -431,8 +431,8 @@ checks:
       - {test: ./internal/host/build, tier: full, run: HandlersCompile}
       - {test: *simulations, flags: -short -exec qemu-aarch64, env: *arm64}
       - {test: *simulations, flags: -short, env: *wasm}
-      - {test: ./experiments, tier: long, run: Digests, flags: -exec qemu-aarch64, env: *arm64}
-      - {test: ./experiments, tier: long, run: Digests, env: *wasm}
+      - {test: ./experiments/tests, tier: long, run: Digests, flags: -exec qemu-aarch64, env: *arm64}
+      - {test: ./experiments/tests, tier: long, run: Digests, env: *wasm}
   - name: cluster
     about: sharded sweeps and hunts with Slurm and with GNU parallel, on this machine, and the Kubernetes template against its schema
     level: soak
@@ -447,7 +447,7 @@ checks:
     minutes: 4
     steps:
       - {sh: GOBIN="$ROOT/bin" go install github.com/go-delve/delve/cmd/dlv@v1.27.2}
-      - {test: ./cmd, tier: full, run: Delve, env: PATH="$ROOT/bin:$PATH"}
+      - {test: ./cmd/tests, tier: full, run: Delve, env: PATH="$ROOT/bin:$PATH"}
   - name: next-go
     about: the runtime patch, and a sample of each kind of real code, on the next version of Go
     level: soak
@@ -658,13 +658,13 @@ checks:
 
   - name: studies
     about: the committed tables and plots of every study, which long/experiments also checks
-    steps: [{test: ./experiments, tier: long, run: Figures}]
+    steps: [{test: ./experiments/tests, tier: long, run: Figures}]
   - name: bench
     about: the benchmarks; those of the engine include a minimal reference loop
-    steps: [{sh: go test -run '^$' -bench . ./sim ./models/... ./protocols/... ./experiments, prints: ^Benchmark}]
+    steps: [{sh: go test -run '^$' -bench . ./sim ./models/... ./protocols/... ./experiments/tests, prints: ^Benchmark}]
   - name: bench-hunt
     about: the virtual time that one core simulates per second in a hunt
-    steps: [{sh: go test -run '^$' -bench Hunt ./experiments, prints: ^Benchmark}]
+    steps: [{sh: go test -run '^$' -bench Hunt ./experiments/tests, prints: ^Benchmark}]
   - name: bench-clustertest
     about: the speed of clustertest, compared with synctest
     steps: [{test: ./speed, dir: *subjects, tier: full, env: GOMAXPROCS=1}]

@@ -194,7 +194,7 @@ func Bounded(measures []result.Measure) string { return result.Bounded(measures)
 // Deprecated: Use result.CanSave instead.
 func CanSave(dir string) error { return result.CanSave(dir) }
 
-// Deprecated: Use availabilityraft.CompareAvailability instead.
+// Deprecated: Run the study availability-raft, which Catalog opens by name.
 func CompareAvailability(d availabilityraft.Replicated, seed uint64) (*availabilityraft.Comparison, error) {
 	return availabilityraft.CompareAvailability(d, seed)
 }

@@ -2,6 +2,8 @@
 //
 // Most programs need not import this package. It keeps a released import path working. The study is in
 // experiments/studies/protocols/gossip-rounds.
+//
+// Deprecated: Use package experiments, and open the study by name: experiments.Catalog().Open("gossip-rounds").
 package gossiprounds
 
 import (

@@ -2,6 +2,8 @@
 //
 // Most programs need not import this package. It keeps a released import path working. The study is in
 // experiments/studies/availability/replicas-and-zones.
+//
+// Deprecated: Use package experiments, and open the study by name: experiments.Catalog().Open("replicas-and-zones").
 package replicaszones
 
 import (

@@ -2,6 +2,8 @@
 //
 // Most programs need not import this package. It keeps a released import path working. The study is in
 // experiments/studies/protocols/retry-storm.
+//
+// Deprecated: Use package experiments, and open the study by name: experiments.Catalog().Open("retry-storm").
 package retrystorm
 
 import (

@@ -29,7 +29,7 @@ faults:
 // another takes over.
 func TestLateWindow(t *testing.T) {
 	long.Only(t, "records three minutes of Raft")
-	s, _, err := known.Open("../testdata/inputs/late-fault.yaml")
+	s, _, err := known.Open("../tests/testdata/inputs/late-fault.yaml")
 	require.NoError(t, err)
 	p, err := s.Plan(1)
 	require.NoError(t, err)

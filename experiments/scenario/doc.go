@@ -14,8 +14,8 @@
 //	err = result.Save("out/scenario-1", files)
 //
 // A program that imports only this package draws no plots and evaluates no formulas. Importing the packages figure and
-// formula adds these features, and they are larger than all the rest. cmd/testdata/small is such a minimal program.
-// Built as in cmd/small_test.go, it is about 12 MB of WebAssembly, or 3 MB compressed.
+// formula adds these features, and they are larger than all the rest. cmd/tests/testdata/small is such a minimal program.
+// Built as in cmd/tests/small_test.go, it is about 12 MB of WebAssembly, or 3 MB compressed.
 //
 // # Reading
 //

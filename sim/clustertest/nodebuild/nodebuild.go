@@ -2,6 +2,8 @@
 //
 // Most programs need not import this package. It only forwards to an internal package, for the programs that imported
 // it in lightcone 0.4.
+//
+// Deprecated: Use package cmd/command, whose command maelstrom builds Go nodes itself.
 package nodebuild
 
 import (

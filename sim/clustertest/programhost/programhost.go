@@ -1,7 +1,9 @@
 // Package programhost builds main packages, and runs each as a node in a process of its own.
 //
 // Most programs need not import this package. It only forwards to internal packages, for the programs that imported it
-// in lightcone 0.4. Use a scenario or clustertest.Cluster.Program instead; see docs/programs.md.
+// in lightcone 0.4.
+//
+// Deprecated: Use Cluster.Program in package clustertest, or a scenario; see docs/programs.md.
 package programhost
 
 import (

@@ -2,6 +2,8 @@
 //
 // Most programs need not import this package. It only forwards to an internal package, for the programs that imported
 // it in lightcone 0.4.
+//
+// Deprecated: Use package cmd/command, whose Run takes the arguments of lightcone test.
 package testcommand
 
 import (

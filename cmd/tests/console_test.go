@@ -1,0 +1,134 @@
+package tests
+
+import (
+	"encoding/json"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/internal/tier"
+)
+
+const (
+	webPage          = "docs/web-page.md"
+	teachingTutorial = "docs/tutorial-teaching.md"
+	coursePage       = "docs/course.md"
+	maelstromPage    = "docs/maelstrom.md"
+	libraryPage      = "docs/test-a-library.md"
+	etcdReport       = "docs/etcd-raft-async-storage.md"
+)
+
+// consoleUse names the test that runs a console block, or gives the reason why no test can.
+type consoleUse struct{ test, reason string }
+
+// consoleBlocks accounts for the console blocks of each page, in order.
+var consoleBlocks = map[string][]consoleUse{
+	"README.md": {{test: "TestInstallationFromAGitURL"}},
+	install: {
+		{test: "TestInstallationFromAnArchive"},
+		{test: "TestInstallationFromAGitURL"},
+		{test: "TestInstallationByVersion"},
+		{test: "TestInstallationByVersion"},
+	},
+	webPage:               {{test: "TestInstallationFromAnArchive"}},
+	teachingTutorial:      {{test: "TestInstallationFromAnArchive"}},
+	etcdReport:            {{test: "TestEtcdReproduction"}},
+	"docs/flaky-tests.md": {{test: "TestTestingTutorial"}, {reason: "it needs a student's solution"}, {reason: "it needs Docker, and downloads an image"}},
+	maelstromPage:         {{test: "TestMaelstromPage"}},
+	libraryPage:           {{test: "TestLibraryPage"}, {test: "TestLibraryPage"}},
+	coursePage: {
+		{test: "TestGradingCommandForAClass"},
+		{test: "TestGradingCommandForAClass"},
+		{test: "TestGradingCommandForAClass"},
+		{reason: "it needs Docker, and downloads an image"},
+	},
+	"docs/own-labs.md": {{reason: "it needs Python with pandas; notebooks/test_own_labs.py follows it in make notebooks"}},
+	"notebooks/README.md": {
+		{reason: "apt-get changes the system and needs root, and Jupyter's server is interactive; make notebooks executes the notebooks"},
+		{test: "TestGradingCommand"},
+	},
+}
+
+// TestConsoleBlocksAreAccountedFor fails if a page has a console block that no test runs, unless a reason is listed.
+func TestConsoleBlocksAreAccountedFor(t *testing.T) {
+	var tests strings.Builder
+	for _, name := range glob(t, "*_test.go") {
+		text, err := os.ReadFile(name)
+		require.NoError(t, err)
+		tests.Write(text)
+	}
+	pages := slices.Collect(maps.Keys(consoleBlocks))
+	for _, name := range glob(t, "../../*.md", "../../*/*.md", "../../*/*/README.md") {
+		pages = append(pages, filepath.ToSlash(name)[len("../../"):])
+	}
+	for _, page := range pages {
+		require.Len(t, consoleBlocks[page], len(consoleTexts(t, page)), "%s: want one entry in consoleBlocks for each console block", page)
+		for _, use := range consoleBlocks[page] {
+			require.True(t, use.reason != "" || strings.Contains(tests.String(), "\nfunc "+use.test+"("), "%s: there is no test %q", page, use.test)
+		}
+	}
+}
+
+func glob(t *testing.T, patterns ...string) (names []string) {
+	for _, pattern := range patterns {
+		found, err := filepath.Glob(pattern)
+		require.NoError(t, err)
+		names = append(names, found...)
+	}
+	return names
+}
+
+func consoleTexts(t *testing.T, page string) (texts []string) {
+	_, blocks := readme(t, page)
+	for _, b := range blocks {
+		if b.language == "console" {
+			texts = append(texts, b.text)
+		}
+	}
+	return texts
+}
+
+// documented returns the text of a page's nth console block, which consoleBlocks must assign to the calling test.
+func documented(t *testing.T, page string, n int) string {
+	t.Helper()
+	require.Equal(t, consoleBlocks[page][n].test, t.Name())
+	return consoleTexts(t, page)[n]
+}
+
+// TestEtcdReproduction follows the bug report. Modules come from the download cache if they are there. go mod tidy also
+// needs those that etcd's own tests import, which no build of lightcone downloads.
+func TestEtcdReproduction(t *testing.T) {
+	tier.OnlyFull(t, "builds a module")
+	dir := t.TempDir()
+	source, err := os.ReadFile("../../protocols/etcdraft/divergence/divergence_test.go")
+	require.NoError(t, err)
+	write(t, filepath.Join(dir, "divergence_test.go"), string(source))
+	proxies := downloadCache(t) + "," + strings.TrimSpace(sh(t, dir, "go env GOPROXY"))
+	out := sh(t, dir, documented(t, etcdReport, 0), "GOPROXY="+proxies, "GOSUMDB=off")
+	_, blocks := readme(t, etcdReport)
+	for line := range strings.Lines(find(t, blocks, "text", 0).text) {
+		require.Contains(t, out, line)
+	}
+}
+
+// TestGradingCommand grades a notebook whose exercises are unsolved.
+func TestGradingCommand(t *testing.T) {
+	tier.OnlyFull(t, "builds a module")
+	const python = "/usr/bin/python3" // this interpreter has Debian's packages; make notebooks uses it too
+	if exec.Command(python, "-c", "import matplotlib, pandas").Run() != nil {
+		t.Skip("needs python3 with matplotlib and pandas")
+	}
+	args := words(strings.Replace(documented(t, "notebooks/README.md", 1), "handed-in.ipynb", "notebooks/01-the-missing-reply.ipynb", 1))
+	t.Setenv("LIGHTCONE", buildCommand(t))
+	t.Setenv("PYTHONDONTWRITEBYTECODE", "1")
+	var graded struct{ Points, Of int }
+	require.NoError(t, json.Unmarshal([]byte(runWith(t, 1, repository, python, args[1:]...)), &graded))
+	require.Zero(t, graded.Points)
+	require.Positive(t, graded.Of)
+}

@@ -1,0 +1,98 @@
+package tests
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+var link = regexp.MustCompile(`\]\(([^)#\s]*)(?:#([^)\s]+))?\)`)
+
+// maxPage is the size limit of a page in bytes, without its generated parts.
+const maxPage = 18_000
+
+var generated = regexp.MustCompile(`(?s)<!-- from here on: written by make figures -->.*?(<!-- up to here -->|$)`)
+
+// anchors returns the anchors of a page's headings, as GitHub makes them.
+func anchors(t *testing.T, page string) (list []string) {
+	text, err := os.ReadFile(page)
+	require.NoError(t, err)
+	for _, m := range regexp.MustCompile(`(?m)^#+ (.*)$`).FindAllStringSubmatch(string(text), -1) {
+		list = append(list, strings.ReplaceAll(regexp.MustCompile(`[^\w -]`).ReplaceAllString(strings.ToLower(m[1]), ""), " ", "-"))
+	}
+	return list
+}
+
+// TestLinks checks that every link resolves, and that no page is too long.
+func TestLinks(t *testing.T) {
+	pages := 0
+	require.NoError(t, filepath.WalkDir(repository, func(path string, d fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		if d.IsDir() && path != repository && (strings.HasPrefix(d.Name(), ".") || d.Name() == "out" || d.Name() == "bin" || d.Name() == "testdata") {
+			return filepath.SkipDir
+		}
+		if filepath.Ext(path) != ".md" {
+			return nil
+		}
+		pages++
+		text, err := os.ReadFile(path)
+		require.NoError(t, err)
+		if d.Name() != "CHANGELOG.md" { // it grows with every release
+			require.LessOrEqual(t, len(generated.ReplaceAll(text, nil)), maxPage, "%s is too long: split it", path)
+		}
+		prose := fence.ReplaceAllString(string(text), "") // brackets in code are not links
+		for _, m := range link.FindAllStringSubmatch(prose, -1) {
+			if strings.Contains(m[1], "://") {
+				continue
+			}
+			target := path
+			if m[1] != "" {
+				target = filepath.Join(filepath.Dir(path), m[1])
+			}
+			require.FileExists(t, resolved(t, target), "%s refers to it", path)
+			if m[2] != "" {
+				require.Contains(t, anchors(t, target), m[2], "%s refers to a heading of %s", path, target)
+			}
+		}
+		return nil
+	}))
+	require.Greater(t, pages, 5)
+}
+
+// Users cannot import an internal package, and its files move without notice.
+func TestManualDoesNotReferToInternalFolders(t *testing.T) {
+	ours := regexp.MustCompile(`\S*\binternal/\S*`)
+	for _, page := range glob(t, "../../README.md", "../../docs/*.md", "../../notebooks/*.md") {
+		text, err := os.ReadFile(page)
+		require.NoError(t, err)
+		require.Empty(t, ours.FindAllString(string(text), -1), page)
+	}
+}
+
+// resolved returns a file's path or, for a folder, the path of its first entry.
+func resolved(t *testing.T, name string) string {
+	t.Helper()
+	if info, err := os.Stat(name); err == nil && info.IsDir() {
+		entries, err := os.ReadDir(name)
+		require.NoError(t, err)
+		require.NotEmpty(t, entries)
+		return filepath.Join(name, entries[0].Name())
+	}
+	return name
+}
+
+func TestIndexListsEveryPage(t *testing.T) {
+	index, _ := readme(t, "docs/README.md")
+	for _, page := range glob(t, "../../docs/*.md") {
+		if name := filepath.Base(page); name != "README.md" {
+			require.Contains(t, index, "]("+name+")")
+		}
+	}
+}

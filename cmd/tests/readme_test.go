@@ -1,0 +1,71 @@
+package tests
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/sim/simtest/long"
+)
+
+// TestREADMEDiagram keeps the README's plot equal to what its first command draws.
+func TestREADMEDiagram(t *testing.T) {
+	long.Only(t, "builds the command")
+	_, blocks := readme(t, "README.md")
+	dir := t.TempDir()
+	runLine(t, dir, buildCommand(t), find(t, blocks, "sh", 0).text)
+	plots := glob(t, filepath.Join(dir, "out", "*", "timeline.svg"))
+	require.Len(t, plots, 1)
+	drawn, err := os.ReadFile(plots[0])
+	require.NoError(t, err)
+	requireFile(t, "docs/leader-crash.svg", string(drawn))
+}
+
+// TestREADMETest checks that the README's protocol is the one that the testing tutorial fixes.
+func TestREADMETest(t *testing.T) {
+	_, shown := readme(t, "README.md")
+	_, tutorial := readme(t, testingTutorial)
+	require.Equal(t, find(t, tutorial, "go", 0).text, find(t, shown, "go", 0).text)
+}
+
+// TestREADMEExecution checks that the README's execution is the one that TestExerciseDiagram draws.
+func TestREADMEExecution(t *testing.T) {
+	text, _ := readme(t, "README.md")
+	_, exercises := readme(t, "docs/exercises.md")
+	require.Contains(t, text, find(t, exercises, "yaml", 0).text)
+}
+
+// claimAndSteps matches a failure summary up to its last marked step, and captures its indentation. The lines after that
+// step have temporary paths.
+var claimAndSteps = regexp.MustCompile(`(?m)^( +)invariant (?:.*\n)+ +> .*\n`)
+
+// TestDocumentedSummary runs the README's protocol in a module of its own, and compares the failure summary.
+func TestDocumentedSummary(t *testing.T) {
+	long.Only(t, "builds a module")
+	t.Setenv("TMPDIR", t.TempDir())
+	t.Setenv("LIGHTCONE_RANGE", "") // the README shows the default seeds
+	text, blocks := readme(t, "README.md")
+	dir := t.TempDir()
+	run(t, dir, "go", "mod", "init", "example.org/mine")
+	run(t, dir, "go", "work", "init", ".", absolute(t, repository))
+	saveFile(t, dir, find(t, blocks, "go", 0))
+
+	out := runWith(t, 1, dir, "go", "test", "./bank")
+	match := claimAndSteps.FindStringSubmatch(out)
+	require.NotNil(t, match, out)
+	var summary strings.Builder
+	for line := range strings.Lines(match[0]) {
+		summary.WriteString(strings.TrimPrefix(line, match[1]))
+	}
+
+	shown := find(t, blocks, "text", 1)
+	if *update {
+		rewrite(t, "README.md", text, shown, summary.String())
+		return
+	}
+	require.Equal(t, shown.text, summary.String(), "run make figures")
+}
