@@ -450,7 +450,29 @@ func (c *command) reportParts(r *availability.Report) {
 	if len(r.SinglePoints) == 0 {
 		fmt.Fprintln(c.out, "  no single point of failure")
 	}
+	if r.Tree == nil && hasUnnamedComponent(r) {
+		fmt.Fprintln(c.out, "  part1, part2 and so on are the components without a name, from left to right; write db=0.999 to name one")
+	}
+	fmt.Fprint(c.out, importanceLegend)
 }
+
+// importanceLegend explains the columns of the table of components.
+const importanceLegend = `
+  Fussell-Vesely  share of the unavailability in which a cut set with this one has failed
+  criticality     share of the unavailability that repairing this one alone would end
+  Birnbaum        probability that this one decides whether the system is up
+  RAW             risk achievement worth: factor by which the unavailability rises if this one is always down
+  RRW             risk reduction worth: factor by which the unavailability falls if this one never fails
+`
+
+// hasUnnamedComponent reports whether a component has a name that the diagram's text does not give it.
+func hasUnnamedComponent(r *availability.Report) bool {
+	return slices.ContainsFunc(r.Parts, func(p availability.Part) bool {
+		return generatedName.MatchString(p.Name) && !strings.Contains(r.Diagram, p.Name)
+	})
+}
+
+var generatedName = regexp.MustCompile(`^part\d+$`)
 
 func (c *command) reportCuts(r *availability.Report) {
 	sets := r.CutSets

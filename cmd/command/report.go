@@ -199,7 +199,7 @@ func (p painter) verdict(v sim.Verdict) string {
 	case exitUndecided:
 		return p.paint(yellow, v.String())
 	}
-	return p.paint(red, v.String())
+	return p.paint(red, result.VerdictLabel(v))
 }
 
 func (p painter) agreement(a result.Agreement) string {

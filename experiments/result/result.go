@@ -57,8 +57,11 @@ func (v Verdict) Label() string { return cmp.Or(v.Title, runs.CheckLabel(v.Name)
 
 // VerdictLabel returns the word that is printed for a verdict. JSON and CSV use the verdict's String method instead.
 func VerdictLabel(v sim.Verdict) string {
-	if v == sim.Unseen {
+	switch v {
+	case sim.Unseen:
 		return "not reached"
+	case sim.Liveness:
+		return "liveness violated"
 	}
 	return v.String()
 }

@@ -21,7 +21,7 @@ import (
 func (o *Outcome) Report(files []result.File) *report.Document {
 	s := o.Plan.Scenario
 	notes := caveats.Sort(o.notes())
-	verdict := o.Headline(sim.Verdict.String) + notes.Suffix(o.Overall() == sim.Pass)
+	verdict := o.Headline(result.VerdictLabel) + notes.Suffix(o.Overall() == sim.Pass)
 	d := &report.Document{Title: fmt.Sprintf("%s, seed %d: %s", s.Name, o.Plan.Seed, verdict), Lead: s.lead()}
 	add := func(section report.Section, there bool) {
 		if there {

@@ -24,7 +24,8 @@ func sitesOf(l layout.Layout) []string {
 	return sites
 }
 
-// sitesText lists the nodes of each site, as in "east: n0, n1, client n3; west: n2".
+// sitesText lists the nodes of each site, as in "east: n0, n1, client n3; west: n2". If that is long and the clients
+// are spread evenly, it only counts them.
 func (s setup) sitesText() string {
 	const mostNamed = 8
 	if len(s.Regions) == 0 {
@@ -44,7 +45,18 @@ func (s setup) sitesText() string {
 		}
 		return site + ": " + strings.Join(parts, ", ")
 	}
-	return strings.Join(prose.Truncated(prose.Strings(sitesOf(l), describe), mostNamed), "; ")
+	sites := sitesOf(l)
+	join := func(describe func(string) string) string {
+		return strings.Join(prose.Truncated(prose.Strings(sites, describe), mostNamed), "; ")
+	}
+	text := join(describe)
+	each := len(l.ClientsIn(sites[0]))
+	differs := func(site string) bool { return len(l.ClientsIn(site)) != each || l.ServersIn(site) == nil }
+	if len(text) <= oneLine || each == 0 || slices.ContainsFunc(sites, differs) {
+		return text
+	}
+	servers := func(site string) string { return site + ": " + nodesInBrief(l.ServersIn(site)) }
+	return join(servers) + "; " + prose.Count(each, "client") + " at each"
 }
 
 // nodesInBrief lists ascending nodes. It shortens a long list to a range if it can, and to its start otherwise.

@@ -91,13 +91,14 @@ async function openLink() {
     await choose(contents.Scenarios[0]);
     return notify('This link is cut short, or names a scenario or a tour that this page does not have. Ask for the link again, or paste the scenario below. The default scenario is shown instead.');
   }
-  await reopen('link', link);
+  // A visitor who comes without a link has seen nothing yet, and should see the fault before its effect.
+  await reopen('link', { ...link, playsWindow: fragment === '' });
 }
 
 // reopen shows the run of a link or a file, and says so if another was made from it before.
 async function reopen(what, link) {
   const origin = link.version && link.version !== contents.Version ? `This ${what} is from lightcone ${link.version}, and this page is ${contents.Version}. ` : '';
-  if (!await change(link.state, { Set: link.Set, At: link.At, times: link.times, playsFrom: link.playsFrom, origin })) return;
+  if (!await change(link.state, { Set: link.Set, At: link.At, times: link.times, playsFrom: link.playsFrom, playsWindow: link.playsWindow, origin })) return;
   if (link.digest && link.digest !== session.runs[0].Digest) {
     notify(`${origin}The scenario and seed are those of the ${what}, but they run differently here. To see the original run, give the YAML to the program that made the ${what}.`,
       { 'Download the YAML': $('download').onclick, 'Look for a seed that fails'() { $('hunt-box').open = true; $('hunt-go').focus(); } });

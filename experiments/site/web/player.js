@@ -68,7 +68,8 @@ export async function showRuns(how) {
   if (times) stages[0].showTimes(...times); else host.looked(stages[0]);
   if (!how.stays) play(false);
   $('controls').inert = false;
-  if (how.stays) seek(session.now); else arrive(how.playsFrom, runs[0].Moment.At);
+  const playsFrom = how.playsWindow ? stages[0].times()[0] : how.playsFrom;
+  if (how.stays) seek(session.now); else arrive(playsFrom, runs[0].Moment.At);
 }
 
 // arrive moves the cursor to a moment. If a cause comes before the moment, the run plays from there.

@@ -37,7 +37,8 @@ function joined(changes, how) {
 // change makes the run of another state, with overrides (how.Set), and reports whether it is shown. how.At and how.Acted choose the
 // moment, how.says comes before its sentence, how.back is the step of the past that Undo returns to, how.stays keeps window and
 // sentence and is no such step. how.diverge shows two runs where they first differ, how.times sets the diagram's window, and
-// how.keepsView continues it. The run plays from how.playsFrom to its moment, and a refusal appears at the control how.field.
+// how.keepsView continues it. The run plays to its moment from how.playsFrom, or with how.playsWindow from the start of the
+// window. A refusal appears at the control how.field.
 export function change(changes, how = {}) {
   coming = joined(changes, how);
   return latest = make(coming);

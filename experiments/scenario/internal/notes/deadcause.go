@@ -149,10 +149,28 @@ func (s *Service) lateResponses() deadservice.Cause {
 			failed++
 		}
 	}
-	if !s.canServe() || 2*kv.CountsOf(*s.View).TooLate <= failed {
+	late := kv.CountsOf(*s.View).TooLate
+	if silent := s.finalSilence(anyOperation); s.isBeyondChance(silent, s.recovery()) {
+		// Only the silence needs a cause. An earlier pause leaves late responses too, at most one for each attempt.
+		failed = silent.operations
+		late -= s.attemptsFailedBefore(silent.lastSuccess)
+	}
+	if !s.canServe() || 2*late <= failed {
 		return deadservice.Cause{}
 	}
 	return causeOf("responses come too late", "the servers respond after the clients have given up, and %s is %v", s.Limit, s.Timeout)
+}
+
+// attemptsFailedBefore estimates the attempts that timed out, among the operations that began before a time.
+func (s *Service) attemptsFailedBefore(t sim.Time) int {
+	attempts := 0
+	for i, w := range s.Waits {
+		timedOut := s.History[i].Outcome != check.OK || s.Timeout > 0 && w.Length() >= s.Timeout
+		if timedOut && w.From < t {
+			attempts += s.failuresIn(min(w.Until, t).Sub(w.From), false)
+		}
+	}
+	return attempts
 }
 
 // shortProtocolTimeouts returns a cause if most round trips between servers take longer than the protocol's timeouts allow.
