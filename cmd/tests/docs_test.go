@@ -158,6 +158,7 @@ func testCommands(t *testing.T, bin, page string) string {
 			work, out = runLine(t, work, bin, strings.TrimSpace(line))
 		}
 		if i+1 < len(blocks) && blocks[i+1].language == "text" {
+			out = asLongAs(blocks[i+1].text, out)
 			if *update {
 				rewrite(t, page, text, blocks[i+1], out)
 				text, blocks = readme(t, page)
@@ -166,6 +167,17 @@ func testCommands(t *testing.T, bin, page string) string {
 		}
 	}
 	return work
+}
+
+// asLongAs cuts an output to the length of a block that shows only its first lines, and says so in a last line of three dots.
+func asLongAs(block, out string) string {
+	const more = "...\n"
+	shown, isExcerpt := strings.CutSuffix(block, "\n"+more)
+	if !isExcerpt {
+		return out
+	}
+	lines := strings.SplitAfter(out, "\n")
+	return strings.Join(lines[:min(len(lines), strings.Count(shown, "\n")+1)], "") + more
 }
 
 // runLine runs one documented command in dir, and returns the directory for the next command and the output. A make target is only

@@ -14,10 +14,11 @@
 //
 // [Hunt] chooses the faults itself, within what [HuntOptions] says that the protocol assumes. [Run] instead runs seeds 1
 // to 20 with exactly the network and the faults of the Config, and also fails if a Sometimes property held in none of
-// them.
+// them. [Tolerates] hunts with each kind of fault in turn, and tabulates which ones safety and liveness survive.
 //
-// A failure shows what was violated, and then the minimized run: its faults, and the steps that the failure depends on,
-// with their variables. The last lines have commands:
+// A failure summary first says what was violated. Under "needs", it lists the faults that minimizing has left. Under
+// "steps", it follows the cause backward from the violation, and shows those handlers in order, with the variables that
+// they changed and the messages that they sent. See docs/summaries.md. The last lines have commands:
 //
 //   - replay runs the seed with all of its faults, and minimizes it again.
 //   - diagram names a space-time diagram of the minimized run. The same directory has it as an .svg file, and the
@@ -35,16 +36,19 @@
 // failing run.
 //
 // Failures are grouped by their symptom. Run also groups them by the faults that they need, and shows what the failing
-// runs have in common. -sim.write-known=FILE (LIGHTCONE_WRITE_KNOWN) lists the groups in a file. With -sim.known=FILE
-// (LIGHTCONE_KNOWN), a test counts those failures in its log, and fails only on others.
+// runs have in common. A test counts the groups that -sim.known lists in its log, and fails only on others.
 //
-//	-sim.seed=N   run seed N only                  LIGHTCONE_SEED
-//	-sim.runs=N   run seeds 1 to N                 LIGHTCONE_RUNS
-//	-sim.hunt=D   let Hunt search for this long    LIGHTCONE_HUNT
-//	-sim.repro=F  let Hunt replay or confirm a repro
-//	-sim.keep     keep the first failure           LIGHTCONE_KEEP
-//	-sim.v        log every event or step          LIGHTCONE_V
-//	-update       rewrite the transcripts of Scripts; see [Updating]
+//	-sim.seed=N         run seed N only                     LIGHTCONE_SEED
+//	-sim.runs=N         run seeds 1 to N                    LIGHTCONE_RUNS
+//	-sim.range=N        use other seeds for each N          LIGHTCONE_RANGE
+//	-sim.hunt=D         let Hunt search for this long       LIGHTCONE_HUNT
+//	-sim.keep           keep the first failure              LIGHTCONE_KEEP
+//	-sim.known=F        do not fail on the failures in F    LIGHTCONE_KNOWN
+//	-sim.write-known=F  add the failures to F               LIGHTCONE_WRITE_KNOWN
+//	-sim.v              log every event or step             LIGHTCONE_V
+//	-sim.repro=F        let Hunt replay or confirm a repro
+//	-sim.stall=D        fail if one call of a handler or a property takes this long (10s)
+//	-update             rewrite the transcripts of Scripts; see [Updating]
 //
 // A flag overrides its environment variable, and must come after the package: go test ./raft -sim.seed=7. Packages
 // whose tests do not import simtest reject these flags, so use the variables to test several packages:
