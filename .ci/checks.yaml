@@ -128,6 +128,8 @@ checks:
         flags: -race -short
         env: CGO_ENABLED=1
       - {test: ./sim/simtest/testdata/libraries, run: Probe, flags: -race, env: CGO_ENABLED=1}
+      # Plots are drawn in parallel too.
+      - {test: ./experiments/sweep ./experiments/availability, run: AnyNumberOfCores ^TestAvailabilityFiles$, flags: -race, env: CGO_ENABLED=1}
   - name: portability
     about: the pinned digests on arm64, on wasm and without FMA
     level: release

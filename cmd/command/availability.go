@@ -450,8 +450,8 @@ func (c *command) reportParts(r *availability.Report) {
 	if len(r.SinglePoints) == 0 {
 		fmt.Fprintln(c.out, "  no single point of failure")
 	}
-	if r.Tree == nil && hasUnnamedComponent(r) {
-		fmt.Fprintln(c.out, "  part1, part2 and so on are the components without a name, from left to right; write db=0.999 to name one")
+	if name := firstUnnamed(r); r.Tree == nil && name != "" {
+		fmt.Fprintf(c.out, "  components without a name are numbered from left to right, as in %s; write db=0.999 to name one\n", name)
 	}
 	fmt.Fprint(c.out, importanceLegend)
 }
@@ -465,14 +465,18 @@ const importanceLegend = `
   RRW             risk reduction worth: factor by which the unavailability falls if this one never fails
 `
 
-// hasUnnamedComponent reports whether a component has a name that the diagram's text does not give it.
-func hasUnnamedComponent(r *availability.Report) bool {
-	return slices.ContainsFunc(r.Parts, func(p availability.Part) bool {
-		return generatedName.MatchString(p.Name) && !strings.Contains(r.Diagram, p.Name)
-	})
+// firstUnnamed returns the generated name of the most important component that has none in the diagram's text, or "".
+func firstUnnamed(r *availability.Report) string {
+	given := generatedName.FindAllString(r.Diagram, -1)
+	for _, p := range r.Parts[:min(len(r.Parts), maxPartsShown)] {
+		if generatedName.FindString(p.Name) == p.Name && !slices.Contains(given, p.Name) {
+			return p.Name
+		}
+	}
+	return ""
 }
 
-var generatedName = regexp.MustCompile(`^part\d+$`)
+var generatedName = regexp.MustCompile(`\bpart\d+\b`)
 
 func (c *command) reportCuts(r *availability.Report) {
 	sets := r.CutSets

@@ -243,3 +243,21 @@ func TestAvailabilityOfWhatIsWrong(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, left, 2, "nothing is left behind")
 }
+
+func TestAvailabilityExplainsOnlyTheNamesThatItMade(t *testing.T) {
+	for diagram, generated := range map[string]string{
+		"series(0.9, db=0.99)":       "part1",
+		"series(part10=0.9, 0.99)":   "part1",
+		"series(part1=0.9, 0.99)":    "part2",
+		"series(part1=0.9, db=0.99)": "",
+	} {
+		code, out, errs := lightcone(t, "availability", diagram)
+		require.Equal(t, exitPass, code, errs)
+		require.Contains(t, out, "risk achievement worth")
+		if generated == "" {
+			require.NotContains(t, out, "without a name")
+			continue
+		}
+		require.Contains(t, out, "as in "+generated+";")
+	}
+}

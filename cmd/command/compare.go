@@ -341,8 +341,10 @@ func (c *command) changes(paint painter, r *comparison.Compared) {
 }
 
 func verdictText(verdict, failed string) string {
-	if verdict == sim.Unseen.String() {
-		verdict = result.VerdictLabel(sim.Unseen)
+	for _, v := range []sim.Verdict{sim.Unseen, sim.Liveness} {
+		if verdict == v.String() {
+			verdict = result.VerdictLabel(v)
+		}
 	}
 	if failed == "" {
 		return verdict

@@ -146,7 +146,7 @@ func TestExitCodes(t *testing.T) {
 		{"pass", []string{"run", "small.yaml"}, exitPass, ""},
 		{"liveness", []string{"run", "small.yaml", "--set", "network.loss=1"}, exitFailed, ""},
 		{"limit", []string{"run", "small.yaml", "--set", "limits.events=5"}, exitUndecided, ""},
-		{"trace of a failed run", []string{"trace", "small.yaml", "--set", "network.loss=1"}, exitFailed, "lightcone: liveness: all rounds complete: n0 finished 0 of 20"},
+		{"trace of a failed run", []string{"trace", "small.yaml", "--set", "network.loss=1"}, exitFailed, "lightcone: liveness violated: all rounds complete: n0 finished 0 of 20"},
 		{"no arguments", nil, exitPass, ""},
 		{"help", []string{"help", "run"}, exitPass, ""},
 		{"version", []string{"--version"}, exitPass, ""},

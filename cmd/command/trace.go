@@ -113,7 +113,7 @@ func (c *command) traceRun(run tracedRun, strict bool, d drawing) error {
 func (c *command) complain(o *scenario.Outcome) {
 	for _, v := range o.Verdicts {
 		if exitCode(v.Verdict) != exitPass {
-			fmt.Fprintf(c.err, "%s: %v: %s: %s\n", c.name, v.Verdict, runs.CheckLabel(v.Name), v.Detail)
+			fmt.Fprintf(c.err, "%s: %s: %s: %s\n", c.name, result.VerdictLabel(v.Verdict), runs.CheckLabel(v.Name), v.Detail)
 		}
 	}
 }

@@ -250,7 +250,7 @@ func (s *Shrunk) Story() string {
 }
 
 func claimOf(v result.Verdict) string {
-	return fmt.Sprintf("%v: %s: %s\n", v.Verdict, runs.CheckLabel(v.Name), strings.TrimRight(v.Detail, "\n"))
+	return fmt.Sprintf("%s: %s: %s\n", result.VerdictLabel(v.Verdict), runs.CheckLabel(v.Name), strings.TrimRight(v.Detail, "\n"))
 }
 
 // hasSteps reports whether the run is that of a protocol. Programs and services have no handlers to show.

@@ -128,7 +128,7 @@ func (c *call) checkKeptFaults(ctx context.Context, file string) error {
 		return err
 	}
 	if v := scenario.FirstFailed(o.Verdicts, sim.LimitReached); v.Name != "" {
-		return fmt.Errorf("%v: %s: %s", v.Verdict, runs.CheckLabel(v.Name), v.Detail)
+		return fmt.Errorf("%s: %s: %s", result.VerdictLabel(v.Verdict), runs.CheckLabel(v.Name), v.Detail)
 	}
 	return nil
 }

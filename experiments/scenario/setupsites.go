@@ -46,6 +46,9 @@ func (s setup) sitesText() string {
 		return site + ": " + strings.Join(parts, ", ")
 	}
 	sites := sitesOf(l)
+	if len(sites) == 0 { // all regions have empty names
+		return ""
+	}
 	join := func(describe func(string) string) string {
 		return strings.Join(prose.Truncated(prose.Strings(sites, describe), mostNamed), "; ")
 	}

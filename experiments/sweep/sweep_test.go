@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -186,6 +187,18 @@ func TestSweepFiles(t *testing.T) {
 	require.NoError(t, result.Save(dir, first), "its like is replaced")
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "notes.txt"), nil, 0o644))
 	require.ErrorContains(t, result.CanSave(dir), "notes.txt")
+}
+
+func TestPlotsAreTheSameOnAnyNumberOfCores(t *testing.T) {
+	yaml := lossy + "plot: [{x: network.loss, y: pings per round, by: policy}, {x: network.loss, y: rounds, by: policy}]\n"
+	w := worked(t, sweepOf(t, yaml, Options{}), 1)
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	serial, missing := w.figures()
+	require.Empty(t, missing)
+	require.Len(t, serial, 2)
+	runtime.GOMAXPROCS(4)
+	parallel, _ := w.figures()
+	require.Equal(t, serial, parallel)
 }
 
 // The scenario saved with the results declares the same sweep.

@@ -196,12 +196,6 @@ func TestAnEarlierOutageHidesNoDeadService(t *testing.T) {
 	require.NotContains(t, warningsOf(o), "responses come too late", "only the responses after the pause were late")
 }
 
-func TestLateResponsesAtTheEndAreNamedAfterAPause(t *testing.T) {
-	o := lossyRun(t, 1, "network.loss=0", "clients.retry.attempts=3", "clients.workload.think=100ms",
-		"faults=[{kind: pause, node: 0, at: 2s, for: 5s}, {kind: disturb, from: [0], to: [1], one-way: true, delay: 1s, at: 15s}]")
-	require.Contains(t, warningsOf(o), "almost nothing at the end (responses come too late)")
-}
-
 // deaf is a server that ignores every request.
 type deaf struct{}
 

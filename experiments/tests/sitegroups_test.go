@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/experiments"
 	"lightcone/experiments/scenario"
 )
 
@@ -37,6 +38,18 @@ func TestSetupLinesDescribeTheSites(t *testing.T) {
 		"east: n0..n3; west: clients n4..n12",
 		"round trips: 60ms between sites, 1ms..2ms within a site",
 	}, lines("regions=[east]", "clients.regions=[west]", "clients.count=9"))
+}
+
+func TestSetupLinesStayShortForManySitesAndFaults(t *testing.T) {
+	s, _, err := experiments.Catalog().Open("raft-wan")
+	require.NoError(t, err)
+	lines := scenario.SetupLines(s.Setup())
+	require.Regexp(t, `^eu-central-1: n0; .*: n4; 2 clients at each$`, lines[1])
+	require.Regexp(t, `^faults: [^;]*; and 5 more$`, lines[3])
+
+	s, _, err = experiments.Catalog().Open("raft", `regions=[""]`)
+	require.NoError(t, err)
+	require.Len(t, scenario.SetupLines(s.Setup()), 1, "a region without a name is no site")
 }
 
 func TestPicturesGroupTheNodesBySite(t *testing.T) {
