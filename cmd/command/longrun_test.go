@@ -87,6 +87,7 @@ func TestYearThatCannotFinishSaysSo(t *testing.T) {
 }
 
 func TestYearWithClientsIsRefusedWithAdvice(t *testing.T) {
+	long.Only(t, "simulates until it can estimate the memory of a year")
 	code, text := runWithin(t, 8e9, "run -o", t.TempDir(), yearly(t, "year-with-clients"))
 	require.Equal(t, exitUsage, code, text)
 	require.Contains(t, text, "--set clients=null")

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/deployment"
+	"lightcone/sim/simtest/long"
 )
 
 func TestStressOfAStore(t *testing.T) {
@@ -51,6 +52,7 @@ func TestStressComparesLayouts(t *testing.T) {
 
 // The AWS workshop on disaster recovery advises two or more regions for four nines.
 func TestStressNamesTheFirstLayoutThatMeetsAGoal(t *testing.T) {
+	long.Only(t, "stresses several deployments")
 	inEmptyDir(t)
 	args := []string{"stress", "raft", "--sites", "a=3", "--sites", "a=2,b=1", "--sites", "a=1,b=1,c=1", "--rtt", "20ms", "--seeds", "2",
 		"--failures", "server=1h/90d,zone=4h/2y,site.mttr=8h,site.mtbf=5y", "--json"}
@@ -80,6 +82,7 @@ func TestStressExitCodeFollowsTheGoal(t *testing.T) {
 }
 
 func TestStressMeetsNoGoalThatItCannotMeasure(t *testing.T) {
+	long.Only(t, "stresses several deployments")
 	inEmptyDir(t)
 	const rates, fourNines = "server=1h/90d", "availability>99.99%"
 	const leftOut = "faults[]={kind: crash, mtbf: 2d, mttr: 2h, crews: 1}"
@@ -100,6 +103,7 @@ func TestStressMeetsNoGoalThatItCannotMeasure(t *testing.T) {
 }
 
 func TestStressGivesASweepForCommonFailures(t *testing.T) {
+	long.Only(t, "stresses a deployment, and sweeps it")
 	inEmptyDir(t)
 	code, out, errs := lightcone(t, "stress", "raft", "--seeds", "2", "--failures", "server=10s/1m", "--json",
 		"--sites", "a=3", "--sites", "a,b,c", "--rtt", "80ms")

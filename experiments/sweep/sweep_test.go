@@ -148,6 +148,17 @@ func TestLargeGrids(t *testing.T) {
 		"what no level shows by itself")
 }
 
+func TestAPointCostsNoMoreInALongRange(t *testing.T) {
+	allocations := func(levels string) float64 {
+		s := sweepOf(t, lossy, Options{Vary: []string{"params.retry={from: 1s, to: 1000s, count: " + levels + "}"}})
+		return testing.AllocsPerRun(3, func() {
+			_, err := s.Scenario.At(s.Point(0))
+			require.NoError(t, err)
+		})
+	}
+	require.Less(t, allocations("1000"), 1.2*allocations("10"))
+}
+
 // With common random numbers, adding a level to any factor leaves the existing rows unchanged.
 func TestCommonRandomNumbers(t *testing.T) {
 	rows := func(w *Swept) map[string]string {

@@ -213,6 +213,7 @@ func TestStallNamesASaturatedDiskOrLink(t *testing.T) {
 }
 
 func TestSlowDiskOfTheLeaderIsAnOutage(t *testing.T) {
+	long.Only(t, "runs etcd's Raft for several minutes")
 	const text = `{protocol: etcdraft, nodes: 3, network: lan, clients: 3, disk: {latency: 10ms}, params: {heartbeat: 100ms, election-min: 1s},
   faults: [{kind: disk-slow, node: leader, factor: 267, at: 20s, for: 30s}]}`
 	const lastWrite = 267 * 10 * time.Millisecond // it may begin just before the fault ends
