@@ -165,5 +165,10 @@ func setsClients(value string) (string, error) {
 	if _, err := strconv.Atoi(value); err == nil || isYAML(value) {
 		return "clients=" + value, nil
 	}
+	if numberList.MatchString(value) {
+		return "", fmt.Errorf("sites or one number; a sweep compares several numbers, as in --vary clients=%s", value)
+	}
 	return "clients=" + flowList(value), nil
 }
+
+var numberList = regexp.MustCompile(`^\d+(,\d+)+$`)
