@@ -62,7 +62,7 @@ func TestDocumentedSummary(t *testing.T) {
 		summary.WriteString(strings.TrimPrefix(line, match[1]))
 	}
 
-	shown := find(t, blocks, "text", 1)
+	shown := find(t, blocks, "text", 2)
 	if *update {
 		rewrite(t, "README.md", text, shown, summary.String())
 		return
