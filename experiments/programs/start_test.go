@@ -114,7 +114,7 @@ func TestWorkloadRaisesNoFalseAlarm(t *testing.T) {
 func TestWorkloadFindsLostWritesAndDeadNodes(t *testing.T) {
 	for bug, want := range map[string]string{
 		"no-sync":        `(?s)violation: linearizable.*went to db-\d:80.*undid the rename`,
-		"never-recovers": `(?s)liveness: servers-recover.*through db-[12]:80.*connection refused`,
+		"never-recovers": `(?s)liveness violated: servers-recover.*through db-[12]:80.*connection refused`,
 	} {
 		found := swarmIn(t, "cluster", 40, "programs.db.env.BUG="+bug)
 		shrunk, err := hunt.Shrinker{Most: 40}.Shrink(found)
