@@ -174,6 +174,11 @@ func concerns(ps document.Problems, path string) bool {
 	return slices.ContainsFunc(ps, func(p document.Problem) bool { return strings.HasPrefix(p.Path, path) })
 }
 
+// isInvalid reports whether a problem has been found so far at or below a path.
+func (c *checker) isInvalid(path string) bool {
+	return concerns(c.given, path) || concerns(c.problems, path)
+}
+
 // nameable returns the number of nodes that a scenario may name. The hosts of Maelstrom's clients cannot fail.
 func (c *checker) nameable() int {
 	if c.IsExternal() && c.Hosts() == nil {

@@ -116,9 +116,7 @@ func (c *checker) roles(entry declare.Protocol, in declare.Instance) {
 	if !concerns(c.given, "$.witnesses") {
 		c.witnesses(in)
 	}
-	hasLayout := !slices.ContainsFunc([]string{"$.domains", "$.regions", "$.clients"}, func(path string) bool {
-		return concerns(c.given, path) || concerns(c.problems, path)
-	})
+	hasLayout := !slices.ContainsFunc([]string{"$.domains", "$.regions", "$.clients"}, c.isInvalid)
 	if len(c.Leader) > 0 && hasLayout && !concerns(c.given, "$.leader") {
 		c.leader(in)
 	}

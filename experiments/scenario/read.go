@@ -203,11 +203,11 @@ func (s *Scenario) check(given document.Problems) document.Problems {
 	c.clocks()
 	c.disk()
 	s.Processor.Check(hardware.Checker{Section: s.document.Get("processor"), Bad: c.bad, InRange: c.inRange}, s.system != nil)
+	c.domains() // before the faults, which may name a zone
 	for i := range s.Faults {
 		c.fault(&s.Faults[i], document.Element("$.faults", i))
 	}
 	c.heals()
-	c.domains()
 	c.budget()
 	c.selection()
 	c.availability()

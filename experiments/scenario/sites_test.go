@@ -222,6 +222,12 @@ var invalidSites = []struct {
 	{"partition of the only site", raftIn + "{east: 3}\nfaults: [{partition: east }]", []wantedProblem{{"east }", "a second site"}}},
 	{"role and site on one side", fiveServers + "faults: [{partition: [west, leader]}]", []wantedProblem{{"leader", "only sites, zones and numbers"}}},
 	{"random fault of two sites", fiveServers + "faults: [{crash: [east, west], mtbf: 9s, mttr: 1s}]", []wantedProblem{{"[east", "one site or zone in each random fault"}}},
+	{"target in no domains", raftNodes + "domains: {levels: [{name: zone}], spread: [0]}" + crashOfZone, []wantedProblem{{"0]", "1 to"}}},
+	{"target in a huge group", raftNodes + "domains: {levels: [{name: zone}], groups: [3, 99999999]}" + crashOfZone, []wantedProblem{
+		{"[3", "add up to all 3 nodes"}, {"999", "1 to"},
+	}},
+	{"target in misspelled domains", raftNodes + "domains: {levels: [{name: zone}], placess: [a, b, c]}" + crashOfZone, []wantedProblem{{"placess", "places"}}},
+	{"target in domains without levels", raftNodes + "domains: {spread: [0]}" + crashOfZone, []wantedProblem{{"{spread", "levels"}}},
 
 	{"invalid sites and rtt", raftIn + "{leader: 1, b: many}\nrtt: fast\nleader: b\nfaults: [{crash: b}]", []wantedProblem{
 		{"leader:", "another name"}, {"many", "a number of servers"}, {"fast", "such as 30ms"},
@@ -230,6 +236,11 @@ var invalidSites = []struct {
 		{"east-wset", "east-west"}, {"north", "east"}, {"mars", "east"},
 	}},
 }
+
+const (
+	raftNodes   = "protocol: raft\nnodes: 3\nclients: 1\n"
+	crashOfZone = "\nfaults: [{kind: crash, zone: a, at: 1s}]"
+)
 
 func TestInvalidSitesReportEveryProblemInPlace(t *testing.T) {
 	for _, c := range invalidSites {
