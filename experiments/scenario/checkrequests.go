@@ -58,7 +58,9 @@ func (c *checker) requests() {
 		c.bad(path, "only operations that "+c.Protocol+" refuses", "some that it serves, such as get and put")
 		return
 	}
-	c.Clients.requests = dealt(list, max(c.Clients.Count, 1))
+	if !c.isInvalid("$.clients.count") {
+		c.Clients.requests = dealt(list, max(c.Clients.Count, 1))
+	}
 }
 
 // classify reports whether the text of the trace is a load curve. The keys of a curve settle an ambiguous table.

@@ -14,6 +14,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/models/network"
 	"lightcone/protocols"
+	"lightcone/sim/simtest/long"
 )
 
 var stores = sync.OnceValue(func() *scenario.Catalog {
@@ -228,6 +229,10 @@ var invalidSites = []struct {
 	}},
 	{"target in misspelled domains", raftNodes + "domains: {levels: [{name: zone}], placess: [a, b, c]}" + crashOfZone, []wantedProblem{{"placess", "places"}}},
 	{"target in domains without levels", raftNodes + "domains: {spread: [0]}" + crashOfZone, []wantedProblem{{"{spread", "levels"}}},
+	{"target among countless clients", "protocol: raft\nnodes: 3\nclients: 9223372036854775807" + crashOfZone, []wantedProblem{{"922", "at most"}}},
+	{"requests of countless clients", `{protocol: raft, nodes: 3, clients: {count: 1000000000000000, trace: "time,operation,key\n1,get,a\n"}}`, []wantedProblem{
+		{"1000", "at most"},
+	}},
 
 	{"invalid sites and rtt", raftIn + "{leader: 1, b: many}\nrtt: fast\nleader: b\nfaults: [{crash: b}]", []wantedProblem{
 		{"leader:", "another name"}, {"many", "a number of servers"}, {"fast", "such as 30ms"},
@@ -268,6 +273,13 @@ func TestSitesAtTheirLimits(t *testing.T) {
 	s, err = readSites("protocol: idle\nduration: 1s\nsites: {a: 600, " + strings.Repeat("z", 40) + ": 400}")
 	require.NoError(t, err)
 	assert.Equal(t, 1000, s.NodeCount())
+}
+
+// The list of the site's nodes is longer than a file may be.
+func TestPartitionOfAHugeSiteIsRefused(t *testing.T) {
+	long.Only(t, "it parses 1.5 MB of YAML")
+	_, err := readSites("protocol: raft\nnodes: 100000\nregions: [a]\nclients: 100000\nfaults: [{partition: a, at: 1s}]")
+	require.ErrorContains(t, err, "$.clients.count: got 100000")
 }
 
 // FuzzSites checks that no values of the keys that describe a deployment make their expansion panic.
