@@ -95,7 +95,9 @@ func failingSeeds(t *testing.T, cfg sim.Config, o HuntOptions, seeds uint64) (fa
 
 func TestTicksHunt(t *testing.T) {
 	for _, ticks := range long.Size([]int{200}, []int{10, 100, 200, 1000}) {
-		report, _ := huntWith(failoverWith(ticks).config(onlyOneLeads()), HuntOptions{Events: 400_000}, harness.Request{})
+		// The hunt shows the failing seed that minimizes best, so the budget must buy as many runs with many ticks.
+		o := HuntOptions{Events: 2_000 * uint64(max(ticks, 200))}
+		report, _ := huntWith(failoverWith(ticks).config(onlyOneLeads()), o, harness.Request{})
 		require.Contains(t, report, "violation", "%d ticks", ticks)
 		require.Equal(t, 1, remaining(t, report), report)
 	}
