@@ -619,7 +619,7 @@ checks:
       - dir: experiments/harnesses/etcd-raft
         prints: invariant "linearizable" violated
         sh: |
-          go test -count=1 -v -timeout 0 | tee "$ROOT/out/etcd-raft.txt" || true
+          go test -count=1 -v -timeout 0 -sim.runs=10000 | tee "$ROOT/out/etcd-raft.txt" || true
           repro=$(awk '/confirm a fix: / { print $NF }' "$ROOT/out/etcd-raft.txt")
           GOFLAGS=-modfile=fixed.mod go test -count=1 -v -timeout 0 "$repro"
   - name: reproductions
