@@ -160,7 +160,7 @@ func (c *checker) drawn(w *Workload) {
 		c.bad("$.clients.workload.mix", "a weight of 0 for every operation", "at least one positive weight, such as {get: 1, put: 1}")
 	}
 	c.keys(&w.Keys)
-	if !concerns(c.problems, "$.clients") && !concerns(c.given, "$.clients") {
+	if !c.isInvalid("$.clients") {
 		if _, err := w.asks(); err != nil {
 			c.bad("$.clients.workload", document.Shorten(err.Error(), 200), "a valid workload")
 		}
