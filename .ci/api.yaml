@@ -26,6 +26,7 @@ releases:
     moved: [experiments, experiments/availability-raft, experiments/detectors, models/fault]
   - commit: c5f72838
   - commit: 890c4089
+  - commit: a46ebd12
 
 # These are accepted for every release.
 accepted:
@@ -34,31 +35,4 @@ accepted:
 
 # A package whose comment says that most programs need not import it may gain only the exports listed here, since the latest
 # release. Each is permanent, so prefer a package under internal.
-added:
-  - experiments/classics.Classic.Leading
-  - experiments/classics.Classic.MaxNodes
-  - experiments/classics.Classic.OperationsOnRequest
-  - protocols/consensus.Successor
-  - protocols/consensus.Voters
-  - experiments/grid.PlotSpec.NoTitle
-  - experiments/hunt.Transcript
-  - protocols/meter.Latencies.MedianAndTail
-  - protocols/meter.Seen.LatenciesByKind
-  - protocols/meter.Seen.LatenciesOfClients
-  - experiments/report.Section.SideBySide
-  - experiments/report.Figure.Link
-  - experiments/chart.Span.Label
-  - protocols/services.Record.ByAccess
-  - experiments/result.Summary.ClassifiedNotes
-  - experiments/sweep.Summary.ClassifiedNotes
-  - experiments/sweep.Summary.Goal
-  - experiments/sweep.Summary.OnlyFailovers
-  - experiments/sweep.Options.Goals
-  - experiments/sweep.Sweep.Rewritten
-  - experiments/sweep.Manifest.Rewritten
-  - experiments/page.Opened.Violation
-  - experiments/page.Question.Violation
-  - experiments/page.Reading.Conditions
-  - experiments/page.Reading.Replicas
-  - experiments/site.Tour.Algorithm
-  - experiments/site.Tour.Violation
+added: []
