@@ -111,6 +111,9 @@ func (c *command) listProtocol(p describe.Protocol) {
 	for line := range strings.Lines(p.Scenario) {
 		fmt.Fprint(c.out, "  ", line)
 	}
+	if len(p.FiveReplicas) > 0 {
+		fmt.Fprintln(c.out, wrapped("For five copies of the data, use --nodes '5 replicas', which sets "+prose.And(p.FiveReplicas)+"."))
+	}
 	var params, checks, bugs table
 	for _, k := range p.Params {
 		params.wrappedRow(keyMeaning(k), k.Name, k.DefaultText())

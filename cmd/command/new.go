@@ -65,7 +65,7 @@ methods. It pins your dependencies, and changes none of your files. Run it again
 			var commands []string
 			if store {
 				files, err = moduleFiles(storeTemplate, module, from, whole)
-				commands = []string{"go test ./store", "go run . compare store raft --crash 1"}
+				commands = []string{"go test ./store", "go run . compare store raft --crash leader"}
 			} else {
 				files, commands, err = protocolModule(module, from, whole, classic)
 			}

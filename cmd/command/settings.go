@@ -243,6 +243,6 @@ func isStarter(s *scenario.Scenario) bool {
 	if _, err := s.Catalog().Starter(s.Name); err != nil {
 		return false
 	}
-	starter, _, err := s.Catalog().StartersFirst().Open(s.Name) // reading respells values such as 10%
+	starter, _, err := s.Catalog().StartersFirst().Open(s.Name, s.Set()...) // reading respells values such as 10%, and may raise the duration
 	return err == nil && starter.Source() == s.Source()
 }

@@ -12,7 +12,7 @@ import (
 )
 
 func TestSetupLinesNameWhatIsSet(t *testing.T) {
-	const starter = "; 3 clients, 30 operations/s; delays of 500µs..1.5ms; 1m"
+	const starter = "; 3 clients, 30 operations/s; 10 keys; delays of 500µs..1.5ms; 1m"
 	lines := func(set ...string) string {
 		s, _, err := experiments.Catalog().StartersFirst().Open("raft", set...)
 		require.NoError(t, err)

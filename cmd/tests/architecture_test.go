@@ -28,7 +28,7 @@ func forbidden(from, to string) bool {
 		return from == "lightcone/sim"
 	case in(to, "internal/actions") && in(from, "models") && !in(from, "models/reliability"):
 		return false // plans and traces share one parser
-	case (in(to, "internal/hunted") || in(to, "internal/voting")) && in(from, "protocols"): // they import only the engine
+	case (in(to, "internal/hunted") || in(to, "internal/voting") || in(to, "internal/periodic")) && in(from, "protocols"): // they import only the engine
 		return false
 	case in(to, "sim/simtest/long"), in(to, "internal/tier"):
 		return !in(from, "internal/tier") && !in(from, "notebooks/solutions/internal/labtest") // used only by tests
@@ -93,10 +93,10 @@ var parts = map[string][]string{"abd": {"quorum"}, "clocks": {"hlc", "lamport", 
 // studies. A package that is not listed is a study's code, or forwards to it.
 var floors = [][]string{
 	{"internal/survival"},
-	{"batch", "chart", "internal/followup", "internal/origin", "internal/stall", "report", "runs"},
+	{"batch", "chart", "internal/followup", "internal/stall", "report", "runs"},
 	{"document/internal/promtext", "internal/effect", "internal/metrics"},
 	{"document", "figure", "internal/quorumloss", "table"},
-	{"assumed", "formula", "result", "schematest"},
+	{"assumed", "formula", "internal/origin", "result", "schematest"},
 	{"grid", "insight", "scenario/internal/skew", "scenario/internal/uptime"},
 	{"scenario/internal/advice", "scenario/internal/datafile", "scenario/internal/notes", "scenario/internal/render", "scenario/internal/short"},
 	{"scenario/internal/hardware", "scenario/internal/placement"},

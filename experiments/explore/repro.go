@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"lightcone/experiments/internal/origin"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"
@@ -61,7 +62,7 @@ func ReadRepro(data []byte) (*Repro, error) {
 // is not possible.
 func (r *Repro) Replay(c *scenario.Catalog) (*search.Run, result.Verdict, error) {
 	v := result.Verdict{Name: "replay", Verdict: sim.Nondeterminism}
-	s, err := c.ReadSaved(r.Scenario, r.Source, r.Files, r.Set)
+	s, err := c.ReadSaved(r.Scenario, r.Source, r.Files, origin.WithDefaults(r.Version, r.Source, r.Set))
 	if err != nil {
 		if here := c.Program(); r.Command != here {
 			err = fmt.Errorf("%w\nthe repro was written by %s, with protocols that %s may lack: use %s replay", err, r.Command, here, r.Command)

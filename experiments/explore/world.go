@@ -6,6 +6,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/periodic"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	search "lightcone/sim/explore"
@@ -71,6 +72,10 @@ type World struct {
 
 // New returns the world of a scenario.
 func New(s *scenario.Scenario, set Settings) (*World, error) {
+	s, err := withAlignedTimers(s)
+	if err != nil {
+		return nil, err
+	}
 	if s.IsExternal() {
 		return nil, fmt.Errorf("explore: the nodes of %s are external programs, whose states cannot be copied; use hunt", s.Name)
 	}
@@ -283,4 +288,16 @@ func (w *World) variedWithoutTime() []string {
 		list = append(list, "writes take any time")
 	}
 	return append(list, budgetWords(counted)...)
+}
+
+// withAlignedTimers turns off the random phase of periodic timers, unless the scenario asks for it. A search computes no mean
+// that a phase could bias, and timers that fire together give it far fewer states.
+func withAlignedTimers(s *scenario.Scenario) (*scenario.Scenario, error) {
+	if s.Document() == nil || s.Document().Given("params.phase") != nil {
+		return s, nil
+	}
+	if phase := periodic.Of(s.Params); phase == nil || *phase != periodic.Random {
+		return s, nil
+	}
+	return s.With("params.phase=aligned")
 }

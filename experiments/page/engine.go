@@ -8,6 +8,7 @@ import (
 	"testing/fstest"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/internal/origin"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"
 )
@@ -51,6 +52,7 @@ type Question struct {
 	Hunts   map[string]string // bugs: the sources of the scenarios in which the protocol's bugs are hunted, by name
 
 	Violation string // run: a tour's words for a failed check, which replace the name of the check
+	SavedBy   string // the version that wrote a link; the defaults of an earlier one are written into the source
 }
 
 // Changes holds the parts of a minimized repro that a scenario cannot express.
@@ -92,6 +94,7 @@ func folderOf(files []scenario.Attachment) fstest.MapFS {
 func (e Engine) read(q *Question) (s *scenario.Scenario, err error) {
 	name := scenario.NameOf(q.Name+".yaml") + ".yaml"
 	dir := folderOf(q.Files)
+	q.Set = origin.WithDefaults(q.SavedBy, q.Source, q.Set)
 	if len(q.Set) > 0 {
 		q.Source, err = e.Catalog.Rewritten(dir, name, q.Source, q.Set, false)
 		if err != nil {

@@ -50,7 +50,7 @@ func (s *Scenario) accepts(key string, v *document.Value, known document.Problem
 		return false
 	}
 	trial := &Scenario{Name: s.Name, files: s.files.Clone(), catalog: s.catalog}
-	problems := trial.expand(s.document, []short.Override{{Override: o}}, 0)
+	problems := trial.expand(s.document, []short.Override{{Override: o}}, short.Slowest{})
 	ofValues, ofWhole := trial.fill(trial.document)
 	problems = slices.Concat(problems, ofValues, ofWhole)
 	isNew := func(p document.Problem) bool {

@@ -5,22 +5,26 @@ import (
 	"sort"
 	"time"
 
+	"lightcone/internal/release"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
 
 // withClients extends the servers' process constructor with the scenario's clients.
-func (s *Scenario) withClients(servers *declare.Instance, edits *Edits) (func(sim.NodeID) sim.Process, error) {
+func (s *Scenario) withClients(servers *declare.Instance, seed uint64, edits *Edits) (func(sim.NodeID) sim.Process, error) {
 	server := servers.New
 	if s.Clients == nil || s.system != nil {
 		return server, nil
 	}
+	keys, _, err := s.keys(servers)
+	if err != nil {
+		return nil, err
+	}
 	configs := make([]kv.ClientConfig, s.Clients.Count)
 	for i := range configs {
 		configs[i] = s.client(i)
-		var err error
-		configs[i].Workload, err = s.Clients.asks(i)
+		configs[i].Workload, err = s.Clients.asks(i, keys)
 		if err != nil {
 			return nil, err
 		}
@@ -35,9 +39,9 @@ func (s *Scenario) withClients(servers *declare.Instance, edits *Edits) (func(si
 		}
 	}
 	if s.Clients.Closest {
-		s.orderByDistance(configs, servers.Helpers)
+		s.orderByDistance(configs, servers.Helpers, s.rotation(seed))
 	} else if s.Clients.Spread {
-		s.spread(configs, servers.Helpers)
+		s.spread(configs, servers.Helpers, s.rotation(seed))
 	}
 	configs[0].Script = s.Clients.script()
 	first := sim.NodeID(s.NodeCount())
@@ -58,12 +62,30 @@ func (s *Scenario) client(i int) kv.ClientConfig {
 		NoDuplicates: s.Network.Duplicate == nil, Repeat: c.Repeat, Propagate: c.Propagate,
 		Start: time.Duration(c.Start),
 
-		Preregister: c.Preregister,
+		Preregister:   c.Preregister,
+		ToleratesLoss: c.Closest && release.LossKeepsServer.AppliesTo(s.Defaults),
 	}
 }
 
-// spread gives each client its first server. Clients with the same contacts take those in turn.
-func (s *Scenario) spread(configs []kv.ClientConfig, helpers []declare.Helper) {
+// rotation returns the number of places by which a run moves its clients along a list of equal servers. Otherwise the first
+// servers would have the clients in every run, and their failures would cost more than those of the others. Consecutive seeds
+// take all positions in turn, which is fairer in a small sweep than a random choice.
+func (s *Scenario) rotation(seed uint64) uint64 {
+	if !release.RotatingClients.AppliesTo(s.Defaults) {
+		return 0
+	}
+	return seed - 1
+}
+
+// rotated returns a list that begins some places later, and wraps around.
+func rotated(servers []sim.NodeID, places uint64) []sim.NodeID {
+	first := places % uint64(len(servers))
+	return slices.Concat(servers[first:], servers[:first])
+}
+
+// spread gives each client its first server. Clients with the same contacts take those in turn. The rotation moves a client
+// only within a region, since the servers of another region are no equal choice.
+func (s *Scenario) spread(configs []kv.ClientConfig, helpers []declare.Helper, rotation uint64) {
 	type group struct {
 		first sim.NodeID // no two regions share a server
 		size  int        // tells a region's servers from all servers
@@ -75,16 +97,20 @@ func (s *Scenario) spread(configs []kv.ClientConfig, helpers []declare.Helper) {
 			continue
 		}
 		g := group{candidates[0], len(candidates)}
-		configs[i].First = new(candidates[turns[g]%len(candidates)])
+		inTurn := candidates[turns[g]%len(candidates)]
+		equals := slices.DeleteFunc(candidates, func(id sim.NodeID) bool {
+			return len(s.Regions) > 0 && s.placeOf(int(id)) != s.placeOf(int(inTurn))
+		})
+		configs[i].First = new(rotated(equals, rotation)[slices.Index(equals, inTurn)])
 		turns[g]++
 	}
 }
 
 // orderByDistance gives each client its servers, the closest first. The clients of one site start at different ones among
 // those that are equally close.
-func (s *Scenario) orderByDistance(configs []kv.ClientConfig, helpers []declare.Helper) {
+func (s *Scenario) orderByDistance(configs []kv.ClientConfig, helpers []declare.Helper, rotation uint64) {
 	matrix := s.Matrix()
-	earlier := map[string]int{} // the clients of each site so far
+	earlier := map[string]uint64{} // the clients of each site so far
 	for i := range configs {
 		site := s.placeOf(s.NodeCount() + i)
 		servers := s.firstServers(configs[i].Contacts, helpers)
@@ -96,13 +122,21 @@ func (s *Scenario) orderByDistance(configs []kv.ClientConfig, helpers []declare.
 			distance[id], _ = matrix.RTT(site, s.placeOf(int(id))) // validation has checked the regions
 		}
 		sort.SliceStable(servers, func(a, b int) bool { return distance[servers[a]] < distance[servers[b]] })
-		closest := 1
-		for closest < len(servers) && distance[servers[closest]] == distance[servers[0]] {
-			closest++
+		var contacts []sim.NodeID
+		for len(servers) > 0 {
+			count := 1
+			for count < len(servers) && distance[servers[count]] == distance[servers[0]] {
+				count++
+			}
+			equals := rotated(servers[:count], rotation)
+			if areClosest := contacts == nil; areClosest {
+				equals = rotated(equals, earlier[site])
+			}
+			contacts = append(contacts, equals...)
+			servers = servers[count:]
 		}
-		turn := earlier[site] % closest
 		earlier[site]++
-		configs[i].Contacts = slices.Concat(servers[turn:closest], servers[:turn], servers[closest:])
+		configs[i].Contacts = contacts
 		configs[i].InOrder = true
 	}
 }

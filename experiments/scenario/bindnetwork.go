@@ -107,7 +107,7 @@ func (t *Timing) model(inner sim.Network, seed uint64) network.TimingModel {
 			n.GST = sim.Time(Drawn(t.GST, seed, drawGST))
 		}
 		if t.Held > 0 || t.Starved != nil || t.Reversed != nil {
-			n.Before = t.asynchronous(inner)
+			n.Before = t.beforeGST(inner)
 		}
 		return n
 	case "asynchronous":
@@ -115,6 +115,40 @@ func (t *Timing) model(inner sim.Network, seed uint64) network.TimingModel {
 	}
 	panic(fmt.Sprintf("experiments: unknown timing model %q", t.Model)) // the schema allows no other model
 }
+
+// beforeGST returns the network of a partially synchronous model while its adversary acts.
+func (t *Timing) beforeGST(inner sim.Network) sim.Network {
+	if t.EarlyLoss {
+		return lossyAdversary{inner: inner, adversary: t.asynchronous(nil)}
+	}
+	return t.asynchronous(inner)
+}
+
+// lossyAdversary adds an adversary's delays to a network, and lets its lost messages stay lost. The asynchronous model itself
+// would deliver them.
+type lossyAdversary struct {
+	inner     sim.Network
+	adversary *network.Asynchronous // it has no inner network, so it returns one copy with only its own delay
+}
+
+func (n lossyAdversary) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
+	first := len(dst)
+	dst = n.inner.Route(dst, p, r)
+	for i := first; i < len(dst); i++ {
+		dst[i].Delay += n.adversary.Route(nil, p, r)[0].Delay
+	}
+	return dst
+}
+
+func (n lossyAdversary) CloneNetwork() sim.Network {
+	if inner, ok := n.inner.(sim.NetworkCloner); ok {
+		n.inner = inner.CloneNetwork()
+	}
+	n.adversary = n.adversary.CloneNetwork().(*network.Asynchronous)
+	return n
+}
+
+func (n lossyAdversary) Validate() error { return n.adversary.Validate() }
 
 func (t *Timing) asynchronous(inner sim.Network) *network.Asynchronous {
 	n := &network.Asynchronous{Inner: inner, Held: float64(t.Held)}

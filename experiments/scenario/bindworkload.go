@@ -47,25 +47,17 @@ func inKV(a workload.Ask, ok bool) (kv.Ask, bool) {
 }
 
 // asks returns the workload of one client, or an error if it is invalid.
-func (c *Clients) asks(client int) (kv.Workload, error) {
+func (c *Clients) asks(client int, keys workload.Keys) (kv.Workload, error) {
 	if c.Workload.Loop == noLoop {
 		return kv.Some{}, nil
 	}
 	if c.requests == nil {
-		return c.Workload.asks()
-	}
-	keys, err := c.Workload.Keys.distribution()
-	if err != nil {
-		return nil, err
+		model, err := c.Workload.Model()
+		model.Keys = keys
+		return asks{model}, err
 	}
 	p := workload.Replay{Requests: c.requests[client], Keys: keys, Mix: c.Workload.Mix.shares()}
 	return requestTrace{p}, p.Validate()
-}
-
-// asks returns the workload as a kv.Workload, or an error if it is invalid.
-func (w *Workload) asks() (kv.Workload, error) {
-	a, err := w.Model()
-	return asks{a}, err
 }
 
 // Model returns the workload as a workload.Workload, or an error if it is invalid.
@@ -123,16 +115,17 @@ func (m *Mix) shares() workload.Mix {
 }
 
 // demand returns the keys and kinds of operations that the clients use. It is empty if there are no clients.
-func (c *Clients) demand() ([]declare.Demand, error) {
+func (s *Scenario) demand(in *declare.Instance) ([]declare.Demand, error) {
+	c := s.Clients
 	if c == nil {
 		return nil, nil
 	}
 	w := &c.Workload
-	keys, err := w.Keys.distribution()
+	keys, bound, err := s.keys(in)
 	if err != nil {
 		return nil, err
 	}
-	asks := uptime.Clients{Keys: keys, KeyCount: w.Keys.Number(), Mix: w.Mix.shares(), Script: c.script()}
+	asks := uptime.Clients{Keys: keys, KeyCount: bound, Mix: w.Mix.shares(), Script: c.script()}
 	switch {
 	case w.Loop == noLoop:
 	case c.requests != nil:

@@ -13,6 +13,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/release"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -202,6 +203,10 @@ func (c *Catalog) Describe() *jsonschema.Schema {
 	for _, f := range fault.Forms() {
 		kinds.Enum = append(kinds.Enum, f.Name)
 	}
+	defaults, _ := s.Properties.Get("defaults")
+	for _, version := range release.Versions() {
+		defaults.Enum = append(defaults.Enum, version)
+	}
 	protocol, _ := s.Properties.Get("protocol")
 	for _, e := range c.protocols {
 		protocol.Enum = append(protocol.Enum, e.Name)
@@ -218,7 +223,7 @@ func paramsOf(e declare.Protocol, defs jsonschema.Definitions) *jsonschema.Schem
 	params := document.Reflector().Reflect(e.Params())
 	params.Version = ""
 	if _, isSection := e.Params().(System); !isSection {
-		document.SetDefaults(params, e.Params())
+		document.SetDefaults(params, defaultParams(e, Version))
 	}
 	for name, def := range params.Definitions {
 		defs[name] = def

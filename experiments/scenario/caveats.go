@@ -55,10 +55,32 @@ func (p *Plan) watchCaveats(cfg *sim.Config, load *hardware.Watch) (sources []no
 	if missed := p.watchMissedFaults(); missed != nil {
 		add(missed)
 	}
+	if spared := p.watchSparedLeader(); spared != nil {
+		add(spared)
+	}
 	if start := notes.NewHeadStart(p.Faults); start != nil {
 		add(start)
 	}
 	return sources
+}
+
+// watchSparedLeader returns nil unless an election decides whether the scenario's only fault hits the leader.
+func (p *Plan) watchSparedLeader() *notes.SparedLeader {
+	s := p.Scenario
+	role := s.Declaration().LeadingRole()
+	isLeftToChance := role != "" && p.Instance.Majority > 1 && p.placement == nil
+	if !isLeftToChance || len(s.Faults) != 1 || p.watchMissedFaults() == nil || s.spellsOutFault(0) {
+		return nil
+	}
+	f := s.Faults[0]
+	if f.Node == nil || *f.At <= s.WarmUp {
+		return nil
+	}
+	node := int(*f.Node)
+	if isVoter := node >= 0 && node < s.NodeCount() && nonVoter(p.Instance, node) == ""; !isVoter {
+		return nil
+	}
+	return &notes.SparedLeader{Role: role, Node: f.Node.ID(), At: sim.Time(*f.At)}
 }
 
 // lacksTokens reports whether the protocol's guarantees need tokens that the clients do not send.

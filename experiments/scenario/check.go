@@ -101,8 +101,8 @@ func (c *checker) timing(t *Timing) {
 	only("early-loss", partially)
 	for _, key := range []string{"held", "starved", "reversed"} {
 		only(key, asynchronous, partially)
-		if t.Model == partially && c.has("network", "timing", key) && (t.GST == nil || t.EarlyLoss) {
-			c.bad("$.network.timing."+key, key+" with the model "+partially, "this key only with gst, before which it applies, and without early-loss")
+		if t.Model == partially && c.has("network", "timing", key) && t.GST == nil {
+			c.bad("$.network.timing."+key, key+" with the model "+partially, "this key only with gst, before which it applies")
 		}
 	}
 	if !c.has("network", "timing", "delta") && (t.Model == synchronous || t.Model == partially) {

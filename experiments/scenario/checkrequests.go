@@ -161,7 +161,7 @@ func (c *checker) drawn(w *Workload) {
 	}
 	c.keys(&w.Keys)
 	if !c.isInvalid("$.clients") {
-		if _, err := w.asks(); err != nil {
+		if _, err := w.Model(); err != nil {
 			c.bad("$.clients.workload", document.Shorten(err.Error(), 200), "a valid workload")
 		}
 	}

@@ -22,7 +22,7 @@ type Clients struct {
 	Repeat     bool              `yaml:"repeat" jsonschema_description:"retry a write even without a token, so that it may take effect more than once; by default, a write whose first attempt may have taken effect ends as unknown"`
 	Propagate  bool              `yaml:"propagate" jsonschema_description:"send the deadline with every attempt, so that a server can drop queued requests that the client has given up on"`
 	Sticky     bool              `yaml:"sticky" jsonschema_description:"keep using the server that responded last; default: a random server"`
-	Spread     bool              `yaml:"spread" jsonschema_description:"with 'sticky': the clients start at different servers, round robin, and not at a helper such as a view service; default: each starts at a random server"`
+	Spread     bool              `yaml:"spread" jsonschema_description:"with 'sticky': the clients start at different servers, round robin from one that varies with the seed, and not at a helper such as a view service; default: each starts at a random server"`
 	Workload   Workload          `yaml:"workload" jsonschema_description:"what each client requests, and when"`
 	Trace      string            `yaml:"trace" jsonschema_description:"a load curve or a request log, played in an open loop: a CSV file next to the scenario, or inline CSV. A load curve has the columns time and rps; each row gives the total rate of all clients until the next row. In a request log, each row is one request. The column time is required; operation (get, put, append, cas, delete, or an HTTP method), key, value and client are optional. Missing fields are sampled from workload.keys and workload.mix, and rows without a client are assigned round robin"`
 	Zero       *document.Moment  `yaml:"zero" jsonschema_description:"the timestamp in the 'trace' file that marks the start of the run, for files with dates or Unix times, such as 2026-01-05 10:00:00; default for a load curve: its first row"`
@@ -121,7 +121,7 @@ type OnOff struct {
 // Keys describes how clients choose keys.
 type Keys struct {
 	Law      string                `yaml:"distribution" jsonschema:"enum=uniform,enum=zipf,enum=hot" jsonschema_description:"uniform: all keys equally often; zipf: the k-th key in proportion to 1/k^exponent; hot: the first few keys get a fixed share of the operations; default: uniform"`
-	Count    int                   `yaml:"count" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"number of keys; default: 10"`
+	Count    int                   `yaml:"count" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"number of keys. On a ring with more servers than copies, the default is rounded up to a multiple of the servers, and its keys hash evenly; default: 10"`
 	Exponent *float64              `yaml:"exponent" jsonschema:"minimum=0,maximum=100" jsonschema_description:"zipf: the exponent; default: 1"`
 	Hot      int                   `yaml:"hot" jsonschema:"minimum=1" jsonschema_description:"hot: the number of hot keys; default: 1"`
 	Share    *document.Probability `yaml:"share" jsonschema_description:"hot: the share of operations that use a hot key; default: 0.9"`

@@ -57,7 +57,7 @@ func (m *missedFaults) Caveats(run notes.Run) (list []caveats.Note) {
 		if f.At == nil {
 			continue
 		}
-		reasons := slices.Concat(m.wrongNode(i), m.wrongTime(i, run), m.alreadyDown(i, run.Faults))
+		reasons := slices.Concat(m.wrongNode(i), m.wrongTime(i, run), m.alreadyDown(i, run.Faults), m.noRoomForFailover(i, run))
 		if len(reasons) > 0 && !slices.Contains(list, reasons[0]) {
 			list = append(list, reasons[0])
 		}
@@ -132,6 +132,26 @@ func (m *missedFaults) wrongTime(i int, run notes.Run) []caveats.Note {
 	}
 	return []caveats.Note{caveats.New(caveats.Setup, "a fault begins before "+beginning).
 		More(fmt.Sprintf(", so the figures miss its first effects; give faults[%d] a later time, or 0s to measure a degraded system", i))}
+}
+
+// noRoomForFailover warns if the i-th fault takes the leader out so late that the protocol's timers can outlast the run.
+func (m *missedFaults) noRoomForFailover(i int, run notes.Run) []caveats.Note {
+	s := m.plan.Scenario
+	f := &s.Faults[i]
+	start := m.startOf(f)
+	end := sim.Time(s.Duration)
+	lastsToTheEnd := start < end && endOf(f, start) >= end
+	if !lastsToTheEnd || !slices.Contains(short.FaultKinds(), f.Kind) {
+		return nil
+	}
+	serving := m.plan.Instance.Serving
+	mayHitLeader := slices.Contains(f.roles, s.Declaration().LeadingRole()) || serving != nil && !serving(run.End)
+	failover := short.FailoverTime(s.Declaration(), m.plan.Instance)
+	if !mayHitLeader || end.Sub(start) >= failover {
+		return nil
+	}
+	return []caveats.Note{caveats.New(caveats.Setup, "the run can end before the failover").
+		More(fmt.Sprintf(", which takes up to %v with these timers; give it a longer duration", brief.Time(failover)))}
 }
 
 // startOf returns when a fault began. A fault on a role waits until a node has the role. If no node ever did, startOf

@@ -121,7 +121,7 @@ func (p *Plan) bindNetwork() error {
 
 func (p *Plan) bindClocks() error {
 	clock, errClock := p.Scenario.clock()
-	everybody, errClients := p.Scenario.withClients(&p.Instance, p.edits)
+	everybody, errClients := p.Scenario.withClients(&p.Instance, p.Seed, p.edits)
 	process, errSync := p.Scenario.synchronized(everybody)
 	p.Config.Clock, p.Config.New = clock, process
 	return errors.Join(errClock, errClients, errSync)

@@ -6,14 +6,16 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/periodic"
 	"lightcone/internal/precedence"
+	"lightcone/internal/release"
+	"lightcone/protocols/declare"
 )
 
 // Read parses a scenario from YAML or JSON. name is the file name used in errors. Each element of sets is an override
@@ -41,7 +43,7 @@ func (c *Catalog) read(files *datafile.Set, name string, data []byte, sets []str
 	}
 	overrides, wrong := parseOverrides(sets)
 	s := &Scenario{Name: NameOf(name), source: string(data), set: append([]string(nil), sets...), files: files, catalog: c.or()}
-	problems = slices.Concat(problems, wrong, s.expand(root, overrides, 0))
+	problems = slices.Concat(problems, wrong, s.expand(root, overrides, short.Slowest{}))
 	root = s.document
 	problems = append(problems, s.interpret(root)...)
 	if len(problems) > 0 {
@@ -60,6 +62,9 @@ func (s *Scenario) With(sets ...string) (*Scenario, error) {
 func (s *Scenario) Anew(sets ...string) (*Scenario, error) {
 	if slices.Equal(sets, s.set) {
 		return s, nil
+	}
+	if s.starter != "" {
+		return s.catalog.readStarter(s.Name, s.starter, sets)
 	}
 	return s.catalog.read(s.files.Clone(), s.Name+".yaml", []byte(s.source), sets)
 }
@@ -91,7 +96,7 @@ func (s *Scenario) fill(root *document.Value) (ofValues, ofWhole document.Proble
 	}
 	entry, known := s.entry()
 	if known {
-		s.Params = entry.Params()
+		s.Params = defaultParams(entry, s.Defaults)
 		if v := root.Get("params"); v != nil {
 			d.Into(v, s.Params, "$.params")
 		}
@@ -108,6 +113,15 @@ func (s *Scenario) fill(root *document.Value) (ofValues, ofWhole document.Proble
 		problems = s.system.Compose(s, problems)
 	}
 	return problems, s.check(problems)
+}
+
+// defaultParams returns the parameters that a protocol has in a scenario with the defaults of a version.
+func defaultParams(p declare.Protocol, version string) any {
+	params := p.Params()
+	if phase := periodic.Of(params); phase != nil && release.RandomPhases.AppliesTo(version) {
+		*phase = periodic.Random
+	}
+	return params
 }
 
 // NameOf derives a scenario name from a file name.
@@ -142,7 +156,7 @@ func (s *Scenario) At(p grid.Point) (*Scenario, error) {
 		all = append(all, short.Levels(s.Vary[f].Levels[l].Overrides)...)
 	}
 	problems := s.Vary.Clashes(s.document, p)
-	at, more := s.grafted(short.Ordered(all), p.Set, s.expansion.SweepDelay)
+	at, more := s.grafted(short.Ordered(all), p.Set, s.expansion.Slowest)
 	at.set = precedence.Sets(at.set)
 	at.plain.set = precedence.Sets(at.plain.set)
 	problems = append(problems, more...)
@@ -155,17 +169,17 @@ func (s *Scenario) At(p grid.Point) (*Scenario, error) {
 // Overridden is like With, but faster, for overrides that are already parsed. sets holds the same overrides as
 // key=value text.
 func (s *Scenario) Overridden(overrides document.Overrides, sets []string) (*Scenario, error) {
-	with, problems := s.grafted(slices.Concat(s.overrides, short.Levels(overrides)), sets, 0)
+	with, problems := s.grafted(slices.Concat(s.overrides, short.Levels(overrides)), sets, short.Slowest{})
 	return with, problems.Sorted()
 }
 
 // grafted returns the scenario of one run, from the file of s and all the overrides of that run. added has the text of those
 // that s lacks. The result lacks the sections for sweeps and hunts.
-func (s *Scenario) grafted(all []short.Override, added []string, sweepDelay time.Duration) (*Scenario, document.Problems) {
+func (s *Scenario) grafted(all []short.Override, added []string, known short.Slowest) (*Scenario, document.Problems) {
 	at := &Scenario{Name: s.Name, source: s.source, set: slices.Concat(s.set, added), files: s.files.Clone(), catalog: s.catalog}
 	at.plain = spelling{s.plain.source, slices.Concat(s.plain.set, added)}
 	// What a short form stands for can depend on the new values, so it is expanded again.
-	problems := at.expand(cmp.Or(s.written, s.document), all, sweepDelay)
+	problems := at.expand(cmp.Or(s.written, s.document), all, known)
 	at.document.Keys = slices.DeleteFunc(at.document.Keys, func(k *document.Key) bool {
 		return slices.Contains(document.Sections(), k.Name) && k.Name != "name" && k.Name != "about"
 	})

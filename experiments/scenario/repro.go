@@ -96,32 +96,11 @@ func (c *Catalog) ReadRepro(name string, data []byte) (*Repro, error) {
 	if len(problems) > 0 {
 		return nil, problems.Sorted()
 	}
-	r.keepShortClients()
-	return r, nil
-}
-
-// keepShortClients gives the short clients of an older repro their behavior of that time. It adds overrides, so that a repro
-// that is written from the replay describes the same run.
-func (r *Repro) keepShortClients() {
-	older := []string{Keyed, "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"}
-	if !slices.Contains(older, r.Version) {
-		return
-	}
-	root, _ := document.Parse(r.Scenario+".yaml", []byte(r.Source))
-	if root == nil { // Plan reports the error
-		return
-	}
-	overrides, _ := parseOverrides(r.Set)
-	s := &Scenario{files: attached(r.Files), catalog: r.catalog.or()}
-	s.expand(root, overrides, 0)
-	if !s.expansion.HasShortClients {
-		return
-	}
-	off := []string{"clients.spread=false", "clients.preregister=false"}
-	r.Set = append(r.Set, off...)
+	r.Set = origin.WithDefaults(r.Version, r.Source, r.Set)
 	if r.Hunt != nil {
-		r.Hunt.Set = append(r.Hunt.Set, off...)
+		r.Hunt.Set = origin.WithDefaults(r.Version, r.Source, r.Hunt.Set)
 	}
+	return r, nil
 }
 
 // check validates what the schema cannot express.

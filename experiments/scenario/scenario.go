@@ -47,6 +47,7 @@ type Scenario struct {
 	Checks       []string          `yaml:"checks" jsonschema:"uniqueItems=true" jsonschema_description:"checks to run (lightcone list checks): the protocol's properties; timing (the network obeyed its timing model); trace integrity (every message is accounted for, and no node runs while down); and checks of the client history such as linearizable, sequential and causal. Default: all that apply, and the history checks that the protocol promises; timing then gives only a note if the scenario's own faults break it"`
 	Availability *Availability     `yaml:"availability" jsonschema_description:"how to measure the availability of the service; default: not measured"`
 	Trace        Tracing           `yaml:"trace" jsonschema_description:"how much of the run to record, and how to draw it"`
+	Defaults     string            `yaml:"defaults" jsonschema_description:"version of lightcone whose defaults apply, such as 0.9.0. Repros and page links of earlier versions get this key, so that they keep their runs; default: this version"`
 
 	Vary     grid.Vary          `yaml:"vary" jsonschema_description:"settings that a sweep varies (its factors). Each key maps to a list of values; use 'cases' to change several keys together. The sweep runs every combination, and the first factor varies slowest. A single run ignores this section"`
 	Seeds    *grid.Seeds        `yaml:"seeds" jsonschema_description:"seeds that a sweep runs at every point of the grid; default: 1 to 30"`
@@ -64,6 +65,8 @@ type Scenario struct {
 	located  []string        // the overrides that name the files of Locate in a repro
 	plain    spelling        // source and set in canonical spelling
 	document *document.Value // the parsed file, with positions; its overrides are applied and its short forms expanded
+
+	starter string // the text of the starter that the scenario was opened as, with its usual duration; otherwise ""
 
 	expansion short.Expansion
 	written   *document.Value  // the file as parsed

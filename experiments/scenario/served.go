@@ -181,7 +181,7 @@ func (p *Plan) declaresService() bool { return p.Instance.Serving != nil || p.In
 
 // covering returns the predicate for a store that is up while it can serve all keys and operations that clients use.
 func (t *tracker) covering(p *Plan) (func(sim.View) bool, error) {
-	demand, err := p.Scenario.Clients.demand()
+	demand, err := p.Scenario.demand(&p.Instance)
 	if err != nil {
 		return nil, err
 	}
@@ -390,13 +390,25 @@ func (p *Plan) Named(text string) string {
 func (p *Plan) startedSlowly(r *measure.Report) bool {
 	s := p.Scenario
 	from := s.availabilityFrom()
-	if s.Network.Timing != nil && s.Network.Timing.GST != nil && from < sim.Time(Drawn(s.Network.Timing.GST, p.Seed, drawGST)) {
+	if p.isUnstableAt(from) {
 		return true
 	}
 	if r.From < r.To && r.From.Sub(0) <= p.firstElections() {
 		return false
 	}
 	return isSlowStart(r.From.Sub(from), max(r.To, sim.Time(s.Duration)).Sub(from))
+}
+
+// isUnstableAt reports whether the network has yet to stabilize. An asynchronous network never does.
+func (p *Plan) isUnstableAt(t sim.Time) bool {
+	timing := p.Scenario.Network.Timing
+	if timing == nil {
+		return false
+	}
+	if timing.GST == nil {
+		return timing.Model == "asynchronous"
+	}
+	return t < sim.Time(Drawn(timing.GST, p.Seed, drawGST))
 }
 
 // firstElections returns the time that a service may ordinarily take to come up, or 0 if the protocol does not say.

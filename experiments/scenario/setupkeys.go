@@ -60,22 +60,22 @@ var setupTopics = []struct {
 	{"workload", []setupRow{
 		worded("clients.workload.mix.get clients.workload.mix.put clients.workload.mix.append clients.workload.mix.cas "+
 			"clients.workload.mix.delete", setup.readsText),
-		count("clients.workload.keys.count", "%s", "key"),
+		worded("clients.workload.keys.count", setup.keysText),
 		value("clients.workload.keys.distribution", "%s key distribution"),
 		omitted("clients.workload.keys.exponent clients.workload.keys.hot clients.workload.keys.share", "they refine the distribution"),
 	}},
 	{"network", []setupRow{
-		worded("network.latency network.timing.model network.timing.delta network.timing.gst", setup.delaysText),
+		worded("network.latency network.timing.model network.timing.delta network.timing.gst network.timing.starved.share", setup.delaysText),
 		value("network.jitter", "jitter of %s"),
 		value("network.loss", "%s loss"),
 		present("network.bursts", "loss in bursts"),
+		worded("network.timing.early-loss", setup.reliableLinksText),
 		count("network.drop", "%s dropped", "listed message"),
 		value("network.duplicate", "%s duplicated"),
 		value("network.reorder.share", "%s reordered"),
 		value("network.corrupt.share", "%s corrupted"),
 		omitted("network.fifo", "lan and wan set it, and so does every starter"),
-		omitted("network.timing.early-loss network.timing.held network.timing.starved.* network.timing.reversed.*",
-			"they refine the timing model"),
+		omitted("network.timing.held network.timing.starved.for network.timing.reversed.*", "they refine the timing model"),
 		omitted("network.bursts.* network.reorder.by network.corrupt.undetected", "they refine a message fault that the line names"),
 	}},
 	{"bandwidth", []setupRow{
@@ -106,6 +106,7 @@ var setupTopics = []struct {
 	}},
 	{"duration", []setupRow{
 		value("duration", "%s"),
+		value("defaults", "with the defaults of version %s"),
 		omitted("until", "a starter sets it, and a metric gives the time until the property holds"),
 		omitted("warm-up checks limits.* trace.*", "they say how to measure, check and record"),
 		omitted("vary seeds metrics baseline plot.* expect.* goals full swarm", "they are for sweeps and hunts, and a run ignores them"),

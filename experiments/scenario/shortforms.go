@@ -25,7 +25,7 @@ func parseOverrides(sets []string) (overrides []short.Override, problems documen
 }
 
 // expand sets the scenario's document, from the parsed file and the overrides, which apply in order.
-func (s *Scenario) expand(written *document.Value, overrides []short.Override, sweepDelay time.Duration) document.Problems {
+func (s *Scenario) expand(written *document.Value, overrides []short.Override, known short.Slowest) document.Problems {
 	s.written = written
 	s.overrides = overrides
 	s.document, s.expansion = short.Expand(written, overrides, short.Context{
@@ -34,7 +34,7 @@ func (s *Scenario) expand(written *document.Value, overrides []short.Override, s
 		HasSection: s.catalog.hasSection,
 		Duration:   s.catalog.starterDuration,
 		Delay:      s.delayOf,
-		SweepDelay: sweepDelay,
+		Known:      known,
 	})
 	if s.files.Saved {
 		s.document.AsSaved()
@@ -134,7 +134,7 @@ func (c *Catalog) Rewritten(dir fs.FS, name, text string, sets []string, expande
 		return "", slices.Concat(problems, wrong).Sorted()
 	}
 	s := &Scenario{files: &datafile.Set{Dir: dir}, catalog: c.or()}
-	if err := s.expand(root, overrides, 0).Sorted(); err != nil {
+	if err := s.expand(root, overrides, short.Slowest{}).Sorted(); err != nil {
 		return "", err
 	}
 	inFull := s.expansion.Opened

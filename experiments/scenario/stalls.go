@@ -53,6 +53,9 @@ func (o *Outcome) addStalls(w *stall.Watch) {
 // isOrdinaryStart reports whether a stall is only the time that a store needs to come up. The start of a store that says
 // when it serves is not measured anyway.
 func (o *Outcome) isOrdinaryStart(s stall.Stall) bool {
+	if o.Plan.isUnstableAt(s.From) {
+		return false
+	}
 	isBeforeFaults := !slices.ContainsFunc(o.Plan.Faults, func(f sim.At) bool { return f.Time < s.To })
 	isFirst := s.From < sim.Time(o.Plan.Scenario.Clients.Start).Add(o.Plan.patience()) || s.Begun
 	return isFirst && isBeforeFaults && !s.Open && !isSlowStart(s.Length(), o.Served.Length())

@@ -3,10 +3,13 @@ package scenario
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/short"
 	"lightcone/protocols/declare"
+	"lightcone/sim/amount"
 )
 
 // Starter returns the scenario that a protocol's name stands for, as YAML. See declare.Starter.
@@ -68,7 +71,37 @@ func (c *Catalog) openStarter(p declare.Protocol, sets []string) (*Scenario, err
 	if p.Starter.Needs != "" {
 		return nil, fmt.Errorf("experiments: %s needs %s. Put its path into a file such as this, and run that file:\n\n%s", p.Name, p.Starter.Needs, text)
 	}
-	return c.ReadIn(folderOf("."), p.Name+".yaml", []byte(text), sets...)
+	return c.readStarter(p.Name, text, sets)
+}
+
+// readStarter reads the text of a starter. Nobody has chosen its duration, so it gets a longer one if the overrides slow down
+// the protocol's timers.
+func (c *Catalog) readStarter(name, starter string, sets []string) (*Scenario, error) {
+	file := name + ".yaml"
+	text := starter
+	if duration := c.longerDuration(file, starter, sets); duration > 0 {
+		var err error
+		text, err = c.Rewritten(nil, file, starter, []string{"duration=" + amount.Short(duration)}, false)
+		if err != nil {
+			return nil, err
+		}
+	}
+	s, err := c.ReadIn(folderOf("."), file, []byte(text), sets...)
+	if err != nil {
+		return nil, err
+	}
+	s.starter = starter
+	return s, nil
+}
+
+// longerDuration returns the duration that a starter needs for a failover, or 0 if its own is enough or is overridden.
+func (c *Catalog) longerDuration(file, starter string, sets []string) time.Duration {
+	// Reading the starter reports any problems.
+	root, _ := document.Parse(file, []byte(starter))
+	overrides, _ := parseOverrides(append([]string{"duration=null"}, sets...))
+	s := &Scenario{files: &datafile.Set{Dir: folderOf(".")}, catalog: c.or()}
+	s.expand(root, overrides, short.Slowest{})
+	return s.expansion.LongerDuration
 }
 
 // unknownTimer returns a name in a protocol's Starter.Timers that is not a parameter with a duration, or "".

@@ -154,3 +154,19 @@ func TestComparedProtocolKeepsTheReplicas(t *testing.T) {
 	require.Equal(t, []any{"primary-backup", 6, 5}, []any{got.Protocol, got.Servers, got.Replicas})
 	require.Equal(t, "uniform(10ms, 30ms)", got.Values["network.latency"])
 }
+
+func TestOlderLinkKeepsItsRun(t *testing.T) {
+	const source = "protocol: primary-backup\nnodes: 3\nduration: 2s\nnetwork: async\nclients: 3\n"
+	const released = "eebeac27c9124f02" // of version 0.9.0
+	type answer struct {
+		Digest  string
+		Reading struct{ Source string }
+	}
+	open := func(source, version string) answer {
+		return answerOf[answer](t, page.Engine{Catalog: builtIn()}, page.Question{Verb: "run", Source: source, Seed: 2, SavedBy: version})
+	}
+	older := open(source, "0.9.0")
+	require.Equal(t, released, older.Digest)
+	require.Equal(t, released, open(older.Reading.Source, scenario.Version).Digest, "a new link to the same run")
+	require.NotEqual(t, released, open(source, scenario.Version).Digest)
+}

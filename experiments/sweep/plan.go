@@ -8,6 +8,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/release"
 )
 
 // MaxPlanSize is the maximum size of a plan file, in bytes.
@@ -79,11 +80,10 @@ func isPlan(name string, root *document.Value) error {
 		v := root.Get(key)
 		return v != nil && v.Shape == document.Text && v.Raw == want
 	}
-	releases := []string{scenario.Keyed, "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", scenario.Version}
 	switch {
 	case !is("format", planFormat):
 		return fmt.Errorf("experiments: %s is not a sweep's plan, want a file written by lightcone plan", name)
-	case !slices.ContainsFunc(releases, func(v string) bool { return is("version", v) }):
+	case !slices.ContainsFunc(release.Versions(), func(v string) bool { return is("version", v) }):
 		return fmt.Errorf("experiments: %s is from version %s, want %s or an earlier release, since another version may produce different runs", name, root.Get("version"), scenario.Version)
 	}
 	return nil

@@ -10,18 +10,23 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/internal/caveats"
+	"lightcone/internal/release"
 	"lightcone/sim/measure"
 )
 
 // recordRevision changes when a release corrects a metric or a verdict. Records of 0.1.0 and 0.2.0 have none.
-const recordRevision = 7
+const recordRevision = 8
 
-// Short clients spread and preregister from steadyRevision on. A record does not name its version, so the last one before
-// that revision stands for all earlier ones.
-const (
-	steadyRevision      = 7
-	lastUnsteadyVersion = "0.8.0"
-)
+// versionOf returns a version whose defaults give the run of a record. A record names only its revision.
+func versionOf(revision int) string {
+	switch {
+	case revision < 7:
+		return "0.8.0" // all earlier versions have the same defaults
+	case revision == 7:
+		return "0.9.0"
+	}
+	return release.Version
+}
 
 // record is the part of a run's outcome that a sweep stores.
 type record struct {

@@ -189,12 +189,9 @@ func (w *Swept) measureNames() (names []string) {
 func (w *Swept) fail(point int, rec record) {
 	s := w.Sweep.Scenario
 	f := Failure{Point: point, Seed: rec.Seed, Check: rec.Failed, Detail: rec.Detail, Repro: fmt.Sprintf("repro-%d-%d.json", point, rec.Seed)}
-	r := &scenario.Repro{Format: scenario.ReproFormat, Version: scenario.Version, Scenario: s.Name, Source: s.Source(), Files: s.Files(),
+	r := &scenario.Repro{Format: scenario.ReproFormat, Version: versionOf(rec.Revision), Scenario: s.Name, Source: s.Source(), Files: s.Files(),
 		Set: append([]string{}, precedence.Sets(slices.Concat(s.Set(), w.Sweep.Point(point).Set))...), Seed: rec.Seed, Drop: []string{}, Without: []string{},
 		Property: rec.Failed, Digest: rec.Digest, Every: 1}
-	if rec.Revision < steadyRevision {
-		r.Version = lastUnsteadyVersion // a replay must not expect this version to give the same run
-	}
 	if t := rec.Trail; t != nil {
 		r.Records, r.Every, r.Trail = t.Records, t.Every, t.Steps
 	}

@@ -112,7 +112,7 @@ func TestSlowStartIsAnOutage(t *testing.T) {
 func TestOverallQueryAccuracy(t *testing.T) {
 	o := notedRun(t, `
 protocol: detector
-params: {pairs: star, interval: 100ms, timeout: 300ms}
+params: {pairs: star, interval: 100ms, timeout: 300ms, phase: aligned}
 nodes: 2
 duration: 20s
 network: {latency: 1ms}

@@ -35,7 +35,7 @@ func notedRun(t *testing.T, text string, sets ...string) *scenario.Outcome {
 func TestLostWritesAndTwoPrimariesAreNoted(t *testing.T) {
 	o := notedRun(t, `
 protocol: primary-backup
-params: {replication: async}
+params: {replication: async, phase: aligned}
 nodes: 3
 duration: 5s
 clients: {count: 1, timeout: 100ms, sticky: true, retry: {policy: fixed, base: 10ms}, workload: {think: 8ms, mix: {put: 1}}}

@@ -19,6 +19,9 @@ type Progress struct {
 	// Hears is the longest message delay or disk write that the protocol's timeouts are designed for; 0 means no limit.
 	// The guarantee does not apply when many messages or writes take longer or are lost.
 	Hears time.Duration
+	// Failover is the longest time for which the protocol's timeouts and leases delay the replacement of a failed leader, if
+	// the first attempt succeeds. A default duration leaves room for it. If it is 0, it is Settles divided by Elections.
+	Failover time.Duration
 }
 
 // Elections is the number of consecutive election timeouts that may pass without electing a leader. Each election fails

@@ -121,6 +121,9 @@ type Instance struct {
 	// Covers is for a store that can serve some keys or kinds of operations while it cannot serve others. If it is not
 	// nil, availability by time is based on it, and not on Serving and ServesAt. demand is empty if there are no clients.
 	Covers func(demand []Demand) Coverage
+	// KeyRange is for a store that keeps each key on only some of its servers. It returns the key range to which a key belongs,
+	// from 0, and the number of ranges. The default workload then has equally many keys in each range. KeyRange may be nil.
+	KeyRange func(key string) (index, ranges int)
 	// Lacks says what keeps the service down until a fault ends, for the warning about a dead service. It is called at the
 	// end of a run in which the service cannot serve. cause is a few fixed words by which a sweep groups its runs, such
 	// as "no backup", and detail is a clause about this run, such as "the primary n1 is down". cause is "" if the service

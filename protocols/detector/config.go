@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/fnv1a"
+	"lightcone/internal/periodic"
 	"lightcone/sim"
 )
 
@@ -69,6 +71,17 @@ type Config struct {
 	// means one mistake in 10 intervals, and 8 means one in 100,000,000.
 	Threshold float64
 	MinSD     time.Duration // for Phi: lower bound on the standard deviation; without it, very regular heartbeats make Phi oversensitive
+
+	phase        periodic.Phase // of the heartbeats or queries; only Params sets it
+	commonOrigin sim.Local      // for NFDS: the wall-clock time of heartbeat 0 on every node
+}
+
+// withCommonPhase returns the configuration of NFDS for one run. Its monitors know when each heartbeat is sent, so all nodes
+// must have the same phase.
+func (c Config) withCommonPhase(seed uint64) Config {
+	r := sim.NewRand(seed, fnv1a.Sum("phase of nfd-s"))
+	c.commonOrigin = -sim.Local(c.phase.Elapsed(c.Interval, &r))
+	return c
 }
 
 // Validate reports every problem with the configuration. It ignores the parameters of other algorithms.
@@ -176,14 +189,17 @@ func (c Config) monitors(p, q sim.NodeID, nodes int) bool {
 
 // NewMonitor returns a monitor for one node. start is the monitoring node's clock reading, and also when its queries
 // begin, if it sends any.
-func (c Config) NewMonitor(start sim.Local) Monitor {
+func (c Config) NewMonitor(start sim.Local) Monitor { return c.newMonitor(start, start) }
+
+// newMonitor is like NewMonitor, for a node whose query 0 was due at origin.
+func (c Config) newMonitor(origin, start sim.Local) Monitor {
 	switch c.algorithm() {
 	case Growing:
 		return NewTimeout(start, c.Timeout, c.Step)
 	case Ping:
-		return NewFreshness(start, start, c.Interval, c.Timeout)
+		return NewFreshness(origin, start, c.Interval, c.Timeout)
 	case NFDS:
-		return NewFreshness(0, start, c.Interval, c.Delta)
+		return NewFreshness(c.commonOrigin, start, c.Interval, c.Delta)
 	case NFDE:
 		return NewExpected(start, c.Interval, c.Alpha, c.window())
 	case Phi:

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"lightcone/internal/periodic"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
@@ -27,17 +28,20 @@ type Params struct {
 	DelayBound time.Duration `yaml:"delay-bound" jsonschema_description:"for the timeout and growing algorithms: the assumed maximum message delay. If set, the run checks the accuracy and completeness that this bound guarantees; 0s means no bound"`
 	DriftBound int           `yaml:"drift-bound" jsonschema:"minimum=0,maximum=999999" jsonschema_description:"maximum drift of any clock from true time, in parts per million"`
 	StableFrom time.Duration `yaml:"stable-from" jsonschema_description:"for the growing algorithm: the stabilization time, after which the delay bound holds; 0s means from the start"`
+
+	Phase periodic.Phase `yaml:"phase" jsonschema:"enum=random,enum=aligned" jsonschema_description:"random: the heartbeats or probes start at a random point of their interval; aligned: they start with the node, which is useful for staging one execution"`
 }
 
 func (p Params) config() Config {
 	return Config{
 		Algorithm: Algorithm(p.Algorithm), Pairs: Pairs(p.Pairs), Interval: p.Interval, Timeout: p.Timeout, Step: p.Step,
 		Delta: p.Delta, Alpha: p.Alpha, Threshold: p.Threshold, Window: p.Window, MinSD: p.MinSD,
+		phase: p.Phase,
 	}
 }
 
 func (p Params) swim() SwimConfig {
-	return SwimConfig{Period: p.Interval, Timeout: p.Timeout, Helpers: p.Helpers, RoundRobin: p.InTurn}
+	return SwimConfig{Period: p.Interval, Timeout: p.Timeout, Helpers: p.Helpers, RoundRobin: p.InTurn, phase: p.Phase}
 }
 
 func (p Params) validate() error {
@@ -119,13 +123,21 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		in.Warnings = p.warnings()
 		return in, nil
 	}
+	in := p.instance(c, nodes)
+	if c.algorithm() == NFDS && p.Phase == periodic.Random {
+		in.ForSeed = func(seed uint64) declare.Instance { return p.instance(c.withCommonPhase(seed), nodes) }
+	}
+	return in, nil
+}
+
+func (p Params) instance(c Config, nodes int) declare.Instance {
 	return counting().Of(declare.Instance{
 		New:        func(sim.NodeID) sim.Process { return New(c) },
 		Properties: append(c.Properties(), p.claims()...),
 		Watch:      func() declare.Watcher { return newQualityWatch(c, nodes) },
 		Assumes:    p.assumptions(),
 		Warnings:   p.warnings(),
-	}), nil
+	})
 }
 
 func swimInstance(c SwimConfig, nodes int) declare.Instance {

@@ -48,8 +48,9 @@ func New(c Config) *Process { return &Process{cfg: c} }
 // Init starts the heartbeat schedule and initially trusts all nodes.
 func (p *Process) Init(env *sim.Env) {
 	now := p.now(env)
+	p.origin = p.cfg.commonOrigin
 	if p.cfg.algorithm() != NFDS {
-		p.origin = now
+		p.origin = now - sim.Local(p.cfg.phase.Elapsed(p.cfg.Interval, env.Rand()))
 	}
 	p.next = -floorDiv(-int64(now-p.origin), int64(p.cfg.Interval))
 	for _, q := range env.Peers() {
@@ -58,7 +59,7 @@ func (p *Process) Init(env *sim.Env) {
 		}
 	}
 	for _, q := range p.cfg.monitored(env.ID(), env.Nodes()) {
-		p.watched = append(p.watched, watched{id: q, monitor: p.cfg.NewMonitor(now)})
+		p.watched = append(p.watched, watched{id: q, monitor: p.cfg.newMonitor(p.origin, now)})
 		p.checkDeadline(env, &p.watched[len(p.watched)-1])
 	}
 	p.onBeat(env)

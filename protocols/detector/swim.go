@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/periodic"
 	"lightcone/sim"
 )
 
@@ -19,6 +20,8 @@ type SwimConfig struct {
 	// RoundRobin probes the other nodes in turn, reshuffling for every pass, instead of picking one at random each
 	// time. With n other nodes, every node then notices a crash within 2n-1 periods (section 4.3).
 	RoundRobin bool
+
+	phase periodic.Phase // of the periods; only Params sets it
 }
 
 // Validate reports every problem with the configuration.
@@ -119,8 +122,9 @@ type (
 
 // Timer tags.
 type (
-	period struct{}
-	direct struct{ seq int64 }
+	firstProbe struct{}
+	period     struct{}
+	direct     struct{ seq int64 }
 )
 
 // NewSwim returns a process for a valid configuration.
@@ -132,6 +136,11 @@ func (p *Swim) Init(env *sim.Env) {
 	p.order = slices.Clone(env.Peers())
 	p.place = len(p.order)
 	p.suspect = make([]bool, env.Nodes())
+	if elapsed := p.cfg.phase.Elapsed(p.cfg.Period, env.Rand()); elapsed > 0 {
+		// The rest of a period may be too short for a reply, so it has no probe.
+		env.After(p.cfg.Period-elapsed, firstProbe{})
+		return
+	}
 	p.begin(env)
 }
 
@@ -162,6 +171,8 @@ func (p *Swim) pick(r *sim.Rand) sim.NodeID {
 // Timeout asks the helpers, or ends the period.
 func (p *Swim) Timeout(env *sim.Env, tag any) {
 	switch tag := tag.(type) {
+	case firstProbe:
+		p.begin(env)
 	case direct:
 		if p.waiting && tag.seq == p.seq {
 			p.askForHelp(env)

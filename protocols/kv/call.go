@@ -164,7 +164,10 @@ func (c *Client) preference(l *lane) *sim.NodeID {
 
 // choose picks a server for l's request. The parameter not is a server to avoid because it has just failed.
 func (c *Client) choose(env *sim.Env, l *lane, not sim.NodeID) sim.NodeID {
-	if preferred := *c.preference(l); c.cfg.Sticky && preferred != sim.Nobody && preferred != not {
+	preferred := *c.preference(l)
+	isRetry := not != sim.Nobody
+	hasFailed := preferred == not || isRetry && c.healthOf(l).suspects(preferred)
+	if c.cfg.Sticky && preferred != sim.Nobody && !hasFailed {
 		return preferred
 	}
 	if c.cfg.InOrder {
@@ -238,6 +241,7 @@ func (c *Client) onOK(env *sim.Env, from sim.NodeID, l *lane, m Reply) {
 	default:
 		*c.preference(l) = from
 	}
+	c.noteSuccess(env, l, from)
 	c.tokens = c.cfg.Budget.Success(c.tokens)
 	if !l.call.request.Register {
 		c.finish(env, l, check.OK, m.Result)
@@ -300,6 +304,7 @@ func (c *Client) onRefusal(env *sim.Env, from sim.NodeID, l *lane, leader sim.No
 		return
 	}
 	c.avoid(env, from, afterRefusal)
+	c.leaveTarget(l)
 	c.retry(env, l)
 }
 
@@ -311,15 +316,22 @@ func (c *Client) onAttemptOver(env *sim.Env, l *lane) {
 		return
 	}
 	c.avoid(env, l.call.target, afterSilence)
+	if !c.excuseTimeout(env, l) {
+		c.leaveTarget(l)
+	}
 	c.retry(env, l)
+}
+
+// leaveTarget makes a sticky client stop sending requests like l's to the server of l's latest attempt.
+func (c *Client) leaveTarget(l *lane) {
+	if preferred := c.preference(l); *preferred == l.call.target {
+		*preferred = sim.Nobody
+	}
 }
 
 // retry backs off before the next attempt, or gives up if no retry is allowed.
 func (c *Client) retry(env *sim.Env, l *lane) {
 	l.stop(env)
-	if preferred := c.preference(l); *preferred == l.call.target {
-		*preferred = sim.Nobody
-	}
 	c.tokens = c.cfg.Budget.Failure(c.tokens)
 	k := &l.call
 	k.attempt, k.hops = k.attempt+1, 0

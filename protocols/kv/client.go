@@ -67,6 +67,9 @@ type ClientConfig struct {
 	// failed lately, and no random one. A Sticky client that has left a server sends it a copy of a get now and then, and
 	// returns when it responds. Its gets stay with their server when its updates are redirected to a leader.
 	InOrder bool
+	// ToleratesLoss keeps a Sticky client with InOrder at its server after a lost message. The retry still goes to another
+	// server, but new operations move only after two timeouts without a success in between.
+	ToleratesLoss bool
 	// Preregister makes a client with Tokens open its sessions before operations need them, so that a latency does not include
 	// a registration. The client begins halfway to Start, and opens more sessions whenever few are idle.
 	Preregister bool
@@ -166,6 +169,8 @@ type Client struct {
 	// avoided is for InOrder. For each server whose latest attempt failed, it holds the time until which the client prefers
 	// others. It is 0 for the other servers.
 	avoided []sim.Local
+	// These are for ToleratesLoss. They are separate, since a server that is cut off from its peers may serve only gets.
+	preferredHealth, headHealth health
 
 	keepsNotes bool  // set by WithClients, whose invariant reads them
 	notes      []any // each is an Invoked or a Returned
@@ -199,6 +204,10 @@ func (c *Client) Init(env *sim.Env) {
 	if c.cfg.InOrder {
 		c.avoided = make([]sim.Local, c.cfg.Servers)
 		c.head = sim.Nobody
+	}
+	if c.toleratesLoss() { // even the first message may be lost
+		c.preferred = c.contacts[0]
+		c.head = c.contacts[0]
 	}
 	c.asks = sim.NewRand(env.Rand().Uint64())
 	c.due = env.Now()

@@ -64,3 +64,54 @@ func TestGetsReturnToTheClosestServerAfterItHasAnsweredAPut(t *testing.T) {
 		require.Zero(t, servers[1].lastGets)
 	}
 }
+
+// ignoring is a server that ignores some requests, and counts them all.
+type ignoring struct {
+	ignores  func(number int, q kv.Request) bool
+	requests int
+}
+
+func (*ignoring) Init(*sim.Env)         {}
+func (*ignoring) Timeout(*sim.Env, any) {}
+
+func (s *ignoring) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
+	s.requests++
+	if q := m.(kv.Request); s.ignores == nil || !s.ignores(s.requests, q) {
+		env.Send(from, kv.Reply{ID: q.ID})
+	}
+}
+
+func TestClientTellsALostMessageFromAFailedServer(t *testing.T) {
+	run := func(ignores func(int, kv.Request) bool) (closest, other *ignoring) {
+		closest = &ignoring{ignores: ignores}
+		other = &ignoring{}
+		client := kv.NewClient(kv.ClientConfig{
+			Servers:       2,
+			Workload:      kv.Plain{Keys: 1, Think: 10 * time.Millisecond, Gets: 1, Puts: 1},
+			Timeout:       100 * time.Millisecond,
+			Retry:         kv.Fixed{},
+			Repeat:        true,
+			Sticky:        true,
+			InOrder:       true,
+			ToleratesLoss: true,
+		})
+		nodes := []sim.Process{closest, other, client}
+		runFor(time.Second, sim.Config{Nodes: 3, New: func(id sim.NodeID) sim.Process { return nodes[id] }})
+		return closest, other
+	}
+
+	_, other := run(func(number int, _ kv.Request) bool { return number == 1 || number == 20 })
+	require.Equal(t, 2, other.requests, "only the two retries go elsewhere")
+
+	dead, _ := run(func(int, kv.Request) bool { return true })
+	require.Equal(t, 4, dead.requests, "two gets and two puts time out")
+
+	puts := 0
+	run(func(_ int, q kv.Request) bool {
+		if q.Op.Kind == kv.Put {
+			puts++
+		}
+		return q.Op.Kind == kv.Put
+	})
+	require.Equal(t, 2, puts, "successful gets do not keep the puts at the server")
+}

@@ -69,7 +69,7 @@ func (s *Seen) latenciesWhere(counts func(*check.Operation) bool) Latencies {
 	waited, least, unanswered := make([]time.Duration, 0, s.ended+s.overdue), time.Duration(math.MaxInt64), 0
 	for i := s.first; i < len(s.history); i++ {
 		w, outcome := s.waits[i], s.history[i].Outcome
-		if outcome == check.Failed || s.InFlight(i) || !counts(&s.history[i]) {
+		if s.wasRefused(i) || s.InFlight(i) || !counts(&s.history[i]) {
 			continue
 		}
 		waited = append(waited, w.Length())
@@ -80,6 +80,14 @@ func (s *Seen) latenciesWhere(counts func(*check.Operation) bool) Latencies {
 	l := LatenciesOf(waited)
 	l.Least, l.unanswered = least, unanswered
 	return l
+}
+
+// wasRefused reports whether the i-th operation failed before its client lost patience. A quick refusal would make a dead
+// service look fast, and so would leaving out an operation that failed only when it timed out.
+func (s *Seen) wasRefused(i int) bool {
+	timeout := s.patience - s.patience/10 // a client's clock may run fast
+	hasTimedOut := timeout > 0 && s.waits[i].Length() >= timeout
+	return s.history[i].Outcome == check.Failed && !hasTimedOut
 }
 
 // Successes returns the latencies of the operations that succeeded.

@@ -35,7 +35,7 @@ const (
 //	seen := meter.NewSeen(clients.History(end), clients.Waits(end), w.View(), 0, time.Second)
 //	for _, measure := range seen.Measures() {
 type Seen struct {
-	Latencies // excludes operations that were rejected, or are still in flight
+	Latencies // excludes operations that were refused before they timed out, or are still in flight
 
 	history  check.History // the whole run
 	waits    []kv.Wait     // by operation

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"lightcone/internal/periodic"
 )
 
 // Replication says when a write is acknowledged. The primary's own copy must be durable in every case.
@@ -56,6 +58,8 @@ type Config struct {
 	Batch       int           // maximum entries per message; default 64
 	Expiry      time.Duration // idle time after which a client session expires (see kv.NewStore); 0 means never
 	Bug         Bug           // the bug to plant, if any
+
+	phase periodic.Phase // of the pings; only Params sets it
 }
 
 const (

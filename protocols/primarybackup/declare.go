@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"lightcone/internal/periodic"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/measure"
@@ -28,6 +29,8 @@ type Params struct {
 	MaxBatch      int           `yaml:"max-batch" jsonschema:"minimum=1,description=maximum entries per message"`
 	SessionExpiry time.Duration `yaml:"session-expiry" jsonschema:"description=idle time after which a session expires; 0s means never"`
 	Bug           string        `yaml:"bug" jsonschema:"description=a bug to plant; empty for none"`
+
+	Phase periodic.Phase `yaml:"phase" jsonschema:"enum=random,enum=aligned" jsonschema_description:"random: the pings start at a random point of their interval; aligned: they start with the node, which is useful for staging one execution"`
 }
 
 func (p Params) config(servers int) Config {
@@ -37,6 +40,7 @@ func (p Params) config(servers int) Config {
 		Lease: p.Lease, Drift: PPM(p.DriftBound), Reads: Reads(p.Reads),
 		Ping: p.Ping, Timeout: p.Timeout, Compact: p.SnapshotEvery, Chunk: p.SnapshotChunk, Batch: p.MaxBatch,
 		Expiry: p.SessionExpiry, Bug: Bug(p.Bug),
+		phase: p.Phase,
 	}
 }
 

@@ -25,7 +25,7 @@ func (c Config) progress() *declare.Progress {
 	if c.Failover == Naive {
 		enough = c.enoughWithNaiveFailover
 	}
-	return &declare.Progress{Settles: settles, Hears: hears, Enough: enough}
+	return &declare.Progress{Settles: settles, Hears: hears, Failover: max(c.Timeout, c.Grant()), Enough: enough}
 }
 
 // enoughWithNaiveFailover requires only a working server, since any server promotes itself, whatever its log lacks.

@@ -43,6 +43,8 @@ type Config struct {
 
 	// bySite is nil unless Params has a level by site. It then defines the quorums, and Quorums only gives their Size.
 	bySite *bySite
+	// placed is nil unless the places in Params change the preference lists.
+	placed *placement
 }
 
 // Validate reports every problem with the configuration.
@@ -120,7 +122,7 @@ func (c Config) withDefaults() Config {
 }
 
 func (c Config) ring() ring {
-	return ring{servers: c.Servers, replicas: c.Quorums.Size(), ranges: c.Servers, leaves: c.Leaves}
+	return ring{servers: c.Servers, replicas: c.Quorums.Size(), ranges: c.Servers, leaves: c.Leaves, placed: c.placed}
 }
 
 // Fresh reports whether this configuration rules out stale reads: every read quorum intersects every write quorum, and

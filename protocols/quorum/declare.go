@@ -32,6 +32,7 @@ type Params struct {
 	ReadLevel  string   `yaml:"read-level" jsonschema_description:"replaces read by a level that counts replicas by site: local-one or local-quorum (in the coordinator's site), or each-quorum (a majority in every site). read also accepts these words"`
 	WriteLevel string   `yaml:"write-level" jsonschema_description:"replaces write by a level, as read-level does; a write still goes to all replicas"`
 	Sites      []string `yaml:"sites" jsonschema_description:"sites of the servers for read-level and write-level, assigned round robin; by default the scenario's regions"`
+	Places     []string `yaml:"places" jsonschema_description:"site and zone of each server, such as east/a, assigned round robin. With more servers than replicas, the copies of a key go to different sites, and within a site to different zones. By default these are the scenario's sites; with an empty list, the copies go to neighbors on the ring"`
 }
 
 func (p Params) config(servers int) Config {
@@ -89,7 +90,11 @@ func (b *bySite) unshown(value func(string) float64) string {
 	if b.intersects() || value("stale reads") != 0 {
 		return ""
 	}
-	return "these levels allow stale reads, but no client read from a replica that lagged; try clients in several sites, fewer keys or a higher rate"
+	const finding = "these levels allow stale reads, but no client read from a replica that lagged; "
+	if value("mean nodes down") > 0 {
+		return finding + "try more keys, since a replica that was down lags only until each key is written again"
+	}
+	return finding + "try clients in several sites, fewer keys or a higher rate"
 }
 
 // unshown implements declare.Instance.Unshown for quorums that are numbers.
@@ -123,6 +128,16 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	if err := errors.Join(declare.AtLeast("quorum", 1, nodes), c.Validate()); err != nil {
 		return declare.Instance{}, err
 	}
+	copies := c.Quorums.Size()
+	mode := fmt.Sprintf("N=%d, R=%v, W=%v", copies, p.readLevel(), p.writeLevel())
+	var keyRange func(string) (int, int)
+	if copies < nodes {
+		mode += fmt.Sprintf(", each key on %d of the %d servers", copies, nodes)
+		keyRange = c.withDefaults().ring().keyRange
+		if len(p.Places) > 0 {
+			c.placed = newPlacement(nodes, copies, p.Places)
+		}
+	}
 	unshown := p.unshown
 	if p.hasLevels() {
 		c.bySite = newBySite(c.ring(), p.Sites, p.readLevel(), p.writeLevel())
@@ -143,7 +158,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		ServesAt:    c.ServesAt,
 		Covers:      c.Covers,
 		Lacks:       c.lacks,
-		Mode:        fmt.Sprintf("N=%d, R=%v, W=%v", p.Replicas, p.readLevel(), p.writeLevel()),
+		KeyRange:    keyRange,
+		Mode:        mode,
 		Unshown:     unshown,
 	}), nil
 }

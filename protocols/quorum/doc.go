@@ -35,8 +35,8 @@
 // write goes to all replicas at any level, and a read at a local level stays in its site. So local-quorum reads may miss
 // a local-quorum write from another site, but never an each-quorum write.
 //
-// The ring does not know the sites. With fewer replicas than servers, the sites must alternate so that every key has a
-// replica in each.
+// With fewer replicas than servers, Params.Places puts the replicas of a key into different sites and zones. A scenario
+// with sites sets it. A level by site needs a replica of every key in each site.
 //
 // # Versions
 //

@@ -1,6 +1,8 @@
 package quorum
 
 import (
+	"slices"
+
 	"lightcone/internal/fnv1a"
 	"lightcone/sim"
 )
@@ -11,6 +13,9 @@ import (
 // the pages on disk.
 type ring struct {
 	servers, replicas, ranges, leaves int
+
+	// placed replaces the preference lists if neighbors share a site or a zone. Otherwise it is nil.
+	placed *placement
 }
 
 // place is a key's range and leaf.
@@ -22,11 +27,22 @@ func (r ring) place(key string) place {
 	return place{int(h % uint64(r.ranges)), int(h / uint64(r.ranges) % uint64(r.leaves))}
 }
 
+// keyRange implements declare.Instance.KeyRange.
+func (r ring) keyRange(key string) (index, ranges int) { return r.place(key).span, r.ranges }
+
 // server returns the server at position i of a range's preference list.
-func (r ring) server(span, i int) sim.NodeID { return sim.NodeID((span + i) % r.servers) }
+func (r ring) server(span, i int) sim.NodeID {
+	if r.placed != nil {
+		return r.placed.lists[span][i]
+	}
+	return sim.NodeID((span + i) % r.servers)
+}
 
 // position returns a server's position in a range's preference list.
 func (r ring) position(span int, id sim.NodeID) int {
+	if r.placed != nil {
+		return slices.Index(r.placed.lists[span], id)
+	}
 	return (int(id) - span + r.servers) % r.servers
 }
 

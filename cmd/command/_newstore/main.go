@@ -1,4 +1,4 @@
-// Command mine is the lightcone command with this module's store added. Try go run . compare store raft --crash 1.
+// Command mine is the lightcone command with this module's store added. Try go run . compare store raft --crash leader.
 package main
 
 import (

@@ -28,7 +28,7 @@ func Text(s *scenario.Scenario, expanded bool) (string, error) {
 	if isSame {
 		return text, nil
 	}
-	for _, restored := range [][]string{nil, {"clients", "faults"}} {
+	for _, restored := range [][]string{nil, {"clients", "faults"}, {"clients", "faults", "network"}} {
 		text, err := rewritten(s, levelEdits(s, restored), expanded)
 		if _, isSame := compare(s, text); err == nil && isSame {
 			return text, nil

@@ -24,6 +24,9 @@ type Protocol struct {
 	Metrics    []topics.Item `json:"metrics"`
 	Bugs       []topics.Item `json:"bugs"`
 	Scenario   string        `json:"scenario"` // its starter, as YAML
+
+	// FiveReplicas holds the settings that "nodes: 5 replicas" stands for. It is nil if "nodes: 5" means the same.
+	FiveReplicas []string `json:"-"`
 }
 
 // hasSection reports whether a protocol has a section of its own in place of params.
@@ -42,6 +45,9 @@ func ProtocolOf(c *scenario.Catalog, p declare.Protocol) Protocol {
 	d.Checks = itemsOf(p, all["checks"])
 	d.Bugs = itemsOf(p, all["bugs"])
 	d.Scenario, _ = c.Starter(p.Name) // running the starter reports a mistake in it
+	if replicas := p.Starter.Replicas; replicas != nil && !slices.Equal(replicas(5), []string{"nodes=5"}) {
+		d.FiveReplicas = replicas(5)
+	}
 	if hasSection(p) {
 		d.Section = p.Name
 		d.Params, _ = Keys(c, p.Name) // the section exists

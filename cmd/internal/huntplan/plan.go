@@ -13,13 +13,14 @@ import (
 	"lightcone/experiments/batch"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/release"
 )
 
 // Format is the value of the format field in the plan of a hunt.
 const Format = "lightcone hunt plan 1"
 
 // releases lists the versions whose plans can be run and merged.
-var releases = []string{"0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", scenario.Version}
+var releases = release.Since("0.4.0")
 
 // MaxSeeds is the largest number of seeds in a plan.
 const MaxSeeds = 1_000_000_000_000

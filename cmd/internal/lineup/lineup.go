@@ -4,9 +4,11 @@ package lineup
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"lightcone/cmd/internal/asfile"
 	"lightcone/experiments/document"
@@ -15,6 +17,7 @@ import (
 	"lightcone/experiments/sweep"
 	"lightcone/internal/precedence"
 	"lightcone/protocols/declare"
+	"lightcone/sim/amount"
 )
 
 // Request says what to compare.
@@ -38,13 +41,16 @@ func Sweep(c *scenario.Catalog, r Request) (*sweep.Sweep, error) {
 		return nil, err
 	}
 	name := scenario.NameOf(strings.Join(r.Protocols, "-") + ".yaml")
-	s, err := c.Read(name+".yaml", []byte(text), options.Set...)
+	w, err := open(c, name+".yaml", text, options)
 	if err != nil {
 		return nil, err
 	}
-	w, err := sweep.From(s, nil, options)
-	if err != nil {
-		return nil, err
+	// The text has the duration of the first starter, and another protocol may need longer for a failover.
+	if needed := defaultDuration(w.Scenario); needed > time.Duration(w.Scenario.Duration) {
+		text = durationLine.ReplaceAllString(text, "duration: "+amount.Short(needed))
+		if w, err = open(c, name+".yaml", text, options); err != nil {
+			return nil, err
+		}
 	}
 	// If no file has the same points, the report gives the overrides in its command, as for any sweep.
 	w.Rewritten, _ = asfile.Text(w.Scenario, false)
@@ -52,6 +58,25 @@ func Sweep(c *scenario.Catalog, r Request) (*sweep.Sweep, error) {
 		w.Rewritten = strings.ReplaceAll(w.Rewritten, document.Quoted(goal), strconv.Quote(goal))
 	}
 	return w, nil
+}
+
+var durationLine = regexp.MustCompile(`(?m)^duration: .*$`)
+
+func open(c *scenario.Catalog, file, text string, options sweep.Options) (*sweep.Sweep, error) {
+	s, err := c.Read(file, []byte(text), options.Set...)
+	if err != nil {
+		return nil, err
+	}
+	return sweep.From(s, nil, options)
+}
+
+// defaultDuration returns the duration that a scenario would have if its text had none, or 0.
+func defaultDuration(s *scenario.Scenario) time.Duration {
+	without, err := s.Anew(append([]string{"duration=null"}, s.Set()...)...)
+	if err != nil {
+		return 0
+	}
+	return time.Duration(without.Duration)
 }
 
 // write returns the text of the sweep, and the options that are not written into it.

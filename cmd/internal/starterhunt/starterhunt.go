@@ -64,6 +64,7 @@ func Of(starter *scenario.Scenario, also []string) (*scenario.Scenario, kinds.Li
 		case "network":
 			w.sets = append(w.sets, set)
 			later = append(later, networkKeys(starter)...)
+			later = append(later, w.reorderingAdversary(set)...)
 		case "clients.rate": // as a short form, it would give the hunt's clients the defaults of the short ones
 			later = append(later, overrideOf(starter, "clients.workload.rate")...)
 		case "clients.reads":
@@ -102,6 +103,17 @@ func networkKeys(starter *scenario.Scenario) (sets []string) {
 		}
 	}
 	return sets
+}
+
+// reorderingAdversary returns the overrides that make the preset async or partial hold back single messages. Its stalled links
+// are fair for measuring, but reorder little, and so find fewer bugs. network is the override of the whole network.
+func (w *writer) reorderingAdversary(network string) []string {
+	isPreset := !strings.Contains(network, "{") && !overrides(w.starter.Set(), "network.timing")
+	stalls := w.starter.Document().Given("network.timing.starved") != nil
+	if !isPreset || !stalls || w.starter.Network.FIFO {
+		return nil
+	}
+	return []string{"network.timing.starved=null", "network.timing.held=0.2"}
 }
 
 // overrideOf returns the override that gives a key the value that it has in a starter, or nothing if it has none.

@@ -1,4 +1,4 @@
-// Package origin holds the part of a repro that says how its failure was found.
+// Package origin says where a saved run comes from: the hunt that found its failure, and the version whose defaults it has.
 package origin
 
 import "lightcone/internal/search"

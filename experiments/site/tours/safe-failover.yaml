@@ -3,7 +3,7 @@ topic: Replication
 algorithm: Primary-backup with a view service
 scenario:
   protocol: primary-backup
-  params: {replication: sync, strict: false, ping: 50ms, timeout: 200ms}
+  params: {replication: sync, strict: false, ping: 50ms, timeout: 200ms, phase: aligned}
   nodes: 4
   duration: 2s
   network: {latency: 10ms}

@@ -3,7 +3,7 @@ topic: Replication
 algorithm: Primary-backup with naive failover
 scenario:
   protocol: primary-backup
-  params: {failover: naive, ping: 50ms, timeout: 200ms}
+  params: {failover: naive, ping: 50ms, timeout: 200ms, phase: aligned}
   nodes: 2
   duration: 1500ms
   network: {latency: 10ms}

@@ -3,7 +3,7 @@ topic: Time and order
 algorithm: Timeout failure detector
 scenario:
   protocol: detector
-  params: {algorithm: timeout, pairs: star, interval: 100ms, timeout: 210ms}
+  params: {algorithm: timeout, pairs: star, interval: 100ms, timeout: 210ms, phase: aligned}
   nodes: 2
   duration: 10s
   network:

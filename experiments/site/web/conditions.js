@@ -63,7 +63,7 @@ function networkOf(model) {
   if (model === 'synchronous') return { override: 'network=sync(delta=10ms)', says: 'Every message now arrives within 10ms.' };
   if (model === 'asynchronous') return { override: 'network=async', says: UNBOUNDED };
   const gst = gstOfRun();
-  return { override: `network=partial(gst=${gst}, delta=10ms)`, says: `Messages now take up to 2s until GST = ${gst}, and at most 10ms afterward.` };
+  return { override: `network=partial(gst=${gst}, delta=10ms)`, says: `Delays now have no bound until GST = ${gst}, and are at most 10ms afterward.` };
 }
 
 /**

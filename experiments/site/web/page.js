@@ -98,7 +98,7 @@ async function openLink() {
 // reopen shows the run of a link or a file, and says so if another was made from it before.
 async function reopen(what, link) {
   const origin = link.version && link.version !== contents.Version ? `This ${what} is from lightcone ${link.version}, and this page is ${contents.Version}. ` : '';
-  if (!await change(link.state, { Set: link.Set, At: link.At, times: link.times, playsFrom: link.playsFrom, playsWindow: link.playsWindow, origin })) return;
+  if (!await change(link.state, { Set: link.Set, SavedBy: link.version, At: link.At, times: link.times, playsFrom: link.playsFrom, playsWindow: link.playsWindow, origin })) return;
   if (link.digest && link.digest !== session.runs[0].Digest) {
     notify(`${origin}The scenario and seed are those of the ${what}, but they run differently here. To see the original run, give the YAML to the program that made the ${what}.`,
       { 'Download the YAML': $('download').onclick, 'Look for a seed that fails'() { $('hunt-box').open = true; $('hunt-go').focus(); } });

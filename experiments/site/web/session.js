@@ -31,7 +31,7 @@ function joined(changes, how) {
   if (!coming || 'Source' in changes || ('Source' in coming.changes && how.At !== undefined)) return { changes, how };
   const earlier = (coming.how.Set ?? []).filter((s) => !how.Set?.includes(s));
   const says = [earlier.length && coming.how.says?.replace(how.says ?? '', '').trim(), how.says].filter(Boolean).join(' ');
-  return { changes: { ...coming.changes, ...changes }, how: { ...how, says, Only: coming.how.Only, Set: [...earlier, ...how.Set ?? []] } };
+  return { changes: { ...coming.changes, ...changes }, how: { ...how, says, Only: coming.how.Only, SavedBy: coming.how.SavedBy, Set: [...earlier, ...how.Set ?? []] } };
 }
 
 // change makes the run of another state, with overrides (how.Set), and reports whether it is shown. how.At and how.Acted choose the
@@ -50,7 +50,7 @@ async function make({ changes, how }) {
   quiet();
   try {
     if (engines[1].pending) engines[1].stop();
-    const ask = (side, more) => engines[side].ask({ Verb: 'run', LoadTest: $('results-box').open || Boolean(state.other), Violation: session.violation, ...state, ...more }, watcher(state, how));
+    const ask = (side, more) => engines[side].ask({ Verb: 'run', LoadTest: $('results-box').open || Boolean(state.other), Violation: session.violation, SavedBy: how.SavedBy, ...state, ...more }, watcher(state, how));
     const canDiverge = !starterOf(state.other); // two protocols differ from their first message on
     const diverge = (more) => canDiverge && ask(1, { Verb: 'diverge', Other: state.other, ...more }).catch((e) => { if (!(e instanceof Refusal)) throw e; });
     if (engines[0].pending) engines[0].stop();

@@ -40,7 +40,8 @@ func (s *Server) Init(env *sim.Env) {
 		s.Chain = nil
 		return
 	}
-	env.After(s.Beat, "beat")
+	firstPeriod := s.Beat - s.Phase.Elapsed(s.Beat, env.Rand())
+	env.After(firstPeriod, "beat")
 }
 
 // Timeout sends a heartbeat to the master.

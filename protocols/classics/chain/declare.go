@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/periodic"
 	"lightcone/protocols/classics/kit"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
@@ -16,6 +17,8 @@ import (
 type Params struct {
 	Beat time.Duration `yaml:"beat" jsonschema:"description=heartbeat interval; must be more than twice the longest delay"`
 	Bug  string        `yaml:"bug" jsonschema:"enum=,enum=read-anywhere,enum=head-replies,enum=no-resend,enum=ack-on-receipt,description=a bug to plant"`
+
+	Phase periodic.Phase `yaml:"phase" jsonschema:"enum=random,enum=aligned" jsonschema_description:"random: the heartbeats start at a random point of their interval; aligned: they start with the node, which is useful for staging one execution"`
 }
 
 const (
@@ -72,7 +75,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Promises:    []string{linearizable},
 		ServesAt:    servesAt,
 		Helpers:     []declare.Helper{{Node: int(master), Name: "master"}},
-		Progress: &declare.Progress{Settles: time.Duration(2*nodes) * p.Beat, Hears: p.Beat / 2, Enough: func(v sim.View, steady func(a, b sim.NodeID) bool) bool {
+		Progress: &declare.Progress{Settles: time.Duration(2*nodes) * p.Beat, Hears: p.Beat / 2, Failover: p.Beat * 3 / 2, Enough: func(v sim.View, steady func(a, b sim.NodeID) bool) bool {
 			return slices.ContainsFunc(whole, func(id sim.NodeID) bool { return v.Incarnation(id) == 0 && steady(id, master) })
 		}},
 		Watch: kit.CostOf("updates and successful responses", func(m sim.Message) bool {

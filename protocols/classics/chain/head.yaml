@@ -1,6 +1,6 @@
 about: "The head fails: the master makes the next server the head, and the client retries"
 protocol: chain-replication
-params: {beat: 60ms}
+params: {beat: 60ms, phase: aligned}
 nodes: 4
 duration: 175ms
 network: {latency: 8ms, fifo: true}

@@ -1,6 +1,6 @@
 about: "A middle server fails while holding an update: the master relinks the chain, and the head resends its pending updates"
 protocol: chain-replication
-params: {beat: 60ms}
+params: {beat: 60ms, phase: aligned}
 nodes: 4
 duration: 130ms
 network: {latency: 8ms, fifo: true}

@@ -1,6 +1,6 @@
 about: "Chain replication: an update travels from the head to the tail, the tail replies, and acknowledgments travel back to the head"
 protocol: chain-replication
-params: {beat: 1s}
+params: {beat: 1s, phase: aligned}
 nodes: 4
 duration: 110ms
 network: {latency: 8ms, fifo: true}

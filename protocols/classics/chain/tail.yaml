@@ -1,6 +1,6 @@
 about: "The tail fails: its predecessor becomes the tail, which completes the update that it had forwarded"
 protocol: chain-replication
-params: {beat: 60ms}
+params: {beat: 60ms, phase: aligned}
 nodes: 4
 duration: 175ms
 network: {latency: 8ms, fifo: true}

@@ -14,6 +14,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/periodic"
 	"lightcone/protocols/detector"
 	"lightcone/sim"
 )
@@ -70,6 +71,9 @@ func expect(_ *sweep.Sweep, _ grid.Point, at *scenario.Scenario) ([]grid.Expecta
 	case detector.Timeout, detector.Phi:
 		return constantForms(at, params), nil
 	}
+	if params.Phase == periodic.Random { // the form counts periods that all members share
+		return nil, nil
+	}
 	return []grid.Expectation{{Measure: firstDetectionName, Expected: detector.FirstDetection(at.NodeCount()), Source: "1/(1-(1-1/m)^m), for m other members"}}, nil
 }
 
@@ -89,8 +93,8 @@ func freshnessForm(s *scenario.Scenario, p *detector.Params) ([]grid.Expectation
 }
 
 // constantForms returns the mean detection times for constant delays. For a timeout, the crash happens at any moment
-// between two heartbeats, so on average the last heartbeat was sent half an interval earlier. For phi-accrual, the
-// crash happens as the last heartbeat arrives, and the detector assumes normally distributed intervals with the
+// between two heartbeats, so on average the last heartbeat was sent half an interval earlier. For phi-accrual with
+// aligned timers, the crash happens as the last heartbeat arrives, and the detector assumes normally distributed intervals with the
 // heartbeat interval as their mean and its minimum standard deviation. That result is exact to the nanosecond.
 func constantForms(s *scenario.Scenario, p *detector.Params) []grid.Expectation {
 	if s.Network.Latency == nil || !s.Network.Latency.Constant() {
@@ -98,6 +102,10 @@ func constantForms(s *scenario.Scenario, p *detector.Params) []grid.Expectation 
 	}
 	if p.Algorithm == string(detector.Phi) {
 		at := p.Interval.Seconds() + p.MinSD.Seconds()*distuv.UnitNormal.Quantile(1-math.Pow(10, -p.Threshold))
+		if p.Phase == periodic.Random {
+			at += (studies.ConstantOf(s.Network.Latency, 0) - p.Interval/2).Seconds()
+			return []grid.Expectation{{Measure: detectionName, Expected: at, Source: "mean + sd * z(1-10^-phi) + delay - interval/2"}}
+		}
 		return []grid.Expectation{{Measure: detectionName, Expected: at, Within: 1e-6, Source: "mean + sd * z(1-10^-phi)"}}
 	}
 	at := p.Timeout + studies.ConstantOf(s.Network.Latency, 0) - p.Interval/2

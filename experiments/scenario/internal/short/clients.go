@@ -9,6 +9,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/internal/precedence"
+	"lightcone/internal/release"
 	"lightcone/protocols/declare"
 	"lightcone/sim/amount"
 )
@@ -132,8 +133,14 @@ func (x *expander) duration() {
 	}
 	p, _ := x.Protocol(x.root) // validation reports an unknown protocol
 	duration := x.Duration(p)
+	reason := fmt.Sprint("the default with clients: ", x.clientCount())
+	if longer := x.durationForFailover(durationOf(generated(duration, clients))); longer > 0 {
+		x.LongerDuration = longer
+		duration = amount.Short(longer)
+		reason = "which has room for a failover"
+	}
 	add(x.root, "duration", generated(duration, clients))
-	x.Derived = append(x.Derived, fmt.Sprintf("duration is %s, the default with clients: %d", duration, x.clientCount()))
+	x.Derived = append(x.Derived, fmt.Sprintf("duration is %s, %s", duration, reason))
 	x.hasDefaultDuration = true
 }
 
@@ -146,7 +153,6 @@ func (x *expander) clients() {
 		return
 	}
 	x.Used = true
-	x.HasShortClients = true
 	given := v.Clone()
 	count := x.clientCount()
 	written := x.writtenClients(given)
@@ -239,14 +245,21 @@ func (x *expander) defaultClients(given, written *document.Value) *document.Valu
 	p, _ := x.Protocol(x.root) // validation reports an unknown protocol
 
 	timeout, deadline := 250*time.Millisecond, time.Second
+	attempts := deadline / timeout
+	hasOneAttempt := false
 	retries := "tokens: true, preregister: true,"
 	switch {
 	case !slices.Contains(p.Refuses, "tokens"):
 	case x.hasUnboundedDelays():
 		// A late copy of a repeated write would overwrite newer values, so a write gets one long attempt.
 		retries = ""
-		timeout = 2 * time.Second
-		deadline = 4 * time.Second
+		timeout = deadline
+		hasOneAttempt = x.has(release.OneDeadline)
+		if !hasOneAttempt {
+			timeout = 2 * time.Second
+			deadline = 4 * time.Second
+			attempts = 2
+		}
 	case promisesNothing(p):
 		retries = "repeat: true,"
 	default: // a repeated write may take effect twice, which breaks the store's promise
@@ -260,6 +273,9 @@ func (x *expander) defaultClients(given, written *document.Value) *document.Valu
 		amount.Short(x.scaled(20*time.Millisecond)),
 		retries)
 	defaults := generated(keys, given)
+	if !x.has(release.SteadyClients) {
+		remove(defaults, "spread", "preregister")
+	}
 	namesSites := given.Shape == document.Sequence || x.wholeClients != nil && x.wholeClients.Shape == document.Sequence
 	if x.siteList != nil || namesSites && x.root.Given("network.matrix") != nil {
 		remove(defaults, "spread")
@@ -269,10 +285,14 @@ func (x *expander) defaultClients(given, written *document.Value) *document.Valu
 		add(defaults, "regions", generated(names(x.siteList.clientSites()), given))
 	}
 
+	if own := durationOf(given.Get("deadline")); hasOneAttempt && own > 0 {
+		*defaults.Get("timeout") = *generated(amount.Short(own), given)
+	}
+
 	// A deadline within one attempt would cancel the given timeout. Only "clients: N" is released with that behavior.
 	isMapping := hasLoadKey(given) || !isCount(given) && !isCount(x.wholeClients)
 	if own := durationOf(given.Get("timeout")); isMapping && own >= x.scaled(deadline) {
-		*defaults.Get("deadline") = *generated(amount.Short(own*(deadline/timeout)), given)
+		*defaults.Get("deadline") = *generated(amount.Short(own*attempts), given)
 	}
 
 	loop := given.Given("workload.loop")
@@ -318,6 +338,8 @@ func (x *expander) reportClients(given, defaults *document.Value) {
 		switch {
 		case given.Key(k.Name) != nil || x.overridesClients(k.Name):
 		case k.Name == "workload" && given.Key("rate") != nil:
+		case k.Name == "start" && durationOf(k.Value) > x.scaled(time.Second):
+			x.Derived = append(x.Derived, "to allow for the first election, clients.start "+k.Value.Raw)
 		case isTimeout:
 			timeouts = append(timeouts, fmt.Sprintf("clients.%s %s", k.Name, k.Value.Raw))
 		default:
@@ -343,9 +365,17 @@ func (x *expander) noteLongClients() {
 // clientsStart returns when the clients of "clients: N" start, and with them the measurement. The first election is over by
 // then.
 func (x *expander) clientsStart() time.Duration {
-	start := x.scaled(time.Second)
+	usual := x.scaled(time.Second)
+	start := max(usual, x.firstElection())
 	if duration := x.shortestDuration(); duration > 0 {
 		start = min(start, rounded(duration/2))
+	}
+	if start <= usual {
+		return start
+	}
+	// The wait for an election must not leave out what the user wants to see.
+	if times := x.chosenTimes(); times != nil && slices.Min(times) <= start {
+		return max(usual, rounded(slices.Min(times)/2))
 	}
 	return start
 }

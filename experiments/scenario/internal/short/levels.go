@@ -67,13 +67,18 @@ func totalVotes(params *document.Value, defaults any) int {
 	if total > 0 {
 		return total
 	}
+	return replicasOf(params, defaults)
+}
+
+// replicasOf returns the value of params.replicas, or its default.
+func replicasOf(params *document.Value, defaults any) int {
 	replicas := fmt.Sprint(document.ParamsFormulaic(defaults)["replicas"])
 	if k := paramKey(params, "replicas"); k != nil {
 		n, _ := k.Value.Clone().Whole()
 		replicas = fmt.Sprint(n)
 	}
-	total, _ = strconv.Atoi(replicas)
-	return max(total, 1)
+	count, _ := strconv.Atoi(replicas)
+	return max(count, 1)
 }
 
 // settleLevel decides between read and read-level, or write and write-level, if params has both. An override wins over

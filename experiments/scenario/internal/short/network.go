@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
+	"lightcone/internal/release"
 	"lightcone/sim/amount"
 )
 
@@ -14,14 +15,21 @@ import (
 type preset struct {
 	names []string
 	// keys is the network as YAML. It refers to an argument as $name.
-	keys      string
-	arguments []argument
+	keys string
+	// formerKeys replaces keys before release.OneAdversary. It is empty if they were the same.
+	formerKeys string
+	arguments  []argument
 }
 
 // argument is a duration that a preset takes, with its default.
 type argument struct{ name, value string }
 
-// The LAN and the WAN keep messages in order, as TCP does. Each timing model comes with delays that reach its limits.
+// adversary is that of both unbounded timing models. It stalls whole links, since holding single messages on a FIFO link would
+// punish a protocol for sending more.
+const adversary = `starved: {share: 0.5, for: 1s}`
+
+// The LAN and the WAN keep messages in order, as TCP does. The timing models differ only in how long the adversary acts: never,
+// until GST, or forever. completePreset fits them to the rest of the scenario.
 var presets = []preset{
 	{
 		names: []string{"lan"},
@@ -37,13 +45,15 @@ var presets = []preset{
 		arguments: []argument{{"delta", "10ms"}},
 	},
 	{
-		names:     []string{"partial", "partially-synchronous"},
-		keys:      `{latency: "uniform(0s, 2s)", timing: {model: partially-synchronous, delta: $delta, gst: $gst}}`,
-		arguments: []argument{{"gst", "20s"}, {"delta", "10ms"}},
+		names:      []string{"partial", "partially-synchronous"},
+		keys:       `{latency: "uniform(0s, $delta)", timing: {model: partially-synchronous, delta: $delta, gst: $gst, ` + adversary + `}}`,
+		formerKeys: `{latency: "uniform(0s, 2s)", timing: {model: partially-synchronous, delta: $delta, gst: $gst}}`,
+		arguments:  []argument{{"gst", "20s"}, {"delta", "10ms"}},
 	},
 	{
-		names: []string{"async", "asynchronous"},
-		keys:  `{latency: "uniform(1ms, 10ms)", timing: {model: asynchronous, held: 0.2}}`,
+		names:      []string{"async", "asynchronous"},
+		keys:       `{latency: "uniform(0s, 10ms)", timing: {model: asynchronous, ` + adversary + `}}`,
+		formerKeys: `{latency: "uniform(1ms, 10ms)", timing: {model: asynchronous, held: 0.2}}`,
 	},
 }
 
@@ -78,6 +88,7 @@ func (x *expander) expandNetwork(v *document.Value) bool {
 	switch {
 	case i >= 0:
 		*v = *generated(x.presetKeys(presets[i], parts[2], &short), &short)
+		x.recordPreset(v, parts[2])
 	case parts != nil && !strings.Contains(short.Raw, "("):
 		x.bad(&short, "$.network", wantNetwork(parts[1]))
 	default:
@@ -122,6 +133,9 @@ func (x *expander) presetKeys(p preset, given string, at *document.Value) string
 		arguments[i].value = amount.Short(d)
 	}
 	keys := p.keys
+	if p.formerKeys != "" && !x.has(release.OneAdversary) {
+		keys = p.formerKeys
+	}
 	for _, a := range arguments {
 		keys = strings.ReplaceAll(keys, "$"+a.name, a.value)
 	}

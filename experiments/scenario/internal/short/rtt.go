@@ -1,6 +1,7 @@
 package short
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -9,6 +10,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/internal/prose"
+	"lightcone/internal/release"
 	"lightcone/models/network"
 )
 
@@ -17,7 +19,7 @@ const (
 	withinSite = time.Millisecond
 	// defaultRoundTrip is that of a scenario without a network.
 	defaultRoundTrip = 2 * time.Millisecond
-	// otherPairs is the key of rtt for the pairs of sites that have no key of their own.
+	// otherPairs is the key of rtt for the pairs of sites that have neither a key of their own nor a measurement.
 	otherPairs = "default"
 )
 
@@ -32,6 +34,8 @@ func pairOf(a, b string) sitePair { return sitePair{min(a, b), max(a, b)} }
 type roundTrips struct {
 	pairs  map[sitePair]time.Duration
 	others time.Duration // 0 if not given
+	// keepsMeasured says that others is only a default, which gives way to the measurements between AWS regions.
+	keepsMeasured bool
 }
 
 // rtt expands the key rtt into network.matrix. Sites without that key get the round trips that their names imply.
@@ -57,9 +61,15 @@ func (x *expander) rtt() {
 		at = v
 		given = x.readRoundTrips(v, sites)
 	case x.root.Get("network") == nil && len(given.missing(sites)) > 0:
+		derived := "without rtt or a network, the round trip between sites is only 2ms"
+		if pairs := len(sites) * (len(sites) - 1) / 2; len(given.missing(sites)) < pairs && x.has(release.MeasuredRoundTrip) {
+			derived += ", unless both are AWS regions"
+		}
 		given.others = defaultRoundTrip
-		x.Derived = append(x.Derived, "without rtt or a network, the round trip between sites is only 2ms")
+		x.Derived = append(x.Derived, derived)
 	}
+	isForAllPairs := v != nil && v.Shape != document.Mapping
+	given.keepsMeasured = !isForAllPairs && x.has(release.MeasuredRoundTrip)
 	if missing := given.missing(sites); missing != nil {
 		x.reportMissing(at, missing, v != nil)
 		given.others = defaultRoundTrip // one error is enough
@@ -172,11 +182,12 @@ func (r roundTrips) between(a, b string) time.Duration {
 		return own
 	case a == b:
 		return withinSite
-	case r.others > 0:
-		return r.others
 	}
 	measured, _ := network.AWS().RTT(a, b) // 0 for another name
-	return measured
+	if r.keepsMeasured {
+		return cmp.Or(measured, r.others)
+	}
+	return cmp.Or(r.others, measured)
 }
 
 // missing returns the pairs of sites without a round trip, as keys of rtt.

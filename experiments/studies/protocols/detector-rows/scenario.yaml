@@ -1,6 +1,6 @@
 # Failure detectors whose quality of service has a closed form, each in a setting where that form applies. The first two
 # rows are NFD-S on a link that loses 1% of heartbeats and delays the rest by 20 ms on average. In the other rows, a
-# node crashes.
+# node crashes. The forms for phi and SWIM need timers that are aligned with the crash and with each other.
 name: detector-rows
 study: detector-rows
 about: Do the detection times and mistake rates of failure detectors match their closed forms?
@@ -24,33 +24,33 @@ vary:
         duration: 20s
         faults: [{kind: crash, node: 1, up: "uniform(10s, 10100ms)", down: 1h}]
       phi at 1:
-        params: {algorithm: phi, pairs: star, interval: 100ms, threshold: 1, window: 100, min-sd: 10ms}
+        params: {algorithm: phi, pairs: star, interval: 100ms, threshold: 1, window: 100, min-sd: 10ms, phase: aligned}
         network: {latency: 50ms}
         duration: 20s
         faults: [{kind: crash, node: 1, at: 10050ms}]
       phi at 3:
-        params: {algorithm: phi, pairs: star, interval: 100ms, threshold: 3, window: 100, min-sd: 10ms}
+        params: {algorithm: phi, pairs: star, interval: 100ms, threshold: 3, window: 100, min-sd: 10ms, phase: aligned}
         network: {latency: 50ms}
         duration: 20s
         faults: [{kind: crash, node: 1, at: 10050ms}]
       phi at 5:
-        params: {algorithm: phi, pairs: star, interval: 100ms, threshold: 5, window: 100, min-sd: 10ms}
+        params: {algorithm: phi, pairs: star, interval: 100ms, threshold: 5, window: 100, min-sd: 10ms, phase: aligned}
         network: {latency: 50ms}
         duration: 20s
         faults: [{kind: crash, node: 1, at: 10050ms}]
       phi at 8:
-        params: {algorithm: phi, pairs: star, interval: 100ms, threshold: 8, window: 100, min-sd: 10ms}
+        params: {algorithm: phi, pairs: star, interval: 100ms, threshold: 8, window: 100, min-sd: 10ms, phase: aligned}
         network: {latency: 50ms}
         duration: 20s
         faults: [{kind: crash, node: 1, at: 10050ms}]
       SWIM, 10 members:
-        params: {algorithm: swim, pairs: all, interval: 1s, timeout: 100ms, helpers: 1}
+        params: {algorithm: swim, pairs: all, interval: 1s, timeout: 100ms, helpers: 1, phase: aligned}
         nodes: 10
         network: {latency: 1ms}
         duration: 20s
         faults: [{kind: crash, node: 0, at: 2500ms}]
       SWIM, 100 members:
-        params: {algorithm: swim, pairs: all, interval: 1s, timeout: 100ms, helpers: 1}
+        params: {algorithm: swim, pairs: all, interval: 1s, timeout: 100ms, helpers: 1, phase: aligned}
         nodes: 100
         network: {latency: 1ms}
         duration: 20s

@@ -1,0 +1,25 @@
+package release
+
+// A Change is a change of a default that gives a scenario other runs. Its value is the first version that has it.
+//
+// To change a default, add a constant here, and keep the former behavior where [Change.AppliesTo] is false. Repros and page
+// links then keep their runs, since they get the key defaults with the version that wrote them.
+type Change string
+
+// The changes.
+const (
+	SteadyClients Change = "0.9.0" // short clients spread over the servers, and open their sessions in advance
+
+	RandomPhases      Change = "0.10.0" // periodic timers start at a random phase
+	OneAdversary      Change = "0.10.0" // the presets sync, partial and async differ only in timing
+	OneDeadline       Change = "0.10.0" // short clients have the same deadline with every store and timing model
+	RoomForFailover   Change = "0.10.0" // the clients' start and the default duration follow the protocol's timers
+	RotatingClients   Change = "0.10.0" // a client's first server varies with the seed
+	LossKeepsServer   Change = "0.10.0" // a client stays with its closest server after a lost message
+	EvenKeys          Change = "0.10.0" // the default keys fall evenly into the ranges of a ring
+	ReplicasBySite    Change = "0.10.0" // the copies of a key go to different sites and zones
+	MeasuredRoundTrip Change = "0.10.0" // a default round trip does not replace a measured one
+)
+
+// AppliesTo reports whether the defaults of a version include the change. The empty version means this one.
+func (c Change) AppliesTo(version string) bool { return !isBefore(version, string(c)) }
