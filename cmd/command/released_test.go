@@ -66,7 +66,7 @@ func inRelease(t *testing.T, version string) {
 }
 
 func TestReleasedExploreReproReplays(t *testing.T) {
-	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"} {
+	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"} {
 		t.Run(version, func(t *testing.T) {
 			inRelease(t, version)
 			code, out, errs := lightcone(t, "replay", "explored.json")
@@ -78,7 +78,7 @@ func TestReleasedExploreReproReplays(t *testing.T) {
 }
 
 func TestReleasedUntimedReproReplays(t *testing.T) {
-	for _, version := range []string{"0.6.0", "0.7.0", "0.8.0"} {
+	for _, version := range []string{"0.6.0", "0.7.0", "0.8.0", "0.9.0"} {
 		t.Run(version, func(t *testing.T) {
 			inRelease(t, version)
 			code, out, errs := lightcone(t, "replay", "untimed.json")
@@ -278,4 +278,45 @@ func TestReleasedResultsCanBeCompared(t *testing.T) {
 	for _, dir := range []string{"short/swept", "short/compared", "notes/swept", "notes/damage", "notes/saturated", "notes/dead"} {
 		require.Contains(t, passes(t, "compare "+dir+" "+dir), "Version 0.8.0 wrote "+dir)
 	}
+}
+
+// Each repro in 0.9.0/defaults relies on a default that has since changed.
+func TestReleasedReprosKeepTheirDefaults(t *testing.T) {
+	inRelease(t, "0.9.0")
+	repros, err := filepath.Glob("defaults/*.json")
+	require.NoError(t, err)
+	require.NotEmpty(t, repros)
+	for _, repro := range repros {
+		name := strings.TrimSuffix(filepath.Base(repro), ".json")
+		t.Run(name, func(t *testing.T) {
+			const matches = "the digest matches the recorded one"
+			require.Contains(t, passes(t, "replay "+repro+" --out "+name), matches)
+
+			// This version wrote the second repro, which must still select the old defaults.
+			require.Contains(t, passes(t, "replay "+name+"/repro.json"), matches)
+		})
+	}
+}
+
+func TestReleasedPlanWithSitesAndAGoalRunsAndMerges(t *testing.T) {
+	inRelease(t, "0.9.0")
+	const answer = "The first setting that meets latency_mean<25ms is leader=east"
+	out := passes(t, "merge goals --out old")
+	require.Contains(t, out, answer)
+	require.Contains(t, out, "An earlier version made these runs")
+
+	require.NoError(t, os.Remove("goals/part-0-of-2"))
+	passes(t, "run goals --shard 0/2")
+	out = passes(t, "merge goals --out mixed")
+	require.Contains(t, out, answer)
+	require.Contains(t, out, "An earlier version made 3 of 6 runs")
+}
+
+func TestReleasedHuntOfAStarterRunsAndMerges(t *testing.T) {
+	inRelease(t, "0.9.0")
+	require.Contains(t, passes(t, "merge hunt --out old"), "seeds 1..4  4 pass")
+
+	require.NoError(t, os.Remove("hunt/part-0-of-2"))
+	passes(t, "run hunt --shard 0/2")
+	require.Contains(t, passes(t, "merge hunt --out mixed"), "seeds 1..4  4 pass")
 }
