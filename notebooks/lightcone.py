@@ -35,6 +35,7 @@ import pandas
 
 HERE = pathlib.Path(__file__).resolve().parent
 SCENARIOS = HERE / "scenarios"
+DEFAULTS = SCENARIOS / "defaults.txt"  # in a packed course: the version that first packed it
 SERVED = "http://127.0.0.1:8417/"  # by lightcone serve
 
 _results = tempfile.TemporaryDirectory(prefix="lightcone-")  # what runs write; gone when the kernel ends
@@ -83,8 +84,21 @@ def words(value):
     return value if isinstance(value, str) and value else json.dumps(value)
 
 
-def _overrides(settings):
-    return [part for key, value in settings.items() for part in ("--set", f"{key}={words(value)}")]
+@functools.cache
+def _defaults(name):
+    """Return the setting with which a later command runs a scenario as it did when the course was packed, if one is needed."""
+    if not DEFAULTS.exists():
+        return {}
+    file = HERE.parent / _scenario(name)
+    has_its_own = file.is_file() and re.search(rb"(?m)^defaults:", file.read_bytes())
+    version = DEFAULTS.read_text(encoding="utf-8").strip()
+    if has_its_own or version in call("--version").split():
+        return {}
+    return {"defaults": version}
+
+
+def _overrides(name, settings):
+    return [part for key, value in (_defaults(name) | settings).items() for part in ("--set", f"{key}={words(value)}")]
 
 
 def _scenario(name):
@@ -120,7 +134,7 @@ class Run:
 
     def __init__(self, name, settings, seed):
         self.name, self.settings, self.seed = name, dict(settings), seed
-        self._chosen = [_scenario(name), "--seed", str(seed), *_overrides(settings)]
+        self._chosen = [_scenario(name), "--seed", str(seed), *_overrides(name, settings)]
         parent = tempfile.mkdtemp(dir=_results.name)
         weakref.finalize(self, shutil.rmtree, parent, ignore_errors=True)
         self.directory = pathlib.Path(parent) / "run"
@@ -194,7 +208,7 @@ class Run:
         fields = {"v": self.summary["version"], "name": self.summary["scenario"], "seed": self.seed, "digest": self.digest}
         if at is not None:
             fields["at"] = _nanoseconds(at)
-        fields["set"] = [f"{key}={words(value)}" for key, value in self.settings.items()]
+        fields["set"] = [f"{key}={words(value)}" for key, value in (_defaults(self.name) | self.settings).items()]
         fields["yaml"] = _packed((self.directory / "scenario.yaml").read_bytes())
         page = os.environ.get("LIGHTCONE_PAGE") or SERVED
         return f"{page.partition('#')[0]}#{urllib.parse.urlencode(fields, doseq=True)}"
@@ -247,7 +261,7 @@ class Row:
     def __init__(self, row, name, settings):
         self._row, self.seed, self.failed = row, int(row["seed"]), row["failed"] if isinstance(row["failed"], str) else ""
         self.name, self.settings = name, settings
-        self._chosen = [_scenario(name), *_overrides(settings), "--seed", str(self.seed)]
+        self._chosen = [_scenario(name), *_overrides(name, settings), "--seed", str(self.seed)]
 
     replay, drawn = Run.replay, Run.drawn
 
@@ -266,7 +280,7 @@ class Row:
 
 def measured(name, settings=None, seeds=range(1, 21)):
     """Like runs, but only the measures (value) and the first check that fell (failed, or ""): much faster."""
-    overrides = _overrides(settings or {})
+    overrides = _overrides(name, settings or {})
     table = _sweep([_scenario(name), "--seeds", f"{seeds[0]}..{seeds[-1]}", *overrides])
     return [Row(row, name, settings or {}) for row in table.to_dict("records")]
 
@@ -295,7 +309,7 @@ class Sweep:
     def __init__(self, name, vary, seeds, settings):
         self.factors = list(vary)
         axes = [part for key, levels in vary.items() for part in ("--vary", f"{key}={','.join(map(words, levels))}")]
-        chosen = [_scenario(name), "--seeds", str(seeds), *axes, *_overrides(settings)]
+        chosen = [_scenario(name), "--seeds", str(seeds), *axes, *_overrides(name, settings)]
         self.replay = "lightcone sweep " + shlex.join(chosen)
         self.runs = _sweep(chosen)
 
@@ -342,7 +356,7 @@ def availability(diagram, *flags):
 def hunt(name, settings=None, seeds="1..100", *flags):
     """What the command says of a hunt, as its JSON document."""
     out = pathlib.Path(tempfile.mkdtemp(dir=_results.name)) / "found"
-    return json.loads(call("hunt", _scenario(name), "--seeds", seeds, *_overrides(settings or {}), *flags, "--json", "--out", out))
+    return json.loads(call("hunt", _scenario(name), "--seeds", seeds, *_overrides(name, settings or {}), *flags, "--json", "--out", out))
 
 
 # Figures: the markers, dashes and hatches tell apart what the colours (Okabe and Ito) do.

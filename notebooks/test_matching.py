@@ -3,6 +3,7 @@
 
 testdata/lab9.ipynb has the right answers for zmueller under the secret s3. Version 0.3.0 packed testdata/0.3.0 from moodle.csv.
 Version 0.8.0 packed testdata/0.8.0, and solved its lab 13 for ada.
+Version 0.9.0 did the same for testdata/0.9.0, whose notebooks keep only their code. Its own lab 20 asks for the digests of two runs.
 """
 
 import csv
@@ -94,6 +95,32 @@ class Matching(unittest.TestCase):
         written = json.loads((self.dir / "g/results/ada.json").read_text())["written"]
         self.assertEqual([entry["answer"] for entry in written], ["Mine."] * 3)
         self.assertIn("survives lies, and not omissions", written[0]["question"])
+
+    def released_points(self, text: str) -> str:
+        """Grade a notebook as ada's hand-in for the course of version 0.9.0."""
+        self.write("in/ada.ipynb", text)
+        shutil.rmtree(self.dir / "g", ignore_errors=True)
+        self.execute(lightcone.command(), "lab", "grade", "in", "--course", DATA / "0.9.0" / "course.json", "--out", "g")
+        (row,) = csv.DictReader((self.dir / "g/scores.csv").read_text(encoding="utf-8").splitlines())
+        return row["points"]
+
+    def test_released_answers_keep_their_marks_with_later_defaults(self) -> None:
+        for lab, points in {"lab04": "13", "lab06": "11", "lab20": "5"}.items():
+            with self.subTest(lab):
+                self.assertEqual(self.released_points((DATA / "0.9.0" / f"{lab}.ipynb").read_text()), points)
+
+    def test_a_students_code_runs_with_the_defaults_of_the_course(self) -> None:
+        computed = "answer_1 = [lc.run('lab20', seed=2).digest, lc.run('primary-backup', {'duration': '2s'}, 2).digest]"
+        text, replaced = re.subn(r"answer_1 = \[.*?\]", computed, (DATA / "0.9.0" / "lab20.ipynb").read_text())
+        self.assertEqual(replaced, 1)
+        self.assertEqual(self.released_points(text), "5")
+
+    def test_only_a_released_student_folder_gets_a_warning(self) -> None:
+        released = {"do": "check", "lab": 20, "variant": 0, "exercise": 1, "answer": "wrong", "seeds": [1, 20]}
+        requests = "".join(json.dumps(request) + "\n" for request in (released, released | {"keeps_defaults": True}))
+        command = [lightcone.command(), "lab", "check", "--python", sys.executable, "--course", DATA / "0.9.0" / "course.json"]
+        replies = subprocess.run(command, input=requests, capture_output=True, text=True, check=True).stdout.splitlines()
+        self.assertEqual(["may show other runs" in reply for reply in replies], [True, False])
 
     def test_a_notebook_of_another_course_is_held(self):
         self.pack("--roster", DATA / "canvas.csv")

@@ -15,6 +15,10 @@ from labkit import remote, wire
 
 REPLIES = sys.stdout
 
+# A student folder of these versions does not select its defaults, so its cells can show other runs than those that are graded.
+OLD_FOLDER = ("lightcone 0.9.0 or earlier packed this folder, and your command is newer, so the notebook may show other runs than those "
+              "that are graded. Install the version of your course, or ask your teacher to pack it again with --course.")
+
 
 class Raised(Exception):
     """The student's function raised an exception."""
@@ -50,7 +54,10 @@ def _serve(request: dict[str, Any]) -> Any:
     if request["do"] == "outline":
         return wire.encode(checker.outline(), [])
     first, last = request["seeds"]
-    return checker.check(request["exercise"], wire.decode(request["answer"], _proxy), range(first, last + 1))
+    report = checker.check(request["exercise"], wire.decode(request["answer"], _proxy), range(first, last + 1))
+    if not report["passed"] and not request.get("keeps_defaults"):
+        report["about"] += f"\n  warning: {OLD_FOLDER}"  # an old folder prints this field first, and has none for warnings
+    return report
 
 
 if __name__ == "__main__":

@@ -34,7 +34,8 @@ class Checker:
     def check(self, exercise: int, answer: Any, seeds: Sequence[int]) -> Any:
         functions: list[Callable[..., Any]] = []
         encoded = wire.encode(answer, functions)
-        return self._request({"do": "check", "exercise": exercise, "answer": encoded, "seeds": [seeds[0], seeds[-1]]}, functions)
+        message = {"do": "check", "exercise": exercise, "answer": encoded, "seeds": [seeds[0], seeds[-1]], "keeps_defaults": True}
+        return self._request(message, functions)
 
     def _request(self, message: dict[str, Any], functions: list[Callable[..., Any]]) -> Any:
         if not self.process:

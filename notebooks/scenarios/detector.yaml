@@ -3,7 +3,7 @@
 name: detector
 about: How long is too long?
 protocol: detector
-params: {algorithm: timeout, pairs: star, interval: 100ms, timeout: 150ms}
+params: {algorithm: timeout, pairs: star, interval: 100ms, timeout: 150ms, phase: aligned}
 nodes: 2
 duration: 32s
 network:

@@ -3,7 +3,7 @@
 name: pair
 about: Can two servers fail over by themselves?
 protocol: primary-backup
-params: {replication: sync, failover: naive, fencing: false, ping: 50ms, timeout: 200ms}
+params: {replication: sync, failover: naive, fencing: false, ping: 50ms, timeout: 200ms, phase: aligned}
 nodes: 2
 duration: 7s
 network: {latency: 5ms}

@@ -3,7 +3,7 @@
 name: view-service
 about: What does it take to fail over safely?
 protocol: primary-backup
-params: {replication: sync, failover: naive, fencing: false, ping: 50ms, timeout: 200ms}
+params: {replication: sync, failover: naive, fencing: false, ping: 50ms, timeout: 200ms, phase: aligned}
 nodes: 4
 duration: 7s
 network: {latency: 5ms}

@@ -12,6 +12,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"lightcone/internal/release"
 )
 
 // The formats of course.json. The teacher's file has the key, and the students' file does not.
@@ -30,8 +32,11 @@ type Course struct {
 	// Class lists the students by place, so that the grader can match other spellings of their names. An entry is empty
 	// if version 0.3 enrolled the student, since that version kept only the hashes.
 	Class []Student `json:"class,omitempty"`
-	// Own holds the instructor's labs, so that this one file is enough for grading and for later packs.
+	// Own holds the instructor's labs, so that this one file is enough for grading and for later packs. In a course of
+	// an earlier version, it also holds the file that selects Defaults.
 	Own Labs `json:"own_labs,omitempty"`
+	// Defaults is the version that first packed the course. Its scenarios keep the defaults of that version.
+	Defaults string `json:"defaults"`
 }
 
 // New returns a course without students. Equal secrets give equal parameters; an empty secret is replaced by a random one.
@@ -39,7 +44,7 @@ func New(secret string) Course {
 	if secret == "" {
 		secret = rand.Text()
 	}
-	return Course{Format: teacherFormat, Key: Course{Key: secret}.hash("key"), Students: map[string]int{}}
+	return Course{Format: teacherFormat, Key: Course{Key: secret}.hash("key"), Students: map[string]int{}, Defaults: release.Version}
 }
 
 // Read returns the course that an earlier pack wrote to a file.
@@ -56,6 +61,9 @@ func Read(name string) (Course, error) {
 	if err != nil || c.Format != teacherFormat || c.Key == "" || c.Students == nil || !c.hasValidPlaces() {
 		return Course{}, fmt.Errorf("%s is damaged or from a later version, want the course.json that lightcone lab pack wrote", name)
 	}
+	if err := c.keepDefaults(name); err != nil {
+		return Course{}, err
+	}
 	return c, nil
 }
 
@@ -68,6 +76,9 @@ func ReadOwn(name string) (Labs, error) {
 	var c Course
 	if err := json.Unmarshal(data, &c); err != nil {
 		return nil, fmt.Errorf("%s is damaged or from a later version, want the course.json that lightcone lab pack wrote", name)
+	}
+	if err := c.keepDefaults(name); err != nil {
+		return nil, err
 	}
 	return c.Own, nil
 }

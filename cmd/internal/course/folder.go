@@ -63,6 +63,8 @@ func ReadFolder(dir, module string) (Folder, error) {
 	for _, name := range modules {
 		problems = append(problems, f.readGoLab(source, path.Dir(name), module))
 	}
+	// The course selects the defaults, even if the scenarios were copied from the folder of another course.
+	delete(f.Labs, defaultsFile)
 	// A check without its notebook must not replace the check of a built-in lab.
 	f.Labs = f.Labs.only(f.Labs.Names())
 	return f, errors.Join(append(problems, f.checkSize())...)

@@ -22,6 +22,7 @@ func (c Course) Pack(goSource Files, program []byte) (Files, error) {
 		return nil, err
 	}
 	all := builtIn.With(c.Own)
+	all[defaultsFile] = c.Defaults + "\n"
 	files := all.only(c.Labs).where(isForStudents).Under(student)
 	maps.Copy(files, all.where(isForTeachers).Under(teacher))
 	for name, text := range files {

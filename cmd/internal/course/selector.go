@@ -28,7 +28,8 @@ func (c Course) forStudents() ([]byte, error) {
 		Labs     []string       `json:"labs"`
 		Students map[string]int `json:"students"`
 		Own      Labs           `json:"own_labs,omitempty"`
-	}{studentFormat, inner + outer, c.Labs, c.Students, own}, "", " ")
+		Defaults string         `json:"defaults"`
+	}{studentFormat, inner + outer, c.Labs, c.Students, own, c.Defaults}, "", " ")
 }
 
 // stateAfter returns the eight words of SHA-256's state, in hexadecimal, after one block of the key combined with pad.
