@@ -233,9 +233,9 @@ checks:
     seeded: true
     steps: [{test: ./experiments/internal/calibration, tier: full, run: Goal}]
   - name: recovery
-    about: the stores carry their load and recover, also from gray failures, in 100 random settings each
+    about: the stores carry their load and recover, also from gray failures, in 100 random settings each; no default moves a mean, and worse conditions never help
     level: soak
-    minutes: 14
+    minutes: 15
     seeded: true
     steps: [{test: ./experiments/internal/recovery, tier: full, run: Recovery Starter}]
   - name: alarms
@@ -298,9 +298,9 @@ checks:
           ! awk '/^[a-z]/ { protocol = $1 } $1 == "(none)" && $4 != "nothing" { print protocol ":" $0 }' out/bugs.txt |
             grep -v '^etcdraft:.* election safety at seed [0-9]*$'
   - name: relations
-    about: the relations between metrics of duration and of availability, for every protocol and fault
+    about: the relations between metrics of duration and of availability, for every protocol and fault; each store's metrics agree with its history
     level: soak
-    minutes: 2
+    minutes: 3
     seeded: true
     steps: [{test: ./experiments/tests, tier: full, run: Relations}]
   - name: settings
