@@ -62,7 +62,7 @@ checks:
       - sh: files=$(gofmt -l . || true); [ -z "$files" ] || { echo "run gofmt on $files"; exit 1; }
       - sh: .ci/vet .
       - {test: ./experiments/site, tier: full, run: EnginesPassVet}
-      - sh: go build -o bin/detvet ./cmd/detvet && go vet -vettool=bin/detvet ./sim ./internal/untimed ./models/... ./protocols/...
+      - sh: go build -o bin/detvet ./cmd/detvet && go vet -vettool=bin/detvet ./sim ./internal/search/untimed ./models/... ./protocols/...
           ./sim/{abstract,amount,brief,check,explore,measure,notation,property,rerun,shrink,spell,trace}
   - name: lint
     about: the linters for Python and JavaScript
@@ -123,8 +123,8 @@ checks:
     level: release
     needs: [gcc]
     steps:
-      - test: ./internal/search/... ./internal/harness/... ./internal/progress ./sim/simtest ./sim/explore
-          ./experiments/batch ./experiments/hunttest
+      - test: ./internal/search ./internal/search/{driver,harness,known,pool,triage}/... ./internal/text/progress
+          ./sim/simtest ./sim/explore ./experiments/batch ./experiments/hunttest
         flags: -race -short
         env: CGO_ENABLED=1
       - {test: ./sim/simtest/testdata/libraries, run: Probe, flags: -race, env: CGO_ENABLED=1}

@@ -17,7 +17,7 @@ type ActionKind struct {
 	Syntax string
 
 	// Words describes the action in English, and HealWords its end if that is not "$Node returns to normal". {is|was}
-	// gives a verb in both tenses. $Node stands for a field, or for a phrase that internal/faultwords makes of several.
+	// gives a verb in both tenses. $Node stands for a field, or for a phrase that internal/text/faultwords makes of several.
 	// A clause in brackets is left out if its field is zero, or is a probability of 1.
 	Words, HealWords string
 

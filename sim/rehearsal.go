@@ -3,7 +3,7 @@ package sim
 import "slices"
 
 // A rehearser is an Observer that asks what a handler or an invariant would have done in another state. Failure summaries use
-// that to find the variables that decide a failure. Only package internal/timeline needs it, so the package exports no name for
+// that to find the variables that decide a failure. Only package internal/search/timeline needs it, so the package exports no name for
 // it: the argument is a rehearsal, and the observer declares an interface with that type's methods.
 type rehearser interface{ SetRehearsal(any) }
 

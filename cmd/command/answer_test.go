@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"

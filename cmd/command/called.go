@@ -13,7 +13,7 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/quote"
+	"lightcone/internal/text/quote"
 )
 
 // byGoRun matches the path of a program started by go run: a temporary directory, or an entry of the build cache.

@@ -11,7 +11,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/quote"
+	"lightcone/internal/text/quote"
 	"lightcone/sim/check"
 )
 

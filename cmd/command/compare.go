@@ -12,7 +12,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	tables "lightcone/experiments/runs"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"lightcone/cmd/internal/lineup"
 	"lightcone/experiments/result"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/tolerates"
-	"lightcone/internal/adversary/kinds"
+	"lightcone/internal/search/adversary/kinds"
 	"lightcone/models/reliability"
 	"lightcone/sim/simtest/long"
 )

@@ -14,7 +14,7 @@ import (
 
 	"lightcone/experiments/explore"
 	"lightcone/experiments/runs"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	search "lightcone/sim/explore"
 )

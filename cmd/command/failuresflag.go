@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // failuresItem matches one item of --failures, such as server=1h/90d or server.mtbf=90d.

@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/sweep"
-	"lightcone/internal/goal"
+	"lightcone/internal/analysis/goal"
 	"lightcone/sim/simtest/long"
 )
 

@@ -10,8 +10,8 @@ import (
 	"lightcone/experiments/programs"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	"lightcone/sim/spell"
 )

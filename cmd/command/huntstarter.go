@@ -10,7 +10,7 @@ import (
 
 	"lightcone/cmd/internal/starterhunt"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/precedence"
+	"lightcone/internal/setup/precedence"
 )
 
 func addAlsoFlag(cmd *cobra.Command, also *[]string) {

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"lightcone/experiments/hunt"
-	"lightcone/internal/progress"
+	"lightcone/internal/text/progress"
 )
 
 // interruption says what a command does if it gets INT or TERM, or if its budget runs out.

@@ -13,7 +13,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/topics"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 )
 

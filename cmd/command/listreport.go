@@ -9,7 +9,7 @@ import (
 	"lightcone/cmd/internal/describe"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/topics"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // listIndex prints the names of the protocols and studies, and what else list can show.

@@ -13,7 +13,7 @@ import (
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/precedence"
+	"lightcone/internal/setup/precedence"
 	"lightcone/sim/amount"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 
 	"lightcone/experiments/sweep"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // GOGC settings, and the thresholds that select them. Most runs have a live heap of a few megabytes and make a lot of

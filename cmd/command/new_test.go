@@ -13,7 +13,7 @@ import (
 	"golang.org/x/mod/modfile"
 
 	_ "lightcone/experiments/hunttest" // the generated modules import it
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 )
 
 func longer(t *testing.T) {

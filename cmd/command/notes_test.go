@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/sim/simtest/long"
 )
 

@@ -13,7 +13,7 @@ import (
 	"lightcone/cmd/command/_newstore/store"
 	"lightcone/cmd/internal/tolerates"
 	"lightcone/experiments"
-	"lightcone/internal/timeline/testdata/hermes"
+	"lightcone/internal/search/timeline/testdata/hermes"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"

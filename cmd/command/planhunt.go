@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/huntplan"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim/amount"
 )
 

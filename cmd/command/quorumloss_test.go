@@ -12,7 +12,7 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/goal"
+	"lightcone/internal/analysis/goal"
 )
 
 const onlyFailovers = "covers only failovers"

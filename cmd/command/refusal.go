@@ -8,7 +8,7 @@ import (
 	"weak"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/refused"
+	"lightcone/internal/analysis/toolarge"
 	"lightcone/sim"
 )
 
@@ -70,7 +70,7 @@ func (o *runMonitor) refuse(p *scenario.Plan, t *trend, now point, events uint64
 		}
 	}
 	fix += o.question.forRareFaults(p, eventRate(now.at, events))
-	return &refused.Error{Reason: fmt.Sprintf("%s would need about %s of memory, but %s; %s", subject, space(need), o.available(), fix)}
+	return &toolarge.Error{Reason: fmt.Sprintf("%s would need about %s of memory, but %s; %s", subject, space(need), o.available(), fix)}
 }
 
 // growsToTheEnd reports whether a run's clients add to its history until its duration is over. Other runs may do all

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/internal/refused"
+	"lightcone/internal/analysis/toolarge"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )
@@ -78,7 +78,7 @@ func watchHour(t *testing.T, heap func(minute uint64) uint64, scenarios ...strin
 	for minute := uint64(1); minute <= 60; minute++ {
 		held = heap(minute)
 		for _, look := range looks {
-			if err := look(minute); errors.As(err, new(*refused.Error)) {
+			if err := look(minute); errors.As(err, new(*toolarge.Error)) {
 				return minute, err
 			}
 		}

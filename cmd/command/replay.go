@@ -18,7 +18,7 @@ import (
 	"lightcone/experiments/studies"
 	"lightcone/experiments/sweep"
 	"lightcone/internal/gotest"
-	"lightcone/internal/quote"
+	"lightcone/internal/text/quote"
 	"lightcone/sim"
 )
 

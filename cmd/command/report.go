@@ -11,7 +11,7 @@ import (
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )

@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/undrawn"
+	"lightcone/internal/draw/fallback"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )
@@ -86,7 +86,7 @@ func (c *command) minimize(r runReport, f runFlags, strict bool) (runReport, err
 // addMinimized adds the files of a minimized run to those of the original run.
 func addMinimized(o *scenario.Outcome, shrunk *hunt.Shrunk) error {
 	names := map[string]string{"repro.json": minimizedRepro, "trace.html": minimizedDiagram, "story.txt": "story.txt"}
-	names["trace.html"+undrawn.Suffix] = minimizedDiagram + undrawn.Suffix
+	names["trace.html"+fallback.Suffix] = minimizedDiagram + fallback.Suffix
 	files, err := shrunk.ResultFiles()
 	for _, f := range files {
 		if name, ok := names[f.Name]; ok {

@@ -12,7 +12,7 @@ import (
 	"syscall"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/undrawn"
+	"lightcone/internal/draw/fallback"
 )
 
 // printThenSave prints findings before it saves them, so that a full disk loses only files. A reader that has gone away, as
@@ -26,7 +26,7 @@ func printThenSave(print, save func() error) error {
 
 // save writes result files, whatever interrupts come, and names the pictures that are missing from them.
 func (c *command) save(dir string, files []result.File) error {
-	for _, note := range undrawn.Notes(files) {
+	for _, note := range fallback.Notes(files) {
 		if !slices.Contains(c.undrawn, note) {
 			c.undrawn = append(c.undrawn, note)
 			c.note("%s", note)

@@ -11,9 +11,9 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/caveats"
-	"lightcone/internal/precedence"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/setup/precedence"
+	"lightcone/internal/text/prose"
 )
 
 // A settingFlag is a flag that stands for --set with a common key.

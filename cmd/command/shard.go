@@ -13,7 +13,7 @@ import (
 	"lightcone/cmd/internal/huntplan"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // partFlags holds the flags with which run executes one shard of a planned sweep or hunt.

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"lightcone/experiments/document"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // This file turns the flags that describe a deployment into overrides. The scenario validates the names and the numbers.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"os"
 
-	"lightcone/internal/progress"
+	"lightcone/internal/text/progress"
 )
 
 // startProgress starts a line of progress on standard error.

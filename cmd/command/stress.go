@@ -17,7 +17,7 @@ import (
 	"lightcone/cmd/internal/stress"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/result"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim/amount"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/sweep"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // gridLayout arranges the points of a sweep with one factor across, and the other factors down.

@@ -8,7 +8,7 @@ import (
 
 	"lightcone/experiments/batch"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim/spell"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	tables "lightcone/experiments/runs"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/caveats"
-	"lightcone/internal/prose"
-	"lightcone/internal/readable"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/text/prose"
+	"lightcone/internal/text/readable"
 	"lightcone/sim"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"lightcone/experiments/batch"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // Limits beyond which a sweep requires --yes.

@@ -14,7 +14,7 @@ import (
 	"lightcone/cmd/internal/tolerates"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/adversary"
+	"lightcone/internal/search/adversary"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
 )

@@ -11,7 +11,7 @@ import (
 
 	"lightcone/cmd/internal/tolerates"
 	"lightcone/experiments/report"
-	"lightcone/internal/adversary/kinds"
+	"lightcone/internal/search/adversary/kinds"
 	"lightcone/sim/simtest/long"
 )
 

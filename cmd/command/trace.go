@@ -13,8 +13,8 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/given"
-	"lightcone/internal/given/answer"
+	"lightcone/internal/exercise/given"
+	"lightcone/internal/exercise/given/answer"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )

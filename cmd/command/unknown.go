@@ -11,7 +11,7 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/nearest"
+	"lightcone/internal/text/nearest"
 )
 
 // The errors in this file end with a command line that works, if there is an obvious one.

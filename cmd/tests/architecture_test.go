@@ -16,22 +16,24 @@ import (
 // modulePrefix is derived from an import path, so that it follows a change of the module path.
 var modulePrefix = strings.TrimSuffix("lightcone/sim", "sim")
 
+// in reports whether a package is in a folder of the module, or below it.
+func in(pkg, dir string) bool { return strings.HasPrefix(pkg+"/", modulePrefix+dir+"/") }
+
 // forbidden lists the edges that the import graph must not have: no package under From may depend on one under To.
 func forbidden(from, to string) bool {
-	in := func(p, dir string) bool { return p == modulePrefix+dir || strings.HasPrefix(p, modulePrefix+dir+"/") }
 	switch {
 	case from == to:
 		return false
-	case in(to, "internal/prose"), in(to, "internal/quote"), in(to, "internal/readable"), in(to, "internal/svg"): // they import only the standard library
+	case in(to, "internal/text/prose"), in(to, "internal/text/quote"), in(to, "internal/text/readable"), in(to, "internal/draw/svg"): // they import only the standard library
 		return from == "lightcone/sim" || in(from, "models/reliability")
 	case in(to, "internal/stats"), in(to, "internal/fnv1a"): // pure mathematics, with only the standard library
 		return from == "lightcone/sim"
 	case in(to, "internal/actions") && in(from, "models") && !in(from, "models/reliability"):
 		return false // plans and traces share one parser
-	case (in(to, "internal/hunted") || in(to, "internal/voting") || in(to, "internal/periodic")) && in(from, "protocols"): // they import only the engine
+	case (in(to, "internal/search/hunted") || in(to, "internal/setup")) && in(from, "protocols"): // they import only the engine
 		return false
-	case in(to, "sim/simtest/long"), in(to, "internal/tier"):
-		return !in(from, "internal/tier") && !in(from, "notebooks/solutions/internal/labtest") // used only by tests
+	case in(to, "sim/simtest/long"), in(to, "internal/testkit/tier"):
+		return !in(from, "internal/testkit/tier") && !in(from, "notebooks/solutions/internal/labtest") // used only by tests
 	case from == "lightcone/sim":
 		return true
 	case hostLayer(to) >= 0 && (in(from, "sim/simtest") || in(from, "protocols/consensus/consensustest") || in(from, "protocols/kv/kvtest")):
@@ -39,8 +41,14 @@ func forbidden(from, to string) bool {
 		return !slices.Contains([]string{"host", "launch", "patch", "build", "retest"}, path.Base(to))
 	case hostLayer(to) >= 0 && !in(from, "experiments") && !in(from, "cmd") && !in(from, "notebooks"):
 		return hostLayer(to) >= hostLayer(from)
-	case in(from, "internal/adversary/declared") && to == "lightcone/protocols/declare":
+	case in(from, "internal/search/adversary/declared") && to == "lightcone/protocols/declare":
 		return false // it joins the two descriptions of assumptions
+	case in(from, "internal/analysis"):
+		return false // see internalFolders
+	case in(to, "internal/analysis"):
+		return !in(from, "experiments") && !in(from, "cmd")
+	case in(from, commands) && in(to, commands), in(from, "cmd/internal/cli") && in(to, commands):
+		return true
 	case in(from, "sim"), in(from, "internal"):
 		return !in(to, "sim") && !in(to, "internal")
 	case in(from, "models/reliability"):
@@ -48,7 +56,7 @@ func forbidden(from, to string) bool {
 	case in(from, "models"):
 		return !in(to, "models") && !in(to, "sim")
 	case from == "lightcone/protocols":
-		return !in(to, "protocols") && !in(to, "sim") && !in(to, "internal/given") // through the logical clocks and Raft
+		return !in(to, "protocols") && !in(to, "sim") && !in(to, "internal/exercise/given") // through the logical clocks and Raft
 	case from == "lightcone/protocols/declare":
 		return !in(to, "sim") // packages that every protocol imports must stay small
 	case in(from, "protocols/classics") && in(to, "protocols/classics"):
@@ -63,6 +71,49 @@ func forbidden(from, to string) bool {
 	return false
 }
 
+// commands holds the commands that have a package each. They share only what is in cmd/internal/cli.
+const commands = "cmd/internal/commands"
+
+// internalFolders lists every folder of internal, with the other folders that its packages may import directly. Each group's
+// package comment says the same.
+var internalFolders = map[string]string{
+	"actions":  "sim",
+	"analysis": "sim models experiments/runs protocols/declare protocols/kv protocols/meter internal/setup internal/text",
+	"draw":     "sim internal/search/pool internal/text",
+	"exercise": "sim internal/draw internal/text",
+	"files":    "internal/text",
+	"fnv1a":    "",
+	"gotest":   "sim internal/draw internal/files internal/host internal/release internal/search internal/text",
+	"host":     "sim internal/search internal/text",
+	"release":  "",
+	"search":   "sim protocols/declare internal/files internal/fnv1a internal/stats internal/text",
+	"setup":    "sim",
+	"stats":    "",
+	"testkit":  "sim",
+	"text":     "sim",
+}
+
+func TestInternalFoldersImportOnlyWhatTheyMay(t *testing.T) {
+	require.NoError(t, sources())
+	out, err := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "lightcone/internal/...").Output()
+	require.NoError(t, err)
+	require.NotEmpty(t, out)
+	for line := range strings.Lines(string(out)) {
+		paths := strings.Fields(line)
+		from := paths[0]
+		folder, _, _ := strings.Cut(strings.TrimPrefix(from, modulePrefix+"internal/"), "/")
+		others, isListed := internalFolders[folder]
+		require.True(t, isListed, "put %s into a group, or add its folder to internalFolders and to CONTRIBUTING.md", from)
+		allowed := append(strings.Fields(others), "internal/"+folder)
+		for _, to := range paths[1:] {
+			isAllowed := slices.ContainsFunc(allowed, func(dir string) bool { return in(to, dir) })
+			if strings.HasPrefix(to, modulePrefix) && !isAllowed {
+				t.Errorf("%s imports %s, want only %v", from, to, allowed)
+			}
+		}
+	}
+}
+
 // hostLayers lists the packages that run real code, lowest first. Neither the engine nor a model may import them.
 var hostLayers = [][]string{
 	{"internal/host", "internal/host/stack", "internal/gotest/sleeps"},
@@ -73,7 +124,7 @@ var hostLayers = [][]string{
 	{"internal/host/build"},
 	{"internal/host/minimize", "internal/host/retest", "internal/host/swarm", "internal/host/workload"},
 	{"internal/host/program", "internal/host/workload/client"},
-	{"internal/gotest", "internal/huntshard"},
+	{"internal/gotest", "internal/host/huntshard"},
 	{"sim/clustertest", "sim/clustertest/nodebuild", "sim/clustertest/programhost", "sim/clustertest/testcommand"},
 }
 
@@ -93,9 +144,9 @@ var parts = map[string][]string{"abd": {"quorum"}, "clocks": {"hlc", "lamport", 
 // studies. A package that is not listed is a study's code, or forwards to it.
 var floors = [][]string{
 	{"internal/survival"},
-	{"batch", "chart", "internal/followup", "internal/stall", "report", "runs"},
-	{"document/internal/promtext", "internal/effect", "internal/metrics"},
-	{"document", "figure", "internal/quorumloss", "table"},
+	{"batch", "chart", "report", "runs"},
+	{"document/internal/promtext", "internal/effect"},
+	{"document", "figure", "table"},
 	{"assumed", "formula", "internal/origin", "result", "schematest"},
 	{"grid", "insight", "scenario/internal/skew", "scenario/internal/uptime"},
 	{"scenario/internal/advice", "scenario/internal/datafile", "scenario/internal/notes", "scenario/internal/render", "scenario/internal/short"},
@@ -201,6 +252,9 @@ func TestTheForbiddenEdgesAreForbidden(t *testing.T) {
 		{"lightcone/protocols/raft", "lightcone/protocols/quorum"},
 		{"lightcone/protocols/raft", "lightcone/protocols"},
 		{"lightcone/protocols/declare", "lightcone/protocols/kv"},
+		{"lightcone/protocols/raft", "lightcone/internal/analysis/outage"},
+		{"lightcone/sim/trace", "lightcone/internal/analysis/caveats"},
+		{"lightcone/cmd/internal/commands/stress", "lightcone/cmd/internal/commands/list"},
 		{"lightcone/experiments", "lightcone/cmd/command"},
 		{"lightcone/experiments/scenario", "lightcone/experiments/sweep"},
 		{"lightcone/experiments/hunt", "lightcone/experiments/sweep"},

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 )
 
 // TestGradingCommandForAClass follows docs/course.md outside the checkout, with two hand-ins named as Canvas names them.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 )
 
 // loggingRegister returns the project register with a failure in found, and its replay with a new log line in look.

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/zip"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 )
 
 // This test covers each way to use lightcone from another module that docs/install.md lists. It uses the dependencies

@@ -16,7 +16,7 @@ import (
 	"golang.org/x/mod/module"
 
 	"lightcone/internal/release"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 )
 
 // sh runs shell commands in dir with additional environment variables, and stops at the first that fails.

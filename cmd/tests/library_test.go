@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 )
 
 // TestLibraryPage follows the page in a module that requires etcd's Raft, from the empty adapter to its last feature.

@@ -12,14 +12,14 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/undrawn"
+	"lightcone/internal/draw/fallback"
 	"lightcone/models/reliability"
 )
 
 // mostBars is the largest number of components in a plot.
 const mostBars = 12
 
-type picture = undrawn.Picture[result.File]
+type picture = fallback.Picture[result.File]
 
 // ResultFiles returns the report as files: the diagram's text, tables, figures, the summary and the manifest, which
 // comes last.
@@ -27,7 +27,7 @@ func (r *Report) ResultFiles(source DiagramText) ([]result.File, error) {
 	files := []result.File{{Name: "diagram.rbd", Data: []byte(source.Text)}}
 	if !r.Estimated { // the tables and figures show exact results
 		files = append(files, result.File{Name: "parts.csv", Data: r.partsTable()}, result.File{Name: "cuts.csv", Data: r.cutsTable()})
-		files = append(files, undrawn.All(
+		files = append(files, fallback.All(
 			picture{Name: "nines", Draw: r.ladderFigure},
 			picture{Name: "importance", Draw: r.importanceFigure},
 			picture{Name: "convergence", Draw: r.convergenceFigure},

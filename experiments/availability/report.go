@@ -12,7 +12,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/fnv1a"
-	"lightcone/internal/readable"
+	"lightcone/internal/text/readable"
 	"lightcone/models/reliability"
 )
 

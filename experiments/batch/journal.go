@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"lightcone/internal/atomicfile"
+	"lightcone/internal/files/atomicfile"
 )
 
 // journal is a file to which runs are appended as they finish.

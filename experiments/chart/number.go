@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/internal/readable"
+	"lightcone/internal/text/readable"
 )
 
 // Number formats a number as axis labels do (0.001, 1e-5, 2.5e7), after rounding away floating-point noise.

@@ -6,8 +6,8 @@ import (
 
 	"lightcone/experiments/report"
 	"lightcone/experiments/runs"
-	"lightcone/internal/prose"
-	"lightcone/internal/readable"
+	"lightcone/internal/text/prose"
+	"lightcone/internal/text/readable"
 )
 
 // Number formats a value that has no confidence interval for a table. It returns "" for nil.

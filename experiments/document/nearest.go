@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/nearest"
+	"lightcone/internal/text/nearest"
 )
 
 // OneOf returns the "want" part of the error for an unknown name: "one of a, b, c", and the nearest name if one is

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/nearest"
+	"lightcone/internal/text/nearest"
 )
 
 func TestNearest(t *testing.T) {

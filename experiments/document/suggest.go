@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/nearest"
+	"lightcone/internal/text/nearest"
 	"lightcone/sim/spell"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/runs"
-	"lightcone/internal/readable"
+	"lightcone/internal/text/readable"
 )
 
 // Unit is the unit in which people see a metric. Files keep the metric's own unit.

@@ -9,8 +9,8 @@ import (
 
 	"lightcone/experiments/report"
 	"lightcone/experiments/runs"
-	"lightcone/internal/prose"
-	"lightcone/internal/readable"
+	"lightcone/internal/text/prose"
+	"lightcone/internal/text/readable"
 )
 
 // QuantityText formats the values of one metric for use in sentences, with no more digits than their precision

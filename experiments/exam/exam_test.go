@@ -16,7 +16,7 @@ import (
 	"lightcone/experiments/hunttest"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/sim/simtest/long"
 	"lightcone/sim/trace"
 	"lightcone/sim/trace/svgtest"

@@ -13,7 +13,7 @@ import (
 	"lightcone/experiments/explore"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/classics/chord"
 	"lightcone/protocols/declare"
 	"lightcone/sim"

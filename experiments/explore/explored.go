@@ -11,7 +11,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/undrawn"
+	"lightcone/internal/draw/fallback"
 	"lightcone/sim"
 	search "lightcone/sim/explore"
 	"lightcone/sim/trace"
@@ -126,7 +126,7 @@ func (e *Explored) ResultFiles() ([]result.File, error) {
 		}
 		files = append(files, events...)
 		for _, format := range []string{"svg", "html"} {
-			files = append(files, undrawn.Or("trace."+format, func() ([]result.File, error) { return write(format) })...)
+			files = append(files, fallback.Or("trace."+format, func() ([]result.File, error) { return write(format) })...)
 		}
 	}
 	summary := e.Summary(append(result.Names(files), "summary.json", result.ManifestName))

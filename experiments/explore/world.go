@@ -6,7 +6,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/periodic"
+	"lightcone/internal/setup/periodic"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	search "lightcone/sim/explore"

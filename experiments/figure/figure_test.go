@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/svg/hostile"
+	"lightcone/internal/draw/svg/hostile"
 )
 
 var (

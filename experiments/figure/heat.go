@@ -11,7 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"lightcone/experiments/chart"
-	"lightcone/internal/readable"
+	"lightcone/internal/text/readable"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/vgsvg"
 
 	"lightcone/experiments/chart"
-	"lightcone/internal/svg"
+	"lightcone/internal/draw/svg"
 )
 
 // dotsPerInch is the resolution of a PNG, 1.5 times that of a standard screen.

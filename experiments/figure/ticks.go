@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/chart"
-	"lightcone/internal/readable"
+	"lightcone/internal/text/readable"
 )
 
 // ticks returns the ticks of an axis that has room for about n labels. A tick with an empty label is a minor tick.

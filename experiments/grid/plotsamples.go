@@ -9,7 +9,7 @@ import (
 	"lightcone/experiments/chart"
 	"lightcone/experiments/document"
 	"lightcone/experiments/runs"
-	"lightcone/internal/readable"
+	"lightcone/internal/text/readable"
 )
 
 // sampled draws the individual values of a series.

@@ -11,7 +11,7 @@ import (
 	"github.com/invopop/jsonschema"
 
 	"lightcone/experiments/document"
-	"lightcone/internal/precedence"
+	"lightcone/internal/setup/precedence"
 )
 
 // Vary lists the factors of a sweep. The first varies slowest.

@@ -5,8 +5,8 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/swarm"
-	"lightcone/internal/adversary"
 	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
 	"lightcone/sim"
 )
 

@@ -6,10 +6,10 @@ import (
 	"errors"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/progress"
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
+	"lightcone/internal/text/progress"
+	"lightcone/internal/text/prose"
 )
 
 // Driver returns the steps with which the command and package hunttest explain the hunt. They also set t.Bugs. The

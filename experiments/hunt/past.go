@@ -8,7 +8,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/undrawn"
+	"lightcone/internal/draw/fallback"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -99,7 +99,7 @@ func pastFiles(o *scenario.Outcome) []result.File {
 		From: t.Events[past[max(0, len(past)-mostDrawn)]].Time, To: max(last.Time, 1), Marks: o.Picture.Marks[:1],
 		Names: o.Picture.Names, Logs: o.Picture.Logs, Roles: o.Picture.Roles, Sites: o.Picture.Sites,
 	}
-	diagram := undrawn.Or("past", func() ([]result.File, error) {
+	diagram := fallback.Or("past", func() ([]result.File, error) {
 		var svg bytes.Buffer
 		err := trace.Write(&svg, t, "svg", options)
 		return []result.File{{Name: "past.svg", Data: svg.Bytes()}}, err

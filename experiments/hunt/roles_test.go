@@ -8,7 +8,7 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/scenariotest"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/raft"
 	"lightcone/sim"

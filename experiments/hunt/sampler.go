@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"lightcone/experiments/swarm"
-	"lightcone/internal/adversary"
 	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
 	"lightcone/sim"
 )
 

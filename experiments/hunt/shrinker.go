@@ -10,9 +10,9 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/swarm"
-	"lightcone/internal/progress"
 	"lightcone/internal/search"
 	"lightcone/internal/search/triage"
+	"lightcone/internal/text/progress"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
 )

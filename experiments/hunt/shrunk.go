@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/search"
-	"lightcone/internal/timeline"
+	"lightcone/internal/search/timeline"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )

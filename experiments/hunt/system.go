@@ -14,7 +14,7 @@ import (
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/swarm"
-	"lightcone/internal/outdir"
+	"lightcone/internal/files/outdir"
 	"lightcone/internal/search"
 	"lightcone/models/fault"
 	"lightcone/sim"

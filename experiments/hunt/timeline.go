@@ -7,7 +7,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/timeline"
+	"lightcone/internal/search/timeline"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )

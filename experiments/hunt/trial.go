@@ -8,8 +8,8 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/swarm"
-	"lightcone/internal/adversary"
 	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )

@@ -4,9 +4,9 @@ import (
 	"errors"
 
 	"lightcone/experiments/result"
+	"lightcone/internal/draw/fallback"
 	"lightcone/internal/search"
-	"lightcone/internal/timeline"
-	"lightcone/internal/undrawn"
+	"lightcone/internal/search/timeline"
 	"lightcone/sim"
 )
 
@@ -60,7 +60,7 @@ func (h Shrinker) Why(s *Shrunk) (*Why, error) {
 	if len(w.Odds) == 0 {
 		return w, nil
 	}
-	plot := undrawn.Or("likely", func() ([]result.File, error) {
+	plot := fallback.Or("likely", func() ([]result.File, error) {
 		return result.FigureFiles(oddsFigure(s.Check, w.Odds, curve.Step, w.Event), "likely")
 	})
 	o.Files = append(o.Files, plot...)

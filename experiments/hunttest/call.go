@@ -9,8 +9,8 @@ import (
 
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/harness"
-	"lightcone/internal/prose"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

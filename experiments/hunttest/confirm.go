@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"lightcone/experiments/document"
-	"lightcone/internal/harness"
 	"lightcone/internal/search"
+	"lightcone/internal/search/harness"
 )
 
 // replayRepro reports the failure of a repro. If its run no longer has that failure, replayRepro tries to confirm the fix.

@@ -10,9 +10,9 @@ import (
 
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/harness"
-	"lightcone/internal/harness/supervise"
 	"lightcone/internal/search"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/search/harness/supervise"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/simtest"

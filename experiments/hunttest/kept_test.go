@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/harness"
+	"lightcone/internal/search/harness"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )

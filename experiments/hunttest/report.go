@@ -13,10 +13,10 @@ import (
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/harness"
-	"lightcone/internal/progress"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/text/progress"
 	"lightcone/sim"
 )
 

@@ -2,7 +2,7 @@ package hunttest
 
 import (
 	"lightcone/experiments/scenario"
-	"lightcone/internal/harness/supervise"
+	"lightcone/internal/search/harness/supervise"
 	"lightcone/sim"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/harness"
-	"lightcone/internal/quote"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/text/quote"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"

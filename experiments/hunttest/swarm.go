@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"lightcone/experiments/hunt"
-	"lightcone/internal/harness"
-	"lightcone/internal/harness/supervise"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/search/harness/supervise"
 	"lightcone/protocols/declare"
 )
 

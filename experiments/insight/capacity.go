@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/services"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/report"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/services"
 	"lightcone/sim"
 )

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"lightcone/experiments/report"
-	"lightcone/internal/prose"
-	"lightcone/internal/svg"
+	"lightcone/internal/draw/svg"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/services"
 )
 

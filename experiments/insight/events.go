@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/prose"
 	"lightcone/internal/stats"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/services"
 	"lightcone/sim"
 )

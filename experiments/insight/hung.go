@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // hungCalls describes calls on one edge that will never be answered.

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/insight"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/models/dist"
 	"lightcone/models/queueing"
 	"lightcone/protocols/meter"

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/internal/metrics"
 	"lightcone/experiments/result"
+	"lightcone/internal/analysis/metrics"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
 	"lightcone/protocols/services"

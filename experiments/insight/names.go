@@ -1,7 +1,7 @@
 package insight
 
 import (
-	"lightcone/experiments/internal/metrics"
+	"lightcone/internal/analysis/metrics"
 	"lightcone/protocols/meter"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
 )
 

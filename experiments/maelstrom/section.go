@@ -16,7 +16,7 @@ import (
 	"lightcone/experiments/maelstrom/internal/cluster"
 	"lightcone/experiments/maelstrom/internal/lockstep"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/repopath"
+	"lightcone/internal/files/repopath"
 	"lightcone/protocols/declare"
 	"lightcone/sim/check/txn"
 )

@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/maelstrom/internal/cluster"
 	"lightcone/experiments/maelstrom/internal/lockstep"
-	"lightcone/internal/repopath"
+	"lightcone/internal/files/repopath"
 	"lightcone/sim/check/jepsen"
 )
 

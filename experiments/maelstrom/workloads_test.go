@@ -11,7 +11,7 @@ import (
 	"lightcone/experiments/maelstrom"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"

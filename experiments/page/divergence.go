@@ -9,7 +9,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/faultwords"
+	"lightcone/internal/text/faultwords"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/trace"

@@ -7,7 +7,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/page/internal/overview"
-	"lightcone/internal/faultwords"
+	"lightcone/internal/text/faultwords"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/check"

@@ -9,8 +9,8 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/internal/host"
 	hosted "lightcone/internal/host/program"
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	"lightcone/sim/spell"
 )

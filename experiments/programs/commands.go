@@ -16,9 +16,9 @@ import (
 	"unicode/utf8"
 
 	"lightcone/experiments/document"
+	"lightcone/internal/files/repopath"
 	"lightcone/internal/host/build"
 	hosted "lightcone/internal/host/program"
-	"lightcone/internal/repopath"
 )
 
 // maxFileSize limits a file that is copied to a node, in bytes.

@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/host/build"
 	hosted "lightcone/internal/host/program"
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/text/prose"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/host/workload"
 	"lightcone/internal/search"
 	"lightcone/sim"

@@ -13,7 +13,7 @@ import (
 	"lightcone/internal/host/build"
 	"lightcone/internal/host/kernel"
 	hosted "lightcone/internal/host/program"
-	"lightcone/internal/quote"
+	"lightcone/internal/text/quote"
 	"lightcone/sim"
 )
 

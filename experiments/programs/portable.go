@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
-	"lightcone/internal/repopath"
+	"lightcone/internal/files/repopath"
 )
 
 // portable returns the text of the scenario with a dir for each program, so that a copy in another folder finds its packages.

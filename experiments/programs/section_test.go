@@ -11,8 +11,8 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/files/repopath"
 	hosted "lightcone/internal/host/program"
-	"lightcone/internal/repopath"
 	"lightcone/protocols/pingpong"
 )
 

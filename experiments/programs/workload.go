@@ -13,7 +13,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/host"
 	"lightcone/internal/host/workload"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // This file checks the key workload, and configures the built-in client.

@@ -4,7 +4,7 @@ import (
 	"math"
 	"strconv"
 
-	"lightcone/internal/readable"
+	"lightcone/internal/text/readable"
 )
 
 // Number formats a value for a report: integers in full, other values with five significant digits, and NaN as "".

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"lightcone/experiments/runs"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
 	"lightcone/sim/measure"

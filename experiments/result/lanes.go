@@ -9,9 +9,9 @@ import (
 
 	"lightcone/experiments/chart"
 	"lightcone/experiments/document"
-	"lightcone/experiments/internal/stall"
-	"lightcone/internal/readable"
-	"lightcone/internal/zoom"
+	"lightcone/internal/analysis/outage"
+	"lightcone/internal/draw/zoom"
+	"lightcone/internal/text/readable"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/measure"
@@ -98,11 +98,11 @@ func (l *Lanes) Files(name string) ([]File, error) {
 // bands shades the faults that the lanes of the nodes do not show.
 func (l *Lanes) bands(s measure.Span, in func(sim.Time) float64) chart.Bands {
 	bands := chart.Bands{Name: "partition", Spans: divisions(l.Faults, s.From, s.To, in)}
-	slowdowns := stall.Slowdowns(l.Faults, s)
+	slowdowns := outage.Slowdowns(l.Faults, s)
 	if len(slowdowns) == 0 {
 		return bands
 	}
-	names := stall.Names(slowdowns)
+	names := outage.Names(slowdowns)
 	if len(bands.Spans) > 0 {
 		names = append(names, bands.Name)
 	}

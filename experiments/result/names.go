@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"lightcone/experiments/internal/metrics"
 	"lightcone/experiments/runs"
+	"lightcone/internal/analysis/metrics"
 )
 
 // The names of the availability metrics.

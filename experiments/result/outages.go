@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"lightcone/experiments/chart"
-	"lightcone/internal/readable"
+	"lightcone/internal/text/readable"
 	"lightcone/sim/measure"
 )
 

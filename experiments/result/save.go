@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/atomicfile"
+	"lightcone/internal/files/atomicfile"
 )
 
 // ManifestName is the file that marks a directory as lightcone's results, which Save may replace.

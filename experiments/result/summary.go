@@ -7,7 +7,7 @@ import (
 	"math"
 
 	"lightcone/experiments/runs"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 )
 
 // Summary is the JSON form of the results of a run. Its keys are stable.

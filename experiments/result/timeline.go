@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"lightcone/experiments/chart"
-	"lightcone/internal/readable"
+	"lightcone/internal/text/readable"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/check"

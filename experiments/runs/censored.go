@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // lowerBounds returns the values of a metric at a point that are lower bounds.

@@ -8,7 +8,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/advice"
 	"lightcone/experiments/scenario/internal/short"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
-	"lightcone/internal/given"
+	"lightcone/internal/exercise/given"
 	"lightcone/models/dist"
 	"lightcone/models/network"
 	"lightcone/sim"

@@ -7,7 +7,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/notes"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/models/fault"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"

@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/runs"
-	"lightcone/internal/goal"
+	"lightcone/internal/analysis/goal"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
 	"lightcone/sim/check"

@@ -1,30 +1,35 @@
 package scenario
 
 import (
-	"lightcone/experiments/scenario/internal/notes"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/outage"
 	"lightcone/sim"
 )
 
 // watchLinks returns the links of a network with limited bandwidth, or nil.
-func (p *Plan) watchLinks(cfg *sim.Config) *notes.Links {
+func (p *Plan) watchLinks(cfg *sim.Config) *outage.Links {
 	if p.Scenario.Network.Bandwidth == nil || p.Scenario.system != nil {
 		return nil
 	}
-	links := &notes.Links{Network: cfg.Network}
+	links := &outage.Links{Network: cfg.Network}
 	cfg.Network = links
 	return links
 }
 
 // deadService returns a warning if the clients got almost nothing, or the service is down at the end, and a note on stalls.
 // It needs the run's other caveats. A system of services keeps no history, and adds its own warning.
-func (o *Outcome) deadService(links *notes.Links, end sim.View) []caveats.Note {
+func (o *Outcome) deadService(links *outage.Links, end sim.View) []caveats.Note {
 	p, s := o.Plan, o.Plan.Scenario
 	if o.Result.Now <= sim.Time(s.WarmUp) || !s.hasServiceToWatch() {
 		return nil
 	}
-	service := notes.Service{
-		Clients:    o.clients(),
+	clients := o.clients()
+	service := outage.Service{
+		From:       clients.From,
+		End:        clients.End,
+		History:    clients.History,
+		Waits:      clients.Waits,
+		Timeout:    clients.Timeout,
 		Instance:   &p.Instance,
 		Servers:    s.NodeCount(),
 		Network:    p.unthrottled(),

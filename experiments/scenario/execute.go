@@ -9,7 +9,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
-	"lightcone/internal/given"
+	"lightcone/internal/exercise/given"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/trace"

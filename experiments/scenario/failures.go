@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
-	"lightcone/internal/failures"
+	"lightcone/internal/setup/failures"
 	"lightcone/models/dist"
 	"lightcone/protocols/declare"
 	"lightcone/sim"

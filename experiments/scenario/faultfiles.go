@@ -10,7 +10,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/datafile"
-	"lightcone/internal/repopath"
+	"lightcone/internal/files/repopath"
 	"lightcone/models/fault"
 	"lightcone/models/network"
 	"lightcone/sim"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"lightcone/internal/zoom"
+	"lightcone/internal/draw/zoom"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )

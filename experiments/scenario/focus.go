@@ -8,7 +8,7 @@ import (
 
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario/internal/render"
-	"lightcone/internal/given"
+	"lightcone/internal/exercise/given"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/trace"

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"lightcone/experiments/document"
-	"lightcone/experiments/internal/followup"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/uptime"
+	"lightcone/internal/analysis/followup"
 	"lightcone/models/fault"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"

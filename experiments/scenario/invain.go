@@ -8,8 +8,8 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario/internal/short"
-	"lightcone/internal/precedence"
-	"lightcone/internal/prose"
+	"lightcone/internal/setup/precedence"
+	"lightcone/internal/text/prose"
 )
 
 // SetInVain returns a note for each --set override that a sweep undoes by setting the same key, and for each factor whose

@@ -1,6 +1,6 @@
 package scenario
 
-import "lightcone/internal/layout"
+import "lightcone/internal/setup/layout"
 
 // Layout returns the sites and failure domains of the nodes, for lightcone's own packages.
 func (s *Scenario) Layout() layout.Layout {

@@ -11,8 +11,8 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/placement"
-	"lightcone/internal/layout"
-	"lightcone/internal/prose"
+	"lightcone/internal/setup/layout"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )

@@ -4,9 +4,9 @@ import (
 	"math"
 	"slices"
 
-	"lightcone/experiments/internal/metrics"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
+	"lightcone/internal/analysis/metrics"
 )
 
 // mostLeading is the number of metrics in a run's overview.

@@ -8,7 +8,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/experiments/scenario/internal/short"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/brief"

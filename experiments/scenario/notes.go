@@ -9,7 +9,8 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/outage"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -103,7 +104,7 @@ func (o *Outcome) metricCaveats() (list []caveats.Note) {
 	}
 	list = append(list, notes.LateStart(o.Served, s.availabilityFrom())...)
 	if s.seesStalls() && !o.Plan.declaresService() && len(o.Plan.Faults) > 0 {
-		list = append(list, notes.OnlyStalls(s.Protocol))
+		list = append(list, outage.OnlyStalls(s.Protocol))
 	}
 	if s.Clients != nil && s.Availability == nil { // clientCaveats compares the two figures that such a run shows
 		return list

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/experiments/internal/metrics"
 	"lightcone/experiments/result"
-	"lightcone/internal/prose"
-	"lightcone/internal/readable"
+	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/text/prose"
+	"lightcone/internal/text/readable"
 	"lightcone/models/fault"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"

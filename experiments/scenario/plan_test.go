@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/models/fault"
 	"lightcone/models/network"
 	"lightcone/sim"

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/experiments/internal/quorumloss"
 	"lightcone/experiments/result"
-	"lightcone/internal/caveats"
-	"lightcone/internal/failures"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/quorumloss"
+	"lightcone/internal/setup/failures"
 	"lightcone/models/reliability"
 )
 

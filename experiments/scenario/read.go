@@ -12,9 +12,9 @@ import (
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/short"
-	"lightcone/internal/periodic"
-	"lightcone/internal/precedence"
 	"lightcone/internal/release"
+	"lightcone/internal/setup/periodic"
+	"lightcone/internal/setup/precedence"
 	"lightcone/protocols/declare"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario/internal/notes"
-	"lightcone/internal/caveats"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/text/prose"
 	"lightcone/models/fault"
 	"lightcone/models/workload"
 	"lightcone/protocols/kv"

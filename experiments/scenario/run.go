@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/experiments/internal/metrics"
-	"lightcone/experiments/internal/stall"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
-	"lightcone/internal/refused"
+	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/analysis/outage"
+	"lightcone/internal/analysis/toolarge"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
@@ -122,7 +122,7 @@ type running struct {
 	clients   *kv.Recorder
 	scripted  scriptWatch
 	caveats   []notes.Source
-	links     *notes.Links
+	links     *outage.Links
 	trail     *trace.TrailObserver
 	measuring *measuring
 	progress  *meter.Progress
@@ -191,12 +191,12 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 	p := r.plan
 	o := &Outcome{Plan: p, Result: res}
 	o.hasExpectation = len(p.Scenario.Expect) > 0 || r.Sweep != nil && len(r.Sweep.Expect) > 0
-	var refusal *refused.Error
+	var refusal *toolarge.Error
 	if errors.As(o.Stopped(), &refusal) { // checking its history would only delay the error
 		return nil, refusal
 	}
 	o.Result.Properties = slices.DeleteFunc(o.Result.Properties, func(r sim.PropertyResult) bool {
-		return r.Name == meter.ProgressName || r.Name == measure.PropertyName || r.Name == stall.PropertyName // they only observe, and cannot fail
+		return r.Name == meter.ProgressName || r.Name == measure.PropertyName || r.Name == outage.PropertyName // they only observe, and cannot fail
 	})
 	if d, ok := r.measuring.stats.(Driver); ok {
 		o.History, o.waits = d.Finish(res)

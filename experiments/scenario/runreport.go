@@ -10,9 +10,9 @@ import (
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/render"
-	"lightcone/internal/caveats"
-	"lightcone/internal/given"
-	"lightcone/internal/given/answer"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/exercise/given"
+	"lightcone/internal/exercise/given/answer"
 	"lightcone/sim"
 )
 

@@ -11,11 +11,11 @@ import (
 	"unicode/utf8"
 
 	"lightcone/experiments/document"
-	"lightcone/experiments/internal/stall"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario/internal/uptime"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/outage"
+	"lightcone/internal/text/prose"
 	"lightcone/models/dist"
 	"lightcone/models/fault"
 	"lightcone/models/rare"
@@ -138,7 +138,7 @@ type tracker struct {
 	works   string        // the block diagram, or "" if the protocol decides
 	covered *uptime.Level // the share of the operations that could succeed; nil unless it can be between 0 and 1
 	note    string        // says which keys were assumed
-	stalls  *stall.Watch  // nil unless the run sees stalls
+	stalls  *outage.Watch // nil unless the run sees stalls
 }
 
 // conclude returns the report of a finished run, in which a slow start counts as an outage.

@@ -5,7 +5,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/uptime"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/models/fault"
 )
 

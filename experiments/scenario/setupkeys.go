@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
-	"lightcone/internal/prose"
-	"lightcone/internal/readable"
+	"lightcone/internal/text/prose"
+	"lightcone/internal/text/readable"
 )
 
 // setupRow says how some keys of a scenario appear in the setup lines.

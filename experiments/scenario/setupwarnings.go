@@ -8,7 +8,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/experiments/internal/stall"
+	"lightcone/internal/analysis/outage"
 	"lightcone/sim"
 	"lightcone/sim/measure"
 )
@@ -16,7 +16,7 @@ func (s *Scenario) seesStalls() bool {
 }
 
 // watchStalls attaches the watch that stalls need, or returns nil if the run cannot see any.
-func (s *Scenario) watchStalls(cfg *sim.Config) *stall.Watch {
+func (s *Scenario) watchStalls(cfg *sim.Config) *outage.Watch {
 	if !s.seesStalls() {
 		return nil
 	}
@@ -24,16 +24,16 @@ func (s *Scenario) watchStalls(cfg *sim.Config) *stall.Watch {
 	for i := range contacts {
 		contacts[i] = s.contacts(i)
 	}
-	return stall.Attach(cfg, s.NodeCount(), contacts)
+	return outage.Attach(cfg, s.NodeCount(), contacts)
 }
 
 // addStalls adds the stalls of the clients' history to the outages of a run.
-func (o *Outcome) addStalls(w *stall.Watch) {
+func (o *Outcome) addStalls(w *outage.Watch) {
 	if w == nil {
 		return
 	}
 	s := o.Plan.Scenario
-	h := &stall.History{
+	h := &outage.History{
 		Operations: o.History,
 		Waits:      o.waits,
 		Refused:    s.Declaration().Refuses,
@@ -44,7 +44,7 @@ func (o *Outcome) addStalls(w *stall.Watch) {
 		h.Loss = float64(*loss)
 	}
 	if bursts := s.Network.Bursts; bursts != nil {
-		h.Bursts = stall.Bursts{Loss: float64(bursts.Loss), Length: bursts.Length}
+		h.Bursts = outage.Bursts{Loss: float64(bursts.Loss), Length: bursts.Length}
 	}
 	o.stalls = slices.DeleteFunc(h.Find(w, o.Served), o.isOrdinaryStart)
 	w.AddTo(o.Served, o.stalls, h.Patience())
@@ -52,7 +52,7 @@ func (o *Outcome) addStalls(w *stall.Watch) {
 
 // isOrdinaryStart reports whether a stall is only the time that a store needs to come up. The start of a store that says
 // when it serves is not measured anyway.
-func (o *Outcome) isOrdinaryStart(s stall.Stall) bool {
+func (o *Outcome) isOrdinaryStart(s outage.Stall) bool {
 	if o.Plan.isUnstableAt(s.From) {
 		return false
 	}
@@ -62,8 +62,8 @@ func (o *Outcome) isOrdinaryStart(s stall.Stall) bool {
 }
 
 // slowdowns returns the faults that slow the service in a span.
-func (p *Plan) slowdowns(within measure.Span) []stall.Slowdown {
-	return slices.DeleteFunc(stall.Slowdowns(p.Happened(), within), func(s stall.Slowdown) bool {
+func (p *Plan) slowdowns(within measure.Span) []outage.Slowdown {
+	return slices.DeleteFunc(outage.Slowdowns(p.Happened(), within), func(s outage.Slowdown) bool {
 		node, hasNode := sim.Subject(s.Action)
 		return hasNode && int(node) >= p.Scenario.NodeCount()
 	})

@@ -5,7 +5,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"
 	"lightcone/sim"

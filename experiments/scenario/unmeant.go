@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"lightcone/experiments/document"
-	"lightcone/internal/caveats"
-	"lightcone/internal/precedence"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/setup/precedence"
 )
 
 // This file warns of valid settings that do not mean what they seem to.

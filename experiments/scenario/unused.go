@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/scenario/internal/skew"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 )

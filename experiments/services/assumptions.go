@@ -6,7 +6,7 @@ import (
 	"lightcone/experiments/assumed"
 	"lightcone/experiments/insight"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	model "lightcone/protocols/services"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/services"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	model "lightcone/protocols/services"
 	"lightcone/sim"
 )

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/deadservice"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/outage"
+	"lightcone/internal/text/prose"
 	model "lightcone/protocols/services"
 	"lightcone/sim/brief"
 )
@@ -17,18 +17,18 @@ func warnIfDead(o *scenario.Outcome, r *model.Record) {
 	if len(periods) == 0 {
 		return
 	}
-	w := deadservice.Warning{Symptom: deadservice.AlmostNothing}
+	w := outage.Warning{Symptom: outage.AlmostNothing}
 	successes, operations := outcomesOf(periods, r.Overdue)
-	if !deadservice.IsAlmostNothing(successes, operations) {
+	if !outage.IsAlmostNothing(successes, operations) {
 		periods = finalPeriods(periods)
-		w.Symptom = deadservice.NothingAtEnd
+		w.Symptom = outage.NothingAtEnd
 		successes, operations = outcomesOf(periods, r.Overdue)
 	}
-	if !deadservice.IsAlmostNothing(successes, operations) {
+	if !outage.IsAlmostNothing(successes, operations) {
 		return
 	}
 	w.Facts = fmt.Sprintf("%d of %s succeeded", successes, prose.Count(operations, "operation"))
-	if w.Symptom == deadservice.NothingAtEnd {
+	if w.Symptom == outage.NothingAtEnd {
 		w.Facts += fmt.Sprintf(" after %v", brief.Time(periods[0].From))
 	}
 	o.AddNote(w.Note())

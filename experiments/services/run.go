@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"lightcone/experiments/insight"
-	"lightcone/experiments/internal/followup"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/followup"
 	model "lightcone/protocols/services"
 	"lightcone/sim"
 	"lightcone/sim/trace"

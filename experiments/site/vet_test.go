@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 )
 
 // A plain go vet skips the files for WebAssembly. With the page's own flags, vet and the page share the compiled packages.

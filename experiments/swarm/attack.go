@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/adversary"
-	"lightcone/internal/adversary/declared"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/adversary/declared"
 	"lightcone/models/dist"
 	"lightcone/protocols/declare"
 	"lightcone/sim"

@@ -7,7 +7,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/adversary"
+	"lightcone/internal/search/adversary"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )

@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/runs"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 )
 
 // fallingDowntime returns ten runs each with a downtime of 9 s, 8 s and 4 s. It applies change to three of the last.

@@ -7,9 +7,9 @@ import (
 
 	"lightcone/experiments/report"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/caveats"
-	"lightcone/internal/deadservice"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/outage"
+	"lightcone/internal/text/prose"
 )
 
 // deadRevision is the first recordRevision whose runs warn about a dead service.
@@ -33,7 +33,7 @@ func (w *Swept) countNotes(point int, notes []caveats.Note) {
 func (r *record) notes() []caveats.Note {
 	notes := caveats.Stored(r.Notes, r.Reserved)
 	if r.Revision < deadRevision && slices.Contains(r.Reserved, scenario.NoAnswer) {
-		notes = append(notes, deadservice.Warning{Symptom: deadservice.AlmostNothing}.Note().Generic())
+		notes = append(notes, outage.Warning{Symptom: outage.AlmostNothing}.Note().Generic())
 	}
 	return notes
 }

@@ -10,8 +10,8 @@ import (
 	"lightcone/experiments/grid"
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
+	"lightcone/internal/draw/fallback"
 	"lightcone/internal/search/pool"
-	"lightcone/internal/undrawn"
 )
 
 // illustration is a rendered plot: its entry in the report, and its files.
@@ -29,13 +29,13 @@ func (w *Swept) figures() (drawn []illustration, missing []string) {
 	// The table caches its estimates, so only the rendering is parallel.
 	var built []attempt
 	add := func(name string, build func() (*figure.Figure, error)) {
-		f, err := undrawn.Try(build)
+		f, err := fallback.Try(build)
 		built = append(built, attempt{figure: Figure{name, f}, err: err})
 	}
 	var own []Figure
 	if study, ok := w.Sweep.Study.(Study); ok {
 		var err error
-		if own, err = undrawn.Try(func() ([]Figure, error) { return study.Figures(w) }); err != nil {
+		if own, err = fallback.Try(func() ([]Figure, error) { return study.Figures(w) }); err != nil {
 			failed("The study's plots", err)
 		}
 	}
@@ -77,7 +77,7 @@ type attempt struct {
 
 func (a attempt) rendered() attempt {
 	if a.err == nil {
-		a.illustration, a.err = undrawn.Try(func() (illustration, error) { return illustrated(a.figure) })
+		a.illustration, a.err = fallback.Try(func() (illustration, error) { return illustrated(a.figure) })
 	}
 	return a
 }

@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/internal/effect"
 	"lightcone/experiments/runs"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // These constants limit how much a report's prose summary says. Its tables are not limited in this way.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/internal/effect"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // curveTelling describes one curve. Its methods take the indexes of the curve's levels.

@@ -14,8 +14,8 @@ import (
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
-	"lightcone/internal/goal"
-	"lightcone/internal/readable"
+	"lightcone/internal/analysis/goal"
+	"lightcone/internal/text/readable"
 	"lightcone/models/reliability"
 	"lightcone/sim/measure"
 )

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"lightcone/experiments/grid"
-	"lightcone/experiments/internal/metrics"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/goal"
+	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/metrics"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/measure"

@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/grid"
 	"lightcone/experiments/report"
 	"lightcone/experiments/runs"
-	"lightcone/internal/readable"
+	"lightcone/internal/text/readable"
 )
 
 // measureSections returns a report section for each metric, with its expected values, its measured values, and their

@@ -7,8 +7,8 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/report"
 	"lightcone/experiments/runs"
-	"lightcone/internal/caveats"
-	"lightcone/internal/readable"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/text/readable"
 	"lightcone/sim/measure"
 )
 

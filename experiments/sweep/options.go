@@ -10,9 +10,9 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/goal"
-	"lightcone/internal/precedence"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/goal"
+	"lightcone/internal/setup/precedence"
+	"lightcone/internal/text/prose"
 )
 
 // overrides converts the options to overrides of the scenario, in the order in which they apply: the full section,

@@ -5,9 +5,9 @@ import (
 	"math"
 	"slices"
 
-	"lightcone/experiments/internal/metrics"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
+	"lightcone/internal/analysis/metrics"
 )
 
 // order returns the metrics in display order: those that answer the sweep's question, then the client metrics, then the

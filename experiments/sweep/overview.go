@@ -6,7 +6,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/report"
 	"lightcone/experiments/runs"
-	"lightcone/internal/readable"
+	"lightcone/internal/text/readable"
 )
 
 // Limits that keep the overview readable at a glance.

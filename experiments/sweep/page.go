@@ -6,7 +6,7 @@ import (
 
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 )
 
 // document returns the sweep's report. It opens with the answer and the first plot. The tables of the metrics, the

@@ -7,7 +7,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/runs"
-	"lightcone/internal/readable"
+	"lightcone/internal/text/readable"
 	"lightcone/sim/measure"
 )
 

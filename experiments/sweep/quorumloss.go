@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"lightcone/experiments/grid"
-	"lightcone/experiments/internal/quorumloss"
 	"lightcone/experiments/result"
+	"lightcone/internal/analysis/quorumloss"
 )
 
 // onlyFailovers is why a metric with a gap decides nothing.

@@ -11,9 +11,9 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/caveats"
-	"lightcone/internal/prose"
-	"lightcone/internal/readable"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/text/prose"
+	"lightcone/internal/text/readable"
 	"lightcone/models/reliability"
 )
 

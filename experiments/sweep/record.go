@@ -6,10 +6,10 @@ import (
 	"math"
 
 	"lightcone/experiments/document"
-	"lightcone/experiments/internal/quorumloss"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/quorumloss"
 	"lightcone/internal/release"
 	"lightcone/sim/measure"
 )

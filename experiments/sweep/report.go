@@ -12,7 +12,7 @@ import (
 	"lightcone/experiments/report"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/quote"
+	"lightcone/internal/text/quote"
 	"lightcone/sim"
 )
 

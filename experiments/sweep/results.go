@@ -7,12 +7,12 @@ import (
 	"strings"
 
 	"lightcone/experiments/batch"
-	"lightcone/experiments/internal/quorumloss"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/caveats"
-	"lightcone/internal/precedence"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/quorumloss"
+	"lightcone/internal/setup/precedence"
 	"lightcone/protocols/meter"
 	"lightcone/sim/measure"
 )

@@ -10,11 +10,11 @@ import (
 
 	"lightcone/experiments/batch"
 	"lightcone/experiments/document"
-	"lightcone/experiments/internal/quorumloss"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/quorumloss"
 	"lightcone/protocols/meter"
 	"lightcone/sim/measure"
 )

@@ -7,7 +7,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 )
 
 // Summary returns the JSON form of the results. files lists the files that were written.

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/experiments/internal/quorumloss"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
-	"lightcone/internal/caveats"
-	"lightcone/internal/goal"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/quorumloss"
 )
 
 // Summary is the JSON form of the results of a sweep. Its keys are stable, and unknown values are null.

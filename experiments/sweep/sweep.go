@@ -8,12 +8,12 @@ import (
 
 	"lightcone/experiments/figure"
 	"lightcone/experiments/grid"
-	"lightcone/experiments/internal/quorumloss"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/caveats"
-	"lightcone/internal/goal"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/quorumloss"
 )
 
 // Sweep runs a scenario over a grid of settings and seeds.

@@ -20,7 +20,7 @@ import (
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/scenariotest"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
 )

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"sort"
 
-	"lightcone/internal/caveats"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/text/prose"
 )
 
 // tally counts the runs that had something, such as one kind of note.

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/faultwords"
-	"lightcone/internal/prose"
-	"lightcone/internal/zoom"
+	"lightcone/internal/draw/zoom"
+	"lightcone/internal/text/faultwords"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )

@@ -10,9 +10,9 @@ import (
 	"lightcone/experiments/chart"
 	"lightcone/experiments/figure"
 	"lightcone/experiments/result"
-	"lightcone/internal/prose"
-	"lightcone/internal/readable"
-	"lightcone/internal/zoom"
+	"lightcone/internal/draw/zoom"
+	"lightcone/internal/text/prose"
+	"lightcone/internal/text/readable"
 	"lightcone/sim"
 )
 

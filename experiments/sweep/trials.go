@@ -7,7 +7,7 @@ import (
 
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 )
 
 // trialStudy is a study that makes many runs of its own for each run of its scenario, as studies.Trials does. A sweep

@@ -11,8 +11,8 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/caveats"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
 )

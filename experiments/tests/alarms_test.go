@@ -14,7 +14,7 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/protocols"
 	"lightcone/protocols/classics/chord"
 	"lightcone/protocols/declare"

@@ -9,7 +9,7 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/protocols"
 	"lightcone/protocols/declare"
 	"lightcone/sim"

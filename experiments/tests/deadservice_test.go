@@ -12,7 +12,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )

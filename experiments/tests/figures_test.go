@@ -18,7 +18,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/sim/simtest/long"
 	"lightcone/sim/trace"
 	"lightcone/sim/trace/svgtest"

@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/search"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/declare"
 	"lightcone/sim/simtest/long"
 )

@@ -14,7 +14,7 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/hunttest"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/quorum"
 	"lightcone/sim"
 	"lightcone/sim/check"

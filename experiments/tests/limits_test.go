@@ -11,7 +11,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/document"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/sim/simtest/long"
 )
 

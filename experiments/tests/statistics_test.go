@@ -15,7 +15,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/scenariotest"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/meter"
 	"lightcone/sim/simtest/long"
 )

@@ -12,7 +12,7 @@ import (
 	_ "time/tzdata" // a seed must mean the same moment on a machine without a database of zones
 
 	"lightcone/internal/host/guest"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

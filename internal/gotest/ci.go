@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/atomicfile"
+	"lightcone/internal/files/atomicfile"
 	"lightcone/sim"
 )
 

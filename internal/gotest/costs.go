@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"lightcone/internal/host/kernel"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // This file says where the seeds and the CPU time went.

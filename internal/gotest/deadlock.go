@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"lightcone/internal/host/guest"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // This file shows who holds and who awaits each lock in a deadlock.

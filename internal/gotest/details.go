@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

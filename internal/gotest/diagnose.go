@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"lightcone/internal/host/schedule"
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

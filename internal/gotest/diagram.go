@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/draw/svg"
 	"lightcone/internal/host"
 	"lightcone/internal/host/guest"
 	"lightcone/internal/host/kernel"
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
-	"lightcone/internal/svg"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	"lightcone/sim/spell"
 )

@@ -11,11 +11,11 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/files/outdir"
 	"lightcone/internal/host"
 	"lightcone/internal/host/guest"
-	"lightcone/internal/outdir"
-	"lightcone/internal/quote"
 	"lightcone/internal/search"
+	"lightcone/internal/text/quote"
 	"lightcone/sim/spell"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"lightcone/internal/host/build"
 	"lightcone/internal/host/schedule"
-	"lightcone/internal/progress"
 	"lightcone/internal/search/known"
+	"lightcone/internal/text/progress"
 	"lightcone/sim"
 )
 

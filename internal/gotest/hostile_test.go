@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/svg/hostile"
+	"lightcone/internal/draw/svg/hostile"
 )
 
 func TestDiagramKeepsHostileNamesAsText(t *testing.T) {

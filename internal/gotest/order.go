@@ -7,8 +7,8 @@ import (
 
 	"lightcone/internal/host"
 	"lightcone/internal/host/guest"
-	"lightcone/internal/prose"
 	"lightcone/internal/search/pool"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

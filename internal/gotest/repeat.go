@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/outdir"
+	"lightcone/internal/files/outdir"
 	"lightcone/internal/search"
 )
 

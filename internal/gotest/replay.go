@@ -13,7 +13,7 @@ import (
 
 	"lightcone/internal/host/build"
 	"lightcone/internal/host/guest"
-	"lightcone/internal/quote"
+	"lightcone/internal/text/quote"
 )
 
 // DefaultTimeout is the default of go test's -timeout.

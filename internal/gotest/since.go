@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"lightcone/internal/host/build"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // This file selects the packages that a change can affect.

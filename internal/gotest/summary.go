@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

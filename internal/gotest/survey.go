@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/internal/search/pool"
+	"lightcone/internal/text/prose"
 )
 
 // survey runs the seeds of all tests. First seeds go first. After that, the next seed goes to the series that has had the

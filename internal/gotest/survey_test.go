@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/host/guest"
-	"lightcone/internal/progress"
 	"lightcone/internal/search"
+	"lightcone/internal/text/progress"
 )
 
 // surveyOf plans three tests, and lets the first seeds of some of them end.

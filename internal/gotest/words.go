@@ -9,8 +9,8 @@ import (
 
 	"lightcone/internal/host"
 	"lightcone/internal/host/guest"
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/text/prose"
 )
 
 // This file puts schedules and stacks into words.

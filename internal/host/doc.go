@@ -38,4 +38,6 @@
 //     wakes the goroutine that waits in Read.
 //
 // A panic or an exit is also a trap. The kernel then ends the run with a Failure, which program.Describe completes.
+//
+// The group may import sim, and the groups search and text.
 package host

@@ -33,4 +33,8 @@
 //
 // To branch a run, the search executes it again with a sim.Reseed at the branch point. Forking would be faster, but real
 // programs cannot be forked, and a fork of a world has neither the clients' history nor the state of the properties.
+//
+// The packages below this one choose faults (adversary), summarize a failing run (timeline), check models (untimed), and
+// connect a search to go test (harness). The group may import sim, protocols/declare, fnv1a, stats, and the groups files and
+// text.
 package search

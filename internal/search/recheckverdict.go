@@ -7,7 +7,7 @@ import (
 	"sort"
 	"strconv"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/readable"
+	"lightcone/internal/text/readable"
 	"lightcone/sim"
 	"lightcone/sim/spell"
 )

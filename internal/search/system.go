@@ -3,7 +3,7 @@ package search
 import (
 	"context"
 
-	"lightcone/internal/progress"
+	"lightcone/internal/text/progress"
 	"lightcone/sim"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/etcdraft"
 	"lightcone/protocols/raft"

@@ -3,7 +3,7 @@ package declare
 import (
 	"time"
 
-	"lightcone/internal/hunted"
+	"lightcone/internal/search/hunted"
 	"lightcone/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

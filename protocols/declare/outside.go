@@ -4,7 +4,7 @@ import (
 	"errors"
 	"strings"
 
-	"lightcone/internal/hunted"
+	"lightcone/internal/search/hunted"
 	"lightcone/sim"
 )
 

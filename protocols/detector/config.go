@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"lightcone/internal/fnv1a"
-	"lightcone/internal/periodic"
+	"lightcone/internal/setup/periodic"
 	"lightcone/sim"
 )
 

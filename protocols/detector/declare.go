@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"lightcone/internal/periodic"
+	"lightcone/internal/setup/periodic"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )

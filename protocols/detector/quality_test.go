@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/models/clock"
 	"lightcone/models/dist"
 	"lightcone/models/network"

@@ -7,7 +7,7 @@ import (
 
 	etcd "go.etcd.io/raft/v3"
 
-	"lightcone/internal/voting"
+	"lightcone/internal/setup/voting"
 	"lightcone/sim"
 )
 

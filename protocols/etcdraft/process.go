@@ -7,7 +7,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
 
-	"lightcone/internal/voting"
+	"lightcone/internal/setup/voting"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/kv"
 	"lightcone/sim"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/gossip"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"

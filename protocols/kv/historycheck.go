@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"lightcone/internal/hunted"
+	"lightcone/internal/search/hunted"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 	"lightcone/sim/check"

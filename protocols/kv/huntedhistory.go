@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/internal/hunted"
+	"lightcone/internal/search/hunted"
 )
 
 // huntedHistory is the part of a historyCheck that serves a hunt. A hunt chooses the lengths of its runs, so it must neither

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/hunted"
+	"lightcone/internal/search/hunted"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )

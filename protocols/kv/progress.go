@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"lightcone/internal/hunted"
+	"lightcone/internal/search/hunted"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/typenames"
+	"lightcone/internal/search/typenames"
 	"lightcone/protocols/kv"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/internal/hunted"
+	"lightcone/internal/search/hunted"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )

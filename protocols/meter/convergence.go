@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"lightcone/internal/periodic"
+	"lightcone/internal/setup/periodic"
 )
 
 // Replication says when a write is acknowledged. The primary's own copy must be durable in every case.

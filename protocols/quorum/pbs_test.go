@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/models/dist"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/quorum"

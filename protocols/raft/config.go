@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"lightcone/internal/given/raftlogs"
-	"lightcone/internal/voting"
+	"lightcone/internal/exercise/given/raftlogs"
+	"lightcone/internal/setup/voting"
 	"lightcone/sim"
 )
 

@@ -3,7 +3,7 @@ package raft
 import (
 	"strings"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/consensus"
 	"lightcone/sim"
 )

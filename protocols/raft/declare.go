@@ -4,7 +4,7 @@ import (
 	"errors"
 	"time"
 
-	"lightcone/internal/voting"
+	"lightcone/internal/setup/voting"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/declare"
 	"lightcone/sim"

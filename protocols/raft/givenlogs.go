@@ -3,7 +3,7 @@ package raft
 import (
 	"errors"
 
-	"lightcone/internal/given/raftlogs"
+	"lightcone/internal/exercise/given/raftlogs"
 	"lightcone/sim"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/given/raftlogs"
-	"lightcone/internal/tier"
+	"lightcone/internal/exercise/given/raftlogs"
+	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"

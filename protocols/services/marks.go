@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/internal/faultwords"
+	"lightcone/internal/text/faultwords"
 	"lightcone/sim"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/models/network"
 	"lightcone/protocols/kv"
 	sv "lightcone/protocols/services"

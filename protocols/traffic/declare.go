@@ -4,7 +4,7 @@ import (
 	"errors"
 	"time"
 
-	"lightcone/internal/given"
+	"lightcone/internal/exercise/given"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )

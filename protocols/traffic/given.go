@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/internal/given"
+	"lightcone/internal/exercise/given"
 	"lightcone/sim"
 )
 

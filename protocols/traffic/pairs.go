@@ -3,7 +3,7 @@ package traffic
 import (
 	"fmt"
 
-	"lightcone/internal/given"
+	"lightcone/internal/exercise/given"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/measure"

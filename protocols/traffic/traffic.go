@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"lightcone/internal/given"
+	"lightcone/internal/exercise/given"
 	"lightcone/sim"
 )
 

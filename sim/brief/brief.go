@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

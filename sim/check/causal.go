@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // causality is the causal order: the transitive closure of session order and reads-from (Ahamad et al. 1995). It is

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // Difference is a key for which replicas hold different values.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

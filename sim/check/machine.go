@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

@@ -3,7 +3,7 @@ package check
 import (
 	"fmt"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // These sentinels replace the index of a write when a read returned a value that no write in the history produced.

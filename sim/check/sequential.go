@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // Sequential checks sequential consistency: whether one total order of all operations explains all results and respects

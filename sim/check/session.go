@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // This file checks the session guarantees of Terry et al., "Session guarantees for weakly consistent replicated data",

@@ -4,8 +4,8 @@ import (
 	"io"
 	"strings"
 
-	"lightcone/internal/prose"
-	"lightcone/internal/svg"
+	"lightcone/internal/draw/svg"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"sync"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/host/build"
-	"lightcone/internal/huntshard"
+	"lightcone/internal/host/huntshard"
+	"lightcone/internal/search/harness"
 )
 
 // This file builds the code that a test runs, and keeps the results of one version from counting for another.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"lightcone/internal/harness"
+	"lightcone/internal/search/harness"
 )
 
 // This file ends a hunt in time to report before go test -timeout kills the process.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/host/kernel"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/trace"

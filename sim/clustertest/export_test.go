@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/host/kernel"
+	"lightcone/internal/search/harness"
 )
 
 // SetWorkerEnvironment adds a variable to the environment of the workers of one test.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/clustertest"

@@ -24,8 +24,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/host/kernel"
+	"lightcone/internal/search/harness"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/check"

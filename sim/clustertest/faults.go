@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/host"
 	"lightcone/internal/host/program"
-	"lightcone/internal/prose"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

@@ -17,7 +17,7 @@ import (
 	"lightcone/internal/host/launch"
 	"lightcone/internal/host/program"
 	"lightcone/internal/host/stack"
-	"lightcone/internal/quote"
+	"lightcone/internal/text/quote"
 	"lightcone/sim"
 )
 

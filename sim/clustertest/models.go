@@ -8,7 +8,7 @@ import (
 
 	"lightcone/internal/search/pool"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // This file finds the file-system models under which a failure happens.

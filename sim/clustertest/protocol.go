@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/host"
 	"lightcone/internal/host/build"
 	"lightcone/internal/host/schedule"
 	"lightcone/internal/search"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 )
 

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/files/outdir"
 	"lightcone/internal/host"
-	"lightcone/internal/outdir"
 	"lightcone/internal/search"
 	"lightcone/sim"
 	"lightcone/sim/rerun"

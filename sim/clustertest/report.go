@@ -10,12 +10,12 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/host"
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/release"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 	"lightcone/sim/shrink"
 	"lightcone/sim/spell"

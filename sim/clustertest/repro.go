@@ -9,11 +9,11 @@ import (
 	"strings"
 	"sync"
 
-	"lightcone/internal/harness"
+	"lightcone/internal/host/huntshard"
 	"lightcone/internal/host/kernel"
-	"lightcone/internal/huntshard"
-	"lightcone/internal/quote"
 	"lightcone/internal/search"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/text/quote"
 )
 
 // readJob reads a repro or a kept case.

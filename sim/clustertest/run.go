@@ -17,11 +17,11 @@ import (
 	"testing"
 	"time"
 
-	"lightcone/internal/harness"
+	"lightcone/internal/host/huntshard"
 	"lightcone/internal/host/kernel"
-	"lightcone/internal/huntshard"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
+	"lightcone/internal/search/harness"
 	"lightcone/internal/search/triage"
 )
 

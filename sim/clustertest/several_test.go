@@ -15,8 +15,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/harness"
-	"lightcone/internal/huntshard"
+	"lightcone/internal/host/huntshard"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/clustertest"

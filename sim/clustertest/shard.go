@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"os"
 
-	"lightcone/internal/huntshard"
+	"lightcone/internal/host/huntshard"
 	"lightcone/internal/search"
 	"lightcone/sim"
 )

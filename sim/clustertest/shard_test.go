@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/huntshard"
+	"lightcone/internal/host/huntshard"
 	"lightcone/sim"
 	"lightcone/sim/clustertest"
 )

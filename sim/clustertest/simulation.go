@@ -8,11 +8,11 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/host"
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/host/program"
 	"lightcone/internal/search"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/trace"

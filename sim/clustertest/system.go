@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/host/program"
 	"lightcone/internal/search"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/harness"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 	"lightcone/sim/clustertest"
 	"lightcone/sim/simtest/long"

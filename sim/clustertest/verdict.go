@@ -7,11 +7,11 @@ import (
 	"os"
 	"slices"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/host"
 	"lightcone/internal/host/program"
 	"lightcone/internal/host/stack"
-	"lightcone/internal/prose"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )

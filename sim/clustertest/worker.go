@@ -16,12 +16,12 @@ import (
 	"testing"
 	"time"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/host"
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/host/launch"
 	"lightcone/internal/host/program"
 	"lightcone/internal/host/stack"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/untimed"
+	"lightcone/internal/search/untimed"
 	"lightcone/sim"
 	"lightcone/sim/explore"
 	"lightcone/sim/simtest/long"

@@ -3,7 +3,7 @@
 package explore
 
 import (
-	"lightcone/internal/harness/captured"
+	"lightcone/internal/search/harness/captured"
 	"lightcone/sim"
 )
 

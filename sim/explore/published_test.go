@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/published"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/published"
+	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/raft"
 	"lightcone/sim"

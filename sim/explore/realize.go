@@ -3,7 +3,7 @@ package explore
 import (
 	"slices"
 
-	"lightcone/internal/untimed"
+	"lightcone/internal/search/untimed"
 	"lightcone/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/internal/untimed"
+	"lightcone/internal/search/untimed"
 	"lightcone/sim"
 )
 

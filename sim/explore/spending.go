@@ -3,8 +3,8 @@ package explore
 import (
 	"fmt"
 
-	"lightcone/internal/prose"
-	"lightcone/internal/untimed"
+	"lightcone/internal/search/untimed"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

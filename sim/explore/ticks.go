@@ -3,7 +3,7 @@ package explore
 import (
 	"fmt"
 
-	"lightcone/internal/untimed"
+	"lightcone/internal/search/untimed"
 )
 
 // noteTicks says how much of the bound of an untimed search went to ticks that only count. If they can use up all of it, the

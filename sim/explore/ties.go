@@ -1,6 +1,6 @@
 package explore
 
-import "lightcone/internal/untimed"
+import "lightcone/internal/search/untimed"
 
 // withTies names the search in which other events can overtake a node's message to itself.
 const withTies untimed.Order = "any order with ties"

@@ -7,8 +7,8 @@ import (
 	"math"
 	"slices"
 
-	"lightcone/internal/prose"
-	"lightcone/internal/untimed"
+	"lightcone/internal/search/untimed"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

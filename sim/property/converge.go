@@ -3,7 +3,7 @@ package property
 import (
 	"fmt"
 
-	"lightcone/internal/hunted"
+	"lightcone/internal/search/hunted"
 	"lightcone/sim"
 )
 

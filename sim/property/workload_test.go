@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	hunt "lightcone/internal/hunted"
+	hunt "lightcone/internal/search/hunted"
 	"lightcone/sim"
 	"lightcone/sim/property"
 )

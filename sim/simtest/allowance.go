@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"lightcone/internal/harness"
+	"lightcone/internal/search/harness"
 )
 
 // allowance is the share of go test -timeout that the long runs of a hunt may take. It is used only while some long run is in

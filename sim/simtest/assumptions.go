@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/adversary/kinds"
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/adversary/kinds"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

@@ -5,9 +5,9 @@ import (
 	"reflect"
 	"strings"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/hunted"
 	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/hunted"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/harness"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 	"lightcone/sim/explore"
 )

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 )

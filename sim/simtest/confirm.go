@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 
-	"lightcone/internal/harness"
-	"lightcone/internal/prose"
-	"lightcone/internal/quote"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/text/prose"
+	"lightcone/internal/text/quote"
 )
 
 // replayRepro reports the failure of a repro. If its run no longer has that failure, replayRepro tries to confirm the fix.

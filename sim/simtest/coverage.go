@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/hunted"
-	"lightcone/internal/prose"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/hunted"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/adversary/declared"
+	"lightcone/internal/search/adversary/declared"
 	"lightcone/protocols"
 	"lightcone/protocols/classics"
 	"lightcone/protocols/declare"

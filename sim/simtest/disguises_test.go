@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/harness"
-	"lightcone/internal/published"
-	"lightcone/internal/tier"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/published"
+	"lightcone/internal/testkit/tier"
 	"lightcone/models/network"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"lightcone/internal/harness"
-	"lightcone/internal/harness/supervise"
 	"lightcone/internal/search"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/search/harness/supervise"
 	"lightcone/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"lightcone/internal/harness"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 )
 

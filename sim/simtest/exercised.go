@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/host/retest"
-	"lightcone/internal/prose"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/adversary/kinds"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/adversary/kinds"
 )
 
 // FaultSet is a set of the faults that [Hunt] injects only on request. Their rates and lengths follow the protocol's timers.

@@ -4,7 +4,7 @@ import (
 	"flag"
 	"testing"
 
-	"lightcone/internal/harness"
+	"lightcone/internal/search/harness"
 )
 
 // update defines the -update flag only if no other package does. A package that is initialized later may define its own

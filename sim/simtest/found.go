@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"strings"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
+	"lightcone/internal/search/harness"
 	"lightcone/sim/rerun"
 )
 

@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/harness"
-	"lightcone/internal/quote"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/text/quote"
 	"lightcone/sim"
 	"lightcone/sim/simtest"
 	"lightcone/sim/simtest/long"

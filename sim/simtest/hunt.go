@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"lightcone/internal/harness"
-	"lightcone/internal/harness/supervise"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/search/harness/supervise"
 	"lightcone/sim"
 )
 

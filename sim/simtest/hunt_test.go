@@ -12,9 +12,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/harness"
 	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/harness"
 	"lightcone/internal/search/known"
 	"lightcone/models/dist"
 	"lightcone/models/network"

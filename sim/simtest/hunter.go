@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/hunted"
 	"lightcone/internal/search"
-	"lightcone/internal/timeline"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/hunted"
+	"lightcone/internal/search/timeline"
 	"lightcone/sim"
 )
 

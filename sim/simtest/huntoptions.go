@@ -8,8 +8,8 @@ import (
 	"time"
 	"unicode"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/adversary/kinds"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/adversary/kinds"
 	"lightcone/sim"
 )
 

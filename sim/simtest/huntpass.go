@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/harness"
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/text/prose"
 	"lightcone/sim/brief"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )

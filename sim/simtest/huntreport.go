@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
+	"lightcone/internal/search/harness"
 )
 
 // report writes the summary and the files of a failure.

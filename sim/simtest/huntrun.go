@@ -3,7 +3,7 @@ package simtest
 import (
 	"runtime"
 
-	"lightcone/internal/harness"
+	"lightcone/internal/search/harness"
 )
 
 // run does what the flags ask for, and returns the report of a failure.

@@ -9,12 +9,12 @@ import (
 	"testing"
 	"time"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/harness"
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
 	"lightcone/internal/search/driver"
+	"lightcone/internal/search/harness"
 	"lightcone/internal/search/triage"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
 )

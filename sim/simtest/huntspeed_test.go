@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/harness"
-	"lightcone/internal/published"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/published"
 	"lightcone/sim"
 )
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 )

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
+	"lightcone/internal/search/harness"
 )
 
 // keep saves a failure as a regression case if the user asked for that, and returns the line that says so, or how to.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/harness"
-	"lightcone/internal/hunted"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/search/hunted"
 	"lightcone/sim"
 )
 

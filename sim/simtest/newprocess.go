@@ -11,10 +11,10 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/host/build"
 	"lightcone/internal/host/retest"
 	"lightcone/internal/search"
+	"lightcone/internal/search/harness"
 )
 
 // Under Main, a failure is replayed in a new process. Reruns in one process share a library's package variables, so they can

@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/harness"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/harness"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/raft"
 	"lightcone/sim"

@@ -4,8 +4,8 @@ import (
 	"reflect"
 	"slices"
 
-	"lightcone/internal/adversary"
 	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
 	"lightcone/sim"
 )
 

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/search"
+	"lightcone/internal/search/harness"
 	"lightcone/sim/trace"
 )
 

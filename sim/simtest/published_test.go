@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/harness"
-	"lightcone/internal/published"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/published"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )

@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"gonum.org/v1/gonum/stat"
 
-	"lightcone/internal/harness"
-	"lightcone/internal/published"
-	"lightcone/internal/tier"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/published"
+	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
 )
 

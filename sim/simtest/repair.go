@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/internal/adversary"
 	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
 	"lightcone/sim"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/harness"
-	"lightcone/internal/progress"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/text/progress"
 	"lightcone/sim"
 )
 

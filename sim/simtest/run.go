@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"lightcone/internal/harness"
-	"lightcone/internal/harness/supervise"
 	"lightcone/internal/search"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/search/harness/supervise"
+	"lightcone/internal/search/timeline"
 	"lightcone/internal/search/triage"
-	"lightcone/internal/timeline"
 	"lightcone/sim"
 )
 

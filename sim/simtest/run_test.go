@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"lightcone/internal/harness"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 )
 

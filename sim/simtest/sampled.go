@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/internal/hunted"
+	"lightcone/internal/search/hunted"
 	"lightcone/sim"
 )
 

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"time"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/harness"
 	"lightcone/internal/release"
 	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/search"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/harness"
-	"lightcone/internal/prose"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/text/prose"
 )
 
 // choosing returns the value of Config.ChooseSetting for a style. It records each choice in the attempt.

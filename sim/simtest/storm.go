@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 )

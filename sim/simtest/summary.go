@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/search"
-	"lightcone/internal/timeline"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/search/timeline"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )

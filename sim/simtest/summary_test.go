@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/harness"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )

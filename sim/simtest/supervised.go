@@ -7,11 +7,11 @@ import (
 	"slices"
 	"testing"
 
-	"lightcone/internal/harness"
-	"lightcone/internal/harness/captured"
-	"lightcone/internal/harness/supervise"
 	"lightcone/internal/host/retest"
 	"lightcone/internal/search"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/search/harness/captured"
+	"lightcone/internal/search/harness/supervise"
 	"lightcone/sim"
 )
 

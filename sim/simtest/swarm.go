@@ -7,8 +7,8 @@ import (
 
 	"lightcone/internal/search/driver"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/search"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
 )

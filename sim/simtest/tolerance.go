@@ -7,8 +7,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/text/prose"
 	"lightcone/sim/trace"
 )
 

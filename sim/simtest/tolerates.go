@@ -10,10 +10,10 @@ import (
 	"strconv"
 	"time"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/adversary/kinds"
-	"lightcone/internal/harness"
-	"lightcone/internal/prose"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/adversary/kinds"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

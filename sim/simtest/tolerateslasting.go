@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/adversary/kinds"
-	"lightcone/internal/harness"
 	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/adversary/kinds"
 	"lightcone/internal/search/driver"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/adversary/kinds"
+	"lightcone/internal/search/adversary/kinds"
 	"lightcone/sim"
 )
 

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/internal/adversary"
-	"lightcone/internal/adversary/kinds"
-	"lightcone/internal/prose"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/adversary/kinds"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

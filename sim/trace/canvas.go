@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"lightcone/internal/prose"
-	"lightcone/internal/svg"
+	"lightcone/internal/draw/svg"
+	"lightcone/internal/text/prose"
 )
 
 // point is a position in a diagram, in pixels from the top left corner.

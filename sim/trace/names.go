@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"lightcone/internal/actions"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	"lightcone/sim/spell"
 )

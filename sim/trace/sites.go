@@ -5,7 +5,7 @@ import (
 	"sort"
 	"unicode/utf8"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	"lightcone/sim/spell"
 )

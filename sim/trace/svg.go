@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"lightcone/internal/prose"
-	"lightcone/internal/svg"
+	"lightcone/internal/draw/svg"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/given"
-	"lightcone/internal/prose"
-	"lightcone/internal/svg"
+	"lightcone/internal/draw/svg"
+	"lightcone/internal/exercise/given"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

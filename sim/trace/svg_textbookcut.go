@@ -3,8 +3,8 @@ package trace
 import (
 	"slices"
 
-	"lightcone/internal/given"
-	"lightcone/internal/prose"
+	"lightcone/internal/exercise/given"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

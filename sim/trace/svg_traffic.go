@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/given"
+	"lightcone/internal/exercise/given"
 	"lightcone/sim"
 )
 

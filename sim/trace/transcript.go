@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // writeTranscript writes a readable log of the run, with one line per event.

@@ -14,7 +14,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/precedence"
+	"lightcone/internal/setup/precedence"
 )
 
 // Text returns the text of a scenario with its overrides written in. With expanded, short forms are written in full. It is

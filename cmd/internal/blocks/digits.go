@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/internal/goal"
+	"lightcone/internal/analysis/goal"
 )
 
 // Apart formats a number with some significant digits, and with more if rounding would take it to a limit.

@@ -3,7 +3,7 @@ package blocks
 import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
-	"lightcone/internal/blockdiagram"
+	"lightcone/internal/draw/blockdiagram"
 )
 
 // drawing returns the block diagram of the chosen point as SVG.

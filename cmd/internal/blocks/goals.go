@@ -9,8 +9,8 @@ import (
 
 	"lightcone/experiments/availability"
 	"lightcone/experiments/document"
-	"lightcone/internal/goal"
-	"lightcone/internal/readable"
+	"lightcone/internal/analysis/goal"
+	"lightcone/internal/text/readable"
 	"lightcone/models/reliability"
 	"lightcone/sim/amount"
 )

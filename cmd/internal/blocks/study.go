@@ -12,8 +12,8 @@ import (
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/goal"
-	"lightcone/internal/undrawn"
+	"lightcone/internal/analysis/goal"
+	"lightcone/internal/draw/fallback"
 	"lightcone/models/reliability"
 )
 
@@ -131,7 +131,7 @@ func (s *Study) ResultFiles() ([]result.File, error) {
 		return nil, err
 	}
 	files = slices.DeleteFunc(files, func(f result.File) bool { return f.Name == "summary.json" || f.Name == result.ManifestName })
-	files = append(files, undrawn.Or("diagram", s.drawing)...)
+	files = append(files, fallback.Or("diagram", s.drawing)...)
 	if s.Varied != nil {
 		rows := [][]string{{"point", "availability", "unavailability", "downtime_hours_per_year", "weakest"}}
 		exact := func(x float64) string { return strconv.FormatFloat(x, 'g', -1, 64) }
@@ -139,7 +139,7 @@ func (s *Study) ResultFiles() ([]result.File, error) {
 			rows = append(rows, []string{v.Label, exact(v.Availability), exact(v.Unavailability), exact(v.DowntimeYear), v.Weakest})
 		}
 		files = append(files, result.File{Name: "points.csv", Data: result.CSV(rows...)})
-		files = append(files, undrawn.Or("points", s.plot)...)
+		files = append(files, fallback.Or("points", s.plot)...)
 	}
 	files = append(files, result.File{Name: "report.html", Data: s.document(files).HTML()})
 	s.Files = append(result.Names(files), "summary.json", result.ManifestName)
@@ -231,7 +231,7 @@ func (s *Study) document(files []result.File) *report.Document {
 		}
 		answer.Table.Rows = append(answer.Table.Rows, cells)
 	}
-	diagram := report.Section{Heading: "Block diagram", Text: undrawn.Notes(files), Figures: pictures("diagram"), Code: s.Chosen.Source.Text}
+	diagram := report.Section{Heading: "Block diagram", Text: fallback.Notes(files), Figures: pictures("diagram"), Code: s.Chosen.Source.Text}
 	if s.Varied != nil {
 		diagram.Heading += " at " + s.Chosen.Label()
 	}

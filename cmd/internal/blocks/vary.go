@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/availability"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // Point is a diagram with one level of each factor.

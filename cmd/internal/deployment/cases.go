@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/amount"

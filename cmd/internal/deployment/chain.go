@@ -1,7 +1,7 @@
 package deployment
 
 import (
-	"lightcone/internal/failures"
+	"lightcone/internal/setup/failures"
 )
 
 // secondsPerYear is that of a year of 365 days, as everywhere in lightcone.

@@ -8,7 +8,7 @@ import (
 	"sort"
 
 	"lightcone/experiments/batch"
-	"lightcone/internal/failures"
+	"lightcone/internal/setup/failures"
 	"lightcone/models/reliability"
 )
 

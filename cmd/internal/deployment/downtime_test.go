@@ -13,8 +13,8 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/failures"
-	"lightcone/internal/tier"
+	"lightcone/internal/setup/failures"
+	"lightcone/internal/testkit/tier"
 	"lightcone/models/reliability"
 	"lightcone/sim/simtest/long"
 )

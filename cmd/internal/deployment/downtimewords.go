@@ -10,8 +10,8 @@ import (
 
 	"lightcone/experiments/availability"
 	"lightcone/experiments/report"
-	"lightcone/internal/prose"
-	"lightcone/internal/readable"
+	"lightcone/internal/text/prose"
+	"lightcone/internal/text/readable"
 	"lightcone/sim/amount"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/report"
-	"lightcone/internal/svg"
+	"lightcone/internal/draw/svg"
 )
 
 const (

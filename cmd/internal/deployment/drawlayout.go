@@ -7,7 +7,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"lightcone/internal/svg"
+	"lightcone/internal/draw/svg"
 	"lightcone/sim"
 )
 

@@ -14,7 +14,7 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 )
 
 // TestRandomLayoutsAgreeWithCounting compares every case of random deployments with a count of the servers that are left,

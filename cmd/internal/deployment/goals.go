@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
-	"lightcone/internal/goal"
-	"lightcone/internal/prose"
-	"lightcone/internal/readable"
+	"lightcone/internal/analysis/goal"
+	"lightcone/internal/text/prose"
+	"lightcone/internal/text/readable"
 )
 
 // A criterion is a goal, ready to be judged at a point.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/failures"
+	"lightcone/internal/setup/failures"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/amount"

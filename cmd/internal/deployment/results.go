@@ -11,9 +11,9 @@ import (
 	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/goal"
-	"lightcone/internal/precedence"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/goal"
+	"lightcone/internal/setup/precedence"
+	"lightcone/internal/text/prose"
 	"lightcone/models/reliability"
 	"lightcone/sim/amount"
 )

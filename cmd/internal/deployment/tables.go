@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"lightcone/experiments/report"
-	"lightcone/internal/prose"
-	"lightcone/internal/readable"
+	"lightcone/internal/text/prose"
+	"lightcone/internal/text/readable"
 )
 
 // A line is a row of a table, which stands for one case or for several with the same outcome.

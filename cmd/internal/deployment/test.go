@@ -10,9 +10,9 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/goal"
-	"lightcone/internal/layout"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/goal"
+	"lightcone/internal/setup/layout"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )

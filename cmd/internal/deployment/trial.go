@@ -10,7 +10,7 @@ import (
 
 	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
 	"lightcone/sim"

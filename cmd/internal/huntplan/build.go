@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"lightcone/internal/huntshard"
+	"lightcone/internal/host/huntshard"
 )
 
 // OfTest plans the hunt of a Go test, and builds its binaries into the empty folder dir. pkg is a folder or an import

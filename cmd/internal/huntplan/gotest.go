@@ -16,8 +16,8 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/internal/huntshard"
-	"lightcone/internal/prose"
+	"lightcone/internal/host/huntshard"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

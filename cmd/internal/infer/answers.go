@@ -9,7 +9,7 @@ import (
 
 	"lightcone/experiments/assumed"
 	"lightcone/experiments/document"
-	"lightcone/internal/quote"
+	"lightcone/internal/text/quote"
 )
 
 // aliases returns the names by which the options can select a service.

@@ -6,7 +6,7 @@ import (
 
 	"lightcone/cmd/internal/spans"
 	"lightcone/experiments/document"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // Options supplies what traces cannot tell. A zero field selects an assumption, which the model lists. The keys of the

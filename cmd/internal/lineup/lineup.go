@@ -15,7 +15,7 @@ import (
 	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/precedence"
+	"lightcone/internal/setup/precedence"
 	"lightcone/protocols/declare"
 	"lightcone/sim/amount"
 )

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"lightcone/internal/huntshard"
+	"lightcone/internal/host/huntshard"
 )
 
 // goTest is a harness that uses package clustertest.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/internal/quote"
+	"lightcone/internal/text/quote"
 )
 
 // source says where the user wrote a setting.

@@ -11,7 +11,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 )
 
 func TestEverySettingReachesEveryRun(t *testing.T) {

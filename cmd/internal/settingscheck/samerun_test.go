@@ -14,7 +14,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 )
 
 func TestEveryCopyGivesTheSameRuns(t *testing.T) {

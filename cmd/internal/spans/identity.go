@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // class is the sort of thing that an identity stands for.

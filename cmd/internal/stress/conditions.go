@@ -8,7 +8,7 @@ import (
 
 	"lightcone/experiments/assumed"
 	"lightcone/experiments/document"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // wordings holds the words for each kind of assumption, in the order in which a condition names the kinds.

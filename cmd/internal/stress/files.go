@@ -10,13 +10,13 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/undrawn"
+	"lightcone/internal/draw/fallback"
 )
 
 // ResultFiles returns the table, the plot, the report, and the baseline scenario with its data files.
 func (r *Results) ResultFiles() ([]result.File, error) {
 	plot := r.plot()
-	files := undrawn.Or(plotName, func() ([]result.File, error) { return result.FigureFiles(plot, plotName) })
+	files := fallback.Or(plotName, func() ([]result.File, error) { return result.FigureFiles(plot, plotName) })
 	var figures []report.Figure
 	if len(files) > 0 && files[0].Name == plotName+".svg" {
 		figures = append(figures, report.Figure{Name: plotName, Caption: plot.Title, Alt: plot.Alt(), SVG: files[0].Data})

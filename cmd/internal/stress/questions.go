@@ -8,7 +8,7 @@ import (
 
 	"lightcone/experiments/assumed"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // Question asks the user about one assumption of the scenario.

@@ -8,7 +8,7 @@ import (
 
 	"lightcone/experiments/runs"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/quote"
+	"lightcone/internal/text/quote"
 	model "lightcone/protocols/services"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim/spell"
 )
 

@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim/simtest"
 )
 

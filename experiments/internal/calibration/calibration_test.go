@@ -17,7 +17,7 @@ import (
 	"lightcone/experiments/batch"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/models/dist"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/stats"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 )
 
 // hasNewSeeds reports whether the samples differ from the usual ones. The usual samples must meet the limits themselves.

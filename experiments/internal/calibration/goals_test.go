@@ -13,8 +13,8 @@ import (
 	"lightcone/experiments/batch"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/goal"
-	"lightcone/internal/tier"
+	"lightcone/internal/analysis/goal"
+	"lightcone/internal/testkit/tier"
 	"lightcone/models/dist"
 )
 

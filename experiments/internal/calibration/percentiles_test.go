@@ -9,7 +9,7 @@ import (
 
 	"lightcone/experiments/internal/effect"
 	"lightcone/experiments/runs"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/sim/measure"
 )
 

@@ -12,7 +12,7 @@ import (
 	"gonum.org/v1/gonum/mathext"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/models/reliability"
 	"lightcone/protocols/declare"
 	"lightcone/sim"

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/meter"
 	"lightcone/sim/simtest/long"
 )

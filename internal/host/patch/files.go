@@ -18,7 +18,7 @@ import (
 	"strings"
 
 	"lightcone/internal/host"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"lightcone/internal/host/stack"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // The limits of a moment's summary.

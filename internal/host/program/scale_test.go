@@ -18,7 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/host/build"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
 )
 

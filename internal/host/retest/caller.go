@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/harness"
+	"lightcone/internal/search/harness"
 )
 
 // process is an ancestor of this process. What the system does not tell is empty.

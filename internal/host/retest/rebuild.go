@@ -6,8 +6,8 @@ import (
 	"os"
 	"strings"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/host/build"
+	"lightcone/internal/search/harness"
 )
 
 // rebuild builds the code of the running test with the patch. It returns an error if it would build other code.

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/internal/harness"
 	"lightcone/internal/host/build"
-	"lightcone/internal/quote"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/text/quote"
 )
 
 // These are saved before a test can change them.

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
 )
 

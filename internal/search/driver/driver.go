@@ -11,9 +11,9 @@ import (
 	"errors"
 	"fmt"
 
-	"lightcone/internal/progress"
 	"lightcone/internal/search"
 	"lightcone/internal/search/triage"
+	"lightcone/internal/text/progress"
 )
 
 // Driver holds what one way to run code supplies.

@@ -11,11 +11,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/progress"
 	"lightcone/internal/search"
 	"lightcone/internal/search/known"
 	fake "lightcone/internal/search/searchtest"
 	"lightcone/internal/search/triage"
+	"lightcone/internal/text/progress"
 )
 
 // recording is a driver whose steps only note that they were taken.

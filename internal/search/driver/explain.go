@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"strings"
 
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/internal/search/known"
 	"lightcone/internal/search/triage"
+	"lightcone/internal/text/prose"
 )
 
 // Search describes a search whose runs are in [Driver.Triage].

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/text/prose"
 )
 
 // Matches counts the runs that each entry of a list has covered. The zero Matches is ready to use.

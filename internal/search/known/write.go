@@ -12,9 +12,9 @@ import (
 	"strings"
 	"sync"
 
-	"lightcone/internal/atomicfile"
-	"lightcone/internal/prose"
+	"lightcone/internal/files/atomicfile"
 	"lightcone/internal/search"
+	"lightcone/internal/text/prose"
 )
 
 const heading = "# Failures that lightcone counts, but does not report as new. Give each a reason, and delete it once it is fixed.\n"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/notebooks/checks/judge/internal/monitor"
 	"lightcone/sim"
 )

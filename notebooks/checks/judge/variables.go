@@ -3,7 +3,7 @@ package judge
 import (
 	"testing"
 
-	"lightcone/internal/harness/captured"
+	"lightcone/internal/search/harness/captured"
 )
 
 // RefuseSharedVariables ends the test if the code in a Go file changes one of its package variables outside init. All nodes

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/internal/periodic"
+	"lightcone/internal/setup/periodic"
 	"lightcone/protocols/classics/kit"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"lightcone/internal/adversary/declared"
-	"lightcone/internal/adversary/kinds"
+	"lightcone/internal/search/adversary/declared"
+	"lightcone/internal/search/adversary/kinds"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"

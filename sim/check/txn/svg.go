@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"lightcone/internal/svg"
+	"lightcone/internal/draw/svg"
 )
 
 // Dimensions of a diagram, in pixels and in characters.

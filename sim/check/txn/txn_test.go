@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/svg/hostile"
+	"lightcone/internal/draw/svg/hostile"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/check/jepsen"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/sim/check"
 	"lightcone/sim/check/jepsen"
 	"lightcone/sim/check/txn"

@@ -11,7 +11,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"lightcone/internal/atomicfile"
+	"lightcone/internal/files/atomicfile"
 	"lightcone/internal/host/build"
 )
 

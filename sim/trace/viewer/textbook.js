@@ -3,7 +3,7 @@
 // The other scripts of the viewer share this scope, and call these functions.
 /* eslint no-unused-vars: ["error", { "varsIgnorePattern": "^(hasGiven|isStop|inTextbook|givenSentence|paintGiven|paintGivenCut)$" }] */
 
-const STAMPED = 'given.Stamped'; // the type of the note that reports an event; see internal/given
+const STAMPED = 'given.Stamped'; // the type of the note that reports an event; see internal/exercise/given
 const GIVEN_CUT = 'given.Cut'; // the type of the note that marks where a cut crosses a lane
 
 const hasGiven = (data) => data.values.some(([type]) => data.strings[type] === STAMPED);

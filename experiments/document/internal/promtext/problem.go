@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/sim/spell"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 )
 
 var subjects = map[string]string{"../raft": "^TestRaft$", "../memberlist": "^TestCluster$", "../kvhttp": "^TestCluster$"}

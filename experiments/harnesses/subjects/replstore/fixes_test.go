@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"lightcone/experiments/harnesses/subjects/replstore"
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 )
 
 // fixSeeds is the number of seeds in each hunt and in each step of confirming a fix.

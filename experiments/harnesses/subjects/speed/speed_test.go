@@ -16,7 +16,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/sim/clustertest"
 )
 

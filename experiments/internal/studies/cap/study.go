@@ -12,7 +12,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
-	"lightcone/internal/undrawn"
+	"lightcone/internal/draw/fallback"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/quorum"
@@ -175,7 +175,7 @@ func (d *division) report(r *studies.Report, others []store) {
 		if i == 0 {
 			l.Reigns, l.Role = d.leaders.Settle(r.Own.Result.Now), "leader"
 		}
-		r.Add(undrawn.Or(s.name, func() ([]result.File, error) { return l.Files(s.name) }), nil)
+		r.Add(fallback.Or(s.name, func() ([]result.File, error) { return l.Files(s.name) }), nil)
 	}
 	r.Show(d.from-sim.Time(40*time.Millisecond), d.from+sim.Time(120*time.Millisecond))
 }

@@ -14,7 +14,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/periodic"
+	"lightcone/internal/setup/periodic"
 	"lightcone/protocols/detector"
 	"lightcone/sim"
 )

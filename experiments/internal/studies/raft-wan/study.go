@@ -13,8 +13,8 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
+	"lightcone/internal/draw/fallback"
 	"lightcone/internal/stats"
-	"lightcone/internal/undrawn"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
@@ -88,7 +88,7 @@ func draw(r *studies.Report, reigns []measure.Reign) {
 		Title: "Raft operations in five regions", Caption: fmt.Sprintf("seed %d; each point is an operation, plotted at the time of its call", p.Seed),
 		End: o.Result.Now, History: o.History, Groups: sides, Group: side, Servers: p.Lanes[:p.Scenario.NodeCount()], Role: "leader", Reigns: reigns, Faults: p.Happened(),
 	}
-	r.Add(undrawn.Or("timeline", func() ([]result.File, error) { return picture.Files("timeline") }), nil)
+	r.Add(fallback.Or("timeline", func() ([]result.File, error) { return picture.Files("timeline") }), nil)
 }
 
 // fastestAnswers returns the lowest possible latency for each client.

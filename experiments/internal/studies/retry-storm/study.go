@@ -12,7 +12,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/undrawn"
+	"lightcone/internal/draw/fallback"
 	"lightcone/protocols/overload"
 	"lightcone/sim"
 	"lightcone/sim/trace"
@@ -40,7 +40,7 @@ func load(p *scenario.Plan) (*scenario.Analysis, error) {
 		l := &loadCurve{capacity: capacityOf(params)}
 		l.add(watch, v.Now())
 		f := &figure.Figure{Title: "Load and goodput", Caption: "one run, second by second", Panels: []figure.Panel{l.panel()}}
-		files := undrawn.Or("run", func() ([]result.File, error) { return result.FigureFiles(f, "run") })
+		files := fallback.Or("run", func() ([]result.File, error) { return result.FigureFiles(f, "run") })
 		return &scenario.Report{Files: files, Picture: l.picture()}, nil
 	}
 	return &scenario.Analysis{Observers: []sim.Observer{watch}, Finish: finish}, nil

@@ -8,8 +8,8 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
-	"lightcone/internal/blockdiagram"
-	"lightcone/internal/readable"
+	"lightcone/internal/draw/blockdiagram"
+	"lightcone/internal/text/readable"
 	"lightcone/models/reliability"
 )
 

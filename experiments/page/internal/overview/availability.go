@@ -8,7 +8,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/models/dist"
 	"lightcone/sim"
 	"lightcone/sim/measure"

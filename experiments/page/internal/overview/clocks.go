@@ -7,7 +7,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/models/clock"
 	"lightcone/sim"
 )

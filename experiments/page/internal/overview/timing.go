@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/models/network"
 	"lightcone/sim"
 )

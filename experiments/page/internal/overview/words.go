@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"lightcone/internal/readable"
+	"lightcone/internal/text/readable"
 	"lightcone/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 )
 
 // Advisor improves the problems of one scenario.

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario/internal/notes"
-	"lightcone/internal/caveats"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/stats"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 )

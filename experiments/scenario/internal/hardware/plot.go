@@ -10,9 +10,9 @@ import (
 
 	"lightcone/experiments/chart"
 	"lightcone/experiments/result"
-	"lightcone/internal/readable"
+	"lightcone/internal/draw/fallback"
 	"lightcone/internal/stats"
-	"lightcone/internal/undrawn"
+	"lightcone/internal/text/readable"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -126,7 +126,7 @@ func (c *Course) Table() result.File {
 }
 
 // Plot draws the course.
-func (c *Course) Plot() []result.File { return undrawn.Or(fileName, c.plot) }
+func (c *Course) Plot() []result.File { return fallback.Or(fileName, c.plot) }
 
 func (c *Course) plot() ([]result.File, error) {
 	f := &chart.Figure{Title: "Utilization over time"}

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/internal/caveats"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/text/prose"
 	"lightcone/models/clock"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"

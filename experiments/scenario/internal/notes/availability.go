@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/caveats"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/check"

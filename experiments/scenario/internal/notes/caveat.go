@@ -3,7 +3,7 @@
 package notes
 
 import (
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )

@@ -8,7 +8,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/models/fault"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/internal/caveats"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
 	"lightcone/sim"

@@ -1,8 +1,8 @@
 package notes
 
 import (
-	"lightcone/internal/caveats"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 )

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"lightcone/experiments/runs"
-	"lightcone/internal/caveats"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 

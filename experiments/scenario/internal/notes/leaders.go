@@ -3,7 +3,7 @@ package notes
 import (
 	"time"
 
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 )

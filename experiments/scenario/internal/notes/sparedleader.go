@@ -3,7 +3,7 @@ package notes
 import (
 	"fmt"
 
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/sim"
 )
 

@@ -3,8 +3,8 @@ package notes
 import (
 	"slices"
 
-	"lightcone/internal/caveats"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/text/prose"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )

@@ -3,8 +3,8 @@ package notes
 import (
 	"fmt"
 
-	"lightcone/internal/caveats"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/text/prose"
 	"lightcone/models/clock"
 	"lightcone/sim"
 	"lightcone/sim/brief"

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/internal/caveats"
-	"lightcone/internal/prose"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/text/prose"
 	"lightcone/models/network"
 	"lightcone/sim"
 	"lightcone/sim/brief"

@@ -3,7 +3,7 @@ package notes
 import (
 	"slices"
 
-	"lightcone/internal/caveats"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )

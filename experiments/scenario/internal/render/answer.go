@@ -3,8 +3,8 @@ package render
 import (
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
-	"lightcone/internal/given/answer"
-	"lightcone/internal/given/raftlogs"
+	"lightcone/internal/exercise/given/answer"
+	"lightcone/internal/exercise/given/raftlogs"
 )
 
 // Answer returns the section of a report with the result of a given execution, or of given logs.

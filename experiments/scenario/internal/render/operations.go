@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"lightcone/internal/typenames"
+	"lightcone/internal/search/typenames"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/trace"

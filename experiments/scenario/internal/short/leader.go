@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 )
 

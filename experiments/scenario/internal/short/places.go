@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
-	"lightcone/internal/layout"
-	"lightcone/internal/prose"
+	"lightcone/internal/setup/layout"
+	"lightcone/internal/text/prose"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 )

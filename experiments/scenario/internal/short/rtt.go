@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
-	"lightcone/internal/prose"
 	"lightcone/internal/release"
+	"lightcone/internal/text/prose"
 	"lightcone/models/network"
 )
 

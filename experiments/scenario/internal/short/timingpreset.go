@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
-	"lightcone/internal/precedence"
 	"lightcone/internal/release"
+	"lightcone/internal/setup/precedence"
 	"lightcone/protocols/declare"
 	"lightcone/sim/amount"
 )

@@ -9,8 +9,8 @@ import (
 
 	"lightcone/experiments/chart"
 	"lightcone/experiments/result"
-	"lightcone/internal/readable"
-	"lightcone/internal/undrawn"
+	"lightcone/internal/draw/fallback"
+	"lightcone/internal/text/readable"
 	"lightcone/sim"
 )
 
@@ -38,7 +38,7 @@ func (w *Watch) Table() result.File {
 }
 
 // Plot draws the errors and the skew over time. It needs Config.Series, and draws nothing if no time passed.
-func (w *Watch) Plot() []result.File { return undrawn.Or(fileName, w.plot) }
+func (w *Watch) Plot() []result.File { return fallback.Or(fileName, w.plot) }
 
 func (w *Watch) plot() ([]result.File, error) {
 	if w.at == 0 {

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/internal/prose"
+	"lightcone/internal/text/prose"
 	"lightcone/models/reliability"
 	"lightcone/sim"
 )

@@ -5,7 +5,7 @@ import (
 	"sort"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/undrawn"
+	"lightcone/internal/draw/fallback"
 	"lightcone/models/fault"
 )
 
@@ -21,7 +21,7 @@ func (p *Run) Tables() []result.File {
 // Figures plots the distribution of outage lengths, and a timeline of the outages and their causes. sites is nil, or
 // has the site of each node.
 func (p *Run) Figures(caption string, faults fault.Plan, nodeNames, sites []string) []result.File {
-	type picture = undrawn.Picture[result.File]
+	type picture = fallback.Picture[result.File]
 	var pictures []picture
 	if len(p.Report.Outages) > 0 {
 		draw := func() ([]result.File, error) { return result.OutageFigure(p.Report, caption) }
@@ -32,7 +32,7 @@ func (p *Run) Figures(caption string, faults fault.Plan, nodeNames, sites []stri
 		groupBySite(l, sites)
 	}
 	drawLanes := func() ([]result.File, error) { return l.Files("lanes") }
-	return undrawn.All(append(pictures, picture{Name: "lanes", Draw: drawLanes})...)
+	return fallback.All(append(pictures, picture{Name: "lanes", Draw: drawLanes})...)
 }
 
 // groupBySite reorders the lanes of the nodes, so that those of a site are together.

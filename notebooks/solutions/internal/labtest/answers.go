@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 )
 
 // AcceptsDesigns checks that the solution and each answer in testdata/correct earn full marks, in several ranges of seeds.

@@ -16,7 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/tier"
+	"lightcone/internal/testkit/tier"
 	"lightcone/notebooks/checks/judge"
 	"lightcone/notebooks/solutions/internal/mutate"
 )

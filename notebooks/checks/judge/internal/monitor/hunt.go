@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"lightcone/internal/hunted"
+	"lightcone/internal/search/hunted"
 	"lightcone/sim"
 	"lightcone/sim/simtest"
 )

@@ -1,0 +1,161 @@
+package goal
+
+import (
+	"fmt"
+	"strings"
+
+	"lightcone/internal/text/prose"
+)
+
+// Finding is the result of one goal at one point.
+type Finding struct {
+	Judgment Judgment `json:"judgment"`
+	// Value is for people: "1.33 s (1.21 to 1.45)". For a goal with =, it is a clause: "it survives a zone".
+	Value    string  `json:"value"`
+	Distance float64 `json:"-"`             // see [Bound.Distance]; only its order matters
+	Why      string  `json:"why,omitempty"` // a clause on what stands in the way of a goal that is not met
+}
+
+// Point is one of the settings among which the user chooses.
+type Point struct {
+	Label     string    `json:"label"`               // empty if it is the only point
+	Violation string    `json:"violation,omitempty"` // the name of a check that it violates
+	Findings  []Finding `json:"findings"`            // one for each goal
+}
+
+// Judgment returns the result of all goals together. A point that violates a check meets no goal.
+func (p Point) Judgment() Judgment {
+	if p.Violation != "" {
+		return Missed
+	}
+	all := Met
+	for _, f := range p.Findings {
+		switch f.Judgment {
+		case Missed:
+			return Missed
+		case Undecided:
+			all = Undecided
+		}
+	}
+	return all
+}
+
+// Answer is the result of the goals over all points. Its JSON keys are stable.
+type Answer struct {
+	Goals    []string `json:"goals"`
+	Judgment Judgment `json:"judgment"`  // the best that any point has
+	Point    int      `json:"point"`     // the index of the first point that meets the goals, or else of the closest
+	Line     string   `json:"line"`      // the first line of the output, in whole sentences
+	ExitCode int      `json:"exit_code"` // 1 for any violation; otherwise 0 if met, 4 if undecided and 1 if missed
+	Points   []Point  `json:"points"`
+}
+
+// Decide answers which point meets the goals. There must be at least one point, and they must be in the user's order.
+// The noun says what a point is, such as "setting" or "layout".
+func Decide(goals []Goal, points []Point, noun string) Answer {
+	a := Answer{Goals: prose.Strings(goals, Goal.String), Point: choose(points), Points: points}
+	chosen := points[a.Point]
+	a.Judgment = chosen.Judgment()
+	a.ExitCode = map[Judgment]int{Met: 0, Missed: 1, Undecided: 4}[a.Judgment]
+
+	var undecided, violating []string
+	for i, p := range points {
+		if p.Violation != "" {
+			a.ExitCode = 1
+		}
+		switch {
+		case i == a.Point:
+		case p.Violation != "":
+			violating = append(violating, p.Label)
+		case p.Judgment() == Undecided && (i < a.Point || a.Judgment != Met):
+			undecided = append(undecided, p.Label)
+		}
+	}
+
+	wanted := prose.And(a.Goals)
+	facts := chosen.describe(goals)
+	others := "Also undecided"
+	switch {
+	case len(points) == 1 && len(goals) == 1:
+		a.Line = fmt.Sprintf("The goal %s is %s: %s.", wanted, a.Judgment, facts)
+	case len(points) == 1:
+		a.Line = fmt.Sprintf("The goals %s are %s: %s.", wanted, a.Judgment, facts)
+	case a.Judgment == Met:
+		a.Line = fmt.Sprintf("The first %s that meets %s is %s: %s.", noun, wanted, chosen.Label, facts)
+		others = "Undecided before it"
+	case a.Judgment == Undecided:
+		a.Line = fmt.Sprintf("No %s is known to meet %s. The closest is %s, which is undecided: %s.", noun, wanted, chosen.Label, facts)
+	default:
+		a.Line = fmt.Sprintf("No %s meets %s. The closest is %s: %s.", noun, wanted, chosen.Label, facts)
+	}
+	if len(undecided) > 0 {
+		a.Line += fmt.Sprintf(" %s: %s.", others, list(undecided))
+	}
+	if len(violating) > 0 {
+		a.Line += fmt.Sprintf(" A check is violated at %s.", list(violating))
+	}
+	return a
+}
+
+// list names a few points. A label may contain commas.
+func list(labels []string) string {
+	const most = 4
+	return strings.Join(prose.Truncated(labels, most), "; ")
+}
+
+// choose returns the first point that meets the goals, or else the closest.
+func choose(points []Point) int {
+	closest := 0
+	for i, p := range points {
+		if p.Judgment() == Met {
+			return i
+		}
+		if p.isCloserThan(points[closest]) {
+			closest = i
+		}
+	}
+	return closest
+}
+
+// isCloserThan orders points that do not meet the goals: the undecided come first, and those with a violation last.
+func (p Point) isCloserThan(q Point) bool {
+	switch {
+	case p.Judgment() != q.Judgment():
+		return p.Judgment() == Undecided
+	case (p.Violation == "") != (q.Violation == ""):
+		return p.Violation == ""
+	}
+	return p.distance() < q.distance()
+}
+
+// distance returns the distance of the goal that is furthest from being met.
+func (p Point) distance() (furthest float64) {
+	for _, f := range p.Findings {
+		if f.Judgment != Met {
+			furthest = max(furthest, f.Distance)
+		}
+	}
+	return furthest
+}
+
+// describe gives the values of a point that meets the goals, or else what stands in its way.
+func (p Point) describe(goals []Goal) string {
+	var facts []string
+	if p.Violation != "" {
+		facts = append(facts, fmt.Sprintf("it violates the check %q", p.Violation))
+	}
+	for i, f := range p.Findings {
+		if f.Judgment == Met && p.Judgment() != Met {
+			continue
+		}
+		fact := goals[i].Metric + " is " + f.Value
+		if goals[i].Relation == "=" { // the name is not a metric, so the value must be a clause
+			fact = f.Value
+		}
+		if f.Why != "" && f.Judgment != Met {
+			fact += "; " + f.Why
+		}
+		facts = append(facts, fact)
+	}
+	return strings.Join(facts, "; ")
+}

@@ -1,0 +1,5 @@
+// Package exercise groups the packages for exam questions, in which a scenario spells out an execution or some logs and lightcone
+// computes the answer. Labs and their grading belong in notebooks and cmd/internal/course.
+//
+// They may import sim, and the groups draw and text.
+package exercise

@@ -1,0 +1,292 @@
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"lightcone/internal/search"
+	"lightcone/internal/text/faultwords"
+	"lightcone/internal/text/prose"
+	"lightcone/sim"
+	"lightcone/sim/spell"
+	"lightcone/sim/trace"
+)
+
+// teller uses the present tense, as the whole timeline does.
+var teller faultwords.Teller
+
+// faultLines returns a line for each fault, with its repair.
+func (r *Run) faultLines() []search.Line {
+	var lines []search.Line
+	for _, outage := range search.Outages(r.Faults) {
+		lines = append(lines, r.outageLine(outage))
+	}
+	return append(lines, r.writeLines()...)
+}
+
+func (r *Run) outageLine(outage sim.Schedule) search.Line {
+	start := outage[0].Time
+	end := sim.Never
+	if len(outage) > 1 {
+		end = outage[len(outage)-1].Time
+	}
+	line := search.Line{At: start, Text: teller.Action(outage[0].Action)}
+	switch a := outage[0].Action.(type) {
+	case sim.Crash:
+		line.Text += ending(", and restarts at ", end)
+	case sim.CrashDuring:
+		line = r.interruption(a, start)
+		line.Text += ending(", and restarts at ", end)
+	case sim.Pause, sim.Cut:
+		line.Text += ending(" until ", end)
+	case sim.Hold:
+		held := r.events(func(e *trace.Event) bool { return e.Kind == sim.Held && e.Text == a.Name })
+		line = r.affected(held, start, a.Type, a.From, a.To)
+		line.Text += " held" + ending(" until ", end)
+	case sim.Block:
+		lost := r.events(func(e *trace.Event) bool { return e.Time >= start && e.Time <= end && r.isBlocked(e, a) })
+		line = r.affected(lost, start, a.Type, a.From, a.To)
+		line.Text += " lost"
+		if len(lost) != 1 {
+			line.Text += ending(" until ", end)
+		}
+	default:
+		line.Text += ending(", until ", end)
+	}
+	return line
+}
+
+// ending returns some words and the time at which a fault ends, or "" if it does not end.
+func ending(words string, end sim.Time) string {
+	if end == sim.Never {
+		return ""
+	}
+	return words + search.Briefly(end).String()
+}
+
+// interruption describes a crash inside a handler by the last effect that still happened.
+func (r *Run) interruption(a sim.CrashDuring, armed sim.Time) search.Line {
+	events := r.Trace.Events
+	crash := slices.IndexFunc(events, func(e trace.Event) bool { return e.Kind == sim.Crashed && e.Node == a.Node && e.Time >= armed })
+	if crash < 0 {
+		return search.Line{At: armed, Text: teller.Action(a)}
+	}
+	line := search.Line{At: events[crash].Time, Text: teller.Action(sim.Crash{Node: a.Node})}
+	var effects []*trace.Event // of the handler, the last first
+	for i := crash - 1; i >= 0 && events[i].Time == line.At && !events[i].Kind.Handler(); i-- {
+		if e := &events[i]; e.Kind == sim.Persist || e.Kind == sim.Send || e.Kind == sim.Note {
+			effects = append(effects, e)
+		}
+	}
+	switch {
+	case a.After >= AfterHandler || len(effects) == 0:
+	case effects[0].Kind == sim.Persist:
+		line.Text += " in a handler, right after it writes " + effects[0].Text
+	case effects[0].Kind == sim.Send:
+		line.Text += fmt.Sprintf(" in a handler, right after it sends %s to %v", content(effects[0]), effects[0].To)
+	default:
+		line.Text += " in a handler, right after it notes: " + effects[0].Value.Text
+	}
+	return line
+}
+
+// AfterHandler is a value of sim.CrashDuring.After that lets any handler finish. It reads as an ordinary crash.
+const AfterHandler = 1_000_000
+
+// events returns the events of the run that match.
+func (r *Run) events(matches func(*trace.Event) bool) []*trace.Event {
+	var found []*trace.Event
+	for i := range r.Trace.Events {
+		if e := &r.Trace.Events[i]; matches(e) {
+			found = append(found, e)
+		}
+	}
+	return found
+}
+
+// isBlocked reports whether an event is the loss of a message that a Block selects.
+func (r *Run) isBlocked(e *trace.Event, b sim.Block) bool {
+	within := func(ids []sim.NodeID, id sim.NodeID) bool { return ids == nil || slices.Contains(ids, id) }
+	onLink := within(b.From, e.From) && within(b.To, e.To) || !b.OneWay && within(b.From, e.To) && within(b.To, e.From)
+	hasType := b.Type == "" || r.typeOf(e) == b.Type
+	return e.Kind == sim.Drop && e.Cause == sim.Omission && onLink && hasType
+}
+
+// typeOf returns the type of a message. A trace has only Go types, so that of a sim.Typed message needs a Watcher.
+func (r *Run) typeOf(e *trace.Event) string {
+	return cmp.Or(r.Watcher.types[e.Name()], typeName(e))
+}
+
+// typeName returns the Go type of a message without its package.
+func typeName(e *trace.Event) string {
+	name := strings.TrimPrefix(e.Value.Type, "*")
+	if _, unqualified, found := strings.Cut(name, "."); found {
+		return unqualified
+	}
+	return name
+}
+
+// affected returns the start of a line about the messages that a fault has caught, such as "3 Prepare messages from n0 to
+// n1 are". It names only the links that those messages took. If none is known, it names those of the fault.
+func (r *Run) affected(caught []*trace.Event, start sim.Time, messageType string, from, to []sim.NodeID) search.Line {
+	switch len(caught) {
+	case 0:
+		kind := strings.TrimSpace(messageType + " messages")
+		return search.Line{At: start, Text: fmt.Sprintf("%s from %s to %s are", kind, teller.Nodes(from), teller.Nodes(to))}
+	case 1:
+		return search.Line{At: caught[0].Time, Text: message(caught[0]) + " is"}
+	}
+	if messageType == "" {
+		const mostTypes = 4
+		var types []string
+		for _, e := range caught {
+			types = append(types, r.typeOf(e))
+		}
+		messageType = prose.First(distinct(types), mostTypes)
+	}
+	return search.Line{At: caught[0].Time, Text: fmt.Sprintf("%d %s messages %s are", len(caught), messageType, linksOf(caught))}
+}
+
+// linksOf names the senders and the receivers of some messages.
+func linksOf(messages []*trace.Event) string {
+	var senders, receivers []sim.NodeID
+	for _, e := range messages {
+		senders = append(senders, e.From)
+		receivers = append(receivers, e.To)
+	}
+	return fmt.Sprintf("from %s to %s", teller.Nodes(distinct(senders)), teller.Nodes(distinct(receivers)))
+}
+
+func distinct[T sim.NodeID | string](items []T) []T {
+	slices.Sort(items)
+	return slices.Compact(items)
+}
+
+// message names a message by its content and its link.
+func message(e *trace.Event) string { return fmt.Sprintf("%s from %v to %v", content(e), e.From, e.To) }
+
+func content(e *trace.Event) string {
+	const longest = 68
+	if e.Value.Text == "" {
+		return typeName(e)
+	}
+	text := e.Value.Text
+	if len(text) > longest {
+		text = earlierEntries().ReplaceAllString(text, "[... ")
+	}
+	if len(text) > longest {
+		text = strings.ReplaceAll(emptyField().ReplaceAllString(text, "$1"), " }", "}")
+	}
+	return spell.Line(text, longest)
+}
+
+// earlierEntries matches a list of structs up to its last, which tells most about a log.
+var earlierEntries = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\[(?:\{[^{}]*\} )+`) })
+
+// emptyField matches a field with a zero value. A library's one type for all messages has many.
+var emptyField = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`\b\w+:(?:0|false|nil|<nil>|\[\]|""|\{\})(?: |(\})|$)`)
+})
+
+// messageLines returns a line for each fault of a single message.
+func (r *Run) messageLines() []search.Line {
+	history := map[sim.MessageName][]*trace.Event{}
+	for _, name := range r.MessageFaults {
+		history[name] = nil
+	}
+	for _, e := range r.events((*trace.Event).Message) {
+		if earlier, isFaulty := history[e.Name()]; isFaulty {
+			history[e.Name()] = append(earlier, e)
+		}
+	}
+	var lines []search.Line
+	losses := map[sim.NodeID][]*trace.Event{} // by sender
+	for _, name := range r.MessageFaults {
+		events := history[name]
+		if events == nil || events[0].Kind != sim.Send {
+			continue
+		}
+		sent := events[0]
+		if fate := r.fate(sent, events[1:]); fate == isLost {
+			losses[sent.From] = append(losses[sent.From], sent)
+		} else {
+			lines = append(lines, search.Line{At: sent.Time, Text: message(sent) + " " + fate})
+		}
+	}
+	for _, sender := range slices.Sorted(maps.Keys(losses)) {
+		lines = append(lines, r.lossLines(losses[sender])...)
+	}
+	return lines
+}
+
+const isLost = "is lost"
+
+// lossLines describes the lost messages of one sender, given their Send events in order. Many losses share a line: minimizing
+// cannot remove them if a link stays broken, and then the link is the cause.
+func (r *Run) lossLines(lost []*trace.Event) []search.Line {
+	const mostLines = 4
+	if len(lost) > mostLines {
+		line := r.affected(lost, lost[0].Time, "", nil, nil)
+		line.Text += " lost, the last at " + search.Briefly(lost[len(lost)-1].Time).String()
+		return []search.Line{line}
+	}
+	var lines []search.Line
+	for _, sent := range lost {
+		lines = append(lines, search.Line{At: sent.Time, Text: message(sent) + " " + isLost})
+	}
+	return lines
+}
+
+// fate says what has become of a message, given its later events.
+func (r *Run) fate(sent *trace.Event, later []*trace.Event) string {
+	var arrivals []string
+	for _, e := range later {
+		switch {
+		case e.Kind == sim.Drop && e.Cause == sim.Dead: // the link has done its part, even a reliable one
+			arrivals = append(arrivals, fmt.Sprintf("at %v while %v is down", search.Briefly(e.Time), e.To))
+		case e.Kind != sim.Deliver:
+		case e.Value != sent.Value && !r.hasLied(sent):
+			arrivals = append(arrivals, "damaged at "+search.Briefly(e.Time).String())
+		default:
+			arrivals = append(arrivals, "at "+search.Briefly(e.Time).String())
+		}
+	}
+	switch {
+	case len(arrivals) > 1:
+		return "is duplicated, and arrives " + prose.And(arrivals)
+	case len(arrivals) == 1:
+		return "arrives late, " + arrivals[0]
+	case len(later) == 0:
+		return "is delayed beyond the failure"
+	}
+	return isLost
+}
+
+// Overtakings returns a line for each of the last few messages that another has overtaken, although no fault has delayed
+// them. Such a reordering comes from the usual variation of latencies.
+func (r *Run) Overtakings() []search.Line {
+	const most = 2
+	explained := map[sim.MessageName]bool{}
+	for _, name := range r.MessageFaults {
+		explained[name] = true
+	}
+	newest := map[[2]sim.NodeID]*trace.Event{} // the delivery with the highest number on each link
+	var lines []search.Line
+	for _, e := range r.events(func(e *trace.Event) bool { return e.Kind == sim.Deliver || e.Kind == sim.Held }) {
+		link := [2]sim.NodeID{e.From, e.To}
+		switch ahead := newest[link]; {
+		case e.Kind == sim.Held:
+			explained[e.Name()] = true
+		case ahead == nil || ahead.K < e.K:
+			newest[link] = e
+		case !explained[e.Name()] && e.Value != ahead.Value:
+			lines = append(lines, search.Line{At: e.Time, Text: fmt.Sprintf("%s arrives after the later %s", message(e), content(ahead))})
+		}
+	}
+	return lines[max(0, len(lines)-most):]
+}

@@ -1,0 +1,266 @@
+package timeline
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"sort"
+	"strconv"
+	"strings"
+	"time"
+
+	"lightcone/internal/search"
+	"lightcone/internal/search/typenames"
+	"lightcone/sim"
+)
+
+// variable is a copy of a process, or of a part of one.
+type variable struct {
+	label string // within its owner, such as ".term" or "[2]"; empty for an embedded field
+	shape shape
+	text  string // of a scalar that is not huge, or of a small struct with a String method
+	size  int64  // a number's value, 1 for true, or a length
+	isSet bool   // it, or one of its parts, is not zero
+	parts []variable
+}
+
+type shape uint8
+
+const (
+	absent shape = iota // nil, or not in its map
+	hidden              // it would tell a reader nothing, or was not read
+	scalar
+	record // a struct
+	table  // a map
+	list   // has only its last elements; a large map is a list without any
+)
+
+// These bound the cost of a snapshot.
+const (
+	mostValues   = 4000
+	mostElements = 32 // of a list, counted from its end, and of a map
+)
+
+// A small struct, such as a ballot, is shown as one value.
+const (
+	smallStruct = 3  // fields
+	smallText   = 20 // bytes; a longer text would hide which field has changed
+)
+
+// hugeNumber is where timestamps, hashes and the states of generators begin.
+const hugeNumber = 1e15
+
+// snapshotOf reads a process with its unexported fields.
+func snapshotOf(process any) variable {
+	r := reader{open: map[uintptr]bool{}}
+	state := r.read(reflect.ValueOf(process))
+	if state.shape == record { // the text of a whole process would hide the names of its variables
+		state.text = ""
+	}
+	return state
+}
+
+type reader struct {
+	open   map[uintptr]bool // the pointers that are being followed
+	values int
+	isKey  bool // it reads the key of a map, and follows no pointer
+}
+
+func (r *reader) read(v reflect.Value) variable {
+	r.values++
+	if !v.IsValid() {
+		return variable{}
+	}
+	if r.values > mostValues || isInfrastructure(v.Type()) {
+		return variable{shape: hidden}
+	}
+	switch v.Kind() {
+	case reflect.Func, reflect.Chan, reflect.UnsafePointer, reflect.Uintptr:
+		return variable{shape: hidden}
+	case reflect.Interface:
+		return r.read(v.Elem())
+	case reflect.Pointer:
+		address := v.Pointer()
+		if r.isKey || r.open[address] {
+			return variable{shape: hidden}
+		}
+		r.open[address] = true
+		defer delete(r.open, address)
+		return r.read(v.Elem())
+	case reflect.Struct:
+		return r.readStruct(v)
+	case reflect.Map:
+		return r.readMap(v)
+	case reflect.Slice, reflect.Array:
+		return r.readList(v)
+	}
+	return readScalar(v)
+}
+
+func readScalar(v reflect.Value) variable {
+	s := variable{shape: scalar, text: fmt.Sprint(v), isSet: !v.IsZero()}
+	switch {
+	case v.Type() == reflect.TypeFor[string]() || s.text == "":
+		s.text = strconv.Quote(s.text)
+	case v.Type() == reflect.TypeFor[sim.Local]() || v.Type() == reflect.TypeFor[time.Duration]():
+		s.size = v.Int()
+		s.text = search.Briefly(sim.Time(s.size)).String()
+	case v.CanInt():
+		s.size = v.Int()
+	case v.CanUint():
+		s.size = int64(min(v.Uint(), hugeNumber))
+	case v.Kind() == reflect.Bool && v.Bool():
+		s.size = 1
+	}
+	if s.size >= hugeNumber || s.size <= -hugeNumber {
+		return variable{shape: scalar}
+	}
+	return s
+}
+
+func (v *variable) add(label string, part variable) {
+	part.label = label
+	v.parts = append(v.parts, part)
+	v.isSet = v.isSet || part.isSet
+}
+
+func (r *reader) readStruct(v reflect.Value) variable {
+	if !v.CanAddr() {
+		v = addressable(v)
+	}
+	s := variable{shape: record, parts: make([]variable, 0, v.NumField())}
+	isProtobuf := v.NumField() > 0 && v.Type().Field(0).Type.PkgPath() == typenames.ProtobufInternals // its other fields are caches
+	isPlain := v.NumField() <= smallStruct
+	for i := range v.NumField() {
+		field := v.Type().Field(i)
+		part := variable{shape: hidden}
+		if field.Tag.Get("summary") != "-" && (field.IsExported() || !isProtobuf) {
+			part = r.read(openField(v, i))
+		}
+		label := "." + field.Name
+		if field.Anonymous && (part.shape == record && part.text == "" || part.shape == absent) {
+			label = ""
+		}
+		s.add(label, part)
+		isPlain = isPlain && part.text != ""
+	}
+	// A method with a pointer receiver might change the process, and so the run.
+	if isPlain && v.Type().Implements(reflect.TypeFor[fmt.Stringer]()) {
+		if text := fmt.Sprint(v); len(text) <= smallText {
+			s.text = text
+		}
+	}
+	return s
+}
+
+// addressable returns a shallow copy of a value.
+func addressable(v reflect.Value) reflect.Value {
+	copied := reflect.New(v.Type()).Elem()
+	copied.Set(v)
+	return copied
+}
+
+// openField returns a field of an addressable struct. Even if it is unexported, it can be set and its methods can be called.
+func openField(v reflect.Value, i int) reflect.Value {
+	field := v.Field(i)
+	return reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem()
+}
+
+// keyText returns the key of a map as it appears in a path.
+func keyText(key reflect.Value) string {
+	r := reader{isKey: true} // a new reader, since the order of a map must not decide which values are read
+	return r.read(key).String()
+}
+
+func (r *reader) readMap(v reflect.Value) variable {
+	onlyLength := variable{shape: list, size: int64(v.Len()), isSet: v.Len() > 0}
+	if v.Len() > mostElements {
+		return onlyLength
+	}
+	entries := map[string]reflect.Value{}
+	var keys []string
+	for pair := v.MapRange(); pair.Next(); {
+		key := keyText(pair.Key())
+		entries[key] = pair.Value()
+		keys = append(keys, key)
+	}
+	if len(entries) < len(keys) || entries[""].IsValid() { // such as hashes
+		return onlyLength
+	}
+	sort.Strings(keys)
+	m := onlyLength
+	m.shape = table
+	for _, key := range keys {
+		value := entries[key]
+		if value.Type().Size() == 0 { // the map is a set
+			value = reflect.ValueOf(true)
+		}
+		m.add("["+key+"]", r.read(value))
+	}
+	return m
+}
+
+func (r *reader) readList(v reflect.Value) variable {
+	const shortestHash = 16
+	element := v.Type().Elem()
+	hasBytes := element == reflect.TypeFor[byte]()
+	isSlice := v.Kind() == reflect.Slice
+	if isInfrastructure(element) || hasBytes && !isSlice && v.Len() >= shortestHash {
+		return variable{shape: hidden}
+	}
+	l := variable{shape: list, size: int64(v.Len()), isSet: isSlice && v.Len() > 0}
+	if hasBytes && isSlice {
+		if v.Len() <= mostElements && !slices.ContainsFunc(v.Bytes(), func(b byte) bool { return b < ' ' || b > '~' }) {
+			return readScalar(reflect.ValueOf(string(v.Bytes())))
+		}
+		if v.Len() >= shortestHash {
+			return l
+		}
+	}
+	for i := max(0, v.Len()-mostElements); i < v.Len(); i++ {
+		l.add("["+strconv.Itoa(i)+"]", r.read(v.Index(i)))
+	}
+	return l
+}
+
+// String returns the value, or "" if it cannot be shown. A large struct lacks its zero fields.
+func (v variable) String() string {
+	if v.text != "" || v.shape <= scalar {
+		return v.text
+	}
+	if v.shape != record {
+		return fmt.Sprintf("[len %d]", v.size)
+	}
+	var fields []string
+	for _, part := range v.parts {
+		if part.isSet || part.text != "" && len(v.parts) <= smallStruct {
+			fields = append(fields, strings.TrimLeft(part.label+":", ".:")+part.String())
+		}
+	}
+	return "{" + strings.Join(fields, " ") + "}"
+}
+
+// isInfrastructure reports whether a type holds no state of a protocol. Such values may also be shared with other goroutines.
+func isInfrastructure(t reflect.Type) bool {
+	if t == reflect.TypeFor[sim.Timer]() || t == reflect.TypeFor[time.Time]() || strings.HasSuffix(t.Name(), "Logger") {
+		return true
+	}
+	if t.Kind() != reflect.Struct {
+		return false
+	}
+	switch t.PkgPath() {
+	case "lightcone/sim", "testing", "context", "sync", "os", "io", "log/slog", "math/rand", "math/rand/v2", typenames.ProtobufInternals:
+		return true
+	}
+	return isStoreClientType(t) || t.NumField() > 0 && t.Field(0).Type == reflect.TypeFor[sim.InspectOnly]()
+}
+
+// isStoreClientType reports whether a type is the client of package kv, whose notes say all that matters.
+func isStoreClientType(t reflect.Type) bool {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	return t.PkgPath() == "lightcone/protocols/kv" && t.Name() == "Client"
+}
+
+func isStoreClient(p sim.Process) bool { return p != nil && isStoreClientType(reflect.TypeOf(p)) }

@@ -1,0 +1,191 @@
+package timeline
+
+import (
+	"fmt"
+	"slices"
+	"sort"
+	"strings"
+
+	"lightcone/internal/search"
+	"lightcone/internal/text/prose"
+	"lightcone/sim"
+	"lightcone/sim/spell"
+	"lightcone/sim/trace"
+)
+
+// stepText says what a handler has done: its trigger, the protocol's own words, its variables and its messages. It has as
+// many variables as fit on the line. Only what cannot be left out goes on to a second line. shown lists the other steps of the
+// summary.
+func (r *Run) stepText(h *handler, shown []*handler, usual habits) string {
+	const mostChanges = 3
+	said := h.said()
+	changed, deciding := r.changed(h, usual, said)
+	compose := func(changes int, sent string) string {
+		parts := slices.Concat(said, []string{strings.Join(changed[:changes], ", "), sent})
+		parts = slices.DeleteFunc(parts, func(part string) bool { return part == "" })
+		return r.rename(strings.TrimSuffix(h.trigger()+": "+strings.Join(parts, "; "), ": "))
+	}
+	most := min(len(changed), mostChanges)
+	fewest := max(min(most, 1), min(deciding, fewestDeciding))
+	hasNote := slices.ContainsFunc(h.effects, func(s step) bool { return s.Kind == sim.Note })
+	isLoss := h.Kind == sim.Init || !hasNote && slices.ContainsFunc(h.changes, usual.isSetback)
+	if said != nil && !h.marked && !isLoss && deciding == 0 {
+		fewest = 0
+	}
+	sentTexts := r.sent(h, shown)
+	for _, room := range []int{textWidth, 2*textWidth - longestValue} {
+		for changes := most; changes >= fewest; changes-- {
+			for _, sent := range sentTexts {
+				if text := compose(changes, sent); prose.AtMost(room)(text) {
+					return text
+				}
+			}
+		}
+		maySkipMessages := h.changesState() && h.decidingMessage(shown) == nil
+		if text := compose(fewest, ""); maySkipMessages && prose.AtMost(room)(text) {
+			return text
+		}
+	}
+	return compose(fewest, sentTexts[len(sentTexts)-1])
+}
+
+// fewestDeciding is how many of its deciding variables a step prints even if they need a second line.
+const fewestDeciding = 2
+
+// decidingMessage returns the message for which a step was chosen, if no other step shows it. It may return nil.
+func (h *handler) decidingMessage(shown []*handler) *trace.Event {
+	if len(h.share.messages) == 0 {
+		return nil
+	}
+	receiver := h.share.messages[0]
+	if slices.ContainsFunc(shown, func(other *handler) bool { return other.cause == h && other.Value == receiver.Value }) {
+		return nil
+	}
+	return receiver.Event
+}
+
+func (h *handler) trigger() string {
+	const longestTag = 30
+	switch {
+	case h.Kind == sim.Init && h.Time == 0:
+		return fmt.Sprint(h.Node, " starts")
+	case h.Kind == sim.Init:
+		return fmt.Sprint(h.Node, " restarts")
+	case h.Kind == sim.Timeout && (h.Value.Text == "" || strings.EqualFold(h.Value.Text, "timeout")):
+		return fmt.Sprint(h.Node, "'s timer fires")
+	case h.Kind == sim.Timeout:
+		return fmt.Sprintf("%v's timer %s fires", h.Node, spell.Line(h.Value.Text, longestTag))
+	case h.disturbed && h.cause != nil:
+		return fmt.Sprintf("%v gets %s from %v, sent at %v", h.Node, content(h.Event), h.From, search.Briefly(h.cause.Time))
+	}
+	return fmt.Sprintf("%v gets %s from %v", h.Node, content(h.Event), h.From)
+}
+
+// said returns a handler's last few notes and badges.
+func (h *handler) said() (texts []string) {
+	const most = 3
+	for _, s := range h.effects {
+		if s.detail != write {
+			texts = append(texts, s.String())
+		}
+	}
+	return texts[max(0, len(texts)-most):]
+}
+
+// changed returns a handler's changes, the most telling first, or else its writes. It leaves out what the handler has said.
+// The first of them, as many as deciding says, are those that the failure depends on.
+func (r *Run) changed(h *handler, usual habits, said []string) (texts []string, deciding int) {
+	failure := wordsOf(r.Failure)
+	changes := slices.Clone(h.changes)
+	sort.SliceStable(changes, func(i, k int) bool {
+		if a, b := h.isDeciding(changes[i]), h.isDeciding(changes[k]); a != b {
+			return a
+		}
+		return h.interest(changes[i], usual, failure) > h.interest(changes[k], usual, failure)
+	})
+	if h.marked && len(changes) <= 1 || !h.changesState() && h.sends == nil { // the property may be about a counter
+		changes = append(changes, h.ticks...)
+	}
+	for i, c := range changes {
+		isLoss := c.undoes && hasDigit(c.value) // a badge lacks the old value
+		if !slices.ContainsFunc(changes[:i], c.repeats) && (isLoss || !slices.ContainsFunc(said, c.isIn)) {
+			texts = append(texts, c.String())
+			if h.isDeciding(c) {
+				deciding++
+			}
+		}
+	}
+	for _, s := range h.effects {
+		switch {
+		case s.detail != write:
+		case deciding == 0 && slices.Contains(h.share.keys, s.Text):
+			texts = slices.Insert(texts, 0, s.String())
+			deciding++
+		case len(changes) == 0:
+			texts = append(texts, s.String())
+		}
+	}
+	return texts, deciding
+}
+
+func (h *handler) isDeciding(c change) bool {
+	return slices.ContainsFunc(h.share.paths, func(path string) bool { return overlaps(c.path, path) })
+}
+
+// isSent reports whether a message that the failure depends on seems to carry a variable.
+func (h *handler) isSent(c change) bool {
+	field := strings.ToLower(c.lastField()) + ":"
+	return slices.ContainsFunc(h.share.messages, func(receiver *handler) bool {
+		return strings.Contains(strings.ToLower(receiver.Value.Text), field)
+	})
+}
+
+// isIn reports whether a badge such as "is leader (term 2)" already has the new value of a variable.
+func (c change) isIn(badge string) bool {
+	badge = " " + strings.NewReplacer("(", "", ")", "", ",", "").Replace(strings.ToLower(badge)) + " "
+	name := strings.ToLower(c.lastField())
+	value := " " + strings.ToLower(strings.Trim(c.value, `"`)) + " "
+	return strings.HasPrefix(badge, " is"+value) || strings.Contains(badge, " "+name+value)
+}
+
+// interest ranks the changes of a handler. failure has the words of the failure's message.
+func (h *handler) interest(c change, usual habits, failure []string) float64 {
+	// Bookkeeping lies deep in a process, and changes in most handlers.
+	score := -float64(strings.Count(c.field, ".")) / 2
+	score -= float64(4*usual.counts[c.field]) / float64(usual.changing+1)
+	add := func(points float64, applies bool) {
+		if applies {
+			score += points
+		}
+	}
+	add(4, c.undoes && h.Kind == sim.Init || usual.isSetback(c))
+	add(3, c.isList && usual.grows(c) && !c.isInEntry())
+	add(4, slices.Contains(h.decisive, c.path))
+	add(3, h.isSent(c))
+	add(2, c.isNamedIn(failure))
+	add(1, usual.grows(c))
+	add(1, !c.undoes)
+	add(-3, c.value == "" && !c.isList)
+	return score
+}
+
+// sent returns the ways to describe a handler's messages, the longest first.
+func (r *Run) sent(h *handler, shown []*handler) []string {
+	const mostTypes = 2
+	if h.sends == nil {
+		return []string{""}
+	}
+	if message := h.decidingMessage(shown); message != nil {
+		return []string{"sends " + content(message)}
+	}
+	// A message to the node itself often just waits for a write.
+	sends := slices.DeleteFunc(slices.Clone(h.sends), func(e *trace.Event) bool { return e.To == h.Node })
+	if len(sends) == 0 {
+		sends = h.sends
+	}
+	byType := "sends " + prose.First(distinct(prose.Strings(sends, r.typeOf)), mostTypes)
+	if contents := distinct(prose.Strings(sends, content)); len(contents) == 1 {
+		return []string{"sends " + contents[0], byType}
+	}
+	return []string{byType}
+}

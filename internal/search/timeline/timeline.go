@@ -1,0 +1,234 @@
+// Package timeline tells a failing run in a few lines: the faults that it needs, and the steps that lead to the failure.
+//
+// A step is one handler, with its message and the variables that it has changed. conflict.go marks the steps that violate an
+// invariant, and slice.go follows their causes backward, by repeating handlers on copies of their processes. loop.go finds what a
+// run without progress keeps doing. For such a run, and for processes that cannot be copied, weights.go chooses the steps that
+// are unusual. None of them knows any protocol.
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"lightcone/internal/search"
+	"lightcone/internal/text/prose"
+	"lightcone/sim"
+	"lightcone/sim/spell"
+	"lightcone/sim/trace"
+)
+
+// Run is a failing run.
+type Run struct {
+	Trace         *trace.Trace
+	Watcher       *Watcher // if it is nil, the steps have no variables
+	Faults        sim.Schedule
+	MessageFaults []sim.MessageName
+	More          []search.Line // further faults that the caller has described
+	Unlisted      int           // the number of faults that the caller has left out
+	Minimized     bool          // so the failure needs its faults
+
+	Failure string     // its message; the nodes that it names count as involved
+	Last    uint64     // the ID of the event at which the failure shows; 0 if it has none, as for liveness
+	Marked  []uint64   // the IDs of the notes in a counterexample
+	Panic   *sim.Error // nil unless the run has panicked
+	Stalled bool       // a liveness property is violated
+	End     sim.Time
+
+	Rename func(text string) string // replaces the IDs of nodes; may be nil
+
+	// Repeat executes the run again, with a further property that is checked first and always holds. It reports whether the run
+	// has reached its end. It may be nil.
+	Repeat func(sim.Property) bool
+
+	// Passes executes the run again, with a further observer that changes it. It reports whether that run passes all checks. If
+	// it is nil, Lines gives no advice about barriers.
+	Passes func(sim.Observer) bool
+
+	calls riskyCalls
+}
+
+// Width is the length of a summary's lines. With the margins of a subtest's log, they have 140 characters.
+const Width = 124
+
+const (
+	timeWidth         = len("> 1.234ms  ")
+	textWidth         = Width - timeWidth
+	mostFaults        = 8
+	mostMessageFaults = 4
+	mostSteps         = 18
+	mostStepLines     = 20
+	mostSliceLines    = 15 // a slice finds more steps that matter than a reader needs
+)
+
+// Lines returns the faults and then the steps, each under a heading and in time order. Advice may follow.
+func (r *Run) Lines() []string {
+	r.Watcher = cmp.Or(r.Watcher, NewWatcher(0, 0))
+	advice := r.barrierAdvice() // its runs come first, since choosing the steps may change package variables
+	return slices.Concat(r.needs(), r.steps(), advice)
+}
+
+// Repeats reports whether Lines may run handlers or properties in states that never occurred.
+func (r *Run) Repeats() bool {
+	w := r.Watcher
+	return r.Last > 0 && w != nil && w.world != nil && !w.isPassive
+}
+
+func (r *Run) needs() []string {
+	// A crash or a partition explains more than the fault of one message.
+	outages := slices.Concat(r.faultLines(), r.More)
+	messages := r.messageLines()
+	faults := latest(outages, mostFaults)
+	faults = slices.Concat(faults, latest(messages, min(mostFaults-len(faults), mostMessageFaults)))
+	// Minimizing cannot remove a single lie, so lies get only the room that is left.
+	lies := r.lies()
+	faults = slices.Concat(faults, latest(lieLines(lies), max(mostFaults-len(faults), fewestLies)))
+	sortByTime(faults)
+
+	var lines []string
+	for _, l := range faults {
+		l.Text = r.rename(l.Text)
+		lines = append(lines, format(l, false)...)
+	}
+	if left := r.Unlisted + len(outages) + len(messages) + len(lies) - len(faults); left > 0 {
+		lines = append(lines, "  (the repro has "+prose.Count(left, "other fault")+")")
+	}
+	switch {
+	case lines == nil:
+		return nil
+	case r.Minimized:
+		return slices.Insert(lines, 0, "needs:")
+	}
+	return slices.Insert(lines, 0, "faults:")
+}
+
+func (r *Run) steps() []string {
+	all := r.handlers()
+	if all == nil {
+		return nil
+	}
+	usual := habitsOf(all)
+	if r.Last > 0 {
+		return append(r.causes(all, usual), r.outsidePanic()...)
+	}
+	l := r.loopOf(all)
+	progress := l.progress(all)
+	r.markStuck(progress, l)
+	r.weigh(progress, usual)
+	lines := append(r.stepLines(progress, mostSteps/2, mostStepLines, usual), r.loopLines(l, usual)...)
+	return append(lines, r.lastState(all[len(all)-1], l)...)
+}
+
+// causes tells the steps that lead to a failure with an event.
+func (r *Run) causes(all []*handler, usual habits) []string {
+	r.markConflict(all)
+	if r.slice(all, usual) {
+		weighSlice(all, usual)
+		return r.stepLines(all, mostSliceLines, mostSliceLines, usual)
+	}
+	r.weigh(all, usual)
+	lines := r.stepLines(all, mostSteps, mostStepLines, usual)
+	if r.calls.hasHung {
+		lines = append(lines, "  (these steps are a rougher choice, since a call did not return in a state that was tried)")
+	}
+	return lines
+}
+
+// stepLines tells at most some number of the handlers, or fewer if they would take too many lines.
+func (r *Run) stepLines(all []*handler, most, mostLines int, usual habits) []string {
+	chosen := choose(r.withoutClientTimers(all), most)
+	if len(chosen) == 0 {
+		return nil
+	}
+	lines := []string{"steps:"}
+	for _, h := range chosen {
+		text := r.stepText(h, chosen, usual)
+		if r.isPanicOfNode() && h == r.failing(all) {
+			text += ", and panics"
+		}
+		lines = append(lines, format(search.Line{At: h.Time, Text: text}, h.marked)...)
+	}
+	if len(lines)-1 > mostLines {
+		return r.stepLines(all, len(chosen)-1, mostLines, usual)
+	}
+	return lines
+}
+
+// withoutClientTimers leaves out the timeouts that issue requests, which the steps of the servers show too. A client that is a
+// part of the protocol, such as the holder of a lease, keeps those that are marked, or that only set a deciding variable.
+func (r *Run) withoutClientTimers(all []*handler) []*handler {
+	w := r.Watcher
+	return slices.DeleteFunc(slices.Clone(all), func(h *handler) bool {
+		switch {
+		case h.Kind != sim.Timeout:
+			return false
+		case w.isStoreClient(h.Node):
+			return !r.isPanicOfNode() || h != r.failing(all)
+		}
+		return w.isClient(h.Node) && !h.marked && (h.sends != nil || h.share.paths == nil)
+	})
+}
+
+// lastState says how a run has ended whose failure has no event.
+func (r *Run) lastState(last *handler, l loop) []string {
+	const mostLines = 3
+	text := r.rename(r.Watcher.lastBadges(r.Trace.Header.Nodes))
+	heading := "finally: "
+	if r.Stalled {
+		heading = "stuck: "
+		if l.starts == nil && !last.isIdle() {
+			text = strings.TrimPrefix(fmt.Sprintf("%s; the last step is at %v", text, search.Briefly(last.Time)), "; ")
+		}
+	}
+	if text == "" {
+		return nil
+	}
+	return prose.Wrap(spell.Line(heading+text, mostLines*textWidth), "  ", prose.AtMost(Width))
+}
+
+func (r *Run) rename(text string) string {
+	if r.Rename == nil {
+		return text
+	}
+	return r.Rename(text)
+}
+
+// format returns a line with its mark and its time in columns. A long text gets a second line, and is cut there, since a note
+// may hold a whole log.
+func format(l search.Line, marked bool) []string {
+	mark := " "
+	if marked {
+		mark = ">"
+	}
+	parts := prose.Wrap(l.Text, "", prose.AtMost(textWidth))
+	if clause := strings.LastIndex(parts[0], "; "); len(parts) > 1 && clause > textWidth/2 {
+		parts = slices.Replace(parts, 0, 1, parts[0][:clause+1], parts[0][clause+2:])
+	}
+	lines := []string{fmt.Sprintf("%s %-8v %s", mark, search.Briefly(l.At), spell.Line(parts[0], textWidth))}
+	if len(parts) > 1 {
+		lines = append(lines, strings.Repeat(" ", timeWidth)+spell.Line(strings.Join(parts[1:], " "), textWidth))
+	}
+	return lines
+}
+
+// Wrap breaks the lines of a text that are longer than Width, and indents their continuations.
+func Wrap(text string) string {
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		if !prose.AtMost(Width)(line) {
+			margin := line[:len(line)-len(strings.TrimLeft(line, " "))]
+			lines[i] = margin + strings.Join(prose.Wrap(line, "    ", prose.AtMost(Width-len(margin))), "\n"+margin)
+		}
+	}
+	return strings.Join(lines, "\n")
+}
+
+func sortByTime(lines []search.Line) {
+	slices.SortStableFunc(lines, func(a, b search.Line) int { return cmp.Compare(a.At, b.At) })
+}
+
+func latest(lines []search.Line, most int) []search.Line {
+	sortByTime(lines)
+	return lines[max(0, len(lines)-most):]
+}

@@ -1,0 +1,140 @@
+// Package progress shows which step a long piece of work is at, in a command or under go test.
+package progress
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"sync"
+	"time"
+
+	"lightcone/internal/text/prose"
+	"lightcone/sim/spell"
+)
+
+// The time between two updates.
+const (
+	terminalEvery = 200 * time.Millisecond
+	pipedEvery    = 10 * time.Second
+)
+
+// Line is a line of progress. It has a timer of its own, since a single run may take long. It is safe for concurrent use,
+// and a nil Line shows nothing.
+type Line struct {
+	Out      io.Writer
+	Terminal bool // each update replaces the last
+
+	mu      sync.Mutex
+	text    string // "" while there is nothing to show
+	runs    int    // since the text was set
+	onTop   bool   // the terminal's last line is this one
+	topics  []string
+	stopped bool
+}
+
+// Start shows the line at intervals, until stop is called. It writes from another goroutine.
+func (l *Line) Start() (stop func()) {
+	if l == nil {
+		return func() {}
+	}
+	every := pipedEvery
+	if l.Terminal {
+		every = terminalEvery
+	}
+	ticker := time.NewTicker(every)
+	done := make(chan struct{})
+	go func() {
+		for {
+			select {
+			case <-ticker.C:
+				l.locked(l.show)
+			case <-done:
+				return
+			}
+		}
+	}()
+	return sync.OnceFunc(func() {
+		ticker.Stop()
+		close(done)
+		l.locked(func() {
+			l.erase()
+			l.stopped = true
+		})
+	})
+}
+
+// Set begins a step. An empty format clears the line, to make room for other output.
+func (l *Line) Set(format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	l.locked(func() {
+		l.text = text
+		l.runs = 0
+		if text == "" {
+			l.erase()
+		}
+	})
+}
+
+// CountRun adds a run to the count of the current step.
+func (l *Line) CountRun() { l.locked(func() { l.runs++ }) }
+
+// Print writes text to w, which may share a terminal with the line.
+func (l *Line) Print(w io.Writer, text string) {
+	l.locked(func() {
+		l.erase()
+		io.WriteString(w, text)
+	})
+}
+
+// PrintOnce prints a line at once, which updates leave in place. It prints only the first line about each topic.
+func (l *Line) PrintOnce(topic, text string) {
+	const mostTopics = 20
+	l.locked(func() {
+		if len(l.topics) < mostTopics && !slices.Contains(l.topics, topic) {
+			l.topics = append(l.topics, topic)
+			l.erase()
+			fmt.Fprintln(l.Out, text)
+		}
+	})
+}
+
+// HasPrinted reports whether PrintOnce has printed a line about a topic.
+func (l *Line) HasPrinted(topic string) (hasPrinted bool) {
+	l.locked(func() { hasPrinted = slices.Contains(l.topics, topic) })
+	return hasPrinted
+}
+
+// locked calls f with the lock held. Work that was abandoned may still use a Line that has stopped, which has no effect.
+func (l *Line) locked(f func()) {
+	if l == nil {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.stopped {
+		f()
+	}
+}
+
+func (l *Line) erase() {
+	if l.onTop {
+		fmt.Fprint(l.Out, "\r\x1b[K")
+		l.onTop = false
+	}
+}
+
+func (l *Line) show() {
+	if l.text == "" {
+		return
+	}
+	line := l.text
+	if l.runs > 1 { // a text that is set before every run has a count of its own
+		line += ": " + prose.Count(l.runs, "run")
+	}
+	if l.Terminal {
+		fmt.Fprint(l.Out, "\r\x1b[K", spell.Shorten(line, 79, "...")) // a longer line would wrap, and could not be erased
+		l.onTop = true
+	} else {
+		fmt.Fprintln(l.Out, line)
+	}
+}
