@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/protocols/declare"
@@ -230,7 +231,7 @@ faults: [{kind: pause, node: 0, at: 500ms, for: 1ms}]`), 0o644))
 	brief := notes.FindAllString(out, -1)
 	screen := 0
 	for _, note := range brief {
-		screen += (width(note) + lineWidth - 1) / lineWidth
+		screen += (cli.Width(note) + cli.LineWidth - 1) / cli.LineWidth
 	}
 	require.LessOrEqual(t, screen, 3, out)
 	require.Regexp(t, "no operation was started during a fault.* had no effect", brief[:2], "what was not tested comes first")

@@ -60,8 +60,13 @@ func TestCheckWritesWhatItFound(t *testing.T) {
 	code, text, errs := lightcone(t, "check", histories+"queue.edn", histories+"no-time.edn", "--out", out, "--json")
 	require.Equal(t, exitFailed, code, errs)
 	var doc struct {
-		Histories []checked
-		Files     []string
+		Histories []struct {
+			Verdicts []struct {
+				Verdict string
+				Witness []struct{ Lines []int }
+			}
+		}
+		Files []string
 	}
 	require.NoError(t, json.Unmarshal([]byte(text), &doc))
 	require.Len(t, doc.Histories, 2)

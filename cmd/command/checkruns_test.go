@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
@@ -59,7 +60,7 @@ func requireAlike(t *testing.T, o *scenario.Outcome) {
 	for _, args := range [][]string{{"h.jsonl", "--convert", "h.edn"}, {"h.edn", "--convert", "h.csv"}, {"h.csv", "--convert", "h2.jsonl"}, {"h2.jsonl"}} {
 		code, out, errs := lightcone(t, append([]string{"check"}, args...)...)
 		require.Empty(t, errs)
-		require.Equal(t, exitCode(said(t, o)), code, "%v: %s\n%v", args, out, o.Verdicts)
+		require.Equal(t, cli.ExitCode(said(t, o)), code, "%v: %s\n%v", args, out, o.Verdicts)
 	}
 }
 

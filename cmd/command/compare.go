@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/comparison"
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
@@ -47,7 +48,7 @@ Exit codes for folders: 0 if nothing differs beyond chance; 1 if a metric differ
 			if c.namesProtocols(args) {
 				return c.compareProtocols(cmd, args, f)
 			}
-			if err := exactly(2, "protocols, or 2 directories written by run or sweep")(cmd, args); err != nil {
+			if err := cli.ExactArgs(2, "protocols, or 2 directories written by run or sweep")(cmd, args); err != nil {
 				return err
 			}
 			if err := refuseSweepFlags(cmd); err != nil {
@@ -80,12 +81,12 @@ func (c *command) compareResults(first, second string, f comparing) error {
 	tested, untested := changedValues(r.Table.Differences)
 	nothingTested := untested > 0 && tested == 0
 	if r.Differs() {
-		c.code = exitFailed
+		c.Code = cli.ExitFailed
 	} else if r.Table.Undecided() || nothingTested {
-		c.code = exitCode(sim.Undecided)
+		c.Code = cli.ExitCode(sim.Undecided)
 	}
 	if f.json {
-		_, err := c.out.Write(r.Summary().JSON())
+		_, err := c.Out.Write(r.Summary().JSON())
 		return err
 	}
 	c.comparison(r, f.only)
@@ -112,10 +113,10 @@ func changedValues(all []tables.Compared) (tested, untested int) {
 // comparison prints how two results differ.
 func (c *command) comparison(r *comparison.Compared, only bool) {
 	for i, x := range []*comparison.Results{r.First, r.Second} {
-		fmt.Fprintf(c.out, "%s  %s: %s, seeds %s, digest %s\n", [2]string{"first ", "second"}[i], x.Dir, x.Scenario, x.Seeds, x.Digest)
+		fmt.Fprintf(c.Out, "%s  %s: %s, seeds %s, digest %s\n", [2]string{"first ", "second"}[i], x.Dir, x.Scenario, x.Seeds, x.Digest)
 	}
 	c.settings(r.Settings)
-	paint := painter(colors(c.out))
+	paint := cli.Painter(cli.UsesColor(c.Out))
 	if r.First.Sweep != nil {
 		c.sweepDifferences(paint, r, only)
 	} else {
@@ -124,23 +125,23 @@ func (c *command) comparison(r *comparison.Compared, only bool) {
 	c.changes(paint, r)
 	c.rest(r)
 	for _, note := range r.Notes() {
-		fmt.Fprintf(c.out, "\n%s\n", wrapped("note: "+note))
+		fmt.Fprintf(c.Out, "\n%s\n", cli.Wrapped("note: "+note))
 	}
 	c.conclusion(paint, r)
 }
 
 func (c *command) settings(changes []comparison.SettingChange) {
 	if len(changes) == 0 {
-		fmt.Fprintln(c.out, "\nthe same settings")
+		fmt.Fprintln(c.Out, "\nthe same settings")
 		return
 	}
-	fmt.Fprintln(c.out)
-	t := table{}
-	t.row("setting", "first", "second")
+	fmt.Fprintln(c.Out)
+	t := cli.Table{}
+	t.Row("setting", "first", "second")
 	for _, s := range changes {
-		t.row(s.Path, orDash(s.First), orDash(s.Second))
+		t.Row(s.Path, orDash(s.First), orDash(s.Second))
 	}
-	t.print(c.out)
+	t.Print(c.Out)
 }
 
 func orDash(s string) string {
@@ -166,7 +167,7 @@ func byMeasure(all []tables.Compared) (groups [][]tables.Compared) {
 }
 
 // sweepDifferences prints a table for each metric, with at most maxPoints rows.
-func (c *command) sweepDifferences(paint painter, r *comparison.Compared, only bool) {
+func (c *command) sweepDifferences(paint cli.Painter, r *comparison.Compared, only bool) {
 	for _, group := range byMeasure(r.Table.Differences) {
 		unit := unitOf(group...)
 		title := measureTitle(group[0].Measure, unit)
@@ -180,12 +181,12 @@ func (c *command) sweepDifferences(paint painter, r *comparison.Compared, only b
 }
 
 // runDifferences prints one table, with a row for each metric.
-func (c *command) runDifferences(paint painter, r *comparison.Compared, only bool) {
+func (c *command) runDifferences(paint cli.Painter, r *comparison.Compared, only bool) {
 	c.differences("\n", "metric", r.Table.Differences, paint, only, func(d *tables.Compared) (string, document.Unit) {
 		unit := unitOf(*d)
 		return measureTitle(d.Measure, unit), unit
 	})
-	fmt.Fprint(c.out, "\nWith one run on each side, the confidence intervals come from the variation within each run. They do not account for\n"+
+	fmt.Fprint(c.Out, "\nWith one run on each side, the confidence intervals come from the variation within each run. They do not account for\n"+
 		"one-off events such as an outage. Sweep both over seeds for a stronger comparison.\n")
 }
 
@@ -199,41 +200,41 @@ func unitOf(rows ...tables.Compared) document.Unit {
 }
 
 // differences prints a table of differences, unless it has no rows. describe returns a row's name and unit.
-func (c *command) differences(title, of string, list []tables.Compared, paint painter, only bool, describe func(*tables.Compared) (string, document.Unit)) {
-	t := table{}
+func (c *command) differences(title, of string, list []tables.Compared, paint cli.Painter, only bool, describe func(*tables.Compared) (string, document.Unit)) {
+	t := cli.Table{}
 	head := []string{of, "n", "first", "second", "difference", "95 % confidence interval"}
 	ratios := slices.ContainsFunc(list, func(d tables.Compared) bool { return d.Skewed })
 	if ratios {
 		head = append(head, "ratio", "95 % confidence interval")
 	}
-	t.row(append(head, "")...)
+	t.Row(append(head, "")...)
 	left := 0
 	for i := range list {
 		d := &list[i]
 		if only && !d.Significant() && !(math.IsNaN(d.Low) && d.Value != 0) {
 			continue
 		}
-		if len(t.rows) > maxPoints {
+		if len(t.Rows) > maxPoints {
 			left++
 			continue
 		}
 		name, unit := describe(d)
-		cells := []string{name, number(float64(d.N)), unit.Value(d.First.JSON()), unit.Value(d.Second.JSON()), apart(unit, d), span(unit, d.Estimate)}
+		cells := []string{name, cli.Number(float64(d.N)), unit.Value(d.First.JSON()), unit.Value(d.Second.JSON()), apart(unit, d), span(unit, d.Estimate)}
 		switch {
 		case d.Skewed:
 			cells = append(cells, document.RatioCells(d.Ratio.JSON())...)
 		case ratios:
 			cells = append(cells, "", "")
 		}
-		t.row(append(cells, paint.finding(d))...)
+		t.Row(append(cells, paint.Finding(d))...)
 	}
-	if len(t.rows) == 1 {
+	if len(t.Rows) == 1 {
 		return
 	}
-	fmt.Fprint(c.out, title)
-	t.print(c.out)
+	fmt.Fprint(c.Out, title)
+	t.Print(c.Out)
 	if left > 0 {
-		fmt.Fprintf(c.out, "  and %d more (--json)\n", left)
+		fmt.Fprintf(c.Out, "  and %d more (--json)\n", left)
 	}
 }
 
@@ -280,63 +281,22 @@ func span(unit document.Unit, difference tables.Estimate) string {
 	return low + " .. " + high
 }
 
-// finding describes whether a difference is significant, and how many runs have no exact value.
-func (p painter) finding(d *tables.Compared) string {
-	text := p.significance(d)
-	if !d.Significant() && d.Ordered(1-tables.Confidence) {
-		text += fmt.Sprintf(", higher in %d seeds and lower in %d", d.Higher, d.Lower)
-	}
-	if n := d.First.Bounds + d.Second.Bounds; n > 0 && (d.First.Above || d.Second.Above) && !d.First.TooShort && !d.Second.TooShort {
-		text += ", " + prose.Count(n, "run") + " with a lower bound"
-	}
-	if d.Missing > 0 {
-		text += ", " + prose.Count(d.Missing, "run") + " without a value"
-	}
-	return strings.TrimPrefix(text, ", ")
-}
-
-func (p painter) significance(d *tables.Compared) string {
-	switch {
-	case d.Holds:
-		return p.paint(red, "differs")
-	case d.Significant():
-		return p.paint(yellow, "perhaps")
-	case d.Rare:
-		return "too few events"
-	case d.First.TooShort || d.Second.TooShort:
-		return "the runs are too short"
-	case d.Partial:
-		return "unknown"
-	case d.First.Above && d.Second.Above:
-		return "both are lower bounds"
-	case d.First.Above || d.Second.Above:
-		return "no confidence interval"
-	case d.Value == 0 && !(d.Error > 0):
-		return "the same"
-	case !d.Known():
-		return "no confidence interval"
-	case d.Error == 0:
-		return "too few runs"
-	}
-	return ""
-}
-
 // changes prints the runs, or the checks of a run, whose verdict changed.
-func (c *command) changes(paint painter, r *comparison.Compared) {
-	t := table{}
+func (c *command) changes(paint cli.Painter, r *comparison.Compared) {
+	t := cli.Table{}
 	for _, v := range r.Table.Verdicts[:min(len(r.Table.Verdicts), maxPoints)] {
-		t.row(orDash(v.Point), fmt.Sprintf("seed %d", v.Seed), verdictText(v.Verdicts[0], v.Failed[0])+" -> "+verdictText(v.Verdicts[1], v.Failed[1]))
+		t.Row(orDash(v.Point), fmt.Sprintf("seed %d", v.Seed), verdictText(v.Verdicts[0], v.Failed[0])+" -> "+verdictText(v.Verdicts[1], v.Failed[1]))
 	}
 	for _, x := range r.Checks {
-		t.row(tables.CheckLabel(x.Name), orDash(verdictText(x.First, ""))+" -> "+orDash(verdictText(x.Second, "")))
+		t.Row(tables.CheckLabel(x.Name), orDash(verdictText(x.First, ""))+" -> "+orDash(verdictText(x.Second, "")))
 	}
-	if len(t.rows) == 0 {
+	if len(t.Rows) == 0 {
 		return
 	}
-	fmt.Fprintf(c.out, "\n%s\n", paint.paint(red, "changed verdicts"))
-	t.print(c.out)
+	fmt.Fprintf(c.Out, "\n%s\n", paint.Paint(cli.Red, "changed verdicts"))
+	t.Print(c.Out)
 	if left := len(r.Table.Verdicts) - maxPoints; left > 0 {
-		fmt.Fprintf(c.out, "  and %d more (--json)\n", left)
+		fmt.Fprintf(c.Out, "  and %d more (--json)\n", left)
 	}
 }
 
@@ -373,36 +333,36 @@ func (c *command) rest(r *comparison.Compared) {
 				if n > 6 {
 					shown += "; ..."
 				}
-				fmt.Fprintf(c.out, "\n%s in the %s only: %s\n", prose.Count(n, left.what), which, shown)
+				fmt.Fprintf(c.Out, "\n%s in the %s only: %s\n", prose.Count(n, left.what), which, shown)
 			}
 		}
 	}
 }
 
 // conclusion prints the number of significant differences, and the number expected by chance.
-func (c *command) conclusion(paint painter, r *comparison.Compared) {
+func (c *command) conclusion(paint cli.Painter, r *comparison.Compared) {
 	tested, significant, expected := r.Table.Tested()
-	fmt.Fprintf(c.out, "\n%s compared", prose.Count(tested, "difference"))
+	fmt.Fprintf(c.Out, "\n%s compared", prose.Count(tested, "difference"))
 	if left := len(r.Table.Differences) - tested; left > 0 {
-		fmt.Fprintf(c.out, ", %d without a confidence interval", left)
+		fmt.Fprintf(c.Out, ", %d without a confidence interval", left)
 	}
-	fmt.Fprintf(c.out, "; 95 %% confidence intervals that exclude 0: %d", significant)
+	fmt.Fprintf(c.Out, "; 95 %% confidence intervals that exclude 0: %d", significant)
 	if expected > 0 {
-		fmt.Fprintf(c.out, " (by chance alone: about %.2g)", expected)
+		fmt.Fprintf(c.Out, " (by chance alone: about %.2g)", expected)
 	}
-	fmt.Fprintf(c.out, "; after Holm's correction: %d\n", r.Table.Holding())
+	fmt.Fprintf(c.Out, "; after Holm's correction: %d\n", r.Table.Holding())
 	if n := r.Table.SameSeeds; n > 0 {
-		fmt.Fprintf(c.out, "%s with the same point and seed in both, %d with a changed verdict", prose.Count(n, "run"), len(r.Table.Verdicts))
+		fmt.Fprintf(c.Out, "%s with the same point and seed in both, %d with a changed verdict", prose.Count(n, "run"), len(r.Table.Verdicts))
 		if r.Table.Alone > 0 {
-			fmt.Fprintf(c.out, ", %d without a partner", r.Table.Alone)
+			fmt.Fprintf(c.Out, ", %d without a partner", r.Table.Alone)
 		}
 		if gain := r.Table.MedianGain(); !math.IsNaN(gain) && !math.IsInf(gain, 0) {
-			fmt.Fprintf(c.out, "; without common seeds you would need %.2g times as many runs (median)", gain)
+			fmt.Fprintf(c.Out, "; without common seeds you would need %.2g times as many runs (median)", gain)
 		}
-		fmt.Fprintln(c.out)
+		fmt.Fprintln(c.Out)
 	}
 	if r.Differs() {
-		fmt.Fprintln(c.out, paint.paint(red, "they differ"))
+		fmt.Fprintln(c.Out, paint.Paint(cli.Red, "they differ"))
 		return
 	}
 	var gaps []string
@@ -417,8 +377,8 @@ func (c *command) conclusion(paint painter, r *comparison.Compared) {
 		if tested > 0 {
 			text += "; otherwise no difference beyond chance"
 		}
-		fmt.Fprintln(c.out, paint.paint(yellow, text))
+		fmt.Fprintln(c.Out, paint.Paint(cli.Yellow, text))
 		return
 	}
-	fmt.Fprintln(c.out, paint.paint(green, "no difference beyond chance"))
+	fmt.Fprintln(c.Out, paint.Paint(cli.Green, "no difference beyond chance"))
 }

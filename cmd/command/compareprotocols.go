@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/lineup"
 	"lightcone/experiments/result"
 	"lightcone/internal/text/prose"
@@ -23,37 +24,37 @@ func (c *command) namesProtocols(args []string) bool {
 		if _, err := os.Stat(filepath.Join(arg, result.ManifestName)); err == nil {
 			return false
 		}
-		names := prose.Strings(c.catalog.Protocols(), func(p declare.Protocol) string { return p.Name })
+		names := prose.Strings(c.Catalog.Protocols(), func(p declare.Protocol) string { return p.Name })
 		_, missing := os.Stat(arg)
 		return c.isProtocol(arg) || missing != nil && len(arg) > 3 && nearestWord(arg, names) != "" // a misspelled protocol
 	})
 }
 
 func (c *command) isProtocol(name string) bool {
-	return slices.ContainsFunc(c.catalog.Protocols(), func(p declare.Protocol) bool { return p.Name == name })
+	return slices.ContainsFunc(c.Catalog.Protocols(), func(p declare.Protocol) bool { return p.Name == name })
 }
 
 // compareProtocols sweeps the starters of protocols side by side.
 func (c *command) compareProtocols(cmd *cobra.Command, names []string, f comparing) error {
 	if f.only {
-		return usage(cmd, errors.New("lightcone: --only-differences is for folders of results, and cannot be used with protocols"))
+		return cli.Usage(cmd, errors.New("lightcone: --only-differences is for folders of results, and cannot be used with protocols"))
 	}
 	request := lineup.Request{Protocols: names, Options: f.options}
 	if given, _ := cmd.Flags().GetStringArray("nodes"); len(given) > 0 { // the flag is a string array
 		replicas, err := strconv.Atoi(given[0])
 		if err != nil || replicas < 1 {
-			return usage(cmd, fmt.Errorf("lightcone: --nodes is %q, want the number of replicas, from 1", given[0]))
+			return cli.Usage(cmd, fmt.Errorf("lightcone: --nodes is %q, want the number of replicas, from 1", given[0]))
 		}
 		request.Replicas = replicas
 		flag := slices.Index(f.options.Set, "nodes="+given[0])
 		request.Options.Set = slices.Delete(f.options.Set, flag, flag+1)
 	}
-	w, err := lineup.Sweep(c.catalog, request)
+	w, err := lineup.Sweep(c.Catalog, request)
 	if err != nil {
 		return err
 	}
 	if w.Rewritten == "" {
-		fmt.Fprintln(c.err, "warning: study.yaml cannot hold these flags; the report has the command that repeats the sweep")
+		fmt.Fprintln(c.Err, "warning: study.yaml cannot hold these flags; the report has the command that repeats the sweep")
 	}
 	if err := possible(w.Scenario.Name, w.Extent()); err != nil {
 		return err
@@ -66,7 +67,7 @@ func (c *command) compareProtocols(cmd *cobra.Command, names []string, f compari
 func refuseSweepFlags(cmd *cobra.Command) error {
 	for _, name := range []string{"set", "vary", "seeds", "goal", "yes", "out", "workers", "fresh", "verbose"} {
 		if cmd.Flags().Changed(name) {
-			return usage(cmd, errors.New("lightcone: the folders have been run already, so only --metric, --only-differences and --json apply"))
+			return cli.Usage(cmd, errors.New("lightcone: the folders have been run already, so only --metric, --only-differences and --json apply"))
 		}
 	}
 	return nil

@@ -11,10 +11,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/command/_new/lock"
 	"lightcone/cmd/command/testdata/own/commit"
 	"lightcone/cmd/command/testdata/own/paxos"
 	"lightcone/cmd/command/testdata/own/store"
+	"lightcone/cmd/internal/commands/scaffold/_new/lock"
 	"lightcone/experiments"
 	"lightcone/experiments/explore"
 )
@@ -29,7 +29,7 @@ func TestExploreProtocolsOfOnesOwn(t *testing.T) {
 	catalog, err := experiments.With(lock.Protocol(), commit.Protocol(), paxos.Protocol(), store.Protocol())
 	require.NoError(t, err)
 	for property, args := range map[string]string{
-		"one holder":     "_new/scenario.yaml --set params.bug=late --set nodes=3 --crashes 0 --losses 0",
+		"one holder":     "../internal/commands/scaffold/_new/scenario.yaml --set params.bug=late --set nodes=3 --crashes 0 --losses 0",
 		"all or nothing": "testdata/own/commit --set params.bug=forgetful --set nodes=3 --losses 0",
 		"one value":      "testdata/own/paxos --set params.bug=stubborn --set nodes=3 --crashes 0",
 		"linearizable": "testdata/own/store --set params.bug=hasty --set clients.count=1 --set clients.workload.keys.count=1 " +

@@ -17,6 +17,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/commands/gotest"
 	"lightcone/experiments"
 	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
@@ -44,10 +46,10 @@ func inCorpus(t *testing.T) func(code int, args ...string) string {
 }
 
 func TestGoTestTakesFlagsAsGoTestDoes(t *testing.T) {
-	test := (&command{}).goTest()
+	test := gotest.Command(&cli.Env{})
 	given := []string{"test", "-run", "-x", "./...", "-race", "-test.short", "-v", "-count=1", "-p", "2", "-cover", "-args", "-run"}
 	want := []string{"test", "--run", "-x", "./...", "--race", "--short", "--verbose", "--count=1", "--workers", "2", "--cover", "--", "-run"}
-	require.Equal(t, want, goStyle(test, given))
+	require.Equal(t, want, gotest.GoStyle(test, given))
 }
 
 func TestGoTestReportsAllBadFlags(t *testing.T) {
@@ -373,7 +375,7 @@ func TestGoTestGoesFromFailureToFix(t *testing.T) {
 	saved, err := os.ReadFile(repro)
 	require.NoError(t, err)
 	write("other.json", strings.Replace(string(saved), `"digest": "`, `"digest": "0`, 1))
-	test(exitCode(sim.Nondeterminism), "--repro", "other.json")
+	test(cli.ExitCode(sim.Nondeterminism), "--repro", "other.json")
 
 	waitWith("\ntime.Sleep(6 * time.Millisecond)")
 	require.Contains(t, test(exitPass, "--runs", "60", "--known", "known.txt"), "1 with known failures\nknown, in ")

@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/spf13/cobra"
+
+	"lightcone/cmd/internal/cli"
 )
 
 // Help lists the commands of a group in the order in which they are added, the most used first.
@@ -15,6 +17,9 @@ func addGroup(root *cobra.Command, id, title string, commands ...*cobra.Command)
 	root.AddGroup(&cobra.Group{ID: id, Title: title})
 	for _, cmd := range commands {
 		cmd.GroupID, cmd.Example = id, cmp.Or(cmd.Example, examples[cmd.Name()])
+		for _, sub := range cmd.Commands() {
+			sub.Example = cmp.Or(sub.Example, examples[cmd.Name()+" "+sub.Name()])
+		}
 		root.AddCommand(cmd)
 	}
 }
@@ -112,7 +117,7 @@ func acceptFormerFlags(root *cobra.Command) {
 				continue
 			}
 			if cmd.Flags().Changed(name) {
-				return usage(cmd, fmt.Errorf("lightcone: got both --%s and its former name --%s, want only --%[1]s", name, former))
+				return cli.Usage(cmd, fmt.Errorf("lightcone: got both --%s and its former name --%s, want only --%[1]s", name, former))
 			}
 			cmd.Flags().Lookup(name).Changed = true
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
@@ -21,7 +22,7 @@ import (
 )
 
 func TestEveryCommandHasAGroupAndExamples(t *testing.T) {
-	fresh := func() *command { return &command{catalog: experiments.Catalog(), name: "lightcone"} }
+	fresh := func() *command { return &command{&cli.Env{Catalog: experiments.Catalog(), Name: "lightcone"}} }
 	word := regexp.MustCompile(`"[^"]*"|'[^']*'|\S+`)
 	root := fresh().root()
 	for _, cmd := range append(root.Commands(), root) {

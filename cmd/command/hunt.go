@@ -11,6 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/huntplan"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
@@ -69,9 +71,9 @@ An interrupted hunt prints which seeds finished and which were running. If none 
 hunt reports its failures, and saves the first, minimized as far as it got.
 
 The exit code is that of the worst run, and 0 if none failed. Known failures do not count.`,
-		Args: oneScenario,
+		Args: cli.OneScenario,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return c.interruptible(func() error { return c.huntScenario(cmd, theScenario(args), h) })
+			return c.Interruptible(func() error { return c.huntScenario(cmd, cli.ScenarioArg(args), h) })
 		},
 	}
 	f := cmd.Flags()
@@ -108,18 +110,18 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	if err != nil {
 		return err
 	}
-	fmt.Fprint(c.err, derivedLines(s.Derived()))
+	fmt.Fprint(c.Err, settings.DerivedLines(s.Derived()))
 	given := cmd.Flags().Changed
 	f.swarm = isSwarm
 	switch {
 	case f.shrink < 0:
-		return usage(cmd, fmt.Errorf("lightcone: --shrink is %d, want 0 or more", f.shrink))
+		return cli.Usage(cmd, fmt.Errorf("lightcone: --shrink is %d, want 0 or more", f.shrink))
 	case f.reruns < 0:
-		return usage(cmd, fmt.Errorf("lightcone: --reruns is %d, want 0 or more", f.reruns))
+		return cli.Usage(cmd, fmt.Errorf("lightcone: --reruns is %d, want 0 or more", f.reruns))
 	case f.workers < 0:
-		return usage(cmd, fmt.Errorf("lightcone: --workers is %d, want 1 or more", f.workers))
+		return cli.Usage(cmd, fmt.Errorf("lightcone: --workers is %d, want 1 or more", f.workers))
 	case f.blind && !f.swarm:
-		return usage(cmd, fmt.Errorf("lightcone: --unguided needs --swarm"))
+		return cli.Usage(cmd, fmt.Errorf("lightcone: --unguided needs --swarm"))
 	case f.swarm && !given("runs") && !given("seeds") && !given("budget"):
 		last = swarmRuns
 	}
@@ -138,7 +140,7 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	if err := s.Build(); err != nil { // before the budget begins
 		return err
 	}
-	ctx, stop := c.within(f.budget)
+	ctx, stop := c.Within(f.budget)
 	defer stop()
 	found, err := c.runSeeds(h, f)
 	if err != nil {
@@ -147,7 +149,7 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	return c.concludeSeeds(ctx, found, f)
 }
 
-func (f *hunting) watch() scenario.Watch { return monitorMany(cores(f.workers)) }
+func (f *hunting) watch() scenario.Watch { return cli.MonitorMany(cli.Cores(f.workers)) }
 
 // runSeeds runs the seeds of a hunt. Once one has failed, they get only half of the budget, and explaining gets the rest.
 func (c *command) runSeeds(h *hunt.Hunt, f hunting) (*hunt.Hunted, error) {
@@ -161,36 +163,36 @@ func (c *command) runSeeds(h *hunt.Hunt, f hunting) (*hunt.Hunted, error) {
 		}
 		return !interrupted.Load() && (f.budget == 0 || time.Since(began) < share)
 	}
-	c.stage("%s: running seeds", name)
-	defer c.stage("")
+	c.Stage("%s: running seeds", name)
+	defer c.Stage("")
 	h.Progress = func(d *hunt.Hunted) {
 		failed.Store(len(d.Failures) > 0)
-		d.Announce(c.line())
+		d.Announce(c.ProgressLine())
 	}
 	h.Status = &hunt.Status{}
-	c.ifInterrupted(func() error {
+	c.IfInterrupted(func() error {
 		interrupted.Store(true)
-		if !c.interruption.expired {
-			fmt.Fprintf(c.err, "%s: interrupted\n%s", name, h.Status)
+		if !c.Interruption.Expired {
+			fmt.Fprintf(c.Err, "%s: interrupted\n%s", name, h.Status)
 		}
 		return c.concludeSearch(h.Status.Stop(), f)
 	})
-	if !f.swarm && h.Scenario.Population() <= smallWorld {
-		collect(garbageOfHunts)
+	if !f.swarm && h.Scenario.Population() <= cli.SmallWorld {
+		cli.SetGCPercent(cli.GarbageOfHunts)
 	}
-	defer collect(garbageOfMany)
+	defer cli.SetGCPercent(cli.GarbageOfMany)
 	return h.Run()
 }
 
 // concludeSeeds explains and reports the failures of a hunt whose seeds have run. An error on the way comes after the report.
 func (c *command) concludeSeeds(ctx context.Context, found *hunt.Hunted, f hunting) error {
 	if len(found.Failures) == 0 {
-		c.ifInterrupted(nil)
+		c.IfInterrupted(nil)
 		return c.concludePass(found, f)
 	}
-	c.ifInterrupted(func() error { return c.concludeSearch(found, f) })
+	c.IfInterrupted(func() error { return c.concludeSearch(found, f) })
 	e, err := c.explain(ctx, found, f, "repro.json", func(soFar explained) error { return c.concludeHunt(found, f, soFar) })
-	return errors.Join(err, c.saveAndThen(func() error { return c.reportHunt(found, f, e) }, nil))
+	return errors.Join(err, c.SaveAndThen(func() error { return c.reportHunt(found, f, e) }, nil))
 }
 
 // knownFailures reads the file of --known, if there is one, and checks that of --write-known.
@@ -202,20 +204,20 @@ func (f *hunting) knownFailures() (*known.List, error) {
 // concludeSearch concludes a hunt that has ended while it ran seeds or grouped failures. It saves the failures without
 // minimizing them. found may be nil.
 func (c *command) concludeSearch(found *hunt.Hunted, f hunting) error {
-	expired := c.interruption.expired
+	expired := c.Interruption.Expired
 	if found == nil || found.Total() == 0 && expired {
-		return c.undecided("no seed has finished")()
+		return c.Undecided("no seed has finished")()
 	}
 	if len(found.Failures) == 0 && expired {
 		return c.concludePass(found, f)
 	}
 	if f.writeKnown != "" {
-		c.note("%s", driver.NotGrouped(f.writeKnown))
+		c.Note("%s", driver.NotGrouped(f.writeKnown))
 	}
 	if len(found.Failures) > 0 {
 		return c.concludeHunt(found, f, unminimized(found, f))
 	}
-	c.code = exitUndecided
+	c.Code = cli.ExitUndecided
 	return nil
 }
 
@@ -223,7 +225,7 @@ func (c *command) concludeSearch(found *hunt.Hunted, f hunting) error {
 func (c *command) concludePass(found *hunt.Hunted, f hunting) error {
 	if f.writeKnown != "" { // --known needs the file even if it is empty
 		if _, err := known.Append(f.writeKnown, "", nil, 0); err != nil {
-			c.note("the known failures were not written: %v", err)
+			c.Note("the known failures were not written: %v", err)
 		}
 	}
 	return c.printHunt(found, explained{}, f)
@@ -231,14 +233,14 @@ func (c *command) concludePass(found *hunt.Hunted, f hunting) error {
 
 // concludeHunt reports a hunt that was interrupted after it had found a failure.
 func (c *command) concludeHunt(found *hunt.Hunted, f hunting, e explained) error {
-	c.bestSoFar()
+	c.BestSoFar()
 	return c.reportHunt(found, f, e)
 }
 
 // reportHunt prints the failures of a hunt, and saves their files.
 func (c *command) reportHunt(found *hunt.Hunted, f hunting, e explained) error {
 	if e.known != "" {
-		fmt.Fprintln(c.err, e.known)
+		fmt.Fprintln(c.Err, e.known)
 	}
 	e.dir = f.dir(found)
 	e.replay = c.replayCommand(e.dir, "repro.json")
@@ -257,12 +259,12 @@ func (c *command) reportHunt(found *hunt.Hunted, f hunting, e explained) error {
 
 // printHunt prints the result of a hunt, and sets the exit code.
 func (c *command) printHunt(found *hunt.Hunted, e explained, f hunting) error {
-	c.code = exitCode(max(found.Verdict(), e.alsoFound.Worst))
+	c.Code = cli.ExitCode(max(found.Verdict(), e.alsoFound.Worst))
 	if !f.json {
 		c.hunted(found, e, f)
 		return nil
 	}
-	summary := found.Summary(e.shrunk, paths(e.dir, e.files))
+	summary := found.Summary(e.shrunk, cli.Paths(e.dir, e.files))
 	summary.Why = e.why
 	summary.Groups = e.groups.summary
 	summary.AlsoFound = e.alsoFound.Groups
@@ -271,7 +273,7 @@ func (c *command) printHunt(found *hunt.Hunted, e explained, f hunting) error {
 		summary.Drawn = f.merged.Drawn
 		summary.Novelty = nil
 	}
-	_, err := c.out.Write(summary.JSON())
+	_, err := c.Out.Write(summary.JSON())
 	return err
 }
 
@@ -285,19 +287,19 @@ func (f *hunting) window(cmd *cobra.Command) (first, last uint64, err error) {
 	}
 	switch {
 	case given > 1:
-		return 0, 0, usage(cmd, fmt.Errorf("lightcone: got more than one of --runs, --seeds and --budget, want only one"))
+		return 0, 0, cli.Usage(cmd, fmt.Errorf("lightcone: got more than one of --runs, --seeds and --budget, want only one"))
 	case f.budget < 0 || f.budget == 0 && cmd.Flags().Changed("budget"):
-		return 0, 0, usage(cmd, fmt.Errorf("lightcone: --budget is %v, want more than 0s", f.budget))
+		return 0, 0, cli.Usage(cmd, fmt.Errorf("lightcone: --budget is %v, want more than 0s", f.budget))
 	case f.budget > 0:
 		return 1, 1<<64 - 1, nil
 	case f.seeds != "":
 		first, last, err = amount.Range(f.seeds)
 		if err != nil {
-			return 0, 0, usage(cmd, fmt.Errorf("lightcone: --seeds is %q, want a range such as 1..1000", f.seeds))
+			return 0, 0, cli.Usage(cmd, fmt.Errorf("lightcone: --seeds is %q, want a range such as 1..1000", f.seeds))
 		}
 		return first, last, nil
 	case f.runs < 1:
-		return 0, 0, usage(cmd, fmt.Errorf("lightcone: --runs is %d, want at least 1", f.runs))
+		return 0, 0, cli.Usage(cmd, fmt.Errorf("lightcone: --runs is %d, want at least 1", f.runs))
 	}
 	return 1, uint64(f.runs), nil
 }

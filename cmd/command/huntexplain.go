@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strconv"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
@@ -38,16 +39,16 @@ func (c *command) explain(ctx context.Context, found *hunt.Hunted, f hunting, re
 	if _, differs := found.Nondeterministic(); differs {
 		return unminimized(found, f), nil
 	}
-	defer c.stage("")
+	defer c.Stage("")
 	e := explained{dir: f.dir(found)}
 	e.replay = c.replayCommand(e.dir, repro)
-	keep := func(soFar explained) { c.ifInterrupted(func() error { return conclude(soFar) }) }
+	keep := func(soFar explained) { c.IfInterrupted(func() error { return conclude(soFar) }) }
 
 	h := hunt.Shrinker{Most: max(f.shrink, 1), Reruns: f.reruns, Brief: f.brief, Workers: f.workers}
 	h.Execution = scenario.Execution{Strict: f.strict, Watch: f.watch(), Record: true, Replay: e.replay}
-	h.Progress = onBest(func(best *hunt.Shrunk) { keep(explained{shrunk: best, groups: e.groups, known: e.known}) })
+	h.Progress = cli.OnBest(func(best *hunt.Shrunk) { keep(explained{shrunk: best, groups: e.groups, known: e.known}) })
 	t := found.Ungrouped()
-	d, s := t.Driver(h, c.line(), func(ctx context.Context, first *driver.Finding) error {
+	d, s := t.Driver(h, c.ProgressLine(), func(ctx context.Context, first *driver.Finding) error {
 		saveBeforeSummary(first, e.dir)
 		return e.setFirst(first, h.WithContext(ctx), f)
 	})
@@ -67,11 +68,11 @@ func (c *command) explain(ctx context.Context, found *hunt.Hunted, f hunting, re
 	}
 	for _, other := range result.Findings[1:] {
 		if other.Err != nil {
-			c.note("%s was not minimized: %v", other.Name, other.Err)
+			c.Note("%s was not minimized: %v", other.Name, other.Err)
 		}
 	}
 	if result.CutShort {
-		c.note("the budget has run out while the failures were explained; for a smaller repro and better rates, raise --budget")
+		c.Note("the budget has run out while the failures were explained; for a smaller repro and better rates, raise --budget")
 	}
 	e.alsoFound = found.AlsoFound("")
 	return e, result.Findings[0].Err
@@ -88,7 +89,7 @@ func saveBeforeSummary(first *driver.Finding, dir string) {
 		return
 	}
 	if files, err := shrunk.Outcome.DataFiles(); err == nil {
-		_ = uninterrupted(func() error { return result.Save(dir, files) })
+		_ = cli.Uninterrupted(func() error { return result.Save(dir, files) })
 	}
 }
 
@@ -109,7 +110,7 @@ func (e *explained) setFirst(first *driver.Finding, h hunt.Shrinker, f hunting) 
 
 // replayCommand returns the command that replays a repro in a directory.
 func (c *command) replayCommand(dir, repro string) string {
-	return c.commandOn("replay", filepath.Join(dir, repro))
+	return c.CommandOn("replay", filepath.Join(dir, repro))
 }
 
 // rarity returns a line that says how to measure a failure for longer, or "" if its rate is known.
@@ -127,15 +128,6 @@ func (f *hunting) rarity(s *hunt.Shrunk, outOfTime bool) string {
 // dir returns the directory for the first failure of a hunt.
 func (f *hunting) dir(found *hunt.Hunted) string {
 	return cmp.Or(f.out, filepath.Join("out", found.Scenario.Name+"-"+strconv.FormatUint(found.Failures[0].Seed, 10)))
-}
-
-// saveResults writes the files of a result to dir and returns them.
-func (c *command) saveResults(dir string, s interface{ ResultFiles() ([]result.File, error) }) ([]result.File, error) {
-	files, err := s.ResultFiles()
-	if err != nil {
-		return nil, err
-	}
-	return files, c.save(dir, files)
 }
 
 // critical describes the event that made the failure likely. It returns "" if none was searched for.

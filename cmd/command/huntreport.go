@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/programs"
 	"lightcone/experiments/result"
@@ -18,7 +19,7 @@ import (
 
 // hunted prints the result of a hunt: the verdicts, the groups of failures, the first failure if it was minimized, and the checks.
 func (c *command) hunted(d *hunt.Hunted, e explained, f hunting) {
-	paint := painter(colors(c.out))
+	paint := cli.Painter(cli.UsesColor(c.Out))
 	verbose := f.verbose
 	notes := d.Notes()
 	if f.merged != nil {
@@ -27,31 +28,31 @@ func (c *command) hunted(d *hunt.Hunted, e explained, f hunting) {
 	c.firstFailure(d, e, notes)
 	c.failureDetails(d, e, verbose)
 	c.tallies(d, paint, verbose)
-	c.notes(notes)
-	fmt.Fprintf(c.out, "\nevents %d  virtual time %v\n", d.Events, briefTime(d.VirtualTime))
+	c.PrintNotes(notes)
+	fmt.Fprintf(c.Out, "\nevents %d  virtual time %v\n", d.Events, briefTime(d.VirtualTime))
 	if d.Novelty != nil && f.merged == nil { // each block had its own coverage
-		fmt.Fprintln(c.out, d.Novelty)
+		fmt.Fprintln(c.Out, d.Novelty)
 	}
 	if worth := d.Worth(); worth != "" && d.Novelty == nil {
-		fmt.Fprintln(c.out, worth+"; --swarm tries other settings too")
+		fmt.Fprintln(c.Out, worth+"; --swarm tries other settings too")
 	} else if worth != "" {
-		fmt.Fprintln(c.out, worth)
+		fmt.Fprintln(c.Out, worth)
 	}
 	idle := d.Unjudged()
 	if never := slices.DeleteFunc(d.Unseen(), func(name string) bool { return slices.Contains(idle, name) }); len(never) > 0 {
-		fmt.Fprintf(c.out, "not reached in any run: %s\n", strings.Join(runs.CheckLabels(never), "; "))
+		fmt.Fprintf(c.Out, "not reached in any run: %s\n", strings.Join(runs.CheckLabels(never), "; "))
 	}
 	if len(idle) > 0 {
-		fmt.Fprintf(c.out, "nothing to check in any run: %s\n", strings.Join(runs.CheckLabels(idle), "; "))
+		fmt.Fprintf(c.Out, "nothing to check in any run: %s\n", strings.Join(runs.CheckLabels(idle), "; "))
 	}
 	if verbose && e.shrunk != nil {
-		c.where(e.dir, e.files)
+		c.PrintFiles(e.dir, e.files)
 	}
 }
 
 // firstFailure prints the verdicts of a hunt, its groups of failures, and the summary of its first failure if that was minimized.
 func (c *command) firstFailure(d *hunt.Hunted, e explained, notes []string) {
-	paint := painter(colors(c.out))
+	paint := cli.Painter(cli.UsesColor(c.Out))
 	verdicts := d.Runs
 	if d.Verdict() == sim.Undecided && verdicts[sim.Undecided] == 0 { // no client got a response in any run
 		verdicts = map[sim.Verdict]int{sim.Undecided: d.Total()}
@@ -60,13 +61,13 @@ func (c *command) firstFailure(d *hunt.Hunted, e explained, notes []string) {
 	if d.Known > 0 {
 		counts = strings.TrimPrefix(fmt.Sprintf("%s, %d known", counts, d.Known), ", ")
 	}
-	fmt.Fprintf(c.out, "%s  seeds %d..%d  %s%s\n", d.Scenario.Name, d.First, d.Last, counts, reserved(notes))
+	fmt.Fprintf(c.Out, "%s  seeds %d..%d  %s%s\n", d.Scenario.Name, d.First, d.Last, counts, cli.NoteSuffix(notes))
 	if e.groups.text != "" && (len(d.Failures) > 1 || len(e.groups.summary) > 1 || e.shrunk == nil) {
-		fmt.Fprint(c.out, "\n", e.groups.text)
+		fmt.Fprint(c.Out, "\n", e.groups.text)
 	}
 	var summary search.Summary
 	if e.shrunk != nil {
-		fmt.Fprintln(c.out)
+		fmt.Fprintln(c.Out)
 		summary = search.Summary{Failure: e.shrunk.Story(), Next: []string{e.rarity, "replay: " + e.replay, everyStep(d.Scenario, e.replay)}}
 	} else if e.groups.first != nil {
 		summary.Next = []string{"replay, not minimized: " + e.replay}
@@ -78,7 +79,7 @@ func (c *command) firstFailure(d *hunt.Hunted, e explained, notes []string) {
 		timeline := filepath.Join(e.dir, programs.TimelineFile)
 		summary.Next = append(summary.Next, "merged log: "+timeline+" (replay --at LINE shows the stacks and files at a line)")
 	}
-	fmt.Fprint(c.out, summary, e.alsoFound.Text)
+	fmt.Fprint(c.Out, summary, e.alsoFound.Text)
 }
 
 // failureDetails prints what follows the summary of the first failure: the work of minimizing, further repros,
@@ -86,27 +87,27 @@ func (c *command) firstFailure(d *hunt.Hunted, e explained, notes []string) {
 func (c *command) failureDetails(d *hunt.Hunted, e explained, verbose bool) {
 	if verbose && e.shrunk != nil {
 		counts, _, _ := strings.Cut(e.shrunk.Minimized(), "\n")
-		fmt.Fprint(c.out, "\n", search.Summary{Minimized: counts, Critical: e.critical()})
+		fmt.Fprint(c.Out, "\n", search.Summary{Minimized: counts, Critical: e.critical()})
 	}
 	if slices.ContainsFunc(e.files, func(f result.File) bool { return strings.HasPrefix(f.Name, "seed-") }) {
-		fmt.Fprintf(c.out, "more repros for each symptom, not minimized: %s\n", filepath.Join(e.dir, "seed-N.json"))
+		fmt.Fprintf(c.Out, "more repros for each symptom, not minimized: %s\n", filepath.Join(e.dir, "seed-N.json"))
 	}
 	if f, ok := d.Nondeterministic(); ok {
-		fmt.Fprintf(c.out, "\nnondeterminism: %s\n    No repro was written, since it would not replay.\n", f.First.Detail)
+		fmt.Fprintf(c.Out, "\nnondeterminism: %s\n    No repro was written, since it would not replay.\n", f.First.Detail)
 	}
 	if len(d.Failures) > 0 && (e.shrunk == nil || verbose) {
 		if drawn := d.Drawn(d.Failures[0]); len(drawn) > 0 {
-			fmt.Fprintf(c.out, "\nsettings sampled for seed %d:\n%s", d.Failures[0].Seed, spell.Filled("  ", drawn))
+			fmt.Fprintf(c.Out, "\nsettings sampled for seed %d:\n%s", d.Failures[0].Seed, spell.Filled("  ", drawn))
 		}
 	}
 	if text := d.KnownFailures(); text != "" {
-		fmt.Fprint(c.out, "\n", text)
+		fmt.Fprint(c.Out, "\n", text)
 	}
 }
 
 // tallies prints the verdicts of each check. Without verbose, the checks that passed in every run share one line.
-func (c *command) tallies(d *hunt.Hunted, paint painter, verbose bool) {
-	var t table
+func (c *command) tallies(d *hunt.Hunted, paint cli.Painter, verbose bool) {
+	var t cli.Table
 	var passed []string
 	for _, check := range d.Checks {
 		if !verbose && check.Runs[sim.Unseen] == check.Total() {
@@ -119,23 +120,23 @@ func (c *command) tallies(d *hunt.Hunted, paint painter, verbose bool) {
 			passed = append(passed, runs.CheckLabel(check.Name))
 			continue
 		}
-		t.row(runs.CheckLabel(check.Name), counts)
+		t.Row(runs.CheckLabel(check.Name), counts)
 	}
 	if len(d.Checks) > 0 {
-		fmt.Fprintln(c.out)
+		fmt.Fprintln(c.Out)
 	}
-	t.print(c.out)
+	t.Print(c.Out)
 	if len(passed) > 0 {
-		fmt.Fprintln(c.out, nameLine(prose.Count(len(passed), "check")+" passed in every run: ", passed))
+		fmt.Fprintln(c.Out, nameLine(prose.Count(len(passed), "check")+" passed in every run: ", passed))
 	}
 }
 
 // counted formats the number of runs with each verdict: 997 pass, 3 violation.
-func counted(paint painter, verdicts map[sim.Verdict]int) string {
+func counted(paint cli.Painter, verdicts map[sim.Verdict]int) string {
 	var parts []string
 	for v := sim.Pass; v <= sim.Nondeterminism; v++ {
 		if n := verdicts[v]; n > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", n, paint.verdict(v)))
+			parts = append(parts, fmt.Sprintf("%d %s", n, paint.Verdict(v)))
 		}
 	}
 	return strings.Join(parts, ", ")

@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/starterhunt"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/setup/precedence"
@@ -20,14 +22,14 @@ func addAlsoFlag(cmd *cobra.Command, also *[]string) {
 // getsFaults reports whether a hunt chooses the faults for an argument. A file never gets any, even if it is a copy of a starter.
 func (c *command) getsFaults(arg string, s *scenario.Scenario) bool {
 	info, err := os.Stat(arg)
-	isFile := declares(arg) || err == nil && info.Mode().IsRegular()
-	isName := arg == s.Name && (!isFile || c.protocol != "")
-	return isName && isStarter(s) && starterhunt.Applies(s)
+	isFile := cli.HasScenario(arg) || err == nil && info.Mode().IsRegular()
+	isName := arg == s.Name && (!isFile || c.Protocol != "")
+	return isName && settings.IsStarter(s) && starterhunt.Applies(s)
 }
 
 // openHunt returns the scenario to hunt, and whether the hunt is a swarm. cmd must have the flag --swarm.
 func (c *command) openHunt(cmd *cobra.Command, arg string, sets, also []string) (s *scenario.Scenario, isSwarm bool, err error) {
-	s, _, err = c.catalog.Open(arg, sets...)
+	s, _, err = c.Catalog.Open(arg, sets...)
 	if err != nil {
 		return nil, false, err
 	}
@@ -38,7 +40,7 @@ func (c *command) openHunt(cmd *cobra.Command, arg string, sets, also []string) 
 	}
 	if !getsFaults || !isSwarm {
 		if also != nil {
-			return nil, false, usage(cmd, errors.New("lightcone: --also needs the swarm hunt of a starter without faults of your own; use --protocol NAME, or add to the key faults"))
+			return nil, false, cli.Usage(cmd, errors.New("lightcone: --also needs the swarm hunt of a starter without faults of your own; use --protocol NAME, or add to the key faults"))
 		}
 		return s, isSwarm, nil
 	}
@@ -46,21 +48,21 @@ func (c *command) openHunt(cmd *cobra.Command, arg string, sets, also []string) 
 	if err != nil {
 		return nil, false, err
 	}
-	show := c.commandOn("show", arg) + " --hunt"
+	show := c.CommandOn("show", arg) + " --hunt"
 	if also != nil {
 		show += " --also " + strings.Join(also, ",")
 	}
 	for _, set := range sets {
-		show += " --set " + pathArgument(set)
+		show += " --set " + cli.PathArgument(set)
 	}
 	// The file has these values too, but only an override keeps a swarm from varying one.
-	again := c.commandOn("hunt", "hunt.yaml") + " --swarm"
+	again := c.CommandOn("hunt", "hunt.yaml") + " --swarm"
 	for _, set := range s.Set() {
 		if !precedence.Appends(precedence.Path(set)) {
-			again += " --set " + pathArgument(set)
+			again += " --set " + cli.PathArgument(set)
 		}
 	}
-	fmt.Fprintln(c.err, wrapped(fmt.Sprintf("%s: a swarm hunt that adds %v", arg, faults)))
-	fmt.Fprintf(c.err, "as a file: %s > hunt.yaml; %s\n", show, again)
+	fmt.Fprintln(c.Err, cli.Wrapped(fmt.Sprintf("%s: a swarm hunt that adds %v", arg, faults)))
+	fmt.Fprintf(c.Err, "as a file: %s > hunt.yaml; %s\n", show, again)
 	return s, true, nil
 }

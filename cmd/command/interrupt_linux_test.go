@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/cmd/internal/cli"
 )
 
 // An interrupt is ignored while results are being saved, so no file is left half written.
@@ -15,7 +17,7 @@ func TestSavingIsNotInterrupted(t *testing.T) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	saved := false
-	require.NoError(t, uninterrupted(func() error {
+	require.NoError(t, cli.Uninterrupted(func() error {
 		err := syscall.Tgkill(os.Getpid(), syscall.Gettid(), syscall.SIGINT)
 		saved = true
 		return err

@@ -1,142 +1,14 @@
 package command
 
 import (
-	"bytes"
-	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
-
-	"lightcone/experiments"
-	"lightcone/experiments/batch"
-	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
-	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
-
-// pacedMonitor is a monitor whose output is a pipe, and whose clock the test moves.
-type pacedMonitor struct {
-	*runMonitor
-	plan *scenario.Plan
-	out  bytes.Buffer
-	now  time.Time
-}
-
-// paced returns the monitor of a run or, if the options have seeds, of a sweep.
-func paced(t *testing.T, arg string, o sweep.Options) *pacedMonitor {
-	t.Helper()
-	t.Setenv("GOGC", "100")
-	c := &command{catalog: experiments.Catalog(), again: "lightcone"}
-	w, err := sweep.New(c.catalog, arg, o)
-	require.NoError(t, err)
-	m := &pacedMonitor{}
-	m.plan, err = w.Scenario.Plan(1)
-	require.NoError(t, err)
-	m.runMonitor = overseerOf(&m.out, new(uint64), new(uint64), &m.now)
-	m.shows = false
-	m.question = &question{command: c, arg: arg, options: o, seed: 1}
-	if o.Seeds != "" {
-		m.question.sweep = w
-		m.sweepRuns = w.Extent().Least
-		m.heading = func() { m.out.WriteString("heading\n") }
-	}
-	return m
-}
-
-// watch shows the monitor some real seconds of a run that has 100 events in a virtual second, and returns its output.
-func (m *pacedMonitor) watch(t *testing.T, seconds int, perSecond time.Duration) string {
-	t.Helper()
-	for i := range seconds {
-		m.now = m.now.Add(time.Second)
-		virtual := time.Duration(i+1) * perSecond
-		require.NoError(t, m.Look(m.plan, sim.Time(virtual), uint64(100*virtual.Seconds())))
-	}
-	return m.out.String()
-}
-
-// followAdvice runs each suggested command, and returns the subcommands.
-func followAdvice(t *testing.T, text string) (subcommands []string) {
-	t.Helper()
-	t.Chdir(t.TempDir())
-	for line := range strings.Lines(text) {
-		rest, isCommand := strings.CutPrefix(line, "  lightcone ")
-		if !isCommand {
-			continue
-		}
-		args := strings.Fields(strings.NewReplacer("'", "", `"`, "").Replace(rest))
-		subcommands = append(subcommands, args[0])
-		t.Run(args[0], func(t *testing.T) {
-			if args[0] != "run" {
-				long.Only(t, "makes many runs")
-			}
-			code, stdout, stderr := lightcone(t, args...)
-			require.Zero(t, code, stdout+stderr)
-		})
-	}
-	return subcommands
-}
-
-func TestYearThatCannotFinishSaysSo(t *testing.T) {
-	text := paced(t, yearly(t, "year-idle"), sweep.Options{}).watch(t, 10, 2*time.Hour)
-	require.Equal(t, 1, strings.Count(text, "cannot finish"), text)
-	require.Contains(t, text, "limits.events (100.0M events) stops it after 3.2 %") // 1e6 s of a year
-	require.Contains(t, text, "--set availability.window=")
-	require.Equal(t, []string{"stress", "run"}, followAdvice(t, text))
-}
-
-func TestYearWithClientsIsRefusedWithAdvice(t *testing.T) {
-	long.Only(t, "simulates until it can estimate the memory of a year")
-	code, text := runWithin(t, 8e9, "run -o", t.TempDir(), yearly(t, "year-with-clients"))
-	require.Equal(t, exitUsage, code, text)
-	require.Contains(t, text, "--set clients=null")
-	require.Contains(t, text, " stress ")
-	text = paced(t, yearly(t, "year-with-clients"), sweep.Options{}).watch(t, 5, time.Hour)
-	require.Equal(t, []string{"stress", "run"}, followAdvice(t, text))
-}
-
-func TestSweepShowsItsFirstRun(t *testing.T) {
-	m := paced(t, yearly(t, "year-idle"), sweep.Options{Seeds: "10"})
-	m.shows = true
-	text := m.watch(t, 5, 2*time.Hour)
-	require.True(t, strings.HasPrefix(text, "heading\n\r\x1b[Kyear-idle  4h0m0s of 8760h0m0s"), text)
-	require.Equal(t, 1, strings.Count(text, "heading"))
-	require.Contains(t, text, "and 10 runs about 12 h, but it cannot finish")
-	require.Equal(t, []string{"stress", "sweep"}, followAdvice(t, text))
-}
 
 func TestRunThatReachesItsLimitGetsAdvice(t *testing.T) {
 	code, _, stderr := lightcone(t, "run", yearly(t, "year-idle"), "--set", "limits.events=1000", "--data-only", "-o", t.TempDir())
 	require.Equal(t, exitUndecided, code)
 	require.Contains(t, stderr, "limits.events has stopped the run")
 	require.Contains(t, stderr, " stress ")
-}
-
-func TestShortWorkIsSilent(t *testing.T) {
-	file := yearly(t, "year-idle")
-	require.Empty(t, paced(t, file, sweep.Options{}).watch(t, 3, 2*time.Hour), "too early to tell")
-	require.Empty(t, paced(t, file, sweep.Options{Set: []string{"duration=200h"}}).watch(t, 99, 2*time.Hour))
-}
-
-func TestAdviceLeavesOutWhatWouldBeRefused(t *testing.T) {
-	byRole := sweep.Options{Set: []string{"faults=[{crash: leader, at: 1h, for: 1h}]"}}
-	text := paced(t, yearly(t, "year-idle"), byRole).watch(t, 5, 2*time.Hour)
-	require.NotContains(t, text, "availability.window")
-	require.NotContains(t, text, "stress")
-	require.Contains(t, text, "--set duration=")
-
-	ofClients := sweep.Options{Seeds: "2", Measure: []string{"latency_p99"}}
-	require.NotContains(t, paced(t, yearly(t, "year-with-clients"), ofClients).watch(t, 5, time.Hour), "clients=null")
-}
-
-func TestManyShortRunsSaySo(t *testing.T) {
-	m := paced(t, "raft", sweep.Options{Seeds: "6000"})
-	m.beginBatch(&m.out)
-	m.now = m.now.Add(5 * time.Second)
-	m.warnIfManyRuns("raft", batch.Progress{Done: 500, Known: 6000})
-	require.Empty(t, m.out.String())
-	m.warnIfManyRuns("raft", batch.Progress{Done: 50, Known: 6000})
-	require.Contains(t, m.out.String(), "the sweep needs about 9.9 min more")
-	require.Contains(t, m.out.String(), "lightcone sweep raft --seeds 600 ")
 }

@@ -9,13 +9,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/document"
 	"lightcone/experiments/maelstrom"
 	"lightcone/experiments/scenario"
 )
 
 func (c *command) maelstrom() *cobra.Command {
-	return parentCommand("maelstrom", "Test a program that was written for Maelstrom, in any language", "test", c.maelstromTest())
+	return cli.ParentCommand("maelstrom", "Test a program that was written for Maelstrom, in any language", "test", c.maelstromTest())
 }
 
 // maelstromFlags holds the flags of maelstrom test that are not part of its scenario.
@@ -47,14 +48,14 @@ Exit codes: 0 all checks pass; 1 a check is violated; 2 an error; 4 a check is u
 			}
 			for _, arg := range args { // the command of challenge 6c is often copied with an en dash
 				if name := strings.TrimLeft(arg, "-–—"); strings.ContainsAny(arg, "–—") && cmd.Flags().Lookup(name) != nil {
-					fmt.Fprintf(c.err, "lightcone: %q goes to the node as an argument; for the flag, write --%s with two hyphens\n", arg, name)
+					fmt.Fprintf(c.Err, "lightcone: %q goes to the node as an argument; for the flag, write --%s with two hyphens\n", arg, name)
 				}
 			}
 			s, err := c.maelstromScenario(t, m)
 			if err != nil {
-				return usage(cmd, err)
+				return cli.Usage(cmd, err)
 			}
-			return c.interruptible(func() error { return c.testNode(s, m) })
+			return c.Interruptible(func() error { return c.testNode(s, m) })
 		},
 	}
 	f := cmd.Flags()
@@ -101,7 +102,7 @@ func (c *command) maelstromScenario(t maelstrom.Test, m maelstromFlags) (*scenar
 	if m.count < 1 {
 		problems = append(problems, fmt.Errorf("lightcone: --test-count is %d, want at least 1", m.count))
 	}
-	s, err := c.catalog.Read("scenario.yaml", []byte(text))
+	s, err := c.Catalog.Read("scenario.yaml", []byte(text))
 	found, ok := errors.AsType[document.Problems](err)
 	for _, p := range found {
 		key, own := strings.CutPrefix(p.Path, "$.maelstrom.")
@@ -126,17 +127,17 @@ func (c *command) testNode(s *scenario.Scenario, m maelstromFlags) error {
 		if passed := m.seed - first; passed > 0 {
 			m.earlier = fmt.Sprintf("; seeds %d..%d passed", first, m.seed-1)
 		}
-		c.ifInterrupted(c.undecided(fmt.Sprintf("seed %d of %s was interrupted before it had a verdict%s", m.seed, s.Name, m.earlier)))
+		c.IfInterrupted(c.Undecided(fmt.Sprintf("seed %d of %s was interrupted before it had a verdict%s", m.seed, s.Name, m.earlier)))
 		p, err := s.Plan(m.seed)
 		if err != nil {
 			return err
 		}
 		last := m.seed == first+uint64(m.count-1)
 		if !last && repeatable { // recording and drawing a run take longer than running it
-			watch := c.monitorOne()
+			watch := c.MonitorOne()
 			o, err := p.Execute(scenario.Execution{Quick: true, Watch: watch})
-			watch.end()
-			if err == nil && exitCode(o.Overall()) == exitPass {
+			watch.End()
+			if err == nil && cli.ExitCode(o.Overall()) == cli.ExitPass {
 				continue
 			}
 			if p, err = p.Again(); err != nil {
@@ -144,7 +145,7 @@ func (c *command) testNode(s *scenario.Scenario, m maelstromFlags) error {
 			}
 		}
 		if m.logSend || m.logRecv {
-			p.Config.Observers = append(p.Config.Observers, maelstrom.MessageLog(c.err, m.logSend, m.logRecv))
+			p.Config.Observers = append(p.Config.Observers, maelstrom.MessageLog(c.Err, m.logSend, m.logRecv))
 		}
 		f := m.runFlags
 		f.out = cmp.Or(f.out, filepath.Join("out", fmt.Sprint(s.Name, "-", m.seed)))
@@ -155,16 +156,16 @@ func (c *command) testNode(s *scenario.Scenario, m maelstromFlags) error {
 		for _, file := range o.Files {
 			if node, ok := strings.CutSuffix(file.Name, ".log"); ok && m.logStderr {
 				for line := range strings.Lines(string(file.Data)) {
-					fmt.Fprintf(c.err, "%s: %s\n", node, strings.TrimRight(line, "\n"))
+					fmt.Fprintf(c.Err, "%s: %s\n", node, strings.TrimRight(line, "\n"))
 				}
 			}
 		}
-		if last || c.code != exitPass {
+		if last || c.Code != cli.ExitPass {
 			if passed := m.seed - first; m.count > 1 && !m.json {
-				if c.code == exitPass {
+				if c.Code == cli.ExitPass {
 					passed++
 				}
-				fmt.Fprintf(c.out, "%d of %d seeds passed\n", passed, m.seed-first+1)
+				fmt.Fprintf(c.Out, "%d of %d seeds passed\n", passed, m.seed-first+1)
 			}
 			return nil
 		}

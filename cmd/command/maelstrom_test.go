@@ -1,17 +1,11 @@
 package command
 
 import (
-	"bytes"
 	"os"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
-
-	"lightcone/experiments"
-	"lightcone/experiments/scenario"
-	"lightcone/sim"
 )
 
 func TestMaelstromNoticesAFlagWithAnEnDash(t *testing.T) {
@@ -43,18 +37,4 @@ func TestMaelstromRefusesFaultsOnItsHosts(t *testing.T) {
 		require.Equal(t, exitUsage, code, fault)
 		require.Regexp(t, "s.yaml:4:.*a node from 0 to 2", errs)
 	}
-}
-
-func TestSlowMaelstromTestsGetAWarning(t *testing.T) {
-	var out bytes.Buffer
-	free, held, now := uint64(0), uint64(0), time.Unix(0, 0)
-	s, err := experiments.Catalog().Read("s.yaml", []byte("name: slow\n"+ofScript))
-	require.NoError(t, err)
-	o := overseerOf(&out, &free, &held, &now)
-	o.shows = false
-	for _, at := range [][2]time.Duration{{14, 1}, {16, 9}, {20, 9}, {39, 9}, {40, 10}} { // elapsed and virtual seconds
-		now = time.Unix(int64(at[0]), 0)
-		require.NoError(t, o.Look(&scenario.Plan{Scenario: s}, sim.Time(at[1]*time.Second), 500))
-	}
-	require.Regexp(t, "^slow: only 9s of virtual time has passed in 20s, with 500 events; .*\nslow: only 10s .* in 40s, with 500 events\n$", out.String())
 }

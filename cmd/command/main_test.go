@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
@@ -35,6 +36,15 @@ func lightcone(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	code = Run(experiments.Catalog(), args, &out, &err)
 	return code, out.String(), err.String()
 }
+
+// The exit codes, as the manual gives them.
+const (
+	exitPass           = 0
+	exitFailed         = 1
+	exitUsage          = 2
+	exitNondeterminism = 3
+	exitUndecided      = 4
+)
 
 func inEmptyDir(t *testing.T) {
 	t.Helper()
@@ -303,35 +313,35 @@ func TestColours(t *testing.T) {
 	null, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	require.NoError(t, err)
 	defer null.Close()
-	require.True(t, colors(null))
-	require.False(t, colors(&bytes.Buffer{}))
+	require.True(t, cli.UsesColor(null))
+	require.False(t, cli.UsesColor(&bytes.Buffer{}))
 	t.Setenv("NO_COLOR", "1")
-	require.False(t, colors(null))
+	require.False(t, cli.UsesColor(null))
 	t.Setenv("NO_COLOR", "")
 	t.Setenv("TERM", "dumb")
-	require.False(t, colors(null))
+	require.False(t, cli.UsesColor(null))
 
-	require.Equal(t, "\x1b[32mpass\x1b[0m", painter(true).verdict(0))
-	require.Equal(t, "pass", painter(false).verdict(0))
+	require.Equal(t, "\x1b[32mpass\x1b[0m", cli.Painter(true).Verdict(0))
+	require.Equal(t, "pass", cli.Painter(false).Verdict(0))
 }
 
 // Shares are printed as percentages, but remain fractions in the JSON document.
 func TestSharesAreInPercent(t *testing.T) {
 	m := result.InPercent(result.Measure{Unit: "of messages", Value: 0.0503208, Low: 0.0450565, High: 0.0555852, Expected: math.NaN()})
 	require.Equal(t, "% of messages", m.Unit)
-	require.Equal(t, "5.0321", number(m.Value))
-	require.Equal(t, "4.5057 .. 5.5585", interval(m))
-	require.Empty(t, number(m.Expected))
+	require.Equal(t, "5.0321", cli.Number(m.Value))
+	require.Equal(t, "4.5057 .. 5.5585", cli.Interval(m))
+	require.Empty(t, cli.Number(m.Expected))
 	require.Equal(t, "rounds", result.InPercent(result.Measure{Unit: "rounds", Value: 3}).Unit)
-	require.Equal(t, "20000", number(20000))
+	require.Equal(t, "20000", cli.Number(20000))
 }
 
 func TestTable(t *testing.T) {
 	var b bytes.Buffer
-	rows := table{}
-	rows.row("a", "", painter(true).paint(red, "bad"), "one\ntwo\n")
-	rows.row("long", "", "fine", "µ")
-	rows.print(&b)
+	rows := cli.Table{}
+	rows.Row("a", "", cli.Painter(true).Paint(cli.Red, "bad"), "one\ntwo\n")
+	rows.Row("long", "", "fine", "µ")
+	rows.Print(&b)
 	require.Equal(t, "  a     \x1b[31mbad\x1b[0m   one\n    two\n  long  fine  µ\n", b.String())
 }
 

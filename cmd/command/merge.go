@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/sweep"
 )
@@ -30,7 +31,7 @@ For the hunt of a scenario, group and minimize the failures as lightcone hunt do
 test, minimize one failure of each group as -sim.hunt does, and save the test's report with their files.
 
 The error lists every shard that is missing, is damaged, or belongs to a different plan or shard count.`,
-		Args: exactly(1, "1: a directory written by lightcone plan"),
+		Args: cli.ExactArgs(1, "1: a directory written by lightcone plan"),
 		RunE: func(_ *cobra.Command, args []string) error { return c.mergeParts(args[0], f) },
 	}
 	cmd.Flags().StringVarP(&f.out, "out", "o", "", "directory for the results (default out/SCENARIO, out/SCENARIO-SEED for its hunt, or out/PACKAGE)")
@@ -42,7 +43,7 @@ The error lists every shard that is missing, is damaged, or belongs to a differe
 }
 
 func (c *command) mergeParts(arg string, f mergeFlags) error {
-	p, err := requirePlan(c.catalog, arg)
+	p, err := requirePlan(c.Catalog, arg)
 	switch {
 	case err != nil:
 		return err
@@ -53,7 +54,7 @@ func (c *command) mergeParts(arg string, f mergeFlags) error {
 	case p.hunt.Test != nil:
 		return c.mergeTestHunt(p.hunt, p.dir, f)
 	}
-	return c.interruptible(func() error { return c.mergeScenarioHunt(p.hunt, p.dir, f) })
+	return c.Interruptible(func() error { return c.mergeScenarioHunt(p.hunt, p.dir, f) })
 }
 
 func (c *command) mergeSweep(s *sweep.Sweep, dir string, f mergeFlags) error {

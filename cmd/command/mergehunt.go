@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/huntplan"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
@@ -20,7 +21,7 @@ import (
 
 // mergeScenarioHunt adds up the shards of a scenario's hunt, and reports their failures as hunt does.
 func (c *command) mergeScenarioHunt(p *huntplan.Plan, dir string, f mergeFlags) error {
-	h, err := p.OpenScenario(c.catalog, monitorMany(cores(0)))
+	h, err := p.OpenScenario(c.Catalog, cli.MonitorMany(cli.Cores(0)))
 	if err != nil {
 		return err
 	}
@@ -46,23 +47,23 @@ func (c *command) mergeScenarioHunt(p *huntplan.Plan, dir string, f mergeFlags) 
 	if err != nil {
 		return err
 	}
-	c.ifInterrupted(func() error {
-		c.bestSoFar()
+	c.IfInterrupted(func() error {
+		c.BestSoFar()
 		return c.printHunt(merged.Total, explained{}, options)
 	})
 	ctx := context.Background()
-	c.stage("%s: repeating the failures", p.Scenario.Name)
+	c.Stage("%s: repeating the failures", p.Scenario.Name)
 	found, err := h.Sort(ctx, merged, list)
-	c.stage("")
+	c.Stage("")
 	if err != nil {
 		return err
 	}
 	_, differsHere := found.Nondeterministic()
 	_, differedInShards := merged.Total.Nondeterministic()
 	if differsHere && !differedInShards && p.Version != scenario.Version {
-		c.note("version %s planned this hunt, and seed %d runs differently in %s; plan the hunt again to get repros",
+		c.Note("version %s planned this hunt, and seed %d runs differently in %s; plan the hunt again to get repros",
 			p.Version, found.Failures[0].Seed, scenario.Version)
-		c.ifInterrupted(nil)
+		c.IfInterrupted(nil)
 		return c.printHunt(merged.Total, explained{}, options)
 	}
 	return c.concludeSeeds(ctx, found, options)
@@ -88,20 +89,20 @@ func (c *command) mergeTestHunt(p *huntplan.Plan, dir string, f mergeFlags) erro
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(c.out, describeHunt(p))
+	fmt.Fprintln(c.Out, describeHunt(p))
 	var report bytes.Buffer
-	verdict, err := h.Merge(ctx, records, out, io.MultiWriter(&report, c.out), c.err)
+	verdict, err := h.Merge(ctx, records, out, io.MultiWriter(&report, c.Out), c.Err)
 	if err == nil {
 		err = output.SaveReport(report.Bytes())
 	}
 	if err != nil && ctx.Err() != nil {
-		err = c.undecided("interrupted; run the same command to merge again")()
+		err = c.Undecided("interrupted; run the same command to merge again")()
 		return errors.Join(err, output.SaveManifest())
 	}
 	if err := errors.Join(err, output.SaveManifest()); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.out, "report in %s\n", filepath.Join(out, huntplan.ReportFile))
-	c.code = exitCode(verdict)
+	fmt.Fprintf(c.Out, "report in %s\n", filepath.Join(out, huntplan.ReportFile))
+	c.Code = cli.ExitCode(verdict)
 	return nil
 }

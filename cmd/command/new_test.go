@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/mod/modfile"
 
+	"lightcone/cmd/internal/cli"
 	_ "lightcone/experiments/hunttest" // the generated modules import it
 	"lightcone/internal/testkit/tier"
 )
@@ -223,7 +224,7 @@ func TestProtocolsOfOnesOwn(t *testing.T) {
 
 // The declaration consists of Protocol and build. The parameter struct and the property checks are not counted.
 func TestDeclarationsAreShort(t *testing.T) {
-	for _, dir := range []string{"_new/lock", "testdata/own/commit", "testdata/own/paxos", "testdata/own/store"} {
+	for _, dir := range []string{"../internal/commands/scaffold/_new/lock", "testdata/own/commit", "testdata/own/paxos", "testdata/own/store"} {
 		code, err := os.ReadFile(filepath.Join(dir, "declare.go"))
 		require.NoError(t, err)
 		funcs := regexp.MustCompile(`(?ms)^func [^\n]*declare\..*?^}\n`).FindAllString(string(code), -1)
@@ -244,12 +245,12 @@ func TestNewDetvetCannotPassByAccident(t *testing.T) {
 }
 
 func TestReplayLinesNameNoBuildCache(t *testing.T) {
-	_, again := called("/cache/3b/" + strings.Repeat("3b", 32) + "-d/mine")
+	_, again := cli.ProgramName("/cache/3b/" + strings.Repeat("3b", 32) + "-d/mine")
 	require.Regexp(t, "^go run ", again)
-	_, again = called("./mine")
+	_, again = cli.ProgramName("./mine")
 	require.Equal(t, "./mine", again)
 	if filepath.Separator == '/' {
-		_, again = called("./my tools/mine")
+		_, again = cli.ProgramName("./my tools/mine")
 		require.Equal(t, `"./my tools/mine"`, again)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/result"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/sim/simtest/long"
@@ -109,7 +110,7 @@ func TestNonsenseRevealsANoteThatIsClassifiedByItsWords(t *testing.T) {
 		{func() caveats.Note { return caveats.FromText(text) }, true},
 	} {
 		plain, scrambled := withAndWithoutWords(func() string {
-			return strings.Join(chooseNotes([]caveats.Note{c.note()}, false).Opening(), "\n")
+			return strings.Join(cli.ChooseNotes([]caveats.Note{c.note()}, false).Opening(), "\n")
 		})
 		require.Equal(t, c.revealed, shape(plain) != shape(scrambled))
 	}

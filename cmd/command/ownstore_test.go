@@ -10,7 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/command/_newstore/store"
+	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/commands/scaffold/_newstore/store"
 	"lightcone/cmd/internal/tolerates"
 	"lightcone/experiments"
 	"lightcone/internal/search/timeline/testdata/hermes"
@@ -82,7 +83,7 @@ func TestOwnCommandPrintsNoResultsOfEarlierCode(t *testing.T) {
 		catalog, err := experiments.With(p)
 		require.NoError(t, err)
 		var out, errs bytes.Buffer
-		c := &command{catalog: catalog, name: "mine", own: []declare.Protocol{p}, out: &out, err: &errs}
+		c := &command{&cli.Env{Catalog: catalog, Name: "mine", Own: []declare.Protocol{p}, Out: &out, Err: &errs}}
 		require.Equal(t, exitPass, c.execute(strings.Fields("sweep store --duration 3s --seeds 2 --vary network.loss=0,5%")), errs.String())
 		return regexp.MustCompile(`digest \w+`).FindString(out.String())
 	}

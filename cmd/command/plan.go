@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/huntplan"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/document"
@@ -48,9 +50,9 @@ experiments/cluster has templates for Slurm, Kubernetes, GNU parallel and CI job
 				args = args[:dash]
 			}
 			if goTest && len(args) > 1 {
-				return exactly(1, "1: a Go package; put the test's own flags after --")(cmd, args)
+				return cli.ExactArgs(1, "1: a Go package; put the test's own flags after --")(cmd, args)
 			}
-			if err := oneScenario(cmd, args); err != nil && !goTest {
+			if err := cli.OneScenario(cmd, args); err != nil && !goTest {
 				return err
 			}
 			err := h.check(cmd)
@@ -58,12 +60,12 @@ experiments/cluster has templates for Slurm, Kubernetes, GNU parallel and CI job
 				err = errors.Join(err, errors.New("lightcone: --out is missing, want a directory for the plan"))
 			}
 			if err != nil {
-				return usage(cmd, err)
+				return cli.Usage(cmd, err)
 			}
 			if h.hunt {
-				return c.planHunt(cmd, theScenario(args), g, h, out)
+				return c.planHunt(cmd, cli.ScenarioArg(args), g, h, out)
 			}
-			return c.planSweep(theScenario(args), g, out)
+			return c.planSweep(cli.ScenarioArg(args), g, out)
 		},
 	}
 	g.flags(cmd)
@@ -73,7 +75,7 @@ experiments/cluster has templates for Slurm, Kubernetes, GNU parallel and CI job
 }
 
 func (c *command) planSweep(arg string, g gridFlags, dir string) error {
-	s, err := g.open(c.catalog, arg)
+	s, err := g.open(c.Catalog, arg)
 	if err != nil {
 		return err
 	}
@@ -81,11 +83,11 @@ func (c *command) planSweep(arg string, g gridFlags, dir string) error {
 		return err
 	}
 	for _, warning := range s.Scenario.SetInVain() {
-		fmt.Fprintln(c.out, wrapped("warning: "+warning))
+		fmt.Fprintln(c.Out, cli.Wrapped("warning: "+warning))
 	}
-	fmt.Fprint(c.out, derivedLines(s.Derived()))
+	fmt.Fprint(c.Out, settings.DerivedLines(s.Derived()))
 	e := s.Extent()
-	s.Watch = monitorMany(1) // the estimate executes runs
+	s.Watch = cli.MonitorMany(1) // the estimate executes runs
 	cost, err := estimate(s.Task(), e)
 	if err == nil && !g.yes {
 		err = allowed(s.Scenario.Name, e, cost, 1000)
@@ -101,7 +103,7 @@ func (c *command) planSweep(arg string, g gridFlags, dir string) error {
 
 // checkPlanDir returns an error if dir holds a plan with another key. about describes the wanted plan.
 func (c *command) checkPlanDir(dir, key string, about []string) error {
-	there, err := openPlan(c.catalog, dir)
+	there, err := openPlan(c.Catalog, dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -125,10 +127,10 @@ func (c *command) savePlan(dir string, plan []byte, description string, cost tim
 	if err := result.SaveFile(name, plan); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.out, "%s, about %s on one core\n", description, about(cost))
-	fmt.Fprintf(c.out, "plan in %s\n", name)
-	fmt.Fprintf(c.out, "each shard: %s --shard INDEX/COUNT\n", c.commandOn("run", dir))
-	fmt.Fprintf(c.out, "then:       %s\n", c.commandOn("merge", dir))
+	fmt.Fprintf(c.Out, "%s, about %s on one core\n", description, cli.RoughDuration(cost))
+	fmt.Fprintf(c.Out, "plan in %s\n", name)
+	fmt.Fprintf(c.Out, "each shard: %s --shard INDEX/COUNT\n", c.CommandOn("run", dir))
+	fmt.Fprintf(c.Out, "then:       %s\n", c.CommandOn("merge", dir))
 	return nil
 }
 

@@ -13,6 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/huntplan"
 	"lightcone/internal/text/prose"
 	"lightcone/sim/amount"
@@ -99,23 +101,23 @@ func (h *huntPlanFlags) seeds(cmd *cobra.Command, text string) (huntplan.Seeds, 
 func (c *command) planHunt(cmd *cobra.Command, arg string, g gridFlags, h huntPlanFlags, dir string) error {
 	seeds, err := h.seeds(cmd, g.options.Seeds)
 	if err != nil {
-		return usage(cmd, err)
+		return cli.Usage(cmd, err)
 	}
 	if cmd.Flags().Changed("run") {
 		return c.planTestHunt(arg, h.test, seeds, dir)
 	}
-	if hasGoTests(arg) && !declares(arg) {
-		return usage(cmd, fmt.Errorf("lightcone: %s is a Go package, so --hunt needs --run with the name of a test", arg))
+	if hasGoTests(arg) && !cli.HasScenario(arg) {
+		return cli.Usage(cmd, fmt.Errorf("lightcone: %s is a Go package, so --hunt needs --run with the name of a test", arg))
 	}
 	s, isSwarm, err := c.openHunt(cmd, arg, g.options.Set, nil)
 	if err != nil {
 		return err
 	}
-	c.warnOfSetup(s)
-	fmt.Fprint(c.out, derivedLines(s.Derived()))
+	settings.WarnOfSetup(c.Env, s)
+	fmt.Fprint(c.Out, settings.DerivedLines(s.Derived()))
 	h.search.Swarm = isSwarm
 	if h.search.Unguided && !h.search.Swarm {
-		return usage(cmd, errors.New("lightcone: --unguided needs --swarm"))
+		return cli.Usage(cmd, errors.New("lightcone: --unguided needs --swarm"))
 	}
 	p, err := huntplan.OfScenario(s, h.search, seeds)
 	if err != nil {
@@ -154,7 +156,7 @@ func (c *command) planTestHunt(pkg string, test huntplan.Test, seeds huntplan.Se
 	}
 	defer os.RemoveAll(built)
 
-	done := c.busy("building the test with the simulated runtime; the first build takes a minute or two")
+	done := c.Busy("building the test with the simulated runtime; the first build takes a minute or two")
 	p, err := huntplan.OfTest(ctx, pkg, test, seeds, built)
 	done()
 	var cost time.Duration
@@ -162,7 +164,7 @@ func (c *command) planTestHunt(pkg string, test huntplan.Test, seeds huntplan.Se
 		cost, err = c.tryHunt(ctx, p, built, dir)
 	}
 	if ctx.Err() != nil {
-		return c.undecided("interrupted; no plan was written")()
+		return c.Undecided("interrupted; no plan was written")()
 	}
 	if err != nil {
 		return err
@@ -194,7 +196,7 @@ func (c *command) tryHunt(ctx context.Context, p *huntplan.Plan, binaries, dir s
 			return 0, err
 		}
 		if spent := time.Since(began); spent >= huntTimedFor || n == most {
-			return saturated(spent.Seconds() * float64(all.Count()) / float64(n)), nil
+			return cli.SaturatedDuration(spent.Seconds() * float64(all.Count()) / float64(n)), nil
 		}
 	}
 }
@@ -212,7 +214,7 @@ func (c *command) recorder(p *huntplan.Plan, dir string, workers int) (huntplan.
 		}
 		return h.Record, nil
 	}
-	h, err := p.OpenScenario(c.catalog, monitorMany(cores(workers)))
+	h, err := p.OpenScenario(c.Catalog, cli.MonitorMany(cli.Cores(workers)))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", filepath.Join(dir, planFile), err)
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
@@ -61,17 +62,17 @@ type recheckSummary struct {
 // recheck looks for the failure of a repro, and reports whether it is fixed. written lists the files of the exact run.
 func (c *command) recheck(ctx context.Context, r rechecking, written []string) error {
 	if !r.flags.json {
-		fmt.Fprintf(c.out, "%s: %s\n", r.file, r.change)
+		fmt.Fprintf(c.Out, "%s: %s\n", r.file, r.change)
 	}
 	dir := r.dirOfFinds()
 	d, saved, err := r.Driver(ctx, r.known, scenario.Execution{Record: true, Replay: c.replayCommand(dir, "repro.json")})
 	if err != nil {
 		return fmt.Errorf("%s: %w", r.file, err)
 	}
-	d.Progress = c.line()
+	d.Progress = c.ProgressLine()
 	saved.Checkpoint = func(soFar func() *driver.Confirmation) {
-		c.ifInterrupted(func() error {
-			c.bestSoFar()
+		c.IfInterrupted(func() error {
+			c.BestSoFar()
 			return c.reportRecheck(r, soFar(), dir, written)
 		})
 	}
@@ -79,33 +80,33 @@ func (c *command) recheck(ctx context.Context, r rechecking, written []string) e
 	if err != nil {
 		return fmt.Errorf("%s: %w", r.file, err)
 	}
-	return c.saveAndThen(func() error { return c.reportRecheck(r, confirmed, dir, written) }, nil)
+	return c.SaveAndThen(func() error { return c.reportRecheck(r, confirmed, dir, written) }, nil)
 }
 
 // reportRecheck saves the failures of a recheck in dir, prints its answer, and sets the exit code. It runs nothing.
 func (c *command) reportRecheck(r rechecking, confirmed *driver.Confirmation, dir string, written []string) error {
 	rechecked := confirmed.Rechecked
-	c.code = exitCode(rechecked.Verdict())
+	c.Code = cli.ExitCode(rechecked.Verdict())
 	repros, err := c.saveFinds(confirmed, dir)
 	if err != nil { // the answer stands
-		c.note("no new repro was written: %v", err)
+		c.Note("no new repro was written: %v", err)
 	}
 	if r.flags.json {
 		run := *r.Run
 		v := result.Verdict{Name: checkReplay, Verdict: rechecked.Verdict(), Detail: r.change + "; " + rechecked.Headline()}
 		run.Verdicts = append(slices.Clip(run.Verdicts), v)
-		_, err := c.out.Write(result.Indented(recheckSummary{run.Summary(written), r.change, rechecked, repros}))
+		_, err := c.Out.Write(result.Indented(recheckSummary{run.Summary(written), r.change, rechecked, repros}))
 		return err
 	}
-	fmt.Fprint(c.out, rechecked)
+	fmt.Fprint(c.Out, rechecked)
 	if found := rechecked.Found; found != nil {
-		fmt.Fprintf(c.out, "seed %d: %s\n", found.Seed, rechecked.FoundSymptom.Describe())
+		fmt.Fprintf(c.Out, "seed %d: %s\n", found.Seed, rechecked.FoundSymptom.Describe())
 		if repros != nil {
-			fmt.Fprintf(c.out, "new repro: %s\n", repros[0])
+			fmt.Fprintf(c.Out, "new repro: %s\n", repros[0])
 		}
 	}
 	if rechecked.Answer == search.Inconclusive {
-		fmt.Fprint(c.out, r.advice(rechecked))
+		fmt.Fprint(c.Out, r.advice(rechecked))
 	}
 	c.printSaved(r.flags.inspectFlags, r.Run, r.file)
 	return nil
@@ -155,7 +156,7 @@ func (c *command) saveFinds(confirmed *driver.Confirmation, dir string) (repros 
 	if err != nil {
 		return nil, err
 	}
-	if err := c.save(dir, files); err != nil {
+	if err := c.Save(dir, files); err != nil {
 		return nil, err
 	}
 	for i, f := range confirmed.Different {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/cli"
+	explorecommand "lightcone/cmd/internal/commands/explore"
 	"lightcone/experiments/document"
 	"lightcone/experiments/explore"
 	"lightcone/experiments/hunt"
@@ -50,21 +52,21 @@ If the code, the simulator or a setting has changed, look for the repro's failur
 that failed, fresh seeds with the minimized faults, fresh seeds with the same settings, and the hunt that found it. The last three
 take turns, so an interrupt still gives their counts. The exit code is then 0 if the failure was not found again, 1 if it still
 occurs or the change has brought a new safety failure, and 4 if the runs cannot tell. Other failures are only listed.`,
-		Args: exactly(1, "1: a repro.json written by run, hunt or explore"),
+		Args: cli.ExactArgs(1, "1: a repro.json written by run, hunt or explore"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.check(cmd, args[0]); err != nil {
 				return err
 			}
 			if f.budget <= 0 {
-				return usage(cmd, fmt.Errorf("lightcone: --budget is %v, want more than 0s", f.budget))
+				return cli.Usage(cmd, fmt.Errorf("lightcone: --budget is %v, want more than 0s", f.budget))
 			}
 			if f.steps && f.json {
-				return usage(cmd, errors.New("lightcone: --steps prints text, so leave out --json"))
+				return cli.Usage(cmd, errors.New("lightcone: --steps prints text, so leave out --json"))
 			}
 			if f.workers < 0 {
-				return usage(cmd, fmt.Errorf("lightcone: --workers is %d, want 1 or more", f.workers))
+				return cli.Usage(cmd, fmt.Errorf("lightcone: --workers is %d, want 1 or more", f.workers))
 			}
-			return c.interruptible(func() error { return c.replayFile(args[0], f) })
+			return c.Interruptible(func() error { return c.replayFile(args[0], f) })
 		},
 	}
 	flags := cmd.Flags()
@@ -89,12 +91,12 @@ func (c *command) replayFile(name string, f replayFlags) error {
 		if f.inspectFlags != (inspectFlags{}) || f.set != nil {
 			return fmt.Errorf("lightcone: %s is the repro of an exploration, whose files explore writes; leave out --out, --at and --set", name)
 		}
-		return c.replaySteps(name, data, f.json, f.strict)
+		return explorecommand.Replay(c.Env, name, data, f.json, f.strict)
 	}
 	if command := c.replayOfTest(name, data); command != "" {
 		return fmt.Errorf("lightcone: %s is the repro of a Go test; in its package, run %s", name, command)
 	}
-	r, err := c.catalog.ReadRepro(name, data)
+	r, err := c.Catalog.ReadRepro(name, data)
 	if err != nil {
 		return err
 	}
@@ -115,25 +117,25 @@ func (c *command) replayFile(name string, f replayFlags) error {
 	if change != "" && r.Property != "" && f.at == 0 {
 		budget = f.budget
 	}
-	ctx, stop := c.within(budget)
+	ctx, stop := c.Within(budget)
 	defer stop()
-	watch := c.monitorOne()
-	if !watch.shows {
-		c.stage("%s: repeating the exact run", name)
+	watch := c.MonitorOne()
+	if !watch.ShowsProgress {
+		c.Stage("%s: repeating the exact run", name)
 	}
-	o, err := p.Execute(scenario.Execution{Study: studies.OrExpecting(r.Study(), p.Scenario), Strict: f.strict, Record: true, Replay: c.commandOn("replay", name), Watch: watch})
-	watch.end()
-	c.stage("")
+	o, err := p.Execute(scenario.Execution{Study: studies.OrExpecting(r.Study(), p.Scenario), Strict: f.strict, Record: true, Replay: c.CommandOn("replay", name), Watch: watch})
+	watch.End()
+	c.Stage("")
 	if err != nil {
 		return err
 	}
 	if f.steps {
-		fmt.Fprint(c.out, strings.Join(hunt.Transcript(o), "\n"), "\n\n")
+		fmt.Fprint(c.Out, strings.Join(hunt.Transcript(o), "\n"), "\n\n")
 	}
 	if f.at > 0 {
 		return c.inspect(f.inspectFlags, r, o)
 	}
-	recheck := hunt.Recheck{Repro: r, Run: o, Workers: f.workers, Watch: monitorMany(cores(f.workers))}
+	recheck := hunt.Recheck{Repro: r, Run: o, Workers: f.workers, Watch: cli.MonitorMany(cli.Cores(f.workers))}
 	if recheck.FailsAgain() && r.Hunt != nil {
 		r.Hunt.Check = r.Property
 		o.Hunt = r.Hunt
@@ -145,11 +147,11 @@ func (c *command) replayFile(name string, f replayFlags) error {
 	if change != "" && recheck.Needed() {
 		return c.recheck(ctx, rechecking{Recheck: recheck, file: name, change: change, flags: f, known: list}, saved)
 	}
-	c.ifInterrupted(nil)
+	c.IfInterrupted(nil)
 	o.Verdicts = append(o.Verdicts, compared(r, o, name, change))
 	c.finish(o)
 	if f.json {
-		_, err = c.out.Write(o.Summary(saved).JSON())
+		_, err = c.Out.Write(o.Summary(saved).JSON())
 		return err
 	}
 	c.report(runReport{Outcome: o, verbose: f.verbose})
@@ -175,7 +177,7 @@ func (c *command) replayOfTest(name string, data []byte) string {
 	goTest := "go test -run " + sweep.ShellQuoted(quote.RunPattern(header.Test))
 	switch {
 	case header.Format == gotest.ReproFormat:
-		return c.again + " test --repro " + sweep.ShellQuoted(file)
+		return c.Invocation + " test --repro " + sweep.ShellQuoted(file)
 	case !strings.HasPrefix(header.Format, "lightcone kept "):
 		return ""
 	case header.Digest == "": // a kept case, which its test always runs

@@ -19,7 +19,7 @@ func (c *command) noteOtherRun(r *scenario.Repro, o *scenario.Outcome) {
 	}
 	code, _ := o.Plan.Scenario.Code() // the programs have run, so they have been built
 	why := cmp.Or(scenario.CodeChange(r.Code, code), "the digest differs")
-	fmt.Fprintf(c.err, "note: %s, and this is not the recorded run\n", why)
+	fmt.Fprintf(c.Err, "note: %s, and this is not the recorded run\n", why)
 }
 
 // differentRun says in one line that a replay differs from its repro, and from when on if the repro alone tells that.

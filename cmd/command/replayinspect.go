@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/programs"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
@@ -64,7 +65,7 @@ func (c *command) saveReplayed(f inspectFlags, o *scenario.Outcome) ([]string, e
 	if err != nil {
 		return nil, err
 	}
-	return paths(f.out, files), c.save(f.out, files)
+	return cli.Paths(f.out, files), c.Save(f.out, files)
 }
 
 // replayedFiles returns the files of a run. The transcript serves as the timeline of a run without programs.
@@ -85,10 +86,10 @@ func (c *command) printSaved(f inspectFlags, o *scenario.Outcome, repro string) 
 	if f.out == "" {
 		return
 	}
-	fmt.Fprintf(c.out, "open: %s\n", filepath.Join(f.out, "report.html"))
-	fmt.Fprintf(c.out, "merged log: %s\n", filepath.Join(f.out, programs.TimelineFile))
+	fmt.Fprintf(c.Out, "open: %s\n", filepath.Join(f.out, "report.html"))
+	fmt.Fprintf(c.Out, "merged log: %s\n", filepath.Join(f.out, programs.TimelineFile))
 	if o.Plan.Scenario.Protocol == programs.Name {
-		fmt.Fprintf(c.out, "stacks and files at one of its lines: %s --at LINE\n", c.commandOn("replay", repro))
+		fmt.Fprintf(c.Out, "stacks and files at one of its lines: %s --at LINE\n", c.CommandOn("replay", repro))
 	}
 }
 
@@ -106,11 +107,11 @@ func (c *command) inspect(f inspectFlags, r *scenario.Repro, o *scenario.Outcome
 	if files, err = result.Extend(files, state); err != nil {
 		return err
 	}
-	if err := c.save(dir, files); err != nil {
+	if err := c.Save(dir, files); err != nil {
 		return err
 	}
 	c.noteOtherRun(r, o)
 	c.finish(o)
-	fmt.Fprintf(c.out, "%smerged log: %s\n", summary, filepath.Join(dir, programs.TimelineFile))
+	fmt.Fprintf(c.Out, "%smerged log: %s\n", summary, filepath.Join(dir, programs.TimelineFile))
 	return nil
 }

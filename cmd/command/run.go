@@ -3,12 +3,12 @@ package command
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strconv"
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
@@ -29,36 +29,14 @@ func (ch *choice) flags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&ch.strict, "strict", false, "check that processes follow the simulator's rules (slower, same digest)")
 }
 
-// oneScenario requires one argument, or none if the current directory has a scenario file.
-func oneScenario(cmd *cobra.Command, args []string) error {
-	if len(args) == 0 && declares(".") {
-		return nil
-	}
-	return exactly(1, "1: a protocol such as raft, a scenario file, a folder or a built-in name; none if there is a "+scenario.Declared+" here")(cmd, args)
-}
-
-// declares reports whether a folder has a scenario file.
-func declares(folder string) bool {
-	_, err := os.Stat(filepath.Join(folder, scenario.Declared))
-	return err == nil
-}
-
-// theScenario returns the scenario argument, which defaults to the current directory.
-func theScenario(args []string) string {
-	if len(args) == 0 {
-		return "."
-	}
-	return args[0]
-}
-
 // plan opens the scenario and binds it to the seed.
 func (ch *choice) plan(c *scenario.Catalog, arg string) (*scenario.Plan, scenario.Study, error) {
 	s, study, err := c.Open(arg, ch.set...)
 	if err != nil {
 		return nil, nil, err
 	}
-	if s.Population() >= bigWorld {
-		collect(garbageOfBig)
+	if s.Population() >= cli.BigWorld {
+		cli.SetGCPercent(cli.GarbageOfBig)
 	}
 	p, err := s.Plan(ch.seed)
 	return p, study, err
@@ -88,17 +66,17 @@ If a property is violated, run also minimizes the failure and saves it as minimi
 than 100,000 events, it prints the hunt command that does so instead.
 
 With --shard, run one shard of a sweep that was planned in DIR. See lightcone help plan.`,
-		Args: oneScenario,
+		Args: cli.OneScenario,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			arg := theScenario(args)
+			arg := cli.ScenarioArg(args)
 			planned, err := part.given(cmd, arg, c.isProtocol(arg))
 			switch {
 			case err != nil:
-				return usage(cmd, err)
+				return cli.Usage(cmd, err)
 			case planned:
 				return c.runPart(arg, part)
 			}
-			return c.interruptible(func() error { return c.runScenario(arg, ch, f) })
+			return c.Interruptible(func() error { return c.runScenario(arg, ch, f) })
 		},
 	}
 	ch.flags(cmd)
@@ -114,7 +92,7 @@ With --shard, run one shard of a sweep that was planned in DIR. See lightcone he
 }
 
 func (c *command) runScenario(arg string, ch choice, f runFlags) error {
-	p, study, err := ch.plan(c.catalog, arg)
+	p, study, err := ch.plan(c.Catalog, arg)
 	if err != nil {
 		return err
 	}
@@ -122,7 +100,7 @@ func (c *command) runScenario(arg string, ch choice, f runFlags) error {
 	switch p.Full = full; {
 	case !full:
 	case len(p.Scenario.Full) > 0 && (study == nil || len(p.Scenario.Vary) > 0):
-		return fmt.Errorf("lightcone: --full does not apply to one run of %s, which is a sweep: want %s --full", p.Scenario.Name, c.commandOn("sweep", arg))
+		return fmt.Errorf("lightcone: --full does not apply to one run of %s, which is a sweep: want %s --full", p.Scenario.Name, c.CommandOn("sweep", arg))
 	case study == nil || len(p.Scenario.Vary) > 0:
 		return fmt.Errorf("lightcone: --full does not apply to %s, want a built-in study that has a full form: leave out --full", p.Scenario.Name)
 	}
@@ -142,25 +120,25 @@ func (c *command) runPlan(p *scenario.Plan, study scenario.Study, arg string, ch
 	if err := result.CanSave(out); err != nil { // fail before the run, not after it
 		return nil, err
 	}
-	replay := c.commandOn("replay", filepath.Join(out, "repro.json"))
-	watch := c.monitorOne()
-	watch.question = &question{command: c, arg: arg, options: sweep.Options{Set: ch.set}, seed: ch.seed}
+	replay := c.CommandOn("replay", filepath.Join(out, "repro.json"))
+	watch := c.MonitorOne()
+	watch.Question = &cli.Question{Env: c.Env, Arg: arg, Options: sweep.Options{Set: ch.set}, Seed: ch.seed}
 	how := scenario.Execution{Study: studies.OrExpecting(study, p.Scenario), Strict: ch.strict, Record: true, Replay: replay, Watch: watch}
 	spans, err := openSpans(f.spans, out, p, &how)
 	if err != nil {
 		return nil, err
 	}
-	c.ifInterrupted(func() error {
+	c.IfInterrupted(func() error {
 		spans.discard()
-		return c.undecided(fmt.Sprintf("seed %d of %s was interrupted before it had a verdict%s", ch.seed, p.Scenario.Name, f.earlier))()
+		return c.Undecided(fmt.Sprintf("seed %d of %s was interrupted before it had a verdict%s", ch.seed, p.Scenario.Name, f.earlier))()
 	})
 	o, err := p.Execute(how)
-	watch.end()
+	watch.End()
 	if err != nil {
 		spans.discard()
 		return nil, err
 	}
-	watch.explainLimit(p, o.Result)
+	watch.ExplainLimit(p, o.Result)
 	r := runReport{Outcome: o, verbose: f.verbose, dir: out, replay: replay, hunt: c.huntLine(arg, ch, o)}
 	draw := o.ResultFiles
 	if f.dataOnly {
@@ -170,14 +148,14 @@ func (c *command) runPlan(p *scenario.Plan, study scenario.Study, arg string, ch
 	}
 	minimize := f.shrink != 0 && o.Result.Events <= maxMinimizedEvents && minimizable(o)
 	announce := func() error {
-		if exitCode(o.Overall()) != exitPass && !f.json {
+		if cli.ExitCode(o.Overall()) != cli.ExitPass && !f.json {
 			r.announced = c.announce(r)
 		}
 		return nil
 	}
 	// Drawing a long run can take seconds, so an interrupt saves the run without its diagrams. Once the verdict has been
 	// announced, no interrupt may say that there is none.
-	_ = c.saveAndThen(announce, func() error { return errors.Join(spans.finish(), c.concludeRun(r, f, nil)) })
+	_ = c.SaveAndThen(announce, func() error { return errors.Join(spans.finish(), c.concludeRun(r, f, nil)) })
 	if r.files, err = draw(); err != nil {
 		spans.discard()
 		return nil, err
@@ -186,7 +164,7 @@ func (c *command) runPlan(p *scenario.Plan, study scenario.Study, arg string, ch
 	if minimize {
 		next = func() error { return c.concludeRun(r, f, nil) }
 	}
-	err = c.saveAndThen(func() error { return errors.Join(spans.finish(), c.saveKeepingRepros(out, r.files)) }, next)
+	err = c.SaveAndThen(func() error { return errors.Join(spans.finish(), c.saveKeepingRepros(out, r.files)) }, next)
 	if err != nil {
 		return nil, err
 	}
@@ -200,7 +178,7 @@ func (c *command) runPlan(p *scenario.Plan, study scenario.Study, arg string, ch
 		return nil, err
 	}
 	if spans != nil && !f.json {
-		fmt.Fprintf(c.out, "spans: %s  (%d spans)\n", f.spans, spans.Count)
+		fmt.Fprintf(c.Out, "spans: %s  (%d spans)\n", f.spans, spans.Count)
 	}
 	return final.Outcome, nil
 }
@@ -209,7 +187,7 @@ func (c *command) runPlan(p *scenario.Plan, study scenario.Study, arg string, ch
 func (c *command) printRun(r runReport, f runFlags) error {
 	c.finish(r.Outcome)
 	if f.json {
-		_, err := c.out.Write(r.Summary(paths(r.dir, r.files)).JSON())
+		_, err := c.Out.Write(r.Summary(cli.Paths(r.dir, r.files)).JSON())
 		return err
 	}
 	c.report(r)
@@ -218,17 +196,9 @@ func (c *command) printRun(r runReport, f runFlags) error {
 
 // finish sets the exit code, and prints the stack trace if a process panicked.
 func (c *command) finish(o *scenario.Outcome) {
-	c.code = exitCode(o.Overall())
+	c.Code = cli.ExitCode(o.Overall())
 	var e *sim.Error
 	if errors.As(o.Result.Err, &e) && e.Stack != "" {
-		fmt.Fprintf(c.err, "%v\n%s", e, e.Stack)
+		fmt.Fprintf(c.Err, "%v\n%s", e, e.Stack)
 	}
-}
-
-func paths(dir string, files []result.File) []string {
-	list := make([]string, len(files))
-	for i, f := range files {
-		list[i] = filepath.Join(dir, f.Name)
-	}
-	return list
 }

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
@@ -54,10 +55,10 @@ func (c *command) minimize(r runReport, f runFlags, strict bool) (runReport, err
 	original := r
 	o := *r.Outcome
 	r.Outcome = &o
-	h := &hunt.Hunt{Scenario: o.Plan.Scenario, First: o.Plan.Seed, Last: o.Plan.Seed, Strict: strict, Watch: monitorMany(cores(0))}
-	c.stage("%s: repeating seed %d", o.Plan.Scenario.Name, o.Plan.Seed)
+	h := &hunt.Hunt{Scenario: o.Plan.Scenario, First: o.Plan.Seed, Last: o.Plan.Seed, Strict: strict, Watch: cli.MonitorMany(cli.Cores(0))}
+	c.Stage("%s: repeating seed %d", o.Plan.Scenario.Name, o.Plan.Seed)
 	found, err := h.Run()
-	c.stage("")
+	c.Stage("")
 	if err == nil && len(found.Failures) > 0 {
 		flags := hunting{out: r.dir, strict: strict, shrink: f.shrink, reruns: min(f.shrink, runReruns), why: true}
 		flags.brief = true // continuing after a rare failure would take seconds
@@ -73,14 +74,14 @@ func (c *command) minimize(r runReport, f runFlags, strict bool) (runReport, err
 		err = addMinimized(&o, r.minimized.shrunk)
 	}
 	if err != nil {
-		c.ifInterrupted(nil)
-		fmt.Fprintf(c.err, "note: the failure was not minimized: %v\n", err)
+		c.IfInterrupted(nil)
+		fmt.Fprintf(c.Err, "note: the failure was not minimized: %v\n", err)
 		return original, nil
 	}
 	if r.files, err = o.ResultFiles(); err != nil {
 		return r, err
 	}
-	return r, c.saveAndThen(func() error { return c.saveKeepingRepros(r.dir, r.files) }, nil)
+	return r, c.SaveAndThen(func() error { return c.saveKeepingRepros(r.dir, r.files) }, nil)
 }
 
 // addMinimized adds the files of a minimized run to those of the original run.
@@ -112,7 +113,7 @@ func (c *command) concludeRun(r runReport, f runFlags, best *hunt.Shrunk) error 
 	}
 	r.undrawn = r.files == nil
 	if best != nil {
-		r.minimized = explained{shrunk: best, replay: c.commandOn("replay", filepath.Join(r.dir, minimizedRepro))}
+		r.minimized = explained{shrunk: best, replay: c.CommandOn("replay", filepath.Join(r.dir, minimizedRepro))}
 		if err := addMinimized(&o, best); err != nil {
 			return err
 		}
@@ -123,7 +124,7 @@ func (c *command) concludeRun(r runReport, f runFlags, best *hunt.Shrunk) error 
 	if err := c.saveKeepingRepros(r.dir, r.files); err != nil {
 		return err
 	}
-	c.bestSoFar()
+	c.BestSoFar()
 	return c.printRun(r, f)
 }
 
@@ -132,7 +133,7 @@ func (c *command) huntLine(arg string, ch choice, o *scenario.Outcome) string {
 	if !minimizable(o) {
 		return ""
 	}
-	line := fmt.Sprintf("%s --seeds %d", c.commandOn("hunt", arg), ch.seed)
+	line := fmt.Sprintf("%s --seeds %d", c.CommandOn("hunt", arg), ch.seed)
 	for _, set := range ch.set {
 		line += " --set " + sweep.ShellQuoted(set)
 	}

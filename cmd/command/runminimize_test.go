@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -18,7 +19,7 @@ func TestRunKeepsAFailureThatCannotBeMinimized(t *testing.T) {
 	const source = "{protocol: pingpong, nodes: 2, network: {loss: 1}, duration: 3s, swarm: {faults: [[{kind: crash, nodes: [1], at: 4s}], []]}}"
 	require.NoError(t, os.WriteFile("lost.yaml", []byte(source), 0o644))
 	code, _, errs := lightcone(t, "run", "lost.yaml")
-	require.Equal(t, exitCode(sim.Liveness), code)
+	require.Equal(t, cli.ExitCode(sim.Liveness), code)
 	require.Contains(t, errs, "the failure was not minimized")
 	require.FileExists(t, "out/lost-1/repro.json")
 }

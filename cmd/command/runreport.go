@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/cli/settings"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
@@ -20,6 +22,7 @@ import (
 	"lightcone/internal/text/prose"
 	"lightcone/models/fault"
 	"lightcone/sim"
+	"lightcone/sim/trace"
 )
 
 // The limits of the default report of a run. A failure summary and the chosen notes are never left out to meet them.
@@ -42,37 +45,39 @@ type runReport struct {
 	replay, hunt string // commands to copy; hunt is "" if a hunt cannot minimize the failure
 }
 
-func (r runReport) notes() shownNotes { return chooseNotes(r.Summary(nil).ClassifiedNotes, r.verbose) }
+func (r runReport) notes() cli.ShownNotes {
+	return cli.ChooseNotes(r.Summary(nil).ClassifiedNotes, r.verbose)
+}
 
 // report prints the result of a run: the verdict, what was simulated, any failure, damage or warning, the figures, the
 // checks, and where to find more.
 func (c *command) report(r runReport) {
-	paint := painter(colors(c.out))
+	paint := cli.Painter(cli.UsesColor(c.Out))
 	overview := r.Overview()
 	notes := r.notes()
 	failure := c.captured(func(c *command) { c.failure(r) })
 	head := c.captured(func(c *command) {
 		c.headline(r, notes, paint)
-		fmt.Fprint(c.out, failure)
+		fmt.Fprint(c.Out, failure)
 		c.givenExecution(answer.Of(r.Trace, r.Plan.Scenario.Params))
 		c.overview(overview.Requests)
 	})
 	tail := c.captured(func(c *command) {
-		c.notes(notes.others)
+		c.PrintNotes(notes.Printed)
 		c.checks(r, notes, paint)
-		fmt.Fprint(c.out, derivedLines(r.Plan.Scenario.Derived()))
+		fmt.Fprint(c.Out, settings.DerivedLines(r.Plan.Scenario.Derived()))
 	})
 	unprinted := strings.TrimPrefix(head, r.announced) // all of it, if minimizing changed the verdict
 	if r.verbose {
-		fmt.Fprint(c.out, unprinted, tail)
-		c.findings(r.Account.Findings)
+		fmt.Fprint(c.Out, unprinted, tail)
+		c.PrintFindings(r.Account.Findings)
 		c.metricTable(r, r.Listed(), nil, paint)
-		c.account(&r.Account)
-		fmt.Fprintln(c.out)
-		c.footer(r, notes.hidden)
+		c.PrintAccount(&r.Account)
+		fmt.Fprintln(c.Out)
+		c.footer(r, notes.Hidden)
 		return
 	}
-	foot := c.captured(func(c *command) { c.footer(r, notes.hidden) })
+	foot := c.captured(func(c *command) { c.footer(r, notes.Hidden) })
 	room := briefLines - lineCount(head+tail+foot)
 	if r.Plan.Scenario.System() == nil { // the steps of a failure must not crowd out the metrics
 		room += strings.Count(failure, "\n  ")
@@ -85,41 +90,41 @@ func (c *command) report(r runReport) {
 			metrics = text
 		}
 	}
-	fmt.Fprint(c.out, unprinted, metrics)
-	c.findings(briefFindings(&r.Account, room-lineCount(metrics)-1))
-	fmt.Fprint(c.out, tail, foot)
+	fmt.Fprint(c.Out, unprinted, metrics)
+	c.PrintFindings(briefFindings(&r.Account, room-lineCount(metrics)-1))
+	fmt.Fprint(c.Out, tail, foot)
 }
 
 // captured returns what print writes to standard output.
 func (c *command) captured(print func(*command)) string {
 	var b bytes.Buffer
-	into := *c
-	into.out = &b
-	print(&into)
+	into := *c.Env
+	into.Out = &b
+	print(&command{&into})
 	return b.String()
 }
 
 // announce prints the start of a failed run's report, so that the user need not wait for minimization, and returns it.
 func (c *command) announce(r runReport) string {
-	paint := painter(colors(c.out))
+	paint := cli.Painter(cli.UsesColor(c.Out))
 	text := c.captured(func(c *command) { c.headline(r, r.notes(), paint) })
-	fmt.Fprint(c.out, text)
+	fmt.Fprint(c.Out, text)
 	return text
 }
 
 // headline prints the verdict of a run, what was simulated, any damage or warning, and the checks that failed with
 // the notes that may explain why.
-func (c *command) headline(r runReport, notes shownNotes, paint painter) {
+func (c *command) headline(r runReport, notes cli.ShownNotes, paint cli.Painter) {
 	suffix := notes.Suffix(r.Overall() == sim.Pass)
-	fmt.Fprintf(c.out, "%s  seed %d  %s%s\n", r.Plan.Scenario.Name, r.Plan.Seed, r.Headline(paint.verdict), suffix)
+	fmt.Fprintf(c.Out, "%s  seed %d  %s%s\n", r.Plan.Scenario.Name, r.Plan.Seed, r.Headline(paint.Verdict), suffix)
 	for _, line := range scenario.SetupLines(r.Plan.Scenario.Setup()) {
-		fmt.Fprintln(c.out, wrapped(line))
+		fmt.Fprintln(c.Out, cli.Wrapped(line))
 	}
-	c.paragraphs(notes.Opening())
-	if exitCode(r.Overall()) == exitPass {
+	c.PrintParagraphs(notes.Opening())
+	if cli.ExitCode(r.Overall()) == cli.ExitPass {
 		return
 	}
-	fmt.Fprintln(c.out)
+	fmt.Fprintln(c.Out)
 	// A protocol's run ends at a violation, which is why its liveness properties are undecided.
 	isCutShort := r.Result.Verdict == sim.Violation && r.Plan.Scenario.System() == nil
 	for _, v := range r.Verdicts {
@@ -128,19 +133,19 @@ func (c *command) headline(r runReport, notes shownNotes, paint painter) {
 		}
 		if scenario.Failed(v.Verdict) {
 			detail := strings.ReplaceAll(strings.TrimRight(v.Detail, "\n"), "\n", "\n    ")
-			claim := fmt.Sprintf("%s: %s: %s", paint.verdict(v.Verdict), v.Label(), detail)
+			claim := fmt.Sprintf("%s: %s: %s", paint.Verdict(v.Verdict), v.Label(), detail)
 			if r.Plan.Scenario.System() == nil && v.Verdict == sim.Violation { // a counterexample can take several sentences
 				claim = timeline.Wrap(claim)
 			}
-			fmt.Fprintln(c.out, claim)
+			fmt.Fprintln(c.Out, claim)
 		}
 	}
-	c.paragraphs(caveats.Labeled("note", notes.Explanations))
+	c.PrintParagraphs(caveats.Labeled("note", notes.Explanations))
 }
 
 // failure prints the faults and the steps of a failed run, and how to replay and inspect it.
 func (c *command) failure(r runReport) {
-	if exitCode(r.Overall()) == exitPass {
+	if cli.ExitCode(r.Overall()) == cli.ExitPass {
 		return
 	}
 	open := filepath.Join(r.dir, "report.html")
@@ -151,19 +156,19 @@ func (c *command) failure(r runReport) {
 			summary.Critical = e.critical()
 		}
 		summary.Next = []string{"replay minimized: " + e.replay, everyStep(r.Plan.Scenario, e.replay)}
-		fmt.Fprint(c.out, summary, e.alsoFound.Text)
+		fmt.Fprint(c.Out, summary, e.alsoFound.Text)
 		open = cmp.Or(e.diagram, open)
 	} else {
 		c.steps(r)
 		if r.hunt != "" {
-			fmt.Fprintf(c.out, "minimize: %s\n", r.hunt)
+			fmt.Fprintf(c.Out, "minimize: %s\n", r.hunt)
 		}
 	}
 	if r.dir != "" && r.Account.Unrepeatable == "" {
-		fmt.Fprintf(c.out, "replay: %s\n", r.replay)
+		fmt.Fprintf(c.Out, "replay: %s\n", r.replay)
 	}
 	if r.dir != "" && !r.undrawn {
-		fmt.Fprintf(c.out, "open: %s\n", open)
+		fmt.Fprintf(c.Out, "open: %s\n", open)
 	}
 }
 
@@ -186,7 +191,7 @@ func (c *command) steps(r runReport) {
 		lines = hunt.Timeline(r.Outcome)
 	}
 	for _, line := range lines {
-		fmt.Fprintf(c.out, "  %s\n", line)
+		fmt.Fprintf(c.Out, "  %s\n", line)
 	}
 	if len(lines) == 0 {
 		c.faults(r.Outcome)
@@ -203,18 +208,18 @@ func (c *command) faults(o *scenario.Outcome) {
 	}
 	switch n := len(lines); {
 	case n > briefFaults:
-		fmt.Fprintf(c.out, "Last %d of %d fault events: %s\n", briefFaults, n, strings.Join(lines[n-briefFaults:], "; "))
+		fmt.Fprintf(c.Out, "Last %d of %d fault events: %s\n", briefFaults, n, strings.Join(lines[n-briefFaults:], "; "))
 	case n > 0:
-		fmt.Fprintf(c.out, "Faults: %s\n", strings.Join(lines, "; "))
+		fmt.Fprintf(c.Out, "Faults: %s\n", strings.Join(lines, "; "))
 	}
 	for _, loss := range o.Account.LastLosses() {
-		fmt.Fprintf(c.out, "  %s\n", loss)
+		fmt.Fprintf(c.Out, "  %s\n", loss)
 	}
 }
 
 // checks prints the checks that did not fail: one line for each verdict or, with verbose, for each check.
-func (c *command) checks(r runReport, notes shownNotes, paint painter) {
-	var t table
+func (c *command) checks(r runReport, notes cli.ShownNotes, paint cli.Painter) {
+	var t cli.Table
 	names := map[sim.Verdict][]string{}
 	for _, v := range r.ShownVerdicts() {
 		lacksAppends := v.Verdict == sim.Unseen && v.Name == "effects-once" // as most workloads do
@@ -222,31 +227,31 @@ func (c *command) checks(r runReport, notes shownNotes, paint painter) {
 			names[v.Verdict] = append(names[v.Verdict], v.Label())
 		}
 		if r.verbose && !scenario.Failed(v.Verdict) {
-			t.row(paint.verdict(v.Verdict), v.Label(), v.Detail)
+			t.Row(paint.Verdict(v.Verdict), v.Label(), v.Detail)
 		}
 	}
-	if r.verbose && len(t.rows) > 0 {
-		fmt.Fprintln(c.out)
-		t.print(c.out)
+	if r.verbose && len(t.Rows) > 0 {
+		fmt.Fprintln(c.Out)
+		t.Print(c.Out)
 		return
 	}
-	fmt.Fprintln(c.out)
+	fmt.Fprintln(c.Out)
 	if passed := names[sim.Pass]; len(passed) > 0 {
-		fmt.Fprintln(c.out, passedLine(r.Outcome, notes, passed))
+		fmt.Fprintln(c.Out, passedLine(r.Outcome, notes, passed))
 	}
 	for _, v := range r.Verdicts {
 		if v.Name == checkReplay && v.Verdict == sim.Pass {
-			fmt.Fprintf(c.out, "%s: %s\n", v.Name, v.Detail)
+			fmt.Fprintf(c.Out, "%s: %s\n", v.Name, v.Detail)
 		}
 	}
 	if unreached := names[sim.Unseen]; len(unreached) > 0 {
-		fmt.Fprintln(c.out, nameLine(result.VerdictLabel(sim.Unseen)+": ", unreached))
+		fmt.Fprintln(c.Out, nameLine(result.VerdictLabel(sim.Unseen)+": ", unreached))
 	}
 }
 
 // passedLine counts the checks that passed, and names the consistency that was checked, or else the first. After damage, a
 // name could seem to deny it.
-func passedLine(o *scenario.Outcome, notes shownNotes, passed []string) string {
+func passedLine(o *scenario.Outcome, notes cli.ShownNotes, passed []string) string {
 	line := prose.Count(len(passed), "check") + " passed"
 	if len(notes.Damage) > 0 {
 		return line
@@ -264,19 +269,19 @@ func passedLine(o *scenario.Outcome, notes shownNotes, passed []string) string {
 // givenExecution prints the answer for a given execution, given transfers or given logs.
 func (c *command) givenExecution(a answer.Answer) {
 	if len(a.Rows) > 0 {
-		var t table
-		t.row(a.Columns...)
+		var t cli.Table
+		t.Row(a.Columns...)
 		for _, row := range a.Rows {
-			t.row(row...)
+			t.Row(row...)
 		}
-		fmt.Fprintln(c.out)
-		t.print(c.out)
+		fmt.Fprintln(c.Out)
+		t.Print(c.Out)
 	}
 	if len(a.Sentences) > 0 {
-		fmt.Fprintln(c.out)
+		fmt.Fprintln(c.Out)
 	}
 	for _, sentence := range a.Sentences {
-		fmt.Fprintln(c.out, wrapped(sentence))
+		fmt.Fprintln(c.Out, cli.Wrapped(sentence))
 	}
 }
 
@@ -285,7 +290,7 @@ func nameLine(label string, names []string) string {
 	line := label + names[0]
 	for i, name := range names[1:] {
 		more := fmt.Sprintf("; and %d more", len(names)-1-i)
-		if len(line)+len(name)+len(more) > lineWidth {
+		if len(line)+len(name)+len(more) > cli.LineWidth {
 			return line + more
 		}
 		line += "; " + name
@@ -295,7 +300,7 @@ func nameLine(label string, names []string) string {
 
 // metricTable prints metrics with their confidence intervals and expected values. With verbose it adds their ids,
 // and explains lower bounds and missing intervals.
-func (c *command) metricTable(r runReport, metrics []result.Measure, details map[string]string, paint painter) {
+func (c *command) metricTable(r runReport, metrics []result.Measure, details map[string]string, paint cli.Painter) {
 	if len(metrics) == 0 {
 		return
 	}
@@ -303,10 +308,10 @@ func (c *command) metricTable(r runReport, metrics []result.Measure, details map
 	if r.verbose {
 		ids = result.MetricIDs(r.Measures)
 	}
-	t := table{}
-	t.row("metric", "value", "unit", result.HeadingConfidence, result.HeadingErrors, "expected", "", "id")
+	t := cli.Table{}
+	t.Row("metric", "value", "unit", result.HeadingConfidence, result.HeadingErrors, "expected", "", "id")
 	for _, m := range metrics {
-		agreement := paint.agreement(result.Agree(m))
+		agreement := paint.Agreement(result.Agree(m))
 		id := ids[m.Name]
 		detail := details[m.Name]
 		m = r.Covered(result.InReadableUnit(m))
@@ -319,19 +324,19 @@ func (c *command) metricTable(r runReport, metrics []result.Measure, details map
 		if detail != "" {
 			unit += " (" + detail + ")"
 		}
-		t.row(runs.MetricLabel(m.Name), value, unit, within, over, expected, agreement, id)
+		t.Row(runs.MetricLabel(m.Name), value, unit, within, over, expected, agreement, id)
 	}
-	t.trim()
-	fmt.Fprintln(c.out)
-	t.print(c.out)
+	t.Trim()
+	fmt.Fprintln(c.Out)
+	t.Print(c.Out)
 	if !r.verbose {
 		return
 	}
 	if text := result.Bounded(metrics); text != "" {
-		fmt.Fprintln(c.out, text)
+		fmt.Fprintln(c.Out, text)
 	}
 	if text := result.Withheld(metrics); text != "" {
-		fmt.Fprintln(c.out, wrapped(text))
+		fmt.Fprintln(c.Out, cli.Wrapped(text))
 	}
 }
 
@@ -358,7 +363,7 @@ func briefTime(t sim.Time) time.Duration {
 // briefFindings returns the findings that fit in the given number of lines. It skips the first if the headline has summarized it.
 func briefFindings(a *scenario.Account, lines int) (list []string) {
 	for i, sentence := range a.Findings {
-		if n := 1 + strings.Count(wrapped(sentence), "\n"); n <= lines && (i > 0 || a.Headline == "") {
+		if n := 1 + strings.Count(cli.Wrapped(sentence), "\n"); n <= lines && (i > 0 || a.Headline == "") {
 			list, lines = append(list, sentence), lines-n
 		}
 	}
@@ -367,17 +372,17 @@ func briefFindings(a *scenario.Account, lines int) (list []string) {
 
 // footer prints what identifies the run, and where to find the rest of its results, such as the hidden notes.
 func (c *command) footer(r runReport, hidden int) {
-	fmt.Fprintf(c.out, "digest %s  events %d  virtual time %v\n", scenario.Hex(r.Result.Digest), r.Result.Events, briefTime(r.Result.Now))
+	fmt.Fprintf(c.Out, "digest %s  events %d  virtual time %v\n", scenario.Hex(r.Result.Digest), r.Result.Events, briefTime(r.Result.Now))
 	switch {
 	case r.verbose:
 		c.recorded(r.Trace)
 		if r.dir != "" {
-			c.where(r.dir, r.files)
+			c.PrintFiles(r.dir, r.files)
 		}
-	case r.dir != "" && !r.undrawn && exitCode(r.Overall()) == exitPass:
-		fmt.Fprintf(c.out, "open: %s  (--verbose prints all checks and metrics%s)\n", filepath.Join(r.dir, "report.html"), andNotes(hidden))
+	case r.dir != "" && !r.undrawn && cli.ExitCode(r.Overall()) == cli.ExitPass:
+		fmt.Fprintf(c.Out, "open: %s  (--verbose prints all checks and metrics%s)\n", filepath.Join(r.dir, "report.html"), andNotes(hidden))
 	case hidden > 0:
-		fmt.Fprintf(c.out, "--verbose prints all checks and metrics%s\n", andNotes(hidden))
+		fmt.Fprintf(c.Out, "--verbose prints all checks and metrics%s\n", andNotes(hidden))
 	}
 }
 
@@ -387,4 +392,22 @@ func andNotes(hidden int) string {
 		return ""
 	}
 	return ", and " + prose.Count(hidden, "more note")
+}
+
+// recorded prints which part of the run the trace holds, unless it holds all of it.
+func (c *command) recorded(t *trace.Trace) {
+	if t == nil || t.Header.LeftBefore+t.Header.LeftAfter == 0 {
+		return
+	}
+	events, left := t.Whole(), t.Header.LeftBefore+t.Header.LeftAfter
+	switch {
+	case len(events) == 0:
+		fmt.Fprintf(c.Out, "the trace omits %d records (trace.events)\n", left)
+	case t.Header.LeftBefore == 0:
+		fmt.Fprintf(c.Out, "the trace holds the first %d records (an event has several) and omits %d after %v, except faults and role changes (raise trace.events, or use %s trace --from)\n",
+			len(events), left, events[len(events)-1].Time, c.Invocation)
+	default:
+		fmt.Fprintf(c.Out, "the trace holds %d records from %v to %v and omits %d (raise trace.events, or use %s trace --from)\n",
+			len(events), events[0].Time, events[len(events)-1].Time, left, c.Invocation)
+	}
 }

@@ -12,7 +12,6 @@ import (
 	"syscall"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/draw/fallback"
 )
 
 // printThenSave prints findings before it saves them, so that a full disk loses only files. A reader that has gone away, as
@@ -24,18 +23,7 @@ func printThenSave(print, save func() error) error {
 	return errors.Join(print(), save())
 }
 
-// save writes result files, whatever interrupts come, and names the pictures that are missing from them.
-func (c *command) save(dir string, files []result.File) error {
-	for _, note := range fallback.Notes(files) {
-		if !slices.Contains(c.undrawn, note) {
-			c.undrawn = append(c.undrawn, note)
-			c.note("%s", note)
-		}
-	}
-	return uninterrupted(func() error { return result.Save(dir, files) })
-}
-
-// saveKeepingRepros is like save. The directory may hold the repros of an earlier hunt, which confirm the fixes of their
+// saveKeepingRepros is like Save. The directory may hold the repros of an earlier hunt, which confirm the fixes of their
 // failures. Those whose failures the new files lack are kept, under new names.
 func (c *command) saveKeepingRepros(dir string, files []result.File) error {
 	var failures []string
@@ -56,14 +44,14 @@ func (c *command) saveKeepingRepros(dir string, files []result.File) error {
 		}
 	}
 	if len(kept) == 0 {
-		return c.save(dir, files)
+		return c.Save(dir, files)
 	}
 	files, err := result.Extend(files, kept)
 	if err == nil {
-		err = c.save(dir, files)
+		err = c.Save(dir, files)
 	}
 	if err == nil {
-		c.note("%s had the repros of other failures, which are now in %s", dir, filepath.Join(dir, "earlier-N.json"))
+		c.Note("%s had the repros of other failures, which are now in %s", dir, filepath.Join(dir, "earlier-N.json"))
 	}
 	return err
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/declare"
@@ -191,7 +192,7 @@ func TestBudgetBoundsAHuntWithSlowRuns(t *testing.T) {
 	} {
 		began := time.Now()
 		code, out, errs := run(append(args, "--budget", budget.String())...)
-		require.Less(t, time.Since(began), budget+leastGrace+time.Second)
+		require.Less(t, time.Since(began), budget+cli.LeastGrace+time.Second)
 		require.NotEqual(t, exitUsage, code, errs)
 		require.Regexp(t, `failures in \d groups|failed before`, out)
 	}

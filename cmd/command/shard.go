@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/huntplan"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
@@ -30,7 +31,7 @@ func (p *partFlags) flags(cmd *cobra.Command) {
 // given reports whether the command line asks for a shard. It returns an error for flags that cannot be combined.
 func (p *partFlags) given(cmd *cobra.Command, arg string, isProtocol bool) (bool, error) {
 	if !cmd.Flags().Changed("shard") {
-		if info, err := os.Stat(arg); err == nil && info.IsDir() && !declares(arg) && !isProtocol {
+		if info, err := os.Stat(arg); err == nil && info.IsDir() && !cli.HasScenario(arg) && !isProtocol {
 			if _, err := os.Stat(filepath.Join(arg, planFile)); err != nil {
 				return false, fmt.Errorf("lightcone: %s is a directory, want a scenario file or the name of a study", arg)
 			}
@@ -69,7 +70,7 @@ func (c *command) runPart(arg string, f partFlags) error {
 	if err != nil {
 		return err
 	}
-	p, err := requirePlan(c.catalog, arg)
+	p, err := requirePlan(c.Catalog, arg)
 	if err != nil {
 		return err
 	}
@@ -82,10 +83,10 @@ func (c *command) runPart(arg string, f partFlags) error {
 	s := p.sweep
 	dir := p.dir
 	spareMemory(s)
-	s.Watch = monitorMany(cores(f.workers))
+	s.Watch = cli.MonitorMany(cli.Cores(f.workers))
 	var last batch.Progress
 	name := fmt.Sprintf("%s, shard %d of %d", s.Scenario.Name, part.Index, part.Count)
-	ok, err := c.work(batchJob{name: name, dir: dir, again: "run the same command to resume", sweep: s, unit: "run"}, f.workers, s.Failed, func(ctx context.Context, o batch.Options) error {
+	ok, err := c.Work(cli.BatchJob{Name: name, Dir: dir, HowToResume: "run the same command to resume", Sweep: s, Unit: "run"}, f.workers, s.Failed, func(ctx context.Context, o batch.Options) error {
 		show := o.Progress
 		o.Progress = func(p batch.Progress) { last = p; show(p) }
 		return batch.RunShard(ctx, dir, s.Task(), part, o)
@@ -93,7 +94,7 @@ func (c *command) runPart(arg string, f partFlags) error {
 	if !ok {
 		return err
 	}
-	fmt.Fprintf(c.out, "%s: %s, %d failed\n", name, prose.Count(last.Done, "run"), last.Failed)
+	fmt.Fprintf(c.Out, "%s: %s, %d failed\n", name, prose.Count(last.Done, "run"), last.Failed)
 	return nil
 }
 
@@ -103,16 +104,16 @@ func (c *command) runHuntPart(p *huntplan.Plan, dir string, part batch.Shard, wo
 	if err != nil {
 		return err
 	}
-	job := batchJob{
-		name:  fmt.Sprintf("%s, shard %d of %d", p.Name(), part.Index, part.Count),
-		dir:   dir,
-		again: "run the same command to resume",
-		unit:  "block",
+	job := cli.BatchJob{
+		Name:        fmt.Sprintf("%s, shard %d of %d", p.Name(), part.Index, part.Count),
+		Dir:         dir,
+		HowToResume: "run the same command to resume",
+		Unit:        "block",
 
-		olderPlan: p.Version != scenario.Version,
+		OlderPlan: p.Version != scenario.Version,
 	}
 	var last batch.Progress
-	ok, err := c.work(job, workers, nil, func(ctx context.Context, o batch.Options) error {
+	ok, err := c.Work(job, workers, nil, func(ctx context.Context, o batch.Options) error {
 		show := o.Progress
 		o.Progress = func(p batch.Progress) {
 			last = p
@@ -128,6 +129,6 @@ func (c *command) runHuntPart(p *huntplan.Plan, dir string, part batch.Shard, wo
 	if !ok {
 		return err
 	}
-	fmt.Fprintf(c.out, "%s: %s of up to %d seeds\n", job.name, prose.Count(last.Done, "block"), p.Block)
+	fmt.Fprintf(c.Out, "%s: %s of up to %d seeds\n", job.Name, prose.Count(last.Done, "block"), p.Block)
 	return nil
 }

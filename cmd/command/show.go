@@ -8,6 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/asfile"
+	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/starterhunt"
 	"lightcone/experiments/scenario"
 )
@@ -36,7 +38,7 @@ With --out, write the scenario and its data files to a folder. Existing files ar
 		Example: `  lightcone show raft --nodes 5 --crash leader > mine.yaml
   lightcone show raft --network wan --expand
   lightcone show trace-replay --out mine`,
-		Args: exactly(1, "1: a protocol, a built-in scenario or a file"),
+		Args: cli.ExactArgs(1, "1: a protocol, a built-in scenario or a file"),
 		RunE: func(_ *cobra.Command, args []string) error { return c.showScenario(args[0], f) },
 	}
 	cmd.Flags().StringVarP(&f.out, "out", "o", "", "folder for scenario.yaml and its data files (default: print the scenario)")
@@ -57,9 +59,9 @@ func (c *command) showScenario(name string, f showing) error {
 		return c.writeCopy(f.out, append([]scenario.Attachment{source}, data...))
 	}
 	for _, file := range data {
-		fmt.Fprintf(c.err, "note: the scenario reads %s; to get a copy of both, run %s --out FOLDER\n", file.Name, c.commandOn("show", name))
+		fmt.Fprintf(c.Err, "note: the scenario reads %s; to get a copy of both, run %s --out FOLDER\n", file.Name, c.CommandOn("show", name))
 	}
-	_, err = fmt.Fprint(c.out, text)
+	_, err = fmt.Fprint(c.Out, text)
 	return err
 }
 
@@ -67,13 +69,13 @@ func (c *command) showScenario(name string, f showing) error {
 func (c *command) shown(name string, f showing) (text string, data []scenario.Attachment, err error) {
 	isHunt := f.hunt || f.also != nil
 	isUnchanged := len(f.set) == 0 && !f.expand && !isHunt
-	if study, ok := c.catalog.Study(name); ok && isUnchanged && c.protocol == "" {
+	if study, ok := c.Catalog.Study(name); ok && isUnchanged && c.Protocol == "" {
 		data, err = c.dataFilesOf(study)
 		return string(study.Scenario()), data, err
 	}
-	s, _, err := c.catalog.Open(name, f.set...)
+	s, _, err := c.Catalog.Open(name, f.set...)
 	if err != nil {
-		if starter, missing := c.catalog.Starter(name); missing == nil && isUnchanged && !declares(name) {
+		if starter, missing := c.Catalog.Starter(name); missing == nil && isUnchanged && !cli.HasScenario(name) {
 			return starter, nil, nil // it needs the user's files
 		}
 		return "", nil, err
@@ -89,9 +91,9 @@ func (c *command) shown(name string, f showing) (text string, data []scenario.At
 			return "", nil, err
 		}
 	}
-	c.warnOfSetup(s)
+	settings.WarnOfSetup(c.Env, s)
 	for _, warning := range s.SetInVain() {
-		fmt.Fprintln(c.err, wrapped("warning: "+warning))
+		fmt.Fprintln(c.Err, cli.Wrapped("warning: "+warning))
 	}
 	text, err = asfile.Text(s, f.expand)
 	return text, s.Files(), err
@@ -103,7 +105,7 @@ func (c *command) dataFilesOf(study scenario.Study) ([]scenario.Attachment, erro
 	if !ok {
 		return nil, nil
 	}
-	s, err := c.catalog.ReadIn(attached.Files(), study.Name()+".yaml", study.Scenario())
+	s, err := c.Catalog.ReadIn(attached.Files(), study.Name()+".yaml", study.Scenario())
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +128,7 @@ func (c *command) writeCopy(folder string, files []scenario.Attachment) error {
 		if err := os.WriteFile(path, []byte(f.Text), 0o644); err != nil {
 			return fmt.Errorf("lightcone: %w; give --out another folder", err)
 		}
-		fmt.Fprintln(c.out, "wrote", path)
+		fmt.Fprintln(c.Out, "wrote", path)
 	}
 	return nil
 }

@@ -13,6 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/cli/settings"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
@@ -57,8 +59,8 @@ type sweeping struct {
 	json    bool
 	verbose bool
 
-	anyFolder bool      // without --out, results of other settings are kept, and these go to a folder of their own
-	question  *question // nil unless the command is sweep itself
+	anyFolder bool          // without --out, results of other settings are kept, and these go to a folder of their own
+	question  *cli.Question // nil unless the command is sweep itself
 }
 
 func (f *sweeping) flags(cmd *cobra.Command) {
@@ -88,20 +90,20 @@ differs from its expected value. Otherwise, with --goal, it is 0 if a point meet
 In runs.csv and summary.csv, a level such as NA or =x is prefixed with an apostrophe, so that pandas does not read it as a
 missing value or a spreadsheet as a formula. runs.parquet has the plain values. tidy.csv is like runs.csv, but names its
 columns by metric id. Each plot is written as SVG, PNG and PDF.`,
-		Args: oneScenario,
-		RunE: func(_ *cobra.Command, args []string) error { return c.sweepScenario(theScenario(args), f) },
+		Args: cli.OneScenario,
+		RunE: func(_ *cobra.Command, args []string) error { return c.sweepScenario(cli.ScenarioArg(args), f) },
 	}
 	f.flags(cmd)
 	return cmd
 }
 
 func (c *command) sweepScenario(arg string, f sweeping) error {
-	s, err := f.open(c.catalog, arg)
+	s, err := f.open(c.Catalog, arg)
 	if err != nil {
 		return err
 	}
-	f.anyFolder = isStarter(s.Scenario) // each question about a protocol has the same name
-	f.question = &question{command: c, arg: arg, options: f.options, sweep: s}
+	f.anyFolder = settings.IsStarter(s.Scenario) // each question about a protocol has the same name
+	f.question = &cli.Question{Env: c.Env, Arg: arg, Options: f.options, Sweep: s}
 	return c.runSweep(s, f)
 }
 
@@ -115,12 +117,12 @@ func (c *command) runSweep(s *sweep.Sweep, f sweeping) error {
 		dest.out += "-" + s.Key()[:6]
 	}
 	heading := sync.OnceFunc(func() { c.sweepHead(dest) })
-	watch := c.monitorSweep(s.Extent().Least, cores(f.workers), heading)
-	watch.question = f.question
+	watch := c.MonitorSweep(s.Extent().Least, cli.Cores(f.workers), heading)
+	watch.Question = f.question
 	s.Watch = watch
 	work := dest.work()
 	done, err := dest.prepare(f.fresh || begun(work)) // a sweep that has started may replace existing results
-	mayBeOutdated := len(c.own) > 0                   // nothing records the code of the user's protocols, which may have changed
+	mayBeOutdated := len(c.Own) > 0                   // nothing records the code of the user's protocols, which may have changed
 	if done && !mayBeOutdated || err != nil {
 		return errors.Join(err, c.printFinished(dest, done))
 	}
@@ -131,7 +133,7 @@ func (c *command) runSweep(s *sweep.Sweep, f sweeping) error {
 	}
 	if !begun(work) { // the size was checked when the sweep started
 		err := f.size(s, watch)
-		watch.end()
+		watch.End()
 		if err != nil {
 			return err
 		}
@@ -142,12 +144,12 @@ func (c *command) runSweep(s *sweep.Sweep, f sweeping) error {
 	if f.fresh {
 		again = "run the same command without --fresh to resume"
 	}
-	ok, err := c.work(batchJob{name: s.Scenario.Name, dir: work, again: again, sweep: s, unit: "run", watch: watch}, f.workers, s.Failed, func(ctx context.Context, o batch.Options) (err error) {
+	ok, err := c.Work(cli.BatchJob{Name: s.Scenario.Name, Dir: work, HowToResume: again, Sweep: s, Unit: "run", Watch: watch}, f.workers, s.Failed, func(ctx context.Context, o batch.Options) (err error) {
 		show := o.Progress
 		o.Progress = func(p batch.Progress) {
 			heading()
 			show(p)
-			watch.warnIfManyRuns(s.Scenario.Name, p)
+			watch.WarnIfManyRuns(s.Scenario.Name, p)
 		}
 		records, err = batch.Run(ctx, work, s.Task(), o)
 		return err
@@ -169,12 +171,12 @@ func (c *command) runSweep(s *sweep.Sweep, f sweeping) error {
 // sweepHead prints the name and size of the sweep.
 func (c *command) sweepHead(d destination) {
 	if !d.json {
-		fmt.Fprintf(c.out, "%s  %s\n", d.sweep.Scenario.Name, extent(d.sweep.Extent()))
+		fmt.Fprintf(c.Out, "%s  %s\n", d.sweep.Scenario.Name, extent(d.sweep.Extent()))
 	}
 }
 
 // size returns an error if the sweep is too large to start without --yes, or if any of its points is invalid.
-func (g *gridFlags) size(s *sweep.Sweep, watch *runMonitor) error {
+func (g *gridFlags) size(s *sweep.Sweep, watch *cli.RunMonitor) error {
 	e := s.Extent()
 	if g.yes {
 		return s.Check()
@@ -186,11 +188,11 @@ func (g *gridFlags) size(s *sweep.Sweep, watch *runMonitor) error {
 	if err != nil {
 		return err
 	}
-	if err := watch.roomFor(s.Scenario.Name, min(watch.runs, e.Most)); err != nil {
+	if err := watch.RoomFor(s.Scenario.Name, min(watch.Runs, e.Most)); err != nil {
 		return err
 	}
-	if err := allowed(s.Scenario.Name, e, c, watch.runs); err != nil {
-		return fmt.Errorf("%w%s", err, watch.question.forLongSweep(time.Minute.Seconds()/c.on(watch.runs).Seconds()))
+	if err := allowed(s.Scenario.Name, e, c, watch.Runs); err != nil {
+		return fmt.Errorf("%w%s", err, watch.Question.ForLongSweep(time.Minute.Seconds()/c.on(watch.Runs).Seconds()))
 	}
 	return s.Check()
 }
@@ -257,9 +259,9 @@ func (c *command) printFinished(d destination, done bool) error {
 	if err != nil {
 		return fmt.Errorf("lightcone: %s cannot be read: %w; --fresh runs the sweep again", name, err)
 	}
-	note := c.out
+	note := c.Out
 	if d.json {
-		note = c.err
+		note = c.Err
 	}
 	fmt.Fprintf(note, "%s  %s\n%s already has these results, so nothing was run (--fresh runs it again)\n", sum.Scenario, extent(d.sweep.Extent()), d.out)
 	if sum.Version != scenario.Version {
@@ -270,7 +272,7 @@ func (c *command) printFinished(d destination, done bool) error {
 
 // saveSweep computes and saves the results of a sweep.
 func (c *command) saveSweep(d destination, records batch.Records) (*sweep.Summary, error) {
-	done := c.busy(d.sweep.Scenario.Name + "  writing the results")
+	done := c.Busy(d.sweep.Scenario.Name + "  writing the results")
 	defer done()
 	swept, err := d.sweep.Results(records)
 	if err != nil {
@@ -284,19 +286,19 @@ func (c *command) saveSweep(d destination, records batch.Records) (*sweep.Summar
 	for i, f := range files {
 		list[i] = f.Name
 	}
-	return swept.Summary(list), uninterrupted(func() error { return result.Save(d.out, files) })
+	return swept.Summary(list), cli.Uninterrupted(func() error { return result.Save(d.out, files) })
 }
 
 // printSweep prints a sweep, and sets the exit code.
 func (c *command) printSweep(d destination, sum *sweep.Summary) error {
-	c.code = sweepCode(sum)
+	c.Code = sweepCode(sum)
 	if d.json {
 		shown := *sum
 		shown.Files = nil
 		for _, name := range sum.Files {
 			shown.Files = append(shown.Files, filepath.Join(d.out, name))
 		}
-		_, err := c.out.Write(shown.JSON())
+		_, err := c.Out.Write(shown.JSON())
 		return err
 	}
 	c.swept(d.out, sum, d.verbose)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments"
 	"lightcone/experiments/batch"
 	tables "lightcone/experiments/runs"
@@ -425,18 +426,18 @@ func TestExtentAndCost(t *testing.T) {
 	for want, d := range map[string]time.Duration{
 		"1 s": time.Millisecond, "59 s": 59 * time.Second, "1.5 min": 90 * time.Second, "23 h": 23 * time.Hour, "3 days": 72 * time.Hour, "146 years": math.MaxInt64 / 2,
 	} {
-		require.Equal(t, want, about(d))
+		require.Equal(t, want, cli.RoughDuration(d))
 	}
 	for want, n := range map[string]float64{"1 MB": 10, "120 GB": 120e9, "7 TB": 7e12} {
-		require.Equal(t, want, space(n))
+		require.Equal(t, want, cli.RoughSize(n))
 	}
 	small := sweep.Extent{Points: 1, Least: 10, Most: 10}
 	require.NoError(t, allowed("x", small, cost{2 * time.Hour, 0}, 2))
 	require.EqualError(t, allowed("x", small, cost{4 * time.Hour, 3e9}, 2),
 		"lightcone: x is 1 point x 10 seeds = 10 runs, estimated at 2 h on 2 cores and 3 GB, want at most 1000000 runs and 1 h; --yes runs it anyway")
 	require.Error(t, allowed("x", sweep.Extent{Points: 1, Least: 1_000_001, Most: 1_000_001}, cost{}, 2))
-	require.Greater(t, saturated(1e30), 100*365*24*time.Hour)
-	require.Equal(t, 1500*time.Millisecond, saturated(1.5))
+	require.Greater(t, cli.SaturatedDuration(1e30), 100*365*24*time.Hour)
+	require.Equal(t, 1500*time.Millisecond, cli.SaturatedDuration(1.5))
 }
 
 // The estimate samples runs across the grid, and excludes the one-time cost of parsing each point.
@@ -463,13 +464,6 @@ func TestEstimate(t *testing.T) {
 	}
 	_, err = estimate(task, sweep.Extent{Points: 20, Least: 2000, Most: 2000})
 	require.EqualError(t, err, "no such node")
-}
-
-func TestPace(t *testing.T) {
-	require.Equal(t, "", pace(batch.Progress{Done: 50, Known: 100, Resumed: 50}, time.Second))
-	require.Equal(t, "25/s  2 s left  3 failed", pace(batch.Progress{Done: 100, Known: 150, Resumed: 50, Failed: 3}, 2*time.Second))
-	require.Equal(t, "1000/s", pace(batch.Progress{Done: 2000, Known: 2000}, 2*time.Second))
-	require.Equal(t, "2000/2500", counts(batch.Progress{Done: 2000, Known: 2500}))
 }
 
 // start starts the test binary as the command.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/sweep"
 )
 
@@ -16,7 +17,7 @@ type briefTables struct {
 
 // briefTables returns the tables of the most important statistics that fit in the given number of lines. The first
 // statistic, and the expectations that do not simply agree, are always there.
-func (c *command) briefTables(paint painter, s *sweep.Summary, room int) briefTables {
+func (c *command) briefTables(paint cli.Painter, s *sweep.Summary, room int) briefTables {
 	statistics := briefStatistics(s)
 	if len(statistics) == 0 {
 		return briefTables{}
@@ -91,28 +92,28 @@ func (s statistic) isConstant(sum *sweep.Summary) bool {
 
 // disagreements prints the first expectations that differ, are undecided or were declared to differ, except those
 // of the listed statistics.
-func (c *command) disagreements(paint painter, s *sweep.Summary, listed []statistic) {
-	t := table{}
-	t.row("metric", "point", "measured", "95 % confidence interval", "expected", "", "")
+func (c *command) disagreements(paint cli.Painter, s *sweep.Summary, listed []statistic) {
+	t := cli.Table{}
+	t.Row("metric", "point", "measured", "95 % confidence interval", "expected", "", "")
 	for _, st := range statisticsOf(s) {
 		if slices.Contains(listed, st) {
 			continue
 		}
 		for _, e := range s.Expectations {
 			if st.has(e) && (!asExpected(e) || e.Because != "") {
-				t.row(st.title(), e.Point, st.unit.Value(e.Measured), st.unit.Interval(e.Measured), expectedText(e, st.unit), findingText(paint, e), e.Because)
+				t.Row(st.title(), e.Point, st.unit.Value(e.Measured), st.unit.Interval(e.Measured), expectedText(e, st.unit), findingText(paint, e), e.Because)
 			}
 		}
 	}
-	n := len(t.rows) - 1
+	n := len(t.Rows) - 1
 	if n == 0 {
 		return
 	}
-	t.rows = t.rows[:1+min(n, maxFailures)]
-	t.trim()
-	fmt.Fprintln(c.out)
-	t.print(c.out)
+	t.Rows = t.Rows[:1+min(n, maxFailures)]
+	t.Trim()
+	fmt.Fprintln(c.Out)
+	t.Print(c.Out)
 	if n > maxFailures {
-		fmt.Fprintf(c.out, "  and %d more (--verbose)\n", n-maxFailures)
+		fmt.Fprintf(c.Out, "  and %d more (--verbose)\n", n-maxFailures)
 	}
 }

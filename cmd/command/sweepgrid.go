@@ -6,6 +6,7 @@ import (
 	"sort"
 	"strings"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/sweep"
 	"lightcone/internal/text/prose"
 )
@@ -117,7 +118,7 @@ func (g gridLayout) text(details bool, statistics ...statistic) string {
 	for _, st := range statistics {
 		columns = append(columns, g.valueLines(st, details))
 	}
-	t := table{}
+	t := cli.Table{}
 	for line := range columns[0] {
 		var cells []string
 		for i, column := range columns {
@@ -127,11 +128,11 @@ func (g gridLayout) text(details bool, statistics ...statistic) string {
 			}
 			cells = append(cells, cell)
 		}
-		t.row(cells...)
+		t.Row(cells...)
 	}
 	var b strings.Builder
 	b.WriteString("\n")
-	t.print(&b)
+	t.Print(&b)
 	if more := len(g.rows) - maxPoints; more > 0 {
 		fmt.Fprintf(&b, "  and %d more rows (--verbose)\n", more)
 	}
@@ -149,20 +150,20 @@ func (g gridLayout) labelLines() []string {
 			head = append(head, f.Name)
 		}
 	}
-	t := table{}
-	t.row(head...)
+	t := cli.Table{}
+	t.Row(head...)
 	for _, row := range g.rows[:min(len(g.rows), maxPoints)] {
-		t.row(g.labels(row[0])...)
+		t.Row(g.labels(row[0])...)
 	}
-	return append([]string{"columns: " + g.sum.Factors[g.across].Name}, t.lines()...)
+	return append([]string{"columns: " + g.sum.Factors[g.across].Name}, t.Lines()...)
 }
 
 // valueLines returns one statistic's part of a grid: its title, the levels that go across, and the values.
 func (g gridLayout) valueLines(st statistic, details bool) []string {
 	title := st.title()
 	hasInterval := false
-	t := table{}
-	t.row(prose.Strings(g.rows[0], func(point int) string { return levels(g.sum.Points[point])[g.across] })...)
+	t := cli.Table{}
+	t.Row(prose.Strings(g.rows[0], func(point int) string { return levels(g.sum.Points[point])[g.across] })...)
 	for _, row := range g.rows[:min(len(g.rows), maxPoints)] {
 		var cells []string
 		for _, point := range row {
@@ -183,12 +184,12 @@ func (g gridLayout) valueLines(st statistic, details bool) []string {
 			}
 			cells = append(cells, cell)
 		}
-		t.row(cells...)
+		t.Row(cells...)
 	}
 	if hasInterval {
 		title += " (95 % confidence interval)"
 	}
-	return append([]string{title}, t.lines()...)
+	return append([]string{title}, t.Lines()...)
 }
 
 // expected returns the expected values of a statistic at a point, or "" if it has none.
@@ -205,5 +206,5 @@ func (g gridLayout) expected(st statistic, point int) string {
 
 // isTooWide reports whether a line of a text is longer than lineWidth.
 func isTooWide(text string) bool {
-	return slices.ContainsFunc(strings.Split(text, "\n"), func(line string) bool { return width(line) > lineWidth })
+	return slices.ContainsFunc(strings.Split(text, "\n"), func(line string) bool { return cli.Width(line) > cli.LineWidth })
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/cli/settings"
 	tables "lightcone/experiments/runs"
 	"lightcone/experiments/sweep"
 	"lightcone/internal/analysis/caveats"
@@ -26,40 +28,40 @@ const (
 
 // swept prints the results of a sweep: any warnings, its findings, as many tables as fit on a screen, and the runs that failed.
 func (c *command) swept(out string, s *sweep.Summary, verbose bool) {
-	paint := painter(colors(c.out))
+	paint := cli.Painter(cli.UsesColor(c.Out))
 	sentences := s.Findings
 	if !verbose && s.BriefFindings != nil {
 		sentences = s.BriefFindings
 	}
-	notes := chooseNotes(caveats.Stored(s.ClassifiedNotes, s.Notes), verbose)
-	findings := c.captured(func(c *command) { c.findings(sentences) })
+	notes := cli.ChooseNotes(caveats.Stored(s.ClassifiedNotes, s.Notes), verbose)
+	findings := c.captured(func(c *command) { c.PrintFindings(sentences) })
 	overview := c.captured(func(c *command) { c.overview(s.Overview) })
 	failures := c.captured(func(c *command) { c.sweptFailures(paint, out, s, notes) })
 	foot := c.captured(func(c *command) { c.sweptFooter(paint, out, s, notes, verbose) })
 	opening := c.captured(func(c *command) {
 		if s.Goal != nil {
-			fmt.Fprintln(c.out, wrapped(s.Goal.Line))
+			fmt.Fprintln(c.Out, cli.Wrapped(s.Goal.Line))
 		}
 		for _, line := range s.Setup {
-			fmt.Fprintln(c.out, wrapped(line))
+			fmt.Fprintln(c.Out, cli.Wrapped(line))
 		}
-		c.paragraphs(notes.Opening())
+		c.PrintParagraphs(notes.Opening())
 	})
-	fmt.Fprint(c.out, opening)
+	fmt.Fprint(c.Out, opening)
 	if s.Comparison != nil {
 		c.overview(narrowed(s.Comparison.Table))
-		c.findings(s.Comparison.Conclusions)
+		c.PrintFindings(s.Comparison.Conclusions)
 	}
 	if s.Comparison != nil && !verbose {
-		fmt.Fprint(c.out, failures, foot)
+		fmt.Fprint(c.Out, failures, foot)
 		return
 	}
 	if verbose {
-		fmt.Fprint(c.out, findings, overview)
+		fmt.Fprint(c.Out, findings, overview)
 		for _, st := range statisticsOf(s) {
 			c.statistic(paint, s, st, len(s.Points)+len(s.Expectations))
 		}
-		fmt.Fprint(c.out, failures, foot)
+		fmt.Fprint(c.Out, failures, foot)
 		return
 	}
 
@@ -68,12 +70,12 @@ func (c *command) swept(out string, s *sweep.Summary, verbose bool) {
 	room := screenLines - headLines - restLines - lineCount(opening+findings+overview+failures+foot)
 	brief := c.briefTables(paint, s, room)
 	if brief.isGrid && lineCount(brief.first) <= shortGrid { // it shows the curves in fewer lines than sentences can
-		fmt.Fprint(c.out, brief.first, findings, overview, brief.others)
+		fmt.Fprint(c.Out, brief.first, findings, overview, brief.others)
 	} else {
-		fmt.Fprint(c.out, findings, overview, brief.first, brief.others)
+		fmt.Fprint(c.Out, findings, overview, brief.first, brief.others)
 	}
 	c.otherMetrics(s, brief.shown)
-	fmt.Fprint(c.out, failures, foot)
+	fmt.Fprint(c.Out, failures, foot)
 }
 
 // narrowed wraps the cells of a table that is too wide for the screen, except those of its first column.
@@ -83,14 +85,14 @@ func narrowed(rows [][]string) (wrappedRows [][]string) {
 	total := 0
 	for column := range widths {
 		for _, row := range rows {
-			widths[column] = max(widths[column], width(row[column]))
+			widths[column] = max(widths[column], cli.Width(row[column]))
 		}
 		total += gap + widths[column]
 	}
-	if total <= lineWidth {
+	if total <= cli.LineWidth {
 		return rows
 	}
-	limit := max(narrowest, (lineWidth-gap-widths[0])/(len(widths)-1)-gap)
+	limit := max(narrowest, (cli.LineWidth-gap-widths[0])/(len(widths)-1)-gap)
 	for _, row := range rows {
 		lines := [][]string{make([]string, len(row))}
 		lines[0][0] = row[0]
@@ -121,26 +123,26 @@ func (c *command) otherMetrics(s *sweep.Summary, shown []statistic) {
 		}
 	}
 	if len(names) > 0 {
-		fmt.Fprintf(c.out, "\n%s\n", nameLine("also measured: ", names))
+		fmt.Fprintf(c.Out, "\n%s\n", nameLine("also measured: ", names))
 	}
 }
 
 // sweptFooter prints the verdicts of a sweep, its notes, and where to find the rest of its results.
-func (c *command) sweptFooter(paint painter, out string, s *sweep.Summary, notes shownNotes, verbose bool) {
-	fmt.Fprintf(c.out, "\n%s: %s", prose.Count(s.Runs, "run"), counted(paint, overallVerdicts(s)))
+func (c *command) sweptFooter(paint cli.Painter, out string, s *sweep.Summary, notes cli.ShownNotes, verbose bool) {
+	fmt.Fprintf(c.Out, "\n%s: %s", prose.Count(s.Runs, "run"), counted(paint, overallVerdicts(s)))
 	if n := len(s.Expectations); n > 0 {
-		fmt.Fprintf(c.out, "  %d of %d as expected", s.AsExpected, n)
+		fmt.Fprintf(c.Out, "  %d of %d as expected", s.AsExpected, n)
 	}
-	fmt.Fprintf(c.out, "\ndigest %s  events %d  virtual time %v\n", s.Digest, s.Events, virtual(s.VirtualTime))
-	for _, note := range notes.others {
-		fmt.Fprintf(c.out, "note: %s\n", note)
+	fmt.Fprintf(c.Out, "\ndigest %s  events %d  virtual time %v\n", s.Digest, s.Events, virtual(s.VirtualTime))
+	for _, note := range notes.Printed {
+		fmt.Fprintf(c.Out, "note: %s\n", note)
 	}
-	fmt.Fprint(c.out, derivedLines(s.Derived))
+	fmt.Fprint(c.Out, settings.DerivedLines(s.Derived))
 	if verbose {
 		c.sweptFiles(out, s.Files)
 		return
 	}
-	fmt.Fprintf(c.out, "open: %s  (--verbose prints all tables and files%s)\n", filepath.Join(out, "report.html"), andNotes(notes.hidden))
+	fmt.Fprintf(c.Out, "open: %s  (--verbose prints all tables and files%s)\n", filepath.Join(out, "report.html"), andNotes(notes.Hidden))
 }
 
 // overview prints a table whose first row holds the headings, if there is one.
@@ -148,39 +150,31 @@ func (c *command) overview(rows [][]string) {
 	if len(rows) == 0 {
 		return
 	}
-	fmt.Fprintln(c.out)
-	t := table{}
+	fmt.Fprintln(c.Out)
+	t := cli.Table{}
 	for _, row := range rows {
-		t.row(row...)
+		t.Row(row...)
 	}
-	t.print(c.out)
-}
-
-// lineWidth is the column at which text is wrapped.
-const lineWidth = 110
-
-// wrapped wraps text at lineWidth, and indents all lines but the first.
-func wrapped(text string) string {
-	return strings.Join(prose.Wrap(text, "  ", prose.AtMost(lineWidth)), "\n")
+	t.Print(c.Out)
 }
 
 // sweptFailures prints the first runs that failed, and the notes that may explain why.
-func (c *command) sweptFailures(paint painter, out string, s *sweep.Summary, notes shownNotes) {
+func (c *command) sweptFailures(paint cli.Painter, out string, s *sweep.Summary, notes cli.ShownNotes) {
 	if s.Failed == 0 {
 		return
 	}
-	fmt.Fprintf(c.out, "\n%s of %d failed\n", prose.Count(s.Failed, "run"), s.Runs)
-	t := table{}
+	fmt.Fprintf(c.Out, "\n%s of %d failed\n", prose.Count(s.Failed, "run"), s.Runs)
+	t := cli.Table{}
 	for _, f := range s.Failures[:min(len(s.Failures), maxFailures)] {
-		t.row("seed "+strconv.FormatUint(f.Seed, 10), f.Point, paint.paint(red, tables.CheckLabel(f.Check)), f.Detail)
+		t.Row("seed "+strconv.FormatUint(f.Seed, 10), f.Point, paint.Paint(cli.Red, tables.CheckLabel(f.Check)), f.Detail)
 	}
-	t.print(c.out)
+	t.Print(c.Out)
 	if more := s.Failed - min(len(s.Failures), maxFailures); more > 0 {
-		fmt.Fprintf(c.out, "  and %d more (runs.csv)\n", more)
+		fmt.Fprintf(c.Out, "  and %d more (runs.csv)\n", more)
 	}
-	c.paragraphs(caveats.Labeled("note", notes.Explanations))
+	c.PrintParagraphs(caveats.Labeled("note", notes.Explanations))
 	if len(s.Failures) > 0 {
-		fmt.Fprintf(c.out, "replay: %s\n", c.commandOn("replay", filepath.Join(out, s.Failures[0].Repro)))
+		fmt.Fprintf(c.Out, "replay: %s\n", c.CommandOn("replay", filepath.Join(out, s.Failures[0].Repro)))
 	}
 }
 
@@ -198,7 +192,7 @@ func (c *command) sweptFiles(out string, files []string) {
 	if repros > 0 {
 		names = append(names, "and "+prose.Count(repros, "repro"))
 	}
-	fmt.Fprintf(c.out, "files in %s: %s\n", out, strings.Join(names, " "))
+	fmt.Fprintf(c.Out, "files in %s: %s\n", out, strings.Join(names, " "))
 }
 
 // verdictOf parses the name of a verdict. An unknown name is Undecided.
@@ -231,40 +225,40 @@ func overallVerdicts(s *sweep.Summary) map[sim.Verdict]int {
 // in days or years once the hours are too many to read.
 func virtual(seconds float64) string {
 	if unit, scale := readable.TimeUnit("s", seconds); unit == "days" || unit == "years" {
-		return number(readable.Round(scale*seconds, timeDigits)) + " " + unit
+		return cli.Number(readable.Round(scale*seconds, timeDigits)) + " " + unit
 	}
-	d := saturated(seconds)
+	d := cli.SaturatedDuration(seconds)
 	if d >= time.Minute {
 		return d.Round(time.Second).String()
 	}
 	return briefTime(sim.Time(d)).String()
 }
 
-// sweepCode returns the exit code of a sweep. The worst run or expectation determines it. It is at least exitUndecided
+// sweepCode returns the exit code of a sweep. The worst run or expectation determines it. It is at least cli.ExitUndecided
 // if no client got a response in any run. With goals, their answer decides unless something failed.
 func sweepCode(s *sweep.Summary) int {
-	codes := map[int]bool{exitUndecided: s.Silent > 0 && s.Silent == s.Runs}
+	codes := map[int]bool{cli.ExitUndecided: s.Silent > 0 && s.Silent == s.Runs}
 	for _, n := range s.Verdicts {
-		codes[exitCode(verdictOf(n.Verdict))] = true
+		codes[cli.ExitCode(verdictOf(n.Verdict))] = true
 	}
 	for _, e := range s.Expectations {
 		switch {
 		case e.Agrees == nil:
-			codes[exitUndecided] = true
+			codes[cli.ExitUndecided] = true
 		case *e.Agrees != (e.Because == ""):
-			codes[exitFailed] = true
+			codes[cli.ExitFailed] = true
 		}
 	}
 	if s.Goal != nil { // what is undecided at other points does not change the answer
-		codes[exitUndecided] = false
+		codes[cli.ExitUndecided] = false
 		codes[s.Goal.ExitCode] = true
 	}
-	for _, code := range []int{exitNondeterminism, exitFailed, exitUndecided} {
+	for _, code := range []int{cli.ExitNondeterminism, cli.ExitFailed, cli.ExitUndecided} {
 		if codes[code] {
 			return code
 		}
 	}
-	return exitPass
+	return cli.ExitPass
 }
 
 // maxFailures is the number of failing seeds that are listed.

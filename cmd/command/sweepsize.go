@@ -3,10 +3,10 @@ package command
 import (
 	"fmt"
 	"math"
-	"runtime"
 	"strconv"
 	"time"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/sweep"
 	"lightcone/internal/text/prose"
@@ -93,12 +93,7 @@ func timed(t batch.Task, j batch.Job, often int) (shortest time.Duration, size i
 func scaled(spent time.Duration, size, made int, e sweep.Extent) cost {
 	runs := float64(e.Most) / float64(made)
 	const perLine = 24
-	return cost{saturated(spent.Seconds() * runs), (float64(size) + perLine*float64(made)) * runs}
-}
-
-// saturated converts seconds to a duration without overflowing.
-func saturated(seconds float64) time.Duration {
-	return time.Duration(min(seconds*float64(time.Second), math.MaxInt64/2))
+	return cost{cli.SaturatedDuration(spent.Seconds() * runs), (float64(size) + perLine*float64(made)) * runs}
 }
 
 // on returns the estimated time on the given number of cores.
@@ -118,46 +113,15 @@ func allowed(name string, e sweep.Extent, c cost, workers int) error {
 		return nil
 	}
 	return fmt.Errorf("lightcone: %s is %s, estimated at %s on %s and %s, want at most %d runs and %s; --yes runs it anyway",
-		name, extent(e), about(c.on(workers)), prose.Count(workers, "core"), space(c.bytes), mostRuns, about(mostTime))
+		name, extent(e), cli.RoughDuration(c.on(workers)), prose.Count(workers, "core"), cli.RoughSize(c.bytes), mostRuns, cli.RoughDuration(mostTime))
 }
 
-// cores returns the number of concurrent runs for a value of --workers.
-func cores(workers int) int {
-	if workers > 0 {
-		return workers
+// spareMemory collects garbage more often if a sweep has large simulations or very many runs.
+func spareMemory(s *sweep.Sweep) {
+	switch {
+	case s.Population() >= cli.BigWorld:
+		cli.SetGCPercent(cli.GarbageOfBig)
+	case s.Extent().Most >= mostRuns/10:
+		cli.SetGCPercent(cli.GarbageUsual)
 	}
-	return runtime.GOMAXPROCS(0)
-}
-
-// about formats a duration in its largest unit, such as "3 days" or "12 min".
-func about(d time.Duration) string {
-	const day = 24 * time.Hour
-	for _, u := range []struct {
-		unit time.Duration
-		name string
-	}{{365 * day, " years"}, {day, " days"}, {time.Hour, " h"}, {time.Minute, " min"}} {
-		if n := float64(d) / float64(u.unit); n >= 1 {
-			if n >= 10 {
-				n = math.Round(n)
-			}
-			return strconv.FormatFloat(math.Round(10*n)/10, 'f', -1, 64) + u.name
-		}
-	}
-	return strconv.Itoa(int(math.Ceil(d.Seconds()))) + " s"
-}
-
-// space formats a size in its largest unit, such as "120 GB".
-func space(n float64) string {
-	for _, u := range []struct {
-		size float64
-		name string
-	}{{1e12, " TB"}, {1e9, " GB"}} {
-		if n >= 10*u.size {
-			return strconv.FormatFloat(math.Round(n/u.size), 'f', -1, 64) + u.name
-		}
-		if n >= u.size {
-			return strconv.FormatFloat(math.Round(10*n/u.size)/10, 'f', -1, 64) + u.name
-		}
-	}
-	return strconv.FormatFloat(math.Ceil(n/1e6), 'f', -1, 64) + " MB"
 }

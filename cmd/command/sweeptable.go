@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	tables "lightcone/experiments/runs"
@@ -100,13 +101,13 @@ func (s statistic) at(sum *sweep.Summary, point int) (tables.SummaryEstimate, bo
 }
 
 // statistic prints one statistic with a row for each point, up to the given number of rows.
-func (c *command) statistic(paint painter, s *sweep.Summary, st statistic, maxRows int) {
-	fmt.Fprintf(c.out, "\n%s\n", st.title())
+func (c *command) statistic(paint cli.Painter, s *sweep.Summary, st statistic, maxRows int) {
+	fmt.Fprintf(c.Out, "\n%s\n", st.title())
 	var head []string
 	for _, f := range s.Factors {
 		head = append(head, f.Name)
 	}
-	t := table{}
+	t := cli.Table{}
 	head = append(head, "runs", st.heading(s), "95 % confidence interval")
 	differs := st.name == mean && slices.ContainsFunc(s.Differences, func(d sweep.SummaryDifference) bool { return d.Measure == st.metric.Name })
 	if differs {
@@ -119,7 +120,7 @@ func (c *command) statistic(paint painter, s *sweep.Summary, st statistic, maxRo
 	if slices.ContainsFunc(s.Expectations, st.has) {
 		head = append(head, "expected")
 	}
-	t.row(head...)
+	t.Row(head...)
 	rows := 0
 	for i, p := range s.Points {
 		for _, cells := range pointRows(paint, s, i, st) {
@@ -130,12 +131,12 @@ func (c *command) statistic(paint painter, s *sweep.Summary, st statistic, maxRo
 			if differs {
 				cells = slices.Insert(cells, 3, differenceCells(s, i, st, ratios)...)
 			}
-			t.row(append(levels(p), cells...)...)
+			t.Row(append(levels(p), cells...)...)
 		}
 	}
-	t.print(c.out)
+	t.Print(c.Out)
 	if rows > maxRows {
-		fmt.Fprintf(c.out, "  and %d more (--verbose)\n", rows-maxRows)
+		fmt.Fprintf(c.Out, "  and %d more (--verbose)\n", rows-maxRows)
 	}
 }
 
@@ -147,7 +148,7 @@ func levels(p tables.SummaryPoint) (cells []string) {
 }
 
 // pointRows returns a point's rows in the table of a statistic: one for each expectation, or else one for the mean.
-func pointRows(paint painter, s *sweep.Summary, point int, st statistic) (rows [][]string) {
+func pointRows(paint cli.Painter, s *sweep.Summary, point int, st statistic) (rows [][]string) {
 	for _, e := range s.Expectations {
 		if e.Point == pointLabel(s, point) && st.has(e) {
 			rows = append(rows, append(estimateCells(e.Measured, st.unit),
@@ -211,12 +212,12 @@ func asExpected(e sweep.SummaryExpectation) bool {
 	return e.Agrees != nil && *e.Agrees == (e.Because == "")
 }
 
-func findingText(paint painter, e sweep.SummaryExpectation) string {
+func findingText(paint cli.Painter, e sweep.SummaryExpectation) string {
 	switch {
 	case e.Agrees == nil:
-		return paint.paint(yellow, e.Finding)
+		return paint.Paint(cli.Yellow, e.Finding)
 	case !asExpected(e):
-		return paint.paint(red, e.Finding)
+		return paint.Paint(cli.Red, e.Finding)
 	}
-	return paint.paint(green, e.Finding)
+	return paint.Paint(cli.Green, e.Finding)
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/cli/settings"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
@@ -43,9 +45,9 @@ func (c *command) trace() *cobra.Command {
 		Use:   "trace [SCENARIO | REPRO]",
 		Short: "Draw the space-time diagram of a run",
 		Long:  "Run a scenario (a protocol, a file or a built-in name) or a repro, and print its trace as a space-time diagram, a transcript or a data file.",
-		Args:  oneScenario,
+		Args:  cli.OneScenario,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			run, err := c.openTraced(cmd, theScenario(args), ch)
+			run, err := c.openTraced(cmd, cli.ScenarioArg(args), ch)
 			if err != nil {
 				return err
 			}
@@ -73,13 +75,13 @@ func (c *command) traceRun(run tracedRun, strict bool, d drawing) error {
 		return err
 	}
 	for _, problem := range d.unsupported() {
-		fmt.Fprintf(c.err, "note: %s\n", problem)
+		fmt.Fprintf(c.Err, "note: %s\n", problem)
 	}
-	c.warnOfSetup(p.Scenario)
-	fmt.Fprint(c.err, derivedLines(p.Scenario.Derived()))
-	watch := c.monitorOne()
+	settings.WarnOfSetup(c.Env, p.Scenario)
+	fmt.Fprint(c.Err, settings.DerivedLines(p.Scenario.Derived()))
+	watch := c.MonitorOne()
 	o, err := p.Execute(scenario.Execution{Study: run.study, Strict: strict, Record: true, From: sim.Time(d.from), To: sim.Time(d.to), Watch: watch})
-	watch.end()
+	watch.End()
 	if err != nil {
 		return err
 	}
@@ -99,21 +101,21 @@ func (c *command) traceRun(run tracedRun, strict bool, d drawing) error {
 	c.finish(o)
 	c.complain(o)
 	if d.out != "" {
-		if err := uninterrupted(func() error { return result.SaveFile(d.out, b.Bytes()) }); err != nil {
+		if err := cli.Uninterrupted(func() error { return result.SaveFile(d.out, b.Bytes()) }); err != nil {
 			return err
 		}
-		fmt.Fprintf(c.out, "wrote the trace of %s, seed %d, as %s to %s\n", p.Scenario.Name, p.Seed, d.format, d.out)
+		fmt.Fprintf(c.Out, "wrote the trace of %s, seed %d, as %s to %s\n", p.Scenario.Name, p.Seed, d.format, d.out)
 		return nil
 	}
-	_, err = c.out.Write(b.Bytes())
+	_, err = c.Out.Write(b.Bytes())
 	return err
 }
 
 // complain prints the failed checks to standard error, since standard output carries the diagram.
 func (c *command) complain(o *scenario.Outcome) {
 	for _, v := range o.Verdicts {
-		if exitCode(v.Verdict) != exitPass {
-			fmt.Fprintf(c.err, "%s: %s: %s: %s\n", c.name, result.VerdictLabel(v.Verdict), runs.CheckLabel(v.Name), v.Detail)
+		if cli.ExitCode(v.Verdict) != cli.ExitPass {
+			fmt.Fprintf(c.Err, "%s: %s: %s: %s\n", c.Name, result.VerdictLabel(v.Verdict), runs.CheckLabel(v.Name), v.Detail)
 		}
 	}
 }

@@ -23,14 +23,14 @@ func (c *command) openTraced(cmd *cobra.Command, arg string, ch choice) (t trace
 	data, _ := document.ReadFile(arg, scenario.MaxReproSize) // anything else may be a folder or a built-in name
 	switch {
 	case explore.IsRepro(data):
-		return t, fmt.Errorf("lightcone: %s is the repro of an exploration, which has steps instead of times; use %s replay", arg, c.again)
+		return t, fmt.Errorf("lightcone: %s is the repro of an exploration, which has steps instead of times; use %s replay", arg, c.Invocation)
 	case !isRepro(data):
-		t.plan, t.study, err = ch.plan(c.catalog, arg)
+		t.plan, t.study, err = ch.plan(c.Catalog, arg)
 		return t, err
 	case cmd.Flags().Changed("seed") || len(ch.set) > 0:
 		return t, fmt.Errorf("lightcone: %s is a repro, which has its own seed and settings; leave out --seed and --set", arg)
 	}
-	if t.repro, err = c.catalog.ReadRepro(arg, data); err != nil {
+	if t.repro, err = c.Catalog.ReadRepro(arg, data); err != nil {
 		return t, err
 	}
 	if t.plan, err = t.repro.Plan(); err != nil {

@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/cli/settings"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
 	"lightcone/internal/text/nearest"
@@ -26,8 +28,8 @@ func (c *command) unknownCommand(root *cobra.Command, args []string) error {
 		}
 	}
 	text := fmt.Sprintf("lightcone: command is %q, want one of %s", name, strings.Join(names, ", "))
-	rest := c.args[slices.Index(c.args, name)+1:]
-	if _, _, err := c.catalog.Open(name); err == nil {
+	rest := c.Args[slices.Index(c.Args, name)+1:]
+	if _, _, err := c.Catalog.Open(name); err == nil {
 		return errors.New(text + c.offer(root, slices.Concat([]string{"run", name}, rest)))
 	}
 	near := nearestWord(name, names)
@@ -74,11 +76,11 @@ func (c *command) offer(root *cobra.Command, args []string) string {
 // gives a parameter only to the protocols that have it.
 func (c *command) refusal(args []string) (err error) {
 	var sets []string
-	for _, f := range settingFlags {
-		for _, value := range valuesOf(args, f.name) {
-			override, err := f.override(value)
+	for _, f := range settings.Flags {
+		for _, value := range valuesOf(args, f.Name) {
+			override, err := f.Override(value)
 			if err != nil {
-				return fmt.Errorf("--%s is %q, want %w", f.name, value, err)
+				return fmt.Errorf("--%s is %q, want %w", f.Name, value, err)
 			}
 			sets = append(sets, override)
 		}
@@ -106,7 +108,7 @@ func valuesOf(args []string, name string) (values []string) {
 
 // try returns a further line of an error, with a command to try.
 func (c *command) try(args []string) string {
-	words := []string{c.again}
+	words := []string{c.Invocation}
 	for _, arg := range args {
 		words = append(words, sweep.ShellQuoted(arg))
 	}
@@ -115,11 +117,11 @@ func (c *command) try(args []string) string {
 
 // unknownFlag returns the error for a flag that a command lacks.
 func (c *command) unknownFlag(cmd *cobra.Command, name string) error {
-	if !cmd.HasParent() && len(c.args) > 0 && !strings.HasPrefix(c.args[0], "-") {
-		return c.unknownCommand(cmd, c.args)
+	if !cmd.HasParent() && len(c.Args) > 0 && !strings.HasPrefix(c.Args[0], "-") {
+		return c.unknownCommand(cmd, c.Args)
 	}
 	text := "lightcone: unknown flag: --" + name
-	args := slices.Clone(c.args)
+	args := slices.Clone(c.Args)
 	if args[0] == "run" && (name == "vary" || name == "seeds") { // --set would accept these keys, and run would ignore them
 		args[0] = "sweep"
 	}
@@ -192,9 +194,9 @@ func firstLevelOf(cmd *cobra.Command, value string) (first string, isList bool) 
 
 // asFlag returns the arguments that set a key: its own flag if it has one, and otherwise --set.
 func asFlag(cmd *cobra.Command, key, value string) []string {
-	for _, f := range settingFlags {
-		if override, _ := f.override(value); override == key+"="+value && cmd.Flags().Lookup(f.name) != nil {
-			return []string{"--" + f.name, value}
+	for _, f := range settings.Flags {
+		if override, _ := f.Override(value); override == key+"="+value && cmd.Flags().Lookup(f.Name) != nil {
+			return []string{"--" + f.Name, value}
 		}
 	}
 	return []string{"--set", key + "=" + value}
@@ -207,7 +209,7 @@ func (c *command) keyFor(cmd *cobra.Command, args []string, name, value string) 
 		return "", false
 	}
 	for _, s := range c.namedScenarios(args) {
-		for _, key := range c.catalog.KeysLike(name, s.Protocol) {
+		for _, key := range c.Catalog.KeysLike(name, s.Protocol) {
 			if _, err := s.With(key + "=" + value); err == nil {
 				return key, strings.HasSuffix("."+key, "."+name)
 			}
@@ -215,7 +217,7 @@ func (c *command) keyFor(cmd *cobra.Command, args []string, name, value string) 
 	}
 	// The value may need other settings, or be wrong. The error of the whole command line will then say so.
 	for _, s := range c.namedScenarios(args) {
-		if keys := c.catalog.KeysLike(name, s.Protocol); len(keys) > 0 && strings.HasSuffix("."+keys[0], "."+name) {
+		if keys := c.Catalog.KeysLike(name, s.Protocol); len(keys) > 0 && strings.HasSuffix("."+keys[0], "."+name) {
 			return keys[0], true
 		}
 	}
@@ -225,7 +227,7 @@ func (c *command) keyFor(cmd *cobra.Command, args []string, name, value string) 
 // namedScenarios returns the scenarios that the arguments before the first flag name, or that --protocol names.
 func (c *command) namedScenarios(args []string) (all []*scenario.Scenario) {
 	for i, arg := range args[1:] {
-		catalog := c.catalog
+		catalog := c.Catalog
 		if args[i] == "--protocol" {
 			catalog = catalog.StartersFirst()
 		} else if strings.HasPrefix(args[i], "-") || strings.HasPrefix(arg, "-") {
@@ -235,8 +237,8 @@ func (c *command) namedScenarios(args []string) (all []*scenario.Scenario) {
 			all = append(all, s)
 		}
 	}
-	if all == nil && declares(".") {
-		if s, _, err := c.catalog.Open("."); err == nil {
+	if all == nil && cli.HasScenario(".") {
+		if s, _, err := c.Catalog.Open("."); err == nil {
 			all = append(all, s)
 		}
 	}

@@ -1,0 +1,25 @@
+package cli
+
+import (
+	"io"
+
+	"lightcone/experiments/scenario"
+	"lightcone/protocols/declare"
+)
+
+// Env holds the state of one invocation.
+type Env struct {
+	Catalog    *scenario.Catalog  // the available protocols and studies
+	Name       string             // the program's name
+	Invocation string             // the command line that starts the program, for use in printed commands
+	Own        []declare.Protocol // the protocols passed to Main
+	Out, Err   io.Writer
+	Code       int // the exit code
+
+	Args     []string // the command line, without the program
+	Protocol string   // the value of --protocol
+	TypedAs  []string // pairs of the place of an override in an error, and of the flag that the user typed for it
+
+	undrawn      []string      // the notes on missing pictures that were printed; a run is saved again once it is minimized
+	Interruption *interruption // nil unless the command is interruptible
+}

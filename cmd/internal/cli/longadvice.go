@@ -1,0 +1,178 @@
+package cli
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"lightcone/cmd/internal/deployment"
+	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
+	"lightcone/experiments/scenario"
+	"lightcone/experiments/sweep"
+	"lightcone/internal/setup/precedence"
+	"lightcone/sim/amount"
+)
+
+// A Question is a run or a sweep as the user asked for it. Its methods suggest quicker commands, and open each one first, so
+// that they suggest none that would be refused. Advice is empty or starts with a new line. A nil question has no advice.
+type Question struct {
+	*Env
+	Arg     string
+	Options sweep.Options // a run has only Set
+	Seed    uint64        // of a run
+	Sweep   *sweep.Sweep  // nil for a run
+}
+
+// forRareFaults returns the commands that skip the time between faults, if that is most of a run. eventRate is the number
+// of events in a virtual second, or 0 if it is unknown.
+func (q *Question) forRareFaults(p *scenario.Plan, eventRate float64) string {
+	const leastGain = 10
+	s := p.Scenario
+	window := windowFor(p)
+	simulated := window.Seconds() * float64(len(p.Faults)+1)
+	if q == nil || s.IsExternal() || leastGain*simulated > time.Duration(s.Duration).Seconds() {
+		return ""
+	}
+	advice := ""
+	if len(s.Failures().Components) > 0 {
+		advice += suggestion("this computes the downtime per year from the scenario's random crashes", q.stressCommand())
+	}
+	hasWindow := s.Availability != nil && s.Availability.Window > 0
+	if hasWindow || eventRate*simulated > float64(p.Config.Limits.Events) {
+		return advice
+	}
+	sets := []string{"availability.window=" + amount.Short(window)}
+	if s.Clients != nil {
+		if q.namesOtherMetrics() {
+			return advice
+		}
+		sets = append(sets, "clients=null")
+	}
+	return advice + suggestion("this simulates only the time around the faults, for availability by time", q.commandWith(q.Options, sets...))
+}
+
+// windowFor returns a time in which the service settles after a fault.
+func windowFor(p *scenario.Plan) time.Duration {
+	const least = 10 * time.Second
+	if p.Instance.Progress == nil {
+		return least
+	}
+	return max(least, p.Instance.Progress.Settles.Round(time.Second))
+}
+
+// namesOtherMetrics reports whether a sweep asks for metrics that may need clients.
+func (q *Question) namesOtherMetrics() bool {
+	needsClients := func(ref string) bool {
+		isByTime := func(name string) bool { return name != result.ByRequestName && runs.RefersTo(ref, name) }
+		return !slices.ContainsFunc(result.OfAvailability, isByTime)
+	}
+	return q.Sweep != nil && slices.ContainsFunc(q.Sweep.Scenario.NamedMetrics(), needsClients)
+}
+
+// shortened returns the command with a share of the run's duration.
+func (q *Question) shortened(p *scenario.Plan, share float64) string {
+	if q == nil || q.Sweep != nil && slices.ContainsFunc(q.Sweep.Factors, func(f runs.Factor) bool { return f.Name == "duration" }) {
+		return ""
+	}
+	duration := roundDown(SaturatedDuration(share * time.Duration(p.Scenario.Duration).Seconds()))
+	return suggestion("this shorter form takes about a minute or less", q.commandWith(q.Options, "duration="+amount.Short(duration)))
+}
+
+// ForLongSweep returns the advice for rare faults, or else the command with a share of the seeds.
+func (q *Question) ForLongSweep(share float64) string {
+	if q == nil {
+		return ""
+	}
+	at, err := q.Sweep.At(q.Sweep.Point(0))
+	if err != nil {
+		return ""
+	}
+	p, err := at.Plan(q.Sweep.Seeds().First)
+	if err != nil {
+		return ""
+	}
+	if advice := q.forRareFaults(p, 0); advice != "" {
+		return advice
+	}
+	const fewestSeeds = 2 // for a confidence interval
+	seeds := int(share * float64(q.Sweep.Seeds().Count))
+	switch {
+	case share >= 1: // the sweep is large, but not slow
+		return ""
+	case seeds < fewestSeeds:
+		return q.shortened(p, share)
+	}
+	fewer := q.Options
+	fewer.Seeds = strconv.Itoa(seeds)
+	return suggestion("this takes about a minute, with fewer seeds", q.commandWith(fewer))
+}
+
+// stressCommand returns the command stress for the scenario, or "" if stress would refuse it.
+func (q *Question) stressCommand() string {
+	isDuration := func(set string) bool { return precedence.Path(set) == "duration" } // stress would warn of it
+	o := sweep.Options{Set: slices.DeleteFunc(slices.Clone(q.Options.Set), isDuration), Vary: q.Options.Vary}
+	w, err := sweep.New(q.Catalog, q.Arg, o)
+	if err != nil || !deployment.Takes(w.Scenario) {
+		return ""
+	}
+	if _, err := deployment.New(w, deployment.Options{Seeds: deployment.DefaultSeeds}); err != nil {
+		return ""
+	}
+	return q.CommandOn("stress", q.Arg) + flagsOf(o)
+}
+
+// commandWith returns the user's command with some options and further overrides, or "" if it would be refused.
+func (q *Question) commandWith(o sweep.Options, sets ...string) string {
+	for _, set := range sets {
+		key := precedence.Path(set)
+		isReplaced := func(old string) bool {
+			return precedence.Path(old) == key || precedence.Contains(key, precedence.Path(old))
+		}
+		o.Set = append(slices.DeleteFunc(slices.Clone(o.Set), isReplaced), set)
+	}
+	if q.Sweep == nil {
+		if _, _, err := q.Catalog.Open(q.Arg, o.Set...); err != nil {
+			return ""
+		}
+		return fmt.Sprintf("%s --seed %d%s", q.CommandOn("run", q.Arg), q.Seed, flagsOf(o))
+	}
+	w, err := sweep.New(q.Catalog, q.Arg, o)
+	if err != nil {
+		return ""
+	}
+	out := filepath.Join("out", w.Scenario.Name+"-"+w.Key()[:6]) // the usual folder belongs to the sweep that is interrupted
+	return q.CommandOn("sweep", q.Arg) + flagsOf(o) + " --out " + PathArgument(out)
+}
+
+// flagsOf returns options as they are typed, each after a space.
+func flagsOf(o sweep.Options) string {
+	var text strings.Builder
+	add := func(flag string, values ...string) {
+		for _, value := range values {
+			if value != "" {
+				fmt.Fprintf(&text, " --%s %s", flag, sweep.ShellQuoted(value))
+			}
+		}
+	}
+	add("set", o.Set...)
+	add("vary", o.Vary...)
+	add("seeds", o.Seeds)
+	add("metric", o.Measure...)
+	add("goal", o.Goals...)
+	if o.Full {
+		text.WriteString(" --full")
+	}
+	return text.String()
+}
+
+// suggestion introduces a command, unless it is "".
+func suggestion(purpose, command string) string {
+	if command == "" {
+		return ""
+	}
+	return "\n" + purpose + ":\n  " + command
+}

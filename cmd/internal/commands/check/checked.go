@@ -1,0 +1,296 @@
+package check
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"lightcone/cmd/internal/cli"
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario"
+	"lightcone/internal/text/quote"
+	"lightcone/sim/check"
+)
+
+// checked is the result of checking one file, and its form in --json.
+type checked struct {
+	File       string    `json:"file"`
+	Error      string    `json:"error,omitempty"`
+	Format     string    `json:"format,omitempty"`
+	Model      string    `json:"model,omitempty"`
+	GuessedBy  string    `json:"guessed_by,omitempty"` // the operations from which the model was inferred
+	Operations int       `json:"operations"`
+	Answered   int       `json:"answered"`
+	Failed     int       `json:"failed"`
+	Unknown    int       `json:"unknown"`
+	Skipped    int       `json:"skipped"`
+	Unread     []string  `json:"unread_columns,omitempty"`
+	Verdicts   []verdict `json:"verdicts"`
+	Initial    *string   `json:"holds_with_initial,omitempty"`
+	recording  *check.Recording
+	workload   bool // Model names a recordedWorkload
+}
+
+// verdict is the result of one check of a file.
+type verdict struct {
+	Name        string             `json:"name"`
+	Verdict     string             `json:"verdict"`
+	Detail      string             `json:"detail"`
+	Witness     []counterexampleOp `json:"witness,omitempty"`
+	Explanation string             `json:"explanation,omitempty"` // of a workload's violation
+	report      check.Report
+	svg         []byte // the diagram for Explanation, if there is one
+}
+
+// counterexampleOp is one operation of a counterexample.
+type counterexampleOp struct {
+	Client int    `json:"client"`
+	Name   string `json:"client_name,omitempty"`
+	Says   string `json:"operation"`
+	Lines  []int  `json:"lines,omitempty"`
+}
+
+func (f *checked) exit() int {
+	if f.Error != "" {
+		return cli.ExitUsage
+	}
+	code := cli.ExitPass
+	for _, v := range f.Verdicts {
+		switch v.report.Verdict {
+		case check.Violated:
+			code = worse(code, cli.ExitFailed)
+		case check.Undecided:
+			code = worse(code, cli.ExitUndecided)
+		}
+	}
+	return code
+}
+
+// checkFile reads a history and checks it.
+func checkFile(in io.Reader, name string, q *checkFlags) checked {
+	data, err := readHistory(in, name)
+	if err != nil {
+		return checked{File: name, Error: err.Error(), Verdicts: []verdict{}}
+	}
+	if recordedWorkloadNamed(q.model) != nil {
+		f, _ := checkWorkload(data, name, q)
+		return f
+	}
+	f := checkObject(data, name, q)
+	if q.model == "" && (f.Error != "" || f.Model == "queue") { // kafka's send and poll look like a queue's
+		if w, found := checkWorkload(data, name, q); found {
+			return w
+		} else if w.Error != "" && strings.Contains(f.Error, "history of transactions") {
+			return w
+		}
+	}
+	if strings.Contains(f.Error, "history of transactions") {
+		f.Error += "\nto check transactions in EDN or JSON, use --model list-append or --model rw-register"
+	}
+	return f
+}
+
+// checkObject checks the history of an object such as a register or a queue.
+func checkObject(data []byte, name string, flags *checkFlags) checked {
+	q := check.Question{Model: flags.model, Checks: flags.checks, Options: check.Options{Budget: flags.budget}}
+	if flags.given("initial") {
+		q.Initial = &flags.initial
+	}
+	f := checked{File: name, Verdicts: []verdict{}}
+	r, err := check.ReadRecording(bytes.NewReader(data))
+	if err != nil {
+		f.Error = err.Error()
+		return f
+	}
+	f.Format, f.Operations, f.Answered, f.Failed, f.Skipped = r.Format, r.Operations, r.Answered, r.Failed, r.Skipped
+	f.Unknown, f.Unread = r.Operations-r.Answered-r.Failed, r.Unread
+	if q.Model == "" {
+		q.Model, f.GuessedBy, err = r.Guess()
+		if err != nil {
+			f.Error = err.Error()
+			return f
+		}
+	}
+	if err := flags.unused(q.Model); err != nil {
+		f.Error = err.Error()
+		return f
+	}
+	j, err := r.Judge(q)
+	if err != nil {
+		f.Error = err.Error()
+		return f
+	}
+	f.Model, f.Initial, f.recording = j.Model, j.Initial, r
+	for _, report := range j.Reports {
+		v := verdict{Name: report.Name, Verdict: report.Verdict.String(), Detail: report.Detail, report: report}
+		if w := report.Witness; w != nil {
+			for i := range w.Ops {
+				v.Witness = append(v.Witness, counterexampleOpOf(r, w, i))
+			}
+		}
+		f.Verdicts = append(f.Verdicts, v)
+	}
+	return f
+}
+
+func counterexampleOpOf(r *check.Recording, w *check.Witness, i int) counterexampleOp {
+	t := counterexampleOp{Client: w.Ops[i].Client, Name: w.Names[w.Ops[i].Client], Says: w.Label(i)}
+	from, to := r.Lines(&w.Ops[i])
+	if from > 0 {
+		t.Lines = append(t.Lines, from)
+	}
+	if to > 0 && to != from {
+		t.Lines = append(t.Lines, to)
+	}
+	return t
+}
+
+func readHistory(in io.Reader, name string) ([]byte, error) {
+	if name == "-" {
+		return io.ReadAll(in)
+	}
+	return os.ReadFile(name)
+}
+
+// printCheckedFile prints the result for a file, or its read error on standard error.
+func (c *command) printCheckedFile(f *checked) {
+	if f.Error != "" {
+		for line := range strings.SplitSeq(f.Error, "\n") {
+			fmt.Fprintf(c.Err, "%s: %s\n", f.File, line)
+		}
+		return
+	}
+	by := ""
+	if f.GuessedBy != "" {
+		by = ", inferred from " + f.GuessedBy
+	}
+	operations := "operations"
+	if f.Operations+f.Skipped == 1 {
+		operations = "operation"
+	}
+	if f.Skipped > 0 {
+		operations += fmt.Sprintf(": %d", f.Operations)
+	}
+	what := "a " + f.Model
+	if f.workload {
+		what = "the " + f.Model + " workload"
+	}
+	fmt.Fprintf(c.Out, "%s  %d %s of %s%s", f.File, f.Operations+f.Skipped, operations, what, by)
+	if f.Failed > 0 {
+		fmt.Fprintf(c.Out, "; %d failed", f.Failed)
+	}
+	if f.Unknown > 0 {
+		fmt.Fprintf(c.Out, "; %d of unknown outcome", f.Unknown)
+	}
+	if f.Skipped > 0 {
+		fmt.Fprintf(c.Out, "; skipped because they have no client: %d", f.Skipped)
+	}
+	if len(f.Unread) > 0 {
+		what := map[bool]string{true: "names", false: "columns"}[f.Format == "json"]
+		fmt.Fprintf(c.Out, "; unknown %s, ignored: %s", what, strings.Join(f.Unread, ", "))
+	}
+	if f.recording != nil && f.recording.Endless {
+		fmt.Fprint(c.Out, "; there are no return times, so each operation is assumed to last until its client's next request")
+	}
+	fmt.Fprintln(c.Out)
+	for i := range f.Verdicts {
+		c.printVerdict(f, &f.Verdicts[i])
+	}
+	weaker := map[string]string{"set": "set-full", "counter": "pn-counter"}[f.Model]
+	if weaker != "" && (f.Format == "edn" || f.Format == "json") && f.exit() == cli.ExitFailed {
+		fmt.Fprintf(c.Out, "  if the %s is only meant to be eventually consistent, use --model %s\n", f.Model, weaker)
+	}
+	if f.Model == "bank" && f.exit() == cli.ExitUndecided && strings.HasSuffix(f.Verdicts[0].Detail, "is unknown") {
+		fmt.Fprintln(c.Out, "  to decide this, give the total with --total-amount")
+	}
+	if f.Model == "rw-register" && slices.ContainsFunc(f.Verdicts, mayBeCorrupt) {
+		fmt.Fprintln(c.Out, "  --starts-empty makes such a read a violation, and --allow-foreign-writes accepts it")
+	}
+	if f.Initial != nil {
+		fmt.Fprintf(c.Out, "  the check passes if the initial state was %q: --initial %s\n", *f.Initial, quoted(*f.Initial))
+	}
+}
+
+func mayBeCorrupt(v verdict) bool { return strings.Contains(v.Detail, "either corrupt or") }
+
+func (c *command) printVerdict(f *checked, v *verdict) {
+	fmt.Fprintf(c.Out, "  %-9s %s: %s\n", v.Verdict, v.Name, v.Detail)
+	if v.Explanation != "" {
+		fmt.Fprintln(c.Out)
+		for line := range strings.SplitSeq(strings.TrimRight(v.Explanation, "\n"), "\n") {
+			fmt.Fprintln(c.Out, strings.TrimRight("    "+line, " "))
+		}
+		fmt.Fprintln(c.Out)
+	}
+	if v.report.Witness == nil {
+		return
+	}
+	var b bytes.Buffer
+	_ = v.report.Witness.WriteText(&b) // writing to a buffer cannot fail
+	_, axis, _ := strings.Cut(b.String(), "\n\n")
+	fmt.Fprintln(c.Out)
+	for i, line := range strings.Split(strings.TrimRight(axis, "\n"), "\n") {
+		if i < len(v.Witness) && len(v.Witness[i].Lines) > 0 {
+			line += "  " + f.File + ":" + strings.Trim(strings.ReplaceAll(fmt.Sprint(v.Witness[i].Lines), " ", ","), "[]")
+		}
+		fmt.Fprintln(c.Out, "    "+line)
+	}
+	fmt.Fprintln(c.Out)
+}
+
+// quoted quotes an argument for a POSIX shell, if it needs quotes.
+func quoted(s string) string { return quote.ShellUnlessPlain(s, "_.-:/+") }
+
+// counterexampleFiles returns the files with the counterexamples.
+func counterexampleFiles(all []checked) ([]result.File, error) {
+	var files []result.File
+	for n, f := range all {
+		for _, v := range f.Verdicts {
+			name := "witness-" + v.Name
+			if len(all) > 1 {
+				name = fmt.Sprintf("%d-%s", n+1, name)
+			}
+			var text, svg bytes.Buffer
+			if w := v.report.Witness; w != nil {
+				if err := errors.Join(w.WriteText(&text), w.WriteSVG(&svg)); err != nil {
+					return nil, err
+				}
+			} else if f.workload && v.report.Verdict == check.Violated {
+				text.WriteString(strings.TrimSpace(v.Detail+"\n\n"+v.Explanation) + "\n")
+				svg.Write(v.svg)
+			}
+			if text.Len() > 0 {
+				files = append(files, result.File{Name: name + ".txt", Data: text.Bytes()})
+			}
+			if svg.Len() > 0 {
+				files = append(files, result.File{Name: name + ".svg", Data: svg.Bytes()})
+			}
+		}
+	}
+	files = append(files, result.File{Name: "check.json", Data: summaryOf(all, nil)})
+	return append(files, result.File{Name: result.ManifestName, Data: result.Indented(manifestOf(files))}), nil
+}
+
+// manifestOf returns the manifest for files, which lets later results replace the directory.
+func manifestOf(files []result.File) result.Manifest {
+	m := result.Manifest{Format: result.ManifestFormat, Version: scenario.Version, Scenario: "check", Set: []string{}}
+	m.Files = result.Listing(files)
+	return m
+}
+
+func summaryOf(all []checked, files []string) []byte {
+	return result.Indented(struct {
+		Version   string    `json:"version"`
+		Histories []checked `json:"histories"`
+		Files     []string  `json:"files,omitempty"`
+	}{scenario.Version, all, files})
+}
+
+func (c *command) printChecked(all []checked, files []string) error {
+	_, err := c.Out.Write(summaryOf(all, files))
+	return err
+}

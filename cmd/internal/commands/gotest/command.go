@@ -1,0 +1,7 @@
+// Package gotest implements the command test. Package internal/gotest runs the tests.
+package gotest
+
+import "lightcone/cmd/internal/cli"
+
+// command is one invocation.
+type command struct{ *cli.Env }

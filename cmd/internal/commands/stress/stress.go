@@ -1,0 +1,228 @@
+package stress
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/deployment"
+	"lightcone/cmd/internal/stress"
+	"lightcone/experiments/batch"
+	"lightcone/experiments/result"
+	"lightcone/internal/text/prose"
+	"lightcone/sim/amount"
+)
+
+// stressFlags holds the flags of stress.
+type stressFlags struct {
+	stress.Options
+	set, vary, goals []string
+	seeds, slow, out string
+	loads            []string
+	workers          int
+	json, verbose    bool
+
+	hasSeeds    bool     // the default number depends on the kind of scenario
+	forServices []string // the flags that were given, and that a store does not take
+}
+
+// Command returns the command stress.
+func Command(env *cli.Env) *cobra.Command {
+	c := &command{env}
+	var f stressFlags
+	cmd := &cobra.Command{
+		Use:   "stress [SCENARIO]",
+		Short: "Find what a deployment of a store survives, or what breaks first in a system of services",
+		Long: `For a store such as raft, etcdraft, primary-backup or quorum: lose the leader, each server, each zone and each site, and cut
+off each site. Each case says whether the service survives, its outage, and the latency of reads and writes from each site.
+Further cases lose several servers at once. Repeat --sites, or add --vary, to compare deployments side by side. With --failures,
+it also computes the downtime per year. Outages depend on the protocol's timeouts; "lightcone list raft" has its parameters.
+
+A site with 0 servers has only clients. Zones share the round trips of their site, so make each a site if they differ. Use
+these protocols and params for real systems (docs/deployments.md says what is left out):
+
+  etcd, Consul, Vault      etcdraft: election-timeout=1s, reads=read-index, or reads=stale for serializable reads
+  ZooKeeper, NATS          raft: reads=stale; an observer is a learner
+  CockroachDB, TiKV        raft: reads=lease, check-quorum=true, or reads=stale for stale follower reads
+  Cassandra, Scylla        quorum: read and write as one, quorum, local-quorum or each-quorum
+  Kafka                    primary-backup: reads=local, strict=true, acks one below min.insync.replicas
+  Postgres, MySQL, Redis   primary-backup: reads=local, and replication=semi-sync with acks, or async with lag
+
+The witness of primary-backup is its view service, which stands for Kafka's controllers or a failover manager such as Patroni or
+Sentinel, and timeout is how long that waits. Not modeled: stores in which every member takes part in each commit, such as
+Galera with its arbitrator; stores with several writers that resolve conflicts, other than quorum; shards; promoting learners.
+
+For a system of services: try each service dead, one of its instances dead, each service slow, and the load rising. Rank the
+outcomes by the share of bad operations: those that fail, never finish, are degraded, or take longer than the latency objective.
+The vary section is ignored, and a load that changes over time is held at its peak. If the scenario has settings that
+lightcone import marked as assumed, the findings that depend on them are conditions, and the first lines ask the questions
+whose answers change the findings most.
+
+The scenario's own faults are ignored. Each row of stress.csv has the lightcone run command that repeats it. The output is the
+same for any number of cores. The exit code is 1 if a run violates a check of what the system promises. With --goal, it is also 1
+if no deployment meets the goals, and 4 if one is undecided.`,
+		Example: `  lightcone stress raft --sites east=2,central=2,west=1 --rtt 30ms --leader east
+  lightcone stress etcdraft --sites a=2,b=1 --sites a=2,b=2,c=witness --rtt 20ms --set params.election-timeout=1s
+  lightcone stress raft --sites us-east-1=3,eu-west-1=learner,ap-south-1=0 --vary params.reads=read-index,stale
+  lightcone stress raft --sites a=3,b=2 --rtt 20ms --clients a --vary leader=a,b
+  lightcone stress raft --sites a=3 --sites a=1,b=1,c=1 --rtt 20ms --failures server=1h/90d,site=8h/5y --goal 'availability>99.99%'
+  lightcone stress quorum --sites dc1=3,dc2=3 --rtt 40ms --set params.read=local-quorum --vary params.write=local-quorum,each-quorum
+  lightcone stress primary-backup --sites a=2,b=2,c=witness --rtt 10ms --set params.replication=semi-sync --vary params.acks=1,2
+  lightcone stress three-tier
+  lightcone stress shop.yaml --slo 300ms --slow 5 --set services.db.instances=2`,
+		Args: cli.OneScenario,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := f.parse(cmd); err != nil {
+				return cli.Usage(cmd, err)
+			}
+			return c.stressScenario(cli.ScenarioArg(args), f)
+		},
+	}
+	flags := cmd.Flags()
+	flags.DurationVar(&f.SLO, "slo", 0, "services: latency objective (default: twice the p99 without faults, for each entry point)")
+	flags.StringVar(&f.slow, "slow", strconv.Itoa(stress.DefaultSlow), "services: factor by which a slow service is slower")
+	flags.DurationVar(&f.For, "for", 0, "services: length of each fault (default: about 10s, adjusted to the load and to the system's timers)")
+	flags.StringSliceVar(&f.loads, "load", nil, "services: load steps, as multiples of the scenario's load: --load 1.5,2,4 (default: steps up to and past saturation)")
+	flags.StringVar(&f.seeds, "seeds", "", fmt.Sprintf("seeds for every case: a count starting at 1, or a range such as 101..120 (default: %d for a store, %d for services)",
+		deployment.DefaultSeeds, stress.DefaultSeeds))
+	flags.StringArrayVar(&f.set, "set", nil, "override a scenario value: --set params.reads=lease (repeatable)")
+	flags.StringArrayVar(&f.vary, "vary", nil, "a store: compare the values of a key, as in --vary params.acks=1,2 (repeatable)")
+	flags.StringArrayVar(&f.goals, "goal", nil, "a store: name the first deployment that meets this `goal`, in quotes: 'availability>99.99%', 'downtime<5m', "+
+		"'outage<2s', 'east.put<40ms', 'get<5ms', 'lost_writes<=0', 'stale_reads<1%' or survives=site (repeatable)")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "a store: print the cases of each deployment that is compared")
+	flags.StringVarP(&f.out, "out", "o", "", "directory for the results (default out/SCENARIO-stress)")
+	flags.IntVar(&f.workers, "workers", 0, "number of concurrent runs (default: the number of cores)")
+	flags.BoolVar(&f.json, "json", false, "print summary.json, with the paths of the files")
+	return cmd
+}
+
+// Limits on the flags of stress.
+const (
+	mostStressSeeds  = 10_000
+	mostStressFactor = 10_000
+	mostStressSteps  = 50
+	longestStress    = 30 * 24 * time.Hour
+)
+
+// parse fills in the options, and reports all invalid flags.
+func (f *stressFlags) parse(cmd *cobra.Command) error {
+	var errs []error
+	bad := func(flag string, got any, want string) {
+		errs = append(errs, fmt.Errorf("lightcone: --%s is %v, want %s", flag, got, want))
+	}
+	factor := func(flag, text string) float64 {
+		x, err := strconv.ParseFloat(strings.TrimSuffix(strings.TrimSpace(text), "x"), 64)
+		if err != nil || !(x > 1 && x <= mostStressFactor) {
+			bad(flag, strconv.Quote(text), fmt.Sprint("a factor above 1 and at most ", mostStressFactor))
+		}
+		return x
+	}
+	duration := func(flag string, d, least time.Duration) {
+		if cmd.Flags().Changed(flag) && (d < least || d > longestStress) {
+			bad(flag, d, fmt.Sprintf("a duration from %v to 30 days", least))
+		}
+	}
+	duration("slo", f.SLO, time.Microsecond)
+	duration("for", f.For, time.Millisecond)
+	f.Slow = factor("slow", f.slow)
+	for _, text := range f.loads {
+		f.Loads = append(f.Loads, factor("load", text))
+	}
+	if len(f.loads) > mostStressSteps {
+		bad("load", prose.Count(len(f.loads), "step"), fmt.Sprint("at most ", mostStressSteps))
+	}
+	for _, name := range []string{"slo", "slow", "for", "load"} {
+		if cmd.Flags().Changed(name) {
+			f.forServices = append(f.forServices, "--"+name)
+		}
+	}
+	f.hasSeeds = cmd.Flags().Changed("seeds")
+	if !f.hasSeeds {
+		f.seeds = strconv.Itoa(stress.DefaultSeeds)
+	}
+	span := f.seeds
+	if !strings.Contains(span, "..") { // a count
+		span = "1.." + span
+	}
+	first, last, err := amount.Range(span)
+	if err != nil || last <= first || last-first >= mostStressSeeds {
+		bad("seeds", strconv.Quote(f.seeds), fmt.Sprintf("2 to %d seeds, as a count or a range such as 101..120; one seed gives no confidence interval", mostStressSeeds))
+	}
+	f.FirstSeed, f.Seeds = first, int(last-first+1)
+	if f.workers < 0 {
+		bad("workers", f.workers, "0 or more")
+	}
+	return errors.Join(errs...)
+}
+
+func (c *command) stressScenario(arg string, f stressFlags) error {
+	s, _, err := c.Catalog.Open(arg, f.set...)
+	if err != nil {
+		return err
+	}
+	if deployment.Takes(s) {
+		return c.stressStore(arg, s, f)
+	}
+	if len(f.vary)+len(f.goals) > 0 {
+		return errors.New("lightcone: got --vary or --goal with a system of services, want them only with a store; sweep takes both")
+	}
+	out := filepath.Clean(cmp.Or(f.out, filepath.Join("out", s.Name+"-stress")))
+	if err := result.CanSave(out); err != nil {
+		return err
+	}
+	f.Watch = cli.MonitorMany(cli.Cores(f.workers))
+	done := c.Busy(s.Name + "  measuring the baseline")
+	t, err := stress.New(s, f.Options)
+	done()
+	if err != nil {
+		return err
+	}
+	baseline := filepath.Join(out, stress.BaselineFile)
+	if strings.HasPrefix(baseline, "-") {
+		baseline = "./" + baseline
+	}
+	return c.RunBatch(s.Name, out, f.workers, t.Task(), func(records batch.Records) (cli.Result, error) {
+		r, err := t.Results(records, c.CommandOn("run", baseline))
+		if err != nil {
+			return cli.Result{}, err
+		}
+		answer := cli.Result{Data: r, Paths: &r.Files, AsJSON: f.json}
+		if slices.ContainsFunc(r.Rows(), func(row *stress.Row) bool { return row.Violated != "" }) {
+			answer.ExitCode = cli.ExitFailed
+		}
+		answer.Print = func(saved []result.File) {
+			c.printStress(r)
+			c.PrintFiles(out, saved)
+		}
+		return answer, nil
+	})
+}
+
+// mostStressRows limits the printed ranking.
+const mostStressRows = 20
+
+func (c *command) printStress(r *stress.Results) {
+	cases := len(r.Rows())
+	fmt.Fprintf(c.Out, "%s  %d cases x %d seeds = %d runs\n", r.Scenario, cases, r.Seeds, cases*r.Seeds)
+	c.PrintFindings(r.Headline)
+	c.PrintFindings(r.Findings)
+	c.PrintFindings([]string{r.Method()})
+	c.printGrid(r.FaultTable(mostStressRows))
+	c.PrintFindings(r.Legend(mostStressRows))
+	if loads := r.LoadTable(); len(loads.Rows) > 0 {
+		fmt.Fprintf(c.Out, "\n%s:\n", loads.Caption)
+		c.printGrid(loads)
+	}
+	c.PrintNotes(r.Notes)
+	if worst := r.Worst(); worst != nil {
+		fmt.Fprintf(c.Out, "\nrepeat %s (stress.csv has the command for every row):\n  %s\n", worst.Name, worst.Command)
+	}
+}
