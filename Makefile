@@ -32,7 +32,7 @@ release-check: ## decide whether this commit can be released; it resumes, and SI
 soak: ## spend TIME (1h) on large samples, fuzzing and other projects' code, with new seeds
 	@$(RUNNER) -soak $(TIME)
 
-checks: ## list all checks and benchmarks; make NAME runs one
+checks: ## list all checks and benchmarks, with the changes that need each; make NAME runs one
 	@$(RUNNER) -list
 
 $(CHECKS):

@@ -1,5 +1,6 @@
 # All checks. make NAME runs one, or a group such as long. cmd/internal/checks is the runner.
 #
+# changes  what needs this check if you change it; make checks prints these
 # level    quick (make test), release (make release-check) or soak (make soak); without one, a check runs only by its name
 # needs    programs besides Go and bash; the checks of real code also need Linux
 # minutes  a guess at the duration on two cores, until make soak has measured it
@@ -53,6 +54,8 @@ checks:
     steps: [{test: ./protocols/... ./models/..., tier: long}]
   - name: long/labs
     about: right and wrong answers to the labs in Go
+    changes:
+      - the labs in Go, or notebooks/checks/judge
     level: release
     steps: [{test: ./notebooks/..., tier: long}]
   - name: check
@@ -86,11 +89,15 @@ checks:
     steps: [{sh: go build -o bin/apicheck ./cmd/internal/apicheck && GOOS=darwin bin/apicheck && GOOS=windows bin/apicheck}]
   - name: notebooks/all
     about: every notebook, unsolved and solved, and the grader
+    changes:
+      - the labs in Go, or notebooks/checks/judge
     level: release
     needs: [jupyter]
     steps: [{sh: /usr/bin/python3 notebooks/test_notebooks.py, prints: "^ok +01-"}]
   - name: notebooks/go
     about: the grades of the labs threads and once
+    changes:
+      - the labs in Go, or notebooks/checks/judge
     level: release
     needs: [jupyter, gcc]
     steps:
@@ -108,6 +115,9 @@ checks:
         env: &withAxe LIGHTCONE_AXE="$ROOT/bin/axe/node_modules/axe-core/axe.min.js"
   - name: tutorial
     about: the pages that build Go modules, and lightcone new
+    changes:
+      - the files that new --library writes (copy them to experiments/harnesses/etcd-library first)
+      - new, page, serve or the archives
     level: release
     needs: [git, jupyter]
     steps:
@@ -115,11 +125,15 @@ checks:
       - {test: ./cmd/command, tier: full, run: ^TestNew FailingTestIsTheAnswer OnesOwn NoBuildCache}
   - name: install-check
     about: installing from an archive, from a git URL and by version
+    changes:
+      - new, page, serve or the archives
     level: release
     needs: [git]
     steps: [{test: ./cmd/tests, tier: full, run: Installation WaysToInstall}]
   - name: race
     about: the packages that run simulations in parallel, under the race detector
+    changes:
+      - simtest.Main, or its patch
     level: release
     needs: [gcc]
     steps:
@@ -222,42 +236,57 @@ checks:
 
   - name: calibration
     about: how often a sweep's intervals, bounds and sentences are wrong, or miss an effect
+    changes:
+      - statistics
     level: soak
     minutes: 8
     seeded: true
     steps: [{test: ./experiments/internal/calibration, tier: full}]
   - name: goals
     about: how often a sweep calls a goal met that the truth misses by a fifth, or meets by a factor of two
+    changes:
+      - how a sweep judges a goal
     level: soak
     minutes: 1
     seeded: true
     steps: [{test: ./experiments/internal/calibration, tier: full, run: Goal}]
   - name: recovery
     about: the stores carry their load and recover, also from gray failures, in 100 random settings each; no default moves a mean, and worse conditions never help
+    changes:
+      - a store, Multi-Paxos or PBFT
+      - a default of a starter or of a short form
     level: soak
     minutes: 15
     seeded: true
     steps: [{test: ./experiments/internal/recovery, tier: full, run: Recovery Starter}]
   - name: alarms
     about: 10,000 random scenarios of each protocol raise no false alarm
+    changes:
+      - a protocol, a check or the hunt
     level: soak
     minutes: 15
     seeded: true
     steps: [{test: ./experiments/tests, tier: full, run: NoFalseAlarm}]
   - name: role-alarms
     about: 2,000 hunted runs of each Raft with learners, a witness and a placed leader raise no false alarm
+    changes:
+      - learners, transfers or the placement of the leader
     level: soak
     minutes: 4
     seeded: true
     steps: [{test: ./experiments/hunt, tier: full, run: RolesRaiseNoFalseAlarm}]
   - name: layouts
     about: in 200 random deployments, stress agrees with the count of a quorum and with the sums of the round trips
+    changes:
+      - sites, round trips, or stress for a store
     level: soak
     minutes: 4
     seeded: true
     steps: [{test: ./cmd/internal/deployment, tier: full, run: RandomLayouts}]
   - name: downtime
     about: the downtime per year agrees with the exact diagram for 100 random layouts and rates, and with plain runs of each store
+    changes:
+      - sites, round trips, or stress for a store
     level: soak
     minutes: 6
     seeded: true
@@ -275,18 +304,24 @@ checks:
     steps: [{sh: '.ci/fuzz "${FUZZTIME:-30s}" -fuzz .', prints: ^PASS}]
   - name: etcd-library
     about: etcd's Raft library 3.7 with settings, snapshots, reads and changes of membership
+    changes:
+      - the files that new --library writes (copy them to experiments/harnesses/etcd-library first)
     level: soak
     minutes: 2
     seeded: true
     steps: [{test: ., dir: experiments/harnesses/etcd-library}]
   - name: claims
     about: the statements about services, by experiment on 500 random graphs
+    changes:
+      - the output for a system of services
     level: soak
     minutes: 6
     seeded: true
     steps: [{test: ./experiments/services, tier: full, run: RandomGraphs}]
   - name: swarm
     about: every planted bug is found without hints, and 10,000 runs of each correct protocol pass
+    changes:
+      - a protocol, a check or the hunt
     level: soak
     minutes: 18
     steps:
@@ -299,29 +334,40 @@ checks:
             grep -v '^etcdraft:.* election safety at seed [0-9]*$'
   - name: relations
     about: the relations between metrics of duration and of availability, for every protocol and fault; each store's metrics agree with its history
+    changes:
+      - a metric of time or availability, or what a fault stops
     level: soak
     minutes: 3
     seeded: true
     steps: [{test: ./experiments/tests, tier: full, run: Relations}]
   - name: settings
     about: in 1,300 random command lines, each setting reaches every run, and each saved or printed copy gives the same runs
+    changes:
+      - a flag that changes the scenario, a short form, how overrides apply, or a file or command that repeats a run (give a new flag
+        or form a row in cmd/internal/settingscheck/knobs_test.go)
     level: soak
     minutes: 9
     seeded: true
     steps: [{test: ./cmd/internal/settingscheck, tier: full}]
   - name: coverage
     about: how often the confidence intervals of a queue contain the true value
+    changes:
+      - statistics
     level: soak
     minutes: 8
     steps: [{test: ./experiments/tests, tier: full, run: IntervalsCoverAtEveryLoad}]
   - name: checkers
     about: the checkers of transactions against brute force, on 10,000 histories of each kind
+    changes:
+      - Maelstrom's workloads, a lockstep shim, the runtime patch or the transaction checker
     level: soak
     minutes: 2
     seeded: true
     steps: [{test: ./sim/check/txn, tier: full, run: BruteForce}]
   - name: large
     about: the classics with 1,000 seeds, Chord with 10,000 nodes, and scenarios with very many mistakes
+    changes:
+      - a classic, or how scenarios are read
     level: soak
     minutes: 8
     steps:
@@ -344,21 +390,29 @@ checks:
     steps: [{test: ./experiments/insight ./experiments/result, tier: full}]
   - name: large-samples/studies
     about: every planted bug in its own scenario, and a copy of every study
+    changes:
+      - how a study is selected or swept
     level: soak
     minutes: 15
     steps: [{test: ./experiments/tests, tier: full, run: ^TestBugsAreCaught$ ^TestFigures$}]
   - name: fixes
     about: replay confirms the fixes of ten planted bugs, and rejects thirty other edits
+    changes:
+      - how a fix is confirmed
     level: soak
     minutes: 10
     steps: [{test: ./experiments/tests, tier: full, run: RealFixes}]
   - name: published
     about: simtest.Hunt on ten published bugs, and on their fixed protocols
+    changes:
+      - internal/search/adversary, or simtest.Hunt
     level: soak
     minutes: 20
     steps: [{test: ./sim/simtest, tier: full, run: Published}]
   - name: disguises
     about: the published protocols with unrelated timers, and other changes that must not affect the verdict
+    changes:
+      - internal/search/adversary, or simtest.Hunt
     level: soak
     minutes: 12
     steps:
@@ -366,6 +420,8 @@ checks:
       - {test: ./sim/simtest, tier: full, run: Disguised/.*/plain, flags: -under-main}
   - name: explore
     about: the untimed model checker on the published bugs and Raft, and against Spin if that is installed
+    changes:
+      - internal/search/untimed, or sim.Solo
     level: soak
     minutes: 8
     steps:
@@ -373,23 +429,31 @@ checks:
       - {sh: go test -run '^$' -bench Spin -benchtime 1x ./sim/explore}
   - name: mutants
     about: every mutant of the Raft labs' solutions, wrong answers in five ranges of seeds, and correct ones in ten
+    changes:
+      - the labs in Go, or notebooks/checks/judge
     level: soak
     minutes: 15
     steps: [{test: ./notebooks/solutions/..., tier: full, run: Mutants OtherDesigns PlausibleMistakes}]
   - name: maelstrom
     about: Maelstrom nodes in Go, Python and JavaScript, with 100 seeds
+    changes:
+      - Maelstrom's workloads, a lockstep shim, the runtime patch or the transaction checker
     level: soak
     needs: [python3, node]
     minutes: 12
     steps: [{test: ./experiments/maelstrom ./experiments/maelstrom/internal/lockstep, tier: full}]
   - name: corpus
     about: lightcone test on twenty correct tests and twenty planted bugs, with thousands of seeds and with -race
+    changes:
+      - lightcone test, the schedulers or the runtime patch
     level: soak
     needs: [gcc]
     minutes: 12
     steps: [{test: ./cmd/command, tier: full, run: GoTest}]
   - name: rare-window
     about: a bug that needs a power failure between two system calls of a rare compaction
+    changes:
+      - failpoints, or what a hunt of real code varies (if the change affects this check)
     level: soak
     minutes: 4
     steps: [{test: ./sim/clustertest, tier: full, run: CutsThePower}]
@@ -415,6 +479,8 @@ checks:
         env: CGO_ENABLED=1
   - name: platforms/amd64
     about: all simulations and the studies' digests on amd64 v3, without FMA and on one core
+    changes:
+      - simtest.Main, or its patch
     level: soak
     minutes: 30
     steps:
@@ -425,6 +491,8 @@ checks:
       - {test: ./experiments/tests, tier: long, run: Digests, env: GOMAXPROCS=1}
   - name: platforms/others
     about: the same on arm64 and wasm, and the builds for macOS and Windows
+    changes:
+      - simtest.Main, or its patch
     level: soak
     needs: [qemu-aarch64, node]
     minutes: 35
@@ -437,6 +505,8 @@ checks:
       - {test: ./experiments/tests, tier: long, run: Digests, env: *wasm}
   - name: cluster
     about: sharded sweeps and hunts with Slurm and with GNU parallel, on this machine, and the Kubernetes template against its schema
+    changes:
+      - plans, shards or their templates
     level: soak
     needs: [slurm, parallel]
     minutes: 4
@@ -445,6 +515,8 @@ checks:
       - {test: ./experiments/cluster, tier: long, flags: -tags slurm}
   - name: debugger
     about: Delve starts with the commands that --debug and -sim.debug print
+    changes:
+      - the runtime patch, or how real code is built
     level: soak
     minutes: 4
     steps:
@@ -452,6 +524,9 @@ checks:
       - {test: ./cmd/tests, tier: full, run: Delve, env: PATH="$ROOT/bin:$PATH"}
   - name: next-go
     about: the runtime patch, and a sample of each kind of real code, on the next version of Go
+    changes:
+      - simtest.Main, or its patch
+      - the runtime patch, or how real code is built
     level: soak
     minutes: 10
     steps:
@@ -469,6 +544,9 @@ checks:
         env: *nextGo
   - name: real-services
     about: predictions from imported traces, compared with three real HTTP services
+    changes:
+      - import, or how services queue and hold workers (for import, also run LIGHTCONE_LONG=1 go test ./cmd/internal/infer -traces
+        FOLDER on real exports)
     level: soak
     minutes: 4
     steps:
@@ -489,6 +567,8 @@ checks:
     steps: [{test: ./replstore, dir: *subjects, tier: full, run: OnlyFixesAreConfirmed}]
   - name: subjects-portability
     about: the same digests of real code in repeated runs, under the race detector and on arm64
+    changes:
+      - clustertest, its kernel or the runtime patch
     level: soak
     needs: [gcc, qemu-aarch64]
     minutes: 35
@@ -504,6 +584,8 @@ checks:
           [ "$here" = "$there" ]
   - name: systems/bbolt
     about: bbolt, unmodified, with 100 seeds
+    changes:
+      - clustertest, its kernel or the runtime patch
     level: soak
     minutes: 2
     seeded: true
@@ -514,6 +596,8 @@ checks:
         flags: -skip 'WithoutFaults|Speed' -sim.runs=100
   - name: systems/pebble
     about: Pebble, unmodified, with 100 seeds
+    changes:
+      - clustertest, its kernel or the runtime patch
     level: soak
     minutes: 5
     seeded: true
@@ -524,6 +608,8 @@ checks:
         flags: -skip 'WithoutFaults|Speed' -sim.runs=100
   - name: systems/grpc
     about: gRPC, unmodified, with 100 seeds
+    changes:
+      - clustertest, its kernel or the runtime patch
     level: soak
     minutes: 3
     seeded: true
@@ -534,6 +620,8 @@ checks:
         flags: -skip 'WithoutFaults|Speed' -sim.runs=100
   - name: systems/serf
     about: serf, unmodified, with 100 seeds
+    changes:
+      - clustertest, its kernel or the runtime patch
     level: soak
     minutes: 5
     steps:
@@ -543,6 +631,8 @@ checks:
         flags: -skip 'WithoutFaults|Speed' -sim.runs=100 -sim.known=known.txt
   - name: systems/etcd
     about: etcd, unmodified, with 100 seeds
+    changes:
+      - clustertest, its kernel or the runtime patch
     level: soak
     minutes: 10
     steps:
@@ -552,6 +642,8 @@ checks:
         flags: -skip 'WithoutFaults|Speed' -sim.runs=100
   - name: systems/nats
     about: NATS JetStream, unmodified, with 100 seeds
+    changes:
+      - clustertest, its kernel or the runtime patch
     level: soak
     minutes: 10
     steps:
@@ -561,6 +653,8 @@ checks:
         flags: -skip 'WithoutFaults|Speed' -sim.runs=100
   - name: systems-repeat
     about: 100 runs of one seed of each system give one digest, with frequent and with rare garbage collection
+    changes:
+      - clustertest, its kernel or the runtime patch
     level: soak
     minutes: 20
     steps:
@@ -575,6 +669,8 @@ checks:
           done
   - name: programs
     about: the released etcd 3.7, etcd 3.6 and nats-server as programs, with 20 seeds each
+    changes:
+      - how programs run in child processes
     level: soak
     minutes: 10
     steps:
@@ -588,6 +684,8 @@ checks:
           lightcone hunt nats-programs/scenario.yaml --runs 20 --out "$ROOT/out/nats"
   - name: programs-repeat
     about: 50 runs of one seed of each of those give one digest, at GOMAXPROCS 1 and 4
+    changes:
+      - how programs run in child processes
     level: soak
     minutes: 10
     steps:
@@ -606,6 +704,8 @@ checks:
           done
   - name: etcd-upgrade
     about: a rolling upgrade of etcd from 3.6 to 3.7 under load and faults, with 100 seeds
+    changes:
+      - how programs run in child processes
     level: soak
     minutes: 8
     steps:
@@ -613,6 +713,8 @@ checks:
       - sh: go run ./cmd/lightcone hunt experiments/harnesses/systems/etcd-programs/upgrade.yaml --runs 100 --out out/etcd-upgrade
   - name: etcd-raft
     about: simtest.Hunt finds the stale ReadIndex of etcd's Raft library 3.1.0, and confirms that 3.2.0 has fixed it
+    changes:
+      - simtest.Main, or its patch
     level: soak
     minutes: 3
     steps:
@@ -629,6 +731,8 @@ checks:
     steps: [{test: ., dir: experiments/harnesses/reproductions, tier: full}]
   - name: etcd-failover/leader
     about: the failover times of real etcd, compared with the models
+    changes:
+      - elections in raft or etcdraft
     level: soak
     minutes: 14
     steps:
@@ -640,6 +744,8 @@ checks:
       - sh: go run ./cmd/internal/etcdfailover out/etcd-failover/real.csv out/etcd-failover
   - name: etcd-failover/sites
     about: the write latency and the outage of real etcd when it loses a site, compared with lightcone stress
+    changes:
+      - elections in raft or etcdraft
     level: soak
     minutes: 8
     steps:
@@ -651,6 +757,8 @@ checks:
       - sh: go run ./cmd/internal/etcdfailover sites out/etcd-failover/sites.json out/etcd-failover/stress
   - name: real-alarms
     about: ten CPU minutes of hunting each of three correct systems raise no false alarm
+    changes:
+      - failpoints, or what a hunt of real code varies (if the change affects this check)
     level: soak
     minutes: 20
     seeded: true
@@ -660,6 +768,8 @@ checks:
 
   - name: studies
     about: the committed tables and plots of every study, which long/experiments also checks
+    changes:
+      - any output, or a study (run make figures first, and read the diff; for diagrams, also python3 notebooks/clean.py)
     steps: [{test: ./experiments/tests, tier: long, run: Figures}]
   - name: bench
     about: the benchmarks; those of the engine include a minimal reference loop
@@ -683,9 +793,13 @@ checks:
         prints: ^Benchmark
   - name: rediscover
     about: hunt old releases for the known bugs that match BUGS, and check that their fixes pass (CPU hours)
+    changes:
+      - failpoints, or what a hunt of real code varies (if the change affects this check)
     steps: [{sh: 'go run ./cmd/internal/rediscover -bugs "${BUGS:-^(etcd|nats|serf)-}" -fixed'}]
   - name: search-gain
     about: a hunt compared with independent random seeds, and with a hunt that lacks one technique (CPU hours)
+    changes:
+      - failpoints, or what a hunt of real code varies (if the change affects this check)
     steps:
       # The hunt was tuned on the first seeds, so the cheap bugs are measured on others.
       - sh: |
@@ -700,6 +814,8 @@ checks:
           $rediscover -bugs '^(etcd|nats)-' -without nothing,failpoints
   - name: newest
     about: hunt the newest etcd and NATS for about one CPU hour each, and group the failures
+    changes:
+      - failpoints, or what a hunt of real code varies (if the change affects this check)
     steps:
       - *build
       # Both releases have bugs, so only an error of lightcone itself fails the check.

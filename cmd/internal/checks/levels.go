@@ -121,6 +121,9 @@ func (r *runner) list() {
 			about += " (needs " + strings.Join(c.Needs, ", ") + ")"
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", c.Name, cmp.Or(c.Level, "-"), latest, about)
+		for _, change := range c.Changes {
+			fmt.Fprintf(w, "\t\t\t  run it if you change %s\n", change)
+		}
 	}
 	w.Flush()
 }

@@ -35,6 +35,7 @@ type program struct {
 type check struct {
 	Name    string
 	About   string
+	Changes []string // the changes that need the check
 	Level   string
 	Needs   []string
 	Minutes float64
