@@ -3,14 +3,11 @@ package deployment
 import (
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
 	"lightcone/experiments/document"
 	"lightcone/internal/analysis/goal"
-	"lightcone/internal/text/prose"
-	"lightcone/internal/text/readable"
 )
 
 // A criterion is a goal, ready to be judged at a point.
@@ -107,147 +104,6 @@ func (t *Test) criterionOf(g goal.Goal) (criterion, error) {
 func (p *point) clientSiteNamed(name string) int {
 	spelled := func(site string) string { return strings.ReplaceAll(strings.ToLower(site), "-", "_") }
 	return slices.IndexFunc(p.clientSites(), func(site string) bool { return site != "" && spelled(site) == spelled(name) })
-}
-
-func missed(value, why string) goal.Finding {
-	return goal.Finding{Judgment: goal.Missed, Value: value, Distance: math.Inf(1), Why: why}
-}
-
-func judged(b goal.Bound, e Estimate, value string) goal.Finding {
-	return goal.Finding{Judgment: b.Judge(e.Low, e.High), Value: value, Distance: b.Distance(e.Mean)}
-}
-
-func (p *Point) judgeSurvival(scope Scope) goal.Finding {
-	if calm := p.Cases[0]; calm.fails() {
-		return missed("it fails without a fault", calm.Why)
-	}
-	losses := p.lossesOf(scope)
-	if scope == Site && len(p.point.layout.Sites()) == 0 {
-		return missed("it has no sites", "")
-	}
-	if scope == Zone && len(p.point.layout.Zones()) == 0 {
-		return missed("it has no zones", "")
-	}
-	failing := slices.DeleteFunc(losses, func(row *Row) bool { return !row.fails() })
-	if len(failing) == 0 {
-		return goal.Finding{Judgment: goal.Met, Value: "it survives the loss of any one " + string(scope)}
-	}
-	f := missed("it does not survive the loss of "+p.anyOf(failing), failing[0].Why)
-	f.Distance = 1 + float64(len(failing))
-	if !slices.ContainsFunc(failing, func(row *Row) bool { return row.Survives != Undecided }) {
-		f.Judgment = goal.Undecided
-	}
-	return f
-}
-
-// judgeLatency judges the median without a fault: that of one site, or else that of the slowest.
-func (p *Point) judgeLatency(b goal.Bound, site, operation string) goal.Finding {
-	sites := p.Cases[0].Sites
-	if site != "" {
-		i := p.point.clientSiteNamed(site)
-		if i < 0 {
-			return missed("unknown", "it has no clients in "+site)
-		}
-		sites = sites[i : i+1]
-	}
-	var slowest Estimate
-	for _, s := range sites {
-		l := s.Put
-		if operation == "get" {
-			l = s.Get
-		}
-		switch {
-		case l == nil:
-			return goal.Finding{Judgment: goal.Undecided, Value: "unknown", Distance: math.Inf(1), Why: "the clients start no " + operation}
-		case l.Failed >= mostSucceed:
-			return missed("unbounded", "most operations fail")
-		}
-		slowest = Estimate{Mean: max(slowest.Mean, l.Median), Low: max(slowest.Low, l.interval.Low), High: max(slowest.High, l.interval.High)}
-	}
-	return judged(b, slowest, milliseconds(slowest.Mean)+" ms")
-}
-
-func (p *Point) judgeDowntime(b goal.Bound, metric string) goal.Finding {
-	d := p.Downtime
-	if d.Doubt != "" {
-		return goal.Finding{Judgment: goal.Undecided, Value: "unknown", Distance: math.Inf(1), Why: d.Doubt}
-	}
-	total := d.Total
-	if d.LeftOut != nil {
-		total.High = secondsPerYear
-	}
-	f := judged(b, total, d.amount()+" a year")
-	if metric == "availability" {
-		share := func(seconds float64) float64 { return 1 - seconds/secondsPerYear }
-		f = judged(b, Estimate{Mean: share(total.Mean), Low: share(total.High), High: share(total.Low)}, d.percent())
-	}
-	switch {
-	case f.Judgment == goal.Undecided && d.LeftOut != nil:
-		f.Why = "the figure leaves out " + prose.And(d.LeftOut)
-	case f.Judgment == goal.Undecided:
-		f.Why = fmt.Sprintf("the downtime is between %s and %s a year", lasting(d.Total.Low), lasting(d.Total.High))
-	case f.Judgment == goal.Missed && len(d.Causes) > 0:
-		f.Why = "most downtime comes from " + d.largestCauses()
-	}
-	return f
-}
-
-// judgeOutage judges the longest mean outage after a loss. A loss that the service does not survive has no bound.
-func (p *Point) judgeOutage(b goal.Bound) goal.Finding {
-	if calm := p.Cases[0]; calm.fails() {
-		return missed("unbounded", "it fails without a fault")
-	}
-	if fatal := p.fatalLosses(); len(fatal) > 0 {
-		return missed("unbounded", "it stays down until a repair with "+fatal[0].Name)
-	}
-	var longest Estimate
-	for _, row := range p.rows(func(row *Row) bool { return row.Scope != Several && !row.fails() }) {
-		longest = Estimate{Mean: max(longest.Mean, row.Outage.Mean), Low: max(longest.Low, row.Outage.Low), High: max(longest.High, row.Outage.High)}
-	}
-	f := judged(b, longest, longest.text())
-	if f.Judgment == goal.Undecided {
-		f.Why = "more --seeds would narrow the interval"
-	}
-	return f
-}
-
-// judgeDamage judges the lost writes or the stale reads of the worst case.
-func (p *Point) judgeDamage(b goal.Bound, metric string) goal.Finding {
-	in := p.point.instance
-	if metric == "lost_writes" && !in.MeasuresDamage && !slices.Contains(in.Promises, "linearizable") {
-		f := goal.Finding{Judgment: goal.Undecided, Value: "not counted", Distance: math.Inf(1), Why: p.inferredLoss}
-		if p.inferredLoss != "" && b.Upper && b.Limit == 0 {
-			f.Judgment = goal.Missed
-		}
-		return f
-	}
-	var worst Estimate
-	var where string
-	for _, row := range p.rows(func(row *Row) bool { return row.Scope != Several }) {
-		e := row.lostWrites
-		if metric == "stale_reads" {
-			e = row.staleReads
-		}
-		if e.Mean > worst.Mean {
-			where = "the worst case is " + row.Name
-		}
-		worst = Estimate{Mean: max(worst.Mean, e.Mean), Low: max(worst.Low, e.Low), High: max(worst.High, e.High)}
-	}
-	value := fmt.Sprint(readable.Round(worst.Mean, 2), " per run")
-	switch {
-	case worst.Mean == 0:
-		value = "none seen"
-	case metric == "stale_reads":
-		value = percentage(worst.Mean)
-	}
-	if worst.Mean > 0 { // damage that was seen is not zero, however wide the interval
-		worst.Low = max(worst.Low, math.SmallestNonzeroFloat64)
-	}
-	f := judged(b, worst, value)
-	if f.Judgment != goal.Met {
-		f.Why = where
-	}
-	return f
 }
 
 // decide returns which point meets the goals, or nil if there are none.

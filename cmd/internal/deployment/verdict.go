@@ -88,3 +88,84 @@ func combined(verdicts []Verdict) Verdict {
 	}
 	return No
 }
+
+// lossesOf returns the cases that stand for the loss of any one server, zone or site. A larger place with a single server
+// also stands for that server, and one with a single zone for that zone.
+func (p *Point) lossesOf(scope Scope) []*Row {
+	zones := p.point.layout.Zones()
+	isZone := func(row *Row) bool {
+		return slices.ContainsFunc(zones, func(zone string) bool { return slices.Equal(p.point.layout.ServersIn(zone), row.Servers) })
+	}
+	return p.rows(func(row *Row) bool {
+		isServer := len(row.Servers) <= 1
+		switch {
+		case row.Kind != Lost || row.Scope == Several:
+			return false
+		case isServer:
+			return true
+		case scope == Site: // a rack may span sites
+			return len(p.point.layout.SitesOf(row.Servers)) == 1
+		}
+		return scope == Zone && (row.Scope == Zone || isZone(row))
+	})
+}
+
+// survivedScope returns the largest scope of which any one may be lost, or "".
+func (p *Point) survivedScope() Scope {
+	if p.Cases[0].fails() {
+		return ""
+	}
+	scopes := []Scope{Server}
+	if slices.ContainsFunc(p.point.layout.Zones(), func(zone string) bool { return !isNumbered(zone) }) {
+		scopes = append(scopes, Zone)
+	}
+	if len(p.point.layout.Sites()) > 1 {
+		scopes = append(scopes, Site)
+	}
+	for _, scope := range slices.Backward(scopes) {
+		if !slices.ContainsFunc(p.lossesOf(scope), (*Row).fails) {
+			return scope
+		}
+	}
+	return ""
+}
+
+// survivedAtOnce returns the largest number of servers up to which each loss was survived.
+func (p *Point) survivedAtOnce() (count int) {
+	if p.Cases[0].fails() || slices.ContainsFunc(p.lossesOf(Server), (*Row).fails) {
+		return 0
+	}
+	count = 1
+	for _, row := range p.Cases {
+		if row.Scope == Several && !row.fails() && len(row.Servers) == count+1 {
+			count++
+		}
+	}
+	return count
+}
+
+// fatalLosses returns the losses that the service does not survive, without those that take more than another of them.
+func (p *Point) fatalLosses() []*Row {
+	fatal := p.rows(func(row *Row) bool {
+		return row.Kind == Lost && row.Scope != Several && row.fails() && row.Survives != Undecided
+	})
+	contains := func(row, other *Row) bool {
+		isOutside := func(node int) bool { return !slices.Contains(row.Servers, node) }
+		return len(other.Servers) > 0 && len(other.Servers) < len(row.Servers) && !slices.ContainsFunc(other.Servers, isOutside)
+	}
+	isLeadersSite := func(row *Row) bool { return slices.Equal(row.Servers, []int{int(p.point.firstLeader)}) }
+	return slices.DeleteFunc(slices.Clone(fatal), func(row *Row) bool {
+		if row.Scope == Leader {
+			return slices.ContainsFunc(fatal, isLeadersSite)
+		}
+		return slices.ContainsFunc(fatal, func(other *Row) bool { return contains(row, other) })
+	})
+}
+
+// surprisingCuts returns the cases in which the service fails if something is cut off, although it survives its loss.
+func (p *Point) surprisingCuts() []*Row {
+	return p.rows(func(cut *Row) bool {
+		isFatalLoss := func(row *Row) bool { return row.Kind == Lost && row.Target == cut.Target && row.fails() }
+		return cut.Kind == CutOff && cut.fails() && cut.Survives != Undecided && !slices.ContainsFunc(p.Cases, isFatalLoss)
+	})
+}
