@@ -51,15 +51,29 @@ func (o *Outcome) deadService(links *outage.Links, end sim.View) []caveats.Note 
 			service.LastFault = max(service.LastFault, f.Time)
 		}
 	}
+	stalls := o.outages.Stalls
 	if isCutShort := o.Result.Err != nil && o.Result.Now < p.Config.Until; isCutShort {
-		return service.Stalled(o.stalls)
+		return service.Stalled(stalls)
 	}
-	dead := service.Dead()
-	stalls := o.stalls
-	if n := len(stalls); dead != nil && n > 0 && stalls[n-1].Open { // the warning describes that one
+	warning, isDead := service.Dead()
+	if !isDead {
+		return service.Stalled(stalls)
+	}
+	o.outages.End.Symptom = warning.Symptom
+	o.outages.End.Cause = warning.Cause
+	if n := len(stalls); n > 0 && stalls[n-1].Open { // the warning describes that one
 		stalls = stalls[:n-1]
 	}
-	return append(dead, service.Stalled(stalls)...)
+	return append([]caveats.Note{warning.Note()}, service.Stalled(stalls)...)
+}
+
+// recordLack asks the protocol for the cause of a final outage, unless a warning has one. A store that still serves its reads or
+// its writes may get no warning.
+func (o *Outcome) recordLack(end sim.View) {
+	cause := &o.outages.End.Cause
+	if lacks := o.Plan.Instance.Lacks; lacks != nil && cause.Name == "" && o.outages.EndsInOutage() {
+		cause.Name, cause.Detail = lacks(end)
+	}
 }
 
 // unthrottled returns the run's network with unlimited bandwidth, which tells a long round trip from a narrow link.

@@ -123,6 +123,7 @@ type running struct {
 	scripted  scriptWatch
 	caveats   []notes.Source
 	links     *outage.Links
+	leader    outage.LastLeader
 	trail     *trace.TrailObserver
 	measuring *measuring
 	progress  *meter.Progress
@@ -131,6 +132,7 @@ type running struct {
 
 func (p *Plan) prepare(x Execution) (*running, error) {
 	r := &running{Execution: x, plan: p, cfg: p.Config, trail: trace.NewTrailObserver(), measuring: &measuring{}}
+	r.leader.Node = sim.Nobody
 	cfg := &r.cfg
 	cfg.Strict, cfg.Replay = x.Strict, x.Replay
 	p.attend(cfg, x.Watch)
@@ -178,6 +180,7 @@ func (p *Plan) prepare(x Execution) (*running, error) {
 	if !x.Quick { // the progress checker's probes of the network must not count as messages
 		r.caveats = p.watchCaveats(cfg, r.measuring.load)
 		r.links = p.watchLinks(cfg)
+		r.watchLeader()
 	}
 	if p.Complete != nil {
 		p.Complete(cfg)
@@ -191,6 +194,7 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 	p := r.plan
 	o := &Outcome{Plan: p, Result: res}
 	o.hasExpectation = len(p.Scenario.Expect) > 0 || r.Sweep != nil && len(r.Sweep.Expect) > 0
+	o.outages.End.Leader = r.leader.Node
 	var refusal *toolarge.Error
 	if errors.As(o.Stopped(), &refusal) { // checking its history would only delay the error
 		return nil, refusal
@@ -215,6 +219,8 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 		if r.clients != nil {
 			o.waits = r.clients.Waits(o.Result.Now + 1)
 		}
+		o.outages.IsDeclared = p.declaresService()
+		o.outages.Clients = o.clientHistory()
 		if r.measuring.traffic != nil || len(o.History) > 0 {
 			o.seenAtEnd = meter.NewSeen(o.History, o.waits, end, sim.Time(p.Scenario.WarmUp), p.patience())
 		}
@@ -246,6 +252,7 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 		o.caveats = append(o.caveats, r.unusedModels(o, r.trail.World)...)
 		o.collectCaveats(r.caveats, r.analysis, end)
 		o.caveats = append(o.caveats, o.deadService(r.links, end)...)
+		o.recordLack(end)
 		o.withholdLostWrites()
 	}
 	if err := o.analyse(r.analysis, end); err != nil {

@@ -51,7 +51,10 @@ func (o *Outcome) report(t *tracker, stats Books, x Execution) error {
 		return nil
 	}
 	o.Served = served
-	o.addStalls(t.stalls)
+	o.outages.Report = served
+	if t.stalls != nil {
+		o.outages.AddStalls(t.stalls)
+	}
 	if d, ok := stats.(Driver); ok && o.Plan.Scenario.availability().Works == "" {
 		d.Outages(o.Served)
 	}
@@ -59,6 +62,7 @@ func (o *Outcome) report(t *tracker, stats Books, x Execution) error {
 	if m := o.Plan.window; m != nil {
 		o.Verdicts = append(o.Verdicts, uptime.Quiet(m, o.Served))
 		o.Served = m.Report(o.Served)
+		o.outages.Report = o.Served
 	}
 	run := o.servedRun()
 	for _, m := range run.Measures() {

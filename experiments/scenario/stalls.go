@@ -27,18 +27,36 @@ func (s *Scenario) watchStalls(cfg *sim.Config) *outage.Watch {
 	return outage.Attach(cfg, s.NodeCount(), contacts)
 }
 
-// addStalls adds the stalls of the clients' history to the outages of a run.
-func (o *Outcome) addStalls(w *outage.Watch) {
-	if w == nil {
+// Outages returns what the run shows about its service. It is for lightcone's own commands. The record of a Quick run is empty.
+func (o *Outcome) Outages() *outage.Record { return &o.outages }
+
+// watchLeader attaches the observer for the leader at the end of the run. Following roles costs a call after every event, so a
+// sweep does without.
+func (r *running) watchLeader() {
+	s := r.plan.Scenario
+	if r.Sweep != nil || !s.keepsHistory() || s.system != nil {
 		return
 	}
+	r.leader.Role = s.Declaration().LeadingRole()
+	if r.leader.Role != "" {
+		r.cfg.Observers = append(slices.Clip(r.cfg.Observers), &r.leader)
+	}
+}
+
+// clientHistory returns what the clients of a store saw, and what may explain their failures.
+func (o *Outcome) clientHistory() outage.History {
 	s := o.Plan.Scenario
-	h := &outage.History{
+	if s.Clients == nil || s.system != nil {
+		return outage.History{}
+	}
+	h := outage.History{
 		Operations: o.History,
 		Waits:      o.waits,
 		Refused:    s.Declaration().Refuses,
+		Nodes:      o.Plan.Config.Nodes,
 		Client:     s.client(0),
 		RoundTrip:  2 * s.messageDelay(),
+		IsStartup:  o.isOrdinaryStart,
 	}
 	if loss := s.Network.Loss; loss != nil {
 		h.Loss = float64(*loss)
@@ -46,8 +64,7 @@ func (o *Outcome) addStalls(w *outage.Watch) {
 	if bursts := s.Network.Bursts; bursts != nil {
 		h.Bursts = outage.Bursts{Loss: float64(bursts.Loss), Length: bursts.Length}
 	}
-	o.stalls = slices.DeleteFunc(h.Find(w, o.Served), o.isOrdinaryStart)
-	w.AddTo(o.Served, o.stalls, h.Patience())
+	return h
 }
 
 // isOrdinaryStart reports whether a stall is only the time that a store needs to come up. The start of a store that says

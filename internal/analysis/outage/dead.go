@@ -6,7 +6,6 @@ import (
 	"math"
 	"time"
 
-	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
@@ -44,8 +43,8 @@ type Service struct {
 }
 
 // Dead returns a warning if the clients got almost nothing, or the service is down at the end.
-func (s *Service) Dead() []caveats.Note {
-	w, isDead := s.symptom(s.recovery())
+func (s *Service) Dead() (w Warning, isDead bool) {
+	w, isDead = s.symptom(s.recovery())
 	if isDead {
 		w.Cause = s.cause()
 	} else if w, isDead = s.symptom(s.moment()); isDead {
@@ -53,10 +52,7 @@ func (s *Service) Dead() []caveats.Note {
 		w.Cause = s.lastingCause()
 		isDead = w.Cause.Name != ""
 	}
-	if !isDead {
-		return nil
-	}
-	return []caveats.Note{w.Note()}
+	return w, isDead
 }
 
 // recovery returns the time that an ordinary start or failover may take.
@@ -109,9 +105,8 @@ func (s *Service) symptom(least time.Duration) (w Warning, isDead bool) {
 	if writes := s.finalSilence(isWrite); !canServe && s.isBeyondChance(writes, least) {
 		return warn(DownForWrites, "reads still succeed, but "+writes.describe("write"))
 	}
-	// A closed loop issues few operations during an outage, so its share of successes can hide a long one.
-	if from, to := s.longestOutage(); to.Sub(from) >= max(least, s.End.Sub(s.From)/10*9) {
-		return warn(AlmostNothing, fmt.Sprintf("no operation succeeded from %v to %v", brief.Time(from), brief.Time(to)))
+	if gap, found := s.gapOverMostOfRun(); found && gap.Length() >= least {
+		return warn(AlmostNothing, fmt.Sprintf("no operation succeeded from %v to %v", brief.Time(gap.From), brief.Time(gap.To)))
 	}
 	return w, false
 }
@@ -142,9 +137,6 @@ type silence struct {
 	operations int
 	failures   int // an estimate of the failed attempts
 }
-
-func anyOperation(*check.Operation) bool { return true }
-func isWrite(op *check.Operation) bool   { return op.Op.Kind.Writes() }
 
 // finalSilence returns the silence at the end of the run, among the selected operations.
 func (s *Service) finalSilence(selects func(*check.Operation) bool) silence {
@@ -191,10 +183,6 @@ func (s *Service) failuresIn(wait time.Duration, isPending bool) int {
 
 // isBeyondChance reports whether a silence lasts to the end of the run, and is too long for a service that works.
 func (s *Service) isBeyondChance(x silence, least time.Duration) bool {
-	const (
-		byChance = 1e-4 // acceptable probability that a working service fails that often in a row
-		unlucky  = 0.09 // share of attempts assumed to fail in any case, so that it takes four failures
-	)
 	if x.operations == 0 {
 		return false
 	}
@@ -271,31 +259,14 @@ func (t tally) String() string {
 	return fmt.Sprintf("%d of %s succeeded", t.successes, prose.Count(t.successes+t.failures, "operation"))
 }
 
-// longestOutage returns the longest time after the warm-up between two successes, if clients waited for most of it.
-// Only a time that covers the middle of the run is considered, since a shorter one is of no interest.
-func (s *Service) longestOutage() (from, to sim.Time) {
-	middle := s.From + (s.End-s.From)/2
-	from = s.From
-	to = s.End
-	for i := range s.History {
-		switch op := &s.History[i]; {
-		case op.Outcome != check.OK:
-		case op.Return <= middle:
-			from = max(from, op.Return)
-		default:
-			to = min(to, op.Return)
-		}
-	}
-	var waited time.Duration
-	covered := from // the waits are ordered by their start
+// waitedIn returns the time within a span in which some client was waiting.
+func (s *Service) waitedIn(span measure.Span) (waited time.Duration) {
+	covered := span.From // the waits are ordered by their start
 	for i, w := range s.Waits {
-		if until := min(w.Until, to); until > covered && s.History[i].Invoke < to {
+		if until := min(w.Until, span.To); until > covered && s.History[i].Invoke < span.To {
 			waited += until.Sub(max(w.From, covered))
 			covered = until
 		}
 	}
-	if waited < to.Sub(from)/2 {
-		return 0, 0
-	}
-	return from, to
+	return waited
 }

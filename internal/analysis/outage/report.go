@@ -8,8 +8,8 @@ import (
 	"lightcone/sim/measure"
 )
 
-// AddTo adds stalls to the outages of a report. A stall and an outage that touch become one outage with several parts.
-func (w *Watch) AddTo(r *measure.Report, stalls []Stall, patience time.Duration) {
+// addTo adds stalls to the outages of a report. A stall and an outage that touch become one outage with several parts.
+func (w *Watch) addTo(r *measure.Report, stalls []Stall, patience time.Duration) {
 	if len(stalls) == 0 {
 		return
 	}

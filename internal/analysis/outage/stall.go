@@ -24,12 +24,18 @@ type History struct {
 	Operations check.History
 	Waits      []kv.Wait // one for each operation
 	Refused    []string  // the kinds of operations that the store never serves
+	Nodes      int       // servers and clients
 
 	Client    kv.ClientConfig // the timeouts, retries and lanes of each client
 	RoundTrip time.Duration   // a slow round trip without faults or queues
 	Loss      float64         // the share of messages that the network loses without faults
 	Bursts    Bursts
+
+	IsStartup func(Stall) bool // reports whether a stall is only the time that the store needs to come up
 }
+
+// nodeOf returns the node of an operation's client. In a history, each incarnation of a client has a number of its own.
+func (h *History) nodeOf(op *check.Operation) int { return op.Client % h.Nodes }
 
 // Bursts describes the part of a network's loss that comes in bursts. The zero value means none.
 type Bursts struct {
@@ -38,10 +44,6 @@ type Bursts struct {
 }
 
 const (
-	// byChance is the acceptable probability that a run of a working service shows a stall.
-	byChance = 1e-4
-	// unlucky is the share of attempts that is assumed to fail in any case.
-	unlucky = 0.09
 	// hops is the number of messages that a response may need, going through a follower and a quorum.
 	hops = 8
 	// hopsAtOneServer is how many of those one server sends, or receives.
@@ -52,21 +54,23 @@ const (
 	mostRoundTrips = 4
 )
 
-// Find returns the stalls in the measured period of a report, in time order. w has watched the run.
-func (h *History) Find(w *Watch, r *measure.Report) []Stall {
-	reads := h.ofKind(false, w, r).stalls()
-	writes := h.ofKind(true, w, r).stalls()
+// find returns the stalls of some clients in the measured period of a report, in time order. w has watched the run.
+// If includes is nil, they are the stalls of the whole service.
+func (h *History) find(w *Watch, r *measure.Report, includes func(client int) bool) []Stall {
+	clients := w.group(includes)
+	reads := h.ofKind(false, clients, r).stalls()
+	writes := h.ofKind(true, clients, r).stalls()
 	var stalls []Stall
 	for _, i := range slices.Concat(reads, writes).Union() {
 		overlaps := func(other measure.Interval) bool { return other.From < i.To && i.From < other.To }
 		stalls = append(stalls, Stall{i, slices.ContainsFunc(reads, overlaps), slices.ContainsFunc(writes, overlaps)})
 	}
-	return stalls
+	return slices.DeleteFunc(stalls, h.IsStartup)
 }
 
-// Patience returns how long the clients are prepared to wait for an operation. Clients that would retry for ever count
+// patience returns how long the clients are prepared to wait for an operation. Clients that would retry for ever count
 // with the timeout of one attempt.
-func (h *History) Patience() time.Duration {
+func (h *History) patience() time.Duration {
 	c := h.Client
 	if c.Deadline > 0 && (c.Retry != nil || c.Deadline < c.Timeout) {
 		return c.Deadline
@@ -77,11 +81,10 @@ func (h *History) Patience() time.Duration {
 // kind holds the reads or the writes of a history.
 type kind struct {
 	*History
-	report    *measure.Report
-	clients   int
-	invoked   []sim.Time // in order
-	successes []sim.Time // in order
-	failures  []attempt  // ordered by their ends
+	report   *measure.Report
+	clients  *group
+	isWrite  bool
+	failures []attempt // ordered by their ends
 }
 
 // attempt is a request that got no successful response in time.
@@ -90,28 +93,27 @@ type attempt struct {
 	fails float64 // the probability of that if the service had worked; less than 1
 }
 
-func (h *History) ofKind(isWrite bool, w *Watch, r *measure.Report) *kind {
-	k := &kind{History: h, report: r, clients: len(w.contacts)}
+func (h *History) ofKind(isWrite bool, clients *group, r *measure.Report) *kind {
+	k := &kind{History: h, report: r, clients: clients, isWrite: isWrite}
 	for i := range h.Operations {
 		op := &h.Operations[i]
-		if op.Op.Kind.Writes() != isWrite || slices.Contains(h.Refused, op.Op.Kind.String()) {
+		if !k.has(op) {
 			continue
 		}
-		k.invoked = append(k.invoked, op.Invoke)
-		if op.Outcome == check.OK {
-			k.successes = append(k.successes, op.Return)
-		}
 		for _, span := range h.failedAttempts(op, h.Waits[i]) {
-			client := op.Client % w.nodes // each incarnation has a number of its own
-			fails := max(h.failsAt(span.From, client, w), h.failsAt(span.To, client, w))
-			if fails < 1 && isUpThroughout(r, span) && !w.hasOwnFault(sim.NodeID(client), span) {
+			client := h.nodeOf(op)
+			fails := max(k.failsAt(span.From, client), k.failsAt(span.To, client))
+			if fails < 1 && isUpThroughout(r, span) && !clients.hasOwnFault(sim.NodeID(client), span) {
 				k.failures = append(k.failures, attempt{span, fails})
 			}
 		}
 	}
-	slices.Sort(k.successes)
 	sort.SliceStable(k.failures, func(i, j int) bool { return k.failures[i].To < k.failures[j].To })
 	return k
+}
+
+func (k *kind) has(op *check.Operation) bool {
+	return isWrite(op) == k.isWrite && k.clients.has(k.nodeOf(op)) && !slices.Contains(k.Refused, op.Op.Kind.String())
 }
 
 // failedAttempts returns the attempts of an operation that ended without success. A history has no attempts, so they follow
@@ -142,10 +144,10 @@ func (h *History) failedAttempts(op *check.Operation, wait kv.Wait) (attempts []
 
 // failsAt returns the probability that a client's attempt fails although the service works. It is 1 if the client reaches
 // no server.
-func (h *History) failsAt(at sim.Time, client int, w *Watch) float64 {
-	c := w.at(at)
-	arrives := math.Pow((1-h.Loss)*(1-h.Bursts.Loss), hops) * c.spares
-	return 1 - c.reached(client-w.servers)*arrives*(1-unlucky)
+func (k *kind) failsAt(at sim.Time, client int) float64 {
+	c := k.clients.at(at)
+	arrives := math.Pow((1-k.Loss)*(1-k.Bursts.Loss), hops) * c.spares
+	return 1 - k.clients.reachOf(client, c)*arrives*(1-unlucky)
 }
 
 // isUpThroughout reports whether a span is measured, and overlaps no known outage.
@@ -161,7 +163,7 @@ func (k *kind) stalls() (stalls measure.Intervals) {
 	}
 	gaps := k.gaps()
 	usual := 0.0
-	if len(k.successes) >= fewestSuccesses {
+	if successes := len(gaps) - 1; successes >= fewestSuccesses {
 		usual = usualFailures(gaps)
 	}
 	// Each success begins another gap, and so another chance of bad luck.
@@ -169,16 +171,16 @@ func (k *kind) stalls() (stalls measure.Intervals) {
 	longestIdle := sync.OnceValue(k.longestIdle) // most runs have no gap that needs it
 
 	// A short timeout explains the failures, until some operations have shown that it is long enough.
-	if k.Patience() < mostRoundTrips*k.RoundTrip {
+	if k.patience() < mostRoundTrips*k.RoundTrip {
 		gaps = gaps[min(fewestSuccesses, len(gaps)):]
 	}
 	for _, g := range gaps {
-		if g.Length() <= k.Patience() {
+		if g.Length() <= k.patience() {
 			continue
 		}
 		for _, attempts := range k.periodsOfTrying(g, longestIdle()) {
 			parts := k.upIn(k.extent(attempts, g))
-			if parts.Total().Duration > k.Patience() && k.evidence(attempts, usual) >= needed {
+			if parts.Total().Duration > k.patience() && k.evidence(attempts, usual) >= needed {
 				stalls = append(stalls, parts...)
 			}
 		}
@@ -186,23 +188,23 @@ func (k *kind) stalls() (stalls measure.Intervals) {
 	return stalls
 }
 
-// gap is the time between two successes, or between one and an end of the run.
+// gap is a [Gap] with its failed attempts.
 type gap struct {
 	measure.Span
 	failures []attempt // those that ended in it
 }
 
-func (k *kind) gaps() (gaps []gap) {
-	var from sim.Time
+func (k *kind) gaps() []gap {
+	plain := Gaps(k.Operations, measure.Span{To: k.report.To}, k.has)
+	gaps := make([]gap, len(plain))
 	left := k.failures
-	for _, to := range append(slices.Clip(k.successes), k.report.To) {
+	for i, g := range plain {
 		n := 0
-		for n < len(left) && left[n].To <= to {
+		for n < len(left) && left[n].To <= g.To {
 			n++
 		}
-		gaps = append(gaps, gap{measure.Span{From: from, To: to}, left[:n]})
+		gaps[i] = gap{g.Span, left[:n]}
 		left = left[n:]
-		from = to
 	}
 	return gaps
 }
@@ -228,15 +230,21 @@ func usualFailures(gaps []gap) float64 {
 // longestIdle returns the longest time without an attempt in which the clients still count as trying. Random arrivals are
 // twenty times their median distance apart only once in a million.
 func (k *kind) longestIdle() time.Duration {
-	if len(k.invoked) < 2 {
-		return k.Patience()
+	var invoked []sim.Time
+	for i := range k.Operations {
+		if op := &k.Operations[i]; k.has(op) {
+			invoked = append(invoked, op.Invoke)
+		}
 	}
-	distances := make([]time.Duration, len(k.invoked)-1)
+	if len(invoked) < 2 {
+		return k.patience()
+	}
+	distances := make([]time.Duration, len(invoked)-1)
 	for i := range distances {
-		distances[i] = k.invoked[i+1].Sub(k.invoked[i])
+		distances[i] = invoked[i+1].Sub(invoked[i])
 	}
 	slices.Sort(distances)
-	return max(k.Patience(), 20*distances[len(distances)/2])
+	return max(k.patience(), 20*distances[len(distances)/2])
 }
 
 // periodsOfTrying divides the attempts that began in a gap at the times when the clients were idle.
@@ -263,7 +271,7 @@ func (k *kind) extent(attempts []attempt, g gap) measure.Span {
 	for _, a := range attempts {
 		s.From = min(s.From, a.From)
 	}
-	if g.To.Sub(s.To) <= k.Patience() {
+	if g.To.Sub(s.To) <= k.patience() {
 		s.To = g.To
 	}
 	upSince := k.report.From
@@ -271,7 +279,7 @@ func (k *kind) extent(attempts []attempt, g gap) measure.Span {
 	if next := sort.Search(len(outages), func(i int) bool { return outages[i].To > s.From }); next > 0 {
 		upSince = outages[next-1].To
 	}
-	if g.From < upSince && s.From.Sub(upSince) <= k.Patience() {
+	if g.From < upSince && s.From.Sub(upSince) <= k.patience() {
 		s.From = upSince
 	}
 	return s
@@ -300,7 +308,7 @@ func (k *kind) evidence(attempts []attempt, usual float64) float64 {
 	count := float64(len(attempts))
 	if lanes := k.Client.Lanes; lanes > 0 { // an operation that waits for a lane makes no attempt
 		length := attempts[len(attempts)-1].To.Sub(attempts[0].From)
-		count = min(count, float64(k.clients*lanes)*length.Seconds()/k.Client.Timeout.Seconds())
+		count = min(count, float64(len(k.clients.members)*lanes)*length.Seconds()/k.Client.Timeout.Seconds())
 	}
 	sum := 0.0
 	for _, a := range attempts {

@@ -43,9 +43,3 @@ func (w Warning) Note() caveats.Note {
 	note.Evidence = w.Cause.Detail
 	return note
 }
-
-// IsAlmostNothing reports whether the successes are at most a tenth of the operations. A few operations show nothing.
-func IsAlmostNothing(successes, operations int) bool {
-	const fewestOperations = 10
-	return operations >= fewestOperations && 10*successes <= operations
-}

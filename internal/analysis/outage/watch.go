@@ -13,8 +13,8 @@ import (
 // Watch records the faults of a run, and which servers each client reaches under them. That tells a stall from a client's
 // own trouble.
 type Watch struct {
-	servers, nodes int
-	contacts       [][]sim.NodeID // by client; nil stands for all servers
+	servers  int
+	contacts [][]sim.NodeID // by client; nil stands for all servers
 
 	active     []activeFault // of the servers and the network
 	hasChanged bool          // the links or the active faults may have changed since the last condition
@@ -60,7 +60,7 @@ const PropertyName = "stalls are measured"
 // Attach adds a watch to a configuration whose first nodes are servers. contacts has the servers that each client uses, or
 // nil for all.
 func Attach(cfg *sim.Config, servers int, contacts [][]sim.NodeID) *Watch {
-	w := &Watch{servers: servers, nodes: cfg.Nodes, contacts: contacts, conditions: []condition{{spares: 1}}, own: map[sim.NodeID][]ownFault{}}
+	w := &Watch{servers: servers, contacts: contacts, conditions: []condition{{spares: 1}}, own: map[sim.NodeID][]ownFault{}}
 	fresh := func() func(sim.View) error {
 		if w.isAttached { // a fork
 			return func(sim.View) error { return nil }

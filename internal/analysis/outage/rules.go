@@ -1,0 +1,76 @@
+package outage
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"lightcone/sim"
+	"lightcone/sim/check"
+	"lightcone/sim/measure"
+)
+
+const (
+	// byChance is the acceptable probability that a run of a working service shows an outage.
+	byChance = 1e-4
+	// unlucky is the share of attempts that is assumed to fail in any case, so that it takes at least four failures.
+	unlucky = 0.09
+)
+
+// BeyondTimeout returns the periods from the first request in a gap to the gap's end, if they are longer than the timeout.
+// This rule is for external programs, whose attempts are unknown, so that chance cannot be estimated.
+func BeyondTimeout(h check.History, timeout time.Duration, end sim.Time) (outages []measure.Span) {
+	for _, g := range Gaps(h, measure.Span{To: end}, nil) {
+		if g.FirstRequest != sim.Never && g.To.Sub(g.FirstRequest) > timeout {
+			outages = append(outages, measure.Span{From: g.FirstRequest, To: g.To})
+		}
+	}
+	return outages
+}
+
+// Conspicuous returns the longest gap while the clients were active, if it is far longer than the mean gap. The gap is open if
+// no success follows. This rule needs no timeout, so it also finds a failover that the clients waited out.
+func Conspicuous(h check.History) (longest measure.Interval, found bool) {
+	const timesTheMean = 20 // random arrivals are that far apart twice in a billion
+	if len(h) == 0 {
+		return longest, false
+	}
+	var lastSuccess sim.Time
+	for i := range h {
+		if h[i].Outcome == check.OK {
+			lastSuccess = max(lastSuccess, h[i].Return)
+		}
+	}
+	active := measure.Span{From: h[0].Invoke, To: max(h[len(h)-1].Invoke, lastSuccess)}
+	gaps := Gaps(h, active, nil)
+	longest.Span = slices.MaxFunc(gaps, func(a, b Gap) int { return cmp.Compare(a.Length(), b.Length()) }).Span
+	longest.Open = longest.From >= lastSuccess
+	successes := len(gaps) - 1
+	mean := active.Length() / time.Duration(len(gaps)+1)
+	return longest, successes > timesTheMean && longest.Length()/timesTheMean > mean
+}
+
+// gapOverMostOfRun returns the gap that takes nine tenths of the time after the warm-up, if clients waited for half of the gap.
+// A closed loop issues few operations during an outage, so its share of successes can hide a long one.
+func (s *Service) gapOverMostOfRun() (_ measure.Span, found bool) {
+	run := measure.Span{From: s.From, To: s.End}
+	tenth := run.Length() / 10
+	// Nearly every run has a success that rules such a gap out, and so need not sort its successes.
+	for i := range s.History {
+		if op := &s.History[i]; op.Outcome == check.OK && op.Return.Sub(run.From) > 2*tenth && run.To.Sub(op.Return) > 2*tenth {
+			return measure.Span{}, false
+		}
+	}
+	for _, g := range Gaps(s.History, run, nil) {
+		if g.Length() >= 9*tenth {
+			return g.Span, s.waitedIn(g.Span) >= g.Length()/2
+		}
+	}
+	return measure.Span{}, false
+}
+
+// IsAlmostNothing reports whether the successes are at most a tenth of the operations. A few operations show nothing.
+func IsAlmostNothing(successes, operations int) bool {
+	const fewestOperations = 10
+	return operations >= fewestOperations && 10*successes <= operations
+}
