@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/page/internal/overview"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/outage"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )
@@ -67,12 +68,11 @@ func experience(o *scenario.Outcome, stale int) string {
 	if len(o.History) == 0 {
 		return ""
 	}
-	var succeeded []sim.Time
-	var failed, unanswered, pending int
+	var succeeded, failed, unanswered, pending int
 	for i := range o.History {
 		switch op := &o.History[i]; {
 		case op.Outcome == check.OK:
-			succeeded = append(succeeded, op.Return)
+			succeeded++
 		case op.Outcome == check.Failed:
 			failed++
 		case op.Invoke < o.Result.Now-sim.Time(o.Plan.Scenario.Clients.Timeout):
@@ -81,7 +81,7 @@ func experience(o *scenario.Outcome, stale int) string {
 			pending++
 		}
 	}
-	parts := []string{fmt.Sprintf("%d of %s succeeded", len(succeeded), document.Counting(len(o.History), "client operation"))}
+	parts := []string{fmt.Sprintf("%d of %s succeeded", succeeded, document.Counting(len(o.History), "client operation"))}
 	for _, p := range []struct {
 		n    int
 		text string
@@ -90,34 +90,20 @@ func experience(o *scenario.Outcome, stale int) string {
 			parts = append(parts, fmt.Sprintf(p.text, p.n))
 		}
 	}
-	return strings.Join(parts, "; ") + "." + outage(succeeded, o.History[0].Invoke, o.History[len(o.History)-1].Invoke)
+	return strings.Join(parts, "; ") + "." + longestGap(o.History)
 }
 
-// A gap between successful operations counts as an outage if it is this many times the mean gap.
-const outageGaps = 20
-
-// outage describes the longest period without a successful operation, if it stands out. first and last are the times of the
-// first and last requests.
-func outage(times []sim.Time, first, last sim.Time) string {
-	if len(times) <= outageGaps {
+// longestGap describes the longest period without a successful operation, if it stands out.
+func longestGap(h check.History) string {
+	gap, found := outage.Conspicuous(h)
+	if !found {
 		return ""
 	}
-	lastSuccess := slices.Max(times)
-	times = append(times, first, last)
-	slices.Sort(times)
-	var from, length sim.Time
-	for i := 1; i < len(times); i++ {
-		if gap := times[i] - times[i-1]; gap > length {
-			from, length = times[i-1], gap
-		}
+	length := roughly(gap.To - gap.From)
+	if gap.Open {
+		length = "at least " + length
 	}
-	if length/outageGaps <= (times[len(times)-1]-times[0])/sim.Time(len(times)) {
-		return ""
-	}
-	if from >= lastSuccess {
-		return fmt.Sprintf(" None succeeded for at least %s, starting at %s.", roughly(length), roughly(from))
-	}
-	return fmt.Sprintf(" None succeeded for %s, starting at %s.", roughly(length), roughly(from))
+	return fmt.Sprintf(" None succeeded for %s, starting at %s.", length, roughly(gap.From))
 }
 
 // staleReads finds the reads that missed a write: the write finished before the read began, and began after the write that

@@ -1,11 +1,10 @@
 package programs
 
 import (
-	"slices"
-	"sort"
 	"time"
 
 	hosted "lightcone/internal/host/program"
+	"lightcone/internal/analysis/outage"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -31,28 +30,6 @@ func waitsOf(h check.History, errs map[int]hosted.Error, timeout time.Duration, 
 	return waits
 }
 
-// outagesOf returns the periods in which no operation succeeded for longer than the timeout. Each starts with the first
-// request after a success, and ends with the next success or with the run.
-func outagesOf(h check.History, timeout time.Duration, end sim.Time) []measure.Span {
-	var successes []sim.Time
-	for _, op := range h {
-		if op.Outcome == check.OK {
-			successes = append(successes, op.Return)
-		}
-	}
-	slices.Sort(successes)
-	var outages []measure.Span
-	var last sim.Time
-	for _, next := range append(successes, end) {
-		i := sort.Search(len(h), func(i int) bool { return h[i].Invoke >= last })
-		if i < len(h) && next.Sub(h[i].Invoke) > timeout {
-			outages = append(outages, measure.Span{From: h[i].Invoke, To: next})
-		}
-		last = next
-	}
-	return outages
-}
-
 // setOutages replaces the outages of a report with those of a history. As for a protocol, the measurement starts no earlier
 // than the first success or the first fault.
 func setOutages(r *measure.Report, h check.History, timeout time.Duration, firstFault sim.Time) {
@@ -70,7 +47,7 @@ func setOutages(r *measure.Report, h check.History, timeout time.Duration, first
 		r.Transient.To = r.From
 	}
 	var down measure.Intervals
-	for _, span := range outagesOf(h, timeout, r.To) {
+	for _, span := range outage.BeyondTimeout(h, timeout, r.To) {
 		down = append(down, measure.Interval{Span: span, Open: span.To == r.To})
 	}
 	r.SetOutages(down)
