@@ -75,6 +75,7 @@ func TestNothingDependsOnTheWordsOfANote(t *testing.T) {
 		{"run " + raft, caveats.Dead, false},
 		{"run raft --duration 2s --drift 50ppm", caveats.Setup, false},
 		{"run primary-backup --nodes 2 --duration 4s --crash 0@2s", caveats.Setup, false},
+		{"run primary-backup --duration 4s --set faults[]={\"kind\":\"disturb\",\"delay\":\"5ms\",\"at\":\"2s\"}", caveats.Routine, false}, // a Measure.Note
 		{"run overloaded.yaml", caveats.Dead, false},
 		{"sweep odd.yaml --seeds 2", caveats.Overload, false},
 		{"sweep case-named-saturated.yaml", caveats.Routine, false},

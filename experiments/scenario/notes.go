@@ -86,13 +86,22 @@ func (o *Outcome) Covered(m result.Measure) result.Measure {
 	return m
 }
 
+// noteOf returns the note of a metric, which holds only the text. A protocol that watches its own failovers has a metric for their
+// downtime. A note on what that leaves out is routine, since availability by time leads, and includes the stalls.
+func (o *Outcome) noteOf(m result.Measure) caveats.Note {
+	if o.Plan.Instance.MeasuresDamage && m.Name == "downtime" {
+		return caveats.New(caveats.Routine, m.Note)
+	}
+	return caveats.FromText(m.Note)
+}
+
 // metricCaveats returns what the run's metrics leave out or cannot tell.
 func (o *Outcome) metricCaveats() (list []caveats.Note) {
 	for _, m := range o.Measures {
 		if m.Note == "" {
 			continue
 		}
-		note := caveats.FromText(m.Note)
+		note := o.noteOf(m)
 		hasClass := slices.ContainsFunc(o.caveats, func(added caveats.Note) bool { return added.Text == note.Text })
 		if !hasClass {
 			list = append(list, note)
