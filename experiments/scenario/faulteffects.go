@@ -1,7 +1,9 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
@@ -50,6 +52,9 @@ func (o *Outcome) checkEffects() {
 	agenda := o.Plan.agenda
 	for i, f := range agenda.Faults {
 		why := agenda.Ineffective(i, s.Disk.Latency != nil, o.Result)
+		if why != "" && cutsClients(f, s.NodeCount()) { // the usual advice is to include the clients
+			why = o.idleLinks()
+		}
 		if why == "" && f.At != nil && o.Plan.window == nil {
 			why = o.Plan.hits.Missed(o.Plan.Faults, f, o.Result.Now)
 		}
@@ -59,4 +64,21 @@ func (o *Outcome) checkEffects() {
 			return
 		}
 	}
+}
+
+// cutsClients reports whether a fault is a partition with a client on one of its sides.
+func cutsClients(f fault.Spec, servers int) bool {
+	isClient := func(id sim.NodeID) bool { return int(id) >= servers }
+	return f.Kind == "partition" && slices.ContainsFunc(slices.Concat(f.From, f.To), isClient)
+}
+
+// idleLinks says why a partition that includes clients blocked no message.
+func (o *Outcome) idleLinks() string {
+	const idle = "nothing uses the links that it cuts"
+	leader := o.outages.End.Leader
+	if leader == sim.Nobody {
+		return idle
+	}
+	site := o.Plan.Scenario.Layout().SiteOf(int(leader))
+	return fmt.Sprintf("%s while %s leads", idle, cmp.Or(site, leader.String()))
 }
