@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -35,7 +36,7 @@ func (o *Outcome) Overview() Overview {
 		Details:  map[string]string{},
 	}
 	if o.Served != nil {
-		v.Details[result.ByTimeName] = outagesText(o.Served)
+		v.Details[result.ByTimeName] = cmp.Or(o.undeclaredWait(), outagesText(o.Served))
 	}
 	v.Details[meter.ReadsName] = o.duringFaults(false)
 	v.Details[meter.WritesName] = o.duringFaults(true)
@@ -79,6 +80,20 @@ func (o *Outcome) Consistency() (names []string) {
 		}
 	}
 	return names
+}
+
+// undeclaredWait describes the longest wait for a write after the first fault, if "no outage" would mislead, and otherwise
+// returns "". A store that declares no service has no outage for a failover that its clients wait out.
+func (o *Outcome) undeclaredWait() string {
+	p := o.Plan
+	if o.outages.IsDeclared || len(o.Served.Outages) > 0 || len(p.Faults) == 0 || !p.Scenario.seesStalls() {
+		return ""
+	}
+	wait := o.outages.LongestWait(p.Faults[0].Time, nil)
+	if wait == 0 {
+		return ""
+	}
+	return "writes waited up to " + result.Brief(wait)
 }
 
 func outagesText(r *measure.Report) string {
