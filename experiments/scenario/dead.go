@@ -1,6 +1,10 @@
 package scenario
 
 import (
+	"fmt"
+	"slices"
+	"time"
+
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/outage"
 	"lightcone/sim"
@@ -31,8 +35,12 @@ func (o *Outcome) deadService(links *outage.Links, end sim.View) []caveats.Note 
 		Waits:      clients.Waits,
 		Timeout:    clients.Timeout,
 		Instance:   &p.Instance,
+		Role:       s.Declaration().LeadingRole(),
+		Record:     &o.outages,
 		Servers:    s.NodeCount(),
 		Network:    p.unthrottled(),
+		Calm:       p.calmNetwork(),
+		HeldBack:   p.heldBack,
 		Links:      links,
 		Limit:      "clients.timeout",
 		Saturated:  caveats.Has(o.caveats, caveats.Saturated),
@@ -57,7 +65,7 @@ func (o *Outcome) deadService(links *outage.Links, end sim.View) []caveats.Note 
 	}
 	warning, isDead := service.Dead()
 	if !isDead {
-		return service.Stalled(stalls)
+		return append(service.Stalled(stalls), o.unservedSites(&service)...)
 	}
 	o.outages.End.Symptom = warning.Symptom
 	o.outages.End.Cause = warning.Cause
@@ -65,6 +73,21 @@ func (o *Outcome) deadService(links *outage.Links, end sim.View) []caveats.Note 
 		stalls = stalls[:n-1]
 	}
 	return append([]caveats.Note{warning.Note()}, service.Stalled(stalls)...)
+}
+
+// unservedSites returns the notes on the sites whose clients got nothing while others were served.
+func (o *Outcome) unservedSites(service *outage.Service) (list []caveats.Note) {
+	if service.View == nil {
+		return nil
+	}
+	for _, site := range o.outages.Unserved {
+		for _, note := range service.Unserved(site, o.Plan.Scenario.Layout()) {
+			if !slices.Contains(list, note) {
+				list = append(list, note)
+			}
+		}
+	}
+	return list
 }
 
 // recordLack asks the protocol for the cause of a final outage, unless a warning has one. A store that still serves its reads or
@@ -85,6 +108,37 @@ func (p *Plan) unthrottled() sim.Network {
 	s.Network.Bandwidth = nil
 	n, _, _, _ := s.network(p.Seed) // the plan was built from the same settings
 	return n
+}
+
+// calmNetwork is like unthrottled, and also leaves out the delays that a timing model adds. A sample of a stalled link would
+// pass for a long round trip.
+func (p *Plan) calmNetwork() sim.Network {
+	if p.Scenario.Network.Timing == nil {
+		return p.unthrottled()
+	}
+	timing := *p.Scenario.Network.Timing
+	timing.Held = 0
+	timing.Starved = nil
+	timing.Reversed = nil
+	s := *p.Scenario
+	s.Network.Timing = &timing
+	s.Network.Bandwidth = nil
+	n, _, _, _ := s.network(p.Seed) // the plan was built from the same settings
+	return n
+}
+
+// heldBack returns the delays that the timing model adds at a time as a cause, or the zero Cause if it adds none.
+func (p *Plan) heldBack(at sim.Time) outage.Cause {
+	timing := p.Scenario.Network.Timing
+	switch {
+	case !p.isUnstableAt(at):
+	case timing.Starved != nil && timing.Starved.Share > 0:
+		detail := fmt.Sprintf("network.timing stalls each link for %v on average", time.Duration(timing.Starved.For))
+		return outage.Cause{Name: "stalled links", Detail: detail}
+	case timing.Held > 0, timing.Reversed != nil && timing.Reversed.Share > 0:
+		return outage.Cause{Name: "delayed messages", Detail: "network.timing holds some messages back"}
+	}
+	return outage.Cause{}
 }
 
 // hasServiceToWatch reports whether the scenario has clients with a history, or a protocol that could serve some. Without

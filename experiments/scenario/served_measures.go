@@ -55,6 +55,9 @@ func (o *Outcome) report(t *tracker, stats Books, x Execution) error {
 	if t.stalls != nil {
 		o.outages.AddStalls(t.stalls)
 	}
+	if t.stalls != nil && len(o.Plan.Faults) > 0 { // it takes a fault to keep one site from a service that works
+		o.outages.AddSites(o.Plan.Scenario.Layout())
+	}
 	if d, ok := stats.(Driver); ok && o.Plan.Scenario.availability().Works == "" {
 		d.Outages(o.Served)
 	}

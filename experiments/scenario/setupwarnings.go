@@ -111,6 +111,8 @@ func (o *Outcome) clientCaveats() []caveats.Note {
 		Closed:        c.Workload.Loop != "open" && c.Trace == "",
 		Queues:        s.Processor != nil || s.Network.Bandwidth != nil || s.Disk.Sync != "",
 	}
+	g.NamesSite = len(o.outages.Unserved) > 0 && o.outages.End.Symptom == ""
+	g.HeldBack = o.Plan.heldBack(g.From).Name != "" && o.outages.Clients.IsTimeoutAmple()
 	if s.availability().Works == "" { // a block diagram means just what it says
 		g.Report = o.Served
 	}
@@ -128,7 +130,7 @@ func (o *Outcome) withholdLostWrites() {
 	for i := range o.Measures {
 		if m := &o.Measures[i]; m.Name == declare.WritesLost && m.Value == 0 {
 			m.Value = math.NaN()
-			m.Note = "the number of lost writes is unknown, since no backup took over"
+			m.Note = "the number of lost writes is unknown, since no backup took over after the last failure"
 		}
 	}
 }

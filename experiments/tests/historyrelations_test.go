@@ -96,11 +96,6 @@ func compareWithHistory(t *testing.T, protocol string, seed uint64, sets []strin
 	}
 
 	want := readSavedHistory(t, o).bounds()
-	if o.Plan.Scenario.Declaration().LeadingRole() != "" && hasUnboundedDelays(sets) {
-		// Leaders then come and go without completing an operation. Each one ends an outage, so a single gap in the
-		// history can hold several outages. Availability by time still checks their sum.
-		delete(want, "longest_outage")
-	}
 	ids := result.MetricIDs(o.Measures)
 	for _, m := range o.Measures {
 		id := ids[m.Name]
@@ -121,10 +116,6 @@ func compareWithHistory(t *testing.T, protocol string, seed uint64, sets []strin
 	}
 	require.Empty(t, want, "metrics are missing: %s", command)
 	return compared
-}
-
-func hasUnboundedDelays(sets []string) bool {
-	return slices.Contains(sets, "network=partial") || slices.Contains(sets, "network=async")
 }
 
 // savedOperation is a line of history.jsonl.

@@ -155,7 +155,8 @@ func TestHealthyStoreHasNoStall(t *testing.T) {
 	}
 }
 
-func TestStoreWithoutServingHasStalls(t *testing.T) {
+// undeclaredCatalog has the store "mine", a Raft cluster that does not say when it can serve.
+func undeclaredCatalog(t *testing.T) *scenario.Catalog {
 	p := raft.Protocol()
 	p.Name = "mine"
 	build := p.Build
@@ -169,7 +170,11 @@ func TestStoreWithoutServingHasStalls(t *testing.T) {
 	}
 	c, err := scenario.NewCatalog([]declare.Protocol{p}, nil)
 	require.NoError(t, err)
+	return c
+}
 
+func TestStoreWithoutServingHasStalls(t *testing.T) {
+	c := undeclaredCatalog(t)
 	require.Zero(t, availabilityRun(t, c, "mine", 1).Served.Down())
 	for _, down := range []string{"[0, 1]", "[0, 1, 2]"} {
 		o := availabilityRun(t, c, "mine", 1, fmt.Sprintf("faults=[{crash: %s, at: 3s, for: 6s}]", down))

@@ -26,6 +26,8 @@ type Service struct {
 	Timeout time.Duration // for one attempt
 
 	Instance  *declare.Instance
+	Role      string // the protocol's leading role, or ""
+	Record    *Record
 	Servers   int
 	LastFault sim.Time // when a fault last began or ended; 0 if none did
 
@@ -33,11 +35,13 @@ type Service struct {
 	View *sim.View
 
 	Network   sim.Network // without any limit on bandwidth
+	Calm      sim.Network // like Network, and without the delays that a timing model adds
 	Links     *Links      // nil unless the bandwidth is limited
 	Limit     string      // the key that sets Timeout, such as clients.deadline
 	Saturated bool        // a processor was saturated
 
 	Slowdowns  func(within measure.Span) []Slowdown // may be nil
+	HeldBack   func(at sim.Time) Cause              // the delays that a timing model adds at a time, if any
 	DiskWrite  time.Duration                        // the median time of a write
 	DiskQueues bool                                 // each write waits for the earlier ones
 }

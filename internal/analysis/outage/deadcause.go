@@ -17,11 +17,23 @@ import (
 // timeoutBelowRoundTrip names the cause for both the protocol's timeouts and those of the clients.
 const timeoutBelowRoundTrip = "a timeout below the round trip"
 
+const messageLoss = "message loss"
+
 const overloadedProcessor = "an overloaded processor"
 
 // cause returns the first cause that the end of the run shows. A queue comes before the late responses that it explains.
 func (s *Service) cause() Cause {
-	return s.firstCause(s.lastingCause, s.finalSlowdown, s.fullLink, s.busyProcessor, s.busyDisk, s.lateResponses, s.shortProtocolTimeouts, s.lossyNetwork)
+	return s.firstCause(
+		s.lastingCause,
+		s.finalSlowdown,
+		s.fullLink,
+		s.busyProcessor,
+		s.busyDisk,
+		s.lateResponses,
+		s.shortProtocolTimeouts,
+		s.lossyNetwork,
+		func() Cause { return s.lossOrDelay(s.End - 1) },
+	)
 }
 
 // lastingCause returns a cause from which no service recovers by itself.
@@ -142,6 +154,9 @@ func (s *Service) shortClientTimeout() Cause {
 
 // lateResponses returns a cause if most failed operations were answered after their clients had given up.
 func (s *Service) lateResponses() Cause {
+	if s.HeldBack(s.End).Name != "" && s.Record.Clients.IsTimeoutAmple() { // the network is to blame, and not the timeout
+		return Cause{}
+	}
 	failed := 0
 	for i, w := range s.Waits {
 		if s.History[i].Outcome != check.OK && !w.UnderWay {
@@ -201,7 +216,7 @@ func (s *Service) lossyNetwork() Cause {
 	if lost <= 3*len(trips) {
 		return Cause{}
 	}
-	return causeOf("message loss", "the network loses most requests or their responses")
+	return causeOf(messageLoss, "the network loses most requests or their responses")
 }
 
 // busyProcessor returns a cause if a processor was saturated, and messages still wait for it.
@@ -256,7 +271,7 @@ func (s *Service) longestQueue() (from, to sim.NodeID, wait time.Duration) {
 func (s *Service) roundTrips(from, to []sim.NodeID) (trips []time.Duration, lost int) {
 	const samples = 20
 	for k := range uint64(samples) {
-		net := cloned(s.Network) // a FIFO link would hold each sample back behind the earlier ones
+		net := cloned(s.Calm) // a FIFO link would hold each sample back behind the earlier ones
 		for i, a := range from {
 			for _, b := range to {
 				if a == b || slices.Contains(from[:i], b) {

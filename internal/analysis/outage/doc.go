@@ -1,10 +1,21 @@
 // Package outage finds the times in which a service failed its clients, and words the notes about them.
 //
-// A protocol says from its state whether it can serve, but a slow disk, processor or link changes no state. A stall is a
-// time in which clients reach the service and keep trying, and all of their reads or all of their writes go without success
-// for longer than they are prepared to wait. It takes more unanswered attempts than chance explains, so a history with few
-// operations shows no stall. [Record.AddStalls] finds stalls, and needs nothing from the protocol.
+// Each run has one [Record], which all commands read. It starts with the outages that the protocol declares from its state.
+// But a slow disk or a lossy link changes no state, so the clients' history has the last word.
 //
-// A service is dead if its clients got almost nothing, or if it is down at the end of the run. [Service.Dead] finds that, and
-// its cause.
+// [Gaps] divides a history at its successes. These rules say which gaps matter:
+//
+//	rule              a gap counts if                                       shown as                        file
+//	stall             clients try for longer than their patience, and       an outage, and the note         stall.go
+//	                  more reads or writes fail than chance explains        "the service stalled"
+//	false recovery    it spans two outages, and clients try between them    one outage in place of two      interlude.go
+//	unserved site     it is a stall of just one site's clients              "the clients in b get nothing"  site.go
+//	Record.DownFor    it is a stall of just the selected clients            the outage of a case in stress  record.go
+//	final silence     it ends the run, and outlasts a failover and chance   the warning on a dead service   dead.go
+//	gapOverMostOfRun  it takes nine tenths of the run                       "clients got almost nothing"    rules.go
+//	BeyondTimeout     its first request waits beyond the timeout            the outages of programs         rules.go
+//	Conspicuous       it is the longest, and 20 times the mean              the web page's headline         rules.go
+//
+// A history with few operations shows no stall. [Record.LongestWait] is no gap, since it ignores the successes of earlier
+// writes. It stands in for the failover time of a store that declares no service.
 package outage

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"lightcone/sim"
-	"lightcone/sim/check"
 	"lightcone/sim/measure"
 )
 
@@ -16,6 +15,7 @@ type Record struct {
 	Report     *measure.Report // the declared outages and the stalls; nil if availability was not measured
 	IsDeclared bool            // the protocol says when it can serve
 	Stalls     []Stall         // those among the outages of Report
+	Unserved   []Site          // the sites that got nothing at times when Report has no outage
 	End        Ending
 
 	Clients History // the zero value if there are no clients
@@ -37,6 +37,7 @@ func (r *Record) AddStalls(w *Watch) {
 	r.watch = w
 	r.Stalls = r.Clients.find(w, r.Report, nil)
 	w.addTo(r.Report, r.Stalls, r.Clients.patience())
+	w.addTo(r.Report, r.Clients.falseRecoveries(w, r.Report), r.Clients.patience())
 }
 
 // EndsInOutage reports whether the last outage of the report lasts until the end of the run.
@@ -63,29 +64,6 @@ func (r *Record) stallsOf(includes func(client int) bool) []Stall {
 		return nil
 	}
 	return r.Clients.find(r.watch, r.Report, includes)
-}
-
-// LongestWait returns the longest time from the start of a write until that write or a later one succeeded, among the writes
-// that some clients began from the given time on. It returns 0 if that is within the clients' timeout, as it is without a fault.
-func (r *Record) LongestWait(from sim.Time, includes func(client int) bool) (longest time.Duration) {
-	h := &r.Clients
-	nextSuccess := sim.Never
-	for i := len(h.Operations) - 1; i >= 0; i-- {
-		op := &h.Operations[i]
-		if op.Invoke < from || !isWrite(op) || includes != nil && !includes(h.nodeOf(op)) {
-			continue
-		}
-		if op.Outcome == check.OK {
-			nextSuccess = min(nextSuccess, op.Return)
-		}
-		if nextSuccess != sim.Never {
-			longest = max(longest, nextSuccess.Sub(op.Invoke))
-		}
-	}
-	if longest <= h.Client.Timeout {
-		return 0
-	}
-	return longest
 }
 
 // overlap returns the time that two spans have in common.

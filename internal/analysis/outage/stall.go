@@ -78,6 +78,11 @@ func (h *History) patience() time.Duration {
 	return c.Timeout
 }
 
+// IsTimeoutAmple reports whether an attempt has time for an operation, as long as nothing holds its messages back.
+func (h *History) IsTimeoutAmple() bool {
+	return min(h.Client.Timeout, h.patience()) >= mostRoundTrips*h.RoundTrip
+}
+
 // kind holds the reads or the writes of a history.
 type kind struct {
 	*History
@@ -90,26 +95,33 @@ type kind struct {
 // attempt is a request that got no successful response in time.
 type attempt struct {
 	measure.Span
-	fails float64 // the probability of that if the service had worked; less than 1
+	client int     // its node
+	fails  float64 // the probability of that if the service had worked; less than 1
 }
 
 func (h *History) ofKind(isWrite bool, clients *group, r *measure.Report) *kind {
 	k := &kind{History: h, report: r, clients: clients, isWrite: isWrite}
-	for i := range h.Operations {
-		op := &h.Operations[i]
+	k.failures = slices.DeleteFunc(k.attempts(), func(a attempt) bool { return !isUpThroughout(r, a.Span) })
+	sort.SliceStable(k.failures, func(i, j int) bool { return k.failures[i].To < k.failures[j].To })
+	return k
+}
+
+// attempts returns the failed attempts that no trouble of their own client explains.
+func (k *kind) attempts() (failed []attempt) {
+	for i := range k.Operations {
+		op := &k.Operations[i]
 		if !k.has(op) {
 			continue
 		}
-		for _, span := range h.failedAttempts(op, h.Waits[i]) {
-			client := h.nodeOf(op)
+		for _, span := range k.failedAttempts(op, k.Waits[i]) {
+			client := k.nodeOf(op)
 			fails := max(k.failsAt(span.From, client), k.failsAt(span.To, client))
-			if fails < 1 && isUpThroughout(r, span) && !clients.hasOwnFault(sim.NodeID(client), span) {
-				k.failures = append(k.failures, attempt{span, fails})
+			if fails < 1 && !k.clients.hasOwnFault(sim.NodeID(client), span) {
+				failed = append(failed, attempt{span, client, fails})
 			}
 		}
 	}
-	sort.SliceStable(k.failures, func(i, j int) bool { return k.failures[i].To < k.failures[j].To })
-	return k
+	return failed
 }
 
 func (k *kind) has(op *check.Operation) bool {
@@ -146,8 +158,9 @@ func (h *History) failedAttempts(op *check.Operation, wait kv.Wait) (attempts []
 // no server.
 func (k *kind) failsAt(at sim.Time, client int) float64 {
 	c := k.clients.at(at)
-	arrives := math.Pow((1-k.Loss)*(1-k.Bursts.Loss), hops) * c.spares
-	return 1 - k.clients.reachOf(client, c)*arrives*(1-unlucky)
+	arrives := math.Pow((1-k.Loss)*(1-k.Bursts.Loss), hops) * max(c.spares, leastSpared)
+	searches := k.Client.Sticky && k.Client.Retry != nil
+	return 1 - k.clients.reachOf(client, c, searches)*arrives*(1-unlucky)
 }
 
 // isUpThroughout reports whether a span is measured, and overlaps no known outage.
@@ -179,9 +192,10 @@ func (k *kind) stalls() (stalls measure.Intervals) {
 			continue
 		}
 		for _, attempts := range k.periodsOfTrying(g, longestIdle()) {
-			parts := k.upIn(k.extent(attempts, g))
-			if parts.Total().Duration > k.patience() && k.evidence(attempts, usual) >= needed {
-				stalls = append(stalls, parts...)
+			extent := k.extent(attempts, g)
+			isLong := k.upIn(extent).Total().Duration > k.patience()
+			if isLong && k.evidence(attempts, usual) >= needed && k.clients.failedOnEverySide(attempts, extent) {
+				stalls = append(stalls, k.upIn(k.prolonged(extent, g, longestIdle()))...)
 			}
 		}
 	}
@@ -281,6 +295,23 @@ func (k *kind) extent(attempts []attempt, g gap) measure.Span {
 	}
 	if g.From < upSince && s.From.Sub(upSince) <= k.patience() {
 		s.From = upSince
+	}
+	return s
+}
+
+// prolonged continues the stall of a group up to the next known outage or the end of the run, if that comes before any success
+// and the clients still count as trying. A few clients may send nothing for seconds, which must not pass for a recovery.
+func (k *kind) prolonged(s measure.Span, g gap, longestIdle time.Duration) measure.Span {
+	if k.clients.isWholeService() {
+		return s
+	}
+	upUntil := k.report.To
+	outages := k.report.Outages
+	if next := sort.Search(len(outages), func(i int) bool { return outages[i].From >= s.To }); next < len(outages) {
+		upUntil = outages[next].From
+	}
+	if upUntil <= g.To && upUntil.Sub(s.To) <= longestIdle {
+		s.To = upUntil
 	}
 	return s
 }

@@ -9,6 +9,7 @@ import (
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/text/faultwords"
 	"lightcone/internal/text/prose"
+	"lightcone/sim"
 	"lightcone/sim/brief"
 	"lightcone/sim/measure"
 )
@@ -18,20 +19,13 @@ func (s *Service) Stalled(stalls []Stall) []caveats.Note {
 	if len(stalls) == 0 {
 		return nil
 	}
-	longest := slices.MaxFunc(stalls, func(a, b Stall) int { return cmp.Compare(a.Length(), b.Length()) })
+	longest := longestOf(stalls)
 	cause := s.stallCause(longest)
 	kind := "the service stalled"
 	if cause.Name != "" {
 		kind += " (" + cause.Name + ")"
 	}
-	failed := "operation"
-	switch {
-	case !longest.Reads:
-		failed = "write"
-	case !longest.Writes:
-		failed = "read"
-	}
-	note := caveats.New(caveats.Gap, kind).Detail(": no %s succeeded from %v to %v", failed, brief.Time(longest.From), brief.Time(longest.To))
+	note := caveats.New(caveats.Gap, kind).Detail(": no %s succeeded from %v to %v", longest.noun(), brief.Time(longest.From), brief.Time(longest.To))
 	if len(stalls) > 1 {
 		note = note.Detail(", the longest of %d stalls", len(stalls))
 	}
@@ -41,17 +35,53 @@ func (s *Service) Stalled(stalls []Stall) []caveats.Note {
 	return []caveats.Note{note}
 }
 
+func longestOf(stalls []Stall) Stall {
+	return slices.MaxFunc(stalls, func(a, b Stall) int { return cmp.Compare(a.Length(), b.Length()) })
+}
+
+// noun names the kind of operation that stalled.
+func (s Stall) noun() string {
+	switch {
+	case !s.Reads:
+		return "write"
+	case !s.Writes:
+		return "read"
+	}
+	return "operation"
+}
+
 func (s *Service) stallCause(x Stall) Cause {
 	if cause := s.slowdown(x.Span); cause.Name != "" {
 		return cause
 	}
+	var queue Cause
 	if x.Open { // the queues are still there
-		return s.firstCause(s.fullLink, s.busyProcessor, s.busyDisk)
+		queue = s.firstCause(s.fullLink, s.busyProcessor, s.busyDisk)
+	} else if s.Saturated {
+		queue = Cause{Name: overloadedProcessor}
 	}
-	if s.Saturated {
-		return Cause{Name: overloadedProcessor}
+	middle := x.From.Add(x.Length() / 2) // a stall may begin just before its cause, and outlast it
+	return cmp.Or(queue, s.lossOrDelay(middle))
+}
+
+// lossOrDelay returns a cause if a fault loses most attempts at a time, or if a timing model holds messages back.
+func (s *Service) lossOrDelay(at sim.Time) Cause {
+	var action sim.Action
+	if w := s.Record.watch; w != nil {
+		action = w.heavyLoss(at)
 	}
-	return Cause{}
+	switch action.(type) {
+	case nil:
+		return s.HeldBack(at)
+	case sim.FailRequests:
+		return Cause{Name: "failing requests", Detail: told(action)}
+	}
+	return Cause{Name: messageLoss, Detail: told(action)}
+}
+
+// told returns a clause on a fault, in the past tense.
+func told(action sim.Action) string {
+	return strings.TrimSpace(faultwords.Teller{Past: true}.Action(action))
 }
 
 // slowdown returns the faults that slow the service in a span as a cause.
@@ -64,7 +94,7 @@ func (s *Service) slowdown(within measure.Span) Cause {
 		return Cause{}
 	}
 	name := prose.And(prose.Strings(Names(faults), func(name string) string { return "a " + name }))
-	detail := strings.TrimSpace(faultwords.Teller{Past: true}.Action(faults[0].Action))
+	detail := told(faults[0].Action)
 	if more := len(faults) - 1; more > 0 {
 		detail += ", and " + prose.Count(more, "more fault")
 	}

@@ -1,6 +1,7 @@
 package outage
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"sort"
@@ -45,6 +46,7 @@ type condition struct {
 	faults []activeFault
 	spares float64   // the probability that no fault drops a message of an attempt at random
 	reach  []float32 // by client: the share of its contacts that work and that it reaches; nil if all are 1
+	sides  []int     // by client: the first client that is linked to the same servers; nil without a partition
 }
 
 func (c *condition) reached(client int) float64 {
@@ -157,11 +159,44 @@ func (w *Watch) look(v sim.View) error {
 		c.faults = append(c.faults, f)
 		c.spares *= w.spares(f.action)
 	}
-	if last := w.conditions[len(w.conditions)-1]; slices.Equal(last.reach, c.reach) {
-		c.reach = last.reach // there may be thousands of clients and of faults
+	c.sides = w.sides(v)
+
+	// Conditions share what they can, since there may be thousands of clients and of faults.
+	last := w.conditions[len(w.conditions)-1]
+	if slices.Equal(last.reach, c.reach) {
+		c.reach = last.reach
+	}
+	if slices.Equal(last.sides, c.sides) {
+		c.sides = last.sides
 	}
 	w.conditions = append(w.conditions, c)
 	return nil
+}
+
+// sides returns the side of each client, or nil unless a partition divides the clients.
+func (w *Watch) sides(v sim.View) []int {
+	if !slices.ContainsFunc(w.active, func(f activeFault) bool { return f.kind == sim.CutMade }) {
+		return nil
+	}
+	sides := make([]int, len(w.contacts))
+	firstWith := map[string]int{} // by links
+	links := make([]byte, w.servers)
+	for client := range sides {
+		clear(links)
+		for server := range sim.NodeID(w.servers) {
+			if v.Linked(sim.NodeID(w.servers+client), server) {
+				links[server] = 1
+			}
+		}
+		if _, isKnown := firstWith[string(links)]; !isKnown {
+			firstWith[string(links)] = client
+		}
+		sides[client] = firstWith[string(links)]
+	}
+	if len(firstWith) < 2 {
+		return nil
+	}
+	return sides
 }
 
 // reach returns the share of a client's contacts that work and that it is linked to. If no server works, the service is to
@@ -231,6 +266,15 @@ func (w *Watch) spares(action sim.Action) float64 {
 		return 1
 	}
 	return math.Pow(1-loss, float64(messages))
+}
+
+// heavyLoss returns the fault that loses most messages at a time, or nil if the loss is too light to cause an outage.
+func (w *Watch) heavyLoss(t sim.Time) sim.Action {
+	c := w.at(t)
+	if c.spares >= leastSpared {
+		return nil
+	}
+	return slices.MinFunc(c.faults, func(a, b activeFault) int { return cmp.Compare(w.spares(a.action), w.spares(b.action)) }).action
 }
 
 // at returns the condition at a time.

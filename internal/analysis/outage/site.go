@@ -1,0 +1,103 @@
+package outage
+
+import (
+	"slices"
+
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/setup/layout"
+	"lightcone/protocols/declare"
+	"lightcone/sim"
+	"lightcone/sim/brief"
+)
+
+// Site holds the stalls that the clients of one site had while the service was up.
+type Site struct {
+	Name   string
+	Stalls []Stall // at least one, in time order
+}
+
+// AddSites finds the sites whose clients got nothing while others were served. It must follow [Record.AddStalls].
+func (r *Record) AddSites(places layout.Layout) {
+	names := places.ClientSites()
+	if len(names) < 2 {
+		return
+	}
+	for _, name := range names {
+		isThere := func(client int) bool { return places.SiteOf(client) == name }
+		if stalls := r.stallsOf(isThere); len(stalls) > 0 {
+			r.Unserved = append(r.Unserved, Site{Name: name, Stalls: stalls})
+		}
+	}
+}
+
+// Unserved returns the notes on a site whose clients got nothing. If that lasts to the end, the first is a warning, unless the
+// site is cut off from all others, which surprises nobody.
+func (s *Service) Unserved(site Site, places layout.Layout) []caveats.Note {
+	clients := "the clients in " + site.Name
+	last := site.Stalls[len(site.Stalls)-1]
+	if !last.Open {
+		longest := longestOf(site.Stalls)
+		return []caveats.Note{caveats.New(caveats.Gap, clients+" got "+longest.missing()+" for a while").
+			Detail(": from %v to %v", brief.Time(longest.From), brief.Time(longest.To))}
+	}
+
+	reached := s.reachedFrom(site.Name, places)
+	isElsewhere := func(id sim.NodeID) bool { return places.SiteOf(int(id)) != site.Name }
+	isCutOff := !slices.ContainsFunc(reached, isElsewhere) && slices.ContainsFunc(s.servers(s.View.Works), isElsewhere)
+	class := caveats.Dead
+	if isCutOff {
+		class = caveats.Gap
+	}
+	note := caveats.New(class, clients+" get "+last.missing()+" at the end").Detail(", from %v on", brief.Time(last.From))
+	if isCutOff {
+		return []caveats.Note{note.Detail("; they reach no server in another site")}
+	}
+
+	serving := s.servers(func(id sim.NodeID) bool {
+		return s.Instance.ServesAt != nil && s.View.Works(id) && s.Instance.ServesAt(*s.View, id)
+	})
+	isReached := func(id sim.NodeID) bool { return slices.Contains(reached, id) }
+	if len(serving) == 0 || slices.ContainsFunc(serving, isReached) {
+		return []caveats.Note{note}
+	}
+	if len(serving) > 1 || s.Role == "" {
+		return []caveats.Note{note.Detail("; they cannot reach %s, which could serve them", declare.NodeList(serving))}
+	}
+	leader := serving[0]
+	note = note.Detail("; they cannot reach the %s %v in %s", s.Role, leader, places.SiteOf(int(leader)))
+	return append([]caveats.Note{note}, s.forwarding(reached, leader)...)
+}
+
+// reachedFrom returns the running servers that some client of a site reaches at the end of the run.
+func (s *Service) reachedFrom(site string, places layout.Layout) []sim.NodeID {
+	v := *s.View
+	return s.servers(func(server sim.NodeID) bool {
+		for client := s.Servers; client < v.Nodes(); client++ {
+			if places.SiteOf(client) == site && v.Linked(sim.NodeID(client), server) {
+				return v.Works(server)
+			}
+		}
+		return false
+	})
+}
+
+// forwarding returns a note if one of some servers could pass requests on to the leader. Many real stores do that, whereas
+// the simulated servers redirect their clients.
+func (s *Service) forwarding(servers []sim.NodeID, leader sim.NodeID) []caveats.Note {
+	for _, id := range servers {
+		isHelper := slices.ContainsFunc(s.Instance.Helpers, func(h declare.Helper) bool { return h.Node == int(id) })
+		if !isHelper && s.View.Linked(id, leader) {
+			return []caveats.Note{caveats.New(caveats.Gap, "a server that forwards requests could serve the clients that cannot reach the "+s.Role).
+				Detail(": %v reaches both", id)}
+		}
+	}
+	return nil
+}
+
+// missing says what clients get in a stall.
+func (s Stall) missing() string {
+	if s.Reads && s.Writes {
+		return "nothing"
+	}
+	return "no successful " + s.noun()
+}
