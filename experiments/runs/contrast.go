@@ -3,6 +3,7 @@ package runs
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/gonum/mathext"
 
@@ -133,6 +134,51 @@ func (d *Difference) testTerms(a, b sample) {
 	}
 	d.P = linear.p
 	d.follow(linear.low, linear.high)
+	d.testFacingSides(test)
+}
+
+// testFacingSides retests two pooled percentiles if their intervals and their seeds both contradict the t test.
+//
+// A percentile between two modes has a lopsided interval, such as 9 to 100 ms around 10 ms. A standard error spreads
+// that doubt evenly, which hides a difference from 5 ms, and invents one from 100 ms. Only the side that faces the other
+// percentile bears on their order.
+func (d *Difference) testFacingSides(test tTest) {
+	a, b := d.First, d.Second
+	if !strings.HasPrefix(a.Method, PooledMethod) || !strings.HasPrefix(b.Method, PooledMethod) {
+		return
+	}
+	below := math.Hypot(b.Value-b.Low, a.High-a.Value)
+	above := math.Hypot(b.High-b.Value, a.Value-a.Low)
+	facing := below
+	against := d.Lower
+	if d.Value < 0 {
+		facing = above
+		against = d.Higher
+	}
+	// A side without width shows only that the values are discrete.
+	isHidden := !d.Significant() && disjoint(a, b) && against == 0 && facing > 0
+	isInvented := d.Significant() && (spanOneGap(a, b) || spanOneGap(b, a)) && !d.Ordered(1-Confidence)
+	if !isHidden && !isInvented {
+		return
+	}
+	standardError := facing / test.of(0, 1).high
+	d.P = test.of(d.Value, standardError).p
+	d.LinearP = d.P
+	d.Low = d.Value - below
+	d.High = d.Value + above
+	d.Method = "confidence intervals of both"
+	d.Ratio = unknown() // it rests on the same standard error
+	d.Skewed = false
+}
+
+// spanOneGap reports whether two percentiles lie at the two ends of a gap that both of their intervals cross. A long tail
+// does not look like that, since it stretches both intervals upward.
+func spanOneGap(lower, higher Estimate) bool {
+	const most = 0.9 // of the gap
+	gap := higher.Value - lower.Value
+	bothCross := lower.High-lower.Value > most*gap && higher.Value-higher.Low > most*gap
+	isAtEdge := lower.Value-lower.Low < (1-most)*gap
+	return gap > 0 && bothCross && isAtEdge
 }
 
 // follow makes the interval exclude 0 exactly if the one from the test does.

@@ -1,6 +1,7 @@
 package calibration
 
 import (
+	"math"
 	"math/rand/v2"
 	"testing"
 	"time"
@@ -16,21 +17,31 @@ import (
 // queueSweep returns a sweep of a percentile of the time in an M/M/1 queue, with independent runs at two points. At the
 // second point, all times are longer by a factor.
 func queueSweep(r *rand.Rand, seeds int, load, p, factor float64) *runs.Table {
-	const requests = 1000
+	scales := []float64{1, factor}
+	return percentileSweep(seeds, p, func(point int, samples *measure.Samples) {
+		stay := 0.0
+		for range requests {
+			stay = max(0, stay-r.ExpFloat64()/load) + r.ExpFloat64()
+			samples.Add(time.Duration(scales[point] * stay * float64(time.Millisecond)))
+		}
+	})
+}
+
+// requests is the number of samples in a run.
+const requests = 1000
+
+// percentileSweep returns a sweep of a percentile at two points. run adds the samples of one run.
+func percentileSweep(seeds int, p float64, run func(point int, samples *measure.Samples)) *runs.Table {
 	t := &runs.Table{
 		Factors:  []runs.Factor{{Levels: []runs.Level{{Label: "first"}, {Label: "second"}}}},
 		Points:   [][]int{{0}, {1}},
 		Measures: []runs.Measure{{Name: "x", Unit: "ms"}},
 		Kinds:    []measure.Kind{measure.KindPercentile},
 	}
-	for point, scale := range []float64{1, factor} {
+	for point := range t.Points {
 		for seed := range uint64(seeds) {
 			var samples measure.Samples
-			stay := 0.0
-			for range requests {
-				stay = max(0, stay-r.ExpFloat64()/load) + r.ExpFloat64()
-				samples.Add(time.Duration(scale * stay * float64(time.Millisecond)))
-			}
+			run(point, &samples)
 			t.Rows = append(t.Rows, runs.Row{
 				Point:       point,
 				Seed:        seed,
@@ -40,6 +51,39 @@ func queueSweep(r *rand.Rand, seeds int, load, p, factor float64) *runs.Table {
 		}
 	}
 	return t
+}
+
+// If one request in a hundred is slow, the 99th percentile falls into either mode by chance.
+func TestPercentileBetweenTwoModesIsCompared(t *testing.T) {
+	t.Parallel()
+	r := rand.New(rand.NewPCG(2, uint64(tier.Offset())))
+	fast := func() float64 { return 3 + 2*r.Float64() }
+	twoModes := func() float64 {
+		if r.Float64() < 0.01 {
+			return 100 + fast()
+		}
+		return 4 + fast() // slower than any fast request
+	}
+	sweeps := tier.Size(20, 300, 1000)
+	shareDiffering := func(seeds int, latency ...func() float64) float64 {
+		made := 0
+		for range sweeps {
+			d := percentileSweep(seeds, 0.99, func(point int, samples *measure.Samples) {
+				for range requests {
+					samples.Add(time.Duration(latency[point]() * float64(time.Millisecond)))
+				}
+			}).Difference(0, 0, 1)
+			made += count(d.Significant())
+		}
+		t.Logf("%d seeds: %d of %d sweeps", seeds, made, sweeps)
+		return float64(made) / float64(sweeps)
+	}
+	const limit = 0.1 // as for the queue under a light load
+	slack := 3 * math.Sqrt(limit*(1-limit)/float64(sweeps))
+	for _, seeds := range []int{3, 10} {
+		assert.LessOrEqual(t, shareDiffering(seeds, twoModes, twoModes), limit+slack)
+		assert.GreaterOrEqual(t, shareDiffering(seeds, twoModes, fast), 0.95)
+	}
 }
 
 func TestComparisonsOfPercentilesKeepTheirRates(t *testing.T) {
