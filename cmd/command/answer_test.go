@@ -209,8 +209,8 @@ func TestReportPutsUndecidedRunsAndNotesFirst(t *testing.T) {
 	require.NoError(t, os.WriteFile("deaf.yaml", []byte(deaf), 0o644))
 	_, out, _ := lightcone(t, "sweep", "deaf.yaml", "--out", "a")
 	require.Contains(t, out, "3 undecided")
-	require.Regexp(t, `digest .*\nnote: In 3 of 6 runs, at network.loss=1: no client`, out, "the first note")
-	require.Regexp(t, `(?s)## Result\n.*In 3 runs, no client got a response \(undecided\).*## Notes\n.*In 3 of 6 runs.*## Plots\n`, contents(t, "a")["report.md"])
+	require.Regexp(t, `digest .*\nnote: In 3 of 3 runs, at network.loss=1: no client`, out, "the first note")
+	require.Regexp(t, `(?s)## Result\n.*In 3 runs, no client got a response \(undecided\).*## Notes\n.*In 3 of 3 runs.*## Plots\n`, contents(t, "a")["report.md"])
 }
 
 func TestRunPrintsThreeLinesOfCaveats(t *testing.T) {

@@ -185,7 +185,7 @@ func TestSweepsLeadWithTheirAnswer(t *testing.T) {
 		require.InDeltaSlice(t, []float64{2, 10, 20}, rowOf(t, sweepAnswer(t, "no-failover-loses-nothing"), "async"), 3)
 	})
 	t.Run("saturation", func(t *testing.T) {
-		require.Contains(t, sweepAnswer(t, "saturation-not-named"), "In 3 of 18 runs, at clients.workload.rate=6000/s: the backlog keeps growing")
+		require.Contains(t, sweepAnswer(t, "saturation-not-named"), "In 3 of 3 runs, at clients.workload.rate=6000/s: the backlog keeps growing")
 	})
 	t.Run("promotions", func(t *testing.T) {
 		out := strings.Join(strings.Fields(sweepAnswer(t, "takeover-without-takeover")), " ")

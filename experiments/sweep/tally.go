@@ -107,8 +107,12 @@ func (w *Swept) caveatNotes() (notes []caveats.Note) {
 
 // inRuns says how many runs had a note. For an explanation, it shows whether any failures are left unexplained.
 func (w *Swept) inRuns(t tally) string {
-	all, failed := w.Runs()
+	_, failed := w.Runs()
 	if t.explained == 0 {
+		all := 0 // of the points that the note goes on to name
+		for _, point := range t.points {
+			all += len(w.Table.At(point))
+		}
 		return fmt.Sprintf("in %d of %s", t.total, prose.Count(all, "run"))
 	}
 	text := fmt.Sprintf("in %d of %s that failed", t.explained, prose.Count(failed, "run"))
