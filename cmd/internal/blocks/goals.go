@@ -2,77 +2,59 @@ package blocks
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"slices"
-	"strings"
 
 	"lightcone/experiments/availability"
 	"lightcone/experiments/document"
 	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/text/readable"
 	"lightcone/models/reliability"
 	"lightcone/sim/amount"
 )
 
-// metric is a figure of a diagram that a goal can name.
-type metric struct {
-	unit string
-	of   func(*availability.Report) *float64 // nil if the figure is unknown
-}
-
-// metrics has the figures by name. Those without a function follow from the unavailability.
-var metrics = map[string]metric{
-	"availability":   {unit: "of the time"},
-	"unavailability": {unit: "of the time"},
-	"nines":          {unit: "nines"},
-	"downtime":       {unit: "h/year"},
-	"failures":       {"1/year", func(r *availability.Report) *float64 { return r.FailuresYear }},
-	"mean_up_time":   {"h", func(r *availability.Report) *float64 { return r.MUT }},
-	"mean_down_time": {"h", func(r *availability.Report) *float64 { return r.MDT }},
-	"first_failure":  {"h", func(r *availability.Report) *float64 { return r.FirstFailure }},
+// figures has the quantities that do not follow from the unavailability. A function returns nil if its figure is unknown.
+var figures = map[string]func(*availability.Report) *float64{
+	metrics.FailuresID:     func(r *availability.Report) *float64 { return r.FailuresYear },
+	metrics.MeanUpTimeID:   func(r *availability.Report) *float64 { return r.MUT },
+	metrics.MeanDownTimeID: func(r *availability.Report) *float64 { return r.MDT },
+	metrics.FirstFailureID: func(r *availability.Report) *float64 { return r.FirstFailure },
 }
 
 // Goal is a bound on a figure of a diagram.
 type Goal struct {
 	goal.Goal
-	// bound limits the unavailability if the metric follows from that, since a number close to 1 has too few digits.
-	bound goal.Bound
+	quantity metrics.Quantity
+	bound    goal.Bound // see [metrics.Quantity.Bound]
 }
 
 // ParseGoal reads the argument of --goal.
 func ParseGoal(text string) (Goal, error) {
-	written, err := goal.Parse(text)
+	written, err := metrics.ParseGoal(text)
 	if err != nil {
 		return Goal{}, fmt.Errorf("lightcone: %w", err)
 	}
-	m, ok := metrics[written.Metric]
+	q, _, ok := metrics.Resolve(written.Metric)
 	if !ok {
 		return Goal{}, fmt.Errorf("lightcone: --goal %q has the metric %q, want %s",
-			text, written.Metric, document.OneOf(written.Metric, slices.Sorted(maps.Keys(metrics))))
+			text, written.Metric, document.OneOf(written.Metric, metrics.NamesIn(metrics.InAvailability)))
 	}
-	if _, err := amount.Number(written.Value); err == nil && strings.HasPrefix(m.unit, "h") { // the output shows times in any unit
-		return Goal{}, fmt.Errorf("lightcone: --goal %q has a time without a unit, want one such as %s%s", text, written.Value, m.unit)
+	if !q.IsIn(metrics.InAvailability) {
+		return Goal{}, fmt.Errorf("lightcone: --goal is %q, want %s", text, q.Elsewhere())
 	}
-	b, err := written.In(m.unit)
+	isTime := q.Unit == "h" || q.ID == metrics.YearlyDowntimeID
+	if _, err := amount.Number(written.Value); err == nil && isTime { // the output shows times in any unit
+		return Goal{}, fmt.Errorf("lightcone: --goal %q has a time without a unit, want one such as %sh", text, written.Value)
+	}
+	b, err := q.Bound(written)
 	if err != nil {
 		return Goal{}, fmt.Errorf("lightcone: %w", err)
 	}
-	switch written.Metric {
-	case "availability":
-		b = goal.Bound{Limit: 1 - b.Limit, Upper: !b.Upper, Strict: b.Strict}
-		if exact, err := reliability.ParseUnavailability(written.Value); err == nil { // it subtracts in decimal
-			b.Limit = exact
-		}
-	case "nines":
-		b = goal.Bound{Limit: math.Pow(10, -b.Limit), Upper: !b.Upper, Strict: b.Strict}
-	case "downtime":
-		b.Limit /= reliability.Year
-	}
-	return Goal{written, b}, nil
+	return Goal{Goal: written, quantity: q, bound: b}, nil
 }
 
-func (g Goal) limitsUnavailability() bool { return metrics[g.Metric].of == nil }
+func (g Goal) limitsUnavailability() bool { return g.quantity.FollowsFromUnavailability() }
 
 // Limits returns the unavailabilities that some goals allow.
 func Limits(goals []Goal) (limits []float64) {
@@ -105,17 +87,17 @@ func withCrews(r *availability.Report) *availability.Report {
 // value returns the figure that the goal's bound applies to, or NaN if it is unknown.
 func (g Goal) value(r *availability.Report) float64 {
 	r = withCrews(r)
-	of := metrics[g.Metric].of
+	of := figures[g.quantity.ID]
 	switch {
-	case g.Metric == "downtime" && r.Unrepaired && r.Estimated:
+	case g.quantity.ID == metrics.YearlyDowntimeID && r.Unrepaired && r.Estimated:
 		return math.NaN()
-	case g.Metric == "downtime" && r.Unrepaired: // that of the first year
+	case g.quantity.ID == metrics.YearlyDowntimeID && r.Unrepaired: // that of the first year
 		return r.DowntimeYear / reliability.Year
 	case of == nil:
 		return r.Unavailability
 	case of(r) != nil:
 		return *of(r)
-	case r.NeverFails() && (g.Metric == "first_failure" || g.Metric == "mean_up_time"):
+	case r.NeverFails() && (g.quantity.ID == metrics.FirstFailureID || g.quantity.ID == metrics.MeanUpTimeID):
 		return math.Inf(1)
 	}
 	return math.NaN()
@@ -125,6 +107,7 @@ func (g Goal) value(r *availability.Report) float64 {
 func (g Goal) judge(r *availability.Report) goal.Finding {
 	value := g.value(r)
 	f := goal.Finding{Judgment: g.bound.Judge(value, value), Value: g.format(value), Distance: g.bound.Distance(value)}
+	f.Subject = g.quantity.Words
 	switch {
 	case math.IsNaN(value):
 		f.Why = "it needs an exact solution, with mttf= and mttr= for every component"
@@ -132,7 +115,7 @@ func (g Goal) judge(r *availability.Report) goal.Finding {
 		simulated, _ := r.Simulated()
 		f.Judgment = g.bound.Judge(simulated[0].Low, simulated[0].High)
 		f.Value += bySimulation
-	case g.Metric == "first_failure" && !r.FirstExact:
+	case g.quantity.ID == metrics.FirstFailureID && !r.FirstExact:
 		f.Value = "about " + f.Value
 	case g.limitsUnavailability() && g.bound.Upper && len(r.Parts) > 0:
 		g.blame(r, &f)
@@ -167,15 +150,15 @@ func (g Goal) format(value float64) string {
 	switch {
 	case math.IsNaN(value):
 		return "unknown"
-	case g.Metric == "availability":
+	case g.quantity.ID == metrics.ByTimeID:
 		return Percent(value, limit)
-	case g.Metric == "unavailability":
+	case g.quantity.ID == metrics.UnavailabilityID:
 		return Apart(value, 6, limit)
-	case g.Metric == "nines":
+	case g.quantity.ID == metrics.NinesID:
 		return Apart(reliability.Nines(value), 4, reliability.Nines(limit))
-	case g.Metric == "failures":
+	case g.quantity.ID == metrics.FailuresID:
 		return Apart(value, 4, limit) + " a year"
-	case g.Metric == "downtime":
+	case g.quantity.ID == metrics.YearlyDowntimeID:
 		return hoursApart(value*reliability.Year, limit*reliability.Year) + " a year"
 	}
 	return hoursApart(value, limit)

@@ -13,6 +13,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/draw/fallback"
 	"lightcone/models/reliability"
 )
@@ -98,10 +99,10 @@ func (s *Study) Table() [][]string {
 		for k, g := range s.goals {
 			f := s.Goal.Points[i].Findings[k]
 			text := string(f.Judgment)
-			switch g.Metric { // the finding's value is never rounded to the goal
-			case "availability":
+			switch g.quantity.ID { // the finding's value is never rounded to the goal
+			case metrics.ByTimeID:
 				share = f.Value
-			case "downtime":
+			case metrics.YearlyDowntimeID:
 				downtime = strings.Replace(f.Value, " a year", "", 1)
 			default:
 				text += ": " + f.Value
@@ -152,7 +153,7 @@ func (s *Study) ResultFiles() ([]result.File, error) {
 // plot draws the metric of the first goal, or else the downtime, against the first factor. Each combination of the
 // other factors is a series.
 func (s *Study) plot() ([]result.File, error) {
-	shown := Goal{Goal: goal.Goal{Metric: "downtime"}}
+	shown := Goal{quantity: metrics.Quantity{ID: metrics.YearlyDowntimeID}}
 	if len(s.goals) > 0 {
 		shown = s.goals[0]
 	}
@@ -168,7 +169,7 @@ func (s *Study) plot() ([]result.File, error) {
 	scale := reliability.Year * perHour
 	if !shown.limitsUnavailability() {
 		f.Title = strings.ReplaceAll(shown.Metric, "_", " ") + " by " + key
-		f.Y.Label = fmt.Sprintf("%s (%s)", strings.ReplaceAll(shown.Metric, "_", " "), metrics[shown.Metric].unit)
+		f.Y.Label = fmt.Sprintf("%s (%s)", strings.ReplaceAll(shown.Metric, "_", " "), shown.quantity.Unit)
 		scale = 1
 	}
 	var series []chart.Points

@@ -39,6 +39,11 @@ func (b Bound) Judge(low, high float64) Judgment {
 	return Undecided
 }
 
+// Complement converts a bound on a share to the same bound on the rest, such as from unavailability to availability.
+func (b Bound) Complement() Bound {
+	return Bound{Limit: 1 - b.Limit, Upper: !b.Upper, Strict: b.Strict, share: true}
+}
+
 // rounding is the relative difference below which a value equals the limit. It covers a few floating-point operations.
 const rounding = 1e-15
 

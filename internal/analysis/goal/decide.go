@@ -1,6 +1,7 @@
 package goal
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -14,6 +15,8 @@ type Finding struct {
 	Value    string  `json:"value"`
 	Distance float64 `json:"-"`             // see [Bound.Distance]; only its order matters
 	Why      string  `json:"why,omitempty"` // a clause on what stands in the way of a goal that is not met
+	// Subject names the quantity exactly, as in "downtime per failure". If it is empty, the goal's own name does.
+	Subject string `json:"-"`
 }
 
 // Point is one of the settings among which the user chooses.
@@ -148,7 +151,7 @@ func (p Point) describe(goals []Goal) string {
 		if f.Judgment == Met && p.Judgment() != Met {
 			continue
 		}
-		fact := goals[i].Metric + " is " + f.Value
+		fact := cmp.Or(f.Subject, goals[i].Metric) + " is " + f.Value
 		if goals[i].Relation == "=" { // the name is not a metric, so the value must be a clause
 			fact = f.Value
 		}

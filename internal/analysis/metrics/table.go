@@ -2,6 +2,8 @@
 // for their tables, sentences, notes and plots.
 //
 // The table has the metrics that any protocol can have. A protocol names its own in declare.Protocol.Leading.
+//
+// [Vocabulary] has the names that goals share across commands, and [Resolve] looks one up.
 package metrics
 
 import (

@@ -55,7 +55,7 @@ is the gate that no other gate uses, or --top. --mission sets the system-mission
 alpha-factor, phi-factor) and XInclude of local files are supported.
 
 --vary takes count, or NAME.count if the diagram has several, or an attribute such as db.mttr. --goal takes availability,
-unavailability, nines, downtime (in a year), failures, mean_up_time, mean_down_time or first_failure. The exit code is then 0 if a
+unavailability, nines, downtime_per_year, failures, mean_up_time, mean_down_time or first_failure. The exit code is then 0 if a
 setting meets the goals, 4 if one is undecided, and else 1.
 
 A system whose decision diagram needs more than a million nodes cannot be solved exactly; --simulate estimates it.`,
