@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/runs"
-	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/metrics"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
 	"lightcone/sim/check"
@@ -50,7 +50,7 @@ func (c *checker) sweep() {
 		c.Plot[i].X = c.document.FactorName(c.Plot[i].X)
 	}
 	for i, text := range c.Goals {
-		if _, err := goal.Parse(text); err != nil {
+		if _, err := metrics.ParseGoal(text); err != nil {
 			_, want, _ := strings.Cut(err.Error(), ", want ")
 			c.bad(document.Element("$.goals", i), "", want)
 		}

@@ -11,7 +11,6 @@ import (
 	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/skew"
 	"lightcone/experiments/scenario/internal/uptime"
-	"lightcone/internal/analysis/goal"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
@@ -232,10 +231,13 @@ func (s *Scenario) NamedMetrics() []string {
 		add(s.Seeds.Of)
 	}
 	for _, text := range s.Goals {
-		g, _ := goal.Parse(text) // reading the scenario has checked it
-		add(meter.AlsoCalled(g.Metric))
-		if g.Metric == meter.AvailabilityName { // a sweep may take it to mean either
-			add(result.ByTimeName)
+		g, _ := metrics.ParseGoal(text)           // reading the scenario has checked it
+		if g.Metric != metrics.YearlyDowntimeID { // no run measures a year
+			add(meter.AlsoCalled(g.Metric))
+		}
+		// Only the runs tell whether the name is that of a metric, or a word of the vocabulary.
+		if q, site, ok := metrics.Resolve(g.Metric); ok {
+			add(q.MetricAt(site))
 		}
 	}
 	return names

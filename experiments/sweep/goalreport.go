@@ -15,6 +15,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/text/readable"
 	"lightcone/models/reliability"
 	"lightcone/sim/measure"
@@ -26,6 +27,9 @@ func (w *Swept) goalValues(g sweptGoal) func(point int, e runs.Estimate) string 
 	return func(point int, e runs.Estimate) string {
 		if math.IsNaN(e.Value) {
 			return "not measured"
+		}
+		if g.isYearly() {
+			return yearlyText(e, g.bounds[point])
 		}
 		number := func(x float64) string {
 			in := e.JSON()
@@ -52,6 +56,21 @@ func (w *Swept) goalValues(g sweptGoal) func(point int, e runs.Estimate) string 
 		}
 		return text
 	}
+}
+
+// yearlyText formats an unavailability as the downtime of a year, with enough digits to tell it from the bound.
+func yearlyText(e runs.Estimate, b goal.Bound) string {
+	unit, perSecond := readable.TimeUnit("s", e.Value*metrics.SecondsPerYear)
+	scale := perSecond * metrics.SecondsPerYear
+	number := func(share float64) string {
+		digits := goal.Digits(share*scale, 3, b.Limit*scale)
+		return strconv.FormatFloat(readable.Round(share*scale, digits), 'f', -1, 64)
+	}
+	text := number(e.Value) + " " + unit + " a year"
+	if e.Known() && e.Low < e.High {
+		text += " (" + number(e.Low) + " to " + number(e.High) + ")"
+	}
+	return text
 }
 
 // whyUndecided says what it would take to decide a goal at a point.
@@ -187,6 +206,9 @@ func (w *Swept) goalGrid() *report.Grid {
 // goalPlots returns a plot for each metric that has a goal.
 func (w *Swept) goalPlots() (plots []grid.PlotSpec) {
 	for _, g := range w.goals {
+		if len(w.telling(g.metric).points) == 0 { // as for lost writes that no store counts
+			continue
+		}
 		for _, p := range grid.PlotsFor(w.Table, nil, w.names([]int{g.metric})) {
 			p.Name = grid.PlainName("goal " + w.Table.MetricIDs()[p.Y])
 			p.Kind = "" // the goal is about the mean, which a histogram does not show

@@ -12,51 +12,22 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/goal"
 	"lightcone/internal/analysis/metrics"
-	"lightcone/protocols/meter"
-	"lightcone/sim"
 	"lightcone/sim/measure"
 )
 
 // sweptGoal is a goal whose metric the runs have.
 type sweptGoal struct {
-	goal.Goal
+	namedGoal
 	metric int
 	bounds []goal.Bound // by point, since a rate allows more events in a longer run
 	perRun bool         // the goal is a rate, and the metric counts events
 }
 
-// goals returns the scenario's goals, given the names of the metrics that its runs have.
-func (s *Sweep) goals(have []string) (list []goal.Goal) {
-	for _, text := range s.Scenario.Goals {
-		g, _ := goal.Parse(text) // reading the scenario has checked it
-		g.Metric = meter.AlsoCalled(g.Metric)
-		if g.Metric == meter.AvailabilityName && s.meansByTime(have) {
-			g.Metric = runs.MetricID(result.ByTimeName)
-		}
-		list = append(list, g)
-	}
-	return list
-}
-
-// meansByTime reports whether a goal for "availability" is about time and not about operations. Whoever injects faults
-// into a protocol asks about its outages. Under loss or load, and in a system of services, many operations can fail
-// without an outage.
-func (s *Sweep) meansByTime(have []string) bool {
-	if !slices.Contains(have, result.ByTimeName) {
-		return false
-	}
-	var facts metrics.Facts
-	for _, point := range s.levelPoints() {
-		if at, err := s.cache.get(s, point); err == nil {
-			facts |= at.Question().Facts
-		}
-	}
-	hasOutages := facts&(metrics.HasFaults|metrics.HasDiagram) != 0 && facts&metrics.System == 0
-	return hasOutages || !slices.Contains(have, meter.AvailabilityName)
-}
-
 // boundOf converts a goal to the unit of a metric, in runs that measure for some seconds.
-func boundOf(g goal.Goal, unit string, kind measure.Kind, seconds float64) (goal.Bound, error) {
+func boundOf(g namedGoal, unit string, kind measure.Kind, seconds float64) (goal.Bound, error) {
+	if g.isYearly() {
+		return g.quantity.Bound(g.Goal)
+	}
 	if !g.IsRate() || kind != measure.KindCount {
 		return g.In(unit)
 	}
@@ -68,7 +39,10 @@ func boundOf(g goal.Goal, unit string, kind measure.Kind, seconds float64) (goal
 // checkGoalUnits reports a goal whose unit does not fit its metric in a run, so that the sweep fails before its work.
 func (s *Sweep) checkGoalUnits(o *scenario.Outcome) error {
 	for _, g := range s.goals(withMetricsOf(o, nil)) {
-		i := slices.IndexFunc(o.Measures, func(m result.Measure) bool { return runs.RefersTo(g.Metric, m.Name) })
+		if g.quantity.ID == metrics.SurvivesID { // it has no unit, and no later run can measure it
+			return fmt.Errorf("experiments: got the goal %s, want %s; --goal replaces the goals of a file", g, g.quantity.Elsewhere())
+		}
+		i := slices.IndexFunc(o.Measures, func(m result.Measure) bool { return runs.RefersTo(g.ref, m.Name) })
 		if i < 0 {
 			continue
 		}
@@ -93,8 +67,10 @@ func (w *Swept) judgeGoals() error {
 			points[p].Violation = runs.CheckLabel(rows[i].Failed)
 		}
 	}
-	for _, written := range goals {
-		g, err := w.resolve(written)
+	var written []goal.Goal
+	for _, named := range goals {
+		written = append(written, named.Goal)
+		g, err := w.resolve(named)
 		if err != nil {
 			return fmt.Errorf("experiments: %w", err)
 		}
@@ -107,24 +83,24 @@ func (w *Swept) judgeGoals() error {
 			points[p].Findings = append(points[p].Findings, f)
 		}
 	}
-	answer := goal.Decide(goals, points, "setting")
-	if slices.ContainsFunc(goals, func(g goal.Goal) bool { return g.Metric == meter.AvailabilityName }) {
-		answer.Line += " Here availability is the share of operations that succeeded."
+	answer := goal.Decide(written, points, "setting")
+	for _, sentence := range w.otherMeanings(answer.Point) {
+		answer.Line += " " + sentence
 	}
 	w.answer = &answer
 	return nil
 }
 
 // resolve finds the metric of a goal, and its bound at each point.
-func (w *Swept) resolve(written goal.Goal) (g sweptGoal, err error) {
-	g.Goal = written
-	if g.metric, err = w.Table.Measure(g.Metric); err != nil {
+func (w *Swept) resolve(named namedGoal) (g sweptGoal, err error) {
+	g.namedGoal = named
+	if g.metric, err = w.Table.Measure(g.ref); err != nil {
 		return g, err
 	}
 	kind := w.Table.Kind(g.metric)
 	g.perRun = g.IsRate() && kind == measure.KindCount
 	for p := range w.Table.Points {
-		b, err := boundOf(written, w.Table.Measures[g.metric].Unit, kind, w.secondsPerRun(p))
+		b, err := boundOf(named, w.Table.Measures[g.metric].Unit, kind, w.secondsPerRun(p))
 		if err != nil {
 			return g, err
 		}
@@ -147,7 +123,8 @@ func (w *Swept) secondsPerRun(point int) float64 {
 	return max(seconds, 0)
 }
 
-// findingsOf returns the finding of a goal at each point.
+// findingsOf returns the finding of a goal at each point. A goal is met if its whole interval meets it, and the runs
+// could have shown the opposite.
 func (w *Swept) findingsOf(g sweptGoal) (findings []goal.Finding, err error) {
 	valueText := w.goalValues(g)
 	for p, b := range g.bounds {
@@ -155,27 +132,30 @@ func (w *Swept) findingsOf(g sweptGoal) (findings []goal.Finding, err error) {
 		if err := w.compare(&x, 1-runs.Confidence); err != nil {
 			return nil, err
 		}
-		f := goal.Finding{Judgment: w.judgment(x, g.metric, b), Value: valueText(p, x.Value), Distance: b.Distance(x.Value.Value)}
-		switch {
-		case f.Judgment == goal.Undecided:
+		f := goal.Finding{
+			Judgment: w.judgment(x, g.metric, b),
+			Subject:  w.subject(g, p),
+			Value:    valueText(p, x.Value),
+			Distance: b.Distance(x.Value.Value),
+		}
+		if f.Judgment == goal.Undecided {
 			f.Why = w.whyUndecided(g, p, x.Value)
 			if x.Value.Above && !b.Upper { // a lower bound does not say that the minimum is far off
 				f.Distance = min(f.Distance, 1)
 			}
-		case f.Judgment == goal.Met && slices.ContainsFunc(w.Table.At(p), lacksVerdict):
+		}
+		w.judgeDamage(&f, g, p, x.Value)
+		doubt := w.blindSpot(g, p, x.Value)
+		if doubt == "" && f.Judgment == goal.Met {
+			doubt = w.doubtOfMet(g, p, x.Value)
+		}
+		if doubt != "" && f.Judgment != goal.Missed {
 			f.Judgment = goal.Undecided
-			f.Why = "some runs ended without a verdict"
-		case f.Judgment == goal.Met && b.Upper && b.Limit == 0 && w.rulesOutZero(g.metric, p):
-			f.Judgment = goal.Undecided
-			f.Why = noSafeTimeout + "; ask for a rate, such as mistakes<1/hour"
+			f.Why = doubt
 		}
 		findings = append(findings, f)
 	}
 	return findings, nil
-}
-
-func lacksVerdict(r runs.Row) bool {
-	return r.Verdict == sim.Undecided.String() || r.Verdict == sim.LimitReached.String()
 }
 
 // expectationOf returns a goal at a point as a bound of the expect section.

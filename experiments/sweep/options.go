@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/setup/precedence"
 	"lightcone/internal/text/prose"
 )
@@ -48,7 +48,7 @@ func (o Options) overrides(s *scenario.Scenario) ([]string, error) {
 		sets = append(sets, "goals=["+strings.Join(prose.Strings(o.Goals, strconv.Quote), ", ")+"]")
 	}
 	for _, text := range o.Goals {
-		if _, err := goal.Parse(text); err != nil {
+		if _, err := metrics.ParseGoal(text); err != nil {
 			errs = append(errs, fmt.Errorf("experiments: %w", err))
 		}
 	}

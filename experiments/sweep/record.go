@@ -54,6 +54,8 @@ type record struct {
 
 	Notes []caveats.Note `json:"notes,omitempty"` // Reserved with the classes; versions up to 0.8.0 wrote none
 
+	Evidence evidence `json:"evidence,omitzero"`
+
 	// Only the runs of a comparison have these.
 	Consistency []string  `json:"consistency,omitempty"` // the history checks that passed
 	Timeline    *timeline `json:"timeline,omitempty"`    // only with the first seed

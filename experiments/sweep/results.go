@@ -29,6 +29,7 @@ func (s *Sweep) Results(r batch.Records) (*Swept, error) {
 		return nil, fmt.Errorf("experiments: got records for %d points, want %d", len(r), s.Scenario.Vary.Size())
 	}
 	w := &Swept{Sweep: s, Table: &runs.Table{Factors: s.Factors}, startups: map[int][]*startup{}}
+	w.evidence = make([][]evidence, len(r))
 	columns := map[string]int{}
 	var histograms [][]runs.Histogram            // by row
 	var lengths []map[string]*measure.Lengths    // by row
@@ -57,6 +58,7 @@ func (s *Sweep) Results(r batch.Records) (*Swept, error) {
 			poolable = poolable && rec.Revision > 0
 			notes := rec.notes()
 			w.countNotes(point, notes)
+			w.evidence[point] = append(w.evidence[point], rec.Evidence)
 			w.consistency.add(point, rec.Consistency)
 			if rec.Timeline != nil {
 				w.timelines = append(w.timelines, rec.Timeline)

@@ -231,7 +231,12 @@ func (s *Sweep) missing(have []string) error {
 	for i, g := range s.goals(have) {
 		v := *doc.Get("goals").Items[i]
 		v.Raw = g.Metric // the message is about the metric alone
-		need(g.Metric, &v, document.Element("$.goals", i))
+		path := document.Element("$.goals", i)
+		if want := s.refusal(g); want != "" {
+			problems = append(problems, v.Problem(path, v.String(), want))
+			continue
+		}
+		need(g.ref, &v, path)
 	}
 	if v := doc.Get("seeds"); v != nil {
 		need(s.Seeds().Of, v.Get("of"), "$.seeds.of")
@@ -285,6 +290,7 @@ func (s *Sweep) outcome(point int, seed uint64, lean bool) (*scenario.Outcome, e
 	if err != nil {
 		return nil, fmt.Errorf("experiments: %s, seed %d: %w", s.labelOf(point), seed, err)
 	}
+	s.addDamageMetrics(o)
 	return o, nil
 }
 
@@ -333,6 +339,9 @@ func (s *Sweep) record(point int, o *scenario.Outcome) ([]byte, error) {
 	isLatency := func(v recordValue) bool { return v.Kind == measure.KindLatency || v.Kind == measure.KindPercentile }
 	if slices.ContainsFunc(r.Values, isLatency) {
 		r.Startup = startupOf(o)
+	}
+	if s.isComparison() || len(s.Scenario.Goals) > 0 {
+		r.Evidence = evidenceOf(o, r.Notes)
 	}
 	if s.isComparison() {
 		r.Consistency = o.Consistency()

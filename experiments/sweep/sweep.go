@@ -197,6 +197,8 @@ type Swept struct {
 	goals  []sweptGoal
 	answer *goal.Answer // nil without goals
 
+	evidence [][]evidence // by point and run
+
 	gaps map[int]*quorumloss.Gap // by point; nil at a point whose runs saw enough
 
 	ended  []int // the rows of runs without overdue operations; see copyEnded

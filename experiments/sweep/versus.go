@@ -12,9 +12,11 @@ import (
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
+	"lightcone/sim/measure"
 )
 
 // Comparison is the answer of a sweep that compares a few protocols or cases.
@@ -89,8 +91,7 @@ func (w *Swept) differingFacts() (rows [][]string, haveClients bool) {
 
 // promises says which cases are linearizable if some are not, since better figures may come from a weaker promise.
 func (w *Swept) promises() []string {
-	const strongest = "linearizable"
-	shown := w.pointsWhere(func(p int) bool { return w.consistency.at(strongest, p) == len(w.Table.At(p)) })
+	shown := w.pointsWhere(func(p int) bool { return w.consistency.at(linearizable, p) == len(w.Table.At(p)) })
 	if len(shown) == 0 || len(shown) == len(w.Table.Points) {
 		return nil
 	}
@@ -205,12 +206,16 @@ func (w *Swept) damageRow(heading, metric string, topic caveats.Topic, needs str
 	return w.tableRow(heading, func(p int) string {
 		damaged := w.caveats.about(topic, p)
 		switch {
+		case damaged > 0 && t != nil && w.isGrowing(p, metric):
+			return t.cell(p) + ", still growing"
 		case damaged > 0 && t != nil && slices.Contains(t.points, p):
 			return t.cell(p)
 		case damaged > 0:
 			return fmt.Sprintf("in %d of %d runs", damaged, len(w.Table.At(p)))
 		case topic == caveats.LostWrites && slices.ContainsFunc(w.dead, func(d tally) bool { return d.runs[p] > 0 }):
 			return "unknown" // only a working service shows what has survived
+		case topic == caveats.LostWrites && w.leavesLossUncounted(p) && w.Sweep.factsAt(p)&metrics.HasFaults != 0:
+			return notCounted
 		}
 		return "none seen"
 	})
@@ -276,6 +281,10 @@ func (t *telling) ends() (lowest, highest []int) {
 		d := t.w.Table.Groups(t.metric, [][]int{{a}, {b}}).Difference(0, 1)
 		if !d.Known() { // as with lower bounds; the seeds may still all agree
 			return d.Ordered(alpha) && d.Lower == 0
+		}
+		// A percentile can jump between two modes, which leaves the size of a difference open but not its sign.
+		if t.w.Table.Kind(t.metric) == measure.KindPercentile && d.Higher == d.N && d.Ordered(alpha) {
+			return true
 		}
 		return d.Significant() && d.P < alpha && d.Value > 0
 	}

@@ -1,0 +1,196 @@
+package sweep
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
+	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/metrics"
+	"lightcone/protocols/declare"
+	"lightcone/protocols/meter"
+	"lightcone/sim"
+	"lightcone/sim/check"
+	"lightcone/sim/measure"
+)
+
+const (
+	linearizable      = "linearizable" // the name of the promise, and of its check
+	recoveryPointName = "recovery point"
+	stalePrimaryName  = "writes acknowledged by a stale primary"
+)
+
+// evidence says how far the metrics of a run can be trusted. Only sweeps with goals and comparisons record it.
+type evidence struct {
+	Linearizable bool     `json:"linearizable,omitempty"` // the store promises it, and the run passed the check
+	Uncounted    bool     `json:"uncounted,omitempty"`    // the store may lose writes, and does not count them
+	Growing      []string `json:"growing,omitempty"`      // the counts of harm that a longer run would have raised
+
+	// A store that does not say when it can serve has outages that the run misses. These bound them, in seconds.
+	LongestUnseen float64 `json:"longest_unseen,omitempty"`
+	TotalUnseen   float64 `json:"total_unseen,omitempty"`
+}
+
+func evidenceOf(o *scenario.Outcome, notes []caveats.Note) evidence {
+	in := o.Plan.Instance
+	e := evidence{
+		Linearizable: isLinearizable(o),
+		Uncounted:    !in.MeasuresDamage && !slices.Contains(in.Promises, linearizable),
+		Growing:      growingCounts(o, notes),
+	}
+	if caveats.Has(notes, caveats.OnlyStalls) {
+		// An outage that clients waited out is no longer than their wait, and each fault or repair causes at most one.
+		e.LongestUnseen = longestResponse(o.History).Seconds()
+		e.TotalUnseen = e.LongestUnseen * float64(len(o.Plan.Faults))
+	}
+	return e
+}
+
+func isLinearizable(o *scenario.Outcome) bool {
+	return slices.Contains(o.Plan.Instance.Promises, linearizable) && slices.Contains(o.Consistency(), linearizable)
+}
+
+func longestResponse(h check.History) (longest time.Duration) {
+	for i := range h {
+		if op := &h[i]; op.Return != sim.Never {
+			longest = max(longest, op.Return.Sub(op.Invoke))
+		}
+	}
+	return longest
+}
+
+// growingCounts returns the counts of lost writes and of failed operations that were still growing when a run ended.
+func growingCounts(o *scenario.Outcome, notes []caveats.Note) (names []string) {
+	// The recovery point is only a lower bound while a replaced primary goes on taking writes.
+	isLosing := slices.ContainsFunc(o.Measures, func(m result.Measure) bool { return m.Name == recoveryPointName && m.Above })
+	isDown := caveats.Has(notes, caveats.Down) || whyStuck(o) != ""
+	for _, m := range o.Measures {
+		grows := false
+		switch m.Name {
+		case declare.WritesLost, stalePrimaryName:
+			grows = isLosing
+		case meter.FailedName:
+			grows = isDown || endsWith(o, check.Failed)
+		case meter.UnknownName:
+			grows = isDown || endsWith(o, check.Unknown)
+		}
+		if grows && m.Value > 0 {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
+// endsWith reports whether an operation in the last tenth of a run had an outcome. It leaves out the operations that
+// began too late to reach their deadline, since those are merely pending.
+func endsWith(o *scenario.Outcome, outcome check.Outcome) bool {
+	c := o.Plan.Scenario.Clients
+	if c == nil {
+		return false
+	}
+	last := o.Result.Now - sim.Time(cmp.Or(c.Deadline, c.Timeout))
+	first := last - o.Result.Now/10
+	return slices.ContainsFunc(o.History, func(op check.Operation) bool {
+		return op.Outcome == outcome && first <= op.Invoke && op.Invoke < last
+	})
+}
+
+// addDamageMetrics gives the run of a store the metrics of damage that a goal names and that its protocol lacks, so
+// that one goal applies to every store.
+func (s *Sweep) addDamageMetrics(o *scenario.Outcome) {
+	if len(s.Scenario.Goals) == 0 || len(o.History) == 0 {
+		return
+	}
+	for _, g := range s.goals(withMetricsOf(o, nil)) {
+		var m result.Measure
+		switch g.quantity.ID {
+		case metrics.StaleReadsID:
+			m = meter.StaleReads(o.History, sim.Time(o.Plan.Scenario.WarmUp))
+		case metrics.WritesLostID:
+			m = declare.Count(declare.WritesLost, g.quantity.Unit, 0)
+			m.Value = inferredLoss(o)
+		case metrics.RecoveryPointID:
+			m = declare.Duration(recoveryPointName, g.quantity.Unit, measure.Length{})
+			m.Value = inferredLoss(o)
+		default:
+			continue
+		}
+		if !o.Has(m.Name) {
+			o.Measures = append(o.Measures, m)
+		}
+	}
+}
+
+// inferredLoss returns 0 if a run shows that no acknowledged write was lost, and otherwise NaN.
+func inferredLoss(o *scenario.Outcome) float64 {
+	notes := o.ClassifiedKinds()
+	// Only a working service shows what has survived. Under random faults, a run merely ends in one of many outages.
+	staysDown := caveats.Has(notes, caveats.Down) && !o.Plan.Scenario.FailsByChance()
+	countsNone := slices.ContainsFunc(o.Measures, func(m result.Measure) bool { return m.Name == declare.WritesLost && m.Value == 0 })
+	if countsNone || isLinearizable(o) && !staysDown && !caveats.Has(notes, caveats.LostWrites) {
+		return 0
+	}
+	return math.NaN()
+}
+
+// runsWith counts the runs of a point whose evidence satisfies a condition.
+func (w *Swept) runsWith(point int, is func(evidence) bool) (n int) {
+	for _, e := range w.evidence[point] {
+		if is(e) {
+			n++
+		}
+	}
+	return n
+}
+
+// isGrowing reports whether a count at a point reflects the length of the runs.
+func (w *Swept) isGrowing(point int, name string) bool {
+	growing := w.runsWith(point, func(e evidence) bool { return slices.Contains(e.Growing, name) })
+	if w.Table.Random(point) { // a few runs end during a fault by chance
+		return 2*growing > len(w.Table.At(point))
+	}
+	return growing > 0
+}
+
+// leavesLossUncounted reports whether the store of a point can lose a write without a trace in the results.
+func (w *Swept) leavesLossUncounted(point int) bool {
+	return w.runsWith(point, func(e evidence) bool { return e.Uncounted }) > 0
+}
+
+// isLinearizableAt reports whether the store of a point promises linearizability, and every run passed that check.
+func (w *Swept) isLinearizableAt(point int) bool {
+	return w.runsWith(point, func(e evidence) bool { return e.Linearizable }) == len(w.Table.At(point))
+}
+
+// withUnseenOutages returns the worst value that a metric can have at a point, given the outages that its runs may have
+// missed. ok is false if they missed none, or if the metric is not a length or a share of the time.
+func (w *Swept) withUnseenOutages(point int, name string, e runs.Estimate) (worst float64, ok bool) {
+	var longest, share float64
+	seeds := float64(len(w.evidence[point]))
+	seconds := seeds * w.secondsPerRun(point)
+	for _, run := range w.evidence[point] {
+		longest += run.LongestUnseen / seeds
+		share += run.TotalUnseen / seconds
+	}
+	if !e.Known() {
+		e.Low = e.Value
+		e.High = e.Value
+	}
+	switch name {
+	case result.LongestName:
+		worst = max(e.High, longest)
+	case result.ByTimeName:
+		worst = e.Low - share
+	case result.UnavailabilityName:
+		worst = e.High + share
+	case result.NinesName:
+		worst = -math.Log10(math.Pow(10, -e.Low) + share)
+	default:
+		return 0, false
+	}
+	return worst, share > 0
+}
