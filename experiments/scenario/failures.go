@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -113,9 +114,10 @@ func (s *Scenario) FailureDiagram() string {
 
 // quorumSize returns how many voters the service needs for both reads and writes, or 0 if it takes more than a number.
 func (s *Scenario) quorumSize(in declare.Instance) int {
-	if in.Majority > 0 {
-		return in.Majority
+	if declared := cmp.Or(in.Quorum, in.Majority); declared > 0 {
+		return declared
 	}
+	// A store that was written before Instance.Quorum has its formula from the names of its parameters.
 	for _, key := range []string{"votes", "sloppy", "read-level", "write-level"} {
 		if s.document.Given("params."+key) != nil {
 			return 0

@@ -88,7 +88,19 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Warnings:    p.warnings(),
 		ServesAt:    c.ServesAt,
 		Covers:      c.Covers,
+		Quorum:      p.quorum(nodes),
 	}), nil
+}
+
+// quorum returns declare.Instance.Quorum.
+func (p Params) quorum(servers int) int {
+	switch {
+	case p.Home || p.Quorums == "read-one-write-all":
+		return servers
+	case p.Quorums == "majority" && p.Writers == "multi":
+		return servers/2 + 1
+	}
+	return 0
 }
 
 func measures(p *declare.Period[quorum.Counts]) []declare.Measure {

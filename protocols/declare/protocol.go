@@ -141,6 +141,9 @@ type Instance struct {
 	// Majority is the quorum size at the start if decisions need a majority of the voters, and 0 otherwise. It lets
 	// measure.Track attribute downtime to its cause.
 	Majority int
+	// Quorum is the number of servers that the service needs for both reads and writes, whichever they are. It gives stress its
+	// formula. If it is 0, Majority applies. Leave both 0 if no count describes the protocol.
+	Quorum int
 	// Learners lists the servers that start with a copy of the data but without a vote.
 	Learners []sim.NodeID
 	// Voters is measure.Track.Voters, which follows changes of membership. If it is nil, all servers vote.

@@ -2,6 +2,7 @@ package primarybackup
 
 import (
 	"fmt"
+	"slices"
 
 	"lightcone/sim"
 )
@@ -14,6 +15,9 @@ func (c Config) lacks(v sim.View) (cause, detail string) {
 	const viewService = sim.NodeID(0)
 	service, ok := v.Process(viewService).(*Service)
 	if !ok || !v.Works(viewService) {
+		if c.Lease > 0 {
+			return "no view service", fmt.Sprintf("%v is not running, so no primary can renew its lease", viewService)
+		}
 		return "no view service", fmt.Sprintf("%v is not running, so the view cannot change", viewService)
 	}
 	view := service.View()
@@ -32,6 +36,10 @@ func (c Config) lacks(v sim.View) (cause, detail string) {
 		}
 	}
 	switch needed := c.decisive(len(view.Backups)); {
+	case left < max(needed, 1) && c.Lease > 0 && c.hasBackups(v, view.Primary):
+		return "no lease", fmt.Sprintf("the primary %v cannot reach the view service %v to renew its lease", view.Primary, viewService)
+	case left == 0 && slices.ContainsFunc(view.Backups, v.Works):
+		return "no view service", fmt.Sprintf("%v reaches neither the primary %v nor a backup, so the view cannot change", viewService, view.Primary)
 	case left == 0:
 		return "no backup", fmt.Sprintf("the primary %v is down or cut off, and its view has no backup left to take over", view.Primary)
 	case left < needed:
@@ -39,4 +47,10 @@ func (c Config) lacks(v sim.View) (cause, detail string) {
 			"with params.acks %d, a failover takes %d of the %d backups, and has %d", view.Primary, c.Acks, needed, len(view.Backups), left)
 	}
 	return "", ""
+}
+
+// hasBackups reports whether a primary is running, and reaches the backups that a write needs.
+func (c Config) hasBackups(v sim.View, primary sim.NodeID) bool {
+	p, ok := v.Process(primary).(*Replica)
+	return ok && v.Works(primary) && c.backed(v, p)
 }

@@ -158,10 +158,20 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		ServesAt:    c.ServesAt,
 		Covers:      c.Covers,
 		Lacks:       c.lacks,
+		Quorum:      p.quorum(nodes),
 		KeyRange:    keyRange,
 		Mode:        mode,
 		Unshown:     unshown,
 	}), nil
+}
+
+// quorum returns declare.Instance.Quorum.
+func (p Params) quorum(servers int) int {
+	areServersAlike := p.Replicas == servers && len(p.Votes) == 0 && !p.Sloppy && !p.hasLevels()
+	if !areServersAlike {
+		return 0
+	}
+	return max(p.Read, p.Write)
 }
 
 func Counting(measures func(*declare.Period[Counts]) []declare.Measure) declare.Counting[Counts] {

@@ -150,7 +150,12 @@ const mostAtOnce = 5
 
 // severalCases returns the cases in which two or more voters or replicas are lost, and at least one is left.
 func (p *point) severalCases() (cases []Case) {
-	if !p.areReplicasAlike() {
+	most := mostAtOnce
+	switch {
+	case p.areReplicasAlike():
+	case p.instance.KeyRange != nil: // one pair proves nothing if it survives, but neighbors on a ring usually share a key
+		most = 2
+	default:
 		return nil
 	}
 	var servers []int
@@ -162,7 +167,7 @@ func (p *point) severalCases() (cases []Case) {
 			servers = append(servers, node)
 		}
 	}
-	for count := 2; count < len(servers) && count <= mostAtOnce; count++ {
+	for count := 2; count < len(servers) && count <= most; count++ {
 		lost := slices.Sorted(slices.Values(servers[:count]))
 		names := prose.Strings(lost, func(node int) string { return sim.NodeID(node).String() })
 		cases = append(cases, newCase(Lost, Several, prose.And(names), lost))
@@ -195,6 +200,9 @@ func (p *point) settings(c Case, seed uint64, watched time.Duration) []string {
 	sets := []string{
 		"clients.start=" + amount.Short(p.pace.start),
 		"duration=" + amount.Short(p.pace.faultAt(seed)+watched+p.pace.patience),
+	}
+	if p.load != "" && !p.mayDoDamage(c) {
+		sets = append(sets, p.load)
 	}
 	if c.Leader != nil {
 		sets = append(sets, fmt.Sprint("leader=", *c.Leader))

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"math/bits"
 	"slices"
 	"sort"
 
@@ -37,6 +38,7 @@ type Downtime struct {
 	LeftOut []string `json:"left_out,omitempty"`
 
 	diagram string
+	isVoid  bool // Doubt leaves nothing of the figures, so they are not shown
 }
 
 // Contribution is the downtime from one kind of failure.
@@ -152,7 +154,10 @@ func (e *enumeration) estimate(w walks, factor float64) *Downtime {
 }
 
 // downtime returns the result from the records of the paths. sweepCommand sweeps the scenario, without overrides.
-func (e *enumeration) downtime(records batch.Records, sweepCommand string) (*Downtime, error) {
+func (e *enumeration) downtime(records batch.Records, cases []*Row, sweepCommand string) (*Downtime, error) {
+	if e.neverRejoins() {
+		return voidDowntime("a repaired server never rejoins, so the service stops for good once enough servers have failed"), nil
+	}
 	w, err := e.decode(records)
 	if err != nil {
 		return nil, err
@@ -166,6 +171,12 @@ func (e *enumeration) downtime(records batch.Records, sweepCommand string) (*Dow
 	if t := e.calm.Network.Timing; t != nil && t.Model != "synchronous" {
 		d.LeftOut = append(d.LeftOut, "the outages from late messages")
 	}
+	if calm := cases[0]; calm.fails() || calm.Outage.Mean > 0 {
+		d.LeftOut = append(d.LeftOut, "the outages that it has without any fault")
+	}
+	if row := e.uncountedLoss(w, cases); row != nil && !cases[0].fails() {
+		return voidDowntime(e.contradiction(row)), nil
+	}
 	d.diagram = e.given.FailureDiagram()
 	if diagram, err := reliability.Parse(d.diagram); d.diagram != "" && err == nil {
 		if exact, err := diagram.Evaluate(); err == nil { // a diagram may be too large to solve
@@ -176,6 +187,57 @@ func (e *enumeration) downtime(records batch.Records, sweepCommand string) (*Dow
 		d.Sweep = e.plainSweep(sweepCommand)
 	}
 	return d, nil
+}
+
+// voidDowntime returns a result without a figure. Its interval covers the whole year.
+func voidDowntime(why string) *Downtime {
+	return &Downtime{Total: Estimate{Mean: secondsPerYear, High: secondsPerYear}, Doubt: why, isVoid: true}
+}
+
+// uncountedLoss returns a case in which the clients fail for good, although the runs for the downtime survive the same loss.
+// Those runs have no clients, and believe the protocol. It returns nil if the two agree.
+func (e *enumeration) uncountedLoss(w walks, cases []*Row) *Row {
+	for _, row := range cases {
+		isFatal := row.Kind == Lost && row.fails() && row.Survives != Undecided && row.Violated == ""
+		if !isFatal {
+			continue
+		}
+		if steps := e.stepsLike(w, row.Case); len(steps) > 0 && !slices.ContainsFunc(steps, func(s step) bool { return s.StaysDown }) {
+			return row
+		}
+	}
+	return nil
+}
+
+// stepsLike returns the steps in which the servers of a case have just failed, from a start with the leader of that case.
+func (e *enumeration) stepsLike(w walks, c Case) (like []step) {
+	leader := int(e.firstLeader)
+	if c.Leader != nil {
+		leader = *c.Leader
+	}
+	isLost := func(down serverSet) bool { return down == setOf(c.Servers) }
+	if c.Scope == Leader { // if the leader is not placed, it may be any one server
+		isLost = func(down serverSet) bool {
+			return bits.OnesCount64(uint64(down)) == 1 && (leader < 0 || down.has(leader))
+		}
+	}
+	for _, p := range e.paths {
+		lastFailure := min(p.length, 2) - 1
+		for run, steps := range w[p] {
+			hasLeader := e.leaders == nil || e.leaders[run%len(e.leaders)] == leader
+			if hasLeader && isLost(p.steps[lastFailure]) {
+				like = append(like, steps[lastFailure])
+			}
+		}
+	}
+	return like
+}
+
+func (e *enumeration) contradiction(row *Row) string {
+	if !e.declaresService() {
+		return "some clients fail for good with " + row.Name + ", but the downtime counts only the time in which all of them fail"
+	}
+	return "the clients contradict ServesAt: they fail for good with " + row.Name + ", although the store claims that it can serve"
 }
 
 // Limits of the method.

@@ -43,7 +43,7 @@ func downtimeOf(t *testing.T, s *scenario.Scenario, seeds int) *Downtime {
 			records[i] = append(records[i], record)
 		}
 	}
-	d, err := e.downtime(records, "lightcone sweep "+s.Protocol)
+	d, err := e.downtime(records, []*Row{{Survives: Yes, Outage: &Estimate{}}}, "lightcone sweep "+s.Protocol)
 	require.NoError(t, err)
 	return d
 }

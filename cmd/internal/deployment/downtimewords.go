@@ -3,9 +3,7 @@ package deployment
 import (
 	"fmt"
 	"math"
-	"reflect"
 	"slices"
-	"strings"
 	"time"
 
 	"lightcone/experiments/availability"
@@ -81,8 +79,11 @@ func (d *Downtime) cells() []report.Cell {
 	return []report.Cell{{Text: d.amount()}, {Text: d.percent()}}
 }
 
-// Table returns the parts of the downtime, next to the formula.
+// Table returns the parts of the downtime, next to the formula. It returns nil if there are no figures.
 func (d *Downtime) Table() *report.Grid {
+	if d.isVoid {
+		return nil
+	}
 	g := &report.Grid{Columns: columns("downtime a year", "protocol (95 % CI)")}
 	rows := [][]string{
 		{"too few servers", d.TooFewServers.text()},
@@ -115,6 +116,9 @@ func (e Estimate) text() string {
 
 // Findings says how the downtime comes about, and how much it depends on the rates.
 func (d *Downtime) Findings() (sentences []string) {
+	if d.isVoid {
+		return []string{"There is no downtime per year, because " + d.Doubt + "."}
+	}
 	if d.Doubt != "" {
 		return []string{"These figures do not hold: " + d.Doubt + "."}
 	}
@@ -168,7 +172,7 @@ func (e *enumeration) plainSweep(command string) string {
 		rarest = max(rarest, c.MTTF)
 	}
 	const failuresPerRun, longest = 4, 200 * 365 * 24 * time.Hour
-	sets := append(e.ownSettings(), "duration="+amount.Short(min(rarest, longest/failuresPerRun)*failuresPerRun))
+	sets := append(slices.Clone(e.given.Set()), "duration="+amount.Short(min(rarest, longest/failuresPerRun)*failuresPerRun))
 	if e.declaresService() {
 		sets = append(sets, "clients=null")
 		if window := e.longestStep(); rarest > 100*window {
@@ -176,19 +180,4 @@ func (e *enumeration) plainSweep(command string) string {
 		}
 	}
 	return withSets(command, sets) + " --metric unavailability"
-}
-
-// ownSettings returns the overrides that give a point without the other points of its test. Those may have set its timers.
-func (p *point) ownSettings() []string {
-	if p.label == "" {
-		return slices.Clone(p.given.Set())
-	}
-	sets := slices.DeleteFunc(slices.Clone(p.given.Set()), func(set string) bool { return strings.HasPrefix(set, "vary") })
-	sets = append(sets, "vary=null")
-	if alone, err := p.given.Anew(sets...); err == nil && !reflect.DeepEqual(alone.Params, p.given.Params) {
-		for _, timer := range p.timers() {
-			sets = append(sets, "params."+strings.Replace(timer, " ", "=", 1))
-		}
-	}
-	return sets
 }

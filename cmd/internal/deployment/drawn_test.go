@@ -29,7 +29,7 @@ func TestRandomLayoutsAgreeWithCounting(t *testing.T) {
 		t.Run(fmt.Sprint(number), func(t *testing.T) {
 			checked++
 			t.Logf("lightcone stress %s --set '%s'", d.protocol, strings.Join(d.settings(), "' --set '"))
-			rows := stress(t, d, uint64(2*number+1), tier.Size(1, 2, 2))
+			rows := stress(t, d, uint64(2*number+1), tier.Size(1, 2, 2)).Cases
 			d.checkCases(t, rows)
 			for _, row := range rows {
 				d.checkRow(t, row)
@@ -47,9 +47,9 @@ func TestRandomLayoutsAgreeWithCounting(t *testing.T) {
 	}
 }
 
-// stress returns the rows that the command prints for a design.
-func stress(t *testing.T, d *design, firstSeed uint64, seeds int) []*Row {
-	s, _, err := experiments.Catalog().StartersFirst().Open(d.protocol, d.settings()...)
+// stress returns what the command prints for a design with further overrides.
+func stress(t *testing.T, d *design, firstSeed uint64, seeds int, sets ...string) *Point {
+	s, _, err := experiments.Catalog().StartersFirst().Open(d.protocol, append(d.settings(), sets...)...)
 	require.NoError(t, err)
 	w, err := sweep.Of(s, nil)
 	require.NoError(t, err)
@@ -67,7 +67,7 @@ func stress(t *testing.T, d *design, firstSeed uint64, seeds int) []*Row {
 	}
 	results, err := test.Results(records, func(subcommand string) string { return "lightcone " + subcommand + " " + d.protocol })
 	require.NoError(t, err)
-	return results.Points[0].Cases
+	return results.Points[0]
 }
 
 // A design is a deployment as the test knows it, without the help of the scenario.

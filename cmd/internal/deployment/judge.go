@@ -7,11 +7,19 @@ import (
 
 	"lightcone/internal/analysis/goal"
 	"lightcone/internal/text/prose"
-	"lightcone/internal/text/readable"
 )
 
 func missed(value, why string) goal.Finding {
 	return goal.Finding{Judgment: goal.Missed, Value: value, Distance: math.Inf(1), Why: why}
+}
+
+func undecided(value, why string) goal.Finding {
+	return goal.Finding{Judgment: goal.Undecided, Value: value, Distance: math.Inf(1), Why: why}
+}
+
+// larger returns the estimate of the larger of two quantities.
+func larger(a, b Estimate) Estimate {
+	return Estimate{Mean: max(a.Mean, b.Mean), Low: max(a.Low, b.Low), High: max(a.High, b.High)}
 }
 
 func judged(b goal.Bound, e Estimate, value string) goal.Finding {
@@ -52,6 +60,7 @@ func (p *Point) judgeLatency(b goal.Bound, site, operation string) goal.Finding 
 		sites = sites[i : i+1]
 	}
 	var slowest Estimate
+	failed := 0.0
 	for _, s := range sites {
 		l := s.Put
 		if operation == "get" {
@@ -59,19 +68,24 @@ func (p *Point) judgeLatency(b goal.Bound, site, operation string) goal.Finding 
 		}
 		switch {
 		case l == nil:
-			return goal.Finding{Judgment: goal.Undecided, Value: "unknown", Distance: math.Inf(1), Why: "the clients start no " + operation}
-		case l.Failed >= mostSucceed:
+			return undecided("unknown", "the clients start no "+operation)
+		case l.Failed >= mostSucceed || l.Above:
 			return missed("unbounded", "most operations fail")
 		}
-		slowest = Estimate{Mean: max(slowest.Mean, l.Median), Low: max(slowest.Low, l.interval.Low), High: max(slowest.High, l.interval.High)}
+		slowest = larger(slowest, l.interval)
+		failed = max(failed, l.Failed)
 	}
-	return judged(b, slowest, milliseconds(slowest.Mean)+" ms")
+	f := judged(b, slowest, milliseconds(slowest.Mean)+" ms")
+	if f.Judgment != goal.Met && failed > fewFailures {
+		f.Why = fmt.Sprintf("%s of the %ss fail", percentage(failed), operation)
+	}
+	return f
 }
 
 func (p *Point) judgeDowntime(b goal.Bound, metric string) goal.Finding {
 	d := p.Downtime
 	if d.Doubt != "" {
-		return goal.Finding{Judgment: goal.Undecided, Value: "unknown", Distance: math.Inf(1), Why: d.Doubt}
+		return undecided("unknown", d.Doubt)
 	}
 	total := d.Total
 	if d.LeftOut != nil {
@@ -101,52 +115,16 @@ func (p *Point) judgeOutage(b goal.Bound) goal.Finding {
 	if fatal := p.fatalLosses(); len(fatal) > 0 {
 		return missed("unbounded", "it stays down until a repair with "+fatal[0].Name)
 	}
+	if open := p.rows(func(row *Row) bool { return row.Scope != Several && row.Survives == Undecided }); len(open) > 0 {
+		return undecided("unknown", "with "+open[0].Name+", "+open[0].Why)
+	}
 	var longest Estimate
 	for _, row := range p.rows(func(row *Row) bool { return row.Scope != Several && !row.fails() }) {
-		longest = Estimate{Mean: max(longest.Mean, row.Outage.Mean), Low: max(longest.Low, row.Outage.Low), High: max(longest.High, row.Outage.High)}
+		longest = larger(longest, *row.Outage)
 	}
 	f := judged(b, longest, longest.text())
 	if f.Judgment == goal.Undecided {
 		f.Why = "more --seeds would narrow the interval"
-	}
-	return f
-}
-
-// judgeDamage judges the lost writes or the stale reads of the worst case.
-func (p *Point) judgeDamage(b goal.Bound, metric string) goal.Finding {
-	in := p.point.instance
-	if metric == "lost_writes" && !in.MeasuresDamage && !slices.Contains(in.Promises, "linearizable") {
-		f := goal.Finding{Judgment: goal.Undecided, Value: "not counted", Distance: math.Inf(1), Why: p.inferredLoss}
-		if p.inferredLoss != "" && b.Upper && b.Limit == 0 {
-			f.Judgment = goal.Missed
-		}
-		return f
-	}
-	var worst Estimate
-	var where string
-	for _, row := range p.rows(func(row *Row) bool { return row.Scope != Several }) {
-		e := row.lostWrites
-		if metric == "stale_reads" {
-			e = row.staleReads
-		}
-		if e.Mean > worst.Mean {
-			where = "the worst case is " + row.Name
-		}
-		worst = Estimate{Mean: max(worst.Mean, e.Mean), Low: max(worst.Low, e.Low), High: max(worst.High, e.High)}
-	}
-	value := fmt.Sprint(readable.Round(worst.Mean, 2), " per run")
-	switch {
-	case worst.Mean == 0:
-		value = "none seen"
-	case metric == "stale_reads":
-		value = percentage(worst.Mean)
-	}
-	if worst.Mean > 0 { // damage that was seen is not zero, however wide the interval
-		worst.Low = max(worst.Low, math.SmallestNonzeroFloat64)
-	}
-	f := judged(b, worst, value)
-	if f.Judgment != goal.Met {
-		f.Why = where
 	}
 	return f
 }

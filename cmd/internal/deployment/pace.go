@@ -4,13 +4,16 @@ import (
 	"math"
 	"time"
 
+	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/declare"
+	"lightcone/sim/amount"
 )
 
 // pace holds the times of a point's runs, which follow from the timeouts of the protocol and of the clients.
 type pace struct {
 	detection time.Duration // how long the protocol takes to suspect a server
+	expiry    time.Duration // the time after which all of its timeouts and leases have run out; at least detection
 	settles   time.Duration // the longest failover by the protocol's guarantee; 0 if it has none
 	timeout   time.Duration // of one attempt of a client
 
@@ -29,15 +32,48 @@ func paceOf(s *scenario.Scenario, in declare.Instance) pace {
 	if in.Progress != nil && s.Declaration().LeadingRole() != "" {
 		p.detection = max(2*in.Progress.Hears, p.settles/declare.Elections, time.Microsecond)
 	}
+	p.expiry = max(p.detection, longestTimer(s, in))
 
-	p.start = max(6*p.detection, 4*p.timeout)
-	p.watched = max(8*p.detection, 20*p.timeout, enoughOperations(s))
+	p.start = max(6*p.detection, 3*p.expiry, 4*p.timeout)
+	p.watched = max(8*p.detection, 4*p.expiry, 20*p.timeout, enoughOperations(s))
 	p.longest = max(p.settles, 9*p.watched)
 	p.patience = 4 * p.timeout
 	if deadline := time.Duration(s.Clients.Deadline); deadline > 0 {
 		p.patience = min(deadline, 10*p.timeout)
 	}
 	return p
+}
+
+// longestTimer returns the longest timeout or lease of a protocol. Until that has expired, a doomed service may still work.
+func longestTimer(s *scenario.Scenario, in declare.Instance) (longest time.Duration) {
+	if in.Progress != nil && (in.Progress.Failover > 0 || s.Declaration().LeadingRole() == "") {
+		return in.Progress.Failover
+	}
+	// The store does not say, so any of its timers may be a lease. A very long one is a way to turn something off.
+	const longestLease = 10 * time.Minute
+	for _, t := range timersOf(s) {
+		if t.value <= longestLease {
+			longest = max(longest, t.value)
+		}
+	}
+	return longest
+}
+
+// timer is a parameter of a protocol that decides its outages.
+type timer struct {
+	name  string
+	value time.Duration
+}
+
+func (t timer) String() string { return t.name + " " + amount.Short(t.value) }
+
+func timersOf(s *scenario.Scenario) (timers []timer) {
+	values := document.ParamsFormulaic(s.Params)
+	for _, name := range s.Declaration().Starter.Timers {
+		seconds, _ := values[document.Identifier(name)].(float64)
+		timers = append(timers, timer{name, time.Duration(math.Round(seconds * 1e9))})
+	}
+	return timers
 }
 
 // enoughOperations returns the time in whose second half a client starts about twenty operations.

@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/setup/failures"
 	"lightcone/models/fault"
+	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/amount"
 	"lightcone/sim/measure"
@@ -57,8 +58,9 @@ type enumeration struct {
 	paths []path
 	// starts has the scenario for each server that may lead when a path begins. In the long run, a leader that nobody places is
 	// about equally often at each of them.
-	starts []*scenario.Scenario
-	rounds int // the number of runs of a single failure from each start
+	starts  []*scenario.Scenario
+	leaders []int // the leader of each start; nil if there is only one start
+	rounds  int   // the number of runs of a single failure from each start
 }
 
 // leastRounds gives the failovers a confidence interval.
@@ -69,6 +71,9 @@ func newEnumeration(p *point, seeds int) (*enumeration, error) {
 	e := &enumeration{point: p, model: p.given.Failures()}
 	if len(e.model.Components) == 0 {
 		return nil, nil
+	}
+	if e.neverRejoins() {
+		return e, nil
 	}
 	var sets []serverSet
 	for _, c := range e.model.Components {
@@ -97,6 +102,9 @@ func newEnumeration(p *point, seeds int) (*enumeration, error) {
 	return e, nil
 }
 
+// neverRejoins reports whether a repaired server stays out of the service.
+func (p *point) neverRejoins() bool { return p.instance.Assumes.Excludes&declare.Restarts != 0 }
+
 // readStarts reads the scenarios without their faults. They need no checks, which the cases have, and no clients if the
 // store says when it serves.
 func (e *enumeration) readStarts() error {
@@ -112,6 +120,7 @@ func (e *enumeration) readStarts() error {
 		transfers = nil
 		for node := range e.layout.Servers {
 			if e.dutyOf(node) == "" {
+				e.leaders = append(e.leaders, node)
 				const ask = "[{kind: ask, node: %s, operation: transfer, peers: [%d], at: %s}]"
 				transfers = append(transfers, fmt.Sprintf(ask, e.calm.Declaration().LeadingRole(), node, amount.Short(e.pace.start/2)))
 			}
@@ -130,12 +139,17 @@ func (e *enumeration) readStarts() error {
 // shortestStep is nearly always enough for a failover, and longestStep is enough by the protocol's own guarantee.
 func (e *enumeration) shortestStep() time.Duration {
 	if e.declaresService() {
-		return 8 * e.pace.detection
+		return max(8*e.pace.detection, 3*e.pace.expiry)
 	}
 	return e.pace.watched
 }
 
-func (e *enumeration) longestStep() time.Duration { return max(e.pace.settles, 4*e.shortestStep()) }
+func (e *enumeration) longestStep() time.Duration {
+	if e.declaresService() { // an election may take several attempts, but a lease expires only once
+		return max(e.pace.settles, 32*e.pace.detection, e.shortestStep())
+	}
+	return max(e.pace.settles, 4*e.shortestStep())
+}
 
 // runsOf returns the number of runs of a path. Pairs add little to the failovers, so one round is enough for them. Whether a
 // majority is left does not depend on the leader either, unless failures are so common that those failovers count.
@@ -164,7 +178,8 @@ type pathRunner struct {
 func (r pathRunner) run(replication int) ([]byte, error) {
 	steps, err := r.runWith(replication, r.shortestStep())
 	staysDown := func(s step) bool { return s.StaysDown }
-	if err == nil && slices.ContainsFunc(steps, staysDown) { // a slow failover must not count as down until the repair
+	mayTakeLonger := r.longestStep() > r.shortestStep()
+	if err == nil && mayTakeLonger && slices.ContainsFunc(steps, staysDown) { // a slow failover must not count as down until the repair
 		steps, err = r.runWith(replication, r.longestStep())
 	}
 	if err != nil {

@@ -19,16 +19,19 @@ import (
 
 // The questions are public ones, and their answers are those of their sources. A round trip within a site takes 1 ms.
 
-// ask runs the test of a starter with two seeds. A setting that starts with "vary " is a factor.
+// ask runs the test of a starter with two seeds. A setting that starts with "vary " is a factor, and one with "goal " a goal.
 func ask(t *testing.T, c *scenario.Catalog, protocol string, settings ...string) *deployment.Results {
 	t.Helper()
 	if len(settings) > 2 {
 		long.Only(t, "each question takes up to a second")
 	}
 	var options sweep.Options
+	var goals []string
 	for _, setting := range settings {
 		if factor, ok := strings.CutPrefix(setting, "vary "); ok {
 			options.Vary = append(options.Vary, factor)
+		} else if goal, ok := strings.CutPrefix(setting, "goal "); ok {
+			goals = append(goals, goal)
 		} else {
 			options.Set = append(options.Set, setting)
 		}
@@ -37,6 +40,7 @@ func ask(t *testing.T, c *scenario.Catalog, protocol string, settings ...string)
 	require.NoError(t, err)
 	test, err := deployment.New(w, deployment.Options{FirstSeed: 1, Seeds: 2})
 	require.NoError(t, err)
+	require.NoError(t, test.SetGoals(goals))
 	records, err := batch.Run(t.Context(), t.TempDir(), test.Task(), batch.Options{})
 	require.NoError(t, err)
 	r, err := test.Results(records, func(subcommand string) string { return "lightcone " + subcommand + " " + protocol })

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
@@ -15,6 +14,7 @@ import (
 	"lightcone/internal/setup/precedence"
 	"lightcone/internal/text/prose"
 	"lightcone/models/reliability"
+	"lightcone/protocols/declare"
 	"lightcone/sim/amount"
 )
 
@@ -44,8 +44,7 @@ type Point struct {
 
 	Downtime *Downtime `json:"downtime,omitempty"` // nil without failure rates
 
-	point        *point
-	inferredLoss string // the first note on lost writes that are not counted, or ""
+	point *point
 }
 
 // Row is the outcome of one case.
@@ -65,8 +64,9 @@ type Row struct {
 	Command    string    `json:"command"` // repeats the first of the worst runs
 	Digest     string    `json:"digest"`  // of that run
 
-	lostWrites, staleReads Estimate
-	servesInside           bool // the case does not survive, but the site that is cut off is served
+	damage       caseDamage
+	isExcluded   bool // the protocol does not claim to tolerate the fault, so a violation is no bug
+	servesInside bool // the case does not survive, but the site that is cut off is served
 }
 
 // Estimate is a mean over seeds, with its 95 % confidence interval.
@@ -83,17 +83,6 @@ type SiteRow struct {
 	Put  *Latency `json:"put"`
 }
 
-// Latency describes the reads or the writes of a site. The times are in ms, and are 0 if no operation succeeds.
-type Latency struct {
-	Median float64 `json:"median"`
-	// Low and High are the least and the greatest median for any site of the leader, since an election may go either way.
-	Low    float64 `json:"low"`
-	High   float64 `json:"high"`
-	Failed float64 `json:"failed"` // the share of operations
-
-	interval Estimate // the 95 % confidence interval of the median
-}
-
 // Results returns the outcome from the records of Task. commandOn returns the command line with which a subcommand,
 // such as run, takes the scenario.
 func (t *Test) Results(records batch.Records, commandOn func(subcommand string) string) (*Results, error) {
@@ -101,7 +90,6 @@ func (t *Test) Results(records batch.Records, commandOn func(subcommand string) 
 	var warnings sharedTexts
 	for _, p := range t.points {
 		outcome := &Point{Label: p.label, Setup: p.setupLines(), point: p}
-		hiddenRisk := ""
 		for _, c := range p.cases {
 			trials, err := decoded(records[0])
 			if err != nil {
@@ -112,24 +100,19 @@ func (t *Test) Results(records batch.Records, commandOn func(subcommand string) 
 			row.Command = p.command(commandOn("run"), c, trials[worst], t.FirstSeed+uint64(worst))
 			outcome.Cases = append(outcome.Cases, row)
 			warnings.add(p.label, trials[0].Warnings)
-			if i := slices.IndexFunc(trials, func(t *trial) bool { return t.InferredLoss != "" }); i >= 0 && outcome.inferredLoss == "" {
-				outcome.inferredLoss = "with " + c.Name + ", " + trials[i].InferredLoss
-				warnings.add(p.label, []string{outcome.inferredLoss})
-			}
-			hiddenRisk = cmp.Or(hiddenRisk, trials[0].HiddenRisk)
+			warnings.add(p.label, p.detours(trials))
 		}
-		if hiddenRisk != "" && len(damageColumns(outcome.Cases)) == 0 {
-			warnings.add(p.label, []string{hiddenRisk})
+		for _, warning := range []string{outcome.inferredLoss(), outcome.hiddenRisk()} {
+			if warning != "" {
+				warnings.add(p.label, []string{warning})
+			}
 		}
 		if p.failures != nil {
 			var err error
-			if outcome.Downtime, err = p.failures.downtime(records, commandOn("sweep")); err != nil {
+			if outcome.Downtime, err = p.failures.downtime(records, outcome.Cases, commandOn("sweep")); err != nil {
 				return nil, err
 			}
 			records = records[len(p.failures.paths):]
-			if calm := outcome.Cases[0]; calm.fails() || calm.Outage.Mean > 0 {
-				outcome.Downtime.LeftOut = append(outcome.Downtime.LeftOut, "the outages that it has without any fault")
-			}
 		}
 		outcome.Survives = outcome.survivedScope()
 		outcome.AtOnce = outcome.survivedAtOnce()
@@ -179,9 +162,9 @@ func (r *Results) Violated() bool {
 	return slices.ContainsFunc(r.Points, func(p *Point) bool { return p.violation() != nil })
 }
 
-// violation returns the first case that violates a check, or nil.
+// violation returns the first case that violates a check within the protocol's assumptions, or nil.
 func (p *Point) violation() *Row {
-	if i := slices.IndexFunc(p.Cases, func(row *Row) bool { return row.Violated != "" }); i >= 0 {
+	if i := slices.IndexFunc(p.Cases, func(row *Row) bool { return row.Violated != "" && !row.isExcluded }); i >= 0 {
 		return p.Cases[i]
 	}
 	return nil
@@ -227,14 +210,16 @@ func (p *point) paramsLine() string {
 
 // rowOf sums up the runs of a case. It also returns the index of the run that best shows what is wrong, if anything is.
 func (p *point) rowOf(c Case, trials []*trial) (row *Row, worst int) {
-	row = &Row{Case: c, Left: p.left(c)}
+	row = &Row{Case: c, Left: p.left(c), damage: damageOfCase(trials)}
+	row.isExcluded = c.Kind == CutOff && p.instance.Assumes.Excludes&declare.Loss != 0
 	var verdicts []Verdict
-	var outages, lostWrites, staleReads []float64
+	var outages []float64
 	for _, t := range trials {
 		verdict := p.verdictOf(c, t)
+		if row.isExcluded && t.Violated != "" {
+			verdict = No
+		}
 		verdicts = append(verdicts, verdict)
-		lostWrites = append(lostWrites, t.LostWrites)
-		staleReads = append(staleReads, t.StaleReads)
 		if verdict != Yes {
 			continue
 		}
@@ -245,24 +230,22 @@ func (p *point) rowOf(c Case, trials []*trial) (row *Row, worst int) {
 	}
 	sites := p.layout.Sites()
 	slices.SortFunc(row.Leaders, func(a, b string) int { return slices.Index(sites, a) - slices.Index(sites, b) })
-	row.lostWrites = *meanOf(lostWrites)
-	row.staleReads = *meanOf(staleReads)
-	row.LostWrites = row.lostWrites.Mean
-	row.StaleReads = row.staleReads.Mean
+	row.LostWrites = row.damage.lostWrites.Mean
+	row.StaleReads = row.damage.staleReads.Mean
 	row.Survives = combined(verdicts)
 	row.Survived = len(outages)
 	row.Outage = meanOf(outages)
 	for i, site := range p.clientSites() {
 		row.Sites = append(row.Sites, SiteRow{
 			Site: site,
-			Get:  latencyOf(trials, func(t *trial) operations { return t.Clients[i].Gets }),
-			Put:  latencyOf(trials, func(t *trial) operations { return t.Clients[i].Puts }),
+			Get:  p.latencyOf(trials, func(t *trial) operations { return t.Clients[i].Gets }),
+			Put:  p.latencyOf(trials, func(t *trial) operations { return t.Clients[i].Puts }),
 		})
 	}
 
 	violating := slices.IndexFunc(trials, func(t *trial) bool { return t.Violated != "" })
 	failing := slices.IndexFunc(verdicts, func(v Verdict) bool { return v != Yes })
-	losing := slices.IndexFunc(trials, func(t *trial) bool { return t.LostWrites > 0 })
+	losing := slices.IndexFunc(trials, func(t *trial) bool { return t.Damage.LostWrites > 0 })
 	for _, i := range []int{losing, failing, violating} { // the most telling comes last
 		if i >= 0 {
 			worst = i
@@ -348,54 +331,13 @@ func meanOf(values []float64) *Estimate {
 	return &Estimate{Mean: e.Value, Low: max(e.Low, 0), High: e.High}
 }
 
-// latencyOf pools one kind of operation of one site over the runs. It returns nil if there was none.
-func latencyOf(trials []*trial, of func(*trial) operations) *Latency {
-	var all operations
-	byLeader := map[string][]time.Duration{}
-	for _, t := range trials {
-		o := of(t)
-		all.Started += o.Started
-		all.Succeeded += o.Succeeded
-		all.Latencies = append(all.Latencies, o.Latencies...)
-		if len(o.Latencies) > 0 {
-			byLeader[t.Leader] = append(byLeader[t.Leader], o.Latencies...)
-		}
-	}
-	if all.Started == 0 {
-		return nil
-	}
-	l := &Latency{Failed: 1 - all.share()}
-	if all.Succeeded == 0 {
-		return l
-	}
-	l.Median = medianMS(all.Latencies)
-	var sorted []float64
-	for _, latency := range all.Latencies {
-		sorted = append(sorted, float64(latency)/float64(time.Millisecond))
-	}
-	bounds := reliability.OrderStatistics(sorted, 0.5, 0.95)
-	l.interval = Estimate{Mean: l.Median, Low: bounds.Low, High: bounds.High}
-	l.Low = l.Median
-	l.High = l.Median
-	for _, latencies := range byLeader {
-		l.Low = min(l.Low, medianMS(latencies))
-		l.High = max(l.High, medianMS(latencies))
-	}
-	return l
-}
-
-func medianMS(latencies []time.Duration) float64 {
-	slices.Sort(latencies)
-	return float64(latencies[(len(latencies)-1)/2]) / float64(time.Millisecond)
-}
-
 // setupLines says what a point simulates.
 func (p *point) setupLines() []string {
 	facts := slices.DeleteFunc(p.given.Setup(), func(f scenario.Fact) bool {
 		return slices.Contains([]string{"duration", "faults", "fault budget", "service", "clients"}, f.Topic)
 	})
 	lines := scenario.SetupLines(facts)
-	if timers := p.timers(); timers != nil {
+	if timers := p.timers(); len(timers) > 0 {
 		lines = append(lines, "timers: "+strings.Join(timers, ", "))
 	}
 	return lines

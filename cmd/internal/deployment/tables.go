@@ -106,7 +106,7 @@ func (p *Point) cells(row *Row) []report.Cell {
 	for _, site := range row.Sites {
 		cells = append(cells, site.cell())
 	}
-	return append(cells, damageCells(p.shown(), row.LostWrites, row.StaleReads)...)
+	return append(cells, damageCells(p.shown(), []*Row{row})...)
 }
 
 func (p *Point) verdictCell(row *Row) report.Cell {
@@ -135,7 +135,7 @@ func (p *Point) failsInside(row *Row) bool {
 
 func (row *Row) outageText() string {
 	switch {
-	case row.Survives == Undecided:
+	case row.Survives == Undecided, row.Violated != "" && row.fails():
 		return ""
 	case row.fails():
 		return "until repaired"
@@ -153,21 +153,28 @@ const fewFailures = 0.02
 // cell returns the latencies as in 1/31, or what fails.
 func (s SiteRow) cell() report.Cell {
 	text := s.Get.text() + "/" + s.Put.text()
-	failed := 0.0
-	for _, l := range []*Latency{s.Get, s.Put} {
-		if l != nil && !l.fails() {
-			failed = max(failed, l.Failed)
-		}
-	}
+	failed, kind := s.partialFailures()
 	switch {
 	case (s.Get == nil || s.Get.fails()) && (s.Put == nil || s.Put.fails()):
 		return report.Cell{Text: "fail", Mark: report.Bad}
 	case failed > fewFailures:
-		return report.Cell{Text: fmt.Sprintf("%s, %.0f %% fail", text, 100*failed), Mark: report.Doubt}
+		return report.Cell{Text: fmt.Sprintf("%s, %.0f %% of %s fail", text, 100*failed, kind), Mark: report.Doubt}
 	case s.Get.fails() || s.Put.fails():
 		return report.Cell{Text: text, Mark: report.Bad}
 	}
 	return report.Cell{Text: text}
+}
+
+// partialFailures returns the share of the gets or of the puts that fail, whichever is larger, and names that kind. It leaves out
+// a kind of which nearly all fail.
+func (s SiteRow) partialFailures() (share float64, kind string) {
+	if s.Put != nil && !s.Put.fails() {
+		share = s.Put.Failed
+	}
+	if s.Get != nil && !s.Get.fails() && s.Get.Failed > share {
+		return s.Get.Failed, "gets"
+	}
+	return share, "puts"
 }
 
 // fails reports whether nearly all operations fail. l may be nil.
@@ -187,6 +194,8 @@ func (l *Latency) text() string {
 		return "-"
 	case l.fails():
 		return "fail"
+	case l.Above:
+		return ">" + milliseconds(l.Median)
 	case l.hasRange():
 		return milliseconds(l.Low) + ".." + milliseconds(l.High)
 	}
@@ -217,16 +226,25 @@ func damageColumns(cases []*Row) (list []report.Column) {
 	return list
 }
 
-// damageCells returns the cells under damageColumns.
-func damageCells(cases []*Row, lostWrites, staleReads float64) (cells []report.Cell) {
+// damageCells returns the cells under the damageColumns of all cases, with the worst damage among some of them.
+func damageCells(cases, some []*Row) (cells []report.Cell) {
+	var lostWrites, staleReads float64
+	growth := ""
+	for _, row := range some {
+		lostWrites = max(lostWrites, row.LostWrites)
+		staleReads = max(staleReads, row.StaleReads)
+		if row.damage.isGrowing {
+			growth = " and growing"
+		}
+	}
 	cell := func(value float64, text string) report.Cell {
 		if value == 0 {
-			return report.Cell{Text: "none seen"}
+			return report.Cell{Text: noneSeen}
 		}
 		return report.Cell{Text: text, Mark: report.Doubt}
 	}
 	if slices.ContainsFunc(cases, losesWrites) {
-		cells = append(cells, cell(lostWrites, fmt.Sprint(readable.Round(lostWrites, 2))))
+		cells = append(cells, cell(lostWrites, fmt.Sprint(readable.Round(lostWrites, 2), growth)))
 	}
 	if slices.ContainsFunc(cases, readsStale) {
 		cells = append(cells, cell(staleReads, percentage(staleReads)))
@@ -252,13 +270,20 @@ func (r *Results) Table() *report.Grid {
 	if hasDowntime {
 		g.Columns = append(g.Columns, columns("down a year", "availability")...)
 	}
-	g.Columns = slices.Concat(g.Columns, columns("survives the loss of", "servers it can lose", "failover, s"), siteColumns(sites), damageColumns(cases))
+	g.Columns = append(g.Columns, columns("survives the loss of", "servers it can lose", "failover, s")...)
+	if !r.shareTimers() {
+		g.Columns = append(g.Columns, columns("longest timer")...)
+	}
+	g.Columns = slices.Concat(g.Columns, siteColumns(sites), damageColumns(cases))
 	for _, p := range r.Points {
 		cells := []report.Cell{{Text: p.Label}}
 		if hasDowntime {
 			cells = append(cells, p.Downtime.cells()...)
 		}
 		cells = append(cells, p.survivalCell(), report.Cell{Text: p.atOnceText()}, report.Cell{Text: p.failoverText()})
+		if !r.shareTimers() {
+			cells = append(cells, report.Cell{Text: p.point.longestTimerText()})
+		}
 		calm := p.Cases[0].Sites
 		for _, site := range sites {
 			cell := report.Cell{Text: "-"}
@@ -267,14 +292,17 @@ func (r *Results) Table() *report.Grid {
 			}
 			cells = append(cells, cell)
 		}
-		var lostWrites, staleReads float64
-		for _, row := range p.shown() {
-			lostWrites = max(lostWrites, row.LostWrites)
-			staleReads = max(staleReads, row.StaleReads)
-		}
-		g.Rows = append(g.Rows, append(cells, damageCells(cases, lostWrites, staleReads)...))
+		g.Rows = append(g.Rows, append(cells, damageCells(cases, p.shown())...))
 	}
 	return g
+}
+
+func (p *point) longestTimerText() string {
+	timers := timersOf(p.calm)
+	if len(timers) == 0 {
+		return "-"
+	}
+	return slices.MaxFunc(timers, func(a, b timer) int { return cmp.Compare(a.value, b.value) }).String()
 }
 
 // survivalCell is the headline in a few words.
@@ -299,7 +327,10 @@ func (p *Point) survivalCell() report.Cell {
 // atOnceText returns how many of the voters or replicas may be lost at once.
 func (p *Point) atOnceText() string {
 	all := p.Cases[0].Left
-	isUntried := p.AtOnce == mostAtOnce || p.AtOnce == 1 && !p.point.areReplicasAlike()
+	hasFatalPair := slices.ContainsFunc(p.Cases, func(row *Row) bool {
+		return row.Kind == Lost && len(row.Servers) == 2 && row.fails() && row.Survives != Undecided
+	})
+	isUntried := p.AtOnce == mostAtOnce || p.AtOnce == 1 && !p.point.areReplicasAlike() && !hasFatalPair
 	if isUntried && p.AtOnce < all-1 {
 		return fmt.Sprintf("at least %d of %d", p.AtOnce, all)
 	}
@@ -309,10 +340,15 @@ func (p *Point) atOnceText() string {
 // failoverText returns the longest mean outage among the cases that survive.
 func (p *Point) failoverText() string {
 	row := p.longestOutage()
+	hasNoFailover := func(loss *Row) bool {
+		return loss.fails() && loss.Survives != Undecided && (loss.Scope == Leader || row.Outage.Mean == 0)
+	}
 	isSurvivedLoss := func(row *Row) bool { return row.Kind == Lost && !row.fails() }
 	switch {
 	case row.fails() || !slices.ContainsFunc(p.Cases, isSurvivedLoss):
 		return "-"
+	case slices.ContainsFunc(p.lossesOf(Server), hasNoFailover):
+		return "until repaired"
 	case row.Outage.Mean == 0:
 		return "no outage"
 	}

@@ -55,6 +55,7 @@ type point struct {
 	// cannot move it.
 	firstLeader sim.NodeID
 	pace        pace
+	load        string // the result of lighterLoad
 	cases       []Case
 	failures    *enumeration // nil without failure rates
 }
@@ -74,6 +75,9 @@ func New(w *sweep.Sweep, o Options) (*Test, error) {
 		if err != nil {
 			return nil, err
 		}
+		if len(s.Vary) > 0 {
+			at = alone(at)
+		}
 		p, err := newPoint(at)
 		if err != nil {
 			return nil, err
@@ -86,6 +90,31 @@ func New(w *sweep.Sweep, o Options) (*Test, error) {
 		t.noteIgnored(at)
 	}
 	return t, nil
+}
+
+// alone returns a point of a sweep as a scenario of its own. A sweep gives all points the timers of the slowest, but nobody would
+// tune one deployment for the round trips of another.
+func alone(point *scenario.Scenario) *scenario.Scenario {
+	sets := slices.DeleteFunc(slices.Clone(point.Set()), func(set string) bool { return strings.HasPrefix(set, "vary") })
+	for _, key := range []string{"baseline", "expect", "plot"} { // these name factors
+		if strings.Contains(point.Source(), key) {
+			sets = append(sets, key+"=null")
+		}
+	}
+	varies := []string{"vary=null"}
+	for _, set := range slices.Backward(sets) {
+		// Only a sweep over sites may have the round trips of other layouts, so a second try keeps that factor with one level.
+		if sites, ok := strings.CutPrefix(set, "sites="); ok {
+			varies = append(varies, "vary={sites: {cases: {alone: {sites: "+sites+"}}}}")
+			break
+		}
+	}
+	for _, vary := range varies {
+		if s, err := point.Anew(append(slices.Clip(sets), vary)...); err == nil {
+			return s
+		}
+	}
+	return point // it has parameters of the other protocols of its sweep
 }
 
 // labelOf names a point by its levels. A layout needs no key in front of it, and a parameter no section.
@@ -154,6 +183,7 @@ func newPoint(s *scenario.Scenario) (*point, error) {
 	}
 	p.layout = p.calm.Layout()
 	p.pace = paceOf(p.calm, instance)
+	p.load = p.lighterLoad()
 	p.cases = p.listCases()
 	return p, nil
 }

@@ -4,15 +4,12 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
 	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
-	"lightcone/protocols/declare"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/measure"
@@ -23,6 +20,7 @@ type trial struct {
 	Digest  string
 	Watched time.Duration // the time after the fault
 	Clients []served      // by site, in the order of point.clientSites
+	Puts    [][]int       // see routes; nil if they were not watched
 
 	Outage    float64 // seconds without service after the fault
 	IsDown    bool    // the service was down at the end
@@ -31,14 +29,12 @@ type trial struct {
 	Evidence  string
 	Leader    string // the site of the leader at the end
 
-	LostWrites   float64
-	StaleReads   float64 // as a share of the reads
-	Violated     string  // the first check that failed
-	Stopped      bool    // the run reached a limit
-	Warnings     []string
-	Explanation  string // of the violation, such as an assumption that the run has left
-	InferredLoss string // the note on lost writes of a store that does not count them
-	HiddenRisk   string // the warning that the run did not do the damage which the parameters allow
+	Damage damage
+
+	Violated    string // the first check that failed
+	Stopped     bool   // the run reached a limit
+	Warnings    []string
+	Explanation string // of the violation, such as an assumption that the run has left
 }
 
 // served is what the clients of one site got in the measured period.
@@ -47,7 +43,9 @@ type served struct{ Gets, Puts operations }
 // operations describes the reads or the writes of some clients.
 type operations struct {
 	Started, Succeeded int
-	Latencies          []time.Duration // of the first successes
+	// These two describe the first operations, without those that were refused at once.
+	Latencies []time.Duration // of the successes
+	TimedOut  int
 }
 
 // mostLatencies limits the size of a record. The seeds together have enough for a median.
@@ -126,7 +124,8 @@ func (r *runner) isClear(t *trial) bool {
 	}
 	const nearlyAll = 0.9
 	outside, inside := r.sides(r.Case, t.Clients)
-	return !t.Unsettled && (leastShare(outside) >= nearlyAll || inside != nil && leastShare(inside) >= nearlyAll && mostShare(outside) == 0)
+	servesOnlyInside := inside != nil && leastShare(inside) >= nearlyAll && mostShare(outside) == 0
+	return servesOnlyInside || !t.Unsettled && leastShare(outside) >= nearlyAll
 }
 
 func (r *runner) run(seed uint64, watched time.Duration) (*trial, error) {
@@ -138,8 +137,9 @@ func (r *runner) run(seed uint64, watched time.Duration) (*trial, error) {
 	if err != nil {
 		return nil, err
 	}
-	end := &ending{role: s.Declaration().LeadingRole(), leader: sim.Nobody}
-	o, err := plan.Execute(scenario.Execution{Lean: true, Study: end, Watch: r.watch})
+	outside := r.trackOutside(plan)
+	routes := r.watchRoutes(plan)
+	o, err := plan.Execute(scenario.Execution{Lean: true, Watch: r.watch})
 	if err != nil {
 		return nil, err
 	}
@@ -150,61 +150,33 @@ func (r *runner) run(seed uint64, watched time.Duration) (*trial, error) {
 	faultAt := sim.Time(r.pace.faultAt(seed))
 	measured := measure.Span{From: faultAt.Add(watched / 2), To: faultAt.Add(watched)}
 	t := &trial{
-		Digest:     scenario.Hex(o.Result.Digest),
-		Watched:    watched,
-		Clients:    r.servedIn(o.History, measured),
-		LostWrites: metric(o, declare.WritesLost),
-		StaleReads: metric(o, meter.StaleName),
-		Stopped:    o.Result.Verdict == sim.LimitReached,
-	}
-	if len(r.instance.Promises) == 0 && !r.instance.Stale { // it promises nothing, and does not measure what that costs
-		t.StaleReads = valueOf(meter.StaleReads(o.History, sim.Time(r.pace.start)))
-	}
-	if end.leader != sim.Nobody {
-		t.Leader = r.layout.SiteOf(int(end.leader))
+		Digest:  scenario.Hex(o.Result.Digest),
+		Watched: watched,
+		Clients: r.servedIn(o.History, measured),
+		Damage:  r.damageOf(o),
+		Stopped: o.Result.Verdict == sim.LimitReached,
 	}
 	if failed := scenario.FirstFailed(o.Verdicts, sim.Liveness); failed.Verdict >= sim.Liveness {
 		t.Violated = failed.Name
 	}
-	r.addOutage(t, o, measured)
-	t.addNotes(o, r.Kind == NoFault)
-	if t.IsDown && t.Cause == "" { // a store that still serves its reads or its writes may get no warning
-		t.Cause = end.cause
-		t.Evidence = end.evidence
+	if routes != nil {
+		t.Puts = routes.puts
 	}
+	r.addOutage(t, o, outside, measured)
+	t.addNotes(o, r.Kind == NoFault)
 	return t, nil
 }
 
-// metric returns the value of a metric, or 0 if the run has none.
-func metric(o *scenario.Outcome, name string) float64 {
-	for _, m := range o.Measures {
-		if m.Name == name {
-			return valueOf(m)
-		}
-	}
-	return 0
-}
-
-func valueOf(m declare.Measure) float64 {
-	if math.IsNaN(m.Value) {
-		return 0
-	}
-	return m.Value
-}
-
-// addNotes records why the service is down. The warnings of a run with a fault would only repeat what its row says.
+// addNotes records the notes that a row or a warning needs. The warnings of a run with a fault would only repeat what its row says.
 func (t *trial) addNotes(o *scenario.Outcome, withWarnings bool) {
 	for _, note := range o.Summary(nil).ClassifiedNotes {
 		switch {
-		case note.Class == caveats.Dead && t.Cause == "":
-			t.Cause = note.Cause
-			t.Evidence = note.Evidence
 		case note.Class == caveats.Explanation && t.Violated != "" && t.Explanation == "":
 			t.Explanation = note.Text
-		case note.Topic == caveats.LostWrites && t.LostWrites == 0: // it was inferred, and is no metric
-			t.InferredLoss = note.Text
-		case withWarnings && note.Topic == caveats.HiddenRisk:
-			t.HiddenRisk = note.Text
+		case note.Topic == caveats.LostWrites && t.Damage.LostWrites == 0: // it was inferred, and is no metric
+			t.Damage.InferredLoss = note.Text
+		case note.Topic == caveats.HiddenRisk:
+			t.Damage.HiddenRisk = note.Text
 		case withWarnings && (note.Class == caveats.Setup || note.Class == caveats.Overload):
 			t.Warnings = append(t.Warnings, note.Text)
 		}
@@ -233,53 +205,71 @@ func (p *point) servedIn(history check.History, period measure.Span) []served {
 			kind = &site.Puts
 		}
 		kind.Started++
-		if op.Outcome != check.OK {
-			continue
+		if op.Outcome == check.OK {
+			kind.Succeeded++
 		}
-		kind.Succeeded++
-		if len(kind.Latencies) < mostLatencies {
+		wasRefused := op.Outcome == check.Failed && op.Return.Sub(op.Invoke) < min(p.pace.timeout, p.pace.patience)
+		switch {
+		case wasRefused || len(kind.Latencies)+kind.TimedOut == mostLatencies:
+		case op.Outcome == check.OK:
 			kind.Latencies = append(kind.Latencies, op.Return.Sub(op.Invoke))
+		default:
+			kind.TimedOut++
 		}
 	}
 	return all
 }
 
-// addOutage records the downtime after the fault.
-func (r *runner) addOutage(t *trial, o *scenario.Outcome, measured measure.Span) {
+// trackOutside measures when the servers outside a site that is cut off can serve. A former leader may go on serving inside, so
+// the run as a whole need not have an outage. It returns nil if the case or the store cannot have such a leader.
+func (r *runner) trackOutside(plan *scenario.Plan) *measure.Track {
+	in := plan.Instance
+	if !r.cutsOffSomeClients(r.Case) || in.ServesAt == nil || in.Covers != nil || in.Majority > 0 {
+		return nil
+	}
+	servers := len(r.layout.Servers)
+	track := &measure.Track{Servers: servers, From: sim.Time(r.pace.faultAt(plan.Seed))}
+	track.Serving = func(v sim.View) bool {
+		for node := range servers {
+			if !slices.Contains(r.Servers, node) && in.ServesAt(v, sim.NodeID(node)) {
+				return true
+			}
+		}
+		return false
+	}
+	property := track.Property()
+	property.Name += " outside the cut" // the run has a track of its own
+	plan.Config.Properties = append(plan.Config.Properties, property)
+	plan.Config.Observers = append(plan.Config.Observers, track)
+	return track
+}
+
+// addOutage records the downtime after the fault, for the clients that must be served, and the state at the end.
+func (r *runner) addOutage(t *trial, o *scenario.Outcome, track *measure.Track, measured measure.Span) {
+	record := *o.Outages()
+	t.IsDown = record.EndsInOutage()
+	if track != nil && o.Result.Now > track.From {
+		record.Report = track.Report(o.Result.Now)
+	}
 	afterFault := measure.Span{From: sim.Time(r.pace.faultAt(o.Plan.Seed)), To: o.Result.Now}
-	if o.Served != nil {
-		t.Outage = o.Served.DownIn(afterFault).Seconds()
-		t.Unsettled = o.Served.DownIn(measured) > 0
-		t.IsDown = slices.ContainsFunc(o.Served.Outages, func(outage measure.Outage) bool { return outage.Open })
+	var outside func(client int) bool // nil stands for all clients
+	if r.cutsOffSomeClients(r.Case) {
+		outside = func(client int) bool { return r.layout.SiteOf(client) != r.Target }
 	}
-	if !r.declaresService() {
-		t.Outage = max(t.Outage, r.longestWait(o.History, afterFault.From).Seconds())
+	outage := record.DownFor(outside, afterFault)
+	if !record.IsDeclared {
+		outage = max(outage, record.LongestWait(afterFault.From, outside))
+	}
+	t.Outage = outage.Seconds()
+	t.Unsettled = record.DownFor(outside, measured) > 0
+	t.Cause = record.End.Cause.Name
+	t.Evidence = record.End.Cause.Detail
+	if record.End.Leader != sim.Nobody {
+		t.Leader = r.layout.SiteOf(int(record.End.Leader))
 	}
 }
 
-// declaresService reports whether the store says when it can serve. Otherwise only its clients show an outage.
+// declaresService is outage.Record.IsDeclared, for the choices that come before any run.
 func (p *point) declaresService() bool {
-	return p.instance.Serving != nil || p.instance.ServesAt != nil || p.instance.Covers != nil
-}
-
-// longestWait returns the longest time after a fault from the start of a write until any later write succeeded. It returns 0
-// if that is within the clients' timeout, as it is without a fault.
-func (r *runner) longestWait(history check.History, from sim.Time) (longest time.Duration) {
-	nextSuccess := sim.Never
-	for _, op := range slices.Backward(history) {
-		isCutOff := r.Kind == CutOff && r.Scope == Site && r.layout.SiteOf(op.Client) == r.Target
-		if op.Invoke < from || !op.Op.Kind.Writes() || isCutOff {
-			continue
-		}
-		if op.Outcome == check.OK {
-			nextSuccess = min(nextSuccess, op.Return)
-		}
-		if nextSuccess != sim.Never {
-			longest = max(longest, nextSuccess.Sub(op.Invoke))
-		}
-	}
-	if longest <= r.pace.timeout {
-		return 0
-	}
-	return longest
+	return p.instance.Serving != nil || p.instance.ServesAt != nil
 }

@@ -18,11 +18,17 @@ const (
 // sides divides the sites of the clients into those that must be served for the service to survive a case, and those that
 // the case cuts off from them. If all clients are in the site that is cut off, they are the ones that must be served.
 func (p *point) sides(c Case, all []served) (outside, inside []served) {
-	i := slices.Index(p.clientSites(), c.Target)
-	if c.Kind != CutOff || c.Scope != Site || i < 0 || len(all) == 1 {
+	if !p.cutsOffSomeClients(c) {
 		return all, nil
 	}
+	i := slices.Index(p.clientSites(), c.Target)
 	return slices.Concat(all[:i], all[i+1:]), all[i : i+1]
+}
+
+// cutsOffSomeClients reports whether a case cuts off a site that has some of the clients, but not all.
+func (p *point) cutsOffSomeClients(c Case) bool {
+	sites := p.clientSites()
+	return c.Kind == CutOff && c.Scope == Site && len(sites) > 1 && slices.Contains(sites, c.Target)
 }
 
 // shares returns the share of successes for the reads and for the writes of each site, if it had any.
@@ -137,7 +143,7 @@ func (p *Point) survivedAtOnce() (count int) {
 	}
 	count = 1
 	for _, row := range p.Cases {
-		if row.Scope == Several && !row.fails() && len(row.Servers) == count+1 {
+		if row.Scope == Several && p.point.areReplicasAlike() && !row.fails() && len(row.Servers) == count+1 {
 			count++
 		}
 	}

@@ -3,15 +3,11 @@ package deployment
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
-	"time"
 
-	"lightcone/experiments/document"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
-	"lightcone/sim/amount"
 )
 
 // rows returns the cases that satisfy a condition.
@@ -80,9 +76,9 @@ func (p *Point) headline() string {
 	if shared := p.helperInFatalSite(); shared != "" {
 		sentences = append(sentences, shared)
 	}
-	undecided := p.rows(func(row *Row) bool { return row.Survives == Undecided })
-	if len(undecided) > 0 {
-		sentences = append(sentences, prose.Count(len(undecided), "case")+" could not be decided.")
+	open := p.rows(func(row *Row) bool { return row.Survives == Undecided })
+	if len(open) > 0 {
+		sentences = append(sentences, prose.Count(len(open), "case")+" could not be decided.")
 	}
 	if cuts := p.surprisingCuts(); len(cuts) > 0 {
 		sentences = append(sentences, fmt.Sprintf("It does not survive %s being cut off.", p.anyOf(cuts)))
@@ -90,10 +86,42 @@ func (p *Point) headline() string {
 	if losing := p.rows(func(row *Row) bool { return losesWrites(row) && !row.fails() && row.Scope != Several }); len(losing) > 0 {
 		sentences = append(sentences, fmt.Sprintf("Acknowledged writes are lost in %s.", prose.Count(len(losing), "case")))
 	}
+	if failures := p.failureSentence(); failures != "" {
+		sentences = append(sentences, failures)
+	}
 	if p.Downtime != nil {
 		sentences = append(sentences, p.Downtime.sentence())
 	}
 	return strings.Join(sentences, " ")
+}
+
+// failureSentence says so if many operations fail although the service counts as working. It returns "" otherwise.
+func (p *Point) failureSentence() string {
+	calm := p.Cases[0]
+	working := p.rows(func(row *Row) bool { return row.Kind != CutOff && row.Scope != Several && !row.fails() })
+	if calm.fails() {
+		return ""
+	}
+	worst := slices.MaxFunc(working, func(a, b *Row) int { return cmp.Compare(a.mostFailures(), b.mostFailures()) })
+	const start = "Up to %s of the gets or puts fail "
+	switch {
+	case worst.mostFailures() <= fewFailures:
+		return ""
+	case calm.mostFailures() <= fewFailures:
+		return fmt.Sprintf(start+"with %s.", percentage(worst.mostFailures()), worst.Name)
+	case worst.mostFailures() < 2*calm.mostFailures():
+		return fmt.Sprintf(start+"even without a fault.", percentage(calm.mostFailures()))
+	}
+	return fmt.Sprintf(start+"without a fault, and up to %s with %s.", percentage(calm.mostFailures()), percentage(worst.mostFailures()), worst.Name)
+}
+
+// mostFailures returns the largest share of any site's gets or puts that fail.
+func (row *Row) mostFailures() (most float64) {
+	for _, site := range row.Sites {
+		share, _ := site.partialFailures()
+		most = max(most, share)
+	}
+	return most
 }
 
 // helperInFatalSite says so if a site whose loss is fatal has a helper next to its replicas. The user may not have asked for
@@ -223,6 +251,12 @@ func (r *Results) FirstReasons() []string {
 		if len(failing) > 0 {
 			sentences = append(sentences, failing[0].Name+": "+failing[0].Why)
 		}
+		if in := p.point.instance; in.KeyRange != nil && in.Mode != "" { // further servers then hold no further copies
+			sentences = append(sentences, in.Mode)
+		}
+		if failures := p.failureSentence(); failures != "" {
+			sentences = append(sentences, failures)
+		}
 		worst := slices.MaxFunc(p.shown(), func(a, b *Row) int { return cmp.Compare(a.LostWrites, b.LostWrites) })
 		if losesWrites(worst) {
 			sentences = append(sentences, worst.Name+" loses the most writes; "+p.point.paramsLine())
@@ -249,14 +283,7 @@ func (r *Results) FirstReasons() []string {
 }
 
 // timers returns the protocol's timers with their values, since they decide the outages.
-func (p *point) timers() (timers []string) {
-	values := document.ParamsFormulaic(p.calm.Params)
-	for _, name := range p.calm.Declaration().Starter.Timers {
-		seconds, _ := values[document.Identifier(name)].(float64)
-		timers = append(timers, name+" "+amount.Short(time.Duration(math.Round(seconds*1e9))))
-	}
-	return timers
-}
+func (p *point) timers() []string { return prose.Strings(timersOf(p.calm), timer.String) }
 
 // Method says how the figures were measured, and what stress has chosen.
 func (r *Results) Method() []string {
@@ -274,7 +301,7 @@ func (r *Results) Method() []string {
 		if len(at.layout.Sites()) > 1 {
 			add("The clients of a lost site keep running.")
 		}
-		if timers := at.timers(); len(r.Points) > 1 && timers != nil && r.shareTimers() {
+		if timers := at.timers(); len(r.Points) > 1 && len(timers) > 0 && r.shareTimers() {
 			add("Failovers follow from the timers: " + strings.Join(timers, ", ") + ".")
 		}
 		if len(at.instance.Learners) > 0 {
@@ -286,7 +313,7 @@ func (r *Results) Method() []string {
 		if hint := at.readsHint(); hint != "" {
 			add(hint)
 		}
-		if p.Downtime != nil {
+		if p.Downtime != nil && !p.Downtime.isVoid {
 			add(p.omissions())
 		}
 		if !at.declaresService() {

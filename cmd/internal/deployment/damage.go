@@ -1,0 +1,126 @@
+package deployment
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario"
+	"lightcone/models/reliability"
+	"lightcone/protocols/declare"
+	"lightcone/protocols/meter"
+	"lightcone/sim"
+)
+
+// damage is what one run did to the data.
+type damage struct {
+	IsRuledOut bool // the store promises linearizability, and the run passed that check
+
+	LostWrites    float64
+	RecoveryPoint *float64 // the seconds of writes that were lost; nil if the store does not measure that
+	IsGrowing     bool     // a replaced primary was still taking writes at the end
+	InferredLoss  string   // the note on lost writes of a store that does not count them
+
+	Reads, StaleReads int // both are 0 if IsRuledOut
+
+	HiddenRisk string // the warning that the run did not do the damage which the parameters allow
+}
+
+func (p *point) damageOf(o *scenario.Outcome) damage {
+	passes := func(v result.Verdict) bool {
+		return v.Name == linearizable && (v.Verdict == sim.Pass || v.Verdict == sim.Unseen)
+	}
+	d := damage{IsRuledOut: p.promisesLinearizability() && slices.ContainsFunc(o.Verdicts, passes)}
+	hasTwoPrimaries := false
+	for _, m := range o.Measures {
+		switch {
+		case math.IsNaN(m.Value):
+		case m.Name == declare.WritesLost:
+			d.LostWrites = m.Value
+		case m.Name == "recovery point":
+			d.RecoveryPoint = new(m.Value)
+		case m.Name == declare.TwoPrimaries:
+			hasTwoPrimaries = m.Above
+		}
+	}
+	d.IsGrowing = hasTwoPrimaries && d.LostWrites > 0
+	if !d.IsRuledOut {
+		stale := meter.StaleReads(o.History, sim.Time(p.pace.start))
+		d.Reads = int(stale.Whole)
+		d.StaleReads = int(stale.Part)
+	}
+	return d
+}
+
+// caseDamage sums up the damage in the runs of a case.
+type caseDamage struct {
+	isRuledOut    bool // in every run
+	isGrowing     bool // in some run
+	lostWrites    Estimate
+	recoveryPoint *Estimate // nil if the store does not measure it
+	staleReads    Estimate  // as a share of the reads
+	reads         int
+	inferredLoss  string // the first such note
+	hiddenRisk    string // the first such warning, if no run did any damage
+}
+
+func damageOfCase(trials []*trial) caseDamage {
+	sum := caseDamage{isRuledOut: true}
+	var lostWrites, recoveryPoints, staleShares []float64
+	staleReads := 0
+	for _, t := range trials {
+		d := t.Damage
+		sum.isRuledOut = sum.isRuledOut && d.IsRuledOut
+		sum.isGrowing = sum.isGrowing || d.IsGrowing
+		sum.inferredLoss = cmp.Or(sum.inferredLoss, d.InferredLoss)
+		sum.hiddenRisk = cmp.Or(sum.hiddenRisk, d.HiddenRisk)
+		sum.reads += d.Reads
+		staleReads += d.StaleReads
+		lostWrites = append(lostWrites, d.LostWrites)
+		staleShares = append(staleShares, float64(d.StaleReads)/float64(max(d.Reads, 1)))
+		if d.RecoveryPoint != nil {
+			recoveryPoints = append(recoveryPoints, *d.RecoveryPoint)
+		}
+	}
+	sum.lostWrites = *meanOf(lostWrites)
+	sum.recoveryPoint = meanOf(recoveryPoints)
+	if sum.recoveryPoint != nil {
+		// A run's span begins with its first lost write, so the mean falls short of the lag by the time between two writes.
+		sum.recoveryPoint.High = max(sum.recoveryPoint.High, slices.Max(recoveryPoints))
+	}
+	sum.staleReads = *meanOf(staleShares)
+	if staleReads > 0 { // Student's interval is too narrow for a few events
+		sum.staleReads.High = max(sum.staleReads.High, reliability.ClopperPearson(staleReads, sum.reads, 0.95).High)
+	}
+	if sum.isSeen() {
+		sum.hiddenRisk = ""
+	}
+	return sum
+}
+
+func (d caseDamage) isSeen() bool { return d.lostWrites.Mean > 0 || d.staleReads.Mean > 0 }
+
+// hiddenRisk returns the warning that the parameters allow damage which the cases do not show, or "".
+func (p *Point) hiddenRisk() string {
+	calm := p.Cases[0].damage
+	isAlwaysAtRisk := calm.hiddenRisk != "" || calm.isSeen()
+	for _, row := range p.Cases {
+		// Any case shows a risk that needs no fault. But what a partition costs says nothing about a crash.
+		showsIt := func(other *Row) bool { return other.damage.isSeen() && (isAlwaysAtRisk || other.Kind == row.Kind) }
+		if row.damage.hiddenRisk != "" && !slices.ContainsFunc(p.Cases, showsIt) {
+			return row.damage.hiddenRisk
+		}
+	}
+	return ""
+}
+
+// inferredLoss returns the first note on lost writes that are not counted, or "".
+func (p *Point) inferredLoss() string {
+	for _, row := range p.Cases {
+		if note := row.damage.inferredLoss; note != "" {
+			return "with " + row.Name + ", " + note
+		}
+	}
+	return ""
+}

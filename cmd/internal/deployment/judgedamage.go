@@ -1,0 +1,123 @@
+package deployment
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"lightcone/internal/analysis/goal"
+	"lightcone/internal/text/prose"
+	"lightcone/internal/text/readable"
+)
+
+// judgeDamage judges the lost writes or the stale reads of the worst case.
+func (p *Point) judgeDamage(b goal.Bound, metric string) goal.Finding {
+	if metric == "stale_reads" {
+		return p.judgeStaleReads(b)
+	}
+	count := func(d caseDamage) *Estimate { return &d.lostWrites }
+	return p.judgeLoss(b, count, func(writes float64) string { return fmt.Sprint(readable.Round(writes, 2), " per run") })
+}
+
+// judgeRecoveryPoint judges the seconds of acknowledged writes that the worst case loses.
+func (p *Point) judgeRecoveryPoint(b goal.Bound) goal.Finding {
+	f := p.judgeLoss(b, func(d caseDamage) *Estimate { return d.recoveryPoint }, lasting)
+	if fatal := p.fatalLosses(); f.Judgment == goal.Met && len(fatal) > 0 {
+		return undecided("unknown", "it stays down with "+fatal[0].Name+", so no run shows which writes are left")
+	}
+	if f.Value == noneSeen {
+		f.Value = "0 s"
+	}
+	return f
+}
+
+// judgeLoss judges a measure of the lost writes. of returns nil if the store lacks that measure.
+func (p *Point) judgeLoss(b goal.Bound, of func(caseDamage) *Estimate, text func(float64) string) goal.Finding {
+	isCounted := p.point.instance.MeasuresDamage && of(p.Cases[0].damage) != nil
+	if !isCounted {
+		switch inferred := p.inferredLoss(); {
+		case inferred != "" && forbidsAny(b):
+			return missed("not counted", inferred)
+		case inferred != "" || !p.rulesOutDamage():
+			return undecided("not counted", inferred)
+		}
+		return judged(b, Estimate{}, noneSeen)
+	}
+	for _, row := range p.singleFaults() {
+		if row.damage.isGrowing && b.Upper {
+			return missed("unbounded", "with "+row.Name+", it goes on losing writes until the repair")
+		}
+	}
+	return p.unlessHidden(p.judgeWorstCase(b, of, text))
+}
+
+func (p *Point) judgeStaleReads(b goal.Bound) goal.Finding {
+	if p.rulesOutDamage() {
+		return judged(b, Estimate{}, noneSeen)
+	}
+	f := p.unlessHidden(p.judgeWorstCase(b, func(d caseDamage) *Estimate { return &d.staleReads }, percentage))
+	if f.Judgment != goal.Met || !b.Upper {
+		return f
+	}
+	for _, row := range p.singleFaults() {
+		d := row.damage
+		servesReads := row.Survives == Yes || row.Survives == ReadsOnly
+		// The rule of three: with 95 % confidence, something that n trials have not shown is rarer than 3/n.
+		needed := math.Ceil(3 / b.Limit)
+		switch {
+		case d.isRuledOut || !servesReads:
+		case d.reads == 0:
+			return undecided("unknown", "the clients start no get")
+		case !forbidsAny(b) && float64(d.reads) < needed:
+			return undecided(f.Value, fmt.Sprintf("this bound takes about %.0f reads in each case, and the case %s has %s",
+				readable.Round(needed, 2), row.Name, prose.Count(d.reads, "read")))
+		}
+	}
+	return f
+}
+
+const noneSeen = "none seen"
+
+// forbidsAny reports whether a goal is a bound of zero, which means that none were seen.
+func forbidsAny(b goal.Bound) bool { return b.Upper && b.Limit == 0 }
+
+// singleFaults returns the cases that goals cover.
+func (p *Point) singleFaults() []*Row {
+	return p.rows(func(row *Row) bool { return row.Scope != Several })
+}
+
+func (p *Point) rulesOutDamage() bool {
+	return !slices.ContainsFunc(p.singleFaults(), func(row *Row) bool { return !row.damage.isRuledOut || row.Violated != "" })
+}
+
+// unlessHidden withdraws a goal that is met if the runs could not have shown the opposite.
+func (p *Point) unlessHidden(f goal.Finding) goal.Finding {
+	if risk := p.hiddenRisk(); f.Judgment == goal.Met && risk != "" {
+		return undecided(f.Value, "the setup hides this risk")
+	}
+	return f
+}
+
+func (p *Point) judgeWorstCase(b goal.Bound, of func(caseDamage) *Estimate, text func(float64) string) goal.Finding {
+	var worst Estimate
+	var where string
+	for _, row := range p.singleFaults() {
+		e := of(row.damage)
+		if e == nil {
+			return undecided("unknown", "it was not measured with "+row.Name)
+		}
+		if e.Mean > worst.Mean {
+			where = "the worst case is " + row.Name
+		}
+		worst = larger(worst, *e)
+	}
+	if worst.Mean == 0 {
+		return judged(b, worst, noneSeen)
+	}
+	worst.Low = max(worst.Low, math.SmallestNonzeroFloat64) // damage that was seen is not zero, however wide the interval
+	f := judged(b, worst, text(worst.Mean))
+	if f.Judgment != goal.Met {
+		f.Why = where
+	}
+	return f
+}

@@ -1,0 +1,51 @@
+package deployment
+
+import (
+	"fmt"
+	"slices"
+
+	"lightcone/internal/text/readable"
+)
+
+// This file lowers the default load for long timers. A case must outlast them, and its operations are most of its cost.
+
+// lighterLoad returns the override that gives the default clients about as many operations as they have with short timers. It
+// returns "" if the timers are short, or if the load may decide a result.
+func (p *point) lighterLoad() string {
+	const (
+		usualRate = 10 // of each short client, per second
+		leastRate = 1  // keeps an outage that only the clients show exact to a few seconds
+		// usualTimeouts is the length of a case, in timeouts of a client, up to which the usual rate is cheap.
+		usualTimeouts = 40
+	)
+	s := p.calm
+	w := s.Clients.Workload
+	isDefault := w.Rate != nil && *w.Rate == usualRate && w.Arrivals == ""
+	hasQueues := s.Processor != nil || s.Network.Bandwidth != nil || s.Disk.Sync != ""
+	share := (usualTimeouts * p.pace.timeout).Seconds() / p.pace.watched.Seconds()
+	if !isDefault || hasQueues || !p.declaresService() || share >= 1 {
+		return ""
+	}
+	set := fmt.Sprintf("clients.workload.rate=%v/s", readable.Round(max(usualRate*share, leastRate), 2))
+	if _, err := s.With(set); err != nil { // the user has given the same rate as clients.rate
+		return ""
+	}
+	return set
+}
+
+// mayDoDamage reports whether a case can lose writes or serve stale reads. Their numbers depend on the rate of writes, so such a
+// case keeps the usual load.
+func (p *point) mayDoDamage(c Case) bool {
+	if p.promisesLinearizability() {
+		return false
+	}
+	// A primary's writes are safe for as long as it stays the primary.
+	keepsLeader := p.firstLeader >= 0 && c.Scope != Leader && c.Leader == nil && !slices.Contains(c.Servers, int(p.firstLeader))
+	return !p.instance.MeasuresDamage || !keepsLeader || c.Kind == CutOff
+}
+
+const linearizable = "linearizable"
+
+func (p *point) promisesLinearizability() bool {
+	return slices.Contains(p.instance.Promises, linearizable)
+}
