@@ -4,44 +4,20 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"lightcone/experiments/document"
 	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/metrics"
 )
 
 // A criterion is a goal, ready to be judged at a point.
 type criterion func(*Point) goal.Finding
 
-// survivesGoal is the name of the goal survives=site.
-const survivesGoal = "survives"
-
-// goalUnits has the unit of each metric of a deployment, apart from the latencies by site.
-var goalUnits = map[string]string{
-	"availability": "of the time",
-	"downtime":     "s/year",
-	"outage":       "s",
-	"get":          "ms",
-	"put":          "ms",
-	"lost_writes":  "writes",
-	"stale_reads":  "of reads",
-}
-
-// goalSynonyms maps the ids that runs and sweeps have for the same metrics.
-var goalSynonyms = map[string]string{
-	"availability_by_time": "availability",
-	"longest_outage":       "outage",
-	"failover":             "outage",
-	"read_latency_p50":     "get",
-	"write_latency_p50":    "put",
-	"writes_lost":          "lost_writes",
-}
-
 // SetGoals reads the goals of the test, and reports all that are invalid.
 func (t *Test) SetGoals(texts []string) error {
 	var errs []error
 	for _, text := range texts {
-		g, err := goal.Parse(text, survivesGoal)
+		g, err := metrics.ParseGoal(text)
 		var c criterion
 		if err == nil {
 			c, err = t.criterionOf(g)
@@ -57,7 +33,18 @@ func (t *Test) criterionOf(g goal.Goal) (criterion, error) {
 	wrong := func(want string) error {
 		return fmt.Errorf("lightcone: --goal is %q, want %s", document.Shorten(g.String(), 80), want)
 	}
-	if g.Metric == survivesGoal {
+	q, site, isKnown := metrics.Resolve(g.Metric)
+	switch {
+	case !isKnown:
+		return nil, wrong(document.OneOf(g.Metric, metrics.NamesIn(metrics.InStress)) +
+			"; a latency may name a site, as in east.put<40ms, and lightcone sweep takes any other metric of a run")
+	case !q.IsIn(metrics.InStress):
+		return nil, wrong(q.Elsewhere())
+	case site != "" && !slices.ContainsFunc(t.points, func(p *point) bool { return p.clientSiteNamed(site) >= 0 }):
+		return nil, wrong("a site that has clients")
+	case q.FollowsFromUnavailability() && slices.ContainsFunc(t.points, func(p *point) bool { return p.failures == nil }):
+		return nil, wrong("failure rates too, as in --failures server=1h/90d,site=8h/5y; there are no default rates")
+	case q.ID == metrics.SurvivesID:
 		scope := Scope(g.Value)
 		if g.Relation != "=" || !slices.Contains([]Scope{Server, Zone, Site}, scope) {
 			return nil, wrong("survives=server, survives=zone or survives=site")
@@ -65,45 +52,62 @@ func (t *Test) criterionOf(g goal.Goal) (criterion, error) {
 		return func(p *Point) goal.Finding { return p.judgeSurvival(scope) }, nil
 	}
 
-	site, metric, hasSite := strings.Cut(g.Metric, ".")
-	if !hasSite {
-		site, metric = "", site
-	}
-	if synonym, ok := goalSynonyms[metric]; ok {
-		metric = synonym
-	}
-	unit, isKnown := goalUnits[metric]
-	isLatency := metric == "get" || metric == "put"
-	needsRates := metric == "availability" || metric == "downtime"
-	switch {
-	case !isKnown || hasSite && !isLatency:
-		return nil, wrong("availability, downtime, outage, lost_writes, stale_reads, get or put, a site's latency as in east.put<40ms, or survives=site")
-	case hasSite && !slices.ContainsFunc(t.points, func(p *point) bool { return p.clientSiteNamed(site) >= 0 }):
-		return nil, wrong("a site that has clients")
-	case needsRates && slices.ContainsFunc(t.points, func(p *point) bool { return p.failures == nil }):
-		return nil, wrong("failure rates too, as in --failures server=1h/90d,site=8h/5y; there are no default rates")
-	}
-	bound, err := g.In(unit)
+	bound, err := q.Bound(g)
 	if err != nil {
 		return nil, err
 	}
 	return func(p *Point) goal.Finding {
-		switch {
-		case isLatency:
-			return p.judgeLatency(bound, site, metric)
-		case needsRates:
-			return p.judgeDowntime(bound, metric)
-		case metric == "outage":
-			return p.judgeOutage(bound)
-		}
-		return p.judgeDamage(bound, metric)
+		f := p.judgeQuantity(q, site, bound)
+		f.Subject = p.subjectOf(q, site)
+		return f
 	}, nil
+}
+
+// judgeQuantity judges a bound that [metrics.Quantity.Bound] has returned.
+func (p *Point) judgeQuantity(q metrics.Quantity, site string, b goal.Bound) goal.Finding {
+	switch q.ID {
+	case metrics.ByTimeID, metrics.UnavailabilityID, metrics.NinesID:
+		return p.judgeDowntime(b.Complement(), "availability")
+	case metrics.YearlyDowntimeID:
+		b.Limit *= metrics.SecondsPerYear
+		return p.judgeDowntime(b, "downtime")
+	case metrics.ReadMedianID:
+		return p.judgeLatency(b, site, "get")
+	case metrics.WriteMedianID:
+		return p.judgeLatency(b, site, "put")
+	case metrics.LongestID:
+		return p.judgeOutage(b)
+	case metrics.RecoveryPointID:
+		return p.judgeRecoveryPoint(b)
+	case metrics.WritesLostID:
+		return p.judgeDamage(b, "lost_writes")
+	case metrics.StaleReadsID:
+		return p.judgeDamage(b, "stale_reads")
+	}
+	panic("deployment: no judge for " + q.ID)
+}
+
+// subjectOf names the value that judgeQuantity returns.
+func (p *Point) subjectOf(q metrics.Quantity, site string) string {
+	isLatency := q.ID == metrics.ReadMedianID || q.ID == metrics.WriteMedianID
+	switch {
+	case q.ID == metrics.UnavailabilityID || q.ID == metrics.NinesID:
+		return metrics.ByTime
+	case q.ID == metrics.LongestID:
+		return "the longest mean outage per failure"
+	case isLatency && site != "":
+		return q.Words + " from " + site + " without a fault"
+	case isLatency && len(p.point.clientSites()) > 1:
+		return q.Words + " from the slowest site without a fault"
+	case isLatency:
+		return q.Words + " without a fault"
+	}
+	return q.Words
 }
 
 // clientSiteNamed returns the index in clientSites of a site, which may be spelled as in the id of a metric, or -1.
 func (p *point) clientSiteNamed(name string) int {
-	spelled := func(site string) string { return strings.ReplaceAll(strings.ToLower(site), "-", "_") }
-	return slices.IndexFunc(p.clientSites(), func(site string) bool { return site != "" && spelled(site) == spelled(name) })
+	return slices.IndexFunc(p.clientSites(), func(site string) bool { return site != "" && metrics.SiteID(site) == metrics.SiteID(name) })
 }
 
 // decide returns which point meets the goals, or nil if there are none.

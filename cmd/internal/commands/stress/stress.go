@@ -91,12 +91,12 @@ if no deployment meets the goals, and 4 if one is undecided.`,
 	flags.StringVar(&f.slow, "slow", strconv.Itoa(stress.DefaultSlow), "services: factor by which a slow service is slower")
 	flags.DurationVar(&f.For, "for", 0, "services: length of each fault (default: about 10s, adjusted to the load and to the system's timers)")
 	flags.StringSliceVar(&f.loads, "load", nil, "services: load steps, as multiples of the scenario's load: --load 1.5,2,4 (default: steps up to and past saturation)")
-	flags.StringVar(&f.seeds, "seeds", "", fmt.Sprintf("seeds for every case: a count starting at 1, or a range such as 101..120 (default: %d for a store, %d for services)",
+	flags.StringVar(&f.seeds, "seeds", "", fmt.Sprintf("seeds for every case: a count starting at 1, or a range such as 101..120 (default: for a store, the scenario's or else %d; for services, %d)",
 		deployment.DefaultSeeds, stress.DefaultSeeds))
 	flags.StringArrayVar(&f.set, "set", nil, "override a scenario value: --set params.reads=lease (repeatable)")
 	flags.StringArrayVar(&f.vary, "vary", nil, "a store: compare the values of a key, as in --vary params.acks=1,2 (repeatable)")
-	flags.StringArrayVar(&f.goals, "goal", nil, "a store: name the first deployment that meets this `goal`, in quotes: 'availability>99.99%', 'downtime<5m', "+
-		"'outage<2s', 'east.put<40ms', 'get<5ms', 'lost_writes<=0', 'stale_reads<1%' or survives=site (repeatable)")
+	flags.StringArrayVar(&f.goals, "goal", nil, "a store: name the first deployment that meets this `goal`, in quotes: 'availability>99.99%', 'downtime_per_year<5m', "+
+		"'rto<2s', 'rpo<1s', 'east.put<40ms', 'get<5ms', 'lost_writes<=0', 'stale_reads<1%' or survives=site (repeatable)")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "a store: print the cases of each deployment that is compared")
 	flags.StringVarP(&f.out, "out", "o", "", "directory for the results (default out/SCENARIO-stress)")
 	flags.IntVar(&f.workers, "workers", 0, "number of concurrent runs (default: the number of cores)")
@@ -184,6 +184,9 @@ func (c *command) stressScenario(arg string, f stressFlags) error {
 	done()
 	if err != nil {
 		return err
+	}
+	if len(s.Goals) > 0 {
+		t.Notes = append(t.Notes, "The scenario's goals are ignored: for a system of services, lightcone sweep judges them.")
 	}
 	baseline := filepath.Join(out, stress.BaselineFile)
 	if strings.HasPrefix(baseline, "-") {

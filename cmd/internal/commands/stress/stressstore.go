@@ -25,15 +25,31 @@ func (c *command) stressStore(arg string, s *scenario.Scenario, f stressFlags) e
 		return err
 	}
 	options := deployment.Options{FirstSeed: f.FirstSeed, Seeds: f.Seeds, Watch: cli.MonitorMany(cli.Cores(f.workers))}
-	if !f.hasSeeds {
+	var notes []string
+	switch own := s.Seeds; {
+	case f.hasSeeds:
+	case own == nil:
 		options.Seeds = deployment.DefaultSeeds
+	case own.Count < 2 || own.Count > mostStressSeeds: // a precision has no count
+		options.Seeds = deployment.DefaultSeeds
+		notes = append(notes, fmt.Sprintf("stress ignores the scenario's seeds, since it takes a count from 2 to %d", mostStressSeeds))
+	default:
+		options.FirstSeed = own.First
+		options.Seeds = own.Count
 	}
 	t, err := deployment.New(w, options)
 	if err != nil {
 		return err
 	}
-	if err := t.SetGoals(f.goals); err != nil {
+	t.Notes = append(t.Notes, notes...)
+	if err := setGoals(t, f.goals, s); err != nil {
 		return err
+	}
+	commandFor := func(subcommand string) string {
+		if subcommand == "sweep" && len(s.Goals) > 0 { // it measures only the downtime, and would refuse the other goals
+			return c.CommandOn(subcommand, arg) + " --set goals=null"
+		}
+		return c.CommandOn(subcommand, arg)
 	}
 	out := filepath.Clean(cmp.Or(f.out, filepath.Join("out", s.Name+"-stress")))
 	if err := result.CanSave(out); err != nil {
@@ -41,7 +57,7 @@ func (c *command) stressStore(arg string, s *scenario.Scenario, f stressFlags) e
 	}
 
 	return c.RunBatch(s.Name, out, f.workers, t.Task(), func(records batch.Records) (cli.Result, error) {
-		r, err := t.Results(records, func(subcommand string) string { return c.CommandOn(subcommand, arg) })
+		r, err := t.Results(records, commandFor)
 		if err != nil {
 			return cli.Result{}, err
 		}
@@ -58,6 +74,17 @@ func (c *command) stressStore(arg string, s *scenario.Scenario, f stressFlags) e
 		}
 		return answer, nil
 	})
+}
+
+// setGoals gives a test the goals of the flags. As in a sweep, those of the scenario apply if there are none.
+func setGoals(t *deployment.Test, flags []string, s *scenario.Scenario) error {
+	if len(flags) > 0 {
+		return t.SetGoals(flags)
+	}
+	if err := t.SetGoals(s.Goals); err != nil {
+		return fmt.Errorf("%w\nthe goals come from the scenario %s; --goal replaces them, and --set goals=null drops them", err, s.Name)
+	}
+	return nil
 }
 
 func (c *command) printDeployments(r *deployment.Results, verbose bool) {
