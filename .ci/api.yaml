@@ -37,3 +37,4 @@ accepted:
 # release. Each is permanent, so prefer a package under internal.
 added:
   - experiments/page.Question.SavedBy
+  - experiments/page.Opened.SavedBy # Opened embeds Question

@@ -76,11 +76,23 @@ func (r rules) breaks(old release, d difference) error {
 		return fmt.Errorf("%s: %w", rulesFile, err)
 	}
 	for _, report := range d.incompatible {
-		if !accepted.MatchString(report) {
+		if !accepted.MatchString(report) && !isInternalMove(report) {
 			err = errors.Join(err, errors.New(report))
 		}
 	}
 	return err
+}
+
+// internalFolder matches the path of an internal package up to its name.
+var internalFolder = regexp.MustCompile(`(\w+/)+internal/(\w+/)*`)
+
+// isInternalMove reports whether the only change in a report is the folder of an internal package. No program can name the
+// types of such a package, so none depends on its folder.
+func isInternalMove(report string) bool {
+	withoutFolders := internalFolder.ReplaceAllString(report, "internal/")
+	_, change, _ := strings.Cut(withoutFolders, ": changed from ")
+	before, after, isChange := strings.Cut(change, " to ")
+	return isChange && before == after && withoutFolders != report
 }
 
 // unlisted reports the new exports of closed packages that the rules do not list, and the entries that are not new.

@@ -40,3 +40,15 @@ func TestOnlyListedChangesPass(t *testing.T) {
 	require.NoError(t, rules{Added: added}.unlisted(d, current))
 	require.ErrorContains(t, rules{Added: append(added, "closed.T")}.unlisted(d, current), "closed.T is not a new export")
 }
+
+func TestOnlyInternalPackagesMayMove(t *testing.T) {
+	for change, want := range map[string]bool{
+		"func() m/a/internal/p.T to func() m/internal/b/p.T":  true,
+		"func() m/internal/p.T to func(int) m/internal/b/p.T": false,
+		"m/internal/p.T to m/internal/b/p.U":                  false,
+		"m/p.T to m/internal/p.T":                             false,
+		"m/p.T to m/b/p.T":                                    false,
+	} {
+		require.Equal(t, want, isInternalMove("./open.F: changed from "+change), change)
+	}
+}
