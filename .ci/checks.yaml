@@ -276,11 +276,11 @@ checks:
     seeded: true
     steps: [{test: ./experiments/hunt, tier: full, run: RolesRaiseNoFalseAlarm}]
   - name: layouts
-    about: in 200 random deployments, stress agrees with the count of a quorum and with the sums of the round trips
+    about: in 200 random deployments, stress agrees with the count of a quorum and with the sums of the round trips; in 100 with random timers, it agrees with longer runs
     changes:
       - sites, round trips, or stress for a store
     level: soak
-    minutes: 4
+    minutes: 6
     seeded: true
     steps: [{test: ./cmd/internal/deployment, tier: full, run: RandomLayouts}]
   - name: downtime

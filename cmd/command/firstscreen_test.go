@@ -57,7 +57,7 @@ func TestARunLeadsWithItsAnswer(t *testing.T) {
 	long.Only(t, "writes the reports of many runs")
 	for name, want := range map[string][]string{
 		"first-figure": {
-			"1 server; 1 client in a closed loop; delays of 1ms; 20s\nfaults: crash of n0 at 5s for 10s\n",
+			"1 server; 1 client in a closed loop; 10 keys; delays of 1ms; 20s\nfaults: crash of n0 at 5s for 10s\n",
 			"unit\n  availability by time  50  % of the time (1 outage of 10s, from 5s)", "read availability", "write availability",
 			"clients sent few requests meanwhile",
 		},
@@ -69,7 +69,7 @@ func TestARunLeadsWithItsAnswer(t *testing.T) {
 		"split-brain-comes-last": {
 			"pass, with damage", "damage: there were two primaries at once", "damage: acknowledged writes were lost", "availability by time", " checks passed\n",
 		},
-		"two-downtimes": {"1 outage of 156ms"},
+		"two-downtimes": {"% of the time (1 outage of ", "ms, from 10s)"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			out := runAnswer(t, name)

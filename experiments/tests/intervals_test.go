@@ -62,7 +62,8 @@ func TestInputsOfIntervalsAndOutages(t *testing.T) {
 		{"isolated-database-is-available", []string{"faults=[]", "network.loss=1"}, []wantMetric{exactly(byTime, 0)}},
 		{"isolated-database-is-available", []string{"faults=[]", "services.db.errors=1"}, []wantMetric{exactly(byTime, 0)}},
 		{"isolated-database-is-available", []string{"faults[0].at=29.99s"}, []wantMetric{moreThan("time to recover", 0)}},
-		{"isolated-primary", []string{"params.failover=naive"}, failover},
+		// Without a view service, n1 is a backup. The primary drops it at the first ping after the timeout.
+		{"isolated-primary", []string{"params.failover=naive"}, []wantMetric{inRange("takeover", 0.19, 0.26), inRange("downtime", 0.19, 0.37)}},
 		{"isolated-primary", []string{"clients.workload.operations=10"}, []wantMetric{inRange("downtime", 0.15, 0.21)}},
 		// The request that arrives at 5 s is still there at 30 s. A tenth of those that follow wait for over 22 s.
 		{"isolated-database-is-available", []string{"faults=[{kind: slow, service: api, factor: 100000, at: 5s}]"},
