@@ -103,6 +103,7 @@ func TestGoalIsMetOnlyIfTheRunsCouldMissIt(t *testing.T) {
 		brief     = " --duration 10s --seeds 5"
 		async     = "sweep primary-backup --set params.replication=async --set params.reads=local" + brief
 		sites     = " --sites a=1,b=1,c=witness --rtt 20ms"
+		etcd      = "sweep raft --sites a=1,b=1,c=1 --rtt 20ms --leader a --set params.pre-vote=true --set params.check-quorum=true" + brief
 		recurring = "sweep primary-backup --failures server=1s/2m --duration 2m --seeds 10"
 	)
 	for _, c := range []struct {
@@ -127,6 +128,11 @@ func TestGoalIsMetOnlyIfTheRunsCouldMissIt(t *testing.T) {
 		{"still losing", async + sites + " --partition a@5s", "lost_writes<1000", goal.Undecided, "still growing"},
 		{"has lost too many", async + sites + " --partition a@5s", "lost_writes<10", goal.Missed, "per run"},
 		{"no longer losing", async + sites + " --partition a@3s+3s", "lost_writes<1000 rpo<5s", goal.Met, ""},
+		{"no client at the stale primary", async + sites + " --clients b --partition a@5s", "lost_writes<50", goal.Met, ""},
+		{"fault within the lag", async + " --set params.lag=60s --crash leader", "rpo<30s", goal.Undecided, "replication lag"},
+		{"lease outlasts the run", async + sites + " --set params.lease=30s --crash c@5s", "rto<1s", goal.Undecided, "leases expire"},
+		{"site without its leader", etcd + " --partition a/b@4s", "rto<1s", goal.Undecided, "one site"},
+		{"site that is cut off", etcd + " --partition b@4s", "rto<1s", goal.Met, ""},
 		{"still failing", "sweep raft --crash 0,1" + brief, "operations_failed<1000", goal.Undecided, "still growing"},
 		{"rate of failures", "sweep raft --crash 0,1" + brief, "operations_failed<100/s", goal.Met, ""},
 		{"no longer failing", "sweep raft --crash 0,1@2s+3s" + brief, "operations_failed<1000 operations_unknown<1000", goal.Met, ""},

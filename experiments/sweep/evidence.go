@@ -30,6 +30,10 @@ type evidence struct {
 	Uncounted    bool     `json:"uncounted,omitempty"`    // the store may lose writes, and does not count them
 	Growing      []string `json:"growing,omitempty"`      // the counts of harm that a longer run would have raised
 
+	BeforeLag    bool    `json:"before_lag,omitempty"`    // a fault lost writes before the clients had written for the length of the lag
+	BeforeExpiry bool    `json:"before_expiry,omitempty"` // the run ended before a lease or timeout could expire after its first fault
+	SiteOutage   float64 `json:"site_outage,omitempty"`   // the longest outage of a single site that was not cut off, in seconds
+
 	// A store that does not say when it can serve has outages that the run misses. These bound them, in seconds.
 	LongestUnseen float64 `json:"longest_unseen,omitempty"`
 	TotalUnseen   float64 `json:"total_unseen,omitempty"`
@@ -41,6 +45,11 @@ func evidenceOf(o *scenario.Outcome, notes []caveats.Note) evidence {
 		Linearizable: isLinearizable(o),
 		Uncounted:    !in.MeasuresDamage && !slices.Contains(in.Promises, linearizable),
 		Growing:      growingCounts(o, notes),
+		SiteOutage:   o.Outages().LongestAtASite(o.Plan.Scenario.Layout()).Seconds(),
+	}
+	if in.Progress != nil && len(o.Plan.Faults) > 0 {
+		e.BeforeLag = losesBeforeLag(o, in.Progress.Lag)
+		e.BeforeExpiry = o.Plan.Faults[0].Time.Add(in.Progress.Failover) > o.Result.Now
 	}
 	if caveats.Has(notes, caveats.OnlyStalls) {
 		// An outage that clients waited out is no longer than their wait, and each fault or repair causes at most one.
@@ -48,6 +57,23 @@ func evidenceOf(o *scenario.Outcome, notes []caveats.Note) evidence {
 		e.TotalUnseen = e.LongestUnseen * float64(len(o.Plan.Faults))
 	}
 	return e
+}
+
+// losesBeforeLag reports whether a later fault would have lost more writes.
+func losesBeforeLag(o *scenario.Outcome, lag time.Duration) bool {
+	isShort := func(m result.Measure) bool {
+		return m.Name == recoveryPointName && 0 < m.Value && m.Value < lag.Seconds()
+	}
+	if len(o.History) == 0 || !slices.ContainsFunc(o.Measures, isShort) {
+		return false
+	}
+	start := o.History[0].Invoke
+	for _, f := range o.Plan.Faults {
+		if start < f.Time && f.Time < start.Add(lag) {
+			return true
+		}
+	}
+	return false
 }
 
 func isLinearizable(o *scenario.Outcome) bool {
@@ -149,11 +175,24 @@ func (w *Swept) runsWith(point int, is func(evidence) bool) (n int) {
 
 // isGrowing reports whether a count at a point reflects the length of the runs.
 func (w *Swept) isGrowing(point int, name string) bool {
-	growing := w.runsWith(point, func(e evidence) bool { return slices.Contains(e.Growing, name) })
-	if w.Table.Random(point) { // a few runs end during a fault by chance
-		return 2*growing > len(w.Table.At(point))
+	return w.isDueToSetup(point, func(e evidence) bool { return slices.Contains(e.Growing, name) })
+}
+
+// isDueToSetup reports whether more runs of a point satisfy a condition than the timing of random faults explains.
+func (w *Swept) isDueToSetup(point int, is func(evidence) bool) bool {
+	n := w.runsWith(point, is)
+	if w.Table.Random(point) {
+		return 2*n > len(w.Table.At(point))
 	}
-	return growing > 0
+	return n > 0
+}
+
+// siteOutage returns the mean over the runs of the longest outage of a single site, in seconds.
+func (w *Swept) siteOutage(point int) (mean float64) {
+	for _, run := range w.evidence[point] {
+		mean += run.SiteOutage / float64(len(w.evidence[point]))
+	}
+	return mean
 }
 
 // leavesLossUncounted reports whether the store of a point can lose a write without a trace in the results.

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/goal"
@@ -55,6 +56,7 @@ func (w *Swept) blindSpot(g sweptGoal, point int, e runs.Estimate) string {
 	name := w.Table.Measures[g.metric].Name
 	b := g.bounds[point]
 	isDamage := isLoss(name) || name == meter.StaleName
+	isOutage := name == result.LongestName && b.Upper
 	mayBeHidden := isDamage && b.Upper && e.Value == 0 && !w.isLinearizableAt(point)
 	switch {
 	case b.Upper && !g.perRun && w.isGrowing(point, name):
@@ -63,6 +65,12 @@ func (w *Swept) blindSpot(g sweptGoal, point int, e runs.Estimate) string {
 		return "the setup hides this risk"
 	case mayBeHidden && isLoss(name) && w.isCalm(point):
 		return "only a fault can lose a write; add one, such as --crash leader"
+	case b.Upper && isLoss(name) && w.isDueToSetup(point, func(e evidence) bool { return e.BeforeLag }):
+		return "the clients write for less than the replication lag before the fault; move the fault to a later time"
+	case isOutage && w.isDueToSetup(point, func(e evidence) bool { return e.BeforeExpiry }):
+		return "the runs end before the protocol's timeouts and leases expire; raise the duration"
+	case isOutage && w.siteOutage(point) > b.Limit:
+		return "the clients of one site have a longer outage, although that site is not cut off"
 	}
 	return ""
 }

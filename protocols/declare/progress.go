@@ -22,6 +22,9 @@ type Progress struct {
 	// Failover is the longest time for which the protocol's timeouts and leases delay the replacement of a failed leader, if
 	// the first attempt succeeds. A default duration leaves room for it. If it is 0, it is Settles divided by Elections.
 	Failover time.Duration
+	// Lag is the time for which the protocol holds an acknowledged write back from the other servers. A fault shows the
+	// full loss only if the clients have been writing for that long.
+	Lag time.Duration
 }
 
 // Elections is the number of consecutive election timeouts that may pass without electing a leader. Each election fails

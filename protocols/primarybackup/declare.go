@@ -156,8 +156,7 @@ func (w *failoverWatch) Measures(v sim.View) []declare.Measure {
 	r := w.Report(v.Now())
 	measured := measure.Span{From: w.from, To: v.Now()}
 	overlap := w.overlap.Intervals(measured).Total()
-	// A stale primary can go on losing writes.
-	losing := overlap.AtLeast && r.Lost > 0
+	losing := r.Lost > 0 && w.keepsLosing(measured)
 	downtime := declare.MeanDuration("downtime", "s", w.outages.downtimes(measured), measured)
 	if len(w.degraded.Intervals(measured)) > 0 {
 		downtime.Note = "downtime and takeover time leave out slowness and partial loss; see the longest time without a write, " +

@@ -25,7 +25,11 @@ func (c Config) progress() *declare.Progress {
 	if c.Failover == Naive {
 		enough = c.enoughWithNaiveFailover
 	}
-	return &declare.Progress{Settles: settles, Hears: hears, Failover: max(c.Timeout, c.Grant()), Enough: enough}
+	progress := &declare.Progress{Settles: settles, Hears: hears, Failover: max(c.Timeout, c.Grant()), Enough: enough}
+	if c.Replication == Async {
+		progress.Lag = c.Lag
+	}
+	return progress
 }
 
 // enoughWithNaiveFailover requires only a working server, since any server promotes itself, whatever its log lacks.

@@ -19,6 +19,7 @@ type Watch struct {
 	primary  sim.NodeID        // that view's primary
 	overlap  measure.Stopwatch // runs while several nodes would accept writes
 	degraded measure.Stopwatch // runs while a fault is active whose effect outages cannot see
+	stale    sim.Time          // when a stale primary last acknowledged a write
 	outages  outages
 	stepped  bool // the watch sees the world, and not only its events
 }
@@ -159,7 +160,19 @@ func (w *Watch) onAcknowledged(e *sim.Event, at Position) {
 	}
 	if stale {
 		w.report.Contested++
+		w.stale = e.Time
 	}
+}
+
+// keepsLosing reports whether a stale primary was still acknowledging writes at the end of a span. One that no client
+// reaches loses nothing more.
+func (w *Watch) keepsLosing(within measure.Span) bool {
+	overlaps := w.overlap.Intervals(within)
+	if len(overlaps) == 0 {
+		return false
+	}
+	last := overlaps[len(overlaps)-1]
+	return last.Open && w.stale > last.From.Add(last.Length()/2)
 }
 
 // Report returns the measurements up to end.

@@ -46,6 +46,7 @@ func TestGoalsAreMetOnlyOnEvidence(t *testing.T) {
 	const (
 		eachQuorum = "quorum; sites={x: 3, y: 3}; rtt=80ms; params={read: local-quorum, write: each-quorum}; "
 		oneSided   = "quorum; sites={x: 3, y: 3}; rtt=5ms; clients=[x]; params={read: local-quorum, write: local-quorum}; "
+		staleRaft  = "raft; " + threeSites + "params.reads=stale; clients.workload.keys.count=1000; "
 		leased     = pairWithWitness + "params={replication: async, lag: 500ms, reads: local, lease: 1s}; "
 	)
 	for line, want := range map[string]goal.Judgment{
@@ -56,6 +57,12 @@ func TestGoalsAreMetOnlyOnEvidence(t *testing.T) {
 		pairWithWitness + "goal lost_writes<=0; goal rpo<1ms":                                             goal.Met,
 		leased + "goal lost_writes<1000":                                                                  goal.Met,
 		leased + "params.lag=0s; goal lost_writes<1000":                                                   goal.Undecided,
+		leased + "goal rpo<5s":                          goal.Met,
+		leased + "params.lag=20s; goal lost_writes<150": goal.Missed, // 10 writes a second
+		pairWithWitness + "params.replication=async; clients=[b]; leader=a; goal lost_writes<50": goal.Met,
+
+		staleRaft + "goal stale_reads<10%": goal.Undecided, // a third of the clients fall behind
+		staleRaft + "goal stale_reads<40%": goal.Met,
 
 		"abd; network.loss=25%; goal put<50ms": goal.Missed,
 		"abd; network.loss=1%; goal put<50ms":  goal.Met,

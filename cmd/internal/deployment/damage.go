@@ -32,7 +32,6 @@ func (p *point) damageOf(o *scenario.Outcome) damage {
 		return v.Name == linearizable && (v.Verdict == sim.Pass || v.Verdict == sim.Unseen)
 	}
 	d := damage{IsRuledOut: p.promisesLinearizability() && slices.ContainsFunc(o.Verdicts, passes)}
-	hasTwoPrimaries := false
 	for _, m := range o.Measures {
 		switch {
 		case math.IsNaN(m.Value):
@@ -40,11 +39,9 @@ func (p *point) damageOf(o *scenario.Outcome) damage {
 			d.LostWrites = m.Value
 		case m.Name == "recovery point":
 			d.RecoveryPoint = new(m.Value)
-		case m.Name == declare.TwoPrimaries:
-			hasTwoPrimaries = m.Above
+			d.IsGrowing = m.Above
 		}
 	}
-	d.IsGrowing = hasTwoPrimaries && d.LostWrites > 0
 	if !d.IsRuledOut {
 		stale := meter.StaleReads(o.History, sim.Time(p.pace.start))
 		d.Reads = int(stale.Whole)

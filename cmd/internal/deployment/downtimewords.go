@@ -117,7 +117,7 @@ func (e Estimate) text() string {
 // Findings says how the downtime comes about, and how much it depends on the rates.
 func (d *Downtime) Findings() (sentences []string) {
 	if d.isVoid {
-		return []string{"There is no downtime per year, because " + d.Doubt + "."}
+		return []string{"The downtime per year cannot be estimated, because " + d.Doubt + "."}
 	}
 	if d.Doubt != "" {
 		return []string{"These figures do not hold: " + d.Doubt + "."}

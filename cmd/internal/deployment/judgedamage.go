@@ -22,7 +22,10 @@ func (p *Point) judgeDamage(b goal.Bound, metric string) goal.Finding {
 // judgeRecoveryPoint judges the seconds of acknowledged writes that the worst case loses.
 func (p *Point) judgeRecoveryPoint(b goal.Bound) goal.Finding {
 	f := p.judgeLoss(b, func(d caseDamage) *Estimate { return d.recoveryPoint }, lasting)
-	if fatal := p.fatalLosses(); f.Judgment == goal.Met && len(fatal) > 0 {
+	fatal := p.rows(func(row *Row) bool {
+		return row.Kind == Lost && row.Scope != Several && row.fails() && !p.point.keepsItsWrites(row.Case)
+	})
+	if f.Judgment == goal.Met && len(fatal) > 0 {
 		return undecided("unknown", "it stays down with "+fatal[0].Name+", so no run shows which writes are left")
 	}
 	if f.Value == noneSeen {
@@ -68,12 +71,28 @@ func (p *Point) judgeStaleReads(b goal.Bound) goal.Finding {
 		case d.isRuledOut || !servesReads:
 		case d.reads == 0:
 			return undecided("unknown", "the clients start no get")
+		case p.eventualStaleReads(row) > b.Limit:
+			return undecided(f.Value, "with "+row.Name+", the share grows with the length of the cut; sweep a cut of a given length")
 		case !forbidsAny(b) && float64(d.reads) < needed:
-			return undecided(f.Value, fmt.Sprintf("this bound takes about %.0f reads in each case, and the case %s has %s",
-				readable.Round(needed, 2), row.Name, prose.Count(d.reads, "read")))
+			return undecided(f.Value, fmt.Sprintf("this bound takes about %.0f reads in each case, but one case has only %s; use more seeds",
+				readable.Round(needed, 2), prose.Count(d.reads, "read")))
 		}
 	}
 	return f
+}
+
+// eventualStaleReads returns the share of stale reads that a case can reach if it lasts. Servers that answer reads while they are
+// cut off fall ever further behind, until all of their answers are stale.
+func (p *Point) eventualStaleReads(row *Row) float64 {
+	seen := row.damage.staleReads.Mean
+	withoutFault := p.Cases[0].damage.staleReads.High
+	if row.Kind != CutOff || seen <= withoutFault {
+		return seen
+	}
+	if row.damage.isGrowing || !p.point.cutsOffSomeClients(row.Case) { // writes on both sides leave both behind
+		return 1
+	}
+	return max(seen, withoutFault+1/float64(len(p.point.clientSites())))
 }
 
 const noneSeen = "none seen"

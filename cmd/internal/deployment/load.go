@@ -39,9 +39,13 @@ func (p *point) mayDoDamage(c Case) bool {
 	if p.promisesLinearizability() {
 		return false
 	}
-	// A primary's writes are safe for as long as it stays the primary.
+	return !p.keepsItsWrites(c)
+}
+
+// keepsItsWrites reports whether a case leaves the primary in its role, in which its writes are safe.
+func (p *point) keepsItsWrites(c Case) bool {
 	keepsLeader := p.firstLeader >= 0 && c.Scope != Leader && c.Leader == nil && !slices.Contains(c.Servers, int(p.firstLeader))
-	return !p.instance.MeasuresDamage || !keepsLeader || c.Kind == CutOff
+	return p.instance.MeasuresDamage && keepsLeader && c.Kind != CutOff
 }
 
 const linearizable = "linearizable"

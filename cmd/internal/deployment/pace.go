@@ -15,6 +15,7 @@ type pace struct {
 	detection time.Duration // how long the protocol takes to suspect a server
 	expiry    time.Duration // the time after which all of its timeouts and leases have run out; at least detection
 	settles   time.Duration // the longest failover by the protocol's guarantee; 0 if it has none
+	lag       time.Duration // of its replication
 	timeout   time.Duration // of one attempt of a client
 
 	start    time.Duration // of the clients; the leader has been placed by then
@@ -28,6 +29,7 @@ func paceOf(s *scenario.Scenario, in declare.Instance) pace {
 	p.detection = p.timeout
 	if in.Progress != nil {
 		p.settles = in.Progress.Settles
+		p.lag = in.Progress.Lag
 	}
 	if in.Progress != nil && s.Declaration().LeadingRole() != "" {
 		p.detection = max(2*in.Progress.Hears, p.settles/declare.Elections, time.Microsecond)
@@ -90,8 +92,11 @@ func enoughOperations(s *scenario.Scenario) time.Duration {
 	return time.Duration(min(operations*interval, float64(24*time.Hour))).Round(time.Second)
 }
 
-// faultAt returns the time of a run's first fault. The clients have their sessions by then.
-func (p pace) faultAt(seed uint64) time.Duration { return p.start + 4*p.timeout + p.phase(seed) }
+// faultAt returns the time of a run's first fault. The clients have their sessions by then, and have been writing for
+// longer than the lag.
+func (p pace) faultAt(seed uint64) time.Duration {
+	return p.start + max(4*p.timeout, p.lag+2*p.timeout) + p.phase(seed)
+}
 
 // phase returns a part of the detection time. Heartbeats may follow a fixed schedule, and a fault that always came just
 // after one would bias the outage. Multiples of the golden ratio spread evenly over any shorter period.

@@ -214,7 +214,7 @@ func (p *point) rowOf(c Case, trials []*trial) (row *Row, worst int) {
 	row.isExcluded = c.Kind == CutOff && p.instance.Assumes.Excludes&declare.Loss != 0
 	var verdicts []Verdict
 	var outages []float64
-	for _, t := range trials {
+	for _, t := range p.pooledIfAlike(c, trials) {
 		verdict := p.verdictOf(c, t)
 		if row.isExcluded && t.Violated != "" {
 			verdict = No

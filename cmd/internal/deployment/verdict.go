@@ -81,6 +81,33 @@ func (p *point) verdictOf(c Case, t *trial) Verdict {
 	return Yes
 }
 
+// pooledIfAlike gives each run the counts of all runs, if every one of them served a fair share of the operations. A share
+// near mostSucceed would otherwise decide the verdict of each run by chance.
+func (p *point) pooledIfAlike(c Case, trials []*trial) []*trial {
+	total := make([]served, len(p.clientSites()))
+	for _, t := range trials {
+		outside, _ := p.sides(c, t.Clients)
+		if leastShare(outside) < mostSucceed/2 {
+			return trials
+		}
+		for site, s := range t.Clients {
+			total[site].Gets.addCounts(s.Gets)
+			total[site].Puts.addCounts(s.Puts)
+		}
+	}
+	pooled := make([]*trial, len(trials))
+	for i, t := range trials {
+		pooled[i] = new(*t)
+		pooled[i].Clients = total
+	}
+	return pooled
+}
+
+func (o *operations) addCounts(other operations) {
+	o.Started += other.Started
+	o.Succeeded += other.Succeeded
+}
+
 // combined returns the verdict of a case from those of its runs.
 func combined(verdicts []Verdict) Verdict {
 	isDifferent := func(v Verdict) bool { return v != verdicts[0] }

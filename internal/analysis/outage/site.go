@@ -2,6 +2,7 @@ package outage
 
 import (
 	"slices"
+	"time"
 
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/setup/layout"
@@ -28,6 +29,35 @@ func (r *Record) AddSites(places layout.Layout) {
 			r.Unserved = append(r.Unserved, Site{Name: name, Stalls: stalls})
 		}
 	}
+}
+
+// LongestAtASite returns the longest stall that the clients of one site had while they were not cut off from all other sites.
+func (r *Record) LongestAtASite(places layout.Layout) (longest time.Duration) {
+	for _, site := range r.Unserved {
+		for _, stall := range site.Stalls {
+			middle := stall.From.Add(stall.Length() / 2) // a stall begins with the last success, which precedes its cause
+			if !r.watch.isCutOff(site.Name, places, middle) {
+				longest = max(longest, stall.Length())
+			}
+		}
+	}
+	return longest
+}
+
+// isCutOff reports whether a partition keeps the clients of a site from the servers of all other sites at a time.
+func (w *Watch) isCutOff(site string, places layout.Layout, t sim.Time) bool {
+	c := w.at(t)
+	for client, side := range c.sides {
+		if places.SiteOf(w.servers+client) != site {
+			continue
+		}
+		for server, link := range c.links[side] {
+			if link == 1 && places.SiteOf(server) != site {
+				return false
+			}
+		}
+	}
+	return c.sides != nil
 }
 
 // Unserved returns the notes on a site whose clients got nothing. If that lasts to the end, the first is a warning, unless the

@@ -44,9 +44,10 @@ type activeFault struct {
 type condition struct {
 	from   sim.Time
 	faults []activeFault
-	spares float64   // the probability that no fault drops a message of an attempt at random
-	reach  []float32 // by client: the share of its contacts that work and that it reaches; nil if all are 1
-	sides  []int     // by client: the first client that is linked to the same servers; nil without a partition
+	spares float64        // the probability that no fault drops a message of an attempt at random
+	reach  []float32      // by client: the share of its contacts that work and that it reaches; nil if all are 1
+	sides  []int          // by client: the first client that is linked to the same servers; nil without a partition
+	links  map[int]string // by side: one byte for each server, which is 1 if the clients are linked to it
 }
 
 func (c *condition) reached(client int) float64 {
@@ -159,7 +160,7 @@ func (w *Watch) look(v sim.View) error {
 		c.faults = append(c.faults, f)
 		c.spares *= w.spares(f.action)
 	}
-	c.sides = w.sides(v)
+	c.sides, c.links = w.sides(v)
 
 	// Conditions share what they can, since there may be thousands of clients and of faults.
 	last := w.conditions[len(w.conditions)-1]
@@ -173,11 +174,12 @@ func (w *Watch) look(v sim.View) error {
 	return nil
 }
 
-// sides returns the side of each client, or nil unless a partition divides the clients.
-func (w *Watch) sides(v sim.View) []int {
+// sides returns the side of each client and the links of each side, or nil unless a partition divides the clients.
+func (w *Watch) sides(v sim.View) ([]int, map[int]string) {
 	if !slices.ContainsFunc(w.active, func(f activeFault) bool { return f.kind == sim.CutMade }) {
-		return nil
+		return nil, nil
 	}
+	linksOf := map[int]string{}
 	sides := make([]int, len(w.contacts))
 	firstWith := map[string]int{} // by links
 	links := make([]byte, w.servers)
@@ -190,13 +192,14 @@ func (w *Watch) sides(v sim.View) []int {
 		}
 		if _, isKnown := firstWith[string(links)]; !isKnown {
 			firstWith[string(links)] = client
+			linksOf[client] = string(links)
 		}
 		sides[client] = firstWith[string(links)]
 	}
 	if len(firstWith) < 2 {
-		return nil
+		return nil, nil
 	}
-	return sides
+	return sides, linksOf
 }
 
 // reach returns the share of a client's contacts that work and that it is linked to. If no server works, the service is to
