@@ -3,8 +3,8 @@ package programs
 import (
 	"time"
 
-	hosted "lightcone/internal/host/program"
 	"lightcone/internal/analysis/outage"
+	hosted "lightcone/internal/host/program"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/check"

@@ -134,7 +134,7 @@ func TestSiteThatGetsNothingIsNamed(t *testing.T) {
 
 	long.Only(t, "one run covers the rule")
 	for fault, note := range map[string]string{
-		"{partition: b, at: 3s}":            "they reach no server in another site",
+		"{partition: b, at: 3s}":                   "they reach no server in another site",
 		"{partition: [[a], [b]], at: 3s, for: 3s}": "the clients in b got nothing for a while",
 	} {
 		o := run(fault)
