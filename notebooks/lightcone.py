@@ -200,6 +200,8 @@ class Run:
 
     def drawn(self, format, **window):
         """The space-time diagram: svg, text and others; window is from, to, as, time, events, all, as in lightcone trace."""
+        if format == "text":
+            window = {"all": True} | window
         flags = [f"--{key.rstrip('_').replace('_', '-')}={value}" for key, value in window.items()]
         return call("trace", *self._chosen, "--format", format, *flags)
 

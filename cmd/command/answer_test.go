@@ -55,15 +55,15 @@ func TestTeachingCommandsFitOnAScreen(t *testing.T) {
 		"sweep timing-models":      `(?s)150ms .* 2s\n +synchronous( +[\d.]*[1-9][\d.]*){2}( +0){5}\n +partially synchronous( +[\d.]*[1-9][\d.]*){7}\n +partially synchronous after GST( +[\d.]*[1-9][\d.]*){2}( +0){5}\n +asynchronous( +[\d.]*[1-9][\d.]*){7}\n`,
 		"run clocks-wan":           `(?s)wall clocks +[1-9].*Lamport clocks +0 .*vector timestamps.* 0 `,
 		"sweep last-write-wins":    `Stale reads `,
-		"sweep failover-timeout":   `\n\nDowntime `,
+		"sweep failover-timeout":   `\nDowntime `,
 		"run raft-wan --seed 7":    `(?s)availability .*99th percentile +> 3000 +ms`, // the clients' deadline
 		"sweep latency-throughput": `(?s)throughput.*\| +latency, mean.* 3 .* 5 .* 9 `,
 		"run series-parallel":      `(?s)in series.*in parallel`,
 	}
 	inEmptyDir(t)
 	for _, row := range rows {
-		out := printed(t, strings.Fields(row[1])...)
-		require.LessOrEqual(t, lineCount(out), 50, out)
+		out := requireFits(t, row[1])
+		require.LessOrEqual(t, lineCount(out), screenLines, out)
 		require.Contains(t, answers, row[1])
 		require.Regexp(t, answers[row[1]], firstTwelveLines(out))
 	}
@@ -74,8 +74,7 @@ func TestProcessorMakesThroughputLeadInAGrid(t *testing.T) {
 	// A write takes six messages of 200 µs at the primary, so it serves a little less than 833 per second.
 	require.Regexp(t, `columns: clients.count +throughput, 1/s.*\n +params.replication +1 +4 +16\b.*\n +async .* 8[0-3]\d\b.*\n +semi-sync .*\n +sync `, firstTwelveLines(out))
 	require.Regexp(t, `[Tt]hroughput\s+(is|rises)`, out)
-	require.Contains(t, out, "Write availability is 100 % at all 9 points.")
-	require.NotContains(t, out, "% of writes", "a table of equal values")
+	require.Regexp(t, `(?s)% of writes.* 100 +100 +100\n`, out)
 	require.NotRegexp(t, `\d 1/s`, out)
 	require.Regexp(t, `\nnote: .*saturated`, out)
 	require.LessOrEqual(t, lineCount(out), screenLines)
@@ -84,8 +83,8 @@ func TestProcessorMakesThroughputLeadInAGrid(t *testing.T) {
 
 func TestUntilStatesTheQuestion(t *testing.T) {
 	out := sweepAnswer(t, "until-metric-hidden")
-	require.Contains(t, out, "\n\nTime until an entry is committed ")
-	require.Regexp(t, `\n  10s +30 +10\.1\d* `, out, "an election and a commit follow GST")
+	require.Contains(t, out, "\nTime until an entry is committed ")
+	require.Regexp(t, `\n  10s +10\.1\d* `, out, "an election and a commit follow GST")
 	require.NotContains(t, out, "\ncommit latency", "no run has it")
 	require.FileExists(t, "a/time-until-an-entry-is-committed-gst.svg")
 
@@ -102,7 +101,7 @@ func TestVariedKeyChoosesTheLeadingMetric(t *testing.T) {
 		"params.read=1,2":         "Stale reads",
 		"disk.sync=serial,group":  "Throughput",
 	} {
-		require.Contains(t, printed(t, "sweep", "store.yaml", "--fresh", "--vary", vary), "\n\n"+want, vary)
+		require.Contains(t, printed(t, "sweep", "store.yaml", "--fresh", "--verbose", "--vary", vary), "\n\n"+want, vary)
 	}
 }
 
@@ -118,10 +117,10 @@ vary: {clients.workload.rate: [25/s, 300/s]}
 `
 	require.NoError(t, os.WriteFile("api.yaml", []byte(service), 0o644))
 	// An accepted request waits for about 20 others, while two thirds of the requests are rejected at once.
-	require.Regexp(t, `\nSuccess latency \(median\) rises from 12\S* ms to 2[01]\d\S* ms`, printed(t, "sweep", "api.yaml"))
+	require.Regexp(t, `\nSuccess latency \(median\) rises from 12\S* ms to 2[01]\d\S* ms`, printed(t, "sweep", "api.yaml", "--verbose"))
 
 	// With a long queue, requests time out instead, and the successes alone would hide that.
-	out := printed(t, "sweep", "api.yaml", "--fresh", "--vary", "clients.workload.rate=300/s", "--vary", "services.api.queue.limit=20,10000")
+	out := printed(t, "sweep", "api.yaml", "--verbose", "--fresh", "--vary", "clients.workload.rate=300/s", "--vary", "services.api.queue.limit=20,10000")
 	require.Contains(t, out, "\nLatency (median) rises")
 }
 
@@ -209,7 +208,7 @@ func TestReportPutsUndecidedRunsAndNotesFirst(t *testing.T) {
 	require.NoError(t, os.WriteFile("deaf.yaml", []byte(deaf), 0o644))
 	_, out, _ := lightcone(t, "sweep", "deaf.yaml", "--out", "a")
 	require.Contains(t, out, "3 undecided")
-	require.Regexp(t, `digest .*\nnote: In 3 of 3 runs, at network.loss=1: no client`, out, "the first note")
+	require.Regexp(t, `\n\nnote: In 3 of 3 runs, at network.loss=1: no client`, out, "the first note")
 	require.Regexp(t, `(?s)## Result\n.*In 3 runs, no client got a response \(undecided\).*## Notes\n.*In 3 of 3 runs.*## Plots\n`, contents(t, "a")["report.md"])
 }
 
@@ -231,12 +230,12 @@ faults: [{kind: pause, node: 0, at: 500ms, for: 1ms}]`), 0o644))
 	brief := notes.FindAllString(out, -1)
 	screen := 0
 	for _, note := range brief {
-		screen += (cli.Width(note) + cli.LineWidth - 1) / cli.LineWidth
+		screen += (cli.Width(note) + 99) / 100
 	}
 	require.LessOrEqual(t, screen, 3, out)
 	require.Regexp(t, "no operation was started during a fault.* had no effect", brief[:2], "what was not tested comes first")
 	require.Regexp(t, "bottleneck|saturated", brief)
-	require.Contains(t, out, andNotes(len(all)-len(brief)))
+	require.Contains(t, out, cli.ShownNotes{Hidden: len(all) - len(brief)}.Hint())
 	for _, hidden := range []string{"shortened delays", "No confidence interval", "marks a lower bound"} {
 		require.NotContains(t, out, hidden)
 	}
@@ -262,6 +261,7 @@ func TestUsersCheckNamedRecordKeepsItsName(t *testing.T) {
 }
 
 func TestWideGridKeepsItsFirstAndLastColumns(t *testing.T) {
+	t.Setenv("COLUMNS", "100")
 	inEmptyDir(t)
 	const text = "{protocol: kv, nodes: 1, duration: 1ms, clients: {count: 1, timeout: 1s}, metrics: [operations], seeds: 1}"
 	require.NoError(t, os.WriteFile("wide.yaml", []byte(text), 0o644))

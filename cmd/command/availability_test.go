@@ -35,7 +35,7 @@ func TestAvailabilityOfTheCourse(t *testing.T) {
 	} {
 		code, out, errs := lightcone(t, "availability", diagram)
 		require.Equal(t, exitPass, code, errs)
-		require.Regexp(t, `\n  availability +`+regexp.QuoteMeta(want)+"\n", out, diagram)
+		require.Contains(t, out, "\nAvailable "+want+" of the time", diagram)
 		require.NotContains(t, out, "\x1b")
 	}
 }
@@ -49,7 +49,7 @@ series(web, db)
 func TestAvailabilityOfAFile(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("shop.rbd", []byte(shop), 0o644))
-	code, out, errs := lightcone(t, "availability", "shop.rbd", "--mission", "30 days", "--target", "99 %", "--cuts", "1")
+	code, out, errs := lightcone(t, "availability", "--verbose", "shop.rbd", "--mission", "30 days", "--target", "99 %", "--cuts", "1")
 	require.Equal(t, exitPass, code, errs)
 	for _, want := range []string{
 		`^series\(web=parallel\(server\.1\(mttf=100h, mttr=5h\), server\.2\(mttf=100h, mttr=5h\)\), db\(mttf=500h, mttr=2h\)\)\n`,
@@ -92,9 +92,9 @@ func TestAvailabilityIsBrief(t *testing.T) {
 	for n := 2; n < 10; n++ {
 		text += ", parallel(" + strings.Repeat("0.9, ", n) + "0.9)"
 	}
-	code, out, errs := lightcone(t, "availability", text+")")
+	code, out, errs := lightcone(t, "availability", "--verbose", text+")")
 	require.Equal(t, exitPass, code, errs)
-	require.Contains(t, out, "\n  note: defined and not used: x, y\n")
+	require.Contains(t, out, "\nnote: defined and not used: x, y\n")
 	require.Contains(t, out, "\n  and 73 more components of lower importance\n", "61 parts in the zone and 52 in parallel, of which 40 are shown")
 	require.Contains(t, out, "\n69 minimal cut sets (61 of size 1, 1 of size 3, 1 of size 4, 1 of size 5, 1 of size 6, 1 of size 7, ...)\n")
 	require.Contains(t, out, "\n  and 59 more\n")
@@ -169,7 +169,7 @@ func TestAvailabilityWithCrews(t *testing.T) {
 		if strings.HasPrefix(text, "kofn") {
 			crews = "2"
 		}
-		code, out, errs := lightcone(t, "availability", text, "--crews", crews)
+		code, out, errs := lightcone(t, "availability", "--verbose", text, "--crews", crews)
 		require.Equal(t, exitPass, code, errs)
 		first := regexp.MustCompile(`unavailability +(\S+)`).FindStringSubmatch(out)
 		require.Equal(t, want, first[1], "the result with shared crews comes first")
@@ -251,7 +251,7 @@ func TestAvailabilityExplainsOnlyTheNamesThatItMade(t *testing.T) {
 		"series(part1=0.9, 0.99)":    "part2",
 		"series(part1=0.9, db=0.99)": "",
 	} {
-		code, out, errs := lightcone(t, "availability", diagram)
+		code, out, errs := lightcone(t, "availability", "--verbose", diagram)
 		require.Equal(t, exitPass, code, errs)
 		require.Contains(t, out, "risk achievement worth")
 		if generated == "" {

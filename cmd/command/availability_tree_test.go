@@ -54,12 +54,12 @@ func TestAvailabilityOfAFaultTree(t *testing.T) {
 		"plain.xml": pumps, "mark.txt": "\xef\xbb\xbf" + pumps, "wide": wide(strings.Replace(pumps, "UTF-8", "UTF-16", 1)), "latin.xml": latin1(strings.Replace(pumps, "UTF-8", "ISO-8859-1", 1)),
 	} {
 		require.NoError(t, os.WriteFile(name, []byte(text), 0o644))
-		code, out, errs := lightcone(t, "availability", name, "--simulate", "--out", "res-"+name)
+		code, out, errs := lightcone(t, "availability", "--verbose", name, "--simulate", "--out", "res-"+name)
 		require.Equal(t, exitPass, code, errs)
 		require.Contains(t, out, ": 3 basic events and 2 gates below no water\n\n  no water      0.0199   probability that it occurs\n")
 		require.Contains(t, out, "\n2 minimal cut sets (1 of size 1, 1 of size 2)\n")
 		require.Regexp(t, `\n  unavailability, of the time .* agrees\n`, out)
-		code, again, errs := lightcone(t, "availability", "res-"+name+"/diagram.rbd") // the same system as a block diagram
+		code, again, errs := lightcone(t, "availability", "--verbose", "res-"+name+"/diagram.rbd") // the same system as a block diagram
 		require.Equal(t, exitPass, code, errs)
 		require.Regexp(t, `\n  unavailability +0\.0199 `, again)
 	}
@@ -74,10 +74,10 @@ func TestAvailabilityOfFaultTreesInParts(t *testing.T) {
 	write("events.xml", `<define-basic-event name="x"><exponential><float value="1e-4"/><system-mission-time/></exponential></define-basic-event>
 <define-basic-event name="y"><float value="0.5"/></define-basic-event>`)
 	x := 1 - math.Exp(-.876)
-	code, out, errs := lightcone(t, "availability", "gates.xml", "events.xml", "--top", "both", "--mission", "1y")
+	code, out, errs := lightcone(t, "availability", "--verbose", "gates.xml", "events.xml", "--top", "both", "--mission", "1y")
 	require.Equal(t, exitPass, code, errs)
 	require.Contains(t, out, fmt.Sprintf("\n  both      %.6f ", x/2))
-	code, out, errs = lightcone(t, "availability", "gates.xml", "events.xml", "--top", "one", "--mission", "8760h")
+	code, out, errs = lightcone(t, "availability", "--verbose", "gates.xml", "events.xml", "--top", "one", "--mission", "8760h")
 	require.Equal(t, exitPass, code, errs)
 	require.Contains(t, out, "\n  one      0.5 ")
 	require.Contains(t, out, "\nno minimal cut sets: with not and xor, a failure can bring the system back up")
@@ -102,6 +102,6 @@ func TestAvailabilityOfFaultTreesInParts(t *testing.T) {
 		})
 	}
 	write("timeless.xml", `<define-gate name="g"><event name="x"/></define-gate><define-basic-event name="x"><float value="0.5"/></define-basic-event>`)
-	_, _, errs = lightcone(t, "availability", "timeless.xml", "--mission", "1y")
+	_, _, errs = lightcone(t, "availability", "--verbose", "timeless.xml", "--mission", "1y")
 	require.Contains(t, errs, "--mission: no probability of g depends on system-mission-time; leave out --mission")
 }

@@ -107,7 +107,7 @@ func TestCheckRefuses(t *testing.T) {
 // The report on a history is a full sentence that uses the clients' names.
 func TestCheckSpeaksPlainly(t *testing.T) {
 	for _, c := range []struct{ text, model, says string }{
-		{"client,op,value\nalice,write,1\nbob,read,2\n", "register", "    c1 bob  get register: \"2\"  |"},
+		{"client,op,value\nalice,write,1\nbob,read,2\n", "register", "    bob  get register: \"2\"  |"},
 		{"client,op,value\n1,write,1\n", "register", "  1 operation of a register\n  undecided linearizable: nothing was read in 1 operation"},
 		{"client,op,value\n1,dequeue,\n", "queue", "linearizable: 1 operation has a linearization"},
 		{"client,op,value\n1,add,a\n2,read,[]\n", "set", ", once c2 found no a in the set ("},

@@ -1,9 +1,9 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -89,7 +89,7 @@ func (c *command) compareResults(first, second string, f comparing) error {
 		_, err := c.Out.Write(r.Summary().JSON())
 		return err
 	}
-	c.comparison(r, f.only)
+	c.comparison(r, f)
 	return nil
 }
 
@@ -111,37 +111,32 @@ func changedValues(all []tables.Compared) (tested, untested int) {
 }
 
 // comparison prints how two results differ.
-func (c *command) comparison(r *comparison.Compared, only bool) {
+func (c *command) comparison(r *comparison.Compared, f comparing) {
 	for i, x := range []*comparison.Results{r.First, r.Second} {
 		fmt.Fprintf(c.Out, "%s  %s: %s, seeds %s, digest %s\n", [2]string{"first ", "second"}[i], x.Dir, x.Scenario, x.Seeds, x.Digest)
 	}
 	c.settings(r.Settings)
 	paint := cli.Painter(cli.UsesColor(c.Out))
-	if r.First.Sweep != nil {
-		c.sweepDifferences(paint, r, only)
-	} else {
-		c.runDifferences(paint, r, only)
-	}
+	c.conclusion(paint, r)
+	c.differences(paint, r, f)
 	c.changes(paint, r)
 	c.rest(r)
-	for _, note := range r.Notes() {
-		fmt.Fprintf(c.Out, "\n%s\n", cli.Wrapped("note: "+note))
+	notes := r.Notes()
+	if r.First.Sweep == nil {
+		notes = append(notes, "With one run on each side, the confidence intervals come from the variation within each run. They do not "+
+			"account for one-off events such as an outage. Sweep both over seeds for a stronger comparison.")
 	}
-	c.conclusion(paint, r)
+	c.PrintNotes(notes)
+	if f.verbose {
+		c.testCounts(r)
+	}
 }
 
 func (c *command) settings(changes []comparison.SettingChange) {
-	if len(changes) == 0 {
-		fmt.Fprintln(c.Out, "\nthe same settings")
-		return
-	}
-	fmt.Fprintln(c.Out)
-	t := cli.Table{}
-	t.Row("setting", "first", "second")
-	for _, s := range changes {
-		t.Row(s.Path, orDash(s.First), orDash(s.Second))
-	}
-	t.Print(c.Out)
+	texts := prose.Strings(changes, func(s comparison.SettingChange) string {
+		return s.Path + ": " + orDash(s.First) + " -> " + orDash(s.Second)
+	})
+	c.Say("%s", cmp.Or(strings.Join(texts, "; "), "the same settings"))
 }
 
 func orDash(s string) string {
@@ -166,30 +161,6 @@ func byMeasure(all []tables.Compared) (groups [][]tables.Compared) {
 	return groups
 }
 
-// sweepDifferences prints a table for each metric, with at most maxPoints rows.
-func (c *command) sweepDifferences(paint cli.Painter, r *comparison.Compared, only bool) {
-	for _, group := range byMeasure(r.Table.Differences) {
-		unit := unitOf(group...)
-		title := measureTitle(group[0].Measure, unit)
-		if strings.HasPrefix(group[0].Method, tables.UnpooledMethod) {
-			title += " (" + tables.UnpooledMethod + ": a sweep has no histograms)"
-		}
-		c.differences("\n"+title+"\n", "point", group, paint, only, func(d *tables.Compared) (string, document.Unit) {
-			return orDash(d.Point), unit
-		})
-	}
-}
-
-// runDifferences prints one table, with a row for each metric.
-func (c *command) runDifferences(paint cli.Painter, r *comparison.Compared, only bool) {
-	c.differences("\n", "metric", r.Table.Differences, paint, only, func(d *tables.Compared) (string, document.Unit) {
-		unit := unitOf(*d)
-		return measureTitle(d.Measure, unit), unit
-	})
-	fmt.Fprint(c.Out, "\nWith one run on each side, the confidence intervals come from the variation within each run. They do not account for\n"+
-		"one-off events such as an outage. Sweep both over seeds for a stronger comparison.\n")
-}
-
 // unitOf returns one unit for the rows, which have the same metric.
 func unitOf(rows ...tables.Compared) document.Unit {
 	var values []float64
@@ -199,43 +170,70 @@ func unitOf(rows ...tables.Compared) document.Unit {
 	return document.UnitFor(rows[0].Measure, values...)
 }
 
-// differences prints a table of differences, unless it has no rows. describe returns a row's name and unit.
-func (c *command) differences(title, of string, list []tables.Compared, paint cli.Painter, only bool, describe func(*tables.Compared) (string, document.Unit)) {
-	t := cli.Table{}
-	head := []string{of, "n", "first", "second", "difference", "95 % confidence interval"}
-	ratios := slices.ContainsFunc(list, func(d tables.Compared) bool { return d.Skewed })
-	if ratios {
-		head = append(head, "ratio", "95 % confidence interval")
+// differences prints a table with a row for each metric and point. If there are many, it prefers those that have changed.
+func (c *command) differences(paint cli.Painter, r *comparison.Compared, f comparing) {
+	var all, changed, proven [][]string
+	for _, group := range byMeasure(r.Table.Differences) {
+		unit := unitOf(group...)
+		for i := range group {
+			d := &group[i]
+			row := differenceRow(paint, d, unit, f.verbose)
+			all = append(all, row)
+			if d.Significant() || math.IsNaN(d.Low) && d.Value != 0 {
+				changed = append(changed, row)
+			}
+			if d.Holds {
+				proven = append(proven, row)
+			}
+		}
 	}
-	t.Row(append(head, "")...)
-	left := 0
-	for i := range list {
-		d := &list[i]
-		if only && !d.Significant() && !(math.IsNaN(d.Low) && d.Value != 0) {
-			continue
-		}
-		if len(t.Rows) > maxPoints {
-			left++
-			continue
-		}
-		name, unit := describe(d)
-		cells := []string{name, cli.Number(float64(d.N)), unit.Value(d.First.JSON()), unit.Value(d.Second.JSON()), apart(unit, d), span(unit, d.Estimate)}
-		switch {
-		case d.Skewed:
-			cells = append(cells, document.RatioCells(d.Ratio.JSON())...)
-		case ratios:
-			cells = append(cells, "", "")
-		}
-		t.Row(append(cells, paint.Finding(d))...)
+	if f.only {
+		all = changed
 	}
-	if len(t.Rows) == 1 {
+	rows := all
+	if !f.verbose {
+		const mostRows = 16
+		for _, fewer := range [][][]string{changed, proven} {
+			if len(rows) > mostRows && len(fewer) > 0 {
+				rows = fewer
+			}
+		}
+		rows = rows[:min(len(rows), mostRows)]
+	}
+	if len(rows) == 0 {
 		return
 	}
-	fmt.Fprint(c.Out, title)
-	t.Print(c.Out)
-	if left > 0 {
-		fmt.Fprintf(c.Out, "  and %d more (--json)\n", left)
+	var t cli.Table
+	if rows[0][1] != "" {
+		t.Labels = 2
 	}
+	t.Row("metric", "point", "n", "first", "second", "difference (95 % CI)", "ratio (95 % CI)", "")
+	t.Rows = append(t.Rows, rows...)
+	t.Trim()
+	fmt.Fprintln(c.Out)
+	c.PrintTable(t)
+	if more := len(all) - len(rows); more > 0 {
+		fmt.Fprintf(c.Out, "  and %d more (--verbose)\n", more)
+	}
+}
+
+func differenceRow(paint cli.Painter, d *tables.Compared, unit document.Unit, verbose bool) []string {
+	name := tables.MetricLabel(d.Measure.Name)
+	if strings.HasPrefix(d.Method, tables.UnpooledMethod) {
+		name += " (" + tables.UnpooledMethod + ": a sweep has no histograms)"
+	}
+	var count, ratio string
+	if verbose {
+		count = cli.Number(float64(d.N))
+	}
+	if d.Skewed {
+		cells := document.RatioCells(d.Ratio.JSON())
+		ratio = withInterval(cells[0], cells[1])
+	}
+	first := withUnit(unit.Value(d.First.JSON()), d.Measure, unit)
+	second := withUnit(unit.Value(d.Second.JSON()), d.Measure, unit)
+	difference := withInterval(apart(unit, d), span(unit, d.Estimate))
+	return []string{name, d.Point, count, first, second, difference, ratio, paint.Finding(d)}
 }
 
 // apart formats a difference with its sign, and with < or > if one of the two values is a lower bound.
@@ -248,13 +246,6 @@ func apart(unit document.Unit, d *tables.Compared) string {
 		return "< " + text
 	}
 	return "> " + text
-}
-
-func measureTitle(m tables.Measure, unit document.Unit) string {
-	if unit.Name == "" || unit.Name == m.Name {
-		return tables.MetricLabel(m.Name)
-	}
-	return tables.MetricLabel(m.Name) + ", " + unit.Name
 }
 
 // signed formats a difference, or an end of its confidence interval, with its sign.
@@ -294,7 +285,7 @@ func (c *command) changes(paint cli.Painter, r *comparison.Compared) {
 		return
 	}
 	fmt.Fprintf(c.Out, "\n%s\n", paint.Paint(cli.Red, "changed verdicts"))
-	t.Print(c.Out)
+	c.PrintTable(t)
 	if left := len(r.Table.Verdicts) - maxPoints; left > 0 {
 		fmt.Fprintf(c.Out, "  and %d more (--json)\n", left)
 	}
@@ -333,14 +324,15 @@ func (c *command) rest(r *comparison.Compared) {
 				if n > 6 {
 					shown += "; ..."
 				}
-				fmt.Fprintf(c.Out, "\n%s in the %s only: %s\n", prose.Count(n, left.what), which, shown)
+				fmt.Fprintln(c.Out)
+				c.Say("%s in the %s only: %s", prose.Count(n, left.what), which, shown)
 			}
 		}
 	}
 }
 
-// conclusion prints the number of significant differences, and the number expected by chance.
-func (c *command) conclusion(paint cli.Painter, r *comparison.Compared) {
+// testCounts prints the number of significant differences, and the number expected by chance.
+func (c *command) testCounts(r *comparison.Compared) {
 	tested, significant, expected := r.Table.Tested()
 	fmt.Fprintf(c.Out, "\n%s compared", prose.Count(tested, "difference"))
 	if left := len(r.Table.Differences) - tested; left > 0 {
@@ -361,6 +353,10 @@ func (c *command) conclusion(paint cli.Painter, r *comparison.Compared) {
 		}
 		fmt.Fprintln(c.Out)
 	}
+}
+
+// conclusion prints whether the results differ.
+func (c *command) conclusion(paint cli.Painter, r *comparison.Compared) {
 	if r.Differs() {
 		fmt.Fprintln(c.Out, paint.Paint(cli.Red, "they differ"))
 		return
@@ -374,10 +370,10 @@ func (c *command) conclusion(paint cli.Painter, r *comparison.Compared) {
 	}
 	if len(gaps) > 0 {
 		text := strings.Join(gaps, "; ")
-		if tested > 0 {
+		if tested, _, _ := r.Table.Tested(); tested > 0 {
 			text += "; otherwise no difference beyond chance"
 		}
-		fmt.Fprintln(c.Out, paint.Paint(cli.Yellow, text))
+		fmt.Fprintln(c.Out, paint.Paint(cli.Yellow, c.Wrapped(text)))
 		return
 	}
 	fmt.Fprintln(c.Out, paint.Paint(cli.Green, "no difference beyond chance"))

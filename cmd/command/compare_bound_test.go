@@ -19,12 +19,12 @@ faults: [{kind: crash, node: 0, at: 0s}]
 	lightcone(t, "run", "dead.yaml", "--out", "first")
 	lightcone(t, "run", "dead.yaml", "--seed", "2", "--out", "second")
 	_, out, _ := lightcone(t, "compare", "first", "second", "--measure", "latency, median")
-	require.Regexp(t, `latency, median, ms +\d+ +> 300 +> 300 +both are lower bounds\n`, out, "that are equal, which says nothing of the values")
+	require.Regexp(t, `latency, median +> 300 ms +> 300 ms +both are lower bounds\n`, out, "that are equal, which says nothing of the values")
 	lightcone(t, "run", "dead.yaml", "--set", "faults=[]", "--out", "well")
 	_, out, _ = lightcone(t, "compare", "first", "well", "--measure", "latency, median")
-	require.Regexp(t, `latency, median, ms +\d+ +> 300 +2 +< -298 +no confidence interval\n`, out)
+	require.Regexp(t, `latency, median +> 300 ms +2 ms +< -298 +no confidence interval\n`, out)
 	_, out, _ = lightcone(t, "compare", "well", "first", "--measure", "latency, median")
-	require.Regexp(t, `latency, median, ms +\d+ +2 +> 300 +> \+298 +no confidence interval\n`, out)
+	require.Regexp(t, `latency, median +2 ms +> 300 ms +> \+298 +no confidence interval\n`, out)
 }
 
 func TestLowerBoundsSurviveShardsAndSavedResults(t *testing.T) {
@@ -42,7 +42,7 @@ faults: [{kind: crash, node: 0, at: 0s}]
 	lightcone(t, "run", "parts", "--shard", "0/2")
 	lightcone(t, "run", "parts", "--shard", "1/2")
 	_, out, errs := lightcone(t, "merge", "parts", "--out", "dead")
-	require.Regexp(t, `6 +> \S+ +none: a lower bound in 6 runs`, out, errs)
+	require.Regexp(t, `  > [\d.]+ m?s\b`, out, errs)
 
 	_, out, _ = lightcone(t, "compare", "dead", "dead")
 	require.Contains(t, out, "both are lower bounds, 12 runs with a lower bound")

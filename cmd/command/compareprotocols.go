@@ -65,9 +65,9 @@ func (c *command) compareProtocols(cmd *cobra.Command, names []string, f compari
 
 // refuseSweepFlags returns an error if a comparison of folders has a flag that only a comparison of protocols takes.
 func refuseSweepFlags(cmd *cobra.Command) error {
-	for _, name := range []string{"set", "vary", "seeds", "goal", "yes", "out", "workers", "fresh", "verbose"} {
+	for _, name := range []string{"set", "vary", "seeds", "goal", "yes", "out", "workers", "fresh"} {
 		if cmd.Flags().Changed(name) {
-			return cli.Usage(cmd, errors.New("lightcone: the folders have been run already, so only --metric, --only-differences and --json apply"))
+			return cli.Usage(cmd, errors.New("lightcone: the folders have been run already, so only --metric, --only-differences, --verbose and --json apply"))
 		}
 	}
 	return nil

@@ -155,7 +155,7 @@ func TestBudgetHasItsDocumentedBias(t *testing.T) {
 	expected := fmt.Sprintf("expect[0].value=%v", biased)
 	code, out, errs := onScenario(t, "sweep", source, "--set", expected)
 	require.Equal(t, exitPass, code, out+errs)
-	low, err := strconv.ParseFloat(regexp.MustCompile(`interval ([\d.]+) to`).FindStringSubmatch(out)[1], 64)
+	low, err := strconv.ParseFloat(regexp.MustCompile(`% \(([\d.]+)\.\.`).FindStringSubmatch(out)[1], 64)
 	require.NoError(t, err)
 	require.Greater(t, low, 100/(1+5.0/10+4.0/20), "the sample tells the two models apart")
 }

@@ -26,7 +26,7 @@ func TestRunWarnsOfADeadServiceBelowItsVerdict(t *testing.T) {
 	for _, flags := range [][]string{nil, {"--verbose"}} {
 		code, out, errs := lightcone(t, append([]string{"run", "stopped.yaml"}, flags...)...)
 		require.Equal(t, exitPass, code, errs)
-		require.Regexp(t, `^stopped  seed 1  pass, with a warning\n3 servers.*\nfaults: .*\nwarning: the service is down at the end \(no quorum\)`, out)
+		require.Regexp(t, `^stopped  seed 1  pass, with a warning\n3 servers.*\nfaults: .*\n\n(.+\n)+\nwarning: the service is down at the end \(no quorum\)`, out)
 		require.Equal(t, 1, strings.Count(out, "down at the end"))
 	}
 	_, out, _ := lightcone(t, "run", "stopped.yaml", "--set", "nodes=5")
@@ -42,11 +42,11 @@ func TestSweepWarnsOfADeadServiceHoweverItIsRun(t *testing.T) {
 		return out
 	}
 	const want = "warning: The service is down at the end (no quorum) in 2 of 2 runs at nodes=3."
-	require.Equal(t, want, strings.Split(succeed("sweep", "stopped.yaml"), "\n")[3])
-	require.Equal(t, want, strings.Split(succeed("sweep", "stopped.yaml"), "\n")[4], "from the saved results")
+	require.Contains(t, succeed("sweep", "stopped.yaml"), "\n\n"+want+"\n")
+	require.Contains(t, succeed("sweep", "stopped.yaml"), "\n\n"+want+"\n", "from the saved results")
 
 	succeed("plan", "stopped.yaml", "--out", "planned")
 	succeed("run", "planned", "--shard", "0/2")
 	succeed("run", "planned", "--shard", "1/2")
-	require.Equal(t, want, strings.Split(succeed("merge", "planned", "--out", "merged"), "\n")[3])
+	require.Contains(t, succeed("merge", "planned", "--out", "merged"), "\n\n"+want+"\n")
 }

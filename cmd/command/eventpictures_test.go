@@ -54,8 +54,7 @@ func TestAComparisonShowsTheSecondAroundAShortOutage(t *testing.T) {
 	require.Contains(t, words, "no outage; slowest response")
 	require.Contains(t, words, "no other outage in 8s")
 	require.Contains(t, words, "crash of the leader at 4s (raft)")
-	opening, _, _ := strings.Cut(file("report.html"), "<table>")
-	require.Contains(t, opening, "Faults: crash of the primary at 4s (primary-backup); crash of n0 at 4s (quorum)")
+	require.Contains(t, file("report.html"), "Faults: crash of the primary at 4s (primary-backup); crash of n0 at 4s (quorum)")
 
 	// With one seed, the table has the length of the drawn outage.
 	longest := numbersIn(file("report.md"), `\| longest outage \| # s \| 0 s \| # s`)

@@ -45,7 +45,7 @@ func TestGoalLeadsASweepAndSurvivesShards(t *testing.T) {
 	whole := slices.Concat([]string{"sweep"}, goalOfLatency, []string{"-o", "whole"})
 	code, out, errs := lightcone(t, whole...)
 	require.Equal(t, exitPass, code, errs)
-	require.True(t, strings.HasPrefix(strings.Split(out, "\n")[1], answer), out)
+	require.True(t, strings.HasPrefix(strings.Split(out, "\n")[2], answer), out)
 	require.Contains(t, goalFile(t, "whole", "goal-write-latency-p50.svg"), "goal: &lt; 50ms")
 	require.Regexp(t, `## Result\n+The first setting`, goalFile(t, "whole", "report.md"))
 	require.Contains(t, goalFile(t, "whole", "report.md"), `--set 'goals=["write_latency_p50<50ms"]'`)
@@ -146,15 +146,15 @@ func TestGoalOnARareEventSaysHowLongToRun(t *testing.T) {
 // The first component alone has the unavailability that four nines allow, and three regions add 0.0006^3.
 func TestNoNumberOfRegionsReachesFourNines(t *testing.T) {
 	const regions = "series(99.99%, parallel(3 * series(99.95%, 99.99%)))"
-	code, out, _ := lightcone(t, "availability", regions)
+	code, out, _ := lightcone(t, "availability", "--verbose", regions)
 	require.Equal(t, exitPass, code)
 	require.Regexp(t, `availability +99\.98999998 %\n.* 3\.999999 nines`, out)
 
-	code, out, _ = lightcone(t, "availability", regions, "--target", "99.99%")
+	code, out, _ = lightcone(t, "availability", "--verbose", regions, "--target", "99.99%")
 	require.Equal(t, exitFailed, code)
 	require.True(t, strings.HasPrefix(out, "The goal availability>=99.99% is missed: availability by time is 99.98999998 %; part1 alone"), out)
 
-	code, out, _ = lightcone(t, "availability", regions, "--target", "99.99%", "--vary", "count=1,3,20")
+	code, out, _ = lightcone(t, "availability", "--verbose", regions, "--target", "99.99%", "--vary", "count=1,3,20")
 	require.Equal(t, exitFailed, code)
 	require.Regexp(t, `\n  20 +just short of 99\.99 % .* missed\n`, out)
 }

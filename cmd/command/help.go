@@ -3,6 +3,8 @@ package command
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -22,6 +24,76 @@ func addGroup(root *cobra.Command, id, title string, commands ...*cobra.Command)
 		}
 		root.AddCommand(cmd)
 	}
+}
+
+// firstCommands are the commands of a user's first day, with which the main help leads.
+var firstCommands = []string{"run", "compare", "sweep", "stress", "availability", "hunt", "new", "serve", "list"}
+
+// commonFlags holds the flags that come first in the help of the commands that have many.
+var commonFlags = map[string]string{
+	"run":            "nodes network crash partition duration seed set verbose",
+	"sweep":          "vary seeds metric goal nodes network crash set verbose",
+	"compare":        "nodes network crash partition seeds metric set verbose",
+	"stress":         "sites rtt failures goal nodes vary set verbose",
+	"availability":   "mission target vary goal verbose",
+	"hunt":           "runs budget keep-going nodes set",
+	"trace":          "from to format out all seed",
+	"plan":           "out vary seeds hunt runs",
+	"show":           "out expand hunt set",
+	"explore":        "untimed crashes losses time set",
+	"replay":         "steps at verbose",
+	"check":          "model checks initial",
+	"import":         "out workers instances sampling",
+	"plot":           "x y by kind out",
+	"test":           "run runs hunt seed race leaks repro",
+	"maelstrom test": "workload bin node-count time-limit rate nemesis",
+	"lab grade":      "course lab out",
+}
+
+// otherFlags groups the flags that several commands share.
+var otherFlags = []cli.FlagGroup{
+	{Title: "Scenario", Names: strings.Fields("nodes duration network latency loss drift protocol set")},
+	{Title: "Sites", Names: strings.Fields("sites rtt leader clients")},
+	{Title: "Faults", Names: strings.Fields("crash partition failures also pauses partitions duplicates late byzantine")},
+	{Title: "Systems of services", Names: strings.Fields("slo slow for load spans")},
+	{Title: "Output", Names: strings.Fields("out json data-only junit github verbose")},
+}
+
+// help prints the help of a command. "help COMMAND" also prints the explanation that --help leaves out.
+func (c *command) help(cmd *cobra.Command, _ []string) {
+	if !cmd.HasParent() {
+		c.mainHelp(cmd)
+		return
+	}
+	var groups []cli.FlagGroup
+	if common, ok := commonFlags[strings.TrimPrefix(cmd.CommandPath(), cmd.Root().Name()+" ")]; ok {
+		groups = append([]cli.FlagGroup{{Title: "Common flags", Names: strings.Fields(common)}}, otherFlags...)
+	}
+	c.PrintHelp(cmd, groups, !cmd.Flags().Changed("help"))
+}
+
+func (c *command) mainHelp(root *cobra.Command) {
+	c.Say("Lightcone is a deterministic simulator for distributed protocols.")
+	fmt.Fprintf(c.Out, "\nExamples:\n%s\n", root.Example)
+	var first, others cli.Table
+	for _, name := range firstCommands {
+		cmd, _, _ := root.Find([]string{name})
+		first.Row(name, cmd.Short)
+	}
+	for _, group := range root.Groups() {
+		var names []string
+		for _, cmd := range root.Commands() {
+			if cmd.GroupID == group.ID && !slices.Contains(firstCommands, cmd.Name()) {
+				names = append(names, cmd.Name())
+			}
+		}
+		others.Row(group.Title, strings.Join(names, ", "))
+	}
+	c.PrintTitled("Common commands", first)
+	c.PrintTitled("Other commands", others)
+	fmt.Fprintln(c.Out)
+	c.Say("Exit codes: 0 pass; 1 a check failed; 2 invalid command line or scenario; 3 nondeterminism; 4 limit reached or undecided.")
+	fmt.Fprintf(c.Out, "For examples and flags: %s COMMAND --help\n", c.Name)
 }
 
 // examples holds the examples in each command's help, by command name.
@@ -64,7 +136,8 @@ var examples = map[string]string{
   lightcone plan ./store --hunt --run TestStore --runs 100000 --out out/store`,
 	"merge": `  lightcone merge out/shards
   lightcone merge out/shards --out out/results`,
-	"trace": `  lightcone trace raft-elections --to 1s
+	"trace": `  lightcone trace raft --crash leader
+  lightcone trace raft-elections --to 1s
   lightcone trace raft-hunt --seed 7 --from 2s --to 3s --format svg --out raft.svg`,
 	"plot": `  lightcone plot out/pingpong-loss --x loss --y pings_per_round
   lightcone plot out/load --x-metric throughput --y latency_p50 --by nodes

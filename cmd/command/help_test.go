@@ -128,8 +128,8 @@ func TestRunIsBrief(t *testing.T) {
 		_, out, errs := lightcone(t, "run", name, "--set", "trace.events=100")
 		require.Empty(t, errs)
 		timeline := regexp.MustCompile(`\n  needs:(\n  .*)+`).FindString(out)
-		require.LessOrEqual(t, strings.Count(timeline, "\n"), briefLines, out)
-		require.LessOrEqual(t, strings.Count(out, "\n")-strings.Count(timeline, "\n"), briefLines, out)
+		require.LessOrEqual(t, strings.Count(timeline, "\n"), screenLines, out)
+		require.LessOrEqual(t, strings.Count(out, "\n")-strings.Count(timeline, "\n"), screenLines, out)
 		require.Regexp(t, `(?s)^`+name+`  seed 1  .*\n  metric +value`, out)
 	}
 }

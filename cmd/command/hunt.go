@@ -110,7 +110,7 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	if err != nil {
 		return err
 	}
-	fmt.Fprint(c.Err, settings.DerivedLines(s.Derived()))
+	fmt.Fprint(c.Err, settings.DerivedLines(c.Env, s.Derived()))
 	given := cmd.Flags().Changed
 	f.swarm = isSwarm
 	switch {

@@ -125,9 +125,9 @@ func (c *command) tallies(d *hunt.Hunted, paint cli.Painter, verbose bool) {
 	if len(d.Checks) > 0 {
 		fmt.Fprintln(c.Out)
 	}
-	t.Print(c.Out)
+	c.PrintTable(t)
 	if len(passed) > 0 {
-		fmt.Fprintln(c.Out, nameLine(prose.Count(len(passed), "check")+" passed in every run: ", passed))
+		fmt.Fprintln(c.Out, c.nameLine(prose.Count(len(passed), "check")+" passed in every run: ", passed))
 	}
 }
 

@@ -62,7 +62,7 @@ func (c *command) openHunt(cmd *cobra.Command, arg string, sets, also []string) 
 			again += " --set " + cli.PathArgument(set)
 		}
 	}
-	fmt.Fprintln(c.Err, cli.Wrapped(fmt.Sprintf("%s: a swarm hunt that adds %v", arg, faults)))
+	fmt.Fprintln(c.Err, c.Wrapped(fmt.Sprintf("%s: a swarm hunt that adds %v", arg, faults)))
 	fmt.Fprintf(c.Err, "as a file: %s > hunt.yaml; %s\n", show, again)
 	return s, true, nil
 }

@@ -55,6 +55,7 @@ func Run(catalog *scenario.Catalog, args []string, stdout, stderr io.Writer) int
 
 func (c *command) execute(args []string) int {
 	c.Args = args
+	c.Width() // measure the screen before any output is redirected
 	root := c.root()
 	if len(args) > 0 && args[0] == "test" {
 		test, _, _ := root.Find(args[:1])
@@ -79,18 +80,10 @@ func (c *command) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:   c.Name,
 		Short: "A deterministic simulator for distributed protocols",
-		Long: `Lightcone is a deterministic simulator for distributed protocols. Start with one of these:
-
-  lightcone run raft --crash leader                            run a protocol, here with a fault
-  lightcone compare primary-backup quorum raft --crash leader  compare protocols
-  lightcone sweep raft --vary nodes=3,5,7                      vary a setting
-  lightcone show raft > raft.yaml                              get the scenario, to edit and run
-  lightcone list                                               see the protocols, and what else there is
-
-It simulates drifting clocks, synchronous, partially synchronous and asynchronous networks, and faults. The same scenario
-and seed always produce the same run. Protocols also run under plain go test; the command new sets that up.
-
-Exit codes: 0 pass; 1 a check failed; 2 invalid command line or scenario; 3 nondeterminism; 4 limit reached or undecided.`,
+		Example: `  lightcone run raft --crash leader
+  lightcone compare primary-backup quorum raft --crash leader
+  lightcone sweep raft --vary nodes=3,5,7
+  lightcone show raft > raft.yaml`,
 		Version:       scenario.Version,
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -102,6 +95,7 @@ Exit codes: 0 pass; 1 a check failed; 2 invalid command line or scenario; 3 nond
 			return cmd.Help()
 		},
 	}
+	root.SetHelpFunc(c.help)
 	root.SetOut(c.Out)
 	root.SetErr(c.Err)
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return cli.Usage(cmd, c.flagError(cmd, err)) })
@@ -140,6 +134,7 @@ Exit codes: 0 pass; 1 a check failed; 2 invalid command line or scenario; 3 nond
 		list.SchemaCommand(c.Env),
 		c.version(),
 	)
+	root.SetCompletionCommandGroupID("view")
 	settings.AddFlags(c.Env, root)
 	cli.TakeTyped(root)
 	acceptFormerFlags(root)

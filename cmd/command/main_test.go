@@ -341,7 +341,7 @@ func TestTable(t *testing.T) {
 	rows := cli.Table{}
 	rows.Row("a", "", cli.Painter(true).Paint(cli.Red, "bad"), "one\ntwo\n")
 	rows.Row("long", "", "fine", "µ")
-	rows.Print(&b)
+	(&cli.Env{Out: &b}).PrintTable(rows)
 	require.Equal(t, "  a     \x1b[31mbad\x1b[0m   one\n    two\n  long  fine  µ\n", b.String())
 }
 

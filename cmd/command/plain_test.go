@@ -62,7 +62,7 @@ func TestAStarterIsAScenarioForEveryCommand(t *testing.T) {
 
 func TestLeaderWithoutOneNamesTheNode(t *testing.T) {
 	inEmptyDir(t)
-	require.Contains(t, passes(t, "run quorum --duration 2s --crash leader"), "quorum has no leader, so the fault takes n0")
+	require.Contains(t, passes(t, "run quorum --duration 2s --crash leader"), "quorum has no leader\nfaults: crash of n0")
 }
 
 func TestCompareCountsReplicas(t *testing.T) {

@@ -83,9 +83,9 @@ func (c *command) planSweep(arg string, g gridFlags, dir string) error {
 		return err
 	}
 	for _, warning := range s.Scenario.SetInVain() {
-		fmt.Fprintln(c.Out, cli.Wrapped("warning: "+warning))
+		fmt.Fprintln(c.Out, c.Wrapped("warning: "+warning))
 	}
-	fmt.Fprint(c.Out, settings.DerivedLines(s.Derived()))
+	fmt.Fprint(c.Out, settings.DerivedLines(c.Env, s.Derived()))
 	e := s.Extent()
 	s.Watch = cli.MonitorMany(1) // the estimate executes runs
 	cost, err := estimate(s.Task(), e)

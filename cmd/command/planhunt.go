@@ -114,7 +114,7 @@ func (c *command) planHunt(cmd *cobra.Command, arg string, g gridFlags, h huntPl
 		return err
 	}
 	settings.WarnOfSetup(c.Env, s)
-	fmt.Fprint(c.Out, settings.DerivedLines(s.Derived()))
+	fmt.Fprint(c.Out, settings.DerivedLines(c.Env, s.Derived()))
 	h.search.Swarm = isSwarm
 	if h.search.Unguided && !h.search.Swarm {
 		return cli.Usage(cmd, errors.New("lightcone: --unguided needs --swarm"))

@@ -12,9 +12,11 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
 	"lightcone/experiments/hunt"
+	"lightcone/experiments/insight"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/experiments/services"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/exercise/given/answer"
 	"lightcone/internal/search"
@@ -25,11 +27,8 @@ import (
 	"lightcone/sim/trace"
 )
 
-// The limits of the default report of a run. A failure summary and the chosen notes are never left out to meet them.
-const (
-	briefLines  = 24
-	briefFaults = 4
-)
+// briefFaults is the number of fault events that are printed for a failure without steps.
+const briefFaults = 4
 
 // runReport holds what the run and replay commands print.
 type runReport struct {
@@ -49,50 +48,31 @@ func (r runReport) notes() cli.ShownNotes {
 	return cli.ChooseNotes(r.Summary(nil).ClassifiedNotes, r.verbose)
 }
 
-// report prints the result of a run: the verdict, what was simulated, any failure, damage or warning, the figures, the
-// checks, and where to find more.
+// report prints the result of a run: the verdict, what was simulated, any failure, the figures, the warnings, the checks, and
+// where to find more.
 func (c *command) report(r runReport) {
 	paint := cli.Painter(cli.UsesColor(c.Out))
 	overview := r.Overview()
 	notes := r.notes()
-	failure := c.captured(func(c *command) { c.failure(r) })
-	head := c.captured(func(c *command) {
-		c.headline(r, notes, paint)
-		fmt.Fprint(c.Out, failure)
-		c.givenExecution(answer.Of(r.Trace, r.Plan.Scenario.Params))
-		c.overview(overview.Requests)
-	})
-	tail := c.captured(func(c *command) {
-		c.PrintNotes(notes.Printed)
-		c.checks(r, notes, paint)
-		fmt.Fprint(c.Out, settings.DerivedLines(r.Plan.Scenario.Derived()))
-	})
-	unprinted := strings.TrimPrefix(head, r.announced) // all of it, if minimizing changed the verdict
-	if r.verbose {
-		fmt.Fprint(c.Out, unprinted, tail)
+	headline := c.captured(func(c *command) { c.headline(r, notes, paint) })
+	fmt.Fprint(c.Out, strings.TrimPrefix(headline, r.announced)) // all of it, if minimizing changed the verdict
+	c.failure(r)
+	solution := answer.Of(r.Trace, r.Plan.Scenario.Params)
+	c.givenExecution(solution)
+	c.overview(overview.Requests)
+	switch {
+	case r.verbose:
 		c.PrintFindings(r.Account.Findings)
 		c.metricTable(r, r.Listed(), nil, paint)
-		c.PrintAccount(&r.Account)
-		fmt.Fprintln(c.Out)
-		c.footer(r, notes.Hidden)
-		return
+		c.PrintGrid(r.Account.Table)
+	case len(solution.Rows) == 0:
+		c.PrintAnswer(mainFinding(r.Outcome))
+		c.metricTable(r, overview.Metrics, overview.Details, paint)
 	}
-	foot := c.captured(func(c *command) { c.footer(r, notes.Hidden) })
-	room := briefLines - lineCount(head+tail+foot)
-	if r.Plan.Scenario.System() == nil { // the steps of a failure must not crowd out the metrics
-		room += strings.Count(failure, "\n  ")
-	}
-	const fewestMetrics = 3 // a run that passed has nothing more important to say
-	var metrics string
-	for key := overview.Metrics; len(key) > 0 && metrics == ""; key = key[:len(key)-1] {
-		text := c.captured(func(c *command) { c.metricTable(r, key, overview.Details, paint) })
-		if lineCount(text) <= room || len(key) <= fewestMetrics && r.Overall() == sim.Pass {
-			metrics = text
-		}
-	}
-	fmt.Fprint(c.Out, unprinted, metrics)
-	c.PrintFindings(briefFindings(&r.Account, room-lineCount(metrics)-1))
-	fmt.Fprint(c.Out, tail, foot)
+	fmt.Fprintln(c.Out)
+	c.PrintWarnings(notes)
+	c.checks(r, notes, paint)
+	c.footer(r, notes)
 }
 
 // captured returns what print writes to standard output.
@@ -112,15 +92,13 @@ func (c *command) announce(r runReport) string {
 	return text
 }
 
-// headline prints the verdict of a run, what was simulated, any damage or warning, and the checks that failed with
+// headline prints the verdict of a run, what was simulated, and the checks that failed with
 // the notes that may explain why.
 func (c *command) headline(r runReport, notes cli.ShownNotes, paint cli.Painter) {
 	suffix := notes.Suffix(r.Overall() == sim.Pass)
-	fmt.Fprintf(c.Out, "%s  seed %d  %s%s\n", r.Plan.Scenario.Name, r.Plan.Seed, r.Headline(paint.Verdict), suffix)
-	for _, line := range scenario.SetupLines(r.Plan.Scenario.Setup()) {
-		fmt.Fprintln(c.Out, cli.Wrapped(line))
-	}
-	c.PrintParagraphs(notes.Opening())
+	s := r.Plan.Scenario
+	c.Say("%s  seed %d  %s%s", s.Name, r.Plan.Seed, r.Headline(paint.Verdict), suffix)
+	c.PrintSetup(scenario.SetupLines(s.Setup()), s.Choices(), r.verbose)
 	if cli.ExitCode(r.Overall()) == cli.ExitPass {
 		return
 	}
@@ -143,12 +121,11 @@ func (c *command) headline(r runReport, notes cli.ShownNotes, paint cli.Painter)
 	c.PrintParagraphs(caveats.Labeled("note", notes.Explanations))
 }
 
-// failure prints the faults and the steps of a failed run, and how to replay and inspect it.
+// failure prints the faults and the steps of a failed run, and how to replay it.
 func (c *command) failure(r runReport) {
 	if cli.ExitCode(r.Overall()) == cli.ExitPass {
 		return
 	}
-	open := filepath.Join(r.dir, "report.html")
 	if e := r.minimized; e.shrunk != nil {
 		summary := search.Summary{Failure: minimizedClaim(r), Minimized: e.shrunk.MinimizedBriefly()}
 		if r.verbose {
@@ -157,7 +134,6 @@ func (c *command) failure(r runReport) {
 		}
 		summary.Next = []string{"replay minimized: " + e.replay, everyStep(r.Plan.Scenario, e.replay)}
 		fmt.Fprint(c.Out, summary, e.alsoFound.Text)
-		open = cmp.Or(e.diagram, open)
 	} else {
 		c.steps(r)
 		if r.hunt != "" {
@@ -166,9 +142,6 @@ func (c *command) failure(r runReport) {
 	}
 	if r.dir != "" && r.Account.Unrepeatable == "" {
 		fmt.Fprintf(c.Out, "replay: %s\n", r.replay)
-	}
-	if r.dir != "" && !r.undrawn {
-		fmt.Fprintf(c.Out, "open: %s\n", open)
 	}
 }
 
@@ -231,13 +204,12 @@ func (c *command) checks(r runReport, notes cli.ShownNotes, paint cli.Painter) {
 		}
 	}
 	if r.verbose && len(t.Rows) > 0 {
+		c.PrintTable(t)
 		fmt.Fprintln(c.Out)
-		t.Print(c.Out)
 		return
 	}
-	fmt.Fprintln(c.Out)
 	if passed := names[sim.Pass]; len(passed) > 0 {
-		fmt.Fprintln(c.Out, passedLine(r.Outcome, notes, passed))
+		c.Say("%s", passedLine(r.Outcome, notes, passed))
 	}
 	for _, v := range r.Verdicts {
 		if v.Name == checkReplay && v.Verdict == sim.Pass {
@@ -245,7 +217,7 @@ func (c *command) checks(r runReport, notes cli.ShownNotes, paint cli.Painter) {
 		}
 	}
 	if unreached := names[sim.Unseen]; len(unreached) > 0 {
-		fmt.Fprintln(c.Out, nameLine(result.VerdictLabel(sim.Unseen)+": ", unreached))
+		fmt.Fprintln(c.Out, c.nameLine(result.VerdictLabel(sim.Unseen)+": ", unreached))
 	}
 }
 
@@ -275,22 +247,22 @@ func (c *command) givenExecution(a answer.Answer) {
 			t.Row(row...)
 		}
 		fmt.Fprintln(c.Out)
-		t.Print(c.Out)
+		c.PrintTable(t)
 	}
 	if len(a.Sentences) > 0 {
 		fmt.Fprintln(c.Out)
 	}
 	for _, sentence := range a.Sentences {
-		fmt.Fprintln(c.Out, cli.Wrapped(sentence))
+		fmt.Fprintln(c.Out, c.Wrapped(sentence))
 	}
 }
 
 // nameLine returns a label followed by as many names as fit on one line, and at least one.
-func nameLine(label string, names []string) string {
+func (c *command) nameLine(label string, names []string) string {
 	line := label + names[0]
 	for i, name := range names[1:] {
 		more := fmt.Sprintf("; and %d more", len(names)-1-i)
-		if len(line)+len(name)+len(more) > cli.LineWidth {
+		if len(line)+len(name)+len(more)+len("; ") > c.Width() {
 			return line + more
 		}
 		line += "; " + name
@@ -310,6 +282,11 @@ func (c *command) metricTable(r runReport, metrics []result.Measure, details map
 	}
 	t := cli.Table{}
 	t.Row("metric", "value", "unit", result.HeadingConfidence, result.HeadingErrors, "expected", "", "id")
+	// The brief table has room for one column of intervals.
+	sharesColumn := !r.verbose && slices.ContainsFunc(metrics, func(m result.Measure) bool { return m.Level > 0 && m.Low < m.High })
+	if !r.verbose {
+		t.Rows[0][3] = "95 % CI"
+	}
 	for _, m := range metrics {
 		agreement := paint.Agreement(result.Agree(m))
 		id := ids[m.Name]
@@ -317,7 +294,11 @@ func (c *command) metricTable(r runReport, metrics []result.Measure, details map
 		m = r.Covered(result.InReadableUnit(m))
 		value, within, expected := result.Cells(m)
 		over := ""
-		if m.Level == 0 {
+		switch {
+		case m.Level > 0 || within == "":
+		case sharesColumn:
+			within += " (4 SE)"
+		default:
 			within, over = over, within
 		}
 		unit := afterValue(m.Unit)
@@ -328,15 +309,15 @@ func (c *command) metricTable(r runReport, metrics []result.Measure, details map
 	}
 	t.Trim()
 	fmt.Fprintln(c.Out)
-	t.Print(c.Out)
+	c.PrintTable(t)
 	if !r.verbose {
 		return
 	}
 	if text := result.Bounded(metrics); text != "" {
-		fmt.Fprintln(c.Out, text)
+		c.Say("%s", text)
 	}
 	if text := result.Withheld(metrics); text != "" {
-		fmt.Fprintln(c.Out, cli.Wrapped(text))
+		fmt.Fprintln(c.Out, c.Wrapped(text))
 	}
 }
 
@@ -360,38 +341,40 @@ func briefTime(t sim.Time) time.Duration {
 	return d.Round(unit)
 }
 
-// briefFindings returns the findings that fit in the given number of lines. It skips the first if the headline has summarized it.
-func briefFindings(a *scenario.Account, lines int) (list []string) {
+// mainFinding returns why a system has not recovered, or else the first finding that the headline has not summarized, or "".
+func mainFinding(o *scenario.Outcome) string {
+	a := &o.Account
+	if record := services.RecordOf(o); record != nil {
+		if why := insight.Stuck(record); slices.Contains(a.Findings, why) {
+			return why
+		}
+	}
 	for i, sentence := range a.Findings {
-		if n := 1 + strings.Count(cli.Wrapped(sentence), "\n"); n <= lines && (i > 0 || a.Headline == "") {
-			list, lines = append(list, sentence), lines-n
+		if i > 0 || a.Headline == "" {
+			return sentence
 		}
 	}
-	return list
+	return ""
 }
 
-// footer prints what identifies the run, and where to find the rest of its results, such as the hidden notes.
-func (c *command) footer(r runReport, hidden int) {
+// footer prints what identifies the run, and where to find the rest of its results.
+func (c *command) footer(r runReport, notes cli.ShownNotes) {
 	fmt.Fprintf(c.Out, "digest %s  events %d  virtual time %v\n", scenario.Hex(r.Result.Digest), r.Result.Events, briefTime(r.Result.Now))
-	switch {
-	case r.verbose:
+	hint := notes.Hint()
+	if r.verbose {
+		hint = ""
+		fmt.Fprint(c.Out, settings.DerivedLines(c.Env, r.Plan.Scenario.Derived()))
 		c.recorded(r.Trace)
-		if r.dir != "" {
-			c.PrintFiles(r.dir, r.files)
-		}
-	case r.dir != "" && !r.undrawn && cli.ExitCode(r.Overall()) == cli.ExitPass:
-		fmt.Fprintf(c.Out, "open: %s  (--verbose prints all checks and metrics%s)\n", filepath.Join(r.dir, "report.html"), andNotes(hidden))
-	case hidden > 0:
-		fmt.Fprintf(c.Out, "--verbose prints all checks and metrics%s\n", andNotes(hidden))
 	}
-}
-
-// andNotes ends a list of what --verbose prints, given the number of notes that were left out.
-func andNotes(hidden int) string {
-	if hidden == 0 {
-		return ""
+	if r.verbose && r.dir != "" {
+		c.PrintFiles(r.dir, r.files)
 	}
-	return ", and " + prose.Count(hidden, "more note")
+	switch {
+	case r.dir != "" && !r.undrawn:
+		c.PrintOpen(cmp.Or(r.minimized.diagram, filepath.Join(r.dir, "report.html")), hint)
+	case notes.Hidden > 0:
+		fmt.Fprintln(c.Out, hint)
+	}
 }
 
 // recorded prints which part of the run the trace holds, unless it holds all of it.

@@ -93,7 +93,7 @@ func (c *command) shown(name string, f showing) (text string, data []scenario.At
 	}
 	settings.WarnOfSetup(c.Env, s)
 	for _, warning := range s.SetInVain() {
-		fmt.Fprintln(c.Err, cli.Wrapped("warning: "+warning))
+		fmt.Fprintln(c.Err, c.Wrapped("warning: "+warning))
 	}
 	text, err = asfile.Text(s, f.expand)
 	return text, s.Files(), err

@@ -36,7 +36,8 @@ func TestStress(t *testing.T) {
 	}
 	code, out, errs := lightcone(t, append(args, "--workers", "1")...)
 	require.Equal(t, exitPass, code, errs)
-	require.Contains(t, out, "shop  7 cases x 3 seeds = 21 runs\n\nSingle points of failure, with one instance each: "+oddService)
+	require.Contains(t, out, "shop  7 cases x 3 seeds = 21 runs\n")
+	require.Contains(t, out, "\nSingle points of failure, with one instance each: "+oddService)
 	manifest := read("manifest.json")
 	_, out, errs = lightcone(t, append(args, "--workers", "3", "--json")...)
 	require.Empty(t, errs)

@@ -67,8 +67,8 @@ func TestSweep(t *testing.T) {
 	require.Equal(t, exitPass, code, errs)
 	require.Empty(t, errs, "silent off a terminal")
 	require.NoDirExists(t, "out/swept.partial")
-	require.Regexp(t, `^swept  6 points x 20 seeds = 120 runs\n3 nodes; 2s\n\n  columns: network.loss +pings per round, messages.*\n  params.retry +0 +0.1 +0.2\n`, out)
-	require.Contains(t, out, "\n\nPings per round ")
+	require.Regexp(t, `^swept  6 points x 20 seeds = 120 runs\n3 nodes; delays of 1ms..10ms; 2s\n.*\n\n  columns: network.loss +pings per round, messages.*\n  params.retry +0 +0.1 +0.2\n`, out)
+	require.Contains(t, out, "\nPings per round ")
 	require.Contains(t, out, "\n120 runs: 120 pass\ndigest ")
 	require.Contains(t, out, "\nopen: out/swept/report.html ")
 	verbose := printed(t, "sweep", "swept.yaml", "--verbose")
@@ -101,7 +101,7 @@ func TestSweep(t *testing.T) {
 	code, again, errs := lightcone(t, "sweep", "swept.yaml")
 	require.Equal(t, exitPass, code, errs)
 	head, rest, _ := strings.Cut(out, "\n")
-	require.Equal(t, head+"\nout/swept already has these results, so nothing was run (--fresh runs it again)\n"+rest, again)
+	require.Equal(t, head+", saved earlier (--fresh runs them again)\n"+rest, again)
 
 	// A different sweep replaces the results only on request.
 	before := contents(t, "out/swept")
@@ -148,7 +148,7 @@ func TestSweepJSON(t *testing.T) {
 	code, again, errs := lightcone(t, "sweep", "swept.yaml", "--json", "--out", "r")
 	require.Equal(t, exitPass, code)
 	require.Equal(t, out, again)
-	require.Contains(t, errs, "r already has these results, so nothing was run")
+	require.Contains(t, errs, "saved earlier")
 }
 
 // A sweep's output is byte-identical for any number of cores or shards.
@@ -483,6 +483,7 @@ func TestMain(m *testing.M) {
 		os.Args[0] = "lightcone"
 		Main()
 	}
+	os.Setenv("COLUMNS", "1000") // so that a test of words does not depend on where lines break; see requireFits
 	os.Exit(m.Run())
 }
 

@@ -3,47 +3,104 @@ package command
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"lightcone/cmd/internal/cli"
+	"lightcone/experiments/document"
+	tables "lightcone/experiments/runs"
 	"lightcone/experiments/sweep"
 )
 
-// briefTables holds the tables that a sweep prints by default, as text.
-type briefTables struct {
-	first, others string
-	isGrid        bool // first is a grid
-	shown         []statistic
-}
-
-// briefTables returns the tables of the most important statistics that fit in the given number of lines. The first
-// statistic, and the expectations that do not simply agree, are always there.
-func (c *command) briefTables(paint cli.Painter, s *sweep.Summary, room int) briefTables {
+// briefTable prints the leading statistics: as a grid if several factors vary, and otherwise with a row for each point. It
+// reports whether each cell has its confidence interval, or the reason why there is none.
+func (c *command) briefTable(s *sweep.Summary) (isDetailed bool) {
 	statistics := briefStatistics(s)
 	if len(statistics) == 0 {
-		return briefTables{}
+		return false
 	}
-	if g, ok := newGridLayout(s, statistics); ok {
-		disagreements := c.captured(func(c *command) { c.disagreements(paint, s, nil) })
-		b := g.fit(statistics, room-lineCount(disagreements))
-		b.others += disagreements
-		return b
+	if g, ok := newGridLayout(s, statistics, c.Width()); ok {
+		fmt.Fprint(c.Out, g.fit(statistics))
+		return false
 	}
 
-	var b briefTables
-	for i, st := range statistics {
-		text := c.captured(func(c *command) { c.statistic(paint, s, st, maxPoints) })
-		if i > 0 && lineCount(b.first+text) > room {
-			break
+	t := cli.Table{Labels: len(s.Factors), MayTranspose: len(s.Factors) <= 1}
+	var head []string
+	for _, f := range s.Factors {
+		head = append(head, f.Name)
+	}
+	t.Row(head...)
+	points := min(len(s.Points), maxPoints)
+	for _, p := range s.Points[:points] {
+		t.Row(levels(p)...)
+	}
+	legend := " (95 % CI)" // follows the first heading with intervals
+	for _, st := range statistics {
+		heading := tables.MetricLabel(st.metric.Name)
+		if kind := st.heading(s); kind != mean && kind != "pooled" {
+			heading += ": " + kind
 		}
-		b.first += text
-		b.shown = append(b.shown, st)
+		for point := range points {
+			cell, hasInterval := st.cell(s, point)
+			t.Rows[1+point] = append(t.Rows[1+point], cell)
+			if hasInterval {
+				heading += legend
+				legend = ""
+			}
+		}
+		t.Rows[0] = append(t.Rows[0], heading)
 	}
-	listed := b.shown
-	if len(s.Points) > maxPoints { // the tables are cut short
-		listed = nil
+	fmt.Fprintln(c.Out)
+	c.PrintTable(t)
+	if more := len(s.Points) - points; more > 0 {
+		fmt.Fprintf(c.Out, "  and %d more (--verbose)\n", more)
 	}
-	b.others = c.captured(func(c *command) { c.disagreements(paint, s, listed) })
-	return b
+	return true
+}
+
+// cell returns the statistic at a point with its unit, and with its confidence interval or the reason why it has none.
+func (s statistic) cell(sum *sweep.Summary, point int) (text string, hasInterval bool) {
+	e, _ := s.at(sum, point)
+	if e.Value == nil {
+		return "-", false
+	}
+	text = withUnit(s.unit.Value(e), s.metric, s.unit)
+	why := document.WhyNoInterval(e)
+	interval := s.unit.Interval(e)
+	switch {
+	case e.Above && e.Bounds == e.N && e.Missing == 0: // the sign says it all
+	case why != "":
+		text += " (" + why + ")"
+	case interval != "":
+		text = withInterval(text, interval)
+		hasInterval = true
+	}
+	if e.Missing > 0 && !e.Partial {
+		text += fmt.Sprintf(" in %d of %d runs", e.N, e.N+e.Missing)
+	}
+	return text, hasInterval
+}
+
+// withInterval appends a confidence interval to a value, if there is one.
+func withInterval(value, interval string) string {
+	if interval == "" {
+		return value
+	}
+	return value + " (" + strings.Replace(interval, " .. ", "..", 1) + ")"
+}
+
+// withUnit appends a unit to a number, unless the metric's name says what is counted.
+func withUnit(number string, metric tables.Measure, unit document.Unit) string {
+	switch {
+	case number == "":
+		return "-"
+	case unit.Percent():
+		return number + " %"
+	case unit.Name == "", unit.Name == metric.Unit && metric.Speaks():
+		return number
+	case strings.HasPrefix(unit.Name, "1/"):
+		return number + unit.Name[1:]
+	}
+	return number + " " + unit.Name
 }
 
 // briefStatistics returns the statistics that deserve a table: all if there are few metrics, and otherwise those of the
@@ -59,7 +116,6 @@ func briefStatistics(s *sweep.Summary) []statistic {
 		switch {
 		case choose && !slices.Contains(s.Leading, st.metric.Name):
 		case !st.isEverywhere(s):
-		case len(list) > 0 && st.isConstant(s) && !slices.ContainsFunc(s.Expectations, st.has): // its sentence says it all
 		case st.name == mean && slices.ContainsFunc(all, replaces) && !slices.ContainsFunc(s.Expectations, st.has):
 		default:
 			list = append(list, st)
@@ -78,27 +134,11 @@ func (s statistic) isEverywhere(sum *sweep.Summary) bool {
 	return true
 }
 
-// isConstant reports whether a statistic has the same exact value at each of several points.
-func (s statistic) isConstant(sum *sweep.Summary) bool {
-	first, _ := s.at(sum, 0)
-	for point := range sum.Points {
-		e, _ := s.at(sum, point)
-		if e.Value == nil || first.Value == nil || *e.Value != *first.Value || e.Above {
-			return false
-		}
-	}
-	return len(sum.Points) > 1
-}
-
-// disagreements prints the first expectations that differ, are undecided or were declared to differ, except those
-// of the listed statistics.
-func (c *command) disagreements(paint cli.Painter, s *sweep.Summary, listed []statistic) {
-	t := cli.Table{}
-	t.Row("metric", "point", "measured", "95 % confidence interval", "expected", "", "")
+// disagreements prints the first expectations that differ, are undecided or were declared to differ.
+func (c *command) disagreements(paint cli.Painter, s *sweep.Summary) {
+	t := cli.Table{Labels: 2}
+	t.Row("metric", "point", "measured", "95 % CI", "expected", "", "")
 	for _, st := range statisticsOf(s) {
-		if slices.Contains(listed, st) {
-			continue
-		}
 		for _, e := range s.Expectations {
 			if st.has(e) && (!asExpected(e) || e.Because != "") {
 				t.Row(st.title(), e.Point, st.unit.Value(e.Measured), st.unit.Interval(e.Measured), expectedText(e, st.unit), findingText(paint, e), e.Because)
@@ -112,7 +152,7 @@ func (c *command) disagreements(paint cli.Painter, s *sweep.Summary, listed []st
 	t.Rows = t.Rows[:1+min(n, maxFailures)]
 	t.Trim()
 	fmt.Fprintln(c.Out)
-	t.Print(c.Out)
+	c.PrintTable(t)
 	if n > maxFailures {
 		fmt.Fprintf(c.Out, "  and %d more (--verbose)\n", n-maxFailures)
 	}

@@ -14,13 +14,14 @@ import (
 // gridLayout arranges the points of a sweep with one factor across, and the other factors down.
 type gridLayout struct {
 	sum    *sweep.Summary
+	width  int     // of the screen
 	across int     // the index of a factor
 	rows   [][]int // the points of each row, in the order of the levels of that factor
 }
 
 // newGridLayout returns the layout with the fewest rows in which each statistic fits on a line, and leaves out
 // columns if there is none. It fails if the sweep varies fewer than two factors, or has very long labels.
-func newGridLayout(s *sweep.Summary, statistics []statistic) (gridLayout, bool) {
+func newGridLayout(s *sweep.Summary, statistics []statistic, width int) (gridLayout, bool) {
 	var varied []int
 	for i, f := range s.Factors {
 		if len(f.Levels) > 1 {
@@ -33,15 +34,15 @@ func newGridLayout(s *sweep.Summary, statistics []statistic) (gridLayout, bool) 
 	slices.Reverse(varied) // among equals the last goes across, so that the points keep their order
 	sort.SliceStable(varied, func(a, b int) bool { return len(s.Factors[varied[a]].Levels) > len(s.Factors[varied[b]].Levels) })
 	for _, factor := range varied {
-		g := gridAcross(s, factor)
-		if !slices.ContainsFunc(statistics, func(st statistic) bool { return isTooWide(g.text(false, st)) }) {
+		g := gridAcross(s, factor, width)
+		if !slices.ContainsFunc(statistics, func(st statistic) bool { return g.isTooWide(g.text(false, st)) }) {
 			return g, true
 		}
 	}
 	const mostColumns = 12
-	whole := gridAcross(s, varied[0])
+	whole := gridAcross(s, varied[0], width)
 	for columns := min(mostColumns, len(whole.rows[0])-1); columns >= 2; columns-- {
-		if g := whole.thinned(columns); !isTooWide(g.text(false, statistics[0])) {
+		if g := whole.thinned(columns); !g.isTooWide(g.text(false, statistics[0])) {
 			return g, true
 		}
 	}
@@ -50,7 +51,7 @@ func newGridLayout(s *sweep.Summary, statistics []statistic) (gridLayout, bool) 
 
 // thinned returns the layout with only some evenly spaced columns, which include the first and the last.
 func (g gridLayout) thinned(columns int) gridLayout {
-	thin := gridLayout{sum: g.sum, across: g.across}
+	thin := gridLayout{sum: g.sum, width: g.width, across: g.across}
 	for _, row := range g.rows {
 		var kept []int
 		for i := range columns {
@@ -61,8 +62,8 @@ func (g gridLayout) thinned(columns int) gridLayout {
 	return thin
 }
 
-func gridAcross(s *sweep.Summary, factor int) gridLayout {
-	g := gridLayout{sum: s, across: factor}
+func gridAcross(s *sweep.Summary, factor, width int) gridLayout {
+	g := gridLayout{sum: s, width: width, across: factor}
 	rowOf := map[string]int{}
 	for point := range s.Points {
 		key := fmt.Sprintf("%q", g.labels(point))
@@ -80,35 +81,31 @@ func (g gridLayout) labels(point int) []string {
 	return slices.Delete(levels(g.sum.Points[point]), g.across, g.across+1)
 }
 
-// fit returns the grids of as many statistics as fit in the given number of lines, and at least of the first. If the
-// grids are too tall or too wide with details, they go without, and stand side by side.
-func (g gridLayout) fit(statistics []statistic, room int) briefTables {
-	b := briefTables{isGrid: true, first: g.text(true, statistics[0]), shown: statistics}
-	for _, st := range statistics[1:] {
-		b.others += g.text(true, st)
+// fit returns the grids of as many statistics as fit in gridLines, and at least of the first. If the grids are too tall or too
+// wide with details, they go without, and stand side by side.
+func (g gridLayout) fit(statistics []statistic) string {
+	var all string
+	for _, st := range statistics {
+		all += g.text(true, st)
 	}
-	if all := b.first + b.others; lineCount(all) <= room && !isTooWide(all) {
-		return b
+	if lineCount(all) <= gridLines && !g.isTooWide(all) {
+		return all
 	}
 
-	b = briefTables{isGrid: true}
+	all = ""
 	for rest := statistics; len(rest) > 0; {
 		n := 1
-		for n < len(rest) && !isTooWide(g.text(false, rest[:n+1]...)) {
+		for n < len(rest) && !g.isTooWide(g.text(false, rest[:n+1]...)) {
 			n++
 		}
-		switch text := g.text(false, rest[:n]...); {
-		case b.first == "":
-			b.first = text
-		case lineCount(b.first+b.others+text) <= room:
-			b.others += text
-		default:
-			return b
+		text := g.text(false, rest[:n]...)
+		if all != "" && (lineCount(all+text) > gridLines || g.isTooWide(text)) {
+			return all + "  and " + prose.Count(len(rest), "more metric") + " (--verbose)\n"
 		}
-		b.shown = append(b.shown, rest[:n]...)
+		all += text
 		rest = rest[n:]
 	}
-	return b
+	return all
 }
 
 // text returns the grids of the statistics side by side, each under its title. With details, a value is followed
@@ -131,8 +128,7 @@ func (g gridLayout) text(details bool, statistics ...statistic) string {
 		t.Row(cells...)
 	}
 	var b strings.Builder
-	b.WriteString("\n")
-	t.Print(&b)
+	fmt.Fprintf(&b, "\n%s\n", strings.Join(t.Lines(), "\n"))
 	if more := len(g.rows) - maxPoints; more > 0 {
 		fmt.Fprintf(&b, "  and %d more rows (--verbose)\n", more)
 	}
@@ -187,7 +183,7 @@ func (g gridLayout) valueLines(st statistic, details bool) []string {
 		t.Row(cells...)
 	}
 	if hasInterval {
-		title += " (95 % confidence interval)"
+		title += " (95 % CI)"
 	}
 	return append([]string{title}, t.Lines()...)
 }
@@ -204,7 +200,7 @@ func (g gridLayout) expected(st statistic, point int) string {
 	return strings.Join(texts, ", ")
 }
 
-// isTooWide reports whether a line of a text is longer than lineWidth.
-func isTooWide(text string) bool {
-	return slices.ContainsFunc(strings.Split(text, "\n"), func(line string) bool { return cli.Width(line) > cli.LineWidth })
+// isTooWide reports whether a line of a text is wider than the screen.
+func (g gridLayout) isTooWide(text string) bool {
+	return slices.ContainsFunc(strings.Split(text, "\n"), func(line string) bool { return cli.Width(line) > g.width })
 }

@@ -20,129 +20,89 @@ import (
 
 // Limits on the default output of a sweep. --verbose and the files have everything.
 const (
-	screenLines   = 50 // failures and the first table are never left out to meet this
-	maxStatistics = 6  // tables
+	maxStatistics = 6
 	maxPoints     = 40 // rows per table
-	shortGrid     = 15 // the lines of a grid that may precede the sentences
+	gridLines     = 16 // of all grids together; the first is never left out to meet this
 )
 
-// swept prints the results of a sweep: any warnings, its findings, as many tables as fit on a screen, and the runs that failed.
+// swept prints the results of a sweep: its setup, its answer, its figures, the runs that failed, and any warnings.
 func (c *command) swept(out string, s *sweep.Summary, verbose bool) {
 	paint := cli.Painter(cli.UsesColor(c.Out))
-	sentences := s.Findings
-	if !verbose && s.BriefFindings != nil {
-		sentences = s.BriefFindings
-	}
-	notes := cli.ChooseNotes(caveats.Stored(s.ClassifiedNotes, s.Notes), verbose)
-	findings := c.captured(func(c *command) { c.PrintFindings(sentences) })
-	overview := c.captured(func(c *command) { c.overview(s.Overview) })
-	failures := c.captured(func(c *command) { c.sweptFailures(paint, out, s, notes) })
-	foot := c.captured(func(c *command) { c.sweptFooter(paint, out, s, notes, verbose) })
-	opening := c.captured(func(c *command) {
-		if s.Goal != nil {
-			fmt.Fprintln(c.Out, cli.Wrapped(s.Goal.Line))
-		}
-		for _, line := range s.Setup {
-			fmt.Fprintln(c.Out, cli.Wrapped(line))
-		}
-		c.PrintParagraphs(notes.Opening())
-	})
-	fmt.Fprint(c.Out, opening)
-	if s.Comparison != nil {
-		c.overview(narrowed(s.Comparison.Table))
-		c.PrintFindings(s.Comparison.Conclusions)
-	}
-	if s.Comparison != nil && !verbose {
-		fmt.Fprint(c.Out, failures, foot)
-		return
-	}
-	if verbose {
-		fmt.Fprint(c.Out, findings, overview)
-		for _, st := range statisticsOf(s) {
-			c.statistic(paint, s, st, len(s.Points)+len(s.Expectations))
-		}
-		fmt.Fprint(c.Out, failures, foot)
-		return
+	brief := briefOf(s)
+	c.PrintSetup(s.Setup, brief.Choices, verbose)
+	switch {
+	case s.Goal != nil:
+		c.PrintAnswer(s.Goal.Line)
+	case !verbose:
+		c.PrintAnswer(brief.Answer)
 	}
 
-	const headLines = 2 // the name of the sweep, and the line that says that it was not run again
-	const restLines = 2 // the list of the other metrics
-	room := screenLines - headLines - restLines - lineCount(opening+findings+overview+failures+foot)
-	brief := c.briefTables(paint, s, room)
-	if brief.isGrid && lineCount(brief.first) <= shortGrid { // it shows the curves in fewer lines than sentences can
-		fmt.Fprint(c.Out, brief.first, findings, overview, brief.others)
-	} else {
-		fmt.Fprint(c.Out, findings, overview, brief.first, brief.others)
+	all := caveats.Stored(s.ClassifiedNotes, s.Notes)
+	switch {
+	case verbose:
+		c.allTables(paint, s)
+	case s.Comparison != nil:
+		c.overview(s.Comparison.Table)
+	default:
+		if isDetailed := c.briefTable(s); isDetailed {
+			all = slices.DeleteFunc(slices.Clone(all), func(n caveats.Note) bool { return n.Topic == caveats.NoInterval })
+		}
+		c.disagreements(paint, s)
 	}
-	c.otherMetrics(s, brief.shown)
-	fmt.Fprint(c.Out, failures, foot)
+
+	notes := cli.ChooseNotes(all, verbose)
+	if !verbose { // the findings have them
+		notes.Printed = slices.Concat(brief.Caveats, notes.Printed)
+	}
+	c.sweptFailures(paint, out, s, notes)
+	fmt.Fprintln(c.Out)
+	c.PrintWarnings(notes)
+	c.sweptFooter(paint, out, s, notes, verbose)
 }
 
-// narrowed wraps the cells of a table that is too wide for the screen, except those of its first column.
-func narrowed(rows [][]string) (wrappedRows [][]string) {
-	const gap, narrowest = 2, 16
-	widths := make([]int, len(rows[0]))
-	total := 0
-	for column := range widths {
-		for _, row := range rows {
-			widths[column] = max(widths[column], cli.Width(row[column]))
-		}
-		total += gap + widths[column]
+// briefOf returns the short answer of a sweep. Versions before 0.10.0 did not tell the caveats from the other findings, so their
+// answer has all of them.
+func briefOf(s *sweep.Summary) *sweep.Brief {
+	switch {
+	case s.Brief != nil:
+		return s.Brief
+	case s.Goal != nil: // its line takes the place of the answer
+		return &sweep.Brief{Caveats: s.Findings}
+	case s.Comparison != nil:
+		return &sweep.Brief{Answer: strings.Join(s.Comparison.Conclusions, " ")}
 	}
-	if total <= cli.LineWidth {
-		return rows
+	return &sweep.Brief{Answer: strings.Join(s.Findings, " ")}
+}
+
+// allTables prints every finding and every table of a sweep.
+func (c *command) allTables(paint cli.Painter, s *sweep.Summary) {
+	if s.Comparison != nil {
+		c.overview(s.Comparison.Table)
+		c.PrintFindings(s.Comparison.Conclusions)
 	}
-	limit := max(narrowest, (cli.LineWidth-gap-widths[0])/(len(widths)-1)-gap)
-	for _, row := range rows {
-		lines := [][]string{make([]string, len(row))}
-		lines[0][0] = row[0]
-		for column := 1; column < len(row); column++ {
-			for i, text := range prose.Wrap(row[column], "", prose.AtMost(limit)) {
-				if i == len(lines) {
-					lines = append(lines, make([]string, len(row)))
-				}
-				lines[i][column] = text
-			}
-		}
-		wrappedRows = append(wrappedRows, lines...)
+	c.PrintFindings(s.Findings)
+	c.overview(s.Overview)
+	for _, st := range statisticsOf(s) {
+		c.statistic(paint, s, st)
 	}
-	return wrappedRows
 }
 
 // lineCount returns the number of lines of a text.
 func lineCount(text string) int { return strings.Count(text, "\n") }
 
-// otherMetrics names the metrics that have no table.
-func (c *command) otherMetrics(s *sweep.Summary, shown []statistic) {
-	var names []string
-	for _, st := range statisticsOf(s) {
-		name := tables.MetricLabel(st.metric.Name)
-		isShown := slices.ContainsFunc(shown, func(other statistic) bool { return other.metric == st.metric })
-		if !isShown && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	if len(names) > 0 {
-		fmt.Fprintf(c.Out, "\n%s\n", nameLine("also measured: ", names))
-	}
-}
-
-// sweptFooter prints the verdicts of a sweep, its notes, and where to find the rest of its results.
+// sweptFooter prints the verdicts of a sweep, and where to find the rest of its results.
 func (c *command) sweptFooter(paint cli.Painter, out string, s *sweep.Summary, notes cli.ShownNotes, verbose bool) {
-	fmt.Fprintf(c.Out, "\n%s: %s", prose.Count(s.Runs, "run"), counted(paint, overallVerdicts(s)))
+	fmt.Fprintf(c.Out, "%s: %s", prose.Count(s.Runs, "run"), counted(paint, overallVerdicts(s)))
 	if n := len(s.Expectations); n > 0 {
 		fmt.Fprintf(c.Out, "  %d of %d as expected", s.AsExpected, n)
 	}
 	fmt.Fprintf(c.Out, "\ndigest %s  events %d  virtual time %v\n", s.Digest, s.Events, virtual(s.VirtualTime))
-	for _, note := range notes.Printed {
-		fmt.Fprintf(c.Out, "note: %s\n", note)
-	}
-	fmt.Fprint(c.Out, settings.DerivedLines(s.Derived))
 	if verbose {
+		fmt.Fprint(c.Out, settings.DerivedLines(c.Env, s.Derived))
 		c.sweptFiles(out, s.Files)
 		return
 	}
-	fmt.Fprintf(c.Out, "open: %s  (--verbose prints all tables and files%s)\n", filepath.Join(out, "report.html"), andNotes(notes.Hidden))
+	c.PrintOpen(filepath.Join(out, "report.html"), notes.Hint())
 }
 
 // overview prints a table whose first row holds the headings, if there is one.
@@ -151,11 +111,7 @@ func (c *command) overview(rows [][]string) {
 		return
 	}
 	fmt.Fprintln(c.Out)
-	t := cli.Table{}
-	for _, row := range rows {
-		t.Row(row...)
-	}
-	t.Print(c.Out)
+	c.PrintTable(cli.Table{Rows: rows})
 }
 
 // sweptFailures prints the first runs that failed, and the notes that may explain why.
@@ -168,7 +124,7 @@ func (c *command) sweptFailures(paint cli.Painter, out string, s *sweep.Summary,
 	for _, f := range s.Failures[:min(len(s.Failures), maxFailures)] {
 		t.Row("seed "+strconv.FormatUint(f.Seed, 10), f.Point, paint.Paint(cli.Red, tables.CheckLabel(f.Check)), f.Detail)
 	}
-	t.Print(c.Out)
+	c.PrintTable(t)
 	if more := s.Failed - min(len(s.Failures), maxFailures); more > 0 {
 		fmt.Fprintf(c.Out, "  and %d more (runs.csv)\n", more)
 	}

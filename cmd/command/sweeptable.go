@@ -100,14 +100,14 @@ func (s statistic) at(sum *sweep.Summary, point int) (tables.SummaryEstimate, bo
 	return tables.SummaryEstimate{}, false
 }
 
-// statistic prints one statistic with a row for each point, up to the given number of rows.
-func (c *command) statistic(paint cli.Painter, s *sweep.Summary, st statistic, maxRows int) {
+// statistic prints one statistic with a row for each point.
+func (c *command) statistic(paint cli.Painter, s *sweep.Summary, st statistic) {
 	fmt.Fprintf(c.Out, "\n%s\n", st.title())
 	var head []string
 	for _, f := range s.Factors {
 		head = append(head, f.Name)
 	}
-	t := cli.Table{}
+	t := cli.Table{Labels: len(s.Factors)}
 	head = append(head, "runs", st.heading(s), "95 % confidence interval")
 	differs := st.name == mean && slices.ContainsFunc(s.Differences, func(d sweep.SummaryDifference) bool { return d.Measure == st.metric.Name })
 	if differs {
@@ -121,23 +121,15 @@ func (c *command) statistic(paint cli.Painter, s *sweep.Summary, st statistic, m
 		head = append(head, "expected")
 	}
 	t.Row(head...)
-	rows := 0
 	for i, p := range s.Points {
 		for _, cells := range pointRows(paint, s, i, st) {
-			rows++
-			if rows > maxRows {
-				continue
-			}
 			if differs {
 				cells = slices.Insert(cells, 3, differenceCells(s, i, st, ratios)...)
 			}
 			t.Row(append(levels(p), cells...)...)
 		}
 	}
-	t.Print(c.Out)
-	if rows > maxRows {
-		fmt.Fprintf(c.Out, "  and %d more (--verbose)\n", rows-maxRows)
-	}
+	c.PrintTable(t)
 }
 
 func levels(p tables.SummaryPoint) (cells []string) {

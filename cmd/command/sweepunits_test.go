@@ -26,7 +26,7 @@ func TestTimeHasOneUnitEverywhereButInFiles(t *testing.T) {
 		return string(data)
 	}
 
-	code, out, errs := lightcone(t, "sweep", "long.yaml", "--out", "a")
+	code, out, errs := lightcone(t, "sweep", "--verbose", "long.yaml", "--out", "a")
 	require.Equal(t, exitPass, code, errs)
 	require.Contains(t, out, "Mean time to repair is 2.5 h")
 	require.Regexp(t, `mean time to repair, h\n.*\n +5 +2\.5\b`, out)
@@ -36,7 +36,7 @@ func TestTimeHasOneUnitEverywhereButInFiles(t *testing.T) {
 	require.Contains(t, read("a/tidy.csv"), ",9000\n")
 
 	_, out, _ = lightcone(t, "compare", "a", "a")
-	require.Regexp(t, `mean time to repair, h\n.*\n.* 2\.5 +2\.5 `, out)
+	require.Regexp(t, `mean time to repair +2\.5 h +2\.5 h `, out)
 
 	_, out, _ = lightcone(t, "run", "long.yaml", "--out", "one")
 	require.Regexp(t, `mean time to repair +2\.5 +h\b`, out)

@@ -63,8 +63,8 @@ func (c *command) trace() *cobra.Command {
 	cmd.Flags().DurationVar(&d.to, "to", 0, "draw up to this time (default: the end)")
 	cmd.Flags().IntVar(&d.events, "events", 0, "draw at most this many events (default: depends on the format)")
 	cmd.Flags().BoolVar(&d.collapse, "collapse", false, "collapse a sequence of similar messages into the first one and a count")
-	cmd.Flags().BoolVar(&d.all, "all", false, "in svg and html, draw every message, timer and write instead of folding routine ones into bands")
-	cmd.Flags().BoolVar(&d.clients, "client-lanes", false, "in svg and html, give each client its own lane")
+	cmd.Flags().BoolVar(&d.all, "all", false, "draw every message, timer and write; in text, also start at the beginning and not at the first fault")
+	cmd.Flags().BoolVar(&d.clients, "client-lanes", false, "give each client its own lane")
 	cmd.Flags().BoolVar(&d.noStamps, "no-stamps", false, "leave out the timestamps of a given execution, for an exam")
 	return cmd
 }
@@ -78,7 +78,9 @@ func (c *command) traceRun(run tracedRun, strict bool, d drawing) error {
 		fmt.Fprintf(c.Err, "note: %s\n", problem)
 	}
 	settings.WarnOfSetup(c.Env, p.Scenario)
-	fmt.Fprint(c.Err, settings.DerivedLines(p.Scenario.Derived()))
+	if !d.isBrief() {
+		fmt.Fprint(c.Err, settings.DerivedLines(c.Env, p.Scenario.Derived()))
+	}
 	watch := c.MonitorOne()
 	o, err := p.Execute(scenario.Execution{Study: run.study, Strict: strict, Record: true, From: sim.Time(d.from), To: sim.Time(d.to), Watch: watch})
 	watch.End()
@@ -95,7 +97,7 @@ func (c *command) traceRun(run tracedRun, strict bool, d drawing) error {
 		o.Trace = answer.Hidden(o.Trace)
 	}
 	var b bytes.Buffer
-	if err := d.write(&b, o.Trace, o.Picture); err != nil {
+	if err := d.write(&b, o); err != nil {
 		return err
 	}
 	c.finish(o)

@@ -1,13 +1,16 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
 	"sort"
 	"strings"
 
+	"lightcone/experiments/scenario"
 	"lightcone/sim"
+	"lightcone/sim/measure"
 	"lightcone/sim/trace"
 )
 
@@ -42,12 +45,48 @@ func (d *drawing) unsupported() []string {
 	return problems
 }
 
-// write writes the part of a trace that the flags select. suggested holds the study's options for drawings.
-func (d *drawing) write(w io.Writer, t *trace.Trace, suggested trace.Options) error {
+// isBrief reports whether the drawing is a text that leaves out routine events. The view of one node has all that it knows.
+func (d *drawing) isBrief() bool { return d.format == "text" && !d.all && d.as == everybody }
+
+// writeBrief writes a brief text. Unless the flags give a window, it shows what the servers do after the first fault.
+func (d *drawing) writeBrief(w io.Writer, run *scenario.Outcome) error {
+	o := d.options(run.Picture)
+	o.Brief = true
+	t := run.Trace
+	var effect measure.Span
+	if d.from == 0 && d.to == 0 {
+		t, effect = run.FirstFault()
+	}
+	if effect.From == 0 {
+		o.ClientLanes = true
+		return trace.Write(w, t, d.format, o)
+	}
+
+	const eventsPerScreen = 50
+	o.From = effect.From
+	o.MaxEvents = cmp.Or(d.events, eventsPerScreen)
+	if effect.To > effect.From && d.events == 0 { // the end of the effect is worth some scrolling
+		o.To = effect.To
+		o.MaxEvents = 3 * eventsPerScreen
+		o.Collapse = true
+	}
+	if err := trace.Write(w, t, d.format, o); err != nil {
+		return err
+	}
+	_, err := fmt.Fprintln(w, "This starts at the first fault. --from and --to move the window, and --all shows every event.")
+	return err
+}
+
+// write writes the part of a run's trace that the flags select.
+func (d *drawing) write(w io.Writer, run *scenario.Outcome) error {
+	if d.isBrief() {
+		return d.writeBrief(w, run)
+	}
+	t := run.Trace
 	if d.exports() {
 		return trace.Write(w, d.exported(t), d.format, trace.Options{})
 	}
-	o := d.options(suggested)
+	o := d.options(run.Picture)
 	if d.format == "html" && d.events > 0 {
 		// A page also holds the events before its window, which must not use up the limit.
 		o.MaxEvents += sort.Search(len(t.Events), func(i int) bool { return t.Events[i].Time >= sim.Time(d.from) })

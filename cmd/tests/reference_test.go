@@ -25,7 +25,7 @@ func testReference(t *testing.T, bin string) {
 		require.True(t, strings.HasPrefix(written, "# "+title+"\n"), file)
 		requireFile(t, file, written+generatedMark+"\n\n"+intro+"\n"+body)
 	}
-	page("command", "The lightcone command", "This page has the output of `lightcone --help` and of `lightcone COMMAND --help`.", commandReference(t, ask))
+	page("command", "The lightcone command", "This page has the output of `lightcone --help` and of `lightcone help COMMAND`.", commandReference(t, ask))
 	page("scenario", "Scenario keys",
 		"Every key of a scenario file, from `lightcone schema`. [Scenarios](scenarios.md) is the introduction. `[]` stands for any item of a "+
 			"list and `*` for any name. The keys under `params` depend on the protocol: see `lightcone list PROTOCOL`.",
@@ -46,15 +46,16 @@ func testReference(t *testing.T, bin string) {
 func commandReference(t *testing.T, ask func(...string) string) string {
 	help := ask("--help")
 	text := "\n```\n" + help + "```\n"
-	_, listed, _ := strings.Cut(help, "Usage:")
-	_, listed, _ = strings.Cut(listed, "\n\n")
-	listed, _, _ = strings.Cut(listed, "Additional Commands:")
-	commands := regexp.MustCompile(`(?m)^  ([a-z]+) `).FindAllStringSubmatch(listed, -1)
+	commands := regexp.MustCompile(`(?m)^([a-z]+)\t`).FindAllStringSubmatch(ask("__complete", ""), -1)
 	require.NotEmpty(t, commands)
 	for _, m := range commands {
-		text += "\n## " + m[1] + "\n\n```\n" + ask(m[1], "--help") + "```\n"
+		if m[1] == "help" || m[1] == "completion" {
+			continue
+		}
+		require.Regexp(t, ` `+m[1]+`\b`, help)
+		text += "\n## " + m[1] + "\n\n```\n" + ask("help", m[1]) + "```\n"
 		for _, sub := range map[string][]string{"lab": {"new", "pack", "grade"}, "maelstrom": {"test"}}[m[1]] {
-			text += "\n## " + m[1] + " " + sub + "\n\n```\n" + ask(m[1], sub, "--help") + "```\n"
+			text += "\n## " + m[1] + " " + sub + "\n\n```\n" + ask("help", m[1], sub) + "```\n"
 		}
 	}
 	return text

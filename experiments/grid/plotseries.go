@@ -45,9 +45,9 @@ func (r *plotting) series(name string, data []seriesPoint) []chart.Layer {
 }
 
 // joinable splits a series into the segments that a line may join. A slope suggests a trend, so an estimate that
-// incomplete runs could move, or that rests on too few events, stands alone.
+// incomplete runs could move, or that rests on too few events, stands alone. A point without any event is where a curve begins.
 func joinable(data []seriesPoint) [][]seriesPoint {
-	isFirm := func(e runs.Estimate) bool { return !e.Above && !e.Partial && !e.Rare }
+	isFirm := func(e runs.Estimate) bool { return !e.Above && !e.Partial && (!e.Rare || e.Events == 0) }
 	var segments [][]seriesPoint
 	previousFirm := false
 	for _, p := range data {

@@ -131,6 +131,9 @@ func (c *checker) clientRegions() {
 	if c.Network.Matrix == "" || !c.has("clients", "regions") {
 		return
 	}
+	if c.Network.Matrix != builtInMatrix && c.own == nil { // the table has its own error, and its regions are unknown
+		return
+	}
 	known := c.Matrix().Regions()
 	for i, r := range c.Clients.Regions {
 		if !slices.Contains(known, r) {

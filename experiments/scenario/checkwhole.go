@@ -238,7 +238,7 @@ func (c *checker) refused(entry declare.Protocol, err error) {
 		return err != nil && strings.Contains(err.Error(), line)
 	}
 	for line := range strings.SplitSeq(err.Error(), "\n") {
-		got, want, ok := strings.Cut(strings.TrimPrefix(line, "protocols: "), ", want ")
+		got, want, ok := strings.Cut(inScenarioTerms(line, c.Params), ", want ")
 		if !ok {
 			want = "parameters that the protocol accepts"
 		}

@@ -7,6 +7,7 @@ import (
 
 	"lightcone/internal/draw/zoom"
 	"lightcone/sim"
+	"lightcone/sim/measure"
 	"lightcone/sim/trace"
 )
 
@@ -21,17 +22,18 @@ const (
 // reportWidth is the width in pixels at which a diagram fits into a report.
 const reportWidth = 1200
 
-// aroundFirstFault returns a trace and the options that draw the run's first fault and what follows it. It leaves a
-// short run as it is, and also a view that a failure, a study or the scenario has chosen.
-func (o *Outcome) aroundFirstFault(p trace.Options) (*trace.Trace, trace.Options) {
+// FirstFault returns the time from the run's first fault to the end of its effect, and a trace that covers it. The span is zero
+// if the run has no fault or can be drawn whole, or if a failure, a study or the scenario has chosen a view.
+func (o *Outcome) FirstFault() (*trace.Trace, measure.Span) {
 	t := o.Trace
+	p := o.picture("svg")
 	isChosen := p.From != 0 || p.To != 0 || p.MaxEvents != 0 || p.Marks != nil || o.Plan.Scenario.Trace.Whole
 	isShort := len(t.Events) <= drawnWhole && t.Header.LeftAfter == 0
 	faults := o.Plan.Happened()
 	// A fault at time 0 is a condition of the whole run, and no event in it.
 	first := slices.IndexFunc(faults, func(f sim.At) bool { return 0 < f.Time && f.Time < o.Result.Now })
 	if isChosen || isShort || first < 0 {
-		return t, p
+		return t, measure.Span{}
 	}
 	at := faults[first].Time
 	whole := t.Whole()
@@ -39,8 +41,17 @@ func (o *Outcome) aroundFirstFault(p trace.Options) (*trace.Trace, trace.Options
 	if endsTooEarly && o.Result.Events <= mostRepeated {
 		t = o.TraceFrom(at)
 	}
+	return t, measure.Span{From: at, To: o.effectEnd(t.Events, at)}
+}
 
-	settled := o.effectEnd(t.Events, at)
+// aroundFirstFault returns a trace and the options that draw the span of FirstFault, with some events on either side.
+func (o *Outcome) aroundFirstFault(p trace.Options) (*trace.Trace, trace.Options) {
+	t, effect := o.FirstFault()
+	if effect.From == 0 {
+		return t, p
+	}
+	at := effect.From
+	settled := effect.To
 	w := zoom.Span{To: o.Result.Now}
 	if next := indexAt(t.Events, settled) + afterEffect; next < len(t.Events) {
 		w.To = max(t.Events[next].Time, settled+(settled-at)/2)

@@ -81,9 +81,9 @@ func (s *Scenario) faultNotes(texts []string) (list []caveats.Note) {
 	return list
 }
 
-// assumedLatencies returns a note on the regions with several nodes for which the latency matrix has no time. A misspelled
-// row has that effect, since rows of unused places are ignored.
-func (s *Scenario) assumedLatencies() []caveats.Note {
+// assumedLatencies returns a note on the regions with several nodes for which the latency matrix has no time, and a
+// warning for each misspelled row.
+func (s *Scenario) assumedLatencies() (list []caveats.Note) {
 	if s.own == nil {
 		return nil
 	}
@@ -91,16 +91,20 @@ func (s *Scenario) assumedLatencies() []caveats.Note {
 	nodes := map[string]int{}
 	for _, place := range s.Places() {
 		nodes[place]++
+		if row := s.own.MisnamedRow(place); row != "" && nodes[place] == 1 {
+			text := fmt.Sprintf("the row %.40q of network.matrix matches no column, and %s has no row", row, place)
+			list = append(list, caveats.New(caveats.Setup, text).More("; correct the label, or its times are ignored"))
+		}
 		if nodes[place] == 2 && s.own.Assumed(place) {
 			regions = append(regions, place)
 		}
 	}
 	if len(regions) == 0 {
-		return nil
+		return list
 	}
 	rtt, _ := s.own.RTT(regions[0], regions[0])
-	return []caveats.Note{caveats.New(caveats.Untested, "network.matrix has no time within "+prose.Few(regions, 3)).
-		More(fmt.Sprintf(", so a round trip of %g ms is assumed", rtt.Seconds()*1000))}
+	return append(list, caveats.New(caveats.Untested, "network.matrix has no time within "+prose.Few(regions, 3)).
+		More(fmt.Sprintf(", so a round trip of %g ms is assumed", rtt.Seconds()*1000)))
 }
 
 // askedTooLate returns a note on the rows of the request trace that come after the end of the run.

@@ -48,6 +48,8 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 	add(rest, len(rest.More) > 0)
 	solution := answer.Of(o.Trace, s.Params)
 	add(render.Answer(solution), len(solution.Sentences) > 0)
+	setup := SetupLines(s.Setup())
+	add(report.Section{Heading: "Setup", Text: result.Sentences(setup)}, len(setup) > 0)
 	add(report.Section{Heading: "Notes", Text: result.Sentences(caveats.Texts(notes.Others))}, len(notes.Others) > 0)
 	add(report.Section{Heading: "Services", Text: o.Account.Findings, Table: o.Account.Table}, o.Account.Table != nil)
 	add(report.Section{Heading: "Plots and diagrams", Figures: figures}, len(figures) > 0)
@@ -99,7 +101,7 @@ func (o *Outcome) hasEmptyDiagram() bool {
 func (o *Outcome) opening(notes caveats.Sorted) report.Section {
 	v := o.Overview()
 	section := report.Section{Beside: true}
-	section.Text = result.Sentences(slices.Concat(v.Setup, notes.Opening(), caveats.Labeled("note", notes.Explanations)))
+	section.Text = result.Sentences(slices.Concat(notes.Opening(), caveats.Labeled("note", notes.Explanations)))
 	failed := slices.DeleteFunc(slices.Clone(o.Verdicts), func(v result.Verdict) bool { return !Failed(v.Verdict) })
 	if len(failed) > 0 {
 		section.More = append(section.More, result.VerdictGrid(failed))

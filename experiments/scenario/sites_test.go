@@ -197,7 +197,7 @@ var invalidSites = []struct {
 		{"Leader", "such as Leader-site"}, {"candidate", "such as candidate-site"}, {"n2", "such as n2-site"}, {"default", "such as default-site"},
 	}},
 	{"names", raftIn + "{sea.a: 1, 1st: 1, new york: 1, b: {x/y: 1}, " + strings.Repeat("z", 41) + ": 1}", []wantedProblem{
-		{"sea.a", "zones go inside their site"}, {"1st", "starts with a letter"}, {"new york", "letters, digits"}, {"x/y", "letters, digits"}, {"zzz", "up to 40"},
+		{"sea.a", "zones go inside their site"}, {"1st", "start with a letter"}, {"new york", "letters (a-z, A-Z), digits"}, {"x/y", "letters (a-z, A-Z), digits"}, {"zzz", "up to 40"},
 	}},
 	{"names that metrics confuse", raftIn + "[us-a, US_A]", []wantedProblem{{"US_A", "each site once"}}},
 	{"keys that say the same", raftIn + "[a, b]\nnodes: 7\nregions: [x]", []wantedProblem{{"7", "both sites and nodes"}, {"[x]", "both sites and regions"}}},

@@ -30,7 +30,7 @@ func (w *Swept) findingsOn(metrics []int) []string {
 			list = append(list, text)
 		}
 	}
-	return slices.Concat(list, w.quorumGaps(), w.noOutage(), w.untried(), w.missedPrecision(), w.unrecovered())
+	return slices.Concat(list, w.quorumGaps(), w.noOutage(true), w.untried(), w.missedPrecision(), w.unrecovered())
 }
 
 // telling builds the paragraph that describes how one metric varies.
@@ -54,7 +54,7 @@ func (w *Swept) finding(metric int) string {
 	effects := effect.Of(w.Table, metric)
 	sentences := t.variation(effects)
 	if collapses := effect.Collapses(w.Table, metric, effects); len(collapses) > 0 {
-		sentences = append(sentences, t.collapse(collapses))
+		sentences = append(sentences, t.pronoun()+" "+t.collapse(collapses))
 	}
 	for i, text := range sentences {
 		sentences[i] = strings.ToUpper(text[:1]) + text[1:] + "."
@@ -152,13 +152,15 @@ func (t *telling) variation(effects []effect.Effect) []string {
 	case len(unused) > 0:
 		sentences[len(sentences)-1] += ", regardless of " + strings.Join(unused, " and ")
 	}
-	showsSomething := func(e effect.Effect) bool {
-		return len(e.Claiming) > 0 || e.Average != nil && e.Average.Main().Claim != effect.Nothing
-	}
 	if len(used) > 1 && slices.ContainsFunc(used, showsSomething) {
 		sentences = append(sentences, t.extremes())
 	}
 	return sentences
+}
+
+// showsSomething reports whether the runs support any claim about an effect.
+func showsSomething(e effect.Effect) bool {
+	return len(e.Claiming) > 0 || e.Average != nil && e.Average.Main().Claim != effect.Nothing
 }
 
 // ofFactors returns a sentence for each effect.
@@ -312,7 +314,7 @@ func (t *telling) extremes() string {
 	}
 }
 
-// collapse says at which points the runs collapse.
+// collapse says at which points the runs collapse, in a sentence whose subject is the metric.
 func (t *telling) collapse(collapses []effect.Collapse) string {
 	const mostNamed = 3
 	var parts []string
@@ -326,5 +328,5 @@ func (t *telling) collapse(collapses []effect.Collapse) string {
 	if rest := len(parts) - mostNamed; rest > 1 {
 		parts = append(parts[:mostNamed], fmt.Sprintf("at %d more points", rest))
 	}
-	return t.pronoun() + " " + t.verb("collapse") + " to less than a tenth " + strings.Join(parts, ", and ")
+	return t.verb("collapse") + " to less than a tenth " + strings.Join(parts, ", and ")
 }

@@ -26,7 +26,8 @@ func (w *Swept) document(figures []illustration, notes []caveats.Note) *report.D
 		}
 	}
 	sorted := caveats.Sort(slices.Concat(w.deadWarnings(), notes))
-	opening := w.opening(sorted)
+	comparison := w.comparison()
+	opening := w.opening(comparison, sorted)
 	if w.answer != nil {
 		opening.Text = slices.Insert(opening.Text, 0, w.answer.Line)
 		opening.More = append(opening.More, bounded(w.goalGrid(), "summary.json"))
@@ -40,6 +41,13 @@ func (w *Swept) document(figures []illustration, notes []caveats.Note) *report.D
 		}
 	}
 	add(opening, true)
+	setup := w.Sweep.setupLines()
+	if comparison != nil {
+		if faults, differ := w.caseFaults(); differ {
+			setup = append(setup, "faults: "+faults)
+		}
+	}
+	add(report.Section{Heading: "Setup", Text: result.Sentences(setup)}, len(setup) > 0)
 	dead := w.deadSection()
 	add(dead, dead.Table != nil)
 	failures := w.failureSection()
@@ -67,23 +75,17 @@ func (s *Sweep) lead() string {
 	return "Protocol: " + c.Protocol
 }
 
-// opening returns the first section of the report, without its plot.
-func (w *Swept) opening(notes caveats.Sorted) report.Section {
+// opening returns the first section of the report, without its plot. c is nil unless the sweep is a comparison.
+func (w *Swept) opening(c *Comparison, notes caveats.Sorted) report.Section {
 	section := report.Section{Heading: "Result", Beside: true}
-	c := w.comparison()
-	setup := w.Sweep.setupLines()
-	if c != nil {
-		if faults, differ := w.caseFaults(); differ {
-			setup = append(setup, "faults: "+faults)
-		}
-	}
-	section.Text = slices.Concat(result.Sentences(setup), caveats.Labeled("Damage", notes.Damage), caveats.Labeled("Warning", notes.Warnings))
 	if c == nil {
-		section.Text = slices.Concat(section.Text, w.findings(), w.result())
+		section.Text = slices.Concat(w.findings(), w.result())
 		section.Table = w.overview()
-		return section
+	} else {
+		section.Text = []string{strings.Join(slices.Concat(c.Conclusions, w.result()), " ")}
+		section.Table = c.grid()
 	}
-	section.Text = append(section.Text, strings.Join(slices.Concat(c.Conclusions, w.result()), " "))
-	section.Table = c.grid()
+	warnings := slices.Concat(caveats.Labeled("Damage", notes.Damage), caveats.Labeled("Warning", notes.Warnings))
+	section.Text = slices.Insert(section.Text, 1, warnings...)
 	return section
 }

@@ -114,11 +114,11 @@ func (w *Swept) metricNotes() []caveats.Note {
 			if w.hasEventlessRuns(metric, t.means) { // leaving such runs out biases nothing
 				class = caveats.Routine
 			}
-			notes = append(notes, caveats.New(class, text))
+			notes = append(notes, caveats.New(class, text).About(caveats.NoInterval))
 		}
 		if few := t.where(func(p int) bool { return t.means[p].Rare && t.means[p].Events > 0 }); len(few) > 0 {
 			notes = append(notes, caveats.New(caveats.Ordinary, name+" "+t.verb("have")+" too few events for a confidence interval"+w.where(few)).
-				More("; use more seeds or longer runs."))
+				More("; use more seeds or longer runs.").About(caveats.NoInterval))
 		}
 		if few := t.where(func(p int) bool { return t.means[p].Reason == runs.ReasonFewEvents && t.means[p].Known() }); len(few) > 0 {
 			notes = append(notes, caveats.New(caveats.Ordinary, "The confidence interval of "+t.name+" rests on the events of a few runs"+w.where(few)).
@@ -207,7 +207,7 @@ func (w *Swept) untried() []string {
 }
 
 // noOutage says what follows, and what does not, from the points that had no outage.
-func (w *Swept) noOutage() []string {
+func (w *Swept) noOutage(inFull bool) []string {
 	points := w.pointsWhere(w.hadNoOutage)
 	if len(points) == 0 {
 		return nil
@@ -225,6 +225,9 @@ func (w *Swept) noOutage() []string {
 		return nil
 	}
 	apart := 1 / reliability.Rate(0, measured, runs.Confidence).High
+	if !inFull {
+		return []string{fmt.Sprintf("No outage occurred%s. That bounds only their rate, to less than one per %s.", w.where(points), timeText(apart))}
+	}
 	text := fmt.Sprintf("No outage occurred%s. That bounds only their rate: %s of %s%s show, with 95 %% confidence, less than one outage per %s in runs of this length.",
 		w.where(points), document.Counting(len(rows), "run"), timeText(measured/float64(len(rows))), w.atFirst(points), timeText(apart))
 

@@ -214,7 +214,7 @@ func (w *Swept) Runs() (all, failed int) {
 // reservations returns the caveats on the runs' verdicts. It includes the scenario's caveats only if they apply at
 // every point.
 func (w *Swept) reservations() []caveats.Note {
-	notes := slices.Concat(w.caveatNotes(), w.ofEveryPoint(), caveats.All(caveats.Setup, w.Sweep.Scenario.SetInVain()...))
+	notes := slices.Concat(w.withoutIdleWarnings(w.caveatNotes()), w.ofEveryPoint(), caveats.All(caveats.Setup, w.Sweep.Scenario.SetInVain()...))
 	if len(w.unchecked) > 0 { // a reader would take "pass" to cover these checks
 		class := caveats.Ordinary
 		if slices.Equal(w.unchecked, []string{"effects-once"}) { // most workloads have no appends

@@ -1,7 +1,9 @@
 package sweep
 
 import (
+	"regexp"
 	"slices"
+	"strings"
 
 	"lightcone/experiments/scenario"
 )
@@ -14,7 +16,11 @@ func (s *Sweep) setupLines() []string {
 	}
 	var shared []scenario.Fact
 	for i, fact := range setups[0] {
-		if isShared(setups, i) {
+		switch {
+		case isShared(setups, i):
+			shared = append(shared, fact)
+		case fact.Topic == "network" && !s.isComparison(): // a comparison has a row for it
+			fact.Text = sharedClauses(setups, i)
 			shared = append(shared, fact)
 		}
 	}
@@ -47,18 +53,34 @@ func isShared(setups [][]scenario.Fact, fact int) bool {
 	return !slices.ContainsFunc(setups, func(setup []scenario.Fact) bool { return setup[fact] != setups[0][fact] })
 }
 
+// clause matches a part of a fact up to a comma, except one in parentheses or before a relative clause.
+var clause = regexp.MustCompile(`[^, ](\([^()]*(\([^()]*\)[^()]*)*\)|, which|[^,])*`)
+
+// sharedClauses returns the parts of a fact on which all setups agree, such as the delays if the loss varies.
+func sharedClauses(setups [][]scenario.Fact, fact int) string {
+	shared := clause.FindAllString(setups[0][fact].Text, -1)
+	for _, setup := range setups[1:] {
+		own := clause.FindAllString(setup[fact].Text, -1)
+		shared = slices.DeleteFunc(shared, func(text string) bool { return !slices.Contains(own, text) })
+	}
+	return strings.Join(shared, ", ")
+}
+
 // Derived returns what the short forms have chosen at the first points of the sweep, without repetitions.
-func (s *Sweep) Derived() (derived []string) {
+func (s *Sweep) Derived() []string { return s.ofFirstPoints((*scenario.Scenario).Derived) }
+
+// ofFirstPoints returns some texts of the first points, without repetitions.
+func (s *Sweep) ofFirstPoints(textsOf func(*scenario.Scenario) []string) (texts []string) {
 	for point := range min(s.Extent().Points, mostAsked) {
 		at, err := s.cache.get(s, point)
 		if err != nil { // the run of that point reports it
 			continue
 		}
-		for _, text := range at.Derived() {
-			if !slices.Contains(derived, text) {
-				derived = append(derived, text)
+		for _, text := range textsOf(at) {
+			if !slices.Contains(texts, text) {
+				texts = append(texts, text)
 			}
 		}
 	}
-	return derived
+	return texts
 }

@@ -21,6 +21,7 @@ func (w *Swept) Summary(files []string) *Summary {
 	sum.Overview = texts(w.overview())
 	sum.Setup = s.setupLines()
 	sum.Comparison = w.comparison()
+	sum.Brief = w.brief(sum.Comparison)
 	sum.Goal = w.answer
 	for _, point := range w.pointsWithGaps() {
 		sum.OnlyFailovers = append(sum.OnlyFailovers, w.gaps[point])

@@ -49,6 +49,8 @@ type Summary struct {
 	Comparison *Comparison `json:"comparison,omitempty"` // set if the sweep compares a few protocols or cases
 	Derived    []string    `json:"derived,omitempty"`    // the values that short forms have chosen
 
+	Brief *Brief `json:"brief,omitempty"` // versions before 0.10.0 wrote none
+
 	Goal *goal.Answer `json:"goal,omitempty"` // set if the sweep has goals
 
 	OnlyFailovers []*quorumloss.Gap `json:"only_failovers,omitempty"` // the points whose availability leaves out the loss of a quorum

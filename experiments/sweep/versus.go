@@ -23,6 +23,9 @@ import (
 type Comparison struct {
 	Table       [][]string `json:"table"` // as text, with a column for each, and a row of headings
 	Conclusions []string   `json:"conclusions"`
+
+	answer  string   // the first of the conclusions that compares the cases
+	caveats []string // the conclusions that limit the comparison
 }
 
 // mostCompared is the number of columns that fit on a screen.
@@ -59,11 +62,22 @@ func (w *Swept) comparison() *Comparison {
 	c.Table = append(c.Table, w.metricRows(metrics, areStores && w.Sweep.Scenario.Measure == nil)...)
 	c.Table = append(c.Table, differences...)
 	if len(metrics) == 0 {
-		c.Conclusions = []string{"They have no metric in common; --verbose prints those of each."}
+		c.conclude("They have no metric in common; --verbose prints those of each.")
 		return c
 	}
-	c.Conclusions = slices.Concat(w.conclusions(metrics), w.promises(), w.quorumGaps(), w.noOutage(), w.untried(), w.missedPrecision())
+	w.addConclusions(c, metrics)
+	c.Conclusions = slices.Concat(c.Conclusions, w.promises(), w.quorumGaps(), w.noOutage(true), w.untried(), w.missedPrecision())
 	return c
+}
+
+func (c *Comparison) conclude(sentence string) {
+	c.Conclusions = append(c.Conclusions, sentence)
+	c.answer = cmp.Or(c.answer, sentence)
+}
+
+func (c *Comparison) qualify(sentence string) {
+	c.Conclusions = append(c.Conclusions, sentence)
+	c.caveats = append(c.caveats, sentence)
 }
 
 func (w *Swept) tableRow(heading string, cell func(point int) string) []string {
@@ -221,8 +235,8 @@ func (w *Swept) damageRow(heading, metric string, topic caveats.Topic, needs str
 	})
 }
 
-// conclusions says which cases come first and last in each metric, as far as the runs show that.
-func (w *Swept) conclusions(metrics []int) (sentences []string) {
+// addConclusions says which cases come first and last in each metric, as far as the runs show that.
+func (w *Swept) addConclusions(c *Comparison, metrics []int) {
 	var unsettled []string
 	var mostAvailable []int
 	onlyStalls := w.pointsWhere(func(p int) bool { return w.caveats.about(caveats.OnlyStalls, p) > 0 })
@@ -233,7 +247,7 @@ func (w *Swept) conclusions(metrics []int) (sentences []string) {
 			t.points = t.where(func(p int) bool { return !slices.Contains(onlyStalls, p) })
 		}
 		if name == result.ByTimeName && len(onlyStalls) > 0 {
-			sentences = append(sentences, fmt.Sprintf("Availability by time is not compared for %s: without ServesAt in a declaration, "+
+			c.qualify(fmt.Sprintf("Availability by time is not compared for %s: without ServesAt in a declaration, "+
 				"it leaves out the outages that clients wait out.", prose.And(prose.Strings(onlyStalls, w.caseName))))
 		}
 		lowest, highest := t.ends()
@@ -252,17 +266,16 @@ func (w *Swept) conclusions(metrics []int) (sentences []string) {
 				continue // it would say the same again
 			}
 		}
-		sentences = append(sentences, t.ranked(lowest, highest))
+		c.conclude(t.ranked(lowest, highest))
 	}
 	const fewestRuns = 2
 	switch {
 	case len(unsettled) == 0:
 	case len(w.Table.At(0)) < fewestRuns:
-		sentences = append(sentences, "One run of each cannot rule out chance; use more seeds.")
+		c.qualify("One run of each cannot rule out chance; use more seeds.")
 	case len(w.dead) == 0: // the clients of a dead service may have sent too little to show it
-		sentences = append(sentences, "The runs show no clear difference in "+prose.And(unsettled)+".")
+		c.conclude("The runs show no clear difference in " + prose.And(unsettled) + ".")
 	}
-	return sentences
 }
 
 // ends returns the points with the lowest and with the highest means. Each of the first is significantly below each of the

@@ -96,7 +96,7 @@ func TestTimeoutBelowRoundTripIsNamed(t *testing.T) {
 	require.Regexp(t, `\(a timeout below the round trip\).* takes 300ms, .* allow 150ms`, warningsOf(o))
 	require.Contains(t, o.Summary(nil).Notes, warningsOf(o))
 	first := o.Report(nil).Sections[0]
-	require.Regexp(t, "^Warning: .* takes 300ms", first.Text[1])
+	require.Regexp(t, "^Warning: .* takes 300ms", first.Text[0])
 }
 
 func TestDeadServiceIsNamedWithItsCause(t *testing.T) {

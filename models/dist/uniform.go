@@ -84,7 +84,7 @@ func (u Uniform) Validate() error {
 	p.finite("Lo", u.Lo)
 	p.finite("Hi", u.Hi)
 	if u.Hi <= u.Lo {
-		p.add("Hi", number(u.Hi), "more than Lo")
+		p.add("Hi", number(u.Hi), "more than the lower bound")
 	}
 	return p.err()
 }

@@ -54,6 +54,8 @@ type latencies struct {
 	regions []string
 	rtt     map[[2]string]time.Duration
 	errs    []error
+
+	misnamed map[string]string // see Matrix.MisnamedRow
 }
 
 func (l *latencies) bad(p *sheet.Problem) {
@@ -120,7 +122,7 @@ func (l *latencies) matrix(used []string) (*Matrix, error) {
 	if len(l.errs) > 0 {
 		return nil, errors.Join(l.errs...)
 	}
-	m := &Matrix{regions: l.regions}
+	m := &Matrix{regions: l.regions, misnamed: l.misnamed}
 	for _, a := range l.regions {
 		for _, b := range l.regions {
 			d := cmp.Or(l.rtt[[2]string{a, b}], l.rtt[[2]string{b, a}])
@@ -183,16 +185,25 @@ func squareMatrix(text string, t *sheet.Table, used []string) (*Matrix, error) {
 	}
 	l := latencies{used: used, rtt: map[[2]string]time.Duration{}}
 	names := l.columns(header, all)
+	var rows []string
 	for _, r := range all.Rows {
 		if r.Wrong != nil {
 			l.bad(r.Wrong)
 			continue
 		}
 		a := l.name(r.Cells[0])
+		rows = append(rows, a)
 		for i, c := range r.Cells[1:] {
 			if b := names[i]; b != "" && c.Text != "" && c.Text != "-" {
 				l.add(a, b, l.time(all, r, i+1, a == b), c)
 			}
+		}
+	}
+	l.misnamed = map[string]string{}
+	for i, row := range rows[:min(len(rows), len(names))] {
+		isIgnored := !slices.Contains(names, row) && !slices.Contains(used, row)
+		if isIgnored && !slices.Contains(rows, names[i]) {
+			l.misnamed[names[i]] = row
 		}
 	}
 	return l.matrix(used)

@@ -15,9 +15,10 @@ import (
 // Matrix holds measured round-trip times between regions. It is immutable. The times are never computed from distances,
 // because Internet paths do not follow geography.
 type Matrix struct {
-	regions []string
-	rtt     []time.Duration // row by row
-	assumed []string        // see Assumed
+	regions  []string
+	rtt      []time.Duration   // row by row
+	misnamed map[string]string // see MisnamedRow; never iterated
+	assumed  []string          // see Assumed
 }
 
 // longestRTT is the maximum round-trip time. A longer one is taken to be in the wrong unit.
@@ -64,6 +65,10 @@ func NewMatrix(regions []string, rtt [][]time.Duration) (*Matrix, error) {
 
 // Regions returns the region names, in order.
 func (m *Matrix) Regions() []string { return slices.Clone(m.regions) }
+
+// MisnamedRow returns the label of the row that [ReadLatencies] ignored where a square table should have had the row of a region.
+// It returns "" if there is none.
+func (m *Matrix) MisnamedRow(region string) string { return m.misnamed[region] }
 
 // Assumed reports whether the time within a region is the default of [ReadLatencies], because the table had none.
 func (m *Matrix) Assumed(region string) bool { return slices.Contains(m.assumed, region) }

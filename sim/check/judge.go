@@ -151,11 +151,12 @@ func (r *Recording) Judge(q Question) (Judgement, error) {
 		}
 	}
 	for i, report := range j.Reports {
-		if r.literal {
-			j.Reports[i].showLiterals()
-		}
 		if report.Witness != nil {
 			report.Witness.Names = r.names
+			j.Reports[i].callClientsByName()
+		}
+		if r.literal {
+			j.Reports[i].showLiterals()
 		}
 	}
 	return j, err

@@ -3,6 +3,8 @@ package check
 import (
 	"fmt"
 	"io"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -19,6 +21,7 @@ type Witness struct {
 	Names  map[int]string // client names, if the history file has them; for example, c0 may be alice
 	Hosts  []string       // by client: the names that the timelines show in place of c0, c1 and so on; may be nil
 
+	byName  bool // the sentences call the clients by their Names
 	literal bool // keys and values are EDN literals, and are shown without further quotes
 }
 
@@ -26,9 +29,40 @@ type Witness struct {
 func (w *Witness) who(i int) string {
 	c := w.client(w.Ops[i].Client)
 	if name := w.Names[w.Ops[i].Client]; name != "" {
+		if w.byName {
+			return word(name)
+		}
 		return c + " " + word(name)
 	}
 	return c
+}
+
+// clientOrQuote matches a client such as c1, or a quoted value, which may look like one.
+var clientOrQuote = regexp.MustCompile(`"(\\.|[^"])*"|\bc\d+\b`)
+
+// callClientsByName puts the names from the history file into the sentences of a report with a witness. If a key or an unquoted
+// value looks like a client, the sentences keep the numbers, and the timeline shows both.
+func (r *Report) callClientsByName() {
+	w := r.Witness
+	renamed := func(sentence string) string {
+		return clientOrQuote.ReplaceAllStringFunc(sentence, func(text string) string {
+			if number, err := strconv.Atoi(text[1:]); err == nil && w.Names[number] != "" {
+				return word(w.Names[number])
+			}
+			return text
+		})
+	}
+	for i := range w.Ops {
+		if renamed(w.Label(i)) != w.Label(i) {
+			return
+		}
+	}
+	w.byName = true
+	r.Detail = renamed(r.Detail)
+	w.Story = slices.Clone(w.Story)
+	for i, sentence := range w.Story {
+		w.Story[i] = renamed(sentence)
+	}
 }
 
 // client returns the name of a client.

@@ -158,7 +158,11 @@ func (l *layout) chooseLanes() {
 		}
 	}
 	owners := l.shareLanes()
+	isClient := l.sel.trace.Header.clients()
 	for id, owner := range owners {
+		if l.o.Brief && !l.o.ClientLanes && isClient[id] && !busy[id] {
+			continue
+		}
 		if owner == id && (n <= maxLanes || busy[id] || l.sharing[id]) && len(l.lanes) < maxLanes {
 			l.lanes = append(l.lanes, sim.NodeID(id))
 		}

@@ -28,6 +28,7 @@ func Write(w io.Writer, t *Trace, format string, o Options) error {
 	if err := errors.Join(t.Header.validate(), o.validate(t)); err != nil {
 		return err
 	}
+	o.Brief = o.Brief && format == "text"
 	switch format {
 	case "text":
 		return writeText(w, t.withLogs(o.Logs), o)

@@ -39,6 +39,9 @@ type working struct {
 	last batch.Progress // the latest progress report
 	bar  *bar           // nil if the output is not a terminal
 	out  io.Writer      // prints messages above the bar
+
+	began     time.Time
+	hasWarned bool // about the length of the batch
 }
 
 // Work calls do to execute a batch, with a context that an interrupt cancels, and reports whether the batch completed.
@@ -46,7 +49,7 @@ type working struct {
 func (c *Env) Work(u BatchJob, workers int, failed func([]byte) bool, do func(context.Context, batch.Options) error) (ok bool, err error) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	w := &working{BatchJob: u, out: c.Err}
+	w := &working{BatchJob: u, out: c.Err, began: time.Now()}
 	if c.ShowsProgress() {
 		w.bar = newBar(c.Err, u.Name)
 		w.out = w.bar.all
@@ -101,6 +104,24 @@ func (w *working) progress(p batch.Progress) {
 	}
 	w.last = p
 	w.bar.show(p)
+	if w.bar == nil && w.Watch == nil { // each of those gives its own estimate
+		w.warnIfLong(p, time.Since(w.began))
+	}
+}
+
+// warnIfLong says once that the batch needs many minutes.
+func (w *working) warnIfLong(p batch.Progress, spent time.Duration) {
+	made := p.Done - p.Resumed
+	if w.hasWarned || made <= 0 || spent < longAfter {
+		return
+	}
+	remaining := p.Known - p.Done
+	left := SaturatedDuration(spent.Seconds() * float64(remaining) / float64(made))
+	if left < longLeft {
+		return
+	}
+	w.hasWarned = true
+	fmt.Fprintf(w.out, "%s: at this pace the remaining %ss need about %s\n", w.Name, w.Unit, RoughDuration(left))
 }
 
 // bar is the progress bar of a batch.

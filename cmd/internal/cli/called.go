@@ -66,13 +66,11 @@ func (c *Env) RenameInHelp(cmd *cobra.Command) {
 	}
 }
 
-// WithOwnName replaces the prefix "lightcone: " with the program's own name on each line of an error.
+// packagePrefix matches the names of the Go packages with which a line of an error can start.
+var packagePrefix = regexp.MustCompile(`(?m)^((lightcone|experiments|reliability|batch|scenario|site|sim|network|fault|clock|workload|` +
+	`dist|table|figure|report|swarm|programs|protocols|rare|renewal|explore|check|trace): )+`)
+
+// WithOwnName starts each line of an error with the program's own name, in place of that of a Go package.
 func (c *Env) WithOwnName(text string) string {
-	lines := strings.Split(text, "\n")
-	for i, line := range lines {
-		if rest, ok := strings.CutPrefix(line, scenario.Lightcone+": "); ok {
-			lines[i] = c.Name + ": " + rest
-		}
-	}
-	return strings.Join(lines, "\n")
+	return packagePrefix.ReplaceAllLiteralString(text, c.Name+": ")
 }

@@ -65,6 +65,7 @@ func (p Painter) Paint(code, text string) string {
 
 // ANSI color codes. Color never carries information that the text lacks.
 const (
+	bold   = "1"
 	Green  = "32"
 	Yellow = "33"
 	Red    = "31"

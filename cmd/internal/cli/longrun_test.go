@@ -143,3 +143,16 @@ func yearly(t *testing.T, name string) string {
 	require.NoError(t, err)
 	return path
 }
+
+func TestLongBatchSaysSoOnce(t *testing.T) {
+	var out bytes.Buffer
+	w := working{BatchJob: BatchJob{Name: "quorum", Unit: "run"}, out: &out}
+	w.warnIfLong(batch.Progress{Done: 1, Known: 1000}, time.Second)
+	w.warnIfLong(batch.Progress{Done: 500, Known: 1000}, 10*time.Second)
+	require.Empty(t, out.String())
+
+	for range 2 { // one new run a second, and 600 to go
+		w.warnIfLong(batch.Progress{Done: 400, Resumed: 390, Known: 1000}, 10*time.Second)
+	}
+	require.Equal(t, "quorum: at this pace the remaining runs need about "+RoughDuration(10*time.Minute)+"\n", out.String())
+}

@@ -4,25 +4,27 @@ import (
 	"fmt"
 	"strings"
 
+	"lightcone/experiments/report"
 	"lightcone/experiments/result"
-	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/text/prose"
 )
 
-// PrintAccount prints a row for each service.
-func (c *Env) PrintAccount(a *scenario.Account) {
-	if a.Table == nil {
-		return
+// PrintGrid prints a report's table after an empty line, unless it is nil.
+func (c *Env) PrintGrid(g *report.Grid) {
+	if g != nil {
+		fmt.Fprintln(c.Out)
+		c.PrintTable(TableOf(g))
 	}
-	t := Table{make([][]string, 1+len(a.Table.Rows))}
-	for i, column := range a.Table.Columns {
-		t.Rows[0] = append(t.Rows[0], column.Name)
-		for r, row := range a.Table.Rows {
-			t.Rows[r+1] = append(t.Rows[r+1], row[i].Text)
-		}
+}
+
+// TableOf returns the texts of a report's table.
+func TableOf(g *report.Grid) (t Table) {
+	t.Row(prose.Strings(g.Columns, func(c report.Column) string { return c.Name })...)
+	for _, row := range g.Rows {
+		t.Row(prose.Strings(row, func(c report.Cell) string { return c.Text })...)
 	}
-	fmt.Fprintln(c.Out)
-	t.Print(c.Out)
+	return t
 }
 
 // PrintFindings prints the findings about a system of services.
@@ -31,7 +33,7 @@ func (c *Env) PrintFindings(sentences []string) {
 		fmt.Fprintln(c.Out)
 	}
 	for _, sentence := range sentences {
-		fmt.Fprintln(c.Out, Wrapped(sentence))
+		fmt.Fprintln(c.Out, c.Wrapped(sentence))
 	}
 }
 
@@ -49,14 +51,14 @@ func (c *Env) PrintNotes(list []string) {
 		if i == 0 {
 			fmt.Fprintln(c.Out)
 		}
-		fmt.Fprintf(c.Out, "note: %s\n", note)
+		c.Say("note: %s", note)
 	}
 }
 
 // PrintParagraphs prints each text, wrapped.
 func (c *Env) PrintParagraphs(texts []string) {
 	for _, text := range texts {
-		fmt.Fprintln(c.Out, Wrapped(text))
+		fmt.Fprintln(c.Out, c.Wrapped(text))
 	}
 }
 
@@ -78,6 +80,22 @@ func ChooseNotes(notes []caveats.Note, verbose bool) ShownNotes {
 	}
 	shown.Hidden = len(notes) - len(shown.Explanations) - len(shown.Damage) - len(shown.Warnings) - len(shown.Printed)
 	return shown
+}
+
+// PrintWarnings prints the notes that follow the figures, the most important first.
+func (c *Env) PrintWarnings(notes ShownNotes) {
+	c.PrintParagraphs(notes.Opening())
+	for _, note := range notes.Printed {
+		c.Say("note: %s", note)
+	}
+}
+
+// Hint says what --verbose adds.
+func (n ShownNotes) Hint() string {
+	if n.Hidden == 0 {
+		return "--verbose prints more"
+	}
+	return "--verbose prints " + prose.Count(n.Hidden, "more note")
 }
 
 // PrintFiles prints the names of the files that were written.

@@ -3,12 +3,10 @@ package cli
 import (
 	"math"
 	"strconv"
-	"strings"
 	"time"
 
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
-	"lightcone/internal/text/prose"
 )
 
 // Number formats a value with up to five significant digits. It returns "" for NaN.
@@ -16,14 +14,6 @@ func Number(f float64) string { return report.Number(f) }
 
 // Interval formats a metric's confidence interval. It returns "" if the interval is unknown or has no width.
 func Interval(m result.Measure) string { return report.Range(m.Low, m.High) }
-
-// LineWidth is the column at which text is wrapped.
-const LineWidth = 110
-
-// Wrapped wraps text at lineWidth, and indents all lines but the first.
-func Wrapped(text string) string {
-	return strings.Join(prose.Wrap(text, "  ", prose.AtMost(LineWidth)), "\n")
-}
 
 // SaturatedDuration converts seconds to a duration without overflowing.
 func SaturatedDuration(seconds float64) time.Duration {

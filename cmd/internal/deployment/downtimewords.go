@@ -68,15 +68,19 @@ func (d *Downtime) sentence() string {
 	return fmt.Sprintf("Down %s a year (%s).", d.amount(), d.percent())
 }
 
-// cells returns the downtime and the availability for a table of deployments. d may be nil.
+// cells returns the downtime, the availability and the main cause for a table of deployments. d may be nil.
 func (d *Downtime) cells() []report.Cell {
 	switch {
 	case d == nil:
-		return []report.Cell{{Text: "-"}, {Text: "-"}}
+		return []report.Cell{{Text: "-"}, {Text: "-"}, {Text: "-"}}
 	case d.Doubt != "":
-		return []report.Cell{{Text: string(Undecided), Mark: report.Doubt}, {Text: "-"}}
+		return []report.Cell{{Text: string(Undecided), Mark: report.Doubt}, {Text: "-"}, {Text: "-"}}
 	}
-	return []report.Cell{{Text: d.amount()}, {Text: d.percent()}}
+	cause := "-"
+	if len(d.Causes) > 0 {
+		cause = d.Causes[0].Name
+	}
+	return []report.Cell{{Text: d.amount()}, {Text: d.percent()}, {Text: cause}}
 }
 
 // Table returns the parts of the downtime, next to the formula. It returns nil if there are no figures.

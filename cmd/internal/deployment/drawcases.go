@@ -24,7 +24,7 @@ func (p *Point) drawCases() []byte {
 		nameWidth = max(nameWidth, textWidth(l.name))
 		outageWidth = max(outageWidth, textWidth(l.briefOutage()))
 		for _, site := range l.Sites {
-			cellWidth = max(cellWidth, textWidth(site.cellText())+12, textWidth(site.Site)+12)
+			cellWidth = max(cellWidth, textWidth(site.cell().Text)+12, textWidth(site.Site)+12)
 		}
 	}
 	cellX := func(column int) float64 { return margin + nameWidth + 4 + float64(column)*(cellWidth+cellGap) }
@@ -46,9 +46,9 @@ func (p *Point) drawCases() []byte {
 			class := site.class(p.Cases[0].Sites[i])
 			body.Put(`<rect class="%s" x="%v" y="%v" width="%v" height="%v" rx="3"/>`, class, cellX(i), y-16, cellWidth, lineHeight-cellGap)
 			if class == "d-fail" {
-				body.Text("d-mid d-light d-bold", cellX(i)+cellWidth/2, y, site.cellText())
+				body.Text("d-mid d-light d-bold", cellX(i)+cellWidth/2, y, site.cell().Text)
 			} else {
-				body.Text("d-mid", cellX(i)+cellWidth/2, y, site.cellText())
+				body.Text("d-mid", cellX(i)+cellWidth/2, y, site.cell().Text)
 			}
 		}
 		body.Text("", outageX, y, l.briefOutage())
@@ -74,14 +74,6 @@ func drawLegend(w *svg.Writer, y float64) (x float64) {
 	return x
 }
 
-func (s SiteRow) cellText() string {
-	cell := s.cell()
-	if cell.Mark != report.Plain {
-		return cell.Text
-	}
-	return cell.Text + " ms"
-}
-
 // class returns the color of a cell. calm is the same site without a fault.
 func (s SiteRow) class(calm SiteRow) string {
 	isSlower := func(l, usual *Latency) bool { return l != nil && usual != nil && l.High > 1.2*usual.High }
@@ -100,7 +92,7 @@ func (s SiteRow) class(calm SiteRow) string {
 func (row *Row) briefOutage() string {
 	text := row.outageText()
 	if mean, _, hasInterval := strings.Cut(text, " ("); hasInterval {
-		text = mean + " s"
+		text = mean
 	}
 	if row.LostWrites > 0 {
 		text += ", loses writes"

@@ -72,7 +72,7 @@ func (p *Point) Table() *report.Grid {
 	if p.point.instance.Majority > 0 {
 		left = "voters left"
 	}
-	g := &report.Grid{Caption: "Latencies are medians after the failover, in ms, as get/put.", Columns: columns("case", left, "survives", "outage, s (95 % CI)")}
+	g := &report.Grid{Caption: "Latencies are medians after the failover, as get/put.", Columns: columns("case", left, "survives", "outage (95 % CI)")}
 	g.Columns = append(g.Columns, siteColumns(p.point.clientSites())...)
 	g.Columns = append(g.Columns, damageColumns(p.shown())...)
 	for _, l := range p.lines() {
@@ -144,15 +144,18 @@ func (row *Row) outageText() string {
 	}
 	places := readable.Places(row.Outage.Mean, 2)
 	text := func(seconds float64) string { return readable.Fixed(seconds, places) }
-	return fmt.Sprintf("%s (%s..%s)", text(row.Outage.Mean), text(row.Outage.Low), text(row.Outage.High))
+	return fmt.Sprintf("%s s (%s..%s)", text(row.Outage.Mean), text(row.Outage.Low), text(row.Outage.High))
 }
 
 // fewFailures is the share of failed operations that a cell does not mention.
 const fewFailures = 0.02
 
-// cell returns the latencies as in 1/31, or what fails.
+// cell returns the latencies as in "1/31 ms", or what fails.
 func (s SiteRow) cell() report.Cell {
-	text := s.Get.text() + "/" + s.Put.text()
+	text := s.Get.text() + "/" + s.Put.text() + " ms"
+	if s.Put == nil || s.Put.fails() {
+		text = s.Get.text() + " ms/" + s.Put.text()
+	}
 	failed, kind := s.partialFailures()
 	switch {
 	case (s.Get == nil || s.Get.fails()) && (s.Put == nil || s.Put.fails()):
@@ -266,11 +269,11 @@ func (r *Results) Table() *report.Grid {
 	}
 	hasDowntime := slices.ContainsFunc(r.Points, func(p *Point) bool { return p.Downtime != nil })
 	g := &report.Grid{Columns: columns("deployment")}
-	g.Caption = "Latencies are medians without a fault, in ms, as get/put. The other figures are of the worst case."
+	g.Caption = "Latencies are medians without a fault, as get/put. Other figures are the worst case."
 	if hasDowntime {
-		g.Columns = append(g.Columns, columns("down a year", "availability")...)
+		g.Columns = append(g.Columns, columns("down a year", "availability", "main cause")...)
 	}
-	g.Columns = append(g.Columns, columns("survives the loss of", "servers it can lose", "failover, s")...)
+	g.Columns = append(g.Columns, columns("survives the loss of", "servers it can lose", "failover")...)
 	if !r.shareTimers() {
 		g.Columns = append(g.Columns, columns("longest timer")...)
 	}
@@ -352,6 +355,6 @@ func (p *Point) failoverText() string {
 	case row.Outage.Mean == 0:
 		return "no outage"
 	}
-	mean, _, _ := strings.Cut(row.outageText(), " ")
+	mean, _, _ := strings.Cut(row.outageText(), " (")
 	return mean
 }

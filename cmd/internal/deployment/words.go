@@ -225,8 +225,11 @@ func (r *Results) survivalSentence() string {
 }
 
 // Reasons says, for each case that does not survive, why. Cases with the same reason share a line.
-func (p *Point) Reasons() (lines []string) {
-	failing := slices.DeleteFunc(p.shown(), func(row *Row) bool { return !row.fails() })
+func (p *Point) Reasons() []string { return p.reasons(func(*Row) bool { return true }) }
+
+// reasons is like Reasons, for some of the cases.
+func (p *Point) reasons(keep func(*Row) bool) (lines []string) {
+	failing := slices.DeleteFunc(p.shown(), func(row *Row) bool { return !row.fails() || !keep(row) })
 	for len(failing) > 0 {
 		why := failing[0].Why
 		var names []string
@@ -251,8 +254,8 @@ func (r *Results) FirstReasons() []string {
 		if len(failing) > 0 {
 			sentences = append(sentences, failing[0].Name+": "+failing[0].Why)
 		}
-		if in := p.point.instance; in.KeyRange != nil && in.Mode != "" { // further servers then hold no further copies
-			sentences = append(sentences, in.Mode)
+		if mode := p.point.fixedCopies(); mode != "" {
+			sentences = append(sentences, mode)
 		}
 		if failures := p.failureSentence(); failures != "" {
 			sentences = append(sentences, failures)
@@ -271,15 +274,27 @@ func (r *Results) FirstReasons() []string {
 		}
 		reasons.add(p.Label, sentences)
 	}
-	var lines []string
-	for i, text := range reasons.texts {
-		who := strings.Join(reasons.labels[i], "; ")
-		if len(reasons.labels[i]) == len(r.Points) {
-			who = "all"
+	return reasons.labeled(len(r.Points), "[all] ")
+}
+
+// labeled returns each text after the labels of its points, or after ofAll if every point has it.
+func (w *sharedTexts) labeled(points int, ofAll string) (lines []string) {
+	for i, text := range w.texts {
+		who := "[" + strings.Join(w.labels[i], "; ") + "] "
+		if len(w.labels[i]) == points {
+			who = ofAll
 		}
-		lines = append(lines, "["+who+"] "+text)
+		lines = append(lines, who+text)
 	}
 	return lines
+}
+
+// fixedCopies returns the mode of a store in which further servers hold no further copies, and otherwise "".
+func (p *point) fixedCopies() string {
+	if p.instance.KeyRange == nil {
+		return ""
+	}
+	return p.instance.Mode
 }
 
 // timers returns the protocol's timers with their values, since they decide the outages.
@@ -316,20 +331,28 @@ func (r *Results) Method() []string {
 		if p.Downtime != nil && !p.Downtime.isVoid {
 			add(p.omissions())
 		}
-		if !at.declaresService() {
-			add("The store does not say when it serves, so an outage is the longest time in which no write succeeded.")
-		}
-		if len(at.given.Witnesses) > 0 {
-			add("A witness votes and hands over if it wins; unlike most real ones, it also keeps the log.")
-		}
-		for _, h := range at.instance.Helpers {
-			if site := at.layout.Servers[h.Node].Site; len(at.layout.ServersIn(site)) > 1 {
-				add(fmt.Sprintf("The %s, which decides on failovers, is one further node in %s. If yours is elsewhere or spans sites, give it "+
-					"a site of its own, as in --sites ...,third=witness.", h.Name, site))
-			}
+		for _, caveat := range at.modelCaveats() {
+			add(caveat)
 		}
 	}
 	return lines
+}
+
+// modelCaveats says where the model may differ from the user's store in a way that decides an outage.
+func (p *point) modelCaveats() (sentences []string) {
+	if !p.declaresService() {
+		sentences = append(sentences, "The store does not say when it serves, so an outage is the longest time in which no write succeeded.")
+	}
+	if len(p.given.Witnesses) > 0 {
+		sentences = append(sentences, "A witness votes and hands over if it wins; unlike most real ones, it also keeps the log.")
+	}
+	for _, h := range p.instance.Helpers {
+		if site := p.layout.Servers[h.Node].Site; len(p.layout.ServersIn(site)) > 1 {
+			sentences = append(sentences, fmt.Sprintf("The %s, which decides on failovers, is one further node in %s. If yours is elsewhere "+
+				"or spans sites, give it a site of its own, as in --sites ...,third=witness.", h.Name, site))
+		}
+	}
+	return sentences
 }
 
 func (r *Results) shareTimers() bool {

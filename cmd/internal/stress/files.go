@@ -40,9 +40,9 @@ func (r *Results) report(figures []report.Figure) *report.Document {
 	for _, row := range r.Rows() {
 		fmt.Fprintf(&commands, "# %s\n%s\n", row.Name, row.Command)
 	}
-	d := &report.Document{Title: "What breaks first in " + r.Scenario, Lead: r.Method(), Sections: []report.Section{
+	d := &report.Document{Title: "What breaks first in " + r.Scenario, Sections: []report.Section{
 		{Heading: "Findings", Text: slices.Concat(r.Headline, r.Findings), Figures: figures},
-		{Heading: "Faults", Text: r.Legend(len(r.Faults)), Table: r.FaultTable(len(r.Faults))},
+		{Heading: "Faults", Text: append([]string{r.Method()}, r.Legend(len(r.Faults))...), Table: r.FaultTable(len(r.Faults))},
 	}}
 	if len(r.Loads) > 0 {
 		d.Sections = append(d.Sections, report.Section{Heading: "Load", Table: r.LoadTable()})

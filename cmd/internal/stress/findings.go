@@ -16,6 +16,16 @@ func (r *Results) findings() []string {
 	}, func(s string) bool { return s == "" })
 }
 
+// Brief returns the most telling finding, and the others that the table of the faults does not show.
+func (r *Results) Brief() (answer string, rest []string) {
+	if len(r.Findings) == 0 {
+		return "", nil
+	}
+	answer = r.Findings[0]
+	rest = []string{r.violations(), r.dependence(), r.hidden(), r.rising()}
+	return answer, slices.DeleteFunc(rest, func(s string) bool { return s == "" || s == answer })
+}
+
 // sentence lists the rows for which item returns a text. It returns "" if there are none.
 func sentence(lead string, rows []*Row, item func(*Row) string) string {
 	var items []string

@@ -159,7 +159,7 @@ func (c *command) warnOfRepeatedKeys(settings []setting) {
 		for _, later := range slices.Backward(settings[i+1:]) {
 			if path := precedence.Path(later.override); s.gives(path) {
 				if later.override != s.override && !strings.ContainsAny(path, "[+") {
-					fmt.Fprintln(c.Err, cli.Wrapped(fmt.Sprintf("warning: %s has no effect on %s, since %s sets it too", s.typed, path, later.typed)))
+					fmt.Fprintln(c.Err, c.Wrapped(fmt.Sprintf("warning: %s has no effect on %s, since %s sets it too", s.typed, path, later.typed)))
 				}
 				break
 			}
@@ -228,17 +228,17 @@ func WarnOfSetup(env *cli.Env, s *scenario.Scenario) {
 	c := &command{env}
 	for _, note := range s.ClassifiedReservations() {
 		if note.Class == caveats.Setup {
-			fmt.Fprintln(c.Err, cli.Wrapped("warning: "+note.Text))
+			fmt.Fprintln(c.Err, c.Wrapped("warning: "+note.Text))
 		}
 	}
 }
 
 // DerivedLines returns the values that the short forms of a scenario have chosen, as lines of output.
-func DerivedLines(derived []string) string {
+func DerivedLines(c *cli.Env, derived []string) string {
 	if len(derived) == 0 {
 		return ""
 	}
-	return cli.Wrapped("derived: "+strings.Join(derived, "; ")) + "\n"
+	return c.Wrapped("derived: "+strings.Join(derived, "; ")) + "\n"
 }
 
 // IsStarter reports whether a scenario is the starter of its protocol, perhaps with overrides.

@@ -21,8 +21,9 @@ import (
 // A flagItem is one NAME=VALUE of a flag such as --sites.
 type flagItem struct{ name, value string }
 
-// flagItemSyntax admits no character that has a meaning in YAML's flow style.
-var flagItemSyntax = regexp.MustCompile(`^\s*([\w.µ -]*[\wµ])\s*(?:[=:]\s*([\w.µ+ -]*[\wµ]))?\s*$`)
+// flagItemSyntax admits no character that has a meaning in YAML's flow style. It admits all letters, so that the
+// scenario's error can name one that is not allowed.
+var flagItemSyntax = regexp.MustCompile(`^\s*([\w\pL\pM. -]*[\w\pL\pM])\s*(?:[=:]\s*([\w.µ+ -]*[\wµ]))?\s*$`)
 
 // flagItems splits a list such as east=2,west=1. An item without = has only a name. ok is false if the syntax is wrong.
 func flagItems(text string) (items []flagItem, ok bool) {

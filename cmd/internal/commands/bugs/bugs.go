@@ -128,7 +128,7 @@ func (c *command) fates(fates []*hunt.BugFate, row func(*hunt.BugFate, cli.Paint
 		for ; i < len(fates) && fates[i].Protocol == protocol; i++ {
 			t.Row(row(fates[i], paint)...)
 		}
-		t.Print(c.Out)
+		c.PrintTable(t)
 	}
 }
 

@@ -86,7 +86,7 @@ func modelList() string {
 	for _, m := range check.Models() {
 		fmt.Fprintf(&b, "  %-9s %s\n", m.Name, m.About)
 	}
-	return b.String() + "  cas-register, lin-kv and mutex are other names for register, map and lock.\n"
+	return b.String() + "\ncas-register, lin-kv and mutex are other names for register, map and lock.\n"
 }
 
 func recordedWorkloadList() string {

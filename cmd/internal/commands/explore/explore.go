@@ -206,7 +206,7 @@ func (c *command) explored(e *explore.Explored) {
 		if len(e.Claims) == 0 {
 			t.Row("there are no properties to check, except that no handler panics")
 		}
-		t.Print(c.Out)
+		c.PrintTable(t)
 	}
 	if e.Untimed != nil {
 		c.printOrders(e)

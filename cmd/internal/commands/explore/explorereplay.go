@@ -45,7 +45,7 @@ func Replay(env *cli.Env, name string, data []byte, asJSON, strict bool) error {
 	}
 	fmt.Fprintf(c.Out, "%s  %s  %s\n\n", r.Scenario, prose.Count((&search.Run{Steps: r.Steps}).Length(), "step"), paint.Verdict(worst))
 	c.printSteps(run)
-	t.Print(c.Out)
+	c.PrintTable(t)
 	if run != nil {
 		fmt.Fprintf(c.Out, "\ndigest %s\n", s.Digest)
 	}

@@ -117,7 +117,7 @@ func (c *command) printOrders(e *explore.Explored) {
 		}
 		t.Row(o.Name, fmt.Sprint(o.States), completed)
 	}
-	t.Print(c.Out)
+	c.PrintTable(t)
 	fmt.Fprintln(c.Out)
 }
 

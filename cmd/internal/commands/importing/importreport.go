@@ -25,6 +25,7 @@ type importReport struct {
 }
 
 func (r importReport) print(w io.Writer) {
+	screen := &cli.Env{Out: w}
 	name := r.file
 	if name == "-" {
 		name = "stdout"
@@ -32,7 +33,7 @@ func (r importReport) print(w io.Writer) {
 	fmt.Fprintf(w, "%s  %s, %s, from %s in %s (%s)\n", name, document.Counting(len(r.Services), "service"),
 		document.Counting(len(r.Entries), "entry point"), document.Counting(r.Spans, "span"), document.Counting(r.Traces, "trace"), strings.Join(r.Formats, ", "))
 	_, verdict := infer.Verdict(r.comparisons)
-	fmt.Fprintf(w, "%s\n\n", cli.Wrapped(verdict))
+	fmt.Fprintf(w, "%s\n\n", screen.Wrapped(verdict))
 	r.printLatencies(w)
 	for _, section := range []struct {
 		label string
@@ -42,7 +43,7 @@ func (r importReport) print(w io.Writer) {
 			fmt.Fprintln(w)
 		}
 		for _, line := range section.lines {
-			fmt.Fprintln(w, cli.Wrapped(section.label+": "+line))
+			fmt.Fprintln(w, screen.Wrapped(section.label+": "+line))
 		}
 	}
 	if r.file != "-" {
@@ -74,7 +75,8 @@ func (r importReport) printLatencies(w io.Writer) {
 		t.Row(append([]string{c.Entry.To.Label(), "measured"}, cells(c.Measured)...)...)
 		t.Row(append(append([]string{"", "simulated"}, cells(c.Simulated)...), c.Agreement.String())...)
 	}
-	t.Print(w)
+	screen := &cli.Env{Out: w}
+	screen.PrintTable(t)
 	if n := len(r.comparisons) - len(shown); n > 0 {
 		fmt.Fprintf(w, "  and %s (--verbose prints all)\n", document.Counting(n, "rarer entry point"))
 	}

@@ -107,7 +107,7 @@ func (c *command) examined(results []*exam.Result) {
 			notes = append(notes, fmt.Sprintf("%s-hunt: %d runs were undecided or reached a limit", r.Protocol, r.Unjudged))
 		}
 	}
-	t.Print(c.Out)
+	c.PrintTable(t)
 	for _, note := range notes {
 		fmt.Fprintln(c.Out, note)
 	}
@@ -121,6 +121,6 @@ func (c *command) counted(results []*exam.Result) {
 			t.Row(n.At, runs.MetricLabel(n.Measure), n.Formula, fmt.Sprintf("%.6g", n.Computed), fmt.Sprintf("%.6g", n.Counted))
 		}
 		fmt.Fprintln(c.Out)
-		t.Print(c.Out)
+		c.PrintTable(t)
 	}
 }

@@ -101,7 +101,7 @@ func (c *command) topic(name string, items []topics.Item) {
 			rows.Row("", "  "+item.Example)
 		}
 	}
-	rows.Print(c.Out)
+	c.PrintTable(rows)
 }
 
 // metrics prints the documentation of metrics, group by group.
@@ -114,7 +114,7 @@ func (c *command) metrics(items []topics.Item) {
 		rows.Row("", fmt.Sprintf("  Shown as %q (%s). Example: %s", cmp.Or(item.Label, item.Name), unit, item.Example))
 		if i+1 == len(items) || items[i+1].Group != item.Group {
 			fmt.Fprintf(c.Out, "\n%s\n", item.Group)
-			rows.Print(c.Out)
+			c.PrintTable(rows)
 			rows = cli.Table{}
 		}
 	}

@@ -55,12 +55,12 @@ func (c *command) listIndex(byTopic map[string][]topics.Item) {
 	rows.Row("metrics", "what a run measures")
 	rows.Row("checks", "invariants, liveness properties and consistency models")
 	rows.Row("bugs", "the bugs that params.bug can plant")
-	rows.Print(c.Out)
+	c.PrintTable(rows)
 }
 
 // printNames prints names as an indented paragraph.
 func (c *command) printNames(names []string) {
-	fmt.Fprintln(c.Out, "  "+cli.Wrapped(strings.Join(names, ", ")))
+	c.PrintTable(cli.Table{Rows: [][]string{{strings.Join(names, ", ")}}})
 }
 
 // listKeys prints the keys of a section, and how to see those of its own sections.
@@ -73,9 +73,9 @@ func (c *command) listKeys(section string, keys []describe.Key) {
 			name += ".*"
 			nested = cmp.Or(nested, strings.TrimPrefix(section+"."+k.Name, "."))
 		}
-		rows.WrappedRow(keyMeaning(k), name)
+		rows.Row(name, cmp.Or(keyMeaning(k), "-"))
 	}
-	rows.Print(c.Out)
+	c.PrintTable(rows)
 	if nested != "" {
 		fmt.Fprintf(c.Out, "For the keys under one marked .*, name it: %s list keys %s\n", c.Name, nested)
 	}
@@ -93,7 +93,7 @@ func keyMeaning(k describe.Key) string {
 
 // listProtocol prints all that a scenario can say about a protocol.
 func (c *command) listProtocol(p describe.Protocol) {
-	fmt.Fprintln(c.Out, cli.Wrapped(p.Name+": "+p.About))
+	fmt.Fprintln(c.Out, c.Wrapped(p.Name+": "+p.About))
 	name := p.Name
 	if _, isTaken := c.Catalog.Study(name); isTaken {
 		name = "--protocol " + name
@@ -103,17 +103,17 @@ func (c *command) listProtocol(p describe.Protocol) {
 		fmt.Fprint(c.Out, "  ", line)
 	}
 	if len(p.FiveReplicas) > 0 {
-		fmt.Fprintln(c.Out, cli.Wrapped("For five copies of the data, use --nodes '5 replicas', which sets "+prose.And(p.FiveReplicas)+"."))
+		fmt.Fprintln(c.Out, c.Wrapped("For five copies of the data, use --nodes '5 replicas', which sets "+prose.And(p.FiveReplicas)+"."))
 	}
 	var params, checks, bugs cli.Table
 	for _, k := range p.Params {
-		params.WrappedRow(keyMeaning(k), k.Name, k.DefaultText())
+		params.Row(k.Name, k.DefaultText(), cmp.Or(keyMeaning(k), "-"))
 	}
 	for _, check := range p.Checks {
-		checks.WrappedRow(check.About, cmp.Or(check.Label, check.Name))
+		checks.Row(cmp.Or(check.Label, check.Name), cmp.Or(check.About, "-"))
 	}
 	for _, bug := range p.Bugs {
-		bugs.WrappedRow(bug.About, bug.Name)
+		bugs.Row(bug.Name, cmp.Or(bug.About, "-"))
 	}
 	c.printSection("Parameters under "+p.Section+", with their defaults", params)
 	c.printSection("Checks", checks)
@@ -143,7 +143,7 @@ func (c *command) printMetricsOf(p describe.Protocol) {
 		case topics.ProcessorMetrics:
 			processor = append(processor, m.ID)
 		default:
-			own.WrappedRow(m.About, m.ID)
+			own.Row(m.ID, cmp.Or(m.About, "-"))
 		}
 	}
 	c.printSection("Metrics", own)
@@ -162,6 +162,6 @@ func (c *command) printMetricsOf(p describe.Protocol) {
 func (c *command) printSection(heading string, rows cli.Table) {
 	if len(rows.Rows) > 0 {
 		fmt.Fprintf(c.Out, "\n%s:\n", heading)
-		rows.Print(c.Out)
+		c.PrintTable(rows)
 	}
 }

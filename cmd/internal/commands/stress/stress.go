@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -63,7 +64,7 @@ Galera with its arbitrator; stores with several writers that resolve conflicts, 
 For a system of services: try each service dead, one of its instances dead, each service slow, and the load rising. Rank the
 outcomes by the share of bad operations: those that fail, never finish, are degraded, or take longer than the latency objective.
 The vary section is ignored, and a load that changes over time is held at its peak. If the scenario has settings that
-lightcone import marked as assumed, the findings that depend on them are conditions, and the first lines ask the questions
+lightcone import marked as assumed, the findings that depend on them are conditions, and the last lines ask the questions
 whose answers change the findings most.
 
 The scenario's own faults are ignored. Each row of stress.csv has the lightcone run command that repeats it. The output is the
@@ -97,7 +98,7 @@ if no deployment meets the goals, and 4 if one is undecided.`,
 	flags.StringArrayVar(&f.vary, "vary", nil, "a store: compare the values of a key, as in --vary params.acks=1,2 (repeatable)")
 	flags.StringArrayVar(&f.goals, "goal", nil, "a store: name the first deployment that meets this `goal`, in quotes: 'availability>99.99%', 'downtime_per_year<5m', "+
 		"'rto<2s', 'rpo<1s', 'east.put<40ms', 'get<5ms', 'lost_writes<=0', 'stale_reads<1%' or survives=site (repeatable)")
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "a store: print the cases of each deployment that is compared")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print every case and finding, and the method")
 	flags.StringVarP(&f.out, "out", "o", "", "directory for the results (default out/SCENARIO-stress)")
 	flags.IntVar(&f.workers, "workers", 0, "number of concurrent runs (default: the number of cores)")
 	flags.BoolVar(&f.json, "json", false, "print summary.json, with the paths of the files")
@@ -192,6 +193,7 @@ func (c *command) stressScenario(arg string, f stressFlags) error {
 	if strings.HasPrefix(baseline, "-") {
 		baseline = "./" + baseline
 	}
+	remark := lastRemark(out, f.verbose)
 	return c.RunBatch(s.Name, out, f.workers, t.Task(), func(records batch.Records) (cli.Result, error) {
 		r, err := t.Results(records, c.CommandOn("run", baseline))
 		if err != nil {
@@ -201,31 +203,48 @@ func (c *command) stressScenario(arg string, f stressFlags) error {
 		if slices.ContainsFunc(r.Rows(), func(row *stress.Row) bool { return row.Violated != "" }) {
 			answer.ExitCode = cli.ExitFailed
 		}
-		answer.Print = func(saved []result.File) {
-			c.printStress(r)
-			c.PrintFiles(out, saved)
+		answer.Print = func([]result.File) {
+			c.printStress(r, f.verbose)
+			c.PrintOpen(filepath.Join(out, stress.ReportFile), remark)
 		}
 		return answer, nil
 	})
 }
 
+// lastRemark returns the words that follow the path of the report. It must be called before the results are saved to out.
+func lastRemark(out string, verbose bool) string {
+	if _, err := os.Stat(filepath.Join(out, result.ManifestName)); err == nil {
+		return "replaced earlier results"
+	}
+	if verbose {
+		return deployment.TableFile + " has the command that repeats each case"
+	}
+	return cli.ShownNotes{}.Hint()
+}
+
 // mostStressRows limits the printed ranking.
 const mostStressRows = 20
 
-func (c *command) printStress(r *stress.Results) {
+func (c *command) printStress(r *stress.Results, verbose bool) {
 	cases := len(r.Rows())
 	fmt.Fprintf(c.Out, "%s  %d cases x %d seeds = %d runs\n", r.Scenario, cases, r.Seeds, cases*r.Seeds)
-	c.PrintFindings(r.Headline)
-	c.PrintFindings(r.Findings)
-	c.PrintFindings([]string{r.Method()})
-	c.printGrid(r.FaultTable(mostStressRows))
-	c.PrintFindings(r.Legend(mostStressRows))
-	if loads := r.LoadTable(); len(loads.Rows) > 0 {
+	c.Say("%s", r.Method())
+	answer, rest := r.Brief()
+	c.PrintAnswer(answer)
+	faults := cli.TableOf(r.FaultTable(mostStressRows))
+	faults.Labels = 2
+	fmt.Fprintln(c.Out)
+	c.PrintTable(faults)
+	if verbose {
+		rest = slices.DeleteFunc(slices.Clone(r.Findings), func(finding string) bool { return finding == answer })
+	}
+	c.PrintFindings(slices.Concat(r.Legend(mostStressRows), rest, r.Headline))
+	if loads := r.LoadTable(); verbose && len(loads.Rows) > 0 {
 		fmt.Fprintf(c.Out, "\n%s:\n", loads.Caption)
-		c.printGrid(loads)
+		c.PrintGrid(loads)
 	}
 	c.PrintNotes(r.Notes)
-	if worst := r.Worst(); worst != nil {
+	if worst := r.Worst(); worst != nil && (verbose || worst.Violated != "") {
 		fmt.Fprintf(c.Out, "\nrepeat %s (stress.csv has the command for every row):\n  %s\n", worst.Name, worst.Command)
 	}
 }

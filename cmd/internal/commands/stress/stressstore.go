@@ -55,6 +55,7 @@ func (c *command) stressStore(arg string, s *scenario.Scenario, f stressFlags) e
 	if err := result.CanSave(out); err != nil {
 		return err
 	}
+	remark := lastRemark(out, f.verbose)
 
 	return c.RunBatch(s.Name, out, f.workers, t.Task(), func(records batch.Records) (cli.Result, error) {
 		r, err := t.Results(records, commandFor)
@@ -70,7 +71,7 @@ func (c *command) stressStore(arg string, s *scenario.Scenario, f stressFlags) e
 		}
 		answer.Print = func([]result.File) {
 			c.printDeployments(r, f.verbose)
-			fmt.Fprintf(c.Out, "open: %s  (%s has the command that repeats each case)\n", filepath.Join(out, deployment.ReportFile), deployment.TableFile)
+			c.PrintOpen(filepath.Join(out, deployment.ReportFile), remark)
 		}
 		return answer, nil
 	})
@@ -88,35 +89,24 @@ func setGoals(t *deployment.Test, flags []string, s *scenario.Scenario) error {
 }
 
 func (c *command) printDeployments(r *deployment.Results, verbose bool) {
+	c.PrintSetup(r.SetupLines(), nil, verbose)
 	if r.Goal != nil {
-		fmt.Fprintln(c.Out, cli.Wrapped(r.Goal.Line))
+		c.PrintAnswer(r.Goal.Line)
 	}
-	fmt.Fprintln(c.Out, cli.Wrapped(r.Headline))
+	c.PrintAnswer(r.Headline)
 	if len(r.Points) == 1 {
-		c.printDeployment(r.Points[0])
+		c.printCaptioned(r.Points[0].Table(), false)
 	} else {
-		c.printCaptioned(r.Table())
-		c.PrintFindings(r.FirstReasons())
-		for _, p := range r.Points {
-			if verbose {
-				c.PrintFindings([]string{p.Label + ": " + p.Headline})
-				c.printDeployment(p)
-			}
-		}
+		c.printCaptioned(r.Table(), true)
 	}
-
-	method := r.Method()
-	if len(r.Points) > 1 {
-		method = append(method, "--verbose prints all cases.")
+	if verbose {
+		c.printDetails(r)
+	} else {
+		fmt.Fprintln(c.Out)
+		c.PrintParagraphs(r.Caveats())
 	}
-	c.PrintFindings([]string{strings.Join(method, " ")})
 	for _, note := range r.Notes {
-		fmt.Fprintln(c.Out, cli.Wrapped("warning: "+note))
-	}
-	for _, p := range r.Points {
-		if p.Downtime != nil && p.Downtime.Sweep != "" {
-			fmt.Fprintf(c.Out, "this sweep measures the downtime%s:\n  %s\n", strings.TrimSuffix(" of "+p.Label, " of "), p.Downtime.Sweep)
-		}
+		c.Say("warning: %s", note)
 	}
 	for _, p := range r.Points {
 		if row := p.Worst(); row.Violated != "" {
@@ -126,20 +116,33 @@ func (c *command) printDeployments(r *deployment.Results, verbose bool) {
 	}
 }
 
-func (c *command) printDeployment(p *deployment.Point) {
-	c.printCaptioned(p.Table())
-	c.PrintFindings(p.Reasons())
-	if d := p.Downtime; d != nil {
-		c.printGrid(d.Table())
-		c.PrintFindings([]string{strings.Join(d.Findings(), " ")})
+// printDetails prints the cases and the downtime of each deployment, and the method.
+func (c *command) printDetails(r *deployment.Results) {
+	if len(r.Points) > 1 {
+		c.PrintFindings(r.FirstReasons())
 	}
-	c.PrintFindings(p.Setup)
+	for _, p := range r.Points {
+		if len(r.Points) > 1 {
+			c.PrintFindings(append([]string{p.Label + ": " + p.Headline}, p.Setup...))
+			c.printCaptioned(p.Table(), false)
+		}
+		c.PrintFindings(p.Reasons())
+		if d := p.Downtime; d != nil {
+			c.PrintGrid(d.Table())
+			c.PrintFindings([]string{strings.Join(d.Findings(), " ")})
+			if d.Sweep != "" {
+				fmt.Fprintf(c.Out, "this sweep measures the downtime:\n  %s\n", d.Sweep)
+			}
+		}
+	}
+	c.PrintFindings([]string{strings.Join(r.Method(), " ")})
 }
 
-func (c *command) printGrid(g *report.Grid) { c.PrintAccount(&scenario.Account{Table: g}) }
-
 // printCaptioned prints a table, and its caption below it.
-func (c *command) printCaptioned(g *report.Grid) {
-	c.printGrid(g)
-	fmt.Fprintln(c.Out, "  "+g.Caption)
+func (c *command) printCaptioned(g *report.Grid, mayTranspose bool) {
+	t := cli.TableOf(g)
+	t.MayTranspose = mayTranspose
+	fmt.Fprintln(c.Out)
+	c.PrintTable(t)
+	c.PrintTable(cli.Table{Rows: [][]string{{g.Caption}}})
 }

@@ -161,7 +161,7 @@ func exitCodeWithoutFaults(r *tolerates.Results) int {
 
 func (c *command) printTolerance(r *tolerates.Results, verbose bool) {
 	fmt.Fprintf(c.Out, "%s  one kind of fault at a time\n", strings.Join(r.Names(), ", "))
-	c.PrintAccount(&scenario.Account{Table: r.Table()})
+	c.PrintGrid(r.Table())
 	if len(r.Subjects) > 1 {
 		c.PrintFindings([]string{tolerates.Legend})
 	}

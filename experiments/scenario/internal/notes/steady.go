@@ -92,7 +92,8 @@ func (c Clients) SessionsInTail(lanes int) []caveats.Note {
 	}
 	return []caveats.Note{caveats.New(caveats.Setup, "the 99th percentile includes opening sessions").
 		Detail(", and is %v for the other operations", brief.Time(stats.Quantile(steady, 0.99))).
-		More("; set clients.preregister=true with a clients.start, or a longer warm-up")}
+		More("; set clients.preregister=true with a clients.start, or a longer warm-up").
+		About(caveats.LatencyTail)}
 }
 
 // opensSession reports for each operation whether it had to open a session. That is so if its client has never had as many

@@ -37,19 +37,29 @@ func Metrics(metrics []result.Measure, covered func(result.Measure) result.Measu
 
 // Leading returns the short table of a run's most important metrics. details has a few more words for some of them.
 func Leading(metrics []result.Measure, details map[string]string, covered func(result.Measure) result.Measure) *report.Grid {
-	g := &report.Grid{Columns: []report.Column{{Name: "metric"}, {Name: "value", Numeric: true}, {Name: "unit"}, {Name: "expected", Numeric: true}, {Name: "detail"}}}
+	g := &report.Grid{Columns: []report.Column{
+		{Name: "metric"}, {Name: "value", Numeric: true}, {Name: "unit"}, {Name: "95 % CI", Numeric: true}, {Name: "expected"},
+	}}
 	for _, m := range metrics {
-		detail := report.Cell{Text: details[m.Name]}
-		isOff := result.Agree(m) == result.Differs
+		agreement := result.Agree(m)
+		detail := details[m.Name]
 		m = covered(result.InReadableUnit(m))
-		value, within, expected := result.Cells(m)
-		switch {
-		case isOff:
-			detail = report.Cell{Text: "differs", Mark: report.Bad}
-		case detail.Text == "" && within != "" && m.Level > 0:
-			detail.Text = fmt.Sprintf("%s (%s)", within, result.HeadingConfidence)
+		value, within, formula := result.Cells(m)
+		if within != "" && m.Level == 0 {
+			within += " (4 SE)"
 		}
-		g.Rows = append(g.Rows, []report.Cell{{Text: runs.MetricLabel(m.Name)}, {Text: value}, {Text: m.Unit}, {Text: expected}, detail})
+		unit := m.Unit
+		if detail != "" {
+			unit += " (" + detail + ")"
+		}
+		expected := report.Cell{Text: formula}
+		switch agreement {
+		case result.Agrees:
+			expected = report.Cell{Text: formula + ", agrees", Mark: report.Good}
+		case result.Differs:
+			expected = report.Cell{Text: formula + ", differs", Mark: report.Bad}
+		}
+		g.Rows = append(g.Rows, []report.Cell{{Text: runs.MetricLabel(m.Name)}, {Text: value}, {Text: unit}, {Text: within}, expected})
 	}
 	return withoutEmptyColumns(g)
 }

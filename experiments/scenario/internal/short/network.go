@@ -126,7 +126,7 @@ func (x *expander) presetKeys(p preset, given string, at *document.Value) string
 		name, value, _ := strings.Cut(text, "=")
 		i := slices.IndexFunc(arguments, func(a argument) bool { return a.name == strings.TrimSpace(name) })
 		d, err := amount.Duration(strings.TrimSpace(value))
-		if i < 0 || err != nil || d < 0 {
+		if i < 0 || err != nil || d < 0 || d == 0 && arguments[i].name == "delta" {
 			x.bad(at, "$.network", p.example())
 			break
 		}

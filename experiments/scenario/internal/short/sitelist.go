@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"lightcone/experiments/document"
 	"lightcone/protocols/declare"
@@ -89,7 +90,7 @@ func (x *expander) readSite(list *siteList, site *document.Key, p declare.Protoc
 		zonePath := document.Member(path, zone.Name)
 		if !zoneName.MatchString(zone.Name) {
 			got := "the zone " + strconv.Quote(document.Shorten(zone.Name, 60))
-			x.Problems = append(x.Problems, zone.Problem(zonePath, got, "a name of up to 40 letters, digits, - and _"))
+			x.Problems = append(x.Problems, zone.Problem(zonePath, got, wantPlaceName(zone.Name)))
 		}
 		x.readServers(list, siteServer{site: site.Name, zone: zone.Name, at: zone.Value}, zonePath)
 	}
@@ -102,7 +103,7 @@ func wantSiteName(name string, earlier []string, p declare.Protocol) string {
 	case strings.Contains(name, "."):
 		return "a name without a dot; zones go inside their site, as in {sea: {a: 2, b: 2}}"
 	case !placeName.MatchString(name):
-		return "a name of up to 40 letters, digits, - and _ that starts with a letter"
+		return wantPlaceName(name) + "; it must start with a letter"
 	case slices.Contains(reservedNames, lower) || slices.Contains(p.Roles, lower) || nodeName.MatchString(lower):
 		return fmt.Sprintf("another name, such as %s-site, since this one stands for a role or for nodes", name)
 	case slices.ContainsFunc(earlier, func(other string) bool { return folded(other) == folded(name) }):
@@ -184,4 +185,15 @@ func (l siteList) places() []string {
 		places[i] = s.site + "/" + s.zone
 	}
 	return places
+}
+
+// wantPlaceName says which characters the name of a site or zone can have, and names the first one outside ASCII.
+func wantPlaceName(name string) string {
+	const want = "a name of up to 40 letters (a-z, A-Z), digits, - and _"
+	for _, r := range name {
+		if r > unicode.MaxASCII {
+			return fmt.Sprintf("%s, without %q", want, string(r))
+		}
+	}
+	return want
 }

@@ -1,0 +1,52 @@
+package deployment
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// SetupLines says what was simulated. Of several deployments it names only what decides their figures, and no label shows.
+func (r *Results) SetupLines() []string {
+	first := fmt.Sprintf("%s, %d seeds", r.Scenario, r.Seeds)
+	p := r.Points[0]
+	if len(r.Points) == 1 {
+		return append([]string{first + "; " + p.Setup[0]}, p.Setup[1:]...)
+	}
+	if timers := p.point.timers(); len(timers) > 0 && r.shareTimers() {
+		first += "; timers: " + strings.Join(timers, ", ")
+	}
+	return []string{first}
+}
+
+// Caveats returns the sentences that change how the main table must be read.
+func (r *Results) Caveats() []string {
+	var caveats sharedTexts
+	for _, p := range r.Points {
+		caveats.add(p.Label, p.caveats(len(r.Points) > 1))
+	}
+	return caveats.labeled(len(r.Points), "")
+}
+
+func (p *Point) caveats(isCompared bool) []string {
+	// Too few servers need no explanation next to their number, but a protocol that stops with enough of them does.
+	isPuzzling := func(row *Row) bool {
+		return row.Survives == Undecided || row.Violated != "" || row.Left >= max(p.point.instance.Majority, 1)
+	}
+	sentences := p.reasons(func(row *Row) bool { return isPuzzling(row) || row.Scope != Several })
+	if isCompared { // there is no headline or setup for each
+		sentences = p.reasons(func(row *Row) bool { return isPuzzling(row) && row.Scope != Several })
+		sentences = append(sentences[:min(len(sentences), 1)], p.point.fixedCopies(), p.failureSentence())
+	}
+	switch d := p.Downtime; {
+	case d == nil:
+	case d.Doubt != "":
+		sentences = append(sentences, "The downtime per year cannot be estimated, because "+d.Doubt+".")
+	case d.LeftOut != nil:
+		sentences = append(sentences, p.omissions())
+	default:
+		sentences = append(sentences, "The downtime counts independent crashes only.")
+	}
+	sentences = append(sentences, p.point.modelCaveats()...)
+	return slices.DeleteFunc(sentences, func(s string) bool { return s == "" })
+}

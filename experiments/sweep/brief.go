@@ -1,0 +1,107 @@
+package sweep
+
+import (
+	"slices"
+	"strings"
+
+	"lightcone/experiments/internal/effect"
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/caveats"
+)
+
+// Brief is what a reader needs next to the table of a sweep's leading metrics.
+type Brief struct {
+	Choices []string `json:"choices,omitempty"` // see [scenario.Scenario.Choices]
+	Answer  string   `json:"answer,omitempty"`  // the main conclusion; "" if no one sentence has it
+	Caveats []string `json:"caveats,omitempty"` // the findings that change how the table must be read
+}
+
+// brief selects from the findings. comparison is nil unless the sweep is one.
+func (w *Swept) brief(comparison *Comparison) *Brief {
+	b := &Brief{Choices: w.Sweep.ofFirstPoints((*scenario.Scenario).Choices)}
+	showsOutages := false
+	isProven := false
+	for _, metric := range w.tabulated() {
+		showsOutages = showsOutages || noOutageIn[w.Table.Measures[metric].Name] != nil
+		t := w.telling(metric)
+		if len(t.points) == 0 {
+			continue
+		}
+		effects := effect.Of(w.Table, metric)
+		hasEffect := slices.ContainsFunc(effects, showsSomething)
+		if !isProven && (b.Answer == "" || hasEffect) {
+			b.Answer = t.conclusion(effects)
+			isProven = hasEffect
+		}
+		for _, text := range t.caveats(effects) {
+			if !slices.Contains(b.Caveats, text) {
+				b.Caveats = append(b.Caveats, text)
+			}
+		}
+	}
+	if comparison != nil {
+		b.Answer = comparison.answer
+		b.Caveats = append(b.Caveats, comparison.caveats...)
+	}
+	if showsOutages {
+		b.Caveats = slices.Concat(b.Caveats, w.quorumGaps(), w.noOutage(false))
+	}
+	b.Caveats = slices.Concat(b.Caveats, w.untried(), w.missedPrecision(), w.unrecovered())
+	return b
+}
+
+// tabulated returns the metrics in the sweep's default table: all if there are few, and otherwise those that lead.
+func (w *Swept) tabulated() []int {
+	if len(w.Table.Measures) <= mostImportant {
+		return w.order()
+	}
+	return w.leading()
+}
+
+// conclusion returns the sentence on the metric's main factor. It returns "" if there is nothing to compare, or if each series
+// of a grid needs its own sentence.
+func (t *telling) conclusion(effects []effect.Effect) string {
+	if len(effects) == 0 || slices.ContainsFunc(effects, func(e effect.Effect) bool { return e.Crossing != nil }) {
+		return ""
+	}
+	sentences := t.variation(effects)
+	used := slices.DeleteFunc(slices.Clone(effects), func(e effect.Effect) bool { return e.Unused() })
+	if len(sentences) > 1 && len(used) > 0 && separately(used[0], true) != nil {
+		return ""
+	}
+	return result.Sentences(sentences)[0]
+}
+
+// caveats returns the sentences on what the metric's means hide.
+func (t *telling) caveats(effects []effect.Effect) []string {
+	var sentences []string
+	if collapses := effect.Collapses(t.w.Table, t.metric, effects); len(collapses) > 0 {
+		sentences = append(sentences, t.name+" "+t.collapse(collapses))
+	}
+	if lucky := t.where(func(p int) bool { return t.means[p].Value == 0 && t.w.rulesOutZero(t.metric, p) }); len(lucky) > 0 {
+		sentences = append(sentences, "these runs have no mistakes"+t.w.where(lucky)+", but "+noSafeTimeout)
+	}
+	sentences = result.Sentences(sentences)
+	if tails := t.w.tails(t.metric, t.means); tails != nil {
+		sentences = append(sentences, t.name+": "+strings.Join(tails, " "))
+	}
+	return sentences
+}
+
+// withoutIdleWarnings removes a warning about the tail of the latency if the sweep does not measure the tail, and makes it
+// routine if the tail is not in its table.
+func (w *Swept) withoutIdleWarnings(notes []caveats.Note) []caveats.Note {
+	i := slices.IndexFunc(notes, func(n caveats.Note) bool { return n.Topic == caveats.LatencyTail })
+	if i < 0 {
+		return notes
+	}
+	tails := w.find([]string{"latency_p99", "latency_p999", "latency_max"})
+	if len(tails) == 0 {
+		return slices.Delete(notes, i, i+1)
+	}
+	if !slices.ContainsFunc(w.tabulated(), func(metric int) bool { return slices.Contains(tails, metric) }) {
+		notes[i].Class = caveats.Routine
+	}
+	return notes
+}
