@@ -134,7 +134,7 @@ func (c *command) comparison(r *comparison.Compared, f comparing) {
 
 func (c *command) settings(changes []comparison.SettingChange) {
 	texts := prose.Strings(changes, func(s comparison.SettingChange) string {
-		return s.Path + ": " + orDash(s.First) + " -> " + orDash(s.Second)
+		return s.Path + ": " + cmp.Or(s.First, "unset") + " -> " + cmp.Or(s.Second, "unset")
 	})
 	c.Say("%s", cmp.Or(strings.Join(texts, "; "), "the same settings"))
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -105,6 +106,9 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	first, last, err := f.window(cmd)
 	if err != nil {
 		return err
+	}
+	if f.seeds != "" && !strings.Contains(f.seeds, "..") && first > 1 { // in a sweep, that is a count
+		fmt.Fprintf(c.Err, "warning: --seeds %d runs only that one seed; --runs %[1]d runs as many seeds\n", first)
 	}
 	s, isSwarm, err := c.openHunt(cmd, arg, f.set, f.also)
 	if err != nil {

@@ -61,6 +61,9 @@ func (c *command) execute(args []string) int {
 		test, _, _ := root.Find(args[:1])
 		args = gotest.GoStyle(test, args)
 	}
+	if cmd, _, err := root.Find(args); err == nil {
+		args = settings.KeysAsFlags(c.Env, cmd, args)
+	}
 	root.SetArgs(args)
 	if err := root.Execute(); err != nil {
 		fmt.Fprintln(c.Err, c.WithOwnName(strings.NewReplacer(c.TypedAs...).Replace(err.Error())))
@@ -84,6 +87,9 @@ func (c *command) root() *cobra.Command {
   lightcone compare primary-backup quorum raft --crash leader
   lightcone sweep raft --vary nodes=3,5,7
   lightcone show raft > raft.yaml`,
+		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
+			return errors.Join(settleFormerFlags(cmd), c.wrongCommand(cmd, args))
+		},
 		Version:       scenario.Version,
 		SilenceErrors: true,
 		SilenceUsage:  true,

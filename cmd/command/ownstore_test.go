@@ -56,7 +56,7 @@ func TestHelperIsNoReplica(t *testing.T) {
 	inEmptyDir(t)
 	out := withStores(t, "run hermes --crash leader --duration 3s", storeWithHelper())
 	require.Contains(t, out, "3 replicas")
-	require.Contains(t, out, "has no leader faults: crash of n1")
+	require.Contains(t, out, "elects no leader faults: crash of n1")
 }
 
 func TestToleratesUsesThreeReplicasAndTheHelper(t *testing.T) {

@@ -62,7 +62,7 @@ func TestAStarterIsAScenarioForEveryCommand(t *testing.T) {
 
 func TestLeaderWithoutOneNamesTheNode(t *testing.T) {
 	inEmptyDir(t)
-	require.Contains(t, passes(t, "run quorum --duration 2s --crash leader"), "quorum has no leader\nfaults: crash of n0")
+	require.Contains(t, passes(t, "run quorum --duration 2s --crash leader"), "quorum elects no leader\nfaults: crash of n0")
 }
 
 func TestCompareCountsReplicas(t *testing.T) {
@@ -81,12 +81,10 @@ func TestCompareCountsReplicas(t *testing.T) {
 func TestARefusalGivesTheLineThatWorks(t *testing.T) {
 	inEmptyDir(t)
 	for typed, want := range map[string]string{
-		"raft --duration 1s":                       "run raft --duration 1s",
-		"rnu raft --duration 1s":                   "run raft --duration 1s",
-		"run raft --durtion 1s":                    "run raft --duration 1s",
-		"run raft --duration 1s --heartbeat 20ms":  "run raft --duration 1s --set params.heartbeat=20ms",
-		"run quorum --duration 1s --r 1 --write 3": "run quorum --duration 1s --set params.r=1 --set params.write=3",
-		"run raft --duration 1s --warm-up 10ms":    "run raft --duration 1s --set warm-up=10ms",
+		"raft --duration 1s":                    "run raft --duration 1s",
+		"rnu raft --duration 1s":                "run raft --duration 1s",
+		"run raft --durtion 1s":                 "run raft --duration 1s",
+		"run raft --duration 1s --warm-up 10ms": "run raft --duration 1s --set warm-up=10ms",
 	} {
 		code, _, errs := lightcone(t, strings.Fields(typed)...)
 		require.Equal(t, exitUsage, code, typed)
@@ -94,16 +92,16 @@ func TestARefusalGivesTheLineThatWorks(t *testing.T) {
 		passes(t, want)
 	}
 	for typed, want := range map[string]string{
-		"run rafft":                 "did you mean raft",
-		"run heartbeat":             "did you mean detector",
-		"run quorum --set r=1":      "--set params.r=1",
-		"run raft --network lna":    `--network lna: `,
-		"run raft --crash leader@":  "as in --crash leader",
-		"run maelstrom":             "maelstrom needs a program of yours",
-		"compare raft":              "want two or more protocols",
-		"compare raft multi-paxos":  "raft serves clients and multi-paxos does not",
-		"compare raft quorom":       "did you mean quorum?",
-		"run raft --protocol paxos": "want one of them",
+		"run rafft":                   "did you mean raft",
+		"run heartbeat":               "did you mean detector",
+		"run quorum --set timeout=1s": "--set params.timeout=1s",
+		"run raft --network lna":      `--network lna: `,
+		"run raft --crash leader@":    "as in --crash leader",
+		"run maelstrom":               "maelstrom needs a program of yours",
+		"compare raft":                "want two or more protocols",
+		"compare raft multi-paxos":    "raft serves clients and multi-paxos does not",
+		"compare raft quorom":         "did you mean quorum?",
+		"run raft --protocol paxos":   "want one of them",
 	} {
 		code, _, errs := lightcone(t, strings.Fields(typed)...)
 		require.Equal(t, exitUsage, code, typed)

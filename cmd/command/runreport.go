@@ -97,7 +97,7 @@ func (c *command) announce(r runReport) string {
 func (c *command) headline(r runReport, notes cli.ShownNotes, paint cli.Painter) {
 	suffix := notes.Suffix(r.Overall() == sim.Pass)
 	s := r.Plan.Scenario
-	c.Say("%s  seed %d  %s%s", s.Name, r.Plan.Seed, r.Headline(paint.Verdict), suffix)
+	fmt.Fprintf(c.Out, "%s  seed %d  %s%s\n", s.Name, r.Plan.Seed, r.Headline(paint.Verdict), suffix) // one line, for scripts
 	c.PrintSetup(scenario.SetupLines(s.Setup()), s.Choices(), r.verbose)
 	if cli.ExitCode(r.Overall()) == cli.ExitPass {
 		return
@@ -341,13 +341,18 @@ func briefTime(t sim.Time) time.Duration {
 	return d.Round(unit)
 }
 
-// mainFinding returns why a system has not recovered, or else the first finding that the headline has not summarized, or "".
+// mainFinding returns why a system has not recovered or, without faults, its bottleneck. Otherwise it returns the first finding
+// that the headline has not summarized, or "".
 func mainFinding(o *scenario.Outcome) string {
 	a := &o.Account
 	if record := services.RecordOf(o); record != nil {
 		if why := insight.Stuck(record); slices.Contains(a.Findings, why) {
 			return why
 		}
+	}
+	bottleneck := slices.IndexFunc(a.Findings, func(s string) bool { return strings.Contains(s, "bottleneck is") })
+	if bottleneck >= 0 && len(o.Plan.Scenario.Faults) == 0 {
+		return a.Findings[bottleneck]
 	}
 	for i, sentence := range a.Findings {
 		if i > 0 || a.Headline == "" {

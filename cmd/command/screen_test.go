@@ -143,3 +143,21 @@ func TestErrorsNameKeysAndNoGoFields(t *testing.T) {
 		require.Equal(t, 1, strings.Count(errs, "want"), errs)
 	}
 }
+
+func TestAnswerIsAboutWhatMatters(t *testing.T) {
+	inEmptyDir(t)
+	for command, want := range map[string]string{
+		"compare raft primary-backup --crash leader --duration 4s --seeds 4": "\nThe runs show no clear difference in availability by time.\n",
+		"sweep raft --vary network.loss=0%,5% --duration 3s --seeds 3":       "\nLatency ",
+		"run services --set services.db.workers=1":                           "bottleneck is",
+	} {
+		require.Contains(t, outputOf(t, command), want)
+	}
+}
+
+func TestLeaseThatOutlastsTheLastFaultMeetsNoGoal(t *testing.T) {
+	inEmptyDir(t)
+	code, out, _ := lightcone(t, strings.Fields("sweep primary-backup --sites a=1,b=1,c=witness --rtt 2ms --set params.reads=local "+
+		"--set params.lease=5s --seeds 5 --goal longest_outage<2s --crash b@2s+1s --crash c@10s --duration 12s")...)
+	require.Equal(t, exitUndecided, code, out)
+}

@@ -18,8 +18,11 @@ func (c *command) briefTable(s *sweep.Summary) (isDetailed bool) {
 	if len(statistics) == 0 {
 		return false
 	}
-	if g, ok := newGridLayout(s, statistics, c.Width()); ok {
-		fmt.Fprint(c.Out, g.fit(statistics))
+	// A grid may have room for only one statistic, so those that change come first.
+	changing := slices.DeleteFunc(slices.Clone(statistics), func(st statistic) bool { return st.isConstant(s) })
+	constant := slices.DeleteFunc(slices.Clone(statistics), func(st statistic) bool { return !st.isConstant(s) })
+	if g, ok := newGridLayout(s, slices.Concat(changing, constant), c.Width()); ok {
+		fmt.Fprint(c.Out, g.fit(slices.Concat(changing, constant)))
 		return false
 	}
 
@@ -33,7 +36,7 @@ func (c *command) briefTable(s *sweep.Summary) (isDetailed bool) {
 	for _, p := range s.Points[:points] {
 		t.Row(levels(p)...)
 	}
-	legend := " (95 % CI)" // follows the first heading with intervals
+	hasIntervals := false
 	for _, st := range statistics {
 		heading := tables.MetricLabel(st.metric.Name)
 		if kind := st.heading(s); kind != mean && kind != "pooled" {
@@ -42,15 +45,15 @@ func (c *command) briefTable(s *sweep.Summary) (isDetailed bool) {
 		for point := range points {
 			cell, hasInterval := st.cell(s, point)
 			t.Rows[1+point] = append(t.Rows[1+point], cell)
-			if hasInterval {
-				heading += legend
-				legend = ""
-			}
+			hasIntervals = hasIntervals || hasInterval
 		}
 		t.Rows[0] = append(t.Rows[0], heading)
 	}
 	fmt.Fprintln(c.Out)
 	c.PrintTable(t)
+	if hasIntervals {
+		fmt.Fprintln(c.Out, "  Ranges are 95 % confidence intervals.")
+	}
 	if more := len(s.Points) - points; more > 0 {
 		fmt.Fprintf(c.Out, "  and %d more (--verbose)\n", more)
 	}
@@ -132,6 +135,18 @@ func (s statistic) isEverywhere(sum *sweep.Summary) bool {
 		}
 	}
 	return true
+}
+
+// isConstant reports whether a statistic has the same exact value at each of several points.
+func (s statistic) isConstant(sum *sweep.Summary) bool {
+	first, _ := s.at(sum, 0)
+	for point := range sum.Points {
+		e, _ := s.at(sum, point)
+		if e.Value == nil || first.Value == nil || *e.Value != *first.Value || e.Above {
+			return false
+		}
+	}
+	return len(sum.Points) > 1
 }
 
 // disagreements prints the first expectations that differ, are undecided or were declared to differ.

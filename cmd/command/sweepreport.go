@@ -51,9 +51,7 @@ func (c *command) swept(out string, s *sweep.Summary, verbose bool) {
 	}
 
 	notes := cli.ChooseNotes(all, verbose)
-	if !verbose { // the findings have them
-		notes.Printed = slices.Concat(brief.Caveats, notes.Printed)
-	}
+	notes.Printed = slices.Concat(brief.Caveats, notes.Printed)
 	c.sweptFailures(paint, out, s, notes)
 	fmt.Fprintln(c.Out)
 	c.PrintWarnings(notes)

@@ -3,6 +3,8 @@ package command
 import (
 	"errors"
 	"fmt"
+	"os"
+	"os/exec"
 	"slices"
 	"strings"
 
@@ -42,6 +44,30 @@ func (c *command) unknownCommand(root *cobra.Command, args []string) error {
 	return errors.New(text + "; nearest is " + near + c.offer(root, slices.Concat([]string{near}, rest)))
 }
 
+// commandsForProtocols maps the commands that take no protocol to those that do the same job for one.
+var commandsForProtocols = map[string]string{"test": "hunt", "check": "hunt", "availability": "stress", "help": "list"}
+
+// wrongCommand returns an error if the only argument of such a command is a protocol, and is no file, package or command.
+func (c *command) wrongCommand(cmd *cobra.Command, args []string) error {
+	right := commandsForProtocols[cmd.Name()]
+	if right == "" || cmd.Parent() != cmd.Root() || len(args) != 1 || !c.isProtocol(args[0]) {
+		return nil
+	}
+	name := args[0]
+	_, missing := os.Stat(name)
+	topic, _, _ := cmd.Root().Find(args)
+	switch {
+	case missing == nil, cmd.Name() == "help" && topic != cmd.Root():
+		return nil
+	case cmd.Name() == "test" && exec.Command("go", "list", name).Run() == nil:
+		return nil
+	}
+	if s, _, err := c.Catalog.Open(name); right == "stress" && (err != nil || s.Clients == nil) {
+		right = "tolerates"
+	}
+	return fmt.Errorf("lightcone: %s is a protocol, which %s does not take; try: %s", name, cmd.Name(), c.CommandOn(right, name))
+}
+
 // commandSynonyms maps other words for a command to its name.
 var commandSynonyms = map[string]string{"simulate": "run", "sim": "run", "start": "run", "ls": "list", "diff": "compare", "fuzz": "hunt", "init": "new", "draw": "trace"}
 
@@ -67,7 +93,7 @@ func (c *command) offer(root *cobra.Command, args []string) string {
 		return ""
 	}
 	if err := c.refusal(fixed); err != nil {
-		return "\nthe nearest command line is refused too:\n" + err.Error()
+		return "\nthe nearest command line is refused too:\n" + err.Error() + examplesOf(cmd)
 	}
 	return c.try(fixed)
 }
@@ -122,18 +148,23 @@ func (c *command) unknownFlag(cmd *cobra.Command, name string) error {
 	}
 	text := "lightcone: unknown flag: --" + name
 	args := slices.Clone(c.Args)
-	if args[0] == "run" && (name == "vary" || name == "seeds") { // --set would accept these keys, and run would ignore them
+	if args[0] == "run" && (name == "vary" || name == "seeds" || name == "runs") { // --set would accept these keys, and run would ignore them
 		args[0] = "sweep"
 	}
 	if offer := c.offer(cmd.Root(), args); offer != "" {
 		return errors.New(text + offer)
 	}
-	if cmd.Example != "" {
-		const shown = 3
-		lines := strings.Split(cmd.Example, "\n")
-		text += "\nfor example:\n" + strings.Join(lines[:min(len(lines), shown)], "\n")
+	return errors.New(text + examplesOf(cmd))
+}
+
+// examplesOf returns further lines of an error, with the first examples of a command.
+func examplesOf(cmd *cobra.Command) string {
+	if cmd.Example == "" {
+		return ""
 	}
-	return errors.New(text)
+	const shown = 3
+	lines := strings.Split(cmd.Example, "\n")
+	return "\nfor example:\n" + strings.Join(lines[:min(len(lines), shown)], "\n")
 }
 
 // withKnownFlags returns the command line with each unknown flag replaced, either by --set with the key of that name or by

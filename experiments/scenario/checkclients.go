@@ -213,5 +213,8 @@ func (c *checker) clientSiteHint(site string) string {
 	if !c.Clients.Closest || c.expansion.WithSites == nil {
 		return ""
 	}
+	if whole, _, isZone := strings.Cut(site, "."); isZone && slices.Contains(c.Regions, whole) {
+		return fmt.Sprintf("; zones share the round trips of their site, so use --clients %s", whole)
+	}
 	return fmt.Sprintf("; for a site with only clients, add %s=0 to the sites", document.Shorten(site, 40))
 }

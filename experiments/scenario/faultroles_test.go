@@ -124,7 +124,7 @@ func TestNobodyHasTheRole(t *testing.T) {
 func TestRoleErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"faults: [{kind: crash, node: leadr, at: 1s}]":                              `r.yaml:6:30: $.faults[0].node: got "leadr", want the number of a node, from 0, or a role of raft: one of leader, follower, candidate, precandidate; nearest is leader`,
-		"faults: [{kind: crash, nodes: [0, primary], at: 1s}]":                      `$.faults[0].nodes[1]: got "primary"`,
+		"faults: [{kind: crash, nodes: [0, master], at: 1s}]":                       `$.faults[0].nodes[1]: got "master"`,
 		"clocks: {steps: [{at: 1s, by: 1s, nodes: [leader]}]}":                      `$.clocks.steps[0].nodes[0]: got "leader", want the number of a node`,
 		"faults: [{kind: crash, node: n1, at: 1s}]":                                 "want the number of a node, from 0: 1",
 		"faults: [{kind: crash, node: 7s, at: 1s}]":                                 "want the number of a node, from 0",

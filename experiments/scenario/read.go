@@ -63,6 +63,9 @@ func (s *Scenario) Anew(sets ...string) (*Scenario, error) {
 	if slices.Equal(sets, s.set) {
 		return s, nil
 	}
+	if s.example != nil {
+		return s.catalog.openExample(s.example, sets)
+	}
 	if s.starter != "" {
 		return s.catalog.readStarter(s.Name, s.starter, sets)
 	}
@@ -177,6 +180,7 @@ func (s *Scenario) Overridden(overrides document.Overrides, sets []string) (*Sce
 // that s lacks. The result lacks the sections for sweeps and hunts.
 func (s *Scenario) grafted(all []short.Override, added []string, known short.Slowest) (*Scenario, document.Problems) {
 	at := &Scenario{Name: s.Name, source: s.source, set: slices.Concat(s.set, added), files: s.files.Clone(), catalog: s.catalog}
+	at.replacesExample = s.replacesExample
 	at.plain = spelling{s.plain.source, slices.Concat(s.plain.set, added)}
 	// What a short form stands for can depend on the new values, so it is expanded again.
 	problems := at.expand(cmp.Or(s.written, s.document), all, known)

@@ -52,7 +52,7 @@ func (o *Outcome) Repro() *Repro {
 	p := o.Plan
 	r := &Repro{
 		catalog: p.Scenario.catalog,
-		Format:  ReproFormat, Version: Version, Scenario: p.Scenario.Name, Source: p.Scenario.Source(), Files: p.Scenario.Files(), Set: p.Scenario.SavedSet(),
+		Format:  ReproFormat, Version: Version, Scenario: p.Scenario.Name, Source: p.Scenario.Source(), Files: p.Scenario.Files(), Set: append(p.Scenario.SavedSet(), p.Scenario.expansion.Measured...),
 		Seed: p.Seed, Drop: []string{}, Without: append([]string{}, p.without...), Digest: Hex(o.Result.Digest),
 		Records: o.Trail.Records, Every: o.Trail.Every, Trail: o.Trail.Text(), Edits: p.edits.saved(),
 	}

@@ -19,6 +19,7 @@ func (o *Outcome) reservations() []caveats.Note {
 	list := slices.Concat(
 		o.unanswered(),
 		o.caveats,
+		o.lastingFault(),
 		o.Plan.Scenario.oneSidedMix(),
 		o.setupCaveats(),
 		o.metricCaveats(),

@@ -66,7 +66,9 @@ type Scenario struct {
 	plain    spelling        // source and set in canonical spelling
 	document *document.Value // the parsed file, with positions; its overrides are applied and its short forms expanded
 
-	starter string // the text of the starter that the scenario was opened as, with its usual duration; otherwise ""
+	starter         string // the text of the starter that the scenario was opened as, with its usual duration; otherwise ""
+	example         Study  // the staged example that the name stands for, even if the starter has replaced it; or nil
+	replacesExample bool
 
 	expansion short.Expansion
 	written   *document.Value  // the file as parsed

@@ -9,7 +9,6 @@ import (
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/short"
 	"lightcone/protocols/declare"
-	"lightcone/sim/amount"
 )
 
 // Starter returns the scenario that a protocol's name stands for, as YAML. See declare.Starter.
@@ -74,14 +73,13 @@ func (c *Catalog) openStarter(p declare.Protocol, sets []string) (*Scenario, err
 	return c.readStarter(p.Name, text, sets)
 }
 
-// readStarter reads the text of a starter. Nobody has chosen its duration, so it gets a longer one if the overrides slow down
-// the protocol's timers.
+// readStarter reads the text of a starter. Nobody has chosen its duration or its faults, so they follow the overrides.
 func (c *Catalog) readStarter(name, starter string, sets []string) (*Scenario, error) {
 	file := name + ".yaml"
 	text := starter
-	if duration := c.longerDuration(file, starter, sets); duration > 0 {
+	if edits := c.fittingEdits(file, starter, sets); edits != nil {
 		var err error
-		text, err = c.Rewritten(nil, file, starter, []string{"duration=" + amount.Short(duration)}, false)
+		text, err = c.Rewritten(nil, file, starter, edits, false)
 		if err != nil {
 			return nil, err
 		}

@@ -64,7 +64,8 @@ func Refuse(s *Scenario, why string, paths ...string) (errs []error) {
 const Declared = "scenario.yaml"
 
 // Open reads a scenario by the name of a built-in study, or by the path of a file or of a folder with a scenario.yaml.
-// Failing those, it reads the starter of the protocol with that name.
+// Failing those, it reads the starter of the protocol with that name. The starter also replaces a built-in example
+// of the same name, if the overrides would spoil the execution that the example stages.
 // The Study is the one that the key study names. Without that key, it is nil unless the scenario is built in.
 func (c *Catalog) Open(arg string, sets ...string) (*Scenario, Study, error) {
 	study, isStudy := c.Study(arg)
@@ -74,6 +75,14 @@ func (c *Catalog) Open(arg string, sets ...string) (*Scenario, Study, error) {
 			return nil, nil, err
 		}
 		study, err = s.study(nil)
+		return s, study, err
+	}
+	if _, isProtocol := c.protocol(arg); isProtocol && c.isUnlisted(arg) && !isOnDisk(arg) {
+		s, err := c.openExample(study, sets)
+		if err != nil {
+			return nil, study, err
+		}
+		study, err = s.study(study)
 		return s, study, err
 	}
 	if isStudy && !c.hidden(arg) {
@@ -127,8 +136,10 @@ func (s *Scenario) study(builtIn Study) (Study, error) {
 func setsStudy(override string) bool { return strings.HasPrefix(override, "study=") }
 
 // hidden reports whether a user's file or folder shadows the unlisted scenario of the same name.
-func (c *Catalog) hidden(name string) bool {
-	return slices.ContainsFunc(c.or().unlisted, func(s Study) bool { return s.Name() == name }) && isOnDisk(name)
+func (c *Catalog) hidden(name string) bool { return c.isUnlisted(name) && isOnDisk(name) }
+
+func (c *Catalog) isUnlisted(name string) bool {
+	return slices.ContainsFunc(c.or().unlisted, func(s Study) bool { return s.Name() == name })
 }
 
 // isOnDisk reports whether a name is that of a file that may be a scenario, or of a folder with one.

@@ -21,7 +21,7 @@ type Brief struct {
 func (w *Swept) brief(comparison *Comparison) *Brief {
 	b := &Brief{Choices: w.Sweep.ofFirstPoints((*scenario.Scenario).Choices)}
 	showsOutages := false
-	isProven := false
+	strongest := -1
 	for _, metric := range w.tabulated() {
 		showsOutages = showsOutages || noOutageIn[w.Table.Measures[metric].Name] != nil
 		t := w.telling(metric)
@@ -29,10 +29,9 @@ func (w *Swept) brief(comparison *Comparison) *Brief {
 			continue
 		}
 		effects := effect.Of(w.Table, metric)
-		hasEffect := slices.ContainsFunc(effects, showsSomething)
-		if !isProven && (b.Answer == "" || hasEffect) {
+		if strength := t.strength(effects); strength > strongest {
 			b.Answer = t.conclusion(effects)
-			isProven = hasEffect
+			strongest = strength
 		}
 		for _, text := range t.caveats(effects) {
 			if !slices.Contains(b.Caveats, text) {
@@ -57,6 +56,17 @@ func (w *Swept) tabulated() []int {
 		return w.order()
 	}
 	return w.leading()
+}
+
+// strength says how much there is to conclude about a metric: 2 if the runs show an effect, 1 if the means differ, and else 0.
+func (t *telling) strength(effects []effect.Effect) int {
+	switch {
+	case slices.ContainsFunc(effects, showsSomething):
+		return 2
+	case len(t.where(func(p int) bool { return t.means[p].Value != t.means[t.points[0]].Value })) > 0:
+		return 1
+	}
+	return 0
 }
 
 // conclusion returns the sentence on the metric's main factor. It returns "" if there is nothing to compare, or if each series

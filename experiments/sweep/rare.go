@@ -226,7 +226,8 @@ func (w *Swept) noOutage(inFull bool) []string {
 	}
 	apart := 1 / reliability.Rate(0, measured, runs.Confidence).High
 	if !inFull {
-		return []string{fmt.Sprintf("No outage occurred%s. That bounds only their rate, to less than one per %s.", w.where(points), timeText(apart))}
+		return []string{fmt.Sprintf("No outage occurred%s. With 95 %% confidence, such runs%s have less than one per %s.",
+			w.where(points), w.atFirst(points), timeText(apart))}
 	}
 	text := fmt.Sprintf("No outage occurred%s. That bounds only their rate: %s of %s%s show, with 95 %% confidence, less than one outage per %s in runs of this length.",
 		w.where(points), document.Counting(len(rows), "run"), timeText(measured/float64(len(rows))), w.atFirst(points), timeText(apart))

@@ -24,7 +24,7 @@ type Comparison struct {
 	Table       [][]string `json:"table"` // as text, with a column for each, and a row of headings
 	Conclusions []string   `json:"conclusions"`
 
-	answer  string   // the first of the conclusions that compares the cases
+	answer  string   // the conclusion on the first metric whose values differ
 	caveats []string // the conclusions that limit the comparison
 }
 
@@ -252,10 +252,14 @@ func (w *Swept) addConclusions(c *Comparison, metrics []int) {
 		}
 		lowest, highest := t.ends()
 		if len(t.where(func(p int) bool { return t.means[p].Value != t.means[t.points[0]].Value })) == 0 {
+			if m == metrics[0] && len(w.dead) > 0 { // a ranking by a lesser metric would hide that
+				c.answer = "They do not differ in " + t.name + "."
+			}
 			continue // the table says it all
 		}
 		if len(lowest) == 0 {
 			unsettled = append(unsettled, t.name)
+			c.answer = cmp.Or(c.answer, "The runs show no clear difference in "+t.name+".")
 			continue
 		}
 		switch name {

@@ -18,6 +18,8 @@ type Starter struct {
 	Replicas func(n int) []string
 	// Needs says what the user must supply before the scenario can run, such as "your own program"; "" if nothing.
 	Needs string
+	// TimerNodes is the largest number of nodes that the default Timers suit, if they must grow with the nodes, as on a ring.
+	TimerNodes int
 }
 
 // Nodes returns the number that Set gives to the key nodes, or 0 if it gives none.

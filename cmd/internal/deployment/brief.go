@@ -4,20 +4,32 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"lightcone/sim"
 )
 
 // SetupLines says what was simulated. Of several deployments it names only what decides their figures, and no label shows.
 func (r *Results) SetupLines() []string {
 	first := fmt.Sprintf("%s, %d seeds", r.Scenario, r.Seeds)
+	if i := slices.IndexFunc(r.Points, func(p *Point) bool { return p.point.choosesLeadersSite() }); i >= 0 {
+		first += "; " + r.Points[i].point.calm.Declaration().LeadingRole() + " in the first site"
+	}
 	p := r.Points[0]
 	if len(r.Points) == 1 {
 		return append([]string{first + "; " + p.Setup[0]}, p.Setup[1:]...)
 	}
 	if timers := p.point.timers(); len(timers) > 0 && r.shareTimers() {
-		first += "; timers: " + strings.Join(timers, ", ")
+		return []string{first, "timers: " + strings.Join(timers, ", ")}
 	}
 	return []string{first}
 }
+
+// choosesLeadersSite reports whether stress, and not the user, has decided in which site the leader starts.
+func (p *point) choosesLeadersSite() bool {
+	return p.firstLeader != sim.Nobody && len(p.given.Leader) == 0 && len(p.layout.Sites()) > 1
+}
+
+const rangeLegend = "A range shows that the latency depends on where the new leader is elected."
 
 // Caveats returns the sentences that change how the main table must be read.
 func (r *Results) Caveats() []string {
@@ -37,6 +49,9 @@ func (p *Point) caveats(isCompared bool) []string {
 	if isCompared { // there is no headline or setup for each
 		sentences = p.reasons(func(row *Row) bool { return isPuzzling(row) && row.Scope != Several })
 		sentences = append(sentences[:min(len(sentences), 1)], p.point.fixedCopies(), p.failureSentence())
+	}
+	if !isCompared && slices.ContainsFunc(p.shown(), (*Row).hasRange) {
+		sentences = append(sentences, rangeLegend)
 	}
 	switch d := p.Downtime; {
 	case d == nil:

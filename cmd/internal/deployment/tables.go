@@ -269,7 +269,7 @@ func (r *Results) Table() *report.Grid {
 	}
 	hasDowntime := slices.ContainsFunc(r.Points, func(p *Point) bool { return p.Downtime != nil })
 	g := &report.Grid{Columns: columns("deployment")}
-	g.Caption = "Latencies are medians without a fault, as get/put. Other figures are the worst case."
+	g.Caption = "Latencies are medians without a fault, as get/put. Failover and damage are the worst case."
 	if hasDowntime {
 		g.Columns = append(g.Columns, columns("down a year", "availability", "main cause")...)
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"lightcone/internal/text/prose"
-	"lightcone/sim"
 )
 
 // rows returns the cases that satisfy a condition.
@@ -310,7 +309,7 @@ func (r *Results) Method() []string {
 	}
 	for _, p := range r.Points {
 		at := p.point
-		if at.firstLeader != sim.Nobody && len(at.given.Leader) == 0 && len(at.layout.Sites()) > 1 {
+		if at.choosesLeadersSite() {
 			add(fmt.Sprintf("The %s starts in the first site; --leader chooses another.", at.calm.Declaration().LeadingRole()))
 		}
 		if len(at.layout.Sites()) > 1 {
@@ -323,7 +322,7 @@ func (r *Results) Method() []string {
 			add("Learners are never promoted to voters, and serve reads only with params.reads=stale or params.follower-reads.")
 		}
 		if len(r.Points) == 1 && slices.ContainsFunc(p.Cases, (*Row).hasRange) {
-			add("A range shows that the latency depends on where the new leader is elected.")
+			add(rangeLegend)
 		}
 		if hint := at.readsHint(); hint != "" {
 			add(hint)

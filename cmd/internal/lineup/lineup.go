@@ -217,7 +217,7 @@ func lookUp(c *scenario.Catalog, names []string) ([]declare.Protocol, error) {
 			if !p.Serves {
 				store, other = other, store
 			}
-			errs = append(errs, fmt.Errorf("lightcone: %s serves clients and %s does not, so they cannot have the same load; leave out one of them", store, other))
+			errs = append(errs, fmt.Errorf("lightcone: %s serves clients and %s does not, so they cannot have the same load; leave out one of them, as in %s sweep %[2]s", store, other, c.Program()))
 		default:
 			found = append(found, p)
 		}

@@ -28,6 +28,7 @@ func Protocol() declare.Protocol {
 		About:    "A node that gets no reply from any higher node halts all lower nodes and becomes their coordinator",
 		MaxNodes: 50_000, // every node sends to every other
 		Terms:    declare.Terms{Source: "Garcia-Molina 1982", Guarantees: "the highest live node is the only coordinator", Timing: "synchronous", Failures: "crash-recovery of any number of nodes"},
+		Starter:  declare.Starter{Timers: []string{"timeout"}},
 		Roles:    []string{"leader", "follower", "asking", "halting", "waiting"},
 		Bugs: []declare.Bug{
 			{Name: "no-halt", Property: agreement, About: "the winner becomes coordinator without halting the others first"},

@@ -29,8 +29,9 @@ func Protocol() declare.Protocol {
 			Timing:     "synchronous, to detect failures",
 			Failures:   "crashes that leave each member a live successor, and r+1 principal members",
 		},
-		Roles: []string{"member", "joining"},
-		Bugs:  bugs(),
+		Starter: declare.Starter{Set: []string{"nodes=5"}, Timers: []string{"period", "timeout"}},
+		Roles:   []string{"member", "joining"},
+		Bugs:    bugs(),
 	})
 }
 

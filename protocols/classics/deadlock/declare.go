@@ -69,11 +69,21 @@ func build(p Params, nodes int) (declare.Instance, error) {
 
 func noPhantom(v sim.View) error {
 	for id, p := range kit.Up[*Process](v) {
-		if p.Deadlocked && !onCycle(v, id, func(*Process) bool { return true }) {
+		if p.Deadlocked && !onCycle(v, id, func(*Process) bool { return true }) && !hasCrashed(v) {
 			return fmt.Errorf("%v declares a deadlock but is not on a cycle", id)
 		}
 	}
 	return nil
+}
+
+// hasCrashed reports whether a process is down. Its edges are then gone from a cycle that was real when a probe passed it.
+func hasCrashed(v sim.View) bool {
+	for id := range sim.NodeID(v.Nodes()) {
+		if !v.Up(id) {
+			return true
+		}
+	}
+	return false
 }
 
 func noneMissed(v sim.View) error {

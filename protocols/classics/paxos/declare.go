@@ -31,6 +31,7 @@ func Protocol() declare.Protocol {
 		About:    "Consensus on one value: a proposer asks a majority which value may already be chosen, and proposes that value if there is one",
 		MaxNodes: 64, // the size of kit.Voters
 		Terms:    declare.Terms{Source: "Lamport 1998, 2001", Guarantees: "one value is chosen", Timing: "asynchronous; liveness needs timely messages", Failures: "crash and recovery, loss, partitions; needs a majority"},
+		Starter:  declare.Starter{Timers: []string{"timeout", "backoff"}},
 		Roles:    []string{"proposer", "acceptor", "learnt"},
 		Bugs: []declare.Bug{
 			{Name: "own-value", Property: synod.Agreement, About: "a proposer proposes its own value, ignoring the values reported in promises"},

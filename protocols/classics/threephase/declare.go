@@ -24,6 +24,7 @@ func Protocol() declare.Protocol {
 		About:    "No site commits while a running site is uncertain, so the survivors can decide without the crashed sites",
 		MaxNodes: 64, // the size of kit.Voters
 		Terms:    declare.Terms{Source: "Skeen 1981", Guarantees: "all sites commit or none does; running sites do not block", Timing: "synchronous", Failures: "crash and recovery; no loss, no partition"},
+		Starter:  declare.Starter{Timers: []string{"timeout"}},
 		Roles:    []string{"uncertain", "working", "committed", "aborted", "precommitted"},
 		Bugs: []declare.Bug{
 			{Name: "recovers-alone", Property: commit.Agreement, About: "a site that finds no decision in its log aborts without asking the other sites"},

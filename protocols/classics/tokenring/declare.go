@@ -26,6 +26,7 @@ func Protocol() declare.Protocol {
 		About:    "The token holder may enter the critical section; a lost token is replaced once the ring is purged",
 		MaxNodes: 1_000_000,
 		Terms:    declare.Terms{Source: "Le Lann 1977; IEEE 802.5", Guarantees: "mutual exclusion, in ring order", Timing: "asynchronous; a timeout for progress", Failures: "lost and duplicated messages"},
+		Starter:  declare.Starter{Timers: []string{"patience"}, TimerNodes: 5},
 		Roles:    []string{"inside", "outside", "purged"},
 		Bugs: []declare.Bug{
 			{Name: "no-purge", Property: exclusion, About: "the monitor mistakes a late token for a lost one and issues another immediately"},

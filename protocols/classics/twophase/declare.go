@@ -23,6 +23,7 @@ func Protocol() declare.Protocol {
 		About:    "All sites vote, the coordinator decides, and sites that voted yes wait for the decision",
 		MaxNodes: 64, // the size of kit.Voters
 		Terms:    declare.Terms{Source: "Gray 1978", Guarantees: "all sites commit or none does; blocks while the coordinator is down", Timing: "asynchronous", Failures: "crash and recovery, loss, partitions"},
+		Starter:  declare.Starter{Timers: []string{"timeout"}},
 		Roles:    []string{"uncertain", "working", "committed", "aborted"},
 		Bugs: []declare.Bug{
 			{Name: "silence-is-yes", Property: commit.Validity, About: "the coordinator commits if no site has voted no by the timeout"},

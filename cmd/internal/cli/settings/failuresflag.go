@@ -21,6 +21,10 @@ func setsFailures(value string) (string, error) {
 	means := map[string][]string{}
 	for item := range strings.SplitSeq(value, ",") {
 		parts := failuresItem.FindStringSubmatch(item)
+		if strings.HasSuffix(item, "%") {
+			return "", errors.New("two times, since a percentage does not tell how often a server fails; " +
+				"--failures server=1h/1000h is down for an hour in a thousand, or 99.9% available")
+		}
 		if parts == nil {
 			return "", errors.New("for each of server, zone and site, how long a failure lasts and how often it comes, as in --failures server=1h/90d,site=8h/5y")
 		}

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -38,7 +39,7 @@ var Flags = []Flag{
 	{Name: "latency", usage: "one-way `delay` of messages, such as 5ms or 10ms..50ms", Override: setsKey("network.latency")},
 	{Name: "loss", usage: "`share` of messages that are lost, such as 1%", Override: setsKey("network.loss")},
 	{Name: "drift", usage: "`drift` of the clocks in ppm, % or ms/s: a range such as -50ppm..50ppm, or one for each node, such as 50ppm,-50ppm", Override: setsDrift},
-	{Name: "crash", usage: "crash `NODES[@AT[+FOR]]`, such as leader, a site, 2@10s or 0,1@10s+5s; by default at a third of the run, for good", repeatable: true, Override: addsFault("crash")},
+	{Name: "crash", usage: "crash `NODES[@AT[+FOR]]`, such as leader, a site, 2@10s or 0,1@10s+5s; by default while the protocol is at work, and for good", repeatable: true, Override: addsFault("crash")},
 	{Name: "partition", usage: "cut off `NODES[@AT[+FOR]]`, as for --crash; 0,1/2,3,4 or east/west names both sides", repeatable: true, Override: addsFault("partition")},
 }
 
@@ -59,7 +60,7 @@ var faultFlag = regexp.MustCompile(`^([\w.-]+(?:,[\w.-]+)*)(?:/([\w.-]+(?:,[\w.-
 func addsFault(kind string) func(string) (string, error) {
 	return func(value string) (string, error) {
 		parts := faultFlag.FindStringSubmatch(value)
-		if parts == nil || parts[2] != "" && kind != "partition" {
+		if parts == nil || parts[2] != "" && kind != "partition" || strings.Contains(parts[1], "..") || value[0] == '-' {
 			return "", fmt.Errorf("a role, a site or node numbers, and perhaps a time and a length, as in --%[1]s leader or --%[1]s 0,1@10s+5s", kind)
 		}
 		nodes, otherSide, at, length := parts[1], parts[2], parts[3], parts[4]
@@ -214,8 +215,25 @@ func AddFlags(env *cli.Env, root *cobra.Command) {
 		if hasSettingFlags {
 			addSettingFlags(cmd)
 		}
+		if hasSettingFlags {
+			cmd.Flags().SetNormalizeFunc(usualFlagName)
+		}
+		takesSeeds := slices.Contains(seedCommands, name)
+		if takesSeeds {
+			addSeedFlags(cmd)
+		}
 		if cmd.Flags().Lookup("set") != nil {
-			cmd.PreRunE = func(cmd *cobra.Command, _ []string) error { return c.gatherSettings(cmd, hasSettingFlags) }
+			cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
+				err := spellLists(cmd)
+				if takesSeeds {
+					err = errors.Join(err, spellSeeds(cmd))
+				}
+				if err != nil {
+					return cli.Usage(cmd, err)
+				}
+				c.spellKeys(cmd, args)
+				return c.gatherSettings(cmd, hasSettingFlags)
+			}
 		}
 		if takesSettings || name == "explore" {
 			c.addProtocolFlag(cmd)

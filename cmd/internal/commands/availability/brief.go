@@ -88,5 +88,8 @@ func (c *command) reportMainParts(r *availability.Report) {
 	if more := len(r.Parts) - mostParts; more > 0 {
 		fmt.Fprintf(c.Out, "  and %d more (--verbose)\n", more)
 	}
+	if len(r.Parts) > len(r.SinglePoints) && r.Monotone {
+		fmt.Fprintln(c.Out, "  The shares overlap where it takes several failures.")
+	}
 	c.explainNames(r)
 }

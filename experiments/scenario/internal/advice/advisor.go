@@ -74,6 +74,10 @@ func (a Advisor) unknownKey(p *document.Problem, v *document.Value) {
 	if strings.Contains(p.Want, "did you mean") || strings.Contains(path, "[") {
 		return
 	}
+	if path == "params.replicas" {
+		p.Want = "no such key: only quorum has fewer replicas than servers, and here nodes gives the number of both"
+		return
+	}
 	for _, key := range Like(name, a.Keys) {
 		if key == path || a.has(key) && p.File != document.SetFile || !a.Accepts(key, v) {
 			continue

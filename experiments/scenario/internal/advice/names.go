@@ -27,6 +27,7 @@ func Nearest(word string, known []Named) string {
 	}
 	squeezed := func(s string) string { return strings.ReplaceAll(s, "-", "") }
 	matches := []func(Named) bool{
+		func(n Named) bool { return word == initials(n.Name) },
 		func(n Named) bool { return spell.Distance(squeezed(word), squeezed(n.Name)) <= 1 },
 		func(n Named) bool { return strings.HasPrefix(word, n.Name+"-") || strings.HasSuffix(word, "-"+n.Name) },
 		func(n Named) bool { return strings.HasPrefix(n.Name, word) || strings.HasSuffix(n.Name, "-"+word) },
@@ -42,6 +43,14 @@ func Nearest(word string, known []Named) string {
 		}
 	}
 	return ""
+}
+
+// initials abbreviates a name, as in 2pc for two-phase-commit.
+func initials(name string) (short string) {
+	for part := range strings.FieldsSeq(strings.NewReplacer("two-", "2 ", "three-", "3 ", "-", " ").Replace(name)) {
+		short += part[:1]
+	}
+	return short
 }
 
 // normal returns a word as keys and names are spelled.

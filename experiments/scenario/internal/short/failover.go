@@ -115,7 +115,7 @@ func (x *expander) timersAt(point *expander) leaderTimers {
 	if !ok || p.LeadingRole() == "" {
 		return leaderTimers{}
 	}
-	trial := &expander{Context: x.Context, root: generated("{}", point.root), applied: point.applied, pace: x.networkPace()}
+	trial := &expander{Context: x.Context, root: generated("{}", point.root), written: x.written, applied: point.applied, pace: x.networkPace()}
 	for _, key := range []string{"protocol", "params", "timers"} {
 		if v := point.root.Get(key); v != nil {
 			add(trial.root, key, v.Clone())

@@ -61,6 +61,21 @@ func (x *expander) params() {
 	}
 }
 
+// leaseQuorum turns on check-quorum for Raft's lease reads, which are unsafe without it.
+func (x *expander) leaseQuorum() {
+	const checkQuorum = "check-quorum"
+	p, _ := x.Protocol(x.root)
+	reads := x.root.Given("params.reads")
+	isRaft := p.Name == "raft" || p.Name == "etcdraft"
+	if !isRaft || reads == nil || reads.Raw != "lease" || x.root.Given("params."+checkQuorum) != nil {
+		return
+	}
+	x.Used = true
+	add(x.root.Get("params"), checkQuorum, generated("true", reads))
+	x.Derived = append(x.Derived, "for lease reads, params.check-quorum true")
+	x.Choices = append(x.Choices, "check-quorum on for the lease")
+}
+
 // settleBounds decides between the election timeout and a bound of its range that params also has. An override wins over
 // the file. If both come from the file, or both from overrides, the user must decide.
 func (x *expander) settleBounds(params, timeout *document.Value) {

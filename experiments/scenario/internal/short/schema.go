@@ -14,6 +14,7 @@ func Allow(root *jsonschema.Schema) {
 	AllowLoad(root)
 	allowSites(root)
 	allowFailures(root)
+	allowMainKeys(root)
 	root.Definitions["Clients"].Required = nil
 	for without := root.Else; without != nil; without = without.Else { // the scenarios without a section such as services
 		if without.Properties != nil {

@@ -1,0 +1,222 @@
+package settings
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"lightcone/cmd/internal/cli"
+	"lightcone/experiments/document"
+	"lightcone/experiments/grid"
+	"lightcone/experiments/scenario"
+	"lightcone/internal/setup/precedence"
+)
+
+// This file rewrites the flags that have only one meaning into their full form, before anything else reads them.
+
+// seedCommands take --seed and --runs for --seeds.
+var seedCommands = []string{"hunt", "sweep", "compare", "stress"}
+
+func addSeedFlags(cmd *cobra.Command) {
+	cmd.Flags().Uint64("seed", 0, "run only this seed or, with --runs, start at it")
+	if cmd.Flags().Lookup("runs") == nil {
+		cmd.Flags().Int("runs", 0, "number of seeds, like --seeds with a count")
+	}
+}
+
+// spellSeeds turns --seed and --runs into --seeds.
+func spellSeeds(cmd *cobra.Command) error {
+	flags := cmd.Flags()
+	hasSeed := flags.Changed("seed")
+	hasRuns := flags.Changed("runs")
+	if !hasSeed && (!hasRuns || cmd.Name() == "hunt") {
+		return nil
+	}
+	first, _ := flags.GetUint64("seed")
+	runs := 1
+	if hasRuns {
+		runs, _ = flags.GetInt("runs")
+	}
+	switch {
+	case flags.Changed("seeds"):
+		return errors.New("lightcone: got --seeds with --seed or --runs, want only one of them")
+	case runs < 1 || uint64(runs-1) > math.MaxUint64-first:
+		return fmt.Errorf("lightcone: --runs is %d, want at least 1, and no more than there are seeds", runs)
+	case !hasSeed:
+		return flags.Set("seeds", fmt.Sprint(runs))
+	}
+	flags.Lookup("runs").Changed = false
+	return flags.Set("seeds", fmt.Sprintf("%d..%d", first, first+uint64(runs-1)))
+}
+
+// flagSynonyms maps the words that our own output uses for a setting to its flag.
+var flagSynonyms = map[string]string{"delay": "latency", "delays": "latency", "clock-drift": "drift", "servers": "nodes"}
+
+func usualFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+	return pflag.NormalizedName(cmp.Or(flagSynonyms[name], name))
+}
+
+// listFlags take one value, so a list can only be the levels of a factor.
+var listFlags = []string{"nodes", "duration", "network", "latency", "loss"}
+
+// oneNumber matches a value whose comma may be a decimal or a thousands separator, such as 0,5, 1,5ms or 1,000.
+var oneNumber = regexp.MustCompile(`^(0,\d+|\d+,\d+[^,.\d]+|\d+(,0\d\d)+)$`)
+
+// isList reports whether the value of a flag can only be several values.
+func isList(value string) bool {
+	levels, _ := document.Parse("", []byte("["+parenthesis.ReplaceAllString(value, "")+"]"))
+	return levels != nil && len(levels.Items) > 1 && !oneNumber.MatchString(value)
+}
+
+// spellLists turns a flag with several values, as in --nodes 3,5,7, into --vary.
+func spellLists(cmd *cobra.Command) error {
+	for _, name := range listFlags {
+		values := listOf(cmd, name)
+		if values == nil || len(values.GetSlice()) != 1 {
+			continue
+		}
+		value := values.GetSlice()[0]
+		switch {
+		case !isList(value):
+			continue
+		case listOf(cmd, "vary") == nil && name == "latency":
+			return fmt.Errorf("lightcone: --latency is %q, want one delay, which is for both directions; the fault disturb delays one, "+
+				"as in --set 'faults[]={kind: disturb, from: [0], to: [1], one-way: true, delay: 10ms, at: 0s}'", value)
+		case listOf(cmd, "vary") == nil:
+			return fmt.Errorf("lightcone: --%s is %q, want one value; the command sweep takes several", name, value)
+		}
+		if err := errors.Join(values.Replace(nil), cmd.Flags().Set("vary", keyOfFlag(name)+"="+value)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+var parenthesis = regexp.MustCompile(`\([^)]*\)`)
+
+// listOf returns the values of a repeatable flag, or nil if the command lacks it.
+func listOf(cmd *cobra.Command, name string) pflag.SliceValue {
+	if flag := cmd.Flags().Lookup(name); flag != nil {
+		return flag.Value.(pflag.SliceValue)
+	}
+	return nil
+}
+
+// keyOfFlag returns the key that one of the [Flags] sets, or "" if it adds to a list or there is no such flag.
+func keyOfFlag(name string) string {
+	for _, f := range Flags {
+		if f.Name == name && !f.repeatable {
+			override, _ := f.Override("{}")
+			return precedence.Path(override)
+		}
+	}
+	return ""
+}
+
+// spellKeys gives each key of --set and --vary its full path, as in network.loss for loss.
+func (c *command) spellKeys(cmd *cobra.Command, args []string) {
+	for _, flag := range []string{"set", "vary"} {
+		list := listOf(cmd, flag)
+		if list == nil || len(list.GetSlice()) == 0 {
+			continue
+		}
+		settings := list.GetSlice()
+		for i, text := range settings {
+			key, value, _ := strings.Cut(text, "=")
+			namesCases := flag == "vary" && strings.Contains(value, "cases")
+			if !plainWord.MatchString(key) || keyOfFlag(key) == key || namesCases {
+				continue
+			}
+			if paths := c.pathsOf(key, args); len(paths) == 1 {
+				settings[i] = paths[0] + text[len(key):]
+			}
+		}
+		_ = list.Replace(settings) // a list of strings takes any value
+	}
+}
+
+// KeysAsFlags returns a command line in which each flag that is the name of one key, as in --fanout 3, is spelled with --set, or
+// with --vary if it has several values. args starts with the command's name.
+func KeysAsFlags(env *cli.Env, cmd *cobra.Command, args []string) (spelled []string) {
+	c := &command{env}
+	firstFlag := slices.IndexFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "-") })
+	if firstFlag < 1 || listOf(cmd, "set") == nil || slices.Contains(args, "--") {
+		return args
+	}
+	cmd.InitDefaultHelpFlag()
+	for i := 0; i < len(args); i++ {
+		flag, isFlag := strings.CutPrefix(args[i], "--")
+		name, value, hasValue := strings.Cut(flag, "=")
+		takesNext := !hasValue && i+1 < len(args) && !strings.HasPrefix(args[i+1], "--")
+		var paths []string
+		if isFlag && (hasValue || takesNext) && plainWord.MatchString(name) && cmd.Flags().Lookup(name) == nil {
+			paths = c.pathsOf(name, args[1:firstFlag])
+		}
+		if len(paths) != 1 {
+			spelled = append(spelled, args[i])
+			continue
+		}
+		if takesNext {
+			i++
+			value = args[i]
+		}
+		if isList(value) && listOf(cmd, "vary") != nil {
+			spelled = append(spelled, "--vary", paths[0]+"="+value)
+		} else {
+			spelled = append(spelled, "--set", paths[0]+"="+value)
+		}
+	}
+	return spelled
+}
+
+var plainWord = regexp.MustCompile(`^[A-Za-z][A-Za-z\d-]*$`)
+
+// pathsOf returns the keys that a word can mean in the scenarios of a command line, if it is no key by itself.
+func (c *command) pathsOf(word string, args []string) (paths []string) {
+	catalog := c.Catalog
+	switch {
+	case c.Protocol != "":
+		catalog = catalog.StartersFirst()
+		args = []string{c.Protocol}
+	case len(args) == 0:
+		args = []string{cli.ScenarioArg(args)}
+	}
+	for _, arg := range args {
+		s, _, err := catalog.Open(arg)
+		if err != nil || !isUnknownKey(s, word) {
+			return nil
+		}
+		if key := keyOfFlag(word); key != "" {
+			return []string{key}
+		}
+		for _, path := range catalog.KeysLike(word, s.Protocol) {
+			isExact := strings.HasSuffix(path, "."+strings.ToLower(word))
+			section, _, _ := strings.Cut(path, ".")
+			applies := s.Document().Get(section) != nil || slices.Contains([]string{"params", "network", "clocks", "disk"}, section)
+			isDeeper := len(paths) > 0 && strings.Count(path, ".") > strings.Count(paths[0], ".")
+			if isExact && applies && !isDeeper && !slices.Contains(paths, path) {
+				paths = append(paths, path)
+			}
+		}
+	}
+	return paths
+}
+
+// isUnknownKey reports whether a word is neither a top-level key of a scenario nor the name of one of its factors.
+func isUnknownKey(s *scenario.Scenario, word string) bool {
+	if slices.ContainsFunc(s.Vary, func(f grid.Variable) bool { return f.Name == word }) {
+		return false
+	}
+	_, err := s.With(word + "=1")
+	var problems document.Problems
+	return errors.As(err, &problems) && slices.ContainsFunc(problems, func(p document.Problem) bool {
+		return p.Got == "the unknown key "+word
+	})
+}
