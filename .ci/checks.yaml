@@ -22,8 +22,14 @@ programs:
   node: {debian: nodejs}
   npm: {debian: npm}
   parallel: {debian: parallel}
+  patroni:
+    debian: patroni postgresql etcd-server python3-etcd python3-psutil python3-psycopg2
+    probe: ls /usr/bin/{patroni,etcd} /usr/lib/postgresql/*/bin/initdb && /usr/bin/python3 -c 'import etcd, psutil, psycopg2'
   python3: {debian: python3}
   qemu-aarch64: {debian: qemu-user}
+  redis:
+    debian: redis-server python3-redis
+    probe: test -x /usr/bin/redis-server && /usr/bin/python3 -c 'import redis'
   slurm: {debian: slurmctld slurmd slurm-client munge, probe: type slurmctld slurmd sbatch munged}
 
 checks:
@@ -755,6 +761,19 @@ checks:
         run: EtcdSiteLoss
         flags: -site-losses "$ROOT/out/etcd-failover/sites.json"
       - sh: go run ./cmd/internal/etcdfailover sites out/etcd-failover/sites.json out/etcd-failover/stress
+  - name: real-systems
+    about: the outages of real Patroni and Redis Sentinel, compared with their scenarios; it needs an idle machine
+    changes:
+      - failover in primary-backup, or the scenarios patroni and redis-sentinel
+    level: soak
+    needs: [patroni, redis]
+    minutes: 13
+    steps:
+      - sh: /usr/bin/python3 experiments/internal/realsystems/measure/measure.py bin/real-systems
+      - test: ./experiments/internal/realsystems
+        tier: full
+        run: TestScenariosAgreeWithRealServers
+        env: LIGHTCONE_TRIALS="$ROOT/bin/real-systems"
   - name: real-alarms
     about: ten CPU minutes of hunting each of three correct systems raise no false alarm
     changes:
