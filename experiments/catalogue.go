@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"lightcone/experiments/classics"
+	"lightcone/experiments/internal/realsystems"
 	availabilityraft "lightcone/experiments/internal/studies/availability-raft"
 	backoffcontention "lightcone/experiments/internal/studies/backoff-contention"
 	byzantinethresholds "lightcone/experiments/internal/studies/byzantine-thresholds"
@@ -77,6 +78,7 @@ var listed = []struct {
 	{"gossip-hunt", "gossip under crashes, loss, duplication and delayed messages: does a node miss the rumor, or invent one?", nil},
 	{"services-hunt", "a system of services under crashes and loss: is a request or message lost, or an effect repeated?", nil},
 	{"failover-hunt", "primary-backup under crashes, pauses, partitions, loss and clock drift: is any property violated?", nil},
+	{"witness-hunt", "primary-backup with three witnesses under the same faults: is any property violated?", nil},
 }
 
 // systems lists the YAML-only studies of services, in teaching order.
@@ -94,7 +96,15 @@ func With(own ...declare.Protocol) (*scenario.Catalog, error) {
 	if len(own) == 0 {
 		return Catalog(), nil
 	}
-	return classics.Catalog(withSystems(slices.Concat(own, protocols.Catalog())), builtIn())
+	return catalogWith(own)
+}
+
+func catalogWith(own []declare.Protocol) (*scenario.Catalog, error) {
+	c, err := classics.Catalog(withSystems(slices.Concat(own, protocols.Catalog())), builtIn())
+	if err != nil {
+		return nil, err
+	}
+	return c.Knowing(realsystems.Except(own)), nil
 }
 
 // withSystems adds the entries for the scenario sections that replace a protocol.
@@ -105,7 +115,7 @@ func withSystems(list []declare.Protocol) []declare.Protocol {
 func init() { scenario.Otherwise(Catalog) }
 
 var everything = sync.OnceValue(func() *scenario.Catalog {
-	c, err := classics.Catalog(withSystems(protocols.Catalog()), builtIn())
+	c, err := catalogWith(nil)
 	if err != nil {
 		panic("experiments: " + err.Error()) // a test covers this
 	}

@@ -149,7 +149,7 @@ func TestAnswerIsAboutWhatMatters(t *testing.T) {
 	for command, want := range map[string]string{
 		"compare raft primary-backup --crash leader --duration 4s --seeds 4": "\nThe runs show no clear difference in availability by time.\n",
 		"sweep raft --vary network.loss=0%,5% --duration 3s --seeds 3":       "\nLatency ",
-		"run services --set services.db.workers=1":                           "bottleneck is",
+		"run three-tier --set faults=null":                                   "bottleneck is",
 	} {
 		require.Contains(t, outputOf(t, command), want)
 	}

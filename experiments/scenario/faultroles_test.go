@@ -126,7 +126,6 @@ func TestRoleErrors(t *testing.T) {
 		"faults: [{kind: crash, node: leadr, at: 1s}]":                              `r.yaml:6:30: $.faults[0].node: got "leadr", want the number of a node, from 0, or a role of raft: one of leader, follower, candidate, precandidate; nearest is leader`,
 		"faults: [{kind: crash, nodes: [0, master], at: 1s}]":                       `$.faults[0].nodes[1]: got "master"`,
 		"clocks: {steps: [{at: 1s, by: 1s, nodes: [leader]}]}":                      `$.clocks.steps[0].nodes[0]: got "leader", want the number of a node`,
-		"faults: [{kind: crash, node: n1, at: 1s}]":                                 "want the number of a node, from 0: 1",
 		"faults: [{kind: crash, node: 7s, at: 1s}]":                                 "want the number of a node, from 0",
 		"faults: [{kind: partition, from: [leader], to: [leader], at: 1s}]":         "got a node on both sides",
 		"faults: [{kind: crash, every: 2s}]":                                        "want the duration of each fault",

@@ -3,6 +3,7 @@ package topics
 import (
 	"strings"
 
+	"lightcone/experiments/internal/realsystems"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/models/dist"
@@ -20,7 +21,7 @@ type Topic struct {
 
 // Names returns the names of the topics that Of returns, in order. Unlike Of, it reads no scenarios.
 func Names() []string {
-	return []string{"protocols", "models", "studies", "checks", "bugs", "classics", "faults", "distributions", "metrics"}
+	return []string{"protocols", "models", "studies", "checks", "bugs", "classics", "systems", "faults", "distributions", "metrics"}
 }
 
 // Of returns all topics of a catalog, in the order of Names.
@@ -37,9 +38,13 @@ func Of(c *scenario.Catalog) []Topic {
 	for _, s := range c.Studies() {
 		studies = append(studies, item(s.Name(), s.About()))
 	}
-	var classics []Item
+	var classics, systems []Item
 	for _, s := range c.Unlisted() {
-		classics = append(classics, item(s.Name(), s.About()))
+		if _, isSystem := s.(realsystems.System); isSystem {
+			systems = append(systems, item(s.Name(), s.About()))
+		} else {
+			classics = append(classics, item(s.Name(), s.About()))
+		}
 	}
 	checks := []Item{
 		item(scenario.CheckTiming, "the network obeyed its timing model"),
@@ -54,7 +59,7 @@ func Of(c *scenario.Catalog) []Topic {
 		checks[i] = k.labeled(runs.CheckLabel(k.Name))
 	}
 	var all []Topic
-	for i, list := range [][]Item{names, models(c), studies, checks, bugs, classics, items(faultItems), items(distributionItems), metricItems()} {
+	for i, list := range [][]Item{names, models(c), studies, checks, bugs, classics, systems, items(faultItems), items(distributionItems), metricItems()} {
 		all = append(all, Topic{Names()[i], list})
 	}
 	return all

@@ -6,6 +6,8 @@ import (
 
 	etcd "go.etcd.io/raft/v3"
 
+	"slices"
+
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
@@ -67,15 +69,21 @@ func contextName(b []byte) string {
 }
 
 func (p *Process) onReadState(s etcd.ReadState) {
-	for i := range p.reads {
-		if p.reads[i].context == string(s.RequestCtx) {
+	for i, r := range slices.Backward(p.reads) { // behind a hung disk, the old reads pile up
+		if r.context == string(s.RequestCtx) {
 			p.reads[i].index = s.Index
+			p.nextReadAt = min(p.nextReadAt, s.Index)
+			return
 		}
 	}
 }
 
 // serveReads serves the Gets whose index has been applied.
 func (p *Process) serveReads(env *sim.Env) {
+	if p.applied < p.nextReadAt {
+		return
+	}
+	p.nextReadAt = p.applied + 1
 	waiting := p.reads[:0]
 	for _, r := range p.reads {
 		if r.index == 0 || r.index > p.applied {

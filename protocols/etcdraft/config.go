@@ -19,6 +19,9 @@ type Config struct {
 	// Learners receive the log but have no vote; nil means none. It is a pointer so that Config stays comparable.
 	Learners *[]sim.NodeID
 
+	// BlockingSync stops a server while it syncs its log, so that a leader whose disk hangs is replaced.
+	BlockingSync bool
+
 	ElectionMin time.Duration // each term samples an election timeout from [ElectionMin, 2 ElectionMin), in steps of Tick; default 150ms
 	Heartbeat   time.Duration // the leader's heartbeat interval; default a third of ElectionMin
 	Tick        time.Duration // raft's unit of time; timeouts are whole multiples of it; default a fiftieth of ElectionMin

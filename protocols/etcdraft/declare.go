@@ -29,6 +29,8 @@ type Params struct {
 
 	// Learners is a pointer so that Params stays comparable.
 	Learners *[]int `yaml:"learners" jsonschema_description:"servers that start as learners, by node number: they receive the log, but do not vote and never lead"`
+
+	BlockingSync bool `yaml:"blocking-sync" jsonschema_description:"a server does nothing else while it syncs its log, as in etcd, so a leader whose disk hangs is replaced"`
 }
 
 func (p Params) config(servers int) Config {
@@ -40,6 +42,7 @@ func (p Params) config(servers int) Config {
 		Servers: servers, ElectionMin: p.ElectionMin, Heartbeat: p.Heartbeat, Tick: p.Tick, PreVote: p.PreVote, CheckQuorum: p.CheckQuorum,
 		MaxMessage: p.MaxMessage, Window: p.Window, Reads: reads, FollowerReads: p.FollowerReads,
 		SnapshotEvery: p.SnapshotEvery, SessionExpiry: p.SessionExpiry, DurableVotes: p.DurableVotes, Bug: Bug(p.Bug),
+		BlockingSync: p.BlockingSync,
 	}
 }
 

@@ -1,6 +1,7 @@
 package etcdraft
 
 import (
+	"slices"
 	"strconv"
 
 	etcd "go.etcd.io/raft/v3"
@@ -51,6 +52,10 @@ type disk struct {
 	durable uint64  // the log on disk is correct up to this index, counting only finished writes
 	hard    hard    // the durable hard state
 
+	// replaced holds the first index of each write in the queue, unless a later write has a lower one. So it is sorted, and
+	// stable need not search a queue that grows while the disk hangs.
+	replaced []uint64
+
 	syncs []uint64 // the number of the last record of each sync in flight, in order
 
 	checkpoints uint64 // checkpoints started so far
@@ -69,10 +74,8 @@ type write struct {
 // writes replace.
 func (d *disk) stable(last uint64) uint64 {
 	i := min(d.durable, last)
-	for _, w := range d.queue {
-		if w.record != nil && len(w.record.Entries) > 0 {
-			i = min(i, w.record.Entries[0].Index-1)
-		}
+	if len(d.replaced) > 0 {
+		i = min(i, d.replaced[0]-1)
 	}
 	return i
 }
@@ -93,6 +96,11 @@ func (p *Process) enqueue(env *sim.Env, m *pb.Message) {
 	// the commit index alone is not worth a write, since it can be relearned
 	if r.Snapshot != nil || len(r.Entries) > 0 || r.Hard.Term != was.Term || r.Hard.Vote != was.Vote {
 		w.record = &r
+	}
+	if len(r.Entries) > 0 {
+		first := r.Entries[0].Index
+		kept, _ := slices.BinarySearch(p.disk.replaced, first+1)
+		p.disk.replaced = append(p.disk.replaced[:kept], first)
 	}
 	if p.cfg.Bug == SendsBeforeStored {
 		w.responses = p.sendToOthers(env, w.responses)
@@ -133,6 +141,9 @@ func (p *Process) finish(env *sim.Env) {
 		}
 		if len(r.Entries) > 0 {
 			p.disk.durable = r.Entries[len(r.Entries)-1].Index
+			if p.disk.replaced[0] == r.Entries[0].Index {
+				p.disk.replaced = p.disk.replaced[1:]
+			}
 		}
 	}
 	for _, m := range w.responses {

@@ -37,9 +37,11 @@ type Process struct {
 
 	checkpointed uint64 // index of the snapshot in the latest checkpoint
 	reads        []read
+	nextReadAt   uint64 // no read can be served before this index is applied
 	asked        uint64 // read indexes requested in this incarnation
 
 	handover handover
+	backlog  backlog
 
 	shown shown // the state exposed to the invariant checks
 }
@@ -88,6 +90,13 @@ func (p *Process) Init(env *sim.Env) {
 func (p *Process) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	draws.lend(env.Rand())
 	defer draws.back()
+	if !p.postpones(from, m) {
+		p.dispatch(env, from, m)
+		p.run(env)
+	}
+}
+
+func (p *Process) dispatch(env *sim.Env, from sim.NodeID, m sim.Message) {
 	switch m := m.(type) {
 	case Message:
 		p.onMessage(env, from, m)
@@ -106,7 +115,6 @@ func (p *Process) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	default:
 		panic(fmt.Sprintf("etcdraft: got a %T, want a Message or a kv.Request", m))
 	}
-	p.run(env)
 }
 
 // Timeout handles a timer.
@@ -116,6 +124,10 @@ func (p *Process) Timeout(env *sim.Env, tag any) {
 	switch tag := tag.(type) {
 	case tick:
 		env.After(p.cfg.Tick, tick{})
+		if p.isBlocked() {
+			p.backlog.hasTick = true
+			return
+		}
 		p.raft.Tick()
 	case overdue:
 		p.onOverdue(env, tag)
@@ -141,8 +153,16 @@ func (p *Process) onMessage(env *sim.Env, from sim.NodeID, m Message) {
 // step passes a message to raft. Errors can be ignored, because proposals do not go through here.
 func (p *Process) step(m *pb.Message) { _ = p.raft.Step(m) }
 
-// run processes raft's Readys until there are none left.
+// run finishes a handler.
 func (p *Process) run(env *sim.Env) {
+	p.drain(env)
+	p.catchUp(env)
+	p.issue(env)
+	p.show()
+}
+
+// drain processes raft's Readys until there are none left.
+func (p *Process) drain(env *sim.Env) {
 	for {
 		for p.raft.HasReady() {
 			p.onReady(env, p.raft.Ready())
@@ -151,8 +171,6 @@ func (p *Process) run(env *sim.Env) {
 			break
 		}
 	}
-	p.issue(env)
-	p.show()
 }
 
 // onReady processes one Ready. Its messages are sent before its state is on disk, except for those that must wait,

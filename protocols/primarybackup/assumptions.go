@@ -19,6 +19,7 @@ func (c Config) assumptions() declare.Assumptions {
 func (c Config) warnings() []declare.Warning {
 	return slices.Concat(
 		c.resolved().acksWarning(),
+		declare.IgnoredIf(c.Failover == Naive, "with failover: naive", "witnesses"),
 		declare.IgnoredIf(c.Lease == 0, "without a lease", "drift-bound"),
 		declare.IgnoredIf(c.Compact == 0 && c.Durable(), "without snapshot-every", "snapshot-chunk"),
 	)
@@ -34,7 +35,7 @@ func (c Config) acksWarning() []declare.Warning {
 		return declare.IgnoredIf(true, "with replication: "+string(c.Replication), "acks")
 	}
 	when := fmt.Sprintf("above the number of backups, which is %d", backups)
-	if c.Failover == ViewService {
+	if c.first() == 1 {
 		when += " (node 0 is the view service)"
 	}
 	return declare.IgnoredIf(c.Acks > backups, when+"; params.strict refuses writes while backups are lacking", "acks")

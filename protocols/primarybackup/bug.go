@@ -51,11 +51,14 @@ const (
 	// SwitchoverWithoutCatchUp promotes the successor of a switchover even if its log is behind. With semi-synchronous
 	// replication, the writes that only another backup confirmed are lost.
 	SwitchoverWithoutCatchUp Bug = "switchover-without-catch-up"
+	// LeaseWithoutMajority lets the leader of several witnesses grant a lease by itself. If it is cut off with the primary, it
+	// extends the lease after the others have elected a leader, whose wait for old leases is then too short.
+	LeaseWithoutMajority Bug = "lease-without-majority"
 )
 
 // Bugs returns all bugs.
 func Bugs() []Bug {
 	return []Bug{NaiveFailover, NoFencing, NoLeaseWait, NoDriftMargin, LeaseByTimer, UnleasedReads, StalePromotion, EarlyReply,
 		AckBeforeDurable, NoSessionsInTransfer, NoPreviousCheck, ViewNotPersisted, PromiseNotPersisted, ReignAfterRestart,
-		LeasesForgotten, LeaseFromReceipt, ProposedNotAwaited, SwitchoverWithoutCatchUp}
+		LeasesForgotten, LeaseFromReceipt, ProposedNotAwaited, SwitchoverWithoutCatchUp, LeaseWithoutMajority}
 }

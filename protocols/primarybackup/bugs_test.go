@@ -66,6 +66,7 @@ type hunt struct {
 }
 
 var hunts = []hunt{
+	{pb.LeaseWithoutMajority, witnessed(longLease(base()), 3), usual, longCuts, 40, []string{"one primary at a time"}},
 	{pb.NaiveFailover, base(), usual, hostile, 5, []string{"no acknowledged write is lost"}},
 	{pb.NoFencing, base(), usual, hostile, 10, []string{"logs agree", "no acknowledged write is lost"}},
 	{pb.NoLeaseWait, leased(base()), usual, longCuts, 5, []string{"one primary at a time"}},

@@ -34,8 +34,14 @@
 // a server of the new view goes silent, or if the preparation takes four timeouts, a limit that doubles each time.
 //
 // While the view service is down, no view changes. It is a single point of failure for failover but not for service: a
-// primary continues as long as its backups respond and its lease, if any, holds. For a replicated service of that kind,
-// see package raft.
+// primary continues as long as its backups respond and its lease, if any, holds.
+//
+// With several Witnesses, the view service works while a majority of them does. They elect a leader, and a view or a lease
+// takes effect only once a majority has confirmed it. A new leader gives the primary a full timeout, and waits out any lease.
+// The other witnesses do not forward, so the replicas must reach the leader itself.
+//
+// With Standbys, a view has at most that many backups, like Patroni's synchronous standbys. The other replicas are spares that
+// get the log too. If a backup fails, writes wait until the primary has replaced it with a spare.
 //
 // # Replication
 //

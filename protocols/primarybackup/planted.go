@@ -28,6 +28,8 @@ func bugs() []declare.Bug {
 		bug(ViewNotPersisted, "The view service forgets the view when it restarts (as in the first lab of MIT 6.824, 2012)", "views follow each other"),
 		{Name: string(PromiseNotPersisted), About: "A restarted server forgets which views it has promised to reject", Property: lost},
 		bug(ReignAfterRestart, "A restarted primary continues in its old view, although it may have lost entries", "a view has one primary, logs agree"),
+		{Name: string(LeaseWithoutMajority), Property: "one primary at a time, linearizable", Scenario: "witness-hunt",
+			About: "The leader of several witnesses grants a lease without hearing from a majority"},
 
 		// No scenario is tuned to these bugs, and no property was written for them.
 		{Name: string(LeasesForgotten), Property: "one primary at a time, linearizable",

@@ -20,13 +20,17 @@ func (c Config) takeover(delay, write, age time.Duration) time.Duration {
 		return delay + c.Timeout + write - age
 	}
 	steps := 5 * delay // ping, seal, sealed, lead, ready
-	if c.acks(c.Servers-3) > 0 {
+	if c.acks(len(c.firstView().Backups)-1) > 0 {
 		steps += 2 * delay // the new primary's backups confirm that they are up to date
 	}
-	ready := c.Timeout + steps + 2*write // two writes: the number and the promise
+	var round time.Duration // among the witnesses, for each write of the view service and for each lease
+	if c.Witnesses > 1 {
+		round = 2 * delay
+	}
+	ready := c.Timeout + steps + 2*write + round // two writes: the number and the promise
 	if c.Lease == 0 {
-		return ready + write + delay - age
+		return ready + write + round + delay - age
 	}
 	// The wait for the old lease began with the reply to the last ping. The new lease takes a ping and its reply.
-	return max(ready, delay+c.Grant()) + write + 3*delay - age
+	return max(ready, delay+c.Grant()) + write + 2*round + 3*delay - age
 }

@@ -19,6 +19,7 @@ func (p Params) assumptions() declare.Assumptions {
 func (p Params) warnings() []declare.Warning {
 	return slices.Concat(
 		declare.IgnoredIf(p.HandOff == 0, "without hand-off", "hint-every"),
+		declare.IgnoredIf(p.HandOff >= p.Timeout && p.Timeout > 0, "unless it is below timeout, at which the coordinator forgets the write", "hand-off"),
 		declare.IgnoredIf(!p.hasLevels(), "without a level such as local-quorum", "sites"),
 	)
 }

@@ -18,10 +18,14 @@ func (r *Results) SetupLines() []string {
 	if len(r.Points) == 1 {
 		return append([]string{first + "; " + p.Setup[0]}, p.Setup[1:]...)
 	}
+	lines := []string{first}
 	if timers := p.point.timers(); len(timers) > 0 && r.shareTimers() {
-		return []string{first, "timers: " + strings.Join(timers, ", ")}
+		lines = append(lines, "timers: "+strings.Join(timers, ", "))
 	}
-	return []string{first}
+	if caveat := p.point.given.Caveat; caveat != "" {
+		lines = append(lines, caveat)
+	}
+	return lines
 }
 
 // choosesLeadersSite reports whether stress, and not the user, has decided in which site the leader starts.

@@ -45,7 +45,19 @@ func (p *point) mayDoDamage(c Case) bool {
 // keepsItsWrites reports whether a case leaves the primary in its role, in which its writes are safe.
 func (p *point) keepsItsWrites(c Case) bool {
 	keepsLeader := p.firstLeader >= 0 && c.Scope != Leader && c.Leader == nil && !slices.Contains(c.Servers, int(p.firstLeader))
-	return p.instance.MeasuresDamage && keepsLeader && c.Kind != CutOff
+	return p.instance.MeasuresDamage && keepsLeader && (c.Kind != CutOff || p.sparesMostHelpers(c))
+}
+
+// sparesMostHelpers reports whether a case leaves a majority of several helpers alone, so that its servers cannot elect a primary.
+func (p *point) sparesMostHelpers(c Case) bool {
+	helpers := p.instance.Helpers
+	taken := 0
+	for _, h := range helpers {
+		if slices.Contains(c.Servers, h.Node) {
+			taken++
+		}
+	}
+	return len(helpers) > 1 && 2*taken < len(helpers)
 }
 
 const linearizable = "linearizable"

@@ -46,6 +46,8 @@ func pair(a, b, left serverSet) path { return path{[3]serverSet{a, a | b, left},
 type step struct {
 	StaysDown bool    // it was down at the end, and is taken to be so until the next failure or repair
 	Outage    float64 // otherwise, the seconds for which it was down
+
+	needsRepair bool // the protocol says that it cannot recover by itself
 }
 
 // mostFailureSets limits the different sets of servers that fail together, since the runs grow with its square.
@@ -177,9 +179,9 @@ type pathRunner struct {
 // run returns the record of a replication, which has a step for each of the path's, and one for the last repair.
 func (r pathRunner) run(replication int) ([]byte, error) {
 	steps, err := r.runWith(replication, r.shortestStep())
-	staysDown := func(s step) bool { return s.StaysDown }
+	mayRecover := func(s step) bool { return s.StaysDown && !s.needsRepair }
 	mayTakeLonger := r.longestStep() > r.shortestStep()
-	if err == nil && mayTakeLonger && slices.ContainsFunc(steps, staysDown) { // a slow failover must not count as down until the repair
+	if err == nil && mayTakeLonger && slices.ContainsFunc(steps, mayRecover) { // a slow failover must not count as down until the repair
 		steps, err = r.runWith(replication, r.longestStep())
 	}
 	if err != nil {
@@ -196,6 +198,7 @@ func (r pathRunner) runWith(replication int, length time.Duration) ([]step, erro
 	}
 	sets := append(slices.Clone(r.path.steps[:r.path.length]), 0)
 	periods := make([]measure.Span, len(sets))
+	needsRepair := make([]bool, len(sets))
 	var faults fault.Plan
 	var down serverSet
 	at := sim.Time(r.pace.faultAt(seed))
@@ -204,6 +207,9 @@ func (r pathRunner) runWith(replication int, length time.Duration) ([]step, erro
 		down = next
 		periods[i] = measure.Span{From: at, To: at.Add(length + r.pace.phase(seed+uint64(i)+1))}
 		at = periods[i].To
+		if lacks := plan.Instance.Lacks; lacks != nil {
+			faults = append(faults, sim.At{Time: at - 1, Action: diagnosis{lacks, &needsRepair[i]}})
+		}
 	}
 	plan.Config.Faults = append(plan.Config.Faults, faults.Schedule())
 	plan.Config.Until = at
@@ -218,9 +224,26 @@ func (r pathRunner) runWith(replication int, length time.Duration) ([]step, erro
 	steps := make([]step, len(sets))
 	for i, period := range periods {
 		steps[i] = r.stepIn(o.Served, period)
+		steps[i].needsRepair = needsRepair[i]
 	}
 	return steps, nil
 }
+
+// diagnosis is the action that asks the protocol whether its service needs a repair.
+type diagnosis struct {
+	lacks       func(sim.View) (cause, detail string)
+	needsRepair *bool
+}
+
+func (d diagnosis) Apply(c *sim.Control) {
+	cause, _ := d.lacks(c.View)
+	*d.needsRepair = cause != ""
+}
+
+func (diagnosis) String() string { return "ask what the service lacks" }
+
+// OnlyPlans tells the engine that the action changes nothing.
+func (diagnosis) OnlyPlans() {}
 
 // stepIn returns what the service did in a period.
 func (r pathRunner) stepIn(served *measure.Report, period measure.Span) step {

@@ -237,8 +237,7 @@ func (p *point) dutyOf(node int) string {
 
 // counts reports whether a server is among the voters or, if the protocol does not vote, among the replicas.
 func (p *point) counts(node int) bool {
-	duty := p.dutyOf(node)
-	return duty == "" || duty == witness
+	return !p.isHelper(node) && p.dutyOf(node) != learner
 }
 
 // calmSettings returns the overrides that all cases of the point share. s is its scenario without the key failures.

@@ -128,7 +128,7 @@ func (row *Row) mostFailures() (most float64) {
 func (p *Point) helperInFatalSite() string {
 	for _, row := range p.fatalLosses() {
 		i := slices.IndexFunc(row.Servers, p.point.isHelper)
-		if row.Scope == Site && i >= 0 && len(row.Servers) > 1 && len(p.point.layout.Sites()) > 1 {
+		if row.Scope == Site && i >= 0 && len(p.point.instance.Helpers) == 1 && len(row.Servers) > 1 && len(p.point.layout.Sites()) > 1 {
 			return fmt.Sprintf("The %s, which decides on failovers, is in %s too.", p.point.dutyOf(row.Servers[i]), p.target(row))
 		}
 	}
@@ -346,9 +346,9 @@ func (p *point) modelCaveats() (sentences []string) {
 		sentences = append(sentences, "A witness votes and hands over if it wins; unlike most real ones, it also keeps the log.")
 	}
 	for _, h := range p.instance.Helpers {
-		if site := p.layout.Servers[h.Node].Site; len(p.layout.ServersIn(site)) > 1 {
+		if site := p.layout.Servers[h.Node].Site; len(p.layout.ServersIn(site)) > 1 && len(p.instance.Helpers) == 1 {
 			sentences = append(sentences, fmt.Sprintf("The %s, which decides on failovers, is one further node in %s. If yours is elsewhere "+
-				"or spans sites, give it a site of its own, as in --sites ...,third=witness.", h.Name, site))
+				"or spans sites, place it with witnesses, as in --sites ...,third=witness.", h.Name, site))
 		}
 	}
 	return sentences

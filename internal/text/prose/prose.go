@@ -10,7 +10,11 @@ import (
 
 // Count returns a number and a regular noun that agrees with it: "1 job" or "2 jobs".
 func Count[N int | uint64](n N, noun string) string {
-	if n != 1 {
+	switch {
+	case n == 1:
+	case strings.HasSuffix(noun, "ss"):
+		noun += "es"
+	default:
 		noun += "s"
 	}
 	return fmt.Sprintf("%d %s", n, noun)

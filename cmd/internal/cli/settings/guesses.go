@@ -220,3 +220,30 @@ func isUnknownKey(s *scenario.Scenario, word string) bool {
 		return p.Got == "the unknown key "+word
 	})
 }
+
+var plainCount = regexp.MustCompile(`(^|,)\d+\b`)
+
+// spellReplicas makes --nodes and --vary nodes count replicas, if the scenario gives its replicas and its witnesses separately.
+func (c *command) spellReplicas(cmd *cobra.Command, args []string) {
+	countsReplicas := func() bool {
+		s, _, err := c.Catalog.Open(cli.ScenarioArg(args))
+		if err != nil || c.Protocol != "" {
+			return false
+		}
+		written, _ := document.Parse("", []byte(s.Source()))
+		return written.Given("params.witnesses") != nil && strings.Contains(written.Follow("$.nodes").Raw, "replica")
+	}
+	for flag, prefix := range map[string]string{"nodes": "", "vary": "nodes="} {
+		list := listOf(cmd, flag)
+		if list == nil {
+			continue
+		}
+		values := list.GetSlice()
+		for i, value := range values {
+			if counts, ok := strings.CutPrefix(value, prefix); ok && strings.Trim(counts, "0123456789,") == "" && countsReplicas() {
+				values[i] = prefix + plainCount.ReplaceAllString(counts, "$0 replicas")
+				_ = list.Replace(values) // a list of strings takes any value
+			}
+		}
+	}
+}

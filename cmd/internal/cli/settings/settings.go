@@ -232,6 +232,7 @@ func AddFlags(env *cli.Env, root *cobra.Command) {
 					return cli.Usage(cmd, err)
 				}
 				c.spellKeys(cmd, args)
+				c.spellReplicas(cmd, args)
 				return c.gatherSettings(cmd, hasSettingFlags)
 			}
 		}

@@ -47,19 +47,10 @@ off each site. Each case says whether the service survives, its outage, and the 
 Further cases lose several servers at once. Repeat --sites, or add --vary, to compare deployments side by side. With --failures,
 it also computes the downtime per year. Outages depend on the protocol's timeouts; "lightcone list raft" has its parameters.
 
-A site with 0 servers has only clients. Zones share the round trips of their site, so make each a site if they differ. Use
-these protocols and params for real systems (docs/deployments.md says what is left out):
+A site with 0 servers has only clients. Zones share the round trips of their site, so make each a site if they differ.
 
-  etcd, Consul, Vault      etcdraft: election-timeout=1s, reads=read-index, or reads=stale for serializable reads
-  ZooKeeper, NATS          raft: reads=stale; an observer is a learner
-  CockroachDB, TiKV        raft: reads=lease, check-quorum=true, or reads=stale for stale follower reads
-  Cassandra, Scylla        quorum: read and write as one, quorum, local-quorum or each-quorum
-  Kafka                    primary-backup: reads=local, strict=true, acks one below min.insync.replicas
-  Postgres, MySQL, Redis   primary-backup: reads=local, and replication=semi-sync with acks, or async with lag
-
-The witness of primary-backup is its view service, which stands for Kafka's controllers or a failover manager such as Patroni or
-Sentinel, and timeout is how long that waits. Not modeled: stores in which every member takes part in each commit, such as
-Galera with its arbitrator; stores with several writers that resolve conflicts, other than quorum; shards; promoting learners.
+"lightcone list systems" names the models of real systems, which have their usual layout and their default timers. "lightcone
+show NAME" prints the sources of one, and what it leaves out.
 
 For a system of services: try each service dead, one of its instances dead, each service slow, and the load rising. Rank the
 outcomes by the share of bad operations: those that fail, never finish, are degraded, or take longer than the latency objective.
@@ -71,7 +62,7 @@ The scenario's own faults are ignored. Each row of stress.csv has the lightcone 
 same for any number of cores. The exit code is 1 if a run violates a check of what the system promises. With --goal, it is also 1
 if no deployment meets the goals, and 4 if one is undecided.`,
 		Example: `  lightcone stress raft --sites east=2,central=2,west=1 --rtt 30ms --leader east
-  lightcone stress etcdraft --sites a=2,b=1 --sites a=2,b=2,c=witness --rtt 20ms --set params.election-timeout=1s
+  lightcone stress raft --sites a=2,b=1 --sites a=2,b=2,c=witness --rtt 20ms
   lightcone stress raft --sites us-east-1=3,eu-west-1=learner,ap-south-1=0 --vary params.reads=read-index,stale
   lightcone stress raft --sites a=3,b=2 --rtt 20ms --clients a --vary leader=a,b
   lightcone stress raft --sites a=3 --sites a=1,b=1,c=1 --rtt 20ms --failures server=1h/90d,site=8h/5y --goal 'availability>99.99%'

@@ -124,6 +124,11 @@ func (x *expander) readServers(list *siteList, like siteServer, path string) {
 	}
 	for term := range strings.SplitSeq(v.Raw, "+") {
 		parts := serverTerm.FindStringSubmatch(term)
+		if strings.Contains(term, "arbiter") {
+			x.bad(v, path, "no arbiter: it holds no data, so majority writes stop when one of two copies is lost; "+
+				"model that as primary-backup with a witness and params.strict=true")
+			return
+		}
 		if parts == nil || strings.TrimSpace(term) == "" {
 			x.bad(v, path, wantServers)
 			return

@@ -1,0 +1,22 @@
+# QUORUM is a choice, since the default level depends on the driver. With --sites, every server has a replica.
+#
+# Sources: config/Config.java and hints/HintsService.java in https://github.com/apache/cassandra, and the
+# pages on hints and on read repair in its manual
+#
+# Left out: a replication factor for each site, lightweight transactions, read_request_timeout (5 s) and
+# max_hint_window (3 h). Cassandra's read waits for its repair and ours does not, so only here can quorum
+# reads go back in time. There is no failure detector, so a coordinator waits for replicas that Cassandra
+# would know to be down. Our clients go on in another site, which some drivers do only if told to.
+about: Cassandra with three replicas, QUORUM reads and writes, and hinted handoff
+caveat: This is a model of how Cassandra replicates. It has not been compared with real servers.
+protocol: quorum
+nodes: 3
+network: lan
+params:
+  read: quorum # the consistency level
+  write: quorum
+  timeout: 2s # write_request_timeout
+  hand-off: 1s # Cassandra stores a hint at once for a replica known to be down, and otherwise at the timeout
+  hint-every: 10s # the period of the hint dispatcher, which is no setting
+clients:
+  repeat: false # our coordinator would give a repeated write a new timestamp

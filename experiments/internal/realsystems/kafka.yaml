@@ -1,0 +1,23 @@
+# The producer has acks=all, and min.insync.replicas is 1. For 2, set params.strict=true; params.acks is then
+# min.insync.replicas minus one. For a producer with acks=1, set params.replication=async.
+#
+# Sources: KRaftConfigs.java, QuorumConfig.java, ReplicationConfigs.java and ServerLogConfigs.java in
+# https://github.com/apache/kafka
+#
+# Left out: other partitions, unclean elections, controlled shutdown, fetching from followers, the return to
+# the preferred leader, and that Kafka acknowledges without syncing its disks. A follower that reaches the
+# controllers but not its leader is dropped after 9 s here, and after replica.lag.time.max.ms (30 s) or more
+# in Kafka.
+about: One partition of Kafka, with three replicas, three KRaft controllers and the default timers
+caveat: This is a model of how Kafka replicates. It has not been compared with real servers.
+protocol: primary-backup
+nodes: 3 replicas
+network: lan
+params:
+  replication: sync # acks=all waits for every in-sync replica
+  reads: local
+  ping: 2s # broker.heartbeat.interval.ms
+  timeout: 9s # broker.session.timeout.ms
+  witnesses: 3 # the controllers
+  witness-timeout: 2s # controller.quorum.fetch.timeout.ms
+clients: 3

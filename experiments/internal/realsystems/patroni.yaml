@@ -1,0 +1,26 @@
+# For synchronous_mode, set params.replication=sync. For synchronous_mode_strict, also set params.strict=true.
+# The writes that a crash loses follow from params.lag, so set that to the lag that you measure.
+#
+# Sources: patroni/config.py, patroni/postgresql/sync.py and docs/ha_multi_dc.rst in
+# https://github.com/patroni/patroni (3.0.2)
+#
+# A crash here is a host that goes silent. If only the processes of a synchronous standby are killed, its
+# peers see its connections close, and Patroni replaces it within 10 s.
+#
+# Left out: the time to promote, failsafe_mode, maximum_lag_on_failover, forwarding among the members of etcd,
+# and a crash of PostgreSQL alone, which Patroni first tries to restart. Witnesses are machines of their own.
+about: PostgreSQL under Patroni, with one standby, three members of etcd and the default timers
+caveat: This is a model of how Patroni replicates. It has been compared with real servers.
+protocol: primary-backup
+nodes: 2 replicas
+network: lan
+params:
+  replication: async # synchronous_mode: false
+  standbys: 1 # synchronous_node_count
+  reads: local
+  ping: 10s # loop_wait
+  timeout: 30s # ttl
+  lease: 20s # loop_wait + retry_timeout, after which a primary without etcd begins to demote itself
+  witnesses: 3 # the members of etcd
+  witness-timeout: 1s # etcd's --election-timeout
+clients: 3

@@ -1,0 +1,21 @@
+# There is no lease, so a primary that is cut off goes on taking writes, which are then lost. The writes that
+# a crash loses follow from params.lag, so set that to the lag that you measure.
+#
+# Sources: src/sentinel.c and sentinel.conf in https://github.com/redis/redis
+#
+# Left out: the time to promote, a split vote, which is retried after 6 minutes, min-replicas-to-write, WAIT,
+# and that Redis by default restarts from its last snapshot. Real sentinels each time the primary, from their
+# first unanswered ping, and elect a leader only for a failover. Their quorum is taken to be a majority.
+about: Redis with one replica, three sentinels and the default timers
+caveat: This is a model of how Redis Sentinel replicates. It has been compared with real servers.
+protocol: primary-backup
+nodes: 2 replicas
+network: lan
+params:
+  replication: async
+  reads: local
+  ping: 1s # SENTINEL_PING_PERIOD
+  timeout: 30s # down-after-milliseconds
+  witnesses: 3 # the sentinels
+  witness-timeout: 1s # Sentinel has no such setting; this is the period at which sentinels ping each other
+clients: 3
