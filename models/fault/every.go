@@ -43,6 +43,10 @@ func (l Every) Validate(nodes int) error {
 func (l Every) Outages(w Window) iter.Seq[Outage] {
 	w.period = l.Period
 	w.phases = &turns{w.turns(l.Law)}
+	if w.atOnce {
+		entities, _ := w.turnsOf(l.Law)
+		w.phases.advance(entities)
+	}
 	return l.Law.Outages(w)
 }
 
@@ -114,3 +118,14 @@ func (w Window) next(entity uint64, last outagePeriod) sim.Time {
 
 // turns maps each node, or the whole network, to the offset within the period at which its periodic fault starts.
 type turns struct{ of map[uint64]time.Duration }
+
+// advance moves the turns of all entities forward, so that the first has no offset.
+func (t *turns) advance(entities []uint64) {
+	first := t.of[entities[0]]
+	for _, e := range entities {
+		first = min(first, t.of[e])
+	}
+	for _, e := range entities {
+		t.of[e] -= first
+	}
+}

@@ -37,7 +37,7 @@ type arguments struct {
 
 // forms defines every kind of fault, in display order. Entries that have a Kind follow the order of the Kind constants.
 var forms = [...]Form{
-	{Name: "crash", kind: Crash, Takes: lasting("effect"), word: "crash",
+	{Name: "crash", kind: Crash, Takes: lasting("effect stagger"), word: "crash",
 		does: func(d *arguments) sim.Action { return sim.Crash{Node: d.node} }},
 	{Name: "recover", kind: noKind, Takes: words("at node nodes"), shows: sim.Recovered, noEffect: "the node was not down",
 		does: func(d *arguments) sim.Action { return sim.Recover{Node: d.node} }},

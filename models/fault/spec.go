@@ -20,6 +20,7 @@ type Spec struct {
 
 	Stagger time.Duration // with At: how much later the fault hits each further one of Nodes, as in a rolling upgrade
 
+	Start    sim.Time       // with Every: the time of the first fault; with Up: when the first time to failure begins
 	Every    *time.Duration // hit each node once per period
 	Up, Down dist.Dist      // time to failure and time to repair, in ns
 	Crews    int            // see Renewal

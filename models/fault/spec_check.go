@@ -134,7 +134,11 @@ func (c *check) when() {
 	case up && c.says("for"):
 		c.bad("for", "for together with up", "down, the distribution of the time to repair")
 	}
-	if c.says("stagger") && c.form.takes("stagger") && !at {
+	switch {
+	case !c.says("stagger") || !c.form.takes("stagger"):
+	case c.Start > 0:
+		c.bad("stagger", "stagger with a recurring fault", "only one of them; every gives each node its own turn")
+	case !at:
 		c.bad("stagger", "stagger without at", "a start time for the first node, such as at: 1s")
 	}
 	if c.Crews > 0 && !up {

@@ -21,6 +21,7 @@ type Window struct {
 	period time.Duration // the period of an Every, or 0
 	phases *turns        // each node's offset within the period; a pointer, so that Window stays comparable
 	asOne  bool          // all nodes share the same random streams, and so fail together
+	atOnce bool          // the first turn of an Every comes at From
 }
 
 // Rand returns the generator's random stream with the given key, such as an entity, a purpose and a counter.
@@ -40,6 +41,20 @@ func (l together) Outages(w Window) iter.Seq[Outage] {
 }
 
 func (l together) label() string { return labelOf(l.Law) }
+
+// starting wraps a generator so that it begins at a given time.
+type starting struct {
+	Law
+	at sim.Time
+}
+
+func (l starting) Outages(w Window) iter.Seq[Outage] {
+	w.From = min(max(w.From, l.at), w.Until)
+	w.atOnce = true
+	return l.Law.Outages(w)
+}
+
+func (l starting) label() string { return labelOf(l.Law) }
 
 // cutName returns a unique name for a generator's k-th fault on a node, so that it can be healed by name. For a
 // network-wide fault, node is sim.Nobody.

@@ -68,7 +68,7 @@ func (p *Replica) sendPiece(env *sim.Env, to sim.NodeID) {
 func (p *Replica) maySendChunk(env *sim.Env, to sim.NodeID, length int) bool {
 	w := &p.peers[to].snapshotTransfer
 	if !p.cfg.exceedsBatch(length) {
-		return true
+		return !p.onlyProbes(env, to)
 	}
 	return p.answers(env, to) && (!w.inFlight || env.Now().Sub(w.sent) > p.cfg.Timeout)
 }

@@ -18,10 +18,37 @@ func (c Config) lacks(v sim.View) (cause, detail string) {
 		}
 	}
 	if sites == nil {
-		return "no quorum", "for some keys, no server reaches enough replicas to both read and write"
+		return "no quorum", "for " + c.stoppedKeys(v) + ", no server reaches enough replicas to both read and write"
 	}
 	first := gaps[slices.IndexFunc(gaps, func(g gap) bool { return g.site != "" })]
 	return "no quorum in " + prose.And(sites), first.String()
+}
+
+// stoppedKeys names the keys that no server can both read and write, as in "2 of the 5 key ranges".
+func (c Config) stoppedKeys(v sim.View) string {
+	r := c.ring()
+	isServed := func(span int) bool {
+		for id := range sim.NodeID(c.Servers) {
+			readable, writable := c.usableBy(v, r, span, id)
+			if system := c.system(span, id); system.Read(readable) && system.Write(writable) {
+				return true
+			}
+		}
+		return false
+	}
+	stopped := 0
+	for span := range r.ranges {
+		if !isServed(span) {
+			stopped++
+		}
+	}
+	switch stopped {
+	case 0: // the clients reach none of those servers
+		return "some keys"
+	case r.ranges:
+		return "all keys"
+	}
+	return fmt.Sprintf("%d of the %d key ranges", stopped, r.ranges)
 }
 
 // gap is a group in which a coordinator reaches too few replicas.

@@ -67,5 +67,9 @@ func (p *Point) caveats(isCompared bool) []string {
 		sentences = append(sentences, "The downtime counts independent crashes only.")
 	}
 	sentences = append(sentences, p.point.modelCaveats()...)
+	sentences = append(sentences, p.standIn())
+	if !isCompared {
+		sentences = append(sentences, notTried)
+	}
 	return slices.DeleteFunc(sentences, func(s string) bool { return s == "" })
 }

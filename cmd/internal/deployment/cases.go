@@ -168,11 +168,18 @@ func (p *point) severalCases() (cases []Case) {
 		}
 	}
 	for count := 2; count < len(servers) && count <= most; count++ {
-		lost := slices.Sorted(slices.Values(servers[:count]))
-		names := prose.Strings(lost, func(node int) string { return sim.NodeID(node).String() })
-		cases = append(cases, newCase(Lost, Several, prose.And(names), lost))
+		cases = append(cases, lostTogether(servers[:count]...))
+	}
+	if !p.areReplicasAlike() && len(servers) > 3 { // two that are no neighbors share fewer keys
+		cases = append(cases, lostTogether(servers[0], servers[2]))
 	}
 	return cases
+}
+
+func lostTogether(servers ...int) Case {
+	lost := slices.Sorted(slices.Values(servers))
+	names := prose.Strings(lost, func(node int) string { return sim.NodeID(node).String() })
+	return newCase(Lost, Several, prose.And(names), lost)
 }
 
 // fault returns the fault of a case as YAML.

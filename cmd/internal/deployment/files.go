@@ -14,8 +14,9 @@ import (
 
 // The names of the files.
 const (
-	ReportFile = "report.html"
-	TableFile  = "stress.csv"
+	ReportFile  = "report.html"
+	TableFile   = "stress.csv"
+	furtherFile = "further-cases.csv"
 )
 
 // ResultFiles returns the pictures, the table, the report and the summary, with the manifest last.
@@ -34,6 +35,7 @@ func (r *Results) ResultFiles() ([]result.File, error) {
 	}
 	files = append(files,
 		result.File{Name: TableFile, Data: r.csv()},
+		result.File{Name: furtherFile, Data: r.furtherCSV()},
 		result.File{Name: ReportFile, Data: d.HTML()},
 		result.File{Name: "summary.json", Data: result.Indented(r)},
 	)
@@ -64,14 +66,16 @@ func (r *Results) report() *report.Document {
 		d.Sections = []report.Section{
 			{Heading: "Layout and cases", Figures: p.figures(r.suffix(0)), SideBySide: true},
 			{Heading: "Cases", Text: slices.Concat(p.Setup, result.Sentences(p.Reasons())), Table: p.Table()},
+			{Heading: "Further cases", Table: p.furtherDetails()},
 		}
 		d.Sections = append(d.Sections, p.downtimeSections("Downtime per year", false)...)
 	} else {
-		d.Sections = []report.Section{{Heading: "Side by side", Table: r.Table()}}
+		d.Sections = []report.Section{{Heading: "Side by side", Table: r.Table()}, {Heading: "Further cases", Table: r.FurtherTable(true)}}
 		for i, p := range r.Points {
 			d.Sections = append(d.Sections,
 				report.Section{Heading: p.Label, Text: []string{p.Headline}, Figures: p.figures(r.suffix(i)), SideBySide: true},
 				report.Section{Heading: "Cases of " + p.Label, Text: slices.Concat(p.Setup, p.Reasons()), Table: p.Table(), Folded: true},
+				report.Section{Heading: "Further cases of " + p.Label, Table: p.furtherDetails(), Folded: true},
 			)
 			d.Sections = append(d.Sections, p.downtimeSections("Downtime of "+p.Label, true)...)
 		}
@@ -81,6 +85,11 @@ func (r *Results) report() *report.Document {
 	for _, p := range r.Points {
 		for _, row := range p.Cases {
 			fmt.Fprintf(&commands, "# %s\n%s\n", strings.TrimSpace(p.Label+" "+row.Name), row.Command)
+		}
+		for _, row := range p.Further {
+			if row.Command != "" {
+				fmt.Fprintf(&commands, "# %s\n%s\n", strings.TrimSpace(p.Label+" "+row.Name), row.Command)
+			}
 		}
 	}
 	d.Sections = append(d.Sections,

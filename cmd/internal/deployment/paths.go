@@ -120,12 +120,9 @@ func (e *enumeration) readStarts() error {
 	transfers := []string{"null"}
 	if e.firstLeader != sim.Nobody && len(e.given.Leader) == 0 {
 		transfers = nil
-		for node := range e.layout.Servers {
-			if e.dutyOf(node) == "" {
-				e.leaders = append(e.leaders, node)
-				const ask = "[{kind: ask, node: %s, operation: transfer, peers: [%d], at: %s}]"
-				transfers = append(transfers, fmt.Sprintf(ask, e.calm.Declaration().LeadingRole(), node, amount.Short(e.pace.start/2)))
-			}
+		e.leaders = e.replicas()
+		for _, node := range e.leaders {
+			transfers = append(transfers, "["+e.transferTo(node)+"]")
 		}
 	}
 	for _, faults := range transfers {
@@ -136,6 +133,12 @@ func (e *enumeration) readStarts() error {
 		e.starts = append(e.starts, s)
 	}
 	return nil
+}
+
+// transferTo returns the fault that moves the leader to a server once, before the clients start.
+func (p *point) transferTo(node int) string {
+	const ask = "{kind: ask, node: %s, operation: transfer, peers: [%d], at: %s}"
+	return fmt.Sprintf(ask, p.calm.Declaration().LeadingRole(), node, amount.Short(p.pace.start/2))
 }
 
 // shortestStep is nearly always enough for a failover, and longestStep is enough by the protocol's own guarantee.

@@ -72,6 +72,9 @@ func (p *Point) Table() *report.Grid {
 	if p.point.instance.Majority > 0 {
 		left = "voters left"
 	}
+	if p.point.instance.KeyRange != nil { // each key has fewer replicas than that
+		left = "servers left"
+	}
 	g := &report.Grid{Caption: "Latencies are medians after the failover, as get/put.", Columns: columns("case", left, "survives", "outage (95 % CI)")}
 	g.Columns = append(g.Columns, siteColumns(p.point.clientSites())...)
 	g.Columns = append(g.Columns, damageColumns(p.shown())...)

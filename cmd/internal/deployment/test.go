@@ -57,6 +57,7 @@ type point struct {
 	pace        pace
 	load        string // the result of lighterLoad
 	cases       []Case
+	further     []furtherCase
 	failures    *enumeration // nil without failure rates
 }
 
@@ -137,19 +138,23 @@ var ignoredKeys = []string{"faults", "budget", "until", "warm-up", "study"}
 func (t *Test) noteIgnored(s *scenario.Scenario) {
 	var ignored []string
 	for _, key := range ignoredKeys {
-		givesRates := key == "faults" && !slices.ContainsFunc(s.Faults, func(f scenario.Fault) bool { return f.At != nil })
-		if s.Document().Given(key) != nil && !givesRates {
+		if key != "faults" && s.Document().Given(key) != nil { // the faults give a case or the rates
 			ignored = append(ignored, key)
 		}
 	}
 	ignored = append(ignored, s.Failures().LeftOut...)
+	for i := range s.Faults {
+		if isTimed(s.Document().Get("faults").Items[i]) {
+			ignored = slices.DeleteFunc(ignored, func(part string) bool { return part == fmt.Sprintf("faults[%d]", i) })
+		}
+	}
 	for _, key := range []string{"duration", "clients.start"} { // every starter has these two
 		if slices.ContainsFunc(s.Set(), func(set string) bool { return strings.HasPrefix(set, key+"=") }) {
 			ignored = append(ignored, key)
 		}
 	}
 	note := "stress chooses its own faults and times, so it ignores these parts of the scenario: " + prose.And(ignored)
-	if ignored != nil && !slices.Contains(t.Notes, note) {
+	if len(ignored) > 0 && !slices.Contains(t.Notes, note) {
 		t.Notes = append(t.Notes, note)
 	}
 }
@@ -185,7 +190,8 @@ func newPoint(s *scenario.Scenario) (*point, error) {
 	p.pace = paceOf(p.calm, instance)
 	p.load = p.lighterLoad()
 	p.cases = p.listCases()
-	return p, nil
+	p.further, err = p.listFurtherCases(furtherCases)
+	return p, err
 }
 
 // chooseFirstLeader returns the first of the most preferred servers. A leader that differed from seed to seed would mix

@@ -179,9 +179,9 @@ func (r *Results) headline() string {
 // FirstLine returns the answer to the goals, if there are any, and the headline.
 func (r *Results) FirstLine() string {
 	if r.Goal == nil {
-		return r.Headline
+		return r.Answer()
 	}
-	return r.Goal.Line + " " + r.Headline
+	return r.Goal.Line + " " + r.Answer()
 }
 
 // damageSentence names the deployments that lose acknowledged writes, or returns "".
@@ -333,8 +333,11 @@ func (r *Results) Method() []string {
 		for _, caveat := range at.modelCaveats() {
 			add(caveat)
 		}
+		if standIn := p.standIn(); standIn != "" {
+			add(standIn)
+		}
 	}
-	return lines
+	return append(lines, "The further cases ran with up to three seeds.", notTried)
 }
 
 // modelCaveats says where the model may differ from the user's store in a way that decides an outage.

@@ -6,6 +6,7 @@
 # Left out: the time to promote, a split vote, which is retried after 6 minutes, min-replicas-to-write, WAIT,
 # and that Redis by default restarts from its last snapshot. Real sentinels each time the primary, from their
 # first unanswered ping, and elect a leader only for a failover. Their quorum is taken to be a majority.
+# They may also promote a former primary that has missed writes; here that is the planted bug stale-promotion.
 about: Redis with one replica, three sentinels and the default timers
 caveat: This is a model of how Redis Sentinel replicates. It has been compared with real servers.
 protocol: primary-backup

@@ -24,6 +24,7 @@ const overloadedProcessor = "an overloaded processor"
 // cause returns the first cause that the end of the run shows. A queue comes before the late responses that it explains.
 func (s *Service) cause() Cause {
 	return s.firstCause(
+		s.leaderCannotReceive,
 		s.lastingCause,
 		s.finalSlowdown,
 		s.fullLink,
@@ -55,6 +56,30 @@ func (s *Service) firstCause(causes ...func() Cause) Cause {
 
 func causeOf(name, format string, args ...any) Cause {
 	return Cause{Name: name, Detail: fmt.Sprintf(format, args...)}
+}
+
+// leaderCannotReceive returns a cause if the leader's heartbeats keep it in its role, while too few responses reach it.
+func (s *Service) leaderCannotReceive() Cause {
+	v := *s.View
+	if s.Role == "" || s.canServe() {
+		return Cause{}
+	}
+	holders := slices.DeleteFunc(v.Holders(s.Role), func(id sim.NodeID) bool { return !v.Works(id) })
+	if len(holders) != 1 {
+		return Cause{}
+	}
+	leader := holders[0]
+	hearing := s.servers(func(id sim.NodeID) bool { return id != leader && v.Works(id) && v.Delivers(leader, id) })
+	unheard := slices.DeleteFunc(slices.Clone(hearing), func(id sim.NodeID) bool { return v.Delivers(id, leader) })
+	needed := max(s.Instance.Majority-1, 1)
+	if len(hearing) < needed || len(hearing)-len(unheard) >= needed {
+		return Cause{}
+	}
+	cause := causeOf("the "+s.Role+" cannot receive", "%v hears nothing from %s, which still hear it", leader, declare.NodeList(unheard))
+	if s.Instance.Leadership != nil {
+		cause.Detail += "; check-quorum would make it step down"
+	}
+	return cause
 }
 
 // lacking returns what the servers lack: a quorum, or whatever the protocol names.

@@ -87,7 +87,7 @@ var sweepingCommands = []string{"sweep", "compare", "stress", "plan", "show"}
 // addSettingFlags gives a command the [Flags]. The command stress chooses its own faults and their times.
 func addSettingFlags(cmd *cobra.Command) {
 	for _, f := range Flags {
-		if cmd.Name() != "stress" || !slices.Contains([]string{"duration", "crash", "partition"}, f.Name) {
+		if cmd.Name() != "stress" || f.Name != "duration" {
 			cmd.Flags().StringArray(f.Name, nil, f.usage)
 		}
 	}

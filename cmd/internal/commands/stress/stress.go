@@ -31,6 +31,7 @@ type stressFlags struct {
 	workers          int
 	json, verbose    bool
 
+	hasFaults   bool     // --crash or --partition was given
 	hasSeeds    bool     // the default number depends on the kind of scenario
 	forServices []string // the flags that were given, and that a store does not take
 }
@@ -44,8 +45,12 @@ func Command(env *cli.Env) *cobra.Command {
 		Short: "Find what a deployment of a store survives, or what breaks first in a system of services",
 		Long: `For a store such as raft, etcdraft, primary-backup or quorum: lose the leader, each server, each zone and each site, and cut
 off each site. Each case says whether the service survives, its outage, and the latency of reads and writes from each site.
-Further cases lose several servers at once. Repeat --sites, or add --vary, to compare deployments side by side. With --failures,
+Other cases lose several servers at once. Repeat --sites, or add --vary, to compare deployments side by side. With --failures,
 it also computes the downtime per year. Outages depend on the protocol's timeouts; "lightcone list raft" has its parameters.
+
+Further cases try the faults behind real outages, such as a hung disk, a one-way link or two failures that overlap. Only the
+harmful ones are printed. --crash, --partition and the timed faults of the file together make one more case, named given.
+These cases affect the exit code only through a goal: survives=given, or survives=CASE.
 
 A site with 0 servers has only clients. Zones share the round trips of their site, so make each a site if they differ.
 
@@ -54,11 +59,11 @@ show NAME" prints the sources of one, and what it leaves out.
 
 For a system of services: try each service dead, one of its instances dead, each service slow, and the load rising. Rank the
 outcomes by the share of bad operations: those that fail, never finish, are degraded, or take longer than the latency objective.
-The vary section is ignored, and a load that changes over time is held at its peak. If the scenario has settings that
+Its own faults and its vary section are ignored, and a load that changes over time is held at its peak. If the scenario has settings that
 lightcone import marked as assumed, the findings that depend on them are conditions, and the last lines ask the questions
 whose answers change the findings most.
 
-The scenario's own faults are ignored. Each row of stress.csv has the lightcone run command that repeats it. The output is the
+Each row of stress.csv has the lightcone run command that repeats it. The output is the
 same for any number of cores. The exit code is 1 if a run violates a check of what the system promises. With --goal, it is also 1
 if no deployment meets the goals, and 4 if one is undecided.`,
 		Example: `  lightcone stress raft --sites east=2,central=2,west=1 --rtt 30ms --leader east
@@ -68,6 +73,7 @@ if no deployment meets the goals, and 4 if one is undecided.`,
   lightcone stress raft --sites a=3 --sites a=1,b=1,c=1 --rtt 20ms --failures server=1h/90d,site=8h/5y --goal 'availability>99.99%'
   lightcone stress quorum --sites dc1=3,dc2=3 --rtt 40ms --set params.read=local-quorum --vary params.write=local-quorum,each-quorum
   lightcone stress primary-backup --sites a=2,b=2,c=witness --rtt 10ms --set params.replication=semi-sync --vary params.acks=1,2
+  lightcone stress etcd --sites a=3,b=3,c=3 --rtt 2ms --crash a --crash n5 --goal survives=given
   lightcone stress three-tier
   lightcone stress shop.yaml --slo 300ms --slow 5 --set services.db.instances=2`,
 		Args: cli.OneScenario,
@@ -88,7 +94,7 @@ if no deployment meets the goals, and 4 if one is undecided.`,
 	flags.StringArrayVar(&f.set, "set", nil, "override a scenario value: --set params.reads=lease (repeatable)")
 	flags.StringArrayVar(&f.vary, "vary", nil, "a store: compare the values of a key, as in --vary params.acks=1,2 (repeatable)")
 	flags.StringArrayVar(&f.goals, "goal", nil, "a store: name the first deployment that meets this `goal`, in quotes: 'availability>99.99%', 'downtime_per_year<5m', "+
-		"'rto<2s', 'rpo<1s', 'east.put<40ms', 'get<5ms', 'lost_writes<=0', 'stale_reads<1%' or survives=site (repeatable)")
+		"'rto<2s', 'rpo<1s', 'east.put<40ms', 'get<5ms', 'lost_writes<=0', 'stale_reads<1%', survives=site or survives=given (repeatable)")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print every case and finding, and the method")
 	flags.StringVarP(&f.out, "out", "o", "", "directory for the results (default out/SCENARIO-stress)")
 	flags.IntVar(&f.workers, "workers", 0, "number of concurrent runs (default: the number of cores)")
@@ -136,6 +142,7 @@ func (f *stressFlags) parse(cmd *cobra.Command) error {
 			f.forServices = append(f.forServices, "--"+name)
 		}
 	}
+	f.hasFaults = cmd.Flags().Changed("crash") || cmd.Flags().Changed("partition")
 	f.hasSeeds = cmd.Flags().Changed("seeds")
 	if !f.hasSeeds {
 		f.seeds = strconv.Itoa(stress.DefaultSeeds)
@@ -162,6 +169,9 @@ func (c *command) stressScenario(arg string, f stressFlags) error {
 	}
 	if deployment.Takes(s) {
 		return c.stressStore(arg, s, f)
+	}
+	if f.hasFaults {
+		return errors.New("lightcone: got --crash or --partition with a system of services, want them only with a store; run takes both")
 	}
 	if len(f.vary)+len(f.goals) > 0 {
 		return errors.New("lightcone: got --vary or --goal with a system of services, want them only with a store; sweep takes both")

@@ -93,16 +93,21 @@ func (c *command) printDeployments(r *deployment.Results, verbose bool) {
 	if r.Goal != nil {
 		c.PrintAnswer(r.Goal.Line)
 	}
-	c.PrintAnswer(r.Headline)
+	c.PrintAnswer(r.Answer())
 	if len(r.Points) == 1 {
 		c.printCaptioned(r.Points[0].Table(), false)
 	} else {
 		c.printCaptioned(r.Table(), true)
 	}
+	fmt.Fprintln(c.Out)
+	if further := r.FurtherTable(verbose); further != nil {
+		t := cli.TableOf(further)
+		t.MayTranspose = len(r.Points) > 1
+		c.PrintTable(t)
+	}
 	if verbose {
 		c.printDetails(r)
 	} else {
-		fmt.Fprintln(c.Out)
 		c.PrintParagraphs(r.Caveats())
 	}
 	for _, note := range r.Notes {

@@ -92,7 +92,8 @@ func (a *Assumptions) breach(assumption string, at sim.Time, format string, args
 	}
 	a.seen[assumption] = true
 	kind := fmt.Sprintf("the run is outside the assumptions of %s (%s)", a.protocol, assumption)
-	a.broken = append(a.broken, caveats.New(caveats.Explanation, kind).Detail(": at %v, %s", brief.Time(at), fmt.Sprintf(format, args...)))
+	note := caveats.New(caveats.Explanation, kind).About(caveats.OutsideAssumptions)
+	a.broken = append(a.broken, note.Detail(": at %v, %s", brief.Time(at), fmt.Sprintf(format, args...)))
 }
 
 // Wants selects frequent events only if an assumption needs them, since observing them slows a run.

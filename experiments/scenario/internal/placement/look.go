@@ -157,7 +157,16 @@ func (l *look) request(c *sim.Control, target sim.NodeID) {
 		attempts:  s.attempts + 1,
 	}
 	l.busyUntil = c.Now().Add(2 * l.policy.timeout)
+	*requestCount(c.View)++
 	c.Request(sim.Ask{Node: l.leader, Operation: Operation, With: []sim.NodeID{target}})
+}
+
+// Requests returns the number of transfers that the controller has asked for in a world.
+func Requests(v sim.View) int { return *requestCount(v) }
+
+func requestCount(v sim.View) *int {
+	type key struct{}
+	return v.Shared(key{}, func() any { return new(int) }).(*int)
 }
 
 // sleep is the trigger that resumes the looks when anything happens. It is also the action that does so.

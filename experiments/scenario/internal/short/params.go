@@ -8,7 +8,10 @@ import (
 
 	"github.com/invopop/jsonschema"
 
+	"cmp"
+
 	"lightcone/experiments/document"
+	"lightcone/internal/release"
 	"lightcone/protocols/declare"
 	"lightcone/sim/amount"
 )
@@ -74,6 +77,20 @@ func (x *expander) leaseQuorum() {
 	add(x.root.Get("params"), checkQuorum, generated("true", reads))
 	x.Derived = append(x.Derived, "for lease reads, params.check-quorum true")
 	x.Choices = append(x.Choices, "check-quorum on for the lease")
+}
+
+// emptyProbes keeps a primary from sending data to dead backups if bytes have a cost. Otherwise the data saves a returning backup
+// a round trip for free.
+func (x *expander) emptyProbes() {
+	const name = "empty-probes"
+	p, _ := x.Protocol(x.root)
+	cost := cmp.Or(x.root.Given("processor"), x.root.Given("network.bandwidth"))
+	if p.Name != "primary-backup" || cost == nil || !x.has(release.EmptyProbes) || !x.hasParam(p.Name, name) {
+		return
+	}
+	params := cmp.Or(x.root.Get("params"), generated("{}", cost))
+	add(params, name, generated("true", cost))
+	add(x.root, "params", params)
 }
 
 // settleBounds decides between the election timeout and a bound of its range that params also has. An override wins over

@@ -1,0 +1,99 @@
+package notes
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"lightcone/experiments/scenario/internal/placement"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/outage"
+	"lightcone/models/fault"
+	"lightcone/sim"
+	"lightcone/sim/brief"
+	"lightcone/sim/measure"
+)
+
+// FailedTransfer is a Source that finds an operator's request for a transfer after which the leader did not change.
+type FailedTransfer struct {
+	Role    string
+	Servers int
+	Timeout time.Duration // the protocol's longest
+
+	reigns []reign
+}
+
+// A reign begins when a server takes the leading role from another.
+type reign struct {
+	leader sim.NodeID
+	from   sim.Time
+}
+
+// Wants selects changes of role.
+func (*FailedTransfer) Wants(k sim.Kind) bool { return k == sim.BadgeSet }
+
+// Observe records a new leader.
+func (f *FailedTransfer) Observe(e *sim.Event) {
+	if e.Role == f.Role && e.Node != f.leaderAt(e.Time) {
+		f.reigns = append(f.reigns, reign{e.Node, e.Time})
+	}
+}
+
+func (f *FailedTransfer) leaderAt(t sim.Time) sim.NodeID {
+	for _, r := range slices.Backward(f.reigns) {
+		if r.from <= t {
+			return r.leader
+		}
+	}
+	return sim.Nobody
+}
+
+// Caveats returns a note on the first transfer that failed.
+func (f *FailedTransfer) Caveats(r Run) []caveats.Note {
+	for _, change := range r.Faults {
+		ask, isAsk := change.Action.(sim.Ask)
+		if !isAsk || ask.Operation != placement.Operation || change.Time.Add(f.Timeout) > r.End.Now() {
+			continue
+		}
+		const timeouts = 4 // a successor may have to catch up, be elected, and wait for a lease
+		span := measure.Span{From: change.Time, To: change.Time.Add(timeouts * f.Timeout)}
+		leader := f.leaderAt(span.From)
+		follows := func(next reign) bool { return span.From <= next.from && next.from <= span.To }
+		if leader == sim.Nobody || slices.Contains(ask.With, leader) || slices.ContainsFunc(f.reigns, follows) {
+			continue
+		}
+		return []caveats.Note{caveats.New(caveats.Untested, "a transfer failed").
+			Detail(": %v stayed %s after the request at %v%s", leader, f.Role, brief.Time(span.From), f.reason(ask, span.From, r.Faults))}
+	}
+	return nil
+}
+
+// reason returns a clause on what stood in the way of a transfer, or "" if the faults do not show it.
+func (f *FailedTransfer) reason(ask sim.Ask, at sim.Time, faults fault.Plan) string {
+	if ask.Node != f.leaderAt(at) {
+		return fmt.Sprintf(", which went to %v", ask.Node)
+	}
+	if slow := outage.Slowdowns(faults, measure.Span{From: at, To: at + 1}); len(slow) > 0 {
+		return "; a transfer waits for the pending writes, which a " + slow[0].Name + " held up"
+	}
+	for _, trouble := range faults.Troubles(f.Servers, at+1, fault.AnyTrouble) {
+		if trouble.To > at && (len(ask.With) == 0 || slices.Contains(ask.With, trouble.Node)) {
+			return fmt.Sprintf(", when %v was faulty", trouble.Node)
+		}
+	}
+	return ""
+}
+
+// Failback is a Source that reports a leader whom the key leader moves back to a server that cannot keep the role.
+type Failback struct{ Role string }
+
+// Caveats returns a note if the transfers outnumber the faults and repairs that could each explain one.
+func (f Failback) Caveats(r Run) []caveats.Note {
+	const atTheStart = 2
+	requests := placement.Requests(r.End)
+	if requests <= len(r.Faults)+atTheStart {
+		return nil
+	}
+	return []caveats.Note{caveats.New(caveats.Gap, "the key leader kept moving the "+f.Role+" back, which adds outages").
+		Detail(": it asked for %d transfers", requests)}
+}
