@@ -62,8 +62,9 @@ func (f *FailedTransfer) Caveats(r Run) []caveats.Note {
 		if leader == sim.Nobody || slices.Contains(ask.With, leader) || slices.ContainsFunc(f.reigns, follows) {
 			continue
 		}
-		return []caveats.Note{caveats.New(caveats.Untested, "a transfer failed").
-			Detail(": %v stayed %s after the request at %v%s", leader, f.Role, brief.Time(span.From), f.reason(ask, span.From, r.Faults))}
+		const failed = "a transfer failed"
+		note := caveats.New(caveats.Untested, failed+f.reason(ask, span.From, r.Faults)).CountedAs(failed)
+		return []caveats.Note{note.Detail(": %v stayed %s after the request at %v", leader, f.Role, brief.Time(span.From))}
 	}
 	return nil
 }
@@ -71,14 +72,14 @@ func (f *FailedTransfer) Caveats(r Run) []caveats.Note {
 // reason returns a clause on what stood in the way of a transfer, or "" if the faults do not show it.
 func (f *FailedTransfer) reason(ask sim.Ask, at sim.Time, faults fault.Plan) string {
 	if ask.Node != f.leaderAt(at) {
-		return fmt.Sprintf(", which went to %v", ask.Node)
+		return fmt.Sprintf(", since %v was not the %s", ask.Node, f.Role)
 	}
 	if slow := outage.Slowdowns(faults, measure.Span{From: at, To: at + 1}); len(slow) > 0 {
-		return "; a transfer waits for the pending writes, which a " + slow[0].Name + " held up"
+		return " while a " + slow[0].Name + " held up the writes that it must wait for"
 	}
 	for _, trouble := range faults.Troubles(f.Servers, at+1, fault.AnyTrouble) {
 		if trouble.To > at && (len(ask.With) == 0 || slices.Contains(ask.With, trouble.Node)) {
-			return fmt.Sprintf(", when %v was faulty", trouble.Node)
+			return fmt.Sprintf(" while %v was faulty", trouble.Node)
 		}
 	}
 	return ""
