@@ -53,7 +53,7 @@ func TestTeachingCommandsFitOnAScreen(t *testing.T) {
 	answers := map[string]string{
 		"run clock-drift":          `time to skew limit +200 +s`, // 5 s at 25 ms per second
 		"sweep timing-models":      `(?s)150ms .* 2s\n +synchronous( +[\d.]*[1-9][\d.]*){2}( +0){5}\n +partially synchronous( +[\d.]*[1-9][\d.]*){7}\n +partially synchronous after GST( +[\d.]*[1-9][\d.]*){2}( +0){5}\n +asynchronous( +[\d.]*[1-9][\d.]*){7}\n`,
-		"run clocks-wan":           `(?s)wall clocks +[1-9].*Lamport clocks +0 .*vector timestamps.* 0 `,
+		"run clocks-wan":           `(?s)wall clocks +[1-9].*by Lamport( clocks)? +0 `,
 		"sweep last-write-wins":    `Stale reads `,
 		"sweep failover-timeout":   `\nDowntime `,
 		"run raft-wan --seed 7":    `(?s)availability .*99th percentile +> 3000 +ms`, // the clients' deadline

@@ -29,7 +29,7 @@ func TestDefaultTimeOfAFaultFollowsTheWarmUpOfEachCase(t *testing.T) {
   vary: {setup: {cases: {short: {warm-up: 1s}, long: {nodes: 5}}}}}`
 	require.NoError(t, os.WriteFile("cases.yaml", []byte(text), 0o644))
 	out := unwrapped(passes(t, "sweep cases.yaml"))
-	require.Contains(t, out, "faults[0].at is 4.67s")
+	require.Contains(t, out, "crash of the leader at 4.67s")
 	require.NotContains(t, out, "a fault begins before")
 }
 

@@ -62,12 +62,12 @@ func TestARunLeadsWithItsAnswer(t *testing.T) {
 			"clients sent few requests meanwhile",
 		},
 		// Two round trips of 60 ms.
-		"listed-scenario": {"warning: the clients' timeout is too short: an operation takes 120ms, and they wait for 100ms", "availability by time"},
-		"same-drift":      {"warning: every clock has the same drift", "drift: -100ppm..100ppm", "unit\n  max clock skew  0"},
-		"no-backup":       {"1 replica and the view service", "nodes: 2 includes the view service", "availability by time"},
-		"async-crash":     {"warning: the setup hides a risk: no write was lost", "params.lag", "writes lost  0"},
+		"listed-scenario": {"availability by time", "warning: the clients' timeout is too short: an operation takes 120ms, and they wait for 100ms"},
+		"same-drift":      {"unit\n  max clock skew  0", "warning: every clock has the same drift", "drift: -100ppm..100ppm"},
+		"no-backup":       {"1 replica and the view service", "availability by time", "nodes: 2 includes the view service"},
+		"async-crash":     {"writes lost  0", "warning: the setup hides a risk: no write was lost", "params.lag"},
 		"split-brain-comes-last": {
-			"pass, with damage", "damage: there were two primaries at once", "damage: acknowledged writes were lost", "availability by time", " checks passed\n",
+			"pass, with damage", "availability by time", "damage: there were two primaries at once", "damage: acknowledged writes were lost", " checks passed\n",
 		},
 		"two-downtimes": {"% of the time (1 outage of ", "ms, from 10s)"},
 	} {
@@ -165,7 +165,7 @@ func TestSweepsLeadWithTheirAnswer(t *testing.T) {
 	long.Only(t, "six sweeps")
 	t.Run("clients that never retry", func(t *testing.T) {
 		out := sweepAnswer(t, "three-stores")
-		requireInOrder(t, out, "warning: In 15 of 15 runs: clients never retry", "availability by time")
+		requireInOrder(t, out, "availability by time", "warning: In 15 of 15 runs: clients never retry")
 		require.InDeltaSlice(t, []float64{100, 100, 100}, rowOf(t, out, "availability by time"), 1)
 	})
 	t.Run("outages without clients", func(t *testing.T) {
@@ -189,7 +189,7 @@ func TestSweepsLeadWithTheirAnswer(t *testing.T) {
 	})
 	t.Run("promotions", func(t *testing.T) {
 		out := strings.Join(strings.Fields(sweepAnswer(t, "takeover-without-takeover")), " ")
-		requireInOrder(t, out, "Availability by time falls", "Promotions rise from 0 to 1", "they are 1 from 1500ms on")
+		requireInOrder(t, out, "Availability by time falls", "from 1500ms on", "promotions", "500ms 95 % 0.5 s 0 ")
 	})
 }
 
@@ -221,7 +221,7 @@ func TestMisplacedFaultsAndSettingsGetAWarning(t *testing.T) {
 		"raft --duration 6s --crash leader@2s --set warm-up=4s":                                       "a fault begins before the warm-up ends at 4s",
 		"raft --duration 3s --crash 3":                                                                "n3 is a client",
 		"primary-backup --duration 3s --crash 0":                                                      "n0 is the view service",
-		"--protocol paxos --crash leader":                                                             "the faults come too late to matter",
+		"--protocol paxos --crash leader@3s":                                                          "the faults come too late to matter",
 		"raft --duration 3s --network sync --latency 200ms":                                           "network.timing shortened most delays",
 		"raft --duration 4s --crash leader --set clients.timeout=5s":                                  "clients.deadline is no longer than clients.timeout",
 		"quorum --duration 20s --network async --set clients.repeat=true --set clients.timeout=100ms": "clients repeat writes",

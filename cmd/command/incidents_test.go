@@ -38,7 +38,7 @@ func TestStressShowsPublicIncidents(t *testing.T) {
 		"hung-disk.yaml":           `leader-disk-hangs +down`,
 		"coast-partition.yaml":     `Acknowledged writes are lost`,
 		"old-primary-returns.yaml": `successor-fails +down: no backup`,
-		"empty-replicas.yaml":      `given +(up, with .* stale reads|writes lost)`,
+		"empty-replicas.yaml":      `given +writes lost.*reads miss data`,
 		"repair-overload.yaml":     `Not tried.* overload`,
 		"two-hosts.yaml":           `but not of site a or site b`,
 		"quorum --nodes 5":         `n0 and n1 lost: .* 2 of the 5 key ranges.*\nn0 and n2 lost: .* 1 of the 5 key ranges`,
@@ -110,7 +110,7 @@ func TestFurtherCasesShowWhatRaftsOptionsCure(t *testing.T) {
 func TestSlowBackupSlowsOnlySynchronousReplication(t *testing.T) {
 	long.Only(t, "compares two deployments twice")
 	inEmptyDir(t)
-	for _, layout := range []string{"", " --sites a=1,b=1,c=1,d=witness --rtt 40ms"} {
+	for _, layout := range []string{" --nodes 4", " --sites a=1,b=1,c=1,d=witness --rtt 40ms"} {
 		points := deploymentsOf(t, "primary-backup --vary params.replication=sync,semi-sync"+layout)
 		require.Equal(t, deployment.Slow, harmsOf(points[0])["follower-disk-slow"])
 		require.Equal(t, deployment.NoHarm, harmsOf(points[1])["follower-disk-slow"])
@@ -142,5 +142,28 @@ func TestCommandOfAFurtherCaseRepeatsItsRun(t *testing.T) {
 			_, out, errs := lightcone(t, slices.Concat(shellWords(row.Command)[1:], []string{"--data-only"})...)
 			require.Contains(t, out, row.Digest, "%s\n%s", row.Command, errs)
 		}
+	}
+}
+
+func TestVerdictOnTheGivenFaults(t *testing.T) {
+	long.Only(t, "runs stress nine times")
+	inEmptyDir(t)
+	const twoSites = "raft --sites a=2,b=1 --rtt 10ms"
+	for _, c := range []struct {
+		store, faults string
+		want          deployment.Harm
+	}{
+		{"raft", "{crash: 0, at: 1s, every: 4s, for: 3s}, {crash: 1, at: 1s, for: 8s}", deployment.DownUntilRepair},
+		{"raft", "{kind: deafen, node: follower, at: 1s, for: 10s}", deployment.Unstable},
+		{"raft", "{kind: disk-slow, nodes: [0, 1, 2], factor: 100, at: 1s, for: 10s}", deployment.Slow},
+		{"raft", "{crash: candidate, at: 1s}", deployment.Unknown},
+		{"raft --nodes 5", "{crash: [0, 1], at: 1s, for: 100ms}", deployment.NoHarm},
+		{"raft", "{crash: [0, 1], at: 1s, for: 100ms}", deployment.DownUntilRepair},
+		{twoSites, "{partition: a}", deployment.SiteDown},
+		{twoSites, "{partition: b}", deployment.NoHarm},
+		{"quorum", "{kind: disk-lost, nodes: [0, 1, 2], at: 1s, for: 0s}", deployment.WritesLost},
+	} {
+		p := deploymentsOf(t, c.store, "--set", "faults=["+c.faults+"]")[0]
+		require.Equal(t, c.want, harmsOf(p)["given"], "%s with %s", c.store, c.faults)
 	}
 }

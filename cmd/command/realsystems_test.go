@@ -63,6 +63,11 @@ func TestRealSystemsBehaveAsDocumented(t *testing.T) {
 		require.Equal(t, deployment.Site, patroni.Survives)
 		require.Less(t, patroni.Downtime.Total.Mean, 60.0)
 		require.Equal(t, 1.0, rowNamed(t, patroni, "a cut off").Sites[0].Put.Failed, "the lease ends the writes")
+		require.NotEqual(t, deployment.Down, harmsOf(patroni)["leader-cannot-receive"])
+	})
+	t.Run("the primary can move to a standby that was not named", func(t *testing.T) {
+		patroni := deploymentsOf(t, "patroni --sites a=1+witness,b=1+witness,c=1+witness --rtt 20ms --set params.replication=sync --leader c")[0]
+		require.Equal(t, []string{"c"}, patroni.Cases[0].Leaders)
 	})
 	t.Run("a site with two of three witnesses is needed", func(t *testing.T) {
 		patroni := deploymentsOf(t, "patroni --sites a=1+witness+witness,b=1+witness --rtt 2ms")[0]

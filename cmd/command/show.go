@@ -69,7 +69,8 @@ func (c *command) showScenario(name string, f showing) error {
 func (c *command) shown(name string, f showing) (text string, data []scenario.Attachment, err error) {
 	isHunt := f.hunt || f.also != nil
 	isUnchanged := len(f.set) == 0 && !f.expand && !isHunt
-	if study, ok := c.Catalog.Study(name); ok && isUnchanged && c.Protocol == "" {
+	_, notOnDisk := os.Stat(name) // Open knows when the user's file wins
+	if study, ok := c.Catalog.Study(name); ok && isUnchanged && c.Protocol == "" && notOnDisk != nil {
 		data, err = c.dataFilesOf(study)
 		return string(study.Scenario()), data, err
 	}

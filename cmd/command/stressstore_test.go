@@ -23,7 +23,7 @@ func TestStressOfAStore(t *testing.T) {
 	}
 	code, out, errs := lightcone(t, append(args, "--workers", "1")...)
 	require.Equal(t, exitPass, code, errs)
-	require.Contains(t, out, "\nSurvives the loss of any one server, and of west, but not of east.\n")
+	require.Contains(t, out, "\nSurvives the loss of any one server, and of west, but not of east. ")
 	require.Contains(t, out, "east lost: no quorum")
 	for _, name := range []string{"layout.svg", "cases.svg"} {
 		require.NoError(t, xml.Unmarshal(read(name), new(struct{})))
@@ -44,7 +44,7 @@ func TestStressComparesLayouts(t *testing.T) {
 	inEmptyDir(t)
 	code, out, errs := lightcone(t, "stress", "raft", "--sites", "a=2,b=1", "--sites", "a=1,b=1,c=witness", "--rtt", "20ms", "--seeds", "2")
 	require.Equal(t, exitPass, code, errs)
-	require.Contains(t, out, "\nTo survive the loss of any one site, it takes a=1,b=1,c=witness.\n")
+	require.Contains(t, out, "\nTo survive the loss of any one site, it takes a=1,b=1,c=witness. ")
 	require.Regexp(t, `a=2,b=1 +any server, but not site a +1 of 3 `, out)
 	require.Contains(t, out, "it also keeps the log")
 }

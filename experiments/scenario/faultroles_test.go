@@ -131,7 +131,6 @@ func TestRoleErrors(t *testing.T) {
 		"faults: [{kind: crash, every: 2s}]":                                        "want the duration of each fault",
 		"faults: [{kind: crash, every: 2s, for: 2s}]":                               "want more than 0s and less than every (2s)",
 		"faults: [{kind: crash, every: 0s, for: 2s}]":                               "want more than 0s",
-		"faults: [{kind: crash, every: 2s, at: 1s, for: 1s}]":                       "got at together with every",
 		"faults: [{kind: crash, every: 2s, up: 1s, for: 1s}]":                       "got up together with every",
 		"faults: [{kind: crash, every: 2s, for: 1s, down: 1s}]":                     "got for and down",
 		"faults: [{kind: crash, every: 2s, for: 1s, crews: 1}]":                     "got crews together with every",

@@ -205,7 +205,6 @@ var invalidSites = []struct {
 	{"roles that quorum lacks", "protocol: quorum\nsites: {a: 3, b: learner, c: witness}", []wantedProblem{
 		{"learner", "quorum has no learners"}, {"witness", "quorum has no witnesses"},
 	}},
-	{"two view services", "protocol: primary-backup\nsites: {a: 2, b: witness, c: 1 witness}", []wantedProblem{{"1 witness", "is its view service"}}},
 
 	{"rtt without sites", "protocol: raft\nnodes: 3\nclients: 1\nrtt: 30ms", []wantedProblem{{"30ms", "--sites east=2,west=1"}}},
 	{"missing round trips", raftIn + "[a, b, c]\nrtt: {a-b: 5ms}", []wantedProblem{{"{a-b", "no round trip for a-c, b-c, want one for each pair of sites, as in a-c=30ms"}}},

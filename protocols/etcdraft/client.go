@@ -3,10 +3,9 @@ package etcdraft
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	etcd "go.etcd.io/raft/v3"
-
-	"slices"
 
 	"lightcone/protocols/kv"
 	"lightcone/sim"

@@ -95,6 +95,7 @@ func TestSurvivesEverything(t *testing.T) {
 	configs := map[string]etcdraft.Config{
 		"plain":                    {Servers: 5, SnapshotEvery: 40},
 		"prevote and check quorum": {Servers: 3, SnapshotEvery: 30, PreVote: true, CheckQuorum: true, Reads: etcdraft.ReadIndex, FollowerReads: true},
+		"blocking sync":            {Servers: 3, SnapshotEvery: 30, PreVote: true, CheckQuorum: true, Reads: etcdraft.ReadIndex, BlockingSync: true},
 		"one entry a message":      {Servers: 3, SnapshotEvery: 25, MaxMessage: 1, Window: 1, Reads: etcdraft.ReadLease, CheckQuorum: true},
 	}
 	for name, cfg := range configs {

@@ -29,6 +29,9 @@ func (c Config) acksWarning() []declare.Warning {
 	backups := len(c.firstView().Backups)
 	if c.tooFew(backups) {
 		text := fmt.Sprintf("refuses every write: acks is %d, but the number of backups is %d", c.Acks, backups)
+		if backups == c.Standbys && backups > 0 {
+			text += ", as params.standbys says"
+		}
 		return []declare.Warning{{Param: "strict", Text: text}}
 	}
 	if c.Replication != SemiSync && !c.Strict {

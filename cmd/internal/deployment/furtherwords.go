@@ -87,6 +87,8 @@ func (row *FurtherRow) cell(isDetailed bool) report.Cell {
 	switch {
 	case row.Harm == NoHarm && row.StaleReads > 0:
 		cell = report.Cell{Text: "up, with " + percentage(row.StaleReads) + " stale reads", Mark: report.Doubt}
+	case row.Harm == NoHarm && row.Name == givenCase:
+		cell = report.Cell{Text: "survives", Mark: report.Good}
 	case row.Harm == NoHarm:
 		cell = report.Cell{Text: "no harm", Mark: report.Good}
 	case row.Harm == Unknown:

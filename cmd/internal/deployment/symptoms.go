@@ -14,8 +14,8 @@ type symptoms struct {
 	StaysDown     bool     // through most of the measured period, and at the end
 	AwaitsRepair  bool     // an outage ended only after a repair
 	UnservedSites []string // their clients got nothing for longer than a failover, although they were not cut off
-	Relapses      int      // the outages that began in the measured period
-	DownShare     float64  // of the measured period
+	Relapses      int      // the outages that began in the measured period, or long after the latest fault or repair
+	DownShare     float64  // of the measured period, or of the whole case if it has earlier relapses
 
 	KeepsFaultyLeader bool // a lasting fault other than a crash hit the leader, and no other server has led since
 }
@@ -32,35 +32,57 @@ func (r furtherRunner) symptomsOf(o *scenario.Outcome, start sim.Time, measured 
 	if record.Report == nil {
 		return s
 	}
-	troubles := o.Plan.Happened().Troubles(len(r.layout.Servers), o.Result.Now, fault.AnyTrouble)
+	faults := o.Plan.Happened()
+	troubles := faults.Troubles(len(r.layout.Servers), o.Result.Now, fault.AnyTrouble)
+	failover := failoverTimeouts * r.pace.expiry
+	unsettled := measured
 	for _, outage := range record.Report.Outages {
 		if outage.To <= start {
 			continue
 		}
-		if outage.From >= measured.From {
+		explains := func(change sim.At) bool { return outage.From.Sub(change.Time).Abs() <= failover }
+		switch {
+		case outage.From >= measured.From:
 			s.Relapses++
+		case !slices.ContainsFunc(faults, explains):
+			s.Relapses++
+			unsettled.From = start
 		}
 		if outage.Open && outage.Length() >= measured.Length()/2 {
 			s.StaysDown = true
 		}
-		if r.period() == 0 && r.awaitsRepair(outage.Span, o.Plan.Happened(), troubles) {
+		if r.awaitsRepair(outage.Span, faults, troubles) {
 			s.AwaitsRepair = true
 		}
 	}
-	s.DownShare = record.Report.DownIn(measured).Seconds() / measured.Length().Seconds()
+	s.DownShare = record.Report.DownIn(unsettled).Seconds() / unsettled.Length().Seconds()
 
 	for _, site := range record.Unserved {
-		if record.LongestAt(site, r.layout) > min(failoverTimeouts*r.pace.expiry+r.pace.patience, measured.Length()) {
+		longest := record.LongestAt(site, r.layout)
+		if r.isLeftBehind(site.Name, faults) {
+			longest = site.Longest()
+		}
+		if longest > min(failover+r.pace.patience, measured.Length()) {
 			s.UnservedSites = append(s.UnservedSites, site.Name)
 		}
 	}
-	hitsOnlyLeader := len(troubles) == 1 && troubles[0].Node == leader
-	s.KeepsFaultyLeader = hitsOnlyLeader && record.End.Leader == leader && !r.has("crash") && !r.has("partition")
+	hitsOnlyLeader := len(troubles) == 1 && troubles[0].Node == leader && !r.has("crash") && !r.has("partition")
+	s.KeepsFaultyLeader = hitsOnlyLeader && record.End.Leader == leader && len(r.replicas()) > 1
 	return s
 }
 
-// awaitsRepair reports whether an outage lasted until a repair. A restart of one server may be quicker than the failover that
-// would have replaced it, and does not count then.
+// isLeftBehind reports whether no partition cuts off a site by name. With two sites, cutting off one also isolates the other,
+// whose clients must still be served.
+func (p *point) isLeftBehind(site string, faults fault.Plan) bool {
+	client := sim.NodeID(p.layout.ClientsIn(site)[0])
+	return len(p.sites()) == 2 && !slices.ContainsFunc(faults, func(change sim.At) bool {
+		cut, isCut := change.Action.(sim.Cut)
+		return isCut && slices.Contains(cut.From, client)
+	})
+}
+
+// awaitsRepair reports whether an outage lasted until a repair. A restart may be quicker than the failover that would have
+// ended the outage, and does not count then.
 func (r furtherRunner) awaitsRepair(outage measure.Span, faults fault.Plan, troubles fault.Intervals) bool {
 	if isBlip := outage.Length() < min(r.pace.expiry, r.pace.timeout)/10; isBlip { // such as a disk that is swapped at once
 		return false
@@ -75,7 +97,10 @@ func (r furtherRunner) awaitsRepair(outage measure.Span, faults fault.Plan, trou
 				faulty++
 			}
 		}
-		canFailOver := r.calm.Declaration().LeadingRole() != "" && faulty <= 1 && r.left(Case{})-faulty >= max(r.instance.Majority, 1)
+		canFailOver := r.calm.Declaration().LeadingRole() != "" && faulty <= 1 && len(r.replicas()) > 1
+		if majority := r.instance.Majority; majority > 0 {
+			canFailOver = r.left(Case{})-faulty >= majority
+		}
 		return !canFailOver || change.Time.Sub(outage.From) > failoverTimeouts*r.pace.expiry
 	})
 }

@@ -149,7 +149,8 @@ func (t *Test) noteIgnored(s *scenario.Scenario) {
 		}
 	}
 	for _, key := range []string{"duration", "clients.start"} { // every starter has these two
-		if slices.ContainsFunc(s.Set(), func(set string) bool { return strings.HasPrefix(set, key+"=") }) {
+		makesRoom := key == "duration" && slices.ContainsFunc(s.Faults, func(f scenario.Fault) bool { return f.At != nil })
+		if !makesRoom && slices.ContainsFunc(s.Set(), func(set string) bool { return strings.HasPrefix(set, key+"=") }) {
 			ignored = append(ignored, key)
 		}
 	}

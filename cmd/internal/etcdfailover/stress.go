@@ -36,6 +36,7 @@ func (m *siteMeasurement) stressArguments(folder string) []string {
 		"--set", fmt.Sprint("params.heartbeat=", m.Heartbeat),
 		"--set", fmt.Sprint("params.tick=", m.Heartbeat),
 		"--set", fmt.Sprint("params.pre-vote=", m.PreVote),
+		"--set", "params.blocking-sync=true",
 		"--set", "params.check-quorum=true",
 		"--set", "params.reads=read-index",
 		"--set", "disk.latency=" + microseconds(m.meanSync()),

@@ -5,7 +5,7 @@
 # the way. etcd has no preferred leader, so use --leader only if an operator moves it. Add disk.latency for
 # the time of a sync.
 about: etcd 3.5 or later, with three members and its default timers
-caveat: This is a model of how etcd replicates. It has been compared with real servers.
+caveat: This is a model of how etcd replicates. Its failovers have been compared with real servers.
 protocol: etcdraft
 nodes: 3
 network: lan

@@ -1,4 +1,5 @@
 # For synchronous_mode, set params.replication=sync. For synchronous_mode_strict, also set params.strict=true.
+# If you lower the timeout, lower the lease too, since a failover waits for both.
 # The writes that a crash loses follow from params.lag, so set that to the lag that you measure.
 #
 # Sources: patroni/config.py, patroni/postgresql/sync.py and docs/ha_multi_dc.rst in
@@ -10,7 +11,7 @@
 # Left out: the time to promote, failsafe_mode, maximum_lag_on_failover, forwarding among the members of etcd,
 # and a crash of PostgreSQL alone, which Patroni first tries to restart. Witnesses are machines of their own.
 about: PostgreSQL under Patroni, with one standby, three members of etcd and the default timers
-caveat: This is a model of how Patroni replicates. It has been compared with real servers.
+caveat: This is a model of how Patroni replicates. Its failovers have been compared with real servers.
 protocol: primary-backup
 nodes: 2 replicas
 network: lan

@@ -8,7 +8,7 @@
 # first unanswered ping, and elect a leader only for a failover. Their quorum is taken to be a majority.
 # They may also promote a former primary that has missed writes; here that is the planted bug stale-promotion.
 about: Redis with one replica, three sentinels and the default timers
-caveat: This is a model of how Redis Sentinel replicates. It has been compared with real servers.
+caveat: This is a model of how Redis replicates. Its failovers have been compared with real servers.
 protocol: primary-backup
 nodes: 2 replicas
 network: lan

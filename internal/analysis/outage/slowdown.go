@@ -48,7 +48,7 @@ func slowdownName(action sim.Action) string {
 	case sim.SlowDisk:
 		return "slow disk"
 	case sim.FullDisk:
-		return "full disk"
+		return "full or hung disk"
 	case sim.Slow:
 		return "slow processor"
 	case sim.Hold:

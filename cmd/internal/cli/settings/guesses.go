@@ -205,6 +205,10 @@ func (c *command) pathsOf(word string, args []string) (paths []string) {
 				paths = append(paths, path)
 			}
 		}
+		// A protocol with timers has a timeout of its own, whatever it calls that.
+		if word == "timeout" && len(s.Declaration().Starter.Timers) > 0 {
+			paths = slices.DeleteFunc(paths, func(path string) bool { return path == "clients.timeout" })
+		}
 	}
 	return paths
 }
@@ -223,7 +227,7 @@ func isUnknownKey(s *scenario.Scenario, word string) bool {
 
 var plainCount = regexp.MustCompile(`(^|,)\d+\b`)
 
-// spellReplicas makes --nodes and --vary nodes count replicas, if the scenario gives its replicas and its witnesses separately.
+// spellReplicas makes --nodes, and nodes in --set and --vary, count replicas, if the scenario gives its replicas and its witnesses separately.
 func (c *command) spellReplicas(cmd *cobra.Command, args []string) {
 	countsReplicas := func() bool {
 		s, _, err := c.Catalog.Open(cli.ScenarioArg(args))
@@ -233,7 +237,7 @@ func (c *command) spellReplicas(cmd *cobra.Command, args []string) {
 		written, _ := document.Parse("", []byte(s.Source()))
 		return written.Given("params.witnesses") != nil && strings.Contains(written.Follow("$.nodes").Raw, "replica")
 	}
-	for flag, prefix := range map[string]string{"nodes": "", "vary": "nodes="} {
+	for flag, prefix := range map[string]string{"nodes": "", "set": "nodes=", "vary": "nodes="} {
 		list := listOf(cmd, flag)
 		if list == nil {
 			continue

@@ -95,6 +95,6 @@ func (f Failback) Caveats(r Run) []caveats.Note {
 	if requests <= len(r.Faults)+atTheStart {
 		return nil
 	}
-	return []caveats.Note{caveats.New(caveats.Gap, "the key leader kept moving the "+f.Role+" back, which adds outages").
+	return []caveats.Note{caveats.New(caveats.Gap, `the setting "leader" kept moving the `+f.Role+" back, which adds outages").
 		Detail(": it asked for %d transfers", requests)}
 }

@@ -1,14 +1,13 @@
 package short
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/invopop/jsonschema"
-
-	"cmp"
 
 	"lightcone/experiments/document"
 	"lightcone/internal/release"
