@@ -51,8 +51,8 @@ const (
 	// SwitchoverWithoutCatchUp promotes the successor of a switchover even if its log is behind. With semi-synchronous
 	// replication, the writes that only another backup confirmed are lost.
 	SwitchoverWithoutCatchUp Bug = "switchover-without-catch-up"
-	// LeaseWithoutMajority lets the leader of several witnesses grant a lease by itself. If it is cut off with the primary, it
-	// extends the lease after the others have elected a leader, whose wait for old leases is then too short.
+	// LeaseWithoutMajority lets each of several witnesses grant a lease by itself. One that is cut off with the primary extends
+	// the lease after the others have replaced that primary.
 	LeaseWithoutMajority Bug = "lease-without-majority"
 )
 

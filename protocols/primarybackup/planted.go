@@ -29,7 +29,7 @@ func bugs() []declare.Bug {
 		{Name: string(PromiseNotPersisted), About: "A restarted server forgets which views it has promised to reject", Property: lost},
 		bug(ReignAfterRestart, "A restarted primary continues in its old view, although it may have lost entries", "a view has one primary, logs agree"),
 		{Name: string(LeaseWithoutMajority), Property: "one primary at a time, linearizable", Scenario: "witness-hunt",
-			About: "The leader of several witnesses grants a lease without hearing from a majority"},
+			About: "One of several witnesses grants a lease without hearing from a majority"},
 
 		// No scenario is tuned to these bugs, and no property was written for them.
 		{Name: string(LeasesForgotten), Property: "one primary at a time, linearizable",
