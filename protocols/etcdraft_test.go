@@ -24,5 +24,5 @@ func TestEtcdRaftIsToldAsRaftIs(t *testing.T) {
 			same++
 		}
 	}
-	require.Equal(t, etcd.NumField()-3, same, "all but tick, max-message and durable-votes")
+	require.Equal(t, etcd.NumField()-4, same, "all but tick, blocking-sync, max-message and durable-votes")
 }

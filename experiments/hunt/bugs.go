@@ -132,15 +132,19 @@ func (h *BugHunt) hunted() ([]declare.Protocol, error) {
 	return hunted, nil
 }
 
-// unhinted returns copies of a protocol's bugs without the settings that are known to trigger them. All copies use the
-// first scenario that any of the bugs names.
+// unhinted returns copies of a protocol's bugs without the settings that are known to trigger them. A bug that needs such
+// settings gets the first scenario that any of the bugs names.
 func unhinted(e declare.Protocol) []declare.Bug {
 	bugs, ground := slices.Clone(e.Bugs), ""
 	for _, b := range bugs {
 		ground = cmp.Or(ground, b.Scenario)
 	}
 	for i := range bugs {
-		bugs[i].Scenario, bugs[i].Set = ground, []string{"protocol=" + e.Name}
+		// A scenario that exposes a bug as it is may have a layout that no swarm samples, such as several witnesses.
+		if bugs[i].Scenario == "" || len(bugs[i].Set) > 0 {
+			bugs[i].Scenario = ground
+		}
+		bugs[i].Set = []string{"protocol=" + e.Name}
 	}
 	return bugs
 }

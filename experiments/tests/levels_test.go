@@ -91,7 +91,7 @@ func TestDeadStoreNamesTheSiteWithoutAQuorum(t *testing.T) {
 	for _, c := range []struct{ read, write, crashed, want string }{
 		{"local-quorum", "each-quorum", "0, 1", "no quorum in dc1: a write at each-quorum needs 2 of the 3 replicas in dc1, and n3 can use 1"},
 		{"local-quorum", "local-quorum", "0, 1, 2, 3, 4", "no quorum in dc2: a read at local-quorum needs 2 of the 3 replicas in dc2, and n5 can use 1"},
-		{"local-quorum", "quorum", "0, 1, 2", "no quorum: for some keys, no server reaches enough replicas to both read and write"},
+		{"local-quorum", "quorum", "0, 1, 2", "no quorum: for all keys, no server reaches enough replicas to both read and write"},
 	} {
 		p := notedPlan(t, twoSites, levels(c.read, c.write, "faults=[{crash: ["+c.crashed+"], at: 0s}]")...)
 		var cause, detail string

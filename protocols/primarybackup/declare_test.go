@@ -22,7 +22,7 @@ func TestPrimaryBackupBugs(t *testing.T) {
 		listed = append(listed, primarybackup.Bug(b.Name))
 		p := e.Params().(*primarybackup.Params)
 		p.Bug = b.Name
-		if strings.Contains(strings.Join(b.Set, " "), "params.lease") || b.Scenario == "" && strings.Contains(b.Name, "lease") {
+		if strings.Contains(strings.Join(b.Set, " "), "params.lease") || len(b.Set) == 0 && strings.Contains(b.Name, "lease") {
 			p.Lease, p.Reads = 150*time.Millisecond, "local"
 		}
 		in, err := e.Build(p, 4)

@@ -206,8 +206,8 @@ func (c *command) pathsOf(word string, args []string) (paths []string) {
 			}
 		}
 		// A protocol with timers has a timeout of its own, whatever it calls that.
-		if word == "timeout" && len(s.Declaration().Starter.Timers) > 0 {
-			paths = slices.DeleteFunc(paths, func(path string) bool { return path == "clients.timeout" })
+		if slices.Equal(paths, []string{"clients.timeout"}) && len(s.Declaration().Starter.Timers) > 0 {
+			return nil
 		}
 	}
 	return paths
