@@ -14,7 +14,8 @@
 //		return counting().Of(declare.Instance{New: ..., Properties: Properties()}), declare.AtLeast("pingpong", 2, nodes)
 //	}
 //
-// A key-value store has a shorter form, [Store].
+// Most authors need only [Of], [Protocol], [Instance] and [Counting], and [Benign] to name the failures that the protocol does not
+// tolerate. A key-value store has a shorter form, [Store].
 //
 // A process keeps its counters in plain fields, which are lost in a crash. A [Counting] turns those counters into
 // metrics, summed over all processes and across restarts, starting at the end of the warm-up.

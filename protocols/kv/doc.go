@@ -1,6 +1,11 @@
 // Package kv provides the parts that replicated key-value protocols share: the state machine with its sessions, the
 // messages between clients and servers, and a client whose operations end as ok, failed or unknown.
 //
+// The author of a store needs few of these names. A server receives a [Request] with an [Op], applies it to a [Store] as a
+// [Command], and sends a [Reply] with a [Status]. It replies [NotLeader] or [Unavailable] only if the attempt will never take
+// effect. Once it has logged or replicated the command, and then gives up, it must reply [Uncertain] or stay silent, since another
+// leader may still commit the command. declare.Store adds the clients and the checks.
+//
 // The package example shows a minimal run. Servers are nodes 0, 1, ..., and clients follow them:
 //
 //	sim.Config{

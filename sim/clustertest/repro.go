@@ -69,6 +69,7 @@ func (v *variation) validate() error {
 // replayKept runs the test's regression cases and returns their failures.
 func (s *suite) replayKept() error {
 	s.t.Helper()
+	harness.LogOrphans(s.t)
 	files, err := harness.KeptFiles(s.name)
 	errs := []error{err}
 	for _, file := range files {

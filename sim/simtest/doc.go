@@ -23,9 +23,9 @@
 //   - replay runs the seed with all of its faults, and minimizes it again.
 //   - diagram names a space-time diagram of the minimized run. The same directory has it as an .svg file, and the
 //     minimized faults as a .txt file. With go test -artifacts, these files go to the artifact directory.
-//   - every step, which only Hunt prints, logs the whole minimized run.
+//   - run once, which only Hunt prints, makes the minimized run and no other, for prints or a debugger.
 //   - confirm a fix, which only Hunt prints, replays the minimized run. If that passes, it looks for the same failure in
-//     enough other runs to rule it out.
+//     enough other runs to rule it out. With -sim.v, it logs every step.
 //   - keep saves the minimized run in testdata/kept as a regression test. Until the file is deleted, the test replays
 //     that exact run before any seed, even if the seed would now generate different faults. If it passes, the test looks
 //     for the same failure in about 50 similar runs, since any edit may make the exact run miss the bug.
@@ -47,6 +47,7 @@
 //	-sim.write-known=F  add the failures to F               LIGHTCONE_WRITE_KNOWN
 //	-sim.v              log every event or step             LIGHTCONE_V
 //	-sim.repro=F        let Hunt replay or confirm a repro
+//	-sim.once           let Hunt make only the run of the repro
 //	-sim.stall=D        fail if one call of a handler or a property takes this long (10s)
 //	-update             rewrite the transcripts of Scripts; see [Updating]
 //
@@ -54,6 +55,7 @@
 // whose tests do not import simtest reject these flags, so use the variables to test several packages:
 // LIGHTCONE_RUNS=1000 go test ./...
 //
+//   - [Assertions] lets a property use testify.
 //   - [Record] gives one process one input and returns its effects, for unit tests of handlers.
 //   - [TestProcess] checks the contract that every Process must follow, as testing/fstest.TestFS does for file systems.
 //   - [Determinism] runs a configuration twice and reports the first event that differs.

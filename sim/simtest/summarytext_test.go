@@ -169,7 +169,7 @@ func TestSummaryReadsFromClaimToCommands(t *testing.T) {
 	text := summaryOf(t, cfg, calm)
 	require.Regexp(t, `^seed \d+: violation\n +invariant "p" violated: .*\n +needs:\n`, text)
 	require.Regexp(t, `> .*balance 0→1.*\n(.*\n)* +> .*balance 1→2`, text)
-	require.Regexp(t, `\n +replay: .*\n +diagram: .*\n +every step: .* --sim.v\n +confirm a fix: .*\n +keep: .*$`, text)
+	require.Regexp(t, `\n +replay: .*\n +diagram: .*\n +run once: .* --sim.once\n +confirm a fix: .*\n +keep: .*$`, text)
 	require.NotRegexp(t, "Minimized|digest", text)
 
 	seeds := regexp.MustCompile(`(?s)^seed (\d+).* seeds failed: (\d+)`).FindStringSubmatch(text)

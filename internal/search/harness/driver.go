@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"math"
 	"os"
 	"os/signal"
@@ -14,9 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"lightcone/internal/search/driver"
-
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
 	"lightcone/internal/search/known"
 	"lightcone/internal/search/triage"
 	"lightcone/internal/text/progress"
@@ -41,7 +41,16 @@ func NewProgress(t testing.TB) *progress.Line {
 	if _, isTest := t.(*testing.T); !isTest {
 		return nil
 	}
-	return &progress.Line{Out: os.Stdout}
+	return &progress.Line{Out: outputOf(t, os.Stdout)}
+}
+
+// outputOf returns where a test prints what cannot wait for its end. Under go test -json, the test's own output appears at once,
+// and any other line would be attributed to whichever parallel test has printed last.
+func outputOf(t testing.TB, usual io.Writer) io.Writer {
+	if test, isTest := t.(*testing.T); isTest && testFlag("test.v") == "test2json" {
+		return test.Output()
+	}
+	return usual
 }
 
 // ErrCutShort follows the report of a failure that could have been smaller.

@@ -32,7 +32,7 @@ const (
 // cannot be ignored in silence.
 var obeyed = map[Entry][]string{
 	SimtestRun:    {"seed", "runs", "range", "v", "keep", "known", "write-known", "stall"},
-	SimtestHunt:   {"seed", "runs", "range", "v", "keep", "known", "write-known", "stall", "hunt", "repro"},
+	SimtestHunt:   {"seed", "runs", "range", "v", "keep", "known", "write-known", "stall", "hunt", "repro", "once"},
 	SimtestEach:   {"seed", "runs", "range", "v"},
 	HunttestRun:   {"seed", "runs", "range", "v", "keep", "known", "write-known", "stall", "hunt", "repro"},
 	HunttestSwarm: {"runs", "range", "keep", "known", "write-known", "stall", "hunt", "repro"},
@@ -49,13 +49,14 @@ func (e Entry) Read(t testing.TB) Request {
 	if e.obeys("hunt") {
 		err = errors.Join(err, r.readHuntFlags())
 	}
-	if err = errors.Join(err, checkReproExists()); err != nil {
+	if err = errors.Join(err, checkRepro(t)); err != nil {
 		t.Fatal(err)
 	}
 	r.OneSeed = r.OneSeed && e.obeys("seed") && r.Repro == ""
 	for _, text := range e.unused(r) {
 		Notify(t, text)
 	}
+	LogOrphans(t)
 	return r
 }
 
@@ -68,12 +69,17 @@ func (e Entry) ReportUnused() {
 	}
 }
 
-// checkReproExists applies to every entry point, since a pass with a misspelled path would look like a confirmed fix.
-func checkReproExists() error {
+// checkRepro applies to every entry point, since a pass with a misspelled path or a renamed test would look like a confirmed fix.
+func checkRepro(t testing.TB) error {
 	if *ReproFlag == "" {
 		return nil
 	}
-	if _, err := jsonfile.Read(inPackage(*ReproFlag)); err != nil {
+	file := inPackage(*ReproFlag)
+	_, err := jsonfile.Read(file)
+	if k, invalid := ReadKeptHeader(file); invalid == nil { // the entry point's own reader names any other problem
+		err = RequireOwner(t.Name(), k.Test)
+	}
+	if err != nil {
 		return fmt.Errorf("-sim.repro: %s: %w", *ReproFlag, err)
 	}
 	return nil
@@ -126,6 +132,6 @@ var notified sync.Map
 func Notify(t testing.TB, text string) {
 	line := t.Name() + ": " + text
 	if _, isRepeated := notified.LoadOrStore(line, true); !isRepeated {
-		fmt.Fprintln(os.Stderr, line)
+		fmt.Fprintln(outputOf(t, os.Stderr), line)
 	}
 }

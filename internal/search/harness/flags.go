@@ -37,6 +37,8 @@ var (
 	ReproFlag = flag.String("sim.repro", "", "replay the run in this `file` or, if it no longer fails, confirm the fix")
 )
 
+var onceFlag = flag.Bool("sim.once", false, "with -sim.repro: make that run exactly once and no other, for prints or a debugger")
+
 // bare defines a flag whose value is optional.
 func bare(name, usage string) *string {
 	said := new(string)
@@ -73,6 +75,7 @@ type Request struct {
 	// These are set by readHuntFlags.
 	Hunt  time.Duration // 0 if not set
 	Repro string        // an absolute path, or ""
+	Once  bool          // see -sim.once
 	Short bool          // go test -short
 }
 
@@ -81,6 +84,10 @@ func (r *Request) readHuntFlags() (err error) {
 	r.Short = testFlag("test.short") == "true"
 	if *ReproFlag != "" {
 		r.Repro = inPackage(*ReproFlag)
+	}
+	r.Once = *onceFlag
+	if r.Once && r.Repro == "" {
+		return errors.New("got -sim.once without a repro, want --sim.repro=FILE too; a failure prints the whole command")
 	}
 	r.Hunt = *HuntFlag
 	text := r.Hunt.String()

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -140,7 +141,7 @@ func ConfirmFix(ctx context.Context, t testing.TB, d *driver.Driver, saved drive
 	case result.Verdict() != sim.Pass:
 		return fmt.Errorf("%v\n%s", result, advice)
 	}
-	fmt.Printf("%s: %v\n", t.Name(), result) // without -v, go test would not show the log of a test that passes
+	fmt.Fprintf(outputOf(t, os.Stdout), "%s: %v\n", t.Name(), result) // without -v, go test would not show the log of a test that passes
 	return nil
 }
 

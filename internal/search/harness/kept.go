@@ -18,10 +18,11 @@ import (
 	"lightcone/sim"
 )
 
-// The file formats of a kept case. The first is written whenever it is enough.
+// The file formats of a kept case. The earliest that is enough is written.
 const (
-	keptFormat  = "lightcone kept 1"
-	reproFormat = "lightcone kept 2" // adds Call, Digest, Run, Kernel, Version, Code, Recurrence and Hunt
+	keptFormat     = "lightcone kept 1"
+	reproFormat    = "lightcone kept 2" // adds Call, Digest, Run, Kernel, Version, Code, Recurrence and Hunt
+	extendedFormat = "lightcone kept 3" // see Kept.IsExtended
 )
 
 // Kept is a saved failure that is replayed before any seed. It stores the faults themselves, because the seed may
@@ -43,6 +44,8 @@ type Kept struct {
 
 	Recurrence *search.Recurrence `json:"recurrence,omitzero"` // nil if it was not recorded
 	Hunt       Hunt               `json:"hunt,omitzero"`
+
+	IsExtended bool `json:"-"` // Run has the messages or the settling of simtest.Hunt
 }
 
 // Hunt holds what clustertest needs, besides the run, to look for a failure again.
@@ -218,6 +221,9 @@ func (k Kept) encode() ([]byte, error) {
 	if k.Call != 0 || k.Digest != "" || k.Run != nil || k.Kernel != 0 || k.Recurrence != nil {
 		k.Format = reproFormat
 	}
+	if k.IsExtended {
+		k.Format = extendedFormat
+	}
 	data, err := json.MarshalIndent(k, "", "  ")
 	return append(data, '\n'), err
 }
@@ -255,8 +261,9 @@ func ReadKeptHeader(name string) (k Kept, err error) {
 	if err := jsonfile.Decode(data, &k); err != nil {
 		return k, err
 	}
-	if k.Format != keptFormat && k.Format != reproFormat {
-		return k, fmt.Errorf("format is %q, want %q or %q", k.Format, keptFormat, reproFormat)
+	k.IsExtended = k.Format == extendedFormat
+	if k.Format != keptFormat && k.Format != reproFormat && !k.IsExtended {
+		return k, fmt.Errorf("format is %q, want %q, %q or %q", k.Format, keptFormat, reproFormat, extendedFormat)
 	}
 	if k.Format == keptFormat && k.Faults == nil {
 		k.Faults = []Fault{}
