@@ -36,5 +36,7 @@ accepted:
 # A package whose comment says that most programs need not import it may gain only the exports listed here, since the latest
 # release. Each is permanent, so prefer a package under internal.
 added:
+  - experiments/sweep.Brief
+  - experiments/sweep.Summary.Brief # the field brief of summary.json
   - experiments/page.Question.SavedBy
   - experiments/page.Opened.SavedBy # Opened embeds Question

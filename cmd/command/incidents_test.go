@@ -146,7 +146,7 @@ func TestCommandOfAFurtherCaseRepeatsItsRun(t *testing.T) {
 }
 
 func TestVerdictOnTheGivenFaults(t *testing.T) {
-	long.Only(t, "runs stress nine times")
+	long.Only(t, "runs stress twelve times")
 	inEmptyDir(t)
 	const twoSites = "raft --sites a=2,b=1 --rtt 10ms"
 	for _, c := range []struct {
@@ -160,6 +160,9 @@ func TestVerdictOnTheGivenFaults(t *testing.T) {
 		{"raft --nodes 5", "{crash: [0, 1], at: 1s, for: 100ms}", deployment.NoHarm},
 		{"raft", "{crash: [0, 1], at: 1s, for: 100ms}", deployment.DownUntilRepair},
 		{twoSites, "{partition: a}", deployment.SiteDown},
+		{twoSites, "{partition: b, at: 1s, for: 100ms}, {partition: a, at: 2s}", deployment.SiteDown},
+		{twoSites, "{crash: candidate, at: 1s}, {partition: b, at: 9s, for: 10ms}", deployment.Unknown},
+		{"raft --sites a=1,b=1,c=1 --rtt 10ms", "{partition: [b, c]}", deployment.NoHarm},
 		{twoSites, "{partition: b}", deployment.NoHarm},
 		{"quorum", "{kind: disk-lost, nodes: [0, 1, 2], at: 1s, for: 0s}", deployment.WritesLost},
 	} {

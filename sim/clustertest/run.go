@@ -155,6 +155,7 @@ func (s *suite) checkFlags() error {
 	hunts, replays := *huntFlag != 0, *reproFlag != ""
 	refuse(*faultsFlag != "" && !s.request.OneSeed, "-sim.faults needs -sim.seed")
 	refuse(*debugFlag && !s.request.OneSeed && !replays, "-sim.debug needs -sim.seed or -sim.repro")
+	refuse(*harness.OnceFlag, "-sim.once is for simtest.Hunt; for a debugger, use -sim.debug")
 	refuse(*huntFlag < 0, fmt.Sprintf("-sim.hunt is %v, want a positive duration such as 5m", *huntFlag))
 	refuse(replays && s.request.OneSeed, "-sim.repro cannot be used with -sim.seed, since the file has a seed")
 	refuse(hunts && (*faultsFlag != "" || *debugFlag || *surveyFlag), "-sim.hunt cannot be used with -sim.faults, -sim.debug or -sim.survey")

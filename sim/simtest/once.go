@@ -40,6 +40,9 @@ func runOnce(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) err
 	switch saved := c.run.Hunt.Settling; {
 	case saved != nil:
 		executor.settling = *saved
+		if o.Settle != 0 {
+			executor.settling.Patience = adversary.Patience{Usual: o.Settle, Notice: saved.Notice}
+		}
 	case hasMode(cfg.Properties, sim.Eventually):
 		if executor, err = newHunter(cfg, o); err != nil {
 			return err

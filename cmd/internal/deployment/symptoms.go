@@ -59,8 +59,10 @@ func (r furtherRunner) symptomsOf(o *scenario.Outcome, start sim.Time, measured 
 
 	for _, site := range record.Unserved {
 		longest := record.LongestAt(site, r.layout)
-		if r.isLeftBehind(site.Name, faults) {
-			longest = site.Longest()
+		for _, stall := range site.Stalls {
+			if r.isLeftBehind(site.Name, faults, stall.From.Add(stall.Length()/2)) {
+				longest = max(longest, stall.Length())
+			}
 		}
 		if longest > min(failover+r.pace.patience, measured.Length()) {
 			s.UnservedSites = append(s.UnservedSites, site.Name)
@@ -71,14 +73,25 @@ func (r furtherRunner) symptomsOf(o *scenario.Outcome, start sim.Time, measured 
 	return s
 }
 
-// isLeftBehind reports whether no partition cuts off a site by name. With two sites, cutting off one also isolates the other,
-// whose clients must still be served.
-func (p *point) isLeftBehind(site string, faults fault.Plan) bool {
+// isLeftBehind reports whether a site is one of two, and no partition names it at a time. Cutting off one of two sites also isolates
+// the other, whose clients must still be served.
+func (p *point) isLeftBehind(site string, faults fault.Plan, at sim.Time) bool {
 	client := sim.NodeID(p.layout.ClientsIn(site)[0])
-	return len(p.sites()) == 2 && !slices.ContainsFunc(faults, func(change sim.At) bool {
-		cut, isCut := change.Action.(sim.Cut)
-		return isCut && slices.Contains(cut.From, client)
-	})
+	var cuts []string
+	for _, change := range faults {
+		if change.Time > at {
+			continue
+		}
+		switch action := change.Action.(type) {
+		case sim.Cut:
+			if slices.Contains(action.From, client) {
+				cuts = append(cuts, action.Name)
+			}
+		case sim.Heal:
+			cuts = slices.DeleteFunc(cuts, func(name string) bool { return action.Name == "" || action.Name == name })
+		}
+	}
+	return len(p.sites()) == 2 && len(cuts) == 0
 }
 
 // awaitsRepair reports whether an outage lasted until a repair. A restart may be quicker than the failover that would have

@@ -37,7 +37,8 @@ var (
 	ReproFlag = flag.String("sim.repro", "", "replay the run in this `file` or, if it no longer fails, confirm the fix")
 )
 
-var onceFlag = flag.Bool("sim.once", false, "with -sim.repro: make that run exactly once and no other, for prints or a debugger")
+// OnceFlag is for simtest.Hunt.
+var OnceFlag = flag.Bool("sim.once", false, "with -sim.repro: make that run exactly once and no other, for prints or a debugger")
 
 // bare defines a flag whose value is optional.
 func bare(name, usage string) *string {
@@ -85,7 +86,7 @@ func (r *Request) readHuntFlags() (err error) {
 	if *ReproFlag != "" {
 		r.Repro = inPackage(*ReproFlag)
 	}
-	r.Once = *onceFlag
+	r.Once = *OnceFlag
 	if r.Once && r.Repro == "" {
 		return errors.New("got -sim.once without a repro, want --sim.repro=FILE too; a failure prints the whole command")
 	}
