@@ -18,7 +18,7 @@ func TestDeadProgramsDoNotPass(t *testing.T) {
 	require.Contains(t, p.run(4, "lightcone run server-quits.yaml"), "db quit at")
 	p.run(1, "lightcone run server-quits.yaml --set programs.db.restart=always")
 	for _, command := range []string{"run", "hunt --runs 3", "sweep --seeds 3"} {
-		require.Contains(t, p.run(4, "lightcone "+command+" client-quits.yaml"), "nothing was tested")
+		require.Regexp(t, `nothing\s+was\s+tested`, p.run(4, "lightcone "+command+" client-quits.yaml"))
 	}
 }
 
