@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	offeredLine     = regexp.MustCompile(`(?m)^try: \S+ (.*)`)
+	offeredLine     = regexp.MustCompile(`(?m)^try[^:]*: \S+ (.*)`)
 	offeredOverride = regexp.MustCompile(`as in (--(?:set|vary) (?:'[^']*'|\S+))`)
 	shellWord       = regexp.MustCompile(`'[^']*'|"[^"]*"|\S+`)
 )
@@ -118,4 +118,29 @@ func TestHuntHoldsAnElectionTimeout(t *testing.T) {
 	inEmptyDir(t)
 	out := passes(t, "hunt raft --runs 2 --duration 5s --set params.election-timeout=300ms")
 	require.NotContains(t, out, "no run has")
+}
+
+func TestRefusalOffersWhatWasMeant(t *testing.T) {
+	inEmptyDir(t)
+	for guess, meant := range map[string]string{
+		"run raft --rate 100":                       "--set clients.rate=100/s",
+		"sweep raft --seeds 1 --rate 10,20":         "--vary clients.rate=10/s,20/s",
+		"sweep gossip --seeds 1 --fanout 2..4":      "--vary params.fanout=2,3,4",
+		"run quorum --n 5 --r 4":                    "--nodes 5 --n 5 --r 4",
+		"run quorum --check linearizable":           "--set checks=[linearizable]",
+		"run primary-backup --mode async":           "--set params.replication=async",
+		"run raft --pause leader":                   "--set faults[]={pause: leader}",
+		"run pbft --byzantine 1":                    "kind: lie, node: 1",
+		"run raft --partition 1s..1.5s":             "--partition leader@1s+500ms",
+		"run reliable-broadcast --crash sender":     "--crash leader",
+		"sweep raft --seeds 1 --loss 0,5%":          "--vary loss=0,5%",
+		"run raft --sites a=2,b=1 --fast --rtt 2ms": "raft --sites a=2,b=1 --rtt 2ms",
+	} {
+		offer := offerFor(t, guess)
+		require.Contains(t, strings.Join(offer, " "), meant, guess)
+		if long.Size(false, true) {
+			code, _, errs := lightcone(t, offer...)
+			require.NotEqual(t, exitUsage, code, "%s offers %q\n%s", guess, offer, errs)
+		}
+	}
 }

@@ -66,7 +66,8 @@ func (c *command) execute(args []string) int {
 	}
 	root.SetArgs(args)
 	if err := root.Execute(); err != nil {
-		fmt.Fprintln(c.Err, c.WithOwnName(strings.NewReplacer(c.TypedAs...).Replace(err.Error())))
+		text := strings.NewReplacer(c.TypedAs...).Replace(err.Error())
+		fmt.Fprintln(c.Err, c.WithOwnName(text+c.offer(c.Args)))
 		var hint cli.UsageError
 		if errors.As(err, &hint) {
 			fmt.Fprintf(c.Err, "see %s --help\n", hint.Command)

@@ -6,10 +6,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/deployment"
+	"lightcone/experiments"
+	"lightcone/protocols/pingpong"
 	"lightcone/sim/simtest/long"
 )
 
@@ -124,4 +128,30 @@ func TestHintsRepairCassandraOrAreNamedAsIneffective(t *testing.T) {
 func TestArbiterPointsToStrictReplication(t *testing.T) {
 	_, _, errs := lightcone(t, strings.Fields("stress raft --sites a=1,b=1,c=arbiter --rtt 2ms")...)
 	require.Contains(t, errs, "strict")
+}
+
+func TestOwnProtocolWinsOverARealSystem(t *testing.T) {
+	own := pingpong.Protocol()
+	own.Name = "kafka"
+	catalog, err := experiments.With(own)
+	require.NoError(t, err)
+	var out strings.Builder
+	require.Equal(t, exitPass, Run(catalog, []string{"show", "kafka"}, &out, &out), out.String())
+	require.Contains(t, out.String(), "protocol: kafka")
+}
+
+// The reference has the same requests and a healthy disk, so its cost is linear. A search of the queue at each step made
+// the ratio grow with the run.
+func TestHungDiskCostsLittleMoreThanAHealthyOne(t *testing.T) {
+	long.Only(t, "compares CPU times")
+	inEmptyDir(t)
+	cost := func(fault string) time.Duration {
+		start := cli.CPUTime()
+		metricsOfRun(t, "etcd --set params.blocking-sync=false --set disk.latency=2ms --duration 2m --set", "faults=["+fault+"]")
+		return cli.CPUTime() - start
+	}
+	healthy := cost("")
+	hung := cost("{kind: disk-full, node: leader, at: 20s}")
+	t.Logf("healthy %v, hung %v", healthy, hung)
+	require.LessOrEqual(t, hung, 15*healthy)
 }

@@ -202,6 +202,9 @@ func lookUp(c *scenario.Catalog, names []string) ([]declare.Protocol, error) {
 		at := slices.IndexFunc(all, func(p declare.Protocol) bool { return p.Name == name })
 		if at < 0 {
 			_, err := c.Starter(name) // it suggests the nearest
+			if _, _, unknown := c.Open(name); unknown == nil {
+				err = fmt.Errorf("lightcone: %s is a scenario, want a protocol; run %s sweep %[1]s, and compare the folders of two sweeps", name, c.Program())
+			}
 			errs = append(errs, err)
 			continue
 		}

@@ -42,6 +42,9 @@ The topics are ` + prose.And(topics.Names()) + ".",
 			case len(args) > 2 || len(args) == 2 && args[0] != keysTopic:
 				return cli.Usage(cmd, fmt.Errorf("lightcone: list has %d arguments, want a topic, a protocol, or keys and a section", len(args)))
 			case len(args) > 0 && !slices.Contains(names, args[0]):
+				if _, _, err := c.Catalog.Open(args[0]); err == nil {
+					return fmt.Errorf("lightcone: %s is a scenario, which list does not take; try: %s", args[0], c.CommandOn("show", args[0]))
+				}
 				return cli.Usage(cmd, fmt.Errorf("lightcone: the topic is %q, want %s", args[0], document.OneOf(args[0], names)))
 			}
 			return nil

@@ -1,0 +1,213 @@
+package command
+
+import (
+	"io"
+	"math/bits"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/cli/settings"
+	"lightcone/experiments/scenario"
+	"lightcone/experiments/sweep"
+	"lightcone/internal/text/prose"
+)
+
+// This file finds the nearest command line that is accepted. The user must still type it, so it may be a guess.
+
+// A typedFlag is a flag with its value.
+type typedFlag struct {
+	name, value string
+	words       []string // as on the command line; nil if the flag is left out
+}
+
+// commandLine is a command line whose flags can be replaced one by one.
+type commandLine struct {
+	cmd   *cobra.Command
+	start []string // the command and its arguments
+	flags []typedFlag
+}
+
+// mostRepairedFlags bounds the search, which may try every subset of the flags.
+const mostRepairedFlags = 8
+
+// offer returns the further lines of an error, with the accepted command line that is nearest to args. It returns "" if the
+// flags are not the cause of the error.
+func (c *command) offer(args []string) string {
+	typed, ok := c.splitLine(args)
+	if !ok || len(typed.flags) > mostRepairedFlags {
+		return ""
+	}
+	line, ok := c.largestAcceptedPart(typed)
+	if !ok {
+		return ""
+	}
+	c.restoreFlags(line, typed.flags)
+
+	var leftOut []string
+	for i, f := range typed.flags {
+		if line.flags[i].words != nil {
+			continue
+		}
+		if f.name == "set" || f.name == "vary" { // the error of a key says what to write
+			return ""
+		}
+		leftOut = append(leftOut, "--"+f.name)
+	}
+	if slices.Equal(line.words(), typed.words()) && line.start[0] == c.Args[0] {
+		return ""
+	}
+	text := c.Invocation + " " + strings.Join(prose.Strings(line.words(), sweep.ShellQuoted), " ")
+	if leftOut != nil {
+		return "\ntry without " + prose.And(leftOut) + ": " + text
+	}
+	return "\ntry: " + text
+}
+
+// splitLine returns false if args do not start with a command, or pass flags on to another program.
+func (c *command) splitLine(args []string) (line commandLine, ok bool) {
+	cmd, _, err := c.silentCopy().root().Find(args)
+	if err != nil || !cmd.HasParent() || slices.Contains(args, "--") {
+		return line, false
+	}
+	cmd.InitDefaultHelpFlag() // it also merges the inherited flags
+	line.cmd = cmd
+	for i := 0; i < len(args); i++ {
+		flag, isFlag := strings.CutPrefix(args[i], "--")
+		if !isFlag {
+			line.start = append(line.start, args[i])
+			continue
+		}
+		name, value, hasValue := strings.Cut(flag, "=")
+		if args[0] == "run" && (name == "vary" || name == "seeds" || name == "runs") {
+			return c.splitLine(slices.Concat([]string{"sweep"}, args[1:]))
+		}
+		words := []string{args[i]}
+		known := cmd.Flags().Lookup(name)
+		isSwitch := known != nil && known.NoOptDefVal != ""
+		if !hasValue && !isSwitch && i+1 < len(args) && !strings.HasPrefix(args[i+1], "--") {
+			i++
+			value = args[i]
+			words = append(words, value)
+		}
+		line.flags = append(line.flags, typedFlag{name, value, words})
+	}
+	return line, true
+}
+
+func (l commandLine) words() []string {
+	words := slices.Clone(l.start)
+	for _, f := range l.flags {
+		words = append(words, f.words...)
+	}
+	return words
+}
+
+// largestAcceptedPart leaves out the fewest flags. It tries subsets, since flags such as --sites and --rtt need each other.
+func (c *command) largestAcceptedPart(typed commandLine) (commandLine, bool) {
+	if !c.accepts(typed.start) { // the scenario itself is at fault
+		return typed, false
+	}
+	for count := 0; count <= len(typed.flags); count++ {
+		for leftOut := range uint(1) << len(typed.flags) {
+			if bits.OnesCount(leftOut) != count {
+				continue
+			}
+			part := typed
+			part.flags = slices.Clone(typed.flags)
+			for i := range part.flags {
+				if leftOut&(1<<i) != 0 {
+					part.flags[i].words = nil
+				}
+			}
+			if c.accepts(part.words()) {
+				return part, true
+			}
+		}
+	}
+	return typed, false
+}
+
+// restoreFlags gives each flag that a line lacks its first spelling that is accepted, if there is one.
+func (c *command) restoreFlags(line commandLine, typed []typedFlag) {
+	scenarios := c.namedScenarios(line.words())
+	for i, f := range typed {
+		if line.flags[i].words != nil {
+			continue
+		}
+		for _, words := range spellings(line.cmd, scenarios, f) {
+			line.flags[i].words = words
+			if c.accepts(line.words()) {
+				break
+			}
+			line.flags[i].words = nil
+		}
+	}
+}
+
+// silentCopy returns an invocation whose flags and output do not affect this one.
+func (c *command) silentCopy() *command {
+	return &command{&cli.Env{Catalog: c.Catalog, Name: c.Name, Out: io.Discard, Err: io.Discard}}
+}
+
+// accepts reports whether a command line has valid flags, which fit its scenario. One scenario is enough, since compare gives
+// a parameter only to the protocols that have it.
+func (c *command) accepts(args []string) bool {
+	trial := c.silentCopy()
+	root := trial.root()
+	cmd, _, _ := root.Find(args)
+	_, rest, _ := root.Find(settings.KeysAsFlags(trial.Env, cmd, args))
+	cmd.InitDefaultHelpFlag()
+	if cmd.ParseFlags(rest) != nil {
+		return false
+	}
+	if cmd.Flags().Lookup("crash") == nil { // only the commands for scenarios have that flag
+		return true
+	}
+	names := cmd.Flags().Args()
+	if cmd.PreRunE(cmd, names) != nil {
+		return false
+	}
+	var o sweep.Options
+	o.Set, _ = cmd.Flags().GetStringArray("set")
+	o.Vary, _ = cmd.Flags().GetStringArray("vary")
+	catalog := c.Catalog
+	if trial.Protocol != "" {
+		catalog = catalog.StartersFirst()
+		names = []string{trial.Protocol}
+	}
+	if len(names) == 0 && cli.HasScenario(".") {
+		names = []string{"."}
+	}
+	return len(names) == 0 || slices.ContainsFunc(names, func(name string) bool {
+		if len(o.Vary) > 0 {
+			_, err := sweep.New(catalog, name, o)
+			return err == nil
+		}
+		_, _, err := catalog.Open(name, o.Set...)
+		return err == nil
+	})
+}
+
+// namedScenarios returns the scenarios that the arguments before the first flag name, or that --protocol names.
+func (c *command) namedScenarios(args []string) (all []*scenario.Scenario) {
+	for i, arg := range args[1:] {
+		catalog := c.Catalog
+		if args[i] == "--protocol" {
+			catalog = catalog.StartersFirst()
+		} else if strings.HasPrefix(args[i], "-") || strings.HasPrefix(arg, "-") {
+			continue
+		}
+		if s, _, err := catalog.Open(arg); err == nil {
+			all = append(all, s)
+		}
+	}
+	if all == nil && cli.HasScenario(".") {
+		if s, _, err := c.Catalog.Open("."); err == nil {
+			all = append(all, s)
+		}
+	}
+	return all
+}
