@@ -728,7 +728,7 @@ checks:
         prints: invariant "linearizable" violated
         sh: |
           go test -count=1 -v -timeout 0 -sim.runs=10000 | tee "$ROOT/out/etcd-raft.txt" || true
-          repro=$(awk '/confirm a fix: / { print $NF }' "$ROOT/out/etcd-raft.txt")
+          repro=$(awk '/run once: / { print $(NF - 1) }' "$ROOT/out/etcd-raft.txt")
           GOFLAGS=-modfile=fixed.mod go test -count=1 -v -timeout 0 "$repro"
   - name: reproductions
     about: bugs of etcd and NATS on real processes, without lightcone, each with a control

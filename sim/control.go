@@ -203,7 +203,12 @@ func (c *Control) Record(node NodeID, text string) { c.record(Event{Node: node, 
 
 // RecordAction emits a [Custom] event that carries an action and its text.
 func (c *Control) RecordAction(node NodeID, a Action) {
-	c.record(Event{Node: node, Text: a.String(), Injected: &a})
+	e := Event{Node: node}
+	if c.w.wants(Custom) { // formatting costs as much as several handlers
+		e.Text = a.String()
+		e.Injected = new(a)
+	}
+	c.record(e)
 }
 
 func (c *Control) record(e Event) {

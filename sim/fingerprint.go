@@ -42,6 +42,8 @@ type printer struct {
 	parts   parts       // finds cycles and shared parts
 	node    *nodePrint  // nil unless the value is the state of a node
 
+	items uint64 // the elements and entries hashed so far; see hashWatcher
+
 	sealing bool         // list the mutable parts in sealed
 	sealed  *mutablePart // see seal
 }
@@ -201,6 +203,7 @@ func (f *printer) boolean(h uint64, b bool) uint64 {
 }
 
 func (f *printer) elements(h uint64, v reflect.Value) uint64 {
+	f.items += uint64(v.Len())
 	h = fold(h, uint64(v.Len()))
 	for i := range v.Len() {
 		h = f.value(h, v.Index(i))
@@ -210,6 +213,7 @@ func (f *printer) elements(h uint64, v reflect.Value) uint64 {
 
 // entries hashes a map as the sum of its entries' hashes, so that order does not matter.
 func (f *printer) entries(h uint64, v reflect.Value) uint64 {
+	f.items += uint64(v.Len())
 	var sum uint64
 	for it := v.MapRange(); it.Next(); {
 		f.restart()

@@ -4,8 +4,10 @@ package sim
 // schedules or triggers. simtest.Hunt uses it to keep the actions of a test within the protocol's assumptions.
 type screener interface {
 	// ScreenAction is called before an action takes effect. It returns true if it has dealt with the action, by applying
-	// it, replacing it or dropping it. It is also called for the actions that it applies itself.
+	// it, replacing it or dropping it.
 	ScreenAction(c *Control, a Action) bool
+	// IsScreening is false while the screener applies an action itself. ScreenAction is then not called.
+	IsScreening() bool
 	// Excuses is the result of View.Excused.
 	Excuses(NodeID) bool
 }
@@ -18,11 +20,11 @@ func (v View) Excused(id NodeID) bool {
 	return s != nil && s.Excuses(id) || v.isOutsider(id)
 }
 
-// screened reports whether a screener has dealt with an action. It is generic so that a world without a screener does not
-// allocate an Action.
+// screened reports whether a screener has dealt with an action. It is generic so that it allocates an Action only for
+// a screener that wants to see it.
 func screened[A Action](c *Control, a A) bool {
 	s := c.w.faults.screener
-	return s != nil && s.ScreenAction(c, a)
+	return s != nil && s.IsScreening() && s.ScreenAction(c, a)
 }
 
 // screenerOf returns the first screener among some faults, or nil.

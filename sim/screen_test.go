@@ -16,6 +16,8 @@ type dropAll struct {
 
 func (*dropAll) Excuses(sim.NodeID) bool { return false }
 
+func (*dropAll) IsScreening() bool { return true }
+
 func (d *dropAll) ScreenAction(_ *sim.Control, a sim.Action) bool {
 	d.seen = append(d.seen, a)
 	return true

@@ -105,9 +105,6 @@ func (r *reporter) tell(ctx context.Context, f *driver.Finding) error {
 	default:
 		summary.Next = append(summary.Next, "keep: "+replay+" --sim.keep")
 	}
-	if r.found.Scenario.System() == nil {
-		summary.Next = append(summary.Next, "every step: "+reproFlags(r.t, repro)+" --sim.v")
-	}
 	summary.Next = append(summary.Next, confirmLine(r.t, repro))
 	f.Summary = strings.TrimSpace(summary.String())
 	return nil

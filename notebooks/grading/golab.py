@@ -29,7 +29,7 @@ FILE_BYTES = 1 << 20
 BUILD_SECONDS = 120  # of CPU time, for each process of the compiler
 SHOWN = 3000  # characters of a failure's output
 # The names of temporary files, and the table of points.
-LEFT_OUT = re.compile(r"\s*(diagram: |log: |run once: |confirm a fix: |Test\w+ +\d+/|Total: |FAIL$|$)")
+LEFT_OUT = re.compile(r"\s*(diagram: |log: |run once: |confirm a fix: |to confirm a fix, |Test\w+ +\d+/|Total: |FAIL$|$)")
 CRASHED = re.compile(r"(?m): signal: \w.*|^fatal error: .*|fork/exec .*")  # the go command's words for a tool that did not finish
 
 

@@ -13,3 +13,10 @@ func ExampleMeasure_As() {
 	fmt.Println(m.Value, m.Kind)
 	// Output: 0.9 share
 }
+
+// The arguments of Benign are the failures that a protocol does not tolerate.
+func ExampleBenign() {
+	needsReliableLinks := declare.Benign(declare.Loss)
+	fmt.Println(needsReliableLinks.Excludes&declare.Loss != 0)
+	// Output: true
+}

@@ -2,7 +2,7 @@ package primarybackup
 
 import (
 	"fmt"
-	"strings"
+	"strconv"
 
 	"lightcone/protocols/kv"
 )
@@ -10,20 +10,21 @@ import (
 func (p Position) String() string { return fmt.Sprintf("%d@%d", p.Index, p.View) }
 
 // String shows the view's number, primary and backups.
+// String avoids package fmt, since a badge calls it after every step.
 func (v View) String() string {
+	text := strconv.AppendUint(make([]byte, 0, 64), uint64(v.Number), 10)
+	text = append(text, ": "...)
+	text = append(text, v.Primary.String()...)
 	if len(v.Backups) == 0 {
-		return fmt.Sprintf("%d: %v alone", v.Number, v.Primary)
+		text = append(text, " alone"...)
 	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "%d: %v", v.Number, v.Primary)
-	for i, id := range v.Backups {
-		sep := ", "
-		if i == 0 {
-			sep = " with "
-		}
-		b.WriteString(sep + id.String())
+	separator := " with "
+	for _, id := range v.Backups {
+		text = append(text, separator...)
+		text = append(text, id.String()...)
+		separator = ", "
 	}
-	return b.String()
+	return string(text)
 }
 
 func (e Entry) String() string {

@@ -87,6 +87,7 @@ func (f *follower) Membership() (uint64, []sim.NodeID) {
 type excusing struct{ sim.Fault }
 
 func (e excusing) CloneFault() sim.Fault                    { return excusing{e.Fault.(sim.FaultCloner).CloneFault()} }
+func (excusing) IsScreening() bool                          { return true }
 func (excusing) ScreenAction(*sim.Control, sim.Action) bool { return false }
 func (excusing) Excuses(id sim.NodeID) bool                 { return id == 0 }
 

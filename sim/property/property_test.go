@@ -184,6 +184,6 @@ func TestAdviceForADecisionThatWasNotDurableWorks(t *testing.T) {
 			Properties: []sim.Property{property.DecisionsAgree(func(d *decider) (any, bool) { return d.value, d.value != nil })},
 		}, simtest.Everyday).failure
 	}
-	require.Regexp(t, `SlowWrites.*\n.*env.Send\(env.ID\(\), m\)`, failure(false))
+	require.Regexp(t, `SlowWrites.*env.Send\(env.ID\(\), m\)`, failure(false))
 	require.Empty(t, failure(true))
 }

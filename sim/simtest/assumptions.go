@@ -36,8 +36,15 @@ func (h *hunt) assumptions(ctx context.Context, f *finding) string {
 		}
 	}
 	f.reordered = slices.Contains(names, "FIFOLinks")
+	options := "HuntOptions"
+	if fixed := h.hunter.fixedOptions; fixed != nil {
+		if fixed.Setup == "" {
+			return ""
+		}
+		options = "options of " + fixed.Setup
+	}
 	if names != nil {
-		return "this run passes with any of these HuntOptions (other runs may fail): " + strings.Join(names, "; ")
+		return "this run passes with any of these " + options + " (other runs may fail): " + strings.Join(names, "; ")
 	}
 	if !excludes(candidates...) {
 		return ""
@@ -50,7 +57,7 @@ func (h *hunt) assumptions(ctx context.Context, f *finding) string {
 	for _, a := range candidates {
 		names = append(names, a.name)
 	}
-	return "this run passes with these HuntOptions together (other runs may fail): " + prose.And(names)
+	return "this run passes with these " + options + " together (other runs may fail): " + prose.And(names)
 }
 
 // passesWith reports whether a failing run passes under further assumptions.

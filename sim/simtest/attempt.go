@@ -110,11 +110,14 @@ func (a *attempt) symptoms() (all []search.Symptom) {
 }
 
 // failure describes a failed run, without its faults.
-func (a *attempt) failure() string {
+func (a *attempt) failure() string { return fmt.Sprintf("seed %d: %s", a.res.Seed, a.violation()) }
+
+// violation is like failure, without the seed.
+func (a *attempt) violation() string {
 	if a.check != nil {
-		return fmt.Sprintf("seed %d: check: %v", a.res.Seed, a.check)
+		return fmt.Sprint("check: ", a.check)
 	}
-	return report(a.res) + a.warnings
+	return whatFailed(a.res) + a.warnings
 }
 
 // headline describes the failure of a run in one line.

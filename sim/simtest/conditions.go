@@ -136,7 +136,7 @@ func lastingAdvice(a *attempt) string {
 	if a.lasting == nil || a.res.Verdict != sim.Liveness {
 		return ""
 	}
-	return "LastingFaults requires progress without that minority;\n  a property that waits for every node must skip those that View.Excused reports"
+	return "with LastingFaults, a property that waits for every node must skip those that View.Excused reports"
 }
 
 // slowWriteAdvice returns a line for a failure in which a crash loses a slow write, or "". Minimizing has already turned off
@@ -151,6 +151,5 @@ func (h *hunt) slowWriteAdvice(ctx context.Context, failed search.Run) string {
 	if _, err := h.execute(failed.Trial, watch{ctx: ctx, observers: []sim.Observer{observer}}); err == nil && waits {
 		return "with SlowWrites, a crash lost a write that was not durable yet"
 	}
-	return "with SlowWrites, a crash lost a write that was not durable yet;\n  to wait for a write, " +
-		"call env.Send(env.ID(), m) after Persist, and act when m arrives"
+	return "with SlowWrites, a crash lost a write; to wait for it, call env.Send(env.ID(), m) after Persist, and act when m arrives"
 }

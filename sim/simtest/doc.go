@@ -16,6 +16,8 @@
 // to 20 with exactly the network and the faults of the Config, and also fails if a Sometimes property held in none of
 // them. [Tolerates] hunts with each kind of fault in turn, and tabulates which ones safety and liveness survive.
 //
+// Most tests need only [Hunt], [HuntOptions] and [Everyday], and perhaps [Assertions], [Run] and [Main].
+//
 // A failure summary first says what was violated. Under "needs", it lists the faults that minimizing has left. Under
 // "steps", it follows the cause backward from the violation, and shows those handlers in order, with the variables that
 // they changed and the messages that they sent. See docs/summaries.md. The last lines have commands:
@@ -24,9 +26,9 @@
 //   - diagram names a space-time diagram of the minimized run. The same directory has it as an .svg file, and the
 //     minimized faults as a .txt file. With go test -artifacts, these files go to the artifact directory.
 //   - run once, which only Hunt prints, makes the minimized run and no other, for prints or a debugger.
-//   - confirm a fix, which only Hunt prints, replays the minimized run. If that passes, it looks for the same failure in
-//     enough other runs to rule it out. With -sim.v, it logs every step.
-//   - keep saves the minimized run in testdata/kept as a regression test. Until the file is deleted, the test replays
+//     Without -sim.once, the same command confirms a fix: if the run passes, it looks for the same failure in enough other
+//     runs to rule it out. With -sim.v, it logs every step.
+//   - replay with -sim.keep saves the minimized run in testdata/kept as a regression test. Until the file is deleted, the test replays
 //     that exact run before any seed, even if the seed would now generate different faults. If it passes, the test looks
 //     for the same failure in about 50 similar runs, since any edit may make the exact run miss the bug.
 //

@@ -18,8 +18,7 @@ type finding struct {
 	*driver.Finding
 	*search.Minimized
 
-	reordered bool   // the minimized run passes with FIFO links
-	whyChosen string // why this seed is shown, if another has failed first; see otherSeedLine
+	reordered bool // the minimized run passes with FIFO links
 
 	mostEvents uint64 // if not 0, it limits the work of minimizing
 }

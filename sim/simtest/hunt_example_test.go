@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"lightcone/protocols/pingpong"
 	"lightcone/sim"
 	"lightcone/sim/simtest"
@@ -19,6 +21,29 @@ func pingPongConfig() sim.Config {
 		New:        func(sim.NodeID) sim.Process { return &pingpong.Process{Rounds: 10, Retry: 50 * time.Millisecond} },
 		Properties: pingpong.Properties(),
 	}
+}
+
+// Most tests of a protocol are this one call.
+func ExampleHunt() {
+	var t *testing.T // that of the test
+
+	simtest.Hunt(t, sim.Config{
+		Nodes:      2,
+		New:        func(sim.NodeID) sim.Process { return &pingpong.Process{Rounds: 10, Retry: 50 * time.Millisecond} },
+		Properties: pingpong.Properties(),
+	}, simtest.HuntOptions{Also: simtest.Everyday})
+}
+
+// A failed assertion is a violation, so the hunt minimizes its run.
+func ExampleAssertions() {
+	var t *testing.T // that of the test
+
+	check := simtest.Assertions(func(t simtest.T, v sim.View) {
+		require.Less(t, v.Stats().InFlight, uint64(1000), "messages pile up")
+	})
+	cfg := pingPongConfig()
+	cfg.Properties = append(cfg.Properties, sim.Property{Name: "few messages", Check: check})
+	simtest.Hunt(t, cfg, simtest.HuntOptions{})
 }
 
 // A hunt with the everyday faults, and with crashes that tear writes.

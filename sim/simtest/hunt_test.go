@@ -274,7 +274,7 @@ func TestHuntSeedSelectsOtherRuns(t *testing.T) {
 	r.OneSeed = true
 	fmt.Sscan(seed, &r.Seed)
 	replayed, _ := huntWith(counters(inOrder()), HuntOptions{Events: smallBudget}, r)
-	const timeline = `(?s)^(.*\n +> [^\n]*)`
+	const timeline = `(?s): (invariant.*\n +> [^\n]*)`
 	require.Equal(t, capture(t, report, timeline), capture(t, replayed, timeline))
 }
 

@@ -59,7 +59,7 @@ func TestHuntReachesUntil(t *testing.T) {
 	require.Empty(t, report, "that is later than twice the longest timer")
 	cfg.Until = sim.Time(71 * time.Second)
 	report, _ = huntWith(cfg, HuntOptions{}, fewRuns)
-	require.Contains(t, report, "violation")
+	require.Contains(t, report, "violated")
 }
 
 func TestHuntWaitsForScheduledActions(t *testing.T) {

@@ -79,7 +79,7 @@ func failsWithin(t *testing.T, cfg sim.Config, o HuntOptions) bool {
 func TestHuntFindsABugAfterManyWrites(t *testing.T) {
 	noneLost := func(_ sim.View, p *logWriter) bool { return p.snapshot+p.log == p.written }
 	cfg := logWriters(100, noneLost)
-	require.Contains(t, quickHunt(cfg, HuntOptions{}), "violation")
+	require.Contains(t, quickHunt(cfg, HuntOptions{}), "violated")
 
 	cfg.Until = sim.Time(30 * time.Second)
 	require.True(t, failsWithin(t, cfg, HuntOptions{Events: 20_000}))

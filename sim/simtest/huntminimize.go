@@ -64,10 +64,6 @@ func (h *hunt) shortest(ctx context.Context, f *finding) error {
 	}
 	f.Minimized = best
 	f.Seed = best.First.Trial.Seed
-	f.whyChosen = "it minimizes to fewer faults"
-	if f.Seed == failures[0].Seed || best.First.Outcome.Events < f.Bug.Failures[0].Events {
-		f.whyChosen = "its run is shorter"
-	}
 	f.Run = best.Best // the heading is then about the same run as the timeline, the diagram and the repro
 	return nil
 }

@@ -51,7 +51,7 @@ func TestVacuousHuntIsUndecided(t *testing.T) {
 	} {
 		require.Regexp(t, "^undecided: .*"+want, quickHunt(cfg, HuntOptions{}))
 	}
-	require.Contains(t, quickHunt(usurpers(usurper{}, 0), HuntOptions{}), "violation")
+	require.Contains(t, quickHunt(usurpers(usurper{}, 0), HuntOptions{}), "violated")
 }
 
 func impossible() sim.Property {

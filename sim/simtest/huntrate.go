@@ -79,7 +79,7 @@ func (h *hunt) cheapFreshSteps(minimized search.Trial, most int) []search.Step {
 
 // rareAdvice returns the line of a report about a failure that has seldom recurred.
 func rareAdvice(r *search.Recurrence) string {
-	const cure = "to measure its rate for longer, raise --sim.hunt, as in --sim.hunt=5m"
+	const cure = "--sim.hunt=5m measures its rate for longer"
 	if runs := r.RunsToConfirm(); runs > 0 {
 		return fmt.Sprintf("the failure is rare, so confirming a fix takes about %d runs; %s", runs, cure)
 	}

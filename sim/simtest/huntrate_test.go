@@ -54,7 +54,7 @@ func meteredHunt(t *testing.T, failing, budget uint64, r harness.Request) (m *me
 	m = &meter{executor: h.executor, failing: failing, counted: map[uint64]bool{}}
 	h.executor = m
 	err = h.run()
-	require.ErrorContains(t, err, fmt.Sprintf("seed %d: violation", failing))
+	require.Regexp(t, fmt.Sprintf(`^seed %d .* violated`, failing), err)
 	return m, err.Error()
 }
 

@@ -15,18 +15,18 @@ import (
 func (h *hunt) timeScale() string {
 	p := h.hunter.profile
 	scale := "time scale: " + prose.And(prose.Strings(p.Scales(), func(d time.Duration) string { return brief.Time(d).String() }))
-	const advice = "if the main timeout is much longer, set HuntOptions.TimeScale"
+	advice := h.advise("; if the main timeout is much longer, set %s", "TimeScale")
 	switch {
 	case h.hunter.model.TimeScale > 0:
-		return scale + ", from HuntOptions.TimeScale"
+		return scale + h.advise(", from %s", "TimeScale")
 	case len(p.Scales()) > 1:
-		return scale + ", which share the budget; to spend it all on the main timeout, set HuntOptions.TimeScale"
+		return scale + ", which share the budget" + h.advise("; to spend it all on the main timeout, set %s", "TimeScale")
 	case p.CountsTicks:
-		return scale + ", counted in ticks; " + advice
+		return scale + ", counted in ticks" + advice
 	case len(p.Timers) == 0:
 		return scale + ", the default without timers"
 	}
-	return scale + ", from the timers; " + advice
+	return scale + ", from the timers" + advice
 }
 
 // settleAdvice returns a line that says whether more time would cure a liveness failure. It returns "" for any other
@@ -51,16 +51,16 @@ func (h *hunt) settleAdvice(ctx context.Context, failed search.Run) string {
 			continue
 		}
 		if p.Verdict != sim.Pass {
-			return fmt.Sprintf("still violated %v after the faults ended; if the protocol needs longer, raise HuntOptions.Settle",
-				brief.Time(res.Now.Sub(a.end)))
+			return fmt.Sprintf("still violated %v after the faults ended", brief.Time(res.Now.Sub(a.end))) +
+				h.advise("; if the protocol needs longer, raise %s", "Settle")
 		}
 		heldAt = max(heldAt, p.Time)
 	}
 	if heldAt < a.res.Now { // the run was waiting for Property.EachNode, whose time is not recorded
 		heldAt = res.Now
 	}
-	return fmt.Sprintf("the run passes if it gets %v after the faults; if the protocol may take that long, raise HuntOptions.Settle",
-		brief.Time(heldAt.Sub(a.end)))
+	return fmt.Sprintf("the run passes if it gets %v after the faults", brief.Time(heldAt.Sub(a.end))) +
+		h.advise("; if the protocol may take that long, raise %s", "Settle")
 }
 
 // withLongerSettle returns the trial of a run with much more time for its liveness properties, but with limited work.

@@ -98,7 +98,7 @@ func TestTicksHunt(t *testing.T) {
 		// The hunt shows the failing seed that minimizes best, so the budget must buy as many runs with many ticks.
 		o := HuntOptions{Events: 2_000 * uint64(max(ticks, 200))}
 		report, _ := huntWith(failoverWith(ticks).config(onlyOneLeads()), o, harness.Request{})
-		require.Contains(t, report, "violation", "%d ticks", ticks)
+		require.Contains(t, report, "violated", "%d ticks", ticks)
 		require.Equal(t, 1, remaining(t, report), report)
 	}
 }

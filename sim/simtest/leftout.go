@@ -64,11 +64,14 @@ func (h *hunt) leftOut() []string {
 	}
 	// Few protocols claim to survive these, and nothing in a run shows whether this one does.
 	const dataLoss = LostDisks | CorruptDisks
-	if advised := missing &^ dataLoss; advised != 0 {
-		lines = append(lines, fmt.Sprintf("to test that, add to HuntOptions.Also: %v", advised))
+	advice := h.advise("to test that, add to %s: ", "Also")
+	advised := missing &^ dataLoss
+	if advice == "" || advised == 0 {
+		return lines
 	}
-	if missing&LastingFaults != 0 {
-		lines = append(lines, "for LastingFaults, any leader must step down once it has lost its majority, as with CheckQuorum in Raft")
+	lines = append(lines, advice+advised.String())
+	if missing&LastingFaults != 0 && h.hunter.profile.HasLeader() {
+		lines = append(lines, "for LastingFaults, any leader must step down once it has lost its majority")
 	}
 	return lines
 }

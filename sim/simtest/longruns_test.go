@@ -155,12 +155,12 @@ func TestSlowHuntNamesItsProperty(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h, f := slowingHunt(t, alwaysHolds(), HuntOptions{}, harness.Request{Runs: calmSeed - 1})
 			require.NoError(t, h.searchSeeds(t.Context()))
-			h.logSlowProperties()
+			h.logSlowdowns()
 			require.NotContains(t, strings.Join(f.logs, "\n"), "slower", "short runs are not slow")
 
 			h, f = slowingHunt(t, alwaysHolds(), HuntOptions{}, harness.Request{Runs: calmSeed})
 			require.NoError(t, h.searchSeeds(t.Context()))
-			h.logSlowProperties()
+			h.logSlowdowns()
 			require.Len(t, f.logs, 2)
 			require.Regexp(t, advice, f.logs[1])
 		})
@@ -172,7 +172,7 @@ func TestSlowHuntNamesItsProperty(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 			defer cancel()
 			require.ErrorContains(t, h.searchSeeds(ctx), "undecided")
-			h.logSlowProperties()
+			h.logSlowdowns()
 			require.Len(t, f.logs, 1)
 			require.Regexp(t, advice, f.logs[0])
 		})

@@ -54,7 +54,11 @@ func runOnce(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) err
 	if r.Verbose {
 		w.observers = []sim.Observer{h.logger(c.Seed)}
 	}
-	a, err := executor.execute(c.trial, w)
+	trial := c.trial
+	if c.run.Hunt.Messages != nil { // the protocol may have gained messages since the case was kept
+		trial = c.realigned(1)
+	}
+	a, err := executor.execute(trial, w)
 	switch {
 	case err != nil:
 		return err

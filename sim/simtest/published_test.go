@@ -83,7 +83,7 @@ func TestHuntFindsPublishedBugsByDefault(t *testing.T) {
 		}
 		t.Run(b.Name, func(t *testing.T) {
 			report, _ := huntWith(b.Broken, o, harness.Request{})
-			require.Contains(t, report, "violation")
+			require.Contains(t, report, "violated")
 			requireShort(t, report)
 			require.Regexp(t, keySteps[b.Name], report)
 			requireConfirmsOnlyTheFix(t, b, o, report)

@@ -6,12 +6,14 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/search/hunted"
 	"lightcone/internal/testkit/published"
 	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
@@ -105,6 +107,7 @@ func TestKeptCasesOfPublishedBugsSurviveEdits(t *testing.T) {
 		harness.MovePackage(t, t.TempDir())
 		report, _ := huntWith(b.broken, b.options, harness.Request{Keep: true})
 		require.Contains(t, report, "kept: testdata")
+		require.Regexp(t, keySteps[b.name], report)
 		for _, edit := range edits {
 			if !keptCaseFails(t, b.broken, b.options, edit.apply) {
 				disarmed = append(disarmed, fmt.Sprint(b.name, " with one more ", edit.name))
@@ -138,4 +141,37 @@ func TestOnlyItsSavedMessagesKeepACaseArmed(t *testing.T) {
 	require.Contains(t, string(text), "lightcone kept 3")
 	require.NoError(t, os.WriteFile(file, regexp.MustCompile(`,\s*"messages": \[[^]]*]`).ReplaceAll(text, nil), 0o600))
 	require.False(t, keptCaseFails(t, cfg, o, withIgnoredMessage))
+}
+
+func TestAdviceNamesOnlyTheOptionsOfTheCall(t *testing.T) {
+	for _, setup := range []string{"", "kvtest.Setup"} {
+		for _, cfg := range []sim.Config{counters(atMostOnce()), counters(allArrive()), counters()} {
+			cfg.Observers = []sim.Observer{hunted.FixedOptions{Setup: setup}}
+			report, log := huntWith(cfg, HuntOptions{Events: smallBudget}, harness.Request{})
+			require.NotRegexp(t, "HuntOptions|leader", report+log)
+			require.Equal(t, setup != "", strings.Contains(report+log, "options of "), report+log)
+		}
+	}
+}
+
+// roster removes a name when its timer fires.
+type roster struct {
+	counter
+	names []string
+}
+
+func (r *roster) Init(env *sim.Env) {
+	r.names = []string{"ann", "bob", "eve"}
+	env.After(time.Millisecond, nil)
+}
+
+func (r *roster) Timeout(*sim.Env, any) { r.names = []string{"ann", "eve"} }
+
+func TestStepNamesARemovedElement(t *testing.T) {
+	cfg := counters(invariant(func(v sim.View) bool {
+		r, up := v.Process(0).(*roster)
+		return !up || len(r.names) != 2
+	}))
+	cfg.New = func(sim.NodeID) sim.Process { return &roster{} }
+	require.Contains(t, quickHunt(cfg, HuntOptions{}), `names loses "bob"`)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -91,8 +92,10 @@ func printedBeforeRepeating(t *testing.T, r harness.Request) (printed string, re
 func TestHuntWarnsBeforeItRepeatsHandlers(t *testing.T) {
 	const warning = `now repeating handlers of seed \d+ in states that never occurred`
 	printed, repro := printedBeforeRepeating(t, harness.Request{})
+	seed, err := strconv.ParseUint(capture(t, printed, `^TestHunt: seed (\d+) failed: .* in states that never occurred\n$`), 10, 64)
+	require.NoError(t, err)
+	printed, _ = printedBeforeRepeating(t, harness.Request{OneSeed: true, Seed: seed})
 	require.Regexp(t, `(?m)^TestHunt: `+warning+`; saved: --sim.repro=`, printed)
-	require.Equal(t, 1, strings.Count(printed, "there twice"), printed)
 
 	repro.Verbose = true
 	printed, _ = printedBeforeRepeating(t, repro)

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -153,14 +154,18 @@ func (s *swarm) logger(seed uint64) sim.Observer {
 }
 
 // report describes how a run failed.
-func report(r *sim.Result) string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "seed %d: %v", r.Seed, r.Verdict)
+func report(r *sim.Result) string { return fmt.Sprintf("seed %d: %s", r.Seed, whatFailed(r)) }
+
+// whatFailed lists the properties that a run has violated, or else gives its verdict and its error.
+func whatFailed(r *sim.Result) string {
+	var violated []string
 	for _, p := range r.Properties {
 		if p.Verdict == r.Verdict && r.Failed() {
-			fmt.Fprintf(&b, "\n%s: %v", harness.PropertyFailure(p), p.Detail)
+			violated = append(violated, harness.PropertyFailure(p)+": "+p.Detail)
 		}
 	}
+	var b strings.Builder
+	b.WriteString(cmp.Or(strings.Join(violated, "\n"), r.Verdict.String()))
 	if e, ok := r.Err.(*sim.Error); ok && r.Verdict != sim.Violation && r.Verdict != sim.Liveness && r.Verdict != sim.Undecided {
 		fmt.Fprintf(&b, "\n%s", e.What)
 		if e.Node != sim.Nobody {

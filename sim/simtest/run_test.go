@@ -109,10 +109,9 @@ func TestRunReportsTheFirstFailure(t *testing.T) {
 		t.Errorf("got %q beside the diagram, want the end of the run", text)
 	}
 	for _, want := range []string{
-		fmt.Sprintf("seed %d: violation", bad[0]),
+		fmt.Sprintf("seed %d (%d of 20 seeds failed", bad[0], len(bad)),
 		`invariant "none high" violated: it does not`,
 		fmt.Sprintf("replay: go test -run \"^TestDice$\" ./sim/simtest --sim.seed=%d", bad[0]),
-		fmt.Sprintf("%d of 20 seeds failed: %s", len(bad), strings.Trim(fmt.Sprint(bad), "[]")),
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got:\n%s\nwant it to contain %q", got, want)
@@ -134,7 +133,7 @@ func TestRunReportsPanicsAndChecks(t *testing.T) {
 		}
 		return nil
 	}}, harness.Request{})
-	for _, want := range []string{"seed 3: check: I do not like it", "-sim.seed=3", "1 of 20 seeds failed"} {
+	for _, want := range []string{"seed 3 (", "check: I do not like it", "-sim.seed=3", "1 of 20 seeds failed"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got:\n%s\nwant it to contain %q", got, want)
 		}

@@ -108,15 +108,18 @@ func (c *checkTimes) advice(least time.Duration) []string {
 	return lines
 }
 
-// logSlowProperties names the properties that have made a hunt slow. The lines are no part of a report, which must be the same
+// logSlowdowns names what has made a hunt slow. The lines are no part of a report, which must be the same
 // on every machine.
-func (h *hunt) logSlowProperties() {
+func (h *hunt) logSlowdowns() {
 	h.t.Helper()
 	least := 5 * time.Second
 	if h.lackedTime { // the timeout may have been shorter than that
 		least = 100 * time.Millisecond
 	}
 	for _, line := range h.hunter.checkTimes.advice(least) {
+		h.t.Logf("%s", line)
+	}
+	if line := h.strictAdvice(notableItems); line != "" {
 		h.t.Logf("%s", line)
 	}
 }

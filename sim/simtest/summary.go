@@ -22,14 +22,11 @@ func (s *swarm) explain(ctx context.Context, f *finding, summary search.Summary)
 			return err
 		}
 	}
-	summary.Failure = cmp.Or(summary.Failure, attemptOf(f.Run.Outcome).failure())
 	best := attemptOf(f.Best.Outcome)
-	if best.headline() != attemptOf(f.Run.Outcome).headline() { // the steps are those of the minimized run
-		summary.Failure += "\nonce minimized: " + best.headline()
-	}
+	summary.Failure = cmp.Or(summary.Failure, s.heading(f))
 	summary.Evidence = timeline.Wrap(summary.Evidence)
 	summary.Details = timeline.Wrap(summary.Details)
-	summary.Next = slices.Concat([]string{f.Rate, s.otherSeedLine(f)}, s.saveLog(f.Best), summary.Next)
+	summary.Next = slices.Concat(s.saveLog(f.Best), summary.Next)
 	run := s.timeline(f, timeline.NewWatcher)
 	if s.request.Verbose {
 		summary.Minimized = f.particulars()
@@ -55,10 +52,11 @@ func (s *swarm) logAtOnce(text string) {
 	line.Print(line.Out, fmt.Sprintf("%s: %s\n", s.t.Name(), text))
 }
 
-// warnOfRepeating prints the line that a user needs if a repeated handler ends the process before the report.
+// warnOfRepeating prints the line that a user needs if a repeated handler ends the process before the report. In a
+// search, the announcement of the first failure has that warning, and the replay of its seed leads here.
 func (s *swarm) warnOfRepeating(f *finding) {
 	line := s.driver.Progress
-	if line == nil {
+	if line == nil || f.Bug != nil && !s.request.OneSeed {
 		return
 	}
 	text := fmt.Sprintf("now repeating handlers of seed %d in states that never occurred", f.Seed)
@@ -81,20 +79,13 @@ func (f *finding) particulars() string {
 	return text
 }
 
-// otherSeedLine says why a summary is not about the first seed that has failed. It returns "" if it is.
-func (s *swarm) otherSeedLine(f *finding) string {
-	if f.Bug == nil {
-		return ""
+// heading returns the seed, how many seeds have failed, and the failure of the minimized run.
+func (s *swarm) heading(f *finding) string {
+	best := attemptOf(f.Best.Outcome)
+	if f.Rate == "" {
+		return best.failure()
 	}
-	first := s.driver.Triage.Failures()[0].Seed
-	if first == f.Seed {
-		return ""
-	}
-	why := cmp.Or(f.whyChosen, "it is more typical of the failures")
-	if !slices.Contains(f.Bug.Seeds(), first) {
-		why = "safety failures come first"
-	}
-	return fmt.Sprintf("seed %d failed first; seed %d is shown because %s", first, f.Seed, why)
+	return fmt.Sprintf("seed %d (%s): %s", f.Seed, f.Rate, best.violation())
 }
 
 // timeline repeats the minimized run of a finding. If that fails, the result has no lines.

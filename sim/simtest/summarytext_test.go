@@ -3,7 +3,6 @@ package simtest_test
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -167,12 +166,8 @@ func TestNoOptionIsSaidToExcludeAFailure(t *testing.T) {
 func TestSummaryReadsFromClaimToCommands(t *testing.T) {
 	cfg := failingIf(2, sim.Always, func(a *account) bool { return a.balance > 1 })
 	text := summaryOf(t, cfg, calm)
-	require.Regexp(t, `^seed \d+: violation\n +invariant "p" violated: .*\n +needs:\n`, text)
+	require.Regexp(t, `^seed \d+ \(\d+ of \d+ seeds failed\): invariant "p" violated: .*\n +needs:\n`, text)
 	require.Regexp(t, `> .*balance 0→1.*\n(.*\n)* +> .*balance 1→2`, text)
-	require.Regexp(t, `\n +replay: .*\n +diagram: .*\n +run once: .* --sim.once\n +confirm a fix: .*\n +keep: .*$`, text)
+	require.Regexp(t, `\n +replay: .*\n +diagram: .*\n +run once: .* --sim.once\n +to confirm a fix, .* --sim.keep$`, text)
 	require.NotRegexp(t, "Minimized|digest", text)
-
-	seeds := regexp.MustCompile(`(?s)^seed (\d+).* seeds failed: (\d+)`).FindStringSubmatch(text)
-	require.NotEqual(t, seeds[1], seeds[2], "the test needs a hunt that shows a later seed")
-	require.Contains(t, text, fmt.Sprintf("seed %s failed first; seed %s is shown because", seeds[2], seeds[1]))
 }

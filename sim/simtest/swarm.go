@@ -23,6 +23,7 @@ type swarm struct {
 	describing *search.Search // see described
 	id         callID
 	hazards    hazards
+	caseFile   string // the repro or kept case that was last run
 }
 
 // settings has the options that Run and Hunt share.
@@ -71,6 +72,7 @@ type watch struct {
 	untilFailure context.Context
 
 	withoutOwnObservers bool // leave out Config.Observers
+	withoutFaultList    bool // a failure will be repeated with the list
 	withoutCheck        bool // leave out Options.Check
 }
 
@@ -81,6 +83,7 @@ func newSwarm(t testing.TB, d executor, r harness.Request, o settings) *swarm {
 		s.describing.Workers = 0
 	}
 	s.driver = harness.NewDriver(t, s.describing, r)
+	s.driver.IsBrief = true
 	s.driver.Minimize = step(s.minimize)
 	return s
 }
@@ -128,6 +131,7 @@ func (s *swarm) runWith(t search.Trial, w watch) (*search.Outcome, error) {
 func (s *swarm) attempt(t search.Trial, w watch) (*attempt, error) {
 	w.strict = !s.lenient && (w.strict || s.isStrict(t))
 	first := w
+	first.withoutFaultList = !s.lenient && !w.strict && !w.describe
 	if w.untilFailure != nil {
 		first.ctx = w.untilFailure
 	}

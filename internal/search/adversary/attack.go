@@ -30,8 +30,10 @@ type attack struct {
 	guard *Guard
 	rand  sim.Rand
 
-	phaseStep step      // nextPhase, allocated once
-	cuts      []sim.Cut // the memory for the result of appendCuts
+	phaseStep step         // nextPhase, allocated once
+	cuts      []sim.Cut    // the memory for the result of appendCuts
+	planned   []guarded    // see later
+	lists     []sim.NodeID // see list
 
 	latest    sim.Time // of the last action that was planned to happen at once
 	names     int      // the faults named so far
@@ -254,17 +256,50 @@ func (a *attack) soon(c *sim.Control) sim.Time {
 	return a.latest
 }
 
+// later plans an action. A run has hundreds, so their memory is allocated in batches.
+func (a *attack) later(c *sim.Control, at sim.Time, action sim.Action) {
+	if len(a.planned) == cap(a.planned) {
+		a.planned = make([]guarded, 0, 16)
+	}
+	a.planned = append(a.planned, guarded{action, a.guard})
+	c.Later(at, &a.planned[len(a.planned)-1])
+}
+
+// list returns an empty list with room for n nodes. Many lists share one allocation.
+func (a *attack) list(n int) []sim.NodeID {
+	if len(a.lists) < n {
+		a.lists = make([]sim.NodeID, max(n, 64))
+	}
+	list := a.lists[:0:n]
+	a.lists = a.lists[n:]
+	return list
+}
+
+// sample is like the function sample, with memory from list.
+func (a *attack) sample(nodes []sim.NodeID, p float64) []sim.NodeID {
+	chosen := a.list(len(nodes))
+	for _, id := range nodes {
+		if a.rand.Bool(p) {
+			chosen = append(chosen, id)
+		}
+	}
+	if len(chosen) == 0 {
+		return nil
+	}
+	return chosen
+}
+
 // inject plans an action to happen at once, and returns that time.
 func (a *attack) inject(c *sim.Control, action sim.Action) sim.Time {
 	at := a.soon(c)
-	c.Later(at, guarded{action, a.guard})
+	a.later(c, at, action)
 	return at
 }
 
 // injectFor plans an action, and the one that undoes it after some time.
 func (a *attack) injectFor(c *sim.Control, action sim.Action, d time.Duration) {
 	at := a.inject(c, action)
-	c.Later(at.Add(d), guarded{sim.Undo(action), a.guard})
+	a.later(c, at.Add(d), sim.Undo(action))
 }
 
 // newName returns a name for a fault that must be healed. The letter differs from those of a scenario's own faults.

@@ -14,6 +14,8 @@ import (
 type Guard struct {
 	// Injected lists the actions that were applied, in order. As a sim.Schedule it repeats the run.
 	Injected sim.Schedule
+	// ListsOnlyRequests leaves all but each sim.Ask out of Injected, for a run that will not be repeated from that list.
+	ListsOnlyRequests bool
 	// Given lists those of them that came from [Guard.Fault].
 	Given sim.Schedule
 	// Refused lists the faults that [Guard.Fault] would have caused, but that the model rules out in whole or in part.
@@ -119,9 +121,6 @@ func (a given) Apply(c *sim.Control) {
 // causes, such as the crash of "crash leader". They are not recorded, since that action causes them again in a replay.
 func (f guardedFault) ScreenAction(c *sim.Control, a sim.Action) bool {
 	g := f.guard
-	if g.applying {
-		return false
-	}
 	if g.ended && isFault(a) { // an earlier action has scheduled it, or has armed its trigger
 		return true
 	}
@@ -132,6 +131,9 @@ func (f guardedFault) ScreenAction(c *sim.Control, a sim.Action) bool {
 	}
 	return true
 }
+
+// IsScreening tells the world whether to call ScreenAction.
+func (f guardedFault) IsScreening() bool { return !f.guard.applying }
 
 // Excuses is called by sim.View.Excused.
 func (f guardedFault) Excuses(id sim.NodeID) bool { return slices.Contains(f.guard.excused, id) }
@@ -162,7 +164,7 @@ func (g *Guard) admitNew(c *sim.Control, a sim.Action) (admitted sim.Action, ass
 		a = g.withinScope(a)
 		g.track(c, a)
 	}
-	if a != nil {
+	if _, isRequest := a.(sim.Ask); isRequest || a != nil && !g.ListsOnlyRequests {
 		if g.Injected == nil {
 			const usualActions = 64
 			g.Injected = make(sim.Schedule, 0, usualActions)

@@ -155,7 +155,7 @@ func (a *attack) appendCuts(cuts []sim.Cut, m move, target sim.NodeID) []sim.Cut
 	r := &a.rand
 	separate := func(side []sim.NodeID) sim.Cut { return sim.Cut{From: side, To: a.besides(side...)} }
 	oneWay := func(from sim.NodeID, p float64) sim.Cut {
-		return sim.Cut{From: []sim.NodeID{from}, To: sample(r, a.besides(from), p), OneWay: true}
+		return sim.Cut{From: append(a.list(1), from), To: a.sample(a.besides(from), p), OneWay: true}
 	}
 	switch m {
 	case isolate:
@@ -167,15 +167,15 @@ func (a *attack) appendCuts(cuts []sim.Cut, m move, target sim.NodeID) []sim.Cut
 	case mute:
 		return append(cuts, oneWay(target, 0.7))
 	case split:
-		cuts = append(cuts, separate(sample(r, a.nodes, 0.5)))
+		cuts = append(cuts, separate(a.sample(a.nodes, 0.5)))
 		if r.Bool(0.25) {
-			cuts = append(cuts, separate(sample(r, a.nodes, 0.3)))
+			cuts = append(cuts, separate(a.sample(a.nodes, 0.3)))
 		}
 		return cuts
 	case scramble:
 		const mostSenders = 8 // in a large cluster, more cuts would only slow the run down
 		share := between(r, 0.15, 0.6)
-		for _, from := range sample(r, a.nodes, mostSenders/float64(len(a.nodes))) {
+		for _, from := range a.sample(a.nodes, mostSenders/float64(len(a.nodes))) {
 			cuts = append(cuts, oneWay(from, share))
 		}
 		return cuts
@@ -185,7 +185,7 @@ func (a *attack) appendCuts(cuts []sim.Cut, m move, target sim.NodeID) []sim.Cut
 
 // besides returns all nodes except some.
 func (a *attack) besides(ids ...sim.NodeID) []sim.NodeID {
-	others := make([]sim.NodeID, 0, len(a.nodes))
+	others := a.list(len(a.nodes))
 	for _, id := range a.nodes {
 		if !slices.Contains(ids, id) {
 			others = append(others, id)
@@ -231,10 +231,10 @@ func (a *attack) interfere(c *sim.Control, t pickedType, current *interference) 
 	*current = interference{unused: true}
 	r := &a.rand
 	var from []sim.NodeID // all nodes
-	to := sample(r, a.nodes, 0.5)
+	to := a.sample(a.nodes, 0.5)
 	if r.Bool(0.5) {
-		from = sample(r, a.nodes, 0.7)
-		to = sample(r, a.nodes, 0.7)
+		from = a.sample(a.nodes, 0.7)
+		to = a.sample(a.nodes, 0.7)
 	}
 	if from == nil && a.model.Scope != nil { // which excludes the clients
 		from = a.nodes
@@ -268,12 +268,12 @@ func (a *attack) crashFor(c *sim.Control, crash sim.Action, d time.Duration) {
 	}
 	end := a.inject(c, crash).Add(d)
 	if _, waits := crash.(sim.CrashDuring); waits { // the node may have no handler to interrupt
-		c.Later(end, guarded{sim.Crash{Node: id}, a.guard})
+		a.later(c, end, sim.Crash{Node: id})
 	}
 	if slices.Contains(a.style.Minority, id) && a.rand.Bool(0.5) { // so that a crash at a critical moment can last too
 		return
 	}
-	c.Later(end, guarded{sim.Recover{Node: id}, a.guard})
+	a.later(c, end, sim.Recover{Node: id})
 }
 
 // isRecovering guesses whether a node is recovering: it has restarted, and has a role that no node has without faults.

@@ -150,3 +150,6 @@ func (p *Profile) LongerTimers(before map[string]time.Duration) []string {
 
 // UsualEvents returns the most events of a run that is not one of the long ones.
 func (p *Profile) UsualEvents() uint64 { return p.longest }
+
+// HasLeader reports whether one node at a time has some role.
+func (p *Profile) HasLeader() bool { return len(p.soleRoles) > 0 }

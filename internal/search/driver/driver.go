@@ -22,6 +22,10 @@ type Driver struct {
 	Triage   *triage.Triage // has the runs of the search, if there was one, and the known failures
 	Progress *progress.Line // may be nil
 
+	// IsBrief is for a report that follows soon, and is about another, smaller run. The announcement of a failure then lacks the
+	// values of its run, and warns of repeated handlers. The rate lists no seeds.
+	IsBrief bool
+
 	// Minimize makes the run of a finding smaller, and Measure adds the rates of fresh seeds to its Recurrence. If the
 	// context ends, they keep what they have so far. Either may be nil.
 	Minimize func(context.Context, *Finding) error
@@ -81,7 +85,11 @@ func FreePath(path string, isFree func(path string) bool) string {
 // Announce prints the first failure with each identity at once, since the report may take minutes or be cut off.
 func (d *Driver) Announce(fresh ...search.Failure) {
 	for _, f := range fresh {
-		d.Progress.PrintOnce(f.Identity(), fmt.Sprintf("%s: seed %d failed: %s", d.Name, f.Seed, f.Describe()))
+		text := f.Describe()
+		if d.IsBrief {
+			text = f.Title() + "; minimizing, which may run handlers in states that never occurred"
+		}
+		d.Progress.PrintOnce(f.Identity(), fmt.Sprintf("%s: seed %d failed: %s", d.Name, f.Seed, text))
 	}
 }
 

@@ -36,6 +36,7 @@ type Explained struct {
 	CutShort bool   // a step has run out of time
 
 	search    Search
+	isBrief   bool
 	triage    *triage.Triage
 	sightings []*Finding
 }
@@ -48,7 +49,7 @@ const (
 
 // Explain groups the failures of a search that are not known, of which there must be one, and examines some of the groups.
 func (d *Driver) Explain(ctx context.Context, s Search) (*Explained, error) {
-	e := &Explained{search: s, triage: d.Triage}
+	e := &Explained{search: s, isBrief: d.IsBrief, triage: d.Triage}
 	if err := d.group(ctx, e); err != nil {
 		return nil, err
 	}
@@ -165,6 +166,9 @@ func (e *Explained) rate() string {
 		return ""
 	}
 	text := search.FailedSeeds(e.triage.Failures(), e.search.Runs)
+	if e.isBrief {
+		text, _, _ = strings.Cut(text, ":")
+	}
 	if len(e.Bugs) == 1 && e.Bugs[0].Needs != "" {
 		text += "; needs " + string(e.Bugs[0].Needs)
 	}

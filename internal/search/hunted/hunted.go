@@ -43,6 +43,17 @@ type FreshObserver func() sim.Observer
 // Observe implements sim.Observer. Outside a hunt, a FreshObserver does nothing.
 func (FreshObserver) Observe(*sim.Event) {}
 
+// FixedOptions in Config.Observers says that a wrapper has chosen the options of a hunt, so the user's call has none.
+type FixedOptions struct {
+	Setup string // the function that lets the user change them, such as "kvtest.Setup", or ""
+}
+
+// Wants implements sim.Chooser.
+func (FixedOptions) Wants(sim.Kind) bool { return false }
+
+// Observe implements sim.Observer.
+func (FixedOptions) Observe(*sim.Event) {}
+
 // A Goal is something that must happen before a property has anything to check. A hunt is undecided if it happens in no run.
 type Goal struct {
 	Missing string // says that it never happened, and what to do; it also identifies the goal across runs

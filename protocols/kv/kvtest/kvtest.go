@@ -15,6 +15,7 @@ import (
 
 	"lightcone/internal/search/adversary/declared"
 	"lightcone/internal/search/adversary/kinds"
+	"lightcone/internal/search/hunted"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
@@ -27,6 +28,7 @@ import (
 func Hunt(t testing.TB, store declare.Protocol) {
 	t.Helper()
 	cfg, options := Setup(t, store, 0)
+	cfg.Observers = append(cfg.Observers, hunted.FixedOptions{Setup: "kvtest.Setup"})
 	simtest.Hunt(t, cfg, options)
 }
 

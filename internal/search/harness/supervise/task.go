@@ -34,8 +34,9 @@ type task struct {
 	label       label
 	isStopping  bool // the probe has ended the goroutine
 
-	steps atomic.Uint64
-	pace  pace // belongs to the watchdog
+	unpolled   uint64      // the steps since the last poll; only the goroutine of the run uses it
+	hasStepped atomic.Bool // since the watchdog last looked
+	pace       pace        // belongs to the watchdog
 
 	// These may be read once ended is closed.
 	ending     ending
@@ -86,7 +87,15 @@ func (*task) Observe(*sim.Event)  {}
 
 // Stepped counts a step, and ends the task if the test has failed. A panic would end only one of the task's worlds.
 func (k *task) Stepped(sim.View) {
-	if k.steps.Add(1)%k.poll == 0 && k.shouldStop() {
+	if !k.hasStepped.Load() { // a load is much cheaper than a store
+		k.hasStepped.Store(true)
+	}
+	k.unpolled++
+	if k.unpolled < k.poll {
+		return
+	}
+	k.unpolled = 0
+	if k.shouldStop() {
 		k.isStopping = true
 		runtime.Goexit()
 	}

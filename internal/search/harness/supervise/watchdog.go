@@ -19,8 +19,7 @@ const (
 
 // pace is what the watchdog knows about a task.
 type pace struct {
-	steps     uint64
-	idle      time.Duration // since steps last changed
+	idle      time.Duration // since the last step
 	inspected time.Duration // the value of idle when the stack was last read, which stops all goroutines
 }
 
@@ -48,8 +47,8 @@ func (s *Supervisor) watch(ticker *time.Ticker) {
 
 // checkPace is called at each tick, and ends the task if it has stalled.
 func (k *task) checkPace(limit time.Duration, isLate bool) {
-	if steps := k.steps.Load(); steps != k.pace.steps {
-		k.pace = pace{steps: steps}
+	if k.hasStepped.Swap(false) {
+		k.pace = pace{}
 		return
 	}
 	k.pace.idle += tick

@@ -32,7 +32,7 @@ func (m Module) RejectsMistakes(t *testing.T) {
 	eachAnswer(t, "testdata/wrong", func(t *testing.T, text string) {
 		answer := Overlay(t, Read(t, m.lab.File), text)
 		for i, loss := range m.losses(t, answer, tier.Size(0, 1, 5)) {
-			require.Regexp(t, "failed: (violation of|liveness of|check:) ", loss, "range %d", i)
+			require.Regexp(t, "failed: (violation of |liveness of |check[:;])", loss, "range %d", i)
 			require.NotContains(t, loss, "panic", "the answer is broken, not just wrong")
 			t.Log(loss)
 		}

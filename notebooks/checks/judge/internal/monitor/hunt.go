@@ -52,6 +52,7 @@ func (h *Hunt) run(t testing.TB, invariants []string) {
 	}
 	properties = append(properties, liveness(h.Recovery, false), liveness(ThreeAreEnough, true))
 	cfg.Properties = append(properties, cfg.Properties...)
+	cfg.Observers = append(cfg.Observers, hunted.FixedOptions{})
 	simtest.Hunt(t, cfg, simtest.HuntOptions{
 		Also:          simtest.LastingFaults,
 		NoCrashes:     !h.Crashes,
