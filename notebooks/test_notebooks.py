@@ -14,6 +14,7 @@ import html.parser
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -229,9 +230,28 @@ def exercises(number, _):
         yield done.stdout + done.stderr
 
 
-def tidy(_, file):
-    """The file is clean."""
-    return clean(file)
+def misleading(number, file):
+    """What misleads a student who reads a notebook without running it."""
+    cells = json.loads(file.read_text())["cells"]
+    text = "\n".join("".join(cell["source"]) for cell in cells)
+    if number == 4:
+        notes = lightcone.run("detector", {"params.timeout": "150ms"}).events("note", node=0)
+        suspected, trusted = notes.loc[notes["t"] > 290e6, "t"].iloc[:2]  # the diagram starts at 290 ms
+        late = str(round((trusted - suspected) / 1e6))
+        if re.findall(r"(\d+) ms late", text) != [late, late]:
+            yield f"its story and its caption must both say that the heartbeat is {late} ms late"
+        if re.search(r"\b18[01]\b", text):
+            yield "it shows the answer to the prediction safe"
+    if number == 7:
+        diagram = html.unescape("".join("".join(output["data"]["image/svg+xml"]) for _, output in outputs({"cells": cells})))
+        if not re.search(r'violated: c3 read cart = "empty".*older than "book"', diagram):
+            yield "its opening diagram does not mark the read of the empty cart"
+
+
+def tidy(number, file):
+    """The file is clean, and its text agrees with its opening diagram."""
+    yield from clean(file)
+    yield from misleading(number, file)
 
 
 TESTS = [tidy, untouched, solved, exercises]

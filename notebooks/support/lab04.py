@@ -13,6 +13,8 @@ MODELS: dict[str, dict[str, Any]] = {  # settings of scenarios/detector.yaml
     "asynchronous": {"network.timing": {"model": "asynchronous", "held": 0.2}, "network.latency": "exponential(mean=40ms)"},
 }
 
+SAFE_MS = 181  # just above δ + η; it answers a prediction, so the notebook does not spell it out
+
 STARVED = {"starved": {"share": 0.3, "for": "700ms"}}  # the link sometimes holds all messages
 PARTIAL = {"network.timing": {"model": "partially-synchronous", "delta": "80ms", "gst": "10s"} | STARVED}
 SWEPT: dict[str, dict[str, Any]] = {  # the curves of the sweep, which differ only in their timing model
@@ -46,6 +48,7 @@ def reveal(lab: Any) -> None:
 
 def compare(timeout_ms: float) -> None:
     """Print the mistakes and the detection time of one timeout under each timing model."""
+    print(f"with a timeout of {timeout_ms} ms:")
     for name, model in MODELS.items():
         runs = lc.measured("detector", model | timeout(timeout_ms), range(1, 31))
         wrong, soon = (lc.mean(run.value(metric) for run in runs) for metric in ("mistakes", "detection time"))
