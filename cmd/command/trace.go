@@ -155,7 +155,7 @@ func (d *drawing) checkNoStamps(s *scenario.Scenario) error {
 	case !d.noStamps:
 		return nil
 	case given.KeysOf(s.Params) == given.Keys{}:
-		return fmt.Errorf("lightcone: --no-stamps does not apply to %s, want lamport, vector or hlc with params.execution or params.load", s.Name)
+		return fmt.Errorf("lightcone: --no-stamps does not apply to %s, want a scenario with params.execution, or lamport, vector or hlc with params.load", s.Name)
 	case d.format == "shiviz":
 		return errors.New("lightcone: --no-stamps does not apply to --format shiviz, which needs vector clocks; use svg")
 	}

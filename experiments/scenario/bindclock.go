@@ -7,8 +7,10 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/hardware"
+	"lightcone/internal/release"
 	"lightcone/models/clock"
 	"lightcone/models/dist"
+	"lightcone/models/network"
 	"lightcone/sim"
 )
 
@@ -79,7 +81,53 @@ func (s *Scenario) synchronized(newProcess func(sim.NodeID) sim.Process) (func(s
 func (s *Scenario) syncModel() clock.Sync {
 	sync := s.Clocks.Sync.model()
 	sync.TimedWork = sync.Method == clock.NTP && s.Processor != nil
+	sync.Timeout = time.Duration(s.Clocks.Sync.Timeout)
+	if sync.Timeout == 0 && release.PatientSync.AppliesTo(s.Defaults) {
+		if roundTrip := 2 * s.MessageDelay(); roundTrip >= sync.ReplyTimeout() {
+			sync.Timeout = min(2*roundTrip, sync.Every)
+		}
+	}
+	if sync.Timeout > 0 {
+		const usualTries = 3
+		sync.Tries = int(min(usualTries, sync.Every/sync.Timeout)) // all tries must end before the next poll
+	}
 	return sync
+}
+
+// leastSyncDelays returns, for each node, the least delay of a message to or from the time server.
+func (s *Scenario) leastSyncDelays() []time.Duration {
+	n := &s.Network
+	places := s.Places()
+	var matrix *network.Matrix
+	if n.Matrix != "" {
+		matrix = s.Matrix()
+	}
+	delays := make([]time.Duration, s.Population())
+	for id := range delays {
+		least := defaultLatency
+		switch {
+		case matrix != nil:
+			server := places[s.Clocks.Sync.Server]
+			there, _ := matrix.RTT(places[id], server) // the scenario has checked its regions
+			back, _ := matrix.RTT(server, places[id])
+			least = min(there, back)/2 + fastEnd(n.Jitter)
+		case n.Latency != nil:
+			least = fastEnd(n.Latency)
+		}
+		if n.Timing != nil && n.Timing.Delta != nil { // the bound overrides a longer delay
+			least = min(least, fastEnd(n.Timing.Delta))
+		}
+		delays[id] = least
+	}
+	return delays
+}
+
+// fastEnd returns the least value of a distribution of delays, which may be nil.
+func fastEnd(l *document.Law) time.Duration {
+	if l == nil {
+		return 0
+	}
+	return dist.Rounded(max(l.Dist.Quantile(0), 0))
 }
 
 // processors returns the function for sim.Config.Processor, or nil if the scenario has no processors.

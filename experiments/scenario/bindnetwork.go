@@ -51,6 +51,9 @@ func (s *Scenario) Matrix() *network.Matrix {
 	return network.AWS()
 }
 
+// defaultLatency is the delay of every message if the scenario gives none.
+const defaultLatency = time.Millisecond
+
 // latency returns the network layer that delays messages.
 func (s *Scenario) latency() (sim.Network, error) {
 	n := &s.Network
@@ -66,7 +69,7 @@ func (s *Scenario) latency() (sim.Network, error) {
 	case n.Latency != nil:
 		return network.Latency{Law: n.Latency.Dist}, nil
 	}
-	return sim.ConstantDelay(time.Millisecond), nil
+	return sim.ConstantDelay(defaultLatency), nil
 }
 
 // messageFaults wraps inner in the layers that reorder, duplicate, lose, corrupt and throttle messages.

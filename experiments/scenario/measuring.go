@@ -285,6 +285,9 @@ func (s *Scenario) watchClocks(series bool) *skew.Watch {
 	if s.Clocks.Walk != nil {
 		cfg.Walk = time.Duration(s.Clocks.Walk.Every)
 	}
+	if cfg.Synchronized && s.Clocks.Sync.Method == "cristian" {
+		cfg.LeastDelays = s.leastSyncDelays()
+	}
 	return skew.NewWatch(cfg)
 }
 

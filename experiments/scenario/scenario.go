@@ -240,7 +240,7 @@ type Clocks struct {
 	Drift  *document.DriftLaw  `yaml:"drift" jsonschema_description:"clock rate error in ppm, % or ms/s, sampled for each node; a list gives each node its own"`
 	Walk   *Walk               `yaml:"walk" jsonschema_description:"vary the rate error over time, as a bounded random walk"`
 	Steps  []ClockStep         `yaml:"steps" jsonschema_description:"jumps of wall clocks at given times"`
-	Sync   *Sync               `yaml:"sync" jsonschema_description:"synchronize wall clocks by exchanging messages over the network"`
+	Sync   *Sync               `yaml:"sync" jsonschema_description:"synchronize wall clocks by exchanging messages over the network; cristian and ntp both correct the offset and never the rate, unlike real NTP"`
 
 	SkewLimit document.Duration `yaml:"skew-limit" jsonschema_description:"report when two wall clocks are first this far apart, as the metric time_to_skew_limit; it does not change the run"`
 }
@@ -264,6 +264,8 @@ type Sync struct {
 	Method string            `yaml:"method" jsonschema:"required,enum=cristian,enum=ntp" jsonschema_description:"algorithm: Cristian's or NTP's"`
 	Server document.NodeRef  `yaml:"server" jsonschema_description:"time server; default: node 0"`
 	Every  document.Duration `yaml:"every" jsonschema:"required" jsonschema_description:"time between exchanges, on the node's own clock"`
+
+	Timeout document.Duration `yaml:"timeout" jsonschema_description:"how long a node waits for a reply, at most 'every'; default: 1s or a third of 'every', whichever is less, or two round trips if the network is slower than that"`
 }
 
 // Disk is the model of durable storage.

@@ -105,8 +105,8 @@ func TestNotesAppearOnlyWithTheirCause(t *testing.T) {
 		{"at most 1 faulty node", "generals, faults: [{kind: lie, how: silent, nodes: [1, 2], at: 0s}]", "faults[0].nodes=[1]"},
 		{"faulty for at most 500ms", "quorum, params: {grace: 500ms}, faults: [{kind: crash, node: 1, at: 1s, for: 600ms}]", "params.grace=1s"},
 
-		// The round trips are 340ms and 320ms, and the timeout is a third of 1s.
-		{"after the timeout of 333.3ms", sync + "network: {latency: 170ms}", "network.latency=160ms"},
+		// The round trips are 1020ms and 980ms, and the next poll comes after 1s.
+		{"after the timeout of 1s", sync + "network: {latency: 510ms}", "network.latency=490ms"},
 		{"clock of n2: no reply", sync + "faults: [{kind: isolate, node: 2, at: 0s}]", "faults[0].at=1s"},
 		{"params.timeout has no effect", "detector, params: {algorithm: phi, timeout: 1s}", "params.algorithm=ping"},
 		{"number of backups, which is 2", "primary-backup, params: {replication: semi-sync, acks: 3}", "params.acks=2"},

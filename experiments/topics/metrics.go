@@ -76,6 +76,8 @@ var metricGroups = []struct {
 		{"final clock skew", "ms", "Difference between the highest and the lowest wall clock at the end of the run."},
 		{"max clock error", "ms", "Largest difference between a wall clock and true time, in either direction."},
 		{"max clock error once synchronized", "ms", "Largest error after clocks.sync has corrected every clock once."},
+		{"max Cristian bound", "ms", "Largest bound on the error of one exchange of Cristian's method: half its round trip minus the least delay. Drift adds to it."},
+		{"round trip of max Cristian bound", "ms", "Round trip of the exchange with that bound."},
 		{"time to skew limit", "s", "Time at which the skew first reached clocks.skew-limit."},
 		{"messages that the wall clock inverts", "of messages", "Share of delivered messages that, by wall clocks, arrived before they were sent."},
 	}},

@@ -27,6 +27,9 @@ func (s *stamper) Receive(env *sim.Env, m Stamp) Stamp {
 
 func (s *stamper) Restore(last Stamp) { s.clock.Restore(last.Time) }
 
+// StartAt sets the clock before the first event of a given execution.
+func (s *stamper) StartAt(value int) { s.clock.Restore(Time(value)) }
+
 func (s *stamper) Clone() traffic.Clock[Stamp] {
 	c := *s
 	return &c

@@ -135,7 +135,14 @@ func randomRaft(seed uint64, servers, entries int) abstractRaft {
 
 // canLose reports whether some sequence of leaders includes one without an entry, which is the last of a prefix. Terms never
 // prevent an election for good, and new entries only strengthen the logs that have the entry, so neither is modeled.
-func (r abstractRaft) canLose(entry string) (isLost bool) {
+func (r abstractRaft) canLose(entry string) bool {
+	return r.canElect(0, func(log string) bool { return !strings.HasPrefix(log, entry) })
+}
+
+// canElect reports whether some sequence of leaders includes one with a wanted log, if the last servers have stopped.
+func (r abstractRaft) canElect(stopped int, isWanted func(log string) bool) (isFound bool) {
+	majority := r.servers/2 + 1
+	r.servers -= stopped
 	explore(r.logs, func(logs [7]string) (next [][7]string) {
 		for _, leader := range logs[:r.servers] {
 			votes := 0
@@ -144,10 +151,10 @@ func (r abstractRaft) canLose(entry string) (isLost bool) {
 					votes++
 				}
 			}
-			if votes <= r.servers/2 || isLost {
+			if votes < majority || isFound {
 				continue
 			}
-			isLost = !strings.HasPrefix(leader, entry)
+			isFound = isWanted(leader)
 			for s := range r.servers {
 				for end := 1; end <= len(leader); end++ {
 					n := logs
@@ -159,5 +166,5 @@ func (r abstractRaft) canLose(entry string) (isLost bool) {
 		}
 		return next
 	})
-	return isLost
+	return isFound
 }

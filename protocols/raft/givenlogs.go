@@ -48,7 +48,8 @@ func (p Params) GivenLogs() any {
 		servers[id].configs = []members{membersOf(0, start.Base)}
 	}
 	return &raftlogs.Question{
-		Cluster: cluster,
+		Cluster:      cluster,
+		FirstTimeout: sim.Time(cfg.ElectionMin),
 		Grants: func(voter, candidate sim.NodeID) bool {
 			log := &servers[candidate].log
 			return servers[voter].upToDate(RequestVote{LastIndex: log.last(), LastTerm: log.lastTerm()})

@@ -51,7 +51,8 @@ func TestElectionsInFigure7(t *testing.T) {
 	// The log of a is the least that a leader can have.
 	sentences := strings.Join(q.Sentences(), "\n")
 	require.Contains(t, sentences, "has them: term 1 at indexes 1 to 3; term 4 at indexes 4 to 5; term 5 at indexes 6 to 7; term 6 at indexes 8 to 9.")
-	require.Contains(t, sentences, "elected: term 2 at indexes 4 to 6; term 3 at indexes 7 to 11; term 4 at indexes 6 to 7; term 6 at indexes 10 to 11; term 7 at")
+	require.Contains(t, sentences, "ever be elected: term 2 at indexes 4 to 6; term 3 at indexes 7 to 11; term 4 at indexes 6 to 7.")
+	require.Contains(t, sentences, "with and without them can be elected: term 6 at indexes 10 to 11; term 7 at")
 }
 
 // In figure 8 of the paper, a majority has the entry of term 2. It is safe only once a majority has the one of term 4 too.
@@ -202,7 +203,10 @@ func TestAnswerAgreesWithElectionsThatAreRun(t *testing.T) {
 				require.Equal(t, raft.Index(len(q.Logs[candidate])+1), servers[id].Committed(), about)
 				for i, term := range log {
 					isKept := i < len(q.Logs[candidate]) && servers[id].Entry(raft.Index(i+1)).Term == raft.Term(term)
-					require.True(t, isKept || q.Fate(log[:i+1]) == raftlogs.Losable, about)
+					fate := q.Fate(log[:i+1])
+					if fate != raftlogs.Losable {
+						require.Equal(t, fate != raftlogs.Doomed && fate != raftlogs.Outvoted, isKept, about)
+					}
 				}
 			}
 		}
@@ -234,6 +238,41 @@ func TestFatesAgreeWithAnExhaustiveSearch(t *testing.T) {
 	}
 	require.Positive(t, min(counts[raftlogs.Safe], counts[raftlogs.Losable]))
 	require.LessOrEqual(t, 100*counts[raftlogs.Undecided], counts[raftlogs.Safe])
+	t.Log(counts)
+}
+
+func TestDoomedEntriesAndStopsAgreeWithAnExhaustiveSearch(t *testing.T) {
+	counts := map[raftlogs.Fate]int{}
+	check := func(r abstractRaft, stopped int) {
+		var faults []sim.At
+		for i := range stopped {
+			faults = append(faults, sim.At{Action: sim.Crash{Node: sim.NodeID(r.servers - 1 - i)}})
+		}
+		logs, _ := r.given()
+		q := raftlogs.Of(withLogs(logs, nil), faults...)
+		for s, log := range q.Logs {
+			for i := range log {
+				has := func(log string) bool { return strings.HasPrefix(log, r.logs[s][:i+1]) }
+				lacks := func(log string) bool { return !has(log) }
+				about := fmt.Sprintf("index %d of n%d in %q with %d stopped", i+1, s, logs, stopped)
+				fate := q.Fate(log[:i+1])
+				counts[fate]++
+				if fate != raftlogs.Outvoted {
+					require.Equal(t, r.canElect(stopped, has), fate != raftlogs.Doomed, about)
+				}
+				if fate != raftlogs.Undecided {
+					require.Equal(t, r.canElect(stopped, lacks), fate != raftlogs.Safe, about)
+				}
+			}
+		}
+	}
+	// n3 cannot be elected now, but its entry is not doomed: n2 votes for it after losing the entry of term 4.
+	check(abstractRaft{servers: 5, logs: [7]string{"115", "115", "14", "2", ""}}, 0)
+	require.Equal(t, 1, counts[raftlogs.Outvoted])
+	for seed := range uint64(long.Size(20, 500)) {
+		check(randomRaft(seed, 3+int(seed%3), 3), int(seed%2))
+	}
+	require.Greater(t, counts[raftlogs.Doomed], counts[raftlogs.Outvoted])
 	t.Log(counts)
 }
 

@@ -26,10 +26,19 @@ func Protocol[S any](name, about string, newProcess func(sim.NodeID, int, Params
 	build := func(p ScenarioParams, nodes int) (declare.Instance, error) {
 		tp := Params{Interval: p.Interval, LocalShare: p.LocalShare, Durable: p.Durable}
 		execution, err := given.Compile(given.KeysOf(p), nodes)
+		hasStart := execution != nil && execution.Start != nil
+		if hasStart {
+			if _, ok := newProcess(0, nodes, tp).Clock.(starter); !ok {
+				return declare.Instance{}, errors.Join(tp.Validate(), given.ErrStart)
+			}
+		}
 		return measured[S](declare.Instance{
 			New: func(id sim.NodeID) sim.Process {
 				process := newProcess(id, nodes, tp)
 				process.given = execution
+				if hasStart {
+					process.Clock.(starter).StartAt(execution.Start[id])
+				}
 				return process
 			},
 			Properties: claims,

@@ -3,7 +3,6 @@ package traffic
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"lightcone/internal/exercise/given"
 	"lightcone/sim"
@@ -12,20 +11,8 @@ import (
 // wallReader is a Clock whose stamps depend on the wall clock. Its readings are then part of an exercise's question.
 type wallReader interface{ ReadsWall() }
 
-// startGiven sets a timer for each event that the node initiates. After a restart, it skips the events that are past.
-func (p *Process[S]) startGiven(env *sim.Env) {
-	var now time.Duration
-	if env.Incarnation() > 0 {
-		now = env.Elapsed()
-	} else {
-		p.noteCut(env, nil)
-	}
-	for _, e := range p.given.Events {
-		if e.Node == env.ID() && e.From == nil && e.At >= now {
-			env.After(e.At-now, given.Due(e.Name))
-		}
-	}
-}
+// starter is a Clock that can start at a given value.
+type starter interface{ StartAt(value int) }
 
 // initiateGiven performs a local event or a send.
 func (p *Process[S]) initiateGiven(env *sim.Env, e *given.Event) {
@@ -50,16 +37,12 @@ func (p *Process[S]) finishGiven(env *sim.Env, e *given.Event, s S) {
 	if _, ok := p.Clock.(wallReader); ok {
 		label += fmt.Sprintf(" (wall %v)", env.Wall())
 	}
+	if p.given.Start != nil && p.Events() == 1 { // the start is part of the question, so an exam must show it
+		label += fmt.Sprintf(" (clock was %d)", p.given.Start[env.ID()])
+	}
 	env.Note(given.Stamped{Label: label, Stamp: text})
 	for _, receive := range e.Sends {
 		env.Send(receive.Node, given.Message{Receive: receive.Name, Delay: receive.Delay(), Stamp: s, Text: text})
 	}
-	p.noteCut(env, e)
-}
-
-// noteCut marks the cut if it crosses the lane right after the node's latest event, which is nil at the start.
-func (p *Process[S]) noteCut(env *sim.Env, latest *given.Event) {
-	if frontier := p.given.Frontier; len(frontier) > 0 && frontier[env.ID()] == latest {
-		env.Note(given.Cut{})
-	}
+	p.given.NoteCut(env, e)
 }

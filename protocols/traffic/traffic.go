@@ -95,7 +95,7 @@ func (p *Process[S]) Init(env *sim.Env) {
 		p.recall(env)
 	}
 	if p.given != nil {
-		p.startGiven(env)
+		p.given.SetTimers(env)
 		return
 	}
 	p.wait(env)

@@ -134,6 +134,8 @@ var table = []row{
 	{name: "messages that the wall clock inverts", leads: Any, answers: clocks, roles: ofClocks},
 	{name: SyncedSkew, leads: Any, answers: clocks, roles: ofClocks},
 	{name: "max clock skew", leads: Any, answers: clocks, roles: ofClocks},
+	{name: "max Cristian bound", leads: Any, roles: ofClocks},
+	{name: "round trip of max Cristian bound", leads: Any, roles: ofClocks},
 	{name: "final clock skew", leads: Any, roles: ofClocks},
 	{name: "max clock error once synchronized", leads: Any, roles: ofClocks},
 	{name: "max clock error", leads: Any, roles: ofClocks},

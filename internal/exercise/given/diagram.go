@@ -40,6 +40,23 @@ func (c *compiler) diagram(d *Diagram) {
 	if d.Cut != nil {
 		c.cut(d.Cut, len(d.Events))
 	}
+	if d.Start != nil {
+		c.startClocks(d.Start)
+	}
+}
+
+// startClocks sets the values at which the clocks start.
+func (c *compiler) startClocks(values []int) {
+	const maxStart = 1_000_000_000 // leaves room to count on every platform
+	if len(values) != c.nodes {
+		c.bad("execution.start", prose.Count(len(values), "value"), fmt.Sprintf("one for each of the %d nodes", c.nodes))
+	}
+	for i, value := range values {
+		if value < 0 || value > maxStart {
+			c.bad(fmt.Sprintf("execution.start[%d]", i), strconv.Itoa(value), fmt.Sprint("0 to ", maxStart))
+		}
+	}
+	c.Start = values
 }
 
 // nameLanes gives the nodes their names, if all are valid.

@@ -20,6 +20,9 @@ type Execution struct {
 	// Frontier holds each node's last event in the cut, or nil if the cut has none of its events. It is empty without a cut.
 	Frontier []*Event
 
+	// Start holds each node's Lamport clock before its first event. It is nil if the scenario gives none.
+	Start []int
+
 	lanes []string // the valid names of the nodes, or nil
 	named map[string]*Event
 }
@@ -38,6 +41,31 @@ const ByNetwork time.Duration = -1
 
 // Named returns the event with a name, or nil.
 func (x *Execution) Named(name string) *Event { return x.named[name] }
+
+// ErrStart is the error of a protocol that cannot use Execution.Start.
+var ErrStart = errors.New("protocols: params.execution.start: start values, want no such key: only the clocks of the protocol lamport can start at given values")
+
+// SetTimers sets a Due timer for each event that a node initiates. After a restart, it skips the events that are past.
+func (x *Execution) SetTimers(env *sim.Env) {
+	var now time.Duration
+	if env.Incarnation() > 0 {
+		now = env.Elapsed()
+	} else {
+		x.NoteCut(env, nil)
+	}
+	for _, e := range x.Events {
+		if e.Node == env.ID() && e.From == nil && e.At >= now {
+			env.After(e.At-now, Due(e.Name))
+		}
+	}
+}
+
+// NoteCut marks the cut if it crosses the lane right after the node's latest event, which is nil at the start.
+func (x *Execution) NoteCut(env *sim.Env, latest *Event) {
+	if len(x.Frontier) > 0 && x.Frontier[env.ID()] == latest {
+		env.Note(Cut{})
+	}
+}
 
 // Lane returns the name of a node.
 func (x *Execution) Lane(id sim.NodeID) string {

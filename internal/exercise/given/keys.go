@@ -9,6 +9,8 @@ import (
 type Keys struct {
 	Execution *Diagram
 	Load      *Script
+
+	IsMulticast bool // Execution comes from Multicasts
 }
 
 // Lanes returns the names of the nodes, or nil if the keys give none.
@@ -25,7 +27,12 @@ type Diagram struct {
 	Messages []string `yaml:"messages" jsonschema_description:"the send event and the receive event of each message, such as a -> e"`
 	Lanes    []string `yaml:"lanes" jsonschema_description:"a name for each node in diagrams and in the answer, such as [P, Q, R]; default: n0, n1 and so on"`
 	Cut      []string `yaml:"cut" jsonschema_description:"a cut to draw and to check for consistency, given by its last event on each node, such as [b, e]; it has no events of the other nodes"`
+	Start    []int    `yaml:"start" jsonschema_description:"for lamport, each node's clock before its first event, such as [10, 0, 5]; default: 0"`
 }
+
+// Multicasts is a Diagram in which the messages of one event are one multicast. A receive is only the arrival of a
+// message, which the node may deliver later.
+type Multicasts Diagram
 
 // Script gives only the events that nodes initiate. It has the form of the classics' parameter load.
 type Script struct {
@@ -55,6 +62,9 @@ func KeysOf(params any) Keys {
 		switch field := v.Field(i).Interface().(type) {
 		case *Diagram:
 			k.Execution = field
+		case *Multicasts:
+			k.Execution = (*Diagram)(field)
+			k.IsMulticast = field != nil
 		case *Script:
 			k.Load = field
 		}

@@ -59,6 +59,33 @@ func ParseStamped(text string) Stamped {
 	return Stamped{Label: label, Stamp: stamp}
 }
 
+// Receipt says what a node did when a multicast arrived. It follows the vector in Stamped.Stamp, so that diagrams show
+// it and exams hide it.
+type Receipt struct {
+	Verb     string   // Delivers, Holds or Discards; "" if the event is not a receive
+	Messages []string // each is named after its send event
+}
+
+// The verbs of a Receipt.
+const (
+	Delivers = "delivers"
+	Holds    = "holds"
+	Discards = "discards" // a duplicate
+)
+
+func (r Receipt) String() string {
+	return strings.TrimSpace(r.Verb + " " + strings.Join(r.Messages, " "))
+}
+
+// SplitReceipt returns the parts of a stamp such as "[1 1 0] delivers a d".
+func SplitReceipt(stamp string) (vector string, r Receipt) {
+	end := strings.Index(stamp, "]") + 1
+	if words := strings.Fields(stamp[end:]); len(words) > 0 {
+		r = Receipt{Verb: words[0], Messages: words[1:]}
+	}
+	return stamp[:end], r
+}
+
 // Cut is the note that marks where the cut crosses a node's lane. It does not say whether the cut is consistent, so an
 // exam can show it.
 type Cut struct{}

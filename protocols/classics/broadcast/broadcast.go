@@ -2,9 +2,11 @@ package broadcast
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
+	"lightcone/internal/exercise/given"
 	"lightcone/protocols/classics/kit"
 	"lightcone/sim"
 )
@@ -73,27 +75,46 @@ type Process struct {
 
 	id     sim.NodeID
 	latest []post // the deliveries of the last step
+
+	// These are nil except in a given execution.
+	exercise *exercise
+	names    map[ID]string // the send event of each message that the node has seen
 }
 
 // Init schedules the broadcasts.
 func (p *Process) Init(env *sim.Env) {
 	p.id = env.ID()
+	if p.exercise != nil {
+		p.names = map[ID]string{}
+		p.exercise.SetTimers(env)
+		return
+	}
 	p.Load.Start(env)
 }
 
 // Timeout broadcasts.
-func (p *Process) Timeout(env *sim.Env, _ any) {
+func (p *Process) Timeout(env *sim.Env, tag any) {
+	p.latest = nil
+	if name, ok := tag.(given.Due); ok {
+		p.perform(env, p.exercise.Named(string(name)), given.Receipt{})
+		return
+	}
 	p.Sent++
 	p.deliver(p.Layer.Broadcast(env, post{ID{p.id, p.Sent}, slices.Clip(p.Delivered)}))
 }
 
 // Receive hands a message to the layers.
 func (p *Process) Receive(env *sim.Env, _ sim.NodeID, m sim.Message) {
+	p.latest = nil
+	if m, ok := m.(given.Message); ok {
+		e := p.exercise.Named(m.Receive)
+		p.perform(env, e, p.arrive(e, m.Stamp.(Message)))
+		return
+	}
 	p.deliver(p.Layer.Receive(env, m.(Message)))
 }
 
 func (p *Process) deliver(all []Message) {
-	p.latest = nil
 	for _, m := range all {
 		body := m.Body.(post)
 		p.Delivered, p.latest = append(p.Delivered, body.ID), append(p.latest, body)
@@ -104,6 +125,7 @@ func (p *Process) deliver(all []Message) {
 func (p *Process) Clone() sim.Process {
 	c := *p
 	c.Layer, c.Delivered = p.Layer.Clone(), slices.Clone(p.Delivered)
+	c.names = maps.Clone(p.names)
 	return &c
 }
 
@@ -113,6 +135,8 @@ func Roles() []string { return []string{"delivered", "holding"} }
 // Badge shows whether messages are held back, or else the latest deliveries.
 func (p *Process) Badge() (role, text string) {
 	switch {
+	case p.exercise != nil: // a role would give away the answer in an exam
+		return "", ""
 	case p.Layer.Held() > 0:
 		return "holding", ""
 	case len(p.Delivered) == 0:

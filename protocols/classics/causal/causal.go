@@ -27,18 +27,25 @@ type Layer struct {
 
 // New returns a causal layer on top of FIFO broadcast.
 func New(nodes int, bug string) broadcast.Layer {
-	below := fifo.New(nodes, "")
 	if bug == "only-fifo" {
-		return below
+		return fifo.New(nodes, "")
 	}
-	return &Layer{bug: bug, below: below, vt: make([]int, nodes)}
+	return newLayer(nodes, bug)
+}
+
+func newLayer(nodes int, bug string) *Layer {
+	return &Layer{bug: bug, below: fifo.New(nodes, ""), vt: make([]int, nodes)}
 }
 
 // Broadcast stamps a message.
 func (l *Layer) Broadcast(env *sim.Env, body any) []broadcast.Message {
+	return l.order(l.below.Broadcast(env, l.stamp(env.ID(), body)))
+}
+
+func (l *Layer) stamp(sender sim.NodeID, body any) any {
 	vt := slices.Clone(l.vt)
-	vt[env.ID()]++
-	return l.order(l.below.Broadcast(env, Stamped{vt, body}))
+	vt[sender]++
+	return Stamped{vt, body}
 }
 
 // Receive delivers every message whose causal predecessors have been delivered.
@@ -64,6 +71,9 @@ func (l *Layer) order(arrived []broadcast.Message) (delivered []broadcast.Messag
 // ready is the paper's condition: VT(m)[k] = VT(p)[k] + 1 for the sender, and VT(m)[k] <= VT(p)[k] for all others.
 func (l *Layer) ready(m broadcast.Message) bool {
 	for k, t := range m.Body.(Stamped).VT {
+		if l.bug == "only-fifo" && k != int(m.Sender) {
+			continue
+		}
 		most := l.vt[k]
 		if k == int(m.Sender) || l.bug == "one-ahead" {
 			most++

@@ -10,6 +10,8 @@ import (
 type Params struct {
 	Load kit.Load `yaml:"load" jsonschema_description:"the broadcasts that processes send, and their timing"`
 	Bug  string   `yaml:"bug" jsonschema:"enum=,enum=only-fifo,enum=one-ahead,enum=one-queue-retried,description=a bug to plant"`
+
+	Execution *broadcast.Execution `yaml:"execution" jsonschema_description:"named events and the messages between them, which replace the load; the messages of one event are one multicast"`
 }
 
 // Protocol declares the broadcast.
@@ -30,6 +32,10 @@ func Protocol() declare.Protocol {
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {
+	if p.Execution != nil {
+		layer := func() *Layer { return newLayer(nodes, p.Bug) }
+		return broadcast.Given(p.Execution, nodes, layer, (*Layer).stamp, (*Layer).order)
+	}
 	layer := func() broadcast.Layer { return New(nodes, p.Bug) }
 	return broadcast.Instance(p.Load, layer, broadcast.CausalOrder), p.Load.FitsOneAction("causal-broadcast", nodes)
 }

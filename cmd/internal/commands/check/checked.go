@@ -31,6 +31,7 @@ type checked struct {
 	Unread     []string  `json:"unread_columns,omitempty"`
 	Verdicts   []verdict `json:"verdicts"`
 	Initial    *string   `json:"holds_with_initial,omitempty"`
+	Notes      []string  `json:"notes,omitempty"`
 	recording  *check.Recording
 	workload   bool // Model names a recordedWorkload
 }
@@ -133,8 +134,35 @@ func checkObject(data []byte, name string, flags *checkFlags) checked {
 			}
 		}
 		f.Verdicts = append(f.Verdicts, v)
+		if report.Name == "causal" && report.Verdict == check.Holds {
+			f.Notes = strongerCausalNotes(r, q)
+		}
 	}
 	return f
+}
+
+// strongerCausalNotes names the stronger models that a causal history violates, since they are also called causal
+// consistency. A user who asks for one of them already knows the difference.
+func strongerCausalNotes(r *check.Recording, q check.Question) (notes []string) {
+	const maxOperations = 1000 // the stronger checks have no budget, and must not slow down a large history
+	if r.Operations > maxOperations {
+		return nil
+	}
+	meantBy := map[string]string{"causal-memory": "many courses", "causal-convergence": "many stores"}
+	if slices.ContainsFunc(q.Checks, func(name string) bool { return meantBy[name] != "" }) {
+		return nil
+	}
+	q.Checks = []string{"causal-memory", "causal-convergence"}
+	stronger, err := r.Judge(q)
+	if err != nil {
+		return nil // the verdict that the user asked for stands
+	}
+	for _, report := range stronger.Reports {
+		if report.Verdict == check.Violated {
+			notes = append(notes, fmt.Sprintf("%[1]s, which %[2]s mean, is violated; see --checks %[1]s", report.Name, meantBy[report.Name]))
+		}
+	}
+	return notes
 }
 
 func counterexampleOpOf(r *check.Recording, w *check.Witness, i int) counterexampleOp {
@@ -199,6 +227,9 @@ func (c *command) printCheckedFile(f *checked) {
 	fmt.Fprintln(c.Out)
 	for i := range f.Verdicts {
 		c.printVerdict(f, &f.Verdicts[i])
+	}
+	for _, note := range f.Notes {
+		fmt.Fprintln(c.Out, "  note:", note)
 	}
 	weaker := map[string]string{"set": "set-full", "counter": "pn-counter"}[f.Model]
 	if weaker != "" && (f.Format == "edn" || f.Format == "json") && f.exit() == cli.ExitFailed {

@@ -47,7 +47,7 @@ func (c *ClockSync) Caveats(Run) []caveats.Note {
 			unanswered = append(unanswered, id.String())
 		}
 	}
-	timeout := fmt.Sprintf("every reply came after the timeout of %v (a third of clocks.sync.every, and at most 1s)", brief.Time(c.sync.ReplyTimeout()))
+	timeout := fmt.Sprintf("every reply came after the timeout of %v; raise clocks.sync.timeout, and clocks.sync.every if it is shorter", brief.Time(c.sync.ReplyTimeout()))
 	silence := fmt.Sprintf("no reply came from the time server, %v", c.sync.Server)
 	return append(uncorrected(late, timeout), uncorrected(unanswered, silence)...)
 }

@@ -5,6 +5,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/internal/exercise/given/answer"
 	"lightcone/internal/exercise/given/raftlogs"
+	"lightcone/sim"
 )
 
 // Answer returns the section of a report with the result of a given execution, or of given logs.
@@ -28,8 +29,8 @@ func Answer(a answer.Answer) report.Section {
 }
 
 // GivenLogs returns the pictures of the logs in a protocol's parameters, with and without the answer. It returns nil if there are none.
-func GivenLogs(params any) []result.File {
-	q := raftlogs.Of(params)
+func GivenLogs(params any, faults []sim.At) []result.File {
+	q := raftlogs.Of(params, faults...)
 	if q == nil {
 		return nil
 	}

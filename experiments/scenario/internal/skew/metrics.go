@@ -56,7 +56,11 @@ func (w *Watch) Metrics() (list []declare.Measure) {
 	if m := w.messages; m.sent > 0 {
 		list = append(list, declare.Ratio(misorderedName, "of messages", float64(m.misordered), float64(m.delivered)))
 	}
-	return append(list, w.metric(meanSkewName, w.meanSkew()), w.metric(finalSkewName, w.totals.last.skew()))
+	list = append(list, w.metric(meanSkewName, w.meanSkew()), w.metric(finalSkewName, w.totals.last.skew()))
+	if w.cfg.LeastDelays != nil {
+		list = append(list, w.cristian.metrics()...)
+	}
+	return list
 }
 
 // onceSynced returns a maximum over the time after the first correction of every clock. It has no value if one had none.

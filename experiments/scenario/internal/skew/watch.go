@@ -20,6 +20,9 @@ type Config struct {
 	Walk  time.Duration // the time between changes of rate; 0 for constant rates
 
 	Synchronized bool // all clocks but one follow a time server
+
+	// LeastDelays has each node's least delay to or from the time server. It is nil unless the method is Cristian's.
+	LeastDelays []time.Duration
 }
 
 const (
@@ -53,6 +56,7 @@ type Watch struct {
 	corrected map[sim.NodeID]bool // the clocks that synchronization has corrected
 	synced    sim.Time            // when the last clock got its first correction; sim.Never until then
 
+	cristian cristian
 	totals   totals
 	series   series
 	messages messages
@@ -101,9 +105,16 @@ func (w *Watch) Observe(e *sim.Event) {
 	}
 }
 
-// onNote records when every clock but the time server's has been corrected.
+// onNote records the bound of a correction, and when every clock but the time server's has been corrected.
 func (w *Watch) onNote(e *sim.Event) {
-	if _, ok := e.Value.(clock.Correction); !ok || w.corrected[e.Node] {
+	correction, ok := e.Value.(clock.Correction)
+	if !ok {
+		return
+	}
+	if w.cfg.LeastDelays != nil && e.Time >= w.cfg.WarmUp {
+		w.cristian.add(correction.Delay, w.cfg.LeastDelays[e.Node])
+	}
+	if w.corrected[e.Node] {
 		return
 	}
 	w.corrected[e.Node] = true

@@ -31,14 +31,17 @@ type stamped struct {
 	past []int // for each node, how many of its events happened before this one or are this one
 }
 
-// Of returns the answer for a run, given its trace, which may be nil, and its protocol's parameters.
-func Of(t *trace.Trace, params any) Answer {
-	if q := raftlogs.Of(params); q != nil {
+// Of returns the answer for a run, given its trace, which may be nil, its protocol's parameters and its faults.
+func Of(t *trace.Trace, params any, faults []sim.At) Answer {
+	if q := raftlogs.Of(params, faults...); q != nil {
 		return ofLogs(q, t)
 	}
 	a := ofExecution(t, params)
 	a.Heading = "The given execution"
 	a.Columns = []string{"event", "node", "action", "timestamp", "concurrent with"}
+	if given.KeysOf(params).IsMulticast {
+		a.Columns = []string{"event", "node", "action", "vector", "outcome"}
+	}
 	return a
 }
 
@@ -54,6 +57,9 @@ func ofExecution(t *trace.Trace, params any) Answer {
 		return Answer{Sentences: []string{"The trace lacks some events, so their timestamps are not listed. Raise trace.events or trace.level."}}
 	}
 	events := stampedIn(t, execution)
+	if given.KeysOf(params).IsMulticast {
+		return ofMulticasts(execution, events)
+	}
 	var a Answer
 	var pairs []string
 	for i, e := range events {

@@ -21,6 +21,7 @@ func ofLogs(q *raftlogs.Question, t *trace.Trace) Answer {
 	switch {
 	case i >= 0:
 		a.Sentences = append(a.Sentences, fmt.Sprintf("In this run, %v is elected first.", t.Events[i].Node))
+	case len(q.Electable()) == 0: // a longer run would not help
 	case t.Header.LeftAfter == 0 && t.Header.Level != trace.Faults:
 		a.Sentences = append(a.Sentences, "This run ends before any server is elected; raise duration to see an election.")
 	}

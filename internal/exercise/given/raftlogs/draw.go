@@ -17,6 +17,7 @@ const style svg.Markup = `.lightcone .logs text{font:14px sans-serif;fill:#222}
 .lightcone .logs .elected{font-weight:bold}
 .lightcone .logs .entry{stroke:#222}
 .lightcone .logs .losable{stroke:#b91c1c;stroke-width:2.5;stroke-dasharray:5 3}
+.lightcone .logs .doomed{stroke:#b91c1c;stroke-width:1.5}
 .lightcone .logs .undecided{stroke:#222;stroke-width:2.5;stroke-dasharray:2 3}
 `
 
@@ -64,7 +65,7 @@ func (q *Question) SVG(withAnswer bool) []byte {
 	y := margin + baseline
 	for server := range sim.NodeID(len(q.Logs)) {
 		d.drawLog(server, y)
-		if withAnswer {
+		if withAnswer || q.isStopped(server) { // a stop is part of the question
 			width = max(width, d.drawVotes(server, right, y))
 		}
 		y += rowHeight
@@ -89,6 +90,9 @@ func (q *Question) description() string {
 	var sentences []string
 	for server, log := range q.Logs {
 		sentences = append(sentences, fmt.Sprintf("%v is in term %d, and its log is %v.", sim.NodeID(server), q.Terms[server], log))
+		if q.isStopped(sim.NodeID(server)) {
+			sentences = append(sentences, "It has stopped.")
+		}
 	}
 	return strings.Join(sentences, " ")
 }
@@ -103,10 +107,10 @@ func (d *drawing) drawLog(server sim.NodeID, y float64) {
 	log := d.Logs[server]
 	for i, term := range log {
 		fate := Safe
-		if d.withAnswer {
+		if d.withAnswer && len(electable) > 0 {
 			fate = d.fate(log[:i+1], electable)
+			d.fates[fate] = true
 		}
-		d.fates[fate] = true
 		color := termColors[slices.Index(terms, term)%len(termColors)]
 		d.drawBox(fate, d.left+float64(i)*d.pitch, y, d.pitch-boxGap, boxHeight, color)
 		d.body.Text("term", d.middle(i), y+baseline, strconv.Itoa(term))
@@ -116,17 +120,25 @@ func (d *drawing) drawLog(server sim.NodeID, y float64) {
 func (d *drawing) drawBox(fate Fate, x, y, width, height float64, color string) {
 	class := "entry"
 	switch fate {
-	case Losable, LosableLater:
+	case Losable, LosableLater, Outvoted:
 		class = "losable"
+	case Doomed:
+		class = "doomed"
 	case Undecided:
 		class = "undecided"
 	}
 	d.body.Put(`<rect class="%v" x="%v" y="%v" width="%v" height="%v" fill="%v"/>`, class, x, y, width, height, color)
+	if fate == Doomed {
+		d.body.Put(`<path class="doomed" opacity="0.6" d="M%v %vL%v %v"/>`, x, y+height, x+width, y)
+	}
 }
 
 // drawVotes writes the answer for a server, and returns the width that the picture needs for it.
 func (d *drawing) drawVotes(server sim.NodeID, x, y float64) float64 {
 	class, text := "server", "cannot be elected: only "+d.votes(server)
+	if d.isStopped(server) {
+		text = "stopped"
+	}
 	if d.EarliestTerm(server) > 0 {
 		class, text = "elected", "can be elected by "+d.votes(server)
 	}
@@ -144,11 +156,14 @@ func (d *drawing) drawKey(y float64) float64 {
 		d.body.Text("key", margin+box+character, y+box, text)
 		y += line
 	}
-	if d.withAnswer && d.fates[Safe] {
+	if d.fates[Safe] {
 		add(Safe, "safe")
 	}
-	if d.fates[Losable] || d.fates[LosableLater] {
+	if d.fates[Losable] || d.fates[LosableLater] || d.fates[Outvoted] {
 		add(Losable, "can still be lost")
+	}
+	if d.fates[Doomed] {
+		add(Doomed, "can never be committed")
 	}
 	if d.fates[Undecided] {
 		add(Undecided, "undecided")

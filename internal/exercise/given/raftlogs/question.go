@@ -17,12 +17,20 @@ type Question struct {
 	Grants func(voter, candidate sim.NodeID) bool
 	// IsQuorum reports whether some votes elect a leader.
 	IsQuorum func(voters []sim.NodeID) bool
+	// FirstTimeout is the earliest time at which an election timer can fire.
+	FirstTimeout sim.Time
+
+	stopped       []sim.NodeID // the nodes that take part in no election
+	ignoresFaults bool         // the run has other faults than those stops
 }
 
-// Of returns the question in a protocol's parameters, or nil if they give no logs.
-func Of(params any) *Question {
+// Of returns the question in a protocol's parameters, or nil if they give no logs. The faults are in order of time.
+func Of(params any, faults ...sim.At) *Question {
 	if p, ok := params.(interface{ GivenLogs() any }); ok {
 		q, _ := p.GivenLogs().(*Question)
+		if q != nil {
+			q.applyFaults(faults)
+		}
 		return q
 	}
 	return nil
@@ -30,7 +38,10 @@ func Of(params any) *Question {
 
 // Voters returns the servers that would vote for a candidate, including the candidate.
 func (q *Question) Voters(candidate sim.NodeID) []sim.NodeID {
-	return q.where(func(voter sim.NodeID) bool { return voter == candidate || q.Grants(voter, candidate) })
+	if q.isStopped(candidate) {
+		return nil
+	}
+	return q.running(func(voter sim.NodeID) bool { return voter == candidate || q.Grants(voter, candidate) })
 }
 
 // Electable returns the servers that can be the next leader.
@@ -58,6 +69,9 @@ func (q *Question) Rows() (rows [][]string) {
 	for i, log := range q.Logs {
 		server := sim.NodeID(i)
 		elected := "no"
+		if q.isStopped(server) {
+			elected = "no, stopped"
+		}
 		if term := q.EarliestTerm(server); term > 0 {
 			elected = fmt.Sprintf("yes, from term %d", term)
 		}
@@ -72,11 +86,14 @@ func (q *Question) votes(candidate sim.NodeID) string {
 
 // Sentences says who can be elected, and what can become of each entry.
 func (q *Question) Sentences() []string {
+	if len(q.Electable()) == 0 {
+		return append(q.faultSentences(), "No server can be elected without a majority, so nothing more can be committed.")
+	}
 	rule := "A server votes for a candidate whose last entry has a later term than its own, or the same term and no lower index."
 	if !q.followsThePaper() {
 		rule = "With the planted bug, the votes differ from those of correct Raft."
 	}
-	sentences := []string{names(q.Electable()) + " can be elected. " + rule}
+	sentences := append(q.faultSentences(), names(q.Electable())+" can be elected. "+rule)
 	byFate := map[Fate][]string{}
 	for _, r := range q.runs() {
 		byFate[r.fate] = append(byFate[r.fate], r.String())
@@ -86,7 +103,9 @@ func (q *Question) Sentences() []string {
 		text string
 	}{
 		{Safe, "Safe, since every future leader has them"},
-		{Losable, "Can still be lost, since a server without them can be elected"},
+		{Losable, "Can be committed or lost, since servers with and without them can be elected"},
+		{Doomed, "Can never be committed, since no server with them can ever be elected"},
+		{Outvoted, "Can be lost, and cannot be committed unless a leader cuts back other logs until a server with them can be elected"},
 		{LosableLater, "Can still be lost, since a leader can cut back other logs until a server without them can be elected"},
 		{Undecided, "Undecided, since the next leader has them, but several leaders might cut back other logs until one lacks them"},
 	} {
@@ -100,8 +119,8 @@ func (q *Question) Sentences() []string {
 // followsThePaper reports whether exactly the servers that are not ahead of a candidate vote for it.
 func (q *Question) followsThePaper() bool {
 	for candidate, log := range q.Logs {
-		byRule := q.where(func(voter sim.NodeID) bool { return !q.Logs[voter].isAheadOf(log) })
-		if !slices.Equal(byRule, q.Voters(sim.NodeID(candidate))) {
+		byRule := q.running(func(voter sim.NodeID) bool { return !q.Logs[voter].isAheadOf(log) })
+		if !q.isStopped(sim.NodeID(candidate)) && !slices.Equal(byRule, q.Voters(sim.NodeID(candidate))) {
 			return false
 		}
 	}
