@@ -17,6 +17,7 @@ import (
 	"lightcone/experiments/internal/studies/durability"
 	"lightcone/experiments/internal/studies/failover"
 	gossiprounds "lightcone/experiments/internal/studies/gossip-rounds"
+	"lightcone/experiments/internal/studies/lessons"
 	quorumstaleness "lightcone/experiments/internal/studies/quorum-staleness"
 	raftcost "lightcone/experiments/internal/studies/raft-cost"
 	raftelections "lightcone/experiments/internal/studies/raft-elections"
@@ -41,19 +42,19 @@ var listed = []struct {
 	name, about string
 	with        func(studies.Declared) scenario.Study // nil for a YAML-only study
 }{
-	{"timing-models", "false suspicions versus the timeout in a synchronous, a partially synchronous and an asynchronous network", nil},
-	{"last-write-wins", "stale reads versus clock drift when wall clocks order the writes of a quorum store", nil},
+	{"timing-models", "false suspicions versus the timeout in a synchronous, a partially synchronous and an asynchronous network", lessons.TimingModels},
+	{"last-write-wins", "stale reads versus clock skew when wall clocks order the writes of a quorum store", lessons.LastWriteWins},
 	{"write-quorum", "availability of writes that need W of 5 replicas, compared with the binomial formula", nil},
-	{"failover-timeout", "downtime of primary-backup versus the failover timeout", nil},
+	{"failover-timeout", "downtime of primary-backup versus the failover timeout", lessons.FailoverTimeout},
 	{"pingpong-loss", "attempts until a reply when each message is lost with probability p, compared with 1/(1-p)^2", nil},
 	{"raft-elections", "time to elect a leader versus the timeout range, with crashed servers and clock drift, compared with a model and a closed form", raftelections.New},
 	{"etcd-elections", "time to elect a leader in the built-in Raft and in etcd's, compared with a model", raftelections.New},
 	{"raft-cost", "messages, bytes and latency per committed Raft entry, for 3 to 9 servers in one region, one continent and worldwide", raftcost.New},
-	{"latency-throughput", "latency versus throughput for Raft with and without batching, primary-backup and a quorum store, compared with the busiest server's cost for a write", nil},
+	{"latency-throughput", "latency versus throughput for Raft with and without batching, primary-backup and a quorum store, compared with the busiest server's cost for a write", lessons.LatencyThroughput},
 	{"overloaded-leader", "the load at which a Raft leader misses its heartbeats, and whether the cluster recovers when the load drops", nil},
 	{"raft-wan", "latency and errors for Raft clients in five regions during partitions and crashes", raftwan.New},
 	{"availability-raft", "availability of 3, 5 and 7 servers by formula, Markov chain, renewal simulation and a run of Raft, and why the results differ", availabilityraft.New},
-	{"clock-drift", "when two clocks that tick at 990 and 1,015 per 1,000 are 5 s apart", nil},
+	{"clock-drift", "when two clocks that tick at 990 and 1,015 per 1,000 are 5 s apart", lessons.ClockDrift},
 	{"clocks-wan", "how often wall clocks misorder cause and effect across five regions, and which clocks never do", clockswan.New},
 	{"faults", "what every fault looks like in a space-time diagram", nil},
 	{"trace-replay", "replays a failure log and reproduces its availability to the nanosecond", tracereplay.New},

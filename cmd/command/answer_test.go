@@ -54,16 +54,30 @@ func TestTeachingCommandsFitOnAScreen(t *testing.T) {
 		"run clock-drift":          `time to skew limit +200 +s`, // 5 s at 25 ms per second
 		"sweep timing-models":      `(?s)150ms .* 2s\n +synchronous( +[\d.]*[1-9][\d.]*){2}( +0){5}\n +partially synchronous( +[\d.]*[1-9][\d.]*){7}\n +partially synchronous after GST( +[\d.]*[1-9][\d.]*){2}( +0){5}\n +asynchronous( +[\d.]*[1-9][\d.]*){7}\n`,
 		"run clocks-wan":           `(?s)wall clocks +[1-9].*by Lamport( clocks)? +0 `,
-		"sweep last-write-wins":    `Stale reads `,
-		"sweep failover-timeout":   `\nDowntime `,
+		"sweep last-write-wins":    `stale reads +mean clock skew`,
+		"sweep failover-timeout":   `params.timeout +downtime `,
 		"run raft-wan --seed 7":    `(?s)availability .*99th percentile +> 3000 +ms`, // the clients' deadline
 		"sweep latency-throughput": `(?s)throughput.*\| +latency, mean.* 3 .* 5 .* 9 `,
 		"run series-parallel":      `(?s)in series.*in parallel`,
 	}
+	firstWords := map[string]string{
+		"run clock-drift":          "The clocks are 5s apart after 200s.",
+		"sweep timing-models":      "A timeout of 200ms or more avoids false suspicions",
+		"run clocks-wan":           "Synchronized wall clocks show",
+		"sweep last-write-wins":    "Although R + W > N,",
+		"sweep failover-timeout":   "When the primary fails, writes stop",
+		"run raft-wan --seed 7":    "In this run with partitions,",
+		"sweep latency-throughput": "Latency climbs",
+		"run series-parallel":      "If each component is up 95 %",
+	}
+	extraLines := map[string]int{"sweep latency-throughput": 4} // its table alone has 18
 	inEmptyDir(t)
 	for _, row := range rows {
 		out := requireFits(t, row[1])
-		require.LessOrEqual(t, lineCount(out), screenLines, out)
+		require.Contains(t, firstTwelveLines(out), "\n"+firstWords[row[1]])
+		// The setup may scroll off the screen.
+		_, fromAnswer, _ := strings.Cut(out, firstWords[row[1]])
+		require.LessOrEqual(t, lineCount(fromAnswer), screenLines+extraLines[row[1]], out)
 		require.Contains(t, answers, row[1])
 		require.Regexp(t, answers[row[1]], firstTwelveLines(out))
 	}

@@ -116,7 +116,7 @@ func TestRunJSON(t *testing.T) {
 		}
 	}
 	require.Equal(t, "scenario clocks-wan seed version "+scenario.Version+" digest", strings.Join(keys[:6], " "))
-	require.Equal(t, "events virtual_time verdicts measures files", strings.Join(keys[7:], " "))
+	require.Equal(t, "events virtual_time verdicts measures files findings", strings.Join(keys[7:], " "))
 
 	var s result.Summary
 	require.NoError(t, json.Unmarshal([]byte(out), &s))

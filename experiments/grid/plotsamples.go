@@ -104,6 +104,7 @@ func (r *plotting) brief(y float64) string {
 // heat draws the statistic over two factors. Each cell also shows its expected value or its confidence interval.
 func (r *plotting) heat(panel []int) []chart.Layer {
 	h := chart.Heat{Name: r.measureName(), Log: r.log[1]}
+	var zeros []int // the indexes of the cells that a logarithmic scale leaves blank
 	rows := r.by[0]
 	wide := len(r.t.Factors[r.x].Levels) > 6
 	for row := range r.t.Factors[rows].Levels {
@@ -112,6 +113,13 @@ func (r *plotting) heat(panel []int) []chart.Layer {
 			setting[rows] = row
 			point, ok := r.at(setting, column)
 			if !ok {
+				continue
+			}
+			if e := r.t.Estimate(point, r.y, r.stat, runs.Confidence); h.Log && e.N > 0 && e.Value == 0 && !e.Above {
+				// A logarithmic scale has no color for zero, but the cell can still give its value.
+				r.count(e.N)
+				zeros = append(zeros, len(h.Cells))
+				h.Cells = append(h.Cells, chart.Cell{X: column, Y: row, Value: math.NaN(), Text: []string{"0"}})
 				continue
 			}
 			e, ok := r.estimate(point)
@@ -145,7 +153,15 @@ func (r *plotting) heat(panel []int) []chart.Layer {
 			return []chart.Layer{h}
 		}
 	}
-	return nil
+	if len(zeros) == 0 || len(r.panels) > 1 { // panels must keep their common scale
+		return nil
+	}
+	// Nothing but zeros needs no logarithmic scale.
+	h.Log = false
+	for _, i := range zeros {
+		h.Cells[i].Value = 0
+	}
+	return []chart.Layer{h}
 }
 
 // measureName returns the axis label of the plotted statistic, with its unit.

@@ -68,6 +68,8 @@ func CheckNamed(ref string, names []string) string {
 var formerMetricLabels = labels{
 	"mistake recurrence": "mistake recurrence time",
 	"good period":        "good period duration",
+
+	"pairs ordered by Lamport clocks that are concurrent": "concurrent pairs ordered by Lamport clocks",
 }
 
 // formerMetricLabel is like MetricLabel, but uses the former label of the metric, or of a check that it is named after.
@@ -181,7 +183,7 @@ var metricLabels = labels{
 	"causal pairs that Lamport clocks invert":                               "causal pairs misordered by Lamport clocks",
 	"causal pairs that hybrid clocks invert":                                "causal pairs misordered by hybrid clocks",
 	"vector stamps that are not the causal past":                            "vector timestamps that differ from the causal past",
-	"pairs ordered by Lamport clocks that are concurrent":                   "concurrent pairs ordered by Lamport clocks",
+	"pairs ordered by Lamport clocks that are concurrent":                   "Lamport-ordered pairs that are concurrent",
 	"consistent store, answered in the minority during the partition":       "consistent store, minority-side availability during the partition",
 	"consistent store, answered in the majority during the partition":       "consistent store, majority-side availability during the partition",
 	"available store, answered in the minority during the partition":        "available store, minority-side availability during the partition",

@@ -73,7 +73,12 @@ func (p *Plan) execute(x Execution) (*Outcome, error) {
 	}
 	if !r.mayFollow() {
 		res := r.measuring.run(w, r.cfg.Until)
-		return r.conclude(w.View(), res)
+		o, err := r.conclude(w.View(), res)
+		if err != nil {
+			return nil, err
+		}
+		o.addAnswer(x.Study)
+		return o, nil
 	}
 	defer w.Close()
 	if f, ok := r.measuring.stats.(follower); ok {
@@ -85,6 +90,7 @@ func (p *Plan) execute(x Execution) (*Outcome, error) {
 		return nil, err
 	}
 	r.follow(w, o)
+	o.addAnswer(x.Study)
 	return o, nil
 }
 

@@ -28,6 +28,18 @@ type Study interface {
 	Analyse(p *Plan) (*Analysis, error)
 }
 
+// answeringStudy is a study that answers its question from the final metrics of a run. Analysis.Finish comes too early
+// for that, since the clients' metrics change when pending operations are followed past the end.
+type answeringStudy interface {
+	Findings(o *Outcome) []string
+}
+
+func (o *Outcome) addAnswer(s Study) {
+	if study, ok := s.(answeringStudy); ok {
+		o.Account.Findings = append(o.Account.Findings, study.Findings(o)...)
+	}
+}
+
 // Analysis observes one run and reports on it.
 type Analysis struct {
 	// Observers receive the run's events, in addition to the built-in observers. The list may be empty.

@@ -43,11 +43,28 @@ func (w *Swept) brief(comparison *Comparison) *Brief {
 		b.Answer = comparison.answer
 		b.Caveats = append(b.Caveats, comparison.caveats...)
 	}
+	if answer := w.studyAnswer(); answer != "" {
+		b.Answer = answer
+	}
 	if showsOutages {
 		b.Caveats = slices.Concat(b.Caveats, w.quorumGaps(), w.noOutage(false))
 	}
 	b.Caveats = slices.Concat(b.Caveats, w.untried(), w.missedPrecision(), w.unrecovered())
 	return b
+}
+
+// answeringStudy is a study that words the answer to its own question.
+type answeringStudy interface {
+	// Answer returns "" if the results do not support the study's wording, as can happen after overrides.
+	Answer(w *Swept) string
+}
+
+// studyAnswer returns the study's own answer, or "".
+func (w *Swept) studyAnswer() string {
+	if study, ok := w.Sweep.Study.(answeringStudy); ok {
+		return study.Answer(w)
+	}
+	return ""
 }
 
 // tabulated returns the metrics in the sweep's default table: all if there are few, and otherwise those that lead.

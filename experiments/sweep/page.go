@@ -55,6 +55,9 @@ func (w *Swept) document(figures []illustration, notes []caveats.Note) *report.D
 	add(failures, len(w.Failures) > 0)
 	add(report.Section{Heading: "Notes", Text: caveats.Texts(sorted.Others)}, len(sorted.Others) > 0)
 	add(pictures, len(pictures.Figures) > 0)
+	if w.studyAnswer() != "" { // it has taken the place of the findings
+		fold(report.Section{Heading: "Findings", Text: w.findings()})
+	}
 	fold(w.measureSections()...)
 	fold(report.Section{Heading: "Scenario", Text: slices.Concat(result.OverridesText(s.Set()), result.Sentences(w.Sweep.Derived())), Code: s.Source()})
 	fold(w.againSection())
@@ -78,10 +81,13 @@ func (s *Sweep) lead() string {
 // opening returns the first section of the report, without its plot. c is nil unless the sweep is a comparison.
 func (w *Swept) opening(c *Comparison, notes caveats.Sorted) report.Section {
 	section := report.Section{Heading: "Result", Beside: true}
-	if c == nil {
+	switch answer := w.studyAnswer(); {
+	case answer != "":
+		section.Text = slices.Concat([]string{answer}, w.brief(c).Caveats, w.result())
+	case c == nil:
 		section.Text = slices.Concat(w.findings(), w.result())
 		section.Table = w.overview()
-	} else {
+	default:
 		section.Text = []string{strings.Join(slices.Concat(c.Conclusions, w.result()), " ")}
 		section.Table = c.grid()
 	}

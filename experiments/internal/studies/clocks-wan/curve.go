@@ -85,7 +85,7 @@ func (a *invertedAt) agrees() bool {
 	return math.Abs(a.share.Mean()-a.expected) <= max(4*a.share.StandardError(), 1/float64(a.messages))
 }
 
-// drawInverted plots the fraction of inverted messages against the clock error, and checks it against the closed form.
+// drawInverted plots the percentage of inverted messages against the clock error, and checks it against the closed form.
 func drawInverted(r *studies.Report, l *links, curve []invertedAt) {
 	agreeing := 0
 	for i := range curve {
@@ -97,16 +97,17 @@ func drawInverted(r *studies.Report, l *links, curve []invertedAt) {
 	var form []figure.XY
 	for x := math.Log(1.5); x <= math.Log(300); x += 0.05 {
 		sd := time.Duration(math.Exp(x) * 1e6)
-		form = append(form, figure.XY{X: meter.Milliseconds(sd), Y: l.inverted(sd)})
+		form = append(form, figure.XY{X: meter.Milliseconds(sd), Y: 100 * l.inverted(sd)})
 	}
 	r.Figure("inverted", &figure.Figure{
-		Title:   "Messages that wall clocks show as received before they were sent",
+		Title:   "Separate runs with wall clocks that are never synchronized",
 		Caption: fmt.Sprintf("%d nodes in AWS regions; independent normal clock errors; mean of %d runs with its 95 %% confidence interval", l.nodes, curve[0].share.N()),
 		X:       figure.Axis{Label: "standard deviation of each clock's error (ms)", Log: true},
-		Y:       figure.Axis{Label: "share of messages inverted"},
+		Y:       figure.Axis{Label: "messages misordered (%)"},
 		Layers: []figure.Layer{figure.Curve{Form: "closed form: mean over links of P(delay < difference of two errors)", Data: form},
 			figure.Points{Name: "measured", Data: studies.Each(curve, func(_ int, a invertedAt) figure.Estimate {
-				mean, half := a.share.Mean(), 1.96*a.share.StandardError()
+				mean := 100 * a.share.Mean()
+				half := 100 * 1.96 * a.share.StandardError()
 				return figure.Estimate{X: meter.Milliseconds(a.sd), Y: mean, Low: max(0, mean-half), High: mean + half}
 			})}},
 	})

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
+	"lightcone/internal/text/readable"
 	"lightcone/protocols/clocks"
 	"lightcone/sim"
 	"lightcone/sim/trace"
@@ -28,6 +29,12 @@ func (l *links) measure(r *studies.Report) {
 	}
 	if all.Messages > 0 {
 		r.Measure(inverted(all))
+	}
+	// A study's metrics lead in their order, so repeating two of the protocol's puts them into the first table.
+	for _, name := range []string{"concurrent pairs that vector clocks order", "concurrent pairs that Lamport clocks order"} {
+		if i := slices.IndexFunc(r.Own.Measures, func(m result.Measure) bool { return m.Name == name }); i >= 0 {
+			r.Measure(r.Own.Measures[i])
+		}
 	}
 	c := l.watch.Pairs()
 	r.Measure(studies.WholeRun(r.Plan,
@@ -59,8 +66,22 @@ func (l *links) report(r *studies.Report, curve []invertedAt) {
 	r.Check("lamport never inverts", c.Lamport == 0, "%d of %d causal pairs inverted", c.Lamport, c.Causal)
 	r.Check("hybrid never inverts", c.Hybrid == 0, "%d of %d causal pairs inverted", c.Hybrid, c.Causal)
 	r.Check("vector is exact", c.Wrong == 0, "%d of %d timestamps differ from the causal past", c.Wrong, c.Events)
+	if c.Lamport == 0 && c.Hybrid == 0 && c.Wrong == 0 {
+		r.Own.Account.Findings = []string{answer(all, r.Plan.Scenario.Clocks)}
+	}
 	drawInverted(r, l, curve)
 	r.Picture = invertedPair(messages, r.Own.Trace)
+}
+
+// answer says which clocks put an effect before its cause, for a run in which no logical clock did.
+func answer(all clocks.Inversions, c scenario.Clocks) string {
+	wall := "Wall clocks that are never synchronized"
+	if c.Sync != nil {
+		wall = "Synchronized wall clocks"
+	}
+	percent := readable.Round(100*float64(all.Inverted)/float64(all.Messages), 2)
+	return fmt.Sprintf("%s show %v %% of messages as received before they were sent; "+
+		"Lamport, vector and hybrid clocks never put an effect before its cause.", wall, percent)
 }
 
 // inverted returns the fraction of inverted messages. Its bounds are four standard errors, but at least one message.

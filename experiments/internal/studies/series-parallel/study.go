@@ -75,6 +75,7 @@ func labels() map[string]string {
 }
 
 const (
+	inSeries               = 0    // the index in course of the shortest series
 	independent, dependent = 3, 7 // the indices in course of the systems with three replicas
 
 	outages         = 10_000
@@ -85,6 +86,7 @@ const (
 
 func report(outages int, r *studies.Report, all []studies.DiagramWays) {
 	r.Labels = labels()
+	r.Own.Account.Findings = []string{answer(all)}
 	same := 0
 	for i, w := range all {
 		if math.Abs(w.Exact.Availability-course[i].formula) < 1e-12 {
@@ -112,6 +114,14 @@ func report(outages int, r *studies.Report, all []studies.DiagramWays) {
 	narrowing, err := convergence(r.Plan.Seed)
 	r.Fail(err)
 	r.Figure("convergence", narrowing)
+}
+
+// answer compares the simulated availability of components in series and in parallel.
+func answer(all []studies.DiagramWays) string {
+	series := all[inSeries]
+	parallel := all[independent]
+	return fmt.Sprintf("If each component is up %v %% of the time, %s are up only %.1f %%, since all are needed, and %s are up %.3f %%, since one is enough.",
+		100*up, series.Name, 100*(1-series.Renewals.Value), parallel.Name, 100*(1-parallel.Renewals.Value))
 }
 
 // asked estimates the fraction of requests to one component that fail despite retries, because every attempt falls

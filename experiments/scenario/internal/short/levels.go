@@ -1,6 +1,7 @@
 package short
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -28,12 +29,24 @@ func (x *expander) levels() {
 	if !ok || p.Name != "quorum" || params == nil {
 		return
 	}
+	x.allReplicas(params)
 	votes := totalVotes(params, p.Params())
 	for _, name := range []string{"read", "write"} {
 		x.settleLevel(params, name)
 		x.level(params, name, votes)
 	}
 	x.sitesOfLevels(params)
+}
+
+// allReplicas expands "replicas: all" into the number of servers, so that the copies follow a sweep over nodes.
+func (x *expander) allReplicas(params *document.Value) {
+	k := paramKey(params, "replicas")
+	if k == nil || k.Value.Raw != "all" {
+		return
+	}
+	x.Used = true
+	servers := cmp.Or(wholeOf(x.root.Get("nodes")), len(texts(x.root.Get("regions"))), 1) // validation reports missing nodes
+	k.Value = generated(strconv.Itoa(servers), k.Value)
 }
 
 // paramKey returns the key of a parameter under any of its names, or nil.
@@ -170,5 +183,8 @@ func allowLevels(params *jsonschema.Schema) {
 	}
 	for _, name := range slices.Concat(spellings("read"), spellings("write")) {
 		orElse(params, name, level)
+	}
+	for _, name := range spellings("replicas") {
+		orElse(params, name, &jsonschema.Schema{Type: "string", Enum: []any{"all"}, Description: "a copy on every server"})
 	}
 }

@@ -3,7 +3,7 @@
 # temperatures. Every five minutes they synchronize with us-east-1 using Cristian's algorithm.
 name: clocks-wan
 study: clocks-wan
-about: How often do wall clocks say that a message arrived before it was sent, and which clocks never do?
+about: Which of wall, Lamport and vector clocks put an effect before its cause?
 protocol: clocks
 params:
   interval: 400ms

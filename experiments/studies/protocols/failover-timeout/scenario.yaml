@@ -24,5 +24,5 @@ expect:
   - {metric: takeover, value: timeout - params.ping / 2 + 6 * 0.001}
   - {metric: writes_lost, statistic: max, at-most: 0}
 plot:
-  - {name: takeover, title: Takeover time of one failover, x: params.timeout, y: takeover}
   - {name: downtime, title: Downtime of one failover, x: params.timeout, y: downtime}
+  - {name: takeover, title: Takeover time of one failover, x: params.timeout, y: takeover}

@@ -1,5 +1,5 @@
 # R + W > N, so every read reaches a replica that has the latest write. But that write loses to an older one if its
-# server's clock is behind.
+# server's clock is behind. Only the skew matters, so the drift is exaggerated to keep the runs short.
 name: last-write-wins
 about: How many reads are stale when drifting clocks order the writes?
 protocol: quorum
@@ -20,6 +20,6 @@ vary:
     - normal(mean=0ppm, sd=1000ppm)
     - normal(mean=0ppm, sd=2000ppm)
     - normal(mean=0ppm, sd=5000ppm)
-metrics: [stale_reads]
+metrics: [stale_reads, mean_clock_skew]
 plot:
-  - {name: stale-reads, title: Stale reads under last-write-wins, x: clocks.drift, y: stale_reads}
+  - {name: stale-reads, title: Stale reads under last-write-wins, x: clocks.drift, x-metric: mean_clock_skew, y: stale_reads}

@@ -24,7 +24,8 @@ vary:
       Raft without batching: {params: {max-batch: 1, window: 1000}}
       Raft with batching: {params: {max-batch: 64, window: 1}}
       primary-backup: {protocol: primary-backup}
-      quorum store: {protocol: quorum, clients.sticky: false}
+      quorum store: {protocol: quorum, clients.sticky: false} # three copies of a key, however many servers there are
+      quorum on all servers: {protocol: quorum, clients.sticky: false, params: {replicas: all, read: quorum, write: quorum}}
   nodes: [3, 5, 9]
   clients.count: [2, 4, 8, 16, 32]
 metrics: [throughput, latency_mean, bottleneck_utilization]
@@ -47,5 +48,17 @@ expect:
   - metric: throughput
     where: {system: quorum store, clients.count: 32}
     at-most: nodes / ((1 + 2 * (3 - 3 / nodes)) * (processor.receive + processor.send))
+  # With a copy on every server, as in Raft, the coordinator has that exchange with all the others.
+  - metric: throughput
+    where: {system: quorum on all servers, clients.count: 32}
+    at-most: nodes / ((1 + 2 * (nodes - 1)) * (processor.receive + processor.send))
 plot:
-  - {name: latency, title: Latency against throughput, x: clients.count, x-metric: throughput, y: latency_mean, by: nodes, log: none}
+  - name: latency
+    title: "Latency against throughput. Copies: 3 in the quorum store, nodes - 1 in primary-backup, otherwise one per node"
+    x: clients.count
+    x-metric: throughput
+    y: latency_mean
+    by: nodes
+    log: y
+    width: 19cm
+    height: 15cm

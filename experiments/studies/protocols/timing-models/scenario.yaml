@@ -33,4 +33,4 @@ expect:
     at-most: "params.timeout >= params.interval + network.timing.delta ? 0 : duration / params.interval"
     where: {timing: partially synchronous after GST}
 plot:
-  - {name: suspicions, title: False suspicions in one minute, x: params.timeout, y: mistakes, by: timing, log: x, y-label: false suspicions}
+  - {name: suspicions, title: False suspicions in one minute, x: params.timeout, y: mistakes, by: timing, kind: heat, log: y}
