@@ -23,7 +23,7 @@ type Summary struct {
 	Files       []string         `json:"files"`
 	Notes       []string         `json:"notes,omitempty"`    // caveats on the verdicts; see Outcome.Notes
 	Headline    string           `json:"headline,omitempty"` // for a system of services: what users saw
-	Findings    []string         `json:"findings,omitempty"` // for a system of services: the printed findings
+	Findings    []string         `json:"findings,omitempty"` // the printed findings of a system of services, or a study's answer
 
 	ClassifiedNotes []caveats.Note `json:"classified_notes,omitempty"` // Notes with their classes; versions up to 0.8.0 wrote none
 }
