@@ -157,7 +157,7 @@ var floors = [][]string{
 	{"maelstrom/internal/cluster"},
 	{"classics", "internal/realsystems", "swarm", "services", "maelstrom", "programs"},
 	{"sweep", "hunt", "explore", "availability", "topics", "scenariotest"},
-	{"page/internal/overview"},
+	{"page/internal/overview", "page/internal/roles"},
 	{"comparison", "exam", "page", "studies", "hunttest"},
 	{"site"},
 	{"study"},

@@ -44,6 +44,9 @@ func (e Engine) answer(question []byte) (any, error) {
 	if q.Verb == "open" {
 		return e.open(&q)
 	}
+	if err := e.recast(&q); err != nil {
+		return nil, err
+	}
 	s, err := e.read(&q)
 	if err != nil {
 		return nil, err

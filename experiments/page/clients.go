@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/page/internal/overview"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/outage"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -26,7 +27,20 @@ func headline(o *scenario.Outcome, stale map[int]int, views *overview.Overview) 
 	if len(stale) > 0 && o.Overall() == sim.Pass {
 		return saw + " No check of this scenario forbids stale reads."
 	}
-	return strings.TrimSpace(saw + " " + cmp.Or(failure(o), passed(o, saw == "")))
+	if failure(o) != "" {
+		return strings.TrimSpace(saw + " " + failure(o) + brokenAssumption(o))
+	}
+	return strings.TrimSpace(saw + " " + passed(o, saw == ""))
+}
+
+// brokenAssumption returns a sentence with the first assumption of the protocol that a run has broken, or "".
+func brokenAssumption(o *scenario.Outcome) string {
+	for _, note := range o.Summary(nil).ClassifiedNotes {
+		if note.Topic == caveats.OutsideAssumptions {
+			return " " + strings.ToUpper(note.Kind[:1]) + note.Kind[1:] + "."
+		}
+	}
+	return ""
 }
 
 // detailRunes limits the details of a failed check in a sentence.

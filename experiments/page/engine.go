@@ -9,6 +9,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/internal/origin"
+	"lightcone/experiments/page/internal/roles"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"
 )
@@ -53,6 +54,8 @@ type Question struct {
 
 	Violation string // run: a tour's words for a failed check, which replace the name of the check
 	SavedBy   string // the version that wrote a link; the defaults of an earlier one are written into the source
+
+	Cast *roles.Cast // run: that of the first run of a comparison, whose faults must hit the same roles here; may be nil
 }
 
 // Changes holds the parts of a minimized repro that a scenario cannot express.
@@ -109,6 +112,24 @@ func (e Engine) read(q *Question) (s *scenario.Scenario, err error) {
 		return e.read(q)
 	}
 	return s, err
+}
+
+// recast adds the overrides that aim the faults and requests of a comparison at this run's protocol.
+func (e Engine) recast(q *Question) error {
+	if q.Cast == nil || q.Changes != nil { // a hunt has fixed its faults
+		return nil
+	}
+	overrides, err := q.Cast.Recast(func(overrides []string) (*scenario.Plan, error) {
+		trial := *q
+		trial.Set = slices.Concat(q.Set, overrides)
+		s, err := e.read(&trial)
+		if err != nil {
+			return nil, err
+		}
+		return trial.plan(s)
+	})
+	q.Set = append(q.Set, overrides...)
+	return err
 }
 
 // shortening returns the overrides that end a scenario at the given time and drop everything scheduled after it.

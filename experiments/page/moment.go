@@ -60,6 +60,12 @@ func momentOf(o *scenario.Outcome, r *recording, q *Question, stale map[int]int,
 	case q.At == nil:
 		m.At = shown(o, s, m.At)
 	}
+	if q.At == nil && !focused && !failed {
+		if at, ok := openAtWork(o, m.At); ok {
+			m.At = at
+			return m, s, nil
+		}
+	}
 	frame(o, min(cause, m.At), m.At)
 	return m, s, nil
 }

@@ -47,6 +47,7 @@ type request struct {
 	At, End sim.Time // End is the end of the run if the request is pending then
 	Result  string   // "" if it is pending at the end
 	OK      bool
+	Via     string // the server that answered after a redirect or a retry, or ""
 }
 
 // pending is an operation that the narrator follows.
@@ -247,6 +248,10 @@ func (n *narrator) ended(e *sim.Event, note kv.Returned) {
 		why = fmt.Sprintf(": the %s had already succeeded at %s", operationName(n.history[missed].Op), roughly(n.history[missed].Return))
 	case op.Op.Kind == check.Get:
 		result = "returned " + readValue(note.Result)
+	}
+	if p.request >= 0 && note.Outcome == check.OK && e.From != n.requests[p.request].To {
+		n.requests[p.request].Via = e.From.String()
+		why = fmt.Sprintf(" (%v answered in place of %v)", e.From, n.requests[p.request].To) + why
 	}
 	n.happened(e.Time, i, "the %s %s%s", operationName(op.Op), result, why)
 	if p.request >= 0 {

@@ -6,6 +6,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/page/internal/overview"
+	"lightcone/experiments/page/internal/roles"
 	"lightcone/experiments/report"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"
@@ -29,6 +30,7 @@ type Run struct {
 	Skips      []Skip
 	Repro      string `json:",omitempty"` // set if the run has a hunt's changes, so that the scenario alone does not give it
 	Sections   []report.Section
+	Cast       *roles.Cast // for a comparison with another protocol
 	stage      []byte
 }
 
@@ -72,7 +74,7 @@ func (r *Run) rewordFailure(o *scenario.Outcome, words string) {
 		}
 	}
 	reworded := words + ": " + document.Shorten(detail, detailRunes) + "."
-	r.Headline = strings.Replace(r.Headline, failure(o), reworded, 1)
+	r.Headline = strings.Replace(r.Headline, failure(o)+brokenAssumption(o), reworded, 1)
 	r.Moment.Says = "" // it would repeat the headline
 	if len(o.Picture.Marks) > 0 {
 		o.Picture.Marks[0].Caption = trace.Caption(words)
@@ -92,6 +94,7 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 	}
 	recorded := newRecording(p, target)
 	views := overview.Attach(p)
+	leaders := roles.Watch(p)
 	o, err := recorded.execute(scenario.Execution{Watch: e.Watch, Preview: !q.LoadTest})
 	if err != nil {
 		return nil, err
@@ -100,6 +103,7 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 	stale := staleReads(o.History)
 	r.Overview = views.Finish(o)
 	r.Headline = headline(o, stale, r.Overview)
+	r.Cast = roles.CastOf(p, leaders)
 	r.Skips = skipsOf(p)
 	r.Notes = len(o.Notes())
 	r.LoadTested = q.LoadTest

@@ -39,6 +39,7 @@ type sceneRecorder struct {
 	roles, badges []string    // by server
 	summaries     []string    // by node
 	reach         []int       // see reachIn; nil if a fault may have changed it
+	lastSender    sim.NodeID  // of the last message that was delivered
 	omissions     []*omission // the active omission faults
 }
 
@@ -95,8 +96,12 @@ func (r *sceneRecorder) observe(e *sim.Event) {
 	if e.Kind == sim.Drop {
 		r.dropped(e)
 	}
+	if e.Kind == sim.Deliver {
+		r.lastSender = e.From
+	}
 	if r.isNews(e) {
 		kept := *e
+		kept.From = r.lastSender // a successful operation returns in the handler of its response
 		r.cue(func(n *narrator) { n.observe(&kept) })
 	}
 }

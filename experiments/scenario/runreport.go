@@ -46,7 +46,7 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 	}
 	add(opening, true)
 	add(rest, len(rest.More) > 0)
-	solution := answer.Of(o.Trace, s.Params)
+	solution := answer.Of(o.Trace, s.Params, o.Plan.Faults)
 	add(render.Answer(solution), len(solution.Sentences) > 0)
 	setup := SetupLines(s.Setup())
 	add(report.Section{Heading: "Setup", Text: result.Sentences(setup)}, len(setup) > 0)
@@ -102,6 +102,9 @@ func (o *Outcome) opening(notes caveats.Sorted) report.Section {
 	v := o.Overview()
 	section := report.Section{Beside: true}
 	section.Text = result.Sentences(slices.Concat(notes.Opening(), caveats.Labeled("note", notes.Explanations)))
+	if o.Plan.Scenario.system == nil { // the findings are a study's answer; those of a system have their own section
+		section.Text = slices.Concat(o.Account.Findings, section.Text)
+	}
 	failed := slices.DeleteFunc(slices.Clone(o.Verdicts), func(v result.Verdict) bool { return !Failed(v.Verdict) })
 	if len(failed) > 0 {
 		section.More = append(section.More, result.VerdictGrid(failed))

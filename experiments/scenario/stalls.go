@@ -55,7 +55,7 @@ func (o *Outcome) clientHistory() outage.History {
 		Refused:    s.Declaration().Refuses,
 		Nodes:      o.Plan.Config.Nodes,
 		Client:     s.client(0),
-		RoundTrip:  2 * s.messageDelay(),
+		RoundTrip:  2 * s.MessageDelay(),
 		IsStartup:  o.isOrdinaryStart,
 	}
 	if loss := s.Network.Loss; loss != nil {

@@ -66,7 +66,7 @@ func (c *Catalog) spoils(example Study, sets []string) bool {
 	points := s.somePoints()
 	return points == nil || slices.ContainsFunc(points, func(at *Scenario) bool {
 		const seeds = 10
-		isSlow := at.messageDelay() > short.UsualDelay
+		isSlow := at.MessageDelay() > short.UsualDelay
 		mayStallClients := at.Clients != nil && at.Network.Timing != nil && at.Network.Timing.Starved != nil
 		return hasDefaultTimers && isSlow || mayStallClients || !at.finishes(seeds)
 	})
@@ -126,7 +126,7 @@ func lastFault(sets []string) (last time.Duration) {
 // slower seeds. If more time does not help, the run keeps its duration and shows why.
 func (s *Scenario) enoughTime(duration time.Duration) time.Duration {
 	const messages, seeds, mostGrowth = 3, 3, 64
-	for duration < messages*s.messageDelay() {
+	for duration < messages*s.MessageDelay() {
 		duration *= 2
 	}
 	for longer := duration; longer <= mostGrowth*duration; longer *= 2 {

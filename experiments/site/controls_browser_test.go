@@ -62,9 +62,8 @@ func (s served) sixActions(t *testing.T) {
 		ask[bool](r.tab, `$('scenario').value = 'raft', $('scenario').dispatchEvent(new Event('change'))`)
 		r.idle()
 		r.press(`#models [value="asynchronous"]`)
-		require.Equal(t, digestOfRun(t, "raft", "--network", "async"), r.digest())
-		leader := ask[int](r.tab, `[...$('picks').children].findIndex((pick) => pick.textContent.includes('♛'))`)
-		r.act("cut", leader).sees("narration", "became leader.*still believes it is leader")
+		r.sees("delays", "^Asynchronous")
+		r.act("cut", r.leader()).sees("narration", "became leader.*still believes it is leader")
 		r.pressAt("#drift", 0.66)
 		r.sees("drift-value", "±10 %").sees("sentence", "The clocks were up to")
 		r.screenshot(fmt.Sprint("six-actions-", screen[0]))
@@ -93,7 +92,7 @@ func (s served) conditions(t *testing.T) {
 	r.keys("#drift", kb.ArrowRight+kb.ArrowRight)
 	r.keys("#loss", kb.ArrowRight+kb.ArrowRight)
 	for _, m := range []struct{ model, plot string }{
-		{"synchronous", "^Synchronous: .*Δ = 10ms"},
+		{"synchronous", "^Synchronous: .*Δ = 30ms"},
 		{"asynchronous", "^Asynchronous"},
 		{"partially-synchronous", "GST = 3s"}, // a third of the run
 	} {
@@ -105,7 +104,7 @@ func (s served) conditions(t *testing.T) {
 
 	const positions = `[$('models').querySelector('[aria-pressed="true"]').value, $('drift').ariaValueText, $('loss').ariaValueText, $('loss').value]`
 	other := s.open(t, r.link())
-	require.Equal(t, []string{"partially-synchronous", "±1 %", "5 %", "2"}, ask[[]string](other, positions))
+	require.Equal(t, []string{"partially-synchronous", "±1 %", "5 % late, not lost", "2"}, ask[[]string](other, positions))
 	require.Equal(t, r.digest(), other.digest())
 
 	r = s.openLow(t, "#name=raft-wan") // the models keep the delays between its regions
@@ -192,9 +191,7 @@ func (s served) replay(t *testing.T) {
 	require.Greater(t, len(times), 3)
 	require.Equal(t, "#tour=raft-elections&step=3", ask[string](r.tab, `location.hash`))
 
-	features := []*emulation.MediaFeature{{Name: "prefers-reduced-motion", Value: "reduce"}}
-	_, err := chromedp.Call(r.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: features})
-	require.NoError(t, err)
+	r.reduceMotion()
 	require.Equal(t, []float64{2300e6}, r.timesDuring("#tour-next", `session.now === 2300e6`))
 }
 
@@ -250,4 +247,10 @@ func (s served) tourViolation(t *testing.T) {
 
 	r.visit("#name=generals&set=nodes=3&set=faults=[{kind: lie, node: 2, how: corrupt, at: 0s}]")
 	r.sees("headline", "IC2")
+}
+
+func (r reader) reduceMotion() {
+	features := []*emulation.MediaFeature{{Name: "prefers-reduced-motion", Value: "reduce"}}
+	_, err := chromedp.Call(r.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: features})
+	require.NoError(r, err)
 }

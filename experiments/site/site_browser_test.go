@@ -33,6 +33,7 @@ func TestBrowser(t *testing.T) {
 	t.Run("errors appear at their field", s.fieldErrors)
 	t.Run("the run plays from the cause", s.replay)
 	t.Run("starters and cards", s.starters)
+	t.Run("watching", s.watching)
 	t.Run("another protocol", s.otherProtocol)
 	t.Run("a violation in the words of its tour", s.tourViolation)
 	t.Run("the keyboard alone", s.keyboard)

@@ -1,6 +1,9 @@
 package site
 
 import (
+	"fmt"
+	"time"
+
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 )
@@ -8,6 +11,7 @@ import (
 // starter is the scenario that a protocol's name stands for.
 type starter struct {
 	Name, Source, About string
+	Watched             string // the source of the scenario for watching
 
 	// Serves is set for a store. A store can be compared only with another, since both must take the same clients.
 	Serves bool
@@ -27,12 +31,42 @@ func startersOf(catalog *scenario.Catalog) (starters []starter) {
 			continue
 		}
 		one := starter{Name: p.Name, Source: s.Source(), About: p.About, Serves: p.Serves}
+		one.Watched = one.Source
 		if s.System() == nil {
+			// A user's starter may have keys that do not go with these overrides. It then opens as it is.
+			if watched, err := catalog.Rewritten(nil, p.Name+".yaml", s.Source(), forWatching(s), false); err == nil {
+				one.Watched = watched
+			}
 			one.Set = protocolOverrides(s)
 		}
 		starters = append(starters, one)
 	}
 	return starters
+}
+
+// forWatching returns the overrides that turn a starter, which is made for measuring, into a run that a student can follow and act on.
+func forWatching(s *scenario.Scenario) []string {
+	sets := []string{"trace.level=messages"}
+
+	// The protocols' default timers allow for these delays, which are long enough to be seen next to those timers.
+	const shortestVisible = 8 * time.Millisecond
+	if s.Network.Matrix == "" && s.MessageDelay() < shortestVisible {
+		sets = append(sets, "network.latency=8ms..12ms")
+	}
+	if s.Declaration().Serves {
+		sets = append(sets, "clients={count: 1, timeout: 1s, workload: {loop: none}}", "duration=10s")
+	}
+	const mostLanes = 6 // on a laptop
+	if s.NodeCount() > mostLanes {
+		sets = append(sets, fmt.Sprint("nodes=", mostLanes))
+	}
+	// A fault from the start, such as a traitor, is part of the problem. The student causes all others.
+	for i, f := range s.Faults {
+		if f.At == nil || *f.At > 0 {
+			sets = append(sets, document.Element("faults", i)+"=null")
+		}
+	}
+	return sets
 }
 
 func protocolOverrides(s *scenario.Scenario) (sets []string) {

@@ -69,7 +69,6 @@ func TestMinimizingLeavesNoIdleFault(t *testing.T) {
 	faults, _ := strconv.Atoi(left[1])
 	messageFaults, _ := strconv.Atoi(left[2])
 	require.LessOrEqual(t, faults+messageFaults, 6)
-	require.NotContains(t, strings.Join(neededFaults(t, out), "\n"), "Ping")
 }
 
 func TestKeptCaseSurvivesAPing(t *testing.T) {

@@ -30,7 +30,7 @@ func TestMainFindsTheBugOfAnUneditedLibrary(t *testing.T) {
 	out := testLibraries(t, false, "-run=TestLibrary", "-tags=mine")
 	require.Contains(t, out, "violated: more votes than peers")
 	require.Equal(t, 1, strings.Count(out, "is duplicated"), out)
-	repro := regexp.MustCompile(`(--sim.repro=\S+) -tags=mine\n`).FindStringSubmatch(out)
+	repro := regexp.MustCompile(`(--sim.repro=\S+) -tags=mine --sim.once\n`).FindStringSubmatch(out)
 	require.NotNil(t, repro, out)
 
 	particulars, err := os.ReadFile(regexp.MustCompile(`diagram: (.*)\.html`).FindStringSubmatch(out)[1] + ".txt")

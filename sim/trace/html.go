@@ -21,7 +21,7 @@ const viewerScripts = "record time scene causality words theme place glyphs text
 // the initial settings, which the user can change. o.Width and o.Collapse are ignored. Times beyond 104 days are
 // accurate only to a microsecond, because the page stores nanoseconds in a float64.
 func writeHTML(w io.Writer, t *Trace, o Options) error {
-	data, err := StageData(t, o)
+	data, err := viewerData(t, o)
 	if err != nil {
 		return err
 	}
@@ -33,7 +33,9 @@ func writeHTML(w io.Writer, t *Trace, o Options) error {
 func WriteStage(w io.Writer) error { return writeViewer(w, "The run", []byte("null")) }
 
 // StageData returns a trace in the JSON format that this version's viewer reads.
-func StageData(t *Trace, o Options) ([]byte, error) {
+func StageData(t *Trace, o Options) ([]byte, error) { return viewerData(forStage(t), o) }
+
+func viewerData(t *Trace, o Options) ([]byte, error) {
 	data, err := json.Marshal(newPageData(t, o)) // escapes <, > and &, so no value can end the script element
 	if err != nil {
 		return nil, fmt.Errorf("trace: encoding the page data: %w", err)

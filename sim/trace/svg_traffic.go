@@ -14,43 +14,69 @@ const trafficMessage = "traffic.Message["
 // eventNames limits the random traffic that is drawn in the style of a textbook.
 const eventNames = "abcdefghijklmnopqrstuvwxyz"
 
-// asGiven rewrites a short run of random traffic as a given execution, whose events are named lane by lane. It returns
-// any other trace unchanged.
-func asGiven(t *Trace) *Trace {
-	var notes []int
+// stampsOf returns the indexes of the stamps in a run of random traffic, lane by lane. It returns nil for any other run.
+func stampsOf(t *Trace) (notes []int) {
 	isTraffic := false
 	for i := range t.Events {
 		switch e := &t.Events[i]; {
 		case e.Kind == sim.Send && !strings.HasPrefix(e.Value.Type, trafficMessage):
-			return t
+			return nil
 		case e.Kind == sim.Send:
 			isTraffic = true
 		case e.Kind == sim.Note:
 			notes = append(notes, i)
 		}
 	}
-	if !isTraffic || len(notes) > len(eventNames) {
+	if !isTraffic {
+		return nil
+	}
+	slices.SortStableFunc(notes, func(a, b int) int { return int(t.Events[a].Node - t.Events[b].Node) })
+	return notes
+}
+
+// withStamps returns a copy of a trace in which some notes are the events of a given execution. They have names if there are enough.
+func withStamps(t *Trace, notes []int) *Trace {
+	events := slices.Clone(t.Events)
+	for n, i := range notes {
+		text := bareStamp(&events[i])
+		if len(notes) <= len(eventNames) {
+			text = given.Stamped{Label: eventNames[n : n+1], Stamp: text}.String()
+		}
+		events[i].Value = Value{Type: given.StampedType, Text: text}
+	}
+	return &Trace{Header: t.Header, Events: events}
+}
+
+// forStage lets the web page draw every stamp of a short run of random traffic. It returns any other trace unchanged.
+func forStage(t *Trace) *Trace {
+	const mostStamps = 200
+	if notes := stampsOf(t); notes != nil && len(notes) <= mostStamps {
+		return withStamps(t, notes)
+	}
+	return t
+}
+
+// asGiven rewrites a short run of random traffic as a given execution, whose events are named lane by lane. It returns
+// any other trace unchanged.
+func asGiven(t *Trace) *Trace {
+	notes := stampsOf(t)
+	if notes == nil || len(notes) > len(eventNames) {
 		return t
 	}
-	events := slices.Clone(t.Events)
+	t = withStamps(t, notes)
+	events := t.Events
 	for i := range events {
 		if events[i].Message() {
 			events[i].Value.Type = given.MessageType
 		}
 	}
-	slices.SortStableFunc(notes, func(a, b int) int { return int(events[a].Node - events[b].Node) })
-	for n, i := range notes {
-		note := events[i]
-		stamped := given.Stamped{Label: eventNames[n : n+1], Stamp: bareStamp(&note)}
-		note.Value = Value{Type: given.StampedType, Text: stamped.String()}
-		events[i] = note
+	for _, i := range notes {
 		if i > 0 && events[i-1].Kind == sim.Send { // a given event is noted before its send
-			note.ID = events[i-1].ID - 1 // Index needs ascending IDs
-			events[i] = events[i-1]
-			events[i-1] = note
+			events[i].ID = events[i-1].ID - 1 // Index needs ascending IDs
+			events[i], events[i-1] = events[i-1], events[i]
 		}
 	}
-	return &Trace{Header: t.Header, Events: events}
+	return t
 }
 
 // bareStamp returns a stamp as an exercise writes it: without the name of its type, or the node that its lane shows.

@@ -1,7 +1,7 @@
-// The conditions of a run: the switch for the timing model, and the sliders for drift and loss. They set the short forms
-// of the flags --network, --drift and --loss.
+// The conditions of a run: the switch for the timing model, and the sliders for drift and loss.
 
 import { $, span } from './dom.js';
+import { player } from './player.js';
 import { change, session } from './session.js';
 
 /**
@@ -16,9 +16,6 @@ import { change, session } from './session.js';
 const DEFAULT_LENGTH = 1e9; // nanoseconds, for a run in which no time passes
 
 const conditions = () => session.runs[0].Reading.Conditions;
-
-/** The share of lost messages in percent, including a change whose run is still pending. */
-let loss = 0;
 
 /** @type {Record<string, Slider>} keyed by the id of the input */
 const SLIDERS = {
@@ -45,38 +42,39 @@ function lossSentence(percent) {
   return `The network now loses ${percent} % of the messages.`;
 }
 
-/** Returns a GST within the run. The default of 20s would come after the end of a short one. */
-function gstOfRun() {
+// Without a bound, each link stalls for this share of the time. A stall lasts for many bounds, so that usual timeouts expire.
+const STALLED_SHARE = 0.3;
+const BOUNDS_PER_STALL = 30;
+
+/** @param {number} ns */
+const roundTime = (ns) => span(Number(ns.toPrecision(1)));
+
+/**
+ * Returns the value of network.timing for a model, and a sentence about it.
+ * @param {string} model
+ * @returns {{timing: string, says: string}}
+ */
+function timingOf(model) {
   const { Reading, Stage } = session.runs[0];
+  const { Bound } = conditions();
   const length = Reading.Duration || Stage.head.end || DEFAULT_LENGTH;
-  return span(Number((length / 3).toPrecision(1)));
-}
-
-const UNBOUNDED = 'Delays now have no bound: any message may be held back.';
-
-/**
- * Returns the override with the short form of a timing model, and a sentence about it.
- * @param {string} model
- * @returns {{override: string, says: string}}
- */
-function networkOf(model) {
-  if (model === 'synchronous') return { override: 'network=sync(delta=10ms)', says: 'Every message now arrives within 10ms.' };
-  if (model === 'asynchronous') return { override: 'network=async', says: UNBOUNDED };
-  const gst = gstOfRun();
-  return { override: `network=partial(gst=${gst}, delta=10ms)`, says: `Delays now have no bound until GST = ${gst}, and are at most 10ms afterward.` };
-}
-
-/**
- * Is like networkOf, but keeps the delays between sites, which the short forms would replace.
- * @param {string} model
- * @returns {{override: string, says: string}}
- */
-function timingBetweenSites(model) {
-  const timing = (/** @type {string} */ keys) => `network.timing={model: ${model}, ${keys}}`;
-  if (model === 'synchronous') return { override: timing('delta: 250ms'), says: 'Every message now arrives within 250ms.' };
-  if (model === 'asynchronous') return { override: timing('held: 0.2'), says: UNBOUNDED };
-  const gst = gstOfRun();
-  return { override: timing(`delta: 250ms, gst: ${gst}, held: 0.2`), says: `Delays now have no bound until GST = ${gst}, and are at most 250ms afterward.` };
+  const stall = Math.min(BOUNDS_PER_STALL * Bound, Math.max(length / 5, 2 * Bound)); // a short run must see a stall end
+  const stalls = `starved: {share: ${STALLED_SHARE}, for: ${roundTime(stall)}}`;
+  const gst = roundTime(length / 3);
+  const bound = player.stages[0].clock(Bound);
+  switch (model) {
+    case 'synchronous':
+      return { timing: `{model: ${model}, delta: ${span(Bound)}}`, says: `Every message now arrives within ${bound}.` };
+    case 'asynchronous':
+      return { timing: `{model: ${model}, ${stalls}}`, says: 'Delays now have no bound: any link may stall.' };
+    case 'partially-synchronous':
+      return {
+        timing: `{model: ${model}, delta: ${span(Bound)}, gst: ${gst}, ${stalls}}`,
+        says: `Delays now have no bound until GST = ${gst}, and are at most ${bound} afterward.`,
+      };
+  }
+  const timing = session.state.ownTiming ?? 'null';
+  return { timing, says: timing === 'null' ? 'The network has its own delays, without a timing model.' : 'The network has its original timing model.' };
 }
 
 /**
@@ -84,28 +82,30 @@ function timingBetweenSites(model) {
  * @param {string[]} overrides
  * @param {string} says
  * @param {HTMLElement} field the control at which an error appears
+ * @param {{ownTiming?: string}} changes to the session's state
  */
-async function apply(overrides, says, field) {
+async function apply(overrides, says, field, changes = {}) {
   // A fault that was aimed at the leader may hit a follower in the new run.
   const caveat = session.runs[0].Reading.Faults ? ' Faults keep their nodes and times.' : '';
-  const shown = await change({}, { Set: overrides, At: session.now, keepsView: true, says: says + caveat, field });
+  const shown = await change(changes, { Set: overrides, At: session.now, keepsView: true, says: says + caveat, field });
   const superseded = 'busy' in document.body.dataset;
   if (!shown && !superseded) showConditions({});
   return shown;
 }
 
 /**
- * Replaces the network by that of a timing model. Only the loss is kept, since it has its own control.
- * @param {string} model
+ * Replaces the timing model, and keeps the rest of the network.
+ * @param {string} model '' for the original network
  * @param {HTMLElement} field the control at which an error appears
  */
 export function chooseModel(model, field) {
-  const { HasSites, HasDrops } = conditions();
-  const { override, says } = HasSites ? timingBetweenSites(model) : networkOf(model);
-  const overrides = [override];
-  if (loss) overrides.push(SLIDERS.loss.override(loss));
-  const caveat = HasDrops && !HasSites ? ' The messages that you dropped now arrive.' : '';
-  return apply(overrides, says + caveat, field);
+  const { timing, says } = timingOf(model);
+  const { Values } = session.runs[0].Reading;
+  const overrides = ['network.timing=' + timing];
+  // A short form such as "async" would fit its latency to the new bound.
+  if (conditions().Model && Values['network.latency']) overrides.push('network.latency=' + Values['network.latency']);
+  const original = session.state.ownTiming ?? Values['network.timing'] ?? 'null';
+  return apply(overrides, says, field, { ownTiming: model ? original : undefined });
 }
 
 /**
@@ -113,7 +113,8 @@ export function chooseModel(model, field) {
  * @param {number} percent
  */
 function showValue(id, percent) {
-  const text = percent ? `${SLIDERS[id].sign}${percent} %` : 'none';
+  const isDelay = id === 'loss' && conditions().Model; // a timing model has reliable links
+  const text = percent ? `${SLIDERS[id].sign}${percent} %${isDelay ? ' late, not lost' : ''}` : 'none';
   $(id + '-value').textContent = text;
   $(id).ariaValueText = text;
 }
@@ -128,7 +129,6 @@ const percentOf = (fraction) => Number((100 * fraction).toPrecision(3));
 export function showConditions(how) {
   if (how.stays) return; // the scenario is the same, and the reader may be dragging a slider
   $('conditions').inert = false;
-  loss = percentOf(conditions().Loss);
   for (const button of $('models').querySelectorAll('button')) button.ariaPressed = button.value === conditions().Model;
   for (const [id, { condition, stops }] of Object.entries(SLIDERS)) {
     const percent = percentOf(conditions()[condition]);
@@ -146,7 +146,6 @@ for (const [id, slider] of Object.entries(SLIDERS)) {
   input.oninput = () => showValue(id, slider.stops[input.value]);
   input.onchange = async () => {
     const percent = slider.stops[input.value];
-    if (id === 'loss') loss = percent;
     if (!await apply([slider.override(percent)], slider.says(percent), input)) return;
 
     // The headline leaves out clocks that are only a detail of the scenario.

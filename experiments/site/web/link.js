@@ -1,7 +1,7 @@
 // Links. All is in the fragment, which a browser sends to no server; docs/web-page.md has the format.
 
 import { contents } from './engine.js';
-import { starterOf } from './starters.js';
+import { starterOf, watchedOf } from './starters.js';
 
 const MOST = 8 << 20; // bytes that a link unpacks to
 
@@ -22,6 +22,7 @@ function unpack(text) {
 export async function fragmentOf(state, digest, now) {
   const p = new URLSearchParams({ v: contents.Version, name: state.Name, seed: state.Seed, digest, at: Math.round(now) });
   if (state.other) p.set('compare', state.other);
+  if (state.byRole && starterOf(state.other)) p.set('match', 'roles');
   if (state.Files?.length) p.set('files', await pack(JSON.stringify(state.Files)));
   if (state.Changes) p.set('changes', await pack(JSON.stringify(state.Changes)));
   p.set('yaml', await pack(state.Source));
@@ -30,11 +31,12 @@ export async function fragmentOf(state, digest, now) {
 
 // readFragment throws if the link is damaged.
 export async function readFragment(fragment) {
-  const p = new URLSearchParams(fragment.slice(1)), Name = p.get('name') ?? p.get('protocol') ?? (p.size ? 'scenario' : contents.Scenarios[0].Name);
-  const listed = p.has('protocol') ? starterOf(p.get('protocol')) : contents.Scenarios.find((s) => s.Name === Name) ?? starterOf(Name);
+  const p = new URLSearchParams(fragment.slice(1)), Name = p.get('name') ?? p.get('watch') ?? p.get('protocol') ?? (p.size ? 'scenario' : contents.Scenarios[0].Name);
+  const listed = p.has('watch') ? watchedOf(p.get('watch')) : p.has('protocol') ? starterOf(p.get('protocol')) : contents.Scenarios.find((s) => s.Name === Name) ?? starterOf(Name);
   const scenario = p.has('yaml') ? { Source: await unpack(p.get('yaml')), Files: p.has('files') ? JSON.parse(await unpack(p.get('files'))) : [] }
     : !p.has('digest') && listed;
   const state = { Name, Source: scenario?.Source, Files: scenario?.Files, Seed: p.get('seed') ?? '1', other: p.get('compare') };
+  state.byRole = p.get('match') === 'roles';
   state.Changes = p.has('changes') ? JSON.parse(await unpack(p.get('changes'))) : null;
   if (!scenario || !isSeed(state.Seed)) throw new Error('damaged');
   return { state, Set: p.getAll('set'), At: /^\d{1,18}$/.test(p.get('at')) ? Number(p.get('at')) : undefined, version: p.get('v'), digest: p.get('digest') };

@@ -9,11 +9,12 @@ import { showBugs } from './hunt.js';
 import { base64, fragmentOf, isSeed, readFragment } from './link.js';
 import { forgetOverview, showOverview } from './overview.js';
 import { player, restingTime, showRuns } from './player.js';
+import { showQuorums } from './quorums.js';
 import { showResults, showSections } from './results.js';
 import { change, session, settled } from './session.js';
 import { showSettings } from './settings.js';
 import { leaveStartPage, onStartPage, showStartPage, wantsStartPage } from './start.js';
-import { starterOf } from './starters.js';
+import { starterOf, watchedOf } from './starters.js';
 import { showSystem } from './system.js';
 import { enterTour, leaveTour, showTourChange, showTourMove, tourQuestion, withTour } from './tour.js';
 import { showOfferedSettings } from './toursettings.js';
@@ -29,7 +30,7 @@ const fileName = () => (session.state.Name.replace(/[^\w.-]/g, '-').replace(/^[.
 function optionOf({ Name, Source }) {
   const starter = starterOf(Name);
   const listed = contents.Scenarios.findIndex((s) => s.Name === Name);
-  if (starter && (listed < 0 || starter.Source === Source)) return Name; // a classic shares its name with its starter
+  if (starter && (listed < 0 || starter.Source === Source || starter.Watched === Source)) return Name; // a classic shares its name with its starter
   return listed < 0 ? '' : listed;
 }
 
@@ -116,7 +117,7 @@ $('scenario').onchange = ({ target }) => {
   leaveStartPage();
   leaveTour();
   if (first && !target.value) $('headline').textContent = 'Paste a scenario below, and press Run.';
-  if (target.value) return choose(starterOf(target.value) ?? contents.Scenarios[target.value]);
+  if (target.value) return choose(watchedOf(target.value) ?? contents.Scenarios[target.value]);
   session.draft = { Name: 'mine', Files: [], Seed: '1', other: null, Changes: null };
   $('source-box').open = true;
   $('source').focus();
@@ -178,7 +179,7 @@ $('open').onchange = async ({ target }) => {
   scrollTo(0, 0);
 };
 
-session.shown.push(revealRun, forgetChoice, forgetOverview, showSystem, showConditions, showRuns, showOverview, redrawPictures, showDivergence, showTourChange, showOfferedSettings, showScenario);
+session.shown.push(revealRun, forgetChoice, forgetOverview, showSystem, showConditions, showQuorums, showRuns, showOverview, redrawPictures, showDivergence, showTourChange, showOfferedSettings, showScenario);
 player.moved.push(showNodes, showTourMove);
 addEventListener('hashchange', openLink);
 await openLink();

@@ -46,15 +46,31 @@ const frame = (side) => frames[side] ??= new Promise((resolve) => {
 });
 
 // continued returns a window that continues the current one after a change at the time `changed`, and reaches the run's moment. It
-// returns undefined if the run is recorded only in part, since the engine then picks the window.
+// returns undefined if that window is recorded only in part, since the engine then picks the window.
 function continued({ Moment, Stage: { head } }, changed) {
   const [start, stop] = stages[0].times(), from = Moment.At > stop ? Math.max(start, changed - (stop - start) / 2) : start;
   const to = Math.max(stop, Moment.At + (Moment.At - from) / 6);
-  return from < Moment.At && !head.leftBefore && !head.leftAfter ? [from, to] : undefined;
+  return from < Moment.At && from >= head.from && !(head.leftAfter && to > head.to) ? [from, to] : undefined;
+}
+
+// around returns a window with an action and its effect. A fault that is in view together with its effect moves nothing.
+function around({ Moment, Stage: { head } }, { At, Request }) {
+  const [start, stop] = stages[0].times();
+  if (At < head.from || Moment.At < At) return undefined;
+  if (!Request && start <= At && Moment.At <= stop) return [start, stop];
+  const length = Request ? Moment.At - At : Math.max(Moment.At - At, (stop - start) / 2);
+  return length > 0 ? [Math.max(At - length / 5, 0), At + length * 1.15] : undefined;
+}
+
+// windowOf returns the window for a new run, or undefined if the engine picks it. A tour keeps the events of its caption in view.
+function windowOf(run, how) {
+  if (how.stays) return stages[0].times();
+  if (!how.keepsView) return how.times;
+  return how.Acted && !document.body.classList.contains('touring') ? around(run, how) : continued(run, how.At);
 }
 
 export async function showRuns(how) {
-  const { runs } = session, times = how.stays ? stages[0].times() : how.keepsView ? continued(runs[0], how.At) : how.times, two = runs.length > 1;
+  const { runs } = session, times = windowOf(runs[0], how), two = runs.length > 1;
   const windows = await Promise.all(runs.map((_, side) => frame(side)));
   if ($('second').hidden === two) showMore(false);
   $('second').hidden = $('caption-0').hidden = !two;

@@ -12,6 +12,7 @@ const withoutPosition = (message) => message.replace(/\n .*/g, '').replace(/^.*?
 
 export const session = {
   state: null, // Name, Source, Files, Seed, Changes (a hunt's, or null), and other: the setting or the protocol of a second run
+  // The state may also have byRole, for a comparison of protocols, and ownTiming, which the network switch has replaced.
   runs: [],
   divergence: null, // where two runs first differ
   past: [], // what Undo goes back to
@@ -45,7 +46,7 @@ export function change(changes, how = {}) {
 }
 
 async function make({ changes, how }) {
-  const state = { ...session.state, ...changes }, mine = ++turn;
+  const state = { ...session.state, ...'Source' in changes && { ownTiming: undefined }, ...changes }, mine = ++turn;
   document.body.dataset.busy = '';
   quiet();
   try {
@@ -59,7 +60,8 @@ async function make({ changes, how }) {
     const runs = [await ask(0, { Set: how.Set, Only: how.Only, At, Acted: how.Acted, Request: how.Request })];
     state.Source = runs[0].Reading.Source;
     if (state.other === session.state?.other && how.back === undefined && how.origin === undefined) state.other = followed(state.other, runs[0].Reading);
-    if (state.other) runs.push(await ask(1, { Set: overridesOf(state.other, runs[0].Reading), At: how.stays ? how.At : runs[0].Moment.At }));
+    const Cast = state.byRole && !canDiverge ? runs[0].Cast : undefined;
+    if (state.other) runs.push(await ask(1, { Cast, Set: overridesOf(state.other, runs[0].Reading), At: how.stays ? how.At : runs[0].Moment.At }));
     divergence = state.other && (divergence || await diverge());
     clearTimeout(timer);
     coming = null;

@@ -90,8 +90,8 @@ $('compare').onsubmit = async (e) => {
 $('compare-protocols').onsubmit = async (e) => {
   e.preventDefault();
   const field = $('compare-protocol');
-  const says = 'Both protocols have the same seed, network, clients and faults. Your actions apply to the same node numbers in both.';
-  if (await change({ other: field.value }, { At: session.now, field, says })) scrollTo(0, 0);
+  const says = 'Both protocols have the same seed, network, clients and faults. An action on the leader hits the leader of both.';
+  if (await change({ other: field.value, byRole: true }, { At: session.now, keepsView: true, field, says })) scrollTo(0, 0);
 };
 
 $('compare-end').onclick = () => change({ other: null }, { At: session.now });

@@ -12,7 +12,7 @@ function question({ Name, Question, Algorithm, Steps }) {
 }
 
 function starter({ Name, About }) {
-  return element('li', {}, element('a', { href: '#' + new URLSearchParams({ protocol: Name }), title: About }, Name));
+  return element('li', {}, element('a', { href: '#' + new URLSearchParams({ watch: Name }), title: About }, Name));
 }
 
 function scenario({ Name, About }) {

@@ -2,13 +2,23 @@
 
 import { contents } from './engine.js';
 
-/** @typedef {{Name: string, Source: string, About: string, Serves: boolean, Set: ?string[]}} Starter */
+/** @typedef {{Name: string, Source: string, Watched: string, About: string, Serves: boolean, Set: ?string[]}} Starter */
 
 /**
  * @param {?string} name
  * @returns {Starter | undefined}
  */
 export const starterOf = (name) => contents.Starters.find((s) => s.Name === name);
+
+/**
+ * Returns a protocol's scenario for watching.
+ * @param {string} name
+ * @returns {{Name: string, Source: string} | undefined}
+ */
+export function watchedOf(name) {
+  const starter = starterOf(name);
+  return starter && { Name: starter.Name, Source: starter.Watched };
+}
 
 /**
  * Returns the starters that can take the place of a scenario's protocol.

@@ -59,7 +59,8 @@ function showRequests(scene) {
   const { now } = session, sent = (scene?.Requests ?? []).filter((r) => r.At <= now).slice(-4);
   $('requests').replaceChildren(...sent.map((r) => {
     const over = r.Result && r.End <= now;
-    return element('li', {}, `${r.Name}, sent to n${r.To}: `, element('b', over && !r.OK ? { class: 'bad' } : {}, over ? r.Result : 'pending'));
+    const route = over && r.Via ? `, answered by ${r.Via}` : '';
+    return element('li', {}, `${r.Name}, sent to n${r.To}${route}: `, element('b', over && !r.OK ? { class: 'bad' } : {}, over ? r.Result : 'pending'));
   }));
 }
 

@@ -46,11 +46,28 @@ func Conspicuous(h check.History) (longest measure.Interval, found bool) {
 	}
 	active := measure.Span{From: h[0].Invoke, To: max(h[len(h)-1].Invoke, lastSuccess)}
 	gaps := Gaps(h, active, nil)
+	mean := active.Length() / time.Duration(len(gaps)+1)
+	for i, g := range gaps {
+		if g.Length()/timesTheMean > mean {
+			gaps[i].From = afterIdleTime(h, g, timesTheMean/2*mean)
+		}
+	}
 	longest.Span = slices.MaxFunc(gaps, func(a, b Gap) int { return cmp.Compare(a.Length(), b.Length()) }).Span
 	longest.Open = longest.From >= lastSuccess
 	successes := len(gaps) - 1
-	mean := active.Length() / time.Duration(len(gaps)+1)
 	return longest, successes > timesTheMean && longest.Length()/timesTheMean > mean
+}
+
+// afterIdleTime returns the first request of a gap if no client was waiting for a while before it, and otherwise the gap's start.
+func afterIdleTime(h check.History, g Gap, while time.Duration) sim.Time {
+	first := min(g.FirstRequest, g.To)
+	waits := func(op check.Operation) bool {
+		return op.Outcome == check.OK && op.Invoke < first && op.Return > g.From
+	}
+	if first.Sub(g.From) > while && !slices.ContainsFunc(h, waits) {
+		return first
+	}
+	return g.From
 }
 
 // gapOverMostOfRun returns the gap that takes nine tenths of the time after the warm-up, if clients waited for half of the gap.

@@ -22,7 +22,7 @@ function foldEvents(v) {
     if (counted && r.weight[i] === STEADY && scale.u[i] >= v.u0 && scale.u[i] <= v.u1) count++;
   });
   const from = count > r.limits.busy * Math.min(1, v.w / 1000) ? STEADY : REPEATED;
-  if (isTextbook(v)) v.fold = NO_BANDS;
+  if (isTextbook(v) || (!v.full && v.isCloseUp?.())) v.fold = NO_BANDS;
   else v.fold = v.full ? null : v.folds[from] ??= makeFold(v, from);
 }
 

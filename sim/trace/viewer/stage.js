@@ -25,6 +25,16 @@ class Stage extends Viewer {
 
   showTimes(from, to) { this.look(this.scale.place(0, from), this.scale.place(0, to)); }
 
+  // isCloseUp reports whether every message in view has room for a slanted arrow, so that none needs to be folded. The brief picture
+  // of a tour shows only what its caption is about.
+  isCloseUp() {
+    const mostDelays = 25, mostMessages = 60;
+    const { r, scene } = this, [from, to] = this.times();
+    scene.transit ??= typicalTransit(r, scene);
+    if (document.body.classList.contains('brief') || to - from > mostDelays * scene.transit) return false;
+    return scene.messages.filter((m) => from <= r.time[m.send] && r.time[m.send] <= to).length <= mostMessages;
+  }
+
   // seek moves the present, and the window with it.
   seek(now) {
     this.now = now;

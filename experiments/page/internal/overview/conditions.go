@@ -1,7 +1,9 @@
 package overview
 
 import (
+	"cmp"
 	"math"
+	"time"
 
 	"lightcone/experiments/scenario"
 )
@@ -12,8 +14,7 @@ type Conditions struct {
 	Drift float64 // the largest rate error of a clock, as a fraction
 	Loss  float64 // the share of messages that are lost
 
-	HasSites bool // round trips between sites give the delays, so a timing model must keep them
-	HasDrops bool // the network drops some listed messages
+	Bound time.Duration // the bound that a timing model gets, so that the usual delays stay as they are
 }
 
 // ConditionsOf returns the conditions of a scenario, in whichever form it gives them.
@@ -21,8 +22,7 @@ func ConditionsOf(s *scenario.Scenario) (c Conditions) {
 	if s.Network.Timing != nil {
 		c.Model = s.Network.Timing.Model
 	}
-	c.HasSites = s.Network.Matrix != ""
-	c.HasDrops = s.Network.Drop != nil && len(*s.Network.Drop) > 0
+	c.Bound = roundedUp(cmp.Or(s.MessageDelay(), time.Millisecond)) // the engine's default delay
 	if s.Network.Loss != nil {
 		c.Loss = float64(*s.Network.Loss)
 	}
@@ -33,4 +33,13 @@ func ConditionsOf(s *scenario.Scenario) (c Conditions) {
 		c.Drift = max(math.Abs(slowest), math.Abs(fastest)) / 1e6
 	}
 	return c
+}
+
+// roundedUp rounds to two significant digits.
+func roundedUp(d time.Duration) time.Duration {
+	unit := time.Duration(1)
+	for d/unit >= 100 {
+		unit *= 10
+	}
+	return (d + unit - 1) / unit * unit
 }

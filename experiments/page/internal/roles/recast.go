@@ -1,0 +1,123 @@
+package roles
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"lightcone/experiments/scenario"
+	"lightcone/internal/text/prose"
+	"lightcone/sim"
+)
+
+// Recast returns the overrides that aim the actions of a cast at another protocol. plan returns the run of that protocol with
+// some overrides.
+//
+// Its leader at the time of an action depends on the earlier actions, so each action takes one run up to its time.
+func (c *Cast) Recast(plan func(overrides []string) (*scenario.Plan, error)) ([]string, error) {
+	overrides := make([][]string, len(c.Actions))
+	for i, a := range c.Actions {
+		overrides[i] = a.removal()
+	}
+	var pairs *pairing
+	for i, a := range c.Actions {
+		p, err := plan(slices.Concat(overrides...))
+		if err != nil {
+			return nil, err
+		}
+		if pairs == nil {
+			pairs = pairInOrder(c.Nodes, nodesOf(p))
+		}
+		leader, err := leaderBefore(p, a.At)
+		if err != nil {
+			return nil, err
+		}
+		pairs.pair(a.Leader, leader)
+		overrides[i] = pairs.translate(a)
+	}
+	return slices.Concat(overrides...), nil
+}
+
+func (a Action) removal() []string { return []string{a.Path + "=null"} }
+
+func leaderBefore(p *scenario.Plan, at sim.Time) (int, error) {
+	leaders := Watch(p)
+	w, err := sim.New(p.Config)
+	if err != nil {
+		return 0, err
+	}
+	defer w.Close()
+	w.RunUntil(at)
+	return leaders.before(at), nil
+}
+
+// pairing gives the nodes of the first run their partners in the second.
+type pairing struct {
+	first, second Nodes
+	partner       map[int]int
+	isHit         map[int]bool // such a node keeps its partner, so that a repair finds it
+}
+
+func pairInOrder(first, second Nodes) *pairing {
+	p := &pairing{first: first, second: second, partner: map[int]int{}, isHit: map[int]bool{}}
+	zip := func(own, others []int) {
+		for i := range min(len(own), len(others)) {
+			p.partner[own[i]] = others[i]
+		}
+	}
+	zip(first.Replicas, second.Replicas)
+	zip(first.Helpers, second.Helpers)
+	zip(first.Clients, second.Clients)
+	return p
+}
+
+// pair makes the two leaders partners, unless a fault has hit either of them.
+func (p *pairing) pair(leader, otherLeader int) {
+	former, isPaired := p.partner[leader]
+	if !isPaired || p.isHit[leader] {
+		return
+	}
+	for _, id := range p.first.Replicas {
+		if partner, ok := p.partner[id]; ok && partner == otherLeader && !p.isHit[id] {
+			p.partner[id] = former
+			p.partner[leader] = otherLeader
+			return
+		}
+	}
+}
+
+// translate returns the overrides for one action. It removes an action on a node without a partner, such as a view service.
+func (p *pairing) translate(a Action) (overrides []string) {
+	for _, target := range a.Targets {
+		isOtherEnd := target.Key == "to" || target.Key == "peers"
+		var nodes []int
+		for _, id := range target.Nodes {
+			p.isHit[id] = p.isHit[id] || !isOtherEnd
+			if partner, ok := p.partner[id]; ok {
+				nodes = append(nodes, partner)
+			}
+		}
+		if target.Key == "to" && target.IsList && p.first.Helpers == nil && p.namesAllReplicas(a) {
+			nodes = append(nodes, p.second.Helpers...) // a leader that is cut off must not reach them either
+		}
+		if nodes == nil {
+			return a.removal()
+		}
+		value := strings.Join(prose.Strings(nodes, strconv.Itoa), ", ")
+		if target.IsList {
+			value = "[" + value + "]"
+		}
+		overrides = append(overrides, fmt.Sprintf("%s.%s=%s", a.Path, target.Key, value))
+	}
+	return overrides
+}
+
+func (p *pairing) namesAllReplicas(a Action) bool {
+	for _, id := range p.first.Replicas {
+		if !slices.ContainsFunc(a.Targets, func(t Target) bool { return slices.Contains(t.Nodes, id) }) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,140 @@
+// Package roles carries the faults and requests of one run over to another protocol, so that they hit the same roles there.
+//
+// The two protocols may run in different engines. So the first run describes its targets in a [Cast], and the second engine turns
+// that into overrides.
+package roles
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/scenario"
+	"lightcone/sim"
+)
+
+// Cast describes the nodes of a run, and the faults and requests that name them by number.
+type Cast struct {
+	Nodes   Nodes
+	Actions []Action // in time order
+}
+
+// Nodes groups the nodes of a run.
+type Nodes struct{ Replicas, Helpers, Clients []int }
+
+// Action is a fault or a request.
+type Action struct {
+	Path    string // as in --set
+	At      sim.Time
+	Leader  int // at that time, or -1
+	Targets []Target
+}
+
+// Target is a key of an action that names nodes.
+type Target struct {
+	Key    string
+	Nodes  []int
+	IsList bool
+}
+
+// Leaders is an observer that records each node that takes the leading role.
+type Leaders struct {
+	role  string
+	holds map[sim.NodeID]bool
+	nodes []int
+	since []sim.Time
+}
+
+// Watch adds a Leaders to a plan.
+func Watch(p *scenario.Plan) *Leaders {
+	l := &Leaders{role: p.Scenario.Declaration().LeadingRole(), holds: map[sim.NodeID]bool{}}
+	p.Config.Observers = append(slices.Clip(p.Config.Observers), l)
+	return l
+}
+
+// Wants implements sim.Chooser.
+func (l *Leaders) Wants(k sim.Kind) bool { return k == sim.BadgeSet && l.role != "" }
+
+// Observe implements sim.Observer. A deposed leader that still has the role does not count again.
+func (l *Leaders) Observe(e *sim.Event) {
+	if e.Role == l.role && !l.holds[e.Node] {
+		l.nodes = append(l.nodes, int(e.Node))
+		l.since = append(l.since, e.Time)
+	}
+	l.holds[e.Node] = e.Role == l.role
+}
+
+// before returns the newest leader before a time, or -1.
+func (l *Leaders) before(t sim.Time) int {
+	if later, _ := slices.BinarySearch(l.since, t); later > 0 {
+		return l.nodes[later-1]
+	}
+	return -1
+}
+
+// CastOf returns the cast of a finished run.
+func CastOf(p *scenario.Plan, leaders *Leaders) *Cast {
+	s := p.Scenario
+	c := &Cast{Nodes: nodesOf(p)}
+	written, _ := document.Parse(s.Name, []byte(s.Source())) // a role such as "leader" may expand to a number
+	add := func(list string, i int, at sim.Time) {
+		items := written.Given(list)
+		if items == nil || i >= len(items.Items) {
+			return
+		}
+		if targets := targetsOf(items.Items[i]); targets != nil {
+			c.Actions = append(c.Actions, Action{document.Element(list, i), at, leaders.before(at), targets})
+		}
+	}
+	for i, f := range s.Faults {
+		if f.At != nil {
+			add("faults", i, sim.Time(*f.At))
+		}
+	}
+	if s.Clients != nil {
+		for i, request := range s.Clients.Script {
+			add("clients.requests", i, sim.Time(request.At))
+		}
+	}
+	slices.SortStableFunc(c.Actions, func(a, b Action) int { return cmp.Compare(a.At, b.At) })
+	return c
+}
+
+func nodesOf(p *scenario.Plan) (n Nodes) {
+	for _, helper := range p.Instance.Helpers {
+		n.Helpers = append(n.Helpers, helper.Node)
+	}
+	for id := range p.Config.Nodes {
+		if id >= p.Scenario.NodeCount() {
+			n.Clients = append(n.Clients, id)
+		} else if !slices.Contains(n.Helpers, id) {
+			n.Replicas = append(n.Replicas, id)
+		}
+	}
+	return n
+}
+
+// targetKeys includes the short forms, as in {crash: 2}.
+var targetKeys = []string{"node", "nodes", "from", "to", "peers", "crash", "stop", "pause", "isolate", "partition"}
+
+// targetsOf returns the keys of a fault or a request that have only node numbers.
+func targetsOf(action *document.Value) (targets []Target) {
+	for _, key := range action.Keys {
+		target := Target{Key: key.Name, IsList: key.Value.Shape == document.Sequence}
+		values := []*document.Value{key.Value}
+		if target.IsList {
+			values = key.Value.Items
+		}
+		for _, v := range values {
+			if id, err := strconv.Atoi(strings.TrimPrefix(v.Raw, "n")); err == nil {
+				target.Nodes = append(target.Nodes, id)
+			}
+		}
+		if slices.Contains(targetKeys, key.Name) && len(target.Nodes) == len(values) {
+			targets = append(targets, target)
+		}
+	}
+	return targets
+}

@@ -1,0 +1,107 @@
+package page
+
+import (
+	"slices"
+	"time"
+
+	"lightcone/experiments/scenario"
+	"lightcone/sim"
+	"lightcone/sim/trace"
+)
+
+// The first view is so many usual delays wide. On a laptop, an arrow is then at least 35 pixels wide.
+const (
+	fewestDelaysInView = 4
+	mostDelaysInView   = 22
+)
+
+// flight is the time that a delivered message spent in the network.
+type flight struct{ sent, arrived sim.Time }
+
+// flightsOf returns the recorded messages between different nodes, in order of arrival.
+func flightsOf(t *trace.Trace) (flights []flight) {
+	for _, e := range t.Whole() {
+		if e.Kind != sim.Deliver || e.From == e.To {
+			continue
+		}
+		if send, isRecorded := t.Index(e.Link); isRecorded && t.Events[send].Time < e.Time {
+			flights = append(flights, flight{t.Events[send].Time, e.Time})
+		}
+	}
+	return flights
+}
+
+func medianDelay(flights []flight) sim.Time {
+	var delays []sim.Time
+	for _, f := range flights {
+		delays = append(delays, f.arrived-f.sent)
+	}
+	slices.Sort(delays)
+	return delays[len(delays)/2]
+}
+
+// openAtWork chooses the cursor and the diagram's window for a run in which the reader will cause the first fault. The cursor is
+// among messages, near the suggested time if there are any. It returns false if the scenario stages an execution of its own.
+func openAtWork(o *scenario.Outcome, suggested sim.Time) (at sim.Time, ok bool) {
+	if isStaged(o) {
+		return 0, false
+	}
+	isStore := o.Plan.Scenario.Declaration().Serves
+	earliest := sim.Time(0)
+	if isStore { // any store that it is compared with has elected a leader by then
+		earliest = min(sim.Time(500*time.Millisecond), o.Result.Now/20)
+	}
+	flights := flightsOf(o.Trace)
+	if len(flights) == 0 {
+		return earliest, isStore
+	}
+	busy := flight{flights[0].sent, flights[len(flights)-1].arrived}
+	delay := medianDelay(flights)
+	width := min(max(timeForNotes(o), fewestDelaysInView*delay), mostDelaysInView*delay)
+	suggested = max(suggested, earliest)
+	if len(o.History) > 0 { // a fault that precedes the clients would not be measured
+		suggested = max(suggested, o.History[0].Invoke+width)
+	}
+	shown := slices.IndexFunc(flights, func(f flight) bool { return f.arrived > suggested })
+	if shown < 0 || busy.arrived-busy.sent <= width {
+		shown = len(flights) / 3 // most of the work is still to be done
+		suggested = 0
+	}
+	at = max(suggested, (flights[shown].sent+flights[shown].arrived)/2)
+
+	if o.Result.Now <= width { // the whole run fits
+		return at, true
+	}
+	width = min(width, (busy.arrived-busy.sent)*6/5)
+	margin := width / 12
+	from := min(at-width/2, busy.arrived+margin-width)
+	o.Picture.From = max(from, busy.sent-margin, 0)
+	o.Picture.To = o.Picture.From + width
+	return at, true
+}
+
+// timeForNotes returns the longest window in which each note, such as a timestamp, has room for its text. The notes of clients can
+// be left out, since the narration has them.
+func timeForNotes(o *scenario.Outcome) sim.Time {
+	const notesInView = 14
+	var times []sim.Time
+	for _, e := range o.Trace.Whole() {
+		if e.Kind == sim.Note {
+			times = append(times, e.Time)
+		}
+	}
+	if len(times) <= notesInView || len(o.History) > 0 {
+		return sim.Never
+	}
+	return (times[len(times)-1] - times[0]) / sim.Time(len(times)) * notesInView
+}
+
+// isStaged reports whether a scenario has requests, drops or faults that the first view should show.
+func isStaged(o *scenario.Outcome) bool {
+	s := o.Plan.Scenario
+	if s.Clients != nil && len(s.Clients.Script) > 0 || s.Network.Drop != nil || s.Trace.Whole {
+		return true
+	}
+	faults := o.Plan.Faults
+	return len(faults) > 0 && faults[len(faults)-1].Time > 0
+}

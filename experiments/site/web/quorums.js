@@ -1,0 +1,32 @@
+// The sizes N, R and W of a store with read and write quorums, next to the diagram.
+
+import { $ } from './dom.js';
+import { change, session } from './session.js';
+import { valueOf } from './settings.js';
+
+/** @type {HTMLInputElement[]} each has the path of its parameter as its name */
+const inputs = [...$('quorums').querySelectorAll('input')];
+
+/** @param {{stays?: boolean}} how */
+export function showQuorums(how) {
+  if (how.stays) return; // the reader may be typing
+  const { Values } = session.runs[0].Reading;
+  const sizes = inputs.map((input) => Number(valueOf(input.name)));
+  const countsReplicas = !['votes', 'read-level', 'write-level'].some((name) => Values['params.' + name]);
+  $('quorums').hidden = !countsReplicas || !sizes.every(Number.isInteger);
+  if ($('quorums').hidden) return;
+  inputs.forEach((input, i) => { input.value = sizes[i]; });
+  const [n, r, w] = sizes;
+  $('overlap').textContent = r + w > n ? 'R + W > N' : 'R + W ≤ N';
+}
+
+/** @param {HTMLInputElement} input */
+function apply(input) {
+  const overrides = [`${input.name}=${input.value}`];
+  const needsServers = input.name === 'params.replicas' && input.valueAsNumber > session.runs[0].Reading.Servers;
+  if (needsServers) overrides.push(`nodes=${input.value}`);
+  const says = `${input.labels[0].textContent.trim()} is now ${input.value}, from the start of the run.`;
+  return change({}, { Set: overrides, At: session.now, keepsView: true, says, field: input });
+}
+
+for (const input of inputs) input.onchange = () => apply(input);
