@@ -112,16 +112,12 @@ func TestLessonOfLatencyThroughput(t *testing.T) {
 	_, answer := sweptLesson(t, "latency-throughput", sweep.Options{Vary: []string{"nodes=3,7", "clients.count=32"}})
 	const cost = 300e-6 // seconds to receive one message and send one
 	limits := []float64{1 / (3 * cost), 1 / (7 * cost)}
-	require.InEpsilonSlice(t, limits, figuresIn(t, answer, `saturates at #/s and #/s`), 0.03)
-	const think = 2 // ms
-	byLittlesLaw := []float64{1000*32/limits[0] - think, 1000*32/limits[1] - think}
-	require.InEpsilonSlice(t, byLittlesLaw, figuresIn(t, answer, `wait # ms and # ms`), 0.03)
+	require.InEpsilonSlice(t, limits, figuresIn(t, answer, `reaches #/s with 3 copies, and #/s with 7`), 0.03)
 
 	// The n servers share one exchange with the client, and both ends of n-1 exchanges with each other.
-	got := figuresIn(t, answer, `from #/s to #/s if every server has a copy.* to #/s if it keeps only 3 copies`)
+	got := figuresIn(t, answer, `from #/s to #/s. More servers speed it up only if it stays at 3 copies`)
 	require.InEpsilonSlice(t, []float64{3 / (5 * cost), 7 / (13 * cost)}, got[:2], 0.1)
 	require.Less(t, got[1], got[0])
-	require.Greater(t, got[2], got[0])
 }
 
 func TestLessonOfClocksWAN(t *testing.T) {
@@ -152,8 +148,10 @@ func TestLessonOfRaftWAN(t *testing.T) {
 			succeeded++
 		}
 	}
-	got := figuresIn(t, firstParagraph(o), `with partitions, # % of operations succeed`)
+	got := figuresIn(t, firstParagraph(o), `during partitions: # % of operations succeed`)
 	require.InDelta(t, 100*succeeded/float64(len(o.History)), got[0], 1, "a few operations are pending at the end")
+	failures := figuresIn(t, firstParagraph(o), `Of the # failures`)[0]
+	require.InEpsilon(t, float64(len(o.History))*(1-got[0]/100), failures, 0.1)
 	median := figuresIn(t, firstParagraph(o), `median latency is # ms`)[0]
 	require.Equal(t, math.Round(metricByRef(t, o, "latency_p50").Value), median, "the table has the same figure")
 	require.NotContains(t, firstParagraph(runWithStudy(t, "raft-wan", "faults=null", "duration=5s")), "partitions")
@@ -174,7 +172,7 @@ func TestLessonsAreWithheldWhenOverridesRemoveTheirGrounds(t *testing.T) {
 		{"last-write-wins", "metrics=[stale_reads]", "R + W > N"},
 		{"failover-timeout", "clients.timeout=900ms", "about one"},
 		{"failover-timeout", "faults[0].node=backup", "primary fails"},
-		{"latency-throughput", "clients.workload.think=300ms", "saturates"},
+		{"latency-throughput", "clients.workload.think=300ms", "throughput limit"},
 	} {
 		t.Run(c.set, func(t *testing.T) {
 			_, answer := sweptLesson(t, c.study, sweep.Options{Seeds: "1", Set: []string{c.set, "plot=null"}})

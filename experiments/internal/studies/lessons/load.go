@@ -6,7 +6,6 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
-	"lightcone/internal/text/prose"
 	"lightcone/protocols/quorum"
 )
 
@@ -16,7 +15,6 @@ const (
 	clients = "clients.count"
 
 	throughput  = "throughput"
-	latency     = "latency_mean"
 	utilization = "bottleneck_utilization"
 )
 
@@ -25,7 +23,7 @@ func LatencyThroughput(d studies.Declared) scenario.Study {
 	return lesson{
 		Declared: d,
 		factors:  []string{system, nodes, clients},
-		metrics:  []string{throughput, latency, utilization},
+		metrics:  []string{throughput, utilization},
 		answer:   saturation,
 	}
 }
@@ -42,14 +40,13 @@ func saturation(all points) string {
 	if len(raft) == 0 || slices.ContainsFunc(raft, hasHeadroom) {
 		return ""
 	}
-	var sizes, rates, waits []string
-	for _, p := range raft {
-		sizes = append(sizes, p.level[nodes].Label)
-		rates = append(rates, p.text[throughput])
-		waits = append(waits, p.text[latency])
+	small := raft[0]
+	large := raft.last()
+	if large.mean[throughput] >= small.mean[throughput] {
+		return ""
 	}
-	text := fmt.Sprintf("Latency climbs once throughput reaches its limit: on %s servers, %s saturates at %s, and %s clients wait %s.",
-		prose.And(sizes), plainRaft, prose.And(rates), mostClients, prose.And(waits))
+	text := fmt.Sprintf("Latency climbs steeply at the throughput limit, and more copies lower that limit: %s reaches %s with %d copies, and %s with %d.",
+		plainRaft, small.text[throughput], small.NodeCount(), large.text[throughput], large.NodeCount())
 	return text + costOfCopies(loaded)
 }
 
@@ -63,9 +60,11 @@ func costOfCopies(loaded points) string {
 	small := full[0]
 	large := full.last()
 	params, ok := sharded.last().Params.(*quorum.Params)
-	if !ok || params.Replicas == large.NodeCount() {
+	isLower := large.mean[throughput] < small.mean[throughput]
+	isHigher := sharded.last().mean[throughput] > small.mean[throughput]
+	if !ok || !isLower || !isHigher {
 		return ""
 	}
-	return fmt.Sprintf(" From %d to %d servers, a quorum store goes from %s to %s if every server has a copy, as in Raft, and to %s if it keeps only %d copies.",
-		small.NodeCount(), large.NodeCount(), small.text[throughput], large.text[throughput], sharded.last().text[throughput], params.Replicas)
+	return fmt.Sprintf(" A quorum store also slows down, from %s to %s. More servers speed it up only if it stays at %d copies.",
+		small.text[throughput], large.text[throughput], params.Replicas)
 }

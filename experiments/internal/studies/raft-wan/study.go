@@ -15,7 +15,6 @@ import (
 	"lightcone/experiments/studies"
 	"lightcone/internal/draw/fallback"
 	"lightcone/internal/stats"
-	"lightcone/internal/text/readable"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
@@ -32,9 +31,6 @@ func New(d studies.Declared) scenario.Study {
 		Trial:    watch(func(*studies.Report, []measure.Reign) {}), Alone: watch(draw),
 	}}
 }
-
-// answering adds the sentence with which the results of a single run open.
-type answering struct{ studies.Sweep }
 
 // watch returns an analysis that measures a run and then calls more.
 func watch(more func(*studies.Report, []measure.Reign)) func(p *scenario.Plan) (*scenario.Analysis, error) {
@@ -93,30 +89,6 @@ func draw(r *studies.Report, reigns []measure.Reign) {
 		End: o.Result.Now, History: o.History, Groups: sides, Group: side, Servers: p.Lanes[:p.Scenario.NodeCount()], Role: "leader", Reigns: reigns, Faults: p.Happened(),
 	}
 	r.Add(fallback.Or("timeline", func() ([]result.File, error) { return picture.Files("timeline") }), nil)
-}
-
-// Findings says how available and how fast the cluster was. It returns nil if too few operations succeeded for a median.
-func (answering) Findings(o *scenario.Outcome) []string {
-	exact := map[string]float64{}
-	for _, m := range o.Measures {
-		if !m.Above && !math.IsNaN(m.Value) {
-			exact[m.Name] = m.Value
-		}
-	}
-	share, hasShare := exact["availability"]
-	latency, hasLatency := exact["latency, median"]
-	if !hasShare || !hasLatency {
-		return nil
-	}
-	setting := "In this run"
-	for _, f := range o.Plan.Happened() {
-		if _, ok := f.Action.(sim.Cut); ok && f.Time < o.Result.Now {
-			setting = "In this run with partitions"
-		}
-	}
-	percent := readable.Fixed(100*share, readable.SharePlaces(100*share, 100, 1))
-	return []string{fmt.Sprintf("%s, %s %% of operations succeed, and the median latency is %v ms.",
-		setting, percent, readable.Round(latency, 3))}
 }
 
 // fastestAnswers returns the lowest possible latency for each client.
