@@ -155,7 +155,11 @@ func testCommands(t *testing.T, bin, page string) string {
 		}
 		var out string
 		for line := range strings.Lines(blocks[i].text) {
-			work, out = runLine(t, work, bin, strings.TrimSpace(line))
+			var printed string
+			work, printed = runLine(t, work, bin, strings.TrimSpace(line))
+			if !strings.HasPrefix(line, "make ") { // which is not run
+				out = printed
+			}
 		}
 		if i+1 < len(blocks) && blocks[i+1].language == "text" {
 			out = asLongAs(blocks[i+1].text, out)
