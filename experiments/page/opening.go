@@ -58,7 +58,7 @@ func openAtWork(o *scenario.Outcome, suggested sim.Time) (at sim.Time, ok bool) 
 	busy := flight{flights[0].sent, flights[len(flights)-1].arrived}
 	delay := medianDelay(flights)
 	width := min(max(timeForNotes(o), fewestDelaysInView*delay), mostDelaysInView*delay)
-	suggested = max(suggested, earliest)
+	suggested = max(min(suggested, whileRolesChange(o)), earliest)
 	if len(o.History) > 0 { // a fault that precedes the clients would not be measured
 		suggested = max(suggested, o.History[0].Invoke+width)
 	}
@@ -78,6 +78,26 @@ func openAtWork(o *scenario.Outcome, suggested sim.Time) (at sim.Time, ok bool) 
 	o.Picture.From = max(from, busy.sent-margin, 0)
 	o.Picture.To = o.Picture.From + width
 	return at, true
+}
+
+// whileRolesChange returns a time at which most changes of role are still to come, as while a rumor spreads. A protocol with a leader
+// is better shown after its election, so it gets sim.Never.
+func whileRolesChange(o *scenario.Outcome) sim.Time {
+	var changes []sim.Time
+	roles := map[sim.NodeID]string{}
+	for _, e := range o.Trace.Whole() {
+		if e.Kind != sim.BadgeSet {
+			continue
+		}
+		if e.Time > 0 && e.Role != roles[e.Node] {
+			changes = append(changes, e.Time)
+		}
+		roles[e.Node] = e.Role
+	}
+	if changes == nil || o.Plan.Scenario.Declaration().LeadingRole() != "" {
+		return sim.Never
+	}
+	return changes[len(changes)/3]
 }
 
 // timeForNotes returns the longest window in which each note, such as a timestamp, has room for its text. The notes of clients can
