@@ -234,9 +234,12 @@ checks:
     needs: [jupyter]
     steps: [{sh: /usr/bin/python3 notebooks/test_notebooks.py --sample 7, prints: "^ok +07-"}]
   - name: sample/fuzz
-    about: 200 inputs for each fuzz target, without coverage guidance
+    about: a few hundred seeded mutations of the corpus of each fuzz target
     level: release
-    steps: [{sh: .ci/fuzz 200x, prints: ^PASS}]
+    steps:
+      - test: $(grep -rl --exclude-dir=bin --include='*_test.go' 'mutants\.Add(' . | xargs -n 1 dirname | sort -u)
+        run: ^Fuzz
+        env: LIGHTCONE_MUTANTS=1
 
   # The soak level. Checks that have never run are taken in this order.
 
@@ -307,7 +310,7 @@ checks:
     about: each fuzz target for FUZZTIME (30s)
     level: soak
     minutes: 30
-    steps: [{sh: '.ci/fuzz "${FUZZTIME:-30s}" -fuzz .', prints: ^PASS}]
+    steps: [{sh: '.ci/fuzz "${FUZZTIME:-30s}"', prints: ^PASS}]
   - name: etcd-library
     about: etcd's Raft library 3.7 with settings, snapshots, reads and changes of membership
     changes:

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/sim"
 )
 
@@ -13,10 +14,10 @@ import (
 // recover, pause, cut, fork and switch queues. For any sequence, the engine must not panic, lose track of a message or
 // go back in time, and a fork must continue like its original.
 func FuzzWorld(f *testing.F) {
-	f.Add([]byte{})
-	f.Add([]byte{3, 0, 40, 1, 1, 7, 30, 6, 1, 2, 3, 0, 60, 5, 8, 0, 99})
-	f.Add([]byte{4, 7, 0, 5, 1, 0, 0, 20, 1, 2, 0, 90, 3, 4, 0, 70, 8, 0, 80})
-	f.Add([]byte{2, 0, 30, 6, 0, 5, 0, 10, 8, 2, 0, 9, 3, 0, 5, 7, 0, 200})
+	mutants.Add(f, []byte{})
+	mutants.Add(f, []byte{3, 0, 40, 1, 1, 7, 30, 6, 1, 2, 3, 0, 60, 5, 8, 0, 99})
+	mutants.Add(f, []byte{4, 7, 0, 5, 1, 0, 0, 20, 1, 2, 0, 90, 3, 4, 0, 70, 8, 0, 80})
+	mutants.Add(f, []byte{2, 0, 30, 6, 0, 5, 0, 10, 8, 2, 0, 9, 3, 0, 5, 7, 0, 200})
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if len(data) > 100 { // a longer program tests no more than two short ones
 			data = data[:100]

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"lightcone/internal/testkit/mutants"
+
 	"github.com/stretchr/testify/require"
 )
 
@@ -34,10 +36,10 @@ func BenchmarkResume(b *testing.B) {
 // FuzzReadRuns parses arbitrary bytes as a journal. The parsed runs must survive a round trip.
 func FuzzReadRuns(f *testing.F) {
 	header := string(appendHeader(nil, fixed().header(Shard{0, 1})))
-	f.Add(header + string(appendRun(nil, entry{Job{1, 2}, []byte("x y")})) + string(appendEnd(nil, 1)))
-	f.Add(header + strings.Repeat("00000000 run 1 1 \n", 3))
-	f.Add(header + string(appendRun(nil, entry{Job{0, 0}, nil})) + "torn")
-	f.Add("")
+	mutants.Add(f, header+string(appendRun(nil, entry{Job{1, 2}, []byte("x y")}))+string(appendEnd(nil, 1)))
+	mutants.Add(f, header+strings.Repeat("00000000 run 1 1 \n", 3))
+	mutants.Add(f, header+string(appendRun(nil, entry{Job{0, 0}, nil}))+"torn")
+	mutants.Add(f, "")
 	dir := f.TempDir()
 	f.Fuzz(func(t *testing.T, text string) {
 		name := filepath.Join(dir, "fuzz")

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"lightcone/internal/testkit/mutants"
+
 	"github.com/stretchr/testify/require"
 )
 
@@ -279,7 +281,7 @@ func luminance(hex string) float64 {
 }
 
 func FuzzInline(f *testing.F) {
-	f.Add([]byte(drawing))
+	mutants.Add(f, []byte(drawing))
 	f.Fuzz(func(t *testing.T, svg []byte) {
 		d := &Document{Sections: []Section{{Figures: []Figure{{Name: "x", SVG: svg}}}}}
 		found := elements(t, d.HTML())

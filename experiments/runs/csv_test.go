@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"lightcone/internal/testkit/mutants"
+
 	"github.com/stretchr/testify/require"
 )
 
@@ -239,8 +241,8 @@ func TestASweepWithoutFactorsHasOnePoint(t *testing.T) {
 }
 
 func FuzzReadCSV(f *testing.F) {
-	f.Add(head + fine)
-	f.Add(csvOf(f, example()))
+	mutants.Add(f, head+fine)
+	mutants.Add(f, csvOf(f, example()))
 	f.Fuzz(func(t *testing.T, text string) {
 		table, err := ReadCSV("runs.csv", strings.NewReader(text))
 		if err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/mutants"
 	"lightcone/models/network"
 	"lightcone/protocols"
 	"lightcone/sim/simtest/long"
@@ -283,12 +284,12 @@ func TestPartitionOfAHugeSiteIsRefused(t *testing.T) {
 
 // FuzzSites checks that no values of the keys that describe a deployment make their expansion panic.
 func FuzzSites(f *testing.F) {
-	f.Add("{east: {a: 2}, west: 1+learner, c: witness}", "{east-west: 5ms, default: 9ms}", "[west, east]", "[east, c]", "partition: [east.a, west]")
-	f.Add(`["null", "true", "y", "e1", "inf"]`, "1ms", `"null"`, `"null"`, `crash: "null"`)
-	f.Add("[us-east-1, eu-west-1]", "null", "0", "{regions: [us-west-2]}", "isolate: us-east-1")
-	f.Add("[[], {}, null]", "{}", "[]", "'a, b: ['", "partition: []")
-	f.Add("{a: 1, b: 0}", "[1ms]", "b", "'\"'", "partition: [a, b, 9]")
-	f.Add("{a: 1}", "{'': 1ms}", "{}", `"\x01\U0001F600 #"`, "partition: [[], a]")
+	mutants.Add(f, "{east: {a: 2}, west: 1+learner, c: witness}", "{east-west: 5ms, default: 9ms}", "[west, east]", "[east, c]", "partition: [east.a, west]")
+	mutants.Add(f, `["null", "true", "y", "e1", "inf"]`, "1ms", `"null"`, `"null"`, `crash: "null"`)
+	mutants.Add(f, "[us-east-1, eu-west-1]", "null", "0", "{regions: [us-west-2]}", "isolate: us-east-1")
+	mutants.Add(f, "[[], {}, null]", "{}", "[]", "'a, b: ['", "partition: []")
+	mutants.Add(f, "{a: 1, b: 0}", "[1ms]", "b", "'\"'", "partition: [a, b, 9]")
+	mutants.Add(f, "{a: 1}", "{'': 1ms}", "{}", `"\x01\U0001F600 #"`, "partition: [[], a]")
 	f.Fuzz(func(t *testing.T, sites, rtt, leader, clients, fault string) {
 		for _, protocol := range []string{"raft", "quorum", "primary-backup"} {
 			text := fmt.Sprintf("protocol: %s\nsites: %s\nrtt: %s\nleader: %s\nclients: %s\nfaults: [{%s}]\n", protocol, sites, rtt, leader, clients, fault)

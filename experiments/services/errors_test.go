@@ -9,6 +9,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/mutants"
 	"lightcone/sim"
 )
 
@@ -124,10 +125,10 @@ func TestEveryMistakeHasItsCaret(t *testing.T) {
 // A file is either rejected with the positions of its mistakes, or runs without a panic.
 func FuzzSection(f *testing.F) {
 	for _, c := range mistaken {
-		f.Add(strings.ReplaceAll(c[0], "^", ""))
+		mutants.Add(f, strings.ReplaceAll(c[0], "^", ""))
 	}
-	f.Add(everyKey)
-	f.Add(zoned + "faults: [{kind: pause, zone: a, every: 1s, for: 100ms}]")
+	mutants.Add(f, everyKey)
+	mutants.Add(f, zoned+"faults: [{kind: pause, zone: a, every: 1s, for: 100ms}]")
 	f.Fuzz(func(t *testing.T, text string) {
 		s, err := catalog.Read("x.yaml", []byte(text))
 		if err != nil {

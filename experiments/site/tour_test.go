@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
+	"lightcone/internal/testkit/mutants"
 )
 
 var builtIn = sync.OnceValue(experiments.Catalog)
@@ -128,11 +129,11 @@ func FuzzTour(f *testing.F) {
 	for _, name := range builtInTours {
 		data, err := tourFiles.ReadFile("tours/" + name + ".yaml")
 		require.NoError(f, err)
-		f.Add(data)
+		mutants.Add(f, data)
 	}
-	f.Add([]byte(tourHead + "scenario: ../a\nsteps: [null, {set: [a, =, 3]}]\n"))
-	f.Add([]byte("[scenario]"))
-	f.Add([]byte("scenario: {}\nsteps: {}"))
+	mutants.Add(f, []byte(tourHead+"scenario: ../a\nsteps: [null, {set: [a, =, 3]}]\n"))
+	mutants.Add(f, []byte("[scenario]"))
+	mutants.Add(f, []byte("scenario: {}\nsteps: {}"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		tour, problems := parseTour(builtIn(), fstest.MapFS{}, "f.yaml", data)
 		if len(problems) > 0 {

@@ -13,6 +13,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/scenariotest"
 	"lightcone/experiments/schematest"
+	"lightcone/internal/testkit/mutants"
 )
 
 var catalog = func() *scenario.Catalog {
@@ -133,9 +134,9 @@ func FuzzSweepPlan(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	f.Add(s.Plan().JSON())
-	f.Add([]byte(`{"format": "lightcone plan 1", "version": "` + scenario.Version + `"}`))
-	f.Add([]byte("format: lightcone plan 1"))
+	mutants.Add(f, s.Plan().JSON())
+	mutants.Add(f, []byte(`{"format": "lightcone plan 1", "version": "`+scenario.Version+`"}`))
+	mutants.Add(f, []byte("format: lightcone plan 1"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		s, err := ReadPlan(catalog, "plan.json", data)
 		if err != nil {

@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/scenariotest"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/testkit/mutants"
 )
 
 // FuzzScenario checks that Read never panics. It must return either problems with positions, or a scenario that matches
@@ -21,18 +22,18 @@ func FuzzScenario(f *testing.F) {
 		if err != nil {
 			f.Fatal(err)
 		}
-		f.Add(data)
+		mutants.Add(f, data)
 	}
 	for _, s := range experiments.Catalog().Studies() {
-		f.Add(s.Scenario())
+		mutants.Add(f, s.Scenario())
 	}
-	f.Add([]byte(scenariotest.Lossy + "baseline: {policy: few}\nplot: [{x: network.loss, y: pings per round, by: policy, log: y}]\n" +
+	mutants.Add(f, []byte(scenariotest.Lossy+"baseline: {policy: few}\nplot: [{x: network.loss, y: pings per round, by: policy, log: y}]\n"+
 		"expect: [{measure: pings per round, value: 1/(1-loss)^2, within: 5%, because: x, where: {policy: few}}, {measure: rounds, at-least: params.rounds}]\n"))
-	f.Add([]byte("protocol: raft\nnodes: 3\nduration: 9s\nuntil: a leader is elected\nwarm-up: 1s\nseeds: {precision: 5%, of: terms, at-least: 20, at-most: 100}\n" +
-		"vary: {params.heartbeat: {from: 10ms, to: 90ms, count: 3, scale: log}, nodes: {from: 1, to: 9, step: 4, whole: true}, faults: [null, [{kind: heal, at: 1s}]]}\n" +
+	mutants.Add(f, []byte("protocol: raft\nnodes: 3\nduration: 9s\nuntil: a leader is elected\nwarm-up: 1s\nseeds: {precision: 5%, of: terms, at-least: 20, at-most: 100}\n"+
+		"vary: {params.heartbeat: {from: 10ms, to: 90ms, count: 3, scale: log}, nodes: {from: 1, to: 9, step: 4, whole: true}, faults: [null, [{kind: heal, at: 1s}]]}\n"+
 		"full: {vary.nodes: [3], seeds: 1..9}\n"))
 	for _, form := range shortForms {
-		f.Add([]byte(form.short))
+		mutants.Add(f, []byte(form.short))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		s, err := experiments.Catalog().Read("f.yaml", data)
@@ -83,7 +84,7 @@ func fuzzSweep(t *testing.T, s *scenario.Scenario) {
 // FuzzRepro checks that ReadRepro returns a repro or problems for any input, and that planning the repro returns a plan
 // or an error.
 func FuzzRepro(f *testing.F) {
-	f.Add([]byte(`{"format": "lightcone repro 1", "version": "0.1.0", "scenario": "a", "source": "protocol: pingpong\nnodes: 2\n", "set": ["params.rounds=2"],
+	mutants.Add(f, []byte(`{"format": "lightcone repro 1", "version": "0.1.0", "scenario": "a", "source": "protocol: pingpong\nnodes: 2\n", "set": ["params.rounds=2"],
 		"seed": 7, "drop": ["n0->n1#1"], "without": [], "property": "", "digest": "0123456789abcdef", "records": 3, "every": 1, "trail": "AAECAwQF"}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		r, err := experiments.Catalog().ReadRepro("f.json", data)

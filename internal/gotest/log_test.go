@@ -9,6 +9,7 @@ import (
 	"lightcone/internal/host"
 	"lightcone/internal/host/guest"
 	"lightcone/internal/host/launch"
+	"lightcone/internal/testkit/mutants"
 )
 
 // marked returns test output in which ^ stands for the marker.
@@ -93,8 +94,8 @@ func TestOnlyHostsOnTheInternetAreOutside(t *testing.T) {
 }
 
 func FuzzParseLog(f *testing.F) {
-	f.Add(interleaved)
-	f.Add(marked("^=== FAIL  TestB", "^--- SKIP: TestB (1s)", "^=== PAUSE "))
+	mutants.Add(f, interleaved)
+	mutants.Add(f, marked("^=== FAIL  TestB", "^--- SKIP: TestB (1s)", "^=== PAUSE "))
 	f.Fuzz(func(t *testing.T, output string) {
 		e := &execution{Result: guest.Result{Ending: host.Failure{Kind: host.Exit}}, log: parseLog(output)}
 		for _, o := range e.outcomes() {

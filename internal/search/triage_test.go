@@ -13,6 +13,7 @@ import (
 
 	"lightcone/internal/search"
 	"lightcone/internal/search/known"
+	"lightcone/internal/testkit/mutants"
 	"lightcone/sim"
 )
 
@@ -182,8 +183,8 @@ func TestKnownFailuresReportEveryProblem(t *testing.T) {
 }
 
 func FuzzKnownFailures(f *testing.F) {
-	f.Add("\ufeff# c\r\nfailure: exit 1 at a.go:3, -1.5µs\r\ntest: TestA\r\nneeds: a crash\r\nreason: r")
-	f.Add("failure: got \x00\x1b on Mon Jan 2 15:04:05 MST 2006\nwith: log: torn\nwithout: effect: lost 1\nrate: 1 of 2\nreason: r")
+	mutants.Add(f, "\ufeff# c\r\nfailure: exit 1 at a.go:3, -1.5µs\r\ntest: TestA\r\nneeds: a crash\r\nreason: r")
+	mutants.Add(f, "failure: got \x00\x1b on Mon Jan 2 15:04:05 MST 2006\nwith: log: torn\nwithout: effect: lost 1\nrate: 1 of 2\nreason: r")
 	f.Fuzz(func(t *testing.T, text string) {
 		identity := search.Identity(text)
 		require.Equal(t, identity, search.Identity(identity), "an entry would not match its own failure")

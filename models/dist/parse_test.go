@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/sim"
 )
 
@@ -249,7 +250,7 @@ func FuzzParse(f *testing.F) {
 		"weibull(1e-3s, 0.5)", "shifted(-3, uniform(0, 1))", "geometric(0.1)", "bernoulli(1)", "(1)", "--1", "1e", ".", "µ", "5..5",
 	} {
 		for u := range uint8(3) {
-			f.Add(s, u)
+			mutants.Add(f, s, u)
 		}
 	}
 	f.Fuzz(func(t *testing.T, text string, u uint8) {

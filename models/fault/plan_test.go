@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/sim"
 )
 
@@ -262,12 +263,12 @@ func TestPlanDown(t *testing.T) {
 func FuzzParsePlan(f *testing.F) {
 	_, text := everyAction()
 	for line := range strings.Lines(text) {
-		f.Add(line)
+		mutants.Add(f, line)
 	}
-	f.Add(text + "# comment\n\n")
-	f.Add("1s cut | {n0} -/> {}")
-	f.Add(`1s hold {leader} | all type leader sent within 2 s for 3s`)
-	f.Add(`1s block {} | {n1} type "" as type`)
+	mutants.Add(f, text+"# comment\n\n")
+	mutants.Add(f, "1s cut | {n0} -/> {}")
+	mutants.Add(f, `1s hold {leader} | all type leader sent within 2 s for 3s`)
+	mutants.Add(f, `1s block {} | {n1} type "" as type`)
 	f.Fuzz(func(t *testing.T, text string) {
 		plan, err := ParsePlan(text)
 		if err != nil {

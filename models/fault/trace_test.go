@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/models/dist"
 	"lightcone/models/sheet"
 	"lightcone/protocols/idle"
@@ -179,9 +180,9 @@ func TestATraceReplayedIsTheTrace(t *testing.T) {
 
 // Any trace that parses is valid and round-trips through its CSV form.
 func FuzzParseIntervals(f *testing.F) {
-	f.Add("node,from,to\nn1,1s,2s\nn0,1h,5430.25\nn1,1h30m,\n", 2)
-	f.Add("node,down,up\n0,0,.5#x\n1,1.0000000001,1e3", 0)
-	f.Add("\ufeffnode,from,to\r\nn0,1,\nn0,0.9,2562047h", 1)
+	mutants.Add(f, "node,from,to\nn1,1s,2s\nn0,1h,5430.25\nn1,1h30m,\n", 2)
+	mutants.Add(f, "node,down,up\n0,0,.5#x\n1,1.0000000001,1e3", 0)
+	mutants.Add(f, "\ufeffnode,from,to\r\nn0,1,\nn0,0.9,2562047h", 1)
 	f.Fuzz(func(t *testing.T, text string, nodes int) {
 		nodes = max(nodes, 0)
 		v, err := ParseIntervals(text, nodes)

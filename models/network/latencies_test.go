@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/models/network"
 )
 
@@ -85,8 +86,8 @@ func TestReadLatenciesSaysWhatIsWrong(t *testing.T) {
 
 // Any input is either rejected or gives a matrix of positive times.
 func FuzzReadLatencies(f *testing.F) {
-	f.Add("from,to,ms\na,b,1.5\n")
-	f.Add("region;a;b\na;;3\nb;3;\n")
+	mutants.Add(f, "from,to,ms\na,b,1.5\n")
+	mutants.Add(f, "region;a;b\na;;3\nb;3;\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		m, err := network.ReadLatencies(text)
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/models/network"
 	"lightcone/sim"
 )
@@ -170,9 +171,9 @@ func TestReadMatrixIsBounded(t *testing.T) {
 }
 
 func FuzzReadMatrix(f *testing.F) {
-	f.Add([]byte("region,lisbon,madrid\nlisbon,0.2,12.5\nmadrid,12.5,0.2\n"))
-	f.Add([]byte("region,\"a\nb\"\n\"a\nb\",3600000\n"))
-	f.Add([]byte("#\nr, a\na,1e-6\n"))
+	mutants.Add(f, []byte("region,lisbon,madrid\nlisbon,0.2,12.5\nmadrid,12.5,0.2\n"))
+	mutants.Add(f, []byte("region,\"a\nb\"\n\"a\nb\",3600000\n"))
+	mutants.Add(f, []byte("#\nr, a\na,1e-6\n"))
 	f.Fuzz(func(t *testing.T, in []byte) {
 		m, err := network.ReadMatrix(bytes.NewReader(in))
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/models/reliability"
 )
 
@@ -21,7 +22,7 @@ func FuzzParse(f *testing.F) {
 		"x(MTBF=9h, mu=2/d)", "x(λ=5/1e6h, μ=1/8)", "x(lambda=1e-320/", "xor(lambda=0.1, mu=0.2)", "standby(x(mttf=weibull(2, 9h)), 0.9)",
 		"series(0.9,, 0.8", "a=series(b, 0.9); b=series(a)", "kofn(4, 0.9)", "db(mttf=0h, mttr=1h)", "series(a=1.5, (b))", "(((((0.9)))))", "0.99999999999999999999999999",
 	} {
-		f.Add(text)
+		mutants.Add(f, text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		d, err := reliability.Parse(text)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/models/reliability"
 	"lightcone/sim/simtest/long"
 )
@@ -231,9 +232,9 @@ func TestTreeReportsEverythingThatIsWrong(t *testing.T) {
 // and parsed again as a diagram.
 func FuzzParseTree(f *testing.F) {
 	for seed := range uint64(5) {
-		f.Add(grow(rand.New(rand.NewPCG(seed, 2)), 4, 3, []string{"and", "or", "xor", "not", "atleast"}).text.String())
+		mutants.Add(f, grow(rand.New(rand.NewPCG(seed, 2)), 4, 3, []string{"and", "or", "xor", "not", "atleast"}).text.String())
 	}
-	f.Add(`<opsa-mef><define-gate name="g"><or><event name="x"/><event name="x"/></or></define-gate><define-basic-event name="x"><GLM><float value="0"/><int value="1"/><pi/><system-mission-time/></GLM></define-basic-event></opsa-mef>`)
+	mutants.Add(f, `<opsa-mef><define-gate name="g"><or><event name="x"/><event name="x"/></or></define-gate><define-basic-event name="x"><GLM><float value="0"/><int value="1"/><pi/><system-mission-time/></GLM></define-basic-event></opsa-mef>`)
 	f.Fuzz(func(t *testing.T, text string) {
 		tree, err := parseTree(text, reliability.TreeOptions{Mission: 10})
 		if err != nil {

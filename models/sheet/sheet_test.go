@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/models/sheet"
 	"lightcone/sim/simtest/long"
 )
@@ -163,8 +164,8 @@ func TestMemory(t *testing.T) {
 
 // No input causes a panic, and a table of plain cells is read back unchanged.
 func FuzzRead(f *testing.F) {
-	f.Add("node,from,to\nn0,1,2\n")
-	f.Add("sep=;\nnode;\"from\";x\nn0;1,5;\n\"")
+	mutants.Add(f, "node,from,to\nn0,1,2\n")
+	mutants.Add(f, "sep=;\nnode;\"from\";x\nn0;1,5;\n\"")
 	f.Fuzz(func(t *testing.T, text string) {
 		s, err := sheet.Read(text, columns...)
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/models/sheet"
 )
 
@@ -117,7 +118,7 @@ func TestReadCurveSaysWhatIsWrong(t *testing.T) {
 
 func FuzzReadCurve(f *testing.F) {
 	for _, text := range exports {
-		f.Add(text, false)
+		mutants.Add(f, text, false)
 	}
 	f.Fuzz(func(t *testing.T, text string, known bool) {
 		Classify(text, sheet.Zero{Known: known})

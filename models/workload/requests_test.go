@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/models/sheet"
 	"lightcone/models/workload"
 	"lightcone/sim"
@@ -52,8 +53,8 @@ line 5, column 1: got "-1", want a time since the start, such as 1.5s, or 90.5 i
 
 // Any input is either rejected or parsed into a sorted list of requests that can be replayed.
 func FuzzReadRequests(f *testing.F) {
-	f.Add("time,op,key\n1.5,get,a\n1,put,b\n", false)
-	f.Add("\"ts\";method\n2026-01-05 10:00:01;POST\n", true)
+	mutants.Add(f, "time,op,key\n1.5,get,a\n1,put,b\n", false)
+	mutants.Add(f, "\"ts\";method\n2026-01-05 10:00:01;POST\n", true)
 	f.Fuzz(func(t *testing.T, text string, known bool) {
 		list, err := workload.ReadRequests(text, sheet.Zero{At: time.Unix(1767607200, 0), Known: known})
 		if err != nil {

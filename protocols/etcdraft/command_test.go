@@ -9,13 +9,14 @@ import (
 	"github.com/stretchr/testify/require"
 	etcd "go.etcd.io/raft/v3"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
 
 func FuzzCommandsSurviveTheLog(f *testing.F) {
-	f.Add(uint64(0), uint64(0), uint8(0), int64(0), int32(0), uint64(1), "", "", "", false)
-	f.Add(uint64(7), uint64(3), uint8(3), int64(math.MaxInt64), int32(5), uint64(math.MaxUint64), "key", "value", "\x00\xff", true)
+	mutants.Add(f, uint64(0), uint64(0), uint8(0), int64(0), int32(0), uint64(1), "", "", "", false)
+	mutants.Add(f, uint64(7), uint64(3), uint8(3), int64(math.MaxInt64), int32(5), uint64(math.MaxUint64), "key", "value", "\x00\xff", true)
 	f.Fuzz(func(t *testing.T, session, serial uint64, kind uint8, now int64, client int32, request uint64, key, value, expect string, register bool) {
 		c := kv.Command{
 			Token: kv.Token{Session: session, Serial: serial}, Op: kv.Op{Kind: kv.Kind(kind), Key: key, Value: value, Expect: expect},

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/exercise/given/raftlogs"
+	"lightcone/internal/testkit/mutants"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
@@ -287,8 +288,8 @@ func TestGivenLogsSurviveACrashAtTheStart(t *testing.T) {
 }
 
 func FuzzGivenLogs(f *testing.F) {
-	f.Add(strings.Join(figure7, ","), 0)
-	f.Add("1 1,1 1,1 2", 3)
+	mutants.Add(f, strings.Join(figure7, ","), 0)
+	mutants.Add(f, "1 1,1 1,1 2", 3)
 	f.Fuzz(func(t *testing.T, text string, term int) {
 		logs := strings.Split(text, ",")
 		var terms []int

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/sim/amount"
 )
 
@@ -78,7 +79,7 @@ func TestNumbers(t *testing.T) {
 // parses to the same value.
 func FuzzDuration(f *testing.F) {
 	for _, s := range []string{"1h30m", "-1.5 hours", "7d", "1e3 ms", "1,5s"} {
-		f.Add(s)
+		mutants.Add(f, s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
 		d, err := amount.Duration(s)

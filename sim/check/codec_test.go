@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )
@@ -185,7 +186,7 @@ func fuzzHistory(f *testing.F, read func(string) (check.History, error), write f
 	for seed := range uint64(5) {
 		var b bytes.Buffer
 		require.NoError(f, write(&b, anything(seed, true)))
-		f.Add(b.String())
+		mutants.Add(f, b.String())
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		h, err := read(text)

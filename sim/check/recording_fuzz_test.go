@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/sim/check"
 	"lightcone/sim/simtest/long"
 )
@@ -33,7 +34,7 @@ func readWithin(t *testing.T, text string) (*check.Recording, error) {
 // fuzzRecording checks that any input is either rejected, or read and checked, without a panic or a hang.
 func fuzzRecording(f *testing.F, seeds ...string) {
 	for _, text := range seeds {
-		f.Add(text)
+		mutants.Add(f, text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		r, err := readWithin(t, text)

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"lightcone/internal/testkit/mutants"
+
 	"github.com/stretchr/testify/require"
 )
 
@@ -31,7 +33,7 @@ func TestPackedSamplesMerge(t *testing.T) {
 
 func FuzzPacked(f *testing.F) {
 	for _, p := range []string{"", "\x00\x00", "\x00\x00\x05\x00", "\x00\x00\x05\x02\x01\x03", "\x00\x00\x05\x02\x01\x01", "\x00\x00\xff\xff\xff\xff\xff\xff\xff\xff\x7f\x01\x05\x01"} {
-		f.Add([]byte(p))
+		mutants.Add(f, []byte(p))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if p := Packed(data); p.Check() == nil {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/sim"
 )
 
@@ -219,8 +220,8 @@ func TestReadLimits(t *testing.T) {
 // FuzzRead checks that no input makes the reader or the renderers panic, and that a parsed trace is stable across
 // repeated round trips.
 func FuzzRead(f *testing.F) {
-	f.Add(encode(f, randomTrace(3, 3, 25)))
-	f.Add([]byte(`{"lightcone":1,"seed":1,"nodes":2,"level":"faults"}` + "\n" + `{"id":7,"t":6,"kind":"drop","from":0,"to":1,"k":2,"link":4,"cause":"loss","at":9}` + "\n" + `{"end":9,"events":1}` + "\n"))
+	mutants.Add(f, encode(f, randomTrace(3, 3, 25)))
+	mutants.Add(f, []byte(`{"lightcone":1,"seed":1,"nodes":2,"level":"faults"}`+"\n"+`{"id":7,"t":6,"kind":"drop","from":0,"to":1,"k":2,"link":4,"cause":"loss","at":9}`+"\n"+`{"end":9,"events":1}`+"\n"))
 	f.Fuzz(func(t *testing.T, file []byte) {
 		tr, err := ReadWithin(bytes.NewReader(file), ReadLimits{Line: 1 << 16, Events: 1000})
 		if err != nil {

@@ -15,9 +15,9 @@ import (
 // goTest runs a step with go test. The step fails if it has tested nothing, or if one of its patterns has not.
 func (x *execution) goTest(s step) error {
 	patterns := strings.Fields(s.Run)
-	command := "go test -json -vet=off"
+	command := "go test -json -vet=off -timeout 3h" // on a slow machine, a package may need more than the default of ten minutes
 	if !x.mayCache {
-		command += " -count=1 -timeout 3h"
+		command += " -count=1"
 	}
 	if len(patterns) > 0 {
 		command += " -run '" + strings.Join(patterns, "|") + "'"

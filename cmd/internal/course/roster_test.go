@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"lightcone/internal/testkit/mutants"
+
 	"github.com/stretchr/testify/require"
 )
 
@@ -73,7 +75,7 @@ func TestEnrollKeepsPlaces(t *testing.T) {
 
 func FuzzReadRoster(f *testing.F) {
 	for _, roster := range rosters {
-		f.Add([]byte(roster.text))
+		mutants.Add(f, []byte(roster.text))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		students, err := ReadRoster("class.csv", data)

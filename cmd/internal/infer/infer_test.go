@@ -15,6 +15,7 @@ import (
 	"lightcone/cmd/internal/spans"
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/mutants"
 	"lightcone/models/dist"
 )
 
@@ -455,19 +456,19 @@ func requireErrorOrScenario(t *testing.T, set *spans.Set) {
 // FuzzShapes checks that any spans give an error or a valid scenario.
 func FuzzShapes(f *testing.F) {
 	for seed := range uint64(50) {
-		f.Add(seed)
+		mutants.Add(f, seed)
 	}
 	f.Fuzz(func(t *testing.T, seed uint64) { requireErrorOrScenario(t, &randomSpans(seed).Set) })
 }
 
 // FuzzImport checks the same for any file.
 func FuzzImport(f *testing.F) {
-	f.Add(`[{"traceId":"1","id":"1","kind":"SERVER","name":"a: b","timestamp":1,"duration":90,"localEndpoint":{"serviceName":"=web"}},
+	mutants.Add(f, `[{"traceId":"1","id":"1","kind":"SERVER","name":"a: b","timestamp":1,"duration":90,"localEndpoint":{"serviceName":"=web"}},
 {"traceId":"1","id":"2","parentId":"1","kind":"CLIENT","timestamp":5,"duration":50,"localEndpoint":{"serviceName":"=web"},"tags":{"error":""}},
 {"traceId":"1","id":"2","parentId":"1","kind":"SERVER","name":"#","timestamp":9,"duration":30,"localEndpoint":{"serviceName":"null"}},
 {"traceId":"1","id":"3","parentId":"2","kind":"PRODUCER","timestamp":9,"localEndpoint":{"serviceName":"null"},"tags":{"kafka.topic":"1e3"}},
 {"traceId":"1","id":"4","parentId":"3","kind":"CONSUMER","name":"<<","timestamp":99,"duration":1e9,"localEndpoint":{"serviceName":"=web"}}]`)
-	f.Add(`{"spans":[{"traceID":"1","spanID":"1","operationName":"x","startTime":7,"duration":5,"process":{"serviceName":"a\n\"b"}}]}`)
+	mutants.Add(f, `{"spans":[{"traceID":"1","spanID":"1","operationName":"x","startTime":7,"duration":5,"process":{"serviceName":"a\n\"b"}}]}`)
 	f.Fuzz(func(t *testing.T, text string) {
 		var set spans.Set
 		if set.Read("t", strings.NewReader(text)) == nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/sim/simtest/long"
 )
 
@@ -284,9 +285,9 @@ func TestPeers(t *testing.T) {
 
 func FuzzRead(f *testing.F) {
 	for _, text := range exports {
-		f.Add([]byte(text))
+		mutants.Add(f, []byte(text))
 	}
-	f.Add([]byte(gzipped(zipkin)))
+	mutants.Add(f, []byte(gzipped(zipkin)))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		s, err := read(string(data))
 		require.Equal(t, err != nil, len(s.Spans) == 0)

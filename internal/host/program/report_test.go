@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/sim/check"
 )
 
@@ -74,8 +75,8 @@ func TestResultsAreNeverGuessed(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	f.Add(`{"lightcone":"invoke","id":7,"op":"cas","key":"x","value":"1","expect":"0"}`)
-	f.Add(`{"lightcone":"ok","id":7,"swapped":true}`)
+	mutants.Add(f, `{"lightcone":"invoke","id":7,"op":"cas","key":"x","value":"1","expect":"0"}`)
+	mutants.Add(f, `{"lightcone":"ok","id":7,"swapped":true}`)
 	f.Fuzz(func(t *testing.T, line string) {
 		r, ok, err := Parse([]byte(line))
 		if ok && err == nil {

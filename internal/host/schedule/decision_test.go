@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"lightcone/internal/testkit/mutants"
+
 	"github.com/stretchr/testify/require"
 )
 
@@ -45,7 +47,7 @@ func FuzzDecisions(f *testing.F) {
 	for _, all := range []Decisions{nil, sample} {
 		text, err := all.MarshalText()
 		require.NoError(f, err)
-		f.Add(text)
+		mutants.Add(f, text)
 	}
 	p := program{{start(2), lock("a"), sleep(time.Second), unlock("a")}, {lock("a"), step, unlock("a")}}
 	f.Fuzz(func(t *testing.T, text []byte) {

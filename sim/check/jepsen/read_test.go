@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/check/jepsen"
@@ -83,8 +84,8 @@ func TestReadersAgreeOnWhichValuesAreEqual(t *testing.T) {
 
 // Whatever Read accepts can be written and read again, with the same operations in the same real-time order.
 func FuzzRead(f *testing.F) {
-	f.Add(sampleEDN)
-	f.Add(sampleJSON)
+	mutants.Add(f, sampleEDN)
+	mutants.Add(f, sampleJSON)
 	f.Fuzz(func(t *testing.T, text string) {
 		r, err := jepsen.Read(strings.NewReader(text))
 		if err != nil || strings.Count(text, "[")+strings.Count(text, "{") > 60 { // JSON may be nested deeper than EDN

@@ -9,6 +9,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/document"
+	"lightcone/internal/testkit/mutants"
 )
 
 // siteFlagValues pairs the values of flags with their overrides, which are "" for values that the flag refuses.
@@ -58,10 +59,10 @@ func TestSiteFlagsStandForOverrides(t *testing.T) {
 // FuzzSiteFlags checks that any value of a flag gives an error or a scenario, and no panic.
 func FuzzSiteFlags(f *testing.F) {
 	for _, c := range siteFlagValues {
-		f.Add(c.value)
+		mutants.Add(f, c.value)
 	}
 	for _, value := range []string{"", ",", "a.", ".a", "a.b.c=1", "null,true", "- -=1", "µ=1", "[", "{}", "a: [", "'", "*a", "a\nb", "server=1h/90d,site.mtbf=1y", "server=1ns/290y", "zone=/"} {
-		f.Add(value)
+		mutants.Add(f, value)
 	}
 	catalog := experiments.Catalog().StartersFirst()
 	f.Fuzz(func(t *testing.T, value string) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/models/dist"
 )
 
@@ -84,7 +85,7 @@ func TestReadSaysWhatIsWrong(t *testing.T) {
 
 func FuzzRead(f *testing.F) {
 	for _, metric := range []string{"d_seconds", "my.wait", "gc_seconds", ""} {
-		f.Add(scrape, metric)
+		mutants.Add(f, scrape, metric)
 	}
 	f.Fuzz(func(t *testing.T, text, metric string) {
 		h, p := Read(text, Query{Metric: metric})

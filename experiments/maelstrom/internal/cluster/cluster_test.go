@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/mutants"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/check/jepsen"
@@ -111,7 +112,7 @@ func TestParse(t *testing.T) {
 
 func FuzzParse(f *testing.F) {
 	for line := range lines {
-		f.Add([]byte(line))
+		mutants.Add(f, []byte(line))
 	}
 	f.Fuzz(func(t *testing.T, line []byte) {
 		m, wrong := New(Config{Nodes: 2}, echo(), 1).parse(line)

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/host/workload"
+	"lightcone/internal/testkit/mutants"
 )
 
 // fixed is a transport with one response.
@@ -316,7 +317,7 @@ func TestNullReplyIsNoValueIfMissingKeysLookDifferent(t *testing.T) {
 
 func FuzzReply(f *testing.F) {
 	for _, seed := range []string{"+OK\r\n", "$-1\r\n", "*2\r\n$1\r\na\r\n:7\r\n", "-ERR\r\n", "%1\r\n_\r\n=5\r\ntxt:a\r\n", "\n"} {
-		f.Add(seed)
+		mutants.Add(f, seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		if r, err := readReply(bufio.NewReader(strings.NewReader(text))); err == nil {
