@@ -121,6 +121,7 @@ func TestHuntHoldsAnElectionTimeout(t *testing.T) {
 }
 
 func TestRefusalOffersWhatWasMeant(t *testing.T) {
+	long.Only(t, "runs each offer")
 	inEmptyDir(t)
 	for guess, meant := range map[string]string{
 		"run raft --rate 100":                       "--set clients.rate=100/s",
@@ -130,7 +131,11 @@ func TestRefusalOffersWhatWasMeant(t *testing.T) {
 		"run quorum --check linearizable":           "--set checks=[linearizable]",
 		"run primary-backup --mode async":           "--set params.replication=async",
 		"run raft --pause leader":                   "--set faults[]={pause: leader}",
-		"run pbft --byzantine 1":                    "kind: lie, node: 1",
+		"run pbft --byzantine 1":                    "kind: lie, nodes: [1]",
+		"run --quiet raft --nodes 5":                "run raft --nodes 5",
+		"run raft --crash folower@1":                "--crash follower@1s",
+		"run raft --crash 6 --nodez 7":              "--crash 6 --nodes 7",
+		"run raft --network wna --loss 10":          "--network wan --loss 10%",
 		"run raft --partition 1s..1.5s":             "--partition leader@1s+500ms",
 		"run reliable-broadcast --crash sender":     "--crash leader",
 		"sweep raft --seeds 1 --loss 0,5%":          "--vary loss=0,5%",
@@ -138,9 +143,11 @@ func TestRefusalOffersWhatWasMeant(t *testing.T) {
 	} {
 		offer := offerFor(t, guess)
 		require.Contains(t, strings.Join(offer, " "), meant, guess)
-		if long.Size(false, true) {
-			code, _, errs := lightcone(t, offer...)
-			require.NotEqual(t, exitUsage, code, "%s offers %q\n%s", guess, offer, errs)
-		}
+		code, _, errs := lightcone(t, offer...)
+		require.NotEqual(t, exitUsage, code, "%s offers %q\n%s", guess, offer, errs)
 	}
+}
+
+func TestRefusedValueGetsAnOffer(t *testing.T) {
+	require.Contains(t, offerFor(t, "run raft --loss 10"), "10%")
 }

@@ -64,10 +64,19 @@ func (c *command) execute(args []string) int {
 	if cmd, _, err := root.Find(args); err == nil {
 		args = settings.KeysAsFlags(c.Env, cmd, args)
 	}
+	hasUnknownFlag := false
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		_, hasUnknownFlag = errors.AsType[*pflag.NotExistError](err)
+		return cli.Usage(cmd, c.flagError(cmd, err))
+	})
 	root.SetArgs(args)
-	if err := root.Execute(); err != nil {
+	if cmd, err := root.ExecuteC(); err != nil {
 		text := strings.NewReplacer(c.TypedAs...).Replace(err.Error())
-		fmt.Fprintln(c.Err, c.WithOwnName(text+c.offer(c.Args)))
+		offer := c.offer(c.Args)
+		if offer == "" && hasUnknownFlag && cmd.HasParent() {
+			offer = examplesOf(cmd)
+		}
+		fmt.Fprintln(c.Err, c.WithOwnName(text+offer))
 		var hint cli.UsageError
 		if errors.As(err, &hint) {
 			fmt.Fprintf(c.Err, "see %s --help\n", hint.Command)
@@ -105,7 +114,6 @@ func (c *command) root() *cobra.Command {
 	root.SetHelpFunc(c.help)
 	root.SetOut(c.Out)
 	root.SetErr(c.Err)
-	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return cli.Usage(cmd, c.flagError(cmd, err)) })
 	addGroup(root, "test", "Test a protocol:",
 		c.run(),
 		c.hunt(),

@@ -23,6 +23,10 @@ type typedFlag struct {
 	words       []string // as on the command line; nil if the flag is left out
 }
 
+func (f typedFlag) needsSweep() bool {
+	return f.name == "vary" || f.name == "seeds" || f.name == "runs" || f.name == "nodes" && strings.Contains(f.value, ",")
+}
+
 // commandLine is a command line whose flags can be replaced one by one.
 type commandLine struct {
 	cmd   *cobra.Command
@@ -81,18 +85,22 @@ func (c *command) splitLine(args []string) (line commandLine, ok bool) {
 			continue
 		}
 		name, value, hasValue := strings.Cut(flag, "=")
-		if args[0] == "run" && (name == "vary" || name == "seeds" || name == "runs") {
-			return c.splitLine(slices.Concat([]string{"sweep"}, args[1:]))
-		}
 		words := []string{args[i]}
 		known := cmd.Flags().Lookup(name)
 		isSwitch := known != nil && known.NoOptDefVal != ""
+		if known == nil && len(line.start) == 1 && i+1 < len(args) { // as in run --quiet raft
+			_, _, err := c.Catalog.Open(args[i+1])
+			isSwitch = err == nil
+		}
 		if !hasValue && !isSwitch && i+1 < len(args) && !strings.HasPrefix(args[i+1], "--") {
 			i++
 			value = args[i]
 			words = append(words, value)
 		}
 		line.flags = append(line.flags, typedFlag{name, value, words})
+	}
+	if args[0] == "run" && slices.ContainsFunc(line.flags, typedFlag.needsSweep) {
+		return c.splitLine(slices.Concat([]string{"sweep"}, args[1:]))
 	}
 	return line, true
 }
@@ -107,7 +115,7 @@ func (l commandLine) words() []string {
 
 // largestAcceptedPart leaves out the fewest flags. It tries subsets, since flags such as --sites and --rtt need each other.
 func (c *command) largestAcceptedPart(typed commandLine) (commandLine, bool) {
-	if !c.accepts(typed.start) { // the scenario itself is at fault
+	if typed.cmd.Flags().Lookup("crash") != nil && c.namedScenarios(typed.words()) == nil { // the scenario itself is at fault
 		return typed, false
 	}
 	for count := 0; count <= len(typed.flags); count++ {
@@ -133,16 +141,20 @@ func (c *command) largestAcceptedPart(typed commandLine) (commandLine, bool) {
 // restoreFlags gives each flag that a line lacks its first spelling that is accepted, if there is one.
 func (c *command) restoreFlags(line commandLine, typed []typedFlag) {
 	scenarios := c.namedScenarios(line.words())
-	for i, f := range typed {
-		if line.flags[i].words != nil {
-			continue
-		}
-		for _, words := range spellings(line.cmd, scenarios, f) {
-			line.flags[i].words = words
-			if c.accepts(line.words()) {
-				break
+	// The unknown flags come first: --crash 6 may be right once --nodez 7 is corrected.
+	for _, restoresKnown := range []bool{false, true} {
+		for i, f := range typed {
+			isKnown := line.cmd.Flags().Lookup(f.name) != nil
+			if line.flags[i].words != nil || isKnown != restoresKnown {
+				continue
 			}
-			line.flags[i].words = nil
+			for _, words := range spellings(line.cmd, scenarios, f) {
+				line.flags[i].words = words
+				if c.accepts(line.words()) {
+					break
+				}
+				line.flags[i].words = nil
+			}
 		}
 	}
 }
@@ -167,12 +179,15 @@ func (c *command) accepts(args []string) bool {
 		return true
 	}
 	names := cmd.Flags().Args()
-	if cmd.PreRunE(cmd, names) != nil {
+	if cmd.ValidateArgs(names) != nil || cmd.PreRunE(cmd, names) != nil {
 		return false
 	}
 	var o sweep.Options
 	o.Set, _ = cmd.Flags().GetStringArray("set")
 	o.Vary, _ = cmd.Flags().GetStringArray("vary")
+	if cmd.Flags().Lookup("vary") != nil {
+		o.Seeds, _ = cmd.Flags().GetString("seeds")
+	}
 	catalog := c.Catalog
 	if trial.Protocol != "" {
 		catalog = catalog.StartersFirst()
@@ -182,7 +197,7 @@ func (c *command) accepts(args []string) bool {
 		names = []string{"."}
 	}
 	return len(names) == 0 || slices.ContainsFunc(names, func(name string) bool {
-		if len(o.Vary) > 0 {
+		if len(o.Vary) > 0 || o.Seeds != "" {
 			_, err := sweep.New(catalog, name, o)
 			return err == nil
 		}
@@ -210,4 +225,14 @@ func (c *command) namedScenarios(args []string) (all []*scenario.Scenario) {
 		}
 	}
 	return all
+}
+
+// examplesOf returns further lines of an error, with the first examples of a command.
+func examplesOf(cmd *cobra.Command) string {
+	if cmd.Example == "" {
+		return ""
+	}
+	const shown = 3
+	lines := strings.Split(cmd.Example, "\n")
+	return "\nfor example:\n" + strings.Join(lines[:min(len(lines), shown)], "\n")
 }

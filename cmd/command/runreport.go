@@ -57,7 +57,7 @@ func (c *command) report(r runReport) {
 	headline := c.captured(func(c *command) { c.headline(r, notes, paint) })
 	fmt.Fprint(c.Out, strings.TrimPrefix(headline, r.announced)) // all of it, if minimizing changed the verdict
 	c.failure(r)
-	solution := answer.Of(r.Trace, r.Plan.Scenario.Params, r.Plan.Faults)
+	solution := r.ExerciseAnswer()
 	c.givenExecution(solution)
 	c.overview(overview.Requests)
 	switch {

@@ -15,6 +15,7 @@ import (
 	"lightcone/cmd/internal/cli/settings"
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/text/nearest"
 )
 
 // spellings returns what a refused flag may mean, the likeliest first. Most of the results are invalid; the caller tries them.
@@ -22,11 +23,21 @@ func spellings(cmd *cobra.Command, scenarios []*scenario.Scenario, f typedFlag) 
 	all := [][]string{f.words} // it may only have needed another flag
 	switch {
 	case f.name == "crash" || f.name == "partition":
-		return append(all, withOtherTargets(f)...)
+		return append(all, withOtherTargets(f, scenarios)...)
+	case f.value == "" && cmd.Flags().Lookup(f.name) != nil:
+		return nil
 	case f.name == "set" || f.name == "vary": // a top-level key may hide a parameter of the same name
 		return append(all, []string{"--" + f.name, "params." + f.value})
-	case cmd.Flags().Lookup(f.name) != nil: // a value such as 0,5% may have been a list
-		return append(all, []string{"--vary", f.name + "=" + f.value})
+	case cmd.Flags().Lookup(f.name) != nil:
+		network := nearest.Name(f.value, []string{"lan", "wan", "sync", "partial", "async"})
+		unit := "s"
+		if f.name == "latency" || f.name == "rtt" {
+			unit = "ms"
+		}
+		for _, value := range []string{f.value + unit, f.value + "%", cmp.Or(network, f.value)} {
+			all = append(all, []string{"--" + f.name, value})
+		}
+		return append(all, []string{"--vary", f.name + "=" + f.value}) // a value such as 0,5% may have been a list
 	}
 	addKey := func(key string) {
 		for _, value := range valuesLike(f.value) {
@@ -52,7 +63,7 @@ func spellings(cmd *cobra.Command, scenarios []*scenario.Scenario, f typedFlag) 
 		}
 	}
 	for _, fault := range faultsMeantBy(f) {
-		all = append(all, []string{"--set", "faults[]=" + fault})
+		all = append(all, []string{"--set", fault})
 	}
 	return all
 }
@@ -91,11 +102,7 @@ func valuesLike(value string) []string {
 	const mostLevels = 20
 	var low, high uint16
 	if _, err := fmt.Sscanf(value, "%d..%d\n", &low, &high); err == nil && low < high && high-low < mostLevels {
-		var levels []string
-		for level := int(low); level <= int(high); level++ {
-			levels = append(levels, strconv.Itoa(level))
-		}
-		values = append(values, strings.Join(levels, ","))
+		values = append(values, integers(int(low), int(high)))
 	}
 	return values
 }
@@ -113,8 +120,8 @@ func settingOf(cmd *cobra.Command, key, value string) []string {
 	return []string{"--set", key + "=" + value}
 }
 
-// withOtherTargets returns --crash or --partition for the leader and for node 0, at the time that the user gave.
-func withOtherTargets(f typedFlag) (all [][]string) {
+// withOtherTargets returns --crash or --partition for the nearest role, the leader and node 0, at the time that the user gave.
+func withOtherTargets(f typedFlag, scenarios []*scenario.Scenario) (all [][]string) {
 	when := f.value[strings.IndexByte(f.value, '@')+1:]
 	first, last, _ := strings.Cut(when, "..")
 	from, errFrom := time.ParseDuration(first)
@@ -122,18 +129,41 @@ func withOtherTargets(f typedFlag) (all [][]string) {
 	if errFrom == nil && errTo == nil {
 		when = fmt.Sprintf("%v+%v", from, to-from)
 	}
-	own, _, _ := strings.Cut(f.value, "@")
-	for _, target := range []string{own, "leader", "0"} {
-		all = append(all, []string{"--" + f.name, target + "@" + when}, []string{"--" + f.name, target})
+	own, _, hasTime := strings.Cut(f.value, "@")
+	times := []string{"@" + when, ""}
+	if hasTime {
+		times = []string{"@" + when, "@" + when + "s", ""}
+	}
+	targets := []string{own}
+	for _, s := range scenarios {
+		targets = append(targets, nearest.Name(own, s.Declaration().Roles))
+	}
+	for _, target := range append(targets, "leader", "0") {
+		for _, at := range times {
+			all = append(all, []string{"--" + f.name, target + at})
+		}
 	}
 	return all
 }
 
-// faultsMeantBy reads the name of a flag as a kind of fault, and its value as the node.
+// faultsMeantBy reads the name of a flag as a kind of fault, and its value as the node. Traitors are counted instead, and spare
+// node 0, which usually leads. They replace the traitor that a scenario may have.
 func faultsMeantBy(f typedFlag) []string {
-	node := cmp.Or(f.value, "0")
-	if slices.Contains([]string{"lie", "byzantine", "traitor", "traitors"}, f.name) {
-		return []string{fmt.Sprintf("{kind: lie, node: %s, how: twofaced, at: 0s}", node)}
+	if f.name != "byzantine" && f.name != "traitors" {
+		return []string{fmt.Sprintf("faults[]={%s: %s}", f.name, cmp.Or(f.value, "0"))}
 	}
-	return []string{fmt.Sprintf("{%s: %s}", f.name, node)}
+	count, err := strconv.ParseUint(cmp.Or(f.value, "1"), 10, 8)
+	if err != nil || count == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("faults=[{kind: lie, nodes: [%s], how: twofaced, at: 0s}]", integers(1, int(count)))}
+}
+
+// integers lists a range, with commas.
+func integers(first, last int) string {
+	var all []string
+	for i := first; i <= last; i++ {
+		all = append(all, strconv.Itoa(i))
+	}
+	return strings.Join(all, ",")
 }

@@ -18,6 +18,8 @@ const (
 // flight is the time that a delivered message spent in the network.
 type flight struct{ sent, arrived sim.Time }
 
+func (f flight) middle() sim.Time { return (f.sent + f.arrived) / 2 }
+
 // flightsOf returns the recorded messages between different nodes, in order of arrival.
 func flightsOf(t *trace.Trace) (flights []flight) {
 	for _, e := range t.Whole() {
@@ -46,38 +48,46 @@ func openAtWork(o *scenario.Outcome, suggested sim.Time) (at sim.Time, ok bool) 
 	if isStaged(o) {
 		return 0, false
 	}
-	isStore := o.Plan.Scenario.Declaration().Serves
-	earliest := sim.Time(0)
-	if isStore { // any store that it is compared with has elected a leader by then
-		earliest = min(sim.Time(500*time.Millisecond), o.Result.Now/20)
-	}
 	flights := flightsOf(o.Trace)
 	if len(flights) == 0 {
-		return earliest, isStore
+		return earliestAction(o), o.Plan.Scenario.Declaration().Serves
 	}
-	busy := flight{flights[0].sent, flights[len(flights)-1].arrived}
+	busyFrom := flights[0].sent
+	busyTo := flights[len(flights)-1].arrived
 	delay := medianDelay(flights)
 	width := min(max(timeForNotes(o), fewestDelaysInView*delay), mostDelaysInView*delay)
-	suggested = max(min(suggested, whileRolesChange(o)), earliest)
-	if len(o.History) > 0 { // a fault that precedes the clients would not be measured
-		suggested = max(suggested, o.History[0].Invoke+width)
-	}
-	shown := slices.IndexFunc(flights, func(f flight) bool { return f.arrived > suggested })
-	if shown < 0 || busy.arrived-busy.sent <= width {
-		shown = len(flights) / 3 // most of the work is still to be done
-		suggested = 0
-	}
-	at = max(suggested, (flights[shown].sent+flights[shown].arrived)/2)
 
-	if o.Result.Now <= width { // the whole run fits
-		return at, true
+	at = max(min(suggested, whileRolesChange(o)), earliestAction(o))
+	if len(o.History) > 0 { // a fault that precedes the clients would not be measured
+		at = max(at, o.History[0].Invoke+width)
 	}
-	width = min(width, (busy.arrived-busy.sent)*6/5)
-	margin := width / 12
-	from := min(at-width/2, busy.arrived+margin-width)
-	o.Picture.From = max(from, busy.sent-margin, 0)
-	o.Picture.To = o.Picture.From + width
+	next := slices.IndexFunc(flights, func(f flight) bool { return f.arrived > at })
+	if next >= 0 && busyTo-busyFrom > width {
+		at = max(at, flights[next].middle())
+	} else { // the work is brief, and most of it should still be to come
+		at = flights[len(flights)/3].middle()
+	}
+
+	if o.Result.Now > width { // otherwise the whole run fits
+		margin := min(width, busyTo-busyFrom) / 10 // for the labels of the first and the last event
+		width = min(width, busyTo-busyFrom+2*margin)
+		from := min(at-width/2, busyTo+margin-width)
+		o.Picture.From = max(from, busyFrom-margin, 0)
+		o.Picture.To = o.Picture.From + width
+	}
 	return at, true
+}
+
+// earliestAction returns a time by which any store that a run may be compared with has elected a leader. It is 0 for other protocols.
+func earliestAction(o *scenario.Outcome) sim.Time {
+	const (
+		usualElection = sim.Time(500 * time.Millisecond)
+		shareOfRun    = 20 // a short run keeps nearly all of its time for the reader
+	)
+	if !o.Plan.Scenario.Declaration().Serves {
+		return 0
+	}
+	return min(usualElection, o.Result.Now/shareOfRun)
 }
 
 // whileRolesChange returns a time at which most changes of role are still to come, as while a rumor spreads. A protocol with a leader

@@ -12,7 +12,6 @@ import (
 	"lightcone/experiments/scenario/internal/render"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/exercise/given"
-	"lightcone/internal/exercise/given/answer"
 	"lightcone/sim"
 )
 
@@ -46,7 +45,7 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 	}
 	add(opening, true)
 	add(rest, len(rest.More) > 0)
-	solution := answer.Of(o.Trace, s.Params, o.Plan.Faults)
+	solution := o.ExerciseAnswer()
 	add(render.Answer(solution), len(solution.Sentences) > 0)
 	setup := SetupLines(s.Setup())
 	add(report.Section{Heading: "Setup", Text: result.Sentences(setup)}, len(setup) > 0)

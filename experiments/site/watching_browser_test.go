@@ -45,9 +45,19 @@ func (r reader) leader() int {
 	return ask[int](r.tab, `[...$('picks').children].findIndex((pick) => pick.textContent.includes('♛'))`)
 }
 
-// isAtWork reports whether messages arrive after the cursor. The digest would change even with a crash that comes too late to matter.
-func (r reader) isAtWork() bool {
-	return ask[bool](r.tab, `[`+stage+`].every(({ r, scene }) => scene.messages.some((m) => r.time[m.end] > session.now))`)
+// crashReceiver crashes the next server that would get a message, and checks that it gets none. The digest would change even with
+// a crash that comes too late to matter.
+func (r reader) crashReceiver(name string) {
+	now := ask[float64](r.tab, `session.now`)
+	receivers := func() []int {
+		return ask[[]int](r.tab, `[`+stage+`].flatMap(({ r, scene }) => scene.messages
+			.filter((m) => !m.lost && r.time[m.end] > %v + 1000 && r.to[m.end] < session.runs[0].Reading.Servers).map((m) => r.to[m.end]))`, now)
+	}
+	before := receivers()
+	require.NotEmpty(r, before, "%s is over at the cursor", name)
+	ask[bool](r.tab, `(await import('./acts.js')).showNodes(%d), $('crash').click(), true`, before[0])
+	r.idle()
+	assert.NotContains(r, receivers(), before[0], name)
 }
 
 func (s served) firstViews(t *testing.T) {
@@ -61,22 +71,16 @@ func (s served) firstViews(t *testing.T) {
 		if name == "services" {
 			r.press("#view-diagram")
 		}
+		opening := ask[float64](r.tab, `session.now`)
 		if ask[bool](r.tab, `!$('requesting').hidden`) {
 			assert.Contains(t, r.text("headline"), "No client sends a request", name)
 			r.act("write", max(r.leader(), 0))
 			assert.Contains(t, r.text("requests"), "succeeded", name)
-			assert.GreaterOrEqual(t, r.widestArrow(), 20.0, name)
-			r.screenshot("watch-" + name)
-			r.press("#undo")
-		} else {
-			assert.GreaterOrEqual(t, r.widestArrow(), 20.0, name)
-			assert.True(t, r.isAtWork(), "%s is over at the cursor", name)
-			r.screenshot("watch-" + name)
 		}
-		before := r.digest()
-		ask[bool](r.tab, `$('node-0').ariaPressed === 'true' || $('node-0').click(), $('crash').click(), true`)
-		r.await(`!('busy' in document.body.dataset)`)
-		assert.NotEqual(t, before, r.digest(), name)
+		assert.GreaterOrEqual(t, r.widestArrow(), 20.0, name)
+		r.screenshot("watch-" + name)
+		ask[bool](r.tab, `(await import('./player.js')).goTo(%v), true`, opening)
+		r.crashReceiver(name)
 	}
 }
 
@@ -129,6 +133,7 @@ func (s served) onlyTiming(t *testing.T) {
 	r.visit("#watch=raft&set=network=async")
 	original := r.digest()
 	r.press(`#models [value="synchronous"]`)
+	r = s.openStill(t, r.link())
 	r.press(`#models [value=""]`)
 	assert.Equal(t, original, r.digest(), "a scenario's own model comes back")
 }

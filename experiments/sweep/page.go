@@ -83,12 +83,12 @@ func (w *Swept) opening(c *Comparison, notes caveats.Sorted) report.Section {
 	section := report.Section{Heading: "Result", Beside: true}
 	switch answer := w.studyAnswer(); {
 	case answer != "":
-		section.Text = slices.Concat([]string{answer}, w.brief(c).Caveats, w.result())
+		section.Text = slices.Concat([]string{answer}, w.brief(c).Caveats, w.result(len(notes.Damage) > 0))
 	case c == nil:
-		section.Text = slices.Concat(w.findings(), w.result())
+		section.Text = slices.Concat(w.findings(), w.result(len(notes.Damage) > 0))
 		section.Table = w.overview()
 	default:
-		section.Text = []string{strings.Join(slices.Concat(c.Conclusions, w.result()), " ")}
+		section.Text = []string{strings.Join(slices.Concat(c.Conclusions, w.result(len(notes.Damage) > 0)), " ")}
 		section.Table = c.grid()
 	}
 	warnings := slices.Concat(caveats.Labeled("Damage", notes.Damage), caveats.Labeled("Warning", notes.Warnings))

@@ -17,7 +17,7 @@ import (
 )
 
 // result summarizes the verdicts of the sweep.
-func (w *Swept) result() []string {
+func (w *Swept) result(hasDamage bool) []string {
 	all, failed := w.Runs()
 	points := len(w.Table.Points)
 	text := fmt.Sprintf("%s at %s", document.Counting(all, "run"), document.Counting(points, "point"))
@@ -33,6 +33,8 @@ func (w *Swept) result() []string {
 	switch {
 	case failed > 0:
 		text += fmt.Sprintf("; %s failed a check.", document.Counting(failed, "run"))
+	case hasDamage:
+		text += "; no run failed a check, since the checks allow this damage."
 	case w.silent == 0 && !slices.ContainsFunc(verdicts, isUndecided):
 		text += "; every run passed its checks."
 	default:

@@ -137,11 +137,16 @@ func (w *Swept) ofWholePoints(t tally) tally {
 // places names some points after a number of runs. It is empty if they are all the points.
 func (w *Swept) places(points []int) string {
 	const mostNamed = 6
+	const longestList = 80 // characters; more would bury the note
 	switch {
 	case len(points) == len(w.Table.Points):
 		return ""
 	case len(w.Table.Factors) == 1 && len(points) <= mostNamed:
-		return fmt.Sprintf(", at %s=%s", w.Table.Factors[0].Name, prose.And(prose.Strings(points, w.caseName)))
+		levels := prose.And(prose.Strings(points, w.caseName))
+		if len(points) > 1 && len(levels) > longestList {
+			return fmt.Sprintf(", at %d of the %d points", len(points), len(w.Table.Points))
+		}
+		return fmt.Sprintf(", at %s=%s", w.Table.Factors[0].Name, levels)
 	}
 	for f, factor := range w.Table.Factors {
 		level := w.Table.Points[points[0]][f]

@@ -115,7 +115,7 @@ func TestLessonOfLatencyThroughput(t *testing.T) {
 	require.InEpsilonSlice(t, limits, figuresIn(t, answer, `reaches #/s with 3 copies, and #/s with 7`), 0.03)
 
 	// The n servers share one exchange with the client, and both ends of n-1 exchanges with each other.
-	got := figuresIn(t, answer, `from #/s to #/s. More servers speed it up only if it stays at 3 copies`)
+	got := figuresIn(t, answer, `from #/s to #/s. "Quorum store" speeds up .* 3 copies`)
 	require.InEpsilonSlice(t, []float64{3 / (5 * cost), 7 / (13 * cost)}, got[:2], 0.1)
 	require.Less(t, got[1], got[0])
 }
@@ -148,7 +148,7 @@ func TestLessonOfRaftWAN(t *testing.T) {
 			succeeded++
 		}
 	}
-	got := figuresIn(t, firstParagraph(o), `during partitions: # % of operations succeed`)
+	got := figuresIn(t, firstParagraph(o), `during partitions: in the whole run, # % of operations succeed`)
 	require.InDelta(t, 100*succeeded/float64(len(o.History)), got[0], 1, "a few operations are pending at the end")
 	failures := figuresIn(t, firstParagraph(o), `Of the # failures`)[0]
 	require.InEpsilon(t, float64(len(o.History))*(1-got[0]/100), failures, 0.1)

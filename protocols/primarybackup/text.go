@@ -9,8 +9,7 @@ import (
 
 func (p Position) String() string { return fmt.Sprintf("%d@%d", p.Index, p.View) }
 
-// String shows the view's number, primary and backups.
-// String avoids package fmt, since a badge calls it after every step.
+// String shows the view's number, primary and backups. It avoids package fmt, since a badge calls it after every step.
 func (v View) String() string {
 	text := strconv.AppendUint(make([]byte, 0, 64), uint64(v.Number), 10)
 	text = append(text, ": "...)

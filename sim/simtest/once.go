@@ -56,7 +56,7 @@ func runOnce(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) err
 	}
 	trial := c.trial
 	if c.run.Hunt.Messages != nil { // the protocol may have gained messages since the case was kept
-		trial = c.realigned(1)
+		trial = c.realigned(max(c.run.Hunt.Round, 1))
 	}
 	a, err := executor.execute(trial, w)
 	switch {

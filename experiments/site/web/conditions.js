@@ -46,6 +46,8 @@ function lossSentence(percent) {
 const STALLED_SHARE = 0.3;
 const BOUNDS_PER_STALL = 30;
 
+const originalTiming = () => session.state.ownTiming ?? session.runs[0].Reading.Values['network.timing'] ?? 'null';
+
 /** @param {number} ns */
 const roundTime = (ns) => span(Number(ns.toPrecision(1)));
 
@@ -73,7 +75,7 @@ function timingOf(model) {
         says: `Delays now have no bound until GST = ${gst}, and are at most ${bound} afterward.`,
       };
   }
-  const timing = session.state.ownTiming ?? 'null';
+  const timing = originalTiming();
   return { timing, says: timing === 'null' ? 'The network has its own delays, without a timing model.' : 'The network has its original timing model.' };
 }
 
@@ -104,8 +106,7 @@ export function chooseModel(model, field) {
   const overrides = ['network.timing=' + timing];
   // A short form such as "async" would fit its latency to the new bound.
   if (conditions().Model && Values['network.latency']) overrides.push('network.latency=' + Values['network.latency']);
-  const original = session.state.ownTiming ?? Values['network.timing'] ?? 'null';
-  return apply(overrides, says, field, { ownTiming: model ? original : undefined });
+  return apply(overrides, says, field, { ownTiming: model ? originalTiming() : undefined });
 }
 
 /**

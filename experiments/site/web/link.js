@@ -23,6 +23,7 @@ export async function fragmentOf(state, digest, now) {
   const p = new URLSearchParams({ v: contents.Version, name: state.Name, seed: state.Seed, digest, at: Math.round(now) });
   if (state.other) p.set('compare', state.other);
   if (state.byRole && starterOf(state.other)) p.set('match', 'roles');
+  if (state.ownTiming) p.set('timing', state.ownTiming);
   if (state.Files?.length) p.set('files', await pack(JSON.stringify(state.Files)));
   if (state.Changes) p.set('changes', await pack(JSON.stringify(state.Changes)));
   p.set('yaml', await pack(state.Source));
@@ -37,6 +38,7 @@ export async function readFragment(fragment) {
     : !p.has('digest') && listed;
   const state = { Name, Source: scenario?.Source, Files: scenario?.Files, Seed: p.get('seed') ?? '1', other: p.get('compare') };
   state.byRole = p.get('match') === 'roles';
+  state.ownTiming = p.get('timing') ?? undefined;
   state.Changes = p.has('changes') ? JSON.parse(await unpack(p.get('changes'))) : null;
   if (!scenario || !isSeed(state.Seed)) throw new Error('damaged');
   return { state, Set: p.getAll('set'), At: /^\d{1,18}$/.test(p.get('at')) ? Number(p.get('at')) : undefined, version: p.get('v'), digest: p.get('digest') };

@@ -23,8 +23,11 @@ export function showQuorums(how) {
 /** @param {HTMLInputElement} input */
 function apply(input) {
   const overrides = [`${input.name}=${input.value}`];
-  const needsServers = input.name === 'params.replicas' && input.valueAsNumber > session.runs[0].Reading.Servers;
-  if (needsServers) overrides.push(`nodes=${input.value}`);
+  if (input.name === 'params.replicas') {
+    if (input.valueAsNumber > session.runs[0].Reading.Servers) overrides.push(`nodes=${input.value}`);
+    const tooLarge = inputs.filter((quorum) => quorum.valueAsNumber > input.valueAsNumber);
+    overrides.push(...tooLarge.map((quorum) => `${quorum.name}=${input.value}`));
+  }
   const says = `${input.labels[0].textContent.trim()} is now ${input.value}, from the start of the run.`;
   return change({}, { Set: overrides, At: session.now, keepsView: true, says, field: input });
 }

@@ -167,7 +167,7 @@ func (e *Explained) rate() string {
 	}
 	text := search.FailedSeeds(e.triage.Failures(), e.search.Runs)
 	if e.isBrief {
-		text, _, _ = strings.Cut(text, ":")
+		text = fmt.Sprintf("%d of %d seeds failed", len(search.SeedsOf(e.triage.Failures())), e.search.Runs)
 	}
 	if len(e.Bugs) == 1 && e.Bugs[0].Needs != "" {
 		text += "; needs " + string(e.Bugs[0].Needs)

@@ -68,8 +68,8 @@ func staleBySkew(all points) string {
 	// The runs are too short for ordinary clocks to drift that far, which would make such clocks look safe.
 	skew := least.mean[meanSkew] * float64(time.Millisecond)
 	wait := time.Duration(skew * 1e6 / ordinaryPPM)
-	text += ". A newer write loses if its server's clock is behind, which no check of this store forbids."
-	return text + fmt.Sprintf(" A large drift only shortens the runs: ordinary clocks, which differ by %d ppm, are %s apart after %s without synchronization.",
+	text += ". A newer write loses to an older one if its server's clock is behind."
+	return text + fmt.Sprintf(" Ordinary clocks, whose rates differ by %d ppm, reach a skew of %s after %s without synchronization.",
 		ordinaryPPM, least.text[meanSkew], result.Brief(wait))
 }
 

@@ -65,6 +65,6 @@ func costOfCopies(loaded points) string {
 	if !ok || !isLower || !isHigher {
 		return ""
 	}
-	return fmt.Sprintf(" A quorum store also slows down, from %s to %s. More servers speed it up only if it stays at %d copies.",
+	return fmt.Sprintf(` "Quorum on all servers" also slows down, from %s to %s. "Quorum store" speeds up with more servers, because it always keeps %d copies.`,
 		small.text[throughput], large.text[throughput], params.Replicas)
 }

@@ -120,8 +120,9 @@ func report(outages int, r *studies.Report, all []studies.DiagramWays) {
 func answer(all []studies.DiagramWays) string {
 	series := all[inSeries]
 	parallel := all[independent]
-	return fmt.Sprintf("If each component is up %v %% of the time, %s are up only %.1f %%, since all are needed, and %s are up %.3f %%, since one is enough.",
+	text := fmt.Sprintf("If each component is up %v %% of the time, %s are up only %.1f %% in this simulation, since all are needed, and %s are up %.3f %%, since one is enough.",
 		100*up, series.Name, 100*(1-series.Renewals.Value), parallel.Name, 100*(1-parallel.Renewals.Value))
+	return text + fmt.Sprintf(" A common cause of failure brings the %s down to %.1f %%.", parallel.Name, 100*(1-all[dependent].Renewals.Value))
 }
 
 // asked estimates the fraction of requests to one component that fail despite retries, because every attempt falls

@@ -33,7 +33,7 @@ func (c *Cast) Recast(plan func(overrides []string) (*scenario.Plan, error)) ([]
 		if err != nil {
 			return nil, err
 		}
-		pairs.pair(a.Leader, leader)
+		pairs.pair(a.Leader, leader, a.At)
 		overrides[i] = pairs.translate(a)
 	}
 	return slices.Concat(overrides...), nil
@@ -56,11 +56,11 @@ func leaderBefore(p *scenario.Plan, at sim.Time) (int, error) {
 type pairing struct {
 	first, second Nodes
 	partner       map[int]int
-	isHit         map[int]bool // such a node keeps its partner, so that a repair finds it
+	faultyUntil   map[int]sim.Time // until then, a node keeps its partner, so that a repair finds it
 }
 
 func pairInOrder(first, second Nodes) *pairing {
-	p := &pairing{first: first, second: second, partner: map[int]int{}, isHit: map[int]bool{}}
+	p := &pairing{first: first, second: second, partner: map[int]int{}, faultyUntil: map[int]sim.Time{}}
 	zip := func(own, others []int) {
 		for i := range min(len(own), len(others)) {
 			p.partner[own[i]] = others[i]
@@ -72,14 +72,14 @@ func pairInOrder(first, second Nodes) *pairing {
 	return p
 }
 
-// pair makes the two leaders partners, unless a fault has hit either of them.
-func (p *pairing) pair(leader, otherLeader int) {
+// pair makes the two leaders partners, unless either of them is faulty.
+func (p *pairing) pair(leader, otherLeader int, now sim.Time) {
 	former, isPaired := p.partner[leader]
-	if !isPaired || p.isHit[leader] {
+	if !isPaired || now < p.faultyUntil[leader] {
 		return
 	}
 	for _, id := range p.first.Replicas {
-		if partner, ok := p.partner[id]; ok && partner == otherLeader && !p.isHit[id] {
+		if partner, ok := p.partner[id]; ok && partner == otherLeader && now >= p.faultyUntil[id] {
 			p.partner[id] = former
 			p.partner[leader] = otherLeader
 			return
@@ -93,12 +93,14 @@ func (p *pairing) translate(a Action) (overrides []string) {
 		isOtherEnd := target.Key == "to" || target.Key == "peers"
 		var nodes []int
 		for _, id := range target.Nodes {
-			p.isHit[id] = p.isHit[id] || !isOtherEnd
+			if !isOtherEnd {
+				p.faultyUntil[id] = a.Until
+			}
 			if partner, ok := p.partner[id]; ok {
 				nodes = append(nodes, partner)
 			}
 		}
-		if target.Key == "to" && target.IsList && p.first.Helpers == nil && p.namesAllReplicas(a) {
+		if p.first.Helpers == nil && target.Key == p.largerSide(a) {
 			nodes = append(nodes, p.second.Helpers...) // a leader that is cut off must not reach them either
 		}
 		if nodes == nil {
@@ -113,11 +115,19 @@ func (p *pairing) translate(a Action) (overrides []string) {
 	return overrides
 }
 
-func (p *pairing) namesAllReplicas(a Action) bool {
-	for _, id := range p.first.Replicas {
-		if !slices.ContainsFunc(a.Targets, func(t Target) bool { return slices.Contains(t.Nodes, id) }) {
-			return false
-		}
+// largerSide returns the key of the larger side if an action divides all replicas into two, and otherwise "".
+func (p *pairing) largerSide(a Action) string {
+	sides := map[string][]int{}
+	for _, target := range a.Targets {
+		sides[target.Key] = target.Nodes
 	}
-	return true
+	from, to := sides["from"], sides["to"]
+	isLeftOut := func(id int) bool { return !slices.Contains(from, id) && !slices.Contains(to, id) }
+	switch {
+	case from == nil || slices.ContainsFunc(p.first.Replicas, isLeftOut):
+		return ""
+	case len(from) > len(to):
+		return "from"
+	}
+	return "to"
 }

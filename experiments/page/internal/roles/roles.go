@@ -28,7 +28,8 @@ type Nodes struct{ Replicas, Helpers, Clients []int }
 type Action struct {
 	Path    string // as in --set
 	At      sim.Time
-	Leader  int // at that time, or -1
+	Until   sim.Time `json:",string"` // when its nodes are healthy again; JavaScript would round sim.Never
+	Leader  int      // at that time, or -1
 	Targets []Target
 }
 
@@ -79,27 +80,46 @@ func CastOf(p *scenario.Plan, leaders *Leaders) *Cast {
 	s := p.Scenario
 	c := &Cast{Nodes: nodesOf(p)}
 	written, _ := document.Parse(s.Name, []byte(s.Source())) // a role such as "leader" may expand to a number
-	add := func(list string, i int, at sim.Time) {
+	add := func(list string, i int, at, until sim.Time) {
 		items := written.Given(list)
 		if items == nil || i >= len(items.Items) {
 			return
 		}
 		if targets := targetsOf(items.Items[i]); targets != nil {
-			c.Actions = append(c.Actions, Action{document.Element(list, i), at, leaders.before(at), targets})
+			c.Actions = append(c.Actions, Action{document.Element(list, i), at, until, leaders.before(at), targets})
 		}
 	}
 	for i, f := range s.Faults {
 		if f.At != nil {
-			add("faults", i, sim.Time(*f.At))
+			add("faults", i, sim.Time(*f.At), endOf(f, s.Faults))
 		}
 	}
 	if s.Clients != nil {
 		for i, request := range s.Clients.Script {
-			add("clients.requests", i, sim.Time(request.At))
+			add("clients.requests", i, sim.Time(request.At), 0)
 		}
 	}
 	slices.SortStableFunc(c.Actions, func(a, b Action) int { return cmp.Compare(a.At, b.At) })
 	return c
+}
+
+// endOf returns when a fault with a time ends. The restart that ends a crash is an action of its own.
+func endOf(f scenario.Fault, all []scenario.Fault) sim.Time {
+	switch {
+	case f.Kind == "recover" || f.Kind == "resume":
+		return sim.Time(*f.At)
+	case f.For != nil:
+		return sim.Time(*f.At + *f.For)
+	case f.Kind == "crash" || f.Kind == "pause" || f.Kind == "stop":
+		return sim.Never
+	}
+	end := sim.Never
+	for _, other := range all {
+		if other.Kind == "heal" && other.At != nil && *other.At > *f.At {
+			end = min(end, sim.Time(*other.At))
+		}
+	}
+	return end
 }
 
 func nodesOf(p *scenario.Plan) (n Nodes) {

@@ -16,14 +16,15 @@ const (
 // cristian keeps the exchange of Cristian's method that has the largest bound on its error.
 type cristian struct {
 	hasExchange bool
+	isEarly     bool // it is from the warm-up, and counts only if no later exchange follows
 	bound       time.Duration
 	roundTrip   time.Duration
 }
 
-func (c *cristian) add(roundTrip, leastDelay time.Duration) {
+func (c *cristian) add(roundTrip, leastDelay time.Duration, isEarly bool) {
 	bound := max(clock.CristianBound(roundTrip, leastDelay), 0) // a slow clock measures too short a round trip
-	if bound >= c.bound {
-		*c = cristian{hasExchange: true, bound: bound, roundTrip: roundTrip}
+	if bound >= c.bound || c.isEarly && !isEarly {
+		*c = cristian{hasExchange: true, isEarly: isEarly, bound: bound, roundTrip: roundTrip}
 	}
 }
 

@@ -111,8 +111,8 @@ func (w *Watch) onNote(e *sim.Event) {
 	if !ok {
 		return
 	}
-	if w.cfg.LeastDelays != nil && e.Time >= w.cfg.WarmUp {
-		w.cristian.add(correction.Delay, w.cfg.LeastDelays[e.Node])
+	if w.cfg.LeastDelays != nil {
+		w.cristian.add(correction.Delay, w.cfg.LeastDelays[e.Node], e.Time < w.cfg.WarmUp)
 	}
 	if w.corrected[e.Node] {
 		return
