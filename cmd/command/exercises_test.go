@@ -33,6 +33,7 @@ func TestExercisesHaveTheTextbookAnswer(t *testing.T) {
 	}{
 		{"stopped voter", deadVoter, "run", "", "n1 2 1 1 no n1 n2 2 1 no, stopped .* n0 can be elected", "ignores|planted"},
 		{"restarted voter", deadVoter, "run", "faults=[{crash: 2, at: 0s, for: 1s}]", "ignores faults.* n0 and n1 can", "stopped"},
+		{"restart after the run", deadVoter, "run", "faults=[{crash: 2, at: 0s, for: 1h}]", "ignores faults.* n0 and n1 can", "stopped"},
 		{"late stop", deadVoter, "run", "faults=[{stop: 2, at: 1s}]", "ignores faults.* n0 and n1 can", "stopped"},
 		{"no majority", deadVoter, "run", "faults=[{stop: [1, 2], at: 0s}]", "No server can be elected", "Safe|raise duration"},
 		{"doomed entry", doomedEntry, "run", "", `committed or lost[^:]*: term 2 at index 3\. Can never[^:]*: term 1 at index 2\.`, "ignores"},

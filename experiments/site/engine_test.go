@@ -3,6 +3,7 @@ package site
 import (
 	"encoding/json"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -128,7 +129,10 @@ func TestOpenTellsMetricsFromScenarios(t *testing.T) {
 
 func TestConditionsInAnyForm(t *testing.T) {
 	const source = "protocol: pingpong\nnodes: 2\nduration: 100ms\n"
-	require.Zero(t, ownRun(t, source).Reading.Conditions)
+	plain := ownRun(t, source, "network=5ms..30ms").Reading.Conditions
+	require.Equal(t, 30*time.Millisecond, plain.Bound)
+	plain.Bound = 0
+	require.Zero(t, plain)
 	got := ownRun(t, source, "network=partial(gst=1s)", "network.loss=5%", "clocks.drift=[100ppm, -2%]").Reading.Conditions
 	require.Equal(t, "partially-synchronous", got.Model)
 	require.InDelta(t, 0.05, got.Loss, 1e-9)
