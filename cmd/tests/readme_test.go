@@ -42,7 +42,7 @@ func TestREADMEExecution(t *testing.T) {
 
 // claimAndSteps matches a failure summary up to its last marked step, and captures its indentation. The lines after that
 // step have temporary paths.
-var claimAndSteps = regexp.MustCompile(`(?m)^( +)invariant (?:.*\n)+ +> .*\n`)
+var claimAndSteps = regexp.MustCompile(`invariant .*\n( +)(?:.*\n)+ +> .*\n`)
 
 // TestDocumentedSummary runs the README's protocol in a module of its own, and compares the failure summary.
 func TestDocumentedSummary(t *testing.T) {

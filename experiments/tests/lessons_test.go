@@ -86,7 +86,7 @@ func TestLessonsWithOnlyZeros(t *testing.T) {
 func TestLessonOfLastWriteWins(t *testing.T) {
 	long.Only(t, "a sweep and a run of 20 minutes")
 	w, answer := sweptLesson(t, "last-write-wins", sweep.Options{Set: []string{"vary={clocks.drift: [[1200ppm, 0ppm, -1200ppm]]}"}})
-	got := figuresIn(t, answer, `# % of reads are stale at a mean clock skew of # ms.* 20 ppm .* after #min`)
+	got := figuresIn(t, answer, `# % of reads are stale at a mean clock skew of # ms.* 20 ppm, .* after #min`)
 	const skew = 2400e-6 * 20 / 2 // seconds, halfway through a run
 	require.InDelta(t, 1000*skew, got[1], 0.1)
 	require.InDelta(t, skew/20e-6/60, got[2], 0.1)
