@@ -11,6 +11,7 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/timeline"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -85,7 +86,12 @@ func (s *swarm) heading(f *finding) string {
 	if f.Rate == "" {
 		return best.failure()
 	}
-	return fmt.Sprintf("seed %d (%s): %s", f.Seed, f.Rate, best.violation())
+	start := fmt.Sprintf("seed %d (%s):", f.Seed, f.Rate)
+	firstLine, _, _ := strings.Cut(best.violation(), "\n")
+	if !prose.AtMost(timeline.Width)(start + " " + firstLine) {
+		return start + "\n" + best.violation()
+	}
+	return start + " " + best.violation()
 }
 
 // timeline repeats the minimized run of a finding. If that fails, the result has no lines.
