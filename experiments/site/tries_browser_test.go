@@ -56,7 +56,7 @@ var tries = map[string][]experiment{
 	},
 	"raft-replication": {
 		{"Select a follower and press Write", func(r reader) {
-			r.act("write", 2).sees("requests", "x=B, sent to n2: succeeded")
+			r.act("write", 2).sees("requests", "x=B, sent to n2, answered by n0: succeeded")
 			require.Contains(r, r.logOf("#node-0"), "committed x=B")
 		}},
 		{"Select n4 and press Read", func(r reader) { r.act("read", 4).sees("requests", "sent to n4: returned A") }},
