@@ -1,5 +1,6 @@
 # Two clocks start together. In 1,000 ticks of true time, one ticks 990 times and the other 1,015 times.
 name: clock-drift
+study: clock-drift
 about: Two clocks tick at 990 and 1,015 per 1,000. When are they 5 s apart?
 protocol: idle
 nodes: 2

@@ -1,5 +1,6 @@
 # The primary stops at 1 s, between two pings. The view service, node 0, waits for the timeout and promotes the backup.
 name: failover-timeout
+study: failover-timeout
 about: How long do writes stop when the primary fails, for each failover timeout?
 protocol: primary-backup
 params: {ping: 50ms, timeout: 200ms}

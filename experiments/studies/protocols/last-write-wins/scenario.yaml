@@ -1,6 +1,7 @@
 # R + W > N, so every read reaches a replica that has the latest write. But that write loses to an older one if its
 # server's clock is behind. Only the skew matters, so the drift is exaggerated to keep the runs short.
 name: last-write-wins
+study: last-write-wins
 about: How many reads are stale when drifting clocks order the writes?
 protocol: quorum
 params: {replicas: 3, read: 2, write: 2, versions: wall}

@@ -1,6 +1,7 @@
 # Each server has one core, which spends 150 µs on every message that it receives or sends. More and more clients write in
 # a closed loop, until the busiest server saturates.
 name: latency-throughput
+study: latency-throughput
 about: How does latency grow with throughput, and do more servers help?
 protocol: raft
 nodes: 3

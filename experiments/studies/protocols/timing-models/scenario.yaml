@@ -1,5 +1,6 @@
 # Node 0 suspects node 1 when it has had no heartbeat for the timeout. Node 1 never fails, so every suspicion is false.
 name: timing-models
+study: timing-models
 about: Which timeout avoids false suspicions in a synchronous, a partially synchronous and an asynchronous network?
 protocol: detector
 params: {pairs: star, interval: 100ms, timeout: 200ms}
