@@ -139,7 +139,9 @@ func (m Module) ShowsFailure(t *testing.T, out string) {
 	t.Helper()
 	shown := Group(t, "(?s)```text\n(.*?)```", Handout(t, m.lab, "README.md"))
 	for line := range strings.Lines(shown) {
-		require.Contains(t, out, strings.TrimSpace(line))
+		if line != "...\n" { // which stands for omitted lines
+			require.Contains(t, out, strings.TrimSpace(line))
+		}
 	}
 	require.FileExists(t, Group(t, "diagram: (.*)", out))
 	require.Contains(t, m.Shell(t, 1, Group(t, "replay: (.*)", shown)), Group(t, "(.* violated: .*)", shown))
