@@ -153,9 +153,6 @@ func (s *swarm) logger(seed uint64) sim.Observer {
 	})
 }
 
-// report describes how a run failed.
-func report(r *sim.Result) string { return fmt.Sprintf("seed %d: %s", r.Seed, whatFailed(r)) }
-
 // whatFailed lists the properties that a run has violated, or else gives its verdict and its error.
 func whatFailed(r *sim.Result) string {
 	var violated []string
