@@ -41,6 +41,7 @@ added:
   - experiments/sweep.Brief
   - experiments/sweep.Summary.Brief # the field brief of summary.json
   - experiments/page.Run.Cast
+  - experiments/page.request.Via
   - experiments/page.Question.Cast
   - experiments/page.Opened.Cast
   - experiments/page.Question.SavedBy
