@@ -276,7 +276,11 @@ func (c *trial) searchUntil(step string, run int) {
 		line += " --sim.keep" // only a kept case is measured
 	}
 	before, _, _ := strings.Cut(c.cutShort("bug", line), budgetEnds)
-	require.Regexp(c.t, announcement+".*"+lost, before)
+	failure := lost
+	if strings.HasPrefix(c.name, "simtest.") { // it prints the values only for the minimized run
+		failure = "violation of n0 loses nothing"
+	}
+	require.Regexp(c.t, announcement+".*"+failure, before)
 	c.requireNoLooseKnownEntry()
 }
 
