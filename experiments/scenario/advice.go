@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/invopop/jsonschema"
+
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/advice"
 	"lightcone/experiments/scenario/internal/short"
@@ -65,10 +67,15 @@ func (s *Scenario) accepts(key string, v *document.Value, known document.Problem
 
 // keysFor returns the paths of the keys that a scenario of a protocol can have outside of lists, shallow ones first.
 func (c *Catalog) keysFor(protocol string) []string {
-	schema := c.or().Describe()
+	return advice.Paths(c.or().withShortForms(), protocol)
+}
+
+// describeWithShortForms returns the schema of a Scenario, with the keys that only short forms have.
+func (c *Catalog) describeWithShortForms() *jsonschema.Schema {
+	schema := c.Describe()
 	short.AllowLoad(schema)
-	short.AllowParams(schema, c.or().protocols)
-	return advice.Paths(schema, protocol)
+	short.AllowParams(schema, c.protocols)
+	return schema
 }
 
 // KeysLike returns the paths of the keys that a word may mean in a scenario of a protocol, the likeliest first. For

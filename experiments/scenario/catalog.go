@@ -23,12 +23,13 @@ import (
 // each of them keeps a reference to it. There is no global registry, so a program links only the protocols that its
 // catalog lists.
 type Catalog struct {
-	protocols []declare.Protocol
-	studies   []Study
-	unlisted  []Study
-	schema    func() *document.Schema
-	program   string                          // Lightcone if empty
-	intercept func(*Plan, func(sim.Observer)) // see Intercept; may be nil
+	protocols      []declare.Protocol
+	studies        []Study
+	unlisted       []Study
+	schema         func() *document.Schema
+	withShortForms func() *jsonschema.Schema       // shared by all callers, so nobody may change it
+	program        string                          // Lightcone if empty
+	intercept      func(*Plan, func(sim.Observer)) // see Intercept; may be nil
 
 	startersFirst bool
 }
@@ -77,6 +78,7 @@ func NewCatalog(protocols []declare.Protocol, studies []Study) (*Catalog, error)
 	}
 	c := &Catalog{protocols: slices.Clone(protocols), studies: slices.Clone(studies)}
 	c.schema = sync.OnceValue(func() *document.Schema { return document.Compile(c.Describe()) })
+	c.withShortForms = sync.OnceValue(c.describeWithShortForms) // a hunt asks for it once for every setting that it cannot use
 	return c, nil
 }
 
