@@ -66,9 +66,9 @@ func TestSummariesShowTheCause(t *testing.T) {
 			`gets Ping{.* Synced:3}.* view.Members gains`,
 		}},
 		{"hermes with a repeated timestamp", "906", func(t testing.TB) { hermes.Hunt(t, hermes.Defaults()) }, []string{
-			`Inv{.*TS:{Version:2 Node:n3}`,
-			`n3 restarts:.*TS.Version 2→1`,
-			`Inv{.*TS:{Version:2 Node:n3}`,
+			`Inv{.*Key:"k0".*TS:{Version:1 Node:n3}`,
+			`n3 restarts:.* data\["k0"\] is cleared`,
+			`Inv{.*Key:"k0".*TS:{Version:1 Node:n3}`,
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
