@@ -12,6 +12,7 @@ import (
 	"lightcone/protocols/declare/declaretest"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // metered returns a world that runs a protocol with its defaults and is measured from the start. It has clients if the
@@ -86,6 +87,7 @@ func TestMeasuresSurviveACrash(t *testing.T) {
 
 // After a late or permanent crash, the counts only grow, and end close to those of the same run without the crash.
 func TestMeasuresGoOnAfterACrash(t *testing.T) {
+	long.Only(t, "crashes each node of every protocol")
 	for _, e := range protocols.Catalog() {
 		t.Run(e.Name, func(t *testing.T) {
 			const crash, end = sim.Time(1905 * time.Millisecond), sim.Time(2 * time.Second)

@@ -84,6 +84,7 @@ func TestTeachingCommandsFitOnAScreen(t *testing.T) {
 }
 
 func TestProcessorMakesThroughputLeadInAGrid(t *testing.T) {
+	long.Only(t, "saturates a store at many points")
 	out := sweepAnswer(t, "default-metrics-hide-throughput", "--seeds", "2", "--set", "duration=1500ms")
 	// A write takes six messages of 200 µs at the primary, so it serves a little less than 833 per second.
 	require.Regexp(t, `columns: clients.count +throughput, 1/s.*\n +params.replication +1 +4 +16\b.*\n +async .* 8[0-3]\d\b.*\n +semi-sync .*\n +sync `, firstTwelveLines(out))
@@ -106,6 +107,7 @@ func TestUntilStatesTheQuestion(t *testing.T) {
 }
 
 func TestVariedKeyChoosesTheLeadingMetric(t *testing.T) {
+	long.Only(t, "four sweeps")
 	inEmptyDir(t)
 	const store = "{protocol: quorum, nodes: 3, duration: 1s, seeds: 3, disk: {latency: 1ms}, clients: {count: 1, timeout: 100ms, workload: {think: 20ms}}}"
 	require.NoError(t, os.WriteFile("store.yaml", []byte(store), 0o644))
@@ -120,6 +122,7 @@ func TestVariedKeyChoosesTheLeadingMetric(t *testing.T) {
 }
 
 func TestShedRequestsDoNotMakeOverloadLookFast(t *testing.T) {
+	long.Only(t, "two sweeps of an overloaded service")
 	inEmptyDir(t)
 	const service = `
 services: {api: {time: 10ms, queue: {limit: 20}}}
@@ -145,6 +148,9 @@ func TestOnlySharesKeepTheirNines(t *testing.T) {
 		"no-mistakes-looks-worse": `\n  5% +\d+ of 30 +0\.05\n`, // the next heartbeat comes 50 ms after the timeout
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "rounding" {
+				long.Only(t, "a sweep with many runs")
+			}
 			out := sweepAnswer(t, name, "--verbose")
 			require.Regexp(t, want, out)
 			require.NotRegexp(t, `9999\d* (years|s)\b`, out)
@@ -256,6 +262,7 @@ faults: [{kind: pause, node: 0, at: 500ms, for: 1ms}]`), 0o644))
 }
 
 func TestUsersCheckNamedRecordKeepsItsName(t *testing.T) {
+	long.Only(t, "minimizes a failure")
 	inEmptyDir(t)
 	build := func(struct{}, int) (declare.Instance, error) {
 		instance := carelessInstance(func(env *sim.Env) { env.Send(1, "news") })
@@ -275,6 +282,7 @@ func TestUsersCheckNamedRecordKeepsItsName(t *testing.T) {
 }
 
 func TestWideGridKeepsItsFirstAndLastColumns(t *testing.T) {
+	long.Only(t, "a sweep with many points")
 	t.Setenv("COLUMNS", "100")
 	inEmptyDir(t)
 	const text = "{protocol: kv, nodes: 1, duration: 1ms, clients: {count: 1, timeout: 1s}, metrics: [operations], seeds: 1}"

@@ -10,6 +10,8 @@ import (
 	"unicode/utf16"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/sim/simtest/long"
 )
 
 // pumps is a fault tree whose top event occurs if both pumps fail or their shared dependency does. Its probability is
@@ -53,6 +55,9 @@ func TestAvailabilityOfAFaultTree(t *testing.T) {
 	for name, text := range map[string]string{
 		"plain.xml": pumps, "mark.txt": "\xef\xbb\xbf" + pumps, "wide": wide(strings.Replace(pumps, "UTF-8", "UTF-16", 1)), "latin.xml": latin1(strings.Replace(pumps, "UTF-8", "ISO-8859-1", 1)),
 	} {
+		if !long.On() && name != "wide" { // each encoding writes a report
+			continue
+		}
 		require.NoError(t, os.WriteFile(name, []byte(text), 0o644))
 		code, out, errs := lightcone(t, "availability", "--verbose", name, "--simulate", "--out", "res-"+name)
 		require.Equal(t, exitPass, code, errs)

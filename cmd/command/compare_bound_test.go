@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/sim/simtest/long"
 )
 
 // If no request got a response, only a lower bound on the latency is known.
@@ -28,6 +30,7 @@ faults: [{kind: crash, node: 0, at: 0s}]
 }
 
 func TestLowerBoundsSurviveShardsAndSavedResults(t *testing.T) {
+	long.Only(t, "writes the reports of several sweeps")
 	inEmptyDir(t)
 	// Every operation is abandoned at the timeout.
 	require.NoError(t, os.WriteFile("dead.yaml", []byte(`protocol: kv

@@ -29,6 +29,7 @@ func courseInput(t *testing.T, name string) string {
 }
 
 func TestASilentGeneralIsATraitor(t *testing.T) {
+	long.Only(t, "writes the reports of several runs")
 	source := courseInput(t, "silent-commander")
 	for _, fault := range []string{
 		"kind: omit-send, node: 0, p: 1",
@@ -45,6 +46,7 @@ func TestASilentGeneralIsATraitor(t *testing.T) {
 }
 
 func TestGeneralsFailOutsideTheirModel(t *testing.T) {
+	long.Only(t, "minimizes four failures")
 	source := courseInput(t, "silent-commander")
 	const twoOmit = "{kind: omit-send, nodes: [2, 3], p: 1, at: 0s}"
 	for faults, assumption := range map[string]string{
@@ -92,6 +94,7 @@ func TestBroadcastsOfTheLabFormTheHierarchy(t *testing.T) {
 }
 
 func TestBroadcastsPromiseNothingToFaultyNodes(t *testing.T) {
+	long.Only(t, "writes the reports of six runs")
 	source := textOfFile(t, "../../notebooks/scenarios/broadcast-once.yaml")
 	for fault, holds := range map[string]bool{
 		"kind: omit-send, node: 0, p: 1, at: 0s":             true,
@@ -151,6 +154,7 @@ func TestBudgetHasItsDocumentedBias(t *testing.T) {
 	require.Contains(t, textOfFile(t, "../../docs/availability.md"), fmt.Sprintf("gives %.2f %%", 100*biased))
 	require.InDelta(t, 1/(1+0.05/10+0.04/20), availabilityWithSkips(t, mttf, [2]float64{0.05, 0.04}), 1e-6, "short repairs")
 
+	long.Only(t, "a sample that tells the two models apart is large")
 	source := courseInput(t, "skipped-fault")
 	expected := fmt.Sprintf("expect[0].value=%v", biased)
 	code, out, errs := onScenario(t, "sweep", source, "--set", expected)
@@ -226,7 +230,7 @@ func randomExecution(r *rand.Rand) (lanes [3][]string, messages []string) {
 func TestCutsAgreeWithVectorClocks(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	verdicts := map[bool]int{}
-	for range long.Size(20, 300) {
+	for range long.Size(8, 300) {
 		lanes, messages := randomExecution(r)
 		var events, frontier []string
 		var sizes [3]int

@@ -115,6 +115,7 @@ func TestReadsAndWritesAreSplit(t *testing.T) {
 }
 
 func TestSmallQuorumsShowStaleReadsOrWhatWould(t *testing.T) {
+	long.Only(t, "stale reads need long runs")
 	inEmptyDir(t)
 	const small = "run quorum --duration 20s --set params.read=1 --set params.write=1"
 	requireInOrder(t, passes(t, small), "warning: the setup hides a risk", "try --network async")
@@ -239,6 +240,7 @@ func TestMisplacedFaultsAndSettingsGetAWarning(t *testing.T) {
 
 // Quorums that overlap return the latest write, however late the messages are.
 func TestOverlappingQuorumsReadNothingStaleOnAnAsynchronousNetwork(t *testing.T) {
+	long.Only(t, "stale reads need long runs")
 	inEmptyDir(t)
 	out := passes(t, "sweep quorum --network async --duration 20s --seeds 5 --set params.read=1 --vary params.write=1,3")
 	require.Regexp(t, `Stale reads fall from \S+ % to 0 %`, out)

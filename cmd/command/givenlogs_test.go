@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/sim/simtest/long"
 )
 
 func TestRunAnswersAQuestionOnGivenLogs(t *testing.T) {
@@ -30,6 +32,7 @@ func TestRunAnswersAQuestionOnGivenLogs(t *testing.T) {
 }
 
 func TestSweepCallsNoTimeoutSafeWithoutABound(t *testing.T) {
+	long.Only(t, "four sweeps")
 	inEmptyDir(t)
 	sweep := func(network string) string {
 		code, out, errs := lightcone(t, "sweep", "detector", "--nodes", "2", "--seeds", "5", "--set", "faults=null", "--set", "metrics=[mistakes]",

@@ -124,7 +124,8 @@ func TestEveryMetricIsListed(t *testing.T) {
 
 func TestRunIsBrief(t *testing.T) {
 	inEmptyDir(t)
-	for _, name := range []string{"kv-hunt", "three-tier", "two-phase-commit-blocked", "lease-lock-unfenced"} {
+	all := []string{"kv-hunt", "three-tier", "two-phase-commit-blocked", "lease-lock-unfenced"}
+	for _, name := range long.Size([]string{"kv-hunt", "two-phase-commit-blocked"}, all) {
 		_, out, errs := lightcone(t, "run", name, "--set", "trace.events=100")
 		require.Empty(t, errs)
 		timeline := regexp.MustCompile(`\n  needs:(\n  .*)+`).FindString(out)

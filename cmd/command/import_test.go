@@ -15,6 +15,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/services"
+	"lightcone/sim/simtest/long"
 )
 
 // writeZipkin writes traces in which web calls each of the named services in turn, at an endpoint of the same name or
@@ -83,9 +84,9 @@ func TestImportReportsAllBadFlags(t *testing.T) {
 
 func TestImportedNamesStayText(t *testing.T) {
 	inEmptyDir(t)
-	long := strings.Repeat("x", 70)
+	longName := strings.Repeat("x", 70)
 	same := []string{"<script>alert(1)</script>", "=cmd|' /C calc'!A0", "@SUM(A1)", "a: b # c", `"q" \n`, "{a, [b]}", "*x", "<<", "null", "1e3", "- a", "clients", "${x}", "日本語", "a b"}
-	writeZipkin(t, "traces.json", 40, append([]string{long + "1", long + "2", "a\nb", "\x1b[31m\u202ered"}, same...)...)
+	writeZipkin(t, "traces.json", 40, append([]string{longName + "1", longName + "2", "a\nb", "\x1b[31m\u202ered"}, same...)...)
 	code, out, stderr := lightcone(t, "import", "traces.json", "--verbose")
 	require.Equal(t, exitPass, code, stderr)
 	require.NotContains(t, out, "\x1b")
@@ -95,9 +96,9 @@ func TestImportedNamesStayText(t *testing.T) {
 	for _, service := range services.SystemOf(s).Services {
 		names = append(names, service.Name)
 	}
-	require.Equal(t, append([]string{"web", long[:57] + "...", long[:55] + "...-2", "a b-2", "[31m red"}, same...), names)
+	require.Equal(t, append([]string{"web", longName[:57] + "...", longName[:55] + "...-2", "a b-2", "[31m red"}, same...), names)
 
-	code, _, stderr = lightcone(t, "run", "--set", "duration=20s", "--set", "services.web.workers=1", "--out", "out")
+	code, _, stderr = lightcone(t, "run", "--set", long.Size("duration=4s", "duration=20s"), "--set", "services.web.workers=1", "--out", "out")
 	require.Equal(t, exitPass, code, stderr)
 	files, _ := filepath.Glob("out/*")
 	named := map[string]bool{}

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/stress"
+	"lightcone/sim/simtest/long"
 )
 
 // withTraces moves to an empty directory, and returns a function that runs a command line. That function returns the
@@ -54,6 +55,7 @@ func percentBefore(t *testing.T, word, text string) float64 {
 const shortStress = " --load 2 --seeds 2 --for 5s"
 
 func TestImportReadsIrregularTraces(t *testing.T) {
+	long.Only(t, "six imports")
 	run := withTraces(t)
 	run("import @few-slow.json.gz --force")
 	require.Regexp(t, `min=10ms, p50=10ms, p96=10ms, .*max=5s\)`, importedText(t))
@@ -76,12 +78,14 @@ func TestImportReadsIrregularTraces(t *testing.T) {
 }
 
 func TestStressWarnsOfDependentCalls(t *testing.T) {
+	long.Only(t, "stresses an imported system")
 	run := withTraces(t)
 	require.Contains(t, run("import @last-caller.jsonl.gz"), "store (100 % in the traces, 75 % in the scenario)")
 	require.Contains(t, run("stress"+shortStress), "store (100 % of requests reach it in the traces")
 }
 
 func TestFlagsTurnConditionsIntoFacts(t *testing.T) {
+	long.Only(t, "stresses an imported system twice")
 	run := withTraces(t)
 	run("import @healthy-only.jsonl.gz")
 	const finding = "redis (if redis has one instance and web has no fallback for redis, 100 % fail)"
@@ -111,6 +115,7 @@ func TestStressReadsAnEarlierImport(t *testing.T) {
 }
 
 func TestStressSeparatesTheBaseline(t *testing.T) {
+	long.Only(t, "a rare operation needs long runs")
 	var r stress.Results
 	require.NoError(t, json.Unmarshal([]byte(withTraces(t)("stress @rare-entry.yaml --load 1.1 --seeds 2 --for 40s --json")), &r))
 	require.Contains(t, r.Findings[0], "payment (an extra ")
@@ -119,6 +124,7 @@ func TestStressSeparatesTheBaseline(t *testing.T) {
 }
 
 func TestRunPrintsNoHeadroomThatFollowsFromGuessedWorkers(t *testing.T) {
+	long.Only(t, "three runs of an imported system under load")
 	run := withTraces(t)
 	const (
 		figures = `Headroom is|bottleneck is|headroom \d`

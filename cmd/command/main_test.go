@@ -92,7 +92,7 @@ func TestRunIsReproducible(t *testing.T) {
 // Other programs rely on the document's keys and their order.
 func TestRunJSON(t *testing.T) {
 	inEmptyDir(t)
-	code, out, _ := lightcone(t, "run", "clocks-wan", "--json")
+	code, out, _ := lightcone(t, "run", "clocks-wan", "--json", "--set", "duration=1m")
 	require.Equal(t, exitPass, code)
 	d := json.NewDecoder(strings.NewReader(out))
 	var keys []string
@@ -121,7 +121,7 @@ func TestRunJSON(t *testing.T) {
 	var s result.Summary
 	require.NoError(t, json.Unmarshal([]byte(out), &s))
 	require.Equal(t, uint64(1), s.Seed)
-	require.Equal(t, 600.0, s.VirtualTime)
+	require.Equal(t, 60.0, s.VirtualTime)
 	require.Len(t, s.Digest, 16)
 	found := false
 	for _, m := range s.Measures {

@@ -13,6 +13,7 @@ import (
 	"lightcone/experiments/batch"
 	"lightcone/experiments/sweep"
 	"lightcone/internal/analysis/goal"
+	"lightcone/sim/simtest/long"
 )
 
 const onlyFailovers = "covers only failovers"
@@ -101,6 +102,7 @@ func TestQuorumLossIsNotedOnlyWhereItIsMissing(t *testing.T) {
 }
 
 func TestRunSaysThatItLostNoQuorum(t *testing.T) {
+	long.Only(t, "simulates five years")
 	code, stdout, stderr := lightcone(t, "run", yearly(t, "window-too-sure"), "--data-only", "-o", filepath.Join(t.TempDir(), "out"),
 		"--duration", "5y", "--set", "expect=[{metric: unavailability, value: 1.8e-7}]")
 	require.Zero(t, code, stderr)

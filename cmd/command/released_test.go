@@ -19,7 +19,8 @@ func TestReleasedFilesOpen(t *testing.T) {
 	versions, err := filepath.Glob("testdata/released/*")
 	require.NoError(t, err)
 	require.NotEmpty(t, versions)
-	for _, dir := range versions {
+	oldestAndNewest := []string{versions[0], versions[len(versions)-1]}
+	for _, dir := range long.Size(oldestAndNewest, versions) {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
 			files := t.TempDir()
 			require.NoError(t, os.CopyFS(files, os.DirFS(dir)))
@@ -136,6 +137,7 @@ func TestReleasedExplorationThatRunsDifferentlyIsUndecided(t *testing.T) {
 
 // Sweeps from 0.2.0 have no histograms, so their percentiles are always labeled as means of per-run percentiles.
 func TestReleasedPercentilesAreNotCalledPooled(t *testing.T) {
+	long.Only(t, "merges a sweep three times")
 	inRelease(t, "0.2.0")
 	const p99 = "latency, 99th percentile"
 	succeeds := func(args ...string) string {
@@ -168,6 +170,7 @@ func TestReleasedPercentilesAreNotCalledPooled(t *testing.T) {
 }
 
 func TestOldAndCorrectedValuesAreNeverMixedSilently(t *testing.T) {
+	long.Only(t, "writes the reports of several sweeps")
 	inRelease(t, "0.4.0")
 	succeeds := func(command string) string {
 		code, out, errs := lightcone(t, strings.Fields(command)...)
@@ -197,6 +200,7 @@ func TestOldAndCorrectedValuesAreNeverMixedSilently(t *testing.T) {
 }
 
 func TestReleasedReproWithShortFormsReplays(t *testing.T) {
+	long.Only(t, "draws a long run")
 	inRelease(t, "0.8.0")
 	code, out, errs := lightcone(t, "replay", "short/repro.json")
 	require.Equal(t, exitFailed, code, "%s%s", out, errs)
@@ -289,7 +293,8 @@ func TestReleasedReprosKeepTheirDefaults(t *testing.T) {
 	repros, err := filepath.Glob("defaults/*.json")
 	require.NoError(t, err)
 	require.NotEmpty(t, repros)
-	for _, repro := range repros {
+	sample := []string{"defaults/async.json", "defaults/detector.json", "defaults/default-rtt.json"}
+	for _, repro := range long.Size(sample, repros) {
 		name := strings.TrimSuffix(filepath.Base(repro), ".json")
 		t.Run(name, func(t *testing.T) {
 			const matches = "the digest matches the recorded one"
@@ -316,6 +321,7 @@ func TestReleasedPlanWithSitesAndAGoalRunsAndMerges(t *testing.T) {
 }
 
 func TestReleasedHuntOfAStarterRunsAndMerges(t *testing.T) {
+	long.Only(t, "repeats the runs of a hunt")
 	inRelease(t, "0.9.0")
 	require.Contains(t, passes(t, "merge hunt --out old"), "seeds 1..4  4 pass")
 

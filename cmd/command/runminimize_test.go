@@ -11,9 +11,11 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 func TestRunKeepsAFailureThatCannotBeMinimized(t *testing.T) {
+	long.Only(t, "the shrinker tries many settings before it gives up")
 	inEmptyDir(t)
 	// The shrinker rejects this swarm section, whose crash is after the end. run does not use the section.
 	const source = "{protocol: pingpong, nodes: 2, network: {loss: 1}, duration: 3s, swarm: {faults: [[{kind: crash, nodes: [1], at: 4s}], []]}}"

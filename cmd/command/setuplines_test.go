@@ -9,6 +9,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
+	"lightcone/sim/simtest/long"
 )
 
 func TestSetupLinesNameWhatIsSet(t *testing.T) {
@@ -41,6 +42,7 @@ func TestSetupLinesNameWhatIsSet(t *testing.T) {
 }
 
 func TestEveryCommandNamesTheBandwidth(t *testing.T) {
+	long.Only(t, "writes the reports of three commands")
 	inEmptyDir(t)
 	for _, args := range [][]string{
 		{"run", "raft"},

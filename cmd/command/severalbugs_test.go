@@ -107,6 +107,7 @@ func groupsIn(t *testing.T, out string) []hunt.GroupSummary {
 }
 
 func TestEachBugOfAProtocolHasAReproThatConfirmsOnlyItsFix(t *testing.T) {
+	long.Only(t, "confirms four fixes against four repros")
 	run := withLedger(t, nil)
 	code, out, errs := run("hunt", "ledger.yaml", "--runs", "200", "--keep-going", "--why=false", "--json")
 	require.Equal(t, exitFailed, code, errs)

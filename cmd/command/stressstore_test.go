@@ -28,6 +28,8 @@ func TestStressOfAStore(t *testing.T) {
 	for _, name := range []string{"layout.svg", "cases.svg"} {
 		require.NoError(t, xml.Unmarshal(read(name), new(struct{})))
 	}
+
+	long.Only(t, "repeats the stress test, and then each of its cases")
 	manifest := read("manifest.json")
 
 	_, out, _ = lightcone(t, append(args, "--workers", "3", "--json")...)

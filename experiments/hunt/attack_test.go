@@ -16,6 +16,7 @@ import (
 	"lightcone/protocols/declare"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 const (
@@ -89,6 +90,9 @@ func TestAdversaryInjectsOnlyWhatIsAllowed(t *testing.T) {
 		"budget counts cut": {text: "budget: {f: 1}\nfaults: [" + randomCrash + ", " + randomCuts + "]", want: []string{"Crash"}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "everything" && name != "assumes no loss" {
+				long.Only(t, "each case takes 48 runs of Raft")
+			}
 			kinds := map[string]bool{}
 			for _, record := range attacksOn(t, raftAssuming(t, declare.Assumptions{Excludes: c.excludes}, c.text)) {
 				for _, e := range record.Faults {

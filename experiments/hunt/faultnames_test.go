@@ -15,6 +15,7 @@ import (
 	"lightcone/models/fault"
 	"lightcone/protocols/idle"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 	"lightcone/sim/trace"
 )
 
@@ -92,7 +93,7 @@ func diagramOf(t *testing.T, faults sim.Schedule, liar string) string {
 var tooltips = regexp.MustCompile(`(?s)<title>.*?</title>|<desc.*?</desc>`)
 
 func TestNamesThatAreKeywordsChangeNothing(t *testing.T) {
-	const rounds = 6
+	rounds := long.Size(1, 6)
 	words := syntaxWords()
 	r := sim.NewRand(1)
 	swap := func(id sim.NodeID) sim.NodeID { return [...]sim.NodeID{0, 2, 1}[id] }

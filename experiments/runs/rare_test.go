@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 
 	"lightcone/sim/measure"
+	"lightcone/sim/simtest/long"
 )
 
 const runSeconds = 1000
@@ -84,6 +85,7 @@ func TestMeansThatAreFarApartNeedOnlyFiveRunsWithAnOutage(t *testing.T) {
 
 // Both points have the same mean downtime, so every significant difference is false.
 func TestManyShortOutagesAreNotWorseThanRareLongOnes(t *testing.T) {
+	long.Only(t, "many synthetic sweeps")
 	const sweeps = 400
 	r := rand.New(rand.NewPCG(1, 2))
 	sample := func(n int, expected float64) []float64 {
@@ -140,6 +142,7 @@ func TestEstimateGivesTheReasonForItsUncertainty(t *testing.T) {
 
 // The figures are in docs/statistics.md.
 func TestRareSharesAreCovered(t *testing.T) {
+	long.Only(t, "9,000 synthetic sweeps")
 	const n, operations, sweeps = 30, 100_000, 1000
 	r := rand.New(rand.NewPCG(1, 2))
 	for _, burst := range []struct {

@@ -74,6 +74,7 @@ func TestTrueExpectationsAreSeldomRefuted(t *testing.T) {
 // A bound of four standard errors fails about one true sweep in ten if runs are few and skewed. This shows that the
 // test catches the former bound.
 func TestTheFormerBoundFailsTrueSweeps(t *testing.T) {
+	long.Only(t, "many synthetic sweeps")
 	r := rand.New(rand.NewPCG(23, 24))
 	wrong := 0
 	for range 300 {

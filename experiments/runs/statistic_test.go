@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/sim/simtest/long"
 )
 
 func TestMeanHasStudentsInterval(t *testing.T) {
@@ -76,15 +78,15 @@ func TestStatisticsAreReadAsTheyAreWritten(t *testing.T) {
 // level, give or take 4 standard errors. A conservative method may cover more often.
 func covered(t *testing.T, conservative bool, truth float64, sample func(*rand.Rand) Estimate) {
 	t.Helper()
-	const rounds = 4000
+	rounds := long.Size(1000, 4000)
 	hits, r := 0, rand.New(rand.NewPCG(1, 2))
 	for range rounds {
 		if e := sample(r); e.Low <= truth && truth <= e.High {
 			hits++
 		}
 	}
-	share := float64(hits) / rounds
-	slack := 4 * math.Sqrt(Confidence*(1-Confidence)/rounds)
+	share := float64(hits) / float64(rounds)
+	slack := 4 * math.Sqrt(Confidence*(1-Confidence)/float64(rounds))
 	require.Greater(t, share, Confidence-slack)
 	if !conservative {
 		require.Less(t, share, Confidence+slack)

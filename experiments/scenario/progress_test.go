@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/protocols"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // From 5 s on, only n4 can reach a majority. With Pre-Vote alone, it keeps hearing from the old leader, which can
@@ -87,6 +88,7 @@ faults: [{kind: omit-receive, node: leader, p: 0.9999999, at: 5s}]
 `
 
 func TestPatientClientsInVainAreNoProgress(t *testing.T) {
+	long.Only(t, "long runs of a store")
 	for _, sets := range [][]string{nil, {"clients.count=1"}, {"clients.timeout=10s"}} {
 		v := verdictNamed(t, executed(t, planned(t, patient, sets...)), CheckProgress)
 		require.Equal(t, sim.Liveness, v.Verdict, "%v: %s", sets, v.Detail)
@@ -112,6 +114,7 @@ func TestClientsThatCannotBeServed(t *testing.T) {
 
 // A protocol's timeouts assume a certain disk speed, so progress is not required on slow disks.
 func TestNothingIsPromisedOnSlowDisks(t *testing.T) {
+	long.Only(t, "long runs of a store")
 	const text = "protocol: raft\nnodes: 3\nduration: 40s\ndisk: {latency: 150ms}\nclients: {count: 2, timeout: 1s, workload: {loop: open, rate: 10/s}}\n"
 	v := verdictNamed(t, executed(t, planned(t, text)), CheckProgress)
 	require.Equal(t, sim.Unseen, v.Verdict)

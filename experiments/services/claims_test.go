@@ -24,7 +24,7 @@ import (
 // TestClaimsOnRandomGraphs checks a run's findings against its JSON summary, its timeline, and experiments with other
 // seeds.
 func TestClaimsOnRandomGraphs(t *testing.T) {
-	n := tier.Size(3, 25, 500)
+	n := tier.Size(1, 25, 500)
 	if testing.Short() {
 		n = 1
 	}

@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/grid"
 	"lightcone/experiments/runs"
 	"lightcone/protocols/detector"
+	"lightcone/sim/simtest/long"
 )
 
 // meanOfSweep returns the pooled mean of a metric at the sweep's only point.
@@ -42,6 +43,7 @@ measure: [mistake recurrence, mistake duration, good period]
 // This test covers constant and exponential repairs that take a sixth of the run, and the nines of a sweep in which
 // most runs see no failure.
 func TestRepairsAndNinesOfShortRuns(t *testing.T) {
+	long.Only(t, "a sweep with many seeds")
 	for _, c := range []struct {
 		up, down     string
 		repair, long float64

@@ -7,11 +7,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/grid"
+	"lightcone/sim/simtest/long"
 )
 
 // Runs of 100 s see at most a couple of mistakes by the failure detector. Its accuracy is .98612 for any run length
 // (Chen, Toueg and Aguilera 2002, theorem 5).
 func TestAccuracyOfShortRuns(t *testing.T) {
+	long.Only(t, "a sweep with many seeds")
 	w := swept(t, `protocol: detector
 params: {algorithm: nfd-s, pairs: star, interval: 1s, delta: 1500ms}
 nodes: 2

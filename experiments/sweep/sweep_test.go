@@ -23,6 +23,7 @@ import (
 	"lightcone/internal/analysis/caveats"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // lossy is a sweep whose answer is known: a round takes 1/(1-p)^2 pings on average. Further factors can be appended to
@@ -139,6 +140,7 @@ func TestLargeGrids(t *testing.T) {
 		"params.retry={from: 1s, to: 1000s, count: 1000}", "duration={from: 1s, to: 1000s, count: 1000}"}})
 	require.ErrorContains(t, err, "has 2000000000 points (network.loss 1000 x policy 2 x params.retry 1000 x duration 1000), want at most 1000000")
 
+	long.Only(t, "checks thousands of points")
 	s := sweepOf(t, lossy, Options{Vary: []string{"network.loss={from: 0, to: 0.9, count: 600}"}})
 	require.Equal(t, Extent{1200, 24000, 24000}, s.Extent())
 	require.NoError(t, s.Check())

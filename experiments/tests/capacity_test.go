@@ -18,6 +18,7 @@ import (
 
 // A write takes a round trip to the leader, one to a follower, and that follower's write.
 func TestThroughputNeedsNoProcessor(t *testing.T) {
+	long.Only(t, "a store under load")
 	for _, protocol := range []string{"raft", "etcdraft"} {
 		o := input(t, "throughput-needs-processor", 1, "protocol="+protocol)
 		require.InDelta(t, 1/(300e-6+300e-6+600e-6), metricValue(t, o, "throughput"), 1, protocol)
@@ -63,6 +64,7 @@ func TestASerialDiskIsAnMD1Queue(t *testing.T) {
 
 // The leader is never idle, except during the failover. A follower handles a third as many messages.
 func TestSaturationIsNoticedWhenTheLeaderChanges(t *testing.T) {
+	long.Only(t, "a store under load")
 	o := input(t, "bottleneck-moves", 1)
 	require.Contains(t, allNotes(o), "the bottleneck moves between")
 	require.NotContains(t, allNotes(o), "swamped")

@@ -93,6 +93,7 @@ func TestCollapseDoesNotHideTheRiseBeforeIt(t *testing.T) {
 }
 
 func TestUtilizationHasAPlainInterval(t *testing.T) {
+	long.Only(t, "a sweep of twelve nodes under load")
 	w, _ := comparisonInput(t, "utilization-interval", "vary.nodes=[12]")
 	e := meanAt(t, w, "bottleneck_utilization", 0)
 	student := runs.Mean.Of(w.Table.Values(0, columnOf(t, w, "bottleneck_utilization")), runs.Confidence)

@@ -89,7 +89,7 @@ func TestFollowingLeavesTheRunAsItWas(t *testing.T) {
 }
 
 func TestRetriesAtTheEndDoNotLowerAvailability(t *testing.T) {
-	for seed := range uint64(5) {
+	for seed := range long.Size[uint64](1, 5) {
 		o := input(t, "retrying-service", seed+1)
 		require.Positive(t, metricValue(t, o, meter.UnderWayName))
 		require.Equal(t, 1.0, metricValue(t, o, meter.AvailabilityName))

@@ -74,6 +74,7 @@ func TestInputsOfALateFollower(t *testing.T) {
 
 // The queue at a server that a fault has held up is no excuse for a stall of the others.
 func TestOneHeldUpServerDoesNotExcuseAStall(t *testing.T) {
+	long.Only(t, "long runs of a store")
 	for _, fault := range []string{"{kind: pause, node: 3, at: 14s, for: 2s}", "{kind: slow, node: 3, factor: 10000, at: 6s}"} {
 		o := input(t, "stuck-for-ever", 1, "processor={receive: 20us, send: 20us}", "faults[]="+fault)
 		require.Equal(t, sim.Liveness, scenariotest.VerdictNamed(t, o, scenario.CheckProgress).Verdict, fault)

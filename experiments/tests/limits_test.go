@@ -82,7 +82,7 @@ func TestOpenUnknown(t *testing.T) {
 // Parsing time is not quadratic in the number of errors.
 func TestVeryWrong(t *testing.T) {
 	var keys, nodes strings.Builder
-	for i := range tier.Size(2000, 5000, 20_000) {
+	for i := range tier.Size(300, 5000, 20_000) {
 		fmt.Fprintf(&keys, "k%d: 1, ", i)
 		fmt.Fprintf(&nodes, "%d,", i)
 	}

@@ -11,6 +11,7 @@ import (
 	"lightcone/protocols/etcdraft"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // The service waits for the timeout of 200 ms, two ticks of 50 ms and the next write. That is within the clients'
@@ -38,6 +39,7 @@ func TestRaftLeaderKeepsPaceOnASerialDisk(t *testing.T) {
 // A server has at most 16 syncs in flight, and a new record waits for one more to finish. The four messages take 1 ms
 // each. With a large window, only that bound keeps a follower from falling behind.
 func TestEtcdKeepsPaceOnASerialDisk(t *testing.T) {
+	long.Only(t, "a store under load")
 	const longest = (1+16)*4 + 4 // ms
 	for _, window := range []string{"params.window=16", "params.window=256"} {
 		o := input(t, "leader-disk-debt", 1, "protocol=etcdraft", "duration=5s", "faults[0].at=3s", window)

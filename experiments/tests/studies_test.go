@@ -8,6 +8,7 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
+	"lightcone/sim/simtest/long"
 )
 
 // A study rejects unsupported changes to its scenario before running anything.
@@ -55,7 +56,7 @@ func TestEtcdStandsTheSame(t *testing.T) {
 	require.NoError(t, err)
 	var checks [2][]string
 	for i, s := range []*scenario.Scenario{ours, theirs} {
-		found, err := (&hunt.Hunt{Scenario: s, First: 1, Last: 3}).Run()
+		found, err := (&hunt.Hunt{Scenario: s, First: 1, Last: long.Size[uint64](1, 3)}).Run()
 		require.NoError(t, err)
 		require.Empty(t, found.Failures)
 		for _, c := range found.Checks {

@@ -16,6 +16,7 @@ import (
 	"lightcone/internal/search/known"
 	"lightcone/internal/search/triage"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // plantedBug is a bug that a crash triggers with some chance.
@@ -103,7 +104,7 @@ func TestIndependentBugsAreGroupedAndConfirmedOneByOne(t *testing.T) {
 		"three with one symptom":     {{0.3, lostWrite, undone}, {0.15, lostWrite, tornLog}, {0.15, lostWrite, noIndex}},
 		"one bug among noise":        {{0.5, lostWrite, search.Fact{}}},
 	} {
-		for first := uint64(1); first < 5000; first += 1000 {
+		for first := uint64(1); first < long.Size[uint64](1000, 5000); first += 1000 {
 			t.Run(fmt.Sprint(name, "/", first), func(t *testing.T) {
 				sorted, groups := bugs.hunt(t, first, nil)
 				require.Len(t, groups, len(bugs), search.BugsText(groups, func(*search.Bug) string { return "" }))

@@ -15,6 +15,7 @@ import (
 	"lightcone/internal/search/known"
 	"lightcone/internal/testkit/mutants"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // store is a toy system with planted bugs. Any change to the faults changes all of its random choices, as in a real run.
@@ -214,7 +215,8 @@ func requireReadsBack(t *testing.T, message string) {
 }
 
 func TestAnyMessageCanBeKnown(t *testing.T) {
-	for _, message := range []string{"got \uf75d", "got pi\x00\x00", "a\rb\nreason: c", "\ufeff# \xff\u2028", strings.Repeat("é 1 key7 ", 200_000)} {
+	repeats := long.Size(10_000, 200_000)
+	for _, message := range []string{"got \uf75d", "got pi\x00\x00", "a\rb\nreason: c", "\ufeff# \xff\u2028", strings.Repeat("é 1 key7 ", repeats)} {
 		requireReadsBack(t, message)
 	}
 }

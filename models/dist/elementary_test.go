@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // TestElementaryAgainstArbitraryPrecision checks every elementary function against its documented error bound.
@@ -39,7 +40,7 @@ func TestElementaryAgainstArbitraryPrecision(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			r := sim.NewRand(1)
 			worst, where := 0.0, 0.0
-			for range 1500 {
+			for range long.Size(300, 1500) {
 				x := c.at(r.Float64())
 				if e := ulps(c.f(x), c.truth(x)); e > worst {
 					worst, where = e, x

@@ -85,6 +85,7 @@ func TestConvergesSaysWhatItCannotSee(t *testing.T) {
 }
 
 func TestConvergenceSharesAHuntWithOtherLiveness(t *testing.T) {
+	long.Only(t, "whole hunts")
 	converges := property.ConvergesAfter((*register).Stop, (*register).Value)
 	grows := property.LogGrows(func(r *register) (uint64, []int) { return uint64(r.value.Stamp), nil })
 	require.Empty(t, hunted(t, registers(register{}, converges, grows), 0).failure)

@@ -10,6 +10,7 @@ import (
 	"lightcone/internal/search/harness"
 	"lightcone/models/fault"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // n0 streams numbered messages to n1, and writes to its disk before every third.
@@ -61,6 +62,7 @@ func repeatedly(a sim.Action) []sim.Fault {
 }
 
 func TestNothingBreaksReliableFIFOLinks(t *testing.T) {
+	long.Only(t, "eight whole hunts")
 	const ms = time.Millisecond
 	disk := sim.LatentDisk{Min: ms, Max: 5 * ms}
 	tcp := HuntOptions{ReliableLinks: true, FIFOLinks: true, NoDuplicates: true, NoCrashes: true}

@@ -11,6 +11,7 @@ import (
 
 	"lightcone/internal/search/harness"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // compactor counts without end, and also has a timer that is thousands of ticks long.
@@ -53,6 +54,7 @@ func TestHuntReachesARareTimer(t *testing.T) {
 }
 
 func TestHuntReachesUntil(t *testing.T) {
+	long.Only(t, "long runs")
 	cfg := compactors(invariant(func(v sim.View) bool { return v.Now() < sim.Time(70*time.Second) }))
 	fewRuns := harness.Request{Runs: 10}
 	report, _ := huntWith(cfg, HuntOptions{}, fewRuns)

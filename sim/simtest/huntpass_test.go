@@ -12,6 +12,7 @@ import (
 	"lightcone/protocols/classics/chord"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // usurper makes itself leader when its timer fires.
@@ -45,13 +46,16 @@ func TestVacuousHuntIsUndecided(t *testing.T) {
 	for want, cfg := range map[string]sim.Config{
 		"Config.Until is only 5µs": usurpers(usurper{}, 5000),
 		"start a timer in Init":    usurpers(usurper{Forgets: true}, 0),
-		"messages multiply":        usurpers(usurper{Forgets: true, Floods: true}, 0),
 		"holds from the start":     counters(sim.Property{Name: "done", Mode: sim.Sometimes, Ends: true, Check: always}),
 		`"impossible" never held`:  counters(impossible(), sim.Property{Name: "done", Mode: sim.Sometimes, Ends: true, Check: started}),
 	} {
 		require.Regexp(t, "^undecided: .*"+want, quickHunt(cfg, HuntOptions{}))
 	}
 	require.Contains(t, quickHunt(usurpers(usurper{}, 0), HuntOptions{}), "violated")
+
+	long.Only(t, "a flood of messages runs until a limit")
+	flooding := usurpers(usurper{Forgets: true, Floods: true}, 0)
+	require.Regexp(t, "^undecided: .*messages multiply", quickHunt(flooding, HuntOptions{}))
 }
 
 func impossible() sim.Property {

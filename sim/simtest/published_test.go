@@ -86,7 +86,9 @@ func TestHuntFindsPublishedBugsByDefault(t *testing.T) {
 			require.Contains(t, report, "violated")
 			requireShort(t, report)
 			require.Regexp(t, keySteps[b.Name], report)
-			requireConfirmsOnlyTheFix(t, b, o, report)
+			if long.On() { // TestHuntConfirmsOnlyAFix is the quick test of that
+				requireConfirmsOnlyTheFix(t, b, o, report)
+			}
 		})
 	}
 }
@@ -149,7 +151,7 @@ func TestHuntRecordsRepeatableFaults(t *testing.T) {
 		for _, o := range []HuntOptions{{}, {ReliableLinks: true, FIFOLinks: true, MaxDown: 1}} {
 			h, err := newHunter(b.Fixed, o)
 			require.NoError(t, err)
-			for seed := range long.Size[uint64](5, 1000) {
+			for seed := range long.Size[uint64](2, 1000) {
 				trial := h.trialOf(seed)
 				live, err := h.execute(trial, watch{})
 				require.NoError(t, err)

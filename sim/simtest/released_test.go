@@ -12,6 +12,7 @@ import (
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/known"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // depositor sends one deposit, and applies those that it receives. The files in testdata/released depend on its runs.
@@ -45,7 +46,8 @@ func TestFilesOfAReleasedHuntStillWork(t *testing.T) {
 	versions, err := filepath.Glob("testdata/released/*")
 	require.NoError(t, err)
 	require.NotEmpty(t, versions)
-	for _, released := range versions {
+	oldest := versions[:1]
+	for _, released := range long.Size(oldest, versions) {
 		t.Run(filepath.Base(released), func(t *testing.T) {
 			dir := t.TempDir()
 			require.NoError(t, os.CopyFS(dir, os.DirFS(released)))

@@ -10,6 +10,7 @@ import (
 
 	"lightcone/internal/search/adversary/kinds"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // A needyNode serves only while it hears from enough nodes, including itself.
@@ -56,6 +57,7 @@ func needyConfig(needs int) sim.Config {
 }
 
 func TestToleratesChecksLivenessWhileAMinorityStaysFaulty(t *testing.T) {
+	long.Only(t, "two whole tables")
 	for needs, want := range map[int]string{2: cellOK, 3: cellFails} {
 		table, err := Tolerates(needyConfig(needs), HuntOptions{Also: LastingFaults, Events: 5000}, nil)
 		require.NoError(t, err)
@@ -89,6 +91,7 @@ func afterCrashStop(t *testing.T, cfg sim.Config, maxDown int) *survey {
 }
 
 func TestToleratesCarriesAFailureToStrongerModels(t *testing.T) {
+	long.Only(t, "hunts under several failure models")
 	s := afterCrashStop(t, needyConfig(3), 1)
 	for kind, fault := range map[kinds.Kind]string{
 		kinds.Partitions: "partition",

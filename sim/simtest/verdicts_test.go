@@ -84,6 +84,7 @@ type serialDisk struct{ sim.LatentDisk }
 func (serialDisk) Syncs() sim.SyncMode { return sim.SyncSerial }
 
 func TestHuntKeepsTheThroughputOfADisk(t *testing.T) {
+	long.Only(t, "the serial disk falls far behind")
 	cfg := rereaders(invariant(func(v sim.View) bool { return v.Unsynced(0) <= 20 }))
 	o := HuntOptions{NoCrashes: true, BoundedClocks: true}
 	disk := sim.LatentDisk{Min: 2 * time.Millisecond}

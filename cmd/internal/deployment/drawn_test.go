@@ -21,7 +21,7 @@ import (
 // and its latencies with sums of round trips.
 func TestRandomLayoutsAgreeWithCounting(t *testing.T) {
 	seen := map[string]int{}
-	layouts := tier.Size(3, 24, 200)
+	layouts := tier.Size(1, 24, 200)
 	checked := 0
 	for i := range layouts {
 		number := tier.Offset() + i

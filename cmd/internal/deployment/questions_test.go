@@ -170,6 +170,7 @@ func TestAsynchronousReplicationLosesWrites(t *testing.T) {
 // A failover that takes longer than the usual run is no lasting outage. The store also declares nothing that the test could
 // take the length of a run from.
 func TestOwnStoreWithASlowFailover(t *testing.T) {
+	long.Only(t, "slow elections need long runs")
 	own := raft.Protocol()
 	own.Name = "mine"
 	own.Operations = nil

@@ -15,7 +15,7 @@ import (
 )
 
 func TestEverySettingReachesEveryRun(t *testing.T) {
-	exercised := checkSample(t, tier.Size(20, 200, 1000), sample, checkReach)
+	exercised := checkSample(t, tier.Size(10, 200, 1000), sample, checkReach)
 	common := []string{string(asFlag), string(asSet)}
 	rare := slices.Clone(commands)
 	for _, from := range []source{inFile, asVary, inVary, inCase, asArgument} {

@@ -18,7 +18,7 @@ import (
 )
 
 func TestEveryCopyGivesTheSameRuns(t *testing.T) {
-	exercised := checkSample(t, tier.Size(12, 200, 1000), sample, checkCopies)
+	exercised := checkSample(t, tier.Size(5, 200, 1000), sample, checkCopies)
 	common := []string{shown}
 	rare := slices.Concat(commands, []string{
 		shownExpanded, shownInFolder, savedScenario, savedStudy, replayedRepro, tracedRepro,
@@ -31,7 +31,7 @@ func TestEveryCopyGivesTheSameRuns(t *testing.T) {
 }
 
 func TestEveryCopyGivesTheSameRunsWithSites(t *testing.T) {
-	exercised := checkSample(t, tier.Size(4, 80, 300), sampleWithSites, checkCopies)
+	exercised := checkSample(t, tier.Size(2, 80, 300), sampleWithSites, checkCopies)
 	rare := slices.Concat(commands, []string{shownExpanded, shownInFolder, savedScenario, savedStudy, reportedSweep, sharded})
 	requireExercised(t, exercised, []string{shown}, rare)
 }

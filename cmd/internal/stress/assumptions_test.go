@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/assumed"
+	"lightcone/sim/simtest/long"
 )
 
 const imported = `
@@ -55,6 +56,7 @@ func TestFindingsThatRestOnAssumptionsAreConditions(t *testing.T) {
 }
 
 func TestNoFigureFollowsFromAGuessedNumberOfWorkers(t *testing.T) {
+	long.Only(t, "raises the load of several systems")
 	t.Parallel()
 	o := Options{For: 2 * time.Second, Seeds: 2, Slow: 1000} // db then needs 300 workers, and so does web
 	r := only(t, *plan(t, imported, o), string(Load), "db 1000x slower")

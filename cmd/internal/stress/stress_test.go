@@ -93,6 +93,7 @@ func TestFaultsHaveTheEffectThatTheCallGraphImplies(t *testing.T) {
 }
 
 func TestIntervalsCoverTheTrueShare(t *testing.T) {
+	long.Only(t, "repeats two stress tests many times")
 	t.Parallel()
 	// The second system is M/M/1 at 50% load, whose latency is exponential with rate 50/s and strongly correlated.
 	const mm1 = "services: {db: {time: exponential(mean=10ms)}}\nclients: {workload: {loop: open, rate: 50/s}}\nnetwork: {latency: 0s}"
@@ -104,7 +105,7 @@ func TestIntervalsCoverTheTrueShare(t *testing.T) {
 		{*plan(t, shop, Options{For: time.Second}), "db dead", 0.3},
 		{*plan(t, mm1, Options{For: 6 * time.Second, SLO: 40 * time.Millisecond, Seeds: DefaultSeeds}), "baseline", math.Exp(-2)},
 	} {
-		n, covered, width := long.Size(6, 150), 0.0, 0.0
+		n, covered, width := 150, 0.0, 0.0
 		for i := range n {
 			c.test.FirstSeed = uint64(1 + i*c.test.Seeds)
 			rows := only(t, c.test, c.name).Rows()
@@ -167,6 +168,7 @@ func TestOperationsThatNeverFinishAreBad(t *testing.T) {
 }
 
 func TestSlowIsWorseThanDeadAndOutlastsTheFault(t *testing.T) {
+	long.Only(t, "overloads a system")
 	t.Parallel()
 	// Slow ads hold all of web's workers. With five attempts each, 50/s are more than the 100/s that web can serve.
 	const text = `

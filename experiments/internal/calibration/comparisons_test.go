@@ -15,6 +15,7 @@ import (
 	"lightcone/experiments/runs"
 	"lightcone/internal/testkit/tier"
 	"lightcone/sim/measure"
+	"lightcone/sim/simtest/long"
 )
 
 // This file counts the false claims and the power of the comparisons, on synthetic sweeps with known means.
@@ -334,6 +335,7 @@ func (d design) sweepsOf(limit float64) (sweeps int, slack float64) {
 }
 
 func TestComparisonsKeepTheirRates(t *testing.T) {
+	long.Only(t, "thousands of synthetic sweeps")
 	t.Parallel()
 	sampled := map[string][]claims{} // some designs are in several groups
 	for _, g := range append(falseClaims(), powers()...) {

@@ -41,6 +41,7 @@ func TestCapOverSeeds(t *testing.T) {
 
 // The study catches a leader that serves reads from its own state after it was cut off.
 func TestCapFindsAnInconsistentStore(t *testing.T) {
+	long.Only(t, "runs the whole study")
 	s, err := scenariotest.Protocols.Read("cap", study.Scenario())
 	require.NoError(t, err)
 	s, err = s.With("params.bug=local-reads", "params.check-quorum=false", "params.pre-vote=false", "faults[0].nodes=[0, 1, 5, 6, 7]", "regions=[west, west, east, east, east]", "clients.regions=[west, west, west, east, east, east]")
