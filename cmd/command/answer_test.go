@@ -282,7 +282,6 @@ func TestUsersCheckNamedRecordKeepsItsName(t *testing.T) {
 }
 
 func TestWideGridKeepsItsFirstAndLastColumns(t *testing.T) {
-	long.Only(t, "a sweep with many points")
 	t.Setenv("COLUMNS", "100")
 	inEmptyDir(t)
 	const text = "{protocol: kv, nodes: 1, duration: 1ms, clients: {count: 1, timeout: 1s}, metrics: [operations], seeds: 1}"

@@ -11,7 +11,6 @@ import (
 
 	"lightcone/experiments/comparison"
 	"lightcone/experiments/sweep"
-	"lightcone/sim/simtest/long"
 )
 
 // sweptIn runs a sweep of small.yaml and saves it in a directory.
@@ -111,7 +110,6 @@ func TestCompareRuns(t *testing.T) {
 }
 
 func TestCompareIsUndecidedWithoutConfidenceIntervals(t *testing.T) {
-	long.Only(t, "writes the reports of several sweeps")
 	inEmptyDir(t)
 	const scenario = `
 services: {api: {workers: 4, time: 10ms}}

@@ -124,7 +124,6 @@ func TestStressSeparatesTheBaseline(t *testing.T) {
 }
 
 func TestRunPrintsNoHeadroomThatFollowsFromGuessedWorkers(t *testing.T) {
-	long.Only(t, "three runs of an imported system under load")
 	run := withTraces(t)
 	const (
 		figures = `Headroom is|bottleneck is|headroom \d`
@@ -135,6 +134,7 @@ func TestRunPrintsNoHeadroomThatFollowsFromGuessedWorkers(t *testing.T) {
 	require.NotRegexp(t, figures, out)
 	require.Regexp(t, `marked as assumed are right: .*fallbacks.*import --workers`, out)
 
+	long.Only(t, "two more runs under load")
 	require.Contains(t, run(verbose+" --set services.ads.workers=1"), "bottleneck is ads")
 
 	run("import @healthy-only.jsonl.gz --force --workers 8")

@@ -3,6 +3,7 @@ package command
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"math"
 	"os"
 	"path/filepath"
@@ -92,7 +93,8 @@ func TestRunIsReproducible(t *testing.T) {
 // Other programs rely on the document's keys and their order.
 func TestRunJSON(t *testing.T) {
 	inEmptyDir(t)
-	code, out, _ := lightcone(t, "run", "clocks-wan", "--json", "--set", "duration=1m")
+	seconds := long.Size(60.0, 600.0)
+	code, out, _ := lightcone(t, "run", "clocks-wan", "--json", "--set", fmt.Sprintf("duration=%vs", seconds))
 	require.Equal(t, exitPass, code)
 	d := json.NewDecoder(strings.NewReader(out))
 	var keys []string
@@ -121,7 +123,7 @@ func TestRunJSON(t *testing.T) {
 	var s result.Summary
 	require.NoError(t, json.Unmarshal([]byte(out), &s))
 	require.Equal(t, uint64(1), s.Seed)
-	require.Equal(t, 60.0, s.VirtualTime)
+	require.Equal(t, seconds, s.VirtualTime)
 	require.Len(t, s.Digest, 16)
 	found := false
 	for _, m := range s.Measures {

@@ -137,7 +137,6 @@ func TestReleasedExplorationThatRunsDifferentlyIsUndecided(t *testing.T) {
 
 // Sweeps from 0.2.0 have no histograms, so their percentiles are always labeled as means of per-run percentiles.
 func TestReleasedPercentilesAreNotCalledPooled(t *testing.T) {
-	long.Only(t, "merges a sweep three times")
 	inRelease(t, "0.2.0")
 	const p99 = "latency, 99th percentile"
 	succeeds := func(args ...string) string {

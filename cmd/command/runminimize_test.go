@@ -15,7 +15,7 @@ import (
 )
 
 func TestRunKeepsAFailureThatCannotBeMinimized(t *testing.T) {
-	long.Only(t, "the shrinker tries many settings before it gives up")
+	long.Only(t, "rejecting the swarm section takes seconds")
 	inEmptyDir(t)
 	// The shrinker rejects this swarm section, whose crash is after the end. run does not use the section.
 	const source = "{protocol: pingpong, nodes: 2, network: {loss: 1}, duration: 3s, swarm: {faults: [[{kind: crash, nodes: [1], at: 4s}], []]}}"

@@ -110,7 +110,6 @@ func TestReportOpensWithTheIntervalAndTheAgreement(t *testing.T) {
 }
 
 func TestStressWarnsOfAMisspelledRowAndOfReplacedResults(t *testing.T) {
-	long.Only(t, "stresses a store twice")
 	inEmptyDir(t)
 	stress := func(label string) string {
 		require.NoError(t, os.WriteFile("rtt.csv", []byte("region,east,west\n"+label+",1,30\nwest,30,1\nnorth,9,9\n"), 0o644))
@@ -152,14 +151,14 @@ func TestAnswerIsAboutWhatMatters(t *testing.T) {
 	for command, want := range map[string]string{
 		"compare raft primary-backup --crash leader --duration 4s --seeds 4": "\nThe runs show no clear difference in availability by time.\n",
 		"sweep raft --vary network.loss=0%,5% --duration 3s --seeds 3":       "\nLatency ",
-		"run three-tier --set faults=null --set duration=20s":                "bottleneck is",
+		"run three-tier --set faults=null":                                   "bottleneck is",
 	} {
 		require.Contains(t, outputOf(t, command), want)
 	}
 }
 
 func TestLeaseThatOutlastsTheLastFaultMeetsNoGoal(t *testing.T) {
-	long.Only(t, "stresses a store with a long lease")
+	long.Only(t, "sweeps a store with a long lease")
 	inEmptyDir(t)
 	code, out, _ := lightcone(t, strings.Fields("sweep primary-backup --sites a=1,b=1,c=witness --rtt 2ms --set params.reads=local "+
 		"--set params.lease=5s --seeds 5 --goal longest_outage<2s --crash b@2s+1s --crash c@10s --duration 12s")...)

@@ -40,7 +40,6 @@ clients:
 `
 
 func TestSummaryShowsTheLostWriteAndNamesTheWholeRun(t *testing.T) {
-	long.Only(t, "minimizes a failure of a store")
 	inEmptyDir(t)
 	require.NoError(t, os.WriteFile("one-ack.yaml", []byte(oneAck), 0o644))
 	_, out, errs := lightcone(t, "run", "one-ack.yaml")

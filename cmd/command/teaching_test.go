@@ -4,12 +4,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"lightcone/sim/simtest/long"
 )
 
 func TestCrashWithoutLiveMonitorIsReported(t *testing.T) {
-	long.Only(t, "writes the reports of several runs")
 	const detector = "protocol: detector\nnodes: 5\nduration: 10s\nnetwork: {latency: 10ms}\n"
 	for name, test := range map[string]struct{ pairs, faults, undetected, note string }{
 		"neighbors":          {"ring", "{kind: stop, nodes: [1, 2], at: 2s}", "1", "no live node suspects n2"},

@@ -64,7 +64,6 @@ func TestASerialDiskIsAnMD1Queue(t *testing.T) {
 
 // The leader is never idle, except during the failover. A follower handles a third as many messages.
 func TestSaturationIsNoticedWhenTheLeaderChanges(t *testing.T) {
-	long.Only(t, "a store under load")
 	o := input(t, "bottleneck-moves", 1)
 	require.Contains(t, allNotes(o), "the bottleneck moves between")
 	require.NotContains(t, allNotes(o), "swamped")

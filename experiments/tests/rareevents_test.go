@@ -16,7 +16,6 @@ import (
 	"lightcone/experiments/grid"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/sweep"
-	"lightcone/sim/simtest/long"
 )
 
 const (
@@ -205,7 +204,6 @@ func TestPrecisionWaitsForEvents(t *testing.T) {
 }
 
 func TestMissedPrecisionIsReported(t *testing.T) {
-	long.Only(t, "a sweep of 2,000 seeds")
 	_, mean, findings := sweepText(t, pair+"metrics: [mttf]\nseeds: {precision: 10%, of: mttf, at-most: 2000}")
 	assert.Less(t, mean.Low, pairMTTF, "short runs show the mean if the hazard is constant")
 	assert.Greater(t, mean.High, pairMTTF)

@@ -97,7 +97,6 @@ func testableExpectations(t *testing.T, seeds int) int {
 
 // At full size a study runs ten times as many simulations, and its metrics and caption reflect that.
 func TestFullIsTenTimesAsMuch(t *testing.T) {
-	long.Only(t, "runs a study at its full size")
 	s, study, err := experiments.Catalog().Open("thousand-machines", "nodes=40")
 	require.NoError(t, err)
 	width := map[bool]float64{}

@@ -144,7 +144,6 @@ func TestOnlyItsSavedMessagesKeepACaseArmed(t *testing.T) {
 }
 
 func TestAdviceNamesOnlyTheOptionsOfTheCall(t *testing.T) {
-	long.Only(t, "several whole hunts")
 	for _, setup := range []string{"", "kvtest.Setup"} {
 		for _, cfg := range []sim.Config{counters(atMostOnce()), counters(allArrive()), counters()} {
 			cfg.Observers = []sim.Observer{hunted.FixedOptions{Setup: setup}}

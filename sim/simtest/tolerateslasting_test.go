@@ -91,7 +91,6 @@ func afterCrashStop(t *testing.T, cfg sim.Config, maxDown int) *survey {
 }
 
 func TestToleratesCarriesAFailureToStrongerModels(t *testing.T) {
-	long.Only(t, "hunts under several failure models")
 	s := afterCrashStop(t, needyConfig(3), 1)
 	for kind, fault := range map[kinds.Kind]string{
 		kinds.Partitions: "partition",

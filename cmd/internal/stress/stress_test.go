@@ -168,7 +168,6 @@ func TestOperationsThatNeverFinishAreBad(t *testing.T) {
 }
 
 func TestSlowIsWorseThanDeadAndOutlastsTheFault(t *testing.T) {
-	long.Only(t, "overloads a system")
 	t.Parallel()
 	// Slow ads hold all of web's workers. With five attempts each, 50/s are more than the 100/s that web can serve.
 	const text = `
