@@ -201,6 +201,7 @@ func TestPlotSetsSizeAndRanges(t *testing.T) {
 }
 
 func TestPlotAndCompareNeedOnlyTheFilesThatTheyRead(t *testing.T) {
+	long.Only(t, "draws several plots")
 	sweepAnswer(t, "until-metric-hidden", "--seeds", "3")
 	require.NoError(t, os.Rename("a/time-until-an-entry-is-committed-gst.pdf", "figure.pdf"))
 	require.NoError(t, os.WriteFile("a/report.md", []byte("edited"), 0o644))
@@ -233,6 +234,7 @@ func TestReportPutsUndecidedRunsAndNotesFirst(t *testing.T) {
 }
 
 func TestRunPrintsThreeLinesOfCaveats(t *testing.T) {
+	long.Only(t, "draws runs with many notes")
 	inEmptyDir(t)
 	require.NoError(t, os.WriteFile("odd.yaml", []byte(`
 protocol: kv

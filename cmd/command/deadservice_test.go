@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/sim/simtest/long"
 )
 
 // twoStopped loses its majority unless it has five nodes.
@@ -34,6 +36,7 @@ func TestRunWarnsOfADeadServiceBelowItsVerdict(t *testing.T) {
 }
 
 func TestSweepWarnsOfADeadServiceHoweverItIsRun(t *testing.T) {
+	long.Only(t, "repeats a sweep")
 	inEmptyDir(t)
 	require.NoError(t, os.WriteFile("stopped.yaml", []byte(twoStopped), 0o644))
 	succeed := func(args ...string) string {

@@ -195,6 +195,7 @@ func TestSweepsLeadWithTheirAnswer(t *testing.T) {
 }
 
 func TestAReportOpensWithTheAnswerAndAPicture(t *testing.T) {
+	long.Only(t, "draws whole reports")
 	for line, picture := range map[string]string{
 		"run raft --duration 3s --crash leader": "When the service was available",
 		"run idle":                              "Clock skew and error",

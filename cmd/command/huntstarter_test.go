@@ -35,6 +35,7 @@ func TestStarterHuntHasTheDeclaredFaults(t *testing.T) {
 }
 
 func TestStarterHuntIsTheSameInAFile(t *testing.T) {
+	long.Only(t, "repeats a hunt")
 	inEmptyDir(t)
 	events := func(args string) string {
 		return regexp.MustCompile(`events \d+ .*`).FindString(passes(t, "hunt --runs 6 "+args))

@@ -46,6 +46,7 @@ func TestShowPrintsAFileThatGivesTheSameRun(t *testing.T) {
 }
 
 func TestAStarterIsAScenarioForEveryCommand(t *testing.T) {
+	long.Only(t, "runs eight commands")
 	inEmptyDir(t)
 	const starter = " raft --duration 2s --nodes 5 --crash leader"
 	digest := printedDigest.FindString(passes(t, "run"+starter+" --out ran"))
@@ -66,6 +67,7 @@ func TestLeaderWithoutOneNamesTheNode(t *testing.T) {
 }
 
 func TestCompareCountsReplicas(t *testing.T) {
+	long.Only(t, "two comparisons")
 	inEmptyDir(t)
 	passes(t, "compare primary-backup quorum raft --nodes 5 --duration 2s --seeds 2 --set params.heartbeat=40ms --out compared")
 	study, err := os.ReadFile("compared/study.yaml")

@@ -113,6 +113,7 @@ func TestSavedOverridesKeepTheirOrder(t *testing.T) {
 }
 
 func TestShownSweepHasTheSamePoints(t *testing.T) {
+	long.Only(t, "repeats a sweep")
 	writeSweeps(t)
 	for _, arguments := range []string{
 		"cases.yaml --crash leader --crash 2@1s --loss 1%",

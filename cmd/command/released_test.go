@@ -105,6 +105,7 @@ func TestReleasedReproOfAChangedRunStillFails(t *testing.T) {
 }
 
 func TestReleasedHuntOfChangedRunsIsNotNondeterminism(t *testing.T) {
+	long.Only(t, "repeats the runs of a hunt")
 	inRelease(t, "0.7.0")
 	code, out, errs := lightcone(t, "merge", "changed/hunt")
 	require.Equal(t, exitFailed, code, "%s%s", out, errs)
@@ -306,6 +307,7 @@ func TestReleasedReprosKeepTheirDefaults(t *testing.T) {
 }
 
 func TestReleasedPlanWithSitesAndAGoalRunsAndMerges(t *testing.T) {
+	long.Only(t, "merges a sweep twice")
 	inRelease(t, "0.9.0")
 	const answer = "The first setting that meets latency_mean<25ms is leader=east"
 	out := passes(t, "merge goals --out old")

@@ -85,6 +85,7 @@ func TestTraceStartsAtTheFirstFault(t *testing.T) {
 }
 
 func TestSetupNamesTheDelaysIfTheLossVaries(t *testing.T) {
+	long.Only(t, "draws the plots of a sweep")
 	inEmptyDir(t)
 	out := requireFits(t, "sweep raft --network wan --vary network.loss=1%,10% --seeds 2 --duration 10s --metric latency_p50")
 	require.Contains(t, out, "; delays of 50ms..100ms; 10s; timers scaled 5 times\n")
@@ -92,6 +93,7 @@ func TestSetupNamesTheDelaysIfTheLossVaries(t *testing.T) {
 }
 
 func TestSweepWarnsOnlyAboutAPercentileThatItReports(t *testing.T) {
+	long.Only(t, "draws the plots of several sweeps")
 	inEmptyDir(t)
 	const command = "sweep failover-timeout --vary params.timeout=1s --fresh"
 	require.NotContains(t, outputOf(t, command), "percentile")

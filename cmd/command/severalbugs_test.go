@@ -130,6 +130,7 @@ func TestEachBugOfAProtocolHasAReproThatConfirmsOnlyItsFix(t *testing.T) {
 }
 
 func TestKnownFailureHidesNoOtherInItsRun(t *testing.T) {
+	long.Only(t, "repeats a hunt")
 	run := withLedger(t, nil)
 	flags := []string{"ledger.yaml", "--runs", "200", "--set", "params.fixed=torn index"}
 	run("hunt", "ledger.yaml", "--runs", "200", "--set", "params.fixed=torn index silent", "--write-known", "known.txt")
@@ -157,6 +158,7 @@ func TestFailuresArePrintedIfTheyCannotBeSaved(t *testing.T) {
 }
 
 func TestNoReproReplacesThatOfAnotherFailure(t *testing.T) {
+	long.Only(t, "minimizes several failures")
 	run := withLedger(t, nil)
 	run("hunt", "ledger.yaml", "--set", "params.fixed=stuck silent", "--out", "found")
 	first, err := os.ReadFile(filepath.Join("found", "repro.json"))

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/runs"
+	"lightcone/sim/simtest/long"
 )
 
 func TestASweepMeasuresHeadroomOnRequest(t *testing.T) {
@@ -34,6 +35,7 @@ vary: {services.api.workers: [2, 4]}
 }
 
 func TestAFactorIsKnownByBothOfItsNames(t *testing.T) {
+	long.Only(t, "draws several plots")
 	const base = "protocol: overload\nnodes: 1\nclients: {count: 1, timeout: 1s, workload: {think: 100ms}}\nduration: 1s\nseeds: 2\n"
 	for _, names := range [][2]string{{"params.law", "params.distribution"}, {"params.distribution", "params.law"}} {
 		inEmptyDir(t)

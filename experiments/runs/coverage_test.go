@@ -164,6 +164,7 @@ func ratioTable(r *rand.Rand, l ratioLaw, n int, slower float64, apart uint64) *
 }
 
 func TestRatiosOfSumsCover(t *testing.T) {
+	long.Only(t, "many synthetic sweeps")
 	t.Parallel()
 	for _, n := range []int{12, 40} {
 		for _, l := range ratioLaws() {

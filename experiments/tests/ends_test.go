@@ -177,6 +177,7 @@ func TestAMissingTimeWithinARegionGetsANote(t *testing.T) {
 
 // Slow operations are the most likely to be in flight at either end of a short measurement. Each server is an M/M/1 queue.
 func TestFollowingKeepsTheLatencyOfServicesUnbiased(t *testing.T) {
+	long.Only(t, "needs many requests")
 	_, mean, _ := sweepText(t, `
 services:
   server: {instances: 10, time: exponential(mean=100ms), balancer: random}

@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/scenariotest"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // busyRaft has enough clients to saturate its leader, and sends each entry in a message of its own.
@@ -119,6 +120,7 @@ func TestTheModelCheckerSaysThatItLeavesTheProcessorOut(t *testing.T) {
 }
 
 func TestHealingSlowDropsItsRemainingWork(t *testing.T) {
+	long.Only(t, "a store under load")
 	o := notedRun(t, busyRaft, "duration=3s", "faults=[{kind: slow, node: leader, factor: 1, work: 10s, at: 1s, for: 20ms}]")
 	require.Equal(t, 1.0, metricOf(o, "terms").Value, "the followers would have replaced a leader that stayed busy")
 }

@@ -51,6 +51,7 @@ func TestEtcdKeepsPaceOnASerialDisk(t *testing.T) {
 
 // No message is lost, so one snapshot is enough, although it takes several election timeouts.
 func TestEtcdSendsASlowSnapshotOnce(t *testing.T) {
+	long.Only(t, "a long run of a store")
 	s, _, err := experiments.Catalog().Open("testdata/inputs/slow-snapshot.yaml")
 	require.NoError(t, err)
 	p, err := s.Plan(1)

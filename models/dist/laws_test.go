@@ -7,6 +7,7 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // lawCase is a distribution with independent reference values, from a closed form or from gonum.
@@ -205,6 +206,7 @@ func TestSamplesFollowTheLaw(t *testing.T) {
 
 // TestSampledVariance compares variances; the standard error comes from the fourth moment of the sample.
 func TestSampledVariance(t *testing.T) {
+	long.Only(t, "needs large samples")
 	for i, c := range lawCases() {
 		t.Run(c.name, func(t *testing.T) {
 			squares := draw(c.law, uint64(i+1))

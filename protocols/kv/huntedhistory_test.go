@@ -67,6 +67,7 @@ func TestKindOfOperationThatNeverSucceedsIsUndecided(t *testing.T) {
 }
 
 func TestLongRunsOfAHuntLeaveSwapsDecided(t *testing.T) {
+	long.Only(t, "long runs")
 	workload := kv.Plain{Keys: 2, Think: 20 * time.Millisecond, Gets: 1, Puts: 1, Swaps: 1}
 	require.Empty(t, huntFlawed(t, flawed{}, kv.Clients{Config: kv.ClientConfig{Workload: workload}}))
 }

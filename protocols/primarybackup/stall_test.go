@@ -15,6 +15,7 @@ import (
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/simtest"
+	"lightcone/sim/simtest/long"
 )
 
 // The defaults of Config.
@@ -190,6 +191,7 @@ func TestViewChangeEndsWhenAllDisksAreSlow(t *testing.T) {
 
 // Disks stall amid all other faults. Clients see a single copy, and every server is back in the view at the end.
 func TestSoundModesSurviveStalledDisks(t *testing.T) {
+	long.Only(t, "many runs of each mode")
 	for name, c := range sound() {
 		t.Run(name, func(t *testing.T) {
 			rec := kv.NewRecorder()

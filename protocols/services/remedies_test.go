@@ -10,6 +10,7 @@ import (
 	"lightcone/protocols/kv"
 	sv "lightcone/protocols/services"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 func (r ran) failedShare() float64 {
@@ -267,6 +268,7 @@ func TestRetryTokensWithHealthChecks(t *testing.T) {
 
 // Every call is hedged. The hedge may follow its first attempt directly, or after the attempts of other calls.
 func TestRoundRobinSpreadsHedgesEvenly(t *testing.T) {
+	long.Only(t, "needs many requests")
 	const calls = 200
 	for instances := 2; instances <= 7; instances++ {
 		for _, gap := range []float64{200, 15, 9, 6} {

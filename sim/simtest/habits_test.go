@@ -83,6 +83,10 @@ func TestAssertionEndsTheSearchWithItsSeed(t *testing.T) {
 		{"require", func(t *testing.T) { require.Fail(t, "applied twice") }, true},
 		{"assert", func(t *testing.T) { assert.Fail(t, "applied twice") }, false},
 	} {
+		isTestify := c.name == "require" || c.name == "assert"
+		if !isTestify && !long.On() { // testify calls the same methods, and each case starts several processes
+			continue
+		}
 		for name, search := range harnesses {
 			for seed, config := range map[int]func(func()) sim.Config{1: inHandler, 7: inPropertyOfSeed7} {
 				t.Run(fmt.Sprint(c.name, name, seed), func(t *testing.T) {

@@ -46,6 +46,7 @@ func compactors(properties ...sim.Property) sim.Config {
 }
 
 func TestHuntReachesARareTimer(t *testing.T) {
+	long.Only(t, "long runs")
 	report := quickHunt(compactors(invariant(func(v sim.View) bool {
 		c, up := v.Process(0).(*compactor)
 		return !up || !c.compacted
@@ -65,6 +66,7 @@ func TestHuntReachesUntil(t *testing.T) {
 }
 
 func TestHuntWaitsForScheduledActions(t *testing.T) {
+	long.Only(t, "long runs")
 	cfg := compactors(sim.Property{Name: "restarted", Mode: sim.Eventually, Check: func(v sim.View) error {
 		if v.Incarnation(0) == 0 {
 			return errors.New("n0 has not restarted")
@@ -76,6 +78,7 @@ func TestHuntWaitsForScheduledActions(t *testing.T) {
 }
 
 func TestReliableLinksCoverTheOmissionsOfConfigFaults(t *testing.T) {
+	long.Only(t, "whole hunts")
 	for _, action := range []sim.Action{sim.OmitSends{Node: 0, P: 1}, sim.OmitReceives{Node: 0, P: 1}, sim.Disturb{Loss: 1}} {
 		cfg := counters(allArrive())
 		cfg.Faults = []sim.Fault{sim.Schedule{{Time: 1, Action: action}}}

@@ -103,6 +103,7 @@ func TestHuntPassGivesTheLongestRun(t *testing.T) {
 
 // Every node broadcasts at once, so thousands of messages are in flight. The hunt has no properties either.
 func TestBurstIsNoStorm(t *testing.T) {
+	long.Only(t, "hunts sixty nodes")
 	cfg := counters()
 	cfg.Nodes = 60
 	require.Empty(t, quickHunt(cfg, HuntOptions{}))

@@ -84,6 +84,7 @@ func TestFlagsKeepTheExtentAfterAFailure(t *testing.T) {
 }
 
 func TestUndecidedConfirmationNamesTheRunsThatItNeeds(t *testing.T) {
+	long.Only(t, "confirms the fix of a rare failure three times")
 	o := HuntOptions{Events: smallBudget / 4}
 	report, _ := huntWith(failingAt(5), o, harness.Request{})
 	runsBefore, err := strconv.Atoi(capture(t, report, `1 of (\d+) seeds failed`))

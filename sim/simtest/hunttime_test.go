@@ -134,6 +134,7 @@ func TestTicksWithAVisibleTimeout(t *testing.T) {
 }
 
 func TestTicksAreNotSeenInRealTimers(t *testing.T) {
+	long.Only(t, "learns the timers of several protocols")
 	for _, b := range published.Bugs() {
 		h, err := newHunter(b.Broken, HuntOptions{})
 		require.NoError(t, err)
@@ -171,6 +172,7 @@ func TestLivenessFailureSaysWhetherSettleHelps(t *testing.T) {
 }
 
 func TestSettleIsShorterWhenTicksMakeItExpensive(t *testing.T) {
+	long.Only(t, "runs with many ticks")
 	waited := func(ticks int, o HuntOptions) time.Duration {
 		h, err := newHunter(failoverWith(ticks).config(someNodeLeads()), o)
 		require.NoError(t, err)

@@ -79,6 +79,7 @@ func TestHuntDriftsToItsBound(t *testing.T) {
 }
 
 func TestDetectorNeedsItsSafeTimeout(t *testing.T) {
+	long.Only(t, "whole hunts")
 	const interval = 100 * time.Millisecond
 	for _, o := range []HuntOptions{
 		{MaxDelay: 50 * time.Millisecond, BoundedClocks: true},

@@ -12,6 +12,7 @@ import (
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/hunted"
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // The tests of this file pass time on the fake clock of package synctest.
@@ -88,6 +89,7 @@ func TestHuntPassesIfOnlyLongRunsAreCut(t *testing.T) {
 }
 
 func TestGoalOfLongRunsIsOnlyANoteIfTheyAreCut(t *testing.T) {
+	long.Only(t, "long runs")
 	late := sim.Property{Name: "late", Fresh: func() func(sim.View) error {
 		var goal *hunted.Goal
 		return func(v sim.View) error {

@@ -11,6 +11,7 @@ import (
 
 	"lightcone/sim"
 	"lightcone/sim/simtest"
+	"lightcone/sim/simtest/long"
 )
 
 type errorLog struct {
@@ -62,6 +63,7 @@ func (m *member) Timeout(env *sim.Env, tag any) {
 }
 
 func TestAVariableThatATimerSetsOnceIsShown(t *testing.T) {
+	long.Only(t, "minimizes a failure")
 	for _, nodes := range []int{2, 3} {
 		t.Run(fmt.Sprint(nodes, " nodes"), func(t *testing.T) {
 			cfg := failingIf(nodes, sim.Eventually, func(m *member) bool { return m.expired })
@@ -151,6 +153,7 @@ func (a *account) Receive(env *sim.Env, from sim.NodeID, _ sim.Message) {
 }
 
 func TestNoOptionIsSaidToExcludeAFailure(t *testing.T) {
+	long.Only(t, "repeats a failure with every option")
 	cfg := failingIf(2, sim.Always, func(a *account) bool { return a.balance > 1 })
 	reliable := calm
 	reliable.ReliableLinks = true

@@ -1,25 +1,20 @@
-package gossiprounds
+package tests
 
 import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/experiments"
 	"lightcone/experiments/grid"
-	"lightcone/experiments/scenariotest"
-	"lightcone/experiments/studies"
 	"lightcone/experiments/sweep"
-)
-
-var (
-	study   = New(studies.Declare("gossip-rounds", "", studies.Text("gossip-rounds")))
-	catalog = scenariotest.Catalog(study)
 )
 
 // The study expects the number of rounds that the Markov chain predicts, as long as the chain models the scenario.
 func TestGossipRoundsExpects(t *testing.T) {
+	study, _ := experiments.Catalog().Study("gossip-rounds")
 	expect := func(sets ...string) []grid.Expectation {
-		s, err := sweep.New(catalog, "gossip-rounds", sweep.Options{Set: sets})
+		s, err := sweep.New(experiments.Catalog(), "gossip-rounds", sweep.Options{Set: sets})
 		require.NoError(t, err)
 		es, err := study.(sweep.Study).Expect(s, s.Point(0))
 		require.NoError(t, err)

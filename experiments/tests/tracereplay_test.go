@@ -1,4 +1,4 @@
-package tracereplay
+package tests
 
 import (
 	"testing"
@@ -6,27 +6,22 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/experiments"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/scenariotest"
-	"lightcone/experiments/studies"
 	"lightcone/sim"
 )
 
-var (
-	study   = New(studies.Declare("trace-replay", "", studies.Text("trace-replay")))
-	catalog = scenariotest.Catalog(study)
-)
-
-// replay runs the trace's study, and repeats the run from its repro.
-func replay(t *testing.T, seed uint64, sets ...string) (first, again *scenario.Outcome) {
+// replayTrace runs the trace's study, and repeats the run from its repro.
+func replayTrace(t *testing.T, seed uint64, sets ...string) (first, again *scenario.Outcome) {
 	t.Helper()
-	s, study, err := catalog.Open("trace-replay", sets...)
+	s, study, err := experiments.Catalog().Open("trace-replay", sets...)
 	require.NoError(t, err)
 	p, err := s.Plan(seed)
 	require.NoError(t, err)
 	first, err = p.Execute(scenario.Execution{Study: study})
 	require.NoError(t, err)
-	r, err := catalog.ReadRepro("repro.json", first.Repro().JSON())
+	r, err := experiments.Catalog().ReadRepro("repro.json", first.Repro().JSON())
 	require.NoError(t, err)
 	q, err := r.Plan()
 	require.NoError(t, err)
@@ -40,7 +35,7 @@ func replay(t *testing.T, seed uint64, sets ...string) (first, again *scenario.O
 func TestATraceReplayedTwiceIsOneRun(t *testing.T) {
 	down := time.Nanosecond + 1500*time.Millisecond + 500*time.Millisecond + 750*time.Millisecond
 	for seed := range uint64(3) {
-		first, again := replay(t, seed)
+		first, again := replayTrace(t, seed)
 		require.Equal(t, sim.Pass, first.Verdict(), "%v", first.Verdicts)
 		require.Equal(t, sim.Pass, scenariotest.VerdictNamed(t, first, "availability is that of the trace").Verdict)
 		require.Equal(t, first.Result.Digest, again.Result.Digest)
@@ -55,7 +50,7 @@ func TestATraceReplayedTwiceIsOneRun(t *testing.T) {
 func TestOtherDiagramsOfTheTrace(t *testing.T) {
 	for _, works := range []string{"n0", "n3", "parallel(n0, n1)", "series(n0, n1, n2, n3, n4)", "kofn(2, n1, n2, n4)"} {
 		for _, kind := range []string{"crash", "pause"} {
-			first, _ := replay(t, 1, "availability.works="+works, "faults[0].kind="+kind)
+			first, _ := replayTrace(t, 1, "availability.works="+works, "faults[0].kind="+kind)
 			require.Equal(t, sim.Pass, scenariotest.VerdictNamed(t, first, "availability is that of the trace").Verdict, works)
 		}
 	}
@@ -68,7 +63,7 @@ func TestTraceReplayRefuses(t *testing.T) {
 		"availability=null":        "availability must have works, and no warm-up or window",
 		"availability.warm-up=1s":  "availability must have works, and no warm-up or window",
 	} {
-		s, study, err := catalog.Open("trace-replay", set)
+		s, study, err := experiments.Catalog().Open("trace-replay", set)
 		require.NoError(t, err, set)
 		p, err := s.Plan(1)
 		require.NoError(t, err)
