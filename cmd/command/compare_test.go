@@ -11,7 +11,6 @@ import (
 
 	"lightcone/experiments/comparison"
 	"lightcone/experiments/sweep"
-	"lightcone/sim/simtest/long"
 )
 
 // sweptIn runs a sweep of small.yaml and saves it in a directory.
@@ -46,7 +45,6 @@ func TestCompareSweeps(t *testing.T) {
 
 // TestCompareIsOfTheMeansInBothSummaries checks compare against the means in the two sweeps' summaries.
 func TestCompareIsOfTheMeansInBothSummaries(t *testing.T) {
-	long.Only(t, "draws the plots of two sweeps")
 	inEmptyDir(t)
 	sweptIn(t, "a")
 	sweptIn(t, "b", "--set", "params.retry=80ms")

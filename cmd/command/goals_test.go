@@ -40,7 +40,6 @@ var goalOfLatency = []string{"raft", "--duration", "2s", "--seeds", "6", "--vary
 	"--metric", "operations", "--goal", "write_latency_p50<50ms"}
 
 func TestGoalLeadsASweepAndSurvivesShards(t *testing.T) {
-	long.Only(t, "repeats a sweep in shards")
 	inEmptyDir(t)
 	const answer = "The first setting that meets write_latency_p50<50ms is network.latency=5ms: write_latency_p50 is 20"
 	whole := slices.Concat([]string{"sweep"}, goalOfLatency, []string{"-o", "whole"})

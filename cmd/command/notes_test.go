@@ -138,7 +138,6 @@ func TestTheReportHasTheVerdictOfTheTerminal(t *testing.T) {
 }
 
 func TestManyFailuresAreNotCalledFew(t *testing.T) {
-	long.Only(t, "needs many failures")
 	inEmptyDir(t)
 	out := passes(t, "run raft --duration 10s --crash leader@3s --crash leader@6s --seed 7 --verbose")
 	require.Regexp(t, `read availability +[3-6]\d\.`, out, "there is no quorum for 4 of the 9 seconds with clients")

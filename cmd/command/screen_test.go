@@ -85,7 +85,6 @@ func TestTraceStartsAtTheFirstFault(t *testing.T) {
 }
 
 func TestSetupNamesTheDelaysIfTheLossVaries(t *testing.T) {
-	long.Only(t, "draws the plots of a sweep")
 	inEmptyDir(t)
 	out := requireFits(t, "sweep raft --network wan --vary network.loss=1%,10% --seeds 2 --duration 10s --metric latency_p50")
 	require.Contains(t, out, "; delays of 50ms..100ms; 10s; timers scaled 5 times\n")

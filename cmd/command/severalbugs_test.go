@@ -158,7 +158,6 @@ func TestFailuresArePrintedIfTheyCannotBeSaved(t *testing.T) {
 }
 
 func TestNoReproReplacesThatOfAnotherFailure(t *testing.T) {
-	long.Only(t, "minimizes several failures")
 	run := withLedger(t, nil)
 	run("hunt", "ledger.yaml", "--set", "params.fixed=stuck silent", "--out", "found")
 	first, err := os.ReadFile(filepath.Join("found", "repro.json"))

@@ -8,12 +8,10 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/schematest"
-	"lightcone/sim/simtest/long"
 )
 
 // An independent validator agrees with ours on the schema, whichever value is substituted at each position.
 func TestSchemaMeansWhatItSays(t *testing.T) {
-	long.Only(t, "validates more than a thousand scenarios twice")
 	const text = `protocol: raft
 nodes: 5
 duration: 9s

@@ -150,7 +150,6 @@ func TestHuntAimsAtWhatARequestCauses(t *testing.T) {
 
 // The mistake of figure 8 in the Raft paper needs four leaders in a row.
 func TestChasingLeadersFindsFigure8(t *testing.T) {
-	long.Only(t, "hunts a rare bug")
 	protocol := raft.Protocol()
 	for _, bug := range []string{"commit-old-term", ""} {
 		params := protocol.Params().(*raft.Params)
