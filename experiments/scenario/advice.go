@@ -67,7 +67,11 @@ func (s *Scenario) accepts(key string, v *document.Value, known document.Problem
 
 // keysFor returns the paths of the keys that a scenario of a protocol can have outside of lists, shallow ones first.
 func (c *Catalog) keysFor(protocol string) []string {
-	return advice.Paths(c.or().withShortForms(), protocol)
+	c = c.or()
+	if c.withShortForms == nil { // a zero Catalog has no cache
+		return advice.Paths(c.describeWithShortForms(), protocol)
+	}
+	return advice.Paths(c.withShortForms(), protocol)
 }
 
 // describeWithShortForms returns the schema of a Scenario, with the keys that only short forms have.

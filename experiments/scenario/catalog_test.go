@@ -77,3 +77,8 @@ func TestWhatIsReadKnowsItsCatalog(t *testing.T) {
 	_, err = r.Plan()
 	require.ErrorContains(t, err, `$.protocol: got "raft", want pingpong`)
 }
+
+func TestZeroCatalogKnowsTheKeysOfEveryScenario(t *testing.T) {
+	var zero Catalog
+	require.Contains(t, zero.KeysLike("loss", ""), "network.loss")
+}
