@@ -72,7 +72,10 @@ func (c *command) execute(args []string) int {
 	root.SetArgs(args)
 	if cmd, err := root.ExecuteC(); err != nil {
 		text := strings.NewReplacer(c.TypedAs...).Replace(err.Error())
-		offer := c.offer(c.Args)
+		offer := ""
+		if _, isOverLimit := errors.AsType[limitError](err); !isOverLimit {
+			offer = c.offer(c.Args)
+		}
 		if offer == "" && hasUnknownFlag && cmd.HasParent() {
 			offer = examplesOf(cmd)
 		}

@@ -37,6 +37,12 @@ type commandLine struct {
 // mostRepairedFlags bounds the search, which may try every subset of the flags.
 const mostRepairedFlags = 8
 
+// A limitError refuses an input for its size. It gets no offer, since checking each part of such an input takes seconds.
+type limitError interface {
+	error
+	OverLimit()
+}
+
 // offer returns the further lines of an error, with the accepted command line that is nearest to args. It returns "" if the
 // flags are not the cause of the error.
 func (c *command) offer(args []string) string {

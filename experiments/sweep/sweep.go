@@ -149,8 +149,15 @@ func (s *Sweep) tooLarge(n int) error {
 	if n == math.MaxInt64 {
 		size = "more than " + size
 	}
-	return fmt.Errorf("experiments: the grid of %s has %s points (%s), want at most %d", s.Scenario.Name, size, strings.Join(of, " x "), grid.MaxPoints)
+	err := fmt.Errorf("experiments: the grid of %s has %s points (%s), want at most %d", s.Scenario.Name, size, strings.Join(of, " x "), grid.MaxPoints)
+	return limitError{err}
 }
+
+// limitError refuses a grid for its size alone.
+type limitError struct{ error }
+
+// OverLimit tells the command not to look for a misspelled flag.
+func (limitError) OverLimit() {}
 
 // scenarioCache caches the scenarios of recent points, since each point is run many times.
 type scenarioCache struct {
