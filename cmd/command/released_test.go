@@ -5,11 +5,13 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/release"
 	"lightcone/sim/simtest/long"
 	"lightcone/sim/trace"
 )
@@ -19,6 +21,9 @@ func TestReleasedFilesOpen(t *testing.T) {
 	versions, err := filepath.Glob("testdata/released/*")
 	require.NoError(t, err)
 	require.NotEmpty(t, versions)
+	slices.SortFunc(versions, func(a, b string) int { // as text, 0.10.0 would come before 0.2.0
+		return slices.Index(release.Versions(), filepath.Base(a)) - slices.Index(release.Versions(), filepath.Base(b))
+	})
 	oldestAndNewest := []string{versions[0], versions[len(versions)-1]}
 	for _, dir := range long.Size(oldestAndNewest, versions) {
 		t.Run(filepath.Base(dir), func(t *testing.T) {

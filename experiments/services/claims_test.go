@@ -25,9 +25,6 @@ import (
 // seeds.
 func TestClaimsOnRandomGraphs(t *testing.T) {
 	n := tier.Size(1, 25, 500)
-	if testing.Short() {
-		n = 1
-	}
 	var numbers []int
 	for i := range n {
 		numbers = append(numbers, tier.Offset()+i)

@@ -105,7 +105,9 @@ func TestIntervalsCoverTheTrueShare(t *testing.T) {
 		{*plan(t, shop, Options{For: time.Second}), "db dead", 0.3},
 		{*plan(t, mm1, Options{For: 6 * time.Second, SLO: 40 * time.Millisecond, Seeds: DefaultSeeds}), "baseline", math.Exp(-2)},
 	} {
-		n, covered, width := 150, 0.0, 0.0
+		n := 150
+		covered := 0.0
+		width := 0.0
 		for i := range n {
 			c.test.FirstSeed = uint64(1 + i*c.test.Seeds)
 			rows := only(t, c.test, c.name).Rows()
