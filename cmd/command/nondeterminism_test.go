@@ -41,8 +41,8 @@ func (p *careless) Receive(_ *sim.Env, _ sim.NodeID, m sim.Message) {
 
 func (p *careless) Timeout(*sim.Env, any) {}
 
-// nondeterminisms holds one constructor for each planted kind of nondeterminism. Each kind has a single chance per run
-// to show up.
+// nondeterminisms holds one constructor for each planted kind of nondeterminism. Each kind has a single chance to
+// show up whenever n0 starts.
 var nondeterminisms = map[string]func() func(*sim.Env){
 	"map order": func() func(*sim.Env) {
 		return func(env *sim.Env) {
@@ -145,11 +145,16 @@ func TestNondeterminismIsReported(t *testing.T) {
 	require.NoError(t, os.WriteFile("careless.yaml", []byte("{protocol: careless, nodes: 3, duration: 1s, network: {latency: 'uniform(1ms, 2ms)'}}"), 0o644))
 	for harness, run := range harnesses {
 		require.NotContains(t, run(t, func(env *sim.Env) { env.Send(1, env.Rand().Uint64()) }), "nondeterminism")
+		// A hunt restarts n0. Two of its runs can agree by chance at the first start, and differ at a later one.
+		difference := `first at event \d+\n    one run:   at \S+, n0 se.*\n    the other: at \S+, n0 se`
+		if harness == "simtest.Run" {
+			difference = `first at event 2\n    one run:   at 0s, n0 se.*\n    the other: at 0s, n0 se`
+		}
 		for kind, plant := range nondeterminisms {
 			for range long.Size(2, 20) {
 				printed := run(t, plant())
 				require.Contains(t, printed, "nondeterminism", "%s, %s", harness, kind)
-				require.Regexp(t, `two runs of seed \d+ differ, first at event 2\n    one run:   at 0s, n0 se.*\n    the other: at 0s, n0 se`, printed, "%s, %s", harness, kind)
+				require.Regexp(t, `two runs of seed \d+ differ, `+difference, printed, "%s, %s", harness, kind)
 				require.Contains(t, printed, "map order")
 			}
 		}
