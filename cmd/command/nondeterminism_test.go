@@ -147,7 +147,7 @@ func TestNondeterminismIsReported(t *testing.T) {
 		require.NotContains(t, run(t, func(env *sim.Env) { env.Send(1, env.Rand().Uint64()) }), "nondeterminism")
 		// A hunt restarts n0. Two of its runs can agree by chance at the first start, and differ at a later one.
 		difference := `first at event \d+\n    one run:   at \S+, n0 se.*\n    the other: at \S+, n0 se`
-		if harness == "simtest.Run" {
+		if harness == "simtest.Run" || harness == "hunttest.Run" {
 			difference = `first at event 2\n    one run:   at 0s, n0 se.*\n    the other: at 0s, n0 se`
 		}
 		for kind, plant := range nondeterminisms {

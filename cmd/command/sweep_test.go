@@ -320,6 +320,23 @@ func TestSweepRefuses(t *testing.T) {
 	require.NoDirExists(t, "out")
 }
 
+// The grid is too large with any flags, so no other command line would help.
+func TestTooLargeGridGetsNoOffer(t *testing.T) {
+	inEmptyDir(t)
+	const large = `protocol: pingpong
+nodes: 3
+duration: 2s
+vary:
+  params.rounds: {from: 1, to: 2000, count: 2000}
+  params.retry: {from: 1ms, to: 1s, count: 1000}
+`
+	require.NoError(t, os.WriteFile("large.yaml", []byte(large), 0o644))
+	code, _, errs := lightcone(t, "sweep", "large.yaml", "--seeds", "10")
+	require.Equal(t, exitUsage, code, errs)
+	require.Contains(t, errs, "has 2000000 points")
+	require.NotContains(t, errs, "\ntry")
+}
+
 // An interrupted sweep with a different declaration is left untouched.
 func TestSweepBesideAnother(t *testing.T) {
 	inSweptDir(t)
