@@ -69,6 +69,9 @@ func (c *command) offer(args []string) string {
 	if slices.Equal(line.words(), typed.words()) && line.start[0] == c.Args[0] {
 		return ""
 	}
+	if c.refusesGrid(line.words()) { // leaving out --seeds does not fix an error in the grid of a file
+		return ""
+	}
 	text := c.Invocation + " " + strings.Join(prose.Strings(line.words(), sweep.ShellQuoted), " ")
 	if leftOut != nil {
 		return "\ntry without " + prose.And(leftOut) + ": " + text
@@ -170,46 +173,84 @@ func (c *command) silentCopy() *command {
 	return &command{&cli.Env{Catalog: c.Catalog, Name: c.Name, Out: io.Discard, Err: io.Discard}}
 }
 
-// accepts reports whether a command line has valid flags, which fit its scenario. One scenario is enough, since compare gives
-// a parameter only to the protocols that have it.
-func (c *command) accepts(args []string) bool {
+// A request is what a command line with valid flags asks for.
+type request struct {
+	catalog   *scenario.Catalog
+	scenarios []string // empty if the command takes no scenario
+	options   sweep.Options
+	runsGrid  bool
+}
+
+// parse returns false if the flags or the arguments of a command line are not valid.
+func (c *command) parse(args []string) (r request, ok bool) {
 	trial := c.silentCopy()
 	root := trial.root()
 	cmd, _, _ := root.Find(args)
 	_, rest, _ := root.Find(settings.KeysAsFlags(trial.Env, cmd, args))
 	cmd.InitDefaultHelpFlag()
 	if cmd.ParseFlags(rest) != nil {
-		return false
+		return r, false
 	}
-	if cmd.Flags().Lookup("crash") == nil { // only the commands for scenarios have that flag
-		return true
+	flags := cmd.Flags()
+	if flags.Lookup("crash") == nil { // only the commands for scenarios have that flag
+		return r, true
 	}
-	names := cmd.Flags().Args()
-	if cmd.ValidateArgs(names) != nil || cmd.PreRunE(cmd, names) != nil {
-		return false
+	r.scenarios = flags.Args()
+	if cmd.ValidateArgs(r.scenarios) != nil || cmd.PreRunE(cmd, r.scenarios) != nil {
+		return r, false
 	}
-	var o sweep.Options
-	o.Set, _ = cmd.Flags().GetStringArray("set")
-	o.Vary, _ = cmd.Flags().GetStringArray("vary")
-	if cmd.Flags().Lookup("vary") != nil {
-		o.Seeds, _ = cmd.Flags().GetString("seeds")
+	r.options.Set, _ = flags.GetStringArray("set")
+	if flags.Lookup("vary") != nil {
+		r.options.Vary, _ = flags.GetStringArray("vary")
+		r.options.Seeds, _ = flags.GetString("seeds")
+		r.options.Full, _ = flags.GetBool("full")
+		isHunt, _ := flags.GetBool("hunt")
+		r.runsGrid = !isHunt
 	}
-	catalog := c.Catalog
+	r.catalog = c.Catalog
 	if trial.Protocol != "" {
-		catalog = catalog.StartersFirst()
-		names = []string{trial.Protocol}
+		r.catalog = r.catalog.StartersFirst()
+		r.scenarios = []string{trial.Protocol}
 	}
-	if len(names) == 0 && cli.HasScenario(".") {
-		names = []string{"."}
+	if len(r.scenarios) == 0 && cli.HasScenario(".") {
+		r.scenarios = []string{"."}
 	}
-	return len(names) == 0 || slices.ContainsFunc(names, func(name string) bool {
-		if len(o.Vary) > 0 || o.Seeds != "" {
-			_, err := sweep.New(catalog, name, o)
-			return err == nil
-		}
-		_, _, err := catalog.Open(name, o.Set...)
-		return err == nil
-	})
+	return r, true
+}
+
+// anyScenario reports whether a scenario of the request is valid, or whether it has none. One scenario is enough, since
+// compare gives a parameter only to the protocols that have it.
+func (r request) anyScenario(isValid func(name string) bool) bool {
+	return len(r.scenarios) == 0 || slices.ContainsFunc(r.scenarios, isValid)
+}
+
+func (r request) opens(name string) bool {
+	_, _, err := r.catalog.Open(name, r.options.Set...)
+	return err == nil
+}
+
+func (r request) hasValidGrid(name string) bool {
+	_, err := sweep.New(r.catalog, name, r.options)
+	return err == nil
+}
+
+// accepts reports whether a command line has valid flags, which fit its scenario. It checks the grid only if --vary or
+// --seeds is given, since a large grid is too slow to check for every subset of the flags.
+func (c *command) accepts(args []string) bool {
+	r, ok := c.parse(args)
+	if !ok {
+		return false
+	}
+	if len(r.options.Vary) > 0 || r.options.Seeds != "" {
+		return r.anyScenario(r.hasValidGrid)
+	}
+	return r.anyScenario(r.opens)
+}
+
+// refusesGrid reports whether an accepted command line would run a grid that has an error.
+func (c *command) refusesGrid(args []string) bool {
+	r, _ := c.parse(args)
+	return r.runsGrid && !r.anyScenario(r.hasValidGrid)
 }
 
 // namedScenarios returns the scenarios that the arguments before the first flag name, or that --protocol names.

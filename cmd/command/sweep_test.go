@@ -337,6 +337,41 @@ vary:
 	require.NotContains(t, errs, "\ntry")
 }
 
+func TestOfferChecksTheGridOfAFile(t *testing.T) {
+	inEmptyDir(t)
+	write := func(sections string) {
+		text := "protocol: raft\nnodes: 3\n" + sections + "\n"
+		require.NoError(t, os.WriteFile("grid.yaml", []byte(text), 0o644))
+	}
+	errorOf := func(line string) string {
+		code, _, errs := lightcone(t, strings.Fields(line)...)
+		require.Equal(t, exitUsage, code, errs)
+		return errs
+	}
+
+	// No change of the flags can fix these grids.
+	for _, vary := range []string{"nodes: [3, 0]", "network.los: [1%, 2%]", "network.loss: [1%, 200%]"} {
+		write("vary: {" + vary + "}")
+		for line, problem := range map[string]string{
+			"sweep grid.yaml --seeds 2":           "grid.yaml:3:",
+			"plan grid.yaml --seeds 2 --out plan": "grid.yaml:3:",
+			"swep grid.yaml --seeds 2":            "nearest is sweep",
+		} {
+			errs := errorOf(line)
+			require.Contains(t, errs, problem)
+			require.NotContains(t, errs, "\ntry", line)
+		}
+	}
+
+	write("vary: {nodes: [3, 5]}")
+	require.Contains(t, errorOf("sweep grid.yaml --duraton 1s"), "\ntry: lightcone sweep grid.yaml --duration 1s\n")
+
+	// A hunt ignores the grid, and --full replaces it.
+	write("vary: {nodes: [3, 0]}\nfull: {vary: {nodes: [3, 5]}}")
+	require.Contains(t, errorOf("plan grid.yaml --hunt --runs 5 --outt plan"), "\ntry: lightcone plan grid.yaml --hunt --runs 5 --out plan\n")
+	require.Contains(t, errorOf("sweep grid.yaml --full --duraton 1s"), "\ntry: lightcone sweep grid.yaml --full --duration 1s\n")
+}
+
 // An interrupted sweep with a different declaration is left untouched.
 func TestSweepBesideAnother(t *testing.T) {
 	inSweptDir(t)
