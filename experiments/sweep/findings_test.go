@@ -192,6 +192,13 @@ func TestFindingsOfLowerBounds(t *testing.T) {
 		`higher in 29 of 30 seeds, lower in none, unknown in 1, but the difference is unknown, since some operations got no response\.`)
 	told(t, bounded(ofNumbers(loss, 0, 0.2), []float64{20, 20}, 0, 1), `Latency \(median\) is more than .* and more than .*: the difference is unknown, since some operations got no response\.`)
 	told(t, bounded(ofCases("policy", "none", "fixed", "other"), []float64{10, 30, 20}, 2), `Latency \(median\) is between (9|10)\S* ms with policy=none and (29|30)\S* ms with policy=fixed: .*`)
+
+	policies := ofCases("policy", "none", "fixed", "other")
+	highestIsBound := bounded(policies, []float64{10, 30, 20}, 1)
+	told(t, highestIsBound, `Latency \(median\) is between \S+ ms with policy=none and more than \S+ ms with policy=fixed\.`)
+	allAreBounds := bounded(policies, []float64{10, 30, 20}, 0, 1, 2)
+	told(t, allAreBounds, `Latency \(median\) is between more than \S+ ms with policy=none and more than \S+ ms with policy=fixed: `+
+		`higher in 29 of 30 seeds, lower in none, unknown in 1, but the difference is unknown, .*`)
 }
 
 // Every metric that a scenario names gets a finding.

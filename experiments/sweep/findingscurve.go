@@ -172,7 +172,12 @@ func (s curveTelling) ranking() string {
 	}
 	lowest, highest := s.both(main)
 	if doubt := s.doubt(c.Means); doubt != "" {
-		return fmt.Sprintf("%s between %s with %s and %s with %s: %s", is, lowest, s.level(low), highest, s.level(high), s.verdict(main))
+		text := fmt.Sprintf("%s between %s with %s and %s with %s", is, lowest, s.level(low), highest, s.level(high))
+		// If a mean is a lower bound, the verdict is only "higher", which the two values already show.
+		if main.Claim == effect.Means && s.size(main.Difference) == "" {
+			return text
+		}
+		return text + ": " + s.verdict(main)
 	}
 	text := fmt.Sprintf("%s lowest (%s) with %s, and highest (%s) with %s", is, lowest, s.tied(low), highest, s.tied(high))
 	if main.Claim != effect.Means {
