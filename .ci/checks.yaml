@@ -416,7 +416,7 @@ checks:
     changes:
       - internal/search/adversary, or simtest.Hunt
     level: soak
-    minutes: 20
+    minutes: 40
     steps: [{test: ./sim/simtest, tier: full, run: Published}]
   - name: disguises
     about: the published protocols with unrelated timers, and other changes that must not affect the verdict
