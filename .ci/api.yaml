@@ -27,6 +27,7 @@ releases:
   - commit: c5f72838
   - commit: 890c4089
   - commit: a46ebd12
+  - commit: 7505cc3a
 
 # These are accepted for every release.
 accepted:
@@ -35,14 +36,4 @@ accepted:
 
 # A package whose comment says that most programs need not import it may gain only the exports listed here, since the latest
 # release. Each is permanent, so prefer a package under internal.
-added:
-  - protocols/classics/broadcast.Execution # a copy of a classic cannot import internal packages
-  - protocols/classics/broadcast.Given
-  - experiments/sweep.Brief
-  - experiments/sweep.Summary.Brief # the field brief of summary.json
-  - experiments/page.Run.Cast
-  - experiments/page.request.Via
-  - experiments/page.Question.Cast
-  - experiments/page.Opened.Cast
-  - experiments/page.Question.SavedBy
-  - experiments/page.Opened.SavedBy # Opened embeds Question
+added: []
