@@ -84,7 +84,7 @@ var internalFolders = map[string]string{
 	"files":    "internal/text",
 	"fnv1a":    "",
 	"gotest":   "sim internal/draw internal/files internal/host internal/release internal/search internal/text",
-	"host":     "sim internal/search internal/text",
+	"host":     "sim internal/actions internal/search internal/text",
 	"release":  "",
 	"search":   "sim protocols/declare internal/files internal/fnv1a internal/stats internal/text",
 	"setup":    "sim",

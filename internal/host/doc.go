@@ -39,5 +39,5 @@
 //
 // A panic or an exit is also a trap. The kernel then ends the run with a Failure, which program.Describe completes.
 //
-// The group may import sim, and the groups search and text.
+// The group may import sim, the package actions, and the groups search and text.
 package host

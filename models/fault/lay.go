@@ -10,16 +10,23 @@ import (
 // lay turns outages into a plan in time order. If several outages keep a node down or paused, the node stays that way
 // until the last of them ends. At equal times, ends come before starts, and otherwise outages keep the order in which
 // they were generated. An outage that would exceed the budget is skipped.
-func lay(drawn []Outage, nodes int, budget Budget) Plan {
-	s := sweep{holds: make([]hold, nodes), refused: make([]bool, len(drawn)), census: newCensus(nodes, budget)}
+//
+// repairs holds the recovers and resumes of another plan, in time order. Each ends the crashes or pauses of its node that began
+// before it, so that they cannot swallow a later one.
+func lay(drawn []Outage, nodes int, budget Budget, repairs Plan) Plan {
+	s := sweep{holds: make([]hold, nodes), dropped: make([]bool, len(drawn)), census: newCensus(nodes, budget)}
 	for _, e := range edges(drawn) {
+		for len(repairs) > 0 && repairs[0].Time <= e.at {
+			s.endEarly(drawn, repairs[0])
+			repairs = repairs[1:]
+		}
 		switch o := drawn[e.outage]; {
-		case s.refused[e.outage]:
+		case s.dropped[e.outage]:
 		case e.end:
 			s.census.remove(o.To, budget.Of.affected(o.Action)...)
 			s.end(o)
 		case !s.census.admits(budget.Of.affected(o.Action), o.From):
-			s.refused[e.outage] = true
+			s.dropped[e.outage] = true
 		case byRole(o.Action):
 			if a, ok := s.census.admitRole(o.Action.(ByRole), o.From); ok {
 				s.add(o.From, a)
@@ -84,7 +91,7 @@ type hold struct {
 type sweep struct {
 	plan    Plan
 	holds   []hold
-	refused []bool
+	dropped []bool // by outage: the budget has skipped it, or an explicit repair has ended it
 	census  census
 }
 
@@ -129,6 +136,26 @@ func (s *sweep) end(o Outage) {
 		}
 	} else if h.crash--; h.crash == 0 {
 		s.recover(o.To, node)
+	}
+}
+
+// endEarly forgets the outages that an explicit repair ends. The repair itself is in another plan.
+func (s *sweep) endEarly(drawn []Outage, repair sim.At) {
+	for i, o := range drawn {
+		node, isStopped := stops(o.Action)
+		isActive := !s.dropped[i] && o.From < repair.Time && repair.Time <= o.To
+		if !isStopped || !isActive || Undo(o.Action) != repair.Action {
+			continue
+		}
+		s.dropped[i] = true
+		s.census.remove(repair.Time, s.census.budget.Of.affected(o.Action)...)
+		h := &s.holds[node]
+		if pauses(o.Action) {
+			h.pause = 0
+		} else {
+			h.crash = 0
+			h.sure = false
+		}
 	}
 }
 

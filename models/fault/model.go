@@ -62,12 +62,12 @@ func (m Model) Validate(nodes int) error {
 // random streams, keyed by its name, so removing one generator does not change the faults of the others. Generators
 // with the same name are numbered in order.
 func (m Model) Draw(seed uint64, nodes int) (Plan, error) {
-	return m.draw(planRand(seed), nodes)
+	return m.draw(planRand(seed), nodes, nil)
 }
 
 func planRand(seed uint64) sim.Rand { return sim.NewRand(seed, sim.ForStudy, forPlan) }
 
-func (m Model) draw(r sim.Rand, nodes int) (Plan, error) {
+func (m Model) draw(r sim.Rand, nodes int, repairs Plan) (Plan, error) {
 	if err := m.Validate(nodes); err != nil {
 		return nil, err
 	}
@@ -88,7 +88,7 @@ func (m Model) draw(r sim.Rand, nodes int) (Plan, error) {
 			drawn = append(drawn, o)
 		}
 	}
-	return lay(drawn, nodes, m.Budget), nil
+	return lay(drawn, nodes, m.Budget, repairs), nil
 }
 
 // checkOutage validates an outage, which may come from a user-defined generator.
@@ -138,7 +138,7 @@ func (m *modelRun) Next(_ sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim.Acti
 		if from == sim.FaultRand(v.Seed(), 0) {
 			from = planRand(v.Seed())
 		}
-		plan, err := m.model.draw(from, v.Nodes())
+		plan, err := m.model.draw(from, v.Nodes(), nil)
 		if err != nil {
 			panic(err)
 		}

@@ -3,6 +3,7 @@ package program
 import (
 	"slices"
 
+	"lightcone/internal/actions"
 	"lightcone/internal/host/kernel"
 	"lightcone/sim"
 )
@@ -28,6 +29,11 @@ func (r *Run) adapt(action sim.Action) sim.Action {
 		return reseed{a, &r.startup}
 	case sim.Crash:
 		action = powerFailure{a, r.machine}
+	case actions.Counted:
+		if crash, ok := a.Action.(sim.Crash); ok {
+			a.Action = powerFailure{crash, r.machine}
+			action = a
+		}
 	}
 	if r.cfg.Start.Timeout > 0 && !IsRepair(action) { // a repair does nothing if its fault was left out
 		return onceReady{action, &r.startup}
@@ -37,9 +43,11 @@ func (r *Run) adapt(action sim.Action) sim.Action {
 
 // IsRepair reports whether an action ends a fault.
 func IsRepair(a sim.Action) bool {
-	switch a.(type) {
+	switch a := a.(type) {
 	case sim.Recover, sim.Resume, sim.Heal:
 		return true
+	case actions.Counted:
+		return IsRepair(a.Action)
 	}
 	return false
 }
@@ -66,6 +74,9 @@ func (a powerFailure) Apply(c *sim.Control) {
 	a.machine.PowerOff(c, a.Node)
 	a.Crash.Apply(c)
 }
+
+// Undo returns the restart, as sim.Undo does for a plain crash.
+func (a powerFailure) Undo() sim.Action { return sim.Recover(a.Crash) }
 
 // reseed is a sim.Reseed that also reaches the kernel and the programs. Like a fault, it leaves the start of the cluster
 // alone, so that a search does not blame the time that the start happened to take.
