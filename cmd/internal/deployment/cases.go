@@ -208,7 +208,7 @@ func (p *point) settings(c Case, seed uint64, watched time.Duration) []string {
 		"clients.start=" + amount.Short(p.pace.start),
 		"duration=" + amount.Short(p.pace.faultAt(seed)+watched+p.pace.patience),
 	}
-	if p.load != "" && !p.mayDoDamage(c) {
+	if p.load != "" && !p.needsUsualLoad(c) {
 		sets = append(sets, p.load)
 	}
 	if c.Leader != nil {

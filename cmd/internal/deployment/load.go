@@ -33,6 +33,27 @@ func (p *point) lighterLoad() string {
 	return set
 }
 
+// needsUsualLoad reports whether the load may decide the outage or the damage of a case.
+func (p *point) needsUsualLoad(c Case) bool {
+	return p.mayDoDamage(c) || p.loadDelaysFailover() && p.mayChangeLeader(c)
+}
+
+// loadDelaysFailover reports whether the followers themselves detect a failed leader. Each write then resets their timers, as a
+// heartbeat does. With fewer writes, the timers have already run for longer when the leader fails, and the outage is shorter.
+func (p *point) loadDelaysFailover() bool {
+	return p.calm.Declaration().LeadingRole() != "" && len(p.instance.Helpers) == 0
+}
+
+// mayChangeLeader reports whether a case may start an election. A leader that is cut off from a majority steps down too.
+func (p *point) mayChangeLeader(c Case) bool {
+	return c.Kind == CutOff || c.Kind != NoFault && !p.keepsLeader(c)
+}
+
+// keepsLeader reports whether a case is known to spare the first leader.
+func (p *point) keepsLeader(c Case) bool {
+	return p.firstLeader >= 0 && c.Scope != Leader && c.Leader == nil && !slices.Contains(c.Servers, int(p.firstLeader))
+}
+
 // mayDoDamage reports whether a case can lose writes or serve stale reads. Their numbers depend on the rate of writes, so such a
 // case keeps the usual load.
 func (p *point) mayDoDamage(c Case) bool {
@@ -44,8 +65,7 @@ func (p *point) mayDoDamage(c Case) bool {
 
 // keepsItsWrites reports whether a case leaves the primary in its role, in which its writes are safe.
 func (p *point) keepsItsWrites(c Case) bool {
-	keepsLeader := p.firstLeader >= 0 && c.Scope != Leader && c.Leader == nil && !slices.Contains(c.Servers, int(p.firstLeader))
-	return p.instance.MeasuresDamage && keepsLeader && (c.Kind != CutOff || p.sparesMostHelpers(c))
+	return p.instance.MeasuresDamage && p.keepsLeader(c) && (c.Kind != CutOff || p.sparesMostHelpers(c))
 }
 
 // sparesMostHelpers reports whether a case leaves a majority of several helpers alone, so that its servers cannot elect a primary.

@@ -212,3 +212,21 @@ func TestOrderOfTheSitesDoesNotDecideWhatSurvives(t *testing.T) {
 		require.Equal(t, "Survives the loss of any one server, and of site a or site c, but not of site b.", p.Headline)
 	}
 }
+
+func TestVotersAreCountedOnTheSideOfTheClients(t *testing.T) {
+	p := ask(t, experiments.Catalog(), "raft", "sites={dc1: 3, dc2: 2}", "rtt=20ms", "clients=[dc1]", "leader=dc2").Points[0]
+	for name, left := range map[string]int{"dc1 cut off": 3, "dc2 cut off": 3, "dc1 lost": 2} {
+		require.Equal(t, left, caseNamed(t, p, name).Left, name)
+	}
+}
+
+// The heartbeat is much slower than the writes, so the time since the last write decides when the followers time out.
+func TestOutageIsThatOfTheUsualLoad(t *testing.T) {
+	long.Only(t, "it runs two tests with long timers")
+	outage := func(sets ...string) float64 {
+		p := ask(t, experiments.Catalog(), "cockroachdb", sets...).Points[0]
+		return caseNamed(t, p, "leader lost").Outage.Mean
+	}
+	// A rate of the user's own is never lowered. This one is the default, for the three clients together.
+	require.Equal(t, outage("clients.rate=30/s"), outage())
+}

@@ -31,6 +31,11 @@ func (p *point) cutsOffSomeClients(c Case) bool {
 	return c.Kind == CutOff && c.Scope == Site && len(sites) > 1 && slices.Contains(sites, c.Target)
 }
 
+// cutsOffAllClients reports whether a case cuts off the only site with clients.
+func (p *point) cutsOffAllClients(c Case) bool {
+	return c.Kind == CutOff && slices.Equal(p.clientSites(), []string{c.Target})
+}
+
 // shares returns the share of successes for the reads and for the writes of each site, if it had any.
 func shares(sites []served) (reads, writes []float64) {
 	for _, s := range sites {
