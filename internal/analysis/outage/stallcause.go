@@ -26,7 +26,12 @@ func (s *Service) Stalled(stalls []Stall) []caveats.Note {
 		kind += " (" + cause.Name + ")"
 	}
 	note := caveats.New(caveats.Gap, kind).Detail(": no %s succeeded from %v to %v", longest.noun(), brief.Time(longest.From), brief.Time(longest.To))
-	if len(stalls) > 1 {
+	// The run's longest outage may be one that the protocol has declared, and two different "longest" would contradict each other.
+	hasLongerOutage := s.Record != nil && s.Record.Report != nil && s.Record.Report.Intervals().Longest().Duration > longest.Length()
+	switch {
+	case len(stalls) > 1 && hasLongerOutage:
+		note = note.Detail(", one of %d stalls", len(stalls))
+	case len(stalls) > 1:
 		note = note.Detail(", the longest of %d stalls", len(stalls))
 	}
 	if cause.Detail != "" {
