@@ -72,7 +72,7 @@ func inRelease(t *testing.T, version string) {
 }
 
 func TestReleasedExploreReproReplays(t *testing.T) {
-	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"} {
+	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"} {
 		t.Run(version, func(t *testing.T) {
 			inRelease(t, version)
 			code, out, errs := lightcone(t, "replay", "explored.json")
@@ -84,7 +84,7 @@ func TestReleasedExploreReproReplays(t *testing.T) {
 }
 
 func TestReleasedUntimedReproReplays(t *testing.T) {
-	for _, version := range []string{"0.6.0", "0.7.0", "0.8.0", "0.9.0"} {
+	for _, version := range []string{"0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"} {
 		t.Run(version, func(t *testing.T) {
 			inRelease(t, version)
 			code, out, errs := lightcone(t, "replay", "untimed.json")
@@ -292,13 +292,20 @@ func TestReleasedResultsCanBeCompared(t *testing.T) {
 	}
 }
 
-// Each repro in 0.9.0/defaults relies on a default that has since changed.
+// Each repro in a folder named defaults relies on a default that has since changed.
 func TestReleasedReprosKeepTheirDefaults(t *testing.T) {
-	inRelease(t, "0.9.0")
+	t.Run("0.9.0", func(t *testing.T) {
+		replaysWithItsDefaults(t, "0.9.0", "defaults/async.json", "defaults/detector.json", "defaults/default-rtt.json")
+	})
+	t.Run("0.10.0", func(t *testing.T) { replaysWithItsDefaults(t, "0.10.0", "defaults/nested-crash.json") })
+}
+
+// replaysWithItsDefaults replays the repros in a release's folder defaults. The quick tier takes only the sample.
+func replaysWithItsDefaults(t *testing.T, version string, sample ...string) {
+	inRelease(t, version)
 	repros, err := filepath.Glob("defaults/*.json")
 	require.NoError(t, err)
 	require.NotEmpty(t, repros)
-	sample := []string{"defaults/async.json", "defaults/detector.json", "defaults/default-rtt.json"}
 	for _, repro := range long.Size(sample, repros) {
 		name := strings.TrimSuffix(filepath.Base(repro), ".json")
 		t.Run(name, func(t *testing.T) {

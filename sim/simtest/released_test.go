@@ -46,7 +46,7 @@ func TestFilesOfAReleasedHuntStillWork(t *testing.T) {
 	versions, err := filepath.Glob("testdata/released/*")
 	require.NoError(t, err)
 	require.NotEmpty(t, versions)
-	oldest := versions[:1]
+	oldest := []string{"testdata/released/0.6.0"}
 	for _, released := range long.Size(oldest, versions) {
 		t.Run(filepath.Base(released), func(t *testing.T) {
 			dir := t.TempDir()
