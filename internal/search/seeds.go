@@ -40,10 +40,14 @@ func (s *Search) Seeds(ctx context.Context, seeds Seeds) iter.Seq[Tried] {
 	return func(yield func(Tried) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
+		if s.Status != nil {
+			s.Progress.SetRemark(s.Status.slowText)
+			defer s.Progress.SetRemark(nil)
+		}
 		work := func(seed uint64) Tried {
 			s.Status.begin(seed)
 			r := s.try(ctx, seeds, seed)
-			s.Status.finish(r)
+			s.Status.finish(r, ctx.Err() != nil)
 			return r
 		}
 		for r := range pool.InOrder(s.Workers, seeds.all(ctx), work) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"lightcone/sim/spell"
 )
@@ -14,10 +15,31 @@ import (
 // Status is ready to use, and a nil Status tracks nothing.
 type Status struct {
 	mu       sync.Mutex
-	running  []uint64
+	running  []started // in the order in which they began
 	finished spell.Ranges
 	failed   []uint64
 	waiting  []Tried // failures that Seeds has not delivered, because an earlier seed is still running
+
+	// The clock decides only what is said about a slow run.
+	first       time.Time     // when the first seed began
+	longest     time.Duration // of the seeds that have finished
+	interrupted *SlowSeed     // the one that had run for the longest time when a context ended it
+}
+
+type started struct {
+	seed uint64
+	at   time.Time
+}
+
+// SlowRun is the time from which a run deserves to be named. Most take milliseconds.
+const SlowRun = 2 * time.Second
+
+// SlowSeed describes a seed that did not finish.
+type SlowSeed struct {
+	Seed         uint64
+	Took         time.Duration
+	SearchTook   time.Duration // until then
+	LongestOther time.Duration // of the seeds that have finished
 }
 
 func (s *Status) begin(seed uint64) {
@@ -26,16 +48,29 @@ func (s *Status) begin(seed uint64) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.running = append(s.running, seed)
+	now := time.Now()
+	if s.first.IsZero() {
+		s.first = now
+	}
+	s.running = append(s.running, started{seed, now})
 }
 
-func (s *Status) finish(r Tried) {
+// finish records the result of a seed. isInterrupted says that the context of the search has ended the seed.
+func (s *Status) finish(r Tried, isInterrupted bool) {
 	if s == nil {
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.running = slices.DeleteFunc(s.running, func(other uint64) bool { return other == r.Seed })
+	i := slices.IndexFunc(s.running, func(other started) bool { return other.seed == r.Seed })
+	took := time.Since(s.running[i].at)
+	s.running = slices.Delete(s.running, i, i+1)
+	switch {
+	case r.Err == nil:
+		s.longest = max(s.longest, took)
+	case isInterrupted && (s.interrupted == nil || took > s.interrupted.Took):
+		s.interrupted = &SlowSeed{Seed: r.Seed, Took: took, SearchTook: time.Since(s.first)}
+	}
 	if r.Err == nil && (r.Mismatch != nil || r.Outcome.Symptom != "") {
 		s.failed = append(s.failed, r.Seed)
 		s.waiting = append(s.waiting, r)
@@ -59,12 +94,43 @@ func (s *Status) Waiting() []Tried {
 	return slices.SortedFunc(slices.Values(s.waiting), func(a, b Tried) int { return cmp.Compare(a.Seed, b.Seed) })
 }
 
+// Interrupted returns the slowest of the seeds that the context of the search has ended, if there is one.
+func (s *Status) Interrupted() (SlowSeed, bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.interrupted == nil {
+		return SlowSeed{}, false
+	}
+	slow := *s.interrupted
+	slow.LongestOther = s.longest
+	return slow, true
+}
+
+// slowText names the oldest running seed if it is slow, for the line of progress. Otherwise it returns "".
+func (s *Status) slowText() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.running) == 0 {
+		return ""
+	}
+	oldest := s.running[0]
+	took := time.Since(oldest.at)
+	if took < SlowRun {
+		return ""
+	}
+	return fmt.Sprintf("seed %d has been running for %v", oldest.seed, took.Round(time.Second))
+}
+
 // String lists the seeds that have finished, those among them that failed, and those that are running, on three lines.
 func (s *Status) String() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	failed := slices.Sorted(slices.Values(s.failed))
-	running := slices.Sorted(slices.Values(s.running))
+	var running []uint64
+	for _, r := range s.running {
+		running = append(running, r.seed)
+	}
+	slices.Sort(running)
 	return fmt.Sprintf("  finished seeds: %s\n  failed seeds:   %s\n  running seeds:  %s\n",
 		listed(s.finished), listed(failed), listed(running))
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/protocols/kv"
+	"lightcone/protocols/raft"
 	"lightcone/sim"
 	"lightcone/sim/property"
 	"lightcone/sim/simtest"
@@ -124,4 +126,20 @@ func TestEachPropertyOfAKindMustCompareSomething(t *testing.T) {
 	always := property.DecisionsAgree(func(*register) (int, bool) { return 1, true })
 	never := property.DecisionsAgree(func(*register) (int, bool) { return 0, false })
 	require.Contains(t, hunted(t, registers(register{}, always, never), 0).failure, "property 2 of this kind")
+}
+
+// A follower may be cut off from only its leader, which still has a majority.
+func TestCorrectRaftConvergesUnderLastingFaults(t *testing.T) {
+	long.Only(t, "a whole hunt of Raft")
+	factory, err := raft.Factory(raft.Config{Servers: 3, PreVote: true, CheckQuorum: true})
+	require.NoError(t, err)
+	cfg := kv.WithClients(sim.Config{Nodes: 3, New: factory}, kv.Clients{Config: kv.ClientConfig{Tokens: true}})
+	cfg.Properties = append(cfg.Properties, property.ConvergesAfter((*kv.Client).Stop, (*raft.Process).Applied))
+	simtest.Hunt(t, cfg, simtest.HuntOptions{Also: simtest.LastingFaults, Events: 2_000_000})
+}
+
+func TestLastingFaultsHideNoDivergence(t *testing.T) {
+	converges := property.ConvergesAfter((*register).Stop, (*register).Value)
+	failure := hunted(t, registers(register{noGossip: true}, converges), simtest.LastingFaults).failure
+	require.Contains(t, failure, `"the replicas converge" violated`)
 }

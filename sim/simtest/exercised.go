@@ -6,6 +6,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	"lightcone/internal/host/retest"
@@ -47,6 +48,7 @@ type exercised struct {
 	types      map[string]bool
 	taken      map[string]int
 	operations map[string]int
+	declined   map[string]bool     // the operations that no server accepted at some time
 	settings   map[string][]string // the values that each has had, by their indexes
 	process    reflect.Type
 }
@@ -56,6 +58,7 @@ func (x *exercised) add(a *attempt) {
 		x.types = map[string]bool{}
 		x.taken = map[string]int{}
 		x.operations = map[string]int{}
+		x.declined = map[string]bool{}
 		x.settings = map[string][]string{}
 	}
 	x.process = cmp.Or(x.process, a.process)
@@ -63,6 +66,9 @@ func (x *exercised) add(a *attempt) {
 		if ask, ok := e.Action.(sim.Ask); ok {
 			x.operations[ask.Operation]++
 		}
+	}
+	for _, name := range a.declined {
+		x.declined[name] = true
 	}
 	for _, s := range a.settings {
 		for len(x.settings[s.Name]) <= s.Index {
@@ -120,12 +126,34 @@ func (h *hunt) exercisedLines() []string {
 
 // unusedOperations returns a reason to doubt a pass for each operation that no run has made.
 func (h *hunt) unusedOperations() (doubts []string) {
+	x := &h.coverage.exercised
 	for _, name := range h.hunter.model.Operations {
-		if h.coverage.exercised.operations[name] == 0 {
+		if x.operations[name] == 0 && x.declined[name] {
 			doubts = append(doubts, fmt.Sprintf("no server accepted the operation %q in any run; check its condition in sim.Operable, or leave it out", name))
 		}
 	}
+	if line := h.unrequestedLine(); line != "" && !h.hasOwnExtent() {
+		doubts = append(doubts, line+"; raise HuntOptions.Events or Config.Until")
+	}
 	return doubts
+}
+
+// hasOwnExtent reports whether a flag has set the extent of the hunt. With few runs, the user cannot expect every operation.
+func (h *hunt) hasOwnExtent() bool { return h.request.Runs > 0 || h.request.Hunt > 0 }
+
+// unrequestedLine names the operations that were never due, and so say nothing about the servers. It returns "" if there are none.
+func (h *hunt) unrequestedLine() string {
+	x := &h.coverage.exercised
+	var names []string
+	for _, name := range h.hunter.model.Operations {
+		if x.operations[name] == 0 && !x.declined[name] {
+			names = append(names, strconv.Quote(name))
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return "the runs were too few or too short to request " + prose.And(names)
 }
 
 // librariesOf returns the other packages whose types a process holds, sorted.

@@ -24,8 +24,13 @@ func (h *hunt) pass(tally *search.Tally, timedOut bool) error {
 	}
 	text := fmt.Sprintf("%s in %s (%d events)", failures, prose.Count(tally.Runs, "run"), tally.Events)
 	if timedOut {
+		slow := h.slowRun()
 		text += ", but " + stoppedEarly
-		if h.request.Hunt == 0 || tally.Runs < adversary.SeedsForLongRuns {
+		if !slow.isStuck {
+			text += moreTime
+		}
+		text += slow.lines
+		if h.request.Hunt == 0 || tally.Runs < adversary.SeedsForLongRuns || slow.isStuck {
 			return errors.New("undecided: " + text)
 		}
 	}
@@ -48,7 +53,10 @@ func (h *hunt) pass(tally *search.Tally, timedOut bool) error {
 	return nil
 }
 
-const stoppedEarly = "the hunt stopped early to end before go test -timeout; add -timeout 0"
+const (
+	stoppedEarly = "the hunt stopped early to end before go test -timeout"
+	moreTime     = "; add -timeout 0" // it helps only if the runs were advancing
+)
 
 // doubts returns the reasons why the runs show too little for a pass, each with its fix.
 func (h *hunt) doubts() []string {
@@ -109,6 +117,9 @@ func (h *hunt) extent(tally *search.Tally) []string {
 	}
 	if c.runs < adversary.SeedsForLongRuns && !h.request.OneSeed {
 		lines = append(lines, fmt.Sprintf("long runs and simultaneous arrivals need a budget of at least %d runs", adversary.SeedsForLongRuns))
+	}
+	if h.hasOwnExtent() && !h.request.OneSeed {
+		lines = append(lines, h.unrequestedLine())
 	}
 	lines = append(lines, c.caveatLines()...)
 	for _, seed := range c.unfinished {

@@ -29,7 +29,8 @@ type hunt struct {
 	longTime   *allowance  // for the long runs of the search; nil if they have no limit
 	lackedTime bool        // go test -timeout has ended some run of the search
 
-	coverage coverage // of the seeds that were searched
+	status   search.Status // of the seeds that were searched
+	coverage coverage      // likewise
 }
 
 func newHunt(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) (*hunt, error) {
@@ -115,7 +116,7 @@ func (h *hunt) searchSeeds(ctx context.Context) error {
 		return err
 	}
 	if ctx.Err() != nil {
-		return fmt.Errorf("undecided: the hunt was interrupted after %s without a new failure", prose.Count(tally.Runs, "run"))
+		return fmt.Errorf("undecided: the hunt was interrupted after %s without a new failure%s", prose.Count(tally.Runs, "run"), h.slowRun().lines)
 	}
 	return h.pass(tally, searching.Err() != nil)
 }

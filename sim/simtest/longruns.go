@@ -16,6 +16,7 @@ import (
 func (h *hunt) tried(ctx context.Context) iter.Seq[search.Tried] {
 	return func(yield func(search.Tried) bool) {
 		s := h.search()
+		s.Status = &h.status
 		if h.longTime != nil {
 			s.System = h.newTimed()
 		}

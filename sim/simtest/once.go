@@ -12,7 +12,7 @@ import (
 // settling says how long a run goes on after its faults. The pilot runs decide that, so a repro stores it for -sim.once.
 type settling struct {
 	adversary.Patience
-	StopsStorms bool `json:"stops-storms,omitzero"`
+	adversary.StormRules
 }
 
 // validate accepts nil.

@@ -1,8 +1,10 @@
 package simtest
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -94,6 +96,23 @@ func TestPassSaysWhatItExercised(t *testing.T) {
 	report, _ = huntWith(cfg, HuntOptions{Operations: []string{"misspelled"}}, harness.Request{Runs: 5})
 	require.Contains(t, report, `undecided: no server accepted the operation "misspelled"`)
 	require.Contains(t, quickHunt(cfg, HuntOptions{Operations: []string{"two words"}}), "Operations[0]")
+}
+
+func TestOperationThatWasNeverRequestedIsNotBlamed(t *testing.T) {
+	// With one run, the operator has no time for all of these. The servers would accept each.
+	var names []string
+	for i := range 50 {
+		names = append(names, fmt.Sprint("operation-", i))
+	}
+	h, err := newHunt(&fakeT{name: "TestHunt"}, appenders(64, 8), HuntOptions{Operations: names}, harness.Request{Runs: 1})
+	require.NoError(t, err)
+	_, _, err = h.runSeeds(t.Context(), 1)
+	require.NoError(t, err)
+	require.Empty(t, h.unusedOperations())
+	require.Contains(t, h.unrequestedLine(), "too few or too short to request")
+
+	h.request.Runs = 0
+	require.Contains(t, strings.Join(h.unusedOperations(), "\n"), "too few or too short", "the default budget must try every operation")
 }
 
 func TestSettingsOutsideAHunt(t *testing.T) {

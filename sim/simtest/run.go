@@ -89,7 +89,9 @@ func (s *swarm) runRange(ctx context.Context, seeds search.Seeds) error {
 	s.t.Helper()
 	var tally search.Tally
 	s.driver.Step("running seeds")
-	for tried := range s.search().Seeds(ctx, seeds) {
+	searcher := s.search()
+	searcher.Status = &search.Status{} // lets the line of progress name a slow seed
+	for tried := range searcher.Seeds(ctx, seeds) {
 		switch {
 		case tried.Err != nil:
 			return tried.Err

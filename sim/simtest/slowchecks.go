@@ -2,7 +2,11 @@ package simtest
 
 import (
 	"fmt"
+	"path"
+	"reflect"
+	"runtime"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -22,6 +26,7 @@ type checkTimes struct {
 // propertyTime compares the checks of a property in the first denseSteps calls of a run with the later ones.
 type propertyTime struct {
 	name        string
+	cure        string // see cureOf
 	early, late timeSample
 }
 
@@ -38,8 +43,40 @@ func newCheckTimes(properties []sim.Property) *checkTimes {
 	c := &checkTimes{clock: realTime, properties: make([]propertyTime, len(properties))}
 	for i, p := range properties {
 		c.properties[i].name = p.Name
+		c.properties[i].cure = cureOf(p)
 	}
 	return c
+}
+
+// cureOf returns what the user can do about a slow property, or "" if all of its code is lightcone's. It goes by the file of the
+// check, since the name of a generic or inlined function may have the caller's package.
+func cureOf(p sim.Property) string {
+	var check any = p.Check
+	if p.Fresh != nil {
+		check = p.Fresh
+	}
+	file := fileOf(check)
+	module := path.Dir(path.Dir(path.Dir(fileOf(realTime)))) // this file is in sim/simtest
+	isIn := func(folder string) bool {
+		return strings.HasPrefix(file, module+"/"+folder+"/") && !strings.HasSuffix(file, "_test.go")
+	}
+	switch {
+	case isIn("sim/property"):
+		return "let the function that you have passed to it return its data without copying it"
+	case isIn("protocols") && !isIn("protocols/declare"): // that package only wraps the user's checks
+		return ""
+	}
+	return "let it read only what is new, or set its field Sampled"
+}
+
+// fileOf returns the source file of a function, or "" for nil.
+func fileOf(function any) string {
+	f := runtime.FuncForPC(reflect.ValueOf(function).Pointer())
+	if f == nil {
+		return ""
+	}
+	file, _ := f.FileLine(f.Entry())
+	return file
 }
 
 // timed returns the properties with checks that add to the times. It leaves out those that have the cure already.
@@ -100,9 +137,9 @@ func (c *checkTimes) advice(least time.Duration) []string {
 	var lines []string
 	for i := range c.properties {
 		p := &c.properties[i]
-		if p.slowsDown() && p.late.total() >= least {
-			lines = append(lines, fmt.Sprintf("property %q gets slower as a run goes on, and took about %v; "+
-				"let it read only what is new, or set its field Sampled", p.name, p.late.total().Round(100*time.Millisecond)))
+		if p.cure != "" && p.slowsDown() && p.late.total() >= least {
+			took := p.late.total().Round(100 * time.Millisecond)
+			lines = append(lines, fmt.Sprintf("property %q gets slower as a run goes on, and took about %v; %s", p.name, took, p.cure))
 		}
 	}
 	return lines

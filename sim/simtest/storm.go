@@ -24,7 +24,7 @@ func (h *hunt) reportStorm(ctx context.Context, tried search.Tried) error {
 	res := attemptOf(tried.Outcome).res
 	summary := search.Summary{
 		Failure: fmt.Sprintf("undecided: seed %d has executed %d events by virtual time %v, and has not finished", res.Seed, res.Events, brief.Time(res.Now)),
-		Details: "if the protocol is that busy, raise Config.Limits.Events; otherwise these messages multiply or go in circles",
+		Details: "if the protocol is that busy, set a higher Config.Limits.Events; otherwise these messages multiply or go in circles",
 	}
 	d := *h.driver
 	d.Minimize = step(h.minimizeStorm)

@@ -2,10 +2,10 @@ package simtest
 
 import (
 	"context"
-	"errors"
 	"reflect"
 	"slices"
 	"testing"
+	"time"
 
 	"lightcone/internal/host/retest"
 	"lightcone/internal/search"
@@ -80,6 +80,10 @@ func newSupervisedHunt(supervisor *supervise.Supervisor, t testing.TB, cfg sim.C
 	defer cancel()
 	deadline := &canceler{ctx: ctx}
 	defer deadline.isOff.Store(true)
+	line := harness.NewProgress(t)
+	line.Set("%s: learning the protocol's timers", t.Name())
+	defer line.Start()()
+	start := time.Now()
 	var h *hunt
 	var err error
 	supervisor.Do(supervise.Run{
@@ -95,7 +99,7 @@ func newSupervisedHunt(supervisor *supervise.Supervisor, t testing.TB, cfg sim.C
 		return nil, err
 	}
 	if deadline.canceled {
-		return nil, errors.New("undecided: no seed has run, since " + stoppedEarly)
+		return nil, slowPilots(time.Since(start))
 	}
 	h.supervise(supervisor, cfg.Properties)
 	return h, nil

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"context"
+	"errors"
 	"reflect"
 	"testing"
 
@@ -84,6 +85,7 @@ func newSwarm(t testing.TB, d executor, r harness.Request, o settings) *swarm {
 	}
 	s.driver = harness.NewDriver(t, s.describing, r)
 	s.driver.IsBrief = true
+	s.driver.Replay = func(seed uint64) string { return harness.ReplayLine(t, seed) }
 	s.driver.Minimize = step(s.minimize)
 	return s
 }
@@ -139,7 +141,8 @@ func (s *swarm) attempt(t search.Trial, w watch) (*attempt, error) {
 	if err != nil || s.lenient || w.strict || !a.failed() {
 		return a, err
 	}
-	w.strict = true
+	// Hashing the growing messages of a storm would take far longer than the run. The rerun is still needed, for its list of faults.
+	w.strict = !errors.Is(a.res.Err, errStorm)
 	strict, err := s.execute(t, w)
 	if err == nil && !strict.failed() { // the runs differ, which a rerun will report
 		return a, nil

@@ -64,11 +64,15 @@ func (a *attack) operate(c *sim.Control) {
 	if a.guard.ended {
 		return
 	}
-	ask, applies := a.findRequest(c.View, pick(&a.rand, o.operations))
+	operation := pick(&a.rand, o.operations)
+	ask, applies := a.findRequest(c.View, operation)
 	if applies || !a.isIdle(c.View) {
 		a.planOperation(c)
 	}
 	if !applies {
+		if !slices.Contains(a.guard.Declined, operation) {
+			a.guard.Declined = append(a.guard.Declined, operation)
+		}
 		return
 	}
 	switch {

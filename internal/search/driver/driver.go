@@ -10,6 +10,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"lightcone/internal/search"
 	"lightcone/internal/search/triage"
@@ -25,6 +26,9 @@ type Driver struct {
 	// IsBrief is for a report that follows soon, and is about another, smaller run. The announcement of a failure then lacks the
 	// values of its run, and warns of repeated handlers. The rate lists no seeds.
 	IsBrief bool
+	// Replay returns the command that replays a seed. If a brief announcement is not soon followed by the end of Progress, the
+	// values of its run and this command follow. It must be set with IsBrief.
+	Replay func(seed uint64) string
 
 	// Minimize makes the run of a finding smaller, and Measure adds the rates of fresh seeds to its Recurrence. If the
 	// context ends, they keep what they have so far. Either may be nil.
@@ -82,14 +86,20 @@ func FreePath(path string, isFree func(path string) bool) string {
 	return free
 }
 
+// reportWait is how long a brief announcement waits for its report. Most reports are ready sooner, and then stand alone.
+const reportWait = 3 * time.Second
+
 // Announce prints the first failure with each identity at once, since the report may take minutes or be cut off.
 func (d *Driver) Announce(fresh ...search.Failure) {
 	for _, f := range fresh {
-		text := f.Describe()
-		if d.IsBrief {
-			text = f.Title() + "; minimizing, which may run handlers in states that never occurred"
+		start := fmt.Sprintf("%s: seed %d failed: ", d.Name, f.Seed)
+		if !d.IsBrief {
+			d.Progress.PrintOnce(f.Identity(), start+f.Describe())
+			continue
 		}
-		d.Progress.PrintOnce(f.Identity(), fmt.Sprintf("%s: seed %d failed: %s", d.Name, f.Seed, text))
+		if d.Progress.PrintOnce(f.Identity(), start+f.Title()+"; minimizing, which may run handlers in states that never occurred") {
+			d.Progress.PrintLater(reportWait, start+f.Describe()+"\n    replay: "+d.Replay(f.Seed))
+		}
 	}
 }
 

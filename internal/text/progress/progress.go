@@ -25,10 +25,12 @@ type Line struct {
 	Terminal bool // each update replaces the last
 
 	mu      sync.Mutex
-	text    string // "" while there is nothing to show
-	runs    int    // since the text was set
-	onTop   bool   // the terminal's last line is this one
+	text    string        // "" while there is nothing to show
+	runs    int           // since the text was set
+	onTop   bool          // the terminal's last line is this one
+	remark  func() string // may be nil
 	topics  []string
+	timers  []*time.Timer // of PrintLater
 	stopped bool
 }
 
@@ -59,6 +61,9 @@ func (l *Line) Start() (stop func()) {
 		l.locked(func() {
 			l.erase()
 			l.stopped = true
+			for _, timer := range l.timers {
+				timer.Stop()
+			}
 		})
 	})
 }
@@ -75,6 +80,9 @@ func (l *Line) Set(format string, args ...any) {
 	})
 }
 
+// SetRemark sets a function whose text, unless it is empty, ends each update. The function must not call the Line.
+func (l *Line) SetRemark(remark func() string) { l.locked(func() { l.remark = remark }) }
+
 // CountRun adds a run to the count of the current step.
 func (l *Line) CountRun() { l.locked(func() { l.runs++ }) }
 
@@ -86,15 +94,25 @@ func (l *Line) Print(w io.Writer, text string) {
 	})
 }
 
-// PrintOnce prints a line at once, which updates leave in place. It prints only the first line about each topic.
-func (l *Line) PrintOnce(topic, text string) {
+// PrintOnce prints a line at once, which updates leave in place. It prints only the first line about each topic, and reports
+// whether it has printed this one.
+func (l *Line) PrintOnce(topic, text string) (hasPrinted bool) {
 	const mostTopics = 20
 	l.locked(func() {
 		if len(l.topics) < mostTopics && !slices.Contains(l.topics, topic) {
 			l.topics = append(l.topics, topic)
 			l.erase()
 			fmt.Fprintln(l.Out, text)
+			hasPrinted = true
 		}
+	})
+	return hasPrinted
+}
+
+// PrintLater prints a line after some time, unless the Line has stopped by then.
+func (l *Line) PrintLater(after time.Duration, text string) {
+	l.locked(func() {
+		l.timers = append(l.timers, time.AfterFunc(after, func() { l.Print(l.Out, text+"\n") }))
 	})
 }
 
@@ -130,6 +148,11 @@ func (l *Line) show() {
 	line := l.text
 	if l.runs > 1 { // a text that is set before every run has a count of its own
 		line += ": " + prose.Count(l.runs, "run")
+	}
+	if l.remark != nil {
+		if remark := l.remark(); remark != "" {
+			line += "; " + remark
+		}
 	}
 	if l.Terminal {
 		fmt.Fprint(l.Out, "\r\x1b[K", spell.Shorten(line, 79, "...")) // a longer line would wrap, and could not be erased

@@ -1,0 +1,59 @@
+package simtest
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"lightcone/internal/search"
+	"lightcone/internal/search/harness"
+	"lightcone/internal/search/triage"
+)
+
+// This file names the run that has held up a hunt. The clock decides only what an undecided hunt says.
+
+// slowRun describes the run that a timeout or an interrupt has ended.
+type slowRun struct {
+	lines   string // for the verdict, each with its leading newline; "" if no run was slow
+	isStuck bool   // more time is unlikely to help
+}
+
+const growthAdvice = "look for a message or a state that grows without end"
+
+func (h *hunt) slowRun() slowRun {
+	const (
+		newLine = "\n    "
+		// A stuck run has taken so many times as long as any that has finished.
+		stuckFactor = 4
+	)
+	run, ok := h.status.Interrupted()
+	if !ok || run.Took < min(search.SlowRun, run.SearchTook/4) {
+		return slowRun{}
+	}
+	isPlannedLong := h.hunter.isLong(h.trialOf(run.Seed))
+	slow := slowRun{isStuck: !isPlannedLong && run.Took > stuckFactor*run.LongestOther}
+	slow.lines = newLine + fmt.Sprintf("seed %d had been running for %v", run.Seed, run.Took.Round(100*time.Millisecond))
+	if slow.isStuck {
+		slow.lines += "; " + growthAdvice
+	}
+	slow.lines += newLine + "replay: " + harness.ReplayLine(h.t, run.Seed)
+
+	// The seeds are judged in order, so the slow one may have held back a failure.
+	for _, later := range h.status.Waiting() {
+		if later.Outcome.Symptom != "" && !h.driver.Triage.MayBeKnown(triage.RunOf(later.Run)) {
+			slow.lines += newLine + fmt.Sprintf("meanwhile, seed %d failed: %s", later.Seed, search.FailuresOf(later.Seed, later.Run)[0].Describe())
+			slow.lines += newLine + "replay: " + harness.ReplayLine(h.t, later.Seed)
+			break
+		}
+	}
+	return slow
+}
+
+// slowPilots returns the verdict of a hunt whose time has ended in the pilot runs, which have taken some time.
+func slowPilots(took time.Duration) error {
+	const noSeed = "undecided: no seed has run, since " + stoppedEarly
+	if took < search.SlowRun {
+		return errors.New(noSeed + moreTime)
+	}
+	return fmt.Errorf("%s\n    the first runs, which learn the protocol's timers, had been running for %v; %s", noSeed, took.Round(100*time.Millisecond), growthAdvice)
+}
