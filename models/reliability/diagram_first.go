@@ -9,6 +9,8 @@ import (
 type FirstFailure struct {
 	Hours float64 // infinite for a system that never fails
 	Exact bool    // computed from the full Markov chain or without repair; otherwise an approximation for short repairs
+	// Low and High are bounds on the true mean, in hours. Both equal Hours if that is exact. High may be infinite.
+	Low, High float64
 }
 
 // FirstFailure returns the mean time to the first system failure, with repair, starting with all components up. This
@@ -31,15 +33,24 @@ func (s *Solution) FirstFailure() (FirstFailure, error) {
 		return FirstFailure{}, err
 	}
 	if !c.repairs() {
-		return FirstFailure{c.lifetime(), true}, nil
+		return exactFirst(c.lifetime()), nil
 	}
 	if hours, ok := d.chainFirst(); ok {
-		return FirstFailure{hours, true}, nil
+		return exactFirst(hours), nil
 	}
 	if len(c.nodes) > most {
 		return FirstFailure{}, fmt.Errorf("reliability: FirstFailure: %w", sizeError{len(d.parts), most})
 	}
-	return FirstFailure{Hours: c.first()}, nil
+	hours := c.first()
+	if hours == 0 || math.IsInf(hours, 1) { // the system is down from the start, or never
+		return FirstFailure{Hours: hours, Low: hours, High: hours}, nil
+	}
+	low, high := c.firstBounds(hours)
+	return FirstFailure{Hours: min(max(hours, low), high), Low: low, High: high}, nil
+}
+
+func exactFirst(hours float64) FirstFailure {
+	return FirstFailure{Hours: hours, Exact: true, Low: hours, High: hours}
 }
 
 // chainFirst returns the mean time to the first failure of a small system.
@@ -63,7 +74,7 @@ func (c *decisions) first() float64 {
 	)
 	p, q := c.p, c.q
 	defer func() { c.p, c.q = p, q }()
-	shortest, steady := math.Inf(1), 0.
+	shortest, steady := c.firstPartFailure(), 0.
 	for _, x := range c.parts {
 		if x.MTTF > 0 {
 			relaxation := 1 / (1/x.MTTF + 1/x.MTTR)

@@ -1,6 +1,7 @@
 package reliability_test
 
 import (
+	"fmt"
 	"math"
 	"testing"
 
@@ -44,15 +45,38 @@ func TestFirstFailure(t *testing.T) {
 // TestFirstFailureOfManyParts covers systems that are too large for a Markov chain. It compares a k-of-n system with
 // its closed form, and a mixed system with the chain of its few significant components.
 func TestFirstFailureOfManyParts(t *testing.T) {
-	large := first(t, "kofn(10, 12 * x(mttf=1000h, mttr=1h))")
+	large := first(t, "kofn(298, 300 * x(mttf=100000h, mttr=1h))")
+	want := reliability.Repairable{Parts: 300, Need: 298, MTTF: 100000, MTTR: 1}.FirstFailure()
 	require.False(t, large.Exact)
-	require.InEpsilon(t, reliability.Repairable{Parts: 12, Need: 10, MTTF: 1000, MTTR: 1}.FirstFailure(), large.Hours, 1e-2)
+	require.InEpsilon(t, want, large.Hours, 1e-2)
+	require.Less(t, large.Low, want)
+	require.Greater(t, large.High, want)
+	require.Less(t, large.High/large.Low, 1.01, "the bounds are tight if repairs are short")
 
 	const parts = "series(parallel(2 * x(mttf=1000h)), parallel(2 * y(mttf=500h, mttr=1h))"
-	few, many := first(t, parts+")"), first(t, parts+", 9 * z(mttf=1e12h, mttr=1h))")
+	few, many := first(t, parts+")"), first(t, parts+", 99 * z(mttf=1e12h, mttr=1h))")
 	require.True(t, few.Exact)
 	require.False(t, many.Exact)
 	require.InEpsilon(t, few.Hours, many.Hours, 1e-3)
+	require.Less(t, many.Low, few.Hours)
+	require.Greater(t, many.High, few.Hours)
+}
+
+// Components with equal mean times may be counted together only if the system cannot tell them apart. A repair time
+// that differs in its twelfth digit keeps them apart, and changes nothing else.
+func TestOnlyInterchangeablePartsAreCountedTogether(t *testing.T) {
+	for _, system := range []string{
+		"kofn(2, a, b, c)",
+		"series(parallel(a, b), c)",
+		"series(parallel(a, b), parallel(a, c))",
+		"kofn(2, a, a, b, c)",
+		"vote(3, 2: a, 1: b, 1: c)",
+	} {
+		const times = "a(mttf=100h, mttr=20h); b(mttf=100h, mttr=%sh); c(mttf=100h, mttr=%sh); %s"
+		equal := first(t, fmt.Sprintf(times, "20", "20", system))
+		apart := first(t, fmt.Sprintf(times, "20.0000000001", "20.0000000002", system))
+		require.InEpsilon(t, apart.Hours, equal.Hours, 1e-9, system)
+	}
 }
 
 // TestMissionWithoutRepair covers drives that are never replaced, both alone and combined with repairable components.

@@ -26,9 +26,9 @@ type Mission struct {
 	Failures              float64 // expected number of system failures
 }
 
-// chainParts is the largest number of components n for which a system is solved exactly as a Markov chain of 2^n
-// states.
-const chainParts = 8
+// chainStates is the largest number of states for which a system is solved exactly as a Markov chain. That is enough
+// for 8 different components, or for 255 interchangeable ones.
+const chainStates = 256
 
 // Mission analyzes the system over a mission of the given length in hours. It returns an error if the system depends on
 // a component that has no MTTF and MTTR, or if the diagram is invalid or too large.
@@ -111,7 +111,7 @@ func (c *decisions) moment(t float64) (down, up, frequency float64) {
 // integrate integrates over the mission with the 5-point Gauss rule. The first integration interval is a fraction of
 // the shortest mean time, and later ones grow geometrically.
 func (c *decisions) integrate(m *Mission) {
-	shortest := m.Hours
+	shortest := min(m.Hours, c.firstPartFailure()) // a long series fails much sooner than any one of its components
 	for _, p := range c.parts {
 		if p.MTTR > 0 {
 			shortest = min(shortest, p.MTTF, p.MTTR)
@@ -162,48 +162,96 @@ func (d *Diagram) chainFailed(hours float64) (float64, bool) {
 }
 
 // untilFailed returns the Markov chain of a small system that starts with all components up, and a predicate for its
-// failed states. ok is false if there are more than chainParts components or if any component has no mean times.
+// failed states. ok is false if there could be more than chainStates states or if any component has no mean times.
 func (d *Diagram) untilFailed() (chain *Chain, failed func(state int) bool, ok bool) {
-	var timed []int
-	for i, p := range d.parts {
-		switch {
-		case p.MTTF > 0 && p.MTTR > 0:
-			timed = append(timed, i)
-		case p.MTTF > 0 || p.Q > 0 && p.Q < 1:
+	for _, p := range d.parts {
+		isTimed := p.MTTF > 0 && p.MTTR > 0
+		if !isTimed && (p.MTTF > 0 || p.Q > 0 && p.Q < 1) {
 			return nil, nil, false
 		}
 	}
-	if len(timed) > chainParts {
-		return nil, nil, false
+	// A state is a number with a digit for each class, which counts its components that are down.
+	classes := d.interchangeable()
+	place := make([]int, len(classes))
+	size := 1
+	for i, class := range classes {
+		place[i] = size
+		size *= len(class) + 1
+		if size > chainStates {
+			return nil, nil, false
+		}
 	}
-	works := func(state uint32) bool {
+	downIn := func(state, class int) int { return state / place[class] % (len(classes[class]) + 1) }
+	works := func(state int) bool {
 		up := make([]bool, len(d.parts))
 		for i, p := range d.parts {
-			up[i] = p.Q < 1
+			up[i] = p.MTTF > 0 || p.Q < 1
 		}
-		for bit, i := range timed {
-			up[i] = state>>bit&1 == 0
+		for i, class := range classes {
+			for _, part := range class[:downIn(state, i)] {
+				up[part] = false
+			}
 		}
 		return d.Works(up)
 	}
-	const down = 1 << 31
-	chain, states, err := Explore(uint32(0), func(from uint32, move func(uint32, float64)) {
+	const down = -1
+	chain, states, err := Explore(0, func(from int, move func(int, float64)) {
 		if from == down || !works(from) {
 			return
 		}
-		for bit, i := range timed {
-			to, rate := from^1<<bit, 1/d.parts[i].MTTF
-			if from>>bit&1 == 1 {
-				rate = 1 / d.parts[i].MTTR
+		for i, class := range classes {
+			p := d.parts[class[0]]
+			broken := downIn(from, i)
+			if broken > 0 {
+				move(from-place[i], float64(broken)/p.MTTR)
 			}
-			if !works(to) {
-				to = down
+			if broken < len(class) {
+				to := from + place[i]
+				if !works(to) {
+					to = down
+				}
+				move(to, float64(len(class)-broken)/p.MTTF)
 			}
-			move(to, rate)
 		}
 	})
 	if err != nil {
 		return nil, nil, false
 	}
 	return chain, func(s int) bool { return states[s] == down || !works(states[s]) }, true
+}
+
+// interchangeable divides the components with mean times into classes of indices, such that it matters only how many of
+// a class are down. Its members have the same mean times, and occur only in one block that counts its working children.
+func (d *Diagram) interchangeable() (classes [][]int) {
+	parents := make([][]*node, len(d.blocks))
+	for i, kids := range d.kids {
+		for _, kid := range kids {
+			parents[kid] = append(parents[kid], d.blocks[i])
+		}
+	}
+	type kind struct {
+		block      *node // the parent, or the component itself if it is alone in its class
+		mttf, mttr float64
+	}
+	classOf := map[kind]int{}
+	part := -1
+	for i, n := range d.blocks {
+		if n.op != opPart {
+			continue
+		}
+		part++
+		if n.part.MTTF == 0 {
+			continue
+		}
+		k := kind{n, n.part.MTTF, n.part.MTTR}
+		if len(parents[i]) == 1 && slices.Contains([]op{opSeries, opParallel, opKofN}, parents[i][0].op) {
+			k.block = parents[i][0]
+		}
+		if _, ok := classOf[k]; !ok {
+			classOf[k] = len(classes)
+			classes = append(classes, nil)
+		}
+		classes[classOf[k]] = append(classes[classOf[k]], part)
+	}
+	return classes
 }

@@ -59,10 +59,17 @@ func TestMissionOfTwoInParallel(t *testing.T) {
 // system.
 func TestMissionTooLargeForAChain(t *testing.T) {
 	small := mission(t, "parallel(2 * x(mttf=1000h, mttr=1h))", 720)
-	large := mission(t, "series(parallel(2 * x(mttf=1000h, mttr=1h)), 9 * y(mttf=1e12h, mttr=1h))", 720)
+	large := mission(t, "series(parallel(2 * x(mttf=1000h, mttr=1h)), 99 * y(mttf=1e12h, mttr=1h))", 720)
 	require.True(t, small.Exact)
 	require.False(t, large.Exact)
 	require.InEpsilon(t, small.Failed, large.Failed, 2e-3)
+}
+
+// A series of 1,000 components fails once, after an hour on average, although each lasts for 1,000 hours.
+func TestMissionOfALongSeries(t *testing.T) {
+	m := mission(t, "series(1000 * x(mttf=1000h))", 8760)
+	require.InEpsilon(t, 1, m.Failures, 1e-6)
+	require.InEpsilon(t, 1, m.Hours-m.Downtime, 1e-6)
 }
 
 func TestMissionWantsMeanTimes(t *testing.T) {
