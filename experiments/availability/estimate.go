@@ -3,6 +3,7 @@ package availability
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"lightcone/experiments/result"
 	"lightcone/models/reliability"
@@ -29,6 +30,7 @@ func (q Query) estimate(name string, d, moment *reliability.Diagram, tooLarge er
 	found.Availability = 1 - found.Unavailability
 	r := q.report(name, d, found)
 	r.Estimated, r.Unrepaired, r.SinglePoints, r.simulation = true, unrepaired, nil, s
+	r.Monotone = !slices.ContainsFunc(d.Blocks(), func(b reliability.Block) bool { return b.Kind == "not" || b.Kind == "xor" })
 	if unrepaired { // the downtime of the first year does not follow from the state at one time
 		r.DowntimeYear, r.DowntimeMonth = 0, 0
 	}

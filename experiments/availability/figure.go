@@ -19,6 +19,9 @@ import (
 // mostBars is the largest number of components in a plot.
 const mostBars = 12
 
+// atTheEnd ends the caption of a plot if some components are never repaired.
+const atTheEnd = ", at the end of the mission"
+
 type picture = fallback.Picture[result.File]
 
 // ResultFiles returns the report as files: the diagram's text, tables, figures, the summary and the manifest, which
@@ -72,7 +75,11 @@ func (r *Report) cutsTable() []byte {
 // interval.
 func (r *Report) ladderFigure() ([]result.File, error) {
 	caption := fmt.Sprintf("%s; the %d most important components, and the system", r.Name, min(mostBars, len(r.Parts)))
-	if r.simulation != nil {
+	if r.Unrepaired {
+		caption += atTheEnd
+	}
+	isSimulated := r.simulation != nil && !r.Unrepaired // without repair, only the first failure is simulated
+	if isSimulated {
 		caption += "; bar: ±4 standard errors"
 	}
 	var labels []string
@@ -92,14 +99,17 @@ func (r *Report) ladderFigure() ([]result.File, error) {
 	at := float64(len(labels))
 	add(&system, "system", r.Unavailability)
 	f := &figure.Figure{Title: "Nines of the components and of the system", Caption: caption, X: figure.Axis{Categories: labels},
-		Y: figure.Axis{Label: "nines", Ticks: ninesTicks(most), Max: most * 1.08}}
+		Y: figure.Axis{Label: "nines", Max: most * 1.08}}
+	if !r.Unrepaired && r.Tree == nil { // a probability at one time says nothing about the downtime in a year
+		f.Y.Ticks = ninesTicks(most)
+	}
 	if len(parts) > 0 {
 		f.Layers = append(f.Layers, figure.Curve{Form: "part", Data: parts})
 	}
 	if len(system) > 0 {
 		f.Layers = append(f.Layers, figure.Curve{Form: "system, exact", Data: system})
 	}
-	if r.simulation != nil {
+	if isSimulated {
 		e := reliability.Estimate{Value: r.simulation.measures[0].Value, Low: r.simulation.measures[0].Low, High: r.simulation.measures[0].High}.Nines()
 		if !math.IsNaN(e.Low) && !math.IsInf(e.Value, 0) {
 			f.Layers = append(f.Layers, figure.Points{Name: "system, simulated", Data: []figure.Estimate{{X: at, Y: e.Value, Low: e.Low, High: e.High}}})
@@ -127,6 +137,9 @@ func ninesTicks(most float64) []figure.Tick {
 func (r *Report) importanceFigure() ([]result.File, error) {
 	n := min(mostBars, len(r.Parts))
 	caption := fmt.Sprintf("%s; %d of %d components", r.Name, n, len(r.Parts))
+	if r.Unrepaired {
+		caption += atTheEnd
+	}
 	f := &figure.Figure{Title: "Each component's contribution to the unavailability", Caption: caption, X: figure.Axis{Label: "share of the unavailability"}}
 	var cuts, critical []figure.Estimate
 	bar := func(at int, v float64) figure.Estimate { return figure.Estimate{X: float64(at), Y: v, Low: v, High: v} }

@@ -49,9 +49,11 @@ type Report struct {
 	MDT            *float64                `json:"mdt_hours"`
 	FirstFailure   *float64                `json:"first_failure_hours"` // the mean time to the first failure, starting with all components up
 	FirstExact     bool                    `json:"first_failure_exact"`
-	Unrepaired     bool                    `json:"unrepaired"` // some components are never repaired
-	Monotone       bool                    `json:"monotone"`   // no failure can restore the system; only monotone systems have cut sets
-	Tree           *Tree                   `json:"tree"`       // null for a block diagram
+	FirstLow       *float64                `json:"first_failure_low_hours,omitempty"`  // a lower bound, if FirstFailure is approximate
+	FirstHigh      *float64                `json:"first_failure_high_hours,omitempty"` // an upper bound, if FirstFailure is approximate and one is known
+	Unrepaired     bool                    `json:"unrepaired"`                         // some components are never repaired
+	Monotone       bool                    `json:"monotone"`                           // no failure can restore the system; only monotone systems have cut sets
+	Tree           *Tree                   `json:"tree"`                               // null for a block diagram
 	Parts          []Part                  `json:"parts"`
 	SinglePoints   []string                `json:"single_points"`
 	CutSets        Sets                    `json:"cut_sets"`
@@ -64,8 +66,8 @@ type Report struct {
 	Measures       []result.SummaryMeasure `json:"measures"` // simulated values, with the exact value as expected
 	Files          []string                `json:"files"`
 	// Estimated is set if the system is too large to solve. The availability is then simulated, Measures has its confidence
-	// interval, and Monotone, Parts, SinglePoints and CutSets are not computed; nor is the downtime of components that are
-	// never repaired.
+	// interval, and Parts, SinglePoints and CutSets are not computed; nor is the downtime of components that are never
+	// repaired. Monotone is then set only if the diagram has no not and no xor.
 	Estimated bool `json:"estimated,omitempty"`
 
 	simulation *availabilitySimulation
@@ -171,6 +173,10 @@ func (r *Report) addFirstFailure(d *reliability.Diagram, solved *reliability.Sol
 	if f, err := solved.FirstFailure(); err == nil {
 		r.FirstFailure, r.FirstExact = result.Known(f.Hours), f.Exact
 		r.neverFails = math.IsInf(f.Hours, 1)
+		if !f.Exact {
+			r.FirstLow = result.Known(f.Low)
+			r.FirstHigh = result.Known(f.High)
+		}
 	}
 	if !r.Unrepaired {
 		return nil
@@ -260,6 +266,11 @@ func (r *Report) addTarget(q Query, exact reliability.Result) error {
 	case exact.Unavailability == 0:
 		r.Target = &Target{q.Target, hours, 1, 0}
 		return nil
+	case r.Unrepaired:
+		return fmt.Errorf("%w, but some components are never repaired; give each mttr=, "+
+			"or use --goal 'availability>=...' for the average over the mission", errNoMeanTimes)
+	case exact.Availability == 0:
+		return fmt.Errorf("%w, but the system is never up; leave out --target", errNoMeanTimes)
 	case a.Validate() != nil:
 		return fmt.Errorf("%w, got %v and %v hours; give each component mttf= and mttr=", errNoMeanTimes, exact.MUT, exact.MDT)
 	case hours/exact.MUT > most:

@@ -84,43 +84,105 @@ func withCrews(r *availability.Report) *availability.Report {
 	return &shared
 }
 
+// timeDown returns the share of the time that the system is down, or NaN if it is unknown. If some components are never
+// repaired, that is the average over the mission.
+func (p Point) timeDown() float64 {
+	r := withCrews(p.Report)
+	switch {
+	case p.TimedTree || r.Unrepaired && r.Estimated:
+		return math.NaN()
+	case r.Unrepaired:
+		return r.Mission.Downtime / r.Mission.Hours
+	}
+	return r.Unavailability
+}
+
 // value returns the figure that the goal's bound applies to, or NaN if it is unknown.
-func (g Goal) value(r *availability.Report) float64 {
-	r = withCrews(r)
+func (g Goal) value(p Point) float64 {
+	r := withCrews(p.Report)
 	of := figures[g.quantity.ID]
 	switch {
-	case g.quantity.ID == metrics.YearlyDowntimeID && r.Unrepaired && r.Estimated:
-		return math.NaN()
-	case g.quantity.ID == metrics.YearlyDowntimeID && r.Unrepaired: // that of the first year
-		return r.DowntimeYear / reliability.Year
-	case of == nil:
+	case g.boundsTopEvent(p):
 		return r.Unavailability
-	case of(r) != nil:
-		return *of(r)
+	case of == nil:
+		return p.timeDown()
 	case r.NeverFails() && (g.quantity.ID == metrics.FirstFailureID || g.quantity.ID == metrics.MeanUpTimeID):
 		return math.Inf(1)
+	case r.Unrepaired && g.quantity.ID != metrics.FirstFailureID && !r.NeverFails(): // there is no steady state
+		return math.NaN()
+	case of(r) != nil:
+		return *of(r)
 	}
 	return math.NaN()
 }
 
+// boundsTopEvent reports whether the goal applies to the probability of a fault tree's top event.
+func (g Goal) boundsTopEvent(p Point) bool {
+	return p.Report.Tree != nil && g.limitsUnavailability() && g.quantity.ID != metrics.YearlyDowntimeID
+}
+
 // judge returns the finding of the goal for one diagram.
-func (g Goal) judge(r *availability.Report) goal.Finding {
-	value := g.value(r)
+func (g Goal) judge(p Point) goal.Finding {
+	r := p.Report
+	value := g.value(p)
 	f := goal.Finding{Judgment: g.bound.Judge(value, value), Value: g.format(value), Distance: g.bound.Distance(value)}
 	f.Subject = g.quantity.Words
+	if g.boundsTopEvent(p) && g.quantity.ID == metrics.ByTimeID {
+		f.Subject = "the probability of not " + r.Tree.Top
+	}
 	switch {
+	case r.Estimated && r.Unrepaired && r.Monotone && g.limitsUnavailability():
+		// Only the end of the mission was simulated. A monotone system is never more likely to be down than then.
+		simulated, _ := r.Simulated()
+		worst := simulated[0].High
+		f.Judgment = g.bound.Judge(0, worst)
+		f.Value = "no worse than " + g.format(worst) + bySimulation
+		f.Distance = g.bound.Distance(worst)
+		f.Why = "only the end of the mission was simulated"
 	case math.IsNaN(value):
-		f.Why = "it needs an exact solution, with mttf= and mttr= for every component"
+		f.Why = g.whyUnknown(p)
 	case r.Estimated:
 		simulated, _ := r.Simulated()
 		f.Judgment = g.bound.Judge(simulated[0].Low, simulated[0].High)
 		f.Value += bySimulation
-	case g.quantity.ID == metrics.FirstFailureID && !r.FirstExact:
-		f.Value = "about " + f.Value
+	case g.quantity.ID == metrics.FirstFailureID && r.FirstLow != nil:
+		f.Judgment = g.bound.Judge(firstFailureBounds(r))
+		f.Value = fmt.Sprintf("about %s (%s)", f.Value, FirstFailureBounds(r, g.format))
+		if f.Judgment == goal.Undecided {
+			f.Why = "the system is too large for an exact value"
+		}
 	case g.limitsUnavailability() && g.bound.Upper && len(r.Parts) > 0:
 		g.blame(r, &f)
 	}
 	return f
+}
+
+// whyUnknown says why a point has no value for the goal.
+func (g Goal) whyUnknown(p Point) string {
+	switch {
+	case p.TimedTree:
+		return "the fault tree gives only a probability at the end of the mission"
+	case p.Report.Crews != nil && g.quantity.ID == metrics.FirstFailureID:
+		return "it is not computed with --crews"
+	}
+	return "it needs an exact solution, with mttf= and mttr= for every component"
+}
+
+// firstFailureBounds returns the bounds on an approximate mean time to the first failure.
+func firstFailureBounds(r *availability.Report) (low, high float64) {
+	if r.FirstHigh == nil {
+		return *r.FirstLow, math.Inf(1)
+	}
+	return *r.FirstLow, *r.FirstHigh
+}
+
+// FirstFailureBounds describes the bounds on an approximate mean time to the first failure.
+func FirstFailureBounds(r *availability.Report, format func(hours float64) string) string {
+	low, high := firstFailureBounds(r)
+	if math.IsInf(high, 1) {
+		return "at least " + format(low)
+	}
+	return "between " + format(low) + " and " + format(high)
 }
 
 // blame adds the component that stands in the way of a limit on the unavailability.
@@ -165,6 +227,9 @@ func (g Goal) format(value float64) string {
 }
 
 func hoursApart(hours, limit float64) string {
+	if math.IsInf(hours, 1) {
+		return "infinite"
+	}
 	unit, scale := unitFor(hours)
 	return Apart(hours*scale, 3, limit*scale) + " " + unit
 }

@@ -36,6 +36,9 @@ type variant struct {
 	Unavailability float64 `json:"unavailability"`
 	DowntimeYear   float64 `json:"downtime_hours_per_year"`
 	Weakest        string  `json:"weakest"` // the most important component; empty in an estimate
+	// MissionAverage is the share of the mission that the system is down. It is set only if some components are never
+	// repaired, since Availability and Unavailability are then those at the end of the mission.
+	MissionAverage *float64 `json:"mean_unavailability,omitempty"`
 }
 
 // Judge returns the study of some points, which must have their reports. There may be no goals.
@@ -45,11 +48,15 @@ func Judge(points []Point, goals []Goal) *Study {
 	for _, p := range points {
 		point := goal.Point{Label: p.Label()}
 		for _, g := range goals {
-			point.Findings = append(point.Findings, g.judge(p.Report))
+			point.Findings = append(point.Findings, g.judge(p))
 		}
 		judged = append(judged, point)
 		if r := withCrews(p.Report); p.Levels != nil {
-			s.Varied = append(s.Varied, variant{p.Label(), 1 - r.Unavailability, r.Unavailability, r.DowntimeYear, weakest(r)})
+			v := variant{p.Label(), 1 - r.Unavailability, r.Unavailability, r.DowntimeYear, weakest(r), nil}
+			if r.Unrepaired {
+				v.MissionAverage = result.Known(p.timeDown())
+			}
+			s.Varied = append(s.Varied, v)
 		}
 	}
 	var written []goal.Goal
@@ -79,7 +86,14 @@ func (s *Study) Table() [][]string {
 		key, _, _ := strings.Cut(level, "=")
 		head = append(head, key)
 	}
-	head = append(head, "availability", "downtime a year", "weakest component")
+	shareHeading := "availability"
+	switch {
+	case s.Tree != nil:
+		shareHeading = "probability of not " + s.Tree.Top
+	case s.Unrepaired:
+		shareHeading = "mission availability"
+	}
+	head = append(head, shareHeading, "downtime a year", "weakest component")
 	for _, g := range s.goals {
 		head = append(head, g.String())
 	}
@@ -91,9 +105,13 @@ func (s *Study) Table() [][]string {
 		}
 		r := withCrews(p.Report)
 		share := Percent(r.Unavailability, Limits(s.goals)...)
-		downtime := availability.Lasting(r.DowntimeYear)
-		if r.Estimated && r.Unrepaired {
-			downtime = "unknown"
+		downtime := "unknown"
+		switch down := p.timeDown(); {
+		case !math.IsNaN(down):
+			share = Percent(down, Limits(s.goals)...)
+			downtime = availability.Lasting(reliability.Downtime(down, reliability.Year))
+		case r.Unrepaired:
+			share += " at the end"
 		}
 		var judgments []string
 		for k, g := range s.goals {
@@ -134,12 +152,7 @@ func (s *Study) ResultFiles() ([]result.File, error) {
 	files = slices.DeleteFunc(files, func(f result.File) bool { return f.Name == "summary.json" || f.Name == result.ManifestName })
 	files = append(files, fallback.Or("diagram", s.drawing)...)
 	if s.Varied != nil {
-		rows := [][]string{{"point", "availability", "unavailability", "downtime_hours_per_year", "weakest"}}
-		exact := func(x float64) string { return strconv.FormatFloat(x, 'g', -1, 64) }
-		for _, v := range s.Varied {
-			rows = append(rows, []string{v.Label, exact(v.Availability), exact(v.Unavailability), exact(v.DowntimeYear), v.Weakest})
-		}
-		files = append(files, result.File{Name: "points.csv", Data: result.CSV(rows...)})
+		files = append(files, result.File{Name: "points.csv", Data: s.pointsTable()})
 		files = append(files, fallback.Or("points", s.plot)...)
 	}
 	files = append(files, result.File{Name: "report.html", Data: s.document(files).HTML()})
@@ -148,6 +161,25 @@ func (s *Study) ResultFiles() ([]result.File, error) {
 	m := result.Manifest{Format: result.ManifestFormat, Version: scenario.Version, Scenario: s.Name, Seed: s.Seed, Set: []string{}, Digest: s.Digest}
 	m.Files = result.Listing(files)
 	return append(files, result.File{Name: result.ManifestName, Data: result.Indented(m)}), nil
+}
+
+// pointsTable returns a CSV table with a row for each point.
+func (s *Study) pointsTable() []byte {
+	exact := func(x float64) string { return strconv.FormatFloat(x, 'g', -1, 64) }
+	head := []string{"point", "availability", "unavailability", "downtime_hours_per_year", "weakest"}
+	if s.Unrepaired {
+		head = append(head, "mean_unavailability")
+	}
+	rows := [][]string{head}
+	for _, v := range s.Varied {
+		row := make([]string, len(head))
+		copy(row, []string{v.Label, exact(v.Availability), exact(v.Unavailability), exact(v.DowntimeYear), v.Weakest})
+		if s.Unrepaired && v.MissionAverage != nil {
+			row[len(row)-1] = exact(*v.MissionAverage)
+		}
+		rows = append(rows, row)
+	}
+	return result.CSV(rows...)
 }
 
 // plot draws the metric of the first goal, or else the downtime, against the first factor. Each combination of the
@@ -162,7 +194,9 @@ func (s *Study) plot() ([]result.File, error) {
 	f.Title = "Downtime by " + key
 	var hours []float64
 	for _, p := range s.points {
-		hours = append(hours, withCrews(p.Report).DowntimeYear)
+		if down := p.timeDown(); !math.IsNaN(down) {
+			hours = append(hours, reliability.Downtime(down, reliability.Year))
+		}
 	}
 	unit, perHour := unitFor(hours...)
 	f.Y.Label = "downtime (" + unit + " a year)"
@@ -178,7 +212,7 @@ func (s *Study) plot() ([]result.File, error) {
 		if level := valueOf(p.Levels[0]); !slices.Contains(f.X.Categories, level) {
 			f.X.Categories = append(f.X.Categories, level)
 		}
-		y := shown.value(p.Report) * scale
+		y := shown.value(p) * scale
 		if !(y > 0) || math.IsInf(y, 1) {
 			f.Caption = "Values that are 0, infinite or unknown are left out."
 			continue
@@ -192,7 +226,11 @@ func (s *Study) plot() ([]result.File, error) {
 			series = append(series, chart.Points{Name: name})
 		}
 		x := float64(slices.Index(f.X.Categories, valueOf(p.Levels[0])))
-		series[i].Data = append(series[i].Data, chart.Estimate{X: x, Y: y, Low: y, High: y})
+		estimate := chart.Estimate{X: x, Y: y, Low: y, High: y}
+		if shown.quantity.ID == metrics.FirstFailureID && p.Report.FirstHigh != nil {
+			estimate.Low, estimate.High = firstFailureBounds(p.Report)
+		}
+		series[i].Data = append(series[i].Data, estimate)
 	}
 	f.Y.Log = highest > 10*lowest
 	for _, points := range series {
@@ -235,6 +273,9 @@ func (s *Study) document(files []result.File) *report.Document {
 	diagram := report.Section{Heading: "Block diagram", Text: fallback.Notes(files), Figures: pictures("diagram"), Code: s.Chosen.Source.Text}
 	if s.Varied != nil {
 		diagram.Heading += " at " + s.Chosen.Label()
+	}
+	if s.Unrepaired {
+		diagram.Text = append(diagram.Text, "The percentages are the probabilities of being up at the end of the mission.")
 	}
 	d := &report.Document{Title: s.Name, Sections: []report.Section{answer, diagram}}
 	if figures := pictures("nines", "importance", "convergence", "simulated"); figures != nil {

@@ -19,6 +19,9 @@ type Point struct {
 	Levels []string // KEY=VALUE for each factor
 	Source availability.DiagramText
 	Report *availability.Report // set by the caller
+	// TimedTree marks a fault tree that depends on the mission time. Its result is a probability at that time, from
+	// which no downtime follows.
+	TimedTree bool
 }
 
 // Label names the point. It is empty if nothing is varied.

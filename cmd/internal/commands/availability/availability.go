@@ -222,7 +222,7 @@ func (c *command) evaluateTree(text *availability.TreeText, top string, f diagra
 		return err
 	}
 	source := availability.DiagramText{Name: text.Name, Text: tree.String() + "\n"}
-	return c.answer([]blocks.Point{{Source: source, Report: r}}, f)
+	return c.answer([]blocks.Point{{Source: source, Report: r, TimedTree: tree.Timed}}, f)
 }
 
 // answer judges the goals, then saves and prints the results.

@@ -29,8 +29,11 @@ func (c *command) reportBriefly(r *availability.Report, f diagramFlags) {
 	case r.Crews != nil && hasOtherTable:
 		fmt.Fprintln(c.Out, ownCrews)
 	}
-	c.reportMission(r)
+	c.reportMission(r, blocks.Limits(f.goals))
 	if f.wantsCuts {
+		if r.Unrepaired {
+			fmt.Fprintln(c.Out, "\nthe cut sets at the end of the mission")
+		}
 		c.reportCuts(r)
 	}
 	c.reportSimulation(r)

@@ -37,9 +37,12 @@ func (c *command) reportAvailability(r *availability.Report, limits []float64) {
 		c.reportSteady(r, limits)
 	}
 	c.reportUnused(r)
-	c.reportMission(r)
+	c.reportMission(r, limits)
 	if r.Crews == nil {
 		c.reportTarget(r)
+	}
+	if r.Unrepaired {
+		fmt.Fprintln(c.Out, "\nthe components and cut sets at the end of the mission")
 	}
 	c.reportParts(r)
 	c.reportCuts(r)
@@ -121,7 +124,7 @@ func firstFailure(r *availability.Report) []string {
 	case r.FirstFailure == nil:
 		return []string{"first failure", "not known", "the system is too large"}
 	case !r.FirstExact:
-		how += ", approximately"
+		how += ", approximately; " + blocks.FirstFailureBounds(r, availability.Lasting)
 	}
 	return []string{"first failure", "after " + availability.Lasting(*r.FirstFailure), how}
 }
@@ -147,18 +150,21 @@ func (c *command) reportCrews(r *availability.Report, limits []float64) {
 
 const ownCrews = "\nfor comparison, everything below assumes one repair crew per component"
 
-func (c *command) reportMission(r *availability.Report) {
+func (c *command) reportMission(r *availability.Report, limits []float64) {
 	if m := r.Mission; m != nil {
 		fmt.Fprintf(c.Out, "\nthe first %s, starting with all components up\n", availability.Lasting(m.Hours))
 		t := cli.Table{}
 		how := "exact"
 		if !m.Exact {
-			how = fmt.Sprintf("approximately; between %s and %s", scientific(m.FailedLow), scientific(m.FailedHigh))
+			how = fmt.Sprintf("approximately; between %s and %s", percentUp(m.FailedHigh), percentUp(m.FailedLow))
 		}
-		t.Row("no system failure", percent(1-m.Failed, m.Failed), how)
-		t.Row("up at the end", percent(1-m.Unavailability, m.Unavailability), "")
+		t.Row("no system failure", percentUp(m.Failed), how)
+		if r.Unrepaired { // otherwise the long run has been printed
+			t.Row("availability", percentUp(m.Downtime/m.Hours, limits...), "average over this time")
+		}
+		t.Row("up at the end", percentUp(m.Unavailability), "")
 		if slices.ContainsFunc(r.Parts, func(p availability.Part) bool { return p.MTTR != nil }) {
-			t.Row("up at the end without repair", percent(1-m.Unrepaired, m.Unrepaired), "")
+			t.Row("up at the end without repair", percentUp(m.Unrepaired), "")
 		}
 		if r.Unrepaired {
 			t.Row(firstFailure(r)...)
@@ -303,6 +309,14 @@ func percent(up, down float64, limits ...float64) string {
 		return figure(100*up) + " %"
 	}
 	return blocks.Percent(down, limits...)
+}
+
+// percentUp is like percent, if only the complement was computed. If that is close to 1, the last digits of the
+// difference are rounding errors, so it drops them.
+func percentUp(down float64, limits ...float64) string {
+	const scale = 1e12
+	up := math.Round(max(0, 1-down)*scale) / scale
+	return percent(up, down, limits...)
 }
 
 // unavailabilityRow returns the row of a table with the unavailability and its nines.
