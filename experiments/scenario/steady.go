@@ -56,7 +56,7 @@ func (o *Outcome) sessionsInTail(counts kv.Counts) []caveats.Note {
 	if counts.Asked > negligible*counts.Registrations {
 		return nil
 	}
-	list := o.clients().SessionsInTail(s.Clients.Lanes)
+	list := o.clients().SessionsInTail(s.client(0))
 	isTail := func(m result.Measure) bool { return m.Name == meter.TailName || m.Name == meter.OKTailName }
 	if list == nil || !slices.ContainsFunc(o.leadingMetrics(), isTail) {
 		return nil

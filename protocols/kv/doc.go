@@ -54,7 +54,8 @@
 // Budget. It follows redirects to a leader and can hedge requests. A sticky client keeps using the server that responded
 // last. If a reply is Relayed, the client keeps two servers: the one that took the update, and the one that responded,
 // for gets. With Tokens, each operation in flight needs a session. An operation that finds none registers one first, which
-// adds a round trip to its latency. With Preregister, the client opens sessions in advance.
+// adds a round trip to its latency. With Preregister, the client opens sessions in advance. With ReadsWithoutSession, only
+// writes need one.
 //
 // An operation ends as OK if a server confirmed it. It ends as Failed if no attempt can have taken effect: either none
 // was sent, or each was rejected and the network does not duplicate messages. Otherwise the outcome is Unknown and

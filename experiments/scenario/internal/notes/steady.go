@@ -1,8 +1,8 @@
 package notes
 
 import (
+	"cmp"
 	"slices"
-	"sort"
 	"time"
 
 	"lightcone/internal/analysis/caveats"
@@ -59,11 +59,11 @@ func (c *Coordinators) Caveats(run Run) []caveats.Note {
 }
 
 // SessionsInTail warns if registrations inside operations have raised the 99th percentile of the latency. The clients must
-// send tokens and must not preregister. lanes is their limit on operations in flight, or 0.
-func (c Clients) SessionsInTail(lanes int) []caveats.Note {
+// send tokens and must not preregister.
+func (c Clients) SessionsInTail(cfg kv.ClientConfig) []caveats.Note {
 	const notable = 1.2 // the ratio of the two percentiles
 	var steady, opening []time.Duration
-	for i, opens := range c.opensSession(lanes) {
+	for i, opens := range c.opensSession(cfg) {
 		switch op := &c.History[i]; {
 		case op.Outcome != check.OK || op.Invoke < c.From:
 		case opens:
@@ -96,29 +96,34 @@ func (c Clients) SessionsInTail(lanes int) []caveats.Note {
 		About(caveats.LatencyTail)}
 }
 
-// opensSession reports for each operation whether it had to open a session. That is so if its client has never had as many
-// operations in flight.
-func (c Clients) opensSession(lanes int) []bool {
-	type client struct {
-		ends     []sim.Time // of the operations in flight, in order
-		sessions int
+// opensSession reports for each operation whether it had to open a session. As in kv.Client, an operation takes its client's
+// first idle lane, and each lane has its own session.
+func (c Clients) opensSession(cfg kv.ClientConfig) []bool {
+	type lane struct {
+		busyUntil  sim.Time
+		hasSession bool
 	}
-	clients := map[int]*client{}
+	lanesOf := map[int][]lane{}
 	opens := make([]bool, len(c.Waits))
 	for i, w := range c.Waits {
 		op := &c.History[i]
-		k := clients[op.Client]
-		if k == nil {
-			k = &client{}
-			clients[op.Client] = k
+		lanes := lanesOf[op.Client]
+		taken := slices.IndexFunc(lanes, func(l lane) bool { return l.busyUntil <= op.Invoke })
+		switch {
+		case taken >= 0:
+		case cfg.Lanes == 0 || len(lanes) < cfg.Lanes:
+			taken = len(lanes)
+			lanes = append(lanes, lane{})
+			lanesOf[op.Client] = lanes
+		default: // the operation waits for the first lane that becomes idle
+			first := slices.MinFunc(lanes, func(a, b lane) int { return cmp.Compare(a.busyUntil, b.busyUntil) })
+			taken = slices.Index(lanes, first)
 		}
-		for len(k.ends) > 0 && k.ends[0] <= op.Invoke {
-			k.ends = k.ends[1:]
-		}
-		place := sort.Search(len(k.ends), func(j int) bool { return k.ends[j] > w.Until })
-		k.ends = slices.Insert(k.ends, place, w.Until)
-		if len(k.ends) > k.sessions && (lanes == 0 || k.sessions < lanes) {
-			k.sessions++
+		l := &lanes[taken]
+		l.busyUntil = w.Until
+		needsSession := op.Op.Kind != kv.Get || !cfg.ReadsWithoutSession
+		if needsSession && !l.hasSession {
+			l.hasSession = true
 			opens[i] = true
 		}
 	}
