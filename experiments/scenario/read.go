@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"io/fs"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -123,6 +124,11 @@ func defaultParams(p declare.Protocol, version string) any {
 	params := p.Params()
 	if phase := periodic.Of(params); phase != nil && release.RandomPhases.AppliesTo(version) {
 		*phase = periodic.Random
+	}
+	// The field is primary-backup's. Importing that package would link it into every engine of the web page.
+	steady := reflect.ValueOf(params).Elem().FieldByName("SteadyStreaming")
+	if steady.Kind() == reflect.Bool && release.SteadyStreaming.AppliesTo(version) {
+		steady.SetBool(true)
 	}
 	return params
 }

@@ -113,9 +113,6 @@ func TestLatencyExcludesSessions(t *testing.T) {
 				if protocol == "raft" {
 					sets = append(sets, "params.window=1000") // a full window makes an entry wait for an acknowledgment
 				}
-				if protocol == "primary-backup" {
-					sets = append(sets, "params.phase=aligned") // a ping just after the first entries takes them for lost
-				}
 				for seed := range uint64(long.Size(1, 10)) {
 					o := starterRun(t, protocol, seed+1, sets...)
 					require.LessOrEqual(t, metricValue(t, o, meter.TailName), 400.0, "seed %d", seed+1)
