@@ -42,7 +42,7 @@ func TestPictureOfAFailure(t *testing.T) {
 	}
 	require.LessOrEqual(t, shown, 120+12+20, "events of one time stay together")
 
-	o = broken("kv-hunt", "params.bug=no-dedup")
+	o = broken("kv-hunt", "params.bug=no-dedup", "clients.count=2") // with more, a counterexample may exceed a page
 	require.NotEmpty(t, o.counterexamples)
 	from, to := render.Span(o.counterexamples[0].Ops)
 	require.True(t, o.Picture.From <= from && to <= o.Picture.To)

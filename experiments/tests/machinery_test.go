@@ -1,6 +1,7 @@
 package tests
 
 import (
+	"fmt"
 	"os"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/check"
+	"lightcone/sim/simtest/long"
 )
 
 // A strict primary without backups refuses writes, and so opens no session, but it still reads from its store.
@@ -26,10 +28,12 @@ func TestReadsSucceedWhileWritesAreRefused(t *testing.T) {
 		}
 		return counts
 	}
-	counts := failed()
+	// A rare get fails if the retries of the writes drive it to the servers that are down, so the long run shows more.
+	duration := fmt.Sprintf("duration=%ds", long.Size(45, 120))
+	counts := failed(duration)
 	require.Positive(t, counts[check.Put])
 	require.Zero(t, counts[check.Get])
-	require.Positive(t, failed("defaults=0.10.0")[check.Get])
+	require.Positive(t, failed(duration, "defaults=0.10.0")[check.Get])
 }
 
 // Both stores need a round trip to the leader, and one from there to the other replicas.

@@ -136,9 +136,11 @@ func TestAvailabilityDoesNotDependOnQueueOrder(t *testing.T) {
 }
 
 func TestANoteExplainsTheTimeServed(t *testing.T) {
-	notes := func(sets ...string) string { return strings.Join(statisticsRun(t, "served", 1, sets...).Notes(), "\n") }
-	require.Regexp(t, `100\.0 % of operations succeeded, but clients were served for 66\.6 % of the time: \d+ operations took longer than the clients' timeout of 80ms`, notes())
-	require.NotContains(t, notes("network.loss=0"), "clients were served for")
+	o := statisticsRun(t, "served", 1)
+	served := 100 * metricValue(t, o, meter.ServedName)
+	require.Contains(t, allNotes(o), fmt.Sprintf("100.0 %% of operations succeeded, but clients were served for %.1f %% of the time", served))
+	require.Regexp(t, `of the time: \d+ operations took longer than the clients' timeout of 80ms`, allNotes(o))
+	require.NotContains(t, allNotes(statisticsRun(t, "served", 1, "network.loss=0")), "clients were served for")
 }
 
 // In 100 trials at each load, at least 93 % of the printed intervals of the mean and of the p99 contain the closed
