@@ -25,7 +25,8 @@ func Protocol() declare.Protocol {
 		Bugs: []declare.Bug{
 			bug(model.LostRequest, model.LittlesLaw, "shedding a request also loses the next one"),
 			bug(model.IdleWorker, model.WorkConserved, "a worker stays idle after it sheds a request"),
-			bug(model.AckBeforeDisk, model.NoMessageLost, "a queue responds before the message is durable"),
+			{Name: string(model.AckBeforeDisk), Property: model.NoMessageLost, Scenario: "services-hunt", NeedsSlowDisk: true,
+				About: "a queue responds before the message is durable"},
 			bug(model.VolatileTokens, model.OnceOnly, "idempotency tokens are lost in a crash"),
 		},
 	})

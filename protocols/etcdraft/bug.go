@@ -18,5 +18,7 @@ func bugs() []declare.Bug {
 		Property: "every quorum holds the committed prefix, leader completeness, election safety",
 		Scenario: "raft-hunt",
 		Set:      []string{"protocol=etcdraft"},
+
+		NeedsSlowDisk: true,
 	}}
 }

@@ -19,8 +19,8 @@ func bugs() []declare.Bug {
 		planted(ReadQuorumShort, "A read responds after R-1 replicas, which may all have missed the last write (an off-by-one in Dynamo, section 4.5)",
 			"no read is stale"),
 		planted(AckEarly, "A write is acknowledged after W-1 replicas (an off-by-one in Dynamo, section 4.5)", ackStored),
-		planted(AckBeforeDurable, "A replica acknowledges before its write is durable, so a crash loses an acknowledged write",
-			ackStored),
+		{Name: string(AckBeforeDurable), Property: ackStored, Scenario: "quorum-hunt", Set: []string{"protocol=quorum"}, NeedsSlowDisk: true,
+			About: "A replica acknowledges before its write is durable, so a crash loses an acknowledged write"},
 		{Name: string(CallsReused), Property: ackStored,
 			About: "Requests to replicas are numbered from 1 again after a restart, so a late response is matched to the wrong request"}, // random runs do not reach this bug, but a script in testdata does
 		planted(BlindStore, "A replica stores the version that arrives last instead of the newest, so a delayed or duplicated message undoes a later write",
@@ -40,9 +40,9 @@ func bugs() []declare.Bug {
 		// No scenario is tuned to these bugs, and no property was written for them.
 		{Name: string(AnswerCountedTwice), Property: "no read is stale",
 			About: "A read counts responses instead of replicas, so a duplicated response completes its quorum (Dynamo, section 4.5)"},
-		{Name: string(DotSentEarly), Property: differ + ", " + advances + ", " + ackStored + ", no read is stale",
+		{Name: string(DotSentEarly), Property: differ + ", " + advances + ", " + ackStored + ", no read is stale", NeedsSlowDisk: true,
 			About: "A coordinator sends a write before its own counter in the version vector is durable (Dynamo, sections 4.4 and 4.5)"},
-		{Name: string(PageOverwritten), Property: advances + ", " + ackStored + ", no read is stale, " + differ,
+		{Name: string(PageOverwritten), Property: advances + ", " + ackStored + ", no read is stale, " + differ, NeedsSlowDisk: true,
 			About: "A page is overwritten in place, so a torn write destroys its only copy (Lampson and Sturgis, Crash recovery in a distributed data storage system, 1979)"},
 	}
 }

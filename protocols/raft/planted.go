@@ -25,7 +25,8 @@ func bugs() []declare.Bug {
 		bug(QuorumOffByOne, "One server fewer than a majority counts as a quorum (section 3.4)", lost+", election safety"),
 		bug(LocalReads, "A leader serves gets from its state machine without confirming that it is still the leader (section 6.4)", "linearizable"),
 		bug(TermNotPersisted, "The term and the vote are lost in a crash (section 3.8)", twoVotes, append([]string{"nodes=3"}, frequentCrashes...)...),
-		bug(AckBeforeDurable, "Entries are acknowledged before they are durable (section 3.8)", lost),
+		{Name: string(AckBeforeDurable), Property: lost, Scenario: "raft-hunt", NeedsSlowDisk: true,
+			About: "Entries are acknowledged before they are durable (section 3.8)"},
 		bug(VoteNotPersisted, "The vote is lost in a crash (section 3.8)", twoVotes, fastCrashes...),
 		bug(StaleVotesCounted, "A vote from an earlier term is counted in the current one (section 3.4)", "election safety, "+lost,
 			"nodes=3", "params.election-min=20ms", "params.election-max=25ms", "params.heartbeat=7ms", "network.reorder.share=0.5"),
@@ -59,17 +60,17 @@ func bugs() []declare.Bug {
 			About: "The log after an installed snapshot is kept even if its term at the snapshot's index differs (figure 5.3)"},
 
 		// These bugs need a crash within a narrow window. No scenario is tuned to them either.
-		{Name: string(VoteBeforeDurable), Property: twoVotes + ", " + lost,
+		{Name: string(VoteBeforeDurable), Property: twoVotes + ", " + lost, NeedsSlowDisk: true,
 			About: "A vote is sent before it is durable (section 3.8)"},
-		{Name: string(LeaderSkipsSync), Property: lost + ", state machine safety, linearizable",
+		{Name: string(LeaderSkipsSync), Property: lost + ", state machine safety, linearizable", NeedsSlowDisk: true,
 			About: "A leader counts its own copy of an entry before the write is durable (section 10.2.1)"},
 		{Name: string(OwnVoteWrittenLate), Property: twoVotes,
 			About: "A candidate persists its vote for itself only after the election (section 3.8)"},
-		{Name: string(SuffixCutLate), Property: "log matching, state machine safety, " + lost,
+		{Name: string(SuffixCutLate), Property: "log matching, state machine safety, " + lost, NeedsSlowDisk: true,
 			About: "Conflicting entries are overwritten in one disk write, and the rest of the old log is deleted in a separate write (figure 3.1)"},
-		{Name: string(SnapshotDataWrittenLate), Property: "linearizable",
+		{Name: string(SnapshotDataWrittenLate), Property: "linearizable", NeedsSlowDisk: true,
 			About: "The index of a received snapshot is persisted before its data (figure 5.3)"},
-		{Name: string(TailCopiedLate), Property: lost + ", log matching, state machine safety",
+		{Name: string(TailCopiedLate), Property: lost + ", log matching, state machine safety", NeedsSlowDisk: true,
 			About: "A compacted log replaces the old log before the entries after the snapshot are copied to it (section 5.1)"},
 	}
 }

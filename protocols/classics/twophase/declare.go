@@ -28,7 +28,7 @@ func Protocol() declare.Protocol {
 		Bugs: []declare.Bug{
 			{Name: "silence-is-yes", Property: commit.Validity, About: "the coordinator commits if no site has voted no by the timeout"},
 			{Name: "uncertain-aborts", Property: commit.Agreement, About: "a participant that has voted yes aborts when the decision is late"},
-			{Name: "send-before-log", Property: commit.Agreement, About: "the decision is sent before its record is durable"},
+			{Name: "send-before-log", Property: commit.Agreement, NeedsSlowDisk: true, About: "the decision is sent before its record is durable"},
 			{Name: "asks-once", Property: commit.Termination, About: "an uncertain participant asks for the decision only once"},
 		},
 		Features: []declare.Feature{declare.OneOf("params.against", "[]", "[1]")},
