@@ -94,7 +94,8 @@ func TestStressMeetsNoGoalThatItCannotMeasure(t *testing.T) {
 		{[]string{"raft", "--failures", rates, "--goal", fourNines, "--loss", "5%"}, exitUndecided},
 		{[]string{"raft", "--failures", rates, "--goal", fourNines, "--set", leftOut}, exitUndecided},
 		{[]string{"raft", "--failures", "server=1h/2d", "--goal", fourNines, "--loss", "5%"}, exitFailed},
-		{[]string{"quorum", "--goal", "lost_writes<=0"}, exitUndecided},
+		{[]string{"quorum", "--set", "params.versions=vector", "--goal", "lost_writes<=0"}, exitUndecided},
+		{[]string{"quorum", "--set", "clocks.offset=-1s..1s", "--goal", "lost_writes<=0"}, exitFailed},
 		{[]string{"raft", "--goal", "survives=zone"}, exitFailed},
 		{[]string{"raft", "--sites", "true,no,inf", "--rtt", "20ms", "--set", "params.reads=stale", "--goal", "stale_reads<=0"}, exitFailed},
 	} {

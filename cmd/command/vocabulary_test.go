@@ -137,7 +137,11 @@ func TestGoalIsMetOnlyIfTheRunsCouldMissIt(t *testing.T) {
 		{"rate of failures", "sweep raft --crash 0,1" + brief, "operations_failed<100/s", goal.Met, ""},
 		{"no longer failing", "sweep raft --crash 0,1@2s+3s" + brief, "operations_failed<1000 operations_unknown<1000", goal.Met, ""},
 
-		{"not counted", "sweep quorum --crash 1" + brief, "lost_writes<=0", goal.Undecided, "not counted"},
+		{"not counted", "sweep quorum --set params.versions=vector --crash 1" + brief, "lost_writes<=0", goal.Undecided, "not counted"},
+		{"none discarded", "sweep quorum --crash 1" + brief, "lost_writes<=0 rpo<1s", goal.Met, ""},
+		{"discarded", "sweep quorum --set clocks.offset=-1s..1s" + brief, "lost_writes<=0", goal.Missed, "per run"},
+		{"span of the discarded", "sweep quorum --set clocks.offset=-1s..1s" + brief, "rpo<1s", goal.Undecided, "their span"},
+		{"skew below the delays", "sweep quorum --set clocks.offset=-1us..1us" + brief, "lost_writes<=0", goal.Met, ""},
 		{"dead", "sweep raft --crash 0,1" + brief, "rpo<1s", goal.Undecided, "unknown"},
 		{"no lag", async + " --set params.lag=0s --crash leader", "rpo<1s", goal.Undecided, "hides"},
 		{"no fault", async, "lost_writes<=0", goal.Undecided, "only a fault"},
@@ -215,4 +219,19 @@ func TestComparisonSaysThatLostWritesAreNotCounted(t *testing.T) {
 	assert.Contains(t, out, "lost writes not counted unknown")
 	assert.Contains(t, out, "In 3 of 3 runs, at protocol=quorum")
 	assert.Contains(t, withStores(t, "compare quorum raft --duration 3s --seeds 3"), "lost writes none seen none seen")
+	assert.Contains(t, withStores(t, "compare quorum raft --set params.versions=vector --duration 3s --seeds 3"), "lost writes not counted none seen")
+}
+
+func TestComparisonCountsDiscardedWrites(t *testing.T) {
+	long.Only(t, "each comparison draws its plots")
+	inEmptyDir(t)
+	out := withStores(t, "compare quorum abd --set clocks.offset=-100ms..100ms --seeds 5 --duration 20s")
+	assert.Regexp(t, `lost writes [1-9][^a-z]*(writes )?[^a-z]*none seen stale reads`, out)
+}
+
+func TestStressSaysThatLostWritesAreNotCounted(t *testing.T) {
+	long.Only(t, "it stresses two stores")
+	inEmptyDir(t)
+	assert.Contains(t, withStores(t, "stress quorum --set params.versions=vector --seeds 2"), "not counted")
+	assert.NotContains(t, withStores(t, "stress quorum --seeds 2"), "not counted")
 }

@@ -222,14 +222,14 @@ func (w *Swept) damageRow(heading, metric string, topic caveats.Topic, needs str
 		switch {
 		case damaged > 0 && t != nil && w.isGrowing(p, metric):
 			return t.cell(p) + ", still growing"
-		case damaged > 0 && t != nil && slices.Contains(t.points, p):
+		case damaged > 0 && t != nil && t.means[p].Value > 0:
 			return t.cell(p)
 		case damaged > 0:
 			return fmt.Sprintf("in %d of %d runs", damaged, len(w.Table.At(p)))
 		case topic == caveats.LostWrites && slices.ContainsFunc(w.dead, func(d tally) bool { return d.runs[p] > 0 }):
 			return "unknown" // only a working service shows what has survived
-		case topic == caveats.LostWrites && w.leavesLossUncounted(p) && w.Sweep.factsAt(p)&metrics.HasFaults != 0:
-			return notCounted
+		case topic == caveats.LostWrites && w.leavesLossUncounted(p):
+			return metrics.NotCounted
 		}
 		return "none seen"
 	})

@@ -66,6 +66,18 @@ func New(id sim.NodeID, cfg Config) *Process {
 // Store returns the state machine. The caller must not modify it.
 func (p *Process) Store() *kv.Store { return p.store }
 
+// LoggedStore returns a copy of the state machine with the rest of the log applied, whether or not that is committed.
+// It shows which writes the server still has after a restart.
+func (p *Process) LoggedStore() *kv.Store {
+	store := p.store.Clone()
+	for _, e := range p.log.entries {
+		if e.GetIndex() > p.applied && len(e.GetData()) > 0 {
+			store.Apply(decode(e.GetData()))
+		}
+	}
+	return store
+}
+
 // Init starts raft from the durable state. The first tick comes one to two ticks later, so that different nodes' ticks
 // do not coincide and the first election timeout is uniform despite being a whole number of ticks.
 func (p *Process) Init(env *sim.Env) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/report"
+	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/text/prose"
 	"lightcone/internal/text/readable"
 )
@@ -221,9 +222,12 @@ func percentage(share float64) string { return fmt.Sprint(readable.Round(100*sha
 func losesWrites(row *Row) bool { return row.LostWrites > 0 }
 func readsStale(row *Row) bool  { return row.StaleReads > 0 }
 
-// damageColumns returns the columns for lost writes and stale reads, if any of the cases has some.
+// mayLoseWrites reports whether a case loses writes, or would not show it.
+func mayLoseWrites(row *Row) bool { return losesWrites(row) || row.LossUncounted }
+
+// damageColumns returns the columns for lost writes and stale reads, if any of the cases may have some.
 func damageColumns(cases []*Row) (list []report.Column) {
-	if slices.ContainsFunc(cases, losesWrites) {
+	if slices.ContainsFunc(cases, mayLoseWrites) {
 		list = append(list, report.Column{Name: "writes lost per run"})
 	}
 	if slices.ContainsFunc(cases, readsStale) {
@@ -249,7 +253,9 @@ func damageCells(cases, some []*Row) (cells []report.Cell) {
 		}
 		return report.Cell{Text: text, Mark: report.Doubt}
 	}
-	if slices.ContainsFunc(cases, losesWrites) {
+	if lostWrites == 0 && slices.ContainsFunc(some, mayLoseWrites) {
+		cells = append(cells, report.Cell{Text: metrics.NotCounted})
+	} else if slices.ContainsFunc(cases, mayLoseWrites) {
 		cells = append(cells, cell(lostWrites, fmt.Sprint(readable.Round(lostWrites, 2), growth)))
 	}
 	if slices.ContainsFunc(cases, readsStale) {

@@ -7,6 +7,7 @@ import (
 
 	"lightcone/experiments/runs"
 	"lightcone/internal/setup/precedence"
+	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
 )
 
@@ -156,12 +157,13 @@ func (o *ordering) candidates() []row {
 	return slices.Concat(general, own, clocks)
 }
 
-// showsDamage reports whether a metric shows an outage or stale reads at some point, which lead whatever the scenario says.
+// showsDamage reports whether a metric shows an outage, lost writes or stale reads at some point. Those lead whatever the
+// scenario says.
 func (o *ordering) showsDamage(r row) bool {
 	switch r.name {
 	case ByTime:
 		return o.anyPoint(func(p int) bool { return o.mean(p, r.name) < 1 })
-	case meter.StaleName:
+	case declare.WritesLost, meter.StaleName:
 		return o.anyPoint(func(p int) bool { return o.mean(p, r.name) > 0 })
 	}
 	return false

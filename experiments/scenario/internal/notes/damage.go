@@ -2,6 +2,7 @@ package notes
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"lightcone/internal/analysis/caveats"
@@ -21,7 +22,7 @@ func Damage(metrics ...declare.Measure) (list []caveats.Note) {
 		}
 		switch m.Name {
 		case declare.WritesLost:
-			list = append(list, lostWrites().Detail(": the latest primary lacks %s", prose.Count(int(m.Value), "write")))
+			list = append(list, countedLoss(m, metrics))
 		case declare.TwoPrimaries:
 			overlap := time.Duration(m.Value * float64(time.Second))
 			if isHarmless(metrics) {
@@ -43,6 +44,16 @@ func lostWrites() caveats.Note {
 	return caveats.New(caveats.Damage, "acknowledged writes were lost").About(caveats.LostWrites)
 }
 
+// countedLoss returns the caveat for a positive count of lost writes, given all metrics of the run.
+func countedLoss(lost declare.Measure, metrics []declare.Measure) caveats.Note {
+	writes := prose.Count(int(lost.Value), "write")
+	hasPrimary := slices.ContainsFunc(metrics, func(m declare.Measure) bool { return m.Name == declare.TwoPrimaries })
+	if hasPrimary {
+		return lostWrites().Detail(": the latest primary lacks %s", writes)
+	}
+	return lostWrites().Detail(": the store discarded %s", writes)
+}
+
 // isHarmless reports whether a replaced primary is known to have acknowledged no write. Any stale read has its own caveat.
 func isHarmless(metrics []declare.Measure) bool {
 	return slices.ContainsFunc(metrics, func(m declare.Measure) bool {
@@ -50,26 +61,47 @@ func isHarmless(metrics []declare.Measure) bool {
 	})
 }
 
-// LostWrites returns a caveat if, for some key, every replica ends with an older value than an acknowledged write gave
-// it. It misses a lost write whose key was written again.
-func LostWrites(h check.History, replicas []check.Replica, end sim.Time) []caveats.Note {
+// LostWrites returns the caveat for a result of [MissingWrites]. isUnnoticed says that a violation ended the run while its
+// history was still correct.
+func LostWrites(missing int, isUnnoticed bool) caveats.Note {
+	note := lostWrites().Detail(": every running replica lacks at least %s", prose.Count(missing, "write"))
+	if isUnnoticed {
+		return note.Detail("; the run stopped before any client could notice")
+	}
+	return note
+}
+
+// MissingWrites counts the acknowledged writes that came after the value with which their key ends on every replica. It
+// misses a lost write whose key was written again.
+func MissingWrites(h check.History, replicas []check.Replica) (missing int) {
+	if len(replicas) == 0 {
+		return 0
+	}
 	kept := keptKeys(h, replicas)
 	writes := map[string]check.History{}
 	for i := range h {
-		if op := &h[i]; op.Op.Kind.Writes() && !kept[op.Op.Key] {
+		if op := &h[i]; mayHaveWritten(op) && !kept[op.Op.Key] {
 			writes[op.Op.Key] = append(writes[op.Op.Key], *op)
 		}
 	}
-	keys := 0
 	for key, ofKey := range writes {
-		if staleEverywhere(key, ofKey, replicas, end) {
-			keys++
+		survivor := sim.Time(-1)
+		for _, r := range replicas {
+			value, found := r.State[key]
+			survivor = max(survivor, writtenBy(ofKey, value, found))
+		}
+		for _, op := range ofKey {
+			if op.Outcome == check.OK && op.Invoke > survivor {
+				missing++
+			}
 		}
 	}
-	if keys == 0 {
-		return nil
-	}
-	return []caveats.Note{lostWrites().Detail(": for %s, no replica that is up ends with the latest write", prose.Count(keys, "key"))}
+	return missing
+}
+
+func mayHaveWritten(op *check.Operation) bool {
+	isRefused := op.Op.Kind == check.CompareAndSwap && op.Outcome == check.OK && !op.Result.Swapped
+	return op.Op.Kind.Writes() && op.Outcome != check.Failed && !isRefused
 }
 
 // keptKeys finds the keys that need no search, which are nearly all: the last write is a put that may have succeeded, and
@@ -89,19 +121,26 @@ func keptKeys(h check.History, replicas []check.Replica) map[string]bool {
 	return kept
 }
 
-// staleEverywhere reports whether a read of a key after the run would be stale at every replica.
-func staleEverywhere(key string, writes check.History, replicas []check.Replica, end sim.Time) bool {
-	h := slices.Clip(writes)
-	for _, r := range replicas {
-		value, found := r.State[key]
-		h = append(h, check.Operation{
-			Op:      check.Op{Kind: check.Get, Key: key},
-			Outcome: check.OK,
-			Result:  check.Result{Value: value, Found: found},
-			Invoke:  end + 1,
-			Return:  end + 1,
-		})
+// writtenBy returns the time by which every write of a key that can explain its state had returned. That is -1 for the
+// initial state, and sim.Never if the outcome of such a write is unknown, or if nothing explains the state.
+func writtenBy(writes check.History, value string, found bool) sim.Time {
+	latest := sim.Time(-1)
+	for _, w := range writes {
+		var explains bool
+		switch w.Op.Kind {
+		case check.Delete:
+			explains = !found
+		case check.Append:
+			explains = found && strings.HasSuffix(value, w.Op.Value)
+		default:
+			explains = found && value == w.Op.Value
+		}
+		if explains {
+			latest = max(latest, w.Return)
+		}
 	}
-	stale := int(meter.StaleReads(h, 0).Part)
-	return stale > 0 && stale == len(replicas)
+	if found && latest < 0 {
+		return sim.Never
+	}
+	return latest
 }

@@ -1,0 +1,192 @@
+package quorum
+
+import (
+	"math"
+
+	"lightcone/protocols/declare"
+	"lightcone/protocols/kv"
+	"lightcone/sim"
+	"lightcone/sim/check"
+)
+
+// discards counts the acknowledged writes that last-write-wins discards in favor of an earlier write. The replicas' final
+// states cannot show these, because the next write of the key hides the loss.
+//
+// The clients' times decide which write is earlier. Either of two concurrent writes may win, and neither is lost.
+type discards struct {
+	journals watch
+	from     sim.Time // the end of the warm-up
+
+	writes   map[request]*clientWrite
+	attempts map[stamped]attempt
+	winners  map[string]attempt // by key: the greatest version that was acknowledged or read
+}
+
+// request identifies a client's operation.
+type request struct {
+	client sim.NodeID
+	id     uint64
+}
+
+// stamped identifies a version. Two writes of a key can have the same stamp if the clocks are coarse.
+type stamped struct {
+	key, value string
+	stamp      Stamp
+}
+
+// clientWrite is a put or a delete.
+type clientWrite struct {
+	invoked      sim.Time
+	ended        sim.Time // when the client got a response or gave up; sim.Never while it waits
+	acknowledged bool
+	discarded    bool
+}
+
+// attempt is one execution of a write. A client that repeats a write can cause several, each with its own stamp.
+type attempt struct {
+	write   *clientWrite
+	version Version
+	began   sim.Time
+}
+
+// watchDiscards implements declare.Instance.Watch for a store without version vectors.
+func watchDiscards() declare.Watcher {
+	d := &discards{
+		writes:   map[request]*clientWrite{},
+		attempts: map[stamped]attempt{},
+		winners:  map[string]attempt{},
+	}
+	d.journals.tell = d.onJournal
+	return d
+}
+
+// Wants selects the clients' notes.
+func (*discards) Wants(k sim.Kind) bool { return k == sim.Note }
+
+// Observe records when a write is invoked and when it ends.
+func (d *discards) Observe(e *sim.Event) {
+	switch note := e.Value.(type) {
+	case kv.Invoked:
+		if note.Op.Kind.Writes() {
+			d.writes[request{e.Node, note.ID}] = &clientWrite{invoked: e.Time, ended: sim.Never}
+		}
+	case kv.Returned:
+		if w := d.writes[request{e.Node, note.ID}]; w != nil {
+			w.ended = e.Time
+			w.acknowledged = note.Outcome == check.OK
+		}
+	}
+}
+
+// Stepped reads the servers' journals.
+func (d *discards) Stepped(v sim.View) { _ = d.journals.check(v) } // onJournal never fails
+
+// Begin ends the warm-up.
+func (d *discards) Begin(now sim.View) { d.from = now.Now() }
+
+func (d *discards) onJournal(v sim.View, id sim.NodeID, _ *replica, e *event) error {
+	switch e.what {
+	case writeBegan:
+		c := v.Process(id).(*Dynamo).calls.find(e.call)
+		version := c.versions[0]
+		if w := d.writes[request{c.client, c.request}]; w != nil {
+			d.attempts[stamped{e.key, version.Value, version.Stamp}] = attempt{w, version, v.Now()}
+		}
+	case acknowledged, queryDone: // only these show that a replica has stored the version
+		for _, version := range e.versions {
+			if a, ok := d.attempts[stamped{e.key, version.Value, version.Stamp}]; ok {
+				d.compare(v, e, a)
+			}
+		}
+	}
+	return nil
+}
+
+// compare decides between the key's winner so far and an attempt that was acknowledged or read.
+func (d *discards) compare(v sim.View, e *event, a attempt) {
+	winner, hasWinner := d.winners[e.key]
+	switch {
+	case !hasWinner:
+	case a.version.compare(winner.version) > 0:
+		winner.losesTo(a)
+	case e.what == queryDone: // it was compared when it was acknowledged
+		return
+	case isHeld(v, e.key, winner.version):
+		a.losesTo(winner)
+		return
+	}
+	// A smaller version also gets here if the winner is gone, as a tombstone is after its collection.
+	d.winners[e.key] = a
+	a.write.discarded = false // an earlier attempt may have lost
+}
+
+// losesTo marks the write as discarded if the winner was over before the write was invoked, and has another effect.
+func (a attempt) losesTo(winner attempt) {
+	over := winner.write.ended
+	if !winner.write.acknowledged { // such a write may take effect after its client has given up
+		over = max(over, winner.began)
+	}
+	hasSameEffect := a.version.Value == winner.version.Value && a.version.Deleted == winner.version.Deleted
+	if over < a.write.invoked && !hasSameEffect {
+		a.write.discarded = true
+	}
+}
+
+// isHeld reports whether a running server has a version of a key or a later one, as a replica or as a hint.
+func isHeld(v sim.View, key string, version Version) bool {
+	for id := range sim.NodeID(v.Nodes()) {
+		r := replicaOn(v, id)
+		if r == nil {
+			continue
+		}
+		has := func(page int) bool {
+			e := r.pages[page].find(key)
+			return e != nil && r.atLeast(e.Versions, []Version{version})
+		}
+		if has(r.page(r.place(key))) {
+			return true
+		}
+		for owner := range sim.NodeID(r.servers) {
+			if has(r.hintPage(owner)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// Measures returns the number of lost writes. It is a lower bound, or has no value, if faults may have destroyed others.
+func (d *discards) Measures(end sim.View) []declare.Measure {
+	lost := 0
+	for _, w := range d.writes { //det:ok it only counts
+		if w.discarded && w.acknowledged && w.ended >= d.from {
+			lost++
+		}
+	}
+	m := declare.Count(declare.WritesLost, "writes", lost)
+	switch doubt := d.doubt(end); {
+	case doubt == "":
+	case lost == 0:
+		m.Value = math.NaN()
+		m.Note = "lost writes are not counted, since " + doubt
+	default:
+		m.Above = true
+		m.Note = "more writes may be lost than last-write-wins discarded, since " + doubt
+	}
+	return []declare.Measure{m}
+}
+
+// doubt says why writes may have been lost in another way, or returns "".
+func (d *discards) doubt(end sim.View) string {
+	for id := range sim.NodeID(end.Nodes()) {
+		if end.LostData(id) {
+			return "a disk lost data"
+		}
+	}
+	for key, winner := range d.winners { //det:ok any key gives the same result
+		if !winner.version.Deleted && !isHeld(end, key, winner.version) { // a tombstone may have been collected
+			return "no running server has the latest write of some key"
+		}
+	}
+	return ""
+}
