@@ -36,4 +36,6 @@ accepted:
 
 # A package whose comment says that most programs need not import it may gain only the exports listed here, since the latest
 # release. Each is permanent, so prefer a package under internal.
-added: []
+added:
+  - experiments/availability.Report.FirstLow # the field first_failure_low_hours of the JSON
+  - experiments/availability.Report.FirstHigh

@@ -342,13 +342,14 @@ checks:
           ! awk '/^[a-z]/ { protocol = $1 } $1 == "(none)" && $4 != "nothing" { print protocol ":" $0 }' out/bugs.txt |
             grep -v '^etcdraft:.* election safety at seed [0-9]*$'
   - name: relations
-    about: the relations between metrics of duration and of availability, for every protocol and fault; each store's metrics agree with its history
+    about: the relations between metrics of duration and of availability, for every protocol and fault; each store's metrics agree with its history and its message delays; pairs of faults and block diagrams agree with their oracles
     changes:
       - a metric of time or availability, or what a fault stops
+      - a kind of fault, or the command availability
     level: soak
-    minutes: 3
+    minutes: 6
     seeded: true
-    steps: [{test: ./experiments/tests, tier: full, run: Relations}]
+    steps: [{test: ./experiments/tests ./cmd/command, tier: full, run: Relations}]
   - name: settings
     about: in 1,300 random command lines, each setting reaches every run, and each saved or printed copy gives the same runs
     changes:
