@@ -103,7 +103,7 @@ func newStormGauge(v sim.View, rule stormRule) *stormGauge {
 	return &stormGauge{stormRule: rule, view: v, length: length, end: v.Events() + length, before: v.Stats(), fewest: math.MaxUint64}
 }
 
-// isStorm must be called after each step.
+// isStorm must be called after each step, or after each instant.
 func (g *stormGauge) isStorm() bool {
 	now := g.view.Stats()
 	g.fewest = min(g.fewest, now.InFlight)
