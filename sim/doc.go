@@ -35,7 +35,7 @@
 // All other types serve one of these users:
 //
 //   - A protocol with more needs. Optional methods of a process: [Cloner], [StatusReporter], [Monitor], [Operable], [Reconfigurable],
-//     [Versioned], [Observable], [Wrapper], [Reseeder], [WordReceiver] and [Supervised]. Of a message: [Typed] and
+//     [GroupMember], [Layered], [Versioned], [Observable], [Wrapper], [Reseeder], [WordReceiver] and [Supervised]. Of a message: [Typed] and
 //     [Sizer]. Values that a handler gets: [Torn], [Down] and [Words]. Straight-line code: [Line]. Properties: [Mode] and
 //     [Memory]. The web page: [Inspector], [InspectOnly], [State], [Field], [Log] and [LogEntry].
 //   - A test that injects faults of its own choice. A [Schedule] lists an [Action] for each time, in an [At]. Nodes:

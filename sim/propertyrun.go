@@ -137,6 +137,7 @@ func GaveUp(err error) bool {
 // version means no process.
 type version struct {
 	of          Versioned // nil if the process is not Versioned
+	isLayered   bool
 	number      uint64
 	incarnation uint32
 }
@@ -155,7 +156,11 @@ func (w *World) changed(touched NodeID) bool {
 			return true
 		}
 		v.of, _ = p.(Versioned)
+		_, v.isLayered = p.(Layered)
 		v.incarnation = n.incarnation + 1
+	}
+	if v.isLayered {
+		return true
 	}
 	if v.of == nil {
 		// Without any version, skipping the check would pass every run. During startup, a later node may still have one.

@@ -77,6 +77,16 @@ type Cloner interface{ Clone() Process }
 // View.Process returns the inner process.
 type Wrapper interface{ Inner() Process }
 
+// Layered is a process that is built on a process of a library, such as a state machine on a raft.Server. It passes the lower
+// layer the messages and timers that it does not know. Unlike with a [Wrapper], View.Process returns the upper layer.
+//
+// The properties of package consensus check the lower layer, and a failure summary leaves out its routine steps. No version can
+// stand for both layers, so a property with OnChange is checked after every step of such a process.
+type Layered interface {
+	// LowerLayer returns the library's process, which the caller must not change. It is called only after Init.
+	LowerLayer() Process
+}
+
 // Versioned is a process that tells properties when its state has changed (see Property.OnChange). Version must change
 // whenever any state that a property checks has changed.
 type Versioned interface{ Version() uint64 }

@@ -8,7 +8,7 @@ import "lightcone/sim"
 // (Ongaro and Ousterhout, section 5.4.1). A joint configuration needs a majority of both halves.
 func Enough(v sim.View, servers int, steady func(a, b sim.NodeID) bool) bool {
 	for id := range sim.NodeID(servers) {
-		n, ok := v.Process(id).(Node)
+		n, ok := nodeAt(v, id)
 		if !ok || !steady(id, id) {
 			continue
 		}
@@ -27,7 +27,7 @@ func backed(v sim.View, id sim.NodeID, n Node, voters []sim.NodeID, steady func(
 		if int(other) < 0 || !steady(id, other) {
 			continue
 		}
-		if p, ok := v.Process(other).(Node); ok && !ahead(p, n) {
+		if p, ok := nodeAt(v, other); ok && !ahead(p, n) {
 			count++
 		}
 	}

@@ -153,7 +153,7 @@ func MeasureElection(v sim.View) []declare.Measure {
 		}
 	}
 	for id := range sim.NodeID(v.Nodes()) {
-		if n, ok := v.Process(id).(Node); ok && n.Leader() {
+		if n, ok := nodeAt(v, id); ok && n.Leader() {
 			undecided, won = indicator(n.Term() > 1), indicator(id == fastest)
 		}
 	}

@@ -57,7 +57,7 @@ var errNotReached = errors.New("not reached")
 
 func (m *commitSeen) Check(v sim.View) error {
 	for id := range sim.NodeID(m.servers) {
-		n, ok := v.Process(id).(Node)
+		n, ok := nodeAt(v, id)
 		if !ok || !n.Leader() {
 			continue
 		}

@@ -30,7 +30,7 @@ func handsOver(process any) bool {
 }
 
 func leadsMajority(v sim.View, id sim.NodeID) bool {
-	n, ok := v.Process(id).(Node)
+	n, ok := nodeAt(v, id)
 	if !ok || !n.Leader() || !v.Works(id) {
 		return false
 	}
@@ -44,7 +44,7 @@ func Leadership(v sim.View, servers int) (term uint64, heard bool) {
 	var leader Node
 	var leaderID sim.NodeID
 	for id := range sim.NodeID(servers) {
-		if n, ok := v.Process(id).(Node); ok && n.Leader() && (leader == nil || n.Term() > leader.Term()) {
+		if n, ok := nodeAt(v, id); ok && n.Leader() && (leader == nil || n.Term() > leader.Term()) {
 			leader = n
 			leaderID = id
 		}
@@ -55,7 +55,7 @@ func Leadership(v sim.View, servers int) (term uint64, heard bool) {
 	voters := leader.Configuration().Voters
 	hearing := 0
 	for _, id := range voters {
-		if n, ok := v.Process(id).(Node); ok && n.Term() <= leader.Term() && v.Works(id) && v.Delivers(leaderID, id) {
+		if n, ok := nodeAt(v, id); ok && n.Term() <= leader.Term() && v.Works(id) && v.Delivers(leaderID, id) {
 			hearing++
 		}
 	}
@@ -73,7 +73,7 @@ func followed(v sim.View, leader sim.NodeID, term Term, voters []sim.NodeID) boo
 			n++
 			continue
 		}
-		if p, ok := v.Process(id).(Node); ok && p.Term() <= term && v.Reaches(leader, id) {
+		if p, ok := nodeAt(v, id); ok && p.Term() <= term && v.Reaches(leader, id) {
 			n++
 		}
 	}

@@ -17,7 +17,7 @@ func State(v sim.View, servers int) uint64 {
 	var where sim.NodeID
 	var term Term
 	for id := range sim.NodeID(servers) {
-		n, ok := v.Process(id).(Node)
+		n, ok := nodeAt(v, id)
 		if !ok {
 			continue
 		}
@@ -37,7 +37,7 @@ func State(v sim.View, servers int) uint64 {
 	}
 	state, usual := uint64(0), best.Configuration()
 	for id := range sim.NodeID(servers) {
-		if n, ok := v.Process(id).(Node); ok && !n.Leader() {
+		if n, ok := nodeAt(v, id); ok && !n.Leader() {
 			c := n.Configuration()
 			state |= abstract.Bits(n.Term()+1 < term, differ(n, best), n.Last()+1 < best.First(), !c.equal(&usual))
 		}

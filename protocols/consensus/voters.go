@@ -11,7 +11,7 @@ import (
 func Voters(v sim.View, servers int) [][]sim.NodeID {
 	var latest Node
 	for id := range sim.NodeID(servers) {
-		if n, ok := v.Process(id).(Node); ok && (latest == nil || ahead(n, latest)) {
+		if n, ok := nodeAt(v, id); ok && (latest == nil || ahead(n, latest)) {
 			latest = n
 		}
 	}

@@ -98,7 +98,8 @@ func (t *table) run(l *local, in *input, c sim.Choices) *run {
 	if in.value != nil && t.prints.Of(in.value) != in.valueHash {
 		t.fail(fmt.Errorf("%w: %s changes its argument, but messages and tags are immutable", ErrNotRepeatable, t.handlerName(in)))
 	}
-	r.changed = in.do == Start || versionOf(n.solo.Process()) != version
+	_, isLayered := unwrapped(n.solo.Process()).(sim.Layered) // no version stands for both of its layers
+	r.changed = in.do == Start || isLayered || versionOf(n.solo.Process()) != version
 	raw, beforeBarrier := withoutBarriers(handled.Effects)
 	for i, e := range raw {
 		added := t.effect(l.node, e)
