@@ -68,7 +68,9 @@ type (
 // A failure summary prints a command with its String method, if it has one.
 func (c ClientRequest) String() string { return fmt.Sprint(c.Request, " of ", c.Client) }
 func (c Adopt) String() string         { return fmt.Sprint(c.Handoff, " from ", c.From) }
-func (m Handoff) String() string       { return fmt.Sprintf("Handoff{config %d, shard %d}", m.Config, m.Shard) }
+func (m Handoff) String() string {
+	return fmt.Sprintf("Handoff{config %d, shard %d}", m.Config, m.Shard)
+}
 
 // poll is the timer of a server.
 type poll struct{}
