@@ -44,6 +44,18 @@ func TestREADMEExecution(t *testing.T) {
 // step have temporary paths.
 var claimAndSteps = regexp.MustCompile(`invariant .*\n( +)(?:.*\n)+ +> .*\n`)
 
+// summaryIn returns the failure summary in the output of go test, without its indentation.
+func summaryIn(t *testing.T, out string) string {
+	t.Helper()
+	match := claimAndSteps.FindStringSubmatch(out)
+	require.NotNil(t, match, out)
+	var summary strings.Builder
+	for line := range strings.Lines(match[0]) {
+		summary.WriteString(strings.TrimPrefix(line, match[1]))
+	}
+	return summary.String()
+}
+
 // TestDocumentedSummary runs the README's protocol in a module of its own, and compares the failure summary.
 func TestDocumentedSummary(t *testing.T) {
 	long.Only(t, "builds a module")
@@ -55,18 +67,11 @@ func TestDocumentedSummary(t *testing.T) {
 	run(t, dir, "go", "work", "init", ".", absolute(t, repository))
 	saveFile(t, dir, find(t, blocks, "go", 0))
 
-	out := runWith(t, 1, dir, "go", "test", "./bank")
-	match := claimAndSteps.FindStringSubmatch(out)
-	require.NotNil(t, match, out)
-	var summary strings.Builder
-	for line := range strings.Lines(match[0]) {
-		summary.WriteString(strings.TrimPrefix(line, match[1]))
-	}
-
+	summary := summaryIn(t, runWith(t, 1, dir, "go", "test", "./bank"))
 	shown := find(t, blocks, "text", 2)
 	if *update {
-		rewrite(t, "README.md", text, shown, summary.String())
+		rewrite(t, "README.md", text, shown, summary)
 		return
 	}
-	require.Equal(t, shown.text, summary.String(), "run make figures")
+	require.Equal(t, shown.text, summary, "run make figures")
 }

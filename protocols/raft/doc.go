@@ -9,6 +9,8 @@
 //	...
 //	config := sim.Config{Nodes: 5, New: servers, Properties: consensus.Properties(5)}
 //
+// To replicate a state machine of your own in place of the store, embed a [Server] in your process.
+//
 // The files follow the sections of the dissertation:
 //
 //	3.3-3.4, 3.6.1   elections, terms, the election restriction   raft.go, election.go
@@ -22,6 +24,7 @@
 //	6.4              reads without the log, leases                read.go, followerread.go
 //	9.6, 6.2         Pre-Vote and CheckQuorum                     election.go
 //	10.2             pipelining, batching, parallel writes        replication.go, early.go, storage.go
+//	-                the user's own state machine, and groups     server.go, statemachine.go, group.go
 //
 // The scripts in testdata are worked examples. Each has a few commands and a transcript of what the servers then do.
 //

@@ -1,0 +1,40 @@
+package tests
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/sim/simtest/long"
+)
+
+// TestDocumentedLockService runs the page's lock service in a module of its own, first with its bug and then with its fix.
+func TestDocumentedLockService(t *testing.T) {
+	long.Only(t, "builds a module")
+	const page = "docs/building-on-raft.md"
+	t.Setenv("TMPDIR", t.TempDir())
+	t.Setenv("LIGHTCONE_RANGE", "") // the page shows the default seeds
+	text, blocks := readme(t, page)
+	dir := t.TempDir()
+	run(t, dir, "go", "mod", "init", "example.org/mine")
+	run(t, dir, "go", "work", "init", ".", absolute(t, repository))
+	file := find(t, blocks, "go", 0)
+	saveFile(t, dir, file)
+
+	summary := summaryIn(t, runWith(t, 1, dir, "go", "test", "./lock"))
+	if shown := find(t, blocks, "text", 0); *update {
+		rewrite(t, page, text, shown, summary)
+	} else {
+		require.Equal(t, shown.text, summary, "run make figures")
+	}
+
+	// The fixed service also gets the property of the page's last section.
+	apply := regexp.MustCompile(`(?s)func \(l \*Lock\) Apply.*?\n}\n`)
+	file.text = apply.ReplaceAllLiteralString(file.text, find(t, blocks, "go", 1).text)
+	file.text = strings.Replace(file.text, "tokensDiffer}}", "tokensDiffer}, "+strings.TrimSpace(find(t, blocks, "go", 2).text)+"}", 1)
+	file.text = strings.Replace(file.text, `"lightcone/sim"`, `"lightcone/sim"; "lightcone/sim/property"`, 1)
+	saveFile(t, dir, file)
+	run(t, dir, "go", "test", "./lock")
+}
