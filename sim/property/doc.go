@@ -17,6 +17,9 @@
 // The run fails if no node has that type. The function is called after every step of such a node, so it should return
 // data that the process already has, and must change nothing. No state is shared between runs, so a hunt uses all cores.
 //
+// If the processes are in several replicated groups (sim.GroupMember), a property compares only the nodes of one group, and
+// must hold in each. A hunt is undecided if one of the groups had nothing to compare.
+//
 // # Limits
 //
 // A property sees a process only between handlers. It misses an entry that one handler both applies and discards, or

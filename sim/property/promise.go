@@ -3,7 +3,6 @@ package property
 import (
 	"fmt"
 
-	"lightcone/internal/search/hunted"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 )
@@ -33,15 +32,15 @@ type promises[P any, V comparable] struct {
 
 // promisesCache holds what only speeds up the check, or improves its message.
 type promisesCache[P any] struct {
-	changes  changes[P]
-	madeAt   map[sim.NodeID]sim.Time
-	promised *hunted.Goal
+	changes changes[P]
+	madeAt  map[sim.NodeID]sim.Time
+	groups  groups[struct{}] // only for their goals
 }
 
 func (m *promises[P, V]) Check(v sim.View) error {
 	cache := v.Shared(m, func() any {
 		const missing = `"promises are kept" checked nothing, since no node showed a round or a choice in any run`
-		return &promisesCache[P]{madeAt: map[sim.NodeID]sim.Time{}, promised: hunted.Of(v).Goal(missing)}
+		return &promisesCache[P]{madeAt: map[sim.NodeID]sim.Time{}, groups: newGroups[struct{}](v, missing)}
 	}).(*promisesCache[P])
 
 	knowsTime := cache.changes.started // as in agreement.Check
@@ -50,6 +49,7 @@ func (m *promises[P, V]) Check(v sim.View) error {
 		if !ok || v.LostData(id) {
 			continue
 		}
+		group := cache.groups.of(v, id)
 		var now promise[V]
 		now.round, now.choice = m.promised(p)
 		old := m.made[id]
@@ -66,7 +66,7 @@ func (m *promises[P, V]) Check(v sim.View) error {
 			return fmt.Errorf("%v has %v, but %v had %v %s", id, now, id, old, when)
 		case v.Unsynced(id) == 0:
 			m.made[id] = now
-			cache.promised.Reached = true
+			group.goal.Reached = true
 			if knowsTime {
 				cache.madeAt[id] = v.Now()
 			}
