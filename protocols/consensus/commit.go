@@ -197,7 +197,7 @@ func (j *prefix) see(c change) error {
 		return nil
 	}
 	if j.lacking(j.conf.Voters) && (len(j.conf.Outgoing) == 0 || j.lacking(j.conf.Outgoing)) {
-		return fmt.Errorf("the log is committed up to index %d, but a quorum does not hold that prefix: %s", j.decided.last(), j.holdings())
+		return fmt.Errorf("the log is committed up to index %d, but a quorum does not hold that prefix: %s", j.decided.last(), j.holdings(c.node.group))
 	}
 	return nil
 }
@@ -219,9 +219,12 @@ func (j *prefix) lacking(voters []sim.NodeID) bool {
 	return lack > len(voters)/2
 }
 
-func (j *prefix) holdings() string {
+func (j *prefix) holdings(g *group) string {
 	var s []string
 	for id, n := range j.nodes {
+		if g.excludes(sim.NodeID(id)) {
+			continue
+		}
 		if n == nil {
 			s = append(s, fmt.Sprintf("%v is down", sim.NodeID(id)))
 		} else {

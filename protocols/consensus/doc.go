@@ -27,6 +27,14 @@
 // The servers are nodes 0, 1, ..., and every incarnation of each is a Node. A Node truthfully reports its in-memory
 // state and which part of it is on disk (Stable, Vote). Byzantine servers are not checked.
 //
+// # Several groups
+//
+// The servers may form several replicated groups (sim.GroupMember), each with its own log. The invariants then hold within
+// each group, and a configuration must not have a server of another. A Node that names no group is in group 0.
+//
+// [Leadership], [Voters], [State] and [MeasureElection] describe one group. They panic if there are several, unless every
+// server is a plain raft.Process.
+//
 // # How the properties are checked
 //
 // Each invariant has its own memory (sim.Remembering): who led each term, which entries were ever at each log index,

@@ -5,19 +5,16 @@ import "lightcone/sim"
 // Enough reports whether a leader can be elected and commit entries, given which servers have been working and
 // connected for long enough. Some server must be connected to a majority of its configuration, counting itself, and no
 // log in that majority may be ahead of its own, because a server with a more up-to-date log would not vote for it
-// (Ongaro and Ousterhout, section 5.4.1). A joint configuration needs a majority of both halves.
+// (Ongaro and Ousterhout, section 5.4.1). A joint configuration needs a majority of both halves. With several groups, each
+// needs such a server.
 func Enough(v sim.View, servers int, steady func(a, b sim.NodeID) bool) bool {
-	for id := range sim.NodeID(servers) {
-		n, ok := nodeAt(v, id)
-		if !ok || !steady(id, id) {
-			continue
+	return inEveryGroup(v, servers, func(id sim.NodeID, n Node) bool {
+		if !steady(id, id) {
+			return false
 		}
 		c := n.Configuration()
-		if backed(v, id, n, c.Voters, steady) && (len(c.Outgoing) == 0 || backed(v, id, n, c.Outgoing, steady)) {
-			return true
-		}
-	}
-	return false
+		return backed(v, id, n, c.Voters, steady) && (len(c.Outgoing) == 0 || backed(v, id, n, c.Outgoing, steady))
+	})
 }
 
 // backed reports whether a majority of the voters are steadily connected to a server and have no entries that it lacks.

@@ -154,6 +154,7 @@ func MeasureElection(v sim.View) []declare.Measure {
 	}
 	for id := range sim.NodeID(v.Nodes()) {
 		if n, ok := nodeAt(v, id); ok && n.Leader() {
+			refuseGroups("MeasureElection", v, v.Nodes(), n)
 			undecided, won = indicator(n.Term() > 1), indicator(id == fastest)
 		}
 	}

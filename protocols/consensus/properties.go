@@ -3,13 +3,14 @@ package consensus
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"lightcone/sim"
 )
 
 // Properties returns the invariants for a run whose nodes 0 to servers-1 each implement Node. It also requires that
-// some entry is committed, since otherwise the run tested nothing.
+// some entry is committed, since otherwise the run tested nothing. With several groups, that applies to each.
 func Properties(servers int) []sim.Property {
 	return sim.Jointly(func() func(sim.View) bool { return (&panel{servers: servers}).agrees },
 		invariant("election safety", servers, itsTermState, func() history {
@@ -43,54 +44,78 @@ func Properties(servers int) []sim.Property {
 	)
 }
 
-// someCommit returns the coverage property that a leader commits an entry of its own term.
+// someCommit returns the coverage property that a leader of each group commits an entry of its own term.
 func someCommit(servers int) sim.Property {
-	p := sim.Remembering("an entry is committed", func() sim.Memory { return &commitSeen{servers} })
+	p := sim.Remembering("an entry is committed", func() sim.Memory { return &commitSeen{servers: servers} })
 	p.Mode = sim.Sometimes
 	p.OnChange = true
 	return p
 }
 
-type commitSeen struct{ servers int }
+type commitSeen struct {
+	servers int
+	groups  []int // those that have been seen
+	waiting []int // those without a commit
+}
 
 var errNotReached = errors.New("not reached")
 
 func (m *commitSeen) Check(v sim.View) error {
+	for _, group := range sharedRoster(v, m.servers).groups {
+		if !slices.Contains(m.groups, group) {
+			m.groups = append(m.groups, group)
+			m.waiting = append(m.waiting, group)
+		}
+	}
 	for id := range sim.NodeID(m.servers) {
 		n, ok := nodeAt(v, id)
-		if !ok || !n.Leader() {
+		if !ok || !n.Leader() || !hasCommittedInTerm(n) {
 			continue
 		}
-		if i := n.Committed(); n.First() <= i && i <= n.Last() && n.Entry(i).Term == n.Term() {
+		i := slices.Index(m.waiting, groupAt(v, id))
+		if i < 0 {
+			continue
+		}
+		if len(m.waiting) == 1 { // a change of the memory would be a new state to a model checker
 			return nil
 		}
+		m.waiting = slices.Delete(m.waiting, i, i+1)
+	}
+	if len(m.groups) > 1 {
+		return notReachedIn(m.waiting[0])
 	}
 	return errNotReached
 }
 
-// Coverage returns the events that a swarm of runs with faults should reach at least once.
+func hasCommittedInTerm(n Node) bool {
+	i := n.Committed()
+	return n.First() <= i && i <= n.Last() && n.Entry(i).Term == n.Term()
+}
+
+// Coverage returns the events that a swarm of runs with faults should reach at least once. With several groups, an event must
+// happen within one of them: two leaders of different groups do not lead at once.
 func Coverage(servers int) []sim.Property {
 	return []sim.Property{
-		reachable("a second leader commits", sim.Sometimes, servers, secondCommits),
-		reachable("two lead at once", sim.Sometimes, servers, func() func(change) bool { return twoLead(servers) }),
-		reachable("entries are overwritten", sim.Sometimes, servers, func() func(change) bool { return overwritten }),
-		reachable("a snapshot is installed", sim.Sometimes, servers, func() func(change) bool { return installed(servers) }),
+		reachable("a second leader commits", sim.Sometimes, someGroup, servers, secondCommits),
+		reachable("two lead at once", sim.Sometimes, someGroup, servers, func() func(change) bool { return twoLead(servers) }),
+		reachable("entries are overwritten", sim.Sometimes, someGroup, servers, func() func(change) bool { return overwritten }),
+		reachable("a snapshot is installed", sim.Sometimes, someGroup, servers, func() func(change) bool { return installed(servers) }),
 	}
 }
 
-// Moments returns the events that a scenario can wait for.
+// Moments returns the events that a scenario can wait for. With several groups, an event must happen in each.
 func Moments(servers int) []sim.Property {
 	return []sim.Property{
-		reachable("a leader is elected", sim.Sometimes, servers, func() func(change) bool {
+		reachable("a leader is elected", sim.Sometimes, everyGroup, servers, func() func(change) bool {
 			return func(c change) bool { return c.node != nil && c.node.leader }
 		}),
 	}
 }
 
 // Recovers returns the property that a leader commits a new entry between after and after+within. It is for runs whose
-// last fault has ended by then and whose clients keep sending requests.
+// last fault has ended by then and whose clients keep sending requests. With several groups, a leader of each must commit.
 func Recovers(servers int, after sim.Time, within time.Duration) sim.Property {
-	return reachable(fmt.Sprintf("a leader commits within %v of %v", within, after), sim.Eventually, servers, func() func(change) bool {
+	return reachable(fmt.Sprintf("a leader commits within %v of %v", within, after), sim.Eventually, everyGroup, servers, func() func(change) bool {
 		var before Index
 		return func(c change) bool {
 			if c.node == nil {

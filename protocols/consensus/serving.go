@@ -7,20 +7,17 @@ import "lightcone/sim"
 // seen a later term or has a full disk. A joint configuration needs a majority of both halves.
 //
 // The leader's log does not matter: a newly elected leader can serve, since its first command commits together with all
-// earlier entries. A leader that is transferring leadership is treated like any other.
+// earlier entries. A leader that is transferring leadership is treated like any other. With several groups, each needs such
+// a leader.
 func Serving(v sim.View, servers int) bool {
-	for id := range sim.NodeID(servers) {
-		if leadsMajority(v, id) {
-			return true
-		}
-	}
-	return false
+	return inEveryGroup(v, servers, func(id sim.NodeID, n Node) bool { return leadsMajority(v, id, n) })
 }
 
 // ServesAt is like [Serving], for a command that is sent to the given server. It is false during a leadership transfer,
 // in which the leader refuses commands.
 func ServesAt(v sim.View, id sim.NodeID) bool {
-	return leadsMajority(v, id) && !handsOver(v.Process(id))
+	n, ok := nodeAt(v, id)
+	return ok && leadsMajority(v, id, n) && !handsOver(n)
 }
 
 // handsOver reports whether a process is a leader that is transferring its leadership.
@@ -29,9 +26,8 @@ func handsOver(process any) bool {
 	return ok && p.HandsOver()
 }
 
-func leadsMajority(v sim.View, id sim.NodeID) bool {
-	n, ok := nodeAt(v, id)
-	if !ok || !n.Leader() || !v.Works(id) {
+func leadsMajority(v sim.View, id sim.NodeID, n Node) bool {
+	if !n.Leader() || !v.Works(id) {
 		return false
 	}
 	c := n.Configuration()
@@ -52,6 +48,7 @@ func Leadership(v sim.View, servers int) (term uint64, heard bool) {
 	if leader == nil {
 		return 0, false
 	}
+	refuseGroups("Leadership", v, servers, leader)
 	voters := leader.Configuration().Voters
 	hearing := 0
 	for _, id := range voters {

@@ -32,6 +32,7 @@ func State(v sim.View, servers int) uint64 {
 	if best == nil {
 		return 0
 	}
+	refuseGroups("State", v, servers, best)
 	if leader != nil && leader.Term() < term {
 		return deposed(leader, best, v.Local(where))
 	}

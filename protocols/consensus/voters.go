@@ -18,6 +18,7 @@ func Voters(v sim.View, servers int) [][]sim.NodeID {
 	if latest == nil {
 		return nil
 	}
+	refuseGroups("Voters", v, servers, latest)
 	return latest.Configuration().majorities()
 }
 
@@ -30,7 +31,8 @@ type replicator interface {
 // Successor implements declare.Instance.Successor for a Node with the method FollowerIndexes, as both Rafts have. The server
 // must be a voter that reaches a majority, because its candidacy deposes the leader even if it cannot win.
 func Successor(v sim.View, leader, server sim.NodeID) (held, last uint64, ok bool) {
-	n, ok := v.Process(leader).(replicator)
+	node, _ := nodeAt(v, leader)
+	n, ok := node.(replicator)
 	if !ok {
 		return 0, 0, false
 	}
