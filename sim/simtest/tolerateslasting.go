@@ -19,8 +19,14 @@ import (
 // mostFaulty returns how many servers may omit messages or lie.
 func (s *survey) mostFaulty() int { return cmp.Or(s.options.MaxFaulty, 1) }
 
-// mostCutOff returns how many servers a partition may cut off for good.
-func (s *survey) mostCutOff() int { return min(s.mostStopped(), max(s.spareVoters(), 1)) }
+// mostCutOff returns how many servers a partition may cut off for good, in all groups together.
+func (s *survey) mostCutOff() int {
+	total := 0
+	for _, size := range s.minorities() {
+		total += size
+	}
+	return min(cmp.Or(s.options.MaxDown, total), total)
+}
 
 // minority returns how many servers may keep a fault other than a crash.
 func (s *survey) minority(kind kinds.Kind) int {
@@ -151,6 +157,7 @@ func (s *survey) imitate(v inversion) error {
 	if v.column == lastingColumn {
 		keepFaulty(o.assumed, s.minority(v.stronger))
 		style.Minority = faultyNodes(faults)
+		style.Groups = s.profile.Groups()
 	}
 
 	r := s.newRowHunt(v.stronger)
@@ -279,13 +286,14 @@ func replaced(faults sim.Schedule, other func(name string, id sim.NodeID) sim.Ac
 	return edited
 }
 
+// nodesExcept returns the other nodes or, with several groups, the others of the same group. No other cut can last.
 func (s *survey) nodesExcept(id sim.NodeID) (others []sim.NodeID) {
 	for other := range sim.NodeID(s.cfg.Nodes) {
 		if other != id {
 			others = append(others, other)
 		}
 	}
-	return others
+	return s.profile.Groups().Fellows(id, others)
 }
 
 // included returns the same faults as a run of a stronger model, in which a faulty node may also crash or omit messages. Under

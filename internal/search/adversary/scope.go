@@ -148,7 +148,7 @@ func LearnScoped(setup func(run uint64) (sim.Config, *Model, error)) (*Profile, 
 			cfg.Faults = []sim.Fault{within.Attack(&style, run, NewGuard(m))}
 		}
 		cfg.Observers = []sim.Observer{ofServers{seen, sim.NodeID(cfg.Servers)}}
-		r, err := runFor(cfg, 0, pilotEvents)
+		r, err := runFor(cfg, nil, 0, pilotEvents)
 		if err != nil {
 			return nil, err
 		}
