@@ -28,6 +28,9 @@ func newGroups[S any](v sim.View, missing string) groups[S] {
 
 // of returns the group of a node that is up. It panics if the node was in another before.
 func (g *groups[S]) of(v sim.View, id sim.NodeID) *group[S] {
+	if known := g.byNode[id]; known != nil && known.name == hunted.Ungrouped { // most protocols, at every step
+		return known
+	}
 	name := hunted.GroupOf(v.Process(id))
 	if g.byNode[id] == nil {
 		g.byNode[id] = g.named(v, name)

@@ -147,6 +147,15 @@ func huntedWithoutCrashes(t *testing.T, cfg sim.Config) (failure string) {
 	return recorder.failure
 }
 
+func TestHuntRemembersAGroupThatStaysDown(t *testing.T) {
+	long.Only(t, "minimizes a failure")
+	t.Setenv("TMPDIR", t.TempDir())
+	recorder := &recordingT{T: t}
+	cfg := shards(shardReplica{}, property.Converges(func(r *shardReplica) int { return r.group }))
+	simtest.Hunt(recorder, cfg, simtest.HuntOptions{Events: 50_000, NoRestarts: true, NeverCrash: []sim.NodeID{0, 1, 2}})
+	require.Contains(t, recorder.failure, "in group 1, all nodes are down")
+}
+
 // wanderingReplica changes its group with its count.
 type wanderingReplica struct{ shardReplica }
 
