@@ -32,7 +32,7 @@ func Transcript(o *scenario.Outcome) []string {
 	if o.Trace == nil || o.Plan.Scenario.System() != nil {
 		return nil
 	}
-	return watched(o, scenario.FirstFailed(o.Verdicts, sim.Liveness).Name).Transcript()
+	return watched(o, scenario.FirstFailed(o.Verdicts, sim.Liveness).Name, false).Transcript()
 }
 
 // stackLines returns the calls that have led to a panic, if there was one.
@@ -45,13 +45,13 @@ func stackLines(o *scenario.Outcome) []string {
 
 // timelineOf describes a run that fails a check, except for its message faults. A run without a trace has no steps.
 func timelineOf(o *scenario.Outcome, check string) *timeline.Run {
-	run := watched(o, check)
+	run := watched(o, check, true)
 	run.Trace = withoutRoutineOperations(o.Plan.Scenario, run.Trace, run.Marked)
 	return run
 }
 
-// watched is like timelineOf, but keeps the notes of the clients.
-func watched(o *scenario.Outcome, check string) *timeline.Run {
+// watched is like timelineOf, but keeps the notes of the clients. If folds is false, it also keeps the lower layers.
+func watched(o *scenario.Outcome, check string, folds bool) *timeline.Run {
 	run := &timeline.Run{
 		Trace:   &trace.Trace{},
 		Faults:  happened(o),
@@ -70,16 +70,19 @@ func watched(o *scenario.Outcome, check string) *timeline.Run {
 	}
 	run.Repeat = func(p sim.Property) bool { return repeat(o, p) }
 	run.Passes = func(change sim.Observer) bool { return passesWith(o, change) }
-	run.Trace, run.Watcher = watch(o, run.Last)
+	run.Trace, run.Watcher = watch(o, run.Last, folds)
 	return run
 }
 
 // watch repeats a run, and records the events and the variables on the way to the event at which it fails, or to its end if
 // that is 0. If the run cannot be repeated, watch returns its own trace.
-func watch(o *scenario.Outcome, failure uint64) (*trace.Trace, *timeline.Watcher) {
+func watch(o *scenario.Outcome, failure uint64, folds bool) (*trace.Trace, *timeline.Watcher) {
 	const before = 100_000
 	last := cmp.Or(failure, o.Result.Records)
 	watcher := timeline.NewWatcher(last-min(last, before), failure)
+	if folds {
+		watcher.FoldLowerLayers(o.Result, o.Plan.Config.Properties)
+	}
 	recorder := &trace.Recorder{Header: trace.Header{Nodes: o.Plan.Config.Nodes}, Keep: trace.Keep{Last: before, Landmarks: before}}
 	upToFailure := sim.ObserverFunc(func(e *sim.Event) {
 		if e.ID <= last+timeline.Aftermath {

@@ -31,7 +31,7 @@ func (s *swarm) explain(ctx context.Context, f *finding, summary search.Summary)
 	run := s.timeline(f, timeline.NewWatcher)
 	if s.request.Verbose {
 		summary.Minimized = f.particulars()
-		s.logAtOnce(strings.Join(run.Transcript(), "\n"))
+		s.logAtOnce(strings.Join(s.transcript(f, run), "\n"))
 	}
 	// Choosing the steps runs handlers in states that never occurred. That may change package variables or end the process,
 	// so it comes after all runs, and after a line from which the user can go on.
@@ -94,8 +94,25 @@ func (s *swarm) heading(f *finding) string {
 	return start + " " + best.violation()
 }
 
+// transcript returns every step of a finding's timeline, also those of the lower layers.
+func (s *swarm) transcript(f *finding, run *timeline.Run) []string {
+	if run.Watcher.HasFolded() {
+		run = s.unfoldedTimeline(f, timeline.NewWatcher)
+	}
+	return run.Transcript()
+}
+
 // timeline repeats the minimized run of a finding. If that fails, the result has no lines.
 func (s *swarm) timeline(f *finding, newWatcher func(from, last uint64) *timeline.Watcher) *timeline.Run {
+	return s.unfoldedTimeline(f, func(from, last uint64) *timeline.Watcher {
+		watcher := newWatcher(from, last)
+		watcher.FoldLowerLayers(attemptOf(f.Best.Outcome).res, s.properties)
+		return watcher
+	})
+}
+
+// unfoldedTimeline is like timeline, but does not ask the watcher to leave out lower layers.
+func (s *swarm) unfoldedTimeline(f *finding, newWatcher func(from, last uint64) *timeline.Watcher) *timeline.Run {
 	failed := f.Best
 	a := attemptOf(failed.Outcome)
 	var last uint64

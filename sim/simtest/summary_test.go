@@ -4,12 +4,15 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/protocols/consensus"
+	"lightcone/protocols/raft"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )
@@ -169,4 +172,45 @@ func TestVerboseReproLogsEveryStep(t *testing.T) {
 	for silent := 1; silent <= 20; silent++ {
 		require.Contains(t, log, fmt.Sprintf("n1's timer tick fires: silent %d→%d", silent, silent+1))
 	}
+}
+
+// flagger is one of three replicas of a flag. The leader proposes to raise it.
+type flagger struct {
+	*raft.Server
+	isRaised bool
+}
+
+func (p *flagger) Init(env *sim.Env) {
+	p.Server, _ = raft.NewServer(raft.Config{Voters: []sim.NodeID{0, 1, 2}}, p)
+	p.Server.Init(env)
+	env.After(500*time.Millisecond, "raise")
+}
+
+func (p *flagger) Timeout(env *sim.Env, tag any) {
+	if tag == "raise" {
+		p.Propose(env, tag)
+	} else {
+		p.Server.Timeout(env, tag)
+	}
+}
+
+func (p *flagger) Apply(*sim.Env, any) { p.isRaised = true }
+func (p *flagger) Snapshot() []byte    { return nil }
+func (p *flagger) Restore([]byte)      {}
+
+func TestSummaryFoldsRaftUnlessItsPropertyFails(t *testing.T) {
+	run := func(p sim.Property) (report, log string) {
+		f := &fakeT{name: "TestFlag"}
+		cfg := sim.Config{Nodes: 3, Until: sim.Time(time.Second), Properties: []sim.Property{p}}
+		cfg.New = func(sim.NodeID) sim.Process { return &flagger{} }
+		runSwarm(f, cfg, Options{}, harness.Request{OneSeed: true, Seed: 1, Verbose: true})
+		return strings.Join(f.errors, "\n"), strings.Join(f.logs, "\n")
+	}
+	report, log := run(sim.Property{Name: "done", Mode: sim.Eventually, Check: func(sim.View) error { return errors.New("not yet") }})
+	require.Contains(t, report, " applies raise; isRaised false→true")
+	require.NotContains(t, report, "AppendEntries")
+	require.Regexp(t, `(?s)every step:.*AppendEntries.*commit 0→1`, log)
+
+	report, _ = run(consensus.Recovers(3, sim.Time(900*time.Millisecond), time.Millisecond))
+	require.Contains(t, report, "AppendEntries")
 }

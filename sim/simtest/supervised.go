@@ -33,6 +33,7 @@ func (s *swarm) supervise(supervisor *supervise.Supervisor, properties []sim.Pro
 			s.t.Logf("%s", warnings[p.Name])
 		}
 	}
+	s.properties = properties
 	s.executor = supervised{s.executor, supervisor, warnings, &s.hazards}
 }
 

@@ -24,7 +24,8 @@ type swarm struct {
 	describing *search.Search // see described
 	id         callID
 	hazards    hazards
-	caseFile   string // the repro or kept case that was last run
+	properties []sim.Property // of the test's configuration
+	caseFile   string         // the repro or kept case that was last run
 }
 
 // settings has the options that Run and Hunt share.

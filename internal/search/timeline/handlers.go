@@ -20,6 +20,12 @@ type handler struct {
 	interrupted bool     // its node has crashed at the same instant
 	cue         *cue     // may be nil
 
+	// fold.go sets these.
+	isLayered   bool       // the lower layer of its node is left out
+	isFromBelow bool       // its message or timer belongs to that layer; cause is then the step that has called the layer
+	group       int        // of its node; see sim.GroupMember
+	originals   []*handler // if it only repeats what its group has done, the first step to apply each of its commands
+
 	effects []step // its notes, its new badge, and the writes that change a value
 	sends   []*trace.Event
 	changes []change
@@ -79,6 +85,9 @@ func (r *Run) handlers() (all []*handler) {
 		case isEffect:
 			h.effects = append(h.effects, s)
 		}
+	}
+	if all != nil && r.Watcher.HasFolded() {
+		all = r.fold(all)
 	}
 	separateTicks(all)
 	tellApart(all)
@@ -160,6 +169,9 @@ func (r *Run) patternOf(h *handler) string {
 	parts := slices.Clone(h.outcomes)
 	for _, e := range h.sends {
 		parts = append(parts, r.typeOf(e))
+	}
+	if h.isFromBelow {
+		return fmt.Sprint(distinct(parts))
 	}
 	return fmt.Sprint(h.Kind, r.typeOf(h.Event), distinct(parts))
 }

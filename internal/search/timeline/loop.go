@@ -86,6 +86,7 @@ func (r *Run) markStuck(progress []*handler, l loop) {
 			switch {
 			case isMarked[h.Node] || len(isMarked) == mostNodes || r.Watcher.down[h.Node]:
 			case named != nil && !slices.Contains(named, h.Node):
+			case named == nil && h.originals != nil: // another replica has made this progress first
 			case l.isRoutine[h.activity()] || !h.changesState() && (h.Kind != sim.Init || h.Time == 0):
 			case !mustBeMentioned || len(common(h.words(), failure)) > 0:
 				h.marked = true

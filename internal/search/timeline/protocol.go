@@ -15,6 +15,9 @@ type step struct {
 	*trace.Event
 	detail  detail
 	request *trace.Event // if it is the note of a client's response
+
+	entry         *entry // if it is a lower layer's note on a proposal, in a folded summary
+	isOverwritten bool   // that entry is lost, and not applied
 }
 
 // detail ranks steps by how much they explain.

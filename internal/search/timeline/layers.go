@@ -1,0 +1,130 @@
+package timeline
+
+import (
+	"path"
+	"reflect"
+	"runtime"
+	"slices"
+	"strings"
+
+	"lightcone/sim"
+)
+
+// consensusPackage has the properties that check a lower layer. This package may not import it.
+const consensusPackage = "lightcone/protocols/consensus"
+
+// layers is what a Watcher knows of the sim.Layered processes of a run.
+type layers struct {
+	mayFold bool
+	stack   string // of the run's panic, if any
+
+	lower     map[sim.NodeID]string   // the package of the lower layer, for each node that is folded
+	groups    map[sim.NodeID]int      // of those nodes that are a sim.GroupMember
+	packages  map[uint64]string       // of the value of an event, by the event's ID
+	proposals map[uint64]proposalNote // by the event's ID
+}
+
+// A proposalNote is a note of a lower layer on a command of the upper layer. The command has been applied, or else overwritten.
+type proposalNote interface {
+	Proposal() (index uint64, command any, isApplied bool)
+}
+
+// FoldLowerLayers makes the summary show only the upper layer of each sim.Layered process, unless the failure may lie in the lower
+// layer. Call it before the watched run, with the result and the properties of the failing run. Do not call it for a transcript.
+func (w *Watcher) FoldLowerLayers(result *sim.Result, properties []sim.Property) {
+	w.layers = layers{
+		mayFold:   result.Verdict != sim.LimitReached, // the messages of a storm may be those of the lower layer
+		lower:     map[sim.NodeID]string{},
+		groups:    map[sim.NodeID]int{},
+		packages:  map[uint64]string{},
+		proposals: map[uint64]proposalNote{},
+	}
+	if e := PanicOf(result); e != nil {
+		w.layers.stack = e.Stack
+	}
+	for _, checked := range result.Properties {
+		isViolated := checked.Verdict == sim.Violation || checked.Verdict == sim.Liveness
+		i := slices.IndexFunc(properties, func(p sim.Property) bool { return p.Name == checked.Name })
+		if isViolated && i >= 0 && isOfConsensus(properties[i]) {
+			w.layers.mayFold = false
+		}
+	}
+}
+
+// HasFolded reports whether the Watcher has left out the lower layer of any process.
+func (w *Watcher) HasFolded() bool { return w != nil && len(w.layers.lower) > 0 }
+
+// isOfConsensus reports whether package consensus has made a property.
+func isOfConsensus(p sim.Property) bool {
+	if memory := p.NewMemory(); memory != nil {
+		return packageOf(memory) == consensusPackage
+	}
+	if p.Fresh == nil {
+		return false
+	}
+	// The name of a closure may be that of a caller in another package, once it is inlined. Its file stays the same.
+	code := reflect.ValueOf(p.Fresh).Pointer()
+	file, _ := runtime.FuncForPC(code).FileLine(code)
+	return strings.HasSuffix(path.Dir(file), strings.TrimPrefix(consensusPackage, "lightcone"))
+}
+
+// observe records which layer an event belongs to. A trace has only the text of a value, and the last element of its package.
+func (l *layers) observe(e *sim.Event) {
+	if note, ok := e.Value.(proposalNote); ok && e.Kind == sim.Note {
+		l.proposals[e.ID] = note
+	}
+	l.packages[e.ID] = packageOf(e.Value)
+}
+
+// snapshotOf reads a node's process after a handler, and decides whether the node is folded.
+func (l *layers) snapshotOf(id sim.NodeID, p sim.Process) variable {
+	if !l.mayFold {
+		return snapshotOf(p)
+	}
+	lower := packageOf(lowerLayerOf(p))
+	upper := packageOf(p)
+	// Only their packages tell the messages of the two layers apart.
+	if lower == "" || lower == upper || l.panicsIn(lower, upper) {
+		return snapshotOf(p)
+	}
+	l.lower[id] = lower
+	if member, ok := p.(sim.GroupMember); ok {
+		l.groups[id] = member.ReplicaGroup()
+	}
+	return snapshotWithout(p, lowerLayerOf(p))
+}
+
+// panicsIn reports whether the run has panicked in the lower layer. The layers call each other, so the innermost call decides.
+func (l *layers) panicsIn(lower, upper string) bool {
+	for call := range strings.Lines(l.stack) {
+		switch {
+		case strings.HasPrefix(call, upper+"."):
+			return false
+		case strings.HasPrefix(call, lower+"."), strings.HasPrefix(call, consensusPackage+"."):
+			return true
+		}
+	}
+	return false
+}
+
+// lowerLayerOf returns nil if a process has no lower layer, or none yet.
+func lowerLayerOf(p sim.Process) sim.Process {
+	layered, ok := p.(sim.Layered)
+	if !ok {
+		return nil
+	}
+	defer func() { _ = recover() }() // a repeated Init may have panicked before it created the lower layer
+	return layered.LowerLayer()
+}
+
+// packageOf returns the package of a value's type, or "".
+func packageOf(value any) string {
+	t := reflect.TypeOf(value)
+	if t == nil {
+		return ""
+	}
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	return t.PkgPath()
+}
