@@ -77,7 +77,8 @@ func (s *Scenario) ClassifiedReservations() []caveats.Note {
 // faultNotes returns the notes about faults that do not do what their author meant, with the names of the hosts.
 func (s *Scenario) faultNotes(texts []string) (list []caveats.Note) {
 	for _, text := range texts {
-		list = append(list, caveats.New(caveats.Untested, prose.ReplaceIDs(prose.NodeID, text, s.Hosts())))
+		list = append(list, caveats.New(caveats.Untested, prose.ReplaceIDs(prose.NodeID, text, s.Hosts())).
+			Unless("correct or remove that fault"))
 	}
 	return list
 }
@@ -105,7 +106,8 @@ func (s *Scenario) assumedLatencies() (list []caveats.Note) {
 	}
 	rtt, _ := s.own.RTT(regions[0], regions[0])
 	return append(list, caveats.New(caveats.Untested, "network.matrix has no time within "+prose.Few(regions, 3)).
-		More(fmt.Sprintf(", so a round trip of %g ms is assumed", rtt.Seconds()*1000)))
+		More(fmt.Sprintf(", so a round trip of %g ms is assumed", rtt.Seconds()*1000)).
+		Unless("add that time to the matrix"))
 }
 
 // askedTooLate returns a note on the rows of the request trace that come after the end of the run.

@@ -211,7 +211,7 @@ func addNoteOf(o *scenario.Outcome, m result.Measure) {
 	switch {
 	case m.Note == "":
 	case strings.HasSuffix(m.Name, "message age"): // it has a note only if the service ends with a backlog
-		o.AddNote(caveats.New(caveats.Overload, m.Note))
+		o.AddNote(caveats.New(caveats.Overload, m.Note).Unless("lower the load, or bound the throughput"))
 	default:
 		o.AddNote(caveats.New(caveats.Ordinary, m.Note))
 	}

@@ -88,6 +88,9 @@ func (w *Swept) subject(g sweptGoal, point int) string {
 	if g.quantity.Words != "" {
 		words = g.quantity.Words
 	}
+	if w.isMean(g) {
+		words = goal.MeanOf(words)
+	}
 	switch {
 	case g.site != "":
 		return words + " from " + g.site
@@ -99,6 +102,12 @@ func (w *Swept) subject(g sweptGoal, point int) string {
 		return words + " without a fault"
 	}
 	return words
+}
+
+// isMean reports whether the value of a goal is a mean over the runs, and its name does not say so. A share and a percentile
+// describe all runs together, and the words for a count end with "per run".
+func (w *Swept) isMean(g sweptGoal) bool {
+	return !g.IsObjective() && isLength(w.Table.Measures[g.metric].Name)
 }
 
 // isPerFailure reports whether a goal bounds a protocol's own mean downtime. Other commands take that word for a year's.

@@ -142,6 +142,9 @@ func (w *Swept) allowedEvents(g sweptGoal, point int, e runs.Estimate) float64 {
 	case !kind.IsShare():
 		return 0
 	}
+	if failover := w.unseenOutage(g, point); failover > 0 {
+		return exceptions * seeds * w.secondsPerRun(point) / failover
+	}
 	if !w.Table.Random(point) {
 		return exceptions * cell.Whole // the events are operations
 	}

@@ -44,11 +44,11 @@ type variant struct {
 // Judge returns the study of some points, which must have their reports. There may be no goals.
 func Judge(points []Point, goals []Goal) *Study {
 	s := &Study{Chosen: points[0], points: points, goals: goals}
-	var judged []goal.Point
+	var judged []goal.Candidate
 	for _, p := range points {
-		point := goal.Point{Label: p.Label()}
+		point := goal.Candidate{Label: p.Label()}
 		for _, g := range goals {
-			point.Findings = append(point.Findings, g.judge(p))
+			point.Proposals = append(point.Proposals, goal.Proposal{Estimate: g.judge(p)})
 		}
 		judged = append(judged, point)
 		if r := withCrews(p.Report); p.Levels != nil {

@@ -17,6 +17,10 @@ type Finding struct {
 	Why      string  `json:"why,omitempty"` // a clause on what stands in the way of a goal that is not met
 	// Subject names the quantity exactly, as in "downtime per failure". If it is empty, the goal's own name does.
 	Subject string `json:"-"`
+
+	// Only the judge sets these.
+	isObjection bool   // Why overrules the value, and so comes first
+	caveat      string // a clause that qualifies a goal that is met
 }
 
 // Point is one of the settings among which the user chooses.
@@ -53,9 +57,13 @@ type Answer struct {
 	Points   []Point  `json:"points"`
 }
 
-// Decide answers which point meets the goals. There must be at least one point, and they must be in the user's order.
-// The noun says what a point is, such as "setting" or "layout".
-func Decide(goals []Goal, points []Point, noun string) Answer {
+// Decide judges each candidate, and answers which meets the goals. There must be at least one, and they must be in the user's
+// order. The noun says what a candidate is, such as "setting" or "layout".
+func Decide(goals []Goal, candidates []Candidate, noun string) Answer {
+	var points []Point
+	for _, c := range candidates {
+		points = append(points, c.judge(goals))
+	}
 	a := Answer{Goals: prose.Strings(goals, Goal.String), Point: choose(points), Points: points}
 	chosen := points[a.Point]
 	a.Judgment = chosen.Judgment()
@@ -155,8 +163,13 @@ func (p Point) describe(goals []Goal) string {
 		if goals[i].Relation == "=" { // the name is not a metric, so the value must be a clause
 			fact = f.Value
 		}
-		if f.Why != "" && f.Judgment != Met {
+		switch {
+		case f.isObjection:
+			fact = f.Why + ". Apart from that, " + fact
+		case f.Judgment != Met && f.Why != "":
 			fact += "; " + f.Why
+		case f.Judgment == Met && f.caveat != "":
+			fact += "; " + f.caveat
 		}
 		facts = append(facts, fact)
 	}

@@ -96,24 +96,24 @@ func TestDistanceOfAShareComparesWhatIsMissing(t *testing.T) {
 }
 
 func TestAnswerNamesTheFirstOrTheClosest(t *testing.T) {
-	point := func(label string, j Judgment, distance float64) Point {
-		return Point{Label: label, Findings: []Finding{{Judgment: j, Value: "v", Distance: distance, Why: "why"}}}
+	point := func(label string, j Judgment, distance float64) Candidate {
+		return Candidate{Label: label, Proposals: []Proposal{{Estimate: Finding{Judgment: j, Value: "v", Distance: distance, Why: "why"}}}}
 	}
 	far, near := point("far", Missed, 9), point("near", Missed, 2)
 	open, good := point("open", Undecided, 1), point("good", Met, 0.9)
 	broken := point("broken", Met, 0.1)
 	broken.Violation = "agreement"
 	for _, c := range []struct {
-		points []Point
+		points []Candidate
 		line   string
 		code   int
 	}{
-		{[]Point{far, open, good, point("better", Met, 0.1), open}, "The first setting that meets a<2 is good: a is v. Undecided before it: open.", 0},
-		{[]Point{far, near, far}, "No setting meets a<2. The closest is near: a is v; why.", 1},
-		{[]Point{near, open}, "No setting is known to meet a<2. The closest is open, which is undecided: a is v; why.", 4},
-		{[]Point{broken, good}, "The first setting that meets a<2 is good: a is v. A check is violated at broken.", 1},
-		{[]Point{broken, far}, "No setting meets a<2. The closest is far: a is v; why. A check is violated at broken.", 1},
-		{[]Point{broken}, `The goal a<2 is missed: it violates the check "agreement".`, 1},
+		{[]Candidate{far, open, good, point("better", Met, 0.1), open}, "The first setting that meets a<2 is good: a is v. Undecided before it: open.", 0},
+		{[]Candidate{far, near, far}, "No setting meets a<2. The closest is near: a is v; why.", 1},
+		{[]Candidate{near, open}, "No setting is known to meet a<2. The closest is open, which is undecided: a is v; why.", 4},
+		{[]Candidate{broken, good}, "The first setting that meets a<2 is good: a is v. A check is violated at broken.", 1},
+		{[]Candidate{broken, far}, "No setting meets a<2. The closest is far: a is v; why. A check is violated at broken.", 1},
+		{[]Candidate{broken}, `The goal a<2 is missed: it violates the check "agreement".`, 1},
 	} {
 		a := Decide([]Goal{{"a", "<", "2"}}, c.points, "setting")
 		require.Equal(t, c.line, a.Line)

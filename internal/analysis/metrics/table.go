@@ -46,6 +46,20 @@ const (
 // AtSite returns the name of a metric for the clients of one site. Its id starts with the site and a dot.
 func AtSite(site, name string) string { return site + ": " + name }
 
+// SiteOf returns the site whose clients a metric is about, or "" if it is about all of them.
+func SiteOf(name string) string {
+	if !isAtSite(name, ReadMedian, WriteMedian, ReadTail, WriteTail) {
+		return ""
+	}
+	site, _, _ := strings.Cut(name, ": ")
+	return site
+}
+
+// IsTail reports whether a metric is the 99th percentile of the reads or the writes, of all clients or at one site.
+func IsTail(name string) bool {
+	return name == ReadTail || name == WriteTail || isAtSite(name, ReadTail, WriteTail)
+}
+
 // isAtSite reports whether a name is the result of AtSite for one of some metrics.
 func isAtSite(name string, metrics ...string) bool {
 	_, metric, hasSite := strings.Cut(name, ": ")

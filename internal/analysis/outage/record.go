@@ -18,6 +18,10 @@ type Record struct {
 	Unserved   []Site          // the sites that got nothing at times when Report has no outage
 	End        Ending
 
+	// OnlyIdleCuts says that the only faults without effect were partitions that blocked no message. A service does survive the
+	// cut of a link that it never uses.
+	OnlyIdleCuts bool
+
 	Clients History // the zero value if there are no clients
 	watch   *Watch  // nil unless the run can show stalls
 }

@@ -29,13 +29,16 @@ type Warning struct {
 // topics has the symptoms that other code looks for.
 var topics = map[Symptom]caveats.Topic{Down: caveats.Down, AlmostNothing: caveats.AlmostNothing}
 
+// EndTheFault says how to get a verdict on a goal if the runs end in an outage.
+const EndTheFault = "give the fault a length, as in --crash 0@10s+5s, and time to recover"
+
 // Note returns the warning as a note. A sweep counts it by its symptom and the name of its cause.
 func (w Warning) Note() caveats.Note {
 	kind := string(w.Symptom)
 	if w.Cause.Name != "" {
 		kind += " (" + w.Cause.Name + ")"
 	}
-	note := caveats.New(caveats.Dead, kind).About(topics[w.Symptom]).Detail(": %s", w.Facts)
+	note := caveats.New(caveats.Dead, kind).About(topics[w.Symptom]).Detail(": %s", w.Facts).Unless(EndTheFault)
 	if w.Cause.Detail != "" {
 		note = note.Detail("; %s", w.Cause.Detail)
 	}

@@ -77,7 +77,7 @@ func (w *Watch) saturation() []caveats.Note {
 
 func saturated(where, how string) []caveats.Note {
 	note := caveats.New(caveats.Overload, where).Detail(": %s", how)
-	return []caveats.Note{note.CountedAs("a processor is saturated").About(caveats.Saturated)}
+	return []caveats.Note{note.CountedAs("a processor is saturated").About(caveats.Saturated).Unless("lower the load, or bound the throughput")}
 }
 
 // windows returns the load of the busiest processor in each window of the measured time.
@@ -117,9 +117,9 @@ func (w *Watch) idleExceptions() (list []caveats.Note) {
 		noEffect := fmt.Sprintf("processor.exceptions[%d] had no effect, since ", i)
 		switch {
 		case x.Operation != "" && !slices.Contains(w.operations, x.Operation):
-			list = append(list, caveats.New(caveats.Untested, noEffect+"no client sent a "+x.Operation))
+			list = append(list, caveats.New(caveats.Untested, noEffect+"no client sent a "+x.Operation).Unless("remove the exception"))
 		case x.Message != "" && !slices.Contains(w.types, x.Message):
-			caveat := caveats.New(caveats.Untested, noEffect+"no message has the type "+x.Message)
+			caveat := caveats.New(caveats.Untested, noEffect+"no message has the type "+x.Message).Unless("remove the exception")
 			if len(w.types) > 0 {
 				caveat = caveat.Detail("; the nodes sent %s", prose.Few(w.types, 20))
 			}

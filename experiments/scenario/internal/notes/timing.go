@@ -100,7 +100,7 @@ func (t *Timing) Caveats(r Run) (list []caveats.Note) {
 	if t.hastened > 0 {
 		note := caveats.New(caveats.Routine, "network.timing shortened delays")
 		if 2*t.hastened > t.messages && t.claim.GST == 0 { // with a gst, long delays are there for the time before it
-			note = caveats.New(caveats.Setup, "network.timing shortened most delays")
+			note = caveats.New(caveats.Setup, "network.timing shortened most delays").Unless("raise its delta, or lower network.latency")
 		}
 		list = append(list, note.Detail(
 			": %d of %s would have taken up to %v, but delta is %v", t.hastened, all, brief.Time(t.longest), brief.Time(t.claim.Delta)))
@@ -114,7 +114,8 @@ func (t *Timing) Caveats(r Run) (list []caveats.Note) {
 	if list != nil || t.adversary || reachesBound || t.messages == 0 {
 		return list
 	}
-	return []caveats.Note{caveats.New(caveats.Setup, "network.timing had no effect").Detail(": %s", t.whyIdle(r.End.Now()))}
+	return []caveats.Note{caveats.New(caveats.Setup, "network.timing had no effect").Detail(": %s", t.whyIdle(r.End.Now())).
+		Unless("remove network.timing")}
 }
 
 func (t *Timing) whyIdle(end sim.Time) string {

@@ -63,7 +63,8 @@ func (f *FailedTransfer) Caveats(r Run) []caveats.Note {
 			continue
 		}
 		const failed = "a transfer failed"
-		note := caveats.New(caveats.Untested, failed+f.reason(ask, span.From, r.Faults)).CountedAs(failed)
+		note := caveats.New(caveats.Untested, failed+f.reason(ask, span.From, r.Faults)).CountedAs(failed).
+			Unless("ask at another time, or remove the request")
 		return []caveats.Note{note.Detail(": %v stayed %s after the request at %v", leader, f.Role, brief.Time(span.From))}
 	}
 	return nil
