@@ -11,6 +11,7 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
 	tables "lightcone/experiments/runs"
+	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/text/prose"
@@ -117,6 +118,10 @@ func (c *command) sweptFailures(paint cli.Painter, out string, s *sweep.Summary,
 	if s.Failed == 0 {
 		return
 	}
+	if onlyFaultsHadNoEffect(s) {
+		c.idleFaults(s)
+		return
+	}
 	fmt.Fprintf(c.Out, "\n%s of %d failed\n", prose.Count(s.Failed, "run"), s.Runs)
 	t := cli.Table{}
 	for _, f := range s.Failures[:min(len(s.Failures), maxFailures)] {
@@ -130,6 +135,30 @@ func (c *command) sweptFailures(paint cli.Painter, out string, s *sweep.Summary,
 	if len(s.Failures) > 0 {
 		fmt.Fprintf(c.Out, "replay: %s\n", c.CommandOn("replay", filepath.Join(out, s.Failures[0].Repro)))
 	}
+}
+
+// onlyFaultsHadNoEffect reports whether the runs that count as failed are merely undecided, because a fault could not affect them.
+func onlyFaultsHadNoEffect(s *sweep.Summary) bool {
+	for _, n := range s.Verdicts {
+		if verdictOf(n.Verdict) > sim.Undecided {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(s.Failures, func(f sweep.SummaryFailure) bool { return f.Check != scenario.CheckFaults })
+}
+
+// idleFaults says why some runs are undecided. A fault whose role no node had has a note of its own.
+func (c *command) idleFaults(s *sweep.Summary) {
+	if len(s.Failures) == 0 || caveats.Has(s.ClassifiedNotes, caveats.MissedRole) {
+		return
+	}
+	first := s.Failures[0]
+	text := fmt.Sprintf("%d of %s are undecided, since %s", s.Failed, prose.Count(s.Runs, "run"), first.Detail)
+	if first.Point != "" {
+		text += " (first at " + first.Point + ")"
+	}
+	fmt.Fprintln(c.Out)
+	c.PrintParagraphs([]string{text + "."})
 }
 
 // sweptFiles prints the names of the files that were written.

@@ -38,6 +38,15 @@ func (r *record) notes() []caveats.Note {
 	return notes
 }
 
+// followsFromDeadService reports whether a note only repeats the warning that the service is down in all runs of its points.
+func (w *Swept) followsFromDeadService(t tally) bool {
+	if t.note.Topic != caveats.Silent && t.note.Topic != caveats.MissedRole {
+		return false
+	}
+	isUnexplained := func(point int) bool { return w.dead.about(caveats.Down, point) < len(w.Table.At(point)) }
+	return !slices.ContainsFunc(t.points, isUnexplained)
+}
+
 // deadWarnings returns a sentence for each kind of dead service, the most frequent first.
 func (w *Swept) deadWarnings() (warnings []caveats.Note) {
 	for _, d := range w.dead.mostFrequentFirst() {

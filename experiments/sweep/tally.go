@@ -88,6 +88,9 @@ func (w *Swept) caveatNotes() (notes []caveats.Note) {
 		if t.note.Topic == caveats.HiddenRisk {
 			t = w.ofWholePoints(t) // the other points do show the damage
 		}
+		if w.followsFromDeadService(t) {
+			t.note.Class = caveats.Routine
+		}
 		if t.note.Class.FollowsFigures() {
 			others++
 			if others > mostOthers {

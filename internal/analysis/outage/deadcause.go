@@ -34,6 +34,7 @@ func (s *Service) cause() Cause {
 		s.shortProtocolTimeouts,
 		s.lossyNetwork,
 		func() Cause { return s.lossOrDelay(s.End - 1) },
+		s.neverLed,
 	)
 }
 
@@ -56,6 +57,17 @@ func (s *Service) firstCause(causes ...func() Cause) Cause {
 
 func causeOf(name, format string, args ...any) Cause {
 	return Cause{Name: name, Detail: fmt.Sprintf(format, args...)}
+}
+
+// neverLed returns a cause if no server leads, and the service has been down from the start.
+func (s *Service) neverLed() Cause {
+	r := s.Record.Report
+	wasNeverUp := r != nil && len(r.Outages) == 1 && r.Outages[0].Begun && r.Outages[0].Open
+	hasSuccess := slices.ContainsFunc(s.History, func(op check.Operation) bool { return op.Outcome == check.OK })
+	if s.Role == "" || !wasNeverUp || hasSuccess || len(s.View.Holders(s.Role)) > 0 {
+		return Cause{}
+	}
+	return Cause{Name: "no " + s.Role + " was ever established"}
 }
 
 // leaderCannotReceive returns a cause if the leader's heartbeats keep it in its role, while too few responses reach it.

@@ -30,7 +30,7 @@ type Warning struct {
 var topics = map[Symptom]caveats.Topic{Down: caveats.Down, AlmostNothing: caveats.AlmostNothing}
 
 // EndTheFault says how to get a verdict on a goal if the runs end in an outage.
-const EndTheFault = "give the fault a length, as in --crash 0@10s+5s, and time to recover"
+const EndTheFault = "end the fault well before the runs end, as with @10s+5s"
 
 // Note returns the warning as a note. A sweep counts it by its symptom and the name of its cause.
 func (w Warning) Note() caveats.Note {

@@ -28,7 +28,7 @@ func MissedRoles(plan fault.Plan, hits *fault.Hits, end sim.Time) (list []caveat
 		}
 		if len(notes) > 0 {
 			kind := fmt.Sprintf("a fault on %s was not injected, since no node had the role from then on", role)
-			list = append(list, caveats.New(caveats.Setup, notes[0]).CountedAs(kind).
+			list = append(list, caveats.New(caveats.Setup, notes[0]).CountedAs(kind).About(caveats.MissedRole).
 				Unless("give the fault a later time, or name a node"))
 		}
 	}
