@@ -252,13 +252,23 @@ checks:
     seeded: true
     steps: [{test: ./experiments/internal/calibration, tier: full}]
   - name: goals
-    about: how often a sweep calls a goal met that the truth misses by a fifth, or meets by a factor of two
+    about: how often a sweep calls a goal met that the truth misses by a fifth, or meets by a factor of two; 300 random questions keep seven relations between verdicts, and sound setups meet their goals
     changes:
-      - how a sweep judges a goal
+      - how a sweep or stress judges a goal, or a note that can block one
     level: soak
-    minutes: 1
+    minutes: 8
     seeded: true
-    steps: [{test: ./experiments/internal/calibration, tier: full, run: Goal}]
+    steps:
+      - {test: ./experiments/internal/calibration, tier: full, run: Goal}
+      - {test: ./cmd/command, tier: full, run: ^TestGoalRelations$ ^TestGoalsOfSoundSetups}
+  - name: sharded-store
+    about: the example of a store on several groups of Raft passes its hunts, and five of its planted bugs are found
+    changes:
+      - raft.Server, or how a hunt treats groups
+    level: soak
+    minutes: 6
+    seeded: true
+    steps: [{test: ./experiments/examples/shardkv, tier: full}]
   - name: recovery
     about: the stores carry their load and recover, also from gray failures, in 100 random settings each; no default moves a mean, and worse conditions never help
     changes:
@@ -349,7 +359,9 @@ checks:
     level: soak
     minutes: 6
     seeded: true
-    steps: [{test: ./experiments/tests ./cmd/command, tier: full, run: Relations}]
+    steps:
+      - {test: ./experiments/tests, tier: full, run: Relations}
+      - {test: ./cmd/command, tier: full, run: Relations, flags: -skip TestGoalRelations}
   - name: settings
     about: in 1,300 random command lines, each setting reaches every run, and each saved or printed copy gives the same runs
     changes:

@@ -68,7 +68,7 @@ func TestPartsTogether(t *testing.T) {
 func TestFindingsOfPartsTogether(t *testing.T) {
 	for _, c := range []struct{ list, faults, says string }{
 		{"a: {instances: 5, zones: [x, y], scale: {min: 4, max: 20, every: 1s}}", "{kind: crash, zone: x, at: 1500ms}", `Sequence of events \(2 faults.*: at 1.5 s a/0 crashes \(and 1 more\).*scales from 4 to 6`},
-		{"a: {}", "{kind: pause, node: a, at: 1s, for: 1s}, {kind: crash, node: a, at: 1100ms, for: 100ms}", `(earlier levels|after a recovers)\.`},
+		{"a: {}", "{kind: pause, node: a, at: 1s, for: 1s}, {kind: crash, node: a, at: 1100ms, for: 100ms}", `(earlier levels|after a resumes)\.`},
 		{"a: {queue: 0, time: 220ms}", "", `the median took 2 ms, .* successful responses alone, those times are 222 ms`},
 	} {
 		require.Regexp(t, c.says, strings.Join(together(t, c.list, "faults=["+c.faults+"]").Account.Findings, " "))

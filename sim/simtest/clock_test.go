@@ -39,6 +39,7 @@ var clockReaders = map[string]string{
 	"internal/search/driver/explain.go":               "divides the time until -timeout among the failures",
 	"internal/search/recheck.go":                      "ends a confirmation with -sim.hunt",
 	"internal/search/recurrence.go":                   "divides the time until -timeout among the steps that measure a rate",
+	"internal/search/status.go":                       "names a seed that is slow",
 	"internal/search/run.go":                          "finds a share of the time until a deadline",
 	"sim/simtest/allowance.go":                        "counts the share of -timeout that the long runs have used",
 	"internal/search/timeline/hang.go":                "stops a call that hangs in a state that never occurred",

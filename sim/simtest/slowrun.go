@@ -10,7 +10,7 @@ import (
 	"lightcone/internal/search/triage"
 )
 
-// This file names the run that has held up a hunt. The clock decides only what an undecided hunt says.
+// This file names the run that has held up a hunt. It matters only once -timeout or an interrupt has ended the hunt.
 
 // slowRun describes the run that a timeout or an interrupt has ended.
 type slowRun struct {
