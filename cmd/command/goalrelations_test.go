@@ -252,7 +252,10 @@ func laterFaultMendsNothing(t *testing.T, r *rand.Rand) bool {
 func metGoalHoldsInALongerRun(t *testing.T, r *rand.Rand) bool {
 	q := newGoalQuestion(r, oneOf(r, soundStores...))
 	q.goal = oneOf(r, "rto<2s", "availability>80%", "availability>80%")
-	q.faults = []string{q.randomFault(r, 4, 9, 11, 11)}
+	q.faults = []string{q.randomFault(r, 4, 6, 9)}
+	if r.IntN(3) == 0 { // the harm of these lasts, but a short run has room for little of it
+		q.faults = []string{oneOf(r, "crash: [{0}, {1}], at: 11s", "kind: partition, from: [{0}], to: [{1}], at: 6s")}
+	}
 	if !askForGoal(t, q.args()).isMet() {
 		return false
 	}

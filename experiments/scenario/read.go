@@ -125,9 +125,11 @@ func defaultParams(p declare.Protocol, version string) any {
 	if phase := periodic.Of(params); phase != nil && release.RandomPhases.AppliesTo(version) {
 		*phase = periodic.Random
 	}
-	// The field is primary-backup's. Importing that package would link it into every engine of the web page.
-	steady := reflect.ValueOf(params).Elem().FieldByName("SteadyStreaming")
-	if steady.Kind() == reflect.Bool && release.SteadyStreaming.AppliesTo(version) {
+	// Importing primary-backup would link it into every engine of the web page. A user's field of the same name must stay as it is.
+	fields := reflect.ValueOf(params).Elem()
+	isPrimaryBackup := strings.HasSuffix(fields.Type().PkgPath(), "/protocols/primarybackup")
+	steady := fields.FieldByName("SteadyStreaming")
+	if isPrimaryBackup && steady.IsValid() && release.SteadyStreaming.AppliesTo(version) {
 		steady.SetBool(true)
 	}
 	return params

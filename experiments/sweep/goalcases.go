@@ -133,7 +133,7 @@ func (w *Swept) notesAt(point int) []caveats.Note {
 	}
 	for _, t := range slices.Concat(w.caveats, w.dead) {
 		// A factor may switch off what another setting is for, and then the sweep has meant it.
-		worksSomewhere := t.note.Topic == caveats.NoEffect && t.total < len(w.Table.Rows)
+		worksSomewhere := t.note.Topic == caveats.NoEffect && w.hasEffectSomewhere(t.note.Setting)
 		if w.areMany(point, t.runs[point]) && !worksSomewhere {
 			notes = append(notes, t.note)
 		}
@@ -142,6 +142,17 @@ func (w *Swept) notesAt(point int) []caveats.Note {
 		notes = append(notes, caveats.New(caveats.Dead, "the runs end in an outage, so their duration decides the figures").Unless(outage.EndTheFault))
 	}
 	return notes
+}
+
+// hasEffectSomewhere reports whether some run has no note that a setting is without effect. The words may differ between points.
+func (w *Swept) hasEffectSomewhere(setting string) bool {
+	idle := 0
+	for _, t := range w.caveats {
+		if t.note.Topic == caveats.NoEffect && t.note.Setting == setting {
+			idle += t.total
+		}
+	}
+	return idle < len(w.Table.Rows)
 }
 
 // runsWithoutVerdict returns a note on the first run of a point that is undecided. A service does survive the cut of a link that

@@ -20,6 +20,9 @@ type slowRun struct {
 
 const growthAdvice = "look for a message or a state that grows without end"
 
+// unknownPace is the advice on a slow run if no other has finished. The system may just be large.
+const unknownPace = "if your runs are that slow, add -timeout 0; otherwise " + growthAdvice
+
 func (h *hunt) slowRun() slowRun {
 	const (
 		newLine = "\n    "
@@ -33,7 +36,10 @@ func (h *hunt) slowRun() slowRun {
 	isPlannedLong := h.hunter.isLong(h.trialOf(run.Seed))
 	slow := slowRun{isStuck: !isPlannedLong && run.Took > stuckFactor*run.LongestOther}
 	slow.lines = newLine + fmt.Sprintf("seed %d had been running for %v", run.Seed, run.Took.Round(100*time.Millisecond))
-	if slow.isStuck {
+	switch {
+	case slow.isStuck && h.coverage.runs == 0:
+		slow.lines += "; " + unknownPace
+	case slow.isStuck:
 		slow.lines += "; " + growthAdvice
 	}
 	slow.lines += newLine + "replay: " + harness.ReplayLine(h.t, run.Seed)
@@ -55,5 +61,5 @@ func slowPilots(took time.Duration) error {
 	if took < search.SlowRun {
 		return errors.New(noSeed + moreTime)
 	}
-	return fmt.Errorf("%s\n    the first runs, which learn the protocol's timers, had been running for %v; %s", noSeed, took.Round(100*time.Millisecond), growthAdvice)
+	return fmt.Errorf("%s\n    the first runs, which learn the protocol's timers, had been running for %v; %s", noSeed, took.Round(100*time.Millisecond), unknownPace)
 }

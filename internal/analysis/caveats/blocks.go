@@ -66,6 +66,13 @@ func (n Note) Unless(how string) Note {
 	return n
 }
 
+// OnSetting marks a note that says that a setting has no effect.
+func (n Note) OnSetting(name string) Note {
+	n.Topic = NoEffect
+	n.Setting = name
+	return n.Unless("remove the setting")
+}
+
 // WithIntent returns the text of a note for the line of a goal that it blocks.
 func (n Note) WithIntent() string {
 	if n.Intent == "" {

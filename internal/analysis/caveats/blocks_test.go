@@ -145,7 +145,7 @@ func notesIn(f *ast.FuncDecl, folder string, constants map[string]string) (notes
 			switch method {
 			case "About":
 				note.Topic = Topic(constants[nameInCaveats(argument)])
-			case "Unless":
+			case "Unless", "OnSetting":
 				note.hasIntent = true
 			}
 		}
