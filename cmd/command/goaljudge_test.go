@@ -32,7 +32,7 @@ func TestSweptGoalReadsAllThatTheRunsShow(t *testing.T) {
 		{"the service has recovered", "raft --crash 0,1@20s+5s --seeds 5 --goal availability>90%", "met", "", false},
 		{"a setting has no effect", "primary-backup --set params.drift-bound=5 --crash leader --duration 5s --seeds 5 --goal rto<5s", "undecided", "remove the setting", false},
 		{"it has none at any point", "primary-backup --set params.acks=1 --vary params.replication=async,sync --duration 5s --seeds 5 --goal put<1s", "undecided", "params.acks", false},
-		{"one replica is too fast", "primary-backup --nodes 2 --latency 10ms --duration 5s --seeds 5 --goal put<30ms", "undecided", "only one replica", false},
+		{"one replica is too fast", "primary-backup --nodes 2 --latency 10ms --crash 1@2s+1s --duration 8s --seeds 5 --goal put<30ms", "undecided", "only one replica", false},
 		{"no run has an outage", "raft --crash follower --seeds 10 --goal availability>90%", "met", "", false},
 		{"too few runs have none", "raft --crash follower --seeds 5 --duration 5s --goal availability>99.9%", "undecided", "too rare", false},
 		{"a cut is idle", "raft" + threeSites + " --leader a --partition b/c --seeds 5 --duration 12s --goal rto<2s", "met", "", false},

@@ -131,10 +131,11 @@ func TestGoalIsMetOnlyIfTheRunsCouldMissIt(t *testing.T) {
 		{"no client at the stale primary", async + sites + " --clients b --partition a@5s", "lost_writes<50", goal.Met, ""},
 		{"fault within the lag", async + " --set params.lag=60s --crash leader", "rpo<30s", goal.Undecided, "replication lag"},
 		{"lease outlasts the run", async + sites + " --set params.lease=30s --crash c@5s", "rto<1s", goal.Undecided, "leases expire"},
-		{"site without its leader", etcd + " --partition a/b@4s", "rto<1s", goal.Undecided, "one site"},
+		{"site without its leader", etcd + " --partition a/b@4s", "rto<1s", goal.Undecided, "the clients in b"},
 		{"site that is cut off", etcd + " --partition b@4s", "rto<1s", goal.Met, ""},
 		{"still failing", "sweep raft --crash 0,1" + brief, "operations_failed<1000", goal.Undecided, "still growing"},
-		{"rate of failures", "sweep raft --crash 0,1" + brief, "operations_failed<100/s", goal.Met, ""},
+		{"rate of failures", "sweep raft --loss 40%" + brief, "operations_failed<100/s", goal.Met, ""},
+		{"rate in a lasting outage", "sweep raft --crash 0,1" + brief, "operations_failed<100/s", goal.Undecided, "down at the end"},
 		{"no longer failing", "sweep raft --crash 0,1@2s+3s" + brief, "operations_failed<1000 operations_unknown<1000", goal.Met, ""},
 
 		{"not counted", "sweep quorum --set params.versions=vector --crash 1" + brief, "lost_writes<=0", goal.Undecided, "not counted"},

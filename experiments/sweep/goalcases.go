@@ -125,9 +125,6 @@ func withOutages(name string, e runs.Estimate, longest, share float64) float64 {
 // notesAt returns the notes on a point's scenario, and those of more runs than the timing of random faults explains.
 func (w *Swept) notesAt(point int) []caveats.Note {
 	var notes []caveats.Note
-	for _, text := range w.Sweep.Scenario.SetInVain() {
-		notes = append(notes, caveats.New(caveats.Setup, text).Unless("remove the setting"))
-	}
 	if at, err := w.Sweep.cache.get(w.Sweep, point); err == nil {
 		notes = append(notes, at.ClassifiedReservations()...)
 	}
@@ -138,10 +135,14 @@ func (w *Swept) notesAt(point int) []caveats.Note {
 			notes = append(notes, t.note)
 		}
 	}
-	if w.isDueToSetup(point, func(e evidence) bool { return e.EndsDown }) {
+	if w.endsDown(point) {
 		notes = append(notes, caveats.New(caveats.Dead, "the runs end in an outage, so their duration decides the figures").Unless(outage.EndTheFault))
 	}
 	return notes
+}
+
+func (w *Swept) endsDown(point int) bool {
+	return w.isDueToSetup(point, func(e evidence) bool { return e.EndsDown })
 }
 
 // hasEffectSomewhere reports whether some run has no note that a setting is without effect. The words may differ between points.
@@ -177,8 +178,11 @@ func (w *Swept) blindSpots(g sweptGoal, c goal.Claim, point int, e runs.Estimate
 	name := w.Table.Measures[g.metric].Name
 	b := c.Bound
 	if b.Upper && !g.perRun && w.isGrowing(point, name) {
-		notes = append(notes, caveats.New(caveats.Untested, "the count is still growing when the runs end").
-			Unless("end the fault earlier, or bound a rate, such as "+g.Metric+"<1/s"))
+		advice := "end the fault earlier"
+		if !w.endsDown(point) { // otherwise a rate depends on the duration too
+			advice += ", or bound a rate, such as " + g.Metric + "<1/s"
+		}
+		notes = append(notes, caveats.New(caveats.Untested, "the count is still growing when the runs end").Unless(advice))
 	}
 	if w.isDueToSetup(point, func(e evidence) bool { return e.BeforeExpiry }) {
 		notes = append(notes, caveats.New(caveats.Untested, "the runs end before the protocol's timeouts and leases expire").
