@@ -181,7 +181,7 @@ func TestGoalOfAnotherCommandIsRefused(t *testing.T) {
 	for line, want := range map[string]string{
 		"sweep raft --duration 2s --crash 1 --goal downtime_per_year<5m": "faults that recur",
 		"stress raft --goal latency_p99<5ms":                             "lightcone sweep",
-		"stress raft --set goals=[nines>3]":                              "goals come from the scenario",
+		"stress raft --set goals=[survives=given]":                       "goals come from the scenario",
 	} {
 		code, _, errs := lightcone(t, strings.Fields(line)...)
 		assert.Equal(t, exitUsage, code, line)

@@ -199,7 +199,8 @@ func voidDowntime(why string) *Downtime {
 func (e *enumeration) uncountedLoss(w walks, cases []*Row) *Row {
 	for _, row := range cases {
 		isFatal := row.Kind == Lost && row.fails() && row.Survives != Undecided && row.Violated == ""
-		if !isFatal {
+		// Fewer servers leave fewer ways around a lost message. With message loss, the downtime is only a lower bound anyway.
+		if !isFatal || row.fallsShort && e.losesMessages() {
 			continue
 		}
 		if steps := e.stepsLike(w, row.Case); len(steps) > 0 && !slices.ContainsFunc(steps, func(s step) bool { return s.StaysDown }) {

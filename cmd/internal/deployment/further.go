@@ -137,6 +137,21 @@ func (c furtherCase) has(prefix string) bool {
 	return slices.ContainsFunc(c.faults, func(f timedFault) bool { return strings.HasPrefix(f.kind, prefix) })
 }
 
+// cutsForGood reports whether a case cuts links without giving the cut a length.
+func (c furtherCase) cutsForGood() bool {
+	return slices.ContainsFunc(c.faults, func(f timedFault) bool { return (f.kind == "partition" || f.kind == "isolate") && f.length == 0 })
+}
+
+// variantsOf returns the number of ways in which a case is run. A case with $other-site takes each such site in turn, so that the
+// order of the sites decides nothing.
+func (p *point) variantsOf(c furtherCase) int {
+	namesOtherSite := func(f timedFault) bool { return strings.Contains(f.keys, "$other-site") }
+	if c.name == givenCase || !slices.ContainsFunc(c.faults, namesOtherSite) {
+		return 1
+	}
+	return max(len(p.sites())-1, 1)
+}
+
 // replicas returns the servers that can lead, or that hold data if none leads.
 func (p *point) replicas() (nodes []int) {
 	for node := range p.layout.Servers {
@@ -157,9 +172,9 @@ func (p *point) followersOf(leader int) []int {
 var placeholder = regexp.MustCompile(`"?\$([a-z-]+)"?`)
 
 // faultsOf returns the faults of a case as YAML. If the deployment has no target for one of them, it says what is lacking.
-func (p *point) faultsOf(c furtherCase, start time.Duration, leader int) (faults []string, lacking string) {
+func (p *point) faultsOf(c furtherCase, start time.Duration, leader, variant int) (faults []string, lacking string) {
 	replace := func(match string) string {
-		target, lacks := p.targetNamed(strings.Trim(match, `"$`), leader)
+		target, lacks := p.targetNamed(strings.Trim(match, `"$`), leader, variant)
 		if lacks != "" {
 			lacking = lacks
 		}
@@ -176,7 +191,7 @@ func (p *point) faultsOf(c furtherCase, start time.Duration, leader int) (faults
 }
 
 // targetNamed returns the YAML for a placeholder of further.yaml, or what the deployment lacks for it.
-func (p *point) targetNamed(name string, leader int) (target, lacking string) {
+func (p *point) targetNamed(name string, leader, variant int) (target, lacking string) {
 	followers := prose.Strings(p.followersOf(leader), strconv.Itoa)
 	site := p.layout.SiteOf(leader)
 	otherSites := slices.DeleteFunc(p.sites(), func(other string) bool { return other == site })
@@ -194,7 +209,7 @@ func (p *point) targetNamed(name string, leader int) (target, lacking string) {
 	case name == "leader-site":
 		return quoted(site), ""
 	case name == "other-site":
-		return quoted(otherSites[0]), ""
+		return quoted(otherSites[variant]), ""
 	}
 	panic("deployment: further.yaml has the unknown target $" + name)
 }

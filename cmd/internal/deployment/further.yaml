@@ -5,8 +5,8 @@
 # - A number under at, for, every or stagger counts the protocol's longest timeout or lease. The default for at is 0, which is
 #   the start of the case.
 # - $leader is the server that leads at the start of the case, or the first one if the store has no leader. $follower is another
-#   replica, and $followers is a list of up to three. $leader-site and $other-site include their clients. A deployment that lacks
-#   one of these skips the cases that name it.
+#   replica, and $followers is a list of up to three. $leader-site and $other-site include their clients, and each other site takes
+#   its turn. A deployment that lacks one of these skips the cases that name it.
 leader-disk-hangs:
   about: The leader's disk finishes no write.
   faults: [{kind: disk-full, node: $leader}]
@@ -26,7 +26,7 @@ follower-links-flap:
   about: A follower's links to the other servers go down and up again and again.
   faults: [{kind: isolate, node: $follower, for: 2, every: 4}]
 site-link-cut:
-  about: The link between the leader's site and one other site is cut.
+  about: The link between the leader's site and one other site is cut, for each other site in turn.
   faults: [{kind: partition, from: [$leader-site], to: [$other-site]}]
 site-returns:
   about: The leader's site is cut off, and returns.

@@ -47,6 +47,8 @@ func (r *Results) Answer() string {
 	cases := prose.Count(len(tried), "further case")
 	switch {
 	case len(tried) == 0:
+	case len(harmful) == 0 && r.furtherNames((*FurtherRow).readsStale) != nil:
+		sentences = append(sentences, "No harm in "+cases+", apart from stale reads.")
 	case len(harmful) == 0:
 		sentences = append(sentences, "No harm in "+cases+".")
 	case len(harmful) == 1:
@@ -57,9 +59,14 @@ func (r *Results) Answer() string {
 	return strings.Join(sentences, " ")
 }
 
-// FurtherTable returns the user's case and the further cases that may do harm, or all cases. It is nil if it would be empty.
+func (row *FurtherRow) readsStale() bool { return row.StaleReads > 0 }
+
+// FurtherTable returns the user's case and the further cases that may do harm or have stale reads, or all cases. It is nil if it
+// would be empty.
 func (r *Results) FurtherTable(showsAll bool) *report.Grid {
-	names := r.furtherNames(func(row *FurtherRow) bool { return showsAll || row.Name == givenCase || row.Harm.isWorseThan(Skipped) })
+	names := r.furtherNames(func(row *FurtherRow) bool {
+		return showsAll || row.Name == givenCase || row.Harm.isWorseThan(Skipped) || row.readsStale()
+	})
 	if names == nil {
 		return nil
 	}
@@ -85,7 +92,7 @@ func (row *FurtherRow) cell(isDetailed bool) report.Cell {
 	}
 	cell := report.Cell{Text: string(row.Harm)}
 	switch {
-	case row.Harm == NoHarm && row.StaleReads > 0:
+	case row.Harm == NoHarm && row.readsStale():
 		cell = report.Cell{Text: "up, with " + percentage(row.StaleReads) + " stale reads", Mark: report.Doubt}
 	case row.Harm == NoHarm && row.Name == givenCase:
 		cell = report.Cell{Text: "survives", Mark: report.Good}
@@ -105,7 +112,7 @@ func (row *FurtherRow) cell(isDetailed bool) report.Cell {
 	if row.LostWrites > 0 && row.Harm.isWorseThan(WritesLost) {
 		cell.Text += "; " + string(WritesLost)
 	}
-	if isDetailed && row.Name == givenCase && row.Outage != nil && row.Outage.Mean > 0 && row.Harm != Unstable {
+	if isDetailed && row.Name == givenCase && row.Outage != nil && row.Outage.Mean > 0 && row.Harm != Unstable && row.Harm != LongOutage {
 		cell.Text += fmt.Sprintf("; %v s of outage", readable.Round(row.Outage.Mean, 2))
 	}
 	return cell
@@ -132,21 +139,25 @@ const notTried = "Not tried by default: overload, operators' mistakes, lost disk
 
 // judgeFurtherCase judges the goal that a case does no harm.
 func (p *Point) judgeFurtherCase(name string) goal.Finding {
-	subject := name
-	if name == givenCase {
-		subject = "the given faults"
-	}
-	switch row := p.furtherNamed(name); {
+	row := p.furtherNamed(name)
+	switch {
 	case p.Cases[0].fails():
 		return missed("it fails without a fault", p.Cases[0].Why)
 	case row == nil:
 		return undecided("it has no given faults", "")
 	case row.doesHarm():
-		return missed("it does not survive "+subject, row.cell(true).Text)
+		return missed("it does not survive "+row.subject(), row.cell(true).Text)
 	case row.Harm != NoHarm:
 		return undecided("the case is "+string(row.Harm), row.Detail)
 	}
-	return goal.Finding{Judgment: goal.Met, Value: "it survives " + subject}
+	value := "it survives " + row.subject()
+	if row.readsStale() {
+		value += ", with " + percentage(row.StaleReads) + " stale reads"
+	}
+	if row.assumesDisk {
+		value += ", if a healthy disk takes " + usualSync + " for a write; that assumption decides the result, so set disk.latency"
+	}
+	return goal.Finding{Judgment: goal.Met, Value: value}
 }
 
 // furtherCSV returns a line for each further case.

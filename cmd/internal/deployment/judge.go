@@ -107,20 +107,13 @@ func (p *Point) judgeDowntime(b goal.Bound, metric string) goal.Finding {
 	return f
 }
 
-// judgeOutage judges the longest mean outage after a loss. A loss that the service does not survive has no bound.
+// judgeOutage judges the longest mean outage among the cases that the service survives.
 func (p *Point) judgeOutage(b goal.Bound) goal.Finding {
-	if calm := p.Cases[0]; calm.fails() {
-		return missed("unbounded", "it fails without a fault")
-	}
-	if fatal := p.fatalLosses(); len(fatal) > 0 {
-		return missed("unbounded", "it stays down until a repair with "+fatal[0].Name)
-	}
-	if open := p.rows(func(row *Row) bool { return row.Scope != Several && row.Survives == Undecided }); len(open) > 0 {
-		return undecided("unknown", "with "+open[0].Name+", "+open[0].Why)
-	}
 	var longest Estimate
-	for _, row := range p.rows(func(row *Row) bool { return row.Scope != Several && !row.fails() }) {
-		longest = larger(longest, *row.Outage)
+	for _, row := range p.outageRows() {
+		if row.Outage != nil {
+			longest = larger(longest, *row.Outage)
+		}
 	}
 	f := judged(b, longest, longest.text())
 	if f.Judgment == goal.Undecided {

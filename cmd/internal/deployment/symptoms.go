@@ -1,7 +1,9 @@
 package deployment
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"lightcone/experiments/scenario"
 	"lightcone/models/fault"
@@ -11,19 +13,26 @@ import (
 
 // symptoms is what the record of outages shows about a run of a further case.
 type symptoms struct {
-	StaysDown     bool     // through most of the measured period, and at the end
-	AwaitsRepair  bool     // an outage ended only after a repair
-	UnservedSites []string // their clients got nothing for longer than a failover, although they were not cut off
-	Relapses      int      // the outages that began in the measured period, or long after the latest fault or repair
-	DownShare     float64  // of the measured period, or of the whole case if it has earlier relapses
+	StaysDown    bool          // through most of the measured period, and at the end
+	AwaitsRepair bool          // an outage that no failover could have ended lasted until a repair
+	UntilRepair  time.Duration // the longest time from the start of an outage to a repair during it
+	SiteStalls   []siteStall
+	Relapses     int     // the outages that follow no fault
+	DownShare    float64 // of the measured period, or of the whole case if it has earlier relapses
 
 	KeepsFaultyLeader bool // a lasting fault other than a crash hit the leader, and no other server has led since
 }
 
-// leastRelapses is the number of outages from which a service counts as unstable. One may be a late failover.
+// A siteStall is the longest time in which the clients of a site got nothing, although they were not cut off.
+type siteStall struct {
+	Site   string
+	Length time.Duration
+}
+
+// leastRelapses is the number of relapses that neither a late failover nor a few lost messages explain.
 const leastRelapses = 2
 
-// failoverTimeouts is how many of its longest timeouts a protocol may need for an ordinary failover.
+// failoverTimeouts is how many of its longest timeouts a protocol may need to react to a fault.
 const failoverTimeouts = 3
 
 // symptomsOf reads the outages of a run whose faults began at start, when the given server led.
@@ -34,25 +43,23 @@ func (r furtherRunner) symptomsOf(o *scenario.Outcome, start sim.Time, measured 
 	}
 	faults := o.Plan.Happened()
 	troubles := faults.Troubles(len(r.layout.Servers), o.Result.Now, fault.AnyTrouble)
-	failover := failoverTimeouts * r.pace.expiry
 	unsettled := measured
 	for _, outage := range record.Report.Outages {
 		if outage.To <= start {
 			continue
 		}
-		explains := func(change sim.At) bool { return outage.From.Sub(change.Time).Abs() <= failover }
-		switch {
-		case outage.From >= measured.From:
+		if !r.followsFault(outage.From, faults, measured) {
 			s.Relapses++
-		case !slices.ContainsFunc(faults, explains):
-			s.Relapses++
-			unsettled.From = start
+			if outage.From < measured.From {
+				unsettled.From = start
+			}
 		}
 		if outage.Open && outage.Length() >= measured.Length()/2 {
 			s.StaysDown = true
 		}
-		if r.awaitsRepair(outage.Span, faults, troubles) {
-			s.AwaitsRepair = true
+		for _, repair := range r.repairsDuring(outage.Span, faults) {
+			s.UntilRepair = max(s.UntilRepair, repair.Sub(outage.From))
+			s.AwaitsRepair = s.AwaitsRepair || !r.canFailOver(repair, troubles)
 		}
 	}
 	s.DownShare = record.Report.DownIn(unsettled).Seconds() / unsettled.Length().Seconds()
@@ -64,13 +71,31 @@ func (r furtherRunner) symptomsOf(o *scenario.Outcome, start sim.Time, measured 
 				longest = max(longest, stall.Length())
 			}
 		}
-		if longest > min(failover+r.pace.patience, measured.Length()) {
-			s.UnservedSites = append(s.UnservedSites, site.Name)
-		}
+		s.SiteStalls = append(s.SiteStalls, siteStall{site.Name, longest})
 	}
 	hitsOnlyLeader := len(troubles) == 1 && troubles[0].Node == leader && !r.has("crash") && !r.has("partition")
 	s.KeepsFaultyLeader = hitsOnlyLeader && record.End.Leader == leader && len(r.replicas()) > 1
 	return s
+}
+
+// followsFault reports whether a fault or a repair explains an outage that began at some time.
+func (r furtherRunner) followsFault(began sim.Time, faults fault.Plan, measured measure.Span) bool {
+	if len(faults) == 0 {
+		return false
+	}
+	// A stall begins with the last success, so its cause may come a little later.
+	distance := func(change sim.At) time.Duration { return began.Sub(change.Time).Abs() }
+	closest := slices.MinFunc(faults, func(a, b sim.At) int { return cmp.Compare(distance(a), distance(b)) })
+	if distance(closest) > failoverTimeouts*r.pace.expiry {
+		return false
+	}
+	if began < measured.From {
+		return true
+	}
+	// Only periodic faults reach the measured period. Each round of the user's fault may cost a failover, but the return of a link
+	// should cost nothing. The periodic case of further.yaml asks whether the service stops depending on a faulty follower.
+	_, isHeal := closest.Action.(sim.Heal)
+	return r.name == givenCase && r.period() > 0 && !isHeal
 }
 
 // isLeftBehind reports whether a site is one of two, and no partition names it at a time. Cutting off one of two sites also isolates
@@ -94,28 +119,32 @@ func (p *point) isLeftBehind(site string, faults fault.Plan, at sim.Time) bool {
 	return len(p.sites()) == 2 && len(cuts) == 0
 }
 
-// awaitsRepair reports whether an outage lasted until a repair. A restart may be quicker than the failover that would have
-// ended the outage, and does not count then.
-func (r furtherRunner) awaitsRepair(outage measure.Span, faults fault.Plan, troubles fault.Intervals) bool {
+// repairsDuring returns the times of the repairs that an outage has waited for.
+func (r furtherRunner) repairsDuring(outage measure.Span, faults fault.Plan) (times []sim.Time) {
 	if isBlip := outage.Length() < min(r.pace.expiry, r.pace.timeout)/10; isBlip { // such as a disk that is swapped at once
-		return false
+		return nil
 	}
-	return slices.ContainsFunc(faults, func(change sim.At) bool {
-		if !isRepair(change.Action) || change.Time <= outage.From || change.Time > outage.To {
-			return false
+	for _, change := range faults {
+		if isRepair(change.Action) && outage.From < change.Time && change.Time <= outage.To {
+			times = append(times, change.Time)
 		}
-		faulty := 0
-		for _, trouble := range troubles {
-			if trouble.From < change.Time && change.Time <= trouble.To {
-				faulty++
-			}
+	}
+	return times
+}
+
+// canFailOver reports whether enough servers work just before a repair. A restart may be quicker than the failover that would
+// have ended the outage.
+func (r furtherRunner) canFailOver(repair sim.Time, troubles fault.Intervals) bool {
+	faulty := 0
+	for _, trouble := range troubles {
+		if trouble.From < repair && repair <= trouble.To {
+			faulty++
 		}
-		canFailOver := r.calm.Declaration().LeadingRole() != "" && faulty <= 1 && len(r.replicas()) > 1
-		if majority := r.instance.Majority; majority > 0 {
-			canFailOver = r.left(Case{})-faulty >= majority
-		}
-		return !canFailOver || change.Time.Sub(outage.From) > failoverTimeouts*r.pace.expiry
-	})
+	}
+	if majority := r.instance.Majority; majority > 0 {
+		return r.left(Case{})-faulty >= majority
+	}
+	return r.calm.Declaration().LeadingRole() != "" && faulty <= 1 && len(r.replicas()) > 1
 }
 
 func isRepair(action sim.Action) bool {

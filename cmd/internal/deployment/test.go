@@ -40,6 +40,7 @@ type Test struct {
 	Notes  []string // on the parts of the scenario that the test ignores
 	points []*point
 
+	ownGoals []string // those of the scenario
 	goals    []goal.Goal
 	criteria []criterion // by goal
 }
@@ -59,6 +60,7 @@ type point struct {
 	cases       []Case
 	further     []furtherCase
 	failures    *enumeration // nil without failure rates
+	setInVain   []string     // the warnings on overrides that others replace
 }
 
 // Takes reports whether a scenario has a store, and not a system of services or programs.
@@ -67,7 +69,7 @@ func Takes(s *scenario.Scenario) bool { return s.System() == nil }
 // New returns the test for each point of a sweep.
 func New(w *sweep.Sweep, o Options) (*Test, error) {
 	s := w.Scenario
-	t := &Test{Options: o, Name: s.Name, Notes: s.SetInVain()}
+	t := &Test{Options: o, Name: s.Name, Notes: s.SetInVain(), ownGoals: s.Goals}
 	if size := s.Vary.Size(); size > mostPoints {
 		return nil, fmt.Errorf("lightcone: %s has %d points, want at most %d for stress; vary less, or add --set vary=null", s.Name, size, mostPoints)
 	}
@@ -87,6 +89,7 @@ func New(w *sweep.Sweep, o Options) (*Test, error) {
 			return nil, err
 		}
 		p.label = labelOf(w, i)
+		p.setInVain = s.SetInVain()
 		t.points = append(t.points, p)
 		t.noteIgnored(at)
 	}

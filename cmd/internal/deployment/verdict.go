@@ -63,8 +63,8 @@ func leastShare(sites []served) float64 {
 // mostShare returns the highest of the shares, or 0 if there are none.
 func mostShare(sites []served) float64 { return slices.Max(append(slices.Concat(shares(sites)), 0)) }
 
-// mostSucceed is the share of a site's operations from which it counts as served. Message loss fails some operations of a
-// working service, whereas the loss of some keys shows in trial.IsDown.
+// mostSucceed is the share of a site's operations from which it counts as served at all. Message loss fails some operations
+// of a working service. To survive a fault, the service must also have no shortfall.
 const mostSucceed = 0.5
 
 // verdictOf returns the verdict of one run.

@@ -16,6 +16,14 @@ func (p *Point) rows(keep func(*Row) bool) []*Row {
 
 func (row *Row) fails() bool { return row.Survives != Yes }
 
+// phrase returns the words that introduce a fact about a case, such as "with east lost".
+func (row *Row) phrase() string {
+	if row.Kind == NoFault {
+		return "without a fault"
+	}
+	return "with " + row.Name
+}
+
 // shown returns the cases without those that lose more servers than the first fatal number.
 func (p *Point) shown() []*Row {
 	return p.rows(func(row *Row) bool {

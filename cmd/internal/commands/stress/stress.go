@@ -48,9 +48,9 @@ off each site. Each case says whether the service survives, its outage, and the 
 Other cases lose several servers at once. Repeat --sites, or add --vary, to compare deployments side by side. With --failures,
 it also computes the downtime per year. Outages depend on the protocol's timeouts; "lightcone list raft" has its parameters.
 
-Further cases try the faults behind real outages, such as a hung disk, a one-way link or two failures that overlap. Only the
-harmful ones are printed. --crash, --partition and the timed faults of the file together make one more case, named given.
-These cases affect the exit code only through a goal: survives=given, or survives=CASE.
+Further cases try the faults behind real outages, such as a hung disk, a one-way link or two failures that overlap. Only those
+with harm or stale reads are printed. --crash, --partition and the timed faults of the file together make one more case, named
+given, which goals on outages and damage cover. Apart from a violation, the other cases count only in a goal survives=CASE.
 
 A site with 0 servers has only clients. Zones share the round trips of their site, so make each a site if they differ.
 
@@ -164,6 +164,12 @@ func (f *stressFlags) parse(cmd *cobra.Command) error {
 
 func (c *command) stressScenario(arg string, f stressFlags) error {
 	s, _, err := c.Catalog.Open(arg, f.set...)
+	if concernsFaults(err) {
+		if longer, sets := c.openWithRoom(arg, f.set); longer != nil {
+			f.set = sets
+			return c.stressStore(arg, longer, f)
+		}
+	}
 	if err != nil {
 		return err
 	}

@@ -2,17 +2,23 @@ package stress
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
+	"time"
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/deployment"
 	"lightcone/experiments/batch"
+	"lightcone/experiments/document"
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/setup/precedence"
+	"lightcone/sim/amount"
 )
 
 // stressStore finds what the deployments of a store survive. arg names the scenario s on the command line.
@@ -42,7 +48,7 @@ func (c *command) stressStore(arg string, s *scenario.Scenario, f stressFlags) e
 		return err
 	}
 	t.Notes = append(t.Notes, notes...)
-	if err := setGoals(t, f.goals, s); err != nil {
+	if err := t.SetGoals(f.goals); err != nil {
 		return err
 	}
 	commandFor := func(subcommand string) string {
@@ -77,15 +83,24 @@ func (c *command) stressStore(arg string, s *scenario.Scenario, f stressFlags) e
 	})
 }
 
-// setGoals gives a test the goals of the flags. As in a sweep, those of the scenario apply if there are none.
-func setGoals(t *deployment.Test, flags []string, s *scenario.Scenario) error {
-	if len(flags) > 0 {
-		return t.SetGoals(flags)
+// openWithRoom opens a store whose faults are refused because they outlast its duration, which stress does not use. It also
+// returns the overrides that make the room. The scenario is nil if a longer duration does not help.
+func (c *command) openWithRoom(arg string, sets []string) (*scenario.Scenario, []string) {
+	others := slices.DeleteFunc(slices.Clone(sets), func(set string) bool { return precedence.Path(set) == "duration" })
+	// The duration grows in steps, since a plan lists every round of a periodic fault.
+	for duration := 10 * time.Minute; duration <= longestStress; duration *= 8 {
+		longer := append(slices.Clip(others), "duration="+amount.Short(duration))
+		if s, _, err := c.Catalog.Open(arg, longer...); err == nil && deployment.Takes(s) {
+			return s, longer
+		}
 	}
-	if err := t.SetGoals(s.Goals); err != nil {
-		return fmt.Errorf("%w\nthe goals come from the scenario %s; --goal replaces them, and --set goals=null drops them", err, s.Name)
-	}
-	return nil
+	return nil, nil
+}
+
+// concernsFaults reports whether an error has a problem with a scenario's faults.
+func concernsFaults(err error) bool {
+	problems, _ := errors.AsType[document.Problems](err)
+	return slices.ContainsFunc(problems, func(p document.Problem) bool { return strings.HasPrefix(p.Path, "$.faults") })
 }
 
 func (c *command) printDeployments(r *deployment.Results, verbose bool) {
