@@ -44,8 +44,11 @@ func (p *point) loadDelaysFailover() bool {
 	return p.calm.Declaration().LeadingRole() != "" && len(p.instance.Helpers) == 0
 }
 
-// mayChangeLeader reports whether a case may start an election. A leader that is cut off from a majority steps down too.
+// mayChangeLeader reports whether a case may elect a new leader. A leader that is cut off from a majority steps down too.
 func (p *point) mayChangeLeader(c Case) bool {
+	if c.Kind == Lost && p.left(c) < p.instance.Majority {
+		return false
+	}
 	return c.Kind == CutOff || c.Kind != NoFault && !p.keepsLeader(c)
 }
 
