@@ -309,11 +309,16 @@ func replaysWithItsDefaults(t *testing.T, version string, sample ...string) {
 	for _, repro := range long.Size(sample, repros) {
 		name := strings.TrimSuffix(filepath.Base(repro), ".json")
 		t.Run(name, func(t *testing.T) {
-			const matches = "the digest matches the recorded one"
-			require.Contains(t, passes(t, "replay "+repro+" --out "+name), matches)
-
-			// This version wrote the second repro, which must still select the old defaults.
-			require.Contains(t, passes(t, "replay "+name+"/repro.json"), matches)
+			want := exitPass
+			if name == "reads-without-session" { // with the old default, no operation gets a response
+				want = exitUndecided
+			}
+			// This version writes the second repro, which must still select the old defaults.
+			for _, line := range []string{"replay " + repro + " --out " + name, "replay " + name + "/repro.json"} {
+				code, out, errs := lightcone(t, strings.Fields(line)...)
+				require.Equal(t, want, code, "%s\n%s%s", line, out, errs)
+				require.Contains(t, out, "the digest matches the recorded one")
+			}
 		})
 	}
 }
