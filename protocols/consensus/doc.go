@@ -30,7 +30,8 @@
 // # Several groups
 //
 // The servers may form several replicated groups (sim.GroupMember), each with its own log. The invariants then hold within
-// each group, and a configuration must not have a server of another. A Node that names no group is in group 0.
+// each group, and a configuration must not have a server of another. A Node that names no group joins the only Raft group
+// if no process declares a group, and is otherwise in group 0.
 //
 // [Leadership], [Voters], [State] and [MeasureElection] describe one group. They panic if there are several, unless every
 // server is a plain raft.Process.

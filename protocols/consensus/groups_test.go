@@ -127,20 +127,22 @@ type forwardingNode struct {
 }
 
 func TestWrappedServerStaysInItsCluster(t *testing.T) {
-	for wrapped := range sim.NodeID(3) {
-		cfg := sim.Config{Nodes: 3, Until: sim.Time(time.Second), Properties: consensus.Properties(3)}
-		cfg.New = func(id sim.NodeID) sim.Process {
-			p, err := raft.New(raft.Config{Servers: 3})
-			require.NoError(t, err)
-			if id == wrapped {
-				return &forwardingNode{p, p}
+	for _, voters := range [][]sim.NodeID{{0, 1, 2}, {1, 2, 3}} {
+		for wrapped := range sim.NodeID(4) {
+			cfg := sim.Config{Nodes: 4, Until: sim.Time(500 * ms), Properties: consensus.Properties(4)}
+			cfg.New = func(id sim.NodeID) sim.Process {
+				p, err := raft.New(raft.Config{Servers: 4, Voters: voters})
+				require.NoError(t, err)
+				if id == wrapped {
+					return &forwardingNode{p, p}
+				}
+				return p
 			}
-			return p
+			w, err := sim.New(cfg)
+			require.NoError(t, err)
+			r := w.Run()
+			require.NoError(t, r.Err)
+			require.Equal(t, sim.Pass, r.Verdict)
 		}
-		w, err := sim.New(cfg)
-		require.NoError(t, err)
-		r := w.Run()
-		require.NoError(t, r.Err)
-		require.Equal(t, sim.Pass, r.Verdict)
 	}
 }

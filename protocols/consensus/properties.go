@@ -61,7 +61,8 @@ type commitSeen struct {
 var errNotReached = errors.New("not reached")
 
 func (m *commitSeen) Check(v sim.View) error {
-	for _, group := range sharedRoster(v, m.servers).groups {
+	roster := sharedRoster(v, m.servers)
+	for _, group := range roster.groups {
 		if !slices.Contains(m.groups, group) {
 			m.groups = append(m.groups, group)
 			m.waiting = append(m.waiting, group)
@@ -72,7 +73,7 @@ func (m *commitSeen) Check(v sim.View) error {
 		if !ok || !n.Leader() || !hasCommittedInTerm(n) {
 			continue
 		}
-		i := slices.Index(m.waiting, groupAt(v, id))
+		i := slices.Index(m.waiting, roster.groupAt(v, id))
 		if i < 0 {
 			continue
 		}

@@ -18,6 +18,7 @@ type group[S any] struct {
 // groups has the groups of one property in one run. It remembers them, so a group whose members are all down still counts.
 type groups[S any] struct {
 	missing string // the hunted.Goal.Missing of each group, or ""
+	roster  hunted.Roster
 	all     []*group[S]
 	byNode  []*group[S] // nil until the node has been up
 }
@@ -28,15 +29,12 @@ func newGroups[S any](v sim.View, missing string) groups[S] {
 
 // of returns the group of a node that is up. It panics if the node was in another before.
 func (g *groups[S]) of(v sim.View, id sim.NodeID) *group[S] {
-	if known := g.byNode[id]; known != nil && known.name == hunted.Ungrouped { // most protocols, at every step
+	if known := g.byNode[id]; known != nil && !g.roster.IsDeclared { // most protocols, at every step
 		return known
 	}
-	name := hunted.GroupOf(v.Process(id))
+	name := g.roster.Of(v, id)
 	if g.byNode[id] == nil {
 		g.byNode[id] = g.named(v, name)
-	}
-	if before := g.byNode[id].name; before != name {
-		panic(hunted.GroupChanged(id, before, name))
 	}
 	return g.byNode[id]
 }

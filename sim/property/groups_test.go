@@ -171,6 +171,27 @@ func TestInvalidGroupFailsTheRun(t *testing.T) {
 	}
 }
 
+// wrappedRaft hides the group of a Raft server.
+type wrappedRaft struct{ sim.Process }
+
+func TestWrappedServerIsComparedWithItsCluster(t *testing.T) {
+	agree := property.LogsAgree(func(p sim.Process) (uint64, []bool) {
+		_, isWrapped := p.(*wrappedRaft)
+		return 1, []bool{isWrapped}
+	})
+	for wrapped := range sim.NodeID(4) {
+		cfg := sim.Config{Nodes: 4, Properties: []sim.Property{agree}, New: func(id sim.NodeID) sim.Process {
+			p, err := raft.New(raft.Config{Servers: 4, Voters: []sim.NodeID{1, 2, 3}})
+			require.NoError(t, err)
+			if id == wrapped {
+				return &wrappedRaft{p}
+			}
+			return p
+		}}
+		require.ErrorContains(t, runShards(t, cfg).Err, "at index 1")
+	}
+}
+
 // raftCounter is a number on a raft.Server, whose leader keeps adding to it.
 type raftCounter struct {
 	*raft.Server

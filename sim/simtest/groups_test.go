@@ -171,6 +171,21 @@ func TestHuntRefusesInvalidGroups(t *testing.T) {
 	require.Contains(t, quickHunt(cfg, HuntOptions{}), "moved from group 0 to group 1")
 }
 
+func TestPassSaysThatChangingRaftGroupsAreIgnored(t *testing.T) {
+	long.Only(t, "learns a profile of Raft")
+	created := 0
+	h, err := newHunter(sim.Config{Nodes: 6, New: func(id sim.NodeID) sim.Process {
+		created++
+		if created <= 6 {
+			return raftGroups("").New(id)
+		}
+		p, _ := raft.New(raft.Config{Servers: 6})
+		return p
+	}}, HuntOptions{})
+	require.NoError(t, err)
+	require.Contains(t, h.profile.GroupLines()[0], "the faults ignored the replicated groups")
+}
+
 func TestReproKeepsTheGroups(t *testing.T) {
 	long.Only(t, "minimizes a failure")
 	cfg := memberGroups(0, 0, 0, 0, 1, 1, 1)
