@@ -253,3 +253,16 @@ func TestProcessThatIsNotLayeredIsNotFolded(t *testing.T) {
 	}}
 	require.Regexp(t, ofRaft, foldedSummary(t, cfg))
 }
+
+// upperLayer has no ReplicaGroup of its own.
+type upperLayer struct{ sim.Process }
+
+func (u upperLayer) LowerLayer() sim.Process { return u.Process }
+
+func TestGroupComesFromTheLowerLayer(t *testing.T) {
+	cfg := sim.Config{Nodes: 2, Until: ms(100), Properties: []sim.Property{neverDone}, New: func(id sim.NodeID) sim.Process {
+		p, _ := raft.New(raft.Config{Servers: 2, Voters: []sim.NodeID{id}})
+		return upperLayer{p}
+	}}
+	require.Contains(t, foldedSummary(t, cfg), "replicated groups: n0; n1")
+}

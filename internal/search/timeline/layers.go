@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/search/hunted"
 	"lightcone/sim"
 )
 
@@ -19,7 +20,7 @@ type layers struct {
 	stack   string // of the run's panic, if any
 
 	lower     map[sim.NodeID]string   // the package of the lower layer, for each node that is folded
-	groups    map[sim.NodeID]int      // of those nodes that are a sim.GroupMember
+	groups    map[sim.NodeID]int      // of those nodes that are in a group
 	packages  map[uint64]string       // of the value of an event, by the event's ID
 	proposals map[uint64]proposalNote // by the event's ID
 }
@@ -88,8 +89,8 @@ func (l *layers) snapshotOf(id sim.NodeID, p sim.Process) variable {
 		return snapshotOf(p)
 	}
 	l.lower[id] = lower
-	if member, ok := p.(sim.GroupMember); ok {
-		l.groups[id] = member.ReplicaGroup()
+	if group, err := hunted.ReadGroup(p); err == nil && group != hunted.Ungrouped {
+		l.groups[id] = group
 	}
 	return snapshotWithout(p, lowerLayerOf(p))
 }
