@@ -67,10 +67,7 @@ func (l *layers) isLower(e *trace.Event) bool {
 	return l.packages[e.ID] == l.lower[e.Node] && l.proposals[e.ID] == nil
 }
 
-func (l *layers) isLowerEffect(s step) bool {
-	isDeletion := s.Kind == sim.Persist && s.Value.IsZero() // it has no value that could tell its layer
-	return s.Kind == sim.BadgeSet || isDeletion || l.isLower(s.Event)
-}
+func (l *layers) isLowerEffect(s step) bool { return s.Kind == sim.BadgeSet || l.isLower(s.Event) }
 
 // entry is a command in the log of a group.
 type entry struct {

@@ -266,3 +266,15 @@ func TestGroupComesFromTheLowerLayer(t *testing.T) {
 	}}
 	require.Contains(t, foldedSummary(t, cfg), "replicated groups: n0; n1")
 }
+
+func TestDeletionOfTheUpperLayerIsShown(t *testing.T) {
+	cfg := bankWith(twoDeposits, func(b *bank, env *sim.Env) {
+		if b.balance == 1 {
+			env.Persist("first", true)
+		} else {
+			b.balance = 1 // a step shows its writes only if it changes no variable
+			env.Persist("first", nil)
+		}
+	}, neverDone)
+	require.Contains(t, foldedSummary(t, cfg), "deletes first")
+}
