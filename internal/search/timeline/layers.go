@@ -11,8 +11,8 @@ import (
 	"lightcone/sim"
 )
 
-// consensusPackage has the properties that check a lower layer. This package may not import it.
-const consensusPackage = "lightcone/protocols/consensus"
+// consensusSuffix ends the path of the package whose properties check a lower layer. This package may not import it.
+const consensusSuffix = "/protocols/consensus"
 
 // layers is what a Watcher knows of the sim.Layered processes of a run.
 type layers struct {
@@ -58,7 +58,7 @@ func (w *Watcher) HasFolded() bool { return w != nil && len(w.layers.lower) > 0 
 // isOfConsensus reports whether package consensus has made a property.
 func isOfConsensus(p sim.Property) bool {
 	if memory := p.NewMemory(); memory != nil {
-		return packageOf(memory) == consensusPackage
+		return strings.HasSuffix(packageOf(memory), consensusSuffix)
 	}
 	if p.Fresh == nil {
 		return false
@@ -66,7 +66,7 @@ func isOfConsensus(p sim.Property) bool {
 	// The name of a closure may be that of a caller in another package, once it is inlined. Its file stays the same.
 	code := reflect.ValueOf(p.Fresh).Pointer()
 	file, _ := runtime.FuncForPC(code).FileLine(code)
-	return strings.HasSuffix(path.Dir(file), strings.TrimPrefix(consensusPackage, "lightcone"))
+	return strings.HasSuffix(path.Dir(file), consensusSuffix)
 }
 
 // observe records which layer an event belongs to. A trace has only the text of a value, and the last element of its package.
@@ -101,7 +101,7 @@ func (l *layers) panicsIn(lower, upper string) bool {
 		switch {
 		case strings.HasPrefix(call, upper+"."):
 			return false
-		case strings.HasPrefix(call, lower+"."), strings.HasPrefix(call, consensusPackage+"."):
+		case strings.HasPrefix(call, lower+"."), strings.Contains(call, consensusSuffix+"."):
 			return true
 		}
 	}
