@@ -278,3 +278,18 @@ func TestDeletionOfTheUpperLayerIsShown(t *testing.T) {
 	}, neverDone)
 	require.Contains(t, foldedSummary(t, cfg), "deletes first")
 }
+
+func TestCommandsOfAStepAreNotCutSilently(t *testing.T) {
+	// The first deposit makes the leader propose many more, which it then applies in one step.
+	batch := func(size int) string {
+		proposeMore := func(b *bank, env *sim.Env) {
+			for amount := 2; b.balance == 1 && amount < 2+size; amount++ {
+				b.Propose(env, deposit{amount})
+			}
+		}
+		text := foldedSummary(t, bankWith(map[int]sim.Message{500: deposit{1}}, proposeMore, balanceBelow(2)))
+		return strings.Join(strings.Fields(text), " ")
+	}
+	require.Regexp(t, `applies deposit{Amount:2};.* applies deposit{Amount:9}; balance 1→45`, batch(8))
+	require.Regexp(t, `\(8 earlier commands and notes\); applies deposit{Amount:10};.* balance 1→231`, batch(20))
+}
