@@ -130,6 +130,7 @@ func (s *Server) Propose(env *sim.Env, command any) bool {
 	if p.role != Leader || p.HandsOver() {
 		return false
 	}
+	env.Note(proposalMade{p.log.last() + 1, proposal{command}})
 	p.appendAsLeader(proposal{command})
 	p.replicateToAll(env)
 	// A flush may take a snapshot, which must not hold half of a command. The handler that applies the command flushes later.

@@ -20,6 +20,7 @@ func (r *Run) fold(all []*handler) []*handler {
 			l.strip(h)
 		}
 	}
+	linkProposers(all)
 	last := all[len(all)-1]
 	all = slices.DeleteFunc(separateOverwritten(all), func(h *handler) bool {
 		showsFailure := h == last && r.Last > 0
@@ -37,21 +38,35 @@ func (l *layers) strip(h *handler) {
 	h.effects = nilIfEmpty(slices.DeleteFunc(h.effects, l.isLowerEffect))
 	for i, s := range h.effects {
 		if note := l.proposals[s.ID]; note != nil {
-			index, command, isApplied := note.Proposal()
+			index, command, isApplied, isLost := note.Proposal()
 			h.effects[i].entry = &entry{group: h.group, index: index, command: fmt.Sprintf("%T %[1]v", command)}
-			h.effects[i].isOverwritten = !isApplied
+			h.effects[i].isApplied = isApplied
+			h.effects[i].isOverwritten = isLost
 		}
 	}
-	if !l.isLower(h.Event) {
-		return
-	}
-	h.isFromBelow = true
-	h.disturbed = false
-	// The messages of the lower layer lead back to the step that has proposed a command.
-	if h.cause != nil && h.cause.isFromBelow {
-		h.cause = h.cause.cause
+	if l.isLower(h.Event) {
+		h.isFromBelow = true
+		h.disturbed = false
+		h.cause = nil
 	}
 }
+
+// linkProposers makes the step that has proposed a command the cause of the steps that apply it. The last command of a step counts.
+func linkProposers(all []*handler) {
+	proposers := map[entry]*handler{}
+	for _, h := range all {
+		for _, s := range h.effects {
+			switch {
+			case s.isProposal():
+				proposers[*s.entry] = h
+			case s.isApplied && h.isFromBelow && proposers[*s.entry] != h:
+				h.cause = proposers[*s.entry]
+			}
+		}
+	}
+}
+
+func (s step) isProposal() bool { return s.entry != nil && !s.isApplied && !s.isOverwritten }
 
 func (h *handler) isSilent() bool { return h.sends == nil && !h.changesState() }
 
@@ -79,7 +94,7 @@ type entry struct {
 // applied returns the entries that a handler applies.
 func (h *handler) applied() (entries []entry) {
 	for _, s := range h.effects {
-		if s.entry != nil && !s.isOverwritten {
+		if s.isApplied {
 			entries = append(entries, *s.entry)
 		}
 	}

@@ -146,6 +146,7 @@ func TestFoldedStepsNameTheCommands(t *testing.T) {
 			require.Contains(t, text, fmt.Sprint(firstLeader(t), " applies deposit{Amount:1}; balance 0→1"))
 			require.Equal(t, 1, strings.Count(text, "applies deposit{Amount:1}"), "the other replicas only repeat it")
 			require.Contains(t, text, "applies deposit{Amount:2}; balance 1→3")
+			require.Contains(t, text, "gets deposit{Amount:2} from n3: proposes deposit{Amount:2}")
 			require.NotRegexp(t, ofRaft, text)
 		})
 	}

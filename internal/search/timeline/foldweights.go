@@ -3,7 +3,6 @@ package timeline
 import (
 	"slices"
 
-	"lightcone/sim"
 	"lightcone/sim/trace"
 )
 
@@ -47,13 +46,10 @@ func (r *Run) respondsToClient(h *handler) bool {
 	return slices.ContainsFunc(h.sends, func(e *trace.Event) bool { return r.Watcher.isClient(e.To) })
 }
 
-// weighCauses gives a weight to the step whose message has led to a change, and to the step whose value the change replaces.
+// weighCauses gives a weight to the step whose message or proposal has led to a change, and to the step whose value the change replaces.
 func (h *handler) weighCauses(earlier []*handler, weight float64) {
-	for cause := h.cause; cause != nil; cause = cause.cause {
-		cause.weight = max(cause.weight, weight)
-		if !cause.isSilent() { // a silent step has only proposed the command
-			break
-		}
+	if h.cause != nil {
+		h.cause.weight = max(h.cause.weight, weight)
 	}
 	for _, setter := range slices.Backward(earlier) {
 		if setter.changesGroup() && setter.group == h.group && setter.sets(h.changes[0].path) {
@@ -84,8 +80,6 @@ func weighFolded(all []*handler) {
 			lost++
 			h.weight = lostProposal / lost
 		case h.originals != nil:
-			h.weight = 0
-		case h.isLayered && h.Kind != sim.Init && h.isSilent() && !h.disturbed: // the step that applies its command says more
 			h.weight = 0
 		}
 	}

@@ -22,7 +22,7 @@ type handler struct {
 
 	// fold.go sets these.
 	isLayered   bool       // the lower layer of its node is left out
-	isFromBelow bool       // its message or timer belongs to that layer; cause is then the step that has called the layer
+	isFromBelow bool       // its message or timer belongs to that layer; cause is then the proposer of its command
 	group       int        // of its node; see sim.GroupMember
 	originals   []*handler // if it only repeats what its group has done, the first step to apply each of its commands
 

@@ -25,9 +25,10 @@ type layers struct {
 	proposals map[uint64]proposalNote // by the event's ID
 }
 
-// A proposalNote is a note of a lower layer on a command of the upper layer. The command has been applied, or else overwritten.
+// A proposalNote is a note of a lower layer on a command of the upper layer. A command that is neither applied nor lost has
+// just been proposed.
 type proposalNote interface {
-	Proposal() (index uint64, command any, isApplied bool)
+	Proposal() (index uint64, command any, isApplied, isLost bool)
 }
 
 // FoldLowerLayers makes the summary show only the upper layer of each sim.Layered process, unless the failure may lie in the lower

@@ -17,7 +17,8 @@ type step struct {
 	request *trace.Event // if it is the note of a client's response
 
 	entry         *entry // if it is a lower layer's note on a proposal, in a folded summary
-	isOverwritten bool   // that entry is lost, and not applied
+	isApplied     bool   // the handler applies that entry
+	isOverwritten bool   // that entry is lost
 }
 
 // detail ranks steps by how much they explain.
