@@ -3,6 +3,7 @@ package simtest
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -193,6 +194,8 @@ func TestReportNamesTheLastingFault(t *testing.T) {
 	cfg := sensors(3, hearsQuorum(3))
 	report := quickHunt(cfg, o)
 	require.Regexp(t, `n\d stays down; all other faults end`, report)
+	down, _, _ := strings.Cut(report, " stays down")
+	require.Contains(t, report, "View.Excused reports "+down[len(down)-len("n0"):]+";")
 	replayed, _ := huntWith(cfg, o, reproOf(t, report))
 	require.Regexp(t, "^still failing", replayed)
 }
