@@ -202,3 +202,26 @@ func TestRenumberingKeepsSidesNarrow(t *testing.T) {
 		require.Empty(t, renumbered(outage(0), 2, withoutFirst))
 	}
 }
+
+type groupedProcess struct{ sim.Process }
+
+func (groupedProcess) ReplicaGroup() int { return 0 }
+
+func TestHuntSaysThatItIgnoresDeclaredGroups(t *testing.T) {
+	p := raft.Protocol()
+	build := p.Build
+	p.Build = func(params any, nodes int) (declare.Instance, error) {
+		in, err := build(params, nodes)
+		newPlain := in.New
+		in.New = func(id sim.NodeID) sim.Process { return groupedProcess{newPlain(id)} }
+		return in, err
+	}
+	c, err := scenario.NewCatalog([]declare.Protocol{p}, nil)
+	require.NoError(t, err)
+	s, err := c.Read("s.yaml", []byte(threeServers))
+	require.NoError(t, err)
+	found, err := (&Hunt{Scenario: s}).begin()
+	require.NoError(t, err)
+	require.Contains(t, fmt.Sprint(found.notes), "without regard to replicated groups")
+	require.False(t, (&Hunt{Scenario: raftAssuming(t, declare.Assumptions{}, "")}).declaresGroups())
+}

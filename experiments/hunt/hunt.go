@@ -6,11 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 
 	"lightcone/experiments/internal/origin"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/swarm"
 	"lightcone/internal/search"
+	groups "lightcone/internal/search/hunted"
 	"lightcone/internal/search/known"
 	"lightcone/internal/search/triage"
 	"lightcone/models/fault"
@@ -119,7 +121,20 @@ func (h *Hunt) begin() (*Hunted, error) {
 		found.notes = space.Notes()
 		found.drawn = map[uint64][]string{}
 	}
+	if h.declaresGroups() {
+		const note = "the faults are chosen without regard to replicated groups, which only simtest.Hunt knows"
+		found.notes = append(slices.Clip(found.notes), note)
+	}
 	return found, nil
+}
+
+// declaresGroups reports whether the first server declares a group. A plan that is invalid fails in the first run instead.
+func (h *Hunt) declaresGroups() bool {
+	if h.Scenario.System() != nil || h.Scenario.IsExternal() {
+		return false
+	}
+	p, err := h.Scenario.Edited(h.First, scenario.Edits{})
+	return err == nil && groups.DeclaresGroup(p.Config.New(0))
 }
 
 func (h *Hunt) variations() varying {

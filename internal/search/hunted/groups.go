@@ -52,7 +52,7 @@ func (r *Roster) Read(id sim.NodeID, p sim.Process) (name int, err error) {
 	if isKnown && number == before {
 		return r.names[number], nil
 	}
-	r.IsDeclared = r.IsDeclared || number != Ungrouped && !inheritsGroup(p)
+	r.IsDeclared = r.IsDeclared || number != Ungrouped && DeclaresGroup(p)
 	if !isKnown {
 		r.add(id, number)
 	} else if r.Moved == nil {
@@ -104,19 +104,23 @@ func (r *Roster) add(id sim.NodeID, number int) {
 	}
 }
 
-// inheritsGroup reports whether the ReplicaGroup of a process is that of a raft.Process, which the process is or embeds.
-func inheritsGroup(p sim.Process) bool {
+// DeclaresGroup reports whether a process has a lower layer, or a ReplicaGroup other than that of a raft.Process that it is or
+// embeds. It calls no method, so it also works before Init.
+func DeclaresGroup(p sim.Process) bool {
+	if _, ok := p.(sim.Layered); ok {
+		return true
+	}
 	if _, ok := p.(sim.GroupMember); !ok {
 		return false
 	}
 	t := pointee(reflect.TypeOf(p))
 	if isRaftProcess(t) {
-		return true
-	}
-	if t.Kind() != reflect.Struct || definesGroup(t) {
 		return false
 	}
-	return !slices.ContainsFunc(reflect.VisibleFields(t), func(field reflect.StructField) bool {
+	if t.Kind() != reflect.Struct || definesGroup(t) {
+		return true
+	}
+	return slices.ContainsFunc(reflect.VisibleFields(t), func(field reflect.StructField) bool {
 		embedded := pointee(field.Type)
 		return field.Anonymous && !isRaftProcess(embedded) && definesGroup(embedded)
 	})
