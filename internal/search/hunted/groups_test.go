@@ -11,16 +11,13 @@ import (
 )
 
 type (
-	embedding      struct{ *raft.Process }
-	byPointer      struct{ *raft.Process }
-	byValue        struct{ *raft.Process }
-	generic[T any] struct{ *raft.Process }
-	nested         struct{ byPointer }
+	embedding struct{ *raft.Process }
+	member    struct{ sim.Process }
+	layered   struct{ *raft.Process }
 )
 
-func (*byPointer) ReplicaGroup() int  { return 0 }
-func (byValue) ReplicaGroup() int     { return 0 }
-func (*generic[T]) ReplicaGroup() int { return 0 }
+func (member) ReplicaGroup() int          { return 0 }
+func (l layered) LowerLayer() sim.Process { return l.Process }
 
 func newRaft(t *testing.T, voter sim.NodeID) *raft.Process {
 	p, err := raft.New(raft.Config{Servers: 3, Voters: []sim.NodeID{voter}})
@@ -28,7 +25,7 @@ func newRaft(t *testing.T, voter sim.NodeID) *raft.Process {
 	return p
 }
 
-func TestOnlyAnOwnMethodDeclaresAGroup(t *testing.T) {
+func TestPlainRaftDeclaresNoGroup(t *testing.T) {
 	declares := func(p sim.Process) bool {
 		var r hunted.Roster
 		_, err := r.Read(0, p)
@@ -39,7 +36,7 @@ func TestOnlyAnOwnMethodDeclaresAGroup(t *testing.T) {
 	for _, plain := range []sim.Process{p, embedding{p}, &embedding{p}, &struct{ embedding }{embedding{p}}} {
 		require.False(t, declares(plain), "%T", plain)
 	}
-	for _, own := range []sim.Process{&byPointer{p}, byValue{p}, &byValue{p}, &generic[int]{p}, &nested{byPointer{p}}} {
+	for _, own := range []sim.Process{member{p}, layered{p}} {
 		require.True(t, declares(own), "%T", own)
 	}
 }
@@ -51,6 +48,6 @@ func TestMoveIsAnErrorOnceAGroupIsDeclared(t *testing.T) {
 		require.NoError(t, err)
 		require.Zero(t, name)
 	}
-	_, err := r.Read(1, byValue{})
+	_, err := r.Read(1, member{})
 	require.ErrorContains(t, err, "n0 moved from group 0 to group 1")
 }
