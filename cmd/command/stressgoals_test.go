@@ -25,6 +25,8 @@ func TestGoalsOfStressReadEveryRowAndNote(t *testing.T) {
 		etcdOptions = " --rtt 10ms --clients a,c --set params.pre-vote=true --set params.check-quorum=true"
 		witnessed   = "primary-backup --sites a=1,b=1,c=witness --rtt 120ms "
 		localQuorum = " --read local-quorum --write local-quorum"
+		// Each key has three of the six servers of a site, so the loss of two leaves some keys without a local quorum.
+		ring = "cassandra --sites dc1=6,dc2=6 --rtt 40ms --set params.replicas=6" + localQuorum + " "
 	)
 	for _, c := range []struct {
 		name, arguments string
@@ -44,6 +46,22 @@ func TestGoalsOfStressReadEveryRowAndNote(t *testing.T) {
 		{"given faults lose writes", `quorum --set "faults=[{kind: disk-lost, nodes: [0, 1, 2], at: 1s, for: 0s}]" --goal stale_reads<=0`,
 			exitFailed, `the worst case is the given faults`},
 		{"given fault has no effect", "raft --crash candidate --goal rto<1h", exitUndecided, `with the given faults`},
+		{"given faults fail some operations", ring + "--crash 0,1 --goal survives=given", exitFailed, `keep failing`},
+		{"an outage hides that", ring + "--crash 0,1,2,3,4,5,6,7,8,9,10,11@5s+3s --crash 0,2@20s --goal rto<1m", exitFailed, `unbounded`},
+		{"a periodic fault hides that",
+			ring + `--set "faults=[{kind: crash, nodes: [0, 1], at: 5s}, {kind: pause, node: 8, at: 5s, every: 5s, for: 1ms}]" --goal rto<5s`,
+			exitFailed, `unbounded`},
+		{"periodic crash of a replica", `quorum --set "faults=[{kind: crash, node: 1, at: 5s, every: 5s, for: 2s}]" --goal survives=given`,
+			exitPass, `is met`},
+		{"periodic crash of a follower", `raft --set "faults=[{kind: crash, node: follower, at: 5s, every: 5s, for: 2s}]" --goal rto<2s`,
+			exitPass, `is met`},
+		{"an outage hides an idle fault", "raft --crash 0,1@10s+5s --crash candidate@40s --goal rto<1h", exitUndecided, `with the given faults`},
+		{"outages keep recurring", `raft --set "faults=[{kind: deafen, node: 1, at: 5s}]" --goal rto<2s`, exitUndecided, `keep recurring`},
+		{"they lose no write", `raft --set "faults=[{kind: deafen, node: 1, at: 5s}]" --goal lost_writes<=0`, exitPass, `is met`},
+		{"fatal loss and a cut", "raft --crash 0,1 --partition 2 --goal lost_writes<=0", exitUndecided, `which writes are left`},
+		{"fatal fault without a loss", `raft --set "faults=[{kind: deafen, node: leader, at: 5s}]" --goal rpo<1s`, exitPass, `is met`},
+		{"goal that asks for an outage", "raft --crash 0,1 --goal rto>1s", exitPass, `unbounded`},
+		{"lossy network outside the assumptions", "--protocol chain-replication --loss 2%", exitPass, `assum`},
 		{"fatal loss", "raft --sites a=2,b=1 --rtt 20ms --goal rto<1h", exitFailed, `unbounded; with a lost`},
 		{"cut of the only site with clients", threeSites + "--clients a --goal rto<5s", exitPass, `leaving out the cut of site a`},
 

@@ -137,9 +137,10 @@ func (c furtherCase) has(prefix string) bool {
 	return slices.ContainsFunc(c.faults, func(f timedFault) bool { return strings.HasPrefix(f.kind, prefix) })
 }
 
-// cutsForGood reports whether a case cuts links without giving the cut a length.
-func (c furtherCase) cutsForGood() bool {
-	return slices.ContainsFunc(c.faults, func(f timedFault) bool { return (f.kind == "partition" || f.kind == "isolate") && f.length == 0 })
+// losesServers reports whether a case crashes a server for good, or takes its data.
+func (c furtherCase) losesServers() bool {
+	crashesForGood := func(f timedFault) bool { return strings.HasPrefix(f.kind, "crash") && f.length == 0 }
+	return slices.ContainsFunc(c.faults, crashesForGood) || c.has("disk-lost") || c.has("disk-old")
 }
 
 // variantsOf returns the number of ways in which a case is run. A case with $other-site takes each such site in turn, so that the

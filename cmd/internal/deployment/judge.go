@@ -111,6 +111,9 @@ func (p *Point) judgeDowntime(b goal.Bound, metric string) goal.Finding {
 func (p *Point) judgeOutage(b goal.Bound) goal.Finding {
 	var longest Estimate
 	for _, row := range p.outageRows() {
+		if !b.Upper && row.fails() && row.Survives != Undecided { // the judge sees no runs of a goal that asks for harm
+			return goal.Finding{Judgment: goal.Met, Value: "unbounded"}
+		}
 		if row.Outage != nil {
 			longest = larger(longest, *row.Outage)
 		}

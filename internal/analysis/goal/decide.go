@@ -3,6 +3,7 @@ package goal
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"lightcone/internal/text/prose"
@@ -151,7 +152,7 @@ func (p Point) distance() (furthest float64) {
 
 // describe gives the values of a point that meets the goals, or else what stands in its way.
 func (p Point) describe(goals []Goal) string {
-	var facts []string
+	var facts, objections []string
 	if p.Violation != "" {
 		facts = append(facts, fmt.Sprintf("it violates the check %q", p.Violation))
 	}
@@ -164,7 +165,9 @@ func (p Point) describe(goals []Goal) string {
 			fact = f.Value
 		}
 		switch {
+		case f.isObjection && slices.Contains(objections, f.Why): // an earlier goal has said it
 		case f.isObjection:
+			objections = append(objections, f.Why)
 			fact = f.Why + ". Apart from that, " + fact
 		case f.Judgment != Met && f.Why != "":
 			fact += "; " + f.Why

@@ -42,7 +42,7 @@ func TestJudgeReadsEveryRun(t *testing.T) {
 		{"rto", caseOf("", 0, 0), Met, "it is 0 s in every run."},
 		{"rto", caseOf("", 1, 3, 1), Missed, "exceeded in 1 of 3 runs; to bound only the mean, ask for longest_outage<2s"},
 		{"rpo", caseOf("with a lost", 3), Missed, "it is 3 s in the worst run (with a lost, seed 1)"},
-		{"rto", caseOf("with a lost", 1, math.Inf(1)), Missed, "it is unbounded; with a lost, it lasts until the repair"},
+		{"rto", caseOf("with a lost", 1, math.Inf(1)), Missed, "it is unbounded; with a lost, the harm lasts until the repair"},
 		{"rto", atMost(caseOf("at one site", 1, 3)), Undecided, "at one site, it may be up to 3 s. Apart from that"},
 		{"rto", caseOf("", math.NaN()), Met, "it is estimated."},
 
