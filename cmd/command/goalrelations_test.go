@@ -236,8 +236,8 @@ func orderOfSitesDoesNotMatter(t *testing.T, r *rand.Rand) bool {
 // An earlier fault may move the leader out of harm's way, and a later one may end an outage. But by then, the bound is exceeded.
 func laterFaultMendsNothing(t *testing.T, r *rand.Rand) bool {
 	q := newGoalQuestion(r, oneOf(r, plainRaft, preVoteRaft, syncBackup, asyncBackup))
-	q.goal = oneOf(r, "rto<100ms", "rto<2s", "rto<2s")
-	q.faults = []string{oneOf(r, q.randomFault(r, 3), q.randomFault(r, 3), "kind: partition, from: [{1}], to: [{2}], at: 3s, for: 4s")}
+	q.goal = oneOf(r, "rto<100ms", "rto<2s")
+	q.faults = []string{oneOf(r, q.randomFault(r, 3), "crash: {0}, at: 3s, for: 2s", "kind: partition, from: [{1}], to: [{2}], at: 3s, for: 4s")}
 	if !askForGoal(t, q.args()).isMissed() {
 		return false
 	}
@@ -403,6 +403,9 @@ func TestGoalsOfSoundSetupsAreMet(t *testing.T) {
 		if r.IntN(5) == 0 {
 			q.command = "stress"
 			q.goal = oneOf(r, "rto<30s", "survives=server", "put<1s")
+			if q.store == leasedBackup { // its leases come from the witness, so it survives neither the loss nor the cut of that
+				q.goal = "put<1s"
+			}
 		}
 		a := askForGoal(t, q.args())
 		if a.isMissed() {

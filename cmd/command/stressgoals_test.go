@@ -46,7 +46,7 @@ func TestGoalsOfStressReadEveryRowAndNote(t *testing.T) {
 		{"given faults lose writes", `quorum --set "faults=[{kind: disk-lost, nodes: [0, 1, 2], at: 1s, for: 0s}]" --goal stale_reads<=0`,
 			exitFailed, `the worst case is the given faults`},
 		{"given fault has no effect", "raft --crash candidate --goal rto<1h", exitUndecided, `with the given faults`},
-		{"given faults fail some operations", ring + "--crash 0,1 --goal survives=given", exitFailed, `keep failing`},
+		{"too few operations to tell", ring + "--crash 0,1 --goal survives=given", exitUndecided, `too few ran`},
 		{"an outage hides that", ring + "--crash 0,1,2,3,4,5,6,7,8,9,10,11@5s+3s --crash 0,2@20s --goal rto<1m", exitFailed, `unbounded`},
 		{"a periodic fault hides that",
 			ring + `--set "faults=[{kind: crash, nodes: [0, 1], at: 5s}, {kind: pause, node: 8, at: 5s, every: 5s, for: 1ms}]" --goal rto<5s`,
