@@ -99,7 +99,7 @@ type reportingT struct {
 
 func (t *reportingT) Errorf(format string, args ...any) { t.report += fmt.Sprintf(format, args...) }
 
-// The bug staleHandoff is left out, since it is too rare for the default budget.
+// The bug staleHandoff is left out, since it is so rare that the default budget may miss it.
 func TestPlantedBugsAreFound(t *testing.T) {
 	tier.OnlyFull(t, "each hunt minimizes a failure of twelve servers")
 	for _, planted := range []bug{sessionsStayBehind, oldOwnerReclaims, ackBeforeReplicated, staleAck, sessionsRevert} {
