@@ -67,7 +67,7 @@ func TestNothingDependsOnTheWordsOfANote(t *testing.T) {
 		{"run damage-report.yaml", caveats.Damage, true},
 		{"run odd.yaml", caveats.Overload, false},
 		{"run silent.yaml", caveats.Dead, false},
-		{"sweep silent.yaml --seeds 2 --metric availability", caveats.Untested, true},
+		{"sweep silent.yaml --seeds 2 --metric availability", caveats.Dead, true},
 		{"sweep " + busyChain + " --seeds 1 --metric availability", caveats.Explanation, true},
 		{"run chain-busy-violation.yaml", caveats.Explanation, false},
 		{"run odd.yaml --verbose", caveats.Routine, false},
