@@ -118,10 +118,24 @@ func lateOperations(t *testing.T, protocol string, seed uint64, path messagePath
 	})
 	o := leanRun(t, planOfStarter(t, protocol, seed, sets...))
 	require.NotEmpty(t, o.History)
-	for _, op := range o.History {
+	mostInFlight := map[int]int{}
+	for i, op := range o.History {
+		inFlight := 0
+		for _, earlier := range o.History[max(0, i-200):i] {
+			if earlier.Client == op.Client && earlier.Return > op.Invoke {
+				inFlight++
+			}
+		}
+		isLargestBurst := inFlight > max(mostInFlight[op.Client], 1)
+		mostInFlight[op.Client] = max(mostInFlight[op.Client], inFlight)
+
 		delays := path.put
-		if op.Op.Kind == check.Get {
+		switch {
+		case op.Op.Kind == check.Get:
 			delays = path.get
+		case isLargestBurst:
+			// Exception: each write in flight needs a session. A burst may use up the spare ones, and opening one is a write.
+			delays = 2 * path.put
 		}
 		const slack = 10 * time.Microsecond // for the service time of overload
 		due := op.Invoke.Add(time.Duration(delays)*load.delay + slack)
