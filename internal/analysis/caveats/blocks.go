@@ -21,7 +21,7 @@ const (
 )
 
 // harmless lists the classes whose notes block no goal. The values of the runs cover what Damage and Gap report, and an Explanation
-// stands only beside a failed check, which decides by itself. A class that is not listed here, such as a new one, blocks goals.
+// occurs only with a failed check, which decides by itself. A class that is not listed here, such as a new one, blocks goals.
 var harmless = []Class{Routine, Advice, Damage, Gap, Ordinary, Doubtful, Explanation}
 
 // narrowedClasses has the classes that block only some goals.
