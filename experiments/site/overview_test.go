@@ -1,12 +1,18 @@
 package site
 
 import (
+	"fmt"
+	"math"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/page"
+	"lightcone/sim"
+	"lightcone/sim/measure"
 )
 
 func ownRun(t *testing.T, source string, sets ...string) page.Run {
@@ -47,6 +53,46 @@ func TestUnfinishedOutageIsALowerBound(t *testing.T) {
 	r := ownRun(t, source, "availability.works=series(n0, n1)")
 	require.Equal(t, "The system was up 60 % of the time, with 1 outage of at least 4s. No check fails.", r.Headline)
 	require.NotContains(t, ownRun(t, source).Headline, "all nodes are up")
+}
+
+// The Crash button adds a crash without an end. The node's random repairs must not undo it.
+func TestCrashOutlastsRandomRepairs(t *testing.T) {
+	const (
+		end    = sim.Time(365 * 24 * time.Hour)
+		crash  = sim.Time(54 * 24 * time.Hour)
+		middle = end / 2
+	)
+	q := page.Question{
+		Verb:   "run",
+		Source: sourceOf(t, "series-parallel"),
+		Set:    []string{fmt.Sprintf("faults[]={kind: crash, nodes: [3], at: %v}", crash)},
+		Seed:   1,
+		At:     new(middle),
+	}
+	view := answerOf[page.Run](t, page.Engine{Catalog: builtIn()}, q).Overview.Availability
+
+	n3 := view.Components[3]
+	require.Equal(t, "n3", n3.Name)
+	lastsToTheEnd := func(s measure.Span) bool { return s.From <= crash && s.To == end }
+	assert.True(t, slices.ContainsFunc(n3.Down, lastsToTheEnd), "n3 is not down from its crash to the end")
+
+	// The diagram is series(parallel(n0, n1, n2), kofn(2, n3, n4, n5)). Without n3, it needs both n4 and n5.
+	const mttf, mttr = 99.0, 1.0 // of n3, n4 and n5, in hours
+	const up = mttf / (mttf + mttr)
+	oneOfThree := 1 - math.Pow(1-0.95, 3)
+	twoOfThree := up*up*up + 3*up*up*(1-up)
+	shareBefore := float64(crash) / float64(end)
+	want := oneOfThree * (shareBefore*twoOfThree + (1-shareBefore)*up*up)
+
+	// Nearly all downtime comes from the repairs of n4 and n5. Their number is about Poisson and their lengths are
+	// exponential, so each expected repair adds 2 MTTR² to the variance.
+	repairs := 2 * time.Duration(end-crash).Hours() / (mttf + mttr)
+	standardError := math.Sqrt(repairs*2*mttr*mttr) / time.Duration(end).Hours()
+
+	var percent float64
+	_, err := fmt.Sscan(view.Measured, &percent)
+	require.NoError(t, err, view.Measured)
+	assert.InDelta(t, want, percent/100, 4*standardError)
 }
 
 func TestClockViewSeesJumps(t *testing.T) {
