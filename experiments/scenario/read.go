@@ -237,6 +237,7 @@ func (s *Scenario) check(given document.Problems) document.Problems {
 	c.budget()
 	c.selection()
 	c.availability()
+	c.notModeled()
 	c.sweep()
 	return c.problems
 }

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/analysis/unmodeled"
 	"lightcone/internal/search"
 	"lightcone/models/network"
 	"lightcone/protocols/kv"
@@ -49,6 +50,7 @@ type Scenario struct {
 	Trace        Tracing           `yaml:"trace" jsonschema_description:"how much of the run to record, and how to draw it"`
 	Defaults     string            `yaml:"defaults" jsonschema_description:"version of lightcone whose defaults apply, such as 0.9.0. Repros and page links of earlier versions get this key, so that they keep their runs; default: this version"`
 	Caveat       string            `yaml:"caveat" jsonschema_description:"a sentence that is printed with the setup, such as what the scenario models"`
+	NotModeled   []unmodeled.Gap   `yaml:"not-modeled" jsonschema:"maxItems=100" jsonschema_description:"faults and further cases whose effect on the real system the scenario does not model. A run that touches an entry prints its reason, stress gives no result for it, and a goal that depends on it is undecided; default: none"`
 
 	Vary     grid.Vary          `yaml:"vary" jsonschema_description:"settings that a sweep varies (its factors). Each key maps to a list of values; use 'cases' to change several keys together. The sweep runs every combination, and the first factor varies slowest. A single run ignores this section"`
 	Seeds    *grid.Seeds        `yaml:"seeds" jsonschema_description:"seeds that a sweep runs at every point of the grid; default: 1 to 30"`

@@ -99,7 +99,26 @@ func (w *Swept) casesOf(g sweptGoal, c goal.Claim, point int, e runs.Estimate) [
 	if w.runsWith(point, func(e evidence) bool { return e.TotalUnseen > 0 }) > 0 {
 		cases = append(cases, unseen)
 	}
+	if w.runsWith(point, func(e evidence) bool { return e.TotalAdded > 0 }) > 0 {
+		cases = append(cases, w.withLongerFailovers(name, point, e))
+	}
 	return cases
+}
+
+// withLongerFailovers returns the worst values of a metric if the failovers take as long as the key not-modeled allows.
+func (w *Swept) withLongerFailovers(name string, point int, e runs.Estimate) goal.Case {
+	// Operations fail for at most the time that is added.
+	switch {
+	case name == meter.ErrorRateName:
+		name = result.UnavailabilityName
+	case slices.Contains(successes, name) && name != result.NinesName:
+		name = result.ByTimeName
+	}
+	k := goal.Case{Name: "with " + goal.LongerFailovers, AtMost: true}
+	for _, run := range w.evidence[point] {
+		k.Runs = append(k.Runs, goal.Run{Value: withOutages(name, e, run.LongestWithAdded, run.TotalAdded/w.secondsPerRun(point))})
+	}
+	return k
 }
 
 // withOutages returns the worst value of a metric if a run has further outages. The longest takes some seconds, and together they
@@ -131,7 +150,9 @@ func (w *Swept) notesAt(point int) []caveats.Note {
 	for _, t := range slices.Concat(w.caveats, w.dead) {
 		// A factor may switch off what another setting is for, and then the sweep has meant it.
 		worksSomewhere := t.note.Topic == caveats.NoEffect && w.hasEffectSomewhere(t.note.Setting)
-		if w.areMany(point, t.runs[point]) && !worksSomewhere {
+		// The mean has no meaning if even one of its runs is not modeled.
+		leavesModel := t.note.Topic == caveats.NotModeled && t.runs[point] > 0
+		if leavesModel || w.areMany(point, t.runs[point]) && !worksSomewhere {
 			notes = append(notes, t.note)
 		}
 	}

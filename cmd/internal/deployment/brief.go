@@ -54,6 +54,7 @@ func (p *Point) caveats(isCompared bool) []string {
 		sentences = p.reasons(func(row *Row) bool { return isPuzzling(row) && row.Scope != Several })
 		sentences = append(sentences[:min(len(sentences), 1)], p.point.fixedCopies(), p.failureSentence())
 	}
+	sentences = append(sentences, p.gapSentences()...)
 	if !isCompared && slices.ContainsFunc(p.shown(), (*Row).hasRange) {
 		sentences = append(sentences, rangeLegend)
 	}

@@ -15,7 +15,7 @@ import (
 
 // Downtime is how long a deployment is down in the long run. All times are in seconds a year.
 type Downtime struct {
-	// Total is the sum of the two parts. Its interval also reaches up by NotRun.
+	// Total is the sum of the two parts. Its interval also reaches up by NotRun and NotModeled.
 	Total        Estimate `json:"total"`
 	Availability float64  `json:"availability"`
 	// TooFewServers is the time in which the service stays down until a repair, and Failovers is the rest.
@@ -23,6 +23,8 @@ type Downtime struct {
 	Failovers     Estimate `json:"failovers"`
 	// NotRun is the time in which three or more components are down. The service may be down for any part of it.
 	NotRun float64 `json:"not_run"`
+	// NotModeled is the most time that the key not-modeled adds to the failovers.
+	NotModeled float64 `json:"not_modeled,omitempty"`
 	// Formula is the exact downtime of the block diagram, which has no failovers. It is nil if the protocol has no diagram.
 	Formula *float64 `json:"formula"`
 
@@ -36,6 +38,8 @@ type Downtime struct {
 
 	// LeftOut names causes of downtime that the scenario has and the method cannot include. The figures are then lower bounds.
 	LeftOut []string `json:"left_out,omitempty"`
+
+	failoversPerYear float64
 
 	diagram string
 	isVoid  bool // Doubt leaves nothing of the figures, so they are not shown
@@ -65,9 +69,9 @@ func (e *enumeration) decode(records batch.Records) (walks, error) {
 
 // A sum is the downtime by one round of runs.
 type sum struct {
-	tooFew, failovers float64
-	longOutages       float64
-	causes            map[string]float64 // of tooFew
+	tooFew, failovers         float64
+	shortOutages, longOutages float64            // the numbers a year
+	causes                    map[string]float64 // of tooFew
 }
 
 const failoversName = "failovers"
@@ -84,6 +88,9 @@ func (e *enumeration) sumOf(c *chain, w walks, round int) sum {
 			weight := secondsPerYear / float64(len(runs))
 			if !steps[v.step].StaysDown {
 				s.failovers += weight * v.rate * steps[v.step].Outage
+				if steps[v.step].Outage > 0 {
+					s.shortOutages += weight * v.rate
+				}
 				continue
 			}
 			s.tooFew += weight * v.share
@@ -129,6 +136,7 @@ func (e *enumeration) estimate(w walks, factor float64) *Downtime {
 		tooFew = append(tooFew, s.tooFew)
 		failovers = append(failovers, s.failovers)
 		totals = append(totals, s.tooFew+s.failovers)
+		d.failoversPerYear += s.shortOutages / float64(e.rounds)
 		d.LongOutages += s.longOutages / float64(e.rounds)
 		for name, seconds := range s.causes {
 			causes[name] += seconds / float64(e.rounds)
@@ -158,11 +166,15 @@ func (e *enumeration) downtime(records batch.Records, cases []*Row, sweepCommand
 	if e.neverRejoins() {
 		return voidDowntime("a repaired server never rejoins, so the service stops for good once enough servers have failed"), nil
 	}
+	if row := unmodeledLoss(cases); row != nil {
+		return voidDowntime("the case \"" + row.Name + "\" is not modeled"), nil
+	}
 	w, err := e.decode(records)
 	if err != nil {
 		return nil, err
 	}
 	d := e.estimate(w, 1)
+	d.addMargin(cases)
 	d.Doubled = e.estimate(w, 2).Total
 	d.LeftOut = slices.Clone(e.model.LeftOut)
 	if n := e.calm.Network; n.Loss != nil && *n.Loss > 0 || n.Bursts != nil || n.Corrupt != nil {
@@ -189,6 +201,14 @@ func (e *enumeration) downtime(records batch.Records, cases []*Row, sweepCommand
 	return d, nil
 }
 
+// addMargin widens the total by the part of the failovers that is not modeled.
+func (d *Downtime) addMargin(cases []*Row) {
+	for _, row := range cases {
+		d.NotModeled = max(d.NotModeled, d.failoversPerYear*row.margin)
+	}
+	d.Total.High += d.NotModeled
+}
+
 // voidDowntime returns a result without a figure. Its interval covers the whole year.
 func voidDowntime(why string) *Downtime {
 	return &Downtime{Total: Estimate{Mean: secondsPerYear, High: secondsPerYear}, Doubt: why, isVoid: true}
@@ -198,7 +218,7 @@ func voidDowntime(why string) *Downtime {
 // Those runs have no clients, and believe the protocol. It returns nil if the two agree.
 func (e *enumeration) uncountedLoss(w walks, cases []*Row) *Row {
 	for _, row := range cases {
-		isFatal := row.Kind == Lost && row.fails() && row.Survives != Undecided && row.Violated == ""
+		isFatal := row.Kind == Lost && row.fails() && !row.isOpen() && row.Violated == ""
 		// Fewer servers leave fewer ways around a lost message. With message loss, the downtime is only a lower bound anyway.
 		if !isFatal || row.fallsShort && e.losesMessages() {
 			continue

@@ -16,8 +16,11 @@ import (
 // lasting returns seconds in a unit that suits them.
 func lasting(seconds float64) string { return availability.Lasting(seconds / 3600) }
 
-// isRange reports whether what was not run is so much of the total that one figure would mislead.
-func (d *Downtime) isRange() bool { return d.NotRun > d.Total.Mean/10 }
+// unknown returns the downtime that the total may lack.
+func (d *Downtime) unknown() float64 { return d.NotRun + d.NotModeled }
+
+// isRange reports whether so much of the total is unknown that one figure would mislead.
+func (d *Downtime) isRange() bool { return d.unknown() > d.Total.Mean/10 }
 
 // amount returns the downtime of a year, as in "34 s" or "1.2 s to 2.9 s".
 func (d *Downtime) amount() string {
@@ -25,7 +28,7 @@ func (d *Downtime) amount() string {
 		return "at least " + lasting(d.Total.Mean)
 	}
 	if d.isRange() {
-		return lasting(d.Total.Mean) + " to " + lasting(d.Total.Mean+d.NotRun)
+		return lasting(d.Total.Mean) + " to " + lasting(d.Total.Mean+d.unknown())
 	}
 	return lasting(d.Total.Mean)
 }
@@ -35,7 +38,7 @@ func (d *Downtime) amount() string {
 func (d *Downtime) percent() string {
 	downtime := d.Total.Mean
 	if d.isRange() && d.LeftOut == nil {
-		downtime += d.NotRun
+		downtime += d.unknown()
 	}
 	missing := 100 * downtime / secondsPerYear
 	switch {
@@ -99,6 +102,10 @@ func (d *Downtime) Table() *report.Grid {
 		rows[0] = append(rows[0], lasting(*d.Formula))
 		rows[1] = append(rows[1], "-")
 		rows[2] = append(rows[2], "included above")
+	}
+	if d.NotModeled > 0 {
+		added := []string{"longer failovers, not modeled", "at most " + lasting(d.NotModeled), "-"}
+		rows = append(rows, added[:len(g.Columns)])
 	}
 	for _, row := range rows {
 		var cells []report.Cell

@@ -2,7 +2,6 @@ package deployment
 
 import (
 	"cmp"
-	"strings"
 
 	"lightcone/experiments/report"
 	"lightcone/internal/draw/svg"
@@ -42,6 +41,10 @@ func (p *Point) drawCases() []byte {
 	for _, l := range lines {
 		y += lineHeight
 		body.Text("", margin, y, l.name)
+		body.Text("", outageX, y, l.briefOutage())
+		if l.Survives == NotModeled {
+			continue
+		}
 		for i, site := range l.Sites {
 			class := site.class(p.Cases[0].Sites[i])
 			body.Put(`<rect class="%s" x="%v" y="%v" width="%v" height="%v" rx="3"/>`, class, cellX(i), y-16, cellWidth, lineHeight-cellGap)
@@ -51,7 +54,6 @@ func (p *Point) drawCases() []byte {
 				body.Text("d-mid", cellX(i)+cellWidth/2, y, site.cell().Text)
 			}
 		}
-		body.Text("", outageX, y, l.briefOutage())
 	}
 	y += lineHeight + 6
 	legendEnd := drawLegend(&body, y)
@@ -90,10 +92,10 @@ func (s SiteRow) class(calm SiteRow) string {
 
 // briefOutage returns the outage without its confidence interval, and any lost writes.
 func (row *Row) briefOutage() string {
-	text := row.outageText()
-	if mean, _, hasInterval := strings.Cut(text, " ("); hasInterval {
-		text = mean
+	if row.Survives == NotModeled {
+		return string(NotModeled)
 	}
+	text := row.meanOutageText()
 	if row.LostWrites > 0 {
 		text += ", loses writes"
 	}

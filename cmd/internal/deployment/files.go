@@ -130,6 +130,9 @@ func (r *Results) csv() []byte {
 			}
 			ofCase := []string{text(p.Label), text(row.Name), string(row.Kind), string(row.Scope), strconv.Itoa(row.Left), string(row.Survives), strconv.Itoa(row.Survived)}
 			ending := []string{number(row.LostWrites), number(row.StaleReads), text(row.Violated), text(row.Why), text(row.Command)}
+			if row.Survives == NotModeled {
+				clear(ending[:2]) // the damage is unknown, and not 0
+			}
 			for _, site := range row.Sites {
 				lines = append(lines, slices.Concat(ofCase, outage, []string{text(site.Site)}, site.Get.fields(), site.Put.fields(), ending))
 			}

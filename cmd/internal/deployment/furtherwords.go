@@ -42,7 +42,7 @@ func (r *Results) Answer() string {
 	if given := r.Points[0].furtherNamed(givenCase); len(r.Points) == 1 && given != nil && given.doesHarm() {
 		sentences = append(sentences, "It does not survive the given faults.")
 	}
-	tried := r.furtherNames(func(row *FurtherRow) bool { return row.Name != givenCase && row.Harm != Skipped && row.Harm != Unknown })
+	tried := r.furtherNames(func(row *FurtherRow) bool { return row.Name != givenCase && (row.doesHarm() || row.Harm == NoHarm) })
 	harmful := r.furtherNames(func(row *FurtherRow) bool { return row.Name != givenCase && row.doesHarm() })
 	cases := prose.Count(len(tried), "further case")
 	switch {
@@ -56,7 +56,17 @@ func (r *Results) Answer() string {
 	default:
 		sentences = append(sentences, fmt.Sprintf("%d of %s do harm.", len(harmful), cases))
 	}
+	if unmodeled := r.furtherNames(func(row *FurtherRow) bool { return row.Name != givenCase && row.Harm == Unmodeled }); unmodeled != nil {
+		sentences = append(sentences, areNotModeled(len(unmodeled), "further case"))
+	}
 	return strings.Join(sentences, " ")
+}
+
+func areNotModeled(count int, noun string) string {
+	if count == 1 {
+		return "1 " + noun + " is not modeled."
+	}
+	return prose.Count(count, noun) + " are not modeled."
 }
 
 func (row *FurtherRow) readsStale() bool { return row.StaleReads > 0 }
@@ -98,7 +108,7 @@ func (row *FurtherRow) cell(isDetailed bool) report.Cell {
 		cell = report.Cell{Text: "survives", Mark: report.Good}
 	case row.Harm == NoHarm:
 		cell = report.Cell{Text: "no harm", Mark: report.Good}
-	case row.Harm == Unknown:
+	case row.Harm == Unknown, row.Harm == Unmodeled:
 		cell.Mark = report.Doubt
 	case row.doesHarm():
 		cell.Mark = report.Bad
@@ -145,6 +155,8 @@ func (p *Point) judgeFurtherCase(name string) goal.Finding {
 		return missed("it fails without a fault", p.Cases[0].Why)
 	case row == nil:
 		return undecided("it has no given faults", "")
+	case row.Harm == Unmodeled:
+		return undecided("the case is "+row.gap.Text, row.gap.Intent)
 	case row.doesHarm():
 		return missed("it does not survive "+row.subject(), row.cell(true).Text)
 	case row.Harm != NoHarm:
@@ -166,7 +178,7 @@ func (r *Results) furtherCSV() []byte {
 	for _, p := range r.Points {
 		for _, row := range p.Further {
 			figures := make([]string, 3)
-			if row.Harm != Skipped {
+			if row.Harm != Skipped && row.Harm != Unmodeled {
 				figures = []string{"", number(row.LostWrites), number(row.StaleReads)}
 			}
 			if row.Outage != nil {

@@ -41,11 +41,12 @@ func (p *Point) judgeSurvival(scope Scope) goal.Finding {
 	if len(failing) == 0 {
 		return goal.Finding{Judgment: goal.Met, Value: "it survives the loss of any one " + string(scope)}
 	}
-	f := missed("it does not survive the loss of "+p.anyOf(failing), failing[0].Why)
-	f.Distance = 1 + float64(len(failing))
-	if !slices.ContainsFunc(failing, func(row *Row) bool { return row.Survives != Undecided }) {
-		f.Judgment = goal.Undecided
+	fatal := slices.DeleteFunc(slices.Clone(failing), (*Row).isOpen)
+	f := undecided("the loss of "+p.anyOf(failing)+" has no verdict", failing[0].Why)
+	if len(fatal) > 0 {
+		f = missed("it does not survive the loss of "+p.anyOf(fatal), fatal[0].Why)
 	}
+	f.Distance = 1 + float64(len(failing))
 	return f
 }
 
@@ -111,7 +112,7 @@ func (p *Point) judgeDowntime(b goal.Bound, metric string) goal.Finding {
 func (p *Point) judgeOutage(b goal.Bound) goal.Finding {
 	var longest Estimate
 	for _, row := range p.outageRows() {
-		if !b.Upper && row.fails() && row.Survives != Undecided { // the judge sees no runs of a goal that asks for harm
+		if !b.Upper && row.fails() && !row.isOpen() { // the judge sees no runs of a goal that asks for harm
 			return goal.Finding{Judgment: goal.Met, Value: "unbounded"}
 		}
 		if row.Outage != nil {

@@ -107,6 +107,9 @@ func (p *Point) cells(row *Row) []report.Cell {
 		left += " of " + left
 	}
 	cells := []report.Cell{{Text: left}, p.verdictCell(row), {Text: row.outageText()}}
+	if row.Survives == NotModeled {
+		return append(cells, make([]report.Cell, len(row.Sites)+len(damageColumns(p.shown())))...)
+	}
 	for _, site := range row.Sites {
 		cells = append(cells, site.cell())
 	}
@@ -123,8 +126,8 @@ func (p *Point) verdictCell(row *Row) report.Cell {
 		return report.Cell{Text: "only there", Mark: report.Bad}
 	case row.Survives == Yes:
 		return report.Cell{Text: string(Yes), Mark: report.Good}
-	case row.Survives == Undecided:
-		return report.Cell{Text: string(Undecided), Mark: report.Doubt}
+	case row.isOpen():
+		return report.Cell{Text: string(row.Survives), Mark: report.Doubt}
 	case row.Survives == Sometimes:
 		return report.Cell{Text: "in " + prose.Count(row.Survived, "run"), Mark: report.Bad}
 	}
@@ -137,9 +140,15 @@ func (p *Point) failsInside(row *Row) bool {
 	return row.Kind == CutOff && row.Scope == Site && i >= 0 && row.Sites[i].cell().Mark == report.Bad
 }
 
-func (row *Row) outageText() string {
+// outageText returns the mean outage with its confidence interval.
+func (row *Row) outageText() string { return row.describeOutage(true) }
+
+// meanOutageText is like outageText, without the interval.
+func (row *Row) meanOutageText() string { return row.describeOutage(false) }
+
+func (row *Row) describeOutage(hasInterval bool) string {
 	switch {
-	case row.Survives == Undecided, row.Violated != "" && row.fails():
+	case row.isOpen(), row.Violated != "" && row.fails():
 		return ""
 	case row.fails():
 		return "until repaired"
@@ -147,8 +156,15 @@ func (row *Row) outageText() string {
 		return "none"
 	}
 	places := readable.Places(row.Outage.Mean, 2)
-	text := func(seconds float64) string { return readable.Fixed(seconds, places) }
-	return fmt.Sprintf("%s s (%s..%s)", text(row.Outage.Mean), text(row.Outage.Low), text(row.Outage.High))
+	rounded := func(seconds float64) string { return readable.Fixed(seconds, places) }
+	text := rounded(row.Outage.Mean) + " s"
+	if hasInterval {
+		text += fmt.Sprintf(" (%s..%s)", rounded(row.Outage.Low), rounded(row.Outage.High))
+	}
+	if row.margin > 0 {
+		text += fmt.Sprintf(" + up to %v s", row.margin)
+	}
+	return text
 }
 
 // fewFailures is the share of failed operations that a cell does not mention.
@@ -330,6 +346,10 @@ func (p *Point) survivalCell() report.Cell {
 		parts = append(parts, "any "+string(p.Survives))
 	}
 	fatal := p.fatalLosses()
+	if open := slices.DeleteFunc(p.lossesOf(Site), func(row *Row) bool { return !row.isOpen() }); len(fatal) == 0 && len(open) > 0 {
+		parts = append(parts, p.anyOf(open)+": "+string(open[0].Survives))
+		return report.Cell{Text: strings.Join(parts, "; "), Mark: report.Doubt}
+	}
 	if len(fatal) == 0 {
 		return report.Cell{Text: cmp.Or(strings.Join(parts, ""), string(Undecided)), Mark: report.Good}
 	}
@@ -340,10 +360,13 @@ func (p *Point) survivalCell() report.Cell {
 func (p *Point) atOnceText() string {
 	all := p.Cases[0].Left
 	hasFatalPair := slices.ContainsFunc(p.Cases, func(row *Row) bool {
-		return row.Kind == Lost && len(row.Servers) == 2 && row.fails() && row.Survives != Undecided
+		return row.Kind == Lost && len(row.Servers) == 2 && row.fails() && !row.isOpen()
 	})
 	isUntried := p.AtOnce == mostAtOnce || p.AtOnce == 1 && !p.point.areReplicasAlike() && !hasFatalPair
-	if isUntried && p.AtOnce < all-1 {
+	isNextOpen := slices.ContainsFunc(p.Cases, func(row *Row) bool {
+		return row.Kind == Lost && row.isOpen() && max(len(row.Servers), 1) == p.AtOnce+1
+	})
+	if (isUntried || isNextOpen) && p.AtOnce < all-1 {
 		return fmt.Sprintf("at least %d of %d", p.AtOnce, all)
 	}
 	return fmt.Sprintf("%d of %d", p.AtOnce, all)
@@ -353,7 +376,7 @@ func (p *Point) atOnceText() string {
 func (p *Point) failoverText() string {
 	row := p.longestOutage()
 	hasNoFailover := func(loss *Row) bool {
-		return loss.fails() && loss.Survives != Undecided && (loss.Scope == Leader || row.Outage.Mean == 0)
+		return loss.fails() && !loss.isOpen() && (loss.Scope == Leader || row.Outage.Mean == 0)
 	}
 	isSurvivedLoss := func(row *Row) bool { return row.Kind == Lost && !row.fails() }
 	switch {
@@ -364,6 +387,5 @@ func (p *Point) failoverText() string {
 	case row.Outage.Mean == 0:
 		return "no outage"
 	}
-	mean, _, _ := strings.Cut(row.outageText(), " (")
-	return mean
+	return row.meanOutageText()
 }

@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/goal"
 	"lightcone/internal/setup/layout"
 	"lightcone/internal/text/prose"
@@ -61,6 +62,8 @@ type point struct {
 	further     []furtherCase
 	failures    *enumeration // nil without failure rates
 	setInVain   []string     // the warnings on overrides that others replace
+
+	gapOfCase map[string]caveats.Note // for each further case that the key not-modeled names
 }
 
 // Takes reports whether a scenario has a store, and not a system of services or programs.
@@ -194,8 +197,10 @@ func newPoint(s *scenario.Scenario) (*point, error) {
 	p.pace = paceOf(p.calm, instance)
 	p.load = p.lighterLoad()
 	p.cases = p.listCases()
-	p.further, err = p.listFurtherCases(furtherCases)
-	return p, err
+	if p.further, err = p.listFurtherCases(furtherCases); err != nil {
+		return nil, err
+	}
+	return p, p.findGapsOfCases()
 }
 
 // chooseFirstLeader returns the first of the most preferred servers. A leader that differed from seed to seed would mix

@@ -13,7 +13,12 @@ const (
 	WritesOnly Verdict = "writes only"
 	Sometimes  Verdict = "sometimes" // the seeds differ
 	Undecided  Verdict = "undecided" // a run reached a limit, or had no operation to measure
+
+	NotModeled Verdict = "not modeled" // the case touches an entry of the key not-modeled
 )
+
+// isOpen reports whether a case has neither survived nor failed.
+func (row *Row) isOpen() bool { return row.Survives == Undecided || row.Survives == NotModeled }
 
 // sides divides the sites of the clients into those that must be served for the service to survive a case, and those that
 // the case cuts off from them. If all clients are in the site that is cut off, they are the ones that must be served.
@@ -185,7 +190,7 @@ func (p *Point) survivedAtOnce() (count int) {
 // fatalLosses returns the losses that the service does not survive, without those that take more than another of them.
 func (p *Point) fatalLosses() []*Row {
 	fatal := p.rows(func(row *Row) bool {
-		return row.Kind == Lost && row.Scope != Several && row.fails() && row.Survives != Undecided
+		return row.Kind == Lost && row.Scope != Several && row.fails() && !row.isOpen()
 	})
 	contains := func(row, other *Row) bool {
 		isOutside := func(node int) bool { return !slices.Contains(row.Servers, node) }
@@ -204,6 +209,6 @@ func (p *Point) fatalLosses() []*Row {
 func (p *Point) surprisingCuts() []*Row {
 	return p.rows(func(cut *Row) bool {
 		isFatalLoss := func(row *Row) bool { return row.Kind == Lost && row.Target == cut.Target && row.fails() }
-		return cut.Kind == CutOff && cut.fails() && cut.Survives != Undecided && !slices.ContainsFunc(p.Cases, isFatalLoss)
+		return cut.Kind == CutOff && cut.fails() && !cut.isOpen() && !slices.ContainsFunc(p.Cases, isFatalLoss)
 	})
 }

@@ -87,6 +87,9 @@ func (p *Point) headline() string {
 	if len(open) > 0 {
 		sentences = append(sentences, prose.Count(len(open), "case")+" could not be decided.")
 	}
+	if unmodeled := slices.DeleteFunc(p.lines(), func(l line) bool { return l.Survives != NotModeled }); len(unmodeled) > 0 {
+		sentences = append(sentences, areNotModeled(len(unmodeled), "case"))
+	}
 	if cuts := p.surprisingCuts(); len(cuts) > 0 {
 		sentences = append(sentences, fmt.Sprintf("It does not survive %s being cut off.", p.anyOf(cuts)))
 	}
@@ -210,6 +213,12 @@ func (r *Results) damageSentence() string {
 }
 
 func (r *Results) survivalSentence() string {
+	// The sentences below imply that a deployment does not survive what they leave out.
+	for _, p := range r.Points {
+		if slices.ContainsFunc(p.lossesOf(Site), (*Row).isOpen) {
+			return "Some losses have no verdict, so compare the deployments in the table."
+		}
+	}
 	for _, scope := range []Scope{Site, Zone, Server} {
 		var labels []string
 		for _, p := range r.Points {
@@ -232,11 +241,13 @@ func (r *Results) survivalSentence() string {
 }
 
 // Reasons says, for each case that does not survive, why. Cases with the same reason share a line.
-func (p *Point) Reasons() []string { return p.reasons(func(*Row) bool { return true }) }
+func (p *Point) Reasons() []string {
+	return append(p.reasons(func(*Row) bool { return true }), p.gapSentences()...)
+}
 
 // reasons is like Reasons, for some of the cases.
 func (p *Point) reasons(keep func(*Row) bool) (lines []string) {
-	failing := slices.DeleteFunc(p.shown(), func(row *Row) bool { return !row.fails() || !keep(row) })
+	failing := slices.DeleteFunc(p.shown(), func(row *Row) bool { return !row.fails() || row.Survives == NotModeled || !keep(row) })
 	for len(failing) > 0 {
 		why := failing[0].Why
 		var names []string

@@ -6,7 +6,7 @@
 # Left out: a replication factor for each site, lightweight transactions, read_request_timeout (5 s) and
 # max_hint_window (3 h). Cassandra's read waits for its repair and ours does not, so only here can quorum
 # reads go back in time. There is no failure detector, so a coordinator waits for replicas that Cassandra
-# would know to be down. Our clients go on in another site, which some drivers do only if told to.
+# would know to be down.
 about: Cassandra with three replicas, QUORUM reads and writes, and hinted handoff
 caveat: This is a model of how Cassandra replicates. It has not been compared with real servers.
 protocol: quorum
@@ -20,3 +20,15 @@ params:
   hint-every: 10s # the period of the hint dispatcher, which is no setting
 clients:
   repeat: false # our coordinator would give a repeated write a new timestamp
+not-modeled:
+  - faults: [crash, pause]
+    if: {several-sites: true, at-once: 2, settings: [read-level=local-quorum, write-level=local-quorum]}
+    why: The Java driver by default uses only the servers of its own site, but the model's clients go on in another site.
+  - faults: [disk-full]
+    why: What a disk that hangs does to Cassandra depends on the driver and on disk_failure_policy.
+  - faults: [deafen, mute]
+    why: The Java driver keeps using a coordinator that cannot reach its replicas, but the model's clients move to another server.
+  - cases: [follower-links-flap]
+    why: The Java driver keeps using a coordinator that cannot reach its replicas, but the model's clients move to another server.
+  - faults: [disk-lost, disk-old, lose-writes, tear-writes, rot]
+    why: Repairs and the replacement of a node are left out.

@@ -3,11 +3,9 @@
 # Sources: pkg/base/config.go and pkg/kv/kvserver/store.go in https://github.com/cockroachdb/cockroach. Older
 # releases have an election timeout of 3 s.
 #
-# Left out: the wait for the old leaseholder's lease. An outage here is only the election, so it is too short:
-# the source expects 2.0 to 6.7 s with leader leases. Other ranges, transactions, the bound on the age of a
-# follower read, and replacing lost replicas are left out too.
+# Left out: transactions, the bound on the age of a follower read, and replacing lost replicas.
 about: One range of CockroachDB, with three replicas and its default Raft timers
-caveat: This is a model of how CockroachDB replicates. It has not been compared with real servers.
+caveat: This is a model of how CockroachDB replicates. Its clients move to another node if theirs stalls. It has not been compared with real servers.
 protocol: raft
 nodes: 3
 network: lan
@@ -18,3 +16,21 @@ params:
   check-quorum: true # COCKROACH_RAFT_ENABLE_CHECKQUORUM
   reads: lease # the leaseholder answers alone
 clients: 3
+not-modeled:
+  - faults: [crash, pause, partition, mute, deafen]
+    if: {servers-over: 3, at-once: 2}
+    why: Each range of CockroachDB has three replicas by default, however many nodes there are, but every server of the model votes.
+  - faults: [crash, pause, partition, mute, deafen]
+    if: {hits: leader}
+    failover-adds: 3s
+    why: A new leader waits for the old lease to expire, so CockroachDB's source expects an outage of 2.0 to 6.7 s.
+  - faults: [partition]
+    if: {partial: true, hits: leader}
+    why: A follower of CockroachDB passes requests on to the leaseholder, but the model's clients must reach the leader themselves.
+  - faults: [disk-slow, disk-full]
+    if: {hits: leader}
+    why: The leaseholder's disk slows or stops its range, but the model's leader commits with the disks of its followers.
+  - faults: [deafen]
+    why: Requests can hang for a minute on a node of CockroachDB that receives nothing, but the model's clients move to another server.
+  - faults: [disk-lost, disk-old, lose-writes, tear-writes, rot]
+    why: A node of CockroachDB that has lost or damaged data must be replaced, and the model just restarts it.

@@ -1,11 +1,10 @@
 # Sources: server/etcdmain/help.go, server/etcdserver/bootstrap.go and server/etcdserver/raft.go in
 # https://github.com/etcd-io/etcd
 #
-# Left out: watches, the leases of keys, and forwarding by followers, which costs the same if the member is on
-# the way. etcd has no preferred leader, so use --leader only if an operator moves it. Add disk.latency for
-# the time of a sync.
+# Left out: watches and the leases of keys. etcd has no preferred leader, so use --leader only if an operator
+# moves it. Add disk.latency for the time of a sync.
 about: etcd 3.5 or later, with three members and its default timers
-caveat: This is a model of how etcd replicates. Its failovers have been compared with real servers.
+caveat: This is a model of how etcd replicates. Its failover after a crash, and after a fault of the leader's disk or links, has been compared with real servers.
 protocol: etcdraft
 nodes: 3
 network: lan
@@ -18,3 +17,9 @@ params:
   reads: read-index # linearizable reads; stale stands for serializable ones
   blocking-sync: true # one loop syncs the log and sends the heartbeats
 clients: 3
+not-modeled:
+  - faults: [partition]
+    if: {partial: true, hits: leader}
+    why: A member of etcd forwards requests to its leader, but the model's clients must reach the leader themselves.
+  - faults: [disk-lost, disk-old, lose-writes, tear-writes, rot]
+    why: A member of etcd that has lost or damaged data must be removed and added again, and the model just restarts it.

@@ -4,10 +4,8 @@
 # Sources: KRaftConfigs.java, QuorumConfig.java, ReplicationConfigs.java and ServerLogConfigs.java in
 # https://github.com/apache/kafka
 #
-# Left out: other partitions, unclean elections, controlled shutdown, fetching from followers, the return to
-# the preferred leader, and that Kafka acknowledges without syncing its disks. A follower that reaches the
-# controllers but not its leader is dropped after 9 s here, and after replica.lag.time.max.ms (30 s) or more
-# in Kafka.
+# Left out: other partitions, unclean elections, controlled shutdown, fetching from followers, and the return to
+# the preferred leader.
 about: One partition of Kafka, with three replicas, three KRaft controllers and the default timers
 caveat: This is a model of how Kafka replicates. It has not been compared with real servers.
 protocol: primary-backup
@@ -21,3 +19,14 @@ params:
   witnesses: 3 # the controllers
   witness-timeout: 2s # controller.quorum.fetch.timeout.ms
 clients: 3
+not-modeled:
+  - faults: [disk-slow, disk-full]
+    why: Kafka acknowledges a write without syncing its disks, but the model syncs every write.
+  - faults: [partition]
+    if: {partial: true, hits: leader}
+    why: Kafka drops a follower that cannot reach its leader after replica.lag.time.max.ms (30 s) or more, but the model does so after its timeout.
+  - faults: [deafen]
+    if: {hits: leader}
+    why: A leader that never learns that it was replaced keeps Kafka's clients waiting until they refresh their metadata, but the model's clients soon move on.
+  - faults: [disk-lost, disk-old, lose-writes, tear-writes, rot]
+    why: How a broker recovers a damaged log is left out.

@@ -8,10 +8,10 @@
 # A crash here is a host that goes silent. If only the processes of a synchronous standby are killed, its
 # peers see its connections close, and Patroni replaces it within 10 s.
 #
-# Left out: the time to promote, failsafe_mode, maximum_lag_on_failover, forwarding among the members of etcd,
-# and a crash of PostgreSQL alone, which Patroni first tries to restart. Witnesses are machines of their own.
+# Left out: the time to promote, failsafe_mode, maximum_lag_on_failover, and a crash of PostgreSQL alone, which
+# Patroni first tries to restart. Witnesses are machines of their own.
 about: PostgreSQL under Patroni, with one standby, three members of etcd and the default timers
-caveat: This is a model of how Patroni replicates. Its failovers have been compared with real servers.
+caveat: This is a model of how Patroni replicates. Its failover after one or two crashes has been compared with real servers.
 protocol: primary-backup
 nodes: 2 replicas
 network: lan
@@ -25,3 +25,9 @@ params:
   witnesses: 3 # the members of etcd
   witness-timeout: 1s # etcd's --election-timeout
 clients: 3
+not-modeled:
+  - faults: [disk-full]
+    if: {hits: follower, settings: [replication=sync, replication=semi-sync]}
+    why: Patroni keeps a synchronous standby whose disk hangs unless maximum_lag_on_syncnode is set, but the model drops it.
+  - faults: [disk-lost, disk-old, lose-writes, tear-writes, rot]
+    why: How PostgreSQL detects damaged data, and how Patroni rebuilds a server, is left out.

@@ -3,12 +3,10 @@
 #
 # Sources: src/sentinel.c and sentinel.conf in https://github.com/redis/redis
 #
-# Left out: the time to promote, a split vote, which is retried after 6 minutes, min-replicas-to-write, WAIT,
-# and that Redis by default restarts from its last snapshot. Real sentinels each time the primary, from their
-# first unanswered ping, and elect a leader only for a failover. Their quorum is taken to be a majority.
-# They may also promote a former primary that has missed writes; here that is the planted bug stale-promotion.
+# Left out: a split vote, which is retried after 6 minutes, min-replicas-to-write and WAIT. Real sentinels elect a
+# leader only for a failover. Their quorum is taken to be a majority.
 about: Redis with one replica, three sentinels and the default timers
-caveat: This is a model of how Redis replicates. Its failovers have been compared with real servers.
+caveat: This is a model of how Redis replicates. Its failover after one or two crashes has been compared with real servers.
 protocol: primary-backup
 nodes: 2 replicas
 network: lan
@@ -20,3 +18,16 @@ params:
   witnesses: 3 # the sentinels
   witness-timeout: 1s # Sentinel has no such setting; this is the period at which sentinels ping each other
 clients: 3
+not-modeled:
+  - faults: [crash]
+    if: {early-restart: true}
+    why: A primary that restarts before the failover loses the writes since its last snapshot, but the model keeps them.
+  - faults: [disk-slow, disk-full]
+    if: {hits: leader}
+    why: By default, Redis does not wait for its disk, but the model syncs every write.
+  - faults: [crash, pause, partition, mute, deafen]
+    if: {hits: leader}
+    failover-adds: 3s
+    why: Sentinels start their timers at the first unanswered ping, and then need time to elect a leader and promote a replica.
+  - faults: [disk-lost, disk-old, lose-writes, tear-writes, rot]
+    why: Redis restarts from its last snapshot, but the model has a log.

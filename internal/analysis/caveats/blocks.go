@@ -38,6 +38,8 @@ var narrowedTopics = map[Topic]Aspect{
 	OnlyWorse:     Harm,
 	AllFailed:     0,
 	OnlyFailovers: 0, // the estimate allows for it, since only all runs together show whether they saw enough
+
+	LongerFailover: 0, // the commands add its margin to the outages that a goal covers
 }
 
 // blocked returns the aspects of the goals that a note blocks.

@@ -30,22 +30,27 @@ func Command(env *cli.Env) *cobra.Command {
 	}
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use:   "list [TOPIC | PROTOCOL | keys [SECTION]]",
+		Use:   "list [TOPIC | PROTOCOL | SYSTEM | keys [SECTION]]",
 		Short: "List protocols and their parameters, studies, scenario keys, faults, metrics and more",
 		Long: `Without an argument, print an index. For a PROTOCOL, print its starter scenario, its parameters with their defaults, and its
-checks, metrics and planted bugs. With keys, print the keys of a scenario or of one of its sections.
+checks, metrics and planted bugs. For a real SYSTEM, print its model, its own names, and what it does not model. With keys,
+print the keys of a scenario or of one of its sections.
 
 The topics are ` + prose.And(topics.Names()) + ".",
 		ValidArgs: names,
 		Args: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case len(args) > 2 || len(args) == 2 && args[0] != keysTopic:
-				return cli.Usage(cmd, fmt.Errorf("lightcone: list has %d arguments, want a topic, a protocol, or keys and a section", len(args)))
+				return cli.Usage(cmd, fmt.Errorf("lightcone: list has %d arguments, want a topic, a protocol, a system, or keys and a section", len(args)))
 			case len(args) > 0 && !slices.Contains(names, args[0]):
+				systems := describe.SystemNames(c.Catalog) // it reads every scenario, so the other commands must not wait for it
+				if slices.Contains(systems, args[0]) {
+					return nil
+				}
 				if _, _, err := c.Catalog.Open(args[0]); err == nil {
 					return fmt.Errorf("lightcone: %s is a scenario, which list does not take; try: %s", args[0], c.CommandOn("show", args[0]))
 				}
-				return cli.Usage(cmd, fmt.Errorf("lightcone: the topic is %q, want %s", args[0], document.OneOf(args[0], names)))
+				return cli.Usage(cmd, fmt.Errorf("lightcone: the topic is %q, want %s", args[0], document.OneOf(args[0], slices.Concat(names, systems))))
 			}
 			return nil
 		},
@@ -62,7 +67,7 @@ The topics are ` + prose.And(topics.Names()) + ".",
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON: an array of entries for a topic, an object for a protocol, or by default an object with one array per topic")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON: an array of entries for a topic, an object for a protocol or a system, or by default an object with one array per topic")
 	return cmd
 }
 
@@ -86,6 +91,10 @@ func (c *command) listing(args []string) (data any, printText func(), err error)
 	}
 	all := c.Catalog.Protocols()
 	i := slices.IndexFunc(all, func(p declare.Protocol) bool { return p.Name == name })
+	if i < 0 {
+		system, err := describe.SystemOf(c.Catalog, name)
+		return system, func() { c.listSystem(system) }, err
+	}
 	p := describe.ProtocolOf(c.Catalog, all[i])
 	return p, func() { c.listProtocol(p) }, nil
 }

@@ -133,6 +133,23 @@ func (c *command) listProtocol(p describe.Protocol) {
 	}
 }
 
+// listSystem prints the model of a real system, and its gaps.
+func (c *command) listSystem(s describe.System) {
+	fmt.Fprintln(c.Out, c.Wrapped(s.Name+": "+s.About))
+	fmt.Fprintln(c.Out, c.Wrapped(s.Caveat))
+	fmt.Fprintf(c.Out, "\nIt runs the protocol %[2]s (%[1]s list %[2]s describes the parameters):\n", c.Name, s.Protocol)
+	var params, gaps cli.Table
+	for _, setting := range s.Settings {
+		params.Row(setting.Name, setting.Value)
+	}
+	c.PrintTable(params)
+	for _, gap := range s.NotModeled {
+		gaps.Row(gap.Scope, gap.Why)
+	}
+	c.printSection("Not modeled", gaps)
+	fmt.Fprintf(c.Out, "\n%s show %s prints its scenario, with the sources and the features that are left out.\n", c.Name, s.Name)
+}
+
 // printMetricsOf describes a protocol's own metrics, and only names the many that all services share.
 func (c *command) printMetricsOf(p describe.Protocol) {
 	var own cli.Table

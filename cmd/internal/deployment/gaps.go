@@ -1,0 +1,123 @@
+package deployment
+
+import (
+	"fmt"
+	"slices"
+
+	"lightcone/experiments/document"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/unmodeled"
+	"lightcone/internal/text/prose"
+)
+
+// This file applies the key not-modeled to the cases. The runs find the gaps that name a fault, and report them in their notes.
+
+// findGapsOfCases gives each further case the gap that names it, if that applies to the point.
+func (p *point) findGapsOfCases() error {
+	var names []string
+	for _, c := range p.further {
+		if c.name != givenCase {
+			names = append(names, c.name)
+		}
+	}
+	var problems document.Problems
+	for i, gap := range p.given.NotModeled {
+		for k, name := range gap.Cases {
+			if !slices.Contains(names, name) {
+				path := fmt.Sprintf("$.not-modeled[%d].cases[%d]", i, k)
+				written := p.given.Document().Follow(path)
+				problems = append(problems, written.Problem(path, written.String(), document.OneOf(name, names)))
+			}
+		}
+	}
+	if problems != nil {
+		return problems
+	}
+
+	p.gapOfCase = map[string]caveats.Note{}
+	setup := unmodeled.NewSetup(p.given.Declaration(), p.given.Params, p.instance, p.layout)
+	for _, gap := range setup.In(p.given.NotModeled) {
+		for _, name := range gap.Cases {
+			p.gapOfCase[name] = gap.Note()
+		}
+	}
+	return nil
+}
+
+// noteAbout returns the first note with a topic in any of the runs.
+func noteAbout(topic caveats.Topic, trials []*trial) (caveats.Note, bool) {
+	for _, t := range trials {
+		for _, note := range t.Notes {
+			if note.Topic == topic {
+				return note, true
+			}
+		}
+	}
+	return caveats.Note{}, false
+}
+
+// failoverMargin returns the seconds by which the real outage of a run may be longer than the simulated one.
+func (t *trial) failoverMargin() float64 {
+	if t.Outage == 0 {
+		return 0
+	}
+	return caveats.Margin(t.Notes)
+}
+
+// withoutFigures returns the row of a case that is not modeled. Its figures would describe another system.
+func (row *Row) withoutFigures(gap caveats.Note) *Row {
+	blank := &Row{Case: row.Case, Left: row.Left, Survives: NotModeled, Why: gap.Text, Digest: row.Digest, gap: gap}
+	for _, site := range row.Sites {
+		blank.Sites = append(blank.Sites, SiteRow{Site: site.Site})
+	}
+	return blank
+}
+
+// withoutFigures is like that of a Row.
+func (row *FurtherRow) withoutFigures(gap caveats.Note) *FurtherRow {
+	return &FurtherRow{Name: row.Name, About: row.About, Harm: Unmodeled, Why: gap.Text, gap: gap}
+}
+
+// gapSentences returns the reason for each gap that a case touches, after the names of those cases.
+func (p *Point) gapSentences() (sentences []string) {
+	var gaps sharedTexts
+	for _, l := range p.lines() {
+		if l.Survives == NotModeled {
+			gaps.add(l.name, []string{l.gap.Text})
+		}
+	}
+	for _, row := range p.Further {
+		if row.Harm == Unmodeled {
+			gaps.add(row.Name, []string{row.gap.Text})
+		}
+	}
+	const mostNamed = 3
+	for i, text := range gaps.texts {
+		subject := "The case " + gaps.labels[i][0] + " is "
+		if len(gaps.labels[i]) > 1 {
+			subject = "The cases " + prose.Few(gaps.labels[i], mostNamed) + " are "
+		}
+		sentences = append(sentences, subject+text+".")
+	}
+	if note, ok := noteAbout(caveats.LongerFailover, p.singleFaultTrials()); ok {
+		sentences = append(sentences, note.Sentence().Text)
+	}
+	return sentences
+}
+
+func (p *Point) singleFaultTrials() (trials []*trial) {
+	for _, row := range p.singleFaults() {
+		trials = append(trials, row.trials...)
+	}
+	return trials
+}
+
+// unmodeledLoss returns the first loss of servers that is not modeled, or nil.
+func unmodeledLoss(cases []*Row) *Row {
+	for _, row := range cases {
+		if row.Kind == Lost && row.Survives == NotModeled {
+			return row
+		}
+	}
+	return nil
+}

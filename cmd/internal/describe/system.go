@@ -1,0 +1,61 @@
+package describe
+
+import (
+	"lightcone/experiments/document"
+	"lightcone/experiments/scenario"
+	"lightcone/experiments/topics"
+)
+
+// System is the model of a real system.
+type System struct {
+	Name       string    `json:"name"`
+	About      string    `json:"about"`
+	Caveat     string    `json:"caveat"`
+	Protocol   string    `json:"protocol"`
+	Settings   []Setting `json:"settings"`
+	NotModeled []Gap     `json:"not_modeled"`
+}
+
+// Setting is a key of a system's scenario, with its value as YAML.
+type Setting struct {
+	Name  string `json:"name"`
+	Value string `json:"value"`
+}
+
+// Gap is an entry of the key not-modeled, in words.
+type Gap struct {
+	Scope string `json:"scope"`
+	Why   string `json:"why"`
+}
+
+// SystemNames returns the names of a catalog's real systems.
+func SystemNames(c *scenario.Catalog) (names []string) {
+	for _, topic := range topics.Of(c) {
+		if topic.Name != "systems" {
+			continue
+		}
+		for _, item := range topic.Items {
+			names = append(names, item.Name)
+		}
+	}
+	return names
+}
+
+// SystemOf describes a real system of the catalog.
+func SystemOf(c *scenario.Catalog, name string) (System, error) {
+	study, _ := c.Study(name)
+	s, err := c.Read(name+".yaml", study.Scenario())
+	if err != nil {
+		return System{}, err
+	}
+	d := System{Name: name, About: s.About, Caveat: s.Caveat, Protocol: s.Protocol}
+	written, _ := document.Parse(name, study.Scenario()) // it has "3 replicas", where the scenario has 6 nodes
+	d.Settings = append(d.Settings, Setting{"nodes", written.Get("nodes").Raw})
+	for _, key := range written.Get("params").Keys {
+		d.Settings = append(d.Settings, Setting{"params." + key.Name, key.Value.Typable()})
+	}
+	for _, gap := range s.NotModeled {
+		d.NotModeled = append(d.NotModeled, Gap{gap.Scope(), gap.Why})
+	}
+	return d, nil
+}

@@ -1,0 +1,233 @@
+package unmodeled
+
+import (
+	"reflect"
+	"slices"
+
+	"lightcone/internal/analysis/caveats"
+	"lightcone/sim"
+)
+
+// The kinds of fault that have events of their own.
+const (
+	crash     = "crash"
+	pause     = "pause"
+	partition = "partition"
+	mute      = "mute"
+	deafen    = "deafen"
+	wallStep  = "wall-step"
+)
+
+// The values of Condition.Hits.
+const (
+	hitsLeader   = "leader"
+	hitsFollower = "follower"
+)
+
+// byAction lists the kinds of fault that a run records as an action.
+var byAction = []struct {
+	kind   string
+	action sim.Action
+}{
+	{"disk-slow", sim.SlowDisk{}},
+	{"disk-full", sim.FullDisk{}},
+	{"disk-lost", sim.LoseDisk{}},
+	{"disk-old", sim.OldDisk{}},
+	{"lose-writes", sim.LoseWrites{}},
+	{"tear-writes", sim.TearWrites{}},
+	{"rot", sim.Rot{}},
+	{"omit-send", sim.OmitSends{}},
+	{"omit-receive", sim.OmitReceives{}},
+	{"disturb", sim.Disturb{}},
+	{"slow", sim.Slow{}},
+	{"drift", sim.Drift{}},
+	{"clock-step", sim.StepClock{}},
+	{"lie", sim.Lie{}},
+	{"ask", sim.Ask{}},
+}
+
+// Kinds returns the kinds of fault that a gap can name.
+func Kinds() []string {
+	kinds := []string{crash, pause, partition, mute, deafen, wallStep}
+	for _, row := range byAction {
+		kinds = append(kinds, row.kind)
+	}
+	return kinds
+}
+
+// Watch is a sim.Observer that finds the gaps which a run touches. It reads the run's events and not its scenario, so it also sees
+// random faults, faults of whole sites, and the server that a role stood for.
+type Watch struct {
+	setup   Setup
+	gaps    []Gap
+	touched []bool // by gap
+
+	leader    sim.NodeID // the server that took the leading role last, and has not given it up
+	isStopped []bool     // by server
+	cuts      []sim.Cut  // those in force
+	// awaitingRestart holds the gaps that the crash of the leader touches if it restarts before it is replaced.
+	awaitingRestart []int
+}
+
+// NewWatch returns a Watch for one run.
+func NewWatch(setup Setup, gaps []Gap) *Watch {
+	gaps = setup.In(gaps)
+	return &Watch{
+		setup:     setup,
+		gaps:      gaps,
+		touched:   make([]bool, len(gaps)),
+		leader:    sim.Nobody,
+		isStopped: make([]bool, len(setup.IsReplica)),
+	}
+}
+
+// Wants selects changes of role, and the events that begin and end faults.
+func (*Watch) Wants(k sim.Kind) bool {
+	switch k {
+	case sim.BadgeSet, sim.Crashed, sim.Recovered, sim.Paused, sim.Resumed, sim.CutMade, sim.CutHealed, sim.WallStepped, sim.Custom:
+		return true
+	}
+	return false
+}
+
+// Observe follows the leader and the faults.
+func (w *Watch) Observe(e *sim.Event) {
+	if int(e.Node) >= len(w.isStopped) { // the fault of a client says nothing about the system
+		return
+	}
+	switch e.Kind {
+	case sim.BadgeSet:
+		w.followLeader(e)
+	case sim.Crashed:
+		w.isStopped[e.Node] = true
+		w.begin(fault{kind: crash, servers: []sim.NodeID{e.Node}})
+	case sim.Paused:
+		w.isStopped[e.Node] = true
+		w.begin(fault{kind: pause, servers: []sim.NodeID{e.Node}})
+	case sim.Recovered:
+		w.isStopped[e.Node] = false
+		w.restart(e.Node)
+	case sim.Resumed:
+		w.isStopped[e.Node] = false
+	case sim.CutMade:
+		w.cuts = append(w.cuts, *e.Cut)
+		w.begin(w.faultOfCut(*e.Cut))
+	case sim.CutHealed:
+		w.cuts = slices.DeleteFunc(w.cuts, func(c sim.Cut) bool { return c.Name == e.Text })
+	case sim.WallStepped:
+		w.begin(fault{kind: wallStep, servers: []sim.NodeID{e.Node}})
+	case sim.Custom:
+		for _, row := range byAction {
+			if reflect.TypeOf(row.action) == reflect.TypeOf(e.Action()) {
+				w.begin(fault{kind: row.kind, servers: []sim.NodeID{e.Node}})
+			}
+		}
+	}
+}
+
+func (w *Watch) followLeader(e *sim.Event) {
+	leads := w.setup.LeadingRole != "" && e.Role == w.setup.LeadingRole
+	switch {
+	case leads && e.Node != w.leader:
+		w.leader = e.Node
+		w.awaitingRestart = nil
+	case !leads && e.Node == w.leader && w.awaitingRestart == nil:
+		w.leader = sim.Nobody
+	}
+}
+
+func (w *Watch) restart(server sim.NodeID) {
+	if server != w.leader {
+		return
+	}
+	for _, i := range w.awaitingRestart {
+		w.touched[i] = true
+	}
+	w.awaitingRestart = nil
+}
+
+// A fault is what the conditions need to know about one that begins.
+type fault struct {
+	kind      string
+	servers   []sim.NodeID // those that it hits; sim.Nobody stands for the network
+	isPartial bool
+}
+
+// begin marks the gaps that a fault touches.
+func (w *Watch) begin(f fault) {
+	isLeader := func(server sim.NodeID) bool { return server != sim.Nobody && server == w.leader }
+	isFollower := func(server sim.NodeID) bool { return w.isReplica(server) && !isLeader(server) }
+	for i, g := range w.gaps {
+		switch {
+		case !slices.Contains(g.Faults, f.kind):
+		case g.If.Hits == hitsLeader && !slices.ContainsFunc(f.servers, isLeader):
+		case g.If.Hits == hitsFollower && !slices.ContainsFunc(f.servers, isFollower):
+		case g.If.Partial && !f.isPartial:
+		case g.If.AtOnce > w.failedReplicas():
+		case !g.If.EarlyRestart:
+			w.touched[i] = true
+		case slices.ContainsFunc(f.servers, isLeader):
+			w.awaitingRestart = append(w.awaitingRestart, i)
+		}
+	}
+}
+
+func (w *Watch) isReplica(node sim.NodeID) bool { return node != sim.Nobody && w.setup.IsReplica[node] }
+
+func (w *Watch) faultOfCut(c sim.Cut) fault {
+	from := w.serversAmong(c.From)
+	to := w.serversAmong(c.To)
+	f := fault{kind: partition, servers: w.smallerSide(c)}
+	switch {
+	case c.OneWay && len(to) < len(from):
+		f.kind = deafen
+	case c.OneWay:
+		f.kind = mute
+	case len(from)+len(to) < len(w.isStopped):
+		f.isPartial = true
+		f.servers = slices.Concat(from, to)
+	case len(from) == len(to):
+		f.servers = slices.Concat(from, to)
+	}
+	return f
+}
+
+// smallerSide returns the servers that a cut separates from the others.
+func (w *Watch) smallerSide(c sim.Cut) []sim.NodeID {
+	from := w.serversAmong(c.From)
+	to := w.serversAmong(c.To)
+	if len(to) < len(from) {
+		return to
+	}
+	return from
+}
+
+func (w *Watch) serversAmong(nodes []sim.NodeID) []sim.NodeID {
+	return slices.DeleteFunc(slices.Clone(nodes), func(node sim.NodeID) bool { return int(node) >= len(w.isStopped) })
+}
+
+// failedReplicas counts the replicas that are down, paused or cut off.
+func (w *Watch) failedReplicas() (count int) {
+	hasFailed := slices.Clone(w.isStopped)
+	for _, c := range w.cuts {
+		for _, server := range w.smallerSide(c) {
+			hasFailed[server] = true
+		}
+	}
+	for server, failed := range hasFailed {
+		if failed && w.setup.IsReplica[server] {
+			count++
+		}
+	}
+	return count
+}
+
+// Notes returns a note for each gap that the run has touched. Entries with the same reason share one.
+func (w *Watch) Notes() (notes []caveats.Note) {
+	for i, g := range w.gaps {
+		if note := g.Note(); w.touched[i] && !slices.Contains(notes, note) {
+			notes = append(notes, note)
+		}
+	}
+	return notes
+}
