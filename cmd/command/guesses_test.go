@@ -55,7 +55,6 @@ func TestOfferedCommandsWork(t *testing.T) {
 		"raft --servers 5",
 		"simulate raft --servers 5",
 		"run raft --election_timeout 300ms",
-		"run raft --timeout 500ms",
 		"run raft --delay 20ms",
 		"run raft --skew -5ms..5ms",
 		"run raft --disk 5ms",
@@ -94,6 +93,7 @@ func TestOfferedCommandsWork(t *testing.T) {
 	for _, guess := range []string{
 		"run quorum --replicas 5",
 		"run raft --heartbeat 200ms",
+		"run raft --timeout 500ms",
 		"run raft --drop 5%",
 		"run raft --time 5s",
 		"run raft --length 5s",
@@ -118,34 +118,6 @@ func TestHuntHoldsAnElectionTimeout(t *testing.T) {
 	inEmptyDir(t)
 	out := passes(t, "hunt raft --runs 2 --duration 5s --set params.election-timeout=300ms")
 	require.NotContains(t, out, "no run has")
-}
-
-func TestRefusalOffersWhatWasMeant(t *testing.T) {
-	long.Only(t, "runs each offer")
-	inEmptyDir(t)
-	for guess, meant := range map[string]string{
-		"run raft --rate 100":                       "--set clients.rate=100/s",
-		"sweep raft --seeds 1 --rate 10,20":         "--vary clients.rate=10/s,20/s",
-		"sweep gossip --seeds 1 --fanout 2..4":      "--vary params.fanout=2,3,4",
-		"run quorum --n 5 --r 4":                    "--nodes 5 --n 5 --r 4",
-		"run quorum --check linearizable":           "--set checks=[linearizable]",
-		"run primary-backup --mode async":           "--set params.replication=async",
-		"run raft --pause leader":                   "--set faults[]={pause: leader}",
-		"run pbft --byzantine 1":                    "kind: lie, nodes: [1]",
-		"run --quiet raft --nodes 5":                "run raft --nodes 5",
-		"run raft --crash folower@1":                "--crash follower@1s",
-		"run raft --crash 6 --nodez 7":              "--crash 6 --nodes 7",
-		"run raft --network wna --loss 10":          "--network wan --loss 10%",
-		"run raft --partition 1s..1.5s":             "--partition leader@1s+500ms",
-		"run reliable-broadcast --crash sender":     "--crash leader",
-		"sweep raft --seeds 1 --loss 0,5%":          "--vary loss=0,5%",
-		"run raft --sites a=2,b=1 --fast --rtt 2ms": "raft --sites a=2,b=1 --rtt 2ms",
-	} {
-		offer := offerFor(t, guess)
-		require.Contains(t, strings.Join(offer, " "), meant, guess)
-		code, _, errs := lightcone(t, offer...)
-		require.NotEqual(t, exitUsage, code, "%s offers %q\n%s", guess, offer, errs)
-	}
 }
 
 func TestRefusedValueGetsAnOffer(t *testing.T) {

@@ -29,6 +29,7 @@ import (
 	"lightcone/cmd/internal/commands/tolerates"
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/text/slip"
 	"lightcone/protocols/declare"
 )
 
@@ -64,19 +65,12 @@ func (c *command) execute(args []string) int {
 	if cmd, _, err := root.Find(args); err == nil {
 		args = settings.KeysAsFlags(c.Env, cmd, args)
 	}
-	hasUnknownFlag := false
-	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		_, hasUnknownFlag = errors.AsType[*pflag.NotExistError](err)
-		return cli.Usage(cmd, c.flagError(cmd, err))
-	})
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return cli.Usage(cmd, c.flagError(cmd, err)) })
 	root.SetArgs(args)
 	if cmd, err := root.ExecuteC(); err != nil {
 		text := strings.NewReplacer(c.TypedAs...).Replace(err.Error())
-		offer := ""
-		if _, isOverLimit := errors.AsType[limitError](err); !isOverLimit {
-			offer = c.offer(c.Args)
-		}
-		if offer == "" && hasUnknownFlag && cmd.HasParent() {
+		offer := c.offer(err)
+		if offer == "" && isUnknownFlag(err) && cmd.HasParent() {
 			offer = examplesOf(cmd)
 		}
 		fmt.Fprintln(c.Err, c.WithOwnName(text+offer))
@@ -175,7 +169,11 @@ func (c *command) flagError(cmd *cobra.Command, err error) error {
 	var value *pflag.InvalidValueError
 	if errors.As(err, &value) {
 		f := value.GetFlag()
-		return fmt.Errorf("lightcone: --%s is %q, want %s", f.Name, value.GetValue(), flagValues[f.Value.Type()])
+		refusal := fmt.Errorf("lightcone: --%s is %q, want %s", f.Name, value.GetValue(), flagValues[f.Value.Type()])
+		if f.Value.Type() == "duration" {
+			return &slip.Error{Err: refusal, Edit: slip.Unit(value.GetValue(), "s")}
+		}
+		return refusal
 	}
 	return fmt.Errorf("lightcone: %w", err)
 }

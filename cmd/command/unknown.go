@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/cli"
 	"lightcone/internal/text/nearest"
 )
 
@@ -27,7 +28,7 @@ func (c *command) unknownCommand(root *cobra.Command, args []string) error {
 	text := fmt.Sprintf("lightcone: command is %q, want one of %s", name, strings.Join(names, ", "))
 	rest := c.Args[slices.Index(c.Args, name)+1:]
 	if _, _, err := c.Catalog.Open(name); err == nil {
-		return errors.New(text + c.offer(slices.Concat([]string{"run", name}, rest)))
+		return &cli.OtherCommandError{Err: errors.New(text), Line: slices.Concat([]string{"run", name}, rest)}
 	}
 	near := nearestWord(name, names)
 	if meant, ok := commandSynonyms[name]; ok {
@@ -36,7 +37,7 @@ func (c *command) unknownCommand(root *cobra.Command, args []string) error {
 	if near == "" {
 		return errors.New(text)
 	}
-	return errors.New(text + "; nearest is " + near + c.offer(slices.Concat([]string{near}, rest)))
+	return &cli.OtherCommandError{Err: errors.New(text + "; nearest is " + near), Line: slices.Concat([]string{near}, rest)}
 }
 
 // commandsForProtocols maps the commands that take no protocol to those that do the same job for one.
@@ -73,12 +74,4 @@ func nearestWord(word string, names []string) string {
 		return names[i]
 	}
 	return nearest.Name(word, names)
-}
-
-// unknownFlag returns the error for a flag that a command lacks.
-func (c *command) unknownFlag(cmd *cobra.Command, name string) error {
-	if !cmd.HasParent() && len(c.Args) > 0 && !strings.HasPrefix(c.Args[0], "-") {
-		return c.unknownCommand(cmd, c.Args)
-	}
-	return errors.New("lightcone: unknown flag: --" + name)
 }

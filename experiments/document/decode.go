@@ -96,11 +96,12 @@ func (d *Decoder) scalar(v *Value, s scalar, path string) {
 		if got == "" {
 			got = v.String()
 		}
-		if c.offset < 0 {
-			d.Problems = append(d.Problems, v.Problem(path, got, c.want))
-		} else {
-			d.Problems = append(d.Problems, v.ProblemAt(c.offset, path, got, c.want))
+		problem := v.Problem(path, got, c.want)
+		if c.offset >= 0 {
+			problem = v.ProblemAt(c.offset, path, got, c.want)
 		}
+		problem.Edit = missingUnit(s, v, path)
+		d.Problems = append(d.Problems, problem)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode"
 
+	"lightcone/internal/text/slip"
 	"lightcone/sim/spell"
 )
 
@@ -23,6 +24,8 @@ type Problem struct {
 	Got, Want    string
 	Text         string // the source line
 	Point        string // the grid point at which it occurs; "" if it is independent of the point
+
+	Edit slip.Edit // the correction that Want suggests, if there is one
 
 	allowed string // for an unknown key: the keys of its mapping, one on each line
 }

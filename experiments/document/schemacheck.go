@@ -10,6 +10,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/invopop/jsonschema"
+
+	"lightcone/internal/text/slip"
 )
 
 // Check returns all of a document's violations of the schema.
@@ -57,7 +59,9 @@ func (c *schemaCheck) check(s *jsonschema.Schema, v *Value, path string) {
 		for i, e := range s.Enum {
 			names[i] = fmt.Sprint(e)
 		}
-		c.bad(v, path, v.String(), OneOf(v.Raw, names))
+		problem := v.Problem(path, v.String(), OneOf(v.Raw, names))
+		problem.Edit = slip.Nearest(v.Raw, names)
+		c.problems = append(c.problems, problem)
 		return
 	}
 	if s.Ref != "" {

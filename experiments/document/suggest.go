@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/internal/text/nearest"
+	"lightcone/internal/text/slip"
 	"lightcone/sim/spell"
 )
 
@@ -71,7 +72,9 @@ func SuggestKeys(root *Value, problems Problems, check func(*Value) Problems) Pr
 		advice := listOf(keys)
 		tried++
 		if tried <= maxSuggestions {
-			advice = listOf(u.ofKind(keys)) + u.suggestion(keys)
+			name, words := u.suggestion(keys)
+			advice = listOf(u.ofKind(keys)) + words
+			p.Edit = slip.Rename(key.Name, name)
 		}
 		p.Want = strings.Replace(p.Want, OneOf(key.Name, keys), advice, 1)
 	}
@@ -146,15 +149,15 @@ func (u *unknownKey) ofKind(keys []string) []string {
 // the position of the key itself.
 func (u *unknownKey) isTaken(name string) bool {
 	k := u.parent.Key(name)
-	if k == nil {
+	if k == nil || u.key.Src.File == SetFile && k.Src != u.key.Src { // an override may replace a key
 		return false
 	}
 	isDefault := k.Line == k.Value.Line && k.Column == k.Value.Column && !k.grafted
 	return !isDefault || !strings.HasPrefix(u.parentPath, "$.clients")
 }
 
-// suggestion returns the advice to append to the list of keys, or "" if no key would work.
-func (u *unknownKey) suggestion(keys []string) string {
+// suggestion returns the key that was meant, and the advice to append to the list of keys. Both are "" if no key would work.
+func (u *unknownKey) suggestion(keys []string) (meant, words string) {
 	free := slices.DeleteFunc(slices.Clone(keys), u.isTaken)
 	got := strings.ToLower(strings.ReplaceAll(u.key.Name, "_", "-"))
 	near := nearest.Name(got, free)
@@ -171,7 +174,6 @@ func (u *unknownKey) suggestion(keys []string) string {
 			others = append(others, name)
 		}
 	}
-	fallback := ""
 	for i, name := range slices.Concat(likely, []string{near}, others) {
 		if !slices.Contains(free, name) {
 			continue
@@ -185,13 +187,15 @@ func (u *unknownKey) suggestion(keys []string) string {
 		}
 		switch r := u.rename(name); {
 		case r == renaming{}:
-			return advice
-		case r.refused || fallback != "" || i >= len(likely):
+			return name, advice
+		case r.refused || words != "" || i >= len(likely):
 		case r.wants != "":
-			fallback = fmt.Sprintf("; nearest is %s, which needs %s", name, r.wants)
+			meant = name
+			words = fmt.Sprintf("; nearest is %s, which needs %s", name, r.wants)
 		case name == near: // a typo may hide another mistake
-			fallback = advice
+			meant = name
+			words = advice
 		}
 	}
-	return fallback
+	return meant, words
 }

@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/scenario/internal/advice"
 	"lightcone/experiments/scenario/internal/short"
 	"lightcone/internal/text/prose"
+	"lightcone/internal/text/slip"
 	"lightcone/protocols/declare"
 )
 
@@ -106,9 +107,10 @@ func (c *Catalog) nearestProtocol(got string) string {
 	return advice.Nearest(got, known)
 }
 
-// oneScenario returns the "want" part of the error for a name that is neither a file, a study nor a protocol.
-func (c *Catalog) oneScenario(got string) string {
+// unknownScenario returns the error for a name that is neither a file, a study nor a protocol.
+func (c *Catalog) unknownScenario(got string) error {
 	const want = "a file, a protocol or a built-in scenario (lightcone list)"
+	err := fmt.Errorf("experiments: scenario is %q, want %s", document.Shorten(got, 80), want)
 	var studies []advice.Named
 	for _, s := range slices.Concat(c.Studies(), c.Unlisted()) {
 		studies = append(studies, advice.Named{Name: s.Name()})
@@ -120,7 +122,11 @@ func (c *Catalog) oneScenario(got string) string {
 		}
 	}
 	if len(near) == 0 || strings.ContainsAny(got, `/\`) {
-		return want
+		return err
 	}
-	return want + "; did you mean " + strings.Join(near, " or ") + "?"
+	err = fmt.Errorf("%w; did you mean %s?", err, strings.Join(near, " or "))
+	if len(near) > 1 {
+		return err
+	}
+	return &slip.Error{Err: err, Edit: slip.Rename(got, near[0])}
 }

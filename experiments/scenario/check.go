@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
+	"lightcone/internal/text/slip"
 	"lightcone/sim"
 )
 
@@ -40,6 +41,14 @@ func (c *checker) bad(path, got, want string) {
 		got = v.String()
 	}
 	c.problems = append(c.problems, v.Problem(path, got, want))
+}
+
+// misspelled is like bad for a word that should be one of some names. want introduces their list.
+func (c *checker) misspelled(path, word, want string, names []string) {
+	v := c.document.Follow(path)
+	problem := v.Problem(path, v.String(), want+document.OneOf(word, names))
+	problem.Edit = slip.Nearest(word, names)
+	c.problems = append(c.problems, problem)
 }
 
 func (c *checker) has(path ...string) bool {

@@ -145,7 +145,7 @@ func (c *checker) selection() {
 		case !slices.Contains(names, name):
 			labels := runs.CheckLabels(names)
 			labels[slices.Index(names, CheckRecord)] = recordTitle
-			c.bad(document.Element("$.checks", i), "", document.OneOf(name, labels))
+			c.misspelled(document.Element("$.checks", i), name, "", labels)
 		case c.Clients == nil && isHistoryCheck(name):
 			c.bad(document.Element("$.checks", i), name+" without clients", "clients whose history is checked")
 		}

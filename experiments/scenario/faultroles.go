@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/document"
+	"lightcone/protocols/declare"
 )
 
 // Role adds a role to those that the fault targets, and returns the NodeRef that stands for it. A [Hosted] system calls it.
@@ -23,7 +24,7 @@ func (c *checker) cast(f *Fault, n *document.NodeRef, path string) {
 	}
 	name := c.document.Follow(path).Raw
 	if entry, ok := c.entry(); ok && !slices.Contains(entry.Roles, name) {
-		c.bad(path, "", wantRole(name, entry.Name, entry.Roles))
+		c.unknownRole(path, name, entry)
 		return
 	}
 	*n = f.Role(name)
@@ -48,10 +49,10 @@ func (c *checker) casts(f *Fault, path string) {
 	}
 }
 
-// wantRole describes the roles that a fault may name, for an error.
-func wantRole(name, protocol string, roles []string) string {
-	if len(roles) == 0 {
-		return "the number of a node, from 0: " + protocol + " has no roles"
+func (c *checker) unknownRole(path, name string, protocol declare.Protocol) {
+	if len(protocol.Roles) == 0 {
+		c.bad(path, "", "the number of a node, from 0: "+protocol.Name+" has no roles")
+		return
 	}
-	return "the number of a node, from 0, or a role of " + protocol + ": " + document.OneOf(name, roles)
+	c.misspelled(path, name, "the number of a node, from 0, or a role of "+protocol.Name+": ", protocol.Roles)
 }

@@ -214,7 +214,7 @@ func (c *checker) unknownPlace(l layout.Layout, item, path string) {
 	case slices.Contains(l.ClientSites(), item):
 		c.bad(path, item+", which has no servers", document.OneOf(item, places))
 	default:
-		c.bad(path, "", "a node number, or a site or zone: "+document.OneOf(item, places))
+		c.misspelled(path, item, "a node number, or a site or zone: ", places)
 	}
 }
 

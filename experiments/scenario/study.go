@@ -110,7 +110,7 @@ func (c *Catalog) Open(arg string, sets ...string) (*Scenario, Study, error) {
 	}
 	data, err := document.ReadFile(arg, document.MaxSize)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil, fmt.Errorf("experiments: scenario is %q, want %s", document.Shorten(arg, 80), c.oneScenario(arg))
+		return nil, nil, c.unknownScenario(arg)
 	}
 	if err != nil {
 		return nil, nil, err

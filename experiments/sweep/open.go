@@ -7,7 +7,7 @@ import (
 )
 
 // New opens a scenario by name or path, as c.Open does, applies the options, and returns its sweep. The error lists all
-// problems at all points. If the grid has more than 1,000 points, New validates only each level separately; call Check
+// problems at all points. If the grid has more than 100 points, New validates only each level separately; call Check
 // for the rest.
 func New(c *scenario.Catalog, arg string, o Options) (*Sweep, error) {
 	s, study, err := c.Open(arg, o.Set...)
@@ -44,10 +44,11 @@ func Of(s *scenario.Scenario, study scenario.Study) (*Sweep, error) {
 	if err := w.tabular(); err != nil {
 		return nil, err
 	}
-	problems := w.levels()
-	if n <= checkedPoints {
-		problems = w.points()
+	check := w.points
+	if n > checkedPoints {
+		check = w.levels
 	}
+	problems := check()
 	problems = append(problems, w.plots()...)
 	if err := problems.Sorted(); err != nil {
 		return nil, err

@@ -82,7 +82,7 @@ type WatchedStudy interface {
 
 // checkedPoints is the size of the largest grid that New validates in full. For a larger grid it validates each level
 // separately, and Check does the rest.
-const checkedPoints = 1000
+const checkedPoints = 100
 
 // Extent is the size of a sweep: its number of points, and its minimum and maximum number of runs. The last two differ
 // if a precision decides the number of seeds.
@@ -149,15 +149,8 @@ func (s *Sweep) tooLarge(n int) error {
 	if n == math.MaxInt64 {
 		size = "more than " + size
 	}
-	err := fmt.Errorf("experiments: the grid of %s has %s points (%s), want at most %d", s.Scenario.Name, size, strings.Join(of, " x "), grid.MaxPoints)
-	return limitError{err}
+	return fmt.Errorf("experiments: the grid of %s has %s points (%s), want at most %d", s.Scenario.Name, size, strings.Join(of, " x "), grid.MaxPoints)
 }
-
-// limitError refuses a grid for its size alone.
-type limitError struct{ error }
-
-// OverLimit tells the command not to look for a misspelled flag.
-func (limitError) OverLimit() {}
 
 // scenarioCache caches the scenarios of recent points, since each point is run many times.
 type scenarioCache struct {

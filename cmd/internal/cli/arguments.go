@@ -19,6 +19,8 @@ type UsageError struct {
 
 func (e UsageError) Error() string { return e.err.Error() }
 
+func (e UsageError) Unwrap() error { return e.err }
+
 // Usage marks an error as one in the command line, so that a hint to --help follows it.
 func Usage(cmd *cobra.Command, err error) error { return UsageError{cmd.CommandPath(), err} }
 

@@ -2,6 +2,7 @@
 package nearest
 
 import (
+	"slices"
 	"strings"
 
 	"lightcone/sim/spell"
@@ -15,12 +16,19 @@ func Name(got string, names []string) string {
 		if len(got) > 2*len(name)+4 {
 			continue
 		}
-		if d := spell.Distance(strings.ToLower(got), strings.ToLower(name)); d < least {
-			best, least = name, d
+		d := spell.Distance(strings.ToLower(got), strings.ToLower(name))
+		// Two swapped letters are likelier than a stray one: seesd is seeds, and not seed.
+		if d < least || d == least && haveSameLetters(got, name) && !haveSameLetters(got, best) {
+			best = name
+			least = d
 		}
 	}
 	if least > max(1, len(best)/3) {
 		return ""
 	}
 	return best
+}
+
+func haveSameLetters(a, b string) bool {
+	return slices.Equal(slices.Sorted(slices.Values([]byte(a))), slices.Sorted(slices.Values([]byte(b))))
 }

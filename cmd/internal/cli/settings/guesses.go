@@ -76,7 +76,7 @@ func isList(value string) bool {
 }
 
 // spellLists turns a flag with several values, as in --nodes 3,5,7, into --vary.
-func spellLists(cmd *cobra.Command) error {
+func (c *command) spellLists(cmd *cobra.Command) error {
 	for _, name := range listFlags {
 		values := listOf(cmd, name)
 		if values == nil || len(values.GetSlice()) != 1 {
@@ -90,7 +90,8 @@ func spellLists(cmd *cobra.Command) error {
 			return fmt.Errorf("lightcone: --latency is %q, want one delay, which is for both directions; the fault disturb delays one, "+
 				"as in --set 'faults[]={kind: disturb, from: [0], to: [1], one-way: true, delay: 10ms, at: 0s}'", value)
 		case listOf(cmd, "vary") == nil:
-			return fmt.Errorf("lightcone: --%s is %q, want one value; the command sweep takes several", name, value)
+			err := fmt.Errorf("lightcone: --%s is %q, want one value; the command sweep takes several", name, value)
+			return &cli.OtherCommandError{Err: err, Line: slices.Concat([]string{"sweep"}, c.Args[1:])}
 		}
 		if err := errors.Join(values.Replace(nil), cmd.Flags().Set("vary", keyOfFlag(name)+"="+value)); err != nil {
 			return err

@@ -224,7 +224,7 @@ func AddFlags(env *cli.Env, root *cobra.Command) {
 		}
 		if cmd.Flags().Lookup("set") != nil {
 			cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
-				err := spellLists(cmd)
+				err := c.spellLists(cmd)
 				if takesSeeds {
 					err = errors.Join(err, spellSeeds(cmd))
 				}

@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/internal/text/prose"
+	"lightcone/internal/text/slip"
 )
 
 // Advisor improves the problems of one scenario.
@@ -69,6 +70,7 @@ func (a Advisor) unknownKey(p *document.Problem, v *document.Value) {
 	name := path[strings.LastIndexByte(path, '.')+1:]
 	if short := a.timingModel(); short != "" && slices.Contains([]string{"network." + name, name}, path) && isOfTiming(name) {
 		p.Want = "a key of a network; for this timing model, write " + line(p, "network", short)
+		p.Edit = slip.Edit{}
 		return
 	}
 	if strings.Contains(p.Want, "did you mean") || strings.Contains(path, "[") {
@@ -82,6 +84,7 @@ func (a Advisor) unknownKey(p *document.Problem, v *document.Value) {
 		if key == path || a.has(key) && p.File != document.SetFile || !a.Accepts(key, v) {
 			continue
 		}
+		p.Edit = slip.Rename(path, key)
 		if levels, isFactor := strings.CutPrefix(p.Text, "vary."+path+"="); isFactor && p.File == document.SetFile {
 			p.Want = fmt.Sprintf("%s, as in --vary %s", key, shellQuoted(key+"="+asTyped(levels)))
 			return

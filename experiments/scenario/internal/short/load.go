@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"lightcone/experiments/document"
+	"lightcone/internal/text/slip"
 )
 
 // A loadKey is a key of the short clients that stands for keys of their workload.
@@ -79,7 +80,8 @@ func (x *expander) twoLoads(v *document.Value, l loadKey) {
 func (x *expander) totalRate(v *document.Value, count int) string {
 	var total document.Frequency
 	if total.Set(v) != nil {
-		x.bad(v, "$.clients.rate", "the operations of all clients together per s, min, h or d, such as 100/s")
+		const want = "the operations of all clients together per s, min, h or d, such as 100/s"
+		x.slipped(v, "$.clients.rate", want, slip.Unit(v.Raw, "/s"))
 		return ""
 	}
 	each := float64(total) / float64(max(count, 1)) // validation reports an invalid count

@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/internal/release"
+	"lightcone/internal/text/slip"
 	"lightcone/sim/amount"
 )
 
@@ -90,7 +91,7 @@ func (x *expander) expandNetwork(v *document.Value) bool {
 		*v = *generated(x.presetKeys(presets[i], parts[2], &short), &short)
 		x.recordPreset(v, parts[2])
 	case parts != nil && !strings.Contains(short.Raw, "("):
-		x.bad(&short, "$.network", wantNetwork(parts[1]))
+		x.unknownNetwork(&short, parts[1])
 	default:
 		add(v, "latency", &short)
 	}
@@ -100,19 +101,21 @@ func (x *expander) expandNetwork(v *document.Value) bool {
 	return true
 }
 
-// wantNetwork returns the "want" part of the error for an unknown name.
-func wantNetwork(got string) string {
-	if got == "aws" {
-		return "{matrix: aws}, and the key regions, as in regions: [us-east-1, eu-west-1, us-west-2]"
+func (x *expander) unknownNetwork(v *document.Value, name string) {
+	if name == "aws" {
+		x.bad(v, "$.network", "{matrix: aws}, and the key regions, as in regions: [us-east-1, eu-west-1, us-west-2]")
+		return
 	}
 	var names []string
 	for _, p := range presets {
 		names = append(names, p.names...)
 	}
-	if _, nearest, ok := strings.Cut(document.OneOf(got, names), ";"); ok {
-		return Networks + ";" + nearest
+	want := Networks
+	edit := slip.Nearest(name, names)
+	if edit.Right != "" {
+		want += "; nearest is " + edit.Right
 	}
-	return Networks
+	x.slipped(v, "$.network", want, edit)
 }
 
 // presetKeys returns the YAML of a preset. given holds the arguments as written, such as "delta=10ms". An invalid argument

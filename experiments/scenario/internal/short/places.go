@@ -8,6 +8,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/internal/setup/layout"
 	"lightcone/internal/text/prose"
+	"lightcone/internal/text/slip"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 )
@@ -98,7 +99,8 @@ func (x *expander) refuseUnknownPlaces(f *document.Value, path string, known pla
 		if v.Shape != document.Text || isNumber || isRole || known.has(v) || nodeName.MatchString(v.Raw) {
 			continue
 		}
-		x.bad(v, path, "a node's number, a site, a zone or a role: "+document.OneOf(v.Raw, slices.Concat(known.Sites(), known.Zones(), known.roles)))
+		names := slices.Concat(known.Sites(), known.Zones(), known.roles)
+		x.slipped(v, path, "a node's number, a site, a zone or a role: "+document.OneOf(v.Raw, names), slip.Nearest(v.Raw, names))
 		*v = *generated(fmt.Sprint(len(known.Servers)-1), v) // one error is enough
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/internal/release"
 	"lightcone/internal/text/prose"
+	"lightcone/internal/text/slip"
 	"lightcone/models/network"
 )
 
@@ -155,7 +156,7 @@ func wantPair(sites []string) string {
 func (x *expander) roundTrip(v *document.Value, path string) time.Duration {
 	d := durationOf(v)
 	if d <= 0 || d > time.Hour {
-		x.bad(v, path, wantRoundTrip)
+		x.slipped(v, path, wantRoundTrip, slip.Unit(v.Raw, "ms"))
 		return defaultRoundTrip
 	}
 	return d

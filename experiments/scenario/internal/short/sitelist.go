@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"lightcone/experiments/document"
+	"lightcone/internal/text/slip"
 	"lightcone/protocols/declare"
 )
 
@@ -125,8 +126,9 @@ func (x *expander) readServers(list *siteList, like siteServer, path string) {
 	for term := range strings.SplitSeq(v.Raw, "+") {
 		parts := serverTerm.FindStringSubmatch(term)
 		if strings.Contains(term, "arbiter") {
-			x.bad(v, path, "no arbiter: it holds no data, so majority writes stop when one of two copies is lost; "+
-				"model that as primary-backup with a witness and params.strict=true")
+			edit := slip.Edit{Wrong: "arbiter", Right: "witness", Protocol: "primary-backup", Setting: "params.strict=true"}
+			x.slipped(v, path, "no arbiter: it holds no data, so majority writes stop when one of two copies is lost; "+
+				"model that as "+edit.Protocol+" with a witness and "+edit.Setting, edit)
 			return
 		}
 		if parts == nil || strings.TrimSpace(term) == "" {
