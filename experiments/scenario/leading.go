@@ -40,7 +40,16 @@ func (s *Scenario) Question() metrics.Question {
 	note(metrics.FaultsRecur, s.faultsRecur())
 	note(metrics.HasDiagram, s.availability().Works != "")
 	note(metrics.LimitedSpeed, s.hasLimitedSpeed())
+	note(metrics.BackupReads, s.readsFromBackups())
 	return q
+}
+
+func (s *Scenario) readsFromBackups() bool {
+	if s.system != nil || s.Clients == nil {
+		return false
+	}
+	in, err := s.Declaration().Build(s.Params, s.NodeCount())
+	return err == nil && in.ReadsFromBackups
 }
 
 // hasLimitedSpeed reports whether work can queue at a processor, a disk or a link.

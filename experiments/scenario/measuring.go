@@ -98,7 +98,8 @@ func (m *measuring) measures(p *Plan, h check.History, seen *meter.Seen) []resul
 		}
 		list = append(list, successes...)
 		if p.Instance.Stale {
-			list = append(list, meter.StaleReads(h, sim.Time(p.Scenario.WarmUp)))
+			from := sim.Time(p.Scenario.WarmUp)
+			list = append(list, meter.StaleReads(h, from), meter.MissedOwnWrites(h, from))
 		}
 	}
 	own := m.meter.Measures()

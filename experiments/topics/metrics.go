@@ -67,6 +67,7 @@ var metricGroups = []struct {
 		{"messages per operation", "messages", "All messages divided by operations."},
 		{"messages between servers per operation", "messages", "Server-to-server messages divided by operations."},
 		{"stale reads", "of reads", "Share of reads that returned an outdated value."},
+		{"reads that miss own writes", "of reads", "Share of reads that missed an acknowledged write of the same client. They count as stale reads too."},
 		{"time until PROPERTY", "s", "Time at which the property given in the scenario's 'until' key first became true."},
 	}},
 	{ClockMetrics, []metric{

@@ -39,6 +39,23 @@ func (c *Client) best(now sim.Local, not sim.NodeID) sim.NodeID {
 	return soonest
 }
 
+// rankBackupsFirst moves the server that has taken an update behind the contacts that are as good, and the gets away from it.
+func (c *Client) rankBackupsFirst(primary sim.NodeID) {
+	equals := c.cfg.Contacts[:c.cfg.BackupsFirst]
+	i := slices.Index(equals, primary)
+	if i < 0 {
+		return
+	}
+	if c.contacts[len(equals)-1] != primary {
+		c.contacts = slices.Concat(equals[:i], equals[i+1:], []sim.NodeID{primary}, c.cfg.Contacts[len(equals):])
+	}
+	// A backup that has failed stays out until it answers a probe, so that no get waits for it.
+	works := slices.IndexFunc(c.contacts[:len(equals)], func(server sim.NodeID) bool { return c.avoided[server] == 0 })
+	if c.preferred == primary && works >= 0 {
+		c.preferred = c.contacts[works]
+	}
+}
+
 // probe sends a copy of l's get to a better server that has failed, once the client no longer avoids it. The operation
 // does not wait for that server, as real drivers reconnect in the background.
 func (c *Client) probe(env *sim.Env, l *lane) {

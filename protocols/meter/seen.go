@@ -26,6 +26,7 @@ const (
 	ServedName       = "time in which clients were served"
 	ErrorRateName    = "error rate"
 	StaleName        = "stale reads"
+	OwnWritesName    = "reads that miss own writes"
 )
 
 // Seen summarizes the operations that clients issued from a given time on. A kv.Recorder supplies the history and the

@@ -14,6 +14,17 @@ import (
 // completed. Deletes and appends are writes. If several writes can explain what a read returned, the read is stale only
 // if all of them had been superseded. A read that no write explains is not counted.
 func StaleReads(h check.History, from sim.Time) declare.Measure {
+	return shareOfReads(StaleName, h, from, func(_ *check.Operation, writes *keyWrites) completions { return writes.completed })
+}
+
+// MissedOwnWrites is like [StaleReads], but a read counts as stale only if it missed a write of its own client. Such a read
+// violates read-your-writes.
+func MissedOwnWrites(h check.History, from sim.Time) declare.Measure {
+	return shareOfReads(OwnWritesName, h, from, func(read *check.Operation, writes *keyWrites) completions { return writes.byClient[read.Client] })
+}
+
+// shareOfReads returns the share of reads that missed one of the writes that expected selects from those of the read's key.
+func shareOfReads(name string, h check.History, from sim.Time, expected func(*check.Operation, *keyWrites) completions) declare.Measure {
 	keys := map[string]*keyWrites{}
 	var reads []*check.Operation
 	for i := range h {
@@ -37,11 +48,11 @@ func StaleReads(h check.History, from sim.Time) declare.Measure {
 			continue
 		}
 		counted++
-		if writes.completedBetween(settled, read.Invoke) {
+		if expected(read, writes).anyBetween(settled, read.Invoke) {
 			stale++
 		}
 	}
-	return declare.Share(StaleName, "of reads", stale, counted).As(measure.KindShare)
+	return declare.Share(name, "of reads", stale, counted).As(measure.KindShare)
 }
 
 // effect is what a write leaves for a read to see: a value (Put), the end of a value (Append), or no value (Delete).
@@ -57,8 +68,9 @@ type writeSpan struct{ invoked, settled sim.Time }
 type keyWrites struct {
 	// byEffect has the writes that may have taken effect. Each settled time also covers the earlier writes in its list.
 	byEffect map[effect][]writeSpan
-	// completed has the acknowledged writes, except those that enclose another, so it is also in order of response.
-	completed []writeSpan
+	// completed has the acknowledged writes of all clients, and byClient those of each.
+	completed completions
+	byClient  map[int]completions
 	// suffixes has the distinct lengths of the appended values.
 	suffixes []int
 }
@@ -66,7 +78,7 @@ type keyWrites struct {
 func newKeyWrites() *keyWrites {
 	// A key starts as if it had been deleted before the run.
 	initial := writeSpan{invoked: -1, settled: -1}
-	return &keyWrites{byEffect: map[effect][]writeSpan{{kind: check.Delete}: {initial}}}
+	return &keyWrites{byEffect: map[effect][]writeSpan{{kind: check.Delete}: {initial}}, byClient: map[int]completions{}}
 }
 
 // add records an operation if it may have changed the key.
@@ -90,8 +102,8 @@ func (k *keyWrites) add(op *check.Operation) {
 	}
 	span := writeSpan{op.Invoke, op.Return}
 	if op.Outcome == check.OK {
-		enclosing := sort.Search(len(k.completed), func(i int) bool { return k.completed[i].settled > op.Return })
-		k.completed = append(k.completed[:enclosing], span)
+		k.completed = k.completed.with(span)
+		k.byClient[op.Client] = k.byClient[op.Client].with(span)
 	}
 	if earlier := k.byEffect[e]; len(earlier) > 0 {
 		span.settled = max(span.settled, earlier[len(earlier)-1].settled)
@@ -141,8 +153,17 @@ func (k *keyWrites) settled(read *check.Operation) (sim.Time, bool) {
 	return latest, len(lists) > 0
 }
 
-// completedBetween reports whether a write was invoked after one time and acknowledged before another.
-func (k *keyWrites) completedBetween(after, before sim.Time) bool {
-	first := sort.Search(len(k.completed), func(i int) bool { return k.completed[i].invoked > after })
-	return first < len(k.completed) && k.completed[first].settled < before
+// completions lists acknowledged writes, except those that enclose another, so it is in order of both invocation and response.
+type completions []writeSpan
+
+// with adds the write that was invoked last.
+func (c completions) with(write writeSpan) completions {
+	enclosing := sort.Search(len(c), func(i int) bool { return c[i].settled > write.settled })
+	return append(c[:enclosing], write)
+}
+
+// anyBetween reports whether a write was invoked after one time and acknowledged before another.
+func (c completions) anyBetween(after, before sim.Time) bool {
+	first := sort.Search(len(c), func(i int) bool { return c[i].invoked > after })
+	return first < len(c) && c[first].settled < before
 }

@@ -65,3 +65,19 @@ func TestStaleReadsAgreeWithMeasureStaleness(t *testing.T) {
 		require.Equal(t, want.Share(), meter.StaleReads(h, 0).Value, "seed %d", seed)
 	}
 }
+
+func TestMissedOwnWritesIgnoreOtherClients(t *testing.T) {
+	put := func(client int, value string, at sim.Time) check.Operation {
+		return check.Operation{Client: client, Op: check.Op{Kind: check.Put, Value: value}, Outcome: check.OK, Invoke: at, Return: at + 1}
+	}
+	for _, c := range []struct {
+		reader int
+		value  string
+		missed float64
+	}{{1, "a", 0}, {2, "a", 1}, {2, "b", 0}, {3, "b", 1}, {3, "c", 0}, {4, "a", 0}} {
+		read := check.Operation{Client: c.reader, Op: check.Op{Kind: check.Get}, Outcome: check.OK, Invoke: 6, Return: 7}
+		read.Result = check.Result{Value: c.value, Found: true}
+		h := check.History{put(1, "a", 0), put(2, "b", 2), put(3, "c", 4), read}
+		require.Equal(t, c.missed, meter.MissedOwnWrites(h, 0).Value, "%+v", c)
+	}
+}

@@ -13,12 +13,14 @@ import (
 type change struct {
 	number  Number
 	written bool         // the number is durable
-	asked   []sim.NodeID // the members of the old view
+	asked   []sim.NodeID // the members of the old view, and as a last resort the spares
 	answers []answer
 	view    View // the new view, once the primary is chosen
 	ticks   int  // ticks since the primary was chosen
 	ready   bool // the primary has prepared
 	stalls  int  // earlier attempts that were given up although all of their servers were alive
+
+	isLastResort bool // the chosen primary may lack acknowledged writes, as Config.PromoteStale allows
 
 	switchover
 }
@@ -54,6 +56,9 @@ func (s *Service) replace(env *sim.Env) {
 
 // ask seals the old view.
 func (s *Service) ask(env *sim.Env) {
+	if s.needsLastResort(env) {
+		s.includeSpares()
+	}
 	for _, id := range s.change.asked {
 		if s.change.written && s.change.answer(id) == nil {
 			env.Send(id, Seal{s.change.number})
@@ -90,27 +95,42 @@ func (s *Service) onSealed(env *sim.Env, from sim.NodeID, m Sealed) {
 	}
 }
 
-// enough reports whether at least one of the servers that responded is guaranteed to have every acknowledged write.
-// That is the case if they include the old primary or sufficiently many backups.
-func (s *Service) enough() bool {
+// hasEnoughMembers reports whether at least one of the servers that responded is guaranteed to have every acknowledged
+// write. That is the case if they include the old primary or sufficiently many backups.
+func (s *Service) hasEnoughMembers() bool {
 	c := &s.change
-	if s.cfg.Bug == StalePromotion {
-		return len(c.answers) > 0
+	if c.answer(s.view.Primary) != nil {
+		return true
 	}
-	return c.answer(s.view.Primary) != nil || len(s.view.Backups) > 0 && len(c.answers) >= s.cfg.decisive(len(s.view.Backups))
+	backups := 0
+	for _, a := range c.answers {
+		if s.view.has(a.from) {
+			backups++
+		}
+	}
+	return backups > 0 && backups >= s.cfg.decisive(len(s.view.Backups))
 }
 
 // choose makes the respondent with the longest log the new primary.
 func (s *Service) choose(env *sim.Env) {
 	c := &s.change
-	if !s.enough() || s.awaitsSwitchover(env) {
+	isLastResort := s.needsLastResort(env)
+	enough := s.hasEnoughMembers()
+	if isLastResort || s.cfg.Bug == StalePromotion {
+		enough = len(c.answers) > 0
+	}
+	if !enough || s.awaitsSwitchover(env) {
 		return
 	}
-	best := c.answers[0]
-	for _, id := range c.asked {
+	c.isLastResort = isLastResort
+	var best answer
+	found := false
+	for _, id := range c.asked { // in the order of succession, so that the first of the longest logs wins
 		a := c.answer(id)
-		if a != nil && (best.last.less(a.last) || best.last == a.last && s.before(id, best.from)) {
+		mayLead := isLastResort || s.view.has(id) // a member may have returned since the spares were asked
+		if a != nil && mayLead && (!found || best.last.less(a.last)) {
 			best = *a
+			found = true
 		}
 	}
 	if s.cfg.Bug == StalePromotion {
@@ -124,11 +144,6 @@ func (s *Service) choose(env *sim.Env) {
 		}
 	}
 	env.Send(best.from, Lead{c.view})
-}
-
-// before reports whether a precedes b in the order of succession, which starts with the primary.
-func (s *Service) before(a, b sim.NodeID) bool {
-	return slices.Index(s.change.asked, a) < slices.Index(s.change.asked, b)
 }
 
 // onReady installs the new view once the old view's leases have expired.

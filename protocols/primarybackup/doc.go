@@ -6,7 +6,7 @@
 // (some backups) or asynchronous (none). Failover uses a view service, or is naive: a backup that does not hear from
 // the primary promotes itself. With fencing, a server rejects any view older than the latest that it knows. A primary
 // serves either while it holds a lease or until it is told otherwise. A get goes through the log or is served from the
-// store.
+// store of the primary or of a backup.
 //
 //	cfg := primarybackup.Config{Servers: 4} // a view service, a primary, two backups: synchronous, fenced
 //	world, err := sim.New(sim.Config{
@@ -42,6 +42,23 @@
 //
 // With Standbys, a view has at most that many backups, like Patroni's synchronous standbys. The other replicas are spares that
 // get the log too. If a backup fails, writes wait until the primary has replaced it with a spare.
+//
+// # Promoting a stale server
+//
+// By default the service stays down until enough members of the view return. With Config.PromoteStale, the view service gives
+// up on a member that has not pinged for Timeout. If the remaining members are not enough, it seals the spares too, and promotes
+// the respondent with the latest log. The writes that this server lacks are lost, in every replication mode, as in Kafka's
+// unclean leader election. A server that returns with them follows the new primary, whose first write replaces them. The
+// promotion waits for the old lease as usual, and a strict primary still needs its backups.
+//
+// Synchronous or semi-synchronous replication with Standbys promotes only named standbys, whatever PromoteStale says. So does
+// Patroni's synchronous_mode.
+//
+// # Reads from backups
+//
+// With [Stale] reads, every replica answers a get at once from its own store, even if it is a spare or is cut off. Only a
+// replica that has restarted refuses, until it hears from a primary. A backup applies an entry when it learns that the entry is
+// committed, so even synchronous replication allows stale reads. The primary announces each commit at once.
 //
 // # Replication
 //
@@ -96,17 +113,17 @@
 // # Guarantees
 //
 // [Config.Properties] checks in every run that a view has one primary, that logs that agree on an entry agree up to
-// that entry, that an acknowledged write is in the log of every later primary (synchronous and semi-synchronous), that
-// views only advance, and that with leases no two primaries serve at once. Client histories are linearizable if writes
-// are durable and reads are replicated or leased. Asynchronous replication guarantees clients nothing, since losing the
-// tail of the log undoes writes that they have seen. A [Watch] measures that cost, and also the effects of naive
-// failover and unfenced servers.
+// that entry, that an acknowledged write is in the log of every later primary (synchronous and semi-synchronous,
+// unless stale servers are promoted), that views only advance, and that with leases no two primaries serve at once.
+// Client histories are linearizable if writes are durable and reads are replicated or leased. Asynchronous replication
+// and PromoteStale guarantee clients nothing, since losing the tail of the log undoes writes that they have seen. A
+// [Watch] measures that cost, and also the effects of naive failover and unfenced servers.
 //
 // The check "progress" requires service once the view service and some replicas have been up and connected for 40
 // timeouts (or two leases, if longer), while the other servers are down, paused or cut off. The replicas must include
 // the primary, or enough backups to replace it; in strict mode there must be more than Acks of them. A spare that kept
-// up with the primary for 40 timeouts counts as a backup. With naive failover any replica will do. Messages and disk
-// writes may take up to Timeout/2, and with leases up to (Lease-Ping)/2.
+// up with the primary for 40 timeouts counts as a backup. With naive failover, or if stale servers are promoted, any replica
+// will do. Messages and disk writes may take up to Timeout/2, and with leases up to (Lease-Ping)/2.
 //
 // # Assumptions
 //
@@ -116,9 +133,9 @@
 //
 // # Not modeled
 //
-// Chain replication: all backups hear directly from the primary. Reads from backups. Witnesses other than the view
-// service. A snapshot is sent in chunks that add up to its size, but its content travels as one value in the last
-// chunk.
+// Chain replication: all backups hear directly from the primary. A limit on how stale a promoted server may be.
+// Witnesses other than the view service. A snapshot is sent in chunks that add up to its size, but its content travels as
+// one value in the last chunk.
 //
 // # References
 //

@@ -75,8 +75,8 @@ func (p *Replica) truncate(env *sim.Env, i uint64) {
 	}
 }
 
-// rollBack rebuilds the store without the truncated entries. Only asynchronous replication and bugs apply entries that
-// are later removed.
+// rollBack rebuilds the store without the truncated entries. Only asynchronous replication, PromoteStale and bugs apply
+// entries that are later removed.
 func (p *Replica) rollBack() {
 	p.store, p.applied = p.snapshot.Store.Clone(), p.log.base.Index
 	for p.applied < p.commit {
@@ -145,4 +145,5 @@ func (p *Replica) recall(env *sim.Env) {
 	}
 	p.durable = p.log.last()
 	p.oldest = p.log.base.Index + 1
+	p.isRestoring = p.cfg.Reads == Stale && p.applied < p.log.last()
 }

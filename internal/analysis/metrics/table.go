@@ -80,6 +80,7 @@ const (
 	HasDiagram                     // a block diagram says when the service works
 	LimitedSpeed                   // of a processor, a disk or a link; otherwise the throughput only repeats the load
 	Compared                       // it is a comparison of protocols or of a few cases
+	BackupReads                    // its clients read from backups
 )
 
 // topics is a set of the questions that a sweep can ask by varying a setting.
@@ -128,6 +129,7 @@ var table = []row{
 		reads: meter.ReadsName, writes: meter.WritesName},
 	{name: declare.WritesLost, leads: HasFaults, answers: faults, roles: essential | optional},
 	{name: meter.StaleName, leads: Store, answers: clocks | quorums, roles: OfClients | essential | optional},
+	{name: meter.OwnWritesName, leads: BackupReads, roles: OfClients | essential | optional | detail},
 	{name: Throughput, leads: LimitedSpeed | System, answers: load},
 	{name: meter.MedianName, leads: Any, answers: load | delay | quorums, roles: OfClients | essential,
 		successes: meter.OKMedianName, reads: ReadMedian, writes: WriteMedian},
