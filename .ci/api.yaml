@@ -39,3 +39,5 @@ accepted:
 added:
   - experiments/availability.Report.FirstLow # the field first_failure_low_hours of the JSON
   - experiments/availability.Report.FirstHigh
+  - protocols/meter.MissedOwnWrites # scenarios compute it, like StaleReads
+  - protocols/meter.OwnWritesName

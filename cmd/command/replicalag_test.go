@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -19,11 +20,12 @@ func TestRunLeadsWithReadsFromBackups(t *testing.T) {
 	inEmptyDir(t)
 	const file = "{protocol: primary-backup, nodes: 3, duration: 10s, network: 5ms..30ms, clients: 3, params: {reads: stale}}"
 	require.NoError(t, os.WriteFile("backup-reads.yaml", []byte(file), 0o644))
-	for _, scenario := range []string{
-		"backup-reads.yaml",
-		"primary-backup --set params.replication=async --set params.lag=200ms --set params.reads=stale",
+	for _, c := range []struct{ scenario, note string }{
+		{"backup-reads.yaml", "no read was stale"},
+		{"primary-backup --set params.replication=async --set params.lag=200ms --set params.reads=stale", "clients read stale data"},
 	} {
-		out := outputOf(t, "run "+scenario)
+		out := outputOf(t, "run "+c.scenario)
+		require.Contains(t, out, c.note)
 		require.Regexp(t, `(?m)^ *stale reads .*\n *reads that miss own writes `, out)
 		require.NotContains(t, out, "linearizable")
 		long.Only(t, "the second scenario runs for a minute")
@@ -77,28 +79,36 @@ func TestReadsReturnToRestartedBackup(t *testing.T) {
 func TestStressCountsWritesLostToStalePromotion(t *testing.T) {
 	long.Only(t, "runs stress three times")
 	inEmptyDir(t)
-	for arguments, want := range map[string]deployment.Harm{
-		"patroni":                               deployment.WritesLost,
-		"redis-sentinel":                        deployment.WritesLost,
-		"patroni --set params.replication=sync": deployment.Down,
+	for arguments, promotes := range map[string]bool{
+		"patroni":                               true,
+		"redis-sentinel":                        true,
+		"patroni --set params.replication=sync": false, // Patroni promotes only a synchronous standby
 	} {
-		harms := harmsOf(deploymentsOf(t, arguments+" --set params.promote-stale=true")[0])
-		require.Equal(t, want, harms["successor-fails"], arguments)
-		require.Equal(t, want, harms["crash-in-rolling-restart"], arguments)
+		further := deploymentsOf(t, arguments+" --set params.promote-stale=true")[0].Further
+		for _, name := range []string{"successor-fails", "crash-in-rolling-restart"} {
+			row := further[slices.IndexFunc(further, func(row *deployment.FurtherRow) bool { return row.Name == name })]
+			require.NotEqual(t, deployment.Violation, row.Harm, "%s: %s", arguments, name)
+			require.Equal(t, promotes, row.LostWrites > 0, "%s: %s", arguments, name)
+			require.Equal(t, promotes, row.Harm != deployment.Down, "%s: %s", arguments, name)
+		}
 	}
 }
 
 func TestStaleSettingsRaiseNoAlarm(t *testing.T) {
-	long.Only(t, "has four hunts")
+	long.Only(t, "has five hunts")
 	inEmptyDir(t)
 	const (
 		promotion = " --set params.promote-stale=true"
 		reads     = " --set params.reads=stale"
 		witnesses = " --set params.witnesses=3 --set nodes=6 --set params.lease=150ms --set params.replication=async --set params.lag=30ms"
+		// The check of progress needs seconds without a new fault.
+		longCrashes = " --set duration=30s --set faults[0].up=exponential(mean=10s) --set faults[0].down=exponential(mean=15s)" +
+			" --set faults[1].up=1000h --set faults[2].up=1000h --set clients.count=1"
 	)
-	hunt := fmt.Sprintf("hunt failover-hunt --set duration=10s --seeds %d", tier.Size(5, 50, 2000))
-	for _, settings := range []string{promotion, reads, promotion + reads, promotion + reads + witnesses} {
+	hunt := fmt.Sprintf("hunt failover-hunt --set duration=10s --runs %d", tier.Size(5, 50, 2000))
+	for _, settings := range []string{promotion, reads, promotion + reads, promotion + reads + witnesses, promotion + longCrashes} {
 		code, out, errs := lightcone(t, strings.Fields(hunt+settings)...)
 		require.Equal(t, exitPass, code, "%s\n%s%s", settings, out, errs)
+		t.Log(out)
 	}
 }
