@@ -89,6 +89,8 @@ var formerCheckLabels = labels{
 	// A user's check may have this name too, so only the simulator's own verdict carries the label.
 	"record": "trace integrity",
 
+	"views follow each other": "each new primary comes from the previous view", // untrue with promote-stale
+
 	"who knows goes on knowing":               "no node forgets the rumor",
 	"every node that is up hears":             "every live node is informed",
 	"stamps follow happened-before":           "timestamps respect happened-before",
@@ -245,7 +247,7 @@ var checkLabels = labels{
 	"what a read returns is on a write quorum":         "every value read is on a write quorum",
 	"no read is stale":                                 "no read returns a lower version than an acknowledged write",
 	"all loyal generals decide":                        "loyal generals that never crashed decide",
-	"views follow each other":                          "each new primary comes from the previous view",
+	"views follow each other":                          "only eligible servers become primary",
 	"no going back":                                    "terms and commit indexes never decrease",
 	"IC2: they obey a loyal commander":                 "IC2: loyal lieutenants obey a loyal commander",
 
