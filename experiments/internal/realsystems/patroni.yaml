@@ -2,14 +2,15 @@
 # If you lower the timeout, lower the lease too, since a failover waits for both.
 # The writes that a crash loses follow from params.lag, so set that to the lag that you measure.
 #
-# Sources: patroni/config.py, patroni/postgresql/sync.py and docs/ha_multi_dc.rst in
+# Sources: patroni/config.py, patroni/ha.py, patroni/postgresql/sync.py and docs/ha_multi_dc.rst in
 # https://github.com/patroni/patroni (3.0.2)
 #
 # A crash here is a host that goes silent. If only the processes of a synchronous standby are killed, its
 # peers see its connections close, and Patroni replaces it within 10 s.
 #
-# Left out: the time to promote, failsafe_mode, maximum_lag_on_failover, and a crash of PostgreSQL alone, which
-# Patroni first tries to restart. Witnesses are machines of their own.
+# Left out: the time to promote, failsafe_mode, and a crash of PostgreSQL alone, which Patroni first tries to
+# restart. Witnesses are machines of their own. Patroni does not promote a server that lags by more than
+# maximum_lag_on_failover (1 MB); for a load that writes as much, set params.promote-stale=false.
 about: PostgreSQL under Patroni, with one standby, three members of etcd and the default timers
 caveat: This is a model of how Patroni replicates. Its failover after one or two crashes has been compared with real servers.
 protocol: primary-backup
@@ -18,6 +19,7 @@ network: lan
 params:
   replication: async # synchronous_mode: false
   standbys: 1 # synchronous_node_count
+  promote-stale: true # without synchronous_mode, any member within maximum_lag_on_failover may take over
   reads: local
   ping: 10s # loop_wait
   timeout: 30s # ttl

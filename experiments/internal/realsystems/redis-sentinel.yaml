@@ -4,7 +4,8 @@
 # Sources: src/sentinel.c and sentinel.conf in https://github.com/redis/redis
 #
 # Left out: a split vote, which is retried after 6 minutes, min-replicas-to-write and WAIT. Real sentinels elect a
-# leader only for a failover. Their quorum is taken to be a majority.
+# leader only for a failover. Their quorum is taken to be a majority. They pass over a replica whose link had
+# been down for over ten timeouts when the primary failed.
 about: Redis with one replica, three sentinels and the default timers
 caveat: This is a model of how Redis replicates. Its failover after one or two crashes has been compared with real servers.
 protocol: primary-backup
@@ -12,6 +13,7 @@ nodes: 2 replicas
 network: lan
 params:
   replication: async
+  promote-stale: true # sentinelSelectSlave takes the best replica that responds
   reads: local
   ping: 1s # SENTINEL_PING_PERIOD
   timeout: 30s # down-after-milliseconds
