@@ -30,7 +30,8 @@ func (c *command) compare() *cobra.Command {
 		Short: "Compare protocols, or the results of two runs or two sweeps",
 		Long: `Compare protocols by a sweep over their starter scenarios, with the same network, load, faults and seeds. Here --nodes counts
 replicas; a view service or a master is extra. A parameter in --set applies to the protocols that have it. The flags, files and
-exit codes are those of sweep.
+exit codes are those of sweep. A real system, such as etcd, or a scenario file can take the place of a protocol, and keeps its own
+settings.
 
 Or compare two result directories, both from sweeps or both from runs. Print the settings that differ, the difference in each
 metric at each point that both have, and the runs whose verdict changed.

@@ -17,16 +17,28 @@ import (
 	"lightcone/protocols/declare"
 )
 
-// namesProtocols reports whether the arguments of compare are protocols. A folder of results takes precedence over a
-// protocol of its name.
+// namesProtocols reports whether the arguments of compare are protocols or scenarios. A folder of results takes precedence
+// over a protocol of its name.
 func (c *command) namesProtocols(args []string) bool {
 	return slices.ContainsFunc(args, func(arg string) bool {
 		if _, err := os.Stat(filepath.Join(arg, result.ManifestName)); err == nil {
 			return false
 		}
 		names := prose.Strings(c.Catalog.Protocols(), func(p declare.Protocol) string { return p.Name })
-		_, missing := os.Stat(arg)
-		return c.isProtocol(arg) || missing != nil && len(arg) > 3 && nearestWord(arg, names) != "" // a misspelled protocol
+		for _, s := range c.Catalog.Unlisted() {
+			names = append(names, s.Name())
+		}
+		if _, isBuiltIn := c.Catalog.Study(arg); isBuiltIn || c.isProtocol(arg) {
+			return true
+		}
+		info, missing := os.Stat(arg)
+		if missing != nil {
+			return len(arg) > 3 && nearestWord(arg, names) != "" // a misspelled name
+		}
+		if info.IsDir() {
+			return cli.HasScenario(arg)
+		}
+		return slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(arg))
 	})
 }
 
@@ -34,7 +46,7 @@ func (c *command) isProtocol(name string) bool {
 	return slices.ContainsFunc(c.Catalog.Protocols(), func(p declare.Protocol) bool { return p.Name == name })
 }
 
-// compareProtocols sweeps the starters of protocols side by side.
+// compareProtocols sweeps the starters of protocols, or scenarios, side by side.
 func (c *command) compareProtocols(cmd *cobra.Command, names []string, f comparing) error {
 	if f.only {
 		return cli.Usage(cmd, errors.New("lightcone: --only-differences is for folders of results, and cannot be used with protocols"))

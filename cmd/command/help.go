@@ -125,6 +125,7 @@ var examples = map[string]string{
   lightcone sweep shop.yaml --seeds 100 --out out/after`,
 	"compare": `  lightcone compare primary-backup quorum raft --crash leader
   lightcone compare raft etcdraft --nodes 5 --network wan --partition leader@20s+10s
+  lightcone compare etcd patroni --crash leader
   lightcone compare out/before out/after
   lightcone compare out/before out/after --metric latency_p99 --only-differences`,
 	"import": `  lightcone import traces.json

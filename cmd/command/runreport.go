@@ -98,7 +98,7 @@ func (c *command) headline(r runReport, notes cli.ShownNotes, paint cli.Painter)
 	suffix := notes.Suffix(r.Overall() == sim.Pass)
 	s := r.Plan.Scenario
 	fmt.Fprintf(c.Out, "%s  seed %d  %s%s\n", s.Name, r.Plan.Seed, r.Headline(paint.Verdict), suffix) // one line, for scripts
-	c.PrintSetup(scenario.SetupLines(s.Setup()), s.Choices(), r.verbose)
+	c.PrintSetup(r.Overview().Setup, s.Choices(), r.verbose)
 	if cli.ExitCode(r.Overall()) == cli.ExitPass {
 		return
 	}

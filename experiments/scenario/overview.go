@@ -30,7 +30,7 @@ type Overview struct {
 // Overview returns the short answer of the run.
 func (o *Outcome) Overview() Overview {
 	v := Overview{
-		Setup:    SetupLines(o.Plan.Scenario.Setup()),
+		Setup:    SetupLines(o.Plan.Scenario.setupOf(o.Plan)),
 		Requests: o.listedResults(),
 		Metrics:  o.leadingMetrics(),
 		Details:  map[string]string{},

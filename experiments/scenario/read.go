@@ -51,6 +51,10 @@ func (c *Catalog) read(files *datafile.Set, name string, data []byte, sets []str
 		return nil, problems.Sorted()
 	}
 	s.plain.source, s.plain.set = canonicalSpelling(root, s.source, s.set)
+	// Whatever looks for the override of a parameter, such as a hunt that must not vary it, knows only the parameter's own name.
+	s.overrides = s.expansion.Applied
+	s.set = s.withoutAliases(s.set)
+	s.plain.set = s.withoutAliases(s.plain.set)
 	return s, nil
 }
 

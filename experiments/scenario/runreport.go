@@ -47,7 +47,7 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 	add(rest, len(rest.More) > 0)
 	solution := o.ExerciseAnswer()
 	add(render.Answer(solution), len(solution.Sentences) > 0)
-	setup := SetupLines(s.Setup())
+	setup := SetupLines(s.setupOf(o.Plan))
 	add(report.Section{Heading: "Setup", Text: result.Sentences(setup)}, len(setup) > 0)
 	add(report.Section{Heading: "Notes", Text: result.Sentences(caveats.Texts(notes.Others))}, len(notes.Others) > 0)
 	add(report.Section{Heading: "Services", Text: o.Account.Findings, Table: o.Account.Table}, o.Account.Table != nil)

@@ -22,9 +22,26 @@ func (s *Sweep) setupLines() []string {
 		case fact.Topic == "network" && !s.isComparison(): // a comparison has a row for it
 			fact.Text = sharedClauses(setups, i)
 			shared = append(shared, fact)
+		case fact.Topic == "caveat", fact.Topic == "target" && !s.isComparison():
+			shared = append(shared, s.eachVersion(setups, i)...)
 		}
 	}
 	return scenario.SetupLines(shared)
+}
+
+// eachVersion returns the different versions of a fact that must be printed even if only some points have it. In a
+// comparison, each starts with the name of its case.
+func (s *Sweep) eachVersion(setups [][]scenario.Fact, index int) (versions []scenario.Fact) {
+	for point, setup := range setups {
+		fact := setup[index]
+		if fact.Text != "" && s.isComparison() {
+			fact.Text = s.Scenario.Vary[0].Levels[point].Label + ": " + fact.Text
+		}
+		if !slices.Contains(versions, fact) {
+			versions = append(versions, fact)
+		}
+	}
+	return versions
 }
 
 // setups returns the facts of the first point, and of those that differ from it in one factor. It returns nil if a point has

@@ -95,7 +95,7 @@ func (w *Swept) differingFacts() (rows [][]string, haveClients bool) {
 		return nil, false
 	}
 	for i, fact := range setups[0] {
-		if !isShared(setups, i) {
+		if !isShared(setups, i) && fact.Topic != "caveat" { // a sentence is too long for a cell, so the setup lines have it
 			rows = append(rows, w.tableRow(fact.Topic, func(p int) string { return cmp.Or(setups[p][i].Text, "-") }))
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/experiments/scenario"
 	"lightcone/sim"
 )
 
@@ -21,6 +22,14 @@ func (r *Results) SetupLines() []string {
 	lines := []string{first}
 	if timers := p.point.timers(); len(timers) > 0 && r.shareTimers() {
 		lines = append(lines, "timers: "+strings.Join(timers, ", "))
+	}
+	for _, p := range r.Points {
+		targets := slices.DeleteFunc(p.point.given.Setup(), func(f scenario.Fact) bool { return f.Topic != "target" })
+		for _, line := range scenario.SetupLines(targets) {
+			if !slices.Contains(lines, line) {
+				lines = append(lines, line)
+			}
+		}
 	}
 	if caveat := p.point.given.Caveat; caveat != "" {
 		lines = append(lines, caveat)

@@ -1,4 +1,5 @@
-// Package lineup writes the sweep that compares protocols: their starters, under one network, load and list of faults.
+// Package lineup writes the sweep that compares protocols: their starters, under one network, load and list of faults. A
+// scenario can take the place of a protocol, and keeps the keys in which it differs from the others.
 package lineup
 
 import (
@@ -10,20 +11,22 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/cmd/internal/aliases"
 	"lightcone/cmd/internal/asfile"
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
 	"lightcone/internal/setup/precedence"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/sim/amount"
 )
 
 // Request says what to compare.
 type Request struct {
-	Protocols []string
-	Replicas  int // 0 for the usual number
+	Protocols []string // the names of protocols or of built-in scenarios, or files
+	Replicas  int      // 0 for the usual number
 	// Options are those of any sweep. A parameter applies to the protocols that have it, and a factor nodes counts replicas.
 	Options sweep.Options
 }
@@ -36,11 +39,15 @@ var ownKeys = []string{"protocol", "nodes", "timers", "params"}
 
 // Sweep returns the sweep, which has one case for each protocol. The file that it saves has the options written in.
 func Sweep(c *scenario.Catalog, r Request) (*sweep.Sweep, error) {
-	text, options, err := write(c, r)
+	entries, err := lookUp(c, r.Protocols)
 	if err != nil {
 		return nil, err
 	}
-	name := scenario.NameOf(strings.Join(r.Protocols, "-") + ".yaml")
+	text, options, err := write(c, r, entries)
+	if err != nil {
+		return nil, err
+	}
+	name := scenario.NameOf(strings.Join(prose.Strings(entries, entry.name), "-") + ".yaml")
 	w, err := open(c, name+".yaml", text, options)
 	if err != nil {
 		return nil, err
@@ -80,26 +87,24 @@ func defaultDuration(s *scenario.Scenario) time.Duration {
 }
 
 // write returns the text of the sweep, and the options that are not written into it.
-func write(c *scenario.Catalog, r Request) (string, sweep.Options, error) {
+func write(c *scenario.Catalog, r Request, entries []entry) (string, sweep.Options, error) {
 	options := r.Options
-	protocols, err := lookUp(c, r.Protocols)
-	if err != nil {
-		return "", options, err
-	}
+	keys := ownKeysOf(c, entries)
 	var own []string
 	options.Set = nil
 	for _, set := range r.Options.Set {
-		if slices.Contains(ownKeys, topKey(set)) {
+		if slices.Contains(keys, topKey(set)) {
 			own = append(own, set)
 		} else {
 			options.Set = append(options.Set, set)
 		}
 	}
+	var err error
 	options.Vary, err = factors(r, own)
 	if err != nil {
 		return "", options, err
 	}
-	keys := slices.DeleteFunc(slices.Clone(ownKeys), func(key string) bool { return key != "protocol" && isVaried(r, key) })
+	keys = slices.DeleteFunc(keys, func(key string) bool { return key != "protocol" && isVaried(r, key) })
 	if hasSites(r) {
 		if r.Replicas > 0 {
 			return "", options, errors.New("lightcone: got both --sites and --nodes, want one of them")
@@ -108,13 +113,10 @@ func write(c *scenario.Catalog, r Request) (string, sweep.Options, error) {
 	}
 
 	var first, cases string
+	var longest time.Duration
 	var errs []error
-	for _, p := range protocols {
-		size := sized(p, r.Replicas)
-		if isVaried(r, "nodes") || hasSites(r) {
-			size = unsized(p)
-		}
-		text, err := starter(c, p, slices.Concat(size, applicable(c, own, p, protocols)), options.Set)
+	for _, e := range entries {
+		text, duration, err := e.text(c, slices.Concat(e.size(r), applicable(c, own, e, entries)), options.Set)
 		if err != nil {
 			errs = append(errs, err)
 			continue
@@ -122,7 +124,12 @@ func write(c *scenario.Catalog, r Request) (string, sweep.Options, error) {
 		if first == "" {
 			first = text
 		}
-		cases += fmt.Sprintf("      %s: %s\n", p.Name, caseOf(text, keys))
+		longest = max(longest, duration)
+		cases += fmt.Sprintf("      %s: %s\n", e.name(), caseOf(text, keys))
+	}
+	if len(errs) == 0 && slices.ContainsFunc(entries, entry.isScenario) {
+		first, err = sharedPart(first, longest)
+		errs = append(errs, err)
 	}
 	return fmt.Sprintf("%sseeds: %d\nvary:\n  protocol:\n    cases:\n%s", first, seeds, cases), options, document.Distinct(errs...)
 }
@@ -193,44 +200,6 @@ func replicasFactor(levels string) (string, error) {
 	return "nodes={cases: {" + strings.Join(cases, ", ") + "}}", nil
 }
 
-// lookUp returns the named protocols, or says why they cannot be compared.
-func lookUp(c *scenario.Catalog, names []string) ([]declare.Protocol, error) {
-	all := c.Protocols()
-	var found []declare.Protocol
-	var errs []error
-	for i, name := range names {
-		at := slices.IndexFunc(all, func(p declare.Protocol) bool { return p.Name == name })
-		if at < 0 {
-			_, err := c.Starter(name) // it suggests the nearest
-			if _, _, unknown := c.Open(name); unknown == nil {
-				err = fmt.Errorf("lightcone: %s is a scenario, want a protocol; run %s sweep %[1]s, and compare the folders of two sweeps", name, c.Program())
-			}
-			errs = append(errs, err)
-			continue
-		}
-		p := all[at]
-		_, hasSection := p.Params().(scenario.System)
-		switch {
-		case hasSection:
-			errs = append(errs, fmt.Errorf("lightcone: %s needs a scenario of your own, so run or sweep each case, and compare the folders", name))
-		case slices.Contains(names[:i], name):
-			errs = append(errs, fmt.Errorf("lightcone: got %s twice, want different protocols; to compare settings, use sweep %[1]s --vary KEY=A,B", name))
-		case len(found) > 0 && p.Serves != found[0].Serves:
-			store, other := p.Name, found[0].Name
-			if !p.Serves {
-				store, other = other, store
-			}
-			errs = append(errs, fmt.Errorf("lightcone: %s serves clients and %s does not, so they cannot have the same load; leave out one of them, as in %s sweep %[2]s", store, other, c.Program()))
-		default:
-			found = append(found, p)
-		}
-	}
-	if len(names) == 1 {
-		errs = append(errs, fmt.Errorf("lightcone: got only %s, want two or more protocols; to compare settings, use sweep %[1]s --vary KEY=A,B", names[0]))
-	}
-	return found, errors.Join(errs...)
-}
-
 // topKey returns the top-level key that an override changes.
 func topKey(set string) string {
 	if end := strings.IndexAny(set, ".[=+"); end >= 0 {
@@ -266,24 +235,17 @@ func unsized(p declare.Protocol) (sets []string) {
 	return sets
 }
 
-// applicable leaves out the overrides of parameters that p lacks and another protocol has. One that no protocol has stays,
-// so that it is reported.
-func applicable(c *scenario.Catalog, sets []string, p declare.Protocol, all []declare.Protocol) []string {
+// applicable leaves out the overrides of parameters that e lacks and another entry has. One that no entry has stays, so that
+// it is reported.
+func applicable(c *scenario.Catalog, sets []string, e entry, all []entry) []string {
 	return slices.DeleteFunc(slices.Clone(sets), func(set string) bool {
 		key, _, _ := strings.Cut(set, "=")
-		has := func(p declare.Protocol) bool { return slices.Contains(c.KeysLike(key, p.Name), key) }
-		return topKey(set) == "params" && !has(p) && slices.ContainsFunc(all, has)
+		has := func(e entry) bool {
+			isAlias := e.isScenario() && aliases.HasSetting(e.scenario, strings.TrimPrefix(key, "params."))
+			return isAlias || slices.Contains(c.KeysLike(key, e.protocol.Name), key)
+		}
+		return topKey(set) == "params" && !has(e) && slices.ContainsFunc(all, has)
 	})
-}
-
-// starter returns a protocol's starter with its own overrides written in. It validates them together with the shared ones,
-// so that an error points to the user's flag and not into the generated sweep.
-func starter(c *scenario.Catalog, p declare.Protocol, own, shared []string) (string, error) {
-	s, _, err := c.StartersFirst().Open(p.Name, slices.Concat(own, shared)...)
-	if err != nil {
-		return "", err
-	}
-	return c.Rewritten(nil, p.Name+".yaml", s.Source(), own, false)
 }
 
 // caseOf returns the overrides that give another protocol's starter some keys of this one.

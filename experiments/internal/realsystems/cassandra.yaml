@@ -20,3 +20,11 @@ params:
   hint-every: 10s # the period of the hint dispatcher, which is no setting
 clients:
   repeat: false # our coordinator would give a repeated write a new timestamp
+aliases:
+  write_request_timeout: {param: timeout, unit: 1ms}
+  write_request_timeout_in_ms: {param: timeout, unit: 1ms}
+  read_request_timeout: {hint: "there is no equivalent; write_request_timeout comes nearest, since the model applies it to reads too"}
+  consistency: {hint: "set params.read and params.write to the level, such as ONE or LOCAL_QUORUM"}
+  replication_factor: {hint: "set params.replicas, which counts the copies in all sites together"}
+  hinted_handoff_enabled: {hint: "true is the default; for false, set params.hand-off=0s"}
+  max_hint_window: {hint: "there is no equivalent, since the model stores hints without a limit; params.hand-off=0s stores none"}

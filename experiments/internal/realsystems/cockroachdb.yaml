@@ -18,3 +18,10 @@ params:
   check-quorum: true # COCKROACH_RAFT_ENABLE_CHECKQUORUM
   reads: lease # the leaseholder answers alone
 clients: 3
+aliases:
+  COCKROACH_RAFT_HEARTBEAT_INTERVAL_TICKS: {param: heartbeat, unit: 500ms}
+  COCKROACH_RAFT_ENABLE_CHECKQUORUM: {param: check-quorum}
+  COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS: {hint: "set params.election-min to 500ms for each tick, and params.election-max to that plus the jitter, which is 2s by default"}
+  num_replicas: {hint: "give the number of replicas with --nodes"}
+  lease_preferences: {hint: "name the sites with --leader, the best first"}
+  leaseholder: {role: leader}

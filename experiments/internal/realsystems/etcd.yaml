@@ -12,9 +12,14 @@ network: lan
 params:
   election-timeout: 1s # --election-timeout
   heartbeat: 100ms # --heartbeat-interval
-  tick: 100ms # always the heartbeat interval
+  tick: heartbeat # always the heartbeat interval
   pre-vote: true # --pre-vote
   check-quorum: true # always on
   reads: read-index # linearizable reads; stale stands for serializable ones
   blocking-sync: true # one loop syncs the log and sends the heartbeats
 clients: 3
+aliases:
+  heartbeat-interval: {param: heartbeat, unit: 1ms}
+  election-timeout: {param: election-timeout, unit: 1ms}
+  consistency: {hint: "linearizable reads are the default; for serializable ones, set params.reads=stale"}
+  members: {role: all}

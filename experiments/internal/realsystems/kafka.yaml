@@ -21,3 +21,15 @@ params:
   witnesses: 3 # the controllers
   witness-timeout: 2s # controller.quorum.fetch.timeout.ms
 clients: 3
+aliases:
+  broker.session.timeout.ms: {param: timeout, unit: 1ms}
+  broker.heartbeat.interval.ms: {param: ping, unit: 1ms}
+  controller.quorum.fetch.timeout.ms: {param: witness-timeout, unit: 1ms}
+  acks: {hint: "for acks=1, set params.replication=async in its place; acks=all is the default; acks=0 has no equivalent, and acks=1 comes nearest"}
+  min.insync.replicas: {hint: "1 is the default; for 2, set params.strict=true; for more, also set params.acks to min.insync.replicas minus one"}
+  replication.factor: {hint: "give the number of replicas with --nodes"}
+  replica.lag.time.max.ms: {hint: "there is no equivalent; broker.session.timeout.ms comes nearest, since the model also drops a follower after that time"}
+  unclean.leader.election.enable: {hint: "false is the default; for true, params.promote-stale=true comes nearest"}
+  controllers: {role: witnesses}
+  controller: {role: views}
+  follower: {role: backup}

@@ -25,3 +25,18 @@ params:
   witnesses: 3 # the members of etcd
   witness-timeout: 1s # etcd's --election-timeout
 clients: 3
+aliases:
+  ttl: {param: timeout, unit: 1s}
+  loop_wait: {param: ping, unit: 1s}
+  synchronous_node_count: {param: standbys}
+  retry_timeout: {hint: "set params.lease to loop_wait + retry_timeout, such as params.lease=20s for the defaults"}
+  synchronous_mode: {hint: "for on, set params.replication=sync; off is the default; quorum has no equivalent, and params.replication=semi-sync comes nearest"}
+  synchronous_mode_strict: {hint: "for true, set params.replication=sync and params.strict=true"}
+  maximum_lag_on_failover: {hint: "there is no equivalent, since the model counts no bytes; params.lag sets how long the standby lags"}
+  failsafe_mode: {hint: "there is no equivalent for true; params.lease=0s comes nearest, but also keeps an isolated primary serving"}
+  etcd: {role: witnesses}
+  dcs: {role: witnesses}
+  etcd-leader: {role: views}
+  master: {role: primary}
+  standby: {role: backup}
+  replica: {role: backup}

@@ -20,3 +20,15 @@ params:
   witnesses: 3 # the sentinels
   witness-timeout: 1s # Sentinel has no such setting; this is the period at which sentinels ping each other
 clients: 3
+aliases:
+  down-after-milliseconds: {param: timeout, unit: 1ms}
+  min-replicas-to-write: {hint: "there is no equivalent; params.lease=10s comes nearest, but it follows the sentinels and not the replicas, and stops reads as well as writes"}
+  min-replicas-max-lag: {hint: "there is no equivalent; params.lease comes nearest, but it follows the sentinels and not the replicas, and stops reads as well as writes"}
+  quorum: {hint: "the quorum is always a majority of the sentinels; params.witnesses sets their number"}
+  failover-timeout: {hint: "there is no equivalent; params.witness-timeout, after which the sentinels vote again, comes nearest"}
+  appendfsync: {hint: "there is no equivalent, since the model syncs every write, as with always; disk.latency sets how long that takes"}
+  sentinels: {role: witnesses}
+  sentinel: {role: views}
+  master: {role: primary}
+  replica: {role: backup}
+  slave: {role: backup}

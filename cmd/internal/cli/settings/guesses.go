@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"lightcone/cmd/internal/aliases"
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
@@ -131,7 +132,7 @@ func (c *command) spellKeys(cmd *cobra.Command, args []string) {
 		for i, text := range settings {
 			key, value, _ := strings.Cut(text, "=")
 			namesCases := flag == "vary" && strings.Contains(value, "cases")
-			if !plainWord.MatchString(key) || keyOfFlag(key) == key || namesCases {
+			if keyOfFlag(key) == key || namesCases {
 				continue
 			}
 			if paths := c.pathsOf(key, args); len(paths) == 1 {
@@ -156,7 +157,7 @@ func KeysAsFlags(env *cli.Env, cmd *cobra.Command, args []string) (spelled []str
 		name, value, hasValue := strings.Cut(flag, "=")
 		takesNext := !hasValue && i+1 < len(args) && !strings.HasPrefix(args[i+1], "--")
 		var paths []string
-		if isFlag && (hasValue || takesNext) && plainWord.MatchString(name) && cmd.Flags().Lookup(name) == nil {
+		if isFlag && (hasValue || takesNext) && cmd.Flags().Lookup(name) == nil {
 			paths = c.pathsOf(name, args[1:firstFlag])
 		}
 		if len(paths) != 1 {
@@ -188,6 +189,12 @@ func (c *command) pathsOf(word string, args []string) (paths []string) {
 	case len(args) == 0:
 		args = []string{cli.ScenarioArg(args)}
 	}
+	if isAlias(catalog, word, args) {
+		return []string{"params." + word}
+	}
+	if !plainWord.MatchString(word) {
+		return nil
+	}
 	for _, arg := range args {
 		s, _, err := catalog.Open(arg)
 		if err != nil || !isUnknownKey(s, word) {
@@ -213,9 +220,25 @@ func (c *command) pathsOf(word string, args []string) (paths []string) {
 	return paths
 }
 
+// isAlias reports whether a word is an alias of a setting in one of the scenarios, and not the name of a factor.
+func isAlias(catalog *scenario.Catalog, word string, scenarios []string) bool {
+	section, _, _ := strings.Cut(word, ".")
+	if strings.Contains(word, "[") || slices.Contains([]string{"params", "network", "clients", "services", "programs"}, section) {
+		return false // most overrides end here, which saves reading the scenario for each
+	}
+	return slices.ContainsFunc(scenarios, func(arg string) bool {
+		s, _, err := catalog.Open(arg)
+		return err == nil && aliases.HasSetting(s, word) && !hasFactor(s, word)
+	})
+}
+
+func hasFactor(s *scenario.Scenario, name string) bool {
+	return slices.ContainsFunc(s.Vary, func(f grid.Variable) bool { return f.Name == name })
+}
+
 // isUnknownKey reports whether a word is neither a top-level key of a scenario nor the name of one of its factors.
 func isUnknownKey(s *scenario.Scenario, word string) bool {
-	if slices.ContainsFunc(s.Vary, func(f grid.Variable) bool { return f.Name == word }) {
+	if hasFactor(s, word) {
 		return false
 	}
 	_, err := s.With(word + "=1")
@@ -229,6 +252,9 @@ var plainCount = regexp.MustCompile(`(^|,)\d+\b`)
 
 // spellReplicas makes --nodes, and nodes in --set and --vary, count replicas, if the scenario gives its replicas and its witnesses separately.
 func (c *command) spellReplicas(cmd *cobra.Command, args []string) {
+	if cmd.Name() == "compare" { // it counts replicas by itself, for all its scenarios
+		return
+	}
 	countsReplicas := func() bool {
 		s, _, err := c.Catalog.Open(cli.ScenarioArg(args))
 		if err != nil || c.Protocol != "" {

@@ -123,6 +123,7 @@ func (x *expander) timersAt(point *expander) leaderTimers {
 	}
 	trial.params()
 	trial.timers()
+	trial.tick()
 
 	// The other parameters have not been validated yet, and may need another number of nodes.
 	params := p.Params()

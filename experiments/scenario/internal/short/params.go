@@ -3,6 +3,7 @@ package short
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -61,6 +62,26 @@ func (x *expander) params() {
 	if chosen != nil {
 		x.Derived = append(x.Derived, fmt.Sprintf("for an election timeout of %s, %s", amount.Short(timeout), strings.Join(chosen, ", ")))
 	}
+}
+
+// tick expands "tick: heartbeat". It runs after the forms that may choose the heartbeat.
+func (x *expander) tick() {
+	p, ok := x.Protocol(x.root)
+	tick := x.root.Given("params.tick")
+	if !ok || tick == nil || tick.Raw != "heartbeat" || !takesTickOfHeartbeat(p) {
+		return
+	}
+	x.Used = true
+	heartbeat := durationOf(x.root.Given("params.heartbeat"))
+	if heartbeat == 0 { // validation reports an invalid one
+		seconds, _ := document.ParamsFormulaic(p.Params())["heartbeat"].(float64) // the catalog has checked that it is a duration
+		heartbeat = time.Duration(math.Round(seconds * 1e9))
+	}
+	*tick = *generated(amount.Short(heartbeat), tick)
+}
+
+func takesTickOfHeartbeat(p declare.Protocol) bool {
+	return slices.Contains(p.Starter.Timers, "tick") && slices.Contains(p.Starter.Timers, "heartbeat")
 }
 
 // leaseQuorum turns on check-quorum for Raft's lease reads, which are unsafe without it.
@@ -144,6 +165,9 @@ func AllowParams(root *jsonschema.Schema, protocols []declare.Protocol) {
 			timeout := document.Duration(0).JSONSchema()
 			timeout.Description = "short for election timeouts from this value to twice it, and a heartbeat of a third of it unless one is given"
 			params.Set(electionTimeout, timeout)
+		}
+		if takesTickOfHeartbeat(p) {
+			orElse(root.Definitions["params-of-"+p.Name], "tick", &jsonschema.Schema{Const: "heartbeat", Description: "one tick for each heartbeat"})
 		}
 		if p.Name != "quorum" {
 			continue

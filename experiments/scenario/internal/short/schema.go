@@ -15,6 +15,7 @@ func Allow(root *jsonschema.Schema) {
 	allowSites(root)
 	allowFailures(root)
 	allowMainKeys(root)
+	allowAliases(root)
 	root.Definitions["Clients"].Required = nil
 	for without := root.Else; without != nil; without = without.Else { // the scenarios without a section such as services
 		if without.Properties != nil {

@@ -1,0 +1,54 @@
+// Package aliases reads the key aliases of a scenario's file, for the commands that list its names or accept them as flags.
+package aliases
+
+import (
+	"lightcone/experiments/document"
+	"lightcone/experiments/scenario"
+)
+
+// Alias is a name that a scenario accepts.
+type Alias struct {
+	Name    string
+	Meaning string // for people, such as "params.timeout; a number counts in units of 1s"
+	IsRole  bool   // it is a target of faults, and no setting
+}
+
+// Of returns the aliases of a scenario, in the order of its file.
+func Of(s *scenario.Scenario) (list []Alias) {
+	root, _ := document.Parse("", []byte(s.Source()))
+	if root == nil || root.Get("aliases") == nil {
+		return nil
+	}
+	for _, k := range root.Get("aliases").Keys {
+		list = append(list, Alias{Name: k.Name, Meaning: meaning(k.Value), IsRole: k.Value.Key("role") != nil})
+	}
+	return list
+}
+
+func meaning(entry *document.Value) string {
+	text := func(key string) string {
+		if v := entry.Get(key); v != nil {
+			return v.Raw
+		}
+		return ""
+	}
+	switch {
+	case text("role") != "":
+		return "the fault target " + text("role")
+	case text("unit") != "":
+		return "params." + text("param") + "; a number counts in units of " + text("unit")
+	case text("param") != "":
+		return "params." + text("param")
+	}
+	return text("hint")
+}
+
+// HasSetting reports whether a scenario has an alias that can stand under params.
+func HasSetting(s *scenario.Scenario, name string) bool {
+	for _, a := range Of(s) {
+		if a.Name == name && !a.IsRole {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,197 @@
+package short
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/invopop/jsonschema"
+
+	"lightcone/experiments/document"
+	"lightcone/protocols/declare"
+	"lightcone/sim/amount"
+)
+
+// This file has the key aliases, with which a scenario accepts the names that a real system uses.
+
+// alias is an entry of that key. It has exactly one of Param, Hint and Role.
+type alias struct {
+	Param string        `yaml:"param" jsonschema:"pattern=^[A-Za-z0-9_-]+$" jsonschema_description:"the key under params that has the same meaning"`
+	Unit  time.Duration `yaml:"unit" jsonschema_description:"with param: the duration that the number 1 stands for, such as 1ms"`
+	Hint  string        `yaml:"hint" jsonschema:"minLength=1" jsonschema_description:"what to set instead; the name is refused with this text"`
+	Role  string        `yaml:"role" jsonschema:"minLength=1" jsonschema_description:"the target of a fault that the name stands for: a role, witnesses or all"`
+}
+
+func describeAlias() *jsonschema.Schema {
+	schema := document.Reflector().Reflect(&alias{})
+	schema.Version = ""
+	return schema
+}
+
+var aliasSchema = sync.OnceValue(func() *document.Schema { return document.Compile(describeAlias()) })
+
+// allowAliases adds the key to the schema of a scenario.
+func allowAliases(root *jsonschema.Schema) {
+	root.Properties.Set("aliases", &jsonschema.Schema{
+		Type:                 "object",
+		AdditionalProperties: describeAlias(),
+		Description:          "a real system's names for parameters and roles, such as {ttl: {param: timeout, unit: 1s}, master: {role: primary}}",
+	})
+}
+
+// readAliases moves the key aliases from the document to x.aliases.
+func (x *expander) readAliases() {
+	table := x.root.Get("aliases")
+	if table == nil {
+		return
+	}
+	remove(x.root, "aliases")
+	table.Prune()
+	if table.Shape != document.Mapping && table.Shape != document.Null {
+		x.bad(table, "$.aliases", "a mapping from names to their meanings, such as {ttl: {param: timeout}}")
+	}
+	x.aliases = map[string]alias{}
+	for _, k := range table.Keys {
+		path := document.Member("$.aliases", k.Name)
+		var a alias
+		var d document.Decoder
+		d.Form(k.Value, &a, aliasSchema(), path)
+		meanings := slices.DeleteFunc([]string{a.Param, a.Hint, a.Role}, func(text string) bool { return text == "" })
+		switch {
+		case len(d.Problems) > 0:
+		case len(meanings) != 1:
+			d.Bad(k.Value, path, k.Value.Typable(), "exactly one of param, hint and role")
+		case a.Unit > 0 && a.Param == "":
+			d.Bad(k.Value, path, "a unit without param", "a unit only for a parameter")
+		default:
+			x.aliases[k.Name] = a
+		}
+		x.Problems = append(x.Problems, d.Problems...)
+	}
+}
+
+// value returns the value of the alias's parameter, given that of the alias.
+func (a alias) value(v *document.Value) *document.Value {
+	q, _ := document.QuantityOf(v)
+	nanoseconds := math.Round(q.Value * float64(a.Unit))
+	if v.Shape != document.Number || a.Unit == 0 || !(math.Abs(nanoseconds) < math.MaxInt64) {
+		return v
+	}
+	return generated(amount.Short(time.Duration(nanoseconds)), v)
+}
+
+// unaliasParams replaces the aliases among the keys of params, which may be nil.
+func (x *expander) unaliasParams(params *document.Value) {
+	if params == nil {
+		return
+	}
+	for _, k := range slices.Clone(params.Keys) {
+		a := x.aliases[k.Name]
+		if a.Param == "" {
+			continue
+		}
+		x.Used = true
+		k.Value = a.value(k.Value)
+		if a.Param == k.Name { // the alias only adds a unit
+			continue
+		}
+		x.open("params") // an override of the parameter cannot be written next to its alias
+		if params.Key(a.Param) != nil {
+			x.twoNames(k.Value, a.Param, k.Name, a.Param)
+			remove(params, k.Name)
+			continue
+		}
+		k.Name = a.Param
+	}
+}
+
+// unaliased returns overrides with parameters in place of their aliases.
+func (x *expander) unaliased(overrides []Override) []Override {
+	overrides = slices.Clone(overrides)
+	givenAs := map[string]string{} // by parameter
+	for i := range overrides {
+		o := &overrides[i]
+		name, isParam := strings.CutPrefix(o.Path, "params.")
+		a := x.aliases[name]
+		isAlias := a.Param != "" || a.Hint != ""
+		// A factor needs the full path, by which the sweep finds the timers that its duration must allow for.
+		if !isParam && (!isAlias || o.IsLevel) {
+			continue
+		}
+		param := name
+		if a.Param != "" {
+			x.Used = true
+			param = a.Param
+			o.Path = "params." + param
+			o.Value = a.value(o.Value)
+			o.WasAlias = true
+		}
+		if isAlias || len(o.Steps) > 2 && x.isAliasInSweep(name) { // a name with dots is one key
+			o.Steps = []document.Step{o.Steps[0], o.Steps[0]}
+			o.Steps[0].Name = "params"
+			o.Steps[1].Name = param
+		}
+		if earlier := givenAs[param]; earlier != "" && earlier != name {
+			x.twoNames(o.Value, param, earlier, name)
+		}
+		givenAs[param] = name
+	}
+	return overrides
+}
+
+// twoNames reports that a parameter is set under two names.
+func (x *expander) twoNames(at *document.Value, param, first, second string) {
+	x.Problems = append(x.Problems, at.Problem("$.params."+param, "both "+first+" and "+second, "only one of them, since they are the same setting"))
+}
+
+// isAliasInSweep reports whether some case of the document's sweep has an alias.
+func (x *expander) isAliasInSweep(name string) bool {
+	return slices.ContainsFunc(x.variedValues("aliases"), func(table *document.Value) bool { return table.Key(name) != nil })
+}
+
+// hints refuses the parameters that are aliases with a hint. If the protocol has a parameter of that name too, the user may
+// mean either. It is then taken to be the protocol's if it has an effect.
+func (x *expander) hints() {
+	params := x.root.Get("params")
+	if params == nil {
+		return
+	}
+	for _, k := range slices.Clone(params.Keys) {
+		hint := x.aliases[k.Name].Hint
+		if hint == "" || x.mayHaveEffect(params, k.Name) {
+			continue
+		}
+		x.Problems = append(x.Problems, k.Value.Problem(document.Member("$.params", k.Name), k.Name+"="+k.Value.Label(), "another setting: "+hint))
+		remove(params, k.Name) // one error is enough
+	}
+}
+
+// mayHaveEffect reports whether the protocol has a parameter, and neither refuses nor ignores its value.
+func (x *expander) mayHaveEffect(params *document.Value, name string) bool {
+	p, ok := x.Protocol(x.root)
+	if !ok || !x.hasParam(p.Name, name) {
+		return false
+	}
+	if instance, ok := x.build(p, params); ok {
+		return !slices.ContainsFunc(instance.Warnings, func(w declare.Warning) bool { return w.Param == name })
+	}
+	others := params.Clone()
+	remove(others, name)
+	_, areOthersValid := x.build(p, others)
+	return !areOthersValid // validation then reports the others
+}
+
+// build returns the protocol with the document's nodes and the given parameters. It returns false if they are invalid.
+func (x *expander) build(p declare.Protocol, given *document.Value) (declare.Instance, bool) {
+	params := p.Params()
+	var d document.Decoder
+	d.Form(given.Clone(), params, document.Compile(document.Reflector().Reflect(params)), "$")
+	servers := x.serverCount()
+	if len(d.Problems) > 0 || servers == 0 {
+		return declare.Instance{}, false
+	}
+	instance, err := p.Build(params, servers)
+	return instance, err == nil
+}
