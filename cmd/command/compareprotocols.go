@@ -20,10 +20,14 @@ import (
 // namesProtocols reports whether the arguments of compare are protocols or scenarios. A folder of results takes precedence
 // over a protocol of its name.
 func (c *command) namesProtocols(args []string) bool {
+	hasResults := func(arg string) bool {
+		_, err := os.Stat(filepath.Join(arg, result.ManifestName))
+		return err == nil
+	}
+	if slices.ContainsFunc(args, hasResults) {
+		return false
+	}
 	return slices.ContainsFunc(args, func(arg string) bool {
-		if _, err := os.Stat(filepath.Join(arg, result.ManifestName)); err == nil {
-			return false
-		}
 		names := prose.Strings(c.Catalog.Protocols(), func(p declare.Protocol) string { return p.Name })
 		for _, s := range c.Catalog.Unlisted() {
 			names = append(names, s.Name())
