@@ -67,7 +67,7 @@ func TestGoalsOfStressReadEveryRowAndNote(t *testing.T) {
 
 		{"hidden risk", "patroni --crash leader --goal survives=given", exitUndecided, `is undecided: the setup hides a risk`},
 		{"risk with a lag", "patroni --crash leader --lag 500ms --goal survives=given", exitFailed, `writes lost`},
-		{"setting without effect", "kafka --acks 1 --goal lost_writes<=0", exitUndecided, `warning: params.acks has no effect`},
+		{"setting without effect", "primary-backup --acks 1 --goal lost_writes<=0", exitUndecided, `warning: params.acks has no effect`},
 		{"fault hits a client", threeSites + "--crash a --crash n5 --goal survives=given", exitUndecided, `n5 is a client`},
 
 		{"link to the last site", "raft --sites a=2,b=2,c=1" + etcdOptions + " --goal survives=site-link-cut", exitFailed, `clients in c`},
