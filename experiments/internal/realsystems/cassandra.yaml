@@ -32,3 +32,11 @@ not-modeled:
     why: The Java driver keeps using a coordinator that cannot reach its replicas, but the model's clients move to another server.
   - faults: [disk-lost, disk-old, lose-writes, tear-writes, rot]
     why: Repairs and the replacement of a node are left out.
+aliases:
+  write_request_timeout: {param: timeout, unit: 1ms}
+  write_request_timeout_in_ms: {param: timeout, unit: 1ms}
+  read_request_timeout: {hint: "there is no equivalent; write_request_timeout comes nearest, since the model applies it to reads too"}
+  consistency: {hint: "set params.read and params.write to the level, such as ONE or LOCAL_QUORUM"}
+  replication_factor: {hint: "set params.replicas, which counts the copies in all sites together"}
+  hinted_handoff_enabled: {hint: "true is the default; for false, set params.hand-off=0s"}
+  max_hint_window: {hint: "there is no equivalent, since the model stores hints without a limit; params.hand-off=0s stores none"}

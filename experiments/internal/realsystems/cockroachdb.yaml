@@ -34,3 +34,10 @@ not-modeled:
     why: Requests can hang for a minute on a node of CockroachDB that receives nothing, but the model's clients move to another server.
   - faults: [disk-lost, disk-old, lose-writes, tear-writes, rot]
     why: A node of CockroachDB that has lost or damaged data must be replaced, and the model just restarts it.
+aliases:
+  COCKROACH_RAFT_HEARTBEAT_INTERVAL_TICKS: {param: heartbeat, unit: 500ms}
+  COCKROACH_RAFT_ENABLE_CHECKQUORUM: {param: check-quorum}
+  COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS: {hint: "set params.election-min to 500ms for each tick, and params.election-max to that plus the jitter, which is 2s by default"}
+  num_replicas: {hint: "give the number of replicas with --nodes"}
+  lease_preferences: {hint: "name the sites with --leader, the best first"}
+  leaseholder: {role: leader}

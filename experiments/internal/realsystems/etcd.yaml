@@ -11,7 +11,7 @@ network: lan
 params:
   election-timeout: 1s # --election-timeout
   heartbeat: 100ms # --heartbeat-interval
-  tick: 100ms # always the heartbeat interval
+  tick: heartbeat # always the heartbeat interval
   pre-vote: true # --pre-vote
   check-quorum: true # always on
   reads: read-index # linearizable reads; stale stands for serializable ones
@@ -23,3 +23,8 @@ not-modeled:
     why: A member of etcd forwards requests to its leader, but the model's clients must reach the leader themselves.
   - faults: [disk-lost, disk-old, lose-writes, tear-writes, rot]
     why: A member of etcd that has lost or damaged data must be removed and added again, and the model just restarts it.
+aliases:
+  heartbeat-interval: {param: heartbeat, unit: 1ms}
+  election-timeout: {param: election-timeout, unit: 1ms}
+  consistency: {hint: "linearizable reads are the default; for serializable ones, set params.reads=stale"}
+  members: {role: all}
