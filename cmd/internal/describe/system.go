@@ -1,6 +1,7 @@
 package describe
 
 import (
+	"lightcone/cmd/internal/aliases"
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/topics"
@@ -13,6 +14,7 @@ type System struct {
 	Caveat     string    `json:"caveat"`
 	Protocol   string    `json:"protocol"`
 	Settings   []Setting `json:"settings"`
+	Aliases    []Alias   `json:"aliases"`
 	NotModeled []Gap     `json:"not_modeled"`
 }
 
@@ -20,6 +22,12 @@ type System struct {
 type Setting struct {
 	Name  string `json:"name"`
 	Value string `json:"value"`
+}
+
+// Alias is one of the system's own names for a setting or a role.
+type Alias struct {
+	Name    string `json:"name"`
+	Meaning string `json:"meaning"`
 }
 
 // Gap is an entry of the key not-modeled, in words.
@@ -53,6 +61,9 @@ func SystemOf(c *scenario.Catalog, name string) (System, error) {
 	d.Settings = append(d.Settings, Setting{"nodes", written.Get("nodes").Raw})
 	for _, key := range written.Get("params").Keys {
 		d.Settings = append(d.Settings, Setting{"params." + key.Name, key.Value.Typable()})
+	}
+	for _, alias := range aliases.Of(s) {
+		d.Aliases = append(d.Aliases, Alias{alias.Name, alias.Meaning})
 	}
 	for _, gap := range s.NotModeled {
 		d.NotModeled = append(d.NotModeled, Gap{gap.Scope(), gap.Why})

@@ -138,11 +138,15 @@ func (c *command) listSystem(s describe.System) {
 	fmt.Fprintln(c.Out, c.Wrapped(s.Name+": "+s.About))
 	fmt.Fprintln(c.Out, c.Wrapped(s.Caveat))
 	fmt.Fprintf(c.Out, "\nIt runs the protocol %[2]s (%[1]s list %[2]s describes the parameters):\n", c.Name, s.Protocol)
-	var params, gaps cli.Table
+	var params, names, gaps cli.Table
 	for _, setting := range s.Settings {
 		params.Row(setting.Name, setting.Value)
 	}
 	c.PrintTable(params)
+	for _, alias := range s.Aliases {
+		names.Row(alias.Name, alias.Meaning)
+	}
+	c.printSection("Its own names, for --set, --vary and faults", names)
 	for _, gap := range s.NotModeled {
 		gaps.Row(gap.Scope, gap.Why)
 	}
