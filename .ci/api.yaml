@@ -39,5 +39,6 @@ accepted:
 added:
   - experiments/availability.Report.FirstLow # the field first_failure_low_hours of the JSON
   - experiments/availability.Report.FirstHigh
+  - experiments/document.Problem.Edit # the command builds its offer from it
   - protocols/meter.MissedOwnWrites # scenarios compute it, like StaleReads
   - protocols/meter.OwnWritesName

@@ -56,7 +56,6 @@ func TestOfferedCommandsWork(t *testing.T) {
 		"simulate raft --servers 5",
 		"run raft --election_timeout 300ms",
 		"run raft --delay 20ms",
-		"run raft --skew -5ms..5ms",
 		"run raft --disk 5ms",
 		"run raft --seeds 2",
 		"run raft --vary nodes=3,5",
@@ -93,6 +92,7 @@ func TestOfferedCommandsWork(t *testing.T) {
 	for _, guess := range []string{
 		"run quorum --replicas 5",
 		"run raft --heartbeat 200ms",
+		"run raft --skew -5ms..5ms",
 		"run raft --timeout 500ms",
 		"run raft --drop 5%",
 		"run raft --time 5s",

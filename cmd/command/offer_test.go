@@ -78,6 +78,8 @@ func TestNoOfferChangesTheQuestion(t *testing.T) {
 		"run raft --crash 7",
 		"run raft --partition 1s..2s",
 		"run raft --fast",
+		"run raft --timeout 300ms",
+		"run raft --set params.timeout=300ms",
 		"run raft --seeds 2 --data-only",
 		"run reliable-broadcast --crash sender",
 	} {

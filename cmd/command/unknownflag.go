@@ -76,6 +76,8 @@ func nearestFlag(cmd *cobra.Command, word string) string {
 	return nearest.Name(word, names)
 }
 
+var usualSections = []string{"params", "clients", "network", "clocks", "disk"}
+
 // keysLike returns the keys that a word may stand for in the scenario that follows the command's name.
 func (c *command) keysLike(word string) []string {
 	arguments := slices.Clone(c.Args[1:])
@@ -86,9 +88,15 @@ func (c *command) keysLike(word string) []string {
 	if err != nil {
 		return nil
 	}
-	const mostNamed = 3
 	keys := c.Catalog.KeysLike(word, s.Protocol)
-	return keys[:min(len(keys), mostNamed)]
+	if slices.Contains(keys, word) {
+		return []string{word}
+	}
+	isUnusual := func(key string) bool {
+		section, name, _ := strings.Cut(key, ".")
+		return strings.Contains(name, ".") || name != "" && !slices.Contains(usualSections, section)
+	}
+	return slices.DeleteFunc(keys, isUnusual)
 }
 
 func (e *unknownFlagError) Error() string {
@@ -115,7 +123,7 @@ func (e *unknownFlagError) corrected(args []string) (lines [][]string) {
 		line := slices.Clone(args)
 		line[i] = strings.Replace(args[i], e.name, e.flag, 1)
 		lines = append(lines, line)
-	case len(e.keys) == 1:
+	case e.spellsKey():
 		_, value, hasValue := strings.Cut(args[i], "=")
 		rest := args[i+1:]
 		if !hasValue && len(rest) > 0 && !strings.HasPrefix(rest[0], "--") {
@@ -127,6 +135,16 @@ func (e *unknownFlagError) corrected(args []string) (lines [][]string) {
 		}
 	}
 	return lines
+}
+
+// spellsKey reports whether the flag is the name of one key. A synonym would be a guess. So would the exact name of a key in a
+// section, since the command takes that as a flag unless it has another meaning too.
+func (e *unknownFlagError) spellsKey() bool {
+	if len(e.keys) != 1 {
+		return false
+	}
+	usual := strings.ReplaceAll(e.name, "_", "-")
+	return e.keys[0] == usual || usual != e.name && strings.HasSuffix(e.keys[0], "."+usual)
 }
 
 func isUnknownFlag(err error) bool {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/scenario/internal/short"
 	"lightcone/protocols/declare"
 )
 
@@ -54,5 +55,9 @@ func (c *checker) unknownRole(path, name string, protocol declare.Protocol) {
 		c.bad(path, "", "the number of a node, from 0: "+protocol.Name+" has no roles")
 		return
 	}
-	c.misspelled(path, name, "the number of a node, from 0, or a role of "+protocol.Name+": ", protocol.Roles)
+	want, edit := short.WantTarget(name, protocol.Roles, c.expansion.OtherTargets)
+	v := c.document.Follow(path)
+	problem := v.Problem(path, v.String(), "the number of a node, from 0, or a role of "+protocol.Name+": "+want)
+	problem.Edit = edit
+	c.problems = append(c.problems, problem)
 }

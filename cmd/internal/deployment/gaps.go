@@ -44,11 +44,11 @@ func (p *point) findGapsOfCases() error {
 	return nil
 }
 
-// noteAbout returns the first note with a topic in any of the runs.
-func noteAbout(topic caveats.Topic, trials []*trial) (caveats.Note, bool) {
+// gapOf returns the first gap that any of the runs has touched.
+func gapOf(trials []*trial) (caveats.Note, bool) {
 	for _, t := range trials {
 		for _, note := range t.Notes {
-			if note.Topic == topic {
+			if note.Topic == caveats.NotModeled {
 				return note, true
 			}
 		}
@@ -99,17 +99,14 @@ func (p *Point) gapSentences() (sentences []string) {
 		}
 		sentences = append(sentences, subject+text+".")
 	}
-	if note, ok := noteAbout(caveats.LongerFailover, p.singleFaultTrials()); ok {
-		sentences = append(sentences, note.Sentence().Text)
+	for _, row := range p.singleFaults() {
+		for _, note := range p.notesOf(row.trials) {
+			if text := note.Sentence().Text; note.Topic == caveats.LongerFailover && !slices.Contains(sentences, text) {
+				sentences = append(sentences, text)
+			}
+		}
 	}
 	return sentences
-}
-
-func (p *Point) singleFaultTrials() (trials []*trial) {
-	for _, row := range p.singleFaults() {
-		trials = append(trials, row.trials...)
-	}
-	return trials
 }
 
 // unmodeledLoss returns the first loss of servers that is not modeled, or nil.

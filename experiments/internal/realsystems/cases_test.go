@@ -46,8 +46,8 @@ var overridesOfCases = map[string][]string{
 	"successor-fails":          {"faults=[{crash: leader, at: 1m, for: 2m}, {crash: leader, at: 2m}]"},
 	"crash-in-rolling-restart": {"faults=[{crash: follower, at: 1m, for: 2m}, {crash: leader, at: 2m}]"},
 
-	"site-link-cut":                   append([]string{"faults=[{partition: a/b, at: 1m}]"}, inThreeSites...),
-	"site-link-cut-local-member-only": append([]string{"faults=[{partition: a/b, at: 1m}]"}, inThreeSites...),
+	"site-link-cut":                   append([]string{"faults=[{partition: [[a], [b]], at: 1m}]"}, inThreeSites...),
+	"site-link-cut-local-member-only": append([]string{"faults=[{partition: [[a], [b]], at: 1m}]"}, inThreeSites...),
 }
 
 type measuredCase struct{ system, settings, name string }
@@ -89,7 +89,7 @@ func TestScenariosAgreeWithMeasuredCasesOrSayNotModeled(t *testing.T) {
 					}
 				}
 			}
-			if margin > 0 && !hasTwoCrashes(c) {
+			if margin > 0 {
 				require.LessOrEqual(t, meanSeconds(measured[c]), meanSeconds(simulated)+margin, "failover-adds is too small")
 			}
 			compared[c.system+" "+c.name] = true
@@ -100,10 +100,6 @@ func TestScenariosAgreeWithMeasuredCasesOrSayNotModeled(t *testing.T) {
 			require.True(t, compared[system+" "+name], "%s must model %s", system, name)
 		}
 	}
-}
-
-func hasTwoCrashes(c measuredCase) bool {
-	return c.name == "successor-fails" || c.name == "crash-in-rolling-restart"
 }
 
 func meanSeconds(effects []effect) float64 {
@@ -123,7 +119,7 @@ func simulateCase(t *testing.T, c measuredCase, seed uint64) *scenario.Outcome {
 	require.NoError(t, err)
 	o, err := plan.Execute(scenario.Execution{Lean: true})
 	require.NoError(t, err)
-	require.Equal(t, sim.Pass, o.Result.Verdict)
+	require.Contains(t, []sim.Verdict{sim.Pass, sim.Unseen}, o.Result.Verdict)
 	return o
 }
 

@@ -31,6 +31,10 @@ not-modeled:
   - faults: [disk-full]
     if: {hits: follower, settings: [replication=sync, replication=semi-sync]}
     why: Patroni keeps a synchronous standby whose disk hangs unless maximum_lag_on_syncnode is set, but the model drops it.
+  - faults: [crash, pause]
+    if: {at-once: 2}
+    failover-adds: 30s
+    why: A server that returns must start PostgreSQL, and is promoted only after up to three rounds of loop_wait.
   - faults: [disk-lost, disk-old, lose-writes, tear-writes, rot]
     why: How PostgreSQL detects damaged data, and how Patroni rebuilds a server, is left out.
 aliases:

@@ -31,6 +31,10 @@ not-modeled:
     if: {hits: leader}
     failover-adds: 3s
     why: Sentinels start their timers at the first unanswered ping, and then need time to elect a leader and promote a replica.
+  - faults: [crash, pause]
+    if: {at-once: 2}
+    failover-adds: 6m
+    why: If Sentinel finds no replica to promote, it tries again only after twice failover-timeout.
   - faults: [disk-lost, disk-old, lose-writes, tear-writes, rot]
     why: Redis restarts from its last snapshot, but the model has a log.
 aliases:

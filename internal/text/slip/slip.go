@@ -5,8 +5,10 @@ package slip
 import (
 	"regexp"
 	"strconv"
+	"strings"
 
 	"lightcone/internal/text/nearest"
+	"lightcone/sim/spell"
 )
 
 // Edit replaces one word of the input. The zero value means that no correction is known.
@@ -26,8 +28,15 @@ func Rename(word, name string) Edit {
 	return Edit{Wrong: word, Right: name}
 }
 
-// Nearest returns the edit that replaces a word by the nearest of some names, if one is near.
-func Nearest(word string, names []string) Edit { return Rename(word, nearest.Name(word, names)) }
+// Nearest returns the edit that replaces a word by the nearest of some names, if the word is only a slip away from it.
+func Nearest(word string, names []string) Edit {
+	name := nearest.Name(word, names)
+	const lettersPerSlip = 5 // in a short name, two slips make another word: sender is not leader
+	if spell.Distance(strings.ToLower(word), strings.ToLower(name)) > max(1, len(name)/lettersPerSlip) {
+		return Edit{}
+	}
+	return Rename(word, name)
+}
 
 // bareNumbers matches a number without a unit, alone or as one end of a range, as in 5..10ms.
 var bareNumbers = regexp.MustCompile(`(^|\.\.)(-?\d+(?:\.\d+)?)($|\.\.)`)

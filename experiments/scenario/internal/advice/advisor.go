@@ -84,7 +84,7 @@ func (a Advisor) unknownKey(p *document.Problem, v *document.Value) {
 		if key == path || a.has(key) && p.File != document.SetFile || !a.Accepts(key, v) {
 			continue
 		}
-		p.Edit = slip.Rename(path, key)
+		p.Edit = slip.Edit{} // a key of another section may mean something else, so the user must choose it
 		if levels, isFactor := strings.CutPrefix(p.Text, "vary."+path+"="); isFactor && p.File == document.SetFile {
 			p.Want = fmt.Sprintf("%s, as in --vary %s", key, shellQuoted(key+"="+asTyped(levels)))
 			return

@@ -8,7 +8,6 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/internal/setup/layout"
 	"lightcone/internal/text/prose"
-	"lightcone/internal/text/slip"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 )
@@ -99,8 +98,8 @@ func (x *expander) refuseUnknownPlaces(f *document.Value, path string, known pla
 		if v.Shape != document.Text || isNumber || isRole || known.has(v) || nodeName.MatchString(v.Raw) {
 			continue
 		}
-		names := slices.Concat(known.Sites(), known.Zones(), known.roles)
-		x.slipped(v, path, "a node's number, a site, a zone or a role: "+document.OneOf(v.Raw, names), slip.Nearest(v.Raw, names))
+		want, edit := WantTarget(v.Raw, slices.Concat(known.Sites(), known.Zones(), known.roles), x.OtherTargets)
+		x.slipped(v, path, "a node's number, a site, a zone or a role: "+want, edit)
 		*v = *generated(fmt.Sprint(len(known.Servers)-1), v) // one error is enough
 	}
 }
