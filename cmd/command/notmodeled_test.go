@@ -29,6 +29,7 @@ func oneLine(text string) string { return strings.Join(strings.Fields(text), " "
 func TestRunNamesAGapOnlyIfItTouchesIt(t *testing.T) {
 	inEmptyDir(t)
 	const sites = " --sites a=1,b=1,c=1 --rtt 2ms --leader a"
+	const twoSites = " --sites a=3,b=3 --rtt 2ms"
 	for _, c := range []struct{ name, entry, touches, avoids string }{
 		{"kind", "faults: [crash]", "--crash 1@2s", "--partition 1@2s"},
 		{"no fault", "faults: [pause]", "--set faults=[{pause:\t1,at:\t2s}]", ""},
@@ -42,6 +43,8 @@ func TestRunNamesAGapOnlyIfItTouchesIt(t *testing.T) {
 		{"leader", "faults: [crash], if: {hits: leader}", "--crash a@3s" + sites, "--crash b@3s" + sites},
 		{"follower", "faults: [partition], if: {hits: follower}", "--partition follower@2s", "--partition leader@2s"},
 		{"at once", "faults: [crash, partition], if: {at-once: 2}", "--partition 0@1s --crash 1@2s", "--partition 0@1s+500ms --crash 1@2s"},
+		{"site", "faults: [crash, partition], if: {site-loses: majority}", "--crash 0@1s --partition 1@2s" + twoSites, "--crash 0,3@1s --partition b@2s" + twoSites},
+		{"whole site", "faults: [crash], if: {site-loses: all}", "--crash a@1s" + twoSites, "--crash 0,1@1s" + twoSites},
 		{"partial", "faults: [partition], if: {partial: true}", "--partition a/b@2s" + sites, "--partition a@2s" + sites},
 		{"restart", "faults: [crash], if: {early-restart: true}", "--crash leader@2s+10ms", "--crash leader@2s+1s --crash follower@1s+10ms"},
 	} {
@@ -82,7 +85,7 @@ func TestInvalidGapsAreRefused(t *testing.T) {
 }
 
 func TestSweepLeavesAGoalOnAGapUndecided(t *testing.T) {
-	long.Only(t, "runs seven sweeps")
+	long.Only(t, "runs eight sweeps")
 	inEmptyDir(t)
 	writeGap(t, "faults: [crash]")
 	verdictOf := func(arguments string) int {
@@ -97,6 +100,7 @@ func TestSweepLeavesAGoalOnAGapUndecided(t *testing.T) {
 	writeGap(t, "faults: [crash], failover-adds: 5s")
 	require.Equal(t, exitUndecided, verdictOf("--crash leader@2s --goal rto<2s"))
 	require.Equal(t, exitUndecided, verdictOf("--crash leader@2s --goal availability>50%"))
+	require.Equal(t, exitUndecided, verdictOf("--crash leader@2s --goal latency_max<4s"))
 	require.Equal(t, exitPass, verdictOf("--crash leader@2s --goal rto<7s"))
 	require.Equal(t, exitFailed, verdictOf("--crash leader@2s --goal rto<1ms"))
 }
@@ -149,17 +153,22 @@ func TestRealSystemsSayWhatTheyDoNotModel(t *testing.T) {
 	inEmptyDir(t)
 	const given = " --goal survives=given --seeds 2"
 	for arguments, reason := range map[string]string{
-		"redis-sentinel --set params.timeout=5s --crash primary@10s+2s" + given:   "since its last snapshot",
-		"cockroachdb --sites a=3,b=3,c=3 --rtt 20ms --crash a --crash n5" + given: "three replicas by default",
-		"cassandra " + siteLayouts["cassandra"] + " --crash 0,1" + given:          "The Java driver",
-		"etcd " + siteLayouts["etcd"] + " --partition a/b" + given:                "forwards requests",
-		"redis-sentinel --set params.timeout=5s --seeds 2 --goal rto<6s":          "need time to elect",
-		"cockroachdb --seeds 2 --goal rto<4s":                                     "2.0 to 6.7 s",
+		"redis-sentinel --set params.timeout=5s --crash primary@10s+2s" + given:                     "since its last snapshot",
+		"redis-sentinel --set params.timeout=5s --crash primary@10s+6s" + given:                     "since its last snapshot",
+		"cassandra --sites dc1=2,dc2=2 --rtt 40ms --set params.read=local-quorum --crash 0" + given: "The Java driver",
+		"cockroachdb --sites a=3,b=3,c=3 --rtt 20ms --crash a --crash n5" + given:                   "three replicas by default",
+		"cassandra " + siteLayouts["cassandra"] + " --crash 0,1" + given:                            "The Java driver",
+		"etcd " + siteLayouts["etcd"] + " --partition a/b" + given:                                  "forwards requests",
+		"redis-sentinel --set params.timeout=5s --seeds 2 --goal rto<6s":                            "need time to elect",
+		"cockroachdb --seeds 2 --goal rto<4s":                                                       "2.0 to 6.7 s",
 	} {
 		code, out, _ := lightcone(t, strings.Fields("stress "+arguments)...)
 		require.Equal(t, exitUndecided, code, arguments)
 		require.Contains(t, oneLine(out), reason, arguments)
 	}
+	passes(t, "stress patroni --set params.replication=sync --seeds 2 --goal survives=server")
+	require.NotContains(t, outputOf(t, "run redis-sentinel --partition leader@10s+100ms --duration 20s"), "real failover")
+	passes(t, "run patroni --set protocol=raft --set params=null --duration 2s")
 	hung := printed(t, "run", "kafka", "--set", "faults=[{kind: disk-full, node: follower, at: 20s, for: 60s}]")
 	require.Contains(t, oneLine(hung), "not modeled: Kafka acknowledges a write without syncing")
 	require.NotContains(t, outputOf(t, "run kafka --crash leader"), "not modeled")

@@ -78,6 +78,10 @@ func TestNoOfferChangesTheQuestion(t *testing.T) {
 		"run raft --crash 7",
 		"run raft --partition 1s..2s",
 		"run raft --fast",
+		"run raft --time 5s",
+		"run raft --crash followers",
+		"run raft --sites a=1,b=1,c=1 --rtt 2ms --crash d",
+		"run raft --sites dc1=3 --crash dc2",
 		"run raft --timeout 300ms",
 		"run raft --set params.timeout=300ms",
 		"run raft --seeds 2 --data-only",
@@ -155,7 +159,7 @@ func slipsOf(valid []string) map[string][]slipOf {
 			slips[kind] = append(slips[kind], slipOf{valid, typed, word})
 		}
 	}
-	if slices.ContainsFunc(valid, func(arg string) bool { return slices.Contains([]string{"--vary", "--goal", "--format"}, arg) }) {
+	if slices.ContainsFunc(valid, func(arg string) bool { return slices.Contains([]string{"--vary", "--goal"}, arg) }) {
 		add("command", 0, slices.DeleteFunc([]string{"run", "hunt"}, func(name string) bool { return name == valid[0] || valid[0] == "compare" }))
 	}
 	for i := 1; i < len(valid); i++ {

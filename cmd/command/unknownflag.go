@@ -26,6 +26,9 @@ type unknownFlagError struct {
 // commandsForScenarios lists the commands that a flag of another command may lead to, the likeliest first.
 var commandsForScenarios = []string{"sweep", "stress", "run", "hunt", "trace"}
 
+// unambiguousFlags say what kind of experiment the user wants. A word such as --time may mean something else in another command.
+var unambiguousFlags = []string{"vary", "seeds", "runs", "goal", "metric", "full", "duration", "swarm"}
+
 // unknownFlag returns the error for a flag that a command lacks.
 func (c *command) unknownFlag(cmd *cobra.Command, name string) error {
 	if !cmd.HasParent() && len(c.Args) > 0 && !strings.HasPrefix(c.Args[0], "-") {
@@ -114,7 +117,9 @@ func (e *unknownFlagError) Error() string {
 
 func (e *unknownFlagError) corrected(args []string) (lines [][]string) {
 	for _, other := range e.commands {
-		lines = append(lines, slices.Concat([]string{other}, args[1:]))
+		if slices.Contains(unambiguousFlags, e.name) {
+			lines = append(lines, slices.Concat([]string{other}, args[1:]))
+		}
 	}
 	i := slices.IndexFunc(args, func(arg string) bool { return arg == "--"+e.name || strings.HasPrefix(arg, "--"+e.name+"=") })
 	switch {

@@ -12,11 +12,15 @@ func (c *checker) notModeled() {
 		c.bad("$.not-modeled", "this key without a protocol", "it only with a protocol")
 		return
 	}
+	params := c.Params
+	if protocol := c.document.Get("protocol"); protocol != nil && protocol.Src.File == document.SetFile {
+		params = nil // the entries were written for another protocol
+	}
 	for i, gap := range c.NotModeled {
 		entry := document.Element("$.not-modeled", i)
 		bad := func(path, got, want string) { c.bad(entry+path, got, want) }
 		if !c.isInvalid(entry) {
-			gap.Check(unmodeled.Checker{Params: c.Params, Bad: bad, OneOf: document.OneOf})
+			gap.Check(unmodeled.Checker{Params: params, Bad: bad, OneOf: document.OneOf})
 		}
 	}
 }

@@ -20,7 +20,6 @@ func (c Config) warnings() []declare.Warning {
 	return slices.Concat(
 		c.resolved().acksWarning(),
 		declare.IgnoredIf(c.Failover == Naive, "with failover: naive", "witnesses", "promote-stale"),
-		declare.IgnoredIf(c.PromoteStale && c.namesStandbys(), "with params.standbys, since only a named standby is promoted", "promote-stale"),
 		declare.IgnoredIf(c.Lease == 0, "without a lease", "drift-bound"),
 		declare.IgnoredIf(c.Compact == 0 && c.Durable(), "without snapshot-every", "snapshot-chunk"),
 	)

@@ -3,6 +3,7 @@ package deployment
 import (
 	"fmt"
 	"slices"
+	"strconv"
 
 	"lightcone/experiments/document"
 	"lightcone/internal/analysis/caveats"
@@ -83,12 +84,12 @@ func (p *Point) gapSentences() (sentences []string) {
 	var gaps sharedTexts
 	for _, l := range p.lines() {
 		if l.Survives == NotModeled {
-			gaps.add(l.name, []string{l.gap.Text})
+			gaps.add(strconv.Quote(l.name), []string{l.gap.Text})
 		}
 	}
 	for _, row := range p.Further {
 		if row.Harm == Unmodeled {
-			gaps.add(row.Name, []string{row.gap.Text})
+			gaps.add(strconv.Quote(row.Name), []string{row.gap.Text})
 		}
 	}
 	const mostNamed = 3

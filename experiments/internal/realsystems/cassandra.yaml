@@ -21,8 +21,11 @@ params:
 clients:
   repeat: false # our coordinator would give a repeated write a new timestamp
 not-modeled:
+  - faults: [crash, pause, partition]
+    if: {several-sites: true, site-loses: majority, settings: [read-level=local-quorum, write-level=local-quorum]}
+    why: The Java driver by default uses only the servers of its own site, but the model's clients go on in another site.
   - faults: [crash, pause]
-    if: {several-sites: true, at-once: 2, settings: [read-level=local-quorum, write-level=local-quorum]}
+    if: {several-sites: true, site-loses: all, settings: [read-level=local-one, write-level=local-one]}
     why: The Java driver by default uses only the servers of its own site, but the model's clients go on in another site.
   - faults: [disk-full]
     why: What a disk that hangs does to Cassandra depends on the driver and on disk_failure_policy.

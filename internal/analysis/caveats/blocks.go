@@ -39,7 +39,7 @@ var narrowedTopics = map[Topic]Aspect{
 	AllFailed:     0,
 	OnlyFailovers: 0, // the estimate allows for it, since only all runs together show whether they saw enough
 
-	LongerFailover: 0, // the commands add its margin to the outages that a goal covers
+	LongerFailover: Tail, // for a goal on the service, the commands add its margin to the outages
 }
 
 // blocked returns the aspects of the goals that a note blocks.

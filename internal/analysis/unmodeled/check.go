@@ -10,7 +10,7 @@ import (
 
 // Checker receives the problems of an entry. Its paths are relative to the entry.
 type Checker struct {
-	Params any                                     // the protocol's parameters; nil if they could not be read
+	Params any                                     // the protocol's parameters; nil if the settings cannot be checked
 	Bad    func(path, got, want string)            // an empty got stands for the value at the path
 	OneOf  func(got string, names []string) string // words the choices, with the nearest one
 }
@@ -30,10 +30,12 @@ func (g Gap) Check(c Checker) {
 			c.Bad(fmt.Sprintf(".if.settings[%d]", i), "", want)
 		}
 	}
-	isAboutFault := g.If.Hits != "" || g.If.AtOnce > 0 || g.If.Partial || g.If.EarlyRestart
+	isAboutFault := g.If.Hits != "" || g.If.AtOnce > 0 || g.If.SiteLoses != "" || g.If.Partial || g.If.EarlyRestart
 	switch {
 	case g.Cases != nil && (isAboutFault || g.FailoverAdds > 0):
-		c.Bad(".cases", "cases", "faults, since hits, at-once, partial, early-restart and failover-adds are about a fault")
+		c.Bad(".cases", "cases", "faults, since hits, at-once, site-loses, partial, early-restart and failover-adds are about a fault")
+	case g.If.EarlyRestart && g.FailoverAdds > 0:
+		c.Bad(".failover-adds", "this key with early-restart", "only one of them, since such a restart has no failover")
 	case g.If.Partial && !slices.Equal(g.Faults, []string{partition}):
 		c.Bad(".if.partial", "this condition on other faults", "faults: [partition]")
 	case g.If.EarlyRestart && !slices.Equal(g.Faults, []string{crash}):

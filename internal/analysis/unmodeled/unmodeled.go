@@ -33,24 +33,26 @@ type Condition struct {
 
 	Hits         string `yaml:"hits" jsonschema:"enum=leader,enum=follower" jsonschema_description:"the fault hits the server that leads, or another replica. A partition hits its smaller side, and a partial one both sides"`
 	AtOnce       int    `yaml:"at-once" jsonschema:"minimum=2" jsonschema_description:"at least this many replicas are down, paused or cut off at once"`
+	SiteLoses    string `yaml:"site-loses" jsonschema:"enum=majority,enum=all" jsonschema_description:"some site has no majority of its replicas left, or none of them"`
 	Partial      bool   `yaml:"partial" jsonschema_description:"the fault is a partition that leaves some server connected to both sides"`
 	EarlyRestart bool   `yaml:"early-restart" jsonschema_description:"the leader crashes, and restarts before another server has replaced it"`
 }
 
 // Setup holds the facts about a scenario that conditions need.
 type Setup struct {
-	Params      any    // a protocol's parameters
-	Sites       int    // those that have servers
-	IsReplica   []bool // by server; it is false for a witness and a learner
-	LeadingRole string // "" if the protocol has no leader
+	Params      any      // a protocol's parameters
+	SiteOf      []string // by server
+	IsReplica   []bool   // by server; it is false for a witness and a learner
+	LeadingRole string   // "" if the protocol has no leader
 }
 
 // NewSetup returns the setup of a protocol's instance.
 func NewSetup(protocol declare.Protocol, params any, in declare.Instance, l layout.Layout) Setup {
-	s := Setup{Params: params, Sites: len(l.Sites()), LeadingRole: protocol.LeadingRole()}
+	s := Setup{Params: params, LeadingRole: protocol.LeadingRole()}
 	for node := range l.Servers {
 		isHelper := slices.ContainsFunc(in.Helpers, func(h declare.Helper) bool { return h.Node == node })
 		isLearner := slices.Contains(in.Learners, sim.NodeID(node))
+		s.SiteOf = append(s.SiteOf, l.SiteOf(node))
 		s.IsReplica = append(s.IsReplica, !isHelper && !isLearner)
 	}
 	return s
@@ -74,22 +76,24 @@ func (s Setup) satisfies(c Condition) bool {
 	if c.Settings != nil && !slices.ContainsFunc(c.Settings, s.hasSetting) {
 		return false
 	}
-	if c.SeveralSites && s.Sites < 2 {
+	isElsewhere := func(site string) bool { return site != s.SiteOf[0] }
+	if c.SeveralSites && !slices.ContainsFunc(s.SiteOf, isElsewhere) {
 		return false
 	}
 	return s.replicas() > c.ServersOver
 }
 
+const toGetGenericResult = "to get the generic result, delete that entry under not-modeled"
+
 // Note returns the note for a run that touches the gap.
 func (g Gap) Note() caveats.Note {
 	reason := strings.TrimSuffix(strings.TrimSpace(g.Why), ".")
 	if g.FailoverAdds == 0 {
-		return caveats.New(caveats.Setup, "not modeled: "+reason).About(caveats.NotModeled).
-			Unless("to get the generic result, delete that entry under not-modeled")
+		return caveats.New(caveats.Setup, "not modeled: "+reason).About(caveats.NotModeled).Unless(toGetGenericResult)
 	}
 	note := caveats.New(caveats.Setup, "a real failover takes up to "+amount.Short(g.FailoverAdds)+" longer: "+reason)
 	note.Margin = g.FailoverAdds.Seconds()
-	return note.About(caveats.LongerFailover)
+	return note.About(caveats.LongerFailover).Unless(toGetGenericResult)
 }
 
 // Scope says what the gap covers, as in "crash, if there are more than 3 servers".
@@ -116,6 +120,8 @@ func (c Condition) clauses() (clauses []string) {
 	add(c.Hits == hitsLeader, "it hits the leader")
 	add(c.Hits == hitsFollower, "it hits a follower")
 	add(c.AtOnce > 0, prose.Count(c.AtOnce, "server")+" fail at once")
+	add(c.SiteLoses == losesMajority, "a site has no majority of its replicas left")
+	add(c.SiteLoses == losesAll, "a site has no replica left")
 	add(c.Partial, "some server still reaches both sides")
 	add(c.EarlyRestart, "the leader restarts before it is replaced")
 	return clauses

@@ -3,6 +3,7 @@ package unmodeled
 import (
 	"reflect"
 	"slices"
+	"time"
 
 	"lightcone/internal/analysis/caveats"
 	"lightcone/sim"
@@ -22,6 +23,12 @@ const (
 const (
 	hitsLeader   = "leader"
 	hitsFollower = "follower"
+)
+
+// The values of Condition.SiteLoses.
+const (
+	losesMajority = "majority"
+	losesAll      = "all"
 )
 
 // byAction lists the kinds of fault that a run records as an action.
@@ -65,8 +72,17 @@ type Watch struct {
 	leader    sim.NodeID // the server that took the leading role last, and has not given it up
 	isStopped []bool     // by server
 	cuts      []sim.Cut  // those in force
-	// awaitingRestart holds the gaps that the crash of the leader touches if it restarts before it is replaced.
-	awaitingRestart []int
+
+	awaitingFailover []int // the gaps with FailoverAdds that the next change of leader touches
+	crashedLeaders   []crashedLeader
+}
+
+// A crashedLeader touches a gap if it restarts before the real system would have replaced it.
+type crashedLeader struct {
+	server   sim.NodeID
+	gap      int
+	margin   time.Duration // how much longer the real failover may take
+	deadline sim.Time      // the end of that failover; sim.Never until the simulated one has ended
 }
 
 // NewWatch returns a Watch for one run.
@@ -106,7 +122,7 @@ func (w *Watch) Observe(e *sim.Event) {
 		w.begin(fault{kind: pause, servers: []sim.NodeID{e.Node}})
 	case sim.Recovered:
 		w.isStopped[e.Node] = false
-		w.restart(e.Node)
+		w.restart(e.Node, e.Time)
 	case sim.Resumed:
 		w.isStopped[e.Node] = false
 	case sim.CutMade:
@@ -130,20 +146,30 @@ func (w *Watch) followLeader(e *sim.Event) {
 	switch {
 	case leads && e.Node != w.leader:
 		w.leader = e.Node
-		w.awaitingRestart = nil
-	case !leads && e.Node == w.leader && w.awaitingRestart == nil:
+		w.endFailover(e.Time)
+	case !leads && e.Node == w.leader:
 		w.leader = sim.Nobody
 	}
 }
 
-func (w *Watch) restart(server sim.NodeID) {
-	if server != w.leader {
-		return
-	}
-	for _, i := range w.awaitingRestart {
+func (w *Watch) endFailover(now sim.Time) {
+	for _, i := range w.awaitingFailover {
 		w.touched[i] = true
 	}
-	w.awaitingRestart = nil
+	w.awaitingFailover = nil
+	for i := range w.crashedLeaders {
+		crashed := &w.crashedLeaders[i]
+		crashed.deadline = min(crashed.deadline, now.Add(crashed.margin))
+	}
+}
+
+func (w *Watch) restart(server sim.NodeID, now sim.Time) {
+	for _, crashed := range w.crashedLeaders {
+		if crashed.server == server && now < crashed.deadline {
+			w.touched[crashed.gap] = true
+		}
+	}
+	w.crashedLeaders = slices.DeleteFunc(w.crashedLeaders, func(c crashedLeader) bool { return c.server == server })
 }
 
 // A fault is what the conditions need to know about one that begins.
@@ -153,23 +179,43 @@ type fault struct {
 	isPartial bool
 }
 
-// begin marks the gaps that a fault touches.
+// begin marks the gaps that a fault touches, or may go on to touch.
 func (w *Watch) begin(f fault) {
-	isLeader := func(server sim.NodeID) bool { return server != sim.Nobody && server == w.leader }
-	isFollower := func(server sim.NodeID) bool { return w.isReplica(server) && !isLeader(server) }
+	var margin time.Duration
 	for i, g := range w.gaps {
-		switch {
-		case !slices.Contains(g.Faults, f.kind):
-		case g.If.Hits == hitsLeader && !slices.ContainsFunc(f.servers, isLeader):
-		case g.If.Hits == hitsFollower && !slices.ContainsFunc(f.servers, isFollower):
-		case g.If.Partial && !f.isPartial:
-		case g.If.AtOnce > w.failedReplicas():
-		case !g.If.EarlyRestart:
-			w.touched[i] = true
-		case slices.ContainsFunc(f.servers, isLeader):
-			w.awaitingRestart = append(w.awaitingRestart, i)
+		if g.FailoverAdds > 0 && w.matches(g, f) {
+			margin = max(margin, g.FailoverAdds)
+			if !slices.Contains(w.awaitingFailover, i) {
+				w.awaitingFailover = append(w.awaitingFailover, i)
+			}
 		}
 	}
+	for i, g := range w.gaps {
+		switch {
+		case g.FailoverAdds > 0 || !w.matches(g, f):
+		case g.If.EarlyRestart:
+			w.crashedLeaders = append(w.crashedLeaders, crashedLeader{server: w.leader, gap: i, margin: margin, deadline: sim.Never})
+		default:
+			w.touched[i] = true
+		}
+	}
+}
+
+// matches reports whether a fault is of a gap's kinds, and satisfies its conditions so far.
+func (w *Watch) matches(g Gap, f fault) bool {
+	isLeader := func(server sim.NodeID) bool { return server != sim.Nobody && server == w.leader }
+	isFollower := func(server sim.NodeID) bool { return w.isReplica(server) && !isLeader(server) }
+	switch c := g.If; {
+	case !slices.Contains(g.Faults, f.kind):
+	case (c.Hits == hitsLeader || c.EarlyRestart) && !slices.ContainsFunc(f.servers, isLeader):
+	case c.Hits == hitsFollower && !slices.ContainsFunc(f.servers, isFollower):
+	case c.Partial && !f.isPartial:
+	case c.AtOnce > w.failedReplicas():
+	case c.SiteLoses != "" && !w.someSiteLoses(c.SiteLoses):
+	default:
+		return true
+	}
+	return false
 }
 
 func (w *Watch) isReplica(node sim.NodeID) bool { return node != sim.Nobody && w.setup.IsReplica[node] }
@@ -220,6 +266,41 @@ func (w *Watch) failedReplicas() (count int) {
 		}
 	}
 	return count
+}
+
+// someSiteLoses reports whether a site has lost a share of its replicas. A site that is cut off as a whole still has them.
+func (w *Watch) someSiteLoses(share string) bool {
+	for _, site := range w.setup.SiteOf {
+		var replicas []sim.NodeID
+		for server, other := range w.setup.SiteOf {
+			if other == site && w.setup.IsReplica[server] {
+				replicas = append(replicas, sim.NodeID(server))
+			}
+		}
+		left := w.largestGroup(replicas)
+		if len(replicas) > 0 && (left == 0 || share == losesMajority && 2*left <= len(replicas)) {
+			return true
+		}
+	}
+	return false
+}
+
+// largestGroup returns the most of some servers that are running, and that one of them can reach.
+func (w *Watch) largestGroup(servers []sim.NodeID) (most int) {
+	running := slices.DeleteFunc(slices.Clone(servers), func(server sim.NodeID) bool { return w.isStopped[server] })
+	for _, a := range running {
+		reached := 0
+		for _, b := range running {
+			separates := func(c sim.Cut) bool {
+				return slices.Contains(c.From, a) && slices.Contains(c.To, b) || slices.Contains(c.From, b) && slices.Contains(c.To, a)
+			}
+			if !slices.ContainsFunc(w.cuts, separates) {
+				reached++
+			}
+		}
+		most = max(most, reached)
+	}
+	return most
 }
 
 // Notes returns a note for each gap that the run has touched. Entries with the same reason share one.

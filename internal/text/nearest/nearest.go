@@ -8,7 +8,7 @@ import (
 	"lightcone/sim/spell"
 )
 
-// Name returns the first name with the smallest Damerau-Levenshtein distance from got. It returns "" if that
+// Name returns the likeliest name with the smallest Damerau-Levenshtein distance from got. It returns "" if that
 // distance is more than a third of the name's length and more than 1.
 func Name(got string, names []string) string {
 	best, least := "", 1<<30
@@ -17,8 +17,7 @@ func Name(got string, names []string) string {
 			continue
 		}
 		d := spell.Distance(strings.ToLower(got), strings.ToLower(name))
-		// Two swapped letters are likelier than a stray one: seesd is seeds, and not seed.
-		if d < least || d == least && haveSameLetters(got, name) && !haveSameLetters(got, best) {
+		if d < least || d == least && likeness(got, name) > likeness(got, best) {
 			best = name
 			least = d
 		}
@@ -29,6 +28,14 @@ func Name(got string, names []string) string {
 	return best
 }
 
-func haveSameLetters(a, b string) bool {
-	return slices.Equal(slices.Sorted(slices.Values([]byte(a))), slices.Sorted(slices.Values([]byte(b))))
+// likeness breaks a tie in distance. People swap letters more often than they add one, and seldom get the first letter wrong.
+func likeness(got, name string) int {
+	letters := func(word string) []byte { return slices.Sorted(slices.Values([]byte(word))) }
+	switch {
+	case slices.Equal(letters(got), letters(name)):
+		return 2
+	case got != "" && strings.HasPrefix(name, got[:1]):
+		return 1
+	}
+	return 0
 }

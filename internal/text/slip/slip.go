@@ -4,6 +4,7 @@ package slip
 
 import (
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -28,15 +29,29 @@ func Rename(word, name string) Edit {
 	return Edit{Wrong: word, Right: name}
 }
 
-// Nearest returns the edit that replaces a word by the nearest of some names, if the word is only a slip away from it.
+// Nearest returns the edit that replaces a word by one of some names, if the word can only be a misspelling of that name.
 func Nearest(word string, names []string) Edit {
 	name := nearest.Name(word, names)
-	const lettersPerSlip = 5 // in a short name, two slips make another word: sender is not leader
-	if spell.Distance(strings.ToLower(word), strings.ToLower(name)) > max(1, len(name)/lettersPerSlip) {
+	distance := func(name string) int { return spell.Distance(strings.ToLower(word), strings.ToLower(name)) }
+	isRival := func(other string) bool {
+		return other != name && distance(other) == distance(name) && nearest.Name(word, []string{other, name}) == other
+	}
+	const (
+		shortestName   = 3
+		lettersPerSlip = 5 // in a short name, two slips make another word: sender is not leader
+	)
+	switch {
+	case len(name) < shortestName, distance(name) > max(1, len(name)/lettersPerSlip), slices.ContainsFunc(names, isRival):
+		return Edit{}
+	case word == name+"s": // followers are more than one follower
+		return Edit{}
+	case strings.TrimRight(word, digits) == strings.TrimRight(name, digits): // dc4 is another site than dc1
 		return Edit{}
 	}
 	return Rename(word, name)
 }
+
+const digits = "0123456789"
 
 // bareNumbers matches a number without a unit, alone or as one end of a range, as in 5..10ms.
 var bareNumbers = regexp.MustCompile(`(^|\.\.)(-?\d+(?:\.\d+)?)($|\.\.)`)
