@@ -39,5 +39,6 @@ accepted:
 added:
   - experiments/availability.Report.FirstLow # the field first_failure_low_hours of the JSON
   - experiments/availability.Report.FirstHigh
+  - sim/rerun.Mismatch.Difference # simtest lists other causes
   - protocols/meter.MissedOwnWrites # scenarios compute it, like StaleReads
   - protocols/meter.OwnWritesName

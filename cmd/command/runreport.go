@@ -350,9 +350,8 @@ func mainFinding(o *scenario.Outcome) string {
 			return why
 		}
 	}
-	bottleneck := slices.IndexFunc(a.Findings, func(s string) bool { return strings.Contains(s, "bottleneck is") })
-	if bottleneck >= 0 && len(o.Plan.Scenario.Faults) == 0 {
-		return a.Findings[bottleneck]
+	if a.Bottleneck != "" && len(o.Plan.Scenario.Faults) == 0 {
+		return a.Bottleneck
 	}
 	for i, sentence := range a.Findings {
 		if i > 0 || a.Headline == "" {

@@ -43,8 +43,7 @@ func SettingsOf(s *scenario.Scenario) Settings {
 		}
 	}
 	n := &s.Network
-	lossy := n.Loss != nil && *n.Loss > 0 || n.Bursts != nil && n.Bursts.Loss > 0 || n.Corrupt != nil && n.Corrupt.Share > 0
-	if lossy && (n.Timing == nil || n.Timing.EarlyLoss) {
+	if n.LosesOrCorruptsMessages() && (n.Timing == nil || n.Timing.EarlyLoss) {
 		b.Losses = 1
 	}
 	if n.Duplicate != nil && *n.Duplicate > 0 {

@@ -35,7 +35,7 @@ func (d *detail) facts(t search.Trial) search.Facts {
 	}
 	facts.AddFaults(happened(o))
 	addMessageFaults(facts, t, o)
-	for _, loss := range o.Account.Losses {
+	for _, loss := range lossesOf(o) {
 		for _, effect := range effectsOf(loss) {
 			facts.Add(search.Effect, effect)
 		}
@@ -72,13 +72,19 @@ func hasMessageFaults(s *scenario.Scenario) bool {
 	return n.Loss != nil || n.Bursts != nil || n.Duplicate != nil || n.Corrupt != nil || n.Reorder != nil
 }
 
-// effectsOf returns a line of Account.Losses without its time and its node. If the line ends with a detail, such as
-// ", tearing a write", the part before that is an effect too.
-func effectsOf(loss string) []string {
-	words := strings.SplitN(loss, " ", 3)
-	whole := words[len(words)-1]
-	general, _, _ := strings.Cut(whole, ", ")
-	return []string{whole, general}
+// lossesOf returns what failpoints and power failures did in a run of programs.
+func lossesOf(o *scenario.Outcome) []search.Loss {
+	if books, ok := o.Account.Books.(interface{ Losses() []search.Loss }); ok {
+		return books.Losses()
+	}
+	return nil
+}
+
+// effectsOf returns the effect of a loss. If that ends with a detail, such as ", tearing a write", the part before the
+// detail is an effect too.
+func effectsOf(loss search.Loss) []string {
+	general, _, _ := strings.Cut(loss.Effect, ", ")
+	return []string{loss.Effect, general}
 }
 
 // addLog adds the lines that a program has logged, without its reports of operations and the simulator's own lines.
@@ -143,12 +149,10 @@ func messageOf(v result.Verdict) string {
 
 // lossesThatMatter returns the few losses of a run that the evidence points to, with the failpoints that caused them. Without
 // any, it returns the last ones that destroyed data, or else the last ones.
-func lossesThatMatter(losses []string, evidence []search.Clue) []string {
+func lossesThatMatter(losses []search.Loss, evidence []search.Clue) (lines []string) {
 	const most = 4
-	isHit := func(loss string) bool { return strings.HasPrefix(effectsOf(loss)[0], "had ") }
-	moment := func(loss string) string { return strings.TrimSuffix(loss, effectsOf(loss)[0]) } // the time and the node
-	var chosen []string
-	choose := func(limit int, fits func(loss string) bool) {
+	var chosen []search.Loss
+	choose := func(limit int, fits func(search.Loss) bool) {
 		for _, loss := range slices.Backward(losses) {
 			if len(chosen) < limit && fits(loss) {
 				chosen = append(chosen, loss)
@@ -156,15 +160,19 @@ func lossesThatMatter(losses []string, evidence []search.Clue) []string {
 		}
 	}
 	for _, clue := range evidence {
-		choose(len(chosen)+1, func(loss string) bool { return slices.ContainsFunc(effectsOf(loss), clue.Describes) })
+		choose(len(chosen)+1, func(loss search.Loss) bool { return slices.ContainsFunc(effectsOf(loss), clue.Describes) })
 	}
 	if chosen == nil {
-		choose(most, func(loss string) bool { return !isHit(loss) })
+		choose(most, func(loss search.Loss) bool { return !loss.AtFailpoint })
 	}
 	if chosen == nil {
-		choose(most, isHit)
+		choose(most, func(loss search.Loss) bool { return loss.AtFailpoint })
 	}
-	return slices.DeleteFunc(slices.Clone(losses), func(loss string) bool {
-		return !slices.ContainsFunc(chosen, func(other string) bool { return other == loss || isHit(loss) && moment(other) == moment(loss) })
-	})
+	for _, loss := range losses {
+		explains := func(other search.Loss) bool { return other == loss || loss.AtFailpoint && other.Moment == loss.Moment }
+		if slices.ContainsFunc(chosen, explains) {
+			lines = append(lines, loss.String())
+		}
+	}
+	return lines
 }

@@ -136,6 +136,7 @@ func symptomOf(v result.Verdict) search.Symptom {
 	}
 	s := search.Symptom{Verdict: v.Verdict, Cause: v.Cause, Message: messageOf(v)}
 	if v.Verdict == sim.Panicked && v.Symptom == "" { // of a handler
+		// Saved shards have only this text, and files of known failures hold the identity that it gives.
 		what, _, _ := strings.Cut(v.Detail, ", at ")
 		v.Symptom = search.Identity(what)
 	}

@@ -88,7 +88,7 @@ func (d systemPicture) traffic(edges []int, failed float64) []string {
 		labels = append(labels, fixed(times, 1)+" tries")
 	}
 	if failed >= 0.005 {
-		labels = append(labels, roughly(failed)+" fail")
+		labels = append(labels, wholePercent(failed)+" fail")
 	}
 	return labels
 }
@@ -161,7 +161,7 @@ func errorLine(t *services.Tally) string {
 	if errorsOf(t) == 0 {
 		return when(t.All() > 0, "no errors") + when(t.All() == 0, "no responses")
 	}
-	return fmt.Sprintf("%s fail: %v", percent(per(errorsOf(t), t.All())), commonest(t))
+	return fmt.Sprintf("%s fail: %v", adaptivePercent(per(errorsOf(t), t.All())), commonest(t))
 }
 
 func (d systemPicture) usersCard() card {
@@ -173,7 +173,7 @@ func (d systemPicture) usersCard() card {
 	if per(u.Ended.Good(), max(u.Asked, u.Ended.All())) < 0.5 && u.Asked >= enough {
 		c.trouble = "most are not served"
 	} else if n := u.Ended[services.Degraded]; n > 0 {
-		c.trouble = percent(per(n, u.Ended.All())) + " degraded"
+		c.trouble = adaptivePercent(per(n, u.Ended.All())) + " degraded"
 	}
 	return c
 }
@@ -184,11 +184,11 @@ func (d systemPicture) card(s int) card {
 	}
 	n, of := &d.p.Services[s], &d.System.Services[s]
 	taken, up := per(n.Busy, n.Capacity), level(n.InService, d.p)
-	c := card{lines: []string{roughly(taken) + " busy, " + fixed(pile(d.p, s), 1) + " queued", errorLine(&n.Ended), d.detail(s)}}
+	c := card{lines: []string{wholePercent(taken) + " busy, " + fixed(pile(d.p, s), 1) + " queued", errorLine(&n.Ended), d.detail(s)}}
 	if canceled := per(n.Canceled, n.Canceled+n.Ended.All()); canceled >= 0.05 && n.Canceled > max(n.Vain, errorsOf(&n.Ended)) {
-		c.lines[1] = roughly(canceled) + " canceled"
+		c.lines[1] = wholePercent(canceled) + " canceled"
 	} else if vain := min(1, per(n.Vain, n.Ended.All())); vain >= 0.05 && n.Vain > errorsOf(&n.Ended) {
-		c.lines[1] = roughly(vain) + " wasted responses"
+		c.lines[1] = wholePercent(vain) + " wasted responses"
 	}
 	switch other, crowded := d.culprit(s, d.p), d.short(s, d.p); {
 	case n.Capacity == 0 && length(d.p) > 0:
@@ -226,7 +226,7 @@ func (d systemPicture) detail(s int) string {
 	case again > 0:
 		return size + ", calls itself " + number(rate(again, d.p)) + "/s"
 	case of.Cache != nil:
-		return "cache, " + roughly(per(n.Hits, n.Hits+n.Misses+n.Joined)) + " hits"
+		return "cache, " + wholePercent(per(n.Hits, n.Hits+n.Misses+n.Joined)) + " hits"
 	case of.Messages != nil:
 		return "messages, " + number(rate(n.Acknowledged, d.p)) + "/s done"
 	case of.Replica != nil:

@@ -61,9 +61,9 @@ func (a Analysis) Headline() string {
 	if due == 0 {
 		return "No operation ended."
 	}
-	text := percent(per(ended.Good(), due)) + " of " + prose.Count(due, "operation") + " succeeded"
+	text := adaptivePercent(per(ended.Good(), due)) + " of " + prose.Count(due, "operation") + " succeeded"
 	if n := ended[services.Degraded]; n > 0 {
-		text += " (" + percent(per(n, due)) + " degraded)"
+		text += " (" + adaptivePercent(per(n, due)) + " degraded)"
 	}
 	if due < 100 {
 		text += "; the slowest took " + c.took(1)
@@ -87,9 +87,9 @@ func (r *run) seen() string {
 	if due == 0 {
 		return fmt.Sprintf("No operation ended in the %s of measurement, and %d were in flight at the end.", lasting(length(&r.total)), r.Waiting.N)
 	}
-	s := fmt.Sprintf("Users got a successful response to %s of %s", percent(per(ended.Good(), due)), prose.Count(due, "operation"))
+	s := fmt.Sprintf("Users got a successful response to %s of %s", adaptivePercent(per(ended.Good(), due)), prose.Count(due, "operation"))
 	if n := ended[services.Degraded]; n > 0 {
-		s += fmt.Sprintf(" (%s were degraded)", percent(per(n, due)))
+		s += fmt.Sprintf(" (%s were degraded)", adaptivePercent(per(n, due)))
 	}
 	if r.waits.overdue > 0 {
 		s += fmt.Sprintf(", with %d overdue at the end", r.waits.overdue)
@@ -132,7 +132,7 @@ func largest[N int | sim.Time](amounts []N, word func(i int, share string) strin
 	var words []string
 	for _, i := range order[:min(3, len(order))] {
 		if share := per(float64(amounts[i]), float64(whole)); share >= 0.01 || share > 0 && words == nil {
-			words = append(words, word(i, percent(share)))
+			words = append(words, word(i, adaptivePercent(share)))
 		}
 	}
 	return words
@@ -148,7 +148,7 @@ func (c *analysis) blame() string {
 	kinds := largest(ended[services.Failed:], func(o int, share string) string {
 		how := services.Failed + services.Outcome(o)
 		limited := when(how == services.Shed && 2*c.total.Users.Limited > ended[how], " by a rate limit")
-		return how.String() + limited + when(share != percent(1), ": "+share)
+		return how.String() + limited + when(share != adaptivePercent(1), ": "+share)
 	})
 	first, failures := slices.Index(causes, slices.Max(causes)), prose.Count(errorsOf(ended), "failure")+" ("+strings.Join(kinds, ", ")+")"
 	text := "Of the " + failures + ", " + strings.Replace(prose.And(places), " at ", " originated at ", 1)

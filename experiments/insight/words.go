@@ -32,8 +32,8 @@ func fixed(x float64, decimals int) string {
 	return s
 }
 
-// percent formats a share without rounding it to 0% or 100%.
-func percent(share float64) string {
+// adaptivePercent formats a share without rounding it to 0% or 100%.
+func adaptivePercent(share float64) string {
 	decimals := 0
 	for rest := math.Min(share, 1-share); rest > 1e-9 && rest < 0.1; rest *= 10 {
 		decimals++
@@ -41,8 +41,8 @@ func percent(share float64) string {
 	return fixed(100*share, decimals) + " %"
 }
 
-// roughly formats a share in whole percent, or with two decimals if it is below 1%.
-func roughly(share float64) string {
+// wholePercent formats a share in whole percent, or with two decimals if it is below 1%.
+func wholePercent(share float64) string {
 	if share < 0.01 {
 		return fixed(100*share, 2) + " %"
 	}

@@ -1,6 +1,7 @@
 package maelstrom
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"unicode"
 
 	"lightcone/experiments/maelstrom/internal/cluster"
+	"lightcone/internal/host"
 	hosted "lightcone/internal/host/program"
 	"lightcone/internal/search"
 	"lightcone/sim"
@@ -52,9 +54,8 @@ func advice(c *cluster.Cluster) string {
 // causeOf says how a node has misbehaved and, if it has exited, why. It leaves out the messages that the failure quotes.
 func causeOf(c *cluster.Cluster) string {
 	f := c.Failure
-	what, _, _ := strings.Cut(f.Symptom, ", after it read ")
-	what, _, _ = strings.Cut(what, " (line ")
-	if strings.HasPrefix(what, "exited ") && int(f.Node) < len(c.Stderr) {
+	what := cmp.Or(f.Stem, f.Symptom)
+	if f.Kind == host.Exit && int(f.Node) < len(c.Stderr) {
 		if reason := hosted.CauseOf(lastComplaint(stderrLines(c, f.Node)), nil); reason != "" {
 			return search.Identity(what) + ": " + reason
 		}

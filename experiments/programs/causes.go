@@ -99,17 +99,15 @@ func exitText(exit hosted.Exit) string {
 
 // obstacle returns the first reason why the cluster is not ready.
 func (e evidence) obstacle() cause {
-	for _, n := range e.nodes {
-		what, isOwn := strings.CutPrefix(cmp.Or(e.Obstacles...), n.name+" ")
-		switch problem := e.LastMessage(sim.NodeID(n.id)); {
-		case !isOwn:
-		case n.program.Workload != nil && problem != "":
-			return cause{text: e.causeOfRequest(problem)}
-		default:
-			return cause{text: search.Identity(n.program.name + " " + e.o.Account.Peers.Mask(what))}
-		}
+	if len(e.Obstacles) == 0 {
+		return cause{}
 	}
-	return cause{}
+	first := e.Obstacles[0]
+	n := e.nodes[first.Node]
+	if problem := e.LastMessage(first.Node); n.program.Workload != nil && problem != "" {
+		return cause{text: e.causeOfRequest(problem)}
+	}
+	return cause{text: search.Identity(n.program.name + " " + e.o.Account.Peers.Mask(first.Text))}
 }
 
 // requestStart matches the start of an error of the built-in client, such as "get k1 through db-0:80: ". One line may join the
@@ -117,6 +115,9 @@ func (e evidence) obstacle() cause {
 var requestStart = host.LazyRegexp(`(^|; )[^;]*? through \S+: `)
 
 // causeOfRequest returns the stable form of an error of the built-in client. Which request and server it hit is chance.
+//
+// The client is a process of its own, whose log has only the text of an error. Repros hold the hash of its source, so any change to
+// the client makes the released ones report changed code.
 func (e evidence) causeOfRequest(problem string) string {
 	var causes []string
 	for _, err := range requestStart().Split(problem, -1) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/models/dist"
 )
@@ -85,7 +86,7 @@ func (c *composer) refuseKeys() {
 		c.bad("$.trace.level", "", "messages or faults: a program's timers and writes are not recorded")
 	}
 	for i, name := range s.Checks {
-		if name == scenario.CheckRecord || name == "trace integrity" {
+		if name == scenario.CheckRecord || name == runs.CheckLabel(scenario.CheckRecord) {
 			c.bad(document.Element("$.checks", i), "", "another check: the trace of a program leaves out its timers and writes")
 		}
 	}

@@ -32,7 +32,11 @@ func (e evidence) checkReady() bool {
 	if e.start.Timeout > 0 && e.end() >= sim.Time(e.start.Timeout) {
 		v.Verdict = sim.Liveness
 	}
-	v.Detail = fmt.Sprintf("the cluster was not ready by %v: %s", search.Briefly(e.end()), strings.Join(e.Obstacles, "; "))
+	var reasons []string
+	for _, obstacle := range e.Obstacles {
+		reasons = append(reasons, e.nodes[obstacle.Node].name+" "+obstacle.Text)
+	}
+	v.Detail = fmt.Sprintf("the cluster was not ready by %v: %s", search.Briefly(e.end()), strings.Join(reasons, "; "))
 	v.Detail += e.endsOfLogs()
 	e.addEach(v, e.deadServersOr(e.obstacle()))
 	return false

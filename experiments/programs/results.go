@@ -96,14 +96,23 @@ func (r *run) Outages(report *measure.Report) {
 	setOutages(report, r.result.History, r.timeout(), firstFault)
 }
 
+// Losses gives a hunt the parts of each line of Account.Losses.
+func (r *run) Losses() (losses []search.Loss) {
+	for _, loss := range r.result.Losses {
+		moment := fmt.Sprintf("%v %s", search.Briefly(loss.At), r.nodes[loss.Node].name)
+		losses = append(losses, search.Loss{Moment: moment, Effect: loss.Text, AtFailpoint: loss.AtFailpoint})
+	}
+	return losses
+}
+
 // Close implements scenario.Books.
 func (r *run) Close(o *scenario.Outcome) error {
 	a := &o.Account
 	a.Books = r
 	a.EventDigest = r.result.EventDigest
 	a.Operations = [][]uint64{} // a program chooses its own operations, so minimizing cannot remove any
-	for _, loss := range r.result.Losses {
-		a.Losses = append(a.Losses, fmt.Sprintf("%v %s %s", search.Briefly(loss.At), r.nodes[loss.Node].name, loss.Text))
+	for _, loss := range r.Losses() {
+		a.Losses = append(a.Losses, loss.String())
 	}
 	for id, log := range r.result.Logs {
 		if len(log) > 0 {

@@ -124,7 +124,7 @@ func (o *Outcome) metricCaveats() (list []caveats.Note) {
 	if s.Hosts() != nil { // the outages of programs come from their clients' history
 		return list
 	}
-	lossy := s.Network.Loss != nil && *s.Network.Loss > 0 && !s.losesEveryRequest() || s.Network.Bursts != nil
+	lossy := s.Network.LosesMessages() && !s.losesEveryRequest()
 	if t := s.Network.Timing; t != nil && !t.EarlyLoss { // the timing model delivers every message
 		lossy = false
 	}

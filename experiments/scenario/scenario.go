@@ -144,6 +144,7 @@ type Account struct {
 	Asked, Answered int             // client operations in the whole run, and how many of them succeeded
 	Findings        []string        // explanations of the results, one sentence each
 	Headline        string          // what users saw, in one line
+	Bottleneck      string          // the finding that names the bottleneck; "" if there is none
 	SelfChecks      []string        // checks of the simulator itself, which are shown only when they fail
 	Table           *report.Grid    // one row per service; nil for a Quick or Lean run
 	Figures         []report.Figure // the plots among the files that have their own captions
@@ -191,6 +192,16 @@ type Network struct {
 	Corrupt   *Corrupt              `yaml:"corrupt" jsonschema_description:"corrupt some messages in transit"`
 	Bandwidth *document.Rate        `yaml:"bandwidth" jsonschema_description:"bandwidth of each link; messages queue behind earlier ones"`
 	Queue     *document.Size        `yaml:"queue" jsonschema_description:"buffer size of each link, if 'bandwidth' is set; messages that do not fit are lost; default: no limit"`
+}
+
+// LosesMessages reports whether Loss or Bursts loses messages at random. A timing model may deliver them after all.
+func (n *Network) LosesMessages() bool {
+	return n.Loss != nil && *n.Loss > 0 || n.Bursts != nil && n.Bursts.Loss > 0
+}
+
+// LosesOrCorruptsMessages is like LosesMessages, but also counts corruption, since receivers discard what they detect.
+func (n *Network) LosesOrCorruptsMessages() bool {
+	return n.LosesMessages() || n.Corrupt != nil && n.Corrupt.Share > 0
 }
 
 // dropped returns Drop, which is a pointer so that Network stays comparable.

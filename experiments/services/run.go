@@ -169,6 +169,7 @@ func (b *runStats) Close(o *scenario.Outcome) error {
 	o.Account.Tabled = map[string]bool{}
 	if text := capacity.Finding(r.System); text != "" {
 		o.Account.Findings = append(o.Account.Findings, text)
+		o.Account.Bottleneck = text
 	}
 	for _, m := range o.Measures {
 		o.Account.Tabled[m.Name] = ofService(m) && !insight.OfEntry(m.Name)

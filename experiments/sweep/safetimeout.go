@@ -29,6 +29,5 @@ func hasUnboundedDelays(s *scenario.Scenario) bool {
 		stabilizesLater := t.GST != nil && t.GST.Dist.Quantile(1) > float64(s.WarmUp)
 		return t.Model == "asynchronous" || stabilizesLater
 	}
-	isLossy := n.Loss != nil && *n.Loss > 0 || n.Bursts != nil
-	return isLossy || n.Latency != nil && math.IsInf(n.Latency.Dist.Quantile(1), 1)
+	return n.LosesMessages() || n.Latency != nil && math.IsInf(n.Latency.Dist.Quantile(1), 1)
 }

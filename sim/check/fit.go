@@ -12,7 +12,8 @@ import (
 // This file rejects recorded histories for which no verdict would be meaningful: those with transactions, with
 // operations that lack a field, or with values that do not fit the model.
 
-var errTransactions = errors.New("this is a history of transactions, which cannot be checked; want operations on one key each, such as read, write or append")
+// ErrTransactions is wrapped by the error of [ReadRecording] for a history of transactions. Package txn checks those.
+var ErrTransactions = errors.New("this is a history of transactions, which cannot be checked; want operations on one key each, such as read, write or append")
 
 // refuseTransactions reports an error for the first entry whose name or value shows that it is a transaction.
 func (t *rowTable) refuseTransactions() {
@@ -20,7 +21,7 @@ func (t *rowTable) refuseTransactions() {
 		name := r.name(colFunction)
 		if client(r) && (name == "txn" || name == "transaction" ||
 			microOperations(r.cells[colValue], r.table) || microOperations(r.cells[colInput], r.table) || microOperations(r.cells[colResult], r.table)) {
-			t.bad.add(r.line, errTransactions)
+			t.bad.add(r.line, ErrTransactions)
 			return
 		}
 	}

@@ -146,7 +146,7 @@ func newRecorded(e *row) (recorded, error) {
 	}
 	switch {
 	case !ok && words(name) == "txn":
-		return c, errTransactions
+		return c, ErrTransactions
 	case !ok:
 		return c, fmt.Errorf("the operation is %.40q, want one of %s", name, functionNames())
 	}

@@ -152,19 +152,24 @@ type Mismatch struct {
 	One, Other string // a description of that event in each run or, if Event is 0, of how each run ended
 }
 
-// Error describes the difference and its likely causes in several lines.
-func (m *Mismatch) Error() string {
+// Difference describes how the runs differ, in several lines.
+func (m *Mismatch) Difference() string {
 	where := "; further reruns did not show at which event"
 	if m.Event > 0 {
 		where = fmt.Sprintf(", first at event %d", m.Event)
 	}
 	return fmt.Sprintf(`two runs of seed %d differ%s
     one run:   %s
-    the other: %s
+    the other: %s`, m.Seed, where, m.One, m.Other)
+}
+
+// Error describes the difference and its likely causes in several lines.
+func (m *Mismatch) Error() string {
+	return m.Difference() + `
     Likely causes, in the protocol or in a property:
       - map order: sort the keys before iterating
       - global randomness such as math/rand: use env.Rand()
       - the wall clock, time.Now: use env.Now()
       - a goroutine: do the work in the handler
-      - state that outlives a run, such as a package variable: in a property, use sim.Remembering`, m.Seed, where, m.One, m.Other)
+      - state that outlives a run, such as a package variable: in a property, use sim.Remembering`
 }

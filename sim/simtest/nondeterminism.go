@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"path"
@@ -12,6 +13,7 @@ import (
 
 	"lightcone/internal/host/retest"
 	"lightcone/sim"
+	"lightcone/sim/rerun"
 )
 
 const adviceWithoutMain = `
@@ -30,7 +32,10 @@ func nondeterministic(seed uint64, err error) error {
 	if !retest.Patched {
 		return fmt.Errorf("seed %d: %v\n    %w%s", seed, sim.Nondeterminism, err, adviceWithoutMain)
 	}
-	difference, _, _ := strings.Cut(err.Error(), "\n    Likely causes")
+	difference := err.Error()
+	if m, ok := errors.AsType[*rerun.Mismatch](err); ok { // Main rules out most of the causes that its text lists
+		difference = strings.Replace(difference, m.Error(), m.Difference(), 1)
+	}
 	return fmt.Errorf("seed %d: %v\n    %s%s", seed, sim.Nondeterminism, difference, causesWithMain)
 }
 

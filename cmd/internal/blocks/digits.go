@@ -19,9 +19,9 @@ func WithNines(down float64, limits []float64) []float64 {
 	return append(slices.Clone(limits), math.Pow(10, math.Floor(math.Log10(down))))
 }
 
-// Percent formats an availability, given its complement, with all its leading nines and four more digits. It adds
+// PercentUp formats an availability, given its complement, with all its leading nines and four more digits. It adds
 // digits where rounding would take the unavailability to a limit, or the availability up to a whole number of nines.
-func Percent(down float64, limits ...float64) string {
+func PercentUp(down float64, limits ...float64) string {
 	if down <= 0 {
 		return "100 %"
 	}

@@ -17,7 +17,7 @@ func (s *Study) drawing() ([]result.File, error) {
 		d.Blocks = append(d.Blocks, blockdiagram.Block(b))
 	}
 	for _, p := range s.Parts {
-		d.Shares[p.Name] = Percent(p.Unavailability)
+		d.Shares[p.Name] = PercentUp(p.Unavailability)
 	}
 	description := document.Shorten(s.Diagram, 300)
 	if d.Weakest != "" {

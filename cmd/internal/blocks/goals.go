@@ -200,7 +200,7 @@ func (g Goal) blame(r *availability.Report, f *goal.Finding) {
 	// The others may add less than a float64 can hold, but they add something.
 	f.Judgment = goal.Missed
 	f.Why = fmt.Sprintf("%s alone, at %s, uses the whole budget, so no change to the rest can reach the goal",
-		weakest.Name, Percent(weakest.Unavailability))
+		weakest.Name, PercentUp(weakest.Unavailability))
 	if f.Value == g.format(g.bound.Limit) && g.bound.Limit > 0 {
 		f.Value = "just short of " + f.Value
 	}
@@ -213,7 +213,7 @@ func (g Goal) format(value float64) string {
 	case math.IsNaN(value):
 		return "unknown"
 	case g.quantity.ID == metrics.ByTimeID:
-		return Percent(value, limit)
+		return PercentUp(value, limit)
 	case g.quantity.ID == metrics.UnavailabilityID:
 		return Apart(value, 6, limit)
 	case g.quantity.ID == metrics.NinesID:

@@ -104,11 +104,11 @@ func (s *Study) Table() [][]string {
 			row = append(row, valueOf(level))
 		}
 		r := withCrews(p.Report)
-		share := Percent(r.Unavailability, Limits(s.goals)...)
+		share := PercentUp(r.Unavailability, Limits(s.goals)...)
 		downtime := "unknown"
 		switch down := p.timeDown(); {
 		case !math.IsNaN(down):
-			share = Percent(down, Limits(s.goals)...)
+			share = PercentUp(down, Limits(s.goals)...)
 			downtime = availability.Lasting(reliability.Downtime(down, reliability.Year))
 		case r.Unrepaired:
 			share += " at the end"

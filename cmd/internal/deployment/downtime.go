@@ -177,7 +177,7 @@ func (e *enumeration) downtime(records batch.Records, cases []*Row, sweepCommand
 	d.addMargin(cases)
 	d.Doubled = e.estimate(w, 2).Total
 	d.LeftOut = slices.Clone(e.model.LeftOut)
-	if n := e.calm.Network; n.Loss != nil && *n.Loss > 0 || n.Bursts != nil || n.Corrupt != nil {
+	if e.losesMessages() {
 		d.LeftOut = append(d.LeftOut, "the outages from message loss")
 	}
 	if t := e.calm.Network.Timing; t != nil && t.Model != "synchronous" {

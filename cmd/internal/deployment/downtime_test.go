@@ -108,7 +108,7 @@ func TestCommonFailuresGetASweepInstead(t *testing.T) {
 
 func TestAvailabilityIsNeverRoundedUp(t *testing.T) {
 	justBelowFourNines := &Downtime{Total: Estimate{Mean: 1.00002e-4 * secondsPerYear}}
-	require.Equal(t, "99.989 %", justBelowFourNines.percent())
+	require.Equal(t, "99.989 %", justBelowFourNines.percentUpRoundedDown())
 }
 
 // exactMajority sums the probabilities of all states of the components in which fewer than a majority of the servers are up.

@@ -33,9 +33,9 @@ func (d *Downtime) amount() string {
 	return lasting(d.Total.Mean)
 }
 
-// percent returns the availability with two digits of its complement. It rounds down, so that a figure just below a goal
+// percentUpRoundedDown returns the availability with two digits of its complement. It rounds down, so that a figure just below a goal
 // never seems to meet it.
-func (d *Downtime) percent() string {
+func (d *Downtime) percentUpRoundedDown() string {
 	downtime := d.Total.Mean
 	if d.isRange() && d.LeftOut == nil {
 		downtime += d.unknown()
@@ -68,7 +68,7 @@ func (d *Downtime) sentence() string {
 	if d.LeftOut != nil {
 		return fmt.Sprintf("Down %s a year, without %s.", d.amount(), prose.And(d.LeftOut))
 	}
-	return fmt.Sprintf("Down %s a year (%s).", d.amount(), d.percent())
+	return fmt.Sprintf("Down %s a year (%s).", d.amount(), d.percentUpRoundedDown())
 }
 
 // cells returns the downtime, the availability and the main cause for a table of deployments. d may be nil.
@@ -83,7 +83,7 @@ func (d *Downtime) cells() []report.Cell {
 	if len(d.Causes) > 0 {
 		cause = d.Causes[0].Name
 	}
-	return []report.Cell{{Text: d.amount()}, {Text: d.percent()}, {Text: cause}}
+	return []report.Cell{{Text: d.amount()}, {Text: d.percentUpRoundedDown()}, {Text: cause}}
 }
 
 // Table returns the parts of the downtime, next to the formula. It returns nil if there are no figures.

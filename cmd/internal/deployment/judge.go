@@ -95,7 +95,7 @@ func (p *Point) judgeDowntime(b goal.Bound, metric string) goal.Finding {
 	f := judged(b, total, d.amount()+" a year")
 	if metric == "availability" {
 		share := func(seconds float64) float64 { return 1 - seconds/secondsPerYear }
-		f = judged(b, Estimate{Mean: share(total.Mean), Low: share(total.High), High: share(total.Low)}, d.percent())
+		f = judged(b, Estimate{Mean: share(total.Mean), Low: share(total.High), High: share(total.Low)}, d.percentUpRoundedDown())
 	}
 	switch {
 	case f.Judgment == goal.Undecided && d.LeftOut != nil:

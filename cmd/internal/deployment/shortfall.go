@@ -85,6 +85,5 @@ func (k operationKind) isLessInMostRuns(trials, calm []*trial, site int) bool {
 
 // losesMessages reports whether the network loses messages at random.
 func (p *point) losesMessages() bool {
-	n := p.calm.Network
-	return n.Loss != nil && *n.Loss > 0 || n.Bursts != nil || n.Corrupt != nil
+	return p.calm.Network.LosesOrCorruptsMessages()
 }

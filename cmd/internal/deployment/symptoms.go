@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/actions"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/measure"
@@ -102,21 +103,8 @@ func (r furtherRunner) followsFault(began sim.Time, faults fault.Plan, measured 
 // the other, whose clients must still be served.
 func (p *point) isLeftBehind(site string, faults fault.Plan, at sim.Time) bool {
 	client := sim.NodeID(p.layout.ClientsIn(site)[0])
-	var cuts []string
-	for _, change := range faults {
-		if change.Time > at {
-			continue
-		}
-		switch action := change.Action.(type) {
-		case sim.Cut:
-			if slices.Contains(action.From, client) {
-				cuts = append(cuts, action.Name)
-			}
-		case sim.Heal:
-			cuts = slices.DeleteFunc(cuts, func(name string) bool { return action.Name == "" || action.Name == name })
-		}
-	}
-	return len(p.sites()) == 2 && len(cuts) == 0
+	namesSite := func(c sim.Cut) bool { return slices.Contains(c.From, client) }
+	return len(p.sites()) == 2 && !slices.ContainsFunc(actions.ActiveCuts(faults.Schedule(), at), namesSite)
 }
 
 // repairsDuring returns the times of the repairs that an outage has waited for.

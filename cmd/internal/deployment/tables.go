@@ -233,7 +233,7 @@ func milliseconds(ms float64) string {
 	return strconv.FormatFloat(readable.Round(ms, 2), 'f', -1, 64)
 }
 
-func percentage(share float64) string { return fmt.Sprint(readable.Round(100*share, 2), " %") }
+func percentage(share float64) string { return readable.Percent(share, 2) }
 
 func losesWrites(row *Row) bool { return row.LostWrites > 0 }
 func readsStale(row *Row) bool  { return row.StaleReads > 0 }

@@ -65,11 +65,11 @@ func (s *study) tables() string {
 		"servers", "majority up", "Raft model", "etcd", "etcd minus model", "etcd's requests")
 	for _, p := range s.pairs() {
 		row(fmt.Sprint(p.model.servers),
-			percent(mean(complements(p.onSharedSeeds(byQuorum)))),
-			percent(mean(p.onSharedSeeds(byTime))),
-			percent(mean(p.etcd.metrics[byTime])),
+			percentWithMargin(mean(complements(p.onSharedSeeds(byQuorum)))),
+			percentWithMargin(mean(p.onSharedSeeds(byTime))),
+			percentWithMargin(mean(p.etcd.metrics[byTime])),
 			effect(p.etcd, p.model, byTime),
-			percent(mean(p.etcd.metrics[byRequests])))
+			percentWithMargin(mean(p.etcd.metrics[byRequests])))
 	}
 
 	header(fmt.Sprintf("\nOver the model's %d seeds", len(s.model[0].metrics[byTime])),
@@ -77,11 +77,11 @@ func (s *study) tables() string {
 	for _, p := range s.pairs() {
 		row(fmt.Sprint(p.model.servers),
 			fmt.Sprintf("%.1f", 100*s.formula(p.model.servers)),
-			percent(mean(complements(p.model.metrics[byQuorum]))),
-			percent(mean(p.model.metrics[byFailover])),
-			percent(mean(p.model.metrics[byRestart])),
-			percent(mean(p.model.metrics[byTime])),
-			percent(p.adjusted()))
+			percentWithMargin(mean(complements(p.model.metrics[byQuorum]))),
+			percentWithMargin(mean(p.model.metrics[byFailover])),
+			percentWithMargin(mean(p.model.metrics[byRestart])),
+			percentWithMargin(mean(p.model.metrics[byTime])),
+			percentWithMargin(p.adjusted()))
 	}
 
 	header("\nChanges to etcd with "+baseline.name, "change", "effect on availability", "effect on requests")
@@ -95,9 +95,9 @@ func (s *study) tables() string {
 
 // effect returns the mean difference between two setups, in percentage points.
 func effect(c, baseline *setup, column string) string {
-	return percent(mean(differences(c.metrics[column], baseline.metrics[column])))
+	return percentWithMargin(mean(differences(c.metrics[column], baseline.metrics[column])))
 }
 
-func percent(e reliability.Estimate) string {
+func percentWithMargin(e reliability.Estimate) string {
 	return fmt.Sprintf("%.1f ± %.1f", 100*e.Value, 100*(e.High-e.Value))
 }

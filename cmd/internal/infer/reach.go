@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 	"slices"
+
+	"lightcone/internal/text/readable"
 )
 
 // checkReach compares the share of entry requests that reach each service in the traces with that share in the model,
@@ -33,12 +35,12 @@ func (b *builder) checkReach(order []*Endpoint, entries []int32) {
 		}
 		switch {
 		case all.differs():
-			s.reach = fmt.Sprintf("%s of requests reach it in the traces, and %s in the scenario", percent(all.observed), percent(all.modeled))
+			s.reach = fmt.Sprintf("%s of requests reach it in the traces, and %s in the scenario", readable.Percent(all.observed, 3), readable.Percent(all.modeled, 3))
 			differing = append(differing, fmt.Sprintf("%s (%s in the traces, %s in the scenario)",
-				s.Name, percent(all.observed), percent(all.modeled)))
+				s.Name, readable.Percent(all.observed, 3), readable.Percent(all.modeled, 3)))
 		case worst != nil:
 			differing = append(differing, fmt.Sprintf("%s from %s (%s in the traces, %s in the scenario)",
-				s.Name, worst.To.Label(), percent(atWorst.observed), percent(atWorst.modeled)))
+				s.Name, worst.To.Label(), readable.Percent(atWorst.observed, 3), readable.Percent(atWorst.modeled, 3)))
 		}
 	}
 	if differing != nil {
@@ -46,8 +48,6 @@ func (b *builder) checkReach(order []*Endpoint, entries []int32) {
 			"of requests that reach a service, and so about the effect of its failure: %s.", some(differing))
 	}
 }
-
-func percent(share float64) string { return decimal(100*share, 3) + " %" }
 
 // reach is the share of entry requests that lead to a request at a service.
 type reach struct{ observed, modeled, requests float64 }

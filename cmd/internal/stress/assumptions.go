@@ -53,6 +53,7 @@ var workersValue = regexp.MustCompile(`(\bworkers:\s*)\d+`)
 
 // olderImport returns a warning if a scenario comes from a version of the importer that marked only the workers.
 func olderImport(s *scenario.Scenario) []string {
+	// Such a file has no version, so only its comment tells it apart.
 	if !strings.Contains(s.Source(), `without its waits for calls. Check the values that are marked "assumed".`) {
 		return []string{}
 	}

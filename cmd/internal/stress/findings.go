@@ -46,7 +46,7 @@ func (r *Results) unhealthyBaseline() string {
 		return "Even without a fault, " + provided(r.test.condition(r.test.loadConditions()), overload) + ". That distorts all results below."
 	}
 	if bad := r.Baseline.Bad.Value; bad >= 5*noticeable {
-		return fmt.Sprintf("Even without a fault, %s %% of operations are bad.", percent(bad))
+		return fmt.Sprintf("Even without a fault, %s %% of operations are bad.", barePercent(bad))
 	}
 	return ""
 }
@@ -96,9 +96,9 @@ func (r *Results) outage(row *Row) string {
 // is too small a part to matter.
 func added(all, baseline float64, what string) string {
 	if baseline <= all/50 && baseline < noticeable {
-		return percent(all) + " % " + what
+		return barePercent(all) + " % " + what
 	}
-	return fmt.Sprintf("an extra %s %% %s, on top of the baseline's %s %%", percent(max(all-baseline, 0)), what, percent(baseline))
+	return fmt.Sprintf("an extra %s %% %s, on top of the baseline's %s %%", barePercent(max(all-baseline, 0)), what, barePercent(baseline))
 }
 
 func (r *Results) addedBad(row *Row, what string) string {
@@ -167,7 +167,7 @@ func (r *Results) slowWorseThanDead() string {
 		if d := row.sample().minus(dead.sample()); !d.positive() || d.Value < noticeable {
 			return ""
 		}
-		return row.explained(oneLine(row.Service), fmt.Sprintf("%s %% bad when slow, %s %% when dead", percent(row.Bad.Value), percent(dead.Bad.Value)))
+		return row.explained(oneLine(row.Service), fmt.Sprintf("%s %% bad when slow, %s %% when dead", barePercent(row.Bad.Value), barePercent(dead.Bad.Value)))
 	})
 }
 

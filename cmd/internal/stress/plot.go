@@ -69,7 +69,7 @@ func (r *Results) faultPanel(services []string) chart.Panel {
 		}
 	}
 	if bad := r.Baseline.Bad.Value; bad > 0 {
-		p.Layers = append(p.Layers, chart.Rule{Form: "baseline, " + percent(bad) + " %", At: 100 * bad, Vertical: true})
+		p.Layers = append(p.Layers, chart.Rule{Form: "baseline, " + barePercent(bad) + " %", At: 100 * bad, Vertical: true})
 	}
 	return p
 }

@@ -275,7 +275,7 @@ clients:
 		extra := r.Faults[0].Failed - r.Baseline.Failed
 		near(t, c.errors*(1-c.calls), r.Baseline.Failed, r.Baseline)
 		near(t, c.calls, extra, r.Faults[0])
-		require.Contains(t, r.text(), fmt.Sprintf("db (an extra %s %% fail, on top of the baseline's %s %%", percent(extra), percent(r.Baseline.Failed)))
+		require.Contains(t, r.text(), fmt.Sprintf("db (an extra %s %% fail, on top of the baseline's %s %%", barePercent(extra), barePercent(r.Baseline.Failed)))
 		layers := r.plot().Panels[0].Layers
 		require.Equal(t, 100*r.Baseline.Bad.Value, layers[len(layers)-1].(chart.Rule).At)
 	}

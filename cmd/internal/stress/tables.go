@@ -89,7 +89,7 @@ func (r *Results) table(first, second string, rows []*Row, lead func(*Row) strin
 		if share == 0 {
 			return ""
 		}
-		return percent(share)
+		return barePercent(share)
 	}
 	g := &report.Grid{Rows: make([][]report.Cell, len(rows))}
 	add := func(name string, numeric bool, text func(*Row) string) {
@@ -102,8 +102,8 @@ func (r *Results) table(first, second string, rows []*Row, lead func(*Row) strin
 	}
 	add(first, true, lead)
 	add(second, false, func(row *Row) string { return row.Name })
-	add("bad (%)", true, func(row *Row) string { return percent(row.Bad.Value) })
-	add("95 % CI", false, func(row *Row) string { return percent(row.Bad.Low) + " .. " + percent(row.Bad.High) })
+	add("bad (%)", true, func(row *Row) string { return barePercent(row.Bad.Value) })
+	add("95 % CI", false, func(row *Row) string { return barePercent(row.Bad.Low) + " .. " + barePercent(row.Bad.High) })
 	if r.Baseline.Bad.Value >= negligible {
 		add("over baseline", true, func(row *Row) string { return some(max(row.Excess.Value, 0)) })
 	}

@@ -21,8 +21,8 @@ func digits(x float64, n int) string {
 	return strconv.FormatFloat(document.Rounded(x, n), 'f', -1, 64)
 }
 
-// percent formats a share as a percentage without the sign. Only exactly 0 and 1 are shown as 0 and 100.
-func percent(share float64) string {
+// barePercent formats a share as a percentage without the sign. Only exactly 0 and 1 are shown as 0 and 100.
+func barePercent(share float64) string {
 	switch p := 100 * share; {
 	case p == 0 || p == 100:
 		return digits(p, 3)

@@ -23,7 +23,7 @@ type Result struct {
 	BusyLoops   []kernel.BusyLoop
 
 	ReadyAt   sim.Time        // when the cluster became ready, or sim.Never
-	Obstacles []string        // why it did not
+	Obstacles []Obstacle      // why it did not
 	Exits     [][]Exit        // by node
 	Up        []bool          // by node, at the end
 	LastStop  sim.Time        // when a fault last ended a process, or the end of the run if one is still terminating
@@ -63,9 +63,17 @@ func (r *Result) LastMessage(id sim.NodeID) string {
 	return ""
 }
 
+// Obstacle is a reason why a node keeps the cluster from being ready.
+type Obstacle struct {
+	Node sim.NodeID
+	Text string // without the node's name, such as "did not start"
+}
+
 // Loss is something that a power failure did to a node's files, or that happened at a failpoint.
 type Loss struct {
 	Node sim.NodeID
 	At   sim.Time // of the crash
 	Text string   // such as "lost 48 unsynced bytes of /data/wal"
+
+	AtFailpoint bool
 }

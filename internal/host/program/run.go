@@ -69,7 +69,7 @@ func (r *Run) Configure(world *sim.Config) {
 		Listens:   r.startup.listens,
 		Finished:  r.finished,
 		Remounted: r.timeline.remounted,
-		Hit:       func(h kernel.Hit) { r.losses = append(r.losses, Loss{h.Failpoints.Node, h.At, "had a " + h.Text}) },
+		Hit:       r.addHit,
 	}
 	for _, n := range r.cfg.Nodes {
 		p := n.program()
@@ -286,10 +286,14 @@ func (o restarts) Observe(e *sim.Event) {
 	}
 }
 
+func (r *Run) addHit(h kernel.Hit) {
+	r.losses = append(r.losses, Loss{Node: h.Failpoints.Node, At: h.At, Text: "had a " + h.Text, AtFailpoint: true})
+}
+
 func (r *Run) collectLosses() {
 	for _, node := range r.restarted {
 		for _, text := range r.machine.Lost(node) {
-			r.losses = append(r.losses, Loss{node, r.crashed[node], text})
+			r.losses = append(r.losses, Loss{Node: node, At: r.crashed[node], Text: text})
 		}
 	}
 	r.restarted = r.restarted[:0]

@@ -179,19 +179,20 @@ func (s *startup) reportsReady(from sim.NodeID, name string) error {
 }
 
 // obstacles says for each node why the cluster is not ready. It starts with the nodes that wait for no other.
-func (s *startup) obstacles() []string {
-	var causes, effects []string
+func (s *startup) obstacles() []Obstacle {
+	var causes, effects []Obstacle
 	for id, n := range s.cfg.Nodes {
+		node := sim.NodeID(id)
 		switch i := slices.IndexFunc(n.After, s.unmet); {
 		case !s.delays(id):
 		case i >= 0:
-			effects = append(effects, n.Name+" waits for "+s.cfg.Nodes[n.After[i].Node].Name)
-		case s.machine.Preparing(sim.NodeID(id)) && len(n.Steps) > 0:
-			causes = append(causes, n.Name+" did not finish its init step")
-		case s.machine.Preparing(sim.NodeID(id)):
-			causes = append(causes, n.Name+" did not start")
+			effects = append(effects, Obstacle{node, "waits for " + s.cfg.Nodes[n.After[i].Node].Name})
+		case s.machine.Preparing(node) && len(n.Steps) > 0:
+			causes = append(causes, Obstacle{node, "did not finish its init step"})
+		case s.machine.Preparing(node):
+			causes = append(causes, Obstacle{node, "did not start"})
 		default:
-			causes = append(causes, n.Name+" did not "+cmp.Or(s.nodes[id].awaited.unmet(), "complete"))
+			causes = append(causes, Obstacle{node, "did not " + cmp.Or(s.nodes[id].awaited.unmet(), "complete")})
 		}
 	}
 	return append(causes, effects...)

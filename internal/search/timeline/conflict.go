@@ -72,7 +72,7 @@ func (r *Run) pointsTo(h *handler, failure []string) bool {
 		return false
 	}
 	// A client may finish an operation on another key within the precision of the failure's times.
-	if slices.ContainsFunc(h.effects, func(s step) bool { return s.request != nil && !strings.Contains(r.Failure, keyOf(s.request)) }) {
+	if slices.ContainsFunc(h.effects, func(s step) bool { return s.request != nil && !strings.Contains(r.Failure, s.request.key) }) {
 		return false
 	}
 	return slices.Contains(failure, search.Briefly(h.Time).String()) || slices.Contains(failure, h.Time.String())

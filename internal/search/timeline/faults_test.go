@@ -19,10 +19,11 @@ func told(t *testing.T, cfg sim.Config, faults sim.Schedule, messageFaults ...si
 		cfg.New = func(sim.NodeID) sim.Process { return &pinger{} }
 	}
 	cfg.Faults = []sim.Fault{faults}
-	cfg.Observers = []sim.Observer{recorder}
+	watcher := NewWatcher(0, 0)
+	cfg.Observers = []sim.Observer{recorder, watcher}
 	w, err := sim.New(cfg)
 	require.NoError(t, err)
-	r := &Run{Last: w.Run().Records, Trace: recorder.Trace(), Faults: faults, MessageFaults: messageFaults}
+	r := &Run{Last: w.Run().Records, Trace: recorder.Trace(), Watcher: watcher, Faults: faults, MessageFaults: messageFaults}
 	return strings.Join(r.Lines(), "\n")
 }
 

@@ -14,7 +14,7 @@ import (
 type step struct {
 	*trace.Event
 	detail  detail
-	request *trace.Event // if it is the note of a client's response
+	request *request // if it is the note of a client's response
 
 	entry         *entry // if it is a lower layer's note on a proposal, in a folded summary
 	isApplied     bool   // the handler applies that entry
@@ -46,7 +46,7 @@ func (r *Run) effects() map[*trace.Event]step {
 			continue
 		}
 		s := step{Event: e}
-		s.request = pending.requestOf(e)
+		s.request = pending.requestOf(e, r.Watcher)
 		switch {
 		case e.Kind == sim.Crashed:
 			delete(roles, e.Node)
@@ -64,7 +64,9 @@ func (r *Run) effects() map[*trace.Event]step {
 			continue
 		}
 		steps[e] = s
-		delete(steps, s.request)
+		if s.request != nil {
+			delete(steps, s.request.Event)
+		}
 	}
 	return steps
 }

@@ -2,51 +2,93 @@ package timeline
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 
 	"lightcone/internal/search"
 	"lightcone/internal/search/typenames"
 	"lightcone/sim"
+	"lightcone/sim/check"
 	"lightcone/sim/trace"
 )
 
-// reads pairs the notes of the clients of package kv. The note of a response does not know its operation, so it reads "#2 is
-// ok" both for a write and for a read that has found nothing. A trace has only the text of each note.
+// clientNote holds the fields of a note of a client of package kv. A trace has only the text of each note.
+type clientNote struct {
+	number     uint64 // the client's ID for the operation
+	isResponse bool
+	key        string // of a request
+	isGet      bool   // of a request
+	isEmpty    bool   // of a response: the operation has succeeded, and has no result
+}
+
+// clientNoteOf reads a kv.Invoked or a kv.Returned. It uses reflection, since this package must not import a protocol.
+func clientNoteOf(value any) (note clientNote, ok bool) {
+	v := reflect.ValueOf(value)
+	if !v.IsValid() || v.Type().PkgPath() != typenames.KV {
+		return note, false
+	}
+	switch v.Type().String() {
+	case typenames.Invoked:
+		op := v.FieldByName("Op").Interface().(check.Op)
+		note.key = op.Key
+		note.isGet = op.Kind == check.Get
+	case typenames.Returned:
+		note.isResponse = true
+		note.isEmpty = v.FieldByName("Outcome").Interface() == check.OK && v.FieldByName("Result").IsZero()
+	default:
+		return note, false
+	}
+	note.number = v.FieldByName("ID").Uint()
+	return note, true
+}
+
+// request is the note of a client's request.
+type request struct {
+	*trace.Event
+	key        string
+	isNotFound bool // a response does not know its operation, so its text is the same for a write and for a read that has found nothing
+}
+
+// reads pairs the responses of clients with their requests.
 type reads map[operation]*trace.Event
 
-// operation is a client's request, with its number as the notes print it.
+// operation identifies a client's request.
 type operation struct {
 	client sim.NodeID
-	number string
+	number uint64
 }
 
-// requestOf returns the note of the request that an event responds to, or nil. It must see all events of a run, in order.
-func (pending reads) requestOf(e *trace.Event) *trace.Event {
-	number, _, _ := strings.Cut(strings.TrimPrefix(e.Value.Text, "asks "), " ")
-	switch e.Value.Type {
-	case typenames.Invoked:
-		pending[operation{e.Node, number}] = e
-	case typenames.Returned:
-		return pending[operation{e.Node, number}]
+// requestOf returns the request that an event responds to, or nil. It must see all events of a run, in order.
+func (pending reads) requestOf(e *trace.Event, w *Watcher) *request {
+	note, ok := w.clientNotes[e.ID]
+	if !ok {
+		return nil
 	}
-	return nil
-}
-
-// keyOf returns the key in the note of a request, such as "asks #2 put x 1".
-func keyOf(request *trace.Event) string {
-	const position = 3
-	if words := strings.Fields(request.Value.Text); len(words) > position {
-		return words[position]
+	op := operation{e.Node, note.number}
+	if !note.isResponse {
+		pending[op] = e
+		return nil
 	}
-	return ""
+	start := pending[op]
+	if start == nil {
+		return nil
+	}
+	requested := w.clientNotes[start.ID]
+	return &request{Event: start, key: requested.key, isNotFound: requested.isGet && note.isEmpty}
 }
 
 // responseText describes a whole operation, so that its request needs no line.
-func responseText(request, response *trace.Event) string {
-	_, asked, _ := strings.Cut(strings.TrimPrefix(request.Value.Text, "asks "), " ")
-	_, result, _ := strings.Cut(response.Value.Text, " ")
-	if strings.HasPrefix(asked, "get ") && result == "is ok" {
+func responseText(r *request, response *trace.Event) string {
+	result := afterNumber(response.Value.Text)
+	if r.isNotFound {
 		result += ", not found"
 	}
-	return fmt.Sprintf("%s, begun at %v, %s", asked, search.Briefly(request.Time), result)
+	return fmt.Sprintf("%s, begun at %v, %s", afterNumber(r.Value.Text), search.Briefly(r.Time), result)
+}
+
+// afterNumber returns what follows the operation's number in the text of a note, such as "asks #2 put x 1".
+func afterNumber(text string) string {
+	_, numbered, _ := strings.Cut(text, "#")
+	_, rest, _ := strings.Cut(numbered, " ")
+	return rest
 }

@@ -31,3 +31,11 @@ func TestReadOfAMissingKeySaysSo(t *testing.T) {
 	require.Regexp(t, `(?m)put k v, begun at 0s, is ok;`, text)
 	require.Regexp(t, `(?m)get k, begun at 0s, is ok, v$`, text)
 }
+
+func TestKeyOfARequestMayHaveSpaces(t *testing.T) {
+	note, ok := clientNoteOf(kv.Invoked{ID: 7, Op: kv.Op{Kind: kv.Put, Key: "two words", Value: "v"}})
+	require.True(t, ok)
+	require.Equal(t, clientNote{number: 7, key: "two words"}, note)
+	_, ok = clientNoteOf("asks #7 put k v")
+	require.False(t, ok)
+}

@@ -1,6 +1,9 @@
 // Package typenames names types that some packages must recognize, but cannot import.
 package typenames
 
+// KV is the import path of package kv.
+const KV = "lightcone/protocols/kv"
+
 // The notes of a client of package kv, as a trace names them. A test of that package keeps them current.
 const (
 	Invoked  = "kv.Invoked"

@@ -19,14 +19,14 @@ func (t Teller) phrase(a sim.Action, name string) string {
 	case "Peers", "With":
 		return t.Nodes(v.Interface().([]sim.NodeID))
 	case "P":
-		return percent(v.Float())
+		return readable.Percent(v.Float(), 4)
 	case "By": // often sampled, so it has nine digits
 		return time.Duration(readable.Significant(float64(v.Int()), 4)).String()
 	case "PPM":
 		if v.Int() < 0 {
-			return percent(float64(-v.Int())/1e6) + " slow"
+			return readable.Percent(float64(-v.Int())/1e6, 4) + " slow"
 		}
-		return percent(float64(v.Int())/1e6) + " fast"
+		return readable.Percent(float64(v.Int())/1e6, 4) + " fast"
 	case "Key":
 		return strconv.Quote(v.String())
 	case "Undetected":
@@ -88,11 +88,11 @@ func (t Teller) disturbance(a sim.Disturb) string {
 	case onlyLoses && a.Loss >= 1:
 		return "lose " + messages
 	case onlyLoses:
-		return "lose " + percent(a.Loss) + " of " + messages
+		return "lose " + readable.Percent(a.Loss, 4) + " of " + messages
 	case a.Loss == 0:
 		return "add " + delay(a.Delay, a.Jitter) + " to " + messages
 	}
-	return "lose " + percent(a.Loss) + " of, and add " + delay(a.Delay, a.Jitter) + " to, " + messages
+	return "lose " + readable.Percent(a.Loss, 4) + " of, and add " + delay(a.Delay, a.Jitter) + " to, " + messages
 }
 
 func delay(least, jitter time.Duration) string {
@@ -104,8 +104,6 @@ func delay(least, jitter time.Duration) string {
 	}
 	return fmt.Sprintf("a delay of %v to %v", least, least+jitter)
 }
-
-func percent(p float64) string { return fmt.Sprintf("%.4g %%", 100*p) }
 
 func (t Teller) name(id sim.NodeID) string {
 	switch {

@@ -2,6 +2,7 @@
 package readable
 
 import (
+	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -13,6 +14,11 @@ func Round(x float64, digits int) float64 {
 		return x
 	}
 	return Significant(denoised(x), digits)
+}
+
+// Percent formats a share, such as 0.125, as a percentage with at most the given number of significant digits.
+func Percent(share float64, digits int) string {
+	return fmt.Sprintf("%v %%", Round(100*share, digits))
 }
 
 // Places returns the number of decimal places at which x has the given number of significant digits. The result is

@@ -62,6 +62,7 @@ func Check(h jepsen.History, o Options) jepsen.Report {
 	case len(reads) == 0:
 		report.Detail = "no read succeeded"
 	case source == guessed:
+		report.InitialUnknown = true
 		report.Detail = fmt.Sprintf("%s had the total %d, but none returned before the first transfer began, so the right total is unknown",
 			brief.Count(len(reads), "read"), total)
 	default:

@@ -46,6 +46,9 @@ type Report struct {
 	SVG         []byte   // a diagram of a violation; may be nil
 	At          sim.Time // when the last operation of a violation returned
 
+	// InitialUnknown says that the verdict is undecided because the initial state is unknown, such as a bank's total.
+	InitialUnknown bool
+
 	// Parts holds the report on each consistency model, if several were checked. Verdict is then the worst of theirs.
 	Parts []Report
 }

@@ -30,6 +30,9 @@ func (a *analysis) inferInitialValues() {
 			if a.foreignWrites || fresh && !a.txns[t].Uninvoked {
 				return
 			}
+			if a.doubt == "" { // only the first doubt is reported
+				a.doubtsInitial = true
+			}
 			a.doubts("%s after a write to that key had completed, and no transaction wrote %s, "+
 				"so the read is either corrupt or a stale read of an initial value", a.read(t, m), show(value))
 		}

@@ -95,6 +95,7 @@ func (a *analysis) report(name string) jepsen.Report {
 	if len(a.anomalies) == 0 {
 		r.Verdict, r.Detail = a.withoutAnomalies()
 		r.Detail = a.withNotes(r.Detail)
+		r.InitialUnknown = a.doubtsInitial
 		return r
 	}
 	// Anomalies that need no cycle are the easiest to understand, and come first. The shortest cycle follows.

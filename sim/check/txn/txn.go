@@ -100,6 +100,7 @@ type analysis struct {
 	foreignWrites bool     // see Options.ForeignWrites
 	foreignRead   bool     // a read of a foreign write has been noted
 	doubt         string   // the first reason why the check is incomplete
+	doubtsInitial bool     // that reason is a read that may be of an initial value
 	notes         []string // assumptions that the verdict rests on
 	anomalies     []anomaly
 }

@@ -59,6 +59,7 @@ func (q question) decide(d definition) jepsen.Report {
 	switch {
 	case stronger.Verdict == check.Holds:
 		r.Verdict = check.Holds
+		r.InitialUnknown = false
 		r.Detail = fmt.Sprintf("implied by %s: %s", d.stronger, stronger.Detail)
 	case r.Verdict == check.Holds:
 		r.Verdict = check.Undecided

@@ -44,7 +44,7 @@ func (c *command) reportBriefly(r *availability.Report, f diagramFlags) {
 func conclusion(r *availability.Report, limits []float64) string {
 	steady := func(up, down float64) string {
 		downtime := availability.Lasting(reliability.Downtime(down, reliability.Year))
-		return fmt.Sprintf("%s of the time; down %s a year", percent(up, down, limits...), downtime)
+		return fmt.Sprintf("%s of the time; down %s a year", percentUpOfBoth(up, down, limits...), downtime)
 	}
 	switch {
 	case r.Crews != nil:
@@ -72,7 +72,7 @@ func (c *command) reportMainParts(r *availability.Report) {
 		t.Row("event", "probability", "share of the failures", "")
 	}
 	for _, p := range r.Parts[:min(len(r.Parts), mostParts)] {
-		own := percent(1-p.Unavailability, p.Unavailability)
+		own := percentUpOfBoth(1-p.Unavailability, p.Unavailability)
 		if r.Tree != nil {
 			own = scientific(p.Unavailability)
 		}

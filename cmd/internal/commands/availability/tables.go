@@ -87,14 +87,14 @@ func (c *command) reportTree(r *availability.Report, limits []float64) {
 	fmt.Fprintf(c.Out, "%s\n\n", treeSize(r))
 	t := cli.Table{}
 	t.Row(x.Top, blocks.Apart(r.Unavailability, 6, limits...), "probability that it occurs")
-	t.Row("not "+x.Top, percent(r.Availability, r.Unavailability, limits...), "")
+	t.Row("not "+x.Top, percentUpOfBoth(r.Availability, r.Unavailability, limits...), "")
 	c.PrintTable(t)
 }
 
 // reportSteady prints the steady-state results.
 func (c *command) reportSteady(r *availability.Report, limits []float64) {
 	t := cli.Table{}
-	t.Row("availability", percent(r.Availability, r.Unavailability, limits...))
+	t.Row("availability", percentUpOfBoth(r.Availability, r.Unavailability, limits...))
 	t.Row(unavailabilityRow(r.Unavailability, limits)...)
 	t.Row("downtime", availability.Lasting(r.DowntimeYear)+" a year", availability.Lasting(r.DowntimeMonth)+" in 30 days")
 	if r.Frequency != nil {
@@ -137,7 +137,7 @@ func (c *command) reportCrews(r *availability.Report, limits []float64) {
 	}
 	fmt.Fprintf(c.Out, "with %s shared by all components (a Markov chain with %s)\n", several(float64(x.Crews), "repair crew"), several(float64(x.States), "state"))
 	t := cli.Table{}
-	t.Row("availability", percent(1-x.Unavailability, x.Unavailability, limits...))
+	t.Row("availability", percentUpOfBoth(1-x.Unavailability, x.Unavailability, limits...))
 	t.Row(unavailabilityRow(x.Unavailability, limits)...)
 	t.Row("downtime", availability.Lasting(reliability.Downtime(x.Unavailability, reliability.Year))+" a year",
 		availability.Lasting(reliability.Downtime(x.Unavailability, reliability.Month))+" in 30 days")
@@ -179,7 +179,7 @@ func (c *command) reportTarget(r *availability.Report) {
 	if g := r.Target; g != nil {
 		fmt.Fprintln(c.Out)
 		c.Say("probability that a period of %s is at least %s available: %s, assuming exponential up and down times",
-			availability.Lasting(g.Hours), percent(1-g.Unavailability, g.Unavailability), percent(g.Met, g.Missed))
+			availability.Lasting(g.Hours), percentUpOfBoth(1-g.Unavailability, g.Unavailability), percentUpOfBoth(g.Met, g.Missed))
 	}
 }
 
@@ -303,20 +303,20 @@ func (c *command) reportSimulation(r *availability.Report) {
 	c.PrintTable(t)
 }
 
-// percent formats an availability, which is never rounded up to one of the limits on its complement.
-func percent(up, down float64, limits ...float64) string {
+// percentUpOfBoth formats an availability, given with its complement. It never rounds up to one of the limits on the complement.
+func percentUpOfBoth(up, down float64, limits ...float64) string {
 	if down >= 0.5 && len(limits) == 0 { // a small share has its digits only in up
 		return figure(100*up) + " %"
 	}
-	return blocks.Percent(down, limits...)
+	return blocks.PercentUp(down, limits...)
 }
 
-// percentUp is like percent, if only the complement was computed. If that is close to 1, the last digits of the
+// percentUp is like percentUpOfBoth, if only the complement was computed. If that is close to 1, the last digits of the
 // difference are rounding errors, so it drops them.
 func percentUp(down float64, limits ...float64) string {
 	const scale = 1e12
 	up := math.Round(max(0, 1-down)*scale) / scale
-	return percent(up, down, limits...)
+	return percentUpOfBoth(up, down, limits...)
 }
 
 // unavailabilityRow returns the row of a table with the unavailability and its nines.

@@ -34,6 +34,8 @@ type checked struct {
 	Notes      []string  `json:"notes,omitempty"`
 	recording  *check.Recording
 	workload   bool // Model names a recordedWorkload
+
+	hasTransactions bool // Error says that the history is not that of an object
 }
 
 // verdict is the result of one check of a file.
@@ -45,6 +47,8 @@ type verdict struct {
 	Explanation string             `json:"explanation,omitempty"` // of a workload's violation
 	report      check.Report
 	svg         []byte // the diagram for Explanation, if there is one
+
+	initialUnknown bool // see jepsen.Report
 }
 
 // counterexampleOp is one operation of a counterexample.
@@ -85,11 +89,11 @@ func checkFile(in io.Reader, name string, q *checkFlags) checked {
 	if q.model == "" && (f.Error != "" || f.Model == "queue") { // kafka's send and poll look like a queue's
 		if w, found := checkWorkload(data, name, q); found {
 			return w
-		} else if w.Error != "" && strings.Contains(f.Error, "history of transactions") {
+		} else if w.Error != "" && f.hasTransactions {
 			return w
 		}
 	}
-	if strings.Contains(f.Error, "history of transactions") {
+	if f.hasTransactions {
 		f.Error += "\nto check transactions in EDN or JSON, use --model list-append or --model rw-register"
 	}
 	return f
@@ -105,6 +109,7 @@ func checkObject(data []byte, name string, flags *checkFlags) checked {
 	r, err := check.ReadRecording(bytes.NewReader(data))
 	if err != nil {
 		f.Error = err.Error()
+		f.hasTransactions = errors.Is(err, check.ErrTransactions)
 		return f
 	}
 	f.Format, f.Operations, f.Answered, f.Failed, f.Skipped = r.Format, r.Operations, r.Answered, r.Failed, r.Skipped
@@ -235,18 +240,17 @@ func (c *command) printCheckedFile(f *checked) {
 	if weaker != "" && (f.Format == "edn" || f.Format == "json") && f.exit() == cli.ExitFailed {
 		fmt.Fprintf(c.Out, "  if the %s is only meant to be eventually consistent, use --model %s\n", f.Model, weaker)
 	}
-	if f.Model == "bank" && f.exit() == cli.ExitUndecided && strings.HasSuffix(f.Verdicts[0].Detail, "is unknown") {
+	initialUnknown := slices.ContainsFunc(f.Verdicts, func(v verdict) bool { return v.initialUnknown })
+	if f.Model == "bank" && initialUnknown {
 		fmt.Fprintln(c.Out, "  to decide this, give the total with --total-amount")
 	}
-	if f.Model == "rw-register" && slices.ContainsFunc(f.Verdicts, mayBeCorrupt) {
+	if f.Model == "rw-register" && initialUnknown {
 		fmt.Fprintln(c.Out, "  --starts-empty makes such a read a violation, and --allow-foreign-writes accepts it")
 	}
 	if f.Initial != nil {
 		fmt.Fprintf(c.Out, "  the check passes if the initial state was %q: --initial %s\n", *f.Initial, quoted(*f.Initial))
 	}
 }
-
-func mayBeCorrupt(v verdict) bool { return strings.Contains(v.Detail, "either corrupt or") }
 
 func (c *command) printVerdict(f *checked, v *verdict) {
 	fmt.Fprintf(c.Out, "  %-9s %s: %s\n", v.Verdict, v.Name, v.Detail)

@@ -112,7 +112,7 @@ func checkWorkload(data []byte, name string, q *checkFlags) (f checked, found bo
 	for _, report := range reports {
 		f.Verdicts = append(f.Verdicts, verdict{
 			Name: report.Name, Verdict: report.Verdict.String(), Detail: report.Detail, Explanation: report.Explanation,
-			report: check.Report{Verdict: report.Verdict}, svg: report.SVG,
+			report: check.Report{Verdict: report.Verdict}, svg: report.SVG, initialUnknown: report.InitialUnknown,
 		})
 	}
 	return f, true

@@ -11,6 +11,7 @@ import (
 	"lightcone/cmd/internal/spans"
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
+	"lightcone/internal/text/readable"
 )
 
 // maxEntryRows is the number of entry points that are printed without --verbose.
@@ -61,7 +62,7 @@ func (r importReport) printLatencies(w io.Writer) {
 	t.Row("entry point", "", "requests", "errors", "p50", "p95", "p99", "")
 	missing := false
 	cells := func(s infer.Sample) []string {
-		list := []string{fmt.Sprint(s.Requests), document.ThreeDigits(100*float64(s.Failed)/float64(max(s.Requests, 1))) + " %"}
+		list := []string{fmt.Sprint(s.Requests), readable.Percent(float64(s.Failed)/float64(max(s.Requests, 1)), 3)}
 		for _, d := range s.Percentiles {
 			if d < 0 {
 				list, missing = append(list, "-"), true

@@ -7,6 +7,7 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
+	"lightcone/internal/actions"
 	"lightcone/internal/text/readable"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -60,18 +61,7 @@ func countFailures(o *scenario.Outcome) (failed, cutOff int) {
 func isCutOff(p *scenario.Plan, client sim.NodeID, at sim.Time) bool {
 	regions := p.Scenario.Places()
 	isNear := func(id sim.NodeID) bool { return regions != nil && regions[id] == regions[client] }
-	var active []sim.Cut
-	for _, f := range p.Happened() {
-		if f.Time > at {
-			break
-		}
-		switch action := f.Action.(type) {
-		case sim.Cut:
-			active = append(active, action)
-		case sim.Heal:
-			active = slices.DeleteFunc(active, func(c sim.Cut) bool { return action.Name == "" || c.Name == action.Name })
-		}
-	}
+	active := actions.ActiveCuts(p.Happened().Schedule(), at)
 	return slices.ContainsFunc(active, func(c sim.Cut) bool {
 		if len(c.To) < len(c.From) {
 			return slices.ContainsFunc(c.To, isNear)

@@ -131,6 +131,7 @@ func (n *node) step(env *sim.Env, m *Message) {
 	if f, ok := errors.AsType[*host.Failure](err); ok && n.Failure == nil {
 		n.Failure = new(*f).On(n.id, 0)
 		if m != nil {
+			n.Failure.Stem = f.Symptom
 			n.Failure.Symptom += ", after it read " + quoted(in.Lines[0])
 		}
 	}
@@ -162,7 +163,9 @@ func (n *node) output(env *sim.Env, line []byte, cause *Message) bool {
 	}
 	m, wrong := n.parse(line)
 	if wrong != nil {
-		n.fail(n.id, wrong.Detail, "wrote a line that %s (line %d of its standard output): %s", wrong.Symptom, n.written, quoted(line))
+		stem := "wrote a line that " + wrong.Symptom
+		n.fail(n.id, wrong.Detail, "%s (line %d of its standard output): %s", stem, n.written, quoted(line))
+		n.Failure.Stem = stem
 		return false
 	}
 	if m.bounced(cause) {

@@ -86,16 +86,17 @@ func (c *child) exited() *host.Failure {
 	c.Close()
 	switch code := c.state.ExitCode(); code {
 	case 0:
-		return &host.Failure{Symptom: "exited with status 0", Detail: "A node must keep reading standard input until it is closed."}
+		return &host.Failure{Kind: host.Exit, Symptom: "exited with status 0", Detail: "A node must keep reading standard input until it is closed."}
 	case -1:
 		return &host.Failure{Symptom: fmt.Sprintf("closed its standard output or was killed (%v)", c.state)}
 	case notExecutable, notFound:
 		return &host.Failure{
+			Kind:    host.Exit,
 			Symptom: fmt.Sprintf("exited with status %d", code),
 			Detail:  "The program, the interpreter in its #! line, or a command that it runs probably cannot be started.",
 		}
 	default:
-		return &host.Failure{Symptom: fmt.Sprintf("exited with status %d", code), Detail: "It probably crashed."}
+		return &host.Failure{Kind: host.Exit, Symptom: fmt.Sprintf("exited with status %d", code), Detail: "It probably crashed."}
 	}
 }
 

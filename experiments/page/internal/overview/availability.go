@@ -109,19 +109,19 @@ func (a *Availability) Clip(from, to sim.Time) {
 // describe puts the run's availability metric into words.
 func (a *Availability) describe(o *scenario.Outcome) {
 	m, _ := metricOf(o, result.ByTimeName) // every run that measures availability has it
-	a.Says = fmt.Sprintf("The system was up %s of the time, with %s.", percent(m.Value), outagesOf(o.Served))
-	a.Measured = percent(m.Value)
+	a.Says = fmt.Sprintf("The system was up %s of the time, with %s.", availabilityPercent(m.Value), outagesOf(o.Served))
+	a.Measured = availabilityPercent(m.Value)
 	hasFormula := !math.IsNaN(m.Expected)
 	switch {
 	case !math.IsNaN(m.Low) && !math.IsNaN(m.High):
-		a.Measured += fmt.Sprintf(" (%s confidence interval: %s to %s)", percent(m.Level), percent(m.Low), percent(m.High))
+		a.Measured += fmt.Sprintf(" (%s confidence interval: %s to %s)", availabilityPercent(m.Level), availabilityPercent(m.Low), availabilityPercent(m.High))
 	case hasFormula:
 		a.Measured += " (too few outages for a confidence interval)"
 	}
 	switch {
 	case hasFormula:
-		a.Says += fmt.Sprintf(" The formula gives %s in the long run.", percent(m.Expected))
-		a.Formula = percent(m.Expected)
+		a.Says += fmt.Sprintf(" The formula gives %s in the long run.", availabilityPercent(m.Expected))
+		a.Formula = availabilityPercent(m.Expected)
 	case a.Works != "":
 		a.Formula = "applies only if all faults are independent random crashes"
 	}

@@ -38,8 +38,7 @@ func claimOf(n sim.Network) (network.Claim, bool) {
 func lacksAdversary(n scenario.Network) bool {
 	t := n.Timing
 	delays := t == nil || t.Held > 0 || t.Starved != nil || t.Reversed != nil
-	loses := n.Loss != nil && *n.Loss > 0 || n.Bursts != nil
-	return !delays && !loses && t.Model == "asynchronous"
+	return !delays && !n.LosesMessages() && t.Model == "asynchronous"
 }
 
 // suspicion is the note of a failure detector that has changed its opinion.

@@ -32,8 +32,8 @@ func digits(x float64) string { return strconv.FormatFloat(readable.Significant(
 // probability formats an availability as a fraction.
 func probability(a float64) string { return rounded(a, decimalsOf(a)) }
 
-// percent formats an availability as a percentage.
-func percent(a float64) string { return rounded(100*a, decimalsOf(a)-2) + " %" }
+// availabilityPercent formats an availability as a percentage.
+func availabilityPercent(a float64) string { return rounded(100*a, decimalsOf(a)-2) + " %" }
 
 // decimalsOf returns the number of decimals that show three digits of the unavailability, so that 0.99996 does not become 1.
 func decimalsOf(a float64) int {
