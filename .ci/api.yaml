@@ -41,3 +41,11 @@ added:
   - experiments/availability.Report.FirstHigh
   - protocols/meter.MissedOwnWrites # scenarios compute it, like StaleReads
   - protocols/meter.OwnWritesName
+  - experiments/document.Law.ByNode # scenarios give each node its value from a list
+  - experiments/document.SignedLaw.ByNode
+  - experiments/document.Problem.UnknownKey # advice depends on these three, and not on the text
+  - experiments/document.Problem.HasSynonym
+  - experiments/document.Problem.WantsCollection
+  - experiments/document.QuantityText.Ends
+  - experiments/sweep.Options.Read # stress and compare read their scenarios themselves
+  - models/sheet.Problem.NoHeader

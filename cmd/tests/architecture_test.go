@@ -24,7 +24,7 @@ func forbidden(from, to string) bool {
 	switch {
 	case from == to:
 		return false
-	case in(to, "internal/text/prose"), in(to, "internal/text/quote"), in(to, "internal/text/readable"), in(to, "internal/draw/svg"): // they import only the standard library
+	case in(to, "internal/text/prose"), in(to, "internal/text/quote"), in(to, "internal/text/readable"), in(to, "internal/text/mismatch"), in(to, "internal/draw/svg"): // they import only the standard library
 		return from == "lightcone/sim" || in(from, "models/reliability")
 	case in(to, "internal/stats"), in(to, "internal/fnv1a"): // pure mathematics, with only the standard library
 		return from == "lightcone/sim"

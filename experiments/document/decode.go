@@ -1,6 +1,7 @@
 package document
 
 import (
+	"cmp"
 	"math"
 	"reflect"
 	"slices"
@@ -12,7 +13,7 @@ import (
 // It skips a value of the wrong type, which the schema reports.
 type Decoder struct {
 	Problems Problems
-	own      []string // paths of composites
+	own      []string // paths of composites, and of lists whose items have been reported
 }
 
 // composite is implemented by types that can be written in several ways, such as a number or a mapping. A schema cannot
@@ -92,15 +93,16 @@ func (d *Decoder) Form(v *Value, into any, s *Schema, path string) {
 
 func (d *Decoder) scalar(v *Value, s scalar, path string) {
 	for c := s.Set(v); c != nil; c = c.next {
-		got := c.got
-		if got == "" {
-			got = v.String()
-		}
-		problem := v.Problem(path, got, c.want)
+		wrong := cmp.Or(c.item, v)
+		got := cmp.Or(c.got, wrong.String())
+		problem := wrong.Problem(path, got, c.want)
 		if c.offset >= 0 {
-			problem = v.ProblemAt(c.offset, path, got, c.want)
+			problem = wrong.ProblemAt(c.offset, path, got, c.want)
 		}
-		problem.Edit = missingUnit(s, v, path)
+		problem.Edit = missingUnit(s, wrong, path)
+		if c.item != nil { // the schema would report the item again
+			d.own = append(d.own, path)
+		}
 		d.Problems = append(d.Problems, problem)
 	}
 }
@@ -111,7 +113,13 @@ func (d *Decoder) mapping(v *Value, dst reflect.Value, path string) {
 		if name == "" || name == "-" || dst.Field(i).Kind() == reflect.Interface {
 			continue
 		}
-		if child := v.Get(name); child != nil {
+		switch child := v.Get(name); {
+		case child == nil:
+		case child.Shape == Sequence && dst.Type().Field(i).Tag.Get("list") == "nodes":
+			law := &Law{}
+			dst.Field(i).Set(reflect.ValueOf(law))
+			d.scalar(child, (*lawByNode)(law), Member(path, name))
+		default:
 			d.decode(child, dst.Field(i), Member(path, name))
 		}
 	}

@@ -23,7 +23,7 @@ const wantDistribution = "a duration or a distribution of durations, such as 25m
 
 // JSONSchema returns the schema of the type's text form.
 func (Law) JSONSchema() *jsonschema.Schema {
-	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{{Type: "string"}, histogramSchema()},
+	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{{Type: "string"}, histogramSchema(), zeroSchema()},
 		Description: "a distribution of durations: 25ms, 5ms..15ms, exponential(mean=10ms), uniform(5ms, 15ms), from measured quantiles: quantiles(p50=2ms, p99=20ms, max=150ms), or from a histogram: {prometheus: metrics.txt, metric: NAME}",
 		Examples:    []any{"25ms", "exponential(mean=10ms)", "uniform(5ms, 15ms)", "quantiles(p50=2ms, p99=20ms, max=150ms)"}}
 }
@@ -66,12 +66,15 @@ type SignedLaw struct {
 
 // JSONSchema returns the schema of the type's text form.
 func (SignedLaw) JSONSchema() *jsonschema.Schema {
-	return &jsonschema.Schema{Type: "string", Description: "a distribution of durations that may be negative: normal(mean=0ms, sd=5ms)",
+	return &jsonschema.Schema{AnyOf: byNodeSchemas(), Description: "a distribution of durations that may be negative: normal(mean=0ms, sd=5ms)",
 		Examples: []any{"normal(mean=0ms, sd=5ms)", "uniform(-10ms, 10ms)"}}
 }
 
-// Set parses a distribution of durations that may be negative.
+// Set parses a distribution of durations that may be negative, or a list with the duration of each node.
 func (l *SignedLaw) Set(v *Value) *Complaint {
+	if v.Shape == Sequence {
+		return (*Law)(l).setByNode(v, dist.Durations, "a duration for each node, such as [500ms, 0, -20ms]")
+	}
 	return (*Law)(l).set(v, dist.Durations, "a duration or a distribution of durations, such as -3ms or normal(mean=0ms, sd=5ms)")
 }
 
@@ -83,9 +86,8 @@ type DriftLaw struct {
 
 // JSONSchema returns the schema of the type's text form.
 func (DriftLaw) JSONSchema() *jsonschema.Schema {
-	text := &jsonschema.Schema{Type: "string"}
 	return &jsonschema.Schema{
-		AnyOf:       []*jsonschema.Schema{text, {Type: "array", Items: text}},
+		AnyOf:       byNodeSchemas(),
 		Description: "a distribution of clock rate errors in ppm, % or ms/s: 20ppm, -50ppm..50ppm, normal(mean=0ppm, sd=20ppm)",
 		Examples:    []any{"20ppm", "-50ppm..50ppm"},
 	}
@@ -97,36 +99,7 @@ func (l *DriftLaw) Set(v *Value) *Complaint {
 	if v.Shape != Sequence {
 		return (*Law)(l).set(v, dist.PPM, "a clock rate error or a distribution of them, in ppm, % or ms/s, such as 20ppm or -50ppm..50ppm")
 	}
-	const want = "a rate error in ppm, % or ms/s for each node, such as [50ppm, -50ppm]"
-	var drifts []float64
-	for _, item := range v.Items {
-		d, c := Distribution(item, dist.PPM, want)
-		constant, ok := d.(dist.Constant)
-		if c != nil || !ok {
-			return Wrong(item.String(), want)
-		}
-		drifts = append(drifts, constant.Value)
-	}
-	all, err := dist.NewEmpirical(drifts)
-	if err != nil {
-		return Wrong("", want)
-	}
-	*l = DriftLaw{v.Typable(), &driftList{all, drifts}}
-	return nil
-}
-
-// driftList is the distribution of the values in a list of drifts.
-type driftList struct {
-	dist.Empirical
-	byNode []float64
-}
-
-// ByNode returns the rate error of each node in ppm if they were written as a list, and otherwise nil.
-func (l *DriftLaw) ByNode() []float64 {
-	if list, ok := l.Dist.(*driftList); ok {
-		return list.byNode
-	}
-	return nil
+	return (*Law)(l).setByNode(v, dist.PPM, "a rate error in ppm, % or ms/s for each node, such as [50ppm, -50ppm]")
 }
 
 // set parses a distribution in the given unit. It allows negative values.
@@ -141,6 +114,7 @@ func (l *Law) set(v *Value, unit dist.Unit, want string) *Complaint {
 
 // Distribution parses a text value as a distribution in the given unit. want describes the expected form.
 func Distribution(v *Value, unit dist.Unit, want string) (dist.Dist, *Complaint) {
+	v.completeZero(map[dist.Unit]string{dist.Durations: "s", dist.PPM: "ppm"}[unit])
 	if v.Shape == Number {
 		return nil, Wrong(v.String()+", a number without a unit", want)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/invopop/jsonschema"
 
 	"lightcone/internal/stats"
+	"lightcone/internal/text/mismatch"
 	"lightcone/sim/amount"
 )
 
@@ -108,9 +109,9 @@ func (f Formula) Scale(unit string) (float64, error) {
 	case q.Unit == "s" && isTime:
 		return 1 / length.Seconds(), nil
 	case isShare:
-		return 0, fmt.Errorf("got %s for a share or a plain number, want a number or a percentage", f.Text)
+		return 0, fmt.Errorf("got %w", mismatch.Got("%s for a share or a plain number", f.Text).Want("a number or a percentage"))
 	}
-	return 0, fmt.Errorf("got %s for a metric in %s, want a number in that unit", f.Text, unit)
+	return 0, fmt.Errorf("got %w", mismatch.Got("%s for a metric in %s", f.Text, unit).Want("a number in that unit"))
 }
 
 // parse records the variables that a text uses.

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/invopop/jsonschema"
+
 	"lightcone/internal/text/slip"
 	"lightcone/sim/spell"
 )
@@ -27,7 +29,11 @@ type Problem struct {
 
 	Edit slip.Edit // the correction that Want suggests, if there is one
 
-	allowed string // for an unknown key: the keys of its mapping, one on each line
+	UnknownKey      string // the key at Path, if its mapping does not allow it
+	HasSynonym      bool   // the mapping accepts the value of UnknownKey under a name that is no mere respelling
+	WantsCollection bool   // the value must be a mapping or a list, and is something else
+
+	mapping *jsonschema.Schema // the schema of the mapping that has UnknownKey
 }
 
 // Problems is an error that lists all problems, sorted by position.

@@ -13,10 +13,17 @@ import (
 )
 
 // Typed modifies a schema to accept strings in place of numbers. Limits on the value then apply only to actual numbers.
+// The schema also accepts 0 in place of a duration or a drift.
 func Typed(s *jsonschema.Schema) {
 	pattern := map[string]string{"integer": `^[-+_ .0-9eE]+$`, "number": `^[-+_ .0-9eE%]+$`}[s.Type]
-	if pattern != "" {
+	isZero := s.Minimum == "0" && s.Maximum == "0" // it has a string as its alternative
+	if pattern != "" && !isZero {
 		s.Extras = map[string]any{"type": []string{s.Type, "string"}, "pattern": pattern}
+		s.Type = ""
+	}
+	takesZero := []string{Duration(0).JSONSchema().Pattern, SignedDuration(0).JSONSchema().Pattern, Drift(0).JSONSchema().Pattern}
+	if s.Type == "string" && slices.Contains(takesZero, s.Pattern) {
+		s.Extras = map[string]any{"type": []string{"string", "number"}, "minimum": 0, "maximum": 0}
 		s.Type = ""
 	}
 	for _, part := range partsOf(s) {

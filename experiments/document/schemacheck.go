@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"unicode/utf8"
 
 	"github.com/invopop/jsonschema"
@@ -102,7 +101,9 @@ func (c *schemaCheck) wrongType(s *jsonschema.Schema, v *Value, path, descriptio
 	if s.Type == "string" && (v.Shape == Sequence || v.Shape == Mapping) && description != "" {
 		want += ": " + description
 	}
-	c.bad(v, path, got, want)
+	problem := v.Problem(path, got, want)
+	problem.WantsCollection = s.Type == "object" || s.Type == "array"
+	c.problems = append(c.problems, problem)
 }
 
 func (c *schemaCheck) mapping(s *jsonschema.Schema, v *Value, path string) {
@@ -124,7 +125,8 @@ func (c *schemaCheck) mapping(s *jsonschema.Schema, v *Value, path string) {
 			c.check(p, k.Value, Member(path, k.Name))
 		case s.AdditionalProperties == jsonschema.FalseSchema:
 			problem := k.Problem(Member(path, k.Name), "the unknown key "+Shorten(k.Name, 60), known(s, k.Name))
-			problem.allowed = strings.Join(keysOf(s), "\n")
+			problem.UnknownKey = k.Name
+			problem.mapping = s
 			c.problems = append(c.problems, problem)
 		default:
 			c.check(s.AdditionalProperties, k.Value, Member(path, k.Name))

@@ -60,7 +60,7 @@ func SuggestKeys(root *Value, problems Problems, check func(*Value) Problems) Pr
 	tried := 0
 	for i := range problems {
 		p := &problems[i]
-		if p.allowed == "" {
+		if p.mapping == nil || p.mapping.Properties.Len() == 0 {
 			continue
 		}
 		parent, parentPath, key := findKey(root, "$", p.Path)
@@ -68,14 +68,21 @@ func SuggestKeys(root *Value, problems Problems, check func(*Value) Problems) Pr
 			continue
 		}
 		u := unknownKey{root, parent, key, parentPath, problems, check}
-		keys := strings.Split(p.allowed, "\n")
-		advice := listOf(keys)
+		keys := keysOf(p.mapping)
+		listed := keys
+		var meant guess
 		tried++
 		if tried <= maxSuggestions {
-			name, words := u.suggestion(keys)
-			advice = listOf(u.ofKind(keys)) + words
-			p.Edit = slip.Rename(key.Name, name)
+			meant = u.suggestion(keys)
+			listed = u.ofKind(keys)
 		}
+		p.Edit = slip.Rename(key.Name, meant.name)
+		p.HasSynonym = meant.isSynonym
+		advice := listOf(listed) + meant.advice
+		if protocol := root.Get("protocol"); protocol != nil && parentPath == "$.params" {
+			advice = wantParameter(protocol.Raw, p.mapping, key.Name, meant.name) + meant.advice
+		}
+		// Whoever reported the key may have added a remark to the list, which must stay.
 		p.Want = strings.Replace(p.Want, OneOf(key.Name, keys), advice, 1)
 	}
 	return problems
@@ -156,8 +163,15 @@ func (u *unknownKey) isTaken(name string) bool {
 	return !isDefault || !strings.HasPrefix(u.parentPath, "$.clients")
 }
 
-// suggestion returns the key that was meant, and the advice to append to the list of keys. Both are "" if no key would work.
-func (u *unknownKey) suggestion(keys []string) (meant, words string) {
+// guess is the key that the user may have meant.
+type guess struct {
+	name      string
+	advice    string // follows the list of keys
+	isSynonym bool
+}
+
+// suggestion returns the key that was meant, or the zero guess if no key would work.
+func (u *unknownKey) suggestion(keys []string) (best guess) {
 	free := slices.DeleteFunc(slices.Clone(keys), u.isTaken)
 	got := strings.ToLower(strings.ReplaceAll(u.key.Name, "_", "-"))
 	near := nearest.Name(got, free)
@@ -167,7 +181,8 @@ func (u *unknownKey) suggestion(keys []string) (meant, words string) {
 	}
 	likely = append(likely, Synonyms(got)...)
 	for _, name := range free {
-		if slices.ContainsFunc(u.problems, func(p Problem) bool { return p.Path == Member(u.parentPath, name) && p.Got == "nothing" }) {
+		isReported := slices.ContainsFunc(u.problems, func(p Problem) bool { return p.Path == Member(u.parentPath, name) })
+		if isReported && u.parent.Get(name) == nil {
 			if slices.Contains(likely, name) { // the best guess, since it also supplies a missing key
 				likely = slices.Insert(likely, 0, name)
 			}
@@ -187,15 +202,13 @@ func (u *unknownKey) suggestion(keys []string) (meant, words string) {
 		}
 		switch r := u.rename(name); {
 		case r == renaming{}:
-			return name, advice
-		case r.refused || words != "" || i >= len(likely):
+			return guess{name: name, advice: advice, isSynonym: name != near && len(keys) > 1}
+		case r.refused || best.advice != "" || i >= len(likely):
 		case r.wants != "":
-			meant = name
-			words = fmt.Sprintf("; nearest is %s, which needs %s", name, r.wants)
+			best = guess{name: name, advice: fmt.Sprintf("; nearest is %s, which needs %s", name, r.wants)}
 		case name == near: // a typo may hide another mistake
-			meant = name
-			words = advice
+			best = guess{name: name, advice: advice}
 		}
 	}
-	return meant, words
+	return best
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/invopop/jsonschema"
+
 	"lightcone/internal/text/slip"
 )
 
@@ -22,7 +24,7 @@ func missingUnit(s scalar, v *Value, path string) slip.Edit {
 		return slip.Unit(v.Raw, "ppm")
 	case *Frequency:
 		return slip.Unit(v.Raw, "/s")
-	case *Duration, *SignedDuration, *Law, *SignedLaw:
+	case *Duration, *SignedDuration, *Law, *SignedLaw, *lawByNode:
 		key, _, _ := strings.Cut(path[strings.LastIndexByte(path, '.')+1:], "[")
 		switch {
 		case slices.Contains(keysInSeconds, key):
@@ -33,4 +35,18 @@ func missingUnit(s scalar, v *Value, path string) slip.Edit {
 		return slip.TimeUnit(v.Raw)
 	}
 	return slip.Edit{}
+}
+
+// completeZero gives a unit to the number 0, which means the same in every unit. Schemas then accept the value.
+func (v *Value) completeZero(unit string) {
+	if v.Shape == Number && v.float() == 0 {
+		v.Shape = Text
+		v.Raw = "0" + unit
+		v.Integer = false
+	}
+}
+
+// zeroSchema accepts 0 without a unit.
+func zeroSchema() *jsonschema.Schema {
+	return &jsonschema.Schema{Type: "number", Minimum: "0", Maximum: "0"}
 }

@@ -3,6 +3,7 @@ package document
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,6 +22,7 @@ type Complaint struct {
 	offset int    // the byte offset of the problem; -1 for the whole scalar
 	got    string // "" means the value itself
 	want   string
+	item   *Value     // the item of a list that has the problem; nil for a scalar
 	next   *Complaint // the next problem with the same scalar
 }
 
@@ -62,6 +64,7 @@ func (d *Duration) Set(v *Value) *Complaint {
 }
 
 func parseDuration(v *Value) (time.Duration, *Complaint) {
+	v.completeZero("s")
 	if v.Shape == Number {
 		return 0, Wrong(v.String()+", a number without a unit", wantDuration)
 	}
@@ -78,12 +81,20 @@ func parseDuration(v *Value) (time.Duration, *Complaint) {
 		return d, nil
 	case comma != "":
 		return 0, Wrong("", "a duration"+comma)
-	case errors.As(err, &e) && strings.HasPrefix(e.Want, "a duration of less than"): // its syntax is right
+	case errors.As(err, &e) && hasDurationSyntax(v.Raw): // so it is too long
 		return 0, Wrong("", e.Want)
 	case errors.As(err, &e) && e.Offset > 0:
 		return 0, &Complaint{offset: e.Offset, want: wantDuration}
 	}
 	return 0, Wrong("", wantDuration)
+}
+
+var digitRuns = regexp.MustCompile(`[0-9]+`)
+
+// hasDurationSyntax reports whether a text would be a duration with smaller numbers.
+func hasDurationSyntax(text string) bool {
+	_, err := amount.Duration(digitRuns.ReplaceAllString(text, "1"))
+	return err == nil
 }
 
 // SignedDuration is a Duration that may be negative, such as a clock step.
@@ -113,8 +124,8 @@ func (Probability) JSONSchema() *jsonschema.Schema {
 // Set reads a number in [0, 1].
 func (p *Probability) Set(v *Value) *Complaint {
 	const want = "a probability from 0 to 1"
-	if c := v.Numeric(false); c != nil {
-		return Wrong("", want+strings.TrimPrefix(c.want, "a number"))
+	if v.Numeric(false) != nil {
+		return Wrong("", want+amount.Comma(v.Raw))
 	}
 	if v.Shape != Number {
 		return Wrong("", want+", such as 0.05 or 5%")
@@ -161,6 +172,7 @@ var rateUnits = []struct {
 
 // Set reads a bit rate.
 func (r *Rate) Set(v *Value) *Complaint {
+	v.completeZero("bit/s")
 	if v.Shape == Number {
 		return Wrong(v.String()+", a number without a unit", wantRate)
 	}
@@ -212,6 +224,7 @@ func (Frequency) JSONSchema() *jsonschema.Schema {
 
 // Set reads a rate.
 func (f *Frequency) Set(v *Value) *Complaint {
+	v.completeZero("/s")
 	if v.Shape == Number {
 		return Wrong(v.String()+", a number without a unit", wantFrequency)
 	}
@@ -248,6 +261,7 @@ func (Size) JSONSchema() *jsonschema.Schema {
 
 // Set reads a number of bytes.
 func (s *Size) Set(v *Value) *Complaint {
+	v.completeZero("B")
 	if v.Shape == Number {
 		return Wrong(v.String()+", a number without a unit", wantSize)
 	}
@@ -278,6 +292,7 @@ func (Drift) JSONSchema() *jsonschema.Schema {
 
 // Set reads a rate error.
 func (d *Drift) Set(v *Value) *Complaint {
+	v.completeZero("ppm")
 	if v.Shape == Number {
 		return Wrong(v.String()+", a number without a unit", wantDrift)
 	}

@@ -82,8 +82,11 @@ func lopsided(low, value, high float64) bool {
 func (q QuantityText) Value(e runs.Estimate) string { return q.With(q.within(e, e.Value), q.unit) }
 
 // Interval formats the ends of an estimate's confidence interval, without a unit: 4.5 to 4.9.
-func (q QuantityText) Interval(e runs.Estimate) string {
-	return q.within(e, e.Low) + " to " + q.within(e, e.High)
+func (q QuantityText) Interval(e runs.Estimate) string { return strings.Join(q.Ends(e), " to ") }
+
+// Ends formats the lower and the upper end of a confidence interval.
+func (q QuantityText) Ends(e runs.Estimate) []string {
+	return []string{q.within(e, e.Low), q.within(e, e.High)}
 }
 
 // within formats the value of an estimate, or an end of its confidence interval.

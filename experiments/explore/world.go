@@ -187,6 +187,7 @@ func (w *World) noteTheRest() {
 	}
 	w.leaveOut(len(s.Clocks.Steps) > 0, "clocks.steps")
 	w.leaveOut(s.Processor != nil, "processor")
+	w.note(s.Disk.Latency.ByNode() != nil, "which node has which disk.latency")
 	w.leaveOut(s.Disk.Sync != "" && s.Disk.Sync != "parallel", "disk.sync")
 	w.leaveOut(n.Bandwidth != nil, "network.bandwidth")
 	w.note(n.Timing != nil && n.Timing.GST != nil, "the faster network after gst: any message may take gst + delta")

@@ -32,16 +32,19 @@ func (y Vary) Factors() []runs.Factor {
 // numbers with the same unit.
 func (f Variable) factor() runs.Factor {
 	t := runs.Factor{Name: f.Name, Numeric: true}
-	for i, s := range f.Levels {
+	hasUnit := false
+	for _, s := range f.Levels {
 		v := s.value
 		if v == nil {
 			v = named(s.Label)
 		}
 		q, ok := document.QuantityOf(v)
-		if i == 0 {
+		fitsAnyUnit := s.value != nil && isPlainZero(q)
+		if !hasUnit && !fitsAnyUnit {
 			t.Unit = q.Unit
+			hasUnit = true
 		}
-		t.Numeric = t.Numeric && ok && q.Unit == t.Unit
+		t.Numeric = t.Numeric && ok && (q.Unit == t.Unit || fitsAnyUnit)
 		t.Levels = append(t.Levels, runs.Level{Label: s.Label, Value: q.Value})
 	}
 	if !t.Numeric {
@@ -52,6 +55,9 @@ func (f Variable) factor() runs.Factor {
 	}
 	return t
 }
+
+// isPlainZero reports whether a quantity is 0 without a unit.
+func isPlainZero(q document.Quantity) bool { return q == document.Quantity{} }
 
 // named parses the label of one of a sweep variable's named cases: as a number if possible, and as text otherwise.
 func named(label string) *document.Value {

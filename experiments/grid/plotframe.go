@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/chart"
+	"lightcone/internal/text/mismatch"
 )
 
 // frame holds the size of a plot and the ranges of its axes, as far as its spec sets them.
@@ -25,10 +26,10 @@ func (a axisRange) isPositive() bool { return a.high > 0 && (a.low > 0 || math.I
 func (r *plotting) matchFrame(say func(error)) {
 	var err error
 	if r.frame.width, err = parseLength(r.spec.Width); err != nil {
-		say(fmt.Errorf("width is %q, want %w", r.spec.Width, err))
+		say(mismatch.Got("width is %q", r.spec.Width).Want("%v", err))
 	}
 	if r.frame.height, err = parseLength(r.spec.Height); err != nil {
-		say(fmt.Errorf("height is %q, want %w", r.spec.Height, err))
+		say(mismatch.Got("height is %q", r.spec.Height).Want("%v", err))
 	}
 	hasCategories := [2]bool{r.categories(), r.kind == "heat"}
 	for axis, text := range [2]string{r.spec.XRange, r.spec.YRange} {
@@ -39,11 +40,11 @@ func (r *plotting) matchFrame(say func(error)) {
 		span, ok := parseRange(text)
 		switch {
 		case !ok:
-			say(fmt.Errorf("%s is %q, want LOW..HIGH in the unit of the axis, with LOW below HIGH, such as 0..500, 0.. or ..500", key, text))
+			say(mismatch.Got("%s is %q", key, text).Want("LOW..HIGH in the unit of the axis, with LOW below HIGH, such as 0..500, 0.. or ..500"))
 		case hasCategories[axis]:
-			say(fmt.Errorf("%s is %s and the axis has categories (kind %s), want no range; choose levels with where", key, text, r.kind))
+			say(mismatch.Got("%s is %s and the axis has categories (kind %s)", key, text, r.kind).Want("no range; choose levels with where"))
 		case r.spec.Log != "" && r.log[axis] && !span.isPositive():
-			say(fmt.Errorf("%s is %s and log is %s, want ends above 0", key, text, r.spec.Log))
+			say(mismatch.Got("%s is %s and log is %s", key, text, r.spec.Log).Want("ends above 0"))
 		default:
 			r.frame.ranges[axis] = &span
 		}

@@ -214,10 +214,15 @@ func (r *plotting) expects(e *Expectation) bool {
 
 // form returns the legend label of an expected curve, with its formula if all points share one.
 func (r *plotting) form(bound Bound) string {
-	text, source := "expected", ""
-	if bound != Exactly {
-		text = strings.TrimSpace(bound.String())
+	if bound == Exactly {
+		return r.withSource("expected", bound)
 	}
+	return r.withSource(strings.TrimSpace(bound.String()), bound)
+}
+
+// withSource adds the source of the expectations with a bound to their label, if they share a short one.
+func (r *plotting) withSource(text string, bound Bound) string {
+	source := ""
 	for i := range r.expected {
 		e := &r.expected[i]
 		if e.Bound != bound || !r.expects(e) {

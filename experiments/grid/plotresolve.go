@@ -11,6 +11,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/runs"
+	"lightcone/internal/text/mismatch"
 )
 
 // plotting is a PlotSpec resolved against the results of a sweep.
@@ -77,16 +78,19 @@ func (p PlotSpec) resolve(t *runs.Table) (*plotting, error) {
 		r.matchXMetric(say)
 	}
 	for i, err := range errs {
-		errs[i] = fmt.Errorf("experiments: %s: %w", p.called(), err)
+		errs[i] = fmt.Errorf("experiments: %w", within(p.called(), err))
 	}
 	return r, errors.Join(errs...)
 }
 
 func levelsKey(levels []int) string { return fmt.Sprint(levels) }
 
-// within replaces an error's package prefix with the name of the key that caused it.
-func within(what string, err error) error {
-	return fmt.Errorf("%s: %s", what, strings.TrimPrefix(err.Error(), "table: "))
+// within puts a place before an error. A mismatch loses its package prefix.
+func within(place string, err error) error {
+	if m := mismatch.Of(err); m.Want != "" {
+		return mismatch.Got("%s: %s", place, m.Got).Want("%s", m.Want)
+	}
+	return fmt.Errorf("%s: %w", place, err)
 }
 
 func (r *plotting) matchMeasure(say func(error)) {
@@ -129,7 +133,9 @@ func (r *plotting) matchFactors(say func(error)) {
 			}
 		}
 		if err != nil && role == "x" && r.spec.XMetric == "" {
-			err = fmt.Errorf("%w; for a metric, use x-metric", err)
+			m := mismatch.Of(err)
+			m.Want += "; for a metric, use x-metric"
+			err = &m
 		}
 		if err != nil {
 			say(within(role, err))
@@ -154,7 +160,7 @@ func (r *plotting) matchFactors(say func(error)) {
 		if i := find("where", w.Factor); i >= 0 {
 			r.fixed[i] = levelOf(r.t.Factors[i], w.Level)
 			if r.fixed[i] < 0 {
-				say(fmt.Errorf("where: level of %s is %q, want %s", r.t.Factors[i].Name, w.Level, document.OneOf(w.Level, labels(r.t.Factors[i]))))
+				say(mismatch.Got("where: level of %s is %q", r.t.Factors[i].Name, w.Level).Want("%s", document.OneOf(w.Level, labels(r.t.Factors[i]))))
 			}
 		}
 	}
@@ -207,10 +213,10 @@ func (r *plotting) categories() bool {
 // matchWords validates the enumerated keys "kind" and "log".
 func (r *plotting) matchWords(say func(error)) {
 	if kind := r.spec.Kind; kind != "" && !slices.Contains(plotKinds, kind) {
-		say(fmt.Errorf("kind is %q, want %s", kind, document.OneOf(kind, plotKinds)))
+		say(mismatch.Got("kind is %q", kind).Want("%s", document.OneOf(kind, plotKinds)))
 	}
 	if axes := r.spec.Log; axes != "" && !slices.Contains([]string{"none", "x", "y", "xy"}, axes) {
-		say(fmt.Errorf("log is %q, want none, x, y or xy", axes))
+		say(mismatch.Got("log is %q", axes).Want("none, x, y or xy"))
 	}
 }
 
@@ -227,7 +233,7 @@ func (r *plotting) matchKind(say func(error)) {
 	}
 	if r.distribution() {
 		if r.x >= 0 {
-			say(fmt.Errorf("x is %s, want none: a %s has the metric on that axis; choose the series with %s", r.t.Factors[r.x].Name, r.kind, "by"))
+			say(mismatch.Got("x is %s", r.t.Factors[r.x].Name).Want("none: a %s has the metric on that axis; choose the series with %s", r.kind, "by"))
 		}
 		return
 	}
@@ -244,7 +250,7 @@ func (r *plotting) matchKind(say func(error)) {
 			say(errors.New("x is missing, and no factor is left for it: want kind cdf, ccdf or histogram"))
 			return
 		}
-		say(fmt.Errorf("x is missing, want one of %s", document.List(names)))
+		say(mismatch.Got("x is missing").Want("one of %s", document.List(names)))
 		return
 	}
 	numeric := r.t.Factors[r.x].Numeric
@@ -254,9 +260,9 @@ func (r *plotting) matchKind(say func(error)) {
 	case r.kind == "":
 		r.kind = "bars"
 	case r.kind == "lines" && !numeric:
-		say(fmt.Errorf("kind is lines but the levels of %s are not numbers, want bars or points", r.t.Factors[r.x].Name))
+		say(mismatch.Got("kind is lines but the levels of %s are not numbers", r.t.Factors[r.x].Name).Want("bars or points"))
 	case r.kind == "heat" && len(r.by) != 1:
-		say(fmt.Errorf("by has %d factors, want one: the rows of the heat map", len(r.by)))
+		say(mismatch.Got("by has %d factors", len(r.by)).Want("one: the rows of the heat map"))
 	}
 }
 
@@ -264,10 +270,10 @@ func (r *plotting) matchKind(say func(error)) {
 func (r *plotting) matchPath(say func(error)) {
 	r.kind = cmp.Or(r.kind, "lines")
 	if r.kind != "lines" && r.kind != "points" {
-		say(fmt.Errorf("kind is %s, want lines or points with x-metric", r.kind))
+		say(mismatch.Got("kind is %s", r.kind).Want("lines or points with x-metric"))
 	}
 	if r.spec.Pooled {
-		say(errors.New("pooled is set, want either pooled or x-metric"))
+		say(mismatch.Got("pooled is set").Want("either pooled or x-metric"))
 	}
 	switch {
 	case r.x >= 0:
@@ -275,9 +281,9 @@ func (r *plotting) matchPath(say func(error)) {
 		r.x = r.facets[0]
 		r.facets = nil
 	case len(r.facets) == 0:
-		say(errors.New("no factor is left for the points of the curve, want one that by and where do not use, such as clients.count"))
+		say(mismatch.Got("no factor is left for the points of the curve").Want("one that by and where do not use, such as clients.count"))
 	default:
-		say(fmt.Errorf("x is missing, want the factor that changes along each curve: one of %s", document.List(r.unusedFactors())))
+		say(mismatch.Got("x is missing").Want("the factor that changes along each curve: one of %s", document.List(r.unusedFactors())))
 	}
 }
 
@@ -297,11 +303,11 @@ func (r *plotting) matchLegend(say func(error)) {
 		return
 	}
 	if series := len(r.settings(r.by, r.fixed)); len(names) != series {
-		say(fmt.Errorf("legend has %s, want %d: one for each series that by selects", document.Counting(len(names), "name"), series))
+		say(mismatch.Got("legend has %s", document.Counting(len(names), "name")).Want("%d: one for each series that by selects", series))
 	}
 	for i, name := range names {
 		if slices.Contains(names[:i], name) {
-			say(fmt.Errorf("legend has %q twice, want a different name for each series", name))
+			say(mismatch.Got("legend has %q twice", name).Want("a different name for each series"))
 		}
 	}
 }
@@ -321,12 +327,12 @@ func (r *plotting) matchLog(say func(error)) {
 		return
 	}
 	if r.categories() {
-		say(fmt.Errorf("log is %s and x has categories (kind %s), want y or none", axes, r.kind))
+		say(mismatch.Got("log is %s and x has categories (kind %s)", axes, r.kind).Want("y or none"))
 		return
 	}
 	for _, l := range r.t.Factors[r.x].Levels {
 		if l.Value <= 0 {
-			say(fmt.Errorf("log is %s and a level of %s is %s, want more than 0", axes, r.t.Factors[r.x].Name, l.Label))
+			say(mismatch.Got("log is %s and a level of %s is %s", axes, r.t.Factors[r.x].Name, l.Label).Want("more than 0"))
 		}
 	}
 }
@@ -354,7 +360,7 @@ func (r *plotting) matchPanels(say func(error)) {
 		n *= len(r.t.Factors[i].Levels)
 		names = append(names, r.t.Factors[i].Name)
 		if n > mostPanels {
-			say(fmt.Errorf("%s would have %d panels, want at most %d: use a factor for x or by, or fix its level with where", document.List(names), n, mostPanels))
+			say(mismatch.Got("%s would have %d panels", document.List(names), n).Want("at most %d: use a factor for x or by, or fix its level with where", mostPanels))
 			return
 		}
 	}
@@ -399,10 +405,10 @@ const mostCurves = 8
 // matchPooled checks a plot of pooled samples. Unless the spec names the series, each point gets a curve.
 func (r *plotting) matchPooled(say func(error)) {
 	if r.kind != "cdf" && r.kind != "ccdf" {
-		say(fmt.Errorf("kind is %s, want cdf or ccdf for pooled samples", r.kind))
+		say(mismatch.Got("kind is %s", r.kind).Want("cdf or ccdf for pooled samples"))
 	}
 	if r.spec.Statistic != "" {
-		say(fmt.Errorf("statistic is %s, want none: pooled samples show the whole distribution", r.spec.Statistic))
+		say(mismatch.Got("statistic is %s", r.spec.Statistic).Want("none: pooled samples show the whole distribution"))
 	}
 	if len(r.by) == 0 && len(r.settings(r.facets, r.fixed)) <= mostCurves {
 		r.by = r.facets

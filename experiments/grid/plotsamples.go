@@ -65,7 +65,7 @@ func (r *plotting) expectedRule(point int) []chart.Layer {
 	if e == nil || len(r.by) > 0 || r.stat == runs.Nonzero || r.stat == runs.SD || r.log[0] && e.Expected <= 0 {
 		return nil
 	}
-	label := strings.Replace(r.form(Exactly), "expected", "expected "+r.stat.String(), 1)
+	label := r.withSource("expected "+r.stat.String(), Exactly)
 	return []chart.Layer{chart.Rule{Form: label, At: e.Expected * r.unit[0].by, Vertical: true}}
 }
 

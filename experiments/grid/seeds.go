@@ -109,7 +109,7 @@ func (s *Seeds) mapping(d *document.Decoder, v *document.Value, path string) {
 	d.Form(v, &f, seedsSchema(), path)
 	if len(d.Problems) > before {
 		for i := before; i < len(d.Problems) && v.Get("of") != nil; i++ {
-			if p := &d.Problems[i]; strings.Contains(p.Got, "unknown key") {
+			if p := &d.Problems[i]; p.UnknownKey != "" {
 				p.Want += " (a name with a comma needs quotes within braces)"
 			}
 		}

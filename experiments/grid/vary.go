@@ -202,6 +202,12 @@ func (f *Variable) fillRange(d *document.Decoder, v *document.Value, path string
 		return q
 	}
 	r.from, r.to = read("from"), read("to")
+	if isPlainZero(r.from) && r.to.Unit != "" {
+		r.from = document.Quantity{Unit: r.to.Unit, Written: r.to.Written}
+	}
+	if isPlainZero(r.to) {
+		r.to.Unit = r.from.Unit
+	}
 	if v.Get("step") != nil {
 		r.step = read("step")
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/text/mismatch"
 	"lightcone/internal/text/prose"
 	"lightcone/models/dist"
 )
@@ -84,10 +85,10 @@ func lookup(what, name string, columns []names) (int, error) {
 			return found[0], nil
 		}
 		if len(found) > 1 {
-			return 0, fmt.Errorf("%s is %q, want one of %s, since they all have that name", what, name, list(columns, found))
+			return 0, mismatch.Got("%s is %q", what, name).Want("one of %s, since they all have that name", list(columns, found))
 		}
 	}
-	return 0, fmt.Errorf("%s is %q, want %s", what, name, wanted(name, columns))
+	return 0, mismatch.Got("%s is %q", what, name).Want("%s", wanted(name, columns))
 }
 
 func wanted(name string, columns []names) string {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"lightcone/internal/text/mismatch"
 	"lightcone/models/dist"
 	"lightcone/models/reliability"
 )
@@ -57,13 +58,13 @@ func ParseStatistic(s string) (Statistic, error) {
 		if ok && percent > 0 && percent < 100 {
 			return Quantile(percent / 100), nil
 		}
-		return Statistic{}, fmt.Errorf("table: statistic is %q, want a percentile between p0 and p100 such as p99", s)
+		return Statistic{}, fmt.Errorf("table: %w", mismatch.Got("statistic is %q", s).Want("a percentile between p0 and p100 such as p99"))
 	}
 	want := "mean, median, a percentile such as p99, share, sd, min or max"
 	if near := dist.Nearest(s, []string{"mean", "median", "share", "sd", "min", "max"}); near != "" {
 		want += "; nearest is " + near
 	}
-	return Statistic{}, fmt.Errorf("table: statistic is %q, want %s", s, want)
+	return Statistic{}, fmt.Errorf("table: %w", mismatch.Got("statistic is %q", s).Want("%s", want))
 }
 
 func (s Statistic) String() string {

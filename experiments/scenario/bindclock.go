@@ -36,15 +36,18 @@ func (s *Scenario) clock() (func(sim.NodeID, *sim.Rand) sim.Clock, error) {
 	return func(id sim.NodeID, r *sim.Rand) sim.Clock {
 		own := spec
 		own.Steps = c.stepsOf(id)
-		if c.Drift != nil && c.Drift.ByNode() != nil {
-			own.Drift = driftOf(c.Drift.ByNode(), id)
+		if offsets := c.Offset.ByNode(); offsets != nil {
+			own.Offset = valueOfNode(offsets, id)
+		}
+		if drifts := c.Drift.ByNode(); drifts != nil {
+			own.Drift = valueOfNode(drifts, id)
 		}
 		return own.Clock(id, r)
 	}, nil
 }
 
-// driftOf returns a node's drift from a list. Clients that the list leaves out have none.
-func driftOf(byNode []float64, id sim.NodeID) dist.Dist {
+// valueOfNode returns a node's offset or drift from a list. Clients that the list leaves out have none.
+func valueOfNode(byNode []float64, id sim.NodeID) dist.Dist {
 	if int(id) >= len(byNode) {
 		return nil
 	}
@@ -150,5 +153,6 @@ func (s *Scenario) disk() sim.Disk {
 	if s.Disk.Latency == nil {
 		return nil
 	}
-	return hardware.Disk{Write: s.Disk.Latency.Dist, Kept: float64(s.Disk.Kept), Torn: float64(s.Disk.Torn), Sync: s.Disk.Sync}
+	d := &s.Disk
+	return hardware.Disk{Write: d.Latency.Dist, ByNode: d.Latency.ByNode(), Kept: float64(d.Kept), Torn: float64(d.Torn), Sync: d.Sync}
 }

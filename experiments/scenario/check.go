@@ -141,9 +141,8 @@ func (c *checker) clocks() {
 	if c.has("clocks", "skew-limit") && c.Clocks.SkewLimit == 0 {
 		c.bad("$.clocks.skew-limit", "", "more than 0s")
 	}
-	if d := c.Clocks.Drift; d != nil && d.ByNode() != nil && len(d.ByNode()) < c.nodes {
-		c.bad("$.clocks.drift", document.Counting(len(d.ByNode()), "value"), fmt.Sprintf("one for each of the %d nodes", c.nodes))
-	}
+	c.coversNodes("$.clocks.offset", c.Clocks.Offset.ByNode())
+	c.coversNodes("$.clocks.drift", c.Clocks.Drift.ByNode())
 	if w := c.Clocks.Walk; w != nil && w.Step.ByNode() != nil {
 		c.bad("$.clocks.walk.step", "", "a distribution, such as -5ppm..5ppm")
 	}
@@ -164,7 +163,15 @@ func (c *checker) clocks() {
 	}
 }
 
+// coversNodes checks that a list, which may be nil, has a value for each node.
+func (c *checker) coversNodes(path string, byNode []float64) {
+	if byNode != nil && len(byNode) < c.nodes {
+		c.bad(path, document.Counting(len(byNode), "value"), fmt.Sprintf("one for each of the %d nodes", c.nodes))
+	}
+}
+
 func (c *checker) disk() {
+	c.coversNodes("$.disk.latency", c.Disk.Latency.ByNode())
 	for _, key := range []string{"disk.file-system", "start", "scheduler", "assertions"} {
 		if c.Document().Given(key) != nil && c.Hosts() == nil {
 			c.bad("$."+key, strings.TrimPrefix(key, "disk.")+" without programs", "this key only with a programs section")

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"lightcone/experiments/grid"
 	"lightcone/experiments/runs"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/text/mismatch"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
 	"lightcone/sim/check"
@@ -51,8 +53,7 @@ func (c *checker) sweep() {
 	}
 	for i, text := range c.Goals {
 		if _, err := metrics.ParseGoal(text); err != nil {
-			_, want, _ := strings.Cut(err.Error(), ", want ")
-			c.bad(document.Element("$.goals", i), "", want)
+			c.bad(document.Element("$.goals", i), "", mismatch.Of(err).Want)
 		}
 	}
 	c.held(c.Baseline, c.document.Get("baseline"), "$.baseline")
@@ -92,8 +93,7 @@ func (c *checker) held(set grid.LevelSet, v *document.Value, path string) {
 // expect checks that the keys of an expectation fit together.
 func (c *checker) expect(e *grid.Expect, v *document.Value, path string) {
 	if _, err := runs.ParseStatistic(e.Statistic); err != nil && e.Statistic != "" {
-		_, want, _ := strings.Cut(err.Error(), ", want ")
-		c.bad(path+".statistic", "", want)
+		c.bad(path+".statistic", "", mismatch.Of(err).Want)
 	}
 	c.held(e.Where, v.Get("where"), document.Member(path, "where"))
 	bounds := e.AtMost.Is() || e.AtLeast.Is()
@@ -168,6 +168,7 @@ func (c *checker) maxNodes(entry declare.Protocol) {
 }
 
 // unknownBug reports a params.bug that the protocol does not declare, along with any other errors from Build.
+// Those are plain errors, so only the quoted name tells which of them repeats this one.
 func (c *checker) unknownBug(entry declare.Protocol, bug string, err error) {
 	c.bad("$.params.bug", bug, document.OneOf(bug, entry.BugNames()))
 	if err == nil {
@@ -231,17 +232,17 @@ func (c *checker) withoutSystem() {
 }
 
 // refused reports the protocol's error about its parameters or its number of nodes. Each line has the form "protocols: X
-// is Y, want Z", or "protocols: params.KEY: Y, want Z" if the protocol knows the place.
+// is Y, want Z", or "protocols: params.KEY: Y, want Z" if the protocol knows the place. Build returns plain errors, also in
+// users' own protocols, so the text is all that there is to read.
 func (c *checker) refused(entry declare.Protocol, err error) {
 	recurs := func(line string, params any, nodes int) bool {
 		_, err := entry.Build(params, nodes)
 		return err != nil && strings.Contains(err.Error(), line)
 	}
 	for line := range strings.SplitSeq(err.Error(), "\n") {
-		got, want, ok := strings.Cut(inScenarioTerms(line, c.Params), ", want ")
-		if !ok {
-			want = "parameters that the protocol accepts"
-		}
+		m := mismatch.Parse(inScenarioTerms(line, c.Params))
+		got := m.Got
+		want := cmp.Or(m.Want, "parameters that the protocol accepts")
 		if key, value, ok := strings.Cut(got, ": "); ok && strings.HasPrefix(key, "params.") {
 			c.bad("$."+key, document.Shorten(value, 200), document.Shorten(want, 200))
 			continue

@@ -44,18 +44,29 @@ func (c *Catalog) read(files *datafile.Set, name string, data []byte, sets []str
 	}
 	overrides, wrong := parseOverrides(sets)
 	s := &Scenario{Name: NameOf(name), source: string(data), set: append([]string(nil), sets...), files: files, catalog: c.or()}
-	problems = slices.Concat(problems, wrong, s.expand(root, overrides, short.Slowest{}))
-	root = s.document
-	problems = append(problems, s.interpret(root)...)
-	if len(problems) > 0 {
-		return nil, problems.Sorted()
+	invalid := s.build(root, overrides)
+	// The levels of a sweep must keep their spelling, so this comes before any of them enters the document.
+	var plain spelling
+	plain.source, plain.set = canonicalSpelling(s.document, s.source, s.set)
+	if completed, remaining := s.completedByVary(overrides, invalid); completed != nil {
+		s = completed
+		invalid = remaining
 	}
-	s.plain.source, s.plain.set = canonicalSpelling(root, s.source, s.set)
+	if err := slices.Concat(problems, wrong, invalid).Sorted(); err != nil {
+		return nil, err
+	}
+	s.plain = plain
 	// Whatever looks for the override of a parameter, such as a hunt that must not vary it, knows only the parameter's own name.
 	s.overrides = s.expansion.Applied
 	s.set = s.withoutAliases(s.set)
 	s.plain.set = s.withoutAliases(s.plain.set)
 	return s, nil
+}
+
+// build expands a parsed file with its overrides, and fills s from the result.
+func (s *Scenario) build(written *document.Value, overrides []short.Override) document.Problems {
+	problems := s.expand(written, overrides, short.Slowest{})
+	return append(problems, s.interpret(s.document)...)
 }
 
 // With returns a copy of the scenario with further overrides.
@@ -184,7 +195,7 @@ func (s *Scenario) At(p grid.Point) (*Scenario, error) {
 // Overridden is like With, but faster, for overrides that are already parsed. sets holds the same overrides as
 // key=value text.
 func (s *Scenario) Overridden(overrides document.Overrides, sets []string) (*Scenario, error) {
-	with, problems := s.grafted(slices.Concat(s.overrides, short.Levels(overrides)), sets, short.Slowest{})
+	with, problems := s.grafted(slices.Concat(s.overrides, s.supplied, short.Levels(overrides)), sets, short.Slowest{})
 	return with, problems.Sorted()
 }
 

@@ -52,7 +52,7 @@ type Scenario struct {
 	Caveat       string            `yaml:"caveat" jsonschema_description:"a sentence that is printed with the setup, such as what the scenario models"`
 	NotModeled   []unmodeled.Gap   `yaml:"not-modeled" jsonschema:"maxItems=100" jsonschema_description:"faults and further cases whose effect on the real system the scenario does not model. A run that touches an entry prints its reason, stress gives no result for it, and a goal that depends on it is undecided; default: none"`
 
-	Vary     grid.Vary          `yaml:"vary" jsonschema_description:"settings that a sweep varies (its factors). Each key maps to a list of values; use 'cases' to change several keys together. The sweep runs every combination, and the first factor varies slowest. A single run ignores this section"`
+	Vary     grid.Vary          `yaml:"vary" jsonschema_description:"settings that a sweep varies (its factors). Each key maps to a list of values; use 'cases' to change several keys together. The sweep runs every combination, and the first factor varies slowest. A single run ignores this section, unless the scenario is incomplete without it; the run then takes the first level of each key that the scenario lacks"`
 	Seeds    *grid.Seeds        `yaml:"seeds" jsonschema_description:"seeds that a sweep runs at every point of the grid; default: 1 to 30"`
 	Measure  []string           `yaml:"metrics" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"metrics that a sweep keeps, by id or name (lightcone list metrics); default: all"`
 	Baseline grid.LevelSet      `yaml:"baseline" jsonschema_description:"the setting with which a sweep compares the others, such as {policy: none}; runs are paired by seed"`
@@ -76,6 +76,7 @@ type Scenario struct {
 	expansion short.Expansion
 	written   *document.Value  // the file as parsed
 	overrides []short.Override // those in set
+	supplied  []short.Override // the first levels that complete the scenario; see completedByVary
 
 	catalog *Catalog        // the protocols and studies that it may refer to
 	files   *datafile.Set   // its data files
@@ -238,7 +239,7 @@ type Corrupt struct {
 
 // Clocks is the model of the nodes' clocks.
 type Clocks struct {
-	Offset *document.SignedLaw `yaml:"offset" jsonschema_description:"initial error of the wall clock, sampled for each node"`
+	Offset *document.SignedLaw `yaml:"offset" jsonschema_description:"initial error of the wall clock, sampled for each node; a list gives each node its own"`
 	Drift  *document.DriftLaw  `yaml:"drift" jsonschema_description:"clock rate error in ppm, % or ms/s, sampled for each node; a list gives each node its own"`
 	Walk   *Walk               `yaml:"walk" jsonschema_description:"vary the rate error over time, as a bounded random walk"`
 	Steps  []ClockStep         `yaml:"steps" jsonschema_description:"jumps of wall clocks at given times"`
@@ -272,12 +273,20 @@ type Sync struct {
 
 // Disk is the model of durable storage.
 type Disk struct {
-	Latency *document.Law        `yaml:"latency" jsonschema_description:"time until a write is durable"`
+	Latency *document.Law        `yaml:"latency" list:"nodes" jsonschema_description:"time until a write is durable; a list gives each node its own"`
 	Kept    document.Probability `yaml:"kept" jsonschema_description:"share of the writes in flight at a crash that survive it; the others are lost or torn"`
 	Torn    document.Probability `yaml:"torn" jsonschema_description:"share of the writes in flight at a crash that are torn"`
 	Sync    string               `yaml:"sync" jsonschema:"enum=parallel,enum=serial,enum=group" jsonschema_description:"parallel: writes overlap, so the disk never saturates; serial: one sync at a time, each taking 'latency' and covering the writes of one handler; group: the same, but all waiting writes share the next sync; default: parallel"`
 
 	FileSystem string `yaml:"file-system" jsonschema:"enum=ext4,enum=ordered,enum=writeback,enum=posix" jsonschema_description:"with programs: what a power failure can do to unsynced changes, from the strongest model to the weakest; default: ordered"`
+}
+
+// JSONSchemaExtend lets the latency be a list.
+func (Disk) JSONSchemaExtend(s *jsonschema.Schema) {
+	latency := s.Properties.Value("latency")
+	one := &jsonschema.Schema{Ref: latency.Ref}
+	latency.Ref = ""
+	latency.AnyOf = []*jsonschema.Schema{one, {Type: "array", Items: one}}
 }
 
 // Processor is the model of computation, and a ProcessorException changes it for some nodes or messages.

@@ -1,7 +1,9 @@
 package scenario
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -76,20 +78,34 @@ func (c *Catalog) openStarter(p declare.Protocol, sets []string) (*Scenario, err
 // readStarter reads the text of a starter. Nobody has chosen its duration or its faults, so they follow the overrides.
 func (c *Catalog) readStarter(name, starter string, sets []string) (*Scenario, error) {
 	file := name + ".yaml"
-	text := starter
-	if edits := c.fittingEdits(file, starter, sets); edits != nil {
-		var err error
-		text, err = c.Rewritten(nil, file, starter, edits, false)
-		if err != nil {
-			return nil, err
-		}
+	edits := c.fittingEdits(file, starter, sets)
+	s, err := c.readEdited(file, starter, edits, sets)
+	if refusesOwnDelays(err, file) && setsAny(sets, "params") {
+		// A given execution fixes every delay, and ends by itself.
+		s, err = c.readEdited(file, starter, append(edits, "network=null", "duration=null"), sets)
 	}
-	s, err := c.ReadIn(folderOf("."), file, []byte(text), sets...)
 	if err != nil {
 		return nil, err
 	}
 	s.starter = starter
 	return s, nil
+}
+
+// readEdited writes edits into a text, and reads the result with the overrides in sets.
+func (c *Catalog) readEdited(file, text string, edits, sets []string) (s *Scenario, err error) {
+	if edits != nil {
+		text, err = c.Rewritten(nil, file, text, edits, false)
+		if err != nil {
+			return nil, err
+		}
+	}
+	return c.ReadIn(folderOf("."), file, []byte(text), sets...)
+}
+
+// refusesOwnDelays reports whether an error is about the latency in a file, and not about one in an override.
+func refusesOwnDelays(err error, file string) bool {
+	problems, _ := errors.AsType[document.Problems](err)
+	return slices.ContainsFunc(problems, func(p document.Problem) bool { return p.File == file && p.Path == "$.network.latency" })
 }
 
 // longerDuration returns the duration that a starter needs for a failover, or 0 if its own is enough or is overridden.

@@ -1,6 +1,7 @@
 package swarm
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -181,8 +182,9 @@ func (s written) mixes() choice {
 func (s written) paces(key string, factors ...float64) choice {
 	c := oneOf(mild(len(factors)).inFailovers(1))
 	if v := s.Document().Given(key); v != nil {
+		text := cmp.Or(v.Raw, v.Typable()) // a list has no Raw
 		for _, f := range factors {
-			c.options = append(c.options, stalling(1, key+"="+scaled(v.Raw, f)))
+			c.options = append(c.options, stalling(1, key+"="+scaled(text, f)))
 		}
 	}
 	return c

@@ -1,14 +1,16 @@
 package sweep
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/search/pool"
+	"lightcone/internal/text/mismatch"
 )
 
 // points validates the scenario at every point of the sweep's grid. A problem that occurs at several points is reported
@@ -125,12 +127,10 @@ func (s *Sweep) plots() (problems document.Problems) {
 		v := s.Scenario.Document().Get("plot").Items[i]
 		path := document.Element("$.plot", i)
 		if err := p.Check(s.Factors, s.wanted()); err != nil && !slices.ContainsFunc(s.Scenario.Vary, grid.Variable.Replaced) {
-			for _, line := range strings.Split(err.Error(), "\n") {
-				got, want, ok := strings.Cut(line[strings.Index(line, ": ")+2:], ", want ")
-				if !ok {
-					want = "a plot that can be drawn"
-				}
-				problems = append(problems, v.Problem(path, document.Shorten(got, 200), document.Shorten(want, 300)))
+			for _, e := range document.Unjoined(err) {
+				m := mismatch.Of(errors.Unwrap(e)) // without the package prefix
+				want := cmp.Or(m.Want, "a plot that can be drawn")
+				problems = append(problems, v.Problem(path, document.Shorten(m.Got, 200), document.Shorten(want, 300)))
 			}
 		}
 		if name := p.FileName(); seen[name] {

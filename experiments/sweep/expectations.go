@@ -12,6 +12,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/text/mismatch"
 )
 
 // judge checks all expectations of the scenario and the study, and sorts them by metric, statistic and point.
@@ -136,9 +137,9 @@ func (s *Sweep) checkUnits(o *scenario.Outcome) error {
 		}
 		for _, f := range e.Formulas() {
 			if _, err := scaleOf(f.Formula.Text, o.Measures[m].Unit, e.Statistic); err != nil {
-				got, want, _ := strings.Cut(strings.TrimPrefix(err.Error(), "got "), ", want ")
+				wrong := mismatch.Of(err)
 				path := document.Member(document.Element("$.expect", i), f.Key)
-				problems = append(problems, s.Scenario.Document().Follow(path).Problem(path, got, want))
+				problems = append(problems, s.Scenario.Document().Follow(path).Problem(path, wrong.Got, wrong.Want))
 			}
 		}
 	}

@@ -1,6 +1,10 @@
 package sweep
 
 import (
+	"errors"
+	"slices"
+
+	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
@@ -10,14 +14,41 @@ import (
 // problems at all points. If the grid has more than 100 points, New validates only each level separately; call Check
 // for the rest.
 func New(c *scenario.Catalog, arg string, o Options) (*Sweep, error) {
-	s, study, err := c.Open(arg, o.Set...)
+	var study scenario.Study
+	s, err := o.Read(func(sets ...string) (s *scenario.Scenario, err error) {
+		s, study, err = c.Open(arg, sets...)
+		return s, err
+	})
 	if err != nil {
 		return nil, err
 	}
 	return From(s, study, o)
 }
 
-// From is like New, for a scenario that has been read with the overrides in o.Set. study may be nil.
+// Read calls read with the overrides in o.Set. If the scenario is invalid, it tries again with the factors in o.Vary, which
+// may supply a missing key. They come only second, since a factor that selects cases needs the scenario's own.
+func (o Options) Read(read func(sets ...string) (*scenario.Scenario, error)) (*scenario.Scenario, error) {
+	s, err := read(o.Set...)
+	before, isInvalid := errors.AsType[document.Problems](err)
+	if !isInvalid || len(o.Vary) == 0 {
+		return s, err
+	}
+	sets := slices.Clone(o.Set)
+	for _, text := range o.Vary {
+		if set, wrong := varying(nil, text); wrong == nil { // From reports the others
+			sets = append(sets, set)
+		}
+	}
+	s, errWithFactors := read(sets...)
+	after, _ := errors.AsType[document.Problems](errWithFactors)
+	isSolved := func(p document.Problem) bool { return !slices.Contains(after, p) }
+	if !slices.ContainsFunc(before, isSolved) {
+		return nil, err
+	}
+	return s, o.named(errWithFactors)
+}
+
+// From is like New, for a scenario that has been read with the overrides in o.Set, or by [Options.Read]. study may be nil.
 func From(s *scenario.Scenario, study scenario.Study, o Options) (*Sweep, error) {
 	sets, err := o.overrides(s)
 	if err != nil {

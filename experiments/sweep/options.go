@@ -31,7 +31,7 @@ func (o Options) overrides(s *scenario.Scenario) ([]string, error) {
 	}
 	sets = precedence.Sets(append(sets, o.Set...))
 	for _, text := range o.Vary {
-		set, err := varying(s, text)
+		set, err := varying(s.Vary, text)
 		sets, errs = append(sets, set), append(errs, err)
 	}
 	if o.Seeds != "" {
@@ -57,7 +57,7 @@ func (o Options) overrides(s *scenario.Scenario) ([]string, error) {
 
 // varying converts key=a,b,c to an override of the vary section. Commas inside brackets or quotes do not separate
 // levels.
-func varying(s *scenario.Scenario, text string) (string, error) {
+func varying(existing grid.Vary, text string) (string, error) {
 	name, levels, ok := document.CutPath(text, '=')
 	levels = strings.TrimSpace(levels)
 	if !ok || name == "" || levels == "" {
@@ -75,11 +75,11 @@ func varying(s *scenario.Scenario, text string) (string, error) {
 		}
 		list.Items = append(list.Items, v)
 	}
-	i := slices.IndexFunc(s.Vary, func(f grid.Variable) bool { return f.Name == name && f.Cases })
+	i := slices.IndexFunc(existing, func(f grid.Variable) bool { return f.Name == name && f.Cases })
 	if i < 0 {
 		return set + list.Flow(), nil
 	}
-	cases, err := someCases(s.Vary[i], list.Items)
+	cases, err := someCases(existing[i], list.Items)
 	return set + cases, err
 }
 

@@ -75,10 +75,16 @@ func (w *Swept) verdict() string {
 
 // findingsOf returns the text of f with its verb in the singular or plural ("agrees" or "agree") to match n.
 func findingsOf(f grid.Finding, n int) string {
-	if n == 1 {
-		return f.String()
+	plurals := map[grid.Finding]string{
+		grid.Agreed:    "agree",
+		grid.Explained: "differ as explained",
+		grid.Unshown:   "agree, though declared to differ",
+		grid.Contrary:  "differ",
 	}
-	return strings.Replace(strings.Replace(f.String(), "agrees", "agree", 1), "differs", "differ", 1)
+	if plural, ok := plurals[f]; ok && n != 1 {
+		return plural
+	}
+	return f.String()
 }
 
 // AsExpected reports whether every expectation that could be decided came out as declared.

@@ -195,7 +195,7 @@ func (t *telling) cell(point int) string {
 		text = "> " + text
 	}
 	if _, ok := t.Places(e); ok && !isNarrow {
-		text += " (" + strings.Replace(t.Interval(e), " to ", "..", 1) + ")"
+		text += " (" + strings.Join(t.Ends(e), "..") + ")"
 	}
 	values := t.w.Table.Values(point, t.metric)
 	if !e.Known() && !e.Above && len(values) > 0 && slices.Min(values) < slices.Max(values) {

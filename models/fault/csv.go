@@ -81,7 +81,7 @@ func ParseHostLog(text string, nodes int, hosts []string, zero sheet.Zero) (Inte
 	var wrong *sheet.Problem
 	switch {
 	case errors.As(err, &wrong):
-		if strings.HasPrefix(wrong.Want, "a header ") {
+		if wrong.NoHeader {
 			wrong.Want = "the header " + strings.Join(traceHeaders, " or ")
 		}
 		r.badAt(wrong.Line, wrong.Column, wrong.Got, wrong.Want)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/text/mismatch"
 	"lightcone/models/sheet"
 	"lightcone/sim/spell"
 )
@@ -134,13 +135,13 @@ func (l *latencies) matrix(used []string) (*Matrix, error) {
 				return l.matrix(used)
 			}
 			if d == 0 {
-				return nil, fmt.Errorf("network: latencies: the table has no time between %s and %s, want one for each pair of places", a, b)
+				return nil, fmt.Errorf("network: latencies: %w", mismatch.Got("the table has no time between %s and %s", a, b).Want("one for each pair of places"))
 			}
 			m.rtt = append(m.rtt, d)
 		}
 	}
 	if len(m.regions) == 0 {
-		return nil, errors.New("network: latencies: the table has no rows, want a time for each pair of places")
+		return nil, fmt.Errorf("network: latencies: %w", mismatch.Got("the table has no rows").Want("a time for each pair of places"))
 	}
 	return m, nil
 }

@@ -29,7 +29,7 @@ func split(text string) ([]line, error) {
 	for number, rest := 1, text; rest != ""; {
 		end, open := endOfRow(rest)
 		if open >= 0 {
-			return nil, &Problem{number, open + 1, "an unclosed quote", `a closing " after the cell`}
+			return nil, &Problem{Line: number, Column: open + 1, Got: "an unclosed quote", Want: `a closing " after the cell`}
 		}
 		row := rest[:end]
 		rest = rest[end:]

@@ -58,6 +58,7 @@ type Cell struct {
 type Problem struct {
 	Line, Column int
 	Got, Want    string
+	NoHeader     bool // no row names the columns that the table needs
 }
 
 func (p *Problem) Error() string {
@@ -65,7 +66,9 @@ func (p *Problem) Error() string {
 }
 
 // Wrong returns a [Problem] at the cell's position.
-func (c Cell) Wrong(got, want string) *Problem { return &Problem{c.Line, c.Column, got, want} }
+func (c Cell) Wrong(got, want string) *Problem {
+	return &Problem{Line: c.Line, Column: c.Column, Got: got, Want: want}
+}
 
 // lookedAt is the number of rows at the top of a table in which to look for the header.
 const lookedAt = 20
@@ -89,10 +92,12 @@ func Read(text string, columns ...Column) (*Table, error) {
 	}
 	want := "a header with the columns " + names(columns)
 	if len(rows) == 0 {
-		return nil, &Problem{strings.Count(text, "\n") + 1, 1, "the end", want}
+		return nil, &Problem{Line: strings.Count(text, "\n") + 1, Column: 1, Got: "the end", Want: want, NoHeader: true}
 	}
 	first := rows[0].cells(separators(rows)[0])
-	return nil, first.Cells[0].Wrong(quoted(rows[0].text), want)
+	problem := first.Cells[0].Wrong(quoted(rows[0].text), want)
+	problem.NoHeader = true
+	return nil, problem
 }
 
 // noteUnread fills in Unread, given the indexes of the columns that are read.

@@ -1,11 +1,11 @@
 package workload
 
 import (
-	"errors"
-	"fmt"
 	"slices"
 	"sort"
 	"time"
+
+	"lightcone/internal/text/mismatch"
 )
 
 // Step is a request rate that holds from a given time until the next step.
@@ -36,15 +36,15 @@ func NewCurve(steps []Step) (*Curve, error) {
 	peak := 0.0
 	for i, s := range steps {
 		if !(s.Rate >= 0 && s.Rate <= fastest) {
-			return nil, fmt.Errorf("workload: steps[%d].Rate is %v per second, want 0 to %v", i, s.Rate, fastest)
+			return nil, mismatch.Got("workload: steps[%d].Rate is %v per second", i, s.Rate).Want("0 to %v", fastest)
 		}
 		if i > 0 && s.At <= steps[i-1].At {
-			return nil, fmt.Errorf("workload: steps[%d].At is %v, want more than the previous step's %v", i, s.At, steps[i-1].At)
+			return nil, mismatch.Got("workload: steps[%d].At is %v", i, s.At).Want("more than the previous step's %v", steps[i-1].At)
 		}
 		peak = max(peak, s.Rate)
 	}
 	if peak < slowest {
-		return nil, errors.New("workload: the curve has no load, want at least one rate above 0")
+		return nil, mismatch.Got("workload: the curve has no load").Want("at least one rate above 0")
 	}
 	return curveOf(steps, peak), nil
 }

@@ -10,6 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"lightcone/internal/text/mismatch"
 	"lightcone/sim"
 	"lightcone/sim/spell"
 )
@@ -155,8 +156,8 @@ func (c checker) sound(key string, part any) bool {
 		return true
 	}
 	for line := range strings.SplitSeq(err.Error(), "\n") {
-		got, want, _ := strings.Cut(line, ", want ")
-		c.bad(key, got, want)
+		m := mismatch.Parse(line) // users can supply their own distributions and retry policies, whose errors are plain
+		c.bad(key, m.Got, m.Want)
 	}
 	return false
 }

@@ -9,6 +9,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/experiments/sweep"
 	"lightcone/protocols/declare"
 	"lightcone/sim/amount"
 )
@@ -129,8 +130,11 @@ func (e entry) size(r Request) []string {
 
 // text returns the entry's YAML with its own overrides written in, and its duration. It validates them together with the
 // shared ones, so that an error points to the user's flag and not into the generated sweep.
-func (e entry) text(c *scenario.Catalog, own, shared []string) (string, time.Duration, error) {
-	s, _, err := c.StartersFirst().Open(e.arg, slices.Concat(own, shared)...)
+func (e entry) text(c *scenario.Catalog, own []string, shared sweep.Options) (string, time.Duration, error) {
+	s, err := shared.Read(func(sets ...string) (*scenario.Scenario, error) {
+		s, _, err := c.StartersFirst().Open(e.arg, slices.Concat(own, sets)...)
+		return s, err
+	})
 	if err != nil {
 		return "", 0, err
 	}

@@ -70,7 +70,7 @@ func Sweep(c *scenario.Catalog, r Request) (*sweep.Sweep, error) {
 var durationLine = regexp.MustCompile(`(?m)^duration: .*$`)
 
 func open(c *scenario.Catalog, file, text string, options sweep.Options) (*sweep.Sweep, error) {
-	s, err := c.Read(file, []byte(text), options.Set...)
+	s, err := options.Read(func(sets ...string) (*scenario.Scenario, error) { return c.Read(file, []byte(text), sets...) })
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +116,7 @@ func write(c *scenario.Catalog, r Request, entries []entry) (string, sweep.Optio
 	var longest time.Duration
 	var errs []error
 	for _, e := range entries {
-		text, duration, err := e.text(c, slices.Concat(e.size(r), applicable(c, own, e, entries)), options.Set)
+		text, duration, err := e.text(c, slices.Concat(e.size(r), applicable(c, own, e, entries)), options)
 		if err != nil {
 			errs = append(errs, err)
 			continue

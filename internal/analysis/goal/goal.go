@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/text/mismatch"
 	"lightcone/sim/amount"
 )
 
@@ -31,8 +32,8 @@ const examples = "'availability>99.99%' or 'latency_p99<40ms'"
 func Parse(text string, own ...string) (Goal, error) {
 	at := strings.IndexAny(text, "<>=")
 	if at < 0 {
-		return Goal{}, fmt.Errorf("--goal %q has no bound, want a goal such as %s; "+
-			"put it in quotes, or the shell takes < and > for redirections", text, examples)
+		return Goal{}, mismatch.Got("--goal %q has no bound", text).Want("a goal such as %s; "+
+			"put it in quotes, or the shell takes < and > for redirections", examples)
 	}
 	end := at + 1
 	if text[at] != '=' && strings.HasPrefix(text[end:], "=") {
@@ -46,17 +47,17 @@ func Parse(text string, own ...string) (Goal, error) {
 	isOwn := slices.Contains(own, g.Metric)
 	switch {
 	case g.Metric == "" || g.Value == "" || strings.ContainsAny(g.Value, "<>="):
-		return Goal{}, fmt.Errorf("--goal is %q, want one metric and one bound, such as %s; repeat --goal for more", text, examples)
+		return Goal{}, mismatch.Got("--goal is %q", text).Want("one metric and one bound, such as %s; repeat --goal for more", examples)
 	case isOwn && g.Relation != "=":
-		return Goal{}, fmt.Errorf("--goal is %q, want %s=%s", text, g.Metric, g.Value)
+		return Goal{}, mismatch.Got("--goal is %q", text).Want("%s=%s", g.Metric, g.Value)
 	case isOwn:
 		return g, nil
 	case g.Relation == "=":
-		return Goal{}, fmt.Errorf("--goal is %q, want <, <=, > or >= in place of =", text)
+		return Goal{}, mismatch.Got("--goal is %q", text).Want("<, <=, > or >= in place of =")
 	}
 	if _, ok := parseQuantity(g.Value); !ok {
-		return Goal{}, fmt.Errorf("--goal %q has the bound %q, want a number, a percentage, a duration or a rate, "+
-			"such as 3, 99.99%%, 40ms or 1/month%s", text, g.Value, amount.Comma(g.Value))
+		return Goal{}, mismatch.Got("--goal %q has the bound %q", text, g.Value).Want("a number, a percentage, a duration or a rate, "+
+			"such as 3, 99.99%%, 40ms or 1/month%s", amount.Comma(g.Value))
 	}
 	return g, nil
 }

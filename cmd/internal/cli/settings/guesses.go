@@ -245,7 +245,7 @@ func isUnknownKey(s *scenario.Scenario, word string) bool {
 	_, err := s.With(word + "=1")
 	var problems document.Problems
 	return errors.As(err, &problems) && slices.ContainsFunc(problems, func(p document.Problem) bool {
-		return p.Got == "the unknown key "+word
+		return p.UnknownKey == word
 	})
 }
 

@@ -18,6 +18,8 @@ import (
 	"lightcone/cmd/internal/stress"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario"
+	"lightcone/experiments/sweep"
 	"lightcone/internal/text/prose"
 	"lightcone/sim/amount"
 )
@@ -163,7 +165,10 @@ func (f *stressFlags) parse(cmd *cobra.Command) error {
 }
 
 func (c *command) stressScenario(arg string, f stressFlags) error {
-	s, _, err := c.Catalog.Open(arg, f.set...)
+	s, err := sweep.Options{Set: f.set, Vary: f.vary}.Read(func(sets ...string) (*scenario.Scenario, error) {
+		s, _, err := c.Catalog.Open(arg, sets...)
+		return s, err
+	})
 	if concernsFaults(err) {
 		if longer, sets := c.openWithRoom(arg, f.set); longer != nil {
 			f.set = sets

@@ -37,10 +37,10 @@ var examples = map[string]string{
 func (a Advisor) Improve(p *document.Problem) {
 	v := a.Root.Follow(p.Path)
 	switch {
-	case strings.HasPrefix(p.Got, "the unknown key "):
+	case p.UnknownKey != "":
 		a.unknownKey(p, v)
 	case examples[p.Path] == "":
-	case p.Got == "nothing", p.Want == "a mapping", p.Want == "a list":
+	case !a.has(strings.TrimPrefix(p.Path, "$.")), v.Shape == document.Null, p.WantsCollection:
 		word := "1m"
 		if _, ok := document.QuantityOf(v); ok && v.Shape == document.Text {
 			word = v.Raw
@@ -73,7 +73,7 @@ func (a Advisor) unknownKey(p *document.Problem, v *document.Value) {
 		p.Edit = slip.Edit{}
 		return
 	}
-	if strings.Contains(p.Want, "did you mean") || strings.Contains(path, "[") {
+	if p.HasSynonym || strings.Contains(path, "[") {
 		return
 	}
 	if path == "params.replicas" {

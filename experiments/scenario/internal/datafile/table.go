@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
+	"lightcone/internal/text/mismatch"
 	"lightcone/models/fault"
 	"lightcone/models/sheet"
 	"lightcone/sim"
@@ -51,8 +52,8 @@ func (t Table) Problems(err error, what string) (problems document.Problems) {
 			problems = append(problems, t.wrongLine(what, *wrong))
 			continue
 		}
-		got, want, _ := strings.Cut(strings.TrimPrefix(e.Error(), "network: latencies: "), ", want ")
-		problems = append(problems, t.problem(document.Shorten(got, 200), want))
+		m := mismatch.Of(e)
+		problems = append(problems, t.problem(document.Shorten(m.Got, 200), m.Want))
 	}
 	return problems
 }
@@ -62,7 +63,7 @@ func (t Table) TraceProblems(err error) (problems document.Problems) {
 	for _, e := range document.Unjoined(err) {
 		var wrong *fault.TraceError
 		if errors.As(e, &wrong) {
-			problems = append(problems, t.wrongLine("the trace", sheet.Problem(*wrong)))
+			problems = append(problems, t.wrongLine("the trace", sheet.Problem{Line: wrong.Line, Column: wrong.Column, Got: wrong.Got, Want: wrong.Want}))
 			continue
 		}
 		problems = append(problems, t.problem(document.Shorten(e.Error(), 200), "a trace without errors"))

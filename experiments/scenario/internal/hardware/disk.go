@@ -10,6 +10,7 @@ import (
 // Disk is durable storage with random write latency. A crash keeps, tears or loses each write in flight independently.
 type Disk struct {
 	Write      dist.Dist // the latency, in ns
+	ByNode     []float64 // replaces Write for the nodes that it covers
 	Kept, Torn float64
 	Sync       string // the key disk.sync
 }
@@ -26,7 +27,10 @@ func (d Disk) Syncs() sim.SyncMode {
 }
 
 // Latency samples the duration of a write.
-func (d Disk) Latency(_ sim.Time, _ sim.NodeID, _ string, _ any, r *sim.Rand) time.Duration {
+func (d Disk) Latency(_ sim.Time, id sim.NodeID, _ string, _ any, r *sim.Rand) time.Duration {
+	if int(id) < len(d.ByNode) {
+		return dist.Rounded(d.ByNode[id])
+	}
 	return dist.Duration(d.Write, r)
 }
 

@@ -54,10 +54,13 @@ func countedLoss(lost declare.Measure, metrics []declare.Measure) caveats.Note {
 	return lostWrites().Detail(": the store discarded %s", writes)
 }
 
+// stalePrimaryName is the name of a metric of primary-backup.
+const stalePrimaryName = "writes acknowledged by a stale primary"
+
 // isHarmless reports whether a replaced primary is known to have acknowledged no write. Any stale read has its own caveat.
 func isHarmless(metrics []declare.Measure) bool {
 	return slices.ContainsFunc(metrics, func(m declare.Measure) bool {
-		return m.Name == "writes acknowledged by a stale primary" && m.Value == 0
+		return m.Name == stalePrimaryName && m.Value == 0
 	})
 }
 

@@ -78,7 +78,8 @@ func (x *expander) network() {
 
 // expandNetwork replaces a short form by a mapping, and reports whether v was one.
 func (x *expander) expandNetwork(v *document.Value) bool {
-	if v.Shape != document.Text {
+	isZero := v.Shape == document.Number && new(document.Duration).Set(v.Clone()) == nil
+	if v.Shape != document.Text && !isZero {
 		return false
 	}
 	x.Used = true

@@ -9,7 +9,9 @@ import (
 // Allow makes the schema of a scenario accept the short forms, for editors. The scenario's own validation sees only their
 // expansions.
 func Allow(root *jsonschema.Schema) {
-	orElse(root, "network", &jsonschema.Schema{Type: "string", Description: Networks, Examples: []any{"lan", "wan", "async", "5ms..20ms"}})
+	orElse(root, "network",
+		&jsonschema.Schema{Type: "string", Description: Networks, Examples: []any{"lan", "wan", "async", "5ms..20ms"}},
+		&jsonschema.Schema{Type: "number", Minimum: "0", Maximum: "0"})
 	orElse(root, "nodes", &jsonschema.Schema{Type: "string", Pattern: replicaCount.String(), Description: "the nodes and parameters for a number of copies of the data", Examples: []any{"5 replicas"}})
 	AllowLoad(root)
 	allowSites(root)
