@@ -60,6 +60,7 @@ func TestOfferComesFromTheError(t *testing.T) {
 		"run raft --set netwrok.loss=1%":                  "run raft --set network.loss=1%",
 		"run patroni --set params.timeout=40":             "run patroni --set params.timeout=40s",
 		"sweep raft --vary params.haertbeat=10ms,20":      "sweep raft --vary params.heartbeat=10ms,20ms",
+		"run patroni --crash ectd --set params.tll=25":    "run patroni --crash etcd --set params.ttl=25",
 		"hunt raft --budget 1":                            "hunt raft --budget 1s",
 	} {
 		offer := offerOf(t, strings.Fields(typed))
@@ -78,6 +79,7 @@ func TestNoOfferChangesTheQuestion(t *testing.T) {
 		"run raft --crash 7",
 		"run raft --partition 1s..2s",
 		"run raft --fast",
+		"run raft --set params.election-mix=200ms",
 		"run raft --time 5s",
 		"run raft --crash followers",
 		"run raft --sites a=1,b=1,c=1 --rtt 2ms --crash d",

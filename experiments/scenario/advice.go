@@ -24,7 +24,7 @@ func (s *Scenario) advised(problems document.Problems) document.Problems {
 		return problems
 	}
 	accepts := func(key string, v *document.Value) bool { return s.accepts(key, v, problems) }
-	a := advice.Advisor{Root: s.document, Keys: s.catalog.keysFor(s.Protocol), Accepts: accepts}
+	a := advice.Advisor{Root: s.document, Keys: s.catalog.keysFor(s.Protocol), Aliases: s.expansion.OtherParams, Accepts: accepts}
 	for i := range problems[:min(len(problems), mostAdvised)] {
 		p := &problems[i]
 		switch {

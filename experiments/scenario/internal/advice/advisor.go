@@ -15,6 +15,8 @@ import (
 type Advisor struct {
 	Root *document.Value
 	Keys []string // from Paths
+	// Aliases holds the scenario's own names for parameters.
+	Aliases []string
 	// Accepts reports whether a value would be valid under a key.
 	Accepts func(key string, v *document.Value) bool
 }
@@ -38,7 +40,10 @@ func (a Advisor) Improve(p *document.Problem) {
 	v := a.Root.Follow(p.Path)
 	switch {
 	case p.UnknownKey != "":
-		a.unknownKey(p, v)
+		a.withholdGuess(p)
+		if !a.misspelledAlias(p) {
+			a.unknownKey(p, v)
+		}
 	case examples[p.Path] == "":
 	case !a.has(strings.TrimPrefix(p.Path, "$.")), v.Shape == document.Null, p.WantsCollection:
 		word := "1m"
@@ -47,6 +52,34 @@ func (a Advisor) Improve(p *document.Problem) {
 		}
 		p.Want += "; write " + line(p, strings.TrimPrefix(p.Path, "$."), strings.ReplaceAll(examples[p.Path], "$", word))
 	}
+}
+
+// withholdGuess removes the correction of an unknown key if another key of its section is as near, as with election-mix.
+func (a Advisor) withholdGuess(p *document.Problem) {
+	section := strings.TrimSuffix(strings.TrimPrefix(p.Path, "$."), p.UnknownKey)
+	var names []string
+	for _, key := range a.Keys {
+		if name, ok := strings.CutPrefix(key, section); ok && !strings.Contains(name, ".") {
+			names = append(names, name)
+		}
+	}
+	typed := normal(p.UnknownKey)
+	isRespelling := !p.HasSynonym && slices.Contains(names, p.Edit.Right) && typed != p.Edit.Right
+	if isRespelling && slip.Nearest(typed, names).Right != p.Edit.Right {
+		p.Edit = slip.Edit{}
+	}
+}
+
+// misspelledAlias names the alias that an unknown parameter misspells, and reports whether there is one.
+func (a Advisor) misspelledAlias(p *document.Problem) bool {
+	edit := slip.Nearest(p.UnknownKey, a.Aliases)
+	isParameter := p.Path == document.Member("$.params", p.UnknownKey) || p.Path == document.Member("$", p.UnknownKey)
+	if edit.Right == "" || p.Edit.Right != "" || !isParameter {
+		return false
+	}
+	p.Want = "a parameter or an alias; nearest is " + edit.Right
+	p.Edit = edit
+	return true
 }
 
 // line returns a key with its value as the user must write it: in an override, or in the mapping that the problem is in.
