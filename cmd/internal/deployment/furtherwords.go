@@ -57,7 +57,11 @@ func (r *Results) Answer() string {
 		sentences = append(sentences, fmt.Sprintf("%d of %s do harm.", len(harmful), cases))
 	}
 	if unmodeled := r.furtherNames(func(row *FurtherRow) bool { return row.Name != givenCase && row.Harm == Unmodeled }); unmodeled != nil {
-		sentences = append(sentences, areNotModeled(len(unmodeled), "further case"))
+		sentence := areNotModeled(len(unmodeled), "further case")
+		if len(r.Points) > 1 {
+			sentence = "In one deployment or more, " + sentence
+		}
+		sentences = append(sentences, sentence)
 	}
 	return strings.Join(sentences, " ")
 }

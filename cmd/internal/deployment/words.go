@@ -242,7 +242,11 @@ func (r *Results) survivalSentence() string {
 
 // Reasons says, for each case that does not survive, why. Cases with the same reason share a line.
 func (p *Point) Reasons() []string {
-	return append(p.reasons(func(*Row) bool { return true }), p.gapSentences()...)
+	reasons := p.reasons(func(*Row) bool { return true })
+	for _, sentence := range p.gapSentences() {
+		reasons = append(reasons, strings.TrimSuffix(sentence, "."))
+	}
+	return reasons
 }
 
 // reasons is like Reasons, for some of the cases.
