@@ -4,7 +4,7 @@
 # Left out: watches and the leases of keys. etcd has no preferred leader, so use --leader only if an operator
 # moves it. Add disk.latency for the time of a sync.
 about: etcd 3.5 or later, with three members and its default timers
-caveat: This is a model of how etcd replicates. Its failover after a crash, and after a fault of the leader's disk or links, has been compared with real servers.
+caveat: This is a model of how etcd replicates. Its failover after a crash was compared with real servers.
 protocol: etcdraft
 nodes: 3
 network: lan

@@ -7,7 +7,7 @@
 # leader only for a failover. Their quorum is taken to be a majority. They pass over a replica whose link had
 # been down for over ten timeouts when the primary failed.
 about: Redis with one replica, three sentinels and the default timers
-caveat: This is a model of how Redis replicates. Its failover after one or two crashes has been compared with real servers.
+caveat: This is a model of how Redis replicates. Its failover after crashes was compared with real servers.
 protocol: primary-backup
 nodes: 2 replicas
 network: lan
