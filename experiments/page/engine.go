@@ -45,6 +45,7 @@ type Question struct {
 	At       *sim.Time // run: the time to show; if nil, the engine picks an interesting one
 	Acted    bool      // run: the user injected a fault at At and wants to see its effect
 	Request  bool      // run, with Acted: the user sent a request instead
+	Retimed  bool      // run: the user has removed the bound on delays, and wants to see the first effect of that
 	LoadTest bool      // run: also find the capacity of a system of services, which takes several more simulations
 	Chosen   []File    // open: the chosen files
 
@@ -97,6 +98,7 @@ func folderOf(files []scenario.Attachment) fstest.MapFS {
 func (e Engine) read(q *Question) (s *scenario.Scenario, err error) {
 	name := scenario.NameOf(q.Name+".yaml") + ".yaml"
 	dir := folderOf(q.Files)
+	q.Set = slices.Concat(q.Set, e.keepingLiars(q))
 	q.Set = origin.WithDefaults(q.SavedBy, q.Source, q.Set)
 	if len(q.Set) > 0 {
 		q.Source, err = e.Catalog.Rewritten(dir, name, q.Source, q.Set, false)

@@ -20,6 +20,8 @@ type Reading struct {
 	Servers                 int           // the number of nodes that are not clients
 	Replicas                int           // the servers without helpers such as a view service
 	Serves                  bool          // the nodes respond to reads and writes
+	Lies                    bool          // a node can falsify its messages
+	Liars                   []liar
 	Duration                time.Duration `json:",omitzero"` // 0 if the run lasts until no events remain
 	OperationTimeout        time.Duration `json:",omitzero"` // about how long a client waits for one operation
 	Written                 []string      // the values in clients.requests
@@ -37,6 +39,8 @@ func readingOf(s *scenario.Scenario, source string) *Reading {
 	r.Conditions = overview.ConditionsOf(s)
 	r.Duration = time.Duration(s.Duration)
 	r.Servers, r.Serves = s.NodeCount(), s.Declaration().Serves
+	r.Lies = s.Declaration().Lies
+	r.Liars = liarsOf(s)
 	if s.Clients != nil {
 		r.OperationTimeout = operationTimeout(s.Clients)
 		for _, q := range s.Clients.Script {

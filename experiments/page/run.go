@@ -31,6 +31,7 @@ type Run struct {
 	Repro      string `json:",omitempty"` // set if the run has a hunt's changes, so that the scenario alone does not give it
 	Sections   []report.Section
 	Cast       *roles.Cast // for a comparison with another protocol
+	Compared   compared
 	stage      []byte
 }
 
@@ -125,6 +126,7 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 		r.Repro = string(o.Repro().JSON())
 	}
 	r.Sections = slices.DeleteFunc(o.Report(nil).Sections, func(s report.Section) bool { return s.Code != "" })
+	r.Compared = comparedOf(o)
 	rewordFaults(o.Trace)
 	o.Picture.Roles = s.Declaration().Roles
 	r.stage, err = trace.StageData(o.Trace, o.Picture)

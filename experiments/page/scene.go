@@ -17,6 +17,8 @@ type Scene struct {
 	Lines    []line // the narration
 	Requests []request
 
+	SendsMessages, SetsTimers bool // anywhere in the run; the page hides the controls that could have no effect
+
 	events  []sentence
 	changes []sim.Time // see narrator.changes
 }
@@ -41,6 +43,7 @@ type sceneRecorder struct {
 	reach         []int       // see reachIn; nil if a fault may have changed it
 	lastSender    sim.NodeID  // of the last message that was delivered
 	omissions     []*omission // the active omission faults
+	liedAt        []sim.Time  // by node: when it was first seen to have lied, or sim.Never
 }
 
 // cue is something that the narrator must be told.
@@ -67,6 +70,7 @@ func newSceneRecorder(p *scenario.Plan) *sceneRecorder {
 		roles:     make([]string, servers),
 		badges:    make([]string, servers),
 		summaries: make([]string, p.Config.Nodes),
+		liedAt:    slices.Repeat([]sim.Time{sim.Never}, p.Config.Nodes),
 	}
 }
 
@@ -208,6 +212,10 @@ func (r *sceneRecorder) step(v sim.View) {
 	r.steps++
 	for id := first; id <= last; id++ {
 		summary, replaced := r.states.inspect(v, id)
+		if v.Lied(id) {
+			r.liedAt[id] = min(r.liedAt[id], now)
+			summary = "" // what a traitor decides does not count
+		}
 		if summary != r.summaries[id] || len(replaced) > 0 {
 			r.summaries[id] = summary
 			r.cues = append(r.cues, cue{func(n *narrator) { n.inspected(now, id, summary, replaced, r.states.Cells) }, true})
@@ -248,7 +256,10 @@ func (r *sceneRecorder) sceneOf(o *scenario.Outcome, stale map[int]int) *Scene {
 	for _, c := range r.cues {
 		c.give(&n)
 	}
+	nameTraitors(n.lines, r.liedAt)
 	s := &Scene{From: r.from, To: min(r.cutOff, o.Result.Now), States: r.states, Lines: n.lines, Requests: n.requests, events: n.events, changes: n.changes}
+	s.SendsMessages = o.Result.Stats.Sent > 0
+	s.SetsTimers = o.Result.Stats.Timeouts > 0 || len(r.states.Timers) > 0
 	if whole := o.Trace.Whole(); len(whole) > 0 && o.Trace.Header.LeftAfter > 0 {
 		s.To = min(s.To, whole[len(whole)-1].Time)
 	}
@@ -291,20 +302,43 @@ func (s *Scene) following(act sim.Time, isRequest bool) (at sim.Time, ok bool) {
 }
 
 // settled returns the time of the last change of a role after an action, but before a limit and the next fault or request. If there is
-// none, it returns the time of the action.
+// none, it returns the time of the narration's conclusion, or else that of the action.
 func (s *Scene) settled(act, limit sim.Time) sim.Time {
+	nextFault := sim.Never
 	for _, e := range s.events {
 		if e.at > act && e.interest == routine {
-			limit = min(limit, e.at)
+			nextFault = min(nextFault, e.at)
 		}
 	}
 	at := act
 	for _, t := range s.changes {
-		if t > act && t < limit {
+		if t > act && t < min(limit, nextFault) {
 			at = t
 		}
 	}
+	if at == act {
+		return s.conclusion(act, nextFault)
+	}
 	return at
+}
+
+// conclusion returns the time of the last line between two times, such as the one with the nodes' decisions. A narration with
+// many lines has no conclusion, and its next line is taken instead. Without any line, the result is from.
+func (s *Scene) conclusion(from, to sim.Time) sim.Time {
+	const linesPerNode = 2
+	var times []sim.Time
+	for _, l := range s.Lines {
+		if l.At > from && l.At < to {
+			times = append(times, l.At)
+		}
+	}
+	switch {
+	case len(times) == 0:
+		return from
+	case len(times) > linesPerNode*len(s.States.Nodes):
+		return times[0]
+	}
+	return times[len(times)-1]
 }
 
 // highlight returns the most interesting line's period. Among equally interesting lines it picks the one that lasts longest.

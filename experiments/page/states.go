@@ -3,6 +3,7 @@ package page
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"lightcone/experiments/document"
 	"lightcone/protocols/kv"
@@ -59,6 +60,17 @@ type timer struct {
 	End      sim.Time // when it fired, was canceled or was lost in a crash
 }
 
+// wallTimeField is the name of a field that shows a node's wall clock. A process knows only its last reading, so the page replaces
+// the value with the reading at the cursor.
+const wallTimeField = "wall time"
+
+// wallReading is a node's wall clock from a time on.
+type wallReading struct {
+	At   sim.Time
+	Wall sim.Local
+	Rate float64 // compared with true time
+}
+
 // states is the history of the nodes' states, for the page's state view.
 type states struct {
 	Nodes    [][]snapshot   // by node, in order of time
@@ -66,6 +78,7 @@ type states struct {
 	TermName string
 	Replaced []replacement
 	Timers   []timer
+	Walls    [][]wallReading // by node, in order of time; only for nodes with a wallTimeField
 
 	cells        map[sim.LogEntry]int
 	incarnations []int            // by node: the incarnation of its last snapshot
@@ -75,7 +88,7 @@ type states struct {
 
 func newStates(nodes int) *states {
 	return &states{Nodes: make([][]snapshot, nodes), incarnations: make([]int, nodes), cells: map[sim.LogEntry]int{},
-		timers: map[uint64]int{}, newest: make([]map[string]int, nodes)}
+		timers: map[uint64]int{}, newest: make([]map[string]int, nodes), Walls: make([][]wallReading, nodes)}
 }
 
 // skipTo forgets all states, and the timers that are due before the given time.
@@ -116,7 +129,18 @@ func (s *states) inspect(v sim.View, id sim.NodeID) (summary string, replaced []
 		s.Replaced = append(s.Replaced, replaced...)
 	}
 	s.incarnations[id] = v.Incarnation(id)
+	if slices.ContainsFunc(now.Fields, func(f [2]string) bool { return f[0] == wallTimeField }) {
+		s.readWall(v, id)
+	}
 	return summary, replaced
+}
+
+func (s *states) readWall(v sim.View, id sim.NodeID) {
+	const ahead = sim.Time(time.Millisecond) // over which the rate is measured
+	clock := v.WallClock(id)
+	wall := clock.Wall(v.Now())
+	rate := float64(clock.Wall(v.Now()+ahead)-wall) / float64(ahead)
+	s.Walls[id] = append(s.Walls[id], wallReading{v.Now(), wall, rate})
 }
 
 // snapshotOf returns a process's state and summary. If the process panics, they report the panic, and the scene goes on.

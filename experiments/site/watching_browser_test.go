@@ -182,6 +182,9 @@ func (s served) visibleState(t *testing.T) {
 		r.do(chromedp.EmulateViewport(390, 750))
 		r.drawn()
 		r.screenshot("state-390")
+		assert.True(t, r.onScreen("#log"), link)
+		ask[bool](r.tab, `$('log').scrollIntoView(), true`) // the logs and the lanes fit on one screen
+		r.drawn()
 		assert.True(t, ask[bool](r.tab, `[`+stage+`.r].every((r) => [0, 1, 2].every((node) => {
 			const y = $('stage-0').getBoundingClientRect().top + frames[0].lightcone.point(r.node.indexOf(node))[1];
 			return document.elementFromPoint(200, y + 10) === $('stage-0');

@@ -14,7 +14,11 @@ func (p *Process) Inspect() sim.State {
 		if p.cfg.Signed {
 			algorithm = "SM"
 		}
-		return sim.State{Fields: brief.Fields("algorithm", fmt.Sprintf("%s(%d)", algorithm, p.cfg.M))}
+		s := sim.State{Fields: brief.Fields("algorithm", fmt.Sprintf("%s(%d)", algorithm, p.cfg.M))}
+		if p.Obeyed {
+			s.Summary = "gave the order to " + p.Obeys.String()
+		}
+		return s
 	}
 	s := sim.State{Fields: brief.Fields("rounds done", fmt.Sprint(p.round, " of ", p.cfg.M+1))}
 	if p.Obeyed {
@@ -32,6 +36,11 @@ func (p *Process) Inspect() sim.State {
 			s.Summary += [...]string{", because no valid order arrived", ", the only signed order that arrived", ", because the commander had signed both orders"}[len(orders)]
 		}
 		return s
+	}
+	if p.Obeyed && p.cfg.M > 0 {
+		if attack, votes := p.tally([]sim.NodeID{commander}); 2*attack == votes {
+			s.Summary += ", the default, because the vote was tied"
+		}
 	}
 	var direct any = brief.None
 	if o, ok := p.heard[keyOf([]sim.NodeID{commander})]; ok {

@@ -43,19 +43,24 @@ func (p *Process) paths(path []sim.NodeID, f func([]sim.NodeID)) {
 // is step (3): the majority of that general's order and of the orders that this lieutenant concludes the others
 // received from it.
 func (p *Process) result(path []sim.NodeID) Order {
-	said := p.heard[keyOf(path)]
 	if len(path) > p.cfg.M {
-		return said
+		return p.heard[keyOf(path)]
 	}
-	votes, attack := 1, int(said)
+	if attack, votes := p.tally(path); 2*attack > votes {
+		return Attack
+	}
+	return Retreat
+}
+
+// tally counts the votes from which result takes the majority, and those among them that are for an attack.
+func (p *Process) tally(path []sim.NodeID) (attack, votes int) {
+	attack = int(p.heard[keyOf(path)])
+	votes = 1
 	for j := range p.others(path) {
 		votes++
 		attack += int(p.result(append(slices.Clone(path), j)))
 	}
-	if 2*attack > votes {
-		return Attack
-	}
-	return Retreat
+	return attack, votes
 }
 
 // keyOf converts a path to a map key.

@@ -78,6 +78,34 @@ function fault(says, kind, keys = {}) {
 
 const toChosen = (verb, kind, keys) => chosen.length ? fault(`you ${verb} ${names(chosen)}`, kind, { nodes: list(chosen), ...keys }) : CHOOSE;
 
+const liesOfChosen = () => (session.runs[0].Reading.Liars ?? []).filter((l) => chosen.includes(l.Node));
+const chosenAreLiars = () => chosen.length > 0 && chosen.every((j) => liesOfChosen().some((l) => l.Node === j));
+
+// lie makes the selected servers Byzantine. A store's server lies from the cursor on. Any other protocol starts at once, and may have
+// sent all its messages by then, so its nodes lie from the start.
+function lie() {
+  const { Servers, Serves, Healed } = session.runs[0].Reading;
+  if (!chosen.length) return CHOOSE;
+  if (chosen.some((j) => j >= Servers)) return 'Only a server can lie. Select servers only.';
+  const At = Serves ? actionTime() : 0;
+  if (At >= Healed) return noFaultsAfter(Healed);
+  const honest = chosen.filter((j) => !liesOfChosen().some((l) => l.Node === j));
+  // A commander that tells everyone the same lie has merely given another order.
+  const Set = honest.map((j) => `faults[]={kind: lie, node: ${j}, how: ${nodes[j].leads ? 'twofaced' : 'corrupt'}, at: ${written(At)}}`);
+  const whom = honest.map((j) => `${nodes[j].name} lies to ${nodes[j].leads ? 'the odd-numbered nodes' : 'everyone'}`).join(', and ');
+  return Serves ? { At, Set, says: `From ${player.stages[0].clock(At)} on, ${whom}.` } : fromStart(Set, `From the start, ${whom}.`);
+}
+
+// stopLying removes the lies from the scenario, because a node that has ever lied counts as faulty.
+function stopLying() {
+  const Set = liesOfChosen().map((l) => `faults[${l.Fault}]=null`);
+  const says = `${names(chosen)} ${chosen.length > 1 ? 'are' : 'is'} now honest for the whole run.`;
+  return session.runs[0].Reading.Serves ? { At: actionTime(), Set, says } : fromStart(Set, says);
+}
+
+// fromStart is an action that changes the whole run. Its effect is sought after time 0, at which the nodes only take their roles.
+const fromStart = (Set, says) => ({ At: 1, fromStart: true, Set, says });
+
 // Each returns what it would do, or a sentence on why it cannot.
 const ACTS = {
   write: () => request('put'),
@@ -92,6 +120,7 @@ const ACTS = {
   link: () => chosen.length !== 2 ? 'Select the two ends of the link first.'
     : fault(`you cut the link between n${chosen[0]} and n${chosen[1]}`, 'partition', { from: list([chosen[0]]), to: list([chosen[1]]) }),
   heal: () => nodes.some((n) => n.side) ? fault('you heal the network', 'heal') : 'There is no partition at this time.',
+  lie: () => chosenAreLiars() ? stopLying() : lie(),
   move() {
     const by = $('by').value.trim(), back = by.startsWith('-'); // the clock that timers run on never goes back
     return toChosen(back ? 'set back the wall clock of' : 'move forward the clock of', back ? 'wall-step' : 'clock-step', { by: JSON.stringify(by) });
@@ -121,7 +150,9 @@ const ACTS = {
 
 const OVER = 'The run was stopped here, as the headline says. Go back in time first.';
 
-const plan = (id) => !['undo', 'lose', 'delay'].includes(id) && session.runs[0].Stopped && session.now >= player.stages[0].r.head.end ? OVER : ACTS[id]();
+const changesThePast = (id) => ['undo', 'lose', 'delay'].includes(id) || id === 'lie' && (chosenAreLiars() || !session.runs[0].Reading.Serves);
+
+const plan = (id) => !changesThePast(id) && session.runs[0].Stopped && session.now >= player.stages[0].r.head.end ? OVER : ACTS[id]();
 
 // act runs the scenario with an action. After a fault, the run plays on to the effect, so that the reader sees the timers run out.
 function act(id, how) {
@@ -158,6 +189,8 @@ export function showNodes(pointed) {
   const offers = (name, state) => chosen.length ? all(state) : stepMentions(name) && nodes.some((n) => n[state]);
   $('crash').textContent = offers('Restart', 'down') ? 'Restart' : 'Crash';
   $('pause').textContent = offers('Thaw', 'paused') ? 'Thaw' : 'Freeze';
+  $('lie').textContent = chosenAreLiars() ? 'Stop lying' : 'Lie';
+  $('lie').hidden = !session.runs[0].Reading.Lies;
   $('event').textContent = stage.words() && `${stage.words()}. Its possible causes have a solid border, and its possible effects a dashed one.`;
   $('requesting').hidden = !session.runs[0].Reading.Serves || !session.runs[0].Scene;
   showState(nodes, chosen, toggle);
@@ -190,9 +223,10 @@ function chip(j) {
 function fill(chip, n, isChosen) {
   const state = n.down ? ['down'] : [[n.role, n.text].filter(Boolean).join(', '), n.paused && 'frozen', n.ails];
   const timers = n.timers.slice(0, 1).map((t) => `${t.Name || 'timer'} in ${player.stages[0].clock(Number(Math.max(t.Due - session.now, 0).toPrecision(2)))}`);
-  const lines = [...state, ...n.fields.map((f) => f.join(': ')), ...timers];
-  const texts = [n.leads ? '♛ ' : '', n.name, lines.filter(Boolean).join('\n') || 'up'];
-  texts.forEach((text, i) => { if (chip.children[i].textContent !== text) chip.children[i].textContent = text; });
+  const lines = [...state, ...n.fields.map((f) => f.join(': ')), ...timers].filter(Boolean);
+  [n.leads ? '♛ ' : '', n.name].forEach((text, i) => { if (chip.children[i].textContent !== text) chip.children[i].textContent = text; });
+  const details = chip.lastChild, text = lines.join('\n') || 'up';
+  if (details.textContent !== text) details.replaceChildren(...text.split(/(?<=\n)/).map((line) => element('span', {}, line)));
   chip.style.borderLeftColor = n.down || n.role === 'client' ? '' : n.color ?? '';
   chip.ariaPressed = isChosen;
   chip.classList.toggle('down', Boolean(n.down));

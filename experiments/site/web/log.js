@@ -10,7 +10,7 @@ const end = (log) => log.First + log.Cells.length - 1;
 
 // indexes returns the indexes to show: the newest ones, unless that would hide where the newest log stops being committed.
 function indexes(logs, discarded, width, margins) {
-  const room = Math.max(Math.floor(($('state').clientWidth - margins) / (width + PADDING)), 2);
+  const room = Math.max(Math.floor(($('log-box').clientWidth - margins) / (width + PADDING)), 2);
   const last = Math.min(Math.max(...logs.map(end), ...discarded.map((r) => r.Index)), Math.max(...logs.map((log) => log.Commit)) + room - 1);
   const first = Math.max(Math.min(...logs.map((log) => log.First)), last - room + 1);
   return Array.from({ length: Math.max(last - first + 1, 0) }, (_, k) => first + k);

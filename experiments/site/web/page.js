@@ -19,6 +19,7 @@ import { showSystem } from './system.js';
 import { enterTour, leaveTour, showTourChange, showTourMove, tourQuestion, withTour } from './tour.js';
 import { showOfferedSettings } from './toursettings.js';
 import { redrawPictures } from './tourview.js';
+import { showUsableControls } from './usable.js';
 
 const MOST = 4 << 20; // bytes of the files that are opened
 
@@ -47,7 +48,7 @@ async function showScenario(how) {
   $('about').textContent = tourQuestion() || run.Reading.About || titleOf(state.Name, run.Reading.Protocol);
   $('headline').textContent = run.Headline;
   $('headline').className = run.Verdict === 'pass' ? '' : 'bad';
-  $('sentence').textContent = [how.says, how.Acted && !how.Request && run.Scene && run.Moment.Says].filter(Boolean).join(' ');
+  $('sentence').textContent = [how.says, how.Acted && !how.Request && !how.fromStart && run.Scene && run.Moment.Says].filter(Boolean).join(' ');
   $('source').value = state.Source;
   $('command').textContent = contents.Program + (run.Repro ? ' replay repro.json' : ` run ${fileName()} --seed ${state.Seed}`);
   if (run.Repro) $('sentence').append(' This run has a hunt’s changes, which its YAML does not show.');
@@ -179,7 +180,7 @@ $('open').onchange = async ({ target }) => {
   scrollTo(0, 0);
 };
 
-session.shown.push(revealRun, forgetChoice, forgetOverview, showSystem, showConditions, showQuorums, showRuns, showOverview, redrawPictures, showDivergence, showTourChange, showOfferedSettings, showScenario);
+session.shown.push(revealRun, forgetChoice, forgetOverview, showSystem, showUsableControls, showConditions, showQuorums, showRuns, showOverview, redrawPictures, showDivergence, showTourChange, showOfferedSettings, showScenario);
 player.moved.push(showNodes, showTourMove);
 addEventListener('hashchange', openLink);
 await openLink();

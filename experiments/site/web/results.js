@@ -35,7 +35,7 @@ export function showResults() {
   $('note-count').textContent = run.Notes ? `; notes: ${run.Notes}` : '';
   $('facts').textContent = `${run.Events} events, digest ${run.Digest}`;
   showSections();
-  $('differences').replaceChildren(...session.runs.length > 1 ? [differences()] : []);
+  $('differences').replaceChildren(...session.runs.length > 1 ? differences() : []);
 }
 
 function differences() {
@@ -44,7 +44,19 @@ function differences() {
   const [, key, other] = override.match(/^([^=]*)=?(.*)$/s), values = [valueOf(key), other === 'null' ? 'none' : other];
   runs.forEach((run, side) => { $('caption-' + side).textContent = `${key} = ${values[side]}: ${run.Verdict}`; });
   const [a, b] = runs.map((run) => new Map(texts(run.Sections?.find((s) => s.Heading === 'Metrics')?.Table).map((row) => [row[0], row])));
-  const rows = [...new Map([...a, ...b])].map(([name, row]) => [name, a.get(name)?.[1] ?? '', b.get(name)?.[1] ?? '', row[2] ?? '']).filter((row) => row[1] !== row[2]);
-  if (!rows.length) return element('p', {}, runs[0].Digest === runs[1].Digest ? 'The setting changes nothing in this run.' : 'The runs differ, but their metrics are the same.');
-  return table('Metrics that differ', [{ Name: 'metric' }, ...values.map((Name) => ({ Name, Numeric: true })), { Name: 'unit' }], rows);
+  const omitted = runs.flatMap((run) => run.Compared.Omitted ?? []);
+  const rows = [...new Map([...a, ...b])].filter(([name]) => !omitted.includes(name)).map(([name]) => comparedRow(name, a.get(name), b.get(name)));
+  if (rows.every((row) => row[1] === row[2])) return [element('p', {}, runs[0].Digest === runs[1].Digest ? 'The setting changes nothing in this run.' : 'The runs differ, but their metrics are the same.')];
+  const names = [...new Set(runs.flatMap((run) => run.Compared.Leading ?? []))];
+  const leading = names.flatMap((name) => rows.filter((row) => row[0] === name && row[1] && row[2]));
+  const rest = rows.filter((row) => row[1] !== row[2] && !leading.includes(row));
+  const columns = [{ Name: 'metric' }, ...values.map((Name) => ({ Name, Numeric: true }))];
+  if (!leading.length) return [table('Metrics that differ', columns, rest)];
+  const folded = element('details', {}, element('summary', {}, `Other metrics that differ (${rest.length})`), table('Other metrics that differ', columns, rest));
+  return [table('Leading metrics', columns, leading), ...rest.length ? [folded] : []];
+}
+
+// comparedRow gives each value its own unit, since one run may have milliseconds where the other has seconds.
+function comparedRow(name, ...rows) {
+  return [name, ...rows.map((row) => row?.[1] ? `${row[1]} ${row[2] ?? ''}`.trim() : '')];
 }

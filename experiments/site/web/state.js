@@ -30,12 +30,26 @@ function identifierOf(snapshots) {
   return /^\d+$/.test(value) ? Number(value) : undefined;
 }
 
+/**
+ * Returns a node's fields, with its wall clock's reading at the cursor in place of the last one that the node took.
+ * @param {string[][]} fields
+ * @param {{At: number, Wall: number, Rate: number} | undefined} reading the latest
+ * @returns {string[][]}
+ */
+function withPresentWall(fields, reading) {
+  if (!reading) return fields;
+  const wall = Math.round(reading.Wall + reading.Rate * (session.now - reading.At));
+  const text = (wall < 0 ? '-' : '') + player.stages[0].clock(Math.abs(wall));
+  return fields.map(([name, value]) => [name, name === 'wall time' ? text : value]);
+}
+
 // nodesNow returns each node's status from the diagram, together with its fields, its log and its running timers.
 export function nodesNow() {
   const { now } = session, states = present()?.States, nodes = player.stages[0].nodes();
   nodes.forEach((n, j) => {
     const state = latest(states?.Nodes[j], now);
     Object.assign(n, { fields: n.down ? [] : state?.Fields ?? [], log: state?.Log, followers: n.down ? undefined : state?.Followers, timers: [] });
+    n.fields = withPresentWall(n.fields, latest(states?.Walls[j], now));
     n.term = termOf(n, states?.TermName || 'term');
     n.identifier = identifierOf(states?.Nodes[j]);
   });
