@@ -158,6 +158,7 @@ var floors = [][]string{
 	{"classics", "internal/realsystems", "swarm", "services", "maelstrom", "programs"},
 	{"sweep", "hunt", "explore", "availability", "topics", "scenariotest"},
 	{"page/internal/overview", "page/internal/roles"},
+	{"page/internal/causes"},
 	{"comparison", "exam", "page", "studies", "hunttest"},
 	{"site"},
 	{"study"},

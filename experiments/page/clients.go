@@ -1,81 +1,16 @@
 package page
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 	"sort"
 	"strings"
 
 	"lightcone/experiments/document"
-	"lightcone/experiments/page/internal/overview"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/outage"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )
-
-// headline says what the clients experienced in a run, what its overview shows, and whether its checks pass.
-func headline(o *scenario.Outcome, stale map[int]int, views *overview.Overview) string {
-	saw := cmp.Or(o.Account.Headline, experience(o, len(stale)))
-	if saw == "" && o.Plan.Scenario.Declaration().Serves {
-		saw = "No client sends a request."
-	}
-	saw = strings.TrimSpace(saw + " " + views.Headline())
-	if len(stale) > 0 && o.Overall() == sim.Pass {
-		return saw + " No check of this scenario forbids stale reads."
-	}
-	if failure(o) != "" {
-		return strings.TrimSpace(saw + " " + failure(o) + brokenAssumption(o))
-	}
-	return strings.TrimSpace(saw + " " + passed(o, saw == ""))
-}
-
-// brokenAssumption returns a sentence with the first assumption of the protocol that a run has broken, or "".
-func brokenAssumption(o *scenario.Outcome) string {
-	for _, note := range o.Summary(nil).ClassifiedNotes {
-		if note.Topic == caveats.OutsideAssumptions {
-			return " " + strings.ToUpper(note.Kind[:1]) + note.Kind[1:] + "."
-		}
-	}
-	return ""
-}
-
-// detailRunes limits the details of a failed check in a sentence.
-const detailRunes = 300
-
-func failure(o *scenario.Outcome) string {
-	v := scenario.FirstFailed(o.Verdicts, max(o.Overall(), sim.Undecided))
-	if v.Name == "" {
-		return ""
-	}
-	result := "failed"
-	if v.Verdict <= sim.LimitReached {
-		result = "did not finish"
-	}
-	return fmt.Sprintf("The check “%s” %s (%v): %s.", v.Label(), result, v.Verdict, document.Shorten(v.Detail, detailRunes))
-}
-
-// passed says that no check failed and, if named is set, gives the first check as an example.
-func passed(o *scenario.Outcome, named bool) string {
-	for _, v := range o.ShownVerdicts() {
-		switch {
-		case v.Verdict != sim.Pass || v.Name == scenario.CheckRecord:
-		case named && !holdsOnlySometimes(o, v.Name):
-			return fmt.Sprintf("No check fails, including “%s”.", runs.CheckLabel(v.Name))
-		default:
-			return "No check fails."
-		}
-	}
-	return ""
-}
-
-// holdsOnlySometimes reports whether a check passes once it has been true. Its name would read as a claim about the whole run.
-func holdsOnlySometimes(o *scenario.Outcome, name string) bool {
-	return slices.ContainsFunc(o.Plan.Config.Properties, func(p sim.Property) bool { return p.Name == name && p.Mode == sim.Sometimes })
-}
 
 // experience summarizes the client history, or returns "" if it is empty.
 func experience(o *scenario.Outcome, stale int) string {

@@ -6,7 +6,6 @@ import (
 	"sort"
 	"strings"
 
-	"lightcone/experiments/page/internal/overview"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"
 	"lightcone/sim/trace"
@@ -29,9 +28,19 @@ const (
 
 // momentOf chooses the moment, moves the outcome's trace window and diagram to it, and returns the scene of that window. The
 // scene is nil for a system of services.
-func momentOf(o *scenario.Outcome, r *recording, q *Question, stale map[int]int, views *overview.Overview) (m Moment, s *Scene, err error) {
+func momentOf(o *scenario.Outcome, r *recording, q *Question, found findings) (m Moment, s *Scene, err error) {
 	cause, m, failed := firstChoice(o, q)
-	focus, focused := views.Focus()
+	if found.causeOfFailure(o) != "" && (failed || q.Acted) {
+		m.Says = "" // the headline has the cause, and the results have the check
+	}
+	if q.Retimed {
+		m = Moment{At: m.At}
+		if effect, ok := found.firstEffectOfTiming(o); ok {
+			cause = effect.At
+			m = effect
+		}
+	}
+	focus, focused := found.views.Focus()
 	// With clients or a leader, the narrator knows better what to show.
 	narrated := len(o.History) > 0 || o.Plan.Scenario.Declaration().LeadingRole() != ""
 	focused = focused && q.At == nil && !failed && !narrated
@@ -45,7 +54,7 @@ func momentOf(o *scenario.Outcome, r *recording, q *Question, stale map[int]int,
 		}
 	}
 	if r.scene != nil {
-		s = r.scene.sceneOf(o, stale)
+		s = r.scene.sceneOf(o, found)
 	}
 	switch {
 	case failed && o.Picture.Marks != nil: // the diagram already shows the failure

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/page/internal/causes"
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
@@ -72,7 +73,9 @@ type narrator struct {
 	harmed            bool // the run violates an invariant or has a stale read
 	leads             string
 	history           check.History
-	stale             map[int]int // see staleReads
+	stale             map[int]int          // see staleReads
+	causes            map[int]causes.Cause // of the stale reads
+	needless          sentence             // the first needless election, as a clause; its text is "" if there is none
 	script            []scenario.Request
 
 	lines    []line
@@ -198,6 +201,8 @@ func (n *narrator) reported(e *sim.Event) {
 	}
 	n.changed = n.changed || before == candidate || e.Role == candidate
 	switch {
+	case e.Role == candidate && n.needless.text != "" && e.Time == n.needless.at:
+		n.happened(e.Time, progress, "%s", n.needless.text)
 	case n.leads == "" || before == e.Role:
 	case e.Role == n.leads:
 		n.happened(e.Time, outcome, "%v became %s", e.Node, n.status(e.Node))
@@ -228,6 +233,17 @@ func (n *narrator) began(e *sim.Event, note kv.Invoked) {
 	}
 }
 
+// afterStaleValue returns the words that follow the value of a read that missed a write. The headline has the whole cause.
+func afterStaleValue(cause causes.Kind) string {
+	switch cause {
+	case causes.LostInFailover:
+		return ", since the failover lost a write"
+	case causes.LaterTimestamp:
+		return ", which has the later timestamp"
+	}
+	return ", which is stale"
+}
+
 func (n *narrator) ended(e *sim.Event, note kv.Returned) {
 	p, ok := n.operations[operationID{e.Node, note.ID}]
 	if !ok {
@@ -244,7 +260,8 @@ func (n *narrator) ended(e *sim.Event, note kv.Returned) {
 	case note.Outcome == check.Failed: // it was rejected, or never sent because the client could not open a session
 		result = "failed without taking effect"
 	case stale:
-		result, i = "returned "+readValue(note.Result)+", which is stale", surprising
+		result = "returned " + readValue(note.Result) + afterStaleValue(n.causes[p.index].Kind)
+		i = surprising
 		why = fmt.Sprintf(": the %s had already succeeded at %s", operationName(n.history[missed].Op), roughly(n.history[missed].Return))
 	case op.Op.Kind == check.Get:
 		result = "returned " + readValue(note.Result)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/page/internal/causes"
 	"lightcone/experiments/page/internal/overview"
 	"lightcone/experiments/page/internal/roles"
 	"lightcone/experiments/report"
@@ -21,7 +22,8 @@ type Run struct {
 	Events     uint64
 	Stopped    bool   // a violation, a panic or a limit ended the run, so a longer duration would not extend it
 	LoadTested bool   // as Question.LoadTest
-	Headline   string // what the clients experienced, and whether the checks pass
+	Headline   string // why the run went as it did, what the clients experienced, and whether the checks pass
+	Fails      bool   // the headline is about a check that failed or did not finish
 	Why        string // for a system of services: the findings that explain the headline
 	Moment     Moment
 	Scene      *Scene // nil for a system of services
@@ -96,14 +98,16 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 	recorded := newRecording(p, target)
 	views := overview.Attach(p)
 	leaders := roles.Watch(p)
+	watch := causes.Attach(p)
 	o, err := recorded.execute(scenario.Execution{Watch: e.Watch, Preview: !q.LoadTest})
 	if err != nil {
 		return nil, err
 	}
 	r := &Run{Reading: readingOf(s, q.Source), Verdict: o.Overall().String(), Digest: scenario.Hex(o.Result.Digest), Events: o.Result.Events}
-	stale := staleReads(o.History)
 	r.Overview = views.Finish(o)
-	r.Headline = headline(o, stale, r.Overview)
+	found := findingsOf(o, r.Overview, watch, q.Changes != nil)
+	r.Headline = found.headline(o)
+	r.Fails = failure(o) != ""
 	r.Cast = roles.CastOf(p, leaders)
 	r.Skips = skipsOf(p)
 	r.Notes = len(o.Notes())
@@ -112,7 +116,7 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 	if findings := o.Account.Findings; len(findings) > 1 { // the headline summarizes the first
 		r.Why = strings.Join(findings[1:min(len(findings), 3)], " ")
 	}
-	if r.Moment, r.Scene, err = momentOf(o, recorded, q, stale, r.Overview); err != nil {
+	if r.Moment, r.Scene, err = momentOf(o, recorded, q, found); err != nil {
 		return nil, err
 	}
 	if a := r.Overview.Availability; a != nil {

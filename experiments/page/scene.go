@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"lightcone/experiments/page/internal/causes"
 	"lightcone/experiments/scenario"
-	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
@@ -243,13 +243,15 @@ func (r *sceneRecorder) reachIn(v sim.View) []int {
 }
 
 // sceneOf narrates the recorded part of a finished run, which is also the part that its trace holds.
-func (r *sceneRecorder) sceneOf(o *scenario.Outcome, stale map[int]int) *Scene {
+func (r *sceneRecorder) sceneOf(o *scenario.Outcome, found findings) *Scene {
 	n := newNarrator(o.Plan)
 	n.majority = r.majority
 	n.history = o.History
-	n.stale = stale
-	n.buggy = hasPlantedBug(o.Plan.Scenario)
-	n.harmed = len(stale) > 0 || o.Overall() == sim.Violation
+	n.stale = found.stale
+	n.causes = found.causes
+	n.needless.at, n.needless.text, _ = found.watch.FirstElection()
+	n.buggy = causes.HasPlantedBug(o.Plan.Scenario)
+	n.harmed = len(found.stale) > 0 || o.Overall() == sim.Violation
 	if clients := o.Plan.Scenario.Clients; clients != nil {
 		n.script = clients.Script
 	}
@@ -278,11 +280,6 @@ func majorityOf(p *scenario.Plan) int {
 		return 0
 	}
 	return p.Instance.Majority
-}
-
-func hasPlantedBug(s *scenario.Scenario) bool {
-	v := s.Document().Given("params.bug")
-	return v != nil && slices.ContainsFunc(s.Declaration().Bugs, func(b declare.Bug) bool { return b.Name == v.Raw })
 }
 
 // following returns the time at which the user's action has had its effect. For a request that is its end. For a fault it is

@@ -34,6 +34,7 @@ func TestBrowser(t *testing.T) {
 	t.Run("the run plays from the cause", s.replay)
 	t.Run("starters and cards", s.starters)
 	t.Run("watching", s.watching)
+	t.Run("causes", s.causes)
 	t.Run("the first view", s.firstView)
 	t.Run("generals", s.generals)
 	t.Run("another protocol", s.otherProtocol)

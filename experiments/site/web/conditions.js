@@ -85,11 +85,12 @@ function timingOf(model) {
  * @param {string} says
  * @param {HTMLElement} field the control at which an error appears
  * @param {{ownTiming?: string}} changes to the session's state
+ * @param {boolean} Retimed whether the cursor moves to the first effect of late messages
  */
-async function apply(overrides, says, field, changes = {}) {
+async function apply(overrides, says, field, changes = {}, Retimed = false) {
   // A fault that was aimed at the leader may hit a follower in the new run.
   const caveat = session.runs[0].Reading.Faults ? ' Faults keep their nodes and times.' : '';
-  const shown = await change(changes, { Set: overrides, At: session.now, keepsView: true, says: says + caveat, field });
+  const shown = await change(changes, { Set: overrides, At: session.now, Retimed, keepsView: !Retimed, says: says + caveat, field });
   const superseded = 'busy' in document.body.dataset;
   if (!shown && !superseded) showConditions({});
   return shown;
@@ -106,7 +107,8 @@ export function chooseModel(model, field) {
   const overrides = ['network.timing=' + timing];
   // A short form such as "async" would fit its latency to the new bound.
   if (conditions().Model && Values['network.latency']) overrides.push('network.latency=' + Values['network.latency']);
-  return apply(overrides, says, field, { ownTiming: model ? originalTiming() : undefined });
+  const hasLateMessages = model === 'asynchronous' || model === 'partially-synchronous';
+  return apply(overrides, says, field, { ownTiming: model ? originalTiming() : undefined }, hasLateMessages);
 }
 
 /**

@@ -47,8 +47,8 @@ async function showScenario(how) {
   $('seed').value = state.Seed;
   $('about').textContent = tourQuestion() || run.Reading.About || titleOf(state.Name, run.Reading.Protocol);
   $('headline').textContent = run.Headline;
-  $('headline').className = run.Verdict === 'pass' ? '' : 'bad';
-  $('sentence').textContent = [how.says, how.Acted && !how.Request && !how.fromStart && run.Scene && run.Moment.Says].filter(Boolean).join(' ');
+  $('headline').className = run.Fails ? 'bad' : '';
+  $('sentence').textContent = [how.says, (how.Retimed || how.Acted && !how.Request && !how.fromStart) && run.Scene && run.Moment.Says].filter(Boolean).join(' ');
   $('source').value = state.Source;
   $('command').textContent = contents.Program + (run.Repro ? ' replay repro.json' : ` run ${fileName()} --seed ${state.Seed}`);
   if (run.Repro) $('sentence').append(' This run has a hunt’s changes, which its YAML does not show.');

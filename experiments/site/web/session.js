@@ -57,7 +57,7 @@ async function make({ changes, how }) {
     if (engines[0].pending) engines[0].stop();
     let divergence = how.stays ? session.divergence : state.other && (how.diverge || how.At === undefined) && await diverge({ Set: how.Set, Only: how.Only });
     const At = divergence?.Found && !how.stays ? divergence.At : how.At;
-    const runs = [await ask(0, { Set: how.Set, Only: how.Only, At, Acted: how.Acted, Request: how.Request })];
+    const runs = [await ask(0, { Set: how.Set, Only: how.Only, At, Acted: how.Acted, Request: how.Request, Retimed: how.Retimed })];
     state.Source = runs[0].Reading.Source;
     if (state.other === session.state?.other && how.back === undefined && how.origin === undefined) state.other = followed(state.other, runs[0].Reading);
     const Cast = state.byRole && !canDiverge ? runs[0].Cast : undefined;

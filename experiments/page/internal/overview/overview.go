@@ -33,6 +33,14 @@ func (v *Overview) Headline() string {
 	return strings.Join(findings, " ")
 }
 
+// GST returns the time from which a partially synchronous network is timely, or 0.
+func (v *Overview) GST() sim.Time {
+	if v.Timing == nil {
+		return 0
+	}
+	return v.Timing.GST
+}
+
 // Focus is a moment that illustrates a view, and the period to draw around it.
 type Focus struct{ From, At, To sim.Time }
 
@@ -76,7 +84,7 @@ func Attach(p *scenario.Plan) *Recorder {
 		p.Config.Observers = append(slices.Clip(p.Config.Observers), r.clocks)
 	}
 	if claim, ok := claimOf(p.Config.Network); ok {
-		r.timing = newTimingRecorder(claim)
+		r.timing = newTimingRecorder(claim, ConditionsOf(p.Scenario).Bound)
 		p.Config.Observers = append(slices.Clip(p.Config.Observers), r.timing)
 	}
 	return r

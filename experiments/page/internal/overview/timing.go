@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/text/prose"
@@ -21,6 +22,22 @@ type Timing struct {
 	Pending    Series // messages in flight at the end, whose delays are lower bounds
 	Lost       Series
 	Suspicions Series // when a failure detector began to suspect a node that was running
+
+	firstSuspicion sim.Time
+	firstLate      Point // the first message that arrived much later than the network's usual delays allow; its Value is 0 if none did
+}
+
+// HasFalseSuspicion reports whether a failure detector has suspected a node that was running.
+func (t *Timing) HasFalseSuspicion() bool { return len(t.Suspicions.Points) > 0 }
+
+// FirstEffect returns the time of the first false suspicion, or else that of the first late message, with a sentence about it.
+func (t *Timing) FirstEffect() (at sim.Time, says string, ok bool) {
+	if t.HasFalseSuspicion() {
+		at = t.firstSuspicion
+		return at, fmt.Sprintf("At %s, a node that is still running is suspected.", Roughly(at)), true
+	}
+	at = t.firstLate.At + t.firstLate.Value
+	return at, fmt.Sprintf("At %s, a message arrives that was delayed for %s.", Roughly(at), Roughly(t.firstLate.Value)), t.firstLate.Value > 0
 }
 
 // claimOf returns the guarantee of a network's timing model, with the values that were sampled for this run.
@@ -49,6 +66,7 @@ type suspicion interface {
 type timingRecorder struct {
 	Timing
 	claim    network.Claim
+	usual    sim.Time            // the bound on the delays without the timing model
 	inFlight map[uint64]sim.Time // the time of each send, by its ID
 	stopped  map[sim.NodeID]bool // crashed or paused
 
@@ -56,10 +74,11 @@ type timingRecorder struct {
 	falseSuspicions int
 }
 
-func newTimingRecorder(claim network.Claim) *timingRecorder {
+func newTimingRecorder(claim network.Claim, usual time.Duration) *timingRecorder {
 	return &timingRecorder{
 		Timing:   Timing{Model: guarantee(claim), Delta: sim.Time(claim.Delta), GST: claim.GST},
 		claim:    claim,
+		usual:    sim.Time(usual),
 		inFlight: map[uint64]sim.Time{},
 		stopped:  map[sim.NodeID]bool{},
 	}
@@ -90,6 +109,9 @@ func (r *timingRecorder) Observe(e *sim.Event) {
 		if sent, ok := r.inFlight[e.Link]; ok {
 			delete(r.inFlight, e.Link)
 			r.addDelay(&r.Delays, sent, e.Time)
+			if r.firstLate.Value == 0 && e.Time-sent > 2*r.usual {
+				r.firstLate = Point{At: sent, Value: e.Time - sent}
+			}
 		}
 	case sim.Drop:
 		if sent, ok := r.inFlight[e.Link]; ok && e.Copy == 0 {
@@ -118,6 +140,9 @@ func (r *timingRecorder) noted(e *sim.Event) {
 		return
 	}
 	if of, suspected := note.Suspicion(); suspected && !r.stopped[of] {
+		if r.falseSuspicions == 0 {
+			r.firstSuspicion = e.Time
+		}
 		r.falseSuspicions++
 		r.Suspicions.add(Point{At: e.Time})
 	}

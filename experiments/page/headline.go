@@ -1,0 +1,164 @@
+package page
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/page/internal/causes"
+	"lightcone/experiments/page/internal/overview"
+	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
+	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/sim"
+	"lightcone/sim/check"
+)
+
+// findings holds what the page has found out about a finished run.
+type findings struct {
+	stale  map[int]int          // see staleReads
+	causes map[int]causes.Cause // of the stale reads
+	views  *overview.Overview
+	watch  *causes.Watch
+
+	// blocking says what the nodes wait for, if that is why a liveness check fails.
+	blocking string
+}
+
+func findingsOf(o *scenario.Outcome, views *overview.Overview, watch *causes.Watch, isMinimized bool) findings {
+	f := findings{stale: staleReads(o.History), causes: map[int]causes.Cause{}, views: views, watch: watch}
+	for read, write := range f.stale {
+		f.causes[read] = watch.OfStaleRead(o, read, write, operationName)
+	}
+	if !isMinimized { // its scenario alone gives another run
+		f.blocking = watch.OfBlocking(o)
+	}
+	return f
+}
+
+// causeOfStaleRead returns a sentence on the first stale read whose cause is known, or "".
+func (f findings) causeOfStaleRead() string {
+	for _, read := range slices.Sorted(maps.Keys(f.causes)) {
+		if cause := f.causes[read]; cause.Kind != causes.Unknown {
+			return asSentence(cause.Clause)
+		}
+	}
+	return ""
+}
+
+// asSentence capitalizes a clause, unless it begins with the name of a node.
+func asSentence(clause string) string {
+	if len(clause) > 1 && clause[0] == 'n' && '0' <= clause[1] && clause[1] <= '9' {
+		return clause + "."
+	}
+	return strings.ToUpper(clause[:1]) + clause[1:] + "."
+}
+
+// causeOfFailure returns a sentence on why a run fails its first check, or "" if it fails none or the cause is not known.
+func (f findings) causeOfFailure(o *scenario.Outcome) string {
+	failed := failedCheck(o)
+	isAboutHistory := slices.ContainsFunc(check.All(), func(c check.Check) bool { return c.Name == failed.Name })
+	if isAboutHistory && failed.Verdict == sim.Violation {
+		return f.causeOfStaleRead()
+	}
+	return f.blocking
+}
+
+// headline says why a run went as it did, what its clients experienced, what its overview shows, and whether its checks pass.
+// The wording of a failed check appears only if no cause is known.
+func (f findings) headline(o *scenario.Outcome) string {
+	cause := cmp.Or(f.causeOfFailure(o), f.causeOfStaleRead(), f.watch.OfLostWrites(o))
+	elections := f.watch.OfElections()
+	if elections == "" && f.views.Timing != nil {
+		elections = f.watch.OfSteadyLeader()
+	}
+	saw := cmp.Or(o.Account.Headline, experience(o, len(f.stale)))
+	if saw == "" && elections == "" && o.Plan.Scenario.Declaration().Serves {
+		saw = "No client sends a request."
+	}
+
+	var consequence, checks string
+	switch {
+	case failure(o) != "" && f.causeOfFailure(o) == "":
+		checks = failure(o) + brokenAssumption(o)
+	case cause != "":
+	case len(f.stale) > 0:
+		checks = "No check of this scenario forbids stale reads."
+	case f.watch.OfElections() != "":
+		consequence = "Safety holds, but " + f.watch.CostOfElections(o.Result.Now, f.views.GST()) + "."
+	default:
+		checks = passed(o, saw == "" && elections == "" && f.views.Headline() == "")
+	}
+	sentences := []string{cause, elections, consequence, saw, f.views.Headline(), checks}
+	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
+}
+
+// firstEffectOfTiming returns the first moment that shows what a network without a bound on delays does to a run.
+func (f findings) firstEffectOfTiming(o *scenario.Outcome) (Moment, bool) {
+	if at, _, ok := f.watch.FirstElection(); ok { // the narration describes it
+		return Moment{At: at}, true
+	}
+	if f.views.Timing == nil {
+		return Moment{}, false
+	}
+	at, says, ok := f.views.Timing.FirstEffect()
+	if o.Overall() == sim.Violation && !f.views.Timing.HasFalseSuspicion() {
+		return Moment{At: o.FellAt(), Says: "At " + roughly(o.FellAt()) + ", the run violates a check."}, true
+	}
+	return Moment{At: at, Says: says}, ok
+}
+
+// brokenAssumption returns a sentence with the first assumption of the protocol that a run has broken, or "".
+func brokenAssumption(o *scenario.Outcome) string {
+	for _, note := range o.Summary(nil).ClassifiedNotes {
+		if note.Topic == caveats.OutsideAssumptions {
+			return " " + strings.ToUpper(note.Kind[:1]) + note.Kind[1:] + "."
+		}
+	}
+	return ""
+}
+
+// detailRunes limits the details of a failed check in a sentence.
+const detailRunes = 300
+
+// failedCheck returns the first check that failed or did not finish, or the zero verdict. A fault without effect does not count,
+// since the reader may be about to send the request that it affects.
+func failedCheck(o *scenario.Outcome) result.Verdict {
+	verdicts := slices.DeleteFunc(slices.Clone(o.Verdicts), func(v result.Verdict) bool { return v.Name == scenario.CheckFaults })
+	return scenario.FirstFailed(verdicts, max(o.Overall(), sim.Undecided))
+}
+
+func failure(o *scenario.Outcome) string {
+	v := failedCheck(o)
+	if v.Name == "" {
+		return ""
+	}
+	result := "failed"
+	if v.Verdict <= sim.LimitReached {
+		result = "did not finish"
+	}
+	return fmt.Sprintf("The check “%s” %s (%v): %s.", v.Label(), result, v.Verdict, document.Shorten(v.Detail, detailRunes))
+}
+
+// passed says that no check failed and, if named is set, gives the first check as an example.
+func passed(o *scenario.Outcome, named bool) string {
+	for _, v := range o.ShownVerdicts() {
+		switch {
+		case v.Verdict != sim.Pass || v.Name == scenario.CheckRecord:
+		case named && !holdsOnlySometimes(o, v.Name):
+			return fmt.Sprintf("No check fails, including “%s”.", runs.CheckLabel(v.Name))
+		default:
+			return "No check fails."
+		}
+	}
+	return ""
+}
+
+// holdsOnlySometimes reports whether a check passes once it has been true. Its name would read as a claim about the whole run.
+func holdsOnlySometimes(o *scenario.Outcome, name string) bool {
+	return slices.ContainsFunc(o.Plan.Config.Properties, func(p sim.Property) bool { return p.Name == name && p.Mode == sim.Sometimes })
+}

@@ -1,0 +1,35 @@
+package site
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestHeadlineCountsOnlyNeedlessElections(t *testing.T) {
+	const source = "protocol: raft\nnodes: 3\nduration: 3s\nnetwork: 8ms..12ms\n"
+	lossy := ownRun(t, source, "network.loss=60%")
+	require.Regexp(t, `^\d+ more elections, and nobody crashed.*Safety holds, but progress suffers`, lossy.Headline)
+	require.NotContains(t, ownRun(t, source, "faults=[{crash: leader, at: 1s}]").Headline, "more election")
+}
+
+func TestHeadlineSaysBlockedOnlyIfARestartHelps(t *testing.T) {
+	const source = "protocol: two-phase-commit\nnodes: 3\nduration: 1s\nnetwork: 10ms\n"
+	const crash = "{kind: crash, node: 0, at: 15ms}"
+	blocked := ownRun(t, source, "faults=["+crash+"]")
+	require.Contains(t, blocked.Headline, "n1 and n2 are blocked until the coordinator n0 returns")
+	require.True(t, blocked.Fails)
+
+	// The coordinator's return would not reach a participant that is cut off.
+	cutOff := ownRun(t, source, "faults=["+crash+", {kind: isolate, node: 1, at: 15ms}]")
+	require.NotContains(t, cutOff.Headline, "blocked until")
+	require.Contains(t, cutOff.Headline, "The check")
+}
+
+func TestFaultWithoutEffectIsNoComplaint(t *testing.T) {
+	run := ownRun(t, "protocol: quorum\nnodes: 3\nduration: 1s\nfaults: [{kind: isolate, node: 0, at: 500ms}]\n",
+		"clients={count: 1, timeout: 1s, workload: {loop: none}}")
+	require.Equal(t, "undecided", run.Verdict)
+	require.False(t, run.Fails)
+	require.NotContains(t, run.Headline, "did not finish")
+}
