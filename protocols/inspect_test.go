@@ -136,6 +136,10 @@ faults: [{kind: omit-send, node: 0, peers: [1], p: 1, at: 18ms, for: 4ms}, {kind
 			map[sim.NodeID]string{0: "abort because no vote arrived in time from n1$"}},
 		{"three-phase commit does not block", "protocol: three-phase-commit" + three + "duration: 1s\nfaults: [{kind: crash, node: 0, at: 35ms}]",
 			map[sim.NodeID]string{1: "^took over as coordinator and committed", 2: "^committed.*coordinator n1"}},
+		{"FloodSet misses a crashed node", "protocol: floodset" + three + "duration: 105ms\nfaults: [{kind: crash, node: 0, at: 45ms, effect: 1}]",
+			map[sim.NodeID]string{1: "^started round 2 of 2$", 2: "^started round 2 of 2 without hearing from n0$"}},
+		{"FloodSet still decides its value", "protocol: floodset" + three + "duration: 1s\nfaults: [{kind: crash, node: 0, at: 45ms, effect: 1}]",
+			map[sim.NodeID]string{1: "^decided 0.* after round 2$", 2: "^decided 0.* after round 2$"}},
 		{"split brain", `protocol: primary-backup
 params: {failover: naive, fencing: false}
 nodes: 2

@@ -99,6 +99,8 @@ var publishedTolerance = []struct {
 	{args: "pbft", tolerated: "late messages, duplicated messages, reordered messages, crash-stop, omissions, pauses, lies", blocks: "lost messages, partitions"},
 	// Lamport, Shostak and Pease 1982: a traitor may do anything, but every message between loyal generals arrives in its round.
 	{args: "generals", tolerated: "crash-stop, crash-recovery, omissions, lies", unsafe: "late messages, lost messages, partitions"},
+	// Lynch 1996, section 6.2: up to f processes stop, and every other message arrives in its round.
+	{args: "floodset", tolerated: "crash-stop", unsafe: "late messages, lost messages, partitions"},
 	// Lamport 2001: asynchronous and non-Byzantine; acceptors must remember their promises.
 	{args: "paxos", tolerated: asynchronous + ", crash-stop, crash-recovery", unsafe: "lost disks"},
 	{args: "multi-paxos", tolerated: asynchronous + ", crash-stop, crash-recovery"},
@@ -109,7 +111,7 @@ var publishedTolerance = []struct {
 }
 
 func TestTablesAgreeWithThePapers(t *testing.T) {
-	long.Only(t, "hunts twelve protocols under every fault")
+	long.Only(t, "hunts thirteen protocols under every fault")
 	manual, err := os.ReadFile("../../docs/tolerates.md")
 	require.NoError(t, err)
 	inEmptyDir(t)

@@ -284,7 +284,7 @@ var metricGroups = []struct {
 		{"messages", "messages", "Messages between nodes, of the types that the algorithm's analysis counts. Also reported by generals and gossip."},
 		{"all messages", "messages", "Messages between nodes, of every type. Reported if 'messages' counts only some types."},
 		{"message delays", "delays", "Longest chain of messages in which each was sent on receipt of the previous one."},
-		{"rounds", "rounds", "Rounds that paxos or ben-or needed, or that pingpong completed."},
+		{"rounds", "rounds", "Rounds that floodset, paxos or ben-or needed, or that pingpong completed."},
 		{"another round", "of runs", "Whether Paxos needed more than one round."},
 		{"wait for the decision", "ms", "Longest time that a site waited for the commit decision."},
 		{"sites that commit", "sites", "Sites that committed the transaction."},

@@ -2,6 +2,7 @@ package classics
 
 import (
 	"lightcone/protocols/classics/benor"
+	"lightcone/protocols/classics/floodset"
 	"lightcone/protocols/classics/multipaxos"
 	"lightcone/protocols/classics/paxos"
 	"lightcone/protocols/classics/pbft"
@@ -9,5 +10,5 @@ import (
 )
 
 func agreement() []declare.Protocol {
-	return []declare.Protocol{paxos.Protocol(), multipaxos.Protocol(), pbft.Protocol(), benor.Protocol()}
+	return []declare.Protocol{floodset.Protocol(), paxos.Protocol(), multipaxos.Protocol(), pbft.Protocol(), benor.Protocol()}
 }
