@@ -230,9 +230,15 @@ func (w *writer) addNodeFaults() {
 	if w.model.CrashesAreFaulty {
 		crashing = faulty
 	}
-	if w.allowed.Has(kinds.CrashRecovery) {
+	isSynchronous := w.model.MaxDelay > 0
+	switch {
+	case w.allowed.Has(kinds.CrashRecovery) && isSynchronous && w.model.CrashesAreFaulty:
+		// In synchronous rounds, only a crash in the middle of a broadcast leaves the others with different views. Such a
+		// crash waits for a handler only until the restart, so the outage is long.
+		w.addFault(kinds.CrashRecovery, "crash", 12, w.down(2), fmt.Sprint("effect: ", w.starter.NodeCount()-1), crashing)
+	case w.allowed.Has(kinds.CrashRecovery):
 		w.addFault(kinds.CrashRecovery, "crash", 12, w.down(100), crashing)
-	} else {
+	default:
 		w.addFault(kinds.CrashStop, "stop", 10, crashing)
 	}
 	w.addFault(kinds.LostDisks, "disk-lost", 10, w.down(100), faulty)
