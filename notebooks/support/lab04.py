@@ -79,3 +79,19 @@ def plot_mistakes(timeouts: list[int]) -> None:
     lc.show(figure, "Mistakes against the timeout, on logarithmic axes. In the synchronous model they follow the closed form down to "
                     "none at 180 ms, and so they do in the partially synchronous model after GST. Before GST and in the asynchronous "
                     "model they become rarer, but remain at 2 s.")
+
+
+def hunt_floodset(rounds: int, round_ms: int, stall_ms: int) -> None:
+    """Hunt for a disagreement in FloodSet with and without a bound on delays, and draw any that is found."""
+    decision_ms = (rounds + 1) * round_ms  # the first round starts after one round length
+    synchronous = {"params.rounds": rounds, "params.round": f"{round_ms}ms", "duration": f"{decision_ms + round_ms}ms"}
+    stalls = {"model": "asynchronous", "starved": {"share": 0.3, "for": f"{stall_ms}ms"}}
+    for name, settings in {"synchronous": synchronous, "asynchronous": synchronous | {"network.timing": stalls}}.items():
+        found = lc.hunt("rounds", settings)
+        if not found["failures"]:
+            print(f"{name}: no disagreement in {found['runs']} runs")
+            continue
+        failure = found["failures"][0]
+        print(f"{name}, seed {failure['seed']}: {failure['detail']}")
+        lc.run("rounds", settings, failure["seed"]).picture(
+            "No node crashes, but the messages with the smallest value miss their rounds, and two nodes decide differently.")
