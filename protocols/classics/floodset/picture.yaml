@@ -1,4 +1,4 @@
-about: "FloodSet: n0 and then n1 crash while they broadcast the value 0, so only n2 knows it after two rounds; the third round brings it to n3"
+about: "FloodSet: n0 and then n1 crash while they pass on the value 0, so it takes the third round to reach n3"
 protocol: floodset
 params: {f: 2}
 nodes: 4
