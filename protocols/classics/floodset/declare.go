@@ -68,9 +68,9 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			kit.OfEach(validity, decidedAnInput),
 			correctDecide(),
 		},
-		Measures: measures,
-		Mode:     fmt.Sprintf("f=%d, rounds=%d", p.F, p.lastRound()),
-		Assumes:  p.assumptions(),
+		Watch:   func() declare.Watcher { return &cost{} },
+		Mode:    fmt.Sprintf("f=%d, rounds=%d", p.F, p.lastRound()),
+		Assumes: p.assumptions(),
 	}, nil
 }
 
@@ -101,14 +101,19 @@ func (p Params) assumptions() declare.Assumptions {
 	return a
 }
 
-// measures counts the messages, and the last round that any running process has started.
-func measures(v sim.View) []declare.Measure {
-	rounds := 0
-	for _, p := range kit.Up[*process](v) {
-		rounds = max(rounds, p.round)
+// cost counts the rounds and the messages. It watches the sends, because a process forgets its round in a crash.
+type cost struct{ rounds, messages int }
+
+func (c *cost) Observe(e *sim.Event) {
+	if m, ok := e.Value.(flood); ok && e.Kind == sim.Send {
+		c.rounds = max(c.rounds, m.Round)
+		c.messages++
 	}
+}
+
+func (c *cost) Measures(sim.View) []declare.Measure {
 	return []declare.Measure{
-		declare.Count("rounds", "rounds", rounds),
-		declare.Count(kit.Messages, "messages", int(v.Stats().Sent)),
+		declare.Count("rounds", "rounds", c.rounds),
+		declare.Count(kit.Messages, "messages", c.messages),
 	}
 }
