@@ -79,6 +79,7 @@ func TestNoOfferChangesTheQuestion(t *testing.T) {
 		"run raft --crash 7",
 		"run raft --partition 1s..2s",
 		"run raft --fast",
+		"sweep raft --swarm --seeds 100",
 		"run raft --set params.election-mix=200ms",
 		"run raft --time 5s",
 		"run raft --crash followers",

@@ -27,7 +27,7 @@ type unknownFlagError struct {
 var commandsForScenarios = []string{"sweep", "stress", "run", "hunt", "trace"}
 
 // unambiguousFlags say what kind of experiment the user wants. A word such as --time may mean something else in another command.
-var unambiguousFlags = []string{"vary", "seeds", "runs", "goal", "metric", "full", "duration", "swarm"}
+var unambiguousFlags = []string{"vary", "seeds", "runs", "goal", "metric", "full"}
 
 // unknownFlag returns the error for a flag that a command lacks.
 func (c *command) unknownFlag(cmd *cobra.Command, name string) error {

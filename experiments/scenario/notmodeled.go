@@ -13,14 +13,18 @@ func (c *checker) notModeled() {
 		return
 	}
 	params := c.Params
-	if protocol := c.document.Get("protocol"); protocol != nil && protocol.Src.File == document.SetFile {
-		params = nil // the entries were written for another protocol
+	protocol, isKnown := c.entry()
+	lacksLeader := isKnown && protocol.LeadingRole() == ""
+	if name := c.document.Get("protocol"); name != nil && name.Src.File == document.SetFile {
+		// The entries were written for another protocol.
+		params = nil
+		lacksLeader = false
 	}
 	for i, gap := range c.NotModeled {
 		entry := document.Element("$.not-modeled", i)
 		bad := func(path, got, want string) { c.bad(entry+path, got, want) }
 		if !c.isInvalid(entry) {
-			gap.Check(unmodeled.Checker{Params: params, Bad: bad, OneOf: document.OneOf})
+			gap.Check(unmodeled.Checker{Params: params, LacksLeader: lacksLeader, Bad: bad, OneOf: document.OneOf})
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"lightcone/experiments/scenario/internal/short"
 )
 
-// completedByVary reads an invalid scenario again, with the first level of each varied key that it lacks. It returns that
+// completedByVary reads an invalid scenario again, with the first level of each varied key that it needs. It returns that
 // scenario with its own problems, or nil if the levels solve none of the given ones. The points of the sweep do not inherit the
 // levels, so a case that leaves such a key out is still reported.
 func (s *Scenario) completedByVary(overrides []short.Override, problems document.Problems) (*Scenario, document.Problems) {
@@ -20,8 +20,20 @@ func (s *Scenario) completedByVary(overrides []short.Override, problems document
 	if len(supplied) == 0 {
 		return nil, nil
 	}
-	completed := &Scenario{Name: s.Name, source: s.source, set: s.set, files: s.files, catalog: s.catalog, supplied: supplied}
-	remaining := completed.build(s.written, slices.Concat(overrides, supplied))
+	with := func(levels []short.Override) (*Scenario, document.Problems) {
+		completed := &Scenario{Name: s.Name, source: s.source, set: s.set, files: s.files, catalog: s.catalog, supplied: levels}
+		return completed, completed.build(s.written, slices.Concat(overrides, levels))
+	}
+	completed, remaining := with(supplied)
+	// A key that has a default keeps it, as it would in a scenario that is complete.
+	for i := len(supplied) - 1; i >= 0 && len(supplied) > 1; i-- {
+		fewer := slices.Delete(slices.Clone(supplied), i, i+1)
+		if simpler, others := with(fewer); len(others) <= len(remaining) {
+			supplied = fewer
+			completed = simpler
+			remaining = others
+		}
+	}
 	isSolved := func(p document.Problem) bool {
 		return !slices.ContainsFunc(remaining, func(r document.Problem) bool { return r.Path == p.Path && r.Got == p.Got })
 	}

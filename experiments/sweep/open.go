@@ -3,6 +3,7 @@ package sweep
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
@@ -35,7 +36,10 @@ func (o Options) Read(read func(sets ...string) (*scenario.Scenario, error)) (*s
 	}
 	sets := slices.Clone(o.Set)
 	for _, text := range o.Vary {
-		if set, wrong := varying(nil, text); wrong == nil { // From reports the others
+		// A plain name may also select among the cases of a factor, which only the scenario knows.
+		name, _, _ := document.CutPath(text, '=')
+		isKey := strings.Contains(name, ".") || slices.ContainsFunc(before, func(p document.Problem) bool { return p.Path == "$."+name })
+		if set, wrong := varying(nil, text); wrong == nil && isKey { // From reports the others
 			sets = append(sets, set)
 		}
 	}

@@ -10,9 +10,10 @@ import (
 
 // Checker receives the problems of an entry. Its paths are relative to the entry.
 type Checker struct {
-	Params any                                     // the protocol's parameters; nil if the settings cannot be checked
-	Bad    func(path, got, want string)            // an empty got stands for the value at the path
-	OneOf  func(got string, names []string) string // words the choices, with the nearest one
+	Params      any                                     // the protocol's parameters; nil if the settings cannot be checked
+	LacksLeader bool                                    // the protocol has no leading role
+	Bad         func(path, got, want string)            // an empty got stands for the value at the path
+	OneOf       func(got string, names []string) string // words the choices, with the nearest one
 }
 
 // Check reports what the schema cannot.
@@ -34,6 +35,8 @@ func (g Gap) Check(c Checker) {
 	switch {
 	case g.Cases != nil && (isAboutFault || g.FailoverAdds > 0):
 		c.Bad(".cases", "cases", "faults, since hits, at-once, site-loses, partial, early-restart and failover-adds are about a fault")
+	case c.LacksLeader && (g.FailoverAdds > 0 || g.If.EarlyRestart || g.If.Hits == hitsLeader):
+		c.Bad("", "an entry about the leader", "no failover-adds, early-restart or hits: leader, since the protocol has no leader")
 	case g.If.EarlyRestart && g.FailoverAdds > 0:
 		c.Bad(".failover-adds", "this key with early-restart", "only one of them, since such a restart has no failover")
 	case g.If.Partial && !slices.Equal(g.Faults, []string{partition}):

@@ -164,13 +164,18 @@ func (f *stressFlags) parse(cmd *cobra.Command) error {
 	return errors.Join(errs...)
 }
 
-func (c *command) stressScenario(arg string, f stressFlags) error {
-	s, err := sweep.Options{Set: f.set, Vary: f.vary}.Read(func(sets ...string) (*scenario.Scenario, error) {
+// open reads a scenario, for which the factors in vary may supply a key.
+func (c *command) open(arg string, sets, vary []string) (*scenario.Scenario, error) {
+	return sweep.Options{Set: sets, Vary: vary}.Read(func(sets ...string) (*scenario.Scenario, error) {
 		s, _, err := c.Catalog.Open(arg, sets...)
 		return s, err
 	})
+}
+
+func (c *command) stressScenario(arg string, f stressFlags) error {
+	s, err := c.open(arg, f.set, f.vary)
 	if concernsFaults(err) {
-		if longer, sets := c.openWithRoom(arg, f.set); longer != nil {
+		if longer, sets := c.openWithRoom(arg, f.set, f.vary); longer != nil {
 			f.set = sets
 			return c.stressStore(arg, longer, f)
 		}

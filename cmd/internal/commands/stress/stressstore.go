@@ -85,12 +85,12 @@ func (c *command) stressStore(arg string, s *scenario.Scenario, f stressFlags) e
 
 // openWithRoom opens a store whose faults are refused because they outlast its duration, which stress does not use. It also
 // returns the overrides that make the room. The scenario is nil if a longer duration does not help.
-func (c *command) openWithRoom(arg string, sets []string) (*scenario.Scenario, []string) {
+func (c *command) openWithRoom(arg string, sets, vary []string) (*scenario.Scenario, []string) {
 	others := slices.DeleteFunc(slices.Clone(sets), func(set string) bool { return precedence.Path(set) == "duration" })
 	// The duration grows in steps, since a plan lists every round of a periodic fault.
 	for duration := 10 * time.Minute; duration <= longestStress; duration *= 8 {
 		longer := append(slices.Clip(others), "duration="+amount.Short(duration))
-		if s, _, err := c.Catalog.Open(arg, longer...); err == nil && deployment.Takes(s) {
+		if s, err := c.open(arg, longer, vary); err == nil && deployment.Takes(s) {
 			return s, longer
 		}
 	}
