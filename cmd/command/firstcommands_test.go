@@ -26,6 +26,8 @@ func TestFirstCommands(t *testing.T) {
 		{"show quorum --set r=1 --w 1", exitPass, `(?s)params:.*r\w*: 1.*w\w*: 1`},
 		{"show quorum --set clients.workload.keys=1000", exitPass, "count: 1000"},
 		{"run idle --nodes 2 --duration 1m --set clocks.sync=ntp", exitPass, "synchronized every 16s"},
+		{"run idle --set clocks.sync=berkeley", exitPass, "(?s)Adjustments:.*clock messages per round +6 "},
+		{"run idle --set clocks.sync=cristian --duration 1m", exitPass, "max Cristian bound"},
 		{"run raft --duration 3s --crash n0 --set params.reads=lease -v", exitPass, "(?s)crash of n0.*params.check-quorum true"},
 
 		{"run two-phase-commit --crash coordinator", exitFailed, "(?s)never decided.*assumes a repair"},

@@ -145,7 +145,7 @@ func (s *Scenario) processors() func(sim.NodeID) sim.Processor {
 
 func (c *Sync) model() clock.Sync {
 	method, _ := clock.ParseMethod(c.Method)
-	return clock.Sync{Method: method, Server: sim.NodeID(c.Server), Every: time.Duration(c.Every)}
+	return clock.Sync{Method: method, Server: sim.NodeID(c.Server), Every: time.Duration(c.Every), Tolerance: time.Duration(c.Tolerance)}
 }
 
 // disk returns the scenario's durable storage; nil if writes are durable at once.

@@ -157,6 +157,9 @@ func (c *checker) clocks() {
 		if s.Every == 0 && c.has("clocks", "sync", "every") {
 			c.bad("$.clocks.sync.every", "", "more than 0s")
 		}
+		if s.Tolerance == 0 && c.has("clocks", "sync", "tolerance") {
+			c.bad("$.clocks.sync.tolerance", "", "more than 0s")
+		}
 		if c.has("clocks", "sync", "timeout") && s.Every > 0 && (s.Timeout == 0 || s.Timeout > s.Every) {
 			c.bad("$.clocks.sync.timeout", "", "more than 0s and at most clocks.sync.every, "+spelled(s.Every))
 		}

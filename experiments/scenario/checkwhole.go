@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/runs"
+	"lightcone/experiments/scenario/internal/skew"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/text/mismatch"
 	"lightcone/protocols/declare"
@@ -130,6 +131,9 @@ func (c *checker) selection() {
 	names := []string{CheckTiming, CheckRecord, CheckProgress}
 	for _, p := range slices.Concat(instance.Properties, instance.Moments) {
 		names = append(names, p.Name)
+	}
+	if c.averagesClocks() {
+		names = append(names, skew.AgreementCheck)
 	}
 	c.until(instance)
 	for _, h := range check.All() {

@@ -289,6 +289,7 @@ func (s *Scenario) watchClocks(series bool) *skew.Watch {
 	if cfg.Synchronized && s.Clocks.Sync.Method == "cristian" {
 		cfg.LeastDelays = s.leastSyncDelays()
 	}
+	cfg.AdjustsServer = s.averagesClocks()
 	return skew.NewWatch(cfg)
 }
 

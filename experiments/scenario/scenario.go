@@ -254,7 +254,7 @@ type Clocks struct {
 	Drift  *document.DriftLaw  `yaml:"drift" jsonschema_description:"clock rate error in ppm, % or ms/s, sampled for each node; a list gives each node its own"`
 	Walk   *Walk               `yaml:"walk" jsonschema_description:"vary the rate error over time, as a bounded random walk"`
 	Steps  []ClockStep         `yaml:"steps" jsonschema_description:"jumps of wall clocks at given times"`
-	Sync   *Sync               `yaml:"sync" jsonschema_description:"synchronize wall clocks by exchanging messages over the network; cristian and ntp both correct the offset and never the rate, unlike real NTP"`
+	Sync   *Sync               `yaml:"sync" jsonschema_description:"synchronize wall clocks by exchanging messages over the network; all methods correct the offset and never the rate, unlike real NTP"`
 
 	SkewLimit document.Duration `yaml:"skew-limit" jsonschema_description:"report when two wall clocks are first this far apart, as the metric time_to_skew_limit; it does not change the run"`
 }
@@ -273,13 +273,15 @@ type ClockStep struct {
 	Nodes []document.NodeRef      `yaml:"nodes" jsonschema_description:"nodes whose clocks jump; default: all"`
 }
 
-// Sync is periodic synchronization with one node's wall clock.
+// Sync is periodic synchronization with one node's wall clock, or with the average of all.
 type Sync struct {
-	Method string            `yaml:"method" jsonschema:"required,enum=cristian,enum=ntp" jsonschema_description:"algorithm: Cristian's or NTP's"`
-	Server document.NodeRef  `yaml:"server" jsonschema_description:"time server; default: node 0"`
+	Method string            `yaml:"method" jsonschema:"required,enum=cristian,enum=ntp,enum=berkeley" jsonschema_description:"algorithm: Cristian's and NTP's follow a time server, and Berkeley's averages the clocks"`
+	Server document.NodeRef  `yaml:"server" jsonschema_description:"time server, or the master of berkeley; default: node 0"`
 	Every  document.Duration `yaml:"every" jsonschema:"required" jsonschema_description:"time between exchanges, on the node's own clock"`
 
 	Timeout document.Duration `yaml:"timeout" jsonschema_description:"how long a node waits for a reply, at most 'every'; default: 1s or a third of 'every', whichever is less, or two round trips if the network is slower than that"`
+
+	Tolerance document.Duration `yaml:"tolerance" jsonschema_description:"berkeley averages the largest set of clocks that are at most this far apart, and the other clocks are outliers; default: 1h"`
 }
 
 // Disk is the model of durable storage.

@@ -38,6 +38,9 @@ func (o *Outcome) addAnswer(s Study) {
 	if study, ok := s.(answeringStudy); ok {
 		o.Account.Findings = append(o.Account.Findings, study.Findings(o)...)
 	}
+	if o.firstRound != "" {
+		o.Account.Findings = append(o.Account.Findings, o.firstRound)
+	}
 }
 
 // Analysis observes one run and reports on it.

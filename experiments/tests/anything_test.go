@@ -185,7 +185,7 @@ func (d draws) clocks() (c section) {
 		c.set("walk", `{every: 500ms, step: "uniform(-50ppm, 50ppm)", max: 200ppm}`)
 	}
 	if d.chance(0.1) {
-		c.set("sync", fmt.Sprintf("{method: %s, every: %v}", d.one("cristian", "ntp"), d.span(100*time.Millisecond, 2*time.Second)))
+		c.set("sync", fmt.Sprintf("{method: %s, every: %v}", d.one("cristian", "ntp", "berkeley"), d.span(100*time.Millisecond, 2*time.Second)))
 	}
 	return c
 }

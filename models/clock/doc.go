@@ -29,7 +29,8 @@
 // [Sync] wraps a process so that its node's wall clock follows a time server. It exchanges messages over the simulated
 // network, so it is subject to that network's delays, losses and asymmetry. [Cristian] reads the server's clock and
 // adds half the round trip. [NTP] exchanges four timestamps and filters the last eight samples, so it may go eight
-// polls without accepting one. The clock is either stepped or slewed in small steps.
+// polls without accepting one. With [Berkeley], a master moves all clocks to their average instead. The clock is either
+// stepped or slewed in small steps.
 //
 //	sync := clock.Sync{Method: clock.NTP, Server: 0, Every: 16 * time.Second}
 //	config.New = func(id sim.NodeID) sim.Process { return sync.Process(newReplica(id)) }
@@ -44,6 +45,8 @@
 //   - With independent delays, the error has standard deviation sqrt(Var(there) + Var(back)) / 2. See [AsymmetrySD].
 //   - Clocks that drift by at most rho, and are brought within eps of each other once per period, never differ by more
 //     than eps + 2 rho period. See [SkewBound].
+//   - A round of Berkeley takes 3 (n - 1) messages. Without drift, it leaves two clocks at most the sum of their
+//     readings' Cristian bounds apart.
 //
 // # Assumptions
 //
@@ -51,12 +54,14 @@
 // Slewing backward takes small backward steps, whereas an operating system would slow the clock down.
 //
 // The following are not modeled: NTP's frequency discipline (clocks are corrected but keep drifting), selection among
-// several servers, authentication, temperature, leap seconds other than as steps, and resolutions coarser than a
-// nanosecond.
+// several servers, the election of a new Berkeley master, authentication, temperature, leap seconds other than as
+// steps, and resolutions coarser than a nanosecond.
 //
 // # References
 //
 //   - F. Cristian, Probabilistic clock synchronization, Distributed Computing 3, 1989.
+//   - R. Gusella, S. Zatti, The accuracy of the clock synchronization achieved by TEMPO in Berkeley UNIX 4.3BSD, IEEE
+//     Transactions on Software Engineering 15(7), 1989.
 //   - D. Mills, J. Martin, J. Burbank, W. Kasch, RFC 5905, Network Time Protocol Version 4, 2010.
 //   - D. Mills, RFC 1305, Network Time Protocol (Version 3), 1992.
 //   - L. Lamport, Time, clocks, and the ordering of events in a distributed system, CACM 21(7), 1978 (physical clocks

@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// Query is a request to a time server. Networks and observers see it, but the process inside a [Synced] does not.
+// Query is a request for a node's time. Networks and observers see it, but the process inside a [Synced] does not.
 type Query struct {
 	Seq uint64    // identifies the exchange, across all of the client's incarnations
 	T1  sim.Local // the client's wall time when it was sent
@@ -81,7 +81,7 @@ func SkewBound(eps time.Duration, rho PPB, period time.Duration) time.Duration {
 // Synchronises reports whether m is a clock synchronization message, as opposed to a message of the wrapped process.
 func Synchronises(m sim.Message) bool {
 	switch m.(type) {
-	case Query, Reply:
+	case Query, Reply, Adjustment:
 		return true
 	}
 	return false

@@ -8,7 +8,7 @@ import (
 	"lightcone/sim"
 )
 
-// Method is the algorithm by which a client reads a time server's clock.
+// Method is the algorithm by which nodes synchronize their clocks.
 type Method uint8
 
 const (
@@ -19,6 +19,9 @@ const (
 	// NTP passes the four timestamps of each exchange through the clock filter. The filter trusts the lowest-delay
 	// sample among the last eight, with a penalty for age (RFC 5905, sections 8 and 10; RFC 1305, section 4.1).
 	NTP
+	// Berkeley needs no accurate clock. The server is a master, which reads all clocks as Cristian's algorithm does,
+	// averages them without the outliers (see Sync.Tolerance), and sends each node its adjustment (Gusella and Zatti 1989).
+	Berkeley
 )
 
 func (m Method) String() string {
@@ -27,13 +30,15 @@ func (m Method) String() string {
 		return "cristian"
 	case NTP:
 		return "ntp"
+	case Berkeley:
+		return "berkeley"
 	}
 	return fmt.Sprintf("method(%d)", uint8(m))
 }
 
 // ParseMethod returns the method with the given name.
 func ParseMethod(name string) (Method, bool) {
-	for _, m := range []Method{Cristian, NTP} {
+	for _, m := range []Method{Cristian, NTP, Berkeley} {
 		if m.String() == name {
 			return m, true
 		}
@@ -45,7 +50,7 @@ func ParseMethod(name string) (Method, bool) {
 // monotonic clock.
 type Sync struct {
 	Method Method
-	Server sim.NodeID // the reference node, which responds to queries and sends none
+	Server sim.NodeID // the reference node, which responds to queries and sends none; with Berkeley, the master
 
 	Every   time.Duration // the poll interval; 0 means 64 s
 	Tries   int           // the maximum exchanges per poll, if replies are lost or discarded; 0 means 3
@@ -55,6 +60,10 @@ type Sync struct {
 	// Least, is at most MaxError.
 	Least    time.Duration // the known minimum message delay
 	MaxError time.Duration // 0 accepts every reply
+
+	// Tolerance applies only to Berkeley. The master averages the largest set of clocks that differ from each other by at
+	// most this much. 0 means 1 h, which admits the clocks of textbook exercises.
+	Tolerance time.Duration
 
 	// TimedWork keeps the work of a processor out of the timestamps, as NTP does: T1 and T3 are read when a message has
 	// been prepared, and T2 and T4 before it is processed. Every node's processor must then come from Sync.Processor.
@@ -72,8 +81,8 @@ type Sync struct {
 func (s Sync) Validate(nodes int) error {
 	var errs []error
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("clock: Sync."+format, args...)) }
-	if s.Method > NTP {
-		bad("Method is %d, want Cristian or NTP", s.Method)
+	if s.Method > Berkeley {
+		bad("Method is %d, want Cristian, NTP or Berkeley", s.Method)
 	}
 	if s.Server < 0 || int(s.Server) >= nodes {
 		bad("Server is %v, want n0 to n%d", s.Server, nodes-1)
@@ -81,7 +90,8 @@ func (s Sync) Validate(nodes int) error {
 	for _, d := range []struct {
 		name  string
 		value time.Duration
-	}{{"Every", s.Every}, {"Timeout", s.Timeout}, {"Least", s.Least}, {"MaxError", s.MaxError}, {"SlewEvery", s.SlewEvery}, {"StepAbove", s.StepAbove}} {
+	}{{"Every", s.Every}, {"Timeout", s.Timeout}, {"Least", s.Least}, {"MaxError", s.MaxError}, {"SlewEvery", s.SlewEvery}, {"StepAbove", s.StepAbove},
+		{"Tolerance", s.Tolerance}} {
 		if d.value < 0 {
 			bad("%s is %v, want 0 or more", d.name, d.value)
 		}
@@ -94,6 +104,12 @@ func (s Sync) Validate(nodes int) error {
 	}
 	if s.Method == NTP && s.MaxError != 0 {
 		bad("MaxError is %v, want 0 with NTP, which uses its filter instead", s.MaxError)
+	}
+	if s.Method == Berkeley && s.MaxError != 0 {
+		bad("MaxError is %v, want 0 with Berkeley, whose Timeout limits the round trip", s.MaxError)
+	}
+	if s.Method == Berkeley && s.TimedWork {
+		bad("TimedWork is true, want false with Berkeley, which reads only one timestamp")
 	}
 	if len(errs) > 0 {
 		return errors.Join(errs...)
@@ -128,6 +144,9 @@ func (s Sync) withDefaults() Sync {
 	}
 	if s.Timeout == 0 {
 		s.Timeout = min(time.Second, s.Every/time.Duration(s.Tries))
+	}
+	if s.Tolerance == 0 {
+		s.Tolerance = time.Hour
 	}
 	if s.SlewEvery == 0 {
 		s.SlewEvery = 100 * time.Millisecond

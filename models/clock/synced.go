@@ -2,6 +2,7 @@ package clock
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"lightcone/sim"
@@ -23,6 +24,12 @@ type Synced struct {
 	tries  int       // exchanges in this poll
 	filter filter    // for NTP
 
+	// With Berkeley, the master's exchange is with all other nodes at once. At those, seq is that of the last query, and
+	// open means that they await its adjustment.
+	polled   []polled  // at the master, by node
+	missing  int       // at the master: the nodes that have not replied in this round
+	reported sim.Local // at the other nodes: the wall time in the last reply
+
 	left    time.Duration // the correction still to be slewed
 	slewing bool          // a slew step is scheduled
 }
@@ -36,10 +43,11 @@ func (s Sync) Process(inner sim.Process) *Synced {
 	return &Synced{inner: inner, opt: s.withDefaults()}
 }
 
-// Correction is the note that a [Synced] emits each time it accepts a reading of the server's clock.
+// Correction is the note that a [Synced] emits each time it accepts a reading of the server's clock, or applies an
+// adjustment of the Berkeley algorithm.
 type Correction struct {
 	By     time.Duration // the estimated amount by which the clock was behind
-	Delay  time.Duration // the round-trip time of the exchange
+	Delay  time.Duration // the round-trip time of the exchange; 0 with Berkeley, whose Round has it
 	Slewed bool          // the correction is applied gradually instead of immediately
 	Sample Sample        // with NTP, the timestamps of the exchange
 }
@@ -48,6 +56,9 @@ func (c Correction) String() string {
 	how := "stepped"
 	if c.Slewed {
 		how = "slewed"
+	}
+	if c.Delay == 0 && c.Sample == (Sample{}) {
+		return fmt.Sprintf("clock %s by %v", how, c.By)
 	}
 	timestamps := ""
 	if x := c.Sample; x != (Sample{}) {
@@ -70,27 +81,41 @@ func (t tag) String() string { return [...]string{"time poll", "time reply late"
 // Inner returns the wrapped process.
 func (s *Synced) Inner() sim.Process { return s.inner }
 
-// Init polls the server and starts the inner process. The query is sent first, so that it does not wait for the inner
+// Init sends the first queries and starts the inner process. A query is sent first, so that it does not wait for the inner
 // process's writes.
 func (s *Synced) Init(env *sim.Env) {
-	if env.ID() != s.opt.Server {
+	polls := env.ID() != s.opt.Server
+	if s.opt.Method == Berkeley {
+		polls = env.ID() == s.opt.Server
+	}
+	if polls {
 		s.seq = uint64(env.Incarnation()) << 32 // distinguishes replies to earlier incarnations
 		s.poll(env)
 	}
 	s.inner.Init(env)
 }
 
-// Receive handles queries and replies, and forwards other messages to the inner process.
+// Receive handles the messages of synchronization, and forwards other messages to the inner process.
 func (s *Synced) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	switch m := m.(type) {
 	case Query:
+		if s.opt.Method == Berkeley {
+			s.onMasterQuery(env, from, m)
+			return
+		}
 		now := env.Wall()
 		if s.opt.TimedWork {
 			env.After(0, serving{client: from, query: m, t2: now})
 			return
 		}
 		env.Send(from, Reply{Seq: m.Seq, T1: m.T1, T2: now, T3: now})
+	case Adjustment:
+		s.onAdjustment(env, m)
 	case Reply:
+		if s.opt.Method == Berkeley {
+			s.onRoundReply(env, from, m)
+			return
+		}
 		if s.opt.TimedWork {
 			env.After(0, reading{server: from, reply: m})
 		}
@@ -115,6 +140,10 @@ func (s *Synced) Timeout(env *sim.Env, t any) {
 	case pollDue:
 		s.poll(env)
 	case replyLate:
+		if s.opt.Method == Berkeley {
+			s.onRoundTimeout(env)
+			return
+		}
 		s.open = false
 		s.retry(env)
 	case slewDue:
@@ -134,6 +163,7 @@ func (s *Synced) Clone() sim.Process {
 	}
 	c := *s
 	c.inner = inner.Clone()
+	c.polled = slices.Clone(s.polled)
 	return &c
 }
 
@@ -148,6 +178,10 @@ func (s *Synced) Badge() (role, text string) {
 // poll starts a new poll period.
 func (s *Synced) poll(env *sim.Env) {
 	env.After(s.opt.Every, pollDue)
+	if s.opt.Method == Berkeley {
+		s.startRound(env)
+		return
+	}
 	if s.open {
 		env.Cancel(s.late)
 	}
@@ -155,12 +189,17 @@ func (s *Synced) poll(env *sim.Env) {
 	s.ask(env)
 }
 
-func (s *Synced) ask(env *sim.Env) {
+// beginTry numbers the next exchange and starts its timeout.
+func (s *Synced) beginTry(env *sim.Env) {
 	s.seq++
 	s.tries++
 	s.open = true
 	s.sent = env.Now()
 	s.late = env.After(s.opt.Timeout, replyLate)
+}
+
+func (s *Synced) ask(env *sim.Env) {
+	s.beginTry(env)
 	if s.opt.TimedWork {
 		env.After(0, preparing{s.seq})
 		return

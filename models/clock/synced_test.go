@@ -71,7 +71,7 @@ func jittery(seed uint64) sim.Config {
 }
 
 func TestSyncedKeepsTheContractOfAProcess(t *testing.T) {
-	for _, m := range []Method{Cristian, NTP} {
+	for _, m := range []Method{Cristian, NTP, Berkeley} {
 		cfg := jittery(1)
 		cfg.New = synced(Sync{Method: m, Every: time.Second, Slew: 500 * PPM}, 700*ms)
 		cfg.Network = route(func(_ *sim.Packet, r *sim.Rand) []time.Duration {
@@ -113,7 +113,7 @@ func TestAForkNeedsAnInnerProcessThatClones(t *testing.T) {
 
 func TestSyncValidateReportsAllProblems(t *testing.T) {
 	err := Sync{Method: 9, Server: 5, Every: -1, Timeout: -2, Tries: -3, Slew: -4}.Validate(5)
-	require.EqualError(t, err, "clock: Sync.Method is 9, want Cristian or NTP\n"+
+	require.EqualError(t, err, "clock: Sync.Method is 9, want Cristian, NTP or Berkeley\n"+
 		"clock: Sync.Server is n5, want n0 to n4\n"+
 		"clock: Sync.Every is -1ns, want 0 or more\n"+
 		"clock: Sync.Timeout is -2ns, want 0 or more\n"+

@@ -19,7 +19,8 @@ type Config struct {
 	Steps []sim.Time    // when wall clocks jump
 	Walk  time.Duration // the time between changes of rate; 0 for constant rates
 
-	Synchronized bool // all clocks but one follow a time server
+	Synchronized  bool // all clocks but one follow a time server
+	AdjustsServer bool // that one is corrected too, as the master of the Berkeley algorithm
 
 	// LeastDelays has each node's least delay to or from the time server. It is nil unless the method is Cristian's.
 	LeastDelays []time.Duration
@@ -105,7 +106,7 @@ func (w *Watch) Observe(e *sim.Event) {
 	}
 }
 
-// onNote records the bound of a correction, and when every clock but the time server's has been corrected.
+// onNote records the bound of a correction, and when every clock that synchronization corrects has had one.
 func (w *Watch) onNote(e *sim.Event) {
 	correction, ok := e.Value.(clock.Correction)
 	if !ok {
@@ -118,7 +119,11 @@ func (w *Watch) onNote(e *sim.Event) {
 		return
 	}
 	w.corrected[e.Node] = true
-	if len(w.corrected) == len(w.clocks)-1 {
+	followers := len(w.clocks) - 1
+	if w.cfg.AdjustsServer {
+		followers++
+	}
+	if len(w.corrected) == followers {
 		w.synced = e.Time
 		w.changed = append(w.changed, e.Node) // a segment must end here, even if the correction is zero
 	}
