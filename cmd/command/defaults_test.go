@@ -88,7 +88,7 @@ faults: [{crash: dc1, at: 1m, for: 8m}]`), 0o644))
 		inAWS = "stress raft --sites us-east-1=1,eu-west-1=1,ap-southeast-2=1,office=0 --seeds 2 --goal us-east-1.put<20ms"
 	)
 	for _, c := range []struct{ command, has, lacks string }{
-		{"compare primary-backup raft --crash leader --seeds 100 --duration 6s", "no clear difference in availability by time", ""},
+		{"compare primary-backup raft --crash leader --seeds 100 --duration 6s", "with raft (no clear difference)", ""},
 		{"sweep --protocol paxos --network partial --seeds 10", "10 runs: 10 pass", ""},
 		{"sweep --protocol chain-replication --network sync --duration 4s --seeds 10", "10 runs: 10 pass", ""},
 		{"sweep --protocol deadlock-detection --network async --seeds 10", "10 runs: 10 pass", ""},

@@ -150,7 +150,7 @@ func TestAnswerIsAboutWhatMatters(t *testing.T) {
 	long.Only(t, "two sweeps and a run of services")
 	inEmptyDir(t)
 	for command, want := range map[string]string{
-		"compare raft primary-backup --crash leader --duration 4s --seeds 4": "\nThe runs show no clear difference in availability by time.\n",
+		"compare raft primary-backup --crash leader --duration 4s --seeds 4": "the longest outage averages",
 		"sweep raft --vary network.loss=0%,5% --duration 3s --seeds 3":       "\nLatency ",
 		"run three-tier --set faults=null":                                   "bottleneck is",
 	} {

@@ -68,6 +68,9 @@ func (w *Swept) question() metrics.Question {
 		expected = append(expected, e.Measure)
 	}
 	q.Asked = append(slices.Compact(expected), q.Asked...)
+	if !q.NamesMetrics() { // as in a single run, the metrics that a study predicts are its question
+		q.Own = slices.Concat(w.predicted, q.Own)
+	}
 	switch {
 	case w.Sweep.isComparison():
 		q.Facts |= metrics.Compared
@@ -80,6 +83,15 @@ func (w *Swept) question() metrics.Question {
 		}
 	}
 	return q
+}
+
+// notePredicted adds the predicted metrics of a run to those of the sweep.
+func (w *Swept) notePredicted(values []recordValue) {
+	for _, v := range values {
+		if v.Predicted && !slices.Contains(w.predicted, v.Name) {
+			w.predicted = append(w.predicted, v.Name)
+		}
+	}
 }
 
 // values returns the results in the form that package metrics takes.

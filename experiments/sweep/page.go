@@ -41,6 +41,9 @@ func (w *Swept) document(figures []illustration, notes []caveats.Note) *report.D
 		}
 	}
 	add(opening, true)
+	if comparison != nil && comparison.outages != "" {
+		add(report.Section{Heading: "Rankings", Text: comparison.rankings}, len(comparison.rankings) > 0)
+	}
 	setup := w.Sweep.setupLines()
 	if comparison != nil {
 		if faults, differ := w.caseFaults(); differ {
@@ -87,6 +90,9 @@ func (w *Swept) opening(c *Comparison, notes caveats.Sorted) report.Section {
 	case c == nil:
 		section.Text = slices.Concat(w.findings(), w.result(len(notes.Damage) > 0))
 		section.Table = w.overview()
+	case c.outages != "":
+		section.Text = []string{c.answer, strings.Join(slices.Concat(c.limits(), w.result(len(notes.Damage) > 0)), " ")}
+		section.Table = c.grid()
 	default:
 		section.Text = []string{strings.Join(slices.Concat(c.Conclusions, w.result(len(notes.Damage) > 0)), " ")}
 		section.Table = c.grid()

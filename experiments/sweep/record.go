@@ -99,6 +99,8 @@ type recordValue struct {
 
 	Unbiased bool         `json:"unbiased,omitempty"` // see runs.Row.Unbiased
 	Kind     measure.Kind `json:"kind,omitempty"`     // "" if it is undeclared
+
+	Predicted bool `json:"predicted,omitempty"` // the sweep's study has an expected value for it
 }
 
 func recorded(m result.Measure) recordValue {

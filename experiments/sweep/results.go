@@ -58,6 +58,7 @@ func (s *Sweep) Results(r batch.Records) (*Swept, error) {
 			poolable = poolable && rec.Revision > 0
 			notes := rec.notes()
 			w.countNotes(point, notes)
+			w.notePredicted(rec.Values)
 			w.evidence[point] = append(w.evidence[point], rec.Evidence)
 			w.consistency.add(point, rec.Consistency)
 			if rec.Timeline != nil {

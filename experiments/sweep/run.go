@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -323,7 +324,9 @@ func (s *Sweep) record(point int, o *scenario.Outcome) ([]byte, error) {
 	wanted := s.wanted()
 	for _, m := range o.Measures {
 		if wanted == nil || runs.AnyRefersTo(wanted, m.Name) {
-			r.Values = append(r.Values, recorded(m))
+			v := recorded(m)
+			v.Predicted = s.Study != nil && !math.IsNaN(m.Expected) && m.Name != result.ByProbesName
+			r.Values = append(r.Values, v)
 			if m.Lengths != (measure.Lengths{}) {
 				r.Lengths[m.Name] = &m.Lengths
 			}

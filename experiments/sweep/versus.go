@@ -24,8 +24,10 @@ type Comparison struct {
 	Table       [][]string `json:"table"` // as text, with a column for each, and a row of headings
 	Conclusions []string   `json:"conclusions"`
 
-	answer  string   // the conclusion on the first metric whose values differ
-	caveats []string // the conclusions that limit the comparison
+	answer   string   // the outages if there are faults, or else the conclusion on the first metric whose values differ
+	outages  string   // the conclusion that names the faults and gives the outages; "" if there is none
+	rankings []string // the conclusions on which cases come first and last
+	caveats  []string // the conclusions that limit the comparison
 }
 
 // mostCompared is the number of columns that fit on a screen.
@@ -66,13 +68,20 @@ func (w *Swept) comparison() *Comparison {
 		return c
 	}
 	w.addConclusions(c, metrics)
+	w.leadWithOutages(c, metrics)
 	c.Conclusions = slices.Concat(c.Conclusions, w.promises(), w.quorumGaps(), w.noOutage(true), w.untried(), w.missedPrecision())
 	return c
 }
 
 func (c *Comparison) conclude(sentence string) {
 	c.Conclusions = append(c.Conclusions, sentence)
+	c.rankings = append(c.rankings, sentence)
 	c.answer = cmp.Or(c.answer, sentence)
+}
+
+// limits returns the conclusions other than the outages and the rankings.
+func (c *Comparison) limits() []string {
+	return slices.DeleteFunc(slices.Clone(c.Conclusions), func(s string) bool { return s == c.outages || slices.Contains(c.rankings, s) })
 }
 
 func (c *Comparison) qualify(sentence string) {
@@ -178,23 +187,35 @@ func (t *telling) negligible(value float64) float64 {
 	return math.Abs(value) / 100
 }
 
-// cell formats the mean at a point. It leaves out an interval that only adds digits.
-func (t *telling) cell(point int) string {
+// isNarrow reports whether the confidence interval at a point is negligible.
+func (t *telling) isNarrow(point int) bool {
 	e := t.means[point]
-	if math.IsNaN(e.Value) {
-		return "-"
-	}
 	margin := t.negligible(e.Value)
-	isNarrow := e.Value-margin <= e.Low && e.High <= e.Value+margin
-	if isNarrow && e.Low < e.High { // the value gets the digits that such an interval supports
+	return e.Value-margin <= e.Low && e.High <= e.Value+margin
+}
+
+// shown returns the estimate at a point. It widens a narrow interval, so that the value gets no needless digits.
+func (t *telling) shown(point int) runs.Estimate {
+	e := t.means[point]
+	if t.isNarrow(point) && e.Low < e.High {
+		margin := t.negligible(e.Value)
 		e.Low = e.Value - margin
 		e.High = e.Value + margin
+	}
+	return e
+}
+
+// cell formats the mean at a point. It leaves out an interval that only adds digits.
+func (t *telling) cell(point int) string {
+	e := t.shown(point)
+	if math.IsNaN(e.Value) {
+		return "-"
 	}
 	text := t.Value(e)
 	if e.Above {
 		text = "> " + text
 	}
-	if _, ok := t.Places(e); ok && !isNarrow {
+	if _, ok := t.Places(e); ok && !t.isNarrow(point) {
 		text += " (" + strings.Join(t.Ends(e), "..") + ")"
 	}
 	values := t.w.Table.Values(point, t.metric)

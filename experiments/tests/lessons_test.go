@@ -109,15 +109,37 @@ func TestLessonOfFailoverTimeout(t *testing.T) {
 
 func TestLessonOfLatencyThroughput(t *testing.T) {
 	long.Only(t, "saturates five systems")
-	_, answer := sweptLesson(t, "latency-throughput", sweep.Options{Vary: []string{"nodes=3,7", "clients.count=32"}})
+	w, answer := sweptLesson(t, "latency-throughput", sweep.Options{Seeds: "1", Vary: []string{"nodes=3,7", "clients.count=2,32"}})
 	const cost = 300e-6 // seconds to receive one message and send one
 	limits := []float64{1 / (3 * cost), 1 / (7 * cost)}
-	require.InEpsilonSlice(t, limits, figuresIn(t, answer, `reaches #/s with 3 copies, and #/s with 7`), 0.03)
+	require.InEpsilonSlice(t, limits, figuresIn(t, answer, `at #/s, for Raft without batching on 3 servers.* to #/s with 7`), 0.03)
+	const think = 2 // ms; by Little's law, 32 clients each take one latency and one think time for a write
+	latencies := figuresIn(t, answer, `from # ms to # ms`)
+	require.InEpsilon(t, 1000*32/limits[0]-think, latencies[1], 0.05)
+	require.Less(t, latencies[0], latencies[1]/10)
 
-	// The n servers share one exchange with the client, and both ends of n-1 exchanges with each other.
-	got := figuresIn(t, answer, `from #/s to #/s. "Quorum store" speeds up .* 3 copies`)
-	require.InEpsilonSlice(t, []float64{3 / (5 * cost), 7 / (13 * cost)}, got[:2], 0.1)
-	require.Less(t, got[1], got[0])
+	// The n servers share one exchange with the client, and both ends of the exchanges with the key's other replicas.
+	got := figuresIn(t, answer, `always keeps 3, goes from #/s to #/s`)
+	require.InEpsilon(t, 3/(5*cost), got[0], 0.1)
+	require.Greater(t, got[1], got[0])
+	require.Less(t, got[1], 7/((7-6./7)*cost))
+
+	files, err := w.ResultFiles()
+	require.NoError(t, err)
+	texts := textsByName(files)
+	require.Less(t, strings.Index(texts["report.md"], "latency.svg"), strings.Index(texts["report.md"], "systems.svg"))
+	require.NotContains(t, texts["latency.svg"], "quorum", "the first plot has one panel")
+}
+
+func TestSweptCopyOfAStudyLeadsWithItsQuestion(t *testing.T) {
+	w, answer := sweptLesson(t, renamedCopy(t, "clocks-wan"), sweep.Options{Seeds: "2", Set: []string{"duration=20s"}})
+	require.Regexp(t, `^Synchronized wall clocks show [\d.]+ % of messages as received before they were sent; Lamport`, answer)
+	leading := w.Summary(nil).Leading
+	require.Equal(t, []string{"messages that the wall clock inverts", "causal pairs that Lamport clocks invert"}, leading[:2])
+
+	w, answer = sweptLesson(t, renamedCopy(t, "clocks-wan"), sweep.Options{Seeds: "1", Set: []string{"duration=20s"}, Measure: []string{"local_events"}})
+	require.Empty(t, answer)
+	require.Equal(t, []string{"local events"}, w.Summary(nil).Leading)
 }
 
 func TestLessonOfClocksWAN(t *testing.T) {
@@ -159,9 +181,12 @@ func TestLessonOfRaftWAN(t *testing.T) {
 
 func TestLessonOfSeriesParallel(t *testing.T) {
 	long.Only(t, "the whole study")
-	got := figuresIn(t, firstParagraph(runWithStudy(t, "series-parallel")), `4 in series are up only # %.* 3 in parallel are up # %`)
-	require.InEpsilon(t, 1-math.Pow(0.95, 4), 1-got[0]/100, 0.1)
-	require.InEpsilon(t, math.Pow(0.05, 3), 1-got[1]/100, 0.1)
+	o := runWithStudy(t, "series-parallel")
+	got := figuresIn(t, firstParagraph(o), `4 in series are up only # % .* down # %.* 3 in parallel are up # %`)
+	require.InDelta(t, 100*math.Pow(0.95, 4), got[0], 0.005)
+	require.InDelta(t, 100, got[0]+got[1], 1e-9)
+	require.InDelta(t, 100*(1-math.Pow(0.05, 3)), got[2], 1e-9)
+	require.Contains(t, textsByName(o.Files)["diagram.svg"], "4 in series: up 81.45 %")
 }
 
 func TestLessonsAreWithheldWhenOverridesRemoveTheirGrounds(t *testing.T) {

@@ -15,6 +15,14 @@ import (
 	"lightcone/sim/trace"
 )
 
+// The metrics that answer the study's question.
+const (
+	wallName    = "messages that the wall clock inverts"
+	lamportName = "causal pairs that Lamport clocks invert"
+	hybridName  = "causal pairs that hybrid clocks invert"
+	vectorName  = "vector stamps that are not the causal past"
+)
+
 // messages returns the messages that count: those sent after the warm-up, and early enough to arrive.
 func (l *links) messages(r *studies.Report) []*clocks.Message {
 	warmUp := sim.Time(r.Plan.Scenario.WarmUp)
@@ -39,10 +47,10 @@ func (l *links) measure(r *studies.Report) {
 	c := l.watch.Pairs()
 	r.Measure(studies.WholeRun(r.Plan,
 		shareOf("causal pairs that the wall clock inverts", "of causal pairs", c.Inverted, c.Causal, math.NaN()),
-		shareOf("causal pairs that Lamport clocks invert", "of causal pairs", c.Lamport, c.Causal, 0),
-		shareOf("causal pairs that hybrid clocks invert", "of causal pairs", c.Hybrid, c.Causal, 0),
+		shareOf(lamportName, "of causal pairs", c.Lamport, c.Causal, 0),
+		shareOf(hybridName, "of causal pairs", c.Hybrid, c.Causal, 0),
 		shareOf("pairs ordered by Lamport clocks that are concurrent", "of ordered pairs", c.Ordered-(c.Causal-c.Lamport), c.Ordered, math.NaN()),
-		shareOf("vector stamps that are not the causal past", "of events", c.Wrong, c.Events, 0),
+		shareOf(vectorName, "of events", c.Wrong, c.Events, 0),
 	)...)
 }
 
@@ -67,19 +75,19 @@ func (l *links) report(r *studies.Report, curve []invertedAt) {
 	r.Check("hybrid never inverts", c.Hybrid == 0, "%d of %d causal pairs inverted", c.Hybrid, c.Causal)
 	r.Check("vector is exact", c.Wrong == 0, "%d of %d timestamps differ from the causal past", c.Wrong, c.Events)
 	if c.Lamport == 0 && c.Hybrid == 0 && c.Wrong == 0 {
-		r.Own.Account.Findings = []string{answer(all, r.Plan.Scenario.Clocks)}
+		r.Own.Account.Findings = []string{answer(float64(all.Inverted)/float64(all.Messages), r.Plan.Scenario.Clocks)}
 	}
 	drawInverted(r, l, curve)
 	r.Picture = invertedPair(messages, r.Own.Trace)
 }
 
-// answer says which clocks put an effect before its cause, for a run in which no logical clock did.
-func answer(all clocks.Inversions, c scenario.Clocks) string {
+// answer says which clocks put an effect before its cause, for runs in which no logical clock did.
+func answer(invertedShare float64, c scenario.Clocks) string {
 	wall := "Wall clocks that are never synchronized"
 	if c.Sync != nil {
 		wall = "Synchronized wall clocks"
 	}
-	percent := readable.Round(100*float64(all.Inverted)/float64(all.Messages), 2)
+	percent := readable.Round(100*invertedShare, 2)
 	return fmt.Sprintf("%s show %v %% of messages as received before they were sent; "+
 		"Lamport, vector and hybrid clocks never put an effect before its cause.", wall, percent)
 }
@@ -87,7 +95,7 @@ func answer(all clocks.Inversions, c scenario.Clocks) string {
 // inverted returns the fraction of inverted messages. Its bounds are four standard errors, but at least one message.
 func inverted(all clocks.Inversions) result.Measure {
 	n := float64(all.Messages)
-	m := shareOf("messages that the wall clock inverts", "of messages", all.Inverted, all.Messages, all.Mean/n)
+	m := shareOf(wallName, "of messages", all.Inverted, all.Messages, all.Mean/n)
 	half := max(4*math.Sqrt(all.Variance), 1) / n
 	m.Low, m.High = max(0, m.Value-half), m.Value+half
 	return m
@@ -96,6 +104,8 @@ func inverted(all clocks.Inversions) result.Measure {
 // shareOf returns a metric that is a ratio of counts. If it has an expected value, it must match exactly.
 func shareOf(name, unit string, part, whole int, expected float64) result.Measure {
 	m := result.PlainMeasure(name, unit, float64(part)/max(1, float64(whole)), whole)
+	m.Part = float64(part) // a sweep pools the counts
+	m.Whole = float64(whole)
 	m.Expected = expected
 	if !math.IsNaN(expected) {
 		m.Low, m.High = m.Value, m.Value

@@ -2,8 +2,12 @@
 package clockswan
 
 import (
+	"math"
+
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
+	"lightcone/experiments/sweep"
 	"lightcone/sim"
 )
 
@@ -17,11 +21,37 @@ import (
 //
 // Further trials use independent, normal clock errors, for which the fraction of inverted messages has a closed form.
 func New(d studies.Declared) scenario.Study {
-	return studies.Trials[*links, invertedAt]{
+	return answering{studies.Trials[*links, invertedAt]{
 		Declared: d,
 		Model:    linksOf,
 		Watch:    func(l *links) []sim.Observer { return []sim.Observer{l.watch} },
 		Measure:  (*links).measure,
 		Points:   errorsOfClocks, Try: (*invertedAt).try, Report: (*links).report,
+	}}
+}
+
+// answering adds the answer of a sweep to the study.
+type answering struct {
+	studies.Trials[*links, invertedAt]
+}
+
+// Answer returns the sentence with which a sweep of one point opens. It returns "" if a logical clock has failed, or if the
+// sweep lacks the metrics.
+func (answering) Answer(w *sweep.Swept) string {
+	mean := func(name string) float64 {
+		metric, err := w.Table.Measure(name)
+		if err != nil {
+			return math.NaN()
+		}
+		return w.Table.Estimate(0, metric, runs.Mean, runs.Confidence).Value
 	}
+	if _, failed := w.Runs(); failed > 0 || len(w.Table.Points) != 1 {
+		return ""
+	}
+	at, err := w.Sweep.At(w.Sweep.Point(0))
+	share := mean(wallName)
+	if err != nil || math.IsNaN(share) || mean(lamportName)+mean(hybridName)+mean(vectorName) != 0 {
+		return ""
+	}
+	return answer(share, at.Clocks)
 }

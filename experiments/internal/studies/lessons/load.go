@@ -15,6 +15,7 @@ const (
 	clients = "clients.count"
 
 	throughput  = "throughput"
+	latency     = "latency_mean"
 	utilization = "bottleneck_utilization"
 )
 
@@ -23,7 +24,7 @@ func LatencyThroughput(d studies.Declared) scenario.Study {
 	return lesson{
 		Declared: d,
 		factors:  []string{system, nodes, clients},
-		metrics:  []string{throughput, utilization},
+		metrics:  []string{throughput, latency, utilization},
 		answer:   saturation,
 	}
 }
@@ -45,8 +46,13 @@ func saturation(all points) string {
 	if large.mean[throughput] >= small.mean[throughput] {
 		return ""
 	}
-	text := fmt.Sprintf("Latency climbs steeply at the throughput limit, and more copies lower that limit: %s reaches %s with %d copies, and %s with %d.",
-		plainRaft, small.text[throughput], small.NodeCount(), large.text[throughput], large.NodeCount())
+	light := all.where(system, plainRaft).where(nodes, small.level[nodes].Label).sortedBy(clients)[0]
+	climb := "to " + small.text[latency]
+	if light.mean[latency] < small.mean[latency] {
+		climb = "from " + light.text[latency] + " " + climb
+	}
+	text := fmt.Sprintf("Latency climbs at the throughput limit: %s at %s, for %s on %d servers. More servers lower that limit, to %s with %d.",
+		climb, small.text[throughput], plainRaft, small.NodeCount(), large.text[throughput], large.NodeCount())
 	return text + costOfCopies(loaded)
 }
 
@@ -61,10 +67,10 @@ func costOfCopies(loaded points) string {
 	large := full.last()
 	params, ok := sharded.last().Params.(*quorum.Params)
 	isLower := large.mean[throughput] < small.mean[throughput]
-	isHigher := sharded.last().mean[throughput] > small.mean[throughput]
+	isHigher := sharded.last().mean[throughput] > sharded[0].mean[throughput]
 	if !ok || !isLower || !isHigher {
 		return ""
 	}
-	return fmt.Sprintf(` "Quorum on all servers" also slows down, from %s to %s. "Quorum store" speeds up with more servers, because it always keeps %d copies.`,
-		small.text[throughput], large.text[throughput], params.Replicas)
+	return fmt.Sprintf(" They help only if they add no copies: the quorum store, which always keeps %d, goes from %s to %s.",
+		params.Replicas, sharded[0].text[throughput], sharded.last().text[throughput])
 }

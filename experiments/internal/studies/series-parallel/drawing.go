@@ -9,7 +9,6 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
 	"lightcone/internal/draw/blockdiagram"
-	"lightcone/internal/text/readable"
 	"lightcone/models/reliability"
 )
 
@@ -25,7 +24,7 @@ func drawing(r *studies.Report, all []studies.DiagramWays) ([]result.File, error
 		if err != nil {
 			return nil, err
 		}
-		d := blockdiagram.Diagram{Heading: []string{all[i].Name, downText(all[i].Exact.Unavailability)}, Shares: map[string]string{}}
+		d := blockdiagram.Diagram{Heading: []string{all[i].Name, upText(all[i].Exact.Unavailability, exactDigits)}, Shares: map[string]string{}}
 		for n, b := range parsed.Blocks() {
 			if b.Kind == "part" {
 				b.Name = string(rune('A' + n))
@@ -57,7 +56,7 @@ func ownDiagram(r *studies.Report) (blockdiagram.Diagram, error) {
 		return d, nil
 	}
 	length := served.Length().Seconds()
-	d.Heading = append(d.Heading, downText(1-served.Up().Seconds()/length))
+	d.Heading = append(d.Heading, upText(1-served.Up().Seconds()/length, 2))
 	for id, node := range served.Nodes {
 		down := 0.0
 		for _, span := range node.Down {
@@ -68,6 +67,7 @@ func ownDiagram(r *studies.Report) (blockdiagram.Diagram, error) {
 	return d, nil
 }
 
-func downText(unavailability float64) string {
-	return fmt.Sprintf("down %v %%", readable.Round(100*unavailability, 3))
+func upText(unavailability float64, digits int) string {
+	text, _ := percentages(unavailability, digits)
+	return "up " + text
 }

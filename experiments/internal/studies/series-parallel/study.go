@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
+	"lightcone/internal/text/readable"
 	"lightcone/models/dist"
 	"lightcone/models/reliability"
 	"lightcone/models/renewal"
@@ -116,13 +117,25 @@ func report(outages int, r *studies.Report, all []studies.DiagramWays) {
 	r.Figure("convergence", narrowing)
 }
 
-// answer compares the simulated availability of components in series and in parallel.
+// answer compares the exact availability of components in series and in parallel, which is what a student computes.
 func answer(all []studies.DiagramWays) string {
 	series := all[inSeries]
 	parallel := all[independent]
-	text := fmt.Sprintf("If each component is up %v %% of the time, %s are up only %.1f %% in this simulation, since all are needed, and %s are up %.3f %%, since one is enough.",
-		100*up, series.Name, 100*(1-series.Renewals.Value), parallel.Name, 100*(1-parallel.Renewals.Value))
-	return text + fmt.Sprintf(" A common cause of failure brings the %s down to %.1f %%.", parallel.Name, 100*(1-all[dependent].Renewals.Value))
+	seriesUp, seriesDown := percentages(series.Exact.Unavailability, exactDigits)
+	parallelUp, _ := percentages(parallel.Exact.Unavailability, exactDigits)
+	dependentUp, _ := percentages(all[dependent].Exact.Unavailability, 2)
+	text := fmt.Sprintf("If each component is up %v %% of the time, %s are up only %s (%v⁴) and down %s, since all are needed, and %s are up %s, since one is enough.",
+		100*up, series.Name, seriesUp, up, seriesDown, parallel.Name, parallelUp)
+	return text + fmt.Sprintf(" A common cause of failure brings the %s down to %s. The table has simulated values too.", parallel.Name, dependentUp)
+}
+
+// exactDigits is the number of significant digits of an exact unavailability, as in the table's column of expected values.
+const exactDigits = 4
+
+// percentages rounds an unavailability to some significant digits, and returns it with the availability that adds up to 100 %.
+func percentages(unavailability float64, digits int) (available, unavailable string) {
+	down := readable.Round(100*unavailability, digits)
+	return fmt.Sprintf("%.10g %%", 100-down), fmt.Sprintf("%v %%", down)
 }
 
 // asked estimates the fraction of requests to one component that fail despite retries, because every attempt falls

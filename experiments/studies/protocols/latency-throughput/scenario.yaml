@@ -55,6 +55,16 @@ expect:
     at-most: nodes / ((1 + 2 * (nodes - 1)) * (processor.receive + processor.send))
 plot:
   - name: latency
+    title: Latency against throughput, for Raft without batching
+    x: clients.count
+    x-metric: throughput
+    y: latency_mean
+    by: nodes
+    where: {system: Raft without batching}
+    log: none
+    x-range: 0..
+    width: 16cm
+  - name: systems
     title: "Latency against throughput. Copies: 3 in the quorum store, nodes - 1 in primary-backup, otherwise one per node"
     x: clients.count
     x-metric: throughput
