@@ -93,8 +93,18 @@ func (f findings) headline(o *scenario.Outcome) string {
 	default:
 		checks = passed(o, saw == "" && elections == "" && f.views.Headline() == "")
 	}
-	sentences := []string{cause, elections, consequence, saw, f.views.Headline(), checks}
+	sentences := []string{cause, firstBerkeleyRound(o), elections, consequence, saw, f.views.Headline(), checks}
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
+}
+
+// firstBerkeleyRound returns the sentences on the first round of the Berkeley algorithm, or "".
+func firstBerkeleyRound(o *scenario.Outcome) string {
+	sync := o.Plan.Scenario.Clocks.Sync
+	findings := o.Account.Findings
+	if sync == nil || sync.Method != "berkeley" || len(findings) == 0 {
+		return ""
+	}
+	return findings[len(findings)-1] // those of a study come first
 }
 
 // firstEffectOfTiming returns the first moment that shows what a network without a bound on delays does to a run.

@@ -17,6 +17,8 @@ func (s served) causes(t *testing.T) {
 	t.Run("quorums that do not overlap", s.disjointQuorums)
 	t.Run("a cut that has not mattered yet", s.idleCut)
 	t.Run("blocked participants", s.blockedParticipants)
+	t.Run("rounds of floodset", s.floodsetRounds)
+	t.Run("a false suspicion", s.falseSuspicion)
 }
 
 func (r reader) headlineIsRed() bool { return ask[bool](r.tab, `$('headline').className === 'bad'`) }
@@ -78,4 +80,20 @@ func (s served) blockedParticipants(t *testing.T) {
 	r.screenshot("lesson-blocked")
 	r.act("crash", 0) // it now reads Restart
 	require.False(t, r.headlineIsRed())
+}
+
+func (s served) floodsetRounds(t *testing.T) {
+	r := s.openStill(t, "#name=floodset")
+	require.False(t, r.headlineIsRed())
+	r.screenshot("lesson-floodset-three-rounds")
+	r.visit("#name=floodset&set=params.rounds=2")
+	require.True(t, r.headlineIsRed())
+	r.screenshot("lesson-floodset-two-rounds")
+}
+
+func (s served) falseSuspicion(t *testing.T) {
+	r := s.openStill(t, "#watch=detector")
+	r.press(`#models [value="asynchronous"]`)
+	r.sees("headline", "falsely suspected").sees("sentence", "a node that is still running is suspected")
+	r.screenshot("lesson-detector")
 }

@@ -49,6 +49,12 @@ var clockDriftTries = []experiment{
 		require.InEpsilon(r, 3*25, r.number("headline", "#ms apart"), 0.05)
 		require.Equal(r, 1, r.shapes(".backward"))
 	}},
+	{"tolerance to 2s", func(r reader) {
+		r.sees("headline", `without 1 outlier \(n3\)`)
+		withoutOutlier := r.number("headline", `average is \+#ms`)
+		r.set("clocks.sync.tolerance", "2s").sees("headline", "with no outlier")
+		require.Greater(r, r.number("headline", `average is \+#ms`), withoutOutlier)
+	}},
 }
 
 var timingModelTries = []experiment{

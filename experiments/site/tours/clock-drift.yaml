@@ -29,3 +29,12 @@ steps:
     try: Synchronize every 3s. The skew triples, and messages are misordered again.
     settings: [clocks.sync.every]
     expect: [up to 25., ", 0 of"]
+  - at: 2500ms
+    from: 0s
+    set: [protocol=idle, params=null, faults=null, nodes=4, duration=5s, network.latency=40ms..60ms,
+      "clocks={offset: [0s, 250ms, -100ms, 900ms], drift: [0, 1%, -1%, 20%], sync: {method: berkeley, every: 2s, tolerance: 400ms}}"]
+    caption: The Berkeley algorithm trusts no single clock. n0 polls all clocks, averages those that are within 400 ms of each other, and tells each node how far to adjust. n3 is an outlier, so it is corrected, but has no say.
+    try: Set the tolerance to 2s. The faulty clock now counts, and pulls the others ahead.
+    show: [overview, diagram]
+    settings: [clocks.sync.tolerance]
+    expect: [outlier]
