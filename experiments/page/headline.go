@@ -65,7 +65,7 @@ func (f findings) causeOfFailure(o *scenario.Outcome) string {
 	if isAboutHistory && failed.Verdict == sim.Violation {
 		return f.causeOfStaleRead()
 	}
-	return f.blocking
+	return cmp.Or(f.blocking, f.watch.OfTraitors(o))
 }
 
 // headline says why a run went as it did, what its clients experienced, what its overview shows, and whether its checks pass.

@@ -178,10 +178,13 @@ func afterAction(o *scenario.Outcome, act sim.Time) Moment {
 	if o.Plan.Scenario.Budget != nil && !slices.ContainsFunc(o.Trace.Events, func(e trace.Event) bool { return e.Time == act && e.Kind.Fault() }) {
 		return Moment{act, "The fault was not injected: the scenario's budget allows no more faults at the same time."}
 	}
-	if e, ok := sequel(outline(o), act); ok {
+	events := outline(o)
+	if e, ok := sequel(events, act); ok {
 		return Moment{e.at, "Then, at" + strings.TrimPrefix(e.text, "At")}
 	}
-	if role := o.Plan.Scenario.Declaration().LeadingRole(); role != "" {
+	// A leader from the start, such as a commander, is not elected, so nobody expects a successor.
+	isElected := slices.ContainsFunc(events, func(e sentence) bool { return e.interest == outcome && e.at > 0 })
+	if role := o.Plan.Scenario.Declaration().LeadingRole(); role != "" && isElected {
 		return Moment{act, "No node becomes " + role + " or steps down before the next fault or repair, or the end of the run."}
 	}
 	return Moment{At: act}

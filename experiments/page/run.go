@@ -64,8 +64,9 @@ func markMisordered(o *scenario.Outcome, c *overview.Clocks) {
 	}
 }
 
-// rewordFailure replaces the name of a failed check with a tour's words. Only the headline keeps the details.
-func (r *Run) rewordFailure(o *scenario.Outcome, words string) {
+// rewordFailure replaces the name of a failed check with a tour's words. Only the headline keeps the details. cause is the
+// sentence that the headline has in place of the check, or "".
+func (r *Run) rewordFailure(o *scenario.Outcome, words, cause string) {
 	if o.Overall() != sim.Violation && o.Overall() != sim.Liveness {
 		return
 	}
@@ -78,6 +79,9 @@ func (r *Run) rewordFailure(o *scenario.Outcome, words string) {
 	}
 	reworded := words + ": " + document.Shorten(detail, detailRunes) + "."
 	r.Headline = strings.Replace(r.Headline, failure(o)+brokenAssumption(o), reworded, 1)
+	if cause != "" {
+		r.Headline = strings.Replace(r.Headline, cause, reworded+" "+cause, 1)
+	}
 	r.Moment.Says = "" // it would repeat the headline
 	if len(o.Picture.Marks) > 0 {
 		o.Picture.Marks[0].Caption = trace.Caption(words)
@@ -124,7 +128,7 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 	}
 	markMisordered(o, r.Overview.Clocks)
 	if q.Violation != "" {
-		r.rewordFailure(o, q.Violation)
+		r.rewordFailure(o, q.Violation, found.causeOfFailure(o))
 	}
 	if q.Changes != nil {
 		r.Repro = string(o.Repro().JSON())

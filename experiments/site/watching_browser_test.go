@@ -218,5 +218,5 @@ func (s served) linksToStarters(t *testing.T) {
 
 	r.visit("#protocol=two-phase-commit")
 	assert.Len(t, r.arrowWidths(), ask[int](r.tab, stage+`.scene.messages.length`), "both phases are in view")
-	r.act("crash", 0).sees("headline", "failed")
+	r.act("crash", 0).sees("headline", "blocked")
 }

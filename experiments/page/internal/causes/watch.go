@@ -21,7 +21,8 @@ type Watch struct {
 	elections
 
 	firstFault sim.Time // sim.Never if there was none
-	losesData  bool     // a fault has damaged a disk
+	liars      []sim.NodeID
+	losesData  bool // a fault has damaged a disk
 
 	lastSender sim.NodeID
 	indexes    map[operationID]int // in the history
@@ -141,6 +142,9 @@ func (w *Watch) recordRole(e *sim.Event) {
 func (w *Watch) recordFault(e *sim.Event) {
 	w.firstFault = min(w.firstFault, e.Time)
 	w.losesData = w.losesData || losesData(e.Action())
+	if lie, ok := e.Action().(sim.Lie); ok && !slices.Contains(w.liars, lie.Node) {
+		w.liars = append(w.liars, lie.Node)
+	}
 	if w.isServer(e.Node) && (e.Kind == sim.Crashed || e.Kind == sim.Recovered) {
 		w.isDown[e.Node] = e.Kind == sim.Crashed
 		w.roles[e.Node] = ""
