@@ -62,7 +62,7 @@ func valuesOf(measures []result.Measure) metrics.Values {
 // are. The messages per operation then measure only the length of the run.
 func isMostlyIdleTraffic(o *scenario.Outcome) bool {
 	const nearlyAll = 0.9
-	sent, idle := 0, 0
+	var sent, idle int
 	pending := o.History
 	busyUntil := sim.Time(-1)
 	for _, e := range o.Trace.Whole() {

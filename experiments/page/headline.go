@@ -15,7 +15,6 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/sim"
-	"lightcone/sim/check"
 )
 
 // findings holds what the page has found out about a finished run.
@@ -61,8 +60,7 @@ func asSentence(clause string) string {
 // causeOfFailure returns a sentence on why a run fails its first check, or "" if it fails none or the cause is not known.
 func (f findings) causeOfFailure(o *scenario.Outcome) string {
 	failed := failedCheck(o)
-	isAboutHistory := slices.ContainsFunc(check.All(), func(c check.Check) bool { return c.Name == failed.Name })
-	if isAboutHistory && failed.Verdict == sim.Violation {
+	if failed.Name == "linearizable" && failed.Verdict == sim.Violation { // any stale read violates that check
 		return f.causeOfStaleRead()
 	}
 	return cmp.Or(f.blocking, f.watch.OfTraitors(o))
@@ -85,7 +83,7 @@ func (f findings) headline(o *scenario.Outcome) string {
 	switch {
 	case failure(o) != "" && f.causeOfFailure(o) == "":
 		checks = failure(o) + brokenAssumption(o)
-	case cause != "":
+	case cause != "": // it says more than the checks would
 	case len(f.stale) > 0:
 		checks = "No check of this scenario forbids stale reads."
 	case f.watch.OfElections() != "":
@@ -101,10 +99,10 @@ func (f findings) headline(o *scenario.Outcome) string {
 func firstBerkeleyRound(o *scenario.Outcome) string {
 	sync := o.Plan.Scenario.Clocks.Sync
 	findings := o.Account.Findings
-	if sync == nil || sync.Method != "berkeley" || len(findings) == 0 {
+	if sync == nil || sync.Method != "berkeley" || len(findings) == 0 || o.Plan.Scenario.Study != "" { // a study has findings too
 		return ""
 	}
-	return findings[len(findings)-1] // those of a study come first
+	return findings[0]
 }
 
 // firstEffectOfTiming returns the first moment that shows what a network without a bound on delays does to a run.

@@ -249,7 +249,9 @@ func (r *sceneRecorder) sceneOf(o *scenario.Outcome, found findings) *Scene {
 	n.history = o.History
 	n.stale = found.stale
 	n.causes = found.causes
-	n.needless.at, n.needless.text, _ = found.watch.FirstElection()
+	if at, clause, ok := found.watch.FirstElection(); ok {
+		n.needless = sentence{at: at, text: clause}
+	}
 	n.buggy = causes.HasPlantedBug(o.Plan.Scenario)
 	n.harmed = len(found.stale) > 0 || o.Overall() == sim.Violation
 	if clients := o.Plan.Scenario.Clients; clients != nil {

@@ -31,7 +31,7 @@ func (s served) threeGenerals(t *testing.T) {
 	r.sees("verdict", "pass").sees("narration", "n2 is a traitor.*n1 and n3 decided to attack")
 
 	r.visit("#watch=generals&set=nodes=3")
-	r.sees("verdict", "violation").sees("headline", "3 nodes are too few for 1 traitor")
+	r.sees("verdict", "violation").sees("headline", "3 generals are too few for 1 traitor")
 	r.screenshot("three-generals")
 
 	// A liar does not move onto another liar, where the two lies would cancel.

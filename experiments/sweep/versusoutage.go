@@ -43,12 +43,14 @@ func (w *Swept) leadWithOutages(c *Comparison, shown []int) {
 	c.answer = strings.TrimSpace(c.outages + " " + c.answer) // the longest outage alone does not decide such a comparison
 }
 
-// comparedFaults returns the faults of all cases.
+// comparedFaults returns the faults of all cases, or nil if a case has none. That case would seem to have survived them.
 func (w *Swept) comparedFaults() (faults []scenario.Fault) {
 	for point := range w.Table.Points {
-		if at, err := w.Sweep.cache.get(w.Sweep, point); err == nil {
-			faults = append(faults, at.Faults...)
+		at, err := w.Sweep.cache.get(w.Sweep, point)
+		if err != nil || len(at.Faults) == 0 {
+			return nil
 		}
+		faults = append(faults, at.Faults...)
 	}
 	return faults
 }

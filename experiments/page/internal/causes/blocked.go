@@ -15,7 +15,7 @@ import (
 )
 
 // OfBlocking returns a sentence if a run fails a liveness check only because it waits for crashed servers, and otherwise "". It
-// finds out by running the scenario on, with those servers restarted.
+// finds out by running the scenario on, once with those servers restarted and once without.
 func (w *Watch) OfBlocking(o *scenario.Outcome) string {
 	var down, uncertain []sim.NodeID
 	for server := range sim.NodeID(len(w.roles)) {
@@ -26,7 +26,11 @@ func (w *Watch) OfBlocking(o *scenario.Outcome) string {
 		}
 	}
 	const maxEvents = 200_000 // a second run of a longer one would keep the reader waiting
-	if o.Overall() != sim.Liveness || down == nil || len(down) == len(w.roles) || o.Result.Events > maxEvents || !passesAfterRestart(o, down) {
+	if o.Overall() != sim.Liveness || down == nil || len(down) == len(w.roles) || o.Result.Events > maxEvents {
+		return ""
+	}
+	// More time alone may be enough.
+	if verdictOfLongerRun(o) != sim.Liveness || verdictOfLongerRun(o, restartAtEnd(o, down)) != sim.Pass {
 		return ""
 	}
 
@@ -48,19 +52,26 @@ func verb(subjects []sim.NodeID, singular, plural string) string {
 	return plural
 }
 
-// passesAfterRestart reports whether a run passes if some servers restart at its end, and it then goes on for as long again.
-func passesAfterRestart(o *scenario.Outcome, servers []sim.NodeID) bool {
-	end := time.Duration(o.Result.Now)
+// restartAtEnd returns the override that restarts some servers at the end of a run.
+func restartAtEnd(o *scenario.Outcome, servers []sim.NodeID) string {
 	numbers := prose.Strings(servers, func(server sim.NodeID) string { return strconv.Itoa(int(server)) })
-	restart := fmt.Sprintf("faults[]={kind: recover, nodes: [%s], at: %s}", strings.Join(numbers, ", "), amount.Short(end))
-	s, err := o.Plan.Scenario.With(restart, "duration="+amount.Short(2*end+time.Second))
+	return fmt.Sprintf("faults[]={kind: recover, nodes: [%s], at: %s}", strings.Join(numbers, ", "), amount.Short(time.Duration(o.Result.Now)))
+}
+
+// verdictOfLongerRun repeats a run with some overrides, for more than twice as long.
+func verdictOfLongerRun(o *scenario.Outcome, sets ...string) sim.Verdict {
+	duration := 2*time.Duration(o.Result.Now) + time.Second
+	s, err := o.Plan.Scenario.With(append(sets, "duration="+amount.Short(duration))...)
 	if err != nil {
-		return false
+		return sim.Undecided
 	}
 	plan, err := s.Plan(o.Plan.Seed)
 	if err != nil {
-		return false
+		return sim.Undecided
 	}
 	again, err := plan.Execute(scenario.Execution{Quick: true})
-	return err == nil && again.Overall() == sim.Pass
+	if err != nil {
+		return sim.Undecided
+	}
+	return again.Overall()
 }

@@ -39,7 +39,7 @@ func (w *Watch) followElections(e *sim.Event, takesLead bool) {
 	leader, hasLeader := w.leaderAt(e.Time)
 	// A protocol without candidates shows an election only by its winner.
 	begins := isNewBallot || takesLead && w.ballots == nil && e.Node != leader.server
-	if begins && hasLeader && e.Time < w.firstFault {
+	if begins && hasLeader && !w.isPlaced && e.Time < w.firstFault {
 		w.needless = append(w.needless, election{e.Time, e.Node, leader.server})
 		if !w.isElecting {
 			w.electing = e.Time
@@ -95,6 +95,10 @@ func (w *Watch) CostOfElections(end, gst sim.Time) string {
 // OfSteadyLeader returns a sentence if the first leader of a run without faults stays, and otherwise "".
 func (w *Watch) OfSteadyLeader() string {
 	if len(w.leaders) != 1 || len(w.needless) > 0 || w.firstFault != sim.Never {
+		return ""
+	}
+	first := w.leaders[0]
+	if wasElected := first.from > 0; !wasElected || w.roles[first.server] != w.leadingRole {
 		return ""
 	}
 	return fmt.Sprintf("No needless %s: the first %s keeps its role.", w.electionNoun(), w.leadingRole)

@@ -35,8 +35,8 @@ type Cause struct {
 
 // OfStaleRead explains why one operation of a run's history, a read, missed another. name names a write in a sentence.
 func (w *Watch) OfStaleRead(o *scenario.Outcome, read, write int, name func(check.Op) string) Cause {
-	// A planted bug or a damaged disk can imitate any of the causes.
-	if w.losesData || HasPlantedBug(o.Plan.Scenario) || len(w.responses) != len(o.History) {
+	// A planted bug, a liar or a damaged disk can imitate any of the causes.
+	if w.losesData || w.liars != nil || HasPlantedBug(o.Plan.Scenario) || len(w.responses) != len(o.History) {
 		return Cause{}
 	}
 	s := staleRead{Watch: w, run: o, read: &o.History[read], write: &o.History[write], name: name}
@@ -65,7 +65,7 @@ func (s staleRead) inQuorumStore(p *quorum.Params) Cause {
 	}
 	if isSeenStamped && seen.first > missed.last {
 		older := check.Op{Kind: check.Put, Key: s.read.Op.Key, Value: s.read.Result.Value}
-		return Cause{LaterTimestamp, fmt.Sprintf("the older %s has the later timestamp, since a clock was ahead, so last-write-wins discards the %s",
+		return Cause{LaterTimestamp, fmt.Sprintf("the older %s has the later timestamp, since the clocks differ, so last-write-wins discards the %s",
 			s.name(older), s.name(s.write.Op))}
 	}
 	wouldWin := !s.read.Result.Found || isSeenStamped && seen.last < missed.first

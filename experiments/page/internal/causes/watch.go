@@ -14,10 +14,11 @@ import (
 // Watch is an observer that collects the evidence. It does not change the run.
 type Watch struct {
 	leadingRole string // "" if the protocol has no leader
+	isPlaced    bool   // the scenario moves the leader on purpose
 
 	roles   []string // by server
 	isDown  []bool   // by server
-	leaders []tenure // each time that a server took the leading role
+	leaders []tenure // each time that another server took the leading role
 	elections
 
 	firstFault sim.Time // sim.Never if there was none
@@ -57,6 +58,7 @@ func Attach(p *scenario.Plan) *Watch {
 	servers := p.Scenario.NodeCount()
 	w := &Watch{
 		leadingRole: p.Scenario.Declaration().LeadingRole(),
+		isPlaced:    len(p.Scenario.Leader)+len(p.Scenario.Witnesses) > 0,
 		roles:       make([]string, servers),
 		isDown:      make([]bool, servers),
 		firstFault:  sim.Never,
@@ -134,12 +136,15 @@ func (w *Watch) recordRole(e *sim.Event) {
 	takesLead := w.leadingRole != "" && e.Role == w.leadingRole && w.roles[e.Node] != e.Role
 	w.roles[e.Node] = e.Role
 	w.followElections(e, takesLead)
-	if takesLead {
+	if former, ok := w.leaderAt(e.Time); takesLead && (!ok || former.server != e.Node) {
 		w.leaders = append(w.leaders, tenure{e.Node, e.Time})
 	}
 }
 
 func (w *Watch) recordFault(e *sim.Event) {
+	if e.Kind == sim.WallStepped { // it moves no timer, and clock synchronization causes it too
+		return
+	}
 	w.firstFault = min(w.firstFault, e.Time)
 	w.losesData = w.losesData || losesData(e.Action())
 	if lie, ok := e.Action().(sim.Lie); ok && !slices.Contains(w.liars, lie.Node) {
