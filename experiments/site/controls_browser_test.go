@@ -246,7 +246,8 @@ func (s served) tourViolation(t *testing.T) {
 	require.Equal(t, 1, strings.Count(shown, "n1 obeys retreat"))
 
 	r.visit("#name=generals&set=nodes=3&set=faults=[{kind: lie, node: 2, how: corrupt, at: 0s}]")
-	r.sees("headline", "IC2")
+	r.sees("results", "IC2")
+	require.NotContains(t, r.text("headline"), "The promise is broken")
 }
 
 func (r reader) reduceMotion() {

@@ -37,9 +37,10 @@ func (o Options) Read(read func(sets ...string) (*scenario.Scenario, error)) (*s
 	sets := slices.Clone(o.Set)
 	for _, text := range o.Vary {
 		// A plain name may also select among the cases of a factor, which only the scenario knows.
-		name, _, _ := document.CutPath(text, '=')
+		name, levels, _ := document.CutPath(text, '=')
+		definesFactor := strings.HasPrefix(strings.TrimSpace(levels), "{")
 		isKey := strings.Contains(name, ".") || slices.ContainsFunc(before, func(p document.Problem) bool { return p.Path == "$."+name })
-		if set, wrong := varying(nil, text); wrong == nil && isKey { // From reports the others
+		if set, wrong := varying(nil, text); wrong == nil && (isKey || definesFactor) { // From reports the others
 			sets = append(sets, set)
 		}
 	}

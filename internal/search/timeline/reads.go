@@ -8,7 +8,6 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/typenames"
 	"lightcone/sim"
-	"lightcone/sim/check"
 	"lightcone/sim/trace"
 )
 
@@ -21,7 +20,8 @@ type clientNote struct {
 	isEmpty    bool   // of a response: the operation has succeeded, and has no result
 }
 
-// clientNoteOf reads a kv.Invoked or a kv.Returned. It uses reflection, since this package must not import a protocol.
+// clientNoteOf reads a kv.Invoked or a kv.Returned. It uses reflection, since this package must import neither a protocol nor
+// sim/check, which is outside the standard library. The kinds and the outcomes have the names that history files use.
 func clientNoteOf(value any) (note clientNote, ok bool) {
 	v := reflect.ValueOf(value)
 	if !v.IsValid() || v.Type().PkgPath() != typenames.KV {
@@ -29,12 +29,12 @@ func clientNoteOf(value any) (note clientNote, ok bool) {
 	}
 	switch v.Type().String() {
 	case typenames.Invoked:
-		op := v.FieldByName("Op").Interface().(check.Op)
-		note.key = op.Key
-		note.isGet = op.Kind == check.Get
+		op := v.FieldByName("Op")
+		note.key = op.FieldByName("Key").String()
+		note.isGet = fmt.Sprint(op.FieldByName("Kind")) == "get"
 	case typenames.Returned:
 		note.isResponse = true
-		note.isEmpty = v.FieldByName("Outcome").Interface() == check.OK && v.FieldByName("Result").IsZero()
+		note.isEmpty = fmt.Sprint(v.FieldByName("Outcome")) == "ok" && v.FieldByName("Result").IsZero()
 	default:
 		return note, false
 	}
