@@ -32,6 +32,7 @@ func (s served) threeGenerals(t *testing.T) {
 
 	r.visit("#watch=generals&set=nodes=3")
 	r.sees("verdict", "violation").sees("headline", "3 generals are too few for 1 traitor")
+	ask[bool](r.tab, `scrollTo(0, 0), true`)
 	r.screenshot("three-generals")
 
 	// A liar does not move onto another liar, where the two lies would cancel.
