@@ -91,18 +91,8 @@ func (f findings) headline(o *scenario.Outcome) string {
 	default:
 		checks = passed(o, saw == "" && elections == "" && f.views.Headline() == "")
 	}
-	sentences := []string{cause, firstBerkeleyRound(o), elections, consequence, saw, f.views.Headline(), checks}
+	sentences := []string{cause, elections, consequence, saw, f.views.Headline(), checks}
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
-}
-
-// firstBerkeleyRound returns the sentences on the first round of the Berkeley algorithm, or "".
-func firstBerkeleyRound(o *scenario.Outcome) string {
-	sync := o.Plan.Scenario.Clocks.Sync
-	findings := o.Account.Findings
-	if sync == nil || sync.Method != "berkeley" || len(findings) == 0 || o.Plan.Scenario.Study != "" { // a study has findings too
-		return ""
-	}
-	return findings[0]
 }
 
 // firstEffectOfTiming returns the first moment that shows what a network without a bound on delays does to a run.

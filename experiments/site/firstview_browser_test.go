@@ -118,6 +118,8 @@ func (s served) leadingMetrics(t *testing.T) {
 	r := s.openStill(t, "#watch=raft")
 	leading := compare(r.act("write", 2).act("crash"))
 	require.NotEmpty(t, leading)
+	ask[bool](r.tab, `$('differences').scrollIntoView({ block: 'center' }), true`)
+	r.screenshot("compared-outages")
 	assert.Equal(t, "longest outage", leading[0])
 	assert.LessOrEqual(t, len(leading), 9)
 	assert.NotRegexp(t, "messages[a-z ]* per operation", r.text("differences"), "nearly all messages are heartbeats")

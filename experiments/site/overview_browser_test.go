@@ -50,10 +50,10 @@ var clockDriftTries = []experiment{
 		require.Equal(r, 1, r.shapes(".backward"))
 	}},
 	{"tolerance to 2s", func(r reader) {
-		r.sees("headline", `without 1 outlier \(n3\)`)
-		withoutOutlier := r.number("headline", `average is \+#ms`)
-		r.set("clocks.sync.tolerance", "2s").sees("headline", "with no outlier")
-		require.Greater(r, r.number("headline", `average is \+#ms`), withoutOutlier)
+		r.sees("results", `without 1 outlier \(n3\)`)
+		withoutOutlier := r.number("results", `average is \+#ms`)
+		r.set("clocks.sync.tolerance", "2s").sees("results", "with no outlier")
+		require.Greater(r, r.number("results", `average is \+#ms`), withoutOutlier)
 	}},
 }
 

@@ -37,4 +37,4 @@ steps:
     try: Set the tolerance to 2s. The faulty clock now counts, and pulls the others ahead.
     show: [overview, diagram]
     settings: [clocks.sync.tolerance]
-    expect: [outlier]
+    expect: [apart]
