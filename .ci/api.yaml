@@ -51,3 +51,12 @@ added:
   - experiments/document.QuantityText.Ends
   - experiments/sweep.Options.Read # stress and compare read their scenarios themselves
   - models/sheet.Problem.NoHeader
+  - experiments/page.Question.Retimed # the page's script reads and writes these fields as JSON
+  - experiments/page.Opened.Retimed
+  - experiments/page.Reading.Liars
+  - experiments/page.Reading.Lies
+  - experiments/page.Run.Compared
+  - experiments/page.Run.Fails
+  - experiments/page.Scene.SendsMessages
+  - experiments/page.Scene.SetsTimers
+  - experiments/page.states.Walls

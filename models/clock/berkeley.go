@@ -47,6 +47,9 @@ func (r Round) String() string {
 	return fmt.Sprintf("average offset %v (%s, %s)", r.Average, prose.Count(len(r.Readings), "clock"), prose.Count(outliers, "outlier"))
 }
 
+// poll is the master's current round. A Synced refers to it by a pointer, so that the type stays comparable.
+type poll struct{ nodes []polled }
+
 // polled is what the master knows about one node in the current round.
 type polled struct {
 	hasReplied bool
@@ -62,8 +65,8 @@ func (s *Synced) startRound(env *sim.Env) {
 	if s.open {
 		s.endRound(env)
 	}
-	s.polled = make([]polled, env.Nodes())
-	s.polled[env.ID()].hasReplied = true
+	s.polled = &poll{nodes: make([]polled, env.Nodes())}
+	s.polled.nodes[env.ID()].hasReplied = true
 	s.missing = env.Nodes() - 1
 	s.tries = 0
 	s.askMissing(env)
@@ -74,7 +77,7 @@ func (s *Synced) startRound(env *sim.Env) {
 
 func (s *Synced) askMissing(env *sim.Env) {
 	s.beginTry(env)
-	for id, p := range s.polled {
+	for id, p := range s.polled.nodes {
 		if !p.hasReplied {
 			env.Send(sim.NodeID(id), Query{Seq: s.seq, T1: env.Wall()})
 		}
@@ -94,11 +97,11 @@ func (s *Synced) onRoundTimeout(env *sim.Env) {
 
 // onRoundReply estimates a clock as Cristian's algorithm does. It ignores late and duplicate replies.
 func (s *Synced) onRoundReply(env *sim.Env, from sim.NodeID, m Reply) {
-	if !s.open || m.Seq != s.seq || s.polled[from].hasReplied {
+	if !s.open || m.Seq != s.seq || s.polled.nodes[from].hasReplied {
 		return
 	}
 	rtt := env.Now().Sub(s.sent)
-	s.polled[from] = polled{hasReplied: true, reply: m, delay: rtt, lead: m.T3.Sub(env.Now()) + rtt/2}
+	s.polled.nodes[from] = polled{hasReplied: true, reply: m, delay: rtt, lead: m.T3.Sub(env.Now()) + rtt/2}
 	s.missing--
 	if s.missing == 0 {
 		s.endRound(env)
@@ -111,9 +114,9 @@ func (s *Synced) endRound(env *sim.Env) {
 	env.Cancel(s.late)
 	master := env.ID()
 	ownLead := env.Wall().Sub(env.Now())
-	s.polled[master].lead = ownLead
+	s.polled.nodes[master].lead = ownLead
 	var readings []Reading
-	for id, p := range s.polled {
+	for id, p := range s.polled.nodes {
 		if p.hasReplied {
 			readings = append(readings, Reading{Node: sim.NodeID(id), Offset: p.lead - ownLead, Delay: p.delay})
 		}
@@ -122,7 +125,7 @@ func (s *Synced) endRound(env *sim.Env) {
 	env.Note(round)
 	for _, r := range readings {
 		if r.Node != master {
-			reply := s.polled[r.Node].reply
+			reply := s.polled.nodes[r.Node].reply
 			env.Send(r.Node, Adjustment{Seq: reply.Seq, T3: reply.T3, By: round.Average - r.Offset})
 		}
 	}

@@ -26,7 +26,7 @@ type Synced struct {
 
 	// With Berkeley, the master's exchange is with all other nodes at once. At those, seq is that of the last query, and
 	// open means that they await its adjustment.
-	polled   []polled  // at the master, by node
+	polled   *poll     // at the master
 	missing  int       // at the master: the nodes that have not replied in this round
 	reported sim.Local // at the other nodes: the wall time in the last reply
 
@@ -163,7 +163,9 @@ func (s *Synced) Clone() sim.Process {
 	}
 	c := *s
 	c.inner = inner.Clone()
-	c.polled = slices.Clone(s.polled)
+	if s.polled != nil {
+		c.polled = &poll{nodes: slices.Clone(s.polled.nodes)}
+	}
 	return &c
 }
 
