@@ -33,8 +33,8 @@ steps:
     from: 0s
     set: [protocol=idle, params=null, faults=null, nodes=4, duration=5s, network.latency=40ms..60ms,
       "clocks={offset: [0s, 250ms, -100ms, 900ms], drift: [0, 1%, -1%, 20%], sync: {method: berkeley, every: 2s, tolerance: 400ms}}"]
-    caption: The Berkeley algorithm trusts no single clock. n0 polls all clocks, averages those that are within 400 ms of each other, and tells each node how far to adjust. n3 is an outlier, so it is corrected, but has no say.
-    try: Set the tolerance to 2s. The faulty clock now counts, and pulls the others ahead.
+    caption: In the Berkeley algorithm, n0 polls all clocks and moves each to their average. The outlier n3 has no say.
+    try: Set the tolerance to 2s. n3 now pulls the others ahead.
     show: [overview, diagram]
     settings: [clocks.sync.tolerance]
     expect: [apart]
