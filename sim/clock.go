@@ -47,3 +47,48 @@ func (s wallSnapshot) Wall(t Time) Local {
 
 // WallRead reports whether any process has read its wall clock in this world.
 func (w *World) WallRead() bool { return w.checks.wallRead }
+
+func (w *World) giveClock(id NodeID) {
+	if w.cfg.Clock == nil {
+		return
+	}
+	r := NewRand(w.cfg.Seed, forClock, uint64(id))
+	c := w.cfg.Clock(id, &r)
+	if c == nil || c == (PerfectClock{}) {
+		return
+	}
+	x := w.coldOf(id)
+	x.clock = c
+	x.wallClock, _ = c.(WallClock)
+	w.nodes[id].status |= statusClock
+}
+
+// local returns the reading of a node's monotonic clock.
+func (w *World) local(id NodeID) Local {
+	if w.nodes[id].status&statusClock == 0 {
+		return Local(w.now)
+	}
+	return w.cold[id].clock.Read(w.now)
+}
+
+// wall returns the reading of a node's wall clock.
+func (w *World) wall(id NodeID) Local {
+	if !w.anyCold {
+		return Local(w.now)
+	}
+	x := w.cold[id]
+	switch {
+	case x == nil:
+		return Local(w.now)
+	case x.wallClock != nil:
+		return x.wallClock.Wall(w.now) + x.step
+	case x.clock != nil:
+		return x.clock.Read(w.now) + x.step
+	}
+	return Local(w.now) + x.step
+}
+
+func (w *World) stepWall(id NodeID, by Local) {
+	w.coldOf(id).step += by
+	w.mark(Event{Kind: WallStepped, Node: id, Step: by})
+}

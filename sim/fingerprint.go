@@ -224,3 +224,10 @@ func (f *printer) entries(h uint64, v reflect.Value) uint64 {
 	h = fold(h, uint64(v.Len()))
 	return fold(h, sum)
 }
+
+// Fingerprinter computes the [Fingerprint] of many values faster, since it remembers their types. The zero Fingerprinter
+// is ready to use.
+type Fingerprinter struct{ strict strictness }
+
+// Of returns Fingerprint(&v), which tells apart types that have the same name.
+func (f *Fingerprinter) Of(v any) uint64 { return f.strict.cachingPrinter().print(&v) }

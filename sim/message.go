@@ -2,268 +2,77 @@ package sim
 
 import (
 	"fmt"
-	"time"
+	"reflect"
+	"strconv"
+	"strings"
 )
 
-// networkState is the state of the network during a run.
-type networkState struct {
-	model       Network // the network in use
-	undisturbed Network // Config.Network, without the disturbances that faults add
-	randKey     uint64  // see messageRand
+// Message is an immutable value that nodes send to each other. After Send, neither the message nor anything that it
+// points to may be modified. Strict mode (Config.Strict) detects such changes.
+type Message any
 
-	// With PerLink naming, one of these counts the messages sent on each link.
-	linkCounts       []uint32          // with few nodes, indexed by from*nodes+to
-	sparseLinkCounts map[uint64]uint32 // with many nodes, keyed by from<<32|to
+// Words is a small message that is sent without being boxed in an interface, so that sending it does not allocate. See
+// Env.SendWords and [WordReceiver].
+type Words struct{ A, B, C uint64 }
 
-	toDrop   map[MessageName]struct{} // Config.Drop
-	cuts     []*activeCut
-	held     []heldMessage // caught by a Hold and not released yet
-	released []heldMessage // empty; releaseMessages reuses its memory
-	lying    lying
-	order    *linkOrder // nil unless the world keeps links FIFO
+// Sizer is a message that reports its size in bytes, for networks with limited bandwidth. Other messages have size
+// [DefaultSize].
+type Sizer interface{ Size() int }
 
-	// These are the arguments of Network.Route, which would otherwise be allocated for each message.
-	packet Packet
-	copies [4]Copy
+// DefaultSize is the size in bytes of a message that does not implement Sizer.
+const DefaultSize = 100
+
+// SizeOf returns the size of m in bytes.
+func SizeOf(m Message) int {
+	if s, ok := m.(Sizer); ok {
+		return s.Size()
+	}
+	return DefaultSize
 }
 
-func newNetworkState(cfg *Config) networkState {
-	n := networkState{
-		model:   cloneNetwork(cfg.Network),
-		randKey: NewRand(cfg.Seed, forNetwork).key,
-		lying:   newLying(cfg.Liars),
-		order:   newLinkOrder(cfg),
-		packet:  Packet{Seed: cfg.Seed},
-	}
-	n.undisturbed = n.model
-	if cfg.Naming == PerLink && cfg.Nodes <= denseLinks {
-		n.linkCounts = make([]uint32, cfg.Nodes*cfg.Nodes)
-	} else if cfg.Naming == PerLink {
-		n.sparseLinkCounts = map[uint64]uint32{}
-	}
-	if len(cfg.Drop) > 0 {
-		n.toDrop = map[MessageName]struct{}{}
-	}
-	for _, m := range cfg.Drop {
-		n.toDrop[m] = struct{}{}
-	}
-	return n
+// MessageName identifies one message of a run: the K-th message, counting from 1, that From sent to To. The name is not
+// affected by edits elsewhere in the run.
+type MessageName struct {
+	From, To NodeID
+	K        uint64
 }
 
-// launch sends the message in slot i: it numbers the message, routes it through the network and queues its copies.
-func (w *World) launch(i uint32, from, to NodeID) {
-	s := &w.pending.slots[i]
-	w.totals.records++
-	w.totals.stats.Sent++
-	s.from, s.to, s.copy, s.link = from, to, 0, w.totals.records
-	s.k = w.number(from, to)
-	if w.slow.onSend && !w.inspectSend(i, s) {
-		return
-	}
-	if from == to {
-		w.schedule(i, s, 0)
-		return
-	}
-	if len(w.net.lying.now) > 0 {
-		w.route(i)
-		return
-	}
-
-	// The rest is route without lies, with fast paths for the default network and for a message with one intact copy.
-	if d, ok := w.net.model.(ConstantDelay); ok && d >= 0 {
-		w.schedule(i, s, time.Duration(d))
-		return
-	}
-	w.step.rand = w.messageRand(from, to, s.k)
-	copies := w.net.model.Route(w.net.copies[:0], w.packetOf(s), &w.step.rand)
-	if len(copies) == 1 && copies[0].Cause == Delivered && copies[0].Altered == nil && copies[0].Delay >= 0 {
-		if w.cfg.Shuffle || w.pending.queue.radix != nil {
-			w.schedule(i, s, copies[0].Delay)
-		} else { // schedule, inlined
-			w.pending.queue.tree.set(i, key{uint64(w.now.Add(copies[0].Delay)), w.rank(i)})
-		}
-		return
-	}
-	w.scatter(i, copies)
+func (m MessageName) String() string {
+	return m.From.String() + "->" + m.To.String() + "#" + strconv.FormatUint(m.K, 10)
 }
 
-// route passes the message in slot i to the network and queues its copies.
-func (w *World) route(i uint32) {
-	s := &w.pending.slots[i]
-	p := w.packetOf(s)
-	w.step.rand = w.messageRand(s.from, s.to, s.k)
-	if w.liesNow(s.from) {
-		w.deceive(i, p)
-		return
+// ParseMessageName parses the format that String returns, such as n0->n1#3.
+func ParseMessageName(s string) (MessageName, error) {
+	ends, k, _ := strings.Cut(s, "#")
+	from, to, _ := strings.Cut(ends, "->")
+	f, err1 := strconv.ParseUint(strings.TrimPrefix(from, "n"), 10, 31)
+	t, err2 := strconv.ParseUint(strings.TrimPrefix(to, "n"), 10, 31)
+	n, err3 := strconv.ParseUint(k, 10, 64)
+	if m := (MessageName{NodeID(f), NodeID(t), n}); err1 == nil && err2 == nil && err3 == nil && n > 0 && m.String() == s {
+		return m, nil
 	}
-	w.scatter(i, w.net.model.Route(w.net.copies[:0], p, &w.step.rand))
+	return MessageName{}, fmt.Errorf("sim: message is %.60q, want a name such as n0->n1#3", s)
 }
 
-// packetOf returns the message in s as the network sees it. The packet is reused for every message.
-func (w *World) packetOf(s *slot) *Packet {
-	p := &w.net.packet
-	p.Now, p.From, p.To, p.K = w.now, s.from, s.to, uint64(s.k)
-	if s.kind == slotWords {
-		p.Message, p.Words = nil, &s.words
-	} else {
-		p.Message, p.Words = s.value, nil
-	}
-	return p
-}
+// Typed is a message that names its own type. Implement it if one Go type carries several kinds of messages, so that a
+// [Hold] or a [Block] can tell them apart.
+type Typed interface{ MessageType() string }
 
-// messageRand returns the random stream of the k-th message from one node to another.
-func (w *World) messageRand(from, to NodeID, k uint32) Rand {
-	return Rand{key: w.net.randKey + uint64(from)*fromStep + uint64(to)*toStep + uint64(k)*kStep}
-}
-
-// inspectSend is the slow path of sending the message in slot i, which few runs need. It handles observers and strict mode,
-// and returns false if Config.Drop or a fault drops or holds the message, or if the message is already routed.
-func (w *World) inspectSend(i uint32, s *slot) bool {
-	if w.wants(Send) {
-		w.notify(Event{Kind: Send, Node: s.from, From: s.from, To: s.to, K: uint64(s.k), Value: s.message()})
+// MessageType returns the name of a message's type without its package, such as "Prepare". A pointer has the name of the
+// type that it points to, and a [Typed] message chooses its name.
+func MessageType(m Message) string {
+	if typed, ok := m.(Typed); ok {
+		return typed.MessageType()
 	}
-	if w.cfg.Strict {
-		w.pending.seals[i] = w.seal(s.message())
+	t := reflect.TypeOf(m)
+	if t == nil {
+		return ""
 	}
-	if s.from == s.to && !w.step.withheld {
-		return true
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
 	}
-	if w.step.withheld || len(w.net.toDrop) > 0 && w.net.isToDrop(s) {
-		w.step.withheld = false
-		w.drop(s, Edited, w.now)
-	} else if len(w.net.cuts) > 0 && w.severed(s.from, s.to) {
-		w.drop(s, Partition, w.now)
-	} else if len(w.faults.conditions) > 0 && w.omitted(sending, s) {
-		w.drop(s, Omission, w.now)
-	} else if len(w.faults.conditions) == 0 || !w.intercepted(i) {
-		if w.net.order == nil {
-			return true
-		}
-		w.route(i) // the fast paths of launch do not keep the order
-		return false
+	if name := t.Name(); name != "" {
+		return name
 	}
-	w.unalloc(i)
-	return false
-}
-
-// isToDrop reports whether Config.Drop lists the message in s.
-func (n *networkState) isToDrop(s *slot) bool {
-	_, listed := n.toDrop[MessageName{s.from, s.to, uint64(s.k)}]
-	return listed
-}
-
-// A message's random stream starts at an offset that is a linear combination of its sender, receiver and sequence
-// number, with these multipliers; Uint64 then mixes it. They are odd numbers with no pattern, so that streams overlap
-// no more often than by chance. They come from the digits of the square roots of 2, 3 and 7. The root of 5 is skipped
-// because it is tied to the golden ratio, which is the step between draws.
-const (
-	fromStep = 0x6a09e667f3bcc909
-	toStep   = 0xbb67ae8584caa73b
-	kStep    = 0xa54ff53a5f1d36f1
-)
-
-// scatter queues the copies of the message in slot i when the network returned anything other than one ordinary copy.
-func (w *World) scatter(i uint32, copies []Copy) {
-	m := w.pending.slots[i]
-	if len(copies) == 0 {
-		w.drop(&m, Loss, w.now)
-	} else {
-		w.totals.stats.Duplicated += uint64(len(copies) - 1)
-	}
-	var print seal
-	if w.cfg.Strict {
-		print = w.pending.seals[i]
-	}
-	free := true // slot i is not used yet
-	for n, c := range copies {
-		if c.Delay < 0 || n > 255 {
-			panic(misuse{fmt.Sprintf("the network (%T) gave copy %d of %v a delay of %v, want 0 or more and at most 256 copies",
-				w.net.model, n, MessageName{m.from, m.to, uint64(m.k)}, c.Delay)})
-		}
-		m.copy = uint8(n)
-		if c.Cause != Delivered {
-			w.drop(&m, c.Cause, w.now.Add(c.Delay))
-			continue
-		}
-		if !free {
-			i = w.alloc()
-		}
-		free = false
-		s := &w.pending.slots[i]
-		*s = m
-		if w.cfg.Strict {
-			w.pending.seals[i] = print
-		}
-		if c.Altered != nil {
-			s.alter(c.Altered)
-			if w.cfg.Strict {
-				w.pending.seals[i] = w.seal(c.Altered)
-			}
-		}
-		if w.net.order != nil {
-			c.Delay = w.net.order.delay(m.from, m.to, w.now, c.Delay)
-		}
-		w.schedule(i, s, c.Delay)
-	}
-	if free {
-		w.unalloc(i)
-	}
-}
-
-// schedule queues the arrival of the message in slot i.
-func (w *World) schedule(i uint32, s *slot, d time.Duration) {
-	rank := w.rank(i)
-	if w.cfg.Shuffle {
-		rank = w.tie(uint64(uint32(s.from))<<32|uint64(uint32(s.to)), uint64(s.k)<<8|uint64(s.copy), i)
-	}
-	k := key{uint64(w.now.Add(d)), rank}
-	if w.pending.queue.radix == nil {
-		w.pending.queue.tree.set(i, k)
-	} else {
-		w.pending.queue.radix.push(k)
-	}
-}
-
-// number returns the sequence number (MessageName.K) of the next message from one node to another.
-func (w *World) number(from, to NodeID) uint32 {
-	switch {
-	case w.net.linkCounts != nil:
-		l := &w.net.linkCounts[int(from)*len(w.nodes)+int(to)]
-		*l++
-		return *l
-	case w.net.sparseLinkCounts != nil:
-		l := uint64(uint32(from))<<32 | uint64(uint32(to))
-		w.net.sparseLinkCounts[l]++
-		return w.net.sparseLinkCounts[l]
-	}
-	n := &w.nodes[from]
-	n.sent++
-	return n.sent
-}
-
-// drop records that the message, or duplicate of a message, in s was lost.
-func (w *World) drop(s *slot, c Cause, at Time) {
-	w.totals.stats.Dropped[c]++
-	w.totals.records++
-	w.totals.digest.add(uint64(w.now), uint64(Drop)<<56|uint64(s.copy)<<48|uint64(c)<<40|uint64(uint32(s.to)), uint64(uint32(s.from))<<32|uint64(s.k))
-	if w.wants(Drop) {
-		w.notify(Event{Kind: Drop, Node: Nobody, From: s.from, To: s.to, K: uint64(s.k), Copy: s.copy, Cause: c, At: at, Link: s.link, Value: s.message()})
-	}
-}
-
-// dropArriving records that the message in slot i was lost on arrival.
-func (w *World) dropArriving(i uint32, c Cause) {
-	m := w.pending.slots[i]
-	w.take(i)
-	w.drop(&m, c, w.now)
-}
-
-// severed reports whether a cut blocks messages from a to b.
-func (w *World) severed(a, b NodeID) bool {
-	for _, c := range w.net.cuts {
-		if c.from.has(a) && c.to.has(b) || !c.cut.OneWay && c.from.has(b) && c.to.has(a) {
-			return true
-		}
-	}
-	return false
+	return t.String()
 }

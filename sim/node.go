@@ -1,5 +1,7 @@
 package sim
 
+import "fmt"
+
 // node is the per-node state that every event touches. It fits in one cache line.
 type node struct {
 	ambient ambientNode // takes no space without simtest.Main
@@ -52,21 +54,6 @@ type cold struct {
 	omitted   bool       // see View.Omitted
 }
 
-func (w *World) giveClock(id NodeID) {
-	if w.cfg.Clock == nil {
-		return
-	}
-	r := NewRand(w.cfg.Seed, forClock, uint64(id))
-	c := w.cfg.Clock(id, &r)
-	if c == nil || c == (PerfectClock{}) {
-		return
-	}
-	x := w.coldOf(id)
-	x.clock = c
-	x.wallClock, _ = c.(WallClock)
-	w.nodes[id].status |= statusClock
-}
-
 func (w *World) coldOf(id NodeID) *cold {
 	if w.cold[id] == nil {
 		w.cold[id] = &cold{}
@@ -90,32 +77,30 @@ func (w *World) peersOf(id NodeID) []NodeID {
 	return w.peerRing[int(id)+1 : int(id)+n : int(id)+n]
 }
 
-// local returns the reading of a node's monotonic clock.
-func (w *World) local(id NodeID) Local {
-	if w.nodes[id].status&statusClock == 0 {
-		return Local(w.now)
-	}
-	return w.cold[id].clock.Read(w.now)
+// boot runs the first Init of a node.
+func (w *World) boot(id NodeID) {
+	w.booted++
+	w.start(id)
 }
 
-// wall returns the reading of a node's wall clock.
-func (w *World) wall(id NodeID) Local {
-	if !w.anyCold {
-		return Local(w.now)
+// start creates a node's process and runs its Init.
+func (w *World) start(id NodeID) {
+	n := &w.nodes[id]
+	w.blame(id)
+	n.ambient = ambientNode{}
+	w.step.ambient.enter(id)
+	n.proc = w.cfg.New(id)
+	if n.proc == nil {
+		panic(misuse{fmt.Sprintf("Config.New(%v) returned nil, want a Process", id)})
 	}
-	x := w.cold[id]
-	switch {
-	case x == nil:
-		return Local(w.now)
-	case x.wallClock != nil:
-		return x.wallClock.Wall(w.now) + x.step
-	case x.clock != nil:
-		return x.clock.Read(w.now) + x.step
+	n.inspect()
+	n.status |= statusUp
+	w.totals.handlers++
+	w.mark(Event{Kind: Init, Node: id})
+	env := w.beginHandler(id)
+	n.proc.Init(env)
+	w.step.ambient.leave()
+	if w.slow.afterHandler || w.step.crashing {
+		w.finishHandler(env)
 	}
-	return Local(w.now) + x.step
-}
-
-func (w *World) stepWall(id NodeID, by Local) {
-	w.coldOf(id).step += by
-	w.mark(Event{Kind: WallStepped, Node: id, Step: by})
 }

@@ -8,10 +8,6 @@ type strictness struct {
 	envs    []Env // allocated, and not yet given to a handler
 }
 
-// hashWatcher is an Observer that wants to know the cost of strict mode. It gets the world's count of the elements of slices and
-// the entries of maps that have been hashed.
-type hashWatcher interface{ WatchHashing(items *uint64) }
-
 // envBatch is how many Envs strict mode allocates at once.
 const envBatch = 64
 

@@ -123,3 +123,12 @@ func (v View) Stats() Stats {
 	v.w.checks.clockReads++
 	return v.w.stats()
 }
+
+// Unsynced returns how many writes of a node are issued but not yet durable.
+func (v View) Unsynced(id NodeID) int {
+	v.w.checks.read.Unsynced = true
+	if x := v.w.cold[id]; x != nil {
+		return len(x.store.flight)
+	}
+	return 0
+}

@@ -7,7 +7,7 @@ import (
 	"lightcone/sim"
 )
 
-// rehearsal is what a world offers to its Watcher. sim/rehearsal.go describes the methods.
+// rehearsal is what a world offers to its Watcher. sim/hooks_rehearsal.go describes the methods.
 type rehearsal interface {
 	Cue(*sim.Event) func(sim.Process, []sim.Stored) sim.Handled
 	Called(*sim.Event) uint64

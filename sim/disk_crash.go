@@ -1,0 +1,71 @@
+package sim
+
+// settleWrites resolves the writes in flight during a crash, and discards the writes that were only cached.
+func (w *World) settleWrites(id NodeID) {
+	st := &w.cold[id].store
+	flight, cached := st.flight, st.cached
+	st.flight, st.cached = nil, nil
+	st.last = w.now
+	w.unstall(st)
+	for _, x := range cached {
+		st.damaged = true
+		if x.torn {
+			w.applyTorn(id, &x)
+		}
+		w.mark(Event{Kind: WriteLost, Node: id, Text: x.key, Value: x.value, Link: x.link, Fate: x.fate()})
+	}
+	for _, x := range flight {
+		switch fate := w.fateOf(id, &x); fate {
+		case WriteKept:
+			w.checkWritten(id, x.key, x.value, x.seal)
+			st.data.put(x.key, x.value, x.seal)
+			w.mark(Event{Kind: Durable, Node: id, Text: x.key, Value: x.value, Link: x.link})
+		case WriteTorn:
+			w.applyTorn(id, &x)
+			fallthrough
+		default:
+			w.mark(Event{Kind: WriteLost, Node: id, Text: x.key, Value: x.value, Link: x.link, Fate: fate})
+		}
+	}
+}
+
+// fateOf returns what a crash does to a write in flight.
+func (w *World) fateOf(id NodeID, x *write) WriteFate {
+	switch {
+	case x.wait || w.disk == nil:
+		return WriteGone
+	case len(w.faults.conditions) > 0 && w.tears(id, x):
+		return WriteTorn
+	}
+	r := w.fateRand(id, x)
+	return w.disk.Fate(id, x.key, x.value, &r)
+}
+
+// fateRand returns the random stream for a write's outcome in a crash, which is separate from the stream for its
+// latency.
+func (w *World) fateRand(id NodeID, x *write) Rand {
+	r := w.writeRand(id, x.number)
+	return NewRand(r.key, 1)
+}
+
+// applyTorn leaves part of a write on the disk.
+func (w *World) applyTorn(id NodeID, x *write) {
+	r := w.fateRand(id, x)
+	if !x.torn && w.disk != nil {
+		w.disk.Fate(id, x.key, x.value, &r) // skip the draws that decided the write's fate
+	}
+	torn := Torn{Have: tear(x.value, &r)}
+	w.cold[id].store.data.put(x.key, torn, w.seal(torn))
+}
+
+// tear returns the part of a value that a torn write left.
+func tear(v any, r *Rand) any {
+	switch v := v.(type) {
+	case string:
+		return v[:r.IntN(len(v)+1)]
+	case []byte:
+		n := r.IntN(len(v) + 1)
+		return v[:n:n]
+	}
+	return nil
+}

@@ -1,0 +1,177 @@
+package sim
+
+import (
+	"fmt"
+	"time"
+)
+
+// storage is a node's durable state and its writes in flight.
+type storage struct {
+	data    table
+	flight  []write // in issue order
+	written uint64  // writes issued so far
+	last    Time    // when the latest write becomes durable
+
+	syncStart   Time   // on a SyncingDisk, when the sync that ends at last begins
+	syncHandler uint64 // the number of the handler that asked for that sync
+
+	factor  float64   // the slowdown factor; 0 means 1
+	full    bool      // the disk is full
+	stalled []stalled // the writes and messages blocked by a full disk, in order
+	cached  []write   // writes that were acknowledged but are not durable; the process sees them until it crashes
+	backup  table
+	damaged bool // see View.LostData
+}
+
+// write is one write in flight.
+type write struct {
+	number uint64
+	link   uint64 // its Persist record
+	key    string
+	value  any
+	seal   seal // in strict mode, the seal of value
+	wait   bool // blocked by a full disk
+	torn   bool // for a cached write: a crash leaves it torn
+}
+
+func (w *World) writeRand(id NodeID, number uint64) Rand {
+	return NewRand(w.cfg.Seed, forDisk, uint64(id), number)
+}
+
+// persist implements Env.Persist.
+func (w *World) persist(e *Env, under string, value any) {
+	st := &w.coldOf(e.id).store
+	st.written++
+	w.totals.stats.Writes++
+	sealed := w.seal(value)
+	if w.cfg.Strict {
+		w.totals.content.add(uint64(uint32(e.id)), sealed.print, uint64(w.now))
+	}
+	w.tally(Persist, e.id, 0)
+	if w.wants(Persist) {
+		w.notify(Event{Kind: Persist, Node: e.id, Text: under, Value: value})
+	}
+	x := write{number: st.written, link: w.totals.records, key: under, value: value, seal: sealed, wait: st.full}
+	if st.full {
+		st.flight = append(st.flight, x)
+		st.stalled = append(st.stalled, stalled{write: st.written})
+		e.barrier = whenThereIsRoom
+		return
+	}
+	done := w.durableAt(e.id, &x)
+	if done == w.now && len(st.flight) == 0 {
+		w.land(e.id, &x)
+		return
+	}
+	st.flight = append(st.flight, x)
+	w.await(e.id, x.number, done)
+	e.barrier = done
+}
+
+// durableAt returns when a write that starts now becomes durable. It never completes before an earlier write.
+func (w *World) durableAt(id NodeID, x *write) Time {
+	st := &w.cold[id].store
+	if w.disk == nil {
+		return w.now
+	}
+	w.step.rand = w.writeRand(id, x.number) // a local Rand would be heap-allocated for each write
+	d := w.disk.Latency(w.now, id, x.key, x.value, &w.step.rand)
+	if d < 0 {
+		panic(misuse{fmt.Sprintf("the disk (%T) gave a write of %v a latency of %v, want 0 or more", w.disk, id, d)})
+	}
+	if st.factor > 1 && d > 0 {
+		d = scaled(d, st.factor)
+	}
+	if disk, ok := w.disk.(SyncingDisk); ok && disk.Syncs() != SyncParallel {
+		return w.queueSync(st, disk.Syncs(), d)
+	}
+	return max(w.now.Add(d), st.last)
+}
+
+// queueSync returns when a write becomes durable on a disk that does one sync at a time. The write joins the last sync
+// in the queue if it can, and otherwise adds one that takes d.
+func (w *World) queueSync(st *storage, mode SyncMode, d time.Duration) Time {
+	busy := st.last > w.now
+	sameHandler := st.syncHandler == w.totals.handlers
+	notBegun := st.syncStart > w.now
+	if busy && (sameHandler || mode == SyncGroup && notBegun) {
+		return st.last
+	}
+	st.syncStart = max(w.now, st.last)
+	st.syncHandler = w.totals.handlers
+	return st.syncStart.Add(d)
+}
+
+// await queues the completion of a write.
+func (w *World) await(id NodeID, number uint64, done Time) {
+	w.cold[id].store.last = done
+	i := w.alloc()
+	s := &w.pending.slots[i]
+	s.kind, s.to, s.words.A = slotDurable, id, number
+	w.pending.queue.push(key{uint64(done), w.rank(i)})
+}
+
+// land completes a write, which becomes durable unless a disk fault loses or tears it.
+func (w *World) land(id NodeID, x *write) {
+	st := &w.cold[id].store
+	if len(w.faults.conditions) == 0 || !w.fakesWrite(id, x) {
+		if len(st.cached) > 0 {
+			st.dropCached(x.key)
+		}
+		st.data.put(x.key, x.value, x.seal)
+	}
+	w.tally(Durable, id, x.link)
+	if w.wants(Durable) {
+		w.notify(Event{Kind: Durable, Node: id, Text: x.key, Value: x.value, Link: x.link})
+	}
+}
+
+// completeWrite makes a write durable, unless a crash has already decided its outcome.
+func (w *World) completeWrite(id NodeID, number uint64) {
+	st := &w.cold[id].store
+	if len(st.flight) == 0 || st.flight[0].number != number {
+		return
+	}
+	x := st.flight[0]
+	st.flight = append(st.flight[:0], st.flight[1:]...)
+	w.checkWritten(id, x.key, x.value, x.seal)
+	w.land(id, &x)
+	w.check(id)
+}
+
+// recall implements Env.Recall.
+func (w *World) recall(id NodeID, key string) (any, bool) {
+	x := w.cold[id]
+	if x == nil {
+		return nil, false
+	}
+	for _, writes := range [...][]write{w.step.unwritten, x.store.flight} {
+		for i := len(writes) - 1; i >= 0; i-- {
+			if f := &writes[i]; f.key == key {
+				return f.value, f.value != nil
+			}
+		}
+	}
+	if v, ok := x.store.cachedValue(key); ok {
+		return v, v != nil
+	}
+	v, sealed := x.store.data.getSealed(key)
+	w.checkWritten(id, key, v, sealed)
+	return v, v != nil
+}
+
+// checkWritten verifies, in strict mode, that a persisted value has not been modified.
+func (w *World) checkWritten(id NodeID, key string, value any, sealed seal) {
+	if w.broken(sealed) {
+		w.blame(id)
+		panic(misuse{fmt.Sprintf("the value that %v persisted under %q (%T) was changed afterwards: persisted values are immutable", id, key, value)})
+	}
+}
+
+// durable implements View.Durable.
+func (w *World) durable(id NodeID, key string) (any, bool) {
+	if w.cold[id] == nil {
+		return nil, false
+	}
+	return w.cold[id].store.data.get(key)
+}

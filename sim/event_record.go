@@ -1,0 +1,173 @@
+package sim
+
+import "math/bits"
+
+// totals summarizes the run so far.
+type totals struct {
+	records  uint64 // the ID of the last Event
+	handlers uint64 // handlers and actions executed
+	digest   digest
+	content  digest // in strict mode, the hash of the contents of messages, notes and writes
+	stats    Stats
+}
+
+// observerState is what the world keeps for its observers.
+type observerState struct {
+	all      []watcher
+	steppers []StepObserver // those that inspect each step
+	wanted   kinds          // the kinds of events that any observer or trigger wants
+	event    Event          // reused for every call of Observe
+	badges   []badge        // each node's last status; allocated when first wanted
+
+	onBarrier func() // is set only by a Solo; Env.Barrier has no event, so that a needless call cannot change a run
+}
+
+func (s *observerState) add(o Observer) {
+	s.all = append(s.all, newWatcher(o))
+	if stepper, ok := o.(StepObserver); ok {
+		s.steppers = append(s.steppers, stepper)
+	}
+}
+
+// subscribe recomputes wanted. It runs after nearly every fault.
+func (s *observerState) subscribe(triggers []armed) {
+	s.wanted = 0
+	for _, o := range s.all {
+		s.wanted |= o.wants
+	}
+	for _, t := range triggers {
+		s.wanted |= t.wants
+	}
+}
+
+func (w *World) note(id NodeID, v any) {
+	if w.cfg.Strict {
+		w.totals.content.add(uint64(uint32(id)), w.seal(v).print, uint64(w.now))
+	}
+	w.tally(Note, id, 0)
+	if w.wants(Note) {
+		w.notify(Event{Kind: Note, Node: id, Value: v})
+	}
+}
+
+// mark records the event e: it assigns the next event ID, updates the digest and notifies observers. It is not used for
+// message events.
+func (w *World) mark(e Event) {
+	w.tally(e.Kind, e.Node, uint64(e.Step)^e.Link)
+	if w.wants(e.Kind) {
+		w.notify(e)
+	}
+}
+
+// tally assigns the next event ID and updates the digest, without notifying observers. Hot paths use it so that they
+// build an Event only if an observer wants it.
+func (w *World) tally(k Kind, id NodeID, detail uint64) {
+	w.totals.records++
+	w.totals.digest.add(uint64(w.now), uint64(k)<<56|uint64(uint32(id)), detail)
+}
+
+// notify fills in an event's common fields, such as its ID and time, and passes it to the observers. The same Event is
+// reused for every call.
+func (w *World) notify(record Event) {
+	w.observers.event = record
+	w.publishEvent()
+}
+
+// publishEvent is separate so that notify is inlined, which saves a copy of the event.
+func (w *World) publishEvent() {
+	e := &w.observers.event
+	e.ID, e.Time = w.totals.records, w.now
+	if !e.Kind.message() {
+		e.From, e.To = Nobody, Nobody
+	} else if words, ok := e.Value.(Words); ok && w.cfg.Words != nil {
+		e.Value = w.cfg.Words(words)
+	}
+	if e.At == 0 {
+		e.At = w.now
+	}
+	if e.Node >= 0 {
+		e.Local, e.Wall = w.local(e.Node), w.wall(e.Node)
+		if w.nodes[e.Node].hasProcessor() {
+			w.cold[e.Node].processor.addTimes(e)
+		}
+	}
+	w.step.ambient.suspend()
+	for _, o := range w.observers.all {
+		if o.wants.has(e.Kind) {
+			o.Observe(e)
+		}
+	}
+	w.step.ambient.resume()
+	if len(w.faults.triggers) > 0 {
+		w.showTriggers(e)
+	}
+}
+
+// kinds is a bit set of event kinds.
+type kinds uint32
+
+func (s kinds) has(k Kind) bool { return s>>k&1 != 0 }
+
+// wants reports whether any observer wants events of this kind.
+func (w *World) wants(k Kind) bool { return w.observers.wanted.has(k) }
+
+// watcher is an Observer with the event kinds that it subscribes to.
+type watcher struct {
+	Observer
+	wants kinds
+}
+
+func newWatcher(o Observer) watcher { return watcher{o, kindsOf(o)} }
+
+// kindsOf returns the event kinds that x subscribes to: those that it selects if it implements Chooser, and otherwise
+// all kinds.
+func kindsOf(x any) (wanted kinds) {
+	c, chooses := x.(Chooser)
+	for k := Init; k <= lastKind; k++ {
+		if !chooses || c.Wants(k) {
+			wanted |= 1 << k
+		}
+	}
+	return wanted
+}
+
+// badge is the status that a StatusReporter last reported.
+type badge struct{ role, text string }
+
+// showBadge notifies observers if the process's role or status text has changed.
+func (w *World) showBadge(id NodeID) {
+	b, ok := w.nodes[id].proc.(StatusReporter)
+	if !ok {
+		return
+	}
+	role, text := b.Badge()
+	if w.observers.badges == nil {
+		w.observers.badges = make([]badge, len(w.nodes))
+	}
+	if now := (badge{role, text}); w.observers.badges[id] != now {
+		w.observers.badges[id] = now
+		w.notify(Event{Kind: BadgeSet, Node: id, Role: role, Text: text})
+	}
+}
+
+// digest is a running hash of the run. Each record is mixed in with a 64-by-64-bit multiplication, and both halves of
+// the product are kept.
+type digest struct{ a, b uint64 }
+
+func (d *digest) add(x, y, z uint64) {
+	hi, lo := bits.Mul64(d.a^x^0xa0761d6478bd642f, d.b^y^0xe7037ed1a0b428db)
+	d.a, d.b = hi^z, lo^bits.RotateLeft64(d.a, 29)
+}
+
+func (d digest) sum() uint64 { return mix(d.a ^ mix(d.b)) }
+
+// refreshBadges rereads every node's role and status text, which are tracked only while an observer or trigger wants
+// them. This way a trigger sees the same status changes whether or not an observer is also tracking them.
+func (w *World) refreshBadges() {
+	w.observers.badges = make([]badge, len(w.nodes))
+	for id := range w.nodes {
+		if b, ok := w.nodes[id].proc.(StatusReporter); ok {
+			w.observers.badges[id].role, w.observers.badges[id].text = b.Badge()
+		}
+	}
+}

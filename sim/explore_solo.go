@@ -1,0 +1,178 @@
+package sim
+
+import "time"
+
+// Solo runs the handlers of one node outside any run, and returns their effects. It is for model checkers. Time stands
+// still, writes are durable at once, and messages go nowhere.
+type Solo struct {
+	w       *World
+	id      NodeID
+	handled Handled
+	seals   []seal // of the values in handled.Effects
+	printer printer
+	print   nodePrint
+}
+
+// Handled describes what one handler did. Its slices are valid until the next handler.
+type Handled struct {
+	Effects   []Effect        // in order; [CrashDuring] counts these, except for the barriers
+	Timers    []time.Duration // the lengths of the timers that it set or reset
+	Chosen    Chosen
+	ReadClock bool
+	Err       error // the handler panicked or broke a rule; only Start may be called next
+
+	// BlindSpots describes the choices that the handler made through the standard library, which [Choices] cannot vary.
+	// They are seen only under simtest.Main.
+	BlindSpots []string
+}
+
+// Effect is one effect of a handler. A call of [Env.Barrier] has the kind Durable.
+type Effect struct {
+	Kind  Kind   // Send, Persist, Note, WallStepped or Durable
+	To    NodeID // for Send
+	Key   string // for Persist
+	Value any
+
+	Changed bool // the handler modified Value after it had sent or persisted it
+}
+
+// NewSolo returns a node of the world that cfg describes, before its start. Only Nodes, Servers, New and ChooseSetting are used.
+func NewSolo(cfg Config, id NodeID) (*Solo, error) {
+	w, err := New(Config{Nodes: cfg.Nodes, Servers: cfg.Servers, New: cfg.New, ChooseSetting: cfg.ChooseSetting, Naming: PerSender})
+	if err != nil {
+		return nil, err
+	}
+	s := &Solo{w: w, id: id}
+	s.print = nodePrint{w: w, id: id}
+	s.printer = printer{node: &s.print, cache: &printCache{}}
+	w.Observe(soloObserver{s})
+	w.observers.onBarrier = s.recordBarrier
+	return s, nil
+}
+
+type soloObserver struct{ *Solo }
+
+func (soloObserver) Wants(k Kind) bool {
+	return k == Send || k == Persist || k == Note || k == WallStepped || k == TimerSet
+}
+
+func (o soloObserver) Observe(e *Event) {
+	if e.Kind == TimerSet {
+		o.handled.Timers = append(o.handled.Timers, time.Duration(e.At))
+		return
+	}
+	o.handled.Effects = append(o.handled.Effects, Effect{Kind: e.Kind, To: e.To, Key: e.Text, Value: e.Value})
+	var sealed seal
+	if e.Kind == Send || e.Kind == Persist {
+		sealed = o.w.strict.seal(e.Value)
+	}
+	o.seals = append(o.seals, sealed)
+}
+
+// recordBarrier records every barrier, since only the model checker knows whether a write is in flight.
+func (s *Solo) recordBarrier() {
+	if isQuiet := s.w.observers.wanted == 0; !isQuiet {
+		soloObserver{s}.Observe(&Event{Kind: Durable, To: Nobody})
+	}
+}
+
+// Quiet turns the recording of effects and timers off or on. A quiet Solo is faster.
+func (s *Solo) Quiet(quiet bool) {
+	s.w.observers.wanted = 0
+	if !quiet {
+		s.w.observers.wanted = s.w.observers.all[0].wants
+	}
+}
+
+// Start replaces the process with a new one, on a disk with the given contents, and runs its Init. The earlier process
+// is not changed, and may be kept.
+func (s *Solo) Start(incarnation int, disk []Stored, c Choices) Handled {
+	s.Close()
+	w := s.w
+	w.status = runStatus{}
+	s.discard(func(*slot) bool { return true })
+	w.nodes[s.id] = node{incarnation: uint32(incarnation)}
+	w.cold[s.id] = nil
+	for _, x := range disk {
+		w.coldOf(s.id).store.data.put(x.Key, x.Value, seal{})
+	}
+	return s.run(c, func() { w.start(s.id) })
+}
+
+// Receive passes a message to the process.
+func (s *Solo) Receive(from NodeID, m Message, c Choices) Handled {
+	return s.run(c, func() {
+		n := &s.w.nodes[s.id]
+		env := s.w.beginHandler(s.id)
+		if words, ok := m.(Words); ok && n.words != nil {
+			n.words.ReceiveWords(env, from, words)
+		} else {
+			n.proc.Receive(env, from, m)
+		}
+	})
+}
+
+// Timeout fires one of [Solo.Timers].
+func (s *Solo) Timeout(timer Pending, c Choices) Handled {
+	return s.run(c, func() {
+		for k := range s.w.queued {
+			if slot := &s.w.pending.slots[k.slot()]; slot.kind == slotTimer && slot.link == timer.Link {
+				s.w.fire(k.slot(), slot)
+				return
+			}
+		}
+	})
+}
+
+func (s *Solo) run(c Choices, handler func()) Handled {
+	w := s.w
+	h := &s.handled
+	*h = Handled{Effects: h.Effects[:0], Timers: h.Timers[:0]}
+	s.seals = s.seals[:0]
+	w.Steer().Dictate(s.id, c)
+	reads := w.checks.clockReads
+	h.Err = w.interfere(s.id, handler)
+	for i, sealed := range s.seals {
+		h.Effects[i].Changed = w.broken(sealed)
+	}
+	h.Chosen = w.nodes[s.id].rand.chosen()
+	h.BlindSpots = w.step.ambient.blindSpots()
+	h.ReadClock = w.checks.clockReads != reads
+	s.discard(func(x *slot) bool { return !x.isTimer() })
+	return *h
+}
+
+// discard removes some of the pending events.
+func (s *Solo) discard(which func(*slot) bool) {
+	for k := range s.w.queued {
+		if i := k.slot(); which(&s.w.pending.slots[i]) {
+			s.w.pending.slots[i].kind = slotDead
+			s.w.pending.queue.tree.remove(i)
+			s.w.release(i)
+		}
+	}
+}
+
+// Timers returns the pending timers, in the order in which they were last set or reset.
+func (s *Solo) Timers() []Pending { return s.w.Steer().Pending() }
+
+// Process returns the process, with its wrappers.
+func (s *Solo) Process() Process { return s.w.nodes[s.id].proc }
+
+// ProcessPrint describes the state of a process.
+type ProcessPrint struct {
+	Hash       uint64 // see Steering.Fingerprint
+	Whole      bool   // the hash covers all of the state
+	Values     int    // the number of values in the state, as a measure of its size
+	CopiesRand bool   // the process holds a copy of its random stream, whose choices cannot be counted
+}
+
+// Print returns a hash of the process alone.
+func (s *Solo) Print() ProcessPrint {
+	s.print = nodePrint{w: s.w, id: s.id}
+	hash := s.printer.print(&s.w.nodes[s.id].proc)
+	return ProcessPrint{Hash: hash, Whole: !s.print.opaque, Values: s.print.values, CopiesRand: s.print.copiesRand}
+}
+
+// Close releases the coroutine of a Script.
+func (s *Solo) Close() { stop(s.Process()) }

@@ -1,0 +1,166 @@
+package sim
+
+import "slices"
+
+// Condition is an action with a lasting effect, such as a slow node, omitted messages, a full disk or a degraded
+// network. A [Heal] with the same name ends it, as it ends a [Cut]. Any number of conditions can be active at once, and
+// each type documents how their effects combine. A condition stays active across crashes and restarts of its node.
+type Condition interface {
+	Action
+	Label() string            // the name; conditions that share a name are healed together
+	Validate(nodes int) error // reports every problem, for a world with that many nodes
+	subject() NodeID          // the affected node, or Nobody for the network
+}
+
+// condition is the run-time state of a lasting fault (a Condition) that has not been healed yet.
+type condition struct {
+	is   Condition
+	name string  // is.Label()
+	key  uint64  // identifies its random streams
+	left int     // how many more times it can fire; negative means unlimited
+	from nodeSet // Disturb, Hold, Block: one side; nil means all nodes
+	to   nodeSet // Disturb, Hold, Block: the other side; for an omission, the peers
+
+	began Time
+}
+
+// begin activates a condition.
+func (c *Control) begin(is Condition) {
+	if screened(c, is) {
+		return
+	}
+	w := c.w
+	if err := is.Validate(len(w.nodes)); err != nil {
+		panic(misuse{err.Error()})
+	}
+	id := is.subject()
+	name := is.Label()
+	x := condition{is: is, name: name, key: hashName(name), left: -1, began: w.now}
+	switch a := is.(type) {
+	case OmitSends:
+		x.limit(a.Max)
+		x.to = w.someOf(a.Peers)
+	case OmitReceives:
+		x.limit(a.Max)
+		x.to = w.someOf(a.Peers)
+	case LoseWrites:
+		x.limit(a.Max)
+	case TearWrites:
+		x.limit(a.Max)
+	case Disturb:
+		x.from, x.to = w.someOf(a.From), w.someOf(a.To)
+	case Hold:
+		x.from, x.to = w.someOf(a.From), w.someOf(a.To)
+	case Block:
+		x.from, x.to = w.someOf(a.From), w.someOf(a.To)
+	}
+	w.startImpairment(id, is, name)
+	w.faults.conditions = append(w.faults.conditions, x)
+	w.reconsider(id)
+}
+
+// limit lets the condition fire at most n times, unless n is 0.
+func (x *condition) limit(n int) {
+	if n > 0 {
+		x.left = n
+	}
+}
+
+// fires reports whether the condition fires this time. It fires with probability p, sampled from r.
+func (x *condition) fires(p float64, r Rand) bool {
+	if x.left == 0 || !r.Bool(p) {
+		return false
+	}
+	if x.left > 0 {
+		x.left--
+	}
+	return true
+}
+
+// healConditions ends the conditions with the given name, or all conditions if the name is empty.
+func (w *World) healConditions(name string) {
+	ends := func(x condition) bool { return name == "" || x.name == name }
+	over := make([]condition, 0, 2) // usually on the stack
+	for _, x := range w.faults.conditions {
+		if ends(x) {
+			over = append(over, x)
+		}
+	}
+	if len(over) == 0 { // so no held message has that name either
+		return
+	}
+	w.faults.conditions = slices.DeleteFunc(w.faults.conditions, ends)
+	for _, x := range over {
+		w.endImpairment(x.is.subject(), x.is, x.name)
+		w.reconsider(x.is.subject())
+	}
+	w.releaseMessages(name)
+}
+
+// reconsider recomputes the combined effect of the active conditions on a node, or on the network if id is Nobody.
+func (w *World) reconsider(id NodeID) {
+	w.reroute()
+	w.choosePaths()
+	if id == Nobody {
+		return
+	}
+	var receives, full bool
+	var sum load
+	ppm, succeeds := 0, 1.0
+	for i := range w.faults.conditions {
+		if w.faults.conditions[i].is.subject() != id {
+			continue
+		}
+		switch a := w.faults.conditions[i].is.(type) {
+		case OmitReceives:
+			receives = true
+		case Slow:
+			sum.add(a.Work, a.Factor)
+		case SlowDisk:
+			sum.disk = float64(sum.diskFactor() * a.Factor)
+		case FullDisk:
+			full = true
+		case Drift:
+			ppm += a.PPM
+		case FailRequests:
+			succeeds = float64(succeeds * (1 - a.P))
+		}
+	}
+	x := w.coldOf(id)
+	x.store.factor, x.slowness, x.failing = sum.diskFactor(), sum.factor, 1-succeeds
+	if full != x.store.full {
+		w.fill(id, full)
+	}
+	ppm = max(ppm, -MaxDrift)
+	if ppm != x.driftPPM() {
+		w.warp(id, int64(ppm), 0)
+	}
+	work := sum.handler()
+	n := &w.nodes[id]
+	n.status &^= statusImpaired
+	if receives || work > 0 {
+		n.status |= statusImpaired
+	}
+	w.load(id, work)
+}
+
+// hashName hashes a name for use in the key of a random stream.
+func hashName(s string) uint64 {
+	h := uint64(len(s))
+	for i := range len(s) {
+		h = mix(h*golden + uint64(s[i]) + 1)
+	}
+	return h
+}
+
+// These constants identify the kinds of random decisions that a condition makes. Each kind has its own random stream.
+const (
+	sending uint64 = iota
+	receiving
+	disturbing
+	writing
+	rotting
+)
+
+// forCondition is the key that separates the conditions' random streams from other streams.
+const forCondition = forLie + 1

@@ -1,0 +1,191 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// faultState is the state of the faults during a run. Those of the network are in networkState.
+type faultState struct {
+	runs       []faultRun  // one for each of Config.Faults
+	conditions []condition // the active conditions, in starting order
+	roles      roles
+	screener   screener // may be nil
+	memos      []memo   // never changed in place, so forks share it
+
+	triggers     []armed
+	triggerFired bool // in the current step
+}
+
+// memo is a value that an action has kept for later ones.
+type memo struct{ key, value any }
+
+// faultRun is the state of one Fault during a run.
+type faultRun struct {
+	fault Fault
+	rand  Rand
+	act   Action
+}
+
+// nextFault asks a fault for its next action and queues it.
+func (w *World) nextFault(i int) error {
+	f := &w.faults.runs[i]
+	at, act, ok := f.fault.Next(w.now, View{w}, &f.rand)
+	if !ok {
+		f.act = nil
+		return nil
+	}
+	if at < w.now || act == nil {
+		return fmt.Errorf("sim: Config.Faults[%d] (%T) returned action %v at %v, want an action at %v or later", i, f.fault, act, at, w.now)
+	}
+	f.act = act
+	s := w.alloc()
+	w.pending.slots[s].kind, w.pending.slots[s].k = slotFault, uint32(i)
+	w.pending.queue.push(key{uint64(min(at, Never-1)), w.rank(s)})
+	return nil
+}
+
+// apply executes an action as one step.
+func (w *World) apply(a Action) {
+	w.blame(Nobody)
+	w.totals.handlers++
+	w.step.control.w = w // a new Control would be allocated for each action
+	a.Apply(&w.step.control)
+	if _, onlyPlans := a.(planner); !onlyPlans {
+		w.check(Nobody)
+	}
+	w.blame(Nobody)
+}
+
+func (w *World) applyFault(i int) {
+	w.apply(w.faults.runs[i].act)
+	if err := w.nextFault(i); err != nil {
+		panic(misuse{err.Error()})
+	}
+}
+
+// Control is the interface through which an [Action] changes the world. It embeds a [View] for reading state. Its
+// methods panic if given a node that does not exist.
+type Control struct{ View }
+
+// Crash crashes a node.
+func (c *Control) Crash(id NodeID) {
+	if screened(c, Crash{id}) {
+		return
+	}
+	c.w.crash(id)
+}
+
+// CrashDuring makes a node crash inside its next handler that has an effect, after k effects.
+func (c *Control) CrashDuring(id NodeID, k int) {
+	if screened(c, CrashDuring{id, k}) {
+		return
+	}
+	n := c.w.node(id)
+	if k < 0 {
+		panic(misuse{fmt.Sprintf("a crash of %v after effect %d was planned, want 0 or more", id, k)})
+	}
+	if n.status&statusUp != 0 {
+		n.status |= statusArmed
+		c.w.coldOf(id).armed = k
+	}
+}
+
+// Recover restarts a crashed node.
+func (c *Control) Recover(id NodeID) {
+	if screened(c, Recover{id}) {
+		return
+	}
+	c.w.recoverNode(id)
+}
+
+// Heal ends the cuts, lies and conditions with the given name. An empty name ends all of them.
+func (c *Control) Heal(name string) {
+	if screened(c, Heal{name}) {
+		return
+	}
+	w := c.w
+	ends := func(a *activeCut) bool { return name == "" || a.cut.Name == name }
+	for _, a := range w.net.cuts {
+		if ends(a) {
+			w.mark(Event{Kind: CutHealed, Node: Nobody, Text: a.cut.Name})
+		}
+	}
+	before := len(w.net.cuts)
+	w.net.cuts = slices.DeleteFunc(w.net.cuts, ends)
+	if len(w.net.cuts) < before {
+		w.choosePaths()
+	}
+	c.honest(name)
+	w.healConditions(name)
+}
+
+// StepWall steps a node's wall clock.
+func (c *Control) StepWall(id NodeID, by time.Duration) {
+	if screened(c, StepWall{id, by}) {
+		return
+	}
+	c.w.node(id)
+	c.w.stepWall(id, Local(by))
+}
+
+// Memo returns the value that an earlier action has kept under a key with [Control.SetMemo], or nil.
+func (c *Control) Memo(key any) any {
+	for _, m := range c.w.faults.memos {
+		if m.key == key {
+			return m.value
+		}
+	}
+	return nil
+}
+
+// SetMemo keeps a value for the later actions of the run. As with context.WithValue, the key must be comparable, and should have
+// a type of the caller's own. A fork of the world shares the value, so the caller must not change it afterward.
+func (c *Control) SetMemo(key, value any) {
+	others := slices.DeleteFunc(slices.Clone(c.w.faults.memos), func(m memo) bool { return m.key == key })
+	c.w.faults.memos = append(others, memo{key, value})
+}
+
+// Record emits a [Custom] event with a text, for an action that has no event kind of its own.
+func (c *Control) Record(node NodeID, text string) { c.record(Event{Node: node, Text: text}) }
+
+// RecordAction emits a [Custom] event that carries an action and its text.
+func (c *Control) RecordAction(node NodeID, a Action) {
+	e := Event{Node: node}
+	if c.w.wants(Custom) { // formatting costs as much as several handlers
+		e.Text = a.String()
+		e.Injected = new(a)
+	}
+	c.record(e)
+}
+
+func (c *Control) record(e Event) {
+	if e.Node != Nobody {
+		c.w.node(e.Node)
+	}
+	e.Kind = Custom
+	c.w.mark(e)
+}
+
+// node returns the node with the given ID, and panics if there is none.
+func (w *World) node(id NodeID) *node {
+	if uint32(id) >= uint32(len(w.nodes)) {
+		panic(misuse{fmt.Sprintf("an action names %v, want n0 to n%d", id, len(w.nodes)-1)})
+	}
+	return &w.nodes[id]
+}
+
+// Later schedules an action for the given time, or for now if that time has passed.
+func (c *Control) Later(at Time, a Action) { c.w.intervene(max(at, c.w.now), a) }
+
+// intervene queues one action that belongs to no Fault.
+func (w *World) intervene(at Time, a Action) {
+	if a == nil {
+		panic(misuse{fmt.Sprintf("a nil action was scheduled for %v", at)})
+	}
+	i := w.alloc()
+	w.pending.slots[i].kind = slotAction
+	w.pending.slots[i].value = a
+	w.pending.queue.push(key{uint64(min(at, Never-1)), w.rank(i)})
+}

@@ -1,0 +1,175 @@
+package sim
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Hold keeps messages in the network until it is healed. It catches the messages of one type that are sent between the
+// nodes in From and the nodes in To, in both directions unless OneWay is set. Messages that are already in flight, and a
+// node's messages to itself, are not affected.
+//
+// A [Heal] releases the messages in the order in which they were sent. Each one then enters the network, unless another
+// Hold or a [Block] catches it. A held message survives a crash of its sender or its receiver.
+type Hold struct {
+	Name     string
+	Type     string   // as [MessageType] returns it; "" means all types
+	From, To []NodeID // nil means all nodes
+	OneWay   bool
+
+	// For is how long the Hold catches messages; 0 means until it is healed. After that time new messages pass, and
+	// overtake those that are still held.
+	For time.Duration
+}
+
+// Block drops messages until it is healed. It selects them when they are sent, as a [Hold] does.
+type Block struct {
+	Name     string
+	Type     string   // as [MessageType] returns it; "" means all types
+	From, To []NodeID // nil means all nodes
+	OneWay   bool
+}
+
+// Apply starts to hold messages.
+func (a Hold) Apply(c *Control) { c.begin(a) }
+
+// Apply starts to drop messages.
+func (a Block) Apply(c *Control) { c.begin(a) }
+
+// Label returns the name of the hold.
+func (a Hold) Label() string { return a.Name }
+
+// Label returns the name of the block.
+func (a Block) Label() string { return a.Name }
+
+func (a Hold) subject() NodeID  { return Nobody }
+func (a Block) subject() NodeID { return Nobody }
+
+func (a Hold) String() string  { return format(a) }
+func (a Block) String() string { return format(a) }
+
+// Validate reports every problem with the action, for a world with the given number of nodes.
+func (a Hold) Validate(nodes int) error {
+	if a.For >= 0 && arePlainLinks(a.From, a.To, nodes) {
+		return nil
+	}
+	return validate(a, nodes)
+}
+
+// Validate reports every problem with the action, for a world with the given number of nodes.
+func (a Block) Validate(nodes int) error {
+	if arePlainLinks(a.From, a.To, nodes) {
+		return nil
+	}
+	return validate(a, nodes)
+}
+
+// heldMessage is a message that a Hold has caught. It has no slot and no entry in the event queue.
+type heldMessage struct {
+	slot  slot
+	print seal   // in strict mode, its seal when it was sent
+	hold  string // the name of the Hold
+}
+
+// interceptor returns the first active Hold or Block that catches the message in s, or nil.
+func (w *World) interceptor(s *slot) Condition {
+	var messageType string // looked up at most once, since that takes reflection
+	for i := range w.faults.conditions {
+		x := &w.faults.conditions[i]
+		var wanted string
+		switch a := x.is.(type) {
+		case Hold:
+			if !x.catchesAt(w.now, a.For) || !x.between(s.from, s.to, a.OneWay) {
+				continue
+			}
+			wanted = a.Type
+		case Block:
+			if !x.between(s.from, s.to, a.OneWay) {
+				continue
+			}
+			wanted = a.Type
+		default:
+			continue
+		}
+		if wanted != "" && messageType == "" {
+			messageType = w.typeOf(s)
+		}
+		if wanted == "" || wanted == messageType {
+			return x.is
+		}
+	}
+	return nil
+}
+
+// catchesAt reports whether a Hold with the given window still catches messages.
+func (x *condition) catchesAt(now Time, window time.Duration) bool {
+	return window == 0 || now < x.began.Add(window)
+}
+
+// typeOf returns the type of the message in s, as observers see that message.
+func (w *World) typeOf(s *slot) string {
+	if s.kind == slotWords && w.cfg.Words != nil {
+		return MessageType(w.cfg.Words(s.words))
+	}
+	return MessageType(s.message())
+}
+
+// intercepted drops or holds the message in slot i if a Block or a Hold catches it, and reports whether one did. The
+// caller must then free the slot.
+func (w *World) intercepted(i uint32) bool {
+	s := &w.pending.slots[i]
+	switch a := w.interceptor(s).(type) {
+	case Block:
+		w.drop(s, Omission, w.now)
+	case Hold:
+		m := heldMessage{slot: *s, hold: a.Name}
+		if w.cfg.Strict {
+			m.print = w.pending.seals[i]
+		}
+		w.net.held = append(w.net.held, m)
+		w.markHold(Held, &m)
+	default:
+		return false
+	}
+	return true
+}
+
+// releaseMessages releases the messages of the holds with the given name, or of all holds if the name is empty.
+func (w *World) releaseMessages(name string) {
+	released := w.net.released
+	w.net.held = slices.DeleteFunc(w.net.held, func(m heldMessage) bool {
+		ends := name == "" || m.hold == name
+		if ends {
+			released = append(released, m)
+		}
+		return ends
+	})
+	// A message that was caught twice is in the list behind later ones.
+	slices.SortStableFunc(released, func(a, b heldMessage) int { return cmp.Compare(a.slot.link, b.slot.link) })
+	for k := range released {
+		m := &released[k]
+		w.markHold(Released, m)
+		i := w.alloc()
+		w.pending.slots[i] = m.slot
+		if w.cfg.Strict {
+			w.pending.seals[i] = m.print
+		}
+		if w.intercepted(i) {
+			w.unalloc(i)
+		} else {
+			w.route(i)
+		}
+	}
+	clear(released)
+	w.net.released = released[:0]
+}
+
+// markHold records that a message was held or released.
+func (w *World) markHold(k Kind, m *heldMessage) {
+	s := &m.slot
+	w.tally(k, s.to, s.origin())
+	if w.wants(k) {
+		w.notify(Event{Kind: k, Node: Nobody, From: s.from, To: s.to, K: uint64(s.k), Link: s.link, Text: m.hold, Value: s.message()})
+	}
+}

@@ -1,0 +1,96 @@
+package sim
+
+import (
+	"cmp"
+	"slices"
+)
+
+// RoleSeeker is a [Fault], or an [Action] in a [Schedule], that targets nodes by the roles that they report (see
+// [StatusReporter]). If any fault seeks roles, the world tracks every role change from the start, at the cost of one
+// call to Badge per handler.
+type RoleSeeker interface{ SeeksRoles() bool }
+
+// roles tracks each node's role and the order in which roles were taken.
+type roles struct {
+	noted   bool
+	held    []held // by node
+	taken   uint64 // the number of role changes so far
+	awaited []Action
+}
+
+// held is the role that a node last reported, even if the node is now down, and the sequence number of that role
+// change.
+type held struct {
+	role  string
+	taken uint64
+}
+
+// SeeksRoles reports whether any action in the schedule targets a node by its role, such as leader.
+func (s *scheduleRun) SeeksRoles() bool {
+	return slices.ContainsFunc(s.list, func(e At) bool { return seeksRoles(e.Action) })
+}
+
+func seeksRoles(of any) bool {
+	s, ok := of.(RoleSeeker)
+	return ok && s.SeeksRoles()
+}
+
+// noteRoles starts tracking roles.
+func (w *World) noteRoles() {
+	if !w.faults.roles.noted {
+		w.faults.roles.noted, w.faults.roles.held = true, make([]held, len(w.nodes))
+		w.choosePaths()
+	}
+}
+
+// noteRole records a node's role after one of its steps. If the role changed, it retries the actions that await a role.
+func (w *World) noteRole(id NodeID) {
+	b, ok := w.nodes[id].proc.(StatusReporter)
+	if !ok {
+		return
+	}
+	var role string
+	if w.wants(BadgeSet) {
+		role = w.observers.badges[id].role // showBadge has just updated it
+	} else {
+		role, _ = b.Badge()
+	}
+	if h := &w.faults.roles.held[id]; h.role != role {
+		w.faults.roles.taken++
+		*h = held{role, w.faults.roles.taken}
+		again := w.faults.roles.awaited
+		w.faults.roles.awaited = nil
+		for _, a := range again {
+			w.intervene(w.now, a)
+		}
+	}
+}
+
+// Holders returns the nodes that have a role, with the most recent holder first, so a new leader comes before an old
+// one. A crashed node keeps its last role until it restarts. Without a [RoleSeeker], roles are not tracked, and Holders
+// returns only nodes that are up, in ID order.
+func (v View) Holders(role string) []NodeID {
+	var ids []NodeID
+	known := v.w.faults.roles.held
+	v.w.checks.read.Processes = everyNode
+	for id := range NodeID(v.Nodes()) {
+		has := known != nil && known[id].role == role
+		if b, ok := v.w.nodes[id].proc.(StatusReporter); ok {
+			now, _ := b.Badge()
+			has = now == role
+		}
+		if has {
+			ids = append(ids, id)
+		}
+	}
+	if known != nil {
+		slices.SortStableFunc(ids, func(a, b NodeID) int { return cmp.Compare(known[b].taken, known[a].taken) })
+	}
+	return ids
+}
+
+// Await applies an action as soon as any node changes its role.
+func (c *Control) Await(a Action) {
+	c.w.noteRoles()
+	c.w.faults.roles.awaited = append(c.w.faults.roles.awaited, a)
+}

@@ -1,0 +1,142 @@
+package sim
+
+import "slices"
+
+// rehearsal gives a rehearser access to its world.
+type rehearsal struct{ w *World }
+
+// mostRehearsedEvents ends a repeated handler that sends messages or sets timers without end.
+const mostRehearsedEvents = 50_000
+
+// Cue must be called with the event of a handler that is about to run. It returns a function that repeats the handler on any
+// process and disk, in a world of its own. The handler sees the same clocks, random numbers and settings, but no pending timer.
+func (r rehearsal) Cue(e *Event) func(Process, []Stored) Handled {
+	w := r.w
+	id := e.Node
+	kind := e.Kind
+	from := e.From
+	input := e.Value
+	now := w.now
+	saved := w.nodes[id]
+	lies := slices.Clone(w.net.lying.now)
+	var clocks cold
+	if x := w.cold[id]; x != nil {
+		clocks = cold{clock: x.clock, wallClock: x.wallClock, step: x.step}
+	}
+	return func(p Process, disk []Stored) Handled {
+		s, err := NewSolo(Config{Nodes: w.cfg.Nodes, Servers: w.cfg.Servers, New: w.cfg.New}, id)
+		if err != nil {
+			return Handled{Err: err}
+		}
+		s.w.cfg.Limits.Pending = mostRehearsedEvents
+		s.w.now = now
+		s.w.settings = w.settings
+		s.w.net.lying.now = lies
+		*s.w.coldOf(id) = clocks
+		for _, x := range disk {
+			s.w.cold[id].store.data.put(x.Key, x.Value, seal{})
+		}
+		n := &s.w.nodes[id]
+		*n = node{ambient: saved.ambient, proc: p, rand: saved.rand, incarnation: saved.incarnation}
+		n.status = statusUp | saved.status&statusClock
+		n.inspect()
+		s.handled.Err = s.w.interfere(id, func() { n.handle(s.w.beginHandler(id), kind, from, input) })
+		return s.handled
+	}
+}
+
+// handle calls the handler for a kind of event. input is the message or the timer's tag.
+func (n *node) handle(env *Env, kind Kind, from NodeID, input any) {
+	words, isWords := input.(Words)
+	switch {
+	case kind == Init:
+		n.proc.Init(env)
+	case kind == Timeout:
+		n.proc.Timeout(env, input)
+	case isWords && n.words != nil:
+		n.words.ReceiveWords(env, from, words)
+	default:
+		n.proc.Receive(env, from, input)
+	}
+}
+
+// Disk returns what Env.Recall finds on a node now. Of several entries with one key, the last counts.
+func (r rehearsal) Disk(id NodeID) []Stored {
+	x := r.w.cold[id]
+	if x == nil {
+		return nil
+	}
+	disk := slices.Clone(x.store.data.items)
+	for _, pending := range slices.Concat(x.store.cached, x.store.flight) {
+		disk = append(disk, Stored{Key: pending.key, Value: pending.value})
+	}
+	return disk
+}
+
+// Called must be called with a Send event. It returns the ID of the latest event at the call that sent the message, which is
+// in the past if the message has waited for a write or a processor.
+func (r rehearsal) Called(e *Event) uint64 {
+	if late := r.w.step.late; late.record == e.ID {
+		return late.called
+	}
+	return e.ID - 1
+}
+
+// Withhold must be called during a Send event. It drops the message, even one to the sender itself, and so changes the run.
+func (r rehearsal) Withhold() { r.w.step.withheld = true }
+
+// Keep must be called with a WriteLost event. It lets the write survive the crash after all, and so changes the run.
+func (r rehearsal) Keep(e *Event) {
+	r.w.cold[e.Node].store.data.put(e.Text, e.Value, r.w.seal(e.Value))
+}
+
+// Process is View.Process.
+func (r rehearsal) Process(id NodeID) Process { return View(r).Process(id) }
+
+// Outermost is like Process, but removes no Wrapper. It returns the process whose handlers the world calls.
+func (r rehearsal) Outermost(id NodeID) Process { return r.w.nodes[id].proc }
+
+// Servers returns Config.Servers.
+func (r rehearsal) Servers() int { return r.w.cfg.Servers }
+
+// FailedProperty returns the property whose check has ended the run, by a violation or by a panic.
+func (r rehearsal) FailedProperty() (p Property, found bool) {
+	if r.w.checks.running == nil {
+		return Property{}, false
+	}
+	return r.w.checks.running.Property, true
+}
+
+// NewCheck returns a check of a property with Fresh that remembers nothing yet, not even through View.Shared. It can be called in
+// any world.
+func (rehearsal) NewCheck(p Property) func(View) error {
+	check := p.Fresh()
+	var own []shared
+	return func(v View) error {
+		others := v.w.checks.shared
+		v.w.checks.shared = own
+		defer func() {
+			own = v.w.checks.shared
+			v.w.checks.shared = others
+		}()
+		return check(v)
+	}
+}
+
+// Fails reports whether a check returns an error or panics in the final state of the run, if a node has another process.
+func (r rehearsal) Fails(check func(View) error, id NodeID, p Process) (fails bool) {
+	w := r.w
+	n := &w.nodes[id]
+	original := *n
+	w.step.ambient.attach(w)
+	defer func() {
+		w.step.ambient.detach()
+		*n = original
+		fails = recover() != nil || fails
+	}()
+	n.proc = p
+	n.wrapped = false
+	w.checks.touched = id
+	w.checks.rounds++
+	return check(View{w}) != nil
+}

@@ -1,0 +1,121 @@
+package sim
+
+import "fmt"
+
+// stage says how far a message has come at its receiver. A message that had to wait is not checked twice for the same fault.
+type stage uint8
+
+const (
+	arriving      stage = iota
+	arrivedBefore       // the receiver was paused when the message arrived
+	workedOn            // a slow receiver has finished working on the message
+)
+
+// deliver passes the message in slot i to its receiver, unless a fault prevents that.
+func (w *World) deliver(i uint32, s *slot, reached stage) {
+	if w.net.order != nil && w.yieldsToBacklog(i, s.to, reached) {
+		return
+	}
+	n := &w.nodes[s.to]
+	mayBeStopped := !n.isHealthy() || len(w.net.cuts) > 0
+	if mayBeStopped && !w.admit(i, s, reached) {
+		return
+	}
+	w.totals.countDelivery()
+	w.totals.digest.add(uint64(w.now), s.delivery(), s.origin())
+	if w.slow.onDelivery {
+		w.inspectDelivery(i, s)
+	}
+	m := *s // take may free the slot
+	w.take(i)
+	env := w.beginHandler(m.to)
+	if m.kind == slotWords && n.words != nil {
+		n.words.ReceiveWords(env, m.from, m.words)
+	} else {
+		n.proc.Receive(env, m.from, m.message())
+	}
+	w.step.ambient.leave()
+	if w.slow.afterHandler || w.step.crashing {
+		w.finishHandler(env)
+	}
+}
+
+// canDeliverDirectly reports whether an event is a message for which deliver would take none of its branches.
+func (w *World) canDeliverDirectly(s *slot) bool {
+	return s.kind <= slotWords && !w.slow.everyDelivery && w.nodes[s.to].isHealthy()
+}
+
+// deliverDirectly is what remains of deliver if canDeliverDirectly holds.
+func (w *World) deliverDirectly(i uint32, s *slot) {
+	w.totals.countDelivery()
+	w.totals.digest.add(uint64(w.now), s.delivery(), s.origin())
+	w.pending.vacated = i
+	env := &w.step.env
+	env.reset(s.to)
+	w.step.ambient.enter(s.to)
+	n := &w.nodes[s.to]
+	if s.kind == slotWords && n.words != nil {
+		n.words.ReceiveWords(env, s.from, s.words)
+	} else {
+		n.proc.Receive(env, s.from, s.message())
+	}
+	w.step.ambient.leave()
+	if w.slow.afterHandler {
+		w.finishHandler(env)
+	}
+}
+
+func (t *totals) countDelivery() {
+	t.handlers++
+	t.records++
+	t.stats.Delivered++
+}
+
+// admit reports whether the receiver can handle a message now. If not, admit drops the message or makes it wait.
+func (w *World) admit(i uint32, s *slot, reached stage) bool {
+	status := w.nodes[s.to].status
+	impaired := status&statusImpaired != 0
+	onNetwork := reached == arriving && s.from != s.to
+	switch {
+	case status&statusUp == 0:
+		w.dropArriving(i, Dead)
+	case onNetwork && w.severed(s.from, s.to):
+		w.dropArriving(i, Partition)
+	case onNetwork && impaired && w.omitted(receiving, s):
+		w.dropArriving(i, Omission)
+	case status&statusProcessor != 0 && reached == arriving:
+		w.offer(i, s)
+	case status&statusPaused != 0:
+		w.holdBack(i, s.to)
+	case impaired && reached != workedOn && status&statusProcessor == 0 && w.cold[s.to].server.work > 0:
+		w.detach(i)
+		w.queueUp(s.to, job{slot: i})
+	default:
+		return true
+	}
+	return false
+}
+
+// inspectDelivery does the work that a delivery needs only in strict mode or with observers.
+func (w *World) inspectDelivery(i uint32, m *slot) {
+	v := m.message()
+	if w.cfg.Strict {
+		sealed := w.pending.seals[i]
+		w.totals.content.add(uint64(uint32(m.to)), sealed.print, uint64(w.now))
+		if w.broken(sealed) {
+			w.blame(m.to)
+			panic(misuse{fmt.Sprintf("message %v (%T) was changed after it was sent: messages are immutable",
+				MessageName{m.from, m.to, uint64(m.k)}, v)})
+		}
+	}
+	if w.wants(Deliver) {
+		w.notify(Event{Kind: Deliver, Node: m.to, From: m.from, To: m.to, K: uint64(m.k), Copy: m.copy, Link: m.link, Value: v})
+	}
+}
+
+// dropArriving records that the message in slot i was lost on arrival.
+func (w *World) dropArriving(i uint32, c Cause) {
+	m := w.pending.slots[i]
+	w.take(i)
+	w.drop(&m, c, w.now)
+}

@@ -1,0 +1,95 @@
+package sim
+
+import (
+	"maps"
+	"slices"
+	"time"
+)
+
+// linkOrder is the state that keeps links FIFO.
+type linkOrder struct {
+	unsent  map[senderLink]unsentMessages
+	arrival map[[2]NodeID]Time // of the last copy on each link
+	backlog []int              // by node: the messages that have waited there, and are due at this instant
+}
+
+// senderLink is a link during one incarnation of its sender. A crash discards the unsent messages.
+type senderLink struct {
+	from, to    NodeID
+	incarnation uint32
+}
+
+// unsentMessages describes the messages of a link that wait for the sender's disk.
+type unsentMessages struct {
+	count   int
+	barrier Time // of the last message
+}
+
+// newLinkOrder returns nil unless the network asks for FIFO links.
+func newLinkOrder(cfg *Config) *linkOrder {
+	if _, ok := cfg.Network.(orderedNetwork); !ok {
+		return nil
+	}
+	return &linkOrder{
+		unsent:  map[senderLink]unsentMessages{},
+		arrival: map[[2]NodeID]Time{},
+		backlog: make([]int, cfg.Nodes),
+	}
+}
+
+func (o *linkOrder) clone() *linkOrder {
+	if o == nil {
+		return nil
+	}
+	return &linkOrder{maps.Clone(o.unsent), maps.Clone(o.arrival), slices.Clone(o.backlog)}
+}
+
+// orderedBarrier returns what a new message must wait for, given the barrier of its handler. A message that needs no write
+// itself still waits behind those of its link that do.
+func (w *World) orderedBarrier(from, to NodeID, barrier Time) Time {
+	link := senderLink{from, to, w.nodes[from].incarnation}
+	earlier := w.net.order.unsent[link]
+	if barrier == 0 || barrier == afterProcessor {
+		if earlier.count == 0 {
+			return barrier
+		}
+		barrier = earlier.barrier
+		if store := &w.cold[from].store; barrier == whenThereIsRoom && !store.full {
+			barrier = max(store.last, w.now, 1) // 0 would mean no barrier
+		}
+	}
+	w.net.order.unsent[link] = unsentMessages{earlier.count + 1, barrier}
+	return barrier
+}
+
+// leftDisk notes that a message no longer waits for its sender's disk.
+func (o *linkOrder) leftDisk(link senderLink) {
+	waiting := o.unsent[link]
+	waiting.count--
+	o.unsent[link] = waiting
+}
+
+// delay returns the delay of a copy, lengthened so that the copy arrives after all earlier ones on its link.
+func (o *linkOrder) delay(from, to NodeID, now Time, d time.Duration) time.Duration {
+	link := [2]NodeID{from, to}
+	// Arrivals are a nanosecond apart, since Config.Shuffle reorders simultaneous ones.
+	d = max(d, o.arrival[link].Sub(now)+1)
+	o.arrival[link] = now.Add(d)
+	return d
+}
+
+// yieldsToBacklog requeues the message in slot i if it arrives at the instant at which its receiver resumes, ahead of
+// messages that have waited. It reports whether it did.
+func (w *World) yieldsToBacklog(i uint32, to NodeID, reached stage) bool {
+	backlog := &w.net.order.backlog[to]
+	if *backlog == 0 {
+		return false
+	}
+	if reached != arriving {
+		*backlog--
+		return false
+	}
+	w.detach(i)
+	w.pending.queue.push(key{uint64(w.now), w.rank(i)})
+	return true
+}

@@ -1,0 +1,71 @@
+package sim
+
+// crash discards a node's process, timers and unhandled backlog, and resolves its writes in flight.
+func (w *World) crash(id NodeID) {
+	n := w.node(id)
+	if n.status&statusUp == 0 {
+		return
+	}
+	if n.hasProcessor() {
+		w.crashProcessor(id)
+	}
+	stop(n.proc)
+	n.proc, n.words, n.spare = nil, nil, 0
+	n.status &= statusClock | statusImpaired | statusProcessor
+	w.totals.stats.Crashes++
+	w.mark(Event{Kind: Crashed, Node: id})
+	if w.cfg.FailStop != nil {
+		w.coldOf(id).failed = w.now
+		w.announce(id)
+	}
+	if w.observers.badges != nil {
+		w.observers.badges[id] = badge{}
+	}
+	x := w.cold[id]
+	if x == nil {
+		return
+	}
+	w.settleWrites(id)
+	waiting := append(w.abandon(id), x.waiting...)
+	x.waiting = nil
+	for _, i := range waiting {
+		if s := &w.pending.slots[i]; s.kind == slotDead {
+			w.forget(i, s)
+		} else {
+			m := *s
+			w.release(i)
+			w.drop(&m, Dead, w.now)
+		}
+	}
+}
+
+func (w *World) recoverNode(id NodeID) {
+	n := w.node(id)
+	if p, ok := n.proc.(Supervised); ok {
+		p.Restart()
+	}
+	if n.status&statusUp != 0 || int(id) >= w.booted {
+		return
+	}
+	n.incarnation++
+	w.noteRestart(id)
+	if w.faults.roles.noted {
+		w.faults.roles.held[id] = held{}
+	}
+	w.mark(Event{Kind: Recovered, Node: id})
+	w.start(id)
+}
+
+// stop releases the coroutine of a Script, which may be p itself or a process that p wraps.
+func stop(p Process) {
+	for p != nil {
+		if s, ok := p.(*script); ok {
+			s.stop()
+		}
+		w, ok := p.(Wrapper)
+		if !ok {
+			return
+		}
+		p = w.Inner()
+	}
+}

@@ -1,0 +1,26 @@
+package sim
+
+// nodeSet is a bit set of nodes.
+type nodeSet []uint64
+
+func (s nodeSet) has(id NodeID) bool { return s[id>>6]>>(id&63)&1 != 0 }
+
+func (w *World) setOf(ids []NodeID) nodeSet {
+	s := make(nodeSet, (len(w.nodes)+63)/64)
+	for _, id := range ids {
+		w.node(id)
+		s[id>>6] |= 1 << (id & 63)
+	}
+	return s
+}
+
+// someOf returns the set of the listed nodes. A nil list gives a nil set, which means all nodes.
+func (w *World) someOf(ids []NodeID) nodeSet {
+	if ids == nil {
+		return nil
+	}
+	return w.setOf(ids)
+}
+
+// in reports whether the set contains a node. A nil set contains every node.
+func (s nodeSet) in(id NodeID) bool { return s == nil || s.has(id) }

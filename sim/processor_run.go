@@ -1,0 +1,278 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"time"
+)
+
+// processor is the run-time state of a node's [Processor]. It extends the node's server (processor_queue.go), which
+// keeps the queue of events and schedules the end of each job.
+type processor struct {
+	model    Processor
+	capacity int
+	usage    Usage  // Busy counts up to since
+	started  uint64 // the number of jobs so far, which keys their random streams
+
+	outbox   []job // sends and charges, which go before the server's queue
+	outgoing bool  // the current job is the first of the outbox, not of the queue
+	handling bool  // a handler is due at this instant; no job may start before it, since its sends come first
+
+	factor float64       // the slowdown that the current job's remaining work includes; at least 1
+	added  time.Duration // the part of the current job that is Slow.Work
+	since  Time          // when work on the current job started or resumed
+	spent  time.Duration // the work on the current job up to since
+
+	finished finishedJob
+}
+
+// finishedJob holds the times of the latest job, for the event that reports it.
+type finishedJob struct {
+	kind   Kind // of that event; 0 if there is none to come
+	waited time.Duration
+	worked time.Duration
+}
+
+// afterProcessor is the Env.barrier of a handler whose sends are jobs for a processor.
+const afterProcessor Time = -1
+
+// forProcessor is the purpose key of the jobs' random streams.
+const forProcessor = forCondition + 1
+
+// giveProcessors applies Config.Processor. It reports the problems of the first invalid processor, since the other nodes
+// usually repeat them.
+func (w *World) giveProcessors() error {
+	if w.cfg.Processor == nil {
+		return nil
+	}
+	for id := range NodeID(len(w.nodes)) {
+		model := w.cfg.Processor(id)
+		if model == nil {
+			continue
+		}
+		if err := validateProcessor(model); err != nil {
+			return fmt.Errorf("sim: Config.Processor(%v): %w", id, err)
+		}
+		w.coldOf(id).processor = &processor{model: model, capacity: model.Capacity()}
+		w.nodes[id].status |= statusProcessor
+	}
+	return nil
+}
+
+func validateProcessor(p Processor) (err error) {
+	if v, ok := p.(interface{ Validate() error }); ok {
+		err = v.Validate()
+	}
+	if err == nil && p.Capacity() < 0 {
+		return errors.New("the capacity is negative, want 0 for no limit, or more")
+	}
+	return err
+}
+
+// isWorking reports whether a node is spending time on a job now.
+func (w *World) isWorking(id NodeID) bool {
+	return w.cold[id].server.busy && w.nodes[id].status&statusPaused == 0
+}
+
+// offer adds the arriving message in slot i to its receiver's queue, or drops the message if the queue is full.
+func (w *World) offer(i uint32, s *slot) {
+	p := w.cold[s.to].processor
+	if p.capacity > 0 && p.usage.Queued >= p.capacity && s.from != s.to {
+		p.usage.Dropped++
+		w.dropArriving(i, Overflow)
+		return
+	}
+	p.usage.Queued++
+	w.detach(i)
+	w.queueUp(s.to, job{slot: i})
+}
+
+// queueSend makes a job of sending the message in slot i.
+func (w *World) queueSend(i uint32, from, to NodeID) {
+	w.keepUnsent(i, from, to)
+	w.setAside(i)
+	w.addToOutbox(from, job{slot: i})
+}
+
+func (w *World) addToOutbox(id NodeID, j job) {
+	p := w.cold[id].processor
+	j.arrived = w.now
+	p.outbox = append(p.outbox, j)
+	w.wake(id)
+}
+
+// beginJob selects the processor's next job, and returns how long it will take.
+func (w *World) beginJob(id NodeID) time.Duration {
+	x := w.cold[id]
+	p := x.processor
+	p.outgoing = len(p.outbox) > 0
+	p.factor = max(x.slowness, 1)
+	p.since = w.now
+	p.spent = 0
+	p.added = 0
+	if p.outgoing {
+		return p.slowed(w.costOf(id, p.outbox[0]))
+	}
+	j := x.server.queue[0]
+	if j.link == 0 {
+		p.usage.Queued--
+	}
+	p.added = x.server.work
+	return min(p.slowed(w.costOf(id, j)), longest-1) + p.added // the sum cannot overflow
+}
+
+// slowed returns how long work takes at the processor's current speed.
+func (p *processor) slowed(d time.Duration) time.Duration {
+	if d == 0 || p.factor == 1 {
+		return d
+	}
+	return scaled(d, p.factor)
+}
+
+// costOf samples the cost of a job on a node that is not slow.
+func (w *World) costOf(id NodeID, j job) time.Duration {
+	if j.slot == noSlot {
+		return j.charge
+	}
+	p := w.cold[id].processor
+	p.started++
+	w.totals.stats.Tasks++
+	w.blame(id)
+	w.step.rand = NewRand(w.cfg.Seed, forProcessor, uint64(id), p.started)
+	d := p.model.Cost(w.describeJob(id, &w.pending.slots[j.slot]), &w.step.rand)
+	if d < 0 {
+		panic(misuse{fmt.Sprintf("the processor (%T) gave a job of %v a cost of %v, want 0 or more", p.model, id, d)})
+	}
+	return d
+}
+
+// describeJob returns the timer, the received message or the unsent message in s as a Processor sees it.
+func (w *World) describeJob(id NodeID, s *slot) Job {
+	if s.kind == slotTimer {
+		return Job{Kind: Timeout, Node: id, Peer: Nobody, Value: s.value}
+	}
+	j := Job{Kind: Deliver, Node: id, Peer: s.from, Value: s.message()}
+	if s.kind == slotSend || s.kind == slotSendWords {
+		j.Kind = Send
+		j.Peer = s.to
+	}
+	words, isWords := j.Value.(Words)
+	if !isWords {
+		j.Size = SizeOf(j.Value)
+		return j
+	}
+	j.Size = wordsSize
+	if w.cfg.Words != nil {
+		j.Value = w.cfg.Words(words)
+	}
+	return j
+}
+
+// countWork adds the time since the current job started or resumed to the totals.
+func (p *processor) countWork(now Time) {
+	d := now.Sub(p.since)
+	p.usage.Busy += d
+	p.spent += d
+	p.since = now
+}
+
+// finish records the times of the current job, j, which an event of the given kind will report.
+func (p *processor) finish(j job, kind Kind, now Time) {
+	p.countWork(now)
+	p.finished = finishedJob{kind: kind, waited: now.Sub(j.arrived) - p.spent, worked: p.spent}
+}
+
+// finishIncoming ends the work on a message or timer, whose handler runs next.
+func (p *processor) finishIncoming(j job, now Time) {
+	kind := Deliver
+	if j.link != 0 {
+		kind = Timeout
+	}
+	p.finish(j, kind, now)
+	p.usage.Handled++
+	p.usage.Waited += float64(p.finished.waited)
+	p.handling = true
+}
+
+// finishOutgoing ends the work on the first job of the outbox, and sends its message if it has one.
+func (w *World) finishOutgoing(id NodeID) {
+	p := w.cold[id].processor
+	j := p.outbox[0]
+	p.outbox = withoutFirst(p.outbox)
+	if j.slot == noSlot {
+		p.finish(j, Note, w.now)
+		w.note(id, Charged(j.charge))
+	} else {
+		p.finish(j, Send, w.now)
+		w.checkUnsent(j.slot)
+		s := &w.pending.slots[j.slot]
+		s.kind -= slotSend - slotMessage
+		w.launchLate(j.slot, id, s.to)
+	}
+	p.finished = finishedJob{} // a handler's own notes are not jobs
+}
+
+// addTimes fills in how long the job that an event reports waited and took.
+func (p *processor) addTimes(e *Event) {
+	if e.Kind == p.finished.kind {
+		e.Waited = p.finished.waited
+		e.Worked = p.finished.worked
+	}
+}
+
+// changeSpeed applies a node's new slowdown to the rest of its current job.
+func (w *World) changeSpeed(id NodeID) {
+	x := w.cold[id]
+	v := &x.server
+	p := x.processor
+	factor := max(x.slowness, 1)
+	healed := max(p.added-v.work, 0) // this work comes last, and is no longer needed
+	if !v.busy || factor == p.factor && healed == 0 {
+		return
+	}
+	left := v.left
+	if w.isWorking(id) {
+		left = v.due.Sub(w.now)
+	}
+	left = scaled(left-healed, factor/p.factor)
+	p.factor = factor
+	p.added -= healed
+	if !w.isWorking(id) {
+		v.left = left
+		return
+	}
+	v.due = min(w.now.Add(left), Never-1)
+	w.expect(id)
+}
+
+// resumeProcessor continues after a pause. Events that arrived meanwhile are in the queue already. The node's backlog can
+// only hold an event whose work ended at the instant of the pause.
+func (w *World) resumeProcessor(id NodeID) {
+	x := w.cold[id]
+	v := &x.server
+	w.handleWaiting(id)
+	v.due = w.now
+	if v.busy {
+		v.due = min(w.now.Add(v.left), Never-1)
+	}
+	x.processor.since = w.now
+	x.processor.handling = !v.busy
+	w.expect(id)
+}
+
+// crashProcessor discards the outbox in a crash. It must be called before the node's status changes.
+func (w *World) crashProcessor(id NodeID) {
+	p := w.cold[id].processor
+	if w.isWorking(id) {
+		p.countWork(w.now)
+	}
+	for _, j := range p.outbox {
+		if j.slot != noSlot {
+			w.totals.stats.Unsent++
+			w.release(j.slot)
+		}
+	}
+	p.outbox = nil
+	p.handling = false
+	p.usage.Queued = 0
+}

@@ -1,0 +1,204 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// FaultsEnded tells the Check of an Eventually property whether the faults of the run have ended. A property that wants new
+// progress notes its starting point while the result is false:
+//
+//	if !v.FaultsEnded() {
+//		before = committed(v)
+//		return errors.New("the faults have not ended")
+//	}
+//
+// simtest.Hunt ends its faults by itself. In any other run, each fault may be the last: the result is false in the check that
+// follows a fault or a repair, and true in the others. The property must then hold at the end of the run, so end the faults
+// well before that.
+func (v View) FaultsEnded() bool {
+	for _, s := range v.w.checks.shared {
+		if hunt, ok := s.value.(faultPhases); ok && hunt.HasPhases() {
+			return hunt.IsSettling()
+		}
+	}
+	if p := v.w.checks.running; p != nil && p.Mode == Eventually {
+		p.awaitsLaterFaults = true
+	}
+	return v.Touched() != Nobody
+}
+
+// Excused reports whether a node need not reach the goal of a liveness property, because simtest.Hunt keeps it down, lying
+// or cut off for the rest of the run (see simtest.LastingFaults), or because it is not a member (see [Reconfigurable]).
+// A property that waits for every node should skip such nodes.
+func (v View) Excused(id NodeID) bool {
+	s := v.w.faults.screener
+	return s != nil && s.Excuses(id) || v.isOutsider(id)
+}
+
+// isOutsider reports whether the latest membership of its group lacks a node. A node that has been removed may never learn of it.
+func (v View) isOutsider(id NodeID) bool {
+	if _, ok := v.Process(id).(Reconfigurable); !ok {
+		return false
+	}
+	group := groupOf(v.Process(id))
+	var latest []NodeID
+	var highest uint64
+	for other := range NodeID(v.Nodes()) {
+		p, ok := v.Process(other).(Reconfigurable)
+		if !ok || groupOf(v.Process(other)) != group {
+			continue
+		}
+		if version, members := p.Membership(); len(members) > 0 && (latest == nil || version > highest) {
+			latest = members
+			highest = version
+		}
+	}
+	for _, member := range latest {
+		if member < 0 || int(member) >= v.Nodes() { // IDs that count from 1 would excuse n0 for good
+			panic(misuse{fmt.Sprintf("the membership is %v, want only nodes from n0 to n%d", latest, v.Nodes()-1)})
+		}
+	}
+	return latest != nil && !slices.Contains(latest, id)
+}
+
+// lateShare says that a restart in the last 1/lateShare of a run is too late, whatever Property.CatchUp is. A protocol
+// knows its own timeouts, but only the length of the run reflects how slow the network and the disks are.
+const lateShare = 10
+
+// noteRestart records that a node restarts now.
+func (w *World) noteRestart(id NodeID) {
+	if len(w.checks.properties) == 0 {
+		return
+	}
+	if w.checks.restartedAt == nil {
+		w.checks.restartedAt = make([]Time, len(w.nodes))
+	}
+	w.checks.restartedAt[id] = w.now
+}
+
+// noteAwaited records the nodes without which the property has just held.
+func (p *propertyRun) noteAwaited(v View) {
+	if p.Mode != Eventually || p.EachNode == nil {
+		return
+	}
+	for id := range NodeID(v.Nodes()) {
+		if !v.Up(id) || p.EachNode(v, id) != nil {
+			p.awaited = append(p.awaited, id)
+		}
+	}
+}
+
+// checkAwaited stops waiting for a node if it has reached the goal.
+func (p *propertyRun) checkAwaited(v View, id NodeID) {
+	i, awaited := slices.BinarySearch(p.awaited, id)
+	if awaited && v.Up(id) && p.EachNode(v, id) == nil {
+		p.awaited = slices.Delete(p.awaited, i, i+1)
+	}
+}
+
+// blocked reports whether a node is up and has yet to reach the goal. It requires EachNode.
+func (p *propertyRun) blocked(v View, id NodeID) bool {
+	if _, awaited := slices.BinarySearch(p.awaited, id); p.held && !awaited {
+		return false
+	}
+	return v.Up(id) && !v.Excused(id) && p.EachNode(v, id) != nil
+}
+
+// livenessResult returns the outcome of an Eventually property.
+func (p *propertyRun) livenessResult(w *World) PropertyResult {
+	r := PropertyResult{Name: p.Name, Mode: p.Mode}
+	holds := p.held || p.why == ErrHoldsForNow && w.status.err == nil
+	straggler := p.straggler(w)
+	switch {
+	case straggler != Nobody:
+		r.Detail = p.EachNode(View{w}, straggler).Error()
+		if w.nodes[straggler].incarnation > 0 {
+			r.Detail += " after its restart"
+		}
+	case holds:
+		r.Event = p.event
+		r.Time = p.at
+		r.Exempt = p.exempt(View{w})
+		return r
+	case p.why != nil:
+		r.Detail = p.why.Error()
+	}
+
+	switch late := p.lateRestart(w); {
+	case w.status.err != nil:
+		r.Verdict = Undecided
+		if w.status.err.Verdict == Violation {
+			// The last error may predate the step that violated the invariant, and contradict its message.
+			r.Detail = "the run ended early, at a violation"
+		}
+	case w.status.ended:
+		r.Verdict = Unseen
+	case late != Nobody:
+		r.Verdict = Undecided
+		left := w.now.Sub(w.checks.restartedAt[late]).Round(time.Microsecond)
+		r.Detail += fmt.Sprintf(", but %v restarted only %v before the end; to decide this, let the run continue", late, left)
+	default:
+		r.Verdict = Liveness
+	}
+	return r
+}
+
+// straggler returns an awaited node that is still blocked, or Nobody. It prefers a node that had time to catch up.
+func (p *propertyRun) straggler(w *World) NodeID {
+	found := Nobody
+	for _, id := range p.awaited {
+		if !p.blocked(View{w}, id) {
+			continue
+		}
+		if !p.restartedLate(w, id) {
+			return id
+		}
+		found = id
+	}
+	return found
+}
+
+// exempt counts the nodes that are down and that the property would otherwise wait for.
+func (p *propertyRun) exempt(v View) int {
+	count := 0
+	for id := range NodeID(v.Nodes()) {
+		_, awaited := slices.BinarySearch(p.awaited, id)
+		if !v.Up(id) && (awaited || !p.held) {
+			count++
+		}
+	}
+	return count
+}
+
+// lateRestart returns a node whose late restart can explain why the property does not hold, or Nobody.
+func (p *propertyRun) lateRestart(w *World) NodeID {
+	if w.status.err != nil || w.checks.restartedAt == nil || p.EachNode == nil && p.CatchUp == 0 {
+		return Nobody
+	}
+	if !w.status.running && w.NextTime() == Never {
+		return Nobody // nothing is pending, so more time would not help
+	}
+	late := Nobody
+	for id := range NodeID(len(w.nodes)) {
+		if p.EachNode != nil && !p.blocked(View{w}, id) {
+			continue
+		}
+		if p.restartedLate(w, id) {
+			late = id
+		} else if p.EachNode != nil {
+			return Nobody // this node is blocked although it had the time
+		}
+	}
+	return late
+}
+
+// restartedLate reports whether a node has had too little time since a restart.
+func (p *propertyRun) restartedLate(w *World, id NodeID) bool {
+	if w.nodes[id].incarnation == 0 {
+		return false
+	}
+	needed := max(p.CatchUp, time.Duration(w.now)/lateShare)
+	return w.now.Sub(w.checks.restartedAt[id]) < needed
+}

@@ -1,0 +1,226 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+)
+
+// pendingEvents holds the events that have yet to happen. Each event has a slot, and the queue orders the slots.
+type pendingEvents struct {
+	queue queue
+	slots []slot
+	seals []seal // in strict mode, the seal of the message in each slot
+
+	free    uint32 // the head of the list of free slots; noSlot if the list is empty
+	vacated uint32 // the slot of an executed event that is still in the queue, for the next event to reuse; or noSlot
+
+	scheduled  uint64 // the number of events so far, which breaks ties in time
+	timersSet  uint64
+	prefetched uint64 // never read; storing the loaded values keeps the compiler from removing the loads
+}
+
+// slot holds one pending event. It fits in one cache line.
+type slot struct {
+	value any
+	words Words  // an unboxed message; for a timer, see timer.go; for a write, its number
+	link  uint64 // the record that caused the event; in a free slot, the next free slot
+	to    NodeID
+	from  NodeID // for a timer, the incarnation that set it
+	k     uint32
+	keys  uint16 // for a timer, the number of queue entries that refer to it
+	kind  slotKind
+	copy  uint8
+}
+
+type slotKind uint8
+
+const (
+	slotMessage slotKind = iota
+	slotWords
+	slotTimer
+	slotDead    // a timer that was canceled or has fired, but still has queue entries
+	slotFault   // k is the fault's index
+	slotDurable // a write completes
+	slotSend    // a message that waits for a write or a processor; k is the sender's incarnation
+	slotSendWords
+	slotHeld // a message that arrived while its receiver was paused
+	slotHeldWords
+	slotWorkedOn // a message that a slow receiver has finished working on
+	slotWorkedOnWords
+	slotWorked // a slow node finishes a job
+	slotAction // value is an action that belongs to no Fault
+)
+
+const noSlot = ^uint32(0)
+
+func (s *slot) isTimer() bool { return s.kind == slotTimer || s.kind == slotDead }
+
+// alter replaces the message in a slot.
+func (s *slot) alter(m Message) {
+	if words, ok := m.(Words); ok && s.kind == slotWords {
+		s.words = words
+		return
+	}
+	s.kind, s.value = slotMessage, m
+}
+
+// message returns the message in a slot as a value.
+func (s *slot) message() any {
+	if s.kind == slotWords || s.kind == slotSendWords {
+		return s.words
+	}
+	return s.value
+}
+
+// delivery and origin return the digest inputs for the delivery of the message in a slot.
+func (s *slot) delivery() uint64 {
+	return uint64(Deliver)<<56 | uint64(s.copy)<<48 | uint64(uint32(s.to))
+}
+func (s *slot) origin() uint64 { return uint64(uint32(s.from))<<32 | uint64(s.k) }
+
+// rank returns the tie-breaker for the event in slot i, so that simultaneous events run in the order in which they were
+// scheduled.
+func (w *World) rank(i uint32) uint64 {
+	w.pending.scheduled++
+	if w.pending.scheduled > seqMask {
+		panic(limitHit{text: "2^40 events scheduled"})
+	}
+	return w.pending.scheduled<<slotBits | uint64(i)
+}
+
+// tie returns a random tie-breaker for the event in slot i, to shuffle simultaneous events. It sorts after every
+// tie-breaker that rank returns.
+func (w *World) tie(a, b uint64, i uint32) uint64 {
+	r := NewRand(w.cfg.Seed, forTie, a, b)
+	return (1<<63|r.Uint64())&^slotMask | uint64(i)
+}
+
+// alloc returns a slot for a new event.
+func (w *World) alloc() uint32 {
+	if i := w.pending.vacated; i != noSlot {
+		w.pending.vacated = noSlot
+		return i
+	}
+	if i := w.pending.free; i != noSlot {
+		w.pending.free = uint32(w.pending.slots[i].link)
+		return i
+	}
+	n := len(w.pending.slots)
+	if n >= w.cfg.Limits.Pending {
+		panic(limitHit{text: fmt.Sprintf("%d events pending", w.cfg.Limits.Pending)})
+	}
+	if n == cap(w.pending.slots) {
+		w.pending.slots = slices.Grow(w.pending.slots, max(n, 16)) // double the capacity; append grows by only 25%, which would waste most allocations on copying
+	}
+	w.pending.slots = append(w.pending.slots, slot{})
+	if w.cfg.Strict {
+		w.pending.seals = append(w.pending.seals, seal{})
+	}
+	if n >= int(w.pending.queue.tree.size) {
+		w.pending.queue.grow(n+1, w.now)
+		if w.pending.queue.radix != nil && w.pending.queue.radix.touch == nil {
+			w.pending.queue.radix.touch = w.prefetch
+			w.choosePaths()
+		}
+	}
+	return uint32(n)
+}
+
+// unalloc frees a slot that alloc returned and that was never queued.
+func (w *World) unalloc(i uint32) {
+	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != never {
+		if w.pending.vacated == noSlot {
+			w.pending.slots[i].value = nil
+			w.pending.vacated = i
+			return
+		}
+		w.pending.queue.tree.remove(i)
+	}
+	w.release(i)
+}
+
+// setAside keeps a slot that alloc returned out of the queue. A reused slot still has the entry of its previous event.
+func (w *World) setAside(i uint32) {
+	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != never {
+		w.pending.queue.tree.remove(i)
+	}
+}
+
+// release puts a slot on the free list.
+func (w *World) release(i uint32) {
+	s := &w.pending.slots[i]
+	s.value, s.link = nil, uint64(w.pending.free)
+	w.pending.free = i
+}
+
+// take removes the earliest event from the queue and makes its slot reusable.
+func (w *World) take(i uint32) {
+	if w.pending.queue.radix != nil {
+		w.pending.queue.radix.pop()
+		w.release(i)
+		return
+	}
+	w.pending.vacated = i
+}
+
+// freeVacated removes the last executed event from the queue and frees its slot, unless a new event has reused the slot.
+func (w *World) freeVacated() {
+	if w.pending.vacated != noSlot {
+		w.removeVacated()
+	}
+}
+
+// removeVacated is separate so that freeVacated is inlined.
+func (w *World) removeVacated() {
+	w.pending.queue.tree.remove(w.pending.vacated)
+	w.release(w.pending.vacated)
+	w.pending.vacated = noSlot
+}
+
+// detach removes the earliest event from the queue but keeps its slot.
+func (w *World) detach(i uint32) {
+	if w.pending.queue.radix != nil {
+		w.pending.queue.radix.pop()
+		return
+	}
+	w.pending.queue.tree.remove(i)
+}
+
+// prefetch prefetches the slots and nodes of events that are due soon, all at once so that the cache misses overlap.
+func (w *World) prefetch(keys []key) {
+	var x uint64
+	for _, k := range keys {
+		x += uint64(w.pending.slots[k.slot()].to)
+	}
+	for _, k := range keys {
+		x += uint64(w.nodes[w.pending.slots[k.slot()].to].incarnation)
+	}
+	w.pending.prefetched = x
+}
+
+// largeTree is the number of leaves at which a tournament tree, together with its slots and nodes, no longer fits in
+// the CPU cache.
+const (
+	largeTree     = 1 << 13
+	prefetchEvery = 16 // events between two calls of prefetchNearRoot
+)
+
+// prefetchNearRoot prefetches the data of upcoming events when the event queue is a large tournament tree. Most of those events
+// are in the tree nodes near the root.
+func (w *World) prefetchNearRoot() {
+	t := &w.pending.queue.tree
+	var to [2 * prefetchEvery]NodeID
+	var x uint64
+	for n, k := range t.nodes[len(to) : 2*len(to)] {
+		if i := k.slot(); int(i) < len(w.pending.slots) {
+			to[n] = w.pending.slots[i].to
+			x += t.nodes[t.size+i].time + t.nodes[(t.size+i)/2].time
+		}
+	}
+	for _, id := range to {
+		if uint(id) < uint(len(w.nodes)) {
+			x += w.pending.slots[w.nodes[id].timer].link
+		}
+	}
+	w.pending.prefetched = x
+}

@@ -1,0 +1,79 @@
+package sim
+
+import "math/bits"
+
+// tournament is a winner tree (Knuth, The Art of Computer Programming, volume 3, section 5.4.1). nodes[size+s] is the
+// key of slot s, or never if the slot has none. nodes[i] is the smaller of nodes[2i] and nodes[2i+1], so nodes[1] is
+// the minimum. Changing a leaf replays the matches on its path to the root, with no branch that depends on the winner.
+type tournament struct {
+	nodes []key
+	size  uint32 // the number of leaves, a power of two
+}
+
+func (t *tournament) grow(n int) {
+	if n <= int(t.size) {
+		return
+	}
+	old := t.leaves()
+	size := uint32(4)
+	for int(size) < n {
+		size *= 2
+	}
+	t.size, t.nodes = size, make([]key, 2*size)
+	copy(t.nodes[size:], old)
+	for i := int(size) + len(old); i < len(t.nodes); i++ {
+		t.nodes[i] = never
+	}
+	for i := size - 1; i > 0; i-- {
+		t.nodes[i] = t.nodes[2*i]
+		if less(t.nodes[2*i+1], t.nodes[2*i]) {
+			t.nodes[i] = t.nodes[2*i+1]
+		}
+	}
+}
+
+func (t *tournament) leaves() []key { return t.nodes[t.size:] }
+
+func (t *tournament) clone() tournament {
+	return tournament{nodes: append([]key(nil), t.nodes...), size: t.size}
+}
+
+// set stores the key k in leaf s and recomputes the minimums on the path to the root. It compares only times until it
+// finds a tie, which keeps the dependency between successive levels to two instructions.
+func (t *tournament) set(s uint32, k key) {
+	nodes := t.nodes
+	i := uint(t.size + s)
+	for ; i > 1; i >>= 1 {
+		nodes[i] = k
+		o := nodes[i^1]
+		if o.time == k.time {
+			replay(nodes, i, k)
+			return
+		}
+		if o.time < k.time {
+			k = o
+		}
+	}
+	nodes[1] = k
+}
+
+// replay recomputes the minimums on the path from tree node i, whose key is k, to the root. It compares both times and
+// ranks.
+func replay(nodes []key, i uint, k key) {
+	for i > 1 {
+		o := nodes[i^1]
+		_, b := bits.Sub64(o.rank, k.rank, 0)
+		_, b = bits.Sub64(o.time, k.time, b)
+		if b != 0 { // o < k
+			k = o
+		}
+		i >>= 1
+		nodes[i] = k
+	}
+}
+
+// remove removes slot s.
+func (t *tournament) remove(s uint32) {
+	t.nodes[t.size+s] = never
+	replay(t.nodes, uint(t.size+s), never) // set would gain nothing, because empty leaves tie
+}

@@ -1,0 +1,114 @@
+package sim
+
+// loop is the event loop. It executes at most limit events, up to and including the time until, and returns how many it
+// executed. A panic in a handler, a limit or a violated invariant ends the run; see Err.
+//
+// In its plain form, the loop is this:
+//
+//	run the Init of every node
+//	while the run has not ended:
+//		take the pending event with the earliest time
+//		set the time to the event's time
+//		execute the event
+//
+// Four fast paths depart from that form, and each is marked below. None of them changes what a run does: the tests compare
+// the engine with a plain implementation, in reference_test.go.
+func (w *World) loop(until Time, limit uint64) (done uint64) {
+	w.enterLoop()
+	defer w.leaveLoop()
+
+	for w.booted < len(w.nodes) && done < limit && !w.status.ended {
+		w.boot(NodeID(w.booted))
+		done++
+	}
+
+	for done < limit && !w.status.ended {
+		// Fast path 1, slot reuse. An executed event stays in the queue until now. Most handlers schedule a new event, which
+		// then takes its place with one update of the queue instead of two.
+		w.freeVacated()
+
+		next := w.pending.queue.min()
+		if next.time > uint64(until) {
+			break
+		}
+		i := next.slot()
+		event := &w.pending.slots[i]
+
+		// Fast path 2, lazy timers. Postponing or canceling a timer leaves its queue entry where it is. The entry is moved or
+		// removed only if it reaches the front.
+		if event.isTimer() && w.discardStale(next, event) {
+			continue
+		}
+
+		w.advanceTo(Time(next.time))
+		done++
+		if w.totals.handlers >= w.limits.nextCheck {
+			w.checkLimits()
+		}
+
+		// Fast path 3, prefetching. A large world does not fit in the processor's cache, so it loads the next events early.
+		if w.pending.queue.tree.size >= largeTree && w.totals.handlers%prefetchEvery == 0 {
+			w.prefetchNearRoot()
+		}
+
+		// Fast path 4, direct delivery. Most events are messages to a healthy node, which need none of the checks in deliver.
+		if w.canDeliverDirectly(event) {
+			w.deliverDirectly(i, event)
+			continue
+		}
+
+		w.execute(i, event)
+	}
+	return done
+}
+
+// execute removes the event in slot i from the queue, and executes it.
+func (w *World) execute(i uint32, s *slot) {
+	switch s.kind {
+	case slotMessage, slotWords:
+		w.deliver(i, s, arriving)
+		return // the handler's own end takes care of triggers
+	case slotHeld, slotHeldWords:
+		s.kind -= slotHeld - slotMessage
+		w.deliver(i, s, arrivedBefore)
+	case slotWorkedOn, slotWorkedOnWords:
+		s.kind -= slotWorkedOn - slotMessage
+		w.deliver(i, s, workedOn)
+	case slotTimer:
+		w.fire(i, s)
+	case slotFault:
+		fault := int(s.k)
+		w.take(i)
+		w.applyFault(fault)
+	case slotAction:
+		action := s.value.(Action)
+		w.take(i)
+		w.apply(action)
+	case slotDurable:
+		node, write := s.to, s.words.A
+		w.take(i)
+		w.completeWrite(node, write)
+	case slotSend, slotSendWords:
+		w.leaveDisk(i)
+	case slotWorked:
+		node, turn := s.to, s.words.A
+		w.take(i)
+		w.worked(node, turn)
+	}
+	if w.faults.triggerFired {
+		w.queueTriggered()
+	}
+}
+
+// advanceTo sets the time to that of the next event. It ends a run that is stuck at one instant.
+func (w *World) advanceTo(t Time) {
+	if t != w.now {
+		w.now = t
+		w.limits.sameInstant = 0
+		return
+	}
+	w.limits.sameInstant++
+	if w.limits.sameInstant > w.cfg.Limits.Instant {
+		panic(stuckInTime{})
+	}
+}
