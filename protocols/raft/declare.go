@@ -2,13 +2,14 @@ package raft
 
 import (
 	"errors"
+	"slices"
+	"strconv"
 	"time"
 
 	"lightcone/internal/setup/voting"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/measure"
 )
 
 // Params are the parameters of "raft".
@@ -115,66 +116,45 @@ func promises(p Params) []string {
 	return []string{"linearizable", "sequential", "causal", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"}
 }
 
-// counted holds the servers' counters.
-type counted struct {
-	Stats
-	term           Term  // the highest term
-	committed      Index // the highest commit index
-	behind         int   // servers that do not know their whole log to be committed
-	unacknowledged int   // messages with entries that await a reply
+// assumptions returns the failure model. Only leases depend on clocks.
+func (p Params) assumptions() declare.Assumptions {
+	if ReadMode(p.Reads) == ReadLease {
+		return declare.Benign().WithMaxDrift(p.DriftBound)
+	}
+	return declare.Benign()
 }
 
-func counting(p Params, servers int) declare.Counting[counted] {
-	return declare.Counting[counted]{
-		Means:    true,
-		Add:      func(sum *counted, l declare.Life) { add(sum, l, servers) },
-		Measures: func(c *declare.Period[counted]) []declare.Measure { return measures(c, p, servers) },
-	}
+// warnings lists the parameters that the chosen mode ignores.
+func (p Params) warnings() []declare.Warning {
+	return slices.Concat(
+		declare.IgnoredIf(ReadMode(p.Reads) != ReadLease, "with reads: "+p.Reads, "drift-bound", "lease-margin"),
+		declare.IgnoredIf(p.SnapshotEvery == 0, "without snapshot-every", "snapshot-keep", "snapshot-chunk"),
+	)
 }
 
-func add(sum *counted, l declare.Life, servers int) {
-	q, ok := l.Process.(*Process)
-	if !ok {
-		return
+// features returns the options that a hunt may vary.
+func features() []declare.Feature {
+	lease := func(ppm int, set ...string) declare.Case {
+		return declare.Leased(ppm, append(set, "params.reads=lease", "params.check-quorum=true", "params.drift-bound="+strconv.Itoa(ppm))...)
 	}
-	sum.Stats = sum.Add(q.Stats())
-	sum.term, sum.committed = max(sum.term, q.Term()), max(sum.committed, q.Committed())
-	if q.Last() != q.Committed() {
-		sum.behind++
-	}
-	if !q.Leader() || l.Over() {
-		return
-	}
-	for id := range sim.NodeID(servers) {
-		if to, ok := l.View.Process(id).(*Process); ok {
-			sum.unacknowledged += q.UnderWay(to)
-		}
-	}
-}
-
-func measures(c *declare.Period[counted], p Params, servers int) []declare.Measure {
-	c.Start.Replication += c.Start.unacknowledged // their replies belong to entries from before the period
-	proposals := func(s *counted) int { return s.Proposals }
-	each := c.Mean("messages per entry", "messages", proposals, func(s *counted) (part, whole float64) {
-		return float64(s.Replication), float64(s.Proposals)
-	})
-	stats := c.Stats()
-	steady := stats.Lost() == 0 && c.End.behind == 0
-	for id := range sim.NodeID(servers) {
-		steady = steady && c.Up(id) && c.Incarnation(id) == 0
-	}
-	if steady && c.End.term == 1 && p.MaxBatch == 1 { // otherwise entries share messages or are resent
-		each.Expected = float64(2 * (servers - 1))
-	}
-	return []declare.Measure{
-		c.Total("terms", "terms", func(s *counted) int { return int(s.term) }),
-		c.Count("elections stood for", "elections", func(s *counted) int { return s.Campaigns }),
-		c.Count("elections won", "elections", func(s *counted) int { return s.Elections }),
-		c.Count("committed entries", "entries", func(s *counted) int { return int(s.committed) }),
-		each,
-		// from the proposal of a command to its commit, on the leader's clock; in an observed run, commitWatch replaces it
-		c.Mean("commit latency", "ms", func(s *counted) int { return s.Commits }, func(s *counted) (part, whole float64) {
-			return float64(s.Latency) / float64(time.Millisecond), float64(s.Commits)
-		}).As(measure.KindLatency),
+	long := []string{"params.election-min=500ms", "params.election-max=525ms", "params.heartbeat=50ms"}
+	drifting := lease(100_000, long...) // during a short lease, clocks drift apart by less than a message delay
+	drifting.Stalls = true
+	return []declare.Feature{
+		{Name: "timeouts", Cases: []declare.Case{
+			{}, declare.Stalling(long...),
+			declare.Stalling("params.election-min=30ms", "params.election-max=60ms", "params.heartbeat=10ms"),
+		}},
+		declare.OneOf("params.pre-vote", "false", "true"),
+		declare.OneOf("params.check-quorum", "false", "true"),
+		{Name: "start of a term", Cases: []declare.Case{{}, declare.Stalling("params.no-entry-at-term-start=true")}}, // reads wait for a write
+		{Name: "batches", Cases: []declare.Case{{}, declare.With("params.max-batch=3"), declare.Stalling("params.max-batch=1")}},
+		{Name: "pipeline", Cases: []declare.Case{{}, declare.Stalling("params.window=1")}},
+		{Name: "reads", Cases: []declare.Case{{}, declare.With("params.reads=read-index"), lease(100), drifting}},
+		declare.OneOf("params.follower-reads", "false", "true"),
+		{Name: "snapshots", Cases: []declare.Case{
+			{}, declare.With("params.snapshot-every=20"), declare.With("params.snapshot-every=3", "params.snapshot-keep=0"),
+			declare.With("params.snapshot-every=8", "params.snapshot-keep=2", "params.snapshot-chunk=64"),
+		}},
 	}
 }

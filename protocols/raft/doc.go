@@ -13,18 +13,20 @@
 //
 // The files follow the sections of the dissertation:
 //
-//	3.3-3.4, 3.6.1   elections, terms, the election restriction   raft.go, election.go
-//	3.5              log replication and follower progress        replication.go, progress.go, log.go
+//	3.3-3.4, 3.6.1   elections, terms, the election restriction   raft.go, election.go, quorum.go
+//	3.5              log replication and follower progress        replication_*.go, log.go
 //	3.6.2            committing and applying entries              commitment.go
-//	3.8              persistent state and restarts                storage.go
-//	3.10             leadership transfer                          transfer.go
-//	4                membership: one at a time, joint, learners   membership.go, configuration.go
-//	5                snapshots and log compaction                 snapshot.go, installsnapshot.go
+//	3.8              persistent state and restarts                storage.go, storage_recovery.go
+//	3.10             leadership transfer                          election_transfer.go
+//	4                membership: one at a time, joint, learners   membership.go, membership_configuration.go
+//	5                snapshots and log compaction                 snapshot.go, snapshot_install.go
 //	6.1-6.3          clients and their sessions                   client.go, and the store of package kv
-//	6.4              reads without the log, leases                read.go, followerread.go
+//	6.4              reads without the log, leases                read.go, read_lease.go, read_follower.go
 //	9.6, 6.2         Pre-Vote and CheckQuorum                     election.go
-//	10.2             pipelining, batching, parallel writes        replication.go, early.go, storage.go
-//	-                the user's own state machine, and groups     server.go, statemachine.go, group.go
+//	10.2             pipelining, batching, parallel writes        replication_leader.go, replication_reorder.go, storage.go
+//	-                the user's own state machine                 statemachine.go, statemachine_server.go
+//
+// Files whose names start with bugs, declare, format, inspect or measure are not part of the algorithm.
 //
 // The scripts in testdata are worked examples. Each has a few commands and a transcript of what the servers then do.
 //

@@ -48,44 +48,6 @@ func (m *members) voting() set { return m.voters | m.outgoing }
 // all returns the servers that the leader replicates to.
 func (m *members) all() set { return m.voters | m.outgoing | m.learners }
 
-// majority returns the quorum size for the given number of voters.
-func (p *Process) majority(voters int) int {
-	if p.cfg.Bug == QuorumOffByOne {
-		return max(1, voters/2)
-	}
-	return voters/2 + 1
-}
-
-// quorum reports whether the servers in s form a quorum.
-func (p *Process) quorum(s set) bool {
-	m := p.members()
-	return (s&m.voters).len() >= p.majority(m.voters.len()) &&
-		(!m.joint() || (s&m.outgoing).len() >= p.majority(m.outgoing.len()))
-}
-
-// reached returns the highest value that a quorum of servers has reached, given each server's value.
-func (p *Process) reached(value func(sim.NodeID) uint64) uint64 {
-	m := p.members()
-	r := p.reachedBy(m.voters, value)
-	if m.joint() {
-		r = min(r, p.reachedBy(m.outgoing, value))
-	}
-	return r
-}
-
-func (p *Process) reachedBy(voters set, value func(sim.NodeID) uint64) uint64 {
-	var few [9]uint64
-	sorted := few[:0] // descending
-	for s := voters; s != 0; s = s.rest() {
-		v := value(s.first())
-		for i, x := range sorted { // branch-free insertion
-			sorted[i], v = max(x, v), min(x, v)
-		}
-		sorted = append(sorted, v)
-	}
-	return sorted[p.majority(len(sorted))-1]
-}
-
 // mayCampaign reports whether this server may start an election. It must be a voter in a configuration that may still
 // be in effect: the latest one, or an earlier one whose successor is not known to be committed. A server that is being
 // removed may still be needed for its log (§4.2.2).
@@ -99,4 +61,42 @@ func (p *Process) mayCampaign() bool {
 		}
 	}
 	return false
+}
+
+// configure activates the configuration at log index i.
+func (p *Process) configure(i Index, c Configuration) {
+	p.configs = append(p.configs, membersOf(i, c))
+	p.version++
+	if p.role == Leader {
+		p.updatePeers()
+	}
+}
+
+// unconfigure discards the configurations at or after index from, where the log was truncated.
+func (p *Process) unconfigure(from Index) {
+	n := len(p.configs)
+	for n > 1 && p.configs[n-1].index >= from {
+		n--
+	}
+	p.configs = p.configs[:n]
+}
+
+// configureFrom rebuilds the list of configurations from the log, given the one that precedes the log.
+func (p *Process) configureFrom(base Configuration) {
+	p.configs = append(p.configs[:0], membersOf(p.log.offset, base))
+	for i := p.log.first(); i <= p.log.last(); i++ {
+		if c, ok := p.log.at(i).Data.(Configuration); ok {
+			p.configs = append(p.configs, membersOf(i, c))
+		}
+	}
+	p.version++
+}
+
+// configAt returns the configuration in effect at an applied index.
+func (p *Process) configAt(i Index) Configuration {
+	n := len(p.configs) - 1
+	for n > 0 && p.configs[n].index > i {
+		n--
+	}
+	return p.configs[n].config
 }

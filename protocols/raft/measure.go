@@ -1,0 +1,120 @@
+package raft
+
+import (
+	"time"
+
+	"lightcone/protocols/declare"
+	"lightcone/sim"
+	"lightcone/sim/measure"
+)
+
+// Stats holds a server's counters for the current incarnation.
+type Stats struct {
+	Campaigns   int // elections started
+	Elections   int // elections won
+	Messages    int // messages sent to other servers
+	Replication int // messages that carried entries or acknowledged them
+	Proposals   int // entries appended as leader
+
+	Commits        int           // commands committed as leader
+	Latency        time.Duration // total time from proposal to commit over all Commits, on the server's clock
+	LatencySquared float64       // sum of the squared latencies, in ns^2
+}
+
+// Add returns the sum of two incarnations' counters.
+func (s Stats) Add(t Stats) Stats {
+	s.Campaigns += t.Campaigns
+	s.Elections += t.Elections
+	s.Messages += t.Messages
+	s.Replication += t.Replication
+	s.Proposals += t.Proposals
+	s.Commits += t.Commits
+	s.Latency += t.Latency
+	s.LatencySquared += t.LatencySquared
+	return s
+}
+
+// committed records a committed command and its latency.
+func (s *Stats) committed(after time.Duration) {
+	s.Commits++
+	s.Latency += after
+	s.LatencySquared += float64(float64(after) * float64(after))
+}
+
+// counted holds the servers' counters.
+type counted struct {
+	Stats
+	term           Term  // the highest term
+	committed      Index // the highest commit index
+	behind         int   // servers that do not know their whole log to be committed
+	unacknowledged int   // messages with entries that await a reply
+}
+
+func counting(p Params, servers int) declare.Counting[counted] {
+	return declare.Counting[counted]{
+		Means:    true,
+		Add:      func(sum *counted, l declare.Life) { add(sum, l, servers) },
+		Measures: func(c *declare.Period[counted]) []declare.Measure { return measures(c, p, servers) },
+	}
+}
+
+func add(sum *counted, l declare.Life, servers int) {
+	q, ok := l.Process.(*Process)
+	if !ok {
+		return
+	}
+	sum.Stats = sum.Add(q.Stats())
+	sum.term, sum.committed = max(sum.term, q.Term()), max(sum.committed, q.Committed())
+	if q.Last() != q.Committed() {
+		sum.behind++
+	}
+	if !q.Leader() || l.Over() {
+		return
+	}
+	for id := range sim.NodeID(servers) {
+		if to, ok := l.View.Process(id).(*Process); ok {
+			sum.unacknowledged += q.UnderWay(to)
+		}
+	}
+}
+
+func measures(c *declare.Period[counted], p Params, servers int) []declare.Measure {
+	c.Start.Replication += c.Start.unacknowledged // their replies belong to entries from before the period
+	proposals := func(s *counted) int { return s.Proposals }
+	each := c.Mean("messages per entry", "messages", proposals, func(s *counted) (part, whole float64) {
+		return float64(s.Replication), float64(s.Proposals)
+	})
+	stats := c.Stats()
+	steady := stats.Lost() == 0 && c.End.behind == 0
+	for id := range sim.NodeID(servers) {
+		steady = steady && c.Up(id) && c.Incarnation(id) == 0
+	}
+	if steady && c.End.term == 1 && p.MaxBatch == 1 { // otherwise entries share messages or are resent
+		each.Expected = float64(2 * (servers - 1))
+	}
+	return []declare.Measure{
+		c.Total("terms", "terms", func(s *counted) int { return int(s.term) }),
+		c.Count("elections stood for", "elections", func(s *counted) int { return s.Campaigns }),
+		c.Count("elections won", "elections", func(s *counted) int { return s.Elections }),
+		c.Count("committed entries", "entries", func(s *counted) int { return int(s.committed) }),
+		each,
+		// from the proposal of a command to its commit, on the leader's clock; in an observed run, commitWatch replaces it
+		c.Mean("commit latency", "ms", func(s *counted) int { return s.Commits }, func(s *counted) (part, whole float64) {
+			return float64(s.Latency) / float64(time.Millisecond), float64(s.Commits)
+		}).As(measure.KindLatency),
+	}
+}
+
+// Failover returns the mean time, in seconds, from a leader crash at a random moment between two heartbeats until the
+// next leader is elected. The shortest of the followers' timeouts, each uniform between ElectionMin and ElectionMax,
+// starts when the last heartbeat arrives. On average that heartbeat was sent half an interval before the crash, and it
+// took one delay. The votes then take a round trip. Split votes are ignored. servers includes the learners,
+// which start no election.
+func (p Params) Failover(servers int, delay time.Duration) float64 {
+	voters := servers
+	if p.Learners != nil {
+		voters -= len(*p.Learners)
+	}
+	a, b, h, l := p.ElectionMin.Seconds(), p.ElectionMax.Seconds(), p.Heartbeat.Seconds(), delay.Seconds()
+	return a + (b-a)/float64(voters) - h/2 + float64(3*l)
+}

@@ -1,0 +1,72 @@
+package raft
+
+import "lightcone/sim"
+
+// recover rebuilds the server from its durable state.
+func (p *Process) recover(env *sim.Env) {
+	d := &p.disk
+	c := latestCheckpoint(env)
+	if c.Generation == 0 {
+		c = p.cfg.firstCheckpoint(p.id)
+	}
+	p.term, p.vote = c.Term, c.Vote
+	d.snapshot = c.Snapshot
+	p.log = newLog(c.Offset, c.OffsetTerm, c.Entries)
+	d.generation, d.number = c.Generation, c.Number
+	incarnation := c.Incarnation
+	if c.Generation > 0 {
+		p.replay(env, c.Generation-1, c.Slot, &incarnation)
+	}
+	d.slot = p.replay(env, c.Generation, 0, &incarnation)
+	d.durable, d.term, d.vote = p.log.last(), p.term, p.vote
+	p.resume(c.Base)
+}
+
+// latestCheckpoint returns the newer of the two checkpoints, or the zero value if there is none.
+func latestCheckpoint(env *sim.Env) (latest checkpoint) {
+	for generation := range uint64(2) {
+		v, _ := env.Recall(checkpointKey(generation))
+		if c, ok := v.(checkpoint); ok && c.Generation > latest.Generation {
+			latest = c
+		}
+	}
+	return latest
+}
+
+// replay applies a generation's records, starting at slot, as long as their numbers are consecutive. It returns the
+// next slot.
+func (p *Process) replay(env *sim.Env, generation uint64, slot int, incarnation *int) int {
+	d := &p.disk
+	var ahead [readAhead]record
+	for n := 0; ; n++ {
+		if n%readAhead == 0 {
+			recallRecords(env, generation, slot, &ahead)
+		}
+		r := &ahead[n%readAhead]
+		if r.Generation != generation || r.Number != d.number+1 || int(r.Incarnation) < *incarnation {
+			return slot
+		}
+		d.number, *incarnation = r.Number, int(r.Incarnation)
+		p.term, p.vote = r.Term, r.Vote
+		if r.From > 0 {
+			p.log.truncate(r.From)
+			p.log.append(r.Entries...)
+		}
+		slot++
+	}
+}
+
+// readAhead is how many records a recovery reads at once.
+const readAhead = 16
+
+// recallRecords reads the records starting at slot. A missing or torn record is read as the zero record, whose number
+// ends the replay. Old records are scattered in memory, and a tight loop lets their cache misses overlap.
+func recallRecords(env *sim.Env, generation uint64, slot int, records *[readAhead]record) {
+	var values [readAhead]any
+	for i := range values {
+		values[i], _ = env.Recall(recordKey(generation, slot+i))
+	}
+	for i, v := range values {
+		records[i], _ = v.(record)
+	}
+}
