@@ -107,6 +107,19 @@
 // Load-dependent failures, failures that spread between nodes, and crews with priorities or travel time are not
 // modeled. Nor is aging across repairs: a repaired node is as good as new.
 //
+// # Files
+//
+//	agenda*      faults as scenario files describe them, their validation, and warnings about them
+//	model*       how the outages of several generators become one plan
+//	generator*   the sources of outages, and their random streams
+//	plan*        the list of a run's faults, and its text form
+//	kind*        the kinds of faults, with their keys and severities
+//	budget*      the limit on simultaneous faults
+//	target*      faults that pick their node during the run
+//	byzantine*   the liars, which rewrite a node's messages
+//	downtime*    the periods in which nodes are down, from a plan or a CSV file
+//	validate.go  the checks that generators and plans share
+//
 // # References
 //
 //   - D. R. Cox, Renewal Theory, Methuen 1962 (alternating renewal processes: chapter 7).

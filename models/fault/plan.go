@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"lightcone/sim"
 )
@@ -68,52 +67,6 @@ func Merge(plans ...Plan) Plan {
 	return all
 }
 
-// Down returns a node's total downtime from crashes before until. See [Plan.Intervals].
-func (p Plan) Down(node sim.NodeID, until sim.Time) time.Duration {
-	return p.Intervals(int(node)+1, until).Down(node, until)
-}
-
-// Intervals returns each node's downtime from the crashes and recoveries before until, in a form that [Trace] can
-// replay. A crash inside a handler counts from when it is armed. A node that is still down at until has an open
-// interval.
-func (p Plan) Intervals(nodes int, until sim.Time) Intervals {
-	var list Intervals
-	x := newTracker(nodes, Budget{Of: Stopped})
-	open := make(map[sim.NodeID]int) // the index in list of each node's open interval
-	p.without(pauses).follow(x, until, func(node sim.NodeID, now sim.Time) {
-		switch k, ok := open[node]; {
-		case x.down[node] && !ok:
-			open[node] = len(list)
-			list = append(list, Interval{node, now, sim.Never})
-		case !x.down[node] && ok:
-			list[k].To = now
-			delete(open, node)
-		}
-	})
-	return list.inOrder()
-}
-
-// Troubles returns the periods during which each node has a fault of the given class, using the entries before until. A
-// node's overlapping or adjacent faults form one interval.
-func (p Plan) Troubles(nodes int, until sim.Time, of Trouble) Intervals {
-	var list Intervals
-	x := newTracker(nodes, Budget{Of: of})
-	last := make(map[sim.NodeID]int)
-	p.follow(x, until, func(node sim.NodeID, now sim.Time) {
-		k, ok := last[node]
-		switch ill := x.faults[node] > 0; {
-		case !ill && ok:
-			list[k].To = now
-		case ill && ok && list[k].To == now:
-			list[k].To = sim.Never
-		case ill && (!ok || list[k].To < now):
-			last[node] = len(list)
-			list = append(list, Interval{node, now, sim.Never})
-		}
-	})
-	return list.inOrder()
-}
-
 func pauses(a sim.Action) bool {
 	_, ok := a.(sim.Pause)
 	return ok
@@ -122,19 +75,4 @@ func pauses(a sim.Action) bool {
 // without returns a copy of the plan that omits the actions that satisfy the predicate.
 func (p Plan) without(some func(sim.Action) bool) Plan {
 	return slices.DeleteFunc(slices.Clone(p), func(e sim.At) bool { return some(e.Action) })
-}
-
-// follow replays the entries before until, and calls turned for each node that an entry may have made faulty or
-// healthy.
-func (p Plan) follow(x *tracker, until sim.Time, turned func(node sim.NodeID, now sim.Time)) {
-	for _, e := range p {
-		if e.Time >= until {
-			return
-		}
-		x.turned = x.turned[:0]
-		x.apply(e)
-		for _, node := range x.turned {
-			turned(node, e.Time)
-		}
-	}
 }

@@ -52,14 +52,3 @@ func allBut(nodes int, some ...sim.NodeID) []sim.NodeID {
 	}
 	return rest
 }
-
-// kind checks that k is a kind of fault from which a node can recover, and that the severity d is valid for it.
-func (p *problems) kind(k Kind, d Degree, nodes int) {
-	p.degree(k, d, nodes)
-	switch {
-	case k == Stop || k.form() == nil:
-		p.add("Kind is %v, want a kind that ends: %s", k, kindsText(Stop))
-	case k.cuts() && nodes < 2:
-		p.add("Kind is %v with %d node, want at least 2", k, nodes)
-	}
-}

@@ -99,6 +99,33 @@ func (l Asks) Outages(w Window) iter.Seq[Outage] {
 
 func (l Asks) label() string { return cmp.Or(l.Name, l.Operation) }
 
+// WallSteps permanently steps nodes' wall clocks forward or backward. Each node follows an independent renewal process.
+type WallSteps struct {
+	Name  string       // default: wall-step
+	Nodes []sim.NodeID // nil means all nodes
+	Every dist.Dist    // time between steps, in ns
+	By    dist.Dist    // the size of a step, in ns; negative steps backward
+}
+
+// Validate reports every problem with the generator.
+func (l WallSteps) Validate(nodes int) error {
+	p := problems{law: "WallSteps"}
+	p.name(l.Name)
+	p.nodes("Nodes", l.Nodes, nodes)
+	p.dist("Every", l.Every)
+	p.dist("By", l.By)
+	return p.err()
+}
+
+// Outages yields each node's steps.
+func (l WallSteps) Outages(w Window) iter.Seq[Outage] {
+	return now(w, l.Nodes, l.Every, func(node sim.NodeID, r *sim.Rand) sim.Action {
+		return sim.StepWall{Node: node, By: signed(l.By, r)}
+	})
+}
+
+func (l WallSteps) label() string { return cmp.Or(l.Name, "wall-step") }
+
 // now yields instantaneous faults at the times of each node's renewal process.
 func now(w Window, nodes []sim.NodeID, every dist.Dist, action func(sim.NodeID, *sim.Rand) sim.Action) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
