@@ -20,7 +20,7 @@ func BenchmarkFaultySeconds(b *testing.B) {
 			workload: kv.Plain{Keys: 5, Think: 500 * time.Millisecond, Gets: 1, Puts: 1}}
 		cfg := c.config(b)
 		cfg.Seed, cfg.Until = seed, sim.Time(virtual)
-		cfg.Network, cfg.Faults = hostile, []sim.Fault{trouble(5, virtual)}
+		cfg.Network, cfg.Faults = hostile, []sim.Fault{mixedFaults(5, virtual)}
 		w, err := sim.New(cfg)
 		if err != nil {
 			b.Fatal(err)

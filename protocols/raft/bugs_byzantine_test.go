@@ -15,9 +15,9 @@ import (
 // Raft tolerates crashes and message loss, but not a lying server. It trusts every member of a majority, and two
 // majorities may have only the liar in common.
 
-// fallen runs a three-server cluster over many seeds, with either a liar or a crashed server. It returns the number of
+// violatingRuns runs a three-server cluster over many seeds, with either a liar or a crashed server. It returns the number of
 // runs that violate the named property of package consensus, or any property if the name is "".
-func fallen(t *testing.T, claim string, what sim.At, l sim.Liar) (runs int) {
+func violatingRuns(t *testing.T, claim string, what sim.At, l sim.Liar) (runs int) {
 	t.Helper()
 	c := cluster{Config: raft.Config{Servers: 3, ElectionMin: 150 * ms, ElectionMax: 180 * ms, Heartbeat: 50 * ms}, clients: 2}
 	for seed := range uint64(20) {
@@ -47,16 +47,16 @@ func TestALiarVotesTwice(t *testing.T) {
 		}
 		return []sim.Message{p.Message}
 	})
-	require.NotZero(t, fallen(t, "election safety", sim.At{Action: sim.Lie{Name: "l", Node: 2, How: "liar"}}, votes))
-	require.Zero(t, fallen(t, "", sim.At{Action: sim.Crash{Node: 2}}, fault.Honest{}), "what it stands instead")
+	require.NotZero(t, violatingRuns(t, "election safety", sim.At{Action: sim.Lie{Name: "l", Node: 2, How: "liar"}}, votes))
+	require.Zero(t, violatingRuns(t, "", sim.At{Action: sim.Crash{Node: 2}}, fault.Honest{}), "what it stands instead")
 }
 
 // A leader that sends different values to one follower gets them committed, so two servers apply different commands at
 // the same index.
 func TestALeaderWithTwoFaces(t *testing.T) {
 	lie := sim.At{Action: sim.Lie{Name: "l", Node: 0, How: "liar"}}
-	require.NotZero(t, fallen(t, "state machine safety", lie, fault.TwoFaced{To: []sim.NodeID{1}}))
-	require.Zero(t, fallen(t, "", lie, fault.Honest{}))
-	require.Zero(t, fallen(t, "", lie, fault.Silent{}), "silence is no more than a crash")
-	require.Zero(t, fallen(t, "", lie, fault.Replaying{P: 0.3}), "nor is repetition more than a network that duplicates and delays")
+	require.NotZero(t, violatingRuns(t, "state machine safety", lie, fault.TwoFaced{To: []sim.NodeID{1}}))
+	require.Zero(t, violatingRuns(t, "", lie, fault.Honest{}))
+	require.Zero(t, violatingRuns(t, "", lie, fault.Silent{}), "silence is no more than a crash")
+	require.Zero(t, violatingRuns(t, "", lie, fault.Replaying{P: 0.3}), "nor is repetition more than a network that duplicates and delays")
 }

@@ -14,18 +14,18 @@ import (
 // and none is without it.
 
 // schedule plays the same steps with and without a bug.
-func schedule(t *testing.T, cfg raft.Config, bug raft.Bug, falls []string, story func(*stage)) {
+func schedule(t *testing.T, cfg raft.Config, bug raft.Bug, violated []string, script func(*stage)) {
 	t.Helper()
 	t.Run("sound", func(t *testing.T) {
 		s := play(t, cfg)
-		story(s)
-		require.Empty(t, s.fell())
+		script(s)
+		require.Empty(t, s.violated())
 	})
 	t.Run(string(bug), func(t *testing.T) {
 		cfg.Bug = bug
 		s := play(t, cfg)
-		story(s)
-		require.Contains(t, falls, s.fell())
+		script(s)
+		require.Contains(t, violated, s.violated())
 	})
 }
 
@@ -91,13 +91,13 @@ func TestFigure8WithAnEntryOfTheTerm(t *testing.T) {
 		s.run(2 * hop)
 	}
 	require.False(t, s.server(4).Leader())
-	require.Empty(t, s.fell())
+	require.Empty(t, s.violated())
 }
 
 // A server votes, crashes, and gets another vote request in the same term (§3.8). It must remember both its vote and
 // the term.
 func TestVoteAcrossRestart(t *testing.T) {
-	story := func(s *stage) {
+	script := func(s *stage) {
 		s.elect(0, 1)
 		s.crash(1)
 		s.recover(1)
@@ -105,9 +105,9 @@ func TestVoteAcrossRestart(t *testing.T) {
 		s.stand(2)
 		s.run(2 * hop)
 	}
-	falls := []string{"one vote per term", "election safety"}
-	schedule(t, raft.Config{Servers: 3}, raft.VoteNotPersisted, falls, story)
-	schedule(t, raft.Config{Servers: 3}, raft.TermNotPersisted, append(falls, "no going back"), story)
+	violated := []string{"one vote per term", "election safety"}
+	schedule(t, raft.Config{Servers: 3}, raft.VoteNotPersisted, violated, script)
+	schedule(t, raft.Config{Servers: 3}, raft.TermNotPersisted, append(violated, "no going back"), script)
 }
 
 // A vote from term 1 arrives during term 2, in which the voter votes for a different candidate (§3.4).

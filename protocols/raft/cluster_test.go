@@ -40,8 +40,8 @@ func (u untidy) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
 
 var hostile = untidy{.05, .05, .05}
 
-// trouble crashes and restarts servers one at a time, and partitions them, during the first two thirds of the run.
-func trouble(servers int, until time.Duration) sim.Fault {
+// mixedFaults crashes and restarts servers one at a time, and partitions them, during the first two thirds of the run.
+func mixedFaults(servers int, until time.Duration) sim.Fault {
 	var all []sim.NodeID
 	for id := range sim.NodeID(servers) {
 		all = append(all, id)

@@ -100,16 +100,16 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Successor:  consensus.Successor,
 		Leadership: func(v sim.View) (uint64, bool) { return consensus.Leadership(v, nodes) },
 		Progress:   consensus.Progress(nodes, p.ElectionMin, p.ElectionMax),
-		Promises:   promises(p),
+		Promises:   guarantees(p),
 		Stale:      p.Reads == string(ReadStale),
 		Assumes:    p.assumptions(),
 		Warnings:   p.warnings(),
 	}), nil
 }
 
-// promises returns the consistency guarantees for clients. A planted bug violates guarantees but does not remove them
+// guarantees returns the consistency guarantees for clients. A planted bug violates guarantees but does not remove them
 // from the list.
-func promises(p Params) []string {
+func guarantees(p Params) []string {
 	if p.Reads == string(ReadLocal) || p.Reads == string(ReadStale) {
 		return nil
 	}

@@ -52,9 +52,9 @@ func (p Params) GivenLogs() any {
 		FirstTimeout: sim.Time(cfg.ElectionMin),
 		Grants: func(voter, candidate sim.NodeID) bool {
 			log := &servers[candidate].log
-			return servers[voter].upToDate(RequestVote{LastIndex: log.last(), LastTerm: log.lastTerm()})
+			return servers[voter].isUpToDate(RequestVote{LastIndex: log.last(), LastTerm: log.lastTerm()})
 		},
-		IsQuorum: func(voters []sim.NodeID) bool { return servers[0].quorum(setOf(voters)) },
+		IsQuorum: func(voters []sim.NodeID) bool { return servers[0].isQuorum(setOf(voters)) },
 	}
 }
 

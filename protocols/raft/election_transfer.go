@@ -57,7 +57,7 @@ func (p *Process) onTransferRequest(env *sim.Env, from sim.NodeID, m TransferReq
 	p.handover = handover{to: m.To, asker: from, id: m.ID, spent: p.handover.spent}
 	env.After(p.cfg.ElectionMin, transferTimeout(p.term))
 	p.replicate(env, m.To)
-	p.pursueTransfer(env, m.To)
+	p.maybeSendTimeoutNow(env, m.To)
 }
 
 // successor returns the voter with the longest matching log, or sim.Nobody if there is no other voter.
@@ -71,8 +71,8 @@ func (p *Process) successor() sim.NodeID {
 	return best
 }
 
-// pursueTransfer tells the target to start an election once its log is complete.
-func (p *Process) pursueTransfer(env *sim.Env, from sim.NodeID) {
+// maybeSendTimeoutNow tells the target to start an election once its log is complete.
+func (p *Process) maybeSendTimeoutNow(env *sim.Env, from sim.NodeID) {
 	h := &p.handover
 	if h.to != from || h.told || p.progress[from].match < p.log.last() {
 		return

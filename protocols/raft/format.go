@@ -39,7 +39,7 @@ func decimal[N Term | Index](n N) string { return strconv.FormatUint(uint64(n), 
 
 func (m AppendEntries) String() string {
 	previous := decimal(m.PrevIndex) + "@" + decimal(m.PrevTerm)
-	return "AppendEntries{term " + decimal(m.Term) + ", after " + previous + ":" + entries(m.Entries) + ", commit " + decimal(m.Commit) + "}"
+	return "AppendEntries{term " + decimal(m.Term) + ", after " + previous + ":" + formatEntries(m.Entries) + ", commit " + decimal(m.Commit) + "}"
 }
 
 func (m AppendEntriesReply) String() string {
@@ -75,7 +75,7 @@ func (m InstallSnapshotReply) String() string {
 func (m TimeoutNow) String() string { return fmt.Sprintf("TimeoutNow{term %d}", m.Term) }
 func (written) String() string      { return "written" }
 
-func entries(list []Entry) string {
+func formatEntries(list []Entry) string {
 	if len(list) == 0 {
 		return " none"
 	}
@@ -105,13 +105,13 @@ func (r record) String() string {
 		s += ", vote " + r.Vote.String()
 	}
 	if r.From > 0 {
-		s += ", log from " + decimal(r.From) + ":" + entries(r.Entries)
+		s += ", log from " + decimal(r.From) + ":" + formatEntries(r.Entries)
 	}
 	return s
 }
 
 func (c checkpoint) String() string {
-	return fmt.Sprintf("term %d, snapshot of %d@%d, log from %d:%s", c.Term, c.Snapshot.Index, c.Snapshot.Term, c.Offset+1, entries(c.Entries))
+	return fmt.Sprintf("term %d, snapshot of %d@%d, log from %d:%s", c.Term, c.Snapshot.Index, c.Snapshot.Term, c.Offset+1, formatEntries(c.Entries))
 }
 
 // String shows a server's state and, for a leader, the progress of its followers.

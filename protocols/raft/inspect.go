@@ -64,7 +64,7 @@ func (p *Process) Entry(i Index) consensus.Entry {
 		return consensus.Entry{Term: e.Term, Hash: sim.Fingerprint(own.Command)}
 	}
 	if e.hash == 0 {
-		return consensus.Entry{Term: e.Term, Hash: hash(e.Data)}
+		return consensus.Entry{Term: e.Term, Hash: hashData(e.Data)}
 	}
 	return consensus.Entry{Term: e.Term, Hash: e.hash}
 }
@@ -84,8 +84,8 @@ func (p *Process) Report(s *consensus.Status) consensus.Node {
 	return p
 }
 
-// hash returns a hash of an entry's data.
-func hash(data any) uint64 {
+// hashData returns a hash of an entry's data.
+func hashData(data any) uint64 {
 	switch d := data.(type) {
 	case kv.Command:
 		return d.Hash()
@@ -162,13 +162,13 @@ func (p *Process) Inspect() sim.State {
 		s.Fields = append(s.Fields, sim.Field{Name: "voted for", Value: p.vote})
 	}
 	if p.role == Candidate || p.role == PreCandidate {
-		s.Fields = append(s.Fields, sim.Field{Name: "votes", Value: voters(p.votes)})
+		s.Fields = append(s.Fields, sim.Field{Name: "votes", Value: formatVoters(p.votes)})
 	}
 	return s
 }
 
-// voters lists all servers in a set, since the web page draws a dot for each.
-func voters(s set) string {
+// formatVoters lists all servers in a set, since the web page draws a dot for each.
+func formatVoters(s set) string {
 	if s == 0 {
 		return "none"
 	}

@@ -15,7 +15,7 @@ type pretender struct{ *Process }
 func (pretender) Leader() bool { return true }
 
 // A process that embeds a server is checked through its own methods, not through the embedded server's Report.
-func TestEmbeddedServerIsJudgedByWhatItShows(t *testing.T) {
+func TestEmbeddedServerIsCheckedByWhatItShows(t *testing.T) {
 	servers, err := Factory(Config{Servers: 3})
 	require.NoError(t, err)
 	w, err := sim.New(sim.Config{Nodes: 3, Properties: consensus.Properties(3),

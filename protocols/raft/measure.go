@@ -34,8 +34,8 @@ func (s Stats) Add(t Stats) Stats {
 	return s
 }
 
-// committed records a committed command and its latency.
-func (s *Stats) committed(after time.Duration) {
+// recordCommit records a committed command and its latency.
+func (s *Stats) recordCommit(after time.Duration) {
 	s.Commits++
 	s.Latency += after
 	s.LatencySquared += float64(float64(after) * float64(after))
@@ -53,12 +53,12 @@ type counted struct {
 func counting(p Params, servers int) declare.Counting[counted] {
 	return declare.Counting[counted]{
 		Means:    true,
-		Add:      func(sum *counted, l declare.Life) { add(sum, l, servers) },
+		Add:      func(sum *counted, l declare.Life) { addIncarnation(sum, l, servers) },
 		Measures: func(c *declare.Period[counted]) []declare.Measure { return measures(c, p, servers) },
 	}
 }
 
-func add(sum *counted, l declare.Life, servers int) {
+func addIncarnation(sum *counted, l declare.Life, servers int) {
 	q, ok := l.Process.(*Process)
 	if !ok {
 		return

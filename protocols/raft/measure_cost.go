@@ -14,12 +14,12 @@ type Cost struct {
 	Others  int             // messages sent by other leaders
 	Commits []time.Duration // time from the receipt of each request to its reply
 
-	leader sim.NodeID
-	from   sim.Time
-	first  uint64 // the leader's round that sent the first entry; 0 if none yet
-	rounds []round
-	last   int // index of the last round with an entry
-	asked  map[question]sim.Time
+	leader     sim.NodeID
+	from       sim.Time
+	first      uint64 // the leader's round that sent the first entry; 0 if none yet
+	rounds     []round
+	last       int // index of the last round with an entry
+	receivedAt map[requestKey]sim.Time
 }
 
 // round counts the messages and bytes of one replication round: an entry or a heartbeat to every follower, plus their
@@ -29,15 +29,15 @@ type round struct {
 	entry           bool
 }
 
-// question identifies a client request.
-type question struct {
+// requestKey identifies a client request.
+type requestKey struct {
 	client sim.NodeID
 	id     uint64
 }
 
 // NewCost returns an observer for one run.
 func NewCost(leader sim.NodeID, from sim.Time) *Cost {
-	return &Cost{leader: leader, from: from, asked: map[question]sim.Time{}}
+	return &Cost{leader: leader, from: from, receivedAt: map[requestKey]sim.Time{}}
 }
 
 // Wants selects sends and deliveries.
@@ -51,7 +51,7 @@ func (c *Cost) Observe(e *sim.Event) {
 	switch m := e.Value.(type) {
 	case AppendEntries:
 		if e.Kind == sim.Send {
-			c.appended(e, m)
+			c.countAppend(e, m)
 		}
 	case AppendEntriesReply:
 		if e.Kind == sim.Send {
@@ -59,18 +59,18 @@ func (c *Cost) Observe(e *sim.Event) {
 		}
 	case kv.Request:
 		if e.Kind == sim.Deliver && e.To == c.leader {
-			c.asked[question{e.From, m.ID}] = e.Time
+			c.receivedAt[requestKey{e.From, m.ID}] = e.Time
 		}
 	case kv.Reply:
-		q := question{e.To, m.ID}
-		if at, ok := c.asked[q]; ok && e.Kind == sim.Send && e.From == c.leader && m.Status == kv.OK {
+		q := requestKey{e.To, m.ID}
+		if at, ok := c.receivedAt[q]; ok && e.Kind == sim.Send && e.From == c.leader && m.Status == kv.OK {
 			c.Commits = append(c.Commits, e.Time.Sub(at))
-			delete(c.asked, q)
+			delete(c.receivedAt, q)
 		}
 	}
 }
 
-func (c *Cost) appended(e *sim.Event, m AppendEntries) {
+func (c *Cost) countAppend(e *sim.Event, m AppendEntries) {
 	if e.From != c.leader {
 		c.Others++
 		return

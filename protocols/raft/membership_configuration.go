@@ -14,17 +14,17 @@ type Configuration consensus.Configuration
 func (c Configuration) size() int { return len(c.Voters) + len(c.Outgoing) + len(c.Learners) }
 
 func (c Configuration) String() string {
-	s := list(c.Voters)
+	s := formatNodes(c.Voters)
 	if len(c.Outgoing) > 0 {
-		s = list(c.Outgoing) + "->" + s
+		s = formatNodes(c.Outgoing) + "->" + s
 	}
 	if len(c.Learners) > 0 {
-		s += "+" + list(c.Learners)
+		s += "+" + formatNodes(c.Learners)
 	}
 	return s
 }
 
-func list(ids []sim.NodeID) string {
+func formatNodes(ids []sim.NodeID) string {
 	return "{" + strings.Join(prose.Strings(ids, sim.NodeID.String), " ") + "}"
 }
 
@@ -39,8 +39,8 @@ func membersOf(index Index, c Configuration) members {
 	return members{index, c, setOf(c.Voters), setOf(c.Outgoing), setOf(c.Learners)}
 }
 
-// joint reports whether decisions need two majorities (§4.3).
-func (m *members) joint() bool { return m.outgoing != 0 }
+// isJoint reports whether decisions need two majorities (§4.3).
+func (m *members) isJoint() bool { return m.outgoing != 0 }
 
 // voting returns the servers that have a vote.
 func (m *members) voting() set { return m.voters | m.outgoing }
@@ -63,8 +63,8 @@ func (p *Process) mayCampaign() bool {
 	return false
 }
 
-// configure activates the configuration at log index i.
-func (p *Process) configure(i Index, c Configuration) {
+// activateConfiguration activates the configuration at log index i.
+func (p *Process) activateConfiguration(i Index, c Configuration) {
 	p.configs = append(p.configs, membersOf(i, c))
 	p.version++
 	if p.role == Leader {
@@ -72,8 +72,8 @@ func (p *Process) configure(i Index, c Configuration) {
 	}
 }
 
-// unconfigure discards the configurations at or after index from, where the log was truncated.
-func (p *Process) unconfigure(from Index) {
+// rollBackConfiguration discards the configurations at or after index from, where the log was truncated.
+func (p *Process) rollBackConfiguration(from Index) {
 	n := len(p.configs)
 	for n > 1 && p.configs[n-1].index >= from {
 		n--
@@ -81,8 +81,8 @@ func (p *Process) unconfigure(from Index) {
 	p.configs = p.configs[:n]
 }
 
-// configureFrom rebuilds the list of configurations from the log, given the one that precedes the log.
-func (p *Process) configureFrom(base Configuration) {
+// rebuildConfigurations rebuilds the list of configurations from the log, given the one that precedes the log.
+func (p *Process) rebuildConfigurations(base Configuration) {
 	p.configs = append(p.configs[:0], membersOf(p.log.offset, base))
 	for i := p.log.first(); i <= p.log.last(); i++ {
 		if c, ok := p.log.at(i).Data.(Configuration); ok {

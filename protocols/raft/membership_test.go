@@ -21,8 +21,8 @@ func (s *stage) change(id sim.NodeID, voters ...sim.NodeID) {
 // so their majorities need not intersect.
 func TestChangeBeforeCommit(t *testing.T) {
 	cfg := raft.Config{Servers: 5, Voters: []sim.NodeID{0, 1, 2, 3}, NoEntryAtTermStart: true}
-	falls := []string{"configurations intersect", "leader completeness", "election safety"}
-	schedule(t, cfg, raft.ChangeBeforeCommit, falls, func(s *stage) {
+	violated := []string{"configurations intersect", "leader completeness", "election safety"}
+	schedule(t, cfg, raft.ChangeBeforeCommit, violated, func(s *stage) {
 		s.elect(0, 1, 2)
 		s.put(0, "1")
 		s.together()
@@ -47,8 +47,8 @@ func TestChangeBeforeCommit(t *testing.T) {
 // With two changes at a time, n0 shrinks the cluster from five servers to three without the others hearing of it. It
 // then commits with n1 alone, unknown to n2, n3 and n4, which are a majority of the five (§4.1).
 func TestChangeWhileChanging(t *testing.T) {
-	falls := []string{"configurations intersect", "leader completeness", "election safety"}
-	schedule(t, raft.Config{Servers: 5}, raft.ChangeWhileChanging, falls, func(s *stage) {
+	violated := []string{"configurations intersect", "leader completeness", "election safety"}
+	schedule(t, raft.Config{Servers: 5}, raft.ChangeWhileChanging, violated, func(s *stage) {
 		s.elect(0, 1, 2, 3, 4)
 		s.together()
 		s.run(2 * time.Second)
@@ -96,7 +96,7 @@ func TestNewServerCatchesUpFirst(t *testing.T) {
 	status, ok := s.reply()
 	require.True(t, ok)
 	require.Equal(t, kv.OK, status)
-	require.Empty(t, s.fell())
+	require.Empty(t, s.violated())
 }
 
 // A new server that never catches up is not added (§4.2.1).
@@ -134,7 +134,7 @@ func TestLeaderRemovesItself(t *testing.T) {
 	s.run(4 * hop)
 	r, ok := s.answer(id)
 	require.True(t, ok && r.Status == kv.OK)
-	require.Empty(t, s.fell())
+	require.Empty(t, s.violated())
 }
 
 // In the joint configuration neither majority decides alone (§4.3).
@@ -157,7 +157,7 @@ func TestJointNeedsBothMajorities(t *testing.T) {
 		require.Equal(t, []sim.NodeID{3, 4, 5}, s.server(3).Configuration().Voters)
 		require.Empty(t, s.server(3).Configuration().Outgoing)
 		require.False(t, s.server(0).Leader())
-		require.Empty(t, s.fell())
+		require.Empty(t, s.violated())
 	}
 }
 
@@ -178,7 +178,7 @@ func TestOverwrittenConfigurationIsUndone(t *testing.T) {
 	status, ok := s.reply()
 	require.True(t, ok)
 	require.Equal(t, kv.Uncertain, status)
-	require.Empty(t, s.fell())
+	require.Empty(t, s.violated())
 }
 
 // Learners get the log but no vote.
@@ -198,7 +198,7 @@ func TestLearner(t *testing.T) {
 	require.Equal(t, before, s.server(0).Committed(), "a learner does not count")
 	s.stand(2)
 	require.Equal(t, raft.Follower, s.server(2).Role())
-	require.Empty(t, s.fell())
+	require.Empty(t, s.violated())
 }
 
 // A removed server does not know that it was removed. It hears from no leader and campaigns forever. With CheckQuorum,
@@ -228,6 +228,6 @@ func TestRemovedServerDisrupts(t *testing.T) {
 		} else {
 			require.Greater(t, s.server(leader).Term(), term+3)
 		}
-		require.Empty(t, s.fell())
+		require.Empty(t, s.violated())
 	}
 }

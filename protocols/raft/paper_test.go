@@ -32,13 +32,13 @@ func start(t *testing.T, cfg raft.Config, terms ...raft.Term) *solo {
 	s := &solo{simtest.Record(t, p, 0, 4), t, p}
 	s.Init()
 	if len(terms) > 0 {
-		s.settle(1, raft.AppendEntries{Term: terms[len(terms)-1], Entries: entries(terms...)})
+		s.settle(1, raft.AppendEntries{Term: terms[len(terms)-1], Entries: formatEntries(terms...)})
 		require.Equal(t, terms, s.terms())
 	}
 	return s
 }
 
-func entries(terms ...raft.Term) (es []raft.Entry) {
+func formatEntries(terms ...raft.Term) (es []raft.Entry) {
 	for _, t := range terms {
 		es = append(es, raft.Entry{Term: t})
 	}
@@ -114,7 +114,7 @@ func TestStaleRequestsAreRejected(t *testing.T) {
 	old := raft.Contact{Round: 9, Sent: 1}
 	for _, test := range []struct{ comes, want raft.Message }{
 		{raft.RequestVote{Term: 4, LastIndex: 9, LastTerm: 4}, raft.RequestVoteReply{Term: 5}},
-		{raft.AppendEntries{Term: 4, PrevIndex: 2, PrevTerm: 5, Entries: entries(4), Contact: old}, raft.AppendEntriesReply{Term: 5}},
+		{raft.AppendEntries{Term: 4, PrevIndex: 2, PrevTerm: 5, Entries: formatEntries(4), Contact: old}, raft.AppendEntriesReply{Term: 5}},
 		{raft.InstallSnapshot{Term: 4, Index: 9, At: 4, Done: true, Contact: old}, raft.InstallSnapshotReply{Term: 5, Index: 9}},
 	} {
 		did := s.settle(2, test.comes)
@@ -181,7 +181,7 @@ func TestCandidateYieldsToTheLeader(t *testing.T) {
 func TestWinnerSaysSo(t *testing.T) {
 	s := start(t, raft.Config{}, 1)
 	did := s.lead()
-	want := raft.AppendEntries{Term: 2, PrevIndex: 1, PrevTerm: 1, Entries: entries(2), Contact: raft.Contact{Round: 1}}
+	want := raft.AppendEntries{Term: 2, PrevIndex: 1, PrevTerm: 1, Entries: formatEntries(2), Contact: raft.Contact{Round: 1}}
 	require.Equal(t, []sim.Message{want, want}, messages(did))
 	require.Equal(t, []any{raft.Elected{Term: 2}}, did.Notes)
 }
@@ -230,7 +230,7 @@ func TestEntriesTakeTheirPlaces(t *testing.T) {
 		if test.after > 0 {
 			prev = s.p.Entry(test.after).Term
 		}
-		s.settle(1, raft.AppendEntries{Term: 3, PrevIndex: test.after, PrevTerm: prev, Entries: entries(test.comes...)})
+		s.settle(1, raft.AppendEntries{Term: 3, PrevIndex: test.after, PrevTerm: prev, Entries: formatEntries(test.comes...)})
 		require.Equal(t, test.want, s.terms(), "%v after %d", test.comes, test.after)
 	}
 }
@@ -239,7 +239,7 @@ func TestEntriesTakeTheirPlaces(t *testing.T) {
 func TestCommitIndexIsClamped(t *testing.T) {
 	for commit, want := range map[raft.Index]raft.Index{0: 0, 1: 1, 2: 2, 3: 2, 9: 2} {
 		s := start(t, raft.Config{}, 1, 1, 1)
-		s.settle(1, raft.AppendEntries{Term: 1, PrevIndex: 1, PrevTerm: 1, Entries: entries(1), Commit: commit})
+		s.settle(1, raft.AppendEntries{Term: 1, PrevIndex: 1, PrevTerm: 1, Entries: formatEntries(1), Commit: commit})
 		require.Equal(t, want, s.p.Committed())
 		require.Equal(t, want, s.p.Applied())
 	}
@@ -323,7 +323,7 @@ func TestAnswersWaitForTheDisk(t *testing.T) {
 			at = append(at, e.Time)
 		}
 	}))
-	m := raft.AppendEntries{Term: 1, Entries: entries(1)}
+	m := raft.AppendEntries{Term: 1, Entries: formatEntries(1)}
 	s.say(1, 0, m)
 	came := s.w.Now()
 	s.run(3 * ms)

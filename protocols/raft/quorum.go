@@ -10,24 +10,24 @@ func (p *Process) majority(voters int) int {
 	return voters/2 + 1
 }
 
-// quorum reports whether the servers in s form a quorum.
-func (p *Process) quorum(s set) bool {
+// isQuorum reports whether the servers in s form a quorum.
+func (p *Process) isQuorum(s set) bool {
 	m := p.members()
 	return (s&m.voters).len() >= p.majority(m.voters.len()) &&
-		(!m.joint() || (s&m.outgoing).len() >= p.majority(m.outgoing.len()))
+		(!m.isJoint() || (s&m.outgoing).len() >= p.majority(m.outgoing.len()))
 }
 
-// reached returns the highest value that a quorum of servers has reached, given each server's value.
-func (p *Process) reached(value func(sim.NodeID) uint64) uint64 {
+// quorumValue returns the highest value that a quorum of servers has reached, given each server's value.
+func (p *Process) quorumValue(value func(sim.NodeID) uint64) uint64 {
 	m := p.members()
-	r := p.reachedBy(m.voters, value)
-	if m.joint() {
-		r = min(r, p.reachedBy(m.outgoing, value))
+	r := p.majorityValue(m.voters, value)
+	if m.isJoint() {
+		r = min(r, p.majorityValue(m.outgoing, value))
 	}
 	return r
 }
 
-func (p *Process) reachedBy(voters set, value func(sim.NodeID) uint64) uint64 {
+func (p *Process) majorityValue(voters set, value func(sim.NodeID) uint64) uint64 {
 	var few [9]uint64
 	sorted := few[:0] // descending
 	for s := voters; s != 0; s = s.rest() {

@@ -56,7 +56,7 @@ func (p *Process) onReadIndexRequest(env *sim.Env, from sim.NodeID, m ReadIndexR
 		p.send(env, from, ReadIndexReply{ID: m.ID})
 		return
 	}
-	p.query(env, query{from: from, id: m.ID, follower: true})
+	p.serveQuery(env, query{from: from, id: m.ID, follower: true})
 }
 
 func (p *Process) onReadIndexReply(env *sim.Env, m ReadIndexReply) {
@@ -74,7 +74,7 @@ func (p *Process) onReadIndexReply(env *sim.Env, m ReadIndexReply) {
 	// A read index is a commit index. If this log has the same entry there, the read need not wait for a heartbeat to
 	// say so.
 	if term, ok := p.log.term(m.Index); ok && term == m.At {
-		p.learnCommit(env, m.Index)
+		p.commitTo(env, m.Index)
 	}
 	p.serveFollowerReads(env)
 }
@@ -93,9 +93,9 @@ func (p *Process) serveFollowerReads(env *sim.Env) {
 	})
 }
 
-// forgetFollowerReads rejects all pending reads. It is called when the server that was asked may no longer be the
+// rejectFollowerReads rejects all pending reads. It is called when the server that was asked may no longer be the
 // leader.
-func (p *Process) forgetFollowerReads(env *sim.Env) {
+func (p *Process) rejectFollowerReads(env *sim.Env) {
 	for _, r := range p.followerReads.list {
 		env.Send(r.client, kv.Reply{ID: r.request, Status: kv.NotLeader, Leader: sim.Nobody})
 	}

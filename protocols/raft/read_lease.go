@@ -6,17 +6,17 @@ import (
 	"lightcone/sim"
 )
 
-// leased reports whether the leader holds a lease: a majority has answered messages sent so recently that none of them
+// hasLease reports whether the leader holds a lease: a majority has answered messages sent so recently that none of them
 // can have voted for another leader since (§6.4.1). With CheckQuorum, a follower does not vote within ElectionMin of
 // hearing from the leader, on its own clock. With clock rates within 1±d, that is at least ElectionMin/(1+d) of true
 // time, during which the leader's clock advances by at least ElectionMin*(1-d)/(1+d).
-func (p *Process) leased(at sim.Local) bool {
+func (p *Process) hasLease(at sim.Local) bool {
 	if p.cfg.Reads != ReadLease || p.handover.endsLease() {
 		return false
 	}
 	const never, zero = 0, 1 << 63 // clock readings may be negative
 	now := uint64(at) + zero
-	start := p.reached(func(id sim.NodeID) uint64 {
+	start := p.quorumValue(func(id sim.NodeID) uint64 {
 		pr := &p.progress[id]
 		switch {
 		case id == p.id:
@@ -26,13 +26,13 @@ func (p *Process) leased(at sim.Local) bool {
 		}
 		return uint64(pr.sent) + zero
 	})
-	return start != never && time.Duration(now-start) < p.lease()
+	return start != never && time.Duration(now-start) < p.leaseDuration()
 }
 
 const million = 1_000_000
 
-// lease is how long a lease lasts, on the leader's clock.
-func (p *Process) lease() (d time.Duration) {
+// leaseDuration is how long a lease lasts, on the leader's clock.
+func (p *Process) leaseDuration() (d time.Duration) {
 	if p.cfg.Bug == LeaseWithoutMargin {
 		return p.cfg.ElectionMin
 	}

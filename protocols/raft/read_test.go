@@ -14,17 +14,17 @@ import (
 
 // answersStale plays a schedule that ends with a Get, and reports whether the Get returned a value that had been
 // overwritten before it was sent.
-func answersStale(t *testing.T, cfg raft.Config, fresh string, story func(*stage) uint64) bool {
+func answersStale(t *testing.T, cfg raft.Config, fresh string, script func(*stage) uint64) bool {
 	t.Helper()
 	s := play(t, cfg)
-	r, ok := s.answer(story(s))
+	r, ok := s.answer(script(s))
 	require.NoError(t, s.w.Err())
 	return ok && r.Status == kv.OK && r.Result.Value != fresh
 }
 
 // A new leader does not know which of its entries are committed until an entry of its own term commits (§6.4, step 1).
 func TestReadIndexWantsAnEntryOfTheTerm(t *testing.T) {
-	story := func(s *stage) uint64 {
+	script := func(s *stage) uint64 {
 		s.elect(0, 1)
 		s.put(0, "1")
 		s.run(2 * hop) // committed and acknowledged; n1 has the entry, but does not know that it is committed
@@ -34,15 +34,15 @@ func TestReadIndexWantsAnEntryOfTheTerm(t *testing.T) {
 		return id
 	}
 	cfg := raft.Config{Servers: 3, Reads: raft.ReadIndex, NoEntryAtTermStart: true}
-	require.False(t, answersStale(t, cfg, "1", story))
+	require.False(t, answersStale(t, cfg, "1", script))
 	cfg.Bug = raft.ReadBeforeCommit
-	require.True(t, answersStale(t, cfg, "1", story))
+	require.True(t, answersStale(t, cfg, "1", script))
 }
 
 // A heartbeat sent before the Get arrived confirms nothing (§6.4, step 3). By the time its late reply arrives, there is
 // another leader.
 func TestReadIndexWantsALaterHeartbeat(t *testing.T) {
-	story := func(s *stage) uint64 {
+	script := func(s *stage) uint64 {
 		s.elect(0, 1)
 		s.put(0, "1")
 		s.run(2 * time.Second)
@@ -64,20 +64,20 @@ func TestReadIndexWantsALaterHeartbeat(t *testing.T) {
 		return id
 	}
 	cfg := raft.Config{Servers: 3, Reads: raft.ReadIndex}
-	require.False(t, answersStale(t, cfg, "2", story))
+	require.False(t, answersStale(t, cfg, "2", script))
 	cfg.Bug = raft.ReadWithoutConfirmation
-	require.True(t, answersStale(t, cfg, "2", story))
+	require.True(t, answersStale(t, cfg, "2", script))
 	cfg.Bug = raft.LocalReads
-	require.True(t, answersStale(t, cfg, "2", story))
+	require.True(t, answersStale(t, cfg, "2", script))
 	cfg.Bug, cfg.Reads = "", raft.ReadLocal
-	require.True(t, answersStale(t, cfg, "2", story))
+	require.True(t, answersStale(t, cfg, "2", script))
 }
 
 // A heartbeat from an earlier term confirms nothing (§6.4, step 3). Its sender has since restarted and counts its
 // rounds from the beginning. When the sender is leader again, the old heartbeat arrives and is rejected by a server
 // that is also in the new term.
 func TestReadIndexWantsAHeartbeatOfTheTerm(t *testing.T) {
-	story := func(s *stage) uint64 {
+	script := func(s *stage) uint64 {
 		s.elect(0, 1)
 		var late raft.AppendEntries // the latest heartbeat to n1
 		s.w.Observe(sim.ObserverFunc(func(e *sim.Event) {
@@ -102,7 +102,7 @@ func TestReadIndexWantsAHeartbeatOfTheTerm(t *testing.T) {
 		s.run(hop)
 		return id
 	}
-	require.False(t, answersStale(t, raft.Config{Servers: 3, Reads: raft.ReadIndex}, "2", story))
+	require.False(t, answersStale(t, raft.Config{Servers: 3, Reads: raft.ReadIndex}, "2", script))
 }
 
 // leaseRace plays the worst case for a lease. The leader's clock is slow and the others are fast, by the given parts
@@ -149,7 +149,7 @@ func leaseRace(t *testing.T, cfg raft.Config, drift clock.PPB) bool {
 	get := s.get(0)
 	s.run(10 * tick)
 	r, ok := s.answer(get)
-	require.Empty(t, s.fell())
+	require.Empty(t, s.violated())
 	return ok && r.Status == kv.OK && r.Result.Value == "1"
 }
 

@@ -10,12 +10,12 @@ import (
 // or where they might.
 func (p *Process) onAppendEntries(env *sim.Env, from sim.NodeID, m AppendEntries) {
 	if m.Term < p.term {
-		p.promise(from, AppendEntriesReply{Term: p.term})
+		p.sendWhenDurable(from, AppendEntriesReply{Term: p.term})
 		return
 	}
-	p.hear(env, from, m.Term)
-	if !p.fits(m) {
-		p.promise(from, p.conflict(m))
+	p.followLeader(env, from, m.Term)
+	if !p.logMatches(m) {
+		p.sendWhenDurable(from, p.rejection(m))
 		p.keepEarly(m)
 		return
 	}
@@ -30,11 +30,11 @@ func (p *Process) appendEntries(env *sim.Env, m AppendEntries) {
 		p.stats.Replication++
 	}
 	last := m.last()
-	p.accept(env, m)
+	p.storeEntries(env, m)
 	if p.cfg.Bug == CommitNotClamped {
 		last = max(last, p.log.last())
 	}
-	p.learnCommit(env, min(m.Commit, last))
+	p.commitTo(env, min(m.Commit, last))
 }
 
 // acknowledge sends a reply that the leader will rely on, once the state behind it is durable.
@@ -43,21 +43,21 @@ func (p *Process) acknowledge(env *sim.Env, to sim.NodeID, m Message) {
 		p.send(env, to, m)
 		return
 	}
-	p.promise(to, m)
+	p.sendWhenDurable(to, m)
 }
 
-// hear records contact from the leader of a term.
-func (p *Process) hear(env *sim.Env, leader sim.NodeID, term Term) {
+// followLeader records contact from the leader of a term.
+func (p *Process) followLeader(env *sim.Env, leader sim.NodeID, term Term) {
 	if term > p.term || p.role != Follower || p.leader != leader {
-		p.follow(env, term, leader)
+		p.becomeFollower(env, term, leader)
 	}
-	p.hearLeader(env)
+	p.recordLeaderContact(env)
 	p.resetElectionTimer(env)
 }
 
-// fits is the consistency check: the log must contain the entry that precedes the new ones. Entries covered by a
+// logMatches is the consistency check: the log must contain the entry that precedes the new ones. Entries covered by a
 // snapshot are committed, so they always match.
-func (p *Process) fits(m AppendEntries) bool {
+func (p *Process) logMatches(m AppendEntries) bool {
 	if p.cfg.Bug == AppendWithoutCheck {
 		return true
 	}
@@ -65,8 +65,8 @@ func (p *Process) fits(m AppendEntries) bool {
 	return m.PrevIndex < p.log.offset || ok && t == m.PrevTerm
 }
 
-// conflict builds a rejection with a hint about where the logs may agree.
-func (p *Process) conflict(m AppendEntries) AppendEntriesReply {
+// rejection builds a rejection with a hint about where the logs may agree.
+func (p *Process) rejection(m AppendEntries) AppendEntriesReply {
 	r := AppendEntriesReply{Term: p.term, Index: m.PrevIndex, ConflictIndex: p.log.last() + 1, Contact: m.Contact}
 	if t, ok := p.log.term(m.PrevIndex); ok {
 		r.ConflictTerm, r.ConflictIndex = t, p.log.firstOfTerm(m.PrevIndex)
@@ -74,9 +74,9 @@ func (p *Process) conflict(m AppendEntries) AppendEntriesReply {
 	return r
 }
 
-// accept stores the entries. Entries that the log already has are kept, because the message may be old and later
+// storeEntries stores the entries. Entries that the log already has are kept, because the message may be old and later
 // entries may have arrived since. A conflicting entry truncates the log.
-func (p *Process) accept(env *sim.Env, m AppendEntries) {
+func (p *Process) storeEntries(env *sim.Env, m AppendEntries) {
 	from := m.PrevIndex + 1
 	if p.cfg.Bug == AppendWithoutCheck {
 		from = min(from, p.log.last()+1)
@@ -115,9 +115,9 @@ func (p *Process) truncate(from Index) {
 	}
 	p.log.truncate(from)
 	p.logChanged(from)
-	p.disk.forget(from)
+	p.disk.truncate(from)
 	if p.cfg.Bug != ConfigurationKept {
-		p.unconfigure(from)
+		p.rollBackConfiguration(from)
 	}
 }
 
@@ -127,7 +127,7 @@ func (p *Process) append(from Index, entries []Entry) {
 	p.logChanged(from)
 	for i := range entries {
 		if c, ok := entries[i].Data.(Configuration); ok {
-			p.configure(from+Index(i), c)
+			p.activateConfiguration(from+Index(i), c)
 		}
 	}
 }

@@ -9,12 +9,12 @@ import (
 
 // appendAsLeader appends an entry to the leader's log. The caller is responsible for replicating it.
 func (p *Process) appendAsLeader(data any) Index {
-	p.log.append(Entry{p.term, data, hash(data)})
+	p.log.append(Entry{p.term, data, hashData(data)})
 	i := p.log.last()
 	p.logChanged(i)
 	p.stats.Proposals++
 	if c, ok := data.(Configuration); ok {
-		p.configure(i, c)
+		p.activateConfiguration(i, c)
 	}
 	return i
 }
@@ -35,7 +35,7 @@ func (p *Process) replicateToAll(env *sim.Env) {
 			all = false
 		}
 	}
-	p.contactItself(env)
+	p.acknowledgeOwnRound(env)
 	if all {
 		env.Reset(p.heartbeatTimer, p.cfg.Heartbeat)
 	}
@@ -50,30 +50,30 @@ func (p *Process) contact(env *sim.Env) Contact {
 	return Contact{Round: p.round, Sent: env.Now()}
 }
 
-// contactItself counts the leader itself as having acknowledged the latest heartbeat round.
-func (p *Process) contactItself(env *sim.Env) {
-	p.progress[p.id].contact(p.contact(env))
+// acknowledgeOwnRound counts the leader itself as having acknowledged the latest heartbeat round.
+func (p *Process) acknowledgeOwnRound(env *sim.Env) {
+	p.progress[p.id].recordContact(p.contact(env))
 }
 
-// broadcast sends a heartbeat to every follower.
-func (p *Process) broadcast(env *sim.Env) {
+// broadcastHeartbeat sends a heartbeat to every follower.
+func (p *Process) broadcastHeartbeat(env *sim.Env) {
 	p.round++
 	for s := p.peers; s != 0; s = s.rest() {
-		p.heartbeat(env, s.first())
+		p.sendHeartbeat(env, s.first())
 	}
-	p.contactItself(env)
+	p.acknowledgeOwnRound(env)
 }
 
 func (p *Process) onHeartbeatTimeout(env *sim.Env) {
 	p.heartbeatTimer = env.After(p.cfg.Heartbeat, heartbeatTimeout)
 	p.releaseLog()
-	p.broadcast(env)
+	p.broadcastHeartbeat(env)
 	p.confirmReads(env)
 }
 
-// heartbeat sends a follower an empty AppendEntries, whose reply reveals any lost entries. A follower that is being sent
+// sendHeartbeat sends a follower an empty AppendEntries, whose reply reveals any lost entries. A follower that is being sent
 // a snapshot gets an empty chunk instead.
-func (p *Process) heartbeat(env *sim.Env, to sim.NodeID) {
+func (p *Process) sendHeartbeat(env *sim.Env, to sim.NodeID) {
 	switch pr := &p.progress[to]; {
 	case pr.flow == snapshotting:
 		p.sendChunk(env, to, 0)
@@ -96,7 +96,7 @@ func (p *Process) replicate(env *sim.Env, to sim.NodeID) (sent bool) {
 	case pr.waits:
 		return false
 	}
-	p.sendAppend(env, to, p.batch(pr.next))
+	p.sendAppend(env, to, p.batchSize(pr.next))
 	pr.waits = true
 	return true
 }
@@ -105,7 +105,7 @@ func (p *Process) replicate(env *sim.Env, to sim.NodeID) (sent bool) {
 func (p *Process) stream(env *sim.Env, to sim.NodeID) (sent bool) {
 	pr := &p.progress[to]
 	for pr.next <= p.log.last() && len(pr.inflight) < p.cfg.Window {
-		n := p.batch(pr.next)
+		n := p.batchSize(pr.next)
 		p.sendAppend(env, to, n)
 		pr.next += n
 		pr.inflight = append(pr.inflight, pr.next-1)
@@ -114,8 +114,8 @@ func (p *Process) stream(env *sim.Env, to sim.NodeID) (sent bool) {
 	return sent
 }
 
-// batch returns the number of entries for one message that starts at index from.
-func (p *Process) batch(from Index) Index { return min(Index(p.cfg.MaxBatch), p.log.last()+1-from) }
+// batchSize returns the number of entries for one message that starts at index from.
+func (p *Process) batchSize(from Index) Index { return min(Index(p.cfg.MaxBatch), p.log.last()+1-from) }
 
 // sendAppend sends a follower the next n entries.
 func (p *Process) sendAppend(env *sim.Env, to sim.NodeID, n Index) {
@@ -144,7 +144,7 @@ type latestAppend struct {
 
 // onAppendEntriesReply updates a follower's progress and sends it more entries.
 func (p *Process) onAppendEntriesReply(env *sim.Env, from sim.NodeID, m AppendEntriesReply) {
-	if !p.answered(env, from, m.Term, m.Contact) {
+	if !p.recordReply(env, from, m.Term, m.Contact) {
 		return
 	}
 	pr := &p.progress[from]
@@ -161,19 +161,19 @@ func (p *Process) onAppendEntriesReply(env *sim.Env, from sim.NodeID, m AppendEn
 	}
 	p.replicate(env, from)
 	p.confirmReads(env)
-	p.pursueTransfer(env, from)
+	p.maybeSendTimeoutNow(env, from)
 }
 
-// answered records a reply to the leader, and reports whether it came from a peer in the current term.
-func (p *Process) answered(env *sim.Env, from sim.NodeID, term Term, c Contact) bool {
+// recordReply records a reply to the leader, and reports whether it came from a peer in the current term.
+func (p *Process) recordReply(env *sim.Env, from sim.NodeID, term Term, c Contact) bool {
 	if term > p.term {
-		p.follow(env, term, sim.Nobody)
+		p.becomeFollower(env, term, sim.Nobody)
 	}
 	if p.role != Leader || term < p.term || !p.peers.has(from) {
 		return false
 	}
 	p.active = p.active.with(from)
-	p.progress[from].contact(c)
+	p.progress[from].recordContact(c)
 	return true
 }
 
@@ -190,7 +190,7 @@ func (p *Process) onAccepted(env *sim.Env, pr *progress, i Index) {
 		pr.probe(pr.match + 1)
 	}
 	if grew {
-		p.pursueCatchUp(env)
+		p.maybeFinishCatchUp(env)
 		p.advanceCommit(env)
 	}
 }
@@ -207,7 +207,7 @@ func (p *Process) onRejected(pr *progress, m AppendEntriesReply) {
 		p.round++ // tells the replies to the next messages from those to the earlier ones
 		pr.resent = p.round
 	case m.Index == pr.next-1:
-		next := p.agreement(m)
+		next := p.nextIndexAfterReject(m)
 		if p.cfg.Bug == NeverLooksBack {
 			next = pr.next
 		}
@@ -215,8 +215,8 @@ func (p *Process) onRejected(pr *progress, m AppendEntriesReply) {
 	}
 }
 
-// agreement returns the next index to probe: the one after the last entry that the follower may also have.
-func (p *Process) agreement(m AppendEntriesReply) Index {
+// nextIndexAfterReject returns the next index to probe: the one after the last entry that the follower may also have.
+func (p *Process) nextIndexAfterReject(m AppendEntriesReply) Index {
 	if m.ConflictTerm == 0 {
 		return min(m.ConflictIndex, m.Index)
 	}

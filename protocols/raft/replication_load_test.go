@@ -166,7 +166,7 @@ func TestSilentFollowerDoesNotHoldUpCompaction(t *testing.T) {
 func TestBusyFollowerKeepsEntriesThatArriveEarly(t *testing.T) {
 	const size = 10
 	batch := func(term raft.Term, prev raft.Index) raft.AppendEntries {
-		return raft.AppendEntries{Term: term, PrevIndex: prev, PrevTerm: 1, Entries: entries(slices.Repeat([]raft.Term{1}, size)...)}
+		return raft.AppendEntries{Term: term, PrevIndex: prev, PrevTerm: 1, Entries: formatEntries(slices.Repeat([]raft.Term{1}, size)...)}
 	}
 	s := start(t, raft.Config{}, 1)
 	for _, prev := range []raft.Index{21, 11} {

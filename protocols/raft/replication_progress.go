@@ -65,8 +65,8 @@ func (pr *progress) acknowledge(i Index) {
 	}
 }
 
-// contact records a reply.
-func (pr *progress) contact(c Contact) {
+// recordContact records a reply.
+func (pr *progress) recordContact(c Contact) {
 	if c == (Contact{}) {
 		return
 	}

@@ -39,7 +39,7 @@ func (p *Process) appendEarly(env *sim.Env) (last Index) {
 		}
 		m := p.early[i]
 		p.early = slices.Delete(p.early, i, i+1)
-		if m.Term == p.term && m.last() > p.log.last() && p.fits(m) {
+		if m.Term == p.term && m.last() > p.log.last() && p.logMatches(m) {
 			p.appendEntries(env, m)
 			last = m.last()
 		}

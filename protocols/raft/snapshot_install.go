@@ -21,8 +21,8 @@ type outgoing struct {
 	lastRound uint64 // the round in which the latest chunk was sent
 }
 
-// beginTransfer makes the latest snapshot the one that a follower gets.
-func (p *Process) beginTransfer(pr *progress) {
+// beginSnapshotTransfer makes the latest snapshot the one that a follower gets.
+func (p *Process) beginSnapshotTransfer(pr *progress) {
 	pr.probe(pr.next)
 	pr.flow = snapshotting
 	pr.transfer = outgoing{snapshot: p.disk.snapshot}
@@ -52,7 +52,7 @@ func (p *Process) releaseLog() {
 func (p *Process) sendSnapshot(env *sim.Env, to sim.NodeID) (sent bool) {
 	pr := &p.progress[to]
 	if pr.flow != snapshotting {
-		p.beginTransfer(pr)
+		p.beginSnapshotTransfer(pr)
 	}
 	out := &pr.transfer
 	for out.sent < len(out.Data) && (out.sent-out.received)/p.cfg.SnapshotChunk < p.cfg.Window {
@@ -82,7 +82,7 @@ func (p *Process) sendChunk(env *sim.Env, to sim.NodeID, size int) {
 
 // onInstallSnapshotReply sends further chunks, or resumes log replication.
 func (p *Process) onInstallSnapshotReply(env *sim.Env, from sim.NodeID, m InstallSnapshotReply) {
-	if !p.answered(env, from, m.Term, m.Contact) {
+	if !p.recordReply(env, from, m.Term, m.Contact) {
 		return
 	}
 	pr := &p.progress[from]
@@ -95,7 +95,7 @@ func (p *Process) onInstallSnapshotReply(env *sim.Env, from sim.NodeID, m Instal
 		// The reply belongs to an earlier transfer.
 	case out.Index < p.log.offset:
 		// The follower was silent for so long that the log no longer continues this snapshot.
-		p.beginTransfer(pr)
+		p.beginSnapshotTransfer(pr)
 	case m.Round > out.lastRound:
 		// The follower answers a heartbeat that followed all chunks, so any chunk that it lacks was lost.
 		out.received = m.Next
@@ -109,7 +109,7 @@ func (p *Process) onInstallSnapshotReply(env *sim.Env, from sim.NodeID, m Instal
 	}
 	p.replicate(env, from)
 	p.confirmReads(env)
-	p.pursueTransfer(env, from)
+	p.maybeSendTimeoutNow(env, from)
 }
 
 // incoming is a snapshot that arrives in chunks.
@@ -140,10 +140,10 @@ func (in *incoming) add(chunk InstallSnapshot) {
 // onInstallSnapshot collects the chunks of a snapshot, and installs it.
 func (p *Process) onInstallSnapshot(env *sim.Env, from sim.NodeID, m InstallSnapshot) {
 	if m.Term < p.term {
-		p.promise(from, InstallSnapshotReply{Term: p.term, Index: m.Index})
+		p.sendWhenDurable(from, InstallSnapshotReply{Term: p.term, Index: m.Index})
 		return
 	}
-	p.hear(env, from, m.Term)
+	p.followLeader(env, from, m.Term)
 	in := &p.incoming
 	if in.term != m.Term || in.index != m.Index {
 		*in = incoming{term: m.Term, index: m.Index}
@@ -158,7 +158,7 @@ func (p *Process) onInstallSnapshot(env *sim.Env, from sim.NodeID, m InstallSnap
 	}
 	// The previous checkpoint must be durable first. Otherwise the next heartbeat installs the snapshot.
 	if !reply.Done && in.complete && !p.disk.checking {
-		p.install(env, snapshot{m.Index, m.At, m.Config, in.data})
+		p.installSnapshot(env, snapshot{m.Index, m.At, m.Config, in.data})
 		reply.Done = true
 	}
 	reply.Next = len(in.data)

@@ -31,7 +31,7 @@ func TestSessionsSurviveInTheSnapshot(t *testing.T) {
 		s.elect(0, 1, 2)
 		s.say(3, 0, request)
 		s.run(4 * hop)
-		require.Empty(t, s.fell())
+		require.Empty(t, s.violated())
 		return s.server(0).Store().Get("x").Value
 	}
 	require.Equal(t, "a", executed(""))
@@ -41,8 +41,8 @@ func TestSessionsSurviveInTheSnapshot(t *testing.T) {
 // A snapshot is resent while the first copy is in flight. The late copy arrives after the follower has acknowledged
 // later entries (figure 5.3, step 6).
 func TestLateSnapshotUndoesNothing(t *testing.T) {
-	falls := []string{"no going back", "leader completeness", "every quorum holds the committed prefix"}
-	schedule(t, raft.Config{Servers: 3, SnapshotEvery: 3}, raft.OldSnapshotInstalled, falls, func(s *stage) {
+	violated := []string{"no going back", "leader completeness", "every quorum holds the committed prefix"}
+	schedule(t, raft.Config{Servers: 3, SnapshotEvery: 3}, raft.OldSnapshotInstalled, violated, func(s *stage) {
 		var old raft.InstallSnapshot
 		s.w.Observe(sim.ObserverFunc(func(e *sim.Event) {
 			if m, ok := e.Value.(raft.InstallSnapshot); ok && e.Kind == sim.Send {
@@ -91,7 +91,7 @@ func TestSnapshotInChunks(t *testing.T) {
 	s.run(3 * time.Second)
 	require.Equal(t, s.server(0).Applied(), s.server(2).Applied())
 	require.Equal(t, s.server(0).Store().Hash(), s.server(2).Store().Hash())
-	require.Empty(t, s.fell())
+	require.Empty(t, s.violated())
 	require.Greater(t, chunks, 6)
 }
 
@@ -136,7 +136,7 @@ func TestSnapshotHasTheConfiguration(t *testing.T) {
 	s.crash(3)
 	s.recover(3)
 	require.Equal(t, []sim.NodeID{0, 1}, s.server(3).Configuration().Voters)
-	require.Empty(t, s.fell())
+	require.Empty(t, s.violated())
 }
 
 // A follower whose entries conflict with the leader's snapshot installs the snapshot (figure 5.3, step 6). Having an
@@ -158,7 +158,7 @@ func TestSnapshotReplacesOtherEntries(t *testing.T) {
 	s.run(4 * time.Second)
 	require.Equal(t, s.server(0).Last(), s.server(2).Last())
 	require.Equal(t, s.server(0).Store().Hash(), s.server(2).Store().Hash())
-	require.Empty(t, s.fell())
+	require.Empty(t, s.violated())
 }
 
 // n2 leads term 1, is cut off, and appends entries 2 to 7. n0 leads term 2, commits other entries, and compacts its log.

@@ -74,8 +74,8 @@ func play(t *testing.T, cfg raft.Config, change ...func(*sim.Config)) *stage {
 // run advances time. A schedule stops at the first violation.
 func (s *stage) run(d time.Duration) { _ = s.w.RunUntil(s.w.Now().Add(d)) }
 
-// fell returns the violated property, or "" if there is none.
-func (s *stage) fell() string {
+// violated returns the violated property, or "" if there is none.
+func (s *stage) violated() string {
 	for _, p := range s.w.Result().Properties {
 		if p.Verdict == sim.Violation {
 			return p.Name
@@ -90,7 +90,7 @@ func (s *stage) act(a sim.Action) {
 		return
 	}
 	if err := s.w.Act(a); err != nil {
-		require.NotEmpty(s.t, s.fell(), "%v", err) // the action may itself expose a violation
+		require.NotEmpty(s.t, s.violated(), "%v", err) // the action may itself expose a violation
 	}
 }
 

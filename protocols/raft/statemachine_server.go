@@ -43,7 +43,7 @@ func NewServer(cfg Config, m StateMachine) (*Server, error) {
 	if members := slices.Concat(cfg.Voters, cfg.Learners); cfg.Servers == 0 && len(cfg.Voters) > 0 {
 		cfg.Servers = int(slices.Max(members)) + 1
 	}
-	errs := cfg.withoutEffect()
+	errs := cfg.ignoredSettings()
 	if m == nil {
 		errs = append(errs, errors.New("raft: NewServer got no state machine, want the process that embeds the server"))
 	}
@@ -56,8 +56,8 @@ func NewServer(cfg Config, m StateMachine) (*Server, error) {
 // storeBugs are the planted bugs that lie in the reads or the sessions of the key-value store.
 var storeBugs = []Bug{LocalReads, ReadBeforeCommit, ReadWithoutConfirmation, LeaseWithoutMargin, IndexLeasedEarly, LeaseAfterTransfer, SessionsNotInSnapshot}
 
-// withoutEffect returns an error for each setting that a Server would ignore.
-func (c Config) withoutEffect() (errs []error) {
+// ignoredSettings returns an error for each setting that a Server would ignore.
+func (c Config) ignoredSettings() (errs []error) {
 	const (
 		forReads     = "only the key-value store reads without the log; propose reads as commands"
 		forSessions  = "only the key-value store has sessions; keep your own in the state machine"

@@ -47,7 +47,7 @@ func TestBatchingLeaderSurvivesFaults(t *testing.T) {
 	cfg := c.config(t)
 	cfg.Network = hostile
 	cfg.Disk = queuedDisk{sim.LatentDisk{Min: ms, Max: 30 * ms, Kept: .3, Torn: .3}}
-	cfg.Faults = []sim.Fault{trouble(3, until), sim.Schedule{{Action: sim.SlowDisk{Node: 0, Factor: 3}}}}
+	cfg.Faults = []sim.Fault{mixedFaults(3, until), sim.Schedule{{Action: sim.SlowDisk{Node: 0, Factor: 3}}}}
 	cfg.Until = sim.Time(until)
 	seen := kv.NewRecorder()
 	cfg.Observers = []sim.Observer{seen}

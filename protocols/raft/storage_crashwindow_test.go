@@ -141,7 +141,7 @@ func TestCrashWindows(t *testing.T) {
 				if s.staleRead {
 					return "linearizable"
 				}
-				return s.fell()
+				return s.violated()
 			}
 			require.Equal(t, w.violates, violated(w.bug, 0))
 			require.Empty(t, violated("", 0), "without the bug")

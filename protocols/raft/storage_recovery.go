@@ -2,8 +2,8 @@ package raft
 
 import "lightcone/sim"
 
-// recover rebuilds the server from its durable state.
-func (p *Process) recover(env *sim.Env) {
+// recoverFromDisk rebuilds the server from its durable state.
+func (p *Process) recoverFromDisk(env *sim.Env) {
 	d := &p.disk
 	c := latestCheckpoint(env)
 	if c.Generation == 0 {
@@ -19,7 +19,7 @@ func (p *Process) recover(env *sim.Env) {
 	}
 	d.slot = p.replay(env, c.Generation, 0, &incarnation)
 	d.durable, d.term, d.vote = p.log.last(), p.term, p.vote
-	p.resume(c.Base)
+	p.restoreSnapshot(c.Base)
 }
 
 // latestCheckpoint returns the newer of the two checkpoints, or the zero value if there is none.

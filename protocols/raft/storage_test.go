@@ -24,7 +24,7 @@ func TestOneServerAndItsDisk(t *testing.T) {
 			Until: sim.Time(3 * time.Second),
 		}}
 		cfg.Until = sim.Time(3 * time.Second)
-		judged(t, cfg, 10)
+		checkRuns(t, cfg, 10)
 	}
 }
 
@@ -36,5 +36,5 @@ func TestThreeServersThatCrashMidway(t *testing.T) {
 			Up: dist.Exponential{Mean: 3e8}, Down: dist.Exponential{Mean: 5e7}}},
 		Until: sim.Time(3 * time.Second),
 	})
-	judged(t, cfg, 8)
+	checkRuns(t, cfg, 8)
 }

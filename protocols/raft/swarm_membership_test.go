@@ -62,7 +62,7 @@ func TestSwarmThatIsReconfigured(t *testing.T) {
 		{Servers: 5, Reads: raft.ReadIndex, FollowerReads: true, SnapshotEvery: 2, Voters: nodes(0, 1)},
 		{Servers: 3, PreVote: true, NoEntryAtTermStart: true, SnapshotEvery: 4, Window: 1, SessionExpiry: 2 * time.Second},
 	} {
-		t.Run(fmt.Sprint(i), func(t *testing.T) { judged(t, reconfigured(t, s, bound), 15) })
+		t.Run(fmt.Sprint(i), func(t *testing.T) { checkRuns(t, reconfigured(t, s, bound), 15) })
 	}
 }
 

@@ -36,13 +36,13 @@ func hunted(t testing.TB, s raft.Config, lasts time.Duration) sim.Config {
 	cfg := cluster{Config: s, clients: 3}.config(t)
 	cfg.Until = sim.Time(lasts)
 	cfg.Network = hostile
-	cfg.Faults = []sim.Fault{trouble(s.Servers, healed)}
+	cfg.Faults = []sim.Fault{mixedFaults(s.Servers, healed)}
 	cfg.Properties = append(cfg.Properties, consensus.Recovers(s.Servers, sim.Time(healed), lasts-healed))
 	return cfg
 }
 
-// judged runs the swarm, and also checks the client history.
-func judged(t *testing.T, cfg sim.Config, runs int) {
+// checkRuns runs the swarm, and also checks the client history.
+func checkRuns(t *testing.T, cfg sim.Config, runs int) {
 	t.Helper()
 	if long.Brief() {
 		runs = 1
@@ -59,7 +59,7 @@ func judged(t *testing.T, cfg sim.Config, runs int) {
 
 func TestSwarm(t *testing.T) {
 	for i, s := range settings {
-		t.Run(fmt.Sprint(i), func(t *testing.T) { judged(t, hunted(t, s, 9*time.Second), 4) })
+		t.Run(fmt.Sprint(i), func(t *testing.T) { checkRuns(t, hunted(t, s, 9*time.Second), 4) })
 	}
 }
 
@@ -97,7 +97,7 @@ func TestLeaseSwarm(t *testing.T) {
 		if !long.Brief() { // a single run need not show it
 			cfg.Properties = append(cfg.Properties, coverage(t, 3, "two lead at once"))
 		}
-		judged(t, cfg, 4)
+		checkRuns(t, cfg, 4)
 	}
 }
 
