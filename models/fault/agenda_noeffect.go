@@ -60,18 +60,18 @@ func (s *Spec) lastsLong(end sim.Time) bool {
 
 // Endings is an observer that detects an [Agenda]'s scripted faults that had no effect: a heal, recover or resume with
 // nothing to end, or an operator request that did not reach its process. Use a new one for each run.
-type Endings struct{ stated []ending }
+type Endings struct{ scripted []ending }
 
 // refusable is the Form used to check whether an operator request (sim.Ask) took effect, since a node may refuse one.
 // An accepted request appears as a message from the node to itself.
-var refusable = Form{shows: sim.Send, noEffect: "the node was down, or its process refused the request"}
+var refusable = Form{effectEvent: sim.Send, noEffect: "the node was down, or its process refused the request"}
 
 type ending struct {
-	at   sim.Time
-	node sim.NodeID // Nobody means any node
-	of   *Form
-	line string
-	did  bool
+	at         sim.Time
+	node       sim.NodeID // Nobody means any node
+	form       *Form
+	line       string
+	tookEffect bool
 }
 
 // Endings returns an observer for the agenda's scripted faults that may have no effect.
@@ -91,19 +91,19 @@ func (a *Agenda) Endings() *Endings {
 			if IsRole(node) {
 				node = sim.Nobody
 			}
-			x.stated = append(x.stated, ending{at: *s.At, node: node, of: f, line: Line(sim.At{Time: *s.At, Action: Named(act, s.Roles)})})
+			x.scripted = append(x.scripted, ending{at: *s.At, node: node, form: f, line: Line(sim.At{Time: *s.At, Action: Named(act, s.Roles)})})
 		}
 	}
 	return x
 }
 
 // Any reports whether there are any faults to observe.
-func (x *Endings) Any() bool { return len(x.stated) > 0 }
+func (x *Endings) Any() bool { return len(x.scripted) > 0 }
 
 // Wants reports whether the observer needs events of kind k.
 func (x *Endings) Wants(k sim.Kind) bool {
 	if k == sim.Send {
-		return slices.ContainsFunc(x.stated, func(s ending) bool { return s.of.shows == k })
+		return slices.ContainsFunc(x.scripted, func(s ending) bool { return s.form.effectEvent == k })
 	}
 	return k == sim.Recovered || k == sim.Resumed || k == sim.CutHealed || k == sim.Custom
 }
@@ -117,9 +117,9 @@ func (x *Endings) Observe(e *sim.Event) {
 	if e.Impairment.Ends() {
 		kind = sim.CutHealed
 	}
-	for i := range x.stated {
-		if s := &x.stated[i]; s.at == e.Time && s.of.shows == kind && (s.node == sim.Nobody || s.node == e.Node) {
-			s.did = true
+	for i := range x.scripted {
+		if s := &x.scripted[i]; s.at == e.Time && s.form.effectEvent == kind && (s.node == sim.Nobody || s.node == e.Node) {
+			s.tookEffect = true
 		}
 	}
 }
@@ -127,9 +127,9 @@ func (x *Endings) Observe(e *sim.Event) {
 // Notes returns a warning for each fault before end that had no effect.
 func (x *Endings) Notes(end sim.Time) []string {
 	var notes []string
-	for _, s := range x.stated {
-		if !s.did && s.at < end {
-			notes = append(notes, fmt.Sprintf("%q had no effect: %s", s.line, s.of.noEffect))
+	for _, s := range x.scripted {
+		if !s.tookEffect && s.at < end {
+			notes = append(notes, fmt.Sprintf("%q had no effect: %s", s.line, s.form.noEffect))
 		}
 	}
 	return notes

@@ -8,7 +8,7 @@ import (
 	"lightcone/sim"
 )
 
-// This file keeps a node down or paused until the last cause ends, across the sources of an agenda. Within one Model, lay does so.
+// This file keeps a node down or paused until the last cause ends, across the sources of an agenda. Within one Model, planOutages does so.
 
 // sourced is an entry of a plan, with its source.
 type sourced struct {
@@ -60,7 +60,7 @@ func (a *Agenda) explicitRepairs() Plan {
 	var repairs []Plan
 	for i := range a.Faults {
 		if a.sourceOf(i) == actions.Operator {
-			repairs = append(repairs, a.stated(i))
+			repairs = append(repairs, a.fixedEntries(i))
 		}
 	}
 	return Merge(repairs...)
@@ -72,7 +72,7 @@ const fixedNodes actions.Source = 0
 // Schedule returns a plan of the agenda as a fault for Config.Faults. Unlike [Plan.Schedule], it also keeps a node down or
 // paused until the last cause ends if a fault targets a role, whose node is known only during the run.
 func (a *Agenda) Schedule(p Plan) sim.Schedule {
-	hasRoles := slices.ContainsFunc(p, func(e sim.At) bool { return byRole(e.Action) })
+	hasRoles := slices.ContainsFunc(p, func(e sim.At) bool { return targetsRole(e.Action) })
 	if a.EndTogether || !hasRoles {
 		return p.Schedule()
 	}

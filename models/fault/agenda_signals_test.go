@@ -43,7 +43,7 @@ func TestUpgradeWithoutADurationEndsHoweverItIsTimed(t *testing.T) {
 }
 
 func TestUpgradeOfACrashedNodeStaysInThePlan(t *testing.T) {
-	plan := lay([]Outage{
+	plan := planOutages([]Outage{
 		{From: sec, To: 4 * sec, Action: sim.Crash{Node: 0}},
 		{From: 2 * sec, To: 3 * sec, Action: sim.Upgrade{Node: 0, Version: "v2"}},
 	}, 1, Budget{}, nil)

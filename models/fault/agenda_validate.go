@@ -18,16 +18,16 @@ type Wrong struct {
 	Foreign   bool   // the kind does not accept the key
 }
 
-// check collects the validation errors of one Spec.
-type check struct {
+// specChecker collects the validation errors of one Spec.
+type specChecker struct {
 	*Spec
 	form   *Form
 	nodes  int
-	says   func(key string) bool
+	hasKey func(key string) bool
 	wrongs []Wrong
 }
 
-func (c *check) bad(key, got, want string) {
+func (c *specChecker) reject(key, got, want string) {
 	c.wrongs = append(c.wrongs, Wrong{Key: key, Got: got, Want: want})
 }
 
@@ -35,9 +35,9 @@ func (c *check) bad(key, got, want string) {
 // "loss: 0" from no loss key. If says is nil, nonzero fields count as written. If the kind is unknown, that is the only
 // problem returned.
 func (a *Agenda) Check(s *Spec, says func(key string) bool) []Wrong {
-	c := check{Spec: s, form: formOf(s.Kind), nodes: a.Nodes, says: says}
+	c := specChecker{Spec: s, form: formOf(s.Kind), nodes: a.Nodes, hasKey: says}
 	if says == nil {
-		c.says = s.has
+		c.hasKey = s.has
 	}
 	if c.form == nil {
 		var names []string
@@ -47,9 +47,9 @@ func (a *Agenda) Check(s *Spec, says func(key string) bool) []Wrong {
 		return []Wrong{{Key: "kind", Want: "one of " + strings.Join(names, ", ")}}
 	}
 	c.keys()
-	c.when()
-	c.whom(a)
-	c.degree()
+	c.timing()
+	c.targets(a)
+	c.severity()
 	return c.wrongs
 }
 
@@ -95,11 +95,11 @@ var fields = func() map[string][]int {
 }()
 
 // keys reports an error for each key that this kind of fault does not accept but another kind does.
-func (c *check) keys() {
+func (c *specChecker) keys() {
 	seen := map[string]bool{}
 	for i := range forms {
 		for _, key := range forms[i].Takes {
-			if !seen[key] && !c.form.takes(key) && c.says(key) {
+			if !seen[key] && !c.form.takes(key) && c.hasKey(key) {
 				c.wrongs = append(c.wrongs, Wrong{key, "the key " + key + " with kind " + c.Kind, "only " + strings.Join(c.form.Takes, ", "), true})
 			}
 			seen[key] = true
@@ -107,101 +107,101 @@ func (c *check) keys() {
 	}
 }
 
-// again reports whether the fault recurs.
-func (c *check) again() bool { return c.says("up") || c.says("every") }
+// recurs reports whether the fault recurs.
+func (c *specChecker) recurs() bool { return c.hasKey("up") || c.hasKey("every") }
 
-// when checks that the fault's timing is given in exactly one way: a fixed time (at), a distribution (up), a period
+// timing checks that the fault's timing is given in exactly one way: a fixed time (at), a distribution (up), a period
 // (every) or a trace.
-func (c *check) when() {
+func (c *specChecker) timing() {
 	drawn, repaired := c.form.takes("up"), c.form.takes("down")
-	at, up, down := c.says("at"), c.says("up"), c.says("down")
+	at, up, down := c.hasKey("at"), c.hasKey("up"), c.hasKey("down")
 	switch {
-	case c.says("trace") && c.form.takes("trace"):
-		c.beside("a trace", "only the trace, which gives the times, nodes and durations", "at", "for", "node", "nodes", "effect", "every", "up", "down", "crews")
-	case c.says("every"):
-		c.beside("every", "only every, with for or down to give the duration", "at", "up", "crews")
+	case c.hasKey("trace") && c.form.takes("trace"):
+		c.rejectKeys("a trace", "only the trace, which gives the times, nodes and durations", "at", "for", "node", "nodes", "effect", "every", "up", "down", "crews")
+	case c.hasKey("every"):
+		c.rejectKeys("every", "only every, with for or down to give the duration", "at", "up", "crews")
 		c.periodic(repaired)
 	case at && up:
-		c.bad("at", "both a time (at) and a distribution (up)", "one of them")
+		c.reject("at", "both a time (at) and a distribution (up)", "one of them")
 	case !at && !up && drawn:
-		c.bad("at", "nothing", "a start time, such as 1s (or the distributions up and down for a recurring fault)")
+		c.reject("at", "nothing", "a start time, such as 1s (or the distributions up and down for a recurring fault)")
 	case !at && !drawn:
-		c.bad("at", "nothing", "a start time, such as 1s")
+		c.reject("at", "nothing", "a start time, such as 1s")
 	case up && !down && repaired && c.form.kind != Upgrade:
-		c.bad("down", "nothing", "the distribution of the time to repair")
+		c.reject("down", "nothing", "the distribution of the time to repair")
 	case !up && down:
-		c.bad("up", "nothing", "the distribution of the time to failure")
-	case up && c.says("for"):
-		c.bad("for", "for together with up", "down, the distribution of the time to repair")
+		c.reject("up", "nothing", "the distribution of the time to failure")
+	case up && c.hasKey("for"):
+		c.reject("for", "for together with up", "down, the distribution of the time to repair")
 	}
 	switch {
-	case !c.says("stagger") || !c.form.takes("stagger"):
+	case !c.hasKey("stagger") || !c.form.takes("stagger"):
 	case c.Start > 0:
-		c.bad("stagger", "stagger with a recurring fault", "only one of them; every gives each node its own turn")
+		c.reject("stagger", "stagger with a recurring fault", "only one of them; every gives each node its own turn")
 	case !at:
-		c.bad("stagger", "stagger without at", "a start time for the first node, such as at: 1s")
+		c.reject("stagger", "stagger without at", "a start time for the first node, such as at: 1s")
 	}
 	if c.Crews > 0 && !up {
-		c.bad("crews", "crews without up", "the distributions up and down, so that there are failures to repair")
+		c.reject("crews", "crews without up", "the distributions up and down, so that there are failures to repair")
 	}
 }
 
-// beside reports an error for each of the given keys that is present. The argument what names the setting that they
+// rejectKeys reports an error for each of the given keys that is present. The argument what names the setting that they
 // conflict with.
-func (c *check) beside(what, want string, keys ...string) {
+func (c *specChecker) rejectKeys(what, want string, keys ...string) {
 	for _, key := range keys {
-		if c.says(key) {
-			c.bad(key, key+" together with "+what, want)
+		if c.hasKey(key) {
+			c.reject(key, key+" together with "+what, want)
 		}
 	}
 }
 
 // periodic validates the period and duration of a periodic fault.
-func (c *check) periodic(repaired bool) {
+func (c *specChecker) periodic(repaired bool) {
 	switch {
 	case *c.Every == 0:
-		c.bad("every", "", "more than 0s")
+		c.reject("every", "", "more than 0s")
 	case !repaired:
-	case c.form.kind == Upgrade && !c.says("for") && !c.says("down"):
-	case !c.says("for") && !c.says("down"):
-		c.bad("for", "nothing", "the duration of each fault, such as 2s (or down, a distribution of it)")
-	case c.says("for") && c.says("down"):
-		c.bad("down", "for and down", "one of them")
-	case c.says("for") && (*c.For == 0 || *c.For >= *c.Every):
-		c.bad("for", "", fmt.Sprintf("more than 0s and less than every (%v)", *c.Every))
+	case c.form.kind == Upgrade && !c.hasKey("for") && !c.hasKey("down"):
+	case !c.hasKey("for") && !c.hasKey("down"):
+		c.reject("for", "nothing", "the duration of each fault, such as 2s (or down, a distribution of it)")
+	case c.hasKey("for") && c.hasKey("down"):
+		c.reject("down", "for and down", "one of them")
+	case c.hasKey("for") && (*c.For == 0 || *c.For >= *c.Every):
+		c.reject("for", "", fmt.Sprintf("more than 0s and less than every (%v)", *c.Every))
 	}
 }
 
-// whom validates the targets of a fault.
-func (c *check) whom(a *Agenda) {
+// targets validates the targets of a fault.
+func (c *specChecker) targets(a *Agenda) {
 	some := len(c.Nodes) > 0
-	if c.says("node") && c.says("nodes") {
-		c.bad("nodes", "node and nodes", "one of them")
+	if c.hasKey("node") && c.hasKey("nodes") {
+		c.reject("nodes", "node and nodes", "one of them")
 	}
 	switch {
 	case c.form.takes("to") && c.form.takes("nodes"):
 		c.sides(a, some)
-	case c.form.takes("nodes") && !some && !c.again() && !c.says("trace"):
-		c.bad("node", "nothing", "the target node, such as 0 (or nodes, a list)")
+	case c.form.takes("nodes") && !some && !c.recurs() && !c.hasKey("trace"):
+		c.reject("node", "nothing", "the target node, such as 0 (or nodes, a list)")
 	}
-	if c.nodes == 1 && c.form.kind.cuts() && (!some || len(c.Nodes) == 1 && c.Nodes[0] == 0) {
-		c.bad("kind", c.Kind+" with one node", "other nodes to cut it off from; to cut it off from its clients, use {kind: partition, from: [0], to: [1]}")
+	if c.nodes == 1 && c.form.kind.isCut() && (!some || len(c.Nodes) == 1 && c.Nodes[0] == 0) {
+		c.reject("kind", c.Kind+" with one node", "other nodes to cut it off from; to cut it off from its clients, use {kind: partition, from: [0], to: [1]}")
 	}
 }
 
 // sides validates the two sides of a partition.
-func (c *check) sides(a *Agenda, some bool) {
+func (c *specChecker) sides(a *Agenda, some bool) {
 	from, to := len(c.From) > 0, len(c.To) > 0
 	switch {
-	case c.again() && !some && !from && !to: // the sides are random
-	case c.says("shapes"):
-		c.bad("shapes", "shapes for a partition that is not fully random", "up and down without nodes, or no shapes")
+	case c.recurs() && !some && !from && !to: // the sides are random
+	case c.hasKey("shapes"):
+		c.reject("shapes", "shapes for a partition that is not fully random", "up and down without nodes, or no shapes")
 	case some && (from || to):
-		c.bad("nodes", "nodes together with from or to", "either nodes (the rest are the other side) or from and to")
+		c.reject("nodes", "nodes together with from or to", "either nodes (the rest are the other side) or from and to")
 	case !some && !from:
-		c.bad("nodes", "nothing", "one side of the partition (or from and to)")
+		c.reject("nodes", "nothing", "one side of the partition (or from and to)")
 	case from && !to:
-		c.bad("to", "nothing", "the other side of the partition")
+		c.reject("to", "nothing", "the other side of the partition")
 	}
 	both := make(map[sim.NodeID]bool, len(c.From))
 	for _, id := range c.From {
@@ -209,16 +209,16 @@ func (c *check) sides(a *Agenda, some bool) {
 	}
 	for i, id := range c.To {
 		if both[id] {
-			c.bad(element("to", i), "a node on both sides", "each node on one side only")
+			c.reject(element("to", i), "a node on both sides", "each node on one side only")
 		}
 	}
-	if n := len(c.Nodes); c.says("nodes") && !c.says("node") && a.Nodes > 0 && (n == a.Nodes && !c.names(a.Nodes) || n == a.Nodes+a.Clients) {
-		c.bad("nodes", "all nodes", "only some of them: the rest are the other side")
+	if n := len(c.Nodes); c.hasKey("nodes") && !c.hasKey("node") && a.Nodes > 0 && (n == a.Nodes && !c.namesNodeFrom(a.Nodes) || n == a.Nodes+a.Clients) {
+		c.reject("nodes", "all nodes", "only some of them: the rest are the other side")
 	}
 }
 
-// lacks describes each required key, for the error when it is missing.
-var lacks = map[string]string{
+// requiredKeyHints describes each required key, for the error when it is missing.
+var requiredKeyHints = map[string]string{
 	"p":         "the probability for each message or write, such as 0.1",
 	"factor":    "the slowdown factor, such as 10",
 	"ppm":       "the clock's rate error in parts per million, such as -200",
@@ -229,36 +229,36 @@ var lacks = map[string]string{
 	"how":       "the kind of lie, such as corrupt",
 }
 
-// degree validates the severity of a fault.
-func (c *check) degree() {
+// severity validates the severity of a fault.
+func (c *specChecker) severity() {
 	for _, key := range c.form.needs {
-		if !c.says(key) {
-			c.bad(key, "nothing", lacks[key])
+		if !c.hasKey(key) {
+			c.reject(key, "nothing", requiredKeyHints[key])
 		}
 	}
 	by, constant := c.By.(dist.Constant)
 	switch {
 	case c.Kind == "clock-step" && constant && by.Value <= 0:
-		c.bad("by", "", "more than 0s: a monotonic clock does not step back")
-	case c.says("by") && !c.again() && !constant:
-		c.bad("by", "", "a duration, such as -2s (a distribution needs up)")
-	case c.says("p") && c.P == 0:
-		c.bad("p", "", "more than 0")
-	case c.says("grace") && c.form.takes("grace") && c.Grace <= 0:
-		c.bad("grace", "", "more than 0s; for SIGKILL at once, use the kind kill")
-	case c.says("ppm") && c.PPM == 0:
-		c.bad("ppm", "", "a nonzero value")
+		c.reject("by", "", "more than 0s: a monotonic clock does not step back")
+	case c.hasKey("by") && !c.recurs() && !constant:
+		c.reject("by", "", "a duration, such as -2s (a distribution needs up)")
+	case c.hasKey("p") && c.P == 0:
+		c.reject("p", "", "more than 0")
+	case c.hasKey("grace") && c.form.takes("grace") && c.Grace <= 0:
+		c.reject("grace", "", "more than 0s; for SIGKILL at once, use the kind kill")
+	case c.hasKey("ppm") && c.PPM == 0:
+		c.reject("ppm", "", "a nonzero value")
 	}
 	if c.Kind == "disturb" && c.Loss == 0 && c.Delay == 0 && c.Jitter == 0 {
-		c.bad("loss", "no loss, delay or jitter", "an effect on messages, such as loss: 0.3")
+		c.reject("loss", "no loss, delay or jitter", "an effect on messages, such as loss: 0.3")
 	}
 	if c.Kind == "disturb" && c.OneWay && c.From == nil && c.To == nil {
-		c.bad("one-way", "", "one-way only together with from or to")
+		c.reject("one-way", "", "one-way only together with from or to")
 	}
 }
 
-// names reports whether the fault names a node numbered first or higher.
-func (s *Spec) names(first int) bool {
+// namesNodeFrom reports whether the fault names a node numbered first or higher.
+func (s *Spec) namesNodeFrom(first int) bool {
 	beyond := func(id sim.NodeID) bool { return int(id) >= first && !IsRole(id) }
 	return slices.ContainsFunc(slices.Concat(s.Nodes, s.From, s.To, s.Peers), beyond) ||
 		slices.ContainsFunc(s.Trace, func(v Interval) bool { return beyond(v.Node) })

@@ -14,7 +14,7 @@ import (
 // Notes returns warnings about faults that probably do not do what was intended: several nodes fail at the same
 // instant, or a fault comes after the run. The sentences have no final period.
 func (a *Agenda) Notes() []string {
-	notes := a.together()
+	notes := a.simultaneousNotes()
 	for i := range a.Faults {
 		if at := a.Faults[i].At; at != nil && a.Until > 0 && *at == a.Until {
 			notes = append(notes, fmt.Sprintf("faults[%d] has no effect: it is scheduled for %v, when the run ends", i, time.Duration(*at)))
@@ -45,11 +45,11 @@ func LeftOut(log string, rows int, end sim.Time) []string {
 	case 1:
 		what = fmt.Sprintf("1 row of %s is ignored: it starts", log)
 	}
-	return []string{fmt.Sprintf("%s after the run, which lasts %v", what, inShort(time.Duration(end)))}
+	return []string{fmt.Sprintf("%s after the run, which lasts %v", what, formatDuration(time.Duration(end)))}
 }
 
-// together warns about faults that hit several nodes at the same instant because their time to failure is constant.
-func (a *Agenda) together() []string {
+// simultaneousNotes warns about faults that hit several nodes at the same instant because their time to failure is constant.
+func (a *Agenda) simultaneousNotes() []string {
 	if a.Budget.F > 0 {
 		return nil
 	}
@@ -73,25 +73,25 @@ func (a *Agenda) together() []string {
 			period, when = period+time.Duration(dist.Mean(down)).Round(time.Millisecond), ", the first time,"
 		}
 		notes = append(notes, fmt.Sprintf("all of %s %s%s at the same instant, because up is a constant; use every: %v to stagger them",
-			called(nodes, s.Roles), cmp.Or(s.form().word, "are hit by "+s.Kind), when, inShort(period)))
+			formatTargets(nodes, s.Roles), cmp.Or(s.form().verb, "are hit by "+s.Kind), when, formatDuration(period)))
 	}
 	for _, l := range a.Laws {
 		tree, _ := l.(Tree)
 		for _, v := range tree.Levels {
 			if up, constant := v.Up.(dist.Constant); constant && up.Value < float64(a.Until) {
-				notes = append(notes, fmt.Sprintf("every %s fails at the same instant, because up is a constant; use exponential(mean=%v) for independent failures", v.Name, inShort(time.Duration(up.Value))))
+				notes = append(notes, fmt.Sprintf("every %s fails at the same instant, because up is a constant; use exponential(mean=%v) for independent failures", v.Name, formatDuration(time.Duration(up.Value))))
 			}
 		}
 	}
 	return notes
 }
 
-// called formats a list of nodes, truncating a long one. A role appears as "the leader".
-func called(nodes []sim.NodeID, roles []string) string {
-	const most, shown = 24, 20
+// formatTargets formats a list of nodes, truncating a long one. A role appears as "the leader".
+func formatTargets(nodes []sim.NodeID, roles []string) string {
+	const maxListed, shown = 24, 20
 	var names []string
 	for i, id := range nodes {
-		if len(nodes) > most && i == shown {
+		if len(nodes) > maxListed && i == shown {
 			names = append(names, "...")
 			break
 		}
@@ -104,8 +104,8 @@ func called(nodes []sim.NodeID, roles []string) string {
 	return strings.Join(names, ", ")
 }
 
-// inShort formats a duration concisely: 60s, not 1m0s.
-func inShort(d time.Duration) string {
+// formatDuration formats a duration concisely: 60s, not 1m0s.
+func formatDuration(d time.Duration) string {
 	if d%time.Second == 0 && d <= 2*time.Minute {
 		return fmt.Sprintf("%ds", d/time.Second)
 	}

@@ -41,7 +41,7 @@ type Troubler interface{ Troubles() []sim.NodeID }
 
 // affected returns the nodes on which an action starts a fault of this class.
 func (t Trouble) affected(a sim.Action) []sim.NodeID {
-	if node, ok := stops(a); ok {
+	if node, ok := stoppedNode(a); ok {
 		return []sim.NodeID{node}
 	}
 	if t == Stopped {

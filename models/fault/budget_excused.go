@@ -14,23 +14,23 @@ func (b Budget) Excused(p Plan, nodes int, until sim.Time) Spans {
 	if b.F == 0 {
 		return nil
 	}
-	return excused(p.Troubles(nodes, until, b.Of).settling(b), nodes, b.F, until)
+	return excused(p.Troubles(nodes, until, b.Of).withSettleTime(b), nodes, b.F, until)
 }
 
-func excused(troubles Intervals, nodes, f int, until sim.Time) Spans {
-	return troubles.Outages(nodes, until, func(well []bool) bool {
-		ill := 0
-		for _, w := range well {
+func excused(faults Intervals, nodes, f int, until sim.Time) Spans {
+	return faults.Outages(nodes, until, func(healthy []bool) bool {
+		faulty := 0
+		for _, w := range healthy {
 			if !w {
-				ill++
+				faulty++
 			}
 		}
-		return ill <= f
+		return faulty <= f
 	})
 }
 
-// settling extends each interval by b.Settle, the time allowed for a node to catch up.
-func (v Intervals) settling(b Budget) Intervals {
+// withSettleTime extends each interval by b.Settle, the time allowed for a node to catch up.
+func (v Intervals) withSettleTime(b Budget) Intervals {
 	if b.Settle == 0 {
 		return v
 	}

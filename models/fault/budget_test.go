@@ -12,9 +12,9 @@ import (
 	"lightcone/sim"
 )
 
-// sick returns the nodes that are faulty after a plan's entries. It is a slow, simple reference that replays every
+// faultyNodes returns the nodes that are faulty after a plan's entries. It is a slow, simple reference that replays every
 // entry.
-func sick(plan Plan, nodes int) map[sim.NodeID]bool {
+func faultyNodes(plan Plan, nodes int) map[sim.NodeID]bool {
 	state := make([]status, nodes)
 	armed := map[sim.NodeID]bool{}
 	cuts := map[string][]sim.Cut{}
@@ -51,11 +51,11 @@ func sick(plan Plan, nodes int) map[sim.NodeID]bool {
 	return ill
 }
 
-// worst returns the largest number of nodes that are faulty at once.
-func worst(plan Plan, nodes int) int {
+// maxFaulty returns the largest number of nodes that are faulty at once.
+func maxFaulty(plan Plan, nodes int) int {
 	most := 0
 	for i := range plan {
-		most = max(most, len(sick(plan[:i+1], nodes)))
+		most = max(most, len(faultyNodes(plan[:i+1], nodes)))
 	}
 	return most
 }
@@ -78,12 +78,12 @@ func TestAPlanKeepsWithinItsBudget(t *testing.T) {
 		reached, kinds := 0, map[string]int{}
 		for seed := range uint64(seeds / 3) {
 			plan := draw(t, mixed(f, 0), seed, nodes)
-			most := worst(plan, nodes)
+			most := maxFaulty(plan, nodes)
 			require.LessOrEqual(t, most, f, "seed %d:\n%v", seed, plan)
 			if most == f {
 				reached++
 			}
-			require.Empty(t, sick(plan, nodes), "seed %d: at the end", seed)
+			require.Empty(t, faultyNodes(plan, nodes), "seed %d: at the end", seed)
 			require.Empty(t, Excused(plan, nodes, f, sim.Never))
 			for _, e := range plan {
 				require.LessOrEqual(t, e.Time, 20*sec)
@@ -95,7 +95,7 @@ func TestAPlanKeepsWithinItsBudget(t *testing.T) {
 	}
 	free := 0
 	for seed := range uint64(100) {
-		free = max(free, worst(draw(t, mixed(0, 0), seed, nodes), nodes))
+		free = max(free, maxFaulty(draw(t, mixed(0, 0), seed, nodes), nodes))
 	}
 	require.Greater(t, free, 3, "without a budget there would be more")
 }
@@ -111,11 +111,11 @@ func TestAnEditedPlanKeepsWithinItsBudget(t *testing.T) {
 		require.Equal(t, plan, plan.Within(nodes, m.Budget))
 		r := sim.NewRand(seed)
 		edited := slices.DeleteFunc(slices.Clone(plan), func(sim.At) bool { return r.Bool(.3) })
-		if worst(edited, nodes) > f {
+		if maxFaulty(edited, nodes) > f {
 			exceeded++
 		}
 		kept := edited.Within(nodes, m.Budget)
-		require.LessOrEqual(t, worst(kept, nodes), f, "seed %d", seed)
+		require.LessOrEqual(t, maxFaulty(kept, nodes), f, "seed %d", seed)
 		require.Equal(t, kept, kept.Within(nodes, m.Budget))
 	}
 	require.Positive(t, exceeded, "a recovery that is deleted leaves a node down")
@@ -128,7 +128,7 @@ func TestDeletingOutagesKeepsWithinTheBudget(t *testing.T) {
 		plan := draw(t, mixed(f, 0), seed, nodes)
 		r := sim.NewRand(seed)
 		edited := slices.DeleteFunc(slices.Clone(plan), func(e sim.At) bool { return Undo(e.Action) != nil && r.Bool(.3) })
-		require.LessOrEqual(t, worst(edited, nodes), f, "seed %d", seed)
+		require.LessOrEqual(t, maxFaulty(edited, nodes), f, "seed %d", seed)
 	}
 }
 

@@ -62,8 +62,8 @@ func (f Falsehood) tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	return dst
 }
 
-// truth appends the original message.
-func truth(dst []sim.Told, p *sim.Packet) []sim.Told {
+// appendOriginal appends the original message.
+func appendOriginal(dst []sim.Told, p *sim.Packet) []sim.Told {
 	return append(dst, sim.Told{Message: p.Message})
 }
 
@@ -71,7 +71,9 @@ func truth(dst []sim.Told, p *sim.Packet) []sim.Told {
 type Honest struct{}
 
 // Tell sends the original message.
-func (Honest) Tell(dst []sim.Told, p *sim.Packet, _ *sim.Rand) []sim.Told { return truth(dst, p) }
+func (Honest) Tell(dst []sim.Told, p *sim.Packet, _ *sim.Rand) []sim.Told {
+	return appendOriginal(dst, p)
+}
 
 // Silent is a liar that drops messages.
 type Silent struct {
@@ -86,7 +88,7 @@ func (l Silent) Tell(dst []sim.Told, p *sim.Packet, _ *sim.Rand) []sim.Told {
 	if l.Silences(p.To) {
 		return dst
 	}
-	return truth(dst, p)
+	return appendOriginal(dst, p)
 }
 
 // TwoFaced is a liar that equivocates: it sends the original message to some nodes and a falsified one to others.
@@ -100,7 +102,7 @@ func (l TwoFaced) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	if slices.Contains(l.To, p.To) || l.To == nil && p.To%2 == 1 {
 		return l.Falsehood.tell(dst, p, r)
 	}
-	return truth(dst, p)
+	return appendOriginal(dst, p)
 }
 
 // Corrupting is a liar that falsifies each message with probability P, regardless of the recipient.
@@ -114,7 +116,7 @@ func (l Corrupting) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told 
 	if r.Bool(l.P) {
 		return l.Falsehood.tell(dst, p, r)
 	}
-	return truth(dst, p)
+	return appendOriginal(dst, p)
 }
 
 // Validate checks that P is a probability.
@@ -132,7 +134,7 @@ func (l Delaying) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 
 // Validate checks that By is a valid distribution.
 func (l Delaying) Validate() error {
-	p := problems{law: "Delaying"}
+	p := problems{subject: "Delaying"}
 	p.dist("By", l.By)
 	return p.err()
 }
@@ -150,11 +152,11 @@ func (l Lies) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	return dst
 }
 
-func probability(law string, x float64) error {
+func probability(liar string, x float64) error {
 	if x >= 0 && x <= 1 {
 		return nil
 	}
-	return fmt.Errorf("fault: %s.P is %v, want a probability in [0, 1]", law, x)
+	return fmt.Errorf("fault: %s.P is %v, want a probability in [0, 1]", liar, x)
 }
 
 // ValidateLiar validates a liar and any liars that it contains. A liar without a Validate method is assumed to be

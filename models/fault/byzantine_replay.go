@@ -54,7 +54,7 @@ func (l *replayer) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	if replay && len(before) > 0 {
 		return append(dst, sim.Told{Message: before[r.IntN(len(before))]})
 	}
-	return truth(dst, p)
+	return appendOriginal(dst, p)
 }
 
 // hear adds the original message to the history.

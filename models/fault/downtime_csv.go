@@ -84,7 +84,7 @@ func ParseHostLog(text string, nodes int, hosts []string, zero sheet.Zero) (Inte
 		if wrong.NoHeader {
 			wrong.Want = "the header " + strings.Join(traceHeaders, " or ")
 		}
-		r.badAt(wrong.Line, wrong.Column, wrong.Got, wrong.Want)
+		r.rejectAt(wrong.Line, wrong.Column, wrong.Got, wrong.Want)
 		return nil, r.err()
 	case err != nil:
 		return nil, fmt.Errorf("fault: trace: %w", err)
@@ -93,7 +93,7 @@ func ParseHostLog(text string, nodes int, hosts []string, zero sheet.Zero) (Inte
 	for _, row := range table.Rows {
 		r.line = row.Line
 		if len(r.rows) == maxIntervals {
-			r.bad(1, fmt.Sprintf("more than %d intervals", maxIntervals), "at most that many")
+			r.reject(1, fmt.Sprintf("more than %d intervals", maxIntervals), "at most that many")
 		}
 		r.row(row)
 		if len(r.errs) > maxReported {
@@ -103,7 +103,7 @@ func ParseHostLog(text string, nodes int, hosts []string, zero sheet.Zero) (Inte
 	if len(r.errs) > 0 {
 		return nil, r.err()
 	}
-	return joined(r.rows), nil
+	return mergeOverlaps(r.rows), nil
 }
 
 // traceReader reads a trace row by row.
@@ -117,9 +117,9 @@ type traceReader struct {
 	errs  []*TraceError
 }
 
-func (r *traceReader) bad(column int, got, want string) { r.badAt(r.line, column, got, want) }
+func (r *traceReader) reject(column int, got, want string) { r.rejectAt(r.line, column, got, want) }
 
-func (r *traceReader) badAt(line, column int, got, want string) {
+func (r *traceReader) rejectAt(line, column int, got, want string) {
 	r.errs = append(r.errs, &TraceError{line, column, spelling.Clip(got, actions.MaxShown), want})
 }
 
@@ -143,7 +143,7 @@ func (r *traceReader) err() error {
 // row adds a row's interval, or reports every problem with the row.
 func (r *traceReader) row(row sheet.Row) {
 	if row.Wrong != nil {
-		r.badAt(row.Wrong.Line, row.Wrong.Column, row.Wrong.Got, row.Wrong.Want)
+		r.rejectAt(row.Wrong.Line, row.Wrong.Column, row.Wrong.Got, row.Wrong.Want)
 		return
 	}
 	before := len(r.errs)
@@ -156,7 +156,7 @@ func (r *traceReader) row(row sheet.Row) {
 		to++
 	}
 	if len(r.errs) == before && to <= from {
-		r.badAt(row.Cells[2].Line, row.Cells[2].Column, fmt.Sprintf("%v down from %v to %v", node, from, to), "an end that is later than the start")
+		r.rejectAt(row.Cells[2].Line, row.Cells[2].Column, fmt.Sprintf("%v down from %v to %v", node, from, to), "an end that is later than the start")
 	}
 	if len(r.errs) == before && to > 0 {
 		r.rows = append(r.rows, Interval{node, max(from, 0), to})
@@ -171,12 +171,12 @@ func (r *traceReader) node(f sheet.Cell) sim.NodeID {
 	if err != nil || r.nodes > 0 && id >= uint64(r.nodes) {
 		want := "a node, such as n0"
 		if r.nodes > 0 {
-			want = "a node, " + rangeOf(r.nodes)
+			want = "a node, " + formatNodeRange(r.nodes)
 		}
 		if len(r.hosts) > 0 {
 			want = "the name of a node, such as " + r.hosts[0]
 		}
-		r.badAt(f.Line, f.Column, strconv.Quote(f.Text), want)
+		r.rejectAt(f.Line, f.Column, strconv.Quote(f.Text), want)
 	}
 	return sim.NodeID(id)
 }
@@ -188,16 +188,16 @@ func (r *traceReader) time(row sheet.Row, column int) sim.Time {
 	d, wrong := r.table.When(row, column, r.zero)
 	switch {
 	case wrong != nil:
-		r.badAt(wrong.Line, wrong.Column, wrong.Got, wrong.Want)
+		r.rejectAt(wrong.Line, wrong.Column, wrong.Got, wrong.Want)
 	case d < 0 && !r.zero.Known:
-		r.badAt(c.Line, c.Column, strconv.Quote(c.Text), "a time since the start, such as 1.5s, or 90.5 in seconds")
+		r.rejectAt(c.Line, c.Column, strconv.Quote(c.Text), "a time since the start, such as 1.5s, or 90.5 in seconds")
 	}
 	return sim.Time(d)
 }
 
-// joined sorts the intervals and merges the overlapping intervals of each node.
-func joined(v Intervals) Intervals {
-	slices.SortStableFunc(v, order)
+// mergeOverlaps sorts the intervals and merges the overlapping intervals of each node.
+func mergeOverlaps(v Intervals) Intervals {
+	slices.SortStableFunc(v, compareIntervals)
 	last := map[sim.NodeID]int{}
 	var all Intervals
 	for _, a := range v {

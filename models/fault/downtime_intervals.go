@@ -36,7 +36,7 @@ func (v Intervals) Validate(nodes int) error {
 			errs = append(errs, fmt.Errorf("fault: Intervals[%d].%s", i, fmt.Sprintf(format, args...)))
 		}
 		if a.Node < 0 || nodes > 0 && int(a.Node) >= nodes {
-			bad("Node is %v, want %s", a.Node, rangeOf(nodes))
+			bad("Node is %v, want %s", a.Node, formatNodeRange(nodes))
 		}
 		if a.From < 0 {
 			bad("From is %v, want 0 or later", a.From)
@@ -44,7 +44,7 @@ func (v Intervals) Validate(nodes int) error {
 		if a.To <= a.From {
 			bad("To is %v, want later than From, %v", a.To, a.From)
 		}
-		if i > 0 && order(v[i-1], a) > 0 {
+		if i > 0 && compareIntervals(v[i-1], a) > 0 {
 			bad("From is %v of %v, want no earlier than %v of %v before it", a.From, a.Node, v[i-1].From, v[i-1].Node)
 		}
 		if k, ok := last[a.Node]; ok && a.From < v[k].To {
@@ -55,22 +55,22 @@ func (v Intervals) Validate(nodes int) error {
 	return errors.Join(errs...)
 }
 
-func rangeOf(nodes int) string {
+func formatNodeRange(nodes int) string {
 	if nodes == 0 {
 		return "n0 or more"
 	}
 	return fmt.Sprintf("n0 to n%d", nodes-1)
 }
 
-// order compares intervals by start time and then by node.
-func order(a, b Interval) int {
+// compareIntervals compares intervals by start time and then by node.
+func compareIntervals(a, b Interval) int {
 	return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.Node, b.Node))
 }
 
-// inOrder returns the intervals sorted, without empty ones.
-func (v Intervals) inOrder() Intervals {
+// sorted returns the intervals sorted, without empty ones.
+func (v Intervals) sorted() Intervals {
 	v = slices.DeleteFunc(v, func(a Interval) bool { return a.From == a.To })
-	slices.SortStableFunc(v, order)
+	slices.SortStableFunc(v, compareIntervals)
 	return v
 }
 
@@ -98,7 +98,7 @@ func (v Intervals) Outages(nodes int, until sim.Time, works func(up []bool) bool
 		up[i] = true
 	}
 	var outages Spans
-	at, well := sim.Time(0), works(up)
+	at, isWorking := sim.Time(0), works(up)
 	changes := v.changes()
 	for i, c := range changes {
 		if c.at >= until {
@@ -110,12 +110,12 @@ func (v Intervals) Outages(nodes int, until sim.Time, works func(up []bool) bool
 		if i+1 < len(changes) && changes[i+1].at == c.at {
 			continue
 		}
-		if !well {
+		if !isWorking {
 			outages = outages.append(Span{From: at, To: c.at})
 		}
-		at, well = c.at, works(up)
+		at, isWorking = c.at, works(up)
 	}
-	if !well && at < until {
+	if !isWorking && at < until {
 		outages = outages.append(Span{From: at, To: until})
 	}
 	return slices.DeleteFunc(outages, func(s Span) bool { return s.From == s.To })

@@ -48,7 +48,7 @@ func TestOutagesMomentByMoment(t *testing.T) {
 				at = to + sim.Time(r.IntN(20))
 			}
 		}
-		v = v.inOrder()
+		v = v.sorted()
 		require.NoError(t, v.Validate(nodes))
 		got := v.Outages(nodes, until, twoOfThree)
 		for at := range sim.Time(until) {

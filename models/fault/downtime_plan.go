@@ -18,7 +18,7 @@ func (p Plan) Intervals(nodes int, until sim.Time) Intervals {
 	var list Intervals
 	x := newTracker(nodes, Budget{Of: Stopped})
 	open := make(map[sim.NodeID]int) // the index in list of each node's open interval
-	p.without(pauses).follow(x, until, func(node sim.NodeID, now sim.Time) {
+	p.without(isPause).replay(x, until, func(node sim.NodeID, now sim.Time) {
 		switch k, ok := open[node]; {
 		case x.down[node] && !ok:
 			open[node] = len(list)
@@ -28,7 +28,7 @@ func (p Plan) Intervals(nodes int, until sim.Time) Intervals {
 			delete(open, node)
 		}
 	})
-	return list.inOrder()
+	return list.sorted()
 }
 
 // Troubles returns the periods during which each node has a fault of the given class, using the entries before until. A
@@ -37,32 +37,32 @@ func (p Plan) Troubles(nodes int, until sim.Time, of Trouble) Intervals {
 	var list Intervals
 	x := newTracker(nodes, Budget{Of: of})
 	last := make(map[sim.NodeID]int)
-	p.follow(x, until, func(node sim.NodeID, now sim.Time) {
+	p.replay(x, until, func(node sim.NodeID, now sim.Time) {
 		k, ok := last[node]
-		switch ill := x.faults[node] > 0; {
-		case !ill && ok:
+		switch isFaulty := x.faults[node] > 0; {
+		case !isFaulty && ok:
 			list[k].To = now
-		case ill && ok && list[k].To == now:
+		case isFaulty && ok && list[k].To == now:
 			list[k].To = sim.Never
-		case ill && (!ok || list[k].To < now):
+		case isFaulty && (!ok || list[k].To < now):
 			last[node] = len(list)
 			list = append(list, Interval{node, now, sim.Never})
 		}
 	})
-	return list.inOrder()
+	return list.sorted()
 }
 
-// follow replays the entries before until, and calls turned for each node that an entry may have made faulty or
+// replay replays the entries before until, and calls changed for each node that an entry may have made faulty or
 // healthy.
-func (p Plan) follow(x *tracker, until sim.Time, turned func(node sim.NodeID, now sim.Time)) {
+func (p Plan) replay(x *tracker, until sim.Time, changed func(node sim.NodeID, now sim.Time)) {
 	for _, e := range p {
 		if e.Time >= until {
 			return
 		}
-		x.turned = x.turned[:0]
+		x.changed = x.changed[:0]
 		x.apply(e)
-		for _, node := range x.turned {
-			turned(node, e.Time)
+		for _, node := range x.changed {
+			changed(node, e.Time)
 		}
 	}
 }

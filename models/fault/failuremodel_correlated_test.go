@@ -42,7 +42,7 @@ func (p *prober) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	p.heard = true
 }
 
-func neverDark(s *story) bool { return s.count("dark", 0, sim.Never) == 0 }
+func neverDark(s *runLog) bool { return s.count("dark", 0, sim.Never) == 0 }
 
 // Correlated: a shock takes down a whole zone at once. Two replicas in one zone are no better than a single replica,
 // but replicas in two zones are, if only one zone fails at a time.

@@ -74,7 +74,7 @@ func (p *voter) win(env *sim.Env) {
 // recalled is what a voter found on its disk when it started.
 type recalled struct{ Member, Voted bool }
 
-func oneLeader(s *story) bool { return s.count("elected", 0, sim.Never) == 1 }
+func oneLeader(s *runLog) bool { return s.count("elected", 0, sim.Never) == 1 }
 
 // restarts returns a trial in which n2 restarts between the two candidacies.
 func restarts(faults ...sim.At) trial {
@@ -84,7 +84,7 @@ func restarts(faults ...sim.At) trial {
 // Fail-restart: volatile state is lost and durable state survives, so a vote kept only in memory is cast twice. A lost
 // disk is empty and an old disk has stale state, so with those even a persisted vote is cast twice.
 func TestFailRestart(t *testing.T) {
-	found := func(s *story) any { return s.notes[len(s.notes)-1].What }
+	found := func(s *runLog) any { return s.notes[len(s.notes)-1].What }
 	crash := restarts(when(500, sim.Crash{Node: 2}))
 	crash.breaks(t, &voter{Votes: 2, Caution: forgetful})
 	s := crash.survives(t, &voter{Votes: 2, Caution: durable})
@@ -111,7 +111,7 @@ func TestPartitions(t *testing.T) {
 		"shards": {{Name: "x", From: []sim.NodeID{0}, To: []sim.NodeID{1, 2}}, {Name: "y", From: []sim.NodeID{1}, To: []sim.NodeID{2}}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			x := trial{nodes: 3, until: 2000, claim: func(s *story) bool { return s.count("elected", 0, sim.Never) <= 1 }, onlyThen: true}
+			x := trial{nodes: 3, until: 2000, claim: func(s *runLog) bool { return s.count("elected", 0, sim.Never) <= 1 }, onlyThen: true}
 			for _, c := range cuts {
 				x.faults = append(x.faults, when(50, c))
 			}

@@ -109,7 +109,7 @@ func (p *ledger) put(env *sim.Env, from sim.NodeID, n int) {
 }
 
 // reads returns the last number that was acknowledged, and the highest that was read.
-func reads(s *story) (acknowledged, got int) {
+func reads(s *runLog) (acknowledged, got int) {
 	for _, x := range s.notes {
 		switch v := x.What.(type) {
 		case acked:
@@ -122,14 +122,14 @@ func reads(s *story) (acknowledged, got int) {
 }
 
 // keeps reports whether the last acknowledged write was read back.
-func keeps(s *story) bool {
+func keeps(s *runLog) bool {
 	acknowledged, got := reads(s)
 	return got >= acknowledged && acknowledged > 0
 }
 
 // restart returns a trial that injects the given faults, and then crashes and restarts n1 between the last write and
 // the read.
-func restart(claim func(*story) bool, faults ...sim.At) trial {
+func restart(claim func(*runLog) bool, faults ...sim.At) trial {
 	return trial{nodes: 3, until: 4000, disk: sim.LatentDisk{Min: time.Millisecond, Max: 2 * time.Millisecond}, claim: claim,
 		faults: append(sim.Schedule(faults), when(2600, sim.Crash{Node: 1}), when(2610, sim.Heal{}), when(2700, sim.Recover{Node: 1}))}
 }
@@ -175,7 +175,7 @@ func TestLostWrites(t *testing.T) {
 }
 
 // results returns the servers' final responses in ascending order.
-func results(s *story) []any {
+func results(s *runLog) []any {
 	var list []any
 	for _, x := range s.notes {
 		if r, ok := x.What.(result); ok {
@@ -189,7 +189,7 @@ func results(s *story) []any {
 // A torn write leaves neither the old value nor the new one. With a single key, everything is lost. Alternating between
 // two keys preserves the old or the new value.
 func TestTornWrites(t *testing.T) {
-	oldOrNew := func(s *story) bool {
+	oldOrNew := func(s *runLog) bool {
 		acknowledged, got := reads(s)
 		return got >= acknowledged-1
 	}
@@ -207,7 +207,7 @@ func TestRot(t *testing.T) {
 	s := detected.survives(t, &ledger{Servers: 2})
 	require.Equal(t, []any{result{puts}}, results(s), "n1 knows that it knows nothing")
 
-	written := func(s *story) bool {
+	written := func(s *runLog) bool {
 		r := results(s)
 		return len(r) > 0 && !slices.ContainsFunc(r, func(x any) bool { return x != result{puts} })
 	}

@@ -16,13 +16,13 @@ type note struct {
 	What any
 }
 
-// story records the notes and all other events of a run.
-type story struct {
+// runLog records the notes and all other events of a run.
+type runLog struct {
 	notes  []note
 	events []sim.Event
 }
 
-func (s *story) Observe(e *sim.Event) {
+func (s *runLog) Observe(e *sim.Event) {
 	if e.Kind == sim.Note {
 		s.notes = append(s.notes, note{e.Time, e.Node, e.Value})
 	}
@@ -30,7 +30,7 @@ func (s *story) Observe(e *sim.Event) {
 }
 
 // count returns how often the given value was noted in [from, to).
-func (s *story) count(what any, from, to sim.Time) int {
+func (s *runLog) count(what any, from, to sim.Time) int {
 	n := 0
 	for _, x := range s.notes {
 		if x.What == what && x.At >= from && x.At < to {
@@ -41,7 +41,7 @@ func (s *story) count(what any, from, to sim.Time) int {
 }
 
 // some returns the events of a kind on a node.
-func (s *story) some(kind sim.Kind, node sim.NodeID) []sim.Event {
+func (s *runLog) some(kind sim.Kind, node sim.NodeID) []sim.Event {
 	var list []sim.Event
 	for _, e := range s.events {
 		if e.Kind == kind && e.Node == node {
@@ -62,13 +62,13 @@ type trial struct {
 	faults   sim.Schedule
 	disk     sim.Disk
 	failStop *sim.FailStop
-	claim    func(s *story) bool
+	claim    func(s *runLog) bool
 	onlyThen bool // the property is about the failure, so it is not checked in runs without it
 }
 
-func (x trial) run(t *testing.T, seed uint64, faults sim.Schedule, p sim.Process) *story {
+func (x trial) run(t *testing.T, seed uint64, faults sim.Schedule, p sim.Process) *runLog {
 	t.Helper()
-	s := &story{}
+	s := &runLog{}
 	w, err := sim.New(sim.Config{
 		Seed: seed, Nodes: x.nodes, Until: ms(x.until), Strict: true, Disk: x.disk, FailStop: x.failStop,
 		New:    func(sim.NodeID) sim.Process { return p.(sim.Cloner).Clone() },
@@ -94,9 +94,9 @@ func (x trial) breaks(t *testing.T, p sim.Process) {
 }
 
 // survives requires that the protocol keeps the property despite the failure. It returns one of the runs.
-func (x trial) survives(t *testing.T, p sim.Process) *story {
+func (x trial) survives(t *testing.T, p sim.Process) *runLog {
 	t.Helper()
-	var s *story
+	var s *runLog
 	for _, seed := range seeds {
 		s = x.run(t, seed, x.faults, p)
 		require.True(t, x.claim(s), "seed %d: %+v breaks", seed, p)
@@ -140,7 +140,7 @@ func (p *asker) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	}
 }
 
-func done(s *story) bool { return s.count("done", 0, sim.Never) > 0 }
+func done(s *runLog) bool { return s.count("done", 0, sim.Never) > 0 }
 
 // Fail-silent: a node does nothing after it crashes. A protocol that waits for all nodes waits forever.
 func TestFailSilent(t *testing.T) {

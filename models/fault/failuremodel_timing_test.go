@@ -43,7 +43,7 @@ func (p *standby) Timeout(env *sim.Env, _ any) {
 func (p *standby) Receive(env *sim.Env, _ sim.NodeID, _ sim.Message) { p.heard = env.Now() }
 
 // onePrimary reports whether n0 never serves after n1 has started to.
-func onePrimary(s *story) bool {
+func onePrimary(s *runLog) bool {
 	taken := false
 	for _, x := range s.notes {
 		if x.Node == 0 && taken {
@@ -55,7 +55,7 @@ func onePrimary(s *story) bool {
 }
 
 // takesOver reports whether n1 serves after n0 has crashed.
-func takesOver(s *story) bool { return onePrimary(s) && s.notes[len(s.notes)-1].Node == 1 }
+func takesOver(s *runLog) bool { return onePrimary(s) && s.notes[len(s.notes)-1].Node == 1 }
 
 const impatient = 500 * time.Millisecond
 
@@ -162,7 +162,7 @@ func (p *lease) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 // overwrites another client's data.
 func TestPause(t *testing.T) {
 	x := trial{nodes: 3, until: 4000, faults: sim.Schedule{when(300, sim.Pause{Node: 0}), when(3000, sim.Resume{Node: 0})},
-		claim: func(s *story) bool {
+		claim: func(s *runLog) bool {
 			return s.count(save{2}, 0, ms(3000)) == 0 || s.count(save{1}, ms(3000), sim.Never) == 0
 		}}
 	x.breaks(t, &lease{})
@@ -175,7 +175,7 @@ func TestPause(t *testing.T) {
 }
 
 // oneHolder reports whether n0 releases the lease before n2 acquires it.
-func oneHolder(s *story) bool {
+func oneHolder(s *runLog) bool {
 	held := true
 	for _, x := range s.notes {
 		if x.Node == 2 && x.What == "acquire" {

@@ -25,17 +25,17 @@ type Batches struct {
 
 // Validate reports every problem with the generator.
 func (l Batches) Validate(nodes int) error {
-	p := problems{law: "Batches"}
+	p := problems{subject: "Batches"}
 	p.name(l.Name)
 	p.kind(l.Kind, l.Degree, nodes)
 	p.nodes("Nodes", l.Nodes, nodes)
 	p.probability("Share", l.Share)
-	most := nodes
+	maxSize := nodes
 	if l.Nodes != nil {
-		most = len(l.Nodes)
+		maxSize = len(l.Nodes)
 	}
-	if l.Size < 2 || l.Size > most {
-		p.add("Size is %d, want 2 to %d", l.Size, most)
+	if l.Size < 2 || l.Size > maxSize {
+		p.add("Size is %d, want 2 to %d", l.Size, maxSize)
 	}
 	p.dist("Every", l.Every)
 	p.dist("Down", l.Down)
@@ -45,15 +45,15 @@ func (l Batches) Validate(nodes int) error {
 // Outages yields the failures and batches in order.
 func (l Batches) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
-		for s := range w.periods(l.Every, nil, everybody) {
-			r := w.Rand(everybody, forWhat, uint64(s.k))
+		for s := range w.periods(l.Every, nil, allNodes) {
+			r := w.Rand(allNodes, forDetails, uint64(s.k))
 			n := 1
-			if r.Bool(l.often()) {
+			if r.Bool(l.batchProbability()) {
 				n = 2 + r.IntN(l.Size-1)
 			}
-			for _, id := range chosen(w.targets(l.Nodes), n, &r) {
+			for _, id := range sampleNodes(w.targets(l.Nodes), n, &r) {
 				downs := w.Rand(uint64(id), forDown, uint64(s.k))
-				o := Outage{From: s.from, To: min(s.from.Add(atLeast1(dist.Duration(l.Down, &downs))), sim.Never-1)}
+				o := Outage{From: s.from, To: min(s.from.Add(atLeast1ns(dist.Duration(l.Down, &downs))), sim.Never-1)}
 				o.Action = injection{kind: l.Kind, degree: l.Degree}.on(w, id, s.k)
 				if !yield(o) {
 					return
@@ -63,17 +63,17 @@ func (l Batches) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-// often returns the probability p that a failure event hits several nodes at once. It solves Share = m p / (m p + 1 -
+// batchProbability returns the probability p that a failure event hits several nodes at once. It solves Share = m p / (m p + 1 -
 // p), where m is the mean batch size.
-func (l Batches) often() float64 {
+func (l Batches) batchProbability() float64 {
 	mean := (2 + float64(l.Size)) / 2
 	return l.Share / (l.Share + float64(mean*(1-l.Share)))
 }
 
 func (l Batches) label() string { return cmp.Or(l.Name, "batch") }
 
-// chosen samples n distinct nodes from a list, or all of them if there are fewer, and returns them sorted.
-func chosen(list []sim.NodeID, n int, r *sim.Rand) []sim.NodeID {
+// sampleNodes samples n distinct nodes from a list, or all of them if there are fewer, and returns them sorted.
+func sampleNodes(list []sim.NodeID, n int, r *sim.Rand) []sim.NodeID {
 	list = slices.Clone(list)
 	n = min(n, len(list))
 	for i := range n {

@@ -23,7 +23,7 @@ type Bursts struct {
 
 // Validate reports every problem with the generator.
 func (l Bursts) Validate(nodes int) error {
-	p := problems{law: "Bursts"}
+	p := problems{subject: "Bursts"}
 	p.name(l.Name)
 	p.dist("Up", l.Up)
 	p.dist("Down", l.Down)
@@ -38,8 +38,8 @@ func (l Bursts) disturb(name string) sim.Disturb {
 // Outages yields the bursts.
 func (l Bursts) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
-		for s := range w.periods(l.Up, l.Down, everybody) {
-			if !yield(Outage{From: s.from, To: s.to, Action: l.disturb(w.cutName(sim.Nobody, s.k))}) {
+		for s := range w.periods(l.Up, l.Down, allNodes) {
+			if !yield(Outage{From: s.from, To: s.to, Action: l.disturb(w.faultName(sim.Nobody, s.k))}) {
 				return
 			}
 		}

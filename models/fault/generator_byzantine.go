@@ -20,7 +20,7 @@ type Lying struct {
 
 // Validate reports every problem with the generator.
 func (l Lying) Validate(nodes int) error {
-	p := problems{law: "Lying"}
+	p := problems{subject: "Lying"}
 	p.name(l.Name)
 	p.nodes("Nodes", l.Nodes, nodes)
 	p.word("How", l.How, "a liar's")

@@ -13,8 +13,8 @@ import (
 
 // Lies are generated, planned, printed, parsed and limited by a budget like any other fault.
 func TestLying(t *testing.T) {
-	law := Lying{How: "corrupt", Up: dist.Exponential{Mean: 5e9}, Down: dist.Uniform{Lo: 1e9, Hi: 3e9}}
-	m := Model{Laws: []Law{law}, Until: sim.Time(100 * time.Second)}
+	generator := Lying{How: "corrupt", Up: dist.Exponential{Mean: 5e9}, Down: dist.Uniform{Lo: 1e9, Hi: 3e9}}
+	m := Model{Laws: []Law{generator}, Until: sim.Time(100 * time.Second)}
 	plan, err := m.Draw(1, 5)
 	require.NoError(t, err)
 	require.NoError(t, plan.Validate(5))

@@ -41,7 +41,7 @@ type Level struct {
 
 // Validate reports every problem with the generator.
 func (l Tree) Validate(nodes int) error {
-	p := problems{law: "Tree"}
+	p := problems{subject: "Tree"}
 	p.name(l.Name)
 	if len(l.Levels) == 0 {
 		p.add("Levels is empty, want at least 1")
@@ -53,7 +53,7 @@ func (l Tree) Validate(nodes int) error {
 		p.add("Places has %d places, want one for each node, %d", len(l.Places), nodes)
 	}
 	for i, place := range l.Places {
-		if names := strings.Split(place, "/"); place != Nowhere && (len(names) != len(l.Levels) || !plainPlace(names)) {
+		if names := strings.Split(place, "/"); place != Nowhere && (len(names) != len(l.Levels) || !isPlainPlace(names)) {
 			p.add("%s is %q, want %d names separated by /, without spaces, braces, # or ~", element("Places", i), place, len(l.Levels))
 		}
 	}
@@ -61,7 +61,7 @@ func (l Tree) Validate(nodes int) error {
 }
 
 func (v Level) validate(p *problems, i, nodes int) {
-	q := problems{law: p.law + "." + element("Levels", i)}
+	q := problems{subject: p.subject + "." + element("Levels", i)}
 	if (v.Up == nil) != (v.Down == nil) {
 		q.add("Up is %v and Down %v, want both or neither", v.Up, v.Down)
 	} else if v.Up != nil {
@@ -73,7 +73,7 @@ func (v Level) validate(p *problems, i, nodes int) {
 	p.errs = append(p.errs, q.errs...)
 }
 
-func plainPlace(names []string) bool {
+func isPlainPlace(names []string) bool {
 	for _, n := range names {
 		if n == "" || !actions.IsPlainName(n) || strings.Contains(n, "~") {
 			return false
@@ -131,7 +131,7 @@ func (l Tree) label() string { return cmp.Or(l.Name, "domains") }
 // level, and each node in turn goes to the emptiest domain at each level. For example, Spread(5, 3, 2) has three zones
 // of two hosts, and puts nodes 0 and 3 on different hosts in zone 0.
 func Spread(nodes int, counts ...int) []string {
-	return placed(nodes, counts, func(node, level int) int {
+	return placesBy(nodes, counts, func(node, level int) int {
 		for _, n := range counts[:level] {
 			node /= n
 		}
@@ -142,7 +142,7 @@ func Spread(nodes int, counts ...int) []string {
 // Pack returns places that put per nodes in each smallest domain before moving to the next, wrapping around when all
 // are full. counts gives the number of domains per parent at each level.
 func Pack(nodes, per int, counts ...int) []string {
-	return placed(nodes, counts, func(node, level int) int {
+	return placesBy(nodes, counts, func(node, level int) int {
 		node /= per
 		for _, n := range counts[level+1:] {
 			node /= n
@@ -163,7 +163,7 @@ func Groups(sizes ...int) []string {
 	return places
 }
 
-func placed(nodes int, counts []int, at func(node, level int) int) []string {
+func placesBy(nodes int, counts []int, at func(node, level int) int) []string {
 	places := make([]string, nodes)
 	names := make([]string, len(counts))
 	for i := range places {

@@ -51,7 +51,7 @@ func TestExactZonesAreThoseOfTheData(t *testing.T) {
 
 // The simulated unavailability of a majority in zones matches the exact value. A 3-2 split over two zones is no better
 // than five nodes in one zone, whereas one node in each of five zones is far better.
-func TestZonesBesideExact(t *testing.T) {
+func TestZonesMatchTheExactValue(t *testing.T) {
 	measured := map[string]*systemRun{}
 	for name, places := range placements {
 		m := Model{Laws: zoned(places, .05, .1), Until: 2000 * sec}

@@ -11,23 +11,23 @@ type injection struct {
 
 // on returns the generator's k-th fault on a node.
 func (x injection) on(w Window, node sim.NodeID, k int) sim.Action {
-	return x.kind.action(node, w.Nodes, w.cutName(node, k), x.effects, x.degree)
+	return x.kind.action(node, w.Nodes, w.faultName(node, k), x.effects, x.degree)
 }
 
-// together returns the faults for several nodes that are hit by a common cause: one cut around all of them, or the same
+// onGroup returns the faults for several nodes that are hit by a common cause: one cut around all of them, or the same
 // fault on each. There is no cut if the other side would be empty. tag distinguishes this cause from the generator's
 // other causes.
-func (x injection) together(w Window, nodes []sim.NodeID, tag string) []sim.Action {
+func (x injection) onGroup(w Window, nodes []sim.NodeID, tag string) []sim.Action {
 	if len(nodes) == 0 {
 		return nil
 	}
 	name := w.Label + "." + tag
-	if x.kind.cuts() {
+	if x.kind.isCut() {
 		rest := allBut(w.Nodes, nodes...)
 		if len(rest) == 0 {
 			return nil
 		}
-		return []sim.Action{x.kind.form().does(&arguments{Spec: Spec{From: nodes, To: rest}, name: name})}
+		return []sim.Action{x.kind.form().action(&arguments{Spec: Spec{From: nodes, To: rest}, name: name})}
 	}
 	acts := make([]sim.Action, len(nodes))
 	for i, node := range nodes {

@@ -21,7 +21,7 @@ type ClockSteps struct {
 
 // Validate reports every problem with the generator.
 func (l ClockSteps) Validate(nodes int) error {
-	p := problems{law: "ClockSteps"}
+	p := problems{subject: "ClockSteps"}
 	p.name(l.Name)
 	p.nodes("Nodes", l.Nodes, nodes)
 	p.dist("Every", l.Every)
@@ -31,8 +31,8 @@ func (l ClockSteps) Validate(nodes int) error {
 
 // Outages yields each node's steps.
 func (l ClockSteps) Outages(w Window) iter.Seq[Outage] {
-	return now(w, l.Nodes, l.Every, func(node sim.NodeID, r *sim.Rand) sim.Action {
-		return sim.StepClock{Node: node, By: atLeast1(time.Duration(min(math.Round(l.By.Sample(r)), maxStep)))}
+	return instantOutages(w, l.Nodes, l.Every, func(node sim.NodeID, r *sim.Rand) sim.Action {
+		return sim.StepClock{Node: node, By: atLeast1ns(time.Duration(min(math.Round(l.By.Sample(r)), maxStep)))}
 	})
 }
 
@@ -49,7 +49,7 @@ type Rots struct {
 
 // Validate reports every problem with the generator.
 func (l Rots) Validate(nodes int) error {
-	p := problems{law: "Rots"}
+	p := problems{subject: "Rots"}
 	p.name(l.Name)
 	p.nodes("Nodes", l.Nodes, nodes)
 	p.dist("Every", l.Every)
@@ -58,7 +58,7 @@ func (l Rots) Validate(nodes int) error {
 
 // Outages yields each node's corruptions.
 func (l Rots) Outages(w Window) iter.Seq[Outage] {
-	return now(w, l.Nodes, l.Every, func(node sim.NodeID, _ *sim.Rand) sim.Action {
+	return instantOutages(w, l.Nodes, l.Every, func(node sim.NodeID, _ *sim.Rand) sim.Action {
 		return sim.Rot{Node: node, Key: l.Key, Undetected: l.Undetected}
 	})
 }
@@ -77,7 +77,7 @@ type Asks struct {
 
 // Validate reports every problem with the generator.
 func (l Asks) Validate(nodes int) error {
-	p := problems{law: "Asks"}
+	p := problems{subject: "Asks"}
 	p.name(l.Name)
 	p.nodes("Nodes", l.Nodes, nodes)
 	p.dist("Every", l.Every)
@@ -88,7 +88,7 @@ func (l Asks) Validate(nodes int) error {
 
 // Outages yields each node's requests.
 func (l Asks) Outages(w Window) iter.Seq[Outage] {
-	return now(w, l.Nodes, l.Every, func(node sim.NodeID, r *sim.Rand) sim.Action {
+	return instantOutages(w, l.Nodes, l.Every, func(node sim.NodeID, r *sim.Rand) sim.Action {
 		a := sim.Ask{Node: node, Operation: l.Operation, With: l.With}
 		if a.With == nil {
 			a.With = []sim.NodeID{sim.NodeID(r.IntN(w.Nodes))}
@@ -109,7 +109,7 @@ type WallSteps struct {
 
 // Validate reports every problem with the generator.
 func (l WallSteps) Validate(nodes int) error {
-	p := problems{law: "WallSteps"}
+	p := problems{subject: "WallSteps"}
 	p.name(l.Name)
 	p.nodes("Nodes", l.Nodes, nodes)
 	p.dist("Every", l.Every)
@@ -119,18 +119,18 @@ func (l WallSteps) Validate(nodes int) error {
 
 // Outages yields each node's steps.
 func (l WallSteps) Outages(w Window) iter.Seq[Outage] {
-	return now(w, l.Nodes, l.Every, func(node sim.NodeID, r *sim.Rand) sim.Action {
-		return sim.StepWall{Node: node, By: signed(l.By, r)}
+	return instantOutages(w, l.Nodes, l.Every, func(node sim.NodeID, r *sim.Rand) sim.Action {
+		return sim.StepWall{Node: node, By: sampleSigned(l.By, r)}
 	})
 }
 
 func (l WallSteps) label() string { return cmp.Or(l.Name, "wall-step") }
 
-// now yields instantaneous faults at the times of each node's renewal process.
-func now(w Window, nodes []sim.NodeID, every dist.Dist, action func(sim.NodeID, *sim.Rand) sim.Action) iter.Seq[Outage] {
+// instantOutages yields instantaneous faults at the times of each node's renewal process.
+func instantOutages(w Window, nodes []sim.NodeID, every dist.Dist, action func(sim.NodeID, *sim.Rand) sim.Action) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		for _, node := range w.targets(nodes) {
-			what := w.Rand(uint64(node), forWhat)
+			what := w.Rand(uint64(node), forDetails)
 			for s := range w.periods(every, nil, uint64(node)) {
 				if !yield(Outage{From: s.from, To: s.to, Action: action(node, &what)}) {
 					return

@@ -42,14 +42,14 @@ type Share struct {
 
 // Validate reports every problem with the generator.
 func (l Mix) Validate(nodes int) error {
-	l = l.fit(nodes)
-	p := problems{law: "Mix"}
+	l = l.forNodes(nodes)
+	p := problems{subject: "Mix"}
 	p.name(l.Name)
 	if len(l.Kinds) == 0 {
 		p.add("Kinds is empty, want at least 1")
 	}
 	for i, s := range l.Kinds {
-		q := problems{law: "Mix." + element("Kinds", i)}
+		q := problems{subject: "Mix." + element("Kinds", i)}
 		q.kind(s.Kind, s.Degree, nodes)
 		if !(s.Weight >= 0 && s.Weight <= maxWeight) {
 			q.add("Weight is %v, want 0 to %g", s.Weight, maxWeight)
@@ -73,33 +73,33 @@ func (l Mix) Validate(nodes int) error {
 
 const maxWeight = 1e9
 
-// fit returns the mix for a world with the given number of nodes.
-func (l Mix) fit(nodes int) Mix {
+// forNodes returns the mix for a world with the given number of nodes.
+func (l Mix) forNodes(nodes int) Mix {
 	if l.fitting && nodes < 2 {
-		l.Kinds = slices.DeleteFunc(slices.Clone(l.Kinds), func(s Share) bool { return s.Kind.cuts() || s.Kind == OmitSend })
+		l.Kinds = slices.DeleteFunc(slices.Clone(l.Kinds), func(s Share) bool { return s.Kind.isCut() || s.Kind == OmitSend })
 	}
 	return l
 }
 
 // Outages yields the faults in order.
 func (l Mix) Outages(w Window) iter.Seq[Outage] {
-	l = l.fit(w.Nodes)
+	l = l.forNodes(w.Nodes)
 	return func(yield func(Outage) bool) {
 		shares, slowUntil := l.shares(w), map[sim.NodeID]sim.Time{}
-		for s := range w.periods(l.Up, nil, everybody) {
-			r := w.Rand(everybody, forWhat, uint64(s.k))
-			lasts := w.Rand(everybody, forDown, uint64(s.k))
-			to := min(s.from.Add(atLeast1(dist.Duration(l.Down, &lasts))), sim.Never-1)
+		for s := range w.periods(l.Up, nil, allNodes) {
+			r := w.Rand(allNodes, forDetails, uint64(s.k))
+			lasts := w.Rand(allNodes, forDown, uint64(s.k))
+			to := min(s.from.Add(atLeast1ns(dist.Duration(l.Down, &lasts))), sim.Never-1)
 			share := pick(shares, &r)
 			x := injection{share.Kind, r.IntN(share.Effects + 1), share.Degree}
-			targets := l.whom(w, share.Kind, &r)
+			targets := l.sampleTargets(w, share.Kind, &r)
 			if l.slowOnce && share.Kind == DiskSlow {
 				if s.from < slowUntil[targets[0]] {
 					continue
 				}
 				slowUntil[targets[0]] = to
 			}
-			for _, act := range x.together(w, targets, tagOf("", s.k)) {
+			for _, act := range x.onGroup(w, targets, tagOf("", s.k)) {
 				if !yield(Outage{From: s.from, To: to, Action: act}) {
 					return
 				}
@@ -108,13 +108,13 @@ func (l Mix) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-// whom samples the targets of a fault.
-func (l Mix) whom(w Window, kind Kind, r *sim.Rand) []sim.NodeID {
+// sampleTargets samples the targets of a fault.
+func (l Mix) sampleTargets(w Window, kind Kind, r *sim.Rand) []sim.NodeID {
 	n := 1
-	if kind.cuts() && l.Group > 1 {
+	if kind.isCut() && l.Group > 1 {
 		n += r.IntN(l.Group)
 	}
-	return chosen(w.targets(l.Nodes), n, r)
+	return sampleNodes(w.targets(l.Nodes), n, r)
 }
 
 // shares returns the weighted fault kinds to pick from: all of l.Kinds, or a random subset if l.Swarm is set.
@@ -122,7 +122,7 @@ func (l Mix) shares(w Window) []Share {
 	if !l.Swarm {
 		return l.Kinds
 	}
-	r := w.Rand(everybody, forSwarm)
+	r := w.Rand(allNodes, forSwarm)
 	one := r.IntN(len(l.Kinds))
 	var in []Share
 	for i, s := range l.Kinds {

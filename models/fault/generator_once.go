@@ -16,7 +16,7 @@ type Once struct {
 
 // Validate reports every problem with the generator.
 func (l Once) Validate(nodes int) error {
-	p := problems{law: "Once"}
+	p := problems{subject: "Once"}
 	if l.At < 0 {
 		p.add("At is %v, want 0 or later", l.At)
 	}

@@ -36,8 +36,8 @@ func ParseShape(name string) (Shape, bool) {
 	return Shape(max(i, 0)), i >= 0
 }
 
-// least returns the minimum number of nodes for a shape.
-func (s Shape) least() int {
+// minNodes returns the minimum number of nodes for a shape.
+func (s Shape) minNodes() int {
 	if s == Bridge {
 		return 3
 	}
@@ -55,13 +55,13 @@ type Partitions struct {
 
 // Validate reports every problem with the generator.
 func (l Partitions) Validate(nodes int) error {
-	p := problems{law: "Partitions"}
+	p := problems{subject: "Partitions"}
 	p.name(l.Name)
 	for i, s := range l.shapes() {
 		if s > Bridge {
 			p.add("Shapes[%d] is %v, want halves, split, one, one-way or bridge", i, s)
-		} else if nodes < s.least() {
-			p.add("Shapes[%d] is %v with %d nodes, want at least %d", i, s, nodes, s.least())
+		} else if nodes < s.minNodes() {
+			p.add("Shapes[%d] is %v with %d nodes, want at least %d", i, s, nodes, s.minNodes())
 		}
 	}
 	p.dist("Up", l.Up)
@@ -73,10 +73,10 @@ func (l Partitions) Validate(nodes int) error {
 func (l Partitions) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		shapes := l.shapes()
-		for s := range w.periods(l.Up, l.Down, everybody) {
-			r := w.Rand(everybody, forWhat, uint64(s.k))
+		for s := range w.periods(l.Up, l.Down, allNodes) {
+			r := w.Rand(allNodes, forDetails, uint64(s.k))
 			cut := shapes[r.IntN(len(shapes))].cut(w.shuffled(s.k), &r)
-			cut.Name = w.cutName(sim.Nobody, s.k)
+			cut.Name = w.faultName(sim.Nobody, s.k)
 			if !yield(Outage{From: s.from, To: s.to, Action: cut}) {
 				return
 			}
@@ -99,7 +99,7 @@ func (w Window) shuffled(k int) []sim.NodeID {
 	ids := allBut(w.Nodes)
 	place := make([]uint64, len(ids))
 	for i := range place {
-		r := w.Rand(everybody, forWhat, uint64(k), uint64(i))
+		r := w.Rand(allNodes, forDetails, uint64(k), uint64(i))
 		place[i] = r.Uint64()
 	}
 	slices.SortStableFunc(ids, func(a, b sim.NodeID) int { return cmp.Compare(place[a], place[b]) })
@@ -145,7 +145,7 @@ type Flapping struct {
 
 // Validate reports every problem with the generator.
 func (l Flapping) Validate(nodes int) error {
-	p := problems{law: "Flapping"}
+	p := problems{subject: "Flapping"}
 	p.name(l.Name)
 	p.sides(sim.Cut{From: l.From, To: l.To}, nodes)
 	p.dist("Up", l.Up)
@@ -156,8 +156,8 @@ func (l Flapping) Validate(nodes int) error {
 // Outages yields each occurrence of the cut.
 func (l Flapping) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
-		for s := range w.periods(l.Up, l.Down, everybody) {
-			cut := sim.Cut{Name: w.cutName(sim.Nobody, s.k), From: l.From, To: l.To, OneWay: l.OneWay}
+		for s := range w.periods(l.Up, l.Down, allNodes) {
+			cut := sim.Cut{Name: w.faultName(sim.Nobody, s.k), From: l.From, To: l.To, OneWay: l.OneWay}
 			if !yield(Outage{From: s.from, To: s.to, Action: cut}) {
 				return
 			}

@@ -24,7 +24,7 @@ type Every struct {
 
 // Validate reports every problem with the generator.
 func (l Every) Validate(nodes int) error {
-	p := problems{law: "Every"}
+	p := problems{subject: "Every"}
 	if l.Period <= 0 {
 		p.add("Period is %v, want more than 0", l.Period)
 	}
@@ -42,9 +42,9 @@ func (l Every) Validate(nodes int) error {
 // Outages yields the outages of the wrapped generator, once per period.
 func (l Every) Outages(w Window) iter.Seq[Outage] {
 	w.period = l.Period
-	w.phases = &turns{w.turns(l.Law)}
-	if w.atOnce {
-		entities, _ := w.turnsOf(l.Law)
+	w.phases = &turns{w.sampleOffsets(l.Law)}
+	if w.startsAtFrom {
+		entities, _ := w.periodicEntities(l.Law)
 		w.phases.advance(entities)
 	}
 	return l.Law.Outages(w)
@@ -52,35 +52,35 @@ func (l Every) Outages(w Window) iter.Seq[Outage] {
 
 func (l Every) label() string { return labelOf(l.Law) }
 
-// turns samples each node's offset within the period. If all outages fit without overlap, each node gets a random slice
+// sampleOffsets samples each node's offset within the period. If all outages fit without overlap, each node gets a random slice
 // of the period and a random offset within that slice.
-func (w Window) turns(l Law) map[uint64]time.Duration {
-	entities, lasts := w.turnsOf(l)
+func (w Window) sampleOffsets(l Law) map[uint64]time.Duration {
+	entities, lasts := w.periodicEntities(l)
 	part := w.period / time.Duration(len(entities))
 	phases := make(map[uint64]time.Duration, len(entities))
-	if part <= lasts || w.asOne {
+	if part <= lasts || w.sharesStreams {
 		for _, e := range entities {
 			r := w.Rand(e, forUp)
 			phases[e] = time.Duration(r.Uint64N(uint64(w.period)))
 		}
 		return phases
 	}
-	lots := make(map[uint64]uint64, len(entities))
+	sortKeys := make(map[uint64]uint64, len(entities))
 	for _, e := range entities {
 		r := w.Rand(e, forUp)
-		lots[e] = r.Uint64()
+		sortKeys[e] = r.Uint64()
 		phases[e] = time.Duration(r.Uint64N(uint64(part - lasts)))
 	}
-	sort.SliceStable(entities, func(i, j int) bool { return lots[entities[i]] < lots[entities[j]] })
+	sort.SliceStable(entities, func(i, j int) bool { return sortKeys[entities[i]] < sortKeys[entities[j]] })
 	for i, e := range entities {
 		phases[e] += time.Duration(i) * part
 	}
 	return phases
 }
 
-// turnsOf returns the IDs of the nodes that need their own offset within the period, and the mean length of an outage.
+// periodicEntities returns the IDs of the nodes that need their own offset within the period, and the mean length of an outage.
 // A network-wide generator has the single ID everybody.
-func (w Window) turnsOf(l Law) (entities []uint64, lasts time.Duration) {
+func (w Window) periodicEntities(l Law) (entities []uint64, lasts time.Duration) {
 	var nodes []sim.NodeID
 	switch l := l.(type) {
 	case Renewal:
@@ -98,7 +98,7 @@ func (w Window) turnsOf(l Law) (entities []uint64, lasts time.Duration) {
 		nodes = w.targets(l.Nodes)
 		lasts = time.Duration(min(dist.Mean(l.Down), maxStep))
 	default:
-		return []uint64{everybody}, 0 // a partition or a network disturbance
+		return []uint64{allNodes}, 0 // a partition or a network disturbance
 	}
 	for _, id := range nodes {
 		entities = append(entities, uint64(id))
@@ -106,10 +106,10 @@ func (w Window) turnsOf(l Law) (entities []uint64, lasts time.Duration) {
 	return entities, lasts
 }
 
-// next returns when a periodic fault next hits the entity (a node or the whole network): the first time after the last
+// nextTurn returns when a periodic fault next hits the entity (a node or the whole network): the first time after the last
 // outage that falls on the entity's offset within the period.
-func (w Window) next(entity uint64, last outagePeriod) sim.Time {
-	first := w.From.Add(w.phases.of[entity])
+func (w Window) nextTurn(entity uint64, last outagePeriod) sim.Time {
+	first := w.From.Add(w.phases.offsets[entity])
 	if last.k == 1 || last.to < first {
 		return first
 	}
@@ -117,15 +117,15 @@ func (w Window) next(entity uint64, last outagePeriod) sim.Time {
 }
 
 // turns maps each node, or the whole network, to the offset within the period at which its periodic fault starts.
-type turns struct{ of map[uint64]time.Duration }
+type turns struct{ offsets map[uint64]time.Duration }
 
 // advance moves the turns of all entities forward, so that the first has no offset.
 func (t *turns) advance(entities []uint64) {
-	first := t.of[entities[0]]
+	first := t.offsets[entities[0]]
 	for _, e := range entities {
-		first = min(first, t.of[e])
+		first = min(first, t.offsets[e])
 	}
 	for _, e := range entities {
-		t.of[e] -= first
+		t.offsets[e] -= first
 	}
 }

@@ -16,8 +16,8 @@ func TestEvery(t *testing.T) {
 	const period, lasts = 60 * time.Second, 2 * time.Second
 	for seed := range uint64(200) {
 		for _, nodes := range []int{1, 3, 25} {
-			law := Every{Period: period, Law: Renewal{Kind: Pause, Up: dist.Constant{Value: 1}, Down: dist.Constant{Value: float64(lasts)}}}
-			plan, err := Model{Laws: []Law{law}, Until: sim.Time(3 * period)}.Draw(seed, nodes)
+			generator := Every{Period: period, Law: Renewal{Kind: Pause, Up: dist.Constant{Value: 1}, Down: dist.Constant{Value: float64(lasts)}}}
+			plan, err := Model{Laws: []Law{generator}, Until: sim.Time(3 * period)}.Draw(seed, nodes)
 			require.NoError(t, err)
 			require.Len(t, plan, 6*nodes)
 			first := map[sim.NodeID]sim.Time{}
@@ -46,8 +46,8 @@ func TestEvery(t *testing.T) {
 // If the period has no room for all outages, they overlap at random. An outage that lasts into the node's next turn
 // replaces that turn.
 func TestEveryWithoutRoom(t *testing.T) {
-	law := Every{Period: time.Second, Law: Renewal{Up: dist.Constant{Value: 1}, Down: dist.Constant{Value: 1.5e9}}}
-	plan, err := Model{Laws: []Law{law}, Until: 10e9}.Draw(1, 3)
+	generator := Every{Period: time.Second, Law: Renewal{Up: dist.Constant{Value: 1}, Down: dist.Constant{Value: 1.5e9}}}
+	plan, err := Model{Laws: []Law{generator}, Until: 10e9}.Draw(1, 3)
 	require.NoError(t, err)
 	for id := range sim.NodeID(3) {
 		down := plan.Intervals(3, 10e9)

@@ -31,12 +31,12 @@ type Renewal struct {
 
 // Validate reports every problem with the generator.
 func (l Renewal) Validate(nodes int) error {
-	p := problems{law: "Renewal"}
+	p := problems{subject: "Renewal"}
 	p.name(l.Name)
 	if l.Kind.form() == nil {
 		p.add("Kind is %v, want one of %s", l.Kind, kindsText())
 	}
-	if l.Kind.cuts() && nodes < 2 {
+	if l.Kind.isCut() && nodes < 2 {
 		p.add("Kind is %v with %d node, want at least 2", l.Kind, nodes)
 	}
 	p.degree(l.Kind, l.Degree, nodes)
@@ -59,11 +59,11 @@ func (l Renewal) Validate(nodes int) error {
 // Outages yields each node's outages.
 func (l Renewal) Outages(w Window) iter.Seq[Outage] {
 	if l.Crews > 0 {
-		return l.crewed(w)
+		return l.outagesWithCrews(w)
 	}
 	return func(yield func(Outage) bool) {
 		for _, node := range w.targets(l.Nodes) {
-			what := w.Rand(uint64(node), forWhat)
+			what := w.Rand(uint64(node), forDetails)
 			if !l.backUp(w, node, w.From, yield) {
 				return
 			}
@@ -85,7 +85,7 @@ func (l Renewal) Outages(w Window) iter.Seq[Outage] {
 
 // action returns a node's k-th fault.
 func (l Renewal) action(w Window, node sim.NodeID, k int, what *sim.Rand) sim.Action {
-	return l.Kind.action(node, w.Nodes, w.cutName(node, k), what.IntN(l.Effects+1), l.Degree)
+	return l.Kind.action(node, w.Nodes, w.faultName(node, k), what.IntN(l.Effects+1), l.Degree)
 }
 
 // backUp yields a backup of the node's disk if the kind is DiskOld. It returns false if yield returned false.

@@ -8,48 +8,48 @@ import (
 	"lightcone/sim"
 )
 
-// crewed yields outages in time order for the case in which failed nodes must wait for one of l.Crews repair crews.
+// outagesWithCrews yields outages in time order for the case in which failed nodes must wait for one of l.Crews repair crews.
 // Each node samples the same times to failure and to repair as it would without waiting.
-func (l Renewal) crewed(w Window) iter.Seq[Outage] {
+func (l Renewal) outagesWithCrews(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
-		shop := newRepairQueue(l, w)
+		queue := newRepairQueue(l, w)
 		for _, node := range w.targets(l.Nodes) {
 			if !l.backUp(w, node, w.From, yield) {
 				return
 			}
 		}
-		for len(shop.failures) > 0 {
-			f := &shop.failures[0]
+		for len(queue.failures) > 0 {
+			f := &queue.failures[0]
 			if f.at >= w.Until {
-				heap.Pop(&shop.failures)
+				heap.Pop(&queue.failures)
 				continue
 			}
-			repaired := shop.repair(f)
-			o := Outage{From: f.at, To: repaired, Action: l.action(w, f.node, f.k, &f.what)}
+			repaired := queue.repair(f)
+			o := Outage{From: f.at, To: repaired, Action: l.action(w, f.node, f.k, &f.details)}
 			if !yield(o) || !l.backUp(w, f.node, repaired, yield) {
 				return
 			}
-			f.at, f.k = repaired.Add(atLeast1(dist.Duration(l.Up, &f.ups))), f.k+1
-			heap.Fix(&shop.failures, 0)
+			f.at, f.k = repaired.Add(atLeast1ns(dist.Duration(l.Up, &f.ups))), f.k+1
+			heap.Fix(&queue.failures, 0)
 		}
 	}
 }
 
 // repairQueue holds the nodes ordered by next failure, and the crews ordered by when they become free.
 type repairQueue struct {
-	law      Renewal
+	renewal  Renewal
 	failures failures
 	free     times
 }
 
 func newRepairQueue(l Renewal, w Window) *repairQueue {
-	s := &repairQueue{law: l, free: make(times, l.Crews)}
+	s := &repairQueue{renewal: l, free: make(times, l.Crews)}
 	for i := range s.free {
 		s.free[i] = w.From
 	}
 	for _, node := range w.targets(l.Nodes) {
-		f := failure{node: node, k: 1, ups: w.Rand(uint64(node), forUp), downs: w.Rand(uint64(node), forDown), what: w.Rand(uint64(node), forWhat)}
-		f.at = w.From.Add(atLeast1(dist.Duration(l.Up, &f.ups)))
+		f := failure{node: node, k: 1, ups: w.Rand(uint64(node), forUp), downs: w.Rand(uint64(node), forDown), details: w.Rand(uint64(node), forDetails)}
+		f.at = w.From.Add(atLeast1ns(dist.Duration(l.Up, &f.ups)))
 		s.failures = append(s.failures, f)
 	}
 	heap.Init(&s.failures)
@@ -60,7 +60,7 @@ func newRepairQueue(l Renewal, w Window) *repairQueue {
 // time order, so service is first come, first served.
 func (s *repairQueue) repair(f *failure) sim.Time {
 	begun := max(f.at, s.free[0])
-	done := min(begun.Add(atLeast1(dist.Duration(s.law.Down, &f.downs))), sim.Never-1)
+	done := min(begun.Add(atLeast1ns(dist.Duration(s.renewal.Down, &f.downs))), sim.Never-1)
 	s.free[0] = done
 	heap.Fix(&s.free, 0)
 	return done
@@ -68,10 +68,10 @@ func (s *repairQueue) repair(f *failure) sim.Time {
 
 // failure is a node's next (k-th) failure, with the node's random streams.
 type failure struct {
-	at               sim.Time
-	node             sim.NodeID
-	k                int
-	ups, downs, what sim.Rand
+	at                  sim.Time
+	node                sim.NodeID
+	k                   int
+	ups, downs, details sim.Rand
 }
 
 // failures is a min-heap by time.

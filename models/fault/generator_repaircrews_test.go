@@ -52,7 +52,7 @@ func TestTheChainIsThatOfTheData(t *testing.T) {
 
 // Nodes that queue for crews match the Markov chain in the system's unavailability, failure frequency, and mean up and
 // down times.
-func TestCrewsBesideTheChain(t *testing.T) {
+func TestCrewsMatchTheMarkovChain(t *testing.T) {
 	const nodes, need, horizon = 5, 3, 4000
 	for _, crews := range []int{1, 2, 5} {
 		t.Run(fmt.Sprint(crews), func(t *testing.T) {
@@ -111,12 +111,12 @@ func TestCrewsServeInOrder(t *testing.T) {
 
 // An extra node makes the others wait longer for a crew, but does not change their times to failure or their repair
 // times.
-func TestAnotherNodeInTheQueueChangesNoOthersLaws(t *testing.T) {
+func TestAnotherNodeInTheQueueChangesNoOthersSamples(t *testing.T) {
 	ups := func(nodes int) [][]float64 {
 		p := draw(t, Model{Laws: []Law{Renewal{Up: seconds(10), Down: seconds(4), Crews: 1}}, Until: 1000 * sec}, 3, nodes)
 		var all [][]float64
 		for node := range sim.NodeID(5) {
-			u, _ := spellsOf(p, node, 1000*sec)
+			u, _ := periodsOf(p, node, 1000*sec)
 			require.Greater(t, len(u), 20)
 			all = append(all, u[:20])
 		}

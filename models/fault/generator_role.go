@@ -20,7 +20,7 @@ type Cast struct {
 
 // Validate reports every problem with the generator.
 func (l Cast) Validate(nodes int) error {
-	p := problems{law: "Cast"}
+	p := problems{subject: "Cast"}
 	for i, role := range l.Roles {
 		if !IsRoleName(role) {
 			p.add("%s is %q, want a role, such as leader", element("Roles", i), role)
@@ -42,7 +42,7 @@ func (l Cast) Outages(w Window) iter.Seq[Outage] {
 				if o.To < w.Until && o.To > o.From {
 					a.For = o.To.Sub(o.From)
 				}
-				if lasts(o.Action) {
+				if isLasting(o.Action) {
 					a.Until = w.Until
 				}
 				o = Outage{From: o.From, To: o.From, Action: a}

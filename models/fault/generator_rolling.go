@@ -25,7 +25,7 @@ type Rolling struct {
 
 // Validate reports every problem with the generator.
 func (l Rolling) Validate(nodes int) error {
-	p := problems{law: "Rolling"}
+	p := problems{subject: "Rolling"}
 	p.name(l.Name)
 	p.kind(l.Kind, l.Degree, nodes)
 	p.nodes("Nodes", l.Nodes, nodes)
@@ -66,7 +66,7 @@ func (l Rolling) Outages(w Window) iter.Seq[Outage] {
 			at := start
 			for batch := range slices.Chunk(w.targets(l.Nodes), l.batch()) {
 				k++
-				for _, act := range (injection{kind: l.Kind, degree: l.Degree}).together(w, batch, tagOf("", k)) {
+				for _, act := range (injection{kind: l.Kind, degree: l.Degree}).onGroup(w, batch, tagOf("", k)) {
 					if at >= w.From && at < w.Until && !yield(Outage{From: at, To: at.Add(l.For), Action: act}) {
 						return
 					}

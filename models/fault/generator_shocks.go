@@ -29,13 +29,13 @@ type Shock struct {
 
 // Validate reports every problem with the generator.
 func (l Shocks) Validate(nodes int) error {
-	p := problems{law: "Shocks"}
+	p := problems{subject: "Shocks"}
 	p.name(l.Name)
 	if len(l.Groups) == 0 {
 		p.add("Groups is empty, want at least 1")
 	}
 	for i, s := range l.Groups {
-		q := problems{law: "Shocks." + element("Groups", i)}
+		q := problems{subject: "Shocks." + element("Groups", i)}
 		if len(s.Nodes) == 0 {
 			q.add("Nodes is empty, want at least 1")
 		}
@@ -71,17 +71,17 @@ func BetaFactor(nodes []sim.NodeID, beta float64, up, down dist.Dist) Shocks {
 	var s Shocks
 	if beta < 1 {
 		for _, id := range nodes {
-			s.Groups = append(s.Groups, Shock{Nodes: []sim.NodeID{id}, Up: slowed(up, 1-beta), Down: down})
+			s.Groups = append(s.Groups, Shock{Nodes: []sim.NodeID{id}, Up: withRateScaled(up, 1-beta), Down: down})
 		}
 	}
 	if beta > 0 {
-		s.Groups = append(s.Groups, Shock{Nodes: nodes, Up: slowed(up, beta), Down: down})
+		s.Groups = append(s.Groups, Shock{Nodes: nodes, Up: withRateScaled(up, beta), Down: down})
 	}
 	return s
 }
 
-// slowed scales a time to failure so that its rate is multiplied by share.
-func slowed(up dist.Dist, share float64) dist.Dist {
+// withRateScaled scales a time to failure so that its rate is multiplied by share.
+func withRateScaled(up dist.Dist, share float64) dist.Dist {
 	if share == 1 {
 		return up
 	}
@@ -101,7 +101,7 @@ type group struct {
 // outages yields the group's outages. It returns false if yield returned false.
 func (g group) outages(w Window, yield func(Outage) bool) bool {
 	for s := range w.periods(g.up, g.down, g.key) {
-		for _, act := range g.injection.together(w, g.hitNodes(w, s.k), tagOf(g.tag, s.k)) {
+		for _, act := range g.injection.onGroup(w, g.hitNodes(w, s.k), tagOf(g.tag, s.k)) {
 			if !yield(Outage{From: s.from, To: s.to, Action: act}) {
 				return false
 			}
@@ -117,7 +117,7 @@ func (g group) hitNodes(w Window, k int) []sim.NodeID {
 	}
 	var hit []sim.NodeID
 	for _, id := range g.nodes {
-		r := w.Rand(g.key, forWhat, uint64(k), uint64(id))
+		r := w.Rand(g.key, forDetails, uint64(k), uint64(id))
 		if r.Bool(g.hit) {
 			hit = append(hit, id)
 		}

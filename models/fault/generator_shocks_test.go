@@ -31,7 +31,7 @@ func exactCommon(alone, together float64) float64 {
 
 // Three nodes in parallel are each down for .05 of the time, a tenth of it from a common cause. This is case E1 of the
 // data file, and E1c is the same without the common cause.
-func TestCommonCauseBesideExact(t *testing.T) {
+func TestCommonCauseMatchesTheExactValue(t *testing.T) {
 	require.InEpsilon(t, 0.005090669375, exactCommon(.045, .005), 1e-12)
 	require.InEpsilon(t, 0.000125, exactCommon(.05, 0), 1e-12)
 	m := Model{Laws: []Law{common(.045, .005)}, Until: 4000 * sec}
@@ -42,7 +42,7 @@ func TestCommonCauseBesideExact(t *testing.T) {
 
 // The beta-factor model splits the failure rate, so each cause is active for a fraction d / (u / share + d) of the
 // time.
-func TestBetaFactorBesideExact(t *testing.T) {
+func TestBetaFactorMatchesTheExactValue(t *testing.T) {
 	up, down, ids := seconds(4), seconds(1), []sim.NodeID{0, 1, 2}
 	for _, beta := range []float64{0, .1, .5, 1} {
 		s := BetaFactor(ids, beta, up, down)
@@ -77,7 +77,7 @@ func TestMarshallOlkin(t *testing.T) {
 }
 
 // The given share of node failures occurs in batches, and each node's failure rate follows from the arrival rate.
-func TestBatchesBesideTheirShare(t *testing.T) {
+func TestBatchesMatchTheirShare(t *testing.T) {
 	const nodes, runs = 10, 400
 	l := Batches{Share: .2, Size: 5, Every: dist.Constant{Value: 1e9}, Down: dist.Constant{Value: 1e8}}
 	var inBatch, size tally
@@ -138,7 +138,7 @@ func TestRolling(t *testing.T) {
 	require.Equal(t, "1s cut rolling.1 {n0 n1 n4} | {n2 n3}\n2s heal rolling.1\n", draw(t, Model{Laws: []Law{l}, Until: 99 * sec}, 1, 5).String())
 }
 
-func TestCorrelatedLawsValidate(t *testing.T) {
+func TestCorrelatedGeneratorsValidate(t *testing.T) {
 	for want, l := range map[string]Law{
 		"fault: Shocks.Groups is empty, want at least 1":                                            Shocks{},
 		"fault: Shocks.Groups[0].Nodes is empty, want at least 1":                                   Shocks{Groups: []Shock{{}}},

@@ -24,9 +24,9 @@ func draw(t testing.TB, m Model, seed uint64, nodes int) Plan {
 	return p
 }
 
-// spellsOf returns a node's up and down times, in ns, before until. The node must alternate between crashes and
+// periodsOf returns a node's up and down times, in ns, before until. The node must alternate between crashes and
 // recoveries.
-func spellsOf(p Plan, node sim.NodeID, until sim.Time) (ups, downs []float64) {
+func periodsOf(p Plan, node sim.NodeID, until sim.Time) (ups, downs []float64) {
 	last := sim.Time(0)
 	for _, e := range p {
 		if e.Time == until {
@@ -46,22 +46,22 @@ func spellsOf(p Plan, node sim.NodeID, until sim.Time) (ups, downs []float64) {
 
 // distance returns the Kolmogorov-Smirnov statistic of a sample, scaled by the square root of the sample size.
 // Asymptotically, it exceeds 1.95 with probability 0.001 (Kolmogorov 1933).
-func distance(sample []float64, law dist.Dist) float64 {
+func distance(sample []float64, want dist.Dist) float64 {
 	s := slices.Sorted(slices.Values(sample))
 	n, d := float64(len(s)), 0.0
 	for i, x := range s {
-		c := law.CDF(x)
+		c := want.CDF(x)
 		d = max(d, c-float64(i)/n, float64(i+1)/n-c)
 	}
 	return d * math.Sqrt(n)
 }
 
-func TestTimesToFailureAndRepairFollowTheirLaws(t *testing.T) {
+func TestTimesToFailureAndRepairFollowTheirDistributions(t *testing.T) {
 	up, down := seconds(10), dist.Uniform{Lo: 1e9, Hi: 3e9}
 	until := 40_000 * sec
 	p := draw(t, Model{Laws: []Law{Renewal{Up: up, Down: down}}, Until: until}, 1, 2)
 	for node := range sim.NodeID(2) {
-		ups, downs := spellsOf(p, node, until)
+		ups, downs := periodsOf(p, node, until)
 		require.Greater(t, len(ups), 3000)
 		require.Less(t, distance(ups, up), 1.95, "%v up", node)
 		require.Less(t, distance(downs, down), 1.95, "%v down", node)
@@ -96,7 +96,7 @@ func only(p Plan, node sim.NodeID) Plan {
 	})
 }
 
-var everyNodeLaw = []Law{
+var nodeGenerators = []Law{
 	Renewal{Up: seconds(10), Down: seconds(1)},
 	Renewal{Kind: Midway, Up: seconds(10), Down: seconds(1), Effects: 3},
 	Renewal{Kind: Pause, Up: seconds(5), Down: seconds(.1)},
@@ -104,7 +104,7 @@ var everyNodeLaw = []Law{
 }
 
 func TestAnotherNodeChangesNoOthersFaults(t *testing.T) {
-	m := Model{Laws: everyNodeLaw, Until: 300 * sec}
+	m := Model{Laws: nodeGenerators, Until: 300 * sec}
 	five, six := draw(t, m, 3, 5), draw(t, m, 3, 6)
 	for node := range sim.NodeID(5) {
 		require.NotEmpty(t, only(five, node))
@@ -114,15 +114,15 @@ func TestAnotherNodeChangesNoOthersFaults(t *testing.T) {
 	require.NotEqual(t, only(six, 4), only(six, 5))
 }
 
-func TestAnotherLawChangesNoOthersFaults(t *testing.T) {
-	l := everyNodeLaw
+func TestAnotherGeneratorChangesNoOthersFaults(t *testing.T) {
+	l := nodeGenerators
 	both := draw(t, Model{Laws: []Law{l[3], l[2]}, Until: 300 * sec}, 3, 5)
 	alone := draw(t, Model{Laws: []Law{l[2]}, Until: 300 * sec}, 3, 5)
 	steps := draw(t, Model{Laws: []Law{l[3]}, Until: 300 * sec}, 3, 5)
 	require.ElementsMatch(t, both, slices.Concat(alone, steps))
 }
 
-func TestTwoLawsOfOneNameAreIndependent(t *testing.T) {
+func TestTwoGeneratorsOfOneNameAreIndependent(t *testing.T) {
 	l := Renewal{Kind: Isolate, Up: seconds(10), Down: seconds(1)}
 	one := draw(t, Model{Laws: []Law{l}, Until: 100 * sec}, 1, 3)
 	two := draw(t, Model{Laws: []Law{l, l}, Until: 100 * sec}, 1, 3)
@@ -139,14 +139,14 @@ func TestTwoLawsOfOneNameAreIndependent(t *testing.T) {
 }
 
 func TestTheSeedDecides(t *testing.T) {
-	m := Model{Laws: everyNodeLaw, Until: 100 * sec}
+	m := Model{Laws: nodeGenerators, Until: 100 * sec}
 	require.Equal(t, draw(t, m, 1, 3), draw(t, m, 1, 3))
 	require.NotEqual(t, draw(t, m, 1, 3), draw(t, m, 2, 3))
 }
 
 // An up time is independent of the repair time that follows it: their correlation is within four standard errors of 0.
 func TestUpAndDownAreIndependent(t *testing.T) {
-	ups, downs := spellsOf(draw(t, Model{Laws: []Law{Renewal{Up: seconds(10), Down: seconds(10)}}, Until: 100_000 * sec}, 1, 1), 0, 100_000*sec)
+	ups, downs := periodsOf(draw(t, Model{Laws: []Law{Renewal{Up: seconds(10), Down: seconds(10)}}, Until: 100_000 * sec}, 1, 1), 0, 100_000*sec)
 	ups = ups[:len(downs)]
 	require.InDelta(t, 0, stat.Correlation(ups, downs, nil), 4/math.Sqrt(float64(len(ups))))
 }
@@ -154,7 +154,7 @@ func TestUpAndDownAreIndependent(t *testing.T) {
 // Changing the repair distribution does not change the times to failure.
 func TestUpAndDownHaveTheirOwnStreams(t *testing.T) {
 	ups := func(down dist.Dist) []float64 {
-		u, _ := spellsOf(draw(t, Model{Laws: []Law{Renewal{Up: seconds(10), Down: down}}, Until: 1000 * sec}, 1, 1), 0, 1000*sec)
+		u, _ := periodsOf(draw(t, Model{Laws: []Law{Renewal{Up: seconds(10), Down: down}}, Until: 1000 * sec}, 1, 1), 0, 1000*sec)
 		return u[:20]
 	}
 	require.Equal(t, ups(seconds(1)), ups(dist.Uniform{Lo: 0, Hi: 1e9}))

@@ -18,7 +18,7 @@ type Trace struct {
 
 // Validate reports every problem with the generator.
 func (l Trace) Validate(nodes int) error {
-	p := problems{law: "Trace"}
+	p := problems{subject: "Trace"}
 	p.name(l.Name)
 	p.kind(l.Kind, l.Degree, nodes)
 	if err := l.Intervals.Validate(nodes); err != nil {

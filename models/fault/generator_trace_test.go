@@ -99,7 +99,7 @@ fault: trace line 6, column 6: got n0 down from 2s to 1s, want an end that is la
 	require.ErrorContains(t, err, "line 12: more errors")
 }
 
-func TestTraceLaw(t *testing.T) {
+func TestTraceGenerator(t *testing.T) {
 	l := Trace{Kind: Isolate, Intervals: Intervals{{1, sec, 4 * sec}, {0, 2 * sec, sim.Never}, {1, 5 * sec, 6 * sec}, {1, 9 * sec, 11 * sec}}}
 	require.Equal(t, `3s cut trace.n1.1 {n1} | {n0 n2}
 3s cut trace.n0.1 {n0} | {n1 n2}

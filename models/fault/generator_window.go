@@ -17,16 +17,16 @@ type Window struct {
 	From, Until sim.Time
 	Label       string // the generator's name, unique within the model
 
-	key    uint64
-	period time.Duration // the period of an Every, or 0
-	phases *turns        // each node's offset within the period; a pointer, so that Window stays comparable
-	asOne  bool          // all nodes share the same random streams, and so fail together
-	atOnce bool          // the first turn of an Every comes at From
+	key           uint64
+	period        time.Duration // the period of an Every, or 0
+	phases        *turns        // each node's offset within the period; a pointer, so that Window stays comparable
+	sharesStreams bool          // all nodes share the same random streams, and so fail together
+	startsAtFrom  bool          // the first turn of an Every comes at From
 }
 
 // Rand returns the generator's random stream with the given key, such as an entity, a purpose and a counter.
 func (w Window) Rand(name ...uint64) sim.Rand {
-	if w.asOne && len(name) > 0 {
+	if w.sharesStreams && len(name) > 0 {
 		name = name[1:]
 	}
 	return sim.NewRand(w.key, name...)
@@ -36,7 +36,7 @@ func (w Window) Rand(name ...uint64) sim.Rand {
 type together struct{ Law }
 
 func (l together) Outages(w Window) iter.Seq[Outage] {
-	w.asOne = true
+	w.sharesStreams = true
 	return l.Law.Outages(w)
 }
 
@@ -50,15 +50,15 @@ type starting struct {
 
 func (l starting) Outages(w Window) iter.Seq[Outage] {
 	w.From = min(max(w.From, l.at), w.Until)
-	w.atOnce = true
+	w.startsAtFrom = true
 	return l.Law.Outages(w)
 }
 
 func (l starting) label() string { return labelOf(l.Law) }
 
-// cutName returns a unique name for a generator's k-th fault on a node, so that it can be healed by name. For a
+// faultName returns a unique name for a generator's k-th fault on a node, so that it can be healed by name. For a
 // network-wide fault, node is sim.Nobody.
-func (w Window) cutName(node sim.NodeID, k int) string {
+func (w Window) faultName(node sim.NodeID, k int) string {
 	if node == sim.Nobody {
 		return fmt.Sprintf("%s.%d", w.Label, k)
 	}
@@ -89,13 +89,13 @@ func (w Window) periods(up, down dist.Dist, entity uint64) iter.Seq[outagePeriod
 		for {
 			s.k++
 			if w.period > 0 {
-				s.from = w.next(entity, s)
+				s.from = w.nextTurn(entity, s)
 			} else {
-				s.from = s.to.Add(atLeast1(dist.Duration(up, &ups)))
+				s.from = s.to.Add(atLeast1ns(dist.Duration(up, &ups)))
 			}
 			s.to = s.from
 			if down != nil {
-				s.to = min(s.from.Add(atLeast1(dist.Duration(down, &downs))), sim.Never-1)
+				s.to = min(s.from.Add(atLeast1ns(dist.Duration(down, &downs))), sim.Never-1)
 			}
 			if s.from >= w.Until || !yield(s) {
 				return
@@ -108,21 +108,21 @@ func (w Window) periods(up, down dist.Dist, entity uint64) iter.Seq[outagePeriod
 const (
 	forUp uint64 = iota
 	forDown
-	forWhat
+	forDetails
 	forSwarm
 )
 
-// everybody takes the place of a node ID in the key of a random stream that is not tied to any one node.
-const everybody = 1 << 32
+// allNodes takes the place of a node ID in the key of a random stream that is not tied to any one node.
+const allNodes = 1 << 32
 
-// atLeast1 rounds a duration up to 1 ns, so that time always advances.
-func atLeast1(d time.Duration) time.Duration { return max(d, 1) }
+// atLeast1ns rounds a duration up to 1 ns, so that time always advances.
+func atLeast1ns(d time.Duration) time.Duration { return max(d, 1) }
 
 // maxStep limits a sampled clock step to about 146 years in either direction.
 const maxStep = 1 << 62
 
-// signed samples a duration that may be negative.
-func signed(d dist.Dist, r *sim.Rand) time.Duration {
+// sampleSigned samples a duration that may be negative.
+func sampleSigned(d dist.Dist, r *sim.Rand) time.Duration {
 	return time.Duration(max(-maxStep, min(math.Round(d.Sample(r)), maxStep)))
 }
 

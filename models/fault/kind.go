@@ -87,16 +87,16 @@ func (k Kind) action(node sim.NodeID, nodes int, name string, effects int, d Deg
 	if f == nil {
 		panic("fault: no such " + k.String())
 	}
-	return f.on(&arguments{Spec: Spec{Degree: d}, node: node, name: name, effects: effects}, nodes)
+	return f.actionOn(&arguments{Spec: Spec{Degree: d}, node: node, name: name, effects: effects}, nodes)
 }
 
-// on returns the action that injects this kind of fault on d.node, in a world with the given number of nodes.
-func (f *Form) on(d *arguments, nodes int) sim.Action {
-	if f.kind.cuts() {
+// actionOn returns the action that injects this kind of fault on d.node, in a world with the given number of nodes.
+func (f *Form) actionOn(d *arguments, nodes int) sim.Action {
+	if f.kind.isCut() {
 		d.From, d.To = []sim.NodeID{d.node}, allBut(nodes, d.node)
 	}
-	return f.does(d)
+	return f.action(d)
 }
 
-// cuts reports whether the kind is a partition.
-func (k Kind) cuts() bool { return k == Isolate || k == Mute || k == Deafen }
+// isCut reports whether the kind is a partition.
+func (k Kind) isCut() bool { return k == Isolate || k == Mute || k == Deafen }

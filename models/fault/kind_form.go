@@ -14,13 +14,13 @@ type Form struct {
 	Name  string   // the value of Spec.Kind
 	Takes []string // the keys that a Spec of this kind may have
 
-	needs    []string                    // the required keys, which set the severity
-	kind     Kind                        // the node fault that generators inject, or noKind
-	does     func(*arguments) sim.Action // builds the action that starts the fault
-	drawn    func(*Spec) Law             // for noKind: builds the generator for a recurring fault
-	word     string                      // the verb for warnings, such as "are muted"; "" means "are hit by"
-	shows    sim.Kind                    // for recover, resume and heal: the kind of event that shows that it took effect
-	noEffect string                      // the explanation if that event is missing
+	needs       []string                    // the required keys, which set the severity
+	kind        Kind                        // the node fault that generators inject, or noKind
+	action      func(*arguments) sim.Action // builds the action that starts the fault
+	generator   func(*Spec) Law             // for noKind: builds the generator for a recurring fault
+	verb        string                      // the verb for warnings, such as "are muted"; "" means "are hit by"
+	effectEvent sim.Kind                    // for recover, resume and heal: the kind of event that shows that it took effect
+	noEffect    string                      // the explanation if that event is missing
 }
 
 // noKind is the Kind of a Form that is not a lasting fault of one node, such as a partition or a clock step.
@@ -37,90 +37,90 @@ type arguments struct {
 
 // forms defines every kind of fault, in display order. Entries that have a Kind follow the order of the Kind constants.
 var forms = [...]Form{
-	{Name: "crash", kind: Crash, Takes: lasting("effect stagger"), word: "crash",
-		does: func(d *arguments) sim.Action { return sim.Crash{Node: d.node} }},
-	{Name: "recover", kind: noKind, Takes: words("at node nodes"), shows: sim.Recovered, noEffect: "the node was not down",
-		does: func(d *arguments) sim.Action { return sim.Recover{Node: d.node} }},
-	{Name: "stop", kind: Stop, Takes: words("at node nodes up"), word: "stop",
-		does: func(d *arguments) sim.Action { return sim.Crash{Node: d.node} }},
-	{Name: "midway", kind: Midway, Takes: lasting("effect"), // written in a Spec as a crash with an effect
-		does: func(d *arguments) sim.Action { return sim.CrashDuring{Node: d.node, After: d.effects} }},
-	{Name: "pause", kind: Pause, Takes: lasting(""), word: "pause",
-		does: func(d *arguments) sim.Action { return sim.Pause{Node: d.node} }},
-	{Name: "resume", kind: noKind, Takes: words("at node nodes"), shows: sim.Resumed, noEffect: "the node was not paused",
-		does: func(d *arguments) sim.Action { return sim.Resume{Node: d.node} }},
-	{Name: "isolate", kind: Isolate, Takes: lasting(""), word: "are isolated", does: cutOff},
-	{Name: "mute", kind: Mute, Takes: lasting(""), word: "are muted",
-		does: func(d *arguments) sim.Action { return sim.Cut{Name: d.name, From: d.From, To: d.To, OneWay: true} }},
-	{Name: "deafen", kind: Deafen, Takes: lasting(""), word: "are deafened",
-		does: func(d *arguments) sim.Action { return sim.Cut{Name: d.name, From: d.To, To: d.From, OneWay: true} }},
+	{Name: "crash", kind: Crash, Takes: lastingKeys("effect stagger"), verb: "crash",
+		action: func(d *arguments) sim.Action { return sim.Crash{Node: d.node} }},
+	{Name: "recover", kind: noKind, Takes: words("at node nodes"), effectEvent: sim.Recovered, noEffect: "the node was not down",
+		action: func(d *arguments) sim.Action { return sim.Recover{Node: d.node} }},
+	{Name: "stop", kind: Stop, Takes: words("at node nodes up"), verb: "stop",
+		action: func(d *arguments) sim.Action { return sim.Crash{Node: d.node} }},
+	{Name: "midway", kind: Midway, Takes: lastingKeys("effect"), // written in a Spec as a crash with an effect
+		action: func(d *arguments) sim.Action { return sim.CrashDuring{Node: d.node, After: d.effects} }},
+	{Name: "pause", kind: Pause, Takes: lastingKeys(""), verb: "pause",
+		action: func(d *arguments) sim.Action { return sim.Pause{Node: d.node} }},
+	{Name: "resume", kind: noKind, Takes: words("at node nodes"), effectEvent: sim.Resumed, noEffect: "the node was not paused",
+		action: func(d *arguments) sim.Action { return sim.Resume{Node: d.node} }},
+	{Name: "isolate", kind: Isolate, Takes: lastingKeys(""), verb: "are isolated", action: cutOff},
+	{Name: "mute", kind: Mute, Takes: lastingKeys(""), verb: "are muted",
+		action: func(d *arguments) sim.Action { return sim.Cut{Name: d.name, From: d.From, To: d.To, OneWay: true} }},
+	{Name: "deafen", kind: Deafen, Takes: lastingKeys(""), verb: "are deafened",
+		action: func(d *arguments) sim.Action { return sim.Cut{Name: d.name, From: d.To, To: d.From, OneWay: true} }},
 	{Name: "partition", kind: noKind, Takes: words("at for node nodes from to one-way name every up down shapes"),
-		does: cutOff, drawn: partitions},
-	{Name: "heal", kind: noKind, Takes: words("at name"), shows: sim.CutHealed, noEffect: "there was nothing to heal",
-		does: func(d *arguments) sim.Action { return sim.Heal{Name: d.name} }},
-	{Name: "omit-send", kind: OmitSend, Takes: lasting("p max peers"), needs: words("p"),
-		does: func(d *arguments) sim.Action {
+		action: cutOff, generator: partitions},
+	{Name: "heal", kind: noKind, Takes: words("at name"), effectEvent: sim.CutHealed, noEffect: "there was nothing to heal",
+		action: func(d *arguments) sim.Action { return sim.Heal{Name: d.name} }},
+	{Name: "omit-send", kind: OmitSend, Takes: lastingKeys("p max peers"), needs: words("p"),
+		action: func(d *arguments) sim.Action {
 			return sim.OmitSends{Name: d.name, Node: d.node, P: d.P, Max: d.Max, Peers: d.Peers}
 		}},
-	{Name: "omit-receive", kind: OmitReceive, Takes: lasting("p max peers"), needs: words("p"),
-		does: func(d *arguments) sim.Action {
+	{Name: "omit-receive", kind: OmitReceive, Takes: lastingKeys("p max peers"), needs: words("p"),
+		action: func(d *arguments) sim.Action {
 			return sim.OmitReceives{Name: d.name, Node: d.node, P: d.P, Max: d.Max, Peers: d.Peers}
 		}},
-	{Name: "slow", kind: Slow, Takes: lasting("factor work"), needs: words("factor"),
-		does: func(d *arguments) sim.Action {
+	{Name: "slow", kind: Slow, Takes: lastingKeys("factor work"), needs: words("factor"),
+		action: func(d *arguments) sim.Action {
 			return sim.Slow{Name: d.name, Node: d.node, Factor: d.Factor, Work: d.Work}
 		}},
-	{Name: "drift", kind: Drift, Takes: lasting("ppm"), needs: words("ppm"),
-		does: func(d *arguments) sim.Action { return sim.Drift{Name: d.name, Node: d.node, PPM: d.PPM} }},
+	{Name: "drift", kind: Drift, Takes: lastingKeys("ppm"), needs: words("ppm"),
+		action: func(d *arguments) sim.Action { return sim.Drift{Name: d.name, Node: d.node, PPM: d.PPM} }},
 	{Name: "clock-step", kind: noKind, Takes: words("at node nodes by every up"), needs: words("by"),
-		does:  func(d *arguments) sim.Action { return sim.StepClock{Node: d.node, By: d.by} },
-		drawn: func(s *Spec) Law { return ClockSteps{Name: s.Name, Nodes: s.Nodes, Every: s.up(), By: s.By} }},
+		action:    func(d *arguments) sim.Action { return sim.StepClock{Node: d.node, By: d.by} },
+		generator: func(s *Spec) Law { return ClockSteps{Name: s.Name, Nodes: s.Nodes, Every: s.up(), By: s.By} }},
 	{Name: "wall-step", kind: noKind, Takes: words("at node nodes by every up"), needs: words("by"),
-		does:  func(d *arguments) sim.Action { return sim.StepWall{Node: d.node, By: d.by} },
-		drawn: func(s *Spec) Law { return WallSteps{Name: s.Name, Nodes: s.Nodes, Every: s.up(), By: s.By} }},
-	{Name: "disk-slow", kind: DiskSlow, Takes: lasting("factor"), needs: words("factor"),
-		does: func(d *arguments) sim.Action { return sim.SlowDisk{Name: d.name, Node: d.node, Factor: d.Factor} }},
-	{Name: "disk-full", kind: DiskFull, Takes: lasting(""),
-		does: func(d *arguments) sim.Action { return sim.FullDisk{Name: d.name, Node: d.node} }},
-	{Name: "disk-lost", kind: DiskLost, Takes: lasting(""),
-		does: func(d *arguments) sim.Action { return sim.LoseDisk{Node: d.node} }},
-	{Name: "disk-old", kind: DiskOld, Takes: lasting(""),
-		does: func(d *arguments) sim.Action { return sim.OldDisk{Node: d.node} }},
+		action:    func(d *arguments) sim.Action { return sim.StepWall{Node: d.node, By: d.by} },
+		generator: func(s *Spec) Law { return WallSteps{Name: s.Name, Nodes: s.Nodes, Every: s.up(), By: s.By} }},
+	{Name: "disk-slow", kind: DiskSlow, Takes: lastingKeys("factor"), needs: words("factor"),
+		action: func(d *arguments) sim.Action { return sim.SlowDisk{Name: d.name, Node: d.node, Factor: d.Factor} }},
+	{Name: "disk-full", kind: DiskFull, Takes: lastingKeys(""),
+		action: func(d *arguments) sim.Action { return sim.FullDisk{Name: d.name, Node: d.node} }},
+	{Name: "disk-lost", kind: DiskLost, Takes: lastingKeys(""),
+		action: func(d *arguments) sim.Action { return sim.LoseDisk{Node: d.node} }},
+	{Name: "disk-old", kind: DiskOld, Takes: lastingKeys(""),
+		action: func(d *arguments) sim.Action { return sim.OldDisk{Node: d.node} }},
 	{Name: "backup", kind: noKind, Takes: words("at node nodes"),
-		does: func(d *arguments) sim.Action { return sim.Backup{Node: d.node} }},
-	{Name: "lose-writes", kind: LoseWrites, Takes: lasting("p max"), needs: words("p"),
-		does: func(d *arguments) sim.Action { return sim.LoseWrites{Name: d.name, Node: d.node, P: d.P, Max: d.Max} }},
-	{Name: "tear-writes", kind: TearWrites, Takes: lasting("p max"), needs: words("p"),
-		does: func(d *arguments) sim.Action { return sim.TearWrites{Name: d.name, Node: d.node, P: d.P, Max: d.Max} }},
+		action: func(d *arguments) sim.Action { return sim.Backup{Node: d.node} }},
+	{Name: "lose-writes", kind: LoseWrites, Takes: lastingKeys("p max"), needs: words("p"),
+		action: func(d *arguments) sim.Action { return sim.LoseWrites{Name: d.name, Node: d.node, P: d.P, Max: d.Max} }},
+	{Name: "tear-writes", kind: TearWrites, Takes: lastingKeys("p max"), needs: words("p"),
+		action: func(d *arguments) sim.Action { return sim.TearWrites{Name: d.name, Node: d.node, P: d.P, Max: d.Max} }},
 	{Name: "rot", kind: noKind, Takes: words("at node nodes key undetected every up"),
-		does: func(d *arguments) sim.Action { return sim.Rot{Node: d.node, Key: d.Key, Undetected: d.Undetected} },
-		drawn: func(s *Spec) Law {
+		action: func(d *arguments) sim.Action { return sim.Rot{Node: d.node, Key: d.Key, Undetected: d.Undetected} },
+		generator: func(s *Spec) Law {
 			return Rots{Name: s.Name, Nodes: s.Nodes, Every: s.up(), Key: s.Key, Undetected: s.Undetected}
 		}},
 	{Name: "disturb", kind: noKind, Takes: words("at for from to one-way name loss delay jitter every up down"),
-		does: func(d *arguments) sim.Action {
+		action: func(d *arguments) sim.Action {
 			return sim.Disturb{Name: d.name, From: d.From, To: d.To, OneWay: d.OneWay, Loss: d.Loss, Delay: d.Delay, Jitter: d.Jitter}
 		},
-		drawn: func(s *Spec) Law {
+		generator: func(s *Spec) Law {
 			return Bursts{Name: s.Name, From: s.From, To: s.To, OneWay: s.OneWay, Up: s.up(), Down: s.down(), Loss: s.Loss, Delay: s.Delay, Jitter: s.Jitter}
 		}},
-	{Name: "lie", kind: Lie, Takes: lasting("how"), needs: words("how"),
-		does: func(d *arguments) sim.Action { return sim.Lie{Name: d.name, Node: d.node, How: d.How} }},
-	{Name: "errors", kind: Errors, Takes: lasting("p"), word: "return errors",
-		does: func(d *arguments) sim.Action { return sim.FailRequests{Name: d.name, Node: d.node, P: d.P} }},
+	{Name: "lie", kind: Lie, Takes: lastingKeys("how"), needs: words("how"),
+		action: func(d *arguments) sim.Action { return sim.Lie{Name: d.name, Node: d.node, How: d.How} }},
+	{Name: "errors", kind: Errors, Takes: lastingKeys("p"), verb: "return errors",
+		action: func(d *arguments) sim.Action { return sim.FailRequests{Name: d.name, Node: d.node, P: d.P} }},
 	{Name: "ask", kind: noKind, Takes: words("at node nodes operation peers every up"), needs: words("operation"),
-		does: func(d *arguments) sim.Action { return sim.Ask{Node: d.node, Operation: d.Operation, With: d.Peers} },
-		drawn: func(s *Spec) Law {
+		action: func(d *arguments) sim.Action { return sim.Ask{Node: d.node, Operation: d.Operation, With: d.Peers} },
+		generator: func(s *Spec) Law {
 			return Asks{Name: s.Name, Nodes: s.Nodes, Every: s.up(), Operation: s.Operation, With: s.Peers}
 		}},
-	{Name: "kill", kind: Kill, Takes: lasting("stagger"), word: "are killed",
-		does: func(d *arguments) sim.Action { return sim.Kill{Node: d.node} }},
-	{Name: "terminate", kind: Terminate, Takes: lasting("grace stagger"), word: "are terminated",
-		does: func(d *arguments) sim.Action { return sim.Terminate{Node: d.node, Grace: d.Grace} }},
-	{Name: "upgrade", kind: Upgrade, Takes: lasting("version grace stagger"), needs: words("version"), word: "are upgraded",
-		does: func(d *arguments) sim.Action { return sim.Upgrade{Node: d.node, Version: d.Version, Grace: d.Grace} }},
-	{Name: "failpoint", kind: Failpoint, Takes: lasting("action"), needs: words("action"), word: "have failpoints",
-		does: func(d *arguments) sim.Action { return sim.Failpoints{Name: d.name, Node: d.node, How: d.Action} }},
+	{Name: "kill", kind: Kill, Takes: lastingKeys("stagger"), verb: "are killed",
+		action: func(d *arguments) sim.Action { return sim.Kill{Node: d.node} }},
+	{Name: "terminate", kind: Terminate, Takes: lastingKeys("grace stagger"), verb: "are terminated",
+		action: func(d *arguments) sim.Action { return sim.Terminate{Node: d.node, Grace: d.Grace} }},
+	{Name: "upgrade", kind: Upgrade, Takes: lastingKeys("version grace stagger"), needs: words("version"), verb: "are upgraded",
+		action: func(d *arguments) sim.Action { return sim.Upgrade{Node: d.node, Version: d.Version, Grace: d.Grace} }},
+	{Name: "failpoint", kind: Failpoint, Takes: lastingKeys("action"), needs: words("action"), verb: "have failpoints",
+		action: func(d *arguments) sim.Action { return sim.Failpoints{Name: d.name, Node: d.node, How: d.Action} }},
 }
 
 func cutOff(d *arguments) sim.Action {
@@ -136,9 +136,9 @@ func partitions(s *Spec) Law {
 
 func words(list string) []string { return strings.Fields(list) }
 
-// lasting returns the scenario keys accepted by a node fault that has a duration: the common keys, plus the
+// lastingKeys returns the scenario keys accepted by a node fault that has a duration: the common keys, plus the
 // space-separated keys in own.
-func lasting(own string) []string {
+func lastingKeys(own string) []string {
 	return words("at for node nodes " + own + " every up down crews trace zero")
 }
 

@@ -51,14 +51,14 @@ func specOf(f Form) Spec {
 
 // Every kind of fault produces a plan that round-trips through text, lasts as long as specified, and shows up in the
 // run's diagram.
-func TestEveryFormFromASpecToThePicture(t *testing.T) {
-	calm := pictureOf(t, nil)
+func TestEveryFormFromASpecToTheDiagram(t *testing.T) {
+	calm := diagramOf(t, nil)
 	for _, f := range append(Forms(), *Midway.form()) {
 		t.Run(f.Name, func(t *testing.T) {
 			a := Agenda{Nodes: 3, Until: sim.Time(3 * time.Second), Faults: []Spec{specOf(f)}}
 			for _, key := range f.needs {
-				require.NotEmpty(t, lacks[key])
-				require.ErrorContains(t, (&Agenda{Nodes: 3, Faults: []Spec{{Kind: f.Name}}}).Validate(), lacks[key])
+				require.NotEmpty(t, requiredKeyHints[key])
+				require.ErrorContains(t, (&Agenda{Nodes: 3, Faults: []Spec{{Kind: f.Name}}}).Validate(), requiredKeyHints[key])
 			}
 			plan, err := a.Draw(1)
 			require.NoError(t, err)
@@ -75,14 +75,14 @@ func TestEveryFormFromASpecToThePicture(t *testing.T) {
 				require.True(t, sim.Heals(plan[1].Action.String(), plan[0].Action.String()))
 			}
 			if f.noEffect == "" {
-				require.NotEqual(t, calm, pictureOf(t, plan))
+				require.NotEqual(t, calm, diagramOf(t, plan))
 			}
 		})
 	}
 }
 
-// pictureOf draws three busy nodes under a plan.
-func pictureOf(t *testing.T, plan Plan) string {
+// diagramOf draws three busy nodes under a plan.
+func diagramOf(t *testing.T, plan Plan) string {
 	r := &trace.Recorder{Header: trace.Header{Nodes: 3}}
 	w, err := sim.New(sim.Config{Nodes: 3, Until: sim.Time(3 * time.Second), New: func(sim.NodeID) sim.Process { return &busy{} },
 		Faults: []sim.Fault{plan.Schedule()}, Liars: Liars(), Observers: []sim.Observer{r}})

@@ -41,7 +41,7 @@ func (p *problems) degree(k Kind, d Degree, nodes int) {
 		}
 	}
 	switch {
-	case form == nil || k.cuts(): // a cut has no severity
+	case form == nil || k.isCut(): // a cut has no severity
 	case k == Failpoint: // its action has another name for the field
 		if !slices.Contains(sim.FailpointEffects(), d.Action) {
 			p.add("Degree.Action is %q, want one of %q", d.Action, sim.FailpointEffects())

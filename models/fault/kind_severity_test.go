@@ -100,13 +100,13 @@ func TestDegreesAreValidated(t *testing.T) {
 }
 
 // Each generator passes its Degree on to the faults that it generates, which are valid and round-trip through text.
-func TestEveryLawDoesEveryKind(t *testing.T) {
+func TestEveryGeneratorInjectsEveryKind(t *testing.T) {
 	for _, k := range Kinds() {
 		if k == Stop {
 			continue
 		}
 		d := degreeOf(k)
-		laws := []Law{
+		generators := []Law{
 			Renewal{Kind: k, Degree: d, Up: seconds(1), Down: seconds(1)},
 			Renewal{Kind: k, Degree: d, Up: seconds(1), Down: seconds(1), Crews: 1},
 			Trace{Kind: k, Degree: d, Intervals: Intervals{{Node: 1, From: sec, To: 2 * sec}}},
@@ -116,7 +116,7 @@ func TestEveryLawDoesEveryKind(t *testing.T) {
 			Batches{Kind: k, Degree: d, Size: 2, Every: seconds(1), Down: seconds(1)},
 			Rolling{Kind: k, Degree: d, For: time.Second},
 		}
-		for _, l := range laws {
+		for _, l := range generators {
 			plan := draw(t, Model{Laws: []Law{l}, Until: 20 * sec}, 1, 3)
 			require.NotEmpty(t, plan, "%v %T", k, l)
 			require.NoError(t, plan.Validate(3))
@@ -133,21 +133,21 @@ func TestEveryLawDoesEveryKind(t *testing.T) {
 
 // A node counts once against the budget, whatever the kinds and number of its faults.
 func TestEveryKindIsWithinTheBudget(t *testing.T) {
-	var laws []Law
+	var generators []Law
 	for _, k := range Kinds() {
 		if k != Stop && k != Midway {
-			laws = append(laws, Renewal{Kind: k, Degree: degreeOf(k), Up: seconds(5), Down: seconds(2)})
+			generators = append(generators, Renewal{Kind: k, Degree: degreeOf(k), Up: seconds(5), Down: seconds(2)})
 		}
 	}
 	for seed := range uint64(5) {
-		m := Model{Laws: laws, Until: 200 * sec, Budget: Budget{F: 1}}
+		m := Model{Laws: generators, Until: 200 * sec, Budget: Budget{F: 1}}
 		require.Empty(t, Excused(draw(t, m, seed, 3), 3, 1, m.Until))
 		m.Budget = Budget{}
 		require.NotEmpty(t, Excused(draw(t, m, seed, 3), 3, 1, m.Until), "without a budget")
 	}
 }
 
-func TestWhatAilsTheNetworkIsNoNodesTrouble(t *testing.T) {
+func TestNetworkFaultsMakeNoNodeFaulty(t *testing.T) {
 	plan := draw(t, Model{Laws: []Law{
 		Bursts{From: []sim.NodeID{0}, Loss: 0.5, Delay: time.Millisecond, Up: dist.Constant{Value: 1e9}, Down: dist.Constant{Value: 5e8}},
 		ClockSteps{Nodes: []sim.NodeID{1}, Every: dist.Constant{Value: 8e8}, By: dist.Constant{Value: -7}},

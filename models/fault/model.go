@@ -74,7 +74,7 @@ func (m Model) draw(r sim.Rand, nodes int, repairs Plan) (Plan, error) {
 	seed := r.Uint64()
 	var drawn []Outage
 	for i, l := range m.Laws {
-		w := windowFor(l, m.nth(i), seed, Window{Nodes: nodes, From: m.From, Until: m.Until})
+		w := windowFor(l, m.occurrence(i), seed, Window{Nodes: nodes, From: m.From, Until: m.Until})
 		for o := range l.Outages(w) {
 			if len(drawn) == maxOutages {
 				return nil, fmt.Errorf("fault: Model.Laws generate more than %d outages before %v, want fewer; the limit was reached in Laws[%d] (%s)", maxOutages, m.Until, i, w.Label)
@@ -88,12 +88,12 @@ func (m Model) draw(r sim.Rand, nodes int, repairs Plan) (Plan, error) {
 			drawn = append(drawn, o)
 		}
 	}
-	return lay(drawn, nodes, m.Budget, repairs), nil
+	return planOutages(drawn, nodes, m.Budget, repairs), nil
 }
 
 // checkOutage validates an outage, which may come from a user-defined generator.
 func (m Model) checkOutage(o Outage, nodes int) error {
-	p := problems{law: "Outage"}
+	p := problems{subject: "Outage"}
 	if o.From < m.From || o.From >= m.Until {
 		p.add("From is %v, want %v or later, before %v", o.From, m.From, m.Until)
 	}
@@ -104,8 +104,8 @@ func (m Model) checkOutage(o Outage, nodes int) error {
 	return p.err()
 }
 
-// nth counts the generators, up to and including generator i, that share its label.
-func (m Model) nth(i int) int {
+// occurrence counts the generators, up to and including generator i, that share its label.
+func (m Model) occurrence(i int) int {
 	n := 0
 	for _, l := range m.Laws[:i+1] {
 		if labelOf(l) == labelOf(m.Laws[i]) {

@@ -7,14 +7,14 @@ import (
 	"lightcone/sim"
 )
 
-// lay turns outages into a plan in time order. If several outages keep a node down or paused, the node stays that way
+// planOutages turns outages into a plan in time order. If several outages keep a node down or paused, the node stays that way
 // until the last of them ends. At equal times, ends come before starts, and otherwise outages keep the order in which
 // they were generated. An outage that would exceed the budget is skipped.
 //
 // repairs holds the recovers and resumes of another plan, in time order. Each ends the crashes or pauses of its node that began
 // before it, so that they cannot swallow a later one.
-func lay(drawn []Outage, nodes int, budget Budget, repairs Plan) Plan {
-	s := sweep{holds: make([]hold, nodes), dropped: make([]bool, len(drawn)), census: newCensus(nodes, budget)}
+func planOutages(drawn []Outage, nodes int, budget Budget, repairs Plan) Plan {
+	s := planBuilder{stops: make([]stopCount, nodes), dropped: make([]bool, len(drawn)), faulty: newCensus(nodes, budget)}
 	for _, e := range edges(drawn) {
 		for len(repairs) > 0 && repairs[0].Time <= e.at {
 			s.endEarly(drawn, repairs[0])
@@ -23,17 +23,17 @@ func lay(drawn []Outage, nodes int, budget Budget, repairs Plan) Plan {
 		switch o := drawn[e.outage]; {
 		case s.dropped[e.outage]:
 		case e.end:
-			s.census.remove(o.To, budget.Of.affected(o.Action)...)
+			s.faulty.remove(o.To, budget.Of.affected(o.Action)...)
 			s.end(o)
-		case !s.census.admits(budget.Of.affected(o.Action), o.From):
+		case !s.faulty.admits(budget.Of.affected(o.Action), o.From):
 			s.dropped[e.outage] = true
-		case byRole(o.Action):
-			if a, ok := s.census.admitRole(o.Action.(ByRole), o.From); ok {
+		case targetsRole(o.Action):
+			if a, ok := s.faulty.admitRole(o.Action.(ByRole), o.From); ok {
 				s.add(o.From, a)
 			}
 		default:
-			if lasts(o.Action) {
-				s.census.add(budget.Of.affected(o.Action)...)
+			if isLasting(o.Action) {
+				s.faulty.add(budget.Of.affected(o.Action)...)
 			}
 			s.begin(o)
 		}
@@ -41,13 +41,13 @@ func lay(drawn []Outage, nodes int, budget Budget, repairs Plan) Plan {
 	return s.plan
 }
 
-func byRole(a sim.Action) bool {
+func targetsRole(a sim.Action) bool {
 	_, ok := a.(ByRole)
 	return ok
 }
 
-// lasts reports whether an action starts a fault that can be ended.
-func lasts(a sim.Action) bool { return Undo(a) != nil }
+// isLasting reports whether an action starts a fault that can be ended.
+func isLasting(a sim.Action) bool { return Undo(a) != nil }
 
 // edge is the start or end of an outage.
 type edge struct {
@@ -60,7 +60,7 @@ func edges(drawn []Outage) []edge {
 	var list []edge
 	for i, o := range drawn {
 		list = append(list, edge{at: o.From, outage: i})
-		if o.To != sim.Never && lasts(o.Action) {
+		if o.To != sim.Never && isLasting(o.Action) {
 			list = append(list, edge{at: o.To, end: true, outage: i})
 		}
 	}
@@ -80,31 +80,33 @@ func edges(drawn []Outage) []edge {
 	return list
 }
 
-// hold counts the overlapping crashes and pauses that are active on one node.
-type hold struct {
-	crash int  // active crashes, including Midway ones
-	pause int  // active pauses
-	sure  bool // the node is certainly down; false if only a mid-handler crash, which may not have fired, is active
+// stopCount counts the overlapping crashes and pauses that are active on one node.
+type stopCount struct {
+	crash         int  // active crashes, including Midway ones
+	pause         int  // active pauses
+	certainlyDown bool // the node is certainly down; false if only a mid-handler crash, which may not have fired, is active
 }
 
-// sweep builds a plan by processing the starts and ends of outages in time order.
-type sweep struct {
+// planBuilder builds a plan by processing the starts and ends of outages in time order.
+type planBuilder struct {
 	plan    Plan
-	holds   []hold
+	stops   []stopCount
 	dropped []bool // by outage: the budget has skipped it, or an explicit repair has ended it
-	census  census
+	faulty  census
 }
 
-func (s *sweep) add(t sim.Time, a sim.Action) { s.plan = append(s.plan, sim.At{Time: t, Action: a}) }
+func (s *planBuilder) add(t sim.Time, a sim.Action) {
+	s.plan = append(s.plan, sim.At{Time: t, Action: a})
+}
 
 // begin adds the start of an outage to the plan, unless an overlapping outage makes it redundant.
-func (s *sweep) begin(o Outage) {
-	node, ok := stops(o.Action)
+func (s *planBuilder) begin(o Outage) {
+	node, ok := stoppedNode(o.Action)
 	if !ok {
 		s.add(o.From, o.Action)
 		return
 	}
-	h := &s.holds[node]
+	h := &s.stops[node]
 	switch o.Action.(type) {
 	case sim.Pause:
 		h.pause++
@@ -114,21 +116,21 @@ func (s *sweep) begin(o Outage) {
 	default:
 		_, later := o.Action.(sim.CrashDuring)
 		h.crash++
-		if !h.sure || changesDownNode(o.Action) {
+		if !h.certainlyDown || changesDownNode(o.Action) {
 			s.add(o.From, o.Action)
 		}
-		h.sure = h.sure || !later
+		h.certainlyDown = h.certainlyDown || !later
 	}
 }
 
 // end adds the end of an outage to the plan.
-func (s *sweep) end(o Outage) {
-	node, ok := stops(o.Action)
+func (s *planBuilder) end(o Outage) {
+	node, ok := stoppedNode(o.Action)
 	if !ok {
 		s.add(o.To, Undo(o.Action))
 		return
 	}
-	h := &s.holds[node]
+	h := &s.stops[node]
 	if _, pause := o.Action.(sim.Pause); pause {
 		h.pause--
 		if h.pause == 0 {
@@ -140,41 +142,41 @@ func (s *sweep) end(o Outage) {
 }
 
 // endEarly forgets the outages that an explicit repair ends. The repair itself is in another plan.
-func (s *sweep) endEarly(drawn []Outage, repair sim.At) {
+func (s *planBuilder) endEarly(drawn []Outage, repair sim.At) {
 	for i, o := range drawn {
-		node, isStopped := stops(o.Action)
+		node, isStopped := stoppedNode(o.Action)
 		isActive := !s.dropped[i] && o.From < repair.Time && repair.Time <= o.To
 		if !isStopped || !isActive || Undo(o.Action) != repair.Action {
 			continue
 		}
 		s.dropped[i] = true
-		s.census.remove(repair.Time, s.census.budget.Of.affected(o.Action)...)
-		h := &s.holds[node]
-		if pauses(o.Action) {
+		s.faulty.remove(repair.Time, s.faulty.budget.Of.affected(o.Action)...)
+		h := &s.stops[node]
+		if isPause(o.Action) {
 			h.pause = 0
 		} else {
 			h.crash = 0
-			h.sure = false
+			h.certainlyDown = false
 		}
 	}
 }
 
 // recover restarts a node, and pauses it again if a pause is still active. If a mid-handler crash may not have fired
 // yet, recover first crashes the node outright, so that the crash cannot fire after its outage has ended.
-func (s *sweep) recover(t sim.Time, node sim.NodeID) {
-	h := &s.holds[node]
-	if !h.sure {
+func (s *planBuilder) recover(t sim.Time, node sim.NodeID) {
+	h := &s.stops[node]
+	if !h.certainlyDown {
 		s.add(t, sim.Crash{Node: node})
 	}
-	h.sure = false
+	h.certainlyDown = false
 	s.add(t, sim.Recover{Node: node})
 	if h.pause > 0 {
 		s.add(t, sim.Pause{Node: node})
 	}
 }
 
-// stops returns the node that an action crashes or pauses, if any.
-func stops(a sim.Action) (sim.NodeID, bool) {
+// stoppedNode returns the node that an action crashes or pauses, if any.
+func stoppedNode(a sim.Action) (sim.NodeID, bool) {
 	switch a.(type) {
 	case sim.Crash, sim.CrashDuring, sim.LoseDisk, sim.OldDisk, sim.Pause, sim.Kill, sim.Terminate, sim.Upgrade:
 		return sim.Subject(a)

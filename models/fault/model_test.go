@@ -58,12 +58,12 @@ func (l littered) Outages(w Window) iter.Seq[Outage] {
 func TestOverlappingOutagesAddUp(t *testing.T) {
 	const nodes, until = 3, 200
 	for seed := range uint64(50) {
-		law := littered{n: 30}
-		m := Model{Laws: []Law{law}, Until: until}
+		generator := littered{n: 30}
+		m := Model{Laws: []Law{generator}, Until: until}
 		plan := draw(t, m, seed, nodes)
 		r := sim.NewRand(seed, sim.ForStudy, forPlan)
 		var outages []Outage
-		for o := range law.Outages(windowFor(law, 1, r.Uint64(), Window{Nodes: nodes, Until: until})) {
+		for o := range generator.Outages(windowFor(generator, 1, r.Uint64(), Window{Nodes: nodes, Until: until})) {
 			outages = append(outages, o)
 		}
 		require.Len(t, outages, 30)
@@ -207,7 +207,7 @@ func (r rogue) Outages(Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) { yield(Outage(r)) }
 }
 
-func TestOutagesOfForeignLawsAreChecked(t *testing.T) {
+func TestOutagesOfCustomGeneratorsAreChecked(t *testing.T) {
 	for want, o := range map[string]Outage{
 		"From is 5s, want 0s or later, before 5s": {From: 5 * sec, To: 6 * sec, Action: sim.Crash{}},
 		"To is 1s, want later than From, 1s":      {From: sec, To: sec, Action: sim.Crash{}},
@@ -216,7 +216,7 @@ func TestOutagesOfForeignLawsAreChecked(t *testing.T) {
 		"Action.Node is n9, want n0 to n0":        {From: sec, To: 2 * sec, Action: sim.Crash{Node: 9}},
 	} {
 		_, err := Model{Laws: []Law{rogue(o)}, Until: 5 * sec}.Draw(1, 1)
-		require.ErrorContains(t, err, "fault: Model.Laws[0] (law): fault: Outage."+want)
+		require.ErrorContains(t, err, "fault: Model.Laws[0] (generator): fault: Outage."+want)
 	}
 }
 

@@ -47,7 +47,7 @@ func (p Plan) Schedule() sim.Schedule { return sim.Schedule(p) }
 func (p Plan) Validate(nodes int) error {
 	var errs []error
 	for i, e := range p {
-		q := problems{law: fmt.Sprintf("Plan[%d]", i)}
+		q := problems{subject: fmt.Sprintf("Plan[%d]", i)}
 		if e.Time < 0 {
 			q.add("Time is %v, want 0 or later", e.Time)
 		}
@@ -67,7 +67,7 @@ func Merge(plans ...Plan) Plan {
 	return all
 }
 
-func pauses(a sim.Action) bool {
+func isPause(a sim.Action) bool {
 	_, ok := a.(sim.Pause)
 	return ok
 }

@@ -37,7 +37,7 @@ func TestHoldByRole(t *testing.T) {
 	require.Equal(t, 5*time.Second, byRole.For)
 	want := sim.Hold{Name: "h", Type: "leader", From: []sim.NodeID{2}, OneWay: true, For: time.Second}
 	parsed, _ := byRole.parse()
-	require.Equal(t, want, parsed.on([]sim.NodeID{2}))
+	require.Equal(t, want, parsed.withHolders([]sim.NodeID{2}))
 }
 
 func TestBadHoldsAndBlocks(t *testing.T) {

@@ -53,7 +53,7 @@ func (h *Hits) Wants(k sim.Kind) bool { return k == sim.Custom }
 func (h *Hits) Observe(e *sim.Event) {
 	picked, _ := e.Action().(sim.Picked)
 	if planned, ok := picked.By.(deferred); ok {
-		h.hits = append(h.hits, hit{picked.By.String(), e.Time, picked.Action, planned.end(e.Time), byRole(picked.By)})
+		h.hits = append(h.hits, hit{picked.By.String(), e.Time, picked.Action, planned.end(e.Time), targetsRole(picked.By)})
 	}
 }
 

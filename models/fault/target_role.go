@@ -104,15 +104,15 @@ func (a *seeking) Apply(c *sim.Control) {
 	if a.Until > 0 && c.Now() >= a.Until {
 		return
 	}
-	whom, ok := a.holders(c.View)
+	holders, ok := a.holders(c.View)
 	if !ok {
 		if a.waits() {
 			c.Await(a)
 		}
 		return
 	}
-	act := a.on(whom)
-	c.RecordAction(whom[0], sim.Picked{By: a.ByRole, Action: act})
+	act := a.withHolders(holders)
+	c.RecordAction(holders[0], sim.Picked{By: a.ByRole, Action: act})
 	a.wrap(act).Apply(c)
 	if undo, end := Undo(act), a.end(c.Now()); undo != nil && end < sim.Never {
 		c.Later(end, a.wrap(undo))
@@ -153,19 +153,19 @@ func (a ByRole) Roles() []string {
 
 // holders returns a distinct node for each role, or false if there are too few.
 func (a *seeking) holders(v sim.View) ([]sim.NodeID, bool) {
-	var whom []sim.NodeID
+	var holders []sim.NodeID
 	for _, role := range a.roles {
-		free := slices.DeleteFunc(v.Holders(role), func(id sim.NodeID) bool { return !a.fits(v, id) || slices.Contains(whom, id) })
+		free := slices.DeleteFunc(v.Holders(role), func(id sim.NodeID) bool { return !a.canAffect(v, id) || slices.Contains(holders, id) })
 		if len(free) == 0 {
 			return nil, false
 		}
-		whom = append(whom, free[0])
+		holders = append(holders, free[0])
 	}
-	return whom, true
+	return holders, true
 }
 
-// fits reports whether the action would have an effect on a node in its current state.
-func (a *seeking) fits(v sim.View, id sim.NodeID) bool {
+// canAffect reports whether the action would have an effect on a node in its current state.
+func (a *seeking) canAffect(v sim.View, id sim.NodeID) bool {
 	switch a.template.(type) {
 	case sim.Recover:
 		return !v.Up(id)
@@ -177,12 +177,12 @@ func (a *seeking) fits(v sim.View, id sim.NodeID) bool {
 	return v.Up(id)
 }
 
-// on returns the action with nodes substituted for the roles. If a node would end up on both sides of a cut, it stays
+// withHolders returns the action with nodes substituted for the roles. If a node would end up on both sides of a cut, it stays
 // on the side that names its role, or on the first side if neither does.
-func (a *seeking) on(whom []sim.NodeID) sim.Action {
+func (a *seeking) withHolders(holders []sim.NodeID) sim.Action {
 	holder := func(id sim.NodeID) sim.NodeID {
-		if i := int(id - actions.FirstRole); i >= 0 && i < len(whom) {
-			return whom[i]
+		if i := int(id - actions.FirstRole); i >= 0 && i < len(holders) {
+			return holders[i]
 		}
 		return id
 	}
@@ -221,11 +221,11 @@ func (a ByRole) sample(nodes int) (act sim.Action, population int) {
 	if !ok {
 		return nil, nodes
 	}
-	var whom []sim.NodeID
+	var holders []sim.NodeID
 	for range s.roles {
-		whom = append(whom, sim.NodeID(nodes+len(whom)))
+		holders = append(holders, sim.NodeID(nodes+len(holders)))
 	}
-	return s.on(whom), nodes + len(whom)
+	return s.withHolders(holders), nodes + len(holders)
 }
 
 // affected returns how many nodes the action makes faulty, counting only faults of the given class.

@@ -114,8 +114,8 @@ func TestByRoleWithinABudget(t *testing.T) {
 }
 
 func TestCast(t *testing.T) {
-	law := Renewal{Nodes: []sim.NodeID{RoleNode(0)}, Kind: Isolate, Up: dist.Constant{Value: 10e9}, Down: dist.Constant{Value: 2e9}}
-	m := Model{Laws: []Law{Cast{Roles: []string{"king"}, Law: law}}, Until: 23e9}
+	generator := Renewal{Nodes: []sim.NodeID{RoleNode(0)}, Kind: Isolate, Up: dist.Constant{Value: 10e9}, Down: dist.Constant{Value: 2e9}}
+	m := Model{Laws: []Law{Cast{Roles: []string{"king"}, Law: generator}}, Until: 23e9}
 	plan, err := m.Draw(1, 3)
 	require.NoError(t, err)
 	require.Equal(t, "10s cut isolate.king.1 {king} | {n0 n1 n2} for 2s until 23s\n22s cut isolate.king.2 {king} | {n0 n1 n2} until 23s\n", plan.String())

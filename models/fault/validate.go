@@ -13,12 +13,12 @@ import (
 
 // problems collects the validation errors of a generator.
 type problems struct {
-	law  string
-	errs []error
+	subject string
+	errs    []error
 }
 
 func (p *problems) add(format string, args ...any) {
-	p.errs = append(p.errs, fmt.Errorf("fault: "+p.law+"."+format, args...))
+	p.errs = append(p.errs, fmt.Errorf("fault: "+p.subject+"."+format, args...))
 }
 
 func (p *problems) err() error { return errors.Join(p.errs...) }
@@ -36,7 +36,7 @@ func (p *problems) dist(field string, d dist.Dist) {
 	if d == nil {
 		p.add("%s is nil, want a distribution", field)
 	} else if err := d.Validate(); err != nil {
-		p.errs = append(p.errs, fmt.Errorf("fault: %s.%s: %w", p.law, field, err))
+		p.errs = append(p.errs, fmt.Errorf("fault: %s.%s: %w", p.subject, field, err))
 	}
 }
 
@@ -103,7 +103,7 @@ func (p *problems) action(field string, a sim.Action, nodes int) {
 		p.cutName(field, a.Name)
 	case sim.Cut:
 		p.cutName(field, a.Name)
-		q := problems{law: p.law + "." + field}
+		q := problems{subject: p.subject + "." + field}
 		q.sides(a, nodes)
 		p.errs = append(p.errs, q.errs...)
 	}
@@ -149,7 +149,7 @@ func (p *problems) kind(k Kind, d Degree, nodes int) {
 	switch {
 	case k == Stop || k.form() == nil:
 		p.add("Kind is %v, want a kind that ends: %s", k, kindsText(Stop))
-	case k.cuts() && nodes < 2:
+	case k.isCut() && nodes < 2:
 		p.add("Kind is %v with %d node, want at least 2", k, nodes)
 	}
 }
