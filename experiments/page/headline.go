@@ -63,13 +63,17 @@ func (f findings) causeOfFailure(o *scenario.Outcome) string {
 	if failed.Name == "linearizable" && failed.Verdict == sim.Violation { // any stale read violates that check
 		return f.causeOfStaleRead()
 	}
+	if cause := f.watch.OfTooFewRounds(o); cause != "" && brokenAssumption(o) == "" {
+		return cause
+	}
 	return cmp.Or(f.blocking, f.watch.OfTraitors(o))
 }
 
 // headline says why a run went as it did, what its clients experienced, what its overview shows, and whether its checks pass.
 // The wording of a failed check appears only if no cause is known.
 func (f findings) headline(o *scenario.Outcome) string {
-	cause := cmp.Or(f.causeOfFailure(o), f.causeOfStaleRead(), f.watch.OfLostWrites(o))
+	causeOfFailure := f.causeOfFailure(o)
+	cause := cmp.Or(causeOfFailure, f.causeOfStaleRead(), f.watch.OfLostWrites(o))
 	elections := f.watch.OfElections()
 	if elections == "" && f.views.Timing != nil {
 		elections = f.watch.OfSteadyLeader()
@@ -81,7 +85,7 @@ func (f findings) headline(o *scenario.Outcome) string {
 
 	var consequence, checks string
 	switch {
-	case failure(o) != "" && f.causeOfFailure(o) == "":
+	case failure(o) != "" && causeOfFailure == "":
 		checks = failure(o) + brokenAssumption(o)
 	case cause != "": // it says more than the checks would
 	case len(f.stale) > 0:

@@ -88,6 +88,7 @@ func (s served) floodsetRounds(t *testing.T) {
 	r.screenshot("lesson-floodset-three-rounds")
 	r.visit("#name=floodset&set=params.rounds=2")
 	require.True(t, r.headlineIsRed())
+	r.sees("headline", "despite 2 crashes takes 3 rounds")
 	r.screenshot("lesson-floodset-two-rounds")
 }
 

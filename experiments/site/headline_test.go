@@ -33,3 +33,23 @@ func TestFaultWithoutEffectIsNoComplaint(t *testing.T) {
 	require.False(t, run.Fails)
 	require.NotContains(t, run.Headline, "did not finish")
 }
+
+func TestHeadlineBlamesTheRoundsOnlyWithinTheAssumptions(t *testing.T) {
+	const source = `protocol: floodset
+params: {f: 2, rounds: 2}
+nodes: 4
+duration: 1s
+network: 20ms
+faults:
+  - {kind: crash, node: 0, at: 45ms, effect: 1}
+  - {kind: crash, node: 1, at: 95ms, effect: 1}
+`
+	const cause = "Agreement despite 2 crashes takes 3 rounds, not 2."
+	require.Contains(t, ownRun(t, source).Headline, cause)
+	require.Contains(t, ownRun(t, source, "params.rounds=3").Headline, "No check fails")
+	require.NotContains(t, ownRun(t, source, "params.bug=sends-only-input").Headline, cause)
+
+	late := ownRun(t, source, "network=70ms").Headline
+	require.NotContains(t, late, cause)
+	require.Contains(t, late, "outside the assumptions")
+}
