@@ -3,8 +3,10 @@ package primarybackup
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 )
@@ -124,4 +126,36 @@ func (s *Service) Inspect() sim.State {
 		state.Summary = fmt.Sprintf("replaced the primary %v because %s, and appointed %v", r.primary, r.because, s.view.Primary)
 	}
 	return state
+}
+
+// Badge shows the role and the view.
+func (p *Replica) Badge() (role, text string) {
+	switch {
+	case p.role == Primary && !p.serving && !p.refusesWrites():
+		return "unleased", viewText(p.view.Number)
+	case p.role == Backup && !p.view.has(p.id):
+		return "spare", viewText(p.view.Number)
+	}
+	return p.role.String(), viewText(p.view.Number)
+}
+
+var viewText = prose.Tabulated(func(n Number) string { return "view " + strconv.FormatUint(uint64(n), 10) })
+
+// Badge shows the view.
+func (s *Service) Badge() (role, text string) { return "views", s.view.String() }
+
+// Badge shows the view if this witness leads.
+func (w *witness) Badge() (role, text string) {
+	if w.service != nil {
+		return w.service.Badge()
+	}
+	return "", "witness"
+}
+
+// Inspect shows the view service if this witness leads, and otherwise its copy of the view.
+func (w *witness) Inspect() sim.State {
+	if w.service != nil {
+		return w.service.Inspect()
+	}
+	return sim.State{Fields: brief.Fields("ballot", w.disk.Promised, "view", w.view().Number), Summary: "kept a copy of the view"}
 }

@@ -1,6 +1,10 @@
 package primarybackup
 
-import "lightcone/sim"
+import (
+	"time"
+
+	"lightcone/sim"
+)
 
 // leased reports whether the primary may serve, according to its own clock.
 func (p *Replica) leased(env *sim.Env) bool {
@@ -75,4 +79,36 @@ func (p *Replica) reigns(now sim.Local) bool {
 		leased = leased || p.serving
 	}
 	return leased
+}
+
+// Grant returns how long the view service waits, on its own clock, between its last reply to a primary and installing
+// another. The old primary's lease has expired by then, provided that both clocks drift by at most Drift (rho). A lease
+// lasts at most Lease/(1-rho) of true time from when the primary sent its ping, which precedes the reply, and a wait of
+// W lasts at least W/(1+rho).
+func (c Config) Grant() time.Duration {
+	if c.Bug == NoDriftMargin {
+		return c.Lease
+	}
+	slow, fast := int64(million-c.Drift), int64(million+c.Drift)
+	whole, rest := int64(c.Lease)/slow, int64(c.Lease)%slow
+	return time.Duration(whole*fast + (rest*fast+slow-1)/slow)
+}
+
+// grant records the time by which a lease granted now is certain to have expired.
+func (s *Service) grant(env *sim.Env) {
+	if s.cfg.Lease > 0 {
+		s.granted, s.until = true, env.Now()+sim.Local(s.cfg.Grant())
+	}
+}
+
+// wait returns the time until all granted leases have expired.
+func (s *Service) wait(env *sim.Env) time.Duration {
+	mustWait := s.granted
+	if s.cfg.Bug == NoLeaseWait {
+		mustWait = false
+	}
+	if !mustWait {
+		return 0
+	}
+	return max(0, s.until.Sub(env.Now()))
 }

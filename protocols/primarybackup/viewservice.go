@@ -3,7 +3,6 @@ package primarybackup
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"lightcone/protocols/kv"
 	"lightcone/sim"
@@ -152,13 +151,6 @@ func (s *Service) alive(env *sim.Env) {
 	}
 }
 
-// grant records the time by which a lease granted now is certain to have expired.
-func (s *Service) grant(env *sim.Env) {
-	if s.cfg.Lease > 0 {
-		s.granted, s.until = true, env.Now()+sim.Local(s.cfg.Grant())
-	}
-}
-
 // onPropose changes the backups as the primary requests.
 func (s *Service) onPropose(env *sim.Env, from sim.NodeID, m Propose) {
 	v := s.view
@@ -214,19 +206,4 @@ func (s *Service) Clone() sim.Process {
 	c.change.answers = slices.Clone(s.change.answers)
 	c.pinged = slices.Clone(s.pinged)
 	return &c
-}
-
-// Badge shows the view.
-func (s *Service) Badge() (role, text string) { return "views", s.view.String() }
-
-// wait returns the time until all granted leases have expired.
-func (s *Service) wait(env *sim.Env) time.Duration {
-	mustWait := s.granted
-	if s.cfg.Bug == NoLeaseWait {
-		mustWait = false
-	}
-	if !mustWait {
-		return 0
-	}
-	return max(0, s.until.Sub(env.Now()))
 }

@@ -85,39 +85,6 @@ func (p *Replica) rollBack() {
 	}
 }
 
-// compact replaces the applied part of the log with a snapshot.
-func (p *Replica) compact(env *sim.Env) {
-	if p.cfg.Compact == 0 || p.saving || p.applied-p.log.base.Index < uint64(p.cfg.Compact) {
-		return
-	}
-	s := p.log.snapshot(p.applied, p.store.Clone())
-	p.log.compact(s, p.needless(env))
-	p.keepSnapshot(env, s)
-}
-
-// keepSnapshot writes the snapshot with which the log now starts. The records that it covers are deleted once it is
-// durable. One of the two keys holds the previous snapshot, so only one write may be in flight.
-func (p *Replica) keepSnapshot(env *sim.Env, s *Snapshot) {
-	p.snapshot, p.saving = s, true
-	p.snapshots++
-	env.Persist(ringKey("snapshot ", p.snapshots, 2), saved{p.snapshots, s})
-	env.Send(env.ID(), snapshotted{s.At})
-}
-
-type saved struct {
-	Count    uint64
-	Snapshot *Snapshot
-}
-
-func (p *Replica) onSnapshotted(env *sim.Env, m snapshotted) {
-	p.saving = false
-	p.durable = max(p.durable, m.at.Index)
-	for ; p.oldest <= m.at.Index; p.oldest++ {
-		env.Persist(logKey(p.oldest), nil)
-	}
-	p.afterWrite(env)
-}
-
 // recall recovers the durable state.
 func (p *Replica) recall(env *sim.Env) {
 	for i := range uint64(ring) {

@@ -324,3 +324,20 @@ func (c Config) succession() func(sim.View) error {
 		return nil
 	}
 }
+
+// viewService returns the running Service with the highest ballot, or nil.
+func (c *Config) viewService(v sim.View) (s *Service, at sim.NodeID, ballot uint64) {
+	for id := range sim.NodeID(c.first()) {
+		switch p := v.Process(id).(type) {
+		case *Service:
+			return p, id, 0
+		case *witness:
+			if p.service != nil && p.ballot > ballot {
+				s = p.service
+				at = id
+				ballot = p.ballot
+			}
+		}
+	}
+	return s, at, ballot
+}

@@ -5,7 +5,6 @@ import (
 
 	"lightcone/protocols/kv"
 	"lightcone/sim"
-	"lightcone/sim/brief"
 )
 
 // witness is one member of a replicated view service. The witnesses elect a leader, which runs the [Service] and keeps its
@@ -292,18 +291,24 @@ func (w *witness) Clone() sim.Process {
 	return &c
 }
 
-// Badge shows the view if this witness leads.
-func (w *witness) Badge() (role, text string) {
-	if w.service != nil {
-		return w.service.Badge()
+// maxWitnesses is more than real clusters have.
+const maxWitnesses = 9
+
+func (c *Config) tellWitnesses(env *sim.Env, m sim.Message) {
+	for id := range sim.NodeID(c.first()) {
+		env.Send(id, m)
 	}
-	return "", "witness"
 }
 
-// Inspect shows the view service if this witness leads, and otherwise its copy of the view.
-func (w *witness) Inspect() sim.State {
-	if w.service != nil {
-		return w.service.Inspect()
+func (c *Config) isMajority(witnesses int) bool { return 2*witnesses > c.first() }
+
+// mostWitnesses reports whether a condition holds for a majority of the witnesses.
+func (c *Config) mostWitnesses(holds func(sim.NodeID) bool) bool {
+	count := 0
+	for id := range sim.NodeID(c.first()) {
+		if holds(id) {
+			count++
+		}
 	}
-	return sim.State{Fields: brief.Fields("ballot", w.disk.Promised, "view", w.view().Number), Summary: "kept a copy of the view"}
+	return c.isMajority(count)
 }

@@ -157,23 +157,3 @@ func (s *Service) preferSuccessor(best answer) answer {
 	}
 	return best
 }
-
-// successor implements declare.Instance.Successor. Both servers need the view service for a switchover, and the new primary
-// needs enough backups to serve.
-func (c Config) successor(v sim.View, primary, server sim.NodeID) (held, last uint64, ok bool) {
-	p, ok := v.Process(primary).(*Replica)
-	if !ok || p.role != Primary || !slices.Contains(p.view.Backups, server) && !p.isUnnamed(server) {
-		return 0, 0, false
-	}
-	helps := func(id sim.NodeID) bool { return v.CanWrite(id) && v.Reaches(primary, id) && v.Reaches(server, id) }
-	if c.Failover == ViewService && !c.mostWitnesses(helps) {
-		return 0, 0, false
-	}
-	backups := 1 // the old primary
-	for _, id := range p.view.Backups {
-		if id != server && v.Reaches(server, id) && v.CanWrite(id) {
-			backups++
-		}
-	}
-	return p.peers[server].match, p.shipped(), !c.tooFew(backups)
-}

@@ -27,3 +27,19 @@ func (p *Replica) announceCommit(env *sim.Env, before uint64) {
 		}
 	}
 }
+
+// local reports whether a request is answered from the store.
+func (p *Replica) local(m kv.Request) bool {
+	return p.cfg.Reads == Local && isGet(m)
+}
+
+func isGet(m kv.Request) bool { return m.Op.Kind == kv.Get && !m.Register }
+
+// read serves a get from the store, once the store has applied every entry that the primary started with.
+func (p *Replica) read(env *sim.Env, from sim.NodeID, m kv.Request) {
+	if p.applied < p.took {
+		env.Send(from, kv.Reply{ID: m.ID, Status: kv.Unavailable})
+		return
+	}
+	env.Send(from, kv.Reply{ID: m.ID, Result: p.store.Get(m.Op.Key)})
+}

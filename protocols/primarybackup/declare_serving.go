@@ -7,6 +7,36 @@ import (
 	"lightcone/sim"
 )
 
+// Serving reports whether a write sent to the right server now would be acknowledged if nothing changed. That requires
+// a primary that is not paused and would accept the write, holding a lease if leases are used. It must also be
+// connected in both directions to enough of its backups that have not promised a later view.
+func (c Config) Serving(v sim.View) bool {
+	for id := range sim.NodeID(c.Servers) {
+		if servesAt(v, id) {
+			return true
+		}
+	}
+	return false
+}
+
+// servesAt is like [Config.Serving], for a write that is sent to the given server.
+func servesAt(v sim.View, id sim.NodeID) bool {
+	p, ok := v.Process(id).(*Replica)
+	return ok && v.CanWrite(id) && p.Serving(v.Local(id)) && p.cfg.backed(v, p)
+}
+
+// backed reports whether a primary can get the acknowledgments that it needs.
+func (c Config) backed(v sim.View, p *Replica) bool {
+	n := 0
+	for _, id := range p.view.Backups {
+		q, ok := v.Process(id).(*Replica)
+		if ok && v.Reaches(p.id, id) && v.CanWrite(id) && (c.Unfenced || q.promised <= p.view.Number) {
+			n++
+		}
+	}
+	return n >= c.acks(len(p.view.Backups))
+}
+
 // lacks implements declare.Instance.Lacks. With naive failover any running server takes over, so nothing is lacking.
 func (c Config) lacks(v sim.View) (cause, detail string) {
 	if c.first() == 0 {
@@ -67,4 +97,24 @@ func (c Config) lacks(v sim.View) (cause, detail string) {
 func (c Config) hasBackups(v sim.View, primary sim.NodeID) bool {
 	p, ok := v.Process(primary).(*Replica)
 	return ok && v.Works(primary) && c.backed(v, p)
+}
+
+// successor implements declare.Instance.Successor. Both servers need the view service for a switchover, and the new primary
+// needs enough backups to serve.
+func (c Config) successor(v sim.View, primary, server sim.NodeID) (held, last uint64, ok bool) {
+	p, ok := v.Process(primary).(*Replica)
+	if !ok || p.role != Primary || !slices.Contains(p.view.Backups, server) && !p.isUnnamed(server) {
+		return 0, 0, false
+	}
+	helps := func(id sim.NodeID) bool { return v.CanWrite(id) && v.Reaches(primary, id) && v.Reaches(server, id) }
+	if c.Failover == ViewService && !c.mostWitnesses(helps) {
+		return 0, 0, false
+	}
+	backups := 1 // the old primary
+	for _, id := range p.view.Backups {
+		if id != server && v.Reaches(server, id) && v.CanWrite(id) {
+			backups++
+		}
+	}
+	return p.peers[server].match, p.shipped(), !c.tooFew(backups)
 }

@@ -163,3 +163,24 @@ func (p *Replica) keptUpWith(v sim.View, id sim.NodeID, index uint64) bool {
 	responds := v.Local(p.id).Sub(q.heard) <= p.cfg.Timeout
 	return int(id) >= p.cfg.first() && responds && q.match >= index
 }
+
+// steadyView returns the latest view that a steady majority of the witnesses has, whether or not they have a leader, and a
+// witness that has it.
+func (c *Config) steadyView(v sim.View, steady steadiness) (view View, at sim.NodeID, ok bool) {
+	if s, isSingle := v.Process(0).(*Service); isSingle {
+		return s.view, 0, true
+	}
+	var latest accept
+	for id := range sim.NodeID(c.first()) {
+		w, isUp := v.Process(id).(*witness)
+		if !isUp || !c.mostWitnesses(func(other sim.NodeID) bool { return steady(id, other) }) {
+			continue
+		}
+		if !ok || w.disk.Accepted.after(latest) {
+			latest = w.disk.Accepted
+			at = id
+			ok = true
+		}
+	}
+	return latest.Register.View, at, ok
+}

@@ -1,0 +1,63 @@
+package primarybackup
+
+import (
+	"lightcone/protocols/declare"
+	"lightcone/sim"
+	"lightcone/sim/measure"
+)
+
+// counted holds the servers' counters.
+type counted struct {
+	promotions, transfers int
+	view                  Number // the latest view
+}
+
+func counting() declare.Counting[counted] {
+	return declare.Counting[counted]{
+		Add: func(sum *counted, l declare.Life) {
+			switch p := l.Process.(type) {
+			case *Replica:
+				sum.promotions += p.Counts().Promotions
+				sum.transfers += p.Counts().Transfers
+				sum.view = max(sum.view, p.View().Number)
+			case *Service:
+				sum.view = max(sum.view, p.View().Number)
+			}
+		},
+		Measures: func(p *declare.Period[counted]) []declare.Measure {
+			return []declare.Measure{
+				p.Total("views", "views", func(c *counted) int { return int(c.view) }),
+				p.Count("promotions", "promotions", func(c *counted) int { return c.promotions }),
+				p.Count("state transfers", "transfers", func(c *counted) int { return c.transfers }),
+			}
+		},
+	}
+}
+
+// failoverWatch reports a Watch's failover measurements as metrics.
+type failoverWatch struct{ *Watch }
+
+// Begin discards everything measured so far.
+func (w *failoverWatch) Begin(now sim.View) { w.Watch.Begin(now.Now()) }
+
+func (w *failoverWatch) Measures(v sim.View) []declare.Measure {
+	r := w.Report(v.Now())
+	measured := measure.Span{From: w.from, To: v.Now()}
+	overlap := w.overlap.Intervals(measured).Total()
+	losing := r.Lost > 0 && w.keepsLosing(measured)
+	downtime := declare.MeanDuration("downtime", "s", w.outages.downtimes(measured), measured)
+	if len(w.degraded.Intervals(measured)) > 0 {
+		downtime.Note = "downtime and takeover time leave out slowness and partial loss; see the longest time without a write, " +
+			"and the uptime seen by clients"
+	}
+	return []declare.Measure{
+		declare.Duration("two primaries", "s", overlap),
+		declare.Count("writes acknowledged", "writes", r.Acknowledged),
+		declare.Count("writes acknowledged by a stale primary", "writes", r.Contested),
+		declare.Count("writes lost", "writes", r.Lost),
+		declare.Duration("recovery point", "s", measure.Length{Duration: r.Reach, AtLeast: losing}),
+		declare.MeanDuration("takeover", "s", w.outages.takeover.Intervals(measured), measured),
+		downtime,
+		declare.Duration("longest time without a write", "s", w.outages.longestGap(measured)),
+	}
+}
