@@ -156,18 +156,3 @@ func (p *Dynamo) Clone() sim.Process {
 	}
 	return &c
 }
-
-// Badge shows whether the server is coordinating requests, and how many hints it holds.
-func (p *Dynamo) Badge() (role, text string) {
-	hints := 0
-	for i := range p.servers {
-		hints += len(p.pages[p.hintPage(sim.NodeID(i))].entries)
-	}
-	if hints > 0 {
-		text = fmt.Sprintf("%d hints", hints)
-	}
-	if slices.ContainsFunc(p.calls.open, func(c *call) bool { return !c.answered }) {
-		return "coordinator", text
-	}
-	return "replica", text
-}

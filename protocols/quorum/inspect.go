@@ -174,3 +174,35 @@ func (o *outcome) request() string {
 		return "the write " + key + "=" + brief.Text(o.op.Value)
 	}
 }
+
+// Badge shows whether the server is coordinating requests, and how many hints it holds.
+func (p *Dynamo) Badge() (role, text string) {
+	hints := 0
+	for i := range p.servers {
+		hints += len(p.pages[p.hintPage(sim.NodeID(i))].entries)
+	}
+	if hints > 0 {
+		text = fmt.Sprintf("%d hints", hints)
+	}
+	if slices.ContainsFunc(p.calls.open, func(c *call) bool { return !c.answered }) {
+		return "coordinator", text
+	}
+	return "replica", text
+}
+
+// Badge shows which operations the server is coordinating, and its last timestamp.
+func (p *ABD) Badge() (role, text string) {
+	if p.issue.stamp != (Stamp{}) {
+		text = "issued " + p.issue.stamp.String()
+	}
+	for _, o := range p.calls.open {
+		if o.writes() {
+			return "writer", text
+		}
+		role = "reader"
+	}
+	if role == "" {
+		role = "replica"
+	}
+	return role, text
+}

@@ -1,6 +1,9 @@
 package quorum
 
-import "lightcone/sim"
+import (
+	"lightcone/protocols/declare"
+	"lightcone/sim"
+)
 
 // Counts holds a server's counters since it last started.
 type Counts struct {
@@ -52,4 +55,35 @@ func CountsOf(v sim.View) Counts {
 		}
 	}
 	return c
+}
+
+func Counting(measures func(*declare.Period[Counts]) []declare.Measure) declare.Counting[Counts] {
+	return declare.Counting[Counts]{Measures: measures, Add: func(sum *Counts, l declare.Life) {
+		if c, ok := CountedBy(l.Process); ok {
+			sum.Add(c)
+		}
+	}}
+}
+
+func measures(p *declare.Period[Counts]) []declare.Measure {
+	syncs, exchanged := p.End.Syncs-p.Start.Syncs, p.End.Exchanged-p.Start.Exchanged
+	perSync := declare.Ratio("entries per sync", "entries", float64(exchanged), float64(syncs))
+	perSync.N = max(syncs, 1)
+	return []declare.Measure{
+		p.Count("replicas repaired", "entries", func(c *Counts) int { return c.Repaired }),
+		p.Count("hints kept", "hints", func(c *Counts) int { return c.HintsKept }),
+		p.Count("hints delivered", "hints", func(c *Counts) int { return c.HintsDelivered }),
+		p.Count("reads with siblings", "reads", func(c *Counts) int { return c.Siblings }),
+		p.Count("hashes compared", "hashes", func(c *Counts) int { return c.Compared }),
+		p.Count("entries exchanged", "entries", func(c *Counts) int { return c.Exchanged }),
+		perSync,
+		p.Count("tombstones collected", "tombstones", func(c *Counts) int { return c.Collected }),
+		Divergence(p.View),
+	}
+}
+
+// Divergence measures how many keys differ between the running replicas at the end. It describes a state and is not
+// a counter.
+func Divergence(v sim.View) declare.Measure {
+	return declare.Count("entries that differ", "entries", Diverged(v))
 }

@@ -2,10 +2,88 @@ package quorum
 
 import (
 	"fmt"
+	"slices"
 
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
+
+// call is a request that a Dynamo server coordinates.
+type call struct {
+	id      uint64
+	client  sim.NodeID
+	request uint64
+	op      kv.Op
+	span    int // the key's range
+	timer   sim.Timer
+	handOff sim.Timer
+
+	asked, got Set // positions of the replicas contacted, and of those that responded directly or through a stand-in
+	versions   []Version
+	answers    []answer // when reading: each server's response
+	writing    bool     // in the write phase; any read phase comes first
+	answered   bool     // the client has its reply
+	result     kv.Result
+	next       int    // position of the next server that can stand in
+	batch      uint64 // when writing: the batch that must be durable before the stamp is sent; 0 for none
+}
+
+// answer is one server's versions of a key.
+type answer struct {
+	from, of sim.NodeID // of is the replica; it differs from the sender (from) if the sender is a stand-in
+	versions []Version
+}
+
+func (c *call) number() uint64 { return c.id }
+func (c *call) reader() reader { return reader{c.client, c.op.Key} }
+func (c *call) writes() bool   { return c.writing && !c.answered }
+func (c *call) about() string  { return c.op.Key }
+
+func (c *call) clone() *call {
+	d := *c
+	d.answers = slices.Clone(c.answers)
+	return &d
+}
+
+// newCall starts a call and its timers.
+func (p *Dynamo) newCall(env *sim.Env, client sim.NodeID, m kv.Request) *call {
+	n := p.cfg.Quorums.Size()
+	c := &call{id: p.calls.next(), client: client, request: m.ID, op: m.Op, span: p.place(m.Op.Key).span, asked: all(n), next: n}
+	if m.Op.Kind != kv.Put {
+		c.asked = p.cfg.readFrom(c.span, p.id)
+	}
+	if t, ok := p.cfg.Quorums.(Threshold); ok && p.cfg.Narrow {
+		c.asked = p.choose(env, t.R)
+		if m.Op.Kind == kv.Put {
+			c.asked = p.choose(env, t.W)
+		}
+	}
+	c.timer = env.After(p.cfg.Timeout, expire{c.id})
+	if p.cfg.HandOff > 0 && (p.cfg.Sloppy || m.Op.Kind.Writes()) {
+		c.handOff = env.After(p.cfg.HandOff, handOff{c.id})
+	}
+	p.calls.add(c)
+	return c
+}
+
+// choose returns a uniformly random set of k replica positions.
+func (p *Dynamo) choose(env *sim.Env, k int) Set {
+	var s Set
+	for _, i := range env.Rand().Perm(p.cfg.Quorums.Size())[:k] {
+		s = s.With(i)
+	}
+	return s
+}
+
+// end ends a call that has been answered. A read then repairs the stale replicas that it found.
+func (p *Dynamo) end(env *sim.Env, c *call) {
+	env.Cancel(c.timer)
+	env.Cancel(c.handOff)
+	if p.cfg.Repair && !c.writing {
+		p.repair(env, c)
+	}
+	p.calls.remove(c)
+}
 
 // read asks the replicas for their versions.
 func (p *Dynamo) read(env *sim.Env, c *call) {

@@ -1,0 +1,72 @@
+package quorum
+
+import (
+	"cmp"
+	"slices"
+
+	"lightcone/sim"
+)
+
+// coordinated is a request that a server coordinates.
+type coordinated[C any] interface {
+	comparable
+	number() uint64
+	about() string // the key
+	writes() bool  // writes have been sent and not yet acknowledged
+	clone() C
+}
+
+// calls holds a coordinator's requests in flight, by number. Numbers are not reused after a restart, so a late response
+// to an earlier call cannot count for a later one.
+type calls[C coordinated[C]] struct {
+	open []C // ascending
+	last uint64
+}
+
+// start initializes the numbering for an incarnation.
+func (c *calls[C]) start(env *sim.Env, bug Bug) {
+	if bug != CallsReused {
+		c.last = uint64(env.Incarnation()) << 32
+	}
+}
+
+func (c *calls[C]) next() uint64 { c.last++; return c.last }
+
+func (c *calls[C]) add(x C) { c.open = append(c.open, x) }
+
+func (c *calls[C]) index(number uint64) (int, bool) {
+	return slices.BinarySearchFunc(c.open, number, func(x C, n uint64) int { return cmp.Compare(x.number(), n) })
+}
+
+// find returns the call with the given number, or the zero C if it has ended.
+func (c *calls[C]) find(number uint64) (x C) {
+	if i, ok := c.index(number); ok {
+		x = c.open[i]
+	}
+	return x
+}
+
+func (c *calls[C]) remove(x C) {
+	if i, ok := c.index(x.number()); ok {
+		c.open = slices.Delete(c.open, i, i+1)
+	}
+}
+
+// writers returns the number of calls that are writing a key.
+func (c *calls[C]) writers(key string) int {
+	n := 0
+	for _, x := range c.open {
+		if x.about() == key && x.writes() {
+			n++
+		}
+	}
+	return n
+}
+
+func (c calls[C]) clone() calls[C] {
+	c.open = slices.Clone(c.open)
+	for i := range c.open {
+		c.open[i] = c.open[i].clone()
+	}
+	return c
+}

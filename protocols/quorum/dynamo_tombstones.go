@@ -1,0 +1,17 @@
+package quorum
+
+import "lightcone/sim"
+
+// collectTombstones deletes tombstones older than Grace. By then the values that they hid must be gone from all
+// replicas, hints and messages, or they will reappear.
+func (p *Dynamo) collectTombstones(env *sim.Env) {
+	for i := range p.ranges * p.leaves {
+		for _, e := range p.pages[i].entries {
+			if len(e.Versions) == 1 && e.Versions[0].Deleted && env.Wall()-e.Versions[0].Stamp.Time > sim.Local(p.cfg.Grace) {
+				p.set(i, e.Key, nil)
+				p.Collected++
+			}
+		}
+	}
+	env.After(p.cfg.CollectTick, collect{})
+}
