@@ -30,14 +30,14 @@ func (m Append) end() uint64 { return m.Prev.Index + uint64(len(m.Entries)) }
 func (p *Replica) onEarly(env *sim.Env, m Append) {
 	heartbeat := len(m.Entries) == 0
 	if !heartbeat {
-		p.reordering.keep(m, env.Now())
+		p.reordering.insert(m, env.Now())
 	}
 	have, asked := p.askForGaps(env, m.Prev.Index)
 	switch {
 	case have < m.Prev.Index: // no entry has followed this gap, and perhaps none will
 		p.askFor(env, have+1, m.Prev.Index)
 	case heartbeat && !asked:
-		p.confirm(env) // the primary takes silence for a failure
+		p.sendAppended(env) // the primary takes silence for a failure
 	}
 }
 
@@ -52,7 +52,7 @@ func (p *Replica) askForGaps(env *sim.Env, upTo uint64) (have uint64, asked bool
 		if prev > upTo {
 			break
 		}
-		if have < prev && !e.asked && r.overtaken(i, env.Now()) >= r.window {
+		if have < prev && !e.asked && r.longestWait(i, env.Now()) >= r.window {
 			p.askFor(env, have+1, prev)
 			e.asked = true
 			asked = true
@@ -66,8 +66,8 @@ func (p *Replica) askFor(env *sim.Env, first, last uint64) {
 	env.Send(p.source.node, Missing{Number: p.source.number, Want: first, upTo: last})
 }
 
-// keep buffers a message. Of two messages that begin at the same index, it keeps the longer.
-func (r *reordering) keep(m Append, now sim.Local) {
+// insert buffers a message. Of two messages that begin at the same index, it keeps the longer.
+func (r *reordering) insert(m Append, now sim.Local) {
 	i := r.find(m.Prev.Index)
 	switch {
 	case i == len(r.early) || r.early[i].message.Prev.Index != m.Prev.Index:
@@ -86,8 +86,8 @@ func (r *reordering) find(prev uint64) int {
 	return i
 }
 
-// overtaken returns for how long the buffer has had any of the messages from place i on.
-func (r *reordering) overtaken(i int, now sim.Local) time.Duration {
+// longestWait returns for how long the buffer has had any of the messages from place i on.
+func (r *reordering) longestWait(i int, now sim.Local) time.Duration {
 	var longest time.Duration
 	for _, e := range r.early[i:] {
 		longest = max(longest, now.Sub(e.arrived))
@@ -95,17 +95,17 @@ func (r *reordering) overtaken(i int, now sim.Local) time.Duration {
 	return longest
 }
 
-// learn widens the window if later entries have overtaken a message. A resent entry says nothing about the network.
-func (r *reordering) learn(env *sim.Env, m Append, limit time.Duration) {
+// widenWindow widens the window if later entries have overtaken a message. A resent entry says nothing about the network.
+func (r *reordering) widenWindow(env *sim.Env, m Append, limit time.Duration) {
 	if !m.original || len(r.early) == 0 {
 		return // without reading the clock, which would make an exhaustive search branch on every Append
 	}
-	late := r.overtaken(r.find(m.end()), env.Now())
+	late := r.longestWait(r.find(m.end()), env.Now())
 	r.window = max(r.window, min(late, limit))
 }
 
-// next removes and returns the first buffered message, if it connects to a log that ends at last.
-func (r *reordering) next(last uint64) (Append, bool) {
+// popConnected removes and returns the first buffered message, if it connects to a log that ends at last.
+func (r *reordering) popConnected(last uint64) (Append, bool) {
 	if len(r.early) == 0 || r.early[0].message.Prev.Index > last {
 		return Append{}, false
 	}

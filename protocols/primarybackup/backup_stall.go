@@ -18,10 +18,10 @@ type stall struct {
 	probeTicks int  // ticks since that probe was issued
 }
 
-// probes is the number of consecutive writes that a stalled disk must finish in time. Catching up proves nothing, since
+// probesToRecover is the number of consecutive writes that a stalled disk must finish in time. Catching up proves nothing, since
 // any disk does so when clients are idle, and the server would then stall the service again. A slow disk may also finish
 // one write in time by chance.
-const probes = 4
+const probesToRecover = 4
 
 const probeKey = "probe"
 
@@ -35,7 +35,7 @@ func (p *Replica) watchDisk(env *sim.Env) {
 	s := &p.stall
 	if p.role == Backup && p.durable < p.log.last() {
 		if p.cfg.timedOut(s.ticks) {
-			s.probesLeft = probes
+			s.probesLeft = probesToRecover
 		}
 		s.ticks++
 	}
@@ -43,7 +43,7 @@ func (p *Replica) watchDisk(env *sim.Env) {
 		return
 	}
 	if p.role == Backup && p.view.has(p.id) {
-		p.confirm(env)
+		p.sendAppended(env)
 	}
 	if s.probing {
 		s.probeTicks++
@@ -59,12 +59,12 @@ func (p *Replica) onProbed() {
 	s := &p.stall
 	s.probing = false
 	if p.cfg.timedOut(s.probeTicks) {
-		s.probesLeft = probes
+		s.probesLeft = probesToRecover
 	} else if s.active() {
 		s.probesLeft--
 	}
 }
 
-// sitsOut reports whether the replica ignores the entries and snapshots of a view, which would only add to the backlog
+// ignoresView reports whether the replica ignores the entries and snapshots of a view, which would only add to the backlog
 // of its disk. A member of the view takes them even so, since a write or a view change may be waiting for it.
-func (p *Replica) sitsOut(v View) bool { return p.stall.active() && !v.has(p.id) }
+func (p *Replica) ignoresView(v View) bool { return p.stall.active() && !v.has(p.id) }

@@ -15,11 +15,11 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// weather generates the faults for a seed and a number of servers.
-type weather func(servers int) func(seed uint64, cfg *sim.Config)
+// faultPlan generates the faults for a seed and a number of servers.
+type faultPlan func(servers int) func(seed uint64, cfg *sim.Config)
 
 // verdict runs one seed, and returns the property or history check that failed, or "" if none did.
-func verdict(t testing.TB, c pb.Config, l load, w weather, seed uint64) (fell, detail string) {
+func verdict(t testing.TB, c pb.Config, l load, w faultPlan, seed uint64) (failed, detail string) {
 	t.Helper()
 	cfg := world(c, l)
 	cfg.Seed = seed
@@ -60,7 +60,7 @@ type hunt struct {
 	bug    pb.Bug
 	cfg    pb.Config
 	load   load
-	in     weather
+	in     faultPlan
 	within uint64
 	by     []string
 }
@@ -88,9 +88,9 @@ func TestBugsAreCaught(t *testing.T) {
 			c := h.cfg
 			c.Bug = h.bug
 			for seed := uint64(1); seed <= h.within; seed++ {
-				if fell, detail := verdict(t, c, h.load, h.in, seed); fell != "" {
-					require.Contains(t, h.by, fell, detail)
-					t.Logf("seed %d: %s: %s", seed, fell, detail)
+				if failed, detail := verdict(t, c, h.load, h.in, seed); failed != "" {
+					require.Contains(t, h.by, failed, detail)
+					t.Logf("seed %d: %s: %s", seed, failed, detail)
 					return
 				}
 			}
@@ -104,8 +104,8 @@ func TestTheSameWithoutTheBug(t *testing.T) {
 	for _, h := range hunts {
 		t.Run(string(h.bug), func(t *testing.T) {
 			for seed := uint64(1); seed <= h.within && !long.Brief(); seed++ {
-				fell, detail := verdict(t, h.cfg, h.load, h.in, seed)
-				require.Empty(t, fell, fmt.Sprint("seed ", seed, ": ", detail))
+				failed, detail := verdict(t, h.cfg, h.load, h.in, seed)
+				require.Empty(t, failed, fmt.Sprint("seed ", seed, ": ", detail))
 			}
 		})
 	}
@@ -113,10 +113,10 @@ func TestTheSameWithoutTheBug(t *testing.T) {
 
 // Every bug is in the table, has a script in testdata, or is left to hunts that are not tuned to it.
 func TestEveryBugIsShown(t *testing.T) {
-	told := []pb.Bug{pb.PromiseNotPersisted}
+	scripted := []pb.Bug{pb.PromiseNotPersisted}
 	untuned := []pb.Bug{pb.LeasesForgotten, pb.LeaseFromReceipt, pb.ProposedNotAwaited, pb.SwitchoverWithoutCatchUp}
 	for _, b := range pb.Bugs() {
 		hunted := slices.ContainsFunc(hunts, func(h hunt) bool { return h.bug == b })
-		require.True(t, hunted || slices.Contains(told, b) || slices.Contains(untuned, b), b)
+		require.True(t, hunted || slices.Contains(scripted, b) || slices.Contains(untuned, b), b)
 	}
 }

@@ -13,24 +13,24 @@ import (
 // pretends to be.
 func (c Config) Properties() []sim.Property {
 	n := c.Servers
-	all := []sim.Property{c.each("a view has one primary", func() checker {
-		return &onePrimary{by: map[Number]tenure{}, known: make([]tenure, n)}
+	all := []sim.Property{c.invariant("a view has one primary", func() checker {
+		return &onePrimaryChecker{by: map[Number]tenure{}, known: make([]tenure, n)}
 	})}
 	if !c.Unfenced {
 		all = append(all,
-			c.each("logs agree", func() checker { return &matching{sums: map[Position]uint64{}, seen: make([]mark, n)} }),
-			c.each("stores agree", func() checker { return &agreement{hashes: map[Position]uint64{}, seen: make([]Position, n)} }))
+			c.invariant("logs agree", func() checker { return &logChecker{sums: map[Position]uint64{}, seen: make([]checkedPrefix, n)} }),
+			c.invariant("stores agree", func() checker { return &storeChecker{hashes: map[Position]uint64{}, seen: make([]Position, n)} }))
 	}
 	if c.Durable() {
-		all = append(all, c.each("no acknowledged write is lost", func() checker { return &ledger{seen: make([]turn, n)} }))
+		all = append(all, c.invariant("no acknowledged write is lost", func() checker { return &durabilityChecker{seen: make([]primaryProgress, n)} }))
 	}
 	if c.Failover != Naive {
-		all = append(all, sim.Property{Name: "views follow each other", Mode: sim.Always, Fresh: c.succession})
+		all = append(all, sim.Property{Name: "views follow each other", Mode: sim.Always, Fresh: c.newViewOrderCheck})
 	}
 	if c.Lease > 0 {
-		all = append(all, c.each("one primary at a time", func() checker { return &exclusion{primaries: make([]*Replica, n)} }))
+		all = append(all, c.invariant("one primary at a time", func() checker { return &leaseChecker{primaries: make([]*Replica, n)} }))
 	}
-	return append(all, c.some("an operation is executed", func(p *Replica) bool { return p.applied > 0 }))
+	return append(all, c.sometimes("an operation is executed", func(p *Replica) bool { return p.applied > 0 }))
 }
 
 // Durable reports whether an acknowledged write survives, as long as one server that has it recovers.
@@ -47,8 +47,8 @@ func (c Config) Linearizable() bool {
 // Coverage returns the events that a swarm of runs with faults should reach at least once.
 func (c Config) Coverage() []sim.Property {
 	return []sim.Property{
-		c.some("a backup takes over", func(p *Replica) bool { return p.counts.Promotions > 0 && int(p.id) != c.resolved().first() }),
-		c.some(snapshotTransferred, func(p *Replica) bool { return p.counts.Transfers > 0 }),
+		c.sometimes("a backup takes over", func(p *Replica) bool { return p.counts.Promotions > 0 && int(p.id) != c.withDefaults().firstReplica() }),
+		c.sometimes(snapshotTransferred, func(p *Replica) bool { return p.counts.Transfers > 0 }),
 	}
 }
 
@@ -73,20 +73,20 @@ func (p *Replica) AppliedAt() (term, index uint64) {
 
 // checker is a stateful check that is shown one replica at a time. p is nil if the replica is down.
 type checker interface {
-	see(v sim.View, id sim.NodeID, p *Replica) error
+	check(v sim.View, id sim.NodeID, p *Replica) error
 }
 
-// each returns an invariant that runs a checker on every replica that may have changed.
-func (c Config) each(name string, fresh func() checker) sim.Property {
+// invariant returns an invariant that runs a checker on every replica that may have changed.
+func (c Config) invariant(name string, fresh func() checker) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Always, Fresh: func() func(sim.View) error {
 		j, primed := fresh(), false
 		return func(v sim.View) error {
 			if id := v.Touched(); primed && id != sim.Nobody {
-				return c.look(j, v, id)
+				return c.checkReplica(j, v, id)
 			}
 			primed = true
 			for id := range sim.NodeID(c.Servers) {
-				if err := c.look(j, v, id); err != nil {
+				if err := c.checkReplica(j, v, id); err != nil {
 					return err
 				}
 			}
@@ -95,7 +95,7 @@ func (c Config) each(name string, fresh func() checker) sim.Property {
 	}}
 }
 
-func (c Config) look(j checker, v sim.View, id sim.NodeID) error {
+func (c Config) checkReplica(j checker, v sim.View, id sim.NodeID) error {
 	if int(id) >= c.Servers {
 		return nil
 	}
@@ -103,24 +103,24 @@ func (c Config) look(j checker, v sim.View, id sim.NodeID) error {
 	if !ok && v.Up(id) { // the view service
 		return nil
 	}
-	return j.see(v, id, p)
+	return j.check(v, id, p)
 }
 
-var errUnseen = errors.New("it never happened")
+var errNotReached = errors.New("it never happened")
 
-func (c Config) some(name string, holds func(*Replica) bool) sim.Property {
+func (c Config) sometimes(name string, holds func(*Replica) bool) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Sometimes, Check: func(v sim.View) error {
 		for id := range sim.NodeID(c.Servers) {
 			if p, ok := v.Process(id).(*Replica); ok && holds(p) {
 				return nil
 			}
 		}
-		return errUnseen
+		return errNotReached
 	}}
 }
 
-// onePrimary checks that a view has one primary: one incarnation of one node.
-type onePrimary struct {
+// onePrimaryChecker checks that a view has one primary: one incarnation of one node.
+type onePrimaryChecker struct {
 	by    map[Number]tenure
 	known []tenure // the latest, by node
 }
@@ -131,7 +131,7 @@ type tenure struct {
 	incarnation int
 }
 
-func (j *onePrimary) see(v sim.View, id sim.NodeID, p *Replica) error {
+func (j *onePrimaryChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil || p.role != Primary {
 		return nil
 	}
@@ -149,18 +149,18 @@ func (j *onePrimary) see(v sim.View, id sim.NodeID, p *Replica) error {
 	return nil
 }
 
-// matching checks that two logs with an entry of the same view at the same index are identical up to that entry.
-type matching struct {
+// logChecker checks that two logs with an entry of the same view at the same index are identical up to that entry.
+type logChecker struct {
 	sums map[Position]uint64
-	seen []mark
+	seen []checkedPrefix
 }
 
-// mark records how far a log has been checked.
-type mark struct {
+// checkedPrefix records how far a log has been checked.
+type checkedPrefix struct {
 	index, sum uint64
 }
 
-func (j *matching) see(_ sim.View, id sim.NodeID, p *Replica) error {
+func (j *logChecker) check(_ sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil {
 		return nil
 	}
@@ -176,17 +176,17 @@ func (j *matching) see(_ sim.View, id sim.NodeID, p *Replica) error {
 		}
 		j.sums[at] = sum
 	}
-	*m = mark{l.last(), l.sum(l.last())}
+	*m = checkedPrefix{l.last(), l.sum(l.last())}
 	return nil
 }
 
-// agreement checks that two stores are identical after the same entry, including their sessions.
-type agreement struct {
+// storeChecker checks that two stores are identical after the same entry, including their sessions.
+type storeChecker struct {
 	hashes map[Position]uint64
 	seen   []Position
 }
 
-func (j *agreement) see(_ sim.View, id sim.NodeID, p *Replica) error {
+func (j *storeChecker) check(_ sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil {
 		return nil
 	}
@@ -203,37 +203,37 @@ func (j *agreement) see(_ sim.View, id sim.NodeID, p *Replica) error {
 	return nil
 }
 
-// ledger checks that every write acknowledged by a primary is in the log of every later primary.
-type ledger struct {
+// durabilityChecker checks that every write acknowledged by a primary is in the log of every later primary.
+type durabilityChecker struct {
 	sums   []uint64 // by index-1: hash of the log up to an acknowledged entry; 0 for none
 	last   uint64   // the highest acknowledged index
 	at     Position // the position of that entry
 	newest Number   // the latest view in which an entry was acknowledged
-	seen   []turn
+	seen   []primaryProgress
 }
 
-// turn is a primary's state at the last check.
-type turn struct {
+// primaryProgress is a primary's state at the last check.
+type primaryProgress struct {
 	tenure
 	answered uint64
 }
 
-func (j *ledger) see(v sim.View, id sim.NodeID, p *Replica) error {
+func (j *durabilityChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil || p.role != Primary {
-		j.seen[id] = turn{}
+		j.seen[id] = primaryProgress{}
 		return nil
 	}
 	t := &j.seen[id]
 	if t.node != id || t.incarnation != v.Incarnation(id) || t.number == 0 {
-		*t = turn{answered: p.took}
-		if err := j.succeed(id, p); err != nil {
+		*t = primaryProgress{answered: p.took}
+		if err := j.checkNewPrimary(id, p); err != nil {
 			return err
 		}
 	}
 	t.tenure = tenure{p.view.Number, id, v.Incarnation(id)}
 	for ; t.answered < p.applied; t.answered++ {
 		if i := t.answered + 1; i > p.took && i > p.log.base.Index {
-			if err := j.enter(id, p.view.Number, p.log.position(i), p.log.sum(i)); err != nil {
+			if err := j.recordAcknowledged(id, p.view.Number, p.log.position(i), p.log.sum(i)); err != nil {
 				return err
 			}
 		}
@@ -241,9 +241,9 @@ func (j *ledger) see(v sim.View, id sim.NodeID, p *Replica) error {
 	return nil
 }
 
-// succeed compares a new primary's log with the acknowledged entries. A primary whose view was already outdated is
+// checkNewPrimary compares a new primary's log with the acknowledged entries. A primary whose view was already outdated is
 // exempt.
-func (j *ledger) succeed(id sim.NodeID, p *Replica) error {
+func (j *durabilityChecker) checkNewPrimary(id sim.NodeID, p *Replica) error {
 	switch {
 	case p.view.Number < j.newest:
 	case p.log.last() < j.last:
@@ -256,7 +256,7 @@ func (j *ledger) succeed(id sim.NodeID, p *Replica) error {
 	return nil
 }
 
-func (j *ledger) enter(id sim.NodeID, number Number, at Position, sum uint64) error {
+func (j *durabilityChecker) recordAcknowledged(id sim.NodeID, number Number, at Position, sum uint64) error {
 	if n := int(at.Index); n > len(j.sums) {
 		j.sums = slices.Grow(j.sums, n-len(j.sums))[:n]
 	}
@@ -272,32 +272,32 @@ func (j *ledger) enter(id sim.NodeID, number Number, at Position, sum uint64) er
 	return nil
 }
 
-// exclusion checks that no two nodes would accept a request at the same time. A paused node would not accept one.
-type exclusion struct {
+// leaseChecker checks that no two nodes would accept a request at the same time. A paused node would not accept one.
+type leaseChecker struct {
 	primaries []*Replica // by node; nil if the node is not a primary
 }
 
-func (j *exclusion) see(v sim.View, id sim.NodeID, p *Replica) error {
+func (j *leaseChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	j.primaries[id] = nil
 	if p == nil || p.role != Primary {
 		return nil
 	}
 	j.primaries[id] = p
-	if v.Paused(id) || !p.reigns(v.Local(id)) {
+	if v.Paused(id) || !p.mayServeLocalReads(v.Local(id)) {
 		return nil
 	}
 	for other, q := range j.primaries {
 		o := sim.NodeID(other)
-		if o != id && q != nil && v.Up(o) && !v.Paused(o) && q.reigns(v.Local(o)) {
+		if o != id && q != nil && v.Up(o) && !v.Paused(o) && q.mayServeLocalReads(v.Local(o)) {
 			return fmt.Errorf("%v serves in view %d, and %v in view %d", o, q.view.Number, id, p.view.Number)
 		}
 	}
 	return nil
 }
 
-// succession checks that view numbers never decrease and that each primary was a member of the previous view, or else
+// newViewOrderCheck checks that view numbers never decrease and that each primary was a member of the previous view, or else
 // the last resort that PromoteStale allows.
-func (c Config) succession() func(sim.View) error {
+func (c Config) newViewOrderCheck() func(sim.View) error {
 	var last View
 	var highest uint64
 	var lastResort Number // the latest view whose primary was chosen as one
@@ -327,7 +327,7 @@ func (c Config) succession() func(sim.View) error {
 
 // viewService returns the running Service with the highest ballot, or nil.
 func (c *Config) viewService(v sim.View) (s *Service, at sim.NodeID, ballot uint64) {
-	for id := range sim.NodeID(c.first()) {
+	for id := range sim.NodeID(c.firstReplica()) {
 		switch p := v.Process(id).(type) {
 		case *Service:
 			return p, id, 0

@@ -13,7 +13,7 @@ type steadiness = func(a, b sim.NodeID) bool
 
 // progress returns the guarantee of progress, or nil if even a complete view has too few backups.
 func (c Config) progress() *declare.Progress {
-	if c.tooFew(len(c.firstView().Backups)) {
+	if c.tooFewBackups(len(c.firstView().Backups)) {
 		return nil
 	}
 	settles := max(declare.Elections*c.Timeout, 2*c.Grant()) // a failover waits for the old lease
@@ -42,7 +42,7 @@ func (c Config) progress() *declare.Progress {
 func (c Config) enoughWithNaiveFailover(v sim.View, steady steadiness) bool {
 	for id := range sim.NodeID(c.Servers) {
 		if steady(id, id) {
-			return c.canForm(v, steady, c.around(id, steady))
+			return c.canFormView(v, steady, c.steadyGroup(id, steady))
 		}
 	}
 	return false
@@ -54,9 +54,9 @@ func (c Config) enoughWithViewService(v sim.View, steady steadiness) bool {
 	if !ok {
 		return false
 	}
-	overdue := c.overdue(v, steady, view, at)
-	group := c.around(at, steady)
-	if !steady(at, at) || !c.canForm(v, steady, group) {
+	overdue := c.overdueSpares(v, steady, view, at)
+	group := c.steadyGroup(at, steady)
+	if !steady(at, at) || !c.canFormView(v, steady, group) {
 		return false
 	}
 	if slices.Contains(group, view.Primary) {
@@ -71,22 +71,22 @@ func (c Config) enoughWithViewService(v sim.View, steady steadiness) bool {
 		return true
 	}
 	// The primary should have made the overdue spares backups, so leaving them out does not excuse a failed takeover.
-	return c.decides(view.Backups, group) || c.decides(slices.Concat(view.Backups, overdue), group)
+	return c.containsSealQuorum(view.Backups, group) || c.containsSealQuorum(slices.Concat(view.Backups, overdue), group)
 }
 
-// decides reports whether a group has enough of the backups to replace their primary.
-func (c Config) decides(backups, group []sim.NodeID) bool {
+// containsSealQuorum reports whether a group has enough of the backups to replace their primary.
+func (c Config) containsSealQuorum(backups, group []sim.NodeID) bool {
 	present := 0
 	for _, id := range backups {
 		if slices.Contains(group, id) {
 			present++
 		}
 	}
-	return present > 0 && present >= c.decisive(len(backups))
+	return present > 0 && present >= c.sealQuorum(len(backups))
 }
 
-// around returns the servers that are steadily connected to one server, including itself.
-func (c Config) around(center sim.NodeID, steady steadiness) (group []sim.NodeID) {
+// steadyGroup returns the servers that are steadily connected to one server, including itself.
+func (c Config) steadyGroup(center sim.NodeID, steady steadiness) (group []sim.NodeID) {
 	for id := range sim.NodeID(c.Servers) {
 		if steady(center, id) {
 			group = append(group, id)
@@ -95,9 +95,9 @@ func (c Config) around(center sim.NodeID, steady steadiness) (group []sim.NodeID
 	return group
 }
 
-// canForm reports whether a group of servers can form a view that serves. They must all reach each other, and no other
+// canFormView reports whether a group of servers can form a view that serves. They must all reach each other, and no other
 // server may take part. A server that answers the view service but not the new primary can block every view change.
-func (c Config) canForm(v sim.View, steady steadiness, group []sim.NodeID) bool {
+func (c Config) canFormView(v sim.View, steady steadiness, group []sim.NodeID) bool {
 	for _, member := range group {
 		for id := range sim.NodeID(c.Servers) {
 			if slices.Contains(group, id) {
@@ -109,9 +109,9 @@ func (c Config) canForm(v sim.View, steady steadiness, group []sim.NodeID) bool 
 			}
 		}
 	}
-	witnesses, _ := slices.BinarySearch(group, sim.NodeID(c.first()))
+	witnesses, _ := slices.BinarySearch(group, sim.NodeID(c.firstReplica()))
 	replicas := len(group) - witnesses
-	return replicas > 0 && !c.tooFew(replicas-1)
+	return replicas > 0 && !c.tooFewBackups(replicas-1)
 }
 
 // spares is what the guarantee remembers between polls about the servers outside one view.
@@ -122,11 +122,11 @@ type spares struct {
 	overdue []sim.NodeID
 }
 
-// overdue returns the spares that have kept up with the view's primary for so long that they should be backups. Once
+// overdueSpares returns the spares that have kept up with the view's primary for so long that they should be backups. Once
 // the primary stops working, the result stays as it is. A spare that is still catching up is never overdue, since no
 // bound holds for that: the link may be slower than the writes.
-func (c Config) overdue(v sim.View, steady steadiness, view View, service sim.NodeID) []sim.NodeID {
-	if len(view.Backups) >= c.mostBackups() {
+func (c Config) overdueSpares(v sim.View, steady steadiness, view View, service sim.NodeID) []sim.NodeID {
+	if len(view.Backups) >= c.maxBackups() {
 		return nil
 	}
 	type key struct{}
@@ -145,23 +145,23 @@ func (c Config) overdue(v sim.View, steady steadiness, view View, service sim.No
 			continue
 		}
 		s.since[id] = min(s.since[id], v.Now())
-		long := v.Now().Sub(s.since[id]) >= c.rejoins()
+		long := v.Now().Sub(s.since[id]) >= c.rejoinTimeout()
 		if long && steady(service, view.Primary) && steady(view.Primary, id) {
 			s.overdue = append(s.overdue, id)
 		}
 	}
-	s.shipped = primary.shipped()
+	s.shipped = primary.lastSendable()
 	return s.overdue
 }
 
-// rejoins returns how long a spare that keeps up may stay outside the view.
-func (c Config) rejoins() time.Duration { return declare.Elections * c.Timeout }
+// rejoinTimeout returns how long a spare that keeps up may stay outside the view.
+func (c Config) rejoinTimeout() time.Duration { return declare.Elections * c.Timeout }
 
 // keptUpWith reports whether a replica responds to this primary, and has confirmed its log up to an index.
 func (p *Replica) keptUpWith(v sim.View, id sim.NodeID, index uint64) bool {
 	q := &p.peers[id]
 	responds := v.Local(p.id).Sub(q.heard) <= p.cfg.Timeout
-	return int(id) >= p.cfg.first() && responds && q.match >= index
+	return int(id) >= p.cfg.firstReplica() && responds && q.match >= index
 }
 
 // steadyView returns the latest view that a steady majority of the witnesses has, whether or not they have a leader, and a
@@ -171,9 +171,9 @@ func (c *Config) steadyView(v sim.View, steady steadiness) (view View, at sim.No
 		return s.view, 0, true
 	}
 	var latest accept
-	for id := range sim.NodeID(c.first()) {
+	for id := range sim.NodeID(c.firstReplica()) {
 		w, isUp := v.Process(id).(*witness)
-		if !isUp || !c.mostWitnesses(func(other sim.NodeID) bool { return steady(id, other) }) {
+		if !isUp || !c.holdsForMajority(func(other sim.NodeID) bool { return steady(id, other) }) {
 			continue
 		}
 		if !ok || w.disk.Accepted.after(latest) {

@@ -22,11 +22,11 @@ func (c Config) Serving(v sim.View) bool {
 // servesAt is like [Config.Serving], for a write that is sent to the given server.
 func servesAt(v sim.View, id sim.NodeID) bool {
 	p, ok := v.Process(id).(*Replica)
-	return ok && v.CanWrite(id) && p.Serving(v.Local(id)) && p.cfg.backed(v, p)
+	return ok && v.CanWrite(id) && p.Serving(v.Local(id)) && p.cfg.hasEnoughBackups(v, p)
 }
 
-// backed reports whether a primary can get the acknowledgments that it needs.
-func (c Config) backed(v sim.View, p *Replica) bool {
+// hasEnoughBackups reports whether a primary can get the acknowledgments that it needs.
+func (c Config) hasEnoughBackups(v sim.View, p *Replica) bool {
 	n := 0
 	for _, id := range p.view.Backups {
 		q, ok := v.Process(id).(*Replica)
@@ -34,18 +34,18 @@ func (c Config) backed(v sim.View, p *Replica) bool {
 			n++
 		}
 	}
-	return n >= c.acks(len(p.view.Backups))
+	return n >= c.acksNeeded(len(p.view.Backups))
 }
 
 // lacks implements declare.Instance.Lacks. With naive failover any running server takes over, so nothing is lacking.
 func (c Config) lacks(v sim.View) (cause, detail string) {
-	if c.first() == 0 {
+	if c.firstReplica() == 0 {
 		return "", ""
 	}
 	service, viewService, _ := c.viewService(v)
 	if c.Witnesses > 1 {
 		hasMajority := func(id sim.NodeID) bool { return c.isMajority(v.Reached(id, c.Witnesses)) }
-		if !c.mostWitnesses(hasMajority) {
+		if !c.holdsForMajority(hasMajority) {
 			return "no view service", fmt.Sprintf("it takes %d of the %d witnesses", c.Witnesses/2+1, c.Witnesses)
 		}
 		if service == nil || !hasMajority(viewService) { // an election is due
@@ -61,14 +61,14 @@ func (c Config) lacks(v sim.View) (cause, detail string) {
 	view := service.View()
 	if v.Reaches(viewService, view.Primary) {
 		// A spare counts too, since it will become a backup.
-		others := v.Reached(view.Primary, c.Servers) - v.Reached(view.Primary, c.first()) - 1
-		if c.tooFew(others) {
+		others := v.Reached(view.Primary, c.Servers) - v.Reached(view.Primary, c.firstReplica()) - 1
+		if c.tooFewBackups(others) {
 			return "no backup", fmt.Sprintf("params.strict needs %d for a write, and the primary %v reaches %d", c.Acks, view.Primary, others)
 		}
 		return "", ""
 	}
-	if replicas := v.Reached(viewService, c.Servers) - v.Reached(viewService, c.first()); replicas > 0 && c.promotesStale() {
-		if c.tooFew(replicas - 1) {
+	if replicas := v.Reached(viewService, c.Servers) - v.Reached(viewService, c.firstReplica()); replicas > 0 && c.promotesStale() {
+		if c.tooFewBackups(replicas - 1) {
 			return "no backup", fmt.Sprintf("params.strict needs %d for a write, and a new primary would have %d", c.Acks, replicas-1)
 		}
 		return "", ""
@@ -79,8 +79,8 @@ func (c Config) lacks(v sim.View) (cause, detail string) {
 			left++
 		}
 	}
-	switch needed := c.decisive(len(view.Backups)); {
-	case left < max(needed, 1) && c.Lease > 0 && c.hasBackups(v, view.Primary):
+	switch needed := c.sealQuorum(len(view.Backups)); {
+	case left < max(needed, 1) && c.Lease > 0 && c.runsWithBackups(v, view.Primary):
 		return "no lease", fmt.Sprintf("the primary %v cannot reach the view service %v to renew its lease", view.Primary, viewService)
 	case left == 0 && slices.ContainsFunc(view.Backups, v.Works):
 		return "no view service", fmt.Sprintf("%v reaches neither the primary %v nor a backup, so the view cannot change", viewService, view.Primary)
@@ -93,21 +93,21 @@ func (c Config) lacks(v sim.View) (cause, detail string) {
 	return "", ""
 }
 
-// hasBackups reports whether a primary is running, and reaches the backups that a write needs.
-func (c Config) hasBackups(v sim.View, primary sim.NodeID) bool {
+// runsWithBackups reports whether a primary is running, and reaches the backups that a write needs.
+func (c Config) runsWithBackups(v sim.View, primary sim.NodeID) bool {
 	p, ok := v.Process(primary).(*Replica)
-	return ok && v.Works(primary) && c.backed(v, p)
+	return ok && v.Works(primary) && c.hasEnoughBackups(v, p)
 }
 
 // successor implements declare.Instance.Successor. Both servers need the view service for a switchover, and the new primary
 // needs enough backups to serve.
 func (c Config) successor(v sim.View, primary, server sim.NodeID) (held, last uint64, ok bool) {
 	p, ok := v.Process(primary).(*Replica)
-	if !ok || p.role != Primary || !slices.Contains(p.view.Backups, server) && !p.isUnnamed(server) {
+	if !ok || p.role != Primary || !slices.Contains(p.view.Backups, server) && !p.isSpareOfFullView(server) {
 		return 0, 0, false
 	}
 	helps := func(id sim.NodeID) bool { return v.CanWrite(id) && v.Reaches(primary, id) && v.Reaches(server, id) }
-	if c.Failover == ViewService && !c.mostWitnesses(helps) {
+	if c.Failover == ViewService && !c.holdsForMajority(helps) {
 		return 0, 0, false
 	}
 	backups := 1 // the old primary
@@ -116,5 +116,5 @@ func (c Config) successor(v sim.View, primary, server sim.NodeID) (held, last ui
 			backups++
 		}
 	}
-	return p.peers[server].match, p.shipped(), !c.tooFew(backups)
+	return p.peers[server].match, p.lastSendable(), !c.tooFewBackups(backups)
 }

@@ -6,9 +6,9 @@ import (
 	"lightcone/sim"
 )
 
-// watchPrimary restarts the timer that detects a silent primary under naive failover. Backups later in the order of
+// resetPromotionTimer restarts the timer that detects a silent primary under naive failover. Backups later in the order of
 // succession wait longer.
-func (p *Replica) watchPrimary(env *sim.Env) {
+func (p *Replica) resetPromotionTimer(env *sim.Env) {
 	if p.cfg.Failover != Naive || p.role != Backup {
 		return
 	}
@@ -39,14 +39,14 @@ func (p *Replica) onSilence(env *sim.Env) {
 			v.Backups = append(v.Backups, id)
 		}
 	}
-	p.prepare(env, v)
+	p.becomeCandidate(env, v)
 	p.promise(env, v.Number)
 	env.Send(env.ID(), decided{v.Number})
 }
 
 func (p *Replica) onDecided(env *sim.Env, m decided) {
 	if p.role == Candidate && m.number == p.view.Number {
-		p.begin(env)
-		p.tend(env)
+		p.becomePrimary(env)
+		p.tickPrimary(env)
 	}
 }

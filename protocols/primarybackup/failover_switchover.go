@@ -34,10 +34,10 @@ type nominee struct {
 	since  sim.Local
 }
 
-// isUnnamed reports whether a server is a replica that only the limit on standbys may keep out of the view.
-func (p *Replica) isUnnamed(id sim.NodeID) bool {
-	isReplica := p.cfg.first() <= int(id) && int(id) < p.cfg.Servers
-	return isReplica && !p.view.has(id) && len(p.view.Backups) == p.cfg.mostBackups()
+// isSpareOfFullView reports whether a server is a replica that only the limit on standbys may keep out of the view.
+func (p *Replica) isSpareOfFullView(id sim.NodeID) bool {
+	isReplica := p.cfg.firstReplica() <= int(id) && int(id) < p.cfg.Servers
+	return isReplica && !p.view.has(id) && len(p.view.Backups) == p.cfg.maxBackups()
 }
 
 // followUpNominee begins the switchover once its successor is a standby.
@@ -59,12 +59,12 @@ func (p *Replica) onTransferRequest(env *sim.Env, m TransferRequest) {
 		env.Note("refuses the switchover: it is not the primary, or has already begun one")
 		return
 	}
-	if p.isUnnamed(m.To) && p.healthy(env, m.To) {
+	if p.isSpareOfFullView(m.To) && p.isHealthy(env, m.To) {
 		p.nominee = nominee{active: true, server: m.To, since: env.Now()}
 		return
 	}
 	i := slices.IndexFunc(p.view.Backups, func(id sim.NodeID) bool {
-		return (m.To == id || m.To == sim.Nobody) && p.healthy(env, id)
+		return (m.To == id || m.To == sim.Nobody) && p.isHealthy(env, id)
 	})
 	if i < 0 {
 		env.Note("refuses the switchover: the successor must be a backup that responds")
@@ -73,12 +73,12 @@ func (p *Replica) onTransferRequest(env *sim.Env, m TransferRequest) {
 	p.draining = draining{active: true, successor: p.view.Backups[i], since: env.Now()}
 	p.stopServing(env)
 	p.release(env, p.log.last()) // the lag may be longer than a switchover may take
-	p.handOver(env)
+	p.maybeHandOver(env)
 }
 
-// handOver asks for the view change once every entry is acknowledged and on the successor's disk. The primary keeps
+// maybeHandOver asks for the view change once every entry is acknowledged and on the successor's disk. The primary keeps
 // its role until the view is sealed, so a lost request costs no failover.
-func (p *Replica) handOver(env *sim.Env) {
+func (p *Replica) maybeHandOver(env *sim.Env) {
 	if !p.draining.active {
 		return
 	}
@@ -124,11 +124,11 @@ type switchover struct {
 
 // onHandover starts the view change that the primary asks for.
 func (s *Service) onHandover(env *sim.Env, from sim.NodeID, m Handover) {
-	if from != s.view.Primary || m.Number != s.view.Number || !s.view.has(m.To) || s.changing() {
+	if from != s.view.Primary || m.Number != s.view.Number || !s.view.has(m.To) || s.isChanging() {
 		return
 	}
 	s.change.switchover = switchover{planned: true, successor: m.To}
-	s.replaceBecause(env, "it asked for a switchover")
+	s.startViewChangeBecause(env, "it asked for a switchover")
 }
 
 // awaitsSwitchover reports whether the choice of a primary must wait for the two servers that swap roles. With
@@ -138,13 +138,13 @@ func (s *Service) awaitsSwitchover(env *sim.Env) bool {
 	if !c.planned || env.Now().Sub(c.since) > s.cfg.Timeout {
 		return false
 	}
-	return c.answer(s.view.Primary) == nil || c.answer(c.successor) == nil
+	return c.answerFrom(s.view.Primary) == nil || c.answerFrom(c.successor) == nil
 }
 
 // preferSuccessor returns the answer of a switchover's successor if its log is as long as the best, and otherwise best.
 func (s *Service) preferSuccessor(best answer) answer {
 	c := &s.change
-	a := c.answer(c.successor)
+	a := c.answerFrom(c.successor)
 	if !c.planned || a == nil {
 		return best
 	}

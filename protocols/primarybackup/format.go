@@ -114,7 +114,7 @@ func (n Acknowledged) String() string { return fmt.Sprintf("acknowledges %v", n.
 
 // String shows whether a view change is in progress.
 func (s *Service) String() string {
-	if s.changing() {
+	if s.isChanging() {
 		return fmt.Sprintf("making view %d", s.issued)
 	}
 	return "at rest"

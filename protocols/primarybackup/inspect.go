@@ -58,7 +58,7 @@ func (p *Replica) summary() string {
 	switch {
 	case h.began <= 1 && len(silent) > 0:
 		return fmt.Sprintf("still acts as primary of view %d, although it no longer hears from %s", p.view.Number, brief.Names(silent))
-	case h.began <= 1 && alone && p.cfg.Servers-p.cfg.first() > 1:
+	case h.began <= 1 && alone && p.cfg.Servers-p.cfg.firstReplica() > 1:
 		return fmt.Sprintf("still serves as primary of view %d, and acknowledges writes alone because it stopped hearing from its backups", p.view.Number)
 	case h.began <= 1:
 		return ""
@@ -97,10 +97,10 @@ type replacing struct {
 	because string // empty if there was none
 }
 
-// replaceBecause is replace with a reason for Inspect.
-func (s *Service) replaceBecause(env *sim.Env, because string) {
+// startViewChangeBecause is startViewChange with a reason for Inspect.
+func (s *Service) startViewChangeBecause(env *sim.Env, because string) {
 	s.replacing = replacing{primary: s.view.Primary, because: because}
-	s.replace(env)
+	s.startViewChange(env)
 }
 
 // Inspect shows the progress of a view change, and its reason.

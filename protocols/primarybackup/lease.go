@@ -6,20 +6,20 @@ import (
 	"lightcone/sim"
 )
 
-// leased reports whether the primary may serve, according to its own clock.
-func (p *Replica) leased(env *sim.Env) bool {
+// mayServeNow reports whether the primary may serve, according to its own clock.
+func (p *Replica) mayServeNow(env *sim.Env) bool {
 	switch {
 	case p.cfg.Lease == 0:
 		return true
 	case p.cfg.Bug == LeaseByTimer:
 		return p.serving
 	}
-	return p.holds(env.Now())
+	return p.holdsLease(env.Now())
 }
 
-// holds reports whether the primary has an unexpired lease. Clock readings may be negative, so a zero lease field does
+// holdsLease reports whether the primary has an unexpired lease. Clock readings may be negative, so a zero lease field does
 // not mean that there is none.
-func (p *Replica) holds(now sim.Local) bool { return p.granted && now < p.lease }
+func (p *Replica) holdsLease(now sim.Local) bool { return p.granted && now < p.lease }
 
 // extendLease extends the lease, measured from when the answered ping was sent.
 func (p *Replica) extendLease(env *sim.Env, sent sim.Local) {
@@ -53,9 +53,9 @@ func (p *Replica) onExpired(env *sim.Env) {
 
 // startServing and stopServing record notes for observers, which cannot see the primary's clock.
 func (p *Replica) startServing(env *sim.Env) {
-	if p.role == Primary && !p.serving && !p.refusesWrites() && (p.cfg.Lease == 0 || p.holds(env.Now())) {
+	if p.role == Primary && !p.serving && !p.refusesWrites() && (p.cfg.Lease == 0 || p.holdsLease(env.Now())) {
 		p.serving = true
-		env.Note(Serving{p.view.Number, cut(p.log.spans, p.log.last())})
+		env.Note(Serving{p.view.Number, truncateSpans(p.log.spans, p.log.last())})
 	}
 }
 
@@ -67,14 +67,14 @@ func (p *Replica) stopServing(env *sim.Env) {
 }
 
 // Serving reports whether the replica would accept a write at the given local time.
-func (p *Replica) Serving(now sim.Local) bool { return p.reigns(now) && !p.refusesWrites() }
+func (p *Replica) Serving(now sim.Local) bool { return p.mayServeLocalReads(now) && !p.refusesWrites() }
 
-// reigns reports whether the replica is a primary that may serve local reads at the given local time.
-func (p *Replica) reigns(now sim.Local) bool {
+// mayServeLocalReads reports whether the replica is a primary that may serve local reads at the given local time.
+func (p *Replica) mayServeLocalReads(now sim.Local) bool {
 	if p.role != Primary {
 		return false
 	}
-	leased := p.cfg.Lease == 0 || p.holds(now)
+	leased := p.cfg.Lease == 0 || p.holdsLease(now)
 	if p.cfg.Bug == LeaseByTimer {
 		leased = leased || p.serving
 	}
@@ -94,15 +94,15 @@ func (c Config) Grant() time.Duration {
 	return time.Duration(whole*fast + (rest*fast+slow-1)/slow)
 }
 
-// grant records the time by which a lease granted now is certain to have expired.
-func (s *Service) grant(env *sim.Env) {
+// recordLease records the time by which a lease granted now is certain to have expired.
+func (s *Service) recordLease(env *sim.Env) {
 	if s.cfg.Lease > 0 {
 		s.granted, s.until = true, env.Now()+sim.Local(s.cfg.Grant())
 	}
 }
 
-// wait returns the time until all granted leases have expired.
-func (s *Service) wait(env *sim.Env) time.Duration {
+// leaseRemaining returns the time until all granted leases have expired.
+func (s *Service) leaseRemaining(env *sim.Env) time.Duration {
 	mustWait := s.granted
 	if s.cfg.Bug == NoLeaseWait {
 		mustWait = false

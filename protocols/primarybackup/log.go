@@ -70,14 +70,14 @@ func (l *log) sum(i uint64) uint64 {
 	return l.sums[i-l.base.Index-1]
 }
 
-// part returns at most n entries from index i, which must be above floor.
-func (l *log) part(i uint64, n int) []Entry {
+// slice returns at most n entries from index i, which must be above floor.
+func (l *log) slice(i uint64, n int) []Entry {
 	if i <= l.base.Index {
 		kept := l.kept[i-l.floor()-1:]
 		if len(kept) >= n {
 			return kept[:n:n]
 		}
-		return slices.Concat(kept, l.part(l.base.Index+1, n-len(kept)))
+		return slices.Concat(kept, l.slice(l.base.Index+1, n-len(kept)))
 	}
 	from := int(i - l.base.Index - 1)
 	to := min(len(l.entries), from+n)
@@ -98,11 +98,11 @@ func (l *log) append(e Entry) {
 func (l *log) truncate(i uint64) {
 	n := int(i - l.base.Index - 1)
 	l.entries, l.sums = slices.Clone(l.entries[:n]), slices.Clone(l.sums[:n])
-	l.spans = cut(l.spans, i-1)
+	l.spans = truncateSpans(l.spans, i-1)
 }
 
-// cut returns a copy of spans, a log's index ranges by view, truncated after the index last.
-func cut(spans []Span, last uint64) []Span {
+// truncateSpans returns a copy of spans, a log's index ranges by view, truncated after the index last.
+func truncateSpans(spans []Span, last uint64) []Span {
 	var c []Span
 	for _, s := range spans {
 		if n := len(c); n > 0 && c[n-1].Last >= last || last == 0 {
@@ -128,11 +128,11 @@ func (l *log) compact(s *Snapshot, needless uint64) {
 
 // snapshot returns a Snapshot of the store at index i.
 func (l *log) snapshot(i uint64, store *kv.Store) *Snapshot {
-	return &Snapshot{At: l.position(i), Sum: l.sum(i), Store: store, Spans: cut(l.spans, i)}
+	return &Snapshot{At: l.position(i), Sum: l.sum(i), Store: store, Spans: truncateSpans(l.spans, i)}
 }
 
-// after returns the empty log that follows a snapshot.
-func after(s *Snapshot) log { return log{base: s.At, baseSum: s.Sum, spans: slices.Clone(s.Spans)} }
+// logAfter returns the empty log that follows a snapshot.
+func logAfter(s *Snapshot) log { return log{base: s.At, baseSum: s.Sum, spans: slices.Clone(s.Spans)} }
 
 func (l log) clone() log {
 	l.entries, l.sums, l.spans = slices.Clone(l.entries), slices.Clone(l.sums), slices.Clone(l.spans)

@@ -99,7 +99,7 @@ func (w *Watch) Observe(e *sim.Event) {
 		w.countPrimaries(e.Time)
 	case sim.Persist:
 		if latest := e.Node == w.primary; latest || n.serving {
-			w.losses.persisted(e, latest)
+			w.losses.recordPersist(e, latest)
 		}
 	case sim.Note:
 		switch v := e.Value.(type) {
@@ -150,11 +150,11 @@ func (w *Watch) onServing(id sim.NodeID, now sim.Time, v Serving) {
 		return
 	}
 	w.newest, w.primary = v.Number, id
-	w.losses.succeeded(v.Log, func(id sim.NodeID) sim.Time { return w.nodes[id].ended })
+	w.losses.switchPrimary(v.Log, func(id sim.NodeID) sim.Time { return w.nodes[id].ended })
 }
 
 func (w *Watch) onAcknowledged(e *sim.Event, at Position) {
-	first, stale := w.losses.acknowledged(e, at, e.Node == w.primary)
+	first, stale := w.losses.recordAck(e, at, e.Node == w.primary)
 	if first {
 		w.report.Acknowledged++
 	}

@@ -36,8 +36,8 @@ func (l *losses) writeAt(at Position) write {
 	return write(mix(mix(0, uint64(at.View)), at.Index))
 }
 
-// persisted records a primary's disk write. Without fencing, even the latest primary overwrites its own entries.
-func (l *losses) persisted(e *sim.Event, latest bool) {
+// recordPersist records a primary's disk write. Without fencing, even the latest primary overwrites its own entries.
+func (l *losses) recordPersist(e *sim.Event, latest bool) {
 	switch v := e.Value.(type) {
 	case record:
 		index, _ := strconv.ParseUint(strings.TrimPrefix(e.Text, logPrefix), 10, 64) // as logKey wrote it
@@ -49,7 +49,7 @@ func (l *losses) persisted(e *sim.Event, latest bool) {
 		}
 	case saved:
 		if s := v.Snapshot; latest && !contains(l.log, s.At) {
-			l.log = cut(s.Spans, s.At.Index)
+			l.log = truncateSpans(s.Spans, s.At.Index)
 		}
 	}
 }
@@ -60,12 +60,12 @@ func (l *losses) endWith(at Position) {
 		l.log[n-1].Last++
 		return
 	}
-	l.log = append(cut(l.log, at.Index-1), Span{at.View, at.Index})
+	l.log = append(truncateSpans(l.log, at.Index-1), Span{at.View, at.Index})
 }
 
-// acknowledged records an acknowledgment. It reports whether this is the write's first, and whether it is the first by
+// recordAck records an acknowledgment. It reports whether this is the write's first, and whether it is the first by
 // a stale primary.
-func (l *losses) acknowledged(e *sim.Event, at Position, latest bool) (first, firstStale bool) {
+func (l *losses) recordAck(e *sim.Event, at Position, latest bool) (first, firstStale bool) {
 	if latest && !contains(l.log, at) { // the entry was not observed, because the caller forwards only notes
 		l.endWith(at)
 	}
@@ -78,8 +78,8 @@ func (l *losses) acknowledged(e *sim.Event, at Position, latest bool) (first, fi
 	return !again, !stale && !latest
 }
 
-// succeeded switches to the log of a later primary. The function ended returns when a node last stopped serving.
-func (l *losses) succeeded(log []Span, ended func(sim.NodeID) sim.Time) {
+// switchPrimary switches to the log of a later primary. The function ended returns when a node last stopped serving.
+func (l *losses) switchPrimary(log []Span, ended func(sim.NodeID) sim.Time) {
 	for i := range l.acks {
 		if a := &l.acks[i]; !contains(log, a.at) && contains(l.log, a.at) {
 			a.until = max(a.time, ended(a.node))

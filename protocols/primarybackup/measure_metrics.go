@@ -6,15 +6,15 @@ import (
 	"lightcone/sim/measure"
 )
 
-// counted holds the servers' counters.
-type counted struct {
+// counters holds the servers' counters.
+type counters struct {
 	promotions, transfers int
 	view                  Number // the latest view
 }
 
-func counting() declare.Counting[counted] {
-	return declare.Counting[counted]{
-		Add: func(sum *counted, l declare.Life) {
+func counting() declare.Counting[counters] {
+	return declare.Counting[counters]{
+		Add: func(sum *counters, l declare.Life) {
 			switch p := l.Process.(type) {
 			case *Replica:
 				sum.promotions += p.Counts().Promotions
@@ -24,11 +24,11 @@ func counting() declare.Counting[counted] {
 				sum.view = max(sum.view, p.View().Number)
 			}
 		},
-		Measures: func(p *declare.Period[counted]) []declare.Measure {
+		Measures: func(p *declare.Period[counters]) []declare.Measure {
 			return []declare.Measure{
-				p.Total("views", "views", func(c *counted) int { return int(c.view) }),
-				p.Count("promotions", "promotions", func(c *counted) int { return c.promotions }),
-				p.Count("state transfers", "transfers", func(c *counted) int { return c.transfers }),
+				p.Total("views", "views", func(c *counters) int { return int(c.view) }),
+				p.Count("promotions", "promotions", func(c *counters) int { return c.promotions }),
+				p.Count("state transfers", "transfers", func(c *counters) int { return c.transfers }),
 			}
 		},
 	}

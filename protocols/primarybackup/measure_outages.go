@@ -53,16 +53,16 @@ func (o *outages) stopIfIdle(now sim.Time) {
 	}
 }
 
-// release records the end of an operation.
-func (o *outages) release(now sim.Time, op operation) {
+// endOperation records the end of an operation.
+func (o *outages) endOperation(now sim.Time, op operation) {
 	if o.delayed[op] {
 		delete(o.delayed, op)
 		o.lastEnded = now
 	}
 }
 
-// abandon ends the operations of a client that has crashed.
-func (o *outages) abandon(now sim.Time, client sim.NodeID) {
+// endOperationsOf ends the operations of a client that has crashed.
+func (o *outages) endOperationsOf(now sim.Time, client sim.NodeID) {
 	before := len(o.delayed)
 	maps.DeleteFunc(o.delayed, func(op operation, _ bool) bool { return op.client == client })
 	if len(o.delayed) < before {
@@ -98,7 +98,7 @@ func (o *outages) waiting() bool { return o.owed || o.pending > 0 }
 func (o *outages) observe(e *sim.Event) {
 	o.started = o.started || measure.StartsFault(e)
 	if e.Kind == sim.Crashed {
-		o.abandon(e.Time, e.Node)
+		o.endOperationsOf(e.Time, e.Node)
 	}
 	switch note := e.Value.(type) {
 	case kv.Invoked:
@@ -115,7 +115,7 @@ func (o *outages) observe(e *sim.Event) {
 		}
 	case kv.Returned:
 		o.pending--
-		o.release(e.Time, operation{e.Node, note.ID})
+		o.endOperation(e.Time, operation{e.Node, note.ID})
 	case Acknowledged:
 		o.writes = true
 		// During an outage, a primary can still acknowledge a write that was in flight, or one whose client cannot hear it.

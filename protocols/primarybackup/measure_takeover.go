@@ -8,7 +8,7 @@ import "time"
 // average, as with any heartbeat timeout. The view service then seals the old view, chooses a primary, and waits until
 // it is ready.
 func (c Config) Takeover(delay, write time.Duration) (least, mean, most time.Duration) {
-	d := c.resolved()
+	d := c.withDefaults()
 	least, most = d.takeover(delay, write, d.Ping), d.takeover(delay, write, 0)
 	// The time is linear in the age of the last ping, so the mean is the midpoint.
 	return least, (least + most) / 2, most
@@ -20,7 +20,7 @@ func (c Config) takeover(delay, write, age time.Duration) time.Duration {
 		return delay + c.Timeout + write - age
 	}
 	steps := 5 * delay // ping, seal, sealed, lead, ready
-	if c.acks(len(c.firstView().Backups)-1) > 0 {
+	if c.acksNeeded(len(c.firstView().Backups)-1) > 0 {
 		steps += 2 * delay // the new primary's backups confirm that they are up to date
 	}
 	var round time.Duration // among the witnesses, for each write of the view service and for each lease

@@ -8,8 +8,8 @@ type ship struct{ at Position }
 // lags reports whether the primary holds new entries back.
 func (c *Config) lags() bool { return c.Replication == Async && c.Lag > 0 }
 
-// shipped returns the last index that may be sent to other servers, in an entry or in a snapshot.
-func (p *Replica) shipped() uint64 {
+// lastSendable returns the last index that may be sent to other servers, in an entry or in a snapshot.
+func (p *Replica) lastSendable() uint64 {
 	if p.withheld == 0 {
 		return p.log.last()
 	}
@@ -26,16 +26,16 @@ func (p *Replica) withhold(env *sim.Env, at Position) {
 
 // onShip sends the entries up to one whose lag has passed. The timer may be left over from an earlier time as primary.
 func (p *Replica) onShip(env *sim.Env, at Position) {
-	if p.shipped() < at.Index && at.Index <= p.log.last() && p.log.position(at.Index) == at {
+	if p.lastSendable() < at.Index && at.Index <= p.log.last() && p.log.position(at.Index) == at {
 		p.release(env, at.Index)
 	}
 }
 
 // release sends the withheld entries up to an index.
 func (p *Replica) release(env *sim.Env, upTo uint64) {
-	for p.shipped() < upTo {
+	for p.lastSendable() < upTo {
 		i := p.withheld
-		p.stream(env, p.log.position(i-1), p.log.part(i, 1)[0])
+		p.stream(env, p.log.position(i-1), p.log.slice(i, 1)[0])
 		p.withheld++
 	}
 	if p.withheld > p.log.last() {

@@ -18,53 +18,53 @@ func (p *Replica) chooseBackups(env *sim.Env) {
 		return
 	}
 	p.target = nil
-	if want := p.wanted(env); !slices.Equal(want, p.view.Backups) {
+	if want := p.wantedBackups(env); !slices.Equal(want, p.view.Backups) {
 		p.target = want
 	}
 }
 
-// wanted returns the backups that are healthy and are not behind, current members first.
-func (p *Replica) wanted(env *sim.Env) []sim.NodeID {
+// wantedBackups returns the backups that are healthy and are not behind, current members first.
+func (p *Replica) wantedBackups(env *sim.Env) []sim.NodeID {
 	want := []sim.NodeID{}
 	for _, id := range p.view.Backups {
-		if p.healthy(env, id) {
+		if p.isHealthy(env, id) {
 			want = append(want, id)
 		}
 	}
-	for id := sim.NodeID(p.cfg.first()); int(id) < p.cfg.Servers; id++ {
+	for id := sim.NodeID(p.cfg.firstReplica()); int(id) < p.cfg.Servers; id++ {
 		q := &p.peers[id]
 		caughtUp := q.current && q.match >= q.mark
-		if !p.view.has(id) && p.healthy(env, id) && caughtUp && !p.wouldDelayWrites(q) {
+		if !p.view.has(id) && p.isHealthy(env, id) && caughtUp && !p.wouldDelayWrites(q) {
 			want = append(want, id)
 		}
 	}
-	if i := slices.Index(want, p.nominee.server); p.nominee.active && i >= p.cfg.mostBackups() {
+	if i := slices.Index(want, p.nominee.server); p.nominee.active && i >= p.cfg.maxBackups() {
 		want[0] = p.nominee.server
 	}
-	return want[:min(len(want), p.cfg.mostBackups())]
+	return want[:min(len(want), p.cfg.maxBackups())]
 }
 
-// moveMarks raises the marks of the servers that are behind. A mark stays put once its server gets each entry as it is
+// raiseCatchUpMarks raises the marks of the servers that are behind. A mark stays put once its server gets each entry as it is
 // appended. Under load, confirmations trail the log by a round trip, and might never reach a mark that kept moving.
-func (p *Replica) moveMarks(env *sim.Env) {
+func (p *Replica) raiseCatchUpMarks(env *sim.Env) {
 	for id := range p.peers {
 		q := &p.peers[id]
-		if !p.healthy(env, sim.NodeID(id)) {
+		if !p.isHealthy(env, sim.NodeID(id)) {
 			q.current = false
 		}
 		if !q.current {
-			q.mark = min(p.commit, p.shipped())
+			q.mark = min(p.commit, p.lastSendable())
 		}
 	}
 }
 
-func (p *Replica) answers(env *sim.Env, id sim.NodeID) bool {
+func (p *Replica) isResponsive(env *sim.Env, id sim.NodeID) bool {
 	return env.Now().Sub(p.peers[id].heard) <= p.cfg.Timeout
 }
 
-// healthy reports whether a server responds and can write. A server with a stalled disk still answers heartbeats.
-func (p *Replica) healthy(env *sim.Env, id sim.NodeID) bool {
-	return p.answers(env, id) && !p.peers[id].stalled
+// isHealthy reports whether a server responds and can write. A server with a stalled disk still answers heartbeats.
+func (p *Replica) isHealthy(env *sim.Env, id sim.NodeID) bool {
+	return p.isResponsive(env, id) && !p.peers[id].stalled
 }
 
 // wouldDelayWrites reports whether writes would wait for a spare for longer than the timeout. A server behind a slow
@@ -82,7 +82,7 @@ func (p *Replica) propose(env *sim.Env) {
 		v := p.view
 		v.Backups = p.target
 		p.view, p.target = v, nil
-		p.keepPromise(env)
+		p.persistPromise(env)
 		p.noteBackups(env)
 	case !p.proposed:
 		p.proposed = true
@@ -102,38 +102,40 @@ func (p *Replica) onPong(env *sim.Env, m Pong) {
 		p.ping(env)
 	}
 	v := m.View
-	switch mine := p.mine(v); {
+	switch mine := p.isPrimaryOf(v); {
 	case v.Number < p.promised:
 	case !mine:
 		if v.Number > p.view.Number {
-			p.follow(env, v)
+			p.becomeBackup(env, v)
 		}
 	case p.role == Candidate && v.Number == p.view.Number:
 		p.ping(env)
-		p.begin(env)
+		p.becomePrimary(env)
 	case p.role == Primary && v.Number > p.view.Number:
-		p.goOn(env, v)
+		p.continueInView(env, v)
 	}
 	if m.Leased && p.role == Primary && v.Number == p.view.Number {
 		p.extendLease(env, m.Sent)
 	}
 }
 
-// mine reports whether this incarnation of the replica is the primary of a view.
-func (p *Replica) mine(v View) bool { return v.Primary == p.id && v.Incarnation == p.incarnation }
+// isPrimaryOf reports whether this incarnation of the replica is the primary of a view.
+func (p *Replica) isPrimaryOf(v View) bool {
+	return v.Primary == p.id && v.Incarnation == p.incarnation
+}
 
-// goOn continues as primary in a view with different backups.
-func (p *Replica) goOn(env *sim.Env, v View) {
+// continueInView continues as primary in a view with different backups.
+func (p *Replica) continueInView(env *sim.Env, v View) {
 	p.view, p.target, p.proposed = v, nil, false
 	p.promise(env, v.Number)
 	p.noteBackups(env)
-	for id := p.cfg.first(); id < p.cfg.Servers; id++ {
+	for id := p.cfg.firstReplica(); id < p.cfg.Servers; id++ {
 		if to := sim.NodeID(id); to != p.id {
-			p.send(env, to)
+			p.sendNext(env, to)
 		}
 	}
 	p.ping(env)
-	p.advance(env)
+	p.maybeCommit(env)
 }
 
 // onLead prepares to lead a view, unless the replica has since heard of a later one or restarted.
@@ -143,9 +145,9 @@ func (p *Replica) onLead(env *sim.Env, m Lead) {
 		return
 	}
 	p.stepDown(env)
-	p.prepare(env, v)
+	p.becomeCandidate(env, v)
 	if v.Number > p.promised {
 		p.promise(env, v.Number)
 	}
-	p.tend(env)
+	p.tickPrimary(env)
 }

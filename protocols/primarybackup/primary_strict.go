@@ -2,11 +2,11 @@ package primarybackup
 
 import "lightcone/sim"
 
-// tooFew reports whether strict mode forbids writes with this many backups.
-func (c *Config) tooFew(backups int) bool { return c.Strict && backups < c.Acks }
+// tooFewBackups reports whether strict mode forbids writes with this many backups.
+func (c *Config) tooFewBackups(backups int) bool { return c.Strict && backups < c.Acks }
 
 // lacksBackups reports whether strict mode forbids writes in the replica's view.
-func (p *Replica) lacksBackups() bool { return p.cfg.tooFew(len(p.view.Backups)) }
+func (p *Replica) lacksBackups() bool { return p.cfg.tooFewBackups(len(p.view.Backups)) }
 
 // refusesWrites reports whether the primary adds nothing to its log for now, even if it holds a lease.
 func (p *Replica) refusesWrites() bool { return p.lacksBackups() || p.draining.active }

@@ -5,8 +5,8 @@ import (
 	"lightcone/sim"
 )
 
-// readOwnCopy serves a get from the store, whatever the replica's role.
-func (p *Replica) readOwnCopy(env *sim.Env, from sim.NodeID, m kv.Request) {
+// serveStaleRead serves a get from the store, whatever the replica's role.
+func (p *Replica) serveStaleRead(env *sim.Env, from sim.NodeID, m kv.Request) {
 	if p.isRestoring {
 		env.Send(from, kv.Reply{ID: m.ID, Status: kv.Unavailable})
 		return
@@ -28,15 +28,15 @@ func (p *Replica) announceCommit(env *sim.Env, before uint64) {
 	}
 }
 
-// local reports whether a request is answered from the store.
-func (p *Replica) local(m kv.Request) bool {
+// isLocalRead reports whether a request is answered from the store.
+func (p *Replica) isLocalRead(m kv.Request) bool {
 	return p.cfg.Reads == Local && isGet(m)
 }
 
 func isGet(m kv.Request) bool { return m.Op.Kind == kv.Get && !m.Register }
 
-// read serves a get from the store, once the store has applied every entry that the primary started with.
-func (p *Replica) read(env *sim.Env, from sim.NodeID, m kv.Request) {
+// serveLocalRead serves a get from the store, once the store has applied every entry that the primary started with.
+func (p *Replica) serveLocalRead(env *sim.Env, from sim.NodeID, m kv.Request) {
 	if p.applied < p.took {
 		env.Send(from, kv.Reply{ID: m.ID, Status: kv.Unavailable})
 		return

@@ -25,8 +25,8 @@ func (s steady) Next(n uint64, _ *sim.Rand) (kv.Ask, bool) {
 	return kv.Ask{Wait: s.every, Open: true, Kind: s.kind, Key: "x"}, s.times == 0 || n < uint64(s.times)
 }
 
-// story holds the settings from a script's line "nodes N ARG...". The last nodes are clients, one for each put and get.
-type story struct {
+// script holds the settings from a script's line "nodes N ARG...". The last nodes are clients, one for each put and get.
+type script struct {
 	cfg     pb.Config
 	clients []kv.ClientConfig
 	drift   map[sim.NodeID]clock.PPB
@@ -37,7 +37,7 @@ type story struct {
 // read parses one argument: KEY=VALUE for a configuration field, "unjudged" to check no properties, disk=DURATION,
 // drift=NODE:PPM, or a client. A client is put=NODE:EVERY or get=NODE:EVERY, optionally followed by :TIMES. It contacts
 // that one server unless it is redirected.
-func (s *story) read(arg string) error {
+func (s *script) read(arg string) error {
 	key, value, _ := strings.Cut(arg, "=")
 	number, err := strconv.Atoi(value)
 	length, durationErr := time.ParseDuration(value)
@@ -85,18 +85,18 @@ func (s *story) read(arg string) error {
 	return err
 }
 
-func (s *story) client(w steady, server sim.NodeID) {
+func (s *script) client(w steady, server sim.NodeID) {
 	s.clients = append(s.clients, kv.ClientConfig{
 		Servers: s.cfg.Servers, Contacts: []sim.NodeID{server}, Workload: w,
 		Timeout: time.Second, NoDuplicates: true,
 	})
 }
 
-func (s *story) clock(id sim.NodeID, _ *sim.Rand) sim.Clock {
+func (s *script) clock(id sim.NodeID, _ *sim.Rand) sim.Clock {
 	return clock.Drift{By: s.drift[id]}
 }
 
-func (s *story) new(id sim.NodeID) sim.Process {
+func (s *script) new(id sim.NodeID) sim.Process {
 	if int(id) < s.cfg.Servers {
 		return pb.New(s.cfg, id)
 	}
@@ -104,7 +104,7 @@ func (s *story) new(id sim.NodeID) sim.Process {
 }
 
 func setup(nodes int, args []string) (sim.Config, error) {
-	s := &story{drift: map[sim.NodeID]clock.PPB{}}
+	s := &script{drift: map[sim.NodeID]clock.PPB{}}
 	clients := 0
 	for _, a := range args {
 		if strings.HasPrefix(a, "put=") || strings.HasPrefix(a, "get=") {

@@ -18,13 +18,13 @@ type partial struct {
 	offset int // bytes received
 }
 
-// needless returns the index up to which no server that responds needs the log. If compaction took the entries after a
+// discardableIndex returns the index up to which no server that responds needs the log. If compaction took the entries after a
 // snapshot in transit, its receiver would need another snapshot, and under load would never catch up. Likewise, etcd
 // does not compact its log while it sends a snapshot.
-func (p *Replica) needless(env *sim.Env) uint64 {
-	index := p.shipped()
-	for id := p.cfg.first(); id < len(p.peers); id++ {
-		if to := sim.NodeID(id); to == p.id || !p.answers(env, to) {
+func (p *Replica) discardableIndex(env *sim.Env) uint64 {
+	index := p.lastSendable()
+	for id := p.cfg.firstReplica(); id < len(p.peers); id++ {
+		if to := sim.NodeID(id); to == p.id || !p.isResponsive(env, to) {
 			continue
 		}
 		q := &p.peers[id]
@@ -37,18 +37,18 @@ func (p *Replica) needless(env *sim.Env) uint64 {
 	return index
 }
 
-// sendPiece sends the next snapshot chunk. It starts a transfer if none is in progress, or if the entries after the
+// sendChunk sends the next snapshot chunk. It starts a transfer if none is in progress, or if the entries after the
 // snapshot were compacted while the receiver was silent.
-func (p *Replica) sendPiece(env *sim.Env, to sim.NodeID) {
+func (p *Replica) sendChunk(env *sim.Env, to sim.NodeID) {
 	w := &p.peers[to].snapshotTransfer
 	if w.snapshot == nil || w.snapshot.At.Index < p.log.floor() {
-		w.snapshot = p.outgoing()
+		w.snapshot = p.snapshotToSend()
 		w.size = w.snapshot.Store.Size()
 		w.offset = 0
 	}
 	c := Chunk{View: p.view, At: w.snapshot.At, Offset: w.offset, Replaces: p.peers[to].beyond}
 	length := min(p.cfg.Chunk, w.size-w.offset)
-	lagging := c.At.Index > p.shipped()
+	lagging := c.At.Index > p.lastSendable()
 	if lagging || !p.maySendChunk(env, to, length) {
 		env.Send(to, c) // without data, the chunk is a heartbeat
 		return
@@ -70,7 +70,7 @@ func (p *Replica) maySendChunk(env *sim.Env, to sim.NodeID, length int) bool {
 	if !p.cfg.exceedsBatch(length) {
 		return !p.onlyProbes(env, to)
 	}
-	return p.answers(env, to) && (!w.inFlight || env.Now().Sub(w.sent) > p.cfg.Timeout)
+	return p.isResponsive(env, to) && (!w.inFlight || env.Now().Sub(w.sent) > p.cfg.Timeout)
 }
 
 func (c *Config) exceedsBatch(bytes int) bool { return bytes > c.Batch*entryOverhead }
@@ -83,8 +83,8 @@ func (p *Replica) keepsTransfer(q *peer, match uint64) bool {
 	return isNeeded && p.cfg.exceedsBatch(w.size)
 }
 
-// outgoing returns the snapshot to send to other servers.
-func (p *Replica) outgoing() *Snapshot {
+// snapshotToSend returns the snapshot to send to other servers.
+func (p *Replica) snapshotToSend() *Snapshot {
 	if p.cfg.Bug != NoSessionsInTransfer {
 		return p.snapshot
 	}
@@ -94,7 +94,7 @@ func (p *Replica) outgoing() *Snapshot {
 }
 
 func (p *Replica) onChunked(env *sim.Env, from sim.NodeID, m Chunked) {
-	q := p.heard(env, from, m.Number)
+	q := p.recordReply(env, from, m.Number)
 	if q == nil || q.snapshotTransfer.snapshot == nil || q.snapshotTransfer.snapshot.At.Index != m.Index || m.Offset >= q.snapshotTransfer.size {
 		return
 	}
@@ -102,13 +102,13 @@ func (p *Replica) onChunked(env *sim.Env, from sim.NodeID, m Chunked) {
 	if m.Offset != q.snapshotTransfer.offset {
 		q.snapshotTransfer.offset = m.Offset
 		q.snapshotTransfer.inFlight = false
-		p.sendPiece(env, from)
+		p.sendChunk(env, from)
 	}
 }
 
 // onChunk collects a snapshot, and installs it when it is complete.
 func (p *Replica) onChunk(env *sim.Env, from sim.NodeID, m Chunk) {
-	if !p.accepts(env, from, m.View) || p.saving || p.sitsOut(m.View) {
+	if !p.acceptView(env, from, m.View) || p.saving || p.ignoresView(m.View) {
 		return
 	}
 	if m.Replaces && p.matched == 0 {
@@ -116,7 +116,7 @@ func (p *Replica) onChunk(env *sim.Env, from sim.NodeID, m Chunk) {
 	}
 	if !p.restart && (p.log.has(m.At) || m.At.Index < p.log.base.Index) {
 		p.matched = max(p.matched, min(m.At.Index, p.log.last()))
-		p.confirm(env)
+		p.sendAppended(env)
 		return
 	}
 	if p.partial.at != m.At {
@@ -125,24 +125,24 @@ func (p *Replica) onChunk(env *sim.Env, from sim.NodeID, m Chunk) {
 	if m.Offset == p.partial.offset {
 		p.partial.offset += m.Length
 		if m.Snapshot != nil {
-			p.install(env, m.Snapshot)
+			p.installSnapshot(env, m.Snapshot)
 			return
 		}
 	}
 	env.Send(from, Chunked{m.View.Number, m.At.Index, p.partial.offset})
 }
 
-// install replaces the log and the store. The old log's records are deleted only once the snapshot is durable, since
+// installSnapshot replaces the log and the store. The old log's records are deleted only once the snapshot is durable, since
 // until then they may be the server's only copy of entries that it acknowledged.
-func (p *Replica) install(env *sim.Env, s *Snapshot) {
+func (p *Replica) installSnapshot(env *sim.Env, s *Snapshot) {
 	end := p.log.last()
-	p.log, p.store = after(s), s.Store.Clone()
+	p.log, p.store = logAfter(s), s.Store.Clone()
 	p.applied, p.commit, p.matched, p.durable = s.At.Index, s.At.Index, s.At.Index, 0
 	p.partial, p.restart = partial{}, false
 	p.isRestoring = false
-	p.retract(s.At.Index + 1)
+	p.lowerPeerIndexes(s.At.Index + 1)
 	p.counts.Transfers++
-	p.keepSnapshot(env, s)
+	p.persistSnapshot(env, s)
 	for i := end; i > s.At.Index; i-- {
 		env.Persist(logKey(i), nil)
 	}
@@ -154,16 +154,16 @@ func (p *Replica) compact(env *sim.Env) {
 		return
 	}
 	s := p.log.snapshot(p.applied, p.store.Clone())
-	p.log.compact(s, p.needless(env))
-	p.keepSnapshot(env, s)
+	p.log.compact(s, p.discardableIndex(env))
+	p.persistSnapshot(env, s)
 }
 
-// keepSnapshot writes the snapshot with which the log now starts. The records that it covers are deleted once it is
+// persistSnapshot writes the snapshot with which the log now starts. The records that it covers are deleted once it is
 // durable. One of the two keys holds the previous snapshot, so only one write may be in flight.
-func (p *Replica) keepSnapshot(env *sim.Env, s *Snapshot) {
+func (p *Replica) persistSnapshot(env *sim.Env, s *Snapshot) {
 	p.snapshot, p.saving = s, true
 	p.snapshots++
-	env.Persist(ringKey("snapshot ", p.snapshots, 2), saved{p.snapshots, s})
+	env.Persist(slotKey("snapshot ", p.snapshots, 2), saved{p.snapshots, s})
 	env.Send(env.ID(), snapshotted{s.At})
 }
 

@@ -20,11 +20,11 @@ type (
 	}
 )
 
-// ring is the number of keys through which promises rotate, so that several torn writes cannot destroy the last durable
+// slotCount is the number of keys through which promises rotate, so that several torn writes cannot destroy the last durable
 // promise.
-const ring = 16
+const slotCount = 16
 
-func ringKey(name string, count, size uint64) string {
+func slotKey(name string, count, size uint64) string {
 	return name + strconv.FormatUint(count%size, 10)
 }
 
@@ -35,19 +35,19 @@ func logKey(i uint64) string { return logPrefix + strconv.FormatUint(i, 10) }
 // promise promises not to take part in views before n.
 func (p *Replica) promise(env *sim.Env, n Number) {
 	p.promised = n
-	p.keepPromise(env)
+	p.persistPromise(env)
 }
 
-func (p *Replica) keepPromise(env *sim.Env) {
+func (p *Replica) persistPromise(env *sim.Env) {
 	p.promises++
 	if p.cfg.Bug == PromiseNotPersisted {
 		return
 	}
-	env.Persist(ringKey("promise ", p.promises, ring), promise{p.promises, p.promised, p.view})
+	env.Persist(slotKey("promise ", p.promises, slotCount), promise{p.promises, p.promised, p.view})
 }
 
-// write appends entries to the log and starts to write them to disk.
-func (p *Replica) write(env *sim.Env, entries ...Entry) {
+// appendAndPersist appends entries to the log and starts to write them to disk.
+func (p *Replica) appendAndPersist(env *sim.Env, entries ...Entry) {
 	for _, e := range entries {
 		prev := p.log.end().View
 		p.log.append(e)
@@ -69,7 +69,7 @@ func (p *Replica) truncate(env *sim.Env, i uint64) {
 	p.durable = min(p.durable, i-1)
 	p.matched = min(p.matched, i-1)
 	p.commit = min(p.commit, i-1)
-	p.retract(i)
+	p.lowerPeerIndexes(i)
 	if p.applied >= i {
 		p.rollBack()
 	}
@@ -85,21 +85,21 @@ func (p *Replica) rollBack() {
 	}
 }
 
-// recall recovers the durable state.
-func (p *Replica) recall(env *sim.Env) {
-	for i := range uint64(ring) {
-		v, _ := env.Recall(ringKey("promise ", i, ring))
+// restore recovers the durable state.
+func (p *Replica) restore(env *sim.Env) {
+	for i := range uint64(slotCount) {
+		v, _ := env.Recall(slotKey("promise ", i, slotCount))
 		if k, ok := v.(promise); ok && k.Count > p.promises { // otherwise missing, or a sim.Torn
 			p.promises, p.promised, p.view = k.Count, k.Number, k.View
 		}
 	}
 	for i := range uint64(2) {
-		v, _ := env.Recall(ringKey("snapshot ", i, 2))
+		v, _ := env.Recall(slotKey("snapshot ", i, 2))
 		if k, ok := v.(saved); ok && k.Count > p.snapshots {
 			p.snapshots, p.snapshot = k.Count, k.Snapshot
 		}
 	}
-	p.log = after(p.snapshot)
+	p.log = logAfter(p.snapshot)
 	p.store = p.snapshot.Store.Clone()
 	p.applied, p.commit = p.log.base.Index, p.log.base.Index
 	for {

@@ -118,7 +118,7 @@ func recovered(v sim.View, servers int) error {
 }
 
 // measured runs seeds with the given faults, and returns their reports.
-func measured(t *testing.T, c pb.Config, w weather, checker func(pb.Report)) {
+func measured(t *testing.T, c pb.Config, w faultPlan, checker func(pb.Report)) {
 	t.Helper()
 	watch := pb.NewWatch()
 	cfg := world(c, roaming())
@@ -184,7 +184,7 @@ func TestWhatTheVariantsCost(t *testing.T) {
 func driven(t *testing.T, c pb.Config, drift clock.PPB, delay time.Duration) (pb.Report, check.Verdict) {
 	t.Helper()
 	watch, rec := pb.NewWatch(), kv.NewRecorder()
-	s := &story{cfg: c} // one client writes to the second server, another reads from the first
+	s := &script{cfg: c} // one client writes to the second server, another reads from the first
 	s.client(steady{kind: kv.Put, every: 250 * time.Microsecond}, 2)
 	s.client(steady{kind: kv.Get, every: 250 * time.Microsecond}, 1)
 	cfg := world(c, load{clients: len(s.clients)})

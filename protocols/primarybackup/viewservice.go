@@ -45,8 +45,8 @@ type (
 // granted one.
 func (s *Service) Init(env *sim.Env) {
 	last := register{View: s.cfg.firstView(), Issued: 1}
-	for i := range uint64(ring) {
-		v, _ := env.Recall(ringKey("view ", i, ring))
+	for i := range uint64(slotCount) {
+		v, _ := env.Recall(slotKey("view ", i, slotCount))
 		if r, ok := v.(register); ok && r.Count > last.Count {
 			last = r
 		}
@@ -63,12 +63,12 @@ func (s *Service) resume(env *sim.Env, r register, mayHaveGranted bool) {
 		mayHaveGranted = false
 	}
 	if mayHaveGranted {
-		s.grant(env)
+		s.recordLease(env)
 	}
 	s.watchReplicas(env)
 	s.silence = env.After(s.cfg.Timeout, dead{})
 	if s.issued > s.view.Number {
-		s.replaceBecause(env, "a view change was pending when the view service restarted")
+		s.startViewChangeBecause(env, "a view change was pending when the view service restarted")
 	}
 }
 
@@ -98,45 +98,45 @@ func (s *Service) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 func (s *Service) Timeout(env *sim.Env, tag any) {
 	switch tag := tag.(type) {
 	case dead:
-		if !s.changing() {
-			s.replaceBecause(env, "its pings stopped arriving")
+		if !s.isChanging() {
+			s.startViewChangeBecause(env, "its pings stopped arriving")
 		}
 	case again:
-		s.onAgain(env, tag.n)
+		s.retryViewChange(env, tag.n)
 	case lapse:
-		s.inForce(env)
+		s.maybeInstallView(env)
 	default:
 		panic(fmt.Sprintf("primarybackup: unknown timer %T", tag))
 	}
 }
 
-// changing reports whether a view is being prepared or written.
-func (s *Service) changing() bool { return s.change.number != 0 || s.next.Number != 0 }
+// isChanging reports whether a view is being prepared or written.
+func (s *Service) isChanging() bool { return s.change.number != 0 || s.next.Number != 0 }
 
 // onPing tells a server the current view. A ping from the primary also resets its failure timer and renews its lease.
 // But if the primary has stepped down, or has restarted and so forgotten what it did in its view, onPing starts a view
 // change instead.
 func (s *Service) onPing(env *sim.Env, from sim.NodeID, m Ping) {
-	if a := s.change.answer(from); a != nil && a.incarnation == m.Incarnation {
+	if a := s.change.answerFrom(from); a != nil && a.incarnation == m.Incarnation {
 		a.heard = env.Now()
 	}
 	s.notePing(env, from, m)
 	leased := false
-	if from == s.view.Primary && !s.changing() {
+	if from == s.view.Primary && !s.isChanging() {
 		switch {
 		case m.Incarnation < s.view.Incarnation: // an old message
 		case m.Incarnation > s.view.Incarnation:
 			s.granted = false // the restart ended its lease
-			s.replaceBecause(env, "it restarted")
+			s.startViewChangeBecause(env, "it restarted")
 		case !m.Leads && m.Promised >= s.view.Number:
-			s.replaceBecause(env, "it stepped down")
+			s.startViewChangeBecause(env, "it stepped down")
 		default:
-			s.alive(env)
+			s.resetFailureTimer(env)
 			leased = s.cfg.Lease > 0
 		}
 	}
 	if leased {
-		s.grant(env)
+		s.recordLease(env)
 	}
 	if leased && s.host != nil && s.cfg.Bug != LeaseWithoutMajority {
 		s.host.sendOnceAccepted(env, from, Pong{s.view, m.Sent, leased})
@@ -145,7 +145,7 @@ func (s *Service) onPing(env *sim.Env, from sim.NodeID, m Ping) {
 	env.Send(from, Pong{s.view, m.Sent, leased})
 }
 
-func (s *Service) alive(env *sim.Env) {
+func (s *Service) resetFailureTimer(env *sim.Env) {
 	if !env.Reset(s.silence, s.cfg.Timeout) {
 		s.silence = env.After(s.cfg.Timeout, dead{})
 	}
@@ -154,23 +154,23 @@ func (s *Service) alive(env *sim.Env) {
 // onPropose changes the backups as the primary requests.
 func (s *Service) onPropose(env *sim.Env, from sim.NodeID, m Propose) {
 	v := s.view
-	if from != v.Primary || m.Incarnation != v.Incarnation || m.Number != v.Number || s.changing() {
+	if from != v.Primary || m.Incarnation != v.Incarnation || m.Number != v.Number || s.isChanging() {
 		env.Send(from, Pong{View: v})
 		return
 	}
 	s.issued++
 	v.Number, v.Backups = s.issued, m.Backups
-	s.decide(env, v)
+	s.installView(env, v)
 }
 
-// decide writes a view, which takes effect once it is durable.
-func (s *Service) decide(env *sim.Env, v View) {
+// installView writes a view, which takes effect once it is durable.
+func (s *Service) installView(env *sim.Env, v View) {
 	s.next = v
-	s.write(env, v)
+	s.persistRegister(env, v)
 }
 
-// write persists the current or upcoming view and the highest issued number.
-func (s *Service) write(env *sim.Env, v View) {
+// persistRegister persists the current or upcoming view and the highest issued number.
+func (s *Service) persistRegister(env *sim.Env, v View) {
 	s.writes++
 	if s.host != nil {
 		s.host.latest.Register = register{s.writes, v, s.issued}
@@ -178,7 +178,7 @@ func (s *Service) write(env *sim.Env, v View) {
 		return
 	}
 	if s.cfg.Bug != ViewNotPersisted {
-		env.Persist(ringKey("view ", s.writes, ring), register{s.writes, v, s.issued})
+		env.Persist(slotKey("view ", s.writes, slotCount), register{s.writes, v, s.issued})
 	}
 	env.Send(env.ID(), decided{s.issued})
 }
@@ -189,11 +189,11 @@ func (s *Service) onDecided(env *sim.Env, m decided) {
 	case s.next.Number:
 		s.view, s.next, s.change = s.next, View{}, change{}
 		s.changes++
-		s.alive(env)
+		s.resetFailureTimer(env)
 		env.Send(s.view.Primary, Pong{View: s.view})
 	case s.change.number:
 		s.change.written = true
-		s.ask(env)
+		s.sendSeals(env)
 	}
 }
 

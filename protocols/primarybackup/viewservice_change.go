@@ -32,8 +32,8 @@ type answer struct {
 	heard       sim.Local // when this incarnation last answered or pinged
 }
 
-// replace starts a view change to replace a failed primary.
-func (s *Service) replace(env *sim.Env) {
+// startViewChange starts a view change to replace a failed primary.
+func (s *Service) startViewChange(env *sim.Env) {
 	s.issued++
 	s.change = change{
 		number:     s.issued,
@@ -46,27 +46,27 @@ func (s *Service) replace(env *sim.Env) {
 	}
 	if s.cfg.Bug == StalePromotion {
 		s.change.asked = nil
-		for id := sim.NodeID(s.cfg.first()); int(id) < s.cfg.Servers; id++ {
+		for id := sim.NodeID(s.cfg.firstReplica()); int(id) < s.cfg.Servers; id++ {
 			s.change.asked = append(s.change.asked, id)
 		}
 	}
-	s.write(env, s.view)
+	s.persistRegister(env, s.view)
 	env.After(s.cfg.Ping, again{s.change.number})
 }
 
-// ask seals the old view.
-func (s *Service) ask(env *sim.Env) {
+// sendSeals seals the old view.
+func (s *Service) sendSeals(env *sim.Env) {
 	if s.needsLastResort(env) {
 		s.includeSpares()
 	}
 	for _, id := range s.change.asked {
-		if s.change.written && s.change.answer(id) == nil {
+		if s.change.written && s.change.answerFrom(id) == nil {
 			env.Send(id, Seal{s.change.number})
 		}
 	}
 }
 
-func (c *change) answer(id sim.NodeID) *answer {
+func (c *change) answerFrom(id sim.NodeID) *answer {
 	for i := range c.answers {
 		if c.answers[i].from == id {
 			return &c.answers[i]
@@ -78,7 +78,7 @@ func (c *change) answer(id sim.NodeID) *answer {
 // onSealed chooses a primary as soon as all members but the old primary, which has probably failed, have responded.
 func (s *Service) onSealed(env *sim.Env, from sim.NodeID, m Sealed) {
 	c := &s.change
-	if m.Number != c.number || c.view.Number != 0 || c.answer(from) != nil {
+	if m.Number != c.number || c.view.Number != 0 || c.answerFrom(from) != nil {
 		return
 	}
 	c.answers = append(c.answers, answer{from, m.Incarnation, m.Last, env.Now()})
@@ -86,20 +86,20 @@ func (s *Service) onSealed(env *sim.Env, from sim.NodeID, m Sealed) {
 		s.granted = false // the primary has promised never to use its lease again
 	}
 	missing := len(c.asked) - len(c.answers)
-	heardAllBackups := missing == 0 || missing == 1 && c.answer(s.view.Primary) == nil
+	heardAllBackups := missing == 0 || missing == 1 && c.answerFrom(s.view.Primary) == nil
 	if s.cfg.Bug == StalePromotion {
 		heardAllBackups = true
 	}
 	if heardAllBackups {
-		s.choose(env)
+		s.maybeChoosePrimary(env)
 	}
 }
 
-// hasEnoughMembers reports whether at least one of the servers that responded is guaranteed to have every acknowledged
+// hasSealQuorum reports whether at least one of the servers that responded is guaranteed to have every acknowledged
 // write. That is the case if they include the old primary or sufficiently many backups.
-func (s *Service) hasEnoughMembers() bool {
+func (s *Service) hasSealQuorum() bool {
 	c := &s.change
-	if c.answer(s.view.Primary) != nil {
+	if c.answerFrom(s.view.Primary) != nil {
 		return true
 	}
 	backups := 0
@@ -108,14 +108,14 @@ func (s *Service) hasEnoughMembers() bool {
 			backups++
 		}
 	}
-	return backups > 0 && backups >= s.cfg.decisive(len(s.view.Backups))
+	return backups > 0 && backups >= s.cfg.sealQuorum(len(s.view.Backups))
 }
 
-// choose makes the respondent with the longest log the new primary.
-func (s *Service) choose(env *sim.Env) {
+// maybeChoosePrimary makes the respondent with the longest log the new primary.
+func (s *Service) maybeChoosePrimary(env *sim.Env) {
 	c := &s.change
 	isLastResort := s.needsLastResort(env)
-	enough := s.hasEnoughMembers()
+	enough := s.hasSealQuorum()
 	if isLastResort || s.cfg.Bug == StalePromotion {
 		enough = len(c.answers) > 0
 	}
@@ -126,7 +126,7 @@ func (s *Service) choose(env *sim.Env) {
 	var best answer
 	found := false
 	for _, id := range c.asked { // in the order of succession, so that the first of the longest logs wins
-		a := c.answer(id)
+		a := c.answerFrom(id)
 		mayLead := isLastResort || s.view.has(id) // a member may have returned since the spares were asked
 		if a != nil && mayLead && (!found || best.last.less(a.last)) {
 			best = *a
@@ -139,7 +139,7 @@ func (s *Service) choose(env *sim.Env) {
 	best = s.preferSuccessor(best)
 	c.view = View{Number: c.number, Primary: best.from, Incarnation: best.incarnation}
 	for _, id := range c.asked {
-		if id != best.from && c.answer(id) != nil {
+		if id != best.from && c.answerFrom(id) != nil {
 			c.view.Backups = append(c.view.Backups, id)
 		}
 	}
@@ -151,42 +151,42 @@ func (s *Service) onReady(env *sim.Env, from sim.NodeID, m Ready) {
 	c := &s.change
 	if m.Number == c.view.Number && from == c.view.Primary && !c.ready {
 		c.ready = true
-		s.inForce(env)
+		s.maybeInstallView(env)
 	}
 }
 
-func (s *Service) inForce(env *sim.Env) {
+func (s *Service) maybeInstallView(env *sim.Env) {
 	if !s.change.ready || s.next.Number != 0 {
 		return
 	}
-	if wait := s.wait(env); wait > 0 {
+	if wait := s.leaseRemaining(env); wait > 0 {
 		env.After(wait, lapse{})
 		return
 	}
-	s.decide(env, s.change.view)
+	s.installView(env, s.change.view)
 }
 
-// onAgain drives a change forward. It resends messages that may have been lost, and starts over if the chosen primary
+// retryViewChange drives a change forward. It resends messages that may have been lost, and starts over if the chosen primary
 // does not get ready.
-func (s *Service) onAgain(env *sim.Env, n Number) {
+func (s *Service) retryViewChange(env *sim.Env, n Number) {
 	c := &s.change
 	if n != c.number || c.ready {
 		return
 	}
 	env.After(s.cfg.Ping, again{n})
 	if c.view.Number == 0 {
-		s.ask(env)
-		s.choose(env)
+		s.sendSeals(env)
+		s.maybeChoosePrimary(env)
 		return
 	}
 	c.ticks++
 	waited := time.Duration(c.ticks) * s.cfg.Ping
 	switch {
 	case waited > s.cfg.Timeout && s.lostMember(env):
-		s.replace(env)
-	case waited > s.patience():
+		s.startViewChange(env)
+	case waited > s.viewChangeTimeout():
 		c.stalls++
-		s.replace(env)
+		s.startViewChange(env)
 	default:
 		env.Send(c.view.Primary, Lead{c.view})
 	}
@@ -199,10 +199,10 @@ func (s *Service) lostMember(env *sim.Env) bool {
 	})
 }
 
-// patience returns how long the chosen primary may prepare while all servers of its view are alive. They can still be
+// viewChangeTimeout returns how long the chosen primary may prepare while all servers of its view are alive. They can still be
 // stuck, for example on a full disk. But the view service cannot tell that from a long catch-up, so it doubles the wait
 // with each attempt, as PBFT does (Castro and Liskov, OSDI 1999, section 4.5.2).
-func (s *Service) patience() time.Duration {
+func (s *Service) viewChangeTimeout() time.Duration {
 	// Lead and Ready, a probe and its rejection, the missing entries and their confirmation, and two disk writes: eight
 	// steps, each of which may take half a timeout.
 	first := 4 * s.cfg.Timeout

@@ -31,11 +31,11 @@ func (s *Service) notePing(env *sim.Env, from sim.NodeID, m Ping) {
 // needsLastResort reports whether the view change must make do with a server that may lack acknowledged writes. A member
 // that still pings is worth waiting for, since its promise may only be late.
 func (s *Service) needsLastResort(env *sim.Env) bool {
-	if !s.cfg.promotesStale() || s.hasEnoughMembers() {
+	if !s.cfg.promotesStale() || s.hasSealQuorum() {
 		return false
 	}
 	isAwaited := func(id sim.NodeID) bool {
-		return s.change.answer(id) == nil && env.Now().Sub(s.pinged[id]) < s.cfg.Timeout
+		return s.change.answerFrom(id) == nil && env.Now().Sub(s.pinged[id]) < s.cfg.Timeout
 	}
 	return !isAwaited(s.view.Primary) && !slices.ContainsFunc(s.view.Backups, isAwaited)
 }
@@ -43,7 +43,7 @@ func (s *Service) needsLastResort(env *sim.Env) bool {
 // includeSpares extends the view change to every replica.
 func (s *Service) includeSpares() {
 	c := &s.change
-	for id := sim.NodeID(s.cfg.first()); int(id) < s.cfg.Servers; id++ {
+	for id := sim.NodeID(s.cfg.firstReplica()); int(id) < s.cfg.Servers; id++ {
 		if !slices.Contains(c.asked, id) {
 			c.asked = append(slices.Clip(c.asked), id) // a clone may share the slice
 		}

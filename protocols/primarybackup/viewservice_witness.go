@@ -59,8 +59,8 @@ type (
 // Init starts the witness as a follower.
 func (w *witness) Init(env *sim.Env) {
 	w.disk.Accepted.Register = register{View: w.cfg.firstView(), Issued: 1}
-	for i := range uint64(ring) {
-		v, _ := env.Recall(ringKey("witness ", i, ring))
+	for i := range uint64(slotCount) {
+		v, _ := env.Recall(slotKey("witness ", i, slotCount))
 		if state, ok := v.(witnessState); ok && state.Count > w.disk.Count {
 			w.disk = state
 		}
@@ -74,13 +74,13 @@ func (w *witness) Init(env *sim.Env) {
 func (w *witness) Timeout(env *sim.Env, tag any) {
 	switch tag := tag.(type) {
 	case leaderless:
-		w.follow(env)
-		w.postponeElection(env)
+		w.becomeFollower(env)
+		w.resetElectionTimer(env)
 		w.supporters = []sim.NodeID{env.ID()}
 		w.cfg.tellWitnesses(env, preVote{})
 	case heartbeat:
 		if tag.ballot == w.ballot {
-			w.beat(env)
+			w.sendHeartbeat(env)
 		}
 	default:
 		if w.service != nil {
@@ -160,8 +160,8 @@ func (w *witness) onVote(env *sim.Env, from sim.NodeID, m vote) {
 	if w.cfg.isMajority(len(w.voters)) {
 		w.latest = accept{Ballot: w.ballot, Register: w.latest.Register}
 		w.confirmed = make([]uint64, w.cfg.Witnesses)
-		w.postponeElection(env)
-		w.beat(env)
+		w.resetElectionTimer(env)
+		w.sendHeartbeat(env)
 	}
 }
 
@@ -172,7 +172,7 @@ func (w *witness) onAccept(env *sim.Env, from sim.NodeID, m accept) {
 	w.promise(env, m.Ballot)
 	if from != env.ID() { // a leader needs a majority to go on
 		w.supporters = nil
-		w.hearLeader(env)
+		w.noteLeaderAlive(env)
 	}
 	old := w.disk.Accepted
 	isHeartbeat := m.Ballot == old.Ballot && m.Register.Count == old.Register.Count
@@ -197,7 +197,7 @@ func (w *witness) onAccepted(env *sim.Env, from sim.NodeID, m accepted) {
 		return
 	}
 	w.committed = committed
-	w.hearLeader(env)
+	w.noteLeaderAlive(env)
 	if w.service == nil {
 		w.startService(env)
 	}
@@ -216,12 +216,12 @@ func (w *witness) onAccepted(env *sim.Env, from sim.NodeID, m accepted) {
 func (w *witness) startService(env *sim.Env) {
 	w.service = &Service{cfg: w.cfg, host: w}
 	w.service.resume(env, w.latest.Register, true)
-	for id := w.cfg.first(); id < w.cfg.Servers; id++ {
+	for id := w.cfg.firstReplica(); id < w.cfg.Servers; id++ {
 		env.Send(sim.NodeID(id), elected{})
 	}
 }
 
-func (w *witness) beat(env *sim.Env) {
+func (w *witness) sendHeartbeat(env *sim.Env) {
 	const beatsPerTimeout = 3
 	env.After(w.cfg.WitnessTimeout/beatsPerTimeout, heartbeat{w.ballot})
 	w.startRound(env)
@@ -241,28 +241,28 @@ func (w *witness) sendOnceAccepted(env *sim.Env, to sim.NodeID, m sim.Message) {
 // promise refuses lower ballots from now on. The handler's later messages wait until that is durable.
 func (w *witness) promise(env *sim.Env, ballot uint64) {
 	if ballot > w.disk.Promised {
-		w.follow(env)
-		w.postponeElection(env)
+		w.becomeFollower(env)
+		w.resetElectionTimer(env)
 		w.disk.Promised = ballot
 		w.save(env)
 	}
 	env.Barrier()
 }
 
-// follow gives up any attempt to lead.
-func (w *witness) follow(env *sim.Env) {
+// becomeFollower gives up any attempt to lead.
+func (w *witness) becomeFollower(env *sim.Env) {
 	if w.service != nil {
 		env.Cancel(w.service.silence)
 	}
 	w.term = term{}
 }
 
-func (w *witness) hearLeader(env *sim.Env) {
+func (w *witness) noteLeaderAlive(env *sim.Env) {
 	w.loyalTo = env.Now() + sim.Local(w.cfg.WitnessTimeout)
-	w.postponeElection(env)
+	w.resetElectionTimer(env)
 }
 
-func (w *witness) postponeElection(env *sim.Env) {
+func (w *witness) resetElectionTimer(env *sim.Env) {
 	env.Cancel(w.election)
 	w.election = env.After(env.Rand().Duration(w.cfg.WitnessTimeout, 2*w.cfg.WitnessTimeout), leaderless{})
 }
@@ -270,7 +270,7 @@ func (w *witness) postponeElection(env *sim.Env) {
 func (w *witness) save(env *sim.Env) {
 	w.disk.Count++
 	if w.cfg.Bug != ViewNotPersisted {
-		env.Persist(ringKey("witness ", w.disk.Count, ring), w.disk)
+		env.Persist(slotKey("witness ", w.disk.Count, slotCount), w.disk)
 	}
 }
 
@@ -295,17 +295,17 @@ func (w *witness) Clone() sim.Process {
 const maxWitnesses = 9
 
 func (c *Config) tellWitnesses(env *sim.Env, m sim.Message) {
-	for id := range sim.NodeID(c.first()) {
+	for id := range sim.NodeID(c.firstReplica()) {
 		env.Send(id, m)
 	}
 }
 
-func (c *Config) isMajority(witnesses int) bool { return 2*witnesses > c.first() }
+func (c *Config) isMajority(witnesses int) bool { return 2*witnesses > c.firstReplica() }
 
-// mostWitnesses reports whether a condition holds for a majority of the witnesses.
-func (c *Config) mostWitnesses(holds func(sim.NodeID) bool) bool {
+// holdsForMajority reports whether a condition holds for a majority of the witnesses.
+func (c *Config) holdsForMajority(holds func(sim.NodeID) bool) bool {
 	count := 0
-	for id := range sim.NodeID(c.first()) {
+	for id := range sim.NodeID(c.firstReplica()) {
 		if holds(id) {
 			count++
 		}

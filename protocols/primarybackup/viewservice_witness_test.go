@@ -67,7 +67,7 @@ func TestWitnessesAndNamedStandbysAreSafe(t *testing.T) {
 	c := witnessed(leased(base()), 3)
 	for seed := range uint64(long.Size(2, 30)) {
 		c.Standbys = int(seed % 2)
-		for _, w := range []weather{hostile, longCuts} {
+		for _, w := range []faultPlan{hostile, longCuts} {
 			failed, detail := verdict(t, c, usual, w, seed)
 			require.Empty(t, failed, "seed %d: %s", seed, detail)
 		}
