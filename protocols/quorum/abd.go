@@ -39,14 +39,14 @@ func NewABD(c ABDConfig) *ABD {
 
 // Init recovers the state on disk.
 func (p *ABD) Init(env *sim.Env) {
-	p.begin()
+	p.beginHandler()
 	p.restore(env)
 	p.calls.start(env, p.cfg.Bug)
 }
 
 // Receive handles a message.
 func (p *ABD) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
-	p.begin()
+	p.beginHandler()
 	switch m := m.(type) {
 	case kv.Request:
 		p.onRequest(env, from, m)
@@ -70,7 +70,7 @@ func (p *ABD) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 
 // Timeout handles a timer.
 func (p *ABD) Timeout(env *sim.Env, tag any) {
-	p.begin()
+	p.beginHandler()
 	switch t := tag.(type) {
 	case expire:
 		p.onExpire(env, t.call)
@@ -82,8 +82,8 @@ func (p *ABD) Timeout(env *sim.Env, tag any) {
 	p.flush(env)
 }
 
-// home returns the server that coordinates a client's writes.
-func (p *ABD) home(client sim.NodeID) sim.NodeID {
+// coordinatorOf returns the server that coordinates a client's writes.
+func (p *ABD) coordinatorOf(client sim.NodeID) sim.NodeID {
 	switch {
 	case p.cfg.SingleWriter:
 		return 0
@@ -98,13 +98,13 @@ func (p *ABD) home(client sim.NodeID) sim.NodeID {
 // 1991). Sessions are unsupported because every server would have to know them.
 func (p *ABD) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
 	served := m.Op.Kind == kv.Get || m.Op.Kind == kv.Put
-	home := p.home(client)
+	home := p.coordinatorOf(client)
 	switch {
 	case m.Register || m.Token != (kv.Token{}) || !served:
 		p.refuse(env, client, m.ID)
 	case m.Op.Kind == kv.Put && home != p.id:
 		env.Send(client, kv.Reply{ID: m.ID, Status: kv.NotLeader, Leader: home})
-	case m.Op.Kind == kv.Put && p.inFlight(client, m.ID):
+	case m.Op.Kind == kv.Put && p.isPutInFlight(client, m.ID):
 	case m.Op.Kind == kv.Put && p.issue.begun.has(client, m.ID):
 		p.Uncertain++
 		env.Send(client, kv.Reply{ID: m.ID, Status: kv.Uncertain})
@@ -118,7 +118,7 @@ func (p *ABD) refuse(env *sim.Env, client sim.NodeID, request uint64) {
 	env.Send(client, kv.Reply{ID: request, Status: kv.Unavailable})
 }
 
-func (p *ABD) inFlight(client sim.NodeID, request uint64) bool {
+func (p *ABD) isPutInFlight(client sim.NodeID, request uint64) bool {
 	return slices.ContainsFunc(p.calls.open, func(o *operation) bool {
 		return o.client == client && o.request == request && o.op.Kind == kv.Put
 	})
@@ -135,27 +135,27 @@ func (p *ABD) start(env *sim.Env, client sim.NodeID, m kv.Request) {
 		p.record(event{what: writeBegan, call: o.id, key: o.op.Key})
 	}
 	if o.writes() && (p.cfg.SingleWriter || p.cfg.Bug == NoQuery) {
-		p.write(env, o)
+		p.stampAndStore(env, o)
 		return
 	}
 	p.record(event{what: queryBegan, call: o.id, key: o.op.Key})
-	p.ask(env, o)
+	p.beginPhase(env, o)
 }
 
-// ask begins a phase.
-func (p *ABD) ask(env *sim.Env, o *operation) {
-	p.noteAsked(env, o, false)
-	p.askExcept(env, o, o.got)
+// beginPhase begins a phase.
+func (p *ABD) beginPhase(env *sim.Env, o *operation) {
+	p.noteRequestsSent(env, o, false)
+	p.sendRequestsExcept(env, o, o.got)
 }
 
-// askExcept sends the current phase's request to all but some servers.
-func (p *ABD) askExcept(env *sim.Env, o *operation, skipped Set) {
+// sendRequestsExcept sends the current phase's request to all but some servers.
+func (p *ABD) sendRequestsExcept(env *sim.Env, o *operation, skipped Set) {
 	for i := range p.servers {
 		to := sim.NodeID(i)
 		switch {
 		case skipped.Has(i):
 		case o.storing && o.writes():
-			p.send(env, issuePage, to, Write{o.id, o.op.Key, o.best, to})
+			p.sendWhenDurable(env, issuePage, to, Write{o.id, o.op.Key, o.best, to})
 		case o.storing:
 			env.Send(to, Write{o.id, o.op.Key, o.best, to})
 		default:
@@ -182,16 +182,16 @@ func (p *ABD) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	p.record(event{what: queryDone, call: o.id, key: o.op.Key, versions: o.best})
 	switch {
 	case o.writes():
-		p.write(env, o)
+		p.stampAndStore(env, o)
 	case p.cfg.WriteBack && p.cfg.Bug != NoWriteBack && len(o.best) > 0:
-		p.storePhase(env, o)
+		p.beginStorePhase(env, o)
 	default:
-		p.returns(env, o)
+		p.complete(env, o)
 	}
 }
 
-// write gives the value a timestamp later than any that the query found or that this server has issued.
-func (p *ABD) write(env *sim.Env, o *operation) {
+// stampAndStore gives the value a timestamp later than any that the query found or that this server has issued.
+func (p *ABD) stampAndStore(env *sim.Env, o *operation) {
 	latest := p.issue.stamp.Count
 	if len(o.best) > 0 {
 		latest = max(latest, o.best[0].Stamp.Count)
@@ -200,12 +200,12 @@ func (p *ABD) write(env *sim.Env, o *operation) {
 	p.issue.begun = p.issue.begun.with(o.client, o.request, o.window)
 	p.issue.dirty = true
 	o.best = []Version{{Value: o.op.Value, Stamp: p.issue.stamp}}
-	p.storePhase(env, o)
+	p.beginStorePhase(env, o)
 }
 
-func (p *ABD) storePhase(env *sim.Env, o *operation) {
+func (p *ABD) beginStorePhase(env *sim.Env, o *operation) {
 	o.storing, o.got = true, 0
-	p.ask(env, o)
+	p.beginPhase(env, o)
 }
 
 // onWriteReply counts an acknowledgment. A write quorum of them ends the operation.
@@ -220,12 +220,12 @@ func (p *ABD) onWriteReply(env *sim.Env, from sim.NodeID, m WriteReply) {
 		enough = enough || p.cfg.Quorums.Write(o.got.With(o.got.firstMissing(p.servers)))
 	}
 	if enough {
-		p.returns(env, o)
+		p.complete(env, o)
 	}
 }
 
-// returns completes an operation. A read returns the value that it found.
-func (p *ABD) returns(env *sim.Env, o *operation) {
+// complete completes an operation. A read returns the value that it found.
+func (p *ABD) complete(env *sim.Env, o *operation) {
 	reply := kv.Reply{ID: o.request}
 	if o.writes() {
 		p.Puts++
@@ -275,8 +275,8 @@ func (p *ABD) onResend(env *sim.Env, id uint64) {
 	o.again = env.After(p.cfg.Resend, resend{id})
 	skipped := o.got | p.stillQueued(env, o, p.cfg.Resend)
 	if bits.OnesCount64(uint64(skipped)) < p.servers {
-		p.noteAsked(env, o, true)
-		p.askExcept(env, o, skipped)
+		p.noteRequestsSent(env, o, true)
+		p.sendRequestsExcept(env, o, skipped)
 	}
 }
 
@@ -312,6 +312,6 @@ type operation struct {
 }
 
 func (o *operation) number() uint64    { return o.id }
-func (o *operation) about() string     { return o.op.Key }
+func (o *operation) key() string       { return o.op.Key }
 func (o *operation) writes() bool      { return o.op.Kind == kv.Put }
 func (o *operation) clone() *operation { c := *o; return &c }

@@ -20,9 +20,9 @@ type link struct {
 
 func (p *ABD) hasBacklog() bool { return len(p.calls.open) > backlogSize }
 
-// noteAsked records that an operation's requests are being sent. Without a backlog, the server keeps no times, so that a
+// noteRequestsSent records that an operation's requests are being sent. Without a backlog, the server keeps no times, so that a
 // model check sees no more states.
-func (p *ABD) noteAsked(env *sim.Env, o *operation, again bool) {
+func (p *ABD) noteRequestsSent(env *sim.Env, o *operation, again bool) {
 	if p.hasBacklog() {
 		o.asked = env.Now()
 		o.resent = again

@@ -46,7 +46,7 @@ func (c ABDConfig) validateQuorums() error {
 	if q.Size() != c.Servers {
 		return fmt.Errorf("quorum: ABDConfig.Quorums has %d replicas, want Servers, which is %d", q.Size(), c.Servers)
 	}
-	if q.Size() > intersectSize {
+	if q.Size() > maxEnumeratedSize {
 		return nil
 	}
 	readWrite, writeWrite := Intersects(q)

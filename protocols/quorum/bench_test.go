@@ -24,7 +24,7 @@ func BenchmarkQuorum(b *testing.B) {
 			newServer, claims := c.make()
 			cfg := world(5, 10, newServer, claims, kv.ClientConfig{Workload: kv.Plain{Keys: 10, Think: 50 * ms, Gets: 1, Puts: 1}})
 			cfg.Until = sim.Time(30 * time.Second)
-			cfg.Faults = []sim.Fault{trouble(1, 5, 15, 30*time.Second)}
+			cfg.Faults = []sim.Fault{randomFaults(1, 5, 15, 30*time.Second)}
 			b.ReportAllocs()
 			events := uint64(0)
 			for b.Loop() {

@@ -11,8 +11,8 @@ import (
 type coordinated[C any] interface {
 	comparable
 	number() uint64
-	about() string // the key
-	writes() bool  // writes have been sent and not yet acknowledged
+	key() string  // the key
+	writes() bool // writes have been sent and not yet acknowledged
 	clone() C
 }
 
@@ -56,7 +56,7 @@ func (c *calls[C]) remove(x C) {
 func (c *calls[C]) writers(key string) int {
 	n := 0
 	for _, x := range c.open {
-		if x.about() == key && x.writes() {
+		if x.key() == key && x.writes() {
 			n++
 		}
 	}

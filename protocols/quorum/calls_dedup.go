@@ -21,9 +21,9 @@ type begunOf struct {
 	Requests []uint64 // ascending
 }
 
-// remembered is the least number of a client's writes that are remembered individually. A delayed write can therefore
+// minRemembered is the least number of a client's writes that are remembered individually. A delayed write can therefore
 // still take effect after its client has given up on it, as in a real store.
-const remembered = 32
+const minRemembered = 32
 
 // has reports whether a request is considered started.
 func (b begun) has(client sim.NodeID, request uint64) bool {
@@ -46,7 +46,7 @@ func (b begun) with(client sim.NodeID, request, window uint64) begun {
 	at, _ := slices.BinarySearch(of.Requests, request)
 	of.Requests = slices.Insert(slices.Clone(of.Requests), at, request)
 	oldestPending := request - window
-	for len(of.Requests) > remembered && of.Requests[0] < oldestPending {
+	for len(of.Requests) > minRemembered && of.Requests[0] < oldestPending {
 		of.Floor = max(of.Floor, of.Requests[0]+1) // the floor can pass an ABD write during its query
 		of.Requests = of.Requests[1:]
 	}

@@ -71,14 +71,14 @@ func twoWriters() sim.Property {
 	return sim.Property{Name: "two writes of a key at once", Mode: sim.Sometimes, Check: func(v sim.View) error {
 		id := v.Touched()
 		if id == sim.Nobody || replicaOn(v, id) == nil {
-			return errUnseen
+			return errNotReached
 		}
 		for _, h := range replicaOn(v, id).recent {
 			if h.what == writeBegan && writersOf(v, h.key) > 1 {
 				return nil
 			}
 		}
-		return errUnseen
+		return errNotReached
 	}}
 }
 
@@ -93,30 +93,30 @@ func writersOf(v sim.View, key string) int {
 }
 
 func acknowledgedIsStored(systemOf func(span int, coordinator sim.NodeID) System, sloppy bool) sim.Property {
-	return always("an acknowledged write is on a write quorum", func() *watch {
-		return &watch{tell: func(v sim.View, id sim.NodeID, r *replica, h *event) error {
+	return always("an acknowledged write is on a write quorum", func() *journalReader {
+		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, h *event) error {
 			if h.what != acknowledged {
 				return nil
 			}
 			q := systemOf(r.place(h.key).span, id)
-			return stored(v, r, q, sloppy, h, id, "acknowledged the write")
+			return checkOnWriteQuorum(v, r, q, sloppy, h, id, "acknowledged the write")
 		}}
 	})
 }
 
 func returnedIsStored(q System) sim.Property {
-	return always("what a read returns is on a write quorum", func() *watch {
-		return &watch{tell: func(v sim.View, id sim.NodeID, r *replica, h *event) error {
+	return always("what a read returns is on a write quorum", func() *journalReader {
+		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, h *event) error {
 			if h.what != returned || len(h.versions) == 0 {
 				return nil
 			}
-			return stored(v, r, q, false, h, id, "returned its read")
+			return checkOnWriteQuorum(v, r, q, false, h, id, "returned its read")
 		}}
 	})
 }
 
-// stored returns an error unless a write quorum has the versions, or later ones, on disk.
-func stored(v sim.View, r *replica, q System, sloppy bool, h *event, who sim.NodeID, did string) error {
+// checkOnWriteQuorum returns an error unless a write quorum has the versions, or later ones, on disk.
+func checkOnWriteQuorum(v sim.View, r *replica, q System, sloppy bool, h *event, who sim.NodeID, did string) error {
 	var have Set
 	at := r.place(h.key)
 	for i := range q.Size() {
@@ -171,10 +171,10 @@ type query struct {
 }
 
 func noReadIsStale() sim.Property {
-	return always("no read is stale", func() *watch {
+	return always("no read is stale", func() *journalReader {
 		last := map[string][]Version{} // by key: all acknowledged writes, merged
 		floors := map[query][]Version{}
-		return &watch{tell: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
+		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
 			q := query{id, h.call}
 			switch h.what {
 			case acknowledged:
@@ -196,10 +196,10 @@ func noReadIsStale() sim.Property {
 // writesAreOrdered checks that a write has a later timestamp than all writes acknowledged before it began. This makes
 // ABD's timestamps an order of the operations (Lynch, Distributed Algorithms, lemma 13.16).
 func writesAreOrdered() sim.Property {
-	return always("a write comes after those acknowledged before it", func() *watch {
+	return always("a write comes after those acknowledged before it", func() *journalReader {
 		last := map[string][]Version{}
 		floors := map[query][]Version{}
-		return &watch{tell: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
+		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
 			q := query{id, h.call}
 			switch h.what {
 			case writeBegan:
@@ -224,9 +224,9 @@ func stampsDiffer() sim.Property {
 		stamp Stamp
 		dot   Dot
 	}
-	return always("no two writes have the same stamp", func() *watch {
+	return always("no two writes have the same stamp", func() *journalReader {
 		values := map[write]string{}
-		return &watch{tell: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
+		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
 			if h.what != pageChanged {
 				return nil
 			}
@@ -248,8 +248,8 @@ func stampsDiffer() sim.Property {
 }
 
 func oneWins() sim.Property {
-	return always("of two versions one wins", func() *watch {
-		return &watch{tell: func(v sim.View, id sim.NodeID, r *replica, h *event) error {
+	return always("of two versions one wins", func() *journalReader {
+		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, h *event) error {
 			if h.what != pageChanged || h.page >= r.ranges*r.leaves {
 				return nil
 			}
@@ -263,7 +263,7 @@ func oneWins() sim.Property {
 					if f == nil || len(e.Versions) == 0 || len(f.Versions) == 0 || equal(e.Versions, f.Versions) {
 						continue
 					}
-					if !r.later(e.Versions[0], f.Versions[0]) && !r.later(f.Versions[0], e.Versions[0]) {
+					if !r.wins(e.Versions[0], f.Versions[0]) && !r.wins(f.Versions[0], e.Versions[0]) {
 						return fmt.Errorf("%v has %v and %v has %v: neither wins", id, e, other, *f)
 					}
 				}
@@ -273,32 +273,32 @@ func oneWins() sim.Property {
 	})
 }
 
-// past is a replica's state as of the previous check.
-type past struct {
+// replicaHistory is a replica's state as of the previous check.
+type replicaHistory struct {
 	now, durable [][]Entry            // by page
 	collected    map[string][]Version // tombstones that were collected
 }
 
 // versionsAdvance returns the invariant that no replica's version of a key ever goes backward.
 func versionsAdvance() sim.Property {
-	return always("versions never go backwards", func() *watch {
-		pasts := map[sim.NodeID]*past{}
-		return &watch{
-			restarted: func(id sim.NodeID, r *replica) error {
+	return always("versions never go backwards", func() *journalReader {
+		pasts := map[sim.NodeID]*replicaHistory{}
+		return &journalReader{
+			onStart: func(id sim.NodeID, r *replica) error {
 				p := pasts[id]
 				if p == nil {
 					n := r.ranges * r.leaves
-					p = &past{make([][]Entry, n), make([][]Entry, n), map[string][]Version{}}
+					p = &replicaHistory{make([][]Entry, n), make([][]Entry, n), map[string][]Version{}}
 					pasts[id] = p
 				}
-				return p.restart(id, r)
+				return p.checkRestart(id, r)
 			},
-			tell: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
+			onEvent: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
 				p := pasts[id]
 				switch {
 				case h.page >= len(p.now):
 				case h.what == pageChanged:
-					return p.change(id, r, h.page, p.now)
+					return p.checkPage(id, r, h.page, p.now)
 				case h.what == pageDurable:
 					p.durable[h.page] = h.entries
 				}
@@ -308,10 +308,10 @@ func versionsAdvance() sim.Property {
 	})
 }
 
-// restart compares a server's recovered state with what was durable.
-func (p *past) restart(id sim.NodeID, r *replica) error {
+// checkRestart compares a server's recovered state with what was durable.
+func (p *replicaHistory) checkRestart(id sim.NodeID, r *replica) error {
 	for i := range p.now {
-		if err := p.change(id, r, i, p.durable); err != nil {
+		if err := p.checkPage(id, r, i, p.durable); err != nil {
 			return fmt.Errorf("after a restart %w", err)
 		}
 		p.now[i], p.durable[i] = r.pages[i].entries, r.pages[i].entries
@@ -319,8 +319,8 @@ func (p *past) restart(id sim.NodeID, r *replica) error {
 	return nil
 }
 
-// change compares a page with its previous state.
-func (p *past) change(id sim.NodeID, r *replica, i int, before [][]Entry) error {
+// checkPage compares a page with its previous state.
+func (p *replicaHistory) checkPage(id sim.NodeID, r *replica, i int, before [][]Entry) error {
 	new := &r.pages[i]
 	for _, e := range before[i] {
 		var have []Version

@@ -40,8 +40,8 @@ const (
 	writeBegan        // a coordinator began to write a key
 )
 
-// begin is called at the start of a handler.
-func (j *journal) begin() { j.finished = true }
+// beginHandler is called at the start of a handler.
+func (j *journal) beginHandler() { j.finished = true }
 
 func (j *journal) record(h event) {
 	if j.finished {
@@ -71,46 +71,46 @@ func replicaOn(v sim.View, id sim.NodeID) *replica {
 	return nil
 }
 
-// watch follows the journals of all servers.
-type watch struct {
-	nodes []watched
-	// tell is called once for every journal event. The restarted callback is called whenever a server starts.
-	tell      func(v sim.View, id sim.NodeID, r *replica, h *event) error
-	restarted func(id sim.NodeID, r *replica) error
+// journalReader follows the journals of all servers.
+type journalReader struct {
+	nodes []journalCursor
+	// onEvent is called once for every journal event. onStart is called whenever a server starts.
+	onEvent func(v sim.View, id sim.NodeID, r *replica, h *event) error
+	onStart func(id sim.NodeID, r *replica) error
 }
 
-// watched records how far a server's journal has been read.
-type watched struct {
-	started bool
-	life    int
-	events  uint64
+// journalCursor records how far a server's journal has been read.
+type journalCursor struct {
+	started     bool
+	incarnation int
+	events      uint64
 }
 
-func (w *watch) check(v sim.View) error {
+func (w *journalReader) check(v sim.View) error {
 	if id := v.Touched(); id != sim.Nobody && w.nodes != nil {
-		return w.look(v, id)
+		return w.readJournal(v, id)
 	}
 	if w.nodes == nil {
-		w.nodes = make([]watched, v.Nodes())
+		w.nodes = make([]journalCursor, v.Nodes())
 	}
 	for id := range sim.NodeID(v.Nodes()) {
-		if err := w.look(v, id); err != nil {
+		if err := w.readJournal(v, id); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (w *watch) look(v sim.View, id sim.NodeID) error {
+func (w *journalReader) readJournal(v sim.View, id sim.NodeID) error {
 	r := replicaOn(v, id)
 	if r == nil {
 		return nil
 	}
 	n := &w.nodes[id]
-	if life := v.Incarnation(id); !n.started || n.life != life {
-		*n = watched{started: true, life: life, events: r.events}
-		if w.restarted != nil {
-			return w.restarted(id, r)
+	if life := v.Incarnation(id); !n.started || n.incarnation != life {
+		*n = journalCursor{started: true, incarnation: life, events: r.events}
+		if w.onStart != nil {
+			return w.onStart(id, r)
 		}
 		return nil
 	}
@@ -120,7 +120,7 @@ func (w *watch) look(v sim.View, id sim.NodeID) error {
 	fresh := r.since(n.events)
 	n.events = r.events
 	for i := range fresh {
-		if err := w.tell(v, id, r, &fresh[i]); err != nil {
+		if err := w.onEvent(v, id, r, &fresh[i]); err != nil {
 			return err
 		}
 	}
@@ -128,11 +128,11 @@ func (w *watch) look(v sim.View, id sim.NodeID) error {
 }
 
 // always returns an invariant that is checked on every journal event.
-func always(name string, fresh func() *watch) sim.Property {
+func always(name string, fresh func() *journalReader) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Always, Fresh: func() func(sim.View) error { return fresh().check }}
 }
 
-var errUnseen = errors.New("it never happened")
+var errNotReached = errors.New("it never happened")
 
 // sometimes returns the property that an event of kind w occurs.
 func sometimes(name string, w what) sim.Property {
@@ -142,6 +142,6 @@ func sometimes(name string, w what) sim.Property {
 				return nil
 			}
 		}
-		return errUnseen
+		return errNotReached
 	}}
 }

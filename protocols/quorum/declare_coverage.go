@@ -8,15 +8,15 @@ import (
 	"lightcone/sim"
 )
 
-// load holds the shares of the operations that need a read quorum, a write quorum, or both.
-type load struct{ gets, puts, deletes float64 }
+// operationMix holds the shares of the operations that need a read quorum, a write quorum, or both.
+type operationMix struct{ gets, puts, deletes float64 }
 
 // readsAndWrites returns the demand that is assumed without clients.
 func readsAndWrites() []declare.Demand {
 	return []declare.Demand{{Operation: "get", Share: 0.5}, {Operation: "put", Share: 0.5}}
 }
 
-func (m *load) add(operation string, share float64) {
+func (m *operationMix) add(operation string, share float64) {
 	switch operation {
 	case "get":
 		m.gets += share
@@ -28,7 +28,7 @@ func (m *load) add(operation string, share float64) {
 }
 
 // unserved returns the share of the operations that lack a quorum.
-func (m load) unserved(canRead, canWrite bool) float64 {
+func (m operationMix) unserved(canRead, canWrite bool) float64 {
 	share := 0.0
 	if !canRead {
 		share += m.gets
@@ -47,21 +47,21 @@ func (m load) unserved(canRead, canWrite bool) float64 {
 // the most votes for some key.
 func (c Config) Covers(demand []declare.Demand) declare.Coverage {
 	r := c.withDefaults().ring()
-	byRange := make([]load, r.ranges)
+	byRange := make([]operationMix, r.ranges)
 	note := ""
 	switch {
 	case len(demand) > 0:
-		spread(demand, r, byRange)
+		addDemand(demand, r, byRange)
 	case c.hasUnequalVotes():
-		byRange[0] = load{gets: 0.5, puts: 0.5}
+		byRange[0] = operationMix{gets: 0.5, puts: 0.5}
 		note = fmt.Sprintf("without clients, availability is that of reads and writes of one key, whose votes belong to n0 to n%d in order", r.replicas-1)
 	default:
-		spread(readsAndWrites(), r, byRange)
+		addDemand(readsAndWrites(), r, byRange)
 	}
 	unserved := func(v sim.View, id sim.NodeID) float64 {
 		share := 0.0
 		for span, m := range byRange {
-			if m != (load{}) {
+			if m != (operationMix{}) {
 				share += m.unserved(c.quorumsOf(v, r, span, id))
 			}
 		}
@@ -70,8 +70,8 @@ func (c Config) Covers(demand []declare.Demand) declare.Coverage {
 	return declare.Coverage{Unserved: unserved, Note: note, Passive: true}
 }
 
-// spread adds each part of the demand to the range of its key.
-func spread(demand []declare.Demand, r ring, byRange []load) {
+// addDemand adds each part of the demand to the range of its key.
+func addDemand(demand []declare.Demand, r ring, byRange []operationMix) {
 	for _, d := range demand {
 		if d.Key != "" {
 			byRange[r.place(d.Key).span].add(d.Operation, d.Share)
@@ -94,19 +94,19 @@ func (c ABDConfig) Covers(demand []declare.Demand) declare.Coverage {
 	if len(demand) == 0 {
 		demand = readsAndWrites()
 	}
-	var m load
+	var m operationMix
 	for _, d := range demand {
 		m.add(d.Operation, d.Share)
 	}
 	writesBack := c.WriteBack && m.puts > 0 // a read of a key that was never written has nothing to write back
 	return declare.Coverage{Passive: true, Unserved: func(v sim.View, id sim.NodeID) float64 {
 		reads, writes := c.quorumsOf(v, id)
-		return m.unserved(reads && (writes || !writesBack), c.putsAt(v, id))
+		return m.unserved(reads && (writes || !writesBack), c.canPutAt(v, id))
 	}}
 }
 
-// putsAt reports whether a put that is sent to a server would succeed.
-func (c ABDConfig) putsAt(v sim.View, id sim.NodeID) bool {
+// canPutAt reports whether a put that is sent to a server would succeed.
+func (c ABDConfig) canPutAt(v sim.View, id sim.NodeID) bool {
 	if c.SingleWriter { // the writer knows the last timestamp, so it needs no read quorum
 		_, writes := c.quorumsOf(v, id)
 		return id == 0 && writes

@@ -14,7 +14,7 @@ import (
 func (c Config) Serving(v sim.View) bool {
 	r := c.ring()
 	for id := range sim.NodeID(c.Servers) {
-		if v.Works(id) && c.coordinates(v, r, id) {
+		if v.Works(id) && c.hasAllQuorums(v, r, id) {
 			return true
 		}
 	}
@@ -23,10 +23,10 @@ func (c Config) Serving(v sim.View) bool {
 
 // ServesAt is like [Config.Serving], for requests that are sent to the given server.
 func (c Config) ServesAt(v sim.View, id sim.NodeID) bool {
-	return v.Works(id) && c.coordinates(v, c.ring(), id)
+	return v.Works(id) && c.hasAllQuorums(v, c.ring(), id)
 }
 
-func (c Config) coordinates(v sim.View, r ring, id sim.NodeID) bool {
+func (c Config) hasAllQuorums(v sim.View, r ring, id sim.NodeID) bool {
 	for span := range r.ranges {
 		if reads, writes := c.quorumsOf(v, r, span, id); !reads || !writes {
 			return false
@@ -77,7 +77,7 @@ func (c ABDConfig) Serving(v sim.View) bool {
 	c = c.withDefaults()
 	some, all := false, true
 	for id := range sim.NodeID(c.Servers) {
-		can := c.coordinates(v, id)
+		can := c.hasBothQuorums(v, id)
 		some = some || can
 		all = all && can
 	}
@@ -85,7 +85,7 @@ func (c ABDConfig) Serving(v sim.View) bool {
 	case c.Home:
 		return all
 	case c.SingleWriter:
-		return some && c.coordinates(v, 0)
+		return some && c.hasBothQuorums(v, 0)
 	}
 	return some
 }
@@ -95,10 +95,10 @@ func (c ABDConfig) ServesAt(v sim.View, id sim.NodeID) bool {
 	if c.SingleWriter && id != 0 {
 		return false
 	}
-	return c.withDefaults().coordinates(v, id) && (!c.Home || c.Serving(v))
+	return c.withDefaults().hasBothQuorums(v, id) && (!c.Home || c.Serving(v))
 }
 
-func (c ABDConfig) coordinates(v sim.View, id sim.NodeID) bool {
+func (c ABDConfig) hasBothQuorums(v sim.View, id sim.NodeID) bool {
 	if !v.Works(id) {
 		return false
 	}

@@ -51,7 +51,7 @@ func NewDynamo(c Config) *Dynamo {
 
 // Init recovers the state on disk.
 func (p *Dynamo) Init(env *sim.Env) {
-	p.begin()
+	p.beginHandler()
 	p.restore(env)
 	p.clock.last = p.issue.stamp
 	p.calls.start(env, p.cfg.Bug)
@@ -68,7 +68,7 @@ func (p *Dynamo) Init(env *sim.Env) {
 
 // Receive handles a message.
 func (p *Dynamo) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
-	p.begin()
+	p.beginHandler()
 	switch m := m.(type) {
 	case kv.Request:
 		p.onRequest(env, from, m)
@@ -77,7 +77,7 @@ func (p *Dynamo) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	case ReadReply:
 		p.onReadReply(env, from, m)
 	case Write:
-		p.see(m.Versions)
+		p.observeStamps(m.Versions)
 		p.onWrite(env, from, m)
 	case WriteReply:
 		p.onWriteReply(env, m)
@@ -99,12 +99,12 @@ func (p *Dynamo) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 
 // Timeout handles a timer.
 func (p *Dynamo) Timeout(env *sim.Env, tag any) {
-	p.begin()
+	p.beginHandler()
 	switch t := tag.(type) {
 	case expire:
 		p.onExpire(env, t.call)
 	case handOff:
-		p.onHandOff(env, t.call)
+		p.onHandOffTimeout(env, t.call)
 	case offer:
 		p.offerHints(env)
 	case compare:

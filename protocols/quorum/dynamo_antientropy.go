@@ -19,7 +19,7 @@ func (p *Dynamo) beginSync(env *sim.Env) {
 	}
 	var roots []Node
 	for span := range p.ranges {
-		if p.keeps(span, p.id) && p.keeps(span, peer) {
+		if p.isReplicaOf(span, p.id) && p.isReplicaOf(span, peer) {
 			roots = append(roots, Node{span, 1, p.trees[span][1]})
 		}
 	}
@@ -27,8 +27,8 @@ func (p *Dynamo) beginSync(env *sim.Env) {
 	p.sendNodes(env, peer, roots)
 }
 
-// keeps reports whether a server is a replica for a key range.
-func (p *Dynamo) keeps(span int, id sim.NodeID) bool {
+// isReplicaOf reports whether a server is a replica for a key range.
+func (p *Dynamo) isReplicaOf(span int, id sim.NodeID) bool {
 	return p.position(span, id) < p.cfg.Quorums.Size()
 }
 
@@ -45,7 +45,7 @@ func (p *Dynamo) onCompare(env *sim.Env, from sim.NodeID, m Compare) {
 	for _, n := range m.Nodes {
 		switch {
 		case p.node(n.Range, n.Index) == n:
-		case p.sentWhole(n):
+		case p.isSentWhole(n):
 			leaves = append(leaves, n)
 		default:
 			children = append(children, p.node(n.Range, 2*n.Index), p.node(n.Range, 2*n.Index+1))
@@ -57,17 +57,17 @@ func (p *Dynamo) onCompare(env *sim.Env, from sim.NodeID, m Compare) {
 	}
 }
 
-// smallLeaf is the most entries that a leaf may have and still be sent whole.
-const smallLeaf = 16
+// maxWholeLeaf is the most entries that a leaf may have and still be sent whole.
+const maxWholeLeaf = 16
 
-// sentWhole reports whether the descent ends at a node that differs. A large leaf is split until the keys that differ
+// isSentWhole reports whether the descent ends at a node that differs. A large leaf is split until the keys that differ
 // stand alone. Otherwise every write in flight would cost a fixed share of the store.
-func (p *Dynamo) sentWhole(n Node) bool {
-	switch depth := p.belowLeaf(n.Index); {
+func (p *Dynamo) isSentWhole(n Node) bool {
+	switch depth := p.depthBelowLeaves(n.Index); {
 	case depth < 0:
 		return false
 	case depth == 0:
-		return len(p.entriesUnder(n.Range, n.Index)) <= smallLeaf
+		return len(p.entriesUnder(n.Range, n.Index)) <= maxWholeLeaf
 	}
 	return len(p.entriesUnder(n.Range, n.Index)) <= 1
 }
@@ -88,7 +88,7 @@ func (p *Dynamo) sendEntries(env *sim.Env, to sim.NodeID, m Fill) {
 // onFill stores the received entries that are newer, and sends back the local ones that are newer.
 func (p *Dynamo) onFill(env *sim.Env, from sim.NodeID, m Fill) {
 	for _, e := range m.Entries {
-		p.see(e.Versions)
+		p.observeStamps(e.Versions)
 		if p.store(p.page(p.place(e.Key)), e.Key, e.Versions) {
 			p.Mended++
 			p.record(event{what: mended})
@@ -135,13 +135,15 @@ func (r *replica) rehash(page int, e Entry, versions []Version) {
 	r.trees[page/r.leaves].change(page%r.leaves, hashVersions(e.Key, e.Versions)^hashVersions(e.Key, versions))
 }
 
-// belowLeaf returns how many levels a node is below the leaves: 0 for a leaf, and less for an inner node.
-func (r *replica) belowLeaf(index int) int { return bits.Len(uint(index)) - bits.Len(uint(r.leaves)) }
+// depthBelowLeaves returns how many levels a node is below the leaves: 0 for a leaf, and less for an inner node.
+func (r *replica) depthBelowLeaves(index int) int {
+	return bits.Len(uint(index)) - bits.Len(uint(r.leaves))
+}
 
 // node returns a node of a range's tree, with this server's hash.
 func (r *replica) node(span, index int) Node {
 	n := Node{Range: span, Index: index}
-	if r.belowLeaf(index) <= 0 {
+	if r.depthBelowLeaves(index) <= 0 {
 		n.Hash = r.trees[span][index]
 		return n
 	}
@@ -153,7 +155,7 @@ func (r *replica) node(span, index int) Node {
 
 // entriesUnder returns the keys and versions of a leaf, or of a node below a leaf.
 func (r *replica) entriesUnder(span, index int) []Entry {
-	depth := r.belowLeaf(index)
+	depth := r.depthBelowLeaves(index)
 	leaf := index>>depth - r.leaves
 	path := uint64(index) % (1 << depth)
 	var entries []Entry
@@ -174,14 +176,14 @@ func hashVersions(key string, versions []Version) uint64 {
 	h := hashString(key)
 	for _, v := range versions {
 		for _, x := range [...]uint64{hashString(v.Value), uint64(v.Stamp.Time), v.Stamp.Count, uint64(v.Stamp.Writer),
-			uint64(v.Dot.Node), v.Dot.N, flag(v.Deleted)} {
+			uint64(v.Dot.Node), v.Dot.N, boolToBit(v.Deleted)} {
 			h = mix(h ^ x)
 		}
 	}
 	return h
 }
 
-func flag(b bool) uint64 {
+func boolToBit(b bool) uint64 {
 	if b {
 		return 1
 	}

@@ -133,15 +133,15 @@ func (c Config) Fresh() bool {
 		return false
 	case c.bySite != nil:
 		return c.bySite.intersects()
-	case c.Quorums.Size() > intersectSize:
+	case c.Quorums.Size() > maxEnumeratedSize:
 		return false
 	}
 	meet, _ := Intersects(c.Quorums)
 	return meet
 }
 
-// intersectSize is the largest system whose quorums are enumerated. No guarantee is claimed for larger ones.
-const intersectSize = 20
+// maxEnumeratedSize is the largest system whose quorums are enumerated. No guarantee is claimed for larger ones.
+const maxEnumeratedSize = 20
 
 // Replicas returns the servers that store a key, in preference-list order.
 func (c Config) Replicas(key string) []sim.NodeID {

@@ -37,7 +37,7 @@ type answer struct {
 func (c *call) number() uint64 { return c.id }
 func (c *call) reader() reader { return reader{c.client, c.op.Key} }
 func (c *call) writes() bool   { return c.writing && !c.answered }
-func (c *call) about() string  { return c.op.Key }
+func (c *call) key() string    { return c.op.Key }
 
 func (c *call) clone() *call {
 	d := *c
@@ -48,14 +48,14 @@ func (c *call) clone() *call {
 // newCall starts a call and its timers.
 func (p *Dynamo) newCall(env *sim.Env, client sim.NodeID, m kv.Request) *call {
 	n := p.cfg.Quorums.Size()
-	c := &call{id: p.calls.next(), client: client, request: m.ID, op: m.Op, span: p.place(m.Op.Key).span, asked: all(n), next: n}
+	c := &call{id: p.calls.next(), client: client, request: m.ID, op: m.Op, span: p.place(m.Op.Key).span, asked: firstN(n), next: n}
 	if m.Op.Kind != kv.Put {
 		c.asked = p.cfg.readFrom(c.span, p.id)
 	}
 	if t, ok := p.cfg.Quorums.(Threshold); ok && p.cfg.Narrow {
-		c.asked = p.choose(env, t.R)
+		c.asked = p.randomReplicas(env, t.R)
 		if m.Op.Kind == kv.Put {
-			c.asked = p.choose(env, t.W)
+			c.asked = p.randomReplicas(env, t.W)
 		}
 	}
 	c.timer = env.After(p.cfg.Timeout, expire{c.id})
@@ -66,8 +66,8 @@ func (p *Dynamo) newCall(env *sim.Env, client sim.NodeID, m kv.Request) *call {
 	return c
 }
 
-// choose returns a uniformly random set of k replica positions.
-func (p *Dynamo) choose(env *sim.Env, k int) Set {
+// randomReplicas returns a uniformly random set of k replica positions.
+func (p *Dynamo) randomReplicas(env *sim.Env, k int) Set {
 	var s Set
 	for _, i := range env.Rand().Perm(p.cfg.Quorums.Size())[:k] {
 		s = s.With(i)
@@ -100,27 +100,27 @@ func (p *Dynamo) read(env *sim.Env, c *call) {
 func (p *Dynamo) write(env *sim.Env, c *call) {
 	c.writing, c.got = true, 0
 	if c.op.Kind == kv.Delete {
-		p.turn(env, c)
+		p.beginWritePhase(env, c)
 	}
 	p.record(event{what: writeBegan, call: c.id, key: c.op.Key})
-	waitFor := p.stamp(env, c)
-	if !p.stable(waitFor) {
+	waitFor := p.newVersion(env, c)
+	if !p.isDurable(waitFor) {
 		c.batch = p.batch + 1
 	}
 	for i := range p.cfg.Quorums.Size() {
 		if c.asked.Has(i) {
 			id := p.server(c.span, i)
-			p.send(env, waitFor, id, Write{c.id, c.op.Key, c.versions, id})
+			p.sendWhenDurable(env, waitFor, id, Write{c.id, c.op.Key, c.versions, id})
 		}
 	}
 }
 
-// turn switches a delete from its read phase, which determines its result, to its write phase.
-func (p *Dynamo) turn(env *sim.Env, c *call) {
+// beginWritePhase switches a delete from its read phase, which determines its result, to its write phase.
+func (p *Dynamo) beginWritePhase(env *sim.Env, c *call) {
 	c.next = p.cfg.Quorums.Size()
-	c.asked = all(p.cfg.Quorums.Size()) // the read may have stayed in the coordinator's site
+	c.asked = firstN(p.cfg.Quorums.Size()) // the read may have stayed in the coordinator's site
 	if t, ok := p.cfg.Quorums.(Threshold); ok && p.cfg.Narrow {
-		c.asked = p.choose(env, t.W)
+		c.asked = p.randomReplicas(env, t.W)
 	}
 	if p.cfg.HandOff > 0 {
 		env.Cancel(c.handOff)
@@ -128,8 +128,8 @@ func (p *Dynamo) turn(env *sim.Env, c *call) {
 	}
 }
 
-// stamp creates the version that a call writes, and returns the page that must be durable before the version is sent.
-func (p *Dynamo) stamp(env *sim.Env, c *call) (page int) {
+// newVersion creates the version that a call writes, and returns the page that must be durable before the version is sent.
+func (p *Dynamo) newVersion(env *sim.Env, c *call) (page int) {
 	v := Version{Value: c.op.Value, Deleted: c.op.Kind == kv.Delete}
 	wall := env.Wall() - env.Wall()%sim.Local(p.cfg.Resolution)
 	v.Stamp = Stamp{Time: wall, Writer: p.id}
@@ -150,18 +150,18 @@ func (p *Dynamo) stamp(env *sim.Env, c *call) (page int) {
 	return page
 }
 
-// see advances the hybrid clock past the given versions.
-func (p *Dynamo) see(versions []Version) {
+// observeStamps advances the hybrid clock past the given versions.
+func (p *Dynamo) observeStamps(versions []Version) {
 	if p.cfg.Versions == Hybrid {
 		for _, v := range versions {
-			p.clock.see(v.Stamp)
+			p.clock.observe(v.Stamp)
 		}
 	}
 }
 
 // onReadReply counts a response to a read. Responses after the quorum are used for read repair.
 func (p *Dynamo) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
-	p.see(m.Versions)
+	p.observeStamps(m.Versions)
 	c := p.calls.find(m.Call)
 	if c == nil || c.writing {
 		return
@@ -183,14 +183,14 @@ func (p *Dynamo) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	}
 	switch {
 	case !c.answered && enough:
-		p.readDone(env, c)
+		p.onReadQuorum(env, c)
 	case c.answered && c.got == c.asked:
 		p.end(env, c)
 	}
 }
 
-// readDone is called when a read quorum has responded.
-func (p *Dynamo) readDone(env *sim.Env, c *call) {
+// onReadQuorum is called when a read quorum has responded.
+func (p *Dynamo) onReadQuorum(env *sim.Env, c *call) {
 	p.record(event{what: queryDone, call: c.id, key: c.op.Key, versions: c.versions})
 	if len(c.versions) > 1 {
 		p.Siblings++
@@ -210,7 +210,7 @@ func (p *Dynamo) readDone(env *sim.Env, c *call) {
 		c.result.Value = v.Value
 	}
 	p.Gets++
-	p.answer(env, c, kv.OK)
+	p.replyToClient(env, c, kv.OK)
 	if !p.cfg.Repair || c.got == c.asked {
 		p.end(env, c)
 	}
@@ -231,7 +231,7 @@ func (p *Dynamo) onWriteReply(env *sim.Env, m WriteReply) {
 	if !c.answered && enough {
 		p.Puts++
 		p.record(event{what: acknowledged, call: c.id, key: c.op.Key, versions: c.versions})
-		p.answer(env, c, kv.OK)
+		p.replyToClient(env, c, kv.OK)
 	}
 	if c.answered && (p.cfg.HandOff == 0 || c.got == c.asked) {
 		p.end(env, c)
@@ -249,16 +249,16 @@ func (p *Dynamo) onExpire(env *sim.Env, id uint64) {
 	case c.answered:
 	case c.op.Kind.Writes():
 		p.Uncertain++
-		p.answer(env, c, kv.Uncertain)
+		p.replyToClient(env, c, kv.Uncertain)
 	default:
 		p.Unavailable++
-		p.answer(env, c, kv.Unavailable)
+		p.replyToClient(env, c, kv.Unavailable)
 	}
 	p.end(env, c)
 }
 
-// answer replies to the client.
-func (p *Dynamo) answer(env *sim.Env, c *call, s kv.Status) {
+// replyToClient replies to the client.
+func (p *Dynamo) replyToClient(env *sim.Env, c *call, s kv.Status) {
 	p.history.add(&outcome{
 		call: c.id, latest: p.calls.last, op: c.op, ok: s == kv.OK, storing: c.writing,
 		got: c.got, span: c.span, standIns: c.next > p.cfg.Quorums.Size(), versions: c.versions,

@@ -7,21 +7,21 @@ import (
 	"lightcone/sim"
 )
 
-// onHandOff stops waiting for the replicas that have not responded, and uses the next servers in the preference list as
+// onHandOffTimeout stops waiting for the replicas that have not responded, and uses the next servers in the preference list as
 // substitutes. If no server is left, or substitutes do not count toward the quorum, the coordinator stores the write as a
 // hint itself.
-func (p *Dynamo) onHandOff(env *sim.Env, id uint64) {
+func (p *Dynamo) onHandOffTimeout(env *sim.Env, id uint64) {
 	c := p.calls.find(id)
 	if c == nil || c.answered && !c.writing {
 		return
 	}
-	if c.writing && p.unsent(c) { // the stamp is not durable yet, so another write could get it after a crash
+	if c.writing && p.isAwaitingDisk(c) { // the stamp is not durable yet, so another write could get it after a crash
 		c.handOff = env.After(p.cfg.HandOff, handOff{c.id})
 		return
 	}
 	for i := range p.cfg.Quorums.Size() {
 		if c.asked.Has(i) && !c.got.Has(i) {
-			p.standIn(env, c, p.server(c.span, i))
+			p.useStandIn(env, c, p.server(c.span, i))
 		}
 	}
 	if p.cfg.Sloppy {
@@ -29,13 +29,13 @@ func (p *Dynamo) onHandOff(env *sim.Env, id uint64) {
 	}
 }
 
-// unsent reports whether a write is waiting for the disk.
-func (p *Dynamo) unsent(c *call) bool {
+// isAwaitingDisk reports whether a write is waiting for the disk.
+func (p *Dynamo) isAwaitingDisk(c *call) bool {
 	return c.batch > p.batch || c.batch == p.batch && p.flushing
 }
 
-// standIn contacts the next server that can stand in for a replica.
-func (p *Dynamo) standIn(env *sim.Env, c *call, replica sim.NodeID) {
+// useStandIn contacts the next server that can stand in for a replica.
+func (p *Dynamo) useStandIn(env *sim.Env, c *call, replica sim.NodeID) {
 	switch {
 	case p.cfg.Sloppy && c.next < p.servers:
 		to := p.server(c.span, c.next)
@@ -54,10 +54,10 @@ func (p *Dynamo) standIn(env *sim.Env, c *call, replica sim.NodeID) {
 
 // onHandoff stores a delivered hint.
 func (p *Dynamo) onHandoff(env *sim.Env, from sim.NodeID, m Handoff) {
-	p.see(m.Versions)
+	p.observeStamps(m.Versions)
 	page := p.page(p.place(m.Key))
 	p.store(page, m.Key, m.Versions)
-	p.send(env, page, from, HandoffReply(m))
+	p.sendWhenDurable(env, page, from, HandoffReply(m))
 }
 
 // onHandoffReply drops a hint, unless a newer one has replaced it, and continues the replay.
@@ -72,8 +72,8 @@ func (p *Dynamo) onHandoffReply(env *sim.Env, from sim.NodeID, m HandoffReply) {
 	p.set(p.hintPage(from), m.Key, nil)
 }
 
-// offered is the number of hints that probe whether a server is back. It is also the smallest window of a replay.
-const offered = 16
+// hintsPerOffer is the number of hints that probe whether a server is back. It is also the smallest window of a replay.
+const hintsPerOffer = 16
 
 // replay is one pass, in key order, over the hints for a server that has more of them than an offer holds. The server's
 // acknowledgments drive the pass. A hint that is lost, or stored behind the pass, waits for the next one. The zero
@@ -101,9 +101,9 @@ func (p *Dynamo) offerHints(env *sim.Env) {
 		}
 		*r = replay{}
 		hints := p.pages[p.hintPage(to)].entries
-		if len(hints) > offered {
-			hints = hints[:offered]
-			*r = replay{last: hints[offered-1].Key, window: offered}
+		if len(hints) > hintsPerOffer {
+			hints = hints[:hintsPerOffer]
+			*r = replay{last: hints[hintsPerOffer-1].Key, window: hintsPerOffer}
 		}
 		for _, e := range hints {
 			env.Send(to, Handoff(e))
@@ -152,6 +152,6 @@ func (r *replay) acknowledge(key string, now sim.Local, target time.Duration) {
 	if roundTrip-r.fastest <= target {
 		r.window++
 	} else {
-		r.window = max(r.window-1, offered)
+		r.window = max(r.window-1, hintsPerOffer)
 	}
 }

@@ -18,7 +18,7 @@ func TestNobodyHearsOfAStampThatCanBeForgotten(t *testing.T) {
 		for seed := range uint64(20) {
 			cfg := world(5, 3, newServer, properties, kv.ClientConfig{})
 			cfg.Seed, cfg.Disk = seed, sim.LatentDisk{Min: 20 * ms, Max: 200 * ms}
-			cfg.Faults = []sim.Fault{trouble(seed, 5, 8, 3*time.Second)}
+			cfg.Faults = []sim.Fault{randomFaults(seed, 5, 8, 3*time.Second)}
 			w, err := sim.New(cfg)
 			require.NoError(t, err)
 			require.NoError(t, w.Run().Err, "%s, seed %d", name, seed)

@@ -74,8 +74,8 @@ func (r requirement) isMetBy(responded Set) bool {
 	return !slices.ContainsFunc(r.groups, func(g group) bool { return g.missing(responded) > 0 })
 }
 
-// least returns the smallest number of a set's replicas that a quorum can contain.
-func (r requirement) least(of Set) int {
+// minMembersIn returns the smallest number of a set's replicas that a quorum can contain.
+func (r requirement) minMembersIn(of Set) int {
 	n := 0
 	for _, g := range r.groups {
 		n += g.missing(^of)
@@ -150,7 +150,7 @@ func (b *bySite) intersects() bool {
 	for _, systems := range b.systems {
 		for _, reader := range systems {
 			for _, writer := range systems {
-				if !mustMeet(reader.read, writer.write, all(reader.size)) {
+				if !mustIntersect(reader.read, writer.write, firstN(reader.size)) {
 					return false
 				}
 			}
@@ -159,10 +159,10 @@ func (b *bySite) intersects() bool {
 	return true
 }
 
-// mustMeet reports whether two requirements have no disjoint quorums. Their groups are sites or all replicas, so that is
+// mustIntersect reports whether two requirements have no disjoint quorums. Their groups are sites or all replicas, so that is
 // the case exactly if the two quorums do not fit into one of those sets together.
-func mustMeet(read, write requirement, replicas Set) bool {
-	isTooSmall := func(s Set) bool { return read.least(s)+write.least(s) > s.Len() }
+func mustIntersect(read, write requirement, replicas Set) bool {
+	isTooSmall := func(s Set) bool { return read.minMembersIn(s)+write.minMembersIn(s) > s.Len() }
 	isCrowded := func(g group) bool { return isTooSmall(g.replicas) }
 	return isTooSmall(replicas) || slices.ContainsFunc(read.groups, isCrowded) || slices.ContainsFunc(write.groups, isCrowded)
 }
@@ -178,7 +178,7 @@ func (c *Config) system(span int, coordinator sim.NodeID) System {
 // readFrom returns the replicas to which a coordinator sends a read. A read at a local level stays in its site.
 func (c *Config) readFrom(span int, coordinator sim.NodeID) Set {
 	if c.bySite == nil {
-		return all(c.Quorums.Size())
+		return firstN(c.Quorums.Size())
 	}
 	return replicasOf(c.bySite.at(span, coordinator).read.groups)
 }

@@ -142,11 +142,11 @@ func (r *replica) responders(o *outcome, q System) string {
 	} else if len(ids) == 1 && q.Size() > 1 {
 		names = "only " + names
 	}
-	return fmt.Sprintf("%s (%d of %s%s)", names, len(ids), brief.Count(q.Size(), "replica"), needed(q, o.storing))
+	return fmt.Sprintf("%s (%d of %s%s)", names, len(ids), brief.Count(q.Size(), "replica"), quorumClause(q, o.storing))
 }
 
-// needed returns a clause such as ", W=2", or "" for a system that no number or level describes.
-func needed(q System, storing bool) string {
+// quorumClause returns a clause such as ", W=2", or "" for a system that no number or level describes.
+func quorumClause(q System, storing bool) string {
 	var read, write level
 	switch q := q.(type) {
 	case Threshold:

@@ -14,7 +14,7 @@ import (
 //
 // The clients' times decide which write is earlier. Either of two concurrent writes may win, and neither is lost.
 type discards struct {
-	journals watch
+	journals journalReader
 	from     sim.Time // the end of the warm-up
 
 	writes   map[request]*clientWrite
@@ -56,7 +56,7 @@ func watchDiscards() declare.Watcher {
 		attempts: map[stamped]attempt{},
 		winners:  map[string]attempt{},
 	}
-	d.journals.tell = d.onJournal
+	d.journals.onEvent = d.onJournal
 	return d
 }
 
@@ -164,7 +164,7 @@ func (d *discards) Measures(end sim.View) []declare.Measure {
 		}
 	}
 	m := declare.Count(declare.WritesLost, "writes", lost)
-	switch doubt := d.doubt(end); {
+	switch doubt := d.whyUncertain(end); {
 	case doubt == "":
 	case lost == 0:
 		m.Value = math.NaN()
@@ -176,8 +176,8 @@ func (d *discards) Measures(end sim.View) []declare.Measure {
 	return []declare.Measure{m}
 }
 
-// doubt says why writes may have been lost in another way, or returns "".
-func (d *discards) doubt(end sim.View) string {
+// whyUncertain says why writes may have been lost in another way, or returns "".
+func (d *discards) whyUncertain(end sim.View) string {
 	for id := range sim.NodeID(end.Nodes()) {
 		if end.LostData(id) {
 			return "a disk lost data"

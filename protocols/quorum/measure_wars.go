@@ -24,18 +24,18 @@ type Seen struct {
 	Reads, Writes []float64 // latencies
 }
 
-// landed is a version that reached a replica.
-type landed struct {
+// arrival is a version that reached a replica.
+type arrival struct {
 	at      float64
 	version int
 }
 
-// kept is the number of recent versions that the model remembers. Older ones have arrived everywhere.
-const kept = 64
+// maxVersionsKept is the number of recent versions that the model remembers. Older ones have arrived everywhere.
+const maxVersionsKept = 64
 
 // Run simulates ops operations.
 func (m WARS) Run(ops int, r *sim.Rand) (seen Seen) {
-	replicas := make([][]landed, m.N)
+	replicas := make([][]arrival, m.N)
 	now, version, acknowledged := 0.0, 0, 0
 	done := make([]float64, m.N)
 	for range ops {
@@ -47,7 +47,7 @@ func (m WARS) Run(ops int, r *sim.Rand) (seen Seen) {
 			version++
 			for i := range replicas {
 				arrives := at + m.hop(i, through, r)
-				replicas[i] = append(replicas[i][max(0, len(replicas[i])-kept):], landed{arrives, version})
+				replicas[i] = append(replicas[i][max(0, len(replicas[i])-maxVersionsKept):], arrival{arrives, version})
 				done[i] = arrives + m.hop(i, through, r)
 			}
 			slices.Sort(done)
@@ -68,8 +68,8 @@ func (m WARS) Run(ops int, r *sim.Rand) (seen Seen) {
 
 // read queries all replicas and takes the first R responses. It returns when the last of those arrives, and the newest
 // version among them.
-func (m WARS) read(replicas [][]landed, at float64, through int, r *sim.Rand) (answer float64, newest int) {
-	answers := make([]landed, m.N)
+func (m WARS) read(replicas [][]arrival, at float64, through int, r *sim.Rand) (answer float64, newest int) {
+	answers := make([]arrival, m.N)
 	for i, versions := range replicas {
 		reached := at + m.hop(i, through, r)
 		for _, v := range versions {
@@ -79,7 +79,7 @@ func (m WARS) read(replicas [][]landed, at float64, through int, r *sim.Rand) (a
 		}
 		answers[i].at = reached + m.hop(i, through, r)
 	}
-	slices.SortStableFunc(answers, func(a, b landed) int { return int(math.Copysign(1, a.at-b.at)) })
+	slices.SortStableFunc(answers, func(a, b arrival) int { return int(math.Copysign(1, a.at-b.at)) })
 	for _, a := range answers[:m.R] {
 		newest = max(newest, a.version)
 	}

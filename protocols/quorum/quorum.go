@@ -28,8 +28,8 @@ func (s Set) firstMissing(n int) int {
 // Len returns the number of positions in the set.
 func (s Set) Len() int { return bits.OnesCount64(uint64(s)) }
 
-// all returns the set of positions 0 to n-1.
-func all(n int) Set { return Set(1)<<n - 1 }
+// firstN returns the set of positions 0 to n-1.
+func firstN(n int) Set { return Set(1)<<n - 1 }
 
 // System is a quorum system: it defines which sets of replicas suffice to read and which to write. Any superset of a
 // quorum suffices. Replicas are identified by position: the server number in ABD, and the position in the key's
@@ -110,7 +110,7 @@ func (w Weighted) Validate() error {
 	if len(w.Votes) < 1 || len(w.Votes) > maxReplicas {
 		bad("Votes has %d replicas, want 1 to %d", len(w.Votes), maxReplicas)
 	}
-	total := w.votes(all(len(w.Votes)))
+	total := w.votes(firstN(len(w.Votes)))
 	for i, v := range w.Votes {
 		if v < 0 {
 			bad("Votes[%d] is %d, want 0 or more", i, v)
@@ -179,7 +179,7 @@ func (g Grid) Validate() error {
 // and only if some set contains one and its complement contains the other.
 func Intersects(q System) (readWrite, writeWrite bool) {
 	readWrite, writeWrite = true, true
-	whole := all(q.Size())
+	whole := firstN(q.Size())
 	for s := Set(0); s <= whole; s++ {
 		if !q.Write(s) {
 			continue
@@ -207,7 +207,7 @@ func Availability(q System, up float64) (read, write float64) {
 		}
 		ofSize[k] = p
 	}
-	for s := Set(0); s <= all(n); s++ {
+	for s := Set(0); s <= firstN(n); s++ {
 		p := ofSize[s.Len()]
 		if q.Read(s) {
 			read += p

@@ -124,7 +124,7 @@ func (r *replica) set(page int, key string, versions []Version) {
 	case !remove:
 		p.entries = slices.Insert(slices.Clone(p.entries), i, e)
 	}
-	r.touch(page)
+	r.markDirty(page)
 	r.record(event{what: pageChanged, page: page})
 }
 
@@ -139,11 +139,11 @@ func (r *replica) nextDot(key string) Dot {
 		p.entries = slices.Insert(p.entries, i, Entry{Key: key})
 	}
 	p.entries[i].Dots++
-	r.touch(n)
+	r.markDirty(n)
 	return Dot{r.id, p.entries[i].Dots}
 }
 
-func (r *replica) touch(page int) {
+func (r *replica) markDirty(page int) {
 	if r.bug == HintsForgotten && page >= r.ranges*r.leaves {
 		return
 	}
@@ -161,7 +161,7 @@ func (r *replica) onRead(env *sim.Env, from sim.NodeID, m Read) {
 		page = r.hintPage(m.For)
 		versions = r.merge(versions, r.hinted(m.Key, m.For))
 	}
-	r.send(env, page, from, ReadReply{Call: m.Call, Versions: versions, For: m.For})
+	r.sendWhenDurable(env, page, from, ReadReply{Call: m.Call, Versions: versions, For: m.For})
 }
 
 // onWrite merges versions into a key's entry, or into the hints for another server, and replies once they are durable.
@@ -180,7 +180,7 @@ func (r *replica) onWrite(env *sim.Env, from sim.NodeID, m Write) {
 		r.record(event{what: repaired})
 	}
 	if m.Call != 0 {
-		r.send(env, page, from, WriteReply{m.Call, m.For})
+		r.sendWhenDurable(env, page, from, WriteReply{m.Call, m.For})
 	}
 }
 

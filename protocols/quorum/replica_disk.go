@@ -42,39 +42,39 @@ func pageName(page int, sequence uint64) string {
 	if page == issuePage {
 		return [2]string{"issue/0", "issue/1"}[sequence%2]
 	}
-	return spellPage(page, sequence)
+	return formatPageName(page, sequence)
 }
 
 // pageNames spares most writes from formatting their keys.
 var pageNames = func() (names [256][2]string) {
 	for page := range names {
-		names[page] = [2]string{spellPage(page, 0), spellPage(page, 1)}
+		names[page] = [2]string{formatPageName(page, 0), formatPageName(page, 1)}
 	}
 	return names
 }()
 
-func spellPage(page int, sequence uint64) string {
+func formatPageName(page int, sequence uint64) string {
 	slot := "/" + strconv.FormatUint(sequence%2, 10)
 	return "page " + strconv.Itoa(page) + slot
 }
 
-// send sends a message once the page's current state is durable.
-func (r *replica) send(env *sim.Env, page int, to sim.NodeID, m Message) {
-	if r.stable(page) || r.bug == AckBeforeDurable {
+// sendWhenDurable sends a message once the page's current state is durable.
+func (r *replica) sendWhenDurable(env *sim.Env, page int, to sim.NodeID, m Message) {
+	if r.isDurable(page) || r.bug == AckBeforeDurable {
 		env.Send(to, m)
 		return
 	}
 	r.waiting = append(r.waiting, parcel{page, to, m})
 }
 
-func (r *replica) dirty(page int) bool {
+func (r *replica) isDirty(page int) bool {
 	if page == issuePage {
 		return r.issue.dirty
 	}
 	return r.pages[page].dirty
 }
 
-func (r *replica) stable(page int) bool {
+func (r *replica) isDurable(page int) bool {
 	if page == issuePage {
 		return !r.issue.dirty && !r.issue.flying
 	}
@@ -125,7 +125,7 @@ func (r *replica) onFlushed(env *sim.Env, m flushed) {
 	}
 	r.issue.flying = false
 	r.waiting = slices.DeleteFunc(r.waiting, func(w parcel) bool {
-		if r.dirty(w.page) {
+		if r.isDirty(w.page) {
 			return false
 		}
 		env.Send(w.to, w.m)

@@ -48,7 +48,7 @@ var shopping = kv.Plain{Ops: 40, Keys: 6, Think: 30 * ms, Gets: 5, Puts: 5, Dele
 
 // For any combination of mechanisms, Properties holds despite crashes, partitions, wrong clocks, and lost, duplicated
 // and late messages. The replicas converge once the faults end.
-func TestDynamoInTrouble(t *testing.T) {
+func TestDynamoUnderFaults(t *testing.T) {
 	for name, c := range stores {
 		t.Run(name, func(t *testing.T) {
 			if long.Brief() && name != "sloppy vectors" && name != "wall clock" {
@@ -59,7 +59,7 @@ func TestDynamoInTrouble(t *testing.T) {
 			cfg.Until = sim.Time(finish)
 			o := simtest.Options{
 				Vary: func(seed uint64, cfg *sim.Config) {
-					cfg.Faults = []sim.Fault{trouble(seed, c.Servers, cfg.Nodes, calm)}
+					cfg.Faults = []sim.Fault{randomFaults(seed, c.Servers, cfg.Nodes, calm)}
 				},
 				Check: func(v sim.View, _ *sim.Result) error { return quorum.Converged(v) },
 			}
@@ -94,7 +94,7 @@ func registerWorld(c quorum.ABDConfig) sim.Config {
 }
 
 func vary(seed uint64, cfg *sim.Config, servers int) {
-	cfg.Faults = []sim.Fault{trouble(seed, servers, cfg.Nodes, calm)}
+	cfg.Faults = []sim.Fault{randomFaults(seed, servers, cfg.Nodes, calm)}
 }
 
 // A tombstone can be collected once it is older than everything else.
@@ -170,7 +170,7 @@ func TestDynamoContract(t *testing.T) {
 			})
 			newServer, _ := dynamo(c)
 			cfg := world(3, 1, newServer, nil, kv.ClientConfig{Workload: shopping})
-			cfg.Faults = []sim.Fault{trouble(4, 3, 4, 400*ms)}
+			cfg.Faults = []sim.Fault{randomFaults(4, 3, 4, 400*ms)}
 			simtest.TestProcess(t, cfg)
 			if versions == quorum.Vector {
 				simtest.Determinism(t, cfg)

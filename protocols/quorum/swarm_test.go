@@ -34,9 +34,9 @@ func (n mesh) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
 
 var rough = mesh{loss: 0.05, twice: 0.05, late: 0.05}
 
-// trouble generates crashes, some in the middle of handlers, and partitions between servers, until the given time.
+// randomFaults generates crashes, some in the middle of handlers, and partitions between servers, until the given time.
 // After that there are no faults.
-func trouble(seed uint64, servers, nodes int, until time.Duration) sim.Schedule {
+func randomFaults(seed uint64, servers, nodes int, until time.Duration) sim.Schedule {
 	r := sim.NewRand(seed, sim.ForStudy, 77)
 	var s sim.Schedule
 	at := func(t time.Duration, a sim.Action) { s = append(s, sim.At{Time: sim.Time(t), Action: a}) }

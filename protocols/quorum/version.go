@@ -117,14 +117,14 @@ func (r rule) merge(have, got []Version) []Version {
 		return got
 	case r.vector:
 		return r.mergeSiblings(have, got)
-	case r.later(got[0], have[0]):
+	case r.wins(got[0], have[0]):
 		return got
 	}
 	return have
 }
 
-// later reports whether v wins over w.
-func (r rule) later(v, w Version) bool {
+// wins reports whether v wins over w.
+func (r rule) wins(v, w Version) bool {
 	if r.bug == NoTieBreak {
 		return v.Stamp.Time > w.Stamp.Time
 	}
@@ -137,12 +137,12 @@ func (r rule) mergeSiblings(have, got []Version) []Version {
 	}
 	var out []Version
 	for _, v := range have {
-		if !replaced(v, got) {
+		if !isSuperseded(v, got) {
 			out = append(out, v)
 		}
 	}
 	for _, v := range got {
-		if !replaced(v, have) && !slices.ContainsFunc(out, v.same) {
+		if !isSuperseded(v, have) && !slices.ContainsFunc(out, v.same) {
 			out = append(out, v)
 		}
 	}
@@ -154,15 +154,15 @@ func (r rule) mergeSiblings(have, got []Version) []Version {
 	return out
 }
 
-// replaced reports whether one of the versions has v in its context.
-func replaced(v Version, by []Version) bool {
+// isSuperseded reports whether one of the versions has v in its context.
+func isSuperseded(v Version, by []Version) bool {
 	return slices.ContainsFunc(by, func(w Version) bool { return w.Context.Covers(v.Dot) })
 }
 
 // covers reports whether every version in got is either in have or superseded by a version in have.
 func covers(have, got []Version) bool {
 	for _, v := range got {
-		if !slices.ContainsFunc(have, v.same) && !replaced(v, have) {
+		if !slices.ContainsFunc(have, v.same) && !isSuperseded(v, have) {
 			return false
 		}
 	}

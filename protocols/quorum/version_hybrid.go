@@ -7,8 +7,8 @@ import "lightcone/sim"
 // stamped, because nothing would read those stamps.
 type hybrid struct{ last Stamp }
 
-// see records a stamp.
-func (h *hybrid) see(s Stamp) {
+// observe records a stamp.
+func (h *hybrid) observe(s Stamp) {
 	if s.compare(h.last) > 0 {
 		h.last = s
 	}

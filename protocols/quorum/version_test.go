@@ -161,7 +161,7 @@ func TestHybridClock(t *testing.T) {
 		wall := sim.Local(r.IntN(1000))
 		if r.Bool(0.3) {
 			s := Stamp{Time: sim.Local(r.IntN(1000)), Count: uint64(r.IntN(3)), Writer: sim.NodeID(r.IntN(3))}
-			h.see(s)
+			h.observe(s)
 			most = later(most, s)
 			continue
 		}
@@ -187,13 +187,13 @@ func TestBegun(t *testing.T) {
 		require.True(t, b.has(3, i+1))
 	}
 	require.True(t, b.has(3, 1), "what is forgotten counts as begun")
-	require.Len(t, b[0].Requests, remembered)
+	require.Len(t, b[0].Requests, minRemembered)
 	require.False(t, b.has(4, 1), "another client's")
 	require.False(t, b.with(4, 9, 1).has(4, 8), "a request that another overtook")
 }
 
 func TestBegunForgetsOnlyWhatTheClientHasEnded(t *testing.T) {
-	const overtaking = 10 * remembered
+	const overtaking = 10 * minRemembered
 	var b begun
 	for id := uint64(2); id < 2+overtaking; id++ {
 		b = b.with(3, id, id-1) // request 1 is pending
@@ -203,7 +203,7 @@ func TestBegunForgetsOnlyWhatTheClientHasEnded(t *testing.T) {
 	require.True(t, b.has(3, 1))
 
 	b = b.with(3, 2+overtaking, 0)
-	require.Len(t, b[0].Requests, remembered)
+	require.Len(t, b[0].Requests, minRemembered)
 	for id := uint64(1); id <= 2+overtaking; id++ {
 		require.True(t, b.has(3, id), "request %d", id)
 	}
@@ -211,7 +211,7 @@ func TestBegunForgetsOnlyWhatTheClientHasEnded(t *testing.T) {
 
 // An ABD write is recorded after its query, by when its client may have given up and made many more.
 func TestLateWriteDoesNotLowerTheFloor(t *testing.T) {
-	const last = 3 * remembered
+	const last = 3 * minRemembered
 	var b begun
 	for id := uint64(2); id <= last; id++ {
 		b = b.with(3, id, 0)
