@@ -26,7 +26,8 @@ type early struct {
 // end returns the index of the last entry that the message carries or follows.
 func (m Append) end() uint64 { return m.Prev.Index + uint64(len(m.Entries)) }
 
-// onEarly handles an Append that begins beyond the end of the log.
+// onEarly handles an Append that begins beyond the end of the log. It buffers the entries, and asks the primary for
+// those that are missing before them.
 func (p *Replica) onEarly(env *sim.Env, m Append) {
 	heartbeat := len(m.Entries) == 0
 	if !heartbeat {
@@ -41,8 +42,9 @@ func (p *Replica) onEarly(env *sim.Env, m Append) {
 	}
 }
 
-// askForGaps reports the overdue gaps up to an index. It returns the last index that the log or the buffer has there,
-// and whether it reported a gap.
+// askForGaps asks the primary for the entries that are missing between the log and the buffered messages, up to index
+// upTo. It skips a gap that it has reported since the last tick, or that is younger than the reordering window. It
+// returns the highest index among the log and those messages, and whether it asked for anything.
 func (p *Replica) askForGaps(env *sim.Env, upTo uint64) (have uint64, asked bool) {
 	r := &p.reordering
 	have = p.log.last()
@@ -62,6 +64,7 @@ func (p *Replica) askForGaps(env *sim.Env, upTo uint64) (have uint64, asked bool
 	return have, asked
 }
 
+// askFor asks the primary to resend the entries from first to last, inclusive.
 func (p *Replica) askFor(env *sim.Env, first, last uint64) {
 	env.Send(p.source.node, Missing{Number: p.source.number, Want: first, upTo: last})
 }
@@ -77,7 +80,8 @@ func (r *reordering) insert(m Append, now sim.Local) {
 	}
 }
 
-// find returns the place of the first buffered message that follows the given index or a later one.
+// find returns the position in the buffer of the first message whose Prev.Index is at least prev, or the buffer's
+// length if there is none.
 func (r *reordering) find(prev uint64) int {
 	i := len(r.early)
 	for i > 0 && r.early[i-1].message.Prev.Index >= prev {
@@ -86,7 +90,7 @@ func (r *reordering) find(prev uint64) int {
 	return i
 }
 
-// longestWait returns for how long the buffer has had any of the messages from place i on.
+// longestWait returns the longest time that a message at position i or later has spent in the buffer.
 func (r *reordering) longestWait(i int, now sim.Local) time.Duration {
 	var longest time.Duration
 	for _, e := range r.early[i:] {
@@ -95,7 +99,8 @@ func (r *reordering) longestWait(i int, now sim.Local) time.Duration {
 	return longest
 }
 
-// widenWindow widens the window if later entries have overtaken a message. A resent entry says nothing about the network.
+// widenWindow grows the reordering window, up to limit, to the time by which buffered messages have overtaken m. It
+// ignores a resent entry, whose delay says nothing about the network.
 func (r *reordering) widenWindow(env *sim.Env, m Append, limit time.Duration) {
 	if !m.original || len(r.early) == 0 {
 		return // without reading the clock, which would make an exhaustive search branch on every Append

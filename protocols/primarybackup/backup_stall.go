@@ -25,6 +25,7 @@ const probesToRecover = 4
 
 const probeKey = "probe"
 
+// active reports whether the disk has stalled and has not yet passed its probes.
 func (s *stall) active() bool { return s.probesLeft > 0 }
 
 // timedOut reports whether a number of whole ticks adds up to the timeout.
@@ -33,6 +34,7 @@ func (c *Config) timedOut(ticks int) bool { return time.Duration(ticks)*c.Ping >
 // watchDisk runs on every tick. It detects a stall, reports it to the primary, and probes the disk until it recovers.
 func (p *Replica) watchDisk(env *sim.Env) {
 	s := &p.stall
+	// The disk has stalled if entries have waited for the timeout without any write finishing.
 	if p.role == Backup && p.durable < p.log.last() {
 		if p.cfg.timedOut(s.ticks) {
 			s.probesLeft = probesToRecover
@@ -43,7 +45,7 @@ func (p *Replica) watchDisk(env *sim.Env) {
 		return
 	}
 	if p.role == Backup && p.view.has(p.id) {
-		p.sendAppended(env)
+		p.sendAppended(env) // it carries the stall, so that the primary drops this backup
 	}
 	if s.probing {
 		s.probeTicks++
@@ -52,9 +54,10 @@ func (p *Replica) watchDisk(env *sim.Env) {
 	s.probing = true
 	s.probeTicks = 0
 	env.Persist(probeKey, true)
-	env.Send(p.id, probed{})
+	env.Send(p.id, probed{}) // arrives when the write is durable
 }
 
+// onProbed handles the end of a test write. A slow write restarts the count of probes that the disk must pass.
 func (p *Replica) onProbed() {
 	s := &p.stall
 	s.probing = false

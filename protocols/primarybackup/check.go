@@ -76,7 +76,8 @@ type checker interface {
 	check(v sim.View, id sim.NodeID, p *Replica) error
 }
 
-// invariant returns an invariant that runs a checker on every replica that may have changed.
+// invariant returns a safety property with its own checker for each run. The checker first sees every replica. After
+// that it sees only the node that a step touched, or all replicas if the step touched no single node.
 func (c Config) invariant(name string, fresh func() checker) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Always, Fresh: func() func(sim.View) error {
 		j, primed := fresh(), false
@@ -95,6 +96,7 @@ func (c Config) invariant(name string, fresh func() checker) sim.Property {
 	}}
 }
 
+// checkReplica shows a node to the checker, unless the node is a client or a running view service.
 func (c Config) checkReplica(j checker, v sim.View, id sim.NodeID) error {
 	if int(id) >= c.Servers {
 		return nil
@@ -108,6 +110,7 @@ func (c Config) checkReplica(j checker, v sim.View, id sim.NodeID) error {
 
 var errNotReached = errors.New("it never happened")
 
+// sometimes returns a coverage property: at some step, the condition holds for some replica.
 func (c Config) sometimes(name string, holds func(*Replica) bool) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Sometimes, Check: func(v sim.View) error {
 		for id := range sim.NodeID(c.Servers) {
@@ -125,12 +128,14 @@ type onePrimaryChecker struct {
 	known []tenure // the latest, by node
 }
 
+// tenure identifies the primary of a view: one incarnation of one node.
 type tenure struct {
 	number      Number
 	node        sim.NodeID
 	incarnation int
 }
 
+// check fails if another node, or another incarnation of this node, has been the primary of the same view.
 func (j *onePrimaryChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil || p.role != Primary {
 		return nil
@@ -160,12 +165,14 @@ type checkedPrefix struct {
 	index, sum uint64
 }
 
+// check compares the hash of each new prefix of the replica's log with the hash that any log had at the same position.
 func (j *logChecker) check(_ sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil {
 		return nil
 	}
 	l, m := &p.log, &j.seen[id]
 	from := l.base.Index
+	// Skip the prefix that was checked before, unless it has been truncated or replaced since.
 	if l.base.Index <= m.index && m.index <= l.last() && l.sum(m.index) == m.sum {
 		from = m.index
 	}
@@ -186,6 +193,7 @@ type storeChecker struct {
 	seen   []Position
 }
 
+// check compares the hash of the replica's store with the hash that any store had after the same entry.
 func (j *storeChecker) check(_ sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil {
 		return nil
@@ -215,9 +223,11 @@ type durabilityChecker struct {
 // primaryProgress is a primary's state at the last check.
 type primaryProgress struct {
 	tenure
-	answered uint64
+	answered uint64 // the entries up to this index have been recorded, or were inherited
 }
 
+// check verifies that a new primary has all acknowledged entries, and records the entries that a primary has
+// acknowledged since the last check. A primary acknowledges an entry of its own when it applies that entry.
 func (j *durabilityChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil || p.role != Primary {
 		j.seen[id] = primaryProgress{}
@@ -241,11 +251,11 @@ func (j *durabilityChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	return nil
 }
 
-// checkNewPrimary compares a new primary's log with the acknowledged entries. A primary whose view was already outdated is
-// exempt.
+// checkNewPrimary fails if a new primary's log lacks the last acknowledged entry. Each hash covers the whole prefix, so
+// one comparison checks all earlier entries too.
 func (j *durabilityChecker) checkNewPrimary(id sim.NodeID, p *Replica) error {
 	switch {
-	case p.view.Number < j.newest:
+	case p.view.Number < j.newest: // its view was already outdated, so it is exempt
 	case p.log.last() < j.last:
 		return fmt.Errorf("%v is primary of view %d, but its log ends at %v and lacks %v, which was acknowledged",
 			id, p.view.Number, p.log.end(), j.at)
@@ -256,6 +266,8 @@ func (j *durabilityChecker) checkNewPrimary(id sim.NodeID, p *Replica) error {
 	return nil
 }
 
+// recordAcknowledged records that the primary of view number has acknowledged the entry at a position, where sum is the
+// hash of the log up to that entry. It fails if a different log was acknowledged up to the same index.
 func (j *durabilityChecker) recordAcknowledged(id sim.NodeID, number Number, at Position, sum uint64) error {
 	if n := int(at.Index); n > len(j.sums) {
 		j.sums = slices.Grow(j.sums, n-len(j.sums))[:n]
@@ -277,6 +289,7 @@ type leaseChecker struct {
 	primaries []*Replica // by node; nil if the node is not a primary
 }
 
+// check fails if this replica and another one would both serve now, each by its own clock.
 func (j *leaseChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	j.primaries[id] = nil
 	if p == nil || p.role != Primary {
@@ -295,16 +308,16 @@ func (j *leaseChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	return nil
 }
 
-// newViewOrderCheck checks that view numbers never decrease and that each primary was a member of the previous view, or else
-// the last resort that PromoteStale allows.
+// newViewOrderCheck returns a check that view numbers never decrease, and that each primary was a member of the
+// previous view. The exception is a stale server that PromoteStale allowed as the last resort.
 func (c Config) newViewOrderCheck() func(sim.View) error {
 	var last View
-	var highest uint64
-	var lastResort Number // the latest view whose primary was chosen as one
+	var highest uint64    // the highest ballot of any witness that has run the view service
+	var lastResort Number // the latest view whose primary was chosen as the last resort
 	return func(v sim.View) error {
 		s, _, ballot := c.viewService(v)
 		highest = max(highest, ballot)
-		if s == nil || ballot < highest {
+		if s == nil || ballot < highest { // a deposed leader of the witnesses may have an old view
 			return nil
 		}
 		if s.change.isLastResort {
@@ -325,7 +338,8 @@ func (c Config) newViewOrderCheck() func(sim.View) error {
 	}
 }
 
-// viewService returns the running Service with the highest ballot, or nil.
+// viewService returns the running Service and its node, or nil. If several witnesses believe that they lead, it picks
+// the one with the highest ballot. A single view service has ballot 0.
 func (c *Config) viewService(v sim.View) (s *Service, at sim.NodeID, ballot uint64) {
 	for id := range sim.NodeID(c.firstReplica()) {
 		switch p := v.Process(id).(type) {

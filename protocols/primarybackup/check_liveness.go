@@ -11,7 +11,9 @@ import (
 // steadiness reports whether two nodes have long been working and connected (see declare.Progress).
 type steadiness = func(a, b sim.NodeID) bool
 
-// progress returns the guarantee of progress, or nil if even a complete view has too few backups.
+// progress returns the parameters of the liveness check: how soon the service must work (Settles), the longest delay
+// that it must tolerate (Hears), and which servers it needs (Enough). It returns nil if strict mode refuses writes even
+// in the first view.
 func (c Config) progress() *declare.Progress {
 	if c.tooFewBackups(len(c.firstView().Backups)) {
 		return nil
@@ -38,17 +40,19 @@ func (c Config) progress() *declare.Progress {
 	return progress
 }
 
-// enoughWithNaiveFailover requires only a working server, since any server promotes itself, whatever its log lacks.
+// enoughWithNaiveFailover reports whether the service must make progress under naive failover. Any server promotes
+// itself, whatever its log lacks, so the first steady server and its neighbors need only be able to form a view.
 func (c Config) enoughWithNaiveFailover(v sim.View, steady steadiness) bool {
 	for id := range sim.NodeID(c.Servers) {
-		if steady(id, id) {
+		if steady(id, id) { // the server itself has long been working
 			return c.canFormView(v, steady, c.steadyGroup(id, steady))
 		}
 	}
 	return false
 }
 
-// enoughWithViewService requires the view service, and servers that are known to have the acknowledged writes.
+// enoughWithViewService reports whether the service must make progress. The servers that are steadily connected to the
+// view service must be able to form a view, and must include the primary or enough backups to replace it.
 func (c Config) enoughWithViewService(v sim.View, steady steadiness) bool {
 	view, at, ok := c.steadyView(v, steady)
 	if !ok {
@@ -109,9 +113,10 @@ func (c Config) canFormView(v sim.View, steady steadiness, group []sim.NodeID) b
 			}
 		}
 	}
+	// The group is sorted, and the witnesses have the lowest IDs.
 	witnesses, _ := slices.BinarySearch(group, sim.NodeID(c.firstReplica()))
 	replicas := len(group) - witnesses
-	return replicas > 0 && !c.tooFewBackups(replicas-1)
+	return replicas > 0 && !c.tooFewBackups(replicas-1) // one replica becomes the primary
 }
 
 // spares is what the guarantee remembers between polls about the servers outside one view.
@@ -122,11 +127,12 @@ type spares struct {
 	overdue []sim.NodeID
 }
 
-// overdueSpares returns the spares that have kept up with the view's primary for so long that they should be backups. Once
-// the primary stops working, the result stays as it is. A spare that is still catching up is never overdue, since no
-// bound holds for that: the link may be slower than the writes.
+// overdueSpares returns the spares that have kept up with the view's primary for so long that they should be backups.
+// It keeps its state between polls in the world's shared memory. Once the primary stops working, the result stays as it
+// is. A spare that is still catching up is never overdue, since no bound holds for that: the link may be slower than
+// the writes.
 func (c Config) overdueSpares(v sim.View, steady steadiness, view View, service sim.NodeID) []sim.NodeID {
-	if len(view.Backups) >= c.maxBackups() {
+	if len(view.Backups) >= c.maxBackups() { // the view has no room for a spare
 		return nil
 	}
 	type key struct{}
@@ -164,8 +170,9 @@ func (p *Replica) keptUpWith(v sim.View, id sim.NodeID, index uint64) bool {
 	return int(id) >= p.cfg.firstReplica() && responds && q.match >= index
 }
 
-// steadyView returns the latest view that a steady majority of the witnesses has, whether or not they have a leader, and a
-// witness that has it.
+// steadyView returns the current view and a node of the view service that has it. With several witnesses, that is the
+// latest view accepted by a witness that is steadily connected to a majority, whether or not they have a leader. ok is
+// false if there is no such node.
 func (c *Config) steadyView(v sim.View, steady steadiness) (view View, at sim.NodeID, ok bool) {
 	if s, isSingle := v.Process(0).(*Service); isSingle {
 		return s.view, 0, true

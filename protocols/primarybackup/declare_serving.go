@@ -25,7 +25,8 @@ func servesAt(v sim.View, id sim.NodeID) bool {
 	return ok && v.CanWrite(id) && p.Serving(v.Local(id)) && p.cfg.hasEnoughBackups(v, p)
 }
 
-// hasEnoughBackups reports whether a primary can get the acknowledgments that it needs.
+// hasEnoughBackups reports whether primary p can get the confirmations that a write needs. A backup counts if the
+// primary reaches it, its disk works, and it has not fenced off the primary's view.
 func (c Config) hasEnoughBackups(v sim.View, p *Replica) bool {
 	n := 0
 	for _, id := range p.view.Backups {
@@ -37,9 +38,10 @@ func (c Config) hasEnoughBackups(v sim.View, p *Replica) bool {
 	return n >= c.acksNeeded(len(p.view.Backups))
 }
 
-// lacks implements declare.Instance.Lacks. With naive failover any running server takes over, so nothing is lacking.
+// lacks implements declare.Instance.Lacks. It explains why the service is down at the end of a run: cause is a few
+// fixed words, and detail describes this run. Both are "" if the service can recover by itself.
 func (c Config) lacks(v sim.View) (cause, detail string) {
-	if c.firstReplica() == 0 {
+	if c.firstReplica() == 0 { // with naive failover, any running server takes over
 		return "", ""
 	}
 	service, viewService, _ := c.viewService(v)
@@ -99,8 +101,9 @@ func (c Config) runsWithBackups(v sim.View, primary sim.NodeID) bool {
 	return ok && v.Works(primary) && c.hasEnoughBackups(v, p)
 }
 
-// successor implements declare.Instance.Successor. Both servers need the view service for a switchover, and the new primary
-// needs enough backups to serve.
+// successor implements declare.Instance.Successor: ok reports whether a switchover from primary to server could succeed
+// now. Both need the view service, and the new primary needs enough backups to serve. held is the last index that
+// server has confirmed, and last is the last index that the primary may have sent.
 func (c Config) successor(v sim.View, primary, server sim.NodeID) (held, last uint64, ok bool) {
 	p, ok := v.Process(primary).(*Replica)
 	if !ok || p.role != Primary || !slices.Contains(p.view.Backups, server) && !p.isSpareOfFullView(server) {

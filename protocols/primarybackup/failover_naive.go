@@ -31,6 +31,8 @@ func (p *Replica) onSilence(env *sim.Env) {
 		return
 	}
 	v := View{Number: p.promised + 1, Primary: p.id, Incarnation: p.incarnation}
+	// Each server owns the view numbers that equal its ID modulo Servers. A position identifies an entry only if no two
+	// primaries share a view number.
 	for int(v.Number)%p.cfg.Servers != int(p.id) {
 		v.Number++
 	}
@@ -41,9 +43,10 @@ func (p *Replica) onSilence(env *sim.Env) {
 	}
 	p.becomeCandidate(env, v)
 	p.promise(env, v.Number)
-	env.Send(env.ID(), decided{v.Number})
+	env.Send(env.ID(), decided{v.Number}) // arrives when the promise is durable
 }
 
+// onDecided completes a self-promotion under naive failover, now that the new view is durable.
 func (p *Replica) onDecided(env *sim.Env, m decided) {
 	if p.role == Candidate && m.number == p.view.Number {
 		p.becomePrimary(env)

@@ -34,13 +34,15 @@ type nominee struct {
 	since  sim.Local
 }
 
-// isSpareOfFullView reports whether a server is a replica that only the limit on standbys may keep out of the view.
+// isSpareOfFullView reports whether a server is a replica outside the view, while the view already has as many backups
+// as Config.Standbys allows.
 func (p *Replica) isSpareOfFullView(id sim.NodeID) bool {
 	isReplica := p.cfg.firstReplica() <= int(id) && int(id) < p.cfg.Servers
 	return isReplica && !p.view.has(id) && len(p.view.Backups) == p.cfg.maxBackups()
 }
 
-// followUpNominee begins the switchover once its successor is a standby.
+// followUpNominee runs on every tick of a primary. If a switchover is waiting for a spare (the nominee) to join the
+// view, it begins the switchover once the spare has joined, or gives up after two timeouts.
 func (p *Replica) followUpNominee(env *sim.Env) {
 	switch n := p.nominee; {
 	case !n.active:
@@ -59,6 +61,7 @@ func (p *Replica) onTransferRequest(env *sim.Env, m TransferRequest) {
 		env.Note("refuses the switchover: it is not the primary, or has already begun one")
 		return
 	}
+	// A spare must first replace one of the backups. followUpNominee repeats the request once it has.
 	if p.isSpareOfFullView(m.To) && p.isHealthy(env, m.To) {
 		p.nominee = nominee{active: true, server: m.To, since: env.Now()}
 		return
@@ -72,7 +75,9 @@ func (p *Replica) onTransferRequest(env *sim.Env, m TransferRequest) {
 	}
 	p.draining = draining{active: true, successor: p.view.Backups[i], since: env.Now()}
 	p.stopServing(env)
-	p.release(env, p.log.last()) // the lag may be longer than a switchover may take
+	// Send the withheld entries now, since the lag may be longer than a switchover may take
+	// (TestSwitchoverLosesNothingDespiteALag).
+	p.release(env, p.log.last())
 	p.maybeHandOver(env)
 }
 

@@ -7,6 +7,7 @@ import (
 	"lightcone/protocols/kv"
 )
 
+// String returns the position as index@view.
 func (p Position) String() string { return fmt.Sprintf("%d@%d", p.Index, p.View) }
 
 // String shows the view's number, primary and backups. It avoids package fmt, since a badge calls it after every step.
@@ -26,6 +27,7 @@ func (v View) String() string {
 	return string(text)
 }
 
+// String shows the command, followed by @ and the view.
 func (e Entry) String() string {
 	c := e.Command
 	switch {

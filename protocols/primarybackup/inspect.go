@@ -37,6 +37,8 @@ func (p *Replica) Inspect() sim.State {
 	return sim.State{Fields: fields, Log: log, Summary: p.summary()}
 }
 
+// summary explains the replica's state in a clause, for Inspect. It returns "" if there is nothing to tell, as for a
+// first primary with all of its backups.
 func (p *Replica) summary() string {
 	switch {
 	case p.role == Backup:
@@ -77,6 +79,7 @@ func (p *Replica) summary() string {
 	return took
 }
 
+// backupSummary says whether a backup has stepped down as primary or discarded entries, or returns "".
 func (p *Replica) backupSummary() string {
 	var did []string
 	if h := &p.history; h.led != 0 && p.view.Primary != p.id {

@@ -6,7 +6,7 @@ import (
 	"lightcone/sim"
 )
 
-// mayServeNow reports whether the primary may serve, according to its own clock.
+// mayServeNow reports whether the primary's lease allows it to serve a request now. Without leases, it always may.
 func (p *Replica) mayServeNow(env *sim.Env) bool {
 	switch {
 	case p.cfg.Lease == 0:
@@ -14,14 +14,18 @@ func (p *Replica) mayServeNow(env *sim.Env) bool {
 	case p.cfg.Bug == LeaseByTimer:
 		return p.serving
 	}
+	// Read the clock for every request. After a pause, queued requests can run before the expiry timer, while a
+	// successor already serves (the planted bug LeaseByTimer).
 	return p.holdsLease(env.Now())
 }
 
-// holdsLease reports whether the primary has an unexpired lease. Clock readings may be negative, so a zero lease field does
-// not mean that there is none.
+// holdsLease reports whether the primary has an unexpired lease. Clock readings may be negative, so a zero lease field
+// does not mean that there is none (TestNoLeaseBeforeTheFirst).
 func (p *Replica) holdsLease(now sim.Local) bool { return p.granted && now < p.lease }
 
-// extendLease extends the lease, measured from when the answered ping was sent.
+// extendLease extends the lease to Config.Lease after sent, the local time at which the answered ping left. The view
+// service starts its wait later, when it gets that ping. A lease measured from the arrival of a delayed reply could
+// outlast that wait (the planted bug LeaseFromReceipt).
 func (p *Replica) extendLease(env *sim.Env, sent sim.Local) {
 	if p.cfg.Lease == 0 {
 		return
@@ -29,7 +33,7 @@ func (p *Replica) extendLease(env *sim.Env, sent sim.Local) {
 	if p.cfg.Bug == LeaseFromReceipt {
 		sent = env.Now()
 	}
-	if end := sent + sim.Local(p.cfg.Lease); !p.granted || end > p.lease {
+	if end := sent + sim.Local(p.cfg.Lease); !p.granted || end > p.lease { // a reordered reply must not shorten the lease
 		p.granted, p.lease = true, end
 	}
 	left := p.lease.Sub(env.Now())
@@ -42,7 +46,7 @@ func (p *Replica) extendLease(env *sim.Env, sent sim.Local) {
 	p.startServing(env)
 }
 
-// onExpired ends the lease.
+// onExpired handles the lease timer. It stops serving, or sets the timer again if the lease has time left.
 func (p *Replica) onExpired(env *sim.Env) {
 	if wait := p.lease.Sub(env.Now()); p.granted && wait > 0 {
 		p.over = env.After(wait, expired{})
@@ -51,7 +55,8 @@ func (p *Replica) onExpired(env *sim.Env) {
 	p.stopServing(env)
 }
 
-// startServing and stopServing record notes for observers, which cannot see the primary's clock.
+// startServing records a Serving note if the primary has begun to accept writes. Observers need the note because they
+// cannot see the primary's clock.
 func (p *Replica) startServing(env *sim.Env) {
 	if p.role == Primary && !p.serving && !p.refusesWrites() && (p.cfg.Lease == 0 || p.holdsLease(env.Now())) {
 		p.serving = true
@@ -59,6 +64,7 @@ func (p *Replica) startServing(env *sim.Env) {
 	}
 }
 
+// stopServing records a Stopped note, if the last note was Serving.
 func (p *Replica) stopServing(env *sim.Env) {
 	if p.serving {
 		p.serving = false
@@ -90,6 +96,7 @@ func (c Config) Grant() time.Duration {
 		return c.Lease
 	}
 	slow, fast := int64(million-c.Drift), int64(million+c.Drift)
+	// Lease*fast/slow, rounded up. Dividing first keeps the product from overflowing.
 	whole, rest := int64(c.Lease)/slow, int64(c.Lease)%slow
 	return time.Duration(whole*fast + (rest*fast+slow-1)/slow)
 }
@@ -101,7 +108,7 @@ func (s *Service) recordLease(env *sim.Env) {
 	}
 }
 
-// leaseRemaining returns the time until all granted leases have expired.
+// leaseRemaining returns the time until all granted leases are certain to have expired.
 func (s *Service) leaseRemaining(env *sim.Env) time.Duration {
 	mustWait := s.granted
 	if s.cfg.Bug == NoLeaseWait {

@@ -36,8 +36,10 @@ type log struct {
 // floor returns the index after which the log can send every entry.
 func (l *log) floor() uint64 { return l.base.Index - uint64(len(l.kept)) }
 
+// last returns the index of the last entry, or that of the snapshot if no entry follows it.
 func (l *log) last() uint64 { return l.base.Index + uint64(len(l.entries)) }
 
+// end returns the position of the last entry.
 func (l *log) end() Position { return l.position(l.last()) }
 
 // position returns the Position of the entry at index i, which must be at most last.
@@ -47,7 +49,7 @@ func (l *log) position(i uint64) Position {
 		return Position{}
 	case i == l.base.Index:
 		return l.base
-	case i < l.base.Index:
+	case i < l.base.Index: // the entry is compacted, but the spans still have its view
 		k := slices.IndexFunc(l.spans, func(s Span) bool { return i <= s.Last })
 		return Position{l.spans[k].View, i}
 	}
@@ -59,6 +61,7 @@ func (l *log) has(p Position) bool {
 	return l.base.Index <= p.Index && p.Index <= l.last() && l.position(p.Index) == p
 }
 
+// entry returns the entry at index i, which must be after the snapshot and at most last.
 func (l *log) entry(i uint64) Entry { return l.entries[i-l.base.Index-1] }
 
 // sum returns a hash of the whole log up to index i, which must be between base.Index and last. Logs with equal sums
@@ -70,9 +73,10 @@ func (l *log) sum(i uint64) uint64 {
 	return l.sums[i-l.base.Index-1]
 }
 
-// slice returns at most n entries from index i, which must be above floor.
+// slice returns at most n entries from index i, which must be above floor. The result has no spare capacity, so an
+// append to it cannot overwrite the log.
 func (l *log) slice(i uint64, n int) []Entry {
-	if i <= l.base.Index {
+	if i <= l.base.Index { // it starts among the compacted entries that are kept for sending
 		kept := l.kept[i-l.floor()-1:]
 		if len(kept) >= n {
 			return kept[:n:n]
@@ -84,6 +88,7 @@ func (l *log) slice(i uint64, n int) []Entry {
 	return l.entries[from:to:to]
 }
 
+// append adds an entry, and extends the running hash and the spans.
 func (l *log) append(e Entry) {
 	sum := mix(mix(l.sum(l.last()), uint64(e.View)), e.Command.Hash())
 	l.entries, l.sums = append(l.entries, e), append(l.sums, sum)
@@ -94,7 +99,8 @@ func (l *log) append(e Entry) {
 	}
 }
 
-// truncate removes the entries from index i on.
+// truncate removes the entries from index i on. It copies the rest, because later appends would otherwise overwrite
+// entries that messages in flight share.
 func (l *log) truncate(i uint64) {
 	n := int(i - l.base.Index - 1)
 	l.entries, l.sums = slices.Clone(l.entries[:n]), slices.Clone(l.sums[:n])
@@ -113,7 +119,8 @@ func truncateSpans(spans []Span, last uint64) []Span {
 	return c
 }
 
-// compact removes the entries up to the end of a snapshot. Those after the index needless can still be sent.
+// compact removes the entries that snapshot s covers. Those after the index needless move to kept, since a server that
+// is catching up still needs them.
 func (l *log) compact(s *Snapshot, needless uint64) {
 	n := int(s.At.Index - l.base.Index)
 	if needless < s.At.Index {
@@ -134,6 +141,7 @@ func (l *log) snapshot(i uint64, store *kv.Store) *Snapshot {
 // logAfter returns the empty log that follows a snapshot.
 func logAfter(s *Snapshot) log { return log{base: s.At, baseSum: s.Sum, spans: slices.Clone(s.Spans)} }
 
+// clone returns an independent copy.
 func (l log) clone() log {
 	l.entries, l.sums, l.spans = slices.Clone(l.entries), slices.Clone(l.sums), slices.Clone(l.spans)
 	l.kept = slices.Clone(l.kept)

@@ -30,6 +30,7 @@ type watched struct {
 	ended           sim.Time // when the node last stopped serving, for any reason
 }
 
+// accepts reports whether the node would accept a write now.
 func (n watched) accepts() bool { return n.serving && !n.paused }
 
 // Report holds a Watch's measurements. Lost is based on the log, so it omits a write whose entry is present but has no
@@ -56,15 +57,15 @@ func NewWatch() *Watch {
 	}
 }
 
-// Wants selects node starts, notes, disk writes and faults.
+// Wants selects node starts, notes, disk writes and faults. The kinds of faults begin at sim.Crashed.
 func (w *Watch) Wants(k sim.Kind) bool {
 	return k == sim.Init || k == sim.Note || k == sim.Persist || k >= sim.Crashed
 }
 
-// Stepped checks whether a client's write could be acknowledged now.
+// Stepped records, after each step of the world, whether a client's write could be acknowledged now.
 func (w *Watch) Stepped(v sim.View) {
 	w.stepped = true
-	if v.Touched() == sim.Nobody {
+	if v.Touched() == sim.Nobody { // the step may have been a fault
 		w.degraded.Set(v.Now(), len(v.Degradations()) > 0)
 	}
 	available := false
@@ -120,7 +121,8 @@ func (w *Watch) Begin(now sim.Time) {
 	w.report, w.losses.acks = Report{}, nil
 }
 
-// countPrimaries is called whenever a node starts or stops accepting writes.
+// countPrimaries runs the overlap stopwatch while more than one node accepts writes. It is called whenever a node
+// starts or stops accepting them.
 func (w *Watch) countPrimaries(now sim.Time) {
 	accepting := 0
 	for i := range w.nodes {
@@ -134,6 +136,8 @@ func (w *Watch) countPrimaries(now sim.Time) {
 	}
 }
 
+// onFailure records that a node has crashed or is paused. A paused primary serves again when it resumes, but a crashed
+// one does not.
 func (w *Watch) onFailure(n *watched, e *sim.Event) {
 	if n.accepts() {
 		n.ended = e.Time
@@ -143,6 +147,8 @@ func (w *Watch) onFailure(n *watched, e *sim.Event) {
 	w.countPrimaries(e.Time)
 }
 
+// onServing records that a node has begun to serve. If its view is the latest so far, its log becomes the one against
+// which lost writes are counted.
 func (w *Watch) onServing(id sim.NodeID, now sim.Time, v Serving) {
 	w.nodes[id].serving = true
 	w.countPrimaries(now)
@@ -153,6 +159,7 @@ func (w *Watch) onServing(id sim.NodeID, now sim.Time, v Serving) {
 	w.losses.switchPrimary(v.Log, func(id sim.NodeID) sim.Time { return w.nodes[id].ended })
 }
 
+// onAcknowledged counts an acknowledged write once, and once more as contested if a replaced primary acknowledged it.
 func (w *Watch) onAcknowledged(e *sim.Event, at Position) {
 	first, stale := w.losses.recordAck(e, at, e.Node == w.primary)
 	if first {
@@ -164,8 +171,9 @@ func (w *Watch) onAcknowledged(e *sim.Event, at Position) {
 	}
 }
 
-// keepsLosing reports whether a stale primary was still acknowledging writes at the end of a span. One that no client
-// reaches loses nothing more.
+// keepsLosing reports whether a stale primary was still acknowledging writes at the end of a span: two primaries
+// overlap until the end, and the stale one acknowledged a write in the second half of that overlap. A stale primary
+// that no client reaches loses nothing more.
 func (w *Watch) keepsLosing(within measure.Span) bool {
 	overlaps := w.overlap.Intervals(within)
 	if len(overlaps) == 0 {

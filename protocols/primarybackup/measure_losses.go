@@ -36,7 +36,8 @@ func (l *losses) writeAt(at Position) write {
 	return write(mix(mix(0, uint64(at.View)), at.Index))
 }
 
-// recordPersist records a primary's disk write. Without fencing, even the latest primary overwrites its own entries.
+// recordPersist follows a primary's log through its disk writes. It learns which write each entry holds and, if the
+// node is the latest primary, updates the log. Without fencing, even the latest primary overwrites its own entries.
 func (l *losses) recordPersist(e *sim.Event, latest bool) {
 	switch v := e.Value.(type) {
 	case record:
@@ -54,7 +55,7 @@ func (l *losses) recordPersist(e *sim.Event, latest bool) {
 	}
 }
 
-// endWith makes an entry the last of the log.
+// endWith makes the entry at a position the last of the log, and drops any entries from its index on.
 func (l *losses) endWith(at Position) {
 	if n := len(l.log); n > 0 && l.log[n-1] == (Span{at.View, at.Index - 1}) {
 		l.log[n-1].Last++
@@ -63,8 +64,8 @@ func (l *losses) endWith(at Position) {
 	l.log = append(truncateSpans(l.log, at.Index-1), Span{at.View, at.Index})
 }
 
-// recordAck records an acknowledgment. It reports whether this is the write's first, and whether it is the first by
-// a stale primary.
+// recordAck records the acknowledgment of the entry at a position. latest says whether it came from the latest primary.
+// recordAck reports whether this is the write's first acknowledgment, and whether it is the first by a stale primary.
 func (l *losses) recordAck(e *sim.Event, at Position, latest bool) (first, firstStale bool) {
 	if latest && !contains(l.log, at) { // the entry was not observed, because the caller forwards only notes
 		l.endWith(at)
@@ -78,7 +79,8 @@ func (l *losses) recordAck(e *sim.Event, at Position, latest bool) (first, first
 	return !again, !stale && !latest
 }
 
-// switchPrimary switches to the log of a later primary. The function ended returns when a node last stopped serving.
+// switchPrimary switches to the log of a later primary. For each acknowledged entry that the switch drops, it records
+// when the entry's primary stopped serving, which the function ended returns.
 func (l *losses) switchPrimary(log []Span, ended func(sim.NodeID) sim.Time) {
 	for i := range l.acks {
 		if a := &l.acks[i]; !contains(log, a.at) && contains(l.log, a.at) {
@@ -88,8 +90,8 @@ func (l *losses) switchPrimary(log []Span, ended func(sim.NodeID) sim.Time) {
 	l.log = append(l.log[:0], log...)
 }
 
-// count returns the number of acknowledged writes that were lost, and how far back in time the losses reach
-// (Report.Lost and Report.Reach).
+// count returns the number of acknowledged writes that the latest primary's log lacks (Report.Lost). reach is the
+// longest time, in any view, from the first lost write until the last one or until the primary failed (Report.Reach).
 func (l *losses) count() (lost int, reach time.Duration) {
 	kept, index := map[write]bool{}, uint64(1)
 	for _, s := range l.log {

@@ -12,6 +12,7 @@ type counters struct {
 	view                  Number // the latest view
 }
 
+// counting sums the servers' counters over all incarnations, and reports them as metrics.
 func counting() declare.Counting[counters] {
 	return declare.Counting[counters]{
 		Add: func(sum *counters, l declare.Life) {
@@ -40,11 +41,12 @@ type failoverWatch struct{ *Watch }
 // Begin discards everything measured so far.
 func (w *failoverWatch) Begin(now sim.View) { w.Watch.Begin(now.Now()) }
 
+// Measures returns the failover metrics for the time since the warm-up.
 func (w *failoverWatch) Measures(v sim.View) []declare.Measure {
 	r := w.Report(v.Now())
 	measured := measure.Span{From: w.from, To: v.Now()}
 	overlap := w.overlap.Intervals(measured).Total()
-	losing := r.Lost > 0 && w.keepsLosing(measured)
+	losing := r.Lost > 0 && w.keepsLosing(measured) // if so, the recovery point is only a lower bound
 	downtime := declare.MeanDuration("downtime", "s", w.outages.downtimes(measured), measured)
 	if len(w.degraded.Intervals(measured)) > 0 {
 		downtime.Note = "downtime and takeover time leave out slowness and partial loss; see the longest time without a write, " +

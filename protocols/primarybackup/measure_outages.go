@@ -36,17 +36,19 @@ type operation struct {
 // clients pause between attempts too, and the first write after such a pause may still need to find the new primary.
 const idleShare = 0.1
 
-// idleSince returns when the clients stopped waiting for a service that is up again. idle reports whether the pause has
-// become so long that the next write would measure the clients' think time, and not the recovery.
+// idleSince applies while the service is up again but no write has ended the downtime yet. It returns when the clients
+// stopped waiting, and whether they have been idle since for more than idleShare of the downtime. The next write would
+// then measure the clients' think time, and not the recovery.
 func (o *outages) idleSince(now sim.Time) (since sim.Time, idle bool) {
 	if !o.downtime.Running() || o.takeover.Running() || len(o.delayed) > 0 {
 		return 0, false
 	}
 	since = max(o.restored, o.lastEnded)
+	// The outer conversion of the product rules out a fused multiply-add, which would differ between platforms.
 	return since, float64(now.Sub(since)) > float64(idleShare*float64(since.Sub(o.failed)))
 }
 
-// stopIfIdle ends the downtime when the clients went idle, if they have.
+// stopIfIdle ends the downtime, backdated to when the clients went idle, if they have.
 func (o *outages) stopIfIdle(now sim.Time) {
 	if since, idle := o.idleSince(now); idle {
 		o.downtime.Stop(since)
@@ -70,7 +72,8 @@ func (o *outages) endOperationsOf(now sim.Time, client sim.NodeID) {
 	}
 }
 
-// update records whether a write could be acknowledged now.
+// update records whether a write could be acknowledged now. A change starts or stops the takeover stopwatch, and a
+// failure also starts the downtime.
 func (o *outages) update(now sim.Time, available bool) {
 	o.started = o.started || available
 	down := o.started && !available
@@ -133,7 +136,7 @@ func (o *outages) downtimes(measured measure.Span) measure.Intervals {
 	if !o.writes && !o.takeover.Running() {
 		return nil
 	}
-	if since, idle := o.idleSince(measured.To); idle {
+	if since, idle := o.idleSince(measured.To); idle { // the last downtime ended when the clients went idle
 		downtime := o.downtime // a copy, since the run may go on
 		downtime.Stop(since)
 		return downtime.Intervals(measured)

@@ -14,10 +14,11 @@ func (c Config) Takeover(delay, write time.Duration) (least, mean, most time.Dur
 	return least, (least + most) / 2, most
 }
 
-// takeover returns the takeover time for a crash that happens age after the last ping was sent.
+// takeover returns the time from the primary's crash until its successor serves, if the crash comes age after the last
+// ping was sent. Every message takes delay, and every disk write takes write.
 func (c Config) takeover(delay, write, age time.Duration) time.Duration {
 	if c.Failover == Naive {
-		return delay + c.Timeout + write - age
+		return delay + c.Timeout + write - age // the last heartbeat, the silence, and the write of the new view
 	}
 	steps := 5 * delay // ping, seal, sealed, lead, ready
 	if c.acksNeeded(len(c.firstView().Backups)-1) > 0 {
@@ -29,7 +30,7 @@ func (c Config) takeover(delay, write, age time.Duration) time.Duration {
 	}
 	ready := c.Timeout + steps + 2*write + round // two writes: the number and the promise
 	if c.Lease == 0 {
-		return ready + write + round + delay - age
+		return ready + write + round + delay - age // the view is written, and sent to the new primary
 	}
 	// The wait for the old lease began with the reply to the last ping. The new lease takes a ping and its reply.
 	return max(ready, delay+c.Grant()) + write + 2*round + 3*delay - age

@@ -140,7 +140,7 @@ func (probed) primarybackup()      {}
 // entryOverhead is the size of an entry on the wire without its key and values, in bytes.
 const entryOverhead = 64
 
-// Size is the size on the wire, in bytes.
+// Size is the size on the wire, in bytes: a 64-byte header, 4 bytes for each backup of the view, and the entries.
 func (m Append) Size() int {
 	size := 64 + 4*len(m.View.Backups)
 	for i := range m.Entries {
@@ -150,7 +150,7 @@ func (m Append) Size() int {
 	return size
 }
 
-// Size is the size on the wire, in bytes.
+// Size is the size on the wire, in bytes: a 64-byte header and the data.
 func (m Chunk) Size() int { return 64 + m.Length }
 
 // Snapshot is the store after the entry At. It is immutable.

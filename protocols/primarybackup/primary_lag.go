@@ -24,7 +24,8 @@ func (p *Replica) withhold(env *sim.Env, at Position) {
 	env.After(p.cfg.Lag, ship{at})
 }
 
-// onShip sends the entries up to one whose lag has passed. The timer may be left over from an earlier time as primary.
+// onShip sends the withheld entries up to the position at, whose lag has passed. The timer may be left over from an
+// earlier time as primary, so the entry must still be in the log and withheld.
 func (p *Replica) onShip(env *sim.Env, at Position) {
 	if p.lastSendable() < at.Index && at.Index <= p.log.last() && p.log.position(at.Index) == at {
 		p.release(env, at.Index)

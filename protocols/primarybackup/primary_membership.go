@@ -7,8 +7,9 @@ import (
 	"lightcone/sim"
 )
 
-// chooseBackups determines which backups the view should have: current ones that are healthy, and other servers that have
-// caught up. A proposal that the view service may have received stays in place until it replies.
+// chooseBackups runs on every tick of a primary. It sets target to the backups that the view should have, or to nil if
+// the view has them already. A proposal that the view service may have received is repeated, and not changed, until the
+// service replies.
 func (p *Replica) chooseBackups(env *sim.Env) {
 	if p.unansweredPings > 1 { // a primary that hears nobody must not drop the backups that could replace it
 		return
@@ -23,7 +24,8 @@ func (p *Replica) chooseBackups(env *sim.Env) {
 	}
 }
 
-// wantedBackups returns the backups that are healthy and are not behind, current members first.
+// wantedBackups returns the backups that the view should have, up to the limit: the current ones that are healthy, and
+// then the spares that have caught up.
 func (p *Replica) wantedBackups(env *sim.Env) []sim.NodeID {
 	want := []sim.NodeID{}
 	for _, id := range p.view.Backups {
@@ -38,14 +40,17 @@ func (p *Replica) wantedBackups(env *sim.Env) []sim.NodeID {
 			want = append(want, id)
 		}
 	}
+	// The successor of a pending switchover must be in the view. If the limit would cut it off, it replaces the first
+	// backup.
 	if i := slices.Index(want, p.nominee.server); p.nominee.active && i >= p.cfg.maxBackups() {
 		want[0] = p.nominee.server
 	}
 	return want[:min(len(want), p.cfg.maxBackups())]
 }
 
-// raiseCatchUpMarks raises the marks of the servers that are behind. A mark stays put once its server gets each entry as it is
-// appended. Under load, confirmations trail the log by a round trip, and might never reach a mark that kept moving.
+// raiseCatchUpMarks raises each lagging server's mark, the index that it must confirm to count as caught up, to the
+// commit index. A mark stays put once its server gets each entry as it is appended. Under load, confirmations trail the
+// log by a round trip, and might never reach a mark that kept moving.
 func (p *Replica) raiseCatchUpMarks(env *sim.Env) {
 	for id := range p.peers {
 		q := &p.peers[id]
@@ -58,6 +63,7 @@ func (p *Replica) raiseCatchUpMarks(env *sim.Env) {
 	}
 }
 
+// isResponsive reports whether a server has replied to this primary within the timeout.
 func (p *Replica) isResponsive(env *sim.Env, id sim.NodeID) bool {
 	return env.Now().Sub(p.peers[id].heard) <= p.cfg.Timeout
 }
@@ -70,7 +76,9 @@ func (p *Replica) isHealthy(env *sim.Env, id sim.NodeID) bool {
 // wouldDelayWrites reports whether writes would wait for a spare for longer than the timeout. A server behind a slow
 // link responds without a pause and reaches any mark, but each of its responses is late.
 func (p *Replica) wouldDelayWrites(q *peer) bool {
-	roundTrip := time.Duration(q.beat-q.echo-1) * p.cfg.Ping // rounded down to whole ticks
+	// Heartbeats carry beat, which counts ticks, and the spare echoes the latest. The difference, less the tick in
+	// progress, is the round trip rounded down to whole ticks.
+	roundTrip := time.Duration(q.beat-q.echo-1) * p.cfg.Ping
 	return p.cfg.Replication != Async && roundTrip > p.cfg.Timeout
 }
 
@@ -90,28 +98,30 @@ func (p *Replica) propose(env *sim.Env) {
 	}
 }
 
+// sendProposal asks the view service to replace the view's backups with target.
 func (p *Replica) sendProposal(env *sim.Env) {
 	p.cfg.tellWitnesses(env, Propose{p.view.Number, p.incarnation, p.target})
 }
 
-// onPong handles the view service's reply to a ping, which carries the current view.
+// onPong handles the view service's message with the view in effect. The replica adopts a newer view in the role that
+// the view gives it, and a primary extends its lease if the message grants one.
 func (p *Replica) onPong(env *sim.Env, m Pong) {
 	wasDisconnected := p.isDisconnected()
 	p.unansweredPings = 0
-	if wasDisconnected {
+	if wasDisconnected { // the last pings did not count as signs of life
 		p.ping(env)
 	}
 	v := m.View
 	switch mine := p.isPrimaryOf(v); {
-	case v.Number < p.promised:
+	case v.Number < p.promised: // outdated
 	case !mine:
 		if v.Number > p.view.Number {
 			p.becomeBackup(env, v)
 		}
-	case p.role == Candidate && v.Number == p.view.Number:
+	case p.role == Candidate && v.Number == p.view.Number: // the view that it prepared is now in effect
 		p.ping(env)
 		p.becomePrimary(env)
-	case p.role == Primary && v.Number > p.view.Number:
+	case p.role == Primary && v.Number > p.view.Number: // its proposal of new backups is now in effect
 		p.continueInView(env, v)
 	}
 	if m.Leased && p.role == Primary && v.Number == p.view.Number {
@@ -138,9 +148,11 @@ func (p *Replica) continueInView(env *sim.Env, v View) {
 	p.maybeCommit(env)
 }
 
-// onLead prepares to lead a view, unless the replica has since heard of a later one or restarted.
+// onLead makes this replica the candidate for a view, as the view service asks.
 func (p *Replica) onLead(env *sim.Env, m Lead) {
 	v := m.View
+	// Ignore a request that is outdated, that was meant for an earlier incarnation, or that the replica already acts
+	// on.
 	if v.Number < p.promised || v.Incarnation != p.incarnation || v.Number == p.promised && p.role != Backup {
 		return
 	}

@@ -7,36 +7,41 @@ import (
 
 // serveStaleRead serves a get from the store, whatever the replica's role.
 func (p *Replica) serveStaleRead(env *sim.Env, from sim.NodeID, m kv.Request) {
-	if p.isRestoring {
+	if p.isRestoring { // after a restart, the store lacks the entries that follow the snapshot
 		env.Send(from, kv.Reply{ID: m.ID, Status: kv.Unavailable})
 		return
 	}
 	env.Send(from, kv.Reply{ID: m.ID, Result: p.store.Get(m.Op.Key)})
 }
 
-// announceCommit tells the other replicas that they may apply entries that they have been sent, now that the commit index has
-// passed before. They would otherwise learn it with the next write or heartbeat, and Ping would decide how stale their reads are.
+// announceCommit sends the new commit index to the other replicas, if they serve stale reads. before is the previous
+// commit index. They would otherwise learn it with the next write or heartbeat, and Ping would decide how stale their
+// reads are.
 func (p *Replica) announceCommit(env *sim.Env, before uint64) {
 	if p.cfg.Reads != Stale {
 		return
 	}
 	for id := range p.peers {
 		q := &p.peers[id]
+		// Only a server that has been sent an entry after before, and that needs no snapshot, has something to apply.
 		if q.sure && q.next > max(before+1, p.log.floor()) {
 			p.sendEntries(env, sim.NodeID(id), q.next, 0)
 		}
 	}
 }
 
-// isLocalRead reports whether a request is answered from the store.
+// isLocalRead reports whether a request is a get that the primary answers from its store, without the log.
 func (p *Replica) isLocalRead(m kv.Request) bool {
 	return p.cfg.Reads == Local && isGet(m)
 }
 
+// isGet reports whether a request is a get, and not the registration of a session.
 func isGet(m kv.Request) bool { return m.Op.Kind == kv.Get && !m.Register }
 
-// serveLocalRead serves a get from the store, once the store has applied every entry that the primary started with.
+// serveLocalRead serves a get from the primary's store.
 func (p *Replica) serveLocalRead(env *sim.Env, from sim.NodeID, m kv.Request) {
+	// An earlier primary may have acknowledged any entry that this one inherited, so the read would be stale until the
+	// store has applied them all (TestNoReadBeforeTheStoreCaughtUp).
 	if p.applied < p.took {
 		env.Send(from, kv.Reply{ID: m.ID, Status: kv.Unavailable})
 		return

@@ -29,7 +29,7 @@ func (p *Replica) discardableIndex(env *sim.Env) uint64 {
 		}
 		q := &p.peers[id]
 		if s := q.snapshotTransfer.snapshot; s != nil {
-			index = min(index, s.At.Index)
+			index = min(index, s.At.Index) // it will continue after the snapshot in transit
 		} else {
 			index = min(index, q.match)
 		}
@@ -48,7 +48,7 @@ func (p *Replica) sendChunk(env *sim.Env, to sim.NodeID) {
 	}
 	c := Chunk{View: p.view, At: w.snapshot.At, Offset: w.offset, Replaces: p.peers[to].beyond}
 	length := min(p.cfg.Chunk, w.size-w.offset)
-	lagging := c.At.Index > p.lastSendable()
+	lagging := c.At.Index > p.lastSendable() // the snapshot covers entries that Config.Lag still withholds
 	if lagging || !p.maySendChunk(env, to, length) {
 		env.Send(to, c) // without data, the chunk is a heartbeat
 		return
@@ -73,17 +73,20 @@ func (p *Replica) maySendChunk(env *sim.Env, to sim.NodeID, length int) bool {
 	return p.isResponsive(env, to) && (!w.inFlight || env.Now().Sub(w.sent) > p.cfg.Timeout)
 }
 
+// exceedsBatch reports whether a message of this size is larger than a full batch of empty entries.
 func (c *Config) exceedsBatch(bytes int) bool { return bytes > c.Batch*entryOverhead }
 
-// keepsTransfer reports whether a transfer goes on although its receiver has confirmed entries up to match. A server that
-// was paused confirms many old entries at once, and starting a large snapshot again for each would fill the link.
+// keepsTransfer reports whether a snapshot transfer continues although its receiver has confirmed entries up to match.
+// It does if the receiver still needs the snapshot, and the snapshot is large. A server that was paused confirms many
+// old entries at once, and starting a large snapshot again for each would fill the link.
 func (p *Replica) keepsTransfer(q *peer, match uint64) bool {
 	w := &q.snapshotTransfer
 	isNeeded := w.snapshot != nil && match < w.snapshot.At.Index && q.next <= p.log.floor()
 	return isNeeded && p.cfg.exceedsBatch(w.size)
 }
 
-// snapshotToSend returns the snapshot to send to other servers.
+// snapshotToSend returns the snapshot for other servers. It must include the sessions, or a retried operation would
+// take effect again after a failover (the planted bug NoSessionsInTransfer).
 func (p *Replica) snapshotToSend() *Snapshot {
 	if p.cfg.Bug != NoSessionsInTransfer {
 		return p.snapshot
@@ -93,6 +96,8 @@ func (p *Replica) snapshotToSend() *Snapshot {
 	return &s
 }
 
+// onChunked handles a server's request for the snapshot chunk at m.Offset. A request for the chunk that was sent last
+// is not answered here, since the next tick resends that chunk if need be.
 func (p *Replica) onChunked(env *sim.Env, from sim.NodeID, m Chunked) {
 	q := p.recordReply(env, from, m.Number)
 	if q == nil || q.snapshotTransfer.snapshot == nil || q.snapshotTransfer.snapshot.At.Index != m.Index || m.Offset >= q.snapshotTransfer.size {
@@ -106,14 +111,18 @@ func (p *Replica) onChunked(env *sim.Env, from sim.NodeID, m Chunked) {
 	}
 }
 
-// onChunk collects a snapshot, and installs it when it is complete.
+// onChunk collects the chunks of a snapshot in order, and installs the snapshot when it is complete. Until then it
+// replies with the offset that it needs next.
 func (p *Replica) onChunk(env *sim.Env, from sim.NodeID, m Chunk) {
+	// Only one snapshot write may be in flight (see persistSnapshot), so a chunk that arrives during one is ignored.
 	if !p.acceptView(env, from, m.View) || p.saving || p.ignoresView(m.View) {
 		return
 	}
+	// The replica's own snapshot extends beyond the sender's log, so it must be replaced even by an earlier one.
 	if m.Replaces && p.matched == 0 {
 		p.restart = true
 	}
+	// The replica already has what the snapshot covers.
 	if !p.restart && (p.log.has(m.At) || m.At.Index < p.log.base.Index) {
 		p.matched = max(p.matched, min(m.At.Index, p.log.last()))
 		p.sendAppended(env)
@@ -148,7 +157,8 @@ func (p *Replica) installSnapshot(env *sim.Env, s *Snapshot) {
 	}
 }
 
-// compact replaces the applied part of the log with a snapshot.
+// compact replaces the applied part of the log with a snapshot, once Config.Compact entries have been applied since the
+// last snapshot and no snapshot write is in flight.
 func (p *Replica) compact(env *sim.Env) {
 	if p.cfg.Compact == 0 || p.saving || p.applied-p.log.base.Index < uint64(p.cfg.Compact) {
 		return
@@ -167,11 +177,14 @@ func (p *Replica) persistSnapshot(env *sim.Env, s *Snapshot) {
 	env.Send(env.ID(), snapshotted{s.At})
 }
 
+// saved is a snapshot on disk. Of the two, the one with the higher Count is the latest.
 type saved struct {
 	Count    uint64
 	Snapshot *Snapshot
 }
 
+// onSnapshotted handles the end of a snapshot write. Only now may the log records that the snapshot covers be deleted
+// from the disk.
 func (p *Replica) onSnapshotted(env *sim.Env, m snapshotted) {
 	p.saving = false
 	p.durable = max(p.durable, m.at.Index)

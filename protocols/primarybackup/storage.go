@@ -24,12 +24,14 @@ type (
 // promise.
 const slotCount = 16
 
+// slotKey returns the disk key for write number count of a value that rotates through size keys.
 func slotKey(name string, count, size uint64) string {
 	return name + strconv.FormatUint(count%size, 10)
 }
 
 const logPrefix = "log "
 
+// logKey returns the disk key of the log entry at index i.
 func logKey(i uint64) string { return logPrefix + strconv.FormatUint(i, 10) }
 
 // promise promises not to take part in views before n.
@@ -38,6 +40,9 @@ func (p *Replica) promise(env *sim.Env, n Number) {
 	p.persistPromise(env)
 }
 
+// persistPromise writes the promised view number and the current view. The handler's later messages wait for the write.
+// A server that forgot its promise in a crash would confirm a replaced primary's entries again (the planted bug
+// PromiseNotPersisted).
 func (p *Replica) persistPromise(env *sim.Env) {
 	p.promises++
 	if p.cfg.Bug == PromiseNotPersisted {
@@ -85,7 +90,7 @@ func (p *Replica) rollBack() {
 	}
 }
 
-// restore recovers the durable state.
+// restore recovers the latest promise, the latest snapshot, and the log records that follow that snapshot.
 func (p *Replica) restore(env *sim.Env) {
 	for i := range uint64(slotCount) {
 		v, _ := env.Recall(slotKey("promise ", i, slotCount))
@@ -105,6 +110,7 @@ func (p *Replica) restore(env *sim.Env) {
 	for {
 		v, _ := env.Recall(logKey(p.log.last() + 1))
 		r, ok := v.(record)
+		// The log ends at the first record that is missing, torn, or left over from an older log.
 		if !ok || r.Prev != p.log.end().View || r.Entry.View < r.Prev {
 			break
 		}

@@ -41,8 +41,7 @@ type (
 	lapse struct{}           // the leases have expired
 )
 
-// Init starts the view service. After a restart it does not know which leases it granted, so it waits as if it had just
-// granted one.
+// Init starts the view service from the latest register on its disk, or in the first view.
 func (s *Service) Init(env *sim.Env) {
 	last := register{View: s.cfg.firstView(), Issued: 1}
 	for i := range uint64(slotCount) {
@@ -54,7 +53,8 @@ func (s *Service) Init(env *sim.Env) {
 	s.resume(env, last, env.Incarnation() > 0)
 }
 
-// resume continues from the durable state.
+// resume continues from the durable state r, after a start or an election. mayHaveGranted says whether an earlier
+// incarnation or leader may have granted a lease.
 func (s *Service) resume(env *sim.Env, r register, mayHaveGranted bool) {
 	s.writes = r.Count
 	s.view = r.View
@@ -62,6 +62,8 @@ func (s *Service) resume(env *sim.Env, r register, mayHaveGranted bool) {
 	if s.cfg.Bug == LeasesForgotten {
 		mayHaveGranted = false
 	}
+	// Leases are not durable, so assume that one was granted just now. Otherwise a successor could be installed while
+	// the old primary still serves (the planted bug LeasesForgotten).
 	if mayHaveGranted {
 		s.recordLease(env)
 	}
@@ -128,7 +130,7 @@ func (s *Service) onPing(env *sim.Env, from sim.NodeID, m Ping) {
 		case m.Incarnation > s.view.Incarnation:
 			s.granted = false // the restart ended its lease
 			s.startViewChangeBecause(env, "it restarted")
-		case !m.Leads && m.Promised >= s.view.Number:
+		case !m.Leads && m.Promised >= s.view.Number: // it knows of its view, but no longer leads
 			s.startViewChangeBecause(env, "it stepped down")
 		default:
 			s.resetFailureTimer(env)
@@ -138,6 +140,8 @@ func (s *Service) onPing(env *sim.Env, from sim.NodeID, m Ping) {
 	if leased {
 		s.recordLease(env)
 	}
+	// With several witnesses, a lease waits until a majority confirms that this one still leads. A deposed leader could
+	// otherwise renew the lease of a replaced primary (the planted bug LeaseWithoutMajority).
 	if leased && s.host != nil && s.cfg.Bug != LeaseWithoutMajority {
 		s.host.sendOnceAccepted(env, from, Pong{s.view, m.Sent, leased})
 		return
@@ -145,15 +149,19 @@ func (s *Service) onPing(env *sim.Env, from sim.NodeID, m Ping) {
 	env.Send(from, Pong{s.view, m.Sent, leased})
 }
 
+// resetFailureTimer gives the primary another full timeout before it counts as failed.
 func (s *Service) resetFailureTimer(env *sim.Env) {
 	if !env.Reset(s.silence, s.cfg.Timeout) {
 		s.silence = env.After(s.cfg.Timeout, dead{})
 	}
 }
 
-// onPropose changes the backups as the primary requests.
+// onPropose installs a view with the backups that the primary proposes. If it rejects the proposal, it replies with the
+// view in effect.
 func (s *Service) onPropose(env *sim.Env, from sim.NodeID, m Propose) {
 	v := s.view
+	// The primary has checked its proposal only against the view that the proposal names. A delayed copy must not
+	// change a later view (TestViewServiceWritesFirst).
 	if from != v.Primary || m.Incarnation != v.Incarnation || m.Number != v.Number || s.isChanging() {
 		env.Send(from, Pong{View: v})
 		return
@@ -169,7 +177,9 @@ func (s *Service) installView(env *sim.Env, v View) {
 	s.persistRegister(env, v)
 }
 
-// persistRegister persists the current or upcoming view and the highest issued number.
+// persistRegister writes view v and the highest issued number, to the disk or to a majority of the witnesses. The
+// service gets a decided message when they are durable. A service that forgot them in a crash would return to an old
+// view, and issue its numbers again (the planted bug ViewNotPersisted).
 func (s *Service) persistRegister(env *sim.Env, v View) {
 	s.writes++
 	if s.host != nil {
@@ -183,15 +193,15 @@ func (s *Service) persistRegister(env *sim.Env, v View) {
 	env.Send(env.ID(), decided{s.issued})
 }
 
-// onDecided continues once a view, or the number of an upcoming one, is durable.
+// onDecided continues once a write of the register is durable.
 func (s *Service) onDecided(env *sim.Env, m decided) {
 	switch m.number {
-	case s.next.Number:
+	case s.next.Number: // the new view takes effect
 		s.view, s.next, s.change = s.next, View{}, change{}
 		s.changes++
 		s.resetFailureTimer(env)
 		env.Send(s.view.Primary, Pong{View: s.view})
-	case s.change.number:
+	case s.change.number: // no restart can issue this number again, so the old view may be sealed
 		s.change.written = true
 		s.sendSeals(env)
 	}

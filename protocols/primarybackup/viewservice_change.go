@@ -25,6 +25,7 @@ type change struct {
 	switchover
 }
 
+// answer is a server's response to a Seal.
 type answer struct {
 	from        sim.NodeID
 	incarnation int
@@ -32,7 +33,8 @@ type answer struct {
 	heard       sim.Local // when this incarnation last answered or pinged
 }
 
-// startViewChange starts a view change to replace a failed primary.
+// startViewChange starts to replace the primary, or starts over with a higher number. It first makes the new number
+// durable; onDecided then seals the old view.
 func (s *Service) startViewChange(env *sim.Env) {
 	s.issued++
 	s.change = change{
@@ -44,6 +46,7 @@ func (s *Service) startViewChange(env *sim.Env) {
 	if s.change.planned {
 		s.change.since = env.Now()
 	}
+	// Only members of the view are asked, since a spare may lack acknowledged writes (the planted bug StalePromotion).
 	if s.cfg.Bug == StalePromotion {
 		s.change.asked = nil
 		for id := sim.NodeID(s.cfg.firstReplica()); int(id) < s.cfg.Servers; id++ {
@@ -54,7 +57,7 @@ func (s *Service) startViewChange(env *sim.Env) {
 	env.After(s.cfg.Ping, again{s.change.number})
 }
 
-// sendSeals seals the old view.
+// sendSeals sends a Seal to each server of the view change that has not responded, once the new number is durable.
 func (s *Service) sendSeals(env *sim.Env) {
 	if s.needsLastResort(env) {
 		s.includeSpares()
@@ -66,6 +69,7 @@ func (s *Service) sendSeals(env *sim.Env) {
 	}
 }
 
+// answerFrom returns a server's response to the Seal, or nil if it has not responded.
 func (c *change) answerFrom(id sim.NodeID) *answer {
 	for i := range c.answers {
 		if c.answers[i].from == id {
@@ -75,10 +79,11 @@ func (c *change) answerFrom(id sim.NodeID) *answer {
 	return nil
 }
 
-// onSealed chooses a primary as soon as all members but the old primary, which has probably failed, have responded.
+// onSealed records a server's promise. It tries to choose a primary as soon as all servers have responded, except
+// perhaps the old primary, which has probably failed. Otherwise retryViewChange tries on its next tick.
 func (s *Service) onSealed(env *sim.Env, from sim.NodeID, m Sealed) {
 	c := &s.change
-	if m.Number != c.number || c.view.Number != 0 || c.answerFrom(from) != nil {
+	if m.Number != c.number || c.view.Number != 0 || c.answerFrom(from) != nil { // outdated, too late for the choice, or a duplicate
 		return
 	}
 	c.answers = append(c.answers, answer{from, m.Incarnation, m.Last, env.Now()})
@@ -111,7 +116,8 @@ func (s *Service) hasSealQuorum() bool {
 	return backups > 0 && backups >= s.cfg.sealQuorum(len(s.view.Backups))
 }
 
-// maybeChoosePrimary makes the respondent with the longest log the new primary.
+// maybeChoosePrimary chooses the new primary if enough servers have sealed the old view, and sends it Lead. The other
+// respondents become its backups.
 func (s *Service) maybeChoosePrimary(env *sim.Env) {
 	c := &s.change
 	isLastResort := s.needsLastResort(env)
@@ -128,6 +134,8 @@ func (s *Service) maybeChoosePrimary(env *sim.Env) {
 	for _, id := range c.asked { // in the order of succession, so that the first of the longest logs wins
 		a := c.answerFrom(id)
 		mayLead := isLastResort || s.view.has(id) // a member may have returned since the spares were asked
+		// The log that ends at the highest position wins. With semi-synchronous replication, a shorter one may lack an
+		// acknowledged write (TestSoundModesSurviveEverything).
 		if a != nil && mayLead && (!found || best.last.less(a.last)) {
 			best = *a
 			found = true
@@ -146,7 +154,7 @@ func (s *Service) maybeChoosePrimary(env *sim.Env) {
 	env.Send(best.from, Lead{c.view})
 }
 
-// onReady installs the new view once the old view's leases have expired.
+// onReady handles the chosen primary's report that its backups have its log.
 func (s *Service) onReady(env *sim.Env, from sim.NodeID, m Ready) {
 	c := &s.change
 	if m.Number == c.view.Number && from == c.view.Primary && !c.ready {
@@ -155,10 +163,12 @@ func (s *Service) onReady(env *sim.Env, from sim.NodeID, m Ready) {
 	}
 }
 
+// maybeInstallView installs the new view if its primary is ready and no view is being written.
 func (s *Service) maybeInstallView(env *sim.Env) {
 	if !s.change.ready || s.next.Number != 0 {
 		return
 	}
+	// Wait out the old primary's lease, or two primaries would serve at once (the planted bug NoLeaseWait).
 	if wait := s.leaseRemaining(env); wait > 0 {
 		env.After(wait, lapse{})
 		return
@@ -166,15 +176,15 @@ func (s *Service) maybeInstallView(env *sim.Env) {
 	s.installView(env, s.change.view)
 }
 
-// retryViewChange drives a change forward. It resends messages that may have been lost, and starts over if the chosen primary
-// does not get ready.
+// retryViewChange runs once per Ping during the change to view n. It resends messages that may have been lost, and
+// starts over if the chosen primary does not get ready.
 func (s *Service) retryViewChange(env *sim.Env, n Number) {
 	c := &s.change
 	if n != c.number || c.ready {
 		return
 	}
 	env.After(s.cfg.Ping, again{n})
-	if c.view.Number == 0 {
+	if c.view.Number == 0 { // no primary is chosen yet
 		s.sendSeals(env)
 		s.maybeChoosePrimary(env)
 		return

@@ -21,7 +21,8 @@ func (s *Service) watchReplicas(env *sim.Env) {
 	}
 }
 
-// notePing records a sign of life.
+// notePing records when a replica last pinged, which needsLastResort uses. The ping of a replica that cannot hear the
+// witnesses (noIncarnation) does not count.
 func (s *Service) notePing(env *sim.Env, from sim.NodeID, m Ping) {
 	if s.cfg.promotesStale() && m.Incarnation != noIncarnation {
 		s.pinged[from] = env.Now()

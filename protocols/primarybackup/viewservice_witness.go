@@ -70,7 +70,8 @@ func (w *witness) Init(env *sim.Env) {
 	w.election = env.After(env.Rand().Duration(0, w.cfg.WitnessTimeout/4), leaderless{})
 }
 
-// Timeout handles a timer.
+// Timeout starts a pre-vote if no leader has been heard, or sends the leader's heartbeat. Other timers belong to the
+// Service.
 func (w *witness) Timeout(env *sim.Env, tag any) {
 	switch tag := tag.(type) {
 	case leaderless:
@@ -89,11 +90,12 @@ func (w *witness) Timeout(env *sim.Env, tag any) {
 	}
 }
 
-// Receive handles a message.
+// Receive handles the messages of elections and of replication, and passes the rest to the Service if this witness
+// leads.
 func (w *witness) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	switch m := m.(type) {
 	case preVote:
-		if env.Now() >= w.loyalTo && from != env.ID() {
+		if env.Now() >= w.loyalTo && from != env.ID() { // this witness has lost its leader too
 			env.Send(from, support{w.disk.Promised})
 		}
 	case support:
@@ -117,7 +119,8 @@ func (w *witness) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	}
 }
 
-// grantAlone renews a lease from this witness's own copy of the view, which may be out of date.
+// grantAlone is the planted bug LeaseWithoutMajority: a follower renews a lease from its own copy of the view, which
+// may be out of date.
 func (w *witness) grantAlone(env *sim.Env, from sim.NodeID, m sim.Message) {
 	view := w.view()
 	if ping, ok := m.(Ping); ok && from == view.Primary && ping.Promised == view.Number {
@@ -125,6 +128,8 @@ func (w *witness) grantAlone(env *sim.Env, from sim.NodeID, m sim.Message) {
 	}
 }
 
+// onSupport counts a pre-vote. With a majority, the witness campaigns with a ballot above all that its supporters have
+// promised (phase 1a of Paxos).
 func (w *witness) onSupport(env *sim.Env, from sim.NodeID, m support) {
 	if w.supporters == nil || slices.Contains(w.supporters, from) {
 		return
@@ -142,6 +147,8 @@ func (w *witness) onSupport(env *sim.Env, from sim.NodeID, m support) {
 	w.cfg.tellWitnesses(env, campaign{ballot})
 }
 
+// onCampaign promises a ballot, unless a higher one is promised, and replies with the register that this witness last
+// accepted (phase 1b of Paxos).
 func (w *witness) onCampaign(env *sim.Env, from sim.NodeID, m campaign) {
 	if m.Ballot >= w.disk.Promised {
 		w.promise(env, m.Ballot)
@@ -149,11 +156,15 @@ func (w *witness) onCampaign(env *sim.Env, from sim.NodeID, m campaign) {
 	}
 }
 
+// onVote counts a vote for this witness's ballot. With a majority, the witness leads, and sends the latest register
+// among the votes under its own ballot (phase 2a of Paxos).
 func (w *witness) onVote(env *sim.Env, from sim.NodeID, m vote) {
-	if m.Ballot != w.ballot || w.confirmed != nil || slices.Contains(w.voters, from) {
+	if m.Ballot != w.ballot || w.confirmed != nil || slices.Contains(w.voters, from) { // outdated, already won, or a duplicate
 		return
 	}
 	w.voters = append(w.voters, from)
+	// A register that a majority has accepted is in one of the votes, since majorities intersect. Adopting an older one
+	// could undo a view that is in effect.
 	if m.Accepted.after(w.latest) {
 		w.latest = m.Accepted
 	}
@@ -165,12 +176,14 @@ func (w *witness) onVote(env *sim.Env, from sim.NodeID, m vote) {
 	}
 }
 
+// onAccept stores the leader's register, unless a higher ballot is promised, and confirms the round once the register
+// is durable (phase 2b of Paxos). A heartbeat repeats the stored register, and needs no write.
 func (w *witness) onAccept(env *sim.Env, from sim.NodeID, m accept) {
 	if m.Ballot < w.disk.Promised {
 		return
 	}
 	w.promise(env, m.Ballot)
-	if from != env.ID() { // a leader needs a majority to go on
+	if from != env.ID() { // a leader's own message must not keep it in power (check-quorum)
 		w.supporters = nil
 		w.noteLeaderAlive(env)
 	}
@@ -183,6 +196,8 @@ func (w *witness) onAccept(env *sim.Env, from sim.NodeID, m accept) {
 	env.Send(from, accepted{m.Ballot, m.Round})
 }
 
+// onAccepted counts a witness's confirmation of a round. When a majority has a new round, the leader starts the Service
+// if need be, and releases the messages that waited for that round.
 func (w *witness) onAccepted(env *sim.Env, from sim.NodeID, m accepted) {
 	// A witness that has lost its disk may campaign with a ballot again, and get replies to its earlier use of that ballot.
 	hasWon := w.confirmed != nil
@@ -192,7 +207,7 @@ func (w *witness) onAccepted(env *sim.Env, from sim.NodeID, m accepted) {
 	w.confirmed[from] = max(w.confirmed[from], m.Round)
 	rounds := append(make([]uint64, 0, 7), w.confirmed...) // usually on the stack
 	slices.Sort(rounds)
-	committed := rounds[(w.cfg.Witnesses-1)/2]
+	committed := rounds[(w.cfg.Witnesses-1)/2] // the highest round that a majority has reached
 	if committed <= w.committed {
 		return
 	}
@@ -204,7 +219,7 @@ func (w *witness) onAccepted(env *sim.Env, from sim.NodeID, m accepted) {
 	for len(w.waiting) > 0 && w.waiting[0].round <= committed {
 		h := w.waiting[0]
 		w.waiting = w.waiting[1:]
-		if h.to == env.ID() { // a message could arrive in a later term
+		if h.to == env.ID() { // call directly, since a message to itself could arrive in a later term
 			w.service.Receive(env, h.to, h.message)
 		} else {
 			env.Send(h.to, h.message)
@@ -221,12 +236,14 @@ func (w *witness) startService(env *sim.Env) {
 	}
 }
 
+// sendHeartbeat starts a round, and sets the timer for the next heartbeat.
 func (w *witness) sendHeartbeat(env *sim.Env) {
 	const beatsPerTimeout = 3
 	env.After(w.cfg.WitnessTimeout/beatsPerTimeout, heartbeat{w.ballot})
 	w.startRound(env)
 }
 
+// startRound sends the register to all witnesses, including this one, under the next round number.
 func (w *witness) startRound(env *sim.Env) {
 	w.latest.Round++
 	w.cfg.tellWitnesses(env, w.latest)
@@ -257,16 +274,20 @@ func (w *witness) becomeFollower(env *sim.Env) {
 	w.term = term{}
 }
 
+// noteLeaderAlive postpones this witness's election, and makes it ignore pre-votes for one WitnessTimeout.
 func (w *witness) noteLeaderAlive(env *sim.Env) {
 	w.loyalTo = env.Now() + sim.Local(w.cfg.WitnessTimeout)
 	w.resetElectionTimer(env)
 }
 
+// resetElectionTimer restarts the election timer. As in Raft, the timeout is random, so that witnesses rarely campaign
+// at once.
 func (w *witness) resetElectionTimer(env *sim.Env) {
 	env.Cancel(w.election)
 	w.election = env.After(env.Rand().Duration(w.cfg.WitnessTimeout, 2*w.cfg.WitnessTimeout), leaderless{})
 }
 
+// save writes the witness's durable state to the next of its rotating keys.
 func (w *witness) save(env *sim.Env) {
 	w.disk.Count++
 	if w.cfg.Bug != ViewNotPersisted {
@@ -294,12 +315,15 @@ func (w *witness) Clone() sim.Process {
 // maxWitnesses is more than real clusters have.
 const maxWitnesses = 9
 
+// tellWitnesses sends a message to every node of the view service, whether it has one node or several.
 func (c *Config) tellWitnesses(env *sim.Env, m sim.Message) {
 	for id := range sim.NodeID(c.firstReplica()) {
 		env.Send(id, m)
 	}
 }
 
+// isMajority reports whether this many witnesses are a majority of the view service's nodes, whose number is
+// firstReplica.
 func (c *Config) isMajority(witnesses int) bool { return 2*witnesses > c.firstReplica() }
 
 // holdsForMajority reports whether a condition holds for a majority of the witnesses.

@@ -26,6 +26,7 @@ type (
 	elected struct{}
 )
 
+// after orders accept messages by ballot, and then by round.
 func (m accept) after(other accept) bool {
 	return m.Ballot > other.Ballot || m.Ballot == other.Ballot && m.Round > other.Round
 }
