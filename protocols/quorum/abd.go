@@ -44,7 +44,7 @@ func (p *ABD) Init(env *sim.Env) {
 	p.calls.start(env, p.cfg.Bug)
 }
 
-// Receive handles a message.
+// Receive handles a message, and then writes whatever it changed.
 func (p *ABD) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	p.beginHandler()
 	switch m := m.(type) {
@@ -68,7 +68,7 @@ func (p *ABD) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	p.flush(env)
 }
 
-// Timeout handles a timer.
+// Timeout handles a timer, and then writes whatever it changed.
 func (p *ABD) Timeout(env *sim.Env, tag any) {
 	p.beginHandler()
 	switch t := tag.(type) {
@@ -82,7 +82,8 @@ func (p *ABD) Timeout(env *sim.Env, tag any) {
 	p.flush(env)
 }
 
-// coordinatorOf returns the server that coordinates a client's writes.
+// coordinatorOf returns the server that must coordinate a client's writes. Without SingleWriter or Home, any server
+// may, so it returns this one.
 func (p *ABD) coordinatorOf(client sim.NodeID) sim.NodeID {
 	switch {
 	case p.cfg.SingleWriter:
@@ -104,8 +105,10 @@ func (p *ABD) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
 		p.refuse(env, client, m.ID)
 	case m.Op.Kind == kv.Put && home != p.id:
 		env.Send(client, kv.Reply{ID: m.ID, Status: kv.NotLeader, Leader: home})
-	case m.Op.Kind == kv.Put && p.isPutInFlight(client, m.ID):
+	case m.Op.Kind == kv.Put && p.isPutInFlight(client, m.ID): // a duplicate; the first copy will be answered
 	case m.Op.Kind == kv.Put && p.issue.begun.has(client, m.ID):
+		// The put was stamped before, and its outcome is not remembered. Executing it again would give the value a new
+		// timestamp, and could undo a later write (TestABDIsLinearizable).
 		p.Uncertain++
 		env.Send(client, kv.Reply{ID: m.ID, Status: kv.Uncertain})
 	default:
@@ -113,17 +116,22 @@ func (p *ABD) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
 	}
 }
 
+// refuse replies Unavailable to a request that registers do not support.
 func (p *ABD) refuse(env *sim.Env, client sim.NodeID, request uint64) {
 	p.Unavailable++
 	env.Send(client, kv.Reply{ID: request, Status: kv.Unavailable})
 }
 
+// isPutInFlight reports whether this server is coordinating a client's put with the given request ID.
 func (p *ABD) isPutInFlight(client sim.NodeID, request uint64) bool {
 	return slices.ContainsFunc(p.calls.open, func(o *operation) bool {
 		return o.client == client && o.request == request && o.op.Kind == kv.Put
 	})
 }
 
+// start begins an operation with its query phase. A single writer's put skips the query, since the writer knows the
+// latest timestamp. With several writers, a put that skipped it could get an earlier timestamp than a completed write,
+// and be lost (the planted bug NoQuery).
 func (p *ABD) start(env *sim.Env, client sim.NodeID, m kv.Request) {
 	o := &operation{id: p.calls.next(), client: client, request: m.ID, window: m.Window, op: m.Op}
 	o.timer = env.After(p.cfg.Timeout, expire{o.id})
@@ -142,21 +150,24 @@ func (p *ABD) start(env *sim.Env, client sim.NodeID, m kv.Request) {
 	p.beginPhase(env, o)
 }
 
-// beginPhase begins a phase.
+// beginPhase sends the request of an operation's current phase to the servers.
 func (p *ABD) beginPhase(env *sim.Env, o *operation) {
 	p.noteRequestsSent(env, o, false)
 	p.sendRequestsExcept(env, o, o.got)
 }
 
-// sendRequestsExcept sends the current phase's request to all but some servers.
+// sendRequestsExcept sends the current phase's request to all servers but the skipped ones: a Read in the query phase,
+// and a Write in the store phase.
 func (p *ABD) sendRequestsExcept(env *sim.Env, o *operation, skipped Set) {
 	for i := range p.servers {
 		to := sim.NodeID(i)
 		switch {
 		case skipped.Has(i):
 		case o.storing && o.writes():
+			// A new timestamp must be durable before it leaves. Otherwise this server could crash, and then issue it
+			// again for another value.
 			p.sendWhenDurable(env, issuePage, to, Write{o.id, o.op.Key, o.best, to})
-		case o.storing:
+		case o.storing: // a write-back, which issues no timestamp
 			env.Send(to, Write{o.id, o.op.Key, o.best, to})
 		default:
 			env.Send(to, Read{o.id, o.op.Key, to})
@@ -172,6 +183,7 @@ func (p *ABD) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	}
 	o.got = o.got.With(int(from))
 	o.best = p.merge(o.best, m.Versions)
+	// Only a full read quorum is sure to intersect the quorum of the last write (the planted bug ReadQuorumShort).
 	enough := p.cfg.Quorums.Read(o.got)
 	if p.cfg.Bug == ReadQuorumShort {
 		enough = enough || p.cfg.Quorums.Read(o.got.With(o.got.firstMissing(p.servers)))
@@ -184,15 +196,19 @@ func (p *ABD) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	case o.writes():
 		p.stampAndStore(env, o)
 	case p.cfg.WriteBack && p.cfg.Bug != NoWriteBack && len(o.best) > 0:
+		// The write-back. The value may be on only a few servers, and a later read could miss it and return an older
+		// one (the planted bug NoWriteBack).
 		p.beginStorePhase(env, o)
 	default:
 		p.complete(env, o)
 	}
 }
 
-// stampAndStore gives the value a timestamp later than any that the query found or that this server has issued.
+// stampAndStore gives a put's value a timestamp later than any that the query found or that this server has issued, and
+// begins the store phase. It records the timestamp and the request in issue, for the next flush.
 func (p *ABD) stampAndStore(env *sim.Env, o *operation) {
 	latest := p.issue.stamp.Count
+	// The query saw every completed write, so a higher count orders this write after them (TestABDWrite).
 	if len(o.best) > 0 {
 		latest = max(latest, o.best[0].Stamp.Count)
 	}
@@ -203,6 +219,7 @@ func (p *ABD) stampAndStore(env *sim.Env, o *operation) {
 	p.beginStorePhase(env, o)
 }
 
+// beginStorePhase begins an operation's second phase, which stores its version at a write quorum.
 func (p *ABD) beginStorePhase(env *sim.Env, o *operation) {
 	o.storing, o.got = true, 0
 	p.beginPhase(env, o)
@@ -215,6 +232,7 @@ func (p *ABD) onWriteReply(env *sim.Env, from sim.NodeID, m WriteReply) {
 		return
 	}
 	o.got = o.got.With(int(from))
+	// With less than a write quorum, a later read quorum could miss the value (the planted bug AckEarly).
 	enough := p.cfg.Quorums.Write(o.got)
 	if p.cfg.Bug == AckEarly {
 		enough = enough || p.cfg.Quorums.Write(o.got.With(o.got.firstMissing(p.servers)))
@@ -258,6 +276,7 @@ func (p *ABD) onExpire(env *sim.Env, id uint64) {
 	p.end(env, o, reply)
 }
 
+// end sends an operation's reply, stops its timers and forgets it. It keeps the outcome for Inspect.
 func (p *ABD) end(env *sim.Env, o *operation, reply kv.Reply) {
 	p.history.add(&outcome{call: o.id, latest: p.calls.last, op: o.op, ok: reply.Status == kv.OK, storing: o.storing, got: o.got, versions: o.best})
 	env.Cancel(o.timer)
@@ -266,7 +285,8 @@ func (p *ABD) end(env *sim.Env, o *operation, reply kv.Reply) {
 	env.Send(o.client, reply)
 }
 
-// onResend retries the servers that have not responded.
+// onResend repeats an operation's request to the servers that have not responded, except those that are still working
+// through a backlog.
 func (p *ABD) onResend(env *sim.Env, id uint64) {
 	o := p.calls.find(id)
 	if o == nil {
@@ -301,14 +321,14 @@ type operation struct {
 	window  uint64 // the request's Window
 	op      kv.Op
 	timer   sim.Timer
-	again   sim.Timer
+	again   sim.Timer // for the next resend
 
 	asked  sim.Local // with a backlog: when its requests were last sent
 	resent bool      // with a backlog: they were copies
 
-	storing bool // in the second phase
-	got     Set  // the servers that have responded in this phase
-	best    []Version
+	storing bool      // in the second phase
+	got     Set       // the servers that have responded in this phase
+	best    []Version // the latest version found, and then the one being stored; empty if the key was never written
 }
 
 func (o *operation) number() uint64    { return o.id }

@@ -18,6 +18,7 @@ type link struct {
 	answered sim.Local // when the latest of the requests that it has responded to was sent
 }
 
+// hasBacklog reports whether so many operations are open that a late response is no sign of a loss.
 func (p *ABD) hasBacklog() bool { return len(p.calls.open) > backlogSize }
 
 // noteRequestsSent records that an operation's requests are being sent. Without a backlog, the server keeps no times, so that a
@@ -29,7 +30,8 @@ func (p *ABD) noteRequestsSent(env *sim.Env, o *operation, again bool) {
 	}
 }
 
-// noteResponse records a response to a call's first or second phase.
+// noteResponse records, while there is a backlog, when a server last responded and how far it has worked through the
+// requests. storing says whether the response is to the call's store phase or to its query.
 func (p *ABD) noteResponse(env *sim.Env, from sim.NodeID, call uint64, storing bool) {
 	if !p.hasBacklog() {
 		return
@@ -39,13 +41,14 @@ func (p *ABD) noteResponse(env *sim.Env, from sim.NodeID, call uint64, storing b
 	}
 	l := &p.links[from]
 	l.heard = env.Now()
-	// The response to a resent request may be that to either copy.
+	// The response to a resent request may belong to either copy, so its send time is unknown (as in Karn's algorithm).
 	if o := p.calls.find(call); o != nil && o.storing == storing && !o.resent {
 		l.answered = max(l.answered, o.asked)
 	}
 }
 
-// stillQueued returns the servers that are working through requests from before an operation's.
+// stillQueued returns the servers to which an operation's request is probably still queued, and not lost. Such a server
+// has responded within the interval, but not yet to any request that was sent after this one.
 func (p *ABD) stillQueued(env *sim.Env, o *operation, interval time.Duration) (servers Set) {
 	if !p.hasBacklog() {
 		return 0

@@ -38,6 +38,8 @@ func (c ABDConfig) Validate() error {
 	return errors.Join(append(errs, c.Bug.validate("ABDConfig", abdBugs))...)
 }
 
+// validateQuorums checks that the quorum system fits the servers and, if it is small enough to enumerate, that its
+// quorums intersect. With a single writer, two write quorums need not intersect.
 func (c ABDConfig) validateQuorums() error {
 	q := c.withDefaults().Quorums
 	if err := q.Validate(); err != nil {

@@ -23,17 +23,20 @@ type calls[C coordinated[C]] struct {
 	last uint64
 }
 
-// start initializes the numbering for an incarnation.
+// start begins the numbering for an incarnation, which goes into the high 32 bits. If numbers started over, a late
+// response to a call from before the crash would count for a new call (the planted bug CallsReused).
 func (c *calls[C]) start(env *sim.Env, bug Bug) {
 	if bug != CallsReused {
 		c.last = uint64(env.Incarnation()) << 32
 	}
 }
 
+// next returns a new call number.
 func (c *calls[C]) next() uint64 { c.last++; return c.last }
 
 func (c *calls[C]) add(x C) { c.open = append(c.open, x) }
 
+// index returns the position in open of the call with the given number, and whether it is there.
 func (c *calls[C]) index(number uint64) (int, bool) {
 	return slices.BinarySearchFunc(c.open, number, func(x C, n uint64) int { return cmp.Compare(x.number(), n) })
 }
@@ -46,6 +49,7 @@ func (c *calls[C]) find(number uint64) (x C) {
 	return x
 }
 
+// remove forgets a call that has ended.
 func (c *calls[C]) remove(x C) {
 	if i, ok := c.index(x.number()); ok {
 		c.open = slices.Delete(c.open, i, i+1)
@@ -63,6 +67,7 @@ func (c *calls[C]) writers(key string) int {
 	return n
 }
 
+// clone returns an independent copy.
 func (c calls[C]) clone() calls[C] {
 	c.open = slices.Clone(c.open)
 	for i := range c.open {

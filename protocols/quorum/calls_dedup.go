@@ -35,7 +35,8 @@ func (b begun) has(client sim.NodeID, request uint64) bool {
 	return found || request < b[i].Floor
 }
 
-// with returns a copy of b with one more request. The client has ended all operations below request-window.
+// with returns a copy of b with one more request. The client has ended all operations below request-window, so those
+// may be folded into the floor once more than minRemembered are recorded.
 func (b begun) with(client sim.NodeID, request, window uint64) begun {
 	i, ok := b.find(client)
 	b = slices.Clone(b)
@@ -46,14 +47,19 @@ func (b begun) with(client sim.NodeID, request, window uint64) begun {
 	at, _ := slices.BinarySearch(of.Requests, request)
 	of.Requests = slices.Insert(slices.Clone(of.Requests), at, request)
 	oldestPending := request - window
+	// A request below the floor counts as started, so the floor must not pass one that is still pending
+	// (TestBegunForgetsOnlyWhatTheClientHasEnded).
 	for len(of.Requests) > minRemembered && of.Requests[0] < oldestPending {
-		of.Floor = max(of.Floor, of.Requests[0]+1) // the floor can pass an ABD write during its query
+		// An ABD write is recorded only after its query, when the floor may have passed it. The floor must not fall
+		// back then (TestLateWriteDoesNotLowerTheFloor).
+		of.Floor = max(of.Floor, of.Requests[0]+1)
 		of.Requests = of.Requests[1:]
 	}
 	b[i] = of
 	return b
 }
 
+// find returns the index of a client's record, or where to insert it, and whether it exists.
 func (b begun) find(client sim.NodeID) (int, bool) {
 	return slices.BinarySearchFunc(b, client, func(o begunOf, c sim.NodeID) int { return cmp.Compare(o.Client, c) })
 }

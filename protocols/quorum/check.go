@@ -67,6 +67,7 @@ func (c ABDConfig) Properties() []sim.Property {
 	return claims
 }
 
+// twoWriters returns the coverage property that a write begins while another write of the same key is in flight.
 func twoWriters() sim.Property {
 	return sim.Property{Name: "two writes of a key at once", Mode: sim.Sometimes, Check: func(v sim.View) error {
 		id := v.Touched()
@@ -82,6 +83,7 @@ func twoWriters() sim.Property {
 	}}
 }
 
+// writersOf returns the number of writes to a key that the running servers are coordinating.
 func writersOf(v sim.View, key string) int {
 	n := 0
 	for id := range sim.NodeID(v.Nodes()) {
@@ -92,6 +94,8 @@ func writersOf(v sim.View, key string) int {
 	return n
 }
 
+// acknowledgedIsStored returns the invariant that a write is durable on a write quorum when it is acknowledged.
+// systemOf gives the quorum system for a key range and a coordinator. With sloppy, a hint counts for its replica.
 func acknowledgedIsStored(systemOf func(span int, coordinator sim.NodeID) System, sloppy bool) sim.Property {
 	return always("an acknowledged write is on a write quorum", func() *journalReader {
 		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, h *event) error {
@@ -104,6 +108,8 @@ func acknowledgedIsStored(systemOf func(span int, coordinator sim.NodeID) System
 	})
 }
 
+// returnedIsStored returns the invariant that the value of an ABD read is durable on a write quorum when the read
+// returns. The write-back provides that.
 func returnedIsStored(q System) sim.Property {
 	return always("what a read returns is on a write quorum", func() *journalReader {
 		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, h *event) error {
@@ -115,7 +121,8 @@ func returnedIsStored(q System) sim.Property {
 	})
 }
 
-// checkOnWriteQuorum returns an error unless a write quorum has the versions, or later ones, on disk.
+// checkOnWriteQuorum returns an error unless a write quorum has the versions of event h, or later ones, on disk. With
+// sloppy, a hint on any disk counts for its replica. The error begins with the coordinator (who) and its action (did).
 func checkOnWriteQuorum(v sim.View, r *replica, q System, sloppy bool, h *event, who sim.NodeID, did string) error {
 	var have Set
 	at := r.place(h.key)
@@ -137,6 +144,8 @@ func checkOnWriteQuorum(v sim.View, r *replica, q System, sloppy bool, h *event,
 	return fmt.Errorf("%v %s of %s, %v, which is durable only at %v", who, did, h.key, h.versions, ids)
 }
 
+// hintOnDisk reports whether any server's disk has the versions of event h, or later ones, as a hint for the replica
+// of.
 func (r *replica) hintOnDisk(v sim.View, of sim.NodeID, h *event) bool {
 	for id := range sim.NodeID(r.servers) {
 		if r.onDisk(v, id, r.hintPage(of), h) {
@@ -146,11 +155,11 @@ func (r *replica) hintOnDisk(v sim.View, of sim.NodeID, h *event) bool {
 	return false
 }
 
-// onDisk reports whether a page on a node's disk has the versions, or later ones. A deleted key may be missing entirely
-// because its tombstone was collected.
+// onDisk reports whether page n on a node's disk has the versions of event h, or later ones. A deleted key may be
+// missing entirely because its tombstone was collected.
 func (r *replica) onDisk(v sim.View, id sim.NodeID, n int, h *event) bool {
 	var latest saved
-	for i := range uint64(2) {
+	for i := range uint64(2) { // the page alternates between two disk keys
 		value, _ := v.Durable(id, pageName(n, i))
 		if s, ok := value.(saved); ok && s.Sequence > latest.Sequence {
 			latest = s
@@ -170,10 +179,12 @@ type query struct {
 	call uint64
 }
 
+// noReadIsStale returns the invariant that a query finds every write that was acknowledged before the query began, or a
+// later version. A deleted key may also be missing, because its tombstone was collected.
 func noReadIsStale() sim.Property {
 	return always("no read is stale", func() *journalReader {
-		last := map[string][]Version{} // by key: all acknowledged writes, merged
-		floors := map[query][]Version{}
+		last := map[string][]Version{}  // by key: all acknowledged writes, merged
+		floors := map[query][]Version{} // for each query in flight: the writes acknowledged when it began
 		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
 			q := query{id, h.call}
 			switch h.what {
@@ -197,8 +208,8 @@ func noReadIsStale() sim.Property {
 // ABD's timestamps an order of the operations (Lynch, Distributed Algorithms, lemma 13.16).
 func writesAreOrdered() sim.Property {
 	return always("a write comes after those acknowledged before it", func() *journalReader {
-		last := map[string][]Version{}
-		floors := map[query][]Version{}
+		last := map[string][]Version{}  // by key: the latest acknowledged write
+		floors := map[query][]Version{} // for each write in flight: the latest one acknowledged when it began
 		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
 			q := query{id, h.call}
 			switch h.what {
@@ -233,7 +244,7 @@ func stampsDiffer() sim.Property {
 			for _, e := range r.pages[h.page].entries {
 				for _, v := range e.Versions {
 					w := write{e.Key, v.Stamp, v.Dot}
-					if r.vector {
+					if r.vector { // the dot alone must identify the write
 						w.stamp = Stamp{}
 					}
 					if old, ok := values[w]; ok && old != v.Value {
@@ -247,6 +258,8 @@ func stampsDiffer() sim.Property {
 	})
 }
 
+// oneWins returns the invariant that, of two different versions of a key on two servers, one wins over the other.
+// Otherwise those replicas would never converge.
 func oneWins() sim.Property {
 	return always("of two versions one wins", func() *journalReader {
 		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, h *event) error {
@@ -279,7 +292,8 @@ type replicaHistory struct {
 	collected    map[string][]Version // tombstones that were collected
 }
 
-// versionsAdvance returns the invariant that no replica's version of a key ever goes backward.
+// versionsAdvance returns the invariant that no replica's version of a key ever goes backward. Each change of a page is
+// compared with the page before it, and a restarted server with what it had made durable.
 func versionsAdvance() sim.Property {
 	return always("versions never go backwards", func() *journalReader {
 		pasts := map[sim.NodeID]*replicaHistory{}
@@ -296,7 +310,7 @@ func versionsAdvance() sim.Property {
 			onEvent: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
 				p := pasts[id]
 				switch {
-				case h.page >= len(p.now):
+				case h.page >= len(p.now): // a page of hints, which are deleted on delivery
 				case h.what == pageChanged:
 					return p.checkPage(id, r, h.page, p.now)
 				case h.what == pageDurable:
@@ -319,7 +333,8 @@ func (p *replicaHistory) checkRestart(id sim.NodeID, r *replica) error {
 	return nil
 }
 
-// checkPage compares a page with its previous state.
+// checkPage compares page i of a replica with before[i], and then updates before[i]. Every key must have its earlier
+// versions or later ones. Only a tombstone may vanish, and no older version may then return.
 func (p *replicaHistory) checkPage(id sim.NodeID, r *replica, i int, before [][]Entry) error {
 	new := &r.pages[i]
 	for _, e := range before[i] {

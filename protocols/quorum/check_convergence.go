@@ -19,7 +19,8 @@ func Diverged(v sim.View) int {
 	return len(keys)
 }
 
-// Converged reports whether all servers are up and all replicas of every key have the same versions.
+// Converged returns nil if all servers are up and all replicas of every key have the same versions, and otherwise says
+// why not.
 func Converged(v sim.View) error {
 	servers := 0
 	for id := range sim.NodeID(v.Nodes()) {
@@ -35,7 +36,7 @@ func Converged(v sim.View) error {
 	return firstDifference(v)
 }
 
-// firstDifference reports two running replicas that have different versions of a key.
+// firstDifference returns an error that names two running replicas with different versions of a key, or nil.
 func firstDifference(v sim.View) (err error) {
 	differences(v, func(id sim.NodeID, e Entry, other sim.NodeID, have []Version) bool {
 		err = fmt.Errorf("%v has %v, and %v has %v", id, e, other, have)
@@ -54,11 +55,13 @@ func ConvergedAfter(t sim.Time) sim.Property {
 		if err := firstDifference(v); err != nil || Converged(v) == nil {
 			return err
 		}
+		// The running replicas agree, but a server that is down may return with other versions.
 		return sim.ErrHoldsForNow
 	}}
 }
 
-// differences yields each replica's entries that another replica of the key lacks or holds in different versions.
+// differences calls yield for each entry e of a running replica id for which another running replica of the key has
+// different versions (have), or none. It stops when yield returns false.
 func differences(v sim.View, yield func(id sim.NodeID, e Entry, other sim.NodeID, have []Version) bool) {
 	for id := range sim.NodeID(v.Nodes()) {
 		r := replicaOn(v, id)
@@ -87,8 +90,9 @@ func differences(v sim.View, yield func(id sim.NodeID, e Entry, other sim.NodeID
 // fail to meet with a probability below e^-20.
 const syncsPerPeer = 10
 
-// Replication describes the replicas to the check convergence. Without anti-entropy, a replica that missed a write may
-// stay behind forever, which violates that check.
+// Replication describes the replicas to the check "convergence": which servers must agree, how long their repair may
+// take, and when they are excused. Without anti-entropy, a replica that missed a write may stay behind forever, which
+// violates that check.
 func (c Config) Replication() *declare.Replication {
 	c = c.withDefaults()
 	repair := c.Timeout + syncsPerPeer*time.Duration(c.Servers-1)*c.SyncEvery
@@ -105,8 +109,8 @@ func (c Config) Replication() *declare.Replication {
 	}}
 }
 
-// Replication describes the replicas to the check convergence. ABD sends each write to all replicas but waits only for a
-// quorum, so they must agree only if nothing was lost.
+// Replication describes the replicas to the check "convergence". ABD sends each write to all replicas but waits only
+// for a quorum, so they must agree only if nothing was lost.
 func (c ABDConfig) Replication() *declare.Replication {
 	c = c.withDefaults()
 	return &declare.Replication{Sets: c.ring().replicaSets, Repair: c.Timeout, MayDiffer: func(v sim.View) string {

@@ -40,9 +40,11 @@ const (
 	writeBegan        // a coordinator began to write a key
 )
 
-// beginHandler is called at the start of a handler.
+// beginHandler marks the start of a handler. The previous handler's events stay readable until this one records its
+// first.
 func (j *journal) beginHandler() { j.finished = true }
 
+// record adds an event. A handler's first event replaces those of earlier handlers.
 func (j *journal) record(h event) {
 	if j.finished {
 		j.recent, j.finished = j.recent[:0], false
@@ -51,7 +53,7 @@ func (j *journal) record(h event) {
 	j.events++
 }
 
-// since returns the events after the first n, as far back as the journal goes.
+// since returns the events after the first n of this incarnation, or as many of them as the journal still has.
 func (j *journal) since(n uint64) []event {
 	fresh := min(j.events-n, uint64(len(j.recent)))
 	return j.recent[uint64(len(j.recent))-fresh:]
@@ -86,6 +88,8 @@ type journalCursor struct {
 	events      uint64
 }
 
+// check passes the new journal events to onEvent. The first call looks at all nodes. Later calls look only at the node
+// that the step touched, or at all if it touched no single node.
 func (w *journalReader) check(v sim.View) error {
 	if id := v.Touched(); id != sim.Nobody && w.nodes != nil {
 		return w.readJournal(v, id)
@@ -101,6 +105,8 @@ func (w *journalReader) check(v sim.View) error {
 	return nil
 }
 
+// readJournal passes a server's unread events to onEvent. For an incarnation that it has not seen before, it calls
+// onStart instead.
 func (w *journalReader) readJournal(v sim.View, id sim.NodeID) error {
 	r := replicaOn(v, id)
 	if r == nil {
@@ -127,14 +133,14 @@ func (w *journalReader) readJournal(v sim.View, id sim.NodeID) error {
 	return nil
 }
 
-// always returns an invariant that is checked on every journal event.
+// always returns an invariant that is checked on every journal event. fresh makes the reader for one run.
 func always(name string, fresh func() *journalReader) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Always, Fresh: func() func(sim.View) error { return fresh().check }}
 }
 
 var errNotReached = errors.New("it never happened")
 
-// sometimes returns the property that an event of kind w occurs.
+// sometimes returns the coverage property that some server records an event of kind w.
 func sometimes(name string, w what) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Sometimes, Check: func(v sim.View) error {
 		if id := v.Touched(); id != sim.Nobody {

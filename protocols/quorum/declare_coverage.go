@@ -16,6 +16,7 @@ func readsAndWrites() []declare.Demand {
 	return []declare.Demand{{Operation: "get", Share: 0.5}, {Operation: "put", Share: 0.5}}
 }
 
+// add adds a share of the demand to its kind of operation.
 func (m *operationMix) add(operation string, share float64) {
 	switch operation {
 	case "get":
@@ -42,9 +43,9 @@ func (m operationMix) unserved(canRead, canWrite bool) float64 {
 	return share
 }
 
-// Covers implements declare.Instance.Covers. Without clients, it assumes reads and writes of every key. Unequal votes
-// are the exception: they describe a single replicated item (Gifford 1979), and over all keys every server would hold
-// the most votes for some key.
+// Covers implements declare.Instance.Covers: its result gives the share of the demand for which a server lacks a
+// quorum. Without clients, it assumes reads and writes of every key. Unequal votes are the exception: they describe a
+// single replicated item (Gifford 1979), and over all keys every server would hold the most votes for some key.
 func (c Config) Covers(demand []declare.Demand) declare.Coverage {
 	r := c.withDefaults().ring()
 	byRange := make([]operationMix, r.ranges)
@@ -70,7 +71,8 @@ func (c Config) Covers(demand []declare.Demand) declare.Coverage {
 	return declare.Coverage{Unserved: unserved, Note: note, Passive: true}
 }
 
-// addDemand adds each part of the demand to the range of its key.
+// addDemand adds each part of the demand to the range of its key. A part without a key is spread evenly over all
+// ranges.
 func addDemand(demand []declare.Demand, r ring, byRange []operationMix) {
 	for _, d := range demand {
 		if d.Key != "" {
@@ -83,12 +85,14 @@ func addDemand(demand []declare.Demand, r ring, byRange []operationMix) {
 	}
 }
 
+// hasUnequalVotes reports whether the quorums are weighted, and some replicas have more votes than others.
 func (c Config) hasUnequalVotes() bool {
 	w, ok := c.Quorums.(Weighted)
 	return ok && slices.Min(w.Votes) != slices.Max(w.Votes)
 }
 
-// Covers implements declare.Instance.Covers. Every server stores every key, so only the kinds of operations matter.
+// Covers implements declare.Instance.Covers: its result gives the share of the demand for which a server lacks a
+// quorum. Every server stores every key, so only the kinds of operations matter.
 func (c ABDConfig) Covers(demand []declare.Demand) declare.Coverage {
 	c = c.withDefaults()
 	if len(demand) == 0 {

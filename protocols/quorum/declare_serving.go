@@ -26,6 +26,7 @@ func (c Config) ServesAt(v sim.View, id sim.NodeID) bool {
 	return v.Works(id) && c.hasAllQuorums(v, c.ring(), id)
 }
 
+// hasAllQuorums reports whether a server reaches a read quorum and a write quorum of every key range.
 func (c Config) hasAllQuorums(v sim.View, r ring, id sim.NodeID) bool {
 	for span := range r.ranges {
 		if reads, writes := c.quorumsOf(v, r, span, id); !reads || !writes {
@@ -49,10 +50,10 @@ func (c Config) usableBy(v sim.View, r ring, span int, id sim.NodeID) (readable,
 	return c.usable(r, span, reached), c.usable(r, span, stores)
 }
 
-// usable returns the replicas of a key range that respond, or for which another server can stand in.
+// usable returns the positions of a key range's replicas that respond, or for which another server can stand in.
 func (c Config) usable(r ring, span int, responds func(sim.NodeID) bool) Set {
 	var got Set
-	spare := 0
+	spare := 0 // servers beyond the replicas that respond; each can stand in for one
 	for i := range r.servers {
 		switch reached := responds(r.server(span, i)); {
 		case reached && i < r.replicas:
@@ -98,6 +99,8 @@ func (c ABDConfig) ServesAt(v sim.View, id sim.NodeID) bool {
 	return c.withDefaults().hasBothQuorums(v, id) && (!c.Home || c.Serving(v))
 }
 
+// hasBothQuorums reports whether a server is running, and reaches a read quorum and a write quorum of servers whose
+// disks work.
 func (c ABDConfig) hasBothQuorums(v sim.View, id sim.NodeID) bool {
 	if !v.Works(id) {
 		return false
@@ -111,7 +114,9 @@ func (c ABDConfig) hasBothQuorums(v sim.View, id sim.NodeID) bool {
 	return c.Quorums.Read(got) && c.Quorums.Write(got)
 }
 
-// lacks implements declare.Instance.Lacks. The store has no failover, so only missing replicas can keep it from serving.
+// lacks implements declare.Instance.Lacks. It explains why the service is down at the end of a run: cause is a few
+// fixed words, and detail describes this run. The store has no failover, so the cause is always a missing quorum. With
+// levels by site, lacks names the sites in which it is missing.
 func (c Config) lacks(v sim.View) (cause, detail string) {
 	gaps := c.smallestGaps(v)
 	var sites []string
@@ -154,7 +159,7 @@ func (c Config) stoppedKeys(v sim.View) string {
 	return fmt.Sprintf("%d of the %d key ranges", stopped, r.ranges)
 }
 
-// gap is a group in which a coordinator reaches too few replicas.
+// gap is a group of replicas in which a coordinator reaches fewer than a read or a write needs.
 type gap struct {
 	group
 	coordinator sim.NodeID
@@ -168,7 +173,8 @@ func (g gap) String() string {
 		g.operation, g.level, g.needed, prose.Count(g.replicas.Len(), "replica"), g.site, g.coordinator, g.reached)
 }
 
-// smallestGaps returns the gaps of the running server that is closest to serving. It returns nil without levels by site.
+// smallestGaps returns the gaps (the groups with too few reachable replicas) of the running server that misses the
+// fewest replicas. It returns nil without levels by site.
 func (c Config) smallestGaps(v sim.View) (smallest []gap) {
 	if c.bySite == nil {
 		return nil
@@ -184,7 +190,8 @@ func (c Config) smallestGaps(v sim.View) (smallest []gap) {
 	return smallest
 }
 
-// gapsOf returns a coordinator's gaps in all key ranges.
+// gapsOf returns, over all key ranges, the groups in which a coordinator reaches too few replicas for a read or a
+// write.
 func (c Config) gapsOf(v sim.View, id sim.NodeID) (gaps []gap) {
 	check := func(operation string, r requirement, usable Set) {
 		for _, g := range r.groups {
@@ -203,6 +210,7 @@ func (c Config) gapsOf(v sim.View, id sim.NodeID) (gaps []gap) {
 	return gaps
 }
 
+// shortfall returns the total number of replicas that are missing in the gaps.
 func shortfall(gaps []gap) (replicas int) {
 	for _, g := range gaps {
 		replicas += g.needed - g.reached

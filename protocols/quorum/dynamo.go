@@ -49,10 +49,11 @@ func NewDynamo(c Config) *Dynamo {
 	}
 }
 
-// Init recovers the state on disk.
+// Init recovers the state on disk, and starts the timers for hints, anti-entropy and tombstones.
 func (p *Dynamo) Init(env *sim.Env) {
 	p.beginHandler()
 	p.restore(env)
+	// The hybrid clock continues after the last stamp that was issued, even if the wall clock is now behind it.
 	p.clock.last = p.issue.stamp
 	p.calls.start(env, p.cfg.Bug)
 	if p.cfg.HandOff > 0 {
@@ -66,7 +67,7 @@ func (p *Dynamo) Init(env *sim.Env) {
 	}
 }
 
-// Receive handles a message.
+// Receive handles a message, and then writes whatever it changed.
 func (p *Dynamo) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	p.beginHandler()
 	switch m := m.(type) {
@@ -97,7 +98,7 @@ func (p *Dynamo) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	p.flush(env)
 }
 
-// Timeout handles a timer.
+// Timeout handles a timer, and then writes whatever it changed.
 func (p *Dynamo) Timeout(env *sim.Env, tag any) {
 	p.beginHandler()
 	switch t := tag.(type) {
@@ -127,6 +128,7 @@ func (p *Dynamo) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
 		return
 	}
 	if m.Op.Kind.Writes() {
+		// Ignore a duplicate. A second execution would get a new stamp, and could undo a later write.
 		if p.begun.has(client, m.ID) {
 			return
 		}

@@ -14,7 +14,7 @@ func (p *Dynamo) beginSync(env *sim.Env) {
 		return
 	}
 	peer := sim.NodeID(env.Rand().IntN(p.servers - 1))
-	if peer >= p.id {
+	if peer >= p.id { // skip this server
 		peer++
 	}
 	var roots []Node
@@ -32,6 +32,7 @@ func (p *Dynamo) isReplicaOf(span int, id sim.NodeID) bool {
 	return p.position(span, id) < p.cfg.Quorums.Size()
 }
 
+// sendNodes sends Merkle tree nodes for comparison, if there are any.
 func (p *Dynamo) sendNodes(env *sim.Env, to sim.NodeID, nodes []Node) {
 	if len(nodes) > 0 {
 		p.Compared += len(nodes)
@@ -39,12 +40,13 @@ func (p *Dynamo) sendNodes(env *sim.Env, to sim.NodeID, nodes []Node) {
 	}
 }
 
-// onCompare descends one level where the trees differ. Where a node is small enough, it sends the entries.
+// onCompare compares another server's Merkle tree nodes with the local ones. For a node that differs, it replies with
+// the hashes of the two children or, if the node has few entries, with the entries (Dynamo, section 4.7).
 func (p *Dynamo) onCompare(env *sim.Env, from sim.NodeID, m Compare) {
 	var children, leaves []Node
 	for _, n := range m.Nodes {
 		switch {
-		case p.node(n.Range, n.Index) == n:
+		case p.node(n.Range, n.Index) == n: // the subtrees are equal
 		case p.isSentWhole(n):
 			leaves = append(leaves, n)
 		default:
@@ -60,11 +62,12 @@ func (p *Dynamo) onCompare(env *sim.Env, from sim.NodeID, m Compare) {
 // maxWholeLeaf is the most entries that a leaf may have and still be sent whole.
 const maxWholeLeaf = 16
 
-// isSentWhole reports whether the descent ends at a node that differs. A large leaf is split until the keys that differ
-// stand alone. Otherwise every write in flight would cost a fixed share of the store.
+// isSentWhole reports whether the descent ends at a node that differs, so that its entries are sent. That is so for a
+// small leaf. A large leaf is split until the keys that differ stand alone. Otherwise every write in flight would cost
+// a fixed share of the store.
 func (p *Dynamo) isSentWhole(n Node) bool {
 	switch depth := p.depthBelowLeaves(n.Index); {
-	case depth < 0:
+	case depth < 0: // an inner node
 		return false
 	case depth == 0:
 		return len(p.entriesUnder(n.Range, n.Index)) <= maxWholeLeaf
@@ -72,6 +75,7 @@ func (p *Dynamo) isSentWhole(n Node) bool {
 	return len(p.entriesUnder(n.Range, n.Index)) <= 1
 }
 
+// entriesOf returns the local entries under the given Merkle tree nodes.
 func (p *Dynamo) entriesOf(leaves []Node) []Entry {
 	var entries []Entry
 	for _, n := range leaves {
@@ -80,12 +84,14 @@ func (p *Dynamo) entriesOf(leaves []Node) []Entry {
 	return entries
 }
 
+// sendEntries sends the entries of an anti-entropy exchange, and counts them.
 func (p *Dynamo) sendEntries(env *sim.Env, to sim.NodeID, m Fill) {
 	p.Exchanged += len(m.Entries)
 	env.Send(to, m)
 }
 
-// onFill stores the received entries that are newer, and sends back the local ones that are newer.
+// onFill merges the entries that anti-entropy has sent. If the sender asks for an answer, it sends back the local
+// entries that still differ after the merge, which are therefore newer.
 func (p *Dynamo) onFill(env *sim.Env, from sim.NodeID, m Fill) {
 	for _, e := range m.Entries {
 		p.observeStamps(e.Versions)
@@ -129,7 +135,7 @@ func (t tree) change(leaf int, difference uint64) {
 
 // rehash updates the Merkle tree when the versions of entry e are about to change.
 func (r *replica) rehash(page int, e Entry, versions []Version) {
-	if r.trees == nil || page >= r.ranges*r.leaves {
+	if r.trees == nil || page >= r.ranges*r.leaves { // no anti-entropy, or a page of hints
 		return
 	}
 	r.trees[page/r.leaves].change(page%r.leaves, hashVersions(e.Key, e.Versions)^hashVersions(e.Key, versions))
@@ -140,7 +146,8 @@ func (r *replica) depthBelowLeaves(index int) int {
 	return bits.Len(uint(index)) - bits.Len(uint(r.leaves))
 }
 
-// node returns a node of a range's tree, with this server's hash.
+// node returns a node of a range's Merkle tree, with this server's hash. The hash of a node below the leaves is not
+// stored, but computed from its entries.
 func (r *replica) node(span, index int) Node {
 	n := Node{Range: span, Index: index}
 	if r.depthBelowLeaves(index) <= 0 {
@@ -153,7 +160,9 @@ func (r *replica) node(span, index int) Node {
 	return n
 }
 
-// entriesUnder returns the keys and versions of a leaf, or of a node below a leaf.
+// entriesUnder returns the keys and versions of a leaf, or of a node below a leaf. The index of a node that is depth
+// levels below a leaf is the leaf's index followed by depth bits. The node has the leaf's keys whose hashes begin with
+// those bits.
 func (r *replica) entriesUnder(span, index int) []Entry {
 	depth := r.depthBelowLeaves(index)
 	leaf := index>>depth - r.leaves

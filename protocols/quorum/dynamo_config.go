@@ -121,6 +121,7 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
+// ring returns the ring, which has one key range for each server.
 func (c Config) ring() ring {
 	return ring{servers: c.Servers, replicas: c.Quorums.Size(), ranges: c.Servers, leaves: c.Leaves, placed: c.placed}
 }
@@ -129,7 +130,7 @@ func (c Config) ring() ring {
 // no server stands in for another. A read is stale if it misses a write that was acknowledged before the read began.
 func (c Config) Fresh() bool {
 	switch {
-	case c.Sloppy || c.Grace > 0:
+	case c.Sloppy || c.Grace > 0: // a stand-in may lack the write, and a tombstone may have been collected
 		return false
 	case c.bySite != nil:
 		return c.bySite.intersects()

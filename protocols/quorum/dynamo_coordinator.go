@@ -36,8 +36,10 @@ type answer struct {
 
 func (c *call) number() uint64 { return c.id }
 func (c *call) reader() reader { return reader{c.client, c.op.Key} }
-func (c *call) writes() bool   { return c.writing && !c.answered }
-func (c *call) key() string    { return c.op.Key }
+
+// writes reports whether the call has begun to write, and its client is still waiting.
+func (c *call) writes() bool { return c.writing && !c.answered }
+func (c *call) key() string  { return c.op.Key }
 
 func (c *call) clone() *call {
 	d := *c
@@ -45,7 +47,7 @@ func (c *call) clone() *call {
 	return &d
 }
 
-// newCall starts a call and its timers.
+// newCall starts to coordinate a client's request. It picks the replicas to contact, and starts the timers.
 func (p *Dynamo) newCall(env *sim.Env, client sim.NodeID, m kv.Request) *call {
 	n := p.cfg.Quorums.Size()
 	c := &call{id: p.calls.next(), client: client, request: m.ID, op: m.Op, span: p.place(m.Op.Key).span, asked: firstN(n), next: n}
@@ -85,7 +87,7 @@ func (p *Dynamo) end(env *sim.Env, c *call) {
 	p.calls.remove(c)
 }
 
-// read asks the replicas for their versions.
+// read sends a call's Read to the replicas that it contacts.
 func (p *Dynamo) read(env *sim.Env, c *call) {
 	p.record(event{what: queryBegan, call: c.id, key: c.op.Key})
 	for i := range p.cfg.Quorums.Size() {
@@ -104,6 +106,8 @@ func (p *Dynamo) write(env *sim.Env, c *call) {
 	}
 	p.record(event{what: writeBegan, call: c.id, key: c.op.Key})
 	waitFor := p.newVersion(env, c)
+	// The messages below wait for the next batch of writes. onHandOffTimeout must not reveal the version before then
+	// either.
 	if !p.isDurable(waitFor) {
 		c.batch = p.batch + 1
 	}
@@ -115,7 +119,8 @@ func (p *Dynamo) write(env *sim.Env, c *call) {
 	}
 }
 
-// beginWritePhase switches a delete from its read phase, which determines its result, to its write phase.
+// beginWritePhase switches a delete from its read phase, which determines its result, to its write phase. It picks the
+// replicas again, and restarts the search for stand-ins and its timer.
 func (p *Dynamo) beginWritePhase(env *sim.Env, c *call) {
 	c.next = p.cfg.Quorums.Size()
 	c.asked = firstN(p.cfg.Quorums.Size()) // the read may have stayed in the coordinator's site
@@ -128,7 +133,9 @@ func (p *Dynamo) beginWritePhase(env *sim.Env, c *call) {
 	}
 }
 
-// newVersion creates the version that a call writes, and returns the page that must be durable before the version is sent.
+// newVersion creates the version that a call writes, and returns the page that must be durable before the version is
+// sent. That page has the hybrid clock's last stamp or the key's dot counter. A coordinator that lost the counter in a
+// crash would give another write the same dot (the planted bug DotSentEarly).
 func (p *Dynamo) newVersion(env *sim.Env, c *call) (page int) {
 	v := Version{Value: c.op.Value, Deleted: c.op.Kind == kv.Delete}
 	wall := env.Wall() - env.Wall()%sim.Local(p.cfg.Resolution)
@@ -142,6 +149,7 @@ func (p *Dynamo) newVersion(env *sim.Env, c *call) (page int) {
 		if p.cfg.Bug != DotSentEarly {
 			page = p.page(p.place(c.op.Key))
 		}
+		// The write replaces what this client has read or written of the key through this server.
 		v.Context = p.seen[c.reader()]
 		v.Dot = p.nextDot(c.op.Key)
 		p.seen[c.reader()] = v.Context.With(v.Dot)
@@ -167,6 +175,8 @@ func (p *Dynamo) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 		return
 	}
 	i := p.position(c.span, m.For)
+	// A replica counts once. Otherwise a duplicated response could complete the quorum (the planted bug
+	// AnswerCountedTwice).
 	if c.got.Has(i) && p.cfg.Bug == AnswerCountedTwice {
 		i = c.got.firstMissing(p.cfg.Quorums.Size())
 	}
@@ -177,6 +187,8 @@ func (p *Dynamo) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	c.versions = p.merge(c.versions, m.Versions)
 	c.answers = append(c.answers, answer{from, m.For, m.Versions})
 	q := p.cfg.system(c.span, p.id)
+	// With R + W > N, only a full read quorum is sure to include a replica with the last write (Dynamo, section 4.5;
+	// the planted bug ReadQuorumShort).
 	enough := q.Read(c.got)
 	if p.cfg.Bug == ReadQuorumShort {
 		enough = enough || q.Read(c.got.With(c.got.firstMissing(q.Size())))
@@ -189,7 +201,8 @@ func (p *Dynamo) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	}
 }
 
-// onReadQuorum is called when a read quorum has responded.
+// onReadQuorum continues a call once a read quorum has responded. A get is answered with the newest version, and a
+// delete goes on to write its tombstone.
 func (p *Dynamo) onReadQuorum(env *sim.Env, c *call) {
 	p.record(event{what: queryDone, call: c.id, key: c.op.Key, versions: c.versions})
 	if len(c.versions) > 1 {
@@ -211,12 +224,12 @@ func (p *Dynamo) onReadQuorum(env *sim.Env, c *call) {
 	}
 	p.Gets++
 	p.replyToClient(env, c, kv.OK)
-	if !p.cfg.Repair || c.got == c.asked {
+	if !p.cfg.Repair || c.got == c.asked { // read repair waits for the remaining replicas
 		p.end(env, c)
 	}
 }
 
-// onWriteReply counts an acknowledgment.
+// onWriteReply counts a replica's acknowledgment, and answers the client once a write quorum has the write.
 func (p *Dynamo) onWriteReply(env *sim.Env, m WriteReply) {
 	c := p.calls.find(m.Call)
 	if c == nil || !c.writing {
@@ -224,6 +237,7 @@ func (p *Dynamo) onWriteReply(env *sim.Env, m WriteReply) {
 	}
 	c.got = c.got.With(p.position(c.span, m.For))
 	q := p.cfg.system(c.span, p.id)
+	// With less than a write quorum, a later read quorum could miss the write (the planted bug AckEarly).
 	enough := q.Write(c.got)
 	if p.cfg.Bug == AckEarly {
 		enough = enough || q.Write(c.got.With(c.got.firstMissing(q.Size())))
@@ -233,7 +247,7 @@ func (p *Dynamo) onWriteReply(env *sim.Env, m WriteReply) {
 		p.record(event{what: acknowledged, call: c.id, key: c.op.Key, versions: c.versions})
 		p.replyToClient(env, c, kv.OK)
 	}
-	if c.answered && (p.cfg.HandOff == 0 || c.got == c.asked) {
+	if c.answered && (p.cfg.HandOff == 0 || c.got == c.asked) { // with hand-off, the call stays open to store hints for silent replicas
 		p.end(env, c)
 	}
 }
@@ -257,7 +271,8 @@ func (p *Dynamo) onExpire(env *sim.Env, id uint64) {
 	p.end(env, c)
 }
 
-// replyToClient replies to the client.
+// replyToClient sends a call's reply, and keeps the outcome for Inspect. The call may stay open for read repair or
+// hints.
 func (p *Dynamo) replyToClient(env *sim.Env, c *call, s kv.Status) {
 	p.history.add(&outcome{
 		call: c.id, latest: p.calls.last, op: c.op, ok: s == kv.OK, storing: c.writing,

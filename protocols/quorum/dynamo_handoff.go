@@ -7,15 +7,17 @@ import (
 	"lightcone/sim"
 )
 
-// onHandOffTimeout stops waiting for the replicas that have not responded, and uses the next servers in the preference list as
-// substitutes. If no server is left, or substitutes do not count toward the quorum, the coordinator stores the write as a
-// hint itself.
+// onHandOffTimeout stops waiting for the replicas that have not responded, and uses the next servers in the preference
+// list as stand-ins (Dynamo, section 4.6). If no server is left, or stand-ins do not count toward the quorum, the
+// coordinator stores the write as a hint itself.
 func (p *Dynamo) onHandOffTimeout(env *sim.Env, id uint64) {
 	c := p.calls.find(id)
 	if c == nil || c.answered && !c.writing {
 		return
 	}
-	if c.writing && p.isAwaitingDisk(c) { // the stamp is not durable yet, so another write could get it after a crash
+	// The stamp is not durable yet, so another write could get it after a crash. No stand-in or hint may have it before
+	// then (TestNobodyHearsOfAStampThatCanBeForgotten).
+	if c.writing && p.isAwaitingDisk(c) {
 		c.handOff = env.After(p.cfg.HandOff, handOff{c.id})
 		return
 	}
@@ -29,12 +31,14 @@ func (p *Dynamo) onHandOffTimeout(env *sim.Env, id uint64) {
 	}
 }
 
-// isAwaitingDisk reports whether a write is waiting for the disk.
+// isAwaitingDisk reports whether the batch of disk writes with a call's stamp has not started yet, or is still in
+// flight.
 func (p *Dynamo) isAwaitingDisk(c *call) bool {
 	return c.batch > p.batch || c.batch == p.batch && p.flushing
 }
 
-// useStandIn contacts the next server that can stand in for a replica.
+// useStandIn sends a call's request for a silent replica to the next server in the preference list. If there is none,
+// or the quorum is not sloppy, the coordinator keeps a write as a hint for the replica.
 func (p *Dynamo) useStandIn(env *sim.Env, c *call, replica sim.NodeID) {
 	switch {
 	case p.cfg.Sloppy && c.next < p.servers:
@@ -52,7 +56,8 @@ func (p *Dynamo) useStandIn(env *sim.Env, c *call, replica sim.NodeID) {
 	}
 }
 
-// onHandoff stores a delivered hint.
+// onHandoff stores a delivered hint. It replies only once the hint is durable, because the sender then deletes its
+// copy.
 func (p *Dynamo) onHandoff(env *sim.Env, from sim.NodeID, m Handoff) {
 	p.observeStamps(m.Versions)
 	page := p.page(p.place(m.Key))
@@ -92,11 +97,12 @@ type sentHint struct {
 	at  sim.Local
 }
 
-// offerHints offers each server its first hints, unless the server is already receiving them.
+// offerHints runs every HintEvery. It sends each server its first hints, to find out whether the server is back. If
+// there are more, it prepares a replay, which the server's acknowledgments then drive.
 func (p *Dynamo) offerHints(env *sim.Env) {
 	for to := range sim.NodeID(p.servers) {
 		r := &p.replays[to]
-		if len(r.inFlight) > 0 && env.Now().Sub(r.heard) < p.cfg.Timeout {
+		if len(r.inFlight) > 0 && env.Now().Sub(r.heard) < p.cfg.Timeout { // a replay is making progress
 			continue
 		}
 		*r = replay{}
@@ -115,7 +121,7 @@ func (p *Dynamo) offerHints(env *sim.Env) {
 // continueReplay sends a server as many hints as the window allows, now that the server has acknowledged a key.
 func (p *Dynamo) continueReplay(env *sim.Env, to sim.NodeID, key string) {
 	r := &p.replays[to]
-	if r.window == 0 {
+	if r.window == 0 { // no replay is prepared
 		return
 	}
 	// Requests share the link. If they queued for as long as HandOff, the replay would itself cause hints.

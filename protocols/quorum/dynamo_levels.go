@@ -45,7 +45,8 @@ type requirement struct {
 	groups []group
 }
 
-// requirement returns what the level needs of a range's replicas, which are given by site.
+// requirement returns the groups of replicas that a quorum at this level needs. sites has one group for each site,
+// which needs a majority of that site's replicas. local is the index of the coordinator's site.
 func (l level) requirement(sites []group, local int) requirement {
 	r := requirement{level: l}
 	switch l.name {
@@ -63,6 +64,7 @@ func (l level) requirement(sites []group, local int) requirement {
 	return r
 }
 
+// replicasOf returns the union of the groups' replicas.
 func replicasOf(groups []group) (replicas Set) {
 	for _, g := range groups {
 		replicas |= g.replicas
@@ -70,11 +72,13 @@ func replicasOf(groups []group) (replicas Set) {
 	return replicas
 }
 
+// isMetBy reports whether enough replicas of every group have responded.
 func (r requirement) isMetBy(responded Set) bool {
 	return !slices.ContainsFunc(r.groups, func(g group) bool { return g.missing(responded) > 0 })
 }
 
-// minMembersIn returns the smallest number of a set's replicas that a quorum can contain.
+// minMembersIn returns the fewest replicas from the set of that any quorum must contain: those still missing when all
+// replicas outside the set have responded.
 func (r requirement) minMembersIn(of Set) int {
 	n := 0
 	for _, g := range r.groups {
@@ -141,6 +145,7 @@ func (b *bySite) majorities(r ring, span int) []group {
 	return groups
 }
 
+// at returns the quorum system that a coordinator uses for a key range.
 func (b *bySite) at(span int, coordinator sim.NodeID) *siteSystem {
 	return &b.systems[span][b.siteOf[coordinator]]
 }
@@ -159,8 +164,9 @@ func (b *bySite) intersects() bool {
 	return true
 }
 
-// mustIntersect reports whether two requirements have no disjoint quorums. Their groups are sites or all replicas, so that is
-// the case exactly if the two quorums do not fit into one of those sets together.
+// mustIntersect reports whether every read quorum intersects every write quorum. By the pigeonhole principle they do
+// if, in some set of replicas, the two together need more than the set has. Each group is one site or all replicas, so
+// only those sets need to be tried.
 func mustIntersect(read, write requirement, replicas Set) bool {
 	isTooSmall := func(s Set) bool { return read.minMembersIn(s)+write.minMembersIn(s) > s.Len() }
 	isCrowded := func(g group) bool { return isTooSmall(g.replicas) }

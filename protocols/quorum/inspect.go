@@ -30,6 +30,7 @@ type outcome struct {
 	versions     []Version
 }
 
+// add keeps an outcome as the last one, and also as the last acknowledged write if it is one.
 func (h *responses) add(o *outcome) {
 	h.any, h.last = true, *o
 	if o.ok && o.op.Kind.Writes() {
@@ -43,6 +44,7 @@ func (p *Dynamo) Inspect() sim.State { return p.inspect(p.cfg.system(p.history.l
 // Inspect shows the first keys with their timestamps, and the replicas from which the server last answered a client.
 func (p *ABD) Inspect() sim.State { return p.inspect(p.cfg.Quorums) }
 
+// inspect shows the three smallest keys with their versions, and explains the last response to a client.
 func (r *replica) inspect(q System) sim.State {
 	const most = 3
 	var first []Entry
@@ -87,16 +89,17 @@ func (v Version) brief() string {
 	switch s := v.Stamp; {
 	case v.Dot != Dot{}:
 		return fmt.Sprintf("%s @%v", value, v.Dot)
-	case s.Time == 0:
+	case s.Time == 0: // an ABD timestamp
 		return fmt.Sprintf("%s @%v", value, s)
-	case s.Count == 0:
+	case s.Count == 0: // a wall clock reading
 		return fmt.Sprintf("%s @%v", value, brief.Time(s.Time))
 	default:
 		return fmt.Sprintf("%s @%v+%d", value, brief.Time(s.Time), s.Count)
 	}
 }
 
-// summary explains the last response to a client.
+// summary explains the last response to a client, for Inspect. It points out a read that missed a write which this
+// coordinator had acknowledged before the read began.
 func (r *replica) summary(q System) string {
 	if !r.history.any {
 		return ""
@@ -145,7 +148,8 @@ func (r *replica) responders(o *outcome, q System) string {
 	return fmt.Sprintf("%s (%d of %s%s)", names, len(ids), brief.Count(q.Size(), "replica"), quorumClause(q, o.storing))
 }
 
-// quorumClause returns a clause such as ", W=2", or "" for a system that no number or level describes.
+// quorumClause returns the size of the write quorum if storing is set, and otherwise that of the read quorum, as in ",
+// W=2". It returns "" for a system that no number or level describes.
 func quorumClause(q System, storing bool) string {
 	var read, write level
 	switch q := q.(type) {
@@ -164,6 +168,7 @@ func quorumClause(q System, storing bool) string {
 	return ", R=" + read.String()
 }
 
+// request describes the request in words, as in "a read of x".
 func (o *outcome) request() string {
 	switch key := brief.Text(o.op.Key); o.op.Kind {
 	case kv.Get:

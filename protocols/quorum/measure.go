@@ -57,6 +57,8 @@ func CountsOf(v sim.View) Counts {
 	return c
 }
 
+// Counting returns a declare.Counting that sums the servers' Counts over all incarnations, and reports the given
+// metrics.
 func Counting(measures func(*declare.Period[Counts]) []declare.Measure) declare.Counting[Counts] {
 	return declare.Counting[Counts]{Measures: measures, Add: func(sum *Counts, l declare.Life) {
 		if c, ok := CountedBy(l.Process); ok {
@@ -65,10 +67,11 @@ func Counting(measures func(*declare.Period[Counts]) []declare.Measure) declare.
 	}}
 }
 
+// measures returns the metrics of a Dynamo store for the measured period.
 func measures(p *declare.Period[Counts]) []declare.Measure {
 	syncs, exchanged := p.End.Syncs-p.Start.Syncs, p.End.Exchanged-p.Start.Exchanged
 	perSync := declare.Ratio("entries per sync", "entries", float64(exchanged), float64(syncs))
-	perSync.N = max(syncs, 1)
+	perSync.N = max(syncs, 1) // the mean is over this many samples
 	return []declare.Measure{
 		p.Count("replicas repaired", "entries", func(c *Counts) int { return c.Repaired }),
 		p.Count("hints kept", "hints", func(c *Counts) int { return c.HintsKept }),

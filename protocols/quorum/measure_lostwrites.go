@@ -84,6 +84,8 @@ func (d *discards) Stepped(v sim.View) { _ = d.journals.check(v) } // onJournal 
 // Begin ends the warm-up.
 func (d *discards) Begin(now sim.View) { d.from = now.Now() }
 
+// onJournal records each attempt to write. When an attempt is acknowledged or read, it compares that attempt with the
+// key's winner so far.
 func (d *discards) onJournal(v sim.View, id sim.NodeID, _ *replica, e *event) error {
 	switch e.what {
 	case writeBegan:
@@ -102,7 +104,8 @@ func (d *discards) onJournal(v sim.View, id sim.NodeID, _ *replica, e *event) er
 	return nil
 }
 
-// compare decides between the key's winner so far and an attempt that was acknowledged or read.
+// compare decides between the key's winner so far and an attempt a that event e shows as acknowledged or read. The
+// greater version becomes the winner, and the other may be marked as discarded.
 func (d *discards) compare(v sim.View, e *event, a attempt) {
 	winner, hasWinner := d.winners[e.key]
 	switch {
@@ -120,7 +123,8 @@ func (d *discards) compare(v sim.View, e *event, a attempt) {
 	a.write.discarded = false // an earlier attempt may have lost
 }
 
-// losesTo marks the write as discarded if the winner was over before the write was invoked, and has another effect.
+// losesTo records that last-write-wins prefers winner to a. The write of a counts as discarded only if the winner had
+// ended before that write was invoked, and left a different value.
 func (a attempt) losesTo(winner attempt) {
 	over := winner.write.ended
 	if !winner.write.acknowledged { // such a write may take effect after its client has given up
@@ -176,7 +180,7 @@ func (d *discards) Measures(end sim.View) []declare.Measure {
 	return []declare.Measure{m}
 }
 
-// whyUncertain says why writes may have been lost in another way, or returns "".
+// whyUncertain returns a reason why writes may also have been lost to faults, which this metric does not count, or "".
 func (d *discards) whyUncertain(end sim.View) string {
 	for id := range sim.NodeID(end.Nodes()) {
 		if end.LostData(id) {

@@ -33,7 +33,7 @@ type arrival struct {
 // maxVersionsKept is the number of recent versions that the model remembers. Older ones have arrived everywhere.
 const maxVersionsKept = 64
 
-// Run simulates ops operations.
+// Run simulates ops operations, one after the other, and returns their latencies and the number of stale reads.
 func (m WARS) Run(ops int, r *sim.Rand) (seen Seen) {
 	replicas := make([][]arrival, m.N)
 	now, version, acknowledged := 0.0, 0, 0
@@ -66,8 +66,8 @@ func (m WARS) Run(ops int, r *sim.Rand) (seen Seen) {
 	return seen
 }
 
-// read queries all replicas and takes the first R responses. It returns when the last of those arrives, and the newest
-// version among them.
+// read simulates a read that reaches its coordinator, the replica through, at time at. It queries all replicas and
+// takes the first R responses. It returns the arrival time of the last of those, and the newest version among them.
 func (m WARS) read(replicas [][]arrival, at float64, through int, r *sim.Rand) (answer float64, newest int) {
 	answers := make([]arrival, m.N)
 	for i, versions := range replicas {

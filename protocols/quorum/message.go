@@ -112,6 +112,7 @@ func (m Fill) Size() int {
 	return n
 }
 
+// sizeOf returns the size of versions on the wire, in bytes. A dot of a context takes as much as a Merkle tree node.
 func sizeOf(versions []Version) int {
 	n := 0
 	for _, v := range versions {
@@ -130,6 +131,7 @@ func (m Handoff) String() string      { return fmt.Sprintf("Handoff %s %v", m.Ke
 func (flushed) String() string        { return "flushed" }
 func (m HandoffReply) String() string { return fmt.Sprintf("HandoffReply %s", m.Key) }
 
+// purpose returns the end of the message's text: whether it is a read repair, or which replica it is for.
 func (m Write) purpose() string {
 	if m.Call == 0 {
 		return " to repair"

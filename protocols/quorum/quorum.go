@@ -84,6 +84,7 @@ type Weighted struct {
 	R, W  int
 }
 
+// votes returns the total votes of the replicas in the set.
 func (w Weighted) votes(s Set) int {
 	n := 0
 	for i, v := range w.Votes {
@@ -149,6 +150,7 @@ func (g Grid) column(s Set, c int) int {
 	return n
 }
 
+// Read reports whether the set has a replica from every column.
 func (g Grid) Read(s Set) bool {
 	for c := range g.Columns {
 		if g.column(s, c) == 0 {
@@ -158,6 +160,7 @@ func (g Grid) Read(s Set) bool {
 	return true
 }
 
+// Write reports whether the set has a whole column, and a replica from every other column.
 func (g Grid) Write(s Set) bool {
 	whole := false
 	for c := range g.Columns {
@@ -197,6 +200,7 @@ func Availability(q System, up float64) (read, write float64) {
 	n := q.Size()
 	ofSize := make([]float64, n+1) // probability of one particular set of each size
 	for k := range ofSize {
+		// up^k * (1-up)^(n-k). The conversions rule out fused multiply-adds, which would differ between platforms.
 		p := 1.0
 		for i := range n {
 			if i < k {

@@ -46,6 +46,8 @@ type saved struct {
 func (s saved) sequence() uint64 { return s.Sequence }
 func (s saved) String() string   { return fmt.Sprintf("%v", s.Entries) }
 func (e Entry) String() string   { return fmt.Sprintf("%s: %v", e.Key, e.Versions) }
+
+// find returns the entry of a key, or nil.
 func (p *page) find(k string) *Entry {
 	i, ok := p.index(k)
 	if !ok {
@@ -54,6 +56,7 @@ func (p *page) find(k string) *Entry {
 	return &p.entries[i]
 }
 
+// index returns the position of a key's entry, or where to insert it, and whether it exists.
 func (p *page) index(key string) (int, bool) {
 	return slices.BinarySearchFunc(p.entries, key, func(e Entry, k string) int { return cmp.Compare(e.Key, k) })
 }
@@ -61,6 +64,7 @@ func (p *page) index(key string) (int, bool) {
 // issuePage is the pseudo page number of the coordinator's durable record of the writes that it started.
 const issuePage = -1
 
+// newReplica returns an empty replica. If synced is set, it keeps Merkle trees for anti-entropy.
 func newReplica(ring ring, rule rule, synced bool) replica {
 	r := replica{ring: ring, rule: rule, pages: make([]page, ring.pages())}
 	if synced {
@@ -94,6 +98,8 @@ func (r *replica) store(page int, key string, versions []Version) bool {
 	if e := r.pages[page].find(key); e != nil {
 		have = e.Versions
 	}
+	// Merge, and do not overwrite: a delayed or duplicated message would undo a later write (the planted bug
+	// BlindStore).
 	merged := r.merge(have, versions)
 	if r.bug == BlindStore {
 		merged = versions
@@ -105,7 +111,8 @@ func (r *replica) store(page int, key string, versions []Version) bool {
 	return true
 }
 
-// set sets an entry's versions. An entry with no versions and no dots is removed.
+// set replaces a key's versions, and marks the page for the next flush. It copies the page's entries, which disk writes
+// and clones share. An entry with no versions is removed, unless it must keep its counter of dots.
 func (r *replica) set(page int, key string, versions []Version) {
 	p := &r.pages[page]
 	i, found := p.index(key)
@@ -143,6 +150,8 @@ func (r *replica) nextDot(key string) Dot {
 	return Dot{r.id, p.entries[i].Dots}
 }
 
+// markDirty adds a page to the next flush. That includes pages of hints, which may count toward a sloppy quorum (the
+// planted bug HintsForgotten).
 func (r *replica) markDirty(page int) {
 	if r.bug == HintsForgotten && page >= r.ranges*r.leaves {
 		return
@@ -154,7 +163,8 @@ func (r *replica) markDirty(page int) {
 	}
 }
 
-// onRead replies with a key's versions once they are durable, so a replica never reveals data that it could lose.
+// onRead replies with a key's versions once they are durable, so a replica never reveals data that it could lose. A
+// stand-in replies with its hints for the replica that was addressed.
 func (r *replica) onRead(env *sim.Env, from sim.NodeID, m Read) {
 	page, versions := r.page(r.place(m.Key)), r.versions(m.Key)
 	if m.For != r.id {
@@ -165,6 +175,7 @@ func (r *replica) onRead(env *sim.Env, from sim.NodeID, m Read) {
 }
 
 // onWrite merges versions into a key's entry, or into the hints for another server, and replies once they are durable.
+// A Write with Call 0 is a read repair, and gets no reply.
 func (r *replica) onWrite(env *sim.Env, from sim.NodeID, m Write) {
 	page := r.page(r.place(m.Key))
 	switch {
@@ -184,6 +195,7 @@ func (r *replica) onWrite(env *sim.Env, from sim.NodeID, m Write) {
 	}
 }
 
+// clone returns an independent copy. The pages' entries are immutable, so the copy shares them.
 func (r *replica) clone() replica {
 	c := *r
 	c.pages = slices.Clone(r.pages)

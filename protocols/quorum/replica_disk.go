@@ -35,6 +35,7 @@ type savedIssue struct {
 func (s savedIssue) sequence() uint64 { return s.Sequence }
 func (s savedIssue) String() string   { return fmt.Sprintf("issued %v", s.Stamp) }
 
+// pageName returns the disk key for a page's write with the given sequence number. A page alternates between two keys.
 func pageName(page int, sequence uint64) string {
 	if uint(page) < uint(len(pageNames)) {
 		return pageNames[page][sequence%2]
@@ -53,12 +54,14 @@ var pageNames = func() (names [256][2]string) {
 	return names
 }()
 
+// formatPageName builds a page's disk key, such as "page 3/1".
 func formatPageName(page int, sequence uint64) string {
 	slot := "/" + strconv.FormatUint(sequence%2, 10)
 	return "page " + strconv.Itoa(page) + slot
 }
 
-// sendWhenDurable sends a message once the page's current state is durable.
+// sendWhenDurable sends a message once the page's current state is durable. Otherwise a crash could lose a write that
+// the message has acknowledged or revealed (the planted bug AckBeforeDurable).
 func (r *replica) sendWhenDurable(env *sim.Env, page int, to sim.NodeID, m Message) {
 	if r.isDurable(page) || r.bug == AckBeforeDurable {
 		env.Send(to, m)
@@ -67,6 +70,7 @@ func (r *replica) sendWhenDurable(env *sim.Env, page int, to sim.NodeID, m Messa
 	r.waiting = append(r.waiting, parcel{page, to, m})
 }
 
+// isDirty reports whether a page has changed since its last write began.
 func (r *replica) isDirty(page int) bool {
 	if page == issuePage {
 		return r.issue.dirty
@@ -74,6 +78,7 @@ func (r *replica) isDirty(page int) bool {
 	return r.pages[page].dirty
 }
 
+// isDurable reports whether a page's current state is on disk: it is unchanged, and no write of it is in flight.
 func (r *replica) isDurable(page int) bool {
 	if page == issuePage {
 		return !r.issue.dirty && !r.issue.flying
@@ -81,8 +86,8 @@ func (r *replica) isDurable(page int) bool {
 	return !r.pages[page].dirty && !r.pages[page].flying
 }
 
-// flush writes the changes, unless an earlier batch is still in flight, and sends the messages that waited for them. It
-// runs last in a handler, because everything sent after it waits for the disk.
+// flush writes the changed pages as one batch (group commit), unless an earlier batch is still in flight, and sends the
+// messages that waited for them. It runs last in a handler, because everything sent after a write waits for the disk.
 func (r *replica) flush(env *sim.Env) {
 	if r.flushing || len(r.changed) == 0 && !r.issue.dirty {
 		return
@@ -91,6 +96,8 @@ func (r *replica) flush(env *sim.Env) {
 	r.batch++
 	for _, i := range r.changed {
 		p := &r.pages[i]
+		// The next sequence number selects the page's other disk key, so a torn write leaves the previous state (the
+		// planted bug PageOverwritten).
 		p.sequence++
 		if r.bug == PageOverwritten {
 			p.sequence++ // reuse the same disk key
@@ -104,16 +111,17 @@ func (r *replica) flush(env *sim.Env) {
 		env.Persist(pageName(issuePage, r.issue.sequence), savedIssue{r.issue.sequence, r.issue.stamp, r.issue.begun})
 	}
 	r.changed = r.changed[:0]
-	env.Send(r.id, flushed{env.Incarnation(), r.batch})
+	env.Send(r.id, flushed{env.Incarnation(), r.batch}) // arrives when the batch is durable
 	for _, w := range r.waiting {
 		env.Send(w.to, w.m)
 	}
 	r.waiting = nil
 }
 
-// onFlushed records that a batch is durable.
+// onFlushed records that the current batch is durable, and sends the waiting messages whose pages have not changed
+// again.
 func (r *replica) onFlushed(env *sim.Env, m flushed) {
-	if m != (flushed{env.Incarnation(), r.batch}) {
+	if m != (flushed{env.Incarnation(), r.batch}) { // it is about another batch, or an earlier incarnation
 		return
 	}
 	r.flushing = false
@@ -148,7 +156,8 @@ func recall[S sequenced](env *sim.Env, page int) (latest S) {
 	return latest
 }
 
-// restore recovers the durable state.
+// restore recovers the pages and the record of issued writes from the disk, and rebuilds the Merkle trees. The dot
+// counters and the last stamp must survive, or two writes could get the same ID (the planted bug StampsForgotten).
 func (r *replica) restore(env *sim.Env) {
 	r.id = env.ID()
 	if env.Incarnation() == 0 {
@@ -171,6 +180,7 @@ func (r *replica) restore(env *sim.Env) {
 	r.issue = issue{stamp: s.Stamp, begun: s.Begun, sequence: s.Sequence}
 }
 
+// withoutDots returns a copy of the entries with their dot counters reset, for the planted bug StampsForgotten.
 func withoutDots(entries []Entry) []Entry {
 	entries = slices.Clone(entries)
 	for i := range entries {

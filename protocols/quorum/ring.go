@@ -21,7 +21,7 @@ type ring struct {
 // place is a key's range and leaf.
 type place struct{ span, leaf int }
 
-// place returns the range and the leaf of a key.
+// place returns the range and the leaf of a key: the two lowest digits of its hash, in the bases ranges and leaves.
 func (r ring) place(key string) place {
 	h := hashString(key)
 	return place{int(h % uint64(r.ranges)), int(h / uint64(r.ranges) % uint64(r.leaves))}

@@ -46,6 +46,7 @@ type topology struct {
 	depth int        // the length of the longest path
 }
 
+// newTopology assigns the servers round robin to places, which are paths such as east/a.
 func newTopology(servers int, places []string) topology {
 	var t topology
 	for id := range servers {
@@ -56,7 +57,7 @@ func newTopology(servers int, places []string) topology {
 	return t
 }
 
-// ringFrom returns all servers in the order of the ring.
+// ringFrom returns all servers in the order of the ring, starting with first.
 func (t topology) ringFrom(first int) (servers []sim.NodeID) {
 	for i := range t.paths {
 		servers = append(servers, sim.NodeID((first+i)%len(t.paths)))
@@ -64,7 +65,8 @@ func (t topology) ringFrom(first int) (servers []sim.NodeID) {
 	return servers
 }
 
-// separatesNeighbors reports whether the next server on the ring is always one of the farthest.
+// separatesNeighbors reports whether the plain ring already spreads every range's replicas as well as possible: each
+// next server on the ring is among the farthest from the replicas before it.
 func (t topology) separatesNeighbors(replicas int) bool {
 	for span := range t.paths {
 		list := t.ringFrom(span)
@@ -81,7 +83,7 @@ func (t topology) separatesNeighbors(replicas int) bool {
 func (t topology) farthest(candidates, chosen []sim.NodeID) (best []sim.NodeID) {
 	var fewest []int
 	for _, id := range candidates {
-		sharing := make([]int, t.depth) // by level
+		sharing := make([]int, t.depth) // how many chosen servers share the candidate's site, its zone, and so on
 		for _, other := range chosen {
 			for level := range sharedLevels(t.paths[id], t.paths[other]) {
 				sharing[level]++

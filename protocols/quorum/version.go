@@ -30,6 +30,7 @@ func (s Stamp) compare(t Stamp) int {
 	return 0
 }
 
+// sign returns the result of comparing two unequal values: -1 if the first is less, and otherwise 1.
 func sign(less bool) int {
 	if less {
 		return -1
@@ -37,6 +38,7 @@ func sign(less bool) int {
 	return 1
 }
 
+// String shows the parts of the stamp that are in use, and then the writer.
 func (s Stamp) String() string {
 	switch {
 	case s.Time == 0:
@@ -106,9 +108,10 @@ type rule struct {
 	bug    Bug
 }
 
-// merge combines two replicas' versions of a key. With last write wins, it returns the version with the highest
-// timestamp. With version vectors, it returns every version that is not superseded, sorted by dot. It is commutative,
-// associative and idempotent, and returns its argument have unchanged if the argument got adds nothing.
+// merge combines a replica's versions of a key (have) with those that it has received (got). With last write wins, it
+// returns the version with the highest timestamp. With version vectors, it returns every version that is not
+// superseded, sorted by dot. It is commutative, associative and idempotent, so replicas converge in whatever order the
+// writes arrive. If got adds nothing, it returns have itself.
 func (r rule) merge(have, got []Version) []Version {
 	switch {
 	case len(got) == 0:
@@ -123,7 +126,8 @@ func (r rule) merge(have, got []Version) []Version {
 	return have
 }
 
-// wins reports whether v wins over w.
+// wins reports whether v wins over w under last write wins. Equal clock readings need a tie-break, or each replica
+// would keep the version that came first (the planted bug NoTieBreak).
 func (r rule) wins(v, w Version) bool {
 	if r.bug == NoTieBreak {
 		return v.Stamp.Time > w.Stamp.Time
@@ -131,6 +135,9 @@ func (r rule) wins(v, w Version) bool {
 	return v.compare(w) > 0
 }
 
+// mergeSiblings merges two sets of versions with version vectors. It keeps each version that no version of the other
+// set supersedes. Concurrent versions all stay, since no writer has seen them all (Dynamo, section 4.4; the planted bug
+// SiblingsDropped).
 func (r rule) mergeSiblings(have, got []Version) []Version {
 	if covers(have, got) {
 		return have
@@ -146,6 +153,7 @@ func (r rule) mergeSiblings(have, got []Version) []Version {
 			out = append(out, v)
 		}
 	}
+	// A fixed order makes equal sets compare and hash alike (TestMergeIsASemilattice).
 	slices.SortStableFunc(out, func(a, b Version) int { return a.Dot.compare(b.Dot) })
 	if r.bug == SiblingsDropped {
 		v, _ := newest(out)
@@ -154,7 +162,7 @@ func (r rule) mergeSiblings(have, got []Version) []Version {
 	return out
 }
 
-// isSuperseded reports whether one of the versions has v in its context.
+// isSuperseded reports whether one of the versions in by has v in its context, which means that its writer had seen v.
 func isSuperseded(v Version, by []Version) bool {
 	return slices.ContainsFunc(by, func(w Version) bool { return w.Context.Covers(v.Dot) })
 }

@@ -7,7 +7,7 @@ import "lightcone/sim"
 // stamped, because nothing would read those stamps.
 type hybrid struct{ last Stamp }
 
-// observe records a stamp.
+// observe advances the clock to a stamp, if that stamp is later.
 func (h *hybrid) observe(s Stamp) {
 	if s.compare(h.last) > 0 {
 		h.last = s
@@ -17,6 +17,7 @@ func (h *hybrid) observe(s Stamp) {
 // next returns a stamp greater than all so far, given the wall clock reading.
 func (h *hybrid) next(wall sim.Local, writer sim.NodeID) Stamp {
 	s := Stamp{Time: wall, Writer: writer}
+	// The wall clock has not passed the latest stamp, so the logical counter orders this one (TestHybridClock).
 	if wall <= h.last.Time {
 		s = Stamp{Time: h.last.Time, Count: h.last.Count + 1, Writer: writer}
 	}

@@ -43,6 +43,7 @@ type dotRange struct {
 // isPrefix reports whether the range is an entry of the version vector.
 func (r dotRange) isPrefix() bool { return r.first.N == 1 }
 
+// isSingle reports whether the range has only one write.
 func (r dotRange) isSingle() bool { return r.first.N == r.last }
 
 // Covers reports whether the write is in the set.
@@ -63,7 +64,7 @@ func (c Context) With(d Dot) Context {
 	return c.Join(Context{ranges: []dotRange{{first: d, last: d.N}}})
 }
 
-// Join returns the union of two sets.
+// Join returns the union of two sets. It sorts the ranges of both, and merges those of one node that overlap or touch.
 func (c Context) Join(e Context) Context {
 	all := slices.Concat(c.ranges, e.ranges)
 	slices.SortStableFunc(all, func(a, b dotRange) int { return a.first.compare(b.first) })
@@ -81,7 +82,8 @@ func (c Context) Join(e Context) Context {
 	return Context{ranges: joined}
 }
 
-// encodedDots returns the number of dots that stand for the set on the wire.
+// encodedDots returns the number of dots that stand for the set on the wire. A range that starts at 1, or that has a
+// single write, takes one dot.
 func (c Context) encodedDots() int {
 	dots := len(c.ranges)
 	for _, r := range c.ranges {
@@ -92,6 +94,7 @@ func (c Context) encodedDots() int {
 	return dots
 }
 
+// String shows the version vector, and then the dots beyond it, as in {n0<=3 n1:5}.
 func (c Context) String() string {
 	var vector, beyond []string
 	for _, r := range c.ranges {
