@@ -78,14 +78,15 @@ type checker interface {
 
 // invariant returns a safety property with its own checker for each run. The checker first sees every replica. After
 // that it sees only the node that a step touched, or all replicas if the step touched no single node.
-func (c Config) invariant(name string, fresh func() checker) sim.Property {
+func (c Config) invariant(name string, newChecker func() checker) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Always, Fresh: func() func(sim.View) error {
-		j, primed := fresh(), false
+		j := newChecker()
+		hasSeenAll := false
 		return func(v sim.View) error {
-			if id := v.Touched(); primed && id != sim.Nobody {
+			if id := v.Touched(); hasSeenAll && id != sim.Nobody {
 				return c.checkReplica(j, v, id)
 			}
-			primed = true
+			hasSeenAll = true
 			for id := range sim.NodeID(c.Servers) {
 				if err := c.checkReplica(j, v, id); err != nil {
 					return err
@@ -170,11 +171,12 @@ func (j *logChecker) check(_ sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil {
 		return nil
 	}
-	l, m := &p.log, &j.seen[id]
+	l := &p.log
+	checked := &j.seen[id]
 	from := l.base.Index
 	// Skip the prefix that was checked before, unless it has been truncated or replaced since.
-	if l.base.Index <= m.index && m.index <= l.last() && l.sum(m.index) == m.sum {
-		from = m.index
+	if l.base.Index <= checked.index && checked.index <= l.last() && l.sum(checked.index) == checked.sum {
+		from = checked.index
 	}
 	for i := from + 1; i <= l.last(); i++ {
 		at, sum := l.position(i), l.sum(i)
@@ -183,7 +185,7 @@ func (j *logChecker) check(_ sim.View, id sim.NodeID, p *Replica) error {
 		}
 		j.sums[at] = sum
 	}
-	*m = checkedPrefix{l.last(), l.sum(l.last())}
+	*checked = checkedPrefix{l.last(), l.sum(l.last())}
 	return nil
 }
 
@@ -234,7 +236,8 @@ func (j *durabilityChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 		return nil
 	}
 	t := &j.seen[id]
-	if t.node != id || t.incarnation != v.Incarnation(id) || t.number == 0 {
+	isNewPrimary := t.node != id || t.incarnation != v.Incarnation(id) || t.number == 0
+	if isNewPrimary {
 		*t = primaryProgress{answered: p.took}
 		if err := j.checkNewPrimary(id, p); err != nil {
 			return err
@@ -242,7 +245,7 @@ func (j *durabilityChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	}
 	t.tenure = tenure{p.view.Number, id, v.Incarnation(id)}
 	for ; t.answered < p.applied; t.answered++ {
-		if i := t.answered + 1; i > p.took && i > p.log.base.Index {
+		if i := t.answered + 1; i > p.took && i > p.log.base.Index { // its own entry, and not compacted
 			if err := j.recordAcknowledged(id, p.view.Number, p.log.position(i), p.log.sum(i)); err != nil {
 				return err
 			}
@@ -279,7 +282,8 @@ func (j *durabilityChecker) recordAcknowledged(id sim.NodeID, number Number, at 
 	*known = sum
 	j.newest = max(j.newest, number)
 	if at.Index > j.last {
-		j.last, j.at = at.Index, at
+		j.last = at.Index
+		j.at = at
 	}
 	return nil
 }

@@ -60,22 +60,28 @@ func (c Config) lacks(v sim.View) (cause, detail string) {
 		}
 		return "no view service", fmt.Sprintf("%v is not running, so the view cannot change", viewService)
 	}
-	view := service.View()
+	return c.lacksReplicas(v, service.View(), viewService)
+}
+
+// lacksReplicas is the part of lacks for a working view service, which runs on the node viewService and has the given
+// view. It explains why the replicas that are left can neither serve nor replace the primary, or returns "".
+func (c Config) lacksReplicas(v sim.View, view View, viewService sim.NodeID) (cause, detail string) {
+	replicasReached := func(from sim.NodeID) int { return v.Reached(from, c.Servers) - v.Reached(from, c.firstReplica()) }
 	if v.Reaches(viewService, view.Primary) {
 		// A spare counts too, since it will become a backup.
-		others := v.Reached(view.Primary, c.Servers) - v.Reached(view.Primary, c.firstReplica()) - 1
+		others := replicasReached(view.Primary) - 1
 		if c.tooFewBackups(others) {
 			return "no backup", fmt.Sprintf("params.strict needs %d for a write, and the primary %v reaches %d", c.Acks, view.Primary, others)
 		}
 		return "", ""
 	}
-	if replicas := v.Reached(viewService, c.Servers) - v.Reached(viewService, c.firstReplica()); replicas > 0 && c.promotesStale() {
+	if replicas := replicasReached(viewService); replicas > 0 && c.promotesStale() {
 		if c.tooFewBackups(replicas - 1) {
 			return "no backup", fmt.Sprintf("params.strict needs %d for a write, and a new primary would have %d", c.Acks, replicas-1)
 		}
 		return "", ""
 	}
-	left := 0
+	left := 0 // the backups that the view service reaches
 	for _, id := range view.Backups {
 		if v.Reaches(viewService, id) {
 			left++
@@ -106,7 +112,10 @@ func (c Config) runsWithBackups(v sim.View, primary sim.NodeID) bool {
 // server has confirmed, and last is the last index that the primary may have sent.
 func (c Config) successor(v sim.View, primary, server sim.NodeID) (held, last uint64, ok bool) {
 	p, ok := v.Process(primary).(*Replica)
-	if !ok || p.role != Primary || !slices.Contains(p.view.Backups, server) && !p.isSpareOfFullView(server) {
+	if !ok || p.role != Primary {
+		return 0, 0, false
+	}
+	if !slices.Contains(p.view.Backups, server) && !p.isSpareOfFullView(server) {
 		return 0, 0, false
 	}
 	helps := func(id sim.NodeID) bool { return v.CanWrite(id) && v.Reaches(primary, id) && v.Reaches(server, id) }

@@ -54,29 +54,46 @@ func (p *Replica) summary() string {
 	case !p.serving:
 		return fmt.Sprintf("cannot serve as primary of view %d until it gets a lease", p.view.Number)
 	}
-	h, alone := &p.history, len(p.view.Backups) == 0
-	silent := slices.DeleteFunc(slices.Clone(p.view.Backups), func(id sim.NodeID) bool { return p.target == nil || slices.Contains(p.target, id) })
-	var took string
+	isKept := func(id sim.NodeID) bool { return p.target == nil || slices.Contains(p.target, id) }
+	silent := slices.DeleteFunc(slices.Clone(p.view.Backups), isKept) // the backups that the primary wants to drop
+	if p.history.began <= 1 {
+		return p.firstPrimarySummary(silent)
+	}
+	return p.successorSummary(silent)
+}
+
+// firstPrimarySummary says that the primary of the first view has lost some or all of its backups, or returns "". silent
+// lists the backups that it no longer hears from.
+func (p *Replica) firstPrimarySummary(silent []sim.NodeID) string {
+	replicas := p.cfg.Servers - p.cfg.firstReplica()
 	switch {
-	case h.began <= 1 && len(silent) > 0:
+	case len(silent) > 0:
 		return fmt.Sprintf("still acts as primary of view %d, although it no longer hears from %s", p.view.Number, brief.Names(silent))
-	case h.began <= 1 && alone && p.cfg.Servers-p.cfg.firstReplica() > 1:
+	case len(p.view.Backups) == 0 && replicas > 1:
 		return fmt.Sprintf("still serves as primary of view %d, and acknowledges writes alone because it stopped hearing from its backups", p.view.Number)
-	case h.began <= 1:
-		return ""
+	}
+	return ""
+}
+
+// successorSummary says how a later primary got its role, and whether it has lost backups. silent lists the backups that
+// it no longer hears from.
+func (p *Replica) successorSummary(silent []sim.NodeID) string {
+	h := &p.history
+	var text string
+	switch {
 	case p.cfg.Failover != Naive:
-		took = fmt.Sprintf("became primary in view %d, appointed by the view service", h.began)
+		text = fmt.Sprintf("became primary in view %d, appointed by the view service", h.began)
 	case h.replaced == p.id:
-		took = fmt.Sprintf("made itself primary of view %d because it heard from no other primary", h.began)
+		text = fmt.Sprintf("made itself primary of view %d because it heard from no other primary", h.began)
 	default:
-		took = fmt.Sprintf("made itself primary of view %d because %v's heartbeats stopped arriving", h.began, h.replaced)
+		text = fmt.Sprintf("made itself primary of view %d because %v's heartbeats stopped arriving", h.began, h.replaced)
 	}
-	if alone {
-		took += ", and acknowledges writes alone"
+	if len(p.view.Backups) == 0 {
+		text += ", and acknowledges writes alone"
 	} else if len(silent) > 0 {
-		took += ", and no longer hears from " + brief.Names(silent)
+		text += ", and no longer hears from " + brief.Names(silent)
 	}
-	return took
+	return text
 }
 
 // backupSummary says whether a backup has stepped down as primary or discarded entries, or returns "".

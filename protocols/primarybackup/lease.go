@@ -34,7 +34,8 @@ func (p *Replica) extendLease(env *sim.Env, sent sim.Local) {
 		sent = env.Now()
 	}
 	if end := sent + sim.Local(p.cfg.Lease); !p.granted || end > p.lease { // a reordered reply must not shorten the lease
-		p.granted, p.lease = true, end
+		p.granted = true
+		p.lease = end
 	}
 	left := p.lease.Sub(env.Now())
 	if left <= 0 {
@@ -58,7 +59,10 @@ func (p *Replica) onExpired(env *sim.Env) {
 // startServing records a Serving note if the primary has begun to accept writes. Observers need the note because they
 // cannot see the primary's clock.
 func (p *Replica) startServing(env *sim.Env) {
-	if p.role == Primary && !p.serving && !p.refusesWrites() && (p.cfg.Lease == 0 || p.holdsLease(env.Now())) {
+	if p.role != Primary || p.serving || p.refusesWrites() {
+		return
+	}
+	if p.cfg.Lease == 0 || p.holdsLease(env.Now()) {
 		p.serving = true
 		env.Note(Serving{p.view.Number, truncateSpans(p.log.spans, p.log.last())})
 	}
@@ -104,7 +108,8 @@ func (c Config) Grant() time.Duration {
 // recordLease records the time by which a lease granted now is certain to have expired.
 func (s *Service) recordLease(env *sim.Env) {
 	if s.cfg.Lease > 0 {
-		s.granted, s.until = true, env.Now()+sim.Local(s.cfg.Grant())
+		s.granted = true
+		s.until = env.Now() + sim.Local(s.cfg.Grant())
 	}
 }
 

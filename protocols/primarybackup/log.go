@@ -91,7 +91,8 @@ func (l *log) slice(i uint64, n int) []Entry {
 // append adds an entry, and extends the running hash and the spans.
 func (l *log) append(e Entry) {
 	sum := mix(mix(l.sum(l.last()), uint64(e.View)), e.Command.Hash())
-	l.entries, l.sums = append(l.entries, e), append(l.sums, sum)
+	l.entries = append(l.entries, e)
+	l.sums = append(l.sums, sum)
 	if n := len(l.spans); n > 0 && l.spans[n-1].View == e.View {
 		l.spans[n-1].Last = l.last()
 	} else {
@@ -103,34 +104,39 @@ func (l *log) append(e Entry) {
 // entries that messages in flight share.
 func (l *log) truncate(i uint64) {
 	n := int(i - l.base.Index - 1)
-	l.entries, l.sums = slices.Clone(l.entries[:n]), slices.Clone(l.sums[:n])
+	l.entries = slices.Clone(l.entries[:n])
+	l.sums = slices.Clone(l.sums[:n])
 	l.spans = truncateSpans(l.spans, i-1)
 }
 
 // truncateSpans returns a copy of spans, a log's index ranges by view, truncated after the index last.
 func truncateSpans(spans []Span, last uint64) []Span {
-	var c []Span
+	var kept []Span
+	covered := uint64(0) // the last index in kept
 	for _, s := range spans {
-		if n := len(c); n > 0 && c[n-1].Last >= last || last == 0 {
+		if covered >= last {
 			break
 		}
-		c = append(c, Span{s.View, min(s.Last, last)})
+		covered = min(s.Last, last)
+		kept = append(kept, Span{s.View, covered})
 	}
-	return c
+	return kept
 }
 
 // compact removes the entries that snapshot s covers. Those after the index needless move to kept, since a server that
 // is catching up still needs them.
 func (l *log) compact(s *Snapshot, needless uint64) {
-	n := int(s.At.Index - l.base.Index)
+	n := int(s.At.Index - l.base.Index) // the entries that the snapshot covers
 	if needless < s.At.Index {
-		drop := max(needless, l.floor()) - l.floor()
+		drop := max(needless, l.floor()) - l.floor() // kept begins after floor
 		l.kept = append(l.kept, l.entries[:n]...)[drop:]
 	} else {
 		l.kept = nil
 	}
-	l.entries, l.sums = slices.Clone(l.entries[n:]), slices.Clone(l.sums[n:])
-	l.base, l.baseSum = s.At, s.Sum
+	l.entries = slices.Clone(l.entries[n:])
+	l.sums = slices.Clone(l.sums[n:])
+	l.base = s.At
+	l.baseSum = s.Sum
 }
 
 // snapshot returns a Snapshot of the store at index i.
@@ -143,7 +149,9 @@ func logAfter(s *Snapshot) log { return log{base: s.At, baseSum: s.Sum, spans: s
 
 // clone returns an independent copy.
 func (l log) clone() log {
-	l.entries, l.sums, l.spans = slices.Clone(l.entries), slices.Clone(l.sums), slices.Clone(l.spans)
+	l.entries = slices.Clone(l.entries)
+	l.sums = slices.Clone(l.sums)
+	l.spans = slices.Clone(l.spans)
 	l.kept = slices.Clone(l.kept)
 	return l
 }

@@ -107,7 +107,8 @@ func (w *Watch) Observe(e *sim.Event) {
 		case Serving:
 			w.onServing(e.Node, e.Time, v)
 		case Stopped:
-			n.serving, n.ended = false, e.Time
+			n.serving = false
+			n.ended = e.Time
 			w.countPrimaries(e.Time)
 		case Acknowledged:
 			w.onAcknowledged(e, v.At)
@@ -118,7 +119,8 @@ func (w *Watch) Observe(e *sim.Event) {
 // Begin ends the warm-up, and discards the writes that were acknowledged so far.
 func (w *Watch) Begin(now sim.Time) {
 	w.from = now
-	w.report, w.losses.acks = Report{}, nil
+	w.report = Report{}
+	w.losses.acks = nil
 }
 
 // countPrimaries runs the overlap stopwatch while more than one node accepts writes. It is called whenever a node
@@ -155,7 +157,8 @@ func (w *Watch) onServing(id sim.NodeID, now sim.Time, v Serving) {
 	if v.Number <= w.newest {
 		return
 	}
-	w.newest, w.primary = v.Number, id
+	w.newest = v.Number
+	w.primary = id
 	w.losses.switchPrimary(v.Log, func(id sim.NodeID) sim.Time { return w.nodes[id].ended })
 }
 

@@ -42,7 +42,8 @@ func (l *losses) recordPersist(e *sim.Event, latest bool) {
 	switch v := e.Value.(type) {
 	case record:
 		index, _ := strconv.ParseUint(strings.TrimPrefix(e.Text, logPrefix), 10, 64) // as logKey wrote it
-		at, c := Position{v.Entry.View, index}, v.Entry.Command
+		at := Position{v.Entry.View, index}
+		c := v.Entry.Command
 		c.Time = 0 // differs between attempts
 		l.entries[at] = write(c.Hash())
 		if latest {
@@ -71,12 +72,12 @@ func (l *losses) recordAck(e *sim.Event, at Position, latest bool) (first, first
 		l.endWith(at)
 	}
 	w := l.writeAt(at)
-	stale, again := l.acked[w]
-	l.acked[w] = stale || !latest
-	if !again {
-		l.acks = append(l.acks, ack{w, at, e.Node, e.Time, e.Time})
+	wasStale, wasAcked := l.acked[w]
+	l.acked[w] = wasStale || !latest
+	if !wasAcked {
+		l.acks = append(l.acks, ack{write: w, at: at, node: e.Node, time: e.Time, until: e.Time})
 	}
-	return !again, !stale && !latest
+	return !wasAcked, !wasStale && !latest
 }
 
 // switchPrimary switches to the log of a later primary. For each acknowledged entry that the switch drops, it records
@@ -93,13 +94,14 @@ func (l *losses) switchPrimary(log []Span, ended func(sim.NodeID) sim.Time) {
 // count returns the number of acknowledged writes that the latest primary's log lacks (Report.Lost). reach is the
 // longest time, in any view, from the first lost write until the last one or until the primary failed (Report.Reach).
 func (l *losses) count() (lost int, reach time.Duration) {
-	kept, index := map[write]bool{}, uint64(1)
+	kept := map[write]bool{} // the writes in the log
+	index := uint64(1)
 	for _, s := range l.log {
 		for ; index <= s.Last; index++ {
 			kept[l.writeAt(Position{s.View, index})] = true
 		}
 	}
-	first := map[Number]sim.Time{}
+	first := map[Number]sim.Time{} // by view: when its first lost write was acknowledged
 	for _, a := range l.acks {
 		if kept[a.write] {
 			continue
@@ -107,7 +109,8 @@ func (l *losses) count() (lost int, reach time.Duration) {
 		if _, ok := first[a.at.View]; !ok {
 			first[a.at.View] = a.time
 		}
-		lost, reach = lost+1, max(reach, a.until.Sub(first[a.at.View]))
+		lost++
+		reach = max(reach, a.until.Sub(first[a.at.View]))
 	}
 	return lost, reach
 }

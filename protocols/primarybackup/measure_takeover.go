@@ -9,7 +9,8 @@ import "time"
 // it is ready.
 func (c Config) Takeover(delay, write time.Duration) (least, mean, most time.Duration) {
 	d := c.withDefaults()
-	least, most = d.takeover(delay, write, d.Ping), d.takeover(delay, write, 0)
+	least = d.takeover(delay, write, d.Ping)
+	most = d.takeover(delay, write, 0)
 	// The time is linear in the age of the last ping, so the mean is the midpoint.
 	return least, (least + most) / 2, most
 }

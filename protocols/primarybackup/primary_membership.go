@@ -89,7 +89,8 @@ func (p *Replica) propose(env *sim.Env) {
 	case p.cfg.Failover == Naive:
 		v := p.view
 		v.Backups = p.target
-		p.view, p.target = v, nil
+		p.view = v
+		p.target = nil
 		p.persistPromise(env)
 		p.noteBackups(env)
 	case !p.proposed:
@@ -136,7 +137,9 @@ func (p *Replica) isPrimaryOf(v View) bool {
 
 // continueInView continues as primary in a view with different backups.
 func (p *Replica) continueInView(env *sim.Env, v View) {
-	p.view, p.target, p.proposed = v, nil, false
+	p.view = v
+	p.target = nil
+	p.proposed = false
 	p.promise(env, v.Number)
 	p.noteBackups(env)
 	for id := p.cfg.firstReplica(); id < p.cfg.Servers; id++ {
@@ -151,9 +154,10 @@ func (p *Replica) continueInView(env *sim.Env, v View) {
 // onLead makes this replica the candidate for a view, as the view service asks.
 func (p *Replica) onLead(env *sim.Env, m Lead) {
 	v := m.View
-	// Ignore a request that is outdated, that was meant for an earlier incarnation, or that the replica already acts
-	// on.
-	if v.Number < p.promised || v.Incarnation != p.incarnation || v.Number == p.promised && p.role != Backup {
+	// A request for an earlier incarnation is outdated too, since the choice relied on that incarnation's log.
+	isOutdated := v.Number < p.promised || v.Incarnation != p.incarnation
+	alreadyLeads := v.Number == p.promised && p.role != Backup
+	if isOutdated || alreadyLeads {
 		return
 	}
 	p.stepDown(env)

@@ -100,13 +100,18 @@ func (p *Replica) snapshotToSend() *Snapshot {
 // is not answered here, since the next tick resends that chunk if need be.
 func (p *Replica) onChunked(env *sim.Env, from sim.NodeID, m Chunked) {
 	q := p.recordReply(env, from, m.Number)
-	if q == nil || q.snapshotTransfer.snapshot == nil || q.snapshotTransfer.snapshot.At.Index != m.Index || m.Offset >= q.snapshotTransfer.size {
+	if q == nil {
+		return
+	}
+	transfer := &q.snapshotTransfer
+	isCurrent := transfer.snapshot != nil && transfer.snapshot.At.Index == m.Index
+	if !isCurrent || m.Offset >= transfer.size {
 		return
 	}
 	q.moved = true
-	if m.Offset != q.snapshotTransfer.offset {
-		q.snapshotTransfer.offset = m.Offset
-		q.snapshotTransfer.inFlight = false
+	if m.Offset != transfer.offset {
+		transfer.offset = m.Offset
+		transfer.inFlight = false
 		p.sendChunk(env, from)
 	}
 }
@@ -145,14 +150,19 @@ func (p *Replica) onChunk(env *sim.Env, from sim.NodeID, m Chunk) {
 // until then they may be the server's only copy of entries that it acknowledged.
 func (p *Replica) installSnapshot(env *sim.Env, s *Snapshot) {
 	end := p.log.last()
-	p.log, p.store = logAfter(s), s.Store.Clone()
-	p.applied, p.commit, p.matched, p.durable = s.At.Index, s.At.Index, s.At.Index, 0
-	p.partial, p.restart = partial{}, false
+	p.log = logAfter(s)
+	p.store = s.Store.Clone()
+	p.applied = s.At.Index
+	p.commit = s.At.Index
+	p.matched = s.At.Index
+	p.durable = 0 // until the snapshot is on disk
+	p.partial = partial{}
+	p.restart = false
 	p.isRestoring = false
 	p.lowerPeerIndexes(s.At.Index + 1)
 	p.counts.Transfers++
 	p.persistSnapshot(env, s)
-	for i := end; i > s.At.Index; i-- {
+	for i := end; i > s.At.Index; i-- { // onSnapshotted deletes the earlier records
 		env.Persist(logKey(i), nil)
 	}
 }
@@ -171,7 +181,8 @@ func (p *Replica) compact(env *sim.Env) {
 // persistSnapshot writes the snapshot with which the log now starts. The records that it covers are deleted once it is
 // durable. One of the two keys holds the previous snapshot, so only one write may be in flight.
 func (p *Replica) persistSnapshot(env *sim.Env, s *Snapshot) {
-	p.snapshot, p.saving = s, true
+	p.snapshot = s
+	p.saving = true
 	p.snapshots++
 	env.Persist(slotKey("snapshot ", p.snapshots, 2), saved{p.snapshots, s})
 	env.Send(env.ID(), snapshotted{s.At})

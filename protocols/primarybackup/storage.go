@@ -83,7 +83,8 @@ func (p *Replica) truncate(env *sim.Env, i uint64) {
 // rollBack rebuilds the store without the truncated entries. Only asynchronous replication, PromoteStale and bugs apply
 // entries that are later removed.
 func (p *Replica) rollBack() {
-	p.store, p.applied = p.snapshot.Store.Clone(), p.log.base.Index
+	p.store = p.snapshot.Store.Clone()
+	p.applied = p.log.base.Index
 	for p.applied < p.commit {
 		p.applied++
 		p.store.Apply(p.log.entry(p.applied).Command)
@@ -95,18 +96,22 @@ func (p *Replica) restore(env *sim.Env) {
 	for i := range uint64(slotCount) {
 		v, _ := env.Recall(slotKey("promise ", i, slotCount))
 		if k, ok := v.(promise); ok && k.Count > p.promises { // otherwise missing, or a sim.Torn
-			p.promises, p.promised, p.view = k.Count, k.Number, k.View
+			p.promises = k.Count
+			p.promised = k.Number
+			p.view = k.View
 		}
 	}
 	for i := range uint64(2) {
 		v, _ := env.Recall(slotKey("snapshot ", i, 2))
 		if k, ok := v.(saved); ok && k.Count > p.snapshots {
-			p.snapshots, p.snapshot = k.Count, k.Snapshot
+			p.snapshots = k.Count
+			p.snapshot = k.Snapshot
 		}
 	}
 	p.log = logAfter(p.snapshot)
 	p.store = p.snapshot.Store.Clone()
-	p.applied, p.commit = p.log.base.Index, p.log.base.Index
+	p.applied = p.log.base.Index
+	p.commit = p.log.base.Index
 	for {
 		v, _ := env.Recall(logKey(p.log.last() + 1))
 		r, ok := v.(record)

@@ -167,7 +167,8 @@ func (s *Service) onPropose(env *sim.Env, from sim.NodeID, m Propose) {
 		return
 	}
 	s.issued++
-	v.Number, v.Backups = s.issued, m.Backups
+	v.Number = s.issued
+	v.Backups = m.Backups
 	s.installView(env, v)
 }
 
@@ -197,7 +198,9 @@ func (s *Service) persistRegister(env *sim.Env, v View) {
 func (s *Service) onDecided(env *sim.Env, m decided) {
 	switch m.number {
 	case s.next.Number: // the new view takes effect
-		s.view, s.next, s.change = s.next, View{}, change{}
+		s.view = s.next
+		s.next = View{}
+		s.change = change{}
 		s.changes++
 		s.resetFailureTimer(env)
 		env.Send(s.view.Primary, Pong{View: s.view})

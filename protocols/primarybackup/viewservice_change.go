@@ -129,18 +129,7 @@ func (s *Service) maybeChoosePrimary(env *sim.Env) {
 		return
 	}
 	c.isLastResort = isLastResort
-	var best answer
-	found := false
-	for _, id := range c.asked { // in the order of succession, so that the first of the longest logs wins
-		a := c.answerFrom(id)
-		mayLead := isLastResort || s.view.has(id) // a member may have returned since the spares were asked
-		// The log that ends at the highest position wins. With semi-synchronous replication, a shorter one may lack an
-		// acknowledged write (TestSoundModesSurviveEverything).
-		if a != nil && mayLead && (!found || best.last.less(a.last)) {
-			best = *a
-			found = true
-		}
-	}
+	best := s.mostUpToDate()
 	if s.cfg.Bug == StalePromotion {
 		best = c.answers[0]
 	}
@@ -152,6 +141,25 @@ func (s *Service) maybeChoosePrimary(env *sim.Env) {
 		}
 	}
 	env.Send(best.from, Lead{c.view})
+}
+
+// mostUpToDate returns the response to the Seal whose log ends at the highest position. A tie goes to the first server
+// in the order of succession. A spare qualifies only as the last resort.
+func (s *Service) mostUpToDate() answer {
+	c := &s.change
+	var best answer
+	found := false
+	for _, id := range c.asked {
+		a := c.answerFrom(id)
+		mayLead := c.isLastResort || s.view.has(id) // a member may have returned since the spares were asked
+		// With semi-synchronous replication, a log that ends earlier may lack an acknowledged write
+		// (TestSoundModesSurviveEverything).
+		if a != nil && mayLead && (!found || best.last.less(a.last)) {
+			best = *a
+			found = true
+		}
+	}
+	return best
 }
 
 // onReady handles the chosen primary's report that its backups have its log.

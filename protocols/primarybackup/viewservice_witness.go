@@ -205,7 +205,8 @@ func (w *witness) onAccepted(env *sim.Env, from sim.NodeID, m accepted) {
 		return
 	}
 	w.confirmed[from] = max(w.confirmed[from], m.Round)
-	rounds := append(make([]uint64, 0, 7), w.confirmed...) // usually on the stack
+	rounds := make([]uint64, 0, 7) // a constant capacity keeps the usual sizes on the stack
+	rounds = append(rounds, w.confirmed...)
 	slices.Sort(rounds)
 	committed := rounds[(w.cfg.Witnesses-1)/2] // the highest round that a majority has reached
 	if committed <= w.committed {
