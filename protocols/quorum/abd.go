@@ -2,7 +2,6 @@ package quorum
 
 import (
 	"fmt"
-	"math/bits"
 	"slices"
 
 	"lightcone/protocols/kv"
@@ -162,7 +161,7 @@ func (p *ABD) sendRequestsExcept(env *sim.Env, o *operation, skipped Set) {
 	for i := range p.servers {
 		to := sim.NodeID(i)
 		switch {
-		case skipped.Has(i):
+		case skipped.Has(i): // nothing to send
 		case o.storing && o.writes():
 			// A new timestamp must be durable before it leaves. Otherwise this server could crash, and then issue it
 			// again for another value.
@@ -221,7 +220,8 @@ func (p *ABD) stampAndStore(env *sim.Env, o *operation) {
 
 // beginStorePhase begins an operation's second phase, which stores its version at a write quorum.
 func (p *ABD) beginStorePhase(env *sim.Env, o *operation) {
-	o.storing, o.got = true, 0
+	o.storing = true
+	o.got = 0
 	p.beginPhase(env, o)
 }
 
@@ -278,7 +278,15 @@ func (p *ABD) onExpire(env *sim.Env, id uint64) {
 
 // end sends an operation's reply, stops its timers and forgets it. It keeps the outcome for Inspect.
 func (p *ABD) end(env *sim.Env, o *operation, reply kv.Reply) {
-	p.history.add(&outcome{call: o.id, latest: p.calls.last, op: o.op, ok: reply.Status == kv.OK, storing: o.storing, got: o.got, versions: o.best})
+	p.history.add(&outcome{
+		call:     o.id,
+		latest:   p.calls.last,
+		op:       o.op,
+		ok:       reply.Status == kv.OK,
+		storing:  o.storing,
+		got:      o.got,
+		versions: o.best,
+	})
 	env.Cancel(o.timer)
 	env.Cancel(o.again)
 	p.calls.remove(o)
@@ -294,7 +302,7 @@ func (p *ABD) onResend(env *sim.Env, id uint64) {
 	}
 	o.again = env.After(p.cfg.Resend, resend{id})
 	skipped := o.got | p.stillQueued(env, o, p.cfg.Resend)
-	if bits.OnesCount64(uint64(skipped)) < p.servers {
+	if skipped.Len() < p.servers {
 		p.noteRequestsSent(env, o, true)
 		p.sendRequestsExcept(env, o, skipped)
 	}

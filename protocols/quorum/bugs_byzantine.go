@@ -13,7 +13,8 @@ import (
 // Falsify invents a newer version.
 func (m ReadReply) Falsify(sim.NodeID, *sim.Rand) sim.Message {
 	latest, _ := newest(m.Versions)
-	latest.Value, latest.Deleted = "made up", false
+	latest.Value = "made up"
+	latest.Deleted = false
 	latest.Stamp.Count++
 	m.Versions = []Version{latest}
 	return m

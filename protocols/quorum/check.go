@@ -144,11 +144,10 @@ func checkOnWriteQuorum(v sim.View, r *replica, q System, sloppy bool, h *event,
 	return fmt.Errorf("%v %s of %s, %v, which is durable only at %v", who, did, h.key, h.versions, ids)
 }
 
-// hintOnDisk reports whether any server's disk has the versions of event h, or later ones, as a hint for the replica
-// of.
-func (r *replica) hintOnDisk(v sim.View, of sim.NodeID, h *event) bool {
+// hintOnDisk reports whether any server's disk has the versions of event h, or later ones, as a hint for owner.
+func (r *replica) hintOnDisk(v sim.View, owner sim.NodeID, h *event) bool {
 	for id := range sim.NodeID(r.servers) {
-		if r.onDisk(v, id, r.hintPage(of), h) {
+		if r.onDisk(v, id, r.hintPage(owner), h) {
 			return true
 		}
 	}
@@ -168,7 +167,8 @@ func (r *replica) onDisk(v sim.View, id sim.NodeID, n int, h *event) bool {
 	p := page{entries: latest.Entries}
 	e := p.find(h.key)
 	if e == nil {
-		return n < r.ranges*r.leaves && allDeleted(h.versions)
+		isHintPage := n >= r.ranges*r.leaves
+		return !isHintPage && allDeleted(h.versions)
 	}
 	return r.atLeast(e.Versions, h.versions)
 }
@@ -195,7 +195,8 @@ func noReadIsStale() sim.Property {
 			case queryDone:
 				floor := floors[q]
 				delete(floors, q)
-				if !r.atLeast(h.versions, floor) && !(len(h.versions) == 0 && allDeleted(floor)) {
+				isCollected := len(h.versions) == 0 && allDeleted(floor)
+				if !r.atLeast(h.versions, floor) && !isCollected {
 					return fmt.Errorf("%v read %s and found %v, but %v was acknowledged before the read began", id, h.key, h.versions, floor)
 				}
 			}
@@ -211,6 +212,7 @@ func writesAreOrdered() sim.Property {
 		last := map[string][]Version{}  // by key: the latest acknowledged write
 		floors := map[query][]Version{} // for each write in flight: the latest one acknowledged when it began
 		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
+			var lastWriteWins rule // without any planted bug
 			q := query{id, h.call}
 			switch h.what {
 			case writeBegan:
@@ -218,10 +220,10 @@ func writesAreOrdered() sim.Property {
 			case acknowledged:
 				floor := floors[q]
 				delete(floors, q)
-				if rule := (rule{}); rule.atLeast(floor, h.versions) {
+				if lastWriteWins.atLeast(floor, h.versions) {
 					return fmt.Errorf("%v wrote %s: %v, but %v was acknowledged before it began", id, h.key, h.versions, floor)
 				}
-				last[h.key] = rule{}.merge(last[h.key], h.versions)
+				last[h.key] = lastWriteWins.merge(last[h.key], h.versions)
 			}
 			return nil
 		}}
@@ -263,7 +265,7 @@ func stampsDiffer() sim.Property {
 func oneWins() sim.Property {
 	return always("of two versions one wins", func() *journalReader {
 		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, h *event) error {
-			if h.what != pageChanged || h.page >= r.ranges*r.leaves {
+			if h.what != pageChanged || h.page >= r.ranges*r.leaves { // the later pages hold hints
 				return nil
 			}
 			for other := range sim.NodeID(r.servers) {
@@ -302,7 +304,11 @@ func versionsAdvance() sim.Property {
 				p := pasts[id]
 				if p == nil {
 					n := r.ranges * r.leaves
-					p = &replicaHistory{make([][]Entry, n), make([][]Entry, n), map[string][]Version{}}
+					p = &replicaHistory{
+						now:       make([][]Entry, n),
+						durable:   make([][]Entry, n),
+						collected: map[string][]Version{},
+					}
 					pasts[id] = p
 				}
 				return p.checkRestart(id, r)
@@ -328,7 +334,8 @@ func (p *replicaHistory) checkRestart(id sim.NodeID, r *replica) error {
 		if err := p.checkPage(id, r, i, p.durable); err != nil {
 			return fmt.Errorf("after a restart %w", err)
 		}
-		p.now[i], p.durable[i] = r.pages[i].entries, r.pages[i].entries
+		p.now[i] = r.pages[i].entries
+		p.durable[i] = r.pages[i].entries
 	}
 	return nil
 }

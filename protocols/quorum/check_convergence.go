@@ -69,10 +69,14 @@ func differences(v sim.View, yield func(id sim.NodeID, e Entry, other sim.NodeID
 			continue
 		}
 		for page := range r.ranges * r.leaves {
+			span := page / r.leaves
+			if r.position(span, id) >= r.replicas { // the server is not a replica of this range
+				continue
+			}
 			for i := range r.replicas {
-				other := r.server(page/r.leaves, i)
+				other := r.server(span, i)
 				o := replicaOn(v, other)
-				if o == nil || other == id || r.position(page/r.leaves, id) >= r.replicas {
+				if o == nil || other == id {
 					continue
 				}
 				for _, e := range r.pages[page].entries {

@@ -47,7 +47,8 @@ func (j *journal) beginHandler() { j.finished = true }
 // record adds an event. A handler's first event replaces those of earlier handlers.
 func (j *journal) record(h event) {
 	if j.finished {
-		j.recent, j.finished = j.recent[:0], false
+		j.recent = j.recent[:0]
+		j.finished = false
 	}
 	j.recent = append(j.recent, h)
 	j.events++

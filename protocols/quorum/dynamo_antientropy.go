@@ -138,7 +138,10 @@ func (r *replica) rehash(page int, e Entry, versions []Version) {
 	if r.trees == nil || page >= r.ranges*r.leaves { // no anti-entropy, or a page of hints
 		return
 	}
-	r.trees[page/r.leaves].change(page%r.leaves, hashVersions(e.Key, e.Versions)^hashVersions(e.Key, versions))
+	span := page / r.leaves
+	leaf := page % r.leaves
+	difference := hashVersions(e.Key, e.Versions) ^ hashVersions(e.Key, versions)
+	r.trees[span].change(leaf, difference)
 }
 
 // depthBelowLeaves returns how many levels a node is below the leaves: 0 for a leaf, and less for an inner node.

@@ -116,7 +116,8 @@ func (c Config) withDefaults() Config {
 		c.CollectTick = c.Grace / 2
 	}
 	if c.Bug == CollectEarly {
-		c.Grace, c.CollectTick = c.Timeout/4, c.Timeout/4
+		c.Grace = c.Timeout / 4
+		c.CollectTick = c.Timeout / 4
 	}
 	return c
 }

@@ -50,11 +50,19 @@ func (c *call) clone() *call {
 // newCall starts to coordinate a client's request. It picks the replicas to contact, and starts the timers.
 func (p *Dynamo) newCall(env *sim.Env, client sim.NodeID, m kv.Request) *call {
 	n := p.cfg.Quorums.Size()
-	c := &call{id: p.calls.next(), client: client, request: m.ID, op: m.Op, span: p.place(m.Op.Key).span, asked: firstN(n), next: n}
+	c := &call{
+		id:      p.calls.next(),
+		client:  client,
+		request: m.ID,
+		op:      m.Op,
+		span:    p.place(m.Op.Key).span,
+		asked:   firstN(n),
+		next:    n, // the first stand-in follows the replicas in the preference list
+	}
 	if m.Op.Kind != kv.Put {
 		c.asked = p.cfg.readFrom(c.span, p.id)
 	}
-	if t, ok := p.cfg.Quorums.(Threshold); ok && p.cfg.Narrow {
+	if t, ok := p.cfg.Quorums.(Threshold); ok && p.cfg.Narrow { // contact only one random quorum
 		c.asked = p.randomReplicas(env, t.R)
 		if m.Op.Kind == kv.Put {
 			c.asked = p.randomReplicas(env, t.W)
@@ -100,7 +108,8 @@ func (p *Dynamo) read(env *sim.Env, c *call) {
 
 // write stamps a new version and sends it to the replicas.
 func (p *Dynamo) write(env *sim.Env, c *call) {
-	c.writing, c.got = true, 0
+	c.writing = true
+	c.got = 0
 	if c.op.Kind == kv.Delete {
 		p.beginWritePhase(env, c)
 	}
@@ -138,13 +147,14 @@ func (p *Dynamo) beginWritePhase(env *sim.Env, c *call) {
 // crash would give another write the same dot (the planted bug DotSentEarly).
 func (p *Dynamo) newVersion(env *sim.Env, c *call) (page int) {
 	v := Version{Value: c.op.Value, Deleted: c.op.Kind == kv.Delete}
-	wall := env.Wall() - env.Wall()%sim.Local(p.cfg.Resolution)
+	wall := env.Wall() - env.Wall()%sim.Local(p.cfg.Resolution) // rounded down to the resolution
 	v.Stamp = Stamp{Time: wall, Writer: p.id}
 	page = issuePage
 	switch p.cfg.Versions {
 	case Hybrid:
 		v.Stamp = p.clock.next(wall, p.id)
-		p.issue.stamp, p.issue.dirty = v.Stamp, true
+		p.issue.stamp = v.Stamp
+		p.issue.dirty = true
 	case Vector:
 		if p.cfg.Bug != DotSentEarly {
 			page = p.page(p.place(c.op.Key))
@@ -275,8 +285,15 @@ func (p *Dynamo) onExpire(env *sim.Env, id uint64) {
 // hints.
 func (p *Dynamo) replyToClient(env *sim.Env, c *call, s kv.Status) {
 	p.history.add(&outcome{
-		call: c.id, latest: p.calls.last, op: c.op, ok: s == kv.OK, storing: c.writing,
-		got: c.got, span: c.span, standIns: c.next > p.cfg.Quorums.Size(), versions: c.versions,
+		call:     c.id,
+		latest:   p.calls.last,
+		op:       c.op,
+		ok:       s == kv.OK,
+		storing:  c.writing,
+		got:      c.got,
+		span:     c.span,
+		standIns: c.next > p.cfg.Quorums.Size(),
+		versions: c.versions,
 	})
 	c.answered = true
 	r := kv.Reply{ID: c.request, Status: s}

@@ -77,12 +77,13 @@ func (r requirement) isMetBy(responded Set) bool {
 	return !slices.ContainsFunc(r.groups, func(g group) bool { return g.missing(responded) > 0 })
 }
 
-// minMembersIn returns the fewest replicas from the set of that any quorum must contain: those still missing when all
-// replicas outside the set have responded.
-func (r requirement) minMembersIn(of Set) int {
+// minMembersIn returns the fewest replicas from s that any quorum must contain. These are the responses that are still
+// missing when all replicas outside s have responded.
+func (r requirement) minMembersIn(s Set) int {
+	outside := ^s
 	n := 0
 	for _, g := range r.groups {
-		n += g.missing(^of)
+		n += g.missing(outside)
 	}
 	return n
 }

@@ -7,7 +7,8 @@ import "lightcone/sim"
 func (p *Dynamo) collectTombstones(env *sim.Env) {
 	for i := range p.ranges * p.leaves {
 		for _, e := range p.pages[i].entries {
-			if len(e.Versions) == 1 && e.Versions[0].Deleted && env.Wall()-e.Versions[0].Stamp.Time > sim.Local(p.cfg.Grace) {
+			isTombstone := len(e.Versions) == 1 && e.Versions[0].Deleted
+			if isTombstone && env.Wall()-e.Versions[0].Stamp.Time > sim.Local(p.cfg.Grace) {
 				p.set(i, e.Key, nil)
 				p.Collected++
 			}

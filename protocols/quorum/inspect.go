@@ -32,7 +32,8 @@ type outcome struct {
 
 // add keeps an outcome as the last one, and also as the last acknowledged write if it is one.
 func (h *responses) add(o *outcome) {
-	h.any, h.last = true, *o
+	h.any = true
+	h.last = *o
 	if o.ok && o.op.Kind.Writes() {
 		h.written = *o
 	}
@@ -46,23 +47,8 @@ func (p *ABD) Inspect() sim.State { return p.inspect(p.cfg.Quorums) }
 
 // inspect shows the three smallest keys with their versions, and explains the last response to a client.
 func (r *replica) inspect(q System) sim.State {
-	const most = 3
-	var first []Entry
-	more := false
-	for _, p := range r.pages[:r.ranges*r.leaves] {
-		for _, e := range p.entries {
-			if len(e.Versions) == 0 {
-				continue
-			}
-			i, _ := slices.BinarySearchFunc(first, e, func(a, b Entry) int { return cmp.Compare(a.Key, b.Key) })
-			if first = slices.Insert(first, i, e); len(first) > most {
-				first, more = first[:most], true
-			}
-			if i == most { // the page is sorted
-				break
-			}
-		}
-	}
+	const maxKeys = 3
+	first, more := r.firstEntries(maxKeys)
 	s := sim.State{Summary: r.summary(q)}
 	for _, e := range first {
 		var versions []string
@@ -78,6 +64,28 @@ func (r *replica) inspect(q System) sim.State {
 		s.Fields = brief.Fields("keys", brief.None)
 	}
 	return s
+}
+
+// firstEntries returns the n entries with the smallest keys, in order, and whether there are more. It skips hints, and
+// entries without versions.
+func (r *replica) firstEntries(n int) (first []Entry, more bool) {
+	for _, p := range r.pages[:r.ranges*r.leaves] {
+		for _, e := range p.entries {
+			if len(e.Versions) == 0 {
+				continue
+			}
+			i, _ := slices.BinarySearchFunc(first, e, func(a, b Entry) int { return cmp.Compare(a.Key, b.Key) })
+			first = slices.Insert(first, i, e)
+			if len(first) > n {
+				first = first[:n]
+				more = true
+			}
+			if i == n { // the page is sorted, so its other keys are too large as well
+				break
+			}
+		}
+	}
+	return first, more
 }
 
 // brief returns the value, followed by its dot or its timestamp.
@@ -121,8 +129,9 @@ func (r *replica) summary(q System) string {
 		how = "writing it back to"
 	}
 	text := fmt.Sprintf("answered %s with %s after %s %s", o.request(), value, how, from)
+	followsWrite := written.op.Key == o.op.Key && written.latest < o.call
 	switch {
-	case written.op.Key == o.op.Key && written.latest < o.call && !r.atLeast(o.versions, written.versions):
+	case followsWrite && !r.atLeast(o.versions, written.versions):
 		text += fmt.Sprintf(", and missed %s that it had acknowledged", written.request())
 	case len(o.versions) > 1:
 		text += fmt.Sprintf(", and found %d concurrent versions", len(o.versions))

@@ -69,7 +69,8 @@ func Counting(measures func(*declare.Period[Counts]) []declare.Measure) declare.
 
 // measures returns the metrics of a Dynamo store for the measured period.
 func measures(p *declare.Period[Counts]) []declare.Measure {
-	syncs, exchanged := p.End.Syncs-p.Start.Syncs, p.End.Exchanged-p.Start.Exchanged
+	syncs := p.End.Syncs - p.Start.Syncs
+	exchanged := p.End.Exchanged - p.Start.Exchanged
 	perSync := declare.Ratio("entries per sync", "entries", float64(exchanged), float64(syncs))
 	perSync.N = max(syncs, 1) // the mean is over this many samples
 	return []declare.Measure{

@@ -35,31 +35,32 @@ const maxVersionsKept = 64
 
 // Run simulates ops operations, one after the other, and returns their latencies and the number of stale reads.
 func (m WARS) Run(ops int, r *sim.Rand) (seen Seen) {
-	replicas := make([][]arrival, m.N)
-	now, version, acknowledged := 0.0, 0, 0
-	done := make([]float64, m.N)
+	replicas := make([][]arrival, m.N) // by replica: its recent versions
+	acks := make([]float64, m.N)       // when each replica's acknowledgment of a write reaches the coordinator
+	now := 0.0
+	version := 0 // the latest write, which is acknowledged before the next operation begins
 	for range ops {
 		now += m.Think
-		asked := now
-		at := now + m.Delay(r)
+		invoked := now
+		at := now + m.Delay(r) // the request reaches its coordinator
 		through := r.IntN(m.N)
 		if r.Bool(m.Writes) {
 			version++
 			for i := range replicas {
 				arrives := at + m.hop(i, through, r)
-				replicas[i] = append(replicas[i][max(0, len(replicas[i])-maxVersionsKept):], arrival{arrives, version})
-				done[i] = arrives + m.hop(i, through, r)
+				recent := replicas[i][max(0, len(replicas[i])-maxVersionsKept):]
+				replicas[i] = append(recent, arrival{arrives, version})
+				acks[i] = arrives + m.hop(i, through, r)
 			}
-			slices.Sort(done)
-			now = done[m.W-1] + m.Delay(r)
-			acknowledged = version
-			seen.Writes = append(seen.Writes, now-asked)
+			slices.Sort(acks)
+			now = acks[m.W-1] + m.Delay(r)
+			seen.Writes = append(seen.Writes, now-invoked)
 			continue
 		}
-		answer, newest := m.read(replicas, at, through, r)
-		now = answer + m.Delay(r)
-		seen.Reads = append(seen.Reads, now-asked)
-		if newest < acknowledged {
+		answered, newest := m.read(replicas, at, through, r)
+		now = answered + m.Delay(r)
+		seen.Reads = append(seen.Reads, now-invoked)
+		if newest < version {
 			seen.Stale++
 		}
 	}
@@ -79,7 +80,8 @@ func (m WARS) read(replicas [][]arrival, at float64, through int, r *sim.Rand) (
 		}
 		answers[i].at = reached + m.hop(i, through, r)
 	}
-	slices.SortStableFunc(answers, func(a, b arrival) int { return int(math.Copysign(1, a.at-b.at)) })
+	byTime := func(a, b arrival) int { return int(math.Copysign(1, a.at-b.at)) }
+	slices.SortStableFunc(answers, byTime)
 	for _, a := range answers[:m.R] {
 		newest = max(newest, a.version)
 	}

@@ -166,7 +166,8 @@ func (r *replica) markDirty(page int) {
 // onRead replies with a key's versions once they are durable, so a replica never reveals data that it could lose. A
 // stand-in replies with its hints for the replica that was addressed.
 func (r *replica) onRead(env *sim.Env, from sim.NodeID, m Read) {
-	page, versions := r.page(r.place(m.Key)), r.versions(m.Key)
+	page := r.page(r.place(m.Key))
+	versions := r.versions(m.Key)
 	if m.For != r.id {
 		page = r.hintPage(m.For)
 		versions = r.merge(versions, r.hinted(m.Key, m.For))
@@ -178,19 +179,23 @@ func (r *replica) onRead(env *sim.Env, from sim.NodeID, m Read) {
 // A Write with Call 0 is a read repair, and gets no reply.
 func (r *replica) onWrite(env *sim.Env, from sim.NodeID, m Write) {
 	page := r.page(r.place(m.Key))
+	isRepair := m.Call == 0
 	switch {
 	case m.For != r.id:
 		page = r.hintPage(m.For)
 		if r.store(page, m.Key, m.Versions) {
 			r.HintsKept++
 		}
-	case m.Call == 0 && r.bug == RepairBackwards:
+	case isRepair && r.bug == RepairBackwards:
 		r.set(page, m.Key, m.Versions)
-	case r.store(page, m.Key, m.Versions) && m.Call == 0:
-		r.Repaired++
-		r.record(event{what: repaired})
+	default:
+		changed := r.store(page, m.Key, m.Versions)
+		if changed && isRepair {
+			r.Repaired++
+			r.record(event{what: repaired})
+		}
 	}
-	if m.Call != 0 {
+	if !isRepair {
 		r.sendWhenDurable(env, page, from, WriteReply{m.Call, m.For})
 	}
 }

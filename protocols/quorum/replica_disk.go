@@ -102,12 +102,15 @@ func (r *replica) flush(env *sim.Env) {
 		if r.bug == PageOverwritten {
 			p.sequence++ // reuse the same disk key
 		}
-		p.written, p.dirty, p.flying = p.entries, false, true
+		p.written = p.entries
+		p.dirty = false
+		p.flying = true
 		env.Persist(pageName(i, p.sequence), saved{p.sequence, p.entries})
 	}
 	if r.issue.dirty {
 		r.issue.sequence++
-		r.issue.dirty, r.issue.flying = false, true
+		r.issue.dirty = false
+		r.issue.flying = true
 		env.Persist(pageName(issuePage, r.issue.sequence), savedIssue{r.issue.sequence, r.issue.stamp, r.issue.begun})
 	}
 	r.changed = r.changed[:0]

@@ -24,7 +24,9 @@ type place struct{ span, leaf int }
 // place returns the range and the leaf of a key: the two lowest digits of its hash, in the bases ranges and leaves.
 func (r ring) place(key string) place {
 	h := hashString(key)
-	return place{int(h % uint64(r.ranges)), int(h / uint64(r.ranges) % uint64(r.leaves))}
+	span := h % uint64(r.ranges)
+	leaf := h / uint64(r.ranges) % uint64(r.leaves)
+	return place{int(span), int(leaf)}
 }
 
 // keyRange implements declare.Instance.KeyRange.

@@ -88,7 +88,8 @@ func (v Version) same(w Version) bool { return v.Dot == w.Dot && v.compare(w) ==
 func newest(versions []Version) (v Version, ok bool) {
 	for _, w := range versions {
 		if !ok || w.compare(v) > 0 {
-			v, ok = w, true
+			v = w
+			ok = true
 		}
 	}
 	return v, ok
