@@ -28,9 +28,9 @@ import (
 const mean = 1_000_000 // the mean latency in ns
 
 // exponential samples Exp(mean) with the ziggurat method. Both the engine and the lean loops use it.
-func exponential(r *sim.Rand) time.Duration { return time.Duration(law.Sample(r)) }
+func exponential(r *sim.Rand) time.Duration { return time.Duration(delays.Sample(r)) }
 
-var law = dist.Exponential{Mean: mean}
+var delays = dist.Exponential{Mean: mean}
 
 // expNetwork delivers after an exponential delay. It drops nothing, but checks for loss as a realistic model would.
 type expNetwork struct{ loss float64 }

@@ -48,7 +48,7 @@ func (s wallSnapshot) Wall(t Time) Local {
 // WallRead reports whether any process has read its wall clock in this world.
 func (w *World) WallRead() bool { return w.checks.wallRead }
 
-func (w *World) giveClock(id NodeID) {
+func (w *World) initClock(id NodeID) {
 	if w.cfg.Clock == nil {
 		return
 	}
@@ -81,14 +81,14 @@ func (w *World) wall(id NodeID) Local {
 	case x == nil:
 		return Local(w.now)
 	case x.wallClock != nil:
-		return x.wallClock.Wall(w.now) + x.step
+		return x.wallClock.Wall(w.now) + x.wallOffset
 	case x.clock != nil:
-		return x.clock.Read(w.now) + x.step
+		return x.clock.Read(w.now) + x.wallOffset
 	}
-	return Local(w.now) + x.step
+	return Local(w.now) + x.wallOffset
 }
 
 func (w *World) stepWall(id NodeID, by Local) {
-	w.coldOf(id).step += by
-	w.mark(Event{Kind: WallStepped, Node: id, Step: by})
+	w.coldOf(id).wallOffset += by
+	w.recordEvent(Event{Kind: WallStepped, Node: id, Step: by})
 }

@@ -86,7 +86,7 @@ const (
 	maxSlots       = 1 << slotBits
 	defaultEvents  = 1 << 40
 	defaultInstant = 10_000_000
-	denseLinks     = 1024
+	maxDenseNodes  = 1024
 )
 
 func (c *Config) validate() error {

@@ -8,30 +8,30 @@ func (w *World) awaitWrites(e *Env) {
 		w.observers.onBarrier()
 	}
 	x := w.cold[e.id]
-	if x == nil || len(x.store.flight) == 0 {
+	if x == nil || len(x.store.inFlight) == 0 {
 		return
 	}
 	st := &x.store
-	if st.flight[len(st.flight)-1].wait { // a full disk holds up only the writes that were issued since it filled
-		e.barrier = whenThereIsRoom
+	if st.inFlight[len(st.inFlight)-1].blocked { // a full disk holds up only the writes that were issued since it filled
+		e.barrier = untilDiskHasSpace
 		return
 	}
 	// In a steered world, a write may be overdue. 0 would mean no barrier.
-	e.barrier = max(st.last, w.now, 1)
+	e.barrier = max(st.lastDurableAt, w.now, 1)
 }
 
 // delaySend keeps the message in slot i until the write that it waits for is durable.
 func (w *World) delaySend(i uint32, from, to NodeID, until Time) {
-	w.keepUnsent(i, from, to)
-	if until == whenThereIsRoom {
-		w.stall(i, from)
+	w.markUnsent(i, from, to)
+	if until == untilDiskHasSpace {
+		w.stallSend(i, from)
 		return
 	}
-	w.pending.queue.push(key{uint64(until), w.rank(i)})
+	w.pending.queue.push(key{uint64(until), w.nextRank(i)})
 }
 
-// keepUnsent marks the message in slot i as waiting at its sender.
-func (w *World) keepUnsent(i uint32, from, to NodeID) {
+// markUnsent marks the message in slot i as waiting at its sender.
+func (w *World) markUnsent(i uint32, from, to NodeID) {
 	s := &w.pending.slots[i]
 	s.kind += slotSend - slotMessage
 	s.from, s.to, s.k = from, to, w.nodes[from].incarnation
@@ -44,16 +44,16 @@ func (w *World) keepUnsent(i uint32, from, to NodeID) {
 func (w *World) checkUnsent(i uint32) {
 	m := &w.pending.slots[i]
 	w.blame(m.from)
-	if w.cfg.Strict && w.broken(w.pending.seals[i]) {
+	if w.cfg.Strict && w.isModified(w.pending.seals[i]) {
 		panic(misuse{fmt.Sprintf("a message of %v to %v (%T) was changed after it was sent: messages are immutable", m.from, m.to, m.value)})
 	}
 }
 
-// leaveDisk sends the message in slot i, which was waiting for a write, unless its sender has crashed since.
-func (w *World) leaveDisk(i uint32) {
+// sendAfterWrite sends the message in slot i, which was waiting for a write, unless its sender has crashed since.
+func (w *World) sendAfterWrite(i uint32) {
 	m := w.pending.slots[i]
 	w.checkUnsent(i)
-	w.take(i)
+	w.popEvent(i)
 	n := &w.nodes[m.from]
 	if n.status&statusUp == 0 || n.incarnation != m.k {
 		w.totals.stats.Unsent++
@@ -62,14 +62,14 @@ func (w *World) leaveDisk(i uint32) {
 	if w.net.order != nil {
 		w.net.order.leftDisk(senderLink{m.from, m.to, n.incarnation})
 	}
-	i = w.alloc()
+	i = w.allocSlot()
 	m.kind -= slotSend - slotMessage
 	w.pending.slots[i] = m
 	if n.hasProcessor() {
 		w.queueSend(i, m.from, m.to)
 		return
 	}
-	w.launchLate(i, m.from, m.to)
+	w.transmitLate(i, m.from, m.to)
 }
 
 // lateSend connects the Send record of a message that has waited at its sender with the call that sent the message.
@@ -78,8 +78,8 @@ type lateSend struct {
 	called uint64 // the latest record at the call of Env.Send; the slot's link holds it while the message waits
 }
 
-// launchLate launches the message in slot i, which has waited for a write or a processor.
-func (w *World) launchLate(i uint32, from, to NodeID) {
+// transmitLate transmits the message in slot i, which has waited for a write or a processor.
+func (w *World) transmitLate(i uint32, from, to NodeID) {
 	w.step.late = lateSend{record: w.totals.records + 1, called: w.pending.slots[i].link}
-	w.launch(i, from, to)
+	w.transmit(i, from, to)
 }

@@ -166,7 +166,7 @@ func TestMessagesWaitForTheWriteBeforeThem(t *testing.T) {
 		var rec recording
 		run(t, sim.Config{Nodes: 2, New: cast(p), Disk: testDisk{latency: 3 * unit}, Network: sim.ConstantDelay(unit), Strict: strict, Observers: []sim.Observer{&rec}})
 		require.Equal(t, "send n0 before; persist n0 1; persist n0 2; durable n0 1; send n0 after one; send n0 {1 0 0}; durable n0 2; send n0 after two",
-			story(rec.of(sim.Send, sim.Persist, sim.Durable)), "in the order of the calls")
+			summary(rec.of(sim.Send, sim.Persist, sim.Durable)), "in the order of the calls")
 		require.Equal(t, []sim.Time{0, at(3), at(3), at(3)}, times(rec.of(sim.Send)))
 		require.Equal(t, []sim.Time{at(1), at(4), at(4), at(4)}, times(rec.of(sim.Deliver)))
 	}
@@ -213,5 +213,5 @@ func TestMessagesWaitForAWriteThatQueues(t *testing.T) {
 		},
 	}
 	run(t, sim.Config{Nodes: 2, New: cast(p), Disk: disk, Observers: []sim.Observer{&rec}})
-	require.Equal(t, "persist n0 1; persist n0 2; durable n0 1; durable n0 2; send n0 promise", story(rec.of(sim.Persist, sim.Durable, sim.Send)))
+	require.Equal(t, "persist n0 1; persist n0 2; durable n0 1; durable n0 2; send n0 promise", summary(rec.of(sim.Persist, sim.Durable, sim.Send)))
 }

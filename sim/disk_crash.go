@@ -3,28 +3,28 @@ package sim
 // settleWrites resolves the writes in flight during a crash, and discards the writes that were only cached.
 func (w *World) settleWrites(id NodeID) {
 	st := &w.cold[id].store
-	flight, cached := st.flight, st.cached
-	st.flight, st.cached = nil, nil
-	st.last = w.now
-	w.unstall(st)
+	flight, cached := st.inFlight, st.cached
+	st.inFlight, st.cached = nil, nil
+	st.lastDurableAt = w.now
+	w.dropStalled(st)
 	for _, x := range cached {
 		st.damaged = true
 		if x.torn {
 			w.applyTorn(id, &x)
 		}
-		w.mark(Event{Kind: WriteLost, Node: id, Text: x.key, Value: x.value, Link: x.link, Fate: x.fate()})
+		w.recordEvent(Event{Kind: WriteLost, Node: id, Text: x.key, Value: x.value, Link: x.link, Fate: x.fate()})
 	}
 	for _, x := range flight {
 		switch fate := w.fateOf(id, &x); fate {
 		case WriteKept:
 			w.checkWritten(id, x.key, x.value, x.seal)
 			st.data.put(x.key, x.value, x.seal)
-			w.mark(Event{Kind: Durable, Node: id, Text: x.key, Value: x.value, Link: x.link})
+			w.recordEvent(Event{Kind: Durable, Node: id, Text: x.key, Value: x.value, Link: x.link})
 		case WriteTorn:
 			w.applyTorn(id, &x)
 			fallthrough
 		default:
-			w.mark(Event{Kind: WriteLost, Node: id, Text: x.key, Value: x.value, Link: x.link, Fate: fate})
+			w.recordEvent(Event{Kind: WriteLost, Node: id, Text: x.key, Value: x.value, Link: x.link, Fate: fate})
 		}
 	}
 }
@@ -32,9 +32,9 @@ func (w *World) settleWrites(id NodeID) {
 // fateOf returns what a crash does to a write in flight.
 func (w *World) fateOf(id NodeID, x *write) WriteFate {
 	switch {
-	case x.wait || w.disk == nil:
+	case x.blocked || w.disk == nil:
 		return WriteGone
-	case len(w.faults.conditions) > 0 && w.tears(id, x):
+	case len(w.faults.conditions) > 0 && w.tearsWrite(id, x):
 		return WriteTorn
 	}
 	r := w.fateRand(id, x)

@@ -9,14 +9,14 @@ import (
 )
 
 // A table behaves like a map, and a clone is not affected by later changes to the original.
-func TestShelfAgreesWithAMap(t *testing.T) {
+func TestTableAgreesWithAMap(t *testing.T) {
 	r := NewRand(1)
 	part := &mutablePart{}
 	sealOf := func(value int) seal {
 		if value%2 == 0 {
 			return seal{}
 		}
-		return seal{print: uint64(value), parts: part}
+		return seal{hash: uint64(value), parts: part}
 	}
 	for _, keys := range []int{3, 50, 3000} {
 		draw := func() string {
@@ -48,7 +48,7 @@ func TestShelfAgreesWithAMap(t *testing.T) {
 	}
 }
 
-func TestShelfForgetsRemovedKeys(t *testing.T) {
+func TestTableForgetsRemovedKeys(t *testing.T) {
 	var s table
 	for i := range 10_000 {
 		s.put(strconv.Itoa(i), i, seal{})

@@ -7,10 +7,10 @@ import (
 
 // storage is a node's durable state and its writes in flight.
 type storage struct {
-	data    table
-	flight  []write // in issue order
-	written uint64  // writes issued so far
-	last    Time    // when the latest write becomes durable
+	data          table
+	inFlight      []write // in issue order
+	issued        uint64  // writes issued so far
+	lastDurableAt Time    // when the latest write becomes durable
 
 	syncStart   Time   // on a SyncingDisk, when the sync that ends at last begins
 	syncHandler uint64 // the number of the handler that asked for that sync
@@ -25,13 +25,13 @@ type storage struct {
 
 // write is one write in flight.
 type write struct {
-	number uint64
-	link   uint64 // its Persist record
-	key    string
-	value  any
-	seal   seal // in strict mode, the seal of value
-	wait   bool // blocked by a full disk
-	torn   bool // for a cached write: a crash leaves it torn
+	number  uint64
+	link    uint64 // its Persist record
+	key     string
+	value   any
+	seal    seal // in strict mode, the seal of value
+	blocked bool // blocked by a full disk
+	torn    bool // for a cached write: a crash leaves it torn
 }
 
 func (w *World) writeRand(id NodeID, number uint64) Rand {
@@ -41,30 +41,30 @@ func (w *World) writeRand(id NodeID, number uint64) Rand {
 // persist implements Env.Persist.
 func (w *World) persist(e *Env, under string, value any) {
 	st := &w.coldOf(e.id).store
-	st.written++
+	st.issued++
 	w.totals.stats.Writes++
 	sealed := w.seal(value)
 	if w.cfg.Strict {
-		w.totals.content.add(uint64(uint32(e.id)), sealed.print, uint64(w.now))
+		w.totals.content.add(uint64(uint32(e.id)), sealed.hash, uint64(w.now))
 	}
-	w.tally(Persist, e.id, 0)
+	w.recordDigest(Persist, e.id, 0)
 	if w.wants(Persist) {
 		w.notify(Event{Kind: Persist, Node: e.id, Text: under, Value: value})
 	}
-	x := write{number: st.written, link: w.totals.records, key: under, value: value, seal: sealed, wait: st.full}
+	x := write{number: st.issued, link: w.totals.records, key: under, value: value, seal: sealed, blocked: st.full}
 	if st.full {
-		st.flight = append(st.flight, x)
-		st.stalled = append(st.stalled, stalled{write: st.written})
-		e.barrier = whenThereIsRoom
+		st.inFlight = append(st.inFlight, x)
+		st.stalled = append(st.stalled, stalled{write: st.issued})
+		e.barrier = untilDiskHasSpace
 		return
 	}
 	done := w.durableAt(e.id, &x)
-	if done == w.now && len(st.flight) == 0 {
-		w.land(e.id, &x)
+	if done == w.now && len(st.inFlight) == 0 {
+		w.commitWrite(e.id, &x)
 		return
 	}
-	st.flight = append(st.flight, x)
-	w.await(e.id, x.number, done)
+	st.inFlight = append(st.inFlight, x)
+	w.scheduleCompletion(e.id, x.number, done)
 	e.barrier = done
 }
 
@@ -85,34 +85,34 @@ func (w *World) durableAt(id NodeID, x *write) Time {
 	if disk, ok := w.disk.(SyncingDisk); ok && disk.Syncs() != SyncParallel {
 		return w.queueSync(st, disk.Syncs(), d)
 	}
-	return max(w.now.Add(d), st.last)
+	return max(w.now.Add(d), st.lastDurableAt)
 }
 
 // queueSync returns when a write becomes durable on a disk that does one sync at a time. The write joins the last sync
 // in the queue if it can, and otherwise adds one that takes d.
 func (w *World) queueSync(st *storage, mode SyncMode, d time.Duration) Time {
-	busy := st.last > w.now
+	busy := st.lastDurableAt > w.now
 	sameHandler := st.syncHandler == w.totals.handlers
 	notBegun := st.syncStart > w.now
 	if busy && (sameHandler || mode == SyncGroup && notBegun) {
-		return st.last
+		return st.lastDurableAt
 	}
-	st.syncStart = max(w.now, st.last)
+	st.syncStart = max(w.now, st.lastDurableAt)
 	st.syncHandler = w.totals.handlers
 	return st.syncStart.Add(d)
 }
 
-// await queues the completion of a write.
-func (w *World) await(id NodeID, number uint64, done Time) {
-	w.cold[id].store.last = done
-	i := w.alloc()
+// scheduleCompletion queues the completion of a write.
+func (w *World) scheduleCompletion(id NodeID, number uint64, done Time) {
+	w.cold[id].store.lastDurableAt = done
+	i := w.allocSlot()
 	s := &w.pending.slots[i]
 	s.kind, s.to, s.words.A = slotDurable, id, number
-	w.pending.queue.push(key{uint64(done), w.rank(i)})
+	w.pending.queue.push(key{uint64(done), w.nextRank(i)})
 }
 
-// land completes a write, which becomes durable unless a disk fault loses or tears it.
-func (w *World) land(id NodeID, x *write) {
+// commitWrite completes a write, which becomes durable unless a disk fault loses or tears it.
+func (w *World) commitWrite(id NodeID, x *write) {
 	st := &w.cold[id].store
 	if len(w.faults.conditions) == 0 || !w.fakesWrite(id, x) {
 		if len(st.cached) > 0 {
@@ -120,7 +120,7 @@ func (w *World) land(id NodeID, x *write) {
 		}
 		st.data.put(x.key, x.value, x.seal)
 	}
-	w.tally(Durable, id, x.link)
+	w.recordDigest(Durable, id, x.link)
 	if w.wants(Durable) {
 		w.notify(Event{Kind: Durable, Node: id, Text: x.key, Value: x.value, Link: x.link})
 	}
@@ -129,14 +129,14 @@ func (w *World) land(id NodeID, x *write) {
 // completeWrite makes a write durable, unless a crash has already decided its outcome.
 func (w *World) completeWrite(id NodeID, number uint64) {
 	st := &w.cold[id].store
-	if len(st.flight) == 0 || st.flight[0].number != number {
+	if len(st.inFlight) == 0 || st.inFlight[0].number != number {
 		return
 	}
-	x := st.flight[0]
-	st.flight = append(st.flight[:0], st.flight[1:]...)
+	x := st.inFlight[0]
+	st.inFlight = append(st.inFlight[:0], st.inFlight[1:]...)
 	w.checkWritten(id, x.key, x.value, x.seal)
-	w.land(id, &x)
-	w.check(id)
+	w.commitWrite(id, &x)
+	w.checkProperties(id)
 }
 
 // recall implements Env.Recall.
@@ -145,7 +145,7 @@ func (w *World) recall(id NodeID, key string) (any, bool) {
 	if x == nil {
 		return nil, false
 	}
-	for _, writes := range [...][]write{w.step.unwritten, x.store.flight} {
+	for _, writes := range [...][]write{w.step.unwritten, x.store.inFlight} {
 		for i := len(writes) - 1; i >= 0; i-- {
 			if f := &writes[i]; f.key == key {
 				return f.value, f.value != nil
@@ -162,7 +162,7 @@ func (w *World) recall(id NodeID, key string) (any, bool) {
 
 // checkWritten verifies, in strict mode, that a persisted value has not been modified.
 func (w *World) checkWritten(id NodeID, key string, value any, sealed seal) {
-	if w.broken(sealed) {
+	if w.isModified(sealed) {
 		w.blame(id)
 		panic(misuse{fmt.Sprintf("the value that %v persisted under %q (%T) was changed afterwards: persisted values are immutable", id, key, value)})
 	}

@@ -51,7 +51,7 @@ func TestPersistIsRecalledAtOnceAndDurableLater(t *testing.T) {
 	require.Equal(t, "v true", durable(at(4)))
 	require.Equal(t, "<nil> false", durable(at(5)), "a nil value removes")
 	require.Equal(t, "note n0 <nil> false; persist n0 v; note n0 v true; durable n0 v; persist n0 w; persist n0; note n0 <nil> false; durable n0 w; durable n0",
-		story(rec.of(sim.Persist, sim.Durable, sim.Note)))
+		summary(rec.of(sim.Persist, sim.Durable, sim.Note)))
 }
 
 func times(events []sim.Event) (list []sim.Time) {

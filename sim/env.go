@@ -25,13 +25,13 @@ type Timer uint64
 // returns.
 func (e *Env) world() *World {
 	if e.w == nil {
-		e.kept()
+		e.panicKept()
 	}
 	return e.w
 }
 
 //go:noinline
-func (e *Env) kept() {
+func (e *Env) panicKept() {
 	panic(misuse{fmt.Sprintf("the Env of %v was kept and used after its handler had returned", e.id)})
 }
 
@@ -61,7 +61,7 @@ func (e *Env) Now() Local {
 // node was down. A process can use it to resume a fixed schedule after a restart.
 func (e *Env) Elapsed() time.Duration {
 	if w := e.world(); w.nodes[e.id].status&statusClock != 0 {
-		return e.Now().Sub(w.warpOf(e.id).Clock.Read(0))
+		return e.Now().Sub(w.adjustedClockOf(e.id).Clock.Read(0))
 	}
 	return time.Duration(e.Now())
 }
@@ -87,7 +87,7 @@ func (e *Env) Incarnation() int { return int(e.world().nodes[e.id].incarnation) 
 // outgoing messages. With Lying, a protocol can also model Byzantine behavior inside the process, such as ignoring a
 // client.
 func (e *Env) Lying(how string) bool {
-	return slices.ContainsFunc(e.world().net.lying.now, func(a Lie) bool { return a.Node == e.id && a.How == how })
+	return slices.ContainsFunc(e.world().net.byzantine.active, func(a Lie) bool { return a.Node == e.id && a.How == how })
 }
 
 // Rand returns the node's own random stream. The stream continues across restarts.
@@ -105,12 +105,12 @@ func (e *Env) Send(to NodeID, m Message) {
 	}
 	i := w.pending.vacated
 	if i == noSlot {
-		i = w.alloc()
+		i = w.allocSlot()
 	}
 	w.pending.vacated = noSlot
 	s := &w.pending.slots[i]
 	s.kind, s.value = slotMessage, m
-	w.launch(i, e.id, to)
+	w.transmit(i, e.id, to)
 }
 
 // SendWords is like Send but sends an unboxed message. It duplicates the code of Send, because a shared helper would
@@ -123,12 +123,12 @@ func (e *Env) SendWords(to NodeID, m Words) {
 	}
 	i := w.pending.vacated
 	if i == noSlot {
-		i = w.alloc()
+		i = w.allocSlot()
 	}
 	w.pending.vacated = noSlot
 	s := &w.pending.slots[i]
 	s.kind, s.words = slotWords, m
-	w.launch(i, e.id, to)
+	w.transmit(i, e.id, to)
 }
 
 // unboxed is a placeholder for a message that is stored as Words.
@@ -145,7 +145,7 @@ func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
 	case uint32(to) >= uint32(len(w.nodes)):
 		panic(misuse{fmt.Sprintf("%v sent a message to %v, want n0 to n%d", e.id, to, len(w.nodes)-1)})
 	}
-	i := w.alloc()
+	i := w.allocSlot()
 	s := &w.pending.slots[i]
 	if m == (unboxed{}) {
 		s.kind, s.words = slotWords, words
@@ -159,7 +159,7 @@ func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
 	}
 	switch barrier {
 	case 0:
-		w.launch(i, e.id, to)
+		w.transmit(i, e.id, to)
 	case afterProcessor:
 		w.queueSend(i, e.id, to)
 	default:
@@ -258,7 +258,7 @@ func (e *Env) Notef(format string, args ...any) {
 func (e *Env) effect() *World {
 	w := e.world()
 	if w.step.crashing {
-		return w.countdown()
+		return w.countEffect()
 	}
 	return w
 }

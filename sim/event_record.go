@@ -13,7 +13,7 @@ type totals struct {
 
 // observerState is what the world keeps for its observers.
 type observerState struct {
-	all      []watcher
+	all      []subscriber
 	steppers []StepObserver // those that inspect each step
 	wanted   kinds          // the kinds of events that any observer or trigger wants
 	event    Event          // reused for every call of Observe
@@ -23,14 +23,14 @@ type observerState struct {
 }
 
 func (s *observerState) add(o Observer) {
-	s.all = append(s.all, newWatcher(o))
+	s.all = append(s.all, newSubscriber(o))
 	if stepper, ok := o.(StepObserver); ok {
 		s.steppers = append(s.steppers, stepper)
 	}
 }
 
 // subscribe recomputes wanted. It runs after nearly every fault.
-func (s *observerState) subscribe(triggers []armed) {
+func (s *observerState) subscribe(triggers []armedTrigger) {
 	s.wanted = 0
 	for _, o := range s.all {
 		s.wanted |= o.wants
@@ -42,26 +42,26 @@ func (s *observerState) subscribe(triggers []armed) {
 
 func (w *World) note(id NodeID, v any) {
 	if w.cfg.Strict {
-		w.totals.content.add(uint64(uint32(id)), w.seal(v).print, uint64(w.now))
+		w.totals.content.add(uint64(uint32(id)), w.seal(v).hash, uint64(w.now))
 	}
-	w.tally(Note, id, 0)
+	w.recordDigest(Note, id, 0)
 	if w.wants(Note) {
 		w.notify(Event{Kind: Note, Node: id, Value: v})
 	}
 }
 
-// mark records the event e: it assigns the next event ID, updates the digest and notifies observers. It is not used for
+// recordEvent records the event e: it assigns the next event ID, updates the digest and notifies observers. It is not used for
 // message events.
-func (w *World) mark(e Event) {
-	w.tally(e.Kind, e.Node, uint64(e.Step)^e.Link)
+func (w *World) recordEvent(e Event) {
+	w.recordDigest(e.Kind, e.Node, uint64(e.Step)^e.Link)
 	if w.wants(e.Kind) {
 		w.notify(e)
 	}
 }
 
-// tally assigns the next event ID and updates the digest, without notifying observers. Hot paths use it so that they
+// recordDigest assigns the next event ID and updates the digest, without notifying observers. Hot paths use it so that they
 // build an Event only if an observer wants it.
-func (w *World) tally(k Kind, id NodeID, detail uint64) {
+func (w *World) recordDigest(k Kind, id NodeID, detail uint64) {
 	w.totals.records++
 	w.totals.digest.add(uint64(w.now), uint64(k)<<56|uint64(uint32(id)), detail)
 }
@@ -99,7 +99,7 @@ func (w *World) publishEvent() {
 	}
 	w.step.ambient.resume()
 	if len(w.faults.triggers) > 0 {
-		w.showTriggers(e)
+		w.notifyTriggers(e)
 	}
 }
 
@@ -111,13 +111,13 @@ func (s kinds) has(k Kind) bool { return s>>k&1 != 0 }
 // wants reports whether any observer wants events of this kind.
 func (w *World) wants(k Kind) bool { return w.observers.wanted.has(k) }
 
-// watcher is an Observer with the event kinds that it subscribes to.
-type watcher struct {
+// subscriber is an Observer with the event kinds that it subscribes to.
+type subscriber struct {
 	Observer
 	wants kinds
 }
 
-func newWatcher(o Observer) watcher { return watcher{o, kindsOf(o)} }
+func newSubscriber(o Observer) subscriber { return subscriber{o, kindsOf(o)} }
 
 // kindsOf returns the event kinds that x subscribes to: those that it selects if it implements Chooser, and otherwise
 // all kinds.
@@ -134,8 +134,8 @@ func kindsOf(x any) (wanted kinds) {
 // badge is the status that a StatusReporter last reported.
 type badge struct{ role, text string }
 
-// showBadge notifies observers if the process's role or status text has changed.
-func (w *World) showBadge(id NodeID) {
+// publishBadge notifies observers if the process's role or status text has changed.
+func (w *World) publishBadge(id NodeID) {
 	b, ok := w.nodes[id].proc.(StatusReporter)
 	if !ok {
 		return

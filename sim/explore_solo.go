@@ -5,12 +5,12 @@ import "time"
 // Solo runs the handlers of one node outside any run, and returns their effects. It is for model checkers. Time stands
 // still, writes are durable at once, and messages go nowhere.
 type Solo struct {
-	w       *World
-	id      NodeID
-	handled Handled
-	seals   []seal // of the values in handled.Effects
-	printer printer
-	print   nodePrint
+	w        *World
+	id       NodeID
+	handled  Handled
+	seals    []seal // of the values in handled.Effects
+	hasher   hasher
+	nodeHash nodeHash
 }
 
 // Handled describes what one handler did. Its slices are valid until the next handler.
@@ -43,8 +43,8 @@ func NewSolo(cfg Config, id NodeID) (*Solo, error) {
 		return nil, err
 	}
 	s := &Solo{w: w, id: id}
-	s.print = nodePrint{w: w, id: id}
-	s.printer = printer{node: &s.print, cache: &printCache{}}
+	s.nodeHash = nodeHash{w: w, id: id}
+	s.hasher = hasher{node: &s.nodeHash, cache: &hashCache{}}
 	w.Observe(soloObserver{s})
 	w.observers.onBarrier = s.recordBarrier
 	return s, nil
@@ -96,7 +96,7 @@ func (s *Solo) Start(incarnation int, disk []Stored, c Choices) Handled {
 	for _, x := range disk {
 		w.coldOf(s.id).store.data.put(x.Key, x.Value, seal{})
 	}
-	return s.run(c, func() { w.start(s.id) })
+	return s.run(c, func() { w.startProcess(s.id) })
 }
 
 // Receive passes a message to the process.
@@ -117,7 +117,7 @@ func (s *Solo) Timeout(timer Pending, c Choices) Handled {
 	return s.run(c, func() {
 		for k := range s.w.queued {
 			if slot := &s.w.pending.slots[k.slot()]; slot.kind == slotTimer && slot.link == timer.Link {
-				s.w.fire(k.slot(), slot)
+				s.w.fireTimer(k.slot(), slot)
 				return
 			}
 		}
@@ -131,9 +131,9 @@ func (s *Solo) run(c Choices, handler func()) Handled {
 	s.seals = s.seals[:0]
 	w.Steer().Dictate(s.id, c)
 	reads := w.checks.clockReads
-	h.Err = w.interfere(s.id, handler)
+	h.Err = w.betweenEvents(s.id, handler)
 	for i, sealed := range s.seals {
-		h.Effects[i].Changed = w.broken(sealed)
+		h.Effects[i].Changed = w.isModified(sealed)
 	}
 	h.Chosen = w.nodes[s.id].rand.chosen()
 	h.BlindSpots = w.step.ambient.blindSpots()
@@ -148,7 +148,7 @@ func (s *Solo) discard(which func(*slot) bool) {
 		if i := k.slot(); which(&s.w.pending.slots[i]) {
 			s.w.pending.slots[i].kind = slotDead
 			s.w.pending.queue.tree.remove(i)
-			s.w.release(i)
+			s.w.freeSlot(i)
 		}
 	}
 }
@@ -169,10 +169,10 @@ type ProcessPrint struct {
 
 // Print returns a hash of the process alone.
 func (s *Solo) Print() ProcessPrint {
-	s.print = nodePrint{w: s.w, id: s.id}
-	hash := s.printer.print(&s.w.nodes[s.id].proc)
-	return ProcessPrint{Hash: hash, Whole: !s.print.opaque, Values: s.print.values, CopiesRand: s.print.copiesRand}
+	s.nodeHash = nodeHash{w: s.w, id: s.id}
+	hash := s.hasher.fingerprint(&s.w.nodes[s.id].proc)
+	return ProcessPrint{Hash: hash, Whole: !s.nodeHash.opaque, Values: s.nodeHash.values, CopiesRand: s.nodeHash.copiesRand}
 }
 
 // Close releases the coroutine of a Script.
-func (s *Solo) Close() { stop(s.Process()) }
+func (s *Solo) Close() { stopScript(s.Process()) }

@@ -51,7 +51,7 @@ func (s Steering) Dictate(id NodeID, c Choices) { s.w.nodes[id].rand = c.stream(
 // Interrupt is like [CrashDuring], but also applies to the Init of a node that is down.
 func (s Steering) Interrupt(id NodeID, effects int) {
 	s.w.nodes[id].status |= statusArmed
-	s.w.coldOf(id).armed = effects
+	s.w.coldOf(id).crashAfter = effects
 }
 
 // Take executes a pending event now, and returns the run's error if the run fails. A node's writes must be taken in
@@ -61,7 +61,7 @@ func (s Steering) Take(link uint64, copy uint8, arrived bool) error {
 	w := s.w
 	for k := range w.queued {
 		if p, ok := w.pendingAt(k); ok && p.Link == link && p.Copy == copy {
-			return w.interfere(p.Node, func() { w.steerTo(k.slot(), p, arrived) })
+			return w.betweenEvents(p.Node, func() { w.steerTo(k.slot(), p, arrived) })
 		}
 	}
 	return fmt.Errorf("sim: Take: record %d has no pending event", link)
@@ -85,7 +85,7 @@ func (w *World) steerTo(i uint32, p Pending, arrived bool) {
 		if w.pending.slots[k.slot()].kind == slotDurable {
 			return
 		}
-		w.leaveDisk(k.slot())
+		w.sendAfterWrite(k.slot())
 		w.freeVacated()
 	}
 }
@@ -108,9 +108,9 @@ func (w *World) pendingAt(k key) (Pending, bool) {
 	case slotMessage, slotWords:
 		return Pending{Kind: Deliver, Copy: s.copy, Node: s.to, From: s.from, Link: s.link, Due: Time(k.time), Value: s.message()}, true
 	case slotTimer:
-		return Pending{Kind: Timeout, Node: s.to, From: s.to, Link: s.link, Due: Time(s.words.A), Value: s.value}, w.lives(s.to, uint32(s.from))
+		return Pending{Kind: Timeout, Node: s.to, From: s.to, Link: s.link, Due: Time(s.words.A), Value: s.value}, w.isAlive(s.to, uint32(s.from))
 	case slotDurable:
-		for _, x := range w.cold[s.to].store.flight {
+		for _, x := range w.cold[s.to].store.inFlight {
 			if x.number == s.words.A {
 				return Pending{Kind: Durable, Node: s.to, From: s.to, Link: x.link, Due: Time(k.time)}, true
 			}
@@ -119,8 +119,8 @@ func (w *World) pendingAt(k key) (Pending, bool) {
 	return Pending{}, false
 }
 
-// lives reports whether a node is up and in the given incarnation.
-func (w *World) lives(id NodeID, incarnation uint32) bool {
+// isAlive reports whether a node is up and in the given incarnation.
+func (w *World) isAlive(id NodeID, incarnation uint32) bool {
 	return w.nodes[id].status&statusUp != 0 && w.nodes[id].incarnation == incarnation
 }
 
@@ -134,7 +134,7 @@ func (w *World) diskQueue(id NodeID) (keys []key) {
 				keys = append(keys, k)
 			}
 		case slotSend, slotSendWords:
-			if s.from == id && w.lives(id, s.k) {
+			if s.from == id && w.isAlive(id, s.k) {
 				keys = append(keys, k)
 			}
 		}

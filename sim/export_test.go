@@ -12,7 +12,7 @@ func UseRadix(w *World) {
 	}
 	w.freeVacated()
 	w.pending.queue.grow(treeLimit+1, w.now)
-	w.pending.queue.radix.touch = w.prefetch
+	w.pending.queue.radix.prefetch = w.prefetch
 	w.choosePaths()
 }
 
@@ -41,7 +41,7 @@ func Audit(w *World) error {
 	}
 	count := func(k key) { queued[k.slot()]++ }
 	if h := w.pending.queue.radix; h != nil {
-		for _, k := range slices.Concat(h.now[h.head:], h.odd) {
+		for _, k := range slices.Concat(h.inOrder[h.head:], h.outOfOrder) {
 			count(k)
 		}
 		for _, c := range h.buckets {
@@ -66,11 +66,11 @@ func Audit(w *World) error {
 		if x == nil {
 			continue
 		}
-		for _, i := range x.waiting {
+		for _, i := range x.backlog {
 			held[i]++
 		}
-		for _, j := range x.server.queue {
-			if !w.void(j) {
+		for _, j := range x.jobs.queue {
+			if !w.isStaleTimer(j) {
 				held[j.slot]++
 			}
 		}
@@ -97,8 +97,8 @@ func Audit(w *World) error {
 			return fmt.Errorf("slot %d (kind %d) is leaked", i, s.kind)
 		case free[i] == 0 && (held[i] > 1 || !timer && queued[i]+held[i] > 1):
 			return fmt.Errorf("slot %d (kind %d) is queued %d times and held %d times", i, s.kind, queued[i], held[i])
-		case free[i] == 0 && timer && int(s.keys) != queued[i]+held[i]:
-			return fmt.Errorf("the timer in slot %d has %d keys, and is queued %d times and held %d times", i, s.keys, queued[i], held[i])
+		case free[i] == 0 && timer && int(s.queueRefs) != queued[i]+held[i]:
+			return fmt.Errorf("the timer in slot %d has %d keys, and is queued %d times and held %d times", i, s.queueRefs, queued[i], held[i])
 		}
 	}
 	return nil
@@ -107,5 +107,5 @@ func Audit(w *World) error {
 // Seal seals v as strict mode does. It returns the seal's fingerprint, and a function that checks the seal.
 func Seal(w *World, v any) (print uint64, broken func() bool) {
 	s := w.seal(v)
-	return s.print, func() bool { return w.broken(s) }
+	return s.hash, func() bool { return w.isModified(s) }
 }

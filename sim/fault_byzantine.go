@@ -37,21 +37,23 @@ type Lie struct {
 }
 
 // Apply activates the lie.
-func (a Lie) Apply(c *Control) { c.lie(a) }
+func (a Lie) Apply(c *Control) { c.beginLie(a) }
 
 func (a Lie) String() string { return format(a) }
 
 // Troubles returns the node that the lie affects.
 func (a Lie) Troubles() []NodeID { return []NodeID{a.Node} }
 
-// lying is a world's Byzantine state.
-type lying struct {
-	liars  map[string]Liar
-	now    []Lie   // the active lies
-	before nodeSet // the nodes that have ever lied
+// byzantineState is a world's Byzantine state.
+type byzantineState struct {
+	liars    map[string]Liar
+	active   []Lie   // the active lies
+	everLied nodeSet // the nodes that have ever lied
 }
 
-func newLying(liars map[string]Liar) lying { return lying{liars: cloneLiars(liars)} }
+func newByzantineState(liars map[string]Liar) byzantineState {
+	return byzantineState{liars: cloneLiars(liars)}
+}
 
 func cloneLiars(liars map[string]Liar) map[string]Liar {
 	liars = maps.Clone(liars)
@@ -63,8 +65,8 @@ func cloneLiars(liars map[string]Liar) map[string]Liar {
 	return liars
 }
 
-func (l lying) clone() lying {
-	return lying{cloneLiars(l.liars), slices.Clone(l.now), slices.Clone(l.before)}
+func (l byzantineState) clone() byzantineState {
+	return byzantineState{cloneLiars(l.liars), slices.Clone(l.active), slices.Clone(l.everLied)}
 }
 
 func validateLiars(liars map[string]Liar) error {
@@ -81,69 +83,69 @@ func validateLiars(liars map[string]Liar) error {
 	return errors.Join(errs...)
 }
 
-func (c *Control) lie(a Lie) {
+func (c *Control) beginLie(a Lie) {
 	if screened(c, a) {
 		return
 	}
 	w := c.w
 	w.node(a.Node)
-	if w.net.lying.liars[a.How] == nil {
+	if w.net.byzantine.liars[a.How] == nil {
 		panic(misuse{fmt.Sprintf("%q: Config.Liars has no %q", a, a.How)})
 	}
-	if w.net.lying.before == nil {
-		w.net.lying.before = make(nodeSet, (len(w.nodes)+63)/64)
+	if w.net.byzantine.everLied == nil {
+		w.net.byzantine.everLied = make(nodeSet, (len(w.nodes)+63)/64)
 	}
-	w.net.lying.before[a.Node/64] |= 1 << (a.Node % 64)
-	w.net.lying.now = append(slices.Clip(w.net.lying.now), a)
+	w.net.byzantine.everLied[a.Node/64] |= 1 << (a.Node % 64)
+	w.net.byzantine.active = append(slices.Clip(w.net.byzantine.active), a)
 	w.choosePaths()
 	w.startImpairment(a.Node, a, a.Name)
 }
 
-// honest ends the lies with the given name, or all lies if the name is empty.
-func (c *Control) honest(name string) {
+// endLies ends the lies with the given name, or all lies if the name is empty.
+func (c *Control) endLies(name string) {
 	w := c.w
-	if len(w.net.lying.now) == 0 {
+	if len(w.net.byzantine.active) == 0 {
 		return
 	}
 	var kept []Lie
-	for _, a := range w.net.lying.now {
+	for _, a := range w.net.byzantine.active {
 		if name != "" && a.Name != name {
 			kept = append(kept, a)
 			continue
 		}
 		w.endImpairment(a.Node, a, a.Name)
 	}
-	w.net.lying.now = kept
+	w.net.byzantine.active = kept
 	w.choosePaths()
 }
 
 // Lied reports whether a [Lie] is or has ever been active on the node. Once a node has lied, it counts as Byzantine for
 // the rest of the run.
 func (v View) Lied(id NodeID) bool {
-	b := v.w.net.lying.before
+	b := v.w.net.byzantine.everLied
 	return b != nil && b[id/64]>>(id%64)&1 == 1
 }
 
 // liesNow reports whether a lie is active on a node.
 func (w *World) liesNow(id NodeID) bool {
-	return slices.ContainsFunc(w.net.lying.now, func(a Lie) bool { return a.Node == id })
+	return slices.ContainsFunc(w.net.byzantine.active, func(a Lie) bool { return a.Node == id })
 }
 
 // forLie is the key that separates the random streams of Byzantine nodes from all other streams.
 const forLie = 100
 
-// deceive lets each Byzantine adversary (Liar) that is active on the sender rewrite the message in slot i, and sends
+// applyLiars lets each Byzantine adversary (Liar) that is active on the sender rewrite the message in slot i, and sends
 // the result.
-func (w *World) deceive(i uint32, p *Packet) {
+func (w *World) applyLiars(i uint32, p *Packet) {
 	if p.Words != nil {
 		p.Message, p.Words = *p.Words, nil
 	}
 	truth := p.Message
 	print := Fingerprint(truth)
 	told := []Told{{Message: truth}}
-	for n, a := range w.net.lying.now {
+	for n, a := range w.net.byzantine.active {
 		if a.Node == p.From {
-			told = w.retell(told, w.net.lying.liars[a.How], p, NewRand(w.cfg.Seed, forLie, uint64(n), uint64(p.From)<<32|uint64(p.To), p.K))
+			told = w.applyLiar(told, w.net.byzantine.liars[a.How], p, NewRand(w.cfg.Seed, forLie, uint64(n), uint64(p.From)<<32|uint64(p.To), p.K))
 		}
 	}
 	var copies []Copy
@@ -165,14 +167,14 @@ func (w *World) deceive(i uint32, p *Packet) {
 	p.Message = truth
 	if len(told) == 0 {
 		w.drop(&w.pending.slots[i], Omission, w.now)
-		w.unalloc(i)
+		w.unallocSlot(i)
 		return
 	}
-	w.scatter(i, copies)
+	w.scheduleCopies(i, copies)
 }
 
-// retell applies a further Byzantine adversary to the messages that the previous one produced.
-func (w *World) retell(told []Told, l Liar, p *Packet, r Rand) []Told {
+// applyLiar applies a further Byzantine adversary to the messages that the previous one produced.
+func (w *World) applyLiar(told []Told, l Liar, p *Packet, r Rand) []Told {
 	var next []Told
 	for _, t := range told {
 		p.Message = t.Message

@@ -30,7 +30,7 @@ type StepClock struct {
 	By   time.Duration
 }
 
-func (a Drift) Apply(c *Control)   { c.begin(a) }
+func (a Drift) Apply(c *Control)   { c.beginCondition(a) }
 func (a Drift) Label() string      { return a.Name }
 func (a Drift) subject() NodeID    { return a.Node }
 func (a Drift) String() string     { return format(a) }
@@ -51,44 +51,44 @@ func (a StepClock) Apply(c *Control) {
 	if err := a.Validate(len(w.nodes)); err != nil {
 		panic(misuse{err.Error()})
 	}
-	w.warp(a.Node, w.warpOf(a.Node).ppm, Local(a.By))
+	w.adjustClock(a.Node, w.adjustedClockOf(a.Node).ppm, Local(a.By))
 	c.RecordAction(a.Node, a)
 }
 
-// warped is a clock whose rate or reading was changed by faults. The fields base and shown are the readings of the
+// adjustedClock is a clock whose rate or reading was changed by faults. The fields base and reading are the readings of the
 // underlying clock and of this clock at the last change. Since then, this clock has advanced at the underlying rate,
 // adjusted by ppm. It is not valid for earlier times.
-type warped struct {
+type adjustedClock struct {
 	Clock
-	base, shown Local
-	ppm         int64
+	base, reading Local
+	ppm           int64
 }
 
 const million = 1_000_000
 
 // Read returns the clock's reading at t.
-func (c *warped) Read(t Time) Local { return c.show(c.Clock.Read(t)) }
+func (c *adjustedClock) Read(t Time) Local { return c.fromBase(c.Clock.Read(t)) }
 
-func (c *warped) show(base Local) Local {
+func (c *adjustedClock) fromBase(base Local) Local {
 	d := max(base-c.base, 0)
-	return addLocal(c.shown, mulDiv(d, million+c.ppm, million))
+	return addLocal(c.reading, mulDiv(d, million+c.ppm, million))
 }
 
 // When returns the first time, at or after the last change, at which the clock reads at least l.
-func (c *warped) When(l Local) Time {
-	if l <= c.shown {
+func (c *adjustedClock) When(l Local) Time {
+	if l <= c.reading {
 		return c.Clock.When(c.base)
 	}
 	rate := million + c.ppm
-	d := mulDiv(l-c.shown, million, rate)
-	if mulDiv(d, rate, million) < l-c.shown {
+	d := mulDiv(l-c.reading, million, rate)
+	if mulDiv(d, rate, million) < l-c.reading {
 		d++
 	}
 	return c.Clock.When(addLocal(c.base, d))
 }
 
 // CloneClock returns an independent copy.
-func (c *warped) CloneClock() Clock {
+func (c *adjustedClock) CloneClock() Clock {
 	d := *c
 	if k, ok := c.Clock.(ClockCloner); ok {
 		d.Clock = k.CloneClock()
@@ -96,17 +96,19 @@ func (c *warped) CloneClock() Clock {
 	return &d
 }
 
-// warpedWallClock is a warped clock with a separate wall time. Faults shift the wall time and the monotonic time by the
+// adjustedWallClock is an adjusted clock with a separate wall time. Faults shift the wall time and the monotonic time by the
 // same amount.
-type warpedWallClock struct{ *warped }
+type adjustedWallClock struct{ *adjustedClock }
 
-func (c warpedWallClock) Wall(t Time) Local {
+func (c adjustedWallClock) Wall(t Time) Local {
 	base := c.Clock.Read(t)
-	return c.Clock.(WallClock).Wall(t) + c.show(base) - base
+	return c.Clock.(WallClock).Wall(t) + c.fromBase(base) - base
 }
 
 // CloneClock returns an independent copy.
-func (c warpedWallClock) CloneClock() Clock { return warpedWallClock{c.warped.CloneClock().(*warped)} }
+func (c adjustedWallClock) CloneClock() Clock {
+	return adjustedWallClock{c.adjustedClock.CloneClock().(*adjustedClock)}
+}
 
 // mulDiv returns d*m/n rounded down, saturating at the largest Local. d and m must not be negative, and n must be
 // positive.
@@ -127,40 +129,40 @@ func addLocal(l, d Local) Local {
 	return math.MaxInt64
 }
 
-// warpOf returns a node's clock as a warped clock, which faults can change.
-func (w *World) warpOf(id NodeID) *warped {
+// adjustedClockOf returns a node's clock as an adjusted clock, which faults can change.
+func (w *World) adjustedClockOf(id NodeID) *adjustedClock {
 	x := w.coldOf(id)
 	switch c := x.clock.(type) {
-	case *warped:
+	case *adjustedClock:
 		return c
-	case warpedWallClock:
-		return c.warped
+	case adjustedWallClock:
+		return c.adjustedClock
 	case nil:
-		return &warped{Clock: PerfectClock{}}
+		return &adjustedClock{Clock: PerfectClock{}}
 	}
-	return &warped{Clock: x.clock}
+	return &adjustedClock{Clock: x.clock}
 }
 
 // driftPPM returns the total rate change that Drift has applied to the node's clock.
-func (x *cold) driftPPM() int {
+func (x *coldState) driftPPM() int {
 	switch c := x.clock.(type) {
-	case *warped:
+	case *adjustedClock:
 		return int(c.ppm)
-	case warpedWallClock:
+	case adjustedWallClock:
 		return int(c.ppm)
 	}
 	return 0
 }
 
-// warp changes the rate of a node's clock and steps it forward. Timers still fire at the same clock readings.
-func (w *World) warp(id NodeID, ppm int64, jump Local) {
+// adjustClock changes the rate of a node's clock and steps it forward. Timers still fire at the same clock readings.
+func (w *World) adjustClock(id NodeID, ppm int64, jump Local) {
 	x := w.coldOf(id)
-	before := w.warpOf(id)
+	before := w.adjustedClockOf(id)
 	shown := addLocal(before.Read(w.now), jump)
-	c := &warped{Clock: before.Clock, base: before.Clock.Read(w.now), shown: shown, ppm: ppm}
+	c := &adjustedClock{Clock: before.Clock, base: before.Clock.Read(w.now), reading: shown, ppm: ppm}
 	x.clock = c
 	if _, ok := c.Clock.(WallClock); ok {
-		x.clock = warpedWallClock{c}
+		x.clock = adjustedWallClock{c}
 	}
 	x.wallClock, _ = x.clock.(WallClock)
 	w.nodes[id].status |= statusClock
@@ -177,7 +179,7 @@ func (w *World) moveTimers(id NodeID, before, after Clock) {
 	var list []uint32
 	for i := range w.pending.slots {
 		s := &w.pending.slots[i]
-		if s.kind == slotTimer && s.to == id && uint32(s.from) == n.incarnation && s.words.C != onHold && Time(s.words.A) < Never-1 {
+		if s.kind == slotTimer && s.to == id && uint32(s.from) == n.incarnation && s.words.C != inJobQueue && Time(s.words.A) < Never-1 {
 			list = append(list, uint32(i))
 		}
 	}
@@ -188,6 +190,6 @@ func (w *World) moveTimers(id NodeID, before, after Clock) {
 	for _, i := range list {
 		s := &w.pending.slots[i]
 		due := min(max(after.When(before.Read(Time(s.words.A))), w.now), Never-1)
-		w.advance(s, key{uint64(due), w.aim(i, s, due)})
+		w.requeueIfEarlier(s, key{uint64(due), w.setDeadline(i, s, due)})
 	}
 }

@@ -14,18 +14,18 @@ type Condition interface {
 
 // condition is the run-time state of a lasting fault (a Condition) that has not been healed yet.
 type condition struct {
-	is   Condition
-	name string  // is.Label()
-	key  uint64  // identifies its random streams
-	left int     // how many more times it can fire; negative means unlimited
-	from nodeSet // Disturb, Hold, Block: one side; nil means all nodes
-	to   nodeSet // Disturb, Hold, Block: the other side; for an omission, the peers
+	action    Condition
+	name      string  // is.Label()
+	randKey   uint64  // identifies its random streams
+	firesLeft int     // how many more times it can fire; negative means unlimited
+	from      nodeSet // Disturb, Hold, Block: one side; nil means all nodes
+	to        nodeSet // Disturb, Hold, Block: the other side; for an omission, the peers
 
 	began Time
 }
 
-// begin activates a condition.
-func (c *Control) begin(is Condition) {
+// beginCondition activates a condition.
+func (c *Control) beginCondition(is Condition) {
 	if screened(c, is) {
 		return
 	}
@@ -35,44 +35,44 @@ func (c *Control) begin(is Condition) {
 	}
 	id := is.subject()
 	name := is.Label()
-	x := condition{is: is, name: name, key: hashName(name), left: -1, began: w.now}
+	x := condition{action: is, name: name, randKey: hashName(name), firesLeft: -1, began: w.now}
 	switch a := is.(type) {
 	case OmitSends:
 		x.limit(a.Max)
-		x.to = w.someOf(a.Peers)
+		x.to = w.setOrAll(a.Peers)
 	case OmitReceives:
 		x.limit(a.Max)
-		x.to = w.someOf(a.Peers)
+		x.to = w.setOrAll(a.Peers)
 	case LoseWrites:
 		x.limit(a.Max)
 	case TearWrites:
 		x.limit(a.Max)
 	case Disturb:
-		x.from, x.to = w.someOf(a.From), w.someOf(a.To)
+		x.from, x.to = w.setOrAll(a.From), w.setOrAll(a.To)
 	case Hold:
-		x.from, x.to = w.someOf(a.From), w.someOf(a.To)
+		x.from, x.to = w.setOrAll(a.From), w.setOrAll(a.To)
 	case Block:
-		x.from, x.to = w.someOf(a.From), w.someOf(a.To)
+		x.from, x.to = w.setOrAll(a.From), w.setOrAll(a.To)
 	}
 	w.startImpairment(id, is, name)
 	w.faults.conditions = append(w.faults.conditions, x)
-	w.reconsider(id)
+	w.recomputeConditions(id)
 }
 
 // limit lets the condition fire at most n times, unless n is 0.
 func (x *condition) limit(n int) {
 	if n > 0 {
-		x.left = n
+		x.firesLeft = n
 	}
 }
 
 // fires reports whether the condition fires this time. It fires with probability p, sampled from r.
 func (x *condition) fires(p float64, r Rand) bool {
-	if x.left == 0 || !r.Bool(p) {
+	if x.firesLeft == 0 || !r.Bool(p) {
 		return false
 	}
-	if x.left > 0 {
-		x.left--
+	if x.firesLeft > 0 {
+		x.firesLeft--
 	}
 	return true
 }
@@ -91,27 +91,27 @@ func (w *World) healConditions(name string) {
 	}
 	w.faults.conditions = slices.DeleteFunc(w.faults.conditions, ends)
 	for _, x := range over {
-		w.endImpairment(x.is.subject(), x.is, x.name)
-		w.reconsider(x.is.subject())
+		w.endImpairment(x.action.subject(), x.action, x.name)
+		w.recomputeConditions(x.action.subject())
 	}
 	w.releaseMessages(name)
 }
 
-// reconsider recomputes the combined effect of the active conditions on a node, or on the network if id is Nobody.
-func (w *World) reconsider(id NodeID) {
-	w.reroute()
+// recomputeConditions recomputes the combined effect of the active conditions on a node, or on the network if id is Nobody.
+func (w *World) recomputeConditions(id NodeID) {
+	w.updateNetworkModel()
 	w.choosePaths()
 	if id == Nobody {
 		return
 	}
 	var receives, full bool
-	var sum load
+	var sum slowdown
 	ppm, succeeds := 0, 1.0
 	for i := range w.faults.conditions {
-		if w.faults.conditions[i].is.subject() != id {
+		if w.faults.conditions[i].action.subject() != id {
 			continue
 		}
-		switch a := w.faults.conditions[i].is.(type) {
+		switch a := w.faults.conditions[i].action.(type) {
 		case OmitReceives:
 			receives = true
 		case Slow:
@@ -127,21 +127,21 @@ func (w *World) reconsider(id NodeID) {
 		}
 	}
 	x := w.coldOf(id)
-	x.store.factor, x.slowness, x.failing = sum.diskFactor(), sum.factor, 1-succeeds
+	x.store.factor, x.slowFactor, x.failureRate = sum.diskFactor(), sum.factor, 1-succeeds
 	if full != x.store.full {
-		w.fill(id, full)
+		w.setDiskFull(id, full)
 	}
 	ppm = max(ppm, -MaxDrift)
 	if ppm != x.driftPPM() {
-		w.warp(id, int64(ppm), 0)
+		w.adjustClock(id, int64(ppm), 0)
 	}
-	work := sum.handler()
+	work := sum.handlerTime()
 	n := &w.nodes[id]
 	n.status &^= statusImpaired
 	if receives || work > 0 {
 		n.status |= statusImpaired
 	}
-	w.load(id, work)
+	w.setHandlerTime(id, work)
 }
 
 // hashName hashes a name for use in the key of a random stream.

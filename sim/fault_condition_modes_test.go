@@ -9,8 +9,8 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// randomTrouble returns a random action that has a lasting effect or that affects a disk or a clock.
-func randomTrouble(r *sim.Rand, nodes int) sim.Action {
+// randomFault returns a random action that has a lasting effect or that affects a disk or a clock.
+func randomFault(r *sim.Rand, nodes int) sim.Action {
 	id := sim.NodeID(r.IntN(nodes))
 	name := []string{"a", "b", "c"}[r.IntN(3)]
 	switch r.IntN(21) {
@@ -51,18 +51,18 @@ func randomTrouble(r *sim.Rand, nodes int) sim.Action {
 	}
 }
 
-// troubled returns a trial whose plan and driver also apply actions from randomTrouble.
-func troubled(seed uint64) trial {
+// withFaults returns a trial whose plan and driver also apply actions from randomFault.
+func withFaults(seed uint64) trial {
 	r := sim.NewRand(seed, sim.ForStudy, 1)
 	t := newTrial(seed)
 	var plan sim.Schedule
 	for _, e := range t.plan {
-		plan = append(plan, e, sim.At{Time: e.Time, Action: randomTrouble(&r, t.nodes)})
+		plan = append(plan, e, sim.At{Time: e.Time, Action: randomFault(&r, t.nodes)})
 	}
 	t.plan = plan
 	for i := range t.pieces {
 		if r.Bool(.7) {
-			t.pieces[i].act = randomTrouble(&r, t.nodes)
+			t.pieces[i].act = randomFault(&r, t.nodes)
 		}
 	}
 	return t
@@ -77,7 +77,7 @@ func TestConditionsAreTheSameInEveryMode(t *testing.T) {
 	}
 	for _, shuffle := range []bool{false, true} {
 		trace := func(t *testing.T, seed uint64, strict bool, change func(testing.TB, sim.Observer) func(int, *sim.World) *sim.World) []string {
-			trial := troubled(seed)
+			trial := withFaults(seed)
 			var rec recording
 			cfg := trial.config(&rec)
 			cfg.Shuffle, cfg.Strict = shuffle, strict

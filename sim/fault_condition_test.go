@@ -37,8 +37,8 @@ func ends(rec *recording) map[sim.MessageName]sim.Cause {
 	return m
 }
 
-// server notes each message when it handles it.
-var server = acts{receive: func(env *sim.Env, _ sim.NodeID, m sim.Message) { env.Note(m) }}
+// jobQueue notes each message when it handles it.
+var jobQueue = acts{receive: func(env *sim.Env, _ sim.NodeID, m sim.Message) { env.Note(m) }}
 
 // writer persists each message that it receives and then acknowledges it.
 type writer struct{}
@@ -98,7 +98,7 @@ func TestConditionsThatCannotBe(t *testing.T) {
 		{sim.TearWrites{P: -1}, "TearWrites.P is -1"},
 		{sim.FullDisk{Node: -3}, "FullDisk.Node is n-3"},
 	} {
-		w := newWorld(t, sim.Config{Nodes: 2, New: each(server)})
+		w := newWorld(t, sim.Config{Nodes: 2, New: each(jobQueue)})
 		require.ErrorContains(t, w.Act(c.act), c.want)
 	}
 }

@@ -10,11 +10,11 @@ import (
 type faultState struct {
 	runs       []faultRun  // one for each of Config.Faults
 	conditions []condition // the active conditions, in starting order
-	roles      roles
+	roles      roleState
 	screener   screener // may be nil
 	memos      []memo   // never changed in place, so forks share it
 
-	triggers     []armed
+	triggers     []armedTrigger
 	triggerFired bool // in the current step
 }
 
@@ -40,9 +40,9 @@ func (w *World) nextFault(i int) error {
 		return fmt.Errorf("sim: Config.Faults[%d] (%T) returned action %v at %v, want an action at %v or later", i, f.fault, act, at, w.now)
 	}
 	f.act = act
-	s := w.alloc()
+	s := w.allocSlot()
 	w.pending.slots[s].kind, w.pending.slots[s].k = slotFault, uint32(i)
-	w.pending.queue.push(key{uint64(min(at, Never-1)), w.rank(s)})
+	w.pending.queue.push(key{uint64(min(at, Never-1)), w.nextRank(s)})
 	return nil
 }
 
@@ -53,7 +53,7 @@ func (w *World) apply(a Action) {
 	w.step.control.w = w // a new Control would be allocated for each action
 	a.Apply(&w.step.control)
 	if _, onlyPlans := a.(planner); !onlyPlans {
-		w.check(Nobody)
+		w.checkProperties(Nobody)
 	}
 	w.blame(Nobody)
 }
@@ -88,7 +88,7 @@ func (c *Control) CrashDuring(id NodeID, k int) {
 	}
 	if n.status&statusUp != 0 {
 		n.status |= statusArmed
-		c.w.coldOf(id).armed = k
+		c.w.coldOf(id).crashAfter = k
 	}
 }
 
@@ -109,7 +109,7 @@ func (c *Control) Heal(name string) {
 	ends := func(a *activeCut) bool { return name == "" || a.cut.Name == name }
 	for _, a := range w.net.cuts {
 		if ends(a) {
-			w.mark(Event{Kind: CutHealed, Node: Nobody, Text: a.cut.Name})
+			w.recordEvent(Event{Kind: CutHealed, Node: Nobody, Text: a.cut.Name})
 		}
 	}
 	before := len(w.net.cuts)
@@ -117,7 +117,7 @@ func (c *Control) Heal(name string) {
 	if len(w.net.cuts) < before {
 		w.choosePaths()
 	}
-	c.honest(name)
+	c.endLies(name)
 	w.healConditions(name)
 }
 
@@ -165,7 +165,7 @@ func (c *Control) record(e Event) {
 		c.w.node(e.Node)
 	}
 	e.Kind = Custom
-	c.w.mark(e)
+	c.w.recordEvent(e)
 }
 
 // node returns the node with the given ID, and panics if there is none.
@@ -177,15 +177,15 @@ func (w *World) node(id NodeID) *node {
 }
 
 // Later schedules an action for the given time, or for now if that time has passed.
-func (c *Control) Later(at Time, a Action) { c.w.intervene(max(at, c.w.now), a) }
+func (c *Control) Later(at Time, a Action) { c.w.scheduleAction(max(at, c.w.now), a) }
 
-// intervene queues one action that belongs to no Fault.
-func (w *World) intervene(at Time, a Action) {
+// scheduleAction queues one action that belongs to no Fault.
+func (w *World) scheduleAction(at Time, a Action) {
 	if a == nil {
 		panic(misuse{fmt.Sprintf("a nil action was scheduled for %v", at)})
 	}
-	i := w.alloc()
+	i := w.allocSlot()
 	w.pending.slots[i].kind = slotAction
 	w.pending.slots[i].value = a
-	w.pending.queue.push(key{uint64(min(at, Never-1)), w.rank(i)})
+	w.pending.queue.push(key{uint64(min(at, Never-1)), w.nextRank(i)})
 }

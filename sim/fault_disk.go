@@ -63,10 +63,10 @@ type Backup struct{ Node NodeID }
 // state. If there is no backup, the disk is empty.
 type OldDisk struct{ Node NodeID }
 
-func (a SlowDisk) Apply(c *Control)   { c.begin(a) }
-func (a FullDisk) Apply(c *Control)   { c.begin(a) }
-func (a LoseWrites) Apply(c *Control) { c.begin(a) }
-func (a TearWrites) Apply(c *Control) { c.begin(a) }
+func (a SlowDisk) Apply(c *Control)   { c.beginCondition(a) }
+func (a FullDisk) Apply(c *Control)   { c.beginCondition(a) }
+func (a LoseWrites) Apply(c *Control) { c.beginCondition(a) }
+func (a TearWrites) Apply(c *Control) { c.beginCondition(a) }
 
 func (a SlowDisk) Label() string   { return a.Name }
 func (a FullDisk) Label() string   { return a.Name }
@@ -155,7 +155,7 @@ func (a Rot) Apply(c *Control) {
 	}
 	var rotten any = Torn{}
 	if a.Undetected {
-		if x := damaged(v, &r); x != nil {
+		if x := corruptedCopy(v, &r); x != nil {
 			rotten = x
 		}
 	}
@@ -163,15 +163,15 @@ func (a Rot) Apply(c *Control) {
 	st.damaged = true
 }
 
-// damaged returns a corrupted copy of v, or nil if corruption of v's type is always detected.
-func damaged(v any, r *Rand) any {
+// corruptedCopy returns a corrupted copy of v, or nil if corruption of v's type is always detected.
+func corruptedCopy(v any, r *Rand) any {
 	switch v := v.(type) {
 	case interface{ Corrupt(*Rand) Message }:
 		return v.Corrupt(r)
 	case string:
-		return string(flipped([]byte(v), r))
+		return string(flipBit([]byte(v), r))
 	case []byte:
-		return flipped(slices.Clone(v), r)
+		return flipBit(slices.Clone(v), r)
 	case int:
 		return v ^ 1<<r.IntN(31)
 	case int64:
@@ -184,8 +184,8 @@ func damaged(v any, r *Rand) any {
 	return nil
 }
 
-// flipped flips one bit of b.
-func flipped(b []byte, r *Rand) []byte {
+// flipBit flips one bit of b.
+func flipBit(b []byte, r *Rand) []byte {
 	if len(b) == 0 {
 		return []byte{1}
 	}
@@ -200,7 +200,7 @@ func (w *World) fakesWrite(id NodeID, x *write) bool {
 		c := &w.faults.conditions[i]
 		var p float64
 		torn := false
-		switch a := c.is.(type) {
+		switch a := c.action.(type) {
 		case LoseWrites:
 			if a.Node == id {
 				p = a.P
@@ -210,7 +210,7 @@ func (w *World) fakesWrite(id NodeID, x *write) bool {
 				p, torn = a.P, true
 			}
 		}
-		if p > 0 && c.fires(p, w.writeCase(id, x, c.key)) {
+		if p > 0 && c.fires(p, w.writeFaultRand(id, x, c.randKey)) {
 			entry := *x
 			entry.torn = torn
 			st := &w.cold[id].store
@@ -221,18 +221,18 @@ func (w *World) fakesWrite(id NodeID, x *write) bool {
 	return false
 }
 
-// tears reports whether an active TearWrites fault tears the write x, which is in flight when its node crashes.
-func (w *World) tears(id NodeID, x *write) bool {
+// tearsWrite reports whether an active TearWrites fault tears the write x, which is in flight when its node crashes.
+func (w *World) tearsWrite(id NodeID, x *write) bool {
 	for i := range w.faults.conditions {
 		c := &w.faults.conditions[i]
-		if a, ok := c.is.(TearWrites); ok && a.Node == id && c.fires(a.P, w.writeCase(id, x, c.key)) {
+		if a, ok := c.action.(TearWrites); ok && a.Node == id && c.fires(a.P, w.writeFaultRand(id, x, c.randKey)) {
 			return true
 		}
 	}
 	return false
 }
 
-func (w *World) writeCase(id NodeID, x *write, key uint64) Rand {
+func (w *World) writeFaultRand(id NodeID, x *write, key uint64) Rand {
 	return NewRand(w.cfg.Seed, forCondition, key, writing, uint64(id), x.number)
 }
 
@@ -265,9 +265,9 @@ func (s *storage) dropCached(key string) {
 	s.cached = slices.DeleteFunc(slices.Clone(s.cached), func(x write) bool { return x.key == key })
 }
 
-// whenThereIsRoom is a sentinel send time for messages that wait for a write to a full disk. They leave only when the
+// untilDiskHasSpace is a sentinel send time for messages that wait for a write to a full disk. They leave only when the
 // disk has space again.
-const whenThereIsRoom = Never
+const untilDiskHasSpace = Never
 
 // stalled is a write (identified by number) or a message (identified by slot) that is blocked by a full disk.
 type stalled struct {
@@ -275,15 +275,15 @@ type stalled struct {
 	slot  uint32
 }
 
-// stall blocks the message in slot i until its sender's disk has space.
-func (w *World) stall(i uint32, id NodeID) {
-	w.setAside(i)
+// stallSend blocks the message in slot i until its sender's disk has space.
+func (w *World) stallSend(i uint32, id NodeID) {
+	w.keepOutOfQueue(i)
 	st := &w.cold[id].store
 	st.stalled = append(st.stalled, stalled{slot: i})
 }
 
-// fill marks a node's disk as full or not full. When space returns, the blocked writes and messages proceed in order.
-func (w *World) fill(id NodeID, full bool) {
+// setDiskFull marks a node's disk as full or not full. When space returns, the blocked writes and messages proceed in order.
+func (w *World) setDiskFull(id NodeID, full bool) {
 	st := &w.cold[id].store
 	st.full = full
 	if full {
@@ -293,24 +293,24 @@ func (w *World) fill(id NodeID, full bool) {
 	st.stalled = nil
 	for _, x := range list {
 		if x.write == 0 {
-			w.pending.queue.push(key{uint64(max(st.last, w.now)), w.rank(x.slot)})
+			w.pending.queue.push(key{uint64(max(st.lastDurableAt, w.now)), w.nextRank(x.slot)})
 			continue
 		}
-		for k := range st.flight {
-			if f := &st.flight[k]; f.number == x.write {
-				f.wait = false
-				w.await(id, f.number, w.durableAt(id, f))
+		for k := range st.inFlight {
+			if f := &st.inFlight[k]; f.number == x.write {
+				f.blocked = false
+				w.scheduleCompletion(id, f.number, w.durableAt(id, f))
 			}
 		}
 	}
 }
 
-// unstall discards the messages that are blocked by a full disk when their sender crashes.
-func (w *World) unstall(st *storage) {
+// dropStalled discards the messages that are blocked by a full disk when their sender crashes.
+func (w *World) dropStalled(st *storage) {
 	for _, x := range st.stalled {
 		if x.write == 0 {
 			w.totals.stats.Unsent++
-			w.release(x.slot)
+			w.freeSlot(x.slot)
 		}
 	}
 	st.stalled = nil

@@ -37,7 +37,7 @@ func FailpointEffects() []string {
 	}
 }
 
-func (a Failpoints) Apply(c *Control) { c.begin(a) }
+func (a Failpoints) Apply(c *Control) { c.beginCondition(a) }
 func (a Failpoints) Label() string    { return a.Name }
 func (a Failpoints) subject() NodeID  { return a.Node }
 func (a Failpoints) String() string   { return format(a) }
@@ -71,7 +71,7 @@ func (a Failpoints) Validate(nodes int) error { return validate(a, nodes) }
 // Failpoints returns the failpoints that apply to a node, if any.
 func (v View) Failpoints(id NodeID) (Failpoints, bool) {
 	for i := range v.w.faults.conditions {
-		if a, ok := v.w.faults.conditions[i].is.(Failpoints); ok && a.Node == id {
+		if a, ok := v.w.faults.conditions[i].action.(Failpoints); ok && a.Node == id {
 			return a, true
 		}
 	}

@@ -21,7 +21,7 @@ type Disturb struct {
 }
 
 // Apply starts the disturbance.
-func (a Disturb) Apply(c *Control) { c.begin(a) }
+func (a Disturb) Apply(c *Control) { c.beginCondition(a) }
 
 // Label returns the name of the disturbance.
 func (a Disturb) Label() string   { return a.Name }
@@ -38,11 +38,11 @@ func (a Disturb) Validate(nodes int) error {
 	return err
 }
 
-// reroute wraps the world's network if any Disturb is active, and unwraps it otherwise.
-func (w *World) reroute() {
+// updateNetworkModel wraps the world's network if any Disturb is active, and unwraps it otherwise.
+func (w *World) updateNetworkModel() {
 	w.net.model = w.net.undisturbed
 	for i := range w.faults.conditions {
-		if _, ok := w.faults.conditions[i].is.(Disturb); ok {
+		if _, ok := w.faults.conditions[i].action.(Disturb); ok {
 			w.net.model = disturbed{w}
 			return
 		}
@@ -58,17 +58,17 @@ func (n disturbed) Route(dst []Copy, p *Packet, r *Rand) []Copy {
 	dst = n.w.net.undisturbed.Route(dst, p, r)
 	for i := range n.w.faults.conditions {
 		x := &n.w.faults.conditions[i]
-		if a, ok := x.is.(Disturb); ok && x.between(p.From, p.To, a.OneWay) {
+		if a, ok := x.action.(Disturb); ok && x.coversLink(p.From, p.To, a.OneWay) {
 			for k := first; k < len(dst); k++ {
-				a.disturb(&dst[k], NewRand(n.w.cfg.Seed, forCondition, x.key, disturbing, uint64(p.From), uint64(p.To), p.K<<8|uint64(k-first)&255))
+				a.disturb(&dst[k], NewRand(n.w.cfg.Seed, forCondition, x.randKey, disturbing, uint64(p.From), uint64(p.To), p.K<<8|uint64(k-first)&255))
 			}
 		}
 	}
 	return dst
 }
 
-func (x *condition) between(from, to NodeID, oneWay bool) bool {
-	return x.from.in(from) && x.to.in(to) || !oneWay && x.from.in(to) && x.to.in(from)
+func (x *condition) coversLink(from, to NodeID, oneWay bool) bool {
+	return x.from.matches(from) && x.to.matches(to) || !oneWay && x.from.matches(to) && x.to.matches(from)
 }
 
 // disturb applies the disturbance to one copy of a message.

@@ -32,10 +32,10 @@ type Block struct {
 }
 
 // Apply starts to hold messages.
-func (a Hold) Apply(c *Control) { c.begin(a) }
+func (a Hold) Apply(c *Control) { c.beginCondition(a) }
 
 // Apply starts to drop messages.
-func (a Block) Apply(c *Control) { c.begin(a) }
+func (a Block) Apply(c *Control) { c.beginCondition(a) }
 
 // Label returns the name of the hold.
 func (a Hold) Label() string { return a.Name }
@@ -67,9 +67,9 @@ func (a Block) Validate(nodes int) error {
 
 // heldMessage is a message that a Hold has caught. It has no slot and no entry in the event queue.
 type heldMessage struct {
-	slot  slot
-	print seal   // in strict mode, its seal when it was sent
-	hold  string // the name of the Hold
+	slot slot
+	seal seal   // in strict mode, its seal when it was sent
+	hold string // the name of the Hold
 }
 
 // interceptor returns the first active Hold or Block that catches the message in s, or nil.
@@ -78,14 +78,14 @@ func (w *World) interceptor(s *slot) Condition {
 	for i := range w.faults.conditions {
 		x := &w.faults.conditions[i]
 		var wanted string
-		switch a := x.is.(type) {
+		switch a := x.action.(type) {
 		case Hold:
-			if !x.catchesAt(w.now, a.For) || !x.between(s.from, s.to, a.OneWay) {
+			if !x.catchesAt(w.now, a.For) || !x.coversLink(s.from, s.to, a.OneWay) {
 				continue
 			}
 			wanted = a.Type
 		case Block:
-			if !x.between(s.from, s.to, a.OneWay) {
+			if !x.coversLink(s.from, s.to, a.OneWay) {
 				continue
 			}
 			wanted = a.Type
@@ -96,7 +96,7 @@ func (w *World) interceptor(s *slot) Condition {
 			messageType = w.typeOf(s)
 		}
 		if wanted == "" || wanted == messageType {
-			return x.is
+			return x.action
 		}
 	}
 	return nil
@@ -125,10 +125,10 @@ func (w *World) intercepted(i uint32) bool {
 	case Hold:
 		m := heldMessage{slot: *s, hold: a.Name}
 		if w.cfg.Strict {
-			m.print = w.pending.seals[i]
+			m.seal = w.pending.seals[i]
 		}
 		w.net.held = append(w.net.held, m)
-		w.markHold(Held, &m)
+		w.recordHold(Held, &m)
 	default:
 		return false
 	}
@@ -149,14 +149,14 @@ func (w *World) releaseMessages(name string) {
 	slices.SortStableFunc(released, func(a, b heldMessage) int { return cmp.Compare(a.slot.link, b.slot.link) })
 	for k := range released {
 		m := &released[k]
-		w.markHold(Released, m)
-		i := w.alloc()
+		w.recordHold(Released, m)
+		i := w.allocSlot()
 		w.pending.slots[i] = m.slot
 		if w.cfg.Strict {
-			w.pending.seals[i] = m.print
+			w.pending.seals[i] = m.seal
 		}
 		if w.intercepted(i) {
-			w.unalloc(i)
+			w.unallocSlot(i)
 		} else {
 			w.route(i)
 		}
@@ -165,10 +165,10 @@ func (w *World) releaseMessages(name string) {
 	w.net.released = released[:0]
 }
 
-// markHold records that a message was held or released.
-func (w *World) markHold(k Kind, m *heldMessage) {
+// recordHold records that a message was held or released.
+func (w *World) recordHold(k Kind, m *heldMessage) {
 	s := &m.slot
-	w.tally(k, s.to, s.origin())
+	w.recordDigest(k, s.to, s.originWord())
 	if w.wants(k) {
 		w.notify(Event{Kind: k, Node: Nobody, From: s.from, To: s.to, K: uint64(s.k), Link: s.link, Text: m.hold, Value: s.message()})
 	}

@@ -275,7 +275,7 @@ func TestForkHasItsOwnHeldMessages(t *testing.T) {
 
 	require.NoError(t, fork.Act(sim.Heal{}))
 	require.NoError(t, fork.RunUntil(at(5)))
-	require.Equal(t, "deliver n1 both; deliver n1 fork", story(rec.of(sim.Deliver)))
+	require.Equal(t, "deliver n1 both; deliver n1 fork", summary(rec.of(sim.Deliver)))
 	r.act(sim.Heal{})
 	r.runTo(5)
 	require.Equal(t, []any{"both", "original"}, r.values(sim.Deliver))

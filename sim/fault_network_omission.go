@@ -22,8 +22,8 @@ type OmitReceives struct {
 	Peers []NodeID // nil means all nodes
 }
 
-func (a OmitSends) Apply(c *Control)    { c.begin(a) }
-func (a OmitReceives) Apply(c *Control) { c.begin(a) }
+func (a OmitSends) Apply(c *Control)    { c.beginCondition(a) }
+func (a OmitReceives) Apply(c *Control) { c.beginCondition(a) }
 
 func (a OmitSends) Label() string    { return a.Name }
 func (a OmitReceives) Label() string { return a.Name }
@@ -47,7 +47,7 @@ func (v View) Omitted(id NodeID) bool { return v.w.cold[id] != nil && v.w.cold[i
 // filtersSends reports whether an active condition may stop a message when it is sent.
 func (w *World) filtersSends() bool {
 	for i := range w.faults.conditions {
-		switch w.faults.conditions[i].is.(type) {
+		switch w.faults.conditions[i].action.(type) {
 		case OmitSends, Hold, Block:
 			return true
 		}
@@ -55,31 +55,31 @@ func (w *World) filtersSends() bool {
 	return false
 }
 
-// omitted reports whether the message in s is omitted by its sender or its receiver, as selected by side.
-func (w *World) omitted(side uint64, s *slot) bool {
+// omits reports whether the message in s is omitted by its sender or its receiver, as selected by side.
+func (w *World) omits(side uint64, s *slot) bool {
 	for i := range w.faults.conditions {
 		x := &w.faults.conditions[i]
 		var p float64
-		switch a := x.is.(type) {
+		switch a := x.action.(type) {
 		case OmitSends:
-			if side == sending && a.Node == s.from && x.to.in(s.to) {
+			if side == sending && a.Node == s.from && x.to.matches(s.to) {
 				p = a.P
 			}
 		case OmitReceives:
-			if side == receiving && a.Node == s.to && x.to.in(s.from) {
+			if side == receiving && a.Node == s.to && x.to.matches(s.from) {
 				p = a.P
 			}
 		}
-		if p > 0 && x.fires(p, w.caseOf(s, x.key, side)) {
-			w.coldOf(x.is.subject()).omitted = true
+		if p > 0 && x.fires(p, w.messageFaultRand(s, x.randKey, side)) {
+			w.coldOf(x.action.subject()).omitted = true
 			return true
 		}
 	}
 	return false
 }
 
-// caseOf returns the random stream that decides whether a fault, identified by key, affects the message in s. Each
+// messageFaultRand returns the random stream that decides whether a fault, identified by key, affects the message in s. Each
 // duplicate of a message gets its own stream.
-func (w *World) caseOf(s *slot, key, side uint64) Rand {
+func (w *World) messageFaultRand(s *slot, key, side uint64) Rand {
 	return NewRand(w.cfg.Seed, forCondition, key, side, uint64(s.from), uint64(s.to), uint64(s.k)<<8|uint64(s.copy))
 }

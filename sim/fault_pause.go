@@ -8,10 +8,10 @@ func (c *Control) Pause(id NodeID) {
 	n := c.w.node(id)
 	if n.status&(statusUp|statusPaused) == statusUp {
 		n.status |= statusPaused
-		if c.w.coldOf(id).server.busy {
+		if c.w.coldOf(id).jobs.busy {
 			c.w.pauseWork(id)
 		}
-		c.w.mark(Event{Kind: Paused, Node: id})
+		c.w.recordEvent(Event{Kind: Paused, Node: id})
 	}
 }
 
@@ -25,39 +25,39 @@ func (c *Control) Resume(id NodeID) {
 		return
 	}
 	n.status &^= statusPaused
-	w.mark(Event{Kind: Resumed, Node: id})
+	w.recordEvent(Event{Kind: Resumed, Node: id})
 	switch {
 	case n.hasProcessor():
 		w.resumeProcessor(id)
-	case w.cold[id].server.work > 0:
+	case w.cold[id].jobs.handlerTime > 0:
 		w.resumeWork(id)
 	default:
-		w.handleWaiting(id)
+		w.scheduleBacklog(id)
 	}
 }
 
-// handleWaiting schedules the messages and timers that piled up at a node, for example during a pause, to be handled
+// scheduleBacklog schedules the messages and timers that piled up at a node, for example during a pause, to be handled
 // immediately and in order.
-func (w *World) handleWaiting(id NodeID) {
+func (w *World) scheduleBacklog(id NodeID) {
 	x := w.cold[id]
-	for _, i := range x.waiting {
+	for _, i := range x.backlog {
 		s := &w.pending.slots[i]
-		k := key{uint64(w.now), w.rank(i)}
+		k := key{uint64(w.now), w.nextRank(i)}
 		if s.kind == slotDead {
 			s.kind, s.words = slotTimer, Words{A: k.time, B: k.rank, C: k.time}
 		} else {
-			s.kind += slotHeld - slotMessage
+			s.kind += slotBacklog - slotMessage
 			if w.net.order != nil {
 				w.net.order.backlog[id]++
 			}
 		}
 		w.pending.queue.push(k)
 	}
-	x.waiting = nil
+	x.backlog = nil
 }
 
-// holdBack keeps an event for a paused node.
-func (w *World) holdBack(i uint32, id NodeID) {
-	w.detach(i)
-	w.cold[id].waiting = append(w.cold[id].waiting, i)
+// addToBacklog keeps an event for a paused node.
+func (w *World) addToBacklog(i uint32, id NodeID) {
+	w.popKeepingSlot(i)
+	w.cold[id].backlog = append(w.cold[id].backlog, i)
 }

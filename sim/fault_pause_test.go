@@ -32,6 +32,6 @@ func TestPausedNodeKeepsWhatComesForIt(t *testing.T) {
 	require.NoError(t, w.Act(sim.Cut{Name: "late", From: []sim.NodeID{0}, To: []sim.NodeID{1}}))
 	require.NoError(t, w.Act(sim.Resume{}))
 	require.NoError(t, w.RunUntil(at(6)))
-	require.Equal(t, "deliver n0 message; timeout n0 timer", story(rec.of(sim.Deliver, sim.Timeout)))
+	require.Equal(t, "deliver n0 message; timeout n0 timer", summary(rec.of(sim.Deliver, sim.Timeout)))
 	require.Equal(t, at(5), rec.of(sim.Deliver)[0].Time)
 }

@@ -9,7 +9,7 @@ type FailRequests struct {
 	P    float64 // in (0, 1]
 }
 
-func (a FailRequests) Apply(c *Control) { c.begin(a) }
+func (a FailRequests) Apply(c *Control) { c.beginCondition(a) }
 func (a FailRequests) Label() string    { return a.Name }
 func (a FailRequests) subject() NodeID  { return a.Node }
 func (a FailRequests) String() string   { return format(a) }
@@ -21,5 +21,5 @@ func (a FailRequests) Validate(nodes int) error { return validate(a, nodes) }
 // for each request. It uses the node's random stream only while the outcome is uncertain.
 func (e *Env) RequestFails() bool {
 	x := e.world().cold[e.id]
-	return x != nil && x.failing > 0 && (x.failing >= 1 || e.Rand().Bool(x.failing))
+	return x != nil && x.failureRate > 0 && (x.failureRate >= 1 || e.Rand().Bool(x.failureRate))
 }

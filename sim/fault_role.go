@@ -10,17 +10,17 @@ import (
 // call to Badge per handler.
 type RoleSeeker interface{ SeeksRoles() bool }
 
-// roles tracks each node's role and the order in which roles were taken.
-type roles struct {
-	noted   bool
-	held    []held // by node
-	taken   uint64 // the number of role changes so far
+// roleState tracks each node's role and the order in which roles were taken.
+type roleState struct {
+	tracked bool
+	held    []heldRole // by node
+	taken   uint64     // the number of role changes so far
 	awaited []Action
 }
 
-// held is the role that a node last reported, even if the node is now down, and the sequence number of that role
+// heldRole is the role that a node last reported, even if the node is now down, and the sequence number of that role
 // change.
-type held struct {
+type heldRole struct {
 	role  string
 	taken uint64
 }
@@ -35,33 +35,33 @@ func seeksRoles(of any) bool {
 	return ok && s.SeeksRoles()
 }
 
-// noteRoles starts tracking roles.
-func (w *World) noteRoles() {
-	if !w.faults.roles.noted {
-		w.faults.roles.noted, w.faults.roles.held = true, make([]held, len(w.nodes))
+// trackRoles starts tracking roles.
+func (w *World) trackRoles() {
+	if !w.faults.roles.tracked {
+		w.faults.roles.tracked, w.faults.roles.held = true, make([]heldRole, len(w.nodes))
 		w.choosePaths()
 	}
 }
 
-// noteRole records a node's role after one of its steps. If the role changed, it retries the actions that await a role.
-func (w *World) noteRole(id NodeID) {
+// updateRole records a node's role after one of its steps. If the role changed, it retries the actions that await a role.
+func (w *World) updateRole(id NodeID) {
 	b, ok := w.nodes[id].proc.(StatusReporter)
 	if !ok {
 		return
 	}
 	var role string
 	if w.wants(BadgeSet) {
-		role = w.observers.badges[id].role // showBadge has just updated it
+		role = w.observers.badges[id].role // publishBadge has just updated it
 	} else {
 		role, _ = b.Badge()
 	}
 	if h := &w.faults.roles.held[id]; h.role != role {
 		w.faults.roles.taken++
-		*h = held{role, w.faults.roles.taken}
+		*h = heldRole{role, w.faults.roles.taken}
 		again := w.faults.roles.awaited
 		w.faults.roles.awaited = nil
 		for _, a := range again {
-			w.intervene(w.now, a)
+			w.scheduleAction(w.now, a)
 		}
 	}
 }
@@ -91,6 +91,6 @@ func (v View) Holders(role string) []NodeID {
 
 // Await applies an action as soon as any node changes its role.
 func (c *Control) Await(a Action) {
-	c.w.noteRoles()
+	c.w.trackRoles()
 	c.w.faults.roles.awaited = append(c.w.faults.roles.awaited, a)
 }

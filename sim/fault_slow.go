@@ -19,7 +19,7 @@ type Slow struct {
 	Work   time.Duration // if 0, only the processor, the disk and Env.Work are slowed
 }
 
-func (a Slow) Apply(c *Control) { c.begin(a) }
+func (a Slow) Apply(c *Control) { c.beginCondition(a) }
 func (a Slow) Label() string    { return a.Name }
 func (a Slow) subject() NodeID  { return a.Node }
 func (a Slow) String() string   { return format(a) }
@@ -32,72 +32,72 @@ func (a Slow) Validate(nodes int) error { return validate(a, nodes) }
 func (e *Env) Work(d time.Duration, tag any) Timer {
 	w := e.world()
 	w.totals.stats.Tasks++
-	if x := w.cold[e.id]; x != nil && x.slowness > 1 {
-		d = scaled(d, x.slowness)
+	if x := w.cold[e.id]; x != nil && x.slowFactor > 1 {
+		d = scaled(d, x.slowFactor)
 	}
 	return w.setTimer(e.id, d, tag)
 }
 
-// load is the combined slowdown of a node.
-type load struct {
+// slowdown is the combined slowdown of a node.
+type slowdown struct {
 	work   time.Duration
 	factor float64 // 0 means 1
 	disk   float64 // 0 means 1
 }
 
-func (l *load) add(work time.Duration, factor float64) {
+func (l *slowdown) add(work time.Duration, factor float64) {
 	l.work = max(l.work, work)
 	l.factor = float64(max(l.factor, 1) * factor)
 }
 
-func (l *load) diskFactor() float64 { return float64(max(l.factor, 1) * max(l.disk, 1)) }
+func (l *slowdown) diskFactor() float64 { return float64(max(l.factor, 1) * max(l.disk, 1)) }
 
-// handler returns how long a handler takes.
-func (l *load) handler() time.Duration {
+// handlerTime returns how long a handler takes.
+func (l *slowdown) handlerTime() time.Duration {
 	if l.work == 0 {
 		return 0
 	}
 	return scaled(l.work, l.factor)
 }
 
-// longest is the longest time that a job can take, about 146 years.
-const longest = 1 << 62
+// maxJobTime is the longest time that a job can take, about 146 years.
+const maxJobTime = 1 << 62
 
 // scaled returns d times f, clamped to between 1 ns and longest.
 func scaled(d time.Duration, f float64) time.Duration {
 	x := float64(float64(d) * f)
-	return time.Duration(max(1, min(x, longest)))
+	return time.Duration(max(1, min(x, maxJobTime)))
 }
 
-// load sets how long a node's handlers take from now on.
-func (w *World) load(id NodeID, work time.Duration) {
+// setHandlerTime sets how long a node's handlers take from now on.
+func (w *World) setHandlerTime(id NodeID, work time.Duration) {
 	x := w.cold[id]
-	was := x.server.work
-	x.server.work = work
+	was := x.jobs.handlerTime
+	x.jobs.handlerTime = work
 	if x.processor != nil {
 		w.changeSpeed(id)
 	} else if was > 0 && work == 0 {
-		w.dismiss(id)
+		w.endSlowdown(id)
 	}
 }
 
-// dismiss ends a node's slowness. Its queued jobs are handled immediately, or when it resumes if it is paused.
-func (w *World) dismiss(id NodeID) {
+// endSlowdown ends a node's slowness. Its queued jobs are handled immediately, or when it resumes if it is paused.
+func (w *World) endSlowdown(id NodeID) {
 	x := w.cold[id]
-	queue := x.server.queue
-	x.server = server{turn: x.server.turn}
+	queue := x.jobs.queue
+	x.jobs = jobQueue{generation: x.jobs.generation}
 	var first []uint32
 	for _, j := range queue {
-		if w.void(j) {
+		if w.isStaleTimer(j) {
 			continue
 		}
-		if j.link != 0 {
+		if j.timerSet != 0 {
 			w.pending.slots[j.slot].kind = slotDead
 		}
 		first = append(first, j.slot)
 	}
-	x.waiting = append(first, x.waiting...)
+	x.backlog = append(first, x.backlog...)
 	if w.nodes[id].status&statusPaused == 0 {
-		w.handleWaiting(id)
+		w.scheduleBacklog(id)
 	}
 }

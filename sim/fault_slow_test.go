@@ -11,7 +11,7 @@ import (
 
 func TestASlowNodeServesInOrderAndQueues(t *testing.T) {
 	var rec recording
-	w := newWorld(t, sim.Config{Nodes: 2, New: each(server), Network: sim.ConstantDelay(0), Observers: []sim.Observer{&rec}})
+	w := newWorld(t, sim.Config{Nodes: 2, New: each(jobQueue), Network: sim.ConstantDelay(0), Observers: []sim.Observer{&rec}})
 	require.NoError(t, w.Act(sim.Slow{Name: "s", Node: 1, Factor: 10, Work: unit / 10}))
 	for i := range 5 {
 		require.NoError(t, w.Inject(0, 1, fmt.Sprint(i)))
@@ -55,14 +55,14 @@ func TestASlowNodesTimersWaitTooAndMayBeStopped(t *testing.T) {
 		}
 		require.NoError(t, w.Act(sim.Slow{Node: 0, Factor: 1, Work: unit}))
 		require.NoError(t, w.RunUntil(at(10)))
-		require.Equal(t, "note n0 first; note n0 second", story(rec.of(sim.Note)))
+		require.Equal(t, "note n0 first; note n0 second", summary(rec.of(sim.Note)))
 		require.Equal(t, []sim.Time{at(2), at(3)}, times(rec.of(sim.Note)))
 	}
 }
 
 func TestWhatWaitsAtASlowNodeDiesInACrash(t *testing.T) {
 	var rec recording
-	w := newWorld(t, sim.Config{Nodes: 2, New: each(server), Network: sim.ConstantDelay(0), Observers: []sim.Observer{&rec}})
+	w := newWorld(t, sim.Config{Nodes: 2, New: each(jobQueue), Network: sim.ConstantDelay(0), Observers: []sim.Observer{&rec}})
 	require.NoError(t, w.Act(sim.Slow{Node: 1, Factor: 1, Work: unit}))
 	for i := range 3 {
 		require.NoError(t, w.Inject(0, 1, i))

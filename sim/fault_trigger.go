@@ -14,8 +14,8 @@ type Trigger interface {
 	CloneTrigger() Trigger
 }
 
-// armed is a Trigger with the kinds of events that it wants.
-type armed struct {
+// armedTrigger is a Trigger with the kinds of events that it wants.
+type armedTrigger struct {
 	Trigger
 	wants kinds
 	fired Action
@@ -27,12 +27,12 @@ func (c *Control) Arm(t Trigger) {
 	if t.Wants(BadgeSet) && !w.wants(BadgeSet) {
 		w.refreshBadges()
 	}
-	w.faults.triggers = append(w.faults.triggers, armed{Trigger: t, wants: kindsOf(t)})
+	w.faults.triggers = append(w.faults.triggers, armedTrigger{Trigger: t, wants: kindsOf(t)})
 	w.choosePaths()
 }
 
-// showTriggers passes an event to the triggers that have not fired.
-func (w *World) showTriggers(e *Event) {
+// notifyTriggers passes an event to the triggers that have not fired.
+func (w *World) notifyTriggers(e *Event) {
 	for i := range w.faults.triggers {
 		if t := &w.faults.triggers[i]; t.fired == nil && t.wants.has(e.Kind) {
 			t.fired = t.Fire(View{w}, e)
@@ -47,9 +47,9 @@ func (w *World) queueTriggered() {
 	w.faults.triggerFired = false
 	for _, t := range w.faults.triggers {
 		if t.fired != nil {
-			w.intervene(w.now, t.fired)
+			w.scheduleAction(w.now, t.fired)
 		}
 	}
-	w.faults.triggers = slices.DeleteFunc(w.faults.triggers, func(t armed) bool { return t.fired != nil })
+	w.faults.triggers = slices.DeleteFunc(w.faults.triggers, func(t armedTrigger) bool { return t.fired != nil })
 	w.choosePaths()
 }

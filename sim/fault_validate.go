@@ -14,10 +14,10 @@ const maxFactor = 1e9
 // one name follow the same rule in every action.
 func validate(a Action, nodes int) error {
 	fields := reflect.ValueOf(a)
-	p := problems{of: fields.Type()}
+	p := problems{actionType: fields.Type()}
 	for i := range fields.NumField() {
 		v := fields.Field(i)
-		switch name := p.of.Field(i).Name; name {
+		switch name := p.actionType.Field(i).Name; name {
 		case "Node":
 			p.want(v.Int() >= 0 && v.Int() < int64(nodes), name, v, "n0 to n%d", nodes-1)
 		case "From", "To", "Peers":
@@ -69,12 +69,12 @@ func areAscendingNodes(ids []NodeID, nodes int) bool {
 
 // problems collects the validation errors of an action.
 type problems struct {
-	of   reflect.Type
-	errs []error
+	actionType reflect.Type
+	errs       []error
 }
 
 func (p *problems) add(format string, args ...any) {
-	p.errs = append(p.errs, fmt.Errorf("sim: "+p.of.Name()+"."+format, args...))
+	p.errs = append(p.errs, fmt.Errorf("sim: "+p.actionType.Name()+"."+format, args...))
 }
 
 // want adds a problem unless a field is valid. The format says what a valid field holds.

@@ -21,26 +21,26 @@ import (
 // which is slow for a dense cyclic graph. Only the stack limits the depth. A typical message takes about a
 // microsecond.
 func Fingerprint(v any) uint64 {
-	var f printer
-	return f.print(v)
+	var f hasher
+	return f.fingerprint(v)
 }
 
-// printer encodes a value as a sequence of words, and hashes them. Its methods take the hash of the words so far, and
+// hasher encodes a value as a sequence of words, and hashes them. Its methods take the hash of the words so far, and
 // return the new hash.
 //
 // Every value starts with its kind. Two values of one type never have the same sequence, because the words that follow
 // the kind also tell where the value ends. Seeds, golden digests and the digests in repros depend on the words of plain
 // data: numbers, strings, bools, structs and slices of those, and small values in interfaces. These words must not
 // change. That is why false and a nil interface have no word after their kind, and the next value marks their end.
-type printer struct {
+type hasher struct {
 	falses   uint64 // how many false values directly precede the next value
 	afterNil bool   // a nil interface directly precedes the next value
 
-	nesting int         // how many slices and interfaces enclose the value; above maxInline in a separate part
-	mutable bool        // a pointer, map or slice was followed, so the value could change later
-	cache   *printCache // nil unless the printer hashes many values
-	parts   parts       // finds cycles and shared parts
-	node    *nodePrint  // nil unless the value is the state of a node
+	nesting int        // how many slices and interfaces enclose the value; above maxInline in a separate part
+	mutable bool       // a pointer, map or slice was followed, so the value could change later
+	cache   *hashCache // nil unless the hasher hashes many values
+	parts   parts      // finds cycles and shared parts
+	node    *nodeHash  // nil unless the value is the state of a node
 
 	items uint64 // the elements and entries hashed so far; see hashWatcher
 
@@ -83,18 +83,18 @@ func foldText(h uint64, s string) uint64 {
 	return fold(h, last)
 }
 
-// print returns the fingerprint of v. A printer can be used again, which saves allocations.
-func (f *printer) print(v any) uint64 {
+// fingerprint returns the fingerprint of v. A hasher can be used again, which saves allocations.
+func (f *hasher) fingerprint(v any) uint64 {
 	f.reset()
 	if v == nil {
 		return mix(fold(0, uint64(reflect.Invalid)))
 	}
 	h := f.cache.name(reflect.TypeOf(v))
-	return mix(f.typed(h, reflect.ValueOf(v)))
+	return mix(f.foldTyped(h, reflect.ValueOf(v)))
 }
 
 // reset prepares for another value.
-func (f *printer) reset() {
+func (f *hasher) reset() {
 	f.restart()
 	f.nesting = 0
 	f.mutable = false
@@ -102,17 +102,17 @@ func (f *printer) reset() {
 }
 
 // restart forgets the preceding values, at the start or end of a sequence that is hashed separately.
-func (f *printer) restart() {
+func (f *hasher) restart() {
 	f.falses = 0
 	f.afterNil = false
 }
 
-// typed hashes v after the name of its type.
-func (f *printer) typed(h uint64, v reflect.Value) uint64 {
+// foldTyped hashes v after the name of its type.
+func (f *hasher) foldTyped(h uint64, v reflect.Value) uint64 {
 	if f.nesting > maxInline || v.Kind() == reflect.Pointer || v.Kind() == reflect.Map {
 		h = fold(h, f.cache.declaration(v.Type()))
 	}
-	return f.value(h, v)
+	return f.foldValue(h, v)
 }
 
 // foldDeclaration hashes what distinguishes types with the same printed name: the import path and, for types that are
@@ -139,8 +139,8 @@ func foldDeclaration(h uint64, t reflect.Type) uint64 {
 	return h
 }
 
-// begin hashes the first word of a value: its kind, or a mark.
-func (f *printer) begin(h, first uint64) uint64 {
+// foldKind hashes the first word of a value: its kind, or a mark.
+func (f *hasher) foldKind(h, first uint64) uint64 {
 	// Without the mark, this value could be read as the name of the type in the preceding interface. Another
 	// interface needs no mark, because the word after its kind is never the start of a name.
 	if f.afterNil && first != uint64(reflect.Interface) {
@@ -153,16 +153,16 @@ func (f *printer) begin(h, first uint64) uint64 {
 	return fold(h, first)
 }
 
-func (f *printer) value(h uint64, v reflect.Value) uint64 {
+func (f *hasher) foldValue(h uint64, v reflect.Value) uint64 {
 	if f.node != nil {
-		if h, ok := f.node.special(f, h, v); ok {
+		if h, ok := f.node.foldSpecial(f, h, v); ok {
 			return h
 		}
 	}
-	h = f.begin(h, uint64(v.Kind()))
+	h = f.foldKind(h, uint64(v.Kind()))
 	switch v.Kind() {
 	case reflect.Bool:
-		return f.boolean(h, v.Bool())
+		return f.foldBoolValue(h, v.Bool())
 	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
 		return fold(h, uint64(v.Int()))
 	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64, reflect.Uintptr:
@@ -176,23 +176,23 @@ func (f *printer) value(h uint64, v reflect.Value) uint64 {
 		return foldText(h, v.String())
 	case reflect.Struct:
 		for i := range v.NumField() {
-			h = f.value(h, v.Field(i))
+			h = f.foldValue(h, v.Field(i))
 		}
 		return h
 	case reflect.Array:
-		return f.elements(h, v)
+		return f.foldElements(h, v)
 	case reflect.Interface:
-		return f.boxed(h, v)
+		return f.foldInterface(h, v)
 	case reflect.Pointer, reflect.Slice, reflect.Map:
-		return f.reference(h, v)
+		return f.foldReference(h, v)
 	default: // a function, a channel or an unsafe pointer
 		return foldBool(h, !v.IsNil())
 	}
 }
 
-// boolean hashes a bool after its kind. The kind Bool is the word 1, and so is true, so a sequence of ones tells only how
+// foldBoolValue hashes a bool after its kind. The kind Bool is the word 1, and so is true, so a sequence of ones tells only how
 // many adjacent bools are true. A true value therefore also tells how many false values directly precede it.
-func (f *printer) boolean(h uint64, b bool) uint64 {
+func (f *hasher) foldBoolValue(h uint64, b bool) uint64 {
 	if !b {
 		f.falses++
 		return h
@@ -202,23 +202,23 @@ func (f *printer) boolean(h uint64, b bool) uint64 {
 	return h
 }
 
-func (f *printer) elements(h uint64, v reflect.Value) uint64 {
+func (f *hasher) foldElements(h uint64, v reflect.Value) uint64 {
 	f.items += uint64(v.Len())
 	h = fold(h, uint64(v.Len()))
 	for i := range v.Len() {
-		h = f.value(h, v.Index(i))
+		h = f.foldValue(h, v.Index(i))
 	}
 	return h
 }
 
-// entries hashes a map as the sum of its entries' hashes, so that order does not matter.
-func (f *printer) entries(h uint64, v reflect.Value) uint64 {
+// foldEntries hashes a map as the sum of its entries' hashes, so that order does not matter.
+func (f *hasher) foldEntries(h uint64, v reflect.Value) uint64 {
 	f.items += uint64(v.Len())
 	var sum uint64
 	for it := v.MapRange(); it.Next(); {
 		f.restart()
-		entry := f.value(0, it.Key())
-		entry = f.value(entry, it.Value())
+		entry := f.foldValue(0, it.Key())
+		entry = f.foldValue(entry, it.Value())
 		sum += mix(entry)
 	}
 	h = fold(h, uint64(v.Len()))
@@ -227,7 +227,7 @@ func (f *printer) entries(h uint64, v reflect.Value) uint64 {
 
 // Fingerprinter computes the [Fingerprint] of many values faster, since it remembers their types. The zero Fingerprinter
 // is ready to use.
-type Fingerprinter struct{ strict strictness }
+type Fingerprinter struct{ strict strictState }
 
 // Of returns Fingerprint(&v), which tells apart types that have the same name.
-func (f *Fingerprinter) Of(v any) uint64 { return f.strict.cachingPrinter().print(&v) }
+func (f *Fingerprinter) Of(v any) uint64 { return f.strict.cachingHasher().fingerprint(&v) }

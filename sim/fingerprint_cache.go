@@ -2,9 +2,9 @@ package sim
 
 import "reflect"
 
-// printCache holds hashes that a printer would otherwise compute again for each value. It never affects a fingerprint.
-// A nil printCache is valid, and remembers nothing.
-type printCache struct {
+// hashCache holds hashes that a hasher would otherwise compute again for each value. It never affects a fingerprint.
+// A nil hashCache is valid, and remembers nothing.
+type hashCache struct {
 	names        []typeName // searched in order, which is faster than a map for the few message types of a protocol
 	declarations map[reflect.Type]uint64
 	fields       map[reflect.Type][]int // see stateFields
@@ -19,14 +19,14 @@ type typeName struct {
 	hash uint64
 }
 
-// Limits on a printCache, in entries.
+// Limits on a hashCache, in entries.
 const (
 	maxNames      = 32
 	maxImmutables = 1 << 13
 )
 
 // name returns the hash of a type's printed name.
-func (c *printCache) name(t reflect.Type) uint64 {
+func (c *hashCache) name(t reflect.Type) uint64 {
 	if c == nil {
 		return foldText(0, t.String())
 	}
@@ -43,7 +43,7 @@ func (c *printCache) name(t reflect.Type) uint64 {
 }
 
 // declaration returns the hash of a type's declaration: see foldDeclaration.
-func (c *printCache) declaration(t reflect.Type) uint64 {
+func (c *hashCache) declaration(t reflect.Type) uint64 {
 	if c == nil {
 		return foldDeclaration(0, t)
 	}
@@ -59,7 +59,7 @@ func (c *printCache) declaration(t reflect.Type) uint64 {
 }
 
 // stateFields returns the function stateFields of a struct type.
-func (c *printCache) stateFields(t reflect.Type) []int {
+func (c *hashCache) stateFields(t reflect.Type) []int {
 	if c == nil {
 		return stateFields(t)
 	}
@@ -75,7 +75,7 @@ func (c *printCache) stateFields(t reflect.Type) []int {
 }
 
 // immutable returns the hash that addImmutable stored for the contents of an interface.
-func (c *printCache) immutable(contents reflect.Value) (h uint64, ok bool) {
+func (c *hashCache) immutable(contents reflect.Value) (h uint64, ok bool) {
 	if c == nil {
 		return 0, false
 	}
@@ -83,7 +83,7 @@ func (c *printCache) immutable(contents reflect.Value) (h uint64, ok bool) {
 	return h, ok
 }
 
-func (c *printCache) addImmutable(contents reflect.Value, h uint64) {
+func (c *hashCache) addImmutable(contents reflect.Value, h uint64) {
 	if c == nil {
 		return
 	}

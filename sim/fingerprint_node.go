@@ -11,16 +11,16 @@ func (s Steering) Fingerprint(id NodeID) (print uint64, whole bool) {
 	n := &w.nodes[id]
 	h := fold(0, uint64(n.incarnation)<<8|uint64(n.status))
 	h = fold(h, n.rand.n)
-	f := printer{node: &nodePrint{w: w, id: id}, cache: w.strict.cachingPrinter().cache}
-	h = fold(h, f.print(&n.proc))
+	f := hasher{node: &nodeHash{w: w, id: id}, cache: w.strict.cachingHasher().cache}
+	h = fold(h, f.fingerprint(&n.proc))
 	if x := w.cold[id]; x != nil {
-		h = fold(h, uint64(x.step))
-		h = fold(h, uint64(x.armed))
+		h = fold(h, uint64(x.wallOffset))
+		h = fold(h, uint64(x.crashAfter))
 		if x.omitted { // a property may excuse the node
 			h = foldBool(h, true)
 		}
 		if n.status&statusUp == 0 && w.cfg.FailStop != nil && w.cfg.FailStop.Within > 0 {
-			h = fold(h, uint64(x.failed))
+			h = fold(h, uint64(x.crashedAt))
 		}
 		h = w.foldDisk(h, id, &x.store)
 	}
@@ -40,31 +40,31 @@ func (w *World) foldDisk(h uint64, id NodeID, st *storage) uint64 {
 		h = fold(h, markDisk)
 		h = fold(h, Fingerprint(data))
 	}
-	if len(st.flight) == 0 {
+	if len(st.inFlight) == 0 {
 		return h
 	}
-	flight := st.flight
+	flight := st.inFlight
 	for _, k := range w.diskQueue(id) {
 		if s := &w.pending.slots[k.slot()]; s.kind == slotDurable {
 			h = fold(h, markWrite)
 			h = foldText(h, flight[0].key)
-			h = fold(h, qualifiedPrint(flight[0].value))
+			h = fold(h, qualifiedHash(flight[0].value))
 			flight = flight[1:]
 		} else {
 			h = fold(h, markSend)
 			h = fold(h, uint64(s.to))
-			h = fold(h, qualifiedPrint(s.message()))
+			h = fold(h, qualifiedHash(s.message()))
 		}
 	}
 	return h
 }
 
-// qualifiedPrint returns a fingerprint of v that distinguishes types with the same printed name.
-func qualifiedPrint(v any) uint64 { return Fingerprint(&v) }
+// qualifiedHash returns a fingerprint of v that distinguishes types with the same printed name.
+func qualifiedHash(v any) uint64 { return Fingerprint(&v) }
 
-// nodePrint is the extra context needed to fingerprint a node's state: the node, and whether any part of its state
+// nodeHash is the extra context needed to fingerprint a node's state: the node, and whether any part of its state
 // could not be hashed.
-type nodePrint struct {
+type nodeHash struct {
 	w      *World
 	id     NodeID
 	opaque bool
@@ -73,22 +73,22 @@ type nodePrint struct {
 	copiesRand bool // see ProcessPrint
 }
 
-// special hashes values that need special treatment in a node's fingerprint, such as Timer handles, and reports whether
+// foldSpecial hashes values that need special treatment in a node's fingerprint, such as Timer handles, and reports whether
 // v is such a value.
-func (p *nodePrint) special(f *printer, h uint64, v reflect.Value) (uint64, bool) {
+func (p *nodeHash) foldSpecial(f *hasher, h uint64, v reflect.Value) (uint64, bool) {
 	p.values++
 	switch v.Kind() {
 	case reflect.Uint64:
 		if v.Type() == reflect.TypeFor[Timer]() && v.Uint() != 0 {
-			return p.timer(f.begin(h, markTimer), Timer(v.Uint())), true
+			return p.foldTimer(f.foldKind(h, markTimer), Timer(v.Uint())), true
 		}
 	case reflect.Struct:
-		return p.fields(f, f.begin(h, uint64(reflect.Struct)), v), true
+		return p.foldFields(f, f.foldKind(h, uint64(reflect.Struct)), v), true
 	case reflect.Pointer:
 		// An Env leads to the whole world, and the node's own random stream is not a part of its process.
 		isOwnRand := v.Type() == reflect.TypeFor[*Rand]() && v.Pointer() == reflect.ValueOf(&p.w.nodes[p.id].rand).Pointer()
 		if isOwnRand || v.Type() == reflect.TypeFor[*Env]() {
-			return foldBool(f.begin(h, uint64(reflect.Pointer)), !v.IsNil()), true
+			return foldBool(f.foldKind(h, uint64(reflect.Pointer)), !v.IsNil()), true
 		}
 	case reflect.Func, reflect.Chan, reflect.UnsafePointer:
 		p.opaque = p.opaque || !v.IsNil()
@@ -96,14 +96,14 @@ func (p *nodePrint) special(f *printer, h uint64, v reflect.Value) (uint64, bool
 	return h, false
 }
 
-// fields hashes those fields of a struct that are a part of the state.
-func (p *nodePrint) fields(f *printer, h uint64, v reflect.Value) uint64 {
+// foldFields hashes those fields of a struct that are a part of the state.
+func (p *nodeHash) foldFields(f *hasher, h uint64, v reflect.Value) uint64 {
 	if v.Type() == reflect.TypeFor[Rand]() {
 		stream := Rand{n: v.Field(1).Uint()}
 		p.copiesRand = p.copiesRand || stream.isDictated()
 	}
 	for _, i := range f.cache.stateFields(v.Type()) {
-		h = f.value(h, v.Field(i))
+		h = f.foldValue(h, v.Field(i))
 	}
 	return h
 }
@@ -121,18 +121,18 @@ func stateFields(t reflect.Type) (indexes []int) {
 	return indexes
 }
 
-// timer hashes a timer by its tag and by the number of the node's timers with that tag that were armed before it.
-func (p *nodePrint) timer(h uint64, t Timer) uint64 {
+// foldTimer hashes a timer by its tag and by the number of the node's timers with that tag that were armed before it.
+func (p *nodeHash) foldTimer(h uint64, t Timer) uint64 {
 	s := p.w.pendingTimer(p.id, t)
 	if s == nil {
 		return fold(h, markNil)
 	}
-	tags := p.w.strict.cachingPrinter()
-	tag := tags.print(&s.value)
+	tags := p.w.strict.cachingHasher()
+	tag := tags.fingerprint(&s.value)
 	var before uint64
 	for k := range p.w.queued {
 		o, ok := p.w.pendingAt(k)
-		if ok && o.Kind == Timeout && o.Node == p.id && o.Link < s.link && tags.print(&p.w.pending.slots[k.slot()].value) == tag {
+		if ok && o.Kind == Timeout && o.Node == p.id && o.Link < s.link && tags.fingerprint(&p.w.pending.slots[k.slot()].value) == tag {
 			before++
 		}
 	}

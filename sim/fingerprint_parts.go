@@ -6,39 +6,39 @@ import "reflect"
 //
 // Most parts are hashed separately, starting from 0, so that a shared part's hash can be reused. Otherwise a chain of n
 // parts that each refer twice to the next would take 2^n steps. The outermost slices and interfaces are hashed inline
-// instead, because the words of plain data must not change: see printer.
+// instead, because the words of plain data must not change: see hasher.
 
 // maxInline limits the inline levels, since each one can multiply the work for a value with shared parts.
 const maxInline = 4 // levels of slices and interfaces
 
-// boxed hashes an interface after its kind.
-func (f *printer) boxed(h uint64, v reflect.Value) uint64 {
+// foldInterface hashes an interface after its kind.
+func (f *hasher) foldInterface(h uint64, v reflect.Value) uint64 {
 	if v.IsNil() {
 		f.afterNil = true
 		return h
 	}
 	contents := v.Elem()
 	if contents.Kind() == reflect.Struct && contents.NumField() > 1 {
-		return fold(h, f.boxedStruct(v, contents))
+		return fold(h, f.hashBoxedStruct(v, contents))
 	}
 	if f.nesting < maxInline {
-		return f.inline(h, v)
+		return f.foldInline(h, v)
 	}
-	return fold(h, f.separately(part{boxed: contents}, v))
+	return fold(h, f.hashSeparately(part{boxed: contents}, v))
 }
 
-// boxedStruct returns the hash of the struct in the interface v. Such a struct is often a command in a log, which is
+// hashBoxedStruct returns the hash of the struct in the interface v. Such a struct is often a command in a log, which is
 // sent, persisted and recalled many times, so its hash is cached if it cannot change.
-func (f *printer) boxedStruct(v, contents reflect.Value) uint64 {
+func (f *hasher) hashBoxedStruct(v, contents reflect.Value) uint64 {
 	if f.node != nil { // the hash of a Timer in the struct can change
-		return f.separately(part{boxed: contents}, v)
+		return f.hashSeparately(part{boxed: contents}, v)
 	}
 	if h, ok := f.cache.immutable(contents); ok {
 		return h
 	}
 	outside := f.mutable
 	f.mutable = false
-	h := f.separately(part{boxed: contents}, v)
+	h := f.hashSeparately(part{boxed: contents}, v)
 	if !f.mutable {
 		f.cache.addImmutable(contents, h)
 	}
@@ -46,8 +46,8 @@ func (f *printer) boxedStruct(v, contents reflect.Value) uint64 {
 	return h
 }
 
-// reference hashes a pointer, slice or map after its kind. Every cycle passes through one of these.
-func (f *printer) reference(h uint64, v reflect.Value) uint64 {
+// foldReference hashes a pointer, slice or map after its kind. Every cycle passes through one of these.
+func (f *hasher) foldReference(h uint64, v reflect.Value) uint64 {
 	if v.IsNil() || isProtobufCache(v) {
 		return fold(h, markNil)
 	}
@@ -67,9 +67,9 @@ func (f *printer) reference(h uint64, v reflect.Value) uint64 {
 	before := h
 	f.parts.enter(at)
 	if isSlice && f.nesting < maxInline {
-		h = f.inline(h, v)
+		h = f.foldInline(h, v)
 	} else {
-		h = fold(h, f.separately(part{address: at}, v))
+		h = fold(h, f.hashSeparately(part{address: at}, v))
 	}
 	f.parts.leave()
 	if f.sealing && len(f.parts.path) == 0 {
@@ -88,16 +88,16 @@ func isProtobufCache(v reflect.Value) bool {
 	return t.PkgPath() == "google.golang.org/protobuf/internal/impl" && t.Name() == "MessageInfo"
 }
 
-// inline adds the words of the part that v refers to.
-func (f *printer) inline(h uint64, v reflect.Value) uint64 {
+// foldInline adds the words of the part that v refers to.
+func (f *hasher) foldInline(h uint64, v reflect.Value) uint64 {
 	f.nesting++
-	h = f.contents(h, v)
+	h = f.foldContents(h, v)
 	f.nesting--
 	return h
 }
 
-// separately returns the hash of the part p, which v refers to.
-func (f *printer) separately(p part, v reflect.Value) uint64 {
+// hashSeparately returns the hash of the part p, which v refers to.
+func (f *hasher) hashSeparately(p part, v reflect.Value) uint64 {
 	if h, ok := f.parts.hashes[p]; ok {
 		f.mutable = true // the part may hold a reference
 		return h
@@ -105,7 +105,7 @@ func (f *printer) separately(p part, v reflect.Value) uint64 {
 	nesting := f.nesting
 	cycles := f.parts.cycles
 	f.nesting = maxInline + 1
-	h := f.contents(0, v)
+	h := f.foldContents(0, v)
 	f.nesting = nesting
 	f.restart()
 	if f.parts.cycles == cycles { // the hash of a cycle depends on the path that led to it
@@ -114,17 +114,17 @@ func (f *printer) separately(p part, v reflect.Value) uint64 {
 	return h
 }
 
-func (f *printer) contents(h uint64, v reflect.Value) uint64 {
+func (f *hasher) foldContents(h uint64, v reflect.Value) uint64 {
 	switch v.Kind() {
 	case reflect.Interface:
 		h = foldText(h, v.Elem().Type().String())
-		return f.typed(h, v.Elem())
+		return f.foldTyped(h, v.Elem())
 	case reflect.Pointer:
-		return f.value(h, v.Elem())
+		return f.foldValue(h, v.Elem())
 	case reflect.Slice:
-		return f.elements(h, v)
+		return f.foldElements(h, v)
 	default:
-		return f.entries(h, v)
+		return f.foldEntries(h, v)
 	}
 }
 

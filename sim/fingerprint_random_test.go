@@ -40,7 +40,7 @@ func TestFingerprintAgreesWithDeepEqual(t *testing.T) {
 	}
 }
 
-// Strict mode reuses one printer and its cache, and checks only parts of a value. Neither may affect the result.
+// Strict mode reuses one hasher and its cache, and checks only parts of a value. Neither may affect the result.
 func TestSealAgreesWithFingerprint(t *testing.T) {
 	w := newWorld(t, sim.Config{Nodes: 1, New: cast(), Strict: true})
 	for seed := range uint64(long.Size(100, 5_000)) {

@@ -70,8 +70,8 @@ func TestForksHoldBackApart(t *testing.T) {
 		require.NoError(t, w.Act(sim.Resume{}))
 		require.NoError(t, w.RunUntil(0))
 	}
-	require.Equal(t, "deliver n1 takes the place that the next would have; deliver n0 a; deliver n0 b; deliver n0 c; deliver n0 f", story(first.of(sim.Deliver)))
-	require.Equal(t, "deliver n0 a; deliver n0 b; deliver n0 c; deliver n0 g", story(second.of(sim.Deliver)))
+	require.Equal(t, "deliver n1 takes the place that the next would have; deliver n0 a; deliver n0 b; deliver n0 c; deliver n0 f", summary(first.of(sim.Deliver)))
+	require.Equal(t, "deliver n0 a; deliver n0 b; deliver n0 c; deliver n0 g", summary(second.of(sim.Deliver)))
 }
 
 func TestForksCutApart(t *testing.T) {
@@ -203,7 +203,7 @@ func TestModelsWithStateAreClonedAtNewAndAtFork(t *testing.T) {
 		w.Observe(&rec)
 		require.NoError(t, w.Inject(0, 1, "m"))
 		require.NoError(t, w.RunUntil(w.Now().Add(2*unit)))
-		return story(rec.of(sim.Deliver))
+		return summary(rec.of(sim.Deliver))
 	}
 	w := newWorld(t, cfg)
 	w.Run()

@@ -26,10 +26,10 @@ func TestGolden(t *testing.T) {
 			fmt.Fprintf(&b, "%-12s seed %d: digest %016x content %016x, %d records until %v\n", name, seed, r.Digest, r.Content, r.Records, r.Now)
 		}
 	}
-	say("chatter", sim.Config{Nodes: 5, New: func(sim.NodeID) sim.Process { return &chatter{rounds: 100} }, Network: rough})
+	say("chatter", sim.Config{Nodes: 5, New: func(sim.NodeID) sim.Process { return &chatter{rounds: 100} }, Network: unreliable})
 	say("shuffled", sim.Config{Nodes: 5, New: func(sim.NodeID) sim.Process { return &chatter{rounds: 100} }, Network: lossy{max: 3}, Shuffle: true})
-	say("per sender", sim.Config{Nodes: 5, New: func(sim.NodeID) sim.Process { return &chatter{rounds: 100} }, Network: rough, Naming: sim.PerSender})
-	say("words", sim.Config{Nodes: 5, New: func(sim.NodeID) sim.Process { return &steady{} }, Network: rough, Until: at(200)})
+	say("per sender", sim.Config{Nodes: 5, New: func(sim.NodeID) sim.Process { return &chatter{rounds: 100} }, Network: unreliable, Naming: sim.PerSender})
+	say("words", sim.Config{Nodes: 5, New: func(sim.NodeID) sim.Process { return &steady{} }, Network: unreliable, Until: at(200)})
 	trial := newTrial(1).config(nil)
 	trial.Observers, trial.Disk = nil, sim.LatentDisk{Min: unit, Max: 5 * unit, Kept: .3, Torn: .3}
 	say("faults", trial)

@@ -5,8 +5,8 @@ import "slices"
 // rehearsal gives a rehearser access to its world.
 type rehearsal struct{ w *World }
 
-// mostRehearsedEvents ends a repeated handler that sends messages or sets timers without end.
-const mostRehearsedEvents = 50_000
+// maxRehearsedEvents ends a repeated handler that sends messages or sets timers without end.
+const maxRehearsedEvents = 50_000
 
 // Cue must be called with the event of a handler that is about to run. It returns a function that repeats the handler on any
 // process and disk, in a world of its own. The handler sees the same clocks, random numbers and settings, but no pending timer.
@@ -18,20 +18,20 @@ func (r rehearsal) Cue(e *Event) func(Process, []Stored) Handled {
 	input := e.Value
 	now := w.now
 	saved := w.nodes[id]
-	lies := slices.Clone(w.net.lying.now)
-	var clocks cold
+	lies := slices.Clone(w.net.byzantine.active)
+	var clocks coldState
 	if x := w.cold[id]; x != nil {
-		clocks = cold{clock: x.clock, wallClock: x.wallClock, step: x.step}
+		clocks = coldState{clock: x.clock, wallClock: x.wallClock, wallOffset: x.wallOffset}
 	}
 	return func(p Process, disk []Stored) Handled {
 		s, err := NewSolo(Config{Nodes: w.cfg.Nodes, Servers: w.cfg.Servers, New: w.cfg.New}, id)
 		if err != nil {
 			return Handled{Err: err}
 		}
-		s.w.cfg.Limits.Pending = mostRehearsedEvents
+		s.w.cfg.Limits.Pending = maxRehearsedEvents
 		s.w.now = now
 		s.w.settings = w.settings
-		s.w.net.lying.now = lies
+		s.w.net.byzantine.active = lies
 		*s.w.coldOf(id) = clocks
 		for _, x := range disk {
 			s.w.cold[id].store.data.put(x.Key, x.Value, seal{})
@@ -39,8 +39,8 @@ func (r rehearsal) Cue(e *Event) func(Process, []Stored) Handled {
 		n := &s.w.nodes[id]
 		*n = node{ambient: saved.ambient, proc: p, rand: saved.rand, incarnation: saved.incarnation}
 		n.status = statusUp | saved.status&statusClock
-		n.inspect()
-		s.handled.Err = s.w.interfere(id, func() { n.handle(s.w.beginHandler(id), kind, from, input) })
+		n.cacheInterfaces()
+		s.handled.Err = s.w.betweenEvents(id, func() { n.handle(s.w.beginHandler(id), kind, from, input) })
 		return s.handled
 	}
 }
@@ -67,7 +67,7 @@ func (r rehearsal) Disk(id NodeID) []Stored {
 		return nil
 	}
 	disk := slices.Clone(x.store.data.items)
-	for _, pending := range slices.Concat(x.store.cached, x.store.flight) {
+	for _, pending := range slices.Concat(x.store.cached, x.store.inFlight) {
 		disk = append(disk, Stored{Key: pending.key, Value: pending.value})
 	}
 	return disk

@@ -2,17 +2,17 @@ package sim
 
 import "fmt"
 
-// stage says how far a message has come at its receiver. A message that had to wait is not checked twice for the same fault.
-type stage uint8
+// deliveryStage says how far a message has come at its receiver. A message that had to wait is not checked twice for the same fault.
+type deliveryStage uint8
 
 const (
-	arriving      stage = iota
-	arrivedBefore       // the receiver was paused when the message arrived
-	workedOn            // a slow receiver has finished working on the message
+	arriving      deliveryStage = iota
+	arrivedBefore               // the receiver was paused when the message arrived
+	workedOn                    // a slow receiver has finished working on the message
 )
 
 // deliver passes the message in slot i to its receiver, unless a fault prevents that.
-func (w *World) deliver(i uint32, s *slot, reached stage) {
+func (w *World) deliver(i uint32, s *slot, reached deliveryStage) {
 	if w.net.order != nil && w.yieldsToBacklog(i, s.to, reached) {
 		return
 	}
@@ -22,12 +22,12 @@ func (w *World) deliver(i uint32, s *slot, reached stage) {
 		return
 	}
 	w.totals.countDelivery()
-	w.totals.digest.add(uint64(w.now), s.delivery(), s.origin())
+	w.totals.digest.add(uint64(w.now), s.deliveryWord(), s.originWord())
 	if w.slow.onDelivery {
 		w.inspectDelivery(i, s)
 	}
-	m := *s // take may free the slot
-	w.take(i)
+	m := *s // popEvent may free the slot
+	w.popEvent(i)
 	env := w.beginHandler(m.to)
 	if m.kind == slotWords && n.words != nil {
 		n.words.ReceiveWords(env, m.from, m.words)
@@ -48,7 +48,7 @@ func (w *World) canDeliverDirectly(s *slot) bool {
 // deliverDirectly is what remains of deliver if canDeliverDirectly holds.
 func (w *World) deliverDirectly(i uint32, s *slot) {
 	w.totals.countDelivery()
-	w.totals.digest.add(uint64(w.now), s.delivery(), s.origin())
+	w.totals.digest.add(uint64(w.now), s.deliveryWord(), s.originWord())
 	w.pending.vacated = i
 	env := &w.step.env
 	env.reset(s.to)
@@ -72,24 +72,24 @@ func (t *totals) countDelivery() {
 }
 
 // admit reports whether the receiver can handle a message now. If not, admit drops the message or makes it wait.
-func (w *World) admit(i uint32, s *slot, reached stage) bool {
+func (w *World) admit(i uint32, s *slot, reached deliveryStage) bool {
 	status := w.nodes[s.to].status
 	impaired := status&statusImpaired != 0
 	onNetwork := reached == arriving && s.from != s.to
 	switch {
 	case status&statusUp == 0:
 		w.dropArriving(i, Dead)
-	case onNetwork && w.severed(s.from, s.to):
+	case onNetwork && w.isPartitioned(s.from, s.to):
 		w.dropArriving(i, Partition)
-	case onNetwork && impaired && w.omitted(receiving, s):
+	case onNetwork && impaired && w.omits(receiving, s):
 		w.dropArriving(i, Omission)
 	case status&statusProcessor != 0 && reached == arriving:
-		w.offer(i, s)
+		w.enqueueMessage(i, s)
 	case status&statusPaused != 0:
-		w.holdBack(i, s.to)
-	case impaired && reached != workedOn && status&statusProcessor == 0 && w.cold[s.to].server.work > 0:
-		w.detach(i)
-		w.queueUp(s.to, job{slot: i})
+		w.addToBacklog(i, s.to)
+	case impaired && reached != workedOn && status&statusProcessor == 0 && w.cold[s.to].jobs.handlerTime > 0:
+		w.popKeepingSlot(i)
+		w.enqueueJob(s.to, job{slot: i})
 	default:
 		return true
 	}
@@ -101,8 +101,8 @@ func (w *World) inspectDelivery(i uint32, m *slot) {
 	v := m.message()
 	if w.cfg.Strict {
 		sealed := w.pending.seals[i]
-		w.totals.content.add(uint64(uint32(m.to)), sealed.print, uint64(w.now))
-		if w.broken(sealed) {
+		w.totals.content.add(uint64(uint32(m.to)), sealed.hash, uint64(w.now))
+		if w.isModified(sealed) {
 			w.blame(m.to)
 			panic(misuse{fmt.Sprintf("message %v (%T) was changed after it was sent: messages are immutable",
 				MessageName{m.from, m.to, uint64(m.k)}, v)})
@@ -116,6 +116,6 @@ func (w *World) inspectDelivery(i uint32, m *slot) {
 // dropArriving records that the message in slot i was lost on arrival.
 func (w *World) dropArriving(i uint32, c Cause) {
 	m := w.pending.slots[i]
-	w.take(i)
+	w.popEvent(i)
 	w.drop(&m, c, w.now)
 }

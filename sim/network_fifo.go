@@ -54,8 +54,8 @@ func (w *World) orderedBarrier(from, to NodeID, barrier Time) Time {
 			return barrier
 		}
 		barrier = earlier.barrier
-		if store := &w.cold[from].store; barrier == whenThereIsRoom && !store.full {
-			barrier = max(store.last, w.now, 1) // 0 would mean no barrier
+		if store := &w.cold[from].store; barrier == untilDiskHasSpace && !store.full {
+			barrier = max(store.lastDurableAt, w.now, 1) // 0 would mean no barrier
 		}
 	}
 	w.net.order.unsent[link] = unsentMessages{earlier.count + 1, barrier}
@@ -80,7 +80,7 @@ func (o *linkOrder) delay(from, to NodeID, now Time, d time.Duration) time.Durat
 
 // yieldsToBacklog requeues the message in slot i if it arrives at the instant at which its receiver resumes, ahead of
 // messages that have waited. It reports whether it did.
-func (w *World) yieldsToBacklog(i uint32, to NodeID, reached stage) bool {
+func (w *World) yieldsToBacklog(i uint32, to NodeID, reached deliveryStage) bool {
 	backlog := &w.net.order.backlog[to]
 	if *backlog == 0 {
 		return false
@@ -89,7 +89,7 @@ func (w *World) yieldsToBacklog(i uint32, to NodeID, reached stage) bool {
 		*backlog--
 		return false
 	}
-	w.detach(i)
-	w.pending.queue.push(key{uint64(w.now), w.rank(i)})
+	w.popKeepingSlot(i)
+	w.pending.queue.push(key{uint64(w.now), w.nextRank(i)})
 	return true
 }

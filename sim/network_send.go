@@ -15,12 +15,12 @@ type networkState struct {
 	linkCounts       []uint32          // with few nodes, indexed by from*nodes+to
 	sparseLinkCounts map[uint64]uint32 // with many nodes, keyed by from<<32|to
 
-	toDrop   map[MessageName]struct{} // Config.Drop
-	cuts     []*activeCut
-	held     []heldMessage // caught by a Hold and not released yet
-	released []heldMessage // empty; releaseMessages reuses its memory
-	lying    lying
-	order    *linkOrder // nil unless the world keeps links FIFO
+	toDrop    map[MessageName]struct{} // Config.Drop
+	cuts      []*activeCut
+	held      []heldMessage // caught by a Hold and not released yet
+	released  []heldMessage // empty; releaseMessages reuses its memory
+	byzantine byzantineState
+	order     *linkOrder // nil unless the world keeps links FIFO
 
 	// These are the arguments of Network.Route, which would otherwise be allocated for each message.
 	packet Packet
@@ -29,14 +29,14 @@ type networkState struct {
 
 func newNetworkState(cfg *Config) networkState {
 	n := networkState{
-		model:   cloneNetwork(cfg.Network),
-		randKey: NewRand(cfg.Seed, forNetwork).key,
-		lying:   newLying(cfg.Liars),
-		order:   newLinkOrder(cfg),
-		packet:  Packet{Seed: cfg.Seed},
+		model:     cloneNetwork(cfg.Network),
+		randKey:   NewRand(cfg.Seed, forNetwork).key,
+		byzantine: newByzantineState(cfg.Liars),
+		order:     newLinkOrder(cfg),
+		packet:    Packet{Seed: cfg.Seed},
 	}
 	n.undisturbed = n.model
-	if cfg.Naming == PerLink && cfg.Nodes <= denseLinks {
+	if cfg.Naming == PerLink && cfg.Nodes <= maxDenseNodes {
 		n.linkCounts = make([]uint32, cfg.Nodes*cfg.Nodes)
 	} else if cfg.Naming == PerLink {
 		n.sparseLinkCounts = map[uint64]uint32{}
@@ -50,41 +50,41 @@ func newNetworkState(cfg *Config) networkState {
 	return n
 }
 
-// launch sends the message in slot i: it numbers the message, routes it through the network and queues its copies.
-func (w *World) launch(i uint32, from, to NodeID) {
+// transmit sends the message in slot i: it numbers the message, routes it through the network and queues its copies.
+func (w *World) transmit(i uint32, from, to NodeID) {
 	s := &w.pending.slots[i]
 	w.totals.records++
 	w.totals.stats.Sent++
 	s.from, s.to, s.copy, s.link = from, to, 0, w.totals.records
-	s.k = w.number(from, to)
+	s.k = w.nextMessageNumber(from, to)
 	if w.slow.onSend && !w.inspectSend(i, s) {
 		return
 	}
 	if from == to {
-		w.schedule(i, s, 0)
+		w.scheduleArrival(i, s, 0)
 		return
 	}
-	if len(w.net.lying.now) > 0 {
+	if len(w.net.byzantine.active) > 0 {
 		w.route(i)
 		return
 	}
 
 	// The rest is route without lies, with fast paths for the default network and for a message with one intact copy.
 	if d, ok := w.net.model.(ConstantDelay); ok && d >= 0 {
-		w.schedule(i, s, time.Duration(d))
+		w.scheduleArrival(i, s, time.Duration(d))
 		return
 	}
 	w.step.rand = w.messageRand(from, to, s.k)
 	copies := w.net.model.Route(w.net.copies[:0], w.packetOf(s), &w.step.rand)
 	if len(copies) == 1 && copies[0].Cause == Delivered && copies[0].Altered == nil && copies[0].Delay >= 0 {
 		if w.cfg.Shuffle || w.pending.queue.radix != nil {
-			w.schedule(i, s, copies[0].Delay)
+			w.scheduleArrival(i, s, copies[0].Delay)
 		} else { // schedule, inlined
-			w.pending.queue.tree.set(i, key{uint64(w.now.Add(copies[0].Delay)), w.rank(i)})
+			w.pending.queue.tree.set(i, key{uint64(w.now.Add(copies[0].Delay)), w.nextRank(i)})
 		}
 		return
 	}
-	w.scatter(i, copies)
+	w.scheduleCopies(i, copies)
 }
 
 // route passes the message in slot i to the network and queues its copies.
@@ -93,10 +93,10 @@ func (w *World) route(i uint32) {
 	p := w.packetOf(s)
 	w.step.rand = w.messageRand(s.from, s.to, s.k)
 	if w.liesNow(s.from) {
-		w.deceive(i, p)
+		w.applyLiars(i, p)
 		return
 	}
-	w.scatter(i, w.net.model.Route(w.net.copies[:0], p, &w.step.rand))
+	w.scheduleCopies(i, w.net.model.Route(w.net.copies[:0], p, &w.step.rand))
 }
 
 // packetOf returns the message in s as the network sees it. The packet is reused for every message.
@@ -131,18 +131,18 @@ func (w *World) inspectSend(i uint32, s *slot) bool {
 	if w.step.withheld || len(w.net.toDrop) > 0 && w.net.isToDrop(s) {
 		w.step.withheld = false
 		w.drop(s, Edited, w.now)
-	} else if len(w.net.cuts) > 0 && w.severed(s.from, s.to) {
+	} else if len(w.net.cuts) > 0 && w.isPartitioned(s.from, s.to) {
 		w.drop(s, Partition, w.now)
-	} else if len(w.faults.conditions) > 0 && w.omitted(sending, s) {
+	} else if len(w.faults.conditions) > 0 && w.omits(sending, s) {
 		w.drop(s, Omission, w.now)
 	} else if len(w.faults.conditions) == 0 || !w.intercepted(i) {
 		if w.net.order == nil {
 			return true
 		}
-		w.route(i) // the fast paths of launch do not keep the order
+		w.route(i) // the fast paths of transmit do not keep the order
 		return false
 	}
-	w.unalloc(i)
+	w.unallocSlot(i)
 	return false
 }
 
@@ -162,8 +162,8 @@ const (
 	kStep    = 0xa54ff53a5f1d36f1
 )
 
-// scatter queues the copies of the message in slot i when the network returned anything other than one ordinary copy.
-func (w *World) scatter(i uint32, copies []Copy) {
+// scheduleCopies queues the copies of the message in slot i when the network returned anything other than one ordinary copy.
+func (w *World) scheduleCopies(i uint32, copies []Copy) {
 	m := w.pending.slots[i]
 	if len(copies) == 0 {
 		w.drop(&m, Loss, w.now)
@@ -186,7 +186,7 @@ func (w *World) scatter(i uint32, copies []Copy) {
 			continue
 		}
 		if !free {
-			i = w.alloc()
+			i = w.allocSlot()
 		}
 		free = false
 		s := &w.pending.slots[i]
@@ -203,18 +203,18 @@ func (w *World) scatter(i uint32, copies []Copy) {
 		if w.net.order != nil {
 			c.Delay = w.net.order.delay(m.from, m.to, w.now, c.Delay)
 		}
-		w.schedule(i, s, c.Delay)
+		w.scheduleArrival(i, s, c.Delay)
 	}
 	if free {
-		w.unalloc(i)
+		w.unallocSlot(i)
 	}
 }
 
-// schedule queues the arrival of the message in slot i.
-func (w *World) schedule(i uint32, s *slot, d time.Duration) {
-	rank := w.rank(i)
+// scheduleArrival queues the arrival of the message in slot i.
+func (w *World) scheduleArrival(i uint32, s *slot, d time.Duration) {
+	rank := w.nextRank(i)
 	if w.cfg.Shuffle {
-		rank = w.tie(uint64(uint32(s.from))<<32|uint64(uint32(s.to)), uint64(s.k)<<8|uint64(s.copy), i)
+		rank = w.shuffledRank(uint64(uint32(s.from))<<32|uint64(uint32(s.to)), uint64(s.k)<<8|uint64(s.copy), i)
 	}
 	k := key{uint64(w.now.Add(d)), rank}
 	if w.pending.queue.radix == nil {
@@ -224,8 +224,8 @@ func (w *World) schedule(i uint32, s *slot, d time.Duration) {
 	}
 }
 
-// number returns the sequence number (MessageName.K) of the next message from one node to another.
-func (w *World) number(from, to NodeID) uint32 {
+// nextMessageNumber returns the sequence number (MessageName.K) of the next message from one node to another.
+func (w *World) nextMessageNumber(from, to NodeID) uint32 {
 	switch {
 	case w.net.linkCounts != nil:
 		l := &w.net.linkCounts[int(from)*len(w.nodes)+int(to)]

@@ -73,12 +73,12 @@ func five(id sim.NodeID) sim.Process {
 	return acts{}
 }
 
-var rough = lossy{max: 5, loss: .1, dup: .1, noise: true}
+var unreliable = lossy{max: 5, loss: .1, dup: .1, noise: true}
 
 func TestAnIdleNodeChangesNoFate(t *testing.T) {
 	for _, naming := range []sim.Naming{sim.PerLink, sim.PerSender} {
 		for seed := range uint64(3) {
-			cfg := sim.Config{Seed: seed, Nodes: 5, New: five, Network: rough, Naming: naming}
+			cfg := sim.Config{Seed: seed, Nodes: 5, New: five, Network: unreliable, Naming: naming}
 			before := fateTable(t, cfg)
 			require.Greater(t, len(before), 2500)
 			cfg.Nodes = 6
@@ -102,7 +102,7 @@ func TestDroppingAMessageChangesNoOtherFate(t *testing.T) {
 		}
 	}
 	for seed := range uint64(3) {
-		cfg := sim.Config{Seed: seed, Nodes: 6, New: chatty, Network: rough}
+		cfg := sim.Config{Seed: seed, Nodes: 6, New: chatty, Network: unreliable}
 		want := fateTable(t, cfg)
 		dropped := sim.MessageName{From: 2, To: 5, K: 1}
 		another := sim.MessageName{From: 1, To: 3, K: 7} // the receiver is not idle, but ignores messages
@@ -122,7 +122,7 @@ func TestDroppingAMessageChangesNoOtherFate(t *testing.T) {
 // Above 1,024 nodes, message counters are kept in a map instead of an array. Message numbers and outcomes stay the
 // same.
 func TestSparseNumberingEqualsDense(t *testing.T) {
-	cfg := sim.Config{Seed: 5, Nodes: 1024, New: five, Network: rough}
+	cfg := sim.Config{Seed: 5, Nodes: 1024, New: five, Network: unreliable}
 	dense := fateTable(t, cfg)
 	cfg.Nodes = 1025
 	require.Equal(t, dense, fateTable(t, cfg))
@@ -227,7 +227,7 @@ func TestWhatANetworkCanDoToAMessage(t *testing.T) {
 				require.NoError(t, w.Inject(0, 1, "m"))
 				r := w.Run()
 				require.Equal(t, sim.Pass, r.Verdict)
-				require.Equal(t, tt.want, story(rec.of(sim.Deliver, sim.Drop)))
+				require.Equal(t, tt.want, summary(rec.of(sim.Deliver, sim.Drop)))
 				require.Equal(t, tt.stats, r.Stats)
 				for _, e := range rec.of(sim.Deliver, sim.Drop) {
 					require.Equal(t, rec.of(sim.Send)[0].ID, e.Link)

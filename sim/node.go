@@ -10,16 +10,16 @@ type node struct {
 	words       WordReceiver // proc, if it implements WordReceiver
 	rand        Rand
 	sent        uint32 // PerSender: messages sent
-	spare       uint32 // 1 + the slot of a canceled timer that is still queued and can be reused; 0 for none
+	spareTimer  uint32 // 1 + the slot of a canceled timer that is still queued and can be reused; 0 for none
 	incarnation uint32
 	status      uint8
 	wrapped     bool   // proc is a Wrapper
 	timer       uint16 // the slot of the latest timer, as a hint for prefetching
 }
 
-// inspect caches which interfaces a new process implements. A type assertion at every event is slow, especially in
+// cacheInterfaces caches which interfaces a new process implements. A type assertion at every event is slow, especially in
 // WebAssembly.
-func (n *node) inspect() {
+func (n *node) cacheInterfaces() {
 	n.words, _ = n.proc.(WordReceiver)
 	_, n.wrapped = n.proc.(Wrapper)
 }
@@ -38,25 +38,25 @@ func (n *node) hasProcessor() bool { return n.status&statusProcessor != 0 }
 // isHealthy reports whether the node is up, and neither a fault nor a processor affects how it handles events.
 func (n *node) isHealthy() bool { return n.status&^statusClock == statusUp }
 
-// cold is the per-node state that only some nodes need.
-type cold struct {
-	clock     Clock
-	wallClock WallClock // clock, if it implements WallClock
-	step      Local     // sum of the wall clock's steps
-	store     storage
-	waiting   []uint32 // slots of events held back while paused
-	armed     int      // statusArmed: the number of effects before the crash
-	server    server
-	processor *processor // nil unless statusProcessor is set
-	slowness  float64    // the slowdown factor from Slow; 0 means 1
-	failing   float64    // the probability that a request fails, from FailRequests
-	failed    Time       // when the node last crashed, if Config.FailStop is set
-	omitted   bool       // see View.Omitted
+// coldState is the per-node state that only some nodes need.
+type coldState struct {
+	clock       Clock
+	wallClock   WallClock // clock, if it implements WallClock
+	wallOffset  Local     // sum of the wall clock's steps
+	store       storage
+	backlog     []uint32 // slots of events held back while paused
+	crashAfter  int      // statusArmed: the number of effects before the crash
+	jobs        jobQueue
+	processor   *processor // nil unless statusProcessor is set
+	slowFactor  float64    // the slowdown factor from Slow; 0 means 1
+	failureRate float64    // the probability that a request fails, from FailRequests
+	crashedAt   Time       // when the node last crashed, if Config.FailStop is set
+	omitted     bool       // see View.Omitted
 }
 
-func (w *World) coldOf(id NodeID) *cold {
+func (w *World) coldOf(id NodeID) *coldState {
 	if w.cold[id] == nil {
-		w.cold[id] = &cold{}
+		w.cold[id] = &coldState{}
 		w.anyCold = true
 	}
 	return w.cold[id]
@@ -80,11 +80,11 @@ func (w *World) peersOf(id NodeID) []NodeID {
 // boot runs the first Init of a node.
 func (w *World) boot(id NodeID) {
 	w.booted++
-	w.start(id)
+	w.startProcess(id)
 }
 
-// start creates a node's process and runs its Init.
-func (w *World) start(id NodeID) {
+// startProcess creates a node's process and runs its Init.
+func (w *World) startProcess(id NodeID) {
 	n := &w.nodes[id]
 	w.blame(id)
 	n.ambient = ambientNode{}
@@ -93,10 +93,10 @@ func (w *World) start(id NodeID) {
 	if n.proc == nil {
 		panic(misuse{fmt.Sprintf("Config.New(%v) returned nil, want a Process", id)})
 	}
-	n.inspect()
+	n.cacheInterfaces()
 	n.status |= statusUp
 	w.totals.handlers++
-	w.mark(Event{Kind: Init, Node: id})
+	w.recordEvent(Event{Kind: Init, Node: id})
 	env := w.beginHandler(id)
 	n.proc.Init(env)
 	w.step.ambient.leave()

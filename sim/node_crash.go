@@ -9,14 +9,14 @@ func (w *World) crash(id NodeID) {
 	if n.hasProcessor() {
 		w.crashProcessor(id)
 	}
-	stop(n.proc)
-	n.proc, n.words, n.spare = nil, nil, 0
+	stopScript(n.proc)
+	n.proc, n.words, n.spareTimer = nil, nil, 0
 	n.status &= statusClock | statusImpaired | statusProcessor
 	w.totals.stats.Crashes++
-	w.mark(Event{Kind: Crashed, Node: id})
+	w.recordEvent(Event{Kind: Crashed, Node: id})
 	if w.cfg.FailStop != nil {
-		w.coldOf(id).failed = w.now
-		w.announce(id)
+		w.coldOf(id).crashedAt = w.now
+		w.notifyMonitors(id)
 	}
 	if w.observers.badges != nil {
 		w.observers.badges[id] = badge{}
@@ -26,14 +26,14 @@ func (w *World) crash(id NodeID) {
 		return
 	}
 	w.settleWrites(id)
-	waiting := append(w.abandon(id), x.waiting...)
-	x.waiting = nil
+	waiting := append(w.dropJobs(id), x.backlog...)
+	x.backlog = nil
 	for _, i := range waiting {
 		if s := &w.pending.slots[i]; s.kind == slotDead {
-			w.forget(i, s)
+			w.releaseTimerRef(i, s)
 		} else {
 			m := *s
-			w.release(i)
+			w.freeSlot(i)
 			w.drop(&m, Dead, w.now)
 		}
 	}
@@ -49,15 +49,15 @@ func (w *World) recoverNode(id NodeID) {
 	}
 	n.incarnation++
 	w.noteRestart(id)
-	if w.faults.roles.noted {
-		w.faults.roles.held[id] = held{}
+	if w.faults.roles.tracked {
+		w.faults.roles.held[id] = heldRole{}
 	}
-	w.mark(Event{Kind: Recovered, Node: id})
-	w.start(id)
+	w.recordEvent(Event{Kind: Recovered, Node: id})
+	w.startProcess(id)
 }
 
-// stop releases the coroutine of a Script, which may be p itself or a process that p wraps.
-func stop(p Process) {
+// stopScript releases the coroutine of a Script, which may be p itself or a process that p wraps.
+func stopScript(p Process) {
 	for p != nil {
 		if s, ok := p.(*script); ok {
 			s.stop()

@@ -41,7 +41,7 @@ func TestCrashLosesVolatileStateAndRecoverStartsAnew(t *testing.T) {
 	send("d")
 	require.Equal(t, 2, made)
 	require.Equal(t, "note n0 start 0; note n0 a is message 1; note n0 b is message 2; crash n0; drop nobody c; recover n0; note n0 start 1; note n0 d is message 1",
-		story(rec.of(sim.Note, sim.Crashed, sim.Recovered, sim.Drop)))
+		summary(rec.of(sim.Note, sim.Crashed, sim.Recovered, sim.Drop)))
 	require.Equal(t, sim.Dead, rec.of(sim.Drop)[0].Cause)
 	require.Equal(t, uint64(1), w.View().Stats().Crashes)
 }
@@ -79,7 +79,7 @@ func TestCrashAfterTheKthEffect(t *testing.T) {
 				for _, e := range effects[:min(k, len(effects))] {
 					want += "; " + e
 				}
-				require.Equal(t, want+"; crash n0", story(lane0(rec.of(sim.Send, sim.Deliver, sim.Persist, sim.Note, sim.WallStepped, sim.Crashed, sim.Timeout))))
+				require.Equal(t, want+"; crash n0", summary(lane0(rec.of(sim.Send, sim.Deliver, sim.Persist, sim.Note, sim.WallStepped, sim.Crashed, sim.Timeout))))
 				require.False(t, w.View().Up(0))
 			})
 		}
@@ -108,7 +108,7 @@ func TestCrashDuringInit(t *testing.T) {
 	}}
 	plan := sim.Schedule{{Time: 1, Action: sim.Crash{}}, {Time: 2, Action: sim.CrashDuring{After: 1}}, {Time: 3, Action: sim.Recover{}}}
 	run(t, sim.Config{Nodes: 1, New: each(p), Faults: []sim.Fault{plan}, Observers: []sim.Observer{&rec}})
-	require.Equal(t, "crash n0; recover n0; note n0 first; note n0 second", story(rec.of(sim.Note, sim.Crashed, sim.Recovered)),
+	require.Equal(t, "crash n0; recover n0; note n0 first; note n0 second", summary(rec.of(sim.Note, sim.Crashed, sim.Recovered)),
 		"a node that is down cannot be armed")
 }
 

@@ -18,7 +18,7 @@ func (e *Env) Failed(id NodeID) bool {
 		panic(misuse{"Env.Failed needs Config.FailStop: without it, a crashed node looks the same as a slow one"})
 	}
 	n := w.node(id)
-	return int(id) < w.booted && n.status&statusUp == 0 && w.now.Sub(w.coldOf(id).failed) >= w.cfg.FailStop.Within
+	return int(id) < w.booted && n.status&statusUp == 0 && w.now.Sub(w.coldOf(id).crashedAt) >= w.cfg.FailStop.Within
 }
 
 // Monitor is a process that is notified of fail-stop crashes, much as a connection reset would notify it.
@@ -31,17 +31,17 @@ type Down struct{ Node NodeID }
 
 func (d Down) String() string { return d.Node.String() + " is down" }
 
-// announce notifies the monitors of a crashed node.
-func (w *World) announce(crashed NodeID) {
+// notifyMonitors notifies the monitors of a crashed node.
+func (w *World) notifyMonitors(crashed NodeID) {
 	for id := range NodeID(len(w.nodes)) {
 		if m, ok := (View{w}).Process(id).(Monitor); ok && m.Monitors(crashed) {
-			w.setTimer(id, w.shown(id, w.cfg.FailStop.Within), Down{crashed})
+			w.setTimer(id, w.localDuration(id, w.cfg.FailStop.Within), Down{crashed})
 		}
 	}
 }
 
-// shown converts d from true time to a duration on the node's clock, so that waiting for the result takes at least d.
-func (w *World) shown(id NodeID, d time.Duration) time.Duration {
+// localDuration converts d from true time to a duration on the node's clock, so that waiting for the result takes at least d.
+func (w *World) localDuration(id NodeID, d time.Duration) time.Duration {
 	if w.nodes[id].status&statusClock == 0 {
 		return d
 	}

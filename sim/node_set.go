@@ -14,13 +14,13 @@ func (w *World) setOf(ids []NodeID) nodeSet {
 	return s
 }
 
-// someOf returns the set of the listed nodes. A nil list gives a nil set, which means all nodes.
-func (w *World) someOf(ids []NodeID) nodeSet {
+// setOrAll returns the set of the listed nodes. A nil list gives a nil set, which means all nodes.
+func (w *World) setOrAll(ids []NodeID) nodeSet {
 	if ids == nil {
 		return nil
 	}
 	return w.setOf(ids)
 }
 
-// in reports whether the set contains a node. A nil set contains every node.
-func (s nodeSet) in(id NodeID) bool { return s == nil || s.has(id) }
+// matches reports whether the set contains a node. A nil set contains every node.
+func (s nodeSet) matches(id NodeID) bool { return s == nil || s.has(id) }

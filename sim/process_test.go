@@ -102,8 +102,8 @@ func line(e *sim.Event) string {
 		e.ID, e.Time, e.Kind, e.Node, e.Local, e.Wall, e.From, e.To, e.K, e.Copy, e.Cause, e.At, e.Link, e.Value, e.Text, e.Step, e.Fate)
 }
 
-// story summarizes events by listing the kind, node and value of each.
-func story(events []sim.Event) string {
+// summary summarizes events by listing the kind, node and value of each.
+func summary(events []sim.Event) string {
 	var parts []string
 	for _, e := range events {
 		parts = append(parts, strings.TrimSuffix(fmt.Sprintf("%v %v %v", e.Kind, e.Node, e.Value), " <nil>"))

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// processor is the run-time state of a node's [Processor]. It extends the node's server (processor_queue.go), which
+// processor is the run-time state of a node's [Processor]. It extends the node's jobQueue (processor_queue.go), which
 // keeps the queue of events and schedules the end of each job.
 type processor struct {
 	model    Processor
@@ -14,7 +14,7 @@ type processor struct {
 	usage    Usage  // Busy counts up to since
 	started  uint64 // the number of jobs so far, which keys their random streams
 
-	outbox   []job // sends and charges, which go before the server's queue
+	outbox   []job // sends and charges, which go before the jobQueue
 	outgoing bool  // the current job is the first of the outbox, not of the queue
 	handling bool  // a handler is due at this instant; no job may start before it, since its sends come first
 
@@ -39,9 +39,9 @@ const afterProcessor Time = -1
 // forProcessor is the purpose key of the jobs' random streams.
 const forProcessor = forCondition + 1
 
-// giveProcessors applies Config.Processor. It reports the problems of the first invalid processor, since the other nodes
+// initProcessors applies Config.Processor. It reports the problems of the first invalid processor, since the other nodes
 // usually repeat them.
-func (w *World) giveProcessors() error {
+func (w *World) initProcessors() error {
 	if w.cfg.Processor == nil {
 		return nil
 	}
@@ -71,11 +71,11 @@ func validateProcessor(p Processor) (err error) {
 
 // isWorking reports whether a node is spending time on a job now.
 func (w *World) isWorking(id NodeID) bool {
-	return w.cold[id].server.busy && w.nodes[id].status&statusPaused == 0
+	return w.cold[id].jobs.busy && w.nodes[id].status&statusPaused == 0
 }
 
-// offer adds the arriving message in slot i to its receiver's queue, or drops the message if the queue is full.
-func (w *World) offer(i uint32, s *slot) {
+// enqueueMessage adds the arriving message in slot i to its receiver's queue, or drops the message if the queue is full.
+func (w *World) enqueueMessage(i uint32, s *slot) {
 	p := w.cold[s.to].processor
 	if p.capacity > 0 && p.usage.Queued >= p.capacity && s.from != s.to {
 		p.usage.Dropped++
@@ -83,14 +83,14 @@ func (w *World) offer(i uint32, s *slot) {
 		return
 	}
 	p.usage.Queued++
-	w.detach(i)
-	w.queueUp(s.to, job{slot: i})
+	w.popKeepingSlot(i)
+	w.enqueueJob(s.to, job{slot: i})
 }
 
 // queueSend makes a job of sending the message in slot i.
 func (w *World) queueSend(i uint32, from, to NodeID) {
-	w.keepUnsent(i, from, to)
-	w.setAside(i)
+	w.markUnsent(i, from, to)
+	w.keepOutOfQueue(i)
 	w.addToOutbox(from, job{slot: i})
 }
 
@@ -98,7 +98,7 @@ func (w *World) addToOutbox(id NodeID, j job) {
 	p := w.cold[id].processor
 	j.arrived = w.now
 	p.outbox = append(p.outbox, j)
-	w.wake(id)
+	w.startJobIfIdle(id)
 }
 
 // beginJob selects the processor's next job, and returns how long it will take.
@@ -106,19 +106,19 @@ func (w *World) beginJob(id NodeID) time.Duration {
 	x := w.cold[id]
 	p := x.processor
 	p.outgoing = len(p.outbox) > 0
-	p.factor = max(x.slowness, 1)
+	p.factor = max(x.slowFactor, 1)
 	p.since = w.now
 	p.spent = 0
 	p.added = 0
 	if p.outgoing {
 		return p.slowed(w.costOf(id, p.outbox[0]))
 	}
-	j := x.server.queue[0]
-	if j.link == 0 {
+	j := x.jobs.queue[0]
+	if j.timerSet == 0 {
 		p.usage.Queued--
 	}
-	p.added = x.server.work
-	return min(p.slowed(w.costOf(id, j)), longest-1) + p.added // the sum cannot overflow
+	p.added = x.jobs.handlerTime
+	return min(p.slowed(w.costOf(id, j)), maxJobTime-1) + p.added // the sum cannot overflow
 }
 
 // slowed returns how long work takes at the processor's current speed.
@@ -185,7 +185,7 @@ func (p *processor) finish(j job, kind Kind, now Time) {
 // finishIncoming ends the work on a message or timer, whose handler runs next.
 func (p *processor) finishIncoming(j job, now Time) {
 	kind := Deliver
-	if j.link != 0 {
+	if j.timerSet != 0 {
 		kind = Timeout
 	}
 	p.finish(j, kind, now)
@@ -207,7 +207,7 @@ func (w *World) finishOutgoing(id NodeID) {
 		w.checkUnsent(j.slot)
 		s := &w.pending.slots[j.slot]
 		s.kind -= slotSend - slotMessage
-		w.launchLate(j.slot, id, s.to)
+		w.transmitLate(j.slot, id, s.to)
 	}
 	p.finished = finishedJob{} // a handler's own notes are not jobs
 }
@@ -223,14 +223,14 @@ func (p *processor) addTimes(e *Event) {
 // changeSpeed applies a node's new slowdown to the rest of its current job.
 func (w *World) changeSpeed(id NodeID) {
 	x := w.cold[id]
-	v := &x.server
+	v := &x.jobs
 	p := x.processor
-	factor := max(x.slowness, 1)
-	healed := max(p.added-v.work, 0) // this work comes last, and is no longer needed
+	factor := max(x.slowFactor, 1)
+	healed := max(p.added-v.handlerTime, 0) // this work comes last, and is no longer needed
 	if !v.busy || factor == p.factor && healed == 0 {
 		return
 	}
-	left := v.left
+	left := v.remaining
 	if w.isWorking(id) {
 		left = v.due.Sub(w.now)
 	}
@@ -238,26 +238,26 @@ func (w *World) changeSpeed(id NodeID) {
 	p.factor = factor
 	p.added -= healed
 	if !w.isWorking(id) {
-		v.left = left
+		v.remaining = left
 		return
 	}
 	v.due = min(w.now.Add(left), Never-1)
-	w.expect(id)
+	w.scheduleJobEnd(id)
 }
 
 // resumeProcessor continues after a pause. Events that arrived meanwhile are in the queue already. The node's backlog can
 // only hold an event whose work ended at the instant of the pause.
 func (w *World) resumeProcessor(id NodeID) {
 	x := w.cold[id]
-	v := &x.server
-	w.handleWaiting(id)
+	v := &x.jobs
+	w.scheduleBacklog(id)
 	v.due = w.now
 	if v.busy {
-		v.due = min(w.now.Add(v.left), Never-1)
+		v.due = min(w.now.Add(v.remaining), Never-1)
 	}
 	x.processor.since = w.now
 	x.processor.handling = !v.busy
-	w.expect(id)
+	w.scheduleJobEnd(id)
 }
 
 // crashProcessor discards the outbox in a crash. It must be called before the node's status changes.
@@ -269,7 +269,7 @@ func (w *World) crashProcessor(id NodeID) {
 	for _, j := range p.outbox {
 		if j.slot != noSlot {
 			w.totals.stats.Unsent++
-			w.release(j.slot)
+			w.freeSlot(j.slot)
 		}
 	}
 	p.outbox = nil

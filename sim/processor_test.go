@@ -82,7 +82,7 @@ func TestBytesTimersAndChargesTakeTime(t *testing.T) {
 	w, rec := busyWorld(t, p, sim.FixedCosts{Timer: 3 * unit, Byte: float64(unit) / sim.DefaultSize}, "a")
 	require.NoError(t, w.Run().Err)
 	require.Equal(t, "deliver n0 a; send n0 before; note n0 work 10ms; send n0 after; timeout n0",
-		story(onNode0(rec, sim.Deliver, sim.Send, sim.Note, sim.Timeout)))
+		summary(onNode0(rec, sim.Deliver, sim.Send, sim.Note, sim.Timeout)))
 	require.Equal(t, instants(1, 2, 12, 13, 16), times(onNode0(rec, sim.Deliver, sim.Send, sim.Note, sim.Timeout)))
 }
 
@@ -97,10 +97,10 @@ func TestChargeWithoutAProcessorChangesNothing(t *testing.T) {
 }
 
 func TestAFullQueueDropsOnlyMessagesFromOthers(t *testing.T) {
-	w, rec := busyWorld(t, server, sim.FixedCosts{Receive: unit, Queue: 2}, "served", "waits", "waits too", "dropped")
+	w, rec := busyWorld(t, jobQueue, sim.FixedCosts{Receive: unit, Queue: 2}, "served", "waits", "waits too", "dropped")
 	require.NoError(t, w.Inject(0, 0, "own"))
 	result := w.Run()
-	require.Equal(t, "note n0 served; note n0 waits; note n0 waits too; note n0 own", story(rec.of(sim.Note)))
+	require.Equal(t, "note n0 served; note n0 waits; note n0 waits too; note n0 own", summary(rec.of(sim.Note)))
 	require.EqualValues(t, 1, result.Stats.Dropped[sim.Overflow])
 	require.EqualValues(t, 1, usageOfFirst(w).Dropped)
 }

@@ -63,9 +63,9 @@ func (v View) isOutsider(id NodeID) bool {
 	return latest != nil && !slices.Contains(latest, id)
 }
 
-// lateShare says that a restart in the last 1/lateShare of a run is too late, whatever Property.CatchUp is. A protocol
+// lateDivisor says that a restart in the last 1/lateDivisor of a run is too late, whatever Property.CatchUp is. A protocol
 // knows its own timeouts, but only the length of the run reflects how slow the network and the disks are.
-const lateShare = 10
+const lateDivisor = 10
 
 // noteRestart records that a node restarts now.
 func (w *World) noteRestart(id NodeID) {
@@ -100,7 +100,7 @@ func (p *propertyRun) checkAwaited(v View, id NodeID) {
 
 // blocked reports whether a node is up and has yet to reach the goal. It requires EachNode.
 func (p *propertyRun) blocked(v View, id NodeID) bool {
-	if _, awaited := slices.BinarySearch(p.awaited, id); p.held && !awaited {
+	if _, awaited := slices.BinarySearch(p.awaited, id); p.decided && !awaited {
 		return false
 	}
 	return v.Up(id) && !v.Excused(id) && p.EachNode(v, id) != nil
@@ -109,7 +109,7 @@ func (p *propertyRun) blocked(v View, id NodeID) bool {
 // livenessResult returns the outcome of an Eventually property.
 func (p *propertyRun) livenessResult(w *World) PropertyResult {
 	r := PropertyResult{Name: p.Name, Mode: p.Mode}
-	holds := p.held || p.why == ErrHoldsForNow && w.status.err == nil
+	holds := p.decided || p.lastErr == ErrHoldsForNow && w.status.err == nil
 	straggler := p.straggler(w)
 	switch {
 	case straggler != Nobody:
@@ -122,8 +122,8 @@ func (p *propertyRun) livenessResult(w *World) PropertyResult {
 		r.Time = p.at
 		r.Exempt = p.exempt(View{w})
 		return r
-	case p.why != nil:
-		r.Detail = p.why.Error()
+	case p.lastErr != nil:
+		r.Detail = p.lastErr.Error()
 	}
 
 	switch late := p.lateRestart(w); {
@@ -165,7 +165,7 @@ func (p *propertyRun) exempt(v View) int {
 	count := 0
 	for id := range NodeID(v.Nodes()) {
 		_, awaited := slices.BinarySearch(p.awaited, id)
-		if !v.Up(id) && (awaited || !p.held) {
+		if !v.Up(id) && (awaited || !p.decided) {
 			count++
 		}
 	}
@@ -199,6 +199,6 @@ func (p *propertyRun) restartedLate(w *World, id NodeID) bool {
 	if w.nodes[id].incarnation == 0 {
 		return false
 	}
-	needed := max(p.CatchUp, time.Duration(w.now)/lateShare)
+	needed := max(p.CatchUp, time.Duration(w.now)/lateDivisor)
 	return w.now.Sub(w.checks.restartedAt[id]) < needed
 }

@@ -7,10 +7,10 @@ import (
 
 // checkState is the state of the properties during a run.
 type checkState struct {
-	properties   []propertyRun
-	firstUngated int       // the index of the first property without OnChange
-	versions     []version // by node, at the last check; nil unless a property sets OnChange
-	hasVersioned bool      // some process has been Versioned
+	properties      []propertyRun
+	leadingOnChange int       // the index of the first property without OnChange
+	versions        []version // by node, at the last check; nil unless a property sets OnChange
+	hasVersioned    bool      // some process has been Versioned
 
 	// running is the property that is being checked. It is nil between steps, unless that check has ended the run.
 	running *propertyRun
@@ -29,8 +29,8 @@ func newCheckState(cfg *Config) checkState {
 	var c checkState
 	for i, p := range cfg.Properties {
 		c.properties = append(c.properties, newPropertyRun(p))
-		if p.OnChange && c.firstUngated == i {
-			c.firstUngated++
+		if p.OnChange && c.leadingOnChange == i {
+			c.leadingOnChange++
 		}
 		if p.OnChange && c.versions == nil {
 			c.versions = make([]version, cfg.Nodes)
@@ -42,10 +42,10 @@ func newCheckState(cfg *Config) checkState {
 // propertyRun is the state of one Property during a run.
 type propertyRun struct {
 	Property
-	held  bool  // Sometimes, Eventually: it has held; Always: it was violated, or its check gave up
-	why   error // the last result of Check, formatted only on demand
-	event uint64
-	at    Time
+	decided bool  // Sometimes, Eventually: it has held; Always: it was violated, or its check gave up
+	lastErr error // the last result of Check, formatted only on demand
+	event   uint64
+	at      Time
 
 	awaitsLaterFaults bool // it has asked View.FaultsEnded, whose result a later fault may reverse
 
@@ -62,9 +62,9 @@ func newPropertyRun(p Property) propertyRun {
 	return propertyRun{Property: p}
 }
 
-// check evaluates, after a step, all properties whose outcome is still open. touched is the node that the step
+// checkProperties evaluates, after a step, all properties whose outcome is still open. touched is the node that the step
 // affected, or Nobody if unknown.
-func (w *World) check(touched NodeID) {
+func (w *World) checkProperties(touched NodeID) {
 	if len(w.checks.properties) == 0 && len(w.observers.steppers) == 0 || w.status.err != nil {
 		return
 	}
@@ -76,15 +76,15 @@ func (w *World) check(touched NodeID) {
 	}
 	w.step.ambient.leave() // not resume: what a Badge has drawn must not reach the properties
 	w.checks.rounds++
-	changed := w.checks.versions == nil || w.changed(touched)
+	changed := w.checks.versions == nil || w.versionChanged(touched)
 	i := 0
 	if !changed {
-		i = w.checks.firstUngated
+		i = w.checks.leadingOnChange
 	}
 	for ; i < len(w.checks.properties); i++ {
 		p := &w.checks.properties[i]
 		w.checks.running = p
-		if p.held || !changed && p.OnChange {
+		if p.decided || !changed && p.OnChange {
 			if len(p.awaited) > 0 {
 				p.checkAwaited(View{w}, touched)
 			}
@@ -94,26 +94,26 @@ func (w *World) check(touched NodeID) {
 			i = p.upTo
 			continue
 		}
-		if err := p.Check(View{w}); (err != nil || p.Mode != Always) && w.settle(p, err) {
+		if err := p.Check(View{w}); (err != nil || p.Mode != Always) && w.recordCheck(p, err) {
 			return
 		}
 	}
 	w.checks.running = nil
 }
 
-// settle records the result of a property's check, and reports whether an invariant was violated.
-func (w *World) settle(p *propertyRun, err error) (violated bool) {
+// recordCheck records the result of a property's check, and reports whether an invariant was violated.
+func (w *World) recordCheck(p *propertyRun, err error) (violated bool) {
 	if err == nil && p.awaitsLaterFaults {
 		err = ErrHoldsForNow
 	}
-	if err == ErrHoldsForNow && p.why != err {
+	if err == ErrHoldsForNow && p.lastErr != err {
 		p.event, p.at = w.totals.records, w.now
 	}
-	p.why = err
+	p.lastErr = err
 	if (err != nil) != (p.Mode == Always) {
 		return false
 	}
-	p.held, p.event, p.at = true, w.totals.records, w.now
+	p.decided, p.event, p.at = true, w.totals.records, w.now
 	if p.Mode == Always && !GaveUp(err) {
 		w.status.err = w.newError(Violation, fmt.Sprintf("invariant %q violated: %v", p.Name, err), Nobody)
 		w.status.err.Cause, w.status.ended = err, true
@@ -136,15 +136,15 @@ func GaveUp(err error) bool {
 // version identifies the state of a Versioned process: its version number and its incarnation, counted from 1. The zero
 // version means no process.
 type version struct {
-	of          Versioned // nil if the process is not Versioned
+	process     Versioned // nil if the process is not Versioned
 	isLayered   bool
 	number      uint64
 	incarnation uint32
 }
 
-// changed reports whether a step may have changed state that an OnChange property depends on, and records the new
+// versionChanged reports whether a step may have changed state that an OnChange property depends on, and records the new
 // version.
-func (w *World) changed(touched NodeID) bool {
+func (w *World) versionChanged(touched NodeID) bool {
 	if touched == Nobody || w.nodes[touched].status&statusUp == 0 {
 		return true
 	}
@@ -155,20 +155,20 @@ func (w *World) changed(touched NodeID) bool {
 		if p == nil {
 			return true
 		}
-		v.of, _ = p.(Versioned)
+		v.process, _ = p.(Versioned)
 		_, v.isLayered = p.(Layered)
 		v.incarnation = n.incarnation + 1
 	}
 	if v.isLayered {
 		return true
 	}
-	if v.of == nil {
+	if v.process == nil {
 		// Without any version, skipping the check would pass every run. During startup, a later node may still have one.
 		return !w.checks.hasVersioned && !started
 	}
 	w.checks.hasVersioned = true
 	was := v.number
-	v.number = v.of.Version()
+	v.number = v.process.Version()
 	return started || v.number != was
 }
 
@@ -178,18 +178,18 @@ func (p *propertyRun) result(w *World) PropertyResult {
 		return p.livenessResult(w)
 	}
 	r := PropertyResult{Name: p.Name, Mode: p.Mode, Event: p.event, Time: p.at}
-	if !p.held {
+	if !p.decided {
 		r.Event, r.Time = 0, 0
 	}
-	if p.why != nil {
-		r.Detail = p.why.Error()
+	if p.lastErr != nil {
+		r.Detail = p.lastErr.Error()
 	}
 	switch {
-	case p.Mode == Always && p.held && GaveUp(p.why):
+	case p.Mode == Always && p.decided && GaveUp(p.lastErr):
 		r.Verdict = Undecided
-	case p.Mode == Always && p.held:
+	case p.Mode == Always && p.decided:
 		r.Verdict = Violation
-	case p.Mode == Sometimes && !p.held:
+	case p.Mode == Sometimes && !p.decided:
 		r.Verdict = Unseen
 	}
 	return r

@@ -10,14 +10,14 @@ import "math/bits"
 // Keys stay in push order as they move down, and push order is rank order for all but a few keys. Bucket 0 is therefore
 // a FIFO queue, plus a binary heap for those few. A million simultaneous events need no comparisons.
 type radixHeap struct {
-	last    uint64 // the time of bucket 0
-	used    uint64 // bit b-1 set: bucket b is not empty
-	now     []key  // bucket 0, starting at head, in rank order
-	head    int
-	odd     []key // the keys of bucket 0 that arrived out of order, as a heap by rank
-	buckets [65]*chunk
-	free    *chunk
-	touch   func([]key) // prefetches the data for keys that will be popped soon; may be nil
+	last       uint64 // the time of bucket 0
+	used       uint64 // bit b-1 set: bucket b is not empty
+	inOrder    []key  // bucket 0, starting at head, in rank order
+	head       int
+	outOfOrder []key // the keys of bucket 0 that arrived out of order, as a heap by rank
+	buckets    [65]*chunk
+	free       *chunk
+	prefetch   func([]key) // prefetches the data for keys that will be popped soon; may be nil
 }
 
 // chunk is a piece of a bucket. Buckets are linked lists of chunks, so that memory use is proportional to the number of
@@ -58,19 +58,19 @@ func (h *radixHeap) newChunk(next *chunk) *chunk {
 
 // min returns the smallest key, or never if the heap is empty.
 func (h *radixHeap) min() key {
-	if h.head == len(h.now) && len(h.odd) == 0 && !h.refill() {
+	if h.head == len(h.inOrder) && len(h.outOfOrder) == 0 && !h.refill() {
 		return never
 	}
-	if h.oddIsNext() {
-		return h.odd[0]
+	if h.outOfOrderIsNext() {
+		return h.outOfOrder[0]
 	}
-	return h.now[h.head]
+	return h.inOrder[h.head]
 }
 
-// oddIsNext reports whether the next key to pop is in h.odd, the heap of keys that arrived out of order, and not in the
-// FIFO queue h.now. At least one of the two must be nonempty.
-func (h *radixHeap) oddIsNext() bool {
-	return len(h.odd) > 0 && (h.head == len(h.now) || h.odd[0].rank < h.now[h.head].rank)
+// outOfOrderIsNext reports whether the next key to pop is in h.outOfOrder, the heap of keys that arrived out of order, and not in the
+// FIFO queue h.inOrder. At least one of the two must be nonempty.
+func (h *radixHeap) outOfOrderIsNext() bool {
+	return len(h.outOfOrder) > 0 && (h.head == len(h.inOrder) || h.outOfOrder[0].rank < h.inOrder[h.head].rank)
 }
 
 // refill redistributes the lowest nonempty bucket, so that bucket 0 holds the keys with the earliest time.
@@ -89,8 +89,8 @@ func (h *radixHeap) refill() bool {
 		}
 	}
 	h.last = least
-	if h.touch != nil && first.next == nil {
-		h.touch(first.keys[:first.n])
+	if h.prefetch != nil && first.next == nil {
+		h.prefetch(first.keys[:first.n])
 	}
 	h.repush(first)
 	return true
@@ -117,22 +117,22 @@ func oldestFirst(c *chunk) *chunk {
 	return before
 }
 
-// back lowers the radix heap's base time to t. It is needed when min has peeked at a later event that was not executed.
+// rewind lowers the radix heap's base time to t. It is needed when min has peeked at a later event that was not executed.
 // Only keys in the buckets below the highest bit in which t differs from the old base time have to move, and they all
 // move to that bit's bucket.
-func (h *radixHeap) back(t uint64) {
+func (h *radixHeap) rewind(t uint64) {
 	if t >= h.last {
 		return
 	}
 	b := bits.Len64(t ^ h.last)
 	h.last = t
-	for _, k := range h.now[h.head:] {
+	for _, k := range h.inOrder[h.head:] {
 		h.push(k)
 	}
-	for _, k := range h.odd {
+	for _, k := range h.outOfOrder {
 		h.push(k)
 	}
-	h.now, h.head, h.odd = h.now[:0], 0, h.odd[:0]
+	h.inOrder, h.head, h.outOfOrder = h.inOrder[:0], 0, h.outOfOrder[:0]
 	for i := 1; i < b; i++ {
 		h.repush(oldestFirst(h.buckets[i]))
 		h.buckets[i] = nil
@@ -141,63 +141,63 @@ func (h *radixHeap) back(t uint64) {
 }
 
 func (h *radixHeap) pushNow(k key) {
-	if n := len(h.now); n == h.head || h.now[n-1].rank < k.rank {
-		h.now = append(h.now, k)
+	if n := len(h.inOrder); n == h.head || h.inOrder[n-1].rank < k.rank {
+		h.inOrder = append(h.inOrder, k)
 		return
 	}
-	h.odd = append(h.odd, k)
-	for i := len(h.odd) - 1; i > 0; {
+	h.outOfOrder = append(h.outOfOrder, k)
+	for i := len(h.outOfOrder) - 1; i > 0; {
 		p := (i - 1) / 2
-		if h.odd[p].rank < h.odd[i].rank {
+		if h.outOfOrder[p].rank < h.outOfOrder[i].rank {
 			break
 		}
-		h.odd[p], h.odd[i] = h.odd[i], h.odd[p]
+		h.outOfOrder[p], h.outOfOrder[i] = h.outOfOrder[i], h.outOfOrder[p]
 		i = p
 	}
 }
 
-// ahead is the number of simultaneous events whose data is prefetched at once.
-const ahead = 32
+// prefetchBatch is the number of simultaneous events whose data is prefetched at once.
+const prefetchBatch = 32
 
 // pop removes the key that min returned.
 func (h *radixHeap) pop() {
-	if h.oddIsNext() {
-		h.popOdd()
+	if h.outOfOrderIsNext() {
+		h.popOutOfOrder()
 		return
 	}
 	h.head++
-	switch left := len(h.now) - h.head; {
+	switch left := len(h.inOrder) - h.head; {
 	case left == 0:
-		h.now, h.head = h.now[:0], 0
-	case h.head%ahead == 0 && h.touch != nil:
-		h.touch(h.now[h.head:min(h.head+ahead, len(h.now))])
+		h.inOrder, h.head = h.inOrder[:0], 0
+	case h.head%prefetchBatch == 0 && h.prefetch != nil:
+		h.prefetch(h.inOrder[h.head:min(h.head+prefetchBatch, len(h.inOrder))])
 	}
 }
 
-func (h *radixHeap) popOdd() {
-	n := len(h.odd) - 1
-	h.odd[0] = h.odd[n]
-	h.odd = h.odd[:n]
+func (h *radixHeap) popOutOfOrder() {
+	n := len(h.outOfOrder) - 1
+	h.outOfOrder[0] = h.outOfOrder[n]
+	h.outOfOrder = h.outOfOrder[:n]
 	for i := 0; ; {
 		c := 2*i + 1
 		if c >= n {
 			return
 		}
-		if c+1 < n && h.odd[c+1].rank < h.odd[c].rank {
+		if c+1 < n && h.outOfOrder[c+1].rank < h.outOfOrder[c].rank {
 			c++
 		}
-		if h.odd[i].rank < h.odd[c].rank {
+		if h.outOfOrder[i].rank < h.outOfOrder[c].rank {
 			return
 		}
-		h.odd[i], h.odd[c] = h.odd[c], h.odd[i]
+		h.outOfOrder[i], h.outOfOrder[c] = h.outOfOrder[c], h.outOfOrder[i]
 		i = c
 	}
 }
 
 func (h *radixHeap) clone() *radixHeap {
 	c := *h
-	c.free, c.touch = nil, nil
-	c.now, c.odd = append([]key(nil), h.now...), append([]key(nil), h.odd...)
+	c.free, c.prefetch = nil, nil
+	c.inOrder, c.outOfOrder = append([]key(nil), h.inOrder...), append([]key(nil), h.outOfOrder...)
 	for b, first := range h.buckets {
 		c.buckets[b] = nil
 		tail := &c.buckets[b]

@@ -21,15 +21,15 @@ type pendingEvents struct {
 
 // slot holds one pending event. It fits in one cache line.
 type slot struct {
-	value any
-	words Words  // an unboxed message; for a timer, see timer.go; for a write, its number
-	link  uint64 // the record that caused the event; in a free slot, the next free slot
-	to    NodeID
-	from  NodeID // for a timer, the incarnation that set it
-	k     uint32
-	keys  uint16 // for a timer, the number of queue entries that refer to it
-	kind  slotKind
-	copy  uint8
+	value     any
+	words     Words  // an unboxed message; for a timer, see timer.go; for a write, its number
+	link      uint64 // the record that caused the event; in a free slot, the next free slot
+	to        NodeID
+	from      NodeID // for a timer, the incarnation that set it
+	k         uint32
+	queueRefs uint16 // for a timer, the number of queue entries that refer to it
+	kind      slotKind
+	copy      uint8
 }
 
 type slotKind uint8
@@ -43,12 +43,12 @@ const (
 	slotDurable // a write completes
 	slotSend    // a message that waits for a write or a processor; k is the sender's incarnation
 	slotSendWords
-	slotHeld // a message that arrived while its receiver was paused
-	slotHeldWords
+	slotBacklog // a message that arrived while its receiver was paused
+	slotBacklogWords
 	slotWorkedOn // a message that a slow receiver has finished working on
 	slotWorkedOnWords
-	slotWorked // a slow node finishes a job
-	slotAction // value is an action that belongs to no Fault
+	slotJobDone // a slow node finishes a job
+	slotAction  // value is an action that belongs to no Fault
 )
 
 const noSlot = ^uint32(0)
@@ -72,15 +72,15 @@ func (s *slot) message() any {
 	return s.value
 }
 
-// delivery and origin return the digest inputs for the delivery of the message in a slot.
-func (s *slot) delivery() uint64 {
+// deliveryWord and origin return the digest inputs for the delivery of the message in a slot.
+func (s *slot) deliveryWord() uint64 {
 	return uint64(Deliver)<<56 | uint64(s.copy)<<48 | uint64(uint32(s.to))
 }
-func (s *slot) origin() uint64 { return uint64(uint32(s.from))<<32 | uint64(s.k) }
+func (s *slot) originWord() uint64 { return uint64(uint32(s.from))<<32 | uint64(s.k) }
 
-// rank returns the tie-breaker for the event in slot i, so that simultaneous events run in the order in which they were
+// nextRank returns the tie-breaker for the event in slot i, so that simultaneous events run in the order in which they were
 // scheduled.
-func (w *World) rank(i uint32) uint64 {
+func (w *World) nextRank(i uint32) uint64 {
 	w.pending.scheduled++
 	if w.pending.scheduled > seqMask {
 		panic(limitHit{text: "2^40 events scheduled"})
@@ -88,15 +88,15 @@ func (w *World) rank(i uint32) uint64 {
 	return w.pending.scheduled<<slotBits | uint64(i)
 }
 
-// tie returns a random tie-breaker for the event in slot i, to shuffle simultaneous events. It sorts after every
-// tie-breaker that rank returns.
-func (w *World) tie(a, b uint64, i uint32) uint64 {
+// shuffledRank returns a random tie-breaker for the event in slot i, to shuffle simultaneous events. It sorts after every
+// tie-breaker that nextRank returns.
+func (w *World) shuffledRank(a, b uint64, i uint32) uint64 {
 	r := NewRand(w.cfg.Seed, forTie, a, b)
 	return (1<<63|r.Uint64())&^slotMask | uint64(i)
 }
 
-// alloc returns a slot for a new event.
-func (w *World) alloc() uint32 {
+// allocSlot returns a slot for a new event.
+func (w *World) allocSlot() uint32 {
 	if i := w.pending.vacated; i != noSlot {
 		w.pending.vacated = noSlot
 		return i
@@ -118,16 +118,16 @@ func (w *World) alloc() uint32 {
 	}
 	if n >= int(w.pending.queue.tree.size) {
 		w.pending.queue.grow(n+1, w.now)
-		if w.pending.queue.radix != nil && w.pending.queue.radix.touch == nil {
-			w.pending.queue.radix.touch = w.prefetch
+		if w.pending.queue.radix != nil && w.pending.queue.radix.prefetch == nil {
+			w.pending.queue.radix.prefetch = w.prefetch
 			w.choosePaths()
 		}
 	}
 	return uint32(n)
 }
 
-// unalloc frees a slot that alloc returned and that was never queued.
-func (w *World) unalloc(i uint32) {
+// unallocSlot frees a slot that allocSlot returned and that was never queued.
+func (w *World) unallocSlot(i uint32) {
 	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != never {
 		if w.pending.vacated == noSlot {
 			w.pending.slots[i].value = nil
@@ -136,28 +136,28 @@ func (w *World) unalloc(i uint32) {
 		}
 		w.pending.queue.tree.remove(i)
 	}
-	w.release(i)
+	w.freeSlot(i)
 }
 
-// setAside keeps a slot that alloc returned out of the queue. A reused slot still has the entry of its previous event.
-func (w *World) setAside(i uint32) {
+// keepOutOfQueue keeps a slot that allocSlot returned out of the queue. A reused slot still has the entry of its previous event.
+func (w *World) keepOutOfQueue(i uint32) {
 	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != never {
 		w.pending.queue.tree.remove(i)
 	}
 }
 
-// release puts a slot on the free list.
-func (w *World) release(i uint32) {
+// freeSlot puts a slot on the free list.
+func (w *World) freeSlot(i uint32) {
 	s := &w.pending.slots[i]
 	s.value, s.link = nil, uint64(w.pending.free)
 	w.pending.free = i
 }
 
-// take removes the earliest event from the queue and makes its slot reusable.
-func (w *World) take(i uint32) {
+// popEvent removes the earliest event from the queue and makes its slot reusable.
+func (w *World) popEvent(i uint32) {
 	if w.pending.queue.radix != nil {
 		w.pending.queue.radix.pop()
-		w.release(i)
+		w.freeSlot(i)
 		return
 	}
 	w.pending.vacated = i
@@ -173,12 +173,12 @@ func (w *World) freeVacated() {
 // removeVacated is separate so that freeVacated is inlined.
 func (w *World) removeVacated() {
 	w.pending.queue.tree.remove(w.pending.vacated)
-	w.release(w.pending.vacated)
+	w.freeSlot(w.pending.vacated)
 	w.pending.vacated = noSlot
 }
 
-// detach removes the earliest event from the queue but keeps its slot.
-func (w *World) detach(i uint32) {
+// popKeepingSlot removes the earliest event from the queue but keeps its slot.
+func (w *World) popKeepingSlot(i uint32) {
 	if w.pending.queue.radix != nil {
 		w.pending.queue.radix.pop()
 		return

@@ -92,7 +92,7 @@ func TestQueueAgainstSortedList(t *testing.T) {
 					if len(want) > 0 {
 						now += r.Uint64N(want[0].time - now + 1)
 					}
-					q.radix.back(now)
+					q.radix.rewind(now)
 				case op < 98 && q.radix == nil && len(want) > 0: // move a key
 					old := want[r.IntN(len(want))]
 					seq++
@@ -110,7 +110,7 @@ func TestQueueAgainstSortedList(t *testing.T) {
 						t.Fatalf("after operation %d: min is %v, want %v", i, q.min(), want.min())
 					}
 					if q.radix != nil {
-						q.radix.back(now)
+						q.radix.rewind(now)
 					}
 				}
 			}

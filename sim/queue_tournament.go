@@ -47,7 +47,7 @@ func (t *tournament) set(s uint32, k key) {
 		nodes[i] = k
 		o := nodes[i^1]
 		if o.time == k.time {
-			replay(nodes, i, k)
+			replayMatches(nodes, i, k)
 			return
 		}
 		if o.time < k.time {
@@ -57,9 +57,9 @@ func (t *tournament) set(s uint32, k key) {
 	nodes[1] = k
 }
 
-// replay recomputes the minimums on the path from tree node i, whose key is k, to the root. It compares both times and
+// replayMatches recomputes the minimums on the path from tree node i, whose key is k, to the root. It compares both times and
 // ranks.
-func replay(nodes []key, i uint, k key) {
+func replayMatches(nodes []key, i uint, k key) {
 	for i > 1 {
 		o := nodes[i^1]
 		_, b := bits.Sub64(o.rank, k.rank, 0)
@@ -75,5 +75,5 @@ func replay(nodes []key, i uint, k key) {
 // remove removes slot s.
 func (t *tournament) remove(s uint32) {
 	t.nodes[t.size+s] = never
-	replay(t.nodes, uint(t.size+s), never) // set would gain nothing, because empty leaves tie
+	replayMatches(t.nodes, uint(t.size+s), never) // set would gain nothing, because empty leaves tie
 }

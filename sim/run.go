@@ -82,10 +82,10 @@ func (w *World) NextTime() Time {
 
 // Act applies an action now, as a fault would. It is for tests and scripts that drive a world manually.
 func (w *World) Act(a Action) error {
-	return w.interfere(Nobody, func() {
+	return w.betweenEvents(Nobody, func() {
 		w.totals.handlers++
 		a.Apply(&Control{View{w}})
-		w.check(Nobody)
+		w.checkProperties(Nobody)
 	})
 }
 
@@ -94,7 +94,7 @@ func (w *World) Inject(from, to NodeID, m Message) error {
 	if n := NodeID(len(w.nodes)); m == nil || uint32(from) >= uint32(n) || uint32(to) >= uint32(n) {
 		return fmt.Errorf("sim: Inject of %v from %v to %v, want a message between n0 and n%d", m, from, to, n-1)
 	}
-	return w.interfere(from, func() {
+	return w.betweenEvents(from, func() {
 		env := &Env{w: w, id: from}
 		if words, ok := m.(Words); ok {
 			env.SendWords(to, words)
@@ -104,10 +104,10 @@ func (w *World) Inject(from, to NodeID, m Message) error {
 	})
 }
 
-// interfere runs f between two events, and returns the run's error if the run has failed.
-func (w *World) interfere(node NodeID, f func()) error {
+// betweenEvents runs f between two events, and returns the run's error if the run has failed.
+func (w *World) betweenEvents(node NodeID, f func()) error {
 	if !w.status.canContinue() {
-		return w.failure()
+		return w.endedError()
 	}
 	func() {
 		w.enterLoop()
@@ -118,7 +118,7 @@ func (w *World) interfere(node NodeID, f func()) error {
 	return w.Err()
 }
 
-func (w *World) failure() error {
+func (w *World) endedError() error {
 	if w.status.err != nil {
 		return w.status.err
 	}
@@ -150,7 +150,7 @@ func (w *World) Close() {
 	}
 	w.status.closed = true
 	for i := range w.nodes {
-		stop(w.nodes[i].proc)
+		stopScript(w.nodes[i].proc)
 	}
 }
 
@@ -162,7 +162,7 @@ func (w *World) enterLoop() {
 	w.step.env.w = w
 	w.step.ambient.attach(w)
 	if w.pending.queue.radix != nil {
-		w.pending.queue.radix.back(uint64(w.now))
+		w.pending.queue.radix.rewind(uint64(w.now))
 	}
 }
 

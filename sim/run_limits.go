@@ -8,14 +8,14 @@ type limitState struct {
 	sameInstant uint64 // events executed since the time last advanced
 }
 
-// pauseEvery is the number of events between calls to Config.Meanwhile, about 50 ms of real time.
-const pauseEvery = 1 << 16
+// meanwhileEvery is the number of events between calls to Config.Meanwhile, about 50 ms of real time.
+const meanwhileEvery = 1 << 16
 
 // scheduleLimitCheck sets the event count at which the event loop next stops to call checkLimits.
 func (w *World) scheduleLimitCheck() {
 	w.limits.nextCheck = w.cfg.Limits.Events
 	if w.cfg.Meanwhile != nil {
-		w.limits.nextCheck = min(w.limits.nextCheck, w.totals.handlers+pauseEvery)
+		w.limits.nextCheck = min(w.limits.nextCheck, w.totals.handlers+meanwhileEvery)
 	}
 }
 

@@ -98,13 +98,13 @@ func (w *World) Result() *Result {
 		return r
 	}
 	if r.Verdict == Liveness || r.Verdict == Undecided {
-		r.Err = w.liveness(r.Verdict, r.Properties)
+		r.Err = w.verdictError(r.Verdict, r.Properties)
 	}
 	return r
 }
 
-// liveness returns the error for the properties with the given verdict, which is Liveness or Undecided.
-func (w *World) liveness(verdict Verdict, ps []PropertyResult) error {
+// verdictError returns the error for the properties with the given verdict, which is Liveness or Undecided.
+func (w *World) verdictError(verdict Verdict, ps []PropertyResult) error {
 	var names []string
 	for _, p := range ps {
 		if p.Verdict == verdict && p.Mode == Always {

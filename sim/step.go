@@ -35,7 +35,7 @@ func (w *World) beginHandler(id NodeID) *Env {
 	case status&(statusArmed|statusProcessor) == 0:
 	case status&statusArmed != 0:
 		w.step.crashing = true
-		w.step.effectsLeft = w.cold[id].armed
+		w.step.effectsLeft = w.cold[id].crashAfter
 		w.step.hadEffect = false
 	default:
 		env.barrier = afterProcessor
@@ -65,20 +65,20 @@ func (w *World) finishHandler(env *Env) {
 		}
 	}
 	if w.wants(BadgeSet) {
-		w.showBadge(id)
+		w.publishBadge(id)
 	}
-	if w.faults.roles.noted {
-		w.noteRole(id)
+	if w.faults.roles.tracked {
+		w.updateRole(id)
 	}
 	if w.faults.triggerFired {
 		w.queueTriggered()
 	}
-	w.check(id)
+	w.checkProperties(id)
 }
 
-// countdown is called for each effect of a handler during which the node will crash. It returns the world until the
+// countEffect is called for each effect of a handler during which the node will crash. It returns the world until the
 // crash point, and nil afterward.
-func (w *World) countdown() *World {
+func (w *World) countEffect() *World {
 	w.step.hadEffect = true
 	if w.step.effectsLeft == 0 {
 		return nil

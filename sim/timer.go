@@ -10,12 +10,12 @@ import (
 // event queue in words.C. The two times differ after the timer is postponed: the entry stays in place and is moved only
 // when it reaches the front of the queue. Reset, and Cancel followed by After, therefore cost only a few stores, and
 // the trace is the same as if the entry had moved at once.
-const genBits = 40 // the bits of a Timer, above the slot, that hold the timer's number
+const generationBits = 40 // the bits of a Timer, above the slot, that hold the timer's number
 
 func (s *slot) generation() uint64 { return uint64(s.copy)<<32 | uint64(s.k) }
 
-// due returns the true time at which d will have passed on the node's clock.
-func (w *World) due(id NodeID, d time.Duration) Time {
+// dueTime returns the true time at which d will have passed on the node's clock.
+func (w *World) dueTime(id NodeID, d time.Duration) Time {
 	d = max(d, 0)
 	if w.nodes[id].status&statusClock == 0 {
 		return w.now.Add(d)
@@ -32,47 +32,47 @@ func (w *World) due(id NodeID, d time.Duration) Time {
 func (w *World) setTimer(id NodeID, d time.Duration, tag any) Timer {
 	n, plain, due := &w.nodes[id], w.plainTimers(id), w.now+Time(max(d, 0))
 	if !plain || uint64(due) >= uint64(Never) {
-		due = min(w.due(id, d), Never-1)
+		due = min(w.dueTime(id, d), Never-1)
 	}
-	i := n.spare - 1
-	fresh := n.spare == 0 || w.pending.slots[i].words.C > uint64(due)
+	i := n.spareTimer - 1
+	fresh := n.spareTimer == 0 || w.pending.slots[i].words.C > uint64(due)
 	if fresh {
-		i = w.alloc()
+		i = w.allocSlot()
 	} else {
-		n.spare = 0
+		n.spareTimer = 0
 	}
 	w.pending.timersSet++
 	n.timer = uint16(i)
 	s := &w.pending.slots[i]
 	s.kind, s.to, s.from, s.value = slotTimer, id, NodeID(n.incarnation), tag
 	s.k, s.copy = uint32(w.pending.timersSet), uint8(w.pending.timersSet>>32)
-	if plain { // the rest of arm, inlined
+	if plain { // the rest of armTimer, inlined
 		w.totals.records++
-		s.words.A, s.words.B, s.link = uint64(due), w.rank(i), w.totals.records
+		s.words.A, s.words.B, s.link = uint64(due), w.nextRank(i), w.totals.records
 	} else {
-		w.arm(i, s, due)
+		w.armTimer(i, s, due)
 	}
 	if fresh {
-		s.keys, s.words.C = 1, uint64(due)
+		s.queueRefs, s.words.C = 1, uint64(due)
 		w.pending.queue.push(key{uint64(due), s.words.B})
 	}
-	return Timer((w.pending.timersSet&(1<<genBits-1))<<slotBits | uint64(i))
+	return Timer((w.pending.timersSet&(1<<generationBits-1))<<slotBits | uint64(i))
 }
 
-// aim stores a new due time and tie-breaker in a timer's slot, and returns the tie-breaker. It does not update the
+// setDeadline stores a new due time and tie-breaker in a timer's slot, and returns the tie-breaker. It does not update the
 // event queue.
-func (w *World) aim(i uint32, s *slot, due Time) (rank uint64) {
-	rank = w.rank(i)
+func (w *World) setDeadline(i uint32, s *slot, due Time) (rank uint64) {
+	rank = w.nextRank(i)
 	if w.cfg.Shuffle {
-		rank = w.tie(1<<63|uint64(uint32(s.to)), mix(uint64(due))+s.generation(), i)
+		rank = w.shuffledRank(1<<63|uint64(uint32(s.to)), mix(uint64(due))+s.generation(), i)
 	}
 	s.words.A, s.words.B = uint64(due), rank
 	return rank
 }
 
-// arm sets a timer's due time, as aim does, and also records a TimerSet event.
-func (w *World) arm(i uint32, s *slot, due Time) (rank uint64) {
-	rank = w.aim(i, s, due)
+// armTimer sets a timer's due time, as setDeadline does, and also records a TimerSet event.
+func (w *World) armTimer(i uint32, s *slot, due Time) (rank uint64) {
+	rank = w.setDeadline(i, s, due)
 	w.totals.records++
 	s.link = w.totals.records
 	if w.wants(TimerSet) {
@@ -101,12 +101,12 @@ func (w *World) resetTimer(id NodeID, t Timer, d time.Duration) bool {
 	}
 	i := uint32(uint64(t) & slotMask)
 	if due := uint64(w.now) + uint64(max(d, 0)); s.words.C <= due && due < uint64(Never) && w.plainTimers(id) {
-		w.totals.records++ // the common case of postponing a timer: due, arm and advance, inlined
-		s.words.A, s.words.B, s.link = due, w.rank(i), w.totals.records
+		w.totals.records++ // the common case of postponing a timer: dueTime, armTimer and requeueIfEarlier, inlined
+		s.words.A, s.words.B, s.link = due, w.nextRank(i), w.totals.records
 		return true
 	}
-	due := min(w.due(id, d), Never-1)
-	w.advance(s, key{uint64(due), w.arm(i, s, due)})
+	due := min(w.dueTime(id, d), Never-1)
+	w.requeueIfEarlier(s, key{uint64(due), w.armTimer(i, s, due)})
 	return true
 }
 
@@ -116,18 +116,18 @@ func (w *World) plainTimers(id NodeID) bool {
 	return w.nodes[id].status&statusClock == 0 && !w.cfg.Shuffle && !w.wants(TimerSet)
 }
 
-// advance makes sure that a timer that was just rescheduled to k fires on time. It pushes k if the timer's existing
+// requeueIfEarlier makes sure that a timer that was just rescheduled to k fires on time. It pushes k if the timer's existing
 // queue entry is later, or if the timer has no entry because it is waiting at a slow node.
-func (w *World) advance(s *slot, k key) {
+func (w *World) requeueIfEarlier(s *slot, k key) {
 	if k.time >= s.words.C {
 		return
 	}
-	if s.keys == math.MaxUint16 {
-		panic(limitHit{text: fmt.Sprintf("a timer on %v was reset to an earlier time %d times", s.to, s.keys)})
+	if s.queueRefs == math.MaxUint16 {
+		panic(limitHit{text: fmt.Sprintf("a timer on %v was reset to an earlier time %d times", s.to, s.queueRefs)})
 	}
 	w.pending.queue.push(k) // a tournament tree moves the existing entry; a radix heap gains a second one
-	if w.pending.queue.radix != nil && s.words.C != onHold {
-		s.keys++
+	if w.pending.queue.radix != nil && s.words.C != inJobQueue {
+		s.queueRefs++
 	}
 	s.words.C = k.time
 }
@@ -143,24 +143,24 @@ func (w *World) cancelTimer(id NodeID, t Timer) bool {
 	}
 	s.kind, s.value = slotDead, nil
 	i := uint32(uint64(t) & slotMask)
-	if s.words.C == onHold {
-		w.forget(i, s)
-	} else if n := &w.nodes[id]; n.spare == 0 {
-		n.spare = i + 1
+	if s.words.C == inJobQueue {
+		w.releaseTimerRef(i, s)
+	} else if n := &w.nodes[id]; n.spareTimer == 0 {
+		n.spareTimer = i + 1
 	} else if w.pending.queue.radix == nil {
 		w.pending.queue.tree.remove(i)
-		w.release(i)
+		w.freeSlot(i)
 	}
 	return true
 }
 
-// forget drops one reference to the slot of a timer that was held at a paused node and will never fire. It frees the
+// releaseTimerRef drops one reference to the slot of a timer that was held at a paused node and will never fire. It frees the
 // slot if no queue entries are left.
-func (w *World) forget(i uint32, s *slot) {
+func (w *World) releaseTimerRef(i uint32, s *slot) {
 	s.value = nil
-	s.keys--
-	if s.keys == 0 {
-		w.release(i)
+	s.queueRefs--
+	if s.queueRefs == 0 {
+		w.freeSlot(i)
 	}
 }
 
@@ -174,27 +174,27 @@ func (w *World) discardStale(k key, s *slot) bool {
 		return false
 	}
 	i := k.slot()
-	s.keys--
+	s.queueRefs--
 	switch {
-	case live && (s.keys == 0 || k.time == s.words.C):
-		w.unqueue(i, final)
-		s.keys++
+	case live && (s.queueRefs == 0 || k.time == s.words.C):
+		w.replaceFront(i, final)
+		s.queueRefs++
 		s.words.C = final.time
-	case s.keys == 0:
-		w.unqueue(i, never)
-		w.release(i)
+	case s.queueRefs == 0:
+		w.replaceFront(i, never)
+		w.freeSlot(i)
 	default:
-		w.unqueue(i, never)
+		w.replaceFront(i, never)
 	}
-	if !live && n.spare == i+1 {
-		n.spare = 0
+	if !live && n.spareTimer == i+1 {
+		n.spareTimer = 0
 	}
 	return true
 }
 
-// unqueue replaces the earliest entry in the event queue, which belongs to slot i, with by. If by is never, it only
+// replaceFront replaces the earliest entry in the event queue, which belongs to slot i, with by. If by is never, it only
 // removes the entry.
-func (w *World) unqueue(i uint32, by key) {
+func (w *World) replaceFront(i uint32, by key) {
 	if w.pending.queue.radix == nil {
 		w.pending.queue.tree.set(i, by)
 		return
@@ -208,38 +208,38 @@ func (w *World) unqueue(i uint32, by key) {
 // admitTimer reports whether a timer that expires on a node that is paused, is impaired or has a processor can be
 // handled now. If not, it holds the timer back.
 func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
-	v := &w.cold[s.to].server
-	if n.hasProcessor() && v.ready != s.link {
-		w.delayTimer(i, s)
+	v := &w.cold[s.to].jobs
+	if n.hasProcessor() && v.readyTimer != s.link {
+		w.enqueueTimer(i, s)
 		return false
 	}
 	if n.status&statusPaused != 0 {
 		s.kind = slotDead // the node's backlog now holds a reference to the slot, and queue entries for it are ignored
-		w.holdBack(i, s.to)
+		w.addToBacklog(i, s.to)
 		return false
 	}
-	if v.work > 0 && v.ready != s.link {
-		w.delayTimer(i, s)
+	if v.handlerTime > 0 && v.readyTimer != s.link {
+		w.enqueueTimer(i, s)
 		return false
 	}
 	return true
 }
 
-// fire executes a timer.
-func (w *World) fire(i uint32, s *slot) {
+// fireTimer executes a timer.
+func (w *World) fireTimer(i uint32, s *slot) {
 	id := s.to
 	n := &w.nodes[id]
 	if n.status&(statusPaused|statusImpaired|statusProcessor) != 0 && !w.admitTimer(i, s, n) {
 		return
 	}
-	s.keys--
+	s.queueRefs--
 	tag, link := s.value, s.link
 	s.kind = slotDead
-	if s.keys == 0 {
-		w.take(i)
+	if s.queueRefs == 0 {
+		w.popEvent(i)
 	} else {
 		s.value = nil
-		w.detach(i)
+		w.popKeepingSlot(i)
 	}
 	w.totals.handlers++
 	w.totals.stats.Timeouts++

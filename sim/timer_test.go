@@ -212,7 +212,7 @@ func TestHeldTimerLostInACrashLeavesNothing(t *testing.T) {
 	inBothQueues(t, cfg, func(t *testing.T, w *sim.World) {
 		rec.events = nil
 		w.Run()
-		require.Equal(t, "timeout n1 send; deliver n2 0; deliver n2 1; deliver n2 2; deliver n2 3; deliver n2 4", story(rec.of(sim.Timeout, sim.Deliver)))
+		require.Equal(t, "timeout n1 send; deliver n2 0; deliver n2 1; deliver n2 2; deliver n2 3; deliver n2 4", summary(rec.of(sim.Timeout, sim.Deliver)))
 		for _, e := range rec.of(sim.Deliver) {
 			require.Equal(t, at(230), e.Time)
 		}

@@ -65,7 +65,7 @@ func (v View) WallClock(id NodeID) WallClock {
 	v.w.checks.clockReads++
 	snapshot := wallSnapshot{clock: PerfectClock{}}
 	if x := v.w.cold[id]; x != nil {
-		snapshot.step = x.step
+		snapshot.step = x.wallOffset
 		if x.clock != nil {
 			snapshot.clock = x.clock // a fault replaces the clock instead of modifying it
 		}
@@ -97,7 +97,7 @@ func (v View) DiskFull(id NodeID) bool { return v.w.cold[id] != nil && v.w.cold[
 // [View.Delivers] also considers the other faults that drop every message.
 func (v View) Connected(from, to NodeID) bool {
 	v.w.checks.read.Faults = true
-	return !v.w.severed(from, to)
+	return !v.w.isPartitioned(from, to)
 }
 
 // Events returns the number of handlers and faults executed so far.
@@ -128,7 +128,7 @@ func (v View) Stats() Stats {
 func (v View) Unsynced(id NodeID) int {
 	v.w.checks.read.Unsynced = true
 	if x := v.w.cold[id]; x != nil {
-		return len(x.store.flight)
+		return len(x.store.inFlight)
 	}
 	return 0
 }

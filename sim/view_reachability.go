@@ -17,7 +17,7 @@ func (v View) CanWrite(id NodeID) bool { return v.Works(id) && !v.DiskFull(id) }
 // CanRespond reports whether a node works and [FailRequests] does not fail all of its requests.
 func (v View) CanRespond(id NodeID) bool {
 	x := v.w.cold[id]
-	return v.Works(id) && (x == nil || x.failing < 1)
+	return v.Works(id) && (x == nil || x.failureRate < 1)
 }
 
 // Delivers reports whether the link from one node to another can deliver a message, whether or not the nodes work. It
@@ -33,12 +33,12 @@ func (v View) Delivers(from, to NodeID) bool {
 			return false
 		}
 	}
-	for _, lie := range v.w.net.lying.now {
-		if liar, ok := v.w.net.lying.liars[lie.How].(Silencer); ok && lie.Node == from && liar.Silences(to) {
+	for _, lie := range v.w.net.byzantine.active {
+		if liar, ok := v.w.net.byzantine.liars[lie.How].(Silencer); ok && lie.Node == from && liar.Silences(to) {
 			return false
 		}
 	}
-	return !v.w.severed(from, to)
+	return !v.w.isPartitioned(from, to)
 }
 
 // Silencer is a [Liar] that sends nothing to some nodes, and tells the truth to the others.
@@ -52,7 +52,7 @@ func (v View) Linked(a, b NodeID) bool {
 
 // allLinksDeliver reports whether no fault is active that [View.Delivers] has to examine, as in most steps of most runs.
 func (w *World) allLinksDeliver() bool {
-	return len(w.faults.conditions) == 0 && len(w.net.lying.now) == 0 && len(w.net.cuts) == 0
+	return len(w.faults.conditions) == 0 && len(w.net.byzantine.active) == 0 && len(w.net.cuts) == 0
 }
 
 // Reaches reports whether two nodes can communicate: both work, and they are linked. A working node reaches itself.
@@ -85,23 +85,23 @@ func (v View) Accessible(server NodeID, servers int) bool {
 
 // dropsAll reports whether the condition stops every message on a link until it is healed.
 func (x *condition) dropsAll(from, to NodeID) bool {
-	switch a := x.is.(type) {
+	switch a := x.action.(type) {
 	case OmitSends:
-		return a.Node == from && x.to.in(to) && x.always(a.P)
+		return a.Node == from && x.to.matches(to) && x.alwaysFires(a.P)
 	case OmitReceives:
-		return a.Node == to && x.to.in(from) && x.always(a.P)
+		return a.Node == to && x.to.matches(from) && x.alwaysFires(a.P)
 	case Disturb:
-		return x.always(a.Loss) && x.between(from, to, a.OneWay)
+		return x.alwaysFires(a.Loss) && x.coversLink(from, to, a.OneWay)
 	case Hold:
-		return a.Type == "" && a.For == 0 && x.between(from, to, a.OneWay)
+		return a.Type == "" && a.For == 0 && x.coversLink(from, to, a.OneWay)
 	case Block:
-		return a.Type == "" && x.between(from, to, a.OneWay)
+		return a.Type == "" && x.coversLink(from, to, a.OneWay)
 	}
 	return false
 }
 
-// always reports whether a condition that fires with probability p fires every time.
-func (x *condition) always(p float64) bool { return p >= 1 && x.left < 0 }
+// alwaysFires reports whether a condition that fires with probability p fires every time.
+func (x *condition) alwaysFires(p float64) bool { return p >= 1 && x.firesLeft < 0 }
 
 // Degradations names the kinds of active faults that may or may not stop a service, such as "partial message loss".
 // Their effect depends on chance and on timeouts, so the state of the world does not show it.
@@ -116,8 +116,8 @@ func (v View) Degradations() []string {
 	for i := range v.w.faults.conditions {
 		add(v.w.faults.conditions[i].degradation())
 	}
-	for _, lie := range v.w.net.lying.now {
-		if _, silent := v.w.net.lying.liars[lie.How].(Silencer); !silent {
+	for _, lie := range v.w.net.byzantine.active {
+		if _, silent := v.w.net.byzantine.liars[lie.How].(Silencer); !silent {
 			add("Byzantine nodes")
 		}
 	}
@@ -128,12 +128,12 @@ func (v View) Degradations() []string {
 func (x *condition) degradation() string {
 	const partialLoss = "partial message loss"
 	unlessAlways := func(p float64, name string) string {
-		if x.always(p) {
+		if x.alwaysFires(p) {
 			return ""
 		}
 		return name
 	}
-	switch a := x.is.(type) {
+	switch a := x.action.(type) {
 	case OmitSends:
 		return unlessAlways(a.P, partialLoss)
 	case OmitReceives:

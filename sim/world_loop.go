@@ -68,32 +68,32 @@ func (w *World) execute(i uint32, s *slot) {
 	case slotMessage, slotWords:
 		w.deliver(i, s, arriving)
 		return // the handler's own end takes care of triggers
-	case slotHeld, slotHeldWords:
-		s.kind -= slotHeld - slotMessage
+	case slotBacklog, slotBacklogWords:
+		s.kind -= slotBacklog - slotMessage
 		w.deliver(i, s, arrivedBefore)
 	case slotWorkedOn, slotWorkedOnWords:
 		s.kind -= slotWorkedOn - slotMessage
 		w.deliver(i, s, workedOn)
 	case slotTimer:
-		w.fire(i, s)
+		w.fireTimer(i, s)
 	case slotFault:
 		fault := int(s.k)
-		w.take(i)
+		w.popEvent(i)
 		w.applyFault(fault)
 	case slotAction:
 		action := s.value.(Action)
-		w.take(i)
+		w.popEvent(i)
 		w.apply(action)
 	case slotDurable:
 		node, write := s.to, s.words.A
-		w.take(i)
+		w.popEvent(i)
 		w.completeWrite(node, write)
 	case slotSend, slotSendWords:
-		w.leaveDisk(i)
-	case slotWorked:
+		w.sendAfterWrite(i)
+	case slotJobDone:
 		node, turn := s.to, s.words.A
-		w.take(i)
-		w.worked(node, turn)
+		w.popEvent(i)
+		w.finishJob(node, turn)
 	}
 	if w.faults.triggerFired {
 		w.queueTriggered()
