@@ -33,8 +33,10 @@ func (w *World) delaySend(i uint32, from, to NodeID, until Time) {
 // markUnsent marks the message in slot i as waiting at its sender.
 func (w *World) markUnsent(i uint32, from, to NodeID) {
 	s := &w.pending.slots[i]
-	s.kind += slotSend - slotMessage
-	s.from, s.to, s.k = from, to, w.nodes[from].incarnation
+	s.changeStage(slotMessage, slotSend)
+	s.from = from
+	s.to = to
+	s.k = w.nodes[from].incarnation
 	if w.cfg.Strict {
 		w.pending.seals[i] = w.seal(s.message())
 	}
@@ -63,7 +65,7 @@ func (w *World) sendAfterWrite(i uint32) {
 		w.net.order.leftDisk(senderLink{m.from, m.to, n.incarnation})
 	}
 	i = w.allocSlot()
-	m.kind -= slotSend - slotMessage
+	m.changeStage(slotSend, slotMessage)
 	w.pending.slots[i] = m
 	if n.hasProcessor() {
 		w.queueSend(i, m.from, m.to)

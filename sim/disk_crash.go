@@ -4,7 +4,8 @@ package sim
 func (w *World) settleWrites(id NodeID) {
 	st := &w.cold[id].store
 	flight, cached := st.inFlight, st.cached
-	st.inFlight, st.cached = nil, nil
+	st.inFlight = nil
+	st.cached = nil
 	st.lastDurableAt = w.now
 	w.dropStalled(st)
 	for _, x := range cached {

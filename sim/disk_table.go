@@ -100,8 +100,11 @@ func (s *table) find(key string, hash uint32) (at int, cell uint32) {
 	}
 	low := uint32(len(s.index) - 1)
 	for cell = hash & low; s.index[cell] != 0; cell = (cell + 1) & low {
-		if x := s.index[cell]; x&^low == hash&^low && s.items[x&low-1].Key == key {
-			return int(x&low - 1), cell
+		entry := s.index[cell]
+		sameHash := entry&^low == hash&^low
+		item := entry&low - 1
+		if sameHash && s.items[item].Key == key {
+			return int(item), cell
 		}
 	}
 	return -1, cell

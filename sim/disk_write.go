@@ -107,7 +107,9 @@ func (w *World) scheduleCompletion(id NodeID, number uint64, done Time) {
 	w.cold[id].store.lastDurableAt = done
 	i := w.allocSlot()
 	s := &w.pending.slots[i]
-	s.kind, s.to, s.words.A = slotDurable, id, number
+	s.kind = slotDurable
+	s.to = id
+	s.words.A = number
 	w.pending.queue.push(key{uint64(done), w.nextRank(i)})
 }
 

@@ -109,7 +109,8 @@ func (e *Env) Send(to NodeID, m Message) {
 	}
 	w.pending.vacated = noSlot
 	s := &w.pending.slots[i]
-	s.kind, s.value = slotMessage, m
+	s.kind = slotMessage
+	s.value = m
 	w.transmit(i, e.id, to)
 }
 
@@ -127,7 +128,8 @@ func (e *Env) SendWords(to NodeID, m Words) {
 	}
 	w.pending.vacated = noSlot
 	s := &w.pending.slots[i]
-	s.kind, s.words = slotWords, m
+	s.kind = slotWords
+	s.words = m
 	w.transmit(i, e.id, to)
 }
 
@@ -148,9 +150,11 @@ func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
 	i := w.allocSlot()
 	s := &w.pending.slots[i]
 	if m == (unboxed{}) {
-		s.kind, s.words = slotWords, words
+		s.kind = slotWords
+		s.words = words
 	} else {
-		s.kind, s.value = slotMessage, m
+		s.kind = slotMessage
+		s.value = m
 	}
 	s.link = w.totals.records // see lateSend
 	barrier := e.barrier
@@ -228,7 +232,8 @@ func (e *Env) Barrier() { e.world().awaitWrites(e) }
 // decides later how long a write takes, so there it is always true.
 func (e *Env) Syncing() bool {
 	w := e.world()
-	return e.barrier != 0 && View{w}.Unsynced(e.id) > 0 || w.nodes[e.id].rand.isDictated()
+	waitsForWrite := e.barrier != 0 && View{w}.Unsynced(e.id) > 0
+	return waitsForWrite || w.nodes[e.id].rand.isDictated()
 }
 
 // Recall returns the value that the node last wrote under key, even if it is not durable yet, as a page cache would.

@@ -76,9 +76,11 @@ func (w *World) notify(record Event) {
 // publishEvent is separate so that notify is inlined, which saves a copy of the event.
 func (w *World) publishEvent() {
 	e := &w.observers.event
-	e.ID, e.Time = w.totals.records, w.now
+	e.ID = w.totals.records
+	e.Time = w.now
 	if !e.Kind.message() {
-		e.From, e.To = Nobody, Nobody
+		e.From = Nobody
+		e.To = Nobody
 	} else if words, ok := e.Value.(Words); ok && w.cfg.Words != nil {
 		e.Value = w.cfg.Words(words)
 	}
@@ -86,7 +88,8 @@ func (w *World) publishEvent() {
 		e.At = w.now
 	}
 	if e.Node >= 0 {
-		e.Local, e.Wall = w.local(e.Node), w.wall(e.Node)
+		e.Local = w.local(e.Node)
+		e.Wall = w.wall(e.Node)
 		if w.nodes[e.Node].hasProcessor() {
 			w.cold[e.Node].processor.addTimes(e)
 		}

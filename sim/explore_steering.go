@@ -108,7 +108,8 @@ func (w *World) pendingAt(k key) (Pending, bool) {
 	case slotMessage, slotWords:
 		return Pending{Kind: Deliver, Copy: s.copy, Node: s.to, From: s.from, Link: s.link, Due: Time(k.time), Value: s.message()}, true
 	case slotTimer:
-		return Pending{Kind: Timeout, Node: s.to, From: s.to, Link: s.link, Due: Time(s.words.A), Value: s.value}, w.isAlive(s.to, uint32(s.from))
+		timer := Pending{Kind: Timeout, Node: s.to, From: s.to, Link: s.link, Due: Time(s.deadline().time), Value: s.value}
+		return timer, w.isAlive(s.to, s.setterIncarnation())
 	case slotDurable:
 		for _, x := range w.cold[s.to].store.inFlight {
 			if x.number == s.words.A {

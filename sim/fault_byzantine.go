@@ -88,14 +88,14 @@ func (c *Control) beginLie(a Lie) {
 		return
 	}
 	w := c.w
-	w.node(a.Node)
+	w.requireNode(a.Node)
 	if w.net.byzantine.liars[a.How] == nil {
 		panic(misuse{fmt.Sprintf("%q: Config.Liars has no %q", a, a.How)})
 	}
 	if w.net.byzantine.everLied == nil {
-		w.net.byzantine.everLied = make(nodeSet, (len(w.nodes)+63)/64)
+		w.net.byzantine.everLied = newNodeSet(len(w.nodes))
 	}
-	w.net.byzantine.everLied[a.Node/64] |= 1 << (a.Node % 64)
+	w.net.byzantine.everLied.add(a.Node)
 	w.net.byzantine.active = append(slices.Clip(w.net.byzantine.active), a)
 	w.choosePaths()
 	w.startImpairment(a.Node, a, a.Name)
@@ -122,8 +122,8 @@ func (c *Control) endLies(name string) {
 // Lied reports whether a [Lie] is or has ever been active on the node. Once a node has lied, it counts as Byzantine for
 // the rest of the run.
 func (v View) Lied(id NodeID) bool {
-	b := v.w.net.byzantine.everLied
-	return b != nil && b[id/64]>>(id%64)&1 == 1
+	everLied := v.w.net.byzantine.everLied
+	return everLied != nil && everLied.has(id)
 }
 
 // liesNow reports whether a lie is active on a node.
@@ -138,14 +138,16 @@ const forLie = 100
 // the result.
 func (w *World) applyLiars(i uint32, p *Packet) {
 	if p.Words != nil {
-		p.Message, p.Words = *p.Words, nil
+		p.Message = *p.Words
+		p.Words = nil
 	}
 	truth := p.Message
-	print := Fingerprint(truth)
+	truthHash := Fingerprint(truth)
 	told := []Told{{Message: truth}}
 	for n, a := range w.net.byzantine.active {
 		if a.Node == p.From {
-			told = w.applyLiar(told, w.net.byzantine.liars[a.How], p, NewRand(w.cfg.Seed, forLie, uint64(n), uint64(p.From)<<32|uint64(p.To), p.K))
+			r := NewRand(w.cfg.Seed, forLie, uint64(n), uint64(p.From)<<32|uint64(p.To), p.K)
+			told = w.applyLiar(told, w.net.byzantine.liars[a.How], p, r)
 		}
 	}
 	var copies []Copy
@@ -159,7 +161,7 @@ func (w *World) applyLiars(i uint32, p *Packet) {
 				panic(misuse{fmt.Sprintf("a liar delays %v by %v, want 0 or more", p.Name(), t.After)})
 			}
 			c.Delay += t.After
-			if c.Altered == nil && Fingerprint(t.Message) != print {
+			if c.Altered == nil && Fingerprint(t.Message) != truthHash {
 				c.Altered = t.Message
 			}
 		}

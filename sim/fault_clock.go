@@ -179,17 +179,22 @@ func (w *World) moveTimers(id NodeID, before, after Clock) {
 	var list []uint32
 	for i := range w.pending.slots {
 		s := &w.pending.slots[i]
-		if s.kind == slotTimer && s.to == id && uint32(s.from) == n.incarnation && s.words.C != inJobQueue && Time(s.words.A) < Never-1 {
+		isPending := s.kind == slotTimer && s.to == id && s.setterIncarnation() == n.incarnation
+		hasExpired := s.queuedAt() == inJobQueue
+		if isPending && !hasExpired && Time(s.deadline().time) < lastInstant {
 			list = append(list, uint32(i))
 		}
 	}
 	slices.SortFunc(list, func(a, b uint32) int { //det:ok a total order: ranks differ
-		x, y := w.pending.slots[a].words, w.pending.slots[b].words
-		return cmp.Or(cmp.Compare(x.A, y.A), cmp.Compare(x.B, y.B))
+		x, y := w.pending.slots[a].deadline(), w.pending.slots[b].deadline()
+		return cmp.Or(cmp.Compare(x.time, y.time), cmp.Compare(x.rank, y.rank))
 	})
 	for _, i := range list {
 		s := &w.pending.slots[i]
-		due := min(max(after.When(before.Read(Time(s.words.A))), w.now), Never-1)
-		w.requeueIfEarlier(s, key{uint64(due), w.setDeadline(i, s, due)})
+		reading := before.Read(Time(s.deadline().time))
+		due := max(after.When(reading), w.now) // the clock may have jumped past the reading
+		due = min(due, lastInstant)
+		rank := w.setDeadline(i, s, due)
+		w.requeueIfEarlier(s, key{uint64(due), rank})
 	}
 }

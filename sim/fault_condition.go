@@ -25,18 +25,18 @@ type condition struct {
 }
 
 // beginCondition activates a condition.
-func (c *Control) beginCondition(is Condition) {
-	if screened(c, is) {
+func (c *Control) beginCondition(action Condition) {
+	if screened(c, action) {
 		return
 	}
 	w := c.w
-	if err := is.Validate(len(w.nodes)); err != nil {
+	if err := action.Validate(len(w.nodes)); err != nil {
 		panic(misuse{err.Error()})
 	}
-	id := is.subject()
-	name := is.Label()
-	x := condition{action: is, name: name, randKey: hashName(name), firesLeft: -1, began: w.now}
-	switch a := is.(type) {
+	id := action.subject()
+	name := action.Label()
+	x := condition{action: action, name: name, randKey: hashName(name), firesLeft: -1, began: w.now}
+	switch a := action.(type) {
 	case OmitSends:
 		x.limit(a.Max)
 		x.to = w.setOrAll(a.Peers)
@@ -48,13 +48,16 @@ func (c *Control) beginCondition(is Condition) {
 	case TearWrites:
 		x.limit(a.Max)
 	case Disturb:
-		x.from, x.to = w.setOrAll(a.From), w.setOrAll(a.To)
+		x.from = w.setOrAll(a.From)
+		x.to = w.setOrAll(a.To)
 	case Hold:
-		x.from, x.to = w.setOrAll(a.From), w.setOrAll(a.To)
+		x.from = w.setOrAll(a.From)
+		x.to = w.setOrAll(a.To)
 	case Block:
-		x.from, x.to = w.setOrAll(a.From), w.setOrAll(a.To)
+		x.from = w.setOrAll(a.From)
+		x.to = w.setOrAll(a.To)
 	}
-	w.startImpairment(id, is, name)
+	w.startImpairment(id, action, name)
 	w.faults.conditions = append(w.faults.conditions, x)
 	w.recomputeConditions(id)
 }
@@ -80,17 +83,17 @@ func (x *condition) fires(p float64, r Rand) bool {
 // healConditions ends the conditions with the given name, or all conditions if the name is empty.
 func (w *World) healConditions(name string) {
 	ends := func(x condition) bool { return name == "" || x.name == name }
-	over := make([]condition, 0, 2) // usually on the stack
+	healed := make([]condition, 0, 2) // usually on the stack
 	for _, x := range w.faults.conditions {
 		if ends(x) {
-			over = append(over, x)
+			healed = append(healed, x)
 		}
 	}
-	if len(over) == 0 { // so no held message has that name either
+	if len(healed) == 0 { // so no held message has that name either
 		return
 	}
 	w.faults.conditions = slices.DeleteFunc(w.faults.conditions, ends)
-	for _, x := range over {
+	for _, x := range healed {
 		w.endImpairment(x.action.subject(), x.action, x.name)
 		w.recomputeConditions(x.action.subject())
 	}
@@ -104,44 +107,60 @@ func (w *World) recomputeConditions(id NodeID) {
 	if id == Nobody {
 		return
 	}
-	var receives, full bool
-	var sum slowdown
-	ppm, succeeds := 0, 1.0
-	for i := range w.faults.conditions {
-		if w.faults.conditions[i].action.subject() != id {
-			continue
-		}
-		switch a := w.faults.conditions[i].action.(type) {
-		case OmitReceives:
-			receives = true
-		case Slow:
-			sum.add(a.Work, a.Factor)
-		case SlowDisk:
-			sum.disk = float64(sum.diskFactor() * a.Factor)
-		case FullDisk:
-			full = true
-		case Drift:
-			ppm += a.PPM
-		case FailRequests:
-			succeeds = float64(succeeds * (1 - a.P))
-		}
-	}
+	sum := w.sumConditions(id)
 	x := w.coldOf(id)
-	x.store.factor, x.slowFactor, x.failureRate = sum.diskFactor(), sum.factor, 1-succeeds
-	if full != x.store.full {
-		w.setDiskFull(id, full)
+	x.store.factor = sum.slowdown.diskFactor()
+	x.slowFactor = sum.slowdown.factor
+	x.failureRate = 1 - sum.successRate
+	if sum.diskFull != x.store.full {
+		w.setDiskFull(id, sum.diskFull)
 	}
-	ppm = max(ppm, -MaxDrift)
+	ppm := max(sum.driftPPM, -MaxDrift)
 	if ppm != x.driftPPM() {
 		w.adjustClock(id, int64(ppm), 0)
 	}
-	work := sum.handlerTime()
+	handlerTime := sum.slowdown.handlerTime()
 	n := &w.nodes[id]
 	n.status &^= statusImpaired
-	if receives || work > 0 {
+	if sum.omitsReceives || handlerTime > 0 {
 		n.status |= statusImpaired
 	}
-	w.setHandlerTime(id, work)
+	w.setHandlerTime(id, handlerTime)
+}
+
+// conditionSum is the combined effect of the conditions that are active on one node.
+type conditionSum struct {
+	omitsReceives bool
+	diskFull      bool
+	slowdown      slowdown
+	driftPPM      int
+	successRate   float64 // the probability that no FailRequests fails a request
+}
+
+// sumConditions combines the conditions that are active on a node.
+func (w *World) sumConditions(id NodeID) conditionSum {
+	sum := conditionSum{successRate: 1}
+	for i := range w.faults.conditions {
+		action := w.faults.conditions[i].action
+		if action.subject() != id {
+			continue
+		}
+		switch a := action.(type) {
+		case OmitReceives:
+			sum.omitsReceives = true
+		case Slow:
+			sum.slowdown.add(a.Work, a.Factor)
+		case SlowDisk:
+			sum.slowdown.disk = float64(sum.slowdown.diskFactor() * a.Factor)
+		case FullDisk:
+			sum.diskFull = true
+		case Drift:
+			sum.driftPPM += a.PPM
+		case FailRequests:
+			sum.successRate = float64(sum.successRate * (1 - a.P))
+		}
+	}
+	return sum
 }
 
 // hashName hashes a name for use in the key of a random stream.

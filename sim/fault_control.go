@@ -41,8 +41,9 @@ func (w *World) nextFault(i int) error {
 	}
 	f.act = act
 	s := w.allocSlot()
-	w.pending.slots[s].kind, w.pending.slots[s].k = slotFault, uint32(i)
-	w.pending.queue.push(key{uint64(min(at, Never-1)), w.nextRank(s)})
+	w.pending.slots[s].kind = slotFault
+	w.pending.slots[s].k = uint32(i)
+	w.pending.queue.push(key{uint64(min(at, lastInstant)), w.nextRank(s)})
 	return nil
 }
 
@@ -126,7 +127,7 @@ func (c *Control) StepWall(id NodeID, by time.Duration) {
 	if screened(c, StepWall{id, by}) {
 		return
 	}
-	c.w.node(id)
+	c.w.requireNode(id)
 	c.w.stepWall(id, Local(by))
 }
 
@@ -162,11 +163,14 @@ func (c *Control) RecordAction(node NodeID, a Action) {
 
 func (c *Control) record(e Event) {
 	if e.Node != Nobody {
-		c.w.node(e.Node)
+		c.w.requireNode(e.Node)
 	}
 	e.Kind = Custom
 	c.w.recordEvent(e)
 }
+
+// requireNode panics if there is no node with the given ID.
+func (w *World) requireNode(id NodeID) { w.node(id) }
 
 // node returns the node with the given ID, and panics if there is none.
 func (w *World) node(id NodeID) *node {
@@ -187,5 +191,5 @@ func (w *World) scheduleAction(at Time, a Action) {
 	i := w.allocSlot()
 	w.pending.slots[i].kind = slotAction
 	w.pending.slots[i].value = a
-	w.pending.queue.push(key{uint64(min(at, Never-1)), w.nextRank(i)})
+	w.pending.queue.push(key{uint64(min(at, lastInstant)), w.nextRank(i)})
 }

@@ -104,7 +104,7 @@ func (a LoseDisk) Apply(c *Control) { c.replaceDisk(a.Node, a, table{}) }
 
 // Apply crashes the node and restores its backup.
 func (a OldDisk) Apply(c *Control) {
-	c.w.node(a.Node)
+	c.w.requireNode(a.Node)
 	c.replaceDisk(a.Node, a, c.w.coldOf(a.Node).store.backup.clone())
 }
 
@@ -113,7 +113,7 @@ func (a Backup) Apply(c *Control) {
 	if screened(c, a) {
 		return
 	}
-	c.w.node(a.Node)
+	c.w.requireNode(a.Node)
 	st := &c.w.coldOf(a.Node).store
 	st.backup = st.data.clone()
 	c.RecordAction(a.Node, a)
@@ -123,7 +123,7 @@ func (c *Control) replaceDisk(id NodeID, a Action, data table) {
 	if screened(c, a) {
 		return
 	}
-	c.w.node(id)
+	c.w.requireNode(id)
 	c.RecordAction(id, a)
 	c.w.crash(id)
 	st := &c.w.coldOf(id).store
@@ -141,7 +141,7 @@ func (a Rot) Apply(c *Control) {
 		return
 	}
 	w := c.w
-	w.node(a.Node)
+	w.requireNode(a.Node)
 	c.RecordAction(a.Node, a)
 	st := &w.coldOf(a.Node).store
 	r := NewRand(w.cfg.Seed, forCondition, rotting, uint64(a.Node), uint64(w.now), hashName(a.Key))
@@ -207,7 +207,8 @@ func (w *World) fakesWrite(id NodeID, x *write) bool {
 			}
 		case TearWrites:
 			if a.Node == id {
-				p, torn = a.P, true
+				p = a.P
+				torn = true
 			}
 		}
 		if p > 0 && c.fires(p, w.writeFaultRand(id, x, c.randKey)) {
@@ -257,7 +258,9 @@ func (s *storage) cachedValue(key string) (any, bool) {
 // addCached records a write that was acknowledged but is not durable. It replaces earlier cached writes to the key.
 // A lost write does not replace a torn one, because a crash would still expose the torn data.
 func (s *storage) addCached(entry write) {
-	s.cached = append(slices.DeleteFunc(slices.Clone(s.cached), func(x write) bool { return x.key == entry.key && (entry.torn || !x.torn) }), entry)
+	replaced := func(x write) bool { return x.key == entry.key && (entry.torn || !x.torn) }
+	kept := slices.DeleteFunc(slices.Clone(s.cached), replaced)
+	s.cached = append(kept, entry)
 }
 
 // dropCached forgets the cached writes to key, because a later write to key has become durable.
@@ -274,6 +277,8 @@ type stalled struct {
 	write uint64 // 0 for a message
 	slot  uint32
 }
+
+func (s stalled) isMessage() bool { return s.write == 0 }
 
 // stallSend blocks the message in slot i until its sender's disk has space.
 func (w *World) stallSend(i uint32, id NodeID) {
@@ -292,7 +297,7 @@ func (w *World) setDiskFull(id NodeID, full bool) {
 	list := st.stalled
 	st.stalled = nil
 	for _, x := range list {
-		if x.write == 0 {
+		if x.isMessage() {
 			w.pending.queue.push(key{uint64(max(st.lastDurableAt, w.now)), w.nextRank(x.slot)})
 			continue
 		}
@@ -308,7 +313,7 @@ func (w *World) setDiskFull(id NodeID, full bool) {
 // dropStalled discards the messages that are blocked by a full disk when their sender crashes.
 func (w *World) dropStalled(st *storage) {
 	for _, x := range st.stalled {
-		if x.write == 0 {
+		if x.isMessage() {
 			w.totals.stats.Unsent++
 			w.freeSlot(x.slot)
 		}

@@ -60,7 +60,9 @@ func (n disturbed) Route(dst []Copy, p *Packet, r *Rand) []Copy {
 		x := &n.w.faults.conditions[i]
 		if a, ok := x.action.(Disturb); ok && x.coversLink(p.From, p.To, a.OneWay) {
 			for k := first; k < len(dst); k++ {
-				a.disturb(&dst[k], NewRand(n.w.cfg.Seed, forCondition, x.randKey, disturbing, uint64(p.From), uint64(p.To), p.K<<8|uint64(k-first)&255))
+				numberAndCopy := p.K<<8 | uint64(k-first)&255
+				r := NewRand(n.w.cfg.Seed, forCondition, x.randKey, disturbing, uint64(p.From), uint64(p.To), numberAndCopy)
+				a.disturb(&dst[k], r)
 			}
 		}
 	}

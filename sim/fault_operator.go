@@ -28,7 +28,7 @@ func (a Ask) Apply(c *Control) {
 // Request sends the request of an Ask as a routine part of the system, such as a controller that places the leader. It is
 // not a fault: the run records only the message, and a hunt neither screens nor minimizes it.
 func (c *Control) Request(a Ask) {
-	c.w.node(a.Node)
+	c.w.requireNode(a.Node)
 	p, ok := c.Process(a.Node).(Operable)
 	if !ok {
 		return

@@ -44,9 +44,11 @@ func (w *World) scheduleBacklog(id NodeID) {
 		s := &w.pending.slots[i]
 		k := key{uint64(w.now), w.nextRank(i)}
 		if s.kind == slotDead {
-			s.kind, s.words = slotTimer, Words{A: k.time, B: k.rank, C: k.time}
+			s.kind = slotTimer
+			s.storeDeadline(k)
+			s.storeQueuedAt(k.time)
 		} else {
-			s.kind += slotBacklog - slotMessage
+			s.changeStage(slotMessage, slotBacklog)
 			if w.net.order != nil {
 				w.net.order.backlog[id]++
 			}

@@ -14,7 +14,8 @@ type Reseeder interface{ Reseed(r *Rand) }
 // Apply replaces the streams.
 func (a Reseed) Apply(c *Control) {
 	w := c.w
-	w.cfg.Seed, w.net.packet.Seed = a.Seed, a.Seed
+	w.cfg.Seed = a.Seed
+	w.net.packet.Seed = a.Seed
 	w.net.randKey = NewRand(a.Seed, forNetwork).key
 	for i := range w.nodes {
 		w.nodes[i].rand = NewRand(a.Seed, forNode, uint64(i))

@@ -38,7 +38,8 @@ func seeksRoles(of any) bool {
 // trackRoles starts tracking roles.
 func (w *World) trackRoles() {
 	if !w.faults.roles.tracked {
-		w.faults.roles.tracked, w.faults.roles.held = true, make([]heldRole, len(w.nodes))
+		w.faults.roles.tracked = true
+		w.faults.roles.held = make([]heldRole, len(w.nodes))
 		w.choosePaths()
 	}
 }

@@ -86,17 +86,17 @@ func (w *World) endSlowdown(id NodeID) {
 	x := w.cold[id]
 	queue := x.jobs.queue
 	x.jobs = jobQueue{generation: x.jobs.generation}
-	var first []uint32
+	var released []uint32
 	for _, j := range queue {
 		if w.isStaleTimer(j) {
 			continue
 		}
-		if j.timerSet != 0 {
+		if j.isTimer() {
 			w.pending.slots[j.slot].kind = slotDead
 		}
-		first = append(first, j.slot)
+		released = append(released, j.slot)
 	}
-	x.backlog = append(first, x.backlog...)
+	x.backlog = append(released, x.backlog...)
 	if w.nodes[id].status&statusPaused == 0 {
 		w.scheduleBacklog(id)
 	}

@@ -131,8 +131,9 @@ func (p *nodeHash) foldTimer(h uint64, t Timer) uint64 {
 	tag := tags.fingerprint(&s.value)
 	var before uint64
 	for k := range p.w.queued {
-		o, ok := p.w.pendingAt(k)
-		if ok && o.Kind == Timeout && o.Node == p.id && o.Link < s.link && tags.fingerprint(&p.w.pending.slots[k.slot()].value) == tag {
+		other, ok := p.w.pendingAt(k)
+		isEarlierTimer := ok && other.Kind == Timeout && other.Node == p.id && other.Link < s.link
+		if isEarlierTimer && tags.fingerprint(&p.w.pending.slots[k.slot()].value) == tag {
 			before++
 		}
 	}

@@ -48,7 +48,9 @@ func ParseMessageName(s string) (MessageName, error) {
 	f, err1 := strconv.ParseUint(strings.TrimPrefix(from, "n"), 10, 31)
 	t, err2 := strconv.ParseUint(strings.TrimPrefix(to, "n"), 10, 31)
 	n, err3 := strconv.ParseUint(k, 10, 64)
-	if m := (MessageName{NodeID(f), NodeID(t), n}); err1 == nil && err2 == nil && err3 == nil && n > 0 && m.String() == s {
+	m := MessageName{NodeID(f), NodeID(t), n}
+	parsed := err1 == nil && err2 == nil && err3 == nil
+	if parsed && n > 0 && m.String() == s { // printing again rejects other spellings, such as 0->1#03
 		return m, nil
 	}
 	return MessageName{}, fmt.Errorf("sim: message is %.60q, want a name such as n0->n1#3", s)

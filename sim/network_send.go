@@ -55,7 +55,10 @@ func (w *World) transmit(i uint32, from, to NodeID) {
 	s := &w.pending.slots[i]
 	w.totals.records++
 	w.totals.stats.Sent++
-	s.from, s.to, s.copy, s.link = from, to, 0, w.totals.records
+	s.from = from
+	s.to = to
+	s.copy = 0
+	s.link = w.totals.records
 	s.k = w.nextMessageNumber(from, to)
 	if w.slow.onSend && !w.inspectSend(i, s) {
 		return
@@ -102,11 +105,16 @@ func (w *World) route(i uint32) {
 // packetOf returns the message in s as the network sees it. The packet is reused for every message.
 func (w *World) packetOf(s *slot) *Packet {
 	p := &w.net.packet
-	p.Now, p.From, p.To, p.K = w.now, s.from, s.to, uint64(s.k)
+	p.Now = w.now
+	p.From = s.from
+	p.To = s.to
+	p.K = uint64(s.k)
 	if s.kind == slotWords {
-		p.Message, p.Words = nil, &s.words
+		p.Message = nil
+		p.Words = &s.words
 	} else {
-		p.Message, p.Words = s.value, nil
+		p.Message = s.value
+		p.Words = nil
 	}
 	return p
 }
@@ -128,19 +136,21 @@ func (w *World) inspectSend(i uint32, s *slot) bool {
 	if s.from == s.to && !w.step.withheld {
 		return true
 	}
-	if w.step.withheld || len(w.net.toDrop) > 0 && w.net.isToDrop(s) {
+	hasConditions := len(w.faults.conditions) > 0
+	switch {
+	case w.step.withheld || len(w.net.toDrop) > 0 && w.net.isToDrop(s):
 		w.step.withheld = false
 		w.drop(s, Edited, w.now)
-	} else if len(w.net.cuts) > 0 && w.isPartitioned(s.from, s.to) {
+	case len(w.net.cuts) > 0 && w.isPartitioned(s.from, s.to):
 		w.drop(s, Partition, w.now)
-	} else if len(w.faults.conditions) > 0 && w.omits(sending, s) {
+	case hasConditions && w.omits(sending, s):
 		w.drop(s, Omission, w.now)
-	} else if len(w.faults.conditions) == 0 || !w.intercepted(i) {
-		if w.net.order == nil {
-			return true
-		}
+	case hasConditions && w.intercepted(i): // a Block has dropped the message, or a Hold keeps a copy
+	case w.net.order != nil:
 		w.route(i) // the fast paths of transmit do not keep the order
 		return false
+	default:
+		return true
 	}
 	w.unallocSlot(i)
 	return false
@@ -170,11 +180,11 @@ func (w *World) scheduleCopies(i uint32, copies []Copy) {
 	} else {
 		w.totals.stats.Duplicated += uint64(len(copies) - 1)
 	}
-	var print seal
+	var sealed seal
 	if w.cfg.Strict {
-		print = w.pending.seals[i]
+		sealed = w.pending.seals[i]
 	}
-	free := true // slot i is not used yet
+	slotUnused := true // the first surviving copy takes over slot i
 	for n, c := range copies {
 		if c.Delay < 0 || n > 255 {
 			panic(misuse{fmt.Sprintf("the network (%T) gave copy %d of %v a delay of %v, want 0 or more and at most 256 copies",
@@ -185,14 +195,14 @@ func (w *World) scheduleCopies(i uint32, copies []Copy) {
 			w.drop(&m, c.Cause, w.now.Add(c.Delay))
 			continue
 		}
-		if !free {
+		if !slotUnused {
 			i = w.allocSlot()
 		}
-		free = false
+		slotUnused = false
 		s := &w.pending.slots[i]
 		*s = m
 		if w.cfg.Strict {
-			w.pending.seals[i] = print
+			w.pending.seals[i] = sealed
 		}
 		if c.Altered != nil {
 			s.alter(c.Altered)
@@ -205,7 +215,7 @@ func (w *World) scheduleCopies(i uint32, copies []Copy) {
 		}
 		w.scheduleArrival(i, s, c.Delay)
 	}
-	if free {
+	if slotUnused {
 		w.unallocSlot(i)
 	}
 }
@@ -214,7 +224,9 @@ func (w *World) scheduleCopies(i uint32, copies []Copy) {
 func (w *World) scheduleArrival(i uint32, s *slot, d time.Duration) {
 	rank := w.nextRank(i)
 	if w.cfg.Shuffle {
-		rank = w.shuffledRank(uint64(uint32(s.from))<<32|uint64(uint32(s.to)), uint64(s.k)<<8|uint64(s.copy), i)
+		link := uint64(uint32(s.from))<<32 | uint64(uint32(s.to))
+		number := uint64(s.k)<<8 | uint64(s.copy)
+		rank = w.shuffledRank(link, number, i)
 	}
 	k := key{uint64(w.now.Add(d)), rank}
 	if w.pending.queue.radix == nil {
@@ -245,8 +257,12 @@ func (w *World) nextMessageNumber(from, to NodeID) uint32 {
 func (w *World) drop(s *slot, c Cause, at Time) {
 	w.totals.stats.Dropped[c]++
 	w.totals.records++
-	w.totals.digest.add(uint64(w.now), uint64(Drop)<<56|uint64(s.copy)<<48|uint64(c)<<40|uint64(uint32(s.to)), uint64(uint32(s.from))<<32|uint64(s.k))
+	dropWord := uint64(Drop)<<56 | uint64(s.copy)<<48 | uint64(c)<<40 | uint64(uint32(s.to))
+	w.totals.digest.add(uint64(w.now), dropWord, s.originWord())
 	if w.wants(Drop) {
-		w.notify(Event{Kind: Drop, Node: Nobody, From: s.from, To: s.to, K: uint64(s.k), Copy: s.copy, Cause: c, At: at, Link: s.link, Value: s.message()})
+		w.notify(Event{
+			Kind: Drop, Node: Nobody, Cause: c, At: at,
+			From: s.from, To: s.to, K: uint64(s.k), Copy: s.copy, Link: s.link, Value: s.message(),
+		})
 	}
 }

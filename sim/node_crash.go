@@ -10,7 +10,9 @@ func (w *World) crash(id NodeID) {
 		w.crashProcessor(id)
 	}
 	stopScript(n.proc)
-	n.proc, n.words, n.spareTimer = nil, nil, 0
+	n.proc = nil
+	n.words = nil
+	n.spareTimer = 0
 	n.status &= statusClock | statusImpaired | statusProcessor
 	w.totals.stats.Crashes++
 	w.recordEvent(Event{Kind: Crashed, Node: id})
@@ -26,6 +28,12 @@ func (w *World) crash(id NodeID) {
 		return
 	}
 	w.settleWrites(id)
+	w.dropBacklog(id)
+}
+
+// dropBacklog discards the messages and timers that wait at a crashing node because it is paused, slow or busy.
+func (w *World) dropBacklog(id NodeID) {
+	x := w.cold[id]
 	waiting := append(w.dropJobs(id), x.backlog...)
 	x.backlog = nil
 	for _, i := range waiting {

@@ -18,7 +18,8 @@ func (e *Env) Failed(id NodeID) bool {
 		panic(misuse{"Env.Failed needs Config.FailStop: without it, a crashed node looks the same as a slow one"})
 	}
 	n := w.node(id)
-	return int(id) < w.booted && n.status&statusUp == 0 && w.now.Sub(w.coldOf(id).crashedAt) >= w.cfg.FailStop.Within
+	hasCrashed := int(id) < w.booted && n.status&statusUp == 0 // a node is also down before its first Init
+	return hasCrashed && w.now.Sub(w.coldOf(id).crashedAt) >= w.cfg.FailStop.Within
 }
 
 // Monitor is a process that is notified of fail-stop crashes, much as a connection reset would notify it.

@@ -3,13 +3,18 @@ package sim
 // nodeSet is a bit set of nodes.
 type nodeSet []uint64
 
+// newNodeSet returns an empty set with room for the given number of nodes.
+func newNodeSet(nodes int) nodeSet { return make(nodeSet, (nodes+63)/64) }
+
+func (s nodeSet) add(id NodeID) { s[id>>6] |= 1 << (id & 63) }
+
 func (s nodeSet) has(id NodeID) bool { return s[id>>6]>>(id&63)&1 != 0 }
 
 func (w *World) setOf(ids []NodeID) nodeSet {
-	s := make(nodeSet, (len(w.nodes)+63)/64)
+	s := newNodeSet(len(w.nodes))
 	for _, id := range ids {
-		w.node(id)
-		s[id>>6] |= 1 << (id & 63)
+		w.requireNode(id)
+		s.add(id)
 	}
 	return s
 }

@@ -106,8 +106,8 @@ func (s *script) pop() (NodeID, Message) {
 }
 
 // wait yields to the world until a handler resumes the script.
-func (l *Line) wait(for_ waiting) {
-	l.s.waits = for_
+func (l *Line) wait(wakeOn waiting) {
+	l.s.waits = wakeOn
 	if !l.s.yield(struct{}{}) {
 		panic(scriptOver{})
 	}

@@ -21,6 +21,8 @@ type job struct {
 	arrived  Time
 }
 
+func (j job) isTimer() bool { return j.timerSet != 0 }
+
 // withoutFirst removes the first job of a queue. A queue that becomes empty keeps its memory.
 func withoutFirst(queue []job) []job {
 	if len(queue) == 1 {
@@ -35,9 +37,9 @@ const inJobQueue = ^uint64(0)
 // enqueueJob adds a message or timer to a slow node's queue. It must already have been removed from the global event
 // queue.
 func (w *World) enqueueJob(id NodeID, j job) {
-	v := &w.cold[id].jobs
+	jobs := &w.cold[id].jobs
 	j.arrived = w.now
-	v.queue = append(v.queue, j)
+	jobs.queue = append(jobs.queue, j)
 	w.startJobIfIdle(id)
 }
 
@@ -52,68 +54,77 @@ func (w *World) startJobIfIdle(id NodeID) {
 
 // startNextJob starts the next job, if there is one.
 func (w *World) startNextJob(id NodeID) {
-	v := &w.cold[id].jobs
+	jobs := &w.cold[id].jobs
 	p := w.cold[id].processor
-	for len(v.queue) > 0 && w.isStaleTimer(v.queue[0]) {
-		v.queue = withoutFirst(v.queue)
+	for len(jobs.queue) > 0 && w.isStaleTimer(jobs.queue[0]) {
+		jobs.queue = withoutFirst(jobs.queue)
 	}
-	v.busy = len(v.queue) > 0 || p != nil && len(p.outbox) > 0
-	if !v.busy {
+	jobs.busy = len(jobs.queue) > 0 || p != nil && len(p.outbox) > 0
+	if !jobs.busy {
 		return
 	}
-	takes := v.handlerTime
+	takes := jobs.handlerTime
 	if p != nil {
 		takes = w.beginJob(id)
 	}
-	v.due = min(w.now.Add(takes), Never-1)
+	jobs.due = min(w.now.Add(takes), lastInstant)
 	w.scheduleJobEnd(id)
 }
 
 // scheduleJobEnd schedules the completion of a slow node's current job.
 func (w *World) scheduleJobEnd(id NodeID) {
-	v := &w.cold[id].jobs
-	v.generation++
+	jobs := &w.cold[id].jobs
+	jobs.generation++
 	i := w.allocSlot()
 	s := &w.pending.slots[i]
-	s.kind, s.to, s.words.A = slotJobDone, id, v.generation
-	w.pending.queue.push(key{uint64(v.due), w.nextRank(i)})
+	s.kind = slotJobDone
+	s.to = id
+	s.words.A = jobs.generation
+	w.pending.queue.push(key{uint64(jobs.due), w.nextRank(i)})
 }
 
 // finishJob is called when a slow node's processing delay for a message or timer ends, so that its handler may run. The
 // next job starts only after that handler, which may cancel a queued timer.
-func (w *World) finishJob(id NodeID, turn uint64) {
-	v := &w.cold[id].jobs
+func (w *World) finishJob(id NodeID, generation uint64) {
+	jobs := &w.cold[id].jobs
 	p := w.cold[id].processor
 	switch {
-	case turn != v.generation:
-		return
-	case !v.busy: // the handler has run
+	case generation != jobs.generation:
+	case !jobs.busy: // this is the second event of scheduleHandler, so the handler has run
 		if p != nil {
 			p.handling = false
 		}
 		w.startJobIfIdle(id)
-		return
 	case p != nil && p.outgoing:
 		w.finishOutgoing(id)
 		w.startNextJob(id)
-		return
-	case w.isStaleTimer(v.queue[0]):
+	case w.isStaleTimer(jobs.queue[0]):
 		w.startNextJob(id)
-		return
+	default:
+		w.scheduleHandler(id)
 	}
-	j := v.queue[0]
-	v.queue = withoutFirst(v.queue)
-	if p != nil {
+}
+
+// scheduleHandler removes the finished message or timer from a node's job queue, and schedules two events for this instant:
+// its handler, and then another call of finishJob, which starts the next job.
+func (w *World) scheduleHandler(id NodeID) {
+	jobs := &w.cold[id].jobs
+	j := jobs.queue[0]
+	jobs.queue = withoutFirst(jobs.queue)
+	if p := w.cold[id].processor; p != nil {
 		p.finishIncoming(j, w.now)
 	}
-	v.busy, v.due = false, w.now
+	jobs.busy = false
+	jobs.due = w.now
+
 	k := key{uint64(w.now), w.nextRank(j.slot)}
 	s := &w.pending.slots[j.slot]
-	if j.timerSet != 0 {
-		v.readyTimer = j.timerSet
-		s.words = Words{A: k.time, B: k.rank, C: k.time}
+	if j.isTimer() {
+		jobs.readyTimer = j.timerSet // or admitTimer would queue the timer again
+		s.storeDeadline(k)
+		s.storeQueuedAt(k.time)
 	} else {
-		s.kind += slotWorkedOn - slotMessage
+		s.changeStage(slotMessage, slotWorkedOn)
 		if w.net.order != nil {
 			w.net.order.backlog[id]++
 		}
@@ -125,21 +136,21 @@ func (w *World) finishJob(id NodeID, turn uint64) {
 // isStaleTimer reports whether a job is a timer that was canceled or reset while queued.
 func (w *World) isStaleTimer(j job) bool {
 	s := &w.pending.slots[j.slot]
-	return j.timerSet != 0 && (s.kind != slotTimer || s.words.C != inJobQueue || s.link != j.timerSet)
+	return j.isTimer() && (s.kind != slotTimer || s.queuedAt() != inJobQueue || s.link != j.timerSet)
 }
 
 // enqueueTimer queues an expired timer at its slow node.
 func (w *World) enqueueTimer(i uint32, s *slot) {
 	w.popKeepingSlot(i)
-	s.words.B, s.words.C = 0, inJobQueue // the job counts as a queue entry of the timer; clearing B makes any other entry stale
+	s.moveToJobQueue()
 	w.enqueueJob(s.to, job{slot: i, timerSet: s.link})
 }
 
 // pauseWork suspends a slow node's work.
 func (w *World) pauseWork(id NodeID) {
-	v := &w.cold[id].jobs
-	v.remaining = v.due.Sub(w.now)
-	v.generation++
+	jobs := &w.cold[id].jobs
+	jobs.remaining = jobs.due.Sub(w.now)
+	jobs.generation++
 	if p := w.cold[id].processor; p != nil {
 		p.countWork(w.now)
 	}
@@ -148,18 +159,20 @@ func (w *World) pauseWork(id NodeID) {
 // resumeWork resumes a slow node's current job, and queues the events that arrived during the pause.
 func (w *World) resumeWork(id NodeID) {
 	x := w.cold[id]
-	v := &x.jobs
+	jobs := &x.jobs
 	for _, i := range x.backlog {
 		s := &w.pending.slots[i]
 		j := job{slot: i}
 		if s.kind == slotDead {
-			s.kind, s.words.B, s.words.C, j.timerSet = slotTimer, 0, inJobQueue, s.link
+			s.kind = slotTimer
+			s.moveToJobQueue()
+			j.timerSet = s.link
 		}
-		v.queue = append(v.queue, j)
+		jobs.queue = append(jobs.queue, j)
 	}
 	x.backlog = nil
-	if v.busy {
-		v.due = min(w.now.Add(v.remaining), Never-1)
+	if jobs.busy {
+		jobs.due = min(w.now.Add(jobs.remaining), lastInstant)
 		w.scheduleJobEnd(id)
 		return
 	}
@@ -169,16 +182,16 @@ func (w *World) resumeWork(id NodeID) {
 // dropJobs clears a slow node's queue in a crash. It returns the lost events in the same form as a paused node's
 // backlog.
 func (w *World) dropJobs(id NodeID) (lost []uint32) {
-	v := &w.cold[id].jobs
-	for _, j := range v.queue {
+	jobs := &w.cold[id].jobs
+	for _, j := range jobs.queue {
 		if w.isStaleTimer(j) {
 			continue
 		}
-		if j.timerSet != 0 {
+		if j.isTimer() {
 			w.pending.slots[j.slot].kind = slotDead
 		}
 		lost = append(lost, j.slot)
 	}
-	*v = jobQueue{handlerTime: v.handlerTime, generation: v.generation}
+	*jobs = jobQueue{handlerTime: jobs.handlerTime, generation: jobs.generation}
 	return lost
 }

@@ -114,7 +114,7 @@ func (w *World) beginJob(id NodeID) time.Duration {
 		return p.slowed(w.costOf(id, p.outbox[0]))
 	}
 	j := x.jobs.queue[0]
-	if j.timerSet == 0 {
+	if !j.isTimer() {
 		p.usage.Queued--
 	}
 	p.added = x.jobs.handlerTime
@@ -185,7 +185,7 @@ func (p *processor) finish(j job, kind Kind, now Time) {
 // finishIncoming ends the work on a message or timer, whose handler runs next.
 func (p *processor) finishIncoming(j job, now Time) {
 	kind := Deliver
-	if j.timerSet != 0 {
+	if j.isTimer() {
 		kind = Timeout
 	}
 	p.finish(j, kind, now)
@@ -206,7 +206,7 @@ func (w *World) finishOutgoing(id NodeID) {
 		p.finish(j, Send, w.now)
 		w.checkUnsent(j.slot)
 		s := &w.pending.slots[j.slot]
-		s.kind -= slotSend - slotMessage
+		s.changeStage(slotSend, slotMessage)
 		w.transmitLate(j.slot, id, s.to)
 	}
 	p.finished = finishedJob{} // a handler's own notes are not jobs
@@ -223,25 +223,25 @@ func (p *processor) addTimes(e *Event) {
 // changeSpeed applies a node's new slowdown to the rest of its current job.
 func (w *World) changeSpeed(id NodeID) {
 	x := w.cold[id]
-	v := &x.jobs
+	jobs := &x.jobs
 	p := x.processor
 	factor := max(x.slowFactor, 1)
-	healed := max(p.added-v.handlerTime, 0) // this work comes last, and is no longer needed
-	if !v.busy || factor == p.factor && healed == 0 {
+	healed := max(p.added-jobs.handlerTime, 0) // Slow.Work that no longer applies; it is the last part of the job
+	if !jobs.busy || factor == p.factor && healed == 0 {
 		return
 	}
-	left := v.remaining
+	left := jobs.remaining
 	if w.isWorking(id) {
-		left = v.due.Sub(w.now)
+		left = jobs.due.Sub(w.now)
 	}
 	left = scaled(left-healed, factor/p.factor)
 	p.factor = factor
 	p.added -= healed
 	if !w.isWorking(id) {
-		v.remaining = left
+		jobs.remaining = left
 		return
 	}
-	v.due = min(w.now.Add(left), Never-1)
+	jobs.due = min(w.now.Add(left), lastInstant)
 	w.scheduleJobEnd(id)
 }
 
@@ -249,14 +249,14 @@ func (w *World) changeSpeed(id NodeID) {
 // only hold an event whose work ended at the instant of the pause.
 func (w *World) resumeProcessor(id NodeID) {
 	x := w.cold[id]
-	v := &x.jobs
+	jobs := &x.jobs
 	w.scheduleBacklog(id)
-	v.due = w.now
-	if v.busy {
-		v.due = min(w.now.Add(v.remaining), Never-1)
+	jobs.due = w.now
+	if jobs.busy {
+		jobs.due = min(w.now.Add(jobs.remaining), lastInstant)
 	}
 	x.processor.since = w.now
-	x.processor.handling = !v.busy
+	x.processor.handling = !jobs.busy
 	w.scheduleJobEnd(id)
 }
 

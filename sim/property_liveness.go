@@ -174,7 +174,9 @@ func (p *propertyRun) exempt(v View) int {
 
 // lateRestart returns a node whose late restart can explain why the property does not hold, or Nobody.
 func (p *propertyRun) lateRestart(w *World) NodeID {
-	if w.status.err != nil || w.checks.restartedAt == nil || p.EachNode == nil && p.CatchUp == 0 {
+	allowsCatchUp := p.EachNode != nil || p.CatchUp != 0
+	anyRestart := w.checks.restartedAt != nil
+	if w.status.err != nil || !anyRestart || !allowsCatchUp {
 		return Nobody
 	}
 	if !w.status.running && w.NextTime() == Never {

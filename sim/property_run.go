@@ -94,7 +94,11 @@ func (w *World) checkProperties(touched NodeID) {
 			i = p.upTo
 			continue
 		}
-		if err := p.Check(View{w}); (err != nil || p.Mode != Always) && w.recordCheck(p, err) {
+		err := p.Check(View{w})
+		if err == nil && p.Mode == Always { // the usual case, with nothing to record
+			continue
+		}
+		if violated := w.recordCheck(p, err); violated {
 			return
 		}
 	}
@@ -107,16 +111,24 @@ func (w *World) recordCheck(p *propertyRun, err error) (violated bool) {
 		err = ErrHoldsForNow
 	}
 	if err == ErrHoldsForNow && p.lastErr != err {
-		p.event, p.at = w.totals.records, w.now
+		p.event = w.totals.records
+		p.at = w.now
 	}
 	p.lastErr = err
-	if (err != nil) != (p.Mode == Always) {
+	decides := err == nil // Sometimes and Eventually are decided once they hold
+	if p.Mode == Always {
+		decides = err != nil
+	}
+	if !decides {
 		return false
 	}
-	p.decided, p.event, p.at = true, w.totals.records, w.now
+	p.decided = true
+	p.event = w.totals.records
+	p.at = w.now
 	if p.Mode == Always && !GaveUp(err) {
 		w.status.err = w.newError(Violation, fmt.Sprintf("invariant %q violated: %v", p.Name, err), Nobody)
-		w.status.err.Cause, w.status.ended = err, true
+		w.status.err.Cause = err
+		w.status.ended = true
 		return true
 	}
 	p.noteAwaited(View{w})
@@ -179,7 +191,8 @@ func (p *propertyRun) result(w *World) PropertyResult {
 	}
 	r := PropertyResult{Name: p.Name, Mode: p.Mode, Event: p.event, Time: p.at}
 	if !p.decided {
-		r.Event, r.Time = 0, 0
+		r.Event = 0
+		r.Time = 0
 	}
 	if p.lastErr != nil {
 		r.Detail = p.lastErr.Error()

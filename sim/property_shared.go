@@ -69,7 +69,8 @@ func (w *World) makeShortcuts() {
 			for i+1 < len(w.checks.properties) && w.checks.properties[i+1].shortcut() == fresh {
 				i++
 			}
-			first.allHold, first.upTo = (*fresh)(), i
+			first.allHold = (*fresh)()
+			first.upTo = i
 		}
 	}
 }

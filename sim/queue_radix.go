@@ -52,7 +52,8 @@ func (h *radixHeap) newChunk(next *chunk) *chunk {
 		return &chunk{next: next}
 	}
 	h.free = c.next
-	c.next, c.n = next, 0
+	c.next = next
+	c.n = 0
 	return c
 }
 
@@ -82,13 +83,13 @@ func (h *radixHeap) refill() bool {
 	first := oldestFirst(h.buckets[b])
 	h.buckets[b] = nil
 	h.used &= h.used - 1
-	least := ^uint64(0)
+	earliest := ^uint64(0)
 	for c := first; c != nil; c = c.next {
 		for _, k := range c.keys[:c.n] {
-			least = min(least, k.time)
+			earliest = min(earliest, k.time)
 		}
 	}
-	h.last = least
+	h.last = earliest
 	if h.prefetch != nil && first.next == nil {
 		h.prefetch(first.keys[:first.n])
 	}
@@ -103,18 +104,22 @@ func (h *radixHeap) repush(c *chunk) {
 			h.push(k)
 		}
 		next := c.next
-		c.next, h.free = h.free, c
+		c.next = h.free
+		h.free = c
 		c = next
 	}
 }
 
 // oldestFirst reverses a bucket's list of chunks.
 func oldestFirst(c *chunk) *chunk {
-	var before *chunk
+	var reversed *chunk
 	for c != nil {
-		c.next, before, c = before, c, c.next
+		next := c.next
+		c.next = reversed
+		reversed = c
+		c = next
 	}
-	return before
+	return reversed
 }
 
 // rewind lowers the radix heap's base time to t. It is needed when min has peeked at a later event that was not executed.
@@ -132,7 +137,9 @@ func (h *radixHeap) rewind(t uint64) {
 	for _, k := range h.outOfOrder {
 		h.push(k)
 	}
-	h.inOrder, h.head, h.outOfOrder = h.inOrder[:0], 0, h.outOfOrder[:0]
+	h.inOrder = h.inOrder[:0]
+	h.head = 0
+	h.outOfOrder = h.outOfOrder[:0]
 	for i := 1; i < b; i++ {
 		h.repush(oldestFirst(h.buckets[i]))
 		h.buckets[i] = nil
@@ -147,12 +154,12 @@ func (h *radixHeap) pushNow(k key) {
 	}
 	h.outOfOrder = append(h.outOfOrder, k)
 	for i := len(h.outOfOrder) - 1; i > 0; {
-		p := (i - 1) / 2
-		if h.outOfOrder[p].rank < h.outOfOrder[i].rank {
+		parent := (i - 1) / 2
+		if h.outOfOrder[parent].rank < h.outOfOrder[i].rank {
 			break
 		}
-		h.outOfOrder[p], h.outOfOrder[i] = h.outOfOrder[i], h.outOfOrder[p]
-		i = p
+		h.outOfOrder[parent], h.outOfOrder[i] = h.outOfOrder[i], h.outOfOrder[parent]
+		i = parent
 	}
 }
 
@@ -168,7 +175,8 @@ func (h *radixHeap) pop() {
 	h.head++
 	switch left := len(h.inOrder) - h.head; {
 	case left == 0:
-		h.inOrder, h.head = h.inOrder[:0], 0
+		h.inOrder = h.inOrder[:0]
+		h.head = 0
 	case h.head%prefetchBatch == 0 && h.prefetch != nil:
 		h.prefetch(h.inOrder[h.head:min(h.head+prefetchBatch, len(h.inOrder))])
 	}
@@ -179,18 +187,18 @@ func (h *radixHeap) popOutOfOrder() {
 	h.outOfOrder[0] = h.outOfOrder[n]
 	h.outOfOrder = h.outOfOrder[:n]
 	for i := 0; ; {
-		c := 2*i + 1
-		if c >= n {
+		child := 2*i + 1
+		if child >= n {
 			return
 		}
-		if c+1 < n && h.outOfOrder[c+1].rank < h.outOfOrder[c].rank {
-			c++
+		if child+1 < n && h.outOfOrder[child+1].rank < h.outOfOrder[child].rank {
+			child++
 		}
-		if h.outOfOrder[i].rank < h.outOfOrder[c].rank {
+		if h.outOfOrder[i].rank < h.outOfOrder[child].rank {
 			return
 		}
-		h.outOfOrder[i], h.outOfOrder[c] = h.outOfOrder[c], h.outOfOrder[i]
-		i = c
+		h.outOfOrder[i], h.outOfOrder[child] = h.outOfOrder[child], h.outOfOrder[i]
+		i = child
 	}
 }
 

@@ -53,6 +53,11 @@ const (
 
 const noSlot = ^uint32(0)
 
+// changeStage moves the message in s from one stage of its life to another, such as from slotMessage to slotBacklog. A boxed
+// message stays boxed and Words stay unboxed, because each stage's kind for Words directly follows its kind for a Message.
+func (s *slot) changeStage(from, to slotKind) { s.kind += to - from }
+
+// isTimer reports whether the slot holds a timer, even one that will never fire.
 func (s *slot) isTimer() bool { return s.kind == slotTimer || s.kind == slotDead }
 
 // alter replaces the message in a slot.
@@ -61,7 +66,8 @@ func (s *slot) alter(m Message) {
 		s.words = words
 		return
 	}
-	s.kind, s.value = slotMessage, m
+	s.kind = slotMessage
+	s.value = m
 }
 
 // message returns the message in a slot as a value.
@@ -110,7 +116,8 @@ func (w *World) allocSlot() uint32 {
 		panic(limitHit{text: fmt.Sprintf("%d events pending", w.cfg.Limits.Pending)})
 	}
 	if n == cap(w.pending.slots) {
-		w.pending.slots = slices.Grow(w.pending.slots, max(n, 16)) // double the capacity; append grows by only 25%, which would waste most allocations on copying
+		// Double the capacity. append grows by only 25%, which would waste most allocations on copying.
+		w.pending.slots = slices.Grow(w.pending.slots, max(n, 16))
 	}
 	w.pending.slots = append(w.pending.slots, slot{})
 	if w.cfg.Strict {
@@ -149,7 +156,8 @@ func (w *World) keepOutOfQueue(i uint32) {
 // freeSlot puts a slot on the free list.
 func (w *World) freeSlot(i uint32) {
 	s := &w.pending.slots[i]
-	s.value, s.link = nil, uint64(w.pending.free)
+	s.value = nil
+	s.link = uint64(w.pending.free)
 	w.pending.free = i
 }
 

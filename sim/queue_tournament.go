@@ -19,7 +19,8 @@ func (t *tournament) grow(n int) {
 	for int(size) < n {
 		size *= 2
 	}
-	t.size, t.nodes = size, make([]key, 2*size)
+	t.size = size
+	t.nodes = make([]key, 2*size)
 	copy(t.nodes[size:], old)
 	for i := int(size) + len(old); i < len(t.nodes); i++ {
 		t.nodes[i] = never

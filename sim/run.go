@@ -38,7 +38,7 @@ type (
 func (w *World) Run() *Result {
 	until := w.cfg.Until
 	if until == 0 {
-		until = Never - 1
+		until = lastInstant
 	}
 	w.RunUntil(until)
 	w.Close()
@@ -54,8 +54,9 @@ func (w *World) RunUntil(t Time) error {
 	if w.status.err != nil {
 		return w.status.err
 	}
-	if t > w.now && t < Never-1 && !w.status.ended {
-		w.now, w.limits.sameInstant = t, 0
+	if t > w.now && t < lastInstant && !w.status.ended {
+		w.now = t
+		w.limits.sameInstant = 0
 	}
 	return nil
 }
@@ -68,7 +69,7 @@ func (w *World) Steps(n uint64) uint64 {
 	if !w.status.canContinue() {
 		return 0
 	}
-	return w.loop(Never-1, n)
+	return w.loop(lastInstant, n)
 }
 
 // NextTime returns a lower bound on the time of the next event, or Never if nothing is pending.
@@ -77,7 +78,8 @@ func (w *World) NextTime() Time {
 		return w.now
 	}
 	w.freeVacated()
-	return min(Time(w.pending.queue.min().time&(1<<63-1)), Never)
+	next := w.pending.queue.min()
+	return min(Time(next.time&uint64(Never)), Never) // the mask turns the key of an empty queue into Never
 }
 
 // Act applies an action now, as a fault would. It is for tests and scripts that drive a world manually.

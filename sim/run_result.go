@@ -84,7 +84,14 @@ func (e *Error) Unwrap() error { return e.Cause }
 
 // Result returns the outcome of the run so far. Eventually properties that have not held yet count as failed.
 func (w *World) Result() *Result {
-	r := &Result{Seed: w.seed, Digest: w.Digest(), Events: w.totals.handlers, Records: w.totals.records, Now: w.now, Stats: w.stats()}
+	r := &Result{
+		Seed:    w.seed,
+		Digest:  w.Digest(),
+		Events:  w.totals.handlers,
+		Records: w.totals.records,
+		Now:     w.now,
+		Stats:   w.stats(),
+	}
 	if w.cfg.Strict {
 		r.Content = w.totals.content.sum()
 	}
@@ -94,7 +101,8 @@ func (w *World) Result() *Result {
 		r.Verdict = max(r.Verdict, p.Verdict)
 	}
 	if w.status.err != nil {
-		r.Err, r.Verdict = w.status.err, w.status.err.Verdict
+		r.Err = w.status.err
+		r.Verdict = w.status.err.Verdict
 		return r
 	}
 	if r.Verdict == Liveness || r.Verdict == Undecided {
@@ -122,5 +130,14 @@ func (w *World) verdictError(verdict Verdict, ps []PropertyResult) error {
 }
 
 func (w *World) newError(v Verdict, what string, node NodeID) *Error {
-	return &Error{Verdict: v, Seed: w.seed, Digest: w.Digest(), Event: w.totals.records, Time: w.now, Node: node, What: what, Replay: w.cfg.Replay}
+	return &Error{
+		Verdict: v,
+		Seed:    w.seed,
+		Digest:  w.Digest(),
+		Event:   w.totals.records,
+		Time:    w.now,
+		Node:    node,
+		What:    what,
+		Replay:  w.cfg.Replay,
+	}
 }

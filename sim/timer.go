@@ -12,7 +12,32 @@ import (
 // the trace is the same as if the entry had moved at once.
 const generationBits = 40 // the bits of a Timer, above the slot, that hold the timer's number
 
+// generation returns the number of the timer in s, which tells it apart from earlier timers in the same slot. The slot has
+// no room for another field, so the number's 40 bits are spread over copy and k.
 func (s *slot) generation() uint64 { return uint64(s.copy)<<32 | uint64(s.k) }
+
+// deadline returns the key at which the timer in s must fire.
+func (s *slot) deadline() key { return key{s.words.A, s.words.B} }
+
+func (s *slot) storeDeadline(k key) {
+	s.words.A = k.time
+	s.words.B = k.rank
+}
+
+// queuedAt returns the time of the timer's entry in the event queue, or inJobQueue. The entry is earlier than the deadline
+// if the timer was postponed.
+func (s *slot) queuedAt() uint64 { return s.words.C }
+
+func (s *slot) storeQueuedAt(t uint64) { s.words.C = t }
+
+// setterIncarnation returns the incarnation of the node that set the timer in s.
+func (s *slot) setterIncarnation() uint32 { return uint32(s.from) }
+
+// moveToJobQueue marks the timer in s as waiting in its node's job queue. The job counts as one of the timer's queueRefs.
+func (s *slot) moveToJobQueue() {
+	s.words.B = 0 // no key has this rank, so any entry that is left in the event queue is stale
+	s.storeQueuedAt(inJobQueue)
+}
 
 // dueTime returns the true time at which d will have passed on the node's clock.
 func (w *World) dueTime(id NodeID, d time.Duration) Time {
@@ -24,18 +49,20 @@ func (w *World) dueTime(id NodeID, d time.Duration) Time {
 	l := c.Read(w.now)
 	at := l + Local(d)
 	if at < l {
-		return Never - 1
+		return lastInstant
 	}
 	return max(c.When(at), w.now)
 }
 
 func (w *World) setTimer(id NodeID, d time.Duration, tag any) Timer {
-	n, plain, due := &w.nodes[id], w.plainTimers(id), w.now+Time(max(d, 0))
+	n := &w.nodes[id]
+	plain := w.plainTimers(id)
+	due := w.now + Time(max(d, 0))
 	if !plain || uint64(due) >= uint64(Never) {
-		due = min(w.dueTime(id, d), Never-1)
+		due = min(w.dueTime(id, d), lastInstant)
 	}
 	i := n.spareTimer - 1
-	fresh := n.spareTimer == 0 || w.pending.slots[i].words.C > uint64(due)
+	fresh := n.spareTimer == 0 || w.pending.slots[i].queuedAt() > uint64(due)
 	if fresh {
 		i = w.allocSlot()
 	} else {
@@ -44,19 +71,26 @@ func (w *World) setTimer(id NodeID, d time.Duration, tag any) Timer {
 	w.pending.timersSet++
 	n.timer = uint16(i)
 	s := &w.pending.slots[i]
-	s.kind, s.to, s.from, s.value = slotTimer, id, NodeID(n.incarnation), tag
-	s.k, s.copy = uint32(w.pending.timersSet), uint8(w.pending.timersSet>>32)
+	s.kind = slotTimer
+	s.to = id
+	s.from = NodeID(n.incarnation)
+	s.value = tag
+	s.k = uint32(w.pending.timersSet)
+	s.copy = uint8(w.pending.timersSet >> 32)
 	if plain { // the rest of armTimer, inlined
 		w.totals.records++
-		s.words.A, s.words.B, s.link = uint64(due), w.nextRank(i), w.totals.records
+		s.storeDeadline(key{uint64(due), w.nextRank(i)})
+		s.link = w.totals.records
 	} else {
 		w.armTimer(i, s, due)
 	}
 	if fresh {
-		s.queueRefs, s.words.C = 1, uint64(due)
-		w.pending.queue.push(key{uint64(due), s.words.B})
+		s.queueRefs = 1
+		s.storeQueuedAt(uint64(due))
+		w.pending.queue.push(key{uint64(due), s.deadline().rank})
 	}
-	return Timer((w.pending.timersSet&(1<<generationBits-1))<<slotBits | uint64(i))
+	generation := w.pending.timersSet & (1<<generationBits - 1)
+	return Timer(generation<<slotBits | uint64(i))
 }
 
 // setDeadline stores a new due time and tie-breaker in a timer's slot, and returns the tie-breaker. It does not update the
@@ -64,9 +98,10 @@ func (w *World) setTimer(id NodeID, d time.Duration, tag any) Timer {
 func (w *World) setDeadline(i uint32, s *slot, due Time) (rank uint64) {
 	rank = w.nextRank(i)
 	if w.cfg.Shuffle {
-		rank = w.shuffledRank(1<<63|uint64(uint32(s.to)), mix(uint64(due))+s.generation(), i)
+		const isTimer = 1 << 63 // keeps timers apart from messages, which use the same family of random streams
+		rank = w.shuffledRank(isTimer|uint64(uint32(s.to)), mix(uint64(due))+s.generation(), i)
 	}
-	s.words.A, s.words.B = uint64(due), rank
+	s.storeDeadline(key{uint64(due), rank})
 	return rank
 }
 
@@ -100,13 +135,15 @@ func (w *World) resetTimer(id NodeID, t Timer, d time.Duration) bool {
 		return false
 	}
 	i := uint32(uint64(t) & slotMask)
-	if due := uint64(w.now) + uint64(max(d, 0)); s.words.C <= due && due < uint64(Never) && w.plainTimers(id) {
+	if due := uint64(w.now) + uint64(max(d, 0)); s.queuedAt() <= due && due < uint64(Never) && w.plainTimers(id) {
 		w.totals.records++ // the common case of postponing a timer: dueTime, armTimer and requeueIfEarlier, inlined
-		s.words.A, s.words.B, s.link = due, w.nextRank(i), w.totals.records
+		s.storeDeadline(key{due, w.nextRank(i)})
+		s.link = w.totals.records
 		return true
 	}
-	due := min(w.dueTime(id, d), Never-1)
-	w.requeueIfEarlier(s, key{uint64(due), w.armTimer(i, s, due)})
+	due := min(w.dueTime(id, d), lastInstant)
+	rank := w.armTimer(i, s, due)
+	w.requeueIfEarlier(s, key{uint64(due), rank})
 	return true
 }
 
@@ -119,17 +156,17 @@ func (w *World) plainTimers(id NodeID) bool {
 // requeueIfEarlier makes sure that a timer that was just rescheduled to k fires on time. It pushes k if the timer's existing
 // queue entry is later, or if the timer has no entry because it is waiting at a slow node.
 func (w *World) requeueIfEarlier(s *slot, k key) {
-	if k.time >= s.words.C {
+	if k.time >= s.queuedAt() {
 		return
 	}
 	if s.queueRefs == math.MaxUint16 {
 		panic(limitHit{text: fmt.Sprintf("a timer on %v was reset to an earlier time %d times", s.to, s.queueRefs)})
 	}
 	w.pending.queue.push(k) // a tournament tree moves the existing entry; a radix heap gains a second one
-	if w.pending.queue.radix != nil && s.words.C != inJobQueue {
+	if w.pending.queue.radix != nil && s.queuedAt() != inJobQueue {
 		s.queueRefs++
 	}
-	s.words.C = k.time
+	s.storeQueuedAt(k.time)
 }
 
 func (w *World) cancelTimer(id NodeID, t Timer) bool {
@@ -141,13 +178,15 @@ func (w *World) cancelTimer(id NodeID, t Timer) bool {
 	if w.wants(TimerStopped) {
 		w.notify(Event{Kind: TimerStopped, Node: id, Link: s.link, Value: s.value})
 	}
-	s.kind, s.value = slotDead, nil
+	s.kind = slotDead
+	s.value = nil
 	i := uint32(uint64(t) & slotMask)
-	if s.words.C == inJobQueue {
+	switch n := &w.nodes[id]; {
+	case s.queuedAt() == inJobQueue:
 		w.releaseTimerRef(i, s)
-	} else if n := &w.nodes[id]; n.spareTimer == 0 {
+	case n.spareTimer == 0: // the node's next timer can reuse the slot and its queue entry
 		n.spareTimer = i + 1
-	} else if w.pending.queue.radix == nil {
+	case w.pending.queue.radix == nil: // a radix heap cannot remove the entry, and leaves it to discardStale
 		w.pending.queue.tree.remove(i)
 		w.freeSlot(i)
 	}
@@ -168,25 +207,25 @@ func (w *World) releaseTimerRef(i uint32, s *slot) {
 // reset or lost in a crash. If so, it removes or moves that entry.
 func (w *World) discardStale(k key, s *slot) bool {
 	n := &w.nodes[s.to]
-	live := s.kind == slotTimer && n.status&statusUp != 0 && uint32(s.from) == n.incarnation
-	final := key{s.words.A, s.words.B}
-	if live && k == final {
+	live := s.kind == slotTimer && n.status&statusUp != 0 && s.setterIncarnation() == n.incarnation
+	deadline := s.deadline()
+	if live && k == deadline {
 		return false
 	}
 	i := k.slot()
 	s.queueRefs--
 	switch {
-	case live && (s.queueRefs == 0 || k.time == s.words.C):
-		w.replaceFront(i, final)
+	case live && (s.queueRefs == 0 || k.time == s.queuedAt()): // the timer was postponed, and relies on this entry
+		w.replaceFront(i, deadline)
 		s.queueRefs++
-		s.words.C = final.time
-	case s.queueRefs == 0:
+		s.storeQueuedAt(deadline.time)
+	case s.queueRefs == 0: // the timer will never fire, and this was its last entry
 		w.replaceFront(i, never)
 		w.freeSlot(i)
-	default:
+	default: // something else still refers to the slot
 		w.replaceFront(i, never)
 	}
-	if !live && n.spareTimer == i+1 {
+	if !live && n.spareTimer == i+1 { // setTimer relies on the queue entry of a spare timer
 		n.spareTimer = 0
 	}
 	return true
@@ -208,8 +247,8 @@ func (w *World) replaceFront(i uint32, by key) {
 // admitTimer reports whether a timer that expires on a node that is paused, is impaired or has a processor can be
 // handled now. If not, it holds the timer back.
 func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
-	v := &w.cold[s.to].jobs
-	if n.hasProcessor() && v.readyTimer != s.link {
+	jobs := &w.cold[s.to].jobs
+	if n.hasProcessor() && jobs.readyTimer != s.link {
 		w.enqueueTimer(i, s)
 		return false
 	}
@@ -218,7 +257,7 @@ func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
 		w.addToBacklog(i, s.to)
 		return false
 	}
-	if v.handlerTime > 0 && v.readyTimer != s.link {
+	if jobs.handlerTime > 0 && jobs.readyTimer != s.link {
 		w.enqueueTimer(i, s)
 		return false
 	}

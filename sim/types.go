@@ -17,6 +17,9 @@ type Local int64
 // Never is later than every event.
 const Never Time = 1<<63 - 1
 
+// lastInstant is the latest time at which an event can run. Timers, jobs and faults that are due later are moved to it.
+const lastInstant = Never - 1
+
 func (t Time) String() string  { return time.Duration(t).String() }
 func (t Local) String() string { return time.Duration(t).String() }
 

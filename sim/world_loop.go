@@ -69,10 +69,10 @@ func (w *World) execute(i uint32, s *slot) {
 		w.deliver(i, s, arriving)
 		return // the handler's own end takes care of triggers
 	case slotBacklog, slotBacklogWords:
-		s.kind -= slotBacklog - slotMessage
+		s.changeStage(slotBacklog, slotMessage)
 		w.deliver(i, s, arrivedBefore)
 	case slotWorkedOn, slotWorkedOnWords:
-		s.kind -= slotWorkedOn - slotMessage
+		s.changeStage(slotWorkedOn, slotMessage)
 		w.deliver(i, s, workedOn)
 	case slotTimer:
 		w.fireTimer(i, s)
@@ -91,9 +91,9 @@ func (w *World) execute(i uint32, s *slot) {
 	case slotSend, slotSendWords:
 		w.sendAfterWrite(i)
 	case slotJobDone:
-		node, turn := s.to, s.words.A
+		node, generation := s.to, s.words.A
 		w.popEvent(i)
-		w.finishJob(node, turn)
+		w.finishJob(node, generation)
 	}
 	if w.faults.triggerFired {
 		w.queueTriggered()
