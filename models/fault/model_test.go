@@ -216,7 +216,7 @@ func TestOutagesOfCustomGeneratorsAreChecked(t *testing.T) {
 		"Action.Node is n9, want n0 to n0":        {From: sec, To: 2 * sec, Action: sim.Crash{Node: 9}},
 	} {
 		_, err := Model{Laws: []Law{rogue(o)}, Until: 5 * sec}.Draw(1, 1)
-		require.ErrorContains(t, err, "fault: Model.Laws[0] (generator): fault: Outage."+want)
+		require.ErrorContains(t, err, "fault: Model.Laws[0] (law): fault: Outage."+want)
 	}
 }
 
