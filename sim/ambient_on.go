@@ -97,6 +97,7 @@ func (a *ambient) leave() {
 func (a *ambient) suspend() { a.suspended = runtime.SimSwap(runtime.SimContext{}) }
 func (a *ambient) resume()  { runtime.SimSwap(a.suspended) }
 
+// seeded returns the seeded generators of the running node, or those of the code between handlers.
 func (a *ambient) seeded() *sharedGenerators {
 	if a.node == Nobody {
 		return &a.generators
@@ -104,6 +105,8 @@ func (a *ambient) seeded() *sharedGenerators {
 	return &a.w.nodes[a.node].ambient.generators
 }
 
+// Seed is called when code seeds a package-level generator. The node gets its own stream for that generator, at the front
+// of its list. If the list is full, the generator that was seeded longest ago is forgotten.
 func (a *ambient) Seed(generator any, seed uint64) {
 	all := a.seeded()
 	replaced := 0
@@ -115,6 +118,9 @@ func (a *ambient) Seed(generator any, seed uint64) {
 	all[0].rand = NewRand(seed)
 }
 
+// Draw returns the next random number of a package-level generator. It comes from the node's stream for that generator if
+// the node has seeded it, and otherwise from the node's own stream. Code between handlers gets a stream that no node
+// uses.
 func (a *ambient) Draw(generator any) uint64 {
 	a.drew = a.drew || a.node != Nobody
 	all := a.seeded()
@@ -131,6 +137,7 @@ func (a *ambient) Draw(generator any) uint64 {
 	return r.Uint64()
 }
 
+// Now supplies time.Now: the running node's clocks, or true time between handlers.
 func (a *ambient) Now() (wall, monotonic int64) {
 	v := View{a.w}
 	if a.node == Nobody {
@@ -152,6 +159,8 @@ func (a *ambient) clockOffset() int64 {
 	return int64(a.node) + int64(nodes*r.IntN(max(limit/nodes, 1)))
 }
 
+// Order returns the random number that orders a range over a map, or a select statement if mapType is 0. Between
+// handlers, the order is fixed.
 func (a *ambient) Order(mapType uintptr, size int) uint64 {
 	switch {
 	case a.node == Nobody:
@@ -173,6 +182,7 @@ func (a *ambient) Order(mapType uintptr, size int) uint64 {
 	return r.Uint64()
 }
 
+// counter returns the running handler's count of ranges over maps of one type and size.
 func (a *ambient) counter(mapType uintptr, size int) *orderCount {
 	for i := range a.used {
 		if c := &a.orders[i]; c.mapType == mapType && c.size == size {

@@ -38,6 +38,7 @@ type wallSnapshot struct {
 	step  Local
 }
 
+// Wall returns the wall time at t, without any step that came after the snapshot.
 func (s wallSnapshot) Wall(t Time) Local {
 	if c, ok := s.clock.(WallClock); ok {
 		return c.Wall(t) + s.step
@@ -48,6 +49,8 @@ func (s wallSnapshot) Wall(t Time) Local {
 // WallRead reports whether any process has read its wall clock in this world.
 func (w *World) WallRead() bool { return w.checks.wallRead }
 
+// initClock applies Config.Clock to a node. A node with a perfect clock stores none, and so keeps the fast paths for true
+// time.
 func (w *World) initClock(id NodeID) {
 	if w.cfg.Clock == nil {
 		return
@@ -88,6 +91,7 @@ func (w *World) wall(id NodeID) Local {
 	return Local(w.now) + x.wallOffset
 }
 
+// stepWall moves a node's wall clock, and records the step.
 func (w *World) stepWall(id NodeID, by Local) {
 	w.coldOf(id).wallOffset += by
 	w.recordEvent(Event{Kind: WallStepped, Node: id, Step: by})

@@ -89,6 +89,7 @@ const (
 	maxDenseNodes  = 1024
 )
 
+// validate reports every problem with the configuration.
 func (c *Config) validate() error {
 	var errs []error
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("sim: Config."+format, args...)) }

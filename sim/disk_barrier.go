@@ -16,11 +16,12 @@ func (w *World) awaitWrites(e *Env) {
 		e.barrier = untilDiskHasSpace
 		return
 	}
-	// In a steered world, a write may be overdue. 0 would mean no barrier.
+	// Under Steering, a write may still be in flight after its due time. The barrier is at least 1, since 0 means none.
 	e.barrier = max(st.lastDurableAt, w.now, 1)
 }
 
-// delaySend keeps the message in slot i until the write that it waits for is durable.
+// delaySend keeps the message in slot i at its sender until the given time, when the write that it waits for is durable.
+// The write's completion was queued earlier for the same time, so it runs first.
 func (w *World) delaySend(i uint32, from, to NodeID, until Time) {
 	w.markUnsent(i, from, to)
 	if until == untilDiskHasSpace {
@@ -36,6 +37,7 @@ func (w *World) markUnsent(i uint32, from, to NodeID) {
 	s.changeStage(slotMessage, slotSend)
 	s.from = from
 	s.to = to
+	// The message gets its number only when it leaves. Until then, k lets sendAfterWrite detect a restart.
 	s.k = w.nodes[from].incarnation
 	if w.cfg.Strict {
 		w.pending.seals[i] = w.seal(s.message())
@@ -57,6 +59,8 @@ func (w *World) sendAfterWrite(i uint32) {
 	w.checkUnsent(i)
 	w.popEvent(i)
 	n := &w.nodes[m.from]
+	// The sender may have crashed and restarted by now, and the crash may have lost the write. The message must not leave
+	// in that case either (TestMessagesWaitingForAWriteDieWithTheirSender).
 	if n.status&statusUp == 0 || n.incarnation != m.k {
 		w.totals.stats.Unsent++
 		return
@@ -80,7 +84,8 @@ type lateSend struct {
 	called uint64 // the latest record at the call of Env.Send; the slot's link holds it while the message waits
 }
 
-// transmitLate transmits the message in slot i, which has waited for a write or a processor.
+// transmitLate transmits the message in slot i, which has waited for a write or a processor. It first notes when the
+// process sent the message, for rehearsal.Called.
 func (w *World) transmitLate(i uint32, from, to NodeID) {
 	w.step.late = lateSend{record: w.totals.records + 1, called: w.pending.slots[i].link}
 	w.transmit(i, from, to)

@@ -6,8 +6,11 @@ func (w *World) settleWrites(id NodeID) {
 	flight, cached := st.inFlight, st.cached
 	st.inFlight = nil
 	st.cached = nil
+	// The next incarnation's writes must not queue behind writes that no longer exist
+	// (TestWritesAfterACrashAreApartFromThoseBefore).
 	st.lastDurableAt = w.now
 	w.dropStalled(st)
+	// The process was told that these writes were durable, so the node has lost data.
 	for _, x := range cached {
 		st.damaged = true
 		if x.torn {
@@ -15,6 +18,7 @@ func (w *World) settleWrites(id NodeID) {
 		}
 		w.recordEvent(Event{Kind: WriteLost, Node: id, Text: x.key, Value: x.value, Link: x.link, Fate: x.fate()})
 	}
+	// Each write in flight has its own fate, so a crash can keep a later write and lose an earlier one.
 	for _, x := range flight {
 		switch fate := w.fateOf(id, &x); fate {
 		case WriteKept:
@@ -33,7 +37,7 @@ func (w *World) settleWrites(id NodeID) {
 // fateOf returns what a crash does to a write in flight.
 func (w *World) fateOf(id NodeID, x *write) WriteFate {
 	switch {
-	case x.blocked || w.disk == nil:
+	case x.blocked || w.disk == nil: // the disk was full, so the write never began, or there is no model to ask
 		return WriteGone
 	case len(w.faults.conditions) > 0 && w.tearsWrite(id, x):
 		return WriteTorn
@@ -42,8 +46,9 @@ func (w *World) fateOf(id NodeID, x *write) WriteFate {
 	return w.disk.Fate(id, x.key, x.value, &r)
 }
 
-// fateRand returns the random stream for a write's outcome in a crash, which is separate from the stream for its
-// latency.
+// fateRand returns the random stream for a write's outcome in a crash. It is separate from the stream for the write's
+// latency. A crash mostly catches slow writes, so with one stream their fates would be biased
+// (TestAWritesFateIsDrawnApartFromItsLatency).
 func (w *World) fateRand(id NodeID, x *write) Rand {
 	r := w.writeRand(id, x.number)
 	return NewRand(r.key, 1)
@@ -59,7 +64,8 @@ func (w *World) applyTorn(id NodeID, x *write) {
 	w.cold[id].store.data.put(x.key, torn, w.seal(torn))
 }
 
-// tear returns the part of a value that a torn write left.
+// tear returns the part of a value that a torn write leaves: a random prefix of a string or a byte slice, and nil for any
+// other type.
 func tear(v any, r *Rand) any {
 	switch v := v.(type) {
 	case string:

@@ -31,7 +31,7 @@ func (s *table) get(key string) (value any, ok bool) {
 
 // getSealed returns the value under a key, or nil, and its seal.
 func (s *table) getSealed(key string) (value any, sealed seal) {
-	at := s.next
+	at := s.next // a log is read back in order, so try the item after the last one before hashing the key
 	if at >= len(s.items) || s.items[at].Key != key {
 		if at = s.indexOf(key); at < 0 {
 			return nil, seal{}
@@ -58,6 +58,7 @@ func (s *table) indexOf(key string) int {
 	return -1
 }
 
+// sealAt returns the seal of items[at].
 func (s *table) sealAt(at int) seal {
 	if at < len(s.seals) {
 		return s.seals[at]
@@ -65,8 +66,9 @@ func (s *table) sealAt(at int) seal {
 	return seal{}
 }
 
+// setSeal stores the seal of items[at]. It extends seals only for a value that has mutable parts.
 func (s *table) setSeal(at int, sealed seal) {
-	if at >= len(s.seals) && sealed.parts == nil { // the zero seal is as good
+	if at >= len(s.seals) && sealed.parts == nil { // nothing in the value can change, so the zero seal will do
 		return
 	}
 	for len(s.seals) <= at {
@@ -79,15 +81,16 @@ func (s *table) setSeal(at int, sealed seal) {
 func (s *table) put(key string, value any, sealed seal) {
 	hash := hashKey(key)
 	switch at, cell := s.find(key, hash); {
-	case at >= 0:
+	case at >= 0: // the key exists; if it is being removed, it keeps its item until the next rebuild
 		s.items[at].Value = value
 		s.setSeal(at, sealed)
-	case value == nil:
-	case 2*len(s.items) == len(s.index):
+	case value == nil: // there is nothing to remove
+	case 2*len(s.items) == len(s.index): // the index must stay at most half full
 		s.rebuild()
 		s.put(key, value, sealed)
 	default:
 		s.items = append(s.items, Stored{key, value})
+		// The cell's high bits come from the hash, and its low bits hold 1 + the item's index.
 		s.index[cell] = hash&^uint32(len(s.index)-1) | uint32(len(s.items))
 		s.setSeal(len(s.items)-1, sealed)
 	}
@@ -95,10 +98,10 @@ func (s *table) put(key string, value any, sealed seal) {
 
 // find returns the index of a key in items. If the key is absent, it returns -1 and the free index cell for the key.
 func (s *table) find(key string, hash uint32) (at int, cell uint32) {
-	if len(s.index) == 0 { // the table is empty, or is a few items on a Stage
+	if len(s.index) == 0 { // the table is empty, or Stage.Place has made it without an index
 		return slices.IndexFunc(s.items, func(x Stored) bool { return x.Key == key }), 0
 	}
-	low := uint32(len(s.index) - 1)
+	low := uint32(len(s.index) - 1) // masks the low bits, since the length is a power of two
 	for cell = hash & low; s.index[cell] != 0; cell = (cell + 1) & low {
 		entry := s.index[cell]
 		sameHash := entry&^low == hash&^low
@@ -110,8 +113,8 @@ func (s *table) find(key string, hash uint32) (at int, cell uint32) {
 	return -1, cell
 }
 
-// rebuild discards removed keys and makes room for at least twice the remaining keys. A table that is growing like a
-// log skips some sizes.
+// rebuild discards removed keys and makes room for at least twice the remaining keys. A table with more than 64 keys is
+// probably a log that keeps growing, so it gets room for at least 1,024 at once.
 func (s *table) rebuild() {
 	old := *s
 	left := 0
@@ -120,7 +123,7 @@ func (s *table) rebuild() {
 			left++
 		}
 	}
-	room := 1 << bits.Len(uint(max(1, 2*left-1)))
+	room := 1 << bits.Len(uint(max(1, 2*left-1))) // the smallest power of two that is at least 2*left, and at least 2
 	if 256 <= room && room < 1024 {
 		room = 1024
 	}

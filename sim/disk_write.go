@@ -8,14 +8,14 @@ import (
 // storage is a node's durable state and its writes in flight.
 type storage struct {
 	data          table
-	inFlight      []write // in issue order
-	issued        uint64  // writes issued so far
-	lastDurableAt Time    // when the latest write becomes durable
+	inFlight      []write // in issue order, which is also the order in which they complete
+	issued        uint64  // writes so far, across restarts, so that no two writes of a node have the same number
+	lastDurableAt Time    // when the latest scheduled write becomes durable
 
-	syncStart   Time   // on a SyncingDisk, when the sync that ends at last begins
+	syncStart   Time   // on a SyncingDisk, when the sync that ends at lastDurableAt begins
 	syncHandler uint64 // the number of the handler that asked for that sync
 
-	factor  float64   // the slowdown factor; 0 means 1
+	factor  float64   // the slowdown factor from Slow and SlowDisk; 0 means 1
 	full    bool      // the disk is full
 	stalled []stalled // the writes and messages blocked by a full disk, in order
 	cached  []write   // writes that were acknowledged but are not durable; the process sees them until it crashes
@@ -34,11 +34,13 @@ type write struct {
 	torn    bool // for a cached write: a crash leaves it torn
 }
 
+// writeRand returns the random stream for the latency of a node's write with the given number.
 func (w *World) writeRand(id NodeID, number uint64) Rand {
 	return NewRand(w.cfg.Seed, forDisk, uint64(id), number)
 }
 
-// persist implements Env.Persist.
+// persist implements Env.Persist. It records the write and schedules its completion. Unless the write is durable at once,
+// it also sets the handler's barrier, which delays the handler's later messages.
 func (w *World) persist(e *Env, under string, value any) {
 	st := &w.coldOf(e.id).store
 	st.issued++
@@ -59,12 +61,16 @@ func (w *World) persist(e *Env, under string, value any) {
 		return
 	}
 	done := w.durableAt(e.id, &x)
+	// A write without latency is durable at once, unless an earlier write is due at this instant too. It would overtake
+	// that write without the second condition (TestReference).
 	if done == w.now && len(st.inFlight) == 0 {
 		w.commitWrite(e.id, &x)
 		return
 	}
 	st.inFlight = append(st.inFlight, x)
 	w.scheduleCompletion(e.id, x.number, done)
+	// Without the barrier, a node could announce a vote or a promise and then lose it in a crash
+	// (TestMessagesWaitForTheWriteBeforeThem).
 	e.barrier = done
 }
 
@@ -85,6 +91,8 @@ func (w *World) durableAt(id NodeID, x *write) Time {
 	if disk, ok := w.disk.(SyncingDisk); ok && disk.Syncs() != SyncParallel {
 		return w.queueSync(st, disk.Syncs(), d)
 	}
+	// completeWrite and awaitWrites rely on this order. Without the max, a fast write would overtake a slow one
+	// (TestReference).
 	return max(w.now.Add(d), st.lastDurableAt)
 }
 
@@ -102,7 +110,7 @@ func (w *World) queueSync(st *storage, mode SyncMode, d time.Duration) Time {
 	return st.syncStart.Add(d)
 }
 
-// scheduleCompletion queues the completion of a write.
+// scheduleCompletion queues the event at which a node's write with the given number becomes durable.
 func (w *World) scheduleCompletion(id NodeID, number uint64, done Time) {
 	w.cold[id].store.lastDurableAt = done
 	i := w.allocSlot()
@@ -118,6 +126,8 @@ func (w *World) commitWrite(id NodeID, x *write) {
 	st := &w.cold[id].store
 	if len(w.faults.conditions) == 0 || !w.fakesWrite(id, x) {
 		if len(st.cached) > 0 {
+			// An older write to this key that the disk only pretended to store is now overwritten. If it stayed in the
+			// cache, it would hide this write (TestALaterWriteSavesALostOne).
 			st.dropCached(x.key)
 		}
 		st.data.put(x.key, x.value, x.seal)
@@ -128,9 +138,12 @@ func (w *World) commitWrite(id NodeID, x *write) {
 	}
 }
 
-// completeWrite makes a write durable, unless a crash has already decided its outcome.
+// completeWrite handles the event of scheduleCompletion. It commits the node's oldest write in flight, unless a crash has
+// already decided the outcome of the write with this number.
 func (w *World) completeWrite(id NodeID, number uint64) {
 	st := &w.cold[id].store
+	// A crash settles the writes in flight, but leaves their completion events in the queue. Such an event must not
+	// complete a write of the next incarnation early (TestWritesAfterACrashAreApartFromThoseBefore).
 	if len(st.inFlight) == 0 || st.inFlight[0].number != number {
 		return
 	}
@@ -141,7 +154,9 @@ func (w *World) completeWrite(id NodeID, number uint64) {
 	w.checkProperties(id)
 }
 
-// recall implements Env.Recall.
+// recall implements Env.Recall. It searches from the newest data to the oldest: the handler's writes after its crash
+// point, the writes in flight, the writes that a faulty disk has only cached, and the durable values. A nil value is a
+// removed key.
 func (w *World) recall(id NodeID, key string) (any, bool) {
 	x := w.cold[id]
 	if x == nil {

@@ -87,7 +87,7 @@
 //	}
 //
 // The package examples run this protocol, observe it and inject faults into it. Next, read protocols/pingpong, a
-// forty-line protocol with retries that serves as a template; world_loop.go, which has the event loop; and
+// small protocol with retries that serves as a template; world_loop.go, which has the event loop; and
 // protocols/lamport, which implements Lamport's logical clocks.
 //
 // # Determinism

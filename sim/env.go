@@ -30,6 +30,8 @@ func (e *Env) world() *World {
 	return e.w
 }
 
+// panicKept reports the use of an invalid Env. It is separate so that world is small enough to be inlined.
+//
 //go:noinline
 func (e *Env) panicKept() {
 	panic(misuse{fmt.Sprintf("the Env of %v was kept and used after its handler had returned", e.id)})
@@ -61,7 +63,7 @@ func (e *Env) Now() Local {
 // node was down. A process can use it to resume a fixed schedule after a restart.
 func (e *Env) Elapsed() time.Duration {
 	if w := e.world(); w.nodes[e.id].status&statusClock != 0 {
-		return e.Now().Sub(w.adjustedClockOf(e.id).Clock.Read(0))
+		return e.Now().Sub(w.adjustedClockOf(e.id).Clock.Read(0)) // the clock without faults has the reading at the start
 	}
 	return time.Duration(e.Now())
 }
@@ -99,10 +101,14 @@ func (e *Env) Rand() *Rand { return e.world().nodeRand(e.id) }
 // The same holds for a message that waits for the node's [Processor].
 func (e *Env) Send(to NodeID, m Message) {
 	w := e.w
+	// The slow path handles a nil message, an invalid Env, an armed crash, a message that must wait, FIFO links and an
+	// unknown receiver.
 	if m == nil || w == nil || w.step.crashing || e.barrier != 0 || w.net.order != nil || uint32(to) >= uint32(len(w.nodes)) {
 		e.sendSlowly(to, m, Words{})
 		return
 	}
+	// Reuse the slot of the event that is being handled, if it is still free. This is the first case of allocSlot,
+	// inlined.
 	i := w.pending.vacated
 	if i == noSlot {
 		i = w.allocSlot()
@@ -140,7 +146,7 @@ type unboxed struct{}
 func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
 	w := e.effect()
 	switch {
-	case w == nil:
+	case w == nil: // the handler is past its crash point
 		return
 	case m == nil:
 		panic(misuse{fmt.Sprintf("%v sent a nil message to %v", e.id, to)})
@@ -209,6 +215,7 @@ func (e *Env) Persist(key string, value any) {
 		w.persist(e, key, value)
 		return
 	}
+	// The handler is past its crash point. The write has no effect, but the rest of the handler may read it back.
 	e.w.step.unwritten = append(e.w.step.unwritten, write{key: key, value: value})
 }
 
@@ -259,7 +266,8 @@ func (e *Env) Notef(format string, args ...any) {
 	}
 }
 
-// effect counts an effect and returns the world, or nil if the handler has already been interrupted by a crash.
+// effect returns the world on which a send, write, note or clock step acts. It returns nil if a CrashDuring has already
+// interrupted the handler, and the caller must then do nothing.
 func (e *Env) effect() *World {
 	w := e.world()
 	if w.step.crashing {

@@ -50,6 +50,7 @@ type setting struct {
 	values, chosen int
 }
 
+// choose asks Config.ChooseSetting for the value of a setting that OneOf meets for the first time.
 func (w *World) choose(name string, values []string) setting {
 	if name == "" {
 		panic(misuse{"OneOf got an empty name, want one for the report and the repro"})

@@ -102,7 +102,8 @@ func (k Kind) message() bool {
 	return k == Send || k == Deliver || k == Drop || k == Held || k == Released
 }
 
-// Fault reports whether events of this kind are injected faults or losses.
+// Fault reports whether events of this kind are injected faults or losses. These are Drop, WriteLost, and Crashed and all
+// kinds after it.
 func (k Kind) Fault() bool { return k == Drop || k == WriteLost || k >= Crashed }
 
 // ParseKind returns the kind with the given name.

@@ -19,9 +19,10 @@ type observerState struct {
 	event    Event          // reused for every call of Observe
 	badges   []badge        // each node's last status; allocated when first wanted
 
-	onBarrier func() // is set only by a Solo; Env.Barrier has no event, so that a needless call cannot change a run
+	onBarrier func() // set only by a Solo; Env.Barrier has no event, so that a needless call cannot change a run
 }
 
+// add registers an observer. The caller must then call choosePaths.
 func (s *observerState) add(o Observer) {
 	s.all = append(s.all, newSubscriber(o))
 	if stepper, ok := o.(StepObserver); ok {
@@ -29,7 +30,7 @@ func (s *observerState) add(o Observer) {
 	}
 }
 
-// subscribe recomputes wanted. It runs after nearly every fault.
+// subscribe recomputes which kinds of events any observer or trigger wants. It runs after nearly every fault.
 func (s *observerState) subscribe(triggers []armedTrigger) {
 	s.wanted = 0
 	for _, o := range s.all {
@@ -40,6 +41,7 @@ func (s *observerState) subscribe(triggers []armedTrigger) {
 	}
 }
 
+// note records a Note event of a node. In strict mode, it also adds the value to Result.Content.
 func (w *World) note(id NodeID, v any) {
 	if w.cfg.Strict {
 		w.totals.content.add(uint64(uint32(id)), w.seal(v).hash, uint64(w.now))
@@ -53,7 +55,7 @@ func (w *World) note(id NodeID, v any) {
 // recordEvent records the event e: it assigns the next event ID, updates the digest and notifies observers. It is not used for
 // message events.
 func (w *World) recordEvent(e Event) {
-	w.recordDigest(e.Kind, e.Node, uint64(e.Step)^e.Link)
+	w.recordDigest(e.Kind, e.Node, uint64(e.Step)^e.Link) // no event has both a Step and a Link
 	if w.wants(e.Kind) {
 		w.notify(e)
 	}
@@ -73,7 +75,8 @@ func (w *World) notify(record Event) {
 	w.publishEvent()
 }
 
-// publishEvent is separate so that notify is inlined, which saves a copy of the event.
+// publishEvent completes the event in w.observers.event, and passes it to the observers and triggers that want it. It is
+// separate so that notify is inlined, which saves a copy of the event.
 func (w *World) publishEvent() {
 	e := &w.observers.event
 	e.ID = w.totals.records
@@ -157,11 +160,14 @@ func (w *World) publishBadge(id NodeID) {
 // the product are kept.
 type digest struct{ a, b uint64 }
 
+// add mixes three words into the digest. The constants are arbitrary; without them, a zero state and zero words would
+// give a zero product.
 func (d *digest) add(x, y, z uint64) {
 	hi, lo := bits.Mul64(d.a^x^0xa0761d6478bd642f, d.b^y^0xe7037ed1a0b428db)
 	d.a, d.b = hi^z, lo^bits.RotateLeft64(d.a, 29)
 }
 
+// sum returns the digest as one word.
 func (d digest) sum() uint64 { return mix(d.a ^ mix(d.b)) }
 
 // refreshBadges rereads every node's role and status text, which are tracked only while an observer or trigger wants

@@ -39,6 +39,7 @@ const (
 // position returns the number of draws so far, plus dictatedStart for a dictated stream.
 func (r *Rand) position() uint64 { return r.n * goldenInverse }
 
+// isDictated reports whether a model checker dictates the stream's results; see Choices.
 func (r *Rand) isDictated() bool { return r.position() >= dictatedStart }
 
 // bitField is a range of bits in the key of a dictated stream.
@@ -52,8 +53,10 @@ func highBits() bitField     { return bitField{46, 1} }
 func thoroughBits() bitField { return bitField{47, 1} }
 func saltBits() bitField     { return bitField{48, 15} }
 
+// get returns a field of a dictated stream's key.
 func (r *Rand) get(f bitField) uint64 { return r.key >> f.shift & (1<<f.width - 1) }
 
+// put sets a field of a dictated stream's key.
 func (r *Rand) put(f bitField, value uint64) {
 	mask := uint64(1)<<f.width - 1
 	r.key = r.key&^(mask<<f.shift) | (value&mask)<<f.shift
@@ -75,14 +78,16 @@ func (c Choices) stream() Rand {
 	return r
 }
 
-// chosen returns what a dictated stream has been asked.
+// chosen counts the choices that a handler has made from a dictated stream. Only large choices and raw draws advance its
+// position.
 func (r *Rand) chosen() Chosen {
 	large := int(r.get(largeBits()))
 	draws := int(r.position() - dictatedStart)
 	return Chosen{Ways: int(r.get(waysBits())), Large: large, Raw: draws - large}
 }
 
-// dictatedChoice returns the next choice of a dictated stream, from 0 to n-1.
+// dictatedChoice returns the next choice of a dictated stream, from 0 to n-1. A small choice takes the lowest digit, in
+// base n, of what remains of Choices.Index.
 func (r *Rand) dictatedChoice(n uint64) uint64 {
 	small := uint64(32)
 	if r.get(thoroughBits()) == 1 {
@@ -98,8 +103,10 @@ func (r *Rand) dictatedChoice(n uint64) uint64 {
 	return index % n
 }
 
+// largeChoice returns a choice from 0 to n-1 that has too many values to enumerate. The result is arbitrary, unless
+// Choices.Probe selects this choice. It is then within the lowest or the highest 1/2048 of the range.
 func (r *Rand) largeChoice(n uint64) uint64 {
-	// The value must not depend on which choice is probed.
+	// The key of r includes Choices.Probe, so draw from another stream. Probing one choice must not change the others.
 	own := NewRand(r.get(saltBits()), r.position())
 	arbitrary := own.Uint64()
 	r.n += golden

@@ -2,8 +2,8 @@ package sim
 
 import "time"
 
-// Solo runs the handlers of one node outside any run, and returns their effects. It is for model checkers. Time stands
-// still, writes are durable at once, and messages go nowhere.
+// Solo runs the handlers of one node outside any run, and returns their effects. It is for model checkers. Time does not
+// advance, writes are durable at once, and messages go nowhere.
 type Solo struct {
 	w        *World
 	id       NodeID
@@ -50,15 +50,18 @@ func NewSolo(cfg Config, id NodeID) (*Solo, error) {
 	return s, nil
 }
 
+// soloObserver collects the effects and timers of a Solo's handler.
 type soloObserver struct{ *Solo }
 
 func (soloObserver) Wants(k Kind) bool {
 	return k == Send || k == Persist || k == Note || k == WallStepped || k == TimerSet
 }
 
+// Observe adds an event to the handler's timers or effects. It seals each sent or persisted value, so that Solo.run can
+// detect a later change.
 func (o soloObserver) Observe(e *Event) {
 	if e.Kind == TimerSet {
-		o.handled.Timers = append(o.handled.Timers, time.Duration(e.At))
+		o.handled.Timers = append(o.handled.Timers, time.Duration(e.At)) // the time is 0, except in a rehearsal
 		return
 	}
 	o.handled.Effects = append(o.handled.Effects, Effect{Kind: e.Kind, To: e.To, Key: e.Text, Value: e.Value})
@@ -69,7 +72,8 @@ func (o soloObserver) Observe(e *Event) {
 	o.seals = append(o.seals, sealed)
 }
 
-// recordBarrier records every barrier, since only the model checker knows whether a write is in flight.
+// recordBarrier adds a call of Env.Barrier to the effects, unless the Solo is quiet. It records every call, since only
+// the model checker knows whether a write is in flight.
 func (s *Solo) recordBarrier() {
 	if isQuiet := s.w.observers.wanted == 0; !isQuiet {
 		soloObserver{s}.Observe(&Event{Kind: Durable, To: Nobody})
@@ -124,6 +128,8 @@ func (s *Solo) Timeout(timer Pending, c Choices) Handled {
 	})
 }
 
+// run calls a handler with the given random choices, and returns what it did. Of the events that the handler schedules,
+// only the timers stay pending.
 func (s *Solo) run(c Choices, handler func()) Handled {
 	w := s.w
 	h := &s.handled
@@ -142,7 +148,7 @@ func (s *Solo) run(c Choices, handler func()) Handled {
 	return *h
 }
 
-// discard removes some of the pending events.
+// discard removes the pending events for which the function returns true.
 func (s *Solo) discard(which func(*slot) bool) {
 	for k := range s.w.queued {
 		if i := k.slot(); which(&s.w.pending.slots[i]) {

@@ -67,7 +67,8 @@ func (s Steering) Take(link uint64, copy uint8, arrived bool) error {
 	return fmt.Errorf("sim: Take: record %d has no pending event", link)
 }
 
-// steerTo executes the event in slot i.
+// steerTo executes the pending event p, which is in slot i, out of turn. arrived is as for Steering.Take. After a write,
+// it also sends the messages that waited for that write, up to the node's next write.
 func (w *World) steerTo(i uint32, p Pending, arrived bool) {
 	if p.Kind == Deliver {
 		reached := arriving
@@ -110,7 +111,7 @@ func (w *World) pendingAt(k key) (Pending, bool) {
 	case slotTimer:
 		timer := Pending{Kind: Timeout, Node: s.to, From: s.to, Link: s.link, Due: Time(s.deadline().time), Value: s.value}
 		return timer, w.isAlive(s.to, s.setterIncarnation())
-	case slotDurable:
+	case slotDurable: // obsolete if a crash has settled the write
 		for _, x := range w.cold[s.to].store.inFlight {
 			if x.number == s.words.A {
 				return Pending{Kind: Durable, Node: s.to, From: s.to, Link: x.link, Due: Time(k.time)}, true

@@ -55,6 +55,7 @@ func newByzantineState(liars map[string]Liar) byzantineState {
 	return byzantineState{liars: cloneLiars(liars)}
 }
 
+// cloneLiars returns a copy of the map in which each stateful Liar is cloned.
 func cloneLiars(liars map[string]Liar) map[string]Liar {
 	liars = maps.Clone(liars)
 	for name, l := range liars { //det:ok each is cloned by itself
@@ -69,6 +70,7 @@ func (l byzantineState) clone() byzantineState {
 	return byzantineState{cloneLiars(l.liars), slices.Clone(l.active), slices.Clone(l.everLied)}
 }
 
+// validateLiars reports every problem with Config.Liars, in the order of the names.
 func validateLiars(liars map[string]Liar) error {
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(liars)) {
@@ -83,6 +85,7 @@ func validateLiars(liars map[string]Liar) error {
 	return errors.Join(errs...)
 }
 
+// beginLie activates a Lie, and marks its node as Byzantine for the rest of the run.
 func (c *Control) beginLie(a Lie) {
 	if screened(c, a) {
 		return
@@ -134,8 +137,9 @@ func (w *World) liesNow(id NodeID) bool {
 // forLie is the key that separates the random streams of Byzantine nodes from all other streams.
 const forLie = 100
 
-// applyLiars lets each Byzantine adversary (Liar) that is active on the sender rewrite the message in slot i, and sends
-// the result.
+// applyLiars lets each Liar that is active on the sender rewrite the message in slot i, whose packet is p. It routes each
+// resulting message through the network, and queues all of them as copies of the original. If the liars send nothing, the
+// message is dropped as an omission.
 func (w *World) applyLiars(i uint32, p *Packet) {
 	if p.Words != nil {
 		p.Message = *p.Words
@@ -161,6 +165,8 @@ func (w *World) applyLiars(i uint32, p *Packet) {
 				panic(misuse{fmt.Sprintf("a liar delays %v by %v, want 0 or more", p.Name(), t.After)})
 			}
 			c.Delay += t.After
+			// A copy carries the original message unless it is Altered. Corruption by the network takes precedence over
+			// the lie.
 			if c.Altered == nil && Fingerprint(t.Message) != truthHash {
 				c.Altered = t.Message
 			}
@@ -175,7 +181,8 @@ func (w *World) applyLiars(i uint32, p *Packet) {
 	w.scheduleCopies(i, copies)
 }
 
-// applyLiar applies a further Byzantine adversary to the messages that the previous one produced.
+// applyLiar passes each of the messages in told through a Liar, and returns what that Liar sends in their place. The
+// delays add up.
 func (w *World) applyLiar(told []Told, l Liar, p *Packet, r Rand) []Told {
 	var next []Told
 	for _, t := range told {

@@ -69,6 +69,7 @@ const million = 1_000_000
 // Read returns the clock's reading at t.
 func (c *adjustedClock) Read(t Time) Local { return c.fromBase(c.Clock.Read(t)) }
 
+// fromBase converts a reading of the underlying clock to a reading of this clock.
 func (c *adjustedClock) fromBase(base Local) Local {
 	d := max(base-c.base, 0)
 	return addLocal(c.reading, mulDiv(d, million+c.ppm, million))
@@ -81,6 +82,7 @@ func (c *adjustedClock) When(l Local) Time {
 	}
 	rate := million + c.ppm
 	d := mulDiv(l-c.reading, million, rate)
+	// mulDiv rounds down. Round up instead, so that the clock has reached l at the result.
 	if mulDiv(d, rate, million) < l-c.reading {
 		d++
 	}
@@ -100,6 +102,7 @@ func (c *adjustedClock) CloneClock() Clock {
 // same amount.
 type adjustedWallClock struct{ *adjustedClock }
 
+// Wall returns the underlying wall time, plus the amount by which faults have shifted the monotonic time.
 func (c adjustedWallClock) Wall(t Time) Local {
 	base := c.Clock.Read(t)
 	return c.Clock.(WallClock).Wall(t) + c.fromBase(base) - base
@@ -114,6 +117,7 @@ func (c adjustedWallClock) CloneClock() Clock {
 // positive.
 func mulDiv(d Local, m, n int64) Local {
 	hi, lo := bits.Mul64(uint64(d), uint64(m))
+	// The quotient would not fit in 64 bits.
 	if hi >= uint64(n) {
 		return math.MaxInt64
 	}
@@ -129,7 +133,8 @@ func addLocal(l, d Local) Local {
 	return math.MaxInt64
 }
 
-// adjustedClockOf returns a node's clock as an adjusted clock, which faults can change.
+// adjustedClockOf returns a node's clock as an adjustedClock. If no fault has changed the clock, the result is a new
+// wrapper without any adjustment.
 func (w *World) adjustedClockOf(id NodeID) *adjustedClock {
 	x := w.coldOf(id)
 	switch c := x.clock.(type) {
@@ -154,7 +159,8 @@ func (x *coldState) driftPPM() int {
 	return 0
 }
 
-// adjustClock changes the rate of a node's clock and steps it forward. Timers still fire at the same clock readings.
+// adjustClock gives a node's clock a rate error of ppm parts per million from now on, and steps it forward by jump. It
+// installs a new clock, because a snapshot from View.WallClock may still refer to the old one.
 func (w *World) adjustClock(id NodeID, ppm int64, jump Local) {
 	x := w.coldOf(id)
 	before := w.adjustedClockOf(id)
@@ -166,6 +172,8 @@ func (w *World) adjustClock(id NodeID, ppm int64, jump Local) {
 	}
 	x.wallClock, _ = x.clock.(WallClock)
 	w.nodes[id].status |= statusClock
+	// A timer runs on its node's clock, but is queued by true time. Without this call, pending timers would ignore the
+	// fault (TestADriftMovesTimersAndStaysMonotone).
 	w.moveTimers(id, before, c)
 }
 
@@ -185,6 +193,7 @@ func (w *World) moveTimers(id NodeID, before, after Clock) {
 			list = append(list, uint32(i))
 		}
 	}
+	// setDeadline hands out new ranks, so visit the timers in their firing order, and not in the order of their slots.
 	slices.SortFunc(list, func(a, b uint32) int { //det:ok a total order: ranks differ
 		x, y := w.pending.slots[a].deadline(), w.pending.slots[b].deadline()
 		return cmp.Or(cmp.Compare(x.time, y.time), cmp.Compare(x.rank, y.rank))

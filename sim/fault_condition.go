@@ -15,7 +15,7 @@ type Condition interface {
 // condition is the run-time state of a lasting fault (a Condition) that has not been healed yet.
 type condition struct {
 	action    Condition
-	name      string  // is.Label()
+	name      string  // action.Label()
 	randKey   uint64  // identifies its random streams
 	firesLeft int     // how many more times it can fire; negative means unlimited
 	from      nodeSet // Disturb, Hold, Block: one side; nil means all nodes
@@ -24,7 +24,9 @@ type condition struct {
 	began Time
 }
 
-// beginCondition activates a condition.
+// beginCondition validates a condition, records its start and puts it into effect. The condition's name, and not its
+// place in the list, keys its random streams, so removing one condition from a run leaves the streams of the others as
+// they were.
 func (c *Control) beginCondition(action Condition) {
 	if screened(c, action) {
 		return
@@ -89,7 +91,7 @@ func (w *World) healConditions(name string) {
 			healed = append(healed, x)
 		}
 	}
-	if len(healed) == 0 { // so no held message has that name either
+	if len(healed) == 0 { // no Hold ends, so there are no messages to release
 		return
 	}
 	w.faults.conditions = slices.DeleteFunc(w.faults.conditions, ends)
@@ -115,6 +117,7 @@ func (w *World) recomputeConditions(id NodeID) {
 	if sum.diskFull != x.store.full {
 		w.setDiskFull(id, sum.diskFull)
 	}
+	// Several drifts add up, and could otherwise stop the clock or run it backward (TestDriftsAddUpButLeaveHalfTheSpeed).
 	ppm := max(sum.driftPPM, -MaxDrift)
 	if ppm != x.driftPPM() {
 		w.adjustClock(id, int64(ppm), 0)

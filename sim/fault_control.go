@@ -28,7 +28,7 @@ type faultRun struct {
 	act   Action
 }
 
-// nextFault asks a fault for its next action and queues it.
+// nextFault asks Config.Faults[i] for its next action, and queues that action. Each fault has at most one action pending.
 func (w *World) nextFault(i int) error {
 	f := &w.faults.runs[i]
 	at, act, ok := f.fault.Next(w.now, View{w}, &f.rand)
@@ -47,18 +47,20 @@ func (w *World) nextFault(i int) error {
 	return nil
 }
 
-// apply executes an action as one step.
+// apply executes an action as one step, and then checks the properties.
 func (w *World) apply(a Action) {
 	w.blame(Nobody)
 	w.totals.handlers++
 	w.step.control.w = w // a new Control would be allocated for each action
 	a.Apply(&w.step.control)
 	if _, onlyPlans := a.(planner); !onlyPlans {
+		// A fault alone can violate an invariant, and no handler may follow it (TestPropertiesAreCheckedAfterFaultsToo).
 		w.checkProperties(Nobody)
 	}
-	w.blame(Nobody)
+	w.blame(Nobody) // the action may have run the Init of a node
 }
 
+// applyFault executes the pending action of Config.Faults[i], and queues the fault's next action.
 func (w *World) applyFault(i int) {
 	w.apply(w.faults.runs[i].act)
 	if err := w.nextFault(i); err != nil {
@@ -161,6 +163,7 @@ func (c *Control) RecordAction(node NodeID, a Action) {
 	c.record(e)
 }
 
+// record emits e as a Custom event. It panics if e names a node that does not exist.
 func (c *Control) record(e Event) {
 	if e.Node != Nobody {
 		c.w.requireNode(e.Node)
@@ -183,7 +186,7 @@ func (w *World) node(id NodeID) *node {
 // Later schedules an action for the given time, or for now if that time has passed.
 func (c *Control) Later(at Time, a Action) { c.w.scheduleAction(max(at, c.w.now), a) }
 
-// scheduleAction queues one action that belongs to no Fault.
+// scheduleAction queues an action that belongs to no Fault, such as the action of a trigger.
 func (w *World) scheduleAction(at Time, a Action) {
 	if a == nil {
 		panic(misuse{fmt.Sprintf("a nil action was scheduled for %v", at)})

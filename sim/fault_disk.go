@@ -119,6 +119,8 @@ func (a Backup) Apply(c *Control) {
 	c.RecordAction(a.Node, a)
 }
 
+// replaceDisk applies the action a: it crashes a node, and then replaces its durable values with data. The crash comes
+// first, because it may still store writes that were in flight.
 func (c *Control) replaceDisk(id NodeID, a Action, data table) {
 	if screened(c, a) {
 		return
@@ -163,7 +165,8 @@ func (a Rot) Apply(c *Control) {
 	st.damaged = true
 }
 
-// corruptedCopy returns a corrupted copy of v, or nil if corruption of v's type is always detected.
+// corruptedCopy returns a silently corrupted copy of v, or nil if corruption of v's type is always detected. A signed
+// integer keeps its sign, and an int changes only in the 31 low bits that it has on every platform.
 func corruptedCopy(v any, r *Rand) any {
 	switch v := v.(type) {
 	case interface{ Corrupt(*Rand) Message }:
@@ -184,7 +187,8 @@ func corruptedCopy(v any, r *Rand) any {
 	return nil
 }
 
-// flipBit flips one bit of b.
+// flipBit flips a random bit of b in place, and returns b. An empty b has no bit to flip, so the result is then a new
+// byte.
 func flipBit(b []byte, r *Rand) []byte {
 	if len(b) == 0 {
 		return []byte{1}
@@ -193,8 +197,8 @@ func flipBit(b []byte, r *Rand) []byte {
 	return b
 }
 
-// fakesWrite reports whether a completing write is acknowledged without becoming durable. The process can read such a
-// write until it crashes.
+// fakesWrite reports whether LoseWrites or TearWrites makes the disk acknowledge the write x without storing it. If so,
+// it adds x to the node's cache, where the process can read it until the next crash.
 func (w *World) fakesWrite(id NodeID, x *write) bool {
 	for i := range w.faults.conditions {
 		c := &w.faults.conditions[i]
@@ -233,6 +237,7 @@ func (w *World) tearsWrite(id NodeID, x *write) bool {
 	return false
 }
 
+// writeFaultRand returns the random stream that decides whether a condition, identified by key, affects the write x.
 func (w *World) writeFaultRand(id NodeID, x *write, key uint64) Rand {
 	return NewRand(w.cfg.Seed, forCondition, key, writing, uint64(id), x.number)
 }
@@ -256,7 +261,8 @@ func (s *storage) cachedValue(key string) (any, bool) {
 }
 
 // addCached records a write that was acknowledged but is not durable. It replaces earlier cached writes to the key.
-// A lost write does not replace a torn one, because a crash would still expose the torn data.
+// A lost write does not replace a torn one, because a crash would still expose the torn data
+// (TestALostWriteDoesNotMendATornOne).
 func (s *storage) addCached(entry write) {
 	replaced := func(x write) bool { return x.key == entry.key && (entry.torn || !x.torn) }
 	kept := slices.DeleteFunc(slices.Clone(s.cached), replaced)
@@ -298,6 +304,7 @@ func (w *World) setDiskFull(id NodeID, full bool) {
 	st.stalled = nil
 	for _, x := range list {
 		if x.isMessage() {
+			// The writes that the message waits for came earlier in the list, so lastDurableAt already covers them.
 			w.pending.queue.push(key{uint64(max(st.lastDurableAt, w.now)), w.nextRank(x.slot)})
 			continue
 		}

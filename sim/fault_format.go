@@ -37,9 +37,9 @@ func (f ActionFormat) Text(a Action) string {
 		switch {
 		case !isField:
 			words = append(words, word)
-		case closes && (isUnset(fields.FieldByName(field)) || field == "Name" && f.NoName):
+		case closes && (isUnset(fields.FieldByName(field)) || field == "Name" && f.NoName): // leave out the whole clause
 			words = words[:clause]
-		case field == "Node" && f.NoNode:
+		case field == "Node" && f.NoNode: // "slow disk of $Node" becomes "slow disk"
 			if last := len(words) - 1; words[last] == "of" {
 				words = words[:last]
 			}
@@ -50,9 +50,10 @@ func (f ActionFormat) Text(a Action) string {
 	return strings.Join(words, " ")
 }
 
+// isUnset reports whether a field is zero or an empty slice, so that its optional clause is left out.
 func isUnset(v reflect.Value) bool { return v.IsZero() || v.Kind() == reflect.Slice && v.Len() == 0 }
 
-// field returns the text of one field of an action.
+// field returns the text for one $name in the syntax of an action. fields is the action's struct.
 func (f ActionFormat) field(fields reflect.Value, name string) string {
 	v := fields.FieldByName(name)
 	switch name {

@@ -206,7 +206,7 @@ func Undo(a Action) Action {
 	return nil
 }
 
-// undo returns the action that ends a, which has this kind.
+// undo returns the action that ends a, which must be of kind k. It returns nil if nothing ends such an action.
 func (k *ActionKind) undo(a Action) Action {
 	node, _ := Subject(a)
 	switch k.endedBy.(type) {

@@ -69,6 +69,8 @@ func (n disturbed) Route(dst []Copy, p *Packet, r *Rand) []Copy {
 	return dst
 }
 
+// coversLink reports whether the condition applies to messages from one node to another. Unless oneWay is set, its two
+// sides count in both directions.
 func (x *condition) coversLink(from, to NodeID, oneWay bool) bool {
 	return x.from.matches(from) && x.to.matches(to) || !oneWay && x.from.matches(to) && x.to.matches(from)
 }

@@ -72,7 +72,8 @@ type heldMessage struct {
 	hold string // the name of the Hold
 }
 
-// interceptor returns the first active Hold or Block that catches the message in s, or nil.
+// interceptor returns the first active Hold or Block that catches the message in s, or nil. A fault catches a message if
+// it covers the link, and names either the message's type or no type.
 func (w *World) interceptor(s *slot) Condition {
 	var messageType string // looked up at most once, since that takes reflection
 	for i := range w.faults.conditions {
@@ -145,7 +146,8 @@ func (w *World) releaseMessages(name string) {
 		}
 		return ends
 	})
-	// A message that was caught twice is in the list behind later ones.
+	// Restore the order of sending. A message that one Hold released and another caught is in the list behind later
+	// messages (TestMessageCaughtTwiceKeepsItsPlace).
 	slices.SortStableFunc(released, func(a, b heldMessage) int { return cmp.Compare(a.slot.link, b.slot.link) })
 	for k := range released {
 		m := &released[k]
@@ -161,6 +163,7 @@ func (w *World) releaseMessages(name string) {
 			w.route(i)
 		}
 	}
+	// Keep the buffer for the next call, but let go of the messages.
 	clear(released)
 	w.net.released = released[:0]
 }

@@ -55,7 +55,8 @@ func (w *World) filtersSends() bool {
 	return false
 }
 
-// omits reports whether the message in s is omitted by its sender or its receiver, as selected by side.
+// omits reports whether an active omission fault drops the message in s. side is sending for OmitSends, or receiving for
+// OmitReceives. A node that omits a message is marked as faulty for View.Omitted.
 func (w *World) omits(side uint64, s *slot) bool {
 	for i := range w.faults.conditions {
 		x := &w.faults.conditions[i]

@@ -6,7 +6,7 @@ func (c *Control) Pause(id NodeID) {
 		return
 	}
 	n := c.w.node(id)
-	if n.status&(statusUp|statusPaused) == statusUp {
+	if n.status&(statusUp|statusPaused) == statusUp { // up, and not paused yet
 		n.status |= statusPaused
 		if c.w.coldOf(id).jobs.busy {
 			c.w.pauseWork(id)
@@ -29,7 +29,7 @@ func (c *Control) Resume(id NodeID) {
 	switch {
 	case n.hasProcessor():
 		w.resumeProcessor(id)
-	case w.cold[id].jobs.handlerTime > 0:
+	case w.cold[id].jobs.handlerTime > 0: // the node is Slow
 		w.resumeWork(id)
 	default:
 		w.scheduleBacklog(id)
@@ -43,7 +43,7 @@ func (w *World) scheduleBacklog(id NodeID) {
 	for _, i := range x.backlog {
 		s := &w.pending.slots[i]
 		k := key{uint64(w.now), w.nextRank(i)}
-		if s.kind == slotDead {
+		if s.kind == slotDead { // an expired timer; see admitTimer
 			s.kind = slotTimer
 			s.storeDeadline(k)
 			s.storeQueuedAt(k.time)
@@ -58,7 +58,7 @@ func (w *World) scheduleBacklog(id NodeID) {
 	x.backlog = nil
 }
 
-// addToBacklog keeps an event for a paused node.
+// addToBacklog moves the earliest event, in slot i, from the event queue to the backlog of a paused node.
 func (w *World) addToBacklog(i uint32, id NodeID) {
 	w.popKeepingSlot(i)
 	w.cold[id].backlog = append(w.cold[id].backlog, i)

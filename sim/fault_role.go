@@ -30,6 +30,7 @@ func (s *scheduleRun) SeeksRoles() bool {
 	return slices.ContainsFunc(s.list, func(e At) bool { return seeksRoles(e.Action) })
 }
 
+// seeksRoles reports whether a fault or an action targets nodes by their roles.
 func seeksRoles(of any) bool {
 	s, ok := of.(RoleSeeker)
 	return ok && s.SeeksRoles()

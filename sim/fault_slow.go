@@ -45,14 +45,16 @@ type slowdown struct {
 	disk   float64 // 0 means 1
 }
 
+// add includes one Slow condition: the largest work applies, and the factors multiply.
 func (l *slowdown) add(work time.Duration, factor float64) {
 	l.work = max(l.work, work)
 	l.factor = float64(max(l.factor, 1) * factor)
 }
 
+// diskFactor returns how much slower the node's disk is. Slow affects the disk too.
 func (l *slowdown) diskFactor() float64 { return float64(max(l.factor, 1) * max(l.disk, 1)) }
 
-// handlerTime returns how long a handler takes.
+// handlerTime returns how long the node spends on each message or timer.
 func (l *slowdown) handlerTime() time.Duration {
 	if l.work == 0 {
 		return 0
@@ -69,7 +71,8 @@ func scaled(d time.Duration, f float64) time.Duration {
 	return time.Duration(max(1, min(x, maxJobTime)))
 }
 
-// setHandlerTime sets how long a node's handlers take from now on.
+// setHandlerTime sets how long Slow makes a node spend on each message or timer from now on. A processor changes its
+// speed at once. A node without a processor finishes its current job as planned, unless it is no longer slow at all.
 func (w *World) setHandlerTime(id NodeID, work time.Duration) {
 	x := w.cold[id]
 	was := x.jobs.handlerTime
@@ -92,7 +95,7 @@ func (w *World) endSlowdown(id NodeID) {
 			continue
 		}
 		if j.isTimer() {
-			w.pending.slots[j.slot].kind = slotDead
+			w.pending.slots[j.slot].kind = slotDead // as in the backlog of a paused node
 		}
 		released = append(released, j.slot)
 	}

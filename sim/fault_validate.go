@@ -49,8 +49,9 @@ func validate(a Action, nodes int) error {
 	return errors.Join(p.errs...)
 }
 
-// arePlainLinks recognizes the usual valid form of the fields From and To. It saves the reflection in validate, which is slow
-// for the many holds and blocks of a hunt.
+// arePlainLinks reports whether the fields From and To of an action are valid and in their usual form. If it returns
+// false, they may still be valid. It saves the reflection in validate, which is slow for the many holds and blocks of a
+// hunt.
 func arePlainLinks(from, to []NodeID, nodes int) bool {
 	return (from == nil || areAscendingNodes(from, nodes)) && areAscendingNodes(to, nodes)
 }
@@ -73,6 +74,7 @@ type problems struct {
 	errs       []error
 }
 
+// add records a problem. The format starts with the name of a field.
 func (p *problems) add(format string, args ...any) {
 	p.errs = append(p.errs, fmt.Errorf("sim: "+p.actionType.Name()+"."+format, args...))
 }
@@ -84,6 +86,8 @@ func (p *problems) want(valid bool, field string, got reflect.Value, format stri
 	}
 }
 
+// nodes checks a field that lists nodes: it must be nil or nonempty, and name each node at most once and only if it
+// exists.
 func (p *problems) nodes(field string, ids []NodeID, nodes int) {
 	if ids != nil && len(ids) == 0 {
 		p.add("%s is empty, want at least 1 node, or nil for all", field)

@@ -69,6 +69,7 @@ func foldBool(h uint64, b bool) uint64 {
 	return fold(h, 0)
 }
 
+// foldText adds a string to the hash h: its length, and then its bytes, eight to a word.
 func foldText(h uint64, s string) uint64 {
 	h = fold(h, uint64(len(s)))
 	for ; len(s) >= 8; s = s[8:] {
@@ -107,7 +108,8 @@ func (f *hasher) restart() {
 	f.afterNil = false
 }
 
-// foldTyped hashes v after the name of its type.
+// foldTyped adds v to the hash h, which already has the name of v's type. It also adds the type's declaration, except for
+// plain data, whose words must not change (see hasher).
 func (f *hasher) foldTyped(h uint64, v reflect.Value) uint64 {
 	if f.nesting > maxInline || v.Kind() == reflect.Pointer || v.Kind() == reflect.Map {
 		h = fold(h, f.cache.declaration(v.Type()))
@@ -153,6 +155,7 @@ func (f *hasher) foldKind(h, first uint64) uint64 {
 	return fold(h, first)
 }
 
+// foldValue adds v to the hash h: its kind, and then its contents.
 func (f *hasher) foldValue(h uint64, v reflect.Value) uint64 {
 	if f.node != nil {
 		if h, ok := f.node.foldSpecial(f, h, v); ok {
@@ -202,6 +205,7 @@ func (f *hasher) foldBoolValue(h uint64, b bool) uint64 {
 	return h
 }
 
+// foldElements adds the length and the elements of an array or slice to the hash h.
 func (f *hasher) foldElements(h uint64, v reflect.Value) uint64 {
 	f.items += uint64(v.Len())
 	h = fold(h, uint64(v.Len()))

@@ -58,7 +58,7 @@ func (c *hashCache) declaration(t reflect.Type) uint64 {
 	return h
 }
 
-// stateFields returns the function stateFields of a struct type.
+// stateFields returns the result of the function stateFields for a struct type, and caches it.
 func (c *hashCache) stateFields(t reflect.Type) []int {
 	if c == nil {
 		return stateFields(t)
@@ -83,6 +83,7 @@ func (c *hashCache) immutable(contents reflect.Value) (h uint64, ok bool) {
 	return h, ok
 }
 
+// addImmutable stores the hash of a struct in an interface. The struct must contain no references.
 func (c *hashCache) addImmutable(contents reflect.Value, h uint64) {
 	if c == nil {
 		return

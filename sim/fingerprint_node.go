@@ -19,6 +19,7 @@ func (s Steering) Fingerprint(id NodeID) (print uint64, whole bool) {
 		if x.omitted { // a property may excuse the node
 			h = foldBool(h, true)
 		}
+		// The time of the crash decides when Env.Failed turns true.
 		if n.status&statusUp == 0 && w.cfg.FailStop != nil && w.cfg.FailStop.Within > 0 {
 			h = fold(h, uint64(x.crashedAt))
 		}
@@ -96,10 +97,11 @@ func (p *nodeHash) foldSpecial(f *hasher, h uint64, v reflect.Value) (uint64, bo
 	return h, false
 }
 
-// foldFields hashes those fields of a struct that are a part of the state.
+// foldFields adds the fields of a struct that a model checker compares (see stateFields). It also notes if the struct is
+// a copy of a dictated random stream.
 func (p *nodeHash) foldFields(f *hasher, h uint64, v reflect.Value) uint64 {
 	if v.Type() == reflect.TypeFor[Rand]() {
-		stream := Rand{n: v.Field(1).Uint()}
+		stream := Rand{n: v.Field(1).Uint()} // reflection cannot convert a private field to a Rand
 		p.copiesRand = p.copiesRand || stream.isDictated()
 	}
 	for _, i := range f.cache.stateFields(v.Type()) {
@@ -121,7 +123,8 @@ func stateFields(t reflect.Type) (indexes []int) {
 	return indexes
 }
 
-// foldTimer hashes a timer by its tag and by the number of the node's timers with that tag that were armed before it.
+// foldTimer adds a Timer to the hash h: its tag, and how many of the node's pending timers with that tag were set before
+// it. The Timer's own value depends on the history of the run, and would make equal states look different.
 func (p *nodeHash) foldTimer(h uint64, t Timer) uint64 {
 	s := p.w.pendingTimer(p.id, t)
 	if s == nil {

@@ -11,7 +11,8 @@ import "reflect"
 // maxInline limits the inline levels, since each one can multiply the work for a value with shared parts.
 const maxInline = 4 // levels of slices and interfaces
 
-// foldInterface hashes an interface after its kind.
+// foldInterface adds the contents of the interface v to the hash h, after its kind. A struct with several fields, or a
+// deeply nested value, is hashed separately so that its hash can be reused.
 func (f *hasher) foldInterface(h uint64, v reflect.Value) uint64 {
 	if v.IsNil() {
 		f.afterNil = true
@@ -36,9 +37,11 @@ func (f *hasher) hashBoxedStruct(v, contents reflect.Value) uint64 {
 	if h, ok := f.cache.immutable(contents); ok {
 		return h
 	}
-	outside := f.mutable
+	outside := f.mutable // set aside, to learn whether this struct has references
 	f.mutable = false
 	h := f.hashSeparately(part{boxed: contents}, v)
+	// With a cached hash, strict mode would miss a change behind one of the struct's references
+	// (TestStrictModeSeesChangesAfterCaching).
 	if !f.mutable {
 		f.cache.addImmutable(contents, h)
 	}
@@ -46,7 +49,9 @@ func (f *hasher) hashBoxedStruct(v, contents reflect.Value) uint64 {
 	return h
 }
 
-// foldReference hashes a pointer, slice or map after its kind. Every cycle passes through one of these.
+// foldReference adds what the pointer, slice or map v refers to, after its kind. Every cycle passes through one of these,
+// so a reference that is already on the path is hashed as its depth. While sealing, it also lists each outermost
+// reference, since only what those refer to can change later.
 func (f *hasher) foldReference(h uint64, v reflect.Value) uint64 {
 	if v.IsNil() || isProtobufCache(v) {
 		return fold(h, markNil)
@@ -96,7 +101,8 @@ func (f *hasher) foldInline(h uint64, v reflect.Value) uint64 {
 	return h
 }
 
-// hashSeparately returns the hash of the part p, which v refers to.
+// hashSeparately returns the hash of the part p, which v refers to. The hash does not depend on the words before the
+// part, so it is reused if the part is shared.
 func (f *hasher) hashSeparately(p part, v reflect.Value) uint64 {
 	if h, ok := f.parts.hashes[p]; ok {
 		f.mutable = true // the part may hold a reference
@@ -108,12 +114,15 @@ func (f *hasher) hashSeparately(p part, v reflect.Value) uint64 {
 	h := f.foldContents(0, v)
 	f.nesting = nesting
 	f.restart()
-	if f.parts.cycles == cycles { // the hash of a cycle depends on the path that led to it
+	// The hash of a cycle depends on the path that led to it. If it were remembered, the fingerprint would depend on the
+	// order of a map (TestFingerprintOfCycleIgnoresMapOrder).
+	if f.parts.cycles == cycles {
 		f.parts.remember(p, h)
 	}
 	return h
 }
 
+// foldContents adds to the hash h what the interface, pointer, slice or map v refers to.
 func (f *hasher) foldContents(h uint64, v reflect.Value) uint64 {
 	switch v.Kind() {
 	case reflect.Interface:
@@ -179,6 +188,7 @@ func (s *parts) onPath(a address) (depth int, ok bool) {
 	return depth, ok
 }
 
+// enter adds a reference to the end of the path.
 func (s *parts) enter(a address) {
 	if len(s.path) >= shortPath {
 		if s.depths == nil {
@@ -189,6 +199,7 @@ func (s *parts) enter(a address) {
 	s.path = append(s.path, a)
 }
 
+// leave removes the last reference from the path.
 func (s *parts) leave() {
 	last := len(s.path) - 1
 	if last >= shortPath {
@@ -197,6 +208,7 @@ func (s *parts) leave() {
 	s.path = s.path[:last]
 }
 
+// remember stores the hash of a part, once the value has turned out to have more than fewParts parts.
 func (s *parts) remember(p part, h uint64) {
 	s.finished++
 	if s.finished <= fewParts {

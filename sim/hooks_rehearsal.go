@@ -2,7 +2,7 @@ package sim
 
 import "slices"
 
-// rehearsal gives a rehearser access to its world.
+// A rehearsal lets a rehearser (hooks.go) inspect its world, repeat handlers and make small changes to the run.
 type rehearsal struct{ w *World }
 
 // maxRehearsedEvents ends a repeated handler that sends messages or sets timers without end.
@@ -73,8 +73,8 @@ func (r rehearsal) Disk(id NodeID) []Stored {
 	return disk
 }
 
-// Called must be called with a Send event. It returns the ID of the latest event at the call that sent the message, which is
-// in the past if the message has waited for a write or a processor.
+// Called must be called with a Send event. It returns the ID of the last event before the process called Env.Send. That
+// is the preceding event, unless the message has waited for a write or a processor.
 func (r rehearsal) Called(e *Event) uint64 {
 	if late := r.w.step.late; late.record == e.ID {
 		return late.called
@@ -123,7 +123,8 @@ func (rehearsal) NewCheck(p Property) func(View) error {
 	}
 }
 
-// Fails reports whether a check returns an error or panics in the final state of the run, if a node has another process.
+// Fails reports whether a check returns an error or panics in the final state of the run, if the node's process is
+// replaced by p. It restores the node afterward.
 func (r rehearsal) Fails(check func(View) error, id NodeID, p Process) (fails bool) {
 	w := r.w
 	n := &w.nodes[id]

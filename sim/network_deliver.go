@@ -40,12 +40,14 @@ func (w *World) deliver(i uint32, s *slot, reached deliveryStage) {
 	}
 }
 
-// canDeliverDirectly reports whether an event is a message for which deliver would take none of its branches.
+// canDeliverDirectly reports whether an event is an arriving message that needs none of the checks in deliver: its
+// receiver is healthy, and the run has no partition, no observer of deliveries and no other reason for the slow path.
 func (w *World) canDeliverDirectly(s *slot) bool {
 	return s.kind <= slotWords && !w.slow.everyDelivery && w.nodes[s.to].isHealthy()
 }
 
-// deliverDirectly is what remains of deliver if canDeliverDirectly holds.
+// deliverDirectly is the fast path of deliver, for a message that satisfies canDeliverDirectly. It has popEvent and
+// beginHandler inlined, without their cases for the radix heap, strict mode, an armed crash and a processor.
 func (w *World) deliverDirectly(i uint32, s *slot) {
 	w.totals.countDelivery()
 	w.totals.digest.add(uint64(w.now), s.deliveryWord(), s.originWord())
@@ -65,6 +67,7 @@ func (w *World) deliverDirectly(i uint32, s *slot) {
 	}
 }
 
+// countDelivery counts a delivered message as a handler, as a record and in the statistics.
 func (t *totals) countDelivery() {
 	t.handlers++
 	t.records++
@@ -75,11 +78,14 @@ func (t *totals) countDelivery() {
 func (w *World) admit(i uint32, s *slot, reached deliveryStage) bool {
 	status := w.nodes[s.to].status
 	impaired := status&statusImpaired != 0
+	// A message that has waited at its receiver has left the network, so a later partition must not drop it
+	// (TestPausedNodeKeepsWhatComesForIt).
 	onNetwork := reached == arriving && s.from != s.to
 	switch {
 	case status&statusUp == 0:
 		w.dropArriving(i, Dead)
 	case onNetwork && w.isPartitioned(s.from, s.to):
+		// The partition began while the message was in flight (TestCutsLoseMessagesOnSendingAndOnArrival).
 		w.dropArriving(i, Partition)
 	case onNetwork && impaired && w.omits(receiving, s):
 		w.dropArriving(i, Omission)
@@ -88,6 +94,7 @@ func (w *World) admit(i uint32, s *slot, reached deliveryStage) bool {
 	case status&statusPaused != 0:
 		w.addToBacklog(i, s.to)
 	case impaired && reached != workedOn && status&statusProcessor == 0 && w.cold[s.to].jobs.handlerTime > 0:
+		// The receiver is Slow, and has yet to spend its time on this message.
 		w.popKeepingSlot(i)
 		w.enqueueJob(s.to, job{slot: i})
 	default:
@@ -96,7 +103,8 @@ func (w *World) admit(i uint32, s *slot, reached deliveryStage) bool {
 	return false
 }
 
-// inspectDelivery does the work that a delivery needs only in strict mode or with observers.
+// inspectDelivery is the slow path of a delivery. In strict mode, it checks that the message in slot i has not changed
+// since it was sent. It also notifies observers.
 func (w *World) inspectDelivery(i uint32, m *slot) {
 	v := m.message()
 	if w.cfg.Strict {

@@ -44,8 +44,9 @@ func (o *linkOrder) clone() *linkOrder {
 	return &linkOrder{maps.Clone(o.unsent), maps.Clone(o.arrival), slices.Clone(o.backlog)}
 }
 
-// orderedBarrier returns what a new message must wait for, given the barrier of its handler. A message that needs no write
-// itself still waits behind those of its link that do.
+// orderedBarrier returns the barrier of a new message on a FIFO link, given the barrier of its handler, and counts the
+// message if it has to wait for the disk. A message that needs no write itself must still wait if an earlier message on
+// its link does. Otherwise it would overtake that message.
 func (w *World) orderedBarrier(from, to NodeID, barrier Time) Time {
 	link := senderLink{from, to, w.nodes[from].incarnation}
 	earlier := w.net.order.unsent[link]
@@ -54,6 +55,7 @@ func (w *World) orderedBarrier(from, to NodeID, barrier Time) Time {
 			return barrier
 		}
 		barrier = earlier.barrier
+		// If the earlier messages waited for a full disk that has space again, they now leave after the last write.
 		if store := &w.cold[from].store; barrier == untilDiskHasSpace && !store.full {
 			barrier = max(store.lastDurableAt, w.now, 1) // 0 would mean no barrier
 		}
@@ -69,7 +71,8 @@ func (o *linkOrder) leftDisk(link senderLink) {
 	o.unsent[link] = waiting
 }
 
-// delay returns the delay of a copy, lengthened so that the copy arrives after all earlier ones on its link.
+// delay returns the delay d of a copy, lengthened so that the copy arrives after all earlier copies on its link. It
+// records the new arrival time.
 func (o *linkOrder) delay(from, to NodeID, now Time, d time.Duration) time.Duration {
 	link := [2]NodeID{from, to}
 	// Arrivals are a nanosecond apart, since Config.Shuffle reorders simultaneous ones.
@@ -78,8 +81,9 @@ func (o *linkOrder) delay(from, to NodeID, now Time, d time.Duration) time.Durat
 	return d
 }
 
-// yieldsToBacklog requeues the message in slot i if it arrives at the instant at which its receiver resumes, ahead of
-// messages that have waited. It reports whether it did.
+// yieldsToBacklog keeps a link FIFO at the instant at which its receiver handles messages that have waited there. If the
+// message in slot i is a new arrival, it is queued again behind those, and the result is true. If it has waited itself,
+// it is counted off.
 func (w *World) yieldsToBacklog(i uint32, to NodeID, reached deliveryStage) bool {
 	backlog := &w.net.order.backlog[to]
 	if *backlog == 0 {

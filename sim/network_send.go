@@ -27,6 +27,7 @@ type networkState struct {
 	copies [4]Copy
 }
 
+// newNetworkState returns the state of the network at the start of a run.
 func newNetworkState(cfg *Config) networkState {
 	n := networkState{
 		model:     cloneNetwork(cfg.Network),
@@ -63,7 +64,7 @@ func (w *World) transmit(i uint32, from, to NodeID) {
 	if w.slow.onSend && !w.inspectSend(i, s) {
 		return
 	}
-	if from == to {
+	if from == to { // a message to the sender itself bypasses the network
 		w.scheduleArrival(i, s, 0)
 		return
 	}
@@ -90,7 +91,7 @@ func (w *World) transmit(i uint32, from, to NodeID) {
 	w.scheduleCopies(i, copies)
 }
 
-// route passes the message in slot i to the network and queues its copies.
+// route passes the message in slot i to any liars of its sender and then to the network, and queues its copies.
 func (w *World) route(i uint32) {
 	s := &w.pending.slots[i]
 	p := w.packetOf(s)
@@ -119,21 +120,26 @@ func (w *World) packetOf(s *slot) *Packet {
 	return p
 }
 
-// messageRand returns the random stream of the k-th message from one node to another.
+// messageRand returns the random stream of the k-th message from one node to another. The stream depends only on the seed
+// and the message's name. With one stream for all messages, dropping a message would change the fate of every later one,
+// and a failing run could not be minimized.
 func (w *World) messageRand(from, to NodeID, k uint32) Rand {
 	return Rand{key: w.net.randKey + uint64(from)*fromStep + uint64(to)*toStep + uint64(k)*kStep}
 }
 
-// inspectSend is the slow path of sending the message in slot i, which few runs need. It handles observers and strict mode,
-// and returns false if Config.Drop or a fault drops or holds the message, or if the message is already routed.
+// inspectSend is the slow path of sending the message in slot i. It notifies observers, seals the message in strict mode,
+// and applies Config.Drop and the active faults. It returns true if transmit must go on to route the message, and false
+// if the message was dropped, held or already routed.
 func (w *World) inspectSend(i uint32, s *slot) bool {
 	if w.wants(Send) {
 		w.notify(Event{Kind: Send, Node: s.from, From: s.from, To: s.to, K: uint64(s.k), Value: s.message()})
 	}
 	if w.cfg.Strict {
+		// Sender and receiver share the message's memory. Without the seal, a later change by the sender would reach the
+		// receiver unnoticed (TestStrictModeCatches).
 		w.pending.seals[i] = w.seal(s.message())
 	}
-	if s.from == s.to && !w.step.withheld {
+	if s.from == s.to && !w.step.withheld { // no fault affects a message to the sender itself
 		return true
 	}
 	hasConditions := len(w.faults.conditions) > 0
@@ -172,7 +178,8 @@ const (
 	kStep    = 0xa54ff53a5f1d36f1
 )
 
-// scheduleCopies queues the copies of the message in slot i when the network returned anything other than one ordinary copy.
+// scheduleCopies records the loss, or queues the arrival, of each copy that the network made of the message in slot i. If
+// no copy survives, it frees the slot.
 func (w *World) scheduleCopies(i uint32, copies []Copy) {
 	m := w.pending.slots[i]
 	if len(copies) == 0 {
@@ -220,7 +227,8 @@ func (w *World) scheduleCopies(i uint32, copies []Copy) {
 	}
 }
 
-// scheduleArrival queues the arrival of the message in slot i.
+// scheduleArrival queues the message in slot i to arrive after d. With Config.Shuffle, its place among simultaneous
+// events depends on its name, and not on when it was sent.
 func (w *World) scheduleArrival(i uint32, s *slot, d time.Duration) {
 	rank := w.nextRank(i)
 	if w.cfg.Shuffle {
@@ -248,7 +256,7 @@ func (w *World) nextMessageNumber(from, to NodeID) uint32 {
 		w.net.sparseLinkCounts[l]++
 		return w.net.sparseLinkCounts[l]
 	}
-	n := &w.nodes[from]
+	n := &w.nodes[from] // PerSender naming
 	n.sent++
 	return n.sent
 }

@@ -11,14 +11,14 @@ type node struct {
 	rand        Rand
 	sent        uint32 // PerSender: messages sent
 	spareTimer  uint32 // 1 + the slot of a canceled timer that is still queued and can be reused; 0 for none
-	incarnation uint32
+	incarnation uint32 // restarts so far; a timer or an unsent message of an earlier incarnation is void
 	status      uint8
 	wrapped     bool   // proc is a Wrapper
 	timer       uint16 // the slot of the latest timer, as a hint for prefetching
 }
 
-// cacheInterfaces caches which interfaces a new process implements. A type assertion at every event is slow, especially in
-// WebAssembly.
+// cacheInterfaces notes which optional interfaces a new process implements. A type assertion at every event is slow,
+// especially in WebAssembly.
 func (n *node) cacheInterfaces() {
 	n.words, _ = n.proc.(WordReceiver)
 	_, n.wrapped = n.proc.(Wrapper)
@@ -54,6 +54,7 @@ type coldState struct {
 	omitted     bool       // see View.Omitted
 }
 
+// coldOf returns a node's coldState, and creates it on first use.
 func (w *World) coldOf(id NodeID) *coldState {
 	if w.cold[id] == nil {
 		w.cold[id] = &coldState{}
@@ -65,7 +66,8 @@ func (w *World) coldOf(id NodeID) *coldState {
 // nodeRand implements Env.Rand.
 func (w *World) nodeRand(id NodeID) *Rand { return &w.nodes[id].rand }
 
-// peersOf implements Env.Peers.
+// peersOf implements Env.Peers. peerRing lists the nodes twice, so the peers of every node are a window of that one
+// slice. The window has no spare capacity, so an append by the caller cannot overwrite the ring.
 func (w *World) peersOf(id NodeID) []NodeID {
 	n := len(w.nodes)
 	if w.peerRing == nil {
@@ -88,7 +90,7 @@ func (w *World) startProcess(id NodeID) {
 	n := &w.nodes[id]
 	w.blame(id)
 	n.ambient = ambientNode{}
-	w.step.ambient.enter(id)
+	w.step.ambient.enter(id) // Config.New runs code of the process too
 	n.proc = w.cfg.New(id)
 	if n.proc == nil {
 		panic(misuse{fmt.Sprintf("Config.New(%v) returned nil, want a Process", id)})

@@ -1,6 +1,9 @@
 package sim
 
 // crash discards a node's process, timers and unhandled backlog, and resolves its writes in flight.
+//
+// The node's timers, the completions of its writes and the messages that wait for those stay in the event queue. They are
+// recognized as obsolete when they reach the front: see discardStale, completeWrite and sendAfterWrite.
 func (w *World) crash(id NodeID) {
 	n := w.node(id)
 	if n.status&statusUp == 0 {
@@ -13,6 +16,7 @@ func (w *World) crash(id NodeID) {
 	n.proc = nil
 	n.words = nil
 	n.spareTimer = 0
+	// The clock, the processor and any lasting faults belong to the machine, and survive. A pause and an armed crash end.
 	n.status &= statusClock | statusImpaired | statusProcessor
 	w.totals.stats.Crashes++
 	w.recordEvent(Event{Kind: Crashed, Node: id})
@@ -21,6 +25,8 @@ func (w *World) crash(id NodeID) {
 		w.notifyMonitors(id)
 	}
 	if w.observers.badges != nil {
+		// Observers must see the restarted process's status even if it equals the old one
+		// (TestBadgesAfterACrashAndAFork).
 		w.observers.badges[id] = badge{}
 	}
 	x := w.cold[id]
@@ -37,7 +43,7 @@ func (w *World) dropBacklog(id NodeID) {
 	waiting := append(w.dropJobs(id), x.backlog...)
 	x.backlog = nil
 	for _, i := range waiting {
-		if s := &w.pending.slots[i]; s.kind == slotDead {
+		if s := &w.pending.slots[i]; s.kind == slotDead { // an expired timer
 			w.releaseTimerRef(i, s)
 		} else {
 			m := *s
@@ -47,14 +53,20 @@ func (w *World) dropBacklog(id NodeID) {
 	}
 }
 
+// recoverNode restarts a crashed node with a new process. For a node that is up, it only tells a Supervised process to
+// restart.
 func (w *World) recoverNode(id NodeID) {
 	n := w.node(id)
 	if p, ok := n.proc.(Supervised); ok {
 		p.Restart()
 	}
+	// A node is also down before its first Init. Starting it here would run Init twice
+	// (TestRecoverBeforeTheStartDoesNothing).
 	if n.status&statusUp != 0 || int(id) >= w.booted {
 		return
 	}
+	// The old incarnation's timers are still in the event queue, and would fire in the new process without this
+	// (TestACrashEndsTimersAndTheirNames).
 	n.incarnation++
 	w.noteRestart(id)
 	if w.faults.roles.tracked {

@@ -32,7 +32,7 @@ type Down struct{ Node NodeID }
 
 func (d Down) String() string { return d.Node.String() + " is down" }
 
-// notifyMonitors notifies the monitors of a crashed node.
+// notifyMonitors sets a timer with the tag Down, due in FailStop.Within, on each Monitor of a crashed node.
 func (w *World) notifyMonitors(crashed NodeID) {
 	for id := range NodeID(len(w.nodes)) {
 		if m, ok := (View{w}).Process(id).(Monitor); ok && m.Monitors(crashed) {
@@ -46,5 +46,5 @@ func (w *World) localDuration(id NodeID, d time.Duration) time.Duration {
 	if w.nodes[id].status&statusClock == 0 {
 		return d
 	}
-	return w.cold[id].clock.Read(w.now.Add(d)).Sub(w.local(id)) + 1
+	return w.cold[id].clock.Read(w.now.Add(d)).Sub(w.local(id)) + 1 // a slow or coarse clock may show that reading before d has passed
 }

@@ -10,6 +10,7 @@ func (s nodeSet) add(id NodeID) { s[id>>6] |= 1 << (id & 63) }
 
 func (s nodeSet) has(id NodeID) bool { return s[id>>6]>>(id&63)&1 != 0 }
 
+// setOf returns the set of the listed nodes. It panics if one of them does not exist.
 func (w *World) setOf(ids []NodeID) nodeSet {
 	s := newNodeSet(len(w.nodes))
 	for _, id := range ids {

@@ -87,6 +87,8 @@ type envelope struct {
 	m    Message
 }
 
+// script is the Process that runs a Script's body as a coroutine. Its handlers resume the body if it waits for their
+// event.
 type script struct {
 	body    func(*Line)
 	line    Line
@@ -99,13 +101,15 @@ type script struct {
 	over    bool // the node crashed, or the world was closed
 }
 
+// pop removes the oldest message from the inbox, and returns it.
 func (s *script) pop() (NodeID, Message) {
 	e := s.inbox[0]
 	s.inbox = s.inbox[1:]
 	return e.from, e.m
 }
 
-// wait yields to the world until a handler resumes the script.
+// wait yields to the world until an event of the given kind resumes the script. If the script is stopped instead, wait
+// unwinds the body with a panic.
 func (l *Line) wait(wakeOn waiting) {
 	l.s.waits = wakeOn
 	if !l.s.yield(struct{}{}) {
@@ -114,6 +118,7 @@ func (l *Line) wait(wakeOn waiting) {
 	l.s.waits = waitNothing
 }
 
+// Init starts the body as a coroutine, and runs it until it first waits.
 func (s *script) Init(env *Env) {
 	s.line = Line{Env: env, s: s}
 	s.resume, s.cancel = iter.Pull(func(yield func(struct{}) bool) {
@@ -131,7 +136,7 @@ func (s *script) rethrow(p any) {
 	case nil, scriptOver:
 		return
 	case misuse:
-		if s.over { // its Env is gone
+		if s.over { // a deferred function has used the Env after the crash
 			return
 		}
 		panic(p)
@@ -141,12 +146,13 @@ func (s *script) rethrow(p any) {
 	panic(scriptPanic{p, string(debug.Stack())})
 }
 
-// run resumes the body.
+// run resumes the body with the current handler's Env, until the body waits or returns.
 func (s *script) run(env *Env) {
 	s.line.Env = env
 	s.resume()
 }
 
+// Receive queues the message, and resumes the body if it waits for one.
 func (s *script) Receive(env *Env, from NodeID, m Message) {
 	s.inbox = append(s.inbox, envelope{from, m})
 	if s.waits == waitMessage || s.waits == waitBoth {
@@ -154,6 +160,8 @@ func (s *script) Receive(env *Env, from NodeID, m Message) {
 	}
 }
 
+// Timeout resumes the body if it waits for the timer of Sleep or ReceiveWithin. Timers that the body has set itself are
+// ignored.
 func (s *script) Timeout(env *Env, tag any) {
 	if tag != (scriptTimer{}) {
 		return

@@ -9,7 +9,7 @@ type jobQueue struct {
 	busy        bool
 	due         Time          // if busy, when the first job finishes
 	remaining   time.Duration // if paused while busy, the remaining work
-	generation  uint64        // a generation number; completion events of other generations are ignored
+	generation  uint64        // only the slotJobDone event with this number counts
 	readyTimer  uint64        // the TimerSet record of the timer whose work is done and that may now fire
 }
 
@@ -31,11 +31,11 @@ func withoutFirst(queue []job) []job {
 	return queue[1:]
 }
 
-// inJobQueue is a sentinel in a timer's slot (words.C) that marks the timer as waiting at a slow node.
+// inJobQueue is the queuedAt of an expired timer that waits in its node's job queue, and not in the event queue.
 const inJobQueue = ^uint64(0)
 
-// enqueueJob adds a message or timer to a slow node's queue. It must already have been removed from the global event
-// queue.
+// enqueueJob adds a message or timer to the job queue of a node that is slow or has a processor. The caller must have
+// removed it from the event queue.
 func (w *World) enqueueJob(id NodeID, j job) {
 	jobs := &w.cold[id].jobs
 	j.arrived = w.now
@@ -43,7 +43,8 @@ func (w *World) enqueueJob(id NodeID, j job) {
 	w.startJobIfIdle(id)
 }
 
-// startJobIfIdle starts the next job if the node is idle.
+// startJobIfIdle starts a node's next job, unless the node is busy, is paused, or is about to run the handler of its last
+// job.
 func (w *World) startJobIfIdle(id NodeID) {
 	x := w.cold[id]
 	handling := x.processor != nil && x.processor.handling
@@ -52,7 +53,8 @@ func (w *World) startJobIfIdle(id NodeID) {
 	}
 }
 
-// startNextJob starts the next job, if there is one.
+// startNextJob starts a node's next job, if it has one, and schedules the job's end. Timers that were canceled or reset
+// while they waited are skipped, and cost nothing.
 func (w *World) startNextJob(id NodeID) {
 	jobs := &w.cold[id].jobs
 	p := w.cold[id].processor
@@ -71,7 +73,8 @@ func (w *World) startNextJob(id NodeID) {
 	w.scheduleJobEnd(id)
 }
 
-// scheduleJobEnd schedules the completion of a slow node's current job.
+// scheduleJobEnd schedules a call of finishJob for the time at which the node's current job is due. It supersedes any
+// call that was scheduled earlier.
 func (w *World) scheduleJobEnd(id NodeID) {
 	jobs := &w.cold[id].jobs
 	jobs.generation++
@@ -83,14 +86,17 @@ func (w *World) scheduleJobEnd(id NodeID) {
 	w.pending.queue.push(key{uint64(jobs.due), w.nextRank(i)})
 }
 
-// finishJob is called when a slow node's processing delay for a message or timer ends, so that its handler may run. The
-// next job starts only after that handler, which may cancel a queued timer.
+// finishJob handles the event of scheduleJobEnd: a node that is slow or has a processor has spent the time for its
+// current job. If the job is a message or timer, its handler runs next. The next job starts only after that handler,
+// which may cancel a queued timer.
 func (w *World) finishJob(id NodeID, generation uint64) {
 	jobs := &w.cold[id].jobs
 	p := w.cold[id].processor
 	switch {
 	case generation != jobs.generation:
-	case !jobs.busy: // this is the second event of scheduleHandler, so the handler has run
+		// A pause or a change of speed has superseded this event. It stays in the event queue, and must not end a job
+		// (TestAPauseSuspendsABroadcastAndACrashEndsIt).
+	case !jobs.busy: // the handler has run (see scheduleHandler), or a crash or a heal has emptied the queue
 		if p != nil {
 			p.handling = false
 		}
@@ -139,18 +145,18 @@ func (w *World) isStaleTimer(j job) bool {
 	return j.isTimer() && (s.kind != slotTimer || s.queuedAt() != inJobQueue || s.link != j.timerSet)
 }
 
-// enqueueTimer queues an expired timer at its slow node.
+// enqueueTimer moves the expired timer in slot i from the event queue to its node's job queue.
 func (w *World) enqueueTimer(i uint32, s *slot) {
 	w.popKeepingSlot(i)
 	s.moveToJobQueue()
 	w.enqueueJob(s.to, job{slot: i, timerSet: s.link})
 }
 
-// pauseWork suspends a slow node's work.
+// pauseWork suspends a node's current job, and remembers how much of it remains.
 func (w *World) pauseWork(id NodeID) {
 	jobs := &w.cold[id].jobs
 	jobs.remaining = jobs.due.Sub(w.now)
-	jobs.generation++
+	jobs.generation++ // cancels the scheduled end of the job
 	if p := w.cold[id].processor; p != nil {
 		p.countWork(w.now)
 	}
@@ -163,7 +169,7 @@ func (w *World) resumeWork(id NodeID) {
 	for _, i := range x.backlog {
 		s := &w.pending.slots[i]
 		j := job{slot: i}
-		if s.kind == slotDead {
+		if s.kind == slotDead { // an expired timer; see admitTimer
 			s.kind = slotTimer
 			s.moveToJobQueue()
 			j.timerSet = s.link
@@ -179,8 +185,8 @@ func (w *World) resumeWork(id NodeID) {
 	w.startNextJob(id)
 }
 
-// dropJobs clears a slow node's queue in a crash. It returns the lost events in the same form as a paused node's
-// backlog.
+// dropJobs clears a node's job queue in a crash, and returns the slots of the lost messages and timers. The timers get
+// the kind slotDead, as in the backlog of a paused node.
 func (w *World) dropJobs(id NodeID) (lost []uint32) {
 	jobs := &w.cold[id].jobs
 	for _, j := range jobs.queue {

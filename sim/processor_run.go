@@ -59,6 +59,7 @@ func (w *World) initProcessors() error {
 	return nil
 }
 
+// validateProcessor returns the error of the processor's own Validate method, or else an error for a negative capacity.
 func validateProcessor(p Processor) (err error) {
 	if v, ok := p.(interface{ Validate() error }); ok {
 		err = v.Validate()
@@ -94,6 +95,7 @@ func (w *World) queueSend(i uint32, from, to NodeID) {
 	w.addToOutbox(from, job{slot: i})
 }
 
+// addToOutbox adds a send or a charge to the jobs that a node's processor does before its next message or timer.
 func (w *World) addToOutbox(id NodeID, j job) {
 	p := w.cold[id].processor
 	j.arrived = w.now
@@ -101,7 +103,8 @@ func (w *World) addToOutbox(id NodeID, j job) {
 	w.startJobIfIdle(id)
 }
 
-// beginJob selects the processor's next job, and returns how long it will take.
+// beginJob selects the processor's next job, and returns how long it will take. The outbox goes before the waiting
+// messages and timers. Only those take the extra time of Slow.Work.
 func (w *World) beginJob(id NodeID) time.Duration {
 	x := w.cold[id]
 	p := x.processor
@@ -115,7 +118,7 @@ func (w *World) beginJob(id NodeID) time.Duration {
 	}
 	j := x.jobs.queue[0]
 	if !j.isTimer() {
-		p.usage.Queued--
+		p.usage.Queued-- // it counts only messages
 	}
 	p.added = x.jobs.handlerTime
 	return min(p.slowed(w.costOf(id, j)), maxJobTime-1) + p.added // the sum cannot overflow
@@ -131,13 +134,13 @@ func (p *processor) slowed(d time.Duration) time.Duration {
 
 // costOf samples the cost of a job on a node that is not slow.
 func (w *World) costOf(id NodeID, j job) time.Duration {
-	if j.slot == noSlot {
+	if j.slot == noSlot { // a call of Env.Charge
 		return j.charge
 	}
 	p := w.cold[id].processor
 	p.started++
 	w.totals.stats.Tasks++
-	w.blame(id)
+	w.blame(id) // in case the model panics
 	w.step.rand = NewRand(w.cfg.Seed, forProcessor, uint64(id), p.started)
 	d := p.model.Cost(w.describeJob(id, &w.pending.slots[j.slot]), &w.step.rand)
 	if d < 0 {
@@ -199,7 +202,7 @@ func (w *World) finishOutgoing(id NodeID) {
 	p := w.cold[id].processor
 	j := p.outbox[0]
 	p.outbox = withoutFirst(p.outbox)
-	if j.slot == noSlot {
+	if j.slot == noSlot { // a call of Env.Charge
 		p.finish(j, Note, w.now)
 		w.note(id, Charged(j.charge))
 	} else {
@@ -212,7 +215,7 @@ func (w *World) finishOutgoing(id NodeID) {
 	p.finished = finishedJob{} // a handler's own notes are not jobs
 }
 
-// addTimes fills in how long the job that an event reports waited and took.
+// addTimes sets Waited and Worked in e, if e is the event that reports the latest job.
 func (p *processor) addTimes(e *Event) {
 	if e.Kind == p.finished.kind {
 		e.Waited = p.finished.waited
@@ -220,7 +223,8 @@ func (p *processor) addTimes(e *Event) {
 	}
 }
 
-// changeSpeed applies a node's new slowdown to the rest of its current job.
+// changeSpeed applies a node's new slowdown to the rest of its processor's current job. The remaining time loses any
+// Slow.Work that was healed, and is then scaled by the ratio of the new factor to the old one.
 func (w *World) changeSpeed(id NodeID) {
 	x := w.cold[id]
 	jobs := &x.jobs
@@ -237,7 +241,7 @@ func (w *World) changeSpeed(id NodeID) {
 	left = scaled(left-healed, factor/p.factor)
 	p.factor = factor
 	p.added -= healed
-	if !w.isWorking(id) {
+	if !w.isWorking(id) { // the node is paused, and resumeProcessor schedules the end
 		jobs.remaining = left
 		return
 	}
@@ -256,6 +260,7 @@ func (w *World) resumeProcessor(id NodeID) {
 		jobs.due = min(w.now.Add(jobs.remaining), lastInstant)
 	}
 	x.processor.since = w.now
+	// Without a job to continue, the next job must wait for any handler that scheduleBacklog has just queued.
 	x.processor.handling = !jobs.busy
 	w.scheduleJobEnd(id)
 }

@@ -26,7 +26,7 @@ func (v View) FaultsEnded() bool {
 	if p := v.w.checks.running; p != nil && p.Mode == Eventually {
 		p.awaitsLaterFaults = true
 	}
-	return v.Touched() != Nobody
+	return v.Touched() != Nobody // Touched is Nobody in the check after a fault or a repair
 }
 
 // Excused reports whether a node need not reach the goal of a liveness property, because simtest.Hunt keeps it down, lying
@@ -37,7 +37,8 @@ func (v View) Excused(id NodeID) bool {
 	return s != nil && s.Excuses(id) || v.isOutsider(id)
 }
 
-// isOutsider reports whether the latest membership of its group lacks a node. A node that has been removed may never learn of it.
+// isOutsider reports whether a node is missing from the latest membership that any running node of its group knows. The
+// node's own view is not enough, since a node that has been removed may never learn of it.
 func (v View) isOutsider(id NodeID) bool {
 	if _, ok := v.Process(id).(Reconfigurable); !ok {
 		return false
@@ -56,7 +57,7 @@ func (v View) isOutsider(id NodeID) bool {
 		}
 	}
 	for _, member := range latest {
-		if member < 0 || int(member) >= v.Nodes() { // IDs that count from 1 would excuse n0 for good
+		if member < 0 || int(member) >= v.Nodes() { // a protocol that numbers its members from 1 would excuse n0 forever
 			panic(misuse{fmt.Sprintf("the membership is %v, want only nodes from n0 to n%d", latest, v.Nodes()-1)})
 		}
 	}
@@ -78,7 +79,8 @@ func (w *World) noteRestart(id NodeID) {
 	w.checks.restartedAt[id] = w.now
 }
 
-// noteAwaited records the nodes without which the property has just held.
+// noteAwaited is called when a property first holds. For a liveness property with EachNode, it lists the nodes that are
+// down or have not reached the goal. The property goes on waiting for those.
 func (p *propertyRun) noteAwaited(v View) {
 	if p.Mode != Eventually || p.EachNode == nil {
 		return
@@ -98,7 +100,8 @@ func (p *propertyRun) checkAwaited(v View, id NodeID) {
 	}
 }
 
-// blocked reports whether a node is up and has yet to reach the goal. It requires EachNode.
+// blocked reports whether the property still waits for a node: the node is up, is not excused, and has not reached the
+// goal. Once the property has held, only the awaited nodes count. EachNode must not be nil.
 func (p *propertyRun) blocked(v View, id NodeID) bool {
 	if _, awaited := slices.BinarySearch(p.awaited, id); p.decided && !awaited {
 		return false
@@ -106,7 +109,8 @@ func (p *propertyRun) blocked(v View, id NodeID) bool {
 	return v.Up(id) && !v.Excused(id) && p.EachNode(v, id) != nil
 }
 
-// livenessResult returns the outcome of an Eventually property.
+// livenessResult returns the outcome of an Eventually property. It passes if it has held and no awaited node is still
+// blocked. Otherwise it is violated, unless the run ended early or a node restarted too late to catch up.
 func (p *propertyRun) livenessResult(w *World) PropertyResult {
 	r := PropertyResult{Name: p.Name, Mode: p.Mode}
 	holds := p.decided || p.lastErr == ErrHoldsForNow && w.status.err == nil
@@ -133,7 +137,7 @@ func (p *propertyRun) livenessResult(w *World) PropertyResult {
 			// The last error may predate the step that violated the invariant, and contradict its message.
 			r.Detail = "the run ended early, at a violation"
 		}
-	case w.status.ended:
+	case w.status.ended: // a property with Ends has stopped the run
 		r.Verdict = Unseen
 	case late != Nobody:
 		r.Verdict = Undecided
@@ -160,7 +164,8 @@ func (p *propertyRun) straggler(w *World) NodeID {
 	return found
 }
 
-// exempt counts the nodes that are down and that the property would otherwise wait for.
+// exempt returns PropertyResult.Exempt: how many nodes are down, and would otherwise have to reach the goal. These are
+// the awaited nodes, or all nodes if the property only holds for now.
 func (p *propertyRun) exempt(v View) int {
 	count := 0
 	for id := range NodeID(v.Nodes()) {
@@ -172,7 +177,8 @@ func (p *propertyRun) exempt(v View) int {
 	return count
 }
 
-// lateRestart returns a node whose late restart can explain why the property does not hold, or Nobody.
+// lateRestart returns a node whose late restart can explain why a liveness property does not hold, or Nobody. With
+// EachNode, every blocked node must have restarted late. With CatchUp alone, any node that did is enough.
 func (p *propertyRun) lateRestart(w *World) NodeID {
 	allowsCatchUp := p.EachNode != nil || p.CatchUp != 0
 	anyRestart := w.checks.restartedAt != nil
@@ -196,7 +202,7 @@ func (p *propertyRun) lateRestart(w *World) NodeID {
 	return late
 }
 
-// restartedLate reports whether a node has had too little time since a restart.
+// restartedLate reports whether a node's last restart was less than CatchUp, or less than a tenth of the run, ago.
 func (p *propertyRun) restartedLate(w *World, id NodeID) bool {
 	if w.nodes[id].incarnation == 0 {
 		return false

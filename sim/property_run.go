@@ -8,7 +8,7 @@ import (
 // checkState is the state of the properties during a run.
 type checkState struct {
 	properties      []propertyRun
-	leadingOnChange int       // the index of the first property without OnChange
+	leadingOnChange int       // how many properties at the start of the list have OnChange
 	versions        []version // by node, at the last check; nil unless a property sets OnChange
 	hasVersioned    bool      // some process has been Versioned
 
@@ -25,6 +25,7 @@ type checkState struct {
 	restartedAt []Time   // each node's last restart; nil before the first one, or if there are no properties
 }
 
+// newCheckState returns the state of the properties at the start of a run.
 func newCheckState(cfg *Config) checkState {
 	var c checkState
 	for i, p := range cfg.Properties {
@@ -55,6 +56,7 @@ type propertyRun struct {
 	upTo    int             // the index of the last property that allHold covers
 }
 
+// newPropertyRun returns the state of a property, with a check of its own if the property has Fresh.
 func newPropertyRun(p Property) propertyRun {
 	if p.Fresh != nil {
 		p.Check = p.Fresh()
@@ -65,6 +67,8 @@ func newPropertyRun(p Property) propertyRun {
 // checkProperties evaluates, after a step, all properties whose outcome is still open. touched is the node that the step
 // affected, or Nobody if unknown.
 func (w *World) checkProperties(touched NodeID) {
+	// A step can go on after a violation, as when an action restarts a node whose Init violates an invariant. A later
+	// check must not replace that error (TestTheFirstViolationIsTheRuns).
 	if len(w.checks.properties) == 0 && len(w.observers.steppers) == 0 || w.status.err != nil {
 		return
 	}
@@ -74,7 +78,7 @@ func (w *World) checkProperties(touched NodeID) {
 	for _, s := range w.observers.steppers {
 		s.Stepped(View{w})
 	}
-	w.step.ambient.leave() // not resume: what a Badge has drawn must not reach the properties
+	w.step.ambient.leave() // not resume: leave also resets the count of draws, so those of a Badge cannot affect a property
 	w.checks.rounds++
 	changed := w.checks.versions == nil || w.versionChanged(touched)
 	i := 0
@@ -90,7 +94,7 @@ func (w *World) checkProperties(touched NodeID) {
 			}
 			continue
 		}
-		if p.allHold != nil && p.allHold(View{w}) {
+		if p.allHold != nil && p.allHold(View{w}) { // one fast check covers a group of invariants; see Jointly
 			i = p.upTo
 			continue
 		}
@@ -105,12 +109,13 @@ func (w *World) checkProperties(touched NodeID) {
 	w.checks.running = nil
 }
 
-// recordCheck records the result of a property's check, and reports whether an invariant was violated.
+// recordCheck records err, the result of a property's check. It reports whether an invariant was violated, which ends the
+// run.
 func (w *World) recordCheck(p *propertyRun, err error) (violated bool) {
-	if err == nil && p.awaitsLaterFaults {
+	if err == nil && p.awaitsLaterFaults { // a later fault may undo the goal, so keep checking
 		err = ErrHoldsForNow
 	}
-	if err == ErrHoldsForNow && p.lastErr != err {
+	if err == ErrHoldsForNow && p.lastErr != err { // note when it began to hold
 		p.event = w.totals.records
 		p.at = w.now
 	}
@@ -154,15 +159,15 @@ type version struct {
 	incarnation uint32
 }
 
-// versionChanged reports whether a step may have changed state that an OnChange property depends on, and records the new
-// version.
+// versionChanged reports whether a step of the node touched may have changed state that an OnChange property depends on.
+// It records the node's new version. Where it cannot tell, as after a fault or a crash, it returns true.
 func (w *World) versionChanged(touched NodeID) bool {
 	if touched == Nobody || w.nodes[touched].status&statusUp == 0 {
 		return true
 	}
 	n, v := &w.nodes[touched], &w.checks.versions[touched]
-	started := v.incarnation != n.incarnation+1
-	if started || n.wrapped { // a wrapper may have replaced its inner process
+	started := v.incarnation != n.incarnation+1 // the process is new since the last check
+	if started || n.wrapped {                   // a wrapper may have replaced its inner process
 		p := View{w}.Process(touched)
 		if p == nil {
 			return true
@@ -171,11 +176,13 @@ func (w *World) versionChanged(touched NodeID) bool {
 		_, v.isLayered = p.(Layered)
 		v.incarnation = n.incarnation + 1
 	}
-	if v.isLayered {
+	if v.isLayered { // no version stands for both layers
 		return true
 	}
 	if v.process == nil {
-		// Without any version, skipping the check would pass every run. During startup, a later node may still have one.
+		// A process without a version, such as a client, cannot affect the property. But if no process has one, skipping
+		// the checks would pass every run, so every step counts. An Init does not, since a node that starts later may
+		// have a version.
 		return !w.checks.hasVersioned && !started
 	}
 	w.checks.hasVersioned = true

@@ -52,7 +52,8 @@ type joint struct {
 	code     uintptr // the address of the Fresh function that the shortcut covers
 }
 
-// shortcut returns the constructor of the property's fast path, or nil if it has none.
+// shortcut returns the constructor of the fast check that Jointly gave the property, or nil if that check does not apply.
+// A caller may have replaced Fresh since then, which a different code address reveals.
 func (p *Property) shortcut() *func() func(View) bool {
 	if p.Mode != Always || !p.OnChange || p.Fresh == nil || reflect.ValueOf(p.Fresh).Pointer() != p.joint.code {
 		return nil

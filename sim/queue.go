@@ -13,10 +13,13 @@ const (
 	seqMask  = 1<<(64-slotBits) - 1
 )
 
+// never is the key of an empty leaf or an empty queue. It is greater than the key of every event.
 var never = key{^uint64(0), ^uint64(0)}
 
+// slot returns the index of the event's slot.
 func (k key) slot() uint32 { return uint32(k.rank & slotMask) }
 
+// less orders keys by time, and simultaneous keys by rank.
 func less(a, b key) bool { return a.time < b.time || a.time == b.time && a.rank < b.rank }
 
 // queue is the priority queue of pending events. With up to treeLimit slots it is a tournament tree with one leaf per

@@ -30,6 +30,8 @@ type chunk struct {
 
 func newRadixHeap(last uint64) *radixHeap { return &radixHeap{last: last} }
 
+// push adds a key to the bucket for the highest bit in which its time differs from h.last. The time must not be before
+// h.last.
 func (h *radixHeap) push(k key) {
 	b := bits.Len64(k.time ^ h.last)
 	if b == 0 {
@@ -46,6 +48,7 @@ func (h *radixHeap) push(k key) {
 	c.n++
 }
 
+// newChunk returns an empty chunk that links to next. It reuses a free chunk if there is one.
 func (h *radixHeap) newChunk(next *chunk) *chunk {
 	c := h.free
 	if c == nil {
@@ -74,7 +77,8 @@ func (h *radixHeap) outOfOrderIsNext() bool {
 	return len(h.outOfOrder) > 0 && (h.head == len(h.inOrder) || h.outOfOrder[0].rank < h.inOrder[h.head].rank)
 }
 
-// refill redistributes the lowest nonempty bucket, so that bucket 0 holds the keys with the earliest time.
+// refill redistributes the lowest nonempty bucket, so that bucket 0 holds the keys with the earliest time. It returns
+// false if the heap is empty.
 func (h *radixHeap) refill() bool {
 	if h.used == 0 {
 		return false
@@ -82,7 +86,7 @@ func (h *radixHeap) refill() bool {
 	b := bits.TrailingZeros64(h.used) + 1
 	first := oldestFirst(h.buckets[b])
 	h.buckets[b] = nil
-	h.used &= h.used - 1
+	h.used &= h.used - 1 // clears the lowest bit, which is this bucket's
 	earliest := ^uint64(0)
 	for c := first; c != nil; c = c.next {
 		for _, k := range c.keys[:c.n] {
@@ -90,7 +94,7 @@ func (h *radixHeap) refill() bool {
 		}
 	}
 	h.last = earliest
-	if h.prefetch != nil && first.next == nil {
+	if h.prefetch != nil && first.next == nil { // the bucket is small, so all of its events are due soon
 		h.prefetch(first.keys[:first.n])
 	}
 	h.repush(first)
@@ -144,9 +148,11 @@ func (h *radixHeap) rewind(t uint64) {
 		h.repush(oldestFirst(h.buckets[i]))
 		h.buckets[i] = nil
 	}
-	h.used &^= 1<<(b-1) - 1
+	h.used &^= 1<<(b-1) - 1 // buckets 1 to b-1 are now empty
 }
 
+// pushNow adds a key to bucket 0. A key that comes in rank order joins the FIFO queue; any other is sifted up in the
+// binary heap.
 func (h *radixHeap) pushNow(k key) {
 	if n := len(h.inOrder); n == h.head || h.inOrder[n-1].rank < k.rank {
 		h.inOrder = append(h.inOrder, k)
@@ -182,6 +188,7 @@ func (h *radixHeap) pop() {
 	}
 }
 
+// popOutOfOrder removes the root of the binary heap, and sifts the last key down from there.
 func (h *radixHeap) popOutOfOrder() {
 	n := len(h.outOfOrder) - 1
 	h.outOfOrder[0] = h.outOfOrder[n]
@@ -202,6 +209,7 @@ func (h *radixHeap) popOutOfOrder() {
 	}
 }
 
+// clone returns an independent copy, without free chunks. The caller must set prefetch, which refers to a world.
 func (h *radixHeap) clone() *radixHeap {
 	c := *h
 	c.free, c.prefetch = nil, nil

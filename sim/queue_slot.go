@@ -22,32 +22,34 @@ type pendingEvents struct {
 // slot holds one pending event. It fits in one cache line.
 type slot struct {
 	value     any
-	words     Words  // an unboxed message; for a timer, see timer.go; for a write, its number
+	words     Words  // an unboxed message; for a timer, see timer.go; for a write or a job, its number
 	link      uint64 // the record that caused the event; in a free slot, the next free slot
 	to        NodeID
 	from      NodeID // for a timer, the incarnation that set it
-	k         uint32
-	queueRefs uint16 // for a timer, the number of queue entries that refer to it
+	k         uint32 // for a message, MessageName.K; for other uses, see slotKind and generation
+	queueRefs uint16 // for a timer: its entries in the event queue, plus one if it waits at its node
 	kind      slotKind
 	copy      uint8
 }
 
+// slotKind says what kind of event a slot holds. Each stage of a message has two kinds, for a Message and for Words,
+// which must be adjacent (see changeStage). The kinds of an arriving message must come first (see canDeliverDirectly).
 type slotKind uint8
 
 const (
 	slotMessage slotKind = iota
 	slotWords
 	slotTimer
-	slotDead    // a timer that was canceled or has fired, but still has queue entries
+	slotDead    // a timer that was canceled or has fired but is still queued, or an expired timer in a node's backlog
 	slotFault   // k is the fault's index
 	slotDurable // a write completes
 	slotSend    // a message that waits for a write or a processor; k is the sender's incarnation
 	slotSendWords
-	slotBacklog // a message that arrived while its receiver was paused
+	slotBacklog // a message that has waited in the backlog of its receiver
 	slotBacklogWords
 	slotWorkedOn // a message that a slow receiver has finished working on
 	slotWorkedOnWords
-	slotJobDone // a slow node finishes a job
+	slotJobDone // a node that is slow or has a processor finishes a job
 	slotAction  // value is an action that belongs to no Fault
 )
 
@@ -60,7 +62,7 @@ func (s *slot) changeStage(from, to slotKind) { s.kind += to - from }
 // isTimer reports whether the slot holds a timer, even one that will never fire.
 func (s *slot) isTimer() bool { return s.kind == slotTimer || s.kind == slotDead }
 
-// alter replaces the message in a slot.
+// alter replaces the message in a slot. The new message stays unboxed only if both it and the old one are Words.
 func (s *slot) alter(m Message) {
 	if words, ok := m.(Words); ok && s.kind == slotWords {
 		s.words = words
@@ -78,14 +80,14 @@ func (s *slot) message() any {
 	return s.value
 }
 
-// deliveryWord and origin return the digest inputs for the delivery of the message in a slot.
+// deliveryWord and originWord return the digest inputs for the delivery of the message in a slot.
 func (s *slot) deliveryWord() uint64 {
 	return uint64(Deliver)<<56 | uint64(s.copy)<<48 | uint64(uint32(s.to))
 }
 func (s *slot) originWord() uint64 { return uint64(uint32(s.from))<<32 | uint64(s.k) }
 
-// nextRank returns the tie-breaker for the event in slot i, so that simultaneous events run in the order in which they were
-// scheduled.
+// nextRank returns the tie-breaker for the event in slot i, so that simultaneous events run in the order in which they
+// were scheduled. The slot's index is only in the low bits, so the way in which slots are reused cannot affect a run.
 func (w *World) nextRank(i uint32) uint64 {
 	w.pending.scheduled++
 	if w.pending.scheduled > seqMask {
@@ -94,14 +96,16 @@ func (w *World) nextRank(i uint32) uint64 {
 	return w.pending.scheduled<<slotBits | uint64(i)
 }
 
-// shuffledRank returns a random tie-breaker for the event in slot i, to shuffle simultaneous events. It sorts after every
-// tie-breaker that nextRank returns.
+// shuffledRank returns a random tie-breaker for the event in slot i, to shuffle simultaneous events. a and b name the
+// event, and key its random stream. The top bit is set, so the result sorts after the ranks of events that are not
+// shuffled.
 func (w *World) shuffledRank(a, b uint64, i uint32) uint64 {
 	r := NewRand(w.cfg.Seed, forTie, a, b)
 	return (1<<63|r.Uint64())&^slotMask | uint64(i)
 }
 
-// allocSlot returns a slot for a new event.
+// allocSlot returns a slot for a new event. It prefers the vacated slot, then a free one, and otherwise adds a slot.
+// Adding one may move all slots in memory, and may switch the queue to the radix heap.
 func (w *World) allocSlot() uint32 {
 	if i := w.pending.vacated; i != noSlot {
 		w.pending.vacated = noSlot
@@ -133,7 +137,8 @@ func (w *World) allocSlot() uint32 {
 	return uint32(n)
 }
 
-// unallocSlot frees a slot that allocSlot returned and that was never queued.
+// unallocSlot frees a slot that allocSlot returned and that was never queued. If that was the vacated slot, the tree
+// still has the entry of its previous event. The slot then becomes the vacated one again, or loses that entry.
 func (w *World) unallocSlot(i uint32) {
 	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != never {
 		if w.pending.vacated == noSlot {
@@ -146,7 +151,8 @@ func (w *World) unallocSlot(i uint32) {
 	w.freeSlot(i)
 }
 
-// keepOutOfQueue keeps a slot that allocSlot returned out of the queue. A reused slot still has the entry of its previous event.
+// keepOutOfQueue must be called for a slot from allocSlot whose event waits outside the event queue. A reused slot still
+// has the entry of its previous event, which would execute the new event at once (TestProcessorsUnderRandomFaults).
 func (w *World) keepOutOfQueue(i uint32) {
 	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != never {
 		w.pending.queue.tree.remove(i)
@@ -161,7 +167,9 @@ func (w *World) freeSlot(i uint32) {
 	w.pending.free = i
 }
 
-// popEvent removes the earliest event from the queue and makes its slot reusable.
+// popEvent removes the earliest event, which is in slot i, from the queue, and makes its slot reusable. With a tournament
+// tree, the entry stays until a new event overwrites it or freeVacated removes it. That saves an update of the tree for
+// most events.
 func (w *World) popEvent(i uint32) {
 	if w.pending.queue.radix != nil {
 		w.pending.queue.radix.pop()
@@ -178,14 +186,14 @@ func (w *World) freeVacated() {
 	}
 }
 
-// removeVacated is separate so that freeVacated is inlined.
+// removeVacated removes the vacated slot from the tree, and frees it. It is separate so that freeVacated is inlined.
 func (w *World) removeVacated() {
 	w.pending.queue.tree.remove(w.pending.vacated)
 	w.freeSlot(w.pending.vacated)
 	w.pending.vacated = noSlot
 }
 
-// popKeepingSlot removes the earliest event from the queue but keeps its slot.
+// popKeepingSlot removes the earliest event, which is in slot i, from the queue. The slot stays in use.
 func (w *World) popKeepingSlot(i uint32) {
 	if w.pending.queue.radix != nil {
 		w.pending.queue.radix.pop()
@@ -194,7 +202,8 @@ func (w *World) popKeepingSlot(i uint32) {
 	w.pending.queue.tree.remove(i)
 }
 
-// prefetch prefetches the slots and nodes of events that are due soon, all at once so that the cache misses overlap.
+// prefetch loads the slots and nodes of events that are due soon, all at once so that the cache misses overlap. Go has no
+// portable prefetch instruction, so it reads one field of each. The sum means nothing.
 func (w *World) prefetch(keys []key) {
 	var x uint64
 	for _, k := range keys {
@@ -213,14 +222,15 @@ const (
 	prefetchEvery = 16 // events between two calls of prefetchNearRoot
 )
 
-// prefetchNearRoot prefetches the data of upcoming events when the event queue is a large tournament tree. Most of those events
-// are in the tree nodes near the root.
+// prefetchNearRoot loads the data of upcoming events into the CPU cache, when the event queue is a large tournament tree.
+// One level near the root holds the earliest event of each of 32 subtrees, and most upcoming events are among those. As
+// in prefetch, the sum of the loaded fields means nothing.
 func (w *World) prefetchNearRoot() {
 	t := &w.pending.queue.tree
 	var to [2 * prefetchEvery]NodeID
 	var x uint64
 	for n, k := range t.nodes[len(to) : 2*len(to)] {
-		if i := k.slot(); int(i) < len(w.pending.slots) {
+		if i := k.slot(); int(i) < len(w.pending.slots) { // the subtree is not empty
 			to[n] = w.pending.slots[i].to
 			x += t.nodes[t.size+i].time + t.nodes[(t.size+i)/2].time
 		}

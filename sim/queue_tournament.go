@@ -10,6 +10,7 @@ type tournament struct {
 	size  uint32 // the number of leaves, a power of two
 }
 
+// grow makes room for at least n leaves, and rebuilds the tree from the leaves up.
 func (t *tournament) grow(n int) {
 	if n <= int(t.size) {
 		return
@@ -46,7 +47,7 @@ func (t *tournament) set(s uint32, k key) {
 	i := uint(t.size + s)
 	for ; i > 1; i >>= 1 {
 		nodes[i] = k
-		o := nodes[i^1]
+		o := nodes[i^1] // the sibling
 		if o.time == k.time {
 			replayMatches(nodes, i, k)
 			return
@@ -63,6 +64,7 @@ func (t *tournament) set(s uint32, k key) {
 func replayMatches(nodes []key, i uint, k key) {
 	for i > 1 {
 		o := nodes[i^1]
+		// Subtract the keys as 128-bit numbers. The borrow is less(o, k), without its branches.
 		_, b := bits.Sub64(o.rank, k.rank, 0)
 		_, b = bits.Sub64(o.time, k.time, b)
 		if b != 0 { // o < k
@@ -73,7 +75,7 @@ func replayMatches(nodes []key, i uint, k key) {
 	}
 }
 
-// remove removes slot s.
+// remove empties the leaf of slot s.
 func (t *tournament) remove(s uint32) {
 	t.nodes[t.size+s] = never
 	replayMatches(t.nodes, uint(t.size+s), never) // set would gain nothing, because empty leaves tie

@@ -15,6 +15,7 @@ import (
 // A Rand is a value: copying it forks the stream. It implements math/rand/v2's Source.
 type Rand struct{ key, n uint64 }
 
+// golden is 2^64 divided by the golden ratio, the step of SplitMix64 between two draws.
 const golden = 0x9e3779b97f4a7c15
 
 // NewRand returns the stream keyed by a seed and any number of integers, such as a purpose, an entity and a counter.
@@ -43,6 +44,7 @@ const (
 // NewRand(seed, ForStudy, ...) never collides with one of the engine's streams.
 const ForStudy uint64 = 1 << 32
 
+// mix is the output function of SplitMix64, a bijection in which each input bit affects all output bits.
 func mix(z uint64) uint64 {
 	z = (z ^ z>>30) * 0xbf58476d1ce4e5b9
 	z = (z ^ z>>27) * 0x94d049bb133111eb
@@ -64,6 +66,8 @@ func (r *Rand) Uint64N(n uint64) uint64 {
 		return r.dictatedChoice(n)
 	}
 	hi, lo := bits.Mul64(r.Uint64(), n)
+	// Reject the 2^64 mod n draws that would make some results more likely than others (TestUint64NIsUnbiased). In
+	// unsigned arithmetic, that number is -n % n.
 	if lo < n {
 		for t := -n % n; lo < t; {
 			hi, lo = bits.Mul64(r.Uint64(), n)
@@ -97,7 +101,7 @@ func (r *Rand) Duration(lo, hi time.Duration) time.Duration {
 		panic("sim: Rand.Duration: hi is less than lo")
 	}
 	span := uint64(hi-lo) + 1
-	if span == 0 {
+	if span == 0 { // the range covers all 2^64 durations
 		return time.Duration(r.Uint64())
 	}
 	return lo + time.Duration(r.Uint64N(span))

@@ -106,7 +106,8 @@ func (w *World) Inject(from, to NodeID, m Message) error {
 	})
 }
 
-// betweenEvents runs f between two events, and returns the run's error if the run has failed.
+// betweenEvents runs f outside the event loop, as if it were an event of the given node: a panic in f becomes the run's
+// error. It returns that error, or an error without calling f if the world cannot continue.
 func (w *World) betweenEvents(node NodeID, f func()) error {
 	if !w.status.canContinue() {
 		return w.endedError()
@@ -120,6 +121,7 @@ func (w *World) betweenEvents(node NodeID, f func()) error {
 	return w.Err()
 }
 
+// endedError says why a world cannot continue.
 func (w *World) endedError() error {
 	if w.status.err != nil {
 		return w.status.err
@@ -156,6 +158,7 @@ func (w *World) Close() {
 	}
 }
 
+// enterLoop prepares the world to execute events. The caller must defer leaveLoop.
 func (w *World) enterLoop() {
 	if w.status.running {
 		panic(misuse{"the world was driven from inside one of its own handlers"})
@@ -164,6 +167,8 @@ func (w *World) enterLoop() {
 	w.step.env.w = w
 	w.step.ambient.attach(w)
 	if w.pending.queue.radix != nil {
+		// The last loop may have peeked at an event after its end, which moved the heap's base time past now. A new event
+		// before that time would be popped out of order (TestReference).
 		w.pending.queue.radix.rewind(uint64(w.now))
 	}
 }
@@ -171,7 +176,8 @@ func (w *World) enterLoop() {
 // blame sets the node to which an error outside a handler is attributed.
 func (w *World) blame(id NodeID) { w.step.env.id, w.step.strictEnv = id, nil }
 
-// leaveLoop turns a panic into the run's error.
+// leaveLoop undoes enterLoop, and turns a panic into the run's error. It must be deferred directly, since it calls
+// recover.
 func (w *World) leaveLoop() {
 	w.status.running = false
 	w.step.ambient.detach()
@@ -199,6 +205,7 @@ func (w *World) leaveLoop() {
 	}
 }
 
+// panicked ends the run with the error for a panic in a handler, a property or a model.
 func (w *World) panicked(p any, stack string, node NodeID) {
 	w.status.err = w.newError(Panicked, fmt.Sprintf("panic: %v", p), node)
 	w.status.err.Stack = handlerStack(stack)
@@ -207,6 +214,7 @@ func (w *World) panicked(p any, stack string, node NodeID) {
 
 // handlerStack returns the handler's part of a stack trace: the frames between the panic and the engine.
 func handlerStack(stack string) string {
+	// Skip the frames above the panic, and the two lines of the panic's own frame.
 	if _, below, ok := strings.Cut(stack, "\npanic("); ok {
 		_, stack, _ = strings.Cut(below, "\n\t")
 		_, stack, _ = strings.Cut(stack, "\n")

@@ -45,6 +45,7 @@ func (s *Stats) Lost() uint64 {
 	return n
 }
 
+// stats returns the counts so far. InFlight is not counted during the run, but follows from the others.
 func (w *World) stats() Stats {
 	s := w.totals.stats
 	s.InFlight = s.Sent + s.Duplicated - s.Delivered - s.Lost()
@@ -111,7 +112,8 @@ func (w *World) Result() *Result {
 	return r
 }
 
-// verdictError returns the error for the properties with the given verdict, which is Liveness or Undecided.
+// verdictError returns the run's error for the verdict Liveness or Undecided. It names the first invariant that has this
+// verdict, or else all the liveness properties that have it.
 func (w *World) verdictError(verdict Verdict, ps []PropertyResult) error {
 	var names []string
 	for _, p := range ps {
@@ -129,6 +131,7 @@ func (w *World) verdictError(verdict Verdict, ps []PropertyResult) error {
 	return w.newError(verdict, what+strings.Join(names, ", "), Nobody)
 }
 
+// newError returns an Error for the current point of the run, with all that is needed to replay it.
 func (w *World) newError(v Verdict, what string, node NodeID) *Error {
 	return &Error{
 		Verdict: v,

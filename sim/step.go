@@ -5,13 +5,13 @@ package sim
 type stepState struct {
 	ambient   ambient
 	env       Env
-	strictEnv *Env // in strict mode, which never reuses an Env: that of the last handler
+	strictEnv *Env // the last handler's Env in strict mode, which never reuses an Env
 	control   Control
-	rand      Rand // the random stream of the message or write in hand
+	rand      Rand // the random stream of the current message, write or job
 
 	// These serve a rehearsal.
 	late     lateSend // of the latest message that has waited at its sender
-	withheld bool     // the message in hand must be dropped
+	withheld bool     // the message that is being sent must be dropped
 
 	// These describe a handler that a CrashDuring interrupts.
 	crashing    bool
@@ -20,7 +20,8 @@ type stepState struct {
 	unwritten   []write // the writes after the crash; the handler goes on without effects, and may read them back
 }
 
-// beginHandler returns the Env for a handler of a node.
+// beginHandler returns the Env for a handler of a node. If a CrashDuring is armed, it starts to count the handler's
+// effects.
 func (w *World) beginHandler(id NodeID) *Env {
 	env := &w.step.env
 	if w.cfg.Strict {
@@ -32,17 +33,18 @@ func (w *World) beginHandler(id NodeID) *Env {
 	w.step.ambient.enter(id)
 	status := w.nodes[id].status
 	switch {
-	case status&(statusArmed|statusProcessor) == 0:
-	case status&statusArmed != 0:
+	case status&(statusArmed|statusProcessor) == 0: // the usual case
+	case status&statusArmed != 0: // sends bypass any processor, so that the crash can cut a broadcast short
 		w.step.crashing = true
 		w.step.effectsLeft = w.cold[id].crashAfter
 		w.step.hadEffect = false
-	default:
+	default: // the node has a processor
 		env.barrier = afterProcessor
 	}
 	return env
 }
 
+// reset prepares the Env for a handler of the given node.
 func (e *Env) reset(id NodeID) {
 	e.id = id
 	e.barrier = 0
@@ -54,11 +56,14 @@ func (e *Env) reset(id NodeID) {
 func (w *World) finishHandler(env *Env) {
 	id := env.id
 	if w.cfg.Strict {
+		// A process that has kept the Env now fails when it uses it (TestStrictModeCatches).
 		env.w = nil
 	}
 	if w.step.crashing {
 		w.step.crashing = false
 		w.step.unwritten = nil
+		// A handler without effects has nothing to interrupt, so the crash stays armed for the next one
+		// (TestCrashAfterTheKthEffect).
 		if w.step.hadEffect {
 			w.nodes[id].status &^= statusArmed
 			w.crash(id)

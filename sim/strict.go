@@ -40,7 +40,7 @@ type mutablePart struct {
 	next      *mutablePart
 }
 
-// seal returns the seal of v.
+// seal returns the seal of v in strict mode, and otherwise the zero seal.
 func (w *World) seal(v any) seal {
 	if !w.cfg.Strict {
 		return seal{}
@@ -48,6 +48,7 @@ func (w *World) seal(v any) seal {
 	return w.strict.seal(v)
 }
 
+// seal returns the seal of v: its fingerprint, and the list of its mutable parts.
 func (s *strictState) seal(v any) seal {
 	f := s.cachingHasher()
 	f.sealing = true
@@ -58,7 +59,8 @@ func (s *strictState) seal(v any) seal {
 	return sealed
 }
 
-// isModified reports whether the value has been modified since it was sealed.
+// isModified reports whether a value has changed since it was sealed. It hashes each mutable part again, from the same
+// starting hash, and compares the results.
 func (w *World) isModified(s seal) bool {
 	for p := s.parts; p != nil; p = p.next {
 		f := w.strict.cachingHasher()
@@ -71,6 +73,7 @@ func (w *World) isModified(s seal) bool {
 	return false
 }
 
+// cachingHasher returns the hasher, and gives it a cache on first use.
 func (s *strictState) cachingHasher() *hasher {
 	if s.hasher.cache == nil {
 		s.hasher.cache = &hashCache{}

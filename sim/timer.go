@@ -6,10 +6,11 @@ import (
 	"time"
 )
 
-// A pending timer's slot holds its due time in words.A, its tie-breaker in words.B, and the time of its entry in the
-// event queue in words.C. The two times differ after the timer is postponed: the entry stays in place and is moved only
-// when it reaches the front of the queue. Reset, and Cancel followed by After, therefore cost only a few stores, and
-// the trace is the same as if the entry had moved at once.
+// Timers are lazy. A pending timer's slot holds its deadline, and the time of its entry in the event queue (queuedAt).
+// The two differ after the timer is postponed: the entry stays in place and is moved only when it reaches the front of
+// the queue. Reset, and Cancel followed by After, therefore cost only a few stores, and the trace is the same as if the
+// entry had moved at once. The entry's time is never later than the deadline.
+
 const generationBits = 40 // the bits of a Timer, above the slot, that hold the timer's number
 
 // generation returns the number of the timer in s, which tells it apart from earlier timers in the same slot. The slot has
@@ -48,19 +49,25 @@ func (w *World) dueTime(id NodeID, d time.Duration) Time {
 	c := w.cold[id].clock
 	l := c.Read(w.now)
 	at := l + Local(d)
+	// The sum has overflowed.
 	if at < l {
 		return lastInstant
 	}
+	// A coarse clock shows one reading for a while, and When returns the start of that interval. That may be in the past
+	// (TestTimersOnACoarseClock).
 	return max(c.When(at), w.now)
 }
 
+// setTimer implements Env.After. The Timer that it returns holds the timer's generation and the index of its slot.
 func (w *World) setTimer(id NodeID, d time.Duration, tag any) Timer {
 	n := &w.nodes[id]
 	plain := w.plainTimers(id)
 	due := w.now + Time(max(d, 0))
-	if !plain || uint64(due) >= uint64(Never) {
+	if !plain || uint64(due) >= uint64(Never) { // the second test catches an overflow
 		due = min(w.dueTime(id, d), lastInstant)
 	}
+	// Reuse the node's canceled timer, as if that timer were postponed. This works only if its queue entry is not later
+	// than the new deadline; otherwise the new timer would fire late (TestResetEqualsCancelAndAfter).
 	i := n.spareTimer - 1
 	fresh := n.spareTimer == 0 || w.pending.slots[i].queuedAt() > uint64(due)
 	if fresh {
@@ -73,9 +80,9 @@ func (w *World) setTimer(id NodeID, d time.Duration, tag any) Timer {
 	s := &w.pending.slots[i]
 	s.kind = slotTimer
 	s.to = id
-	s.from = NodeID(n.incarnation)
+	s.from = NodeID(n.incarnation) // see setterIncarnation
 	s.value = tag
-	s.k = uint32(w.pending.timersSet)
+	s.k = uint32(w.pending.timersSet) // see generation
 	s.copy = uint8(w.pending.timersSet >> 32)
 	if plain { // the rest of armTimer, inlined
 		w.totals.records++
@@ -123,20 +130,25 @@ func (w *World) pendingTimer(id NodeID, t Timer) *slot {
 		return nil
 	}
 	s := &w.pending.slots[i]
+	// Slots are reused. Without the generation, an old Timer would name the slot's new timer
+	// (TestStaleTimersAreNoTimers). Without the incarnation, a timer from before a crash would count as pending
+	// (TestACrashEndsTimersAndTheirNames).
 	if s.kind != slotTimer || s.generation() != uint64(t)>>slotBits || s.to != id || uint32(s.from) != w.nodes[id].incarnation {
 		return nil
 	}
 	return s
 }
 
+// resetTimer implements Env.Reset.
 func (w *World) resetTimer(id NodeID, t Timer, d time.Duration) bool {
 	s := w.pendingTimer(id, t)
 	if s == nil {
 		return false
 	}
 	i := uint32(uint64(t) & slotMask)
+	// The common case is to postpone a timer, which leaves its queue entry in place. This is the code below, inlined.
 	if due := uint64(w.now) + uint64(max(d, 0)); s.queuedAt() <= due && due < uint64(Never) && w.plainTimers(id) {
-		w.totals.records++ // the common case of postponing a timer: dueTime, armTimer and requeueIfEarlier, inlined
+		w.totals.records++
 		s.storeDeadline(key{due, w.nextRank(i)})
 		s.link = w.totals.records
 		return true
@@ -169,6 +181,7 @@ func (w *World) requeueIfEarlier(s *slot, k key) {
 	s.storeQueuedAt(k.time)
 }
 
+// cancelTimer implements Env.Cancel.
 func (w *World) cancelTimer(id NodeID, t Timer) bool {
 	s := w.pendingTimer(id, t)
 	if s == nil {
@@ -193,8 +206,8 @@ func (w *World) cancelTimer(id NodeID, t Timer) bool {
 	return true
 }
 
-// releaseTimerRef drops one reference to the slot of a timer that was held at a paused node and will never fire. It frees the
-// slot if no queue entries are left.
+// releaseTimerRef drops the reference that a node's backlog or job queue has to a timer that will never fire. It frees
+// the slot if the event queue has no entry for it either.
 func (w *World) releaseTimerRef(i uint32, s *slot) {
 	s.value = nil
 	s.queueRefs--
@@ -207,6 +220,8 @@ func (w *World) releaseTimerRef(i uint32, s *slot) {
 // reset or lost in a crash. If so, it removes or moves that entry.
 func (w *World) discardStale(k key, s *slot) bool {
 	n := &w.nodes[s.to]
+	// A crash does not search the queue for the node's timers. They are dropped here, and the incarnation keeps them from
+	// firing in the restarted process (TestACrashEndsTimersAndTheirNames).
 	live := s.kind == slotTimer && n.status&statusUp != 0 && s.setterIncarnation() == n.incarnation
 	deadline := s.deadline()
 	if live && k == deadline {
@@ -244,8 +259,9 @@ func (w *World) replaceFront(i uint32, by key) {
 	}
 }
 
-// admitTimer reports whether a timer that expires on a node that is paused, is impaired or has a processor can be
-// handled now. If not, it holds the timer back.
+// admitTimer reports whether a timer that expires on a node that is paused, is impaired or has a processor can be handled
+// now. If not, it moves the timer to the node's job queue or backlog. A timer that has been through the job queue is its
+// readyTimer, and does not queue again.
 func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
 	jobs := &w.cold[s.to].jobs
 	if n.hasProcessor() && jobs.readyTimer != s.link {
@@ -264,7 +280,7 @@ func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
 	return true
 }
 
-// fireTimer executes a timer.
+// fireTimer runs the Timeout handler for the timer in slot i, unless the timer has to wait at its node.
 func (w *World) fireTimer(i uint32, s *slot) {
 	id := s.to
 	n := &w.nodes[id]
@@ -276,7 +292,7 @@ func (w *World) fireTimer(i uint32, s *slot) {
 	s.kind = slotDead
 	if s.queueRefs == 0 {
 		w.popEvent(i)
-	} else {
+	} else { // a radix heap has further entries for the slot, and discardStale frees it at the last one
 		s.value = nil
 		w.popKeepingSlot(i)
 	}

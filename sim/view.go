@@ -21,7 +21,7 @@ func (v View) Process(id NodeID) Process {
 	if !v.Up(id) {
 		return nil
 	}
-	v.w.checks.read.Processes |= 1 << (id & 63)
+	v.w.checks.read.Processes |= 1 << (id & 63) // see Reads
 	p := v.w.nodes[id].proc
 	if !v.w.nodes[id].wrapped {
 		return p
@@ -86,7 +86,7 @@ func (v View) Touched() NodeID {
 
 // Durable returns the value that is durably stored on the node under key.
 func (v View) Durable(id NodeID, key string) (value any, ok bool) {
-	v.w.checks.read.Disks |= 1 << (id & 63)
+	v.w.checks.read.Disks |= 1 << (id & 63) // see Reads
 	return v.w.durable(id, key)
 }
 

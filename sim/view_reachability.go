@@ -100,7 +100,7 @@ func (x *condition) dropsAll(from, to NodeID) bool {
 	return false
 }
 
-// alwaysFires reports whether a condition that fires with probability p fires every time.
+// alwaysFires reports whether a condition that fires with probability p fires every time: p is 1, and it has no Max.
 func (x *condition) alwaysFires(p float64) bool { return p >= 1 && x.firesLeft < 0 }
 
 // Degradations names the kinds of active faults that may or may not stop a service, such as "partial message loss".

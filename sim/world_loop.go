@@ -67,7 +67,7 @@ func (w *World) execute(i uint32, s *slot) {
 	switch s.kind {
 	case slotMessage, slotWords:
 		w.deliver(i, s, arriving)
-		return // the handler's own end takes care of triggers
+		return // finishHandler queues the actions of triggers
 	case slotBacklog, slotBacklogWords:
 		s.changeStage(slotBacklog, slotMessage)
 		w.deliver(i, s, arrivedBefore)
