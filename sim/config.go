@@ -111,7 +111,7 @@ func (c *Config) validate() error {
 	if c.Naming > PerSender {
 		bad("Naming is %d, want PerLink or PerSender", c.Naming)
 	}
-	if v, ok := c.Network.(interface{ Validate() error }); ok {
+	if v, ok := c.Network.(validator); ok {
 		if err := v.Validate(); err != nil {
 			bad("Network: %w", err)
 		}

@@ -76,7 +76,7 @@ func validateLiars(liars map[string]Liar) error {
 	for _, name := range slices.Sorted(maps.Keys(liars)) {
 		if liars[name] == nil {
 			errs = append(errs, fmt.Errorf("sim: Config.Liars[%q] is nil", name))
-		} else if v, ok := liars[name].(interface{ Validate() error }); ok {
+		} else if v, ok := liars[name].(validator); ok {
 			if err := v.Validate(); err != nil {
 				errs = append(errs, fmt.Errorf("sim: Config.Liars[%q]: %w", name, err))
 			}

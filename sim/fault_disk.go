@@ -169,7 +169,7 @@ func (a Rot) Apply(c *Control) {
 // integer keeps its sign, and an int changes only in the 31 low bits that it has on every platform.
 func corruptedCopy(v any, r *Rand) any {
 	switch v := v.(type) {
-	case interface{ Corrupt(*Rand) Message }:
+	case corruptible:
 		return v.Corrupt(r)
 	case string:
 		return string(flipBit([]byte(v), r))

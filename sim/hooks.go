@@ -1,38 +1,66 @@
 package sim
 
-// planner is an Action that only schedules other actions or arms triggers, as the adversary of a hunt does. It changes nothing
-// that a property could see, and a replay of the faults lacks it, so no check follows it.
+// This file has the engine's private interfaces that other packages satisfy by method name alone. They are private so that
+// they do not become released API. The compiler therefore cannot connect the two sides: if a method were renamed on one
+// side, the type assertion would fail and silently turn the hook off. TestHooksMatchTheirImplementers reads the lists of
+// implementers below, and compares the methods. Add a new implementer to its list.
+
+// A planner is an Action that only schedules other actions or arms triggers, as the adversary of a hunt does. No check of the
+// properties follows it, because it changes nothing that they could see, and because a replay of the faults lacks it.
+//
+// Implemented by:
+//   - cmd/internal/deployment.diagnosis
+//   - experiments/scenario/internal/placement.look
+//   - experiments/scenario/internal/placement.sleep
+//   - internal/search/adversary.step
 type planner interface{ OnlyPlans() }
 
-// faultPhases is the value of View.Shared through which simtest.Hunt says when it has ended the faults.
+// faultPhases is a value of View.Shared through which simtest.Hunt tells View.FaultsEnded when it has ended the faults.
+//
+// Implemented by:
+//   - *internal/search/hunted.Run
 type faultPhases interface {
-	HasPhases() bool // false if no hunt controls the run
-	IsSettling() bool
+	HasPhases() bool  // false if no hunt controls the run
+	IsSettling() bool // the faults have ended
 }
 
-// orderedNetwork is a Network that asks the world to keep each link FIFO from Env.Send to Process.Receive, as simtest.Hunt
+// An orderedNetwork is a Network that asks the world to keep each link FIFO from Env.Send to Process.Receive, as simtest.Hunt
 // does for a protocol that assumes so. A network cannot do that alone: a message may wait for a write before it is routed,
-// be delayed by a fault afterward, and wait at a paused receiver.
+// be delayed by a fault afterward, and wait at a paused receiver. See network_fifo.go.
+//
+// Implemented by:
+//   - internal/search/adversary.ordered
 type orderedNetwork interface{ OrdersLinksEndToEnd() }
 
-// hashWatcher is an Observer that wants to know the cost of strict mode. It gets the world's count of the elements of slices and
-// the entries of maps that have been hashed.
+// A hashWatcher is an Observer that wants to know the cost of strict mode. New gives it the world's counter of the slice
+// elements and map entries that have been hashed.
+//
+// Implemented by:
+//   - *sim/simtest.hashCount
 type hashWatcher interface{ WatchHashing(items *uint64) }
 
 // A rehearser is an Observer that asks what a handler or an invariant would have done in another state. Failure summaries use
-// that to find the variables that decide a failure. Only package internal/search/timeline needs it, so the package exports no name for
-// it: the argument is a rehearsal, and the observer declares an interface with that type's methods.
+// that to find the variables that decide a failure. New passes it a rehearsal (hooks_rehearsal.go). That type is private
+// too, so the observer declares an interface with its methods.
+//
+// Implemented by:
+//   - *internal/search/timeline.Watcher
+//   - *internal/search/timeline.keeper
+//   - *internal/search/timeline.withholder
 type rehearser interface{ SetRehearsal(any) }
 
-// screener is a Fault that has the last word on every fault and repair, also on those that another action applies,
+// A screener is a Fault that can replace or drop every fault and repair, including those that another action applies,
 // schedules or triggers. simtest.Hunt uses it to keep the actions of a test within the protocol's assumptions.
+//
+// Implemented by:
+//   - internal/search/adversary.guardedFault
 type screener interface {
 	// ScreenAction is called before an action takes effect. It returns true if it has dealt with the action, by applying
 	// it, replacing it or dropping it.
 	ScreenAction(c *Control, a Action) bool
 	// IsScreening is false while the screener applies an action itself. ScreenAction is then not called.
 	IsScreening() bool
-	// Excuses is the result of View.Excused.
+	// Excuses reports whether the screener keeps a node from ever reaching a liveness goal; see View.Excused.
 	Excuses(NodeID) bool
 }
 
@@ -52,3 +80,25 @@ func screenerOf(faults []Fault) screener {
 	}
 	return nil
 }
+
+// Users implement the remaining interfaces too, so their methods are documented at the exported names that use them.
+
+// A validator is a Network, a Liar or a Processor whose settings New checks.
+//
+// Implemented by, among others:
+//   - models/clock.timedProcessor
+//   - models/fault.Corrupting
+//   - models/network.Latency
+type validator interface{ Validate() error }
+
+// A corruptible is a persisted value that decides how an undetected Rot changes it.
+//
+// Implemented by:
+//   - *internal/host/simfs.Image
+type corruptible interface{ Corrupt(*Rand) Message }
+
+// An undecidedError is an error with which the check of an invariant can give up; see Property.Check.
+//
+// Implemented by:
+//   - protocols/kv.undecided
+type undecidedError interface{ Undecided() bool }

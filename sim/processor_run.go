@@ -61,7 +61,7 @@ func (w *World) initProcessors() error {
 
 // validateProcessor returns the error of the processor's own Validate method, or else an error for a negative capacity.
 func validateProcessor(p Processor) (err error) {
-	if v, ok := p.(interface{ Validate() error }); ok {
+	if v, ok := p.(validator); ok {
 		err = v.Validate()
 	}
 	if err == nil && p.Capacity() < 0 {

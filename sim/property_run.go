@@ -146,7 +146,7 @@ func GaveUp(err error) bool {
 	if err == nil {
 		return false // errors.As would allocate
 	}
-	var e interface{ Undecided() bool }
+	var e undecidedError
 	return errors.As(err, &e) && e.Undecided()
 }
 
