@@ -4,7 +4,9 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -37,4 +39,49 @@ func TestPackageCommentGroupsEveryType(t *testing.T) {
 	for _, name := range types {
 		assert.True(t, strings.Contains(groups, "["+name+"]"), "doc.go does not say who needs %s", name)
 	}
+}
+
+// The tour writes a declaration as `Name` or `Type.Method`. A link to its file follows, unless that is the file of the last link.
+func TestTourNamesDeclarationsInTheirFiles(t *testing.T) {
+	tour, err := os.ReadFile("../docs/engine.md")
+	require.NoError(t, err)
+	mention := regexp.MustCompile("`([\\w.]+)`" + `(?: \(\[(\w+\.go)\]\(\.\./sim/(\w+\.go)\)\))?`)
+	mentions := mention.FindAllStringSubmatch(string(tour), -1)
+	require.NotEmpty(t, mentions)
+	var file string
+	var declared []string
+	for _, m := range mentions {
+		name, label, target := m[1], m[2], m[3]
+		if target != "" {
+			require.Equal(t, target, label)
+			file = target
+			declared = declarations(parseFile(t, file))
+		}
+		assert.Contains(t, declared, name, "docs/engine.md expects it in %s", file)
+	}
+}
+
+// declarations lists the types, functions and methods of a file. A method has the form Type.Method, also in an interface.
+func declarations(file *ast.File) (names []string) {
+	ast.Inspect(file, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.FuncDecl:
+			name := n.Name.Name
+			if n.Recv != nil {
+				name = strings.TrimPrefix(typesOf(n.Recv), "*") + "." + name
+			}
+			names = append(names, name)
+		case *ast.TypeSpec:
+			names = append(names, n.Name.Name)
+			if iface, ok := n.Type.(*ast.InterfaceType); ok {
+				for _, m := range iface.Methods.List {
+					for _, method := range m.Names {
+						names = append(names, n.Name.Name+"."+method.Name)
+					}
+				}
+			}
+		}
+		return true
+	})
+	return names
 }
