@@ -12,7 +12,7 @@ import (
 func Count[N int | uint64](n N, noun string) string {
 	switch {
 	case n == 1:
-	case strings.HasSuffix(noun, "ss"):
+	case strings.HasSuffix(noun, "ss"), strings.HasSuffix(noun, "sh"):
 		noun += "es"
 	default:
 		noun += "s"
