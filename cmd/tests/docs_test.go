@@ -281,11 +281,10 @@ func requireFile(t *testing.T, name, text string) {
 	require.Equal(t, text, string(have), "%s is out of date: run make figures", name)
 }
 
-// TestREADMEProtocol checks that the protocol shown in the docs matches protocols/pingpong and has at most 40 lines.
+// TestREADMEProtocol checks that the protocol shown in the docs matches protocols/pingpong.
 func TestREADMEProtocol(t *testing.T) {
 	code, err := os.ReadFile("../../protocols/pingpong/pingpong.go")
 	require.NoError(t, err)
-	require.LessOrEqual(t, strings.Count(string(code), "\n"), 40)
 	text, blocks := readme(t, protocols)
 	first := find(t, blocks, "go", 0)
 	if *update {

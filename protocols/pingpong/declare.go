@@ -49,8 +49,9 @@ func build(p Params, nodes int) (declare.Instance, error) {
 // counted holds node 0's counters. In an unfinished game the last round is cut short, so only finished games count
 // toward pings per round.
 type counted struct {
-	rounds      int
-	over, pings int // rounds and pings of finished games
+	rounds         int
+	finishedRounds int // rounds of finished games
+	pings          int // Pings of finished games
 }
 
 func counting() declare.Counting[counted] {
@@ -58,7 +59,8 @@ func counting() declare.Counting[counted] {
 		if p, ok := l.Process.(*Process); ok && l.Node == 0 {
 			sum.rounds += p.Round
 			if p.Round == p.Rounds {
-				sum.over, sum.pings = sum.over+p.Round, sum.pings+p.Asked
+				sum.finishedRounds += p.Round
+				sum.pings += p.Asked
 			}
 		}
 	}}
@@ -67,9 +69,11 @@ func counting() declare.Counting[counted] {
 // measures estimates the mean number of pings per round. If messages are lost independently, rounds are independent and
 // geometrically distributed, so with mean m their standard deviation is sqrt(m(m-1)).
 func measures(p *declare.Period[counted]) []declare.Measure {
-	over := float64(p.End.over - p.Start.over)
-	pings := declare.Ratio("pings per round", "messages", float64(p.End.pings-p.Start.pings), over)
-	se := math.Sqrt(float64(pings.Value*(pings.Value-1)) / over)
-	pings.N, pings.Low, pings.High = int(over), pings.Value-float64(4*se), pings.Value+float64(4*se)
+	finishedRounds := float64(p.End.finishedRounds - p.Start.finishedRounds)
+	pings := declare.Ratio("pings per round", "messages", float64(p.End.pings-p.Start.pings), finishedRounds)
+	se := math.Sqrt(float64(pings.Value*(pings.Value-1)) / finishedRounds)
+	pings.N = int(finishedRounds)
+	pings.Low = pings.Value - float64(4*se)
+	pings.High = pings.Value + float64(4*se)
 	return []declare.Measure{p.Count("rounds", "rounds", func(c *counted) int { return c.rounds }), pings}
 }

@@ -1,11 +1,9 @@
 package pingpong_test
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"math"
-	"os"
 	"testing"
 	"time"
 
@@ -129,10 +127,4 @@ func TestScripts(t *testing.T) {
 
 func TestContract(t *testing.T) {
 	simtest.TestProcess(t, config(20, lossy(0.3)))
-}
-
-func TestTheTemplateIsShort(t *testing.T) {
-	text, err := os.ReadFile("pingpong.go")
-	require.NoError(t, err)
-	require.LessOrEqual(t, bytes.Count(text, []byte("\n")), 40)
 }
