@@ -13,7 +13,8 @@ import (
 
 // Falsify claims a longer and later log.
 func (m RequestVote) Falsify(sim.NodeID, *sim.Rand) sim.Message {
-	m.LastIndex, m.LastTerm = m.LastIndex+1000, m.Term
+	m.LastIndex = m.LastIndex + 1000
+	m.LastTerm = m.Term
 	return m
 }
 

@@ -10,13 +10,13 @@ import (
 
 // onRequest handles a client request. The leader appends the command; other servers redirect the client.
 func (p *Process) onRequest(env *sim.Env, from sim.NodeID, m kv.Request) {
-	read := m.Op.Kind == kv.Get && !m.Register && p.readMode() != ReadLog
+	bypassesLog := m.Op.Kind == kv.Get && !m.Register && p.readMode() != ReadLog
 	switch {
-	case read:
+	case bypassesLog:
 		p.onRead(env, from, m)
 	case p.role != Leader:
 		p.redirect(env, from, m.ID)
-	case p.handover.to != sim.Nobody:
+	case p.HandsOver():
 		env.Send(from, kv.Reply{ID: m.ID, Status: kv.Unavailable})
 	default:
 		if r, ok := p.store.Answer(m.Token); ok { // a retry of a command that was already executed

@@ -14,11 +14,14 @@ const (
 // Request returns the message that requests an operation, or nil if the operation would not change the configuration.
 func (p *Process) Request(operation string, with []sim.NodeID) sim.Message {
 	was := p.members()
-	voters, learners := was.voters, setOf(was.config.Learners)
-	outside := (set(1)<<p.cfg.Servers - 1) &^ voters
+	voters := was.voters
+	learners := setOf(was.config.Learners)
+	allServers := set(1)<<p.cfg.Servers - 1
+	nonVoters := allServers &^ voters
 	joining, leaving := setOf(with), setOf(with)
 	if len(with) == 0 {
-		joining, leaving = outside&^outside.rest(), set(0).with(p.id)
+		joining = nonVoters &^ nonVoters.rest() // the first non-voter, if there is one
+		leaving = set(0).with(p.id)
 	}
 	switch operation {
 	case Transfer:
@@ -29,11 +32,13 @@ func (p *Process) Request(operation string, with []sim.NodeID) sim.Message {
 	case AddServer:
 		voters |= joining
 	case RemoveServer:
-		voters, learners = voters&^leaving, learners&^leaving
+		voters &^= leaving
+		learners &^= leaving
 	case AddLearner:
-		voters, learners = voters&^joining, learners|joining
+		voters &^= joining
+		learners |= joining
 	case ReplaceServer:
-		voters = (voters | outside) &^ leaving
+		voters = (voters | nonVoters) &^ leaving
 	}
 	learners &^= voters
 	if voters == was.voters && learners == setOf(was.config.Learners) {

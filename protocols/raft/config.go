@@ -85,6 +85,7 @@ func (c Config) Validate() error {
 	if c.Servers < 1 || c.Servers > maxServers {
 		wrong("Servers is %d, want 1 to %d", c.Servers, maxServers)
 	}
+	// d has the effective timeouts. Servers may be invalid, so no default list of voters is built from it.
 	d := c
 	d.Voters = nil
 	d.Servers = 0
@@ -101,8 +102,14 @@ func (c Config) Validate() error {
 	for _, n := range []struct {
 		name  string
 		value int
-	}{{"MaxBatch", c.MaxBatch}, {"Window", c.Window}, {"SnapshotEvery", c.SnapshotEvery}, {"SnapshotKeep", c.SnapshotKeep}, {"SnapshotChunk", c.SnapshotChunk},
-		{"CatchUpRounds", c.CatchUpRounds}} {
+	}{
+		{"MaxBatch", c.MaxBatch},
+		{"Window", c.Window},
+		{"SnapshotEvery", c.SnapshotEvery},
+		{"SnapshotKeep", c.SnapshotKeep},
+		{"SnapshotChunk", c.SnapshotChunk},
+		{"CatchUpRounds", c.CatchUpRounds},
+	} {
 		if n.value < 0 {
 			wrong("%s is %d, want 0 or more", n.name, n.value)
 		}

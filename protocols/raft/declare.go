@@ -40,8 +40,17 @@ type Params struct {
 }
 
 func defaults() Params {
-	return Params{ElectionMin: 150 * time.Millisecond, ElectionMax: 300 * time.Millisecond, Heartbeat: 50 * time.Millisecond,
-		MaxBatch: 64, Window: 16, Reads: "log", SnapshotKeep: 16, SnapshotChunk: 4096, CatchUpRounds: 10}
+	return Params{
+		ElectionMin:   150 * time.Millisecond,
+		ElectionMax:   300 * time.Millisecond,
+		Heartbeat:     50 * time.Millisecond,
+		MaxBatch:      64,
+		Window:        16,
+		Reads:         "log",
+		SnapshotKeep:  16,
+		SnapshotChunk: 4096,
+		CatchUpRounds: 10,
+	}
 }
 
 func (p Params) config(servers int) Config {
@@ -50,12 +59,25 @@ func (p Params) config(servers int) Config {
 		reads = ReadLog
 	}
 	return Config{
-		Servers: servers, ElectionMin: p.ElectionMin, ElectionMax: p.ElectionMax, Heartbeat: p.Heartbeat,
-		PreVote: p.PreVote, CheckQuorum: p.CheckQuorum,
-		MaxBatch: p.MaxBatch, Window: p.Window, NoEntryAtTermStart: p.NoEntryAtTermStart,
-		Reads: reads, FollowerReads: p.FollowerReads, DriftBound: p.DriftBound, LeaseMargin: p.LeaseMargin,
-		SnapshotEvery: p.SnapshotEvery, SnapshotKeep: p.SnapshotKeep, SnapshotChunk: p.SnapshotChunk,
-		CatchUpRounds: p.CatchUpRounds, SessionExpiry: p.SessionExpiry, Bug: Bug(p.Bug),
+		Servers:            servers,
+		ElectionMin:        p.ElectionMin,
+		ElectionMax:        p.ElectionMax,
+		Heartbeat:          p.Heartbeat,
+		PreVote:            p.PreVote,
+		CheckQuorum:        p.CheckQuorum,
+		MaxBatch:           p.MaxBatch,
+		Window:             p.Window,
+		NoEntryAtTermStart: p.NoEntryAtTermStart,
+		Reads:              reads,
+		FollowerReads:      p.FollowerReads,
+		DriftBound:         p.DriftBound,
+		LeaseMargin:        p.LeaseMargin,
+		SnapshotEvery:      p.SnapshotEvery,
+		SnapshotKeep:       p.SnapshotKeep,
+		SnapshotChunk:      p.SnapshotChunk,
+		CatchUpRounds:      p.CatchUpRounds,
+		SessionExpiry:      p.SessionExpiry,
+		Bug:                Bug(p.Bug),
 	}
 }
 

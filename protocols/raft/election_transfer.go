@@ -77,7 +77,8 @@ func (p *Process) maybeSendTimeoutNow(env *sim.Env, from sim.NodeID) {
 	if h.to != from || h.told || p.progress[from].match < p.log.last() {
 		return
 	}
-	h.told, h.spent = true, true
+	h.told = true
+	h.spent = true
 	p.send(env, from, TimeoutNow{p.term})
 }
 

@@ -76,10 +76,14 @@ func (p *Process) Configuration() consensus.Configuration {
 
 // Report fills s with the results of the methods above in a single call.
 func (p *Process) Report(s *consensus.Status) consensus.Node {
-	s.Term, s.Leader = p.Term(), p.Leader()
+	s.Term = p.Term()
+	s.Leader = p.Leader()
 	s.Vote, s.Voted = p.Vote()
-	s.First, s.Last, s.Stable = p.First(), p.Last(), p.Stable()
-	s.Committed, s.Applied = p.Committed(), p.Applied()
+	s.First = p.First()
+	s.Last = p.Last()
+	s.Stable = p.Stable()
+	s.Committed = p.Committed()
+	s.Applied = p.Applied()
 	s.Configuration = (*consensus.Configuration)(&p.members().config)
 	return p
 }
@@ -145,19 +149,12 @@ func (p *Process) Badge() (role, text string) {
 
 // Inspect shows the vote, the log, and the votes that a candidate has received.
 func (p *Process) Inspect() sim.State {
-	s := sim.State{Log: &sim.Log{First: uint64(p.First()), Last: uint64(p.Last()), Commit: uint64(p.commit), Entry: func(i uint64) sim.LogEntry {
-		e := p.log.at(Index(i))
-		shown := sim.LogEntry{Term: uint64(e.Term), Text: "no-op"}
-		switch d := e.Data.(type) {
-		case kv.Command:
-			shown.Text = d.Brief()
-		case proposal:
-			shown.Text = d.String()
-		case Configuration:
-			shown.Text = "members"
-		}
-		return shown
-	}}}
+	s := sim.State{Log: &sim.Log{
+		First:  uint64(p.First()),
+		Last:   uint64(p.Last()),
+		Commit: uint64(p.commit),
+		Entry:  p.inspectEntry,
+	}}
 	if p.vote != sim.Nobody {
 		s.Fields = append(s.Fields, sim.Field{Name: "voted for", Value: p.vote})
 	}
@@ -165,6 +162,21 @@ func (p *Process) Inspect() sim.State {
 		s.Fields = append(s.Fields, sim.Field{Name: "votes", Value: formatVoters(p.votes)})
 	}
 	return s
+}
+
+// inspectEntry returns the term of the log entry at index i, and a short text for its data.
+func (p *Process) inspectEntry(i uint64) sim.LogEntry {
+	e := p.log.at(Index(i))
+	shown := sim.LogEntry{Term: uint64(e.Term), Text: "no-op"}
+	switch d := e.Data.(type) {
+	case kv.Command:
+		shown.Text = d.Brief()
+	case proposal:
+		shown.Text = d.String()
+	case Configuration:
+		shown.Text = "members"
+	}
+	return shown
 }
 
 // formatVoters lists all servers in a set, since the web page draws a dot for each.

@@ -64,7 +64,8 @@ func addIncarnation(sum *counted, l declare.Life, servers int) {
 		return
 	}
 	sum.Stats = sum.Add(q.Stats())
-	sum.term, sum.committed = max(sum.term, q.Term()), max(sum.committed, q.Committed())
+	sum.term = max(sum.term, q.Term())
+	sum.committed = max(sum.committed, q.Committed())
 	if q.Last() != q.Committed() {
 		sum.behind++
 	}
@@ -81,7 +82,7 @@ func addIncarnation(sum *counted, l declare.Life, servers int) {
 func measures(c *declare.Period[counted], p Params, servers int) []declare.Measure {
 	c.Start.Replication += c.Start.unacknowledged // their replies belong to entries from before the period
 	proposals := func(s *counted) int { return s.Proposals }
-	each := c.Mean("messages per entry", "messages", proposals, func(s *counted) (part, whole float64) {
+	perEntry := c.Mean("messages per entry", "messages", proposals, func(s *counted) (part, whole float64) {
 		return float64(s.Replication), float64(s.Proposals)
 	})
 	stats := c.Stats()
@@ -90,14 +91,14 @@ func measures(c *declare.Period[counted], p Params, servers int) []declare.Measu
 		steady = steady && c.Up(id) && c.Incarnation(id) == 0
 	}
 	if steady && c.End.term == 1 && p.MaxBatch == 1 { // otherwise entries share messages or are resent
-		each.Expected = float64(2 * (servers - 1))
+		perEntry.Expected = float64(2 * (servers - 1))
 	}
 	return []declare.Measure{
 		c.Total("terms", "terms", func(s *counted) int { return int(s.term) }),
 		c.Count("elections stood for", "elections", func(s *counted) int { return s.Campaigns }),
 		c.Count("elections won", "elections", func(s *counted) int { return s.Elections }),
 		c.Count("committed entries", "entries", func(s *counted) int { return int(s.committed) }),
-		each,
+		perEntry,
 		// from the proposal of a command to its commit, on the leader's clock; in an observed run, commitWatch replaces it
 		c.Mean("commit latency", "ms", func(s *counted) int { return s.Commits }, func(s *counted) (part, whole float64) {
 			return float64(s.Latency) / float64(time.Millisecond), float64(s.Commits)
@@ -115,6 +116,9 @@ func (p Params) Failover(servers int, delay time.Duration) float64 {
 	if p.Learners != nil {
 		voters -= len(*p.Learners)
 	}
-	a, b, h, l := p.ElectionMin.Seconds(), p.ElectionMax.Seconds(), p.Heartbeat.Seconds(), delay.Seconds()
-	return a + (b-a)/float64(voters) - h/2 + float64(3*l)
+	low, high := p.ElectionMin.Seconds(), p.ElectionMax.Seconds()
+	// The least of n uniform samples is on average 1/(n+1) of the way through the range, and n is voters-1.
+	firstTimeout := low + (high-low)/float64(voters)
+	threeDelays := float64(3 * delay.Seconds()) // the heartbeat, the RequestVote and its reply
+	return firstTimeout - p.Heartbeat.Seconds()/2 + threeDelays
 }

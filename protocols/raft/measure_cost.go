@@ -77,7 +77,8 @@ func (c *Cost) countAppend(e *sim.Event, m AppendEntries) {
 	}
 	entry := len(m.Entries) > 0
 	if c.first == 0 && entry {
-		c.first, c.Begun = m.Round, e.Time
+		c.first = m.Round
+		c.Begun = e.Time
 	}
 	c.count(m.Round, m.Size(), entry)
 }
@@ -92,16 +93,19 @@ func (c *Cost) count(number uint64, bytes int, entry bool) {
 		c.rounds = append(c.rounds, round{})
 	}
 	r := &c.rounds[i]
-	r.messages, r.bytes = r.messages+1, r.bytes+bytes
+	r.messages++
+	r.bytes += bytes
 	if entry {
-		r.entry, c.last = true, max(c.last, i)
+		r.entry = true
+		c.last = max(c.last, i)
 	}
 }
 
 // Sum returns the totals from the first entry's round up to, but excluding, the last entry's round.
 func (c *Cost) Sum() (entries, messages, bytes int) {
 	for _, r := range c.rounds[:c.last] {
-		messages, bytes = messages+r.messages, bytes+r.bytes
+		messages += r.messages
+		bytes += r.bytes
 		if r.entry {
 			entries++
 		}

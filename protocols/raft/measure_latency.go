@@ -45,19 +45,30 @@ func (w *commitWatch) Stepped(v sim.View) {
 	}
 	w.latest = max(w.latest, p.term)
 	l := &w.leaders[id]
-	if l.term != p.term {
+	if l.term != p.term { // newly elected: the entries so far are not its proposals
 		*l = proposals{term: p.term, last: p.log.last()}
 	}
-	for index := max(l.last+1, p.log.first()); index <= p.log.last(); index++ {
-		if _, ok := p.log.at(index).Data.(kv.Command); ok {
-			l.pending = append(l.pending, proposed{index, v.Now()})
+	l.addNew(&p.log, v.Now())
+	w.recordCommits(l, p.commit, v.Now())
+}
+
+// addNew adds the commands that the leader has appended to its log since the last call, as proposed at now.
+func (l *proposals) addNew(log *log, now sim.Time) {
+	for index := max(l.last+1, log.first()); index <= log.last(); index++ {
+		if _, ok := log.at(index).Data.(kv.Command); ok {
+			l.pending = append(l.pending, proposed{index, now})
 		}
 	}
-	l.last = p.log.last()
+	l.last = log.last()
+}
+
+// recordCommits records the latency of a leader's pending commands up to its commit index, and removes them from l.
+func (w *commitWatch) recordCommits(l *proposals, commit Index, now sim.Time) {
 	done := 0
-	for ; done < len(l.pending) && l.pending[done].index <= p.commit; done++ {
-		if at := l.pending[done].at; at >= w.from { // like a client's operation, it belongs to the period in which it began
-			w.commits = append(w.commits, measure.Between(at, v.Now(), v.Now()))
+	for ; done < len(l.pending) && l.pending[done].index <= commit; done++ {
+		// A command that was proposed during the warm-up is not measured.
+		if at := l.pending[done].at; at >= w.from {
+			w.commits = append(w.commits, measure.Between(at, now, now))
 		}
 	}
 	if done == len(l.pending) {

@@ -10,11 +10,14 @@ func (p *Process) majority(voters int) int {
 	return voters/2 + 1
 }
 
-// isQuorum reports whether the servers in s form a quorum.
+// isQuorum reports whether the servers in s include a majority of the voters. In a joint configuration, they must also
+// include a majority of the outgoing voters. Otherwise the old and the new voters could each decide alone (§4.3).
 func (p *Process) isQuorum(s set) bool {
 	m := p.members()
-	return (s&m.voters).len() >= p.majority(m.voters.len()) &&
-		(!m.isJoint() || (s&m.outgoing).len() >= p.majority(m.outgoing.len()))
+	if (s & m.voters).len() < p.majority(m.voters.len()) {
+		return false
+	}
+	return !m.isJoint() || (s&m.outgoing).len() >= p.majority(m.outgoing.len())
 }
 
 // quorumValue returns the highest value that a quorum of servers has reached, given each server's value.
@@ -33,7 +36,8 @@ func (p *Process) majorityValue(voters set, value func(sim.NodeID) uint64) uint6
 	for s := voters; s != 0; s = s.rest() {
 		v := value(s.first())
 		for i, x := range sorted { // branch-free insertion
-			sorted[i], v = max(x, v), min(x, v)
+			sorted[i] = max(x, v)
+			v = min(x, v)
 		}
 		sorted = append(sorted, v)
 	}

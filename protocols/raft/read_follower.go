@@ -70,7 +70,8 @@ func (p *Process) onReadIndexReply(env *sim.Env, m ReadIndexReply) {
 		p.followerReads.list = slices.Delete(list, i, i+1)
 		return
 	}
-	list[i].index, list[i].known = m.Index, true
+	list[i].index = m.Index
+	list[i].known = true
 	// A read index is a commit index. If this log has the same entry there, the read need not wait for a heartbeat to
 	// say so.
 	if term, ok := p.log.term(m.Index); ok && term == m.At {

@@ -14,8 +14,10 @@ func (p *Process) hasLease(at sim.Local) bool {
 	if p.cfg.Reads != ReadLease || p.handover.endsLease() {
 		return false
 	}
-	const never, zero = 0, 1 << 63 // clock readings may be negative
-	now := uint64(at) + zero
+	// quorumValue compares unsigned values, but clock readings may be negative. Adding bias preserves their order.
+	const bias = 1 << 63
+	const never = 0 // below every reading
+	now := uint64(at) + bias
 	start := p.quorumValue(func(id sim.NodeID) uint64 {
 		pr := &p.progress[id]
 		switch {
@@ -24,7 +26,7 @@ func (p *Process) hasLease(at sim.Local) bool {
 		case pr.round == 0:
 			return never
 		}
-		return uint64(pr.sent) + zero
+		return uint64(pr.sent) + bias
 	})
 	return start != never && time.Duration(now-start) < p.leaseDuration()
 }
@@ -37,5 +39,6 @@ func (p *Process) leaseDuration() (d time.Duration) {
 		return p.cfg.ElectionMin
 	}
 	drift := time.Duration(p.cfg.DriftBound)
-	return p.cfg.ElectionMin - (p.cfg.ElectionMin*2*drift/(million+drift) + 1) - p.cfg.LeaseMargin
+	allowance := p.cfg.ElectionMin*2*drift/(million+drift) + 1 // 1 ns more, since the division rounds down
+	return p.cfg.ElectionMin - allowance - p.cfg.LeaseMargin
 }

@@ -61,15 +61,22 @@ func (p *Process) logMatches(m AppendEntries) bool {
 	if p.cfg.Bug == AppendWithoutCheck {
 		return true
 	}
+	if m.PrevIndex < p.log.offset {
+		return true
+	}
 	t, ok := p.log.term(m.PrevIndex)
-	return m.PrevIndex < p.log.offset || ok && t == m.PrevTerm
+	return ok && t == m.PrevTerm
 }
 
-// rejection builds a rejection with a hint about where the logs may agree.
+// rejection returns the reply to an AppendEntries that failed the consistency check. Its hint lets the leader skip a
+// whole term of conflicting entries at a time (§3.5).
 func (p *Process) rejection(m AppendEntries) AppendEntriesReply {
-	r := AppendEntriesReply{Term: p.term, Index: m.PrevIndex, ConflictIndex: p.log.last() + 1, Contact: m.Contact}
+	r := AppendEntriesReply{Term: p.term, Index: m.PrevIndex, Contact: m.Contact}
 	if t, ok := p.log.term(m.PrevIndex); ok {
-		r.ConflictTerm, r.ConflictIndex = t, p.log.firstOfTerm(m.PrevIndex)
+		r.ConflictTerm = t
+		r.ConflictIndex = p.log.firstOfTerm(m.PrevIndex)
+	} else {
+		r.ConflictIndex = p.log.last() + 1 // the log is too short
 	}
 	return r
 }

@@ -117,20 +117,30 @@ func (p *Process) stream(env *sim.Env, to sim.NodeID) (sent bool) {
 // batchSize returns the number of entries for one message that starts at index from.
 func (p *Process) batchSize(from Index) Index { return min(Index(p.cfg.MaxBatch), p.log.last()+1-from) }
 
-// sendAppend sends a follower the next n entries.
+// sendAppend sends a follower an AppendEntries with the n entries from its nextIndex on. It does not advance nextIndex.
 func (p *Process) sendAppend(env *sim.Env, to sim.NodeID, n Index) {
 	pr := &p.progress[to]
 	prev := pr.next - 1
 	c := p.contact(env)
-	if l := &p.latest; l.prev != prev || l.n != n || l.commit != p.commit || l.contact != c || l.term != p.term {
+	// The followers usually get the same message, so it is built and allocated only once.
+	cache := &p.latest
+	isCached := cache.prev == prev && cache.n == n && cache.commit == p.commit && cache.contact == c && cache.term == p.term
+	if !isCached {
 		prevTerm, _ := p.log.term(prev)
-		*l = latestAppend{p.term, prev, n, p.commit, c, AppendEntries{
-			Term: p.term, PrevIndex: prev, PrevTerm: prevTerm, Entries: p.log.slice(pr.next, prev+n), Commit: p.commit, Contact: c}}
+		m := AppendEntries{
+			Term:      p.term,
+			PrevIndex: prev,
+			PrevTerm:  prevTerm,
+			Entries:   p.log.slice(pr.next, prev+n),
+			Commit:    p.commit,
+			Contact:   c,
+		}
+		*cache = latestAppend{term: p.term, prev: prev, n: n, commit: p.commit, contact: c, m: m}
 	}
 	if n > 0 {
 		p.stats.Replication++
 	}
-	p.send(env, to, p.latest.m)
+	p.send(env, to, cache.m)
 }
 
 // latestAppend caches the last AppendEntries built, since the next follower usually gets the same message.
@@ -185,7 +195,9 @@ func (p *Process) onAccepted(env *sim.Env, pr *progress, i Index) {
 	pr.acknowledge(i)
 	switch {
 	case pr.flow == probing:
-		pr.flow, pr.waits, pr.next = replicating, false, pr.match+1
+		pr.flow = replicating
+		pr.waits = false
+		pr.next = pr.match + 1
 	case pr.flow == snapshotting && pr.match >= min(pr.transfer.Index, p.log.offset): // the follower has the snapshot or no longer needs it
 		pr.probe(pr.match + 1)
 	}

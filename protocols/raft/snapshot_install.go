@@ -55,7 +55,11 @@ func (p *Process) sendSnapshot(env *sim.Env, to sim.NodeID) (sent bool) {
 		p.beginSnapshotTransfer(pr)
 	}
 	out := &pr.transfer
-	for out.sent < len(out.Data) && (out.sent-out.received)/p.cfg.SnapshotChunk < p.cfg.Window {
+	for out.sent < len(out.Data) {
+		chunksInFlight := (out.sent - out.received) / p.cfg.SnapshotChunk
+		if chunksInFlight >= p.cfg.Window {
+			break
+		}
 		p.sendChunk(env, to, min(p.cfg.SnapshotChunk, len(out.Data)-out.sent))
 		out.lastRound = p.round
 		sent = true
@@ -158,7 +162,7 @@ func (p *Process) onInstallSnapshot(env *sim.Env, from sim.NodeID, m InstallSnap
 	}
 	// The previous checkpoint must be durable first. Otherwise the next heartbeat installs the snapshot.
 	if !reply.Done && in.complete && !p.disk.checking {
-		p.installSnapshot(env, snapshot{m.Index, m.At, m.Config, in.data})
+		p.installSnapshot(env, snapshot{Index: m.Index, Term: m.At, Config: m.Config, Data: in.data})
 		reply.Done = true
 	}
 	reply.Next = len(in.data)

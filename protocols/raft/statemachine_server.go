@@ -168,7 +168,8 @@ func (s *Server) LowerLayer() sim.Process { return s.process }
 //		return &clone
 //	}
 func (s *Server) CloneFor(m StateMachine) *Server {
-	if m == nil || reflect.ValueOf(m).Comparable() && m == s.process.machine {
+	isOriginal := m != nil && reflect.ValueOf(m).Comparable() && m == s.process.machine
+	if m == nil || isOriginal {
 		panic("raft: CloneFor got no new state machine, want the copy; a fork must not change the state of its original")
 	}
 	clone := &Server{process: s.process.Clone().(*Process), isStarted: s.isStarted}

@@ -9,16 +9,20 @@ func (p *Process) recoverFromDisk(env *sim.Env) {
 	if c.Generation == 0 {
 		c = p.cfg.firstCheckpoint(p.id)
 	}
-	p.term, p.vote = c.Term, c.Vote
+	p.term = c.Term
+	p.vote = c.Vote
 	d.snapshot = c.Snapshot
 	p.log = newLog(c.Offset, c.OffsetTerm, c.Entries)
-	d.generation, d.number = c.Generation, c.Number
+	d.generation = c.Generation
+	d.number = c.Number
 	incarnation := c.Incarnation
 	if c.Generation > 0 {
 		p.replay(env, c.Generation-1, c.Slot, &incarnation)
 	}
 	d.slot = p.replay(env, c.Generation, 0, &incarnation)
-	d.durable, d.term, d.vote = p.log.last(), p.term, p.vote
+	d.durable = p.log.last()
+	d.term = p.term
+	d.vote = p.vote
 	p.restoreSnapshot(c.Base)
 }
 
@@ -43,11 +47,15 @@ func (p *Process) replay(env *sim.Env, generation uint64, slot int, incarnation 
 			recallRecords(env, generation, slot, &ahead)
 		}
 		r := &ahead[n%readAhead]
-		if r.Generation != generation || r.Number != d.number+1 || int(r.Incarnation) < *incarnation {
+		isNext := r.Generation == generation && r.Number == d.number+1
+		isLeftover := int(r.Incarnation) < *incarnation
+		if !isNext || isLeftover {
 			return slot
 		}
-		d.number, *incarnation = r.Number, int(r.Incarnation)
-		p.term, p.vote = r.Term, r.Vote
+		d.number = r.Number
+		*incarnation = int(r.Incarnation)
+		p.term = r.Term
+		p.vote = r.Vote
 		if r.From > 0 {
 			p.log.truncate(r.From)
 			p.log.append(r.Entries...)
