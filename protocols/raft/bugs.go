@@ -137,6 +137,7 @@ func Bugs() []Bug {
 		VoteBeforeDurable, LeaderSkipsSync, OwnVoteWrittenLate, SuffixCutLate, SnapshotDataWrittenLate, TailCopiedLate}
 }
 
+// validate checks that b is empty or a known bug.
 func (b Bug) validate() error {
 	if b == "" || slices.Contains(Bugs(), b) {
 		return nil
@@ -154,6 +155,7 @@ func bugs() []declare.Bug {
 	fastCrashes := []string{"faults[0].up=exponential(mean=200ms)", "faults[0].down=exponential(mean=5ms)", "params.election-max=153ms"}
 	frequentCrashes := []string{"faults[0].up=exponential(mean=1s)", "faults[0].down=exponential(mean=100ms)"}
 	calm := []string{"nodes=3", "duration=45s", "budget={f: 2, healed: 15s}"} // long enough after the last fault to detect a stall
+	// bug declares a bug that raft-hunt finds with the given settings. scripted declares one that has no such scenario.
 	bug := func(b Bug, about, property string, set ...string) declare.Bug {
 		return declare.Bug{Name: string(b), About: about, Property: property, Scenario: "raft-hunt", Set: set}
 	}

@@ -11,7 +11,7 @@ import (
 // when it requests votes, inverts its votes, sends followers false values for entries, and acknowledges entries that it
 // does not have. Messages without a method here are sent unchanged.
 
-// Falsify claims a longer and later log.
+// Falsify claims a longer and later log, so that the candidate passes every voter's election restriction.
 func (m RequestVote) Falsify(sim.NodeID, *sim.Rand) sim.Message {
 	m.LastIndex = m.LastIndex + 1000
 	m.LastTerm = m.Term
@@ -24,7 +24,7 @@ func (m RequestVoteReply) Falsify(sim.NodeID, *sim.Rand) sim.Message {
 	return m
 }
 
-// Falsify changes the values of the entries.
+// Falsify changes the values of the commands, in a copy of the entries.
 func (m AppendEntries) Falsify(sim.NodeID, *sim.Rand) sim.Message {
 	m.Entries = slices.Clone(m.Entries)
 	for i := range m.Entries {

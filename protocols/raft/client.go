@@ -17,6 +17,7 @@ func (p *Process) onRequest(env *sim.Env, from sim.NodeID, m kv.Request) {
 	case p.role != Leader:
 		p.redirect(env, from, m.ID)
 	case p.HandsOver():
+		// New entries would keep the target of the transfer from catching up (§3.10; TestTransfer).
 		env.Send(from, kv.Reply{ID: m.ID, Status: kv.Unavailable})
 	default:
 		if r, ok := p.store.Answer(m.Token); ok { // a retry of a command that was already executed
@@ -37,7 +38,7 @@ func (p *Process) redirect(env *sim.Env, client sim.NodeID, id uint64) {
 }
 
 // abandonRequests is called when a leader steps down. It tells clients that the outcome of their pending commands is
-// uncertain.
+// uncertain: the next leader may commit those entries, or overwrite them.
 func (p *Process) abandonRequests(env *sim.Env) {
 	for i := p.applied + 1; i <= p.log.last(); i++ {
 		e := p.log.at(i)

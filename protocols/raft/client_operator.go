@@ -11,7 +11,8 @@ const (
 	Transfer      = "transfer"       // transfer leadership to the first server; by default the voter with the longest matching log
 )
 
-// Request returns the message that requests an operation, or nil if the operation would not change the configuration.
+// Request returns the message that asks this server for an operator's command, such as AddServer, on the servers in
+// with. An empty list selects the command's default. It returns nil if a membership command would change nothing.
 func (p *Process) Request(operation string, with []sim.NodeID) sim.Message {
 	was := p.members()
 	voters := was.voters
@@ -40,7 +41,7 @@ func (p *Process) Request(operation string, with []sim.NodeID) sim.Message {
 	case ReplaceServer:
 		voters = (voters | nonVoters) &^ leaving
 	}
-	learners &^= voters
+	learners &^= voters // a promoted learner is a learner no more
 	if voters == was.voters && learners == setOf(was.config.Learners) {
 		return nil
 	}

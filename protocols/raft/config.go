@@ -139,6 +139,8 @@ func (c Config) Validate() error {
 	return errors.Join(errs...)
 }
 
+// validateVoters checks that the initial voters are distinct servers, that none is also a learner, and that the list is
+// not empty.
 func (c Config) validateVoters() error {
 	var errs []error
 	var seen set

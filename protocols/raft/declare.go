@@ -39,6 +39,7 @@ type Params struct {
 	Terms    *[]int    `yaml:"terms" jsonschema_description:"with logs: the current term of each server; default: the earliest in which the logs can occur"`
 }
 
+// defaults returns the parameters of a scenario that sets none.
 func defaults() Params {
 	return Params{
 		ElectionMin:   150 * time.Millisecond,
@@ -53,6 +54,8 @@ func defaults() Params {
 	}
 }
 
+// config converts the parameters to a Config for the given number of servers. It leaves out the learners and the given
+// logs, which need validation.
 func (p Params) config(servers int) Config {
 	reads := ReadMode(p.Reads)
 	if reads == "log" {
@@ -98,6 +101,8 @@ func Protocol() declare.Protocol {
 	})
 }
 
+// build validates the parameters, and returns what a scenario needs to run a cluster of the given size: the servers,
+// their invariants, their metrics and their guarantees.
 func build(p Params, nodes int) (declare.Instance, error) {
 	learners, errLearners := voting.Learners(p.Learners, nodes)
 	cfg := p.config(nodes)
@@ -154,13 +159,17 @@ func (p Params) warnings() []declare.Warning {
 	)
 }
 
-// features returns the options that a hunt may vary.
+// features returns the options that a hunt may vary. The empty case leaves the scenario as written. A Stalling case is
+// safe, but may be too slow for the liveness check.
 func features() []declare.Feature {
+	// lease returns a case with lease reads, in which clocks drift by up to ppm parts per million.
 	lease := func(ppm int, set ...string) declare.Case {
 		return declare.Leased(ppm, append(set, "params.reads=lease", "params.check-quorum=true", "params.drift-bound="+strconv.Itoa(ppm))...)
 	}
 	long := []string{"params.election-min=500ms", "params.election-max=525ms", "params.heartbeat=50ms"}
-	drifting := lease(100_000, long...) // during a short lease, clocks drift apart by less than a message delay
+	// A drift of 10 % needs long timeouts to matter: during a short lease, clocks drift apart by less than a message
+	// delay.
+	drifting := lease(100_000, long...)
 	drifting.Stalls = true
 	return []declare.Feature{
 		{Name: "timeouts", Cases: []declare.Case{

@@ -9,7 +9,8 @@ import (
 
 // This file lets a scenario start from given logs.
 
-// givenCluster returns the state that the parameters give, or nil if they give none.
+// givenCluster parses the parameters Logs and Terms, which give each server's initial log and term. It returns nil if
+// both are unset.
 func (p Params) givenCluster(servers int) (*raftlogs.Cluster, error) {
 	var terms []int
 	if p.Terms != nil {
@@ -28,8 +29,9 @@ func (p Params) givenCluster(servers int) (*raftlogs.Cluster, error) {
 	return raftlogs.Parse(*p.Logs, terms, servers)
 }
 
-// GivenLogs returns the question that Logs and Terms pose, or nil if they are unset or invalid. It is for lightcone's own
-// reports, and the type of its result may change.
+// GivenLogs returns what a report needs to work out who can be elected from the initial logs in Logs and Terms: those
+// logs, and Raft's own rules for votes and quorums. It returns nil if they are unset or invalid. It is for lightcone's
+// own reports, and the type of its result may change.
 func (p Params) GivenLogs() any {
 	if p.Logs == nil {
 		return nil
@@ -40,6 +42,7 @@ func (p Params) GivenLogs() any {
 	}
 	cfg := p.config(len(cluster.Logs)).withDefaults()
 	cfg.given = cluster
+	// These servers never run. They hold just enough state for isUpToDate and isQuorum, so planted bugs apply too.
 	servers := make([]Process, cfg.Servers)
 	for id := range servers {
 		start := cfg.firstCheckpoint(sim.NodeID(id))

@@ -71,7 +71,9 @@ func (p *Process) successor() sim.NodeID {
 	return best
 }
 
-// maybeSendTimeoutNow tells the target to start an election once its log is complete.
+// maybeSendTimeoutNow tells the server from to start an election, if it is the target of a transfer and has the
+// leader's whole log. With a shorter log, the target could lose the election (§3.10; TestTransfer). The message is sent
+// once per transfer.
 func (p *Process) maybeSendTimeoutNow(env *sim.Env, from sim.NodeID) {
 	h := &p.handover
 	if h.to != from || h.told || p.progress[from].match < p.log.last() {
@@ -88,6 +90,8 @@ func (p *Process) onTransferTimeout(env *sim.Env, term Term) {
 		return
 	}
 	env.Send(p.handover.asker, TransferReply{ID: p.handover.id, Status: kv.Unavailable, Leader: sim.Nobody})
+	// spent stays set. The TimeoutNow may still arrive and elect the target, so the lease is void for the rest of the
+	// term (the planted bug LeaseAfterTransfer).
 	p.handover = handover{to: sim.Nobody, spent: p.handover.spent}
 	if p.cfg.Bug == LeaseAfterTransfer {
 		p.handover.spent = false

@@ -42,6 +42,8 @@ func (m AppendEntries) String() string {
 	return "AppendEntries{term " + decimal(m.Term) + ", after " + previous + ":" + formatEntries(m.Entries) + ", commit " + decimal(m.Commit) + "}"
 }
 
+// String describes an acknowledgment, or one of three rejections: of a stale term, from a log that is too short, and of
+// a conflicting entry.
 func (m AppendEntriesReply) String() string {
 	switch {
 	case m.Success:
@@ -75,6 +77,7 @@ func (m InstallSnapshotReply) String() string {
 func (m TimeoutNow) String() string { return fmt.Sprintf("TimeoutNow{term %d}", m.Term) }
 func (written) String() string      { return "written" }
 
+// formatEntries formats log entries, each with a leading space.
 func formatEntries(list []Entry) string {
 	if len(list) == 0 {
 		return " none"

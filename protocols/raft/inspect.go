@@ -17,7 +17,7 @@ var _ consensus.Node = (*Process)(nil)
 // Version changes whenever the result of another consensus.Node method changes.
 func (p *Process) Version() uint64 { return p.version }
 
-// Observed implements sim.Observable.
+// Observed implements sim.Observable. It returns the state that the invariant checks can see.
 func (p *Process) Observed() any {
 	var status consensus.Status
 	p.Report(&status)
@@ -34,7 +34,8 @@ func (p *Process) Term() Term { return p.term }
 // Leader reports whether this server is the leader of its term.
 func (p *Process) Leader() bool { return p.role == Leader }
 
-// Vote returns votedFor, and whether it is set and durable.
+// Vote returns votedFor, and whether it is set and durable. A vote that is not durable has not been sent, so a crash
+// may forget it.
 func (p *Process) Vote() (sim.NodeID, bool) {
 	return p.vote, p.vote != sim.Nobody && p.disk.term == p.term && p.disk.vote == p.vote
 }
@@ -57,13 +58,14 @@ func (p *Process) Committed() Index { return p.commit }
 // Applied returns lastApplied.
 func (p *Process) Applied() Index { return p.applied }
 
-// Entry returns the entry at an index of the log.
+// Entry returns the term of the log entry at index i, and a hash of its data, for the invariant checks.
 func (p *Process) Entry(i Index) consensus.Entry {
 	e := p.log.at(i)
-	if own, ok := e.Data.(proposal); ok { // hashed only here, since most tests of a state machine have no invariant that asks
+	if own, ok := e.Data.(proposal); ok {
+		// A proposal is hashed only on demand, since most tests of a state machine never compare logs.
 		return consensus.Entry{Term: e.Term, Hash: sim.Fingerprint(own.Command)}
 	}
-	if e.hash == 0 {
+	if e.hash == 0 { // not cached
 		return consensus.Entry{Term: e.Term, Hash: hashData(e.Data)}
 	}
 	return consensus.Entry{Term: e.Term, Hash: e.hash}
@@ -88,7 +90,8 @@ func (p *Process) Report(s *consensus.Status) consensus.Node {
 	return p
 }
 
-// hashData returns a hash of an entry's data.
+// hashData returns a hash of an entry's data, which the invariant checks use to compare logs. It is 0 for an empty
+// entry and for a proposal.
 func hashData(data any) uint64 {
 	switch d := data.(type) {
 	case kv.Command:
@@ -96,7 +99,7 @@ func hashData(data any) uint64 {
 	case Configuration:
 		h := uint64(0)
 		for _, s := range []set{setOf(d.Voters), setOf(d.Outgoing), setOf(d.Learners)} {
-			h = (h ^ uint64(s)) * 0x9e3779b97f4a7c15
+			h = (h ^ uint64(s)) * 0x9e3779b97f4a7c15 // Fibonacci hashing: 2^64 divided by the golden ratio
 			h ^= h >> 32
 		}
 		return h
@@ -128,8 +131,8 @@ func (p *Process) LoggedStore() *kv.Store {
 // Stats returns the counters of the current incarnation.
 func (p *Process) Stats() Stats { return p.stats }
 
-// UnderWay returns the number of messages with entries that this leader has sent to a server and that the server has
-// yet to answer.
+// UnderWay returns the number of non-empty AppendEntries that this leader has in flight to a server, and whose entries
+// have not reached that server's log yet.
 func (p *Process) UnderWay(to *Process) int {
 	n := 0
 	if p.role == Leader && p.progress != nil {
@@ -223,7 +226,8 @@ func (p *Process) Clone() sim.Process {
 	return &c
 }
 
-// ReplicaGroup implements sim.GroupMember. Servers with the same Config.Voters form a group, which is named after the lowest.
+// ReplicaGroup implements sim.GroupMember. Servers with the same Config.Voters form a group, whose number is the lowest
+// node ID among those voters.
 func (p *Process) ReplicaGroup() int {
 	if len(p.cfg.Voters) == 0 {
 		return 0

@@ -50,6 +50,8 @@ type counted struct {
 	unacknowledged int   // messages with entries that await a reply
 }
 
+// counting declares how the metrics are computed: the counters of all incarnations are summed, and measures derives the
+// metrics from those sums.
 func counting(p Params, servers int) declare.Counting[counted] {
 	return declare.Counting[counted]{
 		Means:    true,
@@ -58,10 +60,11 @@ func counting(p Params, servers int) declare.Counting[counted] {
 	}
 }
 
+// addIncarnation adds the counters of one incarnation of a server to sum.
 func addIncarnation(sum *counted, l declare.Life, servers int) {
 	q, ok := l.Process.(*Process)
 	if !ok {
-		return
+		return // not a Raft server
 	}
 	sum.Stats = sum.Add(q.Stats())
 	sum.term = max(sum.term, q.Term())
@@ -69,6 +72,7 @@ func addIncarnation(sum *counted, l declare.Life, servers int) {
 	if q.Last() != q.Committed() {
 		sum.behind++
 	}
+	// Only a leader that has not crashed awaits replies.
 	if !q.Leader() || l.Over() {
 		return
 	}
@@ -79,18 +83,23 @@ func addIncarnation(sum *counted, l declare.Life, servers int) {
 	}
 }
 
+// measures returns Raft's metrics for a period, from the counters at its start and its end.
 func measures(c *declare.Period[counted], p Params, servers int) []declare.Measure {
-	c.Start.Replication += c.Start.unacknowledged // their replies belong to entries from before the period
+	// Messages that were in flight at the start are answered within the period. Those replies belong to earlier
+	// entries, so they are left out.
+	c.Start.Replication += c.Start.unacknowledged
 	proposals := func(s *counted) int { return s.Proposals }
 	perEntry := c.Mean("messages per entry", "messages", proposals, func(s *counted) (part, whole float64) {
 		return float64(s.Replication), float64(s.Proposals)
 	})
 	stats := c.Stats()
+	// Theory predicts one AppendEntries and one reply per follower for each entry. That holds only without batching,
+	// and if nothing is resent: no lost messages, no crashes and a single term.
 	steady := stats.Lost() == 0 && c.End.behind == 0
 	for id := range sim.NodeID(servers) {
 		steady = steady && c.Up(id) && c.Incarnation(id) == 0
 	}
-	if steady && c.End.term == 1 && p.MaxBatch == 1 { // otherwise entries share messages or are resent
+	if steady && c.End.term == 1 && p.MaxBatch == 1 {
 		perEntry.Expected = float64(2 * (servers - 1))
 	}
 	return []declare.Measure{
@@ -99,7 +108,8 @@ func measures(c *declare.Period[counted], p Params, servers int) []declare.Measu
 		c.Count("elections won", "elections", func(s *counted) int { return s.Elections }),
 		c.Count("committed entries", "entries", func(s *counted) int { return int(s.committed) }),
 		perEntry,
-		// from the proposal of a command to its commit, on the leader's clock; in an observed run, commitWatch replaces it
+		// The time from the proposal of a command to its commit, on the leader's clock. In a run with observers,
+		// commitWatch replaces this metric.
 		c.Mean("commit latency", "ms", func(s *counted) int { return s.Commits }, func(s *counted) (part, whole float64) {
 			return float64(s.Latency) / float64(time.Millisecond), float64(s.Commits)
 		}).As(measure.KindLatency),

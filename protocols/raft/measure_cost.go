@@ -70,6 +70,8 @@ func (c *Cost) Observe(e *sim.Event) {
 	}
 }
 
+// countAppend adds an AppendEntries to its round, or to Others if another leader sent it. The first one with an entry
+// starts the measurement.
 func (c *Cost) countAppend(e *sim.Event, m AppendEntries) {
 	if e.From != c.leader {
 		c.Others++
@@ -83,7 +85,8 @@ func (c *Cost) countAppend(e *sim.Event, m AppendEntries) {
 	c.count(m.Round, m.Size(), entry)
 }
 
-// count adds a message to its round.
+// count adds a message of the given size to the round with the given number. entry says whether the message carries log
+// entries. Rounds before the first entry are ignored.
 func (c *Cost) count(number uint64, bytes int, entry bool) {
 	if c.first == 0 || number < c.first {
 		return
@@ -101,7 +104,8 @@ func (c *Cost) count(number uint64, bytes int, entry bool) {
 	}
 }
 
-// Sum returns the totals from the first entry's round up to, but excluding, the last entry's round.
+// Sum returns the totals from the first entry's round up to, but excluding, the last entry's round, whose replies may
+// still be missing. A round with entries counts as one entry.
 func (c *Cost) Sum() (entries, messages, bytes int) {
 	for _, r := range c.rounds[:c.last] {
 		messages += r.messages

@@ -36,7 +36,8 @@ func (w *commitWatch) Wants(sim.Kind) bool { return false }
 // Observe does nothing.
 func (w *commitWatch) Observe(*sim.Event) {}
 
-// Stepped records what a leader has just proposed and committed.
+// Stepped runs after each step of the simulation. If the step ran on a leader, it records what that leader has just
+// proposed and committed.
 func (w *commitWatch) Stepped(v sim.View) {
 	id := v.Touched()
 	p := w.leaderOn(v, id)
@@ -95,14 +96,15 @@ func (w *commitWatch) Begin(now sim.View) {
 	w.commits = nil
 }
 
-// Measures returns the mean commit latency. A busy leader always has commands in flight, so one counts as unfinished
-// only if it has waited more than twice as long as the slowest commit.
+// Measures returns the mean commit latency. A busy leader always has commands in flight, so a pending command counts as
+// stuck only if it has waited more than twice as long as the slowest commit. Its wait so far then enters the mean as a
+// lower bound.
 func (w *commitWatch) Measures(end sim.View) []declare.Measure {
 	overdue := 2 * w.commits.Longest().Duration
 	var stuck measure.Intervals
 	for id, l := range w.leaders {
 		if w.leaderOn(end, sim.NodeID(id)) == nil || l.term < w.latest {
-			continue
+			continue // crashed or replaced, so its commands have no latency
 		}
 		for _, command := range l.pending {
 			if wait := measure.Between(command.at, sim.Never, end.Now()); wait.Length() > overdue {
@@ -112,6 +114,6 @@ func (w *commitWatch) Measures(end sim.View) []declare.Measure {
 	}
 	all := append(slices.Clip(w.commits), stuck.After(w.from)...)
 	m := declare.MeanDuration("commit latency", "ms", all, measure.Span{From: w.from, To: end.Now()}).As(measure.KindLatency)
-	m.N = max(m.N, 1)
+	m.N = max(m.N, 1) // the number of observations is reported as 1 even if nothing was committed
 	return []declare.Measure{m}
 }

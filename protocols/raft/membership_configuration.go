@@ -11,8 +11,10 @@ import (
 // Configuration lists the members of the cluster. Its slices must not be modified.
 type Configuration consensus.Configuration
 
+// size returns the number of node IDs in the configuration.
 func (c Configuration) size() int { return len(c.Voters) + len(c.Outgoing) + len(c.Learners) }
 
+// String formats the configuration as {voters}+{learners}. A joint configuration starts with {outgoing voters}->.
 func (c Configuration) String() string {
 	s := formatNodes(c.Voters)
 	if len(c.Outgoing) > 0 {
@@ -35,6 +37,7 @@ type members struct {
 	voters, outgoing, learners set
 }
 
+// membersOf returns the bit sets of the configuration c, whose entry is at the given log index.
 func membersOf(index Index, c Configuration) members {
 	return members{index, c, setOf(c.Voters), setOf(c.Outgoing), setOf(c.Learners)}
 }
@@ -57,13 +60,13 @@ func (p *Process) mayCampaign() bool {
 			return true
 		}
 		if p.configs[i].index <= p.commit {
-			return false
+			return false // this configuration is committed, so no earlier one can return
 		}
 	}
 	return false
 }
 
-// activateConfiguration activates the configuration at log index i.
+// activateConfiguration puts the configuration at log index i into effect, without waiting for its commit (§4.1).
 func (p *Process) activateConfiguration(i Index, c Configuration) {
 	p.configs = append(p.configs, membersOf(i, c))
 	p.version++
@@ -75,7 +78,7 @@ func (p *Process) activateConfiguration(i Index, c Configuration) {
 // rollBackConfiguration discards the configurations at or after index from, where the log was truncated.
 func (p *Process) rollBackConfiguration(from Index) {
 	n := len(p.configs)
-	for n > 1 && p.configs[n-1].index >= from {
+	for n > 1 && p.configs[n-1].index >= from { // configs[0] precedes the log, and always stays
 		n--
 	}
 	p.configs = p.configs[:n]

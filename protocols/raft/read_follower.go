@@ -25,6 +25,7 @@ type followerRead struct {
 	known   bool  // index is valid
 }
 
+// clone returns an independent copy.
 func (r followerReads) clone() followerReads {
 	r.list = slices.Clone(r.list)
 	return r
@@ -59,11 +60,13 @@ func (p *Process) onReadIndexRequest(env *sim.Env, from sim.NodeID, m ReadIndexR
 	p.serveQuery(env, query{from: from, id: m.ID, follower: true})
 }
 
+// onReadIndexReply gives a follower's pending read its read index, and serves the read if that index is applied. If the
+// server that was asked is no longer the leader, the client is redirected.
 func (p *Process) onReadIndexReply(env *sim.Env, m ReadIndexReply) {
 	list := p.followerReads.list
 	i := slices.IndexFunc(list, func(r followerRead) bool { return r.id == m.ID })
 	if i < 0 {
-		return
+		return // a duplicate, or the read was abandoned
 	}
 	if !m.OK {
 		p.redirect(env, list[i].client, list[i].request)
@@ -73,14 +76,15 @@ func (p *Process) onReadIndexReply(env *sim.Env, m ReadIndexReply) {
 	list[i].index = m.Index
 	list[i].known = true
 	// A read index is a commit index. If this log has the same entry there, the read need not wait for a heartbeat to
-	// say so.
+	// say so. An entry with another term is not the committed one (TestFollowerLearnsTheCommitFromTheReadIndex).
 	if term, ok := p.log.term(m.Index); ok && term == m.At {
 		p.commitTo(env, m.Index)
 	}
 	p.serveFollowerReads(env)
 }
 
-// serveFollowerReads serves the reads whose index has been applied.
+// serveFollowerReads serves the reads whose read index has been applied. An earlier state could miss a write that
+// completed before the read began (§6.4).
 func (p *Process) serveFollowerReads(env *sim.Env) {
 	if len(p.followerReads.list) == 0 {
 		return

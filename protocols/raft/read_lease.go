@@ -11,6 +11,8 @@ import (
 // hearing from the leader, on its own clock. With clock rates within 1±d, that is at least ElectionMin/(1+d) of true
 // time, during which the leader's clock advances by at least ElectionMin*(1-d)/(1+d).
 func (p *Process) hasLease(at sim.Local) bool {
+	// The target of a transfer gets votes even from servers that hear from this leader, so a transfer voids the lease
+	// (the test TestReads/lease/a_lease_ends_with_a_transfer).
 	if p.cfg.Reads != ReadLease || p.handover.endsLease() {
 		return false
 	}
@@ -18,6 +20,7 @@ func (p *Process) hasLease(at sim.Local) bool {
 	const bias = 1 << 63
 	const never = 0 // below every reading
 	now := uint64(at) + bias
+	// The lease starts when the messages were sent, since the followers' timers started no earlier than that.
 	start := p.quorumValue(func(id sim.NodeID) uint64 {
 		pr := &p.progress[id]
 		switch {
@@ -33,12 +36,14 @@ func (p *Process) hasLease(at sim.Local) bool {
 
 const million = 1_000_000
 
-// leaseDuration is how long a lease lasts, on the leader's clock.
+// leaseDuration returns how long a lease lasts on the leader's clock: ElectionMin*(1-d)/(1+d) for the drift bound d,
+// less LeaseMargin. Without the allowance for drift, a leader with a slow clock would still serve reads after followers
+// with fast clocks have elected another (§6.4.1; the planted bug LeaseWithoutMargin).
 func (p *Process) leaseDuration() (d time.Duration) {
 	if p.cfg.Bug == LeaseWithoutMargin {
 		return p.cfg.ElectionMin
 	}
-	drift := time.Duration(p.cfg.DriftBound)
+	drift := time.Duration(p.cfg.DriftBound)                   // in parts per million
 	allowance := p.cfg.ElectionMin*2*drift/(million+drift) + 1 // 1 ns more, since the division rounds down
 	return p.cfg.ElectionMin - allowance - p.cfg.LeaseMargin
 }

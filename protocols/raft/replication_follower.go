@@ -9,6 +9,9 @@ import (
 // onAppendEntries accepts a leader's entries if they pass the consistency check. The reply says how far the logs agree,
 // or where they might.
 func (p *Process) onAppendEntries(env *sim.Env, from sim.NodeID, m AppendEntries) {
+	// The sender has been deposed, and must not change this log (§3.3). The reply tells it the new term. It does not
+	// echo m.Contact: if the sender has restarted and leads again, it could mistake the old round for a confirmation of
+	// a read (TestReadIndexWantsAHeartbeatOfTheTerm fails if it does).
 	if m.Term < p.term {
 		p.sendWhenDurable(from, AppendEntriesReply{Term: p.term})
 		return
@@ -20,6 +23,8 @@ func (p *Process) onAppendEntries(env *sim.Env, from sim.NodeID, m AppendEntries
 		return
 	}
 	p.appendEntries(env, m)
+	// Only the entries that this leader has sent are known to match. The log may go on with entries of an earlier
+	// leader, so the reply must not report its end.
 	matched := max(m.last(), p.appendEarly(env))
 	p.acknowledge(env, from, AppendEntriesReply{Term: p.term, Success: true, Index: matched, Contact: m.Contact})
 }
@@ -31,13 +36,17 @@ func (p *Process) appendEntries(env *sim.Env, m AppendEntries) {
 	}
 	last := m.last()
 	p.storeEntries(env, m)
+	// The commit index is capped at the message's last entry. Any later entries in this log may differ from the
+	// leader's, and must not be applied (figure 3.1, AppendEntries, step 5; the planted bug CommitNotClamped).
 	if p.cfg.Bug == CommitNotClamped {
 		last = max(last, p.log.last())
 	}
 	p.commitTo(env, min(m.Commit, last))
 }
 
-// acknowledge sends a reply that the leader will rely on, once the state behind it is durable.
+// acknowledge sends a reply to the leader once the entries or the snapshot behind it are durable. The leader commits on
+// such replies, so a crash after an earlier reply could lose a committed entry (§3.8; the planted bug
+// AckBeforeDurable).
 func (p *Process) acknowledge(env *sim.Env, to sim.NodeID, m Message) {
 	if p.cfg.Bug == AckBeforeDurable {
 		p.send(env, to, m)
@@ -46,7 +55,8 @@ func (p *Process) acknowledge(env *sim.Env, to sim.NodeID, m Message) {
 	p.sendWhenDurable(to, m)
 }
 
-// followLeader records contact from the leader of a term.
+// followLeader handles any message from the leader of term, which must not be below this server's term. The server
+// becomes that leader's follower, and postpones its next election (§3.4).
 func (p *Process) followLeader(env *sim.Env, leader sim.NodeID, term Term) {
 	if term > p.term || p.role != Follower || p.leader != leader {
 		p.becomeFollower(env, term, leader)
@@ -57,6 +67,9 @@ func (p *Process) followLeader(env *sim.Env, leader sim.NodeID, term Term) {
 
 // logMatches is the consistency check: the log must contain the entry that precedes the new ones. Entries covered by a
 // snapshot are committed, so they always match.
+//
+// By induction, the two logs are then identical up to that entry. Without the check, logs could share an entry but
+// differ before it (Log Matching, §3.5; the planted bug AppendWithoutCheck).
 func (p *Process) logMatches(m AppendEntries) bool {
 	if p.cfg.Bug == AppendWithoutCheck {
 		return true
@@ -81,8 +94,11 @@ func (p *Process) rejection(m AppendEntries) AppendEntriesReply {
 	return r
 }
 
-// storeEntries stores the entries. Entries that the log already has are kept, because the message may be old and later
-// entries may have arrived since. A conflicting entry truncates the log.
+// storeEntries adds the entries of m to the log (figure 3.1, AppendEntries, steps 3 and 4). It skips those that the log
+// already has. At the first that is missing or conflicts, it truncates the log and appends the rest.
+//
+// The log is truncated only on a conflict. The message may be a delayed one, and truncating after its last entry would
+// drop later entries that this server has already acknowledged (the planted bug TruncateAlways).
 func (p *Process) storeEntries(env *sim.Env, m AppendEntries) {
 	from := m.PrevIndex + 1
 	if p.cfg.Bug == AppendWithoutCheck {
@@ -96,12 +112,12 @@ func (p *Process) storeEntries(env *sim.Env, m AppendEntries) {
 	for i, e := range m.Entries {
 		at := from + Index(i)
 		if at <= p.log.offset {
-			continue
+			continue // the snapshot covers this entry
 		}
 		if t, ok := p.log.term(at); ok && t == e.Term {
 			continue
 		}
-		var leftover []Entry
+		var leftover []Entry // the old entries beyond the message, which only the planted bug keeps on disk
 		if p.cfg.Bug == SuffixCutLate {
 			leftover = p.log.slice(from+Index(len(m.Entries)), p.log.last())
 		}
@@ -115,20 +131,24 @@ func (p *Process) storeEntries(env *sim.Env, m AppendEntries) {
 	}
 }
 
-// truncate drops the log from an index on.
+// truncate drops the log from an index on, together with any configurations in that part.
 func (p *Process) truncate(from Index) {
 	if from > p.log.last() {
 		return
 	}
 	p.log.truncate(from)
 	p.logChanged(from)
+	// The entries that take these indexes next are not durable just because the dropped ones were.
 	p.disk.truncate(from)
+	// A configuration is in effect only while it is in the log. A server that kept a dropped one could count quorums
+	// that overlap no others (§4.1; the planted bug ConfigurationKept).
 	if p.cfg.Bug != ConfigurationKept {
 		p.rollBackConfiguration(from)
 	}
 }
 
-// append adds entries at the end of the log.
+// append adds entries at the end of the log; from is the index that the first one gets. A configuration among them
+// takes effect at once (§4.1).
 func (p *Process) append(from Index, entries []Entry) {
 	p.log.append(entries...)
 	p.logChanged(from)

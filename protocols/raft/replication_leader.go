@@ -25,8 +25,8 @@ func (p *Process) propose(env *sim.Env, c kv.Command) {
 	p.replicateToAll(env)
 }
 
-// replicateToAll sends each follower the entries that it lacks. If every follower was sent something, this counts as a
-// heartbeat.
+// replicateToAll starts a heartbeat round, and sends each follower the entries that it lacks. If every follower was
+// sent something, the next heartbeat is postponed.
 func (p *Process) replicateToAll(env *sim.Env) {
 	p.round++
 	all := true
@@ -55,7 +55,7 @@ func (p *Process) acknowledgeOwnRound(env *sim.Env) {
 	p.progress[p.id].recordContact(p.contact(env))
 }
 
-// broadcastHeartbeat sends a heartbeat to every follower.
+// broadcastHeartbeat starts a heartbeat round, and sends a heartbeat to every follower.
 func (p *Process) broadcastHeartbeat(env *sim.Env) {
 	p.round++
 	for s := p.peers; s != 0; s = s.rest() {
@@ -64,11 +64,12 @@ func (p *Process) broadcastHeartbeat(env *sim.Env) {
 	p.acknowledgeOwnRound(env)
 }
 
+// onHeartbeatTimeout sends the periodic heartbeats, which keep the followers from starting an election (§3.4).
 func (p *Process) onHeartbeatTimeout(env *sim.Env) {
 	p.heartbeatTimer = env.After(p.cfg.Heartbeat, heartbeatTimeout)
 	p.releaseLog()
 	p.broadcastHeartbeat(env)
-	p.confirmReads(env)
+	p.confirmReads(env) // a leader that is a quorum by itself needs no reply
 }
 
 // sendHeartbeat sends a follower an empty AppendEntries, whose reply reveals any lost entries. A follower that is being sent
@@ -77,7 +78,7 @@ func (p *Process) sendHeartbeat(env *sim.Env, to sim.NodeID) {
 	switch pr := &p.progress[to]; {
 	case pr.flow == snapshotting:
 		p.sendChunk(env, to, 0)
-	case pr.next <= p.log.offset:
+	case pr.next <= p.log.offset: // the entries were compacted
 		p.sendSnapshot(env, to)
 	default:
 		p.sendAppend(env, to, 0)
@@ -93,9 +94,10 @@ func (p *Process) replicate(env *sim.Env, to sim.NodeID) (sent bool) {
 		return p.sendSnapshot(env, to)
 	case pr.flow == replicating:
 		return p.stream(env, to)
-	case pr.waits:
+	case pr.waits: // a probe is in flight
 		return false
 	}
+	// It is not known yet where the logs agree, so send one message as a probe, and wait for its reply.
 	p.sendAppend(env, to, p.batchSize(pr.next))
 	pr.waits = true
 	return true
@@ -166,6 +168,7 @@ func (p *Process) onAppendEntriesReply(env *sim.Env, from sim.NodeID, m AppendEn
 	if p.role != Leader {
 		return // the leader committed its own removal
 	}
+	// This follower has been sent a snapshot, or needs one. While it responds, keep the entries that it will need next.
 	if pr.holdsLog > 0 || pr.next <= p.log.offset {
 		p.holdLog(pr)
 	}
@@ -174,11 +177,14 @@ func (p *Process) onAppendEntriesReply(env *sim.Env, from sim.NodeID, m AppendEn
 	p.maybeSendTimeoutNow(env, from)
 }
 
-// recordReply records a reply to the leader, and reports whether it came from a peer in the current term.
+// recordReply does what all replies to a leader have in common. A later term makes this server a follower. It returns
+// false if the reply must be ignored. Otherwise it records that the follower is alive, and which heartbeat round it
+// answered.
 func (p *Process) recordReply(env *sim.Env, from sim.NodeID, term Term, c Contact) bool {
 	if term > p.term {
 		p.becomeFollower(env, term, sim.Nobody)
 	}
+	// A reply from an earlier term describes a log that may have been overwritten since.
 	if p.role != Leader || term < p.term || !p.peers.has(from) {
 		return false
 	}
@@ -187,9 +193,13 @@ func (p *Process) recordReply(env *sim.Env, from sim.NodeID, term Term, c Contac
 	return true
 }
 
+// onAccepted handles a follower's acknowledgment that its log durably matches the leader's up to index i. That ends a
+// probe, may end a snapshot transfer, and may commit entries.
 func (p *Process) onAccepted(env *sim.Env, pr *progress, i Index) {
+	// A stale reply must not end a probe, or the leader would send the whole window again
+	// (TestStaleAcknowledgmentDoesNotEndAProbe).
 	if i < pr.match {
-		return // a stale reply must not end a probe, or the leader would send the whole window again
+		return
 	}
 	grew := i > pr.match
 	pr.acknowledge(i)
@@ -198,7 +208,8 @@ func (p *Process) onAccepted(env *sim.Env, pr *progress, i Index) {
 		pr.flow = replicating
 		pr.waits = false
 		pr.next = pr.match + 1
-	case pr.flow == snapshotting && pr.match >= min(pr.transfer.Index, p.log.offset): // the follower has the snapshot or no longer needs it
+	case pr.flow == snapshotting && pr.match >= min(pr.transfer.Index, p.log.offset):
+		// The follower has the snapshot, or no longer needs it.
 		pr.probe(pr.match + 1)
 	}
 	if grew {
@@ -207,18 +218,22 @@ func (p *Process) onAccepted(env *sim.Env, pr *progress, i Index) {
 	}
 }
 
-// onRejected probes further back in the log, unless the reply is stale.
+// onRejected handles a failed consistency check at m.Index. It moves the follower's nextIndex back (§3.5), unless the
+// reply is stale.
 func (p *Process) onRejected(pr *progress, m AppendEntriesReply) {
 	switch {
 	case pr.flow == snapshotting || m.Index <= pr.match:
-		return
+		return // the leader has since started a snapshot, or learned that the logs match there
 	case pr.flow == replicating && m.Round < pr.resent:
-		return // the follower rejects every message that follows a gap, and the leader has already gone back for this gap
+		// The follower rejects every message that follows a gap, and the leader has already gone back for this gap
+		// (TestLeaderGoesBackOnceForAGap).
+		return
 	case pr.flow == replicating:
+		// A pipelined message was lost or overtaken. Go back to the last acknowledged entry.
 		pr.probe(pr.match + 1)
 		p.round++ // tells the replies to the next messages from those to the earlier ones
 		pr.resent = p.round
-	case m.Index == pr.next-1:
+	case m.Index == pr.next-1: // the reply to the current probe
 		next := p.nextIndexAfterReject(m)
 		if p.cfg.Bug == NeverLooksBack {
 			next = pr.next
@@ -227,14 +242,15 @@ func (p *Process) onRejected(pr *progress, m AppendEntriesReply) {
 	}
 }
 
-// nextIndexAfterReject returns the next index to probe: the one after the last entry that the follower may also have.
+// nextIndexAfterReject returns the follower's new nextIndex, from the hint in its rejection. The hint lets the leader
+// skip a whole term of conflicting entries with one probe (§3.5).
 func (p *Process) nextIndexAfterReject(m AppendEntriesReply) Index {
-	if m.ConflictTerm == 0 {
+	if m.ConflictTerm == 0 { // the follower's log is too short: continue at its end
 		return min(m.ConflictIndex, m.Index)
 	}
 	i := p.log.lastUpTo(m.Index-1, m.ConflictTerm)
 	if t, ok := p.log.term(i); ok && t == m.ConflictTerm {
-		return i + 1
+		return i + 1 // the leader has entries of the conflicting term too: continue after its last one
 	}
-	return min(i+1, m.ConflictIndex)
+	return min(i+1, m.ConflictIndex) // the leader has none: skip all of the follower's entries of that term
 }

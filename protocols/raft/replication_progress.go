@@ -43,7 +43,8 @@ type progress struct {
 	holdsLog int
 }
 
-// probe restarts the search for the point where the logs agree.
+// probe restarts the search for the point where the logs agree, at nextIndex next. It never goes back over entries that
+// are known to match.
 func (pr *progress) probe(next Index) {
 	pr.flow = probing
 	pr.next = max(next, pr.match+1)
@@ -52,7 +53,8 @@ func (pr *progress) probe(next Index) {
 	pr.transfer = outgoing{}
 }
 
-// acknowledge records that the server has all entries up to index i.
+// acknowledge records that the server has all entries up to index i, and frees the slots of the window that those
+// entries took. Replies may be reordered, so match never decreases.
 func (pr *progress) acknowledge(i Index) {
 	pr.match = max(pr.match, i)
 	pr.next = max(pr.next, pr.match+1)
@@ -65,12 +67,13 @@ func (pr *progress) acknowledge(i Index) {
 	}
 }
 
-// recordContact records a reply.
+// recordContact records that the server has answered the message that c identifies. Replies may be reordered, so it
+// keeps the latest round, for reads, and the latest send time, for leases.
 func (pr *progress) recordContact(c Contact) {
 	if c == (Contact{}) {
-		return
+		return // the reply to a message from an earlier term confirms nothing
 	}
-	if pr.round == 0 || c.Sent > pr.sent {
+	if pr.round == 0 || c.Sent > pr.sent { // sent is unset before the first reply, and clock readings may be negative
 		pr.sent = c.Sent
 	}
 	pr.round = max(pr.round, c.Round)

@@ -17,7 +17,8 @@ import (
 // one probe makes up for the dropped ones, so the follower keeps to the plain rules of figure 3.1.
 const busyBacklog = 16
 
-// keepEarly keeps a rejected message if it lies beyond the end of the log.
+// keepEarly keeps a rejected message that starts beyond the end of the log, so that appendEarly can use it once the gap
+// is filled. It does so only under load (see busyBacklog), and keeps the latest Window messages.
 func (p *Process) keepEarly(m AppendEntries) {
 	isEarly := len(m.Entries) > 0 && m.PrevIndex > p.log.last()
 	if !isEarly || m.last() < p.commit+busyBacklog {
@@ -39,6 +40,8 @@ func (p *Process) appendEarly(env *sim.Env) (last Index) {
 		}
 		m := p.early[i]
 		p.early = slices.Delete(p.early, i, i+1)
+		// A message that was kept in an earlier term comes from a deposed leader, and must not change the log
+		// (TestBusyFollowerKeepsEntriesThatArriveEarly).
 		if m.Term == p.term && m.last() > p.log.last() && p.logMatches(m) {
 			p.appendEntries(env, m)
 			last = m.last()

@@ -28,13 +28,14 @@ func (p *Process) beginSnapshotTransfer(pr *progress) {
 	pr.transfer = outgoing{snapshot: p.disk.snapshot}
 }
 
-// holdLog keeps the entries that a follower lacks from compaction, for the longest election timeout. That time is
+// holdLog protects the entries that a follower lacks from compaction, for the longest election timeout. That time is
 // counted in heartbeats, so that a server without leases need not read its clock.
 func (p *Process) holdLog(pr *progress) {
 	pr.holdsLog = 1 + int(p.cfg.ElectionMax/p.cfg.Heartbeat)
 }
 
-// releaseLog counts a heartbeat, and discards the entries that were kept only for followers that have fallen silent.
+// releaseLog runs at each heartbeat, and counts down the holds that holdLog has placed. When a hold expires, its
+// follower has fallen silent, and the entries that were kept for it are discarded.
 func (p *Process) releaseLog() {
 	for id := range p.progress {
 		pr := &p.progress[id]
@@ -109,7 +110,7 @@ func (p *Process) onInstallSnapshotReply(env *sim.Env, from sim.NodeID, m Instal
 		out.sent = max(out.sent, m.Next)
 	}
 	if p.role != Leader {
-		return
+		return // the leader committed its own removal
 	}
 	p.replicate(env, from)
 	p.confirmReads(env)
@@ -125,7 +126,8 @@ type incoming struct {
 	complete bool              // data ends with the last chunk
 }
 
-// add stores a chunk at its offset (figure 5.3, step 3).
+// add stores a chunk at its offset (figure 5.3, step 3). Chunks may arrive in any order: each waits in early until data
+// reaches its offset.
 func (in *incoming) add(chunk InstallSnapshot) {
 	i := slices.IndexFunc(in.early, func(c InstallSnapshot) bool { return c.Offset >= chunk.Offset })
 	if i < 0 {
@@ -149,15 +151,17 @@ func (p *Process) onInstallSnapshot(env *sim.Env, from sim.NodeID, m InstallSnap
 	}
 	p.followLeader(env, from, m.Term)
 	in := &p.incoming
-	if in.term != m.Term || in.index != m.Index {
+	if in.term != m.Term || in.index != m.Index { // a chunk of another snapshot: start over
 		*in = incoming{term: m.Term, index: m.Index}
 	}
 	reply := InstallSnapshotReply{Term: p.term, Index: m.Index, Contact: m.Contact}
+	// This server already has everything in a snapshot up to its commit index. Installing such a delayed snapshot would
+	// undo later state (the planted bug OldSnapshotInstalled).
 	reply.Done = m.Index <= p.commit
 	if p.cfg.Bug == OldSnapshotInstalled {
 		reply.Done = false
 	}
-	if !reply.Done && m.Data != "" {
+	if !reply.Done && m.Data != "" { // an empty chunk is a heartbeat
 		in.add(m)
 	}
 	// The previous checkpoint must be durable first. Otherwise the next heartbeat installs the snapshot.

@@ -94,7 +94,7 @@ func (s *Server) Init(env *sim.Env) {
 	s.process.Init(env)
 }
 
-// started returns the lower layer for a handler.
+// started returns the Raft process inside the Server. It panics if Init has not been called.
 func (s *Server) started() *Process {
 	if !s.isStarted {
 		panic("raft: the Server has not started; call its Init from the Init of the process that embeds it")
@@ -168,7 +168,7 @@ func (s *Server) LowerLayer() sim.Process { return s.process }
 //		return &clone
 //	}
 func (s *Server) CloneFor(m StateMachine) *Server {
-	isOriginal := m != nil && reflect.ValueOf(m).Comparable() && m == s.process.machine
+	isOriginal := m != nil && reflect.ValueOf(m).Comparable() && m == s.process.machine // == panics unless Comparable
 	if m == nil || isOriginal {
 		panic("raft: CloneFor got no new state machine, want the copy; a fork must not change the state of its original")
 	}

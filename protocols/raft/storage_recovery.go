@@ -2,7 +2,8 @@ package raft
 
 import "lightcone/sim"
 
-// recoverFromDisk rebuilds the server from its durable state.
+// recoverFromDisk rebuilds the server from its durable state: the latest checkpoint, and the records that follow it
+// (§3.8).
 func (p *Process) recoverFromDisk(env *sim.Env) {
 	d := &p.disk
 	c := latestCheckpoint(env)
@@ -16,6 +17,8 @@ func (p *Process) recoverFromDisk(env *sim.Env) {
 	d.generation = c.Generation
 	d.number = c.Number
 	incarnation := c.Incarnation
+	// Records that were written while the checkpoint was in flight are still in the previous generation's bank. They
+	// may hold acknowledged entries (TestOneServerAndItsDisk).
 	if c.Generation > 0 {
 		p.replay(env, c.Generation-1, c.Slot, &incarnation)
 	}
@@ -38,7 +41,7 @@ func latestCheckpoint(env *sim.Env) (latest checkpoint) {
 }
 
 // replay applies a generation's records, starting at slot, as long as their numbers are consecutive. It returns the
-// next slot.
+// next slot. *incarnation is the incarnation that wrote the last record applied, and replay updates it.
 func (p *Process) replay(env *sim.Env, generation uint64, slot int, incarnation *int) int {
 	d := &p.disk
 	var ahead [readAhead]record
@@ -48,6 +51,8 @@ func (p *Process) replay(env *sim.Env, generation uint64, slot int, incarnation 
 		}
 		r := &ahead[n%readAhead]
 		isNext := r.Generation == generation && r.Number == d.number+1
+		// A crash can lose a record but keep the one after it. The next incarnation fills the gap, and then the
+		// leftover has the right number but belongs to another history (TestOneServerAndItsDisk).
 		isLeftover := int(r.Incarnation) < *incarnation
 		if !isNext || isLeftover {
 			return slot
