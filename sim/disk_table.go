@@ -145,11 +145,13 @@ func (s *table) contents() map[string]any {
 	return m
 }
 
+// clone returns an independent table. The values are immutable, so the two tables share them.
 func (s *table) clone() table {
 	return table{items: slices.Clone(s.items), index: slices.Clone(s.index), seals: slices.Clone(s.seals)}
 }
 
-// hashKey hashes eight bytes at a time. The last eight bytes may overlap the previous ones.
+// hashKey returns the hash of a table's key. It reads eight bytes at a time, and the last eight may overlap the previous
+// ones.
 func hashKey(key string) uint32 {
 	if len(key) < 8 {
 		var packed uint64

@@ -52,8 +52,8 @@ func (w *World) note(id NodeID, v any) {
 	}
 }
 
-// recordEvent records the event e: it assigns the next event ID, updates the digest and notifies observers. It is not used for
-// message events.
+// recordEvent assigns the next event ID to e, updates the digest and notifies observers. The digest is updated even if no
+// observer wants the event, so that observing a run cannot change its digest. Events about messages do not use it.
 func (w *World) recordEvent(e Event) {
 	w.recordDigest(e.Kind, e.Node, uint64(e.Step)^e.Link) // no event has both a Step and a Link
 	if w.wants(e.Kind) {
@@ -123,6 +123,7 @@ type subscriber struct {
 	wants kinds
 }
 
+// newSubscriber asks an observer once which kinds of events it wants.
 func newSubscriber(o Observer) subscriber { return subscriber{o, kindsOf(o)} }
 
 // kindsOf returns the event kinds that x subscribes to: those that it selects if it implements Chooser, and otherwise

@@ -36,7 +36,8 @@ const (
 	goldenInverse uint64 = 0xf1de83e19937733d // golden*goldenInverse is 1, modulo 2^64
 )
 
-// position returns the number of draws so far, plus dictatedStart for a dictated stream.
+// position returns the number of draws so far, plus dictatedStart for a dictated stream. Each draw adds golden to n, so
+// multiplying by its inverse recovers the count.
 func (r *Rand) position() uint64 { return r.n * goldenInverse }
 
 // isDictated reports whether a model checker dictates the stream's results; see Choices.
@@ -45,13 +46,15 @@ func (r *Rand) isDictated() bool { return r.position() >= dictatedStart }
 // bitField is a range of bits in the key of a dictated stream.
 type bitField struct{ shift, width uint }
 
-func indexBits() bitField    { return bitField{0, 16} } // the digits that have not been used
-func waysBits() bitField     { return bitField{16, 16} }
-func largeBits() bitField    { return bitField{32, 7} }
-func probeBits() bitField    { return bitField{39, 7} }
-func highBits() bitField     { return bitField{46, 1} }
-func thoroughBits() bitField { return bitField{47, 1} }
-func saltBits() bitField     { return bitField{48, 15} }
+// These are the fields of the key. They are functions because a struct cannot be a constant.
+
+func indexBits() bitField    { return bitField{0, 16} }  // the digits of Choices.Index that have not been used
+func waysBits() bitField     { return bitField{16, 16} } // Chosen.Ways so far
+func largeBits() bitField    { return bitField{32, 7} }  // Chosen.Large so far
+func probeBits() bitField    { return bitField{39, 7} }  // the absolute value of Choices.Probe
+func highBits() bitField     { return bitField{46, 1} }  // Choices.Probe is negative
+func thoroughBits() bitField { return bitField{47, 1} }  // Choices.Thorough
+func saltBits() bitField     { return bitField{48, 15} } // Choices.Salt
 
 // get returns a field of a dictated stream's key.
 func (r *Rand) get(f bitField) uint64 { return r.key >> f.shift & (1<<f.width - 1) }
@@ -62,9 +65,10 @@ func (r *Rand) put(f bitField, value uint64) {
 	r.key = r.key&^(mask<<f.shift) | (value&mask)<<f.shift
 }
 
-// stream returns the random stream that makes the choices.
+// stream returns a dictated random stream: one that has these choices packed into its key, and returns them instead of
+// random values.
 func (c Choices) stream() Rand {
-	r := Rand{n: dictatedStart} // golden is odd, so this is also the position
+	r := Rand{n: dictatedStart} // 2^63 times an odd number is 2^63, so this is also the position
 	r.put(indexBits(), uint64(c.Index))
 	r.put(waysBits(), 1)
 	r.put(probeBits(), uint64(max(c.Probe, -c.Probe)))

@@ -53,6 +53,7 @@ func NewSolo(cfg Config, id NodeID) (*Solo, error) {
 // soloObserver collects the effects and timers of a Solo's handler.
 type soloObserver struct{ *Solo }
 
+// Wants selects the events that make up Handled.Effects and Handled.Timers.
 func (soloObserver) Wants(k Kind) bool {
 	return k == Send || k == Persist || k == Note || k == WallStepped || k == TimerSet
 }

@@ -121,7 +121,7 @@ func (w *World) pendingAt(k key) (Pending, bool) {
 	return Pending{}, false
 }
 
-// isAlive reports whether a node is up and in the given incarnation.
+// isAlive reports whether a node is up and has not restarted since it had the given incarnation.
 func (w *World) isAlive(id NodeID, incarnation uint32) bool {
 	return w.nodes[id].status&statusUp != 0 && w.nodes[id].incarnation == incarnation
 }

@@ -106,6 +106,7 @@ func (s Schedule) Next(now Time, v View, r *Rand) (Time, Action, bool) {
 // CloneFault returns a fault that runs the schedule from the beginning.
 func (s Schedule) CloneFault() Fault { return &scheduleRun{list: s} }
 
+// Next returns the schedule's next action.
 func (s *scheduleRun) Next(now Time, _ View, _ *Rand) (Time, Action, bool) {
 	if s.next == len(s.list) {
 		return 0, nil, false

@@ -51,6 +51,7 @@ type byzantineState struct {
 	everLied nodeSet // the nodes that have ever lied
 }
 
+// newByzantineState returns a state without any lie, in which the world has its own copy of each stateful Liar.
 func newByzantineState(liars map[string]Liar) byzantineState {
 	return byzantineState{liars: cloneLiars(liars)}
 }
@@ -66,6 +67,7 @@ func cloneLiars(liars map[string]Liar) map[string]Liar {
 	return liars
 }
 
+// clone returns an independent copy, for a fork.
 func (l byzantineState) clone() byzantineState {
 	return byzantineState{cloneLiars(l.liars), slices.Clone(l.active), slices.Clone(l.everLied)}
 }

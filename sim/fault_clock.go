@@ -117,8 +117,7 @@ func (c adjustedWallClock) CloneClock() Clock {
 // positive.
 func mulDiv(d Local, m, n int64) Local {
 	hi, lo := bits.Mul64(uint64(d), uint64(m))
-	// The quotient would not fit in 64 bits.
-	if hi >= uint64(n) {
+	if hi >= uint64(n) { // the quotient would not fit in 64 bits
 		return math.MaxInt64
 	}
 	q, _ := bits.Div64(hi, lo, uint64(n))

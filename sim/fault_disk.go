@@ -284,6 +284,7 @@ type stalled struct {
 	slot  uint32
 }
 
+// isMessage reports whether s is a message. Writes are numbered from 1.
 func (s stalled) isMessage() bool { return s.write == 0 }
 
 // stallSend blocks the message in slot i until its sender's disk has space.

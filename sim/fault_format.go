@@ -80,6 +80,7 @@ func (f ActionFormat) field(fields reflect.Value, name string) string {
 	return fmt.Sprint(v.Interface())
 }
 
+// node returns the name of a node.
 func (f ActionFormat) node(id NodeID) string {
 	if f.Names == nil {
 		return id.String()
@@ -87,6 +88,7 @@ func (f ActionFormat) node(id NodeID) string {
 	return f.Names(id)
 }
 
+// nodes returns the text of a list of nodes, such as {n0 n2}.
 func (f ActionFormat) nodes(ids []NodeID) string {
 	names := make([]string, len(ids))
 	for i, id := range ids {
@@ -110,6 +112,7 @@ func (f ActionFormat) links(fields reflect.Value) string {
 	return from + " " + f.field(fields, "OneWay") + " " + to
 }
 
+// quoteUnlessIdentifier quotes a name unless it has only letters, digits and underscores.
 func quoteUnlessIdentifier(name string) string {
 	for _, r := range name {
 		if r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) {

@@ -103,7 +103,7 @@ func (w *World) interceptor(s *slot) Condition {
 	return nil
 }
 
-// catchesAt reports whether a Hold with the given window still catches messages.
+// catchesAt reports whether a Hold still catches new messages. window is Hold.For, where 0 means until it is healed.
 func (x *condition) catchesAt(now Time, window time.Duration) bool {
 	return window == 0 || now < x.began.Add(window)
 }
@@ -168,7 +168,7 @@ func (w *World) releaseMessages(name string) {
 	w.net.released = released[:0]
 }
 
-// recordHold records that a message was held or released.
+// recordHold records an event of the kind Held or Released for a message that a Hold has caught.
 func (w *World) recordHold(k Kind, m *heldMessage) {
 	s := &m.slot
 	w.recordDigest(k, s.to, s.originWord())

@@ -36,7 +36,7 @@ func seeksRoles(of any) bool {
 	return ok && s.SeeksRoles()
 }
 
-// trackRoles starts tracking roles.
+// trackRoles makes the world record each node's role after every handler, from now on.
 func (w *World) trackRoles() {
 	if !w.faults.roles.tracked {
 		w.faults.roles.tracked = true
@@ -45,7 +45,8 @@ func (w *World) trackRoles() {
 	}
 }
 
-// updateRole records a node's role after one of its steps. If the role changed, it retries the actions that await a role.
+// updateRole records a node's role after one of its steps. If the role has changed, it schedules the actions that wait
+// for a change of roles (see Control.Await).
 func (w *World) updateRole(id NodeID) {
 	b, ok := w.nodes[id].proc.(StatusReporter)
 	if !ok {

@@ -33,6 +33,7 @@ type Upgrade struct {
 	Grace   time.Duration
 }
 
+// Apply crashes the node. A [Supervised] process is first told that its machine survives.
 func (a Kill) Apply(c *Control) {
 	if screened(c, a) {
 		return
@@ -44,6 +45,7 @@ func (a Kill) Apply(c *Control) {
 	c.Crash(a.Node)
 }
 
+// Apply sends SIGTERM to a [Supervised] process. Any other process crashes at once.
 func (a Terminate) Apply(c *Control) {
 	if screened(c, a) {
 		return

@@ -62,6 +62,7 @@ const (
 // collide. The hash 0 absorbs the word 2^64-1, with which no sequence starts.
 func fold(h, x uint64) uint64 { return mix(h*golden + x + 1) }
 
+// foldBool adds b to the hash h, as the word 0 or 1.
 func foldBool(h uint64, b bool) uint64 {
 	if b {
 		return fold(h, 1)
@@ -94,7 +95,7 @@ func (f *hasher) fingerprint(v any) uint64 {
 	return mix(f.foldTyped(h, reflect.ValueOf(v)))
 }
 
-// reset prepares for another value.
+// reset prepares the hasher for another value. It keeps the cache.
 func (f *hasher) reset() {
 	f.restart()
 	f.nesting = 0
@@ -102,7 +103,8 @@ func (f *hasher) reset() {
 	f.parts.reset()
 }
 
-// restart forgets the preceding values, at the start or end of a sequence that is hashed separately.
+// restart forgets the false values and the nil interface that precede the next value. It is called at the start or end of
+// a sequence of words that is hashed separately.
 func (f *hasher) restart() {
 	f.falses = 0
 	f.afterNil = false
@@ -193,8 +195,9 @@ func (f *hasher) foldValue(h uint64, v reflect.Value) uint64 {
 	}
 }
 
-// foldBoolValue hashes a bool after its kind. The kind Bool is the word 1, and so is true, so a sequence of ones tells only how
-// many adjacent bools are true. A true value therefore also tells how many false values directly precede it.
+// foldBoolValue adds a bool to the hash h, after its kind. False adds no word (see hasher). The kind Bool and the value
+// true are both the word 1, so the sequences false, true and true, false would be the same. A true value therefore also
+// encodes how many false values directly precede it.
 func (f *hasher) foldBoolValue(h uint64, b bool) uint64 {
 	if !b {
 		f.falses++
@@ -215,7 +218,7 @@ func (f *hasher) foldElements(h uint64, v reflect.Value) uint64 {
 	return h
 }
 
-// foldEntries hashes a map as the sum of its entries' hashes, so that order does not matter.
+// foldEntries adds a map to the hash h as the sum of its entries' hashes, so that the order of iteration does not matter.
 func (f *hasher) foldEntries(h uint64, v reflect.Value) uint64 {
 	f.items += uint64(v.Len())
 	var sum uint64

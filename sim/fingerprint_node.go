@@ -74,8 +74,8 @@ type nodeHash struct {
 	copiesRand bool // see ProcessPrint
 }
 
-// foldSpecial hashes values that need special treatment in a node's fingerprint, such as Timer handles, and reports whether
-// v is such a value.
+// foldSpecial adds v to the hash h and returns true if v needs special treatment in a node's fingerprint: a Timer, a
+// struct, an Env or the node's own random stream. It also notes values that cannot be hashed, such as functions.
 func (p *nodeHash) foldSpecial(f *hasher, h uint64, v reflect.Value) (uint64, bool) {
 	p.values++
 	switch v.Kind() {

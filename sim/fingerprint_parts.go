@@ -93,7 +93,7 @@ func isProtobufCache(v reflect.Value) bool {
 	return t.PkgPath() == "google.golang.org/protobuf/internal/impl" && t.Name() == "MessageInfo"
 }
 
-// foldInline adds the words of the part that v refers to.
+// foldInline adds the contents of the interface or slice v directly to the hash h, one level of nesting deeper.
 func (f *hasher) foldInline(h uint64, v reflect.Value) uint64 {
 	f.nesting++
 	h = f.foldContents(h, v)
@@ -167,7 +167,7 @@ const (
 	fewParts  = 256
 )
 
-// reset prepares for another value. The path is already empty.
+// reset prepares for another value, and drops the hashes of the last value's parts. The path is already empty.
 func (s *parts) reset() {
 	if s.finished > fewParts {
 		s.hashes = nil
@@ -175,7 +175,8 @@ func (s *parts) reset() {
 	s.finished = 0
 }
 
-// onPath reports whether a is on the path, and at which index.
+// onPath reports whether the reference a encloses the current value, which means a cycle, and at which depth. It searches
+// the first shortPath references directly, and looks up the deeper ones in a map.
 func (s *parts) onPath(a address) (depth int, ok bool) {
 	for i := range min(len(s.path), shortPath) {
 		if s.path[i] == a {

@@ -37,6 +37,7 @@ func newLinkOrder(cfg *Config) *linkOrder {
 	}
 }
 
+// clone returns an independent copy, or nil if the world does not keep links FIFO.
 func (o *linkOrder) clone() *linkOrder {
 	if o == nil {
 		return nil
@@ -64,7 +65,7 @@ func (w *World) orderedBarrier(from, to NodeID, barrier Time) Time {
 	return barrier
 }
 
-// leftDisk notes that a message no longer waits for its sender's disk.
+// leftDisk notes that one message of a link no longer waits for its sender's disk.
 func (o *linkOrder) leftDisk(link senderLink) {
 	waiting := o.unsent[link]
 	waiting.count--

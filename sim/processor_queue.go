@@ -21,6 +21,7 @@ type job struct {
 	arrived  Time
 }
 
+// isTimer reports whether the job is an expired timer. Records are numbered from 1.
 func (j job) isTimer() bool { return j.timerSet != 0 }
 
 // withoutFirst removes the first job of a queue. A queue that becomes empty keeps its memory.
@@ -139,7 +140,8 @@ func (w *World) scheduleHandler(id NodeID) {
 	w.scheduleJobEnd(id)
 }
 
-// isStaleTimer reports whether a job is a timer that was canceled or reset while queued.
+// isStaleTimer reports whether a job is a timer that was canceled or reset while it waited in the job queue. Its slot
+// then holds no timer, a timer that is back in the event queue, or one that was armed by a later record.
 func (w *World) isStaleTimer(j job) bool {
 	s := &w.pending.slots[j.slot]
 	return j.isTimer() && (s.kind != slotTimer || s.queuedAt() != inJobQueue || s.link != j.timerSet)

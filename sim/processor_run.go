@@ -88,7 +88,7 @@ func (w *World) enqueueMessage(i uint32, s *slot) {
 	w.enqueueJob(s.to, job{slot: i})
 }
 
-// queueSend makes a job of sending the message in slot i.
+// queueSend makes the message in slot i wait until its sender's processor has spent the time to send it.
 func (w *World) queueSend(i uint32, from, to NodeID) {
 	w.markUnsent(i, from, to)
 	w.keepOutOfQueue(i)
@@ -124,7 +124,8 @@ func (w *World) beginJob(id NodeID) time.Duration {
 	return min(p.slowed(w.costOf(id, j)), maxJobTime-1) + p.added // the sum cannot overflow
 }
 
-// slowed returns how long work takes at the processor's current speed.
+// slowed returns how long work takes at the processor's current speed. Free work stays free, although scaled returns at
+// least 1 ns.
 func (p *processor) slowed(d time.Duration) time.Duration {
 	if d == 0 || p.factor == 1 {
 		return d
@@ -179,13 +180,14 @@ func (p *processor) countWork(now Time) {
 	p.since = now
 }
 
-// finish records the times of the current job, j, which an event of the given kind will report.
+// finish notes how long the current job, j, has waited and has taken. The next event of the given kind reports those
+// times.
 func (p *processor) finish(j job, kind Kind, now Time) {
 	p.countWork(now)
 	p.finished = finishedJob{kind: kind, waited: now.Sub(j.arrived) - p.spent, worked: p.spent}
 }
 
-// finishIncoming ends the work on a message or timer, whose handler runs next.
+// finishIncoming ends the work on a message or timer, whose handler runs next, and adds it to the processor's usage.
 func (p *processor) finishIncoming(j job, now Time) {
 	kind := Deliver
 	if j.isTimer() {
@@ -249,8 +251,8 @@ func (w *World) changeSpeed(id NodeID) {
 	w.scheduleJobEnd(id)
 }
 
-// resumeProcessor continues after a pause. Events that arrived meanwhile are in the queue already. The node's backlog can
-// only hold an event whose work ended at the instant of the pause.
+// resumeProcessor continues a processor's work after a pause. Events that arrived during the pause are in the job queue
+// already. The node's backlog can only hold an event whose work ended at the instant of the pause.
 func (w *World) resumeProcessor(id NodeID) {
 	x := w.cold[id]
 	jobs := &x.jobs

@@ -68,7 +68,7 @@ func (v View) isOutsider(id NodeID) bool {
 // knows its own timeouts, but only the length of the run reflects how slow the network and the disks are.
 const lateDivisor = 10
 
-// noteRestart records that a node restarts now.
+// noteRestart records that a node restarts now, so that liveness properties can allow it time to catch up.
 func (w *World) noteRestart(id NodeID) {
 	if len(w.checks.properties) == 0 {
 		return
@@ -92,7 +92,8 @@ func (p *propertyRun) noteAwaited(v View) {
 	}
 }
 
-// checkAwaited stops waiting for a node if it has reached the goal.
+// checkAwaited removes a node from those that a liveness property still waits for, if the node is up and has reached the
+// goal.
 func (p *propertyRun) checkAwaited(v View, id NodeID) {
 	i, awaited := slices.BinarySearch(p.awaited, id)
 	if awaited && v.Up(id) && p.EachNode(v, id) == nil {
@@ -149,7 +150,8 @@ func (p *propertyRun) livenessResult(w *World) PropertyResult {
 	return r
 }
 
-// straggler returns an awaited node that is still blocked, or Nobody. It prefers a node that had time to catch up.
+// straggler returns a node that has kept a liveness property from passing although the property has held for the others,
+// or Nobody. It prefers a node that had time to catch up, since that one is a real violation.
 func (p *propertyRun) straggler(w *World) NodeID {
 	found := Nobody
 	for _, id := range p.awaited {

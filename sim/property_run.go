@@ -191,7 +191,8 @@ func (w *World) versionChanged(touched NodeID) bool {
 	return started || v.number != was
 }
 
-// result returns the property's outcome in a world.
+// result returns the property's outcome in a world. An invariant is decided when it is violated or its check gives up,
+// and a Sometimes property when it holds.
 func (p *propertyRun) result(w *World) PropertyResult {
 	if p.Mode == Eventually {
 		return p.livenessResult(w)

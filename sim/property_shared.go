@@ -61,8 +61,8 @@ func (p *Property) shortcut() *func() func(View) bool {
 	return p.joint.shortcut
 }
 
-// makeShortcuts creates the combined fast check for each sequence of adjacent properties that were grouped by Jointly,
-// and stores it in the first of them.
+// makeShortcuts creates the fast check for each sequence of adjacent properties that one call of Jointly has grouped. It
+// stores the check, and the index of the sequence's last property, in the first property of the sequence.
 func (w *World) makeShortcuts() {
 	for i := 0; i < len(w.checks.properties); i++ {
 		first := &w.checks.properties[i]

@@ -28,6 +28,7 @@ type chunk struct {
 	keys [255]key
 }
 
+// newRadixHeap returns an empty heap for keys whose times are at least last.
 func newRadixHeap(last uint64) *radixHeap { return &radixHeap{last: last} }
 
 // push adds a key to the bucket for the highest bit in which its time differs from h.last. The time must not be before

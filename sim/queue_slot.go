@@ -80,10 +80,12 @@ func (s *slot) message() any {
 	return s.value
 }
 
-// deliveryWord and originWord return the digest inputs for the delivery of the message in a slot.
+// deliveryWord packs the kind Deliver, the copy and the receiver of a message into one word for the digest.
 func (s *slot) deliveryWord() uint64 {
 	return uint64(Deliver)<<56 | uint64(s.copy)<<48 | uint64(uint32(s.to))
 }
+
+// originWord packs the sender and the number of a message into one word for the digest.
 func (s *slot) originWord() uint64 { return uint64(uint32(s.from))<<32 | uint64(s.k) }
 
 // nextRank returns the tie-breaker for the event in slot i, so that simultaneous events run in the order in which they

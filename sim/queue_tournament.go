@@ -34,6 +34,7 @@ func (t *tournament) grow(n int) {
 	}
 }
 
+// leaves returns the key of each slot, or never for a slot that is not queued.
 func (t *tournament) leaves() []key { return t.nodes[t.size:] }
 
 func (t *tournament) clone() tournament {

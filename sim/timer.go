@@ -20,6 +20,7 @@ func (s *slot) generation() uint64 { return uint64(s.copy)<<32 | uint64(s.k) }
 // deadline returns the key at which the timer in s must fire.
 func (s *slot) deadline() key { return key{s.words.A, s.words.B} }
 
+// storeDeadline sets the key at which the timer in s must fire. It does not update the event queue.
 func (s *slot) storeDeadline(k key) {
 	s.words.A = k.time
 	s.words.B = k.rank
@@ -29,9 +30,10 @@ func (s *slot) storeDeadline(k key) {
 // if the timer was postponed.
 func (s *slot) queuedAt() uint64 { return s.words.C }
 
+// storeQueuedAt sets what queuedAt returns.
 func (s *slot) storeQueuedAt(t uint64) { s.words.C = t }
 
-// setterIncarnation returns the incarnation of the node that set the timer in s.
+// setterIncarnation returns the incarnation in which the node set the timer in s.
 func (s *slot) setterIncarnation() uint32 { return uint32(s.from) }
 
 // moveToJobQueue marks the timer in s as waiting in its node's job queue. The job counts as one of the timer's queueRefs.
@@ -49,8 +51,7 @@ func (w *World) dueTime(id NodeID, d time.Duration) Time {
 	c := w.cold[id].clock
 	l := c.Read(w.now)
 	at := l + Local(d)
-	// The sum has overflowed.
-	if at < l {
+	if at < l { // the sum has overflowed
 		return lastInstant
 	}
 	// A coarse clock shows one reading for a while, and When returns the start of that interval. That may be in the past
