@@ -27,7 +27,7 @@ func (c Config) progress() *declare.Progress {
 	if c.Witnesses > 1 {
 		failover += 2 * c.WitnessTimeout // the witnesses may lose their leader along with the primary
 		settles += declare.Elections * c.WitnessTimeout
-		hears = min(hears/3, c.WitnessTimeout/5) // a lease takes a second round trip, and an election two writes
+		hears = min(hears/3, c.WitnessTimeout/5) // with witnesses, a lease takes a second round trip, and an election two writes
 	}
 	enough := c.enoughWithViewService
 	if c.Failover == Naive {
@@ -59,7 +59,7 @@ func (c Config) enoughWithViewService(v sim.View, steady steadiness) bool {
 		return false
 	}
 	overdue := c.overdueSpares(v, steady, view, at)
-	group := c.steadyGroup(at, steady)
+	group := c.steadyGroup(at, steady) // at is the node of the view service
 	if !steady(at, at) || !c.canFormView(v, steady, group) {
 		return false
 	}

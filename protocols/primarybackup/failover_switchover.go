@@ -81,8 +81,9 @@ func (p *Replica) onTransferRequest(env *sim.Env, m TransferRequest) {
 	p.maybeHandOver(env)
 }
 
-// maybeHandOver asks for the view change once every entry is acknowledged and on the successor's disk. The primary keeps
-// its role until the view is sealed, so a lost request costs no failover.
+// maybeHandOver applies during a switchover (draining). It asks for the view change once every entry is acknowledged
+// and on the successor's disk. The primary keeps its role until the view is sealed, so a lost request costs no
+// failover.
 func (p *Replica) maybeHandOver(env *sim.Env) {
 	if !p.draining.active {
 		return
@@ -112,10 +113,11 @@ func (p *Replica) abandonSlowSwitchover(env *sim.Env) {
 	}
 }
 
-// onHandover promotes the successor under naive failover, which has no view service to do it.
+// onHandover promotes this replica as the successor of a switchover under naive failover, which has no view service to
+// do it. It ignores a request from any view but the latest that it knows.
 func (p *Replica) onHandover(env *sim.Env, m Handover) {
 	if m.Number == p.promised {
-		p.onSilence(env)
+		p.onSilence(env) // the same self-promotion as after a failure
 	}
 }
 

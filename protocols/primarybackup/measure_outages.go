@@ -94,10 +94,11 @@ func (o *outages) update(now sim.Time, available bool) {
 	}
 }
 
-// waiting reports whether clients are waiting for a response.
+// waiting reports whether clients are waiting for a response, or have issued a write since the last acknowledgment.
 func (o *outages) waiting() bool { return o.owed || o.pending > 0 }
 
-// observe follows the faults, the clients' operations and the acknowledgments.
+// observe updates the stopwatches from one event: a fault, the start or end of a client's operation, or the
+// acknowledgment of a write.
 func (o *outages) observe(e *sim.Event) {
 	o.started = o.started || measure.StartsFault(e)
 	if e.Kind == sim.Crashed {
@@ -107,13 +108,13 @@ func (o *outages) observe(e *sim.Event) {
 	case kv.Invoked:
 		o.pending++
 		recovering := o.downtime.Running() && !o.takeover.Running()
-		if note.Op.Kind != kv.Get || !recovering {
+		if note.Op.Kind != kv.Get || !recovering { // a read that starts after the takeover is not held up
 			o.stopIfIdle(e.Time)
 			o.delayed[operation{e.Node, note.ID}] = true
 		}
 		if note.Op.Kind != kv.Get {
 			o.writes = true
-			o.owed = true
+			o.owed = true // a write awaits its acknowledgment
 			o.gap.Start(e.Time)
 		}
 	case kv.Returned:

@@ -16,7 +16,8 @@ func (p *Replica) lastSendable() uint64 {
 	return p.withheld - 1
 }
 
-// withhold keeps the entry that is about to be appended from the other servers, until the lag has passed.
+// withhold keeps the entry that is about to be appended from the other servers, until the lag has passed. withheld is
+// the first such entry, or 0 if there is none.
 func (p *Replica) withhold(env *sim.Env, at Position) {
 	if p.withheld == 0 {
 		p.withheld = at.Index
@@ -32,7 +33,8 @@ func (p *Replica) onShip(env *sim.Env, at Position) {
 	}
 }
 
-// release sends the withheld entries up to an index.
+// release sends the withheld entries up to index upTo, one by one, and advances withheld, the first entry that is held
+// back.
 func (p *Replica) release(env *sim.Env, upTo uint64) {
 	for p.lastSendable() < upTo {
 		i := p.withheld
@@ -40,6 +42,6 @@ func (p *Replica) release(env *sim.Env, upTo uint64) {
 		p.withheld++
 	}
 	if p.withheld > p.log.last() {
-		p.withheld = 0
+		p.withheld = 0 // nothing is held back
 	}
 }

@@ -36,6 +36,7 @@ func (p *Replica) wantedBackups(env *sim.Env) []sim.NodeID {
 	for id := sim.NodeID(p.cfg.firstReplica()); int(id) < p.cfg.Servers; id++ {
 		q := &p.peers[id]
 		caughtUp := q.current && q.match >= q.mark
+		// A spare behind a slow link catches up too, but would hold up every write (TestBackupIsOutWhileItsLinkIsSlow).
 		if !p.view.has(id) && p.isHealthy(env, id) && caughtUp && !p.wouldDelayWrites(q) {
 			want = append(want, id)
 		}

@@ -18,9 +18,9 @@ type partial struct {
 	offset int // bytes received
 }
 
-// discardableIndex returns the index up to which no server that responds needs the log. If compaction took the entries after a
-// snapshot in transit, its receiver would need another snapshot, and under load would never catch up. Likewise, etcd
-// does not compact its log while it sends a snapshot.
+// discardableIndex returns the index up to which no server that responds needs the log. If compaction took the entries
+// after a snapshot in transit, its receiver would need another snapshot, and under load would never catch up
+// (TestOneSnapshotIsEnoughUnderLoad). Likewise, etcd does not compact its log while it sends a snapshot.
 func (p *Replica) discardableIndex(env *sim.Env) uint64 {
 	index := p.lastSendable()
 	for id := p.cfg.firstReplica(); id < len(p.peers); id++ {
@@ -57,7 +57,7 @@ func (p *Replica) sendChunk(env *sim.Env, to sim.NodeID) {
 	w.sent = env.Now()
 	c.Length = length
 	if c.Offset+c.Length == w.size {
-		c.Snapshot = w.snapshot
+		c.Snapshot = w.snapshot // the last chunk carries the content; the others only model its size
 	}
 	env.Send(to, c)
 }
@@ -78,7 +78,8 @@ func (c *Config) exceedsBatch(bytes int) bool { return bytes > c.Batch*entryOver
 
 // keepsTransfer reports whether a snapshot transfer continues although its receiver has confirmed entries up to match.
 // It does if the receiver still needs the snapshot, and the snapshot is large. A server that was paused confirms many
-// old entries at once, and starting a large snapshot again for each would fill the link.
+// old entries at once, and starting a large snapshot again for each would fill the link
+// (TestResumedBackupGetsItsSnapshotOnce).
 func (p *Replica) keepsTransfer(q *peer, match uint64) bool {
 	w := &q.snapshotTransfer
 	isNeeded := w.snapshot != nil && match < w.snapshot.At.Index && q.next <= p.log.floor()

@@ -75,7 +75,7 @@ func (p *Replica) truncate(env *sim.Env, i uint64) {
 	p.matched = min(p.matched, i-1)
 	p.commit = min(p.commit, i-1)
 	p.lowerPeerIndexes(i)
-	if p.applied >= i {
+	if p.applied >= i { // the store has applied entries that are now gone
 		p.rollBack()
 	}
 }
