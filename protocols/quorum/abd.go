@@ -308,8 +308,10 @@ func (p *ABD) onResend(env *sim.Env, id uint64) {
 	}
 }
 
-// core and writers expose state to the properties.
-func (p *ABD) core() *replica         { return &p.replica }
+// core returns the replica's state, for the property checks.
+func (p *ABD) core() *replica { return &p.replica }
+
+// writers returns the number of writes to a key that this server is coordinating.
 func (p *ABD) writers(key string) int { return p.calls.writers(key) }
 
 // Clone returns an independent copy.

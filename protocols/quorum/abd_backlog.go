@@ -21,8 +21,8 @@ type link struct {
 // hasBacklog reports whether so many operations are open that a late response is no sign of a loss.
 func (p *ABD) hasBacklog() bool { return len(p.calls.open) > backlogSize }
 
-// noteRequestsSent records that an operation's requests are being sent. Without a backlog, the server keeps no times, so that a
-// model check sees no more states.
+// noteRequestsSent records when an operation's requests are sent, and whether they are resent (again). Without a
+// backlog, the server keeps no times, so that a model check sees no more states.
 func (p *ABD) noteRequestsSent(env *sim.Env, o *operation, again bool) {
 	if p.hasBacklog() {
 		o.asked = env.Now()

@@ -132,7 +132,8 @@ func (c Config) lacks(v sim.View) (cause, detail string) {
 	return "no quorum in " + prose.And(sites), first.String()
 }
 
-// stoppedKeys names the keys that no server can both read and write, as in "2 of the 5 key ranges".
+// stoppedKeys names the keys that no server can both read and write, as in "2 of the 5 key ranges". A span is a key
+// range.
 func (c Config) stoppedKeys(v sim.View) string {
 	r := c.ring()
 	isServed := func(span int) bool {

@@ -128,7 +128,8 @@ func (p *Dynamo) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
 		return
 	}
 	if m.Op.Kind.Writes() {
-		// Ignore a duplicate. A second execution would get a new stamp, and could undo a later write.
+		// Ignore a duplicate. A second execution would get a new stamp, and could undo a later write
+		// (TestDynamoWriteNeedsWAnswers).
 		if p.begun.has(client, m.ID) {
 			return
 		}
@@ -142,8 +143,10 @@ func (p *Dynamo) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
 	p.read(env, c)
 }
 
-// core and writers expose state to the properties.
-func (p *Dynamo) core() *replica         { return &p.replica }
+// core returns the replica's state, for the property checks.
+func (p *Dynamo) core() *replica { return &p.replica }
+
+// writers returns the number of writes to a key that this server is coordinating.
 func (p *Dynamo) writers(key string) int { return p.calls.writers(key) }
 
 // Clone returns an independent copy.

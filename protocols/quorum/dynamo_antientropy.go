@@ -27,7 +27,7 @@ func (p *Dynamo) beginSync(env *sim.Env) {
 	p.sendNodes(env, peer, roots)
 }
 
-// isReplicaOf reports whether a server is a replica for a key range.
+// isReplicaOf reports whether a server is a replica of the key range span: one of the first N in its preference list.
 func (p *Dynamo) isReplicaOf(span int, id sim.NodeID) bool {
 	return p.position(span, id) < p.cfg.Quorums.Size()
 }
@@ -119,9 +119,10 @@ func (p *Dynamo) onFill(env *sim.Env, from sim.NodeID, m Fill) {
 // nodes are not stored, but computed on demand.
 type tree []uint64
 
+// newTree returns a tree for an empty range. Index 0 is unused.
 func newTree(leaves int) tree { return make(tree, 2*leaves) }
 
-// leaf returns the node of a leaf.
+// leaf returns the index in the tree of the leaf with number i.
 func (t tree) leaf(i int) int { return len(t)/2 + i }
 
 // change applies the XOR of an entry's old and new hashes to its leaf, and updates the path to the root.

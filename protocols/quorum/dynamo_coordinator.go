@@ -35,6 +35,8 @@ type answer struct {
 }
 
 func (c *call) number() uint64 { return c.id }
+
+// reader returns the call's client and key, under which the server keeps the client's context.
 func (c *call) reader() reader { return reader{c.client, c.op.Key} }
 
 // writes reports whether the call has begun to write, and its client is still waiting.
@@ -106,7 +108,8 @@ func (p *Dynamo) read(env *sim.Env, c *call) {
 	}
 }
 
-// write stamps a new version and sends it to the replicas.
+// write begins a call's write phase. It creates the new version, and sends it to the replicas once its stamp or dot is
+// durable.
 func (p *Dynamo) write(env *sim.Env, c *call) {
 	c.writing = true
 	c.got = 0

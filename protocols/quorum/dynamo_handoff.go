@@ -65,7 +65,8 @@ func (p *Dynamo) onHandoff(env *sim.Env, from sim.NodeID, m Handoff) {
 	p.sendWhenDurable(env, page, from, HandoffReply(m))
 }
 
-// onHandoffReply drops a hint, unless a newer one has replaced it, and continues the replay.
+// onHandoffReply handles a replica's acknowledgment of a hint, and continues the replay. It deletes the hint, unless a
+// newer version has joined it since it was sent: the replica does not have that version yet.
 func (p *Dynamo) onHandoffReply(env *sim.Env, from sim.NodeID, m HandoffReply) {
 	p.continueReplay(env, from, m.Key)
 	have := p.hinted(m.Key, from)

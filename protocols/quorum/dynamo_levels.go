@@ -132,7 +132,7 @@ func newBySite(r ring, sites []string, read, write level) *bySite {
 	return b
 }
 
-// majorities returns a group for each site, which needs a majority of the site's replicas of a range.
+// majorities returns a group for each site: the site's replicas of the key range span, of which a majority is needed.
 func (b *bySite) majorities(r ring, span int) []group {
 	groups := make([]group, len(b.sites))
 	for i := range r.replicas {
@@ -190,8 +190,13 @@ func (c *Config) readFrom(span int, coordinator sim.NodeID) Set {
 	return replicasOf(c.bySite.at(span, coordinator).read.groups)
 }
 
-func (p Params) hasLevels() bool   { return p.ReadLevel != "" || p.WriteLevel != "" }
-func (p Params) readLevel() level  { return level{p.ReadLevel, p.Read} }
+// hasLevels reports whether reads or writes use a consistency level by site.
+func (p Params) hasLevels() bool { return p.ReadLevel != "" || p.WriteLevel != "" }
+
+// readLevel returns the level for reads: ReadLevel if it is set, and otherwise the count Read.
+func (p Params) readLevel() level { return level{p.ReadLevel, p.Read} }
+
+// writeLevel returns the level for writes: WriteLevel if it is set, and otherwise the count Write.
 func (p Params) writeLevel() level { return level{p.WriteLevel, p.Write} }
 
 // validateLevels reports the parameters that a level by site cannot work with.

@@ -139,7 +139,8 @@ func (r *replica) summary(q System) string {
 	return text
 }
 
-// responders names the replicas that had responded, and compares their number with the quorum.
+// responders names the replicas that had responded to a request, and compares their number with the quorum, as in "only
+// n1 (1 of 3 replicas, R=2)".
 func (r *replica) responders(o *outcome, q System) string {
 	var ids []sim.NodeID
 	for i := range q.Size() {

@@ -136,7 +136,7 @@ func (r *replica) set(page int, key string, versions []Version) {
 }
 
 // nextDot returns the dot (this server's ID and its next write counter) that identifies a new write of a key in version
-// vectors.
+// vectors. The counter is stored in the key's entry, and becomes durable with its page.
 func (r *replica) nextDot(key string) Dot {
 	n := r.page(r.place(key))
 	p := &r.pages[n]

@@ -16,6 +16,7 @@ type Dot struct {
 	N    uint64
 }
 
+// compare orders dots by node, and then by number.
 func (d Dot) compare(e Dot) int {
 	return cmp.Or(cmp.Compare(d.Node, e.Node), cmp.Compare(d.N, e.N))
 }
