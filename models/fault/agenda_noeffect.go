@@ -83,7 +83,8 @@ func (a *Agenda) Endings() *Endings {
 		if f.Name == "ask" && len(s.Roles) == 0 { // a request addressed to a role waits until some node has the role
 			f = &refusable
 		}
-		if f.noEffect == "" || s.At == nil || a.Until > 0 && *s.At >= a.Until {
+		isScheduled := s.At != nil && (a.Until <= 0 || *s.At < a.Until)
+		if f.noEffect == "" || !isScheduled {
 			continue
 		}
 		for _, act := range a.actions(i) {
@@ -91,7 +92,8 @@ func (a *Agenda) Endings() *Endings {
 			if IsRole(node) {
 				node = sim.Nobody
 			}
-			x.scripted = append(x.scripted, ending{at: *s.At, node: node, form: f, line: Line(sim.At{Time: *s.At, Action: Named(act, s.Roles)})})
+			line := Line(sim.At{Time: *s.At, Action: Named(act, s.Roles)})
+			x.scripted = append(x.scripted, ending{at: *s.At, node: node, form: f, line: line})
 		}
 	}
 	return x
@@ -118,7 +120,9 @@ func (x *Endings) Observe(e *sim.Event) {
 		kind = sim.CutHealed
 	}
 	for i := range x.scripted {
-		if s := &x.scripted[i]; s.at == e.Time && s.form.effectEvent == kind && (s.node == sim.Nobody || s.node == e.Node) {
+		s := &x.scripted[i]
+		isOnNode := s.node == sim.Nobody || s.node == e.Node
+		if s.at == e.Time && s.form.effectEvent == kind && isOnNode {
 			s.tookEffect = true
 		}
 	}

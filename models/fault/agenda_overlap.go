@@ -31,18 +31,18 @@ func (a *Agenda) combine(all []sourced, budget Budget) Plan {
 	slices.SortStableFunc(all, func(x, y sourced) int { return cmp.Compare(x.Time, y.Time) })
 
 	var plan Plan
-	var open actions.Causes
+	var causes actions.Causes
 	faulty := newTracker(a.Nodes, budget)
 	for _, e := range all {
-		next, due := open.After(e.source, e.Action)
+		after, due := causes.After(e.source, e.Action)
 		for _, action := range due {
 			if admitted, ok := faulty.admit(sim.At{Time: e.Time, Action: action}); ok {
 				plan = append(plan, admitted)
 			} else if !actions.EndsCause(e.Action) {
-				next = open // a fault that the budget skips is no cause
+				after = causes // a fault that the budget skips is no cause
 			}
 		}
-		open = next
+		causes = after
 	}
 	return plan
 }

@@ -100,7 +100,12 @@ func (c *specChecker) keys() {
 	for i := range forms {
 		for _, key := range forms[i].Takes {
 			if !seen[key] && !c.form.takes(key) && c.hasKey(key) {
-				c.wrongs = append(c.wrongs, Wrong{key, "the key " + key + " with kind " + c.Kind, "only " + strings.Join(c.form.Takes, ", "), true})
+				c.wrongs = append(c.wrongs, Wrong{
+					Key:     key,
+					Got:     "the key " + key + " with kind " + c.Kind,
+					Want:    "only " + strings.Join(c.form.Takes, ", "),
+					Foreign: true,
+				})
 			}
 			seen[key] = true
 		}
@@ -113,33 +118,35 @@ func (c *specChecker) recurs() bool { return c.hasKey("up") || c.hasKey("every")
 // timing checks that the fault's timing is given in exactly one way: a fixed time (at), a distribution (up), a period
 // (every) or a trace.
 func (c *specChecker) timing() {
-	drawn, repaired := c.form.takes("up"), c.form.takes("down")
+	canRecur := c.form.takes("up")
+	hasRepair := c.form.takes("down")
 	at, up, down := c.hasKey("at"), c.hasKey("up"), c.hasKey("down")
 	switch {
 	case c.hasKey("trace") && c.form.takes("trace"):
 		c.rejectKeys("a trace", "only the trace, which gives the times, nodes and durations", "at", "for", "node", "nodes", "effect", "every", "up", "down", "crews")
 	case c.hasKey("every"):
 		c.rejectKeys("every", "only every, with for or down to give the duration", "at", "up", "crews")
-		c.periodic(repaired)
+		c.periodic(hasRepair)
 	case at && up:
 		c.reject("at", "both a time (at) and a distribution (up)", "one of them")
-	case !at && !up && drawn:
+	case !at && !up && canRecur:
 		c.reject("at", "nothing", "a start time, such as 1s (or the distributions up and down for a recurring fault)")
-	case !at && !drawn:
+	case !at && !canRecur:
 		c.reject("at", "nothing", "a start time, such as 1s")
-	case up && !down && repaired && c.form.kind != Upgrade:
+	case up && !down && hasRepair && c.form.kind != Upgrade:
 		c.reject("down", "nothing", "the distribution of the time to repair")
 	case !up && down:
 		c.reject("up", "nothing", "the distribution of the time to failure")
 	case up && c.hasKey("for"):
 		c.reject("for", "for together with up", "down, the distribution of the time to repair")
 	}
-	switch {
-	case !c.hasKey("stagger") || !c.form.takes("stagger"):
-	case c.Start > 0:
-		c.reject("stagger", "stagger with a recurring fault", "only one of them; every gives each node its own turn")
-	case !at:
-		c.reject("stagger", "stagger without at", "a start time for the first node, such as at: 1s")
+	if c.hasKey("stagger") && c.form.takes("stagger") {
+		switch {
+		case c.Start > 0:
+			c.reject("stagger", "stagger with a recurring fault", "only one of them; every gives each node its own turn")
+		case !at:
+			c.reject("stagger", "stagger without at", "a start time for the first node, such as at: 1s")
+		}
 	}
 	if c.Crews > 0 && !up {
 		c.reject("crews", "crews without up", "the distributions up and down, so that there are failures to repair")
@@ -157,11 +164,11 @@ func (c *specChecker) rejectKeys(what, want string, keys ...string) {
 }
 
 // periodic validates the period and duration of a periodic fault.
-func (c *specChecker) periodic(repaired bool) {
+func (c *specChecker) periodic(hasRepair bool) {
 	switch {
 	case *c.Every == 0:
 		c.reject("every", "", "more than 0s")
-	case !repaired:
+	case !hasRepair:
 	case c.form.kind == Upgrade && !c.hasKey("for") && !c.hasKey("down"):
 	case !c.hasKey("for") && !c.hasKey("down"):
 		c.reject("for", "nothing", "the duration of each fault, such as 2s (or down, a distribution of it)")
@@ -174,45 +181,48 @@ func (c *specChecker) periodic(repaired bool) {
 
 // targets validates the targets of a fault.
 func (c *specChecker) targets(a *Agenda) {
-	some := len(c.Nodes) > 0
+	hasNodes := len(c.Nodes) > 0
 	if c.hasKey("node") && c.hasKey("nodes") {
 		c.reject("nodes", "node and nodes", "one of them")
 	}
 	switch {
 	case c.form.takes("to") && c.form.takes("nodes"):
-		c.sides(a, some)
-	case c.form.takes("nodes") && !some && !c.recurs() && !c.hasKey("trace"):
+		c.sides(a, hasNodes)
+	case c.form.takes("nodes") && !hasNodes && !c.recurs() && !c.hasKey("trace"):
 		c.reject("node", "nothing", "the target node, such as 0 (or nodes, a list)")
 	}
-	if c.nodes == 1 && c.form.kind.isCut() && (!some || len(c.Nodes) == 1 && c.Nodes[0] == 0) {
+	targetsFirstNode := !hasNodes || len(c.Nodes) == 1 && c.Nodes[0] == 0
+	if c.nodes == 1 && c.form.kind.isCut() && targetsFirstNode {
 		c.reject("kind", c.Kind+" with one node", "other nodes to cut it off from; to cut it off from its clients, use {kind: partition, from: [0], to: [1]}")
 	}
 }
 
 // sides validates the two sides of a partition.
-func (c *specChecker) sides(a *Agenda, some bool) {
+func (c *specChecker) sides(a *Agenda, hasNodes bool) {
 	from, to := len(c.From) > 0, len(c.To) > 0
 	switch {
-	case c.recurs() && !some && !from && !to: // the sides are random
+	case c.recurs() && !hasNodes && !from && !to: // the sides are random
 	case c.hasKey("shapes"):
 		c.reject("shapes", "shapes for a partition that is not fully random", "up and down without nodes, or no shapes")
-	case some && (from || to):
+	case hasNodes && (from || to):
 		c.reject("nodes", "nodes together with from or to", "either nodes (the rest are the other side) or from and to")
-	case !some && !from:
+	case !hasNodes && !from:
 		c.reject("nodes", "nothing", "one side of the partition (or from and to)")
 	case from && !to:
 		c.reject("to", "nothing", "the other side of the partition")
 	}
-	both := make(map[sim.NodeID]bool, len(c.From))
+	inFrom := make(map[sim.NodeID]bool, len(c.From))
 	for _, id := range c.From {
-		both[id] = true
+		inFrom[id] = true
 	}
 	for i, id := range c.To {
-		if both[id] {
+		if inFrom[id] {
 			c.reject(element("to", i), "a node on both sides", "each node on one side only")
 		}
 	}
-	if n := len(c.Nodes); c.hasKey("nodes") && !c.hasKey("node") && a.Nodes > 0 && (n == a.Nodes && !c.namesNodeFrom(a.Nodes) || n == a.Nodes+a.Clients) {
+	listsAllNodes := len(c.Nodes) == a.Nodes && !c.namesNodeFrom(a.Nodes)
+	listsClientsToo := len(c.Nodes) == a.Nodes+a.Clients
+	if c.hasKey("nodes") && !c.hasKey("node") && a.Nodes > 0 && (listsAllNodes || listsClientsToo) {
 		c.reject("nodes", "all nodes", "only some of them: the rest are the other side")
 	}
 }

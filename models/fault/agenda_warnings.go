@@ -48,42 +48,57 @@ func LeftOut(log string, rows int, end sim.Time) []string {
 	return []string{fmt.Sprintf("%s after the run, which lasts %v", what, formatDuration(time.Duration(end)))}
 }
 
-// simultaneousNotes warns about faults that hit several nodes at the same instant because their time to failure is constant.
+// simultaneousNotes warns about faults that hit several nodes at the same instant because their time to failure is
+// constant. It returns nil under a budget, which limits simultaneous faults anyway.
 func (a *Agenda) simultaneousNotes() []string {
 	if a.Budget.F > 0 {
 		return nil
 	}
 	var notes []string
 	for i := range a.Faults {
-		s := &a.Faults[i]
-		nodes := s.Nodes
-		if nodes == nil {
-			nodes = allBut(a.Nodes)
+		if note := a.simultaneousNote(&a.Faults[i]); note != "" {
+			notes = append(notes, note)
 		}
-		up, constant := s.Up.(dist.Constant)
-		if !constant || len(nodes) < 2 || s.Crews > 0 || s.form().takes("to") || up.Value >= float64(a.Until) {
-			continue
-		}
-		period, when := time.Duration(up.Value), ""
-		switch down := s.Down.(type) {
-		case nil:
-		case dist.Constant:
-			period += time.Duration(down.Value)
-		default:
-			period, when = period+time.Duration(dist.Mean(down)).Round(time.Millisecond), ", the first time,"
-		}
-		notes = append(notes, fmt.Sprintf("all of %s %s%s at the same instant, because up is a constant; use every: %v to stagger them",
-			formatTargets(nodes, s.Roles), cmp.Or(s.form().verb, "are hit by "+s.Kind), when, formatDuration(period)))
 	}
 	for _, l := range a.Laws {
-		tree, _ := l.(Tree)
-		for _, v := range tree.Levels {
-			if up, constant := v.Up.(dist.Constant); constant && up.Value < float64(a.Until) {
-				notes = append(notes, fmt.Sprintf("every %s fails at the same instant, because up is a constant; use exponential(mean=%v) for independent failures", v.Name, formatDuration(time.Duration(up.Value))))
+		tree, _ := l.(Tree) // any other generator gives a Tree without levels
+		for _, level := range tree.Levels {
+			if up, constant := level.Up.(dist.Constant); constant && up.Value < float64(a.Until) {
+				notes = append(notes, fmt.Sprintf("every %s fails at the same instant, because up is a constant; use exponential(mean=%v) for independent failures",
+					level.Name, formatDuration(time.Duration(up.Value))))
 			}
 		}
 	}
 	return notes
+}
+
+// simultaneousNote returns a warning if a constant time to failure makes s hit all its nodes at once, and otherwise "".
+func (a *Agenda) simultaneousNote(s *Spec) string {
+	nodes := s.Nodes
+	if nodes == nil {
+		nodes = allBut(a.Nodes)
+	}
+	up, constant := s.Up.(dist.Constant)
+	if !constant || up.Value >= float64(a.Until) {
+		return ""
+	}
+	// Repair crews stagger the nodes, and a fault on links ("to") is one fault for all of them.
+	if len(nodes) < 2 || s.Crews > 0 || s.form().takes("to") {
+		return ""
+	}
+	period := time.Duration(up.Value) // the period to suggest: up plus the mean of down
+	when := ""
+	switch down := s.Down.(type) {
+	case nil:
+	case dist.Constant:
+		period += time.Duration(down.Value)
+	default: // random repairs make the nodes drift apart later
+		period += time.Duration(dist.Mean(down)).Round(time.Millisecond)
+		when = ", the first time,"
+	}
+	verb := cmp.Or(s.form().verb, "are hit by "+s.Kind)
+	return fmt.Sprintf("all of %s %s%s at the same instant, because up is a constant; use every: %v to stagger them",
+		formatTargets(nodes, s.Roles), verb, when, formatDuration(period))
 }
 
 // formatTargets formats a list of nodes, truncating a long one. A role appears as "the leader".

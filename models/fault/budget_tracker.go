@@ -45,18 +45,18 @@ func (c *census) count(now sim.Time) int {
 // a limited budget, the returned action gets a deadline, so that waiting for the role cannot push it into a period
 // reserved for other faults.
 func (c *census) admitRole(a ByRole, now sim.Time) (ByRole, bool) {
-	further := 0
+	added := 0
 	if c.budget.F > 0 {
-		further = a.affected(c.budget.Of)
+		added = a.affected(c.budget.Of)
 	}
-	if further == 0 {
+	if added == 0 {
 		return a, true
 	}
-	if c.count(now)+further > c.budget.F {
+	if c.count(now)+added > c.budget.F {
 		return a, false
 	}
 	end := a.end(now)
-	for range further {
+	for range added {
 		c.roleExpiries = append(c.roleExpiries, end.Add(c.budget.Settle))
 	}
 	if end < sim.Never {
@@ -71,13 +71,13 @@ func (c *census) admits(targets []sim.NodeID, now sim.Time) bool {
 	if c.budget.F == 0 {
 		return true
 	}
-	further := 0
+	added := 0
 	for i, node := range targets {
 		if c.hasNode(node) && !c.isCounted(node, now) && !slices.Contains(targets[:i], node) {
-			further++
+			added++
 		}
 	}
-	return further == 0 || c.count(now)+further <= c.budget.F
+	return added == 0 || c.count(now)+added <= c.budget.F
 }
 
 func (c *census) add(targets ...sim.NodeID) {
@@ -126,7 +126,13 @@ func repairOf(a sim.Action) repair {
 }
 
 func newTracker(nodes int, b Budget) *tracker {
-	return &tracker{newCensus(nodes, b), make([]bool, nodes), make([]bool, nodes), make([]bool, nodes), map[repair][][]sim.NodeID{}}
+	return &tracker{
+		census:        newCensus(nodes, b),
+		down:          make([]bool, nodes),
+		certainlyDown: make([]bool, nodes),
+		paused:        make([]bool, nodes),
+		lasting:       map[repair][][]sim.NodeID{},
+	}
 }
 
 // apply applies a plan entry. Nodes that do not exist are ignored.
@@ -174,7 +180,7 @@ func (p *tracker) set(condition []bool, node sim.NodeID, on bool, now sim.Time) 
 // yet.
 func (p *tracker) crash(node sim.NodeID, e sim.At) {
 	p.set(p.down, node, true, e.Time)
-	if _, later := e.Action.(sim.CrashDuring); !later && p.hasNode(node) {
+	if _, isMidway := e.Action.(sim.CrashDuring); !isMidway && p.hasNode(node) {
 		p.certainlyDown[node] = true
 		p.set(p.paused, node, false, e.Time)
 	}

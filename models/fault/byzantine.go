@@ -99,7 +99,8 @@ type TwoFaced struct {
 
 // Tell falsifies the message if its recipient is to be deceived.
 func (l TwoFaced) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
-	if slices.Contains(l.To, p.To) || l.To == nil && p.To%2 == 1 {
+	isDeceivedByDefault := l.To == nil && p.To%2 == 1 // the odd-numbered nodes
+	if slices.Contains(l.To, p.To) || isDeceivedByDefault {
 		return l.Falsehood.tell(dst, p, r)
 	}
 	return appendOriginal(dst, p)

@@ -12,10 +12,10 @@ type Chain []sim.Liar
 
 // Tell passes the message through each liar in turn.
 func (c Chain) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
-	said := []sim.Told{{Message: p.Message}}
+	messages := []sim.Told{{Message: p.Message}}
 	for _, l := range c {
 		var next []sim.Told
-		for _, s := range said {
+		for _, s := range messages {
 			q := *p
 			q.Message = s.Message
 			first := len(next)
@@ -24,9 +24,9 @@ func (c Chain) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 				next[i].After += s.After
 			}
 		}
-		said = next
+		messages = next
 	}
-	return append(dst, said...)
+	return append(dst, messages...)
 }
 
 // AnyOf picks one of its liars uniformly at random for each message. List a liar several times to give it more weight.

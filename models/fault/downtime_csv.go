@@ -12,7 +12,7 @@ import (
 	"lightcone/internal/actions"
 	"lightcone/models/sheet"
 	"lightcone/sim"
-	spelling "lightcone/sim/spell" // here a spell is a stretch of trouble
+	"lightcone/sim/spell"
 )
 
 // TraceError describes an error in an outage trace: its position, the text found and the text expected.
@@ -120,7 +120,7 @@ type traceReader struct {
 func (r *traceReader) reject(column int, got, want string) { r.rejectAt(r.line, column, got, want) }
 
 func (r *traceReader) rejectAt(line, column int, got, want string) {
-	r.errs = append(r.errs, &TraceError{line, column, spelling.Clip(got, actions.MaxShown), want})
+	r.errs = append(r.errs, &TraceError{line, column, spell.Clip(got, actions.MaxShown), want})
 }
 
 // err joins the errors in line order.
@@ -146,19 +146,20 @@ func (r *traceReader) row(row sheet.Row) {
 		r.rejectAt(row.Wrong.Line, row.Wrong.Column, row.Wrong.Got, row.Wrong.Want)
 		return
 	}
-	before := len(r.errs)
+	earlierErrors := len(r.errs)
 	node := r.node(row.Cells[0])
-	from, to := r.time(row, 1), sim.Never
+	from := r.time(row, 1)
+	to := sim.Never
 	if end := row.Cells[2]; end.Text != "" {
 		to = r.time(row, 2)
 	}
 	if to == from {
 		to++
 	}
-	if len(r.errs) == before && to <= from {
+	if len(r.errs) == earlierErrors && to <= from {
 		r.rejectAt(row.Cells[2].Line, row.Cells[2].Column, fmt.Sprintf("%v down from %v to %v", node, from, to), "an end that is later than the start")
 	}
-	if len(r.errs) == before && to > 0 {
+	if len(r.errs) == earlierErrors && to > 0 {
 		r.rows = append(r.rows, Interval{node, max(from, 0), to})
 	}
 }

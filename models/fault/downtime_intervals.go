@@ -98,7 +98,7 @@ func (v Intervals) Outages(nodes int, until sim.Time, works func(up []bool) bool
 		up[i] = true
 	}
 	var outages Spans
-	at, isWorking := sim.Time(0), works(up)
+	since, isWorking := sim.Time(0), works(up)
 	changes := v.changes()
 	for i, c := range changes {
 		if c.at >= until {
@@ -111,12 +111,13 @@ func (v Intervals) Outages(nodes int, until sim.Time, works func(up []bool) bool
 			continue
 		}
 		if !isWorking {
-			outages = outages.append(Span{From: at, To: c.at})
+			outages = outages.append(Span{From: since, To: c.at})
 		}
-		at, isWorking = c.at, works(up)
+		since = c.at
+		isWorking = works(up)
 	}
-	if !isWorking && at < until {
-		outages = outages.append(Span{From: at, To: until})
+	if !isWorking && since < until {
+		outages = outages.append(Span{From: since, To: until})
 	}
 	return slices.DeleteFunc(outages, func(s Span) bool { return s.From == s.To })
 }

@@ -19,11 +19,11 @@ func (p Plan) Intervals(nodes int, until sim.Time) Intervals {
 	x := newTracker(nodes, Budget{Of: Stopped})
 	open := make(map[sim.NodeID]int) // the index in list of each node's open interval
 	p.without(isPause).replay(x, until, func(node sim.NodeID, now sim.Time) {
-		switch k, ok := open[node]; {
-		case x.down[node] && !ok:
+		switch k, isOpen := open[node]; {
+		case x.down[node] && !isOpen:
 			open[node] = len(list)
 			list = append(list, Interval{node, now, sim.Never})
-		case !x.down[node] && ok:
+		case !x.down[node] && isOpen:
 			list[k].To = now
 			delete(open, node)
 		}
@@ -36,15 +36,16 @@ func (p Plan) Intervals(nodes int, until sim.Time) Intervals {
 func (p Plan) Troubles(nodes int, until sim.Time, of Trouble) Intervals {
 	var list Intervals
 	x := newTracker(nodes, Budget{Of: of})
-	last := make(map[sim.NodeID]int)
+	last := make(map[sim.NodeID]int) // the index in list of each node's latest interval
 	p.replay(x, until, func(node sim.NodeID, now sim.Time) {
-		k, ok := last[node]
-		switch isFaulty := x.faults[node] > 0; {
-		case !isFaulty && ok:
+		k, hasInterval := last[node]
+		isFaulty := x.faults[node] > 0
+		switch {
+		case !isFaulty && hasInterval:
 			list[k].To = now
-		case isFaulty && ok && list[k].To == now:
+		case isFaulty && hasInterval && list[k].To == now: // the last interval has just ended, so reopen it
 			list[k].To = sim.Never
-		case isFaulty && (!ok || list[k].To < now):
+		case isFaulty && (!hasInterval || list[k].To < now):
 			last[node] = len(list)
 			list = append(list, Interval{node, now, sim.Never})
 		}

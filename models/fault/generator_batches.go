@@ -53,7 +53,7 @@ func (l Batches) Outages(w Window) iter.Seq[Outage] {
 			}
 			for _, id := range sampleNodes(w.targets(l.Nodes), n, &r) {
 				downs := w.Rand(uint64(id), forDown, uint64(s.k))
-				o := Outage{From: s.from, To: min(s.from.Add(atLeast1ns(dist.Duration(l.Down, &downs))), sim.Never-1)}
+				o := Outage{From: s.from, To: sampleRepair(s.from, l.Down, &downs)}
 				o.Action = injection{kind: l.Kind, degree: l.Degree}.on(w, id, s.k)
 				if !yield(o) {
 					return

@@ -53,7 +53,9 @@ func (l Tree) Validate(nodes int) error {
 		p.add("Places has %d places, want one for each node, %d", len(l.Places), nodes)
 	}
 	for i, place := range l.Places {
-		if names := strings.Split(place, "/"); place != Nowhere && (len(names) != len(l.Levels) || !isPlainPlace(names)) {
+		names := strings.Split(place, "/")
+		isValid := len(names) == len(l.Levels) && isPlainPlace(names)
+		if place != Nowhere && !isValid {
 			p.add("%s is %q, want %d names separated by /, without spaces, braces, # or ~", element("Places", i), place, len(l.Levels))
 		}
 	}
@@ -85,12 +87,20 @@ func isPlainPlace(names []string) bool {
 // Outages yields the failures of each domain, level by level.
 func (l Tree) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
-		for i, v := range l.Levels {
-			if v.Up == nil {
+		for i, level := range l.Levels {
+			if level.Up == nil {
 				continue
 			}
 			for _, d := range l.Domains(i) {
-				g := group{key: fnv1a.Sum(d.Place), tag: d.Place, nodes: d.Nodes, up: v.Up, down: v.Down, hit: v.Hit, injection: injection{kind: v.Kind, degree: v.Degree}}
+				g := group{
+					key:       fnv1a.Sum(d.Place),
+					tag:       d.Place,
+					nodes:     d.Nodes,
+					up:        level.Up,
+					down:      level.Down,
+					hit:       level.Hit,
+					injection: injection{kind: level.Kind, degree: level.Degree},
+				}
 				if !g.outages(w, yield) {
 					return
 				}

@@ -37,16 +37,16 @@ func (x injection) onGroup(w Window, nodes []sim.NodeID, tag string) []sim.Actio
 }
 
 // allBut returns all nodes except the given ones.
-func allBut(nodes int, some ...sim.NodeID) []sim.NodeID {
-	among := make([]bool, nodes)
-	for _, id := range some {
+func allBut(nodes int, excluded ...sim.NodeID) []sim.NodeID {
+	isExcluded := make([]bool, nodes)
+	for _, id := range excluded {
 		if !IsRole(id) {
-			among[id] = true
+			isExcluded[id] = true
 		}
 	}
 	rest := make([]sim.NodeID, 0, nodes)
 	for id := range sim.NodeID(nodes) {
-		if !among[id] {
+		if !isExcluded[id] {
 			rest = append(rest, id)
 		}
 	}

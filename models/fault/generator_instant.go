@@ -32,7 +32,8 @@ func (l ClockSteps) Validate(nodes int) error {
 // Outages yields each node's steps.
 func (l ClockSteps) Outages(w Window) iter.Seq[Outage] {
 	return instantOutages(w, l.Nodes, l.Every, func(node sim.NodeID, r *sim.Rand) sim.Action {
-		return sim.StepClock{Node: node, By: atLeast1ns(time.Duration(min(math.Round(l.By.Sample(r)), maxStep)))}
+		step := time.Duration(min(math.Round(l.By.Sample(r)), maxStep))
+		return sim.StepClock{Node: node, By: atLeast1ns(step)}
 	})
 }
 
@@ -130,9 +131,9 @@ func (l WallSteps) label() string { return cmp.Or(l.Name, "wall-step") }
 func instantOutages(w Window, nodes []sim.NodeID, every dist.Dist, action func(sim.NodeID, *sim.Rand) sim.Action) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		for _, node := range w.targets(nodes) {
-			what := w.Rand(uint64(node), forDetails)
+			details := w.Rand(uint64(node), forDetails)
 			for s := range w.periods(every, nil, uint64(node)) {
-				if !yield(Outage{From: s.from, To: s.to, Action: action(node, &what)}) {
+				if !yield(Outage{From: s.from, To: s.to, Action: action(node, &details)}) {
 					return
 				}
 			}

@@ -85,13 +85,14 @@ func (l Mix) forNodes(nodes int) Mix {
 func (l Mix) Outages(w Window) iter.Seq[Outage] {
 	l = l.forNodes(w.Nodes)
 	return func(yield func(Outage) bool) {
-		shares, slowUntil := l.shares(w), map[sim.NodeID]sim.Time{}
+		shares := l.shares(w)
+		slowUntil := map[sim.NodeID]sim.Time{} // when the latest slow-disk fault of each node ends
 		for s := range w.periods(l.Up, nil, allNodes) {
 			r := w.Rand(allNodes, forDetails, uint64(s.k))
-			lasts := w.Rand(allNodes, forDown, uint64(s.k))
-			to := min(s.from.Add(atLeast1ns(dist.Duration(l.Down, &lasts))), sim.Never-1)
+			downs := w.Rand(allNodes, forDown, uint64(s.k))
+			to := sampleRepair(s.from, l.Down, &downs)
 			share := pick(shares, &r)
-			x := injection{share.Kind, r.IntN(share.Effects + 1), share.Degree}
+			x := injection{kind: share.Kind, effects: r.IntN(share.Effects + 1), degree: share.Degree}
 			targets := l.sampleTargets(w, share.Kind, &r)
 			if l.slowOnce && share.Kind == DiskSlow {
 				if s.from < slowUntil[targets[0]] {
@@ -123,14 +124,14 @@ func (l Mix) shares(w Window) []Share {
 		return l.Kinds
 	}
 	r := w.Rand(allNodes, forSwarm)
-	one := r.IntN(len(l.Kinds))
-	var in []Share
+	alwaysKept := r.IntN(len(l.Kinds))
+	var kept []Share
 	for i, s := range l.Kinds {
-		if r.Bool(0.5) || i == one {
-			in = append(in, s)
+		if r.Bool(0.5) || i == alwaysKept {
+			kept = append(kept, s)
 		}
 	}
-	return in
+	return kept
 }
 
 // pick returns one of the fault kinds at random, with probability proportional to its weight.

@@ -97,12 +97,12 @@ func (l Partitions) shapes() []Shape {
 // removing a node keeps the order of the others.
 func (w Window) shuffled(k int) []sim.NodeID {
 	ids := allBut(w.Nodes)
-	place := make([]uint64, len(ids))
-	for i := range place {
+	sortKeys := make([]uint64, len(ids))
+	for i := range sortKeys {
 		r := w.Rand(allNodes, forDetails, uint64(k), uint64(i))
-		place[i] = r.Uint64()
+		sortKeys[i] = r.Uint64()
 	}
-	slices.SortStableFunc(ids, func(a, b sim.NodeID) int { return cmp.Compare(place[a], place[b]) })
+	slices.SortStableFunc(ids, func(a, b sim.NodeID) int { return cmp.Compare(sortKeys[a], sortKeys[b]) })
 	return ids
 }
 

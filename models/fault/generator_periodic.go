@@ -55,38 +55,38 @@ func (l Every) label() string { return labelOf(l.Law) }
 // sampleOffsets samples each node's offset within the period. If all outages fit without overlap, each node gets a random slice
 // of the period and a random offset within that slice.
 func (w Window) sampleOffsets(l Law) map[uint64]time.Duration {
-	entities, lasts := w.periodicEntities(l)
-	part := w.period / time.Duration(len(entities))
-	phases := make(map[uint64]time.Duration, len(entities))
-	if part <= lasts || w.sharesStreams {
+	entities, meanOutage := w.periodicEntities(l)
+	slot := w.period / time.Duration(len(entities))
+	offsets := make(map[uint64]time.Duration, len(entities))
+	if slot <= meanOutage || w.sharesStreams {
 		for _, e := range entities {
 			r := w.Rand(e, forUp)
-			phases[e] = time.Duration(r.Uint64N(uint64(w.period)))
+			offsets[e] = time.Duration(r.Uint64N(uint64(w.period)))
 		}
-		return phases
+		return offsets
 	}
 	sortKeys := make(map[uint64]uint64, len(entities))
 	for _, e := range entities {
 		r := w.Rand(e, forUp)
 		sortKeys[e] = r.Uint64()
-		phases[e] = time.Duration(r.Uint64N(uint64(part - lasts)))
+		offsets[e] = time.Duration(r.Uint64N(uint64(slot - meanOutage)))
 	}
 	sort.SliceStable(entities, func(i, j int) bool { return sortKeys[entities[i]] < sortKeys[entities[j]] })
 	for i, e := range entities {
-		phases[e] += time.Duration(i) * part
+		offsets[e] += time.Duration(i) * slot
 	}
-	return phases
+	return offsets
 }
 
 // periodicEntities returns the IDs of the nodes that need their own offset within the period, and the mean length of an outage.
 // A network-wide generator has the single ID everybody.
-func (w Window) periodicEntities(l Law) (entities []uint64, lasts time.Duration) {
+func (w Window) periodicEntities(l Law) (entities []uint64, meanOutage time.Duration) {
 	var nodes []sim.NodeID
 	switch l := l.(type) {
 	case Renewal:
 		nodes = w.targets(l.Nodes)
 		if l.Down != nil {
-			lasts = time.Duration(min(dist.Mean(l.Down), maxStep))
+			meanOutage = time.Duration(min(dist.Mean(l.Down), maxStep))
 		}
 	case WallSteps:
 		nodes = w.targets(l.Nodes)
@@ -96,14 +96,14 @@ func (w Window) periodicEntities(l Law) (entities []uint64, lasts time.Duration)
 		nodes = w.targets(l.Nodes)
 	case Lying:
 		nodes = w.targets(l.Nodes)
-		lasts = time.Duration(min(dist.Mean(l.Down), maxStep))
+		meanOutage = time.Duration(min(dist.Mean(l.Down), maxStep))
 	default:
 		return []uint64{allNodes}, 0 // a partition or a network disturbance
 	}
 	for _, id := range nodes {
 		entities = append(entities, uint64(id))
 	}
-	return entities, lasts
+	return entities, meanOutage
 }
 
 // nextTurn returns when a periodic fault next hits the entity (a node or the whole network): the first time after the last
@@ -113,7 +113,8 @@ func (w Window) nextTurn(entity uint64, last outagePeriod) sim.Time {
 	if last.k == 1 || last.to < first {
 		return first
 	}
-	return first.Add((last.to.Sub(first)/w.period + 1) * w.period)
+	periodsPassed := last.to.Sub(first) / w.period
+	return first.Add((periodsPassed + 1) * w.period)
 }
 
 // turns maps each node, or the whole network, to the offset within the period at which its periodic fault starts.

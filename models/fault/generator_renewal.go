@@ -63,12 +63,12 @@ func (l Renewal) Outages(w Window) iter.Seq[Outage] {
 	}
 	return func(yield func(Outage) bool) {
 		for _, node := range w.targets(l.Nodes) {
-			what := w.Rand(uint64(node), forDetails)
+			details := w.Rand(uint64(node), forDetails)
 			if !l.backUp(w, node, w.From, yield) {
 				return
 			}
 			for s := range w.periods(l.Up, l.Down, uint64(node)) {
-				act := l.action(w, node, s.k, &what)
+				act := l.action(w, node, s.k, &details)
 				if l.Kind == Stop {
 					s.to = sim.Never
 				}
@@ -84,8 +84,8 @@ func (l Renewal) Outages(w Window) iter.Seq[Outage] {
 }
 
 // action returns a node's k-th fault.
-func (l Renewal) action(w Window, node sim.NodeID, k int, what *sim.Rand) sim.Action {
-	return l.Kind.action(node, w.Nodes, w.faultName(node, k), what.IntN(l.Effects+1), l.Degree)
+func (l Renewal) action(w Window, node sim.NodeID, k int, details *sim.Rand) sim.Action {
+	return l.Kind.action(node, w.Nodes, w.faultName(node, k), details.IntN(l.Effects+1), l.Degree)
 }
 
 // backUp yields a backup of the node's disk if the kind is DiskOld. It returns false if yield returned false.

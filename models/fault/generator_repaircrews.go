@@ -29,7 +29,8 @@ func (l Renewal) outagesWithCrews(w Window) iter.Seq[Outage] {
 			if !yield(o) || !l.backUp(w, f.node, repaired, yield) {
 				return
 			}
-			f.at, f.k = repaired.Add(atLeast1ns(dist.Duration(l.Up, &f.ups))), f.k+1
+			f.at = repaired.Add(atLeast1ns(dist.Duration(l.Up, &f.ups)))
+			f.k++
 			heap.Fix(&queue.failures, 0)
 		}
 	}
@@ -48,7 +49,13 @@ func newRepairQueue(l Renewal, w Window) *repairQueue {
 		s.free[i] = w.From
 	}
 	for _, node := range w.targets(l.Nodes) {
-		f := failure{node: node, k: 1, ups: w.Rand(uint64(node), forUp), downs: w.Rand(uint64(node), forDown), details: w.Rand(uint64(node), forDetails)}
+		f := failure{
+			node:    node,
+			k:       1,
+			ups:     w.Rand(uint64(node), forUp),
+			downs:   w.Rand(uint64(node), forDown),
+			details: w.Rand(uint64(node), forDetails),
+		}
 		f.at = w.From.Add(atLeast1ns(dist.Duration(l.Up, &f.ups)))
 		s.failures = append(s.failures, f)
 	}
@@ -60,7 +67,7 @@ func newRepairQueue(l Renewal, w Window) *repairQueue {
 // time order, so service is first come, first served.
 func (s *repairQueue) repair(f *failure) sim.Time {
 	begun := max(f.at, s.free[0])
-	done := min(begun.Add(atLeast1ns(dist.Duration(s.renewal.Down, &f.downs))), sim.Never-1)
+	done := sampleRepair(begun, s.renewal.Down, &f.downs)
 	s.free[0] = done
 	heap.Fix(&s.free, 0)
 	return done

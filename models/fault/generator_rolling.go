@@ -61,13 +61,15 @@ func (l Rolling) batch() int { return max(l.Batch, 1) }
 // Outages yields the batches of each round.
 func (l Rolling) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
-		k := 0
+		x := injection{kind: l.Kind, degree: l.Degree}
+		k := 0 // numbers the batches of all rounds, so that each fault has its own name
 		for start := l.At; start < w.Until; start = start.Add(l.Every) {
 			at := start
 			for batch := range slices.Chunk(w.targets(l.Nodes), l.batch()) {
 				k++
-				for _, act := range (injection{kind: l.Kind, degree: l.Degree}).onGroup(w, batch, tagOf("", k)) {
-					if at >= w.From && at < w.Until && !yield(Outage{From: at, To: at.Add(l.For), Action: act}) {
+				isInWindow := at >= w.From && at < w.Until
+				for _, act := range x.onGroup(w, batch, tagOf("", k)) {
+					if isInWindow && !yield(Outage{From: at, To: at.Add(l.For), Action: act}) {
 						return
 					}
 				}

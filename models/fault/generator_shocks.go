@@ -53,7 +53,15 @@ func (l Shocks) Validate(nodes int) error {
 func (l Shocks) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		for i, s := range l.Groups {
-			g := group{key: uint64(i), tag: "g" + strconv.Itoa(i), nodes: s.Nodes, up: s.Up, down: s.Down, hit: s.Hit, injection: injection{kind: s.Kind, degree: s.Degree}}
+			g := group{
+				key:       uint64(i),
+				tag:       "g" + strconv.Itoa(i),
+				nodes:     s.Nodes,
+				up:        s.Up,
+				down:      s.Down,
+				hit:       s.Hit,
+				injection: injection{kind: s.Kind, degree: s.Degree},
+			}
 			if !g.outages(w, yield) {
 				return
 			}

@@ -36,7 +36,8 @@ func (l Trace) Outages(w Window) iter.Seq[Outage] {
 			if v.From >= w.Until || v.To <= w.From {
 				continue
 			}
-			o := Outage{From: max(v.From, w.From), To: v.To, Action: injection{kind: l.Kind, degree: l.Degree}.on(w, v.Node, k[v.Node])}
+			act := injection{kind: l.Kind, degree: l.Degree}.on(w, v.Node, k[v.Node])
+			o := Outage{From: max(v.From, w.From), To: v.To, Action: act}
 			if !yield(o) {
 				return
 			}

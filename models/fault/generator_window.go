@@ -95,7 +95,7 @@ func (w Window) periods(up, down dist.Dist, entity uint64) iter.Seq[outagePeriod
 			}
 			s.to = s.from
 			if down != nil {
-				s.to = min(s.from.Add(atLeast1ns(dist.Duration(down, &downs))), sim.Never-1)
+				s.to = sampleRepair(s.from, down, &downs)
 			}
 			if s.from >= w.Until || !yield(s) {
 				return
@@ -114,6 +114,13 @@ const (
 
 // allNodes takes the place of a node ID in the key of a random stream that is not tied to any one node.
 const allNodes = 1 << 32
+
+// sampleRepair returns when a repair that starts at start is done. The result is always before sim.Never, which would
+// mean a permanent fault that not even Model.Until ends.
+func sampleRepair(start sim.Time, down dist.Dist, r *sim.Rand) sim.Time {
+	end := start.Add(atLeast1ns(dist.Duration(down, r)))
+	return min(end, sim.Never-1)
+}
 
 // atLeast1ns rounds a duration up to 1 ns, so that time always advances.
 func atLeast1ns(d time.Duration) time.Duration { return max(d, 1) }

@@ -93,7 +93,8 @@ func (k Kind) action(node sim.NodeID, nodes int, name string, effects int, d Deg
 // actionOn returns the action that injects this kind of fault on d.node, in a world with the given number of nodes.
 func (f *Form) actionOn(d *arguments, nodes int) sim.Action {
 	if f.kind.isCut() {
-		d.From, d.To = []sim.NodeID{d.node}, allBut(nodes, d.node)
+		d.From = []sim.NodeID{d.node}
+		d.To = allBut(nodes, d.node)
 	}
 	return f.action(d)
 }

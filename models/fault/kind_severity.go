@@ -34,8 +34,18 @@ func (p *problems) degree(k Kind, d Degree, nodes int) {
 	for _, f := range []struct {
 		name string
 		set  bool
-	}{{"P", d.P != 0}, {"Max", d.Max != 0}, {"Peers", d.Peers != nil}, {"Factor", d.Factor != 0}, {"Work", d.Work != 0}, {"PPM", d.PPM != 0}, {"How", d.How != ""},
-		{"Grace", d.Grace != 0}, {"Version", d.Version != ""}, {"Action", d.Action != ""}} {
+	}{
+		{"P", d.P != 0},
+		{"Max", d.Max != 0},
+		{"Peers", d.Peers != nil},
+		{"Factor", d.Factor != 0},
+		{"Work", d.Work != 0},
+		{"PPM", d.PPM != 0},
+		{"How", d.How != ""},
+		{"Grace", d.Grace != 0},
+		{"Version", d.Version != ""},
+		{"Action", d.Action != ""},
+	} {
 		if f.set && !takes(f.name) {
 			p.add("Degree.%s is set, want zero for kind %v", f.name, k)
 		}

@@ -97,7 +97,8 @@ func (m Model) checkOutage(o Outage, nodes int) error {
 	if o.From < m.From || o.From >= m.Until {
 		p.add("From is %v, want %v or later, before %v", o.From, m.From, m.Until)
 	}
-	if o.To < o.From || o.To == o.From && o.Action != nil && Undo(o.Action) != nil {
+	isEmpty := o.To == o.From && o.Action != nil && isLasting(o.Action) // only an instantaneous fault may have no length
+	if o.To < o.From || isEmpty {
 		p.add("To is %v, want later than From, %v", o.To, o.From)
 	}
 	p.action("Action", o.Action, nodes)
@@ -142,7 +143,8 @@ func (m *modelRun) Next(_ sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim.Acti
 		if err != nil {
 			panic(err)
 		}
-		m.plan, m.drawn = plan, true
+		m.plan = plan
+		m.drawn = true
 	}
 	if m.next == len(m.plan) {
 		return 0, nil, false

@@ -16,7 +16,14 @@ import (
 func Chaos(until time.Duration, nodes []sim.NodeID) Model {
 	mean := dist.Exponential{Mean: float64(until) / 10}
 	return Model{Until: sim.Time(until), Laws: []Law{Mix{
-		Name: "chaos", Nodes: nodes, Up: mean, Down: mean, Swarm: true, fitting: true, slowOnce: true, Group: max(len(nodes)/2, 1),
+		Name:     "chaos",
+		Nodes:    nodes,
+		Up:       mean,
+		Down:     mean,
+		Swarm:    true,
+		fitting:  true,
+		slowOnce: true,
+		Group:    max(len(nodes)/2, 1),
 		Kinds: []Share{
 			{Kind: Crash, Weight: 3},
 			{Kind: Pause},

@@ -114,12 +114,12 @@ func (s *planBuilder) begin(o Outage) {
 			s.add(o.From, o.Action)
 		}
 	default:
-		_, later := o.Action.(sim.CrashDuring)
+		_, isMidway := o.Action.(sim.CrashDuring)
 		h.crash++
 		if !h.certainlyDown || changesDownNode(o.Action) {
 			s.add(o.From, o.Action)
 		}
-		h.certainlyDown = h.certainlyDown || !later
+		h.certainlyDown = h.certainlyDown || !isMidway
 	}
 }
 
@@ -131,12 +131,15 @@ func (s *planBuilder) end(o Outage) {
 		return
 	}
 	h := &s.stops[node]
-	if _, pause := o.Action.(sim.Pause); pause {
+	if isPause(o.Action) {
 		h.pause--
 		if h.pause == 0 {
 			s.add(o.To, sim.Resume{Node: node})
 		}
-	} else if h.crash--; h.crash == 0 {
+		return
+	}
+	h.crash--
+	if h.crash == 0 {
 		s.recover(o.To, node)
 	}
 }

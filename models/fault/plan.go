@@ -73,6 +73,6 @@ func isPause(a sim.Action) bool {
 }
 
 // without returns a copy of the plan that omits the actions that satisfy the predicate.
-func (p Plan) without(some func(sim.Action) bool) Plan {
-	return slices.DeleteFunc(slices.Clone(p), func(e sim.At) bool { return some(e.Action) })
+func (p Plan) without(omit func(sim.Action) bool) Plan {
+	return slices.DeleteFunc(slices.Clone(p), func(e sim.At) bool { return omit(e.Action) })
 }

@@ -84,7 +84,8 @@ func ParsePlan(text string) (Plan, error) {
 		}
 		e, err := parseEntry(s, line)
 		if err == nil && len(plan) > 0 && e.Time < plan[len(plan)-1].Time {
-			err = &SyntaxError{Line: line, Column: 1, Got: e.Time.String(), Want: "no earlier than the entry before it, at " + plan[len(plan)-1].Time.String()}
+			want := "no earlier than the entry before it, at " + plan[len(plan)-1].Time.String()
+			err = &SyntaxError{Line: line, Column: 1, Got: e.Time.String(), Want: want}
 		}
 		if err == nil && len(plan) == maxEntries {
 			return nil, errors.Join(append(errs, fmt.Errorf("fault: plan line %d: got more than %d entries, want at most that many", line, maxEntries))...)
@@ -139,7 +140,8 @@ func parseEntry(text string, line int) (sim.At, error) {
 		rest := p.Rest
 		e.Action = p.Action()
 		if p.Err == nil && len(p.Roles) > 0 {
-			e.Action = parseByRole(p, rest[:len(rest)-len(p.Rest)])
+			actionText := rest[:len(rest)-len(p.Rest)] // what p.Action has consumed
+			e.Action = parseByRole(p, actionText)
 		}
 	}
 	if p.Peek() != "" {

@@ -114,7 +114,8 @@ func (t *aiming) Fire(v sim.View, e *sim.Event) sim.Action {
 		if !t.watched[i].enters(t.Window, v, e, t.selects) {
 			return nil
 		}
-		t.target, t.left = e.Node, t.Steps
+		t.target = e.Node
+		t.left = t.Steps
 	case e.Node == t.target && isStep(e.Kind):
 		t.left--
 	}
@@ -136,16 +137,22 @@ type aimedHit struct {
 }
 
 func (h aimedHit) Apply(c *sim.Control) {
-	switch {
-	case c.Now() > h.deadline:
-	case !c.Up(h.node), h.Window == UnsyncedSend && h.Steps == 0 && c.Unsynced(h.node) == 0:
-		h.arm(c, h.deadline) // another fault came first, or the window has closed
-	default:
-		crash := sim.Crash{Node: h.node}
-		c.RecordAction(h.node, sim.Picked{By: h.AimedCrash, Action: crash})
-		crash.Apply(c)
-		c.Later(h.end(c.Now()), sim.Recover(crash))
+	if c.Now() > h.deadline {
+		return
 	}
+	if !c.Up(h.node) { // another fault came first, so wait for the next window
+		h.arm(c, h.deadline)
+		return
+	}
+	needsUnsyncedWrite := h.Window == UnsyncedSend && h.Steps == 0
+	if needsUnsyncedWrite && c.Unsynced(h.node) == 0 { // the window has already closed
+		h.arm(c, h.deadline)
+		return
+	}
+	crash := sim.Crash{Node: h.node}
+	c.RecordAction(h.node, sim.Picked{By: h.AimedCrash, Action: crash})
+	crash.Apply(c)
+	c.Later(h.end(c.Now()), sim.Recover(crash))
 }
 
 // parseAimedCrash parses an AimedCrash.

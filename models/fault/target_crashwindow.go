@@ -69,7 +69,8 @@ func (n *watchedNode) enters(w CrashWindow, v sim.View, e *sim.Event, selects fu
 	}
 	switch {
 	case w == UnsyncedSend && e.Kind == sim.Send && e.To != e.From:
-		n.sent, n.sentStep = e.Value, v.Events()
+		n.sent = e.Value
+		n.sentStep = v.Events()
 		return v.Unsynced(e.Node) > 0 && selects(classHash(typeName(e.Value), keyStem(n.key)))
 	case w == UnsyncedSend && e.Kind == sim.Persist: // the handler sent first and wrote afterward
 		return n.sentStep == v.Events() && selects(classHash(typeName(n.sent), keyStem(n.key), "sent first"))

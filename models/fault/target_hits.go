@@ -39,11 +39,11 @@ type hit struct {
 
 // plan returns the fault, and its repair if it has one.
 func (x hit) plan() Plan {
-	did := Plan{{Time: x.at, Action: x.act}}
+	actual := Plan{{Time: x.at, Action: x.act}}
 	if undo := Undo(x.act); undo != nil && x.end < sim.Never {
-		did = append(did, sim.At{Time: x.end, Action: undo})
+		actual = append(actual, sim.At{Time: x.end, Action: undo})
 	}
-	return did
+	return actual
 }
 
 // Wants reports whether the observer needs events of kind k.
@@ -53,22 +53,28 @@ func (h *Hits) Wants(k sim.Kind) bool { return k == sim.Custom }
 func (h *Hits) Observe(e *sim.Event) {
 	picked, _ := e.Action().(sim.Picked)
 	if planned, ok := picked.By.(deferred); ok {
-		h.hits = append(h.hits, hit{picked.By.String(), e.Time, picked.Action, planned.end(e.Time), targetsRole(picked.By)})
+		h.hits = append(h.hits, hit{
+			entry:    picked.By.String(),
+			at:       e.Time,
+			act:      picked.Action,
+			end:      planned.end(e.Time),
+			isByRole: targetsRole(picked.By),
+		})
 	}
 }
 
 // Of returns a function that maps each [ByRole] entry of a plan to the action that it performed and its time. Call the
 // function in plan order. It returns false for an entry that hit no node.
 func (h *Hits) Of() func(e sim.At) (sim.At, bool) {
-	left := slices.Clone(h.hits)
+	unmatched := slices.Clone(h.hits)
 	return func(e sim.At) (sim.At, bool) {
-		i := slices.IndexFunc(left, func(x hit) bool { return x.at >= e.Time && x.entry == e.Action.String() })
+		i := slices.IndexFunc(unmatched, func(x hit) bool { return x.at >= e.Time && x.entry == e.Action.String() })
 		if i < 0 {
 			return sim.At{}, false
 		}
-		did := sim.At{Time: left[i].at, Action: left[i].act}
-		left = slices.Delete(left, i, i+1)
-		return did, true
+		actual := sim.At{Time: unmatched[i].at, Action: unmatched[i].act}
+		unmatched = slices.Delete(unmatched, i, i+1)
+		return actual, true
 	}
 }
 
@@ -78,22 +84,22 @@ func (h *Hits) Plan(p Plan) Plan {
 	if !p.PicksTargets() {
 		return p
 	}
-	var did Plan
+	var actual Plan
 	for _, x := range h.hits {
-		did = append(did, x.plan()...)
+		actual = append(actual, x.plan()...)
 	}
-	return Merge(p.without(isDeferred), did)
+	return Merge(p.without(isDeferred), actual)
 }
 
 // Text returns the plan as text, with a comment on each role-targeted fault that says which node it hit.
 func (h *Hits) Text(p Plan) string {
 	var b strings.Builder
-	of := h.Of()
+	hitOf := h.Of()
 	for _, e := range p {
 		b.WriteString(Line(e))
 		if isDeferred(e.Action) {
-			if did, ok := of(e); ok {
-				b.WriteString("  # " + Line(did))
+			if actual, ok := hitOf(e); ok {
+				b.WriteString("  # " + Line(actual))
 			} else {
 				b.WriteString("  # nobody")
 			}
@@ -106,10 +112,10 @@ func (h *Hits) Text(p Plan) string {
 // Notes returns a warning for each fault that had not happened by now because no node had its role.
 func (h *Hits) Notes(p Plan, now sim.Time) []string {
 	var notes []string
-	of := h.Of()
+	hitOf := h.Of()
 	for _, e := range p {
-		if a, is := e.Action.(ByRole); is {
-			if _, ok := of(e); !ok && a.Waits() && e.Time <= now {
+		if a, isByRole := e.Action.(ByRole); isByRole {
+			if _, ok := hitOf(e); !ok && a.Waits() && e.Time <= now {
 				notes = append(notes, fmt.Sprintf("%q never happened: no node had the role from that time on", Line(e)))
 			}
 		}

@@ -42,13 +42,14 @@ func Named(a sim.Action, roles []string) sim.Action {
 		return name
 	})
 	hasRole := false
-	text := sim.ActionFormat{Names: func(id sim.NodeID) string {
+	nameOf := func(id sim.NodeID) string {
 		if i := int(id - actions.FirstRole); i >= 0 && i < len(roles) {
 			hasRole = true
 			return roles[i]
 		}
 		return id.String()
-	}}.Text(named)
+	}
+	text := sim.ActionFormat{Names: nameOf}.Text(named)
 	if !hasRole {
 		return a
 	}
@@ -89,7 +90,7 @@ const badText = `Text is %q, want an action in ParsePlan syntax with a role, suc
 func (a ByRole) parse() (*seeking, bool) {
 	template, roles := actions.Parse(a.Text)
 	unchanged := func(act sim.Action) sim.Action { return act }
-	return &seeking{a, template, roles, unchanged}, len(roles) > 0
+	return &seeking{ByRole: a, template: template, roles: roles, wrap: unchanged}, len(roles) > 0
 }
 
 // seeking is a ByRole action with its text parsed. If no node has a role yet, it is retried at every role change.
@@ -155,7 +156,8 @@ func (a ByRole) Roles() []string {
 func (a *seeking) holders(v sim.View) ([]sim.NodeID, bool) {
 	var holders []sim.NodeID
 	for _, role := range a.roles {
-		free := slices.DeleteFunc(v.Holders(role), func(id sim.NodeID) bool { return !a.canAffect(v, id) || slices.Contains(holders, id) })
+		isUnusable := func(id sim.NodeID) bool { return !a.canAffect(v, id) || slices.Contains(holders, id) }
+		free := slices.DeleteFunc(v.Holders(role), isUnusable)
 		if len(free) == 0 {
 			return nil, false
 		}

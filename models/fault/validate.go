@@ -119,7 +119,8 @@ func (p *problems) condition(field string, a sim.Condition, nodes int) {
 	if err := a.Validate(nodes); err != nil {
 		for line := range strings.SplitSeq(err.Error(), "\n") { // such as sim: Slow.Factor is 0, want ...
 			line = strings.TrimPrefix(line, "sim: ")
-			p.add("%s%s", field, line[max(strings.IndexAny(line, ". "), 0):])
+			typeEnd := max(strings.IndexAny(line, ". "), 0) // field takes the place of the type name
+			p.add("%s%s", field, line[typeEnd:])
 		}
 	}
 }
