@@ -45,8 +45,8 @@ func (a *Agenda) Ineffective(i int, latent bool, r *sim.Result) string {
 	return ""
 }
 
-// lastsLong reports whether a fault has a fixed time and covers at least a tenth of a run. A shorter partition may block
-// nothing by chance.
+// lastsLong reports whether a fault has a fixed time and covers at least a tenth of a run that ends at end. A shorter
+// partition may block no message just by chance.
 func (s *Spec) lastsLong(end sim.Time) bool {
 	if s.At == nil {
 		return false
@@ -66,6 +66,7 @@ type Endings struct{ scripted []ending }
 // An accepted request appears as a message from the node to itself.
 var refusable = Form{effectEvent: sim.Send, noEffect: "the node was down, or its process refused the request"}
 
+// ending is a scripted fault that may turn out to have no effect.
 type ending struct {
 	at         sim.Time
 	node       sim.NodeID // Nobody means any node
@@ -74,7 +75,8 @@ type ending struct {
 	tookEffect bool
 }
 
-// Endings returns an observer for the agenda's scripted faults that may have no effect.
+// Endings returns an observer that checks whether the agenda's scripted heals, recovers, resumes and operator requests
+// take effect.
 func (a *Agenda) Endings() *Endings {
 	x := &Endings{}
 	for i := range a.Faults {
@@ -84,13 +86,13 @@ func (a *Agenda) Endings() *Endings {
 			f = &refusable
 		}
 		isScheduled := s.At != nil && (a.Until <= 0 || *s.At < a.Until)
-		if f.noEffect == "" || !isScheduled {
+		if f.noEffect == "" || !isScheduled { // only the kinds that can miss have a noEffect text
 			continue
 		}
 		for _, act := range a.actions(i) {
 			node, _ := sim.Subject(act)
 			if IsRole(node) {
-				node = sim.Nobody
+				node = sim.Nobody // any node may have the role
 			}
 			line := Line(sim.At{Time: *s.At, Action: Named(act, s.Roles)})
 			x.scripted = append(x.scripted, ending{at: *s.At, node: node, form: f, line: line})
@@ -102,7 +104,8 @@ func (a *Agenda) Endings() *Endings {
 // Any reports whether there are any faults to observe.
 func (x *Endings) Any() bool { return len(x.scripted) > 0 }
 
-// Wants reports whether the observer needs events of kind k.
+// Wants reports whether the observer needs events of kind k. Sends are frequent, so it asks for them only if an
+// operator request is scripted.
 func (x *Endings) Wants(k sim.Kind) bool {
 	if k == sim.Send {
 		return slices.ContainsFunc(x.scripted, func(s ending) bool { return s.form.effectEvent == k })
@@ -110,14 +113,15 @@ func (x *Endings) Wants(k sim.Kind) bool {
 	return k == sim.Recovered || k == sim.Resumed || k == sim.CutHealed || k == sim.Custom
 }
 
-// Observe matches an event to the scripted fault that caused it.
+// Observe marks the scripted faults that an event confirms: those with the event's time and node, whose form expects
+// that kind of event.
 func (x *Endings) Observe(e *sim.Event) {
 	kind := e.Kind
 	if kind == sim.Send && e.From != e.To {
-		return
+		return // only a node's message to itself shows an accepted request
 	}
 	if e.Impairment.Ends() {
-		kind = sim.CutHealed
+		kind = sim.CutHealed // a heal also takes effect if it ends a fault other than a cut
 	}
 	for i := range x.scripted {
 		s := &x.scripted[i]

@@ -10,13 +10,13 @@ import (
 
 // This file keeps a node down or paused until the last cause ends, across the sources of an agenda. Within one Model, planOutages does so.
 
-// sourced is an entry of a plan, with its source.
+// sourced is an entry of a plan with its source: the scripted fault or the model that produced it.
 type sourced struct {
 	sim.At
 	source actions.Source
 }
 
-// fromSource returns the entries of a plan with one source.
+// fromSource labels each entry of a plan with the given source.
 func fromSource(source actions.Source, p Plan) []sourced {
 	entries := make([]sourced, len(p))
 	for i, e := range p {
@@ -25,8 +25,9 @@ func fromSource(source actions.Source, p Plan) []sourced {
 	return entries
 }
 
-// combine orders the entries like [Merge], and applies a budget like [Plan.Within]. It leaves out each repair of a node that
-// another source still keeps down or paused.
+// combine merges the entries of several sources into one plan in time order, and applies a budget like [Plan.Within].
+// Each crash or pause is a cause that keeps its node stopped. A repair is left out while another source still has a
+// cause on that node. Otherwise one fault's recovery would cut short another fault's outage.
 func (a *Agenda) combine(all []sourced, budget Budget) Plan {
 	slices.SortStableFunc(all, func(x, y sourced) int { return cmp.Compare(x.Time, y.Time) })
 
@@ -34,6 +35,7 @@ func (a *Agenda) combine(all []sourced, budget Budget) Plan {
 	var causes actions.Causes
 	faulty := newTracker(a.Nodes, budget)
 	for _, e := range all {
+		// due is what to do in place of e: usually its action, or nothing for a repair that comes too early.
 		after, due := causes.After(e.source, e.Action)
 		for _, action := range due {
 			if admitted, ok := faulty.admit(sim.At{Time: e.Time, Action: action}); ok {
@@ -47,7 +49,8 @@ func (a *Agenda) combine(all []sourced, budget Budget) Plan {
 	return plan
 }
 
-// sourceOf returns the source of a.Faults[i].
+// sourceOf returns the source of a.Faults[i]. Each fault is its own source, whose repairs end only its own crashes and
+// pauses. An explicit recover or resume comes from the operator, and ends those of all sources.
 func (a *Agenda) sourceOf(i int) actions.Source {
 	if kind := a.Faults[i].Kind; kind == "recover" || kind == "resume" {
 		return actions.Operator
@@ -79,6 +82,8 @@ func (a *Agenda) Schedule(p Plan) sim.Schedule {
 	explicit := a.explicitRepairs()
 	schedule := slices.Clone(p).Schedule()
 	for i, e := range p {
+		// Each action is labeled with its source, so that the run can count the causes on each node. Explicit repairs
+		// come from the operator, each fault on a role is a source of its own, and the rest share one.
 		role, isByRole := e.Action.(ByRole)
 		source := fixedNodes
 		switch {
@@ -103,18 +108,23 @@ type countedRole struct {
 	source actions.Source
 }
 
+// Apply applies the fault like ByRole.Apply, but labels the fault and its repair with the source. The repair then takes
+// effect only if no other source still keeps the node down or paused.
 func (a countedRole) Apply(c *sim.Control) {
 	s := a.mustParse()
 	s.wrap = func(act sim.Action) sim.Action { return actions.Counted{Action: act, Source: a.source} }
 	s.Apply(c)
 }
 
-// Happened is like [Hits.Plan], for a run of [Agenda.Schedule].
+// Happened returns the plan as it actually happened in a run of [Agenda.Schedule], with roles replaced by the nodes
+// that h saw being hit. Unlike [Hits.Plan], it leaves out the repairs that had no effect because another fault still
+// kept the node stopped.
 func (a *Agenda) Happened(h *Hits, p Plan) Plan {
 	if a.EndTogether || !p.PicksTargets() {
 		return h.Plan(p)
 	}
 	explicit := a.explicitRepairs()
+	// Give each entry the source that Schedule gave it, and resolve the overlaps as the run did.
 	var all []sourced
 	for _, e := range p.without(isDeferred) {
 		source := fixedNodes
@@ -126,9 +136,9 @@ func (a *Agenda) Happened(h *Hits, p Plan) Plan {
 	var aimed Plan
 	for i, x := range h.hits {
 		switch {
-		case !x.isByRole: // a search adds aimed crashes, and the run does not count them
+		case !x.isByRole: // an AimedCrash, which the run does not count as a cause
 			aimed = append(aimed, x.plan()...)
-		case actions.EndsCause(x.act):
+		case actions.EndsCause(x.act): // a recover or resume by role
 			all = append(all, fromSource(actions.Operator, x.plan())...)
 		default:
 			all = append(all, fromSource(fixedNodes+1+actions.Source(i), x.plan())...)

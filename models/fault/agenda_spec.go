@@ -39,8 +39,8 @@ type Spec struct {
 	Together      bool   // a recurring fault hits all Nodes at the same times
 }
 
-// withDefaults returns the spec with the default severity of its kind: errors fails every request unless P is set. An
-// upgrade restarts its node at once unless it has a duration.
+// withDefaults returns the spec with the defaults of its kind. The kind errors fails every request unless P is set. A
+// kind that sends SIGTERM gets DefaultGrace. An upgrade restarts its node at once unless it has a duration.
 func (s *Spec) withDefaults() Spec {
 	full := *s
 	if s.Kind == Errors.String() && s.P == 0 {
@@ -53,7 +53,8 @@ func (s *Spec) withDefaults() Spec {
 	if f.kind == Upgrade && s.For == nil && s.Down == nil {
 		full.For = new(time.Duration(0))
 	}
-	// Generators and faults by role have no outages of length 0.
+	// A generator cannot yield an outage of length 0, and ByRole reads 0 as forever. So "at once" becomes 1 ns
+	// (TestUpgradeWithoutADurationEndsHoweverItIsTimed).
 	if f.Signals() && full.For != nil && (s.At == nil || len(s.Roles) > 0) {
 		full.For = new(max(*full.For, time.Nanosecond))
 	}

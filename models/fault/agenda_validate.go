@@ -23,10 +23,11 @@ type specChecker struct {
 	*Spec
 	form   *Form
 	nodes  int
-	hasKey func(key string) bool
+	hasKey func(key string) bool // reports whether the key was written, even with a zero value
 	wrongs []Wrong
 }
 
+// reject records an error at a key. An empty got stands for the value of the key.
 func (c *specChecker) reject(key, got, want string) {
 	c.wrongs = append(c.wrongs, Wrong{Key: key, Got: got, Want: want})
 }
@@ -68,7 +69,7 @@ func (a *Agenda) Validate() error {
 	return errors.Join(errs...)
 }
 
-// has reports whether the field for a key is nonzero.
+// has reports whether the field for a scenario key is nonzero. The keys node and nodes share one field.
 func (s *Spec) has(key string) bool {
 	switch key {
 	case "node":
@@ -96,7 +97,7 @@ var fields = func() map[string][]int {
 
 // keys reports an error for each key that this kind of fault does not accept but another kind does.
 func (c *specChecker) keys() {
-	seen := map[string]bool{}
+	seen := map[string]bool{} // many kinds share a key, which must be reported once
 	for i := range forms {
 		for _, key := range forms[i].Takes {
 			if !seen[key] && !c.form.takes(key) && c.hasKey(key) {
@@ -133,7 +134,7 @@ func (c *specChecker) timing() {
 		c.reject("at", "nothing", "a start time, such as 1s (or the distributions up and down for a recurring fault)")
 	case !at && !canRecur:
 		c.reject("at", "nothing", "a start time, such as 1s")
-	case up && !down && hasRepair && c.form.kind != Upgrade:
+	case up && !down && hasRepair && c.form.kind != Upgrade: // an upgrade needs no time to repair
 		c.reject("down", "nothing", "the distribution of the time to repair")
 	case !up && down:
 		c.reject("up", "nothing", "the distribution of the time to failure")
@@ -163,13 +164,14 @@ func (c *specChecker) rejectKeys(what, want string, keys ...string) {
 	}
 }
 
-// periodic validates the period and duration of a periodic fault.
+// periodic validates the period and duration of a fault with the key every. hasRepair says whether faults of its kind
+// have a duration.
 func (c *specChecker) periodic(hasRepair bool) {
 	switch {
 	case *c.Every == 0:
 		c.reject("every", "", "more than 0s")
-	case !hasRepair:
-	case c.form.kind == Upgrade && !c.hasKey("for") && !c.hasKey("down"):
+	case !hasRepair: // an instantaneous fault needs no duration
+	case c.form.kind == Upgrade && !c.hasKey("for") && !c.hasKey("down"): // an upgrade restarts its node at once
 	case !c.hasKey("for") && !c.hasKey("down"):
 		c.reject("for", "nothing", "the duration of each fault, such as 2s (or down, a distribution of it)")
 	case c.hasKey("for") && c.hasKey("down"):
@@ -186,9 +188,9 @@ func (c *specChecker) targets(a *Agenda) {
 		c.reject("nodes", "node and nodes", "one of them")
 	}
 	switch {
-	case c.form.takes("to") && c.form.takes("nodes"):
+	case c.form.takes("to") && c.form.takes("nodes"): // a partition
 		c.sides(a, hasNodes)
-	case c.form.takes("nodes") && !hasNodes && !c.recurs() && !c.hasKey("trace"):
+	case c.form.takes("nodes") && !hasNodes && !c.recurs() && !c.hasKey("trace"): // a recurring fault hits all nodes by default
 		c.reject("node", "nothing", "the target node, such as 0 (or nodes, a list)")
 	}
 	targetsFirstNode := !hasNodes || len(c.Nodes) == 1 && c.Nodes[0] == 0
@@ -197,7 +199,8 @@ func (c *specChecker) targets(a *Agenda) {
 	}
 }
 
-// sides validates the two sides of a partition.
+// sides validates the two sides of a partition. They are given by from and to, or by nodes, with the rest as the other
+// side. A recurring partition may give neither, and then has random sides.
 func (c *specChecker) sides(a *Agenda, hasNodes bool) {
 	from, to := len(c.From) > 0, len(c.To) > 0
 	switch {
@@ -267,7 +270,8 @@ func (c *specChecker) severity() {
 	}
 }
 
-// namesNodeFrom reports whether the fault names a node numbered first or higher.
+// namesNodeFrom reports whether the fault names a node numbered first or higher. With the number of nodes as first, it
+// reports whether the fault names a client.
 func (s *Spec) namesNodeFrom(first int) bool {
 	beyond := func(id sim.NodeID) bool { return int(id) >= first && !IsRole(id) }
 	return slices.ContainsFunc(slices.Concat(s.Nodes, s.From, s.To, s.Peers), beyond) ||

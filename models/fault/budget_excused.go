@@ -17,6 +17,8 @@ func (b Budget) Excused(p Plan, nodes int, until sim.Time) Spans {
 	return excused(p.Troubles(nodes, until, b.Of).withSettleTime(b), nodes, b.F, until)
 }
 
+// excused returns the periods before until in which more than f nodes are faulty, given the periods in which each node
+// is.
 func excused(faults Intervals, nodes, f int, until sim.Time) Spans {
 	return faults.Outages(nodes, until, func(healthy []bool) bool {
 		faulty := 0
@@ -29,13 +31,14 @@ func excused(faults Intervals, nodes, f int, until sim.Time) Spans {
 	})
 }
 
-// withSettleTime extends each interval by b.Settle, the time allowed for a node to catch up.
+// withSettleTime extends each interval by b.Settle, the time allowed for a node to catch up. It merges a node's
+// intervals that then overlap or touch.
 func (v Intervals) withSettleTime(b Budget) Intervals {
 	if b.Settle == 0 {
 		return v
 	}
 	var longer Intervals
-	last := make(map[sim.NodeID]int)
+	last := make(map[sim.NodeID]int) // the index in longer of each node's latest interval
 	for _, a := range v {
 		a.To = a.To.Add(b.Settle)
 		if k, ok := last[a.Node]; ok && a.From <= longer[k].To {

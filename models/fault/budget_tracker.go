@@ -9,7 +9,7 @@ import (
 // census counts each node's active faults and enforces a budget.
 type census struct {
 	budget       Budget
-	faults       []int
+	faults       []int        // the number of active faults on each node
 	settledAt    []sim.Time   // when each healthy node stops counting against the budget; see Budget.Settle
 	changed      []sim.NodeID // the nodes that became faulty or healthy since the list was last cleared
 	roleExpiries []sim.Time   // expiry times of the faults that target a role, whose node is not known in advance
@@ -19,13 +19,17 @@ func newCensus(nodes int, b Budget) census {
 	return census{budget: b, faults: make([]int, nodes), settledAt: make([]sim.Time, nodes)}
 }
 
+// hasNode reports whether the census covers a node. Clients and role placeholders lie outside, and never count.
 func (c *census) hasNode(node sim.NodeID) bool { return node >= 0 && int(node) < len(c.faults) }
 
+// isCounted reports whether a node counts against the budget: it is faulty, or it recovered less than Budget.Settle ago
+// and may still be catching up (TestSettling).
 func (c *census) isCounted(node sim.NodeID, now sim.Time) bool {
 	return c.faults[node] > 0 || now < c.settledAt[node]
 }
 
-// count returns the number of nodes that are faulty or recovered less than Budget.Settle ago.
+// count returns how much of the budget is in use: the nodes that are faulty or recovered less than Budget.Settle ago,
+// plus the unknown nodes that faults on roles may have hit.
 func (c *census) count(now sim.Time) int {
 	n := 0
 	for node := range c.faults {
@@ -41,9 +45,8 @@ func (c *census) count(now sim.Time) int {
 	return n
 }
 
-// admitRole reports whether the budget allows a role-targeted fault, whichever nodes it hits, and counts it if so. With
-// a limited budget, the returned action gets a deadline, so that waiting for the role cannot push it into a period
-// reserved for other faults.
+// admitRole reports whether the budget allows a fault on a role, and counts it if so. Its targets are not known yet, so
+// it assumes the worst: that they are all healthy now. It returns the action to use.
 func (c *census) admitRole(a ByRole, now sim.Time) (ByRole, bool) {
 	added := 0
 	if c.budget.F > 0 {
@@ -59,6 +62,8 @@ func (c *census) admitRole(a ByRole, now sim.Time) (ByRole, bool) {
 	for range added {
 		c.roleExpiries = append(c.roleExpiries, end.Add(c.budget.Settle))
 	}
+	// The budget is reserved only until end. Without a deadline, a fault that has to wait for its role would last
+	// beyond that, and could exceed the budget (TestByRoleWithinABudget).
 	if end < sim.Never {
 		a.Until = end
 	}
@@ -80,6 +85,7 @@ func (c *census) admits(targets []sim.NodeID, now sim.Time) bool {
 	return added == 0 || c.count(now)+added <= c.budget.F
 }
 
+// add counts one more active fault on each of the targets.
 func (c *census) add(targets ...sim.NodeID) {
 	for _, node := range targets {
 		if !c.hasNode(node) {
@@ -92,6 +98,7 @@ func (c *census) add(targets ...sim.NodeID) {
 	}
 }
 
+// remove counts one active fault less on each of the targets. A node whose last fault ends starts to settle.
 func (c *census) remove(now sim.Time, targets ...sim.NodeID) {
 	for _, node := range targets {
 		if !c.hasNode(node) {
@@ -120,6 +127,7 @@ type repair struct {
 	isHeal bool
 }
 
+// repairOf returns a comparable key for an action that ends faults.
 func repairOf(a sim.Action) repair {
 	_, isHeal := a.(sim.Heal)
 	return repair{a.String(), isHeal}
@@ -139,7 +147,7 @@ func newTracker(nodes int, b Budget) *tracker {
 func (p *tracker) apply(e sim.At) {
 	switch a := e.Action.(type) {
 	case sim.Pause:
-		if p.hasNode(a.Node) && !p.certainlyDown[a.Node] {
+		if p.hasNode(a.Node) && !p.certainlyDown[a.Node] { // a crashed node cannot be paused
 			p.set(p.paused, a.Node, true, e.Time)
 		}
 	case sim.Resume:
@@ -151,12 +159,12 @@ func (p *tracker) apply(e sim.At) {
 		}
 	case sim.Heal:
 		p.heal(a, e.Time)
-	default:
+	default: // a crash, the start of another lasting fault, or the end of one
 		if node, ok := stoppedNode(a); ok {
 			p.crash(node, e)
 			return
 		}
-		p.end(repairOf(a), e.Time)
+		p.end(repairOf(a), e.Time) // does nothing unless a undoes an active fault
 		if undo := Undo(a); undo != nil {
 			p.begin(repairOf(undo), p.budget.Of.affected(a))
 		}
@@ -186,6 +194,7 @@ func (p *tracker) crash(node sim.NodeID, e sim.At) {
 	}
 }
 
+// begin counts a lasting fault on the targets, until the repair by is applied.
 func (p *tracker) begin(by repair, targets []sim.NodeID) {
 	if len(targets) > 0 {
 		p.lasting[by] = append(p.lasting[by], targets)
@@ -199,13 +208,14 @@ func (p *tracker) heal(h sim.Heal, now sim.Time) {
 		p.end(repairOf(h), now)
 		return
 	}
-	for by := range p.lasting { //det:ok what is dropped is counted only
+	for by := range p.lasting { //det:ok the order does not matter, since ending a fault only lowers counts
 		if by.isHeal {
 			p.end(by, now)
 		}
 	}
 }
 
+// end ends all lasting faults that the repair by undoes.
 func (p *tracker) end(by repair, now sim.Time) {
 	for _, targets := range p.lasting[by] {
 		p.remove(now, targets...)

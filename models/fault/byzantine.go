@@ -45,13 +45,14 @@ func falsify(p *sim.Packet, r *sim.Rand) sim.Message {
 	return p.Message
 }
 
+// flip returns w with one random bit of one random word inverted.
 func flip(w sim.Words, r *sim.Rand) sim.Words {
 	words := [...]*uint64{&w.A, &w.B, &w.C}
 	*words[r.IntN(len(words))] ^= 1 << r.IntN(64)
 	return w
 }
 
-// tell appends the falsified message.
+// tell appends the falsified message to dst, unless f suppresses the message. A nil f means falsify.
 func (f Falsehood) tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	if f == nil {
 		f = falsify
@@ -153,6 +154,7 @@ func (l Lies) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	return dst
 }
 
+// probability checks the field P of the named liar.
 func probability(liar string, x float64) error {
 	if x >= 0 && x <= 1 {
 		return nil

@@ -21,7 +21,7 @@ func (c Chain) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 			first := len(next)
 			next = l.Tell(next, &q, r)
 			for i := first; i < len(next); i++ {
-				next[i].After += s.After
+				next[i].After += s.After // add the delay from the earlier liars
 			}
 		}
 		messages = next
@@ -32,7 +32,7 @@ func (c Chain) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 // AnyOf picks one of its liars uniformly at random for each message. List a liar several times to give it more weight.
 type AnyOf []sim.Liar
 
-// Tell passes the message to one of the liars.
+// Tell passes the message to one of the liars, at random. The others that keep a history still get to record it.
 func (a AnyOf) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	chosen := r.IntN(len(a))
 	for i, l := range a {
@@ -52,6 +52,7 @@ func (c Chain) CloneLiar() sim.Liar { return Chain(cloneLiars(c)) }
 // CloneLiar clones the liars.
 func (a AnyOf) CloneLiar() sim.Liar { return AnyOf(cloneLiars(a)) }
 
+// cloneLiars copies a list of liars, and clones those that have state.
 func cloneLiars(list []sim.Liar) []sim.Liar {
 	list = slices.Clone(list)
 	for i, l := range list {

@@ -48,7 +48,7 @@ type link struct{ from, to sim.NodeID }
 
 // Tell replays an earlier message with probability P, if there is one.
 func (l *replayer) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
-	before := l.sent[link{p.From, p.To}]
+	before := l.sent[link{p.From, p.To}] // taken before hear, so that a message cannot replay itself
 	replay := r.Bool(l.P)
 	l.hear(p)
 	if replay && len(before) > 0 {
@@ -57,7 +57,8 @@ func (l *replayer) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	return appendOriginal(dst, p)
 }
 
-// hear adds the original message to the history.
+// hear adds the original message to its link's history, and drops the oldest if the history is full. It copies the
+// slice, which a clone of the liar may share.
 func (l *replayer) hear(p *sim.Packet) {
 	kept := l.sent[link{p.From, p.To}]
 	if len(kept) == l.Keep {

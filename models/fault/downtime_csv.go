@@ -117,13 +117,15 @@ type traceReader struct {
 	errs  []*TraceError
 }
 
+// reject records an error on the current line.
 func (r *traceReader) reject(column int, got, want string) { r.rejectAt(r.line, column, got, want) }
 
+// rejectAt records an error at a position, and shortens a long got.
 func (r *traceReader) rejectAt(line, column int, got, want string) {
 	r.errs = append(r.errs, &TraceError{line, column, spell.Clip(got, actions.MaxShown), want})
 }
 
-// err joins the errors in line order.
+// err joins the errors in line order, up to maxReported of them.
 func (r *traceReader) err() error {
 	sort.SliceStable(r.errs, func(i, j int) bool {
 		a, b := r.errs[i], r.errs[j]
@@ -154,16 +156,17 @@ func (r *traceReader) row(row sheet.Row) {
 		to = r.time(row, 2)
 	}
 	if to == from {
-		to++
+		to++ // an outage shorter than the log's resolution lasts 1 ns, so that the node still restarts
 	}
 	if len(r.errs) == earlierErrors && to <= from {
 		r.rejectAt(row.Cells[2].Line, row.Cells[2].Column, fmt.Sprintf("%v down from %v to %v", node, from, to), "an end that is later than the start")
 	}
-	if len(r.errs) == earlierErrors && to > 0 {
+	if len(r.errs) == earlierErrors && to > 0 { // an outage that ended before the run is ignored
 		r.rows = append(r.rows, Interval{node, max(from, 0), to})
 	}
 }
 
+// node parses a host name, or a node such as n2 or 2. It reports an error if there is no such node.
 func (r *traceReader) node(f sheet.Cell) sim.NodeID {
 	if i := slices.Index(r.hosts, f.Text); i >= 0 {
 		return sim.NodeID(i)
@@ -184,7 +187,7 @@ func (r *traceReader) node(f sheet.Cell) sim.NodeID {
 
 // time parses a time relative to the start of the run. A negative time is allowed only if the start's date is known.
 func (r *traceReader) time(row sheet.Row, column int) sim.Time {
-	row.Cells[column].Text, _, _ = strings.Cut(row.Cells[column].Text, "#")
+	row.Cells[column].Text, _, _ = strings.Cut(row.Cells[column].Text, "#") // drop a trailing comment
 	c := row.Cells[column]
 	d, wrong := r.table.When(row, column, r.zero)
 	switch {
@@ -199,7 +202,7 @@ func (r *traceReader) time(row sheet.Row, column int) sim.Time {
 // mergeOverlaps sorts the intervals and merges the overlapping intervals of each node.
 func mergeOverlaps(v Intervals) Intervals {
 	slices.SortStableFunc(v, compareIntervals)
-	last := map[sim.NodeID]int{}
+	last := map[sim.NodeID]int{} // the index in all of each node's latest interval
 	var all Intervals
 	for _, a := range v {
 		if i, ok := last[a.Node]; ok && a.From < all[i].To {

@@ -30,7 +30,7 @@ type Intervals []Interval
 // node is accepted.
 func (v Intervals) Validate(nodes int) error {
 	var errs []error
-	last := make(map[sim.NodeID]int)
+	last := make(map[sim.NodeID]int) // the index of each node's latest interval
 	for i, a := range v {
 		bad := func(format string, args ...any) {
 			errs = append(errs, fmt.Errorf("fault: Intervals[%d].%s", i, fmt.Sprintf(format, args...)))
@@ -55,6 +55,7 @@ func (v Intervals) Validate(nodes int) error {
 	return errors.Join(errs...)
 }
 
+// formatNodeRange describes the valid nodes for an error message. If nodes is 0, there is no upper limit.
 func formatNodeRange(nodes int) string {
 	if nodes == 0 {
 		return "n0 or more"
@@ -98,7 +99,7 @@ func (v Intervals) Outages(nodes int, until sim.Time, works func(up []bool) bool
 		up[i] = true
 	}
 	var outages Spans
-	since, isWorking := sim.Time(0), works(up)
+	since, isWorking := sim.Time(0), works(up) // the state of the system, and when it was last evaluated
 	changes := v.changes()
 	for i, c := range changes {
 		if c.at >= until {
@@ -108,7 +109,7 @@ func (v Intervals) Outages(nodes int, until sim.Time, works func(up []bool) bool
 			up[c.node] = c.up
 		}
 		if i+1 < len(changes) && changes[i+1].at == c.at {
-			continue
+			continue // apply all changes of one instant before evaluating the system
 		}
 		if !isWorking {
 			outages = outages.append(Span{From: since, To: c.at})
@@ -129,7 +130,8 @@ type change struct {
 	up   bool
 }
 
-// changes returns all changes in time order. At equal times, recoveries come first.
+// changes returns all changes in time order. At equal times, recoveries come first, so that a node whose intervals
+// touch stays down.
 func (v Intervals) changes() []change {
 	list := make([]change, 0, 2*len(v))
 	for _, a := range v {

@@ -18,6 +18,7 @@ func (p Plan) Intervals(nodes int, until sim.Time) Intervals {
 	var list Intervals
 	x := newTracker(nodes, Budget{Of: Stopped})
 	open := make(map[sim.NodeID]int) // the index in list of each node's open interval
+	// Stopped also counts pauses, but a paused node is not down.
 	p.without(isPause).replay(x, until, func(node sim.NodeID, now sim.Time) {
 		switch k, isOpen := open[node]; {
 		case x.down[node] && !isOpen:
@@ -53,8 +54,8 @@ func (p Plan) Troubles(nodes int, until sim.Time, of Trouble) Intervals {
 	return list.sorted()
 }
 
-// replay replays the entries before until, and calls changed for each node that an entry may have made faulty or
-// healthy.
+// replay applies the entries before until to the tracker x. After each entry, it calls changed for each node that the
+// entry may have made faulty or healthy.
 func (p Plan) replay(x *tracker, until sim.Time, changed func(node sim.NodeID, now sim.Time)) {
 	for _, e := range p {
 		if e.Time >= until {

@@ -27,7 +27,7 @@ func SpansOf(spans ...Span) Spans {
 	return joined
 }
 
-// append adds a span that begins no earlier than the last one.
+// append adds a span that begins no earlier than the last one, and merges the two if they overlap or touch.
 func (s Spans) append(next Span) Spans {
 	if n := len(s); n > 0 && next.From <= s[n-1].To {
 		s[n-1].To = max(s[n-1].To, next.To)
@@ -46,7 +46,7 @@ func (s Spans) Intersect(t Spans) Spans {
 		if c := (Span{From: max(s[0].From, t[0].From), To: min(s[0].To, t[0].To)}); c.From < c.To {
 			both = both.append(c)
 		}
-		if s[0].To < t[0].To {
+		if s[0].To < t[0].To { // the span that ends first can overlap nothing further
 			s = s[1:]
 		} else {
 			t = t[1:]
@@ -91,6 +91,7 @@ func (s Spans) Total() time.Duration {
 
 // Contains reports whether t is in s.
 func (s Spans) Contains(t sim.Time) bool {
+	// Find the first span that ends after t.
 	i, _ := slices.BinarySearchFunc(s, t, func(c Span, t sim.Time) int {
 		if c.To <= t {
 			return -1

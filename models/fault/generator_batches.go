@@ -42,14 +42,15 @@ func (l Batches) Validate(nodes int) error {
 	return p.err()
 }
 
-// Outages yields the failures and batches in order.
+// Outages yields the failures in time order. Each failure event hits one random node or a batch, and each of those
+// nodes has its own repair time.
 func (l Batches) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		for s := range w.periods(l.Every, nil, allNodes) {
 			r := w.Rand(allNodes, forDetails, uint64(s.k))
 			n := 1
 			if r.Bool(l.batchProbability()) {
-				n = 2 + r.IntN(l.Size-1)
+				n = 2 + r.IntN(l.Size-1) // uniform from 2 to Size
 			}
 			for _, id := range sampleNodes(w.targets(l.Nodes), n, &r) {
 				downs := w.Rand(uint64(id), forDown, uint64(s.k))
@@ -63,8 +64,9 @@ func (l Batches) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-// batchProbability returns the probability p that a failure event hits several nodes at once. It solves Share = m p / (m p + 1 -
-// p), where m is the mean batch size.
+// batchProbability returns the probability p that a failure event hits several nodes at once. With the mean batch size
+// m, an event causes on average m*p node failures in batches, and 1-p single ones. So p solves Share = m*p / (m*p + 1 -
+// p).
 func (l Batches) batchProbability() float64 {
 	mean := (2 + float64(l.Size)) / 2
 	return l.Share / (l.Share + float64(mean*(1-l.Share)))
@@ -76,7 +78,7 @@ func (l Batches) label() string { return cmp.Or(l.Name, "batch") }
 func sampleNodes(list []sim.NodeID, n int, r *sim.Rand) []sim.NodeID {
 	list = slices.Clone(list)
 	n = min(n, len(list))
-	for i := range n {
+	for i := range n { // the first n steps of a Fisher-Yates shuffle
 		j := i + r.IntN(len(list)-i)
 		list[i], list[j] = list[j], list[i]
 	}

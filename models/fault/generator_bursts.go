@@ -31,6 +31,7 @@ func (l Bursts) Validate(nodes int) error {
 	return p.err()
 }
 
+// disturb returns the action that starts one burst, which a heal with the given name ends.
 func (l Bursts) disturb(name string) sim.Disturb {
 	return sim.Disturb{Name: name, From: l.From, To: l.To, OneWay: l.OneWay, Loss: l.Loss, Delay: l.Delay, Jitter: l.Jitter}
 }

@@ -62,6 +62,7 @@ func (l Tree) Validate(nodes int) error {
 	return p.err()
 }
 
+// validate adds the problems of level i of a Tree to p.
 func (v Level) validate(p *problems, i, nodes int) {
 	q := problems{subject: p.subject + "." + element("Levels", i)}
 	if (v.Up == nil) != (v.Down == nil) {
@@ -75,6 +76,7 @@ func (v Level) validate(p *problems, i, nodes int) {
 	p.errs = append(p.errs, q.errs...)
 }
 
+// isPlainPlace reports whether each name on a domain's path can be part of a fault's name in a plan.
 func isPlainPlace(names []string) bool {
 	for _, n := range names {
 		if n == "" || !actions.IsPlainName(n) || strings.Contains(n, "~") {
@@ -142,6 +144,7 @@ func (l Tree) label() string { return cmp.Or(l.Name, "domains") }
 // of two hosts, and puts nodes 0 and 3 on different hosts in zone 0.
 func Spread(nodes int, counts ...int) []string {
 	return placesBy(nodes, counts, func(node, level int) int {
+		// Write the node number in mixed radix, with level 0 as the least significant digit.
 		for _, n := range counts[:level] {
 			node /= n
 		}
@@ -153,6 +156,7 @@ func Spread(nodes int, counts ...int) []string {
 // are full. counts gives the number of domains per parent at each level.
 func Pack(nodes, per int, counts ...int) []string {
 	return placesBy(nodes, counts, func(node, level int) int {
+		// Write the number of the node's smallest domain in mixed radix, with level 0 as the most significant digit.
 		node /= per
 		for _, n := range counts[level+1:] {
 			node /= n
@@ -173,6 +177,8 @@ func Groups(sizes ...int) []string {
 	return places
 }
 
+// placesBy returns each node's path of domains, such as 0/1. It has one number for each level in counts, which at
+// computes.
 func placesBy(nodes int, counts []int, at func(node, level int) int) []string {
 	places := make([]string, nodes)
 	names := make([]string, len(counts))

@@ -15,8 +15,8 @@ func (x injection) on(w Window, node sim.NodeID, k int) sim.Action {
 }
 
 // onGroup returns the faults for several nodes that are hit by a common cause: one cut around all of them, or the same
-// fault on each. There is no cut if the other side would be empty. tag distinguishes this cause from the generator's
-// other causes.
+// fault on each. There is no cut if the other side would be empty. tag goes into the faults' names, and must be unique
+// within the generator, so that a heal ends no other fault.
 func (x injection) onGroup(w Window, nodes []sim.NodeID, tag string) []sim.Action {
 	if len(nodes) == 0 {
 		return nil

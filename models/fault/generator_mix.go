@@ -73,7 +73,8 @@ func (l Mix) Validate(nodes int) error {
 
 const maxWeight = 1e9
 
-// forNodes returns the mix for a world with the given number of nodes.
+// forNodes returns the mix for a world with the given number of nodes. If l.fitting is set and there is only one node,
+// it leaves out the network faults, which need a peer.
 func (l Mix) forNodes(nodes int) Mix {
 	if l.fitting && nodes < 2 {
 		l.Kinds = slices.DeleteFunc(slices.Clone(l.Kinds), func(s Share) bool { return s.Kind.isCut() || s.Kind == OmitSend })
@@ -81,7 +82,8 @@ func (l Mix) forNodes(nodes int) Mix {
 	return l
 }
 
-// Outages yields the faults in order.
+// Outages yields the faults in time order. The k-th fault has its own random streams for its kind, targets and
+// duration.
 func (l Mix) Outages(w Window) iter.Seq[Outage] {
 	l = l.forNodes(w.Nodes)
 	return func(yield func(Outage) bool) {
@@ -94,6 +96,7 @@ func (l Mix) Outages(w Window) iter.Seq[Outage] {
 			share := pick(shares, &r)
 			x := injection{kind: share.Kind, effects: r.IntN(share.Effects + 1), degree: share.Degree}
 			targets := l.sampleTargets(w, share.Kind, &r)
+			// The factors of overlapping slow-disk faults would multiply (TestChaosSlowsADiskOnceAtATime).
 			if l.slowOnce && share.Kind == DiskSlow {
 				if s.from < slowUntil[targets[0]] {
 					continue
@@ -109,7 +112,7 @@ func (l Mix) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-// sampleTargets samples the targets of a fault.
+// sampleTargets samples the targets of a fault: one node, or for a cut from 1 to l.Group nodes.
 func (l Mix) sampleTargets(w Window, kind Kind, r *sim.Rand) []sim.NodeID {
 	n := 1
 	if kind.isCut() && l.Group > 1 {
@@ -124,7 +127,7 @@ func (l Mix) shares(w Window) []Share {
 		return l.Kinds
 	}
 	r := w.Rand(allNodes, forSwarm)
-	alwaysKept := r.IntN(len(l.Kinds))
+	alwaysKept := r.IntN(len(l.Kinds)) // so that the subset is never empty
 	var kept []Share
 	for i, s := range l.Kinds {
 		if r.Bool(0.5) || i == alwaysKept {
@@ -140,16 +143,17 @@ func pick(shares []Share, r *sim.Rand) Share {
 	for _, s := range shares {
 		sum += s.weight()
 	}
-	x := float64(r.Float64() * sum)
+	x := float64(r.Float64() * sum) // the conversion prevents a fused multiply-add, whose result differs by platform
 	for _, s := range shares {
 		x -= s.weight()
 		if x < 0 {
 			return s
 		}
 	}
-	return shares[len(shares)-1]
+	return shares[len(shares)-1] // rounding has left x at 0 or just above
 }
 
+// weight returns the weight, which is 1 by default.
 func (s Share) weight() float64 {
 	if s.Weight == 0 {
 		return 1

@@ -28,6 +28,7 @@ func (l Once) Validate(nodes int) error {
 	case sim.Recover, sim.Resume, sim.Heal:
 		p.add("Action is %q, want an action that starts a fault", a)
 	default:
+		// A heal without a name would end all other faults too.
 		if heal, ok := Undo(a).(sim.Heal); ok && heal.Name == "" {
 			p.add("Action is %q, without a name, want a name to heal it by", a)
 		}

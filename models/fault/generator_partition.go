@@ -86,6 +86,7 @@ func (l Partitions) Outages(w Window) iter.Seq[Outage] {
 
 func (l Partitions) label() string { return cmp.Or(l.Name, "partition") }
 
+// shapes returns the shapes to sample from, which are Halves by default.
 func (l Partitions) shapes() []Shape {
 	if len(l.Shapes) == 0 {
 		return []Shape{Halves}
@@ -122,7 +123,7 @@ func (s Shape) cut(order []sim.NodeID, r *sim.Rand) sim.Cut {
 		}
 		return cut
 	case Bridge:
-		return divide(order[1:], (n-1)/2)
+		return divide(order[1:], (n-1)/2) // order[0] is on neither side, so it reaches both
 	default:
 		return divide(order, n/2)
 	}

@@ -43,6 +43,7 @@ func (l Every) Validate(nodes int) error {
 func (l Every) Outages(w Window) iter.Seq[Outage] {
 	w.period = l.Period
 	w.phases = &turns{w.sampleOffsets(l.Law)}
+	// The fault has a start time, so the earliest turn must come exactly then.
 	if w.startsAtFrom {
 		entities, _ := w.periodicEntities(l.Law)
 		w.phases.advance(entities)
@@ -52,8 +53,10 @@ func (l Every) Outages(w Window) iter.Seq[Outage] {
 
 func (l Every) label() string { return labelOf(l.Law) }
 
-// sampleOffsets samples each node's offset within the period. If all outages fit without overlap, each node gets a random slice
-// of the period and a random offset within that slice.
+// sampleOffsets samples the offset within the period of each entity that l hits. The period is divided into one slot
+// per entity. If an outage of mean length fits into a slot, the slots are dealt out in random order, and each offset
+// leaves room for that outage within its slot. Otherwise, or if the entities are to fail together, the offsets are
+// uniform over the whole period.
 func (w Window) sampleOffsets(l Law) map[uint64]time.Duration {
 	entities, meanOutage := w.periodicEntities(l)
 	slot := w.period / time.Duration(len(entities))
@@ -65,7 +68,7 @@ func (w Window) sampleOffsets(l Law) map[uint64]time.Duration {
 		}
 		return offsets
 	}
-	sortKeys := make(map[uint64]uint64, len(entities))
+	sortKeys := make(map[uint64]uint64, len(entities)) // sorting by random keys shuffles the entities
 	for _, e := range entities {
 		r := w.Rand(e, forUp)
 		sortKeys[e] = r.Uint64()
@@ -106,8 +109,9 @@ func (w Window) periodicEntities(l Law) (entities []uint64, meanOutage time.Dura
 	return entities, meanOutage
 }
 
-// nextTurn returns when a periodic fault next hits the entity (a node or the whole network): the first time after the last
-// outage that falls on the entity's offset within the period.
+// nextTurn returns when a periodic fault next hits the entity (a node or the whole network): the first time after the
+// last outage that falls on the entity's offset within the period. last has that outage's times, but already the number
+// k of the next one.
 func (w Window) nextTurn(entity uint64, last outagePeriod) sim.Time {
 	first := w.From.Add(w.phases.offsets[entity])
 	if last.k == 1 || last.to < first {
@@ -120,7 +124,8 @@ func (w Window) nextTurn(entity uint64, last outagePeriod) sim.Time {
 // turns maps each node, or the whole network, to the offset within the period at which its periodic fault starts.
 type turns struct{ offsets map[uint64]time.Duration }
 
-// advance moves the turns of all entities forward, so that the first has no offset.
+// advance subtracts the smallest offset from the offsets of all entities, so that the earliest turn comes at the start
+// of the period.
 func (t *turns) advance(entities []uint64) {
 	first := t.offsets[entities[0]]
 	for _, e := range entities {

@@ -83,12 +83,13 @@ func (l Renewal) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-// action returns a node's k-th fault.
+// action returns a node's k-th fault. It samples from details how many of a handler's effects precede a Midway crash.
 func (l Renewal) action(w Window, node sim.NodeID, k int, details *sim.Rand) sim.Action {
 	return l.Kind.action(node, w.Nodes, w.faultName(node, k), details.IntN(l.Effects+1), l.Degree)
 }
 
-// backUp yields a backup of the node's disk if the kind is DiskOld. It returns false if yield returned false.
+// backUp yields a backup of the node's disk at the start of a healthy period, if the kind is DiskOld. The node's next
+// failure restores that backup. It returns false if yield returned false.
 func (l Renewal) backUp(w Window, node sim.NodeID, at sim.Time, yield func(Outage) bool) bool {
 	if l.Kind != DiskOld || at >= w.Until {
 		return true

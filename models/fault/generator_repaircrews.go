@@ -19,9 +19,10 @@ func (l Renewal) outagesWithCrews(w Window) iter.Seq[Outage] {
 			}
 		}
 		for len(queue.failures) > 0 {
+			// Take the earliest failure. Once it is repaired, its entry in the heap becomes the node's next failure.
 			f := &queue.failures[0]
 			if f.at >= w.Until {
-				heap.Pop(&queue.failures)
+				heap.Pop(&queue.failures) // this node does not fail again within the window
 				continue
 			}
 			repaired := queue.repair(f)
@@ -43,6 +44,7 @@ type repairQueue struct {
 	free     times
 }
 
+// newRepairQueue returns a queue in which all crews are free, and each node's first failure has been sampled.
 func newRepairQueue(l Renewal, w Window) *repairQueue {
 	s := &repairQueue{renewal: l, free: make(times, l.Crews)}
 	for i := range s.free {
@@ -87,6 +89,8 @@ type failures []failure
 func (f failures) Len() int      { return len(f) }
 func (f failures) Swap(i, j int) { f[i], f[j] = f[j], f[i] }
 func (f *failures) Push(x any)   { *f = append(*f, x.(failure)) }
+
+// Less orders failures by time. Ties go to the lower node, so that the order does not depend on the layout of the heap.
 func (f failures) Less(i, j int) bool {
 	return f[i].at < f[j].at || f[i].at == f[j].at && f[i].node < f[j].node
 }

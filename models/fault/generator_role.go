@@ -28,18 +28,20 @@ func (l Cast) Validate(nodes int) error {
 	}
 	if l.Law == nil {
 		p.add("Law is nil, want a fault generator")
-	} else if err := l.Law.Validate(math.MaxInt32); err != nil { // allow role placeholders; real node IDs are checked with each outage
+	} else if err := l.Law.Validate(math.MaxInt32); err != nil {
+		// The huge number of nodes lets role placeholders pass. Real node IDs are checked with each outage.
 		p.errs = append(p.errs, fmt.Errorf("fault: Cast.Law: %w", err))
 	}
 	return p.err()
 }
 
-// Outages yields the outages of the wrapped generator, targeted by role.
+// Outages yields the outages of the wrapped generator. An outage on a role becomes an instantaneous one, whose ByRole
+// action carries the duration: only that action will know which node to repair.
 func (l Cast) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		for o := range l.Law.Outages(w) {
 			if a, ok := Named(o.Action, l.Roles).(ByRole); ok {
-				if o.To < w.Until && o.To > o.From {
+				if o.To < w.Until && o.To > o.From { // otherwise the fault has no length, or lasts until the window ends
 					a.For = o.To.Sub(o.From)
 				}
 				if isLasting(o.Action) {

@@ -47,7 +47,7 @@ func (l Rolling) Validate(nodes int) error {
 	return p.err()
 }
 
-// round returns the duration of one round.
+// round returns the duration of one round, including the gap after its last batch.
 func (l Rolling) round(nodes int) time.Duration {
 	if l.Nodes != nil {
 		nodes = len(l.Nodes)
@@ -56,6 +56,7 @@ func (l Rolling) round(nodes int) time.Duration {
 	return time.Duration(batches) * (l.For + l.Gap)
 }
 
+// batch returns the number of nodes per batch, which is 1 by default.
 func (l Rolling) batch() int { return max(l.Batch, 1) }
 
 // Outages yields the batches of each round.

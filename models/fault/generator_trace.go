@@ -30,7 +30,7 @@ func (l Trace) Validate(nodes int) error {
 // Outages yields the intervals that overlap the window.
 func (l Trace) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
-		k := make(map[sim.NodeID]int)
+		k := make(map[sim.NodeID]int) // numbers each node's intervals, for the names of the faults
 		for _, v := range l.Intervals {
 			k[v.Node]++
 			if v.From >= w.Until || v.To <= w.From {

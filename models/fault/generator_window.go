@@ -26,6 +26,7 @@ type Window struct {
 
 // Rand returns the generator's random stream with the given key, such as an entity, a purpose and a counter.
 func (w Window) Rand(name ...uint64) sim.Rand {
+	// The first part of the key is the entity. Without it, all entities get the same stream, and so fail together.
 	if w.sharesStreams && len(name) > 0 {
 		name = name[1:]
 	}
@@ -35,6 +36,7 @@ func (w Window) Rand(name ...uint64) sim.Rand {
 // together wraps a generator so that all of its nodes share random streams and fail at the same times.
 type together struct{ Law }
 
+// Outages yields the outages of the wrapped generator, with the same random streams for all its nodes.
 func (l together) Outages(w Window) iter.Seq[Outage] {
 	w.sharesStreams = true
 	return l.Law.Outages(w)
@@ -48,6 +50,8 @@ type starting struct {
 	at sim.Time
 }
 
+// Outages yields the outages of the wrapped generator, in a window that begins no earlier than l.at. A periodic
+// generator has its first turn right then.
 func (l starting) Outages(w Window) iter.Seq[Outage] {
 	w.From = min(max(w.From, l.at), w.Until)
 	w.startsAtFrom = true
@@ -85,6 +89,7 @@ type outagePeriod struct {
 func (w Window) periods(up, down dist.Dist, entity uint64) iter.Seq[outagePeriod] {
 	return func(yield func(outagePeriod) bool) {
 		ups, downs := w.Rand(entity, forUp), w.Rand(entity, forDown)
+		// s is the previous outage. The window starts as if one had just ended.
 		s := outagePeriod{to: w.From}
 		for {
 			s.k++
@@ -140,6 +145,8 @@ type labeled interface{ label() string }
 // its model. The seed depends only on the run's seed and the label, not on the model's other generators.
 func windowFor(l Law, nth int, seed uint64, w Window) Window {
 	w.Label = labelOf(l)
+	// Generators with the same label would share their streams, and so fail in step
+	// (TestTwoGeneratorsOfOneNameAreIndependent). No Name may contain ~, so the suffix cannot clash with one.
 	if nth > 1 {
 		w.Label = fmt.Sprintf("%s~%d", w.Label, nth)
 	}
@@ -148,6 +155,8 @@ func windowFor(l Law, nth int, seed uint64, w Window) Window {
 	return w
 }
 
+// labelOf returns the name that keys a generator's random streams and names its faults. Changing a label changes what a
+// seed means.
 func labelOf(l Law) string {
 	if l, ok := l.(labeled); ok {
 		return l.label()

@@ -123,10 +123,13 @@ var forms = [...]Form{
 		action: func(d *arguments) sim.Action { return sim.Failpoints{Name: d.name, Node: d.node, How: d.Action} }},
 }
 
+// cutOff returns the cut between the sides From and To.
 func cutOff(d *arguments) sim.Action {
 	return sim.Cut{Name: d.name, From: d.From, To: d.To, OneWay: d.OneWay}
 }
 
+// partitions returns the generator for a recurring partition: one with random sides if the spec names none, and
+// otherwise one that repeats the same cut.
 func partitions(s *Spec) Law {
 	if s.From == nil {
 		return Partitions{Name: s.Name, Shapes: s.Shapes, Up: s.up(), Down: s.down()}
@@ -134,6 +137,7 @@ func partitions(s *Spec) Law {
 	return Flapping{Name: s.Name, From: s.From, To: s.To, OneWay: s.OneWay, Up: s.up(), Down: s.down()}
 }
 
+// words splits a space-separated list of scenario keys.
 func words(list string) []string { return strings.Fields(list) }
 
 // lastingKeys returns the scenario keys accepted by a node fault that has a duration: the common keys, plus the
@@ -164,6 +168,7 @@ func (f *Form) Signals() bool { return f.kind == Kill || f.kind == Terminate || 
 // NeedsProgram reports whether the fault applies only to nodes that run real programs.
 func (f *Form) NeedsProgram() bool { return f.Signals() || f.kind == Failpoint }
 
+// takes reports whether a Spec of this kind may have the given scenario key.
 func (f *Form) takes(key string) bool { return slices.Contains(f.Takes, key) }
 
 // formOf returns the form with the given name, or nil.

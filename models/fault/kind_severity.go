@@ -27,7 +27,8 @@ type Degree struct {
 // DefaultGrace is how long a program has to exit after SIGTERM, as in Docker.
 const DefaultGrace = 10 * time.Second
 
-// degree validates a Degree for a kind of fault.
+// degree validates a Degree for a kind of fault. Fields that the kind does not use must be zero. The others are checked
+// by building a sample action from them, and validating that.
 func (p *problems) degree(k Kind, d Degree, nodes int) {
 	form := k.form()
 	takes := func(field string) bool { return form != nil && form.takes(strings.ToLower(field)) }
@@ -52,7 +53,7 @@ func (p *problems) degree(k Kind, d Degree, nodes int) {
 	}
 	switch {
 	case form == nil || k.isCut(): // a cut has no severity
-	case k == Failpoint: // its action has another name for the field
+	case k == Failpoint: // checked here, because sim.Failpoints calls the field How, and an error must say Action
 		if !slices.Contains(sim.FailpointEffects(), d.Action) {
 			p.add("Degree.Action is %q, want one of %q", d.Action, sim.FailpointEffects())
 		}

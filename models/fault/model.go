@@ -65,13 +65,16 @@ func (m Model) Draw(seed uint64, nodes int) (Plan, error) {
 	return m.draw(planRand(seed), nodes, nil)
 }
 
+// planRand returns the random stream from which a run's plan is generated. It is separate from the engine's streams.
 func planRand(seed uint64) sim.Rand { return sim.NewRand(seed, sim.ForStudy, forPlan) }
 
+// draw generates the plan from the random stream r. repairs holds the recovers and resumes of another plan, which end
+// outages early (see planOutages).
 func (m Model) draw(r sim.Rand, nodes int, repairs Plan) (Plan, error) {
 	if err := m.Validate(nodes); err != nil {
 		return nil, err
 	}
-	seed := r.Uint64()
+	seed := r.Uint64() // the only use of r: each generator derives its own streams from this seed
 	var drawn []Outage
 	for i, l := range m.Laws {
 		w := windowFor(l, m.occurrence(i), seed, Window{Nodes: nodes, From: m.From, Until: m.Until})
@@ -82,6 +85,8 @@ func (m Model) draw(r sim.Rand, nodes int, repairs Plan) (Plan, error) {
 			if err := m.checkOutage(o, nodes); err != nil {
 				return nil, fmt.Errorf("fault: Model.Laws[%d] (%s): %w", i, w.Label, err)
 			}
+			// Every fault that is not permanent ends by Until, so that liveness can be checked afterward
+			// (TestEverythingIsHealedAtUntil).
 			if o.To != sim.Never {
 				o.To = min(o.To, m.Until)
 			}
@@ -105,7 +110,7 @@ func (m Model) checkOutage(o Outage, nodes int) error {
 	return p.err()
 }
 
-// occurrence counts the generators, up to and including generator i, that share its label.
+// occurrence returns 1 if generator i is the first with its label, 2 if it is the second, and so on.
 func (m Model) occurrence(i int) int {
 	n := 0
 	for _, l := range m.Laws[:i+1] {
@@ -133,9 +138,12 @@ type modelRun struct {
 	next  int
 }
 
+// Next returns the next entry of the plan, and generates the plan on the first call.
 func (m *modelRun) Next(_ sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim.Action, bool) {
 	if !m.drawn {
 		from := *r
+		// If r is the unused stream of the first entry of Config.Faults, switch to the stream that Draw uses. Draw then
+		// shows the very plan that the run has (TestARunHasThePlanThatDrawMakes).
 		if from == sim.FaultRand(v.Seed(), 0) {
 			from = planRand(v.Seed())
 		}
@@ -154,4 +162,5 @@ func (m *modelRun) Next(_ sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim.Acti
 	return e.Time, e.Action, true
 }
 
+// CloneFault returns a copy for a fork. The copies share the plan, which is never modified.
 func (m *modelRun) CloneFault() sim.Fault { c := *m; return &c }

@@ -21,13 +21,13 @@ func planOutages(drawn []Outage, nodes int, budget Budget, repairs Plan) Plan {
 			repairs = repairs[1:]
 		}
 		switch o := drawn[e.outage]; {
-		case s.dropped[e.outage]:
+		case s.dropped[e.outage]: // the end of an outage that was skipped or has already ended
 		case e.end:
 			s.faulty.remove(o.To, budget.Of.affected(o.Action)...)
 			s.end(o)
 		case !s.faulty.admits(budget.Of.affected(o.Action), o.From):
 			s.dropped[e.outage] = true
-		case targetsRole(o.Action):
+		case targetsRole(o.Action): // its node is not known yet, and the action carries its own end
 			if a, ok := s.faulty.admitRole(o.Action.(ByRole), o.From); ok {
 				s.add(o.From, a)
 			}
@@ -41,6 +41,7 @@ func planOutages(drawn []Outage, nodes int, budget Budget, repairs Plan) Plan {
 	return s.plan
 }
 
+// targetsRole reports whether an action is a ByRole.
 func targetsRole(a sim.Action) bool {
 	_, ok := a.(ByRole)
 	return ok
@@ -56,6 +57,9 @@ type edge struct {
 	outage int
 }
 
+// edges returns the starts and ends of the outages in time order. At equal times, ends come first. Otherwise outages
+// that follow each other without a gap would overlap for an instant, and the budget could skip the second
+// (TestOutagesInTurnAreOneAtATime).
 func edges(drawn []Outage) []edge {
 	var list []edge
 	for i, o := range drawn {
@@ -64,7 +68,7 @@ func edges(drawn []Outage) []edge {
 			list = append(list, edge{at: o.To, end: true, outage: i})
 		}
 	}
-	//det:ok a total order: an outage is longer than nothing
+	//det:ok the order is total: no two edges have the same time, direction and outage
 	slices.SortFunc(list, func(a, b edge) int {
 		if c := cmp.Compare(a.at, b.at); c != 0 {
 			return c
@@ -99,7 +103,8 @@ func (s *planBuilder) add(t sim.Time, a sim.Action) {
 	s.plan = append(s.plan, sim.At{Time: t, Action: a})
 }
 
-// begin adds the start of an outage to the plan, unless an overlapping outage makes it redundant.
+// begin adds the start of an outage to the plan. It leaves out a pause of a node that is already paused, and a crash of
+// a node that is certainly down.
 func (s *planBuilder) begin(o Outage) {
 	node, ok := stoppedNode(o.Action)
 	if !ok {
@@ -116,6 +121,7 @@ func (s *planBuilder) begin(o Outage) {
 	default:
 		_, isMidway := o.Action.(sim.CrashDuring)
 		h.crash++
+		// The loss of a disk or an upgrade matters even if the node is already down (TestADownNodeLosesItsDisk).
 		if !h.certainlyDown || changesDownNode(o.Action) {
 			s.add(o.From, o.Action)
 		}
@@ -123,7 +129,8 @@ func (s *planBuilder) begin(o Outage) {
 	}
 }
 
-// end adds the end of an outage to the plan.
+// end adds the end of an outage to the plan. A node restarts or resumes only when its last crash or pause ends, so that
+// a short outage cannot cut short a longer one (TestOverlappingOutagesAddUp).
 func (s *planBuilder) end(o Outage) {
 	node, ok := stoppedNode(o.Action)
 	if !ok {
@@ -144,7 +151,9 @@ func (s *planBuilder) end(o Outage) {
 	}
 }
 
-// endEarly forgets the outages that an explicit repair ends. The repair itself is in another plan.
+// endEarly drops the active crashes or pauses that an explicit recover or resume ends. Otherwise the node would still
+// count as stopped, and begin would leave out its next crash or pause. The repair itself is in another plan, so it is
+// not added here.
 func (s *planBuilder) endEarly(drawn []Outage, repair sim.At) {
 	for i, o := range drawn {
 		node, isStopped := stoppedNode(o.Action)
@@ -164,15 +173,18 @@ func (s *planBuilder) endEarly(drawn []Outage, repair sim.At) {
 	}
 }
 
-// recover restarts a node, and pauses it again if a pause is still active. If a mid-handler crash may not have fired
-// yet, recover first crashes the node outright, so that the crash cannot fire after its outage has ended.
+// recover adds the restart of a node whose last crash has ended.
 func (s *planBuilder) recover(t sim.Time, node sim.NodeID) {
 	h := &s.stops[node]
+	// A mid-handler crash may not have fired yet. Crash the node outright, so that it cannot fire after its outage has
+	// ended (TestMidwayInAWorld).
 	if !h.certainlyDown {
 		s.add(t, sim.Crash{Node: node})
 	}
 	h.certainlyDown = false
 	s.add(t, sim.Recover{Node: node})
+	// The engine forgets a pause when the node crashes, so a pause that is still active must be renewed
+	// (TestOverlappingOutagesAddUp).
 	if h.pause > 0 {
 		s.add(t, sim.Pause{Node: node})
 	}

@@ -24,6 +24,8 @@ func (m Model) Scaled(up, down float64) sim.Fault {
 	return m
 }
 
+// scaledIfExponential multiplies the mean of an exponential distribution by factor, and returns any other distribution
+// unchanged.
 func scaledIfExponential(d dist.Dist, factor float64) dist.Dist {
 	if e, ok := d.(dist.Exponential); ok {
 		return dist.Exponential{Mean: float64(e.Mean * factor)}

@@ -67,6 +67,7 @@ func Merge(plans ...Plan) Plan {
 	return all
 }
 
+// isPause reports whether an action pauses a node.
 func isPause(a sim.Action) bool {
 	_, ok := a.(sim.Pause)
 	return ok

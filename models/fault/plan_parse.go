@@ -120,11 +120,11 @@ func withoutComment(s string) string {
 			return s[:i]
 		case '"':
 			q, err := strconv.QuotedPrefix(s[i:])
-			if err != nil {
+			if err != nil { // the quote is not valid, so it protects no #
 				rest, _, _ := strings.Cut(s[i:], "#")
 				return s[:i] + rest
 			}
-			i += len(q) - 1
+			i += len(q) - 1 // skip the quoted string
 		}
 	}
 	return s
@@ -153,6 +153,7 @@ func parseEntry(text string, line int) (sim.At, error) {
 	return e, nil
 }
 
+// parseTime parses a time since the start of the run, which is written as a duration.
 func parseTime(p *actions.Parser) sim.Time {
 	return sim.Time(p.Span("a time since the start, such as 1.5s", 0))
 }

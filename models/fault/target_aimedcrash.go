@@ -46,6 +46,7 @@ func (a AimedCrash) String() string {
 	return text
 }
 
+// joinNodes returns the nodes separated by spaces.
 func joinNodes(ids []sim.NodeID) string {
 	text := fmt.Sprint(ids)
 	return text[1 : len(text)-1]
@@ -63,6 +64,7 @@ func (a AimedCrash) Apply(c *sim.Control) {
 	a.arm(c, deadline)
 }
 
+// arm installs a trigger that watches the nodes for a crash window until the deadline.
 func (a AimedCrash) arm(c *sim.Control, deadline sim.Time) {
 	t := &aiming{AimedCrash: a, deadline: deadline, target: sim.Nobody}
 	for _, id := range a.Nodes {
@@ -93,22 +95,27 @@ type aiming struct {
 	left     int           // steps remaining until the target crashes
 }
 
+// CloneTrigger returns an independent copy for a fork.
 func (t *aiming) CloneTrigger() sim.Trigger {
 	c := *t
 	c.watched = slices.Clone(t.watched)
 	return &c
 }
 
+// Wants selects the events that open the window, and the steps if the crash must wait for some.
 func (t *aiming) Wants(k sim.Kind) bool { return t.Window.wants(k) || t.Steps > 0 && isStep(k) }
 
+// isStep reports whether an event counts toward AimedCrash.Steps: a handler or a completed write.
 func isStep(k sim.Kind) bool { return k.Handler() || k == sim.Durable }
 
+// Fire examines an event, and returns the action to apply, or nil to keep waiting. The first node that enters a window
+// becomes the target, and crashes after Steps further steps of its own.
 func (t *aiming) Fire(v sim.View, e *sim.Event) sim.Action {
 	i := slices.Index(t.Nodes, e.Node)
 	switch {
 	case e.Time > t.deadline:
-		return aimedHit{t, sim.Nobody}
-	case i < 0:
+		return aimedHit{t, sim.Nobody} // ends the wait; past the deadline, the action does nothing
+	case i < 0: // not one of the watched nodes
 		return nil
 	case t.target == sim.Nobody:
 		if !t.watched[i].enters(t.Window, v, e, t.selects) {
@@ -136,6 +143,8 @@ type aimedHit struct {
 	node sim.NodeID
 }
 
+// Apply crashes the node and schedules its restart. If the chance has passed, it waits for another window instead,
+// until the deadline.
 func (h aimedHit) Apply(c *sim.Control) {
 	if c.Now() > h.deadline {
 		return
@@ -182,6 +191,7 @@ func parseAimedCrash(p *actions.Parser) sim.Action {
 		p.Expect("steps")
 	}
 	p.Expect("for")
+	// The second argument of Span is the shortest duration allowed.
 	a.For = p.Span(actions.WantSpan, 0)
 	if p.Clause("within") {
 		a.Within = p.Span(actions.WantSpan, 1)

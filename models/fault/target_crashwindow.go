@@ -43,7 +43,7 @@ func (w CrashWindow) wants(k sim.Kind) bool {
 	case RoleChange:
 		return k == sim.BadgeSet || k == sim.Crashed
 	}
-	return k == sim.Deliver || k == sim.Persist
+	return k == sim.Deliver || k == sim.Persist // StateReplaced
 }
 
 // watchedNode is the per-node state needed to recognize crash windows.
@@ -54,6 +54,7 @@ type watchedNode struct {
 	sentStep uint64      // View.Events when that message left
 }
 
+// watchNode starts watching a node. It records the node's current role, so that the next change is recognized.
 func watchNode(v sim.View, id sim.NodeID) (n watchedNode) {
 	if b, ok := v.Process(id).(sim.StatusReporter); ok {
 		n.role, _ = b.Badge()
@@ -65,7 +66,7 @@ func watchNode(v sim.View, id sim.NodeID) (n watchedNode) {
 // accepts. selects receives a hash of the message type, storage key or roles involved.
 func (n *watchedNode) enters(w CrashWindow, v sim.View, e *sim.Event, selects func(hash uint64) bool) bool {
 	if e.Kind == sim.Persist {
-		n.key = e.Text
+		n.key = e.Text // the Text of a write is its key
 	}
 	switch {
 	case w == UnsyncedSend && e.Kind == sim.Send && e.To != e.From:
@@ -74,7 +75,7 @@ func (n *watchedNode) enters(w CrashWindow, v sim.View, e *sim.Event, selects fu
 		return v.Unsynced(e.Node) > 0 && selects(classHash(typeName(e.Value), keyStem(n.key)))
 	case w == UnsyncedSend && e.Kind == sim.Persist: // the handler sent first and wrote afterward
 		return n.sentStep == v.Events() && selects(classHash(typeName(n.sent), keyStem(n.key), "sent first"))
-	case w == PartialWrite && e.Kind == sim.Durable:
+	case w == PartialWrite && e.Kind == sim.Durable: // one write is durable; the window opens if another is not
 		return v.Unsynced(e.Node) > 0 && selects(classHash(keyStem(e.Text), keyStem(n.key)))
 	case w == RoleChange && (e.Kind == sim.BadgeSet || e.Kind == sim.Crashed):
 		was := n.role
@@ -95,6 +96,7 @@ func (n *watchedNode) enters(w CrashWindow, v sim.View, e *sim.Event, selects fu
 	return false
 }
 
+// typeName returns the name of a message's type, or "" for nil.
 func typeName(v any) string {
 	if v == nil {
 		return ""
@@ -110,14 +112,14 @@ func keyStem(key string) string {
 	return key
 }
 
-// classHash returns the FNV-1a hash of the words, with its low bits mixed.
+// classHash returns the FNV-1a hash of the words. It folds the high bits into the low ones, which select the class.
 func classHash(words ...string) uint64 {
 	h := uint64(14695981039346656037)
 	for _, word := range words {
 		for i := range len(word) {
 			h = (h ^ uint64(word[i])) * 1099511628211
 		}
-		h = (h ^ 0xff) * 1099511628211
+		h = (h ^ 0xff) * 1099511628211 // a separator, so that "ab", "c" differs from "a", "bc"
 	}
 	return h ^ h>>32
 }
@@ -125,6 +127,8 @@ func classHash(words ...string) uint64 {
 // isLarge reports whether a value holds a collection of at least four elements, or 256 bytes, in its top few levels.
 func isLarge(v any) bool { return holdsMany(reflect.ValueOf(v), 6) }
 
+// holdsMany reports whether v is or contains a large string, slice or map. It follows pointers, interfaces and struct
+// fields for at most depth levels, which also stops it on cyclic values.
 func holdsMany(v reflect.Value, depth int) bool {
 	const elements, bytes = 4, 256
 	if depth == 0 {

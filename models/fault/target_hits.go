@@ -18,6 +18,7 @@ type deferred interface {
 	end(hit sim.Time) sim.Time
 }
 
+// isDeferred reports whether an action picks its target during the run.
 func isDeferred(a sim.Action) bool {
 	_, ok := a.(deferred)
 	return ok
@@ -29,6 +30,7 @@ func (plan Plan) PicksTargets() bool {
 	return slices.ContainsFunc(plan, func(e sim.At) bool { return isDeferred(e.Action) })
 }
 
+// hit records what a fault that picks its target during the run has actually done.
 type hit struct {
 	entry    string // the planned action
 	at       sim.Time
@@ -66,7 +68,7 @@ func (h *Hits) Observe(e *sim.Event) {
 // Of returns a function that maps each [ByRole] entry of a plan to the action that it performed and its time. Call the
 // function in plan order. It returns false for an entry that hit no node.
 func (h *Hits) Of() func(e sim.At) (sim.At, bool) {
-	unmatched := slices.Clone(h.hits)
+	unmatched := slices.Clone(h.hits) // each hit is matched once, since several entries may have the same text
 	return func(e sim.At) (sim.At, bool) {
 		i := slices.IndexFunc(unmatched, func(x hit) bool { return x.at >= e.Time && x.entry == e.Action.String() })
 		if i < 0 {
@@ -123,8 +125,8 @@ func (h *Hits) Notes(p Plan, now sim.Time) []string {
 	return notes
 }
 
-// Missed returns the reason why a fault at a fixed time, which targets a role, had not hit any node by now. It returns
-// "" for a fault that did, and for any other fault.
+// Missed returns the reason why the fault s, which targets a role, had not hit any node by now. It returns "" if the
+// fault did hit, or targets no role. A fault on a role must have a fixed time (At).
 func (h *Hits) Missed(p Plan, s Spec, now sim.Time) string {
 	if len(s.Roles) == 0 {
 		return ""

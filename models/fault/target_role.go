@@ -41,6 +41,7 @@ func Named(a sim.Action, roles []string) sim.Action {
 		}
 		return name
 	})
+	// Print the action with role names in place of the placeholders. If it has none, it needs no ByRole.
 	hasRole := false
 	nameOf := func(id sim.NodeID) string {
 		if i := int(id - actions.FirstRole); i >= 0 && i < len(roles) {
@@ -75,6 +76,7 @@ func (a ByRole) SeeksRoles() bool { return true }
 // run with an error that says so.
 func (a ByRole) Apply(c *sim.Control) { a.mustParse().Apply(c) }
 
+// mustParse parses the text, and panics if it is invalid.
 func (a ByRole) mustParse() *seeking {
 	s, ok := a.parse()
 	if !ok {
@@ -101,7 +103,10 @@ type seeking struct {
 	wrap     func(sim.Action) sim.Action // returns what to apply in place of the fault, or of its repair
 }
 
+// Apply injects the fault on the current holders of the roles, and schedules its repair on the same nodes. If a role
+// has no holder, the action is retried at the next role change.
 func (a *seeking) Apply(c *sim.Control) {
+	// The fault may have waited for its role. It must not start after its deadline (TestByRoleHits).
 	if a.Until > 0 && c.Now() >= a.Until {
 		return
 	}
@@ -138,6 +143,7 @@ func (a ByRole) Waits() bool {
 	return s.waits()
 }
 
+// waits reports whether the action waits for a node to take the role. Recover and resume do not.
 func (a *seeking) waits() bool {
 	switch a.template.(type) {
 	case sim.Recover, sim.Resume:
@@ -152,7 +158,8 @@ func (a ByRole) Roles() []string {
 	return roles
 }
 
-// holders returns a distinct node for each role, or false if there are too few.
+// holders returns a distinct node for each role, or false if there are too few. Among the nodes that the action can
+// affect, it prefers the one that took the role most recently.
 func (a *seeking) holders(v sim.View) ([]sim.NodeID, bool) {
 	var holders []sim.NodeID
 	for _, role := range a.roles {
@@ -217,7 +224,9 @@ func (a ByRole) Classify() (string, sim.FaultClass) {
 	return a.Text, sim.ClassOther
 }
 
-// sample returns the action applied to dummy nodes numbered from nodes upward, or nil if the text is invalid.
+// sample returns the action with dummy nodes in place of the roles, or nil if the text is invalid. The dummies are
+// numbered from nodes upward, so that they differ from all real nodes. population is the number of nodes including
+// them.
 func (a ByRole) sample(nodes int) (act sim.Action, population int) {
 	s, ok := a.parse()
 	if !ok {
@@ -234,12 +243,12 @@ func (a ByRole) sample(nodes int) (act sim.Action, population int) {
 func (a ByRole) affected(of Trouble) int {
 	act, _ := a.sample(int(actions.FirstRole))
 	if Undo(act) == nil {
-		return 0
+		return 0 // an instantaneous action makes no node faulty
 	}
 	return len(of.affected(act))
 }
 
-// byRole validates a ByRole.
+// byRole validates a ByRole: its text, its times, and the action itself, with dummy nodes in place of the roles.
 func (p *problems) byRole(field string, a ByRole, nodes int) {
 	act, population := a.sample(nodes)
 	if act == nil {
@@ -259,6 +268,7 @@ func IsRoleName(word string) bool { return actions.IsRoleName(word) }
 // parseByRole parses the optional "for" and "until" clauses after an action that names a role, such as "crash leader". text
 // is that action.
 func parseByRole(p *actions.Parser, text string) sim.Action {
+	// Normalize the spacing, unless the text has a quoted string, whose spaces matter.
 	a := ByRole{Text: strings.Join(strings.Fields(text), " ")}
 	if strings.Contains(text, `"`) {
 		a.Text = strings.Trim(text, actions.Blanks)

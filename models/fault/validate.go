@@ -17,12 +17,14 @@ type problems struct {
 	errs    []error
 }
 
+// add records an error. format must start with the name of a field, which is appended to the subject's name.
 func (p *problems) add(format string, args ...any) {
 	p.errs = append(p.errs, fmt.Errorf("fault: "+p.subject+"."+format, args...))
 }
 
 func (p *problems) err() error { return errors.Join(p.errs...) }
 
+// probability checks that x is in [0, 1]. The negated test also rejects NaN.
 func (p *problems) probability(field string, x float64) {
 	if !(x >= 0 && x <= 1) {
 		p.add("%s is %v, want 0 to 1", field, x)
@@ -32,6 +34,7 @@ func (p *problems) probability(field string, x float64) {
 // element returns the name of a list's i-th element.
 func element(list string, i int) string { return fmt.Sprintf("%s[%d]", list, i) }
 
+// dist checks that a distribution is set and valid.
 func (p *problems) dist(field string, d dist.Dist) {
 	if d == nil {
 		p.add("%s is nil, want a distribution", field)
@@ -40,6 +43,7 @@ func (p *problems) dist(field string, d dist.Dist) {
 	}
 }
 
+// nodes checks that a list has only existing nodes, each at most once.
 func (p *problems) nodes(field string, ids []sim.NodeID, nodes int) {
 	seen := make(map[sim.NodeID]bool, len(ids))
 	for i, id := range ids {
@@ -53,6 +57,8 @@ func (p *problems) nodes(field string, ids []sim.NodeID, nodes int) {
 	}
 }
 
+// name checks a generator's name, which becomes part of the names of its faults in a plan. ~ is reserved for numbering
+// generators with the same name.
 func (p *problems) name(name string) {
 	if !actions.IsPlainName(name) || strings.Contains(name, "~") {
 		p.add("Name is %q, want a name without spaces, braces, # or ~", name)
@@ -117,7 +123,7 @@ func (p *problems) action(field string, a sim.Action, nodes int) {
 func (p *problems) condition(field string, a sim.Condition, nodes int) {
 	p.cutName(field, a.Label())
 	if err := a.Validate(nodes); err != nil {
-		for line := range strings.SplitSeq(err.Error(), "\n") { // such as sim: Slow.Factor is 0, want ...
+		for line := range strings.SplitSeq(err.Error(), "\n") { // such as "sim: Slow.Factor is 0, want ..."
 			line = strings.TrimPrefix(line, "sim: ")
 			typeEnd := max(strings.IndexAny(line, ". "), 0) // field takes the place of the type name
 			p.add("%s%s", field, line[typeEnd:])
@@ -125,19 +131,22 @@ func (p *problems) condition(field string, a sim.Condition, nodes int) {
 	}
 }
 
-// word checks a name that a plan writes as one word. whose is such as "a liar's".
+// word checks a name that a plan must be able to write as one word. whose completes the error message, as in "a
+// liar's".
 func (p *problems) word(field, name, whose string) {
 	if name == "" || !actions.IsPlainName(name) {
 		p.add("%s is %q, want %s name without spaces, braces or #", field, name, whose)
 	}
 }
 
+// grace checks the time between SIGTERM and SIGKILL.
 func (p *problems) grace(field string, d time.Duration) {
 	if d < 0 {
 		p.add("%s is %v, want 0 or more", field, d)
 	}
 }
 
+// cutName checks that the name of a fault can be written in a plan.
 func (p *problems) cutName(field, name string) {
 	if !actions.IsPlainName(name) {
 		p.add("%s.Name is %q, want a name without spaces, braces or #", field, name)
