@@ -16,8 +16,8 @@ func (p *Process) onRequest(env *sim.Env, from sim.NodeID, m kv.Request) {
 		p.onRead(env, from, m)
 	case p.role != Leader:
 		p.redirect(env, from, m.ID)
+	// During a transfer, new entries would keep the target from catching up (§3.10; TestTransfer).
 	case p.HandsOver():
-		// New entries would keep the target of the transfer from catching up (§3.10; TestTransfer).
 		env.Send(from, kv.Reply{ID: m.ID, Status: kv.Unavailable})
 	default:
 		if r, ok := p.store.Answer(m.Token); ok { // a retry of a command that was already executed

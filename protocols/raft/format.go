@@ -89,6 +89,7 @@ func formatEntries(list []Entry) string {
 	return b.String()
 }
 
+// String shows the entry's term after an @, and then its data.
 func (e Entry) String() string {
 	switch d := e.Data.(type) {
 	case kv.Command:
@@ -102,6 +103,7 @@ func (e Entry) String() string {
 	return fmt.Sprintf("@%d", e.Term)
 }
 
+// String shows the term, the vote if there is one, and the entries if the log has changed.
 func (r record) String() string {
 	s := termText(r.Term)
 	if r.Vote >= 0 {
