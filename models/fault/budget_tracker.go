@@ -15,6 +15,7 @@ type census struct {
 	roleExpiries []sim.Time   // expiry times of the faults that target a role, whose node is not known in advance
 }
 
+// newCensus returns a census in which all nodes are healthy.
 func newCensus(nodes int, b Budget) census {
 	return census{budget: b, faults: make([]int, nodes), settledAt: make([]sim.Time, nodes)}
 }
@@ -133,6 +134,7 @@ func repairOf(a sim.Action) repair {
 	return repair{a.String(), isHeal}
 }
 
+// newTracker returns a tracker in which all nodes are healthy.
 func newTracker(nodes int, b Budget) *tracker {
 	return &tracker{
 		census:        newCensus(nodes, b),

@@ -74,6 +74,7 @@ func (a AnyOf) Validate() error {
 	return validateLiars(a)
 }
 
+// validateLiars reports every problem with the liars in a list.
 func validateLiars(list []sim.Liar) error {
 	var errs []error
 	for _, l := range list {

@@ -72,6 +72,7 @@ func (l Batches) batchProbability() float64 {
 	return l.Share / (l.Share + float64(mean*(1-l.Share)))
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l Batches) label() string { return cmp.Or(l.Name, "batch") }
 
 // sampleNodes samples n distinct nodes from a list, or all of them if there are fewer, and returns them sorted.

@@ -47,4 +47,5 @@ func (l Bursts) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l Bursts) label() string { return cmp.Or(l.Name, "burst") }

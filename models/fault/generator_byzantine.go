@@ -34,4 +34,5 @@ func (l Lying) Outages(w Window) iter.Seq[Outage] {
 	return Renewal{Kind: Lie, Nodes: l.Nodes, Up: l.Up, Down: l.Down, Degree: Degree{How: l.How}}.Outages(w)
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l Lying) label() string { return cmp.Or(l.Name, "lie") }

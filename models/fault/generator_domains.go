@@ -137,6 +137,7 @@ func (l Tree) Domains(level int) []Domain {
 	return list
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l Tree) label() string { return cmp.Or(l.Name, "domains") }
 
 // Spread returns places that spread nodes as widely as possible. counts gives the number of domains per parent at each

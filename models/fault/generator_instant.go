@@ -37,6 +37,7 @@ func (l ClockSteps) Outages(w Window) iter.Seq[Outage] {
 	})
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l ClockSteps) label() string { return cmp.Or(l.Name, "clock-step") }
 
 // Rots corrupts nodes' stored values from time to time. Each node follows an independent renewal process.
@@ -64,6 +65,7 @@ func (l Rots) Outages(w Window) iter.Seq[Outage] {
 	})
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l Rots) label() string { return cmp.Or(l.Name, "rot") }
 
 // Asks sends operator requests to nodes from time to time (see sim.Ask). Each node follows an independent renewal
@@ -98,6 +100,7 @@ func (l Asks) Outages(w Window) iter.Seq[Outage] {
 	})
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l Asks) label() string { return cmp.Or(l.Name, l.Operation) }
 
 // WallSteps permanently steps nodes' wall clocks forward or backward. Each node follows an independent renewal process.
@@ -125,6 +128,7 @@ func (l WallSteps) Outages(w Window) iter.Seq[Outage] {
 	})
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l WallSteps) label() string { return cmp.Or(l.Name, "wall-step") }
 
 // instantOutages yields instantaneous faults at the times of each node's renewal process.

@@ -161,4 +161,5 @@ func (s Share) weight() float64 {
 	return s.Weight
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l Mix) label() string { return cmp.Or(l.Name, "mix") }

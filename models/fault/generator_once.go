@@ -49,4 +49,5 @@ func (l Once) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l Once) label() string { return "once" }

@@ -84,6 +84,7 @@ func (l Partitions) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l Partitions) label() string { return cmp.Or(l.Name, "partition") }
 
 // shapes returns the shapes to sample from, which are Halves by default.
@@ -166,4 +167,5 @@ func (l Flapping) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l Flapping) label() string { return cmp.Or(l.Name, "flapping") }

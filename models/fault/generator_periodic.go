@@ -51,6 +51,7 @@ func (l Every) Outages(w Window) iter.Seq[Outage] {
 	return l.Law.Outages(w)
 }
 
+// label returns the wrapped generator's name, which keys its random streams.
 func (l Every) label() string { return labelOf(l.Law) }
 
 // sampleOffsets samples the offset within the period of each entity that l hits. The period is divided into one slot

@@ -97,4 +97,5 @@ func (l Renewal) backUp(w Window, node sim.NodeID, at sim.Time, yield func(Outag
 	return yield(Outage{From: at, To: at, Action: sim.Backup{Node: node}})
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l Renewal) label() string { return cmp.Or(l.Name, l.Kind.String()) }

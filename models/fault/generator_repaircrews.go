@@ -95,6 +95,7 @@ func (f failures) Less(i, j int) bool {
 	return f[i].at < f[j].at || f[i].at == f[j].at && f[i].node < f[j].node
 }
 
+// Pop removes and returns the last element, as container/heap requires.
 func (f *failures) Pop() any {
 	last := len(*f) - 1
 	x := (*f)[last]
@@ -110,6 +111,7 @@ func (t times) Swap(i, j int)      { t[i], t[j] = t[j], t[i] }
 func (t times) Less(i, j int) bool { return t[i] < t[j] }
 func (t *times) Push(x any)        { *t = append(*t, x.(sim.Time)) }
 
+// Pop removes and returns the last element, as container/heap requires.
 func (t *times) Pop() any {
 	last := len(*t) - 1
 	x := (*t)[last]

@@ -56,6 +56,7 @@ func (l Cast) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
+// label returns the wrapped generator's name, which keys its random streams.
 func (l Cast) label() string { return labelOf(l.Law) }
 
 // SeeksRoles reports whether any of the model's generators targets a role.

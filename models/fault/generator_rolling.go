@@ -83,4 +83,5 @@ func (l Rolling) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l Rolling) label() string { return cmp.Or(l.Name, "rolling") }

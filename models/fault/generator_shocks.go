@@ -69,6 +69,7 @@ func (l Shocks) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l Shocks) label() string { return cmp.Or(l.Name, "shocks") }
 
 // BetaFactor returns the shocks of the beta-factor model (Fleming 1975). Each node's time to failure has the

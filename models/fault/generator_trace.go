@@ -45,4 +45,5 @@ func (l Trace) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
+// label returns the generator's name, which keys its random streams.
 func (l Trace) label() string { return cmp.Or(l.Name, "trace") }

@@ -42,6 +42,7 @@ func (l together) Outages(w Window) iter.Seq[Outage] {
 	return l.Law.Outages(w)
 }
 
+// label returns the wrapped generator's name, which keys its random streams.
 func (l together) label() string { return labelOf(l.Law) }
 
 // starting wraps a generator so that it begins at a given time.
@@ -58,6 +59,7 @@ func (l starting) Outages(w Window) iter.Seq[Outage] {
 	return l.Law.Outages(w)
 }
 
+// label returns the wrapped generator's name, which keys its random streams.
 func (l starting) label() string { return labelOf(l.Law) }
 
 // faultName returns a unique name for a generator's k-th fault on a node, so that it can be healed by name. For a

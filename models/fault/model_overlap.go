@@ -99,6 +99,7 @@ type planBuilder struct {
 	faulty  census
 }
 
+// add appends an entry to the plan.
 func (s *planBuilder) add(t sim.Time, a sim.Action) {
 	s.plan = append(s.plan, sim.At{Time: t, Action: a})
 }
