@@ -134,16 +134,16 @@ func TestDeletingOutagesKeepsWithinTheBudget(t *testing.T) {
 
 // A node still counts against the budget for Budget.Settle after its fault ends.
 func TestSettling(t *testing.T) {
-	laws := []Law{
+	generators := []Law{
 		Once{At: sec, For: time.Second, Action: sim.Crash{Node: 0}},
 		Once{At: 2500 * sec / 1000, For: time.Second, Action: sim.Crash{Node: 1}},
 		Once{At: 3 * sec, For: time.Second, Action: sim.Crash{Node: 2}},
 	}
-	m := Model{Laws: laws, Until: 9 * sec, Budget: Budget{F: 1, Settle: time.Second}}
+	m := Model{Laws: generators, Until: 9 * sec, Budget: Budget{F: 1, Settle: time.Second}}
 	plan := draw(t, m, 1, 3)
 	require.Equal(t, "1s crash n0\n2s recover n0\n3s crash n2\n4s recover n2\n", plan.String())
 	require.Equal(t, plan, plan.Within(3, m.Budget))
-	free := draw(t, Model{Laws: laws, Until: 9 * sec}, 1, 3)
+	free := draw(t, Model{Laws: generators, Until: 9 * sec}, 1, 3)
 	require.Equal(t, "1s crash n0\n2s recover n0\n3s crash n2\n3.5s recover n1\n4s recover n2\n", free.Within(3, m.Budget).String(), "what ends nothing stays")
 	require.Equal(t, Spans{{From: 2500 * sec / 1000, To: 4500 * sec / 1000}}, m.Budget.Excused(free, 3, 9*sec))
 	require.Equal(t, Spans{{From: 3 * sec, To: 3500 * sec / 1000}}, Excused(free, 3, 1, 9*sec))
@@ -162,7 +162,7 @@ func TestCutsInTheBudget(t *testing.T) {
 	cut := func(name string, from ...sim.NodeID) sim.Action {
 		return sim.Cut{Name: name, From: from, To: allBut(5, from...)}
 	}
-	laws := []Law{
+	generators := []Law{
 		Once{At: sec, For: 9 * time.Second, Action: cut("one", 0)},
 		Once{At: 2 * sec, For: time.Second, Action: cut("two", 1, 2)},
 		Once{At: 3 * sec, For: time.Second, Action: sim.Pause{Node: 0}},
@@ -170,7 +170,7 @@ func TestCutsInTheBudget(t *testing.T) {
 		Once{At: 5 * sec, For: time.Second, Action: cut("other", 0, 1)},
 		Once{At: 6 * sec, Action: sim.StepWall{Node: 4, By: time.Second}},
 	}
-	plan := draw(t, Model{Laws: laws, Until: 20 * sec, Budget: Budget{F: 2}}, 1, 5)
+	plan := draw(t, Model{Laws: generators, Until: 20 * sec, Budget: Budget{F: 2}}, 1, 5)
 	require.Equal(t, `1s cut one {n0} | {n1 n2 n3 n4}
 3s pause n0
 4s resume n0

@@ -224,14 +224,14 @@ func TestFlapping(t *testing.T) {
 }
 
 func TestOnce(t *testing.T) {
-	laws := []Law{
+	generators := []Law{
 		Once{At: sec, For: 500 * time.Millisecond, Action: sim.Crash{Node: 1}},
 		Once{At: 2 * sec, Action: sim.Cut{Name: "x", From: []sim.NodeID{0}, To: []sim.NodeID{1}}},
 		Once{At: 3 * sec, Action: sim.StepWall{Node: 1, By: time.Second}},
 		Once{At: 9 * sec, Action: sim.Crash{Node: 1}}, // too late
 	}
 	require.Equal(t, "1s crash n1\n1.5s recover n1\n2s cut x {n0} | {n1}\n3s step wall clock of n1 by 1s\n5s heal x\n",
-		draw(t, Model{Laws: laws, Until: 5 * sec}, 1, 2).String())
+		draw(t, Model{Laws: generators, Until: 5 * sec}, 1, 2).String())
 }
 
 // partitionsOf returns the cuts generated for a shape, and checks the properties that all shapes share.

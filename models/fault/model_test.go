@@ -126,9 +126,9 @@ func TestBudgetOfStoppedNodes(t *testing.T) {
 
 // An outage that starts just as another ends does not exceed the budget, whichever of the two is listed first.
 func TestOutagesInTurnAreOneAtATime(t *testing.T) {
-	laws := []Law{Once{At: 2 * sec, For: time.Second, Action: sim.Crash{Node: 1}}, Once{At: sec, For: time.Second, Action: sim.Crash{Node: 0}}}
+	generators := []Law{Once{At: 2 * sec, For: time.Second, Action: sim.Crash{Node: 1}}, Once{At: sec, For: time.Second, Action: sim.Crash{Node: 0}}}
 	require.Equal(t, "1s crash n0\n2s recover n0\n2s crash n1\n3s recover n1\n",
-		draw(t, Model{Laws: laws, Until: 9 * sec, Budget: Budget{F: 1}}, 1, 2).String())
+		draw(t, Model{Laws: generators, Until: 9 * sec, Budget: Budget{F: 1}}, 1, 2).String())
 }
 
 func TestEverythingIsHealedAtUntil(t *testing.T) {
