@@ -10,8 +10,8 @@ type (
 
 func (*ambient) attach(*World)        {}
 func (*ambient) detach()              {}
-func (*ambient) enter(NodeID)         {}
-func (*ambient) leave()               {}
+func (*ambient) enterHandler(NodeID)  {}
+func (*ambient) leaveHandler()        {}
 func (*ambient) suspend()             {}
 func (*ambient) resume()              {}
 func (*ambient) blindSpots() []string { return nil }

@@ -55,13 +55,13 @@ func (a *ambient) attach(w *World) {
 	a.selected = false
 	a.drew = false
 	a.outer = runtime.SimSwap(runtime.SimContext{})
-	a.leave()
+	a.leaveHandler()
 }
 
 func (a *ambient) detach() { runtime.SimSwap(a.outer) }
 
-// enter starts a handler, or Config.New. A node's New and Init count as one handler.
-func (a *ambient) enter(id NodeID) {
+// enterHandler starts a handler, or Config.New. A node's New and Init count as one handler.
+func (a *ambient) enterHandler(id NodeID) {
 	if a.node == id {
 		return
 	}
@@ -69,7 +69,7 @@ func (a *ambient) enter(id NodeID) {
 	a.used = 0
 	r := &a.w.nodes[id].rand
 	a.orderKey = mix(r.key + uint64(a.w.now))
-	if r.isDictated() { // a model checker needs a handler to depend on nothing but its state
+	if r.underModelChecker() { // a model checker needs a handler to depend on nothing but its state
 		a.orderKey = mix(uint64(id))
 	}
 	runtime.SimSwap(runtime.SimContext{World: a, MapSeed: a.orderKey, InHandler: true, Clock: a.clock()})
@@ -79,15 +79,15 @@ func (a *ambient) enter(id NodeID) {
 // a restart counts as encoded, like one from another node.
 func (a *ambient) clock() uint16 {
 	n := &a.w.nodes[a.node]
-	if n.rand.isDictated() { // the untimed search copies and renames states, so a time must not refer to its node
+	if n.rand.underModelChecker() { // the untimed search copies and renames states, so a time must not refer to its node
 		return 0
 	}
 	number := uint64(a.node) + uint64(n.incarnation)*uint64(len(a.w.nodes))
 	return uint16(1 + number%runtime.SimClocks)
 }
 
-// leave starts the code between handlers. Its map order is fixed, so a property words a failure alike in all runs.
-func (a *ambient) leave() {
+// leaveHandler starts the code between handlers. Its map order is fixed, so a property words a failure alike in all runs.
+func (a *ambient) leaveHandler() {
 	a.node = Nobody
 	a.draws = 0
 	runtime.SimSwap(runtime.SimContext{World: a})
@@ -102,7 +102,7 @@ func (a *ambient) seeded() *sharedGenerators {
 	if a.node == Nobody {
 		return &a.generators
 	}
-	return &a.w.nodes[a.node].ambient.generators
+	return &a.w.nodes[a.node].runtimeState.generators
 }
 
 // Seed is called when code seeds a package-level generator. The node gets its own stream for that generator, at the front
@@ -151,7 +151,7 @@ func (a *ambient) Now() (wall, monotonic int64) {
 // and rightly assume that two machines do not start in the same nanosecond.
 func (a *ambient) clockOffset() int64 {
 	const limit = 1000
-	if a.w.nodes[a.node].rand.isDictated() {
+	if a.w.nodes[a.node].rand.underModelChecker() {
 		return int64(a.node)
 	}
 	nodes := len(a.w.nodes)
@@ -171,8 +171,8 @@ func (a *ambient) Order(mapType uintptr, size int) uint64 {
 		a.ranged = true
 	}
 	n := &a.w.nodes[a.node]
-	n.ambient.choseOrder = true
-	if !n.rand.isDictated() {
+	n.runtimeState.choseOrder = true
+	if !n.rand.underModelChecker() {
 		View{a.w}.Local(a.node) // tells the timed search that orderKey depends on the time
 	}
 	const large = 16 // a map that grows in a loop must not use up the counts

@@ -60,39 +60,39 @@ func (w *World) initClock(id NodeID) {
 	if c == nil || c == (PerfectClock{}) {
 		return
 	}
-	x := w.coldOf(id)
-	x.clock = c
-	x.wallClock, _ = c.(WallClock)
-	w.nodes[id].status |= statusClock
+	extras := w.extrasOf(id)
+	extras.clock = c
+	extras.wallClock, _ = c.(WallClock)
+	w.nodes[id].status |= statusOwnClock
 }
 
 // local returns the reading of a node's monotonic clock.
 func (w *World) local(id NodeID) Local {
-	if w.nodes[id].status&statusClock == 0 {
+	if w.nodes[id].status&statusOwnClock == 0 {
 		return Local(w.now)
 	}
-	return w.cold[id].clock.Read(w.now)
+	return w.extras[id].clock.Read(w.now)
 }
 
 // wall returns the reading of a node's wall clock.
 func (w *World) wall(id NodeID) Local {
-	if !w.anyCold {
+	if !w.anyExtras {
 		return Local(w.now)
 	}
-	x := w.cold[id]
+	extras := w.extras[id]
 	switch {
-	case x == nil:
+	case extras == nil:
 		return Local(w.now)
-	case x.wallClock != nil:
-		return x.wallClock.Wall(w.now) + x.wallOffset
-	case x.clock != nil:
-		return x.clock.Read(w.now) + x.wallOffset
+	case extras.wallClock != nil:
+		return extras.wallClock.Wall(w.now) + extras.wallOffset
+	case extras.clock != nil:
+		return extras.clock.Read(w.now) + extras.wallOffset
 	}
-	return Local(w.now) + x.wallOffset
+	return Local(w.now) + extras.wallOffset
 }
 
 // stepWall moves a node's wall clock, and records the step.
 func (w *World) stepWall(id NodeID, by Local) {
-	w.coldOf(id).wallOffset += by
+	w.extrasOf(id).wallOffset += by
 	w.recordEvent(Event{Kind: WallStepped, Node: id, Step: by})
 }

@@ -7,17 +7,17 @@ func (w *World) awaitWrites(e *Env) {
 	if w.observers.onBarrier != nil {
 		w.observers.onBarrier()
 	}
-	x := w.cold[e.id]
-	if x == nil || len(x.store.inFlight) == 0 {
+	extras := w.extras[e.id]
+	if extras == nil || len(extras.store.inFlight) == 0 {
 		return
 	}
-	st := &x.store
-	if st.inFlight[len(st.inFlight)-1].blocked { // a full disk holds up only the writes that were issued since it filled
+	store := &extras.store
+	if store.inFlight[len(store.inFlight)-1].blocked { // a full disk holds up only the writes that were issued since it filled
 		e.barrier = untilDiskHasSpace
 		return
 	}
 	// Under Steering, a write may still be in flight after its due time. The barrier is at least 1, since 0 means none.
-	e.barrier = max(st.lastDurableAt, w.now, 1)
+	e.barrier = max(store.lastDurableAt, w.now, 1)
 }
 
 // delaySend keeps the message in slot i at its sender until the given time, when the write that it waits for is durable.
@@ -34,21 +34,21 @@ func (w *World) delaySend(i uint32, from, to NodeID, until Time) {
 // markUnsent marks the message in slot i as waiting at its sender.
 func (w *World) markUnsent(i uint32, from, to NodeID) {
 	s := &w.pending.slots[i]
-	s.changeStage(slotMessage, slotSend)
+	s.changeStage(slotMessage, slotUnsent)
 	s.from = from
 	s.to = to
 	// The message gets its number only when it leaves. Until then, k lets sendAfterWrite detect a restart.
-	s.k = w.nodes[from].incarnation
+	s.number = w.nodes[from].incarnation
 	if w.cfg.Strict {
-		w.pending.seals[i] = w.seal(s.message())
+		w.pending.checksums[i] = w.checksum(s.message())
 	}
 }
 
 // checkUnsent verifies, in strict mode, that the message in slot i was not modified while it waited at its sender.
 func (w *World) checkUnsent(i uint32) {
 	m := &w.pending.slots[i]
-	w.blame(m.from)
-	if w.cfg.Strict && w.isModified(w.pending.seals[i]) {
+	w.attributeErrorsTo(m.from)
+	if w.cfg.Strict && w.isModified(w.pending.checksums[i]) {
 		panic(misuse{fmt.Sprintf("a message of %v to %v (%T) was changed after it was sent: messages are immutable", m.from, m.to, m.value)})
 	}
 }
@@ -61,15 +61,15 @@ func (w *World) sendAfterWrite(i uint32) {
 	n := &w.nodes[m.from]
 	// The sender may have crashed and restarted by now, and the crash may have lost the write. The message must not leave
 	// in that case either (TestMessagesWaitingForAWriteDieWithTheirSender).
-	if n.status&statusUp == 0 || n.incarnation != m.k {
+	if n.status&statusUp == 0 || n.incarnation != m.number {
 		w.totals.stats.Unsent++
 		return
 	}
-	if w.net.order != nil {
-		w.net.order.leftDisk(senderLink{m.from, m.to, n.incarnation})
+	if w.net.fifo != nil {
+		w.net.fifo.leftDisk(senderLink{m.from, m.to, n.incarnation})
 	}
 	i = w.allocSlot()
-	m.changeStage(slotSend, slotMessage)
+	m.changeStage(slotUnsent, slotMessage)
 	w.pending.slots[i] = m
 	if n.hasProcessor() {
 		w.queueSend(i, m.from, m.to)
@@ -80,13 +80,13 @@ func (w *World) sendAfterWrite(i uint32) {
 
 // lateSend connects the Send record of a message that has waited at its sender with the call that sent the message.
 type lateSend struct {
-	record uint64 // the Send
-	called uint64 // the latest record at the call of Env.Send; the slot's link holds it while the message waits
+	sendID        uint64 // the Send
+	calledAfterID uint64 // the latest record at the call of Env.Send; the slot's causeID holds it while the message waits
 }
 
 // transmitLate transmits the message in slot i, which has waited for a write or a processor. It first notes when the
 // process sent the message, for rehearsal.Called.
 func (w *World) transmitLate(i uint32, from, to NodeID) {
-	w.step.late = lateSend{record: w.totals.records + 1, called: w.pending.slots[i].link}
+	w.step.lastLateSend = lateSend{sendID: w.totals.lastEventID + 1, calledAfterID: w.pending.slots[i].causeID}
 	w.transmit(i, from, to)
 }

@@ -2,66 +2,66 @@ package sim
 
 // settleWrites resolves the writes in flight during a crash, and discards the writes that were only cached.
 func (w *World) settleWrites(id NodeID) {
-	st := &w.cold[id].store
-	flight, cached := st.inFlight, st.cached
-	st.inFlight = nil
-	st.cached = nil
+	store := &w.extras[id].store
+	inFlight, cached := store.inFlight, store.onlyCached
+	store.inFlight = nil
+	store.onlyCached = nil
 	// The next incarnation's writes must not queue behind writes that no longer exist
 	// (TestWritesAfterACrashAreApartFromThoseBefore).
-	st.lastDurableAt = w.now
-	w.dropStalled(st)
+	store.lastDurableAt = w.now
+	w.dropStalled(store)
 	// The process was told that these writes were durable, so the node has lost data.
-	for _, x := range cached {
-		st.damaged = true
-		if x.torn {
-			w.applyTorn(id, &x)
+	for _, wr := range cached {
+		store.lostData = true
+		if wr.torn {
+			w.applyTorn(id, &wr)
 		}
-		w.recordEvent(Event{Kind: WriteLost, Node: id, Text: x.key, Value: x.value, Link: x.link, Fate: x.fate()})
+		w.recordEvent(Event{Kind: WriteLost, Node: id, Text: wr.key, Value: wr.value, Link: wr.persistID, Fate: wr.fate()})
 	}
 	// Each write in flight has its own fate, so a crash can keep a later write and lose an earlier one.
-	for _, x := range flight {
-		switch fate := w.fateOf(id, &x); fate {
+	for _, wr := range inFlight {
+		switch fate := w.fateOf(id, &wr); fate {
 		case WriteKept:
-			w.checkWritten(id, x.key, x.value, x.seal)
-			st.data.put(x.key, x.value, x.seal)
-			w.recordEvent(Event{Kind: Durable, Node: id, Text: x.key, Value: x.value, Link: x.link})
+			w.checkWritten(id, wr.key, wr.value, wr.checksum)
+			store.data.put(wr.key, wr.value, wr.checksum)
+			w.recordEvent(Event{Kind: Durable, Node: id, Text: wr.key, Value: wr.value, Link: wr.persistID})
 		case WriteTorn:
-			w.applyTorn(id, &x)
+			w.applyTorn(id, &wr)
 			fallthrough
 		default:
-			w.recordEvent(Event{Kind: WriteLost, Node: id, Text: x.key, Value: x.value, Link: x.link, Fate: fate})
+			w.recordEvent(Event{Kind: WriteLost, Node: id, Text: wr.key, Value: wr.value, Link: wr.persistID, Fate: fate})
 		}
 	}
 }
 
 // fateOf returns what a crash does to a write in flight.
-func (w *World) fateOf(id NodeID, x *write) WriteFate {
+func (w *World) fateOf(id NodeID, wr *write) WriteFate {
 	switch {
-	case x.blocked || w.disk == nil: // the disk was full, so the write never began, or there is no model to ask
+	case wr.blocked || w.disk == nil: // the disk was full, so the write never began, or there is no model to ask
 		return WriteGone
-	case len(w.faults.conditions) > 0 && w.tearsWrite(id, x):
+	case len(w.faults.conditions) > 0 && w.tearsWrite(id, wr):
 		return WriteTorn
 	}
-	r := w.fateRand(id, x)
-	return w.disk.Fate(id, x.key, x.value, &r)
+	r := w.fateRand(id, wr)
+	return w.disk.Fate(id, wr.key, wr.value, &r)
 }
 
 // fateRand returns the random stream for a write's outcome in a crash. It is separate from the stream for the write's
 // latency. A crash mostly catches slow writes, so with one stream their fates would be biased
 // (TestAWritesFateIsDrawnApartFromItsLatency).
-func (w *World) fateRand(id NodeID, x *write) Rand {
-	r := w.writeRand(id, x.number)
+func (w *World) fateRand(id NodeID, wr *write) Rand {
+	r := w.writeRand(id, wr.number)
 	return NewRand(r.key, 1)
 }
 
 // applyTorn leaves part of a write on the disk.
-func (w *World) applyTorn(id NodeID, x *write) {
-	r := w.fateRand(id, x)
-	if !x.torn && w.disk != nil {
-		w.disk.Fate(id, x.key, x.value, &r) // skip the draws that decided the write's fate
+func (w *World) applyTorn(id NodeID, wr *write) {
+	r := w.fateRand(id, wr)
+	if !wr.torn && w.disk != nil {
+		w.disk.Fate(id, wr.key, wr.value, &r) // skip the draws that decided the write's fate
 	}
-	torn := Torn{Have: tear(x.value, &r)}
-	w.cold[id].store.data.put(x.key, torn, w.seal(torn))
+	torn := Torn{Have: tear(wr.value, &r)}
+	w.extras[id].store.data.put(wr.key, torn, w.checksum(torn))
 }
 
 // tear returns the part of a value that a torn write leaves: a random prefix of a string or a byte slice, and nil for any

@@ -11,10 +11,10 @@ import (
 // It replaces a Go map to suit the access pattern of logs, which keep writing new keys and read them all back in the
 // same order after a restart. In a table, both operations access memory sequentially.
 type table struct {
-	items []Stored // in insertion order
-	index []uint32 // a hash table with linear probing, at most half full; a cell is 0, or the hash with 1 + an index into items in its low bits
-	next  int      // the index after the item that was read last
-	seals []seal   // the seals of the first items; the other items have the zero seal, as all do outside strict mode
+	items     []Stored   // in insertion order
+	index     []uint32   // a hash table with linear probing, at most half full; a cell is 0, or the hash with 1 + an index into items in its low bits
+	next      int        // the index after the item that was read last
+	checksums []checksum // the checksums of the first items; the other items have the zero checksum, as all do outside strict mode
 }
 
 // Stored is a key on a node's disk, with its value. In a table, the value is nil once the key is removed.
@@ -25,20 +25,20 @@ type Stored struct {
 
 // get returns the value under a key.
 func (s *table) get(key string) (value any, ok bool) {
-	value, _ = s.getSealed(key)
+	value, _ = s.getWithChecksum(key)
 	return value, value != nil
 }
 
-// getSealed returns the value under a key, or nil, and its seal.
-func (s *table) getSealed(key string) (value any, sealed seal) {
+// getWithChecksum returns the value under a key, or nil, and its checksum.
+func (s *table) getWithChecksum(key string) (value any, sum checksum) {
 	at := s.next // a log is read back in order, so try the item after the last one before hashing the key
 	if at >= len(s.items) || s.items[at].Key != key {
 		if at = s.indexOf(key); at < 0 {
-			return nil, seal{}
+			return nil, checksum{}
 		}
 	}
 	s.next = at + 1
-	return s.items[at].Value, s.sealAt(at)
+	return s.items[at].Value, s.checksumAt(at)
 }
 
 // fewItems is the size up to which comparing all keys is faster than hashing one. Properties read such tables at every step.
@@ -58,41 +58,41 @@ func (s *table) indexOf(key string) int {
 	return -1
 }
 
-// sealAt returns the seal of items[at].
-func (s *table) sealAt(at int) seal {
-	if at < len(s.seals) {
-		return s.seals[at]
+// checksumAt returns the checksum of items[at].
+func (s *table) checksumAt(at int) checksum {
+	if at < len(s.checksums) {
+		return s.checksums[at]
 	}
-	return seal{}
+	return checksum{}
 }
 
-// setSeal stores the seal of items[at]. It extends seals only for a value that has mutable parts.
-func (s *table) setSeal(at int, sealed seal) {
-	if at >= len(s.seals) && sealed.parts == nil { // nothing in the value can change, so the zero seal will do
+// setChecksum stores the checksum of items[at]. It extends checksums only for a value that has mutable parts.
+func (s *table) setChecksum(at int, sum checksum) {
+	if at >= len(s.checksums) && sum.parts == nil { // nothing in the value can change, so the zero checksum will do
 		return
 	}
-	for len(s.seals) <= at {
-		s.seals = append(s.seals, seal{})
+	for len(s.checksums) <= at {
+		s.checksums = append(s.checksums, checksum{})
 	}
-	s.seals[at] = sealed
+	s.checksums[at] = sum
 }
 
 // put sets the value under a key; nil removes the key.
-func (s *table) put(key string, value any, sealed seal) {
+func (s *table) put(key string, value any, sum checksum) {
 	hash := hashKey(key)
 	switch at, cell := s.find(key, hash); {
 	case at >= 0: // the key exists; if it is being removed, it keeps its item until the next rebuild
 		s.items[at].Value = value
-		s.setSeal(at, sealed)
+		s.setChecksum(at, sum)
 	case value == nil: // there is nothing to remove
 	case 2*len(s.items) == len(s.index): // the index must stay at most half full
 		s.rebuild()
-		s.put(key, value, sealed)
+		s.put(key, value, sum)
 	default:
 		s.items = append(s.items, Stored{key, value})
 		// The cell's high bits come from the hash, and its low bits hold 1 + the item's index.
 		s.index[cell] = hash&^uint32(len(s.index)-1) | uint32(len(s.items))
-		s.setSeal(len(s.items)-1, sealed)
+		s.setChecksum(len(s.items)-1, sum)
 	}
 }
 
@@ -101,11 +101,11 @@ func (s *table) find(key string, hash uint32) (at int, cell uint32) {
 	if len(s.index) == 0 { // the table is empty, or Stage.Place has made it without an index
 		return slices.IndexFunc(s.items, func(x Stored) bool { return x.Key == key }), 0
 	}
-	low := uint32(len(s.index) - 1) // masks the low bits, since the length is a power of two
-	for cell = hash & low; s.index[cell] != 0; cell = (cell + 1) & low {
+	mask := uint32(len(s.index) - 1) // masks the low bits, since the length is a power of two
+	for cell = hash & mask; s.index[cell] != 0; cell = (cell + 1) & mask {
 		entry := s.index[cell]
-		sameHash := entry&^low == hash&^low
-		item := entry&low - 1
+		sameHash := entry&^mask == hash&^mask
+		item := entry&mask - 1
 		if sameHash && s.items[item].Key == key {
 			return int(item), cell
 		}
@@ -117,19 +117,19 @@ func (s *table) find(key string, hash uint32) (at int, cell uint32) {
 // probably a log that keeps growing, so it gets room for at least 1,024 at once.
 func (s *table) rebuild() {
 	old := *s
-	left := 0
+	live := 0
 	for _, x := range old.items {
 		if x.Value != nil {
-			left++
+			live++
 		}
 	}
-	room := 1 << bits.Len(uint(max(1, 2*left-1))) // the smallest power of two that is at least 2*left, and at least 2
-	if 256 <= room && room < 1024 {
-		room = 1024
+	capacity := 1 << bits.Len(uint(max(1, 2*live-1))) // the smallest power of two that is at least 2*left, and at least 2
+	if 256 <= capacity && capacity < 1024 {
+		capacity = 1024
 	}
-	*s = table{items: make([]Stored, 0, room), index: make([]uint32, 2*room)}
+	*s = table{items: make([]Stored, 0, capacity), index: make([]uint32, 2*capacity)}
 	for at, x := range old.items {
-		s.put(x.Key, x.Value, old.sealAt(at))
+		s.put(x.Key, x.Value, old.checksumAt(at))
 	}
 }
 
@@ -147,7 +147,7 @@ func (s *table) contents() map[string]any {
 
 // clone returns an independent table. The values are immutable, so the two tables share them.
 func (s *table) clone() table {
-	return table{items: slices.Clone(s.items), index: slices.Clone(s.index), seals: slices.Clone(s.seals)}
+	return table{items: slices.Clone(s.items), index: slices.Clone(s.index), checksums: slices.Clone(s.checksums)}
 }
 
 // hashKey returns the hash of a table's key. It reads eight bytes at a time, and the last eight may overlap the previous

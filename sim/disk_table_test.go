@@ -12,11 +12,11 @@ import (
 func TestTableAgreesWithAMap(t *testing.T) {
 	r := NewRand(1)
 	part := &mutablePart{}
-	sealOf := func(value int) seal {
+	checksumOf := func(value int) checksum {
 		if value%2 == 0 {
-			return seal{}
+			return checksum{}
 		}
-		return seal{hash: uint64(value), parts: part}
+		return checksum{hash: uint64(value), parts: part}
 	}
 	for _, keys := range []int{3, 50, 3000} {
 		draw := func() string {
@@ -28,17 +28,17 @@ func TestTableAgreesWithAMap(t *testing.T) {
 			clone, was := s.clone(), maps.Clone(m)
 			for i := range 1000 {
 				if key := draw(); r.Bool(0.3) {
-					s.put(key, nil, seal{})
+					s.put(key, nil, checksum{})
 					delete(m, key)
 				} else {
-					s.put(key, i, sealOf(i))
+					s.put(key, i, checksumOf(i))
 					m[key] = i
 				}
 				key := draw()
 				got, ok := s.get(key)
 				require.True(t, got == m[key] && ok == (got != nil), key)
-				if _, sealed := s.getSealed(key); ok {
-					require.True(t, sealed == sealOf(got.(int)), key)
+				if _, sum := s.getWithChecksum(key); ok {
+					require.True(t, sum == checksumOf(got.(int)), key)
 				}
 			}
 			require.Equal(t, was, clone.contents())
@@ -51,8 +51,8 @@ func TestTableAgreesWithAMap(t *testing.T) {
 func TestTableForgetsRemovedKeys(t *testing.T) {
 	var s table
 	for i := range 10_000 {
-		s.put(strconv.Itoa(i), i, seal{})
-		s.put(strconv.Itoa(i-10), nil, seal{})
+		s.put(strconv.Itoa(i), i, checksum{})
+		s.put(strconv.Itoa(i-10), nil, checksum{})
 	}
 	require.Less(t, cap(s.items), 100)
 }

@@ -15,23 +15,23 @@ type storage struct {
 	syncStart   Time   // on a SyncingDisk, when the sync that ends at lastDurableAt begins
 	syncHandler uint64 // the number of the handler that asked for that sync
 
-	factor  float64   // the slowdown factor from Slow and SlowDisk; 0 means 1
-	full    bool      // the disk is full
-	stalled []stalled // the writes and messages blocked by a full disk, in order
-	cached  []write   // writes that were acknowledged but are not durable; the process sees them until it crashes
-	backup  table
-	damaged bool // see View.LostData
+	slowFactor float64   // the slowdown factor from Slow and SlowDisk; 0 means 1
+	full       bool      // the disk is full
+	stalled    []stalled // the writes and messages blocked by a full disk, in order
+	onlyCached []write   // writes that were acknowledged but are not durable; the process sees them until it crashes
+	backup     table
+	lostData   bool // see View.LostData
 }
 
 // write is one write in flight.
 type write struct {
-	number  uint64
-	link    uint64 // its Persist record
-	key     string
-	value   any
-	seal    seal // in strict mode, the seal of value
-	blocked bool // blocked by a full disk
-	torn    bool // for a cached write: a crash leaves it torn
+	number    uint64
+	persistID uint64 // its Persist record
+	key       string
+	value     any
+	checksum  checksum // in strict mode, the checksum of value
+	blocked   bool     // blocked by a full disk
+	torn      bool     // for a cached write: a crash leaves it torn
 }
 
 // writeRand returns the random stream for the latency of a node's write with the given number.
@@ -42,115 +42,115 @@ func (w *World) writeRand(id NodeID, number uint64) Rand {
 // persist implements Env.Persist. It records the write and schedules its completion. Unless the write is durable at once,
 // it also sets the handler's barrier, which delays the handler's later messages.
 func (w *World) persist(e *Env, under string, value any) {
-	st := &w.coldOf(e.id).store
-	st.issued++
+	store := &w.extrasOf(e.id).store
+	store.issued++
 	w.totals.stats.Writes++
-	sealed := w.seal(value)
+	sum := w.checksum(value)
 	if w.cfg.Strict {
-		w.totals.content.add(uint64(uint32(e.id)), sealed.hash, uint64(w.now))
+		w.totals.contentDigest.add(uint64(uint32(e.id)), sum.hash, uint64(w.now))
 	}
 	w.recordDigest(Persist, e.id, 0)
-	if w.wants(Persist) {
+	if w.hasSubscriber(Persist) {
 		w.notify(Event{Kind: Persist, Node: e.id, Text: under, Value: value})
 	}
-	x := write{number: st.issued, link: w.totals.records, key: under, value: value, seal: sealed, blocked: st.full}
-	if st.full {
-		st.inFlight = append(st.inFlight, x)
-		st.stalled = append(st.stalled, stalled{write: st.issued})
+	wr := write{number: store.issued, persistID: w.totals.lastEventID, key: under, value: value, checksum: sum, blocked: store.full}
+	if store.full {
+		store.inFlight = append(store.inFlight, wr)
+		store.stalled = append(store.stalled, stalled{writeNumber: store.issued})
 		e.barrier = untilDiskHasSpace
 		return
 	}
-	done := w.durableAt(e.id, &x)
+	done := w.durableAt(e.id, &wr)
 	// A write without latency is durable at once, unless an earlier write is due at this instant too. It would overtake
 	// that write without the second condition (TestReference).
-	if done == w.now && len(st.inFlight) == 0 {
-		w.commitWrite(e.id, &x)
+	if done == w.now && len(store.inFlight) == 0 {
+		w.commitWrite(e.id, &wr)
 		return
 	}
-	st.inFlight = append(st.inFlight, x)
-	w.scheduleCompletion(e.id, x.number, done)
+	store.inFlight = append(store.inFlight, wr)
+	w.scheduleCompletion(e.id, wr.number, done)
 	// Without the barrier, a node could announce a vote or a promise and then lose it in a crash
 	// (TestMessagesWaitForTheWriteBeforeThem).
 	e.barrier = done
 }
 
 // durableAt returns when a write that starts now becomes durable. It never completes before an earlier write.
-func (w *World) durableAt(id NodeID, x *write) Time {
-	st := &w.cold[id].store
+func (w *World) durableAt(id NodeID, wr *write) Time {
+	store := &w.extras[id].store
 	if w.disk == nil {
 		return w.now
 	}
-	w.step.rand = w.writeRand(id, x.number) // a local Rand would be heap-allocated for each write
-	d := w.disk.Latency(w.now, id, x.key, x.value, &w.step.rand)
+	w.step.scratchRand = w.writeRand(id, wr.number) // a local Rand would be heap-allocated for each write
+	d := w.disk.Latency(w.now, id, wr.key, wr.value, &w.step.scratchRand)
 	if d < 0 {
 		panic(misuse{fmt.Sprintf("the disk (%T) gave a write of %v a latency of %v, want 0 or more", w.disk, id, d)})
 	}
-	if st.factor > 1 && d > 0 {
-		d = scaled(d, st.factor)
+	if store.slowFactor > 1 && d > 0 {
+		d = scaled(d, store.slowFactor)
 	}
 	if disk, ok := w.disk.(SyncingDisk); ok && disk.Syncs() != SyncParallel {
-		return w.queueSync(st, disk.Syncs(), d)
+		return w.queueSync(store, disk.Syncs(), d)
 	}
 	// completeWrite and awaitWrites rely on this order. Without the max, a fast write would overtake a slow one
 	// (TestReference).
-	return max(w.now.Add(d), st.lastDurableAt)
+	return max(w.now.Add(d), store.lastDurableAt)
 }
 
 // queueSync returns when a write becomes durable on a disk that does one sync at a time. The write joins the last sync
 // in the queue if it can, and otherwise adds one that takes d.
-func (w *World) queueSync(st *storage, mode SyncMode, d time.Duration) Time {
-	busy := st.lastDurableAt > w.now
-	sameHandler := st.syncHandler == w.totals.handlers
-	notBegun := st.syncStart > w.now
+func (w *World) queueSync(store *storage, mode SyncMode, d time.Duration) Time {
+	busy := store.lastDurableAt > w.now
+	sameHandler := store.syncHandler == w.totals.handlers
+	notBegun := store.syncStart > w.now
 	if busy && (sameHandler || mode == SyncGroup && notBegun) {
-		return st.lastDurableAt
+		return store.lastDurableAt
 	}
-	st.syncStart = max(w.now, st.lastDurableAt)
-	st.syncHandler = w.totals.handlers
-	return st.syncStart.Add(d)
+	store.syncStart = max(w.now, store.lastDurableAt)
+	store.syncHandler = w.totals.handlers
+	return store.syncStart.Add(d)
 }
 
 // scheduleCompletion queues the event at which a node's write with the given number becomes durable.
 func (w *World) scheduleCompletion(id NodeID, number uint64, done Time) {
-	w.cold[id].store.lastDurableAt = done
+	w.extras[id].store.lastDurableAt = done
 	i := w.allocSlot()
 	s := &w.pending.slots[i]
-	s.kind = slotDurable
+	s.kind = slotWriteDone
 	s.to = id
 	s.words.A = number
 	w.pending.queue.push(key{uint64(done), w.nextRank(i)})
 }
 
 // commitWrite completes a write, which becomes durable unless a disk fault loses or tears it.
-func (w *World) commitWrite(id NodeID, x *write) {
-	st := &w.cold[id].store
-	if len(w.faults.conditions) == 0 || !w.fakesWrite(id, x) {
-		if len(st.cached) > 0 {
+func (w *World) commitWrite(id NodeID, wr *write) {
+	store := &w.extras[id].store
+	if len(w.faults.conditions) == 0 || !w.fakesWrite(id, wr) {
+		if len(store.onlyCached) > 0 {
 			// An older write to this key that the disk only pretended to store is now overwritten. If it stayed in the
 			// cache, it would hide this write (TestALaterWriteSavesALostOne).
-			st.dropCached(x.key)
+			store.dropCached(wr.key)
 		}
-		st.data.put(x.key, x.value, x.seal)
+		store.data.put(wr.key, wr.value, wr.checksum)
 	}
-	w.recordDigest(Durable, id, x.link)
-	if w.wants(Durable) {
-		w.notify(Event{Kind: Durable, Node: id, Text: x.key, Value: x.value, Link: x.link})
+	w.recordDigest(Durable, id, wr.persistID)
+	if w.hasSubscriber(Durable) {
+		w.notify(Event{Kind: Durable, Node: id, Text: wr.key, Value: wr.value, Link: wr.persistID})
 	}
 }
 
 // completeWrite handles the event of scheduleCompletion. It commits the node's oldest write in flight, unless a crash has
 // already decided the outcome of the write with this number.
 func (w *World) completeWrite(id NodeID, number uint64) {
-	st := &w.cold[id].store
+	store := &w.extras[id].store
 	// A crash settles the writes in flight, but leaves their completion events in the queue. Such an event must not
 	// complete a write of the next incarnation early (TestWritesAfterACrashAreApartFromThoseBefore).
-	if len(st.inFlight) == 0 || st.inFlight[0].number != number {
+	if len(store.inFlight) == 0 || store.inFlight[0].number != number {
 		return
 	}
-	x := st.inFlight[0]
-	st.inFlight = append(st.inFlight[:0], st.inFlight[1:]...)
-	w.checkWritten(id, x.key, x.value, x.seal)
-	w.commitWrite(id, &x)
+	wr := store.inFlight[0]
+	store.inFlight = append(store.inFlight[:0], store.inFlight[1:]...)
+	w.checkWritten(id, wr.key, wr.value, wr.checksum)
+	w.commitWrite(id, &wr)
 	w.checkProperties(id)
 }
 
@@ -158,37 +158,37 @@ func (w *World) completeWrite(id NodeID, number uint64) {
 // point, the writes in flight, the writes that a faulty disk has only cached, and the durable values. A nil value is a
 // removed key.
 func (w *World) recall(id NodeID, key string) (any, bool) {
-	x := w.cold[id]
-	if x == nil {
+	extras := w.extras[id]
+	if extras == nil {
 		return nil, false
 	}
-	for _, writes := range [...][]write{w.step.unwritten, x.store.inFlight} {
+	for _, writes := range [...][]write{w.step.writesAfterCrash, extras.store.inFlight} {
 		for i := len(writes) - 1; i >= 0; i-- {
-			if f := &writes[i]; f.key == key {
-				return f.value, f.value != nil
+			if wr := &writes[i]; wr.key == key {
+				return wr.value, wr.value != nil
 			}
 		}
 	}
-	if v, ok := x.store.cachedValue(key); ok {
+	if v, ok := extras.store.cachedValue(key); ok {
 		return v, v != nil
 	}
-	v, sealed := x.store.data.getSealed(key)
-	w.checkWritten(id, key, v, sealed)
+	v, sum := extras.store.data.getWithChecksum(key)
+	w.checkWritten(id, key, v, sum)
 	return v, v != nil
 }
 
 // checkWritten verifies, in strict mode, that a persisted value has not been modified.
-func (w *World) checkWritten(id NodeID, key string, value any, sealed seal) {
-	if w.isModified(sealed) {
-		w.blame(id)
+func (w *World) checkWritten(id NodeID, key string, value any, sum checksum) {
+	if w.isModified(sum) {
+		w.attributeErrorsTo(id)
 		panic(misuse{fmt.Sprintf("the value that %v persisted under %q (%T) was changed afterwards: persisted values are immutable", id, key, value)})
 	}
 }
 
 // durable implements View.Durable.
 func (w *World) durable(id NodeID, key string) (any, bool) {
-	if w.cold[id] == nil {
+	if w.extras[id] == nil {
 		return nil, false
 	}
-	return w.cold[id].store.data.get(key)
+	return w.extras[id].store.data.get(key)
 }

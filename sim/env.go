@@ -62,7 +62,7 @@ func (e *Env) Now() Local {
 // Elapsed returns how far the node's monotonic clock has advanced since the run began, including any time for which the
 // node was down. A process can use it to resume a fixed schedule after a restart.
 func (e *Env) Elapsed() time.Duration {
-	if w := e.world(); w.nodes[e.id].status&statusClock != 0 {
+	if w := e.world(); w.nodes[e.id].status&statusOwnClock != 0 {
 		return e.Now().Sub(w.adjustedClockOf(e.id).Clock.Read(0)) // the clock without faults has the reading at the start
 	}
 	return time.Duration(e.Now())
@@ -103,17 +103,17 @@ func (e *Env) Send(to NodeID, m Message) {
 	w := e.w
 	// The slow path handles a nil message, an invalid Env, an armed crash, a message that must wait, FIFO links and an
 	// unknown receiver.
-	if m == nil || w == nil || w.step.crashing || e.barrier != 0 || w.net.order != nil || uint32(to) >= uint32(len(w.nodes)) {
+	if m == nil || w == nil || w.step.crashPlanned || e.barrier != 0 || w.net.fifo != nil || uint32(to) >= uint32(len(w.nodes)) {
 		e.sendSlowly(to, m, Words{})
 		return
 	}
 	// Reuse the slot of the event that is being handled, if it is still free. This is the first case of allocSlot,
 	// inlined.
-	i := w.pending.vacated
+	i := w.pending.lazilyPopped
 	if i == noSlot {
 		i = w.allocSlot()
 	}
-	w.pending.vacated = noSlot
+	w.pending.lazilyPopped = noSlot
 	s := &w.pending.slots[i]
 	s.kind = slotMessage
 	s.value = m
@@ -124,23 +124,23 @@ func (e *Env) Send(to NodeID, m Message) {
 // add a call for every message.
 func (e *Env) SendWords(to NodeID, m Words) {
 	w := e.w
-	if w == nil || w.step.crashing || e.barrier != 0 || w.net.order != nil || uint32(to) >= uint32(len(w.nodes)) {
-		e.sendSlowly(to, unboxed{}, m)
+	if w == nil || w.step.crashPlanned || e.barrier != 0 || w.net.fifo != nil || uint32(to) >= uint32(len(w.nodes)) {
+		e.sendSlowly(to, messageInWords{}, m)
 		return
 	}
-	i := w.pending.vacated
+	i := w.pending.lazilyPopped
 	if i == noSlot {
 		i = w.allocSlot()
 	}
-	w.pending.vacated = noSlot
+	w.pending.lazilyPopped = noSlot
 	s := &w.pending.slots[i]
 	s.kind = slotWords
 	s.words = m
 	w.transmit(i, e.id, to)
 }
 
-// unboxed is a placeholder for a message that is stored as Words.
-type unboxed struct{}
+// messageInWords, passed to sendSlowly as the message, says that the real message is the Words argument.
+type messageInWords struct{}
 
 // sendSlowly is the slow path of Send. It handles invalid arguments, an armed crash, and waiting for a write or a processor.
 func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
@@ -155,16 +155,16 @@ func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
 	}
 	i := w.allocSlot()
 	s := &w.pending.slots[i]
-	if m == (unboxed{}) {
+	if m == (messageInWords{}) {
 		s.kind = slotWords
 		s.words = words
 	} else {
 		s.kind = slotMessage
 		s.value = m
 	}
-	s.link = w.totals.records // see lateSend
+	s.causeID = w.totals.lastEventID // see lateSend
 	barrier := e.barrier
-	if w.net.order != nil {
+	if w.net.fifo != nil {
 		barrier = w.orderedBarrier(e.id, to, barrier)
 	}
 	switch barrier {
@@ -216,7 +216,7 @@ func (e *Env) Persist(key string, value any) {
 		return
 	}
 	// The handler is past its crash point. The write has no effect, but the rest of the handler may read it back.
-	e.w.step.unwritten = append(e.w.step.unwritten, write{key: key, value: value})
+	e.w.step.writesAfterCrash = append(e.w.step.writesAfterCrash, write{key: key, value: value})
 }
 
 // Barrier makes the messages that this handler sends afterward wait until all of the node's earlier writes are durable,
@@ -240,7 +240,7 @@ func (e *Env) Barrier() { e.world().awaitWrites(e) }
 func (e *Env) Syncing() bool {
 	w := e.world()
 	waitsForWrite := e.barrier != 0 && View{w}.Unsynced(e.id) > 0
-	return waitsForWrite || w.nodes[e.id].rand.isDictated()
+	return waitsForWrite || w.nodes[e.id].rand.underModelChecker()
 }
 
 // Recall returns the value that the node last wrote under key, even if it is not durable yet, as a page cache would.
@@ -258,7 +258,7 @@ func (e *Env) Note(v any) {
 // on.
 func (e *Env) Notef(format string, args ...any) {
 	if w := e.effect(); w != nil {
-		if !w.wants(Note) && !w.cfg.Strict {
+		if !w.hasSubscriber(Note) && !w.cfg.Strict {
 			w.note(e.id, nil)
 			return
 		}
@@ -270,7 +270,7 @@ func (e *Env) Notef(format string, args ...any) {
 // interrupted the handler, and the caller must then do nothing.
 func (e *Env) effect() *World {
 	w := e.world()
-	if w.step.crashing {
+	if w.step.crashPlanned {
 		return w.countEffect()
 	}
 	return w

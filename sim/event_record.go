@@ -4,29 +4,29 @@ import "math/bits"
 
 // totals summarizes the run so far.
 type totals struct {
-	records  uint64 // the ID of the last Event
-	handlers uint64 // handlers and actions executed
-	digest   digest
-	content  digest // in strict mode, the hash of the contents of messages, notes and writes
-	stats    Stats
+	lastEventID   uint64 // the ID of the last Event
+	handlers      uint64 // handlers and actions executed
+	digest        digest
+	contentDigest digest // in strict mode, the hash of the contents of messages, notes and writes
+	stats         Stats
 }
 
 // observerState is what the world keeps for its observers.
 type observerState struct {
-	all      []subscriber
-	steppers []StepObserver // those that inspect each step
-	wanted   kinds          // the kinds of events that any observer or trigger wants
-	event    Event          // reused for every call of Observe
-	badges   []badge        // each node's last status; allocated when first wanted
+	all           []subscriber
+	stepObservers []StepObserver   // those that inspect each step
+	wanted        kinds            // the kinds of events that any observer or trigger wants
+	event         Event            // reused for every call of Observe
+	statuses      []reportedStatus // each node's last status; allocated when first wanted
 
 	onBarrier func() // set only by a Solo; Env.Barrier has no event, so that a needless call cannot change a run
 }
 
-// add registers an observer. The caller must then call choosePaths.
+// add registers an observer. The caller must then call updateSlowPaths.
 func (s *observerState) add(o Observer) {
 	s.all = append(s.all, newSubscriber(o))
 	if stepper, ok := o.(StepObserver); ok {
-		s.steppers = append(s.steppers, stepper)
+		s.stepObservers = append(s.stepObservers, stepper)
 	}
 }
 
@@ -44,10 +44,10 @@ func (s *observerState) subscribe(triggers []armedTrigger) {
 // note records a Note event of a node. In strict mode, it also adds the value to Result.Content.
 func (w *World) note(id NodeID, v any) {
 	if w.cfg.Strict {
-		w.totals.content.add(uint64(uint32(id)), w.seal(v).hash, uint64(w.now))
+		w.totals.contentDigest.add(uint64(uint32(id)), w.checksum(v).hash, uint64(w.now))
 	}
 	w.recordDigest(Note, id, 0)
-	if w.wants(Note) {
+	if w.hasSubscriber(Note) {
 		w.notify(Event{Kind: Note, Node: id, Value: v})
 	}
 }
@@ -56,7 +56,7 @@ func (w *World) note(id NodeID, v any) {
 // observer wants the event, so that observing a run cannot change its digest. Events about messages do not use it.
 func (w *World) recordEvent(e Event) {
 	w.recordDigest(e.Kind, e.Node, uint64(e.Step)^e.Link) // no event has both a Step and a Link
-	if w.wants(e.Kind) {
+	if w.hasSubscriber(e.Kind) {
 		w.notify(e)
 	}
 }
@@ -64,7 +64,7 @@ func (w *World) recordEvent(e Event) {
 // recordDigest assigns the next event ID and updates the digest, without notifying observers. Hot paths use it so that they
 // build an Event only if an observer wants it.
 func (w *World) recordDigest(k Kind, id NodeID, detail uint64) {
-	w.totals.records++
+	w.totals.lastEventID++
 	w.totals.digest.add(uint64(w.now), uint64(k)<<56|uint64(uint32(id)), detail)
 }
 
@@ -79,7 +79,7 @@ func (w *World) notify(record Event) {
 // separate so that notify is inlined, which saves a copy of the event.
 func (w *World) publishEvent() {
 	e := &w.observers.event
-	e.ID = w.totals.records
+	e.ID = w.totals.lastEventID
 	e.Time = w.now
 	if !e.Kind.message() {
 		e.From = Nobody
@@ -94,16 +94,16 @@ func (w *World) publishEvent() {
 		e.Local = w.local(e.Node)
 		e.Wall = w.wall(e.Node)
 		if w.nodes[e.Node].hasProcessor() {
-			w.cold[e.Node].processor.addTimes(e)
+			w.extras[e.Node].processor.addTimes(e)
 		}
 	}
-	w.step.ambient.suspend()
+	w.step.runtimeHooks.suspend()
 	for _, o := range w.observers.all {
 		if o.wants.has(e.Kind) {
 			o.Observe(e)
 		}
 	}
-	w.step.ambient.resume()
+	w.step.runtimeHooks.resume()
 	if len(w.faults.triggers) > 0 {
 		w.notifyTriggers(e)
 	}
@@ -114,8 +114,8 @@ type kinds uint32
 
 func (s kinds) has(k Kind) bool { return s>>k&1 != 0 }
 
-// wants reports whether any observer wants events of this kind.
-func (w *World) wants(k Kind) bool { return w.observers.wanted.has(k) }
+// hasSubscriber reports whether any observer wants events of this kind.
+func (w *World) hasSubscriber(k Kind) bool { return w.observers.wanted.has(k) }
 
 // subscriber is an Observer with the event kinds that it subscribes to.
 type subscriber struct {
@@ -138,21 +138,21 @@ func kindsOf(x any) (wanted kinds) {
 	return wanted
 }
 
-// badge is the status that a StatusReporter last reported.
-type badge struct{ role, text string }
+// reportedStatus is the status that a StatusReporter last reported.
+type reportedStatus struct{ role, text string }
 
-// publishBadge notifies observers if the process's role or status text has changed.
-func (w *World) publishBadge(id NodeID) {
-	b, ok := w.nodes[id].proc.(StatusReporter)
+// publishStatus notifies observers if the process's role or status text has changed.
+func (w *World) publishStatus(id NodeID) {
+	reporter, ok := w.nodes[id].proc.(StatusReporter)
 	if !ok {
 		return
 	}
-	role, text := b.Badge()
-	if w.observers.badges == nil {
-		w.observers.badges = make([]badge, len(w.nodes))
+	role, text := reporter.Badge()
+	if w.observers.statuses == nil {
+		w.observers.statuses = make([]reportedStatus, len(w.nodes))
 	}
-	if now := (badge{role, text}); w.observers.badges[id] != now {
-		w.observers.badges[id] = now
+	if status := (reportedStatus{role, text}); w.observers.statuses[id] != status {
+		w.observers.statuses[id] = status
 		w.notify(Event{Kind: BadgeSet, Node: id, Role: role, Text: text})
 	}
 }
@@ -171,13 +171,13 @@ func (d *digest) add(x, y, z uint64) {
 // sum returns the digest as one word.
 func (d digest) sum() uint64 { return mix(d.a ^ mix(d.b)) }
 
-// refreshBadges rereads every node's role and status text, which are tracked only while an observer or trigger wants
+// rereadStatuses rereads every node's role and status text, which are tracked only while an observer or trigger wants
 // them. This way a trigger sees the same status changes whether or not an observer is also tracking them.
-func (w *World) refreshBadges() {
-	w.observers.badges = make([]badge, len(w.nodes))
+func (w *World) rereadStatuses() {
+	w.observers.statuses = make([]reportedStatus, len(w.nodes))
 	for id := range w.nodes {
-		if b, ok := w.nodes[id].proc.(StatusReporter); ok {
-			w.observers.badges[id].role, w.observers.badges[id].text = b.Badge()
+		if reporter, ok := w.nodes[id].proc.(StatusReporter); ok {
+			w.observers.statuses[id].role, w.observers.statuses[id].text = reporter.Badge()
 		}
 	}
 }

@@ -40,8 +40,8 @@ const (
 // multiplying by its inverse recovers the count.
 func (r *Rand) position() uint64 { return r.n * goldenInverse }
 
-// isDictated reports whether a model checker dictates the stream's results; see Choices.
-func (r *Rand) isDictated() bool { return r.position() >= dictatedStart }
+// underModelChecker reports whether a model checker dictates the stream's results; see Choices.
+func (r *Rand) underModelChecker() bool { return r.position() >= dictatedStart }
 
 // bitField is a range of bits in the key of a dictated stream.
 type bitField struct{ shift, width uint }
@@ -93,12 +93,12 @@ func (r *Rand) chosen() Chosen {
 // dictatedChoice returns the next choice of a dictated stream, from 0 to n-1. A small choice takes the lowest digit, in
 // base n, of what remains of Choices.Index.
 func (r *Rand) dictatedChoice(n uint64) uint64 {
-	small := uint64(32)
+	maxSmall := uint64(32)
 	if r.get(thoroughBits()) == 1 {
-		small = 1024
+		maxSmall = 1024
 	}
 	ways := r.get(waysBits())
-	if n > small || ways*n > MaxWays {
+	if n > maxSmall || ways*n > MaxWays {
 		return r.largeChoice(n)
 	}
 	index := r.get(indexBits())

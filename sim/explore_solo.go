@@ -5,12 +5,12 @@ import "time"
 // Solo runs the handlers of one node outside any run, and returns their effects. It is for model checkers. Time does not
 // advance, writes are durable at once, and messages go nowhere.
 type Solo struct {
-	w        *World
-	id       NodeID
-	handled  Handled
-	seals    []seal // of the values in handled.Effects
-	hasher   hasher
-	nodeHash nodeHash
+	w         *World
+	id        NodeID
+	handled   Handled
+	checksums []checksum // of the values in handled.Effects
+	hasher    hasher
+	nodeHash  nodeHash
 }
 
 // Handled describes what one handler did. Its slices are valid until the next handler.
@@ -58,7 +58,7 @@ func (soloObserver) Wants(k Kind) bool {
 	return k == Send || k == Persist || k == Note || k == WallStepped || k == TimerSet
 }
 
-// Observe adds an event to the handler's timers or effects. It seals each sent or persisted value, so that Solo.run can
+// Observe adds an event to the handler's timers or effects. It checksums each sent or persisted value, so that Solo.run can
 // detect a later change.
 func (o soloObserver) Observe(e *Event) {
 	if e.Kind == TimerSet {
@@ -66,11 +66,11 @@ func (o soloObserver) Observe(e *Event) {
 		return
 	}
 	o.handled.Effects = append(o.handled.Effects, Effect{Kind: e.Kind, To: e.To, Key: e.Text, Value: e.Value})
-	var sealed seal
+	var sum checksum
 	if e.Kind == Send || e.Kind == Persist {
-		sealed = o.w.strict.seal(e.Value)
+		sum = o.w.strict.checksum(e.Value)
 	}
-	o.seals = append(o.seals, sealed)
+	o.checksums = append(o.checksums, sum)
 }
 
 // recordBarrier adds a call of Env.Barrier to the effects, unless the Solo is quiet. It records every call, since only
@@ -97,9 +97,9 @@ func (s *Solo) Start(incarnation int, disk []Stored, c Choices) Handled {
 	w.status = runStatus{}
 	s.discard(func(*slot) bool { return true })
 	w.nodes[s.id] = node{incarnation: uint32(incarnation)}
-	w.cold[s.id] = nil
+	w.extras[s.id] = nil
 	for _, x := range disk {
-		w.coldOf(s.id).store.data.put(x.Key, x.Value, seal{})
+		w.extrasOf(s.id).store.data.put(x.Key, x.Value, checksum{})
 	}
 	return s.run(c, func() { w.startProcess(s.id) })
 }
@@ -109,8 +109,8 @@ func (s *Solo) Receive(from NodeID, m Message, c Choices) Handled {
 	return s.run(c, func() {
 		n := &s.w.nodes[s.id]
 		env := s.w.beginHandler(s.id)
-		if words, ok := m.(Words); ok && n.words != nil {
-			n.words.ReceiveWords(env, from, words)
+		if words, ok := m.(Words); ok && n.wordReceiver != nil {
+			n.wordReceiver.ReceiveWords(env, from, words)
 		} else {
 			n.proc.Receive(env, from, m)
 		}
@@ -121,7 +121,7 @@ func (s *Solo) Receive(from NodeID, m Message, c Choices) Handled {
 func (s *Solo) Timeout(timer Pending, c Choices) Handled {
 	return s.run(c, func() {
 		for k := range s.w.queued {
-			if slot := &s.w.pending.slots[k.slot()]; slot.kind == slotTimer && slot.link == timer.Link {
+			if slot := &s.w.pending.slots[k.slot()]; slot.kind == slotTimer && slot.causeID == timer.Link {
 				s.w.fireTimer(k.slot(), slot)
 				return
 			}
@@ -135,15 +135,15 @@ func (s *Solo) run(c Choices, handler func()) Handled {
 	w := s.w
 	h := &s.handled
 	*h = Handled{Effects: h.Effects[:0], Timers: h.Timers[:0]}
-	s.seals = s.seals[:0]
+	s.checksums = s.checksums[:0]
 	w.Steer().Dictate(s.id, c)
 	reads := w.checks.clockReads
 	h.Err = w.betweenEvents(s.id, handler)
-	for i, sealed := range s.seals {
-		h.Effects[i].Changed = w.isModified(sealed)
+	for i, sum := range s.checksums {
+		h.Effects[i].Changed = w.isModified(sum)
 	}
 	h.Chosen = w.nodes[s.id].rand.chosen()
-	h.BlindSpots = w.step.ambient.blindSpots()
+	h.BlindSpots = w.step.runtimeHooks.blindSpots()
 	h.ReadClock = w.checks.clockReads != reads
 	s.discard(func(x *slot) bool { return !x.isTimer() })
 	return *h
@@ -153,7 +153,7 @@ func (s *Solo) run(c Choices, handler func()) Handled {
 func (s *Solo) discard(which func(*slot) bool) {
 	for k := range s.w.queued {
 		if i := k.slot(); which(&s.w.pending.slots[i]) {
-			s.w.pending.slots[i].kind = slotDead
+			s.w.pending.slots[i].kind = slotDeadTimer
 			s.w.pending.queue.tree.remove(i)
 			s.w.freeSlot(i)
 		}
@@ -178,7 +178,7 @@ type ProcessPrint struct {
 func (s *Solo) Print() ProcessPrint {
 	s.nodeHash = nodeHash{w: s.w, id: s.id}
 	hash := s.hasher.fingerprint(&s.w.nodes[s.id].proc)
-	return ProcessPrint{Hash: hash, Whole: !s.nodeHash.opaque, Values: s.nodeHash.values, CopiesRand: s.nodeHash.copiesRand}
+	return ProcessPrint{Hash: hash, Whole: !s.nodeHash.hasUnhashable, Values: s.nodeHash.values, CopiesRand: s.nodeHash.copiesRand}
 }
 
 // Close releases the coroutine of a Script.

@@ -21,7 +21,7 @@ func (s Stage) Place(id NodeID, p Process, incarnation int, disk []Stored) {
 	if p != nil {
 		n.status = statusUp
 	}
-	s.w.coldOf(id).store.data = table{items: slices.Clip(disk)}
+	s.w.extrasOf(id).store.data = table{items: slices.Clip(disk)}
 }
 
 // View returns the view for one round of checks, after a step of the given node.
@@ -52,8 +52,8 @@ const everyNode = ^uint64(0)
 
 // Reads returns what the views have read since the last call.
 func (s Stage) Reads() Reads {
-	reads := s.w.checks.read
-	s.w.checks.read = Reads{}
+	reads := s.w.checks.accessed
+	s.w.checks.accessed = Reads{}
 	return reads
 }
 

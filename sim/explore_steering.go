@@ -50,8 +50,8 @@ func (s Steering) Dictate(id NodeID, c Choices) { s.w.nodes[id].rand = c.stream(
 
 // Interrupt is like [CrashDuring], but also applies to the Init of a node that is down.
 func (s Steering) Interrupt(id NodeID, effects int) {
-	s.w.nodes[id].status |= statusArmed
-	s.w.coldOf(id).crashAfter = effects
+	s.w.nodes[id].status |= statusCrashPlanned
+	s.w.extrasOf(id).effectsBeforeCrash = effects
 }
 
 // Take executes a pending event now, and returns the run's error if the run fails. A node's writes must be taken in
@@ -71,11 +71,11 @@ func (s Steering) Take(link uint64, copy uint8, arrived bool) error {
 // it also sends the messages that waited for that write, up to the node's next write.
 func (w *World) steerTo(i uint32, p Pending, arrived bool) {
 	if p.Kind == Deliver {
-		reached := arriving
+		path := viaNetwork
 		if arrived {
-			reached = arrivedBefore
+			path = viaBacklog
 		}
-		w.deliver(i, &w.pending.slots[i], reached)
+		w.deliver(i, &w.pending.slots[i], path)
 		return
 	}
 	w.execute(i, &w.pending.slots[i])
@@ -83,19 +83,19 @@ func (w *World) steerTo(i uint32, p Pending, arrived bool) {
 		return
 	}
 	for _, k := range w.diskQueue(p.Node) {
-		if w.pending.slots[k.slot()].kind == slotDurable {
+		if w.pending.slots[k.slot()].kind == slotWriteDone {
 			return
 		}
 		w.sendAfterWrite(k.slot())
-		w.freeVacated()
+		w.finishLazyPop()
 	}
 }
 
 // queued yields the queue entries of all pending events, in slot order.
 func (w *World) queued(yield func(key) bool) {
-	w.freeVacated()
+	w.finishLazyPop()
 	for _, k := range w.pending.queue.tree.leaves() {
-		if k != never && !yield(k) {
+		if k != noKey && !yield(k) {
 			return
 		}
 	}
@@ -107,14 +107,14 @@ func (w *World) pendingAt(k key) (Pending, bool) {
 	s := &w.pending.slots[k.slot()]
 	switch s.kind {
 	case slotMessage, slotWords:
-		return Pending{Kind: Deliver, Copy: s.copy, Node: s.to, From: s.from, Link: s.link, Due: Time(k.time), Value: s.message()}, true
+		return Pending{Kind: Deliver, Copy: s.copy, Node: s.to, From: s.from, Link: s.causeID, Due: Time(k.time), Value: s.message()}, true
 	case slotTimer:
-		timer := Pending{Kind: Timeout, Node: s.to, From: s.to, Link: s.link, Due: Time(s.deadline().time), Value: s.value}
+		timer := Pending{Kind: Timeout, Node: s.to, From: s.to, Link: s.causeID, Due: Time(s.deadline().time), Value: s.value}
 		return timer, w.isAlive(s.to, s.setterIncarnation())
-	case slotDurable: // obsolete if a crash has settled the write
-		for _, x := range w.cold[s.to].store.inFlight {
+	case slotWriteDone: // obsolete if a crash has settled the write
+		for _, x := range w.extras[s.to].store.inFlight {
 			if x.number == s.words.A {
-				return Pending{Kind: Durable, Node: s.to, From: s.to, Link: x.link, Due: Time(k.time)}, true
+				return Pending{Kind: Durable, Node: s.to, From: s.to, Link: x.persistID, Due: Time(k.time)}, true
 			}
 		}
 	}
@@ -131,12 +131,12 @@ func (w *World) isAlive(id NodeID, incarnation uint32) bool {
 func (w *World) diskQueue(id NodeID) (keys []key) {
 	for k := range w.queued {
 		switch s := &w.pending.slots[k.slot()]; s.kind {
-		case slotDurable:
+		case slotWriteDone:
 			if _, ok := w.pendingAt(k); ok && s.to == id {
 				keys = append(keys, k)
 			}
-		case slotSend, slotSendWords:
-			if s.from == id && w.isAlive(id, s.k) {
+		case slotUnsent, slotUnsentWords:
+			if s.from == id && w.isAlive(id, s.number) {
 				keys = append(keys, k)
 			}
 		}

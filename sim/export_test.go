@@ -10,10 +10,10 @@ func UseRadix(w *World) {
 	if w.pending.queue.radix != nil {
 		return
 	}
-	w.freeVacated()
+	w.finishLazyPop()
 	w.pending.queue.grow(treeLimit+1, w.now)
 	w.pending.queue.radix.prefetch = w.prefetch
-	w.choosePaths()
+	w.updateSlowPaths()
 }
 
 // InRadix reports whether the world uses the radix heap.
@@ -32,9 +32,9 @@ func StreamAt(key uint64) Rand { return Rand{key: key} }
 
 // Audit reports a slot that is leaked or used twice. Each slot must be free, in the queue, or in a node's backlog.
 func Audit(w *World) error {
-	w.freeVacated()
+	w.finishLazyPop()
 	queued, held, free := make([]int, len(w.pending.slots)), make([]int, len(w.pending.slots)), make([]int, len(w.pending.slots))
-	for i := w.pending.free; i != noSlot; i = uint32(w.pending.slots[i].link) {
+	for i := w.pending.free; i != noSlot; i = uint32(w.pending.slots[i].causeID) {
 		if free[i]++; free[i] > 1 {
 			return fmt.Errorf("slot %d is free twice", i)
 		}
@@ -53,7 +53,7 @@ func Audit(w *World) error {
 		}
 	} else {
 		for i, k := range w.pending.queue.tree.leaves() {
-			if k == never {
+			if k == noKey {
 				continue
 			}
 			if int(k.slot()) != i {
@@ -62,7 +62,7 @@ func Audit(w *World) error {
 			count(k)
 		}
 	}
-	for _, x := range w.cold {
+	for _, x := range w.extras {
 		if x == nil {
 			continue
 		}
@@ -82,14 +82,14 @@ func Audit(w *World) error {
 			}
 		}
 		for _, s := range x.store.stalled {
-			if s.write == 0 {
+			if s.writeNumber == 0 {
 				held[s.slot]++
 			}
 		}
 	}
 	for i := range w.pending.slots {
 		s := &w.pending.slots[i]
-		timer := s.kind == slotTimer || s.kind == slotDead
+		timer := s.kind == slotTimer || s.kind == slotDeadTimer
 		switch {
 		case free[i] > 0 && (queued[i] > 0 || held[i] > 0):
 			return fmt.Errorf("slot %d (kind %d) is free, queued %d times and held %d times", i, s.kind, queued[i], held[i])
@@ -104,8 +104,8 @@ func Audit(w *World) error {
 	return nil
 }
 
-// Seal seals v as strict mode does. It returns the seal's fingerprint, and a function that checks the seal.
+// Seal checksums v as strict mode does. It returns the checksum's fingerprint, and a function that checks the checksum.
 func Seal(w *World, v any) (print uint64, broken func() bool) {
-	s := w.seal(v)
+	s := w.checksum(v)
 	return s.hash, func() bool { return w.isModified(s) }
 }

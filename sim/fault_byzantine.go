@@ -89,7 +89,7 @@ func validateLiars(liars map[string]Liar) error {
 
 // beginLie activates a Lie, and marks its node as Byzantine for the rest of the run.
 func (c *Control) beginLie(a Lie) {
-	if screened(c, a) {
+	if handledByFaultScreener(c, a) {
 		return
 	}
 	w := c.w
@@ -102,7 +102,7 @@ func (c *Control) beginLie(a Lie) {
 	}
 	w.net.byzantine.everLied.add(a.Node)
 	w.net.byzantine.active = append(slices.Clip(w.net.byzantine.active), a)
-	w.choosePaths()
+	w.updateSlowPaths()
 	w.startImpairment(a.Node, a, a.Name)
 }
 
@@ -121,7 +121,7 @@ func (c *Control) endLies(name string) {
 		w.endImpairment(a.Node, a, a.Name)
 	}
 	w.net.byzantine.active = kept
-	w.choosePaths()
+	w.updateSlowPaths()
 }
 
 // Lied reports whether a [Lie] is or has ever been active on the node. Once a node has lied, it counts as Byzantine for
@@ -147,9 +147,9 @@ func (w *World) applyLiars(i uint32, p *Packet) {
 		p.Message = *p.Words
 		p.Words = nil
 	}
-	truth := p.Message
-	truthHash := Fingerprint(truth)
-	told := []Told{{Message: truth}}
+	original := p.Message
+	originalHash := Fingerprint(original)
+	told := []Told{{Message: original}}
 	for n, a := range w.net.byzantine.active {
 		if a.Node == p.From {
 			r := NewRand(w.cfg.Seed, forLie, uint64(n), uint64(p.From)<<32|uint64(p.To), p.K)
@@ -160,7 +160,7 @@ func (w *World) applyLiars(i uint32, p *Packet) {
 	for _, t := range told {
 		p.Message = t.Message
 		first := len(copies)
-		copies = w.net.model.Route(copies, p, &w.step.rand)
+		copies = w.net.model.Route(copies, p, &w.step.scratchRand)
 		for k := first; k < len(copies); k++ {
 			c := &copies[k]
 			if t.After < 0 {
@@ -169,12 +169,12 @@ func (w *World) applyLiars(i uint32, p *Packet) {
 			c.Delay += t.After
 			// A copy carries the original message unless it is Altered. Corruption by the network takes precedence over
 			// the lie.
-			if c.Altered == nil && Fingerprint(t.Message) != truthHash {
+			if c.Altered == nil && Fingerprint(t.Message) != originalHash {
 				c.Altered = t.Message
 			}
 		}
 	}
-	p.Message = truth
+	p.Message = original
 	if len(told) == 0 {
 		w.drop(&w.pending.slots[i], Omission, w.now)
 		w.unallocSlot(i)

@@ -44,7 +44,7 @@ func (a StepClock) Validate(nodes int) error { return validate(a, nodes) }
 
 // Apply steps the clock.
 func (a StepClock) Apply(c *Control) {
-	if screened(c, a) {
+	if handledByFaultScreener(c, a) {
 		return
 	}
 	w := c.w
@@ -135,8 +135,8 @@ func addLocal(l, d Local) Local {
 // adjustedClockOf returns a node's clock as an adjustedClock. If no fault has changed the clock, the result is a new
 // wrapper without any adjustment.
 func (w *World) adjustedClockOf(id NodeID) *adjustedClock {
-	x := w.coldOf(id)
-	switch c := x.clock.(type) {
+	extras := w.extrasOf(id)
+	switch c := extras.clock.(type) {
 	case *adjustedClock:
 		return c
 	case adjustedWallClock:
@@ -144,12 +144,12 @@ func (w *World) adjustedClockOf(id NodeID) *adjustedClock {
 	case nil:
 		return &adjustedClock{Clock: PerfectClock{}}
 	}
-	return &adjustedClock{Clock: x.clock}
+	return &adjustedClock{Clock: extras.clock}
 }
 
 // driftPPM returns the total rate change that Drift has applied to the node's clock.
-func (x *coldState) driftPPM() int {
-	switch c := x.clock.(type) {
+func (extras *nodeExtras) driftPPM() int {
+	switch c := extras.clock.(type) {
 	case *adjustedClock:
 		return int(c.ppm)
 	case adjustedWallClock:
@@ -161,16 +161,16 @@ func (x *coldState) driftPPM() int {
 // adjustClock gives a node's clock a rate error of ppm parts per million from now on, and steps it forward by jump. It
 // installs a new clock, because a snapshot from View.WallClock may still refer to the old one.
 func (w *World) adjustClock(id NodeID, ppm int64, jump Local) {
-	x := w.coldOf(id)
+	extras := w.extrasOf(id)
 	before := w.adjustedClockOf(id)
-	shown := addLocal(before.Read(w.now), jump)
-	c := &adjustedClock{Clock: before.Clock, base: before.Clock.Read(w.now), reading: shown, ppm: ppm}
-	x.clock = c
+	newReading := addLocal(before.Read(w.now), jump)
+	c := &adjustedClock{Clock: before.Clock, base: before.Clock.Read(w.now), reading: newReading, ppm: ppm}
+	extras.clock = c
 	if _, ok := c.Clock.(WallClock); ok {
-		x.clock = adjustedWallClock{c}
+		extras.clock = adjustedWallClock{c}
 	}
-	x.wallClock, _ = x.clock.(WallClock)
-	w.nodes[id].status |= statusClock
+	extras.wallClock, _ = extras.clock.(WallClock)
+	w.nodes[id].status |= statusOwnClock
 	// A timer runs on its node's clock, but is queued by true time. Without this call, pending timers would ignore the
 	// fault (TestADriftMovesTimersAndStaysMonotone).
 	w.moveTimers(id, before, c)
@@ -183,21 +183,21 @@ func (w *World) moveTimers(id NodeID, before, after Clock) {
 	if n.status&statusUp == 0 {
 		return
 	}
-	var list []uint32
+	var timers []uint32
 	for i := range w.pending.slots {
 		s := &w.pending.slots[i]
 		isPending := s.kind == slotTimer && s.to == id && s.setterIncarnation() == n.incarnation
 		hasExpired := s.queuedAt() == inJobQueue
 		if isPending && !hasExpired && Time(s.deadline().time) < lastInstant {
-			list = append(list, uint32(i))
+			timers = append(timers, uint32(i))
 		}
 	}
 	// setDeadline hands out new ranks, so visit the timers in their firing order, and not in the order of their slots.
-	slices.SortFunc(list, func(a, b uint32) int { //det:ok a total order: ranks differ
+	slices.SortFunc(timers, func(a, b uint32) int { //det:ok a total order: ranks differ
 		x, y := w.pending.slots[a].deadline(), w.pending.slots[b].deadline()
 		return cmp.Or(cmp.Compare(x.time, y.time), cmp.Compare(x.rank, y.rank))
 	})
-	for _, i := range list {
+	for _, i := range timers {
 		s := &w.pending.slots[i]
 		reading := before.Read(Time(s.deadline().time))
 		due := max(after.When(reading), w.now) // the clock may have jumped past the reading

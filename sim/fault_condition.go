@@ -28,7 +28,7 @@ type condition struct {
 // place in the list, keys its random streams, so removing one condition from a run leaves the streams of the others as
 // they were.
 func (c *Control) beginCondition(action Condition) {
-	if screened(c, action) {
+	if handledByFaultScreener(c, action) {
 		return
 	}
 	w := c.w
@@ -37,67 +37,67 @@ func (c *Control) beginCondition(action Condition) {
 	}
 	id := action.subject()
 	name := action.Label()
-	x := condition{action: action, name: name, randKey: hashName(name), firesLeft: -1, began: w.now}
+	cond := condition{action: action, name: name, randKey: hashName(name), firesLeft: -1, began: w.now}
 	switch a := action.(type) {
 	case OmitSends:
-		x.limit(a.Max)
-		x.to = w.setOrAll(a.Peers)
+		cond.limit(a.Max)
+		cond.to = w.setOrAll(a.Peers)
 	case OmitReceives:
-		x.limit(a.Max)
-		x.to = w.setOrAll(a.Peers)
+		cond.limit(a.Max)
+		cond.to = w.setOrAll(a.Peers)
 	case LoseWrites:
-		x.limit(a.Max)
+		cond.limit(a.Max)
 	case TearWrites:
-		x.limit(a.Max)
+		cond.limit(a.Max)
 	case Disturb:
-		x.from = w.setOrAll(a.From)
-		x.to = w.setOrAll(a.To)
+		cond.from = w.setOrAll(a.From)
+		cond.to = w.setOrAll(a.To)
 	case Hold:
-		x.from = w.setOrAll(a.From)
-		x.to = w.setOrAll(a.To)
+		cond.from = w.setOrAll(a.From)
+		cond.to = w.setOrAll(a.To)
 	case Block:
-		x.from = w.setOrAll(a.From)
-		x.to = w.setOrAll(a.To)
+		cond.from = w.setOrAll(a.From)
+		cond.to = w.setOrAll(a.To)
 	}
 	w.startImpairment(id, action, name)
-	w.faults.conditions = append(w.faults.conditions, x)
+	w.faults.conditions = append(w.faults.conditions, cond)
 	w.recomputeConditions(id)
 }
 
 // limit lets the condition fire at most n times, unless n is 0.
-func (x *condition) limit(n int) {
+func (cond *condition) limit(n int) {
 	if n > 0 {
-		x.firesLeft = n
+		cond.firesLeft = n
 	}
 }
 
 // fires reports whether the condition fires this time. It fires with probability p, sampled from r.
-func (x *condition) fires(p float64, r Rand) bool {
-	if x.firesLeft == 0 || !r.Bool(p) {
+func (cond *condition) fires(p float64, r Rand) bool {
+	if cond.firesLeft == 0 || !r.Bool(p) {
 		return false
 	}
-	if x.firesLeft > 0 {
-		x.firesLeft--
+	if cond.firesLeft > 0 {
+		cond.firesLeft--
 	}
 	return true
 }
 
 // healConditions ends the conditions with the given name, or all conditions if the name is empty.
 func (w *World) healConditions(name string) {
-	ends := func(x condition) bool { return name == "" || x.name == name }
+	ends := func(cond condition) bool { return name == "" || cond.name == name }
 	healed := make([]condition, 0, 2) // usually on the stack
-	for _, x := range w.faults.conditions {
-		if ends(x) {
-			healed = append(healed, x)
+	for _, cond := range w.faults.conditions {
+		if ends(cond) {
+			healed = append(healed, cond)
 		}
 	}
 	if len(healed) == 0 { // no Hold ends, so there are no messages to release
 		return
 	}
 	w.faults.conditions = slices.DeleteFunc(w.faults.conditions, ends)
-	for _, x := range healed {
-		w.endImpairment(x.action.subject(), x.action, x.name)
-		w.recomputeConditions(x.action.subject())
+	for _, cond := range healed {
+		w.endImpairment(cond.action.subject(), cond.action, cond.name)
+		w.recomputeConditions(cond.action.subject())
 	}
 	w.releaseMessages(name)
 }
@@ -105,21 +105,21 @@ func (w *World) healConditions(name string) {
 // recomputeConditions recomputes the combined effect of the active conditions on a node, or on the network if id is Nobody.
 func (w *World) recomputeConditions(id NodeID) {
 	w.updateNetworkModel()
-	w.choosePaths()
+	w.updateSlowPaths()
 	if id == Nobody {
 		return
 	}
 	sum := w.sumConditions(id)
-	x := w.coldOf(id)
-	x.store.factor = sum.slowdown.diskFactor()
-	x.slowFactor = sum.slowdown.factor
-	x.failureRate = 1 - sum.successRate
-	if sum.diskFull != x.store.full {
+	extras := w.extrasOf(id)
+	extras.store.slowFactor = sum.slowdown.diskFactor()
+	extras.slowFactor = sum.slowdown.factor
+	extras.failureRate = 1 - sum.successRate
+	if sum.diskFull != extras.store.full {
 		w.setDiskFull(id, sum.diskFull)
 	}
 	// Several drifts add up, and could otherwise stop the clock or run it backward (TestDriftsAddUpButLeaveHalfTheSpeed).
 	ppm := max(sum.driftPPM, -MaxDrift)
-	if ppm != x.driftPPM() {
+	if ppm != extras.driftPPM() {
 		w.adjustClock(id, int64(ppm), 0)
 	}
 	handlerTime := sum.slowdown.handlerTime()
@@ -154,7 +154,7 @@ func (w *World) sumConditions(id NodeID) conditionSum {
 		case Slow:
 			sum.slowdown.add(a.Work, a.Factor)
 		case SlowDisk:
-			sum.slowdown.disk = float64(sum.slowdown.diskFactor() * a.Factor)
+			sum.slowdown.diskOnlyFactor = float64(sum.slowdown.diskFactor() * a.Factor)
 		case FullDisk:
 			sum.diskFull = true
 		case Drift:

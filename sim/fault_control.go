@@ -23,9 +23,9 @@ type memo struct{ key, value any }
 
 // faultRun is the state of one Fault during a run.
 type faultRun struct {
-	fault Fault
-	rand  Rand
-	act   Action
+	fault         Fault
+	rand          Rand
+	pendingAction Action
 }
 
 // nextFault asks Config.Faults[i] for its next action, and queues that action. Each fault has at most one action pending.
@@ -33,23 +33,23 @@ func (w *World) nextFault(i int) error {
 	f := &w.faults.runs[i]
 	at, act, ok := f.fault.Next(w.now, View{w}, &f.rand)
 	if !ok {
-		f.act = nil
+		f.pendingAction = nil
 		return nil
 	}
 	if at < w.now || act == nil {
 		return fmt.Errorf("sim: Config.Faults[%d] (%T) returned action %v at %v, want an action at %v or later", i, f.fault, act, at, w.now)
 	}
-	f.act = act
-	s := w.allocSlot()
-	w.pending.slots[s].kind = slotFault
-	w.pending.slots[s].k = uint32(i)
-	w.pending.queue.push(key{uint64(min(at, lastInstant)), w.nextRank(s)})
+	f.pendingAction = act
+	slotIndex := w.allocSlot()
+	w.pending.slots[slotIndex].kind = slotFault
+	w.pending.slots[slotIndex].number = uint32(i)
+	w.pending.queue.push(key{uint64(min(at, lastInstant)), w.nextRank(slotIndex)})
 	return nil
 }
 
 // apply executes an action as one step, and then checks the properties.
 func (w *World) apply(a Action) {
-	w.blame(Nobody)
+	w.attributeErrorsTo(Nobody)
 	w.totals.handlers++
 	w.step.control.w = w // a new Control would be allocated for each action
 	a.Apply(&w.step.control)
@@ -57,12 +57,12 @@ func (w *World) apply(a Action) {
 		// A fault alone can violate an invariant, and no handler may follow it (TestPropertiesAreCheckedAfterFaultsToo).
 		w.checkProperties(Nobody)
 	}
-	w.blame(Nobody) // the action may have run the Init of a node
+	w.attributeErrorsTo(Nobody) // the action may have run the Init of a node
 }
 
 // applyFault executes the pending action of Config.Faults[i], and queues the fault's next action.
 func (w *World) applyFault(i int) {
-	w.apply(w.faults.runs[i].act)
+	w.apply(w.faults.runs[i].pendingAction)
 	if err := w.nextFault(i); err != nil {
 		panic(misuse{err.Error()})
 	}
@@ -74,7 +74,7 @@ type Control struct{ View }
 
 // Crash crashes a node.
 func (c *Control) Crash(id NodeID) {
-	if screened(c, Crash{id}) {
+	if handledByFaultScreener(c, Crash{id}) {
 		return
 	}
 	c.w.crash(id)
@@ -82,7 +82,7 @@ func (c *Control) Crash(id NodeID) {
 
 // CrashDuring makes a node crash inside its next handler that has an effect, after k effects.
 func (c *Control) CrashDuring(id NodeID, k int) {
-	if screened(c, CrashDuring{id, k}) {
+	if handledByFaultScreener(c, CrashDuring{id, k}) {
 		return
 	}
 	n := c.w.node(id)
@@ -90,14 +90,14 @@ func (c *Control) CrashDuring(id NodeID, k int) {
 		panic(misuse{fmt.Sprintf("a crash of %v after effect %d was planned, want 0 or more", id, k)})
 	}
 	if n.status&statusUp != 0 {
-		n.status |= statusArmed
-		c.w.coldOf(id).crashAfter = k
+		n.status |= statusCrashPlanned
+		c.w.extrasOf(id).effectsBeforeCrash = k
 	}
 }
 
 // Recover restarts a crashed node.
 func (c *Control) Recover(id NodeID) {
-	if screened(c, Recover{id}) {
+	if handledByFaultScreener(c, Recover{id}) {
 		return
 	}
 	c.w.recoverNode(id)
@@ -105,7 +105,7 @@ func (c *Control) Recover(id NodeID) {
 
 // Heal ends the cuts, lies and conditions with the given name. An empty name ends all of them.
 func (c *Control) Heal(name string) {
-	if screened(c, Heal{name}) {
+	if handledByFaultScreener(c, Heal{name}) {
 		return
 	}
 	w := c.w
@@ -118,7 +118,7 @@ func (c *Control) Heal(name string) {
 	before := len(w.net.cuts)
 	w.net.cuts = slices.DeleteFunc(w.net.cuts, ends)
 	if len(w.net.cuts) < before {
-		w.choosePaths()
+		w.updateSlowPaths()
 	}
 	c.endLies(name)
 	w.healConditions(name)
@@ -126,7 +126,7 @@ func (c *Control) Heal(name string) {
 
 // StepWall steps a node's wall clock.
 func (c *Control) StepWall(id NodeID, by time.Duration) {
-	if screened(c, StepWall{id, by}) {
+	if handledByFaultScreener(c, StepWall{id, by}) {
 		return
 	}
 	c.w.requireNode(id)
@@ -156,7 +156,7 @@ func (c *Control) Record(node NodeID, text string) { c.record(Event{Node: node, 
 // RecordAction emits a [Custom] event that carries an action and its text.
 func (c *Control) RecordAction(node NodeID, a Action) {
 	e := Event{Node: node}
-	if c.w.wants(Custom) { // formatting costs as much as several handlers
+	if c.w.hasSubscriber(Custom) { // formatting costs as much as several handlers
 		e.Text = a.String()
 		e.Injected = new(a)
 	}

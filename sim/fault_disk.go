@@ -105,53 +105,53 @@ func (a LoseDisk) Apply(c *Control) { c.replaceDisk(a.Node, a, table{}) }
 // Apply crashes the node and restores its backup.
 func (a OldDisk) Apply(c *Control) {
 	c.w.requireNode(a.Node)
-	c.replaceDisk(a.Node, a, c.w.coldOf(a.Node).store.backup.clone())
+	c.replaceDisk(a.Node, a, c.w.extrasOf(a.Node).store.backup.clone())
 }
 
 // Apply takes the backup.
 func (a Backup) Apply(c *Control) {
-	if screened(c, a) {
+	if handledByFaultScreener(c, a) {
 		return
 	}
 	c.w.requireNode(a.Node)
-	st := &c.w.coldOf(a.Node).store
-	st.backup = st.data.clone()
+	store := &c.w.extrasOf(a.Node).store
+	store.backup = store.data.clone()
 	c.RecordAction(a.Node, a)
 }
 
 // replaceDisk applies the action a: it crashes a node, and then replaces its durable values with data. The crash comes
 // first, because it may still store writes that were in flight.
 func (c *Control) replaceDisk(id NodeID, a Action, data table) {
-	if screened(c, a) {
+	if handledByFaultScreener(c, a) {
 		return
 	}
 	c.w.requireNode(id)
 	c.RecordAction(id, a)
 	c.w.crash(id)
-	st := &c.w.coldOf(id).store
-	st.data = data
-	st.damaged = true
+	store := &c.w.extrasOf(id).store
+	store.data = data
+	store.lostData = true
 }
 
 // LostData reports whether a fault has ever replaced the node's disk, corrupted a value on it, or lost or torn a write that
 // had been acknowledged. A write that was still in flight at a crash does not count.
-func (v View) LostData(id NodeID) bool { return v.w.cold[id] != nil && v.w.cold[id].store.damaged }
+func (v View) LostData(id NodeID) bool { return v.w.extras[id] != nil && v.w.extras[id].store.lostData }
 
 // Apply corrupts a value.
 func (a Rot) Apply(c *Control) {
-	if screened(c, a) {
+	if handledByFaultScreener(c, a) {
 		return
 	}
 	w := c.w
 	w.requireNode(a.Node)
 	c.RecordAction(a.Node, a)
-	st := &w.coldOf(a.Node).store
+	store := &w.extrasOf(a.Node).store
 	r := NewRand(w.cfg.Seed, forCondition, rotting, uint64(a.Node), uint64(w.now), hashName(a.Key))
 	key := a.Key
-	if keys := slices.Sorted(maps.Keys(st.data.contents())); key == "" && len(keys) > 0 {
+	if keys := slices.Sorted(maps.Keys(store.data.contents())); key == "" && len(keys) > 0 {
 		key = keys[r.IntN(len(keys))]
 	}
-	v, ok := st.data.get(key)
+	v, ok := store.data.get(key)
 	if !ok {
 		return
 	}
@@ -161,8 +161,8 @@ func (a Rot) Apply(c *Control) {
 			rotten = x
 		}
 	}
-	st.data.put(key, rotten, w.seal(rotten))
-	st.damaged = true
+	store.data.put(key, rotten, w.checksum(rotten))
+	store.lostData = true
 }
 
 // corruptedCopy returns a silently corrupted copy of v, or nil if corruption of v's type is always detected. A signed
@@ -197,14 +197,14 @@ func flipBit(b []byte, r *Rand) []byte {
 	return b
 }
 
-// fakesWrite reports whether LoseWrites or TearWrites makes the disk acknowledge the write x without storing it. If so,
-// it adds x to the node's cache, where the process can read it until the next crash.
-func (w *World) fakesWrite(id NodeID, x *write) bool {
+// fakesWrite reports whether LoseWrites or TearWrites makes the disk acknowledge the write wr without storing it. If so,
+// it adds wr to the node's cache, where the process can read it until the next crash.
+func (w *World) fakesWrite(id NodeID, wr *write) bool {
 	for i := range w.faults.conditions {
-		c := &w.faults.conditions[i]
+		cond := &w.faults.conditions[i]
 		var p float64
 		torn := false
-		switch a := c.action.(type) {
+		switch a := cond.action.(type) {
 		case LoseWrites:
 			if a.Node == id {
 				p = a.P
@@ -215,36 +215,36 @@ func (w *World) fakesWrite(id NodeID, x *write) bool {
 				torn = true
 			}
 		}
-		if p > 0 && c.fires(p, w.writeFaultRand(id, x, c.randKey)) {
-			entry := *x
+		if p > 0 && cond.fires(p, w.writeFaultRand(id, wr, cond.randKey)) {
+			entry := *wr
 			entry.torn = torn
-			st := &w.cold[id].store
-			st.addCached(entry)
+			store := &w.extras[id].store
+			store.addCached(entry)
 			return true
 		}
 	}
 	return false
 }
 
-// tearsWrite reports whether an active TearWrites fault tears the write x, which is in flight when its node crashes.
-func (w *World) tearsWrite(id NodeID, x *write) bool {
+// tearsWrite reports whether an active TearWrites fault tears the write wr, which is in flight when its node crashes.
+func (w *World) tearsWrite(id NodeID, wr *write) bool {
 	for i := range w.faults.conditions {
-		c := &w.faults.conditions[i]
-		if a, ok := c.action.(TearWrites); ok && a.Node == id && c.fires(a.P, w.writeFaultRand(id, x, c.randKey)) {
+		cond := &w.faults.conditions[i]
+		if a, ok := cond.action.(TearWrites); ok && a.Node == id && cond.fires(a.P, w.writeFaultRand(id, wr, cond.randKey)) {
 			return true
 		}
 	}
 	return false
 }
 
-// writeFaultRand returns the random stream that decides whether a condition, identified by key, affects the write x.
-func (w *World) writeFaultRand(id NodeID, x *write, key uint64) Rand {
-	return NewRand(w.cfg.Seed, forCondition, key, writing, uint64(id), x.number)
+// writeFaultRand returns the random stream that decides whether a condition, identified by key, affects the write wr.
+func (w *World) writeFaultRand(id NodeID, wr *write, key uint64) Rand {
+	return NewRand(w.cfg.Seed, forCondition, key, writing, uint64(id), wr.number)
 }
 
 // fate returns what the next crash does to a write that was acknowledged but is not durable.
-func (x *write) fate() WriteFate {
-	if x.torn {
+func (wr *write) fate() WriteFate {
+	if wr.torn {
 		return WriteTorn
 	}
 	return WriteGone
@@ -252,9 +252,9 @@ func (x *write) fate() WriteFate {
 
 // cachedValue returns the last value under key that was acknowledged but is not durable.
 func (s *storage) cachedValue(key string) (any, bool) {
-	for i := len(s.cached) - 1; i >= 0; i-- {
-		if s.cached[i].key == key {
-			return s.cached[i].value, true
+	for i := len(s.onlyCached) - 1; i >= 0; i-- {
+		if s.onlyCached[i].key == key {
+			return s.onlyCached[i].value, true
 		}
 	}
 	return nil, false
@@ -265,13 +265,13 @@ func (s *storage) cachedValue(key string) (any, bool) {
 // (TestALostWriteDoesNotMendATornOne).
 func (s *storage) addCached(entry write) {
 	replaced := func(x write) bool { return x.key == entry.key && (entry.torn || !x.torn) }
-	kept := slices.DeleteFunc(slices.Clone(s.cached), replaced)
-	s.cached = append(kept, entry)
+	kept := slices.DeleteFunc(slices.Clone(s.onlyCached), replaced)
+	s.onlyCached = append(kept, entry)
 }
 
 // dropCached forgets the cached writes to key, because a later write to key has become durable.
 func (s *storage) dropCached(key string) {
-	s.cached = slices.DeleteFunc(slices.Clone(s.cached), func(x write) bool { return x.key == key })
+	s.onlyCached = slices.DeleteFunc(slices.Clone(s.onlyCached), func(x write) bool { return x.key == key })
 }
 
 // untilDiskHasSpace is a sentinel send time for messages that wait for a write to a full disk. They leave only when the
@@ -280,51 +280,51 @@ const untilDiskHasSpace = Never
 
 // stalled is a write (identified by number) or a message (identified by slot) that is blocked by a full disk.
 type stalled struct {
-	write uint64 // 0 for a message
-	slot  uint32
+	writeNumber uint64 // 0 for a message
+	slot        uint32
 }
 
 // isMessage reports whether s is a message. Writes are numbered from 1.
-func (s stalled) isMessage() bool { return s.write == 0 }
+func (s stalled) isMessage() bool { return s.writeNumber == 0 }
 
 // stallSend blocks the message in slot i until its sender's disk has space.
 func (w *World) stallSend(i uint32, id NodeID) {
 	w.keepOutOfQueue(i)
-	st := &w.cold[id].store
-	st.stalled = append(st.stalled, stalled{slot: i})
+	store := &w.extras[id].store
+	store.stalled = append(store.stalled, stalled{slot: i})
 }
 
 // setDiskFull marks a node's disk as full or not full. When space returns, the blocked writes and messages proceed in order.
 func (w *World) setDiskFull(id NodeID, full bool) {
-	st := &w.cold[id].store
-	st.full = full
+	store := &w.extras[id].store
+	store.full = full
 	if full {
 		return
 	}
-	list := st.stalled
-	st.stalled = nil
-	for _, x := range list {
-		if x.isMessage() {
+	waiting := store.stalled
+	store.stalled = nil
+	for _, item := range waiting {
+		if item.isMessage() {
 			// The writes that the message waits for came earlier in the list, so lastDurableAt already covers them.
-			w.pending.queue.push(key{uint64(max(st.lastDurableAt, w.now)), w.nextRank(x.slot)})
+			w.pending.queue.push(key{uint64(max(store.lastDurableAt, w.now)), w.nextRank(item.slot)})
 			continue
 		}
-		for k := range st.inFlight {
-			if f := &st.inFlight[k]; f.number == x.write {
-				f.blocked = false
-				w.scheduleCompletion(id, f.number, w.durableAt(id, f))
+		for k := range store.inFlight {
+			if wr := &store.inFlight[k]; wr.number == item.writeNumber {
+				wr.blocked = false
+				w.scheduleCompletion(id, wr.number, w.durableAt(id, wr))
 			}
 		}
 	}
 }
 
 // dropStalled discards the messages that are blocked by a full disk when their sender crashes.
-func (w *World) dropStalled(st *storage) {
-	for _, x := range st.stalled {
-		if x.isMessage() {
+func (w *World) dropStalled(store *storage) {
+	for _, item := range store.stalled {
+		if item.isMessage() {
 			w.totals.stats.Unsent++
-			w.freeSlot(x.slot)
+			w.freeSlot(item.slot)
 		}
 	}
-	st.stalled = nil
+	store.stalled = nil
 }

@@ -26,19 +26,19 @@ func (f ActionFormat) Text(a Action) string {
 	}
 	fields := reflect.ValueOf(a)
 	words := make([]string, 0, 16)
-	clause := 0 // where the last optional clause starts in words
+	clauseStart := 0 // where the last optional clause starts in words
 	for word := range strings.FieldsSeq(kind.Syntax) {
-		word, opens := strings.CutPrefix(word, "[")
-		if opens {
-			clause = len(words)
+		word, opensClause := strings.CutPrefix(word, "[")
+		if opensClause {
+			clauseStart = len(words)
 		}
-		word, closes := strings.CutSuffix(word, "]")
+		word, closesClause := strings.CutSuffix(word, "]")
 		field, isField := strings.CutPrefix(word, "$")
 		switch {
 		case !isField:
 			words = append(words, word)
-		case closes && (isUnset(fields.FieldByName(field)) || field == "Name" && f.NoName): // leave out the whole clause
-			words = words[:clause]
+		case closesClause && (isUnset(fields.FieldByName(field)) || field == "Name" && f.NoName): // leave out the whole clause
+			words = words[:clauseStart]
 		case field == "Node" && f.NoNode: // "slow disk of $Node" becomes "slow disk"
 			if last := len(words) - 1; words[last] == "of" {
 				words = words[:last]

@@ -57,11 +57,11 @@ func (n disturbed) Route(dst []Copy, p *Packet, r *Rand) []Copy {
 	first := len(dst)
 	dst = n.w.net.undisturbed.Route(dst, p, r)
 	for i := range n.w.faults.conditions {
-		x := &n.w.faults.conditions[i]
-		if a, ok := x.action.(Disturb); ok && x.coversLink(p.From, p.To, a.OneWay) {
+		cond := &n.w.faults.conditions[i]
+		if a, ok := cond.action.(Disturb); ok && cond.coversLink(p.From, p.To, a.OneWay) {
 			for k := first; k < len(dst); k++ {
 				numberAndCopy := p.K<<8 | uint64(k-first)&255
-				r := NewRand(n.w.cfg.Seed, forCondition, x.randKey, disturbing, uint64(p.From), uint64(p.To), numberAndCopy)
+				r := NewRand(n.w.cfg.Seed, forCondition, cond.randKey, disturbing, uint64(p.From), uint64(p.To), numberAndCopy)
 				a.disturb(&dst[k], r)
 			}
 		}
@@ -71,8 +71,8 @@ func (n disturbed) Route(dst []Copy, p *Packet, r *Rand) []Copy {
 
 // coversLink reports whether the condition applies to messages from one node to another. Unless oneWay is set, its two
 // sides count in both directions.
-func (x *condition) coversLink(from, to NodeID, oneWay bool) bool {
-	return x.from.matches(from) && x.to.matches(to) || !oneWay && x.from.matches(to) && x.to.matches(from)
+func (cond *condition) coversLink(from, to NodeID, oneWay bool) bool {
+	return cond.from.matches(from) && cond.to.matches(to) || !oneWay && cond.from.matches(to) && cond.to.matches(from)
 }
 
 // disturb applies the disturbance to one copy of a message.

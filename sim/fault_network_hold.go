@@ -67,9 +67,9 @@ func (a Block) Validate(nodes int) error {
 
 // heldMessage is a message that a Hold has caught. It has no slot and no entry in the event queue.
 type heldMessage struct {
-	slot slot
-	seal seal   // in strict mode, its seal when it was sent
-	hold string // the name of the Hold
+	slot     slot
+	checksum checksum // in strict mode, its checksum when it was sent
+	hold     string   // the name of the Hold
 }
 
 // interceptor returns the first active Hold or Block that catches the message in s, or nil. A fault catches a message if
@@ -77,16 +77,16 @@ type heldMessage struct {
 func (w *World) interceptor(s *slot) Condition {
 	var messageType string // looked up at most once, since that takes reflection
 	for i := range w.faults.conditions {
-		x := &w.faults.conditions[i]
+		cond := &w.faults.conditions[i]
 		var wanted string
-		switch a := x.action.(type) {
+		switch a := cond.action.(type) {
 		case Hold:
-			if !x.catchesAt(w.now, a.For) || !x.coversLink(s.from, s.to, a.OneWay) {
+			if !cond.catchesAt(w.now, a.For) || !cond.coversLink(s.from, s.to, a.OneWay) {
 				continue
 			}
 			wanted = a.Type
 		case Block:
-			if !x.coversLink(s.from, s.to, a.OneWay) {
+			if !cond.coversLink(s.from, s.to, a.OneWay) {
 				continue
 			}
 			wanted = a.Type
@@ -97,15 +97,15 @@ func (w *World) interceptor(s *slot) Condition {
 			messageType = w.typeOf(s)
 		}
 		if wanted == "" || wanted == messageType {
-			return x.action
+			return cond.action
 		}
 	}
 	return nil
 }
 
 // catchesAt reports whether a Hold still catches new messages. window is Hold.For, where 0 means until it is healed.
-func (x *condition) catchesAt(now Time, window time.Duration) bool {
-	return window == 0 || now < x.began.Add(window)
+func (cond *condition) catchesAt(now Time, window time.Duration) bool {
+	return window == 0 || now < cond.began.Add(window)
 }
 
 // typeOf returns the type of the message in s, as observers see that message.
@@ -126,7 +126,7 @@ func (w *World) intercepted(i uint32) bool {
 	case Hold:
 		m := heldMessage{slot: *s, hold: a.Name}
 		if w.cfg.Strict {
-			m.seal = w.pending.seals[i]
+			m.checksum = w.pending.checksums[i]
 		}
 		w.net.held = append(w.net.held, m)
 		w.recordHold(Held, &m)
@@ -148,14 +148,14 @@ func (w *World) releaseMessages(name string) {
 	})
 	// Restore the order of sending. A message that one Hold released and another caught is in the list behind later
 	// messages (TestMessageCaughtTwiceKeepsItsPlace).
-	slices.SortStableFunc(released, func(a, b heldMessage) int { return cmp.Compare(a.slot.link, b.slot.link) })
+	slices.SortStableFunc(released, func(a, b heldMessage) int { return cmp.Compare(a.slot.causeID, b.slot.causeID) })
 	for k := range released {
 		m := &released[k]
 		w.recordHold(Released, m)
 		i := w.allocSlot()
 		w.pending.slots[i] = m.slot
 		if w.cfg.Strict {
-			w.pending.seals[i] = m.seal
+			w.pending.checksums[i] = m.checksum
 		}
 		if w.intercepted(i) {
 			w.unallocSlot(i)
@@ -172,7 +172,7 @@ func (w *World) releaseMessages(name string) {
 func (w *World) recordHold(k Kind, m *heldMessage) {
 	s := &m.slot
 	w.recordDigest(k, s.to, s.originWord())
-	if w.wants(k) {
-		w.notify(Event{Kind: k, Node: Nobody, From: s.from, To: s.to, K: uint64(s.k), Link: s.link, Text: m.hold, Value: s.message()})
+	if w.hasSubscriber(k) {
+		w.notify(Event{Kind: k, Node: Nobody, From: s.from, To: s.to, K: uint64(s.number), Link: s.causeID, Text: m.hold, Value: s.message()})
 	}
 }

@@ -42,7 +42,7 @@ func (a OmitReceives) Validate(nodes int) error { return validate(a, nodes) }
 
 // Omitted reports whether [OmitSends] or [OmitReceives] has ever made the node lose a message. Such a node is faulty, like
 // one that has lied. A message that the network loses makes no node faulty.
-func (v View) Omitted(id NodeID) bool { return v.w.cold[id] != nil && v.w.cold[id].omitted }
+func (v View) Omitted(id NodeID) bool { return v.w.extras[id] != nil && v.w.extras[id].omitted }
 
 // filtersSends reports whether an active condition may stop a message when it is sent.
 func (w *World) filtersSends() bool {
@@ -59,20 +59,20 @@ func (w *World) filtersSends() bool {
 // OmitReceives. A node that omits a message is marked as faulty for View.Omitted.
 func (w *World) omits(side uint64, s *slot) bool {
 	for i := range w.faults.conditions {
-		x := &w.faults.conditions[i]
+		cond := &w.faults.conditions[i]
 		var p float64
-		switch a := x.action.(type) {
+		switch a := cond.action.(type) {
 		case OmitSends:
-			if side == sending && a.Node == s.from && x.to.matches(s.to) {
+			if side == sending && a.Node == s.from && cond.to.matches(s.to) {
 				p = a.P
 			}
 		case OmitReceives:
-			if side == receiving && a.Node == s.to && x.to.matches(s.from) {
+			if side == receiving && a.Node == s.to && cond.to.matches(s.from) {
 				p = a.P
 			}
 		}
-		if p > 0 && x.fires(p, w.messageFaultRand(s, x.randKey, side)) {
-			w.coldOf(x.action.subject()).omitted = true
+		if p > 0 && cond.fires(p, w.messageFaultRand(s, cond.randKey, side)) {
+			w.extrasOf(cond.action.subject()).omitted = true
 			return true
 		}
 	}
@@ -82,5 +82,5 @@ func (w *World) omits(side uint64, s *slot) bool {
 // messageFaultRand returns the random stream that decides whether a fault, identified by key, affects the message in s. Each
 // duplicate of a message gets its own stream.
 func (w *World) messageFaultRand(s *slot, key, side uint64) Rand {
-	return NewRand(w.cfg.Seed, forCondition, key, side, uint64(s.from), uint64(s.to), uint64(s.k)<<8|uint64(s.copy))
+	return NewRand(w.cfg.Seed, forCondition, key, side, uint64(s.from), uint64(s.to), uint64(s.number)<<8|uint64(s.copy))
 }

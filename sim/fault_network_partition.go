@@ -2,13 +2,13 @@ package sim
 
 // Cut starts a partition.
 func (c *Control) Cut(cut Cut) {
-	if screened(c, cut) {
+	if handledByFaultScreener(c, cut) {
 		return
 	}
 	w := c.w
 	a := &activeCut{cut: cut, from: w.setOf(cut.From), to: w.setOf(cut.To)}
 	w.net.cuts = append(w.net.cuts, a)
-	w.choosePaths()
+	w.updateSlowPaths()
 	w.recordEvent(Event{Kind: CutMade, Node: Nobody, Text: cut.Name, Cut: &a.cut})
 }
 

@@ -18,7 +18,7 @@ type Operable interface {
 
 // Apply sends the request.
 func (a Ask) Apply(c *Control) {
-	if screened(c, a) {
+	if handledByFaultScreener(c, a) {
 		return
 	}
 	c.RecordAction(a.Node, a)

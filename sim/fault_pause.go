@@ -2,13 +2,13 @@ package sim
 
 // Pause suspends a node and keeps its state.
 func (c *Control) Pause(id NodeID) {
-	if screened(c, Pause{id}) {
+	if handledByFaultScreener(c, Pause{id}) {
 		return
 	}
 	n := c.w.node(id)
 	if n.status&(statusUp|statusPaused) == statusUp { // up, and not paused yet
 		n.status |= statusPaused
-		if c.w.coldOf(id).jobs.busy {
+		if c.w.extrasOf(id).jobs.busy {
 			c.w.pauseWork(id)
 		}
 		c.w.recordEvent(Event{Kind: Paused, Node: id})
@@ -17,7 +17,7 @@ func (c *Control) Pause(id NodeID) {
 
 // Resume resumes a paused node.
 func (c *Control) Resume(id NodeID) {
-	if screened(c, Resume{id}) {
+	if handledByFaultScreener(c, Resume{id}) {
 		return
 	}
 	w, n := c.w, c.w.node(id)
@@ -29,7 +29,7 @@ func (c *Control) Resume(id NodeID) {
 	switch {
 	case n.hasProcessor():
 		w.resumeProcessor(id)
-	case w.cold[id].jobs.handlerTime > 0: // the node is Slow
+	case w.extras[id].jobs.handlerTime > 0: // the node is Slow
 		w.resumeWork(id)
 	default:
 		w.scheduleBacklog(id)
@@ -39,27 +39,27 @@ func (c *Control) Resume(id NodeID) {
 // scheduleBacklog schedules the messages and timers that piled up at a node, for example during a pause, to be handled
 // immediately and in order.
 func (w *World) scheduleBacklog(id NodeID) {
-	x := w.cold[id]
-	for _, i := range x.backlog {
+	extras := w.extras[id]
+	for _, i := range extras.backlog {
 		s := &w.pending.slots[i]
 		k := key{uint64(w.now), w.nextRank(i)}
-		if s.kind == slotDead { // an expired timer; see admitTimer
+		if s.kind == slotDeadTimer { // an expired timer; see admitTimer
 			s.kind = slotTimer
 			s.storeDeadline(k)
 			s.storeQueuedAt(k.time)
 		} else {
 			s.changeStage(slotMessage, slotBacklog)
-			if w.net.order != nil {
-				w.net.order.backlog[id]++
+			if w.net.fifo != nil {
+				w.net.fifo.dueAfterWaiting[id]++
 			}
 		}
 		w.pending.queue.push(k)
 	}
-	x.backlog = nil
+	extras.backlog = nil
 }
 
 // addToBacklog moves the earliest event, in slot i, from the event queue to the backlog of a paused node.
 func (w *World) addToBacklog(i uint32, id NodeID) {
 	w.popKeepingSlot(i)
-	w.cold[id].backlog = append(w.cold[id].backlog, i)
+	w.extras[id].backlog = append(w.extras[id].backlog, i)
 }

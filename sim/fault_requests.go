@@ -20,6 +20,6 @@ func (a FailRequests) Validate(nodes int) error { return validate(a, nodes) }
 // RequestFails reports whether a [FailRequests] condition fails the request that the process is handling. Call it once
 // for each request. It uses the node's random stream only while the outcome is uncertain.
 func (e *Env) RequestFails() bool {
-	x := e.world().cold[e.id]
-	return x != nil && x.failureRate > 0 && (x.failureRate >= 1 || e.Rand().Bool(x.failureRate))
+	extras := e.world().extras[e.id]
+	return extras != nil && extras.failureRate > 0 && (extras.failureRate >= 1 || e.Rand().Bool(extras.failureRate))
 }

@@ -12,17 +12,17 @@ type RoleSeeker interface{ SeeksRoles() bool }
 
 // roleState tracks each node's role and the order in which roles were taken.
 type roleState struct {
-	tracked bool
-	held    []heldRole // by node
-	taken   uint64     // the number of role changes so far
-	awaited []Action
+	tracked        bool
+	byNode         []heldRole // by node
+	changes        uint64     // the number of role changes so far
+	awaitingChange []Action
 }
 
 // heldRole is the role that a node last reported, even if the node is now down, and the sequence number of that role
 // change.
 type heldRole struct {
-	role  string
-	taken uint64
+	role         string
+	changeNumber uint64
 }
 
 // SeeksRoles reports whether any action in the schedule targets a node by its role, such as leader.
@@ -31,8 +31,8 @@ func (s *scheduleRun) SeeksRoles() bool {
 }
 
 // seeksRoles reports whether a fault or an action targets nodes by their roles.
-func seeksRoles(of any) bool {
-	s, ok := of.(RoleSeeker)
+func seeksRoles(faultOrAction any) bool {
+	s, ok := faultOrAction.(RoleSeeker)
 	return ok && s.SeeksRoles()
 }
 
@@ -40,30 +40,30 @@ func seeksRoles(of any) bool {
 func (w *World) trackRoles() {
 	if !w.faults.roles.tracked {
 		w.faults.roles.tracked = true
-		w.faults.roles.held = make([]heldRole, len(w.nodes))
-		w.choosePaths()
+		w.faults.roles.byNode = make([]heldRole, len(w.nodes))
+		w.updateSlowPaths()
 	}
 }
 
 // updateRole records a node's role after one of its steps. If the role has changed, it schedules the actions that wait
 // for a change of roles (see Control.Await).
 func (w *World) updateRole(id NodeID) {
-	b, ok := w.nodes[id].proc.(StatusReporter)
+	reporter, ok := w.nodes[id].proc.(StatusReporter)
 	if !ok {
 		return
 	}
 	var role string
-	if w.wants(BadgeSet) {
-		role = w.observers.badges[id].role // publishBadge has just updated it
+	if w.hasSubscriber(BadgeSet) {
+		role = w.observers.statuses[id].role // publishStatus has just updated it
 	} else {
-		role, _ = b.Badge()
+		role, _ = reporter.Badge()
 	}
-	if h := &w.faults.roles.held[id]; h.role != role {
-		w.faults.roles.taken++
-		*h = heldRole{role, w.faults.roles.taken}
-		again := w.faults.roles.awaited
-		w.faults.roles.awaited = nil
-		for _, a := range again {
+	if h := &w.faults.roles.byNode[id]; h.role != role {
+		w.faults.roles.changes++
+		*h = heldRole{role, w.faults.roles.changes}
+		waiting := w.faults.roles.awaitingChange
+		w.faults.roles.awaitingChange = nil
+		for _, a := range waiting {
 			w.scheduleAction(w.now, a)
 		}
 	}
@@ -74,20 +74,22 @@ func (w *World) updateRole(id NodeID) {
 // returns only nodes that are up, in ID order.
 func (v View) Holders(role string) []NodeID {
 	var ids []NodeID
-	known := v.w.faults.roles.held
-	v.w.checks.read.Processes = everyNode
+	lastRoles := v.w.faults.roles.byNode
+	v.w.checks.accessed.Processes = everyNode
 	for id := range NodeID(v.Nodes()) {
-		has := known != nil && known[id].role == role
-		if b, ok := v.w.nodes[id].proc.(StatusReporter); ok {
-			now, _ := b.Badge()
-			has = now == role
+		has := lastRoles != nil && lastRoles[id].role == role
+		if reporter, ok := v.w.nodes[id].proc.(StatusReporter); ok {
+			current, _ := reporter.Badge()
+			has = current == role
 		}
 		if has {
 			ids = append(ids, id)
 		}
 	}
-	if known != nil {
-		slices.SortStableFunc(ids, func(a, b NodeID) int { return cmp.Compare(known[b].taken, known[a].taken) })
+	if lastRoles != nil {
+		slices.SortStableFunc(ids, func(a, reporter NodeID) int {
+			return cmp.Compare(lastRoles[reporter].changeNumber, lastRoles[a].changeNumber)
+		})
 	}
 	return ids
 }
@@ -95,5 +97,5 @@ func (v View) Holders(role string) []NodeID {
 // Await applies an action as soon as any node changes its role.
 func (c *Control) Await(a Action) {
 	c.w.trackRoles()
-	c.w.faults.roles.awaited = append(c.w.faults.roles.awaited, a)
+	c.w.faults.roles.awaitingChange = append(c.w.faults.roles.awaitingChange, a)
 }

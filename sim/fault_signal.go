@@ -35,7 +35,7 @@ type Upgrade struct {
 
 // Apply crashes the node. A [Supervised] process is first told that its machine survives.
 func (a Kill) Apply(c *Control) {
-	if screened(c, a) {
+	if handledByFaultScreener(c, a) {
 		return
 	}
 	if p, ok := c.w.node(a.Node).proc.(Supervised); ok {
@@ -47,7 +47,7 @@ func (a Kill) Apply(c *Control) {
 
 // Apply sends SIGTERM to a [Supervised] process. Any other process crashes at once.
 func (a Terminate) Apply(c *Control) {
-	if screened(c, a) {
+	if handledByFaultScreener(c, a) {
 		return
 	}
 	p, ok := c.w.node(a.Node).proc.(Supervised)
@@ -61,7 +61,7 @@ func (a Terminate) Apply(c *Control) {
 
 // Apply records a [Custom] event such as "upgrade n0 to v2", from which the node's host learns the version.
 func (a Upgrade) Apply(c *Control) {
-	if screened(c, a) {
+	if handledByFaultScreener(c, a) {
 		return
 	}
 	c.RecordAction(a.Node, Upgrade{Node: a.Node, Version: a.Version})

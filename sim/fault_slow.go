@@ -32,17 +32,17 @@ func (a Slow) Validate(nodes int) error { return validate(a, nodes) }
 func (e *Env) Work(d time.Duration, tag any) Timer {
 	w := e.world()
 	w.totals.stats.Tasks++
-	if x := w.cold[e.id]; x != nil && x.slowFactor > 1 {
-		d = scaled(d, x.slowFactor)
+	if extras := w.extras[e.id]; extras != nil && extras.slowFactor > 1 {
+		d = scaled(d, extras.slowFactor)
 	}
 	return w.setTimer(e.id, d, tag)
 }
 
 // slowdown is the combined slowdown of a node.
 type slowdown struct {
-	work   time.Duration
-	factor float64 // 0 means 1
-	disk   float64 // 0 means 1
+	work           time.Duration
+	factor         float64 // 0 means 1
+	diskOnlyFactor float64 // 0 means 1
 }
 
 // add includes one Slow condition: the largest work applies, and the factors multiply.
@@ -52,7 +52,7 @@ func (l *slowdown) add(work time.Duration, factor float64) {
 }
 
 // diskFactor returns how much slower the node's disk is. Slow affects the disk too.
-func (l *slowdown) diskFactor() float64 { return float64(max(l.factor, 1) * max(l.disk, 1)) }
+func (l *slowdown) diskFactor() float64 { return float64(max(l.factor, 1) * max(l.diskOnlyFactor, 1)) }
 
 // handlerTime returns how long the node spends on each message or timer.
 func (l *slowdown) handlerTime() time.Duration {
@@ -65,7 +65,7 @@ func (l *slowdown) handlerTime() time.Duration {
 // maxJobTime is the longest time that a job can take, about 146 years.
 const maxJobTime = 1 << 62
 
-// scaled returns d times f, clamped to between 1 ns and longest.
+// scaled returns d times f, clamped to between 1 ns and maxJobTime.
 func scaled(d time.Duration, f float64) time.Duration {
 	x := float64(float64(d) * f)
 	return time.Duration(max(1, min(x, maxJobTime)))
@@ -74,10 +74,10 @@ func scaled(d time.Duration, f float64) time.Duration {
 // setHandlerTime sets how long Slow makes a node spend on each message or timer from now on. A processor changes its
 // speed at once. A node without a processor finishes its current job as planned, unless it is no longer slow at all.
 func (w *World) setHandlerTime(id NodeID, work time.Duration) {
-	x := w.cold[id]
-	was := x.jobs.handlerTime
-	x.jobs.handlerTime = work
-	if x.processor != nil {
+	extras := w.extras[id]
+	was := extras.jobs.handlerTime
+	extras.jobs.handlerTime = work
+	if extras.processor != nil {
 		w.changeSpeed(id)
 	} else if was > 0 && work == 0 {
 		w.endSlowdown(id)
@@ -86,20 +86,20 @@ func (w *World) setHandlerTime(id NodeID, work time.Duration) {
 
 // endSlowdown ends a node's slowness. Its queued jobs are handled immediately, or when it resumes if it is paused.
 func (w *World) endSlowdown(id NodeID) {
-	x := w.cold[id]
-	queue := x.jobs.queue
-	x.jobs = jobQueue{generation: x.jobs.generation}
+	extras := w.extras[id]
+	queue := extras.jobs.queue
+	extras.jobs = jobQueue{generation: extras.jobs.generation}
 	var released []uint32
 	for _, j := range queue {
 		if w.isStaleTimer(j) {
 			continue
 		}
 		if j.isTimer() {
-			w.pending.slots[j.slot].kind = slotDead // as in the backlog of a paused node
+			w.pending.slots[j.slot].kind = slotDeadTimer // as in the backlog of a paused node
 		}
 		released = append(released, j.slot)
 	}
-	x.backlog = append(released, x.backlog...)
+	extras.backlog = append(released, extras.backlog...)
 	if w.nodes[id].status&statusPaused == 0 {
 		w.scheduleBacklog(id)
 	}

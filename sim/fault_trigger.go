@@ -24,11 +24,11 @@ type armedTrigger struct {
 // Arm passes all subsequent events to a trigger until it fires.
 func (c *Control) Arm(t Trigger) {
 	w := c.w
-	if t.Wants(BadgeSet) && !w.wants(BadgeSet) {
-		w.refreshBadges()
+	if t.Wants(BadgeSet) && !w.hasSubscriber(BadgeSet) {
+		w.rereadStatuses()
 	}
 	w.faults.triggers = append(w.faults.triggers, armedTrigger{Trigger: t, wants: kindsOf(t)})
-	w.choosePaths()
+	w.updateSlowPaths()
 }
 
 // notifyTriggers passes an event to the triggers that have not fired.
@@ -51,5 +51,5 @@ func (w *World) queueTriggered() {
 		}
 	}
 	w.faults.triggers = slices.DeleteFunc(w.faults.triggers, func(t armedTrigger) bool { return t.fired != nil })
-	w.choosePaths()
+	w.updateSlowPaths()
 }

@@ -33,8 +33,8 @@ func Fingerprint(v any) uint64 {
 // data: numbers, strings, bools, structs and slices of those, and small values in interfaces. These words must not
 // change. That is why false and a nil interface have no word after their kind, and the next value marks their end.
 type hasher struct {
-	falses   uint64 // how many false values directly precede the next value
-	afterNil bool   // a nil interface directly precedes the next value
+	precedingFalses uint64 // how many false values directly precede the next value
+	afterNil        bool   // a nil interface directly precedes the next value
 
 	nesting int        // how many slices and interfaces enclose the value; above maxInline in a separate part
 	mutable bool       // a pointer, map or slice was followed, so the value could change later
@@ -44,8 +44,8 @@ type hasher struct {
 
 	items uint64 // the elements and entries hashed so far; see hashWatcher
 
-	sealing bool         // list the mutable parts in sealed
-	sealed  *mutablePart // see seal
+	listsMutableParts bool         // collect the mutable parts in mutableParts
+	mutableParts      *mutablePart // see checksum
 }
 
 // Marks are words that cannot be mistaken for a kind, a length or the start of a type's name.
@@ -97,16 +97,16 @@ func (f *hasher) fingerprint(v any) uint64 {
 
 // reset prepares the hasher for another value. It keeps the cache.
 func (f *hasher) reset() {
-	f.restart()
+	f.forgetPreceding()
 	f.nesting = 0
 	f.mutable = false
 	f.parts.reset()
 }
 
-// restart forgets the false values and the nil interface that precede the next value. It is called at the start or end of
+// forgetPreceding forgets the false values and the nil interface that precede the next value. It is called at the start or end of
 // a sequence of words that is hashed separately.
-func (f *hasher) restart() {
-	f.falses = 0
+func (f *hasher) forgetPreceding() {
+	f.precedingFalses = 0
 	f.afterNil = false
 }
 
@@ -152,7 +152,7 @@ func (f *hasher) foldKind(h, first uint64) uint64 {
 	}
 	f.afterNil = false
 	if first != uint64(reflect.Bool) {
-		f.falses = 0
+		f.precedingFalses = 0
 	}
 	return fold(h, first)
 }
@@ -200,11 +200,11 @@ func (f *hasher) foldValue(h uint64, v reflect.Value) uint64 {
 // encodes how many false values directly precede it.
 func (f *hasher) foldBoolValue(h uint64, b bool) uint64 {
 	if !b {
-		f.falses++
+		f.precedingFalses++
 		return h
 	}
-	h = fold(h, f.falses<<32|1)
-	f.falses = 0
+	h = fold(h, f.precedingFalses<<32|1)
+	f.precedingFalses = 0
 	return h
 }
 
@@ -223,7 +223,7 @@ func (f *hasher) foldEntries(h uint64, v reflect.Value) uint64 {
 	f.items += uint64(v.Len())
 	var sum uint64
 	for it := v.MapRange(); it.Next(); {
-		f.restart()
+		f.forgetPreceding()
 		entry := f.foldValue(0, it.Key())
 		entry = f.foldValue(entry, it.Value())
 		sum += mix(entry)

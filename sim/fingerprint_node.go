@@ -13,40 +13,40 @@ func (s Steering) Fingerprint(id NodeID) (print uint64, whole bool) {
 	h = fold(h, n.rand.n)
 	f := hasher{node: &nodeHash{w: w, id: id}, cache: w.strict.cachingHasher().cache}
 	h = fold(h, f.fingerprint(&n.proc))
-	if x := w.cold[id]; x != nil {
-		h = fold(h, uint64(x.wallOffset))
-		h = fold(h, uint64(x.crashAfter))
-		if x.omitted { // a property may excuse the node
+	if extras := w.extras[id]; extras != nil {
+		h = fold(h, uint64(extras.wallOffset))
+		h = fold(h, uint64(extras.effectsBeforeCrash))
+		if extras.omitted { // a property may excuse the node
 			h = foldBool(h, true)
 		}
 		// The time of the crash decides when Env.Failed turns true.
 		if n.status&statusUp == 0 && w.cfg.FailStop != nil && w.cfg.FailStop.Within > 0 {
-			h = fold(h, uint64(x.crashedAt))
+			h = fold(h, uint64(extras.crashedAt))
 		}
-		h = w.foldDisk(h, id, &x.store)
+		h = w.foldDisk(h, id, &extras.store)
 	}
-	return mix(h), !f.node.opaque
+	return mix(h), !f.node.hasUnhashable
 }
 
 // Drew reports whether a node has drawn a random number or, under simtest.Main, the order of a map.
 func (s Steering) Drew(id NodeID) bool {
 	n := &s.w.nodes[id]
-	return n.rand.n != 0 || n.ambient.hasChosenOrder()
+	return n.rand.n != 0 || n.runtimeState.hasChosenOrder()
 }
 
 // foldDisk hashes a node's durable values, and the writes and messages that wait for its disk. Each item starts with a
 // mark, because any of them may be absent.
-func (w *World) foldDisk(h uint64, id NodeID, st *storage) uint64 {
-	if data := st.data.contents(); len(data) > 0 {
+func (w *World) foldDisk(h uint64, id NodeID, store *storage) uint64 {
+	if data := store.data.contents(); len(data) > 0 {
 		h = fold(h, markDisk)
 		h = fold(h, Fingerprint(data))
 	}
-	if len(st.inFlight) == 0 {
+	if len(store.inFlight) == 0 {
 		return h
 	}
-	flight := st.inFlight
+	flight := store.inFlight
 	for _, k := range w.diskQueue(id) {
-		if s := &w.pending.slots[k.slot()]; s.kind == slotDurable {
+		if s := &w.pending.slots[k.slot()]; s.kind == slotWriteDone {
 			h = fold(h, markWrite)
 			h = foldText(h, flight[0].key)
 			h = fold(h, qualifiedHash(flight[0].value))
@@ -66,9 +66,9 @@ func qualifiedHash(v any) uint64 { return Fingerprint(&v) }
 // nodeHash is the extra context needed to fingerprint a node's state: the node, and whether any part of its state
 // could not be hashed.
 type nodeHash struct {
-	w      *World
-	id     NodeID
-	opaque bool
+	w             *World
+	id            NodeID
+	hasUnhashable bool
 
 	values     int  // see ProcessPrint
 	copiesRand bool // see ProcessPrint
@@ -92,7 +92,7 @@ func (p *nodeHash) foldSpecial(f *hasher, h uint64, v reflect.Value) (uint64, bo
 			return foldBool(f.foldKind(h, uint64(reflect.Pointer)), !v.IsNil()), true
 		}
 	case reflect.Func, reflect.Chan, reflect.UnsafePointer:
-		p.opaque = p.opaque || !v.IsNil()
+		p.hasUnhashable = p.hasUnhashable || !v.IsNil()
 	}
 	return h, false
 }
@@ -102,7 +102,7 @@ func (p *nodeHash) foldSpecial(f *hasher, h uint64, v reflect.Value) (uint64, bo
 func (p *nodeHash) foldFields(f *hasher, h uint64, v reflect.Value) uint64 {
 	if v.Type() == reflect.TypeFor[Rand]() {
 		stream := Rand{n: v.Field(1).Uint()} // reflection cannot convert a private field to a Rand
-		p.copiesRand = p.copiesRand || stream.isDictated()
+		p.copiesRand = p.copiesRand || stream.underModelChecker()
 	}
 	for _, i := range f.cache.stateFields(v.Type()) {
 		h = f.foldValue(h, v.Field(i))
@@ -135,7 +135,7 @@ func (p *nodeHash) foldTimer(h uint64, t Timer) uint64 {
 	var before uint64
 	for k := range p.w.queued {
 		other, ok := p.w.pendingAt(k)
-		isEarlierTimer := ok && other.Kind == Timeout && other.Node == p.id && other.Link < s.link
+		isEarlierTimer := ok && other.Kind == Timeout && other.Node == p.id && other.Link < s.causeID
 		if isEarlierTimer && tags.fingerprint(&p.w.pending.slots[k.slot()].value) == tag {
 			before++
 		}

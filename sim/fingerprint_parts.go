@@ -37,7 +37,7 @@ func (f *hasher) hashBoxedStruct(v, contents reflect.Value) uint64 {
 	if h, ok := f.cache.immutable(contents); ok {
 		return h
 	}
-	outside := f.mutable // set aside, to learn whether this struct has references
+	wasMutable := f.mutable // set aside, to learn whether this struct has references
 	f.mutable = false
 	h := f.hashSeparately(part{boxed: contents}, v)
 	// With a cached hash, strict mode would miss a change behind one of the struct's references
@@ -45,12 +45,12 @@ func (f *hasher) hashBoxedStruct(v, contents reflect.Value) uint64 {
 	if !f.mutable {
 		f.cache.addImmutable(contents, h)
 	}
-	f.mutable = f.mutable || outside
+	f.mutable = f.mutable || wasMutable
 	return h
 }
 
 // foldReference adds what the pointer, slice or map v refers to, after its kind. Every cycle passes through one of these,
-// so a reference that is already on the path is hashed as its depth. While sealing, it also lists each outermost
+// so a reference that is already on the path is hashed as its depth. For a checksum, it also lists each outermost
 // reference, since only what those refer to can change later.
 func (f *hasher) foldReference(h uint64, v reflect.Value) uint64 {
 	if v.IsNil() || isProtobufCache(v) {
@@ -77,8 +77,8 @@ func (f *hasher) foldReference(h uint64, v reflect.Value) uint64 {
 		h = fold(h, f.hashSeparately(part{address: at}, v))
 	}
 	f.parts.leave()
-	if f.sealing && len(f.parts.path) == 0 {
-		f.sealed = &mutablePart{reference: v, nesting: f.nesting, before: before, after: h, next: f.sealed}
+	if f.listsMutableParts && len(f.parts.path) == 0 {
+		f.mutableParts = &mutablePart{reference: v, nesting: f.nesting, before: before, after: h, next: f.mutableParts}
 	}
 	return h
 }
@@ -113,7 +113,7 @@ func (f *hasher) hashSeparately(p part, v reflect.Value) uint64 {
 	f.nesting = maxInline + 1
 	h := f.foldContents(0, v)
 	f.nesting = nesting
-	f.restart()
+	f.forgetPreceding()
 	// The hash of a cycle depends on the path that led to it. If it were remembered, the fingerprint would depend on the
 	// order of a map (TestFingerprintOfCycleIgnoresMapOrder).
 	if f.parts.cycles == cycles {

@@ -64,9 +64,9 @@ type screener interface {
 	Excuses(NodeID) bool
 }
 
-// screened reports whether a screener has dealt with an action. It is generic so that it allocates an Action only for
+// handledByFaultScreener reports whether a screener has dealt with an action. It is generic so that it allocates an Action only for
 // a screener that wants to see it.
-func screened[A Action](c *Control, a A) bool {
+func handledByFaultScreener[A Action](c *Control, a A) bool {
 	s := c.w.faults.screener
 	return s != nil && s.IsScreening() && s.ScreenAction(c, a)
 }

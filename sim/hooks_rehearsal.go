@@ -19,9 +19,9 @@ func (r rehearsal) Cue(e *Event) func(Process, []Stored) Handled {
 	now := w.now
 	saved := w.nodes[id]
 	lies := slices.Clone(w.net.byzantine.active)
-	var clocks coldState
-	if x := w.cold[id]; x != nil {
-		clocks = coldState{clock: x.clock, wallClock: x.wallClock, wallOffset: x.wallOffset}
+	var clocks nodeExtras
+	if x := w.extras[id]; x != nil {
+		clocks = nodeExtras{clock: x.clock, wallClock: x.wallClock, wallOffset: x.wallOffset}
 	}
 	return func(p Process, disk []Stored) Handled {
 		s, err := NewSolo(Config{Nodes: w.cfg.Nodes, Servers: w.cfg.Servers, New: w.cfg.New}, id)
@@ -32,13 +32,13 @@ func (r rehearsal) Cue(e *Event) func(Process, []Stored) Handled {
 		s.w.now = now
 		s.w.settings = w.settings
 		s.w.net.byzantine.active = lies
-		*s.w.coldOf(id) = clocks
+		*s.w.extrasOf(id) = clocks
 		for _, x := range disk {
-			s.w.cold[id].store.data.put(x.Key, x.Value, seal{})
+			s.w.extras[id].store.data.put(x.Key, x.Value, checksum{})
 		}
 		n := &s.w.nodes[id]
-		*n = node{ambient: saved.ambient, proc: p, rand: saved.rand, incarnation: saved.incarnation}
-		n.status = statusUp | saved.status&statusClock
+		*n = node{runtimeState: saved.runtimeState, proc: p, rand: saved.rand, incarnation: saved.incarnation}
+		n.status = statusUp | saved.status&statusOwnClock
 		n.cacheInterfaces()
 		s.handled.Err = s.w.betweenEvents(id, func() { n.handle(s.w.beginHandler(id), kind, from, input) })
 		return s.handled
@@ -53,8 +53,8 @@ func (n *node) handle(env *Env, kind Kind, from NodeID, input any) {
 		n.proc.Init(env)
 	case kind == Timeout:
 		n.proc.Timeout(env, input)
-	case isWords && n.words != nil:
-		n.words.ReceiveWords(env, from, words)
+	case isWords && n.wordReceiver != nil:
+		n.wordReceiver.ReceiveWords(env, from, words)
 	default:
 		n.proc.Receive(env, from, input)
 	}
@@ -62,12 +62,12 @@ func (n *node) handle(env *Env, kind Kind, from NodeID, input any) {
 
 // Disk returns what Env.Recall finds on a node now. Of several entries with one key, the last counts.
 func (r rehearsal) Disk(id NodeID) []Stored {
-	x := r.w.cold[id]
-	if x == nil {
+	extras := r.w.extras[id]
+	if extras == nil {
 		return nil
 	}
-	disk := slices.Clone(x.store.data.items)
-	for _, pending := range slices.Concat(x.store.cached, x.store.inFlight) {
+	disk := slices.Clone(extras.store.data.items)
+	for _, pending := range slices.Concat(extras.store.onlyCached, extras.store.inFlight) {
 		disk = append(disk, Stored{Key: pending.key, Value: pending.value})
 	}
 	return disk
@@ -76,18 +76,18 @@ func (r rehearsal) Disk(id NodeID) []Stored {
 // Called must be called with a Send event. It returns the ID of the last event before the process called Env.Send. That
 // is the preceding event, unless the message has waited for a write or a processor.
 func (r rehearsal) Called(e *Event) uint64 {
-	if late := r.w.step.late; late.record == e.ID {
-		return late.called
+	if late := r.w.step.lastLateSend; late.sendID == e.ID {
+		return late.calledAfterID
 	}
 	return e.ID - 1
 }
 
 // Withhold must be called during a Send event. It drops the message, even one to the sender itself, and so changes the run.
-func (r rehearsal) Withhold() { r.w.step.withheld = true }
+func (r rehearsal) Withhold() { r.w.step.dropCurrentSend = true }
 
 // Keep must be called with a WriteLost event. It lets the write survive the crash after all, and so changes the run.
 func (r rehearsal) Keep(e *Event) {
-	r.w.cold[e.Node].store.data.put(e.Text, e.Value, r.w.seal(e.Value))
+	r.w.extras[e.Node].store.data.put(e.Text, e.Value, r.w.checksum(e.Value))
 }
 
 // Process is View.Process.
@@ -101,10 +101,10 @@ func (r rehearsal) Servers() int { return r.w.cfg.Servers }
 
 // FailedProperty returns the property whose check has ended the run, by a violation or by a panic.
 func (r rehearsal) FailedProperty() (p Property, found bool) {
-	if r.w.checks.running == nil {
+	if r.w.checks.current == nil {
 		return Property{}, false
 	}
-	return r.w.checks.running.Property, true
+	return r.w.checks.current.Property, true
 }
 
 // NewCheck returns a check of a property with Fresh that remembers nothing yet, not even through View.Shared. It can be called in
@@ -129,9 +129,9 @@ func (r rehearsal) Fails(check func(View) error, id NodeID, p Process) (fails bo
 	w := r.w
 	n := &w.nodes[id]
 	original := *n
-	w.step.ambient.attach(w)
+	w.step.runtimeHooks.attach(w)
 	defer func() {
-		w.step.ambient.detach()
+		w.step.runtimeHooks.detach()
 		*n = original
 		fails = recover() != nil || fails
 	}()

@@ -2,40 +2,40 @@ package sim
 
 import "fmt"
 
-// deliveryStage says how far a message has come at its receiver. A message that had to wait is not checked twice for the same fault.
-type deliveryStage uint8
+// deliveryPath says how a message reaches its delivery. A message that had to wait is not checked twice for the same fault.
+type deliveryPath uint8
 
 const (
-	arriving      deliveryStage = iota
-	arrivedBefore               // the receiver was paused when the message arrived
-	workedOn                    // a slow receiver has finished working on the message
+	viaNetwork  deliveryPath = iota
+	viaBacklog               // the receiver was paused when the message arrived
+	viaJobQueue              // a slow receiver has finished working on the message
 )
 
 // deliver passes the message in slot i to its receiver, unless a fault prevents that.
-func (w *World) deliver(i uint32, s *slot, reached deliveryStage) {
-	if w.net.order != nil && w.yieldsToBacklog(i, s.to, reached) {
+func (w *World) deliver(i uint32, s *slot, path deliveryPath) {
+	if w.net.fifo != nil && w.yieldsToBacklog(i, s.to, path) {
 		return
 	}
 	n := &w.nodes[s.to]
 	mayBeStopped := !n.isHealthy() || len(w.net.cuts) > 0
-	if mayBeStopped && !w.admit(i, s, reached) {
+	if mayBeStopped && !w.admit(i, s, path) {
 		return
 	}
 	w.totals.countDelivery()
 	w.totals.digest.add(uint64(w.now), s.deliveryWord(), s.originWord())
-	if w.slow.onDelivery {
+	if w.slowPaths.onDelivery {
 		w.inspectDelivery(i, s)
 	}
 	m := *s // popEvent may free the slot
 	w.popEvent(i)
 	env := w.beginHandler(m.to)
-	if m.kind == slotWords && n.words != nil {
-		n.words.ReceiveWords(env, m.from, m.words)
+	if m.kind == slotWords && n.wordReceiver != nil {
+		n.wordReceiver.ReceiveWords(env, m.from, m.words)
 	} else {
 		n.proc.Receive(env, m.from, m.message())
 	}
-	w.step.ambient.leave()
-	if w.slow.afterHandler || w.step.crashing {
+	w.step.runtimeHooks.leaveHandler()
+	if w.slowPaths.afterHandler || w.step.crashPlanned {
 		w.finishHandler(env)
 	}
 }
@@ -43,7 +43,7 @@ func (w *World) deliver(i uint32, s *slot, reached deliveryStage) {
 // canDeliverDirectly reports whether an event is an arriving message that needs none of the checks in deliver: its
 // receiver is healthy, and the run has no partition, no observer of deliveries and no other reason for the slow path.
 func (w *World) canDeliverDirectly(s *slot) bool {
-	return s.kind <= slotWords && !w.slow.everyDelivery && w.nodes[s.to].isHealthy()
+	return s.kind <= slotWords && !w.slowPaths.everyDelivery && w.nodes[s.to].isHealthy()
 }
 
 // deliverDirectly is the fast path of deliver, for a message that satisfies canDeliverDirectly. It has popEvent and
@@ -51,18 +51,18 @@ func (w *World) canDeliverDirectly(s *slot) bool {
 func (w *World) deliverDirectly(i uint32, s *slot) {
 	w.totals.countDelivery()
 	w.totals.digest.add(uint64(w.now), s.deliveryWord(), s.originWord())
-	w.pending.vacated = i
+	w.pending.lazilyPopped = i
 	env := &w.step.env
 	env.reset(s.to)
-	w.step.ambient.enter(s.to)
+	w.step.runtimeHooks.enterHandler(s.to)
 	n := &w.nodes[s.to]
-	if s.kind == slotWords && n.words != nil {
-		n.words.ReceiveWords(env, s.from, s.words)
+	if s.kind == slotWords && n.wordReceiver != nil {
+		n.wordReceiver.ReceiveWords(env, s.from, s.words)
 	} else {
 		n.proc.Receive(env, s.from, s.message())
 	}
-	w.step.ambient.leave()
-	if w.slow.afterHandler {
+	w.step.runtimeHooks.leaveHandler()
+	if w.slowPaths.afterHandler {
 		w.finishHandler(env)
 	}
 }
@@ -70,17 +70,17 @@ func (w *World) deliverDirectly(i uint32, s *slot) {
 // countDelivery counts a delivered message as a handler, as a record and in the statistics.
 func (t *totals) countDelivery() {
 	t.handlers++
-	t.records++
+	t.lastEventID++
 	t.stats.Delivered++
 }
 
 // admit reports whether the receiver can handle a message now. If not, admit drops the message or makes it wait.
-func (w *World) admit(i uint32, s *slot, reached deliveryStage) bool {
+func (w *World) admit(i uint32, s *slot, path deliveryPath) bool {
 	status := w.nodes[s.to].status
 	impaired := status&statusImpaired != 0
 	// A message that has waited at its receiver has left the network, so a later partition must not drop it
 	// (TestPausedNodeKeepsWhatComesForIt).
-	onNetwork := reached == arriving && s.from != s.to
+	onNetwork := path == viaNetwork && s.from != s.to
 	switch {
 	case status&statusUp == 0:
 		w.dropArriving(i, Dead)
@@ -89,11 +89,11 @@ func (w *World) admit(i uint32, s *slot, reached deliveryStage) bool {
 		w.dropArriving(i, Partition)
 	case onNetwork && impaired && w.omits(receiving, s):
 		w.dropArriving(i, Omission)
-	case status&statusProcessor != 0 && reached == arriving:
+	case status&statusProcessor != 0 && path == viaNetwork:
 		w.enqueueMessage(i, s)
 	case status&statusPaused != 0:
 		w.addToBacklog(i, s.to)
-	case impaired && reached != workedOn && status&statusProcessor == 0 && w.cold[s.to].jobs.handlerTime > 0:
+	case impaired && path != viaJobQueue && status&statusProcessor == 0 && w.extras[s.to].jobs.handlerTime > 0:
 		// The receiver is Slow, and has yet to spend its time on this message.
 		w.popKeepingSlot(i)
 		w.enqueueJob(s.to, job{slot: i})
@@ -108,16 +108,16 @@ func (w *World) admit(i uint32, s *slot, reached deliveryStage) bool {
 func (w *World) inspectDelivery(i uint32, m *slot) {
 	v := m.message()
 	if w.cfg.Strict {
-		sealed := w.pending.seals[i]
-		w.totals.content.add(uint64(uint32(m.to)), sealed.hash, uint64(w.now))
-		if w.isModified(sealed) {
-			w.blame(m.to)
+		sum := w.pending.checksums[i]
+		w.totals.contentDigest.add(uint64(uint32(m.to)), sum.hash, uint64(w.now))
+		if w.isModified(sum) {
+			w.attributeErrorsTo(m.to)
 			panic(misuse{fmt.Sprintf("message %v (%T) was changed after it was sent: messages are immutable",
-				MessageName{m.from, m.to, uint64(m.k)}, v)})
+				MessageName{m.from, m.to, uint64(m.number)}, v)})
 		}
 	}
-	if w.wants(Deliver) {
-		w.notify(Event{Kind: Deliver, Node: m.to, From: m.from, To: m.to, K: uint64(m.k), Copy: m.copy, Link: m.link, Value: v})
+	if w.hasSubscriber(Deliver) {
+		w.notify(Event{Kind: Deliver, Node: m.to, From: m.from, To: m.to, K: uint64(m.number), Copy: m.copy, Link: m.causeID, Value: v})
 	}
 }
 

@@ -8,9 +8,9 @@ import (
 
 // linkOrder is the state that keeps links FIFO.
 type linkOrder struct {
-	unsent  map[senderLink]unsentMessages
-	arrival map[[2]NodeID]Time // of the last copy on each link
-	backlog []int              // by node: the messages that have waited there, and are due at this instant
+	unsent          map[senderLink]unsentMessages
+	lastArrival     map[[2]NodeID]Time // of the last copy on each link
+	dueAfterWaiting []int              // by node: the messages that have waited there, and are due at this instant
 }
 
 // senderLink is a link during one incarnation of its sender. A crash discards the unsent messages.
@@ -31,9 +31,9 @@ func newLinkOrder(cfg *Config) *linkOrder {
 		return nil
 	}
 	return &linkOrder{
-		unsent:  map[senderLink]unsentMessages{},
-		arrival: map[[2]NodeID]Time{},
-		backlog: make([]int, cfg.Nodes),
+		unsent:          map[senderLink]unsentMessages{},
+		lastArrival:     map[[2]NodeID]Time{},
+		dueAfterWaiting: make([]int, cfg.Nodes),
 	}
 }
 
@@ -42,7 +42,7 @@ func (o *linkOrder) clone() *linkOrder {
 	if o == nil {
 		return nil
 	}
-	return &linkOrder{maps.Clone(o.unsent), maps.Clone(o.arrival), slices.Clone(o.backlog)}
+	return &linkOrder{maps.Clone(o.unsent), maps.Clone(o.lastArrival), slices.Clone(o.dueAfterWaiting)}
 }
 
 // orderedBarrier returns the barrier of a new message on a FIFO link, given the barrier of its handler, and counts the
@@ -50,18 +50,18 @@ func (o *linkOrder) clone() *linkOrder {
 // its link does. Otherwise it would overtake that message.
 func (w *World) orderedBarrier(from, to NodeID, barrier Time) Time {
 	link := senderLink{from, to, w.nodes[from].incarnation}
-	earlier := w.net.order.unsent[link]
+	earlier := w.net.fifo.unsent[link]
 	if barrier == 0 || barrier == afterProcessor {
 		if earlier.count == 0 {
 			return barrier
 		}
 		barrier = earlier.barrier
 		// If the earlier messages waited for a full disk that has space again, they now leave after the last write.
-		if store := &w.cold[from].store; barrier == untilDiskHasSpace && !store.full {
+		if store := &w.extras[from].store; barrier == untilDiskHasSpace && !store.full {
 			barrier = max(store.lastDurableAt, w.now, 1) // 0 would mean no barrier
 		}
 	}
-	w.net.order.unsent[link] = unsentMessages{earlier.count + 1, barrier}
+	w.net.fifo.unsent[link] = unsentMessages{earlier.count + 1, barrier}
 	return barrier
 }
 
@@ -77,20 +77,20 @@ func (o *linkOrder) leftDisk(link senderLink) {
 func (o *linkOrder) delay(from, to NodeID, now Time, d time.Duration) time.Duration {
 	link := [2]NodeID{from, to}
 	// Arrivals are a nanosecond apart, since Config.Shuffle reorders simultaneous ones.
-	d = max(d, o.arrival[link].Sub(now)+1)
-	o.arrival[link] = now.Add(d)
+	d = max(d, o.lastArrival[link].Sub(now)+1)
+	o.lastArrival[link] = now.Add(d)
 	return d
 }
 
 // yieldsToBacklog keeps a link FIFO at the instant at which its receiver handles messages that have waited there. If the
 // message in slot i is a new arrival, it is queued again behind those, and the result is true. If it has waited itself,
 // it is counted off.
-func (w *World) yieldsToBacklog(i uint32, to NodeID, reached deliveryStage) bool {
-	backlog := &w.net.order.backlog[to]
+func (w *World) yieldsToBacklog(i uint32, to NodeID, path deliveryPath) bool {
+	backlog := &w.net.fifo.dueAfterWaiting[to]
 	if *backlog == 0 {
 		return false
 	}
-	if reached != arriving {
+	if path != viaNetwork {
 		*backlog--
 		return false
 	}

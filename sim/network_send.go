@@ -20,7 +20,7 @@ type networkState struct {
 	held      []heldMessage // caught by a Hold and not released yet
 	released  []heldMessage // empty; releaseMessages reuses its memory
 	byzantine byzantineState
-	order     *linkOrder // nil unless the world keeps links FIFO
+	fifo      *linkOrder // nil unless the world keeps links FIFO
 
 	// These are the arguments of Network.Route, which would otherwise be allocated for each message.
 	packet Packet
@@ -33,7 +33,7 @@ func newNetworkState(cfg *Config) networkState {
 		model:     cloneNetwork(cfg.Network),
 		randKey:   NewRand(cfg.Seed, forNetwork).key,
 		byzantine: newByzantineState(cfg.Liars),
-		order:     newLinkOrder(cfg),
+		fifo:      newLinkOrder(cfg),
 		packet:    Packet{Seed: cfg.Seed},
 	}
 	n.undisturbed = n.model
@@ -54,14 +54,14 @@ func newNetworkState(cfg *Config) networkState {
 // transmit sends the message in slot i: it numbers the message, routes it through the network and queues its copies.
 func (w *World) transmit(i uint32, from, to NodeID) {
 	s := &w.pending.slots[i]
-	w.totals.records++
+	w.totals.lastEventID++
 	w.totals.stats.Sent++
 	s.from = from
 	s.to = to
 	s.copy = 0
-	s.link = w.totals.records
-	s.k = w.nextMessageNumber(from, to)
-	if w.slow.onSend && !w.inspectSend(i, s) {
+	s.causeID = w.totals.lastEventID
+	s.number = w.nextMessageNumber(from, to)
+	if w.slowPaths.onSend && !w.inspectSend(i, s) {
 		return
 	}
 	if from == to { // a message to the sender itself bypasses the network
@@ -78,12 +78,12 @@ func (w *World) transmit(i uint32, from, to NodeID) {
 		w.scheduleArrival(i, s, time.Duration(d))
 		return
 	}
-	w.step.rand = w.messageRand(from, to, s.k)
-	copies := w.net.model.Route(w.net.copies[:0], w.packetOf(s), &w.step.rand)
+	w.step.scratchRand = w.messageRand(from, to, s.number)
+	copies := w.net.model.Route(w.net.copies[:0], w.packetOf(s), &w.step.scratchRand)
 	if len(copies) == 1 && copies[0].Cause == Delivered && copies[0].Altered == nil && copies[0].Delay >= 0 {
 		if w.cfg.Shuffle || w.pending.queue.radix != nil {
 			w.scheduleArrival(i, s, copies[0].Delay)
-		} else { // schedule, inlined
+		} else { // scheduleArrival, inlined
 			w.pending.queue.tree.set(i, key{uint64(w.now.Add(copies[0].Delay)), w.nextRank(i)})
 		}
 		return
@@ -95,12 +95,12 @@ func (w *World) transmit(i uint32, from, to NodeID) {
 func (w *World) route(i uint32) {
 	s := &w.pending.slots[i]
 	p := w.packetOf(s)
-	w.step.rand = w.messageRand(s.from, s.to, s.k)
+	w.step.scratchRand = w.messageRand(s.from, s.to, s.number)
 	if w.liesNow(s.from) {
 		w.applyLiars(i, p)
 		return
 	}
-	w.scheduleCopies(i, w.net.model.Route(w.net.copies[:0], p, &w.step.rand))
+	w.scheduleCopies(i, w.net.model.Route(w.net.copies[:0], p, &w.step.scratchRand))
 }
 
 // packetOf returns the message in s as the network sees it. The packet is reused for every message.
@@ -109,7 +109,7 @@ func (w *World) packetOf(s *slot) *Packet {
 	p.Now = w.now
 	p.From = s.from
 	p.To = s.to
-	p.K = uint64(s.k)
+	p.K = uint64(s.number)
 	if s.kind == slotWords {
 		p.Message = nil
 		p.Words = &s.words
@@ -127,32 +127,32 @@ func (w *World) messageRand(from, to NodeID, k uint32) Rand {
 	return Rand{key: w.net.randKey + uint64(from)*fromStep + uint64(to)*toStep + uint64(k)*kStep}
 }
 
-// inspectSend is the slow path of sending the message in slot i. It notifies observers, seals the message in strict mode,
+// inspectSend is the slow path of sending the message in slot i. It notifies observers, checksums the message in strict mode,
 // and applies Config.Drop and the active faults. It returns true if transmit must go on to route the message, and false
 // if the message was dropped, held or already routed.
 func (w *World) inspectSend(i uint32, s *slot) bool {
-	if w.wants(Send) {
-		w.notify(Event{Kind: Send, Node: s.from, From: s.from, To: s.to, K: uint64(s.k), Value: s.message()})
+	if w.hasSubscriber(Send) {
+		w.notify(Event{Kind: Send, Node: s.from, From: s.from, To: s.to, K: uint64(s.number), Value: s.message()})
 	}
 	if w.cfg.Strict {
-		// Sender and receiver share the message's memory. Without the seal, a later change by the sender would reach the
+		// Sender and receiver share the message's memory. Without the checksum, a later change by the sender would reach the
 		// receiver unnoticed (TestStrictModeCatches).
-		w.pending.seals[i] = w.seal(s.message())
+		w.pending.checksums[i] = w.checksum(s.message())
 	}
-	if s.from == s.to && !w.step.withheld { // no fault affects a message to the sender itself
+	if s.from == s.to && !w.step.dropCurrentSend { // no fault affects a message to the sender itself
 		return true
 	}
 	hasConditions := len(w.faults.conditions) > 0
 	switch {
-	case w.step.withheld || len(w.net.toDrop) > 0 && w.net.isToDrop(s):
-		w.step.withheld = false
+	case w.step.dropCurrentSend || len(w.net.toDrop) > 0 && w.net.isToDrop(s):
+		w.step.dropCurrentSend = false
 		w.drop(s, Edited, w.now)
 	case len(w.net.cuts) > 0 && w.isPartitioned(s.from, s.to):
 		w.drop(s, Partition, w.now)
 	case hasConditions && w.omits(sending, s):
 		w.drop(s, Omission, w.now)
 	case hasConditions && w.intercepted(i): // a Block has dropped the message, or a Hold keeps a copy
-	case w.net.order != nil:
+	case w.net.fifo != nil:
 		w.route(i) // the fast paths of transmit do not keep the order
 		return false
 	default:
@@ -164,7 +164,7 @@ func (w *World) inspectSend(i uint32, s *slot) bool {
 
 // isToDrop reports whether Config.Drop lists the message in s.
 func (n *networkState) isToDrop(s *slot) bool {
-	_, listed := n.toDrop[MessageName{s.from, s.to, uint64(s.k)}]
+	_, listed := n.toDrop[MessageName{s.from, s.to, uint64(s.number)}]
 	return listed
 }
 
@@ -187,15 +187,15 @@ func (w *World) scheduleCopies(i uint32, copies []Copy) {
 	} else {
 		w.totals.stats.Duplicated += uint64(len(copies) - 1)
 	}
-	var sealed seal
+	var sum checksum
 	if w.cfg.Strict {
-		sealed = w.pending.seals[i]
+		sum = w.pending.checksums[i]
 	}
 	slotUnused := true // the first surviving copy takes over slot i
 	for n, c := range copies {
 		if c.Delay < 0 || n > 255 {
 			panic(misuse{fmt.Sprintf("the network (%T) gave copy %d of %v a delay of %v, want 0 or more and at most 256 copies",
-				w.net.model, n, MessageName{m.from, m.to, uint64(m.k)}, c.Delay)})
+				w.net.model, n, MessageName{m.from, m.to, uint64(m.number)}, c.Delay)})
 		}
 		m.copy = uint8(n)
 		if c.Cause != Delivered {
@@ -209,16 +209,16 @@ func (w *World) scheduleCopies(i uint32, copies []Copy) {
 		s := &w.pending.slots[i]
 		*s = m
 		if w.cfg.Strict {
-			w.pending.seals[i] = sealed
+			w.pending.checksums[i] = sum
 		}
 		if c.Altered != nil {
 			s.alter(c.Altered)
 			if w.cfg.Strict {
-				w.pending.seals[i] = w.seal(c.Altered)
+				w.pending.checksums[i] = w.checksum(c.Altered)
 			}
 		}
-		if w.net.order != nil {
-			c.Delay = w.net.order.delay(m.from, m.to, w.now, c.Delay)
+		if w.net.fifo != nil {
+			c.Delay = w.net.fifo.delay(m.from, m.to, w.now, c.Delay)
 		}
 		w.scheduleArrival(i, s, c.Delay)
 	}
@@ -233,7 +233,7 @@ func (w *World) scheduleArrival(i uint32, s *slot, d time.Duration) {
 	rank := w.nextRank(i)
 	if w.cfg.Shuffle {
 		link := uint64(uint32(s.from))<<32 | uint64(uint32(s.to))
-		number := uint64(s.k)<<8 | uint64(s.copy)
+		number := uint64(s.number)<<8 | uint64(s.copy)
 		rank = w.shuffledRank(link, number, i)
 	}
 	k := key{uint64(w.now.Add(d)), rank}
@@ -264,13 +264,13 @@ func (w *World) nextMessageNumber(from, to NodeID) uint32 {
 // drop records that the message, or duplicate of a message, in s was lost.
 func (w *World) drop(s *slot, c Cause, at Time) {
 	w.totals.stats.Dropped[c]++
-	w.totals.records++
+	w.totals.lastEventID++
 	dropWord := uint64(Drop)<<56 | uint64(s.copy)<<48 | uint64(c)<<40 | uint64(uint32(s.to))
 	w.totals.digest.add(uint64(w.now), dropWord, s.originWord())
-	if w.wants(Drop) {
+	if w.hasSubscriber(Drop) {
 		w.notify(Event{
 			Kind: Drop, Node: Nobody, Cause: c, At: at,
-			From: s.from, To: s.to, K: uint64(s.k), Copy: s.copy, Link: s.link, Value: s.message(),
+			From: s.from, To: s.to, K: uint64(s.number), Copy: s.copy, Link: s.causeID, Value: s.message(),
 		})
 	}
 }

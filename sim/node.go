@@ -4,63 +4,63 @@ import "fmt"
 
 // node is the per-node state that every event touches. It fits in one cache line.
 type node struct {
-	ambient ambientNode // takes no space without simtest.Main
+	runtimeState ambientNode // takes no space without simtest.Main
 
-	proc        Process
-	words       WordReceiver // proc, if it implements WordReceiver
-	rand        Rand
-	sent        uint32 // PerSender: messages sent
-	spareTimer  uint32 // 1 + the slot of a canceled timer that is still queued and can be reused; 0 for none
-	incarnation uint32 // restarts so far; a timer or an unsent message of an earlier incarnation is void
-	status      uint8
-	wrapped     bool   // proc is a Wrapper
-	timer       uint16 // the slot of the latest timer, as a hint for prefetching
+	proc            Process
+	wordReceiver    WordReceiver // proc, if it implements WordReceiver
+	rand            Rand
+	sent            uint32 // PerSender: messages sent
+	spareTimer      uint32 // 1 + the slot of a canceled timer that is still queued and can be reused; 0 for none
+	incarnation     uint32 // restarts so far; a timer or an unsent message of an earlier incarnation is void
+	status          uint8
+	wrapped         bool   // proc is a Wrapper
+	latestTimerSlot uint16 // the slot of the latest timer, as a hint for prefetching
 }
 
 // cacheInterfaces notes which optional interfaces a new process implements. A type assertion at every event is slow,
 // especially in WebAssembly.
 func (n *node) cacheInterfaces() {
-	n.words, _ = n.proc.(WordReceiver)
+	n.wordReceiver, _ = n.proc.(WordReceiver)
 	_, n.wrapped = n.proc.(Wrapper)
 }
 
 const (
 	statusUp uint8 = 1 << iota
 	statusPaused
-	statusArmed     // a CrashDuring is armed
-	statusClock     // the node has its own clock, stored in World.cold
-	statusImpaired  // a condition affects arriving messages or expiring timers
-	statusProcessor // the node has a processor, stored in World.cold
+	statusCrashPlanned // a CrashDuring is armed
+	statusOwnClock     // the node has its own clock, stored in World.extras
+	statusImpaired     // a condition affects arriving messages or expiring timers
+	statusProcessor    // the node has a processor, stored in World.extras
 )
 
 func (n *node) hasProcessor() bool { return n.status&statusProcessor != 0 }
 
 // isHealthy reports whether the node is up, and neither a fault nor a processor affects how it handles events.
-func (n *node) isHealthy() bool { return n.status&^statusClock == statusUp }
+func (n *node) isHealthy() bool { return n.status&^statusOwnClock == statusUp }
 
-// coldState is the per-node state that only some nodes need.
-type coldState struct {
-	clock       Clock
-	wallClock   WallClock // clock, if it implements WallClock
-	wallOffset  Local     // sum of the wall clock's steps
-	store       storage
-	backlog     []uint32 // slots of events held back while paused
-	crashAfter  int      // statusArmed: the number of effects before the crash
-	jobs        jobQueue
-	processor   *processor // nil unless statusProcessor is set
-	slowFactor  float64    // the slowdown factor from Slow; 0 means 1
-	failureRate float64    // the probability that a request fails, from FailRequests
-	crashedAt   Time       // when the node last crashed, if Config.FailStop is set
-	omitted     bool       // see View.Omitted
+// nodeExtras is the per-node state that only some nodes need.
+type nodeExtras struct {
+	clock              Clock
+	wallClock          WallClock // clock, if it implements WallClock
+	wallOffset         Local     // sum of the wall clock's steps
+	store              storage
+	backlog            []uint32 // slots of events held back while paused
+	effectsBeforeCrash int      // statusCrashPlanned: the number of effects before the crash
+	jobs               jobQueue
+	processor          *processor // nil unless statusProcessor is set
+	slowFactor         float64    // the slowdown factor from Slow; 0 means 1
+	failureRate        float64    // the probability that a request fails, from FailRequests
+	crashedAt          Time       // when the node last crashed, if Config.FailStop is set
+	omitted            bool       // see View.Omitted
 }
 
-// coldOf returns a node's coldState, and creates it on first use.
-func (w *World) coldOf(id NodeID) *coldState {
-	if w.cold[id] == nil {
-		w.cold[id] = &coldState{}
-		w.anyCold = true
+// extrasOf returns a node's nodeExtras, and creates it on first use.
+func (w *World) extrasOf(id NodeID) *nodeExtras {
+	if w.extras[id] == nil {
+		w.extras[id] = &nodeExtras{}
+		w.anyExtras = true
 	}
-	return w.cold[id]
+	return w.extras[id]
 }
 
 // nodeRand implements Env.Rand.
@@ -81,16 +81,16 @@ func (w *World) peersOf(id NodeID) []NodeID {
 
 // boot runs the first Init of a node.
 func (w *World) boot(id NodeID) {
-	w.booted++
+	w.bootedNodes++
 	w.startProcess(id)
 }
 
 // startProcess creates a node's process and runs its Init.
 func (w *World) startProcess(id NodeID) {
 	n := &w.nodes[id]
-	w.blame(id)
-	n.ambient = ambientNode{}
-	w.step.ambient.enter(id) // Config.New runs code of the process too
+	w.attributeErrorsTo(id)
+	n.runtimeState = ambientNode{}
+	w.step.runtimeHooks.enterHandler(id) // Config.New runs code of the process too
 	n.proc = w.cfg.New(id)
 	if n.proc == nil {
 		panic(misuse{fmt.Sprintf("Config.New(%v) returned nil, want a Process", id)})
@@ -101,8 +101,8 @@ func (w *World) startProcess(id NodeID) {
 	w.recordEvent(Event{Kind: Init, Node: id})
 	env := w.beginHandler(id)
 	n.proc.Init(env)
-	w.step.ambient.leave()
-	if w.slow.afterHandler || w.step.crashing {
+	w.step.runtimeHooks.leaveHandler()
+	if w.slowPaths.afterHandler || w.step.crashPlanned {
 		w.finishHandler(env)
 	}
 }

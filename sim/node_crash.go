@@ -14,23 +14,23 @@ func (w *World) crash(id NodeID) {
 	}
 	stopScript(n.proc)
 	n.proc = nil
-	n.words = nil
+	n.wordReceiver = nil
 	n.spareTimer = 0
 	// The clock, the processor and any lasting faults belong to the machine, and survive. A pause and an armed crash end.
-	n.status &= statusClock | statusImpaired | statusProcessor
+	n.status &= statusOwnClock | statusImpaired | statusProcessor
 	w.totals.stats.Crashes++
 	w.recordEvent(Event{Kind: Crashed, Node: id})
 	if w.cfg.FailStop != nil {
-		w.coldOf(id).crashedAt = w.now
+		w.extrasOf(id).crashedAt = w.now
 		w.notifyMonitors(id)
 	}
-	if w.observers.badges != nil {
+	if w.observers.statuses != nil {
 		// Observers must see the restarted process's status even if it equals the old one
 		// (TestBadgesAfterACrashAndAFork).
-		w.observers.badges[id] = badge{}
+		w.observers.statuses[id] = reportedStatus{}
 	}
-	x := w.cold[id]
-	if x == nil {
+	extras := w.extras[id]
+	if extras == nil {
 		return
 	}
 	w.settleWrites(id)
@@ -39,11 +39,11 @@ func (w *World) crash(id NodeID) {
 
 // dropBacklog discards the messages and timers that wait at a crashing node because it is paused, slow or busy.
 func (w *World) dropBacklog(id NodeID) {
-	x := w.cold[id]
-	waiting := append(w.dropJobs(id), x.backlog...)
-	x.backlog = nil
+	extras := w.extras[id]
+	waiting := append(w.dropJobs(id), extras.backlog...)
+	extras.backlog = nil
 	for _, i := range waiting {
-		if s := &w.pending.slots[i]; s.kind == slotDead { // an expired timer
+		if s := &w.pending.slots[i]; s.kind == slotDeadTimer { // an expired timer
 			w.releaseTimerRef(i, s)
 		} else {
 			m := *s
@@ -62,7 +62,7 @@ func (w *World) recoverNode(id NodeID) {
 	}
 	// A node is also down before its first Init. Starting it here would run Init twice
 	// (TestRecoverBeforeTheStartDoesNothing).
-	if n.status&statusUp != 0 || int(id) >= w.booted {
+	if n.status&statusUp != 0 || int(id) >= w.bootedNodes {
 		return
 	}
 	// The old incarnation's timers are still in the event queue, and would fire in the new process without this
@@ -70,7 +70,7 @@ func (w *World) recoverNode(id NodeID) {
 	n.incarnation++
 	w.noteRestart(id)
 	if w.faults.roles.tracked {
-		w.faults.roles.held[id] = heldRole{}
+		w.faults.roles.byNode[id] = heldRole{}
 	}
 	w.recordEvent(Event{Kind: Recovered, Node: id})
 	w.startProcess(id)

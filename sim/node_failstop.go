@@ -18,8 +18,8 @@ func (e *Env) Failed(id NodeID) bool {
 		panic(misuse{"Env.Failed needs Config.FailStop: without it, a crashed node looks the same as a slow one"})
 	}
 	n := w.node(id)
-	hasCrashed := int(id) < w.booted && n.status&statusUp == 0 // a node is also down before its first Init
-	return hasCrashed && w.now.Sub(w.coldOf(id).crashedAt) >= w.cfg.FailStop.Within
+	hasCrashed := int(id) < w.bootedNodes && n.status&statusUp == 0 // a node is also down before its first Init
+	return hasCrashed && w.now.Sub(w.extrasOf(id).crashedAt) >= w.cfg.FailStop.Within
 }
 
 // Monitor is a process that is notified of fail-stop crashes, much as a connection reset would notify it.
@@ -43,8 +43,8 @@ func (w *World) notifyMonitors(crashed NodeID) {
 
 // localDuration converts d from true time to a duration on the node's clock, so that waiting for the result takes at least d.
 func (w *World) localDuration(id NodeID, d time.Duration) time.Duration {
-	if w.nodes[id].status&statusClock == 0 {
+	if w.nodes[id].status&statusOwnClock == 0 {
 		return d
 	}
-	return w.cold[id].clock.Read(w.now.Add(d)).Sub(w.local(id)) + 1 // a slow or coarse clock may show that reading before d has passed
+	return w.extras[id].clock.Read(w.now.Add(d)).Sub(w.local(id)) + 1 // a slow or coarse clock may show that reading before d has passed
 }

@@ -108,14 +108,14 @@ type Usage struct {
 
 // Usage returns the usage of a node's processor, and whether the node has one.
 func (v View) Usage(id NodeID) (Usage, bool) {
-	v.w.checks.read.Usage = true
+	v.w.checks.accessed.Usage = true
 	if !v.w.nodes[id].hasProcessor() {
 		return Usage{}, false
 	}
-	p := v.w.cold[id].processor
+	p := v.w.extras[id].processor
 	usage := p.usage
 	if v.w.isWorking(id) {
-		usage.Busy += v.Now().Sub(p.since)
+		usage.Busy += v.Now().Sub(p.workingSince)
 	}
 	return usage, true
 }

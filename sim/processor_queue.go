@@ -4,25 +4,25 @@ import "time"
 
 // jobQueue is the FIFO queue of a node that is slow or has a processor. The node works on the first job.
 type jobQueue struct {
-	handlerTime time.Duration // the time per handler that Slow adds; 0 if the node is not slow
-	queue       []job
-	busy        bool
-	due         Time          // if busy, when the first job finishes
-	remaining   time.Duration // if paused while busy, the remaining work
-	generation  uint64        // only the slotJobDone event with this number counts
-	readyTimer  uint64        // the TimerSet record of the timer whose work is done and that may now fire
+	handlerTime  time.Duration // the time per handler that Slow adds; 0 if the node is not slow
+	queue        []job
+	busy         bool
+	due          Time          // if busy, when the first job finishes
+	remaining    time.Duration // if paused while busy, the remaining work
+	generation   uint64        // only the slotJobDone event with this number counts
+	readyTimerID uint64        // the TimerSet record of the timer whose work is done and that may now fire
 }
 
 // job is a message, timer or charge that is waiting at a node. It is not in the global event queue while it waits.
 type job struct {
-	slot     uint32        // noSlot for a charge
-	timerSet uint64        // for a timer, its TimerSet record; otherwise 0
-	charge   time.Duration // the argument of Env.Charge
-	arrived  Time
+	slot       uint32        // noSlot for a charge
+	timerSetID uint64        // for a timer, its TimerSet record; otherwise 0
+	charge     time.Duration // the argument of Env.Charge
+	arrived    Time
 }
 
 // isTimer reports whether the job is an expired timer. Records are numbered from 1.
-func (j job) isTimer() bool { return j.timerSet != 0 }
+func (j job) isTimer() bool { return j.timerSetID != 0 }
 
 // withoutFirst removes the first job of a queue. A queue that becomes empty keeps its memory.
 func withoutFirst(queue []job) []job {
@@ -38,7 +38,7 @@ const inJobQueue = ^uint64(0)
 // enqueueJob adds a message or timer to the job queue of a node that is slow or has a processor. The caller must have
 // removed it from the event queue.
 func (w *World) enqueueJob(id NodeID, j job) {
-	jobs := &w.cold[id].jobs
+	jobs := &w.extras[id].jobs
 	j.arrived = w.now
 	jobs.queue = append(jobs.queue, j)
 	w.startJobIfIdle(id)
@@ -47,9 +47,9 @@ func (w *World) enqueueJob(id NodeID, j job) {
 // startJobIfIdle starts a node's next job, unless the node is busy, is paused, or is about to run the handler of its last
 // job.
 func (w *World) startJobIfIdle(id NodeID) {
-	x := w.cold[id]
-	handling := x.processor != nil && x.processor.handling
-	if !x.jobs.busy && !handling && w.nodes[id].status&statusPaused == 0 {
+	extras := w.extras[id]
+	handling := extras.processor != nil && extras.processor.handlerDue
+	if !extras.jobs.busy && !handling && w.nodes[id].status&statusPaused == 0 {
 		w.startNextJob(id)
 	}
 }
@@ -57,8 +57,8 @@ func (w *World) startJobIfIdle(id NodeID) {
 // startNextJob starts a node's next job, if it has one, and schedules the job's end. Timers that were canceled or reset
 // while they waited are skipped, and cost nothing.
 func (w *World) startNextJob(id NodeID) {
-	jobs := &w.cold[id].jobs
-	p := w.cold[id].processor
+	jobs := &w.extras[id].jobs
+	p := w.extras[id].processor
 	for len(jobs.queue) > 0 && w.isStaleTimer(jobs.queue[0]) {
 		jobs.queue = withoutFirst(jobs.queue)
 	}
@@ -66,18 +66,18 @@ func (w *World) startNextJob(id NodeID) {
 	if !jobs.busy {
 		return
 	}
-	takes := jobs.handlerTime
+	duration := jobs.handlerTime
 	if p != nil {
-		takes = w.beginJob(id)
+		duration = w.beginJob(id)
 	}
-	jobs.due = min(w.now.Add(takes), lastInstant)
+	jobs.due = min(w.now.Add(duration), lastInstant)
 	w.scheduleJobEnd(id)
 }
 
 // scheduleJobEnd schedules a call of finishJob for the time at which the node's current job is due. It supersedes any
 // call that was scheduled earlier.
 func (w *World) scheduleJobEnd(id NodeID) {
-	jobs := &w.cold[id].jobs
+	jobs := &w.extras[id].jobs
 	jobs.generation++
 	i := w.allocSlot()
 	s := &w.pending.slots[i]
@@ -91,18 +91,18 @@ func (w *World) scheduleJobEnd(id NodeID) {
 // current job. If the job is a message or timer, its handler runs next. The next job starts only after that handler,
 // which may cancel a queued timer.
 func (w *World) finishJob(id NodeID, generation uint64) {
-	jobs := &w.cold[id].jobs
-	p := w.cold[id].processor
+	jobs := &w.extras[id].jobs
+	p := w.extras[id].processor
 	switch {
 	case generation != jobs.generation:
 		// A pause or a change of speed has superseded this event. It stays in the event queue, and must not end a job
 		// (TestAPauseSuspendsABroadcastAndACrashEndsIt).
 	case !jobs.busy: // the handler has run (see scheduleHandler), or a crash or a heal has emptied the queue
 		if p != nil {
-			p.handling = false
+			p.handlerDue = false
 		}
 		w.startJobIfIdle(id)
-	case p != nil && p.outgoing:
+	case p != nil && p.workingOnOutbox:
 		w.finishOutgoing(id)
 		w.startNextJob(id)
 	case w.isStaleTimer(jobs.queue[0]):
@@ -115,10 +115,10 @@ func (w *World) finishJob(id NodeID, generation uint64) {
 // scheduleHandler removes the finished message or timer from a node's job queue, and schedules two events for this instant:
 // its handler, and then another call of finishJob, which starts the next job.
 func (w *World) scheduleHandler(id NodeID) {
-	jobs := &w.cold[id].jobs
+	jobs := &w.extras[id].jobs
 	j := jobs.queue[0]
 	jobs.queue = withoutFirst(jobs.queue)
-	if p := w.cold[id].processor; p != nil {
+	if p := w.extras[id].processor; p != nil {
 		p.finishIncoming(j, w.now)
 	}
 	jobs.busy = false
@@ -127,13 +127,13 @@ func (w *World) scheduleHandler(id NodeID) {
 	k := key{uint64(w.now), w.nextRank(j.slot)}
 	s := &w.pending.slots[j.slot]
 	if j.isTimer() {
-		jobs.readyTimer = j.timerSet // or admitTimer would queue the timer again
+		jobs.readyTimerID = j.timerSetID // or admitTimer would queue the timer again
 		s.storeDeadline(k)
 		s.storeQueuedAt(k.time)
 	} else {
 		s.changeStage(slotMessage, slotWorkedOn)
-		if w.net.order != nil {
-			w.net.order.backlog[id]++
+		if w.net.fifo != nil {
+			w.net.fifo.dueAfterWaiting[id]++
 		}
 	}
 	w.pending.queue.push(k)
@@ -144,41 +144,41 @@ func (w *World) scheduleHandler(id NodeID) {
 // then holds no timer, a timer that is back in the event queue, or one that was armed by a later record.
 func (w *World) isStaleTimer(j job) bool {
 	s := &w.pending.slots[j.slot]
-	return j.isTimer() && (s.kind != slotTimer || s.queuedAt() != inJobQueue || s.link != j.timerSet)
+	return j.isTimer() && (s.kind != slotTimer || s.queuedAt() != inJobQueue || s.causeID != j.timerSetID)
 }
 
 // enqueueTimer moves the expired timer in slot i from the event queue to its node's job queue.
 func (w *World) enqueueTimer(i uint32, s *slot) {
 	w.popKeepingSlot(i)
 	s.moveToJobQueue()
-	w.enqueueJob(s.to, job{slot: i, timerSet: s.link})
+	w.enqueueJob(s.to, job{slot: i, timerSetID: s.causeID})
 }
 
 // pauseWork suspends a node's current job, and remembers how much of it remains.
 func (w *World) pauseWork(id NodeID) {
-	jobs := &w.cold[id].jobs
+	jobs := &w.extras[id].jobs
 	jobs.remaining = jobs.due.Sub(w.now)
 	jobs.generation++ // cancels the scheduled end of the job
-	if p := w.cold[id].processor; p != nil {
+	if p := w.extras[id].processor; p != nil {
 		p.countWork(w.now)
 	}
 }
 
 // resumeWork resumes a slow node's current job, and queues the events that arrived during the pause.
 func (w *World) resumeWork(id NodeID) {
-	x := w.cold[id]
-	jobs := &x.jobs
-	for _, i := range x.backlog {
+	extras := w.extras[id]
+	jobs := &extras.jobs
+	for _, i := range extras.backlog {
 		s := &w.pending.slots[i]
 		j := job{slot: i}
-		if s.kind == slotDead { // an expired timer; see admitTimer
+		if s.kind == slotDeadTimer { // an expired timer; see admitTimer
 			s.kind = slotTimer
 			s.moveToJobQueue()
-			j.timerSet = s.link
+			j.timerSetID = s.causeID
 		}
 		jobs.queue = append(jobs.queue, j)
 	}
-	x.backlog = nil
+	extras.backlog = nil
 	if jobs.busy {
 		jobs.due = min(w.now.Add(jobs.remaining), lastInstant)
 		w.scheduleJobEnd(id)
@@ -188,15 +188,15 @@ func (w *World) resumeWork(id NodeID) {
 }
 
 // dropJobs clears a node's job queue in a crash, and returns the slots of the lost messages and timers. The timers get
-// the kind slotDead, as in the backlog of a paused node.
+// the kind slotDeadTimer, as in the backlog of a paused node.
 func (w *World) dropJobs(id NodeID) (lost []uint32) {
-	jobs := &w.cold[id].jobs
+	jobs := &w.extras[id].jobs
 	for _, j := range jobs.queue {
 		if w.isStaleTimer(j) {
 			continue
 		}
 		if j.isTimer() {
-			w.pending.slots[j.slot].kind = slotDead
+			w.pending.slots[j.slot].kind = slotDeadTimer
 		}
 		lost = append(lost, j.slot)
 	}

@@ -9,19 +9,19 @@ import (
 // processor is the run-time state of a node's [Processor]. It extends the node's jobQueue (processor_queue.go), which
 // keeps the queue of events and schedules the end of each job.
 type processor struct {
-	model    Processor
-	capacity int
-	usage    Usage  // Busy counts up to since
-	started  uint64 // the number of jobs so far, which keys their random streams
+	model       Processor
+	capacity    int
+	usage       Usage  // Busy counts up to workingSince
+	jobsStarted uint64 // the number of jobs so far, which keys their random streams
 
-	outbox   []job // sends and charges, which go before the jobQueue
-	outgoing bool  // the current job is the first of the outbox, not of the queue
-	handling bool  // a handler is due at this instant; no job may start before it, since its sends come first
+	outbox          []job // sends and charges, which go before the jobQueue
+	workingOnOutbox bool  // the current job is the first of the outbox, not of the queue
+	handlerDue      bool  // a handler is due at this instant; no job may start before it, since its sends come first
 
-	factor float64       // the slowdown that the current job's remaining work includes; at least 1
-	added  time.Duration // the part of the current job that is Slow.Work
-	since  Time          // when work on the current job started or resumed
-	spent  time.Duration // the work on the current job up to since
+	factor       float64       // the slowdown that the current job's remaining work includes; at least 1
+	slowWork     time.Duration // the part of the current job that is Slow.Work
+	workingSince Time          // when work on the current job started or resumed
+	spent        time.Duration // the work on the current job up to workingSince
 
 	finished finishedJob
 }
@@ -53,7 +53,7 @@ func (w *World) initProcessors() error {
 		if err := validateProcessor(model); err != nil {
 			return fmt.Errorf("sim: Config.Processor(%v): %w", id, err)
 		}
-		w.coldOf(id).processor = &processor{model: model, capacity: model.Capacity()}
+		w.extrasOf(id).processor = &processor{model: model, capacity: model.Capacity()}
 		w.nodes[id].status |= statusProcessor
 	}
 	return nil
@@ -72,12 +72,12 @@ func validateProcessor(p Processor) (err error) {
 
 // isWorking reports whether a node is spending time on a job now.
 func (w *World) isWorking(id NodeID) bool {
-	return w.cold[id].jobs.busy && w.nodes[id].status&statusPaused == 0
+	return w.extras[id].jobs.busy && w.nodes[id].status&statusPaused == 0
 }
 
 // enqueueMessage adds the arriving message in slot i to its receiver's queue, or drops the message if the queue is full.
 func (w *World) enqueueMessage(i uint32, s *slot) {
-	p := w.cold[s.to].processor
+	p := w.extras[s.to].processor
 	if p.capacity > 0 && p.usage.Queued >= p.capacity && s.from != s.to {
 		p.usage.Dropped++
 		w.dropArriving(i, Overflow)
@@ -97,7 +97,7 @@ func (w *World) queueSend(i uint32, from, to NodeID) {
 
 // addToOutbox adds a send or a charge to the jobs that a node's processor does before its next message or timer.
 func (w *World) addToOutbox(id NodeID, j job) {
-	p := w.cold[id].processor
+	p := w.extras[id].processor
 	j.arrived = w.now
 	p.outbox = append(p.outbox, j)
 	w.startJobIfIdle(id)
@@ -106,22 +106,22 @@ func (w *World) addToOutbox(id NodeID, j job) {
 // beginJob selects the processor's next job, and returns how long it will take. The outbox goes before the waiting
 // messages and timers. Only those take the extra time of Slow.Work.
 func (w *World) beginJob(id NodeID) time.Duration {
-	x := w.cold[id]
-	p := x.processor
-	p.outgoing = len(p.outbox) > 0
-	p.factor = max(x.slowFactor, 1)
-	p.since = w.now
+	extras := w.extras[id]
+	p := extras.processor
+	p.workingOnOutbox = len(p.outbox) > 0
+	p.factor = max(extras.slowFactor, 1)
+	p.workingSince = w.now
 	p.spent = 0
-	p.added = 0
-	if p.outgoing {
+	p.slowWork = 0
+	if p.workingOnOutbox {
 		return p.slowed(w.costOf(id, p.outbox[0]))
 	}
-	j := x.jobs.queue[0]
+	j := extras.jobs.queue[0]
 	if !j.isTimer() {
 		p.usage.Queued-- // it counts only messages
 	}
-	p.added = x.jobs.handlerTime
-	return min(p.slowed(w.costOf(id, j)), maxJobTime-1) + p.added // the sum cannot overflow
+	p.slowWork = extras.jobs.handlerTime
+	return min(p.slowed(w.costOf(id, j)), maxJobTime-1) + p.slowWork // the sum cannot overflow
 }
 
 // slowed returns how long work takes at the processor's current speed. Free work stays free, although scaled returns at
@@ -138,12 +138,12 @@ func (w *World) costOf(id NodeID, j job) time.Duration {
 	if j.slot == noSlot { // a call of Env.Charge
 		return j.charge
 	}
-	p := w.cold[id].processor
-	p.started++
+	p := w.extras[id].processor
+	p.jobsStarted++
 	w.totals.stats.Tasks++
-	w.blame(id) // in case the model panics
-	w.step.rand = NewRand(w.cfg.Seed, forProcessor, uint64(id), p.started)
-	d := p.model.Cost(w.describeJob(id, &w.pending.slots[j.slot]), &w.step.rand)
+	w.attributeErrorsTo(id) // in case the model panics
+	w.step.scratchRand = NewRand(w.cfg.Seed, forProcessor, uint64(id), p.jobsStarted)
+	d := p.model.Cost(w.describeJob(id, &w.pending.slots[j.slot]), &w.step.scratchRand)
 	if d < 0 {
 		panic(misuse{fmt.Sprintf("the processor (%T) gave a job of %v a cost of %v, want 0 or more", p.model, id, d)})
 	}
@@ -156,7 +156,7 @@ func (w *World) describeJob(id NodeID, s *slot) Job {
 		return Job{Kind: Timeout, Node: id, Peer: Nobody, Value: s.value}
 	}
 	j := Job{Kind: Deliver, Node: id, Peer: s.from, Value: s.message()}
-	if s.kind == slotSend || s.kind == slotSendWords {
+	if s.kind == slotUnsent || s.kind == slotUnsentWords {
 		j.Kind = Send
 		j.Peer = s.to
 	}
@@ -174,10 +174,10 @@ func (w *World) describeJob(id NodeID, s *slot) Job {
 
 // countWork adds the time since the current job started or resumed to the totals.
 func (p *processor) countWork(now Time) {
-	d := now.Sub(p.since)
+	d := now.Sub(p.workingSince)
 	p.usage.Busy += d
 	p.spent += d
-	p.since = now
+	p.workingSince = now
 }
 
 // finish notes how long the current job, j, has waited and has taken. The next event of the given kind reports those
@@ -196,12 +196,12 @@ func (p *processor) finishIncoming(j job, now Time) {
 	p.finish(j, kind, now)
 	p.usage.Handled++
 	p.usage.Waited += float64(p.finished.waited)
-	p.handling = true
+	p.handlerDue = true
 }
 
 // finishOutgoing ends the work on the first job of the outbox, and sends its message if it has one.
 func (w *World) finishOutgoing(id NodeID) {
-	p := w.cold[id].processor
+	p := w.extras[id].processor
 	j := p.outbox[0]
 	p.outbox = withoutFirst(p.outbox)
 	if j.slot == noSlot { // a call of Env.Charge
@@ -211,7 +211,7 @@ func (w *World) finishOutgoing(id NodeID) {
 		p.finish(j, Send, w.now)
 		w.checkUnsent(j.slot)
 		s := &w.pending.slots[j.slot]
-		s.changeStage(slotSend, slotMessage)
+		s.changeStage(slotUnsent, slotMessage)
 		w.transmitLate(j.slot, id, s.to)
 	}
 	p.finished = finishedJob{} // a handler's own notes are not jobs
@@ -228,11 +228,11 @@ func (p *processor) addTimes(e *Event) {
 // changeSpeed applies a node's new slowdown to the rest of its processor's current job. The remaining time loses any
 // Slow.Work that was healed, and is then scaled by the ratio of the new factor to the old one.
 func (w *World) changeSpeed(id NodeID) {
-	x := w.cold[id]
-	jobs := &x.jobs
-	p := x.processor
-	factor := max(x.slowFactor, 1)
-	healed := max(p.added-jobs.handlerTime, 0) // Slow.Work that no longer applies; it is the last part of the job
+	extras := w.extras[id]
+	jobs := &extras.jobs
+	p := extras.processor
+	factor := max(extras.slowFactor, 1)
+	healed := max(p.slowWork-jobs.handlerTime, 0) // Slow.Work that no longer applies; it is the last part of the job
 	if !jobs.busy || factor == p.factor && healed == 0 {
 		return
 	}
@@ -242,7 +242,7 @@ func (w *World) changeSpeed(id NodeID) {
 	}
 	left = scaled(left-healed, factor/p.factor)
 	p.factor = factor
-	p.added -= healed
+	p.slowWork -= healed
 	if !w.isWorking(id) { // the node is paused, and resumeProcessor schedules the end
 		jobs.remaining = left
 		return
@@ -254,22 +254,22 @@ func (w *World) changeSpeed(id NodeID) {
 // resumeProcessor continues a processor's work after a pause. Events that arrived during the pause are in the job queue
 // already. The node's backlog can only hold an event whose work ended at the instant of the pause.
 func (w *World) resumeProcessor(id NodeID) {
-	x := w.cold[id]
-	jobs := &x.jobs
+	extras := w.extras[id]
+	jobs := &extras.jobs
 	w.scheduleBacklog(id)
 	jobs.due = w.now
 	if jobs.busy {
 		jobs.due = min(w.now.Add(jobs.remaining), lastInstant)
 	}
-	x.processor.since = w.now
+	extras.processor.workingSince = w.now
 	// Without a job to continue, the next job must wait for any handler that scheduleBacklog has just queued.
-	x.processor.handling = !jobs.busy
+	extras.processor.handlerDue = !jobs.busy
 	w.scheduleJobEnd(id)
 }
 
 // crashProcessor discards the outbox in a crash. It must be called before the node's status changes.
 func (w *World) crashProcessor(id NodeID) {
-	p := w.cold[id].processor
+	p := w.extras[id].processor
 	if w.isWorking(id) {
 		p.countWork(w.now)
 	}
@@ -280,6 +280,6 @@ func (w *World) crashProcessor(id NodeID) {
 		}
 	}
 	p.outbox = nil
-	p.handling = false
+	p.handlerDue = false
 	p.usage.Queued = 0
 }

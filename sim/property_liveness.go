@@ -19,11 +19,11 @@ import (
 // well before that.
 func (v View) FaultsEnded() bool {
 	for _, s := range v.w.checks.shared {
-		if hunt, ok := s.value.(faultPhases); ok && hunt.HasPhases() {
-			return hunt.IsSettling()
+		if phases, ok := s.value.(faultPhases); ok && phases.HasPhases() {
+			return phases.IsSettling()
 		}
 	}
-	if p := v.w.checks.running; p != nil && p.Mode == Eventually {
+	if p := v.w.checks.current; p != nil && p.Mode == Eventually {
 		p.awaitsLaterFaults = true
 	}
 	return v.Touched() != Nobody // Touched is Nobody in the check after a fault or a repair
@@ -87,7 +87,7 @@ func (p *propertyRun) noteAwaited(v View) {
 	}
 	for id := range NodeID(v.Nodes()) {
 		if !v.Up(id) || p.EachNode(v, id) != nil {
-			p.awaited = append(p.awaited, id)
+			p.awaitedNodes = append(p.awaitedNodes, id)
 		}
 	}
 }
@@ -95,16 +95,16 @@ func (p *propertyRun) noteAwaited(v View) {
 // checkAwaited removes a node from those that a liveness property still waits for, if the node is up and has reached the
 // goal.
 func (p *propertyRun) checkAwaited(v View, id NodeID) {
-	i, awaited := slices.BinarySearch(p.awaited, id)
+	i, awaited := slices.BinarySearch(p.awaitedNodes, id)
 	if awaited && v.Up(id) && p.EachNode(v, id) == nil {
-		p.awaited = slices.Delete(p.awaited, i, i+1)
+		p.awaitedNodes = slices.Delete(p.awaitedNodes, i, i+1)
 	}
 }
 
 // blocked reports whether the property still waits for a node: the node is up, is not excused, and has not reached the
 // goal. Once the property has held, only the awaited nodes count. EachNode must not be nil.
 func (p *propertyRun) blocked(v View, id NodeID) bool {
-	if _, awaited := slices.BinarySearch(p.awaited, id); p.decided && !awaited {
+	if _, awaited := slices.BinarySearch(p.awaitedNodes, id); p.decided && !awaited {
 		return false
 	}
 	return v.Up(id) && !v.Excused(id) && p.EachNode(v, id) != nil
@@ -123,7 +123,7 @@ func (p *propertyRun) livenessResult(w *World) PropertyResult {
 			r.Detail += " after its restart"
 		}
 	case holds:
-		r.Event = p.event
+		r.Event = p.eventID
 		r.Time = p.at
 		r.Exempt = p.exempt(View{w})
 		return r
@@ -154,7 +154,7 @@ func (p *propertyRun) livenessResult(w *World) PropertyResult {
 // or Nobody. It prefers a node that had time to catch up, since that one is a real violation.
 func (p *propertyRun) straggler(w *World) NodeID {
 	found := Nobody
-	for _, id := range p.awaited {
+	for _, id := range p.awaitedNodes {
 		if !p.blocked(View{w}, id) {
 			continue
 		}
@@ -171,7 +171,7 @@ func (p *propertyRun) straggler(w *World) NodeID {
 func (p *propertyRun) exempt(v View) int {
 	count := 0
 	for id := range NodeID(v.Nodes()) {
-		_, awaited := slices.BinarySearch(p.awaited, id)
+		_, awaited := slices.BinarySearch(p.awaitedNodes, id)
 		if !v.Up(id) && (awaited || !p.decided) {
 			count++
 		}

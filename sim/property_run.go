@@ -12,8 +12,8 @@ type checkState struct {
 	versions        []version // by node, at the last check; nil unless a property sets OnChange
 	hasVersioned    bool      // some process has been Versioned
 
-	// running is the property that is being checked. It is nil between steps, unless that check has ended the run.
-	running *propertyRun
+	// current is the property that is being checked. It is nil between steps, unless that check has ended the run.
+	current *propertyRun
 
 	touched     NodeID   // see View.Touched
 	rounds      uint64   // see View.Round
@@ -21,7 +21,7 @@ type checkState struct {
 	timeReads   int      // see Steering.Looks
 	clockReads  int      // how often a process or a View has read a clock, or a counter of the run
 	wallRead    bool     // see World.WallRead
-	read        Reads    // see Stage.Reads
+	accessed    Reads    // see Stage.Reads
 	restartedAt []Time   // each node's last restart; nil before the first one, or if there are no properties
 }
 
@@ -45,15 +45,15 @@ type propertyRun struct {
 	Property
 	decided bool  // Sometimes, Eventually: it has held; Always: it was violated, or its check gave up
 	lastErr error // the last result of Check, formatted only on demand
-	event   uint64
+	eventID uint64
 	at      Time
 
 	awaitsLaterFaults bool // it has asked View.FaultsEnded, whose result a later fault may reverse
 
-	awaited []NodeID // once the property has held: the nodes that have yet to satisfy EachNode, in ascending order
+	awaitedNodes []NodeID // once the property has held: the nodes that have yet to satisfy EachNode, in ascending order
 
-	allHold func(View) bool // see Jointly: one fast check of properties from this one through upTo; set only on the first
-	upTo    int             // the index of the last property that allHold covers
+	allHold  func(View) bool // see Jointly: one fast check of properties from this one through groupEnd; set only on the first
+	groupEnd int             // the index of the last property that allHold covers
 }
 
 // newPropertyRun returns the state of a property, with a check of its own if the property has Fresh.
@@ -69,16 +69,16 @@ func newPropertyRun(p Property) propertyRun {
 func (w *World) checkProperties(touched NodeID) {
 	// A step can go on after a violation, as when an action restarts a node whose Init violates an invariant. A later
 	// check must not replace that error (TestTheFirstViolationIsTheRuns).
-	if len(w.checks.properties) == 0 && len(w.observers.steppers) == 0 || w.status.err != nil {
+	if len(w.checks.properties) == 0 && len(w.observers.stepObservers) == 0 || w.status.err != nil {
 		return
 	}
-	w.blame(Nobody)
+	w.attributeErrorsTo(Nobody)
 	w.checks.touched = touched
-	w.step.ambient.suspend()
-	for _, s := range w.observers.steppers {
+	w.step.runtimeHooks.suspend()
+	for _, s := range w.observers.stepObservers {
 		s.Stepped(View{w})
 	}
-	w.step.ambient.leave() // not resume: leave also resets the count of draws, so those of a Badge cannot affect a property
+	w.step.runtimeHooks.leaveHandler() // not resume: leaveHandler also resets the count of draws, so those of a Badge cannot affect a property
 	w.checks.rounds++
 	changed := w.checks.versions == nil || w.versionChanged(touched)
 	i := 0
@@ -87,15 +87,15 @@ func (w *World) checkProperties(touched NodeID) {
 	}
 	for ; i < len(w.checks.properties); i++ {
 		p := &w.checks.properties[i]
-		w.checks.running = p
+		w.checks.current = p
 		if p.decided || !changed && p.OnChange {
-			if len(p.awaited) > 0 {
+			if len(p.awaitedNodes) > 0 {
 				p.checkAwaited(View{w}, touched)
 			}
 			continue
 		}
 		if p.allHold != nil && p.allHold(View{w}) { // one fast check covers a group of invariants; see Jointly
-			i = p.upTo
+			i = p.groupEnd
 			continue
 		}
 		err := p.Check(View{w})
@@ -106,7 +106,7 @@ func (w *World) checkProperties(touched NodeID) {
 			return
 		}
 	}
-	w.checks.running = nil
+	w.checks.current = nil
 }
 
 // recordCheck records err, the result of a property's check. It reports whether an invariant was violated, which ends the
@@ -116,7 +116,7 @@ func (w *World) recordCheck(p *propertyRun, err error) (violated bool) {
 		err = ErrHoldsForNow
 	}
 	if err == ErrHoldsForNow && p.lastErr != err { // note when it began to hold
-		p.event = w.totals.records
+		p.eventID = w.totals.lastEventID
 		p.at = w.now
 	}
 	p.lastErr = err
@@ -128,7 +128,7 @@ func (w *World) recordCheck(p *propertyRun, err error) (violated bool) {
 		return false
 	}
 	p.decided = true
-	p.event = w.totals.records
+	p.eventID = w.totals.lastEventID
 	p.at = w.now
 	if p.Mode == Always && !GaveUp(err) {
 		w.status.err = w.newError(Violation, fmt.Sprintf("invariant %q violated: %v", p.Name, err), Nobody)
@@ -197,7 +197,7 @@ func (p *propertyRun) result(w *World) PropertyResult {
 	if p.Mode == Eventually {
 		return p.livenessResult(w)
 	}
-	r := PropertyResult{Name: p.Name, Mode: p.Mode, Event: p.event, Time: p.at}
+	r := PropertyResult{Name: p.Name, Mode: p.Mode, Event: p.eventID, Time: p.at}
 	if !p.decided {
 		r.Event = 0
 		r.Time = 0

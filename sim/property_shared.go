@@ -12,10 +12,10 @@ type shared struct{ key, value any }
 // properties share work that each would otherwise repeat after every step. As with Property.Fresh, a fork starts
 // without the value. The key must be comparable and should have a type that the caller defines.
 func (v View) Shared(key any, fresh func() any) any {
-	v.w.checks.read.Shared = true
+	v.w.checks.accessed.Shared = true
 	// Another property may have filled the value, from any node.
-	v.w.checks.read.Processes = everyNode
-	v.w.checks.read.Disks = everyNode
+	v.w.checks.accessed.Processes = everyNode
+	v.w.checks.accessed.Disks = everyNode
 	for _, s := range v.w.checks.shared {
 		if s.key == key {
 			return s.value
@@ -29,7 +29,7 @@ func (v View) Shared(key any, fresh func() any) any {
 // Round returns a positive number that increases each time the world starts checking its properties. All checks after
 // the same step see the same number.
 func (v View) Round() uint64 {
-	v.w.checks.read.Shared = true
+	v.w.checks.accessed.Shared = true
 	return v.w.checks.rounds + 1
 }
 
@@ -71,7 +71,7 @@ func (w *World) makeShortcuts() {
 				i++
 			}
 			first.allHold = (*fresh)()
-			first.upTo = i
+			first.groupEnd = i
 		}
 	}
 }

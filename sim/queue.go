@@ -13,8 +13,8 @@ const (
 	seqMask  = 1<<(64-slotBits) - 1
 )
 
-// never is the key of an empty leaf or an empty queue. It is greater than the key of every event.
-var never = key{^uint64(0), ^uint64(0)}
+// noKey is the key of an empty leaf or an empty queue. It is greater than the key of every event.
+var noKey = key{^uint64(0), ^uint64(0)}
 
 // slot returns the index of the event's slot.
 func (k key) slot() uint32 { return uint32(k.rank & slotMask) }
@@ -40,7 +40,7 @@ func (q *queue) push(k key) {
 	q.tree.set(k.slot(), k)
 }
 
-// min returns the smallest key, or never if the queue is empty.
+// min returns the smallest key, or noKey if the queue is empty.
 func (q *queue) min() key {
 	if q.radix != nil {
 		return q.radix.min()
@@ -68,7 +68,7 @@ func (q *queue) grow(n int, now Time) {
 	}
 	q.radix = newRadixHeap(uint64(now))
 	for _, k := range q.tree.leaves() {
-		if k != never {
+		if k != noKey {
 			q.radix.push(k)
 		}
 	}

@@ -10,14 +10,14 @@ import "math/bits"
 // Keys stay in push order as they move down, and push order is rank order for all but a few keys. Bucket 0 is therefore
 // a FIFO queue, plus a binary heap for those few. A million simultaneous events need no comparisons.
 type radixHeap struct {
-	last       uint64 // the time of bucket 0
-	used       uint64 // bit b-1 set: bucket b is not empty
-	inOrder    []key  // bucket 0, starting at head, in rank order
-	head       int
-	outOfOrder []key // the keys of bucket 0 that arrived out of order, as a heap by rank
-	buckets    [65]*chunk
-	free       *chunk
-	prefetch   func([]key) // prefetches the data for keys that will be popped soon; may be nil
+	baseTime        uint64 // the time of bucket 0
+	nonemptyBuckets uint64 // bit b-1 set: bucket b is not empty
+	inOrder         []key  // bucket 0, starting at head, in rank order
+	head            int
+	outOfOrder      []key // the keys of bucket 0 that arrived out of order, as a heap by rank
+	buckets         [65]*chunk
+	free            *chunk
+	prefetch        func([]key) // prefetches the data for keys that will be popped soon; may be nil
 }
 
 // chunk is a piece of a bucket. Buckets are linked lists of chunks, so that memory use is proportional to the number of
@@ -29,12 +29,12 @@ type chunk struct {
 }
 
 // newRadixHeap returns an empty heap for keys whose times are at least last.
-func newRadixHeap(last uint64) *radixHeap { return &radixHeap{last: last} }
+func newRadixHeap(last uint64) *radixHeap { return &radixHeap{baseTime: last} }
 
-// push adds a key to the bucket for the highest bit in which its time differs from h.last. The time must not be before
-// h.last.
+// push adds a key to the bucket for the highest bit in which its time differs from h.baseTime. The time must not be before
+// h.baseTime.
 func (h *radixHeap) push(k key) {
-	b := bits.Len64(k.time ^ h.last)
+	b := bits.Len64(k.time ^ h.baseTime)
 	if b == 0 {
 		h.pushNow(k)
 		return
@@ -43,7 +43,7 @@ func (h *radixHeap) push(k key) {
 	if c == nil || c.n == len(c.keys) {
 		c = h.newChunk(c)
 		h.buckets[b] = c
-		h.used |= 1 << (b - 1)
+		h.nonemptyBuckets |= 1 << (b - 1)
 	}
 	c.keys[c.n] = k
 	c.n++
@@ -61,10 +61,10 @@ func (h *radixHeap) newChunk(next *chunk) *chunk {
 	return c
 }
 
-// min returns the smallest key, or never if the heap is empty.
+// min returns the smallest key, or noKey if the heap is empty.
 func (h *radixHeap) min() key {
 	if h.head == len(h.inOrder) && len(h.outOfOrder) == 0 && !h.refill() {
-		return never
+		return noKey
 	}
 	if h.outOfOrderIsNext() {
 		return h.outOfOrder[0]
@@ -81,20 +81,20 @@ func (h *radixHeap) outOfOrderIsNext() bool {
 // refill redistributes the lowest nonempty bucket, so that bucket 0 holds the keys with the earliest time. It returns
 // false if the heap is empty.
 func (h *radixHeap) refill() bool {
-	if h.used == 0 {
+	if h.nonemptyBuckets == 0 {
 		return false
 	}
-	b := bits.TrailingZeros64(h.used) + 1
+	b := bits.TrailingZeros64(h.nonemptyBuckets) + 1
 	first := oldestFirst(h.buckets[b])
 	h.buckets[b] = nil
-	h.used &= h.used - 1 // clears the lowest bit, which is this bucket's
+	h.nonemptyBuckets &= h.nonemptyBuckets - 1 // clears the lowest bit, which is this bucket's
 	earliest := ^uint64(0)
 	for c := first; c != nil; c = c.next {
 		for _, k := range c.keys[:c.n] {
 			earliest = min(earliest, k.time)
 		}
 	}
-	h.last = earliest
+	h.baseTime = earliest
 	if h.prefetch != nil && first.next == nil { // the bucket is small, so all of its events are due soon
 		h.prefetch(first.keys[:first.n])
 	}
@@ -131,11 +131,11 @@ func oldestFirst(c *chunk) *chunk {
 // Only keys in the buckets below the highest bit in which t differs from the old base time have to move, and they all
 // move to that bit's bucket.
 func (h *radixHeap) rewind(t uint64) {
-	if t >= h.last {
+	if t >= h.baseTime {
 		return
 	}
-	b := bits.Len64(t ^ h.last)
-	h.last = t
+	b := bits.Len64(t ^ h.baseTime)
+	h.baseTime = t
 	for _, k := range h.inOrder[h.head:] {
 		h.push(k)
 	}
@@ -149,7 +149,7 @@ func (h *radixHeap) rewind(t uint64) {
 		h.repush(oldestFirst(h.buckets[i]))
 		h.buckets[i] = nil
 	}
-	h.used &^= 1<<(b-1) - 1 // buckets 1 to b-1 are now empty
+	h.nonemptyBuckets &^= 1<<(b-1) - 1 // buckets 1 to b-1 are now empty
 }
 
 // pushNow adds a key to bucket 0. A key that comes in rank order joins the FIFO queue; any other is sifted up in the

@@ -7,12 +7,12 @@ import (
 
 // pendingEvents holds the events that have yet to happen. Each event has a slot, and the queue orders the slots.
 type pendingEvents struct {
-	queue queue
-	slots []slot
-	seals []seal // in strict mode, the seal of the message in each slot
+	queue     queue
+	slots     []slot
+	checksums []checksum // in strict mode, the checksum of the message in each slot
 
-	free    uint32 // the head of the list of free slots; noSlot if the list is empty
-	vacated uint32 // the slot of an executed event that is still in the queue, for the next event to reuse; or noSlot
+	free         uint32 // the head of the list of free slots; noSlot if the list is empty
+	lazilyPopped uint32 // the slot of an executed event that is still in the queue, for the next event to reuse; or noSlot
 
 	scheduled  uint64 // the number of events so far, which breaks ties in time
 	timersSet  uint64
@@ -23,10 +23,10 @@ type pendingEvents struct {
 type slot struct {
 	value     any
 	words     Words  // an unboxed message; for a timer, see timer.go; for a write or a job, its number
-	link      uint64 // the record that caused the event; in a free slot, the next free slot
+	causeID   uint64 // the record that caused the event; in a free slot, the next free slot
 	to        NodeID
 	from      NodeID // for a timer, the incarnation that set it
-	k         uint32 // for a message, MessageName.K; for other uses, see slotKind and generation
+	number    uint32 // for a message, MessageName.K; for other uses, see slotKind and generation
 	queueRefs uint16 // for a timer: its entries in the event queue, plus one if it waits at its node
 	kind      slotKind
 	copy      uint8
@@ -40,11 +40,11 @@ const (
 	slotMessage slotKind = iota
 	slotWords
 	slotTimer
-	slotDead    // a timer that was canceled or has fired but is still queued, or an expired timer in a node's backlog
-	slotFault   // k is the fault's index
-	slotDurable // a write completes
-	slotSend    // a message that waits for a write or a processor; k is the sender's incarnation
-	slotSendWords
+	slotDeadTimer // a timer that was canceled or has fired but is still queued, or an expired timer in a node's backlog
+	slotFault     // number is the fault's index
+	slotWriteDone // a write completes
+	slotUnsent    // a message that waits for a write or a processor; number is the sender's incarnation
+	slotUnsentWords
 	slotBacklog // a message that has waited in the backlog of its receiver
 	slotBacklogWords
 	slotWorkedOn // a message that a slow receiver has finished working on
@@ -60,7 +60,7 @@ const noSlot = ^uint32(0)
 func (s *slot) changeStage(from, to slotKind) { s.kind += to - from }
 
 // isTimer reports whether the slot holds a timer, even one that will never fire.
-func (s *slot) isTimer() bool { return s.kind == slotTimer || s.kind == slotDead }
+func (s *slot) isTimer() bool { return s.kind == slotTimer || s.kind == slotDeadTimer }
 
 // alter replaces the message in a slot. The new message stays unboxed only if both it and the old one are Words.
 func (s *slot) alter(m Message) {
@@ -74,7 +74,7 @@ func (s *slot) alter(m Message) {
 
 // message returns the message in a slot as a value.
 func (s *slot) message() any {
-	if s.kind == slotWords || s.kind == slotSendWords {
+	if s.kind == slotWords || s.kind == slotUnsentWords {
 		return s.words
 	}
 	return s.value
@@ -86,7 +86,7 @@ func (s *slot) deliveryWord() uint64 {
 }
 
 // originWord packs the sender and the number of a message into one word for the digest.
-func (s *slot) originWord() uint64 { return uint64(uint32(s.from))<<32 | uint64(s.k) }
+func (s *slot) originWord() uint64 { return uint64(uint32(s.from))<<32 | uint64(s.number) }
 
 // nextRank returns the tie-breaker for the event in slot i, so that simultaneous events run in the order in which they
 // were scheduled. The slot's index is only in the low bits, so the way in which slots are reused cannot affect a run.
@@ -106,15 +106,15 @@ func (w *World) shuffledRank(a, b uint64, i uint32) uint64 {
 	return (1<<63|r.Uint64())&^slotMask | uint64(i)
 }
 
-// allocSlot returns a slot for a new event. It prefers the vacated slot, then a free one, and otherwise adds a slot.
+// allocSlot returns a slot for a new event. It prefers the lazily popped slot, then a free one, and otherwise adds a slot.
 // Adding one may move all slots in memory, and may switch the queue to the radix heap.
 func (w *World) allocSlot() uint32 {
-	if i := w.pending.vacated; i != noSlot {
-		w.pending.vacated = noSlot
+	if i := w.pending.lazilyPopped; i != noSlot {
+		w.pending.lazilyPopped = noSlot
 		return i
 	}
 	if i := w.pending.free; i != noSlot {
-		w.pending.free = uint32(w.pending.slots[i].link)
+		w.pending.free = uint32(w.pending.slots[i].causeID)
 		return i
 	}
 	n := len(w.pending.slots)
@@ -127,25 +127,25 @@ func (w *World) allocSlot() uint32 {
 	}
 	w.pending.slots = append(w.pending.slots, slot{})
 	if w.cfg.Strict {
-		w.pending.seals = append(w.pending.seals, seal{})
+		w.pending.checksums = append(w.pending.checksums, checksum{})
 	}
 	if n >= int(w.pending.queue.tree.size) {
 		w.pending.queue.grow(n+1, w.now)
 		if w.pending.queue.radix != nil && w.pending.queue.radix.prefetch == nil {
 			w.pending.queue.radix.prefetch = w.prefetch
-			w.choosePaths()
+			w.updateSlowPaths()
 		}
 	}
 	return uint32(n)
 }
 
-// unallocSlot frees a slot that allocSlot returned and that was never queued. If that was the vacated slot, the tree
-// still has the entry of its previous event. The slot then becomes the vacated one again, or loses that entry.
+// unallocSlot frees a slot that allocSlot returned and that was never queued. If that was the lazily popped slot, the tree
+// still has the entry of its previous event. The slot then becomes the lazily popped one again, or loses that entry.
 func (w *World) unallocSlot(i uint32) {
-	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != never {
-		if w.pending.vacated == noSlot {
+	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != noKey {
+		if w.pending.lazilyPopped == noSlot {
 			w.pending.slots[i].value = nil
-			w.pending.vacated = i
+			w.pending.lazilyPopped = i
 			return
 		}
 		w.pending.queue.tree.remove(i)
@@ -156,7 +156,7 @@ func (w *World) unallocSlot(i uint32) {
 // keepOutOfQueue must be called for a slot from allocSlot whose event waits outside the event queue. A reused slot still
 // has the entry of its previous event, which would execute the new event at once (TestProcessorsUnderRandomFaults).
 func (w *World) keepOutOfQueue(i uint32) {
-	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != never {
+	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != noKey {
 		w.pending.queue.tree.remove(i)
 	}
 }
@@ -165,12 +165,12 @@ func (w *World) keepOutOfQueue(i uint32) {
 func (w *World) freeSlot(i uint32) {
 	s := &w.pending.slots[i]
 	s.value = nil
-	s.link = uint64(w.pending.free)
+	s.causeID = uint64(w.pending.free)
 	w.pending.free = i
 }
 
 // popEvent removes the earliest event, which is in slot i, from the queue, and makes its slot reusable. With a tournament
-// tree, the entry stays until a new event overwrites it or freeVacated removes it. That saves an update of the tree for
+// tree, the entry stays until a new event overwrites it or finishLazyPop removes it. That saves an update of the tree for
 // most events.
 func (w *World) popEvent(i uint32) {
 	if w.pending.queue.radix != nil {
@@ -178,21 +178,21 @@ func (w *World) popEvent(i uint32) {
 		w.freeSlot(i)
 		return
 	}
-	w.pending.vacated = i
+	w.pending.lazilyPopped = i
 }
 
-// freeVacated removes the last executed event from the queue and frees its slot, unless a new event has reused the slot.
-func (w *World) freeVacated() {
-	if w.pending.vacated != noSlot {
-		w.removeVacated()
+// finishLazyPop removes the last executed event from the queue and frees its slot, unless a new event has reused the slot.
+func (w *World) finishLazyPop() {
+	if w.pending.lazilyPopped != noSlot {
+		w.removeLazilyPopped()
 	}
 }
 
-// removeVacated removes the vacated slot from the tree, and frees it. It is separate so that freeVacated is inlined.
-func (w *World) removeVacated() {
-	w.pending.queue.tree.remove(w.pending.vacated)
-	w.freeSlot(w.pending.vacated)
-	w.pending.vacated = noSlot
+// removeLazilyPopped removes the lazily popped slot from the tree, and frees it. It is separate so that finishLazyPop is inlined.
+func (w *World) removeLazilyPopped() {
+	w.pending.queue.tree.remove(w.pending.lazilyPopped)
+	w.freeSlot(w.pending.lazilyPopped)
+	w.pending.lazilyPopped = noSlot
 }
 
 // popKeepingSlot removes the earliest event, which is in slot i, from the queue. The slot stays in use.
@@ -207,14 +207,14 @@ func (w *World) popKeepingSlot(i uint32) {
 // prefetch loads the slots and nodes of events that are due soon, all at once so that the cache misses overlap. Go has no
 // portable prefetch instruction, so it reads one field of each. The sum means nothing.
 func (w *World) prefetch(keys []key) {
-	var x uint64
+	var loaded uint64
 	for _, k := range keys {
-		x += uint64(w.pending.slots[k.slot()].to)
+		loaded += uint64(w.pending.slots[k.slot()].to)
 	}
 	for _, k := range keys {
-		x += uint64(w.nodes[w.pending.slots[k.slot()].to].incarnation)
+		loaded += uint64(w.nodes[w.pending.slots[k.slot()].to].incarnation)
 	}
-	w.pending.prefetched = x
+	w.pending.prefetched = loaded
 }
 
 // largeTree is the number of leaves at which a tournament tree, together with its slots and nodes, no longer fits in
@@ -230,17 +230,17 @@ const (
 func (w *World) prefetchNearRoot() {
 	t := &w.pending.queue.tree
 	var to [2 * prefetchEvery]NodeID
-	var x uint64
+	var loaded uint64
 	for n, k := range t.nodes[len(to) : 2*len(to)] {
 		if i := k.slot(); int(i) < len(w.pending.slots) { // the subtree is not empty
 			to[n] = w.pending.slots[i].to
-			x += t.nodes[t.size+i].time + t.nodes[(t.size+i)/2].time
+			loaded += t.nodes[t.size+i].time + t.nodes[(t.size+i)/2].time
 		}
 	}
 	for _, id := range to {
 		if uint(id) < uint(len(w.nodes)) {
-			x += w.pending.slots[w.nodes[id].timer].link
+			loaded += w.pending.slots[w.nodes[id].latestTimerSlot].causeID
 		}
 	}
-	w.pending.prefetched = x
+	w.pending.prefetched = loaded
 }

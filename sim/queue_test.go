@@ -25,7 +25,7 @@ func (l *sortedList) push(k key) {
 
 func (l *sortedList) min() key {
 	if len(*l) == 0 {
-		return never
+		return noKey
 	}
 	return (*l)[0]
 }

@@ -3,7 +3,7 @@ package sim
 import "math/bits"
 
 // tournament is a winner tree (Knuth, The Art of Computer Programming, volume 3, section 5.4.1). nodes[size+s] is the
-// key of slot s, or never if the slot has none. nodes[i] is the smaller of nodes[2i] and nodes[2i+1], so nodes[1] is
+// key of slot s, or noKey if the slot has none. nodes[i] is the smaller of nodes[2i] and nodes[2i+1], so nodes[1] is
 // the minimum. Changing a leaf replays the matches on its path to the root, with no branch that depends on the winner.
 type tournament struct {
 	nodes []key
@@ -24,7 +24,7 @@ func (t *tournament) grow(n int) {
 	t.nodes = make([]key, 2*size)
 	copy(t.nodes[size:], old)
 	for i := int(size) + len(old); i < len(t.nodes); i++ {
-		t.nodes[i] = never
+		t.nodes[i] = noKey
 	}
 	for i := size - 1; i > 0; i-- {
 		t.nodes[i] = t.nodes[2*i]
@@ -34,7 +34,7 @@ func (t *tournament) grow(n int) {
 	}
 }
 
-// leaves returns the key of each slot, or never for a slot that is not queued.
+// leaves returns the key of each slot, or noKey for a slot that is not queued.
 func (t *tournament) leaves() []key { return t.nodes[t.size:] }
 
 func (t *tournament) clone() tournament {
@@ -48,13 +48,13 @@ func (t *tournament) set(s uint32, k key) {
 	i := uint(t.size + s)
 	for ; i > 1; i >>= 1 {
 		nodes[i] = k
-		o := nodes[i^1] // the sibling
-		if o.time == k.time {
+		sibling := nodes[i^1] // the sibling
+		if sibling.time == k.time {
 			replayMatches(nodes, i, k)
 			return
 		}
-		if o.time < k.time {
-			k = o
+		if sibling.time < k.time {
+			k = sibling
 		}
 	}
 	nodes[1] = k
@@ -64,12 +64,12 @@ func (t *tournament) set(s uint32, k key) {
 // ranks.
 func replayMatches(nodes []key, i uint, k key) {
 	for i > 1 {
-		o := nodes[i^1]
+		sibling := nodes[i^1]
 		// Subtract the keys as 128-bit numbers. The borrow is less(o, k), without its branches.
-		_, b := bits.Sub64(o.rank, k.rank, 0)
-		_, b = bits.Sub64(o.time, k.time, b)
-		if b != 0 { // o < k
-			k = o
+		_, borrow := bits.Sub64(sibling.rank, k.rank, 0)
+		_, borrow = bits.Sub64(sibling.time, k.time, borrow)
+		if borrow != 0 { // o < k
+			k = sibling
 		}
 		i >>= 1
 		nodes[i] = k
@@ -78,6 +78,6 @@ func replayMatches(nodes []key, i uint, k key) {
 
 // remove empties the leaf of slot s.
 func (t *tournament) remove(s uint32) {
-	t.nodes[t.size+s] = never
-	replayMatches(t.nodes, uint(t.size+s), never) // set would gain nothing, because empty leaves tie
+	t.nodes[t.size+s] = noKey
+	replayMatches(t.nodes, uint(t.size+s), noKey) // set would gain nothing, because empty leaves tie
 }

@@ -62,14 +62,14 @@ func (r *Rand) Uint64N(n uint64) uint64 {
 	if n == 0 {
 		panic("sim: Rand.Uint64N: n is 0, want at least 1")
 	}
-	if r.isDictated() {
+	if r.underModelChecker() {
 		return r.dictatedChoice(n)
 	}
 	hi, lo := bits.Mul64(r.Uint64(), n)
 	// Reject the 2^64 mod n draws that would make some results more likely than others (TestUint64NIsUnbiased). In
 	// unsigned arithmetic, that number is -n % n.
 	if lo < n {
-		for t := -n % n; lo < t; {
+		for threshold := -n % n; lo < threshold; {
 			hi, lo = bits.Mul64(r.Uint64(), n)
 		}
 	}
@@ -89,7 +89,7 @@ func (r *Rand) Float64() float64 { return float64(float64(int64(r.Uint64()>>11))
 
 // Bool returns true with probability p: never if p <= 0, and always if p >= 1. It always consumes exactly one draw.
 func (r *Rand) Bool(p float64) bool {
-	if r.isDictated() {
+	if r.underModelChecker() {
 		return p >= 1 || p > 0 && r.dictatedChoice(2) == 1
 	}
 	return r.Float64() < p

@@ -74,10 +74,10 @@ func (w *World) Steps(n uint64) uint64 {
 
 // NextTime returns a lower bound on the time of the next event, or Never if nothing is pending.
 func (w *World) NextTime() Time {
-	if w.booted < len(w.nodes) {
+	if w.bootedNodes < len(w.nodes) {
 		return w.now
 	}
-	w.freeVacated()
+	w.finishLazyPop()
 	next := w.pending.queue.min()
 	return min(Time(next.time&uint64(Never)), Never) // the mask turns the key of an empty queue into Never
 }
@@ -115,7 +115,7 @@ func (w *World) betweenEvents(node NodeID, f func()) error {
 	func() {
 		w.enterLoop()
 		defer w.leaveLoop()
-		w.blame(node)
+		w.attributeErrorsTo(node)
 		f()
 	}()
 	return w.Err()
@@ -165,7 +165,7 @@ func (w *World) enterLoop() {
 	}
 	w.status.running = true
 	w.step.env.w = w
-	w.step.ambient.attach(w)
+	w.step.runtimeHooks.attach(w)
 	if w.pending.queue.radix != nil {
 		// The last loop may have peeked at an event after its end, which moved the heap's base time past now. A new event
 		// before that time would be popped out of order (TestReference).
@@ -173,14 +173,14 @@ func (w *World) enterLoop() {
 	}
 }
 
-// blame sets the node to which an error outside a handler is attributed.
-func (w *World) blame(id NodeID) { w.step.env.id, w.step.strictEnv = id, nil }
+// attributeErrorsTo sets the node to which an error outside a handler is attributed.
+func (w *World) attributeErrorsTo(id NodeID) { w.step.env.id, w.step.strictEnv = id, nil }
 
 // leaveLoop undoes enterLoop, and turns a panic into the run's error. It must be deferred directly, since it calls
 // recover.
 func (w *World) leaveLoop() {
 	w.status.running = false
-	w.step.ambient.detach()
+	w.step.runtimeHooks.detach()
 	p := recover()
 	if p == nil {
 		return

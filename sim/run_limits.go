@@ -24,9 +24,9 @@ func (w *World) checkLimits() {
 	if w.totals.handlers >= w.cfg.Limits.Events {
 		panic(limitHit{text: fmt.Sprintf("%d events", w.cfg.Limits.Events)})
 	}
-	w.step.ambient.suspend()
+	w.step.runtimeHooks.suspend()
 	err := w.cfg.Meanwhile(w.now, w.totals.handlers)
-	w.step.ambient.resume()
+	w.step.runtimeHooks.resume()
 	if err != nil {
 		panic(limitHit{err.Error(), err})
 	}

@@ -89,12 +89,12 @@ func (w *World) Result() *Result {
 		Seed:    w.seed,
 		Digest:  w.Digest(),
 		Events:  w.totals.handlers,
-		Records: w.totals.records,
+		Records: w.totals.lastEventID,
 		Now:     w.now,
 		Stats:   w.stats(),
 	}
 	if w.cfg.Strict {
-		r.Content = w.totals.content.sum()
+		r.Content = w.totals.contentDigest.sum()
 	}
 	for i := range w.checks.properties {
 		p := w.checks.properties[i].result(w)
@@ -137,7 +137,7 @@ func (w *World) newError(v Verdict, what string, node NodeID) *Error {
 		Verdict: v,
 		Seed:    w.seed,
 		Digest:  w.Digest(),
-		Event:   w.totals.records,
+		Event:   w.totals.lastEventID,
 		Time:    w.now,
 		Node:    node,
 		What:    what,

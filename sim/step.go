@@ -3,21 +3,21 @@ package sim
 // stepState is the working memory of the step that is being executed: a handler or an action. The values are kept here
 // because each step would otherwise allocate them.
 type stepState struct {
-	ambient   ambient
-	env       Env
-	strictEnv *Env // the last handler's Env in strict mode, which never reuses an Env
-	control   Control
-	rand      Rand // the random stream of the current message, write or job
+	runtimeHooks ambient
+	env          Env
+	strictEnv    *Env // the last handler's Env in strict mode, which never reuses an Env
+	control      Control
+	scratchRand  Rand // the random stream of the current message, write or job
 
 	// These serve a rehearsal.
-	late     lateSend // of the latest message that has waited at its sender
-	withheld bool     // the message that is being sent must be dropped
+	lastLateSend    lateSend // of the latest message that has waited at its sender
+	dropCurrentSend bool     // the message that is being sent must be dropped
 
 	// These describe a handler that a CrashDuring interrupts.
-	crashing    bool
-	effectsLeft int     // before the crash
-	hadEffect   bool    // a handler without effects leaves the crash armed
-	unwritten   []write // the writes after the crash; the handler goes on without effects, and may read them back
+	crashPlanned     bool
+	effectsLeft      int     // before the crash
+	hadEffect        bool    // a handler without effects leaves the crash armed
+	writesAfterCrash []write // the writes after the crash; the handler goes on without effects, and may read them back
 }
 
 // beginHandler returns the Env for a handler of a node. If a CrashDuring is armed, it starts to count the handler's
@@ -30,13 +30,13 @@ func (w *World) beginHandler(id NodeID) *Env {
 		w.step.strictEnv = env
 	}
 	env.reset(id)
-	w.step.ambient.enter(id)
+	w.step.runtimeHooks.enterHandler(id)
 	status := w.nodes[id].status
 	switch {
-	case status&(statusArmed|statusProcessor) == 0: // the usual case
-	case status&statusArmed != 0: // sends bypass any processor, so that the crash can cut a broadcast short
-		w.step.crashing = true
-		w.step.effectsLeft = w.cold[id].crashAfter
+	case status&(statusCrashPlanned|statusProcessor) == 0: // the usual case
+	case status&statusCrashPlanned != 0: // sends bypass any processor, so that the crash can cut a broadcast short
+		w.step.crashPlanned = true
+		w.step.effectsLeft = w.extras[id].effectsBeforeCrash
 		w.step.hadEffect = false
 	default: // the node has a processor
 		env.barrier = afterProcessor
@@ -59,18 +59,18 @@ func (w *World) finishHandler(env *Env) {
 		// A process that has kept the Env now fails when it uses it (TestStrictModeCatches).
 		env.w = nil
 	}
-	if w.step.crashing {
-		w.step.crashing = false
-		w.step.unwritten = nil
+	if w.step.crashPlanned {
+		w.step.crashPlanned = false
+		w.step.writesAfterCrash = nil
 		// A handler without effects has nothing to interrupt, so the crash stays armed for the next one
 		// (TestCrashAfterTheKthEffect).
 		if w.step.hadEffect {
-			w.nodes[id].status &^= statusArmed
+			w.nodes[id].status &^= statusCrashPlanned
 			w.crash(id)
 		}
 	}
-	if w.wants(BadgeSet) {
-		w.publishBadge(id)
+	if w.hasSubscriber(BadgeSet) {
+		w.publishStatus(id)
 	}
 	if w.faults.roles.tracked {
 		w.updateRole(id)

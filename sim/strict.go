@@ -21,17 +21,17 @@ func (s *strictState) newEnv() *Env {
 	return env
 }
 
-// A seal records the contents of a message or a persisted value, so that strict mode can detect a change. The zero seal
-// is used outside strict mode, and is never broken.
+// A checksum records the contents of a message or a persisted value, so that strict mode can detect a change. The zero checksum
+// is used outside strict mode, and never shows a change.
 //
 // Go cannot modify a value that is in an interface, only what its pointers, slices and maps refer to. So only those parts
 // are hashed again, and most messages have none.
-type seal struct {
+type checksum struct {
 	hash  uint64       // the fingerprint of the whole value
-	parts *mutablePart // a list, which is never modified, so that copies of the seal can share it
+	parts *mutablePart // a list, which is never modified, so that copies of the checksum can share it
 }
 
-// mutablePart is a pointer, slice or map in a sealed value that is not reached through another one.
+// mutablePart is a pointer, slice or map in a checksummed value that is not reached through another one.
 type mutablePart struct {
 	reference reflect.Value
 	nesting   int    // hasher.nesting at the reference
@@ -40,28 +40,28 @@ type mutablePart struct {
 	next      *mutablePart
 }
 
-// seal returns the seal of v in strict mode, and otherwise the zero seal.
-func (w *World) seal(v any) seal {
+// checksum returns the checksum of v in strict mode, and otherwise the zero checksum.
+func (w *World) checksum(v any) checksum {
 	if !w.cfg.Strict {
-		return seal{}
+		return checksum{}
 	}
-	return w.strict.seal(v)
+	return w.strict.checksum(v)
 }
 
-// seal returns the seal of v: its fingerprint, and the list of its mutable parts.
-func (s *strictState) seal(v any) seal {
+// checksum returns the checksum of v: its fingerprint, and the list of its mutable parts.
+func (s *strictState) checksum(v any) checksum {
 	f := s.cachingHasher()
-	f.sealing = true
-	print := f.fingerprint(v)
-	sealed := seal{hash: print, parts: f.sealed}
-	f.sealing = false
-	f.sealed = nil
-	return sealed
+	f.listsMutableParts = true
+	hash := f.fingerprint(v)
+	sum := checksum{hash: hash, parts: f.mutableParts}
+	f.listsMutableParts = false
+	f.mutableParts = nil
+	return sum
 }
 
-// isModified reports whether a value has changed since it was sealed. It hashes each mutable part again, from the same
+// isModified reports whether a value has changed since it was checksummed. It hashes each mutable part again, from the same
 // starting hash, and compares the results.
-func (w *World) isModified(s seal) bool {
+func (w *World) isModified(s checksum) bool {
 	for p := s.parts; p != nil; p = p.next {
 		f := w.strict.cachingHasher()
 		f.reset()

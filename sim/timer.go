@@ -14,8 +14,8 @@ import (
 const generationBits = 40 // the bits of a Timer, above the slot, that hold the timer's number
 
 // generation returns the number of the timer in s, which tells it apart from earlier timers in the same slot. The slot has
-// no room for another field, so the number's 40 bits are spread over copy and k.
-func (s *slot) generation() uint64 { return uint64(s.copy)<<32 | uint64(s.k) }
+// no room for another field, so the number's 40 bits are spread over the fields copy and number.
+func (s *slot) generation() uint64 { return uint64(s.copy)<<32 | uint64(s.number) }
 
 // deadline returns the key at which the timer in s must fire.
 func (s *slot) deadline() key { return key{s.words.A, s.words.B} }
@@ -45,10 +45,10 @@ func (s *slot) moveToJobQueue() {
 // dueTime returns the true time at which d will have passed on the node's clock.
 func (w *World) dueTime(id NodeID, d time.Duration) Time {
 	d = max(d, 0)
-	if w.nodes[id].status&statusClock == 0 {
+	if w.nodes[id].status&statusOwnClock == 0 {
 		return w.now.Add(d)
 	}
-	c := w.cold[id].clock
+	c := w.extras[id].clock
 	l := c.Read(w.now)
 	at := l + Local(d)
 	if at < l { // the sum has overflowed
@@ -62,37 +62,37 @@ func (w *World) dueTime(id NodeID, d time.Duration) Time {
 // setTimer implements Env.After. The Timer that it returns holds the timer's generation and the index of its slot.
 func (w *World) setTimer(id NodeID, d time.Duration, tag any) Timer {
 	n := &w.nodes[id]
-	plain := w.plainTimers(id)
+	fastPath := w.plainTimers(id)
 	due := w.now + Time(max(d, 0))
-	if !plain || uint64(due) >= uint64(Never) { // the second test catches an overflow
+	if !fastPath || uint64(due) >= uint64(Never) { // the second test catches an overflow
 		due = min(w.dueTime(id, d), lastInstant)
 	}
 	// Reuse the node's canceled timer, as if that timer were postponed. This works only if its queue entry is not later
 	// than the new deadline; otherwise the new timer would fire late (TestResetEqualsCancelAndAfter).
 	i := n.spareTimer - 1
-	fresh := n.spareTimer == 0 || w.pending.slots[i].queuedAt() > uint64(due)
-	if fresh {
+	needsSlot := n.spareTimer == 0 || w.pending.slots[i].queuedAt() > uint64(due)
+	if needsSlot {
 		i = w.allocSlot()
 	} else {
 		n.spareTimer = 0
 	}
 	w.pending.timersSet++
-	n.timer = uint16(i)
+	n.latestTimerSlot = uint16(i)
 	s := &w.pending.slots[i]
 	s.kind = slotTimer
 	s.to = id
 	s.from = NodeID(n.incarnation) // see setterIncarnation
 	s.value = tag
-	s.k = uint32(w.pending.timersSet) // see generation
+	s.number = uint32(w.pending.timersSet) // see generation
 	s.copy = uint8(w.pending.timersSet >> 32)
-	if plain { // the rest of armTimer, inlined
-		w.totals.records++
+	if fastPath { // the rest of armTimer, inlined
+		w.totals.lastEventID++
 		s.storeDeadline(key{uint64(due), w.nextRank(i)})
-		s.link = w.totals.records
+		s.causeID = w.totals.lastEventID
 	} else {
 		w.armTimer(i, s, due)
 	}
-	if fresh {
+	if needsSlot {
 		s.queueRefs = 1
 		s.storeQueuedAt(uint64(due))
 		w.pending.queue.push(key{uint64(due), s.deadline().rank})
@@ -116,9 +116,9 @@ func (w *World) setDeadline(i uint32, s *slot, due Time) (rank uint64) {
 // armTimer sets a timer's due time, as setDeadline does, and also records a TimerSet event.
 func (w *World) armTimer(i uint32, s *slot, due Time) (rank uint64) {
 	rank = w.setDeadline(i, s, due)
-	w.totals.records++
-	s.link = w.totals.records
-	if w.wants(TimerSet) {
+	w.totals.lastEventID++
+	s.causeID = w.totals.lastEventID
+	if w.hasSubscriber(TimerSet) {
 		w.notify(Event{Kind: TimerSet, Node: s.to, At: due, Value: s.value})
 	}
 	return rank
@@ -149,9 +149,9 @@ func (w *World) resetTimer(id NodeID, t Timer, d time.Duration) bool {
 	i := uint32(uint64(t) & slotMask)
 	// The common case is to postpone a timer, which leaves its queue entry in place. This is the code below, inlined.
 	if due := uint64(w.now) + uint64(max(d, 0)); s.queuedAt() <= due && due < uint64(Never) && w.plainTimers(id) {
-		w.totals.records++
+		w.totals.lastEventID++
 		s.storeDeadline(key{due, w.nextRank(i)})
-		s.link = w.totals.records
+		s.causeID = w.totals.lastEventID
 		return true
 	}
 	due := min(w.dueTime(id, d), lastInstant)
@@ -163,7 +163,7 @@ func (w *World) resetTimer(id NodeID, t Timer, d time.Duration) bool {
 // plainTimers reports whether a node's timers can take the fast path: they run on true time, are not shuffled and are
 // not observed.
 func (w *World) plainTimers(id NodeID) bool {
-	return w.nodes[id].status&statusClock == 0 && !w.cfg.Shuffle && !w.wants(TimerSet)
+	return w.nodes[id].status&statusOwnClock == 0 && !w.cfg.Shuffle && !w.hasSubscriber(TimerSet)
 }
 
 // requeueIfEarlier makes sure that a timer that was just rescheduled to k fires on time. It pushes k if the timer's existing
@@ -188,11 +188,11 @@ func (w *World) cancelTimer(id NodeID, t Timer) bool {
 	if s == nil {
 		return false
 	}
-	w.totals.records++
-	if w.wants(TimerStopped) {
-		w.notify(Event{Kind: TimerStopped, Node: id, Link: s.link, Value: s.value})
+	w.totals.lastEventID++
+	if w.hasSubscriber(TimerStopped) {
+		w.notify(Event{Kind: TimerStopped, Node: id, Link: s.causeID, Value: s.value})
 	}
-	s.kind = slotDead
+	s.kind = slotDeadTimer
 	s.value = nil
 	i := uint32(uint64(t) & slotMask)
 	switch n := &w.nodes[id]; {
@@ -236,10 +236,10 @@ func (w *World) discardStale(k key, s *slot) bool {
 		s.queueRefs++
 		s.storeQueuedAt(deadline.time)
 	case s.queueRefs == 0: // the timer will never fire, and this was its last entry
-		w.replaceFront(i, never)
+		w.replaceFront(i, noKey)
 		w.freeSlot(i)
 	default: // something else still refers to the slot
-		w.replaceFront(i, never)
+		w.replaceFront(i, noKey)
 	}
 	if !live && n.spareTimer == i+1 { // setTimer relies on the queue entry of a spare timer
 		n.spareTimer = 0
@@ -247,7 +247,7 @@ func (w *World) discardStale(k key, s *slot) bool {
 	return true
 }
 
-// replaceFront replaces the earliest entry in the event queue, which belongs to slot i, with by. If by is never, it only
+// replaceFront replaces the earliest entry in the event queue, which belongs to slot i, with by. If by is noKey, it only
 // removes the entry.
 func (w *World) replaceFront(i uint32, by key) {
 	if w.pending.queue.radix == nil {
@@ -255,26 +255,26 @@ func (w *World) replaceFront(i uint32, by key) {
 		return
 	}
 	w.pending.queue.radix.pop()
-	if by != never {
+	if by != noKey {
 		w.pending.queue.radix.push(by)
 	}
 }
 
 // admitTimer reports whether a timer that expires on a node that is paused, is impaired or has a processor can be handled
 // now. If not, it moves the timer to the node's job queue or backlog. A timer that has been through the job queue is its
-// readyTimer, and does not queue again.
+// readyTimerID, and does not queue again.
 func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
-	jobs := &w.cold[s.to].jobs
-	if n.hasProcessor() && jobs.readyTimer != s.link {
+	jobs := &w.extras[s.to].jobs
+	if n.hasProcessor() && jobs.readyTimerID != s.causeID {
 		w.enqueueTimer(i, s)
 		return false
 	}
 	if n.status&statusPaused != 0 {
-		s.kind = slotDead // the node's backlog now holds a reference to the slot, and queue entries for it are ignored
+		s.kind = slotDeadTimer // the node's backlog now holds a reference to the slot, and queue entries for it are ignored
 		w.addToBacklog(i, s.to)
 		return false
 	}
-	if jobs.handlerTime > 0 && jobs.readyTimer != s.link {
+	if jobs.handlerTime > 0 && jobs.readyTimerID != s.causeID {
 		w.enqueueTimer(i, s)
 		return false
 	}
@@ -289,8 +289,8 @@ func (w *World) fireTimer(i uint32, s *slot) {
 		return
 	}
 	s.queueRefs--
-	tag, link := s.value, s.link
-	s.kind = slotDead
+	tag, timerSetID := s.value, s.causeID
+	s.kind = slotDeadTimer
 	if s.queueRefs == 0 {
 		w.popEvent(i)
 	} else { // a radix heap has further entries for the slot, and discardStale frees it at the last one
@@ -299,15 +299,15 @@ func (w *World) fireTimer(i uint32, s *slot) {
 	}
 	w.totals.handlers++
 	w.totals.stats.Timeouts++
-	w.totals.records++
-	w.totals.digest.add(uint64(w.now), uint64(Timeout)<<56|uint64(uint32(id)), link)
-	if w.wants(Timeout) {
-		w.notify(Event{Kind: Timeout, Node: id, Link: link, Value: tag})
+	w.totals.lastEventID++
+	w.totals.digest.add(uint64(w.now), uint64(Timeout)<<56|uint64(uint32(id)), timerSetID)
+	if w.hasSubscriber(Timeout) {
+		w.notify(Event{Kind: Timeout, Node: id, Link: timerSetID, Value: tag})
 	}
 	env := w.beginHandler(id)
 	n.proc.Timeout(env, tag)
-	w.step.ambient.leave()
-	if w.slow.afterHandler || w.step.crashing {
+	w.step.runtimeHooks.leaveHandler()
+	if w.slowPaths.afterHandler || w.step.crashPlanned {
 		w.finishHandler(env)
 	}
 }

@@ -21,7 +21,7 @@ func (v View) Process(id NodeID) Process {
 	if !v.Up(id) {
 		return nil
 	}
-	v.w.checks.read.Processes |= 1 << (id & 63) // see Reads
+	v.w.checks.accessed.Processes |= 1 << (id & 63) // see Reads
 	p := v.w.nodes[id].proc
 	if !v.w.nodes[id].wrapped {
 		return p
@@ -40,7 +40,7 @@ func (v View) Up(id NodeID) bool { return v.w.nodes[id].status&statusUp != 0 }
 
 // Paused reports whether a node is paused.
 func (v View) Paused(id NodeID) bool {
-	v.w.checks.read.Faults = true
+	v.w.checks.accessed.Faults = true
 	return v.w.nodes[id].status&statusPaused != 0
 }
 
@@ -64,10 +64,10 @@ func (v View) Wall(id NodeID) Local {
 func (v View) WallClock(id NodeID) WallClock {
 	v.w.checks.clockReads++
 	snapshot := wallSnapshot{clock: PerfectClock{}}
-	if x := v.w.cold[id]; x != nil {
-		snapshot.step = x.wallOffset
-		if x.clock != nil {
-			snapshot.clock = x.clock // a fault replaces the clock instead of modifying it
+	if extras := v.w.extras[id]; extras != nil {
+		snapshot.step = extras.wallOffset
+		if extras.clock != nil {
+			snapshot.clock = extras.clock // a fault replaces the clock instead of modifying it
 		}
 	}
 	return snapshot
@@ -80,23 +80,23 @@ func (v View) WallClock(id NodeID) WallClock {
 // There is one exception. If an Action changes some nodes and then restarts another, Touched returns only the restarted
 // node in the check after that node's Init. The other changes are covered by the check at the end of the action.
 func (v View) Touched() NodeID {
-	v.w.checks.read.Touched = true
+	v.w.checks.accessed.Touched = true
 	return v.w.checks.touched
 }
 
 // Durable returns the value that is durably stored on the node under key.
 func (v View) Durable(id NodeID, key string) (value any, ok bool) {
-	v.w.checks.read.Disks |= 1 << (id & 63) // see Reads
+	v.w.checks.accessed.Disks |= 1 << (id & 63) // see Reads
 	return v.w.durable(id, key)
 }
 
 // DiskFull reports whether a [FullDisk] is active on the node.
-func (v View) DiskFull(id NodeID) bool { return v.w.cold[id] != nil && v.w.cold[id].store.full }
+func (v View) DiskFull(id NodeID) bool { return v.w.extras[id] != nil && v.w.extras[id].store.full }
 
 // Connected reports whether messages can travel from one node to another, in that direction, without crossing a cut.
 // [View.Delivers] also considers the other faults that drop every message.
 func (v View) Connected(from, to NodeID) bool {
-	v.w.checks.read.Faults = true
+	v.w.checks.accessed.Faults = true
 	return !v.w.isPartitioned(from, to)
 }
 
@@ -109,7 +109,7 @@ func (v View) Events() uint64 {
 // Records returns the number of records so far, which is the ID of the last Event.
 func (v View) Records() uint64 {
 	v.w.checks.clockReads++
-	return v.w.totals.records
+	return v.w.totals.lastEventID
 }
 
 // Digest returns the digest so far.
@@ -126,9 +126,9 @@ func (v View) Stats() Stats {
 
 // Unsynced returns how many writes of a node are issued but not yet durable.
 func (v View) Unsynced(id NodeID) int {
-	v.w.checks.read.Unsynced = true
-	if x := v.w.cold[id]; x != nil {
-		return len(x.store.inFlight)
+	v.w.checks.accessed.Unsynced = true
+	if extras := v.w.extras[id]; extras != nil {
+		return len(extras.store.inFlight)
 	}
 	return 0
 }

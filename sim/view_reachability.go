@@ -7,7 +7,7 @@ import "slices"
 
 // Works reports whether a node is up and not paused.
 func (v View) Works(id NodeID) bool {
-	v.w.checks.read.Faults = true
+	v.w.checks.accessed.Faults = true
 	return v.w.nodes[id].status&(statusUp|statusPaused) == statusUp
 }
 
@@ -16,15 +16,15 @@ func (v View) CanWrite(id NodeID) bool { return v.Works(id) && !v.DiskFull(id) }
 
 // CanRespond reports whether a node works and [FailRequests] does not fail all of its requests.
 func (v View) CanRespond(id NodeID) bool {
-	x := v.w.cold[id]
-	return v.Works(id) && (x == nil || x.failureRate < 1)
+	extras := v.w.extras[id]
+	return v.Works(id) && (extras == nil || extras.failureRate < 1)
 }
 
 // Delivers reports whether the link from one node to another can deliver a message, whether or not the nodes work. It
 // cannot if a fault drops every message: a cut, total omission at either end, total loss, a
 // [Hold] or [Block] of all messages, or a [Silencer].
 func (v View) Delivers(from, to NodeID) bool {
-	v.w.checks.read.Faults = true
+	v.w.checks.accessed.Faults = true
 	if from == to || v.w.allLinksDeliver() {
 		return true
 	}
@@ -46,7 +46,7 @@ type Silencer interface{ Silences(to NodeID) bool }
 
 // Linked reports whether the links between two nodes deliver in both directions.
 func (v View) Linked(a, b NodeID) bool {
-	v.w.checks.read.Faults = true
+	v.w.checks.accessed.Faults = true
 	return v.w.allLinksDeliver() || v.Delivers(a, b) && v.Delivers(b, a)
 }
 
@@ -84,29 +84,29 @@ func (v View) Accessible(server NodeID, servers int) bool {
 }
 
 // dropsAll reports whether the condition stops every message on a link until it is healed.
-func (x *condition) dropsAll(from, to NodeID) bool {
-	switch a := x.action.(type) {
+func (cond *condition) dropsAll(from, to NodeID) bool {
+	switch a := cond.action.(type) {
 	case OmitSends:
-		return a.Node == from && x.to.matches(to) && x.alwaysFires(a.P)
+		return a.Node == from && cond.to.matches(to) && cond.alwaysFires(a.P)
 	case OmitReceives:
-		return a.Node == to && x.to.matches(from) && x.alwaysFires(a.P)
+		return a.Node == to && cond.to.matches(from) && cond.alwaysFires(a.P)
 	case Disturb:
-		return x.alwaysFires(a.Loss) && x.coversLink(from, to, a.OneWay)
+		return cond.alwaysFires(a.Loss) && cond.coversLink(from, to, a.OneWay)
 	case Hold:
-		return a.Type == "" && a.For == 0 && x.coversLink(from, to, a.OneWay)
+		return a.Type == "" && a.For == 0 && cond.coversLink(from, to, a.OneWay)
 	case Block:
-		return a.Type == "" && x.coversLink(from, to, a.OneWay)
+		return a.Type == "" && cond.coversLink(from, to, a.OneWay)
 	}
 	return false
 }
 
 // alwaysFires reports whether a condition that fires with probability p fires every time: p is 1, and it has no Max.
-func (x *condition) alwaysFires(p float64) bool { return p >= 1 && x.firesLeft < 0 }
+func (cond *condition) alwaysFires(p float64) bool { return p >= 1 && cond.firesLeft < 0 }
 
 // Degradations names the kinds of active faults that may or may not stop a service, such as "partial message loss".
 // Their effect depends on chance and on timeouts, so the state of the world does not show it.
 func (v View) Degradations() []string {
-	v.w.checks.read.Faults = true
+	v.w.checks.accessed.Faults = true
 	var names []string
 	add := func(name string) {
 		if name != "" && !slices.Contains(names, name) {
@@ -125,15 +125,15 @@ func (v View) Degradations() []string {
 }
 
 // degradation returns the condition's name in Degradations, or "" if it has none.
-func (x *condition) degradation() string {
+func (cond *condition) degradation() string {
 	const partialLoss = "partial message loss"
 	unlessAlways := func(p float64, name string) string {
-		if x.alwaysFires(p) {
+		if cond.alwaysFires(p) {
 			return ""
 		}
 		return name
 	}
-	switch a := x.action.(type) {
+	switch a := cond.action.(type) {
 	case OmitSends:
 		return unlessAlways(a.P, partialLoss)
 	case OmitReceives:

@@ -17,15 +17,15 @@ func (w *World) loop(until Time, limit uint64) (done uint64) {
 	w.enterLoop()
 	defer w.leaveLoop()
 
-	for w.booted < len(w.nodes) && done < limit && !w.status.ended {
-		w.boot(NodeID(w.booted))
+	for w.bootedNodes < len(w.nodes) && done < limit && !w.status.ended {
+		w.boot(NodeID(w.bootedNodes))
 		done++
 	}
 
 	for done < limit && !w.status.ended {
 		// Fast path 1, slot reuse. An executed event stays in the queue until now. Most handlers schedule a new event, which
 		// then takes its place with one update of the queue instead of two.
-		w.freeVacated()
+		w.finishLazyPop()
 
 		next := w.pending.queue.min()
 		if next.time > uint64(until) {
@@ -66,29 +66,29 @@ func (w *World) loop(until Time, limit uint64) (done uint64) {
 func (w *World) execute(i uint32, s *slot) {
 	switch s.kind {
 	case slotMessage, slotWords:
-		w.deliver(i, s, arriving)
+		w.deliver(i, s, viaNetwork)
 		return // finishHandler queues the actions of triggers
 	case slotBacklog, slotBacklogWords:
 		s.changeStage(slotBacklog, slotMessage)
-		w.deliver(i, s, arrivedBefore)
+		w.deliver(i, s, viaBacklog)
 	case slotWorkedOn, slotWorkedOnWords:
 		s.changeStage(slotWorkedOn, slotMessage)
-		w.deliver(i, s, workedOn)
+		w.deliver(i, s, viaJobQueue)
 	case slotTimer:
 		w.fireTimer(i, s)
 	case slotFault:
-		fault := int(s.k)
+		fault := int(s.number)
 		w.popEvent(i)
 		w.applyFault(fault)
 	case slotAction:
 		action := s.value.(Action)
 		w.popEvent(i)
 		w.apply(action)
-	case slotDurable:
+	case slotWriteDone:
 		node, write := s.to, s.words.A
 		w.popEvent(i)
 		w.completeWrite(node, write)
-	case slotSend, slotSendWords:
+	case slotUnsent, slotUnsentWords:
 		w.sendAfterWrite(i)
 	case slotJobDone:
 		node, generation := s.to, s.words.A
