@@ -162,10 +162,11 @@ func (a *ambient) clockOffset() int64 {
 // Order returns the random number that orders a range over a map, or a select statement if mapType is 0. Between
 // handlers, the order is fixed.
 func (a *ambient) Order(mapType uintptr, size int) uint64 {
+	const selectStatement = 0
 	switch {
 	case a.node == Nobody:
 		return 0
-	case mapType == 0:
+	case mapType == selectStatement:
 		a.selected = true
 	default:
 		a.ranged = true

@@ -16,8 +16,8 @@ func (w *World) awaitWrites(e *Env) {
 		e.barrier = untilDiskHasSpace
 		return
 	}
-	// Under Steering, a write may still be in flight after its due time. The barrier is at least 1, since 0 means none.
-	e.barrier = max(store.lastDurableAt, w.now, 1)
+	// Under Steering, a write may still be in flight after its due time.
+	e.barrier = max(store.lastDurableAt, w.now, earliestBarrier)
 }
 
 // delaySend keeps the message in slot i at its sender until the given time, when the write that it waits for is durable.
@@ -37,8 +37,7 @@ func (w *World) markUnsent(i uint32, from, to NodeID) {
 	s.changeStage(slotMessage, slotUnsent)
 	s.from = from
 	s.to = to
-	// The message gets its number only when it leaves. Until then, k lets sendAfterWrite detect a restart.
-	s.number = w.nodes[from].incarnation
+	s.storeSenderIncarnation(w.nodes[from].incarnation) // the message must not leave if the sender restarts first
 	if w.cfg.Strict {
 		w.pending.checksums[i] = w.checksum(s.message())
 	}
@@ -61,7 +60,7 @@ func (w *World) sendAfterWrite(i uint32) {
 	n := &w.nodes[m.from]
 	// The sender may have crashed and restarted by now, and the crash may have lost the write. The message must not leave
 	// in that case either (TestMessagesWaitingForAWriteDieWithTheirSender).
-	if n.status&statusUp == 0 || n.incarnation != m.number {
+	if !w.isAlive(m.from, m.senderIncarnation()) {
 		w.totals.stats.Unsent++
 		return
 	}

@@ -50,14 +50,16 @@ func (w *World) fateOf(id NodeID, wr *write) WriteFate {
 // latency. A crash mostly catches slow writes, so with one stream their fates would be biased
 // (TestAWritesFateIsDrawnApartFromItsLatency).
 func (w *World) fateRand(id NodeID, wr *write) Rand {
-	r := w.writeRand(id, wr.number)
-	return NewRand(r.key, 1)
+	const forFate = 1
+	latency := w.writeRand(id, wr.number)
+	return NewRand(latency.key, forFate)
 }
 
 // applyTorn leaves part of a write on the disk.
 func (w *World) applyTorn(id NodeID, wr *write) {
 	r := w.fateRand(id, wr)
-	if !wr.torn && w.disk != nil {
+	wasInFlight := !wr.torn // otherwise TearWrites had already marked it, when the disk acknowledged it
+	if wasInFlight && w.disk != nil {
 		w.disk.Fate(id, wr.key, wr.value, &r) // skip the draws that decided the write's fate
 	}
 	torn := Torn{Have: tear(wr.value, &r)}

@@ -116,6 +116,10 @@ func (s *table) find(key string, hash uint32) (at int, cell uint32) {
 // rebuild discards removed keys and makes room for at least twice the remaining keys. A table with more than 64 keys is
 // probably a log that keeps growing, so it gets room for at least 1,024 at once.
 func (s *table) rebuild() {
+	const (
+		logLikeCapacity = 256 // what more than 64 keys need
+		minLogCapacity  = 1024
+	)
 	old := *s
 	live := 0
 	for _, x := range old.items {
@@ -124,8 +128,8 @@ func (s *table) rebuild() {
 		}
 	}
 	capacity := 1 << bits.Len(uint(max(1, 2*live-1))) // the smallest power of two that is at least 2*left, and at least 2
-	if 256 <= capacity && capacity < 1024 {
-		capacity = 1024
+	if logLikeCapacity <= capacity && capacity < minLogCapacity {
+		capacity = minLogCapacity
 	}
 	*s = table{items: make([]Stored, 0, capacity), index: make([]uint32, 2*capacity)}
 	for at, x := range old.items {

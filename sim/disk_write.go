@@ -47,9 +47,9 @@ func (w *World) persist(e *Env, under string, value any) {
 	w.totals.stats.Writes++
 	sum := w.checksum(value)
 	if w.cfg.Strict {
-		w.totals.contentDigest.add(uint64(uint32(e.id)), sum.hash, uint64(w.now))
+		w.recordContent(e.id, sum.hash)
 	}
-	w.recordDigest(Persist, e.id, 0)
+	w.recordDigest(Persist, e.id, noDetail)
 	if w.hasSubscriber(Persist) {
 		w.notify(Event{Kind: Persist, Node: e.id, Text: under, Value: value})
 	}
@@ -117,14 +117,15 @@ func (w *World) scheduleCompletion(id NodeID, number uint64, done Time) {
 	s := &w.pending.slots[i]
 	s.kind = slotWriteDone
 	s.to = id
-	s.words.A = number
+	s.storeWriteNumber(number)
 	w.pending.queue.push(key{uint64(done), w.nextRank(i)})
 }
 
 // commitWrite completes a write, which becomes durable unless a disk fault loses or tears it.
 func (w *World) commitWrite(id NodeID, wr *write) {
 	store := &w.extras[id].store
-	if len(w.faults.conditions) == 0 || !w.fakesWrite(id, wr) {
+	onlyCached := len(w.faults.conditions) > 0 && w.fakesWrite(id, wr)
+	if !onlyCached {
 		if len(store.onlyCached) > 0 {
 			// An older write to this key that the disk only pretended to store is now overwritten. If it stayed in the
 			// cache, it would hide this write (TestALaterWriteSavesALostOne).

@@ -14,9 +14,15 @@ type Env struct {
 	w  *World
 	id NodeID
 
-	barrier Time  // messages sent now wait for writes until this time; 0 if they need not wait; or afterProcessor
+	barrier Time  // messages sent now wait for writes until this time; or noBarrier, or afterProcessor
 	now     Local // the cached result of Now in this handler; 0 until Now is called
 }
+
+// Special values of Env.barrier, besides afterProcessor and untilDiskHasSpace.
+const (
+	noBarrier       Time = 0 // messages leave at once
+	earliestBarrier Time = 1 // stands for a barrier at time 0, which would read as noBarrier
+)
 
 // Timer identifies a pending timer. The zero Timer identifies no timer.
 type Timer uint64
@@ -103,7 +109,7 @@ func (e *Env) Send(to NodeID, m Message) {
 	w := e.w
 	// The slow path handles a nil message, an invalid Env, an armed crash, a message that must wait, FIFO links and an
 	// unknown receiver.
-	if m == nil || w == nil || w.step.crashPlanned || e.barrier != 0 || w.net.fifo != nil || uint32(to) >= uint32(len(w.nodes)) {
+	if m == nil || w == nil || w.step.crashPlanned || e.barrier != noBarrier || w.net.fifo != nil || !w.hasNode(to) {
 		e.sendSlowly(to, m, Words{})
 		return
 	}
@@ -124,7 +130,7 @@ func (e *Env) Send(to NodeID, m Message) {
 // add a call for every message.
 func (e *Env) SendWords(to NodeID, m Words) {
 	w := e.w
-	if w == nil || w.step.crashPlanned || e.barrier != 0 || w.net.fifo != nil || uint32(to) >= uint32(len(w.nodes)) {
+	if w == nil || w.step.crashPlanned || e.barrier != noBarrier || w.net.fifo != nil || !w.hasNode(to) {
 		e.sendSlowly(to, messageInWords{}, m)
 		return
 	}
@@ -150,7 +156,7 @@ func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
 		return
 	case m == nil:
 		panic(misuse{fmt.Sprintf("%v sent a nil message to %v", e.id, to)})
-	case uint32(to) >= uint32(len(w.nodes)):
+	case !w.hasNode(to):
 		panic(misuse{fmt.Sprintf("%v sent a message to %v, want n0 to n%d", e.id, to, len(w.nodes)-1)})
 	}
 	i := w.allocSlot()
@@ -168,7 +174,7 @@ func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
 		barrier = w.orderedBarrier(e.id, to, barrier)
 	}
 	switch barrier {
-	case 0:
+	case noBarrier:
 		w.transmit(i, e.id, to)
 	case afterProcessor:
 		w.queueSend(i, e.id, to)
@@ -239,7 +245,7 @@ func (e *Env) Barrier() { e.world().awaitWrites(e) }
 // decides later how long a write takes, so there it is always true.
 func (e *Env) Syncing() bool {
 	w := e.world()
-	waitsForWrite := e.barrier != 0 && View{w}.Unsynced(e.id) > 0
+	waitsForWrite := e.barrier != noBarrier && View{w}.Unsynced(e.id) > 0
 	return waitsForWrite || w.nodes[e.id].rand.underModelChecker()
 }
 

@@ -29,7 +29,7 @@ func OneOf[T any](env *Env, name string, first T, others ...T) T {
 	if s.values != 1+len(others) {
 		panic(misuse{fmt.Sprintf("OneOf got %d values for %q, and %d before; give each setting its own name", 1+len(others), name, s.values)})
 	}
-	if s.chosen <= 0 {
+	if s.chosen <= 0 { // -1 means that Config.ChooseSetting has no preference
 		return first
 	}
 	return others[s.chosen-1]

@@ -44,9 +44,9 @@ func (s *observerState) subscribe(triggers []armedTrigger) {
 // note records a Note event of a node. In strict mode, it also adds the value to Result.Content.
 func (w *World) note(id NodeID, v any) {
 	if w.cfg.Strict {
-		w.totals.contentDigest.add(uint64(uint32(id)), w.checksum(v).hash, uint64(w.now))
+		w.recordContent(id, w.checksum(v).hash)
 	}
-	w.recordDigest(Note, id, 0)
+	w.recordDigest(Note, id, noDetail)
 	if w.hasSubscriber(Note) {
 		w.notify(Event{Kind: Note, Node: id, Value: v})
 	}
@@ -66,6 +66,14 @@ func (w *World) recordEvent(e Event) {
 func (w *World) recordDigest(k Kind, id NodeID, detail uint64) {
 	w.totals.lastEventID++
 	w.totals.digest.add(uint64(w.now), uint64(k)<<56|uint64(uint32(id)), detail)
+}
+
+// noDetail is the detail of an event whose time, kind and node are all that the digest covers.
+const noDetail = 0
+
+// recordContent adds the hash of a node's message, note or write to Result.Content, which only strict mode computes.
+func (w *World) recordContent(id NodeID, hash uint64) {
+	w.totals.contentDigest.add(uint64(uint32(id)), hash, uint64(w.now))
 }
 
 // notify fills in an event's common fields, such as its ID and time, and passes it to the observers. The same Event is

@@ -76,7 +76,7 @@ func (o soloObserver) Observe(e *Event) {
 // recordBarrier adds a call of Env.Barrier to the effects, unless the Solo is quiet. It records every call, since only
 // the model checker knows whether a write is in flight.
 func (s *Solo) recordBarrier() {
-	if isQuiet := s.w.observers.wanted == 0; !isQuiet {
+	if isRecording := s.w.observers.wanted != 0; isRecording {
 		soloObserver{s}.Observe(&Event{Kind: Durable, To: Nobody})
 	}
 }

@@ -113,7 +113,7 @@ func (w *World) pendingAt(k key) (Pending, bool) {
 		return timer, w.isAlive(s.to, s.setterIncarnation())
 	case slotWriteDone: // obsolete if a crash has settled the write
 		for _, x := range w.extras[s.to].store.inFlight {
-			if x.number == s.words.A {
+			if x.number == s.writeNumber() {
 				return Pending{Kind: Durable, Node: s.to, From: s.to, Link: x.persistID, Due: Time(k.time)}, true
 			}
 		}
@@ -136,7 +136,7 @@ func (w *World) diskQueue(id NodeID) (keys []key) {
 				keys = append(keys, k)
 			}
 		case slotUnsent, slotUnsentWords:
-			if s.from == id && w.isAlive(id, s.number) {
+			if s.from == id && w.isAlive(id, s.senderIncarnation()) {
 				keys = append(keys, k)
 			}
 		}

@@ -152,7 +152,8 @@ func (w *World) applyLiars(i uint32, p *Packet) {
 	told := []Told{{Message: original}}
 	for n, a := range w.net.byzantine.active {
 		if a.Node == p.From {
-			r := NewRand(w.cfg.Seed, forLie, uint64(n), uint64(p.From)<<32|uint64(p.To), p.K)
+			link := uint64(p.From)<<32 | uint64(p.To)
+			r := NewRand(w.cfg.Seed, forLie, uint64(n), link, p.K)
 			told = w.applyLiar(told, w.net.byzantine.liars[a.How], p, r)
 		}
 	}

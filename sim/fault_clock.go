@@ -188,7 +188,8 @@ func (w *World) moveTimers(id NodeID, before, after Clock) {
 		s := &w.pending.slots[i]
 		isPending := s.kind == slotTimer && s.to == id && s.setterIncarnation() == n.incarnation
 		hasExpired := s.queuedAt() == inJobQueue
-		if isPending && !hasExpired && Time(s.deadline().time) < lastInstant {
+		isReachable := Time(s.deadline().time) < lastInstant // otherwise the deadline was clamped, and its reading is lost
+		if isPending && !hasExpired && isReachable {
 			timers = append(timers, uint32(i))
 		}
 	}

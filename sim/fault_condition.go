@@ -24,6 +24,9 @@ type condition struct {
 	began Time
 }
 
+// unlimitedFires is the firesLeft of a condition that has no Max.
+const unlimitedFires = -1
+
 // beginCondition validates a condition, records its start and puts it into effect. The condition's name, and not its
 // place in the list, keys its random streams, so removing one condition from a run leaves the streams of the others as
 // they were.
@@ -37,7 +40,7 @@ func (c *Control) beginCondition(action Condition) {
 	}
 	id := action.subject()
 	name := action.Label()
-	cond := condition{action: action, name: name, randKey: hashName(name), firesLeft: -1, began: w.now}
+	cond := condition{action: action, name: name, randKey: hashName(name), firesLeft: unlimitedFires, began: w.now}
 	switch a := action.(type) {
 	case OmitSends:
 		cond.limit(a.Max)
@@ -120,7 +123,8 @@ func (w *World) recomputeConditions(id NodeID) {
 	// Several drifts add up, and could otherwise stop the clock or run it backward (TestDriftsAddUpButLeaveHalfTheSpeed).
 	ppm := max(sum.driftPPM, -MaxDrift)
 	if ppm != extras.driftPPM() {
-		w.adjustClock(id, int64(ppm), 0)
+		const noJump = 0
+		w.adjustClock(id, int64(ppm), noJump)
 	}
 	handlerTime := sum.slowdown.handlerTime()
 	n := &w.nodes[id]

@@ -177,7 +177,7 @@ func (w *World) requireNode(id NodeID) { w.node(id) }
 
 // node returns the node with the given ID, and panics if there is none.
 func (w *World) node(id NodeID) *node {
-	if uint32(id) >= uint32(len(w.nodes)) {
+	if !w.hasNode(id) {
 		panic(misuse{fmt.Sprintf("an action names %v, want n0 to n%d", id, len(w.nodes)-1)})
 	}
 	return &w.nodes[id]

@@ -35,7 +35,7 @@ func (m *Impairment) Ends() bool { return m != nil && m.Healed }
 
 // startImpairment records that action a impairs a node, or the network if the node is Nobody.
 func (w *World) startImpairment(node NodeID, a Action, name string) {
-	w.recordDigest(Custom, node, 0)
+	w.recordDigest(Custom, node, noDetail)
 	if w.hasSubscriber(Custom) { // a hunt starts many impairments, and formatting one costs as much as several handlers
 		m := &Impairment{Type: kindOf(a).Impairs, Name: name}
 		w.notify(Event{Kind: Custom, Node: node, Text: a.String(), Impairment: m, Injected: new(a)})
@@ -44,7 +44,7 @@ func (w *World) startImpairment(node NodeID, a Action, name string) {
 
 // endImpairment records that the impairment that action a started was healed.
 func (w *World) endImpairment(node NodeID, a Action, name string) {
-	w.recordDigest(Custom, node, 0)
+	w.recordDigest(Custom, node, noDetail)
 	if w.hasSubscriber(Custom) {
 		m := &Impairment{Type: kindOf(a).Impairs, Name: name, Healed: true}
 		w.notify(Event{Kind: Custom, Node: node, Text: "heal " + name, Impairment: m, Injected: new(Action(Heal{name}))})

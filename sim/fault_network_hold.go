@@ -65,6 +65,9 @@ func (a Block) Validate(nodes int) error {
 	return validate(a, nodes)
 }
 
+// anyMessageType is the Type of a Hold or Block that catches messages of all types.
+const anyMessageType = ""
+
 // heldMessage is a message that a Hold has caught. It has no slot and no entry in the event queue.
 type heldMessage struct {
 	slot     slot
@@ -93,10 +96,10 @@ func (w *World) interceptor(s *slot) Condition {
 		default:
 			continue
 		}
-		if wanted != "" && messageType == "" {
+		if wanted != anyMessageType && messageType == "" {
 			messageType = w.typeOf(s)
 		}
-		if wanted == "" || wanted == messageType {
+		if wanted == anyMessageType || wanted == messageType {
 			return cond.action
 		}
 	}

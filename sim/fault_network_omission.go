@@ -63,11 +63,11 @@ func (w *World) omits(side uint64, s *slot) bool {
 		var p float64
 		switch a := cond.action.(type) {
 		case OmitSends:
-			if side == sending && a.Node == s.from && cond.to.matches(s.to) {
+			if side == sending && a.Node == s.from && cond.coversPeer(s.to) {
 				p = a.P
 			}
 		case OmitReceives:
-			if side == receiving && a.Node == s.to && cond.to.matches(s.from) {
+			if side == receiving && a.Node == s.to && cond.coversPeer(s.from) {
 				p = a.P
 			}
 		}
@@ -78,6 +78,9 @@ func (w *World) omits(side uint64, s *slot) bool {
 	}
 	return false
 }
+
+// coversPeer reports whether a node is among the Peers of an OmitSends or OmitReceives.
+func (cond *condition) coversPeer(id NodeID) bool { return cond.to.matches(id) }
 
 // messageFaultRand returns the random stream that decides whether a fault, identified by key, affects the message in s. Each
 // duplicate of a message gets its own stream.

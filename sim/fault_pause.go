@@ -49,9 +49,7 @@ func (w *World) scheduleBacklog(id NodeID) {
 			s.storeQueuedAt(k.time)
 		} else {
 			s.changeStage(slotMessage, slotBacklog)
-			if w.net.fifo != nil {
-				w.net.fifo.dueAfterWaiting[id]++
-			}
+			w.keepAheadOfNewArrivals(id)
 		}
 		w.pending.queue.push(k)
 	}

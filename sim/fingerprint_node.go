@@ -10,7 +10,7 @@ func (s Steering) Fingerprint(id NodeID) (print uint64, whole bool) {
 	w := s.w
 	n := &w.nodes[id]
 	h := fold(0, uint64(n.incarnation)<<8|uint64(n.status))
-	h = fold(h, n.rand.n)
+	h = fold(h, n.rand.n) // the position in the random stream
 	f := hasher{node: &nodeHash{w: w, id: id}, cache: w.strict.cachingHasher().cache}
 	h = fold(h, f.fingerprint(&n.proc))
 	if extras := w.extras[id]; extras != nil {
@@ -101,7 +101,8 @@ func (p *nodeHash) foldSpecial(f *hasher, h uint64, v reflect.Value) (uint64, bo
 // a copy of a dictated random stream.
 func (p *nodeHash) foldFields(f *hasher, h uint64, v reflect.Value) uint64 {
 	if v.Type() == reflect.TypeFor[Rand]() {
-		stream := Rand{n: v.Field(1).Uint()} // reflection cannot convert a private field to a Rand
+		const positionField = 1                          // Rand.n
+		stream := Rand{n: v.Field(positionField).Uint()} // reflection cannot convert a private field to a Rand
 		p.copiesRand = p.copiesRand || stream.underModelChecker()
 	}
 	for _, i := range f.cache.stateFields(v.Type()) {

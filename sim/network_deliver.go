@@ -109,7 +109,7 @@ func (w *World) inspectDelivery(i uint32, m *slot) {
 	v := m.message()
 	if w.cfg.Strict {
 		sum := w.pending.checksums[i]
-		w.totals.contentDigest.add(uint64(uint32(m.to)), sum.hash, uint64(w.now))
+		w.recordContent(m.to, sum.hash)
 		if w.isModified(sum) {
 			w.attributeErrorsTo(m.to)
 			panic(misuse{fmt.Sprintf("message %v (%T) was changed after it was sent: messages are immutable",

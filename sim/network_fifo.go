@@ -51,14 +51,14 @@ func (o *linkOrder) clone() *linkOrder {
 func (w *World) orderedBarrier(from, to NodeID, barrier Time) Time {
 	link := senderLink{from, to, w.nodes[from].incarnation}
 	earlier := w.net.fifo.unsent[link]
-	if barrier == 0 || barrier == afterProcessor {
+	if barrier == noBarrier || barrier == afterProcessor {
 		if earlier.count == 0 {
 			return barrier
 		}
 		barrier = earlier.barrier
 		// If the earlier messages waited for a full disk that has space again, they now leave after the last write.
 		if store := &w.extras[from].store; barrier == untilDiskHasSpace && !store.full {
-			barrier = max(store.lastDurableAt, w.now, 1) // 0 would mean no barrier
+			barrier = max(store.lastDurableAt, w.now, earliestBarrier)
 		}
 	}
 	w.net.fifo.unsent[link] = unsentMessages{earlier.count + 1, barrier}
@@ -80,6 +80,14 @@ func (o *linkOrder) delay(from, to NodeID, now Time, d time.Duration) time.Durat
 	d = max(d, o.lastArrival[link].Sub(now)+1)
 	o.lastArrival[link] = now.Add(d)
 	return d
+}
+
+// keepAheadOfNewArrivals counts a message that has waited at a node and is now due. On FIFO links, yieldsToBacklog then
+// makes the messages that arrive at this instant go after it.
+func (w *World) keepAheadOfNewArrivals(id NodeID) {
+	if w.net.fifo != nil {
+		w.net.fifo.dueAfterWaiting[id]++
+	}
 }
 
 // yieldsToBacklog keeps a link FIFO at the instant at which its receiver handles messages that have waited there. If the

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"math"
 	"time"
 )
 
@@ -193,7 +194,7 @@ func (w *World) scheduleCopies(i uint32, copies []Copy) {
 	}
 	slotUnused := true // the first surviving copy takes over slot i
 	for n, c := range copies {
-		if c.Delay < 0 || n > 255 {
+		if c.Delay < 0 || n > math.MaxUint8 {
 			panic(misuse{fmt.Sprintf("the network (%T) gave copy %d of %v a delay of %v, want 0 or more and at most 256 copies",
 				w.net.model, n, MessageName{m.from, m.to, uint64(m.number)}, c.Delay)})
 		}

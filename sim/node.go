@@ -66,6 +66,9 @@ func (w *World) extrasOf(id NodeID) *nodeExtras {
 // nodeRand implements Env.Rand.
 func (w *World) nodeRand(id NodeID) *Rand { return &w.nodes[id].rand }
 
+// hasNode reports whether a node exists. The conversions make a negative ID too large, so one comparison is enough.
+func (w *World) hasNode(id NodeID) bool { return uint32(id) < uint32(len(w.nodes)) }
+
 // peersOf implements Env.Peers. peerRing lists the nodes twice, so the peers of every node are a window of that one
 // slice. The window has no spare capacity, so an append by the caller cannot overwrite the ring.
 func (w *World) peersOf(id NodeID) []NodeID {

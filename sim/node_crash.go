@@ -15,7 +15,7 @@ func (w *World) crash(id NodeID) {
 	stopScript(n.proc)
 	n.proc = nil
 	n.wordReceiver = nil
-	n.spareTimer = 0
+	n.storeSpareTimerSlot(noSlot)
 	// The clock, the processor and any lasting faults belong to the machine, and survive. A pause and an armed crash end.
 	n.status &= statusOwnClock | statusImpaired | statusProcessor
 	w.totals.stats.Crashes++

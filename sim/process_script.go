@@ -177,6 +177,7 @@ func (s *script) stop() {
 	if s.cancel == nil {
 		return // it never started
 	}
-	s.over, s.line.Env = true, &Env{id: s.line.Env.id}
+	s.over = true
+	s.line.Env = &Env{id: s.line.Env.id} // an Env without a world is invalid
 	s.cancel()
 }

@@ -24,6 +24,9 @@ type job struct {
 // isTimer reports whether the job is an expired timer. Records are numbered from 1.
 func (j job) isTimer() bool { return j.timerSetID != 0 }
 
+// isCharge reports whether the job is the work of an Env.Charge, which has no message or timer.
+func (j job) isCharge() bool { return j.slot == noSlot }
+
 // withoutFirst removes the first job of a queue. A queue that becomes empty keeps its memory.
 func withoutFirst(queue []job) []job {
 	if len(queue) == 1 {
@@ -83,7 +86,7 @@ func (w *World) scheduleJobEnd(id NodeID) {
 	s := &w.pending.slots[i]
 	s.kind = slotJobDone
 	s.to = id
-	s.words.A = jobs.generation
+	s.storeJobGeneration(jobs.generation)
 	w.pending.queue.push(key{uint64(jobs.due), w.nextRank(i)})
 }
 
@@ -132,9 +135,7 @@ func (w *World) scheduleHandler(id NodeID) {
 		s.storeQueuedAt(k.time)
 	} else {
 		s.changeStage(slotMessage, slotWorkedOn)
-		if w.net.fifo != nil {
-			w.net.fifo.dueAfterWaiting[id]++
-		}
+		w.keepAheadOfNewArrivals(id)
 	}
 	w.pending.queue.push(k)
 	w.scheduleJobEnd(id)

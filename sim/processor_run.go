@@ -78,7 +78,8 @@ func (w *World) isWorking(id NodeID) bool {
 // enqueueMessage adds the arriving message in slot i to its receiver's queue, or drops the message if the queue is full.
 func (w *World) enqueueMessage(i uint32, s *slot) {
 	p := w.extras[s.to].processor
-	if p.capacity > 0 && p.usage.Queued >= p.capacity && s.from != s.to {
+	isFull := p.capacity > 0 && p.usage.Queued >= p.capacity
+	if isFull && s.from != s.to { // a message to the sender itself is never lost
 		p.usage.Dropped++
 		w.dropArriving(i, Overflow)
 		return
@@ -135,7 +136,7 @@ func (p *processor) slowed(d time.Duration) time.Duration {
 
 // costOf samples the cost of a job on a node that is not slow.
 func (w *World) costOf(id NodeID, j job) time.Duration {
-	if j.slot == noSlot { // a call of Env.Charge
+	if j.isCharge() {
 		return j.charge
 	}
 	p := w.extras[id].processor
@@ -204,7 +205,7 @@ func (w *World) finishOutgoing(id NodeID) {
 	p := w.extras[id].processor
 	j := p.outbox[0]
 	p.outbox = withoutFirst(p.outbox)
-	if j.slot == noSlot { // a call of Env.Charge
+	if j.isCharge() {
 		p.finish(j, Note, w.now)
 		w.note(id, Charged(j.charge))
 	} else {
@@ -274,7 +275,7 @@ func (w *World) crashProcessor(id NodeID) {
 		p.countWork(w.now)
 	}
 	for _, j := range p.outbox {
-		if j.slot != noSlot {
+		if !j.isCharge() {
 			w.totals.stats.Unsent++
 			w.freeSlot(j.slot)
 		}

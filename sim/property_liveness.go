@@ -114,7 +114,8 @@ func (p *propertyRun) blocked(v View, id NodeID) bool {
 // blocked. Otherwise it is violated, unless the run ended early or a node restarted too late to catch up.
 func (p *propertyRun) livenessResult(w *World) PropertyResult {
 	r := PropertyResult{Name: p.Name, Mode: p.Mode}
-	holds := p.decided || p.lastErr == ErrHoldsForNow && w.status.err == nil
+	holdsAtEnd := p.lastErr == ErrHoldsForNow && w.status.err == nil // a run that failed did not reach its end
+	holds := p.decided || holdsAtEnd
 	straggler := p.straggler(w)
 	switch {
 	case straggler != Nobody:

@@ -67,9 +67,10 @@ func newPropertyRun(p Property) propertyRun {
 // checkProperties evaluates, after a step, all properties whose outcome is still open. touched is the node that the step
 // affected, or Nobody if unknown.
 func (w *World) checkProperties(touched NodeID) {
+	nothingToCheck := len(w.checks.properties) == 0 && len(w.observers.stepObservers) == 0
 	// A step can go on after a violation, as when an action restarts a node whose Init violates an invariant. A later
 	// check must not replace that error (TestTheFirstViolationIsTheRuns).
-	if len(w.checks.properties) == 0 && len(w.observers.stepObservers) == 0 || w.status.err != nil {
+	if nothingToCheck || w.status.err != nil {
 		return
 	}
 	w.attributeErrorsTo(Nobody)
@@ -122,7 +123,7 @@ func (w *World) recordCheck(p *propertyRun, err error) (violated bool) {
 	p.lastErr = err
 	decides := err == nil // Sometimes and Eventually are decided once they hold
 	if p.Mode == Always {
-		decides = err != nil
+		decides = err != nil // an invariant is decided once it is violated, or its check gives up
 	}
 	if !decides {
 		return false
@@ -165,16 +166,18 @@ func (w *World) versionChanged(touched NodeID) bool {
 	if touched == Nobody || w.nodes[touched].status&statusUp == 0 {
 		return true
 	}
-	n, v := &w.nodes[touched], &w.checks.versions[touched]
-	started := v.incarnation != n.incarnation+1 // the process is new since the last check
-	if started || n.wrapped {                   // a wrapper may have replaced its inner process
+	n := &w.nodes[touched]
+	v := &w.checks.versions[touched]
+	starts := n.incarnation + 1        // counted from 1, so that the zero version matches no process
+	started := v.incarnation != starts // the process is new since the last check
+	if started || n.wrapped {          // a wrapper may have replaced its inner process
 		p := View{w}.Process(touched)
 		if p == nil {
 			return true
 		}
 		v.process, _ = p.(Versioned)
 		_, v.isLayered = p.(Layered)
-		v.incarnation = n.incarnation + 1
+		v.incarnation = starts
 	}
 	if v.isLayered { // no version stands for both layers
 		return true

@@ -213,8 +213,10 @@ func (h *radixHeap) popOutOfOrder() {
 // clone returns an independent copy, without free chunks. The caller must set prefetch, which refers to a world.
 func (h *radixHeap) clone() *radixHeap {
 	c := *h
-	c.free, c.prefetch = nil, nil
-	c.inOrder, c.outOfOrder = append([]key(nil), h.inOrder...), append([]key(nil), h.outOfOrder...)
+	c.free = nil
+	c.prefetch = nil
+	c.inOrder = append([]key(nil), h.inOrder...)
+	c.outOfOrder = append([]key(nil), h.outOfOrder...)
 	for b, first := range h.buckets {
 		c.buckets[b] = nil
 		tail := &c.buckets[b]

@@ -62,6 +62,30 @@ func (s *slot) changeStage(from, to slotKind) { s.kind += to - from }
 // isTimer reports whether the slot holds a timer, even one that will never fire.
 func (s *slot) isTimer() bool { return s.kind == slotTimer || s.kind == slotDeadTimer }
 
+// senderIncarnation returns the incarnation in which the sender of an unsent message called Env.Send.
+func (s *slot) senderIncarnation() uint32 { return s.number }
+
+// storeSenderIncarnation sets what senderIncarnation returns. An unsent message has no number yet, so that field is free.
+func (s *slot) storeSenderIncarnation(incarnation uint32) { s.number = incarnation }
+
+// writeNumber returns the number of the write that a slotWriteDone completes.
+func (s *slot) writeNumber() uint64 { return s.words.A }
+
+// storeWriteNumber sets what writeNumber returns.
+func (s *slot) storeWriteNumber(number uint64) { s.words.A = number }
+
+// jobGeneration returns the jobQueue.generation at which a slotJobDone was scheduled.
+func (s *slot) jobGeneration() uint64 { return s.words.A }
+
+// storeJobGeneration sets what jobGeneration returns.
+func (s *slot) storeJobGeneration(generation uint64) { s.words.A = generation }
+
+// nextFree returns the slot that follows a free slot in the free list, or noSlot.
+func (s *slot) nextFree() uint32 { return uint32(s.causeID) }
+
+// storeNextFree sets what nextFree returns.
+func (s *slot) storeNextFree(i uint32) { s.causeID = uint64(i) }
+
 // alter replaces the message in a slot. The new message stays unboxed only if both it and the old one are Words.
 func (s *slot) alter(m Message) {
 	if words, ok := m.(Words); ok && s.kind == slotWords {
@@ -114,7 +138,7 @@ func (w *World) allocSlot() uint32 {
 		return i
 	}
 	if i := w.pending.free; i != noSlot {
-		w.pending.free = uint32(w.pending.slots[i].causeID)
+		w.pending.free = w.pending.slots[i].nextFree()
 		return i
 	}
 	n := len(w.pending.slots)
@@ -142,7 +166,7 @@ func (w *World) allocSlot() uint32 {
 // unallocSlot frees a slot that allocSlot returned and that was never queued. If that was the lazily popped slot, the tree
 // still has the entry of its previous event. The slot then becomes the lazily popped one again, or loses that entry.
 func (w *World) unallocSlot(i uint32) {
-	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != noKey {
+	if w.hasLeftoverEntry(i) {
 		if w.pending.lazilyPopped == noSlot {
 			w.pending.slots[i].value = nil
 			w.pending.lazilyPopped = i
@@ -156,16 +180,22 @@ func (w *World) unallocSlot(i uint32) {
 // keepOutOfQueue must be called for a slot from allocSlot whose event waits outside the event queue. A reused slot still
 // has the entry of its previous event, which would execute the new event at once (TestProcessorsUnderRandomFaults).
 func (w *World) keepOutOfQueue(i uint32) {
-	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != noKey {
+	if w.hasLeftoverEntry(i) {
 		w.pending.queue.tree.remove(i)
 	}
+}
+
+// hasLeftoverEntry reports whether a slot from allocSlot still has the queue entry of its previous event, which was
+// popped lazily. Only a tournament tree pops lazily.
+func (w *World) hasLeftoverEntry(i uint32) bool {
+	return w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != noKey
 }
 
 // freeSlot puts a slot on the free list.
 func (w *World) freeSlot(i uint32) {
 	s := &w.pending.slots[i]
 	s.value = nil
-	s.causeID = uint64(w.pending.free)
+	s.storeNextFree(w.pending.free)
 	w.pending.free = i
 }
 

@@ -49,7 +49,8 @@ func (w *World) Run() *Result {
 // if the run ends earlier or if t is Never-1.
 func (w *World) RunUntil(t Time) error {
 	if w.status.canContinue() && t >= w.now {
-		w.loop(t, ^uint64(0))
+		const noEventLimit = ^uint64(0)
+		w.loop(t, noEventLimit)
 	}
 	if w.status.err != nil {
 		return w.status.err
@@ -93,8 +94,9 @@ func (w *World) Act(a Action) error {
 
 // Inject sends m through the network as if node from had sent it. Words are sent unboxed.
 func (w *World) Inject(from, to NodeID, m Message) error {
-	if n := NodeID(len(w.nodes)); m == nil || uint32(from) >= uint32(n) || uint32(to) >= uint32(n) {
-		return fmt.Errorf("sim: Inject of %v from %v to %v, want a message between n0 and n%d", m, from, to, n-1)
+	if m == nil || !w.hasNode(from) || !w.hasNode(to) {
+		last := NodeID(len(w.nodes)) - 1
+		return fmt.Errorf("sim: Inject of %v from %v to %v, want a message between n0 and n%d", m, from, to, last)
 	}
 	return w.betweenEvents(from, func() {
 		env := &Env{w: w, id: from}
@@ -174,7 +176,10 @@ func (w *World) enterLoop() {
 }
 
 // attributeErrorsTo sets the node to which an error outside a handler is attributed.
-func (w *World) attributeErrorsTo(id NodeID) { w.step.env.id, w.step.strictEnv = id, nil }
+func (w *World) attributeErrorsTo(id NodeID) {
+	w.step.env.id = id
+	w.step.strictEnv = nil
+}
 
 // leaveLoop undoes enterLoop, and turns a panic into the run's error. It must be deferred directly, since it calls
 // recover.

@@ -47,7 +47,7 @@ func (w *World) beginHandler(id NodeID) *Env {
 // reset prepares the Env for a handler of the given node.
 func (e *Env) reset(id NodeID) {
 	e.id = id
-	e.barrier = 0
+	e.barrier = noBarrier
 	e.now = 0
 }
 

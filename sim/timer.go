@@ -17,6 +17,12 @@ const generationBits = 40 // the bits of a Timer, above the slot, that hold the 
 // no room for another field, so the number's 40 bits are spread over the fields copy and number.
 func (s *slot) generation() uint64 { return uint64(s.copy)<<32 | uint64(s.number) }
 
+// storeGeneration sets what generation returns, to the low 40 bits of n.
+func (s *slot) storeGeneration(n uint64) {
+	s.number = uint32(n)
+	s.copy = uint8(n >> 32)
+}
+
 // deadline returns the key at which the timer in s must fire.
 func (s *slot) deadline() key { return key{s.words.A, s.words.B} }
 
@@ -35,6 +41,16 @@ func (s *slot) storeQueuedAt(t uint64) { s.words.C = t }
 
 // setterIncarnation returns the incarnation in which the node set the timer in s.
 func (s *slot) setterIncarnation() uint32 { return uint32(s.from) }
+
+// storeSetterIncarnation sets what setterIncarnation returns.
+func (s *slot) storeSetterIncarnation(incarnation uint32) { s.from = NodeID(incarnation) }
+
+// spareTimerSlot returns the slot of a canceled timer that is still queued and that the node's next timer can reuse, or
+// noSlot. The field holds the slot plus one, so that its zero value means noSlot.
+func (n *node) spareTimerSlot() uint32 { return n.spareTimer - 1 }
+
+// storeSpareTimerSlot sets what spareTimerSlot returns.
+func (n *node) storeSpareTimerSlot(i uint32) { n.spareTimer = i + 1 }
 
 // moveToJobQueue marks the timer in s as waiting in its node's job queue. The job counts as one of the timer's queueRefs.
 func (s *slot) moveToJobQueue() {
@@ -69,22 +85,21 @@ func (w *World) setTimer(id NodeID, d time.Duration, tag any) Timer {
 	}
 	// Reuse the node's canceled timer, as if that timer were postponed. This works only if its queue entry is not later
 	// than the new deadline; otherwise the new timer would fire late (TestResetEqualsCancelAndAfter).
-	i := n.spareTimer - 1
-	needsSlot := n.spareTimer == 0 || w.pending.slots[i].queuedAt() > uint64(due)
+	i := n.spareTimerSlot()
+	needsSlot := i == noSlot || w.pending.slots[i].queuedAt() > uint64(due)
 	if needsSlot {
 		i = w.allocSlot()
 	} else {
-		n.spareTimer = 0
+		n.storeSpareTimerSlot(noSlot)
 	}
 	w.pending.timersSet++
 	n.latestTimerSlot = uint16(i)
 	s := &w.pending.slots[i]
 	s.kind = slotTimer
 	s.to = id
-	s.from = NodeID(n.incarnation) // see setterIncarnation
+	s.storeSetterIncarnation(n.incarnation)
 	s.value = tag
-	s.number = uint32(w.pending.timersSet) // see generation
-	s.copy = uint8(w.pending.timersSet >> 32)
+	s.storeGeneration(w.pending.timersSet)
 	if fastPath { // the rest of armTimer, inlined
 		w.totals.lastEventID++
 		s.storeDeadline(key{uint64(due), w.nextRank(i)})
@@ -107,7 +122,9 @@ func (w *World) setDeadline(i uint32, s *slot, due Time) (rank uint64) {
 	rank = w.nextRank(i)
 	if w.cfg.Shuffle {
 		const isTimer = 1 << 63 // keeps timers apart from messages, which use the same family of random streams
-		rank = w.shuffledRank(isTimer|uint64(uint32(s.to)), mix(uint64(due))+s.generation(), i)
+		owner := isTimer | uint64(uint32(s.to))
+		timerAndDue := mix(uint64(due)) + s.generation()
+		rank = w.shuffledRank(owner, timerAndDue, i)
 	}
 	s.storeDeadline(key{uint64(due), rank})
 	return rank
@@ -134,7 +151,8 @@ func (w *World) pendingTimer(id NodeID, t Timer) *slot {
 	// Slots are reused. Without the generation, an old Timer would name the slot's new timer
 	// (TestStaleTimersAreNoTimers). Without the incarnation, a timer from before a crash would count as pending
 	// (TestACrashEndsTimersAndTheirNames).
-	if s.kind != slotTimer || s.generation() != uint64(t)>>slotBits || s.to != id || uint32(s.from) != w.nodes[id].incarnation {
+	generation := uint64(t) >> slotBits
+	if s.kind != slotTimer || s.generation() != generation || s.to != id || s.setterIncarnation() != w.nodes[id].incarnation {
 		return nil
 	}
 	return s
@@ -198,8 +216,8 @@ func (w *World) cancelTimer(id NodeID, t Timer) bool {
 	switch n := &w.nodes[id]; {
 	case s.queuedAt() == inJobQueue:
 		w.releaseTimerRef(i, s)
-	case n.spareTimer == 0: // the node's next timer can reuse the slot and its queue entry
-		n.spareTimer = i + 1
+	case n.spareTimerSlot() == noSlot: // the node's next timer can reuse the slot and its queue entry
+		n.storeSpareTimerSlot(i)
 	case w.pending.queue.radix == nil: // a radix heap cannot remove the entry, and leaves it to discardStale
 		w.pending.queue.tree.remove(i)
 		w.freeSlot(i)
@@ -241,8 +259,8 @@ func (w *World) discardStale(k key, s *slot) bool {
 	default: // something else still refers to the slot
 		w.replaceFront(i, noKey)
 	}
-	if !live && n.spareTimer == i+1 { // setTimer relies on the queue entry of a spare timer
-		n.spareTimer = 0
+	if !live && n.spareTimerSlot() == i { // setTimer relies on the queue entry of a spare timer
+		n.storeSpareTimerSlot(noSlot)
 	}
 	return true
 }
@@ -265,7 +283,8 @@ func (w *World) replaceFront(i uint32, by key) {
 // readyTimerID, and does not queue again.
 func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
 	jobs := &w.extras[s.to].jobs
-	if n.hasProcessor() && jobs.readyTimerID != s.causeID {
+	workedOn := jobs.readyTimerID == s.causeID // the timer has been through the job queue, and must not queue again
+	if n.hasProcessor() && !workedOn {
 		w.enqueueTimer(i, s)
 		return false
 	}
@@ -274,7 +293,7 @@ func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
 		w.addToBacklog(i, s.to)
 		return false
 	}
-	if jobs.handlerTime > 0 && jobs.readyTimerID != s.causeID {
+	if isSlow := jobs.handlerTime > 0; isSlow && !workedOn {
 		w.enqueueTimer(i, s)
 		return false
 	}
@@ -285,11 +304,13 @@ func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
 func (w *World) fireTimer(i uint32, s *slot) {
 	id := s.to
 	n := &w.nodes[id]
-	if n.status&(statusPaused|statusImpaired|statusProcessor) != 0 && !w.admitTimer(i, s, n) {
+	mayHaveToWait := n.status&(statusPaused|statusImpaired|statusProcessor) != 0
+	if mayHaveToWait && !w.admitTimer(i, s, n) {
 		return
 	}
 	s.queueRefs--
-	tag, timerSetID := s.value, s.causeID
+	tag := s.value
+	timerSetID := s.causeID
 	s.kind = slotDeadTimer
 	if s.queueRefs == 0 {
 		w.popEvent(i)
@@ -300,7 +321,8 @@ func (w *World) fireTimer(i uint32, s *slot) {
 	w.totals.handlers++
 	w.totals.stats.Timeouts++
 	w.totals.lastEventID++
-	w.totals.digest.add(uint64(w.now), uint64(Timeout)<<56|uint64(uint32(id)), timerSetID)
+	kindAndNode := uint64(Timeout)<<56 | uint64(uint32(id))
+	w.totals.digest.add(uint64(w.now), kindAndNode, timerSetID) // recordDigest, inlined
 	if w.hasSubscriber(Timeout) {
 		w.notify(Event{Kind: Timeout, Node: id, Link: timerSetID, Value: tag})
 	}

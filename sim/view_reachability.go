@@ -87,15 +87,16 @@ func (v View) Accessible(server NodeID, servers int) bool {
 func (cond *condition) dropsAll(from, to NodeID) bool {
 	switch a := cond.action.(type) {
 	case OmitSends:
-		return a.Node == from && cond.to.matches(to) && cond.alwaysFires(a.P)
+		return a.Node == from && cond.coversPeer(to) && cond.alwaysFires(a.P)
 	case OmitReceives:
-		return a.Node == to && cond.to.matches(from) && cond.alwaysFires(a.P)
+		return a.Node == to && cond.coversPeer(from) && cond.alwaysFires(a.P)
 	case Disturb:
 		return cond.alwaysFires(a.Loss) && cond.coversLink(from, to, a.OneWay)
 	case Hold:
-		return a.Type == "" && a.For == 0 && cond.coversLink(from, to, a.OneWay)
+		untilHealed := a.For == 0
+		return a.Type == anyMessageType && untilHealed && cond.coversLink(from, to, a.OneWay)
 	case Block:
-		return a.Type == "" && cond.coversLink(from, to, a.OneWay)
+		return a.Type == anyMessageType && cond.coversLink(from, to, a.OneWay)
 	}
 	return false
 }
@@ -144,11 +145,11 @@ func (cond *condition) degradation() string {
 		}
 		return unlessAlways(a.Loss, partialLoss)
 	case Hold:
-		if a.Type != "" || a.For > 0 {
+		if a.Type != anyMessageType || a.For > 0 {
 			return "delayed messages"
 		}
 	case Block:
-		if a.Type != "" {
+		if a.Type != anyMessageType {
 			return partialLoss
 		}
 	case FailRequests:

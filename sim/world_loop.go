@@ -77,21 +77,21 @@ func (w *World) execute(i uint32, s *slot) {
 	case slotTimer:
 		w.fireTimer(i, s)
 	case slotFault:
-		fault := int(s.number)
+		faultIndex := int(s.number)
 		w.popEvent(i)
-		w.applyFault(fault)
+		w.applyFault(faultIndex)
 	case slotAction:
 		action := s.value.(Action)
 		w.popEvent(i)
 		w.apply(action)
 	case slotWriteDone:
-		node, write := s.to, s.words.A
+		node, write := s.to, s.writeNumber()
 		w.popEvent(i)
 		w.completeWrite(node, write)
 	case slotUnsent, slotUnsentWords:
 		w.sendAfterWrite(i)
 	case slotJobDone:
-		node, generation := s.to, s.words.A
+		node, generation := s.to, s.jobGeneration()
 		w.popEvent(i)
 		w.finishJob(node, generation)
 	}
