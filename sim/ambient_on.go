@@ -48,25 +48,29 @@ type sharedGenerators [4]struct {
 	rand      Rand
 }
 
-// attach connects the calling goroutine to the world, until detach.
+// attach makes the patched runtime ask this world for map order, random numbers and the time on the calling goroutine,
+// until detach. It also starts a new record of what handlers take from the standard library; see blindSpots.
 func (a *ambient) attach(w *World) {
 	a.w = w
 	a.ranged = false
 	a.selected = false
 	a.drew = false
-	a.outer = runtime.SimSwap(runtime.SimContext{})
+	a.outer = runtime.SimSwap(runtime.SimContext{}) // detach restores this context
+	// Install this world, in the state for code between handlers.
 	a.leaveHandler()
 }
 
 func (a *ambient) detach() { runtime.SimSwap(a.outer) }
 
-// enterHandler starts a handler, or Config.New. A node's New and Init count as one handler.
+// enterHandler makes the standard library serve the given node, for a handler or Config.New. The order of the handler's
+// maps depends on the node's random stream and the time. A node's New and Init count as one handler, so a second call
+// for the same node does nothing.
 func (a *ambient) enterHandler(id NodeID) {
 	if a.node == id {
 		return
 	}
 	a.node = id
-	a.used = 0
+	a.used = 0 // forget the ranges over maps that the last handler counted
 	r := &a.w.nodes[id].rand
 	a.orderKey = mix(r.key + uint64(a.w.now))
 	if r.underModelChecker() { // a model checker needs a handler to depend on nothing but its state
@@ -75,11 +79,11 @@ func (a *ambient) enterHandler(id NodeID) {
 	runtime.SimSwap(runtime.SimContext{World: a, MapSeed: a.orderKey, InHandler: true, Clock: a.clock()})
 }
 
-// clock identifies the running node's monotonic clock. Each incarnation has its own, so a time that was persisted before
-// a restart counts as encoded, like one from another node.
+// clock returns the number, from 1, by which the patched runtime identifies the running node's monotonic clock, or 0 for
+// none. Each incarnation has its own number, so a time.Time from before a restart is treated like one from another node.
 func (a *ambient) clock() uint16 {
 	n := &a.w.nodes[a.node]
-	if n.rand.underModelChecker() { // the untimed search copies and renames states, so a time must not refer to its node
+	if n.rand.underModelChecker() { // a model checker copies and renames states, so a time must not refer to its node
 		return 0
 	}
 	number := uint64(a.node) + uint64(n.incarnation)*uint64(len(a.w.nodes))
@@ -143,15 +147,16 @@ func (a *ambient) Now() (wall, monotonic int64) {
 	if a.node == Nobody {
 		return int64(v.Now()), int64(v.Now())
 	}
-	v.w.checks.wallRead = true
+	v.w.checks.wallRead = true // for World.WallRead
 	return int64(v.Wall(a.node)) + a.clockOffset(), int64(v.Local(a.node))
 }
 
-// clockOffset returns some nanoseconds, which differ among the nodes. Libraries take seeds and identifiers from the clock,
-// and rightly assume that two machines do not start in the same nanosecond.
+// clockOffset returns the nanoseconds that time.Now adds to the running node's wall clock. The offset modulo the number
+// of nodes is the node's ID, so no two nodes have the same. Libraries take seeds and identifiers from the clock, and
+// rightly assume that two machines do not start in the same nanosecond.
 func (a *ambient) clockOffset() int64 {
-	const limit = 1000
-	if a.w.nodes[a.node].rand.underModelChecker() {
+	const limit = 1000                              // offsets stay below a microsecond, unless there are more nodes than this
+	if a.w.nodes[a.node].rand.underModelChecker() { // a handler must then not depend on the seed
 		return int64(a.node)
 	}
 	nodes := len(a.w.nodes)
@@ -173,8 +178,9 @@ func (a *ambient) Order(mapType uintptr, size int) uint64 {
 	}
 	n := &a.w.nodes[a.node]
 	n.runtimeState.choseOrder = true
+	// orderKey depends on the time. Count a reading of the clock, which tells the timed model checker so.
 	if !n.rand.underModelChecker() {
-		View{a.w}.Local(a.node) // tells the timed search that orderKey depends on the time
+		View{a.w}.Local(a.node)
 	}
 	const large = 16 // a map that grows in a loop must not use up the counts
 	c := a.counter(mapType, min(size, large))
@@ -197,7 +203,8 @@ func (a *ambient) counter(mapType uintptr, size int) *orderCount {
 	return &a.orders[a.used-1]
 }
 
-// blindSpots returns the value of Handled.BlindSpots.
+// blindSpots describes the choices that handlers have made through the standard library since attach. A model checker
+// cannot vary these choices, and reports them as Handled.BlindSpots.
 func (a *ambient) blindSpots() []string {
 	var all []string
 	if a.ranged {

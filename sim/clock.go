@@ -74,9 +74,10 @@ func (w *World) local(id NodeID) Local {
 	return w.extras[id].clock.Read(w.now)
 }
 
-// wall returns the reading of a node's wall clock.
+// wall returns the reading of a node's wall clock, including its steps so far. A clock without a wall time of its own
+// shows its monotonic time, and a node without a clock shows true time.
 func (w *World) wall(id NodeID) Local {
-	if !w.anyExtras {
+	if !w.anyExtras { // a fast path, which avoids loading the entry of the node
 		return Local(w.now)
 	}
 	extras := w.extras[id]

@@ -2,9 +2,10 @@ package sim
 
 import "fmt"
 
-// awaitWrites implements Env.Barrier. Writes complete in order, so it is enough to wait for the latest.
+// awaitWrites implements Env.Barrier: it makes the handler's later messages wait for all of the node's writes in flight.
+// Writes complete in order, so it is enough to wait for the latest.
 func (w *World) awaitWrites(e *Env) {
-	if w.observers.onBarrier != nil {
+	if w.observers.onBarrier != nil { // a model checker records each call
 		w.observers.onBarrier()
 	}
 	extras := w.extras[e.id]
@@ -16,7 +17,7 @@ func (w *World) awaitWrites(e *Env) {
 		e.barrier = untilDiskHasSpace
 		return
 	}
-	// Under Steering, a write may still be in flight after its due time.
+	// A model checker (see Steering) may keep a write in flight after its due time, so lastDurableAt can be in the past.
 	e.barrier = max(store.lastDurableAt, w.now, earliestBarrier)
 }
 
@@ -31,7 +32,8 @@ func (w *World) delaySend(i uint32, from, to NodeID, until Time) {
 	w.pending.queue.push(key{uint64(until), w.nextRank(i)})
 }
 
-// markUnsent marks the message in slot i as waiting at its sender.
+// markUnsent marks the message in slot i as waiting at its sender, for a write or a processor. In strict mode it also
+// stores a checksum, so that checkUnsent can detect a change during the wait.
 func (w *World) markUnsent(i uint32, from, to NodeID) {
 	s := &w.pending.slots[i]
 	s.changeStage(slotMessage, slotUnsent)
@@ -52,7 +54,8 @@ func (w *World) checkUnsent(i uint32) {
 	}
 }
 
-// sendAfterWrite sends the message in slot i, which was waiting for a write, unless its sender has crashed since.
+// sendAfterWrite handles the event of delaySend: the write that the message in slot i was waiting for is due. Unless its
+// sender has crashed since, the message goes on to the sender's processor, if there is one, or to the network.
 func (w *World) sendAfterWrite(i uint32) {
 	m := w.pending.slots[i]
 	w.checkUnsent(i)
@@ -67,6 +70,7 @@ func (w *World) sendAfterWrite(i uint32) {
 	if w.net.fifo != nil {
 		w.net.fifo.leftDisk(senderLink{m.from, m.to, n.incarnation})
 	}
+	// popEvent has given up the slot, so the message needs one again.
 	i = w.allocSlot()
 	m.changeStage(slotUnsent, slotMessage)
 	w.pending.slots[i] = m
@@ -84,7 +88,7 @@ type lateSend struct {
 }
 
 // transmitLate transmits the message in slot i, which has waited for a write or a processor. It first notes when the
-// process sent the message, for rehearsal.Called.
+// process called Env.Send, which failure summaries ask through rehearsal.Called.
 func (w *World) transmitLate(i uint32, from, to NodeID) {
 	w.step.lastLateSend = lateSend{sendID: w.totals.lastEventID + 1, calledAfterID: w.pending.slots[i].causeID}
 	w.transmit(i, from, to)

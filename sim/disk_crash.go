@@ -1,6 +1,7 @@
 package sim
 
-// settleWrites resolves the writes in flight during a crash, and discards the writes that were only cached.
+// settleWrites decides what a crash leaves on a node's disk. Each write in flight is kept, torn or lost. A write that a
+// faulty disk had acknowledged, but only cached, is torn or lost. Messages that waited for a full disk are discarded.
 func (w *World) settleWrites(id NodeID) {
 	store := &w.extras[id].store
 	inFlight, cached := store.inFlight, store.onlyCached
@@ -27,14 +28,15 @@ func (w *World) settleWrites(id NodeID) {
 			w.recordEvent(Event{Kind: Durable, Node: id, Text: wr.key, Value: wr.value, Link: wr.persistID})
 		case WriteTorn:
 			w.applyTorn(id, &wr)
-			fallthrough
+			fallthrough // a torn write is reported as lost, with its fate
 		default:
 			w.recordEvent(Event{Kind: WriteLost, Node: id, Text: wr.key, Value: wr.value, Link: wr.persistID, Fate: fate})
 		}
 	}
 }
 
-// fateOf returns what a crash does to a write in flight.
+// fateOf returns what a crash does to a write in flight. An active TearWrites fault decides first, and otherwise the
+// disk model does.
 func (w *World) fateOf(id NodeID, wr *write) WriteFate {
 	switch {
 	case wr.blocked || w.disk == nil: // the disk was full, so the write never began, or there is no model to ask
@@ -55,12 +57,12 @@ func (w *World) fateRand(id NodeID, wr *write) Rand {
 	return NewRand(latency.key, forFate)
 }
 
-// applyTorn leaves part of a write on the disk.
+// applyTorn replaces the value under a write's key with a Torn, which holds a random part of the new value.
 func (w *World) applyTorn(id NodeID, wr *write) {
 	r := w.fateRand(id, wr)
 	wasInFlight := !wr.torn // otherwise TearWrites had already marked it, when the disk acknowledged it
 	if wasInFlight && w.disk != nil {
-		w.disk.Fate(id, wr.key, wr.value, &r) // skip the draws that decided the write's fate
+		w.disk.Fate(id, wr.key, wr.value, &r) // skip the model's draws, so that the tear is independent of them
 	}
 	torn := Torn{Have: tear(wr.value, &r)}
 	w.extras[id].store.data.put(wr.key, torn, w.checksum(torn))

@@ -77,7 +77,7 @@ func (s *table) setChecksum(at int, sum checksum) {
 	s.checksums[at] = sum
 }
 
-// put sets the value under a key; nil removes the key.
+// put sets the value under a key, with its checksum for strict mode. A nil value removes the key.
 func (s *table) put(key string, value any, sum checksum) {
 	hash := hashKey(key)
 	switch at, cell := s.find(key, hash); {
@@ -96,9 +96,11 @@ func (s *table) put(key string, value any, sum checksum) {
 	}
 }
 
-// find returns the index of a key in items. If the key is absent, it returns -1 and the free index cell for the key.
+// find returns the index of a key in items, and its cell in the hash index. If the key is absent, it returns -1 and the
+// free cell for the key. A cell holds the high bits of the hash, and 1 + the index of the item in its low bits; 0 means
+// free.
 func (s *table) find(key string, hash uint32) (at int, cell uint32) {
-	if len(s.index) == 0 { // the table is empty, or Stage.Place has made it without an index
+	if len(s.index) == 0 { // the table is empty, or a model checker's Stage.Place has made it without an index
 		return slices.IndexFunc(s.items, func(x Stored) bool { return x.Key == key }), 0
 	}
 	mask := uint32(len(s.index) - 1) // masks the low bits, since the length is a power of two
@@ -131,7 +133,7 @@ func (s *table) rebuild() {
 	if logLikeCapacity <= capacity && capacity < minLogCapacity {
 		capacity = minLogCapacity
 	}
-	*s = table{items: make([]Stored, 0, capacity), index: make([]uint32, 2*capacity)}
+	*s = table{items: make([]Stored, 0, capacity), index: make([]uint32, 2*capacity)} // the index stays at most half full
 	for at, x := range old.items {
 		s.put(x.Key, x.Value, old.checksumAt(at))
 	}

@@ -54,6 +54,7 @@ func (w *World) persist(e *Env, under string, value any) {
 		w.notify(Event{Kind: Persist, Node: e.id, Text: under, Value: value})
 	}
 	wr := write{number: store.issued, persistID: w.totals.lastEventID, key: under, value: value, checksum: sum, blocked: store.full}
+	// The write cannot begin. setDiskFull schedules its completion when the disk has space again.
 	if store.full {
 		store.inFlight = append(store.inFlight, wr)
 		store.stalled = append(store.stalled, stalled{writeNumber: store.issued})
@@ -85,7 +86,7 @@ func (w *World) durableAt(id NodeID, wr *write) Time {
 	if d < 0 {
 		panic(misuse{fmt.Sprintf("the disk (%T) gave a write of %v a latency of %v, want 0 or more", w.disk, id, d)})
 	}
-	if store.slowFactor > 1 && d > 0 {
+	if store.slowFactor > 1 && d > 0 { // scaled would turn a latency of 0 into 1 ns
 		d = scaled(d, store.slowFactor)
 	}
 	if disk, ok := w.disk.(SyncingDisk); ok && disk.Syncs() != SyncParallel {
@@ -96,11 +97,12 @@ func (w *World) durableAt(id NodeID, wr *write) Time {
 	return max(w.now.Add(d), store.lastDurableAt)
 }
 
-// queueSync returns when a write becomes durable on a disk that does one sync at a time. The write joins the last sync
-// in the queue if it can, and otherwise adds one that takes d.
+// queueSync returns when a write becomes durable on a disk that does one sync at a time. The write joins the last queued
+// sync if the same handler asked for that sync or, with group commit, if that sync has not begun. Otherwise it adds a
+// sync that takes d.
 func (w *World) queueSync(store *storage, mode SyncMode, d time.Duration) Time {
 	busy := store.lastDurableAt > w.now
-	sameHandler := store.syncHandler == w.totals.handlers
+	sameHandler := store.syncHandler == w.totals.handlers // the count of handlers identifies the running one
 	notBegun := store.syncStart > w.now
 	if busy && (sameHandler || mode == SyncGroup && notBegun) {
 		return store.lastDurableAt
@@ -121,7 +123,8 @@ func (w *World) scheduleCompletion(id NodeID, number uint64, done Time) {
 	w.pending.queue.push(key{uint64(done), w.nextRank(i)})
 }
 
-// commitWrite completes a write, which becomes durable unless a disk fault loses or tears it.
+// commitWrite completes a write. The value becomes durable, unless LoseWrites or TearWrites makes the disk only cache
+// it. The Durable event is recorded in both cases, because such a disk acknowledges the write all the same.
 func (w *World) commitWrite(id NodeID, wr *write) {
 	store := &w.extras[id].store
 	onlyCached := len(w.faults.conditions) > 0 && w.fakesWrite(id, wr)

@@ -107,8 +107,8 @@ func (e *Env) Rand() *Rand { return e.world().nodeRand(e.id) }
 // The same holds for a message that waits for the node's [Processor].
 func (e *Env) Send(to NodeID, m Message) {
 	w := e.w
-	// The slow path handles a nil message, an invalid Env, an armed crash, a message that must wait, FIFO links and an
-	// unknown receiver.
+	// The slow path handles a nil message, an Env whose handler has returned, a handler that CrashDuring will interrupt, a
+	// message that must wait for a write or a processor, FIFO links and an unknown receiver.
 	if m == nil || w == nil || w.step.crashPlanned || e.barrier != noBarrier || w.net.fifo != nil || !w.hasNode(to) {
 		e.sendSlowly(to, m, Words{})
 		return
@@ -130,10 +130,13 @@ func (e *Env) Send(to NodeID, m Message) {
 // add a call for every message.
 func (e *Env) SendWords(to NodeID, m Words) {
 	w := e.w
+	// The slow path handles an Env whose handler has returned, a handler that CrashDuring will interrupt, a message that
+	// must wait for a write or a processor, FIFO links and an unknown receiver.
 	if w == nil || w.step.crashPlanned || e.barrier != noBarrier || w.net.fifo != nil || !w.hasNode(to) {
 		e.sendSlowly(to, messageInWords{}, m)
 		return
 	}
+	// Reuse the slot of the event that is being handled, if it is still free.
 	i := w.pending.lazilyPopped
 	if i == noSlot {
 		i = w.allocSlot()
@@ -148,7 +151,8 @@ func (e *Env) SendWords(to NodeID, m Words) {
 // messageInWords, passed to sendSlowly as the message, says that the real message is the Words argument.
 type messageInWords struct{}
 
-// sendSlowly is the slow path of Send. It handles invalid arguments, an armed crash, and waiting for a write or a processor.
+// sendSlowly is the slow path of Send and SendWords. It rejects invalid arguments, and counts the send toward a planned
+// CrashDuring. The message then leaves at once, or waits for a processor or a write, as the barrier says.
 func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
 	w := e.effect()
 	switch {
@@ -168,7 +172,8 @@ func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
 		s.kind = slotMessage
 		s.value = m
 	}
-	s.causeID = w.totals.lastEventID // see lateSend
+	// If the message has to wait, this tells transmitLate at which point the process sent it.
+	s.causeID = w.totals.lastEventID
 	barrier := e.barrier
 	if w.net.fifo != nil {
 		barrier = w.orderedBarrier(e.id, to, barrier)
@@ -186,6 +191,7 @@ func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
 // BroadcastToServers sends m to all other servers, in the order of Peers. It sends nothing to clients.
 func (e *Env) BroadcastToServers(m Message) {
 	servers := NodeID(e.Servers())
+	// The order is a ring: first the servers after this node, and then those before it.
 	for id := e.id + 1; id < servers; id++ {
 		e.Send(id, m)
 	}
@@ -265,7 +271,7 @@ func (e *Env) Note(v any) {
 func (e *Env) Notef(format string, args ...any) {
 	if w := e.effect(); w != nil {
 		if !w.hasSubscriber(Note) && !w.cfg.Strict {
-			w.note(e.id, nil)
+			w.note(e.id, nil) // the note still counts in the digest, which ignores its text
 			return
 		}
 		w.note(e.id, fmt.Sprintf(format, args...))

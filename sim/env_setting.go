@@ -17,6 +17,7 @@ import (
 func OneOf[T any](env *Env, name string, first T, others ...T) T {
 	w := env.world()
 	i := slices.IndexFunc(w.settings, func(s setting) bool { return s.name == name })
+	// The first call with this name chooses the value for the whole run.
 	if i < 0 {
 		texts := []string{settingText(first, 0)}
 		for _, value := range others {
@@ -35,7 +36,8 @@ func OneOf[T any](env *Env, name string, first T, others ...T) T {
 	return others[s.chosen-1]
 }
 
-// settingText returns the text of a setting's value. An address would differ from run to run.
+// settingText returns the text of the index-th value of a setting. A value that would print as an address is named by
+// its index, because an address would differ from run to run.
 func settingText(value any, index int) string {
 	_, hasText := value.(fmt.Stringer)
 	if kind := reflect.ValueOf(value).Kind(); !hasText && (kind == reflect.Pointer || kind == reflect.Func || kind == reflect.Chan) {
@@ -50,7 +52,8 @@ type setting struct {
 	values, chosen int
 }
 
-// choose asks Config.ChooseSetting for the value of a setting that OneOf meets for the first time.
+// choose asks Config.ChooseSetting for the value of a setting that OneOf meets for the first time. Without that
+// function, the first value is chosen. The result -1 means no preference.
 func (w *World) choose(name string, values []string) setting {
 	if name == "" {
 		panic(misuse{"OneOf got an empty name, want one for the report and the repro"})

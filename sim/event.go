@@ -109,6 +109,7 @@ func (k Kind) Fault() bool { return k == Drop || k == WriteLost || k >= Crashed 
 // ParseKind returns the kind with the given name.
 func ParseKind(name string) (Kind, bool) {
 	for i, s := range kindNames {
+		// Kinds start at 1, and entry 0 has the empty name.
 		if i > 0 && s == name {
 			return Kind(i), true
 		}

@@ -30,7 +30,8 @@ func (s *observerState) add(o Observer) {
 	}
 }
 
-// subscribe recomputes which kinds of events any observer or trigger wants. It runs after nearly every fault.
+// subscribe recomputes which kinds of events any observer or trigger wants. It runs after nearly every fault, so it only
+// combines the bit sets that were computed when they were added.
 func (s *observerState) subscribe(triggers []armedTrigger) {
 	s.wanted = 0
 	for _, o := range s.all {
@@ -95,7 +96,7 @@ func (w *World) publishEvent() {
 	} else if words, ok := e.Value.(Words); ok && w.cfg.Words != nil {
 		e.Value = w.cfg.Words(words)
 	}
-	if e.At == 0 {
+	if e.At == 0 { // only Drop and TimerSet have a time of their own
 		e.At = w.now
 	}
 	if e.Node >= 0 {
@@ -105,6 +106,7 @@ func (w *World) publishEvent() {
 			w.extras[e.Node].processor.addTimes(e)
 		}
 	}
+	// An observer that calls time.Now or math/rand must not use up the simulated node's random numbers.
 	w.step.runtimeHooks.suspend()
 	for _, o := range w.observers.all {
 		if o.wants.has(e.Kind) {
@@ -149,7 +151,8 @@ func kindsOf(x any) (wanted kinds) {
 // reportedStatus is the status that a StatusReporter last reported.
 type reportedStatus struct{ role, text string }
 
-// publishStatus notifies observers if the process's role or status text has changed.
+// publishStatus emits a BadgeSet event if a process's role or status text, which diagrams show on its node, has changed.
+// The process reports both through its Badge method.
 func (w *World) publishStatus(id NodeID) {
 	reporter, ok := w.nodes[id].proc.(StatusReporter)
 	if !ok {

@@ -65,12 +65,12 @@ func (r *Rand) put(f bitField, value uint64) {
 	r.key = r.key&^(mask<<f.shift) | (value&mask)<<f.shift
 }
 
-// stream returns a dictated random stream: one that has these choices packed into its key, and returns them instead of
-// random values.
+// stream returns a Rand that gives a handler these choices instead of random values. A Rand has only two words, so the
+// choices are packed into bit fields of its key, and its position marks it as dictated.
 func (c Choices) stream() Rand {
 	r := Rand{n: dictatedStart} // 2^63 times an odd number is 2^63, so this is also the position
 	r.put(indexBits(), uint64(c.Index))
-	r.put(waysBits(), 1)
+	r.put(waysBits(), 1) // the product of no choices so far
 	r.put(probeBits(), uint64(max(c.Probe, -c.Probe)))
 	r.put(saltBits(), uint64(c.Salt))
 	if c.Probe < 0 {
@@ -90,8 +90,10 @@ func (r *Rand) chosen() Chosen {
 	return Chosen{Ways: int(r.get(waysBits())), Large: large, Raw: draws - large}
 }
 
-// dictatedChoice returns the next choice of a dictated stream, from 0 to n-1. A small choice takes the lowest digit, in
-// base n, of what remains of Choices.Index.
+// dictatedChoice returns the next choice, from 0 to n-1, of a stream that a model checker dictates. The checker
+// enumerates all combinations of small choices by counting up Choices.Index, so a small choice takes the lowest digit,
+// in base n, of what remains of that index. A choice with too many values, or too many combinations so far, is a large
+// one.
 func (r *Rand) dictatedChoice(n uint64) uint64 {
 	maxSmall := uint64(32)
 	if r.get(thoroughBits()) == 1 {
@@ -113,9 +115,9 @@ func (r *Rand) largeChoice(n uint64) uint64 {
 	// The key of r includes Choices.Probe, so draw from another stream. Probing one choice must not change the others.
 	own := NewRand(r.get(saltBits()), r.position())
 	arbitrary := own.Uint64()
-	r.n += golden
-	number := r.get(largeBits()) + 1
-	if number > MaxLargeChoices {
+	r.n += golden                    // count one draw, as Uint64 does
+	number := r.get(largeBits()) + 1 // of this large choice in the handler, from 1
+	if number > MaxLargeChoices {    // the counter is full, so this choice cannot be probed
 		return arbitrary % n
 	}
 	r.put(largeBits(), number)

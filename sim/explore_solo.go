@@ -36,8 +36,10 @@ type Effect struct {
 	Changed bool // the handler modified Value after it had sent or persisted it
 }
 
-// NewSolo returns a node of the world that cfg describes, before its start. Only Nodes, Servers, New and ChooseSetting are used.
+// NewSolo returns a node of the world that cfg describes, before its start. Only Nodes, Servers, New and ChooseSetting are
+// used. The node runs in a private world, which the Solo observes to collect the effects of each handler.
 func NewSolo(cfg Config, id NodeID) (*Solo, error) {
+	// PerSender naming saves the table of links.
 	w, err := New(Config{Nodes: cfg.Nodes, Servers: cfg.Servers, New: cfg.New, ChooseSetting: cfg.ChooseSetting, Naming: PerSender})
 	if err != nil {
 		return nil, err
@@ -62,7 +64,8 @@ func (soloObserver) Wants(k Kind) bool {
 // detect a later change.
 func (o soloObserver) Observe(e *Event) {
 	if e.Kind == TimerSet {
-		o.handled.Timers = append(o.handled.Timers, time.Duration(e.At)) // the time is 0, except in a rehearsal
+		// The time is 0, so a timer's due time is also its length. Only rehearsal.Cue sets another time.
+		o.handled.Timers = append(o.handled.Timers, time.Duration(e.At))
 		return
 	}
 	o.handled.Effects = append(o.handled.Effects, Effect{Kind: e.Kind, To: e.To, Key: e.Text, Value: e.Value})
@@ -70,7 +73,7 @@ func (o soloObserver) Observe(e *Event) {
 	if e.Kind == Send || e.Kind == Persist {
 		sum = o.w.strict.checksum(e.Value)
 	}
-	o.checksums = append(o.checksums, sum)
+	o.checksums = append(o.checksums, sum) // one for each effect, so that the indexes match
 }
 
 // recordBarrier adds a call of Env.Barrier to the effects, unless the Solo is quiet. It records every call, since only
@@ -94,8 +97,8 @@ func (s *Solo) Quiet(quiet bool) {
 func (s *Solo) Start(incarnation int, disk []Stored, c Choices) Handled {
 	s.Close()
 	w := s.w
-	w.status = runStatus{}
-	s.discard(func(*slot) bool { return true })
+	w.status = runStatus{}                      // forget an earlier handler's error
+	s.discard(func(*slot) bool { return true }) // the earlier process's timers
 	w.nodes[s.id] = node{incarnation: uint32(incarnation)}
 	w.extras[s.id] = nil
 	for _, x := range disk {
@@ -120,6 +123,7 @@ func (s *Solo) Receive(from NodeID, m Message, c Choices) Handled {
 // Timeout fires one of [Solo.Timers].
 func (s *Solo) Timeout(timer Pending, c Choices) Handled {
 	return s.run(c, func() {
+		// A timer is identified by the ID of the TimerSet event that started it.
 		for k := range s.w.queued {
 			if slot := &s.w.pending.slots[k.slot()]; slot.kind == slotTimer && slot.causeID == timer.Link {
 				s.w.fireTimer(k.slot(), slot)
@@ -129,12 +133,13 @@ func (s *Solo) Timeout(timer Pending, c Choices) Handled {
 	})
 }
 
-// run calls a handler with the given random choices, and returns what it did. Of the events that the handler schedules,
-// only the timers stay pending.
+// run calls a handler with the given random choices, and returns what it did. The Solo's observer fills in the effects
+// and timers meanwhile. Of the events that the handler schedules, only the timers stay pending, since the model checker
+// delivers the messages itself.
 func (s *Solo) run(c Choices, handler func()) Handled {
 	w := s.w
 	h := &s.handled
-	*h = Handled{Effects: h.Effects[:0], Timers: h.Timers[:0]}
+	*h = Handled{Effects: h.Effects[:0], Timers: h.Timers[:0]} // reuse the memory of the last handler
 	s.checksums = s.checksums[:0]
 	w.Steer().Dictate(s.id, c)
 	reads := w.checks.clockReads

@@ -11,7 +11,8 @@ func NewStage(cfg Config) (Stage, error) {
 	return Stage{w}, err
 }
 
-// Place sets the state of a node. p is nil for a node that is down.
+// Place sets the state of a node, as properties will see it: its process, its number of restarts and its durable values.
+// p is nil for a node that is down.
 func (s Stage) Place(id NodeID, p Process, incarnation int, disk []Stored) {
 	n := &s.w.nodes[id]
 	n.proc = p
@@ -21,6 +22,7 @@ func (s Stage) Place(id NodeID, p Process, incarnation int, disk []Stored) {
 	if p != nil {
 		n.status = statusUp
 	}
+	// Properties only read the table, so it can share the list and needs no hash index.
 	s.w.extrasOf(id).store.data = table{items: slices.Clip(disk)}
 }
 

@@ -67,8 +67,9 @@ func (s Steering) Take(link uint64, copy uint8, arrived bool) error {
 	return fmt.Errorf("sim: Take: record %d has no pending event", link)
 }
 
-// steerTo executes the pending event p, which is in slot i, out of turn. arrived is as for Steering.Take. After a write,
-// it also sends the messages that waited for that write, up to the node's next write.
+// steerTo executes the pending event p, which is in slot i, out of turn. arrived is set for a message that has already
+// reached its paused receiver, so that a partition cannot drop it. After a write, steerTo also sends the messages that
+// waited for that write, up to the node's next write.
 func (w *World) steerTo(i uint32, p Pending, arrived bool) {
 	if p.Kind == Deliver {
 		path := viaNetwork
@@ -87,11 +88,12 @@ func (w *World) steerTo(i uint32, p Pending, arrived bool) {
 			return
 		}
 		w.sendAfterWrite(k.slot())
-		w.finishLazyPop()
+		w.finishLazyPop() // as the event loop does between two events
 	}
 }
 
-// queued yields the queue entries of all pending events, in slot order.
+// queued yields the queue entries of all pending events, in slot order. It works only with the tournament tree, which is
+// why Steering limits the number of pending events.
 func (w *World) queued(yield func(key) bool) {
 	w.finishLazyPop()
 	for _, k := range w.pending.queue.tree.leaves() {
@@ -110,7 +112,7 @@ func (w *World) pendingAt(k key) (Pending, bool) {
 		return Pending{Kind: Deliver, Copy: s.copy, Node: s.to, From: s.from, Link: s.causeID, Due: Time(k.time), Value: s.message()}, true
 	case slotTimer:
 		timer := Pending{Kind: Timeout, Node: s.to, From: s.to, Link: s.causeID, Due: Time(s.deadline().time), Value: s.value}
-		return timer, w.isAlive(s.to, s.setterIncarnation())
+		return timer, w.isAlive(s.to, s.setterIncarnation()) // obsolete if the node has crashed since
 	case slotWriteDone: // obsolete if a crash has settled the write
 		for _, x := range w.extras[s.to].store.inFlight {
 			if x.number == s.writeNumber() {
@@ -127,7 +129,7 @@ func (w *World) isAlive(id NodeID, incarnation uint32) bool {
 }
 
 // diskQueue returns the queue entries of a node's writes in flight and of the messages that wait for them, in issue
-// order.
+// order. It skips the entries that a crash has made obsolete.
 func (w *World) diskQueue(id NodeID) (keys []key) {
 	for k := range w.queued {
 		switch s := &w.pending.slots[k.slot()]; s.kind {
@@ -141,6 +143,7 @@ func (w *World) diskQueue(id NodeID) (keys []key) {
 			}
 		}
 	}
+	// Ranks count up as events are scheduled.
 	slices.SortStableFunc(keys, func(a, b key) int { return cmp.Compare(a.rank, b.rank) })
 	return keys
 }

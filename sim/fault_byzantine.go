@@ -109,7 +109,7 @@ func (c *Control) beginLie(a Lie) {
 // endLies ends the lies with the given name, or all lies if the name is empty.
 func (c *Control) endLies(name string) {
 	w := c.w
-	if len(w.net.byzantine.active) == 0 {
+	if len(w.net.byzantine.active) == 0 { // the usual case, which needs no update of the slow paths
 		return
 	}
 	var kept []Lie
@@ -139,11 +139,11 @@ func (w *World) liesNow(id NodeID) bool {
 // forLie is the key that separates the random streams of Byzantine nodes from all other streams.
 const forLie = 100
 
-// applyLiars lets each Liar that is active on the sender rewrite the message in slot i, whose packet is p. It routes each
-// resulting message through the network, and queues all of them as copies of the original. If the liars send nothing, the
-// message is dropped as an omission.
+// applyLiars lets each Liar (a Byzantine adversary) that is active on the sender rewrite the message in slot i, whose
+// packet is p. It routes each resulting message through the network, and queues all of them as copies of the original.
+// If the liars send nothing, the message is dropped as an omission.
 func (w *World) applyLiars(i uint32, p *Packet) {
-	if p.Words != nil {
+	if p.Words != nil { // a Liar sees every message boxed
 		p.Message = *p.Words
 		p.Words = nil
 	}

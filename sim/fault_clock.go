@@ -75,7 +75,8 @@ func (c *adjustedClock) fromBase(base Local) Local {
 	return addLocal(c.reading, mulDiv(d, million+c.ppm, million))
 }
 
-// When returns the first time, at or after the last change, at which the clock reads at least l.
+// When returns the first true time, at or after the last change of rate or reading, at which the clock reads at least l.
+// It inverts fromBase, and then asks the underlying clock.
 func (c *adjustedClock) When(l Local) Time {
 	if l <= c.reading {
 		return c.Clock.When(c.base)
@@ -180,7 +181,7 @@ func (w *World) adjustClock(id NodeID, ppm int64, jump Local) {
 // readings and in the same order.
 func (w *World) moveTimers(id NodeID, before, after Clock) {
 	n := &w.nodes[id]
-	if n.status&statusUp == 0 {
+	if n.status&statusUp == 0 { // a crash has ended all its timers
 		return
 	}
 	var timers []uint32
@@ -200,6 +201,7 @@ func (w *World) moveTimers(id NodeID, before, after Clock) {
 	})
 	for _, i := range timers {
 		s := &w.pending.slots[i]
+		// Convert the deadline to a reading of the old clock, and that reading to true time on the new one.
 		reading := before.Read(Time(s.deadline().time))
 		due := max(after.When(reading), w.now) // the clock may have jumped past the reading
 		due = min(due, lastInstant)

@@ -27,9 +27,9 @@ type condition struct {
 // unlimitedFires is the firesLeft of a condition that has no Max.
 const unlimitedFires = -1
 
-// beginCondition validates a condition, records its start and puts it into effect. The condition's name, and not its
-// place in the list, keys its random streams, so removing one condition from a run leaves the streams of the others as
-// they were.
+// beginCondition validates a lasting fault, records its start and puts it into effect. It converts the fault's lists of
+// nodes to sets, and notes how often the fault may fire. The fault's name, and not its place in the list, keys its
+// random streams, so removing one fault from a run leaves the streams of the others as they were.
 func (c *Control) beginCondition(action Condition) {
 	if handledByFaultScreener(c, action) {
 		return
@@ -74,7 +74,8 @@ func (cond *condition) limit(n int) {
 	}
 }
 
-// fires reports whether the condition fires this time. It fires with probability p, sampled from r.
+// fires reports whether a lasting fault affects the message or write that r belongs to. It does so with probability p,
+// until it has used up its Max. A negative firesLeft means that it has no Max.
 func (cond *condition) fires(p float64, r Rand) bool {
 	if cond.firesLeft == 0 || !r.Bool(p) {
 		return false
@@ -85,7 +86,8 @@ func (cond *condition) fires(p float64, r Rand) bool {
 	return true
 }
 
-// healConditions ends the conditions with the given name, or all conditions if the name is empty.
+// healConditions ends the lasting faults with the given name, or all of them if the name is empty. It then releases the
+// messages that any Hold among them has caught.
 func (w *World) healConditions(name string) {
 	ends := func(cond condition) bool { return name == "" || cond.name == name }
 	healed := make([]condition, 0, 2) // usually on the stack
@@ -105,7 +107,9 @@ func (w *World) healConditions(name string) {
 	w.releaseMessages(name)
 }
 
-// recomputeConditions recomputes the combined effect of the active conditions on a node, or on the network if id is Nobody.
+// recomputeConditions must be called when a lasting fault on a node, or on the network if id is Nobody, begins or ends.
+// It derives the node's state anew from all the faults that are active: the speed of its disk and handlers, its rate of
+// failed requests, whether its disk is full, and its clock's drift.
 func (w *World) recomputeConditions(id NodeID) {
 	w.updateNetworkModel()
 	w.updateSlowPaths()
@@ -128,6 +132,8 @@ func (w *World) recomputeConditions(id NodeID) {
 	}
 	handlerTime := sum.slowdown.handlerTime()
 	n := &w.nodes[id]
+	// OmitReceives can drop an arriving message, and Slow queues messages and timers. The flag takes them off the fast
+	// path.
 	n.status &^= statusImpaired
 	if sum.omitsReceives || handlerTime > 0 {
 		n.status |= statusImpaired
@@ -146,6 +152,7 @@ type conditionSum struct {
 
 // sumConditions combines the conditions that are active on a node.
 func (w *World) sumConditions(id NodeID) conditionSum {
+	// The conversions to float64 below force rounding, so that no platform fuses a product with a later addition.
 	sum := conditionSum{successRate: 1}
 	for i := range w.faults.conditions {
 		action := w.faults.conditions[i].action

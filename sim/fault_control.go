@@ -28,7 +28,8 @@ type faultRun struct {
 	pendingAction Action
 }
 
-// nextFault asks Config.Faults[i] for its next action, and queues that action. Each fault has at most one action pending.
+// nextFault asks Config.Faults[i] for its next action, and queues that action. Each fault has at most one action
+// pending, so the event holds only the index of the fault.
 func (w *World) nextFault(i int) error {
 	f := &w.faults.runs[i]
 	at, act, ok := f.fault.Next(w.now, View{w}, &f.rand)
@@ -50,7 +51,7 @@ func (w *World) nextFault(i int) error {
 // apply executes an action as one step, and then checks the properties.
 func (w *World) apply(a Action) {
 	w.attributeErrorsTo(Nobody)
-	w.totals.handlers++
+	w.totals.handlers++  // an action counts as a handler in Result.Events and Limits.Events
 	w.step.control.w = w // a new Control would be allocated for each action
 	a.Apply(&w.step.control)
 	if _, onlyPlans := a.(planner); !onlyPlans {
@@ -89,7 +90,7 @@ func (c *Control) CrashDuring(id NodeID, k int) {
 	if k < 0 {
 		panic(misuse{fmt.Sprintf("a crash of %v after effect %d was planned, want 0 or more", id, k)})
 	}
-	if n.status&statusUp != 0 {
+	if n.status&statusUp != 0 { // a node that is down has nothing to interrupt
 		n.status |= statusCrashPlanned
 		c.w.extrasOf(id).effectsBeforeCrash = k
 	}
@@ -103,7 +104,8 @@ func (c *Control) Recover(id NodeID) {
 	c.w.recoverNode(id)
 }
 
-// Heal ends the cuts, lies and conditions with the given name. An empty name ends all of them.
+// Heal ends the partitions ([Cut]), Byzantine behavior ([Lie]) and other lasting faults ([Condition]) with the given name.
+// An empty name ends all of them.
 func (c *Control) Heal(name string) {
 	if handledByFaultScreener(c, Heal{name}) {
 		return
@@ -117,7 +119,7 @@ func (c *Control) Heal(name string) {
 	}
 	before := len(w.net.cuts)
 	w.net.cuts = slices.DeleteFunc(w.net.cuts, ends)
-	if len(w.net.cuts) < before {
+	if len(w.net.cuts) < before { // without cuts, the fast paths may apply again
 		w.updateSlowPaths()
 	}
 	c.endLies(name)

@@ -148,6 +148,7 @@ func (a Rot) Apply(c *Control) {
 	store := &w.extrasOf(a.Node).store
 	r := NewRand(w.cfg.Seed, forCondition, rotting, uint64(a.Node), uint64(w.now), hashName(a.Key))
 	key := a.Key
+	// Sort the keys, or the choice would depend on the order of a map.
 	if keys := slices.Sorted(maps.Keys(store.data.contents())); key == "" && len(keys) > 0 {
 		key = keys[r.IntN(len(keys))]
 	}
@@ -155,7 +156,7 @@ func (a Rot) Apply(c *Control) {
 	if !ok {
 		return
 	}
-	var rotten any = Torn{}
+	var rotten any = Torn{} // a Torn is corruption that the process detects
 	if a.Undetected {
 		if x := corruptedCopy(v, &r); x != nil {
 			rotten = x
@@ -165,8 +166,9 @@ func (a Rot) Apply(c *Control) {
 	store.lostData = true
 }
 
-// corruptedCopy returns a silently corrupted copy of v, or nil if corruption of v's type is always detected. A signed
-// integer keeps its sign, and an int changes only in the 31 low bits that it has on every platform.
+// corruptedCopy returns a silently corrupted copy of v, or nil if corruption of v's type is always detected. A number
+// has one random bit flipped. A signed integer keeps its sign, an int changes only in the 31 low bits that it has on
+// every platform, and a Time only in its 62 low bits.
 func corruptedCopy(v any, r *Rand) any {
 	switch v := v.(type) {
 	case corruptible:
@@ -294,7 +296,8 @@ func (w *World) stallSend(i uint32, id NodeID) {
 	store.stalled = append(store.stalled, stalled{slot: i})
 }
 
-// setDiskFull marks a node's disk as full or not full. When space returns, the blocked writes and messages proceed in order.
+// setDiskFull marks a node's disk as full or not full. When space returns, it goes through the blocked writes and
+// messages in order: each write begins, and each message is scheduled to leave once the writes before it are durable.
 func (w *World) setDiskFull(id NodeID, full bool) {
 	store := &w.extras[id].store
 	store.full = full
@@ -318,7 +321,8 @@ func (w *World) setDiskFull(id NodeID, full bool) {
 	}
 }
 
-// dropStalled discards the messages that are blocked by a full disk when their sender crashes.
+// dropStalled discards the messages that are blocked by a full disk when their sender crashes. The blocked writes need
+// nothing here: they are also in flight, so settleWrites loses them.
 func (w *World) dropStalled(store *storage) {
 	for _, item := range store.stalled {
 		if item.isMessage() {

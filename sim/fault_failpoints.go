@@ -42,7 +42,8 @@ func (a Failpoints) Label() string    { return a.Name }
 func (a Failpoints) subject() NodeID  { return a.Node }
 func (a Failpoints) String() string   { return format(a) }
 
-// Classify returns the name and the class of the fault that happens at the failpoints.
+// Classify returns the name and the class of the fault that happens at the failpoints. An effect that also exists as an
+// action, such as a crash, is classified like that action.
 func (a Failpoints) Classify() (string, FaultClass) {
 	switch a.How {
 	case FailpointCrash, FailpointLateCrash, FailpointCrashInSync:
@@ -68,7 +69,7 @@ func (a Failpoints) Classify() (string, FaultClass) {
 // Validate reports every problem with the action, for a world with the given number of nodes.
 func (a Failpoints) Validate(nodes int) error { return validate(a, nodes) }
 
-// Failpoints returns the failpoints that apply to a node, if any.
+// Failpoints returns the [Failpoints] fault that is active on a node, if any. Of several, only the first applies.
 func (v View) Failpoints(id NodeID) (Failpoints, bool) {
 	for i := range v.w.faults.conditions {
 		if a, ok := v.w.faults.conditions[i].action.(Failpoints); ok && a.Node == id {

@@ -24,6 +24,8 @@ func (f ActionFormat) Text(a Action) string {
 	if kind == nil || kind.Syntax == "" {
 		return a.String()
 	}
+	// A syntax such as "slow $Node by $Factor [as $Name]" is printed word by word. $Node stands for the field Node. A
+	// clause in brackets is optional: it is taken back if the field that ends it is unset.
 	fields := reflect.ValueOf(a)
 	words := make([]string, 0, 16)
 	clauseStart := 0 // where the last optional clause starts in words
@@ -53,7 +55,8 @@ func (f ActionFormat) Text(a Action) string {
 // isUnset reports whether a field is zero or an empty slice, so that its optional clause is left out.
 func isUnset(v reflect.Value) bool { return v.IsZero() || v.Kind() == reflect.Slice && v.Len() == 0 }
 
-// field returns the text for one $name in the syntax of an action. fields is the action's struct.
+// field returns the text for one $name in the syntax of an action. fields is the action's struct. Most names are fields,
+// but Links stands for From, OneWay and To together.
 func (f ActionFormat) field(fields reflect.Value, name string) string {
 	v := fields.FieldByName(name)
 	switch name {
@@ -63,7 +66,7 @@ func (f ActionFormat) field(fields reflect.Value, name string) string {
 		return f.nodes(v.Interface().([]NodeID))
 	case "Links":
 		return f.links(fields)
-	case "OneWay":
+	case "OneWay": // printed as the sign between the two sides
 		if v.Bool() {
 			return "-/>"
 		}
@@ -74,7 +77,7 @@ func (f ActionFormat) field(fields reflect.Value, name string) string {
 		return strconv.Quote(v.String())
 	case "Type":
 		return quoteUnlessIdentifier(v.String())
-	case "Undetected":
+	case "Undetected": // a flag, whose clause is left out if it is false
 		return "undetected"
 	}
 	return fmt.Sprint(v.Interface())
@@ -97,7 +100,8 @@ func (f ActionFormat) nodes(ids []NodeID) string {
 	return "{" + strings.Join(names, " ") + "}"
 }
 
-// links returns the text of the links between two sides. A nil side means all nodes.
+// links returns the text of the links between the sides From and To of an action, such as "{n0} | all". A nil side means
+// all nodes.
 func (f ActionFormat) links(fields reflect.Value) string {
 	side := func(name string) string {
 		if fields.FieldByName(name).IsNil() {

@@ -36,7 +36,8 @@ func (m *Impairment) Ends() bool { return m != nil && m.Healed }
 // startImpairment records that action a impairs a node, or the network if the node is Nobody.
 func (w *World) startImpairment(node NodeID, a Action, name string) {
 	w.recordDigest(Custom, node, noDetail)
-	if w.hasSubscriber(Custom) { // a hunt starts many impairments, and formatting one costs as much as several handlers
+	// A random search for bugs starts many impairments, and formatting one costs as much as several handlers.
+	if w.hasSubscriber(Custom) {
 		m := &Impairment{Type: kindOf(a).Impairs, Name: name}
 		w.notify(Event{Kind: Custom, Node: node, Text: a.String(), Impairment: m, Injected: new(a)})
 	}

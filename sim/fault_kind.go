@@ -144,7 +144,7 @@ var actionKinds = [...]ActionKind{
 // ActionKinds describes the actions of this package that a [Fault] can return.
 func ActionKinds() []ActionKind { return slices.Clone(actionKinds[:]) }
 
-// kindOf returns the row of an action, or nil if it has none.
+// kindOf returns the row of the table actionKinds for an action's type, or nil if that type has none.
 func kindOf(a Action) *ActionKind {
 	t := reflect.TypeOf(a)
 	for i := range actionKinds {
@@ -192,7 +192,8 @@ func Classify(a Action) (name string, class FaultClass) {
 // Undoer is an action that provides the action that reverses it.
 type Undoer interface{ Undo() Action }
 
-// Undo returns the action that ends the effect of a, or nil if there is none.
+// Undo returns the action that ends the effect of a, or nil if there is none. An action of another package can provide
+// it as an [Undoer].
 func Undo(a Action) Action {
 	if c, ok := a.(Condition); ok { // also a type of another package that embeds one
 		return Heal{Name: c.Label()}
@@ -206,7 +207,8 @@ func Undo(a Action) Action {
 	return nil
 }
 
-// undo returns the action that ends a, which must be of kind k. It returns nil if nothing ends such an action.
+// undo returns the action that ends a, which must be of kind k. It returns nil if nothing ends such an action. k.endedBy
+// gives only the type of the result, and a gives its node or name.
 func (k *ActionKind) undo(a Action) Action {
 	node, _ := Subject(a)
 	switch k.endedBy.(type) {

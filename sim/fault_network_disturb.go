@@ -52,7 +52,8 @@ func (w *World) updateNetworkModel() {
 // disturbed is a world's network with the active disturbances applied.
 type disturbed struct{ w *World }
 
-// Route calls the underlying network and then applies the disturbances.
+// Route calls the underlying network, and then applies each Disturb that covers the link to each new copy. Every pair of
+// a disturbance and a copy has its own random stream, so the draws from r stay as they would be without the fault.
 func (n disturbed) Route(dst []Copy, p *Packet, r *Rand) []Copy {
 	first := len(dst)
 	dst = n.w.net.undisturbed.Route(dst, p, r)
@@ -77,7 +78,7 @@ func (cond *condition) coversLink(from, to NodeID, oneWay bool) bool {
 
 // disturb applies the disturbance to one copy of a message.
 func (a *Disturb) disturb(c *Copy, r Rand) {
-	if r.Bool(a.Loss) && c.Cause == Delivered {
+	if r.Bool(a.Loss) && c.Cause == Delivered { // a copy that is already lost keeps its cause
 		c.Cause = Loss
 	}
 	c.Delay += a.Delay

@@ -51,6 +51,7 @@ func (a Block) String() string { return format(a) }
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
 func (a Hold) Validate(nodes int) error {
+	// A fast path for the usual valid action, since validate uses reflection.
 	if a.For >= 0 && arePlainLinks(a.From, a.To, nodes) {
 		return nil
 	}
@@ -59,6 +60,7 @@ func (a Hold) Validate(nodes int) error {
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
 func (a Block) Validate(nodes int) error {
+	// A fast path for the usual valid action, since validate uses reflection.
 	if arePlainLinks(a.From, a.To, nodes) {
 		return nil
 	}
@@ -119,8 +121,8 @@ func (w *World) typeOf(s *slot) string {
 	return MessageType(s.message())
 }
 
-// intercepted drops or holds the message in slot i if a Block or a Hold catches it, and reports whether one did. The
-// caller must then free the slot.
+// intercepted drops the message in slot i if a Block catches it, or keeps a copy for later if a Hold does. It reports
+// whether either did. The caller must then free the slot.
 func (w *World) intercepted(i uint32) bool {
 	s := &w.pending.slots[i]
 	switch a := w.interceptor(s).(type) {
@@ -139,7 +141,8 @@ func (w *World) intercepted(i uint32) bool {
 	return true
 }
 
-// releaseMessages releases the messages of the holds with the given name, or of all holds if the name is empty.
+// releaseMessages releases the messages of the holds with the given name, or of all holds if the name is empty. Each
+// message enters the network, unless another Hold or a Block catches it.
 func (w *World) releaseMessages(name string) {
 	released := w.net.released
 	w.net.held = slices.DeleteFunc(w.net.held, func(m heldMessage) bool {
@@ -149,8 +152,8 @@ func (w *World) releaseMessages(name string) {
 		}
 		return ends
 	})
-	// Restore the order of sending. A message that one Hold released and another caught is in the list behind later
-	// messages (TestMessageCaughtTwiceKeepsItsPlace).
+	// Restore the order of sending, which is that of the IDs of the Send events. A message that one Hold released and
+	// another caught is in the list behind later messages (TestMessageCaughtTwiceKeepsItsPlace).
 	slices.SortStableFunc(released, func(a, b heldMessage) int { return cmp.Compare(a.slot.causeID, b.slot.causeID) })
 	for k := range released {
 		m := &released[k]

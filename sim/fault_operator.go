@@ -26,13 +26,14 @@ func (a Ask) Apply(c *Control) {
 }
 
 // Request sends the request of an Ask as a routine part of the system, such as a controller that places the leader. It is
-// not a fault: the run records only the message, and a hunt neither screens nor minimizes it.
+// not a fault: the run records only the message, and simtest.Hunt neither screens nor minimizes it.
 func (c *Control) Request(a Ask) {
 	c.w.requireNode(a.Node)
 	p, ok := c.Process(a.Node).(Operable)
 	if !ok {
 		return
 	}
+	// The node sends the request to itself, so it arrives at once and no network fault can drop it.
 	if m := p.Request(a.Operation, a.With); m != nil {
 		(&Env{w: c.w, id: a.Node}).Send(a.Node, m)
 	}

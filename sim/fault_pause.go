@@ -8,14 +8,15 @@ func (c *Control) Pause(id NodeID) {
 	n := c.w.node(id)
 	if n.status&(statusUp|statusPaused) == statusUp { // up, and not paused yet
 		n.status |= statusPaused
-		if c.w.extrasOf(id).jobs.busy {
+		if c.w.extrasOf(id).jobs.busy { // a node that is slow or has a processor may be in the middle of a job
 			c.w.pauseWork(id)
 		}
 		c.w.recordEvent(Event{Kind: Paused, Node: id})
 	}
 }
 
-// Resume resumes a paused node.
+// Resume resumes a paused node. A node that is slow or has a processor continues its work, and any other node handles
+// its waiting messages and timers at once.
 func (c *Control) Resume(id NodeID) {
 	if handledByFaultScreener(c, Resume{id}) {
 		return
@@ -43,7 +44,8 @@ func (w *World) scheduleBacklog(id NodeID) {
 	for _, i := range extras.backlog {
 		s := &w.pending.slots[i]
 		k := key{uint64(w.now), w.nextRank(i)}
-		if s.kind == slotDeadTimer { // an expired timer; see admitTimer
+		// A timer that expired during the pause has the kind slotDeadTimer while it waits. Revive it, due now.
+		if s.kind == slotDeadTimer {
 			s.kind = slotTimer
 			s.storeDeadline(k)
 			s.storeQueuedAt(k.time)

@@ -14,7 +14,7 @@ type Reseeder interface{ Reseed(r *Rand) }
 // Apply replaces the streams.
 func (a Reseed) Apply(c *Control) {
 	w := c.w
-	w.cfg.Seed = a.Seed
+	w.cfg.Seed = a.Seed // the streams of writes, jobs and lasting faults derive from it at each use
 	w.net.packet.Seed = a.Seed
 	w.net.randKey = NewRand(a.Seed, forNetwork).key
 	for i := range w.nodes {

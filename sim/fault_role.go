@@ -45,8 +45,8 @@ func (w *World) trackRoles() {
 	}
 }
 
-// updateRole records a node's role after one of its steps. If the role has changed, it schedules the actions that wait
-// for a change of roles (see Control.Await).
+// updateRole records a node's role, such as leader, after one of its steps. If the role has changed, it schedules the
+// actions that wait for a change of roles (see Control.Await).
 func (w *World) updateRole(id NodeID) {
 	reporter, ok := w.nodes[id].proc.(StatusReporter)
 	if !ok {
@@ -74,11 +74,12 @@ func (w *World) updateRole(id NodeID) {
 // returns only nodes that are up, in ID order.
 func (v View) Holders(role string) []NodeID {
 	var ids []NodeID
+	// lastRoles is nil unless roles are tracked.
 	lastRoles := v.w.faults.roles.byNode
-	v.w.checks.accessed.Processes = everyNode
+	v.w.checks.accessed.Processes = everyNode // tells a model checker that the result depends on every process
 	for id := range NodeID(v.Nodes()) {
 		has := lastRoles != nil && lastRoles[id].role == role
-		if reporter, ok := v.w.nodes[id].proc.(StatusReporter); ok {
+		if reporter, ok := v.w.nodes[id].proc.(StatusReporter); ok { // a node that is up can be asked
 			current, _ := reporter.Badge()
 			has = current == role
 		}

@@ -84,18 +84,19 @@ func (w *World) setHandlerTime(id NodeID, work time.Duration) {
 	}
 }
 
-// endSlowdown ends a node's slowness. Its queued jobs are handled immediately, or when it resumes if it is paused.
+// endSlowdown ends the slowness of a node that has no processor. The jobs in its queue move to the front of its backlog,
+// and are handled immediately, or when it resumes if it is paused.
 func (w *World) endSlowdown(id NodeID) {
 	extras := w.extras[id]
 	queue := extras.jobs.queue
-	extras.jobs = jobQueue{generation: extras.jobs.generation}
+	extras.jobs = jobQueue{generation: extras.jobs.generation} // keep counting, so that an old end event cannot match a later job
 	var released []uint32
 	for _, j := range queue {
-		if w.isStaleTimer(j) {
+		if w.isStaleTimer(j) { // canceled or reset while it waited, so the job no longer owns the slot
 			continue
 		}
 		if j.isTimer() {
-			w.pending.slots[j.slot].kind = slotDeadTimer // as in the backlog of a paused node
+			w.pending.slots[j.slot].kind = slotDeadTimer // the kind of an expired timer in a backlog; scheduleBacklog revives it
 		}
 		released = append(released, j.slot)
 	}

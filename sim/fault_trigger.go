@@ -24,6 +24,7 @@ type armedTrigger struct {
 // Arm passes all subsequent events to a trigger until it fires.
 func (c *Control) Arm(t Trigger) {
 	w := c.w
+	// The nodes' statuses are tracked only while some subscriber wants their changes, so they may be out of date.
 	if t.Wants(BadgeSet) && !w.hasSubscriber(BadgeSet) {
 		w.rereadStatuses()
 	}

@@ -51,7 +51,7 @@ func validate(a Action, nodes int) error {
 
 // arePlainLinks reports whether the fields From and To of an action are valid and in their usual form. If it returns
 // false, they may still be valid. It saves the reflection in validate, which is slow for the many holds and blocks of a
-// hunt.
+// random search for bugs.
 func arePlainLinks(from, to []NodeID, nodes int) bool {
 	return (from == nil || areAscendingNodes(from, nodes)) && areAscendingNodes(to, nodes)
 }

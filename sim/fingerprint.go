@@ -85,7 +85,8 @@ func foldText(h uint64, s string) uint64 {
 	return fold(h, last)
 }
 
-// fingerprint returns the fingerprint of v. A hasher can be used again, which saves allocations.
+// fingerprint returns the fingerprint of v: the hash of the name of its type, and then of its contents. A hasher can be
+// used again, which saves allocations.
 func (f *hasher) fingerprint(v any) uint64 {
 	f.reset()
 	if v == nil {
@@ -110,8 +111,9 @@ func (f *hasher) forgetPreceding() {
 	f.afterNil = false
 }
 
-// foldTyped adds v to the hash h, which already has the name of v's type. It also adds the type's declaration, except for
-// plain data, whose words must not change (see hasher).
+// foldTyped adds v to the hash h, which already has the name of v's type. For a pointer, a map, or a value in a
+// separately hashed part, it also adds the type's declaration, which tells apart types of one name. Plain data goes
+// without, because saved digests depend on its hash.
 func (f *hasher) foldTyped(h uint64, v reflect.Value) uint64 {
 	if f.nesting > maxInline || v.Kind() == reflect.Pointer || v.Kind() == reflect.Map {
 		h = fold(h, f.cache.declaration(v.Type()))
@@ -122,6 +124,7 @@ func (f *hasher) foldTyped(h uint64, v reflect.Value) uint64 {
 // foldDeclaration hashes what distinguishes types with the same printed name: the import path and, for types that are
 // declared in different functions, the fields. Reflection shows no other difference that is the same in every build.
 func foldDeclaration(h uint64, t reflect.Type) uint64 {
+	// An unnamed type such as []T has no declaration, so hash those of the types that it is made of.
 	if t.Name() == "" {
 		switch t.Kind() {
 		case reflect.Map:
@@ -143,7 +146,9 @@ func foldDeclaration(h uint64, t reflect.Type) uint64 {
 	return h
 }
 
-// foldKind hashes the first word of a value: its kind, or a mark.
+// foldKind hashes the first word of a value: its kind, or a mark. A nil interface and a false value add no word after
+// their kind, so foldKind also tracks them to keep the encoding unambiguous. It marks the end of a preceding nil
+// interface, and any value but a bool ends a run of false values.
 func (f *hasher) foldKind(h, first uint64) uint64 {
 	// Without the mark, this value could be read as the name of the type in the preceding interface. Another
 	// interface needs no mark, because the word after its kind is never the start of a name.
@@ -159,7 +164,7 @@ func (f *hasher) foldKind(h, first uint64) uint64 {
 
 // foldValue adds v to the hash h: its kind, and then its contents.
 func (f *hasher) foldValue(h uint64, v reflect.Value) uint64 {
-	if f.node != nil {
+	if f.node != nil { // the value is part of a node's state, where timers and some other types need care
 		if h, ok := f.node.foldSpecial(f, h, v); ok {
 			return h
 		}
@@ -210,7 +215,7 @@ func (f *hasher) foldBoolValue(h uint64, b bool) uint64 {
 
 // foldElements adds the length and the elements of an array or slice to the hash h.
 func (f *hasher) foldElements(h uint64, v reflect.Value) uint64 {
-	f.items += uint64(v.Len())
+	f.items += uint64(v.Len()) // a statistic of the cost of hashing
 	h = fold(h, uint64(v.Len()))
 	for i := range v.Len() {
 		h = f.foldValue(h, v.Index(i))
@@ -220,10 +225,10 @@ func (f *hasher) foldElements(h uint64, v reflect.Value) uint64 {
 
 // foldEntries adds a map to the hash h as the sum of its entries' hashes, so that the order of iteration does not matter.
 func (f *hasher) foldEntries(h uint64, v reflect.Value) uint64 {
-	f.items += uint64(v.Len())
+	f.items += uint64(v.Len()) // a statistic of the cost of hashing
 	var sum uint64
 	for it := v.MapRange(); it.Next(); {
-		f.forgetPreceding()
+		f.forgetPreceding() // an entry's hash must not depend on the entry before it
 		entry := f.foldValue(0, it.Key())
 		entry = f.foldValue(entry, it.Value())
 		sum += mix(entry)

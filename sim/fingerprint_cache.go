@@ -25,7 +25,7 @@ const (
 	maxImmutables = 1 << 13
 )
 
-// name returns the hash of a type's printed name.
+// name returns the hash of a type's printed name. It caches the first maxNames types, unless the cache is nil.
 func (c *hashCache) name(t reflect.Type) uint64 {
 	if c == nil {
 		return foldText(0, t.String())
@@ -42,7 +42,8 @@ func (c *hashCache) name(t reflect.Type) uint64 {
 	return h
 }
 
-// declaration returns the hash of a type's declaration: see foldDeclaration.
+// declaration returns the hash of a type's import path and fields, from foldDeclaration, and caches it. A nil cache
+// computes it each time.
 func (c *hashCache) declaration(t reflect.Type) uint64 {
 	if c == nil {
 		return foldDeclaration(0, t)
@@ -58,7 +59,8 @@ func (c *hashCache) declaration(t reflect.Type) uint64 {
 	return h
 }
 
-// stateFields returns the result of the function stateFields for a struct type, and caches it.
+// stateFields returns the indexes of the fields of a struct type that a model checker compares, and caches them. A nil
+// cache computes them each time.
 func (c *hashCache) stateFields(t reflect.Type) []int {
 	if c == nil {
 		return stateFields(t)

@@ -16,7 +16,7 @@ func (s Steering) Fingerprint(id NodeID) (print uint64, whole bool) {
 	if extras := w.extras[id]; extras != nil {
 		h = fold(h, uint64(extras.wallOffset))
 		h = fold(h, uint64(extras.effectsBeforeCrash))
-		if extras.omitted { // a property may excuse the node
+		if extras.omitted { // a property may excuse a node that has omitted messages
 			h = foldBool(h, true)
 		}
 		// The time of the crash decides when Env.Failed turns true.
@@ -44,6 +44,7 @@ func (w *World) foldDisk(h uint64, id NodeID, store *storage) uint64 {
 	if len(store.inFlight) == 0 {
 		return h
 	}
+	// diskQueue lists writes and messages in issue order, so its k-th write is the k-th write in flight.
 	flight := store.inFlight
 	for _, k := range w.diskQueue(id) {
 		if s := &w.pending.slots[k.slot()]; s.kind == slotWriteDone {
@@ -77,7 +78,7 @@ type nodeHash struct {
 // foldSpecial adds v to the hash h and returns true if v needs special treatment in a node's fingerprint: a Timer, a
 // struct, an Env or the node's own random stream. It also notes values that cannot be hashed, such as functions.
 func (p *nodeHash) foldSpecial(f *hasher, h uint64, v reflect.Value) (uint64, bool) {
-	p.values++
+	p.values++ // the size of the state, for ProcessPrint.Values
 	switch v.Kind() {
 	case reflect.Uint64:
 		if v.Type() == reflect.TypeFor[Timer]() && v.Uint() != 0 {
@@ -97,8 +98,9 @@ func (p *nodeHash) foldSpecial(f *hasher, h uint64, v reflect.Value) (uint64, bo
 	return h, false
 }
 
-// foldFields adds the fields of a struct that a model checker compares (see stateFields). It also notes if the struct is
-// a copy of a dictated random stream.
+// foldFields adds to the hash h the fields of a struct that a model checker compares (see stateFields). It also notes if
+// the struct is a copy of the random stream that the checker dictates, since the checker cannot count the choices made
+// from a copy.
 func (p *nodeHash) foldFields(f *hasher, h uint64, v reflect.Value) uint64 {
 	if v.Type() == reflect.TypeFor[Rand]() {
 		const positionField = 1                          // Rand.n
@@ -111,7 +113,8 @@ func (p *nodeHash) foldFields(f *hasher, h uint64, v reflect.Value) uint64 {
 	return h
 }
 
-// stateFields returns the indexes of the fields of a struct that a model checker compares.
+// stateFields returns the indexes of the fields of a struct that a model checker compares: none if the struct starts
+// with an InspectOnly, and otherwise all that lack the tag `explore:"-"`.
 func stateFields(t reflect.Type) (indexes []int) {
 	if t.NumField() > 0 && t.Field(0).Type == reflect.TypeFor[InspectOnly]() {
 		return nil
@@ -128,7 +131,7 @@ func stateFields(t reflect.Type) (indexes []int) {
 // it. The Timer's own value depends on the history of the run, and would make equal states look different.
 func (p *nodeHash) foldTimer(h uint64, t Timer) uint64 {
 	s := p.w.pendingTimer(p.id, t)
-	if s == nil {
+	if s == nil { // the timer has fired or was canceled
 		return fold(h, markNil)
 	}
 	tags := p.w.strict.cachingHasher()

@@ -15,7 +15,7 @@ const maxInline = 4 // levels of slices and interfaces
 // deeply nested value, is hashed separately so that its hash can be reused.
 func (f *hasher) foldInterface(h uint64, v reflect.Value) uint64 {
 	if v.IsNil() {
-		f.afterNil = true
+		f.afterNil = true // nil adds no word here; foldKind marks its end
 		return h
 	}
 	contents := v.Elem()
@@ -69,6 +69,7 @@ func (f *hasher) foldReference(h uint64, v reflect.Value) uint64 {
 		f.parts.cycles++
 		return fold(fold(h, markCycle), uint64(depth))
 	}
+	// The hashes before and after the reference let isModified check this part alone.
 	before := h
 	f.parts.enter(at)
 	if isSlice && f.nesting < maxInline {
@@ -86,7 +87,7 @@ func (f *hasher) foldReference(h uint64, v reflect.Value) uint64 {
 // isProtobufCache reports whether v is the hidden pointer that a protobuf message gets when it is first printed or encoded.
 // That does not change the message, and the pointer leads to a global graph with too many cycles to hash.
 func isProtobufCache(v reflect.Value) bool {
-	if v.Kind() != reflect.Pointer || v.CanInterface() {
+	if v.Kind() != reflect.Pointer || v.CanInterface() { // the hidden pointer is in an unexported field
 		return false
 	}
 	t := v.Type().Elem()
@@ -110,7 +111,7 @@ func (f *hasher) hashSeparately(p part, v reflect.Value) uint64 {
 	}
 	nesting := f.nesting
 	cycles := f.parts.cycles
-	f.nesting = maxInline + 1
+	f.nesting = maxInline + 1 // nothing inside a separate part is hashed inline
 	h := f.foldContents(0, v)
 	f.nesting = nesting
 	f.forgetPreceding()
@@ -209,7 +210,8 @@ func (s *parts) leave() {
 	s.path = s.path[:last]
 }
 
-// remember stores the hash of a part, once the value has turned out to have more than fewParts parts.
+// remember stores the hash of a part for reuse, once the value has turned out to have more than fewParts parts. Below
+// that, hashing a part again is cheaper than a map.
 func (s *parts) remember(p part, h uint64) {
 	s.finished++
 	if s.finished <= fewParts {

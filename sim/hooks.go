@@ -64,8 +64,9 @@ type screener interface {
 	Excuses(NodeID) bool
 }
 
-// handledByFaultScreener reports whether a screener has dealt with an action. It is generic so that it allocates an Action only for
-// a screener that wants to see it.
+// handledByFaultScreener reports whether a screener, which keeps faults within the assumptions of the protocol, has
+// applied, replaced or dropped an action. The caller must then do nothing. It is generic so that it allocates an Action
+// only for a screener that wants to see it.
 func handledByFaultScreener[A Action](c *Control, a A) bool {
 	s := c.w.faults.screener
 	return s != nil && s.IsScreening() && s.ScreenAction(c, a)

@@ -11,6 +11,7 @@ const maxRehearsedEvents = 50_000
 // Cue must be called with the event of a handler that is about to run. It returns a function that repeats the handler on any
 // process and disk, in a world of its own. The handler sees the same clocks, random numbers and settings, but no pending timer.
 func (r rehearsal) Cue(e *Event) func(Process, []Stored) Handled {
+	// Copy all that the handler can see now, because the world and the event will have changed by the time of the call.
 	w := r.w
 	id := e.Node
 	kind := e.Kind
@@ -38,7 +39,7 @@ func (r rehearsal) Cue(e *Event) func(Process, []Stored) Handled {
 		}
 		n := &s.w.nodes[id]
 		*n = node{runtimeState: saved.runtimeState, proc: p, rand: saved.rand, incarnation: saved.incarnation}
-		n.status = statusUp | saved.status&statusOwnClock
+		n.status = statusUp | saved.status&statusOwnClock // no pause, planned crash or other fault
 		n.cacheInterfaces()
 		s.handled.Err = s.w.betweenEvents(id, func() { n.handle(s.w.beginHandler(id), kind, from, input) })
 		return s.handled
@@ -107,8 +108,8 @@ func (r rehearsal) FailedProperty() (p Property, found bool) {
 	return r.w.checks.current.Property, true
 }
 
-// NewCheck returns a check of a property with Fresh that remembers nothing yet, not even through View.Shared. It can be called in
-// any world.
+// NewCheck returns a check of a property with Fresh that remembers nothing yet, not even through View.Shared: during
+// each call, the check's own shared values replace those of the world. It can be called in any world.
 func (rehearsal) NewCheck(p Property) func(View) error {
 	check := p.Fresh()
 	var own []shared
@@ -136,8 +137,8 @@ func (r rehearsal) Fails(check func(View) error, id NodeID, p Process) (fails bo
 		fails = recover() != nil || fails
 	}()
 	n.proc = p
-	n.wrapped = false
-	w.checks.touched = id
+	n.wrapped = false     // View.Process must return p itself
+	w.checks.touched = id // to the check, this looks like a new step of that node
 	w.checks.rounds++
 	return check(View{w}) != nil
 }

@@ -11,7 +11,8 @@ const (
 	viaJobQueue              // a slow receiver has finished working on the message
 )
 
-// deliver passes the message in slot i to its receiver, unless a fault prevents that.
+// deliver passes the message in slot i to its receiver's handler, unless a fault drops it or makes it wait. path says
+// whether the message comes straight from the network, or has already waited at the receiver.
 func (w *World) deliver(i uint32, s *slot, path deliveryPath) {
 	if w.net.fifo != nil && w.yieldsToBacklog(i, s.to, path) {
 		return
@@ -47,7 +48,7 @@ func (w *World) canDeliverDirectly(s *slot) bool {
 }
 
 // deliverDirectly is the fast path of deliver, for a message that satisfies canDeliverDirectly. It has popEvent and
-// beginHandler inlined, without their cases for the radix heap, strict mode, an armed crash and a processor.
+// beginHandler inlined, without their cases for the radix heap, strict mode, a planned CrashDuring and a processor.
 func (w *World) deliverDirectly(i uint32, s *slot) {
 	w.totals.countDelivery()
 	w.totals.digest.add(uint64(w.now), s.deliveryWord(), s.originWord())
@@ -89,6 +90,7 @@ func (w *World) admit(i uint32, s *slot, path deliveryPath) bool {
 		w.dropArriving(i, Partition)
 	case onNetwork && impaired && w.omits(receiving, s):
 		w.dropArriving(i, Omission)
+	// A processor's queue takes messages even during a pause, so this case comes before the next.
 	case status&statusProcessor != 0 && path == viaNetwork:
 		w.enqueueMessage(i, s)
 	case status&statusPaused != 0:

@@ -45,13 +45,13 @@ func (o *linkOrder) clone() *linkOrder {
 	return &linkOrder{maps.Clone(o.unsent), maps.Clone(o.lastArrival), slices.Clone(o.dueAfterWaiting)}
 }
 
-// orderedBarrier returns the barrier of a new message on a FIFO link, given the barrier of its handler, and counts the
-// message if it has to wait for the disk. A message that needs no write itself must still wait if an earlier message on
-// its link does. Otherwise it would overtake that message.
+// orderedBarrier returns the time until which a new message on a FIFO link must wait at its sender, given the barrier of
+// its handler. A message that needs no write itself must still wait if an earlier message on its link does. Otherwise it
+// would overtake that message. A message that has to wait for the disk is counted, until leftDisk counts it off.
 func (w *World) orderedBarrier(from, to NodeID, barrier Time) Time {
 	link := senderLink{from, to, w.nodes[from].incarnation}
 	earlier := w.net.fifo.unsent[link]
-	if barrier == noBarrier || barrier == afterProcessor {
+	if barrier == noBarrier || barrier == afterProcessor { // the message itself waits for no write
 		if earlier.count == 0 {
 			return barrier
 		}

@@ -28,7 +28,8 @@ type networkState struct {
 	copies [4]Copy
 }
 
-// newNetworkState returns the state of the network at the start of a run.
+// newNetworkState returns the state of the network at the start of a run. With PerLink naming, it counts messages in a
+// table of all links if there are few nodes, and otherwise in a map.
 func newNetworkState(cfg *Config) networkState {
 	n := networkState{
 		model:     cloneNetwork(cfg.Network),
@@ -37,7 +38,7 @@ func newNetworkState(cfg *Config) networkState {
 		fifo:      newLinkOrder(cfg),
 		packet:    Packet{Seed: cfg.Seed},
 	}
-	n.undisturbed = n.model
+	n.undisturbed = n.model // until a Disturb wraps the model
 	if cfg.Naming == PerLink && cfg.Nodes <= maxDenseNodes {
 		n.linkCounts = make([]uint32, cfg.Nodes*cfg.Nodes)
 	} else if cfg.Naming == PerLink {
@@ -60,7 +61,7 @@ func (w *World) transmit(i uint32, from, to NodeID) {
 	s.from = from
 	s.to = to
 	s.copy = 0
-	s.causeID = w.totals.lastEventID
+	s.causeID = w.totals.lastEventID // the ID of this Send event, to which Deliver and Drop events link
 	s.number = w.nextMessageNumber(from, to)
 	if w.slowPaths.onSend && !w.inspectSend(i, s) {
 		return
@@ -69,12 +70,13 @@ func (w *World) transmit(i uint32, from, to NodeID) {
 		w.scheduleArrival(i, s, 0)
 		return
 	}
-	if len(w.net.byzantine.active) > 0 {
+	if len(w.net.byzantine.active) > 0 { // a Byzantine sender may rewrite the message
 		w.route(i)
 		return
 	}
 
-	// The rest is route without lies, with fast paths for the default network and for a message with one intact copy.
+	// The rest does what route does for an honest sender, with fast paths for the default network and for a message with
+	// one intact copy. A negative delay takes the slow path, which reports it.
 	if d, ok := w.net.model.(ConstantDelay); ok && d >= 0 {
 		w.scheduleArrival(i, s, time.Duration(d))
 		return
@@ -92,7 +94,8 @@ func (w *World) transmit(i uint32, from, to NodeID) {
 	w.scheduleCopies(i, copies)
 }
 
-// route passes the message in slot i to any liars of its sender and then to the network, and queues its copies.
+// route passes the message in slot i to the Byzantine adversaries that are active on its sender, if any, and then to the
+// network, and queues its copies.
 func (w *World) route(i uint32) {
 	s := &w.pending.slots[i]
 	p := w.packetOf(s)
@@ -140,7 +143,8 @@ func (w *World) inspectSend(i uint32, s *slot) bool {
 		// receiver unnoticed (TestStrictModeCatches).
 		w.pending.checksums[i] = w.checksum(s.message())
 	}
-	if s.from == s.to && !w.step.dropCurrentSend { // no fault affects a message to the sender itself
+	// No fault affects a message to the sender itself. Only a failure summary can drop it, through rehearsal.Withhold.
+	if s.from == s.to && !w.step.dropCurrentSend {
 		return true
 	}
 	hasConditions := len(w.faults.conditions) > 0
@@ -183,7 +187,7 @@ const (
 // no copy survives, it frees the slot.
 func (w *World) scheduleCopies(i uint32, copies []Copy) {
 	m := w.pending.slots[i]
-	if len(copies) == 0 {
+	if len(copies) == 0 { // a network can also lose a message by returning no copy
 		w.drop(&m, Loss, w.now)
 	} else {
 		w.totals.stats.Duplicated += uint64(len(copies) - 1)
@@ -212,13 +216,13 @@ func (w *World) scheduleCopies(i uint32, copies []Copy) {
 		if w.cfg.Strict {
 			w.pending.checksums[i] = sum
 		}
-		if c.Altered != nil {
+		if c.Altered != nil { // the network or a Byzantine sender has changed this copy
 			s.alter(c.Altered)
 			if w.cfg.Strict {
 				w.pending.checksums[i] = w.checksum(c.Altered)
 			}
 		}
-		if w.net.fifo != nil {
+		if w.net.fifo != nil { // on a FIFO link, a copy must not overtake earlier ones
 			c.Delay = w.net.fifo.delay(m.from, m.to, w.now, c.Delay)
 		}
 		w.scheduleArrival(i, s, c.Delay)
@@ -238,7 +242,7 @@ func (w *World) scheduleArrival(i uint32, s *slot, d time.Duration) {
 		rank = w.shuffledRank(link, number, i)
 	}
 	k := key{uint64(w.now.Add(d)), rank}
-	if w.pending.queue.radix == nil {
+	if w.pending.queue.radix == nil { // queue.push, inlined
 		w.pending.queue.tree.set(i, k)
 	} else {
 		w.pending.queue.radix.push(k)
@@ -262,7 +266,8 @@ func (w *World) nextMessageNumber(from, to NodeID) uint32 {
 	return n.sent
 }
 
-// drop records that the message, or duplicate of a message, in s was lost.
+// drop records that the message, or duplicate of a message, in s was lost: in the statistics, in the digest and for
+// observers. at is the time of the loss, which is in the future for a copy that is lost in transit.
 func (w *World) drop(s *slot, c Cause, at Time) {
 	w.totals.stats.Dropped[c]++
 	w.totals.lastEventID++

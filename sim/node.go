@@ -27,7 +27,7 @@ func (n *node) cacheInterfaces() {
 const (
 	statusUp uint8 = 1 << iota
 	statusPaused
-	statusCrashPlanned // a CrashDuring is armed
+	statusCrashPlanned // a CrashDuring waits for the next handler
 	statusOwnClock     // the node has its own clock, stored in World.extras
 	statusImpaired     // a condition affects arriving messages or expiring timers
 	statusProcessor    // the node has a processor, stored in World.extras
@@ -92,6 +92,7 @@ func (w *World) boot(id NodeID) {
 func (w *World) startProcess(id NodeID) {
 	n := &w.nodes[id]
 	w.attributeErrorsTo(id)
+	// A new process starts without the state that the last one had in the standard library, such as seeded generators.
 	n.runtimeState = ambientNode{}
 	w.step.runtimeHooks.enterHandler(id) // Config.New runs code of the process too
 	n.proc = w.cfg.New(id)

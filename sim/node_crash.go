@@ -16,11 +16,11 @@ func (w *World) crash(id NodeID) {
 	n.proc = nil
 	n.wordReceiver = nil
 	n.storeSpareTimerSlot(noSlot)
-	// The clock, the processor and any lasting faults belong to the machine, and survive. A pause and an armed crash end.
+	// The clock, the processor and any lasting faults belong to the machine, and survive. A pause and a planned CrashDuring end.
 	n.status &= statusOwnClock | statusImpaired | statusProcessor
 	w.totals.stats.Crashes++
 	w.recordEvent(Event{Kind: Crashed, Node: id})
-	if w.cfg.FailStop != nil {
+	if w.cfg.FailStop != nil { // a perfect failure detector reports the crash
 		w.extrasOf(id).crashedAt = w.now
 		w.notifyMonitors(id)
 	}
@@ -37,7 +37,8 @@ func (w *World) crash(id NodeID) {
 	w.dropBacklog(id)
 }
 
-// dropBacklog discards the messages and timers that wait at a crashing node because it is paused, slow or busy.
+// dropBacklog discards the messages and timers that wait at a crashing node because it is paused, slow or busy. Each
+// message is recorded as dropped at a dead node.
 func (w *World) dropBacklog(id NodeID) {
 	extras := w.extras[id]
 	waiting := append(w.dropJobs(id), extras.backlog...)
@@ -69,6 +70,7 @@ func (w *World) recoverNode(id NodeID) {
 	// (TestACrashEndsTimersAndTheirNames).
 	n.incarnation++
 	w.noteRestart(id)
+	// A crashed node keeps its last role, such as leader, until now (see View.Holders).
 	if w.faults.roles.tracked {
 		w.faults.roles.byNode[id] = heldRole{}
 	}

@@ -46,5 +46,6 @@ func (w *World) localDuration(id NodeID, d time.Duration) time.Duration {
 	if w.nodes[id].status&statusOwnClock == 0 {
 		return d
 	}
-	return w.extras[id].clock.Read(w.now.Add(d)).Sub(w.local(id)) + 1 // a slow or coarse clock may show that reading before d has passed
+	// Add a nanosecond, because a slow or coarse clock may show that reading before d has passed.
+	return w.extras[id].clock.Read(w.now.Add(d)).Sub(w.local(id)) + 1
 }

@@ -37,6 +37,7 @@ func (l *Line) Receive() (from NodeID, m Message) {
 
 // ReceiveWithin waits up to d, on the node's own clock, for the next message. ok is false if no message arrived.
 func (l *Line) ReceiveWithin(d time.Duration) (from NodeID, m Message, ok bool) {
+	// Wait until a message arrives or the timer expires, unless a message is already queued.
 	if len(l.s.inbox) == 0 {
 		l.s.expired = false
 		t := l.After(d, scriptTimer{})
@@ -130,10 +131,10 @@ func (s *script) Init(env *Env) {
 }
 
 // rethrow propagates a panic from the body together with the body's stack, which is separate from the event loop's
-// stack.
+// stack. p is the result of recover. The engine's own panics need no stack, and pass unchanged.
 func (s *script) rethrow(p any) {
 	switch p.(type) {
-	case nil, scriptOver:
+	case nil, scriptOver: // the body has returned, or stop has unwound it
 		return
 	case misuse:
 		if s.over { // a deferred function has used the Env after the crash

@@ -52,7 +52,7 @@ func (c FixedCosts) Cost(job Job, _ *Rand) time.Duration {
 	switch {
 	case job.Kind == Timeout:
 		return c.Timer
-	case job.Peer == job.Node:
+	case job.Peer == job.Node: // a message to the node itself is free
 		return 0
 	case job.Kind == Send:
 		return c.Send + bytes
@@ -108,13 +108,13 @@ type Usage struct {
 
 // Usage returns the usage of a node's processor, and whether the node has one.
 func (v View) Usage(id NodeID) (Usage, bool) {
-	v.w.checks.accessed.Usage = true
+	v.w.checks.accessed.Usage = true // tells a model checker that the caller depends on the usage
 	if !v.w.nodes[id].hasProcessor() {
 		return Usage{}, false
 	}
 	p := v.w.extras[id].processor
 	usage := p.usage
-	if v.w.isWorking(id) {
+	if v.w.isWorking(id) { // add the work on the current job so far
 		usage.Busy += v.Now().Sub(p.workingSince)
 	}
 	return usage, true

@@ -57,8 +57,8 @@ func (w *World) startJobIfIdle(id NodeID) {
 	}
 }
 
-// startNextJob starts a node's next job, if it has one, and schedules the job's end. Timers that were canceled or reset
-// while they waited are skipped, and cost nothing.
+// startNextJob starts the next job of a node that is slow or has a processor, if there is one, and schedules the job's
+// end. Timers that were canceled or reset while they waited are skipped, and cost nothing.
 func (w *World) startNextJob(id NodeID) {
 	jobs := &w.extras[id].jobs
 	p := w.extras[id].processor
@@ -69,7 +69,7 @@ func (w *World) startNextJob(id NodeID) {
 	if !jobs.busy {
 		return
 	}
-	duration := jobs.handlerTime
+	duration := jobs.handlerTime // without a processor, each job takes the time that Slow sets
 	if p != nil {
 		duration = w.beginJob(id)
 	}
@@ -105,10 +105,10 @@ func (w *World) finishJob(id NodeID, generation uint64) {
 			p.handlerDue = false
 		}
 		w.startJobIfIdle(id)
-	case p != nil && p.workingOnOutbox:
+	case p != nil && p.workingOnOutbox: // the job was a send or a charge, which has no handler
 		w.finishOutgoing(id)
 		w.startNextJob(id)
-	case w.isStaleTimer(jobs.queue[0]):
+	case w.isStaleTimer(jobs.queue[0]): // the timer was canceled or reset during the work
 		w.startNextJob(id)
 	default:
 		w.scheduleHandler(id)
@@ -125,12 +125,12 @@ func (w *World) scheduleHandler(id NodeID) {
 		p.finishIncoming(j, w.now)
 	}
 	jobs.busy = false
-	jobs.due = w.now
+	jobs.due = w.now // for scheduleJobEnd below
 
 	k := key{uint64(w.now), w.nextRank(j.slot)}
 	s := &w.pending.slots[j.slot]
 	if j.isTimer() {
-		jobs.readyTimerID = j.timerSetID // or admitTimer would queue the timer again
+		jobs.readyTimerID = j.timerSetID // otherwise admitTimer would put the timer into the job queue again
 		s.storeDeadline(k)
 		s.storeQueuedAt(k.time)
 	} else {
@@ -165,14 +165,16 @@ func (w *World) pauseWork(id NodeID) {
 	}
 }
 
-// resumeWork resumes a slow node's current job, and queues the events that arrived during the pause.
+// resumeWork resumes a slow node after a pause. The events that arrived during the pause move from its backlog to its
+// job queue. The node then finishes the job that the pause interrupted, or else starts the next.
 func (w *World) resumeWork(id NodeID) {
 	extras := w.extras[id]
 	jobs := &extras.jobs
 	for _, i := range extras.backlog {
 		s := &w.pending.slots[i]
 		j := job{slot: i}
-		if s.kind == slotDeadTimer { // an expired timer; see admitTimer
+		// A timer that expired during the pause has the kind slotDeadTimer while it waits. Revive it as a job.
+		if s.kind == slotDeadTimer {
 			s.kind = slotTimer
 			s.moveToJobQueue()
 			j.timerSetID = s.causeID
@@ -189,11 +191,11 @@ func (w *World) resumeWork(id NodeID) {
 }
 
 // dropJobs clears a node's job queue in a crash, and returns the slots of the lost messages and timers. The timers get
-// the kind slotDeadTimer, as in the backlog of a paused node.
+// the kind slotDeadTimer, by which the caller tells them from the messages.
 func (w *World) dropJobs(id NodeID) (lost []uint32) {
 	jobs := &w.extras[id].jobs
 	for _, j := range jobs.queue {
-		if w.isStaleTimer(j) {
+		if w.isStaleTimer(j) { // canceled or reset while it waited, so the job no longer owns the slot
 			continue
 		}
 		if j.isTimer() {
@@ -201,6 +203,7 @@ func (w *World) dropJobs(id NodeID) (lost []uint32) {
 		}
 		lost = append(lost, j.slot)
 	}
+	// Slow outlasts the crash. The generation keeps counting, so that an old end event cannot match a later job.
 	*jobs = jobQueue{handlerTime: jobs.handlerTime, generation: jobs.generation}
 	return lost
 }

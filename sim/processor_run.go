@@ -104,8 +104,9 @@ func (w *World) addToOutbox(id NodeID, j job) {
 	w.startJobIfIdle(id)
 }
 
-// beginJob selects the processor's next job, and returns how long it will take. The outbox goes before the waiting
-// messages and timers. Only those take the extra time of Slow.Work.
+// beginJob selects the processor's next job, and returns how long it will take. The outbox, which holds the sends and
+// charges of handlers, goes before the waiting messages and timers. Only messages and timers take the extra time of
+// Slow.Work.
 func (w *World) beginJob(id NodeID) time.Duration {
 	extras := w.extras[id]
 	p := extras.processor
@@ -134,7 +135,8 @@ func (p *processor) slowed(d time.Duration) time.Duration {
 	return scaled(d, p.factor)
 }
 
-// costOf samples the cost of a job on a node that is not slow.
+// costOf returns how long a job takes on a node that is not slow. A charge states its own time. For any other job, the
+// Processor samples the cost from a random stream that belongs to that job.
 func (w *World) costOf(id NodeID, j job) time.Duration {
 	if j.isCharge() {
 		return j.charge
@@ -151,7 +153,8 @@ func (w *World) costOf(id NodeID, j job) time.Duration {
 	return d
 }
 
-// describeJob returns the timer, the received message or the unsent message in s as a Processor sees it.
+// describeJob returns the timer, the received message or the unsent message in s as a Processor sees it. An unboxed
+// message (Words) has a fixed size, and is decoded if Config.Words is set.
 func (w *World) describeJob(id NodeID, s *slot) Job {
 	if s.kind == slotTimer {
 		return Job{Kind: Timeout, Node: id, Peer: Nobody, Value: s.value}
@@ -197,10 +200,11 @@ func (p *processor) finishIncoming(j job, now Time) {
 	p.finish(j, kind, now)
 	p.usage.Handled++
 	p.usage.Waited += float64(p.finished.waited)
-	p.handlerDue = true
+	p.handlerDue = true // no job may start before the handler, whose sends come first
 }
 
-// finishOutgoing ends the work on the first job of the outbox, and sends its message if it has one.
+// finishOutgoing ends the work on the first job of a processor's outbox. A send transmits its message, and a charge
+// emits a Charged note. That event reports how long the job waited and took.
 func (w *World) finishOutgoing(id NodeID) {
 	p := w.extras[id].processor
 	j := p.outbox[0]
@@ -215,7 +219,7 @@ func (w *World) finishOutgoing(id NodeID) {
 		s.changeStage(slotUnsent, slotMessage)
 		w.transmitLate(j.slot, id, s.to)
 	}
-	p.finished = finishedJob{} // a handler's own notes are not jobs
+	p.finished = finishedJob{} // a later note of a handler must not report these times
 }
 
 // addTimes sets Waited and Worked in e, if e is the event that reports the latest job.
@@ -237,7 +241,7 @@ func (w *World) changeSpeed(id NodeID) {
 	if !jobs.busy || factor == p.factor && healed == 0 {
 		return
 	}
-	left := jobs.remaining
+	left := jobs.remaining // as pauseWork has stored it
 	if w.isWorking(id) {
 		left = jobs.due.Sub(w.now)
 	}
@@ -268,7 +272,8 @@ func (w *World) resumeProcessor(id NodeID) {
 	w.scheduleJobEnd(id)
 }
 
-// crashProcessor discards the outbox in a crash. It must be called before the node's status changes.
+// crashProcessor counts the work on a crashing node's current job, and discards its outbox. It must be called before the
+// node's status changes, since isWorking must still see a pause. dropJobs discards the waiting messages and timers.
 func (w *World) crashProcessor(id NodeID) {
 	p := w.extras[id].processor
 	if w.isWorking(id) {

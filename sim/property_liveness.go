@@ -18,11 +18,13 @@ import (
 // follows a fault or a repair, and true in the others. The property must then hold at the end of the run, so end the faults
 // well before that.
 func (v View) FaultsEnded() bool {
+	// simtest.Hunt publishes its phase as one of the values of View.Shared.
 	for _, s := range v.w.checks.shared {
 		if phases, ok := s.value.(faultPhases); ok && phases.HasPhases() {
 			return phases.IsSettling()
 		}
 	}
+	// In any other run a later fault may undo the goal, so the calling property must not be decided when it first holds.
 	if p := v.w.checks.current; p != nil && p.Mode == Eventually {
 		p.awaitsLaterFaults = true
 	}
@@ -132,6 +134,7 @@ func (p *propertyRun) livenessResult(w *World) PropertyResult {
 		r.Detail = p.lastErr.Error()
 	}
 
+	// The property has not passed. Decide whether it had the chance to.
 	switch late := p.lateRestart(w); {
 	case w.status.err != nil:
 		r.Verdict = Undecided
@@ -151,8 +154,8 @@ func (p *propertyRun) livenessResult(w *World) PropertyResult {
 	return r
 }
 
-// straggler returns a node that has kept a liveness property from passing although the property has held for the others,
-// or Nobody. It prefers a node that had time to catch up, since that one is a real violation.
+// straggler returns a node that still misses the goal of a liveness property although the property has held for the
+// others, or Nobody. It prefers a node that had time to catch up, since that one is a real violation.
 func (p *propertyRun) straggler(w *World) NodeID {
 	found := Nobody
 	for _, id := range p.awaitedNodes {
@@ -167,8 +170,9 @@ func (p *propertyRun) straggler(w *World) NodeID {
 	return found
 }
 
-// exempt returns PropertyResult.Exempt: how many nodes are down, and would otherwise have to reach the goal. These are
-// the awaited nodes, or all nodes if the property only holds for now.
+// exempt returns how many nodes a liveness property leaves out because they are down (PropertyResult.Exempt). Once the
+// property is decided, only the nodes that it still awaits count. If it only holds for now, all nodes that are down
+// count.
 func (p *propertyRun) exempt(v View) int {
 	count := 0
 	for id := range NodeID(v.Nodes()) {
@@ -180,8 +184,9 @@ func (p *propertyRun) exempt(v View) int {
 	return count
 }
 
-// lateRestart returns a node whose late restart can explain why a liveness property does not hold, or Nobody. With
-// EachNode, every blocked node must have restarted late. With CatchUp alone, any node that did is enough.
+// lateRestart returns a node that restarted too late to catch up, if that can explain why a liveness property does not
+// hold, or else Nobody. With EachNode, every node that misses the goal must have restarted late. With CatchUp alone, any
+// node that did is enough.
 func (p *propertyRun) lateRestart(w *World) NodeID {
 	allowsCatchUp := p.EachNode != nil || p.CatchUp != 0
 	anyRestart := w.checks.restartedAt != nil

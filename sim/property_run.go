@@ -25,7 +25,9 @@ type checkState struct {
 	restartedAt []Time   // each node's last restart; nil before the first one, or if there are no properties
 }
 
-// newCheckState returns the state of the properties at the start of a run.
+// newCheckState returns the state of the properties at the start of a run. Properties with OnChange are checked only
+// when a process's version changes, so they need a record of the versions. checkProperties skips those at the start of
+// the list in one jump.
 func newCheckState(cfg *Config) checkState {
 	var c checkState
 	for i, p := range cfg.Properties {
@@ -79,8 +81,11 @@ func (w *World) checkProperties(touched NodeID) {
 	for _, s := range w.observers.stepObservers {
 		s.Stepped(View{w})
 	}
-	w.step.runtimeHooks.leaveHandler() // not resume: leaveHandler also resets the count of draws, so those of a Badge cannot affect a property
+	// Unlike resume, this also resets the count of math/rand draws, so draws in a process's Badge method cannot affect a
+	// property.
+	w.step.runtimeHooks.leaveHandler()
 	w.checks.rounds++
+	// A property with OnChange needs a check only if the step may have changed the version of a process.
 	changed := w.checks.versions == nil || w.versionChanged(touched)
 	i := 0
 	if !changed {
@@ -90,7 +95,7 @@ func (w *World) checkProperties(touched NodeID) {
 		p := &w.checks.properties[i]
 		w.checks.current = p
 		if p.decided || !changed && p.OnChange {
-			if len(p.awaitedNodes) > 0 {
+			if len(p.awaitedNodes) > 0 { // a liveness property that has held may still wait for single nodes
 				p.checkAwaited(View{w}, touched)
 			}
 			continue
@@ -110,8 +115,9 @@ func (w *World) checkProperties(touched NodeID) {
 	w.checks.current = nil
 }
 
-// recordCheck records err, the result of a property's check. It reports whether an invariant was violated, which ends the
-// run.
+// recordCheck records err, the result of a property's check, and marks the property as decided if that result settles
+// it. It reports whether an invariant was violated, which ends the run. A property with Ends also stops the run when it
+// holds.
 func (w *World) recordCheck(p *propertyRun, err error) (violated bool) {
 	if err == nil && p.awaitsLaterFaults { // a later fault may undo the goal, so keep checking
 		err = ErrHoldsForNow

@@ -12,6 +12,7 @@ type shared struct{ key, value any }
 // properties share work that each would otherwise repeat after every step. As with Property.Fresh, a fork starts
 // without the value. The key must be comparable and should have a type that the caller defines.
 func (v View) Shared(key any, fresh func() any) any {
+	// Tell a model checker what the calling property depends on.
 	v.w.checks.accessed.Shared = true
 	// Another property may have filled the value, from any node.
 	v.w.checks.accessed.Processes = everyNode
@@ -40,6 +41,7 @@ func (v View) Round() uint64 {
 // later is checked without the fast path.
 func Jointly(fresh func() func(View) bool, properties ...Property) []Property {
 	joined := slices.Clone(properties)
+	// The pointer to fresh identifies the group. The address of Fresh lets Property.shortcut detect a replacement.
 	for i := range joined {
 		joined[i].joint = joint{&fresh, reflect.ValueOf(joined[i].Fresh).Pointer()}
 	}

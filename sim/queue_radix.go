@@ -35,12 +35,12 @@ func newRadixHeap(last uint64) *radixHeap { return &radixHeap{baseTime: last} }
 // h.baseTime.
 func (h *radixHeap) push(k key) {
 	b := bits.Len64(k.time ^ h.baseTime)
-	if b == 0 {
+	if b == 0 { // the key is due at the base time
 		h.pushNow(k)
 		return
 	}
 	c := h.buckets[b]
-	if c == nil || c.n == len(c.keys) {
+	if c == nil || c.n == len(c.keys) { // a bucket is a list of chunks, the newest first
 		c = h.newChunk(c)
 		h.buckets[b] = c
 		h.nonemptyBuckets |= 1 << (b - 1)
@@ -63,6 +63,7 @@ func (h *radixHeap) newChunk(next *chunk) *chunk {
 
 // min returns the smallest key, or noKey if the heap is empty.
 func (h *radixHeap) min() key {
+	// Bucket 0 has the earliest keys, in a FIFO queue and a binary heap. Refill it if both are empty.
 	if h.head == len(h.inOrder) && len(h.outOfOrder) == 0 && !h.refill() {
 		return noKey
 	}
@@ -85,7 +86,7 @@ func (h *radixHeap) refill() bool {
 		return false
 	}
 	b := bits.TrailingZeros64(h.nonemptyBuckets) + 1
-	first := oldestFirst(h.buckets[b])
+	first := oldestFirst(h.buckets[b]) // keeps the keys in the order in which they were pushed
 	h.buckets[b] = nil
 	h.nonemptyBuckets &= h.nonemptyBuckets - 1 // clears the lowest bit, which is this bucket's
 	earliest := ^uint64(0)
@@ -102,7 +103,7 @@ func (h *radixHeap) refill() bool {
 	return true
 }
 
-// repush pushes the keys of a list of chunks again, and frees the chunks.
+// repush pushes the keys of a list of chunks again, into their buckets for the new base time, and frees the chunks.
 func (h *radixHeap) repush(c *chunk) {
 	for c != nil {
 		for _, k := range c.keys[:c.n] {
@@ -173,7 +174,8 @@ func (h *radixHeap) pushNow(k key) {
 // prefetchBatch is the number of simultaneous events whose data is prefetched at once.
 const prefetchBatch = 32
 
-// pop removes the key that min returned.
+// pop removes the key that min returned. When it advances in the FIFO queue of simultaneous events, it prefetches the
+// data of each next batch.
 func (h *radixHeap) pop() {
 	if h.outOfOrderIsNext() {
 		h.popOutOfOrder()
@@ -181,7 +183,7 @@ func (h *radixHeap) pop() {
 	}
 	h.head++
 	switch left := len(h.inOrder) - h.head; {
-	case left == 0:
+	case left == 0: // reuse the queue's memory
 		h.inOrder = h.inOrder[:0]
 		h.head = 0
 	case h.head%prefetchBatch == 0 && h.prefetch != nil:

@@ -130,8 +130,9 @@ func (w *World) shuffledRank(a, b uint64, i uint32) uint64 {
 	return (1<<63|r.Uint64())&^slotMask | uint64(i)
 }
 
-// allocSlot returns a slot for a new event. It prefers the lazily popped slot, then a free one, and otherwise adds a slot.
-// Adding one may move all slots in memory, and may switch the queue to the radix heap.
+// allocSlot returns a slot for a new event. It prefers the slot of the event that is being executed (see popEvent), then
+// a free one, and otherwise adds a slot. Adding one may move all slots in memory, and may switch the queue to the radix
+// heap.
 func (w *World) allocSlot() uint32 {
 	if i := w.pending.lazilyPopped; i != noSlot {
 		w.pending.lazilyPopped = noSlot
@@ -155,7 +156,7 @@ func (w *World) allocSlot() uint32 {
 	}
 	if n >= int(w.pending.queue.tree.size) {
 		w.pending.queue.grow(n+1, w.now)
-		if w.pending.queue.radix != nil && w.pending.queue.radix.prefetch == nil {
+		if w.pending.queue.radix != nil && w.pending.queue.radix.prefetch == nil { // grow has just switched
 			w.pending.queue.radix.prefetch = w.prefetch
 			w.updateSlowPaths()
 		}
@@ -163,8 +164,9 @@ func (w *World) allocSlot() uint32 {
 	return uint32(n)
 }
 
-// unallocSlot frees a slot that allocSlot returned and that was never queued. If that was the lazily popped slot, the tree
-// still has the entry of its previous event. The slot then becomes the lazily popped one again, or loses that entry.
+// unallocSlot gives back a slot that allocSlot returned and that was never queued. If the slot still has the queue entry
+// of its previous event, it is marked as lazily popped again. Only one slot can have that mark, so if another has it,
+// the entry is removed.
 func (w *World) unallocSlot(i uint32) {
 	if w.hasLeftoverEntry(i) {
 		if w.pending.lazilyPopped == noSlot {
@@ -261,12 +263,14 @@ func (w *World) prefetchNearRoot() {
 	t := &w.pending.queue.tree
 	var to [2 * prefetchEvery]NodeID
 	var loaded uint64
+	// Load each event's slot, its leaf and the leaf's parent. The level with 32 tree nodes starts at index 32.
 	for n, k := range t.nodes[len(to) : 2*len(to)] {
 		if i := k.slot(); int(i) < len(w.pending.slots) { // the subtree is not empty
 			to[n] = w.pending.slots[i].to
 			loaded += t.nodes[t.size+i].time + t.nodes[(t.size+i)/2].time
 		}
 	}
+	// Load each receiver, and the slot of its latest timer, which its handler may reset.
 	for _, id := range to {
 		if uint(id) < uint(len(w.nodes)) {
 			loaded += w.pending.slots[w.nodes[id].latestTimerSlot].causeID

@@ -41,14 +41,15 @@ func (t *tournament) clone() tournament {
 	return tournament{nodes: append([]key(nil), t.nodes...), size: t.size}
 }
 
-// set stores the key k in leaf s and recomputes the minimums on the path to the root. It compares only times until it
-// finds a tie, which keeps the dependency between successive levels to two instructions.
+// set stores the key k in leaf s and recomputes the minimums on the path to the root. It compares only times, which
+// keeps the dependency between successive levels to two instructions. At a tie, replayMatches takes over and compares
+// ranks too.
 func (t *tournament) set(s uint32, k key) {
 	nodes := t.nodes
 	i := uint(t.size + s)
 	for ; i > 1; i >>= 1 {
 		nodes[i] = k
-		sibling := nodes[i^1] // the sibling
+		sibling := nodes[i^1]
 		if sibling.time == k.time {
 			replayMatches(nodes, i, k)
 			return
@@ -65,10 +66,10 @@ func (t *tournament) set(s uint32, k key) {
 func replayMatches(nodes []key, i uint, k key) {
 	for i > 1 {
 		sibling := nodes[i^1]
-		// Subtract the keys as 128-bit numbers. The borrow is less(o, k), without its branches.
+		// Subtract the keys as 128-bit numbers. The borrow is less(sibling, k), without its branches.
 		_, borrow := bits.Sub64(sibling.rank, k.rank, 0)
 		_, borrow = bits.Sub64(sibling.time, k.time, borrow)
-		if borrow != 0 { // o < k
+		if borrow != 0 {
 			k = sibling
 		}
 		i >>= 1

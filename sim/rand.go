@@ -62,7 +62,7 @@ func (r *Rand) Uint64N(n uint64) uint64 {
 	if n == 0 {
 		panic("sim: Rand.Uint64N: n is 0, want at least 1")
 	}
-	if r.underModelChecker() {
+	if r.underModelChecker() { // a model checker tries the values in turn
 		return r.dictatedChoice(n)
 	}
 	hi, lo := bits.Mul64(r.Uint64(), n)

@@ -57,7 +57,7 @@ func (w *World) RunUntil(t Time) error {
 	}
 	if t > w.now && t < lastInstant && !w.status.ended {
 		w.now = t
-		w.limits.sameInstant = 0
+		w.limits.sameInstant = 0 // time has advanced, so this is no livelock
 	}
 	return nil
 }
@@ -75,7 +75,7 @@ func (w *World) Steps(n uint64) uint64 {
 
 // NextTime returns a lower bound on the time of the next event, or Never if nothing is pending.
 func (w *World) NextTime() Time {
-	if w.bootedNodes < len(w.nodes) {
+	if w.bootedNodes < len(w.nodes) { // an Init is due, and those are not in the queue
 		return w.now
 	}
 	w.finishLazyPop()
@@ -191,7 +191,7 @@ func (w *World) leaveLoop() {
 		return
 	}
 	node := w.step.env.id
-	if w.step.strictEnv != nil {
+	if w.step.strictEnv != nil { // in strict mode, each handler has an Env of its own
 		node = w.step.strictEnv.id
 	}
 	switch p := p.(type) {
@@ -224,6 +224,7 @@ func handlerStack(stack string) string {
 		_, stack, _ = strings.Cut(below, "\n\t")
 		_, stack, _ = strings.Cut(stack, "\n")
 	}
+	// Cut off the engine's frames, which are below the handler's.
 	for _, engine := range []string{"lightcone/sim.(*World).", "lightcone/sim.(*script)."} {
 		if i := strings.Index(stack, engine); i > 0 {
 			stack = stack[:i]

@@ -19,12 +19,13 @@ func (w *World) scheduleLimitCheck() {
 	}
 }
 
-// checkLimits ends the run if it has reached its event limit or if Config.Meanwhile returns an error.
+// checkLimits ends the run if it has reached its event limit or if Config.Meanwhile returns an error. Below the event
+// limit, scheduleLimitCheck arranges this call only if Meanwhile is set.
 func (w *World) checkLimits() {
 	if w.totals.handlers >= w.cfg.Limits.Events {
 		panic(limitHit{text: fmt.Sprintf("%d events", w.cfg.Limits.Events)})
 	}
-	w.step.runtimeHooks.suspend()
+	w.step.runtimeHooks.suspend() // Meanwhile needs the real clock
 	err := w.cfg.Meanwhile(w.now, w.totals.handlers)
 	w.step.runtimeHooks.resume()
 	if err != nil {

@@ -16,12 +16,12 @@ type stepState struct {
 	// These describe a handler that a CrashDuring interrupts.
 	crashPlanned     bool
 	effectsLeft      int     // before the crash
-	hadEffect        bool    // a handler without effects leaves the crash armed
+	hadEffect        bool    // a handler without effects leaves the crash planned
 	writesAfterCrash []write // the writes after the crash; the handler goes on without effects, and may read them back
 }
 
-// beginHandler returns the Env for a handler of a node. If a CrashDuring is armed, it starts to count the handler's
-// effects.
+// beginHandler returns the Env for a handler of a node. Strict mode uses a new Env each time, so that it can detect one
+// that a process has kept. If a CrashDuring is planned, beginHandler starts to count the handler's effects.
 func (w *World) beginHandler(id NodeID) *Env {
 	env := &w.step.env
 	if w.cfg.Strict {
@@ -51,8 +51,9 @@ func (e *Env) reset(id NodeID) {
 	e.now = 0
 }
 
-// finishHandler runs when a handler returns. It invalidates the Env, applies an armed crash, updates the status and checks
-// the properties.
+// finishHandler runs when a handler returns. It invalidates the Env in strict mode, and crashes the node if a
+// CrashDuring has interrupted the handler. It then publishes the process's role and status text, queues the actions of
+// triggers that have fired, and checks the properties.
 func (w *World) finishHandler(env *Env) {
 	id := env.id
 	if w.cfg.Strict {
@@ -62,7 +63,7 @@ func (w *World) finishHandler(env *Env) {
 	if w.step.crashPlanned {
 		w.step.crashPlanned = false
 		w.step.writesAfterCrash = nil
-		// A handler without effects has nothing to interrupt, so the crash stays armed for the next one
+		// A handler without effects has nothing to interrupt, so the crash stays planned for the next one
 		// (TestCrashAfterTheKthEffect).
 		if w.step.hadEffect {
 			w.nodes[id].status &^= statusCrashPlanned

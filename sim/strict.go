@@ -48,7 +48,7 @@ func (w *World) checksum(v any) checksum {
 	return w.strict.checksum(v)
 }
 
-// checksum returns the checksum of v: its fingerprint, and the list of its mutable parts.
+// checksum returns the fingerprint of v, with the list of its mutable parts, which the hasher collects on the way.
 func (s *strictState) checksum(v any) checksum {
 	f := s.cachingHasher()
 	f.listsMutableParts = true

@@ -75,7 +75,8 @@ func (w *World) dueTime(id NodeID, d time.Duration) Time {
 	return max(c.When(at), w.now)
 }
 
-// setTimer implements Env.After. The Timer that it returns holds the timer's generation and the index of its slot.
+// setTimer implements Env.After. The Timer that it returns holds the index of the timer's slot, and a generation that
+// tells it apart from earlier timers in that slot.
 func (w *World) setTimer(id NodeID, d time.Duration, tag any) Timer {
 	n := &w.nodes[id]
 	fastPath := w.plainTimers(id)
@@ -93,21 +94,21 @@ func (w *World) setTimer(id NodeID, d time.Duration, tag any) Timer {
 		n.storeSpareTimerSlot(noSlot)
 	}
 	w.pending.timersSet++
-	n.latestTimerSlot = uint16(i)
+	n.latestTimerSlot = uint16(i) // only a hint for prefetching, so it may be truncated
 	s := &w.pending.slots[i]
 	s.kind = slotTimer
 	s.to = id
 	s.storeSetterIncarnation(n.incarnation)
 	s.value = tag
 	s.storeGeneration(w.pending.timersSet)
-	if fastPath { // the rest of armTimer, inlined
+	if fastPath { // armTimer, without shuffling and observers
 		w.totals.lastEventID++
 		s.storeDeadline(key{uint64(due), w.nextRank(i)})
 		s.causeID = w.totals.lastEventID
 	} else {
 		w.armTimer(i, s, due)
 	}
-	if needsSlot {
+	if needsSlot { // a reused slot keeps its queue entry, which discardStale moves to the deadline later
 		s.queueRefs = 1
 		s.storeQueuedAt(uint64(due))
 		w.pending.queue.push(key{uint64(due), s.deadline().rank})
@@ -158,14 +159,16 @@ func (w *World) pendingTimer(id NodeID, t Timer) *slot {
 	return s
 }
 
-// resetTimer implements Env.Reset.
+// resetTimer implements Env.Reset: it moves the deadline of a pending timer to d from now, and returns false if the
+// timer is not pending.
 func (w *World) resetTimer(id NodeID, t Timer, d time.Duration) bool {
 	s := w.pendingTimer(id, t)
 	if s == nil {
 		return false
 	}
 	i := uint32(uint64(t) & slotMask)
-	// The common case is to postpone a timer, which leaves its queue entry in place. This is the code below, inlined.
+	// The common case is to postpone a timer, which leaves its queue entry in place: discardStale moves the entry when it
+	// reaches the front. This is the code below, inlined, unless the sum overflows.
 	if due := uint64(w.now) + uint64(max(d, 0)); s.queuedAt() <= due && due < uint64(Never) && w.plainTimers(id) {
 		w.totals.lastEventID++
 		s.storeDeadline(key{due, w.nextRank(i)})
@@ -184,8 +187,9 @@ func (w *World) plainTimers(id NodeID) bool {
 	return w.nodes[id].status&statusOwnClock == 0 && !w.cfg.Shuffle && !w.hasSubscriber(TimerSet)
 }
 
-// requeueIfEarlier makes sure that a timer that was just rescheduled to k fires on time. It pushes k if the timer's existing
-// queue entry is later, or if the timer has no entry because it is waiting at a slow node.
+// requeueIfEarlier makes sure that a timer that was just rescheduled to k fires on time. An earlier queue entry can
+// stay, since discardStale moves it when it reaches the front. A later entry cannot, so k is pushed. The same holds for
+// a timer in its node's job queue, whose queuedAt is later than every time.
 func (w *World) requeueIfEarlier(s *slot, k key) {
 	if k.time >= s.queuedAt() {
 		return
@@ -194,13 +198,14 @@ func (w *World) requeueIfEarlier(s *slot, k key) {
 		panic(limitHit{text: fmt.Sprintf("a timer on %v was reset to an earlier time %d times", s.to, s.queueRefs)})
 	}
 	w.pending.queue.push(k) // a tournament tree moves the existing entry; a radix heap gains a second one
+	// A timer that leaves the job queue trades that reference for the new entry, so its count stays the same.
 	if w.pending.queue.radix != nil && s.queuedAt() != inJobQueue {
 		s.queueRefs++
 	}
 	s.storeQueuedAt(k.time)
 }
 
-// cancelTimer implements Env.Cancel.
+// cancelTimer implements Env.Cancel. It marks the timer as dead, and then keeps its slot for reuse or frees it.
 func (w *World) cancelTimer(id NodeID, t Timer) bool {
 	s := w.pendingTimer(id, t)
 	if s == nil {
@@ -214,7 +219,7 @@ func (w *World) cancelTimer(id NodeID, t Timer) bool {
 	s.value = nil
 	i := uint32(uint64(t) & slotMask)
 	switch n := &w.nodes[id]; {
-	case s.queuedAt() == inJobQueue:
+	case s.queuedAt() == inJobQueue: // the timer has expired, and waits in its node's job queue
 		w.releaseTimerRef(i, s)
 	case n.spareTimerSlot() == noSlot: // the node's next timer can reuse the slot and its queue entry
 		n.storeSpareTimerSlot(i)
@@ -235,8 +240,9 @@ func (w *World) releaseTimerRef(i uint32, s *slot) {
 	}
 }
 
-// discardStale reports whether the earliest queue entry, which belongs to a timer, is stale because the timer was canceled,
-// reset or lost in a crash. If so, it removes or moves that entry.
+// discardStale reports whether the earliest queue entry, k, which belongs to the timer in s, is stale because the timer
+// was canceled, reset or lost in a crash. If so, it moves the entry to the timer's new deadline, or removes it. A radix
+// heap can hold several entries for one timer, which queueRefs counts.
 func (w *World) discardStale(k key, s *slot) bool {
 	n := &w.nodes[s.to]
 	// A crash does not search the queue for the node's timers. They are dropped here, and the incarnation keeps them from
@@ -278,9 +284,9 @@ func (w *World) replaceFront(i uint32, by key) {
 	}
 }
 
-// admitTimer reports whether a timer that expires on a node that is paused, is impaired or has a processor can be handled
-// now. If not, it moves the timer to the node's job queue or backlog. A timer that has been through the job queue is its
-// readyTimerID, and does not queue again.
+// admitTimer reports whether a timer that expires on a node that is paused, is impaired or has a processor can be
+// handled now. If not, it moves the timer to the node's job queue or backlog. A processor's queue takes timers even
+// during a pause, but that of a slow node does not.
 func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
 	jobs := &w.extras[s.to].jobs
 	workedOn := jobs.readyTimerID == s.causeID // the timer has been through the job queue, and must not queue again
@@ -308,7 +314,7 @@ func (w *World) fireTimer(i uint32, s *slot) {
 	if mayHaveToWait && !w.admitTimer(i, s, n) {
 		return
 	}
-	s.queueRefs--
+	s.queueRefs-- // for the queue entry that is being executed
 	tag := s.value
 	timerSetID := s.causeID
 	s.kind = slotDeadTimer

@@ -21,9 +21,9 @@ func (v View) Process(id NodeID) Process {
 	if !v.Up(id) {
 		return nil
 	}
-	v.w.checks.accessed.Processes |= 1 << (id & 63) // see Reads
+	v.w.checks.accessed.Processes |= 1 << (id & 63) // tells a model checker that the caller depends on this process
 	p := v.w.nodes[id].proc
-	if !v.w.nodes[id].wrapped {
+	if !v.w.nodes[id].wrapped { // saves the type assertion below
 		return p
 	}
 	for {
@@ -62,7 +62,7 @@ func (v View) Wall(id NodeID) Local {
 // WallClock returns a snapshot of the node's wall clock. It gives the readings from now until the next step or clock
 // fault on that node, and is not affected by either.
 func (v View) WallClock(id NodeID) WallClock {
-	v.w.checks.clockReads++
+	v.w.checks.clockReads++ // tells a model checker that the caller depends on the time
 	snapshot := wallSnapshot{clock: PerfectClock{}}
 	if extras := v.w.extras[id]; extras != nil {
 		snapshot.step = extras.wallOffset
@@ -86,7 +86,7 @@ func (v View) Touched() NodeID {
 
 // Durable returns the value that is durably stored on the node under key.
 func (v View) Durable(id NodeID, key string) (value any, ok bool) {
-	v.w.checks.accessed.Disks |= 1 << (id & 63) // see Reads
+	v.w.checks.accessed.Disks |= 1 << (id & 63) // tells a model checker that the caller depends on this disk
 	return v.w.durable(id, key)
 }
 

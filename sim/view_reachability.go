@@ -24,7 +24,7 @@ func (v View) CanRespond(id NodeID) bool {
 // cannot if a fault drops every message: a cut, total omission at either end, total loss, a
 // [Hold] or [Block] of all messages, or a [Silencer].
 func (v View) Delivers(from, to NodeID) bool {
-	v.w.checks.accessed.Faults = true
+	v.w.checks.accessed.Faults = true // tells a model checker that the caller depends on the faults
 	if from == to || v.w.allLinksDeliver() {
 		return true
 	}
@@ -80,7 +80,7 @@ func (v View) Accessible(server NodeID, servers int) bool {
 			return true
 		}
 	}
-	return servers >= v.Nodes()
+	return servers >= v.Nodes() // true if there are no clients
 }
 
 // dropsAll reports whether the condition stops every message on a link until it is healed.
@@ -107,7 +107,7 @@ func (cond *condition) alwaysFires(p float64) bool { return p >= 1 && cond.fires
 // Degradations names the kinds of active faults that may or may not stop a service, such as "partial message loss".
 // Their effect depends on chance and on timeouts, so the state of the world does not show it.
 func (v View) Degradations() []string {
-	v.w.checks.accessed.Faults = true
+	v.w.checks.accessed.Faults = true // tells a model checker that the caller depends on the faults
 	var names []string
 	add := func(name string) {
 		if name != "" && !slices.Contains(names, name) {
@@ -125,7 +125,9 @@ func (v View) Degradations() []string {
 	return names
 }
 
-// degradation returns the condition's name in Degradations, or "" if it has none.
+// degradation returns what View.Degradations calls a lasting fault that may or may not stop a service. It returns "" for
+// a fault that stops every message or request, which View.Delivers and View.CanRespond account for, and for the kinds
+// that are not listed.
 func (cond *condition) degradation() string {
 	const partialLoss = "partial message loss"
 	unlessAlways := func(p float64, name string) string {
