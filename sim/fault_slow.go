@@ -40,9 +40,9 @@ func (e *Env) Work(d time.Duration, tag any) Timer {
 
 // slowdown is the combined slowdown of a node.
 type slowdown struct {
-	work           time.Duration
-	factor         float64 // 0 means 1
-	diskOnlyFactor float64 // 0 means 1
+	work   time.Duration
+	factor float64 // 0 means 1
+	disk   float64 // 0 means 1
 }
 
 // add includes one Slow condition: the largest work applies, and the factors multiply.
@@ -52,7 +52,7 @@ func (l *slowdown) add(work time.Duration, factor float64) {
 }
 
 // diskFactor returns how much slower the node's disk is. Slow affects the disk too.
-func (l *slowdown) diskFactor() float64 { return float64(max(l.factor, 1) * max(l.diskOnlyFactor, 1)) }
+func (l *slowdown) diskFactor() float64 { return float64(max(l.factor, 1) * max(l.disk, 1)) }
 
 // handlerTime returns how long the node spends on each message or timer.
 func (l *slowdown) handlerTime() time.Duration {

@@ -289,8 +289,8 @@ func (w *World) replaceFront(i uint32, by key) {
 // during a pause, but that of a slow node does not.
 func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
 	jobs := &w.extras[s.to].jobs
-	workedOn := jobs.readyTimerID == s.causeID // the timer has been through the job queue, and must not queue again
-	if n.hasProcessor() && !workedOn {
+	workDone := jobs.readyTimerID == s.causeID // the timer has been through the job queue, and must not queue again
+	if n.hasProcessor() && !workDone {
 		w.enqueueTimer(i, s)
 		return false
 	}
@@ -299,7 +299,7 @@ func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
 		w.addToBacklog(i, s.to)
 		return false
 	}
-	if isSlow := jobs.handlerTime > 0; isSlow && !workedOn {
+	if isSlow := jobs.handlerTime > 0; isSlow && !workDone {
 		w.enqueueTimer(i, s)
 		return false
 	}
