@@ -28,15 +28,15 @@ const probeKey = "probe"
 // active reports whether the disk has stalled and has not yet passed its probes.
 func (s *stall) active() bool { return s.probesLeft > 0 }
 
-// timedOut reports whether a number of whole ticks adds up to the timeout.
-func (c *Config) timedOut(ticks int) bool { return time.Duration(ticks)*c.Ping >= c.Timeout }
+// ticksReachTimeout reports whether a number of whole ticks adds up to the timeout.
+func (c *Config) ticksReachTimeout(ticks int) bool { return time.Duration(ticks)*c.Ping >= c.Timeout }
 
 // watchDisk runs on every tick. It detects a stall, reports it to the primary, and probes the disk until it recovers.
 func (p *Replica) watchDisk(env *sim.Env) {
 	s := &p.stall
 	// The disk has stalled if entries have waited for the timeout without any write finishing.
 	if p.role == Backup && p.durable < p.log.last() {
-		if p.cfg.timedOut(s.ticks) {
+		if p.cfg.ticksReachTimeout(s.ticks) {
 			s.probesLeft = probesToRecover
 		}
 		s.ticks++
@@ -61,7 +61,7 @@ func (p *Replica) watchDisk(env *sim.Env) {
 func (p *Replica) onProbed() {
 	s := &p.stall
 	s.probing = false
-	if p.cfg.timedOut(s.probeTicks) {
+	if p.cfg.ticksReachTimeout(s.probeTicks) {
 		s.probesLeft = probesToRecover
 	} else if s.active() {
 		s.probesLeft--

@@ -74,18 +74,18 @@ func bugs() []declare.Bug {
 	}
 	lease := []string{"params.lease=150ms", "params.reads=local"}
 	drift := []string{"params.lease=700ms", "params.reads=local", "params.drift-bound=50000", "clocks.drift=uniform(-49000ppm, 49000ppm)"}
-	roam := []string{"params.lease=150ms", "params.reads=local", "clients.sticky=false"}
-	slow := []string{"nodes=3", "disk.latency=uniform(10ms, 40ms)", "disk.kept=0.1", "faults[0].up=exponential(mean=600ms)", "faults[0].down=exponential(mean=100ms)"}
+	roamingClients := []string{"params.lease=150ms", "params.reads=local", "clients.sticky=false"}
+	slowDisk := []string{"nodes=3", "disk.latency=uniform(10ms, 40ms)", "disk.kept=0.1", "faults[0].up=exponential(mean=600ms)", "faults[0].down=exponential(mean=100ms)"}
 	return []declare.Bug{
 		bug(NaiveFailover, "A backup that does not hear from the primary promotes itself", lost+", stores agree, linearizable"),
 		bug(NoFencing, "Servers accept messages from outdated views (Kleppmann, How to do distributed locking, 2016)", "logs agree, stores agree, "+lost+", linearizable"),
 		bug(NoLeaseWait, "A new primary does not wait for the old one's lease to expire", "one primary at a time, linearizable", lease...),
 		bug(NoDriftMargin, "The wait for a lease to expire ignores clock drift", "one primary at a time, linearizable", drift...),
 		bug(LeaseByTimer, "Lease expiry relies on a timer instead of a clock check, so requests that queued during a pause are served before the timer fires", "one primary at a time, linearizable", lease...),
-		bug(UnleasedReads, "Local reads are served after the lease has expired", "linearizable", roam...),
+		bug(UnleasedReads, "Local reads are served after the lease has expired", "linearizable", roamingClients...),
 		bug(StalePromotion, "The first server that responds is promoted, whether or not it was in the view", "views follow each other, "+lost),
 		bug(EarlyReply, "A write is acknowledged when only the primary has it", lost+", linearizable"),
-		{Name: string(AckBeforeDurable), Property: lost + ", linearizable", Scenario: "failover-hunt", Set: slow, NeedsSlowDisk: true,
+		{Name: string(AckBeforeDurable), Property: lost + ", linearizable", Scenario: "failover-hunt", Set: slowDisk, NeedsSlowDisk: true,
 			About: "Backups acknowledge entries that are not durable yet"},
 		bug(NoSessionsInTransfer, "The state sent to a backup omits the session table", "stores agree, linearizable"),
 		bug(NoPreviousCheck, "A backup appends entries without checking the preceding entry", "logs agree"),

@@ -14,15 +14,17 @@ import (
 func (c Config) Properties() []sim.Property {
 	n := c.Servers
 	all := []sim.Property{c.invariant("a view has one primary", func() checker {
-		return &onePrimaryChecker{by: map[Number]tenure{}, known: make([]tenure, n)}
+		return &onePrimaryChecker{byView: map[Number]tenure{}, lastSeen: make([]tenure, n)}
 	})}
 	if !c.Unfenced {
 		all = append(all,
-			c.invariant("logs agree", func() checker { return &logChecker{sums: map[Position]uint64{}, seen: make([]checkedPrefix, n)} }),
-			c.invariant("stores agree", func() checker { return &storeChecker{hashes: map[Position]uint64{}, seen: make([]Position, n)} }))
+			c.invariant("logs agree", func() checker {
+				return &logChecker{prefixHashes: map[Position]uint64{}, checked: make([]checkedPrefix, n)}
+			}),
+			c.invariant("stores agree", func() checker { return &storeChecker{hashes: map[Position]uint64{}, checkedAt: make([]Position, n)} }))
 	}
 	if c.Durable() {
-		all = append(all, c.invariant("no acknowledged write is lost", func() checker { return &durabilityChecker{seen: make([]primaryProgress, n)} }))
+		all = append(all, c.invariant("no acknowledged write is lost", func() checker { return &durabilityChecker{primaries: make([]primaryProgress, n)} }))
 	}
 	if c.Failover != Naive {
 		all = append(all, sim.Property{Name: "views follow each other", Mode: sim.Always, Fresh: c.newViewOrderCheck})
@@ -80,15 +82,15 @@ type checker interface {
 // that it sees only the node that a step touched, or all replicas if the step touched no single node.
 func (c Config) invariant(name string, newChecker func() checker) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Always, Fresh: func() func(sim.View) error {
-		j := newChecker()
+		runChecker := newChecker()
 		hasSeenAll := false
 		return func(v sim.View) error {
 			if id := v.Touched(); hasSeenAll && id != sim.Nobody {
-				return c.checkReplica(j, v, id)
+				return c.checkReplica(runChecker, v, id)
 			}
 			hasSeenAll = true
 			for id := range sim.NodeID(c.Servers) {
-				if err := c.checkReplica(j, v, id); err != nil {
+				if err := c.checkReplica(runChecker, v, id); err != nil {
 					return err
 				}
 			}
@@ -98,7 +100,7 @@ func (c Config) invariant(name string, newChecker func() checker) sim.Property {
 }
 
 // checkReplica shows a node to the checker, unless the node is a client or a running view service.
-func (c Config) checkReplica(j checker, v sim.View, id sim.NodeID) error {
+func (c Config) checkReplica(runChecker checker, v sim.View, id sim.NodeID) error {
 	if int(id) >= c.Servers {
 		return nil
 	}
@@ -106,7 +108,7 @@ func (c Config) checkReplica(j checker, v sim.View, id sim.NodeID) error {
 	if !ok && v.Up(id) { // the view service
 		return nil
 	}
-	return j.check(v, id, p)
+	return runChecker.check(v, id, p)
 }
 
 var errNotReached = errors.New("it never happened")
@@ -125,8 +127,8 @@ func (c Config) sometimes(name string, holds func(*Replica) bool) sim.Property {
 
 // onePrimaryChecker checks that a view has one primary: one incarnation of one node.
 type onePrimaryChecker struct {
-	by    map[Number]tenure
-	known []tenure // the latest, by node
+	byView   map[Number]tenure
+	lastSeen []tenure // the latest, by node
 }
 
 // tenure identifies the primary of a view: one incarnation of one node.
@@ -137,28 +139,28 @@ type tenure struct {
 }
 
 // check fails if another node, or another incarnation of this node, has been the primary of the same view.
-func (j *onePrimaryChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
+func (c *onePrimaryChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil || p.role != Primary {
 		return nil
 	}
-	now := tenure{p.view.Number, id, v.Incarnation(id)}
-	if j.known[id] == now {
+	current := tenure{p.view.Number, id, v.Incarnation(id)}
+	if c.lastSeen[id] == current {
 		return nil
 	}
-	j.known[id] = now
-	before, ok := j.by[now.number]
-	if ok && before != now {
+	c.lastSeen[id] = current
+	before, ok := c.byView[current.number]
+	if ok && before != current {
 		return fmt.Errorf("%v (incarnation %d) and %v (incarnation %d) are both primaries of view %d",
-			before.node, before.incarnation, id, now.incarnation, now.number)
+			before.node, before.incarnation, id, current.incarnation, current.number)
 	}
-	j.by[now.number] = now
+	c.byView[current.number] = current
 	return nil
 }
 
 // logChecker checks that two logs with an entry of the same view at the same index are identical up to that entry.
 type logChecker struct {
-	sums map[Position]uint64
-	seen []checkedPrefix
+	prefixHashes map[Position]uint64
+	checked      []checkedPrefix
 }
 
 // checkedPrefix records how far a log has been checked.
@@ -167,12 +169,12 @@ type checkedPrefix struct {
 }
 
 // check compares the hash of each new prefix of the replica's log with the hash that any log had at the same position.
-func (j *logChecker) check(_ sim.View, id sim.NodeID, p *Replica) error {
+func (c *logChecker) check(_ sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil {
 		return nil
 	}
 	l := &p.log
-	checked := &j.seen[id]
+	checked := &c.checked[id]
 	from := l.base.Index
 	// Skip the prefix that was checked before, unless it has been truncated or replaced since.
 	if l.base.Index <= checked.index && checked.index <= l.last() && l.sum(checked.index) == checked.sum {
@@ -180,10 +182,10 @@ func (j *logChecker) check(_ sim.View, id sim.NodeID, p *Replica) error {
 	}
 	for i := from + 1; i <= l.last(); i++ {
 		at, sum := l.position(i), l.sum(i)
-		if known, ok := j.sums[at]; ok && known != sum {
+		if known, ok := c.prefixHashes[at]; ok && known != sum {
 			return fmt.Errorf("%v has entry %v, but the log before it differs from another server's", id, at)
 		}
-		j.sums[at] = sum
+		c.prefixHashes[at] = sum
 	}
 	*checked = checkedPrefix{l.last(), l.sum(l.last())}
 	return nil
@@ -191,62 +193,62 @@ func (j *logChecker) check(_ sim.View, id sim.NodeID, p *Replica) error {
 
 // storeChecker checks that two stores are identical after the same entry, including their sessions.
 type storeChecker struct {
-	hashes map[Position]uint64
-	seen   []Position
+	hashes    map[Position]uint64
+	checkedAt []Position
 }
 
 // check compares the hash of the replica's store with the hash that any store had after the same entry.
-func (j *storeChecker) check(_ sim.View, id sim.NodeID, p *Replica) error {
+func (c *storeChecker) check(_ sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil {
 		return nil
 	}
 	at := p.log.position(p.applied)
-	if at == j.seen[id] {
+	if at == c.checkedAt[id] {
 		return nil
 	}
-	j.seen[id] = at
+	c.checkedAt[id] = at
 	hash := p.store.Hash()
-	if known, ok := j.hashes[at]; ok && known != hash {
+	if known, ok := c.hashes[at]; ok && known != hash {
 		return fmt.Errorf("the store of %v after %v differs from another server's", id, at)
 	}
-	j.hashes[at] = hash
+	c.hashes[at] = hash
 	return nil
 }
 
 // durabilityChecker checks that every write acknowledged by a primary is in the log of every later primary.
 type durabilityChecker struct {
-	sums   []uint64 // by index-1: hash of the log up to an acknowledged entry; 0 for none
-	last   uint64   // the highest acknowledged index
-	at     Position // the position of that entry
-	newest Number   // the latest view in which an entry was acknowledged
-	seen   []primaryProgress
+	ackedHashes    []uint64 // by index-1: hash of the log up to an acknowledged entry; 0 for none
+	lastAckedIndex uint64   // the highest acknowledged index
+	lastAcked      Position // the position of that entry
+	latestAckView  Number   // the latest view in which an entry was acknowledged
+	primaries      []primaryProgress
 }
 
 // primaryProgress is a primary's state at the last check.
 type primaryProgress struct {
 	tenure
-	answered uint64 // the entries up to this index have been recorded, or were inherited
+	recordedUpTo uint64 // the entries up to this index have been recorded, or were inherited
 }
 
 // check verifies that a new primary has all acknowledged entries, and records the entries that a primary has
 // acknowledged since the last check. A primary acknowledges an entry of its own when it applies that entry.
-func (j *durabilityChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
+func (c *durabilityChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil || p.role != Primary {
-		j.seen[id] = primaryProgress{}
+		c.primaries[id] = primaryProgress{}
 		return nil
 	}
-	t := &j.seen[id]
-	isNewPrimary := t.node != id || t.incarnation != v.Incarnation(id) || t.number == 0
+	progress := &c.primaries[id]
+	isNewPrimary := progress.node != id || progress.incarnation != v.Incarnation(id) || progress.number == 0
 	if isNewPrimary {
-		*t = primaryProgress{answered: p.took}
-		if err := j.checkNewPrimary(id, p); err != nil {
+		*progress = primaryProgress{recordedUpTo: p.took}
+		if err := c.checkNewPrimary(id, p); err != nil {
 			return err
 		}
 	}
-	t.tenure = tenure{p.view.Number, id, v.Incarnation(id)}
-	for ; t.answered < p.applied; t.answered++ {
-		if i := t.answered + 1; i > p.took && i > p.log.base.Index { // its own entry, and not compacted
-			if err := j.recordAcknowledged(id, p.view.Number, p.log.position(i), p.log.sum(i)); err != nil {
+	progress.tenure = tenure{p.view.Number, id, v.Incarnation(id)}
+	for ; progress.recordedUpTo < p.applied; progress.recordedUpTo++ {
+		if i := progress.recordedUpTo + 1; i > p.took && i > p.log.base.Index { // its own entry, and not compacted
+			if err := c.recordAcknowledged(id, p.view.Number, p.log.position(i), p.log.sum(i)); err != nil {
 				return err
 			}
 		}
@@ -256,34 +258,34 @@ func (j *durabilityChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 
 // checkNewPrimary fails if a new primary's log lacks the last acknowledged entry. Each hash covers the whole prefix, so
 // one comparison checks all earlier entries too.
-func (j *durabilityChecker) checkNewPrimary(id sim.NodeID, p *Replica) error {
+func (c *durabilityChecker) checkNewPrimary(id sim.NodeID, p *Replica) error {
 	switch {
-	case p.view.Number < j.newest: // its view was already outdated, so it is exempt
-	case p.log.last() < j.last:
+	case p.view.Number < c.latestAckView: // its view was already outdated, so it is exempt
+	case p.log.last() < c.lastAckedIndex:
 		return fmt.Errorf("%v is primary of view %d, but its log ends at %v and lacks %v, which was acknowledged",
-			id, p.view.Number, p.log.end(), j.at)
-	case j.last >= p.log.base.Index && j.last > 0 && p.log.sum(j.last) != j.sums[j.last-1]:
+			id, p.view.Number, p.log.end(), c.lastAcked)
+	case c.lastAckedIndex >= p.log.base.Index && c.lastAckedIndex > 0 && p.log.sum(c.lastAckedIndex) != c.ackedHashes[c.lastAckedIndex-1]:
 		return fmt.Errorf("%v is primary of view %d, but has %v where %v was acknowledged",
-			id, p.view.Number, p.log.position(j.last), j.at)
+			id, p.view.Number, p.log.position(c.lastAckedIndex), c.lastAcked)
 	}
 	return nil
 }
 
 // recordAcknowledged records that the primary of view number has acknowledged the entry at a position, where sum is the
 // hash of the log up to that entry. It fails if a different log was acknowledged up to the same index.
-func (j *durabilityChecker) recordAcknowledged(id sim.NodeID, number Number, at Position, sum uint64) error {
-	if n := int(at.Index); n > len(j.sums) {
-		j.sums = slices.Grow(j.sums, n-len(j.sums))[:n]
+func (c *durabilityChecker) recordAcknowledged(id sim.NodeID, number Number, at Position, sum uint64) error {
+	if n := int(at.Index); n > len(c.ackedHashes) {
+		c.ackedHashes = slices.Grow(c.ackedHashes, n-len(c.ackedHashes))[:n]
 	}
-	known := &j.sums[at.Index-1]
+	known := &c.ackedHashes[at.Index-1]
 	if *known != 0 && *known != sum {
 		return fmt.Errorf("%v acknowledged %v, but a different entry was acknowledged at that index", id, at)
 	}
 	*known = sum
-	j.newest = max(j.newest, number)
-	if at.Index > j.last {
-		j.last = at.Index
-		j.at = at
+	c.latestAckView = max(c.latestAckView, number)
+	if at.Index > c.lastAckedIndex {
+		c.lastAckedIndex = at.Index
+		c.lastAcked = at
 	}
 	return nil
 }
@@ -294,16 +296,16 @@ type leaseChecker struct {
 }
 
 // check fails if this replica and another one would both serve now, each by its own clock.
-func (j *leaseChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
-	j.primaries[id] = nil
+func (c *leaseChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
+	c.primaries[id] = nil
 	if p == nil || p.role != Primary {
 		return nil
 	}
-	j.primaries[id] = p
+	c.primaries[id] = p
 	if v.Paused(id) || !p.mayServeLocalReads(v.Local(id)) {
 		return nil
 	}
-	for other, q := range j.primaries {
+	for other, q := range c.primaries {
 		o := sim.NodeID(other)
 		if o != id && q != nil && v.Up(o) && !v.Paused(o) && q.mayServeLocalReads(v.Local(o)) {
 			return fmt.Errorf("%v serves in view %d, and %v in view %d", o, q.view.Number, id, p.view.Number)
@@ -316,12 +318,12 @@ func (j *leaseChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 // previous view. The exception is a stale server that PromoteStale allowed as the last resort.
 func (c Config) newViewOrderCheck() func(sim.View) error {
 	var last View
-	var highest uint64    // the highest ballot of any witness that has run the view service
-	var lastResort Number // the latest view whose primary was chosen as the last resort
+	var highestBallot uint64 // the highest ballot of any witness that has run the view service
+	var lastResort Number    // the latest view whose primary was chosen as the last resort
 	return func(v sim.View) error {
 		s, _, ballot := c.viewService(v)
-		highest = max(highest, ballot)
-		if s == nil || ballot < highest { // a deposed leader of the witnesses may have an old view
+		highestBallot = max(highestBallot, ballot)
+		if s == nil || ballot < highestBallot { // a deposed leader of the witnesses may have an old view
 			return nil
 		}
 		if s.change.isLastResort {

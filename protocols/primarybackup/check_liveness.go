@@ -19,21 +19,21 @@ func (c Config) progress() *declare.Progress {
 		return nil
 	}
 	settles := max(declare.Elections*c.Timeout, 2*c.Grant()) // a failover waits for the old lease
-	hears := c.Timeout / 2
+	maxDelay := c.Timeout / 2
 	if c.Lease > 0 {
-		hears = min(hears, (c.Lease-c.Ping)/2) // a lease must last until the next ping is answered
+		maxDelay = min(maxDelay, (c.Lease-c.Ping)/2) // a lease must last until the next ping is answered
 	}
 	failover := max(c.Timeout, c.Grant())
 	if c.Witnesses > 1 {
 		failover += 2 * c.WitnessTimeout // the witnesses may lose their leader along with the primary
 		settles += declare.Elections * c.WitnessTimeout
-		hears = min(hears/3, c.WitnessTimeout/5) // with witnesses, a lease takes a second round trip, and an election two writes
+		maxDelay = min(maxDelay/3, c.WitnessTimeout/5) // with witnesses, a lease takes a second round trip, and an election two writes
 	}
 	enough := c.enoughWithViewService
 	if c.Failover == Naive {
 		enough = c.enoughWithNaiveFailover
 	}
-	progress := &declare.Progress{Settles: settles, Hears: hears, Failover: failover, Enough: enough}
+	progress := &declare.Progress{Settles: settles, Hears: maxDelay, Failover: failover, Enough: enough}
 	if c.Replication == Async {
 		progress.Lag = c.Lag
 	}
@@ -54,13 +54,13 @@ func (c Config) enoughWithNaiveFailover(v sim.View, steady steadiness) bool {
 // enoughWithViewService reports whether the service must make progress. The servers that are steadily connected to the
 // view service must be able to form a view, and must include the primary or enough backups to replace it.
 func (c Config) enoughWithViewService(v sim.View, steady steadiness) bool {
-	view, at, ok := c.steadyView(v, steady)
+	view, service, ok := c.steadyView(v, steady)
 	if !ok {
 		return false
 	}
-	overdue := c.overdueSpares(v, steady, view, at)
-	group := c.steadyGroup(at, steady) // at is the node of the view service
-	if !steady(at, at) || !c.canFormView(v, steady, group) {
+	overdue := c.overdueSpares(v, steady, view, service)
+	group := c.steadyGroup(service, steady) // at is the node of the view service
+	if !steady(service, service) || !c.canFormView(v, steady, group) {
 		return false
 	}
 	if slices.Contains(group, view.Primary) {
@@ -121,10 +121,10 @@ func (c Config) canFormView(v sim.View, steady steadiness, group []sim.NodeID) b
 
 // spares is what the guarantee remembers between polls about the servers outside one view.
 type spares struct {
-	view    Number
-	shipped uint64     // what the primary had shipped at the previous poll
-	since   []sim.Time // by node: since when it has kept up with the primary; sim.Never if it is behind
-	overdue []sim.NodeID
+	view               Number
+	sendableAtLastPoll uint64     // what the primary had shipped at the previous poll
+	keptUpSince        []sim.Time // by node: since when it has kept up with the primary; sim.Never if it is behind
+	overdue            []sim.NodeID
 }
 
 // overdueSpares returns the spares that have kept up with the view's primary for so long that they should be backups.
@@ -138,7 +138,7 @@ func (c Config) overdueSpares(v sim.View, steady steadiness, view View, service 
 	type key struct{}
 	s := v.Shared(key{}, func() any { return &spares{} }).(*spares)
 	if s.view != view.Number {
-		*s = spares{view: view.Number, since: slices.Repeat([]sim.Time{sim.Never}, c.Servers)}
+		*s = spares{view: view.Number, keptUpSince: slices.Repeat([]sim.Time{sim.Never}, c.Servers)}
 	}
 	primary, ok := v.Process(view.Primary).(*Replica)
 	if !ok || primary.role != Primary || !v.Reaches(service, view.Primary) {
@@ -146,17 +146,17 @@ func (c Config) overdueSpares(v sim.View, steady steadiness, view View, service 
 	}
 	s.overdue = nil
 	for id := range sim.NodeID(c.Servers) {
-		if view.has(id) || !primary.keptUpWith(v, id, s.shipped) {
-			s.since[id] = sim.Never
+		if view.has(id) || !primary.keptUpWith(v, id, s.sendableAtLastPoll) {
+			s.keptUpSince[id] = sim.Never
 			continue
 		}
-		s.since[id] = min(s.since[id], v.Now())
-		long := v.Now().Sub(s.since[id]) >= c.rejoinTimeout()
-		if long && steady(service, view.Primary) && steady(view.Primary, id) {
+		s.keptUpSince[id] = min(s.keptUpSince[id], v.Now())
+		isOverdue := v.Now().Sub(s.keptUpSince[id]) >= c.rejoinTimeout()
+		if isOverdue && steady(service, view.Primary) && steady(view.Primary, id) {
 			s.overdue = append(s.overdue, id)
 		}
 	}
-	s.shipped = primary.lastSendable()
+	s.sendableAtLastPoll = primary.lastSendable()
 	return s.overdue
 }
 

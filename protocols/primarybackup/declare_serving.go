@@ -28,19 +28,19 @@ func servesAt(v sim.View, id sim.NodeID) bool {
 // hasEnoughBackups reports whether primary p can get the confirmations that a write needs. A backup counts if the
 // primary reaches it, its disk works, and it has not fenced off the primary's view.
 func (c Config) hasEnoughBackups(v sim.View, p *Replica) bool {
-	n := 0
+	usable := 0
 	for _, id := range p.view.Backups {
-		q, ok := v.Process(id).(*Replica)
-		if ok && v.Reaches(p.id, id) && v.CanWrite(id) && (c.Unfenced || q.promised <= p.view.Number) {
-			n++
+		backup, ok := v.Process(id).(*Replica)
+		if ok && v.Reaches(p.id, id) && v.CanWrite(id) && (c.Unfenced || backup.promised <= p.view.Number) {
+			usable++
 		}
 	}
-	return n >= c.acksNeeded(len(p.view.Backups))
+	return usable >= c.acksNeeded(len(p.view.Backups))
 }
 
-// lacks implements declare.Instance.Lacks. It explains why the service is down at the end of a run: cause is a few
+// explainOutage implements declare.Instance.Lacks. It explains why the service is down at the end of a run: cause is a few
 // fixed words, and detail describes this run. Both are "" if the service can recover by itself.
-func (c Config) lacks(v sim.View) (cause, detail string) {
+func (c Config) explainOutage(v sim.View) (cause, detail string) {
 	if c.firstReplica() == 0 { // with naive failover, any running server takes over
 		return "", ""
 	}
@@ -60,12 +60,12 @@ func (c Config) lacks(v sim.View) (cause, detail string) {
 		}
 		return "no view service", fmt.Sprintf("%v is not running, so the view cannot change", viewService)
 	}
-	return c.lacksReplicas(v, service.View(), viewService)
+	return c.explainReplicaOutage(v, service.View(), viewService)
 }
 
-// lacksReplicas is the part of lacks for a working view service, which runs on the node viewService and has the given
+// explainReplicaOutage is the part of lacks for a working view service, which runs on the node viewService and has the given
 // view. It explains why the replicas that are left can neither serve nor replace the primary, or returns "".
-func (c Config) lacksReplicas(v sim.View, view View, viewService sim.NodeID) (cause, detail string) {
+func (c Config) explainReplicaOutage(v sim.View, view View, viewService sim.NodeID) (cause, detail string) {
 	replicasReached := func(from sim.NodeID) int { return v.Reached(from, c.Servers) - v.Reached(from, c.firstReplica()) }
 	if v.Reaches(viewService, view.Primary) {
 		// A spare counts too, since it will become a backup.
@@ -107,10 +107,10 @@ func (c Config) runsWithBackups(v sim.View, primary sim.NodeID) bool {
 	return ok && v.Works(primary) && c.hasEnoughBackups(v, p)
 }
 
-// successor implements declare.Instance.Successor: ok reports whether a switchover from primary to server could succeed
+// canSwitchOver implements declare.Instance.Successor: ok reports whether a switchover from primary to server could succeed
 // now. Both need the view service, and the new primary needs enough backups to serve. held is the last index that
 // server has confirmed, and last is the last index that the primary may have sent.
-func (c Config) successor(v sim.View, primary, server sim.NodeID) (held, last uint64, ok bool) {
+func (c Config) canSwitchOver(v sim.View, primary, server sim.NodeID) (held, last uint64, ok bool) {
 	p, ok := v.Process(primary).(*Replica)
 	if !ok || p.role != Primary {
 		return 0, 0, false
@@ -118,8 +118,8 @@ func (c Config) successor(v sim.View, primary, server sim.NodeID) (held, last ui
 	if !slices.Contains(p.view.Backups, server) && !p.isSpareOfFullView(server) {
 		return 0, 0, false
 	}
-	helps := func(id sim.NodeID) bool { return v.CanWrite(id) && v.Reaches(primary, id) && v.Reaches(server, id) }
-	if c.Failover == ViewService && !c.holdsForMajority(helps) {
+	isUsableWitness := func(id sim.NodeID) bool { return v.CanWrite(id) && v.Reaches(primary, id) && v.Reaches(server, id) }
+	if c.Failover == ViewService && !c.holdsForMajority(isUsableWitness) {
 		return 0, 0, false
 	}
 	backups := 1 // the old primary

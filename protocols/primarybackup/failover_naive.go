@@ -24,9 +24,9 @@ func (p *Replica) resetPromotionTimer(env *sim.Env) {
 	}
 }
 
-// onSilence promotes this backup, regardless of the others, as soon as its new view is durable. It picks a view number
+// promoteSelf promotes this backup, regardless of the others, as soon as its new view is durable. It picks a view number
 // that no other server can use.
-func (p *Replica) onSilence(env *sim.Env) {
+func (p *Replica) promoteSelf(env *sim.Env) {
 	if p.role != Backup {
 		return
 	}

@@ -77,7 +77,7 @@ func (p *Replica) onTransferRequest(env *sim.Env, m TransferRequest) {
 	p.stopServing(env)
 	// Send the withheld entries now, since the lag may be longer than a switchover may take
 	// (TestSwitchoverLosesNothingDespiteALag).
-	p.release(env, p.log.last())
+	p.sendWithheld(env, p.log.last())
 	p.maybeHandOver(env)
 }
 
@@ -117,7 +117,7 @@ func (p *Replica) abandonSlowSwitchover(env *sim.Env) {
 // do it. It ignores a request from any view but the latest that it knows.
 func (p *Replica) onHandover(env *sim.Env, m Handover) {
 	if m.Number == p.promised {
-		p.onSilence(env) // the same self-promotion as after a failure
+		p.promoteSelf(env) // the same self-promotion as after a failure
 	}
 }
 

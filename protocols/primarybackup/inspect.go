@@ -98,16 +98,16 @@ func (p *Replica) successorSummary(silent []sim.NodeID) string {
 
 // backupSummary says whether a backup has stepped down as primary or discarded entries, or returns "".
 func (p *Replica) backupSummary() string {
-	var did []string
+	var clauses []string
 	if h := &p.history; h.led != 0 && p.view.Primary != p.id {
-		did = append(did, fmt.Sprintf("stepped down as primary of view %d to follow %v", h.led, p.view.Primary))
+		clauses = append(clauses, fmt.Sprintf("stepped down as primary of view %d to follow %v", h.led, p.view.Primary))
 	} else if h.led != 0 {
-		did = append(did, fmt.Sprintf("stepped down as primary of view %d", h.led))
+		clauses = append(clauses, fmt.Sprintf("stepped down as primary of view %d", h.led))
 	}
 	if n := p.history.discarded; n > 0 {
-		did = append(did, fmt.Sprintf("discarded %s that conflicted with a primary's log", brief.Count(n, "command")))
+		clauses = append(clauses, fmt.Sprintf("discarded %s that conflicted with a primary's log", brief.Count(n, "command")))
 	}
-	return strings.Join(did, ", and ")
+	return strings.Join(clauses, ", and ")
 }
 
 // replacing is what the view service remembers for Inspect about the last replacement of a primary.

@@ -123,12 +123,12 @@ func truncateSpans(spans []Span, last uint64) []Span {
 	return kept
 }
 
-// compact removes the entries that snapshot s covers. Those after the index needless move to kept, since a server that
+// compact removes the entries that snapshot s covers. Those after the index discardable move to kept, since a server that
 // is catching up still needs them.
-func (l *log) compact(s *Snapshot, needless uint64) {
+func (l *log) compact(s *Snapshot, discardable uint64) {
 	n := int(s.At.Index - l.base.Index) // the entries that the snapshot covers
-	if needless < s.At.Index {
-		drop := max(needless, l.floor()) - l.floor() // kept begins after floor
+	if discardable < s.At.Index {
+		drop := max(discardable, l.floor()) - l.floor() // kept begins after floor
 		l.kept = append(l.kept, l.entries[:n]...)[drop:]
 	} else {
 		l.kept = nil

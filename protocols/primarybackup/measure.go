@@ -10,28 +10,28 @@ import (
 // Watch is an observer that measures the effects of failovers: downtime, lost writes and overlapping primaries. It can
 // observe several runs in turn, and keeps the report of the last.
 type Watch struct {
-	nodes    []watched
-	last     uint64   // ID of the latest event
-	from     sim.Time // the end of the warm-up
-	report   Report
-	losses   losses
-	newest   Number            // the latest view in which a primary has served
-	primary  sim.NodeID        // that view's primary
-	overlap  measure.Stopwatch // runs while several nodes would accept writes
-	degraded measure.Stopwatch // runs while a fault is active whose effect outages cannot see
-	stale    sim.Time          // when a stale primary last acknowledged a write
-	outages  outages
-	stepped  bool // the watch sees the world, and not only its events
+	nodes         []watched
+	lastEventID   uint64   // ID of the latest event
+	warmUpEnd     sim.Time // the end of the warm-up
+	report        Report
+	losses        losses
+	latestView    Number            // the latest view in which a primary has served
+	latestPrimary sim.NodeID        // that view's primary
+	overlap       measure.Stopwatch // runs while several nodes would accept writes
+	degraded      measure.Stopwatch // runs while a fault is active whose effect outages cannot see
+	lastStaleAck  sim.Time          // when a stale primary last acknowledged a write
+	outages       outages
+	seesWorld     bool // the watch sees the world, and not only its events
 }
 
 // watched is the watch's state for a node.
 type watched struct {
 	serving, paused bool
-	ended           sim.Time // when the node last stopped serving, for any reason
+	stoppedAt       sim.Time // when the node last stopped serving, for any reason
 }
 
-// accepts reports whether the node would accept a write now.
-func (n watched) accepts() bool { return n.serving && !n.paused }
+// acceptsWrites reports whether the node would accept a write now.
+func (n watched) acceptsWrites() bool { return n.serving && !n.paused }
 
 // Report holds a Watch's measurements. Lost is based on the log, so it omits a write whose entry is present but has no
 // effect because a failover lost its session's registration. Takeovers and Downtimes list only the failovers that
@@ -51,9 +51,9 @@ type Report struct {
 // NewWatch returns an observer for sim.Config.Observers.
 func NewWatch() *Watch {
 	return &Watch{
-		losses:  losses{entries: map[Position]write{}, acked: map[write]bool{}},
-		primary: sim.Nobody,
-		outages: outages{delayed: map[operation]bool{}},
+		losses:        losses{writeByPosition: map[Position]write{}, ackedByStale: map[write]bool{}},
+		latestPrimary: sim.Nobody,
+		outages:       outages{delayedOps: map[operation]bool{}},
 	}
 }
 
@@ -64,7 +64,7 @@ func (w *Watch) Wants(k sim.Kind) bool {
 
 // Stepped records, after each step of the world, whether a client's write could be acknowledged now.
 func (w *Watch) Stepped(v sim.View) {
-	w.stepped = true
+	w.seesWorld = true
 	if v.Touched() == sim.Nobody { // the step may have been a fault
 		w.degraded.Set(v.Now(), len(v.Degradations()) > 0)
 	}
@@ -75,15 +75,15 @@ func (w *Watch) Stepped(v sim.View) {
 			available = available || v.Accessible(id, servers)
 		}
 	}
-	w.outages.update(v.Now(), available)
+	w.outages.setAvailable(v.Now(), available)
 }
 
 // Observe records an event.
 func (w *Watch) Observe(e *sim.Event) {
-	if e.ID <= w.last || w.last == 0 { // a new run has started
+	if e.ID <= w.lastEventID || w.lastEventID == 0 { // a new run has started
 		*w = *NewWatch()
 	}
-	w.last = e.ID
+	w.lastEventID = e.ID
 	w.outages.observe(e)
 	if e.Node == sim.Nobody {
 		return
@@ -99,7 +99,7 @@ func (w *Watch) Observe(e *sim.Event) {
 		n.paused = false
 		w.countPrimaries(e.Time)
 	case sim.Persist:
-		if latest := e.Node == w.primary; latest || n.serving {
+		if latest := e.Node == w.latestPrimary; latest || n.serving {
 			w.losses.recordPersist(e, latest)
 		}
 	case sim.Note:
@@ -108,7 +108,7 @@ func (w *Watch) Observe(e *sim.Event) {
 			w.onServing(e.Node, e.Time, v)
 		case Stopped:
 			n.serving = false
-			n.ended = e.Time
+			n.stoppedAt = e.Time
 			w.countPrimaries(e.Time)
 		case Acknowledged:
 			w.onAcknowledged(e, v.At)
@@ -118,9 +118,9 @@ func (w *Watch) Observe(e *sim.Event) {
 
 // Begin ends the warm-up, and discards the writes that were acknowledged so far.
 func (w *Watch) Begin(now sim.Time) {
-	w.from = now
+	w.warmUpEnd = now
 	w.report = Report{}
-	w.losses.acks = nil
+	w.losses.firstAcks = nil
 }
 
 // countPrimaries runs the overlap stopwatch while more than one node accepts writes. It is called whenever a node
@@ -128,21 +128,21 @@ func (w *Watch) Begin(now sim.Time) {
 func (w *Watch) countPrimaries(now sim.Time) {
 	accepting := 0
 	for i := range w.nodes {
-		if w.nodes[i].accepts() {
+		if w.nodes[i].acceptsWrites() {
 			accepting++
 		}
 	}
 	w.overlap.Set(now, accepting > 1)
-	if !w.stepped { // the caller forwards only events, which do not show whether links deliver
-		w.outages.update(now, accepting > 0)
+	if !w.seesWorld { // the caller forwards only events, which do not show whether links deliver
+		w.outages.setAvailable(now, accepting > 0)
 	}
 }
 
 // onFailure records that a node has crashed or is paused. A paused primary serves again when it resumes, but a crashed
 // one does not.
 func (w *Watch) onFailure(n *watched, e *sim.Event) {
-	if n.accepts() {
-		n.ended = e.Time
+	if n.acceptsWrites() {
+		n.stoppedAt = e.Time
 	}
 	n.paused = e.Kind == sim.Paused
 	n.serving = n.serving && n.paused
@@ -154,23 +154,23 @@ func (w *Watch) onFailure(n *watched, e *sim.Event) {
 func (w *Watch) onServing(id sim.NodeID, now sim.Time, v Serving) {
 	w.nodes[id].serving = true
 	w.countPrimaries(now)
-	if v.Number <= w.newest {
+	if v.Number <= w.latestView {
 		return
 	}
-	w.newest = v.Number
-	w.primary = id
-	w.losses.switchPrimary(v.Log, func(id sim.NodeID) sim.Time { return w.nodes[id].ended })
+	w.latestView = v.Number
+	w.latestPrimary = id
+	w.losses.switchPrimary(v.Log, func(id sim.NodeID) sim.Time { return w.nodes[id].stoppedAt })
 }
 
 // onAcknowledged counts an acknowledged write once, and once more as contested if a replaced primary acknowledged it.
 func (w *Watch) onAcknowledged(e *sim.Event, at Position) {
-	first, stale := w.losses.recordAck(e, at, e.Node == w.primary)
+	first, stale := w.losses.recordAck(e, at, e.Node == w.latestPrimary)
 	if first {
 		w.report.Acknowledged++
 	}
 	if stale {
 		w.report.Contested++
-		w.stale = e.Time
+		w.lastStaleAck = e.Time
 	}
 }
 
@@ -183,12 +183,12 @@ func (w *Watch) keepsLosing(within measure.Span) bool {
 		return false
 	}
 	last := overlaps[len(overlaps)-1]
-	return last.Open && w.stale > last.From.Add(last.Length()/2)
+	return last.Open && w.lastStaleAck > last.From.Add(last.Length()/2)
 }
 
 // Report returns the measurements up to end.
 func (w *Watch) Report(end sim.Time) Report {
-	measured := measure.Span{From: w.from, To: end}
+	measured := measure.Span{From: w.warmUpEnd, To: end}
 	downtimes := w.outages.downtimes(measured)
 	r := w.report
 	r.Lost, r.Reach = w.losses.count()
@@ -205,6 +205,6 @@ func (w *Watch) Report(end sim.Time) Report {
 // Failovers returns the intervals behind Report.Takeovers and Report.Downtimes, including those that were unfinished
 // at the given end of the run.
 func (w *Watch) Failovers(end sim.Time) (takeovers, downtimes measure.Intervals) {
-	measured := measure.Span{From: w.from, To: end}
+	measured := measure.Span{From: w.warmUpEnd, To: end}
 	return w.outages.takeover.Intervals(measured), w.outages.downtimes(measured)
 }

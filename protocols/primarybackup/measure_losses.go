@@ -10,10 +10,10 @@ import (
 
 // losses follows the log of the latest primary, and finds the acknowledged writes that the log lacks.
 type losses struct {
-	log     []Span
-	entries map[Position]write
-	acks    []ack
-	acked   map[write]bool // whether a stale primary was among those that acknowledged the write
+	log             []Span
+	writeByPosition map[Position]write
+	firstAcks       []ack
+	ackedByStale    map[write]bool // whether a stale primary was among those that acknowledged the write
 }
 
 // write identifies a client's write. A retried write has several entries but one ID.
@@ -21,16 +21,16 @@ type write uint64
 
 // ack is the first acknowledgment of a write.
 type ack struct {
-	write       write
-	at          Position
-	node        sim.NodeID
-	time, until sim.Time // until is when the node failed if its successor lacked the entry; otherwise it equals time
+	write           write
+	at              Position
+	node            sim.NodeID
+	time, lostUntil sim.Time // until is when the node failed if its successor lacked the entry; otherwise it equals time
 }
 
 // writeAt returns the ID of the write at a position. If the entry was not observed, the ID is derived from the
 // position.
 func (l *losses) writeAt(at Position) write {
-	if w, ok := l.entries[at]; ok {
+	if w, ok := l.writeByPosition[at]; ok {
 		return w
 	}
 	return write(mix(mix(0, uint64(at.View)), at.Index))
@@ -45,12 +45,12 @@ func (l *losses) recordPersist(e *sim.Event, latest bool) {
 		at := Position{v.Entry.View, index}
 		c := v.Entry.Command
 		c.Time = 0 // differs between attempts
-		l.entries[at] = write(c.Hash())
+		l.writeByPosition[at] = write(c.Hash())
 		if latest {
 			l.endWith(at)
 		}
 	case saved:
-		if s := v.Snapshot; latest && !contains(l.log, s.At) {
+		if s := v.Snapshot; latest && !spansContain(l.log, s.At) {
 			l.log = truncateSpans(s.Spans, s.At.Index)
 		}
 	}
@@ -68,14 +68,14 @@ func (l *losses) endWith(at Position) {
 // recordAck records the acknowledgment of the entry at a position. latest says whether it came from the latest primary.
 // recordAck reports whether this is the write's first acknowledgment, and whether it is the first by a stale primary.
 func (l *losses) recordAck(e *sim.Event, at Position, latest bool) (first, firstStale bool) {
-	if latest && !contains(l.log, at) { // the entry was not observed, because the caller forwards only notes
+	if latest && !spansContain(l.log, at) { // the entry was not observed, because the caller forwards only notes
 		l.endWith(at)
 	}
 	w := l.writeAt(at)
-	wasStale, wasAcked := l.acked[w]
-	l.acked[w] = wasStale || !latest
+	wasStale, wasAcked := l.ackedByStale[w]
+	l.ackedByStale[w] = wasStale || !latest
 	if !wasAcked {
-		l.acks = append(l.acks, ack{write: w, at: at, node: e.Node, time: e.Time, until: e.Time})
+		l.firstAcks = append(l.firstAcks, ack{write: w, at: at, node: e.Node, time: e.Time, lostUntil: e.Time})
 	}
 	return !wasAcked, !wasStale && !latest
 }
@@ -83,9 +83,9 @@ func (l *losses) recordAck(e *sim.Event, at Position, latest bool) (first, first
 // switchPrimary switches to the log of a later primary. For each acknowledged entry that the switch drops, it records
 // when the entry's primary stopped serving, which the function ended returns.
 func (l *losses) switchPrimary(log []Span, ended func(sim.NodeID) sim.Time) {
-	for i := range l.acks {
-		if a := &l.acks[i]; !contains(log, a.at) && contains(l.log, a.at) {
-			a.until = max(a.time, ended(a.node))
+	for i := range l.firstAcks {
+		if a := &l.firstAcks[i]; !spansContain(log, a.at) && spansContain(l.log, a.at) {
+			a.lostUntil = max(a.time, ended(a.node))
 		}
 	}
 	l.log = append(l.log[:0], log...)
@@ -102,7 +102,7 @@ func (l *losses) count() (lost int, reach time.Duration) {
 		}
 	}
 	first := map[Number]sim.Time{} // by view: when its first lost write was acknowledged
-	for _, a := range l.acks {
+	for _, a := range l.firstAcks {
 		if kept[a.write] {
 			continue
 		}
@@ -110,13 +110,13 @@ func (l *losses) count() (lost int, reach time.Duration) {
 			first[a.at.View] = a.time
 		}
 		lost++
-		reach = max(reach, a.until.Sub(first[a.at.View]))
+		reach = max(reach, a.lostUntil.Sub(first[a.at.View]))
 	}
 	return lost, reach
 }
 
-// contains reports whether a log, given as its index ranges by view, has the entry at a position.
-func contains(log []Span, at Position) bool {
+// spansContain reports whether a log, given as its index ranges by view, has the entry at a position.
+func spansContain(log []Span, at Position) bool {
 	for _, s := range log {
 		if at.Index <= s.Last {
 			return s.View == at.View

@@ -44,7 +44,7 @@ func (w *failoverWatch) Begin(now sim.View) { w.Watch.Begin(now.Now()) }
 // Measures returns the failover metrics for the time since the warm-up.
 func (w *failoverWatch) Measures(v sim.View) []declare.Measure {
 	r := w.Report(v.Now())
-	measured := measure.Span{From: w.from, To: v.Now()}
+	measured := measure.Span{From: w.warmUpEnd, To: v.Now()}
 	overlap := w.overlap.Intervals(measured).Total()
 	losing := r.Lost > 0 && w.keepsLosing(measured) // if so, the recovery point is only a lower bound
 	downtime := declare.MeanDuration("downtime", "s", w.outages.downtimes(measured), measured)

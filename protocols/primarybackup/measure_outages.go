@@ -10,20 +10,20 @@ import (
 
 // outages times the interruptions of writes, whatever caused them.
 type outages struct {
-	takeover measure.Stopwatch // runs while no primary can acknowledge a write
-	downtime measure.Stopwatch // starts with takeover, and runs until a write is acknowledged or the clients go idle
-	gap      measure.Stopwatch // runs from the first request or failure, and from each acknowledgment, until the next one
+	takeover    measure.Stopwatch // runs while no primary can acknowledge a write
+	downtime    measure.Stopwatch // starts with takeover, and runs until a write is acknowledged or the clients go idle
+	betweenAcks measure.Stopwatch // runs from the first request or failure, and from each acknowledgment, until the next one
 
-	failed   sim.Time // when the running downtime began
-	restored sim.Time // when the last takeover ended
+	failedAt   sim.Time // when the running downtime began
+	restoredAt sim.Time // when the last takeover ended
 
-	started bool // a primary has served or a fault has begun; the time before that is startup, not an outage
-	writes  bool // clients have issued writes
-	owed    bool // a write has been issued since the last acknowledgment
-	pending int  // operations of any kind that clients are waiting for
+	isPastStartup bool // a primary has served or a fault has begun; the time before that is startup, not an outage
+	sawWrites     bool // clients have issued writes
+	awaitsAck     bool // a write has been issued since the last acknowledgment
+	pendingOps    int  // operations of any kind that clients are waiting for
 
-	delayed   map[operation]bool // the pending operations that an outage can hold up: writes, and reads from before its end
-	lastEnded sim.Time           // when one of those last ended
+	delayedOps     map[operation]bool // the pending operations that an outage can hold up: writes, and reads from before its end
+	lastDelayedEnd sim.Time           // when one of those last ended
 }
 
 // operation identifies a client's operation.
@@ -40,16 +40,16 @@ const idleShare = 0.1
 // stopped waiting, and whether they have been idle since for more than idleShare of the downtime. The next write would
 // then measure the clients' think time, and not the recovery.
 func (o *outages) idleSince(now sim.Time) (since sim.Time, idle bool) {
-	if !o.downtime.Running() || o.takeover.Running() || len(o.delayed) > 0 {
+	if !o.downtime.Running() || o.takeover.Running() || len(o.delayedOps) > 0 {
 		return 0, false
 	}
-	since = max(o.restored, o.lastEnded)
+	since = max(o.restoredAt, o.lastDelayedEnd)
 	// The outer conversion of the product rules out a fused multiply-add, which would differ between platforms.
-	return since, float64(now.Sub(since)) > float64(idleShare*float64(since.Sub(o.failed)))
+	return since, float64(now.Sub(since)) > float64(idleShare*float64(since.Sub(o.failedAt)))
 }
 
-// stopIfIdle ends the downtime, backdated to when the clients went idle, if they have.
-func (o *outages) stopIfIdle(now sim.Time) {
+// endDowntimeIfIdle ends the downtime, backdated to when the clients went idle, if they have.
+func (o *outages) endDowntimeIfIdle(now sim.Time) {
 	if since, idle := o.idleSince(now); idle {
 		o.downtime.Stop(since)
 	}
@@ -57,84 +57,84 @@ func (o *outages) stopIfIdle(now sim.Time) {
 
 // endOperation records the end of an operation.
 func (o *outages) endOperation(now sim.Time, op operation) {
-	if o.delayed[op] {
-		delete(o.delayed, op)
-		o.lastEnded = now
+	if o.delayedOps[op] {
+		delete(o.delayedOps, op)
+		o.lastDelayedEnd = now
 	}
 }
 
 // endOperationsOf ends the operations of a client that has crashed.
 func (o *outages) endOperationsOf(now sim.Time, client sim.NodeID) {
-	before := len(o.delayed)
-	maps.DeleteFunc(o.delayed, func(op operation, _ bool) bool { return op.client == client })
-	if len(o.delayed) < before {
-		o.lastEnded = now
+	before := len(o.delayedOps)
+	maps.DeleteFunc(o.delayedOps, func(op operation, _ bool) bool { return op.client == client })
+	if len(o.delayedOps) < before {
+		o.lastDelayedEnd = now
 	}
 }
 
-// update records whether a write could be acknowledged now. A change starts or stops the takeover stopwatch, and a
+// setAvailable records whether a write could be acknowledged now. A change starts or stops the takeover stopwatch, and a
 // failure also starts the downtime.
-func (o *outages) update(now sim.Time, available bool) {
-	o.started = o.started || available
-	down := o.started && !available
+func (o *outages) setAvailable(now sim.Time, available bool) {
+	o.isPastStartup = o.isPastStartup || available
+	down := o.isPastStartup && !available
 	if down == o.takeover.Running() {
 		return
 	}
-	o.stopIfIdle(now)
+	o.endDowntimeIfIdle(now)
 	o.takeover.Set(now, down)
 	switch {
 	case down && !o.downtime.Running():
-		o.failed = now
+		o.failedAt = now
 		o.downtime.Start(now)
-		o.gap.Start(now)
-	case !down && o.failed == now: // the outage took no time
+		o.betweenAcks.Start(now)
+	case !down && o.failedAt == now: // the outage took no time
 		o.downtime.Set(now, false)
 	case !down:
-		o.restored = now
+		o.restoredAt = now
 	}
 }
 
-// waiting reports whether clients are waiting for a response, or have issued a write since the last acknowledgment.
-func (o *outages) waiting() bool { return o.owed || o.pending > 0 }
+// hasWaitingClients reports whether clients are waiting for a response, or have issued a write since the last acknowledgment.
+func (o *outages) hasWaitingClients() bool { return o.awaitsAck || o.pendingOps > 0 }
 
 // observe updates the stopwatches from one event: a fault, the start or end of a client's operation, or the
 // acknowledgment of a write.
 func (o *outages) observe(e *sim.Event) {
-	o.started = o.started || measure.StartsFault(e)
+	o.isPastStartup = o.isPastStartup || measure.StartsFault(e)
 	if e.Kind == sim.Crashed {
 		o.endOperationsOf(e.Time, e.Node)
 	}
 	switch note := e.Value.(type) {
 	case kv.Invoked:
-		o.pending++
+		o.pendingOps++
 		recovering := o.downtime.Running() && !o.takeover.Running()
 		if note.Op.Kind != kv.Get || !recovering { // a read that starts after the takeover is not held up
-			o.stopIfIdle(e.Time)
-			o.delayed[operation{e.Node, note.ID}] = true
+			o.endDowntimeIfIdle(e.Time)
+			o.delayedOps[operation{e.Node, note.ID}] = true
 		}
 		if note.Op.Kind != kv.Get {
-			o.writes = true
-			o.owed = true // a write awaits its acknowledgment
-			o.gap.Start(e.Time)
+			o.sawWrites = true
+			o.awaitsAck = true // a write awaits its acknowledgment
+			o.betweenAcks.Start(e.Time)
 		}
 	case kv.Returned:
-		o.pending--
+		o.pendingOps--
 		o.endOperation(e.Time, operation{e.Node, note.ID})
 	case Acknowledged:
-		o.writes = true
+		o.sawWrites = true
 		// During an outage, a primary can still acknowledge a write that was in flight, or one whose client cannot hear it.
 		if !o.takeover.Running() {
-			o.owed = false
+			o.awaitsAck = false
 			o.downtime.Stop(e.Time)
-			o.gap.Stop(e.Time)
-			o.gap.Start(e.Time)
+			o.betweenAcks.Stop(e.Time)
+			o.betweenAcks.Start(e.Time)
 		}
 	}
 }
 
 // downtimes returns the times from each failure until the next write. Without writes, there are none to wait for.
 func (o *outages) downtimes(measured measure.Span) measure.Intervals {
-	if !o.writes && !o.takeover.Running() {
+	if !o.sawWrites && !o.takeover.Running() {
 		return nil
 	}
 	if since, idle := o.idleSince(measured.To); idle { // the last downtime ended when the clients went idle
@@ -142,8 +142,8 @@ func (o *outages) downtimes(measured measure.Span) measure.Intervals {
 		downtime.Stop(since)
 		return downtime.Intervals(measured)
 	}
-	if o.downtime.Running() && !o.takeover.Running() && !o.waiting() {
-		measured.To = o.restored // nobody has tried to write since
+	if o.downtime.Running() && !o.takeover.Running() && !o.hasWaitingClients() {
+		measured.To = o.restoredAt // nobody has tried to write since
 	}
 	return o.downtime.Intervals(measured)
 }
@@ -151,12 +151,12 @@ func (o *outages) downtimes(measured measure.Span) measure.Intervals {
 // longestGap returns the longest time without an acknowledged write. Every run ends between two writes, so the last gap
 // counts only if it follows a failure, or if clients are waiting and it is already the longest.
 func (o *outages) longestGap(measured measure.Span) measure.Length {
-	gaps := o.gap.Intervals(measured)
+	gaps := o.betweenAcks.Intervals(measured)
 	if len(gaps) == 0 || o.downtime.Running() {
 		return gaps.Longest()
 	}
 	ended := gaps[:len(gaps)-1].Longest()
-	if o.waiting() && gaps[len(gaps)-1].Length() > ended.Duration {
+	if o.hasWaitingClients() && gaps[len(gaps)-1].Length() > ended.Duration {
 		return gaps.Longest()
 	}
 	return ended

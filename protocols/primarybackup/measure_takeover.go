@@ -8,9 +8,9 @@ import "time"
 // average, as with any heartbeat timeout. The view service then seals the old view, chooses a primary, and waits until
 // it is ready.
 func (c Config) Takeover(delay, write time.Duration) (least, mean, most time.Duration) {
-	d := c.withDefaults()
-	least = d.takeover(delay, write, d.Ping)
-	most = d.takeover(delay, write, 0)
+	effective := c.withDefaults()
+	least = effective.takeover(delay, write, effective.Ping)
+	most = effective.takeover(delay, write, 0)
 	// The time is linear in the age of the last ping, so the mean is the midpoint.
 	return least, (least + most) / 2, most
 }
@@ -21,18 +21,18 @@ func (c Config) takeover(delay, write, age time.Duration) time.Duration {
 	if c.Failover == Naive {
 		return delay + c.Timeout + write - age // the last heartbeat, the silence, and the write of the new view
 	}
-	steps := 5 * delay // ping, seal, sealed, lead, ready
+	messages := 5 * delay // ping, seal, sealed, lead, ready
 	if c.acksNeeded(len(c.firstView().Backups)-1) > 0 {
-		steps += 2 * delay // the new primary's backups confirm that they are up to date
+		messages += 2 * delay // the new primary's backups confirm that they are up to date
 	}
-	var round time.Duration // among the witnesses, for each write of the view service and for each lease
+	var witnessRound time.Duration // among the witnesses, for each write of the view service and for each lease
 	if c.Witnesses > 1 {
-		round = 2 * delay
+		witnessRound = 2 * delay
 	}
-	ready := c.Timeout + steps + 2*write + round // two writes: the number and the promise
+	ready := c.Timeout + messages + 2*write + witnessRound // two writes: the number and the promise
 	if c.Lease == 0 {
-		return ready + write + round + delay - age // the view is written, and sent to the new primary
+		return ready + write + witnessRound + delay - age // the view is written, and sent to the new primary
 	}
 	// The wait for the old lease began with the reply to the last ping. The new lease takes a ping and its reply.
-	return max(ready, delay+c.Grant()) + write + 2*round + 3*delay - age
+	return max(ready, delay+c.Grant()) + write + 2*witnessRound + 3*delay - age
 }

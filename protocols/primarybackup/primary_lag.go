@@ -29,13 +29,13 @@ func (p *Replica) withhold(env *sim.Env, at Position) {
 // earlier time as primary, so the entry must still be in the log and withheld.
 func (p *Replica) onShip(env *sim.Env, at Position) {
 	if p.lastSendable() < at.Index && at.Index <= p.log.last() && p.log.position(at.Index) == at {
-		p.release(env, at.Index)
+		p.sendWithheld(env, at.Index)
 	}
 }
 
-// release sends the withheld entries up to index upTo, one by one, and advances withheld, the first entry that is held
+// sendWithheld sends the withheld entries up to index upTo, one by one, and advances withheld, the first entry that is held
 // back.
-func (p *Replica) release(env *sim.Env, upTo uint64) {
+func (p *Replica) sendWithheld(env *sim.Env, upTo uint64) {
 	for p.lastSendable() < upTo {
 		i := p.withheld
 		p.stream(env, p.log.position(i-1), p.log.slice(i, 1)[0])

@@ -93,7 +93,7 @@ func (p *Replica) propose(env *sim.Env) {
 		p.view = v
 		p.target = nil
 		p.persistPromise(env)
-		p.noteBackups(env)
+		p.updateStrictServing(env)
 	case !p.proposed:
 		p.proposed = true
 		p.sendProposal(env)
@@ -142,7 +142,7 @@ func (p *Replica) continueInView(env *sim.Env, v View) {
 	p.target = nil
 	p.proposed = false
 	p.promise(env, v.Number)
-	p.noteBackups(env)
+	p.updateStrictServing(env)
 	for id := p.cfg.firstReplica(); id < p.cfg.Servers; id++ {
 		if to := sim.NodeID(id); to != p.id {
 			p.sendNext(env, to)

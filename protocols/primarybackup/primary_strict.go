@@ -11,8 +11,8 @@ func (p *Replica) lacksBackups() bool { return p.cfg.tooFewBackups(len(p.view.Ba
 // refusesWrites reports whether the primary adds nothing to its log for now, even if it holds a lease.
 func (p *Replica) refusesWrites() bool { return p.lacksBackups() || p.draining.active }
 
-// noteBackups tells observers if a change of backups made a strict primary stop or resume serving.
-func (p *Replica) noteBackups(env *sim.Env) {
+// updateStrictServing tells observers if a change of backups made a strict primary stop or resume serving.
+func (p *Replica) updateStrictServing(env *sim.Env) {
 	switch {
 	case p.lacksBackups():
 		p.stopServing(env)

@@ -40,24 +40,24 @@ func (p *Replica) discardableIndex(env *sim.Env) uint64 {
 // sendChunk sends the next snapshot chunk. It starts a transfer if none is in progress, or if the entries after the
 // snapshot were compacted while the receiver was silent.
 func (p *Replica) sendChunk(env *sim.Env, to sim.NodeID) {
-	w := &p.peers[to].snapshotTransfer
-	if w.snapshot == nil || w.snapshot.At.Index < p.log.floor() {
-		w.snapshot = p.snapshotToSend()
-		w.size = w.snapshot.Store.Size()
-		w.offset = 0
+	transfer := &p.peers[to].snapshotTransfer
+	if transfer.snapshot == nil || transfer.snapshot.At.Index < p.log.floor() {
+		transfer.snapshot = p.snapshotToSend()
+		transfer.size = transfer.snapshot.Store.Size()
+		transfer.offset = 0
 	}
-	c := Chunk{View: p.view, At: w.snapshot.At, Offset: w.offset, Replaces: p.peers[to].beyond}
-	length := min(p.cfg.Chunk, w.size-w.offset)
+	c := Chunk{View: p.view, At: transfer.snapshot.At, Offset: transfer.offset, Replaces: p.peers[to].beyond}
+	length := min(p.cfg.Chunk, transfer.size-transfer.offset)
 	lagging := c.At.Index > p.lastSendable() // the snapshot covers entries that Config.Lag still withholds
 	if lagging || !p.maySendChunk(env, to, length) {
 		env.Send(to, c) // without data, the chunk is a heartbeat
 		return
 	}
-	w.inFlight = true
-	w.sent = env.Now()
+	transfer.inFlight = true
+	transfer.sent = env.Now()
 	c.Length = length
-	if c.Offset+c.Length == w.size {
-		c.Snapshot = w.snapshot // the last chunk carries the content; the others only model its size
+	if c.Offset+c.Length == transfer.size {
+		c.Snapshot = transfer.snapshot // the last chunk carries the content; the others only model its size
 	}
 	env.Send(to, c)
 }
@@ -66,11 +66,11 @@ func (p *Replica) sendChunk(env *sim.Env, to sim.NodeID) {
 // carries, so a chunk that is larger than a batch of entries goes only to a server that responds, and is repeated only
 // after the timeout.
 func (p *Replica) maySendChunk(env *sim.Env, to sim.NodeID, length int) bool {
-	w := &p.peers[to].snapshotTransfer
+	transfer := &p.peers[to].snapshotTransfer
 	if !p.cfg.exceedsBatch(length) {
 		return !p.onlyProbes(env, to)
 	}
-	return p.isResponsive(env, to) && (!w.inFlight || env.Now().Sub(w.sent) > p.cfg.Timeout)
+	return p.isResponsive(env, to) && (!transfer.inFlight || env.Now().Sub(transfer.sent) > p.cfg.Timeout)
 }
 
 // exceedsBatch reports whether a message of this size is larger than a full batch of empty entries.
@@ -81,9 +81,9 @@ func (c *Config) exceedsBatch(bytes int) bool { return bytes > c.Batch*entryOver
 // old entries at once, and starting a large snapshot again for each would fill the link
 // (TestResumedBackupGetsItsSnapshotOnce).
 func (p *Replica) keepsTransfer(q *peer, match uint64) bool {
-	w := &q.snapshotTransfer
-	isNeeded := w.snapshot != nil && match < w.snapshot.At.Index && q.next <= p.log.floor()
-	return isNeeded && p.cfg.exceedsBatch(w.size)
+	transfer := &q.snapshotTransfer
+	isNeeded := transfer.snapshot != nil && match < transfer.snapshot.At.Index && q.next <= p.log.floor()
+	return isNeeded && p.cfg.exceedsBatch(transfer.size)
 }
 
 // snapshotToSend returns the snapshot for other servers. It must include the sessions, or a retried operation would
@@ -150,7 +150,7 @@ func (p *Replica) onChunk(env *sim.Env, from sim.NodeID, m Chunk) {
 // installSnapshot replaces the log and the store. The old log's records are deleted only once the snapshot is durable, since
 // until then they may be the server's only copy of entries that it acknowledged.
 func (p *Replica) installSnapshot(env *sim.Env, s *Snapshot) {
-	end := p.log.last()
+	oldLast := p.log.last()
 	p.log = logAfter(s)
 	p.store = s.Store.Clone()
 	p.applied = s.At.Index
@@ -163,7 +163,7 @@ func (p *Replica) installSnapshot(env *sim.Env, s *Snapshot) {
 	p.lowerPeerIndexes(s.At.Index + 1)
 	p.counts.Transfers++
 	p.persistSnapshot(env, s)
-	for i := end; i > s.At.Index; i-- { // onSnapshotted deletes the earlier records
+	for i := oldLast; i > s.At.Index; i-- { // onSnapshotted deletes the earlier records
 		env.Persist(logKey(i), nil)
 	}
 }

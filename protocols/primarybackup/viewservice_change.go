@@ -201,7 +201,7 @@ func (s *Service) retryViewChange(env *sim.Env, n Number) {
 	c.ticks++
 	waited := time.Duration(c.ticks) * s.cfg.Ping
 	switch {
-	case waited > s.cfg.Timeout && s.lostMember(env):
+	case waited > s.cfg.Timeout && s.hasLostMember(env):
 		s.startViewChange(env)
 	case waited > s.viewChangeTimeout():
 		c.stalls++
@@ -211,8 +211,8 @@ func (s *Service) retryViewChange(env *sim.Env, n Number) {
 	}
 }
 
-// lostMember reports whether a server of the new view has gone silent or restarted since it sealed the old one.
-func (s *Service) lostMember(env *sim.Env) bool {
+// hasLostMember reports whether a server of the new view has gone silent or restarted since it sealed the old one.
+func (s *Service) hasLostMember(env *sim.Env) bool {
 	return slices.ContainsFunc(s.change.answers, func(a answer) bool {
 		return env.Now().Sub(a.heard) > s.cfg.Timeout
 	})

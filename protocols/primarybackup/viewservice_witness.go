@@ -191,7 +191,7 @@ func (w *witness) onAccept(env *sim.Env, from sim.NodeID, m accept) {
 	isHeartbeat := m.Ballot == old.Ballot && m.Register.Count == old.Register.Count
 	if m.after(old) && !isHeartbeat {
 		w.disk.Accepted = m
-		w.save(env)
+		w.persistState(env)
 	}
 	env.Send(from, accepted{m.Ballot, m.Round})
 }
@@ -262,7 +262,7 @@ func (w *witness) promise(env *sim.Env, ballot uint64) {
 		w.becomeFollower(env)
 		w.resetElectionTimer(env)
 		w.disk.Promised = ballot
-		w.save(env)
+		w.persistState(env)
 	}
 	env.Barrier()
 }
@@ -288,8 +288,8 @@ func (w *witness) resetElectionTimer(env *sim.Env) {
 	w.election = env.After(env.Rand().Duration(w.cfg.WitnessTimeout, 2*w.cfg.WitnessTimeout), leaderless{})
 }
 
-// save writes the witness's durable state to the next of its rotating keys.
-func (w *witness) save(env *sim.Env) {
+// persistState writes the witness's durable state to the next of its rotating keys.
+func (w *witness) persistState(env *sim.Env) {
 	w.disk.Count++
 	if w.cfg.Bug != ViewNotPersisted {
 		env.Persist(slotKey("witness ", w.disk.Count, slotCount), w.disk)
