@@ -97,13 +97,13 @@ func (p *ABD) coordinatorOf(client sim.NodeID) sim.NodeID {
 // reports whether the key existed can each solve two-process consensus, which registers cannot (Herlihy, TOPLAS 13(1),
 // 1991). Sessions are unsupported because every server would have to know them.
 func (p *ABD) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
-	served := m.Op.Kind == kv.Get || m.Op.Kind == kv.Put
-	home := p.coordinatorOf(client)
+	isSupported := m.Op.Kind == kv.Get || m.Op.Kind == kv.Put
+	writer := p.coordinatorOf(client)
 	switch {
-	case m.Register || m.Token != (kv.Token{}) || !served:
+	case m.Register || m.Token != (kv.Token{}) || !isSupported:
 		p.refuse(env, client, m.ID)
-	case m.Op.Kind == kv.Put && home != p.id:
-		env.Send(client, kv.Reply{ID: m.ID, Status: kv.NotLeader, Leader: home})
+	case m.Op.Kind == kv.Put && writer != p.id:
+		env.Send(client, kv.Reply{ID: m.ID, Status: kv.NotLeader, Leader: writer})
 	case m.Op.Kind == kv.Put && p.isPutInFlight(client, m.ID): // a duplicate; the first copy will be answered
 	case m.Op.Kind == kv.Put && p.issue.begun.has(client, m.ID):
 		// The put was stamped before, and its outcome is not remembered. Executing it again would give the value a new

@@ -56,9 +56,9 @@ func (b Bug) validate(config string, known []Bug) error {
 
 // Names of the properties that catch the bugs.
 const (
-	ackStored = "an acknowledged write is on a write quorum"
-	advances  = "versions never go backwards"
-	differ    = "no two writes have the same stamp"
+	ackStoredName       = "an acknowledged write is on a write quorum"
+	versionsAdvanceName = "versions never go backwards"
+	stampsDifferName    = "no two writes have the same stamp"
 )
 
 // bugs lists, for each planted bug, the properties that should catch it and the settings that expose it in the scenario
@@ -70,31 +70,31 @@ func bugs() []declare.Bug {
 	return []declare.Bug{
 		planted(ReadQuorumShort, "A read responds after R-1 replicas, which may all have missed the last write (an off-by-one in Dynamo, section 4.5)",
 			"no read is stale"),
-		planted(AckEarly, "A write is acknowledged after W-1 replicas (an off-by-one in Dynamo, section 4.5)", ackStored),
-		{Name: string(AckBeforeDurable), Property: ackStored, Scenario: "quorum-hunt", Set: []string{"protocol=quorum"}, NeedsSlowDisk: true,
+		planted(AckEarly, "A write is acknowledged after W-1 replicas (an off-by-one in Dynamo, section 4.5)", ackStoredName),
+		{Name: string(AckBeforeDurable), Property: ackStoredName, Scenario: "quorum-hunt", Set: []string{"protocol=quorum"}, NeedsSlowDisk: true,
 			About: "A replica acknowledges before its write is durable, so a crash loses an acknowledged write"},
-		{Name: string(CallsReused), Property: ackStored,
+		{Name: string(CallsReused), Property: ackStoredName,
 			About: "Requests to replicas are numbered from 1 again after a restart, so a late response is matched to the wrong request"}, // random runs do not reach this bug, but a script in testdata does
 		planted(BlindStore, "A replica stores the version that arrives last instead of the newest, so a delayed or duplicated message undoes a later write",
-			advances),
+			versionsAdvanceName),
 		planted(StampsForgotten, "A coordinator loses its counter in a crash and gives two writes the same ID, so version vectors drop one",
-			differ, "params.versions=vector"),
+			stampsDifferName, "params.versions=vector"),
 		planted(HintsForgotten, "A hint is kept only in memory, so a crash of the substitute server loses an acknowledged write (Dynamo, section 4.6)",
-			ackStored, "params.sloppy=true", "params.hand-off=30ms"),
-		planted(RepairBackwards, "Read repair writes back the older of two versions, and replicas accept it", advances),
+			ackStoredName, "params.sloppy=true", "params.hand-off=30ms"),
+		planted(RepairBackwards, "Read repair writes back the older of two versions, and replicas accept it", versionsAdvanceName),
 		planted(NoTieBreak, "Nothing breaks the tie between two writes with the same timestamp, so replicas keep whichever came first and never converge",
-			"of two versions one wins, "+ackStored, "params.resolution=100ms"),
+			"of two versions one wins, "+ackStoredName, "params.resolution=100ms"),
 		planted(CollectEarly, "Tombstones are collected immediately, so deleted values return through repair, hints or delayed messages (Cassandra's gc_grace_seconds of 0)",
-			"no read is stale, "+advances, "clients.workload.mix.delete=1"),
+			"no read is stale, "+versionsAdvanceName, "clients.workload.mix.delete=1"),
 		planted(SiblingsDropped, "A replica keeps only the newest of concurrent versions, so the others are lost without being overwritten",
-			ackStored+", "+advances, "params.versions=vector"),
+			ackStoredName+", "+versionsAdvanceName, "params.versions=vector"),
 
 		// No scenario is tuned to these bugs, and no property was written for them.
 		{Name: string(AnswerCountedTwice), Property: "no read is stale",
 			About: "A read counts responses instead of replicas, so a duplicated response completes its quorum (Dynamo, section 4.5)"},
-		{Name: string(DotSentEarly), Property: differ + ", " + advances + ", " + ackStored + ", no read is stale", NeedsSlowDisk: true,
+		{Name: string(DotSentEarly), Property: stampsDifferName + ", " + versionsAdvanceName + ", " + ackStoredName + ", no read is stale", NeedsSlowDisk: true,
 			About: "A coordinator sends a write before its own counter in the version vector is durable (Dynamo, sections 4.4 and 4.5)"},
-		{Name: string(PageOverwritten), Property: advances + ", " + ackStored + ", no read is stale, " + differ, NeedsSlowDisk: true,
+		{Name: string(PageOverwritten), Property: versionsAdvanceName + ", " + ackStoredName + ", no read is stale, " + stampsDifferName, NeedsSlowDisk: true,
 			About: "A page is overwritten in place, so a torn write destroys its only copy (Lampson and Sturgis, Crash recovery in a distributed data storage system, 1979)"},
 	}
 }

@@ -43,19 +43,19 @@ func (b begun) with(client sim.NodeID, request, window uint64) begun {
 	if !ok {
 		return slices.Insert(b, i, begunOf{Client: client, Requests: []uint64{request}})
 	}
-	of := b[i]
-	at, _ := slices.BinarySearch(of.Requests, request)
-	of.Requests = slices.Insert(slices.Clone(of.Requests), at, request)
+	record := b[i]
+	at, _ := slices.BinarySearch(record.Requests, request)
+	record.Requests = slices.Insert(slices.Clone(record.Requests), at, request)
 	oldestPending := request - window
 	// A request below the floor counts as started, so the floor must not pass one that is still pending
 	// (TestBegunForgetsOnlyWhatTheClientHasEnded).
-	for len(of.Requests) > minRemembered && of.Requests[0] < oldestPending {
+	for len(record.Requests) > minRemembered && record.Requests[0] < oldestPending {
 		// An ABD write is recorded only after its query, when the floor may have passed it. The floor must not fall
 		// back then (TestLateWriteDoesNotLowerTheFloor).
-		of.Floor = max(of.Floor, of.Requests[0]+1)
-		of.Requests = of.Requests[1:]
+		record.Floor = max(record.Floor, record.Requests[0]+1)
+		record.Requests = record.Requests[1:]
 	}
-	b[i] = of
+	b[i] = record
 	return b
 }
 

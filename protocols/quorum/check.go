@@ -74,8 +74,8 @@ func twoWriters() sim.Property {
 		if id == sim.Nobody || replicaOn(v, id) == nil {
 			return errNotReached
 		}
-		for _, h := range replicaOn(v, id).recent {
-			if h.what == writeBegan && writersOf(v, h.key) > 1 {
+		for _, ev := range replicaOn(v, id).recent {
+			if ev.what == writeBegan && writersOf(v, ev.key) > 1 {
 				return nil
 			}
 		}
@@ -96,14 +96,14 @@ func writersOf(v sim.View, key string) int {
 
 // acknowledgedIsStored returns the invariant that a write is durable on a write quorum when it is acknowledged.
 // systemOf gives the quorum system for a key range and a coordinator. With sloppy, a hint counts for its replica.
-func acknowledgedIsStored(systemOf func(span int, coordinator sim.NodeID) System, sloppy bool) sim.Property {
-	return always("an acknowledged write is on a write quorum", func() *journalReader {
-		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, h *event) error {
-			if h.what != acknowledged {
+func acknowledgedIsStored(systemOf func(keyRange int, coordinator sim.NodeID) System, sloppy bool) sim.Property {
+	return journalInvariant("an acknowledged write is on a write quorum", func() *journalReader {
+		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, ev *event) error {
+			if ev.what != acknowledged {
 				return nil
 			}
-			q := systemOf(r.place(h.key).span, id)
-			return checkOnWriteQuorum(v, r, q, sloppy, h, id, "acknowledged the write")
+			q := systemOf(r.place(ev.key).keyRange, id)
+			return checkOnWriteQuorum(v, r, q, sloppy, ev, id, "acknowledged the write")
 		}}
 	})
 }
@@ -111,24 +111,24 @@ func acknowledgedIsStored(systemOf func(span int, coordinator sim.NodeID) System
 // returnedIsStored returns the invariant that the value of an ABD read is durable on a write quorum when the read
 // returns. The write-back provides that.
 func returnedIsStored(q System) sim.Property {
-	return always("what a read returns is on a write quorum", func() *journalReader {
-		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, h *event) error {
-			if h.what != returned || len(h.versions) == 0 {
+	return journalInvariant("what a read returns is on a write quorum", func() *journalReader {
+		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, ev *event) error {
+			if ev.what != returned || len(ev.versions) == 0 {
 				return nil
 			}
-			return checkOnWriteQuorum(v, r, q, false, h, id, "returned its read")
+			return checkOnWriteQuorum(v, r, q, false, ev, id, "returned its read")
 		}}
 	})
 }
 
-// checkOnWriteQuorum returns an error unless a write quorum has the versions of event h, or later ones, on disk. With
+// checkOnWriteQuorum returns an error unless a write quorum has the versions of event ev, or later ones, on disk. With
 // sloppy, a hint on any disk counts for its replica. The error begins with the coordinator (who) and its action (did).
-func checkOnWriteQuorum(v sim.View, r *replica, q System, sloppy bool, h *event, who sim.NodeID, did string) error {
+func checkOnWriteQuorum(v sim.View, r *replica, q System, sloppy bool, ev *event, coordinator sim.NodeID, action string) error {
 	var have Set
-	at := r.place(h.key)
+	at := r.place(ev.key)
 	for i := range q.Size() {
-		id := r.server(at.span, i)
-		if r.onDisk(v, id, r.page(at), h) || sloppy && r.hintOnDisk(v, id, h) {
+		id := r.server(at.keyRange, i)
+		if r.onDisk(v, id, r.page(at), ev) || sloppy && r.hintOnDisk(v, id, ev) {
 			have = have.With(i)
 		}
 	}
@@ -138,25 +138,25 @@ func checkOnWriteQuorum(v sim.View, r *replica, q System, sloppy bool, h *event,
 	var ids []sim.NodeID
 	for i := range q.Size() {
 		if have.Has(i) {
-			ids = append(ids, r.server(at.span, i))
+			ids = append(ids, r.server(at.keyRange, i))
 		}
 	}
-	return fmt.Errorf("%v %s of %s, %v, which is durable only at %v", who, did, h.key, h.versions, ids)
+	return fmt.Errorf("%v %s of %s, %v, which is durable only at %v", coordinator, action, ev.key, ev.versions, ids)
 }
 
-// hintOnDisk reports whether any server's disk has the versions of event h, or later ones, as a hint for owner.
-func (r *replica) hintOnDisk(v sim.View, owner sim.NodeID, h *event) bool {
+// hintOnDisk reports whether any server's disk has the versions of event ev, or later ones, as a hint for owner.
+func (r *replica) hintOnDisk(v sim.View, owner sim.NodeID, ev *event) bool {
 	for id := range sim.NodeID(r.servers) {
-		if r.onDisk(v, id, r.hintPage(owner), h) {
+		if r.onDisk(v, id, r.hintPage(owner), ev) {
 			return true
 		}
 	}
 	return false
 }
 
-// onDisk reports whether page n on a node's disk has the versions of event h, or later ones. A deleted key may be
+// onDisk reports whether page n on a node's disk has the versions of event ev, or later ones. A deleted key may be
 // missing entirely because its tombstone was collected.
-func (r *replica) onDisk(v sim.View, id sim.NodeID, n int, h *event) bool {
+func (r *replica) onDisk(v sim.View, id sim.NodeID, n int, ev *event) bool {
 	var latest saved
 	for i := range uint64(2) { // the page alternates between two disk keys
 		value, _ := v.Durable(id, pageName(n, i))
@@ -165,12 +165,12 @@ func (r *replica) onDisk(v sim.View, id sim.NodeID, n int, h *event) bool {
 		}
 	}
 	p := page{entries: latest.Entries}
-	e := p.find(h.key)
+	e := p.find(ev.key)
 	if e == nil {
 		isHintPage := n >= r.ranges*r.leaves
-		return !isHintPage && allDeleted(h.versions)
+		return !isHintPage && allDeleted(ev.versions)
 	}
-	return r.atLeast(e.Versions, h.versions)
+	return r.subsumes(e.Versions, ev.versions)
 }
 
 // query identifies a coordinator's call.
@@ -182,22 +182,22 @@ type query struct {
 // noReadIsStale returns the invariant that a query finds every write that was acknowledged before the query began, or a
 // later version. A deleted key may also be missing, because its tombstone was collected.
 func noReadIsStale() sim.Property {
-	return always("no read is stale", func() *journalReader {
-		last := map[string][]Version{}  // by key: all acknowledged writes, merged
-		floors := map[query][]Version{} // for each query in flight: the writes acknowledged when it began
-		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
-			q := query{id, h.call}
-			switch h.what {
+	return journalInvariant("no read is stale", func() *journalReader {
+		acked := map[string][]Version{}       // by key: all acknowledged writes, merged
+		ackedAtStart := map[query][]Version{} // for each query in flight: the writes acknowledged when it began
+		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, ev *event) error {
+			q := query{id, ev.call}
+			switch ev.what {
 			case acknowledged:
-				last[h.key] = rule{vector: r.vector}.merge(last[h.key], h.versions)
+				acked[ev.key] = rule{vector: r.vector}.merge(acked[ev.key], ev.versions)
 			case queryBegan:
-				floors[q] = last[h.key]
+				ackedAtStart[q] = acked[ev.key]
 			case queryDone:
-				floor := floors[q]
-				delete(floors, q)
-				isCollected := len(h.versions) == 0 && allDeleted(floor)
-				if !r.atLeast(h.versions, floor) && !isCollected {
-					return fmt.Errorf("%v read %s and found %v, but %v was acknowledged before the read began", id, h.key, h.versions, floor)
+				ackedBefore := ackedAtStart[q]
+				delete(ackedAtStart, q)
+				isCollected := len(ev.versions) == 0 && allDeleted(ackedBefore)
+				if !r.subsumes(ev.versions, ackedBefore) && !isCollected {
+					return fmt.Errorf("%v read %s and found %v, but %v was acknowledged before the read began", id, ev.key, ev.versions, ackedBefore)
 				}
 			}
 			return nil
@@ -208,22 +208,22 @@ func noReadIsStale() sim.Property {
 // writesAreOrdered checks that a write has a later timestamp than all writes acknowledged before it began. This makes
 // ABD's timestamps an order of the operations (Lynch, Distributed Algorithms, lemma 13.16).
 func writesAreOrdered() sim.Property {
-	return always("a write comes after those acknowledged before it", func() *journalReader {
-		last := map[string][]Version{}  // by key: the latest acknowledged write
-		floors := map[query][]Version{} // for each write in flight: the latest one acknowledged when it began
-		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
+	return journalInvariant("a write comes after those acknowledged before it", func() *journalReader {
+		acked := map[string][]Version{}       // by key: the latest acknowledged write
+		ackedAtStart := map[query][]Version{} // for each write in flight: the latest one acknowledged when it began
+		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, ev *event) error {
 			var lastWriteWins rule // without any planted bug
-			q := query{id, h.call}
-			switch h.what {
+			q := query{id, ev.call}
+			switch ev.what {
 			case writeBegan:
-				floors[q] = last[h.key]
+				ackedAtStart[q] = acked[ev.key]
 			case acknowledged:
-				floor := floors[q]
-				delete(floors, q)
-				if lastWriteWins.atLeast(floor, h.versions) {
-					return fmt.Errorf("%v wrote %s: %v, but %v was acknowledged before it began", id, h.key, h.versions, floor)
+				ackedBefore := ackedAtStart[q]
+				delete(ackedAtStart, q)
+				if lastWriteWins.subsumes(ackedBefore, ev.versions) {
+					return fmt.Errorf("%v wrote %s: %v, but %v was acknowledged before it began", id, ev.key, ev.versions, ackedBefore)
 				}
-				last[h.key] = lastWriteWins.merge(last[h.key], h.versions)
+				acked[ev.key] = lastWriteWins.merge(acked[ev.key], ev.versions)
 			}
 			return nil
 		}}
@@ -237,13 +237,13 @@ func stampsDiffer() sim.Property {
 		stamp Stamp
 		dot   Dot
 	}
-	return always("no two writes have the same stamp", func() *journalReader {
+	return journalInvariant("no two writes have the same stamp", func() *journalReader {
 		values := map[write]string{}
-		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
-			if h.what != pageChanged {
+		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, ev *event) error {
+			if ev.what != pageChanged {
 				return nil
 			}
-			for _, e := range r.pages[h.page].entries {
+			for _, e := range r.pages[ev.page].entries {
 				for _, v := range e.Versions {
 					w := write{e.Key, v.Stamp, v.Dot}
 					if r.vector { // the dot alone must identify the write
@@ -263,23 +263,23 @@ func stampsDiffer() sim.Property {
 // oneWins returns the invariant that, of two different versions of a key on two servers, one wins over the other.
 // Otherwise those replicas would never converge.
 func oneWins() sim.Property {
-	return always("of two versions one wins", func() *journalReader {
-		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, h *event) error {
-			if h.what != pageChanged || h.page >= r.ranges*r.leaves { // the later pages hold hints
+	return journalInvariant("of two versions one wins", func() *journalReader {
+		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, ev *event) error {
+			if ev.what != pageChanged || ev.page >= r.ranges*r.leaves { // the later pages hold hints
 				return nil
 			}
 			for other := range sim.NodeID(r.servers) {
-				o := replicaOn(v, other)
-				if o == nil || o == r {
+				peer := replicaOn(v, other)
+				if peer == nil || peer == r {
 					continue
 				}
-				for _, e := range r.pages[h.page].entries {
-					f := o.pages[h.page].find(e.Key)
-					if f == nil || len(e.Versions) == 0 || len(f.Versions) == 0 || equal(e.Versions, f.Versions) {
+				for _, mine := range r.pages[ev.page].entries {
+					theirs := peer.pages[ev.page].find(mine.Key)
+					if theirs == nil || len(mine.Versions) == 0 || len(theirs.Versions) == 0 || equal(mine.Versions, theirs.Versions) {
 						continue
 					}
-					if !r.wins(e.Versions[0], f.Versions[0]) && !r.wins(f.Versions[0], e.Versions[0]) {
-						return fmt.Errorf("%v has %v and %v has %v: neither wins", id, e, other, *f)
+					if !r.wins(mine.Versions[0], theirs.Versions[0]) && !r.wins(theirs.Versions[0], mine.Versions[0]) {
+						return fmt.Errorf("%v has %v and %v has %v: neither wins", id, mine, other, *theirs)
 					}
 				}
 			}
@@ -290,37 +290,37 @@ func oneWins() sim.Property {
 
 // replicaHistory is a replica's state as of the previous check.
 type replicaHistory struct {
-	now, durable [][]Entry            // by page
-	collected    map[string][]Version // tombstones that were collected
+	current, durable [][]Entry            // by page
+	collected        map[string][]Version // tombstones that were collected
 }
 
 // versionsAdvance returns the invariant that no replica's version of a key ever goes backward. Each change of a page is
 // compared with the page before it, and a restarted server with what it had made durable.
 func versionsAdvance() sim.Property {
-	return always("versions never go backwards", func() *journalReader {
-		pasts := map[sim.NodeID]*replicaHistory{}
+	return journalInvariant("versions never go backwards", func() *journalReader {
+		histories := map[sim.NodeID]*replicaHistory{}
 		return &journalReader{
 			onStart: func(id sim.NodeID, r *replica) error {
-				p := pasts[id]
-				if p == nil {
+				history := histories[id]
+				if history == nil {
 					n := r.ranges * r.leaves
-					p = &replicaHistory{
-						now:       make([][]Entry, n),
+					history = &replicaHistory{
+						current:   make([][]Entry, n),
 						durable:   make([][]Entry, n),
 						collected: map[string][]Version{},
 					}
-					pasts[id] = p
+					histories[id] = history
 				}
-				return p.checkRestart(id, r)
+				return history.checkRestart(id, r)
 			},
-			onEvent: func(_ sim.View, id sim.NodeID, r *replica, h *event) error {
-				p := pasts[id]
+			onEvent: func(_ sim.View, id sim.NodeID, r *replica, ev *event) error {
+				history := histories[id]
 				switch {
-				case h.page >= len(p.now): // a page of hints, which are deleted on delivery
-				case h.what == pageChanged:
-					return p.checkPage(id, r, h.page, p.now)
-				case h.what == pageDurable:
-					p.durable[h.page] = h.entries
+				case ev.page >= len(history.current): // a page of hints, which are deleted on delivery
+				case ev.what == pageChanged:
+					return history.checkPage(id, r, ev.page, history.current)
+				case ev.what == pageDurable:
+					history.durable[ev.page] = ev.entries
 				}
 				return nil
 			},
@@ -330,11 +330,11 @@ func versionsAdvance() sim.Property {
 
 // checkRestart compares a server's recovered state with what was durable.
 func (p *replicaHistory) checkRestart(id sim.NodeID, r *replica) error {
-	for i := range p.now {
+	for i := range p.current {
 		if err := p.checkPage(id, r, i, p.durable); err != nil {
 			return fmt.Errorf("after a restart %w", err)
 		}
-		p.now[i] = r.pages[i].entries
+		p.current[i] = r.pages[i].entries
 		p.durable[i] = r.pages[i].entries
 	}
 	return nil
@@ -343,25 +343,25 @@ func (p *replicaHistory) checkRestart(id sim.NodeID, r *replica) error {
 // checkPage compares page i of a replica with before[i], and then updates before[i]. Every key must have its earlier
 // versions or later ones. Only a tombstone may vanish, and no older version may then return.
 func (p *replicaHistory) checkPage(id sim.NodeID, r *replica, i int, before [][]Entry) error {
-	new := &r.pages[i]
+	after := &r.pages[i]
 	for _, e := range before[i] {
 		var have []Version
-		if f := new.find(e.Key); f != nil {
+		if f := after.find(e.Key); f != nil {
 			have = f.Versions
 		}
 		switch {
-		case r.atLeast(have, e.Versions):
+		case r.subsumes(have, e.Versions):
 		case len(have) == 0 && allDeleted(e.Versions):
 			p.collected[e.Key] = e.Versions
 		default:
 			return fmt.Errorf("%v has %v for key %s, but had %v before", id, have, e.Key, e.Versions)
 		}
 	}
-	for _, e := range new.entries {
-		if len(e.Versions) > 0 && !r.atLeast(e.Versions, p.collected[e.Key]) {
+	for _, e := range after.entries {
+		if len(e.Versions) > 0 && !r.subsumes(e.Versions, p.collected[e.Key]) {
 			return fmt.Errorf("%v has %v for key %s, which was deleted by %v", id, e.Versions, e.Key, p.collected[e.Key])
 		}
 	}
-	before[i] = new.entries
+	before[i] = after.entries
 	return nil
 }

@@ -69,12 +69,12 @@ func differences(v sim.View, yield func(id sim.NodeID, e Entry, other sim.NodeID
 			continue
 		}
 		for page := range r.ranges * r.leaves {
-			span := page / r.leaves
-			if r.position(span, id) >= r.replicas { // the server is not a replica of this range
+			keyRange := page / r.leaves
+			if r.position(keyRange, id) >= r.replicas { // the server is not a replica of this range
 				continue
 			}
 			for i := range r.replicas {
-				other := r.server(span, i)
+				other := r.server(keyRange, i)
 				o := replicaOn(v, other)
 				if o == nil || other == id {
 					continue
@@ -141,8 +141,8 @@ func (r ring) replicaSets(v sim.View) []declare.ReplicaSet {
 		return []declare.ReplicaSet{r.replicaSet(v, 0, r.ranges)}
 	}
 	var sets []declare.ReplicaSet
-	for span := range r.ranges {
-		sets = append(sets, r.replicaSet(v, span, span+1))
+	for keyRange := range r.ranges {
+		sets = append(sets, r.replicaSet(v, keyRange, keyRange+1))
 	}
 	return sets
 }

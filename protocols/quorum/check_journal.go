@@ -45,12 +45,12 @@ const (
 func (j *journal) beginHandler() { j.finished = true }
 
 // record adds an event. A handler's first event replaces those of earlier handlers.
-func (j *journal) record(h event) {
+func (j *journal) record(ev event) {
 	if j.finished {
 		j.recent = j.recent[:0]
 		j.finished = false
 	}
-	j.recent = append(j.recent, h)
+	j.recent = append(j.recent, ev)
 	j.events++
 }
 
@@ -76,7 +76,7 @@ func replicaOn(v sim.View, id sim.NodeID) *replica {
 
 // journalReader follows the journals of all servers.
 type journalReader struct {
-	nodes []journalCursor
+	cursors []journalCursor
 	// onEvent is called once for every journal event. onStart is called whenever a server starts.
 	onEvent func(v sim.View, id sim.NodeID, r *replica, h *event) error
 	onStart func(id sim.NodeID, r *replica) error
@@ -86,20 +86,20 @@ type journalReader struct {
 type journalCursor struct {
 	started     bool
 	incarnation int
-	events      uint64
+	eventsRead  uint64
 }
 
 // check passes the new journal events to onEvent. The first call looks at all nodes. Later calls look only at the node
 // that the step touched, or at all if it touched no single node.
-func (w *journalReader) check(v sim.View) error {
-	if id := v.Touched(); id != sim.Nobody && w.nodes != nil {
-		return w.readJournal(v, id)
+func (j *journalReader) check(v sim.View) error {
+	if id := v.Touched(); id != sim.Nobody && j.cursors != nil {
+		return j.readJournal(v, id)
 	}
-	if w.nodes == nil {
-		w.nodes = make([]journalCursor, v.Nodes())
+	if j.cursors == nil {
+		j.cursors = make([]journalCursor, v.Nodes())
 	}
 	for id := range sim.NodeID(v.Nodes()) {
-		if err := w.readJournal(v, id); err != nil {
+		if err := j.readJournal(v, id); err != nil {
 			return err
 		}
 	}
@@ -108,44 +108,44 @@ func (w *journalReader) check(v sim.View) error {
 
 // readJournal passes a server's unread events to onEvent. For an incarnation that it has not seen before, it calls
 // onStart instead.
-func (w *journalReader) readJournal(v sim.View, id sim.NodeID) error {
+func (j *journalReader) readJournal(v sim.View, id sim.NodeID) error {
 	r := replicaOn(v, id)
 	if r == nil {
 		return nil
 	}
-	n := &w.nodes[id]
-	if life := v.Incarnation(id); !n.started || n.incarnation != life {
-		*n = journalCursor{started: true, incarnation: life, events: r.events}
-		if w.onStart != nil {
-			return w.onStart(id, r)
+	cursor := &j.cursors[id]
+	if incarnation := v.Incarnation(id); !cursor.started || cursor.incarnation != incarnation {
+		*cursor = journalCursor{started: true, incarnation: incarnation, eventsRead: r.events}
+		if j.onStart != nil {
+			return j.onStart(id, r)
 		}
 		return nil
 	}
-	if n.events == r.events {
+	if cursor.eventsRead == r.events {
 		return nil
 	}
-	fresh := r.since(n.events)
-	n.events = r.events
-	for i := range fresh {
-		if err := w.onEvent(v, id, r, &fresh[i]); err != nil {
+	unread := r.since(cursor.eventsRead)
+	cursor.eventsRead = r.events
+	for i := range unread {
+		if err := j.onEvent(v, id, r, &unread[i]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// always returns an invariant that is checked on every journal event. fresh makes the reader for one run.
-func always(name string, fresh func() *journalReader) sim.Property {
+// journalInvariant returns an invariant that is checked on every journal event. fresh makes the reader for one run.
+func journalInvariant(name string, fresh func() *journalReader) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Always, Fresh: func() func(sim.View) error { return fresh().check }}
 }
 
 var errNotReached = errors.New("it never happened")
 
-// sometimes returns the coverage property that some server records an event of kind w.
-func sometimes(name string, w what) sim.Property {
+// sometimes returns the coverage property that some server records an event of the given kind.
+func sometimes(name string, kind what) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Sometimes, Check: func(v sim.View) error {
 		if id := v.Touched(); id != sim.Nobody {
-			if r := replicaOn(v, id); r != nil && slices.ContainsFunc(r.recent, func(h event) bool { return h.what == w }) {
+			if r := replicaOn(v, id); r != nil && slices.ContainsFunc(r.recent, func(ev event) bool { return ev.what == kind }) {
 				return nil
 			}
 		}

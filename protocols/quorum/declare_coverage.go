@@ -61,9 +61,9 @@ func (c Config) Covers(demand []declare.Demand) declare.Coverage {
 	}
 	unserved := func(v sim.View, id sim.NodeID) float64 {
 		share := 0.0
-		for span, m := range byRange {
+		for keyRange, m := range byRange {
 			if m != (operationMix{}) {
-				share += m.unserved(c.quorumsOf(v, r, span, id))
+				share += m.unserved(c.quorumsOf(v, r, keyRange, id))
 			}
 		}
 		return share
@@ -76,11 +76,11 @@ func (c Config) Covers(demand []declare.Demand) declare.Coverage {
 func addDemand(demand []declare.Demand, r ring, byRange []operationMix) {
 	for _, d := range demand {
 		if d.Key != "" {
-			byRange[r.place(d.Key).span].add(d.Operation, d.Share)
+			byRange[r.place(d.Key).keyRange].add(d.Operation, d.Share)
 			continue
 		}
-		for span := range byRange {
-			byRange[span].add(d.Operation, d.Share/float64(r.ranges))
+		for keyRange := range byRange {
+			byRange[keyRange].add(d.Operation, d.Share/float64(r.ranges))
 		}
 	}
 }

@@ -28,8 +28,8 @@ func (c Config) ServesAt(v sim.View, id sim.NodeID) bool {
 
 // hasAllQuorums reports whether a server reaches a read quorum and a write quorum of every key range.
 func (c Config) hasAllQuorums(v sim.View, r ring, id sim.NodeID) bool {
-	for span := range r.ranges {
-		if reads, writes := c.quorumsOf(v, r, span, id); !reads || !writes {
+	for keyRange := range r.ranges {
+		if reads, writes := c.quorumsOf(v, r, keyRange, id); !reads || !writes {
 			return false
 		}
 	}
@@ -37,25 +37,25 @@ func (c Config) hasAllQuorums(v sim.View, r ring, id sim.NodeID) bool {
 }
 
 // quorumsOf reports whether a server reaches a read quorum and a write quorum of a key range.
-func (c Config) quorumsOf(v sim.View, r ring, span int, id sim.NodeID) (reads, writes bool) {
-	readable, writable := c.usableBy(v, r, span, id)
-	q := c.system(span, id)
+func (c Config) quorumsOf(v sim.View, r ring, keyRange int, id sim.NodeID) (reads, writes bool) {
+	readable, writable := c.usableBy(v, r, keyRange, id)
+	q := c.system(keyRange, id)
 	return q.Read(readable), q.Write(writable)
 }
 
 // usableBy returns the replicas of a key range from which a server can read, and those to which it can write.
-func (c Config) usableBy(v sim.View, r ring, span int, id sim.NodeID) (readable, writable Set) {
+func (c Config) usableBy(v sim.View, r ring, keyRange int, id sim.NodeID) (readable, writable Set) {
 	reached := func(server sim.NodeID) bool { return v.Reaches(id, server) }
 	stores := func(server sim.NodeID) bool { return reached(server) && v.CanWrite(server) }
-	return c.usable(r, span, reached), c.usable(r, span, stores)
+	return c.respondingReplicas(r, keyRange, reached), c.respondingReplicas(r, keyRange, stores)
 }
 
-// usable returns the positions of a key range's replicas that respond, or for which another server can stand in.
-func (c Config) usable(r ring, span int, responds func(sim.NodeID) bool) Set {
+// respondingReplicas returns the positions of a key range's replicas that respond, or for which another server can stand in.
+func (c Config) respondingReplicas(r ring, keyRange int, responds func(sim.NodeID) bool) Set {
 	var got Set
 	spare := 0 // servers beyond the replicas that respond; each can stand in for one
 	for i := range r.servers {
-		switch reached := responds(r.server(span, i)); {
+		switch reached := responds(r.server(keyRange, i)); {
 		case reached && i < r.replicas:
 			got = got.With(i)
 		case reached && c.Sloppy:
@@ -114,10 +114,10 @@ func (c ABDConfig) hasBothQuorums(v sim.View, id sim.NodeID) bool {
 	return c.Quorums.Read(got) && c.Quorums.Write(got)
 }
 
-// lacks implements declare.Instance.Lacks. It explains why the service is down at the end of a run: cause is a few
+// explainOutage implements declare.Instance.Lacks. It explains why the service is down at the end of a run: cause is a few
 // fixed words, and detail describes this run. The store has no failover, so the cause is always a missing quorum. With
 // levels by site, lacks names the sites in which it is missing.
-func (c Config) lacks(v sim.View) (cause, detail string) {
+func (c Config) explainOutage(v sim.View) (cause, detail string) {
 	gaps := c.smallestGaps(v)
 	var sites []string
 	for _, g := range gaps {
@@ -132,22 +132,21 @@ func (c Config) lacks(v sim.View) (cause, detail string) {
 	return "no quorum in " + prose.And(sites), first.String()
 }
 
-// stoppedKeys names the keys that no server can both read and write, as in "2 of the 5 key ranges". A span is a key
-// range.
+// stoppedKeys names the keys that no server can both read and write, as in "2 of the 5 key ranges".
 func (c Config) stoppedKeys(v sim.View) string {
 	r := c.ring()
-	isServed := func(span int) bool {
+	isServed := func(keyRange int) bool {
 		for id := range sim.NodeID(c.Servers) {
-			readable, writable := c.usableBy(v, r, span, id)
-			if system := c.system(span, id); system.Read(readable) && system.Write(writable) {
+			readable, writable := c.usableBy(v, r, keyRange, id)
+			if system := c.system(keyRange, id); system.Read(readable) && system.Write(writable) {
 				return true
 			}
 		}
 		return false
 	}
 	stopped := 0
-	for span := range r.ranges {
-		if !isServed(span) {
+	for keyRange := range r.ranges {
+		if !isServed(keyRange) {
 			stopped++
 		}
 	}
@@ -202,9 +201,9 @@ func (c Config) gapsOf(v sim.View, id sim.NodeID) (gaps []gap) {
 		}
 	}
 	r := c.ring()
-	for span := range r.ranges {
-		readable, writable := c.usableBy(v, r, span, id)
-		system := c.bySite.at(span, id)
+	for keyRange := range r.ranges {
+		readable, writable := c.usableBy(v, r, keyRange, id)
+		system := c.bySite.at(keyRange, id)
 		check("read", system.read, readable)
 		check("write", system.write, writable)
 	}

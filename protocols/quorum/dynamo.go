@@ -121,8 +121,8 @@ func (p *Dynamo) Timeout(env *sim.Env, tag any) {
 // onRequest coordinates a client's get, put or delete. It rejects operations that need coordination between servers:
 // append and compare-and-swap read and write atomically, and a session would have to be known everywhere.
 func (p *Dynamo) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
-	served := m.Op.Kind == kv.Get || m.Op.Kind == kv.Put || m.Op.Kind == kv.Delete
-	if m.Register || m.Token != (kv.Token{}) || !served {
+	isSupported := m.Op.Kind == kv.Get || m.Op.Kind == kv.Put || m.Op.Kind == kv.Delete
+	if m.Register || m.Token != (kv.Token{}) || !isSupported {
 		p.Unavailable++
 		env.Send(client, kv.Reply{ID: m.ID, Status: kv.Unavailable})
 		return
@@ -137,10 +137,10 @@ func (p *Dynamo) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
 	}
 	c := p.newCall(env, client, m)
 	if m.Op.Kind == kv.Put {
-		p.write(env, c)
+		p.beginWrite(env, c)
 		return
 	}
-	p.read(env, c)
+	p.beginRead(env, c)
 }
 
 // core returns the replica's state, for the property checks.

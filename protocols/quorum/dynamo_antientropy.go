@@ -18,18 +18,18 @@ func (p *Dynamo) beginSync(env *sim.Env) {
 		peer++
 	}
 	var roots []Node
-	for span := range p.ranges {
-		if p.isReplicaOf(span, p.id) && p.isReplicaOf(span, peer) {
-			roots = append(roots, Node{span, 1, p.trees[span][1]})
+	for keyRange := range p.ranges {
+		if p.isReplicaOf(keyRange, p.id) && p.isReplicaOf(keyRange, peer) {
+			roots = append(roots, Node{keyRange, 1, p.trees[keyRange][1]})
 		}
 	}
 	p.Syncs++
 	p.sendNodes(env, peer, roots)
 }
 
-// isReplicaOf reports whether a server is a replica of the key range span: one of the first N in its preference list.
-func (p *Dynamo) isReplicaOf(span int, id sim.NodeID) bool {
-	return p.position(span, id) < p.cfg.Quorums.Size()
+// isReplicaOf reports whether a server is a replica of a key range: one of the first N in its preference list.
+func (p *Dynamo) isReplicaOf(keyRange int, id sim.NodeID) bool {
+	return p.position(keyRange, id) < p.cfg.Quorums.Size()
 }
 
 // sendNodes sends Merkle tree nodes for comparison, if there are any.
@@ -139,10 +139,10 @@ func (r *replica) rehash(page int, e Entry, versions []Version) {
 	if r.trees == nil || page >= r.ranges*r.leaves { // no anti-entropy, or a page of hints
 		return
 	}
-	span := page / r.leaves
+	keyRange := page / r.leaves
 	leaf := page % r.leaves
 	difference := hashVersions(e.Key, e.Versions) ^ hashVersions(e.Key, versions)
-	r.trees[span].change(leaf, difference)
+	r.trees[keyRange].change(leaf, difference)
 }
 
 // depthBelowLeaves returns how many levels a node is below the leaves: 0 for a leaf, and less for an inner node.
@@ -152,13 +152,13 @@ func (r *replica) depthBelowLeaves(index int) int {
 
 // node returns a node of a range's Merkle tree, with this server's hash. The hash of a node below the leaves is not
 // stored, but computed from its entries.
-func (r *replica) node(span, index int) Node {
-	n := Node{Range: span, Index: index}
+func (r *replica) node(keyRange, index int) Node {
+	n := Node{Range: keyRange, Index: index}
 	if r.depthBelowLeaves(index) <= 0 {
-		n.Hash = r.trees[span][index]
+		n.Hash = r.trees[keyRange][index]
 		return n
 	}
-	for _, e := range r.entriesUnder(span, index) {
+	for _, e := range r.entriesUnder(keyRange, index) {
 		n.Hash ^= hashVersions(e.Key, e.Versions)
 	}
 	return n
@@ -167,12 +167,12 @@ func (r *replica) node(span, index int) Node {
 // entriesUnder returns the keys and versions of a leaf, or of a node below a leaf. The index of a node that is depth
 // levels below a leaf is the leaf's index followed by depth bits. The node has the leaf's keys whose hashes begin with
 // those bits.
-func (r *replica) entriesUnder(span, index int) []Entry {
+func (r *replica) entriesUnder(keyRange, index int) []Entry {
 	depth := r.depthBelowLeaves(index)
 	leaf := index>>depth - r.leaves
 	path := uint64(index) % (1 << depth)
 	var entries []Entry
-	for _, e := range r.pages[r.page(place{span, leaf})].entries {
+	for _, e := range r.pages[r.page(place{keyRange, leaf})].entries {
 		prefix := hashString(e.Key) >> (64 - depth) // the high bits, since the low ones chose the leaf
 		if prefix == path && len(e.Versions) > 0 {
 			entries = append(entries, Entry{Key: e.Key, Versions: e.Versions})

@@ -138,8 +138,8 @@ func (c Config) Fresh() bool {
 	case c.Quorums.Size() > maxEnumeratedSize:
 		return false
 	}
-	meet, _ := Intersects(c.Quorums)
-	return meet
+	readsMeetWrites, _ := Intersects(c.Quorums)
+	return readsMeetWrites
 }
 
 // maxEnumeratedSize is the largest system whose quorums are enumerated. No guarantee is claimed for larger ones.
@@ -150,7 +150,7 @@ func (c Config) Replicas(key string) []sim.NodeID {
 	r := c.withDefaults().ring()
 	ids := make([]sim.NodeID, c.Quorums.Size())
 	for i := range ids {
-		ids[i] = r.server(r.place(key).span, i)
+		ids[i] = r.server(r.place(key).keyRange, i)
 	}
 	return ids
 }

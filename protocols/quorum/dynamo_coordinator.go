@@ -57,7 +57,7 @@ func (p *Dynamo) newCall(env *sim.Env, client sim.NodeID, m kv.Request) *call {
 		client:  client,
 		request: m.ID,
 		op:      m.Op,
-		span:    p.place(m.Op.Key).span,
+		span:    p.place(m.Op.Key).keyRange,
 		asked:   firstN(n),
 		next:    n, // the first stand-in follows the replicas in the preference list
 	}
@@ -87,8 +87,8 @@ func (p *Dynamo) randomReplicas(env *sim.Env, k int) Set {
 	return s
 }
 
-// end ends a call that has been answered. A read then repairs the stale replicas that it found.
-func (p *Dynamo) end(env *sim.Env, c *call) {
+// endCall ends a call that has been answered. A read then repairs the stale replicas that it found.
+func (p *Dynamo) endCall(env *sim.Env, c *call) {
 	env.Cancel(c.timer)
 	env.Cancel(c.handOff)
 	if p.cfg.Repair && !c.writing {
@@ -97,8 +97,8 @@ func (p *Dynamo) end(env *sim.Env, c *call) {
 	p.calls.remove(c)
 }
 
-// read sends a call's Read to the replicas that it contacts.
-func (p *Dynamo) read(env *sim.Env, c *call) {
+// beginRead sends a call's Read to the replicas that it contacts.
+func (p *Dynamo) beginRead(env *sim.Env, c *call) {
 	p.record(event{what: queryBegan, call: c.id, key: c.op.Key})
 	for i := range p.cfg.Quorums.Size() {
 		if c.asked.Has(i) {
@@ -108,13 +108,13 @@ func (p *Dynamo) read(env *sim.Env, c *call) {
 	}
 }
 
-// write begins a call's write phase. It creates the new version, and sends it to the replicas once its stamp or dot is
+// beginWrite begins a call's write phase. It creates the new version, and sends it to the replicas once its stamp or dot is
 // durable.
-func (p *Dynamo) write(env *sim.Env, c *call) {
+func (p *Dynamo) beginWrite(env *sim.Env, c *call) {
 	c.writing = true
 	c.got = 0
 	if c.op.Kind == kv.Delete {
-		p.beginWritePhase(env, c)
+		p.retargetDelete(env, c)
 	}
 	p.record(event{what: writeBegan, call: c.id, key: c.op.Key})
 	waitFor := p.newVersion(env, c)
@@ -131,9 +131,9 @@ func (p *Dynamo) write(env *sim.Env, c *call) {
 	}
 }
 
-// beginWritePhase switches a delete from its read phase, which determines its result, to its write phase. It picks the
+// retargetDelete switches a delete from its read phase, which determines its result, to its write phase. It picks the
 // replicas again, and restarts the search for stand-ins and its timer.
-func (p *Dynamo) beginWritePhase(env *sim.Env, c *call) {
+func (p *Dynamo) retargetDelete(env *sim.Env, c *call) {
 	c.next = p.cfg.Quorums.Size()
 	c.asked = firstN(p.cfg.Quorums.Size()) // the read may have stayed in the coordinator's site
 	if t, ok := p.cfg.Quorums.(Threshold); ok && p.cfg.Narrow {
@@ -210,7 +210,7 @@ func (p *Dynamo) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	case !c.answered && enough:
 		p.onReadQuorum(env, c)
 	case c.answered && c.got == c.asked:
-		p.end(env, c)
+		p.endCall(env, c)
 	}
 }
 
@@ -229,7 +229,7 @@ func (p *Dynamo) onReadQuorum(env *sim.Env, c *call) {
 	v, found := newest(c.versions)
 	c.result = kv.Result{Found: found && !v.Deleted}
 	if c.op.Kind == kv.Delete {
-		p.write(env, c)
+		p.beginWrite(env, c)
 		return
 	}
 	if c.result.Found {
@@ -238,7 +238,7 @@ func (p *Dynamo) onReadQuorum(env *sim.Env, c *call) {
 	p.Gets++
 	p.replyToClient(env, c, kv.OK)
 	if !p.cfg.Repair || c.got == c.asked { // read repair waits for the remaining replicas
-		p.end(env, c)
+		p.endCall(env, c)
 	}
 }
 
@@ -261,7 +261,7 @@ func (p *Dynamo) onWriteReply(env *sim.Env, m WriteReply) {
 		p.replyToClient(env, c, kv.OK)
 	}
 	if c.answered && (p.cfg.HandOff == 0 || c.got == c.asked) { // with hand-off, the call stays open to store hints for silent replicas
-		p.end(env, c)
+		p.endCall(env, c)
 	}
 }
 
@@ -281,7 +281,7 @@ func (p *Dynamo) onExpire(env *sim.Env, id uint64) {
 		p.Unavailable++
 		p.replyToClient(env, c, kv.Unavailable)
 	}
-	p.end(env, c)
+	p.endCall(env, c)
 }
 
 // replyToClient sends a call's reply, and keeps the outcome for Inspect. The call may stay open for read repair or

@@ -70,12 +70,12 @@ func (p *Dynamo) onHandoff(env *sim.Env, from sim.NodeID, m Handoff) {
 func (p *Dynamo) onHandoffReply(env *sim.Env, from sim.NodeID, m HandoffReply) {
 	p.continueReplay(env, from, m.Key)
 	have := p.hinted(m.Key, from)
-	if len(have) == 0 || !p.atLeast(m.Versions, have) {
+	if len(have) == 0 || !p.subsumes(m.Versions, have) {
 		return
 	}
 	p.HintsDelivered++
 	p.record(event{what: handedOff})
-	p.set(p.hintPage(from), m.Key, nil)
+	p.setVersions(p.hintPage(from), m.Key, nil)
 }
 
 // hintsPerOffer is the number of hints that probe whether a server is back. It is also the smallest window of a replay.

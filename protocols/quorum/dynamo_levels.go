@@ -117,8 +117,8 @@ func newBySite(r ring, sites []string, read, write level) *bySite {
 		}
 		b.siteOf = append(b.siteOf, slices.Index(b.sites, site))
 	}
-	for span := range r.ranges {
-		majorities := b.majorities(r, span)
+	for keyRange := range r.ranges {
+		majorities := b.majorities(r, keyRange)
 		systems := make([]siteSystem, len(b.sites))
 		for local := range systems {
 			systems[local] = siteSystem{
@@ -132,11 +132,11 @@ func newBySite(r ring, sites []string, read, write level) *bySite {
 	return b
 }
 
-// majorities returns a group for each site: the site's replicas of the key range span, of which a majority is needed.
-func (b *bySite) majorities(r ring, span int) []group {
+// majorities returns a group for each site: the site's replicas of a key range, of which a majority is needed.
+func (b *bySite) majorities(r ring, keyRange int) []group {
 	groups := make([]group, len(b.sites))
 	for i := range r.replicas {
-		g := &groups[b.siteOf[r.server(span, i)]]
+		g := &groups[b.siteOf[r.server(keyRange, i)]]
 		g.replicas = g.replicas.With(i)
 	}
 	for i := range groups {
@@ -147,8 +147,8 @@ func (b *bySite) majorities(r ring, span int) []group {
 }
 
 // at returns the quorum system that a coordinator uses for a key range.
-func (b *bySite) at(span int, coordinator sim.NodeID) *siteSystem {
-	return &b.systems[span][b.siteOf[coordinator]]
+func (b *bySite) at(keyRange int, coordinator sim.NodeID) *siteSystem {
+	return &b.systems[keyRange][b.siteOf[coordinator]]
 }
 
 // intersects reports whether every read quorum intersects every write quorum, whichever sites coordinate the two.
@@ -175,19 +175,19 @@ func mustIntersect(read, write requirement, replicas Set) bool {
 }
 
 // system returns the quorum system that a coordinator uses for a key range.
-func (c *Config) system(span int, coordinator sim.NodeID) System {
+func (c *Config) system(keyRange int, coordinator sim.NodeID) System {
 	if c.bySite == nil {
 		return c.Quorums
 	}
-	return c.bySite.at(span, coordinator)
+	return c.bySite.at(keyRange, coordinator)
 }
 
 // readFrom returns the replicas to which a coordinator sends a read. A read at a local level stays in its site.
-func (c *Config) readFrom(span int, coordinator sim.NodeID) Set {
+func (c *Config) readFrom(keyRange int, coordinator sim.NodeID) Set {
 	if c.bySite == nil {
 		return firstN(c.Quorums.Size())
 	}
-	return replicasOf(c.bySite.at(span, coordinator).read.groups)
+	return replicasOf(c.bySite.at(keyRange, coordinator).read.groups)
 }
 
 // hasLevels reports whether reads or writes use a consistency level by site.
@@ -232,8 +232,8 @@ func (p Params) validateLevels() error {
 
 // validate returns an error if some keys have no replica in a site, whose quorum they could then never reach.
 func (b *bySite) validate(r ring) error {
-	for span := range r.ranges {
-		for _, g := range b.majorities(r, span) {
+	for keyRange := range r.ranges {
+		for _, g := range b.majorities(r, keyRange) {
 			if g.replicas == 0 {
 				return fmt.Errorf("quorum: with %d replicas on %d servers, some keys have no replica in %s, "+
 					"want one in every site for a level by site, as with --set params.replicas=%d", r.replicas, r.servers, g.site, r.servers)

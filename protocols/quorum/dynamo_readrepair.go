@@ -19,7 +19,7 @@ func (p *Dynamo) repair(env *sim.Env, c *call) {
 func (p *Dynamo) oldest(c *call) []Version {
 	versions := c.versions
 	for _, a := range c.answers {
-		if len(a.versions) > 0 && p.atLeast(versions, a.versions) {
+		if len(a.versions) > 0 && p.subsumes(versions, a.versions) {
 			versions = a.versions
 		}
 	}

@@ -9,7 +9,7 @@ func (p *Dynamo) collectTombstones(env *sim.Env) {
 		for _, e := range p.pages[i].entries {
 			isTombstone := len(e.Versions) == 1 && e.Versions[0].Deleted
 			if isTombstone && env.Wall()-e.Versions[0].Stamp.Time > sim.Local(p.cfg.Grace) {
-				p.set(i, e.Key, nil)
+				p.setVersions(i, e.Key, nil)
 				p.Collected++
 			}
 		}

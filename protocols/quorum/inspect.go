@@ -131,7 +131,7 @@ func (r *replica) summary(q System) string {
 	text := fmt.Sprintf("answered %s with %s after %s %s", o.request(), value, how, from)
 	followsWrite := written.op.Key == o.op.Key && written.latest < o.call
 	switch {
-	case followsWrite && !r.atLeast(o.versions, written.versions):
+	case followsWrite && !r.subsumes(o.versions, written.versions):
 		text += fmt.Sprintf(", and missed %s that it had acknowledged", written.request())
 	case len(o.versions) > 1:
 		text += fmt.Sprintf(", and found %d concurrent versions", len(o.versions))

@@ -14,8 +14,8 @@ import (
 //
 // The clients' times decide which write is earlier. Either of two concurrent writes may win, and neither is lost.
 type discards struct {
-	journals journalReader
-	from     sim.Time // the end of the warm-up
+	journals  journalReader
+	warmUpEnd sim.Time // the end of the warm-up
 
 	writes   map[request]*clientWrite
 	attempts map[stamped]attempt
@@ -82,7 +82,7 @@ func (d *discards) Observe(e *sim.Event) {
 func (d *discards) Stepped(v sim.View) { _ = d.journals.check(v) } // onJournal never fails
 
 // Begin ends the warm-up.
-func (d *discards) Begin(now sim.View) { d.from = now.Now() }
+func (d *discards) Begin(now sim.View) { d.warmUpEnd = now.Now() }
 
 // onJournal records each attempt to write. When an attempt is acknowledged or read, it compares that attempt with the
 // key's winner so far.
@@ -97,16 +97,16 @@ func (d *discards) onJournal(v sim.View, id sim.NodeID, _ *replica, e *event) er
 	case acknowledged, queryDone: // only these show that a replica has stored the version
 		for _, version := range e.versions {
 			if a, ok := d.attempts[stamped{e.key, version.Value, version.Stamp}]; ok {
-				d.compare(v, e, a)
+				d.updateWinner(v, e, a)
 			}
 		}
 	}
 	return nil
 }
 
-// compare decides between the key's winner so far and an attempt a that event e shows as acknowledged or read. The
+// updateWinner decides between the key's winner so far and an attempt a that event e shows as acknowledged or read. The
 // greater version becomes the winner, and the other may be marked as discarded.
-func (d *discards) compare(v sim.View, e *event, a attempt) {
+func (d *discards) updateWinner(v sim.View, e *event, a attempt) {
 	winner, hasWinner := d.winners[e.key]
 	switch {
 	case !hasWinner:
@@ -126,12 +126,12 @@ func (d *discards) compare(v sim.View, e *event, a attempt) {
 // losesTo records that last-write-wins prefers winner to a. The write of a counts as discarded only if the winner had
 // ended before that write was invoked, and left a different value.
 func (a attempt) losesTo(winner attempt) {
-	over := winner.write.ended
+	winnerEnded := winner.write.ended
 	if !winner.write.acknowledged { // such a write may take effect after its client has given up
-		over = max(over, winner.began)
+		winnerEnded = max(winnerEnded, winner.began)
 	}
 	hasSameEffect := a.version.Value == winner.version.Value && a.version.Deleted == winner.version.Deleted
-	if over < a.write.invoked && !hasSameEffect {
+	if winnerEnded < a.write.invoked && !hasSameEffect {
 		a.write.discarded = true
 	}
 }
@@ -145,7 +145,7 @@ func isHeld(v sim.View, key string, version Version) bool {
 		}
 		has := func(page int) bool {
 			e := r.pages[page].find(key)
-			return e != nil && r.atLeast(e.Versions, []Version{version})
+			return e != nil && r.subsumes(e.Versions, []Version{version})
 		}
 		if has(r.page(r.place(key))) {
 			return true
@@ -163,19 +163,19 @@ func isHeld(v sim.View, key string, version Version) bool {
 func (d *discards) Measures(end sim.View) []declare.Measure {
 	lost := 0
 	for _, w := range d.writes { //det:ok it only counts
-		if w.discarded && w.acknowledged && w.ended >= d.from {
+		if w.discarded && w.acknowledged && w.ended >= d.warmUpEnd {
 			lost++
 		}
 	}
 	m := declare.Count(declare.WritesLost, "writes", lost)
-	switch doubt := d.whyUncertain(end); {
-	case doubt == "":
+	switch reason := d.whyUncertain(end); {
+	case reason == "":
 	case lost == 0:
 		m.Value = math.NaN()
-		m.Note = "lost writes are not counted, since " + doubt
+		m.Note = "lost writes are not counted, since " + reason
 	default:
 		m.Above = true
-		m.Note = "more writes may be lost than last-write-wins discarded, since " + doubt
+		m.Note = "more writes may be lost than last-write-wins discarded, since " + reason
 	}
 	return []declare.Measure{m}
 }

@@ -43,21 +43,21 @@ func (m WARS) Run(ops int, r *sim.Rand) (seen Seen) {
 		now += m.Think
 		invoked := now
 		at := now + m.Delay(r) // the request reaches its coordinator
-		through := r.IntN(m.N)
+		coordinator := r.IntN(m.N)
 		if r.Bool(m.Writes) {
 			version++
 			for i := range replicas {
-				arrives := at + m.hop(i, through, r)
+				arrives := at + m.hop(i, coordinator, r)
 				recent := replicas[i][max(0, len(replicas[i])-maxVersionsKept):]
 				replicas[i] = append(recent, arrival{arrives, version})
-				acks[i] = arrives + m.hop(i, through, r)
+				acks[i] = arrives + m.hop(i, coordinator, r)
 			}
 			slices.Sort(acks)
 			now = acks[m.W-1] + m.Delay(r)
 			seen.Writes = append(seen.Writes, now-invoked)
 			continue
 		}
-		answered, newest := m.read(replicas, at, through, r)
+		answered, newest := m.read(replicas, at, coordinator, r)
 		now = answered + m.Delay(r)
 		seen.Reads = append(seen.Reads, now-invoked)
 		if newest < version {
@@ -67,18 +67,18 @@ func (m WARS) Run(ops int, r *sim.Rand) (seen Seen) {
 	return seen
 }
 
-// read simulates a read that reaches its coordinator, the replica through, at time at. It queries all replicas and
+// read simulates a read that reaches its coordinator, which is one of the replicas, at time at. It queries all replicas and
 // takes the first R responses. It returns the arrival time of the last of those, and the newest version among them.
-func (m WARS) read(replicas [][]arrival, at float64, through int, r *sim.Rand) (answer float64, newest int) {
+func (m WARS) read(replicas [][]arrival, at float64, coordinator int, r *sim.Rand) (answer float64, newest int) {
 	answers := make([]arrival, m.N)
 	for i, versions := range replicas {
-		reached := at + m.hop(i, through, r)
+		reached := at + m.hop(i, coordinator, r)
 		for _, v := range versions {
 			if v.at <= reached {
 				answers[i].version = max(answers[i].version, v.version)
 			}
 		}
-		answers[i].at = reached + m.hop(i, through, r)
+		answers[i].at = reached + m.hop(i, coordinator, r)
 	}
 	byTime := func(a, b arrival) int { return int(math.Copysign(1, a.at-b.at)) }
 	slices.SortStableFunc(answers, byTime)
@@ -89,8 +89,8 @@ func (m WARS) read(replicas [][]arrival, at float64, through int, r *sim.Rand) (
 }
 
 // hop returns the message delay between a replica and the coordinator, which is 0 if they are the same server.
-func (m WARS) hop(replica, through int, r *sim.Rand) float64 {
-	if replica == through {
+func (m WARS) hop(replica, coordinator int, r *sim.Rand) float64 {
+	if replica == coordinator {
 		return 0
 	}
 	return m.Delay(r)

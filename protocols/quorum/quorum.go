@@ -139,8 +139,8 @@ type Grid struct{ Rows, Columns int }
 func (g Grid) Size() int      { return g.Rows * g.Columns }
 func (g Grid) String() string { return fmt.Sprintf("grid of %d x %d", g.Rows, g.Columns) }
 
-// column returns how many replicas of column c are in the set.
-func (g Grid) column(s Set, c int) int {
+// countInColumn returns how many replicas of column c are in the set.
+func (g Grid) countInColumn(s Set, c int) int {
 	n := 0
 	for r := range g.Rows {
 		if s.Has(r*g.Columns + c) {
@@ -153,7 +153,7 @@ func (g Grid) column(s Set, c int) int {
 // Read reports whether the set has a replica from every column.
 func (g Grid) Read(s Set) bool {
 	for c := range g.Columns {
-		if g.column(s, c) == 0 {
+		if g.countInColumn(s, c) == 0 {
 			return false
 		}
 	}
@@ -164,7 +164,7 @@ func (g Grid) Read(s Set) bool {
 func (g Grid) Write(s Set) bool {
 	whole := false
 	for c := range g.Columns {
-		whole = whole || g.column(s, c) == g.Rows
+		whole = whole || g.countInColumn(s, c) == g.Rows
 	}
 	return whole && g.Read(s)
 }

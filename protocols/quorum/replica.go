@@ -107,13 +107,13 @@ func (r *replica) store(page int, key string, versions []Version) bool {
 	if equal(have, merged) {
 		return false
 	}
-	r.set(page, key, merged)
+	r.setVersions(page, key, merged)
 	return true
 }
 
-// set replaces a key's versions, and marks the page for the next flush. It copies the page's entries, which disk writes
+// setVersions replaces a key's versions, and marks the page for the next flush. It copies the page's entries, which disk writes
 // and clones share. An entry with no versions is removed, unless it must keep its counter of dots.
-func (r *replica) set(page int, key string, versions []Version) {
+func (r *replica) setVersions(page int, key string, versions []Version) {
 	p := &r.pages[page]
 	i, found := p.index(key)
 	e := Entry{Key: key}
@@ -187,7 +187,7 @@ func (r *replica) onWrite(env *sim.Env, from sim.NodeID, m Write) {
 			r.HintsKept++
 		}
 	case isRepair && r.bug == RepairBackwards:
-		r.set(page, m.Key, m.Versions)
+		r.setVersions(page, m.Key, m.Versions)
 	default:
 		changed := r.store(page, m.Key, m.Versions)
 		if changed && isRepair {

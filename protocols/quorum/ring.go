@@ -19,37 +19,37 @@ type ring struct {
 }
 
 // place is a key's range and leaf.
-type place struct{ span, leaf int }
+type place struct{ keyRange, leaf int }
 
 // place returns the range and the leaf of a key: the two lowest digits of its hash, in the bases ranges and leaves.
 func (r ring) place(key string) place {
 	h := hashString(key)
-	span := h % uint64(r.ranges)
+	keyRange := h % uint64(r.ranges)
 	leaf := h / uint64(r.ranges) % uint64(r.leaves)
-	return place{int(span), int(leaf)}
+	return place{int(keyRange), int(leaf)}
 }
 
 // keyRange implements declare.Instance.KeyRange.
-func (r ring) keyRange(key string) (index, ranges int) { return r.place(key).span, r.ranges }
+func (r ring) keyRange(key string) (index, ranges int) { return r.place(key).keyRange, r.ranges }
 
 // server returns the server at position i of a range's preference list.
-func (r ring) server(span, i int) sim.NodeID {
+func (r ring) server(keyRange, i int) sim.NodeID {
 	if r.placed != nil {
-		return r.placed.lists[span][i]
+		return r.placed.lists[keyRange][i]
 	}
-	return sim.NodeID((span + i) % r.servers)
+	return sim.NodeID((keyRange + i) % r.servers)
 }
 
 // position returns a server's position in a range's preference list.
-func (r ring) position(span int, id sim.NodeID) int {
+func (r ring) position(keyRange int, id sim.NodeID) int {
 	if r.placed != nil {
-		return slices.Index(r.placed.lists[span], id)
+		return slices.Index(r.placed.lists[keyRange], id)
 	}
-	return (int(id) - span + r.servers) % r.servers
+	return (int(id) - keyRange + r.servers) % r.servers
 }
 
 // page returns the number of the page that has the keys of a leaf.
-func (r ring) page(p place) int { return p.span*r.leaves + p.leaf }
+func (r ring) page(p place) int { return p.keyRange*r.leaves + p.leaf }
 
 // hintPage returns the number of the page that has the hints for a server.
 func (r ring) hintPage(id sim.NodeID) int { return r.ranges*r.leaves + int(id) }

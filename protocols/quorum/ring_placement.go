@@ -26,9 +26,9 @@ func newPlacement(servers, replicas int, places []string) *placement {
 	}
 	p := &placement{}
 	load := make([]int, servers) // the ranges that a server stores besides its own
-	for span := range servers {
-		chosen := []sim.NodeID{sim.NodeID(span)}
-		others := t.ringFrom(span)[1:]
+	for keyRange := range servers {
+		chosen := []sim.NodeID{sim.NodeID(keyRange)}
+		others := t.ringFrom(keyRange)[1:]
 		for len(chosen) < replicas {
 			best := slices.MinFunc(t.farthest(others, chosen), func(a, b sim.NodeID) int { return load[a] - load[b] })
 			load[best]++
@@ -68,8 +68,8 @@ func (t topology) ringFrom(first int) (servers []sim.NodeID) {
 // separatesNeighbors reports whether the plain ring already spreads every range's replicas as well as possible: each
 // next server on the ring is among the farthest from the replicas before it.
 func (t topology) separatesNeighbors(replicas int) bool {
-	for span := range t.paths {
-		list := t.ringFrom(span)
+	for keyRange := range t.paths {
+		list := t.ringFrom(keyRange)
 		for i := 1; i < replicas; i++ {
 			if t.farthest(list[i:], list[:i])[0] != list[i] {
 				return false

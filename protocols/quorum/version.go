@@ -178,8 +178,8 @@ func covers(have, got []Version) bool {
 	return true
 }
 
-// atLeast reports whether have equals or supersedes got, so that merging got into it would change nothing.
-func (r rule) atLeast(have, got []Version) bool {
+// subsumes reports whether have equals or supersedes got, so that merging got into it would change nothing.
+func (r rule) subsumes(have, got []Version) bool {
 	switch {
 	case len(got) == 0:
 		return true

@@ -53,8 +53,8 @@ func TestMergeIsASemilattice(t *testing.T) {
 				require.Equal(t, rule.merge(a, b), rule.merge(b, a), "commutative")
 				require.Equal(t, rule.merge(rule.merge(a, b), c), rule.merge(a, rule.merge(b, c)), "associative")
 				require.Equal(t, a, rule.merge(a, a), "idempotent")
-				require.True(t, rule.atLeast(rule.merge(a, b), a), "what is merged is not less")
-				require.Equal(t, rule.atLeast(a, b), equal(rule.merge(a, b), a), "at least means that merging changes nothing")
+				require.True(t, rule.subsumes(rule.merge(a, b), a), "what is merged is not less")
+				require.Equal(t, rule.subsumes(a, b), equal(rule.merge(a, b), a), "at least means that merging changes nothing")
 				if len(a) > 1 {
 					several++
 				}
@@ -257,14 +257,14 @@ func TestMerkleTree(t *testing.T) {
 	at := b.place("3")
 	b.store(b.page(at), "3", []Version{{Value: "newer", Stamp: Stamp{Count: 3}}})
 	path := map[int]bool{}
-	for i := b.trees[at.span].leaf(at.leaf); i >= 1; i /= 2 {
+	for i := b.trees[at.keyRange].leaf(at.leaf); i >= 1; i /= 2 {
 		path[i] = true
 	}
-	for i := 1; i < len(a.trees[at.span]); i++ {
-		require.Equal(t, path[i], a.trees[at.span][i] != b.trees[at.span][i], "node %d", i)
+	for i := 1; i < len(a.trees[at.keyRange]); i++ {
+		require.Equal(t, path[i], a.trees[at.keyRange][i] != b.trees[at.keyRange][i], "node %d", i)
 	}
-	require.Equal(t, a.trees[1-at.span], b.trees[1-at.span])
-	b.set(b.page(at), "3", nil)
-	a.set(a.page(at), "3", nil)
+	require.Equal(t, a.trees[1-at.keyRange], b.trees[1-at.keyRange])
+	b.setVersions(b.page(at), "3", nil)
+	a.setVersions(a.page(at), "3", nil)
 	require.Equal(t, a.trees, b.trees, "removed")
 }
