@@ -26,6 +26,10 @@ type early struct {
 // end returns the index of the last entry that the message carries or follows.
 func (m Append) end() uint64 { return m.Prev.Index + uint64(len(m.Entries)) }
 
+// isGap reports whether the sender lacks only the entries from Want to upTo. Otherwise its log conflicts with the
+// primary's.
+func (m Missing) isGap() bool { return m.upTo > 0 }
+
 // onEarly handles an Append that begins beyond the end of the log. It buffers the entries, and asks the primary for
 // those that are missing before them.
 func (p *Replica) onEarly(env *sim.Env, m Append) {

@@ -13,24 +13,26 @@ import (
 // pretends to be.
 func (c Config) Properties() []sim.Property {
 	n := c.Servers
-	all := []sim.Property{c.invariant("a view has one primary", func() checker {
-		return &onePrimaryChecker{byView: map[Number]tenure{}, lastSeen: make([]tenure, n)}
-	})}
+	onePrimary := func() checker { return &onePrimaryChecker{byView: map[Number]tenure{}, lastSeen: make([]tenure, n)} }
+	logs := func() checker {
+		return &logChecker{prefixHashes: map[Position]uint64{}, checked: make([]checkedPrefix, n)}
+	}
+	stores := func() checker { return &storeChecker{hashes: map[Position]uint64{}, checkedAt: make([]Position, n)} }
+	durability := func() checker { return &durabilityChecker{primaries: make([]primaryProgress, n)} }
+	leases := func() checker { return &leaseChecker{primaries: make([]*Replica, n)} }
+
+	all := []sim.Property{c.invariant("a view has one primary", onePrimary)}
 	if !c.Unfenced {
-		all = append(all,
-			c.invariant("logs agree", func() checker {
-				return &logChecker{prefixHashes: map[Position]uint64{}, checked: make([]checkedPrefix, n)}
-			}),
-			c.invariant("stores agree", func() checker { return &storeChecker{hashes: map[Position]uint64{}, checkedAt: make([]Position, n)} }))
+		all = append(all, c.invariant("logs agree", logs), c.invariant("stores agree", stores))
 	}
 	if c.Durable() {
-		all = append(all, c.invariant("no acknowledged write is lost", func() checker { return &durabilityChecker{primaries: make([]primaryProgress, n)} }))
+		all = append(all, c.invariant("no acknowledged write is lost", durability))
 	}
 	if c.Failover != Naive {
 		all = append(all, sim.Property{Name: "views follow each other", Mode: sim.Always, Fresh: c.newViewOrderCheck})
 	}
 	if c.Lease > 0 {
-		all = append(all, c.invariant("one primary at a time", func() checker { return &leaseChecker{primaries: make([]*Replica, n)} }))
+		all = append(all, c.invariant("one primary at a time", leases))
 	}
 	return append(all, c.sometimes("an operation is executed", func(p *Replica) bool { return p.applied > 0 }))
 }
@@ -48,8 +50,12 @@ func (c Config) Linearizable() bool {
 
 // Coverage returns the events that a swarm of runs with faults should reach at least once.
 func (c Config) Coverage() []sim.Property {
+	tookOver := func(p *Replica) bool {
+		firstPrimary := c.withDefaults().firstReplica()
+		return p.counts.Promotions > 0 && int(p.id) != firstPrimary
+	}
 	return []sim.Property{
-		c.sometimes("a backup takes over", func(p *Replica) bool { return p.counts.Promotions > 0 && int(p.id) != c.withDefaults().firstReplica() }),
+		c.sometimes("a backup takes over", tookOver),
 		c.sometimes(snapshotTransferred, func(p *Replica) bool { return p.counts.Transfers > 0 }),
 	}
 }
@@ -177,7 +183,8 @@ func (c *logChecker) check(_ sim.View, id sim.NodeID, p *Replica) error {
 	checked := &c.checked[id]
 	from := l.base.Index
 	// Skip the prefix that was checked before, unless it has been truncated or replaced since.
-	if l.base.Index <= checked.index && checked.index <= l.last() && l.sum(checked.index) == checked.sum {
+	isInLog := l.base.Index <= checked.index && checked.index <= l.last()
+	if isInLog && l.sum(checked.index) == checked.sum {
 		from = checked.index
 	}
 	for i := from + 1; i <= l.last(); i++ {
@@ -240,17 +247,19 @@ func (c *durabilityChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	progress := &c.primaries[id]
 	isNewPrimary := progress.node != id || progress.incarnation != v.Incarnation(id) || progress.number == 0
 	if isNewPrimary {
-		*progress = primaryProgress{recordedUpTo: p.took}
+		*progress = primaryProgress{recordedUpTo: p.lastInherited()}
 		if err := c.checkNewPrimary(id, p); err != nil {
 			return err
 		}
 	}
 	progress.tenure = tenure{p.view.Number, id, v.Incarnation(id)}
 	for ; progress.recordedUpTo < p.applied; progress.recordedUpTo++ {
-		if i := progress.recordedUpTo + 1; i > p.took && i > p.log.base.Index { // its own entry, and not compacted
-			if err := c.recordAcknowledged(id, p.view.Number, p.log.position(i), p.log.sum(i)); err != nil {
-				return err
-			}
+		i := progress.recordedUpTo + 1
+		if i <= p.lastInherited() || i <= p.log.base.Index { // an earlier primary's entry, or a compacted one
+			continue
+		}
+		if err := c.recordAcknowledged(id, p.view.Number, p.log.position(i), p.log.sum(i)); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -259,12 +268,14 @@ func (c *durabilityChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 // checkNewPrimary fails if a new primary's log lacks the last acknowledged entry. Each hash covers the whole prefix, so
 // one comparison checks all earlier entries too.
 func (c *durabilityChecker) checkNewPrimary(id sim.NodeID, p *Replica) error {
+	// The log has no hashes for indexes before its snapshot.
+	canCompare := c.lastAckedIndex > 0 && c.lastAckedIndex >= p.log.base.Index
 	switch {
 	case p.view.Number < c.latestAckView: // its view was already outdated, so it is exempt
 	case p.log.last() < c.lastAckedIndex:
 		return fmt.Errorf("%v is primary of view %d, but its log ends at %v and lacks %v, which was acknowledged",
 			id, p.view.Number, p.log.end(), c.lastAcked)
-	case c.lastAckedIndex >= p.log.base.Index && c.lastAckedIndex > 0 && p.log.sum(c.lastAckedIndex) != c.ackedHashes[c.lastAckedIndex-1]:
+	case canCompare && p.log.sum(c.lastAckedIndex) != c.ackedHashes[c.lastAckedIndex-1]:
 		return fmt.Errorf("%v is primary of view %d, but has %v where %v was acknowledged",
 			id, p.view.Number, p.log.position(c.lastAckedIndex), c.lastAcked)
 	}

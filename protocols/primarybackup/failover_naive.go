@@ -1,6 +1,7 @@
 package primarybackup
 
 import (
+	"slices"
 	"time"
 
 	"lightcone/sim"
@@ -12,11 +13,9 @@ func (p *Replica) resetPromotionTimer(env *sim.Env) {
 	if p.cfg.Failover != Naive || p.role != Backup {
 		return
 	}
-	rank := len(p.view.Backups)
-	for i, id := range p.view.Backups {
-		if id == p.id {
-			rank = i
-		}
+	rank := slices.Index(p.view.Backups, p.id)
+	if rank < 0 { // a spare comes after all backups
+		rank = len(p.view.Backups)
 	}
 	wait := p.cfg.Timeout * time.Duration(1+rank)
 	if !env.Reset(p.silence, wait) {

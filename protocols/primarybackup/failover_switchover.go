@@ -34,6 +34,9 @@ type nominee struct {
 	since  sim.Local
 }
 
+// cancelNomination drops a switchover that is waiting for its successor, a spare, to join the view.
+func (p *Replica) cancelNomination() { p.nominee = nominee{} }
+
 // isSpareOfFullView reports whether a server is a replica outside the view, while the view already has as many backups
 // as Config.Standbys allows.
 func (p *Replica) isSpareOfFullView(id sim.NodeID) bool {
@@ -50,13 +53,13 @@ func (p *Replica) followUpNominee(env *sim.Env) {
 		p.onTransferRequest(env, TransferRequest{To: n.server})
 	case env.Now().Sub(n.since) > 2*p.cfg.Timeout:
 		env.Note("abandons the switchover: the successor did not become a standby")
-		p.nominee = nominee{}
+		p.cancelNomination()
 	}
 }
 
 // onTransferRequest starts a switchover, or notes why it cannot.
 func (p *Replica) onTransferRequest(env *sim.Env, m TransferRequest) {
-	p.nominee = nominee{}
+	p.cancelNomination()
 	if p.role != Primary || p.draining.active {
 		env.Note("refuses the switchover: it is not the primary, or has already begun one")
 		return

@@ -54,10 +54,10 @@ func (m Appended) String() string {
 }
 
 func (m Missing) String() string {
-	if m.Want == 0 {
+	if m.Want == wantSnapshot {
 		return fmt.Sprintf("Missing{view %d, all}", m.Number)
 	}
-	if m.upTo > 0 {
+	if m.isGap() {
 		return fmt.Sprintf("Missing{view %d, from %d to %d}", m.Number, m.Want, m.upTo)
 	}
 	return fmt.Sprintf("Missing{view %d, from %d}", m.Number, m.Want)

@@ -27,13 +27,20 @@ func (p *Replica) Inspect() sim.State {
 		fields = brief.Fields("backups", brief.List(p.view.Backups))
 	}
 	if p.store != nil {
-		fields = append(fields, p.store.Fields(3)...)
+		const maxKeys = 3
+		fields = append(fields, p.store.Fields(maxKeys)...)
 	}
 	entry := func(i uint64) sim.LogEntry {
 		e := p.log.entry(i)
 		return sim.LogEntry{Term: uint64(e.View), Text: e.Command.Brief()}
 	}
-	log := &sim.Log{First: p.log.base.Index + 1, Last: p.log.last(), Commit: min(p.commit, p.log.last()), Entry: entry, TermName: "view"}
+	log := &sim.Log{
+		First:    p.log.base.Index + 1,
+		Last:     p.log.last(),
+		Commit:   min(p.commit, p.log.last()),
+		Entry:    entry,
+		TermName: "view",
+	}
 	return sim.State{Fields: fields, Log: log, Summary: p.summary()}
 }
 
@@ -56,7 +63,7 @@ func (p *Replica) summary() string {
 	}
 	isKept := func(id sim.NodeID) bool { return p.target == nil || slices.Contains(p.target, id) }
 	silent := slices.DeleteFunc(slices.Clone(p.view.Backups), isKept) // the backups that the primary wants to drop
-	if p.history.began <= 1 {
+	if p.history.began <= firstViewNumber {
 		return p.firstPrimarySummary(silent)
 	}
 	return p.successorSummary(silent)
@@ -99,10 +106,12 @@ func (p *Replica) successorSummary(silent []sim.NodeID) string {
 // backupSummary says whether a backup has stepped down as primary or discarded entries, or returns "".
 func (p *Replica) backupSummary() string {
 	var clauses []string
-	if h := &p.history; h.led != 0 && p.view.Primary != p.id {
-		clauses = append(clauses, fmt.Sprintf("stepped down as primary of view %d to follow %v", h.led, p.view.Primary))
-	} else if h.led != 0 {
-		clauses = append(clauses, fmt.Sprintf("stepped down as primary of view %d", h.led))
+	ledView := p.history.led // 0 if the replica has not stepped down as primary
+	knowsSuccessor := p.view.Primary != p.id
+	if ledView != 0 && knowsSuccessor {
+		clauses = append(clauses, fmt.Sprintf("stepped down as primary of view %d to follow %v", ledView, p.view.Primary))
+	} else if ledView != 0 {
+		clauses = append(clauses, fmt.Sprintf("stepped down as primary of view %d", ledView))
 	}
 	if n := p.history.discarded; n > 0 {
 		clauses = append(clauses, fmt.Sprintf("discarded %s that conflicted with a primary's log", brief.Count(n, "command")))

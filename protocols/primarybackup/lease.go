@@ -23,6 +23,12 @@ func (p *Replica) mayServeNow(env *sim.Env) bool {
 // does not mean that there is none (TestNoLeaseBeforeTheFirst).
 func (p *Replica) holdsLease(now sim.Local) bool { return p.granted && now < p.lease }
 
+// forgetLease leaves the replica without a lease.
+func (p *Replica) forgetLease() {
+	p.granted = false
+	p.lease = 0
+}
+
 // extendLease extends the lease to Config.Lease after sent, the local time at which the answered ping left. The view
 // service starts its wait later, when it gets that ping. A lease measured from the arrival of a delayed reply could
 // outlast that wait (the planted bug LeaseFromReceipt).
@@ -33,7 +39,9 @@ func (p *Replica) extendLease(env *sim.Env, sent sim.Local) {
 	if p.cfg.Bug == LeaseFromReceipt {
 		sent = env.Now()
 	}
-	if end := sent + sim.Local(p.cfg.Lease); !p.granted || end > p.lease { // a reordered reply must not shorten the lease
+	end := sent + sim.Local(p.cfg.Lease)
+	isFirstLease := !p.granted
+	if isFirstLease || end > p.lease { // a reordered reply must not shorten the lease
 		p.granted = true
 		p.lease = end
 	}

@@ -103,16 +103,21 @@ func (w *Watch) Observe(e *sim.Event) {
 			w.losses.recordPersist(e, latest)
 		}
 	case sim.Note:
-		switch v := e.Value.(type) {
-		case Serving:
-			w.onServing(e.Node, e.Time, v)
-		case Stopped:
-			n.serving = false
-			n.stoppedAt = e.Time
-			w.countPrimaries(e.Time)
-		case Acknowledged:
-			w.onAcknowledged(e, v.At)
-		}
+		w.onNote(n, e)
+	}
+}
+
+// onNote handles a primary's note that it has begun or ceased to serve, or has acknowledged a write.
+func (w *Watch) onNote(n *watched, e *sim.Event) {
+	switch note := e.Value.(type) {
+	case Serving:
+		w.onServing(e.Node, e.Time, note)
+	case Stopped:
+		n.serving = false
+		n.stoppedAt = e.Time
+		w.countPrimaries(e.Time)
+	case Acknowledged:
+		w.onAcknowledged(e, note.At)
 	}
 }
 
@@ -164,7 +169,8 @@ func (w *Watch) onServing(id sim.NodeID, now sim.Time, v Serving) {
 
 // onAcknowledged counts an acknowledged write once, and once more as contested if a replaced primary acknowledged it.
 func (w *Watch) onAcknowledged(e *sim.Event, at Position) {
-	first, stale := w.losses.recordAck(e, at, e.Node == w.latestPrimary)
+	byLatestPrimary := e.Node == w.latestPrimary
+	first, stale := w.losses.recordAck(e, at, byLatestPrimary)
 	if first {
 		w.report.Acknowledged++
 	}

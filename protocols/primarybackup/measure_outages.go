@@ -44,8 +44,10 @@ func (o *outages) idleSince(now sim.Time) (since sim.Time, idle bool) {
 		return 0, false
 	}
 	since = max(o.restoredAt, o.lastDelayedEnd)
-	// The outer conversion of the product rules out a fused multiply-add, which would differ between platforms.
-	return since, float64(now.Sub(since)) > float64(idleShare*float64(since.Sub(o.failedAt)))
+	pause := float64(now.Sub(since))
+	downtime := float64(since.Sub(o.failedAt))
+	// The conversion of the product rules out a fused multiply-add, which would differ between platforms.
+	return since, pause > float64(idleShare*downtime)
 }
 
 // endDowntimeIfIdle ends the downtime, backdated to when the clients went idle, if they have.
@@ -106,30 +108,46 @@ func (o *outages) observe(e *sim.Event) {
 	}
 	switch note := e.Value.(type) {
 	case kv.Invoked:
-		o.pendingOps++
-		recovering := o.downtime.Running() && !o.takeover.Running()
-		if note.Op.Kind != kv.Get || !recovering { // a read that starts after the takeover is not held up
-			o.endDowntimeIfIdle(e.Time)
-			o.delayedOps[operation{e.Node, note.ID}] = true
-		}
-		if note.Op.Kind != kv.Get {
-			o.sawWrites = true
-			o.awaitsAck = true // a write awaits its acknowledgment
-			o.betweenAcks.Start(e.Time)
-		}
+		o.beginOperation(e.Time, operation{e.Node, note.ID}, note.Op.Kind)
 	case kv.Returned:
 		o.pendingOps--
 		o.endOperation(e.Time, operation{e.Node, note.ID})
 	case Acknowledged:
-		o.sawWrites = true
-		// During an outage, a primary can still acknowledge a write that was in flight, or one whose client cannot hear it.
-		if !o.takeover.Running() {
-			o.awaitsAck = false
-			o.downtime.Stop(e.Time)
-			o.betweenAcks.Stop(e.Time)
-			o.betweenAcks.Start(e.Time)
-		}
+		o.onAcknowledged(e.Time)
 	}
+}
+
+// beginOperation records that a client has invoked an operation. The takeover stopwatch runs while no primary can
+// acknowledge a write, and the downtime stopwatch runs on until a primary has done so.
+func (o *outages) beginOperation(now sim.Time, op operation, kind kv.Kind) {
+	o.pendingOps++
+	isWrite := kind != kv.Get
+	awaitsFirstWrite := o.downtime.Running() && !o.takeover.Running()
+	if isWrite || !awaitsFirstWrite { // the outage does not delay a read that starts after the takeover
+		// If the clients were idle until now, that pause was no downtime. This is the last chance to see the pause, since
+		// the new operation ends it.
+		o.endDowntimeIfIdle(now)
+		o.delayedOps[op] = true
+	}
+	if isWrite {
+		o.sawWrites = true
+		o.awaitsAck = true
+		o.betweenAcks.Start(now) // unless it is running already
+	}
+}
+
+// onAcknowledged records that a primary has acknowledged a write. That ends the downtime, and begins the next interval
+// between acknowledgments.
+func (o *outages) onAcknowledged(now sim.Time) {
+	o.sawWrites = true
+	// While no primary is available, one can still acknowledge a write that was in flight, or whose client cannot hear it.
+	if o.takeover.Running() {
+		return
+	}
+	o.awaitsAck = false
+	o.downtime.Stop(now)
+	o.betweenAcks.Stop(now)
+	o.betweenAcks.Start(now)
 }
 
 // downtimes returns the times from each failure until the next write. Without writes, there are none to wait for.
@@ -155,9 +173,10 @@ func (o *outages) longestGap(measured measure.Span) measure.Length {
 	if len(gaps) == 0 || o.downtime.Running() {
 		return gaps.Longest()
 	}
-	ended := gaps[:len(gaps)-1].Longest()
-	if o.hasWaitingClients() && gaps[len(gaps)-1].Length() > ended.Duration {
+	lastGap := gaps[len(gaps)-1]
+	longestEarlier := gaps[:len(gaps)-1].Longest()
+	if o.hasWaitingClients() && lastGap.Length() > longestEarlier.Duration {
 		return gaps.Longest()
 	}
-	return ended
+	return longestEarlier
 }

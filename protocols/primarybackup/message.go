@@ -137,12 +137,18 @@ func (snapshotted) primarybackup() {}
 func (decided) primarybackup()     {}
 func (probed) primarybackup()      {}
 
+// wantSnapshot is the value of Missing.Want that asks for a snapshot. No entry has this index.
+const wantSnapshot = 0
+
+// headerSize is the size of a message on the wire without its content, in bytes.
+const headerSize = 64
+
 // entryOverhead is the size of an entry on the wire without its key and values, in bytes.
 const entryOverhead = 64
 
 // Size is the size on the wire, in bytes: a 64-byte header, 4 bytes for each backup of the view, and the entries.
 func (m Append) Size() int {
-	size := 64 + 4*len(m.View.Backups)
+	size := headerSize + 4*len(m.View.Backups)
 	for i := range m.Entries {
 		op := &m.Entries[i].Command.Op
 		size += entryOverhead + len(op.Key) + len(op.Value) + len(op.Expect)
@@ -151,7 +157,7 @@ func (m Append) Size() int {
 }
 
 // Size is the size on the wire, in bytes: a 64-byte header and the data.
-func (m Chunk) Size() int { return 64 + m.Length }
+func (m Chunk) Size() int { return headerSize + m.Length }
 
 // Snapshot is the store after the entry At. It is immutable.
 type Snapshot struct {

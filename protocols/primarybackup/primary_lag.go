@@ -5,12 +5,15 @@ import "lightcone/sim"
 // ship is the tag of the timer that ends an entry's lag.
 type ship struct{ at Position }
 
+// nothingWithheld is the value of Replica.withheld while Config.Lag holds no entry back.
+const nothingWithheld = 0
+
 // lags reports whether the primary holds new entries back.
 func (c *Config) lags() bool { return c.Replication == Async && c.Lag > 0 }
 
 // lastSendable returns the last index that may be sent to other servers, in an entry or in a snapshot.
 func (p *Replica) lastSendable() uint64 {
-	if p.withheld == 0 {
+	if p.withheld == nothingWithheld {
 		return p.log.last()
 	}
 	return p.withheld - 1
@@ -19,7 +22,7 @@ func (p *Replica) lastSendable() uint64 {
 // withhold keeps the entry that is about to be appended from the other servers, until the lag has passed. withheld is
 // the first such entry, or 0 if there is none.
 func (p *Replica) withhold(env *sim.Env, at Position) {
-	if p.withheld == 0 {
+	if p.withheld == nothingWithheld {
 		p.withheld = at.Index
 	}
 	env.After(p.cfg.Lag, ship{at})
@@ -38,10 +41,11 @@ func (p *Replica) onShip(env *sim.Env, at Position) {
 func (p *Replica) sendWithheld(env *sim.Env, upTo uint64) {
 	for p.lastSendable() < upTo {
 		i := p.withheld
-		p.stream(env, p.log.position(i-1), p.log.slice(i, 1)[0])
+		entry := p.log.slice(i, 1)[0] // slice also finds an entry that is compacted but kept for sending
+		p.stream(env, p.log.position(i-1), entry)
 		p.withheld++
 	}
 	if p.withheld > p.log.last() {
-		p.withheld = 0 // nothing is held back
+		p.withheld = nothingWithheld
 	}
 }

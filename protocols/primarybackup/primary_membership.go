@@ -11,7 +11,9 @@ import (
 // the view has them already. A proposal that the view service may have received is repeated, and not changed, until the
 // service replies.
 func (p *Replica) chooseBackups(env *sim.Env) {
-	if p.unansweredPings > 1 { // a primary that hears nobody must not drop the backups that could replace it
+	// A primary that hears nobody must not drop the backups that could replace it. One ping is always unanswered, since
+	// this tick has just sent it.
+	if p.unansweredPings > 1 {
 		return
 	}
 	if p.proposed {
@@ -43,8 +45,9 @@ func (p *Replica) wantedBackups(env *sim.Env) []sim.NodeID {
 	}
 	// The successor of a pending switchover must be in the view. If the limit would cut it off, it replaces the first
 	// backup.
-	if i := slices.Index(want, p.nominee.server); p.nominee.active && i >= p.cfg.maxBackups() {
-		want[0] = p.nominee.server
+	successor := p.nominee.server
+	if p.nominee.active && slices.Index(want, successor) >= p.cfg.maxBackups() {
+		want[0] = successor
 	}
 	return want[:min(len(want), p.cfg.maxBackups())]
 }
@@ -105,6 +108,12 @@ func (p *Replica) sendProposal(env *sim.Env) {
 	p.cfg.tellWitnesses(env, Propose{p.view.Number, p.incarnation, p.target})
 }
 
+// forgetProposal drops any pending change of backups.
+func (p *Replica) forgetProposal() {
+	p.target = nil
+	p.proposed = false
+}
+
 // onPong handles the view service's message with the view in effect. The replica adopts a newer view in the role that
 // the view gives it, and a primary extends its lease if the message grants one.
 func (p *Replica) onPong(env *sim.Env, m Pong) {
@@ -139,8 +148,7 @@ func (p *Replica) isPrimaryOf(v View) bool {
 // continueInView continues as primary in a view with different backups.
 func (p *Replica) continueInView(env *sim.Env, v View) {
 	p.view = v
-	p.target = nil
-	p.proposed = false
+	p.forgetProposal()
 	p.promise(env, v.Number)
 	p.updateStrictServing(env)
 	for id := p.cfg.firstReplica(); id < p.cfg.Servers; id++ {

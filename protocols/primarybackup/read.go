@@ -23,9 +23,11 @@ func (p *Replica) announceCommit(env *sim.Env, before uint64) {
 	}
 	for id := range p.peers {
 		q := &p.peers[id]
-		// Only a server that has been sent an entry after before, and that needs no snapshot, has something to apply.
-		if q.sure && q.next > max(before+1, p.log.floor()) {
-			p.sendEntries(env, sim.NodeID(id), q.next, 0)
+		isStreaming := q.sure
+		wasSentNewCommits := q.next > before+1
+		needsSnapshot := q.next <= p.log.floor()
+		if isStreaming && wasSentNewCommits && !needsSnapshot {
+			p.sendEntries(env, sim.NodeID(id), q.next, noEntries)
 		}
 	}
 }
@@ -42,7 +44,7 @@ func isGet(m kv.Request) bool { return m.Op.Kind == kv.Get && !m.Register }
 func (p *Replica) serveLocalRead(env *sim.Env, from sim.NodeID, m kv.Request) {
 	// An earlier primary may have acknowledged any entry that this one inherited, so the read would be stale until the
 	// store has applied them all (TestNoReadBeforeTheStoreCaughtUp).
-	if p.applied < p.took {
+	if p.applied < p.lastInherited() {
 		env.Send(from, kv.Reply{ID: m.ID, Status: kv.Unavailable})
 		return
 	}

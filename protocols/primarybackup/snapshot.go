@@ -70,7 +70,10 @@ func (p *Replica) maySendChunk(env *sim.Env, to sim.NodeID, length int) bool {
 	if !p.cfg.exceedsBatch(length) {
 		return !p.onlyProbes(env, to)
 	}
-	return p.isResponsive(env, to) && (!transfer.inFlight || env.Now().Sub(transfer.sent) > p.cfg.Timeout)
+	if !p.isResponsive(env, to) {
+		return false
+	}
+	return !transfer.inFlight || env.Now().Sub(transfer.sent) > p.cfg.Timeout
 }
 
 // exceedsBatch reports whether a message of this size is larger than a full batch of empty entries.
@@ -129,7 +132,7 @@ func (p *Replica) onChunk(env *sim.Env, from sim.NodeID, m Chunk) {
 		p.restart = true
 	}
 	// The replica already has what the snapshot covers.
-	if !p.restart && (p.log.has(m.At) || m.At.Index < p.log.base.Index) {
+	if !p.needsNewSnapshot() && (p.log.has(m.At) || m.At.Index < p.log.base.Index) {
 		p.matched = max(p.matched, min(m.At.Index, p.log.last()))
 		p.sendAppended(env)
 		return
@@ -164,14 +167,15 @@ func (p *Replica) installSnapshot(env *sim.Env, s *Snapshot) {
 	p.counts.Transfers++
 	p.persistSnapshot(env, s)
 	for i := oldLast; i > s.At.Index; i-- { // onSnapshotted deletes the earlier records
-		env.Persist(logKey(i), nil)
+		deleteRecord(env, i)
 	}
 }
 
 // compact replaces the applied part of the log with a snapshot, once Config.Compact entries have been applied since the
 // last snapshot and no snapshot write is in flight.
 func (p *Replica) compact(env *sim.Env) {
-	if p.cfg.Compact == 0 || p.saving || p.applied-p.log.base.Index < uint64(p.cfg.Compact) {
+	sinceSnapshot := p.applied - p.log.base.Index
+	if p.cfg.Compact == 0 || p.saving || sinceSnapshot < uint64(p.cfg.Compact) {
 		return
 	}
 	s := p.log.snapshot(p.applied, p.store.Clone())
@@ -185,7 +189,7 @@ func (p *Replica) persistSnapshot(env *sim.Env, s *Snapshot) {
 	p.snapshot = s
 	p.saving = true
 	p.snapshots++
-	env.Persist(slotKey("snapshot ", p.snapshots, 2), saved{p.snapshots, s})
+	env.Persist(slotKey("snapshot ", p.snapshots, snapshotSlots), saved{p.snapshots, s})
 	env.Send(env.ID(), snapshotted{s.At})
 }
 
@@ -201,7 +205,7 @@ func (p *Replica) onSnapshotted(env *sim.Env, m snapshotted) {
 	p.saving = false
 	p.durable = max(p.durable, m.at.Index)
 	for ; p.oldest <= m.at.Index; p.oldest++ {
-		env.Persist(logKey(p.oldest), nil)
+		deleteRecord(env, p.oldest)
 	}
 	p.afterWrite(env)
 }

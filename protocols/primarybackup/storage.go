@@ -24,6 +24,9 @@ type (
 // promise.
 const slotCount = 16
 
+// snapshotSlots is the number of keys between which snapshots alternate.
+const snapshotSlots = 2
+
 // slotKey returns the disk key for write number count of a value that rotates through size keys.
 func slotKey(name string, count, size uint64) string {
 	return name + strconv.FormatUint(count%size, 10)
@@ -33,6 +36,9 @@ const logPrefix = "log "
 
 // logKey returns the disk key of the log entry at index i.
 func logKey(i uint64) string { return logPrefix + strconv.FormatUint(i, 10) }
+
+// deleteRecord removes the log entry at index i from the disk.
+func deleteRecord(env *sim.Env, i uint64) { env.Persist(logKey(i), nil) }
 
 // promise promises not to take part in views before n.
 func (p *Replica) promise(env *sim.Env, n Number) {
@@ -68,7 +74,7 @@ func (p *Replica) awaitDisk(env *sim.Env) {
 // truncate removes the entries from index i on, last first, so that a crash in between leaves a shorter log.
 func (p *Replica) truncate(env *sim.Env, i uint64) {
 	for j := p.log.last(); j >= i; j-- {
-		env.Persist(logKey(j), nil)
+		deleteRecord(env, j)
 	}
 	p.log.truncate(i)
 	p.durable = min(p.durable, i-1)
@@ -93,35 +99,55 @@ func (p *Replica) rollBack() {
 
 // restore recovers the latest promise, the latest snapshot, and the log records that follow that snapshot.
 func (p *Replica) restore(env *sim.Env) {
+	p.restorePromise(env)
+	p.restoreSnapshot(env)
+	p.restoreLog(env)
+	p.isRestoring = p.cfg.Reads == Stale && p.applied < p.log.last()
+}
+
+// restorePromise recovers the promise, and the view, that were written last. It skips keys that are missing or torn.
+func (p *Replica) restorePromise(env *sim.Env) {
 	for i := range uint64(slotCount) {
 		v, _ := env.Recall(slotKey("promise ", i, slotCount))
-		if k, ok := v.(promise); ok && k.Count > p.promises { // otherwise missing, or a sim.Torn
-			p.promises = k.Count
-			p.promised = k.Number
-			p.view = k.View
+		if stored, ok := v.(promise); ok && stored.Count > p.promises {
+			p.promises = stored.Count
+			p.promised = stored.Number
+			p.view = stored.View
 		}
 	}
-	for i := range uint64(2) {
-		v, _ := env.Recall(slotKey("snapshot ", i, 2))
-		if k, ok := v.(saved); ok && k.Count > p.snapshots {
-			p.snapshots = k.Count
-			p.snapshot = k.Snapshot
+}
+
+// restoreSnapshot resets the log and the store to the snapshot that was written last. It skips keys that are missing or
+// torn. Without any snapshot on disk, the empty one that Init made stays.
+func (p *Replica) restoreSnapshot(env *sim.Env) {
+	for i := range uint64(snapshotSlots) {
+		v, _ := env.Recall(slotKey("snapshot ", i, snapshotSlots))
+		if stored, ok := v.(saved); ok && stored.Count > p.snapshots {
+			p.snapshots = stored.Count
+			p.snapshot = stored.Snapshot
 		}
 	}
 	p.log = logAfter(p.snapshot)
 	p.store = p.snapshot.Store.Clone()
 	p.applied = p.log.base.Index
 	p.commit = p.log.base.Index
+}
+
+// restoreLog recovers the entries that follow the snapshot. The log ends at the first record that is missing, torn, or
+// left over from an older log. The entries are not applied, since the disk does not say which are committed.
+func (p *Replica) restoreLog(env *sim.Env) {
 	for {
 		v, _ := env.Recall(logKey(p.log.last() + 1))
 		r, ok := v.(record)
-		// The log ends at the first record that is missing, torn, or left over from an older log.
-		if !ok || r.Prev != p.log.end().View || r.Entry.View < r.Prev {
+		if !ok {
+			break
+		}
+		// A record names the view of the entry before it, and views never decrease along a log.
+		if r.Prev != p.log.end().View || r.Entry.View < r.Prev {
 			break
 		}
 		p.log.append(r.Entry)
 	}
 	p.durable = p.log.last()
-	p.oldest = p.log.base.Index + 1
-	p.isRestoring = p.cfg.Reads == Stale && p.applied < p.log.last()
+	p.oldest = p.log.base.Index + 1 // the first record that a later snapshot makes obsolete
 }

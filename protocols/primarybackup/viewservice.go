@@ -43,14 +43,15 @@ type (
 
 // Init starts the view service from the latest register on its disk, or in the first view.
 func (s *Service) Init(env *sim.Env) {
-	last := register{View: s.cfg.firstView(), Issued: 1}
+	last := register{View: s.cfg.firstView(), Issued: firstViewNumber}
 	for i := range uint64(slotCount) {
 		v, _ := env.Recall(slotKey("view ", i, slotCount))
 		if r, ok := v.(register); ok && r.Count > last.Count {
 			last = r
 		}
 	}
-	s.resume(env, last, env.Incarnation() > 0)
+	hasRestarted := env.Incarnation() > 0
+	s.resume(env, last, hasRestarted)
 }
 
 // resume continues from the durable state r, after a start or an election. mayHaveGranted says whether an earlier
@@ -115,13 +116,14 @@ func (s *Service) Timeout(env *sim.Env, tag any) {
 // isChanging reports whether a view is being prepared or written.
 func (s *Service) isChanging() bool { return s.change.number != 0 || s.next.Number != 0 }
 
+// isReplicated reports whether the service runs on the leader (host) of several witnesses, and not on a single node.
+func (s *Service) isReplicated() bool { return s.host != nil }
+
 // onPing tells a server the current view. A ping from the primary also resets its failure timer and renews its lease.
 // But if the primary has stepped down, or has restarted and so forgotten what it did in its view, onPing starts a view
 // change instead.
 func (s *Service) onPing(env *sim.Env, from sim.NodeID, m Ping) {
-	if a := s.change.answerFrom(from); a != nil && a.incarnation == m.Incarnation {
-		a.heard = env.Now()
-	}
+	s.change.noteAlive(env, from, m.Incarnation)
 	s.notePing(env, from, m)
 	leased := false
 	if from == s.view.Primary && !s.isChanging() {
@@ -142,7 +144,7 @@ func (s *Service) onPing(env *sim.Env, from sim.NodeID, m Ping) {
 	}
 	// With several witnesses, a lease waits until a majority confirms that this one still leads. A deposed leader could
 	// otherwise renew the lease of a replaced primary (the planted bug LeaseWithoutMajority).
-	if leased && s.host != nil && s.cfg.Bug != LeaseWithoutMajority {
+	if leased && s.isReplicated() && s.cfg.Bug != LeaseWithoutMajority {
 		s.host.sendOnceAccepted(env, from, Pong{s.view, m.Sent, leased})
 		return
 	}
@@ -183,7 +185,7 @@ func (s *Service) installView(env *sim.Env, v View) {
 // view, and issue its numbers again (the planted bug ViewNotPersisted).
 func (s *Service) persistRegister(env *sim.Env, v View) {
 	s.writes++
-	if s.host != nil {
+	if s.isReplicated() {
 		s.host.latest.Register = register{s.writes, v, s.issued}
 		s.host.sendOnceAccepted(env, env.ID(), decided{s.issued})
 		return

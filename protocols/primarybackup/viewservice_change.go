@@ -79,16 +79,27 @@ func (c *change) answerFrom(id sim.NodeID) *answer {
 	return nil
 }
 
+// noteAlive records a sign of life from a server that has sealed the old view, unless the server has restarted since.
+func (c *change) noteAlive(env *sim.Env, id sim.NodeID, incarnation int) {
+	if a := c.answerFrom(id); a != nil && a.incarnation == incarnation {
+		a.heard = env.Now()
+	}
+}
+
+// hasChosenPrimary reports whether the view change has chosen the new view's primary.
+func (c *change) hasChosenPrimary() bool { return c.view.Number != 0 }
+
 // onSealed records a server's promise. It tries to choose a primary as soon as all servers have responded, except
 // perhaps the old primary, which has probably failed. Otherwise retryViewChange tries on its next tick.
 func (s *Service) onSealed(env *sim.Env, from sim.NodeID, m Sealed) {
 	c := &s.change
-	if m.Number != c.number || c.view.Number != 0 || c.answerFrom(from) != nil { // outdated, too late for the choice, or a duplicate
+	if m.Number != c.number || c.hasChosenPrimary() || c.answerFrom(from) != nil { // outdated, too late, or a duplicate
 		return
 	}
 	c.answers = append(c.answers, answer{from, m.Incarnation, m.Last, env.Now()})
-	if c.planned && from == s.view.Primary {
-		s.granted = false // the primary has promised never to use its lease again
+	isSwitchover := c.planned
+	if isSwitchover && from == s.view.Primary {
+		s.granted = false // no lease is left to wait for, since the primary has promised never to use it again
 	}
 	missing := len(c.asked) - len(c.answers)
 	heardAllBackups := missing == 0 || missing == 1 && c.answerFrom(s.view.Primary) == nil
@@ -174,7 +185,8 @@ func (s *Service) onReady(env *sim.Env, from sim.NodeID, m Ready) {
 
 // maybeInstallView installs the new view if its primary is ready and no view is being written.
 func (s *Service) maybeInstallView(env *sim.Env) {
-	if !s.change.ready || s.next.Number != 0 {
+	isWritingView := s.next.Number != 0
+	if !s.change.ready || isWritingView {
 		return
 	}
 	// Wait out the old primary's lease, or two primaries would serve at once (the planted bug NoLeaseWait).
@@ -193,7 +205,7 @@ func (s *Service) retryViewChange(env *sim.Env, n Number) {
 		return
 	}
 	env.After(s.cfg.Ping, again{n})
-	if c.view.Number == 0 { // no primary is chosen yet
+	if !c.hasChosenPrimary() {
 		s.sendSeals(env)
 		s.maybeChoosePrimary(env)
 		return

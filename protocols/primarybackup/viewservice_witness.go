@@ -58,7 +58,7 @@ type (
 
 // Init starts the witness as a follower.
 func (w *witness) Init(env *sim.Env) {
-	w.disk.Accepted.Register = register{View: w.cfg.firstView(), Issued: 1}
+	w.disk.Accepted.Register = register{View: w.cfg.firstView(), Issued: firstViewNumber}
 	for i := range uint64(slotCount) {
 		v, _ := env.Recall(slotKey("witness ", i, slotCount))
 		if state, ok := v.(witnessState); ok && state.Count > w.disk.Count {
@@ -95,7 +95,8 @@ func (w *witness) Timeout(env *sim.Env, tag any) {
 func (w *witness) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	switch m := m.(type) {
 	case preVote:
-		if env.Now() >= w.loyalTo && from != env.ID() { // this witness has lost its leader too
+		hasLostLeader := env.Now() >= w.loyalTo
+		if hasLostLeader && from != env.ID() { // the sender has counted itself already
 			env.Send(from, support{w.disk.Promised})
 		}
 	case support:
@@ -131,7 +132,8 @@ func (w *witness) grantAlone(env *sim.Env, from sim.NodeID, m sim.Message) {
 // onSupport counts a pre-vote. With a majority, the witness campaigns with a ballot above all that its supporters have
 // promised (phase 1a of Paxos).
 func (w *witness) onSupport(env *sim.Env, from sim.NodeID, m support) {
-	if w.supporters == nil || slices.Contains(w.supporters, from) {
+	isInPreVote := w.supporters != nil
+	if !isInPreVote || slices.Contains(w.supporters, from) {
 		return
 	}
 	w.supporters = append(w.supporters, from)
@@ -159,7 +161,7 @@ func (w *witness) onCampaign(env *sim.Env, from sim.NodeID, m campaign) {
 // onVote counts a vote for this witness's ballot. With a majority, the witness leads, and sends the latest register
 // among the votes under its own ballot (phase 2a of Paxos).
 func (w *witness) onVote(env *sim.Env, from sim.NodeID, m vote) {
-	if m.Ballot != w.ballot || w.confirmed != nil || slices.Contains(w.voters, from) { // outdated, already won, or a duplicate
+	if m.Ballot != w.ballot || w.hasWon() || slices.Contains(w.voters, from) {
 		return
 	}
 	w.voters = append(w.voters, from)
@@ -175,6 +177,9 @@ func (w *witness) onVote(env *sim.Env, from sim.NodeID, m vote) {
 		w.sendHeartbeat(env)
 	}
 }
+
+// hasWon reports whether a majority has voted for this witness's ballot.
+func (w *witness) hasWon() bool { return w.confirmed != nil }
 
 // onAccept stores the leader's register, unless a higher ballot is promised, and confirms the round once the register
 // is durable (phase 2b of Paxos). A heartbeat repeats the stored register, and needs no write.
@@ -200,15 +205,11 @@ func (w *witness) onAccept(env *sim.Env, from sim.NodeID, m accept) {
 // if need be, and releases the messages that waited for that round.
 func (w *witness) onAccepted(env *sim.Env, from sim.NodeID, m accepted) {
 	// A witness that has lost its disk may campaign with a ballot again, and get replies to its earlier use of that ballot.
-	hasWon := w.confirmed != nil
-	if m.Ballot != w.ballot || !hasWon {
+	if m.Ballot != w.ballot || !w.hasWon() {
 		return
 	}
 	w.confirmed[from] = max(w.confirmed[from], m.Round)
-	rounds := make([]uint64, 0, 7) // a constant capacity keeps the usual sizes on the stack
-	rounds = append(rounds, w.confirmed...)
-	slices.Sort(rounds)
-	committed := rounds[(w.cfg.Witnesses-1)/2] // the highest round that a majority has reached
+	committed := w.majorityRound()
 	if committed <= w.committed {
 		return
 	}
@@ -217,6 +218,19 @@ func (w *witness) onAccepted(env *sim.Env, from sim.NodeID, m accepted) {
 	if w.service == nil {
 		w.startService(env)
 	}
+	w.releaseWaiting(env, committed)
+}
+
+// majorityRound returns the highest round that a majority of the witnesses has accepted.
+func (w *witness) majorityRound() uint64 {
+	rounds := make([]uint64, 0, 7) // a constant capacity keeps the usual sizes on the stack
+	rounds = append(rounds, w.confirmed...)
+	slices.Sort(rounds)
+	return rounds[(w.cfg.Witnesses-1)/2]
+}
+
+// releaseWaiting delivers the Service's messages that waited for a majority to accept a round up to committed.
+func (w *witness) releaseWaiting(env *sim.Env, committed uint64) {
 	for len(w.waiting) > 0 && w.waiting[0].round <= committed {
 		h := w.waiting[0]
 		w.waiting = w.waiting[1:]
@@ -231,7 +245,8 @@ func (w *witness) onAccepted(env *sim.Env, from sim.NodeID, m accepted) {
 // startService runs the view service. An earlier leader may have granted a lease until just before this election.
 func (w *witness) startService(env *sim.Env) {
 	w.service = &Service{cfg: w.cfg, host: w}
-	w.service.resume(env, w.latest.Register, true)
+	const mayHaveGranted = true
+	w.service.resume(env, w.latest.Register, mayHaveGranted)
 	for id := w.cfg.firstReplica(); id < w.cfg.Servers; id++ {
 		env.Send(sim.NodeID(id), elected{})
 	}
