@@ -27,13 +27,17 @@ type ABD struct {
 	links []link // by server; nil until there is a backlog
 }
 
+// singleWriter is the server that coordinates all writes with ABDConfig.SingleWriter.
+const singleWriter sim.NodeID = 0
+
 // resend is the timer for retrying the servers that have not responded.
 type resend struct{ call uint64 }
 
 // NewABD returns a server. The configuration must be valid.
 func NewABD(c ABDConfig) *ABD {
 	c = c.withDefaults()
-	return &ABD{replica: newReplica(c.ring(), rule{bug: c.Bug}, false), cfg: c}
+	const hasAntiEntropy = false
+	return &ABD{replica: newReplica(c.ring(), rule{bug: c.Bug}, hasAntiEntropy), cfg: c}
 }
 
 // Init recovers the state on disk.
@@ -52,12 +56,12 @@ func (p *ABD) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	case Read:
 		p.onRead(env, from, m)
 	case ReadReply:
-		p.noteResponse(env, from, m.Call, false)
+		p.noteResponse(env, from, m.Call, queryPhase)
 		p.onReadReply(env, from, m)
 	case Write:
 		p.onWrite(env, from, m)
 	case WriteReply:
-		p.noteResponse(env, from, m.Call, true)
+		p.noteResponse(env, from, m.Call, storePhase)
 		p.onWriteReply(env, from, m)
 	case flushed:
 		p.onFlushed(env, m)
@@ -86,7 +90,7 @@ func (p *ABD) Timeout(env *sim.Env, tag any) {
 func (p *ABD) coordinatorOf(client sim.NodeID) sim.NodeID {
 	switch {
 	case p.cfg.SingleWriter:
-		return 0
+		return singleWriter
 	case p.cfg.Home:
 		return client % sim.NodeID(p.servers)
 	}
@@ -100,7 +104,7 @@ func (p *ABD) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
 	isSupported := m.Op.Kind == kv.Get || m.Op.Kind == kv.Put
 	writer := p.coordinatorOf(client)
 	switch {
-	case m.Register || m.Token != (kv.Token{}) || !isSupported:
+	case usesSession(m) || !isSupported:
 		p.refuse(env, client, m.ID)
 	case m.Op.Kind == kv.Put && writer != p.id:
 		env.Send(client, kv.Reply{ID: m.ID, Status: kv.NotLeader, Leader: writer})
@@ -151,7 +155,7 @@ func (p *ABD) start(env *sim.Env, client sim.NodeID, m kv.Request) {
 
 // beginPhase sends the request of an operation's current phase to the servers.
 func (p *ABD) beginPhase(env *sim.Env, o *operation) {
-	p.noteRequestsSent(env, o, false)
+	p.noteRequestsSent(env, o, firstCopy)
 	p.sendRequestsExcept(env, o, o.got)
 }
 
@@ -185,16 +189,17 @@ func (p *ABD) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	// Only a full read quorum is sure to intersect the quorum of the last write (the planted bug ReadQuorumShort).
 	enough := p.cfg.Quorums.Read(o.got)
 	if p.cfg.Bug == ReadQuorumShort {
-		enough = enough || p.cfg.Quorums.Read(o.got.With(o.got.firstMissing(p.servers)))
+		enough = enough || p.cfg.Quorums.Read(o.got.withOneMore(p.servers))
 	}
 	if !enough {
 		return
 	}
 	p.record(event{what: queryDone, call: o.id, key: o.op.Key, versions: o.best})
+	wasWritten := len(o.best) > 0 // otherwise there is nothing to write back
 	switch {
 	case o.writes():
 		p.stampAndStore(env, o)
-	case p.cfg.WriteBack && p.cfg.Bug != NoWriteBack && len(o.best) > 0:
+	case p.cfg.WriteBack && p.cfg.Bug != NoWriteBack && wasWritten:
 		// The write-back. The value may be on only a few servers, and a later read could miss it and return an older
 		// one (the planted bug NoWriteBack).
 		p.beginStorePhase(env, o)
@@ -235,7 +240,7 @@ func (p *ABD) onWriteReply(env *sim.Env, from sim.NodeID, m WriteReply) {
 	// With less than a write quorum, a later read quorum could miss the value (the planted bug AckEarly).
 	enough := p.cfg.Quorums.Write(o.got)
 	if p.cfg.Bug == AckEarly {
-		enough = enough || p.cfg.Quorums.Write(o.got.With(o.got.firstMissing(p.servers)))
+		enough = enough || p.cfg.Quorums.Write(o.got.withOneMore(p.servers))
 	}
 	if enough {
 		p.complete(env, o)
@@ -303,7 +308,7 @@ func (p *ABD) onResend(env *sim.Env, id uint64) {
 	o.again = env.After(p.cfg.Resend, resend{id})
 	skipped := o.got | p.stillQueued(env, o, p.cfg.Resend)
 	if skipped.Len() < p.servers {
-		p.noteRequestsSent(env, o, true)
+		p.noteRequestsSent(env, o, resentCopy)
 		p.sendRequestsExcept(env, o, skipped)
 	}
 }

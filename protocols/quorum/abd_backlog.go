@@ -12,6 +12,18 @@ import (
 // backlogSize is the number of open operations above which a late response is no sign of a loss.
 const backlogSize = 16
 
+// The phases of an operation, as values of operation.storing.
+const (
+	queryPhase = false
+	storePhase = true
+)
+
+// The copies of a request, as values of operation.resent.
+const (
+	firstCopy  = false
+	resentCopy = true
+)
+
 // link is what a coordinator with a backlog knows about one server.
 type link struct {
 	heard    sim.Local // when its latest response arrived
@@ -54,7 +66,9 @@ func (p *ABD) stillQueued(env *sim.Env, o *operation, interval time.Duration) (s
 		return 0
 	}
 	for i, l := range p.links {
-		if env.Now().Sub(l.heard) < interval && l.answered <= o.asked {
+		isResponding := env.Now().Sub(l.heard) < interval
+		answeredLaterRequest := l.answered > o.asked
+		if isResponding && !answeredLaterRequest {
 			servers = servers.With(i)
 		}
 	}

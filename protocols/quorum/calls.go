@@ -4,8 +4,12 @@ import (
 	"cmp"
 	"slices"
 
+	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
+
+// usesSession reports whether a request opens a client session or belongs to one. Neither store supports sessions.
+func usesSession(m kv.Request) bool { return m.Register || m.Token != (kv.Token{}) }
 
 // coordinated is a request that a server coordinates.
 type coordinated[C any] interface {

@@ -53,9 +53,10 @@ func (c Config) Properties() []sim.Property {
 // read returns must be on a write quorum, so that no later read finds an older one.
 func (c ABDConfig) Properties() []sim.Property {
 	c = c.withDefaults()
+	sameForAll := func(int, sim.NodeID) System { return c.Quorums } // whatever the key and the coordinator
 	claims := []sim.Property{
 		versionsAdvance(),
-		acknowledgedIsStored(func(int, sim.NodeID) System { return c.Quorums }, false),
+		acknowledgedIsStored(sameForAll, notSloppy),
 		stampsDiffer(),
 		noReadIsStale(),
 		writesAreOrdered(),
@@ -94,10 +95,13 @@ func writersOf(v sim.View, key string) int {
 	return n
 }
 
+// notSloppy says that hints do not count toward a quorum.
+const notSloppy = false
+
 // acknowledgedIsStored returns the invariant that a write is durable on a write quorum when it is acknowledged.
 // systemOf gives the quorum system for a key range and a coordinator. With sloppy, a hint counts for its replica.
 func acknowledgedIsStored(systemOf func(keyRange int, coordinator sim.NodeID) System, sloppy bool) sim.Property {
-	return journalInvariant("an acknowledged write is on a write quorum", func() *journalReader {
+	return journalInvariant(ackStoredName, func() *journalReader {
 		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, ev *event) error {
 			if ev.what != acknowledged {
 				return nil
@@ -116,7 +120,7 @@ func returnedIsStored(q System) sim.Property {
 			if ev.what != returned || len(ev.versions) == 0 {
 				return nil
 			}
-			return checkOnWriteQuorum(v, r, q, false, ev, id, "returned its read")
+			return checkOnWriteQuorum(v, r, q, notSloppy, ev, id, "returned its read")
 		}}
 	})
 }
@@ -158,7 +162,7 @@ func (r *replica) hintOnDisk(v sim.View, owner sim.NodeID, ev *event) bool {
 // missing entirely because its tombstone was collected.
 func (r *replica) onDisk(v sim.View, id sim.NodeID, n int, ev *event) bool {
 	var latest saved
-	for i := range uint64(2) { // the page alternates between two disk keys
+	for i := range uint64(keysPerPage) {
 		value, _ := v.Durable(id, pageName(n, i))
 		if s, ok := value.(saved); ok && s.Sequence > latest.Sequence {
 			latest = s
@@ -167,8 +171,7 @@ func (r *replica) onDisk(v sim.View, id sim.NodeID, n int, ev *event) bool {
 	p := page{entries: latest.Entries}
 	e := p.find(ev.key)
 	if e == nil {
-		isHintPage := n >= r.ranges*r.leaves
-		return !isHintPage && allDeleted(ev.versions)
+		return !r.isHintPage(n) && allDeleted(ev.versions)
 	}
 	return r.subsumes(e.Versions, ev.versions)
 }
@@ -265,7 +268,7 @@ func stampsDiffer() sim.Property {
 func oneWins() sim.Property {
 	return journalInvariant("of two versions one wins", func() *journalReader {
 		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, ev *event) error {
-			if ev.what != pageChanged || ev.page >= r.ranges*r.leaves { // the later pages hold hints
+			if ev.what != pageChanged || r.isHintPage(ev.page) {
 				return nil
 			}
 			for other := range sim.NodeID(r.servers) {
@@ -273,19 +276,28 @@ func oneWins() sim.Property {
 				if peer == nil || peer == r {
 					continue
 				}
-				for _, mine := range r.pages[ev.page].entries {
-					theirs := peer.pages[ev.page].find(mine.Key)
-					if theirs == nil || len(mine.Versions) == 0 || len(theirs.Versions) == 0 || equal(mine.Versions, theirs.Versions) {
-						continue
-					}
-					if !r.wins(mine.Versions[0], theirs.Versions[0]) && !r.wins(theirs.Versions[0], mine.Versions[0]) {
-						return fmt.Errorf("%v has %v and %v has %v: neither wins", id, mine, other, *theirs)
-					}
+				if mine, theirs, ok := r.findTie(peer, ev.page); ok {
+					return fmt.Errorf("%v has %v and %v has %v: neither wins", id, mine, other, theirs)
 				}
 			}
 			return nil
 		}}
 	})
+}
+
+// findTie looks in a page for a key of which this replica and its peer have different versions, and neither version
+// wins. It is for last write wins, under which a key has at most one version.
+func (r *replica) findTie(peer *replica, page int) (mine, theirs Entry, ok bool) {
+	for _, e := range r.pages[page].entries {
+		f := peer.pages[page].find(e.Key)
+		if f == nil || len(e.Versions) == 0 || len(f.Versions) == 0 || equal(e.Versions, f.Versions) {
+			continue
+		}
+		if !r.wins(e.Versions[0], f.Versions[0]) && !r.wins(f.Versions[0], e.Versions[0]) {
+			return e, *f, true
+		}
+	}
+	return Entry{}, Entry{}, false
 }
 
 // replicaHistory is a replica's state as of the previous check.
@@ -303,7 +315,7 @@ func versionsAdvance() sim.Property {
 			onStart: func(id sim.NodeID, r *replica) error {
 				history := histories[id]
 				if history == nil {
-					n := r.ranges * r.leaves
+					n := r.dataPages()
 					history = &replicaHistory{
 						current:   make([][]Entry, n),
 						durable:   make([][]Entry, n),

@@ -52,8 +52,11 @@ func ConvergedAfter(t sim.Time) sim.Property {
 		if v.Now() <= t {
 			return fmt.Errorf("it is not yet %v", t)
 		}
-		if err := firstDifference(v); err != nil || Converged(v) == nil {
+		if err := firstDifference(v); err != nil {
 			return err
+		}
+		if Converged(v) == nil { // all servers are up
+			return nil
 		}
 		// The running replicas agree, but a server that is down may return with other versions.
 		return sim.ErrHoldsForNow
@@ -68,7 +71,7 @@ func differences(v sim.View, yield func(id sim.NodeID, e Entry, other sim.NodeID
 		if r == nil {
 			continue
 		}
-		for page := range r.ranges * r.leaves {
+		for page := range r.dataPages() {
 			keyRange := page / r.leaves
 			if r.position(keyRange, id) >= r.replicas { // the server is not a replica of this range
 				continue

@@ -105,7 +105,8 @@ func (c ABDConfig) Covers(demand []declare.Demand) declare.Coverage {
 	writesBack := c.WriteBack && m.puts > 0 // a read of a key that was never written has nothing to write back
 	return declare.Coverage{Passive: true, Unserved: func(v sim.View, id sim.NodeID) float64 {
 		reads, writes := c.quorumsOf(v, id)
-		return m.unserved(reads && (writes || !writesBack), c.canPutAt(v, id))
+		canGet := reads && (writes || !writesBack)
+		return m.unserved(canGet, c.canPutAt(v, id))
 	}}
 }
 
@@ -113,7 +114,7 @@ func (c ABDConfig) Covers(demand []declare.Demand) declare.Coverage {
 func (c ABDConfig) canPutAt(v sim.View, id sim.NodeID) bool {
 	if c.SingleWriter { // the writer knows the last timestamp, so it needs no read quorum
 		_, writes := c.quorumsOf(v, id)
-		return id == 0 && writes
+		return id == singleWriter && writes
 	}
 	return c.ServesAt(v, id)
 }

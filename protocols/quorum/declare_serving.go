@@ -86,14 +86,14 @@ func (c ABDConfig) Serving(v sim.View) bool {
 	case c.Home:
 		return all
 	case c.SingleWriter:
-		return some && c.hasBothQuorums(v, 0)
+		return some && c.hasBothQuorums(v, singleWriter)
 	}
 	return some
 }
 
 // ServesAt is like [ABDConfig.Serving], for requests that are sent to the given server.
 func (c ABDConfig) ServesAt(v sim.View, id sim.NodeID) bool {
-	if c.SingleWriter && id != 0 {
+	if c.SingleWriter && id != singleWriter {
 		return false
 	}
 	return c.withDefaults().hasBothQuorums(v, id) && (!c.Home || c.Serving(v))

@@ -41,8 +41,9 @@ type (
 // NewDynamo returns a server. The configuration must be valid.
 func NewDynamo(c Config) *Dynamo {
 	c = c.withDefaults()
+	hasAntiEntropy := c.SyncEvery > 0
 	return &Dynamo{
-		replica: newReplica(c.ring(), rule{c.Versions == Vector, c.Bug}, c.SyncEvery > 0),
+		replica: newReplica(c.ring(), rule{vector: c.Versions == Vector, bug: c.Bug}, hasAntiEntropy),
 		cfg:     c,
 		seen:    map[reader]Context{},
 		replays: make([]replay, c.Servers),
@@ -122,7 +123,7 @@ func (p *Dynamo) Timeout(env *sim.Env, tag any) {
 // append and compare-and-swap read and write atomically, and a session would have to be known everywhere.
 func (p *Dynamo) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
 	isSupported := m.Op.Kind == kv.Get || m.Op.Kind == kv.Put || m.Op.Kind == kv.Delete
-	if m.Register || m.Token != (kv.Token{}) || !isSupported {
+	if usesSession(m) || !isSupported {
 		p.Unavailable++
 		env.Send(client, kv.Reply{ID: m.ID, Status: kv.Unavailable})
 		return

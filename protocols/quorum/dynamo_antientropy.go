@@ -20,7 +20,7 @@ func (p *Dynamo) beginSync(env *sim.Env) {
 	var roots []Node
 	for keyRange := range p.ranges {
 		if p.isReplicaOf(keyRange, p.id) && p.isReplicaOf(keyRange, peer) {
-			roots = append(roots, Node{keyRange, 1, p.trees[keyRange][1]})
+			roots = append(roots, Node{keyRange, rootIndex, p.trees[keyRange][rootIndex]})
 		}
 	}
 	p.Syncs++
@@ -95,7 +95,7 @@ func (p *Dynamo) sendEntries(env *sim.Env, to sim.NodeID, m Fill) {
 func (p *Dynamo) onFill(env *sim.Env, from sim.NodeID, m Fill) {
 	for _, e := range m.Entries {
 		p.observeStamps(e.Versions)
-		if p.store(p.page(p.place(e.Key)), e.Key, e.Versions) {
+		if p.store(p.pageOf(e.Key), e.Key, e.Versions) {
 			p.Mended++
 			p.record(event{what: mended})
 		}
@@ -119,6 +119,9 @@ func (p *Dynamo) onFill(env *sim.Env, from sim.NodeID, m Fill) {
 // nodes are not stored, but computed on demand.
 type tree []uint64
 
+// rootIndex is the index of the root in a tree.
+const rootIndex = 1
+
 // newTree returns a tree for an empty range. Index 0 is unused.
 func newTree(leaves int) tree { return make(tree, 2*leaves) }
 
@@ -129,14 +132,14 @@ func (t tree) leaf(i int) int { return len(t)/2 + i }
 func (t tree) change(leaf int, difference uint64) {
 	i := t.leaf(leaf)
 	t[i] ^= difference
-	for i /= 2; i >= 1; i /= 2 {
+	for i /= 2; i >= rootIndex; i /= 2 {
 		t[i] = mix(mix(t[2*i]) + t[2*i+1])
 	}
 }
 
 // rehash updates the Merkle tree when the versions of entry e are about to change.
 func (r *replica) rehash(page int, e Entry, versions []Version) {
-	if r.trees == nil || page >= r.ranges*r.leaves { // no anti-entropy, or a page of hints
+	if r.trees == nil || r.isHintPage(page) { // without anti-entropy, there are no trees
 		return
 	}
 	keyRange := page / r.leaves

@@ -76,7 +76,8 @@ func (c Config) Validate() error {
 	if c.HandOff > 0 && c.HintEvery <= 0 {
 		bad("HintEvery is %v, want more than 0 with HandOff", c.HintEvery)
 	}
-	if c.Leaves < 0 || c.Leaves&(c.Leaves-1) != 0 {
+	isPowerOfTwoOrZero := c.Leaves&(c.Leaves-1) == 0
+	if c.Leaves < 0 || !isPowerOfTwoOrZero {
 		bad("Leaves is %d, want a power of 2, or 0 for %d", c.Leaves, defaultLeaves)
 	}
 	for _, d := range []struct {
@@ -110,7 +111,7 @@ func (c Config) withDefaults() Config {
 		c.Timeout = defaultTimeout
 	}
 	if c.Resolution == 0 {
-		c.Resolution = 1
+		c.Resolution = time.Nanosecond
 	}
 	if c.CollectTick == 0 {
 		c.CollectTick = c.Grace / 2

@@ -39,6 +39,12 @@ func (c *call) number() uint64 { return c.id }
 // reader returns the call's client and key, under which the server keeps the client's context.
 func (c *call) reader() reader { return reader{c.client, c.op.Key} }
 
+// allResponded reports whether every replica that the call contacted has responded, directly or through a stand-in.
+func (c *call) allResponded() bool { return c.got == c.asked }
+
+// keyRange returns the range of the call's key on the ring.
+func (c *call) keyRange() int { return c.span }
+
 // writes reports whether the call has begun to write, and its client is still waiting.
 func (c *call) writes() bool { return c.writing && !c.answered }
 func (c *call) key() string  { return c.op.Key }
@@ -62,7 +68,7 @@ func (p *Dynamo) newCall(env *sim.Env, client sim.NodeID, m kv.Request) *call {
 		next:    n, // the first stand-in follows the replicas in the preference list
 	}
 	if m.Op.Kind != kv.Put {
-		c.asked = p.cfg.readFrom(c.span, p.id)
+		c.asked = p.cfg.readFrom(c.keyRange(), p.id)
 	}
 	if t, ok := p.cfg.Quorums.(Threshold); ok && p.cfg.Narrow { // contact only one random quorum
 		c.asked = p.randomReplicas(env, t.R)
@@ -71,6 +77,7 @@ func (p *Dynamo) newCall(env *sim.Env, client sim.NodeID, m kv.Request) *call {
 		}
 	}
 	c.timer = env.After(p.cfg.Timeout, expire{c.id})
+	// A silent replica's write becomes a hint in any case, but a read can use a stand-in only in a sloppy quorum.
 	if p.cfg.HandOff > 0 && (p.cfg.Sloppy || m.Op.Kind.Writes()) {
 		c.handOff = env.After(p.cfg.HandOff, handOff{c.id})
 	}
@@ -102,7 +109,7 @@ func (p *Dynamo) beginRead(env *sim.Env, c *call) {
 	p.record(event{what: queryBegan, call: c.id, key: c.op.Key})
 	for i := range p.cfg.Quorums.Size() {
 		if c.asked.Has(i) {
-			id := p.server(c.span, i)
+			id := p.server(c.keyRange(), i)
 			env.Send(id, Read{c.id, c.op.Key, id})
 		}
 	}
@@ -125,7 +132,7 @@ func (p *Dynamo) beginWrite(env *sim.Env, c *call) {
 	}
 	for i := range p.cfg.Quorums.Size() {
 		if c.asked.Has(i) {
-			id := p.server(c.span, i)
+			id := p.server(c.keyRange(), i)
 			p.sendWhenDurable(env, waitFor, id, Write{c.id, c.op.Key, c.versions, id})
 		}
 	}
@@ -160,7 +167,7 @@ func (p *Dynamo) newVersion(env *sim.Env, c *call) (page int) {
 		p.issue.dirty = true
 	case Vector:
 		if p.cfg.Bug != DotSentEarly {
-			page = p.page(p.place(c.op.Key))
+			page = p.pageOf(c.op.Key)
 		}
 		// The write replaces what this client has read or written of the key through this server.
 		v.Context = p.seen[c.reader()]
@@ -187,7 +194,7 @@ func (p *Dynamo) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	if c == nil || c.writing {
 		return
 	}
-	i := p.position(c.span, m.For)
+	i := p.position(c.keyRange(), m.For)
 	// A replica counts once. Otherwise a duplicated response could complete the quorum (the planted bug
 	// AnswerCountedTwice).
 	if c.got.Has(i) && p.cfg.Bug == AnswerCountedTwice {
@@ -199,17 +206,17 @@ func (p *Dynamo) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	c.got = c.got.With(i)
 	c.versions = p.merge(c.versions, m.Versions)
 	c.answers = append(c.answers, answer{from, m.For, m.Versions})
-	q := p.cfg.system(c.span, p.id)
+	q := p.cfg.system(c.keyRange(), p.id)
 	// With R + W > N, only a full read quorum is sure to include a replica with the last write (Dynamo, section 4.5;
 	// the planted bug ReadQuorumShort).
 	enough := q.Read(c.got)
 	if p.cfg.Bug == ReadQuorumShort {
-		enough = enough || q.Read(c.got.With(c.got.firstMissing(q.Size())))
+		enough = enough || q.Read(c.got.withOneMore(q.Size()))
 	}
 	switch {
 	case !c.answered && enough:
 		p.onReadQuorum(env, c)
-	case c.answered && c.got == c.asked:
+	case c.answered && c.allResponded():
 		p.endCall(env, c)
 	}
 }
@@ -237,7 +244,7 @@ func (p *Dynamo) onReadQuorum(env *sim.Env, c *call) {
 	}
 	p.Gets++
 	p.replyToClient(env, c, kv.OK)
-	if !p.cfg.Repair || c.got == c.asked { // read repair waits for the remaining replicas
+	if !p.cfg.Repair || c.allResponded() { // read repair waits for the remaining replicas
 		p.endCall(env, c)
 	}
 }
@@ -248,19 +255,20 @@ func (p *Dynamo) onWriteReply(env *sim.Env, m WriteReply) {
 	if c == nil || !c.writing {
 		return
 	}
-	c.got = c.got.With(p.position(c.span, m.For))
-	q := p.cfg.system(c.span, p.id)
+	c.got = c.got.With(p.position(c.keyRange(), m.For))
+	q := p.cfg.system(c.keyRange(), p.id)
 	// With less than a write quorum, a later read quorum could miss the write (the planted bug AckEarly).
 	enough := q.Write(c.got)
 	if p.cfg.Bug == AckEarly {
-		enough = enough || q.Write(c.got.With(c.got.firstMissing(q.Size())))
+		enough = enough || q.Write(c.got.withOneMore(q.Size()))
 	}
 	if !c.answered && enough {
 		p.Puts++
 		p.record(event{what: acknowledged, call: c.id, key: c.op.Key, versions: c.versions})
 		p.replyToClient(env, c, kv.OK)
 	}
-	if c.answered && (p.cfg.HandOff == 0 || c.got == c.asked) { // with hand-off, the call stays open to store hints for silent replicas
+	mayNeedHints := p.cfg.HandOff != 0 && !c.allResponded() // the call then stays open for the silent replicas
+	if c.answered && !mayNeedHints {
 		p.endCall(env, c)
 	}
 }

@@ -12,7 +12,7 @@ import (
 // coordinator stores the write as a hint itself.
 func (p *Dynamo) onHandOffTimeout(env *sim.Env, id uint64) {
 	c := p.calls.find(id)
-	if c == nil || c.answered && !c.writing {
+	if c == nil || c.answered && !c.writing { // the call has ended, or is a read that already has its quorum
 		return
 	}
 	// The stamp is not durable yet, so another write could get it after a crash. No stand-in or hint may have it before
@@ -23,7 +23,7 @@ func (p *Dynamo) onHandOffTimeout(env *sim.Env, id uint64) {
 	}
 	for i := range p.cfg.Quorums.Size() {
 		if c.asked.Has(i) && !c.got.Has(i) {
-			p.useStandIn(env, c, p.server(c.span, i))
+			p.useStandIn(env, c, p.server(c.keyRange(), i))
 		}
 	}
 	if p.cfg.Sloppy {
@@ -40,9 +40,10 @@ func (p *Dynamo) isAwaitingDisk(c *call) bool {
 // useStandIn sends a call's request for a silent replica to the next server in the preference list. If there is none,
 // or the quorum is not sloppy, the coordinator keeps a write as a hint for the replica.
 func (p *Dynamo) useStandIn(env *sim.Env, c *call, replica sim.NodeID) {
+	isStandInLeft := c.next < p.servers // next is the position of the first unused server in the preference list
 	switch {
-	case p.cfg.Sloppy && c.next < p.servers:
-		to := p.server(c.span, c.next)
+	case p.cfg.Sloppy && isStandInLeft:
+		to := p.server(c.keyRange(), c.next)
 		c.next++
 		if c.writing {
 			env.Send(to, Write{c.id, c.op.Key, c.versions, replica})
@@ -60,7 +61,7 @@ func (p *Dynamo) useStandIn(env *sim.Env, c *call, replica sim.NodeID) {
 // copy.
 func (p *Dynamo) onHandoff(env *sim.Env, from sim.NodeID, m Handoff) {
 	p.observeStamps(m.Versions)
-	page := p.page(p.place(m.Key))
+	page := p.pageOf(m.Key)
 	p.store(page, m.Key, m.Versions)
 	p.sendWhenDurable(env, page, from, HandoffReply(m))
 }

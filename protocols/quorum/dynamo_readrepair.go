@@ -9,8 +9,9 @@ func (p *Dynamo) repair(env *sim.Env, c *call) {
 		versions = p.oldest(c)
 	}
 	for _, a := range c.answers {
-		if a.from == a.of && !equal(a.versions, versions) { // a stand-in's response says nothing about the replica
-			env.Send(a.of, Write{Key: c.op.Key, Versions: versions, For: a.of})
+		isFromStandIn := a.from != a.of // such a response says nothing about the replica
+		if !isFromStandIn && !equal(a.versions, versions) {
+			env.Send(a.of, Write{Call: repairCall, Key: c.op.Key, Versions: versions, For: a.of})
 		}
 	}
 }

@@ -69,7 +69,7 @@ func (r *replica) inspect(q System) sim.State {
 // firstEntries returns the n entries with the smallest keys, in order, and whether there are more. It skips hints, and
 // entries without versions.
 func (r *replica) firstEntries(n int) (first []Entry, more bool) {
-	for _, p := range r.pages[:r.ranges*r.leaves] {
+	for _, p := range r.pages[:r.dataPages()] {
 		for _, e := range p.entries {
 			if len(e.Versions) == 0 {
 				continue
@@ -112,7 +112,7 @@ func (r *replica) summary(q System) string {
 	if !r.history.any {
 		return ""
 	}
-	o, written := &r.history.last, &r.history.written
+	o := &r.history.last
 	from := r.responders(o, q)
 	switch {
 	case !o.ok:
@@ -129,6 +129,8 @@ func (r *replica) summary(q System) string {
 		how = "writing it back to"
 	}
 	text := fmt.Sprintf("answered %s with %s after %s %s", o.request(), value, how, from)
+	written := &r.history.written // the last write that this coordinator acknowledged
+	// Call numbers increase, and written.latest was the highest one at that acknowledgment.
 	followsWrite := written.op.Key == o.op.Key && written.latest < o.call
 	switch {
 	case followsWrite && !r.subsumes(o.versions, written.versions):

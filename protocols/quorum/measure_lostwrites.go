@@ -147,7 +147,7 @@ func isHeld(v sim.View, key string, version Version) bool {
 			e := r.pages[page].find(key)
 			return e != nil && r.subsumes(e.Versions, []Version{version})
 		}
-		if has(r.page(r.place(key))) {
+		if has(r.pageOf(key)) {
 			return true
 		}
 		for owner := range sim.NodeID(r.servers) {

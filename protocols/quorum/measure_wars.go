@@ -53,7 +53,8 @@ func (m WARS) Run(ops int, r *sim.Rand) (seen Seen) {
 				acks[i] = arrives + m.hop(i, coordinator, r)
 			}
 			slices.Sort(acks)
-			now = acks[m.W-1] + m.Delay(r)
+			quorumAt := acks[m.W-1] // when the W-th acknowledgment arrives
+			now = quorumAt + m.Delay(r)
 			seen.Writes = append(seen.Writes, now-invoked)
 			continue
 		}

@@ -31,6 +31,9 @@ type Write struct {
 	For      sim.NodeID // the intended replica; any other server stores the versions as a hint
 }
 
+// repairCall is the Call of a Write that is a read repair. No request has this number.
+const repairCall = 0
+
 // WriteReply says that a Write is durable.
 type WriteReply struct {
 	Call uint64
@@ -133,7 +136,7 @@ func (m HandoffReply) String() string { return fmt.Sprintf("HandoffReply %s", m.
 
 // purpose returns the end of the message's text: whether it is a read repair, or which replica it is for.
 func (m Write) purpose() string {
-	if m.Call == 0 {
+	if m.Call == repairCall {
 		return " to repair"
 	}
 	return fmt.Sprintf(" for %v", m.For)

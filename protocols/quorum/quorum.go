@@ -25,6 +25,10 @@ func (s Set) firstMissing(n int) int {
 	return 0
 }
 
+// withOneMore returns the set with the first missing of n positions added. Planted bugs use it to accept a set that is
+// one replica short of a quorum.
+func (s Set) withOneMore(n int) Set { return s.With(s.firstMissing(n)) }
+
 // Len returns the number of positions in the set.
 func (s Set) Len() int { return bits.OnesCount64(uint64(s)) }
 

@@ -78,7 +78,7 @@ func newReplica(ring ring, rule rule, synced bool) replica {
 
 // versions returns the server's versions of a key.
 func (r *replica) versions(key string) []Version {
-	if e := r.pages[r.page(r.place(key))].find(key); e != nil {
+	if e := r.pages[r.pageOf(key)].find(key); e != nil {
 		return e.Versions
 	}
 	return nil
@@ -138,7 +138,7 @@ func (r *replica) setVersions(page int, key string, versions []Version) {
 // nextDot returns the dot (this server's ID and its next write counter) that identifies a new write of a key in version
 // vectors. The counter is stored in the key's entry, and becomes durable with its page.
 func (r *replica) nextDot(key string) Dot {
-	n := r.page(r.place(key))
+	n := r.pageOf(key)
 	p := &r.pages[n]
 	i, found := p.index(key)
 	p.entries = slices.Clone(p.entries)
@@ -153,7 +153,7 @@ func (r *replica) nextDot(key string) Dot {
 // markDirty adds a page to the next flush. That includes pages of hints, which may count toward a sloppy quorum (the
 // planted bug HintsForgotten).
 func (r *replica) markDirty(page int) {
-	if r.bug == HintsForgotten && page >= r.ranges*r.leaves {
+	if r.bug == HintsForgotten && r.isHintPage(page) {
 		return
 	}
 	p := &r.pages[page]
@@ -166,9 +166,9 @@ func (r *replica) markDirty(page int) {
 // onRead replies with a key's versions once they are durable, so a replica never reveals data that it could lose. A
 // stand-in replies with its hints for the replica that was addressed.
 func (r *replica) onRead(env *sim.Env, from sim.NodeID, m Read) {
-	page := r.page(r.place(m.Key))
+	page := r.pageOf(m.Key)
 	versions := r.versions(m.Key)
-	if m.For != r.id {
+	if isStandIn := m.For != r.id; isStandIn {
 		page = r.hintPage(m.For)
 		versions = r.merge(versions, r.hinted(m.Key, m.For))
 	}
@@ -178,8 +178,8 @@ func (r *replica) onRead(env *sim.Env, from sim.NodeID, m Read) {
 // onWrite merges versions into a key's entry, or into the hints for another server, and replies once they are durable.
 // A Write with Call 0 is a read repair, and gets no reply.
 func (r *replica) onWrite(env *sim.Env, from sim.NodeID, m Write) {
-	page := r.page(r.place(m.Key))
-	isRepair := m.Call == 0
+	page := r.pageOf(m.Key)
+	isRepair := m.Call == repairCall
 	switch {
 	case m.For != r.id:
 		page = r.hintPage(m.For)

@@ -35,28 +35,31 @@ type savedIssue struct {
 func (s savedIssue) sequence() uint64 { return s.Sequence }
 func (s savedIssue) String() string   { return fmt.Sprintf("issued %v", s.Stamp) }
 
+// keysPerPage is the number of disk keys between which a page alternates.
+const keysPerPage = 2
+
 // pageName returns the disk key for a page's write with the given sequence number. A page alternates between two keys.
 func pageName(page int, sequence uint64) string {
 	if uint(page) < uint(len(pageNames)) {
-		return pageNames[page][sequence%2]
+		return pageNames[page][sequence%keysPerPage]
 	}
 	if page == issuePage {
-		return [2]string{"issue/0", "issue/1"}[sequence%2]
+		return [keysPerPage]string{"issue/0", "issue/1"}[sequence%keysPerPage]
 	}
 	return formatPageName(page, sequence)
 }
 
 // pageNames spares most writes from formatting their keys.
-var pageNames = func() (names [256][2]string) {
+var pageNames = func() (names [256][keysPerPage]string) {
 	for page := range names {
-		names[page] = [2]string{formatPageName(page, 0), formatPageName(page, 1)}
+		names[page] = [keysPerPage]string{formatPageName(page, 0), formatPageName(page, 1)}
 	}
 	return names
 }()
 
 // formatPageName builds a page's disk key, such as "page 3/1".
 func formatPageName(page int, sequence uint64) string {
-	slot := "/" + strconv.FormatUint(sequence%2, 10)
+	slot := "/" + strconv.FormatUint(sequence%keysPerPage, 10)
 	return "page " + strconv.Itoa(page) + slot
 }
 
@@ -89,29 +92,17 @@ func (r *replica) isDurable(page int) bool {
 // flush writes the changed pages as one batch (group commit), unless an earlier batch is still in flight, and sends the
 // messages that waited for them. It runs last in a handler, because everything sent after a write waits for the disk.
 func (r *replica) flush(env *sim.Env) {
-	if r.flushing || len(r.changed) == 0 && !r.issue.dirty {
+	hasChanges := len(r.changed) > 0 || r.issue.dirty // issue is the coordinator's record of the writes that it started
+	if r.flushing || !hasChanges {
 		return
 	}
 	r.flushing = true
 	r.batch++
 	for _, i := range r.changed {
-		p := &r.pages[i]
-		// The next sequence number selects the page's other disk key, so a torn write leaves the previous state (the
-		// planted bug PageOverwritten).
-		p.sequence++
-		if r.bug == PageOverwritten {
-			p.sequence++ // reuse the same disk key
-		}
-		p.written = p.entries
-		p.dirty = false
-		p.flying = true
-		env.Persist(pageName(i, p.sequence), saved{p.sequence, p.entries})
+		r.persistPage(env, i)
 	}
 	if r.issue.dirty {
-		r.issue.sequence++
-		r.issue.dirty = false
-		r.issue.flying = true
-		env.Persist(pageName(issuePage, r.issue.sequence), savedIssue{r.issue.sequence, r.issue.stamp, r.issue.begun})
+		r.persistIssue(env)
 	}
 	r.changed = r.changed[:0]
 	env.Send(r.id, flushed{env.Incarnation(), r.batch}) // arrives when the batch is durable
@@ -119,6 +110,29 @@ func (r *replica) flush(env *sim.Env) {
 		env.Send(w.to, w.m)
 	}
 	r.waiting = nil
+}
+
+// persistPage starts to write page i to disk.
+func (r *replica) persistPage(env *sim.Env, i int) {
+	p := &r.pages[i]
+	// The next sequence number selects the page's other disk key, so a torn write leaves the previous state (the
+	// planted bug PageOverwritten).
+	p.sequence++
+	if r.bug == PageOverwritten {
+		p.sequence++ // reuse the same disk key
+	}
+	p.written = p.entries
+	p.dirty = false
+	p.flying = true // until onFlushed learns that the write is durable
+	env.Persist(pageName(i, p.sequence), saved{p.sequence, p.entries})
+}
+
+// persistIssue starts to write the coordinator's last stamp, and the client requests that it has begun, to disk.
+func (r *replica) persistIssue(env *sim.Env) {
+	r.issue.sequence++
+	r.issue.dirty = false
+	r.issue.flying = true
+	env.Persist(pageName(issuePage, r.issue.sequence), savedIssue{r.issue.sequence, r.issue.stamp, r.issue.begun})
 }
 
 // onFlushed records that the current batch is durable, and sends the waiting messages whose pages have not changed
@@ -150,7 +164,7 @@ type sequenced interface{ sequence() uint64 }
 
 // recall returns the later of a page's two states on disk, ignoring a torn one.
 func recall[S sequenced](env *sim.Env, page int) (latest S) {
-	for i := range uint64(2) {
+	for i := range uint64(keysPerPage) {
 		v, _ := env.Recall(pageName(page, i))
 		if s, ok := v.(S); ok && s.sequence() > latest.sequence() {
 			latest = s

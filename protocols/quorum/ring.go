@@ -51,11 +51,20 @@ func (r ring) position(keyRange int, id sim.NodeID) int {
 // page returns the number of the page that has the keys of a leaf.
 func (r ring) page(p place) int { return p.keyRange*r.leaves + p.leaf }
 
+// pageOf returns the number of the page that stores a key.
+func (r ring) pageOf(key string) int { return r.page(r.place(key)) }
+
+// dataPages returns how many pages hold a server's own keys. The pages of hints follow them.
+func (r ring) dataPages() int { return r.ranges * r.leaves }
+
+// isHintPage reports whether a page holds hints for another server.
+func (r ring) isHintPage(page int) bool { return page >= r.dataPages() }
+
 // hintPage returns the number of the page that has the hints for a server.
-func (r ring) hintPage(id sim.NodeID) int { return r.ranges*r.leaves + int(id) }
+func (r ring) hintPage(id sim.NodeID) int { return r.dataPages() + int(id) }
 
 // pages returns how many pages a server has.
-func (r ring) pages() int { return r.ranges*r.leaves + r.servers }
+func (r ring) pages() int { return r.dataPages() + r.servers }
 
 // hashString is FNV-1a followed by a mixer, because FNV's low bits spread short keys poorly.
 func hashString(s string) uint64 { return mix(fnv1a.Sum(s)) }
