@@ -31,7 +31,7 @@ func (m Append) end() uint64 { return m.Prev.Index + uint64(len(m.Entries)) }
 func (m Missing) isGap() bool { return m.upTo > 0 }
 
 // onEarly handles an Append that begins beyond the end of the log. It buffers the entries, and asks the primary for
-// those that are missing before them.
+// those that are missing before them. A heartbeat always gets some reply.
 func (p *Replica) onEarly(env *sim.Env, m Append) {
 	heartbeat := len(m.Entries) == 0
 	if !heartbeat {
@@ -39,7 +39,7 @@ func (p *Replica) onEarly(env *sim.Env, m Append) {
 	}
 	have, asked := p.askForGaps(env, m.Prev.Index)
 	switch {
-	case have < m.Prev.Index: // no entry has followed this gap, and perhaps none will
+	case have < m.Prev.Index: // a heartbeat has revealed a gap that no buffered entry follows, and perhaps none will
 		p.askFor(env, have+1, m.Prev.Index)
 	case heartbeat && !asked:
 		p.sendAppended(env) // the primary takes silence for a failure
@@ -103,8 +103,9 @@ func (r *reordering) longestWait(i int, now sim.Local) time.Duration {
 	return longest
 }
 
-// widenWindow grows the reordering window, up to limit, to the time by which buffered messages have overtaken m. It
-// ignores a resent entry, whose delay says nothing about the network.
+// widenWindow grows the reordering window, which is how long a backup waits before it reports a gap. The window becomes
+// at least the time by which buffered messages have overtaken m, up to limit. Only a first transmission (original)
+// counts, since the delay of a resent entry says nothing about the network.
 func (r *reordering) widenWindow(env *sim.Env, m Append, limit time.Duration) {
 	if !m.original || len(r.early) == 0 {
 		return // without reading the clock, which would make an exhaustive search branch on every Append

@@ -31,15 +31,16 @@ func (s *stall) active() bool { return s.probesLeft > 0 }
 // ticksReachTimeout reports whether a number of whole ticks adds up to the timeout.
 func (c *Config) ticksReachTimeout(ticks int) bool { return time.Duration(ticks)*c.Ping >= c.Timeout }
 
-// watchDisk runs on every tick. It detects a stall, reports it to the primary, and probes the disk until it recovers.
+// watchDisk runs on every tick. It detects a stall of the disk and reports it to the primary. During a stall it issues
+// test writes (probes), one at a time, until enough of them have finished in time.
 func (p *Replica) watchDisk(env *sim.Env) {
 	s := &p.stall
 	// The disk has stalled if entries have waited for the timeout without any write finishing.
 	if p.role == Backup && p.durable < p.log.last() {
 		if p.cfg.ticksReachTimeout(s.ticks) {
-			s.probesLeft = probesToRecover
+			s.probesLeft = probesToRecover // the stall is active while probes are left
 		}
-		s.ticks++
+		s.ticks++ // afterWrite resets it
 	}
 	if !s.active() {
 		return
@@ -53,8 +54,8 @@ func (p *Replica) watchDisk(env *sim.Env) {
 	}
 	s.probing = true
 	s.probeTicks = 0
-	env.Persist(probeKey, true)
-	env.Send(p.id, probed{}) // arrives when the write is durable
+	env.Persist(probeKey, true) // the value does not matter
+	env.Send(p.id, probed{})    // arrives when the write is durable
 }
 
 // onProbed handles the end of a test write. A slow write restarts the count of probes that the disk must pass.

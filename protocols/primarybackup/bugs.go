@@ -65,8 +65,8 @@ func Bugs() []Bug {
 		LeasesForgotten, LeaseFromReceipt, ProposedNotAwaited, SwitchoverWithoutCatchUp, LeaseWithoutMajority}
 }
 
-// bugs lists, for each planted bug, the properties that should catch it and the settings that expose it in the scenario
-// failover-hunt. Random runs do not reach PromiseNotPersisted, which has a script in testdata.
+// bugs lists, for each planted bug, the properties that should catch it, and the settings that expose it to the random
+// search of the scenario failover-hunt. Random runs do not reach PromiseNotPersisted, which has a script in testdata.
 func bugs() []declare.Bug {
 	const lost = "no acknowledged write is lost"
 	bug := func(b Bug, about, property string, set ...string) declare.Bug {

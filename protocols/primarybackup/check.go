@@ -85,7 +85,7 @@ type checker interface {
 }
 
 // invariant returns a safety property with its own checker for each run. The checker first sees every replica. After
-// that it sees only the node that a step touched, or all replicas if the step touched no single node.
+// that it sees only the node that a step changed (Touched), or all replicas after a fault, which can change any.
 func (c Config) invariant(name string, newChecker func() checker) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Always, Fresh: func() func(sim.View) error {
 		runChecker := newChecker()
@@ -105,7 +105,8 @@ func (c Config) invariant(name string, newChecker func() checker) sim.Property {
 	}}
 }
 
-// checkReplica shows a node to the checker, unless the node is a client or a running view service.
+// checkReplica shows a node to the checker, unless the node is a client or a running view service. A node that is down
+// is shown as a nil Replica.
 func (c Config) checkReplica(runChecker checker, v sim.View, id sim.NodeID) error {
 	if int(id) >= c.Servers {
 		return nil
@@ -144,7 +145,8 @@ type tenure struct {
 	incarnation int
 }
 
-// check fails if another node, or another incarnation of this node, has been the primary of the same view.
+// check fails if another node, or another incarnation of this node, has been the primary of the same view. p is nil if
+// the replica is down.
 func (c *onePrimaryChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil || p.role != Primary {
 		return nil
@@ -238,13 +240,15 @@ type primaryProgress struct {
 }
 
 // check verifies that a new primary has all acknowledged entries, and records the entries that a primary has
-// acknowledged since the last check. A primary acknowledges an entry of its own when it applies that entry.
+// acknowledged since the last check. A primary acknowledges an entry of its own when it applies that entry. p is nil if
+// the replica is down.
 func (c *durabilityChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil || p.role != Primary {
 		c.primaries[id] = primaryProgress{}
 		return nil
 	}
 	progress := &c.primaries[id]
+	// View number 0 means that the node was not a primary at the last check.
 	isNewPrimary := progress.node != id || progress.incarnation != v.Incarnation(id) || progress.number == 0
 	if isNewPrimary {
 		*progress = primaryProgress{recordedUpTo: p.lastInherited()}
@@ -289,7 +293,7 @@ func (c *durabilityChecker) recordAcknowledged(id sim.NodeID, number Number, at 
 		c.ackedHashes = slices.Grow(c.ackedHashes, n-len(c.ackedHashes))[:n]
 	}
 	known := &c.ackedHashes[at.Index-1]
-	if *known != 0 && *known != sum {
+	if *known != 0 && *known != sum { // 0 means that nothing was acknowledged at this index
 		return fmt.Errorf("%v acknowledged %v, but a different entry was acknowledged at that index", id, at)
 	}
 	*known = sum
@@ -306,7 +310,8 @@ type leaseChecker struct {
 	primaries []*Replica // by node; nil if the node is not a primary
 }
 
-// check fails if this replica and another one would both serve now, each by its own clock.
+// check fails if this replica and another one would both serve now, each by its own clock. A paused node serves
+// nothing. p is nil if the replica is down.
 func (c *leaseChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	c.primaries[id] = nil
 	if p == nil || p.role != Primary {

@@ -11,14 +11,15 @@ import (
 // steadiness reports whether two nodes have long been working and connected (see declare.Progress).
 type steadiness = func(a, b sim.NodeID) bool
 
-// progress returns the parameters of the liveness check: how soon the service must work (Settles), the longest delay
-// that it must tolerate (Hears), and which servers it needs (Enough). It returns nil if strict mode refuses writes even
-// in the first view.
+// progress returns the parameters of the liveness check: how soon the service must work (Settles), the longest message
+// delay or disk write that it must tolerate (Hears), how long one failover takes, and which servers it needs (Enough).
+// It returns nil if strict mode refuses writes even in the first view.
 func (c Config) progress() *declare.Progress {
 	if c.tooFewBackups(len(c.firstView().Backups)) {
 		return nil
 	}
-	settles := max(declare.Elections*c.Timeout, 2*c.Grant()) // a failover waits for the old lease
+	// Allow for many failed attempts (declare.Elections), or for waiting out an old lease (Grant) twice.
+	settles := max(declare.Elections*c.Timeout, 2*c.Grant())
 	maxDelay := c.Timeout / 2
 	if c.Lease > 0 {
 		maxDelay = min(maxDelay, (c.Lease-c.Ping)/2) // a lease must last until the next ping is answered
@@ -40,8 +41,9 @@ func (c Config) progress() *declare.Progress {
 	return progress
 }
 
-// enoughWithNaiveFailover reports whether the service must make progress under naive failover. Any server promotes
-// itself, whatever its log lacks, so the first steady server and its neighbors need only be able to form a view.
+// enoughWithNaiveFailover reports whether the service must make progress under naive failover. steady reports whether
+// two nodes have long been working and connected. Any server promotes itself, whatever its log lacks, so the first
+// steady server and those connected to it need only be able to form a view.
 func (c Config) enoughWithNaiveFailover(v sim.View, steady steadiness) bool {
 	for id := range sim.NodeID(c.Servers) {
 		if steady(id, id) { // the server itself has long been working
@@ -51,15 +53,18 @@ func (c Config) enoughWithNaiveFailover(v sim.View, steady steadiness) bool {
 	return false
 }
 
-// enoughWithViewService reports whether the service must make progress. The servers that are steadily connected to the
-// view service must be able to form a view, and must include the primary or enough backups to replace it.
+// enoughWithViewService reports whether the service must make progress. steady reports whether two nodes, or a node
+// paired with itself, have long been working and connected. The servers that are steadily connected to the view service
+// must be able to form a view, and must include the primary or enough backups to replace it.
 func (c Config) enoughWithViewService(v sim.View, steady steadiness) bool {
 	view, service, ok := c.steadyView(v, steady)
 	if !ok {
 		return false
 	}
+	// These spares have kept up for so long that they should be backups. The call tracks them over time, so it runs even
+	// if the checks below return early.
 	overdue := c.overdueSpares(v, steady, view, service)
-	group := c.steadyGroup(service, steady) // at is the node of the view service
+	group := c.steadyGroup(service, steady)
 	if !steady(service, service) || !c.canFormView(v, steady, group) {
 		return false
 	}
@@ -78,7 +83,8 @@ func (c Config) enoughWithViewService(v sim.View, steady steadiness) bool {
 	return c.containsSealQuorum(view.Backups, group) || c.containsSealQuorum(slices.Concat(view.Backups, overdue), group)
 }
 
-// containsSealQuorum reports whether a group has enough of the backups to replace their primary.
+// containsSealQuorum reports whether a group has enough of the backups to replace their primary: so many that one of
+// them must have every acknowledged write, or any one with asynchronous replication.
 func (c Config) containsSealQuorum(backups, group []sim.NodeID) bool {
 	present := 0
 	for _, id := range backups {
@@ -99,8 +105,9 @@ func (c Config) steadyGroup(center sim.NodeID, steady steadiness) (group []sim.N
 	return group
 }
 
-// canFormView reports whether a group of servers can form a view that serves. They must all reach each other, and no other
-// server may take part. A server that answers the view service but not the new primary can block every view change.
+// canFormView reports whether a group of servers can form a view that serves. They must all reach each other, and no
+// other server may take part. A server that answers the view service but not the new primary can block every view
+// change. steady reports whether two nodes have long been working and connected.
 func (c Config) canFormView(v sim.View, steady steadiness, group []sim.NodeID) bool {
 	for _, member := range group {
 		for id := range sim.NodeID(c.Servers) {
@@ -119,18 +126,18 @@ func (c Config) canFormView(v sim.View, steady steadiness, group []sim.NodeID) b
 	return replicas > 0 && !c.tooFewBackups(replicas-1) // one replica becomes the primary
 }
 
-// spares is what the guarantee remembers between polls about the servers outside one view.
+// spares is what the liveness check remembers between polls about the servers outside one view.
 type spares struct {
 	view               Number
-	sendableAtLastPoll uint64     // what the primary had shipped at the previous poll
+	sendableAtLastPoll uint64     // the last index that the primary could send at the previous poll
 	keptUpSince        []sim.Time // by node: since when it has kept up with the primary; sim.Never if it is behind
 	overdue            []sim.NodeID
 }
 
-// overdueSpares returns the spares that have kept up with the view's primary for so long that they should be backups.
-// It keeps its state between polls in the world's shared memory. Once the primary stops working, the result stays as it
-// is. A spare that is still catching up is never overdue, since no bound holds for that: the link may be slower than
-// the writes.
+// overdueSpares returns the spares (replicas outside the view) that have kept up with the view's primary for so long
+// that they should be backups. The liveness check polls it, and it keeps its state between polls in a value that the
+// world stores (sim.View.Shared). Once the primary stops working, the result stays as it is. A spare that is still
+// catching up is never overdue, since no bound holds for that: the link may be slower than the writes.
 func (c Config) overdueSpares(v sim.View, steady steadiness, view View, service sim.NodeID) []sim.NodeID {
 	if len(view.Backups) >= c.maxBackups() { // the view has no room for a spare
 		return nil
@@ -150,7 +157,7 @@ func (c Config) overdueSpares(v sim.View, steady steadiness, view View, service 
 			s.keptUpSince[id] = sim.Never
 			continue
 		}
-		s.keptUpSince[id] = min(s.keptUpSince[id], v.Now())
+		s.keptUpSince[id] = min(s.keptUpSince[id], v.Now()) // sim.Never is later than any time, so the first time stays
 		isOverdue := v.Now().Sub(s.keptUpSince[id]) >= c.rejoinTimeout()
 		if isOverdue && steady(service, view.Primary) && steady(view.Primary, id) {
 			s.overdue = append(s.overdue, id)
@@ -171,8 +178,8 @@ func (p *Replica) keptUpWith(v sim.View, id sim.NodeID, index uint64) bool {
 }
 
 // steadyView returns the current view and a node of the view service that has it. With several witnesses, that is the
-// latest view accepted by a witness that is steadily connected to a majority, whether or not they have a leader. ok is
-// false if there is no such node.
+// latest view accepted by a witness that has long been connected (steady) to a majority, whether or not they have a
+// leader. ok is false if there is no such node.
 func (c *Config) steadyView(v sim.View, steady steadiness) (view View, at sim.NodeID, ok bool) {
 	if s, isSingle := v.Process(0).(*Service); isSingle {
 		return s.view, 0, true

@@ -38,14 +38,15 @@ func (c Config) hasEnoughBackups(v sim.View, p *Replica) bool {
 	return usable >= c.acksNeeded(len(p.view.Backups))
 }
 
-// explainOutage implements declare.Instance.Lacks. It explains why the service is down at the end of a run: cause is a few
-// fixed words, and detail describes this run. Both are "" if the service can recover by itself.
+// explainOutage implements declare.Instance.Lacks. It explains why the service is down at the end of a run: cause is a
+// few fixed words, and detail describes this run. Both are "" if the service can recover by itself.
 func (c Config) explainOutage(v sim.View) (cause, detail string) {
 	if c.firstReplica() == 0 { // with naive failover, any running server takes over
 		return "", ""
 	}
 	service, viewService, _ := c.viewService(v)
 	if c.Witnesses > 1 {
+		// The view service works only if a majority of the witnesses each reach a majority.
 		hasMajority := func(id sim.NodeID) bool { return c.isMajority(v.Reached(id, c.Witnesses)) }
 		if !c.holdsForMajority(hasMajority) {
 			return "no view service", fmt.Sprintf("it takes %d of the %d witnesses", c.Witnesses/2+1, c.Witnesses)
@@ -63,9 +64,11 @@ func (c Config) explainOutage(v sim.View) (cause, detail string) {
 	return c.explainReplicaOutage(v, service.View(), viewService)
 }
 
-// explainReplicaOutage is the part of lacks for a working view service, which runs on the node viewService and has the given
-// view. It explains why the replicas that are left can neither serve nor replace the primary, or returns "".
+// explainReplicaOutage is the part of explainOutage for a working view service, which runs on the node viewService and
+// has the given view. It explains why the replicas that are left can neither serve nor replace the primary, or returns
+// "".
 func (c Config) explainReplicaOutage(v sim.View, view View, viewService sim.NodeID) (cause, detail string) {
+	// Reached counts the reachable nodes below an ID, so the difference leaves out the view service.
 	replicasReached := func(from sim.NodeID) int { return v.Reached(from, c.Servers) - v.Reached(from, c.firstReplica()) }
 	if v.Reaches(viewService, view.Primary) {
 		// A spare counts too, since it will become a backup.
@@ -87,6 +90,7 @@ func (c Config) explainReplicaOutage(v sim.View, view View, viewService sim.Node
 			left++
 		}
 	}
+	// A failover needs the promises of this many backups.
 	switch needed := c.sealQuorum(len(view.Backups)); {
 	case left < max(needed, 1) && c.Lease > 0 && c.runsWithBackups(v, view.Primary):
 		return "no lease", fmt.Sprintf("the primary %v cannot reach the view service %v to renew its lease", view.Primary, viewService)
@@ -107,9 +111,10 @@ func (c Config) runsWithBackups(v sim.View, primary sim.NodeID) bool {
 	return ok && v.Works(primary) && c.hasEnoughBackups(v, p)
 }
 
-// canSwitchOver implements declare.Instance.Successor: ok reports whether a switchover from primary to server could succeed
-// now. Both need the view service, and the new primary needs enough backups to serve. held is the last index that
-// server has confirmed, and last is the last index that the primary may have sent.
+// canSwitchOver implements declare.Instance.Successor: ok reports whether a switchover from primary to server could
+// succeed now. The server must be a backup, or a spare that can replace one. Both need the view service, and the new
+// primary needs enough backups to serve. held is the last index that server has confirmed, and last is the last index
+// that the primary may have sent.
 func (c Config) canSwitchOver(v sim.View, primary, server sim.NodeID) (held, last uint64, ok bool) {
 	p, ok := v.Process(primary).(*Replica)
 	if !ok || p.role != Primary {

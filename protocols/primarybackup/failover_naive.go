@@ -23,8 +23,9 @@ func (p *Replica) resetPromotionTimer(env *sim.Env) {
 	}
 }
 
-// promoteSelf promotes this backup, regardless of the others, as soon as its new view is durable. It picks a view number
-// that no other server can use.
+// promoteSelf is naive failover: this backup becomes primary, regardless of the others, as soon as its new view is
+// durable. All other servers except the old primary become its backups. It picks a view number that no other server can
+// use.
 func (p *Replica) promoteSelf(env *sim.Env) {
 	if p.role != Backup {
 		return

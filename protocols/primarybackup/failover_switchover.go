@@ -9,7 +9,8 @@ import (
 // Transfer is the operation that asks the primary for a switchover (see sim.Ask).
 const Transfer = "transfer"
 
-// Request implements sim.Operable. The first node in with is the successor; without one, the primary chooses.
+// Request implements sim.Operable. It turns the operator's command for a switchover (Transfer) into a message, and
+// returns nil for any other command. The first node in with is the successor; without one, the primary chooses.
 func (p *Replica) Request(operation string, with []sim.NodeID) sim.Message {
 	switch {
 	case operation != Transfer:
@@ -57,14 +58,17 @@ func (p *Replica) followUpNominee(env *sim.Env) {
 	}
 }
 
-// onTransferRequest starts a switchover, or notes why it cannot.
+// onTransferRequest starts a switchover to the server m.To, or to the first healthy backup if m.To is sim.Nobody. The
+// primary then refuses new writes (it is draining) until the successor has its whole log. If no switchover is possible,
+// it notes why.
 func (p *Replica) onTransferRequest(env *sim.Env, m TransferRequest) {
 	p.cancelNomination()
 	if p.role != Primary || p.draining.active {
 		env.Note("refuses the switchover: it is not the primary, or has already begun one")
 		return
 	}
-	// A spare must first replace one of the backups. followUpNominee repeats the request once it has.
+	// A spare must first replace one of the backups. It is remembered as the nominee, and the request is repeated once it
+	// has joined the view.
 	if p.isSpareOfFullView(m.To) && p.isHealthy(env, m.To) {
 		p.nominee = nominee{active: true, server: m.To, since: env.Now()}
 		return
@@ -78,7 +82,7 @@ func (p *Replica) onTransferRequest(env *sim.Env, m TransferRequest) {
 	}
 	p.draining = draining{active: true, successor: p.view.Backups[i], since: env.Now()}
 	p.stopServing(env)
-	// Send the withheld entries now, since the lag may be longer than a switchover may take
+	// Send the entries that Config.Lag holds back, since the lag may be longer than a switchover may take
 	// (TestSwitchoverLosesNothingDespiteALag).
 	p.sendWithheld(env, p.log.last())
 	p.maybeHandOver(env)
@@ -132,7 +136,8 @@ type switchover struct {
 	since     sim.Local
 }
 
-// onHandover starts the view change that the primary asks for.
+// onHandover starts the view change for a switchover to m.To. It ignores a request that is not from the current primary
+// and view, that names a server outside the view, or that arrives during another view change.
 func (s *Service) onHandover(env *sim.Env, from sim.NodeID, m Handover) {
 	if from != s.view.Primary || m.Number != s.view.Number || !s.view.has(m.To) || s.isChanging() {
 		return
@@ -141,8 +146,9 @@ func (s *Service) onHandover(env *sim.Env, from sim.NodeID, m Handover) {
 	s.startViewChangeBecause(env, "it asked for a switchover")
 }
 
-// awaitsSwitchover reports whether the choice of a primary must wait for the two servers that swap roles. With
-// asynchronous replication, no other server need have every write. After the timeout, the silent one counts as failed.
+// awaitsSwitchover reports whether the view change is a switchover (planned) that must still wait for the old primary
+// or its successor to seal the view. With asynchronous replication, no other server need have every write. After the
+// timeout, a silent server counts as failed.
 func (s *Service) awaitsSwitchover(env *sim.Env) bool {
 	c := &s.change
 	if !c.planned || env.Now().Sub(c.since) > s.cfg.Timeout {
@@ -151,7 +157,8 @@ func (s *Service) awaitsSwitchover(env *sim.Env) bool {
 	return c.answerFrom(s.view.Primary) == nil || c.answerFrom(c.successor) == nil
 }
 
-// preferSuccessor returns the answer of a switchover's successor if its log is as long as the best, and otherwise best.
+// preferSuccessor decides between best, the respondent with the latest log, and the successor that a switchover asks
+// for. The successor wins if the view change is a switchover (planned), and its log ends at the same position.
 func (s *Service) preferSuccessor(best answer) answer {
 	c := &s.change
 	a := c.answerFrom(c.successor)

@@ -10,7 +10,8 @@ import (
 // String returns the position as index@view.
 func (p Position) String() string { return fmt.Sprintf("%d@%d", p.Index, p.View) }
 
-// String shows the view's number, primary and backups. It avoids package fmt, since a badge calls it after every step.
+// String shows the view as in "3: n1 with n2, n3". It avoids package fmt, since the status text of the view service
+// calls it after every step.
 func (v View) String() string {
 	text := strconv.AppendUint(make([]byte, 0, 64), uint64(v.Number), 10)
 	text = append(text, ": "...)
@@ -27,7 +28,7 @@ func (v View) String() string {
 	return string(text)
 }
 
-// String shows the command, followed by @ and the view.
+// String shows the command, followed by @ and the view. A command that opens a client session is shown as "session".
 func (e Entry) String() string {
 	c := e.Command
 	switch {
@@ -53,6 +54,7 @@ func (m Appended) String() string {
 	return fmt.Sprintf("Appended{view %d, to %d}", m.Number, m.Match)
 }
 
+// String shows what the sender asks for: a snapshot ("all"), a gap, or everything from an index on.
 func (m Missing) String() string {
 	if m.Want == wantSnapshot {
 		return fmt.Sprintf("Missing{view %d, all}", m.Number)

@@ -20,7 +20,7 @@ type history struct {
 	discarded int        // log entries that conflicted with a primary's
 }
 
-// Inspect shows the replica's log, its view and its first keys.
+// Inspect shows the replica's log, its first keys, and its primary or, if it leads, its backups.
 func (p *Replica) Inspect() sim.State {
 	fields := brief.Fields("primary", p.view.Primary)
 	if p.role != Backup {
@@ -52,18 +52,19 @@ func (p *Replica) summary() string {
 		return p.backupSummary()
 	case p.role == Candidate:
 		return ""
-	case p.draining.active:
+	case p.draining.active: // during a switchover
 		return fmt.Sprintf("refuses writes while it hands over to %v", p.draining.successor)
 	case p.lacksBackups():
 		return fmt.Sprintf("refuses writes as primary of view %d, because too few backups are left", p.view.Number)
-	case !p.serving && p.granted:
+	case !p.serving && p.granted: // it has had a lease
 		return fmt.Sprintf("cannot serve as primary of view %d, because its lease expired", p.view.Number)
 	case !p.serving:
 		return fmt.Sprintf("cannot serve as primary of view %d until it gets a lease", p.view.Number)
 	}
+	// target is the set of backups that the primary wants, or nil if it wants no change.
 	isKept := func(id sim.NodeID) bool { return p.target == nil || slices.Contains(p.target, id) }
 	silent := slices.DeleteFunc(slices.Clone(p.view.Backups), isKept) // the backups that the primary wants to drop
-	if p.history.began <= firstViewNumber {
+	if p.history.began <= firstViewNumber {                           // the view in which it began to lead
 		return p.firstPrimarySummary(silent)
 	}
 	return p.successorSummary(silent)
@@ -85,7 +86,7 @@ func (p *Replica) firstPrimarySummary(silent []sim.NodeID) string {
 // successorSummary says how a later primary got its role, and whether it has lost backups. silent lists the backups that
 // it no longer hears from.
 func (p *Replica) successorSummary(silent []sim.NodeID) string {
-	h := &p.history
+	h := &p.history // began is the view in which it took over, and replaced is the primary that it knew before
 	var text string
 	switch {
 	case p.cfg.Failover != Naive:
@@ -132,7 +133,8 @@ func (s *Service) startViewChangeBecause(env *sim.Env, because string) {
 	s.startViewChange(env)
 }
 
-// Inspect shows the progress of a view change, and its reason.
+// Inspect shows the number of the next view, and the servers that have sealed the old one. Its summary says how far the
+// latest replacement of a primary has come, and what caused it.
 func (s *Service) Inspect() sim.State {
 	c, r := &s.change, &s.replacing
 	state := sim.State{Fields: brief.Fields("next view", brief.OrNone(max(c.number, s.next.Number)))}
@@ -144,10 +146,10 @@ func (s *Service) Inspect() sim.State {
 		state.Fields = append(state.Fields, brief.Fields("sealed", brief.List(sealed))...)
 	}
 	switch {
-	case r.because == "":
-	case c.ready && s.next.Number == 0:
+	case r.because == "": // no primary has been replaced
+	case c.ready && s.next.Number == 0: // the new primary is ready, but its view is not being written yet
 		state.Summary = fmt.Sprintf("cannot make %v primary until any lease that %v holds has expired", c.view.Primary, r.primary)
-	case c.number != 0:
+	case c.number != 0: // a view change is in progress
 		state.Summary = fmt.Sprintf("began to replace the primary %v because %s", r.primary, r.because)
 	case s.view.Primary == r.primary:
 		state.Summary = fmt.Sprintf("reappointed %v as primary after %s", r.primary, r.because)
@@ -157,7 +159,8 @@ func (s *Service) Inspect() sim.State {
 	return state
 }
 
-// Badge shows the role and the view.
+// Badge implements sim.StatusReporter. It returns the role and the view with which diagrams label the node. A primary
+// that lacks only a lease is "unleased", and a backup outside the view is a "spare".
 func (p *Replica) Badge() (role, text string) {
 	switch {
 	case p.role == Primary && !p.serving && !p.refusesWrites():
@@ -170,10 +173,10 @@ func (p *Replica) Badge() (role, text string) {
 
 var viewText = prose.Tabulated(func(n Number) string { return "view " + strconv.FormatUint(uint64(n), 10) })
 
-// Badge shows the view.
+// Badge implements sim.StatusReporter. Diagrams label the node with the view in effect.
 func (s *Service) Badge() (role, text string) { return "views", s.view.String() }
 
-// Badge shows the view if this witness leads.
+// Badge implements sim.StatusReporter. Diagrams label the leading witness like a single view service.
 func (w *witness) Badge() (role, text string) {
 	if w.service != nil {
 		return w.service.Badge()

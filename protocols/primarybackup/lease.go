@@ -12,7 +12,7 @@ func (p *Replica) mayServeNow(env *sim.Env) bool {
 	case p.cfg.Lease == 0:
 		return true
 	case p.cfg.Bug == LeaseByTimer:
-		return p.serving
+		return p.serving // true until the expiry timer has fired
 	}
 	// Read the clock for every request. After a pause, queued requests can run before the expiry timer, while a
 	// successor already serves (the planted bug LeaseByTimer).
@@ -49,13 +49,14 @@ func (p *Replica) extendLease(env *sim.Env, sent sim.Local) {
 	if left <= 0 {
 		return
 	}
-	if !env.Reset(p.over, left) {
+	if !env.Reset(p.over, left) { // over is the expiry timer; set a new one if none is pending
 		p.over = env.After(left, expired{})
 	}
 	p.startServing(env)
 }
 
-// onExpired handles the lease timer. It stops serving, or sets the timer again if the lease has time left.
+// onExpired handles the lease's expiry timer (over). The primary stops serving, unless the local clock says that the
+// lease has time left. The timer is then set again.
 func (p *Replica) onExpired(env *sim.Env) {
 	if wait := p.lease.Sub(env.Now()); p.granted && wait > 0 {
 		p.over = env.After(wait, expired{})
@@ -64,8 +65,8 @@ func (p *Replica) onExpired(env *sim.Env) {
 	p.stopServing(env)
 }
 
-// startServing records a Serving note if the primary has begun to accept writes. Observers need the note because they
-// cannot see the primary's clock.
+// startServing records a Serving note, with the view and the log's index ranges by view (spans), if the primary has
+// begun to accept writes. Observers need the note because they cannot see the primary's clock.
 func (p *Replica) startServing(env *sim.Env) {
 	if p.role != Primary || p.serving || p.refusesWrites() {
 		return
@@ -94,7 +95,7 @@ func (p *Replica) mayServeLocalReads(now sim.Local) bool {
 	}
 	leased := p.cfg.Lease == 0 || p.holdsLease(now)
 	if p.cfg.Bug == LeaseByTimer {
-		leased = leased || p.serving
+		leased = leased || p.serving // it trusts the lease until the expiry timer has fired
 	}
 	return leased
 }
@@ -123,7 +124,7 @@ func (s *Service) recordLease(env *sim.Env) {
 
 // leaseRemaining returns the time until all granted leases are certain to have expired.
 func (s *Service) leaseRemaining(env *sim.Env) time.Duration {
-	mustWait := s.granted
+	mustWait := s.granted // a lease may be outstanding, up to the time until
 	if s.cfg.Bug == NoLeaseWait {
 		mustWait = false
 	}

@@ -42,14 +42,15 @@ func (l *log) last() uint64 { return l.base.Index + uint64(len(l.entries)) }
 // end returns the position of the last entry.
 func (l *log) end() Position { return l.position(l.last()) }
 
-// position returns the Position of the entry at index i, which must be at most last.
+// position returns the index i together with the view in which that entry was created. i must be at most last. base is
+// the position at which the snapshot ends.
 func (l *log) position(i uint64) Position {
 	switch {
 	case i == 0:
 		return Position{}
 	case i == l.base.Index:
 		return l.base
-	case i < l.base.Index: // the entry is compacted, but the spans still have its view
+	case i < l.base.Index: // the entry is compacted, but the spans (the log's index ranges by view) still have its view
 		k := slices.IndexFunc(l.spans, func(s Span) bool { return i <= s.Last })
 		return Position{l.spans[k].View, i}
 	}
@@ -73,8 +74,9 @@ func (l *log) sum(i uint64) uint64 {
 	return l.sums[i-l.base.Index-1]
 }
 
-// slice returns at most n entries from index i, which must be above floor. The result has no spare capacity, so an
-// append to it cannot overwrite the log.
+// slice returns at most n entries from index i. The index must be above floor: after the snapshot, or among the
+// compacted entries that are kept for sending. The result has no spare capacity, so an append to it cannot overwrite
+// the log.
 func (l *log) slice(i uint64, n int) []Entry {
 	if i <= l.base.Index { // it starts among the compacted entries that are kept for sending
 		kept := l.kept[i-l.floor()-1:]
@@ -88,7 +90,7 @@ func (l *log) slice(i uint64, n int) []Entry {
 	return l.entries[from:to:to]
 }
 
-// append adds an entry, and extends the running hash and the spans.
+// append adds an entry. It extends the running hash of the log (sums), and the log's index ranges by view (spans).
 func (l *log) append(e Entry) {
 	sum := mix(mix(l.sum(l.last()), uint64(e.View)), e.Command.Hash())
 	l.entries = append(l.entries, e)
@@ -123,12 +125,12 @@ func truncateSpans(spans []Span, last uint64) []Span {
 	return kept
 }
 
-// compact removes the entries that snapshot s covers. Those after the index discardable move to kept, since a server that
-// is catching up still needs them.
+// compact removes the entries that snapshot s covers. Those after the index discardable move to kept, since a server
+// that is catching up still needs them. kept holds the compacted entries from floor+1 to the end of the snapshot.
 func (l *log) compact(s *Snapshot, discardable uint64) {
 	n := int(s.At.Index - l.base.Index) // the entries that the snapshot covers
 	if discardable < s.At.Index {
-		drop := max(discardable, l.floor()) - l.floor() // kept begins after floor
+		drop := max(discardable, l.floor()) - l.floor() // how many of the old and new kept entries nobody needs
 		l.kept = append(l.kept, l.entries[:n]...)[drop:]
 	} else {
 		l.kept = nil

@@ -62,25 +62,27 @@ func (w *Watch) Wants(k sim.Kind) bool {
 	return k == sim.Init || k == sim.Note || k == sim.Persist || k >= sim.Crashed
 }
 
-// Stepped records, after each step of the world, whether a client's write could be acknowledged now.
+// Stepped records, after each step of the world, whether a client's write could be acknowledged now. It also times the
+// faults that may or may not stop the service, such as partial message loss (degradations).
 func (w *Watch) Stepped(v sim.View) {
 	w.seesWorld = true
-	if v.Touched() == sim.Nobody { // the step may have been a fault
+	if v.Touched() == sim.Nobody { // the step belongs to no single node, so it may have been a fault
 		w.degraded.Set(v.Now(), len(v.Degradations()) > 0)
 	}
 	available := false
 	for id := range sim.NodeID(len(w.nodes)) {
 		if w.nodes[id].serving && servesAt(v, id) {
 			servers := v.Process(id).(*Replica).cfg.Servers
-			available = available || v.Accessible(id, servers)
+			available = available || v.Accessible(id, servers) // some client can reach this primary
 		}
 	}
 	w.outages.setAvailable(v.Now(), available)
 }
 
-// Observe records an event.
+// Observe follows, event by event, which nodes accept writes, what the primaries write to their logs, and which writes
+// they acknowledge.
 func (w *Watch) Observe(e *sim.Event) {
-	if e.ID <= w.lastEventID || w.lastEventID == 0 { // a new run has started
+	if e.ID <= w.lastEventID || w.lastEventID == 0 { // a new run has started, and numbers its events anew
 		*w = *NewWatch()
 	}
 	w.lastEventID = e.ID
@@ -99,7 +101,7 @@ func (w *Watch) Observe(e *sim.Event) {
 		n.paused = false
 		w.countPrimaries(e.Time)
 	case sim.Persist:
-		if latest := e.Node == w.latestPrimary; latest || n.serving {
+		if latest := e.Node == w.latestPrimary; latest || n.serving { // only the logs of primaries matter
 			w.losses.recordPersist(e, latest)
 		}
 	case sim.Note:
@@ -129,7 +131,7 @@ func (w *Watch) Begin(now sim.Time) {
 }
 
 // countPrimaries runs the overlap stopwatch while more than one node accepts writes. It is called whenever a node
-// starts or stops accepting them.
+// starts or stops accepting them. If nobody calls Stepped, it also decides whether the service is available.
 func (w *Watch) countPrimaries(now sim.Time) {
 	accepting := 0
 	for i := range w.nodes {
@@ -167,7 +169,8 @@ func (w *Watch) onServing(id sim.NodeID, now sim.Time, v Serving) {
 	w.losses.switchPrimary(v.Log, func(id sim.NodeID) sim.Time { return w.nodes[id].stoppedAt })
 }
 
-// onAcknowledged counts an acknowledged write once, and once more as contested if a replaced primary acknowledged it.
+// onAcknowledged counts an acknowledged write once, even if it is retried. It also counts the write as contested if a
+// primary that had already been replaced (a stale one) acknowledged it.
 func (w *Watch) onAcknowledged(e *sim.Event, at Position) {
 	byLatestPrimary := e.Node == w.latestPrimary
 	first, stale := w.losses.recordAck(e, at, byLatestPrimary)
@@ -197,8 +200,10 @@ func (w *Watch) Report(end sim.Time) Report {
 	measured := measure.Span{From: w.warmUpEnd, To: end}
 	downtimes := w.outages.downtimes(measured)
 	r := w.report
-	r.Lost, r.Reach = w.losses.count()
+	r.Lost, r.Reach = w.losses.count() // Reach is the recovery point (RPO)
 	r.Overlap = w.overlap.Intervals(measured).Total().Duration
+	// A takeover lasts until a primary can serve, and a downtime until it has acknowledged a write. Complete leaves out
+	// an interval that is still open.
 	r.Takeovers = w.outages.takeover.Intervals(measured).Complete()
 	r.Downtimes = downtimes.Complete()
 	r.Gap = w.outages.longestGap(measured).Duration

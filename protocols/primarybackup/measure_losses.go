@@ -13,7 +13,7 @@ type losses struct {
 	log             []Span
 	writeByPosition map[Position]write
 	firstAcks       []ack
-	ackedByStale    map[write]bool // whether a stale primary was among those that acknowledged the write
+	ackedByStale    map[write]bool // has every acknowledged write; true if a stale primary was among those that acknowledged it
 }
 
 // write identifies a client's write. A retried write has several entries but one ID.
@@ -24,7 +24,7 @@ type ack struct {
 	write           write
 	at              Position
 	node            sim.NodeID
-	time, lostUntil sim.Time // until is when the node failed if its successor lacked the entry; otherwise it equals time
+	time, lostUntil sim.Time // lostUntil is when the node failed if its successor lacked the entry; otherwise it equals time
 }
 
 // writeAt returns the ID of the write at a position. If the entry was not observed, the ID is derived from the
@@ -40,23 +40,24 @@ func (l *losses) writeAt(at Position) write {
 // node is the latest primary, updates the log. Without fencing, even the latest primary overwrites its own entries.
 func (l *losses) recordPersist(e *sim.Event, latest bool) {
 	switch v := e.Value.(type) {
-	case record:
+	case record: // a log entry; e.Text is its disk key
 		index, _ := strconv.ParseUint(strings.TrimPrefix(e.Text, logPrefix), 10, 64) // as logKey wrote it
 		at := Position{v.Entry.View, index}
 		c := v.Entry.Command
-		c.Time = 0 // differs between attempts
+		c.Time = 0 // the time differs between the retries of a write, and the ID must not
 		l.writeByPosition[at] = write(c.Hash())
 		if latest {
 			l.endWith(at)
 		}
-	case saved:
+	case saved: // a snapshot, which replaces the log if it does not belong to that log
 		if s := v.Snapshot; latest && !spansContain(l.log, s.At) {
 			l.log = truncateSpans(s.Spans, s.At.Index)
 		}
 	}
 }
 
-// endWith makes the entry at a position the last of the log, and drops any entries from its index on.
+// endWith makes the entry at a position the last of the log, and drops any entries from its index on. The log is kept
+// as index ranges by view, so the usual case extends the last range.
 func (l *losses) endWith(at Position) {
 	if n := len(l.log); n > 0 && l.log[n-1] == (Span{at.View, at.Index - 1}) {
 		l.log[n-1].Last++
@@ -65,8 +66,9 @@ func (l *losses) endWith(at Position) {
 	l.log = append(truncateSpans(l.log, at.Index-1), Span{at.View, at.Index})
 }
 
-// recordAck records the acknowledgment of the entry at a position. latest says whether it came from the latest primary.
-// recordAck reports whether this is the write's first acknowledgment, and whether it is the first by a stale primary.
+// recordAck records the acknowledgment of the entry at a position. latest says whether it came from the latest primary,
+// and not from a stale one that has been replaced. recordAck reports whether this is the write's first acknowledgment,
+// and whether it is the first by a stale primary.
 func (l *losses) recordAck(e *sim.Event, at Position, latest bool) (first, firstStale bool) {
 	if latest && !spansContain(l.log, at) { // the entry was not observed, because the caller forwards only notes
 		l.endWith(at)

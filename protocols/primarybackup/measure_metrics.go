@@ -12,7 +12,8 @@ type counters struct {
 	view                  Number // the latest view
 }
 
-// counting sums the servers' counters over all incarnations, and reports them as metrics.
+// counting declares the metrics that come from the servers' counters. Add folds one incarnation of a process into the
+// sum, so that the counts survive restarts. The metric "views" is the highest view number, including the warm-up.
 func counting() declare.Counting[counters] {
 	return declare.Counting[counters]{
 		Add: func(sum *counters, l declare.Life) {
@@ -41,14 +42,15 @@ type failoverWatch struct{ *Watch }
 // Begin discards everything measured so far.
 func (w *failoverWatch) Begin(now sim.View) { w.Watch.Begin(now.Now()) }
 
-// Measures returns the failover metrics for the time since the warm-up.
+// Measures returns the failover metrics for the time since the warm-up. A takeover lasts from a failure until a primary
+// can serve, and a downtime until a write is acknowledged. The recovery point is the longest span of lost writes.
 func (w *failoverWatch) Measures(v sim.View) []declare.Measure {
 	r := w.Report(v.Now())
 	measured := measure.Span{From: w.warmUpEnd, To: v.Now()}
 	overlap := w.overlap.Intervals(measured).Total()
 	losing := r.Lost > 0 && w.keepsLosing(measured) // if so, the recovery point is only a lower bound
 	downtime := declare.MeanDuration("downtime", "s", w.outages.downtimes(measured), measured)
-	if len(w.degraded.Intervals(measured)) > 0 {
+	if len(w.degraded.Intervals(measured)) > 0 { // some fault slowed the service without stopping it for certain
 		downtime.Note = "downtime and takeover time leave out slowness and partial loss; see the longest time without a write, " +
 			"and the uptime seen by clients"
 	}

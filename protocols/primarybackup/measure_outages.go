@@ -36,9 +36,9 @@ type operation struct {
 // clients pause between attempts too, and the first write after such a pause may still need to find the new primary.
 const idleShare = 0.1
 
-// idleSince applies while the service is up again but no write has ended the downtime yet. It returns when the clients
-// stopped waiting, and whether they have been idle since for more than idleShare of the downtime. The next write would
-// then measure the clients' think time, and not the recovery.
+// idleSince applies while a primary is available again (the takeover is over) but no write has ended the downtime yet.
+// It returns when the clients stopped waiting, and whether they have been idle since for more than idleShare of the
+// downtime. The next write would then measure the clients' think time, and not the recovery.
 func (o *outages) idleSince(now sim.Time) (since sim.Time, idle bool) {
 	if !o.downtime.Running() || o.takeover.Running() || len(o.delayedOps) > 0 {
 		return 0, false
@@ -74,15 +74,16 @@ func (o *outages) endOperationsOf(now sim.Time, client sim.NodeID) {
 	}
 }
 
-// setAvailable records whether a write could be acknowledged now. A change starts or stops the takeover stopwatch, and a
-// failure also starts the downtime.
+// setAvailable records whether a write could be acknowledged now. A failure starts three stopwatches: takeover runs
+// until a primary is available again, downtime until a write is acknowledged, and betweenAcks times every interval
+// without an acknowledgment.
 func (o *outages) setAvailable(now sim.Time, available bool) {
 	o.isPastStartup = o.isPastStartup || available
 	down := o.isPastStartup && !available
 	if down == o.takeover.Running() {
 		return
 	}
-	o.endDowntimeIfIdle(now)
+	o.endDowntimeIfIdle(now) // if the clients went idle after the last outage, a new one must not extend its downtime
 	o.takeover.Set(now, down)
 	switch {
 	case down && !o.downtime.Running():
@@ -99,8 +100,7 @@ func (o *outages) setAvailable(now sim.Time, available bool) {
 // hasWaitingClients reports whether clients are waiting for a response, or have issued a write since the last acknowledgment.
 func (o *outages) hasWaitingClients() bool { return o.awaitsAck || o.pendingOps > 0 }
 
-// observe updates the stopwatches from one event: a fault, the start or end of a client's operation, or the
-// acknowledgment of a write.
+// observe follows one event: a fault, the start or end of a client's operation, or the acknowledgment of a write.
 func (o *outages) observe(e *sim.Event) {
 	o.isPastStartup = o.isPastStartup || measure.StartsFault(e)
 	if e.Kind == sim.Crashed {
@@ -150,7 +150,8 @@ func (o *outages) onAcknowledged(now sim.Time) {
 	o.betweenAcks.Start(now)
 }
 
-// downtimes returns the times from each failure until the next write. Without writes, there are none to wait for.
+// downtimes returns the times from each failure until the next acknowledged write. The takeover stopwatch runs while no
+// primary is available. A run without writes has no downtimes, unless it ends without a primary.
 func (o *outages) downtimes(measured measure.Span) measure.Intervals {
 	if !o.sawWrites && !o.takeover.Running() {
 		return nil
@@ -167,7 +168,8 @@ func (o *outages) downtimes(measured measure.Span) measure.Intervals {
 }
 
 // longestGap returns the longest time without an acknowledged write. Every run ends between two writes, so the last gap
-// counts only if it follows a failure, or if clients are waiting and it is already the longest.
+// counts only if it follows a failure (the downtime stopwatch is running), or if clients are waiting and it is already
+// the longest.
 func (o *outages) longestGap(measured measure.Span) measure.Length {
 	gaps := o.betweenAcks.Intervals(measured)
 	if len(gaps) == 0 || o.downtime.Running() {

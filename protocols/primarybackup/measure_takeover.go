@@ -29,10 +29,11 @@ func (c Config) takeover(delay, write, age time.Duration) time.Duration {
 	if c.Witnesses > 1 {
 		witnessRound = 2 * delay
 	}
-	ready := c.Timeout + messages + 2*write + witnessRound // two writes: the number and the promise
+	ready := c.Timeout + messages + 2*write + witnessRound // when the new primary is ready; the view number and a promise were written
 	if c.Lease == 0 {
 		return ready + write + witnessRound + delay - age // the view is written, and sent to the new primary
 	}
-	// The wait for the old lease began with the reply to the last ping. The new lease takes a ping and its reply.
+	// The wait for the old lease (Grant) began with the reply to the last ping. The view is then written and sent, and the
+	// new lease takes a ping and its reply.
 	return max(ready, delay+c.Grant()) + write + 2*witnessRound + 3*delay - age
 }

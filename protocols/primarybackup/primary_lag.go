@@ -28,16 +28,17 @@ func (p *Replica) withhold(env *sim.Env, at Position) {
 	env.After(p.cfg.Lag, ship{at})
 }
 
-// onShip sends the withheld entries up to the position at, whose lag has passed. The timer may be left over from an
-// earlier time as primary, so the entry must still be in the log and withheld.
+// onShip handles the timer that ends the replication lag (Config.Lag) of the entry at a position. It sends the withheld
+// entries up to there. The timer may be left over from an earlier time as primary, so the entry must still be in the
+// log and withheld.
 func (p *Replica) onShip(env *sim.Env, at Position) {
 	if p.lastSendable() < at.Index && at.Index <= p.log.last() && p.log.position(at.Index) == at {
 		p.sendWithheld(env, at.Index)
 	}
 }
 
-// sendWithheld sends the withheld entries up to index upTo, one by one, and advances withheld, the first entry that is held
-// back.
+// sendWithheld sends the entries up to index upTo that the replication lag (Config.Lag) has held back, one by one. It
+// advances p.withheld, the index of the first entry that is still held back.
 func (p *Replica) sendWithheld(env *sim.Env, upTo uint64) {
 	for p.lastSendable() < upTo {
 		i := p.withheld

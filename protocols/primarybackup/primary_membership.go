@@ -11,8 +11,8 @@ import (
 // the view has them already. A proposal that the view service may have received is repeated, and not changed, until the
 // service replies.
 func (p *Replica) chooseBackups(env *sim.Env) {
-	// A primary that hears nobody must not drop the backups that could replace it. One ping is always unanswered, since
-	// this tick has just sent it.
+	// A primary that hears nobody must not drop the backups that could replace it. Unanswered pings are counted only with
+	// several witnesses, and include the one that this tick has just sent.
 	if p.unansweredPings > 1 {
 		return
 	}
@@ -37,7 +37,7 @@ func (p *Replica) wantedBackups(env *sim.Env) []sim.NodeID {
 	}
 	for id := sim.NodeID(p.cfg.firstReplica()); int(id) < p.cfg.Servers; id++ {
 		q := &p.peers[id]
-		caughtUp := q.current && q.match >= q.mark
+		caughtUp := q.current && q.match >= q.mark // it has been sent the whole log, and has confirmed it up to its catch-up mark
 		// A spare behind a slow link catches up too, but would hold up every write (TestBackupIsOutWhileItsLinkIsSlow).
 		if !p.view.has(id) && p.isHealthy(env, id) && caughtUp && !p.wouldDelayWrites(q) {
 			want = append(want, id)
@@ -53,8 +53,8 @@ func (p *Replica) wantedBackups(env *sim.Env) []sim.NodeID {
 }
 
 // raiseCatchUpMarks raises each lagging server's mark, the index that it must confirm to count as caught up, to the
-// commit index. A mark stays put once its server gets each entry as it is appended. Under load, confirmations trail the
-// log by a round trip, and might never reach a mark that kept moving.
+// commit index. A mark stays put once its server is current, which means that it gets each entry as it is appended.
+// Under load, confirmations trail the log by a round trip, and might never reach a mark that kept moving.
 func (p *Replica) raiseCatchUpMarks(env *sim.Env) {
 	for id := range p.peers {
 		q := &p.peers[id]
@@ -86,8 +86,8 @@ func (p *Replica) wouldDelayWrites(q *peer) bool {
 	return p.cfg.Replication != Async && roundTrip > p.cfg.Timeout
 }
 
-// propose asks the view service for the wanted backups, which have every acknowledged write. With naive failover, the
-// primary decides by itself.
+// propose asks the view service, once, for the wanted backups (target), which have every acknowledged write. With naive
+// failover, the primary changes its view by itself and writes it to disk.
 func (p *Replica) propose(env *sim.Env) {
 	switch {
 	case p.cfg.Failover == Naive:
@@ -130,7 +130,7 @@ func (p *Replica) onPong(env *sim.Env, m Pong) {
 			p.becomeBackup(env, v)
 		}
 	case p.role == Candidate && v.Number == p.view.Number: // the view that it prepared is now in effect
-		p.ping(env)
+		p.ping(env) // the reply brings the first lease, if leases are used
 		p.becomePrimary(env)
 	case p.role == Primary && v.Number > p.view.Number: // its proposal of new backups is now in effect
 		p.continueInView(env, v)
@@ -145,7 +145,8 @@ func (p *Replica) isPrimaryOf(v View) bool {
 	return v.Primary == p.id && v.Incarnation == p.incarnation
 }
 
-// continueInView continues as primary in a view with different backups.
+// continueInView keeps this replica primary in view v, which differs from its current view only in its number and its
+// backups. It tells the other servers about v at once, and commits what the new set of backups allows.
 func (p *Replica) continueInView(env *sim.Env, v View) {
 	p.view = v
 	p.forgetProposal()
@@ -156,7 +157,7 @@ func (p *Replica) continueInView(env *sim.Env, v View) {
 			p.sendNext(env, to)
 		}
 	}
-	p.ping(env)
+	p.ping(env) // the view service renews no lease while it writes a view, so ask now
 	p.maybeCommit(env)
 }
 
@@ -174,5 +175,5 @@ func (p *Replica) onLead(env *sim.Env, m Lead) {
 	if v.Number > p.promised {
 		p.promise(env, v.Number)
 	}
-	p.tickPrimary(env)
+	p.tickPrimary(env) // start to bring the backups up to date, without waiting for a tick
 }

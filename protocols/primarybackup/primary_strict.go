@@ -11,7 +11,8 @@ func (p *Replica) lacksBackups() bool { return p.cfg.tooFewBackups(len(p.view.Ba
 // refusesWrites reports whether the primary adds nothing to its log for now, even if it holds a lease.
 func (p *Replica) refusesWrites() bool { return p.lacksBackups() || p.draining.active }
 
-// updateStrictServing tells observers if a change of backups made a strict primary stop or resume serving.
+// updateStrictServing follows a change of backups. In strict mode, the primary refuses writes while it has too few
+// backups, so observers are told if it has stopped or resumed serving.
 func (p *Replica) updateStrictServing(env *sim.Env) {
 	switch {
 	case p.lacksBackups():

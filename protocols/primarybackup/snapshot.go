@@ -46,6 +46,7 @@ func (p *Replica) sendChunk(env *sim.Env, to sim.NodeID) {
 		transfer.size = transfer.snapshot.Store.Size()
 		transfer.offset = 0
 	}
+	// If the receiver's own snapshot extends beyond this log, this one must replace it although it is earlier.
 	c := Chunk{View: p.view, At: transfer.snapshot.At, Offset: transfer.offset, Replaces: p.peers[to].beyond}
 	length := min(p.cfg.Chunk, transfer.size-transfer.offset)
 	lagging := c.At.Index > p.lastSendable() // the snapshot covers entries that Config.Lag still withholds
@@ -68,7 +69,7 @@ func (p *Replica) sendChunk(env *sim.Env, to sim.NodeID) {
 func (p *Replica) maySendChunk(env *sim.Env, to sim.NodeID, length int) bool {
 	transfer := &p.peers[to].snapshotTransfer
 	if !p.cfg.exceedsBatch(length) {
-		return !p.onlyProbes(env, to)
+		return !p.onlyProbes(env, to) // a small chunk is cheap, unless silent servers are to get only heartbeats
 	}
 	if !p.isResponsive(env, to) {
 		return false
@@ -112,7 +113,7 @@ func (p *Replica) onChunked(env *sim.Env, from sim.NodeID, m Chunked) {
 	if !isCurrent || m.Offset >= transfer.size {
 		return
 	}
-	q.moved = true
+	q.moved = true // the transfer counts as progress, so the next tick does not interrupt it
 	if m.Offset != transfer.offset {
 		transfer.offset = m.Offset
 		transfer.inFlight = false
@@ -123,11 +124,13 @@ func (p *Replica) onChunked(env *sim.Env, from sim.NodeID, m Chunked) {
 // onChunk collects the chunks of a snapshot in order, and installs the snapshot when it is complete. Until then it
 // replies with the offset that it needs next.
 func (p *Replica) onChunk(env *sim.Env, from sim.NodeID, m Chunk) {
-	// Only one snapshot write may be in flight (see persistSnapshot), so a chunk that arrives during one is ignored.
+	// A chunk is ignored while a snapshot is being written (saving), since a second write in flight could destroy the only
+	// durable snapshot. A spare with a stalled disk ignores it too.
 	if !p.acceptView(env, from, m.View) || p.saving || p.ignoresView(m.View) {
 		return
 	}
-	// The replica's own snapshot extends beyond the sender's log, so it must be replaced even by an earlier one.
+	// The replica's own snapshot extends beyond the sender's log, so it needs a new snapshot (restart), even an earlier
+	// one. That request is outdated if some entries are known to match by now.
 	if m.Replaces && p.matched == 0 {
 		p.restart = true
 	}
@@ -137,12 +140,12 @@ func (p *Replica) onChunk(env *sim.Env, from sim.NodeID, m Chunk) {
 		p.sendAppended(env)
 		return
 	}
-	if p.partial.at != m.At {
+	if p.partial.at != m.At { // the chunks so far belong to another snapshot
 		p.partial = partial{at: m.At}
 	}
 	if m.Offset == p.partial.offset {
 		p.partial.offset += m.Length
-		if m.Snapshot != nil {
+		if m.Snapshot != nil { // the last chunk
 			p.installSnapshot(env, m.Snapshot)
 			return
 		}
@@ -159,11 +162,11 @@ func (p *Replica) installSnapshot(env *sim.Env, s *Snapshot) {
 	p.applied = s.At.Index
 	p.commit = s.At.Index
 	p.matched = s.At.Index
-	p.durable = 0 // until the snapshot is on disk
-	p.partial = partial{}
-	p.restart = false
-	p.isRestoring = false
-	p.lowerPeerIndexes(s.At.Index + 1)
+	p.durable = 0                      // until the snapshot is on disk
+	p.partial = partial{}              // the transfer is complete
+	p.restart = false                  // any conflicting snapshot is gone
+	p.isRestoring = false              // the store may serve stale reads
+	p.lowerPeerIndexes(s.At.Index + 1) // matters only if this replica is an unfenced primary
 	p.counts.Transfers++
 	p.persistSnapshot(env, s)
 	for i := oldLast; i > s.At.Index; i-- { // onSnapshotted deletes the earlier records
@@ -184,7 +187,8 @@ func (p *Replica) compact(env *sim.Env) {
 }
 
 // persistSnapshot writes the snapshot with which the log now starts. The records that it covers are deleted once it is
-// durable. One of the two keys holds the previous snapshot, so only one write may be in flight.
+// durable. Snapshots alternate between two disk keys, so that a torn write leaves the previous one. Only one write may
+// therefore be in flight (saving).
 func (p *Replica) persistSnapshot(env *sim.Env, s *Snapshot) {
 	p.snapshot = s
 	p.saving = true
@@ -204,7 +208,7 @@ type saved struct {
 func (p *Replica) onSnapshotted(env *sim.Env, m snapshotted) {
 	p.saving = false
 	p.durable = max(p.durable, m.at.Index)
-	for ; p.oldest <= m.at.Index; p.oldest++ {
+	for ; p.oldest <= m.at.Index; p.oldest++ { // oldest is the first record that may still be on disk
 		deleteRecord(env, p.oldest)
 	}
 	p.afterWrite(env)

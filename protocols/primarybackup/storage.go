@@ -80,8 +80,8 @@ func (p *Replica) truncate(env *sim.Env, i uint64) {
 	p.durable = min(p.durable, i-1)
 	p.matched = min(p.matched, i-1)
 	p.commit = min(p.commit, i-1)
-	p.lowerPeerIndexes(i)
-	if p.applied >= i { // the store has applied entries that are now gone
+	p.lowerPeerIndexes(i) // matters only if this replica is an unfenced primary
+	if p.applied >= i {   // the store has applied entries that are now gone
 		p.rollBack()
 	}
 }
@@ -102,6 +102,8 @@ func (p *Replica) restore(env *sim.Env) {
 	p.restorePromise(env)
 	p.restoreSnapshot(env)
 	p.restoreLog(env)
+	// The store lacks the entries after the snapshot, so it serves no stale reads until a primary says which are
+	// committed.
 	p.isRestoring = p.cfg.Reads == Stale && p.applied < p.log.last()
 }
 

@@ -41,7 +41,8 @@ type (
 	lapse struct{}           // the leases have expired
 )
 
-// Init starts the view service from the latest register on its disk, or in the first view.
+// Init starts the view service from its durable state (the register), or in the first view if it has none. Writes of
+// the register rotate through several keys, and the one with the highest count is the latest.
 func (s *Service) Init(env *sim.Env) {
 	last := register{View: s.cfg.firstView(), Issued: firstViewNumber}
 	for i := range uint64(slotCount) {
@@ -69,8 +70,8 @@ func (s *Service) resume(env *sim.Env, r register, mayHaveGranted bool) {
 		s.recordLease(env)
 	}
 	s.watchReplicas(env)
-	s.silence = env.After(s.cfg.Timeout, dead{})
-	if s.issued > s.view.Number {
+	s.silence = env.After(s.cfg.Timeout, dead{}) // the primary counts as failed unless it pings in time
+	if s.issued > s.view.Number {                // a view number was issued, but its view never took effect
 		s.startViewChangeBecause(env, "a view change was pending when the view service restarted")
 	}
 }
@@ -90,7 +91,7 @@ func (s *Service) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 		s.onSealed(env, from, m)
 	case Ready:
 		s.onReady(env, from, m)
-	case decided:
+	case decided: // a message to itself: a write of its state is durable
 		s.onDecided(env, m)
 	default:
 		panic(fmt.Sprintf("primarybackup: view service got a %T", m))
@@ -100,13 +101,13 @@ func (s *Service) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 // Timeout handles a timer.
 func (s *Service) Timeout(env *sim.Env, tag any) {
 	switch tag := tag.(type) {
-	case dead:
+	case dead: // the primary has been silent for the timeout
 		if !s.isChanging() {
 			s.startViewChangeBecause(env, "its pings stopped arriving")
 		}
-	case again:
+	case again: // the periodic retry of a view change
 		s.retryViewChange(env, tag.n)
-	case lapse:
+	case lapse: // the old primary's lease has expired
 		s.maybeInstallView(env)
 	default:
 		panic(fmt.Sprintf("primarybackup: unknown timer %T", tag))
@@ -130,7 +131,7 @@ func (s *Service) onPing(env *sim.Env, from sim.NodeID, m Ping) {
 		switch {
 		case m.Incarnation < s.view.Incarnation: // an old message
 		case m.Incarnation > s.view.Incarnation:
-			s.granted = false // the restart ended its lease
+			s.granted = false // the restart ended its lease, so the view change need not wait for it
 			s.startViewChangeBecause(env, "it restarted")
 		case !m.Leads && m.Promised >= s.view.Number: // it knows of its view, but no longer leads
 			s.startViewChangeBecause(env, "it stepped down")
@@ -168,7 +169,7 @@ func (s *Service) onPropose(env *sim.Env, from sim.NodeID, m Propose) {
 		env.Send(from, Pong{View: v})
 		return
 	}
-	s.issued++
+	s.issued++ // the next unused view number
 	v.Number = s.issued
 	v.Backups = m.Backups
 	s.installView(env, v)
@@ -184,7 +185,7 @@ func (s *Service) installView(env *sim.Env, v View) {
 // service gets a decided message when they are durable. A service that forgot them in a crash would return to an old
 // view, and issue its numbers again (the planted bug ViewNotPersisted).
 func (s *Service) persistRegister(env *sim.Env, v View) {
-	s.writes++
+	s.writes++ // orders the copies of the register, and selects the disk key
 	if s.isReplicated() {
 		s.host.latest.Register = register{s.writes, v, s.issued}
 		s.host.sendOnceAccepted(env, env.ID(), decided{s.issued})
@@ -196,7 +197,8 @@ func (s *Service) persistRegister(env *sim.Env, v View) {
 	env.Send(env.ID(), decided{s.issued})
 }
 
-// onDecided continues once a write of the register is durable.
+// onDecided continues once a write of the view service's state is durable. The write either installed a new view
+// (next), or reserved the number for a view change. Any other write is outdated.
 func (s *Service) onDecided(env *sim.Env, m decided) {
 	switch m.number {
 	case s.next.Number: // the new view takes effect

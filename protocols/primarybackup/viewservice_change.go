@@ -33,17 +33,18 @@ type answer struct {
 	heard       sim.Local // when this incarnation last answered or pinged
 }
 
-// startViewChange starts to replace the primary, or starts over with a higher number. It first makes the new number
-// durable; onDecided then seals the old view.
+// startViewChange starts to replace the primary, or starts over with a higher view number. It first makes the new
+// number durable. onDecided then asks the old view's members to seal that view, which is a promise to take no further
+// part in it.
 func (s *Service) startViewChange(env *sim.Env) {
 	s.issued++
 	s.change = change{
 		number:     s.issued,
 		asked:      append([]sim.NodeID{s.view.Primary}, s.view.Backups...),
-		stalls:     s.change.stalls,
+		stalls:     s.change.stalls,     // earlier attempts that timed out; each doubles the time limit
 		switchover: s.change.switchover, // a switchover that starts over keeps its successor
 	}
-	if s.change.planned {
+	if s.change.planned { // a switchover gets a fresh timeout to hear from the primary and its successor
 		s.change.since = env.Now()
 	}
 	// Only members of the view are asked, since a spare may lack acknowledged writes (the planted bug StalePromotion).
@@ -54,10 +55,11 @@ func (s *Service) startViewChange(env *sim.Env) {
 		}
 	}
 	s.persistRegister(env, s.view)
-	env.After(s.cfg.Ping, again{s.change.number})
+	env.After(s.cfg.Ping, again{s.change.number}) // the timer for retryViewChange
 }
 
-// sendSeals sends a Seal to each server of the view change that has not responded, once the new number is durable.
+// sendSeals asks each server of the view change that has not responded to seal the old view, once the new number is
+// durable (written). If too few members are left and Config.PromoteStale allows it, the spares are asked too.
 func (s *Service) sendSeals(env *sim.Env) {
 	if s.needsLastResort(env) {
 		s.includeSpares()
@@ -111,8 +113,9 @@ func (s *Service) onSealed(env *sim.Env, from sim.NodeID, m Sealed) {
 	}
 }
 
-// hasSealQuorum reports whether at least one of the servers that responded is guaranteed to have every acknowledged
-// write. That is the case if they include the old primary or sufficiently many backups.
+// hasSealQuorum reports whether at least one of the servers that have sealed the old view is guaranteed to have every
+// acknowledged write. That is the case if they include the old primary, or so many backups that they intersect every
+// set that could have acknowledged a write.
 func (s *Service) hasSealQuorum() bool {
 	c := &s.change
 	if c.answerFrom(s.view.Primary) != nil {
@@ -128,7 +131,7 @@ func (s *Service) hasSealQuorum() bool {
 }
 
 // maybeChoosePrimary chooses the new primary if enough servers have sealed the old view, and sends it Lead. The other
-// respondents become its backups.
+// respondents become its backups. As a last resort, which Config.PromoteStale allows, one respondent is enough.
 func (s *Service) maybeChoosePrimary(env *sim.Env) {
 	c := &s.change
 	isLastResort := s.needsLastResort(env)
@@ -145,7 +148,7 @@ func (s *Service) maybeChoosePrimary(env *sim.Env) {
 	if s.cfg.Bug == StalePromotion {
 		best = c.answers[0]
 	}
-	best = s.preferSuccessor(best)
+	best = s.preferSuccessor(best) // in a switchover, the requested server wins a tie
 	c.view = View{Number: c.number, Primary: best.from, Incarnation: best.incarnation}
 	for _, id := range c.asked {
 		if id != best.from && c.answerFrom(id) != nil {
@@ -156,7 +159,8 @@ func (s *Service) maybeChoosePrimary(env *sim.Env) {
 }
 
 // mostUpToDate returns the response to the Seal whose log ends at the highest position. A tie goes to the first server
-// in the order of succession. A spare qualifies only as the last resort.
+// in the order of succession. A spare, which is outside the view, qualifies only as the last resort that
+// Config.PromoteStale allows.
 func (s *Service) mostUpToDate() answer {
 	c := &s.change
 	var best answer
@@ -191,7 +195,7 @@ func (s *Service) maybeInstallView(env *sim.Env) {
 	}
 	// Wait out the old primary's lease, or two primaries would serve at once (the planted bug NoLeaseWait).
 	if wait := s.leaseRemaining(env); wait > 0 {
-		env.After(wait, lapse{})
+		env.After(wait, lapse{}) // the timer calls this function again
 		return
 	}
 	s.installView(env, s.change.view)
@@ -216,7 +220,7 @@ func (s *Service) retryViewChange(env *sim.Env, n Number) {
 	case waited > s.cfg.Timeout && s.hasLostMember(env):
 		s.startViewChange(env)
 	case waited > s.viewChangeTimeout():
-		c.stalls++
+		c.stalls++ // doubles the time limit of the next attempt
 		s.startViewChange(env)
 	default:
 		env.Send(c.view.Primary, Lead{c.view})

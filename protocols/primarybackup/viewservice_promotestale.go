@@ -29,8 +29,9 @@ func (s *Service) notePing(env *sim.Env, from sim.NodeID, m Ping) {
 	}
 }
 
-// needsLastResort reports whether the view change must make do with a server that may lack acknowledged writes. A member
-// that still pings is worth waiting for, since its promise may only be late.
+// needsLastResort reports whether the view change must make do with a server that may lack acknowledged writes, as
+// Config.PromoteStale allows. That is so if too few members have sealed the old view, and the others have stopped
+// pinging. A member that still pings is worth waiting for, since its promise may only be late.
 func (s *Service) needsLastResort(env *sim.Env) bool {
 	if !s.cfg.promotesStale() || s.hasSealQuorum() {
 		return false

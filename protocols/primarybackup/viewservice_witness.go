@@ -56,7 +56,8 @@ type (
 	heartbeat  struct{ ballot uint64 }
 )
 
-// Init starts the witness as a follower.
+// Init starts a member of the replicated view service as a follower, from the latest state among its rotating disk
+// keys.
 func (w *witness) Init(env *sim.Env) {
 	w.disk.Accepted.Register = register{View: w.cfg.firstView(), Issued: firstViewNumber}
 	for i := range uint64(slotCount) {
@@ -66,7 +67,7 @@ func (w *witness) Init(env *sim.Env) {
 		}
 	}
 	// The primary has no lease until the first election, so that comes soon. Any witness may win it.
-	w.loyalTo = env.Now()
+	w.loyalTo = env.Now() // it knows no live leader, so it supports any pre-vote
 	w.election = env.After(env.Rand().Duration(0, w.cfg.WitnessTimeout/4), leaderless{})
 }
 
@@ -77,10 +78,10 @@ func (w *witness) Timeout(env *sim.Env, tag any) {
 	case leaderless:
 		w.becomeFollower(env)
 		w.resetElectionTimer(env)
-		w.supporters = []sim.NodeID{env.ID()}
+		w.supporters = []sim.NodeID{env.ID()} // it supports its own pre-vote
 		w.cfg.tellWitnesses(env, preVote{})
 	case heartbeat:
-		if tag.ballot == w.ballot {
+		if tag.ballot == w.ballot { // otherwise the timer is left over from an earlier term as leader
 			w.sendHeartbeat(env)
 		}
 	default:
@@ -149,8 +150,8 @@ func (w *witness) onSupport(env *sim.Env, from sim.NodeID, m support) {
 	w.cfg.tellWitnesses(env, campaign{ballot})
 }
 
-// onCampaign promises a ballot, unless a higher one is promised, and replies with the register that this witness last
-// accepted (phase 1b of Paxos).
+// onCampaign promises a ballot, unless a higher one is promised, and replies with the view service's state that this
+// witness last accepted (phase 1b of Paxos).
 func (w *witness) onCampaign(env *sim.Env, from sim.NodeID, m campaign) {
 	if m.Ballot >= w.disk.Promised {
 		w.promise(env, m.Ballot)
@@ -158,8 +159,8 @@ func (w *witness) onCampaign(env *sim.Env, from sim.NodeID, m campaign) {
 	}
 }
 
-// onVote counts a vote for this witness's ballot. With a majority, the witness leads, and sends the latest register
-// among the votes under its own ballot (phase 2a of Paxos).
+// onVote counts a vote for this witness's ballot. With a majority, the witness leads. It adopts the latest register
+// (the view service's state) among the votes, and sends that under its own ballot (phase 2a of Paxos).
 func (w *witness) onVote(env *sim.Env, from sim.NodeID, m vote) {
 	if m.Ballot != w.ballot || w.hasWon() || slices.Contains(w.voters, from) {
 		return
@@ -172,7 +173,7 @@ func (w *witness) onVote(env *sim.Env, from sim.NodeID, m vote) {
 	}
 	if w.cfg.isMajority(len(w.voters)) {
 		w.latest = accept{Ballot: w.ballot, Register: w.latest.Register}
-		w.confirmed = make([]uint64, w.cfg.Witnesses)
+		w.confirmed = make([]uint64, w.cfg.Witnesses) // the last round that each witness has accepted; hasWon is now true
 		w.resetElectionTimer(env)
 		w.sendHeartbeat(env)
 	}
@@ -181,15 +182,16 @@ func (w *witness) onVote(env *sim.Env, from sim.NodeID, m vote) {
 // hasWon reports whether a majority has voted for this witness's ballot.
 func (w *witness) hasWon() bool { return w.confirmed != nil }
 
-// onAccept stores the leader's register, unless a higher ballot is promised, and confirms the round once the register
-// is durable (phase 2b of Paxos). A heartbeat repeats the stored register, and needs no write.
+// onAccept stores the leader's register (the view service's state), unless a higher ballot is promised, and confirms
+// the round once the register is durable (phase 2b of Paxos). A heartbeat repeats the stored register, and needs no
+// write.
 func (w *witness) onAccept(env *sim.Env, from sim.NodeID, m accept) {
 	if m.Ballot < w.disk.Promised {
 		return
 	}
 	w.promise(env, m.Ballot)
 	if from != env.ID() { // a leader's own message must not keep it in power (check-quorum)
-		w.supporters = nil
+		w.supporters = nil // give up any pre-vote
 		w.noteLeaderAlive(env)
 	}
 	old := w.disk.Accepted
@@ -201,8 +203,8 @@ func (w *witness) onAccept(env *sim.Env, from sim.NodeID, m accept) {
 	env.Send(from, accepted{m.Ballot, m.Round})
 }
 
-// onAccepted counts a witness's confirmation of a round. When a majority has a new round, the leader starts the Service
-// if need be, and releases the messages that waited for that round.
+// onAccepted counts a witness's confirmation of a round, which is one broadcast of the leader's state. When a majority
+// has a new round, the leader starts the Service if need be, and releases the messages that waited for that round.
 func (w *witness) onAccepted(env *sim.Env, from sim.NodeID, m accepted) {
 	// A witness that has lost its disk may campaign with a ballot again, and get replies to its earlier use of that ballot.
 	if m.Ballot != w.ballot || !w.hasWon() {
@@ -214,7 +216,7 @@ func (w *witness) onAccepted(env *sim.Env, from sim.NodeID, m accepted) {
 		return
 	}
 	w.committed = committed
-	w.noteLeaderAlive(env)
+	w.noteLeaderAlive(env) // a majority follows this leader, so it need not step down (check-quorum)
 	if w.service == nil {
 		w.startService(env)
 	}
@@ -242,7 +244,8 @@ func (w *witness) releaseWaiting(env *sim.Env, committed uint64) {
 	}
 }
 
-// startService runs the view service. An earlier leader may have granted a lease until just before this election.
+// startService runs the view service on this newly elected leader, and asks all replicas to ping it. An earlier leader
+// may have granted a lease until just before this election.
 func (w *witness) startService(env *sim.Env) {
 	w.service = &Service{cfg: w.cfg, host: w}
 	const mayHaveGranted = true
@@ -279,7 +282,7 @@ func (w *witness) promise(env *sim.Env, ballot uint64) {
 		w.disk.Promised = ballot
 		w.persistState(env)
 	}
-	env.Barrier()
+	env.Barrier() // an earlier handler may still be writing the same promise
 }
 
 // becomeFollower gives up any attempt to lead.
@@ -323,7 +326,7 @@ func (w *witness) Clone() sim.Process {
 	c.waiting = slices.Clone(w.waiting)
 	if w.service != nil {
 		c.service = w.service.Clone().(*Service)
-		c.service.host = &c
+		c.service.host = &c // the copied Service must point to the copied witness
 	}
 	return &c
 }
