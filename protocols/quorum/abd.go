@@ -63,7 +63,7 @@ func (p *ABD) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	case WriteReply:
 		p.noteResponse(env, from, m.Call, storePhase)
 		p.onWriteReply(env, from, m)
-	case flushed:
+	case flushed: // a message to itself: a batch of disk writes is durable
 		p.onFlushed(env, m)
 	default:
 		panic(fmt.Sprintf("quorum: an ABD received a %T", m))
@@ -110,8 +110,8 @@ func (p *ABD) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
 		env.Send(client, kv.Reply{ID: m.ID, Status: kv.NotLeader, Leader: writer})
 	case m.Op.Kind == kv.Put && p.isPutInFlight(client, m.ID): // a duplicate; the first copy will be answered
 	case m.Op.Kind == kv.Put && p.issue.begun.has(client, m.ID):
-		// The put was stamped before, and its outcome is not remembered. Executing it again would give the value a new
-		// timestamp, and could undo a later write (TestABDIsLinearizable).
+		// The durable record (issue) says that the put was stamped before, but not how it ended. Executing it again would
+		// give the value a new timestamp, and could undo a later write (TestABDIsLinearizable).
 		p.Uncertain++
 		env.Send(client, kv.Reply{ID: m.ID, Status: kv.Uncertain})
 	default:
@@ -143,7 +143,7 @@ func (p *ABD) start(env *sim.Env, client sim.NodeID, m kv.Request) {
 	}
 	p.calls.add(o)
 	if o.writes() {
-		p.record(event{what: writeBegan, call: o.id, key: o.op.Key})
+		p.record(event{what: writeBegan, call: o.id, key: o.op.Key}) // for the property checks
 	}
 	if o.writes() && (p.cfg.SingleWriter || p.cfg.Bug == NoQuery) {
 		p.stampAndStore(env, o)
@@ -160,7 +160,7 @@ func (p *ABD) beginPhase(env *sim.Env, o *operation) {
 }
 
 // sendRequestsExcept sends the current phase's request to all servers but the skipped ones: a Read in the query phase,
-// and a Write in the store phase.
+// and a Write of the operation's version (best) in the store phase.
 func (p *ABD) sendRequestsExcept(env *sim.Env, o *operation, skipped Set) {
 	for i := range p.servers {
 		to := sim.NodeID(i)
@@ -168,7 +168,7 @@ func (p *ABD) sendRequestsExcept(env *sim.Env, o *operation, skipped Set) {
 		case skipped.Has(i): // nothing to send
 		case o.storing && o.writes():
 			// A new timestamp must be durable before it leaves. Otherwise this server could crash, and then issue it
-			// again for another value.
+			// again for another value. issuePage stands for the disk record that has the last timestamp.
 			p.sendWhenDurable(env, issuePage, to, Write{o.id, o.op.Key, o.best, to})
 		case o.storing: // a write-back, which issues no timestamp
 			env.Send(to, Write{o.id, o.op.Key, o.best, to})
@@ -178,7 +178,8 @@ func (p *ABD) sendRequestsExcept(env *sim.Env, o *operation, skipped Set) {
 	}
 }
 
-// onReadReply counts a response to a query. A read quorum of responses ends the first phase.
+// onReadReply counts a response to a query, and keeps the latest version so far (best). A read quorum of responses ends
+// the first phase: a put goes on to store its value, and a get writes back or returns what it found.
 func (p *ABD) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	o := p.calls.find(m.Call)
 	if o == nil || o.storing {
@@ -208,8 +209,9 @@ func (p *ABD) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	}
 }
 
-// stampAndStore gives a put's value a timestamp later than any that the query found or that this server has issued, and
-// begins the store phase. It records the timestamp and the request in issue, for the next flush.
+// stampAndStore gives a put's value a timestamp later than any that the query found (best) or that this server has
+// issued, and begins the store phase. It adds the timestamp and the request to the coordinator's durable record
+// (issue), which is written at the end of the handler.
 func (p *ABD) stampAndStore(env *sim.Env, o *operation) {
 	latest := p.issue.stamp.Count
 	// The query saw every completed write, so a higher count orders this write after them (TestABDWrite).
@@ -226,11 +228,11 @@ func (p *ABD) stampAndStore(env *sim.Env, o *operation) {
 // beginStorePhase begins an operation's second phase, which stores its version at a write quorum.
 func (p *ABD) beginStorePhase(env *sim.Env, o *operation) {
 	o.storing = true
-	o.got = 0
+	o.got = 0 // no server has responded in this phase yet
 	p.beginPhase(env, o)
 }
 
-// onWriteReply counts an acknowledgment. A write quorum of them ends the operation.
+// onWriteReply counts an acknowledgment in an operation's store phase. A write quorum of them ends the operation.
 func (p *ABD) onWriteReply(env *sim.Env, from sim.NodeID, m WriteReply) {
 	o := p.calls.find(m.Call)
 	if o == nil || !o.storing {
@@ -247,7 +249,8 @@ func (p *ABD) onWriteReply(env *sim.Env, from sim.NodeID, m WriteReply) {
 	}
 }
 
-// complete completes an operation. A read returns the value that it found.
+// complete ends an operation successfully, counts it, and records it for the property checks. A read returns the latest
+// version that it found (best), if there is one.
 func (p *ABD) complete(env *sim.Env, o *operation) {
 	reply := kv.Reply{ID: o.request}
 	if o.writes() {
@@ -281,11 +284,12 @@ func (p *ABD) onExpire(env *sim.Env, id uint64) {
 	p.end(env, o, reply)
 }
 
-// end sends an operation's reply, stops its timers and forgets it. It keeps the outcome for Inspect.
+// end sends an operation's reply, stops its timeout and its resend timer, and forgets it. It keeps the outcome for
+// Inspect.
 func (p *ABD) end(env *sim.Env, o *operation, reply kv.Reply) {
 	p.history.add(&outcome{
 		call:     o.id,
-		latest:   p.calls.last,
+		latest:   p.calls.last, // any call with a higher number began after this reply
 		op:       o.op,
 		ok:       reply.Status == kv.OK,
 		storing:  o.storing,
@@ -306,7 +310,7 @@ func (p *ABD) onResend(env *sim.Env, id uint64) {
 		return
 	}
 	o.again = env.After(p.cfg.Resend, resend{id})
-	skipped := o.got | p.stillQueued(env, o, p.cfg.Resend)
+	skipped := o.got | p.stillQueued(env, o, p.cfg.Resend) // got has the servers that have responded
 	if skipped.Len() < p.servers {
 		p.noteRequestsSent(env, o, resentCopy)
 		p.sendRequestsExcept(env, o, skipped)

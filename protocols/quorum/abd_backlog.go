@@ -42,8 +42,9 @@ func (p *ABD) noteRequestsSent(env *sim.Env, o *operation, again bool) {
 	}
 }
 
-// noteResponse records, while there is a backlog, when a server last responded and how far it has worked through the
-// requests. storing says whether the response is to the call's store phase or to its query.
+// noteResponse records when a server last responded (heard), and the send time of the latest request that it has
+// answered. storing says whether the response is to the call's store phase or to its query. Only a coordinator with a
+// backlog of many open operations keeps these times, to tell queued requests from lost ones.
 func (p *ABD) noteResponse(env *sim.Env, from sim.NodeID, call uint64, storing bool) {
 	if !p.hasBacklog() {
 		return
@@ -60,7 +61,8 @@ func (p *ABD) noteResponse(env *sim.Env, from sim.NodeID, call uint64, storing b
 }
 
 // stillQueued returns the servers to which an operation's request is probably still queued, and not lost. Such a server
-// has responded within the interval, but not yet to any request that was sent after this one.
+// has responded within the interval, but not yet to any request that was sent after this one. Without a backlog of many
+// open operations, the set is empty.
 func (p *ABD) stillQueued(env *sim.Env, o *operation, interval time.Duration) (servers Set) {
 	if !p.hasBacklog() {
 		return 0

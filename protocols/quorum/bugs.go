@@ -61,8 +61,8 @@ const (
 	stampsDifferName    = "no two writes have the same stamp"
 )
 
-// bugs lists, for each planted bug, the properties that should catch it and the settings that expose it in the scenario
-// quorum-hunt.
+// bugs lists, for each planted bug, the properties that should catch it, and the settings that expose it to the random
+// search of the scenario quorum-hunt.
 func bugs() []declare.Bug {
 	planted := func(name Bug, about, property string, set ...string) declare.Bug {
 		return declare.Bug{Name: string(name), About: about, Property: property, Scenario: "quorum-hunt", Set: append([]string{"protocol=quorum"}, set...)}

@@ -25,7 +25,8 @@ type begunOf struct {
 // still take effect after its client has given up on it, as in a real store.
 const minRemembered = 32
 
-// has reports whether a request is considered started.
+// has reports whether a client's write counts as started: it is listed, or it is below the floor under which requests
+// are no longer listed one by one.
 func (b begun) has(client sim.NodeID, request uint64) bool {
 	i, ok := b.find(client)
 	if !ok {
@@ -35,8 +36,9 @@ func (b begun) has(client sim.NodeID, request uint64) bool {
 	return found || request < b[i].Floor
 }
 
-// with returns a copy of b with one more request. The client has ended all operations below request-window, so those
-// may be folded into the floor once more than minRemembered are recorded.
+// with returns a copy of b in which one more write of a client counts as started. The client has ended all operations
+// below request-window. Once more than minRemembered requests are listed, the ended ones are folded into Floor, below
+// which every request counts as started.
 func (b begun) with(client sim.NodeID, request, window uint64) begun {
 	i, ok := b.find(client)
 	b = slices.Clone(b)

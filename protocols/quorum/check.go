@@ -68,7 +68,8 @@ func (c ABDConfig) Properties() []sim.Property {
 	return claims
 }
 
-// twoWriters returns the coverage property that a write begins while another write of the same key is in flight.
+// twoWriters returns the coverage property that a write begins while another write of the same key is in flight. It
+// looks at the recent events of the server that took the last step (Touched).
 func twoWriters() sim.Property {
 	return sim.Property{Name: "two writes of a key at once", Mode: sim.Sometimes, Check: func(v sim.View) error {
 		id := v.Touched()
@@ -126,7 +127,8 @@ func returnedIsStored(q System) sim.Property {
 }
 
 // checkOnWriteQuorum returns an error unless a write quorum has the versions of event ev, or later ones, on disk. With
-// sloppy, a hint on any disk counts for its replica. The error begins with the coordinator (who) and its action (did).
+// sloppy, a hint on any disk counts for its replica. r supplies only the ring and the conflict rule. The error begins
+// with the coordinator and its action.
 func checkOnWriteQuorum(v sim.View, r *replica, q System, sloppy bool, ev *event, coordinator sim.NodeID, action string) error {
 	var have Set
 	at := r.place(ev.key)
@@ -158,8 +160,9 @@ func (r *replica) hintOnDisk(v sim.View, owner sim.NodeID, ev *event) bool {
 	return false
 }
 
-// onDisk reports whether page n on a node's disk has the versions of event ev, or later ones. A deleted key may be
-// missing entirely because its tombstone was collected.
+// onDisk reports whether page n on the disk of node id has the versions of event ev, or later ones. A deleted key may
+// be missing entirely because its tombstone was collected. That does not apply to hints, whose tombstones are never
+// collected.
 func (r *replica) onDisk(v sim.View, id sim.NodeID, n int, ev *event) bool {
 	var latest saved
 	for i := range uint64(keysPerPage) {
@@ -192,7 +195,7 @@ func noReadIsStale() sim.Property {
 			q := query{id, ev.call}
 			switch ev.what {
 			case acknowledged:
-				acked[ev.key] = rule{vector: r.vector}.merge(acked[ev.key], ev.versions)
+				acked[ev.key] = rule{vector: r.vector}.merge(acked[ev.key], ev.versions) // the conflict rule without any planted bug
 			case queryBegan:
 				ackedAtStart[q] = acked[ev.key]
 			case queryDone:
@@ -233,7 +236,8 @@ func writesAreOrdered() sim.Property {
 	})
 }
 
-// stampsDiffer checks that each stamp or dot of a key is only ever used for one value.
+// stampsDiffer returns the invariant that each stamp or dot of a key is only ever used for one value. It checks every
+// version in a page whenever a server changes that page.
 func stampsDiffer() sim.Property {
 	type write struct {
 		key   string

@@ -22,7 +22,7 @@ func Diverged(v sim.View) int {
 // Converged returns nil if all servers are up and all replicas of every key have the same versions, and otherwise says
 // why not.
 func Converged(v sim.View) error {
-	servers := 0
+	servers := 0 // the size of the cluster, which any running server knows
 	for id := range sim.NodeID(v.Nodes()) {
 		if r := replicaOn(v, id); r != nil {
 			servers = r.servers
@@ -97,11 +97,12 @@ func differences(v sim.View, yield func(id sim.NodeID, e Entry, other sim.NodeID
 // fail to meet with a probability below e^-20.
 const syncsPerPeer = 10
 
-// Replication describes the replicas to the check "convergence": which servers must agree, how long their repair may
-// take, and when they are excused. Without anti-entropy, a replica that missed a write may stay behind forever, which
-// violates that check.
+// Replication describes the replicas to the check "convergence": which servers must agree (Sets), how long their repair
+// may take, and when a difference proves nothing (MayDiffer). Without anti-entropy, a replica that missed a write may
+// stay behind forever, which violates that check.
 func (c Config) Replication() *declare.Replication {
 	c = c.withDefaults()
+	// Anti-entropy picks peers at random, so allow enough rounds for every pair of servers to meet.
 	repair := c.Timeout + syncsPerPeer*time.Duration(c.Servers-1)*c.SyncEvery
 	if c.HandOff > 0 {
 		repair += 2 * (c.HandOff + c.HintEvery) // a faulty clock may run at half speed
@@ -150,7 +151,8 @@ func (r ring) replicaSets(v sim.View) []declare.ReplicaSet {
 	return sets
 }
 
-// replicaSet returns the set for the ranges from first to end-1, which must have the same replicas.
+// replicaSet describes the key ranges from first to end-1, which must have the same replicas, to the check
+// "convergence". The set lists those replicas, and has a function that returns each one's values by key.
 func (r ring) replicaSet(v sim.View, first, end int) declare.ReplicaSet {
 	var set declare.ReplicaSet
 	for i := range r.replicas {

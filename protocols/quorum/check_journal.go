@@ -44,7 +44,8 @@ const (
 // first.
 func (j *journal) beginHandler() { j.finished = true }
 
-// record adds an event. A handler's first event replaces those of earlier handlers.
+// record adds an event for the property checks, which read the journal after each handler. A handler's first event
+// replaces those of earlier handlers.
 func (j *journal) record(ev event) {
 	if j.finished {
 		j.recent = j.recent[:0]
@@ -89,8 +90,8 @@ type journalCursor struct {
 	eventsRead  uint64
 }
 
-// check passes the new journal events to onEvent. The first call looks at all nodes. Later calls look only at the node
-// that the step touched, or at all if it touched no single node.
+// check passes the servers' new journal events to onEvent. The first call looks at all nodes. Later calls look only at
+// the node that the step changed (Touched), or at all after a fault, which can change any.
 func (j *journalReader) check(v sim.View) error {
 	if id := v.Touched(); id != sim.Nobody && j.cursors != nil {
 		return j.readJournal(v, id)
@@ -141,7 +142,8 @@ func journalInvariant(name string, fresh func() *journalReader) sim.Property {
 
 var errNotReached = errors.New("it never happened")
 
-// sometimes returns the coverage property that some server records an event of the given kind.
+// sometimes returns the coverage property that some server records an event of the given kind. It looks at the recent
+// events of the server that took the last step (Touched).
 func sometimes(name string, kind what) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Sometimes, Check: func(v sim.View) error {
 		if id := v.Touched(); id != sim.Nobody {

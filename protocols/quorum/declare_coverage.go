@@ -43,9 +43,10 @@ func (m operationMix) unserved(canRead, canWrite bool) float64 {
 	return share
 }
 
-// Covers implements declare.Instance.Covers: its result gives the share of the demand for which a server lacks a
-// quorum. Without clients, it assumes reads and writes of every key. Unequal votes are the exception: they describe a
-// single replicated item (Gifford 1979), and over all keys every server would hold the most votes for some key.
+// Covers implements declare.Instance.Covers. demand lists the clients' operations with their keys and shares. The
+// result gives the share of those operations for which a server lacks a quorum. Without clients, it assumes reads and
+// writes of every key. Unequal votes are the exception: they describe a single replicated item (Gifford 1979), and over
+// all keys every server would hold the most votes for some key.
 func (c Config) Covers(demand []declare.Demand) declare.Coverage {
 	r := c.withDefaults().ring()
 	byRange := make([]operationMix, r.ranges)
@@ -68,7 +69,7 @@ func (c Config) Covers(demand []declare.Demand) declare.Coverage {
 		}
 		return share
 	}
-	return declare.Coverage{Unserved: unserved, Note: note, Passive: true}
+	return declare.Coverage{Unserved: unserved, Note: note, Passive: true} // Passive: only faults change the result
 }
 
 // addDemand adds each part of the demand to the range of its key. A part without a key is spread evenly over all
@@ -91,8 +92,9 @@ func (c Config) hasUnequalVotes() bool {
 	return ok && slices.Min(w.Votes) != slices.Max(w.Votes)
 }
 
-// Covers implements declare.Instance.Covers: its result gives the share of the demand for which a server lacks a
-// quorum. Every server stores every key, so only the kinds of operations matter.
+// Covers implements declare.Instance.Covers. demand lists the clients' operations with their shares. The result gives
+// the share of those operations for which a server lacks a quorum. Every server stores every key, so only the kinds of
+// operations matter. Only faults change the result, so it is Passive.
 func (c ABDConfig) Covers(demand []declare.Demand) declare.Coverage {
 	c = c.withDefaults()
 	if len(demand) == 0 {

@@ -50,7 +50,8 @@ func (c Config) usableBy(v sim.View, r ring, keyRange int, id sim.NodeID) (reada
 	return c.respondingReplicas(r, keyRange, reached), c.respondingReplicas(r, keyRange, stores)
 }
 
-// respondingReplicas returns the positions of a key range's replicas that respond, or for which another server can stand in.
+// respondingReplicas returns the positions of a key range's replicas that respond. With sloppy quorums, it adds the
+// silent ones for which a responding server can stand in.
 func (c Config) respondingReplicas(r ring, keyRange int, responds func(sim.NodeID) bool) Set {
 	var got Set
 	spare := 0 // servers beyond the replicas that respond; each can stand in for one
@@ -91,7 +92,8 @@ func (c ABDConfig) Serving(v sim.View) bool {
 	return some
 }
 
-// ServesAt is like [ABDConfig.Serving], for requests that are sent to the given server.
+// ServesAt is like [ABDConfig.Serving], for requests that are sent to the given server. With Home, each server takes
+// the writes of some clients, so all servers need their quorums.
 func (c ABDConfig) ServesAt(v sim.View, id sim.NodeID) bool {
 	if c.SingleWriter && id != singleWriter {
 		return false
@@ -114,9 +116,10 @@ func (c ABDConfig) hasBothQuorums(v sim.View, id sim.NodeID) bool {
 	return c.Quorums.Read(got) && c.Quorums.Write(got)
 }
 
-// explainOutage implements declare.Instance.Lacks. It explains why the service is down at the end of a run: cause is a few
-// fixed words, and detail describes this run. The store has no failover, so the cause is always a missing quorum. With
-// levels by site, lacks names the sites in which it is missing.
+// explainOutage implements declare.Instance.Lacks. It explains why the service is down at the end of a run: cause is a
+// few fixed words, and detail describes this run. The store has no failover, so the cause is always a missing quorum.
+// With consistency levels by site, the cause names the sites in which the best-placed coordinator reaches too few
+// replicas (its gaps).
 func (c Config) explainOutage(v sim.View) (cause, detail string) {
 	gaps := c.smallestGaps(v)
 	var sites []string

@@ -58,10 +58,10 @@ func (p *Dynamo) Init(env *sim.Env) {
 	p.clock.last = p.issue.stamp
 	p.calls.start(env, p.cfg.Bug)
 	if p.cfg.HandOff > 0 {
-		env.After(p.cfg.HintEvery, offer{})
+		env.After(p.cfg.HintEvery, offer{}) // offers hints to their replicas
 	}
 	if p.cfg.SyncEvery > 0 {
-		env.After(env.Rand().Duration(0, p.cfg.SyncEvery), compare{})
+		env.After(env.Rand().Duration(0, p.cfg.SyncEvery), compare{}) // a random phase keeps the servers out of lockstep
 	}
 	if p.cfg.Grace > 0 {
 		env.After(p.cfg.CollectTick, collect{})
@@ -79,7 +79,7 @@ func (p *Dynamo) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	case ReadReply:
 		p.onReadReply(env, from, m)
 	case Write:
-		p.observeStamps(m.Versions)
+		p.observeStamps(m.Versions) // onWrite is shared with ABD, which has no hybrid clock
 		p.onWrite(env, from, m)
 	case WriteReply:
 		p.onWriteReply(env, m)
@@ -89,9 +89,9 @@ func (p *Dynamo) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 		p.onHandoffReply(env, from, m)
 	case Compare:
 		p.onCompare(env, from, m)
-	case Fill:
+	case Fill: // the entries that anti-entropy found to differ
 		p.onFill(env, from, m)
-	case flushed:
+	case flushed: // a message to itself: a batch of disk writes is durable
 		p.onFlushed(env, m)
 	default:
 		panic(fmt.Sprintf("quorum: a Dynamo received a %T", m))
@@ -141,7 +141,7 @@ func (p *Dynamo) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
 		p.beginWrite(env, c)
 		return
 	}
-	p.beginRead(env, c)
+	p.beginRead(env, c) // a delete reads first too, to report whether the key existed
 }
 
 // core returns the replica's state, for the property checks.

@@ -7,7 +7,8 @@ import (
 	"lightcone/sim"
 )
 
-// beginSync starts a Merkle tree comparison with a random server by sending the roots of all ranges that both store.
+// beginSync starts a round of anti-entropy, and sets the timer for the next. It picks a random server, and sends it the
+// roots of the Merkle trees of all key ranges that both store.
 func (p *Dynamo) beginSync(env *sim.Env) {
 	env.After(p.cfg.SyncEvery, compare{})
 	if p.servers == 1 {
@@ -55,6 +56,7 @@ func (p *Dynamo) onCompare(env *sim.Env, from sim.NodeID, m Compare) {
 	}
 	p.sendNodes(env, from, children)
 	if len(leaves) > 0 {
+		// Answer asks the other server to send its newer entries in return.
 		p.sendEntries(env, from, Fill{Leaves: leaves, Entries: p.entriesOf(leaves), Answer: true})
 	}
 }
@@ -62,9 +64,9 @@ func (p *Dynamo) onCompare(env *sim.Env, from sim.NodeID, m Compare) {
 // maxWholeLeaf is the most entries that a leaf may have and still be sent whole.
 const maxWholeLeaf = 16
 
-// isSentWhole reports whether the descent ends at a node that differs, so that its entries are sent. That is so for a
-// small leaf. A large leaf is split until the keys that differ stand alone. Otherwise every write in flight would cost
-// a fixed share of the store.
+// isSentWhole reports whether anti-entropy sends the entries under a Merkle tree node that differs, and descends no
+// further. That is so for a small leaf. A large leaf is split into virtual nodes below it, until the keys that differ
+// stand alone. Otherwise every write in flight would cost a fixed share of the store.
 func (p *Dynamo) isSentWhole(n Node) bool {
 	switch depth := p.depthBelowLeaves(n.Index); {
 	case depth < 0: // an inner node
@@ -97,7 +99,7 @@ func (p *Dynamo) onFill(env *sim.Env, from sim.NodeID, m Fill) {
 		p.observeStamps(e.Versions)
 		if p.store(p.pageOf(e.Key), e.Key, e.Versions) {
 			p.Mended++
-			p.record(event{what: mended})
+			p.record(event{what: mended}) // for the coverage check that anti-entropy has repaired a replica
 		}
 	}
 	if !m.Answer {
@@ -137,7 +139,8 @@ func (t tree) change(leaf int, difference uint64) {
 	}
 }
 
-// rehash updates the Merkle tree when the versions of entry e are about to change.
+// rehash updates the Merkle tree when the versions of entry e are about to change to the given ones. Each page of keys
+// is one leaf of its key range's tree. Hints are in no tree.
 func (r *replica) rehash(page int, e Entry, versions []Version) {
 	if r.trees == nil || r.isHintPage(page) { // without anti-entropy, there are no trees
 		return

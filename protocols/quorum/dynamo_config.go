@@ -116,7 +116,7 @@ func (c Config) withDefaults() Config {
 	if c.CollectTick == 0 {
 		c.CollectTick = c.Grace / 2
 	}
-	if c.Bug == CollectEarly {
+	if c.Bug == CollectEarly { // tombstones vanish while older versions may still be in flight
 		c.Grace = c.Timeout / 4
 		c.CollectTick = c.Timeout / 4
 	}
@@ -134,9 +134,9 @@ func (c Config) Fresh() bool {
 	switch {
 	case c.Sloppy || c.Grace > 0: // a stand-in may lack the write, and a tombstone may have been collected
 		return false
-	case c.bySite != nil:
+	case c.bySite != nil: // consistency levels by site, such as local-quorum
 		return c.bySite.intersects()
-	case c.Quorums.Size() > maxEnumeratedSize:
+	case c.Quorums.Size() > maxEnumeratedSize: // too large to check
 		return false
 	}
 	readsMeetWrites, _ := Intersects(c.Quorums)

@@ -55,7 +55,8 @@ func (c *call) clone() *call {
 	return &d
 }
 
-// newCall starts to coordinate a client's request. It picks the replicas to contact, and starts the timers.
+// newCall starts to coordinate a client's request. It picks the replicas to contact (asked), and starts the timers for
+// giving up and for hinted handoff.
 func (p *Dynamo) newCall(env *sim.Env, client sim.NodeID, m kv.Request) *call {
 	n := p.cfg.Quorums.Size()
 	c := &call{
@@ -67,7 +68,7 @@ func (p *Dynamo) newCall(env *sim.Env, client sim.NodeID, m kv.Request) *call {
 		asked:   firstN(n),
 		next:    n, // the first stand-in follows the replicas in the preference list
 	}
-	if m.Op.Kind != kv.Put {
+	if m.Op.Kind != kv.Put { // a get or a delete begins with a read, which may stay in the coordinator's site
 		c.asked = p.cfg.readFrom(c.keyRange(), p.id)
 	}
 	if t, ok := p.cfg.Quorums.(Threshold); ok && p.cfg.Narrow { // contact only one random quorum
@@ -104,7 +105,7 @@ func (p *Dynamo) endCall(env *sim.Env, c *call) {
 	p.calls.remove(c)
 }
 
-// beginRead sends a call's Read to the replicas that it contacts.
+// beginRead sends a Read to the replicas that a call contacts (asked), and records its start for the property checks.
 func (p *Dynamo) beginRead(env *sim.Env, c *call) {
 	p.record(event{what: queryBegan, call: c.id, key: c.op.Key})
 	for i := range p.cfg.Quorums.Size() {
@@ -115,18 +116,18 @@ func (p *Dynamo) beginRead(env *sim.Env, c *call) {
 	}
 }
 
-// beginWrite begins a call's write phase. It creates the new version, and sends it to the replicas once its stamp or dot is
-// durable.
+// beginWrite begins a call's write phase. It creates the new version, and sends it to the replicas that the call
+// contacts (asked) once the version's stamp or dot is durable.
 func (p *Dynamo) beginWrite(env *sim.Env, c *call) {
 	c.writing = true
-	c.got = 0
+	c.got = 0 // no replica has responded in this phase yet
 	if c.op.Kind == kv.Delete {
 		p.retargetDelete(env, c)
 	}
 	p.record(event{what: writeBegan, call: c.id, key: c.op.Key})
 	waitFor := p.newVersion(env, c)
-	// The messages below wait for the next batch of writes. onHandOffTimeout must not reveal the version before then
-	// either.
+	// If that page is not durable, the messages below wait for the next batch of disk writes. The call remembers the
+	// batch, so that hinted handoff does not reveal the version before then either.
 	if !p.isDurable(waitFor) {
 		c.batch = p.batch + 1
 	}
@@ -138,12 +139,12 @@ func (p *Dynamo) beginWrite(env *sim.Env, c *call) {
 	}
 }
 
-// retargetDelete switches a delete from its read phase, which determines its result, to its write phase. It picks the
-// replicas again, and restarts the search for stand-ins and its timer.
+// retargetDelete prepares a delete for its write phase, after the read phase has determined its result. It picks the
+// replicas to contact (asked) again, and restarts the search for stand-ins and its timer.
 func (p *Dynamo) retargetDelete(env *sim.Env, c *call) {
-	c.next = p.cfg.Quorums.Size()
-	c.asked = firstN(p.cfg.Quorums.Size()) // the read may have stayed in the coordinator's site
-	if t, ok := p.cfg.Quorums.(Threshold); ok && p.cfg.Narrow {
+	c.next = p.cfg.Quorums.Size()                               // the first stand-in follows the replicas in the preference list
+	c.asked = firstN(p.cfg.Quorums.Size())                      // the read may have stayed in the coordinator's site
+	if t, ok := p.cfg.Quorums.(Threshold); ok && p.cfg.Narrow { // contact only one random quorum
 		c.asked = p.randomReplicas(env, t.W)
 	}
 	if p.cfg.HandOff > 0 {
@@ -159,7 +160,7 @@ func (p *Dynamo) newVersion(env *sim.Env, c *call) (page int) {
 	v := Version{Value: c.op.Value, Deleted: c.op.Kind == kv.Delete}
 	wall := env.Wall() - env.Wall()%sim.Local(p.cfg.Resolution) // rounded down to the resolution
 	v.Stamp = Stamp{Time: wall, Writer: p.id}
-	page = issuePage
+	page = issuePage // the coordinator's own record, which has its last stamp
 	switch p.cfg.Versions {
 	case Hybrid:
 		v.Stamp = p.clock.next(wall, p.id)
@@ -187,7 +188,8 @@ func (p *Dynamo) observeStamps(versions []Version) {
 	}
 }
 
-// onReadReply counts a response to a read. Responses after the quorum are used for read repair.
+// onReadReply counts a response to a read, and merges its versions into the result. The response may come from a
+// stand-in for the replica m.For. Responses after the quorum are used for read repair.
 func (p *Dynamo) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	p.observeStamps(m.Versions)
 	c := p.calls.find(m.Call)
@@ -222,7 +224,8 @@ func (p *Dynamo) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 }
 
 // onReadQuorum continues a call once a read quorum has responded. A get is answered with the newest version, and a
-// delete goes on to write its tombstone.
+// delete goes on to write its tombstone. Several versions are concurrent writes (siblings), which are counted and
+// noted.
 func (p *Dynamo) onReadQuorum(env *sim.Env, c *call) {
 	p.record(event{what: queryDone, call: c.id, key: c.op.Key, versions: c.versions})
 	if len(c.versions) > 1 {
@@ -231,6 +234,8 @@ func (p *Dynamo) onReadQuorum(env *sim.Env, c *call) {
 		env.Note(Siblings{c.op.Key, c.versions})
 	}
 	if p.cfg.Versions == Vector {
+		// The server keeps the client's context, so that the client's next write replaces the versions that it has
+		// read.
 		p.seen[c.reader()] = p.seen[c.reader()].Join(contextOf(c.versions))
 	}
 	v, found := newest(c.versions)
@@ -297,13 +302,13 @@ func (p *Dynamo) onExpire(env *sim.Env, id uint64) {
 func (p *Dynamo) replyToClient(env *sim.Env, c *call, s kv.Status) {
 	p.history.add(&outcome{
 		call:     c.id,
-		latest:   p.calls.last,
+		latest:   p.calls.last, // any call with a higher number began after this reply
 		op:       c.op,
 		ok:       s == kv.OK,
 		storing:  c.writing,
 		got:      c.got,
 		span:     c.span,
-		standIns: c.next > p.cfg.Quorums.Size(),
+		standIns: c.next > p.cfg.Quorums.Size(), // a server beyond the replicas was contacted
 		versions: c.versions,
 	})
 	c.answered = true

@@ -22,11 +22,11 @@ func (p *Dynamo) onHandOffTimeout(env *sim.Env, id uint64) {
 		return
 	}
 	for i := range p.cfg.Quorums.Size() {
-		if c.asked.Has(i) && !c.got.Has(i) {
+		if c.asked.Has(i) && !c.got.Has(i) { // contacted, but silent
 			p.useStandIn(env, c, p.server(c.keyRange(), i))
 		}
 	}
-	if p.cfg.Sloppy {
+	if p.cfg.Sloppy { // the stand-ins may be silent too
 		c.handOff = env.After(p.cfg.HandOff, handOff{c.id})
 	}
 }
@@ -66,8 +66,8 @@ func (p *Dynamo) onHandoff(env *sim.Env, from sim.NodeID, m Handoff) {
 	p.sendWhenDurable(env, page, from, HandoffReply(m))
 }
 
-// onHandoffReply handles a replica's acknowledgment of a hint, and continues the replay. It deletes the hint, unless a
-// newer version has joined it since it was sent: the replica does not have that version yet.
+// onHandoffReply handles a replica's acknowledgment of a hint, and sends the replica further hints. It deletes the
+// hint, unless a newer version has joined it since it was sent: the replica does not have that version yet.
 func (p *Dynamo) onHandoffReply(env *sim.Env, from sim.NodeID, m HandoffReply) {
 	p.continueReplay(env, from, m.Key)
 	have := p.hinted(m.Key, from)
@@ -76,7 +76,7 @@ func (p *Dynamo) onHandoffReply(env *sim.Env, from sim.NodeID, m HandoffReply) {
 	}
 	p.HintsDelivered++
 	p.record(event{what: handedOff})
-	p.setVersions(p.hintPage(from), m.Key, nil)
+	p.setVersions(p.hintPage(from), m.Key, nil) // delete the hint
 }
 
 // hintsPerOffer is the number of hints that probe whether a server is back. It is also the smallest window of a replay.
@@ -100,7 +100,8 @@ type sentHint struct {
 }
 
 // offerHints runs every HintEvery. It sends each server its first hints, to find out whether the server is back. If
-// there are more, it prepares a replay, which the server's acknowledgments then drive.
+// there are more, it prepares a replay: a pass over the remaining hints in key order, with a sliding window that the
+// server's acknowledgments advance.
 func (p *Dynamo) offerHints(env *sim.Env) {
 	for to := range sim.NodeID(p.servers) {
 		r := &p.replays[to]
@@ -120,17 +121,19 @@ func (p *Dynamo) offerHints(env *sim.Env) {
 	env.After(p.cfg.HintEvery, offer{})
 }
 
-// continueReplay sends a server as many hints as the window allows, now that the server has acknowledged a key.
+// continueReplay sends a server its next hints in key order, as many as the sliding window allows, now that the server
+// has acknowledged the hint for a key.
 func (p *Dynamo) continueReplay(env *sim.Env, to sim.NodeID, key string) {
 	r := &p.replays[to]
 	if r.window == 0 { // no replay is prepared
 		return
 	}
-	// Requests share the link. If they queued for as long as HandOff, the replay would itself cause hints.
+	// Client requests share the link. If they queued for as long as HandOff, the replay would itself cause hints, so the
+	// window aims at a quarter of that delay.
 	r.acknowledge(key, env.Now(), p.cfg.HandOff/4)
 
 	hints := &p.pages[p.hintPage(to)]
-	next, found := hints.index(r.last)
+	next, found := hints.index(r.last) // resume after the last key that was sent
 	if found {
 		next++
 	}
@@ -149,15 +152,15 @@ func (p *Dynamo) continueReplay(env *sim.Env, to sim.NodeID, key string) {
 func (r *replay) acknowledge(key string, now sim.Local, target time.Duration) {
 	r.heard = now
 	i := slices.IndexFunc(r.inFlight, func(h sentHint) bool { return h.key == key })
-	if i < 0 {
-		return // an offer may have been repeated, so its round trip is unknown
+	if i < 0 { // a duplicate, or one of the first hints, which probe whether the server is back
+		return // a probe may have been repeated, so its round trip is unknown
 	}
 	roundTrip := now.Sub(r.inFlight[i].at)
 	r.inFlight = slices.Delete(r.inFlight, i, i+1)
 	if r.fastest == 0 || roundTrip < r.fastest {
 		r.fastest = roundTrip
 	}
-	if roundTrip-r.fastest <= target {
+	if roundTrip-r.fastest <= target { // the excess over the fastest round trip is time spent in queues
 		r.window++
 	} else {
 		r.window = max(r.window-1, hintsPerOffer)

@@ -45,8 +45,9 @@ type requirement struct {
 	groups []group
 }
 
-// requirement returns the groups of replicas that a quorum at this level needs. sites has one group for each site,
-// which needs a majority of that site's replicas. local is the index of the coordinator's site.
+// requirement translates a consistency level into groups of replicas, each with the number of responses that it needs.
+// sites has one group for each site, which needs a majority of that site's replicas. local is the index of the
+// coordinator's site.
 func (l level) requirement(sites []group, local int) requirement {
 	r := requirement{level: l}
 	switch l.name {
@@ -58,7 +59,7 @@ func (l level) requirement(sites []group, local int) requirement {
 		r.groups = sites[local : local+1]
 	case eachQuorum:
 		r.groups = sites
-	default:
+	default: // a plain count, over all sites
 		r.groups = []group{{replicas: replicasOf(sites), needed: l.count}}
 	}
 	return r
@@ -107,7 +108,8 @@ type bySite struct {
 	systems [][]siteSystem // by range, and then by the coordinator's site
 }
 
-// newBySite returns the systems for a ring. The servers are assigned to the given sites round robin.
+// newBySite returns the quorum systems for the given read and write levels: one for each key range of the ring and each
+// site of a coordinator. The servers are assigned to the given sites round robin.
 func newBySite(r ring, sites []string, read, write level) *bySite {
 	b := &bySite{}
 	for server := range r.servers {
@@ -199,7 +201,8 @@ func (p Params) readLevel() level { return level{p.ReadLevel, p.Read} }
 // writeLevel returns the level for writes: WriteLevel if it is set, and otherwise the count Write.
 func (p Params) writeLevel() level { return level{p.WriteLevel, p.Write} }
 
-// validateLevels reports the parameters that a level by site cannot work with.
+// validateLevels reports the parameters that cannot work with a consistency level that counts replicas by site, such as
+// local-quorum.
 func (p Params) validateLevels() error {
 	if !p.hasLevels() {
 		return nil
@@ -211,7 +214,7 @@ func (p Params) validateLevels() error {
 			bad("the level is %q, want %s, %s or %s", name, localOne, localQuorum, eachQuorum)
 		}
 	}
-	name := p.ReadLevel
+	name := p.ReadLevel // the level that the messages below mention
 	if name == "" {
 		name = p.WriteLevel
 	}

@@ -9,10 +9,10 @@ func (p *Dynamo) collectTombstones(env *sim.Env) {
 		for _, e := range p.pages[i].entries {
 			isTombstone := len(e.Versions) == 1 && e.Versions[0].Deleted
 			if isTombstone && env.Wall()-e.Versions[0].Stamp.Time > sim.Local(p.cfg.Grace) {
-				p.setVersions(i, e.Key, nil)
+				p.setVersions(i, e.Key, nil) // no versions: the key is forgotten
 				p.Collected++
 			}
 		}
 	}
-	env.After(p.cfg.CollectTick, collect{})
+	env.After(p.cfg.CollectTick, collect{}) // the next round
 }

@@ -45,7 +45,8 @@ func (p *Dynamo) Inspect() sim.State { return p.inspect(p.cfg.system(p.history.l
 // Inspect shows the first keys with their timestamps, and the replicas from which the server last answered a client.
 func (p *ABD) Inspect() sim.State { return p.inspect(p.cfg.Quorums) }
 
-// inspect shows the three smallest keys with their versions, and explains the last response to a client.
+// inspect shows the three smallest keys with their versions, and explains the last response to a client, for which q
+// was the quorum system.
 func (r *replica) inspect(q System) sim.State {
 	const maxKeys = 3
 	first, more := r.firstEntries(maxKeys)
@@ -125,7 +126,7 @@ func (r *replica) summary(q System) string {
 		value = brief.Text(v.Value)
 	}
 	how := "hearing from"
-	if o.storing {
+	if o.storing { // an ABD read that wrote its result back
 		how = "writing it back to"
 	}
 	text := fmt.Sprintf("answered %s with %s after %s %s", o.request(), value, how, from)
@@ -192,7 +193,8 @@ func (o *outcome) request() string {
 	}
 }
 
-// Badge shows whether the server is coordinating requests, and how many hints it holds.
+// Badge implements sim.StatusReporter. Diagrams label the node with its role, which says whether a client is waiting
+// for it, and with the number of hints that it holds for other servers.
 func (p *Dynamo) Badge() (role, text string) {
 	hints := 0
 	for i := range p.servers {
@@ -207,7 +209,8 @@ func (p *Dynamo) Badge() (role, text string) {
 	return "replica", text
 }
 
-// Badge shows which operations the server is coordinating, and its last timestamp.
+// Badge implements sim.StatusReporter. Diagrams label the node with the last timestamp that it issued, and with its
+// role: "writer" while it coordinates any put, "reader" while it coordinates only gets, and otherwise "replica".
 func (p *ABD) Badge() (role, text string) {
 	if p.issue.stamp != (Stamp{}) {
 		text = "issued " + p.issue.stamp.String()

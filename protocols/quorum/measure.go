@@ -69,10 +69,11 @@ func Counting(measures func(*declare.Period[Counts]) []declare.Measure) declare.
 
 // measures returns the metrics of a Dynamo store for the measured period.
 func measures(p *declare.Period[Counts]) []declare.Measure {
+	// A sync is one round of anti-entropy. p holds the counters at the start and the end of the period.
 	syncs := p.End.Syncs - p.Start.Syncs
 	exchanged := p.End.Exchanged - p.Start.Exchanged
 	perSync := declare.Ratio("entries per sync", "entries", float64(exchanged), float64(syncs))
-	perSync.N = max(syncs, 1) // the mean is over this many samples
+	perSync.N = max(syncs, 1) // the mean's sample size, which is at least 1 as in declare.Share
 	return []declare.Measure{
 		p.Count("replicas repaired", "entries", func(c *Counts) int { return c.Repaired }),
 		p.Count("hints kept", "hints", func(c *Counts) int { return c.HintsKept }),

@@ -84,7 +84,8 @@ func (d *discards) Stepped(v sim.View) { _ = d.journals.check(v) } // onJournal 
 // Begin ends the warm-up.
 func (d *discards) Begin(now sim.View) { d.warmUpEnd = now.Now() }
 
-// onJournal records each attempt to write. When an attempt is acknowledged or read, it compares that attempt with the
+// onJournal follows the servers' events to find the writes that last write wins discards. It records each attempt to
+// write, by the version that the attempt creates. When such a version is acknowledged or read, it is compared with the
 // key's winner so far.
 func (d *discards) onJournal(v sim.View, id sim.NodeID, _ *replica, e *event) error {
 	switch e.what {
@@ -112,9 +113,9 @@ func (d *discards) updateWinner(v sim.View, e *event, a attempt) {
 	case !hasWinner:
 	case a.version.compare(winner.version) > 0:
 		winner.losesTo(a)
-	case e.what == queryDone: // it was compared when it was acknowledged
+	case e.what == queryDone: // a read of a smaller version is no loss; the version is compared when it is acknowledged
 		return
-	case isHeld(v, e.key, winner.version):
+	case isHeld(v, e.key, winner.version): // the winner is greater, and some server still has it
 		a.losesTo(winner)
 		return
 	}
@@ -123,8 +124,8 @@ func (d *discards) updateWinner(v sim.View, e *event, a attempt) {
 	a.write.discarded = false // an earlier attempt may have lost
 }
 
-// losesTo records that last-write-wins prefers winner to a. The write of a counts as discarded only if the winner had
-// ended before that write was invoked, and left a different value.
+// losesTo records that last write wins prefers the attempt winner to a. That is a lost write only if the winner had
+// ended before a's write was invoked, and left a different value. Either of two concurrent writes may win.
 func (a attempt) losesTo(winner attempt) {
 	winnerEnded := winner.write.ended
 	if !winner.write.acknowledged { // such a write may take effect after its client has given up
@@ -174,7 +175,7 @@ func (d *discards) Measures(end sim.View) []declare.Measure {
 		m.Value = math.NaN()
 		m.Note = "lost writes are not counted, since " + reason
 	default:
-		m.Above = true
+		m.Above = true // the value is a lower bound
 		m.Note = "more writes may be lost than last-write-wins discarded, since " + reason
 	}
 	return []declare.Measure{m}

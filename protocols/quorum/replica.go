@@ -64,7 +64,8 @@ func (p *page) index(key string) (int, bool) {
 // issuePage is the pseudo page number of the coordinator's durable record of the writes that it started.
 const issuePage = -1
 
-// newReplica returns an empty replica. If synced is set, it keeps Merkle trees for anti-entropy.
+// newReplica returns an empty replica, which resolves conflicts by the given rule. If synced is set, it keeps a Merkle
+// tree of each key range for anti-entropy.
 func newReplica(ring ring, rule rule, synced bool) replica {
 	r := replica{ring: ring, rule: rule, pages: make([]page, ring.pages())}
 	if synced {
@@ -111,8 +112,9 @@ func (r *replica) store(page int, key string, versions []Version) bool {
 	return true
 }
 
-// setVersions replaces a key's versions, and marks the page for the next flush. It copies the page's entries, which disk writes
-// and clones share. An entry with no versions is removed, unless it must keep its counter of dots.
+// setVersions replaces a key's versions in a page, the unit of disk writes, and marks the page for the next flush. It
+// copies the page's entries, which disk writes and clones share. An entry with no versions is removed, unless it has a
+// counter of writes for version vectors (Dots), which must never start over.
 func (r *replica) setVersions(page int, key string, versions []Version) {
 	p := &r.pages[page]
 	i, found := p.index(key)
@@ -120,7 +122,7 @@ func (r *replica) setVersions(page int, key string, versions []Version) {
 	if found {
 		e = p.entries[i]
 	}
-	r.rehash(page, e, versions)
+	r.rehash(page, e, versions) // updates the Merkle tree
 	e.Versions = versions
 	switch remove := len(versions) == 0 && e.Dots == 0; {
 	case found && remove:
@@ -132,7 +134,7 @@ func (r *replica) setVersions(page int, key string, versions []Version) {
 		p.entries = slices.Insert(slices.Clone(p.entries), i, e)
 	}
 	r.markDirty(page)
-	r.record(event{what: pageChanged, page: page})
+	r.record(event{what: pageChanged, page: page}) // for the property checks
 }
 
 // nextDot returns the dot (this server's ID and its next write counter) that identifies a new write of a key in version
@@ -181,13 +183,13 @@ func (r *replica) onWrite(env *sim.Env, from sim.NodeID, m Write) {
 	page := r.pageOf(m.Key)
 	isRepair := m.Call == repairCall
 	switch {
-	case m.For != r.id:
+	case m.For != r.id: // this server stands in for the replica
 		page = r.hintPage(m.For)
 		if r.store(page, m.Key, m.Versions) {
 			r.HintsKept++
 		}
 	case isRepair && r.bug == RepairBackwards:
-		r.setVersions(page, m.Key, m.Versions)
+		r.setVersions(page, m.Key, m.Versions) // overwrites without merging
 	default:
 		changed := r.store(page, m.Key, m.Versions)
 		if changed && isRepair {
@@ -210,6 +212,6 @@ func (r *replica) clone() replica {
 	}
 	c.changed = slices.Clone(r.changed)
 	c.waiting = slices.Clone(r.waiting)
-	c.recent = slices.Clone(r.recent)
+	c.recent = slices.Clone(r.recent) // the journal's events
 	return c
 }

@@ -39,8 +39,9 @@ func (s savedIssue) String() string   { return fmt.Sprintf("issued %v", s.Stamp)
 const keysPerPage = 2
 
 // pageName returns the disk key for a page's write with the given sequence number. A page alternates between two keys.
+// issuePage is negative, and stands for the coordinator's record of the writes that it started.
 func pageName(page int, sequence uint64) string {
-	if uint(page) < uint(len(pageNames)) {
+	if uint(page) < uint(len(pageNames)) { // precomputed; a negative page converts to a large number
 		return pageNames[page][sequence%keysPerPage]
 	}
 	if page == issuePage {
@@ -135,8 +136,8 @@ func (r *replica) persistIssue(env *sim.Env) {
 	env.Persist(pageName(issuePage, r.issue.sequence), savedIssue{r.issue.sequence, r.issue.stamp, r.issue.begun})
 }
 
-// onFlushed records that the current batch is durable, and sends the waiting messages whose pages have not changed
-// again.
+// onFlushed records that the current batch of disk writes is durable, so no page is in flight (flying) any longer. It
+// sends the waiting messages whose pages have not changed again.
 func (r *replica) onFlushed(env *sim.Env, m flushed) {
 	if m != (flushed{env.Incarnation(), r.batch}) { // it is about another batch, or an earlier incarnation
 		return
@@ -148,7 +149,7 @@ func (r *replica) onFlushed(env *sim.Env, m flushed) {
 			r.record(event{what: pageDurable, page: i, entries: p.written})
 		}
 	}
-	r.issue.flying = false
+	r.issue.flying = false // the coordinator's record of its writes, which may have been in the batch
 	r.waiting = slices.DeleteFunc(r.waiting, func(w parcel) bool {
 		if r.isDirty(w.page) {
 			return false
@@ -177,7 +178,7 @@ func recall[S sequenced](env *sim.Env, page int) (latest S) {
 // counters and the last stamp must survive, or two writes could get the same ID (the planted bug StampsForgotten).
 func (r *replica) restore(env *sim.Env) {
 	r.id = env.ID()
-	if env.Incarnation() == 0 {
+	if env.Incarnation() == 0 { // the first start, with an empty disk
 		return
 	}
 	for i := range r.pages {
@@ -186,7 +187,7 @@ func (r *replica) restore(env *sim.Env) {
 			s.Entries = withoutDots(s.Entries)
 		}
 		for _, e := range s.Entries {
-			r.rehash(i, Entry{Key: e.Key}, e.Versions)
+			r.rehash(i, Entry{Key: e.Key}, e.Versions) // adds the entry to its Merkle tree
 		}
 		r.pages[i] = page{entries: s.Entries, written: s.Entries, sequence: s.Sequence}
 	}

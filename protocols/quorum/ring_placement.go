@@ -13,12 +13,12 @@ type placement struct {
 	lists [][]sim.NodeID // by range; each list has all servers
 }
 
-// newPlacement returns the placement for servers that are assigned round robin to places, which are paths such as east/a. It
-// returns nil if neighbors on the ring are already as far apart as they can be.
+// newPlacement returns the preference lists for servers that are assigned round robin to places, which are paths such
+// as east/a. It returns nil if neighbors on the ring are already as far apart as they can be.
 //
-// A range begins at its own server, as on the plain ring. Each further replica goes to the server whose site, and then whose
-// zone, has the fewest replicas of the range. Among such servers it goes to the one with the fewest ranges, since the first
-// server of a zone would otherwise get nearly all of them.
+// There is one key range for each server, and its list begins with that server, as on the plain ring. Each further
+// replica goes to the server whose site, and then whose zone, has the fewest replicas of the range. Among such servers
+// it goes to the one with the fewest ranges, since the first server of a zone would otherwise get nearly all of them.
 func newPlacement(servers, replicas int, places []string) *placement {
 	t := newTopology(servers, places)
 	if t.separatesNeighbors(replicas) {

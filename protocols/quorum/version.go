@@ -38,7 +38,8 @@ func sign(less bool) int {
 	return 1
 }
 
-// String shows the parts of the stamp that are in use, and then the writer.
+// String shows the parts of the stamp that are in use, and then the writer: a count for ABD, a time for a wall clock,
+// and both for a hybrid clock.
 func (s Stamp) String() string {
 	switch {
 	case s.Time == 0:
@@ -58,6 +59,7 @@ type Version struct {
 	Context Context // for version vectors: the writes that this one replaces
 }
 
+// String shows the value, followed by its dot and context with version vectors, and otherwise by its stamp.
 func (v Version) String() string {
 	value := v.Value
 	if v.Deleted {
@@ -76,7 +78,7 @@ func (v Version) compare(w Version) int {
 		return c
 	}
 	if v.Deleted != w.Deleted {
-		return sign(w.Deleted)
+		return sign(w.Deleted) // v is less if w is the tombstone
 	}
 	return strings.Compare(v.Value, w.Value)
 }
@@ -121,7 +123,7 @@ func (r rule) merge(have, got []Version) []Version {
 		return got
 	case r.vector:
 		return r.mergeSiblings(have, got)
-	case r.wins(got[0], have[0]):
+	case r.wins(got[0], have[0]): // with last write wins, a key has only one version
 		return got
 	}
 	return have
@@ -188,5 +190,5 @@ func (r rule) subsumes(have, got []Version) bool {
 	case r.vector:
 		return covers(have, got)
 	}
-	return have[0].compare(got[0]) >= 0
+	return have[0].compare(got[0]) >= 0 // with last write wins, a key has only one version
 }
