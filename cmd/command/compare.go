@@ -193,13 +193,13 @@ func (c *command) differences(paint cli.Painter, r *comparison.Compared, f compa
 	}
 	rows := all
 	if !f.verbose {
-		const mostRows = 16
+		const maxRows = 16
 		for _, fewer := range [][][]string{changed, proven} {
-			if len(rows) > mostRows && len(fewer) > 0 {
+			if len(rows) > maxRows && len(fewer) > 0 {
 				rows = fewer
 			}
 		}
-		rows = rows[:min(len(rows), mostRows)]
+		rows = rows[:min(len(rows), maxRows)]
 	}
 	if len(rows) == 0 {
 		return

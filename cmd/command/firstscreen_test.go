@@ -196,7 +196,7 @@ func TestSweepsLeadWithTheirAnswer(t *testing.T) {
 
 func TestAReportOpensWithTheAnswerAndAPicture(t *testing.T) {
 	long.Only(t, "draws whole reports")
-	for line, picture := range map[string]string{
+	for line, drawing := range map[string]string{
 		"run raft --duration 3s --crash leader": "When the service was available",
 		"run idle":                              "Clock skew and error",
 		"run lamport":                           "space-time diagram",
@@ -209,7 +209,7 @@ func TestAReportOpensWithTheAnswerAndAPicture(t *testing.T) {
 		opening, rest, _ := strings.Cut(string(page), "</figure>")
 		require.Contains(t, opening, `<div class="beside">`, line)
 		require.Contains(t, opening, "<table>", line)
-		require.True(t, strings.Contains(opening, picture), line)
+		require.True(t, strings.Contains(opening, drawing), line)
 		require.NotContains(t, opening, "<details>", line)
 		require.True(t, strings.Contains(rest, "<details>"), line)
 	}

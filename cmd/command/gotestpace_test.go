@@ -19,11 +19,11 @@ func loggedNumber(t *testing.T, report, unit string) int {
 func TestGoTestSlowsDownALoopUntilADeadline(t *testing.T) {
 	test := inCorpus(t)
 	// The manual gives a burst of 1,000 switch points, and then 60 µs for each. A request has at least four.
-	const most = (1000 + 25_000/60) / 4
+	const limit = (1000 + 25_000/60) / 4
 	for _, name := range []string{"TestLoopUntilClock", "TestLoopUntilContext"} {
 		for seed := 1; seed <= 4; seed++ {
 			report := test(exitPass, "./busy", "-v", "-run", name, "--seed", fmt.Sprint(seed))
-			require.LessOrEqual(t, loggedNumber(t, report, "requests"), most, "%s, seed %d", name, seed)
+			require.LessOrEqual(t, loggedNumber(t, report, "requests"), limit, "%s, seed %d", name, seed)
 		}
 	}
 }

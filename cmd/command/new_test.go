@@ -149,16 +149,16 @@ func TestAFailingTestIsTheAnswer(t *testing.T) {
 	declared := filepath.Join(dir, "lock/declare.go")
 	const good, bad = "Every: 70 * time.Millisecond}", `Every: 70 * time.Millisecond, Bug: "late"}`
 	edit(t, declared, good, bad)
-	const fell = "violation: one holder"
+	const violated = "violation: one holder"
 	out := fails(t, dir, "go test -run TestLock ./lock")
-	require.Contains(t, out, fell)
+	require.Contains(t, out, violated)
 	require.Regexp(t, `\n +with nodes=\d\n +needs:\n(.*\n)* +\d\S+ +n\d (crashes|is paused)`, out)
 	says := func(what string) string {
 		found := regexp.MustCompile(what + `: (.*)\n`).FindStringSubmatch(out)
 		require.NotNil(t, found, "%s in %s", what, out)
 		return found[1]
 	}
-	require.Contains(t, fails(t, dir, says("replay")), fell)
+	require.Contains(t, fails(t, dir, says("replay")), violated)
 	_, seed, _ := strings.Cut(says("replay"), "-sim.seed=")
 	require.Contains(t, fails(t, dir, "LIGHTCONE_SEED="+seed+" go test -run TestLock ./..."), "seed "+seed+": violation")
 	require.FileExists(t, says("open"))

@@ -39,9 +39,9 @@ func newGridLayout(s *sweep.Summary, statistics []statistic, width int) (gridLay
 			return g, true
 		}
 	}
-	const mostColumns = 12
+	const maxColumns = 12
 	whole := gridAcross(s, varied[0], width)
-	for columns := min(mostColumns, len(whole.rows[0])-1); columns >= 2; columns-- {
+	for columns := min(maxColumns, len(whole.rows[0])-1); columns >= 2; columns-- {
 		if g := whole.thinned(columns); !g.isTooWide(g.text(false, statistics[0])) {
 			return g, true
 		}

@@ -14,9 +14,9 @@ import (
 
 // Limits beyond which a sweep requires --yes.
 const (
-	mostRuns = 1_000_000
-	mostEver = 50_000_000 // applies even with --yes, since the results are assembled in memory
-	mostTime = time.Hour
+	maxRuns        = 1_000_000
+	maxRunsWithYes = 50_000_000 // applies even with --yes, since the results are assembled in memory
+	maxTime        = time.Hour
 )
 
 // To estimate a sweep's time and disk space, one run from each of timedPoints points is repeated timedOften times,
@@ -101,19 +101,19 @@ func (c cost) on(workers int) time.Duration { return c.time / time.Duration(work
 
 // possible returns an error if the results of a sweep would not fit in any machine's memory.
 func possible(name string, e sweep.Extent) error {
-	if e.Least <= mostEver {
+	if e.Least <= maxRunsWithYes {
 		return nil
 	}
-	return fmt.Errorf("lightcone: %s is %s, want at most %d runs even with --yes, since the results of a sweep are assembled in memory", name, extent(e), mostEver)
+	return fmt.Errorf("lightcone: %s is %s, want at most %d runs even with --yes, since the results of a sweep are assembled in memory", name, extent(e), maxRunsWithYes)
 }
 
 // allowed returns an error if a sweep is too large to start without --yes.
 func allowed(name string, e sweep.Extent, c cost, workers int) error {
-	if e.Most <= mostRuns && c.on(workers) <= mostTime {
+	if e.Most <= maxRuns && c.on(workers) <= maxTime {
 		return nil
 	}
 	return fmt.Errorf("lightcone: %s is %s, estimated at %s on %s and %s, want at most %d runs and %s; --yes runs it anyway",
-		name, extent(e), cli.RoughDuration(c.on(workers)), prose.Count(workers, "core"), cli.RoughSize(c.bytes), mostRuns, cli.RoughDuration(mostTime))
+		name, extent(e), cli.RoughDuration(c.on(workers)), prose.Count(workers, "core"), cli.RoughSize(c.bytes), maxRuns, cli.RoughDuration(maxTime))
 }
 
 // spareMemory collects garbage more often if a sweep has large simulations or very many runs.
@@ -121,7 +121,7 @@ func spareMemory(s *sweep.Sweep) {
 	switch {
 	case s.Population() >= cli.BigWorld:
 		cli.SetGCPercent(cli.GarbageOfBig)
-	case s.Extent().Most >= mostRuns/10:
+	case s.Extent().Most >= maxRuns/10:
 		cli.SetGCPercent(cli.GarbageUsual)
 	}
 }

@@ -57,7 +57,7 @@ func refine(states *availabilitySimulation, system renewal.System, parts []relia
 		return states
 	}
 	if rate > 0 {
-		transitions := min(mostTransitions, mostLooks/4/float64(len(parts)))
+		transitions := min(maxTransitions, maxLooks/4/float64(len(parts)))
 		hours := transitions / 2 / rate
 		found, err := system.Run(renewal.Run{Seed: seed, Horizon: hours, Warmup: hours / 10, Keep: true})
 		if err == nil && len(found.Outages) >= fewestOutages {

@@ -16,13 +16,13 @@ import (
 	"lightcone/models/reliability"
 )
 
-// mostBars is the largest number of components in a plot.
-const mostBars = 12
+// maxBars is the largest number of components in a plot.
+const maxBars = 12
 
 // atTheEnd ends the caption of a plot if some components are never repaired.
 const atTheEnd = ", at the end of the mission"
 
-type picture = fallback.Picture[result.File]
+type plot = fallback.Picture[result.File]
 
 // ResultFiles returns the report as files: the diagram's text, tables, figures, the summary and the manifest, which
 // comes last.
@@ -31,10 +31,10 @@ func (r *Report) ResultFiles(source DiagramText) ([]result.File, error) {
 	if !r.Estimated { // the tables and figures show exact results
 		files = append(files, result.File{Name: "parts.csv", Data: r.partsTable()}, result.File{Name: "cuts.csv", Data: r.cutsTable()})
 		files = append(files, fallback.All(
-			picture{Name: "nines", Draw: r.ladderFigure},
-			picture{Name: "importance", Draw: r.importanceFigure},
-			picture{Name: "convergence", Draw: r.convergenceFigure},
-			picture{Name: "simulated", Draw: r.againstFigure},
+			plot{Name: "nines", Draw: r.ladderFigure},
+			plot{Name: "importance", Draw: r.importanceFigure},
+			plot{Name: "convergence", Draw: r.convergenceFigure},
+			plot{Name: "simulated", Draw: r.againstFigure},
 		)...)
 	}
 	files = append(files, result.File{Name: "summary.json", Data: nil})
@@ -74,7 +74,7 @@ func (r *Report) cutsTable() []byte {
 // ladderFigure plots the nines of the most important components and of the system, with the simulation's confidence
 // interval.
 func (r *Report) ladderFigure() ([]result.File, error) {
-	caption := fmt.Sprintf("%s; the %d most important components, and the system", r.Name, min(mostBars, len(r.Parts)))
+	caption := fmt.Sprintf("%s; the %d most important components, and the system", r.Name, min(maxBars, len(r.Parts)))
 	if r.Unrepaired {
 		caption += atTheEnd
 	}
@@ -93,7 +93,7 @@ func (r *Report) ladderFigure() ([]result.File, error) {
 		}
 		labels = append(labels, name)
 	}
-	for _, p := range r.Parts[:min(mostBars, len(r.Parts))] {
+	for _, p := range r.Parts[:min(maxBars, len(r.Parts))] {
 		add(&parts, p.Name, p.Unavailability)
 	}
 	at := float64(len(labels))
@@ -135,7 +135,7 @@ func ninesTicks(most float64) []figure.Tick {
 
 // importanceFigure plots the importance of the components as bars.
 func (r *Report) importanceFigure() ([]result.File, error) {
-	n := min(mostBars, len(r.Parts))
+	n := min(maxBars, len(r.Parts))
 	caption := fmt.Sprintf("%s; %d of %d components", r.Name, n, len(r.Parts))
 	if r.Unrepaired {
 		caption += atTheEnd

@@ -154,9 +154,9 @@ func neverRepaired(d *reliability.Diagram) (names []string) {
 
 // shortList joins the first few names.
 func shortList(names []string) string {
-	const most = 4
-	text := strings.Join(names[:min(most, len(names))], ", ")
-	if more := len(names) - most; more > 0 {
+	const limit = 4
+	text := strings.Join(names[:min(limit, len(names))], ", ")
+	if more := len(names) - limit; more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}
 	return text
@@ -260,7 +260,7 @@ func (r *Report) addTarget(q Query, exact reliability.Result) error {
 	if hours == 0 {
 		hours = reliability.Month
 	}
-	const most = 1e7 // failures; the computation time grows with their square root
+	const limit = 1e7 // failures; the computation time grows with their square root
 	a := reliability.Alternating{MTTF: exact.MUT, MTTR: exact.MDT}
 	switch {
 	case exact.Unavailability == 0:
@@ -273,8 +273,8 @@ func (r *Report) addTarget(q Query, exact reliability.Result) error {
 		return fmt.Errorf("%w, but the system is never up; leave out --target", errNoMeanTimes)
 	case a.Validate() != nil:
 		return fmt.Errorf("%w, got %v and %v hours; give each component mttf= and mttr=", errNoMeanTimes, exact.MUT, exact.MDT)
-	case hours/exact.MUT > most:
-		return fmt.Errorf("experiments: --target: %s may have %.3g failures, want at most %.0g; use a shorter --mission", Lasting(hours), hours/exact.MUT, most)
+	case hours/exact.MUT > limit:
+		return fmt.Errorf("experiments: --target: %s may have %.3g failures, want at most %.0g; use a shorter --mission", Lasting(hours), hours/exact.MUT, limit)
 	}
 	down := q.Target * hours
 	r.Target = &Target{q.Target, hours, a.DowntimeWithin(down, hours), a.DowntimeBeyond(down, hours)}

@@ -16,8 +16,8 @@ const (
 	simulatedOutages = 10_000
 	simulatedStates  = 1_000_000
 	simulatedLives   = 10_000 // simulated times to the first failure
-	mostTransitions  = 6e6    // limits plain simulation; rarer outages need importance sampling
-	mostLooks        = 5e8    // limits lookups of component states, but always allows fewestOutages outages
+	maxTransitions   = 6e6    // limits plain simulation; rarer outages need importance sampling
+	maxLooks         = 5e8    // limits lookups of component states, but always allows fewestOutages outages
 	forcedCycles     = 50_000
 	fewestOutages    = 500
 )
@@ -44,12 +44,12 @@ func simulateDiagram(d *reliability.Diagram, exact reliability.Result, seed uint
 	if !timed {
 		return simulateForced(system, exact, timed, seed)
 	}
-	outages := int(min(simulatedOutages, mostTransitions/2*exact.Frequency/rate))
+	outages := int(min(simulatedOutages, maxTransitions/2*exact.Frequency/rate))
 	if outages < fewestOutages {
 		return simulateForced(system, exact, timed, seed)
 	}
 	looks := float64(len(system.Parts)) // lookups per transition
-	quick := int(min(simulatedOutages, mostLooks/looks/2*exact.Frequency/rate))
+	quick := int(min(simulatedOutages, maxLooks/looks/2*exact.Frequency/rate))
 	return simulateRenewals(system, exact, min(outages, max(quick, fewestOutages)), seed)
 }
 
@@ -98,7 +98,7 @@ func (s *availabilitySimulation) addLives(r *Report, d *reliability.Diagram, see
 	}
 	parts := float64(len(system.Parts))
 	looks := parts * (parts + rate*(*r.FirstFailure)) // lookups of component states until one failure
-	n := int(min(simulatedLives, mostLooks/4/looks, mostTransitions/(1+rate*(*r.FirstFailure))))
+	n := int(min(simulatedLives, maxLooks/4/looks, maxTransitions/(1+rate*(*r.FirstFailure))))
 	if n < fewestOutages {
 		return nil
 	}

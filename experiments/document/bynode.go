@@ -44,10 +44,10 @@ func (l *Law) setByNode(v *Value, unit dist.Unit, want string) *Complaint {
 	return nil
 }
 
-// lawByNode is a Law in a field with the tag `list:"nodes"`, which can also be a list with the duration of each node.
-type lawByNode Law
+// distributionByNode is a Law in a field with the tag `list:"nodes"`, which can also be a list with the duration of each node.
+type distributionByNode Law
 
-func (l *lawByNode) Set(v *Value) *Complaint {
+func (l *distributionByNode) Set(v *Value) *Complaint {
 	if c := (*Law)(l).setByNode(v, dist.Durations, "a duration for each node, such as [1ms, 1ms, 20ms]"); c != nil {
 		return c
 	}

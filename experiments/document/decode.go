@@ -29,8 +29,8 @@ func (d *Decoder) Into(v *Value, ptr any, path string) {
 
 // decode decodes v into dst, which must be settable.
 func (d *Decoder) decode(v *Value, dst reflect.Value, path string) {
-	if law, ok := dst.Addr().Interface().(*Law); ok && v.Get(prometheusKey) != nil {
-		d.own, d.Problems = append(d.own, path), append(d.Problems, law.setHistogram(v, path)...)
+	if distribution, ok := dst.Addr().Interface().(*Law); ok && v.Get(prometheusKey) != nil {
+		d.own, d.Problems = append(d.own, path), append(d.Problems, distribution.setHistogram(v, path)...)
 		return
 	}
 	switch t := dst.Addr().Interface().(type) {
@@ -116,9 +116,9 @@ func (d *Decoder) mapping(v *Value, dst reflect.Value, path string) {
 		switch child := v.Get(name); {
 		case child == nil:
 		case child.Shape == Sequence && dst.Type().Field(i).Tag.Get("list") == "nodes":
-			law := &Law{}
-			dst.Field(i).Set(reflect.ValueOf(law))
-			d.scalar(child, (*lawByNode)(law), Member(path, name))
+			distribution := &Law{}
+			dst.Field(i).Set(reflect.ValueOf(distribution))
+			d.scalar(child, (*distributionByNode)(distribution), Member(path, name))
 		default:
 			d.decode(child, dst.Field(i), Member(path, name))
 		}

@@ -10,9 +10,9 @@ func parsedDrift(t *testing.T, text string) (DriftLaw, *Complaint) {
 	t.Helper()
 	v, problems := Parse("", []byte(text))
 	require.Empty(t, problems, text)
-	var law DriftLaw
-	complaint := law.Set(v)
-	return law, complaint
+	var distribution DriftLaw
+	complaint := distribution.Set(v)
+	return distribution, complaint
 }
 
 func TestDriftInOtherUnits(t *testing.T) {

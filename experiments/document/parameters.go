@@ -13,10 +13,10 @@ import (
 // wantParameter returns the "want" part of the error for an unknown parameter. A protocol can have dozens, so it explains only a
 // few. meant is the likeliest one, or "".
 func wantParameter(protocol string, params *jsonschema.Schema, unknown, meant string) string {
-	const most = 3
+	const limit = 3
 	names := parametersLike(params, unknown, meant)
 	var explained []string
-	for _, name := range names[:min(len(names), most)] {
+	for _, name := range names[:min(len(names), limit)] {
 		if meaning := firstClause(property(params, name).Description); meaning != "" {
 			name += " (" + meaning + ")"
 		}

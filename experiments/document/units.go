@@ -24,7 +24,7 @@ func missingUnit(s scalar, v *Value, path string) slip.Edit {
 		return slip.Unit(v.Raw, "ppm")
 	case *Frequency:
 		return slip.Unit(v.Raw, "/s")
-	case *Duration, *SignedDuration, *Law, *SignedLaw, *lawByNode:
+	case *Duration, *SignedDuration, *Law, *SignedLaw, *distributionByNode:
 		key, _, _ := strings.Cut(path[strings.LastIndexByte(path, '.')+1:], "[")
 		switch {
 		case slices.Contains(keysInSeconds, key):

@@ -32,7 +32,7 @@ func TestPage(t *testing.T) {
 			family = c.Family
 			terms += "| **" + family + "** | | | | | |\n"
 		}
-		terms += fmt.Sprintf("| [%s](%s/doc.go) | %s | %s | %s | %s | %s |\n", c.Name, c.Folder, c.Terms.Source, c.Terms.Guarantees, c.Terms.Timing, c.Terms.Failures, pictures(t, c))
+		terms += fmt.Sprintf("| [%s](%s/doc.go) | %s | %s | %s | %s | %s |\n", c.Name, c.Folder, c.Terms.Source, c.Terms.Guarantees, c.Terms.Timing, c.Terms.Failures, diagrams(t, c))
 		source, err := fs.ReadFile(papers.Sources(), c.Folder+"/"+c.Folder+".go")
 		require.NoError(t, err)
 		sizes = append(sizes, bytes.Count(source, []byte("\n")))
@@ -56,7 +56,7 @@ func TestPage(t *testing.T) {
 	committed(t, "README.md", fmt.Appendf(nil, "%s%s%s%s\nThe median is %d lines.\n", written, mark, terms, costs, sizes[len(sizes)/2]))
 }
 
-func pictures(t *testing.T, c classics.Classic) string {
+func diagrams(t *testing.T, c classics.Classic) string {
 	files, err := filepath.Glob(folders + c.Folder + "/*.svg")
 	require.NoError(t, err)
 	links := []string{fmt.Sprintf("[the run](%s/picture.svg)", c.Folder)}

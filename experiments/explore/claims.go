@@ -53,9 +53,9 @@ func ofClients(note any) bool {
 	return false
 }
 
-// judge adapts a consistency check so that the model checker can run it on the history so far. Events at the same
+// historyChecker adapts a consistency check so that the model checker can run it on the history so far. Events at the same
 // instant are ordered by the step in which they occurred.
-func judge(c check.Check, o check.Options, nodes int) search.Judge {
+func historyChecker(c check.Check, o check.Options, nodes int) search.Judge {
 	return search.Judge{Name: c.Name, Check: func(notes []sim.Event) error {
 		ranked := slices.Clone(notes)
 		for i := range ranked {

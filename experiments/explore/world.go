@@ -165,7 +165,7 @@ func (w *World) takeChecks(p *scenario.Plan) {
 		if c.InspectsReplicas() {
 			w.leaveOut(true, "the check "+c.Name+", which needs replicas that have converged")
 		} else {
-			w.Options.Judges = append(w.Options.Judges, judge(c, options, w.Config.Nodes))
+			w.Options.Judges = append(w.Options.Judges, historyChecker(c, options, w.Config.Nodes))
 		}
 	}
 }

@@ -137,8 +137,8 @@ func drawBox(p *pane, s style, x, half vg.Length, f five) {
 	}
 }
 
-// mostBeyond is the maximum number of outliers drawn on each side of a box.
-const mostBeyond = 20
+// maxBeyond is the maximum number of outliers drawn on each side of a box.
+const maxBeyond = 20
 
 // five is Tukey's five-number summary.
 type five struct {
@@ -161,8 +161,8 @@ func summarise(values []float64) five {
 			f.low, f.high = min(f.low, x), max(f.high, x)
 		}
 	}
-	f.beyond = append(f.beyond, under[:min(mostBeyond, len(under))]...)
-	f.beyond = append(f.beyond, over[max(0, len(over)-mostBeyond):]...)
+	f.beyond = append(f.beyond, under[:min(maxBeyond, len(under))]...)
+	f.beyond = append(f.beyond, over[max(0, len(over)-maxBeyond):]...)
 	return f
 }
 

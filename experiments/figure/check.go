@@ -17,9 +17,9 @@ func check(f *Figure) error {
 	if f.Shared && !alike(panelsOf(f)) {
 		say("its panels share their ranges but differ in which axes are logarithmic or categorical, want the same kinds of axes")
 	}
-	const mostCentimeters = 100
-	if !(0 <= f.Width && f.Width <= mostCentimeters && 0 <= f.Height && f.Height <= mostCentimeters) {
-		say("its size is %g by %g cm, want each from 0 to %d", f.Width, f.Height, mostCentimeters)
+	const maxCentimeters = 100
+	if !(0 <= f.Width && f.Width <= maxCentimeters && 0 <= f.Height && f.Height <= maxCentimeters) {
+		say("its size is %g by %g cm, want each from 0 to %d", f.Width, f.Height, maxCentimeters)
 	}
 	looks := &look{}
 	for i := range panelsOf(f) {
@@ -37,8 +37,8 @@ func check(f *Figure) error {
 			}
 		}
 	}
-	if n := len(looks.series); n > mostSeries {
-		say("it has %d series, want at most %d so that they can be told apart", n, mostSeries)
+	if n := len(looks.series); n > maxSeries {
+		say("it has %d series, want at most %d so that they can be told apart", n, maxSeries)
 	}
 	for i, err := range errs {
 		errs[i] = errorIn(f, err)
@@ -93,11 +93,11 @@ func checkPanel(p *Panel, last bool) (errs []error) {
 
 func checkAxis(a Axis) (errs []error) {
 	set := a.Min != 0 || a.Max != 0
-	tooLarge := func(end float64) bool { return math.Abs(end) > mostShown && !math.IsInf(end, 0) }
+	tooLarge := func(end float64) bool { return math.Abs(end) > maxShown && !math.IsInf(end, 0) }
 	switch {
 	case len(a.Categories) > 0 && (a.Log || set):
 		errs = append(errs, fmt.Errorf("has categories and also a range or a logarithmic scale, want only one of these"))
-	case set && !(a.Min < a.Max) || tooLarge(a.Min) || tooLarge(a.Max) || a.Max-a.Min < leastShown && set:
+	case set && !(a.Min < a.Max) || tooLarge(a.Min) || tooLarge(a.Max) || a.Max-a.Min < minShown && set:
 		errs = append(errs, fmt.Errorf("is from %g to %g, want a range", a.Min, a.Max))
 	case set && a.Log && a.Max <= 0 && math.IsInf(a.Min, -1):
 		errs = append(errs, fmt.Errorf("is logarithmic and ends at %g, want more than 0", a.Max))

@@ -100,7 +100,7 @@ func TestRefusedAtOnce(t *testing.T) {
 
 func TestMoreSeriesThanCanBeToldApart(t *testing.T) {
 	f := fine()
-	for i := range mostSeries {
+	for i := range maxSeries {
 		f.Layers = append(f.Layers, Points{Name: string(rune('a' + i)), Data: []Estimate{{X: 1, Y: 1, Low: 1, High: 1}}})
 	}
 	_, err := f.SVG()

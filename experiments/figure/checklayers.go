@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// mostReported is the maximum number of errors that are listed individually for one layer.
-const mostReported = 3
+// maxReported is the maximum number of errors that are listed individually for one layer.
+const maxReported = 3
 
 // complaints collects the errors in a layer.
 type complaints struct {
@@ -17,7 +17,7 @@ type complaints struct {
 }
 
 func (c *complaints) add(format string, args ...any) {
-	if len(c.errs) == mostReported {
+	if len(c.errs) == maxReported {
 		c.more++
 		return
 	}
@@ -33,8 +33,8 @@ func (c *complaints) all() []error {
 
 // The magnitudes that an axis can show without overflow.
 const (
-	leastShown = 1e-100
-	mostShown  = 1e100
+	minShown = 1e-100
+	maxShown = 1e100
 )
 
 // coordinate reports a value that the axis cannot show.
@@ -42,8 +42,8 @@ func (c *complaints) coordinate(what string, v float64, a Axis) {
 	switch n := len(a.Categories); {
 	case math.IsNaN(v) || math.IsInf(v, 0):
 		c.add("%s is %g, want a number", what, v)
-	case v != 0 && (math.Abs(v) < leastShown || math.Abs(v) > mostShown):
-		c.add("%s is %g, want 0 or a size from %g to %g", what, v, leastShown, mostShown)
+	case v != 0 && (math.Abs(v) < minShown || math.Abs(v) > maxShown):
+		c.add("%s is %g, want 0 or a size from %g to %g", what, v, minShown, maxShown)
 	case n > 0 && (v != math.Trunc(v) || v < 0 || v >= float64(n)):
 		c.add("%s is category %g, want one of 0 to %d", what, v, n-1)
 	case a.Log && v <= 0:

@@ -13,7 +13,7 @@ import (
 // A line that oscillates faster than the pixels can show would fill its area with ink and hide every other series. It
 // would also take the rasterizer time that is quadratic in its strokes. Such a stretch is drawn as a band instead.
 const (
-	leastSwing  vg.Length = 1 // a smaller change of direction disappears in the line's width
+	minSwing    vg.Length = 1 // a smaller change of direction disappears in the line's width
 	densePeriod vg.Length = 4 // the strokes of a shorter period touch each other
 	denseCycles           = 6 // fewer cycles in a row are spikes, which a line shows better
 	edgeColumn  vg.Length = 3 // the edge of a band has at most one point in this width
@@ -60,10 +60,10 @@ func turnsOf(points []vg.Point) []turn {
 			lowest = i
 		}
 		switch {
-		case expects(true) && points[highest].Y-at.Y >= leastSwing:
+		case expects(true) && points[highest].Y-at.Y >= minSwing:
 			turns = append(turns, turn{index: highest, peak: true})
 			lowest = i
-		case expects(false) && at.Y-points[lowest].Y >= leastSwing:
+		case expects(false) && at.Y-points[lowest].Y >= minSwing:
 			turns = append(turns, turn{index: lowest})
 			highest = i
 		}

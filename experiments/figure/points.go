@@ -42,16 +42,16 @@ func (l line) keys(*Panel) []key {
 	return []key{{text: l.Name, series: l.Name, thumb: lineThumb(dashes, 1.6)}, {text: l.Name, series: l.Name, thumb: glyphThumb}}
 }
 
-// mostGlyphs is the maximum number of points that are marked on a line.
-const mostGlyphs = 25
+// maxGlyphs is the maximum number of points that are marked on a line.
+const maxGlyphs = 25
 
-// mostMarkedByIndex is the length of the longest line on which every nth point is marked. Longer lines are time series,
+// maxMarkedByIndex is the length of the longest line on which every nth point is marked. Longer lines are time series,
 // whose points may crowd in one place.
-const mostMarkedByIndex = 200
+const maxMarkedByIndex = 200
 
 // markEvenly draws glyphs at even distances along a line, and along the upper edge of its bands.
 func (p *pane) markEvenly(s style, line []vg.Point) {
-	gap := (p.Max.X - p.Min.X) / mostGlyphs
+	gap := (p.Max.X - p.Min.X) / maxGlyphs
 	next := p.Min.X
 	for _, part := range stretchesOf(line) {
 		for _, at := range part.upper {
@@ -79,11 +79,11 @@ func (l line) draw(p *pane) {
 		p.fillBetween(s.color, upper, lower)
 	}
 	p.stroke(draw.LineStyle{Color: s.color, Width: vg.Points(1.6), Dashes: s.dashes}, line)
-	if len(line) > mostMarkedByIndex {
+	if len(line) > maxMarkedByIndex {
 		p.markEvenly(s, line)
 		return
 	}
-	every := (len(l.Data) + mostGlyphs - 1) / mostGlyphs
+	every := (len(l.Data) + maxGlyphs - 1) / maxGlyphs
 	for i := 0; i < len(l.Data); i += every {
 		if e := l.Data[i]; p.x.within(e.X) && p.y.within(e.Y) {
 			p.DrawGlyphNoClip(glyph(s, 2.8), line[i])

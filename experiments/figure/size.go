@@ -6,8 +6,8 @@ import (
 	"gonum.org/v1/plot/vg"
 )
 
-// leastData is the smallest width and height of a data area that has room for two labels.
-const leastData vg.Length = 30
+// minData is the smallest width and height of a data area that has room for two labels.
+const minData vg.Length = 30
 
 // withHeight returns the layout with the given height. Text keeps its size, so the data areas take up the difference.
 func (l *layout) withHeight(height vg.Length) *layout {
@@ -28,10 +28,10 @@ func (l *layout) withHeight(height vg.Length) *layout {
 func (l *layout) checkRoom() error {
 	f := l.figure
 	for _, c := range l.cells {
-		if f.Height > 0 && c.data < leastData {
+		if f.Height > 0 && c.data < minData {
 			return errorIn(f, fmt.Errorf("a height of %.3g cm leaves no room for the data, want more height or width, or no caption", f.Height))
 		}
-		if f.Width > 0 && c.wide < leastData {
+		if f.Width > 0 && c.wide < minData {
 			return errorIn(f, fmt.Errorf("a width of %.3g cm leaves no room for the data, want more width, or fewer panels", f.Width))
 		}
 	}

@@ -45,12 +45,12 @@ type style struct {
 	hatch  hatch
 }
 
-// mostSeries is the number of distinguishable series styles.
-const mostSeries = 8
+// maxSeries is the number of distinguishable series styles.
+const maxSeries = 8
 
 // seriesStyle returns the style of the i-th series.
 func seriesStyle(i int) style {
-	return [mostSeries]style{
+	return [maxSeries]style{
 		{blue, draw.CircleGlyph{}, nil, dash(4, 2), plain},
 		{vermillion, draw.PyramidGlyph{}, dash(8, 2), dash(1.5, 1.5), rising},
 		{green, draw.BoxGlyph{}, dash(2.5, 1.5), dash(6, 2, 1.5, 2), falling},
@@ -59,7 +59,7 @@ func seriesStyle(i int) style {
 		{orange, draw.TriangleGlyph{}, dash(10, 2, 2, 2, 2, 2), dash(3, 1, 1, 1), upright},
 		{sky, draw.SquareGlyph{}, dash(4, 4), dash(12, 2), squared},
 		{grey, draw.PlusGlyph{}, dash(1, 3), dash(1, 4), empty},
-	}[i%mostSeries]
+	}[i%maxSeries]
 }
 
 // neutral returns the i-th style for layers that belong to no series.

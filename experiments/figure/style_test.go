@@ -19,7 +19,7 @@ import (
 // Any two series differ in glyph, dashes, closed-form dashes and hatching. Each of these alone distinguishes them
 // without color.
 func TestSeriesAreToldApartWithoutColour(t *testing.T) {
-	for i := range mostSeries {
+	for i := range maxSeries {
 		a := seriesStyle(i)
 		for j := range i {
 			b := seriesStyle(j)
@@ -65,7 +65,7 @@ func lab(c [3]float64) [3]float64 {
 // difference of 2.3 in CIELAB (Mahy, Van Eycken and Oosterlinck 1994).
 func TestColoursAreToldApartWithoutRedOrGreen(t *testing.T) {
 	for _, how := range []string{"", "protan", "deutan"} {
-		for i := range mostSeries - 1 {
+		for i := range maxSeries - 1 {
 			for j := range i {
 				a, b := lab(simulated(seriesStyle(i).color, how)), lab(simulated(seriesStyle(j).color, how))
 				square := 0.0
@@ -88,7 +88,7 @@ func TestContrast(t *testing.T) {
 		ground := tint(blue, part)
 		require.GreaterOrEqual(t, contrast(inkOn(ground), ground), 4.5, "%v", part)
 	}
-	for i := range mostSeries {
+	for i := range maxSeries {
 		require.GreaterOrEqual(t, contrast(seriesStyle(i).color, white), 2., "%d", i)
 	}
 }

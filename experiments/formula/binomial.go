@@ -8,7 +8,7 @@ func binomialFunctions() map[string]any {
 	all := map[string]any{}
 	add := func(name string, f func(k int, b binomial) float64) {
 		all[name] = function(name+"(k, n, p)", func(a *arguments) float64 {
-			k := a.count(-mostCount)
+			k := a.count(-maxCount)
 			n := a.count(0)
 			p := a.probability()
 			return f(k, binomial{n, p})

@@ -17,7 +17,7 @@ func queueingFunctions() map[string]any {
 		name, _, _ := strings.Cut(form, "(")
 		all[name] = function(form, f)
 	}
-	add("mean_of(time)", func(a *arguments) float64 { return dist.Mean(a.law()) / second })
+	add("mean_of(time)", func(a *arguments) float64 { return dist.Mean(a.distribution()) / second })
 	add("mmc_wait(rate, time, servers, [queue])", func(a *arguments) float64 { return a.mmc().Wait() })
 	add("mmc_stay(rate, time, servers, [queue])", func(a *arguments) float64 { return a.mmc().Stay() })
 	add("mmc_loss(rate, time, servers, [queue])", func(a *arguments) float64 { return a.mmc().Loss() })
@@ -47,8 +47,8 @@ func function(form string, f func(*arguments) float64) func(...any) (float64, er
 }
 
 const (
-	second    = 1e9 // distributions are in nanoseconds
-	mostCount = 1_000_000
+	second   = 1e9 // distributions are in nanoseconds
+	maxCount = 1_000_000
 )
 
 // arguments yields the arguments of a call one at a time.
@@ -80,35 +80,37 @@ func (a *arguments) number() float64 {
 
 func (a *arguments) count(least int) int {
 	n := a.number()
-	if n != math.Trunc(n) || n < float64(least) || n > mostCount {
-		a.refuse(n, fmt.Sprintf("a whole number from %d to %d", least, mostCount))
+	if n != math.Trunc(n) || n < float64(least) || n > maxCount {
+		a.refuse(n, fmt.Sprintf("a whole number from %d to %d", least, maxCount))
 		return least
 	}
 	return int(n)
 }
 
-func (a *arguments) law() dist.Dist {
+func (a *arguments) distribution() dist.Dist {
 	text, ok := a.left[0].(string)
 	if !ok {
 		return dist.Constant{Value: a.number() * second}
 	}
 	a.next()
-	law, err := dist.Parse(text, dist.Durations)
+	distribution, err := dist.Parse(text, dist.Durations)
 	if err != nil {
 		a.refuse(text, "a distribution of times")
 		return dist.Constant{}
 	}
-	return law
+	return distribution
 }
 
 func (a *arguments) mmc() queueing.MMC {
-	q := queueing.MMC{Rate: a.number(), Time: dist.Mean(a.law()) / second, Servers: a.count(1)}
+	q := queueing.MMC{Rate: a.number(), Time: dist.Mean(a.distribution()) / second, Servers: a.count(1)}
 	if len(a.left) > 0 {
 		q.Capacity = q.Servers + a.count(0)
 	}
 	return q
 }
 
-func (a *arguments) mg1() queueing.MG1 { return queueing.MG1{Rate: a.number() / second, Time: a.law()} }
+func (a *arguments) mg1() queueing.MG1 {
+	return queueing.MG1{Rate: a.number() / second, Time: a.distribution()}
+}
 
 func (a *arguments) keys() []float64 { return queueing.Zipf(a.count(1), a.number()) }

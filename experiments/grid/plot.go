@@ -85,9 +85,9 @@ func (r *plotting) nearlyAll() bool {
 	if !strings.HasPrefix(r.unit[1].unit, "%") {
 		return false
 	}
-	const least = 0.9
+	const minimum = 0.9
 	for point, levels := range r.t.Points {
-		if r.drawn(levels) && r.t.Estimate(point, r.y, r.stat, runs.Confidence).Value < least {
+		if r.drawn(levels) && r.t.Estimate(point, r.y, r.stat, runs.Confidence).Value < minimum {
 			return false
 		}
 	}

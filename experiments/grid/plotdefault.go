@@ -8,8 +8,8 @@ import (
 	"lightcone/experiments/runs"
 )
 
-// mostPlots is the maximum number of default plots.
-const mostPlots = 3
+// maxPlots is the maximum number of default plots.
+const maxPlots = 3
 
 // DefaultPlots returns plots for a sweep that declares none. It picks the most important metrics that vary between
 // runs. The x axis is the numeric factor with the most levels, or else the first factor. The next factor gives the
@@ -25,7 +25,7 @@ func PlotsFor(t *runs.Table, expected []Expectation, listed []string) []PlotSpec
 	tried := map[int]bool{}
 	add := func(metric, statistic string) {
 		m, err := t.Measure(metric)
-		if err != nil || tried[m] || len(list) == mostPlots {
+		if err != nil || tried[m] || len(list) == maxPlots {
 			return
 		}
 		tried[m] = true
@@ -74,7 +74,7 @@ func withSurvivalCurves(t *runs.Table, list []PlotSpec) []PlotSpec {
 	for _, p := range slices.Clone(list) {
 		m, _ := t.Measure(p.Y) // the plot could be drawn
 		_, survival := t.Survival(0, m)
-		if len(survival) > 1 && len(list) < mostPlots {
+		if len(survival) > 1 && len(list) < maxPlots {
 			list = append(list, PlotSpec{Y: p.Y, Pooled: true})
 		}
 	}
@@ -100,14 +100,14 @@ func defaultAxes(factors []runs.Factor) (x string, by NameList, where LevelSet) 
 			best = i
 		}
 	}
-	const mostSeries, mostPanels = 6, 4
+	const maxSeries, maxPanels = 6, 4
 	panels := 1
 	for i, f := range factors {
 		switch n := len(f.Levels); {
 		case i == best:
-		case len(by) == 0 && n <= mostSeries:
+		case len(by) == 0 && n <= maxSeries:
 			by = NameList{f.Name}
-		case panels*n <= mostPanels:
+		case panels*n <= maxPanels:
 			panels *= n
 		default:
 			where = append(where, FactorLevel{f.Name, f.Levels[0].Label})

@@ -72,13 +72,13 @@ func parseLength(text string) (float64, error) {
 	if text == "" {
 		return 0, nil
 	}
-	const least, most = 3, 100
+	const minimum, limit = 3, 100
 	centimeters := map[string]float64{"cm": 1, "mm": 0.1, "in": 2.54, "pt": 2.54 / 72}
 	unitAt := max(len(text)-len("cm"), 0)
 	number, err := strconv.ParseFloat(strings.TrimSpace(text[:unitAt]), 64)
 	length := number * centimeters[text[unitAt:]]
-	if err != nil || !(least <= length && length <= most) {
-		return 0, fmt.Errorf("a length from %dcm to %dcm, in cm, mm, in or pt, such as 8.5cm", least, most)
+	if err != nil || !(minimum <= length && length <= limit) {
+		return 0, fmt.Errorf("a length from %dcm to %dcm, in cm, mm, in or pt, such as 8.5cm", minimum, limit)
 	}
 	return length, nil
 }

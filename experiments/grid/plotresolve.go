@@ -359,8 +359,8 @@ func (r *plotting) matchPanels(say func(error)) {
 	for _, i := range r.facets {
 		n *= len(r.t.Factors[i].Levels)
 		names = append(names, r.t.Factors[i].Name)
-		if n > mostPanels {
-			say(mismatch.Got("%s would have %d panels", document.List(names), n).Want("at most %d: use a factor for x or by, or fix its level with where", mostPanels))
+		if n > maxPanels {
+			say(mismatch.Got("%s would have %d panels", document.List(names), n).Want("at most %d: use a factor for x or by, or fix its level with where", maxPanels))
 			return
 		}
 	}
@@ -399,8 +399,8 @@ func located(label string) string {
 	return " at " + label
 }
 
-// mostCurves is the number of series that a figure can tell apart.
-const mostCurves = 8
+// maxCurves is the number of series that a figure can tell apart.
+const maxCurves = 8
 
 // matchPooled checks a plot of pooled samples. Unless the spec names the series, each point gets a curve.
 func (r *plotting) matchPooled(say func(error)) {
@@ -410,7 +410,7 @@ func (r *plotting) matchPooled(say func(error)) {
 	if r.spec.Statistic != "" {
 		say(mismatch.Got("statistic is %s", r.spec.Statistic).Want("none: pooled samples show the whole distribution"))
 	}
-	if len(r.by) == 0 && len(r.settings(r.facets, r.fixed)) <= mostCurves {
+	if len(r.by) == 0 && len(r.settings(r.facets, r.fixed)) <= maxCurves {
 		r.by = r.facets
 		r.facets = nil
 	}

@@ -117,8 +117,8 @@ func (s *LevelSet) Set(v *document.Value) *document.Complaint {
 // lastWord returns the last element of a path, such as loss for network.loss.
 func lastWord(path string) string { return path[strings.LastIndexByte(path, '.')+1:] }
 
-// mostPanels is the maximum number of panels in a plot.
-const mostPanels = 6
+// maxPanels is the maximum number of panels in a plot.
+const maxPanels = 6
 
 // FileName returns the base name of the plot's files: its Name, or else a name derived from what it shows.
 func (p PlotSpec) FileName() string {

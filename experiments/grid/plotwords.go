@@ -26,9 +26,9 @@ func (r *plotting) axisX() chart.Axis {
 		return r.categoryAxis(r.x)
 	}
 	a := chart.Axis{Label: withUnit(r.factorName(r.x), r.unit[0].unit), Log: r.log[0]}
-	const mostTicks = 8
+	const maxTicks = 8
 	crowded := !a.Log && geometric(f.Levels)
-	if len(f.Levels) <= mostTicks && !crowded {
+	if len(f.Levels) <= maxTicks && !crowded {
 		for _, level := range r.order() {
 			at := r.position(level)
 			a.Ticks = append(a.Ticks, chart.Tick{At: at, Label: chart.Number(at)})
@@ -115,11 +115,11 @@ func (r *plotting) caption() string {
 	if r.across != nil {
 		parts = append(parts, r.across.aboutMetric(r.across.incomplete())...)
 	}
-	const most = 3
+	const limit = 3
 	omissions := r.omissions()
 	for i, l := range omissions {
-		if i == most {
-			parts = append(parts, fmt.Sprintf("and %d more omitted", len(omissions)-most))
+		if i == limit {
+			parts = append(parts, fmt.Sprintf("and %d more omitted", len(omissions)-limit))
 			break
 		}
 		parts = append(parts, l)
@@ -134,8 +134,8 @@ func (r *plotting) pointOrder() string {
 	for _, level := range r.order() {
 		levels = append(levels, names[level])
 	}
-	const mostLevels = 10
-	if n := len(levels); n > mostLevels {
+	const maxLevels = 10
+	if n := len(levels); n > maxLevels {
 		levels = []string{levels[0], levels[1], "...", levels[n-1]}
 	}
 	return "points: " + r.factorName(r.x) + " = " + strings.Join(levels, ", ")

@@ -74,8 +74,8 @@ func hasMessageFaults(s *scenario.Scenario) bool {
 
 // lossesOf returns what failpoints and power failures did in a run of programs.
 func lossesOf(o *scenario.Outcome) []search.Loss {
-	if books, ok := o.Account.Books.(interface{ Losses() []search.Loss }); ok {
-		return books.Losses()
+	if statistics, ok := o.Account.Books.(interface{ Losses() []search.Loss }); ok {
+		return statistics.Losses()
 	}
 	return nil
 }
@@ -150,7 +150,7 @@ func messageOf(v result.Verdict) string {
 // lossesThatMatter returns the few losses of a run that the evidence points to, with the failpoints that caused them. Without
 // any, it returns the last ones that destroyed data, or else the last ones.
 func lossesThatMatter(losses []search.Loss, evidence []search.Clue) (lines []string) {
-	const most = 4
+	const limit = 4
 	var chosen []search.Loss
 	choose := func(limit int, fits func(search.Loss) bool) {
 		for _, loss := range slices.Backward(losses) {
@@ -163,10 +163,10 @@ func lossesThatMatter(losses []search.Loss, evidence []search.Clue) (lines []str
 		choose(len(chosen)+1, func(loss search.Loss) bool { return slices.ContainsFunc(effectsOf(loss), clue.Describes) })
 	}
 	if chosen == nil {
-		choose(most, func(loss search.Loss) bool { return !loss.AtFailpoint })
+		choose(limit, func(loss search.Loss) bool { return !loss.AtFailpoint })
 	}
 	if chosen == nil {
-		choose(most, func(loss search.Loss) bool { return loss.AtFailpoint })
+		choose(limit, func(loss search.Loss) bool { return loss.AtFailpoint })
 	}
 	for _, loss := range losses {
 		explains := func(other search.Loss) bool { return other == loss || loss.AtFailpoint && other.Moment == loss.Moment }

@@ -35,13 +35,13 @@ type failedRun struct {
 	repro *scenario.Repro
 }
 
-// mostTrials bounds the memory of a hunt in which many runs have the same failure.
-const mostTrials = 1000
+// maxTrials bounds the memory of a hunt in which many runs have the same failure.
+const maxTrials = 1000
 
 func newFailures(hunted *scenario.Scenario, s *search.Search, failing sim.Verdict, list *known.List) failures {
 	matches := &known.Matches{}
 	return failures{
-		Triage:  triage.New(s, list, matches, triage.Limits{Passes: search.CensusRuns, Failures: mostTrials}),
+		Triage:  triage.New(s, list, matches, triage.Limits{Passes: search.CensusRuns, Failures: maxTrials}),
 		space:   sync.OnceValues(func() (*swarm.Space, error) { return swarm.New(hunted) }),
 		search:  s,
 		failing: failing,

@@ -46,7 +46,7 @@ func (d *Hunted) Rerun(f Failure, x scenario.Execution) (*scenario.Outcome, erro
 // The numbers of failures that get a repro besides the first.
 const (
 	reprosPerGroup = 5
-	mostRepros     = 50
+	maxRepros      = 50
 )
 
 // OtherRepros returns repros for the first few failures of each group, other than the hunt's first failure. They are
@@ -56,7 +56,7 @@ func (d *Hunted) OtherRepros(scenario.Execution) ([]result.File, error) {
 	groups := d.Groups()
 	for rank := range reprosPerGroup { // every group gets one before any gets a second
 		for _, group := range groups {
-			if rank >= len(group) || len(files) == mostRepros {
+			if rank >= len(group) || len(files) == maxRepros {
 				continue
 			}
 			seed := group[rank].Seed

@@ -24,11 +24,11 @@ type lead struct {
 	followed int
 }
 
-// These limits bound the memory used for coverage feedback. Once mostStates states are stored, any other state counts
+// These limits bound the memory used for coverage feedback. Once maxStates states are stored, any other state counts
 // as new each time it is reached.
 const (
-	mostLeads  = 512
-	mostStates = 1 << 22
+	maxLeads  = 512
+	maxStates = 1 << 22
 )
 
 // learn records the abstract states that a run visited at or after the time from, and returns how many had never been
@@ -53,16 +53,16 @@ func (g *guide) learn(t search.Trial, visits []abstract.Visit, from sim.Time, r 
 		if runs == 0 {
 			news++
 		}
-		if runs > 0 || len(g.reached) < mostStates {
+		if runs > 0 || len(g.reached) < maxStates {
 			g.reached[v.State]++
 		}
 	}
 	if ties > 0 {
 		g.leads = append(g.leads, &lead{trial: t, visit: pick})
 	}
-	if len(g.leads) > mostLeads {
+	if len(g.leads) > maxLeads {
 		slices.SortStableFunc(g.leads, func(a, b *lead) int { return cmp.Compare(g.worn(a), g.worn(b)) })
-		g.leads = slices.Delete(g.leads, mostLeads*3/4, len(g.leads))
+		g.leads = slices.Delete(g.leads, maxLeads*3/4, len(g.leads))
 	}
 	return news
 }

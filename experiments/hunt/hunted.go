@@ -15,7 +15,7 @@ import (
 	"lightcone/sim"
 )
 
-var errForgotten = fmt.Errorf("experiments: only the first %d failures of a swarm hunt with each symptom can be run again", mostTrials)
+var errForgotten = fmt.Errorf("experiments: only the first %d failures of a swarm hunt with each symptom can be run again", maxTrials)
 
 // Hunted is the result of a hunt.
 type Hunted struct {

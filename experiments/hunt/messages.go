@@ -25,7 +25,7 @@ func nameMessages(s *Shrunk, x scenario.Execution) error {
 
 // selectMessageFaults picks the message faults to list if there are too many. It does nothing if the run has no trace.
 func (s *Shrunk) selectMessageFaults() {
-	if s.Outcome.Trace != nil && len(s.rest.messageFaults) > mostMessageFaults {
+	if s.Outcome.Trace != nil && len(s.rest.messageFaults) > maxMessageFaults {
 		s.rest.recent = pastOfFailure(s.Outcome).lastSent(s.rest.messageFaults, fewMessageFaults)
 	}
 }

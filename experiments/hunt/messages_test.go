@@ -85,9 +85,9 @@ func TestSummaryNamesTheOvertakingThatMatters(t *testing.T) {
 		"delayed messages": "{latency: 1ms, reorder: {share: 0.3, by: 15ms}}",
 	} {
 		t.Run(name, func(t *testing.T) {
-			story := shrunkOf(t, Hunt{Scenario: custom(t, func() sim.Process { return &viewer{} }, "nodes: 2\nduration: 100ms\nnetwork: "+network), Last: 100}).Story()
-			require.Contains(t, story, "StartView{View:12} from n0 to n1 overtakes the earlier StartView{View:9}")
-			require.Equal(t, 1, strings.Count(story, "overtakes"), story)
+			summary := shrunkOf(t, Hunt{Scenario: custom(t, func() sim.Process { return &viewer{} }, "nodes: 2\nduration: 100ms\nnetwork: "+network), Last: 100}).Story()
+			require.Contains(t, summary, "StartView{View:12} from n0 to n1 overtakes the earlier StartView{View:9}")
+			require.Equal(t, 1, strings.Count(summary, "overtakes"), summary)
 		})
 	}
 }

@@ -49,9 +49,9 @@ func listedOperations(o *scenario.Outcome) (all []search.Operation) {
 // up to twice the average number, at an even pace. Overestimating is harmless, since minimizing first removes the
 // operations that never happened.
 func estimatedOperations(o *scenario.Outcome, only [][]uint64) (all []search.Operation) {
-	const most = 100_000
+	const limit = 100_000
 	asked, clients := o.Asked(), o.Plan.Scenario.Clients.Count
-	if asked > most {
+	if asked > limit {
 		return nil
 	}
 	numbers := make([]uint64, min(asked, 2*asked/clients+10))

@@ -11,11 +11,11 @@ import (
 
 // These constants limit the search for the message reorderings that a failure depends on.
 const (
-	mostOvertakings = 3  // reorderings listed in a failure summary
-	mostSuspects    = 30 // late messages that are tested, from the failure backwards
-	mostBranchings  = 8  // late messages that are also tested in reseeded reruns
-	orderBranches   = 8  // reseeded reruns with and without the reordering
-	lookBack        = 64 // deliveries to a node that a message is compared with
+	maxOvertakings = 3  // reorderings listed in a failure summary
+	maxSuspects    = 30 // late messages that are tested, from the failure backwards
+	maxBranchings  = 8  // late messages that are also tested in reseeded reruns
+	orderBranches  = 8  // reseeded reruns with and without the reordering
+	lookBack       = 64 // deliveries to a node that a message is compared with
 )
 
 // lateMessage is a message delivery, with the deliveries of later-sent messages that arrived before it.
@@ -39,7 +39,7 @@ type orderSearch struct {
 func (s *orderSearch) overtakings() (found []overtaking) {
 	t, branchings := s.Outcome.Trace, 0
 	for _, m := range s.suspects() {
-		if len(found) == mostOvertakings || s.err != nil {
+		if len(found) == maxOvertakings || s.err != nil {
 			break
 		}
 		late, first := &t.Events[m.delivery], m.overtakers[0]
@@ -48,7 +48,7 @@ func (s *orderSearch) overtakings() (found []overtaking) {
 		}
 		if !slices.ContainsFunc(s.rest.messageFaults, func(x messageFault) bool { return x.name == late.Name() }) {
 			branchings++
-			if branchings > mostBranchings || !s.raisesOdds(m) {
+			if branchings > maxBranchings || !s.raisesOdds(m) {
 				continue
 			}
 		}
@@ -85,7 +85,7 @@ func (s *orderSearch) suspects() []lateMessage {
 	slices.Reverse(all)
 	inPast := slices.DeleteFunc(slices.Clone(all), func(m lateMessage) bool { return !s.past.has(m.delivery) })
 	all = append(inPast, slices.DeleteFunc(all, func(m lateMessage) bool { return s.past.has(m.delivery) })...)
-	return all[:min(len(all), mostSuspects)]
+	return all[:min(len(all), maxSuspects)]
 }
 
 // raisesOdds reports whether reseeded runs fail significantly more often with the reordering than without it.

@@ -52,9 +52,9 @@ func (p *causalPast) has(i int) bool {
 
 // Limits on how much of a causal past is shown. The latest events are kept.
 const (
-	mostCauses = 12
-	mostListed = 500
-	mostDrawn  = 60 // handlers and faults
+	maxCauses = 12
+	maxListed = 500
+	maxDrawn  = 60 // handlers and faults
 )
 
 // pastFiles renders the causal past of a failure as a list and as a space-time diagram. The failure must be tied to an
@@ -86,8 +86,8 @@ func pastFiles(o *scenario.Outcome) []result.File {
 		}
 	}
 	fmt.Fprintln(&text, o.Picture.Marks[0].Caption)
-	list("Causal chain (each event triggered the next):", order.Causes(event), mostCauses)
-	list(fmt.Sprintf("Causal past (%d of the %d events up to the failure):", len(past), all), past, mostListed)
+	list("Causal chain (each event triggered the next):", order.Causes(event), maxCauses)
+	list(fmt.Sprintf("Causal past (%d of the %d events up to the failure):", len(past), all), past, maxListed)
 
 	last := &t.Events[event]
 	viewer := last.Node.String()
@@ -96,7 +96,7 @@ func pastFiles(o *scenario.Outcome) []result.File {
 	}
 	options := trace.Options{
 		Title: fmt.Sprintf("The causal past of the failure: what %v can know", viewer), View: trace.AsNode, As: last.Node, Mapping: trace.Compressed,
-		From: t.Events[past[max(0, len(past)-mostDrawn)]].Time, To: max(last.Time, 1), Marks: o.Picture.Marks[:1],
+		From: t.Events[past[max(0, len(past)-maxDrawn)]].Time, To: max(last.Time, 1), Marks: o.Picture.Marks[:1],
 		Names: o.Picture.Names, Logs: o.Picture.Logs, Roles: o.Picture.Roles, Sites: o.Picture.Sites,
 	}
 	diagram := fallback.Or("past", func() ([]result.File, error) {

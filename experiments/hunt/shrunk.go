@@ -131,11 +131,11 @@ func (m messageFault) line() search.Line {
 	return search.Line{At: m.at, Text: fmt.Sprintf("%s %v %s", kind, m.name, fate)}
 }
 
-// A summary lists up to mostMessageFaults message faults. If there are more, it lists the last fewMessageFaults in the
+// A summary lists up to maxMessageFaults message faults. If there are more, it lists the last fewMessageFaults in the
 // causal past of the failure.
 const (
-	mostMessageFaults = 8
-	fewMessageFaults  = 4
+	maxMessageFaults = 8
+	fewMessageFaults = 4
 )
 
 // Faults returns the remaining faults, one per line.
@@ -196,7 +196,7 @@ func (s *Shrunk) systemLines() []string {
 }
 
 func (s *Shrunk) listedMessageFaults() []messageFault {
-	if len(s.rest.messageFaults) > mostMessageFaults {
+	if len(s.rest.messageFaults) > maxMessageFaults {
 		return s.rest.recent
 	}
 	return s.rest.messageFaults

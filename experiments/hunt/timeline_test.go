@@ -39,11 +39,11 @@ func (p *diarist) Receive(*sim.Env, sim.NodeID, sim.Message) {}
 func TestSummaryHasFaultsAndNotes(t *testing.T) {
 	const rest = "nodes: 2\nduration: 1s\nfaults: [{kind: crash, node: 1, at: 200ms, for: 100ms}]"
 	s := shrunkOf(t, Hunt{Scenario: custom(t, func() sim.Process { return &diarist{} }, rest), Last: 1})
-	story := s.Story()
-	require.Regexp(t, `(?s)200ms +n1 crashes, and restarts at 300ms\n +steps:\n +> 300ms +n1 restarts: start 2; starts 1→2\n$`, story)
-	require.NotContains(t, story, "entry", "the failure does not depend on the timers")
-	require.NotContains(t, story, "n0", "n0 is not in the causal past")
-	require.LessOrEqual(t, strings.Count(story, "\n"), 25)
+	summary := s.Story()
+	require.Regexp(t, `(?s)200ms +n1 crashes, and restarts at 300ms\n +steps:\n +> 300ms +n1 restarts: start 2; starts 1→2\n$`, summary)
+	require.NotContains(t, summary, "entry", "the failure does not depend on the timers")
+	require.NotContains(t, summary, "n0", "n0 is not in the causal past")
+	require.LessOrEqual(t, strings.Count(summary, "\n"), 25)
 	require.Equal(t, []string{"200ms crash n1", "300ms recover n1"}, s.Faults())
 }
 

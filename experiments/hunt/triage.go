@@ -59,14 +59,14 @@ func (t *Triage) isFirstFailure(f search.Failure) bool {
 
 // Each further group is minimized with a smaller budget than the first failure, and only a few are.
 const (
-	mostOthersShrunk = 3
-	otherShrinkRuns  = 300
+	maxOthersShrunk = 3
+	otherShrinkRuns = 300
 )
 
 // Others returns the groups that are worth minimizing besides that of the first failure.
 func (t *Triage) Others() (others []*search.Bug) {
 	for _, b := range t.Bugs {
-		if !t.isFirst(b) && b.Parent == nil && b.Example().Facts != nil && len(others) < mostOthersShrunk {
+		if !t.isFirst(b) && b.Parent == nil && b.Example().Facts != nil && len(others) < maxOthersShrunk {
 			others = append(others, b)
 		}
 	}
@@ -94,7 +94,7 @@ func (t *Triage) example(b *search.Bug) Failure {
 
 // AddRepros gives each group a repro that is not minimized. It runs nothing, so the repros exist even if no time is left.
 func (t *Triage) AddRepros(scenario.Execution) error {
-	for _, b := range t.Bugs[:min(len(t.Bugs), mostRepros)] {
+	for _, b := range t.Bugs[:min(len(t.Bugs), maxRepros)] {
 		if repro := t.unminimized(b, t.example(b)); repro != nil && !t.isFirst(b) {
 			t.files[b] = []result.File{{Name: t.fileName(b) + ".json", Data: repro.JSON()}}
 		}

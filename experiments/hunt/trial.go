@@ -61,14 +61,14 @@ func (s settings) changesFaults() bool {
 // withSettings returns trials like t with other settings. If those have fewer nodes, it returns several, each of which
 // drops different nodes.
 func withSettings(t search.Trial, other swarm.Settings) (all []search.Trial) {
-	const most = 5
+	const limit = 5
 	was := sim.NodeID(settingsOf(t).Scenario.NodeCount())
 	is := sim.NodeID(other.Scenario.NodeCount())
 	t.Settings = settings{Settings: other}
 	if is == was {
 		return []search.Trial{t}
 	}
-	for turn := sim.NodeID(0); turn == 0 || turn < min(was, most) && other.Alike(); turn++ {
+	for turn := sim.NodeID(0); turn == 0 || turn < min(was, limit) && other.Alike(); turn++ {
 		c := t
 		c.Faults = renumbered(t.Faults, other.Scenario.Population(), func(id sim.NodeID) sim.NodeID {
 			switch {

@@ -16,7 +16,7 @@ import (
 const (
 	plotLeft, plotWidth = 170, 620
 	stripHeight         = 40
-	mostPanels          = 6
+	maxPanels           = 6
 )
 
 // timeline draws a panel for each service and one for the users, on a shared time axis.
@@ -72,13 +72,13 @@ func (t timeline) signsUsed() string {
 func (t timeline) shown() []int {
 	rank := func(s int) float64 {
 		if i := slices.IndexFunc(t.told, func(e event) bool { return e.service == s }); i >= 0 {
-			return float64(i - 2*mostEvents)
+			return float64(i - 2*maxEvents)
 		}
 		return -per(t.total.Services[s].Busy, t.total.Services[s].Capacity)
 	}
 	list := slices.Clone(t.order)
 	slices.SortStableFunc(list, func(a, b int) int { return cmp.Compare(rank(a), rank(b)) })
-	return list[:min(len(list), mostPanels)]
+	return list[:min(len(list), maxPanels)]
 }
 
 func (t timeline) x(at sim.Time) int {

@@ -10,8 +10,8 @@ import (
 	"lightcone/protocols/services"
 )
 
-// systemPicture draws the call graph during one period.
-type systemPicture struct {
+// systemDiagram draws the call graph during one period.
+type systemDiagram struct {
 	*run
 	*canvas
 	p      *period
@@ -24,7 +24,7 @@ const stub = 38
 
 func (c *analysis) drawSystem(caption string) report.Figure {
 	l, p := c.layers(), c.worst()
-	d := systemPicture{run: c.run, p: p, causes: c.culprits(p), canvas: newCanvas(l.width, "The system at its worst, from "+c.clock(p.From)+" to "+c.clock(p.To), caption)}
+	d := systemDiagram{run: c.run, p: p, causes: c.culprits(p), canvas: newCanvas(l.width, "The system at its worst, from "+c.clock(p.From)+" to "+c.clock(p.To), caption)}
 	for _, row := range l.rows {
 		reach := 0
 		for _, b := range row {
@@ -53,7 +53,7 @@ func (c *analysis) drawSystem(caption string) report.Figure {
 	return d.figure("system", d.title+". "+strings.Join(alt, " "))
 }
 
-func (d systemPicture) arrow(a *arrow, most float64) {
+func (d systemDiagram) arrow(a *arrow, most float64) {
 	c, e, up := along(d.p, a.edges), d.Edges[a.edges[0]], d.back[a.edges[0]]
 	failed := max(per(errorsOf(&c.Tried), c.Tried.All()), per(errorsOf(&c.Ended), c.Ended.All()))
 	color, dashes := grey, "none"
@@ -81,7 +81,7 @@ func (d systemPicture) arrow(a *arrow, most float64) {
 	})
 }
 
-func (d systemPicture) traffic(edges []int, failed float64) []string {
+func (d systemDiagram) traffic(edges []int, failed float64) []string {
 	c := along(d.p, edges)
 	labels := []string{number(rate(c.Attempts, d.p)) + "/s"}
 	if times := d.attemptsPerCall(d.p, edges...); times >= 1.1 && c.Retries+c.Hedges > 0 {
@@ -96,22 +96,22 @@ func (d systemPicture) traffic(edges []int, failed float64) []string {
 // card is the text in a service's box.
 type card struct {
 	lines   []string
-	trouble string
+	problem string
 	victim  bool
 	cause   bool // the service is the cause of the problems of others
 }
 
 // box draws a box and returns its text.
-func (d systemPicture) box(b *box) string {
+func (d systemDiagram) box(b *box) string {
 	x, y, room, card := b.x+8, d.tops[b.layer], b.width-16, d.card(b.service)
 	if d.causes[b.service] {
 		card = d.blamed(card, b.service)
 	}
 	frame := svg.Markup(`stroke="` + grey + `"`)
-	if card.trouble != "" {
+	if card.problem != "" {
 		frame = svg.Markup(`stroke="` + red + `" stroke-width="3"` + when(card.victim, ` stroke-dasharray="7 3"`))
 	}
-	said := d.name(b.service) + ": " + strings.Join(card.lines, "; ") + when(card.trouble != "", "; "+card.trouble) + when(card.cause, "; the cause") + "."
+	said := d.name(b.service) + ": " + strings.Join(card.lines, "; ") + when(card.problem != "", "; "+card.problem) + when(card.cause, "; the cause") + "."
 	d.titled(said, func() {
 		d.Put(`<rect x="%d" y="%d" width="%d" height="%d" rx="5" fill="#fff" %s/>`, b.x, y, b.width, boxHeight, frame)
 		d.text(x, y+17, bold, fit(d.name(b.service), room*6/7))
@@ -124,7 +124,7 @@ func (d systemPicture) box(b *box) string {
 		for i, line := range card.lines {
 			d.text(x, y+46+13*i, small, fit(line, room*6/5))
 		}
-		d.text(x, y+87, small+bold+alarm, fit(card.trouble, room))
+		d.text(x, y+87, small+bold+alarm, fit(card.problem, room))
 		if card.cause {
 			d.causeTag(b.x+b.width, y+boxHeight)
 		}
@@ -134,15 +134,15 @@ func (d systemPicture) box(b *box) string {
 
 // blamed returns the card of a service that is the cause of problems. Such a service may look healthy by itself, as a slow one with
 // workers to spare does.
-func (d systemPicture) blamed(c card, s int) card {
+func (d systemDiagram) blamed(c card, s int) card {
 	switch {
-	case c.trouble != "":
+	case c.problem != "":
 	case d.faulty(s, d.p) != nil && d.faulty(s, d.p).Slows:
-		c.trouble = "is slow"
+		c.problem = "is slow"
 	case d.faulty(s, d.p) != nil:
-		c.trouble = "has a fault"
+		c.problem = "has a fault"
 	default:
-		c.trouble = "delays its callers"
+		c.problem = "delays its callers"
 	}
 	c.cause = true
 	c.victim = false
@@ -150,7 +150,7 @@ func (d systemPicture) blamed(c card, s int) card {
 }
 
 // causeTag draws a tag on the bottom edge of a box, given its bottom right corner.
-func (d systemPicture) causeTag(right, bottom int) {
+func (d systemDiagram) causeTag(right, bottom int) {
 	const width, height = 44, 15
 	x := right - width - 4
 	d.Put(`<rect x="%d" y="%d" width="%d" height="%d" rx="4" fill="%s"/>`, x, bottom-3, width, height, red)
@@ -164,21 +164,21 @@ func errorLine(t *services.Tally) string {
 	return fmt.Sprintf("%s fail: %v", adaptivePercent(per(errorsOf(t), t.All())), commonest(t))
 }
 
-func (d systemPicture) usersCard() card {
+func (d systemDiagram) usersCard() card {
 	u := &d.p.Users
 	c := card{lines: []string{"send " + number(rate(u.Asked, d.p)) + "/s, get " + number(rate(u.Ended.Good(), d.p)) + "/s", errorLine(&u.Ended)}, victim: true}
 	if tail, above := waitsOf(u).quantile(0.99); u.Latency.N > 0 {
 		c.lines = append(c.lines, "99th percentile "+when(above, "> ")+lasting(tail))
 	}
 	if per(u.Ended.Good(), max(u.Asked, u.Ended.All())) < 0.5 && u.Asked >= enough {
-		c.trouble = "most are not served"
+		c.problem = "most are not served"
 	} else if n := u.Ended[services.Degraded]; n > 0 {
-		c.trouble = adaptivePercent(per(n, u.Ended.All())) + " degraded"
+		c.problem = adaptivePercent(per(n, u.Ended.All())) + " degraded"
 	}
 	return c
 }
 
-func (d systemPicture) card(s int) card {
+func (d systemDiagram) card(s int) card {
 	if s == services.TheUsers {
 		return d.usersCard()
 	}
@@ -192,28 +192,28 @@ func (d systemPicture) card(s int) card {
 	}
 	switch other, crowded := d.culprit(s, d.p), d.short(s, d.p); {
 	case n.Capacity == 0 && length(d.p) > 0:
-		c.trouble = "down"
+		c.problem = "down"
 	case crowded && other != s:
-		c.trouble, c.victim = "waits for "+d.name(other), true
+		c.problem, c.victim = "waits for "+d.name(other), true
 	case crowded && of.Messages != nil:
-		c.trouble, c.victim = "has a backlog", true
+		c.problem, c.victim = "has a backlog", true
 	case d.full(s, d.p):
-		c.trouble = "out of workers"
+		c.problem = "out of workers"
 	case crowded:
-		c.trouble = "requests pile up"
+		c.problem = "requests pile up"
 	case exceeds(n.Limited, n.Ended.All(), 0):
-		c.trouble = "at its rate limit"
+		c.problem = "at its rate limit"
 	case of.Scale == nil && up > 0 && up <= float64(of.Most())-0.5:
-		c.trouble = fixed(float64(of.Most())-up, 1) + " out of service"
+		c.problem = fixed(float64(of.Most())-up, 1) + " out of service"
 	case exceeds(errorsOf(&n.Ended)-n.Ended[services.CallFailed], n.Ended.All(), 0):
-		c.trouble = "errors start here"
+		c.problem = "errors start here"
 	case along(d.p, d.out[s]).Ended[services.BreakerOpen] > 0:
-		c.trouble, c.victim = "its breaker is open", true
+		c.problem, c.victim = "its breaker is open", true
 	}
 	return c
 }
 
-func (d systemPicture) detail(s int) string {
+func (d systemDiagram) detail(s int) string {
 	n, of := &d.p.Services[s], &d.System.Services[s]
 	size := fixed(level(n.InService, d.p), 1) + " × " + prose.Count(max(of.Workers, 1), "worker")
 	again := 0

@@ -21,8 +21,8 @@ type event struct {
 	repeats bool // the text counts later events of the same kind
 }
 
-// mostEvents is the maximum number of entries in the report's sequence of events.
-const mostEvents = 12
+// maxEvents is the maximum number of entries in the report's sequence of events.
+const maxEvents = 12
 
 // events returns the first faults and the first occurrence of each symptom. Within a time window, callees come before
 // their callers.
@@ -51,7 +51,7 @@ func (c *analysis) events() []event {
 			users = append(users, c.first(services.TheUsers, symptom)...)
 		}
 	}
-	list = slices.Concat(peak, list[:min(len(list), mostEvents-len(peak)-len(marks)-len(users))], users, marks)
+	list = slices.Concat(peak, list[:min(len(list), maxEvents-len(peak)-len(marks)-len(users))], users, marks)
 	slices.SortStableFunc(list, byTime)
 	return list
 }
@@ -166,7 +166,7 @@ func (r *run) repeats(kind services.MarkKind, later int) string {
 			recorded++
 		}
 	}
-	return when(recorded >= mostMarks, "at least ") + prose.Count(later, "more "+noun) + " later"
+	return when(recorded >= maxMarks, "at least ") + prose.Count(later, "more "+noun) + " later"
 }
 
 func (c *analysis) crowded(s int, p *period) string {

@@ -47,11 +47,11 @@ func TestEverySystemHasSoundFilesAndWords(t *testing.T) {
 }
 
 func described(t *testing.T, svg []byte) string {
-	var picture struct {
+	var diagram struct {
 		Desc string `xml:"desc"`
 	}
-	require.NoError(t, xml.Unmarshal(svg, &picture))
-	return picture.Desc
+	require.NoError(t, xml.Unmarshal(svg, &diagram))
+	return diagram.Desc
 }
 
 func cells(t *testing.T, data []byte) [][]string {

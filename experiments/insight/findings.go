@@ -187,13 +187,13 @@ func (r *run) undelivered() string {
 func (r *run) slowest() string {
 	var places []string
 	var times []sim.Time
-	names, struck := r.visited(r.Slowest...), map[int]bool{}
+	names, affected := r.visited(r.Slowest...), map[int]bool{}
 	for _, m := range r.faults {
-		struck[m.Service] = true
+		affected[m.Service] = true
 	}
 	for _, p := range r.Slowest {
 		for _, l := range p.Legs {
-			if !struck[l.Service] { // without a fault at the service, the slowest instance is arbitrary
+			if !affected[l.Service] { // without a fault at the service, the slowest instance is arbitrary
 				names[l.Service] = r.name(l.Service)
 			}
 			where := spent(l.Doing, names[l.Service])

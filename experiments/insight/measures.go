@@ -39,7 +39,7 @@ func (c *analysis) measures(faults bool) []result.Measure {
 	list = append(list, declare.Plain(WorstMomentName, "s", float64(c.worst().From)/1e9, 1))
 	causes, hung := c.causes(), c.hungCalls()
 	for s := range r.System.Services {
-		own := append(r.ofService(s), c.ofTrouble(s, causes, hung)...)
+		own := append(r.ofService(s), c.blameMetrics(s, causes, hung)...)
 		if faults {
 			own = append(own, c.ofEnding(s)...)
 		}
@@ -75,9 +75,9 @@ func (r *run) ofEntry(i int) []result.Measure {
 	}
 }
 
-// ofTrouble returns the metrics that show how much service s is to blame, such as the number of failures that it
+// blameMetrics returns the metrics that show how much service s is to blame, such as the number of failures that it
 // caused.
-func (c *analysis) ofTrouble(s int, causes []int, hung []hungCalls) []result.Measure {
+func (c *analysis) blameMetrics(s int, causes []int, hung []hungCalls) []result.Measure {
 	calls := 0
 	for _, h := range hung {
 		if c.Edges[h.edge].To == s {

@@ -161,7 +161,7 @@ func (c *analysis) skipHarmlessFaults() {
 	}
 	var healthyFrom sim.Time
 	for i := c.calm; i < len(c.moments); i++ {
-		if c.troubled(&c.moments[i], i) {
+		if c.isDegraded(&c.moments[i], i) {
 			healthyFrom = c.moments[i].To
 		}
 	}
@@ -188,11 +188,11 @@ func (c *analysis) recovery() (after time.Duration, recovered bool) {
 	for i := c.calm; i < len(c.moments); i++ {
 		m := &c.moments[i]
 		// Near recovery, a single time window may look healthy, so also test eight windows combined.
-		if !c.troubled(m, i) && (last < 0 || last != i-1 || !c.troubled(new(c.sum(c.moments[i:min(i+8, len(c.moments))])), i)) {
+		if !c.isDegraded(m, i) && (last < 0 || last != i-1 || !c.isDegraded(new(c.sum(c.moments[i:min(i+8, len(c.moments))])), i)) {
 			continue
 		}
 		if m.From-until > c.end()/10 {
-			if rest := c.since(until); c.loadVaries(until) || !c.troubled(&rest, i) {
+			if rest := c.since(until); c.loadVaries(until) || !c.isDegraded(&rest, i) {
 				break
 			}
 		}
@@ -216,9 +216,9 @@ func (c *analysis) lingers(from sim.Time) bool {
 	return c.faultLasts() && per(usual[services.OK], m)-per(now[services.OK], n) > max(0.01, 3*noise)
 }
 
-// troubled reports whether users get worse service than in the baseline, or work has piled up, during p. moment is the
+// isDegraded reports whether users get worse service than in the baseline, or work has piled up, during p. moment is the
 // index of a time window within p.
-func (c *analysis) troubled(p *period, moment int) bool {
+func (c *analysis) isDegraded(p *period, moment int) bool {
 	return c.degradationIn(p, c.inFlight[moment]) != healthy || slices.ContainsFunc(c.order, func(s int) bool { return c.behind(p, s) })
 }
 

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	batches   = measure.Batches
-	fewest    = 4 * batches // minimum observations for a confidence interval
-	mostMarks = 1000        // maximum number of marks of one kind in a record
+	batches  = measure.Batches
+	fewest   = 4 * batches // minimum observations for a confidence interval
+	maxMarks = 1000        // maximum number of marks of one kind in a record
 )
 
 // run wraps the record of a simulated system of services with its call graph and the totals that every analysis needs.
@@ -181,13 +181,13 @@ func (r *run) stationary(parts []period) bool {
 	if r.loadVaries(parts[0].From) {
 		return false
 	}
-	struck := map[int]bool{}
+	affected := map[int]bool{}
 	for _, m := range r.faults {
 		if m.Time > parts[0].From && m.Time < r.end() {
-			struck[over(parts, m.Time)] = true
+			affected[over(parts, m.Time)] = true
 		}
 	}
-	if len(struck) > 0 && len(struck) < batches*3/4 && len(r.faults) < mostMarks {
+	if len(affected) > 0 && len(affected) < batches*3/4 && len(r.faults) < maxMarks {
 		return false
 	}
 	return !slices.ContainsFunc(r.order, func(s int) bool { return grows(parts, s) })

@@ -17,8 +17,8 @@ import (
 
 // The limits of a quotation from a node's standard error.
 const (
-	mostQuotedLines = 12
-	mostQuotedBytes = 200
+	maxQuotedLines = 12
+	maxQuotedBytes = 200
 )
 
 var (
@@ -46,7 +46,7 @@ func advice(c *cluster.Cluster) string {
 	}
 	first := slices.IndexFunc(lines, goCrash.MatchString)
 	if first < 0 {
-		first = max(0, len(lines)-mostQuotedLines)
+		first = max(0, len(lines)-maxQuotedLines)
 	}
 	return text + fmt.Sprintf("\nFrom its standard error (%v.log):", f.Node) + quotation(lines[first:])
 }
@@ -102,8 +102,8 @@ func stderrLines(c *cluster.Cluster, id sim.NodeID) []string {
 // quotation returns the first of the given lines, indented.
 func quotation(lines []string) string {
 	var b strings.Builder
-	for _, line := range lines[:min(len(lines), mostQuotedLines)] {
-		fmt.Fprintf(&b, "\n  %.*s", mostQuotedBytes, strings.Map(printable, line))
+	for _, line := range lines[:min(len(lines), maxQuotedLines)] {
+		fmt.Fprintf(&b, "\n  %.*s", maxQuotedBytes, strings.Map(printable, line))
 	}
 	return b.String()
 }

@@ -82,8 +82,8 @@ type File struct {
 	Data []byte
 }
 
-// mostNodes is the maximum number of nodes that the page draws.
-const mostNodes = 2000
+// maxNodes is the maximum number of nodes that the page draws.
+const maxNodes = 2000
 
 // folderOf returns a folder with the given data files.
 func folderOf(files []scenario.Attachment) fstest.MapFS {
@@ -106,8 +106,8 @@ func (e Engine) read(q *Question) (s *scenario.Scenario, err error) {
 			return nil, err
 		}
 	}
-	if s, err = e.Catalog.ReadIn(dir, name, []byte(q.Source)); err == nil && s.Population() > mostNodes {
-		err = fmt.Errorf("%s: got %d nodes, want at most %d in the web page; use the command for more", name, s.Population(), mostNodes)
+	if s, err = e.Catalog.ReadIn(dir, name, []byte(q.Source)); err == nil && s.Population() > maxNodes {
+		err = fmt.Errorf("%s: got %d nodes, want at most %d in the web page; use the command for more", name, s.Population(), maxNodes)
 	}
 	if err == nil && q.Only > 0 {
 		q.Set, q.Only = shortening(s, q.Only), 0

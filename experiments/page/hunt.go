@@ -43,30 +43,30 @@ func (e Engine) shrink(s *scenario.Scenario, seed uint64) (*Story, error) {
 	}
 	shrinker := hunt.Shrinker{Most: shrinkRuns, Workers: 1, Execution: scenario.Execution{Record: true}}
 	if e.Shrinking != nil {
-		shrinker.Progress = storyteller{e.Shrinking}
+		shrinker.Progress = shrinkReporter{e.Shrinking}
 	}
 	small, err := shrinker.Shrink(found)
 	if err != nil {
 		return nil, err
 	}
-	story := storyOf(small)
-	story.Picture, err = diagramOf(small.Outcome)
-	return story, err
+	summary := summaryOf(small)
+	summary.Picture, err = diagramOf(small.Outcome)
+	return summary, err
 }
 
-// storyteller passes the progress of a hunt.Shrinker to a ShrinkWatch.
-type storyteller struct{ watch ShrinkWatch }
+// shrinkReporter passes the progress of a hunt.Shrinker to a ShrinkWatch.
+type shrinkReporter struct{ watch ShrinkWatch }
 
-func (t storyteller) Shrinking(runs int, best *hunt.Shrunk) {
-	var story *Story
+func (t shrinkReporter) Shrinking(runs int, best *hunt.Shrunk) {
+	var summary *Story
 	if best != nil {
-		story = storyOf(best)
+		summary = summaryOf(best)
 	}
-	t.watch.Shrinking(runs, story)
+	t.watch.Shrinking(runs, summary)
 }
 
-// storyOf returns a story without a diagram.
-func storyOf(s *hunt.Shrunk) *Story {
+// summaryOf returns a story without a diagram.
+func summaryOf(s *hunt.Shrunk) *Story {
 	size := document.Counting(s.Left, "fault")
 	if s.Before.Mishaps > 0 {
 		size += ", " + document.Counting(s.After.Mishaps, "message fault")
@@ -87,8 +87,8 @@ func (e Engine) draw(s *scenario.Scenario, q *Question) (*Story, error) {
 	if err != nil {
 		return nil, err
 	}
-	picture, err := diagramOf(o)
-	return &Story{Picture: picture}, err
+	diagram, err := diagramOf(o)
+	return &Story{Picture: diagram}, err
 }
 
 func diagramOf(o *scenario.Outcome) (string, error) {

@@ -12,7 +12,7 @@ import (
 // The first view is so many usual delays wide. On a laptop, an arrow is then at least 35 pixels wide.
 const (
 	fewestDelaysInView = 4
-	mostDelaysInView   = 22
+	maxDelaysInView    = 22
 )
 
 // flight is the time that a delivered message spent in the network.
@@ -55,7 +55,7 @@ func openAtWork(o *scenario.Outcome, suggested sim.Time) (at sim.Time, ok bool) 
 	busyFrom := flights[0].sent
 	busyTo := flights[len(flights)-1].arrived
 	delay := medianDelay(flights)
-	width := min(max(timeForNotes(o), fewestDelaysInView*delay), mostDelaysInView*delay)
+	width := min(max(timeForNotes(o), fewestDelaysInView*delay), maxDelaysInView*delay)
 
 	at = max(min(suggested, whileRolesChange(o)), earliestAction(o))
 	if len(o.History) > 0 { // a fault that precedes the clients would not be measured

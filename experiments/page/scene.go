@@ -23,8 +23,8 @@ type Scene struct {
 	changes []sim.Time // see narrator.changes
 }
 
-// mostSteps is the number of steps after which a scene ends early. Only a trace without messages covers that many.
-const mostSteps = 30_000
+// maxSteps is the number of steps after which a scene ends early. Only a trace without messages covers that many.
+const maxSteps = 30_000
 
 // sceneRecorder watches a run and builds its scene. The narrator needs the outcome of the run, for example to call a read stale,
 // so the recorder collects cues, and the narrator follows them afterward.
@@ -33,7 +33,7 @@ type sceneRecorder struct {
 	servers  int
 	majority int
 
-	from, cutOff sim.Time // the scene's start, and the time at which it reached mostSteps
+	from, cutOff sim.Time // the scene's start, and the time at which it reached maxSteps
 	steps        int
 	cues         []cue
 	told         int // the number of cues at the end of the last step
@@ -196,7 +196,7 @@ func (r *sceneRecorder) dropped(e *sim.Event) {
 // step inspects the nodes that the last step may have changed.
 func (r *sceneRecorder) step(v sim.View) {
 	now := v.Now()
-	if r.steps == mostSteps {
+	if r.steps == maxSteps {
 		r.cutOff = min(r.cutOff, now)
 		return
 	}

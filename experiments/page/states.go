@@ -16,7 +16,7 @@ const (
 	shownEntries = 24 // at the end of each log
 	shownLogs    = 9
 	shownRunes   = 60 // of a value or a log entry
-	mostTimers   = 30_000
+	maxTimers    = 30_000
 )
 
 // snapshot is a node's state from a time on.
@@ -234,7 +234,7 @@ func (s *states) discarded(at sim.Time, id sim.NodeID, before, now *logTail) (li
 func (s *states) followTimer(e *sim.Event, from sim.Time) {
 	switch e.Kind {
 	case sim.TimerSet:
-		if _, scripted := e.Value.(kv.ScriptTimer); scripted || e.At < from || len(s.Timers) == mostTimers {
+		if _, scripted := e.Value.(kv.ScriptTimer); scripted || e.At < from || len(s.Timers) == maxTimers {
 			return
 		}
 		s.addTimer(e.ID, timer{e.Node, timerName(e.Value), e.Time, e.At, e.At})

@@ -40,7 +40,7 @@ func (f toldFault) undoes(earlier toldFault) bool {
 
 // jointClause describes the faults and repairs of one instant. Nodes to which the same thing happened share a clause.
 func jointClause(faults []toldFault) string {
-	const most = 3
+	const limit = 3
 	nodes := map[sim.Kind][]sim.NodeID{}
 	for _, f := range faults {
 		nodes[f.kind] = append(nodes[f.kind], f.node)
@@ -55,8 +55,8 @@ func jointClause(faults []toldFault) string {
 			clauses = append(clauses, together.Event(&sim.Event{Kind: f.kind}))
 		}
 	}
-	if len(clauses) > most {
-		clauses = append(clauses[:most-1], fmt.Sprintf("%d more faults began or ended", len(clauses)-most+1))
+	if len(clauses) > limit {
+		clauses = append(clauses[:limit-1], fmt.Sprintf("%d more faults began or ended", len(clauses)-limit+1))
 	}
 	return strings.Join(clauses, ", and ")
 }

@@ -73,7 +73,7 @@ func (e evidence) checkServers() {
 	}
 	worst := []result.Verdict{{Name: checkServers}}
 	for _, n := range e.nodes {
-		v := e.judgeExits(n)
+		v := e.checkExits(n)
 		isSame := func(other result.Verdict) bool { return other.Symptom == v.Symptom && other.Cause == v.Cause }
 		if v.Verdict == sim.Pass || v.Verdict < worst[0].Verdict || slices.ContainsFunc(worst, isSame) {
 			continue
@@ -87,8 +87,8 @@ func (e evidence) checkServers() {
 	e.o.Verdicts = append(e.o.Verdicts, worst...)
 }
 
-// judgeExits returns the verdict on the times that a node has exited by itself.
-func (e evidence) judgeExits(n *node) result.Verdict {
+// checkExits returns the verdict on the times that a node has exited by itself.
+func (e evidence) checkExits(n *node) result.Verdict {
 	v := result.Verdict{Name: checkServers}
 	exits := e.Exits[n.id]
 	if len(exits) == 0 {

@@ -201,8 +201,8 @@ func (e evidence) noteUnwritten(f finalReads) {
 	}
 }
 
-// leastSettling returns the time after the last write before which a replica that lags proves nothing.
-func (f finalReads) leastSettling() time.Duration {
+// minSettling returns the time after the last write before which a replica that lags proves nothing.
+func (f finalReads) minSettling() time.Duration {
 	const shortest = 500 * time.Millisecond
 	available := sim.Time(f.Duration).Sub(f.since)
 	return max(shortest, workload.Settling(available))
@@ -219,7 +219,7 @@ func (e evidence) checkConvergence(f finalReads) {
 		read := slices.MinFunc(reads, func(a, b *check.Operation) int { return cmp.Compare(a.Invoke, b.Invoke) })
 		settling := read.Invoke.Sub(f.since)
 		detail = fmt.Sprintf("%v after the last write, %s", search.Briefly(sim.Time(settling)), detail)
-		if settling < f.leastSettling() {
+		if settling < f.minSettling() {
 			early = cmp.Or(early, detail)
 			return
 		}

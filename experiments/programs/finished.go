@@ -55,13 +55,13 @@ const shownLines = 5
 
 // endsOfLogs returns the last lines of each node's log, unless they only repeat those of another node.
 func (e evidence) endsOfLogs() (text string) {
-	const mostLines, mostOfProgram = 2, 2
+	const maxLines, maxLinesOfProgram = 2, 2
 	shown := map[*entry][]string{}
 	for _, n := range e.nodes {
 		last := search.Mask(e.o.Account.Peers.Mask(readable(e.LastMessage(sim.NodeID(n.id)))))
-		if last != "" && len(shown[n.program]) < mostOfProgram && !slices.Contains(shown[n.program], last) {
+		if last != "" && len(shown[n.program]) < maxLinesOfProgram && !slices.Contains(shown[n.program], last) {
 			shown[n.program] = append(shown[n.program], last)
-			text += e.endOfLog(n, mostLines)
+			text += e.endOfLog(n, maxLines)
 		}
 	}
 	return text

@@ -265,7 +265,7 @@ func (w *page) figure(f *Figure) {
 		w.put(`<div class="plate" id="`, id, `" style="--natural:28rem"><img src="data:image/svg+xml;base64,`,
 			base64.StdEncoding.EncodeToString(f.SVG), `" alt="`, text(f.words("")), "\"></div>\n")
 	} else {
-		w.picture(f, p, id)
+		w.drawing(f, p, id)
 	}
 	if f.Caption != "" {
 		w.put("<figcaption>", text(f.Caption))
@@ -277,7 +277,7 @@ func (w *page) figure(f *Figure) {
 	w.put("</figure>\n")
 }
 
-func (w *page) picture(f *Figure, p *picture, id string) {
+func (w *page) drawing(f *Figure, p *inlineSVG, id string) {
 	plate := "plate"
 	if p.width > widest {
 		plate += " wide"

@@ -139,10 +139,10 @@ func hostileStays(t *testing.T, browser context.Context) {
 
 // stylesApart checks that two figures with style rules for the same class each keep their own rules.
 func stylesApart(t *testing.T, browser context.Context) {
-	picture := func(colour string) report.Figure {
+	drawing := func(colour string) report.Figure {
 		return report.Figure{Name: colour, SVG: []byte(`<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"><style>.a{fill:` + colour + `} svg .b, p{fill:blue;color:` + colour + `}</style><rect class="a" width="9" height="9"/></svg>`)}
 	}
-	d := report.Document{Sections: []report.Section{{Text: []string{"words"}, Figures: []report.Figure{picture("rgb(1, 2, 3)"), picture("rgb(4, 5, 6)")}}}}
+	d := report.Document{Sections: []report.Section{{Text: []string{"words"}, Figures: []report.Figure{drawing("rgb(1, 2, 3)"), drawing("rgb(4, 5, 6)")}}}}
 	p := openPage(t, browser, d.HTML())
 	require.Equal(t, []string{"rgb(1, 2, 3)", "rgb(4, 5, 6)"}, ask[[]string](p, `[...document.querySelectorAll('.a')].map(e => getComputedStyle(e).fill)`))
 	require.Equal(t, "rgb(27, 31, 36)", ask[string](p, `getComputedStyle(document.querySelector('p')).color`))

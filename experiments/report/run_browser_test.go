@@ -25,19 +25,19 @@ func TestBrowserRaftWAN(t *testing.T) {
 	files, err := o.ResultFiles()
 	require.NoError(t, err)
 	var page []byte
-	pictures := 0
+	drawings := 0
 	for _, f := range files {
 		if f.Name == "report.html" {
 			page = f.Data
 		}
 		if strings.HasSuffix(f.Name, ".svg") && f.Name != "outages.svg" { // one outage is no distribution
-			pictures++
+			drawings++
 		}
 	}
 	p := openPage(t, openBrowser(t), page)
 	boxes := ask[[][2]float64](p, `[...document.querySelectorAll('figure svg')].map(s => { const b = s.getBoundingClientRect(); return [b.width, b.height] })`)
-	require.Len(t, boxes, pictures)
-	require.GreaterOrEqual(t, pictures, 2)
+	require.Len(t, boxes, drawings)
+	require.GreaterOrEqual(t, drawings, 2)
 	for i, b := range boxes {
 		require.Greater(t, b[0], 300.0, "figure %d", i)
 		require.Greater(t, b[1], 200.0, "figure %d", i)

@@ -26,8 +26,8 @@ func set(words string) map[string]bool {
 	return m
 }
 
-// picture is an SVG that has been prepared for inlining next to others.
-type picture struct {
+// inlineSVG is an SVG that has been prepared for inlining next to others.
+type inlineSVG struct {
 	inner         string  // the content of the root element, without its title and description
 	class         string  // the class attribute of the root element
 	viewBox       string  // the viewBox attribute of the root element
@@ -38,7 +38,7 @@ type picture struct {
 // inline parses and sanitizes an SVG. It adds prefix to every id and every reference to one, so that figures in one
 // page do not collide, and limits style rules to the element whose id is scope. It drops anything that would run code
 // or load a resource.
-func inline(svg []byte, prefix, scope string) (*picture, error) {
+func inline(svg []byte, prefix, scope string) (*inlineSVG, error) {
 	p := &inliner{prefix: prefix, scope: scope, d: xml.NewDecoder(bytes.NewReader(svg))}
 	root, err := p.root()
 	if err != nil {
@@ -48,7 +48,7 @@ func inline(svg []byte, prefix, scope string) (*picture, error) {
 	if err != nil {
 		return nil, fmt.Errorf("report: the figure is no SVG: %w", err)
 	}
-	pic := &picture{}
+	pic := &inlineSVG{}
 	pic.size(root)
 	if err := p.children(root.Name, 0); err != nil {
 		return nil, fmt.Errorf("report: the figure is no SVG: %w", err)
@@ -61,7 +61,7 @@ func inline(svg []byte, prefix, scope string) (*picture, error) {
 }
 
 // size reads the root's attributes.
-func (pic *picture) size(root xml.StartElement) {
+func (pic *inlineSVG) size(root xml.StartElement) {
 	for _, a := range root.Attr {
 		switch a.Name.Local {
 		case "width":

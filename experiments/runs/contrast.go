@@ -174,10 +174,10 @@ func (d *Difference) testFacingSides(test tTest) {
 // spanOneGap reports whether two percentiles lie at the two ends of a gap that both of their intervals cross. A long tail
 // does not look like that, since it stretches both intervals upward.
 func spanOneGap(lower, higher Estimate) bool {
-	const most = 0.9 // of the gap
+	const limit = 0.9 // of the gap
 	gap := higher.Value - lower.Value
-	bothCross := lower.High-lower.Value > most*gap && higher.Value-higher.Low > most*gap
-	isAtEdge := lower.Value-lower.Low < (1-most)*gap
+	bothCross := lower.High-lower.Value > limit*gap && higher.Value-higher.Low > limit*gap
+	isAtEdge := lower.Value-lower.Low < (1-limit)*gap
 	return gap > 0 && bothCross && isAtEdge
 }
 

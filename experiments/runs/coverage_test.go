@@ -12,16 +12,16 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// law is a distribution of run values, with its true statistics.
-type law struct {
+// distribution is a distribution of run values, with its true statistics.
+type distribution struct {
 	name                string
 	draw                func(*rand.Rand) float64
 	mean, median, ninth float64 // ninth is the 90th percentile
 }
 
-func laws() []law {
+func distributions() []distribution {
 	z9 := 1.2815515655446004 // the 90th percentile of the standard normal distribution, from tables
-	return []law{
+	return []distribution{
 		{"normal", (*rand.Rand).NormFloat64, 0, 0, z9},
 		{"exponential", (*rand.Rand).ExpFloat64, 1, math.Ln2, math.Log(10)},
 		{"lognormal", func(r *rand.Rand) float64 { return math.Exp(0.5 * r.NormFloat64()) }, math.Exp(0.125), 1, math.Exp(0.5 * z9)},
@@ -73,7 +73,7 @@ func draws(r *rand.Rand, n int, draw func(*rand.Rand) float64) []float64 {
 func TestEveryIntervalOverSeedsCovers(t *testing.T) {
 	t.Parallel()
 	for _, n := range []int{12, 40} {
-		for _, l := range laws() {
+		for _, l := range distributions() {
 			t.Run(fmt.Sprint(l.name, " ", n), func(t *testing.T) {
 				coverage(t, l.mean, func(r *rand.Rand) Estimate { return Mean.Of(draws(r, n, l.draw), Confidence) })
 				coverage(t, l.median, func(r *rand.Rand) Estimate { return Median.Of(draws(r, n, l.draw), Confidence) })
@@ -111,15 +111,15 @@ func TestEveryIntervalOverSeedsCovers(t *testing.T) {
 	}
 }
 
-// ratioLaw generates one run's contribution to a ratio.
-type ratioLaw struct {
+// ratioDistribution generates one run's contribution to a ratio.
+type ratioDistribution struct {
 	name, unit string
 	draw       func(r *rand.Rand, slower float64) (part, whole float64)
 	truth      func(slower float64) float64
 }
 
-func ratioLaws() []ratioLaw {
-	return []ratioLaw{
+func ratioDistributions() []ratioDistribution {
+	return []ratioDistribution{
 		{"time to failure, one failure a run", "s", func(r *rand.Rand, slower float64) (float64, float64) { return 1, poisson(r, 1/slower) },
 			func(slower float64) float64 { return slower }},
 		{"latency, five operations a run", "s", func(r *rand.Rand, slower float64) (part, whole float64) {
@@ -147,7 +147,7 @@ func ratioLaws() []ratioLaw {
 }
 
 // ratioTable returns a table of two designs, with either the same seeds or different ones.
-func ratioTable(r *rand.Rand, l ratioLaw, n int, slower float64, apart uint64) *Table {
+func ratioTable(r *rand.Rand, l ratioDistribution, n int, slower float64, apart uint64) *Table {
 	t := &Table{Points: [][]int{{0}, {1}}, Factors: []Factor{{Name: "f", Levels: []Level{{Label: "a"}, {Label: "b"}}}}, Measures: []Measure{{l.name, l.unit}}}
 	for point, slower := range []float64{1, slower} {
 		for seed := range uint64(n) {
@@ -167,7 +167,7 @@ func TestRatiosOfSumsCover(t *testing.T) {
 	long.Only(t, "many synthetic sweeps")
 	t.Parallel()
 	for _, n := range []int{12, 40} {
-		for _, l := range ratioLaws() {
+		for _, l := range ratioDistributions() {
 			t.Run(fmt.Sprint(l.name, " ", n), func(t *testing.T) {
 				coverage(t, l.truth(1), func(r *rand.Rand) Estimate { return ratioTable(r, l, n, 1, 0).Cell(0, 0).Mean })
 				coverage(t, l.truth(1.5)-l.truth(1), func(r *rand.Rand) Estimate { return ratioTable(r, l, n, 1.5, 0).Difference(0, 0, 1).Estimate })
@@ -183,7 +183,7 @@ func TestRatiosOfSumsCover(t *testing.T) {
 // If runs last half the mean time to failure, averaging per-run estimates gives 0.8 of the true value, because runs
 // without a failure are left out.
 func TestRunsWithoutAnEventCountForTheirTime(t *testing.T) {
-	l := ratioLaw{"time to failure", "s", func(r *rand.Rand, _ float64) (float64, float64) { return 0.5, poisson(r, 0.5) }, nil}
+	l := ratioDistribution{"time to failure", "s", func(r *rand.Rand, _ float64) (float64, float64) { return 0.5, poisson(r, 0.5) }, nil}
 	table := ratioTable(rand.New(rand.NewPCG(1, 1)), l, 5000, 1, 0)
 	c := table.Cell(0, 0)
 	require.InDelta(t, 1, c.Mean.Value, 0.1)

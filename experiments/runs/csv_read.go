@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// mostProblems is the maximum number of problems that are listed for one file. The rest are only counted.
-const mostProblems = 20
+// maxProblems is the maximum number of problems that are listed for one file. The rest are only counted.
+const maxProblems = 20
 
 // ReadCSV reads a file written by WriteCSV. Errors use name and give the line and column (in bytes, from 1) of each
 // problem. Levels and points are ordered by first occurrence. A factor is numeric if all its labels are numbers.
@@ -77,7 +77,7 @@ func (d *reader) broken(err error) error {
 
 // wrong records a problem in a column of the most recent record.
 func (d *reader) wrong(column int, format string, args ...any) {
-	if len(d.problems) == mostProblems {
+	if len(d.problems) == maxProblems {
 		d.more++
 		return
 	}

@@ -125,7 +125,7 @@ func (t *Table) ReadHistograms(name string, data []byte) error {
 		if len(bytes.TrimSpace(text)) == 0 {
 			continue
 		}
-		if err := t.readHistogramLine(text); err != nil && len(errs) < mostProblems {
+		if err := t.readHistogramLine(text); err != nil && len(errs) < maxProblems {
 			errs = append(errs, fmt.Errorf("table: %s:%d: %w; lightcone sweep --fresh writes the file again", name, number, err))
 		}
 	}

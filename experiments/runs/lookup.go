@@ -110,10 +110,10 @@ func wanted(name string, columns []names) string {
 	return text
 }
 
-// most is the maximum number of names that an error lists.
-const most = 24
+// maxListedNames is the maximum number of names that an error lists.
+const maxListedNames = 24
 
 func list(columns []names, which []int) string {
 	labels := prose.Strings(which, func(i int) string { return MetricLabel(columns[i][0]) })
-	return strings.Join(prose.Truncated(labels, most), "; ")
+	return strings.Join(prose.Truncated(labels, maxListedNames), "; ")
 }

@@ -31,7 +31,7 @@ const (
 //
 // An expected value within the 95% confidence interval is upheld. A value outside the interval that is not refuted is
 // upheld too, because some of many expectations fall outside by chance. That requires enough runs for the test to have
-// power: the refutation bound must be at most mostReach times as wide as the interval. Otherwise the result is Untold.
+// power: the refutation bound must be at most maxReach times as wide as the interval. Otherwise the result is Untold.
 // One expectation needs 8 runs, and 288 need about 20.
 //
 // The bound is valid for few runs, for distributions as skewed as the exponential, and for counts of rare events. A
@@ -46,34 +46,34 @@ func (t *Table) Judge(point, measure int, s Statistic, expected Range, chance fl
 		return Untold
 	}
 	if !now.Above {
-		return t.judge(point, measure, s, now, expected, chance)
+		return t.check(point, measure, s, now, expected, chance)
 	}
 	// A lower bound can confirm a minimum and refute a maximum, but nothing else.
 	if math.IsInf(expected.High, 1) && now.Value >= expected.Low {
 		return Upheld
 	}
 	expected.Low = math.Inf(-1)
-	if t.judge(point, measure, s, now, expected, chance) == Refuted {
+	if t.check(point, measure, s, now, expected, chance) == Refuted {
 		return Refuted
 	}
 	return Untold
 }
 
-// judge is like Judge, but takes the estimate now as exact.
-func (t *Table) judge(point, measure int, s Statistic, now Estimate, expected Range, chance float64) Judgement {
+// check is like Judge, but takes the estimate now as exact.
+func (t *Table) check(point, measure int, s Statistic, now Estimate, expected Range, chance float64) Judgement {
 	xs := t.Values(point, measure)
 	s = t.Suited(point, measure, s)
 	if s.kind == "min" || s.kind == "max" {
-		return expected.judge(now.Value, now.Value)
+		return expected.check(now.Value, now.Value)
 	}
 	sampled := t.sampled(point, measure)
 	if s == Mean && !sampled && !t.Ratio(point, measure) && len(xs) > 1 && slices.Min(xs) == slices.Max(xs) {
-		return t.judgeEqual(point, xs, expected, chance)
+		return t.checkEqual(point, xs, expected, chance)
 	}
 	if s == Mean && !sampled && t.Ratio(point, measure) && len(xs) > 1 && !t.Certain(point) {
 		sums := t.sums(point, measure)
 		if part, whole := sums.total(); sums.Share && (part == 0 || part == whole) {
-			return expected.judgeUnbroken(now.Value, float64(len(xs)), whole, chance)
+			return expected.checkUnbroken(now.Value, float64(len(xs)), whole, chance)
 		}
 	}
 	low, high := t.bounds(point, measure, s, 1-chance)
@@ -88,15 +88,15 @@ func (t *Table) judge(point, measure int, s Statistic, now Estimate, expected Ra
 		return Untold
 	}
 	told := now.Known() && !(math.IsInf(now.Low, -1) && math.IsInf(now.High, 1)) && !s.beyond(len(xs))
-	if told && (reach(now.N, chance) <= mostReach || expected.about(now.Value, now.Low, now.High, usual) == Upheld) {
+	if told && (reach(now.N, chance) <= maxReach || expected.about(now.Value, now.Low, now.High, usual) == Upheld) {
 		return Upheld
 	}
 	return Untold
 }
 
-// mostReach is how many times wider than the 95% confidence interval a test's acceptance region may be. A wider test
+// maxReach is how many times wider than the 95% confidence interval a test's acceptance region may be. A wider test
 // has too little power to uphold an expected value.
-const mostReach = 5
+const maxReach = 5
 
 // reach returns how many times wider than the 95% confidence interval the acceptance region is, when a mean of n runs
 // is tested at the significance level chance.
@@ -110,11 +110,11 @@ func reach(n int, chance float64) float64 {
 
 // about compares r with an interval around value, widened by the given multiple of r's standard error.
 func (r Range) about(value, low, high, errors float64) Judgement {
-	return r.judge(value-math.Hypot(value-low, errors*r.Error), value+math.Hypot(high-value, errors*r.Error))
+	return r.check(value-math.Hypot(value-low, errors*r.Error), value+math.Hypot(high-value, errors*r.Error))
 }
 
-// judge compares r with an interval of plausible values.
-func (r Range) judge(low, high float64) Judgement {
+// check compares r with an interval of plausible values.
+func (r Range) check(low, high float64) Judgement {
 	slack := 1e-12 * max(math.Abs(low), math.Abs(high)) // allows for rounding when there is no sampling error
 	if math.IsInf(slack, 0) {
 		slack = 0
@@ -184,25 +184,25 @@ func (s Statistic) beyond(n int) bool {
 	return s.kind == "quantile" && float64(n)*min(s.quantile, 1-s.quantile) < 1-1e-9
 }
 
-// judgeEqual tests an expected range when all runs gave the same value. If they also have the same digest, they involve
+// checkEqual tests an expected range when all runs gave the same value. If they also have the same digest, they involve
 // no randomness and the value is exact. Otherwise it allows for further runs that would differ. For a count, it assumes
 // rare Poisson events. For any other metric, it allows that all runs fell on one side of the true value by chance.
-func (t *Table) judgeEqual(point int, xs []float64, expected Range, chance float64) Judgement {
+func (t *Table) checkEqual(point int, xs []float64, expected Range, chance float64) Judgement {
 	v, n := xs[0], float64(len(xs))
 	switch {
-	case expected.judge(v, v) == Upheld:
+	case expected.check(v, v) == Upheld:
 		return Upheld
 	case t.Certain(point):
-		return expected.judge(v-4*expected.Error, v+4*expected.Error)
+		return expected.check(v-4*expected.Error, v+4*expected.Error)
 	case !whole(xs):
-		if math.Ldexp(2, -len(xs)) <= chance && expected.judge(v-4*expected.Error, v+4*expected.Error) == Refuted {
+		if math.Ldexp(2, -len(xs)) <= chance && expected.check(v-4*expected.Error, v+4*expected.Error) == Refuted {
 			return Refuted
 		}
 		return Untold
 	}
 	within := func(chance float64) Judgement {
 		unseen := math.Hypot(-math.Log(chance)/n, 4*expected.Error)
-		return expected.judge(v-unseen, v+unseen)
+		return expected.check(v-unseen, v+unseen)
 	}
 	if within(chance) == Refuted {
 		return Refuted
@@ -213,13 +213,13 @@ func (t *Table) judgeEqual(point int, xs []float64, expected Range, chance float
 	return Untold
 }
 
-// judgeUnbroken tests the expected range r for a proportion that was exactly 0, or exactly 1, in every run. It upholds
+// checkUnbroken tests the expected range r for a proportion that was exactly 0, or exactly 1, in every run. It upholds
 // r if r implies so few exceptions that all observations could miss them, even if they were independent. It refutes r
 // if r implies so many that some run would show them, even if they were concentrated in whole runs.
-func (r Range) judgeUnbroken(share, runs, observations, chance float64) Judgement {
+func (r Range) checkUnbroken(share, runs, observations, chance float64) Judgement {
 	within := func(chance, n float64) Judgement {
 		unseen := math.Hypot(1-math.Pow(chance, 1/n), 4*r.Error)
-		return r.judge(share-unseen, share+unseen)
+		return r.check(share-unseen, share+unseen)
 	}
 	switch {
 	case within(chance, runs) == Refuted:

@@ -11,21 +11,21 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// trueLaws lists distributions with known means. Some are nonzero in only a few runs, or in none.
-func trueLaws() []law {
-	list := laws()[:3]
+// trueDistributions lists distributions with known means. Some are nonzero in only a few runs, or in none.
+func trueDistributions() []distribution {
+	list := distributions()[:3]
 	for _, mean := range []float64{0.02, 0.3, 3} {
-		list = append(list, law{name: fmt.Sprint("counts of ", mean), draw: func(r *rand.Rand) float64 { return poisson(r, mean) }, mean: mean})
+		list = append(list, distribution{name: fmt.Sprint("counts of ", mean), draw: func(r *rand.Rand) float64 { return poisson(r, mean) }, mean: mean})
 	}
 	for _, p := range []float64{0.02, 0.5, 0.9} {
-		list = append(list, law{name: fmt.Sprint("0 or 1, ", p), mean: p, draw: func(r *rand.Rand) float64 {
+		list = append(list, distribution{name: fmt.Sprint("0 or 1, ", p), mean: p, draw: func(r *rand.Rand) float64 {
 			if r.Float64() < p {
 				return 1
 			}
 			return 0
 		}})
 	}
-	return append(list, law{name: "10 ms, and 1 in 100 half as much again", mean: 10.05, draw: func(r *rand.Rand) float64 {
+	return append(list, distribution{name: "10 ms, and 1 in 100 half as much again", mean: 10.05, draw: func(r *rand.Rand) float64 {
 		if r.Float64() < 0.01 {
 			return 15
 		}
@@ -53,7 +53,7 @@ func TestTrueExpectationsAreSeldomRefuted(t *testing.T) {
 	r := rand.New(rand.NewPCG(21, 22))
 	wrong, all := 0, 0
 	for _, n := range []int{3, 5, 10, 40} {
-		for _, l := range trueLaws() {
+		for _, l := range trueDistributions() {
 			own := 0
 			for range sweeps {
 				refuted := false

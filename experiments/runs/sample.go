@@ -51,13 +51,13 @@ func (t *Table) Random(point int) bool {
 // Untried reports whether the random faults of a point struck in too few runs to show what they do, or in none.
 func (t *Table) Untried(point int) bool {
 	rows := t.At(point)
-	struck := 0
+	affected := 0
 	for _, r := range rows {
 		if !r.Spared {
-			struck++
+			affected++
 		}
 	}
-	return struck < min(fewestEvents, len(rows))
+	return affected < min(fewestEvents, len(rows))
 }
 
 // fewestEvents is the number of runs that must have an event before the sizes of the events can be trusted. Fewer miss

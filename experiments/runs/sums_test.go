@@ -11,7 +11,7 @@ import (
 
 // mixed returns a sweep with one ratio metric between two plain metrics.
 func mixed() *Table {
-	t := ratioTable(rand.New(rand.NewPCG(3, 1)), ratioLaws()[0], 6, 2, 0)
+	t := ratioTable(rand.New(rand.NewPCG(3, 1)), ratioDistributions()[0], 6, 2, 0)
 	t.Measures = []Measure{{"terms", ""}, t.Measures[0], {"latency", "ms"}}
 	for i := range t.Rows {
 		r := &t.Rows[i]

@@ -15,8 +15,8 @@ import (
 	"lightcone/protocols/declare"
 )
 
-// mostAdvised is the number of problems that get advice, which may have to read the scenario again.
-const mostAdvised = 10
+// maxAdvised is the number of problems that get advice, which may have to read the scenario again.
+const maxAdvised = 10
 
 // advised adds the line that works to those problems that have an obvious fix.
 func (s *Scenario) advised(problems document.Problems) document.Problems {
@@ -25,7 +25,7 @@ func (s *Scenario) advised(problems document.Problems) document.Problems {
 	}
 	accepts := func(key string, v *document.Value) bool { return s.accepts(key, v, problems) }
 	a := advice.Advisor{Root: s.document, Keys: s.catalog.keysFor(s.Protocol), Aliases: s.expansion.OtherParams, Accepts: accepts}
-	for i := range problems[:min(len(problems), mostAdvised)] {
+	for i := range problems[:min(len(problems), maxAdvised)] {
 		p := &problems[i]
 		switch {
 		case p.Path != "$.protocol":

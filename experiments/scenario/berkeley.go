@@ -19,7 +19,7 @@ func (p *Plan) watchRounds(cfg *sim.Config) *skew.Rounds {
 	if !s.averagesClocks() {
 		return nil
 	}
-	rounds := &skew.Rounds{Master: s.Clocks.Sync.Server.ID(), WarmUp: sim.Time(s.WarmUp), LeastDelays: s.leastSyncDelays()}
+	rounds := &skew.Rounds{Master: s.Clocks.Sync.Server.ID(), WarmUp: sim.Time(s.WarmUp), LeastDelays: s.minSyncDelays()}
 	cfg.Observers = append(cfg.Observers, rounds)
 	return rounds
 }

@@ -97,8 +97,8 @@ func (s *Scenario) syncModel() clock.Sync {
 	return sync
 }
 
-// leastSyncDelays returns, for each node, the least delay of a message to or from the time server.
-func (s *Scenario) leastSyncDelays() []time.Duration {
+// minSyncDelays returns, for each node, the least delay of a message to or from the time server.
+func (s *Scenario) minSyncDelays() []time.Duration {
 	n := &s.Network
 	places := s.Places()
 	var matrix *network.Matrix

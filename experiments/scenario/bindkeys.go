@@ -33,10 +33,10 @@ func (s *Scenario) evenKeys(in *declare.Instance) listedKeys {
 	}
 	perRange := (given.Number() + ranges - 1) / ranges
 
-	const mostTried = 1024 // as many as a demand lists by name
+	const maxTried = 1024 // as many as a demand lists by name
 	var keys listedKeys
 	taken := map[int]int{}
-	for number := range int64(mostTried) {
+	for number := range int64(maxTried) {
 		index, _ := in.KeyRange(workload.KeyName(number))
 		if taken[index] == perRange {
 			continue

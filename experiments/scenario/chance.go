@@ -24,9 +24,9 @@ func (s *Scenario) FailsByChance() bool {
 
 // Spared reports whether the scenario has random faults, and no fault has struck in the run.
 func (o *Outcome) Spared() bool {
-	struck := func(e sim.At) bool { return e.Time <= o.Result.Now }
+	wasInjected := func(e sim.At) bool { return e.Time <= o.Result.Now }
 	s := o.Plan.Scenario
-	return s.faultsAreRandom() && s.FailsByChance() && !slices.ContainsFunc(o.Plan.Faults, struck)
+	return s.faultsAreRandom() && s.FailsByChance() && !slices.ContainsFunc(o.Plan.Faults, wasInjected)
 }
 
 // faultsAreRandom reports whether any fault has a time to failure. The lengths of the intervals that such faults cause

@@ -57,8 +57,8 @@ const (
 // Hex formats a digest as 16 hexadecimal digits.
 func Hex(digest uint64) string { return fmt.Sprintf("%016x", digest) }
 
-// judge collects the verdicts on the properties, on how the run ended, and on the built-in checks.
-func (o *Outcome) judge(view sim.View) {
+// decideVerdicts collects the verdicts on the properties, on how the run ended, and on the built-in checks.
+func (o *Outcome) decideVerdicts(view sim.View) {
 	for _, r := range o.Result.Properties {
 		if declare.IsOutside(r.Name) {
 			o.Verdicts = append(o.Verdicts, result.LeftModel(r)...)

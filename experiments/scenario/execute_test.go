@@ -11,7 +11,7 @@ import (
 	"lightcone/sim/trace"
 )
 
-const rough = chatter + `network: {latency: "exponential(mean=20ms)", loss: 0.1, duplicate: 0.1}
+const lossyScenario = chatter + `network: {latency: "exponential(mean=20ms)", loss: 0.1, duplicate: 0.1}
 clocks: {offset: "uniform(-5ms, 5ms)", drift: "uniform(-50ppm, 50ppm)"}
 faults:
 - {kind: crash, nodes: [1, 2], up: exponential(mean=500ms), down: exponential(mean=50ms)}
@@ -22,7 +22,7 @@ faults:
 func TestExecuteIsDeterministic(t *testing.T) {
 	var digests []uint64
 	for _, x := range []Execution{{}, {}, {Record: true}, {Strict: true}, {Record: true, Strict: true}} {
-		o, err := planned(t, rough).Execute(x)
+		o, err := planned(t, lossyScenario).Execute(x)
 		require.NoError(t, err)
 		require.Equal(t, sim.Pass, o.Result.Verdict, "%v", o.Result.Err)
 		digests = append(digests, o.Result.Digest)
@@ -30,7 +30,7 @@ func TestExecuteIsDeterministic(t *testing.T) {
 	for _, d := range digests {
 		require.Equal(t, digests[0], d)
 	}
-	other, err := planned(t, rough).Scenario.Plan(2)
+	other, err := planned(t, lossyScenario).Scenario.Plan(2)
 	require.NoError(t, err)
 	require.NotEqual(t, digests[0], executed(t, other).Result.Digest)
 }
@@ -48,9 +48,9 @@ func TestVerdictsOfBadRuns(t *testing.T) {
 
 // If two runs differ in one message, their digest trails diverge at the same point as their traces.
 func TestTrailFindsTheFirstDifference(t *testing.T) {
-	a := executed(t, planned(t, rough))
+	a := executed(t, planned(t, lossyScenario))
 	for _, k := range []uint64{1, 5, 20} {
-		p := planned(t, rough)
+		p := planned(t, lossyScenario)
 		p.Config.Drop = []sim.MessageName{{From: 0, To: 3, K: k}}
 		b := executed(t, p)
 		d := trace.Diverge(withoutDigest(a), withoutDigest(b))
@@ -62,7 +62,7 @@ func TestTrailFindsTheFirstDifference(t *testing.T) {
 		require.Equal(t, last, first)
 		require.Equal(t, d.Event, first)
 	}
-	_, _, ok := a.Trail.Part(executed(t, planned(t, rough)).Trail)
+	_, _, ok := a.Trail.Part(executed(t, planned(t, lossyScenario)).Trail)
 	require.False(t, ok)
 }
 

@@ -13,10 +13,10 @@ import (
 
 // Limits on the diagram of a fault, in events of the trace.
 const (
-	drawnWhole   = 2000 // an SVG diagram holds a run with this many
-	beforeFault  = 200
-	afterEffect  = 150
-	mostRepeated = 1_000_000 // handler calls; a longer run is not repeated for a picture, which then has only faults and roles
+	drawnWhole  = 2000 // an SVG diagram holds a run with this many
+	beforeFault = 200
+	afterEffect = 150
+	maxRepeated = 1_000_000 // handler calls; a longer run is not repeated for a picture, which then has only faults and roles
 )
 
 // reportWidth is the width in pixels at which a diagram fits into a report.
@@ -26,7 +26,7 @@ const reportWidth = 1200
 // if the run has no fault or can be drawn whole, or if a failure, a study or the scenario has chosen a view.
 func (o *Outcome) FirstFault() (*trace.Trace, measure.Span) {
 	t := o.Trace
-	p := o.picture("svg")
+	p := o.diagramOptions("svg")
 	isChosen := p.From != 0 || p.To != 0 || p.MaxEvents != 0 || p.Marks != nil || o.Plan.Scenario.Trace.Whole
 	isShort := len(t.Events) <= drawnWhole && t.Header.LeftAfter == 0
 	faults := o.Plan.Happened()
@@ -38,7 +38,7 @@ func (o *Outcome) FirstFault() (*trace.Trace, measure.Span) {
 	at := faults[first].Time
 	whole := t.Whole()
 	endsTooEarly := t.Header.LeftAfter > 0 && len(whole)-indexAt(whole, at) < afterEffect
-	if endsTooEarly && o.Result.Events <= mostRepeated {
+	if endsTooEarly && o.Result.Events <= maxRepeated {
 		t = o.TraceFrom(at)
 	}
 	return t, measure.Span{From: at, To: o.effectEnd(t.Events, at)}

@@ -70,7 +70,7 @@ func spellsOut(o document.Override, path string) bool {
 
 // replacedParts returns a note for each key that a level of a factor spells out, and that a narrower override or factor sets.
 func (s *Scenario) replacedParts(f grid.Variable) (notes []string) {
-	levels := f.Levels[:min(len(f.Levels), mostLevelsCompared)]
+	levels := f.Levels[:min(len(f.Levels), maxLevelsCompared)]
 	note := func(path, why string) {
 		var labels []string
 		for _, level := range levels {
@@ -79,8 +79,8 @@ func (s *Scenario) replacedParts(f grid.Variable) (notes []string) {
 			}
 		}
 		if labels != nil {
-			const mostNamed = 3
-			named := strings.Join(prose.Truncated(labels, mostNamed), ", ")
+			const maxNamed = 3
+			named := strings.Join(prose.Truncated(labels, maxNamed), ", ")
 			notes = append(notes, fmt.Sprintf("the setting %s=%s has no effect on %s, since %s", f.Name, named, path, why))
 		}
 	}
@@ -99,8 +99,8 @@ func (s *Scenario) replacedParts(f grid.Variable) (notes []string) {
 	return notes
 }
 
-// mostLevelsCompared limits the work for a note.
-const mostLevelsCompared = 100
+// maxLevelsCompared limits the work for a note.
+const maxLevelsCompared = 100
 
 // equalLevels returns a note if narrower settings replace all that two levels of a factor differ in, and otherwise "". For
 // example, lan and wan differ only in network.latency.
@@ -118,7 +118,7 @@ func (s *Scenario) equalLevels(f grid.Variable) string {
 	}
 
 	labels := map[string]string{} // by the scenario that the level gives
-	for _, level := range f.Levels[:min(len(f.Levels), mostLevelsCompared)] {
+	for _, level := range f.Levels[:min(len(f.Levels), maxLevelsCompared)] {
 		all := short.Ordered(slices.Concat(others, short.Levels(level.Overrides)))
 		at, _ := s.grafted(all, nil, s.expansion.Slowest) // the sweep reports any problem
 		settings := fmt.Sprint(at.document.Plain())

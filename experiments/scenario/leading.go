@@ -9,8 +9,8 @@ import (
 	"lightcone/internal/analysis/metrics"
 )
 
-// mostLeading is the number of metrics in a run's overview.
-const mostLeading = 6
+// maxLeading is the number of metrics in a run's overview.
+const maxLeading = 6
 
 // Question returns what decides which of the scenario's metrics lead. It is for package sweep.
 func (s *Scenario) Question() metrics.Question {
@@ -92,7 +92,7 @@ func (o *Outcome) leadingMetrics() (list []result.Measure) {
 		}
 		return math.NaN(), false
 	}
-	for _, name := range metrics.Order(q, values).First(mostLeading) {
+	for _, name := range metrics.Order(q, values).First(maxLeading) {
 		list = append(list, byName[name])
 	}
 	return list

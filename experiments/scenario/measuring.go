@@ -287,7 +287,7 @@ func (s *Scenario) watchClocks(series bool) *skew.Watch {
 		cfg.Walk = time.Duration(s.Clocks.Walk.Every)
 	}
 	if cfg.Synchronized && s.Clocks.Sync.Method == "cristian" {
-		cfg.LeastDelays = s.leastSyncDelays()
+		cfg.LeastDelays = s.minSyncDelays()
 	}
 	cfg.AdjustsServer = s.averagesClocks()
 	return skew.NewWatch(cfg)

@@ -142,12 +142,12 @@ func (o *Outcome) duringFaults(writes bool) string {
 
 // listedResults returns a row for each of the first requests of clients.requests.
 func (o *Outcome) listedResults() [][]string {
-	const mostListed = 20
+	const maxListed = 20
 	if len(o.listed) == 0 {
 		return nil
 	}
 	rows := [][]string{{"at", "request", "result"}}
-	for _, i := range o.listed[:min(len(o.listed), mostListed)] {
+	for _, i := range o.listed[:min(len(o.listed), maxListed)] {
 		op := &o.History[i]
 		outcome := "no response"
 		switch op.Outcome {
@@ -158,7 +158,7 @@ func (o *Outcome) listedResults() [][]string {
 		}
 		rows = append(rows, []string{brief.Time(op.Invoke).String(), op.Label(), outcome})
 	}
-	if more := len(o.listed) - mostListed; more > 0 {
+	if more := len(o.listed) - maxListed; more > 0 {
 		rows = append(rows, []string{"", fmt.Sprintf("and %d more", more), ""})
 	}
 	return rows

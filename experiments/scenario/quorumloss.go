@@ -12,13 +12,13 @@ import (
 	"lightcone/models/reliability"
 )
 
-// mostDiagramServers keeps the block diagram of a quorum quick to solve.
-const mostDiagramServers = 64
+// maxDiagramServers keeps the block diagram of a quorum quick to solve.
+const maxDiagramServers = 64
 
 // QuorumRisk returns how much the scenario's random crashes lose a quorum in the long run, for lightcone's own packages.
 func (s *Scenario) QuorumRisk() quorumloss.Risk {
 	switch {
-	case s.system != nil, s.NodeCount() > mostDiagramServers, !s.FailsByChance():
+	case s.system != nil, s.NodeCount() > maxDiagramServers, !s.FailsByChance():
 		return quorumloss.Risk{}
 	case s.Budget != nil: // it skips the faults that would lose a quorum
 		return quorumloss.Risk{}

@@ -16,7 +16,7 @@ import (
 
 // A repro with edits reproduces the run's digest.
 func TestReproRoundTrip(t *testing.T) {
-	p := planned(t, rough, "duration=1s")
+	p := planned(t, lossyScenario, "duration=1s")
 	p.Config.Drop = []sim.MessageName{{From: 1, To: 0, K: 2}}
 	require.NoError(t, p.Without(fault.Line(p.Faults[0])))
 	o := executed(t, p)

@@ -34,9 +34,9 @@ func (s *Scenario) PlanSaved(seed uint64, saved *SavedEdits, without []string) (
 	return s.planned(seed, edits, without)
 }
 
-// mostSkipped is the highest client operation number that a repro may refer to. It is limited because replaying an
+// maxSkipped is the highest client operation number that a repro may refer to. It is limited because replaying an
 // operation requires generating all earlier ones.
-const mostSkipped = 10_000_000
+const maxSkipped = 10_000_000
 
 // saved converts edits to their stored form. Nil stays nil.
 func (e *Edits) saved() *SavedEdits {
@@ -109,8 +109,8 @@ func (s *SavedEdits) read(bad func(path, want string)) *Edits {
 	e.Mishaps = messageNames("$.edits.mishaps", s.Mishaps, bad)
 	for c, numbers := range s.Operations {
 		for i, n := range numbers {
-			if n > mostSkipped || i > 0 && n <= numbers[i-1] {
-				bad(document.Element(document.Element("$.edits.operations", c), i), fmt.Sprintf("more than the number before it, at most %d", mostSkipped))
+			if n > maxSkipped || i > 0 && n <= numbers[i-1] {
+				bad(document.Element(document.Element("$.edits.operations", c), i), fmt.Sprintf("more than the number before it, at most %d", maxSkipped))
 			}
 		}
 	}

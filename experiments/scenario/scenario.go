@@ -174,8 +174,8 @@ type Account struct {
 
 // LastLosses returns as many of the last Losses as a failure summary has room for.
 func (a *Account) LastLosses() []string {
-	const most = 4
-	return a.Losses[max(0, len(a.Losses)-most):]
+	const limit = 4
+	return a.Losses[max(0, len(a.Losses)-limit):]
 }
 
 // Network is the network model. Omitted fields have no effect.

@@ -28,7 +28,7 @@ plot: [{x: network.loss, y: terms, by: [nodes], log: y}]
 expect: [{metric: terms, value: 1/(1-loss), where: {nodes: 3}}]
 checks: [linearizable]
 `
-	judge, err := schematest.Judge(known.ScenarioSchema())
+	validate, err := schematest.Judge(known.ScenarioSchema())
 	require.NoError(t, err)
 	allowed, refused := 0, 0
 	for i := range text {
@@ -41,7 +41,7 @@ checks: [linearizable]
 			if len(problems) > 0 {
 				continue
 			}
-			ok, err := judge(root)
+			ok, err := validate(root)
 			require.NoError(t, err, "%s in the place of %s", odd, text[i+1:end])
 			if ok {
 				allowed++

@@ -100,16 +100,16 @@ func TestAReplicaThatNeverCatchesUpIsFound(t *testing.T) {
 // Replicas that applied the same operations but have different states are detected at any moment. So is an append that
 // took effect twice.
 func TestReplicasThatDivergeAreFoundAtOnce(t *testing.T) {
-	fell := map[string]int{}
+	violated := map[string]int{}
 	for seed := range uint64(40) {
 		for name, v := range judgedAppending(t, seed, nil, "params={snapshot-every: 3, bug: sessions-not-in-snapshot}", "clients.timeout=30ms",
 			"clients.retry={policy: fixed, base: 5ms}", `network={latency: "uniform(1ms, 20ms)", reorder: {share: 0.3, by: 100ms}, duplicate: 0.2}`,
 			`faults=[{kind: crash, up: "exponential(mean=1s)", down: "exponential(mean=100ms)"}]`) {
 			if v.Verdict == sim.Violation {
-				fell[name]++
+				violated[name]++
 			}
 		}
 	}
-	require.Positive(t, fell["effects-once"], "%v", fell)
-	require.Positive(t, fell["convergence"], "%v", fell)
+	require.Positive(t, violated["effects-once"], "%v", violated)
+	require.Positive(t, violated["convergence"], "%v", violated)
 }

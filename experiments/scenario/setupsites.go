@@ -27,7 +27,7 @@ func sitesOf(l layout.Layout) []string {
 // sitesText lists the nodes of each site, as in "east: n0, n1, client n3; west: n2". If that is long and the clients
 // are spread evenly, it only counts them.
 func (s setup) sitesText() string {
-	const mostNamed = 8
+	const maxNamed = 8
 	if len(s.Regions) == 0 {
 		return ""
 	}
@@ -50,7 +50,7 @@ func (s setup) sitesText() string {
 		return ""
 	}
 	join := func(describe func(string) string) string {
-		return strings.Join(prose.Truncated(prose.Strings(sites, describe), mostNamed), "; ")
+		return strings.Join(prose.Truncated(prose.Strings(sites, describe), maxNamed), "; ")
 	}
 	text := join(describe)
 	each := len(l.ClientsIn(sites[0]))
@@ -64,18 +64,18 @@ func (s setup) sitesText() string {
 
 // nodesInBrief lists ascending nodes. It shortens a long list to a range if it can, and to its start otherwise.
 func nodesInBrief(nodes []int) string {
-	const mostNamed = 4
+	const maxNamed = 4
 	names := prose.Strings(nodes, func(n int) string { return sim.NodeID(n).String() })
 	last := len(nodes) - 1
-	if len(nodes) >= mostNamed && nodes[last]-nodes[0] == last {
+	if len(nodes) >= maxNamed && nodes[last]-nodes[0] == last {
 		return names[0] + ".." + names[last]
 	}
-	return strings.Join(prose.Truncated(names, mostNamed), ", ")
+	return strings.Join(prose.Truncated(names, maxNamed), ", ")
 }
 
 // roundTripsText gives the round trips between the sites and within them. For many sites, it gives their range.
 func (s setup) roundTripsText() string {
-	const mostNamed = 6 // the pairs of four sites
+	const maxNamed = 6 // the pairs of four sites
 	if s.Network.Matrix == "" || len(s.Regions) == 0 {
 		return ""
 	}
@@ -96,7 +96,7 @@ func (s setup) roundTripsText() string {
 	switch {
 	case len(between) == 0:
 		return local
-	case len(between) > mostNamed || slices.Min(between) == slices.Max(between):
+	case len(between) > maxNamed || slices.Min(between) == slices.Max(between):
 		return rangeText(between...) + " between sites, " + local
 	}
 	return strings.Join(pairs, ", ") + ", " + local

@@ -125,11 +125,11 @@ func lastFault(sets []string) (last time.Duration) {
 // enoughTime doubles a duration until it spans a few messages, and the protocol finishes in half of it, which leaves room for
 // slower seeds. If more time does not help, the run keeps its duration and shows why.
 func (s *Scenario) enoughTime(duration time.Duration) time.Duration {
-	const messages, seeds, mostGrowth = 3, 3, 64
+	const messages, seeds, maxGrowth = 3, 3, 64
 	for duration < messages*s.MessageDelay() {
 		duration *= 2
 	}
-	for longer := duration; longer <= mostGrowth*duration; longer *= 2 {
+	for longer := duration; longer <= maxGrowth*duration; longer *= 2 {
 		half, err := s.With("duration=" + amount.Short(longer/2))
 		if err == nil && half.finishes(seeds) {
 			return longer

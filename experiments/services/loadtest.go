@@ -16,7 +16,7 @@ import (
 
 const (
 	eventBudget  = 20_000_000 // for a whole load test: a few seconds
-	mostSteps    = 16
+	maxSteps     = 16
 	wantedSample = 3000 // requests at a busy service, enough to measure its demand to about 2.5%
 	wantedLosses = 300  // lost calls needed at the threshold to measure the loss rate to about 6%
 	margin       = 1.08 // an estimate is confirmed by steps this factor below and above it
@@ -50,7 +50,7 @@ func (t *loadTest) search(first *reading, steady bool) (rate float64, above *rea
 	}
 	t.size(first)
 	guess, low, high := first.rate()/demand, 0.0, math.Inf(1)
-	for guesses, steps := 1, 0; steps < mostSteps; steps++ {
+	for guesses, steps := 1, 0; steps < maxSteps; steps++ {
 		rate, done := next(guess, low, high)
 		if done {
 			return rate, above

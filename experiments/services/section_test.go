@@ -58,14 +58,14 @@ clients: {count: 1, to: web, timeout: 90ms, deadline: 95ms, hedge: 80ms, propaga
 
 func TestEveryKeyReachesTheModel(t *testing.T) {
 	const ms = time.Millisecond
-	law := func(ms float64) model.Law { return dist.Constant{Value: ms * 1e6} }
+	distribution := func(ms float64) model.Law { return dist.Constant{Value: ms * 1e6} }
 	db := []model.Step{{Calls: []model.Call{{To: "db"}}}}
 	require.Equal(t, &model.System{
 		Refusal: 6 * ms,
 		Users: model.Users{Call: model.Call{To: "web", Timeout: 90 * ms, Deadline: 95 * ms, Hedge: 80 * ms, Propagate: true},
 			Surges: []model.Surge{{At: ms, For: 2 * ms, Factor: 3}}},
 		Services: []model.Service{
-			{Name: "web", Instances: 2, Workers: 3, Time: law(4), Split: true, Errors: 0.05, Silent: true, PreEmpt: true, Own: law(600),
+			{Name: "web", Instances: 2, Workers: 3, Time: distribution(4), Split: true, Errors: 0.05, Silent: true, PreEmpt: true, Own: distribution(600),
 				Queue: model.Queue{Limit: new(0), Order: model.CoDel, Target: 7 * ms, Interval: 8 * ms}, Balancer: model.TwoChoices, Reports: 900 * ms,
 				Health: &model.Health{Every: 100 * ms, Out: 4, In: 5, Waiting: 11 * ms},
 				Scale:  &model.Scale{Min: 1, Max: 6, Metric: model.Backlog, Target: 7, Every: 120 * ms, WarmUp: 13 * ms, CoolDown: 14 * ms},
@@ -80,7 +80,7 @@ func TestEveryKeyReachesTheModel(t *testing.T) {
 			{Name: "inbox", Messages: &model.Messages{AtMostOnce: true, Visibility: 50 * ms, Deliveries: 1, Limit: 3}, Calls: db},
 			{Name: "train", Job: &model.Job{Steps: 4, Every: 2, Checkpoint: &model.Call{To: "db"}, Restart: 3 * ms}, Calls: db},
 			{Name: "db", Store: true, Effects: model.EffectsOnce, Queue: model.Queue{Limit: new(7)}},
-			{Name: "copy", Replica: &model.Replica{Of: "db", Lag: law(5)}},
+			{Name: "copy", Replica: &model.Replica{Of: "db", Lag: distribution(5)}},
 		},
 	}, services.SystemOf(read(t, everyKey)))
 }

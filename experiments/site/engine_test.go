@@ -75,13 +75,13 @@ func TestOfferedBugs(t *testing.T) {
 
 // shrinkLog records the progress of shrinking.
 type shrinkLog struct {
-	runs    int
-	stories []*page.Story
+	runs      int
+	summaries []*page.Story
 }
 
 func (l *shrinkLog) Shrinking(runs int, best *page.Story) {
 	if l.runs = runs; best != nil {
-		l.stories = append(l.stories, best)
+		l.summaries = append(l.summaries, best)
 	}
 }
 
@@ -97,15 +97,15 @@ func TestEveryReproOfAHuntOpens(t *testing.T) {
 		q.Verb = "shrink"
 		final := answerOf[page.Story](t, e, q)
 		require.Contains(t, final.Repro, changed)
-		require.Greater(t, len(log.stories), 1)
+		require.Greater(t, len(log.summaries), 1)
 		require.Positive(t, log.runs)
-		require.Equal(t, final.Size, log.stories[len(log.stories)-1].Size)
+		require.Equal(t, final.Size, log.summaries[len(log.summaries)-1].Size)
 		require.Equal(t, final, answerOf[page.Story](t, page.Engine{Catalog: builtIn()}, q), "watching changes nothing")
 
-		for _, story := range append(log.stories, &final) {
+		for _, summary := range append(log.summaries, &final) {
 			var repro scenario.Repro
-			require.NoError(t, json.Unmarshal([]byte(story.Repro), &repro))
-			opened := answerOf[page.Opened](t, e, page.Question{Verb: "open", Chosen: []page.File{{Name: "repro.json", Data: []byte(story.Repro)}}})
+			require.NoError(t, json.Unmarshal([]byte(summary.Repro), &repro))
+			opened := answerOf[page.Opened](t, e, page.Question{Verb: "open", Chosen: []page.File{{Name: "repro.json", Data: []byte(summary.Repro)}}})
 			opened.Verb = "run"
 			run := answerOf[page.Run](t, e, opened.Question)
 			require.Equal(t, repro.Digest, run.Digest)

@@ -15,8 +15,8 @@ import (
 //go:embed testdata/layout.js
 var measureLayout string
 
-// leastPictureShare applies to a laptop's window of 1366 × 768.
-const leastPictureShare = 0.6
+// minDiagramShare applies to a laptop's window of 1366 × 768.
+const minDiagramShare = 0.6
 
 // layout is what a reader sees of a step without scrolling.
 type layout struct {
@@ -41,7 +41,7 @@ func (r reader) checkLayout() {
 	onLaptop := ask[int](r.tab, `innerWidth`) > 390
 	if onLaptop {
 		r.Logf("the pictures have %.1f %% of the height", 100*l.PictureShare)
-		assert.GreaterOrEqual(r, l.PictureShare, leastPictureShare)
+		assert.GreaterOrEqual(r, l.PictureShare, minDiagramShare)
 	}
 	showsServices := ask[bool](r.tab, `$('system').checkVisibility()`) // their plots scroll on a phone, to stay readable
 	if onLaptop || !showsServices {
@@ -59,7 +59,7 @@ func (s served) plantedLayouts(t *testing.T) {
 		defer ask[bool](r.tab, setStyle, id, "")
 		return r.layout()
 	}
-	assert.Less(t, with("tour", "height: 300px").PictureShare, leastPictureShare)
+	assert.Less(t, with("tour", "height: 300px").PictureShare, minDiagramShare)
 	assert.Contains(t, with("controls", "height: 400px").CutOff, "log")
 	assert.Equal(t, []string{"lanes"}, with("stage-0", "max-height: 250px").CutOff)
 	assert.Equal(t, []string{"#log"}, with("log", "display: none").Missing)

@@ -34,8 +34,8 @@ func TestFaultsAreToldInSentences(t *testing.T) {
 		}
 		require.NoError(t, json.Unmarshal(page.Engine{Catalog: builtIn()}.Answer(question), &run))
 		require.Empty(t, run.Error)
-		require.Contains(t, run.story(), want)
-		require.NotRegexp(t, `“|omit |crash leader|slow n1|step clock|losing its disk`, fmt.Sprint(run.story(), run.Stage.Strings), "in the narration or the diagram")
+		require.Contains(t, run.wholeNarration(), want)
+		require.NotRegexp(t, `“|omit |crash leader|slow n1|step clock|losing its disk`, fmt.Sprint(run.wholeNarration(), run.Stage.Strings), "in the narration or the diagram")
 	}
 }
 

@@ -145,8 +145,8 @@ clients:
 	require.NotContains(t, show(t, page.Question{Source: fmt.Sprintf(source, 2)}).Headline, "stale")
 }
 
-// story returns all lines of the narration.
-func (r shownRun) story() (text string) {
+// wholeNarration returns all lines of the narration.
+func (r shownRun) wholeNarration() (text string) {
 	for _, l := range r.Scene.Lines {
 		text += l.Text + "\n"
 	}
@@ -178,9 +178,9 @@ func TestNarrationMakesNoFalseClaims(t *testing.T) {
 			"each believe they are leader", "split brain"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			story := show(t, page.Question{Source: c.source}).story()
-			require.Contains(t, story, c.want)
-			require.NotContains(t, story, c.wrong)
+			narration := show(t, page.Question{Source: c.source}).wholeNarration()
+			require.Contains(t, narration, c.want)
+			require.NotContains(t, narration, c.wrong)
 		})
 	}
 }
@@ -207,9 +207,9 @@ func careless() declare.Protocol {
 }
 
 func TestAPanicInInspectIsShown(t *testing.T) {
-	story := show(t, page.Question{Source: "protocol: careless\nnodes: 2\nduration: 1s\n"}).story()
-	require.Contains(t, story, "n0 cannot be shown, because Inspect panicked: oops.")
-	require.Contains(t, story, "n1 waited.")
+	narration := show(t, page.Question{Source: "protocol: careless\nnodes: 2\nduration: 1s\n"}).wholeNarration()
+	require.Contains(t, narration, "n0 cannot be shown, because Inspect panicked: oops.")
+	require.Contains(t, narration, "n1 waited.")
 }
 
 func TestHeadlineOfAClusterThatNeverRecovers(t *testing.T) {

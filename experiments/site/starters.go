@@ -59,9 +59,9 @@ func forWatching(s *scenario.Scenario) []string {
 	if p := s.Declaration(); p.LeadingRole() != "" && p.Starter.Replicas != nil {
 		sets = append(sets, p.Starter.Replicas(3)...) // with two, a comparison with Raft would show no failover
 	}
-	const mostLanes = 6 // on a laptop
-	if s.NodeCount() > mostLanes {
-		sets = append(sets, fmt.Sprint("nodes=", mostLanes))
+	const maxLanes = 6 // on a laptop
+	if s.NodeCount() > maxLanes {
+		sets = append(sets, fmt.Sprint("nodes=", maxLanes))
 	}
 	// A fault from the start, such as a traitor, is part of the problem. The student causes all others.
 	for i, f := range s.Faults {

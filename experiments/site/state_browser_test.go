@@ -72,7 +72,7 @@ func (p tab) hue(window, variable string) float64 {
 }
 
 func (s served) termHues(t *testing.T) {
-	const leastDegrees = 30
+	const minDegrees = 30
 	p := s.open(t, welcome)
 	for _, scheme := range []string{"light", "dark"} {
 		features := []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}
@@ -83,7 +83,7 @@ func (s served) termHues(t *testing.T) {
 		for _, term := range []string{"--term-1", "--term-2", "--term-3", "--term-4", "--term-5"} { // term 0 is gray
 			for _, role := range []string{"--leads", "--role-1", "--role-2", "--role-3"} {
 				apart := math.Remainder(p.hue("window", term)-p.hue("frames[0]", role), 360)
-				require.Greater(t, math.Abs(apart), float64(leastDegrees), "%s and %s, %s", term, role, scheme)
+				require.Greater(t, math.Abs(apart), float64(minDegrees), "%s and %s, %s", term, role, scheme)
 			}
 		}
 	}

@@ -93,10 +93,10 @@ func parseTour(catalog *scenario.Catalog, dir fs.FS, file string, data []byte) (
 		return nil, append(problems, bad...)
 	}
 	valid := len(problems) == 0
-	var pictures []string
+	var diagrams []string
 	for i, step := range f.Steps {
 		if step.Show != nil {
-			pictures = step.Show
+			diagrams = step.Show
 		}
 		if from := fmt.Sprintf("$.steps[%d].from", i); step.From != nil && (step.At == nil || *step.From >= *step.At) {
 			problems = document.Merge(problems, t.problem(from, root.Follow(from).String(), "a time before the step's at; add or change at, or remove from"))
@@ -121,7 +121,7 @@ func parseTour(catalog *scenario.Catalog, dir fs.FS, file string, data []byte) (
 				At:       (*sim.Time)(step.At),
 				From:     (*sim.Time)(step.From),
 				expect:   step.Expect,
-				Show:     pictures,
+				Show:     diagrams,
 			})
 		}
 	}

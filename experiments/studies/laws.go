@@ -29,7 +29,7 @@ func ConstantOf(l *document.Law, otherwise time.Duration) time.Duration {
 }
 
 // Felled returns a configuration of idle nodes that crash and recover according to a fault process.
-func Felled(law fault.Law, nodes int, until sim.Time, seed uint64) (sim.Config, error) {
-	plan, err := fault.Model{Laws: []fault.Law{law}, Until: until}.Draw(seed, nodes)
+func Felled(model fault.Law, nodes int, until sim.Time, seed uint64) (sim.Config, error) {
+	plan, err := fault.Model{Laws: []fault.Law{model}, Until: until}.Draw(seed, nodes)
 	return sim.Config{Seed: seed, Nodes: nodes, New: idle.New, Faults: []sim.Fault{plan.Schedule()}, Until: until}, err
 }

@@ -103,14 +103,14 @@ func (w *DiagramWays) Evaluate(seed uint64, outages int) (err error) {
 }
 
 // partsCrash returns fault processes that model each component as a node.
-func partsCrash(system renewal.System) (laws []fault.Law) {
+func partsCrash(system renewal.System) (models []fault.Law) {
 	inWorld := func(hours dist.Dist) dist.Dist { return dist.Exponential{Mean: dist.Mean(hours) * float64(WorldHour)} }
 	for i, p := range system.Parts {
 		if p.Up != nil {
-			laws = append(laws, fault.Renewal{Name: p.Name, Nodes: []sim.NodeID{sim.NodeID(i)}, Up: inWorld(p.Up), Down: inWorld(p.Down)})
+			models = append(models, fault.Renewal{Name: p.Name, Nodes: []sim.NodeID{sim.NodeID(i)}, Up: inWorld(p.Up), Down: inWorld(p.Down)})
 		}
 	}
-	return laws
+	return models
 }
 
 // crashRate returns the number of component failures per hour.

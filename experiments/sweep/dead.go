@@ -15,8 +15,8 @@ import (
 // deadRevision is the first recordRevision whose runs warn about a dead service.
 const deadRevision = 6
 
-// mostDead is the number of points that one warning names. The report has a table of all.
-const mostDead = 4
+// maxDead is the number of points that one warning names. The report has a table of all.
+const maxDead = 4
 
 // countNotes counts the notes of a run. Runs must be passed in point order.
 func (w *Swept) countNotes(point int, notes []caveats.Note) {
@@ -62,7 +62,7 @@ func (w *Swept) deadPlaces(d tally) string {
 	}
 	var places []string
 	previous := ""
-	for _, point := range d.points[:min(len(d.points), mostDead)] {
+	for _, point := range d.points[:min(len(d.points), maxDead)] {
 		runs := fmt.Sprintf("in %d of %s", d.runs[point], prose.Count(len(w.Table.At(point)), "run"))
 		place := w.at(point)
 		if runs != previous {
@@ -71,7 +71,7 @@ func (w *Swept) deadPlaces(d tally) string {
 		places = append(places, place)
 		previous = runs
 	}
-	if more := len(d.points) - mostDead; more > 0 {
+	if more := len(d.points) - maxDead; more > 0 {
 		places = append(places, "and in some or all runs at "+prose.Count(more, "more point"))
 	}
 	return strings.Join(places, "; ")
@@ -80,7 +80,7 @@ func (w *Swept) deadPlaces(d tally) string {
 // deadSection returns a section that has a table of all points with a dead service, if the warnings leave some out.
 func (w *Swept) deadSection() report.Section {
 	section := report.Section{Heading: "Points with a warning"}
-	if !slices.ContainsFunc(w.dead, func(d tally) bool { return len(d.points) > mostDead }) {
+	if !slices.ContainsFunc(w.dead, func(d tally) bool { return len(d.points) > maxDead }) {
 		return section
 	}
 	g := &report.Grid{Columns: append(w.factorColumns(), report.Column{Name: "runs", Numeric: true}, report.Column{Name: "warning"})}
@@ -90,9 +90,9 @@ func (w *Swept) deadSection() report.Section {
 			g.Rows = append(g.Rows, append(w.factorCells(point), report.Cell{Text: runs}, report.Cell{Text: d.kind}))
 		}
 	}
-	if len(g.Rows) > mostRows {
-		g.Caption = fmt.Sprintf("The first %d of %d rows.", mostRows, len(g.Rows))
-		g.Rows = g.Rows[:mostRows]
+	if len(g.Rows) > maxRows {
+		g.Caption = fmt.Sprintf("The first %d of %d rows.", maxRows, len(g.Rows))
+		g.Rows = g.Rows[:maxRows]
 	}
 	section.Table = g
 	return section

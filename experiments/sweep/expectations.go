@@ -15,8 +15,8 @@ import (
 	"lightcone/internal/text/mismatch"
 )
 
-// judge checks all expectations of the scenario and the study, and sorts them by metric, statistic and point.
-func (w *Swept) judge() error {
+// checkExpectations checks all expectations of the scenario and the study, and sorts them by metric, statistic and point.
+func (w *Swept) checkExpectations() error {
 	s := w.Sweep
 	for i := range w.Table.Points {
 		p := s.Point(i)

@@ -15,8 +15,8 @@ import (
 
 // These constants limit how much a report's prose summary says. Its tables are not limited in this way.
 const (
-	mostSeries = 4 // combinations of the other factors
-	mostLevels = 5 // levels that are described individually
+	maxSeries = 4 // combinations of the other factors
+	maxLevels = 5 // levels that are described individually
 )
 
 // findings returns a paragraph for each important metric. Those are the metrics with expectations or plots, or else
@@ -209,7 +209,7 @@ func (t *telling) averaging(e effect.Effect) string {
 func separately(e effect.Effect, isMain bool) []*effect.Curve {
 	shown := e.Claiming
 	averageShows := e.Average != nil && e.Average.Main().Claim == effect.Means
-	few := len(e.Series) <= mostSeries
+	few := len(e.Series) <= maxSeries
 	switch {
 	case len(e.Series) == 1:
 		return nil
@@ -316,7 +316,7 @@ func (t *telling) extremes() string {
 
 // collapse says at which points the runs collapse, in a sentence whose subject is the metric.
 func (t *telling) collapse(collapses []effect.Collapse) string {
-	const mostNamed = 3
+	const maxNamed = 3
 	var parts []string
 	for _, c := range collapses {
 		text := fmt.Sprintf("in %d of %s", c.Runs, prose.Count(len(t.w.Table.At(c.Point)), "run"))
@@ -325,8 +325,8 @@ func (t *telling) collapse(collapses []effect.Collapse) string {
 		}
 		parts = append(parts, text)
 	}
-	if rest := len(parts) - mostNamed; rest > 1 {
-		parts = append(parts[:mostNamed], fmt.Sprintf("at %d more points", rest))
+	if rest := len(parts) - maxNamed; rest > 1 {
+		parts = append(parts[:maxNamed], fmt.Sprintf("at %d more points", rest))
 	}
 	return t.verb("collapse") + " to less than a tenth " + strings.Join(parts, ", and ")
 }

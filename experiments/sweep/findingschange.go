@@ -40,10 +40,10 @@ func (t *telling) value(e runs.Estimate) string {
 
 // coarse widens a very narrow interval, so that a sentence gives its value about four digits. A share keeps its nines.
 func (t *telling) coarse(e runs.Estimate) runs.Estimate {
-	const leastError = 5e-4
+	const minError = 5e-4
 	if e.Low < e.High && !t.w.Table.Kind(t.metric).IsShare() {
-		e.Low = min(e.Low, e.Value-leastError*math.Abs(e.Value))
-		e.High = max(e.High, e.Value+leastError*math.Abs(e.Value))
+		e.Low = min(e.Low, e.Value-minError*math.Abs(e.Value))
+		e.High = max(e.High, e.Value+minError*math.Abs(e.Value))
 	}
 	return e
 }

@@ -32,11 +32,11 @@ func (s curveTelling) predicate() string {
 		return fmt.Sprintf("%s 0 in these runs, but %s", s.verb("are"), noSafeTimeout)
 	case c.Flat() && last > 1 && s.doubt(c.Means) == "":
 		return fmt.Sprintf("%s %s for every %s", s.verb("are"), s.mean(0), s.factor)
-	case c.Numeric && (base <= 0 || base == last || last >= mostLevels):
+	case c.Numeric && (base <= 0 || base == last || last >= maxLevels):
 		return s.course()
 	case last == 1:
 		return s.against(max(0, base))
-	case base >= 0 && last < mostLevels:
+	case base >= 0 && last < maxLevels:
 		return s.against(base)
 	}
 	return s.ranking()
@@ -205,7 +205,7 @@ func (s curveTelling) tied(level int) string {
 			labels = append(labels, s.label(i))
 		}
 	}
-	return s.factor + "=" + strings.Join(prose.Truncated(labels, mostLevels), " or ")
+	return s.factor + "=" + strings.Join(prose.Truncated(labels, maxLevels), " or ")
 }
 
 // against describes how the metric at each level differs from its value at the level base.

@@ -105,9 +105,9 @@ func (w *Swept) whyUndecided(g sweptGoal, point int, e runs.Estimate) string {
 	if b.Limit < e.Value {
 		reach = e.Value - e.Low
 	}
-	const margin, mostSeeds = 2, 1e6 // the estimate moves as seeds are added
+	const margin, maxSeeds = 2, 1e6 // the estimate moves as seeds are added
 	needed := margin * seeds * math.Pow(reach/(b.Limit-e.Value), 2)
-	if !(needed < mostSeeds) {
+	if !(needed < maxSeeds) {
 		return "it is too close to the bound to decide"
 	}
 	return fmt.Sprintf("about %.0f seeds may decide it", readable.Round(needed, 1))

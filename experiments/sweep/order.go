@@ -23,14 +23,14 @@ func (w *Swept) first() []string {
 // The numbers of metrics that a report describes in sentences.
 const (
 	mostImportant = 6
-	mostSuggested = 3 // if a setting is varied, and the scenario names no metric
+	maxSuggested  = 3 // if a setting is varied, and the scenario names no metric
 )
 
 // important returns the few metrics that answer the sweep's question, the most important first.
 func (w *Swept) important() []int { return w.start(mostImportant) }
 
 // leading returns as many of the important metrics as fit on a screen.
-func (w *Swept) leading() []int { return w.start(w.mostLeading()) }
+func (w *Swept) leading() []int { return w.start(w.maxLeading()) }
 
 // start returns the start of the metrics that lead, given the room for them.
 func (w *Swept) start(room int) []int {
@@ -40,7 +40,7 @@ func (w *Swept) start(room int) []int {
 	case q.NamesMetrics():
 		return w.find(list.Asked(room))
 	case q.Varied != nil:
-		room = min(room, mostSuggested)
+		room = min(room, maxSuggested)
 	}
 	return w.find(list.First(room))
 }
@@ -49,7 +49,7 @@ func (w *Swept) start(room int) []int {
 func (w *Swept) question() metrics.Question {
 	s := w.Sweep.Scenario
 	q := s.Question()
-	for point := 0; len(s.Vary) > 0 && point < min(len(w.Table.Points), mostAsked); point++ {
+	for point := 0; len(s.Vary) > 0 && point < min(len(w.Table.Points), maxAsked); point++ {
 		if at, err := w.Sweep.cache.get(w.Sweep, point); err == nil {
 			atPoint := at.Question()
 			q.Facts |= atPoint.Facts
@@ -125,8 +125,8 @@ func (w *Swept) values() metrics.Values {
 	return v
 }
 
-// mostLeading returns the number of metrics whose sentences fit on a screen. Each varied setting takes a sentence.
-func (w *Swept) mostLeading() int {
+// maxLeading returns the number of metrics whose sentences fit on a screen. Each varied setting takes a sentence.
+func (w *Swept) maxLeading() int {
 	varied := 0
 	for _, f := range w.Table.Factors {
 		if len(f.Levels) > 1 {

@@ -32,12 +32,12 @@ func (w *Swept) document(figures []illustration, notes []caveats.Note) *report.D
 		opening.Text = slices.Insert(opening.Text, 0, w.answer.Line)
 		opening.More = append(opening.More, bounded(w.goalGrid(), "summary.json"))
 	}
-	pictures := report.Section{Heading: "Plots"}
+	plots := report.Section{Heading: "Plots"}
 	for i, f := range figures {
 		if i == 0 {
 			opening.Figures = []report.Figure{f.Figure}
 		} else {
-			pictures.Figures = append(pictures.Figures, f.Figure)
+			plots.Figures = append(plots.Figures, f.Figure)
 		}
 	}
 	add(opening, true)
@@ -57,7 +57,7 @@ func (w *Swept) document(figures []illustration, notes []caveats.Note) *report.D
 	failures.Text = append(failures.Text, caveats.Texts(sorted.Explanations)...)
 	add(failures, len(w.Failures) > 0)
 	add(report.Section{Heading: "Notes", Text: caveats.Texts(sorted.Others)}, len(sorted.Others) > 0)
-	add(pictures, len(pictures.Figures) > 0)
+	add(plots, len(plots.Figures) > 0)
 	if w.studyAnswer() != "" { // it has taken the place of the findings
 		fold(report.Section{Heading: "Findings", Text: w.findings()})
 	}

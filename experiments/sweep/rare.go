@@ -30,11 +30,11 @@ func (w *Swept) pointsWhere(is func(point int) bool) []int {
 
 // where names some points in a sentence, with a leading space. It is empty if they are all the points.
 func (w *Swept) where(points []int) string {
-	const mostNamed = 3
+	const maxNamed = 3
 	if len(points) == len(w.Table.Points) {
 		return ""
 	}
-	if len(points) > mostNamed {
+	if len(points) > maxNamed {
 		return fmt.Sprintf(" at %d of the %d points", len(points), len(w.Table.Points))
 	}
 	var labels []string
@@ -90,7 +90,7 @@ func (w *Swept) uptimePerOutage(metric int, points []int) []string {
 	if len(parts) == 0 {
 		return nil
 	}
-	return []string{"The uptime per outage is " + strings.Join(prose.Truncated(parts, mostLevels), "; ") + "."}
+	return []string{"The uptime per outage is " + strings.Join(prose.Truncated(parts, maxLevels), "; ") + "."}
 }
 
 // metricNotes returns the caveats on the leading metrics: the runs without an exact value, and the means without an

@@ -97,14 +97,14 @@ func (w *Swept) AsExpected() bool {
 	return true
 }
 
-// mostRows is the maximum number of rows in a report's table.
-const mostRows = 400
+// maxRows is the maximum number of rows in a report's table.
+const maxRows = 400
 
-// bounded truncates a table to mostRows, and names the file that has the rest.
+// bounded truncates a table to maxRows, and names the file that has the rest.
 func bounded(g *report.Grid, file string) *report.Grid {
-	if n := len(g.Rows); n > mostRows {
-		g.Rows = g.Rows[:mostRows]
-		g.Caption = strings.TrimSpace(fmt.Sprintf("%s The first %d of %d rows; all are in %s.", g.Caption, mostRows, n, file))
+	if n := len(g.Rows); n > maxRows {
+		g.Rows = g.Rows[:maxRows]
+		g.Caption = strings.TrimSpace(fmt.Sprintf("%s The first %d of %d rows; all are in %s.", g.Caption, maxRows, n, file))
 	}
 	return g
 }

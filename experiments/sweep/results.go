@@ -105,10 +105,10 @@ func (s *Sweep) Results(r batch.Records) (*Swept, error) {
 	if err := w.findQuorumGaps(outages); err != nil {
 		return nil, err
 	}
-	if err := w.judge(); err != nil {
+	if err := w.checkExpectations(); err != nil {
 		return w, err
 	}
-	return w, w.judgeGoals()
+	return w, w.checkGoals()
 }
 
 // row adds a run to the table, with new columns for metrics that no earlier run had.
@@ -229,14 +229,14 @@ func (w *Swept) reservations() []caveats.Note {
 	return notes
 }
 
-// mostAsked is the maximum number of grid points that are examined for warnings about the scenario.
-const mostAsked = 64
+// maxAsked is the maximum number of grid points that are examined for warnings about the scenario.
+const maxAsked = 64
 
 // ofEveryPoint returns the warnings about the scenario that apply at every point of the grid. It examines only the
-// first mostAsked points.
+// first maxAsked points.
 func (w *Swept) ofEveryPoint() []caveats.Note {
 	var common []caveats.Note
-	for point := range min(len(w.Table.Points), mostAsked) {
+	for point := range min(len(w.Table.Points), maxAsked) {
 		at, err := w.Sweep.cache.get(w.Sweep, point)
 		if err != nil {
 			return nil

@@ -48,7 +48,7 @@ func (s *Sweep) eachVersion(setups [][]scenario.Fact, index int) (versions []sce
 // none, or if there are too many points to be sure of what they share.
 func (s *Sweep) setups() (setups [][]scenario.Fact) {
 	points := s.levelPoints()
-	if len(points) > mostAsked || s.Scenario.System() != nil {
+	if len(points) > maxAsked || s.Scenario.System() != nil {
 		return nil
 	}
 	for _, point := range points {
@@ -88,7 +88,7 @@ func (s *Sweep) Derived() []string { return s.ofFirstPoints((*scenario.Scenario)
 
 // ofFirstPoints returns some texts of the first points, without repetitions.
 func (s *Sweep) ofFirstPoints(textsOf func(*scenario.Scenario) []string) (texts []string) {
-	for point := range min(s.Extent().Points, mostAsked) {
+	for point := range min(s.Extent().Points, maxAsked) {
 		at, err := s.cache.get(s, point)
 		if err != nil { // the run of that point reports it
 			continue

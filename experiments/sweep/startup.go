@@ -67,9 +67,9 @@ func stillRising(runs []*startup) (early, later float64, rising bool) {
 			parts[i].Part, parts[i].Whole = append(parts[i].Part, s.Sum[i]), append(parts[i].Whole, s.N[i])
 		}
 	}
-	const level, leastRise = 0.999, 1.1
+	const level, minRise = 0.999, 1.1
 	early, later = parts[0].Value(), parts[1].Value()
-	if len(runs) < 3 || !(later > leastRise*early) {
+	if len(runs) < 3 || !(later > minRise*early) {
 		return early, later, false
 	}
 	a, b := parts[0].Pseudo(), parts[1].Pseudo()

@@ -82,7 +82,7 @@ func (list tallies) mostFrequentFirst() tallies {
 
 // caveatNotes returns the runs' caveats, each with the runs and the points that had it.
 func (w *Swept) caveatNotes() (notes []caveats.Note) {
-	const mostOthers = 8
+	const maxOthers = 8
 	others := 0
 	for _, t := range w.caveats.mostFrequentFirst() {
 		if t.note.Topic == caveats.HiddenRisk {
@@ -93,7 +93,7 @@ func (w *Swept) caveatNotes() (notes []caveats.Note) {
 		}
 		if t.note.Class.FollowsFigures() {
 			others++
-			if others > mostOthers {
+			if others > maxOthers {
 				continue
 			}
 		}
@@ -101,8 +101,8 @@ func (w *Swept) caveatNotes() (notes []caveats.Note) {
 			notes = append(notes, t.note.After(w.inRuns(t)+w.places(t.points)+": "))
 		}
 	}
-	if others > mostOthers {
-		notes = append(notes, caveats.New(caveats.Ordinary, "and "+prose.Count(others-mostOthers, "note")+" that apply to fewer runs").
+	if others > maxOthers {
+		notes = append(notes, caveats.New(caveats.Ordinary, "and "+prose.Count(others-maxOthers, "note")+" that apply to fewer runs").
 			More(": lightcone run --seed shows the notes of one run"))
 	}
 	return notes
@@ -139,12 +139,12 @@ func (w *Swept) ofWholePoints(t tally) tally {
 
 // places names some points after a number of runs. It is empty if they are all the points.
 func (w *Swept) places(points []int) string {
-	const mostNamed = 6
+	const maxNamed = 6
 	const longestList = 80 // characters; more would bury the note
 	switch {
 	case len(points) == len(w.Table.Points):
 		return ""
-	case len(w.Table.Factors) == 1 && len(points) <= mostNamed:
+	case len(w.Table.Factors) == 1 && len(points) <= maxNamed:
 		levels := prose.And(prose.Strings(points, w.caseName))
 		if len(points) > 1 && len(levels) > longestList {
 			return fmt.Sprintf(", at %d of the %d points", len(points), len(w.Table.Points))

@@ -30,8 +30,8 @@ type faultMark struct {
 	Repair bool    `json:"repair,omitempty"`
 }
 
-// mostSpans limits a record: a timeline ends where it would get more outages, and it leaves out further marks.
-const mostSpans = 100
+// maxSpans limits a record: a timeline ends where it would get more outages, and it leaves out further marks.
+const maxSpans = 100
 
 func seconds(t sim.Time) float64 { return t.Sub(0).Seconds() }
 
@@ -44,8 +44,8 @@ func timelineOf(o *scenario.Outcome) *timeline {
 		return nil
 	}
 	end := o.Served.To
-	if outages := o.Served.Outages; len(outages) > mostSpans {
-		end = outages[mostSpans].From
+	if outages := o.Served.Outages; len(outages) > maxSpans {
+		end = outages[maxSpans].From
 	}
 	t := &timeline{From: seconds(o.Served.From)}
 	for _, f := range o.Plan.RealFaults() {
@@ -56,7 +56,7 @@ func timelineOf(o *scenario.Outcome) *timeline {
 		if faultwords.Announces(f.Action) || slices.Contains(t.Marks, mark) {
 			continue
 		}
-		if len(t.Marks) >= mostSpans && f.Time > o.Served.From {
+		if len(t.Marks) >= maxSpans && f.Time > o.Served.From {
 			break // the later outages still count
 		}
 		t.Marks = append(t.Marks, mark)

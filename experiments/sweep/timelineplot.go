@@ -18,9 +18,9 @@ import (
 
 // Limits that keep every label of a timeline legible.
 const (
-	mostWindows = 3
-	mostLabeled = 5 // outages in one lane of a window
-	mostMarks   = 6 // in one window
+	maxWindows = 3
+	maxLabeled = 5 // outages in one lane of a window
+	maxMarks   = 6 // in one window
 )
 
 // timelineFigure plots the cases of a comparison around their outages. ok is false unless each has a timeline.
@@ -53,12 +53,12 @@ func (w *Swept) timelineWindows() []zoom.Span {
 	windows := zoom.Around(run, events)
 	// A window grows with its outages.
 	slices.SortStableFunc(windows, func(a, b zoom.Span) int { return cmp.Compare(b.Length(), a.Length()) })
-	windows = windows[:min(len(windows), mostWindows)]
+	windows = windows[:min(len(windows), maxWindows)]
 	slices.SortStableFunc(windows, func(a, b zoom.Span) int { return cmp.Compare(a.From, b.From) })
 	for i := range windows {
 		for _, t := range w.timelines {
-			if outages := t.outagesIn(windows[i]); len(outages) > mostLabeled {
-				windows[i].To = spanOf(outages[mostLabeled]).From
+			if outages := t.outagesIn(windows[i]); len(outages) > maxLabeled {
+				windows[i].To = spanOf(outages[maxLabeled]).From
 			}
 		}
 	}
@@ -87,7 +87,7 @@ func (w *Swept) timelineCaption(windows []zoom.Span) string {
 	case windows[0].Length() < end:
 		caption += "; no other outage in " + length
 	}
-	if slices.ContainsFunc(windows, func(window zoom.Span) bool { return len(w.marksIn(window)) > mostMarks }) {
+	if slices.ContainsFunc(windows, func(window zoom.Span) bool { return len(w.marksIn(window)) > maxMarks }) {
 		caption += "; only the first faults are marked"
 	}
 	if faults, _ := w.caseFaults(); faults != "" {
@@ -105,7 +105,7 @@ func (w *Swept) servicePanel(window zoom.Span, names []string) chart.Panel {
 	}
 	var notes chart.Notes
 	marks := w.marksIn(window)
-	for _, mark := range marks[:min(len(marks), mostMarks)] {
+	for _, mark := range marks[:min(len(marks), maxMarks)] {
 		line := chart.Rule{Form: "fault", At: unit.Scale * mark.At, Vertical: true}
 		if mark.Repair {
 			line.Form = "repair"

@@ -30,8 +30,8 @@ type Comparison struct {
 	caveats  []string // the conclusions that limit the comparison
 }
 
-// mostCompared is the number of columns that fit on a screen.
-const mostCompared = 7
+// maxCompared is the number of columns that fit on a screen.
+const maxCompared = 7
 
 // isComparison reports whether the sweep varies only the protocol or a few cases. A scenario with plots, expectations or a
 // baseline has chosen its own presentation, and a system of services has an overview.
@@ -41,7 +41,7 @@ func (s *Sweep) isComparison() bool {
 		return false
 	}
 	f := c.Vary[0]
-	return (f.Cases || f.Name == "protocol") && len(f.Levels) >= 2 && len(f.Levels) <= mostCompared
+	return (f.Cases || f.Name == "protocol") && len(f.Levels) >= 2 && len(f.Levels) <= maxCompared
 }
 
 // caseName returns the name of a comparison's column.

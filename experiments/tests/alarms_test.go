@@ -124,7 +124,7 @@ func TestNoFalseAlarm(t *testing.T) {
 						undecided[v.Name]++
 					}
 				}
-				if v, fell := r.alarm(); fell {
+				if v, violated := r.alarm(); violated {
 					alarms++
 					t.Errorf("%v %s: %.600s\n%s\n%s", v.Verdict, v.Name, v.Detail, r.save(t), r.text)
 				}
@@ -153,12 +153,12 @@ func TestRandomScenariosFindBugs(t *testing.T) {
 					if err != nil {
 						return true
 					}
-					v, fell := r.alarm()
-					if fell && by == "nothing" {
+					v, violated := r.alarm()
+					if violated && by == "nothing" {
 						by = v.Name
 						found++
 					}
-					return !fell
+					return !violated
 				})
 				t.Logf("%-24s %4d runs: %s", b.Name, runs, by)
 			}

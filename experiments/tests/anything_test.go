@@ -23,7 +23,7 @@ func anything(e declare.Protocol, seed uint64) *draft {
 	s.network = d.network()
 	s.clocks = d.clocks()
 	if d.chance(0.6) {
-		s.disk.set("latency", d.law(100*time.Microsecond, 20*time.Millisecond))
+		s.disk.set("latency", d.distribution(100*time.Microsecond, 20*time.Millisecond))
 		s.disk.set("kept", d.share(0.5))
 		s.disk.set("torn", d.share(0.4))
 	}
@@ -43,8 +43,8 @@ func anything(e declare.Protocol, seed uint64) *draft {
 		s.faults = append(s.faults, d.fault(s))
 	}
 	if s.nodes > 3 && d.chance(0.1) {
-		s.domains.set("levels", fmt.Sprintf("[{name: zone, up: %s, down: %s, kind: %s}]", d.law(100*time.Millisecond, 5*time.Second),
-			d.law(time.Millisecond, 2*time.Second), d.one("crash", "pause", "isolate", "mute", "deafen")))
+		s.domains.set("levels", fmt.Sprintf("[{name: zone, up: %s, down: %s, kind: %s}]", d.distribution(100*time.Millisecond, 5*time.Second),
+			d.distribution(time.Millisecond, 2*time.Second), d.one("crash", "pause", "isolate", "mute", "deafen")))
 		s.domains.set("spread", "[3]")
 	}
 	if s.nodes == 1 { // a single node cannot be partitioned
@@ -63,17 +63,17 @@ func anything(e declare.Protocol, seed uint64) *draft {
 
 // processor returns costs from negligible to far more than the servers can bear.
 func (d draws) processor() (p section) {
-	p.set("receive", d.law(10*time.Microsecond, 20*time.Millisecond))
+	p.set("receive", d.distribution(10*time.Microsecond, 20*time.Millisecond))
 	some := func(key string, value any) {
 		if d.chance(0.5) {
 			p.set(key, value)
 		}
 	}
-	some("send", d.law(10*time.Microsecond, 20*time.Millisecond))
-	some("timer", d.law(10*time.Microsecond, 20*time.Millisecond))
+	some("send", d.distribution(10*time.Microsecond, 20*time.Millisecond))
+	some("timer", d.distribution(10*time.Microsecond, 20*time.Millisecond))
 	some("byte", d.span(time.Nanosecond, 10*time.Microsecond))
 	some("queue", d.from(1, 30))
-	some("exceptions", fmt.Sprintf("[{%s, receive: %s}]", d.one("nodes: [0]", "message: Request"), d.law(time.Millisecond, 100*time.Millisecond)))
+	some("exceptions", fmt.Sprintf("[{%s, receive: %s}]", d.one("nodes: [0]", "message: Request"), d.distribution(time.Millisecond, 100*time.Millisecond)))
 	return p
 }
 
@@ -150,7 +150,7 @@ func (d draws) param(v reflect.Value, tag string) string {
 }
 
 func (d draws) network() (n section) {
-	n.set("latency", d.law(100*time.Microsecond, 50*time.Millisecond))
+	n.set("latency", d.distribution(100*time.Microsecond, 50*time.Millisecond))
 	some := func(key string, value string) {
 		if d.chance(0.25) {
 			n.set(key, value)
@@ -159,7 +159,7 @@ func (d draws) network() (n section) {
 	some("loss", d.share(0.2))
 	some("bursts", fmt.Sprintf("{loss: %s, length: %d}", d.share(0.1), d.from(1, 20)))
 	some("duplicate", d.share(0.2))
-	some("reorder", fmt.Sprintf("{share: %s, by: %s}", d.share(0.3), d.law(time.Millisecond, time.Second)))
+	some("reorder", fmt.Sprintf("{share: %s, by: %s}", d.share(0.3), d.distribution(time.Millisecond, time.Second)))
 	some("corrupt", fmt.Sprintf("{share: %s}", d.share(0.1)))
 	some("bandwidth", d.one("100kB/s", "1MB/s", "10MB/s"))
 	some("fifo", "true")
@@ -209,7 +209,7 @@ func (d draws) clients() (c, w section) {
 	some("propagate", true)
 	some("sticky", true)
 	if d.chance(0.5) {
-		w.set("think", d.law(time.Millisecond, 200*time.Millisecond))
+		w.set("think", d.distribution(time.Millisecond, 200*time.Millisecond))
 	} else {
 		w.set("loop", "open")
 		w.set("rate", fmt.Sprintf("%d/s", d.from(1, 60)))
@@ -241,12 +241,12 @@ func (d draws) fault(s *draft) (f section) {
 	if once {
 		f.set("at", d.span(time.Millisecond, s.duration))
 	} else {
-		f.set("up", d.law(50*time.Millisecond, 5*time.Second))
+		f.set("up", d.distribution(50*time.Millisecond, 5*time.Second))
 	}
 	if lasts := !slices.Contains([]string{"stop", "clock-step", "wall-step", "rot", "heal", "backup"}, kind); lasts && once && d.chance(0.8) {
 		f.set("for", d.span(time.Millisecond, s.duration))
 	} else if lasts && !once {
-		f.set("down", d.law(time.Millisecond, 2*time.Second))
+		f.set("down", d.distribution(time.Millisecond, 2*time.Second))
 	}
 	switch {
 	case kind == "partition" && !once && s.nodes > 2:

@@ -118,7 +118,7 @@ func lateOperations(t *testing.T, protocol string, seed uint64, path messagePath
 	})
 	o := leanRun(t, planOfStarter(t, protocol, seed, sets...))
 	require.NotEmpty(t, o.History)
-	mostInFlight := map[int]int{}
+	maxInFlight := map[int]int{}
 	for i, op := range o.History {
 		inFlight := 0
 		for _, earlier := range o.History[max(0, i-200):i] {
@@ -126,8 +126,8 @@ func lateOperations(t *testing.T, protocol string, seed uint64, path messagePath
 				inFlight++
 			}
 		}
-		isLargestBurst := inFlight > max(mostInFlight[op.Client], 1)
-		mostInFlight[op.Client] = max(mostInFlight[op.Client], inFlight)
+		isLargestBurst := inFlight > max(maxInFlight[op.Client], 1)
+		maxInFlight[op.Client] = max(maxInFlight[op.Client], inFlight)
 
 		delays := path.put
 		switch {

@@ -32,8 +32,8 @@ func (d draws) span(least, most time.Duration) time.Duration {
 	return time.Duration(math.Round(x/digit) * digit)
 }
 
-// law returns a random distribution of durations around a span.
-func (d draws) law(least, most time.Duration) string {
+// distribution returns a random distribution of durations around a span.
+func (d draws) distribution(least, most time.Duration) string {
 	a, b := d.span(least, most), d.span(least, most)
 	switch d.IntN(6) {
 	case 0:

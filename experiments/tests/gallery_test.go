@@ -156,10 +156,10 @@ func checkPage(t *testing.T, name string) (first string) {
 			require.FileExists(t, filepath.Join(folder, m[1]), "%s links to it", name)
 		}
 	}
-	pictures, err := filepath.Glob(filepath.Join(folder, "*.svg"))
+	plots, err := filepath.Glob(filepath.Join(folder, "*.svg"))
 	require.NoError(t, err)
-	require.NotEmpty(t, pictures, "%s has no figure", name)
-	for _, p := range pictures {
+	require.NotEmpty(t, plots, "%s has no figure", name)
+	for _, p := range plots {
 		require.True(t, links[filepath.Base(p)], "%s does not show %s", name, p)
 	}
 	return first
@@ -203,7 +203,7 @@ func foundBySweep(w *sweep.Swept, files []result.File) string {
 		fmt.Fprintf(&b, "\n%s\n", strings.Join(s.Findings, "\n\n"))
 	}
 	writeGrid(&b, []string{"metric", "", "expected from", "points", "as expected"}, expectedInAll(w))
-	if len(w.Expectations) <= mostExpectations {
+	if len(w.Expectations) <= maxExpectations {
 		rows := [][]string{}
 		for _, e := range w.Expectations {
 			m := result.InPercent(result.Measure{Unit: w.UnitOf(e.Measure), Value: e.Value.Value, Low: e.Value.Low, High: e.Value.High, Expected: e.Expected})
@@ -217,8 +217,8 @@ func foundBySweep(w *sweep.Swept, files []result.File) string {
 	return b.String()
 }
 
-// mostExpectations is the maximum number of expectations that a page lists individually.
-const mostExpectations = 70
+// maxExpectations is the maximum number of expectations that a page lists individually.
+const maxExpectations = 70
 
 // expectedInAll counts the points at which each expectation of each metric holds.
 func expectedInAll(w *sweep.Swept) (rows [][]string) {

@@ -181,7 +181,7 @@ func (h savedHistory) bounds() map[string]metricBounds {
 	all["throughput"] = h.successesPer(measured)
 
 	// Some operations can succeed during an outage of others, so a history gives no upper bound on the downtime.
-	total, longest := h.leastDowntime()
+	total, longest := h.minDowntime()
 	all["longest_outage"] = metricBounds{longest.Seconds(), historyDuration.Seconds()}
 	all["availability_by_time"] = metricBounds{0, 1 - total.Seconds()/measured}
 	return all
@@ -252,9 +252,9 @@ func (h savedHistory) invokedBetween(from, to time.Duration) (n int) {
 	return n
 }
 
-// leastDowntime returns the total and the longest time without a successful operation. It subtracts a deadline from
+// minDowntime returns the total and the longest time without a successful operation. It subtracts a deadline from
 // each gap, because clients notice the start and the end of an outage late.
-func (h savedHistory) leastDowntime() (total, longest time.Duration) {
+func (h savedHistory) minDowntime() (total, longest time.Duration) {
 	times := []time.Duration{h.start, historyDuration}
 	for _, op := range h.operations {
 		if op.Outcome == "ok" {

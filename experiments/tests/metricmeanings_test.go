@@ -41,7 +41,7 @@ func TestQuorumAvailabilityFollowsTheWorkload(t *testing.T) {
 		write = p * (1 - (1-p)*(1-p)) // the heavy node, and one other
 		read  = 1 - (1-p)*(1-p*p)     // the heavy node, or both others
 		all   = p * p * p
-		most  = all + 3*p*p*(1-p)
+		limit = all + 3*p*p*(1-p)
 		any   = 1 - (1-p)*(1-p)*(1-p)
 	)
 	clients := func(workload string) string {
@@ -53,12 +53,12 @@ func TestQuorumAvailabilityFollowsTheWorkload(t *testing.T) {
 		byTime, byOperation float64
 	}{
 		"no clients":              {nil, write, (read + write) / 2},
-		"no clients, equal votes": {[]string{"params={read: 2, write: 2}"}, most, most},
+		"no clients, equal votes": {[]string{"params={read: 2, write: 2}"}, limit, limit},
 		"one key":                 {[]string{clients("keys: {count: 1}, mix: {get: 3, put: 1}")}, write, (3*read + write) / 4},
 		"one key, gets":           {[]string{clients("keys: {count: 1}, mix: {get: 1}")}, read, read},
 		"one hot key":             {[]string{clients("keys: {count: 50, distribution: hot, share: 1}, mix: {put: 1}")}, write, write},
 		"many keys, puts":         {[]string{clients("keys: {count: 1000000}, mix: {put: 1}")}, all, write},
-		"many keys, gets":         {[]string{clients("keys: {count: 100}, mix: {get: 1}")}, most, read},
+		"many keys, gets":         {[]string{clients("keys: {count: 100}, mix: {get: 1}")}, limit, read},
 		"puts need no reads":      {[]string{"params={read: 3, write: 1}", clients("mix: {put: 1}")}, any, any},
 		"deletes read first":      {[]string{"params={read: 3, write: 1}", clients("mix: {delete: 1}")}, all, all},
 		"a single request":        {[]string{clients("loop: none"), "clients.workload.think=null", "clients.requests=[{at: 1s, to: 0, operation: get, key: x}]"}, read, read},

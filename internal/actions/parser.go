@@ -104,9 +104,9 @@ func (p *Parser) Span(want string, least time.Duration) time.Duration {
 // lasts reads a duration of one or more words, such as 1.5s or 2 days 3 h. It returns the parser state after the
 // duration, or nil if there is none.
 func (p *Parser) lasts() (d time.Duration, rest *Parser) {
-	const most = 8 // words
+	const limit = 8 // words
 	text, q := "", *p
-	for range most {
+	for range limit {
 		word := q.Peek()
 		if word == "" || rest != nil && strings.Trim(word[:1], "0123456789.") != "" {
 			break

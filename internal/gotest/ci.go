@@ -126,7 +126,7 @@ func (s *session) junitSuite(p *pkg) junitSuite {
 func (r *record) junitProblem() *junitProblem {
 	message := r.finding()
 	if ways := r.ways(); len(ways) > 1 {
-		for _, d := range ways[:min(len(ways), mostExplained)] {
+		for _, d := range ways[:min(len(ways), maxExplained)] {
 			message += "; " + d.title()
 		}
 	}

@@ -70,12 +70,12 @@ func (s *session) costs(packages []*pkg) string {
 
 // busyLoop returns the goroutines that do much of a run's work, unless they mostly wait.
 func (e *execution) busyLoop() *kernel.BusyLoop {
-	const leastPerSecond = 4000 // switch points and wake-ups; a loop that never waits has more even in a probe
+	const minPerSecond = 4000 // switch points and wake-ups; a loop that never waits has more even in a probe
 	if e.BusyLoop == nil {
 		return nil
 	}
 	work := float64(e.Work) * float64(e.BusyLoop.Percent) / 100
-	if work < leastPerSecond*e.Now.Sub(0).Seconds() {
+	if work < minPerSecond*e.Now.Sub(0).Seconds() {
 		return nil
 	}
 	return e.BusyLoop
@@ -91,11 +91,11 @@ func (e *series) isShort() bool {
 
 // some lists the first few items, or all of them under -v.
 func (s *session) some(items []string) string {
-	const most = 8
-	if s.Verbose || len(items) <= most+1 {
+	const limit = 8
+	if s.Verbose || len(items) <= limit+1 {
 		return strings.Join(items, ", ")
 	}
-	return prose.First(items, most) + " (-v lists them)"
+	return prose.First(items, limit) + " (-v lists them)"
 }
 
 // seeds returns the most seeds that any test of some packages has a result for.

@@ -96,7 +96,7 @@ func (d *diagram) takenAt(h guest.LockHolder) guest.Frame {
 
 // waitSentence describes a wait that is in no cycle, as when the holder has forgotten to unlock.
 func (d *diagram) waitSentence(w guest.LockWait) string {
-	const mostHolders = 3
+	const maxHolders = 3
 	var holders []string
 	for _, h := range w.Holders {
 		name := "another goroutine (" + origin(d.trace.Goroutines[h.Task]) + ")"
@@ -109,7 +109,7 @@ func (d *diagram) waitSentence(w guest.LockWait) string {
 		}
 		holders = append(holders, text)
 	}
-	return fmt.Sprintf("%s waits for %s; %s", d.cast.letter(w.Task), d.lockName(w.Lock), prose.First(holders, mostHolders))
+	return fmt.Sprintf("%s waits for %s; %s", d.cast.letter(w.Task), d.lockName(w.Lock), prose.First(holders, maxHolders))
 }
 
 // drawCycle returns the SVG of a cycle. Only its members have lanes, because the delayed goroutine may be long gone.
@@ -139,8 +139,8 @@ func (d *diagram) drawCycle(test string, cycle []cycleMember) string {
 	}
 	y += lineHeight / 2
 	if others := d.outsideLocks(); len(others) > 0 {
-		const mostOthers = 3
-		y = d.paragraph(y, "quiet", "Waiting, but not for a lock: "+prose.First(others, mostOthers)+".", chars)
+		const maxOthers = 3
+		y = d.paragraph(y, "quiet", "Waiting, but not for a lock: "+prose.First(others, maxOthers)+".", chars)
 	}
 	for _, h := range d.holds {
 		text := "Earlier, " + d.sentence(h, d.cast) + "."

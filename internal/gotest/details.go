@@ -18,8 +18,8 @@ import (
 // screenLines is the length of a report beyond which further details go to a file.
 const screenLines = 40
 
-// mostDetailed is the number of entries that get details. The replay command of each other one prints them.
-const mostDetailed = 25
+// maxDetailed is the number of entries that get details. The replay command of each other one prints them.
+const maxDetailed = 25
 
 // details gives each failing test its report. It prints as many detailed ones as fit in room lines.
 func (s *session) details(ctx context.Context, entries []entry, room int, complete bool) {
@@ -28,7 +28,7 @@ func (s *session) details(ctx context.Context, entries []entry, room int, comple
 		for _, r := range e {
 			s.describeBriefly(r)
 		}
-		if s.getsDetails(e[0], entries) && len(chosen) < mostDetailed {
+		if s.getsDetails(e[0], entries) && len(chosen) < maxDetailed {
 			chosen = append(chosen, e[0])
 		}
 	}
@@ -115,7 +115,7 @@ func (s *session) describe(ctx context.Context, r *record) {
 		return
 	}
 	for i, d := range r.ways() {
-		thorough := s.Shrink > 0 && len(r.excused.failures) == 0 && ctx.Err() == nil && i < mostExplained
+		thorough := s.Shrink > 0 && len(r.excused.failures) == 0 && ctx.Err() == nil && i < maxExplained
 		d.report = s.describeFailure(ctx, r, d, thorough)
 	}
 	r.joinReports()

@@ -32,8 +32,8 @@ type diagnosis struct {
 	err      error
 }
 
-// mostAlike is the number of subtests that are shrunk if they fail on one line. Further ones take the best diagnosis of those.
-const mostAlike = 12
+// maxAlike is the number of subtests that are shrunk if they fail on one line. Further ones take the best diagnosis of those.
+const maxAlike = 12
 
 // diagnose ranks the failures of all tests. If the context has a deadline, they share the time.
 func (s *session) diagnose(ctx context.Context) {
@@ -53,8 +53,8 @@ func (s *session) diagnose(ctx context.Context) {
 	}
 }
 
-// mostExplained is the number of a test's failures that get details.
-const mostExplained = 8
+// maxExplained is the number of a test's failures that get details.
+const maxExplained = 8
 
 func (s *session) diagnoseTest(ctx context.Context, r *record) {
 	groups := r.groups()
@@ -68,7 +68,7 @@ func (s *session) diagnoseTest(ctx context.Context, r *record) {
 		}
 		// One bug may trip dozens of assertions.
 		twin := slices.IndexFunc(all, func(d *diagnosis) bool { return d.hasRunsOf(g) })
-		if len(all) >= mostExplained && twin >= 0 {
+		if len(all) >= maxExplained && twin >= 0 {
 			all = append(all, all[twin].copyFor(g))
 			continue
 		}
@@ -115,7 +115,7 @@ func (s *session) diagnoseGroup(ctx context.Context, r *record, g *group) *diagn
 		return s.diagnoseOrder(ctx, r, g)
 	}
 	failure := g.candidates[0]
-	if alike := r.diagnosedAlike(failure); len(alike) >= mostAlike {
+	if alike := r.diagnosedAlike(failure); len(alike) >= maxAlike {
 		return slices.MinFunc(alike, compareDiagnoses).copyFor(g)
 	}
 	candidates := g.candidates
@@ -206,7 +206,7 @@ func (s *session) rank(ctx context.Context, p *pkg, g *group, failure *outcome) 
 		if failure.in.LongestDelay > 0 || failure.in.ShortReads > 0 || d.err != nil {
 			d.class = unshrunk
 		}
-	case x.after > mostHolds:
+	case x.after > maxHolds:
 		d.class = unshrunk
 		d.needs = fmt.Sprintf("%d switches remain", x.after)
 		if d.delay() > 0 {

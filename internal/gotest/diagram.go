@@ -34,7 +34,7 @@ const (
 const (
 	stepsAround = 3
 	lastSteps   = 6
-	mostLanes   = 5
+	maxLanes    = 5
 )
 
 // row is a step of a goroutine in a diagram.
@@ -79,7 +79,7 @@ func (x *explanation) diagram(test string, c *cast, goroot string) string {
 func (d *diagram) chooseLanes() {
 	d.lanes = slices.Clone(d.cast.tasks)
 	add := func(task uint64) {
-		if _, traced := d.trace.Goroutines[task]; traced && len(d.lanes) < mostLanes && !slices.Contains(d.lanes, task) {
+		if _, traced := d.trace.Goroutines[task]; traced && len(d.lanes) < maxLanes && !slices.Contains(d.lanes, task) {
 			d.lanes = append(d.lanes, task)
 		}
 	}

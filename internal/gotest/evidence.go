@@ -112,7 +112,7 @@ func (s *session) showWithSleeps(ctx context.Context, p *pkg, d *diagnosis, file
 		return "", errors.New("no time is left")
 	case d.class == dependsOnOrder, d.class == dependsOnCalendar:
 		return "", errors.New("no sleep can change the order of the tests or the calendar")
-	case x == nil || x.after > mostHolds:
+	case x == nil || x.after > maxHolds:
 		return "", errors.New("the failure was not shrunk")
 	case x.after == 0:
 		return "", errors.New("the failure needs no switch")

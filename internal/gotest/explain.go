@@ -33,19 +33,19 @@ type hold struct {
 	crucial int // the last step of another goroutine that must come first
 }
 
-// mostHolds is the number of decisions up to which a schedule counts as shrunk.
-const mostHolds = 6
+// maxHolds is the number of decisions up to which a schedule counts as shrunk.
+const maxHolds = 6
 
 // trimmingRuns is enough runs to find the last needed decision among a million.
 const trimmingRuns = 40
 
 // refine moves and shortens the decisions of a schedule that has shrunk. Of any other, it finds the last that is needed.
 func (k *shrinker) refine(ctx context.Context) {
-	if len(k.Best) > mostHolds {
+	if len(k.Best) > maxHolds {
 		k.Budget = max(k.Budget, k.Runs+trimmingRuns)
 		k.lastIsNeeded = k.Trim(ctx)
 	}
-	if len(k.Best) > mostHolds {
+	if len(k.Best) > maxHolds {
 		return
 	}
 	for i := range k.Best {
@@ -85,7 +85,7 @@ func (k *shrinker) elaborate(ctx context.Context, x *explanation) {
 	for i := range x.holds {
 		k.findCrucial(ctx, x.trace, &x.holds[i])
 	}
-	if x.after <= mostHolds { // any change would upset a long schedule
+	if x.after <= maxHolds { // any change would upset a long schedule
 		x.needs = k.needs(ctx)
 	}
 }
@@ -96,7 +96,7 @@ func (k *shrinker) traced(ctx context.Context) *explanation {
 	job.Trace = k.failure.test
 	script := k.Best
 	shown := k.Best
-	if len(k.Best) > mostHolds {
+	if len(k.Best) > maxHolds {
 		shown = nil
 		if k.lastIsNeeded {
 			// The trace covers only the start of a script. The order has no other effect.
@@ -136,13 +136,13 @@ func locate(t *guest.Trace, d schedule.Decision) (h hold, ok bool) {
 	return h, h.start >= 0
 }
 
-// mostPostponed is the number of switch points by which a decision may move.
-const mostPostponed = 12
+// maxPostponed is the number of switch points by which a decision may move.
+const maxPostponed = 12
 
 // postpone moves a decision of the best script to later switch points while the test still fails, so that the goroutine
 // waits just before the operation that comes too late.
 func (k *shrinker) postpone(ctx context.Context, i int) {
-	for range mostPostponed {
+	for range maxPostponed {
 		script := slices.Clone(k.Best)
 		script[i].At.Point++
 		script[i].At.Stops = 0

@@ -103,9 +103,9 @@ func candidatesOf(sorted []*outcome) []*outcome {
 // standInAmong returns the earlier group under which the report lists this one, or nil. One bug may fail at one line with many
 // messages, so a third message needs runs of its own.
 func (g *group) standInAmong(earlier []*group) *group {
-	const mostPlain, enoughRuns = 2, 5
+	const maxPlain, enoughRuns = 2, 5
 	alike := filter(earlier, func(other *group) bool { return other.candidates[0].symptom == g.candidates[0].symptom })
-	if len(alike) < mostPlain {
+	if len(alike) < maxPlain {
 		return nil
 	}
 	if i := slices.IndexFunc(alike, g.hasRunsOf); i >= 0 {
@@ -141,10 +141,10 @@ func (g *group) distinction() string {
 
 // variantLines lists the failures that a group stands for.
 func (g *group) variantLines() (lines []string) {
-	const most = 5
+	const limit = 5
 	for i, o := range g.variants {
-		if i == most {
-			return append(lines, fmt.Sprintf("and %d more like these", len(g.variants)-most))
+		if i == limit {
+			return append(lines, fmt.Sprintf("and %d more like these", len(g.variants)-limit))
 		}
 		lines = append(lines, fmt.Sprintf("seed %d has a similar failure: %s", o.in.job.Seed, spell.Line(o.title(), longestTitle)))
 	}

@@ -136,7 +136,7 @@ func (e *execution) whereIs(g guest.Goroutine) (at guest.Frame, name string) {
 // factsOf returns what a test has logged, apart from its failures, and where goroutines are stuck. These facts divide the
 // failures with one identity.
 func (e *execution) factsOf(test string) search.Facts {
-	const mostLines = 2000 // masking takes time
+	const maxLines = 2000 // masking takes time
 	lines := e.log.lines
 	if t := e.log.tests[test]; t != nil {
 		lines = slices.Clone(t.lines)
@@ -144,7 +144,7 @@ func (e *execution) factsOf(test string) search.Facts {
 			clear(lines[entry.start:entry.end])
 		}
 	}
-	lines = withoutRaces(lines[max(0, len(lines)-mostLines):])
+	lines = withoutRaces(lines[max(0, len(lines)-maxLines):])
 	facts := search.Facts{}
 	if e.Ending.Kind == host.Deadlock || e.Ending.Kind == host.PartialDeadlock {
 		for _, g := range e.Goroutines {

@@ -229,7 +229,7 @@ func (q *orderSearch) shrink(ctx context.Context) {
 // isChance reports whether the other tests seem not to matter. Removing them also changes the schedule and the random
 // numbers, so a flaky test can appear to need them.
 func (q *orderSearch) isChance(ctx context.Context) bool {
-	const seeds, leastGain = 12, 5
+	const seeds, minGain = 12, 5
 	if len(q.tests) == 1 {
 		return true
 	}
@@ -247,7 +247,7 @@ func (q *orderSearch) isChance(ctx context.Context) bool {
 	for gain := range pool.InOrder(q.s.Workers, pool.UpTo(seeds), gainOf) {
 		total += gain
 	}
-	return total < leastGain && ctx.Err() == nil
+	return total < minGain && ctx.Err() == nil
 }
 
 // company says how the sequence differs from running the test alone.

@@ -54,9 +54,9 @@ func (o *outcome) failures() []*outcome {
 	return append([]*outcome{o}, o.others...)
 }
 
-// mostMessages is the number of different messages from one line that count as failures of their own. A loop may report
+// maxMessages is the number of different messages from one line that count as failures of their own. A loop may report
 // thousands.
-const mostMessages = 100
+const maxMessages = 100
 
 // combined returns the first of a test's failures, with the different ones among the rest as its others.
 func combined(failures []*outcome) *outcome {
@@ -64,7 +64,7 @@ func combined(failures []*outcome) *outcome {
 	seen := map[string]bool{}
 	messages := map[string]int{} // by symptom
 	for _, f := range failures {
-		if messages[f.symptom] == mostMessages {
+		if messages[f.symptom] == maxMessages {
 			continue
 		}
 		f.identity = f.asSymptom().Identity()

@@ -173,7 +173,7 @@ func (t *tally) fail(run []*failure) {
 	}
 	for _, f := range run {
 		if t.kept[f.identity] == nil && f.isNew() {
-			if t.messages[f.outcome.symptom] == mostMessages {
+			if t.messages[f.outcome.symptom] == maxMessages {
 				continue
 			}
 			t.messages[f.outcome.symptom]++
@@ -186,11 +186,11 @@ func (t *tally) fail(run []*failure) {
 // keep bounds the memory for the failures with one identity. Those with the first seeds keep their outcomes, whichever run
 // ends first.
 func (t *tally) keep(f *failure) {
-	const fewest, most, mostLines = 5, 300, 50_000
+	const fewest, limit, maxLines = 5, 300, 50_000
 	kept := append(t.kept[f.identity], f)
 	slices.SortFunc(kept, compareSeeds)
 	n := 0
-	for lines := 0; n < min(len(kept), most) && (n < fewest || lines < mostLines); n++ {
+	for lines := 0; n < min(len(kept), limit) && (n < fewest || lines < maxLines); n++ {
 		lines += len(kept[n].outcome.in.log.lines)
 	}
 	for _, late := range kept[n:] {

@@ -73,7 +73,7 @@ func (k *shrinker) reduce(ctx context.Context, limit time.Duration) {
 	}
 	step(k.Shrink, part, limit)
 	k.Budget = k.s.Shrink
-	if len(k.Best) > mostHolds {
+	if len(k.Best) > maxHolds {
 		// Most of these decisions only set the scene, and another run may get there with a few.
 		step(k.vary, 0.4, limit/2)
 		step(k.shrinkParts, 0.7, limit/2)
@@ -83,7 +83,7 @@ func (k *shrinker) reduce(ctx context.Context, limit time.Duration) {
 
 // shrinkParts starts again from a part of the schedule, if one fails on its own.
 func (k *shrinker) shrinkParts(ctx context.Context) {
-	if len(k.Best) > mostHolds {
+	if len(k.Best) > maxHolds {
 		k.Trim(ctx)
 		k.TryParts(ctx, k.recorded)
 	}
@@ -95,7 +95,7 @@ func (k *shrinker) shrinkParts(ctx context.Context) {
 // vary looks for other random choices with which the test fails without switches, or with only the delays. A failure that
 // needs only bad luck, such as a lost message, is as likely then as in any seed.
 func (k *shrinker) vary(ctx context.Context) {
-	const mostVariations = 200
+	const maxVariations = 200
 	scripts := []schedule.Decisions{{}}
 	if delays := k.Best.Delays(); len(delays) > 0 && len(delays) <= len(k.Best)/2 {
 		scripts = append(scripts, delays)
@@ -104,7 +104,7 @@ func (k *shrinker) vary(ctx context.Context) {
 	defer cancel()
 	job := k.job
 	try := func(n int) *outcome { return k.tryJob(ctx, variation(job, n), scripts[n%len(scripts)]) }
-	for o := range pool.InOrder(k.Workers, pool.UpTo(min(mostVariations, (k.Budget-k.Runs)/3)), try) {
+	for o := range pool.InOrder(k.Workers, pool.UpTo(min(maxVariations, (k.Budget-k.Runs)/3)), try) {
 		if ctx.Err() != nil {
 			return
 		}

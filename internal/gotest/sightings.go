@@ -21,13 +21,13 @@ type sightings struct {
 
 // notice notes the failures of a run that are new to a test. Calls may be concurrent.
 func (r *record) notice(run *outcome) {
-	const most = 20 // a test may fail with another message each time
+	const limit = 20 // a test may fail with another message each time
 	r.sighted.mu.Lock()
 	defer r.sighted.mu.Unlock()
 	for _, o := range run.failures() {
 		inSurvey := slices.ContainsFunc(r.tallies(), func(t *tally) bool { return t.kept[o.identity] != nil })
 		isNoted := slices.ContainsFunc(r.sighted.all, func(other *outcome) bool { return other.identity == o.identity })
-		if !inSurvey && !isNoted && len(r.sighted.all) < most {
+		if !inSurvey && !isNoted && len(r.sighted.all) < limit {
 			r.sighted.all = append(r.sighted.all, o)
 		}
 	}
@@ -36,13 +36,13 @@ func (r *record) notice(run *outcome) {
 // sightingsText saves a repro for each of a test's first few sightings that are not known, and returns their lines. A failure
 // with an identity in seen is left out. newRepro returns a repro without its run.
 func (s *session) sightingsText(ctx context.Context, r *record, seen []string, newRepro func(*outcome) *repro) (text string) {
-	const most = 5
+	const limit = 5
 	all := filter(r.sighted.all, func(o *outcome) bool {
 		isSeen := slices.Contains(seen, o.identity) || slices.Contains(seen, o.text())
 		return !isSeen && s.knownEntry(r.name, search.Failure{Symptom: o.asSymptom(), Facts: o.in.factsOf(o.test)}) == nil
 	})
 	slices.SortFunc(all, func(a, b *outcome) int { return strings.Compare(a.identity, b.identity) })
-	for _, o := range all[:min(len(all), most)] {
+	for _, o := range all[:min(len(all), limit)] {
 		seed := o.in.job.Seed
 		saved := newRepro(o)
 		saved.setRun(r.p, o)

@@ -111,7 +111,7 @@ func (s *session) lines(e entry) string {
 
 // names lists the tests of an entry after the first. Many subtests of one test are only counted, except under -v.
 func (s *session) names(e entry) (names []string) {
-	const mostSubtests = 3
+	const maxSubtests = 3
 	nameOf := func(r *record, name string) string {
 		if r.p == e[0].p {
 			return name
@@ -126,7 +126,7 @@ func (s *session) names(e entry) (names []string) {
 	}
 	for _, r := range e[1:] {
 		name := nameOf(r, r.name)
-		if top := nameOf(r, r.top()); subtests[top] > mostSubtests && name != top && !s.Verbose {
+		if top := nameOf(r, r.top()); subtests[top] > maxSubtests && name != top && !s.Verbose {
 			name = fmt.Sprintf("%d subtests of %s", subtests[top], top)
 		}
 		if !slices.Contains(names, name) {
@@ -168,7 +168,7 @@ func (r *record) listOfWays() (text string) {
 		return ""
 	}
 	for i, d := range ways {
-		if i == mostExplained {
+		if i == maxExplained {
 			return text + fmt.Sprintf("    and %d more\n", len(ways)-i)
 		}
 		text += fmt.Sprintf("    %d. %s\n       %s\n", i+1, d.title(), r.findingOf(d))
@@ -219,9 +219,9 @@ func joinFindings(parts ...string) string {
 }
 
 func someSeeds(seeds []uint64) string {
-	const most = 6
-	text := strings.Trim(fmt.Sprint(seeds[:min(len(seeds), most)]), "[]")
-	if len(seeds) > most {
+	const limit = 6
+	text := strings.Trim(fmt.Sprint(seeds[:min(len(seeds), limit)]), "[]")
+	if len(seeds) > limit {
 		text += " ..."
 	}
 	return text

@@ -317,24 +317,24 @@ func (t *task) learn(r *record) {
 }
 
 func (v *survey) found(r *record, t *task) {
-	const mostNoted = 5
+	const maxNoted = 5
 	v.failing = append(v.failing, v.title(r))
 	news := fmt.Sprintf("fails with seed %d%s", t.tried.Seed, t.company())
 	v.streamFailure(r, news)
-	if v.Runs != 1 && len(v.failing) <= mostNoted {
+	if v.Runs != 1 && len(v.failing) <= maxNoted {
 		v.note(v.title(r) + " " + news)
 	}
 }
 
 // company names the tests that shared a task's process, without which its seed may pass. It continues a sentence.
 func (t *task) company() string {
-	const mostNamed = 6
+	const maxNamed = 6
 	switch tests := t.unit.tests; {
 	case t.grouping == inParallel:
 		return ", in parallel with other tests"
 	case t.grouping == alone:
 		return ""
-	case len(tests) <= mostNamed:
+	case len(tests) <= maxNamed:
 		return " and --order " + strings.Join(tests, ",")
 	default:
 		return fmt.Sprintf(", in one process that runs %d tests %s", len(tests), orderOf(t.n))

@@ -35,8 +35,8 @@ const startupCost = 20_000
 
 func (unit) Traits(search.Trial) search.Traits { return search.Traits{Startup: startupCost} }
 
-// mostProcesses is the number of processes that one unit gets with one seed.
-const mostProcesses = 50
+// maxProcesses is the number of processes that one unit gets with one seed.
+const maxProcesses = 50
 
 // Run runs the tests with a seed. If one of them ends the process, another process runs them again without it, since the
 // later subtests may need the earlier ones. The detail of the result is a list of outcomes.
@@ -65,7 +65,7 @@ func (u unit) runJob(ctx context.Context, job guest.Job) (*search.Outcome, error
 		job.Skip = slices.Concat(job.Skip, ended)
 		// A sequence that exceeds the machine's limits, or that TestMain has ended, would end in the same way again.
 		futile := job.Ordered && (e.Ending.DependsOnMachine() || e.endsOutsideTests())
-		if futile || len(ended) == 0 || process == mostProcesses || len(all.missing(job.Only)) == 0 {
+		if futile || len(ended) == 0 || process == maxProcesses || len(all.missing(job.Only)) == 0 {
 			all.explainMissing(job.Only, e, len(ended) > 0)
 			break
 		}

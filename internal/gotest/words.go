@@ -122,7 +122,7 @@ func (x *explanation) sentence(h hold, c *cast) string {
 	if h.crucial >= 0 {
 		text += fmt.Sprintf(", and %s ran %s first", c.letter(x.trace.Events[h.crucial].At.Task), x.step(h.crucial))
 	}
-	if x.after > mostHolds {
+	if x.after > maxHolds {
 		text += fmt.Sprintf("; this is only the last of the %d switches", x.after)
 	}
 	return text
@@ -183,8 +183,8 @@ func (x *explanation) stackOf(task uint64) string {
 	return ""
 }
 
-// mostStacks is the number of different stacks that a report shows.
-const mostStacks = 6
+// maxStacks is the number of different stacks that a report shows.
+const maxStacks = 6
 
 // stacks describes the goroutines that explain how a process ended. Those with the same stack are counted.
 func stacks(o *outcome, c *cast) string {
@@ -213,7 +213,7 @@ func stacks(o *outcome, c *cast) string {
 		}
 	}
 	var b strings.Builder
-	for _, g := range groups[:min(len(groups), mostStacks)] {
+	for _, g := range groups[:min(len(groups), maxStacks)] {
 		name := "a goroutine"
 		if slices.Contains(c.tasks, g.first.Task) {
 			name = "goroutine " + c.letter(g.first.Task)
@@ -232,8 +232,8 @@ func stacks(o *outcome, c *cast) string {
 		}
 		fmt.Fprintf(&b, "%s (%s) %s:\n%s", name, origin(g.first), state, g.text)
 	}
-	if len(groups) > mostStacks {
-		fmt.Fprintf(&b, "and %s\n", prose.Count(len(groups)-mostStacks, "other stack"))
+	if len(groups) > maxStacks {
+		fmt.Fprintf(&b, "and %s\n", prose.Count(len(groups)-maxStacks, "other stack"))
 	}
 	return b.String()
 }

@@ -141,12 +141,12 @@ func inFamilies(bugs []*Bug, passing *Census) (ordered []*Bug) {
 // sharedClue looks among another bug's clues for one that is typical of both bugs, and rare in passing runs. A type of
 // fault is no such clue, since unrelated bugs often need the same one.
 func (b *Bug) sharedClue(other *Bug, passing *Census) (Clue, bool) {
-	const rarity = 10 // at most one in so many passing runs
-	const least = 1.3 // a p-value of 5 % is enough, since only a few facts are tried
+	const rarity = 10   // at most one in so many passing runs
+	const minimum = 1.3 // a p-value of 5 % is enough, since only a few facts are tried
 	for _, theirs := range other.Evidence {
 		c := clueOf(theirs.fact(), &b.failing, passing)
 		isRare := rarity*c.Passing <= c.OfPassing
-		if c.Kind != Fault && isRare && theirs.isTypical() && c.isTypical() && c.strength() >= least {
+		if c.Kind != Fault && isRare && theirs.isTypical() && c.isTypical() && c.strength() >= minimum {
 			return c, true
 		}
 	}

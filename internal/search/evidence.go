@@ -129,15 +129,15 @@ func surprise(a, m, b, n int) float64 {
 // A run has hundreds of facts, so a clue must be much less likely than 5 % to stand out by chance. Log lines are the most
 // numerous.
 const (
-	leastStrength       = 2.5
-	leastLoggedStrength = 3
+	minStrength       = 2.5
+	minLoggedStrength = 3
 )
 
 // The numbers of clues that are shown.
 const (
-	mostCauses   = 3
-	mostRequired = 2
-	mostLogged   = 2
+	maxCauses   = 3
+	maxRequired = 2
+	maxLogged   = 2
 )
 
 // Evidence returns the few facts that best separate failing from passing runs. What was done to the system comes before
@@ -153,10 +153,10 @@ func Evidence(identity string, failing, passing *Census) []Clue {
 		switch {
 		case restates(c.fact(), identity):
 		case c.Kind == Effect && slices.ContainsFunc(causes, c.overlaps):
-		case isCause && len(causes) < mostCauses, isRequired && len(causes) < mostCauses+mostRequired:
+		case isCause && len(causes) < maxCauses, isRequired && len(causes) < maxCauses+maxRequired:
 			causes = append(causes, c)
-		case isCause, len(logged) == mostLogged, slices.ContainsFunc(logged, sameRuns):
-		case c.strength() >= leastLoggedStrength:
+		case isCause, len(logged) == maxLogged, slices.ContainsFunc(logged, sameRuns):
+		case c.strength() >= minLoggedStrength:
 			logged = append(logged, c)
 		}
 	}
@@ -175,7 +175,7 @@ func rankedClues(failing, passing *Census) []Clue {
 		}
 		c := clueOf(fact, failing, passing)
 		strengths[c] = c.strength()
-		if strengths[c] >= leastStrength {
+		if strengths[c] >= minStrength {
 			clues = append(clues, c)
 		}
 	}
@@ -204,8 +204,8 @@ func EvidenceText(clues []Clue) string {
 // FarExceeds reports whether a rate is much higher than an earlier one: three times as high, or with ten times the odds, which
 // matters for a rate that cannot triple. The test is strict, since a hunt repeats it after every failure.
 func (c Count) FarExceeds(old Count) bool {
-	const least = 4 // a p-value of 0.01 %
+	const minimum = 4 // a p-value of 0.01 %
 	tripled := c.Failed*old.Runs >= 3*old.Failed*c.Runs
 	tenfoldOdds := c.Failed*(old.Runs-old.Failed) >= 10*old.Failed*(c.Runs-c.Failed)
-	return (tripled || tenfoldOdds) && surprise(c.Failed, c.Runs, old.Failed, old.Runs) >= least
+	return (tripled || tenfoldOdds) && surprise(c.Failed, c.Runs, old.Failed, old.Runs) >= minimum
 }

@@ -49,7 +49,7 @@ func (f Facts) Has(fact Fact) bool {
 // These limits bound the memory for a program that logs random words.
 const (
 	longestFact = 160
-	mostFacts   = 2000
+	maxFacts    = 2000
 )
 
 // Add adds a fact. It masks the numbers of faults, effects and log lines.
@@ -58,7 +58,7 @@ func (f Facts) Add(kind FactKind, text string) {
 	if kind != Setting && kind != Milestone {
 		fact.Text = factText(text)
 	}
-	if fact.Text == "" || f.Has(fact) || kind == Logged && len(f) >= mostFacts {
+	if fact.Text == "" || f.Has(fact) || kind == Logged && len(f) >= maxFacts {
 		return
 	}
 	f[fact] = ""

@@ -119,15 +119,15 @@ func (m *minimizer) attempt(ctx context.Context, t Trial) (a attempt) {
 	return a
 }
 
-// mostEventsPerRun bounds the work of minimizing, however long a run is.
-const mostEventsPerRun = 25_000
+// maxEventsPerRun bounds the work of minimizing, however long a run is.
+const maxEventsPerRun = 25_000
 
 // count charges a run to the budget. Long runs are charged more, so that minimizing them does not take much longer than
-// minimizing short ones. No unit of the budget buys more than mostEventsPerRun events.
+// minimizing short ones. No unit of the budget buys more than maxEventsPerRun events.
 func (m *minimizer) count(o *Outcome) {
 	m.runs++
 	usual := 1 + min(o.Events/5000, 19)
-	cost := max(usual, o.Events/mostEventsPerRun)
+	cost := max(usual, o.Events/maxEventsPerRun)
 	if m.eventsPerUnit > 0 { // through the budget, the limit leaves each pass its share
 		cost = max(cost, o.Events/m.eventsPerUnit+1)
 	}

@@ -118,10 +118,10 @@ const (
 	significance = 0.05
 	// A step runs until it would have caught a half fix that leaves halfFix of the old rate.
 	halfFix = 0.1
-	// A fix is confirmed only if the runs rule out leastRuledOut of the old rate.
-	leastRuledOut = 0.5
-	// A fix is confirmed only if each wide step has had leastWideRuns clean runs.
-	leastWideRuns = 20
+	// A fix is confirmed only if the runs rule out minRuledOut of the old rate.
+	minRuledOut = 0.5
+	// A fix is confirmed only if each wide step has had minWideRuns clean runs.
+	minWideRuns = 20
 
 	fewestRuns = 60
 	usualRuns  = 2000 // see Effort.Usual
@@ -283,12 +283,12 @@ func (c *rechecker) plannedRuns(kind StepKind) int {
 
 // missingRuns returns how many more runs a step needs for all steps together to allow a verdict.
 func (c *rechecker) missingRuns(step StepResult) int {
-	all := c.missChance(leastRuledOut)
+	all := c.missChance(minRuledOut)
 	if step.Before.Failed == 0 || all <= significance {
 		return 0
 	}
-	ofOthers := all / missChance(step.Before, step.tested(), leastRuledOut)
-	needed := 2 * runsFor(step.Before, leastRuledOut, significance/ofOthers) // some runs will be untested
+	ofOthers := all / missChance(step.Before, step.tested(), minRuledOut)
+	needed := 2 * runsFor(step.Before, minRuledOut, significance/ofOthers) // some runs will be untested
 	return max(needed-step.Now.Runs, 0)
 }
 

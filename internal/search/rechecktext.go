@@ -34,11 +34,11 @@ func (c *Rechecked) answerText() string {
 	if now.Step == FailingSeeds {
 		counts = fmt.Sprintf("%d of %s that failed before still fail", now.Failed, prose.Count(now.Runs, "seed"))
 	}
-	const least = 3 // a p-value of 0.1 %
+	const minimum = 3 // a p-value of 0.1 %
 	switch {
 	case c.Reason != "":
 		return fmt.Sprintf("%s: %s, but %s", c.Answer, counts, c.Reason)
-	case c.Found != nil && now.Step.isSample() && surprise(before.Failed, before.Runs, now.Failed, now.Runs) >= least:
+	case c.Found != nil && now.Step.isSample() && surprise(before.Failed, before.Runs, now.Failed, now.Runs) >= minimum:
 		return fmt.Sprintf("%s, but less often: %s", c.Answer, counts)
 	}
 	return fmt.Sprintf("%s: %s", c.Answer, counts)
@@ -103,7 +103,7 @@ func (c *Rechecked) regressionText() string {
 	switch {
 	case c.Answer == NotFoundAgain:
 		return gone
-	case c.missChance(leastRuledOut) <= significance:
+	case c.missChance(minRuledOut) <= significance:
 		return gone + ", which may have the same cause"
 	}
 	return "there is a new failure, and too few runs to tell whether the old one has been fixed"
@@ -145,7 +145,7 @@ func (r Rate) counts() string {
 
 func (r StepResult) remark() string {
 	var remarks []string
-	if r.Now.Step.isSample() && r.Now.Failed == 0 && r.tested() >= leastWideRuns {
+	if r.Now.Step.isSample() && r.Now.Failed == 0 && r.tested() >= minWideRuns {
 		bound := 1 - math.Pow(significance, 1/float64(r.tested())) // Clopper-Pearson
 		remarks = append(remarks, fmt.Sprintf("rules out a rate of %.2g %%", 100*bound))
 	}

@@ -57,8 +57,8 @@ func (c *rechecker) neededRuns() int {
 	if !last.Now.Step.isSample() || last.Before.Failed == 0 {
 		return 0
 	}
-	ofOthers := c.missChance(leastRuledOut) / missChance(last.Before, last.tested(), leastRuledOut)
-	runs := float64(runsFor(last.Before, leastRuledOut, significance/ofOthers))
+	ofOthers := c.missChance(minRuledOut) / missChance(last.Before, last.tested(), minRuledOut)
+	runs := float64(runsFor(last.Before, minRuledOut, significance/ofOthers))
 	if last.tested() > 0 { // the same share of the further runs will be untested
 		runs *= float64(last.Now.Runs) / float64(last.tested())
 	}
@@ -73,7 +73,7 @@ func (r *Recurrence) RunsToConfirm() int {
 	confirms := func(runs int) bool {
 		chance := 1.0
 		for _, rate := range r.Rates {
-			chance *= missChance(rate, runs, leastRuledOut)
+			chance *= missChance(rate, runs, minRuledOut)
 		}
 		return chance <= significance
 	}
@@ -126,13 +126,13 @@ func (c *rechecker) doubt() string {
 		return missing
 	}
 	wide := slices.DeleteFunc(slices.Clone(c.Steps), func(r StepResult) bool { return !r.Now.Step.isWide() })
-	isShort := func(r StepResult) bool { return r.Now.Runs-r.Untested < leastWideRuns }
+	isShort := func(r StepResult) bool { return r.Now.Runs-r.Untested < minWideRuns }
 	switch {
 	case !slices.ContainsFunc(c.Steps, func(r StepResult) bool { return r.tested() > 0 }):
 		return "no run was checked for it"
 	case len(c.recorded.Rates) == 0:
 		return "the repro does not record how often the failure recurred"
-	case c.missChance(leastRuledOut) > significance:
+	case c.missChance(minRuledOut) > significance:
 		return tooRare
 	case len(wide) == 0 || slices.ContainsFunc(wide, isShort):
 		return "too few runs went beyond the minimized one"
@@ -143,7 +143,7 @@ func (c *rechecker) doubt() string {
 // isReplaced reports whether other failures have gained much of the old failure's rate: a quarter if they are new, and
 // otherwise half. An edit may have changed only the symptom, or the name of a file that the bug damages.
 func (r StepResult) isReplaced() bool {
-	const least = 2 // a p-value of 1 %
+	const minimum = 2 // a p-value of 1 %
 	const fewestSpared = 10
 	before, now := r.Before, r.Now
 	if !now.Step.isSample() || before.Failed == 0 {
@@ -168,7 +168,7 @@ func (r StepResult) isReplaced() bool {
 		now.Other = r.lookalikes
 	}
 	gained := float64(now.Other) - float64(now.Runs*before.Other)/float64(spared)
-	return gained >= expected/2 && surprise(now.Other, now.Runs, before.Other, spared) >= least
+	return gained >= expected/2 && surprise(now.Other, now.Runs, before.Other, spared) >= minimum
 }
 
 // lostSituation says which milestones the runs miss, if no step reaches the situation as it did. A real fix may keep one step

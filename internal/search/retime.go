@@ -48,15 +48,15 @@ func (m *minimizer) skipping(from, to sim.Time) change {
 
 // skipTime tries to cut out the start of the run, and much of each long gap between faults.
 func (m *minimizer) skipTime() {
-	const least = sim.Time(10 * time.Millisecond) // shorter waits are not worth a run
-	for end := m.outcome.End; end > least && m.traits().Timing == Free; end = m.outcome.End {
+	const minimum = sim.Time(10 * time.Millisecond) // shorter waits are not worth a run
+	for end := m.outcome.End; end > minimum && m.traits().Timing == Free; end = m.outcome.End {
 		changes := []change{
 			m.skipping(0, end*7/8), m.skipping(0, end*3/4), m.skipping(0, end/2),
 			m.skipping(end/8, end/2), m.skipping(end/2, end*3/4),
 		}
 		from := sim.Time(0)
 		for _, e := range m.best.Faults {
-			if wait := e.Time - from; wait > max(end/4, least) {
+			if wait := e.Time - from; wait > max(end/4, minimum) {
 				changes = append(changes, m.skipping(from+wait/2, e.Time))
 			}
 			from = e.Time
@@ -84,14 +84,14 @@ func (m *minimizer) earlierFaults() {
 // advancing returns candidates in which the i-th entry of the faults comes earlier, the earliest first. For each distance,
 // one candidate moves the entry together with all later ones, and another moves it alone. The order does not change.
 func (m *minimizer) advancing(i int) (changes []change) {
-	const least = sim.Time(100 * time.Microsecond)
+	const minimum = sim.Time(100 * time.Microsecond)
 	at := m.best.Faults[i].Time
 	gap := at
 	if i > 0 {
 		gap -= m.best.Faults[i-1].Time
 	}
 	for _, by := range []sim.Time{gap - gap/64, gap - gap/4, gap / 2, gap / 4, gap / 8, gap / 16} {
-		if by < max(at/16, least) {
+		if by < max(at/16, minimum) {
 			break
 		}
 		changes = append(changes, m.skipping(at-by, at))

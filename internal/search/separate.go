@@ -29,8 +29,8 @@ const (
 	fewestWithClue = 2
 	// fewestComparable is the number of runs that it takes to tell an unusual log line from a usual one.
 	fewestComparable = 10
-	// mostParts limits the damage of a program that logs something different in each run.
-	mostParts = 3
+	// maxParts limits the damage of a program that logs something different in each run.
+	maxParts = 3
 )
 
 // separator divides one bug.
@@ -60,7 +60,7 @@ func separateAll(identity string, bugs []*Bug, baseline *Census) (all []*Bug) {
 func (s separator) separate(b *Bug) []*Bug {
 	// A bug that needs no fault leaves some of its runs in every group, and they are no bug of their own.
 	hasStrays := slices.ContainsFunc(s.siblings, func(other *Bug) bool { return other.Needs == NoFault })
-	parts := s.divide(b, mostParts, hasStrays || s.comparable.Runs < fewestComparable || s.isExplained(b))
+	parts := s.divide(b, maxParts, hasStrays || s.comparable.Runs < fewestComparable || s.isExplained(b))
 	if len(parts) == 2 { // two bugs may share the clue that sets them apart from a third
 		parts = append(s.divide(parts[0], 2, true), parts[1])
 	}
@@ -165,7 +165,7 @@ func (s separator) clues(failing, apart *Census) (clues []Fact) {
 			continue
 		}
 		strength := max(clueOf(fact, failing, s.baseline).strength(), clueOf(fact, failing, apart).strength())
-		isUnusual := strength >= leastLoggedStrength && isMoreFrequent(fact, failing, s.comparable, unusualRatio(fact))
+		isUnusual := strength >= minLoggedStrength && isMoreFrequent(fact, failing, s.comparable, unusualRatio(fact))
 		// Independent bugs can hit the same run, so another group's runs may have the clue of this one, and the reverse.
 		const apartRatio = 2
 		isOwn := isMoreFrequent(fact, failing, apart, apartRatio)

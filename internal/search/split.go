@@ -113,9 +113,9 @@ const sampledFailures = 6
 // breakTie returns the class without which fresh seeds fail least often. A run often passes after any change, so a few
 // failures seem to need every fault that they have.
 func (s *Search) breakTie(ctx context.Context, failures []Failure, removed, tied []Class) (Class, error) {
-	const mostRuns, fewestUseful, eventsPerClass = 40, 9, 500_000
+	const maxRuns, fewestUseful, eventsPerClass = 40, 9, 500_000
 	cost := 1 + failures[0].Events + s.System.Traits(failures[0].Trial).Startup
-	runs := int(min(mostRuns, eventsPerClass/cost))
+	runs := int(min(maxRuns, eventsPerClass/cost))
 	best := tied[0]
 	if len(tied) == 1 || runs < fewestUseful {
 		return best, nil
@@ -195,13 +195,13 @@ func (s *Search) absorb(ctx context.Context, faultless *Bug, bugs []*Bug) (disti
 // faultsMatter reports whether fresh seeds fail significantly more often with the faults of a bug's runs than without any.
 // It leaves out the classes that trigger other bugs.
 func (s *Search) faultsMatter(ctx context.Context, b *Bug, leftOut []Class) (bool, error) {
-	const mostRuns, runsPerFailure = 100, 10
-	const least = 2 // a p-value of 1 %
-	runs := min(mostRuns, runsPerFailure*len(b.Failures))
+	const maxRuns, runsPerFailure = 100, 10
+	const minimum = 2 // a p-value of 1 %
+	runs := min(maxRuns, runsPerFailure*len(b.Failures))
 	with, err := s.freshFailures(ctx, b.Failures, leftOut, runs)
-	if err != nil || surprise(with, runs, 0, runs) < least {
+	if err != nil || surprise(with, runs, 0, runs) < minimum {
 		return false, err
 	}
 	without, err := s.freshFailures(ctx, b.Failures, Classes(), runs)
-	return surprise(with, runs, without, runs) >= least, err
+	return surprise(with, runs, without, runs) >= minimum, err
 }

@@ -136,16 +136,16 @@ func (s *Status) String() string {
 }
 
 func listed[T any](items []T) string {
-	const most = 100
+	const limit = 100
 	var words []string
-	for _, item := range items[:min(len(items), most)] {
+	for _, item := range items[:min(len(items), limit)] {
 		words = append(words, fmt.Sprint(item))
 	}
 	switch {
 	case len(items) == 0:
 		return "none"
-	case len(items) > most:
-		words = append(words, fmt.Sprintf("and %d more", len(items)-most))
+	case len(items) > limit:
+		words = append(words, fmt.Sprintf("and %d more", len(items)-limit))
 	}
 	return strings.Join(words, ", ")
 }

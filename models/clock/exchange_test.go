@@ -44,14 +44,14 @@ func TestOffsetDoesNotOverflow(t *testing.T) {
 
 // Cristian's bound holds for every pair of delays, and is reached when all the extra delay is in one direction.
 func TestCristianBound(t *testing.T) {
-	const least = 5 * ms
+	const minimum = 5 * ms
 	r := sim.NewRand(3)
 	for range 1000 {
-		there, back := least+r.Duration(0, 10*ms), least+r.Duration(0, 10*ms)
-		require.LessOrEqual(t, AsymmetryError(there, back).Abs(), CristianBound(there+back, least))
+		there, back := minimum+r.Duration(0, 10*ms), minimum+r.Duration(0, 10*ms)
+		require.LessOrEqual(t, AsymmetryError(there, back).Abs(), CristianBound(there+back, minimum))
 	}
 	for _, extra := range []time.Duration{0, 1, 2, 10 * ms} {
-		require.Equal(t, CristianBound(2*least+extra, least), -AsymmetryError(least, least+extra), "all on the way back")
+		require.Equal(t, CristianBound(2*minimum+extra, minimum), -AsymmetryError(minimum, minimum+extra), "all on the way back")
 	}
 }
 

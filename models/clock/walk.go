@@ -37,12 +37,12 @@ func (w Walk) validate(what string) error {
 // true time, with no rounding between pieces. It depends only on its random stream, not on when or whether it is read.
 // The walk ends after 2^20 steps, and the drift then stays constant.
 type RandomWalk struct {
-	offset sim.Local
-	law    Walk
-	last   uint64  // the index of the final, unbounded piece
-	marks  []piece // checkpoints: pieces 0, stride, 2*stride, ..., computed on demand
-	at     piece   // the piece last read
-	stream sim.Rand
+	offset       sim.Local
+	distribution Walk
+	last         uint64  // the index of the final, unbounded piece
+	marks        []piece // checkpoints: pieces 0, stride, 2*stride, ..., computed on demand
+	at           piece   // the piece last read
+	stream       sim.Rand
 }
 
 const (
@@ -61,28 +61,28 @@ type piece struct {
 
 // NewRandomWalk returns a clock with the given initial offset and drift, whose drift then follows the walk using the
 // stream r. The initial drift is clamped to the walk's Max.
-func NewRandomWalk(offset time.Duration, drift PPB, law Walk, r sim.Rand) (*RandomWalk, error) {
-	if err := law.validate("Walk"); err != nil {
+func NewRandomWalk(offset time.Duration, drift PPB, distribution Walk, r sim.Rand) (*RandomWalk, error) {
+	if err := distribution.validate("Walk"); err != nil {
 		return nil, err
 	}
-	return newWalk(offset, drift, law, r), nil
+	return newWalk(offset, drift, distribution, r), nil
 }
 
-func newWalk(offset time.Duration, drift PPB, law Walk, r sim.Rand) *RandomWalk {
-	first := piece{drift: drift.clamp(law.Max), r: r}
+func newWalk(offset time.Duration, drift PPB, distribution Walk, r sim.Rand) *RandomWalk {
+	first := piece{drift: drift.clamp(distribution.Max), r: r}
 	return &RandomWalk{
-		offset: sim.Local(offset),
-		law:    law,
-		last:   min(maxPieces, uint64(sim.Never)/uint64(law.Every)),
-		marks:  []piece{first},
-		at:     first,
+		offset:       sim.Local(offset),
+		distribution: distribution,
+		last:         min(maxPieces, uint64(sim.Never)/uint64(distribution.Every)),
+		marks:        []piece{first},
+		at:           first,
 	}
 }
 
 // Read returns the clock's reading at t.
 func (w *RandomWalk) Read(t sim.Time) sim.Local {
 	now := uint64(max(t, 0))
-	w.at = w.piece(min(now/uint64(w.law.Every), w.last))
+	w.at = w.piece(min(now/uint64(w.distribution.Every), w.last))
 	shown, _ := advance(now-w.start(w.at), w.at.drift.rate(), w.at.carry)
 	return after(w.offset, w.at.shown+shown)
 }
@@ -103,7 +103,7 @@ func (w *RandomWalk) When(l sim.Local) sim.Time {
 
 // Drift returns the drift at t.
 func (w *RandomWalk) Drift(t sim.Time) PPB {
-	return w.piece(min(uint64(max(t, 0))/uint64(w.law.Every), w.last)).drift
+	return w.piece(min(uint64(max(t, 0))/uint64(w.distribution.Every), w.last)).drift
 }
 
 // CloneClock returns an independent copy that behaves identically.
@@ -113,16 +113,16 @@ func (w *RandomWalk) CloneClock() sim.Clock {
 	return &c
 }
 
-func (w *RandomWalk) start(p piece) uint64 { return p.k * uint64(w.law.Every) }
+func (w *RandomWalk) start(p piece) uint64 { return p.k * uint64(w.distribution.Every) }
 
 // next returns the piece after p.
 func (w *RandomWalk) next(p piece) piece {
-	shown, rest := advance(uint64(w.law.Every), p.drift.rate(), p.carry)
+	shown, rest := advance(uint64(w.distribution.Every), p.drift.rate(), p.carry)
 	p.k++
 	p.shown += shown
 	p.carry = rest
 	w.stream = p.r // using a field keeps p from escaping to the heap
-	p.drift = (p.drift + FromPPM(w.law.Step.Sample(&w.stream))).clamp(w.law.Max)
+	p.drift = (p.drift + FromPPM(w.distribution.Step.Sample(&w.stream))).clamp(w.distribution.Max)
 	p.r = w.stream
 	return p
 }
@@ -145,7 +145,7 @@ func (w *RandomWalk) piece(k uint64) piece {
 // positive.
 func (w *RandomWalk) before(d uint64) piece {
 	p := w.at
-	if p.shown >= d || d-p.shown > stride*uint64(w.law.Every) {
+	if p.shown >= d || d-p.shown > stride*uint64(w.distribution.Every) {
 		w.mark(func(last piece) bool { return last.shown >= d })
 		p = w.marks[sort.Search(len(w.marks), func(i int) bool { return w.marks[i].shown >= d })-1]
 	}

@@ -12,9 +12,9 @@ import (
 	"lightcone/sim"
 )
 
-func walk(t testing.TB, offset time.Duration, drift PPB, law Walk, seed uint64) *RandomWalk {
+func walk(t testing.TB, offset time.Duration, drift PPB, distribution Walk, seed uint64) *RandomWalk {
 	t.Helper()
-	w, err := NewRandomWalk(offset, drift, law, sim.NewRand(seed))
+	w, err := NewRandomWalk(offset, drift, distribution, sim.NewRand(seed))
 	require.NoError(t, err)
 	return w
 }
@@ -26,44 +26,44 @@ var (
 )
 
 // obvious computes a walk's reading from its definition, by summing the pieces in arbitrary-precision arithmetic.
-func obvious(offset time.Duration, drift PPB, law Walk, seed uint64, at sim.Time) sim.Local {
+func obvious(offset time.Duration, drift PPB, distribution Walk, seed uint64, at sim.Time) sim.Local {
 	r := sim.NewRand(seed)
 	sum := new(big.Int)
-	for from := sim.Time(0); ; from += sim.Time(law.Every) {
-		d := min(at-from, sim.Time(law.Every))
+	for from := sim.Time(0); ; from += sim.Time(distribution.Every) {
+		d := min(at-from, sim.Time(distribution.Every))
 		sum.Add(sum, new(big.Int).Mul(big.NewInt(int64(d)), big.NewInt(billion+int64(drift))))
-		if at <= from+sim.Time(law.Every) {
+		if at <= from+sim.Time(distribution.Every) {
 			return sim.Local(sum.Div(sum, big.NewInt(billion)).Int64()) + sim.Local(offset)
 		}
-		drift = max(-law.Max, min(drift+FromPPM(law.Step.Sample(&r)), law.Max))
+		drift = max(-distribution.Max, min(drift+FromPPM(distribution.Step.Sample(&r)), distribution.Max))
 	}
 }
 
 func TestRandomWalkIsTheSumOfItsPieces(t *testing.T) {
-	for _, law := range []Walk{gentle, wild} {
-		w := walk(t, time.Minute, 3*PPM, law, 1)
+	for _, distribution := range []Walk{gentle, wild} {
+		w := walk(t, time.Minute, 3*PPM, distribution, 1)
 		r := sim.NewRand(2)
 		for range 200 {
-			at := sim.Time(r.Duration(0, 500*law.Every))
-			require.Equal(t, obvious(time.Minute, 3*PPM, law, 1, at), w.Read(at), "at %v", at)
+			at := sim.Time(r.Duration(0, 500*distribution.Every))
+			require.Equal(t, obvious(time.Minute, 3*PPM, distribution, 1, at), w.Read(at), "at %v", at)
 		}
 	}
 }
 
 func TestRandomWalkReadAndWhenAreInverse(t *testing.T) {
-	for name, law := range map[string]Walk{
+	for name, distribution := range map[string]Walk{
 		"gentle": gentle, "wild": wild,
 		"ns":   {Every: 1, Step: dist.Normal{SD: 300_000}, Max: 900_000 * PPM},
 		"long": {Every: math.MaxInt64 / 3, Step: dist.Normal{SD: 100}, Max: MaxDrift},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := walk(t, -time.Hour, 0, law, 3)
+			w := walk(t, -time.Hour, 0, distribution, 3)
 			r := sim.NewRand(4)
 			for range 100 {
-				checkInverse(t, w, sim.Time(r.Duration(0, min(law.Every, math.MaxInt64/300)*300)))
+				checkInverse(t, w, sim.Time(r.Duration(0, min(distribution.Every, math.MaxInt64/300)*300)))
 			}
 			for k := range sim.Time(200) { // where two pieces meet
-				if at := k * sim.Time(law.Every); at/sim.Time(law.Every) == k && at >= 0 {
+				if at := k * sim.Time(distribution.Every); at/sim.Time(distribution.Every) == k && at >= 0 {
 					checkInverse(t, w, at)
 				}
 			}
@@ -84,18 +84,18 @@ func TestRandomWalkEnds(t *testing.T) {
 }
 
 func TestRandomWalkStaysInBounds(t *testing.T) {
-	law := Walk{Every: time.Second, Step: dist.Normal{SD: 10}, Max: 25 * PPM}
-	w := walk(t, 0, 1000*PPM, law, 6)
-	require.Equal(t, law.Max, w.Drift(0), "the first drift is held within the bounds too")
+	distribution := Walk{Every: time.Second, Step: dist.Normal{SD: 10}, Max: 25 * PPM}
+	w := walk(t, 0, 1000*PPM, distribution, 6)
+	require.Equal(t, distribution.Max, w.Drift(0), "the first drift is held within the bounds too")
 	var low, high, inside int
 	for k := range sim.Time(5000) {
 		switch d := w.Drift(k * sim.Time(time.Second)); {
-		case d == -law.Max:
+		case d == -distribution.Max:
 			low++
-		case d == law.Max:
+		case d == distribution.Max:
 			high++
 		default:
-			require.Less(t, max(d, -d), law.Max)
+			require.Less(t, max(d, -d), distribution.Max)
 			inside++
 		}
 	}
@@ -107,28 +107,28 @@ func TestRandomWalkStaysInBounds(t *testing.T) {
 // A clock whose drift stays within Max has an error of at most its offset plus Max times the elapsed time. A clock
 // whose drift always steps in the same direction reaches that bound.
 func TestRandomWalkReachesItsErrorBound(t *testing.T) {
-	const offset, most = 3 * time.Second, 25 * PPM
+	const offset, limit = 3 * time.Second, 25 * PPM
 	wrong := func(step dist.Dist, drift PPB, at sim.Time) time.Duration {
-		w := walk(t, offset, drift, Walk{Every: time.Second, Step: step, Max: most}, 6)
+		w := walk(t, offset, drift, Walk{Every: time.Second, Step: step, Max: limit}, 6)
 		return w.Read(at).Sub(sim.Local(at))
 	}
 	for _, at := range []sim.Time{1, sim.Time(ms), sim.Time(time.Second), sim.Time(time.Hour) + 1} {
-		bound := (int64(at)*int64(most) + billion - 1) / billion
-		for _, drift := range []PPB{-most, 0, most} {
+		bound := (int64(at)*int64(limit) + billion - 1) / billion
+		for _, drift := range []PPB{-limit, 0, limit} {
 			require.LessOrEqual(t, int64((wrong(dist.Normal{SD: 10}, drift, at) - offset).Abs()), bound, "at %v", at)
 		}
-		require.Equal(t, int64(offset)+int64(at)*int64(most)/billion, int64(wrong(dist.Constant{Value: 50}, most, at)), "fast, at %v", at)
-		require.Equal(t, int64(offset)-bound, int64(wrong(dist.Constant{Value: -50}, -most, at)), "slow, at %v", at)
+		require.Equal(t, int64(offset)+int64(at)*int64(limit)/billion, int64(wrong(dist.Constant{Value: 50}, limit, at)), "fast, at %v", at)
+		require.Equal(t, int64(offset)-bound, int64(wrong(dist.Constant{Value: -50}, -limit, at)), "slow, at %v", at)
 	}
 }
 
 // Far from its bounds, the drift after n steps has mean 0 and n times the variance of one step.
 func TestRandomWalkSpreads(t *testing.T) {
 	const steps, walks, sd = 50, 2000, 2.0
-	law := Walk{Every: time.Second, Step: dist.Normal{SD: sd}, Max: MaxDrift}
+	distribution := Walk{Every: time.Second, Step: dist.Normal{SD: sd}, Max: MaxDrift}
 	var sum, squares float64
 	for seed := range uint64(walks) {
-		x := float64(walk(t, 0, 0, law, seed).Drift(sim.Time(steps*time.Second))) / 1000
+		x := float64(walk(t, 0, 0, distribution, seed).Drift(sim.Time(steps*time.Second))) / 1000
 		sum += x
 		squares += x * x
 	}

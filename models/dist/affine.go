@@ -31,7 +31,7 @@ func (s Shifted) Quantile(p float64) float64 { return s.Of.Quantile(p) + s.By }
 func (s Shifted) Validate() error { return errors.Join(s.check(), validate("Shifted.Of", s.Of)) }
 
 func (s Shifted) check() error {
-	p := problems{law: "Shifted"}
+	p := problems{distribution: "Shifted"}
 	p.finite("By", s.By)
 	return p.err()
 }
@@ -63,7 +63,7 @@ func (s Scaled) Quantile(p float64) float64 { return float64(s.By * s.Of.Quantil
 func (s Scaled) Validate() error { return errors.Join(s.check(), validate("Scaled.Of", s.Of)) }
 
 func (s Scaled) check() error {
-	p := problems{law: "Scaled"}
+	p := problems{distribution: "Scaled"}
 	p.positive("By", s.By)
 	return p.err()
 }

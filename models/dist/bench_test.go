@@ -8,12 +8,12 @@ import (
 
 // BenchmarkSample samples every distribution in the tests. No sampler allocates.
 func BenchmarkSample(b *testing.B) {
-	for _, c := range lawCases() {
+	for _, c := range distributionCases() {
 		b.Run(c.name, func(b *testing.B) {
 			b.ReportAllocs()
 			r := sim.NewRand(1)
 			for b.Loop() {
-				c.law.Sample(&r)
+				c.distribution.Sample(&r)
 			}
 		})
 	}
@@ -32,9 +32,9 @@ func BenchmarkFunction(b *testing.B) {
 }
 
 func TestSamplersDoNotAllocate(t *testing.T) {
-	for _, c := range lawCases() {
+	for _, c := range distributionCases() {
 		r := sim.NewRand(1)
-		if n := testing.AllocsPerRun(1000, func() { c.law.Sample(&r) }); n != 0 {
+		if n := testing.AllocsPerRun(1000, func() { c.distribution.Sample(&r) }); n != 0 {
 			t.Errorf("%s allocates %v times a sample, want 0", c.name, n)
 		}
 	}

@@ -51,7 +51,7 @@ func (p *parser) empirical(name token, u Unit) (node, error) {
 		}
 	}
 	e, _ := NewEmpirical(values) // each value has been checked
-	return node{law: e, token: name, depth: 1}, nil
+	return node{distribution: e, token: name, depth: 1}, nil
 }
 
 func (p *parser) mixture(name token, u Unit) (node, error) {
@@ -66,12 +66,12 @@ func (p *parser) mixture(name token, u Unit) (node, error) {
 		if err := p.expect(":"); err != nil {
 			return node{}, err
 		}
-		n, err := p.law(u)
+		n, err := p.distribution(u)
 		if err != nil {
 			return node{}, err
 		}
 		weights = append(weights, w)
-		m.Parts = append(m.Parts, Part{w.value, n.law})
+		m.Parts = append(m.Parts, Part{w.value, n.distribution})
 		depth = max(depth, n.depth)
 		if more, err = p.more(); err != nil {
 			return node{}, err
@@ -87,11 +87,11 @@ func (p *parser) shiftedCall(name token, u Unit) (node, error) {
 	if err != nil {
 		return node{}, err
 	}
-	n, err := p.lastLaw(u)
+	n, err := p.lastDistribution(u)
 	if err != nil {
 		return node{}, err
 	}
-	s := Shifted{n.law, by.value}
+	s := Shifted{n.distribution, by.value}
 	p.report(s.check(), name, []argument{by})
 	return p.over(name, s, n.depth)
 }
@@ -105,19 +105,19 @@ func (p *parser) scaledCall(name token, u Unit) (node, error) {
 	if err := p.expect(","); err != nil {
 		return node{}, err
 	}
-	n, err := p.scaled(name, by, u, p.law)
+	n, err := p.scaled(name, by, u, p.distribution)
 	if err == nil {
 		err = p.expect(")")
 	}
 	return n, err
 }
 
-// lastLaw reads a comma, a distribution and the closing parenthesis.
-func (p *parser) lastLaw(u Unit) (node, error) {
+// lastDistribution reads a comma, a distribution and the closing parenthesis.
+func (p *parser) lastDistribution(u Unit) (node, error) {
 	if err := p.expect(","); err != nil {
 		return node{}, err
 	}
-	n, err := p.law(u)
+	n, err := p.distribution(u)
 	if err == nil {
 		err = p.expect(")")
 	}
@@ -125,7 +125,7 @@ func (p *parser) lastLaw(u Unit) (node, error) {
 }
 
 func (p *parser) truncated(name token, u Unit) (node, error) {
-	n, err := p.law(u)
+	n, err := p.distribution(u)
 	if err == nil {
 		err = p.expect(",")
 	}
@@ -136,7 +136,7 @@ func (p *parser) truncated(name token, u Unit) (node, error) {
 	if err != nil {
 		return node{}, err
 	}
-	t := Truncated{n.law, ends[0].value, ends[1].value}
+	t := Truncated{n.distribution, ends[0].value, ends[1].value}
 	if len(p.problems) == 0 { // an invalid inner distribution may have no CDF
 		p.report(t.check(), name, ends)
 	}

@@ -67,20 +67,20 @@ const (
 )
 
 // problem is a validation error in one parameter of a distribution.
-type problem struct{ law, field, got, want string }
+type problem struct{ distribution, field, got, want string }
 
 func (p *problem) Error() string {
-	return fmt.Sprintf("dist: %s.%s is %s, want %s", p.law, p.field, p.got, p.want)
+	return fmt.Sprintf("dist: %s.%s is %s, want %s", p.distribution, p.field, p.got, p.want)
 }
 
 // problems collects the validation errors of a distribution.
 type problems struct {
-	law string
-	all []error
+	distribution string
+	all          []error
 }
 
 func (p *problems) add(field, got, want string) {
-	p.all = append(p.all, &problem{p.law, field, got, want})
+	p.all = append(p.all, &problem{p.distribution, field, got, want})
 }
 
 func (p *problems) err() error { return errors.Join(p.all...) }

@@ -59,7 +59,7 @@ func (e Empirical) Validate() error {
 	if len(e.values) == 0 {
 		return errors.New("dist: Empirical has no values, want at least 1")
 	}
-	p := problems{law: "Empirical"}
+	p := problems{distribution: "Empirical"}
 	for i, x := range e.values {
 		p.finite(fmt.Sprintf("values[%d]", i), x)
 	}

@@ -46,9 +46,9 @@ func ExampleParse_error() {
 }
 
 func ExampleFormat() {
-	law := dist.Shifted{Of: dist.Exponential{Mean: 1500}, By: 2e6}
-	fmt.Println(dist.Format(law, dist.Durations))
-	fmt.Println(law)
+	distribution := dist.Shifted{Of: dist.Exponential{Mean: 1500}, By: 2e6}
+	fmt.Println(dist.Format(distribution, dist.Durations))
+	fmt.Println(distribution)
 	// Output:
 	// exponential(mean=1.5us) + 2ms
 	// exponential(mean=1500) + 2e+06

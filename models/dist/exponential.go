@@ -34,7 +34,7 @@ func (e Exponential) Quantile(p float64) float64 {
 
 // Validate checks that Mean is positive.
 func (e Exponential) Validate() error {
-	p := problems{law: "Exponential"}
+	p := problems{distribution: "Exponential"}
 	p.positive("Mean", e.Mean)
 	return p.err()
 }
@@ -78,7 +78,7 @@ func (w Weibull) Quantile(p float64) float64 {
 
 // Validate checks that Scale is positive and Shape is from 0.05 to 1000.
 func (w Weibull) Validate() error {
-	p := problems{law: "Weibull"}
+	p := problems{distribution: "Weibull"}
 	p.positive("Scale", w.Scale)
 	p.within("Shape", w.Shape, 0.05, 1000)
 	return p.err()
@@ -129,7 +129,7 @@ func (p Pareto) Quantile(prob float64) float64 {
 
 // Validate checks that Min is positive and Alpha is from 0.1 to 1e6.
 func (p Pareto) Validate() error {
-	all := problems{law: "Pareto"}
+	all := problems{distribution: "Pareto"}
 	all.positive("Min", p.Min)
 	all.within("Alpha", p.Alpha, 0.1, 1e6)
 	return all.err()

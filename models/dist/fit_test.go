@@ -101,10 +101,10 @@ func TestFitRejectsWrongLaws(t *testing.T) {
 	exponential := distuv.Exponential{Rate: 1}.CDF
 	poisson := poissonCase("", 12)
 	for _, c := range []struct {
-		name   string
-		law    Dist
-		cdf    func(float64) float64
-		counts bool
+		name         string
+		distribution Dist
+		cdf          func(float64) float64
+		counts       bool
 	}{
 		{"exponential, mean 3 % off", Exponential{1.03}, exponential, false},
 		{"gamma, shape 4 % off", Gamma{1, 1.04}, exponential, false},
@@ -117,7 +117,7 @@ func TestFitRejectsWrongLaws(t *testing.T) {
 		{"geometric, p 2 % off", Geometric{0.204}, func(x float64) float64 { return 1 - math.Pow(0.8, math.Max(math.Floor(x), 0)) }, true},
 		{"one count in 10 is off by 1", holed{Poisson{12}}, poisson.cdf, true},
 	} {
-		if err := follows(draw(c.law, 1), c.cdf, c.counts); err == nil {
+		if err := follows(draw(c.distribution, 1), c.cdf, c.counts); err == nil {
 			t.Errorf("%s: not seen", c.name)
 		}
 	}

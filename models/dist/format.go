@@ -4,20 +4,20 @@ import "strconv"
 
 // Format returns d in the text form that [Parse] reads, with the suffixes of unit u. Parse(Format(d, u), u) returns a
 // distribution with the same samples. A distribution from another package is written with its String method.
-func Format(d Dist, u Unit) string { return string(appendLaw(nil, d, u)) }
+func Format(d Dist, u Unit) string { return string(appendDistribution(nil, d, u)) }
 
-func appendLaw(b []byte, d Dist, u Unit) []byte {
+func appendDistribution(b []byte, d Dist, u Unit) []byte {
 	switch d := d.(type) {
 	case nil:
 		return append(b, "nil"...)
 	case Constant:
 		return appendValue(b, d.Value, u)
 	case Shifted:
-		return appendShift(appendLaw(b, d.Of, u), d.By, u)
+		return appendShift(appendDistribution(b, d.Of, u), d.By, u)
 	case Scaled:
 		return appendScaled(b, d, u)
 	case Truncated:
-		b = appendLaw(append(b, "truncated("...), d.Of, u)
+		b = appendDistribution(append(b, "truncated("...), d.Of, u)
 		b = appendValue(append(b, ", lo="...), d.Lo, u)
 		b = appendValue(append(b, ", hi="...), d.Hi, u)
 		return append(b, ')')
@@ -25,7 +25,7 @@ func appendLaw(b []byte, d Dist, u Unit) []byte {
 		b = append(b, "mixture("...)
 		for i, p := range d.Parts {
 			b = appendValue(separate(b, i), p.Weight, Numbers)
-			b = appendLaw(append(b, ": "...), p.Of, u)
+			b = appendDistribution(append(b, ": "...), p.Of, u)
 		}
 		return append(b, ')')
 	case Quantiles:
@@ -92,11 +92,11 @@ func appendShift(b []byte, by float64, u Unit) []byte {
 func appendScaled(b []byte, s Scaled, u Unit) []byte {
 	if isCount(s.Of) {
 		b = append(appendValue(b, s.By, u), " * "...)
-		return appendLaw(b, s.Of, Numbers)
+		return appendDistribution(b, s.Of, Numbers)
 	}
 	b = append(appendValue(b, s.By, Numbers), " * "...)
 	if _, ok := s.Of.(Shifted); ok {
-		return append(appendLaw(append(b, '('), s.Of, u), ')')
+		return append(appendDistribution(append(b, '('), s.Of, u), ')')
 	}
-	return appendLaw(b, s.Of, u)
+	return appendDistribution(b, s.Of, u)
 }

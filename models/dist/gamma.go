@@ -60,7 +60,7 @@ func (g Gamma) Quantile(p float64) float64 {
 
 // Validate checks that Mean is positive and Shape is from 0.01 to 1e9.
 func (g Gamma) Validate() error {
-	p := problems{law: "Gamma"}
+	p := problems{distribution: "Gamma"}
 	p.positive("Mean", g.Mean)
 	p.within("Shape", g.Shape, 0.01, 1e9)
 	return p.err()
@@ -93,7 +93,7 @@ func (e Erlang) Quantile(p float64) float64 { return e.gamma().Quantile(p) }
 
 // Validate checks that Mean is positive and Stages is from 1 to 1e9.
 func (e Erlang) Validate() error {
-	p := problems{law: "Erlang"}
+	p := problems{distribution: "Erlang"}
 	p.positive("Mean", e.Mean)
 	p.whole("Stages", float64(e.Stages), 1, maxStages)
 	return p.err()

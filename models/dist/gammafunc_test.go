@@ -119,12 +119,12 @@ func TestMonotone(t *testing.T) {
 // TestLeastFloat covers both signs and both zeros.
 func TestLeastFloat(t *testing.T) {
 	for _, want := range []float64{-1e300, -3, -5e-324, 5e-324, 1, 2.5, 1e300} {
-		got := leastFloat(-math.MaxFloat64, math.MaxFloat64, func(x float64) bool { return x >= want })
+		got := minFloat(-math.MaxFloat64, math.MaxFloat64, func(x float64) bool { return x >= want })
 		if got != want {
 			t.Errorf("least float at or above %v is %v", want, got)
 		}
 	}
-	if got := leastCount(0, 1<<40, func(k float64) bool { return k*k >= 1e12 }); got != 1e6 {
+	if got := minCount(0, 1<<40, func(k float64) bool { return k*k >= 1e12 }); got != 1e6 {
 		t.Errorf("least count with a square of 1e12 or more is %v, want 1e6", got)
 	}
 }

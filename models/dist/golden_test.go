@@ -89,8 +89,8 @@ func goldenCases() []goldenCase {
 		}},
 		{"Normal.Quantile", between(0, 1, Normal{0, 1}.Quantile)},
 	}
-	for _, c := range lawCases() {
-		cases = append(cases, goldenCase{c.name, c.law.Sample})
+	for _, c := range distributionCases() {
+		cases = append(cases, goldenCase{c.name, c.distribution.Sample})
 	}
 	return cases
 }

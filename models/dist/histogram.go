@@ -51,7 +51,7 @@ func (h Histogram) WithMean(mean float64) (Histogram, error) {
 	if lo, hi := meanAt(maxTilt), meanAt(-maxTilt); !(mean >= lo-float64(slack*meanAt(0)) && mean <= hi+float64(slack*hi)) {
 		return h, &problem{"Histogram", "mean", number(mean), "a mean that the buckets allow"}
 	}
-	h = h.tilted(leastFloat(-maxTilt, maxTilt, func(tilt float64) bool { return meanAt(tilt) <= mean }))
+	h = h.tilted(minFloat(-maxTilt, maxTilt, func(tilt float64) bool { return meanAt(tilt) <= mean }))
 	h.mean, h.fitted = mean, true
 	return h, nil
 }
@@ -146,7 +146,7 @@ func (h Histogram) Validate() error {
 	if n == 0 {
 		return errors.New("dist: Histogram has no buckets, want at least 1")
 	}
-	p, last := problems{law: "Histogram"}, Bucket{Bound: -1}
+	p, last := problems{distribution: "Histogram"}, Bucket{Bound: -1}
 	for i, b := range h.buckets {
 		bound, count := fmt.Sprintf("buckets[%d].Bound", i), fmt.Sprintf("buckets[%d].Count", i)
 		switch infinite := math.IsInf(b.Bound, 1); {

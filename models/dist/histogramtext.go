@@ -33,7 +33,7 @@ func (p *parser) histogram(name token, u Unit) (node, error) {
 		}
 	}
 	p.report(invalid, name, read)
-	return node{law: h, token: name, depth: 1}, nil
+	return node{distribution: h, token: name, depth: 1}, nil
 }
 
 // bucket reads BOUND: COUNT.

@@ -10,10 +10,10 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// lawCase is a distribution with independent reference values, from a closed form or from gonum.
-type lawCase struct {
+// distributionCase is a distribution with independent reference values, from a closed form or from gonum.
+type distributionCase struct {
 	name           string
-	law            Dist
+	distribution   Dist
 	cdf            func(x float64) float64 // independent of the code under test
 	mean, variance float64
 	counts         bool
@@ -80,27 +80,27 @@ func sumMoments(first float64, weight func(k float64) float64, last float64) (me
 	return m1 / m0, m2/m0 - m1/m0*m1/m0
 }
 
-func zipfCase(name string, n int64, s float64) lawCase {
+func zipfCase(name string, n int64, s float64) distributionCase {
 	weight := func(k float64) float64 { return math.Pow(k, -s) }
 	mean, variance := sumMoments(1, weight, float64(n))
-	return lawCase{name, newZipf(n, s), sumCDF(1, weight, float64(n)), mean, variance, true}
+	return distributionCase{name, newZipf(n, s), sumCDF(1, weight, float64(n)), mean, variance, true}
 }
 
-func poissonCase(name string, mean float64) lawCase {
+func poissonCase(name string, mean float64) distributionCase {
 	weight := func(k float64) float64 {
 		l, _ := math.Lgamma(k + 1)
 		return math.Exp(k*math.Log(mean) - mean - l)
 	}
-	return lawCase{name, Poisson{mean}, sumCDF(0, weight, mean+40*math.Sqrt(mean)+40), mean, mean, true}
+	return distributionCase{name, Poisson{mean}, sumCDF(0, weight, mean+40*math.Sqrt(mean)+40), mean, mean, true}
 }
 
-func gammaCase(name string, law Dist, mean, shape float64) lawCase {
-	return lawCase{name, law, distuv.Gamma{Alpha: shape, Beta: shape / mean}.CDF, mean, mean * mean / shape, false}
+func gammaCase(name string, distribution Dist, mean, shape float64) distributionCase {
+	return distributionCase{name, distribution, distuv.Gamma{Alpha: shape, Beta: shape / mean}.CDF, mean, mean * mean / shape, false}
 }
 
 // quantilesCase returns a case with a minimum and a maximum. Half of its samples are uniform from 1 to 3, and half are
 // log-uniform from 3 to 12.
-func quantilesCase() lawCase {
+func quantilesCase() distributionCase {
 	cdf := func(x float64) float64 {
 		switch {
 		case x < 3:
@@ -112,10 +112,10 @@ func quantilesCase() lawCase {
 	}
 	mean := 0.5*2 + 0.5*9/math.Log(4)
 	second := 0.5*(1+3+9)/3 + 0.5*(144-9)/(2*math.Log(4))
-	return lawCase{"quantiles/ends", newQuantiles(Percentile{0, 1}, Percentile{50, 3}, Percentile{100, 12}), cdf, mean, second - mean*mean, false}
+	return distributionCase{"quantiles/ends", newQuantiles(Percentile{0, 1}, Percentile{50, 3}, Percentile{100, 12}), cdf, mean, second - mean*mean, false}
 }
 
-func lawCases() []lawCase {
+func distributionCases() []distributionCase {
 	normal := distuv.Normal{Mu: 5, Sigma: 2}
 	inside := normal.CDF(8) - normal.CDF(4)
 	// These are the moments of a truncated normal distribution (Johnson, Kotz and Balakrishnan, Continuous Univariate
@@ -124,7 +124,7 @@ func lawCases() []lawCase {
 	d := func(z float64) float64 { return math.Exp(-z*z/2) / math.Sqrt(2*math.Pi) }
 	ratio := (d(a) - d(b)) / inside
 	fast, slow := distuv.Exponential{Rate: 1}, distuv.Pareto{Xm: 5, Alpha: 5}
-	return []lawCase{
+	return []distributionCase{
 		{"uniform", Uniform{-1, 3}, func(x float64) float64 { return (x + 1) / 4 }, 1, 16.0 / 12, false},
 		{"exponential", Exponential{3}, distuv.Exponential{Rate: 1.0 / 3}.CDF, 3, 9, false},
 		{"normal", Normal{5, 2}, normal.CDF, 5, 4, false},
@@ -191,9 +191,9 @@ func draw(d Dist, seed uint64) []float64 {
 // TestSamplesFollowTheLaw compares 10^5 samples of each distribution with an independent CDF, and compares their mean
 // with the known mean.
 func TestSamplesFollowTheLaw(t *testing.T) {
-	for i, c := range lawCases() {
+	for i, c := range distributionCases() {
 		t.Run(c.name, func(t *testing.T) {
-			x := draw(c.law, uint64(i+1))
+			x := draw(c.distribution, uint64(i+1))
 			if err := follows(x, c.cdf, c.counts); err != nil {
 				t.Error(err)
 			}
@@ -207,9 +207,9 @@ func TestSamplesFollowTheLaw(t *testing.T) {
 // TestSampledVariance compares variances; the standard error comes from the fourth moment of the sample.
 func TestSampledVariance(t *testing.T) {
 	long.Only(t, "needs large samples")
-	for i, c := range lawCases() {
+	for i, c := range distributionCases() {
 		t.Run(c.name, func(t *testing.T) {
-			squares := draw(c.law, uint64(i+1))
+			squares := draw(c.distribution, uint64(i+1))
 			for j, x := range squares {
 				squares[j] = (x - c.mean) * (x - c.mean)
 			}
@@ -226,9 +226,9 @@ func TestSampledVariance(t *testing.T) {
 func TestTailsHaveTheirShare(t *testing.T) {
 	const n = 2_000_000
 	for _, c := range []struct {
-		name    string
-		law     Dist
-		from, p float64 // P(|X| > from)
+		name         string
+		distribution Dist
+		from, p      float64 // P(|X| > from)
 	}{
 		{"normal", Normal{0, 1}, normalTail, math.Erfc(normalTail / math.Sqrt2)},
 		{"normal, far out", Normal{0, 1}, normalTail + 0.4, math.Erfc((normalTail + 0.4) / math.Sqrt2)},
@@ -238,7 +238,7 @@ func TestTailsHaveTheirShare(t *testing.T) {
 		r := sim.NewRand(7)
 		tail := 0
 		for range n {
-			if math.Abs(c.law.Sample(&r)) > c.from {
+			if math.Abs(c.distribution.Sample(&r)) > c.from {
 				tail++
 			}
 		}
@@ -263,13 +263,13 @@ func TestNormalTail(t *testing.T) {
 
 // TestMoments compares the result of Moments with the known moments.
 func TestMoments(t *testing.T) {
-	for _, c := range lawCases() {
-		mean, variance := c.law.Moments()
+	for _, c := range distributionCases() {
+		mean, variance := c.distribution.Moments()
 		if !near(mean, c.mean, 1e-9) || !near(variance, c.variance, 1e-8) {
 			t.Errorf("%s: moments are %v, %v, want %v, %v", c.name, mean, variance, c.mean, c.variance)
 		}
-		if Mean(c.law) != mean || Var(c.law) != variance {
-			t.Errorf("%s: Mean and Var are %v, %v, want %v, %v", c.name, Mean(c.law), Var(c.law), mean, variance)
+		if Mean(c.distribution) != mean || Var(c.distribution) != variance {
+			t.Errorf("%s: Mean and Var are %v, %v, want %v, %v", c.name, Mean(c.distribution), Var(c.distribution), mean, variance)
 		}
 	}
 }
@@ -291,7 +291,7 @@ func near(got, want, tolerance float64) bool {
 func TestMomentsThatDiverge(t *testing.T) {
 	inf := math.Inf(1)
 	for _, c := range []struct {
-		law            Dist
+		distribution   Dist
 		mean, variance float64
 	}{
 		{Pareto{3, 1}, inf, inf},
@@ -299,32 +299,32 @@ func TestMomentsThatDiverge(t *testing.T) {
 		{Mixture{[]Part{{1, Constant{1}}, {1, Pareto{3, 0.5}}}}, inf, inf},
 		{Shifted{Pareto{3, 2}, 1}, 7, inf},
 	} {
-		if mean, variance := c.law.Moments(); mean != c.mean || variance != c.variance {
-			t.Errorf("moments of %v are %v, %v, want %v, %v", c.law, mean, variance, c.mean, c.variance)
+		if mean, variance := c.distribution.Moments(); mean != c.mean || variance != c.variance {
+			t.Errorf("moments of %v are %v, %v, want %v, %v", c.distribution, mean, variance, c.mean, c.variance)
 		}
 	}
 }
 
 // TestCDF compares distribution functions with independent ones, from the 0.001 to the 0.999 quantile and at the ends.
 func TestCDF(t *testing.T) {
-	for _, c := range lawCases() {
-		lo, hi := c.law.Quantile(0.001), c.law.Quantile(0.999)
+	for _, c := range distributionCases() {
+		lo, hi := c.distribution.Quantile(0.001), c.distribution.Quantile(0.999)
 		for i := range 1001 {
 			x := lo + (hi-lo)*float64(i)/1000
 			if c.counts {
 				x = math.Floor(x)
 			}
-			if got, want := c.law.CDF(x), c.cdf(x); math.Abs(got-want) > 1e-10 {
+			if got, want := c.distribution.CDF(x), c.cdf(x); math.Abs(got-want) > 1e-10 {
 				t.Errorf("%s: CDF(%v) is %v, want %v", c.name, x, got, want)
 				break
 			}
 		}
 		for _, e := range []struct{ x, want float64 }{{math.Inf(-1), 0}, {math.Inf(1), 1}, {-1e90, 0}, {1e90, 1}} {
-			if got := c.law.CDF(e.x); got != e.want {
+			if got := c.distribution.CDF(e.x); got != e.want {
 				t.Errorf("%s: CDF(%v) is %v, want %v", c.name, e.x, got, e.want)
 			}
 		}
-		if got := c.law.CDF(math.NaN()); got == got {
+		if got := c.distribution.CDF(math.NaN()); got == got {
 			t.Errorf("%s: CDF(NaN) is %v, want NaN", c.name, got)
 		}
 	}
@@ -332,7 +332,7 @@ func TestCDF(t *testing.T) {
 
 // TestQuantileInvertsCDF checks Quantile against its definition: the smallest x with CDF(x) >= p.
 func TestQuantileInvertsCDF(t *testing.T) {
-	for _, c := range lawCases() {
+	for _, c := range distributionCases() {
 		r := sim.NewRand(3)
 		for i := range 400 {
 			p := r.Float64()
@@ -345,12 +345,12 @@ func TestQuantileInvertsCDF(t *testing.T) {
 			if p == 0 || p == 1 {
 				continue // TestQuantileEnds covers these
 			}
-			x := c.law.Quantile(p)
+			x := c.distribution.Quantile(p)
 			if c.counts {
-				if at, below := c.law.CDF(x), c.law.CDF(x-1); at < p || below >= p {
+				if at, below := c.distribution.CDF(x), c.distribution.CDF(x-1); at < p || below >= p {
 					t.Errorf("%s: Quantile(%v) is %v, whose CDF is %v, and %v below", c.name, p, x, at, below)
 				}
-			} else if back := c.law.CDF(x); math.Abs(back-p) > 1e-12+1e-10*math.Min(p, 1-p) {
+			} else if back := c.distribution.CDF(x); math.Abs(back-p) > 1e-12+1e-10*math.Min(p, 1-p) {
 				t.Errorf("%s: CDF(Quantile(%v)) is %v", c.name, p, back)
 			}
 		}
@@ -361,8 +361,8 @@ func TestQuantileInvertsCDF(t *testing.T) {
 func TestQuantileEnds(t *testing.T) {
 	inf := math.Inf(1)
 	for _, c := range []struct {
-		law    Dist
-		lo, hi float64
+		distribution Dist
+		lo, hi       float64
 	}{
 		{Constant{2}, 2, 2},
 		{Uniform{-1, 3}, -1, 3},
@@ -386,12 +386,12 @@ func TestQuantileEnds(t *testing.T) {
 		{Poisson{3}, 0, inf},
 		{newZipf(9, 1), 1, 9},
 	} {
-		if lo, hi := c.law.Quantile(0), c.law.Quantile(1); lo != c.lo || hi != c.hi {
-			t.Errorf("%v runs from %v to %v, want %v to %v", c.law, lo, hi, c.lo, c.hi)
+		if lo, hi := c.distribution.Quantile(0), c.distribution.Quantile(1); lo != c.lo || hi != c.hi {
+			t.Errorf("%v runs from %v to %v, want %v to %v", c.distribution, lo, hi, c.lo, c.hi)
 		}
 		for _, p := range []float64{-0.1, 1.1, math.NaN()} {
-			if x := c.law.Quantile(p); x == x {
-				t.Errorf("%v: Quantile(%v) is %v, want NaN", c.law, p, x)
+			if x := c.distribution.Quantile(p); x == x {
+				t.Errorf("%v: Quantile(%v) is %v, want NaN", c.distribution, p, x)
 			}
 		}
 	}
@@ -406,7 +406,7 @@ func TestTruncatedTails(t *testing.T) {
 		return alpha / (alpha - k) * (1 - math.Pow(hi, k-alpha)) / (1 - math.Pow(hi, -alpha))
 	}
 	for _, c := range []struct {
-		law            Truncated
+		distribution   Truncated
 		mean, variance float64
 		tolerance      float64 // relative
 	}{
@@ -417,8 +417,8 @@ func TestTruncatedTails(t *testing.T) {
 		{Truncated{Pareto{1, 1.5}, 1, 1e4}, moment(1, 1.5, 1e4), moment(2, 1.5, 1e4) - math.Pow(moment(1, 1.5, 1e4), 2), 1e-8},
 		{Truncated{Pareto{1, 0.5}, 1, 1e4}, moment(1, 0.5, 1e4), moment(2, 0.5, 1e4) - math.Pow(moment(1, 0.5, 1e4), 2), 1e-8},
 	} {
-		if mean, variance := c.law.Moments(); !near(mean, c.mean, c.tolerance) || !near(variance, c.variance, c.tolerance) {
-			t.Errorf("moments of %v are %v, %v, want %v, %v", c.law, mean, variance, c.mean, c.variance)
+		if mean, variance := c.distribution.Moments(); !near(mean, c.mean, c.tolerance) || !near(variance, c.variance, c.tolerance) {
+			t.Errorf("moments of %v are %v, %v, want %v, %v", c.distribution, mean, variance, c.mean, c.variance)
 		}
 	}
 }
@@ -431,11 +431,11 @@ func TestTruncatedCounts(t *testing.T) {
 			return math.Exp(k*math.Log(c.mean) - c.mean - l)
 		}
 		wantMean, wantVar := sumMoments(c.lo, weight, c.hi)
-		law := Truncated{Poisson{c.mean}, c.lo, c.hi}
-		mean, variance := law.Moments()
+		distribution := Truncated{Poisson{c.mean}, c.lo, c.hi}
+		mean, variance := distribution.Moments()
 		sd := math.Sqrt(wantVar)
 		if math.Abs(mean-wantMean) > 1e-3*sd || math.Abs(math.Sqrt(variance)-sd) > 1e-3*sd {
-			t.Errorf("%v: moments are %v, %v, want %v, %v", law, mean, variance, wantMean, wantVar)
+			t.Errorf("%v: moments are %v, %v, want %v, %v", distribution, mean, variance, wantMean, wantVar)
 		}
 	}
 }

@@ -81,7 +81,7 @@ func (m Mixture) Quantile(p float64) float64 {
 	case 1:
 		return hi
 	}
-	return leastFloat(lo, hi, func(x float64) bool { return m.CDF(x) >= p })
+	return minFloat(lo, hi, func(x float64) bool { return m.CDF(x) >= p })
 }
 
 // Validate checks that there is at least one part, and that each has a positive weight and a valid distribution.
@@ -94,7 +94,7 @@ func (m Mixture) Validate() error {
 }
 
 func (m Mixture) check() error {
-	p := problems{law: "Mixture"}
+	p := problems{distribution: "Mixture"}
 	if len(m.Parts) == 0 {
 		p.add("Parts", "empty", "at least one part")
 	}

@@ -19,7 +19,7 @@ func (n Normal) Quantile(p float64) float64 { return n.Mean + float64(n.SD*phiIn
 
 // Validate checks that Mean is finite and SD is positive.
 func (n Normal) Validate() error {
-	p := problems{law: "Normal"}
+	p := problems{distribution: "Normal"}
 	p.finite("Mean", n.Mean)
 	p.positive("SD", n.SD)
 	return p.err()
@@ -68,7 +68,7 @@ func (l LogNormal) Quantile(p float64) float64 {
 
 // Validate checks that Median is positive and Sigma is positive and at most 10.
 func (l LogNormal) Validate() error {
-	p := problems{law: "LogNormal"}
+	p := problems{distribution: "LogNormal"}
 	p.positive("Median", l.Median)
 	p.within("Sigma", l.Sigma, 1e-9, 10)
 	return p.err()

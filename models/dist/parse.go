@@ -44,7 +44,7 @@ func Parse(text string, unit Unit) (Dist, error) {
 	}
 	p := &parser{text: text}
 	p.advance()
-	n, err := p.law(unit)
+	n, err := p.distribution(unit)
 	if err == nil && p.tok.kind != endToken {
 		err = p.unexpected(`"+", "-" or the end`)
 	}
@@ -54,7 +54,7 @@ func Parse(text string, unit Unit) (Dist, error) {
 	if len(p.problems) > 0 {
 		return nil, p.joined()
 	}
-	return n.law, nil
+	return n.distribution, nil
 }
 
 // joined returns the errors in text order.
@@ -79,9 +79,9 @@ type parser struct {
 
 // node is a parsed distribution.
 type node struct {
-	law   Dist
-	token token // its first token
-	depth int   // its nesting depth
+	distribution Dist
+	token        token // its first token
+	depth        int   // its nesting depth
 }
 
 func (p *parser) advance() { p.tok, p.end = scan(p.text, p.end) }
@@ -111,15 +111,15 @@ func (p *parser) count() error {
 
 // over returns the syntax tree node for a distribution that wraps others, such as a mixture. It returns an error if the
 // nesting is too deep.
-func (p *parser) over(first token, law Dist, depth int) (node, error) {
+func (p *parser) over(first token, distribution Dist, depth int) (node, error) {
 	depth++
 	if depth > maxDepth {
 		return node{}, &ParseError{first.offset, first.quoted(), fmt.Sprintf("distributions nested at most %d deep", maxDepth)}
 	}
-	return node{law: law, token: first, depth: depth}, nil
+	return node{distribution: distribution, token: first, depth: depth}, nil
 }
 
-func (p *parser) law(u Unit) (node, error) {
+func (p *parser) distribution(u Unit) (node, error) {
 	left, err := p.term(u)
 	for err == nil && (p.is("+") || p.is("-")) {
 		minus := p.is("-")
@@ -135,13 +135,13 @@ func (p *parser) law(u Unit) (node, error) {
 // join returns left + right or left - right, where one operand must be constant.
 func (p *parser) join(left, right node, minus bool) (node, error) {
 	var s Shifted
-	if c, ok := right.law.(Constant); ok {
-		s = Shifted{left.law, c.Value}
+	if c, ok := right.distribution.(Constant); ok {
+		s = Shifted{left.distribution, c.Value}
 		if minus {
 			s.By = 0 - c.Value
 		}
-	} else if c, ok := left.law.(Constant); ok && !minus {
-		s = Shifted{right.law, c.Value}
+	} else if c, ok := left.distribution.(Constant); ok && !minus {
+		s = Shifted{right.distribution, c.Value}
 	} else {
 		return node{}, &ParseError{right.token.offset, right.token.quoted(), "a constant: the sum of two random values is not supported"}
 	}
@@ -158,7 +158,7 @@ func (p *parser) term(u Unit) (node, error) {
 	switch {
 	case p.is("("):
 		p.advance()
-		n, err := p.law(u)
+		n, err := p.distribution(u)
 		if err == nil {
 			err = p.expect(")")
 		}
@@ -188,24 +188,24 @@ func (p *parser) literal(u Unit) (node, error) {
 	}
 	c := Constant{v}
 	p.report(c.Validate(), first, nil)
-	return node{law: c, token: first}, nil
+	return node{distribution: c, token: first}, nil
 }
 
 // scaled reads the distribution that the factor a multiplies.
 func (p *parser) scaled(first token, a argument, u Unit, read func(Unit) (node, error)) (node, error) {
-	unitOfFactor, unitOfLaw := Numbers, u
+	unitOfFactor, distributionUnit := Numbers, u
 	if a.number.suffix != "" && a.number.suffix != "%" {
-		unitOfFactor, unitOfLaw = u, Numbers
+		unitOfFactor, distributionUnit = u, Numbers
 	}
 	by, err := a.in(unitOfFactor)
 	if err != nil {
 		return node{}, err
 	}
-	n, err := read(unitOfLaw)
-	if err != nil || by == 1 && isCount(n.law) {
+	n, err := read(distributionUnit)
+	if err != nil || by == 1 && isCount(n.distribution) {
 		return n, err
 	}
-	s := Scaled{by, n.law}
+	s := Scaled{by, n.distribution}
 	a.name = "by"
 	p.report(s.check(), first, []argument{a})
 	return p.over(first, s, n.depth)
@@ -243,18 +243,18 @@ func (p *parser) named(u Unit) (node, error) {
 	}
 	d, err := f.make(values)
 	p.report(err, name, arguments)
-	return node{law: d, token: name, depth: 1}, nil
+	return node{distribution: d, token: name, depth: 1}, nil
 }
 
 // report converts a distribution's validation errors to parse errors at the positions of its arguments.
-func (p *parser) report(err error, law token, arguments []argument) {
+func (p *parser) report(err error, distribution token, arguments []argument) {
 	var joined interface{ Unwrap() []error }
 	var one *problem
 	switch {
 	case err == nil:
 	case errors.As(err, &joined):
 		for _, e := range joined.Unwrap() {
-			p.report(e, law, arguments)
+			p.report(e, distribution, arguments)
 		}
 	case errors.As(err, &one):
 		for _, a := range arguments {
@@ -263,8 +263,8 @@ func (p *parser) report(err error, law token, arguments []argument) {
 				return
 			}
 		}
-		p.problems = append(p.problems, &ParseError{law.offset, law.quoted(), one.want})
+		p.problems = append(p.problems, &ParseError{distribution.offset, distribution.quoted(), one.want})
 	default:
-		p.problems = append(p.problems, &ParseError{law.offset, law.quoted(), strings.TrimPrefix(err.Error(), "dist: ")})
+		p.problems = append(p.problems, &ParseError{distribution.offset, distribution.quoted(), strings.TrimPrefix(err.Error(), "dist: ")})
 	}
 }

@@ -279,8 +279,8 @@ func FuzzParse(f *testing.F) {
 func TestValidate(t *testing.T) {
 	inf, nan := math.Inf(1), math.NaN()
 	for _, c := range []struct {
-		law  Dist
-		want string
+		distribution Dist
+		want         string
 	}{
 		{Exponential{-1}, "dist: Exponential.Mean is -1, want more than 0"},
 		{Exponential{nan}, "dist: Exponential.Mean is NaN, want more than 0"},
@@ -307,13 +307,13 @@ func TestValidate(t *testing.T) {
 		{Mixture{}, "dist: Mixture.Parts is empty, want at least one part"},
 		{Mixture{[]Part{{0, nil}}}, "dist: Mixture.Parts[0].Weight is 0, want more than 0\ndist: Mixture.Parts[0].Of is nil, want a distribution"},
 	} {
-		err := c.law.Validate()
+		err := c.distribution.Validate()
 		if err == nil || err.Error() != c.want {
-			t.Errorf("%#v: error is %v, want %s", c.law, err, c.want)
+			t.Errorf("%#v: error is %v, want %s", c.distribution, err, c.want)
 		}
 	}
-	for _, c := range lawCases() {
-		if err := c.law.Validate(); err != nil {
+	for _, c := range distributionCases() {
+		if err := c.distribution.Validate(); err != nil {
 			t.Errorf("%s: %v", c.name, err)
 		}
 	}

@@ -85,12 +85,12 @@ func (p Poisson) Quantile(prob float64) float64 {
 	for p.CDF(hi) < prob {
 		hi += float64(4 * math.Ceil(Sqrt(p.Mean)+1))
 	}
-	return leastCount(0, hi, func(k float64) bool { return p.CDF(k) >= prob })
+	return minCount(0, hi, func(k float64) bool { return p.CDF(k) >= prob })
 }
 
 // Validate checks that Mean is positive and at most 1e9.
 func (p Poisson) Validate() error {
-	all := problems{law: "Poisson"}
+	all := problems{distribution: "Poisson"}
 	all.positive("Mean", p.Mean)
 	if p.Mean > 1e9 && p.Mean <= largest {
 		all.within("Mean", p.Mean, smallest, 1e9)

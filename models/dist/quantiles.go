@@ -221,7 +221,7 @@ const steepest = 10
 // Validate checks that there are enough percentiles and that their values do not decrease.
 func (q Quantiles) Validate() error {
 	list := q.percentiles()
-	p := problems{law: "Quantiles"}
+	p := problems{distribution: "Quantiles"}
 	for i, at := range list {
 		switch {
 		case !(at.Percent >= 0 && at.Percent <= 100):
@@ -278,7 +278,7 @@ func (p *parser) quantiles(name token, u Unit) (node, error) {
 	}
 	q, err := NewQuantiles(points...)
 	p.report(err, name, given)
-	return node{law: q, token: name, depth: 1}, nil
+	return node{distribution: q, token: name, depth: 1}, nil
 }
 
 // percentile reads the name of a percentile (min, p99.9 or max) and returns it in percent.

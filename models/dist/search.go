@@ -2,9 +2,9 @@ package dist
 
 import "math"
 
-// leastFloat returns the smallest x in [lo, hi] that satisfies ok, which must be monotonic and true at hi. It takes at
+// minFloat returns the smallest x in [lo, hi] that satisfies ok, which must be monotonic and true at hi. It takes at
 // most 64 bisection steps over the ordered float64 values.
-func leastFloat(lo, hi float64, ok func(x float64) bool) float64 {
+func minFloat(lo, hi float64, ok func(x float64) bool) float64 {
 	l, h := rank(lo), rank(hi)
 	for l < h {
 		m := l + int64(uint64(h-l)/2)
@@ -25,9 +25,9 @@ func rank(x float64) int64 {
 
 func unrank(n int64) float64 { return math.Float64frombits(uint64(n ^ int64(uint64(n>>63)>>1))) }
 
-// leastCount returns the smallest integer k in [lo, hi] that satisfies ok, which must be monotonic and true at hi. lo
+// minCount returns the smallest integer k in [lo, hi] that satisfies ok, which must be monotonic and true at hi. lo
 // and hi must be integers below 2^53.
-func leastCount(lo, hi float64, ok func(k float64) bool) float64 {
+func minCount(lo, hi float64, ok func(k float64) bool) float64 {
 	for lo < hi {
 		m := lo + math.Floor(float64((hi-lo)*0.5))
 		if ok(m) {

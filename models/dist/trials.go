@@ -46,7 +46,7 @@ func (b Bernoulli) Quantile(p float64) float64 {
 
 // Validate checks that P is a probability.
 func (b Bernoulli) Validate() error {
-	p := problems{law: "Bernoulli"}
+	p := problems{distribution: "Bernoulli"}
 	p.within("P", b.P, 0, 1)
 	return p.err()
 }
@@ -102,7 +102,7 @@ func (g Geometric) Quantile(p float64) float64 {
 
 // Validate checks that P is from 1e-12 to 1.
 func (g Geometric) Validate() error {
-	p := problems{law: "Geometric"}
+	p := problems{distribution: "Geometric"}
 	p.within("P", g.P, 1e-12, 1)
 	return p.err()
 }

@@ -15,9 +15,9 @@ type Truncated struct {
 	Lo, Hi float64
 }
 
-// leastMass is the smallest probability that a truncation may keep. Below it, rounding errors in the CDF become
+// minMass is the smallest probability that a truncation may keep. Below it, rounding errors in the CDF become
 // significant.
-const leastMass = 1e-9
+const minMass = 1e-9
 
 // Sample tries up to 64 samples of Of until one lies in [Lo, Hi], and then falls back to inversion. Both methods give
 // the same distribution, so the limit adds no bias.
@@ -74,7 +74,7 @@ func (t Truncated) Moments() (mean, variance float64) {
 		x := t.Of.Quantile(below + float64((upTo-below)*panelEnd(i)))
 		return math.Min(math.Max(x, t.Lo), t.Hi)
 	}
-	m := moments{law: t, below: below, upTo: upTo, centre: end(panels / 2)}
+	m := moments{distribution: t, below: below, upTo: upTo, centre: end(panels / 2)}
 	for i, from := 1, t.Lo; i <= panels; i++ {
 		to := math.Max(end(i), from)
 		m.add(from, to)
@@ -86,7 +86,7 @@ func (t Truncated) Moments() (mean, variance float64) {
 // moments accumulates the moments of a truncated distribution about a center c. E[X-c] and E[(X-c)^2] are the integrals
 // of w and of 2(x-c)w, where w(x) is P(X > x) above c and -P(X <= x) below c.
 type moments struct {
-	law           Truncated
+	distribution  Truncated
 	below, upTo   float64 // the results of Truncated.ends
 	centre        float64
 	first, second float64
@@ -118,9 +118,9 @@ func (m *moments) add(from, to float64) {
 
 func (m *moments) weight(x float64) float64 {
 	if x < m.centre {
-		return (m.below - m.law.Of.CDF(x)) / (m.upTo - m.below)
+		return (m.below - m.distribution.Of.CDF(x)) / (m.upTo - m.below)
 	}
-	return (m.upTo - m.law.Of.CDF(x)) / (m.upTo - m.below)
+	return (m.upTo - m.distribution.Of.CDF(x)) / (m.upTo - m.below)
 }
 
 // The range is divided into panels with probability 1/128 each. The first and last panels are halved repeatedly toward
@@ -156,7 +156,7 @@ func (t Truncated) Validate() error {
 }
 
 func (t Truncated) checkShape() error {
-	p := problems{law: "Truncated"}
+	p := problems{distribution: "Truncated"}
 	if n := truncations(t.Of); n > 1 {
 		p.add("Of", fmt.Sprintf("truncated %d times", n), "at most one truncation inside another")
 	}
@@ -172,8 +172,8 @@ func (t Truncated) check() error {
 	if err := t.checkShape(); err != nil {
 		return err
 	}
-	if below, upTo := t.ends(); !(upTo-below >= leastMass) {
-		p := problems{law: "Truncated"}
+	if below, upTo := t.ends(); !(upTo-below >= minMass) {
+		p := problems{distribution: "Truncated"}
 		p.add("Hi", number(t.Hi), "a range that keeps at least 1e-9 of the distribution, not "+number(upTo-below))
 		return p.err()
 	}

@@ -36,7 +36,7 @@ func (c Constant) Quantile(p float64) float64 {
 
 // Validate checks that Value is finite.
 func (c Constant) Validate() error {
-	p := problems{law: "Constant"}
+	p := problems{distribution: "Constant"}
 	p.finite("Value", c.Value)
 	return p.err()
 }
@@ -80,7 +80,7 @@ func (u Uniform) Quantile(p float64) float64 {
 
 // Validate checks that Lo < Hi.
 func (u Uniform) Validate() error {
-	p := problems{law: "Uniform"}
+	p := problems{distribution: "Uniform"}
 	p.finite("Lo", u.Lo)
 	p.finite("Hi", u.Hi)
 	if u.Hi <= u.Lo {

@@ -126,7 +126,7 @@ func (z Zipf) Quantile(p float64) float64 {
 	if !isProbability(p) {
 		return math.NaN()
 	}
-	return leastCount(1, z.n, func(k float64) bool { return z.CDF(k) >= p })
+	return minCount(1, z.n, func(k float64) bool { return z.CDF(k) >= p })
 }
 
 // Validate checks that z was created by NewZipf.
@@ -141,7 +141,7 @@ func (z Zipf) Validate() error {
 }
 
 func (z Zipf) check() error {
-	p := problems{law: "Zipf"}
+	p := problems{distribution: "Zipf"}
 	p.whole("N", z.n, 1, maxRanks)
 	p.within("S", z.s, 0, 100)
 	return p.err()

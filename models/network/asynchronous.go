@@ -60,14 +60,14 @@ func (n *Asynchronous) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.C
 // wait returns the extra delay that the adversary adds to a message, by starving its link or by reversing the order of
 // messages.
 func (n *Asynchronous) wait(p *sim.Packet, r *sim.Rand) time.Duration {
-	law := onOffParams{n.Starved, n.Starvation}
+	distribution := onOffParams{n.Starved, n.Starvation}
 	a, first := n.links.at(p.From, p.To)
 	if first {
-		a.onOff.begin(law, p)
+		a.onOff.begin(distribution, p)
 		a.windows = a.onOff.r.Uint64()
 	}
 	var wait time.Duration
-	a.onOff.advance(p.Now, law)
+	a.onOff.advance(p.Now, distribution)
 	if a.onOff.bad {
 		wait = a.onOff.until.Sub(p.Now)
 	}
@@ -111,7 +111,7 @@ func (n *Asynchronous) CloneNetwork() sim.Network {
 func (n *Asynchronous) Validate() error {
 	p := problems{model: "Asynchronous"}
 	p.probability("Held", n.Held)
-	p.law("Tail", n.Tail, true)
+	p.distribution("Tail", n.Tail, true)
 	if !(n.Starved >= 0 && n.Starved < 1) {
 		p.add("Starved", n.Starved, "a fraction of time in [0, 1)")
 	}

@@ -47,17 +47,17 @@ func (n *GilbertElliott) bad() float64 { return (n.Loss - n.LossGood) / (n.lossB
 func (n *GilbertElliott) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
 	first := len(dst)
 	dst = route(n.Inner, dst, p, r)
-	law := onOffParams{n.bad(), n.BurstTime}
+	distribution := onOffParams{n.bad(), n.BurstTime}
 	s, fresh := n.links.at(p.From, p.To)
 	if fresh {
-		s.begin(law, p)
+		s.begin(distribution, p)
 	}
-	s.advance(p.Now, law)
+	s.advance(p.Now, distribution)
 	for i := first; i < len(dst); i++ {
 		if n.loses(s, r) && dst[i].Cause == sim.Delivered {
 			lost(&dst[i])
 		}
-		n.step(s, p.Now, law, r)
+		n.step(s, p.Now, distribution, r)
 	}
 	return dst
 }
@@ -71,16 +71,16 @@ func (n *GilbertElliott) loses(s *onOff, r *sim.Rand) bool {
 
 // step advances the chain by one packet. It uses the packet's own random stream, and low values lead to the bad state
 // from either state. Two runs that differ in one message therefore converge again soon after it.
-func (n *GilbertElliott) step(s *onOff, now sim.Time, law onOffParams, r *sim.Rand) {
+func (n *GilbertElliott) step(s *onOff, now sim.Time, distribution onOffParams, r *sim.Rand) {
 	if n.Burst == 0 {
 		return
 	}
-	next := law.share / (1 - law.share) / n.Burst
+	next := distribution.share / (1 - distribution.share) / n.Burst
 	if s.bad {
 		next = 1 - 1/n.Burst
 	}
 	if r.Bool(next) != s.bad {
-		s.flip(now, law)
+		s.flip(now, distribution)
 	}
 }
 

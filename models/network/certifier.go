@@ -27,7 +27,7 @@ import (
 type Certifier struct {
 	claim     Claim
 	sent      []certified // in record order
-	judged    int         // the number of messages in sent that have fallen due and been checked
+	checked   int         // the number of messages in sent that have fallen due and been checked
 	pauses    []pause     // by node
 	delivered map[link]uint64
 	breach    *Breach
@@ -75,7 +75,7 @@ func (c *Certifier) Property() sim.Property {
 
 // Observe records an event.
 func (c *Certifier) Observe(e *sim.Event) {
-	c.judge(e.Time)
+	c.checkDue(e.Time)
 	switch e.Kind {
 	case sim.Send:
 		c.sent = append(c.sent, certified{record: e.ID, at: e.Time, k: e.K, from: e.From, to: e.To})
@@ -136,11 +136,11 @@ func (c *Certifier) onDrop(e *sim.Event) {
 	}
 }
 
-// judge checks the messages that were due before now. It runs before each event is processed, so a message that was
+// checkDue checks the messages that were due before now. It runs before each event is processed, so a message that was
 // already overdue when a pause began is not excused by the pause.
-func (c *Certifier) judge(now sim.Time) {
-	for ; c.judged < len(c.sent); c.judged++ {
-		m := &c.sent[c.judged]
+func (c *Certifier) checkDue(now sim.Time) {
+	for ; c.checked < len(c.sent); c.checked++ {
+		m := &c.sent[c.checked]
 		if c.claim.Due(m.at) >= now {
 			return
 		}
@@ -153,10 +153,10 @@ func (c *Certifier) judge(now sim.Time) {
 
 // Err returns the first *[Breach] in a run that ended at the given time, or nil if there was none.
 func (c *Certifier) Err(end sim.Time) error {
-	c.judge(end)
+	c.checkDue(end)
 	for i := range c.sent {
 		m := &c.sent[i]
-		overdue := i < c.judged && !c.pause(m.to).waits()
+		overdue := i < c.checked && !c.pause(m.to).waits()
 		if !m.arrived && !m.excused && (overdue || m.lost != sim.Delivered) {
 			c.breaks(m, sim.Never, 0)
 		}

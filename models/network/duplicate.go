@@ -38,6 +38,6 @@ func (n Duplicate) CloneNetwork() sim.Network { n.Inner = clone(n.Inner); return
 func (n Duplicate) Validate() error {
 	p := problems{model: "Duplicate"}
 	p.probability("P", n.P)
-	p.law("Lag", n.Lag, true)
+	p.distribution("Lag", n.Lag, true)
 	return p.join(n.Inner)
 }

@@ -34,7 +34,7 @@ func (n Latency) CloneNetwork() sim.Network { n.Inner = clone(n.Inner); return n
 // Validate checks that Law is set and valid.
 func (n Latency) Validate() error {
 	p := problems{model: "Latency"}
-	p.law("Law", n.Law, false)
+	p.distribution("Law", n.Law, false)
 	return p.join(n.Inner)
 }
 
@@ -70,8 +70,8 @@ func scale(d time.Duration, by float64) time.Duration {
 }
 
 func (j Jitter) validate(p *problems) {
-	p.law("Jitter.Factor", j.Factor, true)
-	p.law("Jitter.Extra", j.Extra, true)
+	p.distribution("Jitter.Factor", j.Factor, true)
+	p.distribution("Jitter.Extra", j.Extra, true)
 }
 
 // LatencyMatrix delays each copy according to the locations of its sender and receiver. Delay[a][b] is the one-way

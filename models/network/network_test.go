@@ -49,16 +49,16 @@ func shareError(p float64, n int) float64 { return math.Sqrt(p * (1 - p) / float
 
 // stack returns a network with every layer except the timing models.
 func stack() sim.Network {
-	law := dist.Exponential{Mean: float64(5 * ms)}
-	var n sim.Network = network.Latency{Law: law}
+	distribution := dist.Exponential{Mean: float64(5 * ms)}
+	var n sim.Network = network.Latency{Law: distribution}
 	n = &network.PerLink{Default: n, Links: []network.Link{{From: 0, To: 2, Network: network.WAN()}}}
 	n = network.Phases{{From: 0, Network: n}, {From: at(300 * ms), Network: network.LAN()}}
 	n = &network.GilbertElliott{Inner: n, Loss: 0.05, Burst: 3, BurstTime: 10 * ms}
 	n = network.Loss{Inner: n, P: 0.02}
 	n = network.Corrupt{Inner: n, P: 0.02}
-	n = network.Reorder{Inner: n, P: 0.1, Hold: law}
+	n = network.Reorder{Inner: n, P: 0.1, Hold: distribution}
 	n = &network.Bandwidth{Inner: n, Rate: 1_000_000, Buffer: 2_000}
-	n = network.Duplicate{Inner: n, P: 0.05, Lag: law}
+	n = network.Duplicate{Inner: n, P: 0.05, Lag: distribution}
 	return &network.FIFO{Inner: n}
 }
 

@@ -28,42 +28,42 @@ type onOffParams struct {
 const forOnOff = sim.ForStudy + 1
 
 // begin starts the process of p's link at time 0, in its stationary state.
-func (s *onOff) begin(law onOffParams, p *sim.Packet) {
-	s.r = sim.NewRand(p.Seed, forOnOff, uint64(p.From), uint64(p.To), math.Float64bits(law.share), uint64(law.mean))
-	s.restart(0, law)
+func (s *onOff) begin(distribution onOffParams, p *sim.Packet) {
+	s.r = sim.NewRand(p.Seed, forOnOff, uint64(p.From), uint64(p.To), math.Float64bits(distribution.share), uint64(distribution.mean))
+	s.restart(0, distribution)
 }
 
-func (s *onOff) restart(now sim.Time, law onOffParams) {
-	s.bad = s.r.Bool(law.share)
-	s.until = now.Add(s.stay(law))
+func (s *onOff) restart(now sim.Time, distribution onOffParams) {
+	s.bad = s.r.Bool(distribution.share)
+	s.until = now.Add(s.stay(distribution))
 }
 
 // advance advances the process to time now. After a gap of a million mean periods, it restarts from the stationary
 // distribution, which is then exact to well below floating-point precision.
-func (s *onOff) advance(now sim.Time, law onOffParams) {
+func (s *onOff) advance(now sim.Time, distribution onOffParams) {
 	const many = 20
-	if s.until.Add(min(law.mean, century>>many)<<many) < now {
-		s.restart(now, law)
+	if s.until.Add(min(distribution.mean, century>>many)<<many) < now {
+		s.restart(now, distribution)
 	}
 	for s.until <= now {
-		s.flip(s.until, law)
+		s.flip(s.until, distribution)
 	}
 }
 
 // flip changes the state at the given time.
-func (s *onOff) flip(at sim.Time, law onOffParams) {
+func (s *onOff) flip(at sim.Time, distribution onOffParams) {
 	s.bad = !s.bad
-	s.until = at.Add(s.stay(law))
+	s.until = at.Add(s.stay(distribution))
 }
 
 // stay samples how long the current state lasts, at least 1 ns.
-func (s *onOff) stay(law onOffParams) time.Duration {
-	if law.mean == 0 || law.share <= 0 || law.share >= 1 {
+func (s *onOff) stay(distribution onOffParams) time.Duration {
+	if distribution.mean == 0 || distribution.share <= 0 || distribution.share >= 1 {
 		return math.MaxInt64 // forever
 	}
-	mean := float64(law.mean)
+	mean := float64(distribution.mean)
 	if !s.bad {
-		mean = min(mean*(1-law.share)/law.share, float64(century))
+		mean = min(mean*(1-distribution.share)/distribution.share, float64(century))
 	}
 	return max(1, dist.Duration(dist.Exponential{Mean: mean}, &s.r))
 }

@@ -34,7 +34,7 @@ func (n Reorder) CloneNetwork() sim.Network { n.Inner = clone(n.Inner); return n
 func (n Reorder) Validate() error {
 	p := problems{model: "Reorder"}
 	p.probability("P", n.P)
-	p.law("Hold", n.Hold, false)
+	p.distribution("Hold", n.Hold, false)
 	return p.join(n.Inner)
 }
 

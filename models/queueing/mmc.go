@@ -14,8 +14,8 @@ type MMC struct {
 	Capacity int     // K, including requests in service; from Servers to a million, or 0 for unlimited
 }
 
-// most is the upper limit on Servers and Capacity, which bounds the number of terms in a sum.
-const most = 1_000_000
+// maxSize is the upper limit on Servers and Capacity, which bounds the number of terms in a sum.
+const maxSize = 1_000_000
 
 // Loss returns the fraction of arrivals that are rejected because the queue is full. If Capacity equals Servers, this
 // is the Erlang B formula.
@@ -131,6 +131,6 @@ func (q MMC) servers() int { return max(1, q.Servers) }
 func (q MMC) drain() float64 { return float64(q.servers()) / q.Time }
 
 func (q MMC) valid() bool {
-	return q.Rate >= 0 && q.Time > 0 && finite(float64(q.Rate*q.Time)) && q.Servers >= 0 && max(q.Servers, q.Capacity) <= most &&
+	return q.Rate >= 0 && q.Time > 0 && finite(float64(q.Rate*q.Time)) && q.Servers >= 0 && max(q.Servers, q.Capacity) <= maxSize &&
 		(q.Capacity == 0 || q.Capacity >= q.servers())
 }

@@ -45,7 +45,7 @@ func TestMuchRoomIsNoBound(t *testing.T) {
 
 // served simulates a queue request by request (Kiefer and Wolfowitz), and returns the mean wait, the loss rate and the
 // 90th percentile.
-func served(rate float64, law dist.Dist, servers, capacity int) (wait, loss, p90 float64) {
+func served(rate float64, distribution dist.Dist, servers, capacity int) (wait, loss, p90 float64) {
 	const n = 200_000
 	r := sim.NewRand(1, sim.ForStudy)
 	free, now := make([]float64, servers), 0.0
@@ -57,7 +57,7 @@ func served(rate float64, law dist.Dist, servers, capacity int) (wait, loss, p90
 		}
 		slices.Sort(free)
 		wait += max(0, free[0]-now)
-		free[0] = max(now, free[0]) + law.Sample(&r)
+		free[0] = max(now, free[0]) + distribution.Sample(&r)
 		held, stays = append(held, free[0]), append(stays, free[0]-now)
 	}
 	slices.Sort(stays)
@@ -136,13 +136,13 @@ func TestJackson(t *testing.T) {
 
 func TestHitRatiosBesideCaches(t *testing.T) {
 	const reads, keys, size, rate, ttl = 100_000, 200, 30, 10.0, 5
-	law, err := dist.NewZipf(keys, 0.9)
+	distribution, err := dist.NewZipf(keys, 0.9)
 	require.NoError(t, err)
 	r := sim.NewRand(1, sim.ForStudy)
 	recent, until := slices.Repeat([]float64{-1}, size), map[float64]float64{}
 	var now, kept, fresh float64
 	for range reads {
-		key := law.Sample(&r)
+		key := distribution.Sample(&r)
 		if now += (dist.Exponential{Mean: 1 / rate}).Sample(&r); now < until[key] {
 			fresh++
 		} else {

@@ -98,11 +98,11 @@ type gap struct {
 // between returns the probability that a is down and b is up. It subtracts their probabilities if that loses little
 // precision, and otherwise recurses to avoid cancellation.
 func (g *gap) between(a, b int32) float64 {
-	const most = 1. / 64 // lose at most 6 bits
-	if d := g.down[a] - g.down[b]; d >= most*g.down[a] {
+	const limit = 1. / 64 // lose at most 6 bits
+	if d := g.down[a] - g.down[b]; d >= limit*g.down[a] {
 		return d
 	}
-	if d := g.up[b] - g.up[a]; d >= most*g.up[b] {
+	if d := g.up[b] - g.up[a]; d >= limit*g.up[b] {
 		return d
 	}
 	if a == b {

@@ -7,9 +7,9 @@ import (
 
 // Limits on the effort spent on a large decision diagram.
 const (
-	firstTry    = 1 << 18 // nodes per order
-	mostWork    = 1 << 22 // steps per order
-	ordersAgain = 2       // number of orders retried with a larger limit
+	firstTry         = 1 << 18 // nodes per order
+	maxStepsPerOrder = 1 << 22 // steps per order
+	ordersAgain      = 2       // number of orders retried with a larger limit
 )
 
 // grow builds the binary decision diagram of a formula by building one for each module (a subformula that shares no
@@ -57,7 +57,7 @@ func (f *formula) grow(root int32, limit int) *module {
 	var tries []try
 	for _, order := range f.orders() {
 		m := f.newModule(root, order)
-		built := m.build(min(firstTry, limit), mostWork, false)
+		built := m.build(min(firstTry, limit), maxStepsPerOrder, false)
 		if built == len(m.gates) {
 			return m
 		}
@@ -65,11 +65,11 @@ func (f *formula) grow(root int32, limit int) *module {
 	}
 	slices.SortStableFunc(tries, func(a, b try) int { return b.built - a.built })
 	for _, t := range tries[:ordersAgain] {
-		if m := f.newModule(root, t.order); limit > firstTry && m.build(2*limit, mostWork, false) == len(m.gates) {
+		if m := f.newModule(root, t.order); limit > firstTry && m.build(2*limit, maxStepsPerOrder, false) == len(m.gates) {
 			return m
 		}
 	}
-	if m := f.newModule(root, tries[0].order); m.build(min(firstTry, limit), mostWork, true) == len(m.gates) {
+	if m := f.newModule(root, tries[0].order); m.build(min(firstTry, limit), maxStepsPerOrder, true) == len(m.gates) {
 		return m
 	}
 	return nil

@@ -60,9 +60,9 @@ func TestModulesInAnyOrder(t *testing.T) {
 			}
 			order := orders[int(seed)%len(orders)]
 			m := f.newModule(int32(i), order)
-			if m.build(4+int(seed)%30, mostWork, seed%2 == 0) < len(m.gates) { // the module exceeded the limit, and build reported that
+			if m.build(4+int(seed)%30, maxStepsPerOrder, seed%2 == 0) < len(m.gates) { // the module exceeded the limit, and build reported that
 				m = f.newModule(int32(i), order)
-				require.Equal(t, len(m.gates), m.build(1<<16, mostWork, false))
+				require.Equal(t, len(m.gates), m.build(1<<16, maxStepsPerOrder, false))
 				tooLarge++
 			}
 			m.sift([]int32{m.root})

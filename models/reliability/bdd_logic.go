@@ -100,7 +100,7 @@ func (c *decisions) reaching() []float64 {
 // turns returns, for each component, the probability that its failure takes the system down, and the probability that
 // its failure brings the system up. They are NaN if too many pairs of nodes would have to be compared.
 func (c *decisions) turns(down, up []float64) (falls, rises []float64) {
-	const most = 1 << 21 // pairs
+	const limit = 1 << 21 // pairs
 	memo := map[[2]int32]float64{}
 	var between func(a, b int32) float64 // the probability that a is down and b up
 	between = func(a, b int32) float64 {
@@ -115,7 +115,7 @@ func (c *decisions) turns(down, up []float64) (falls, rises []float64) {
 		key := [2]int32{a, b}
 		v, ok := memo[key]
 		if !ok {
-			if len(memo) > most {
+			if len(memo) > limit {
 				return math.NaN()
 			}
 			top := min(c.nodes[a].level, c.nodes[b].level)

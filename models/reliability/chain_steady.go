@@ -54,11 +54,11 @@ func (c *Chain) within(class []int) *Chain {
 
 // list names some states for an error message.
 func (c *Chain) list(states []int) string {
-	const most = 4
-	names := make([]string, 0, most)
+	const limit = 4
+	names := make([]string, 0, limit)
 	for i, s := range states {
-		if i == most {
-			names = append(names, fmt.Sprintf("%d more", len(states)-most))
+		if i == limit {
+			names = append(names, fmt.Sprintf("%d more", len(states)-limit))
 			break
 		}
 		names = append(names, c.StateName(s))

@@ -127,14 +127,14 @@ const (
 	noSets = int32(0) // the empty family
 	empty  = int32(1) // the family that contains only the empty set
 
-	mostFamilies = 1 << 22 // nodes
-	mostMinus    = 1 << 24 // steps
+	maxFamilies     = 1 << 22 // nodes
+	maxSubtractions = 1 << 24 // steps
 )
 
 // families returns the minimal sets of components that force the system to goal, either down or up (Rauzy 1993, section
 // 3).
 func (c *decisions) families(goal int32) (*families, int32, error) {
-	f := &families{nodeTable: newNodeTable(mostFamilies, 1<<10), cache: make([]difference, 1<<10), part: c.part, of: c.q}
+	f := &families{nodeTable: newNodeTable(maxFamilies, 1<<10), cache: make([]difference, 1<<10), part: c.part, of: c.q}
 	if goal == isUp {
 		f.of = c.p
 	}
@@ -149,7 +149,7 @@ func (c *decisions) families(goal int32) (*families, int32, error) {
 		of[i] = f.node(n.level, without, f.minus(with, without))
 	}
 	if f.full {
-		return nil, 0, fmt.Errorf("reliability: the minimal sets of %d components exceed the decision diagram's limit of %d nodes and %d steps", len(c.parts), mostFamilies, mostMinus)
+		return nil, 0, fmt.Errorf("reliability: the minimal sets of %d components exceed the decision diagram's limit of %d nodes and %d steps", len(c.parts), maxFamilies, maxSubtractions)
 	}
 	return f, of[c.root], nil
 }
@@ -186,7 +186,7 @@ func (f *families) minus(a, b int32) int32 {
 		return d.result
 	}
 	f.steps++
-	if f.full || f.steps > mostMinus {
+	if f.full || f.steps > maxSubtractions {
 		f.full = true
 		return noSets
 	}
@@ -217,13 +217,13 @@ func (f *families) fold(weight func(level int32) float64) []float64 {
 // list returns the smallest sets.
 func (f *families) list(root int32, order, limit int) Sets {
 	const (
-		mostWork   = 1 << 25 // total entries in the tables of counts by size
-		mostSorted = 1 << 16 // sets of one size that are sorted by probability
+		maxWork   = 1 << 25 // total entries in the tables of counts by size
+		maxSorted = 1 << 16 // sets of one size that are sorted by probability
 	)
 	s := Sets{Count: f.fold(func(int32) float64 { return 1 })[root]}
 	var tables [][]float64 // tables[k][n] is the number of sets of size k under node n
 	total := 0.
-	for k := 0; k <= min(order, len(f.part)) && total < s.Count && len(f.nodes)*k <= mostWork; k++ {
+	for k := 0; k <= min(order, len(f.part)) && total < s.Count && len(f.nodes)*k <= maxWork; k++ {
 		table := make([]float64, len(f.nodes))
 		if k == 0 {
 			table[empty] = 1
@@ -241,8 +241,8 @@ func (f *families) list(root int32, order, limit int) Sets {
 		total += count
 		if room := limit - len(s.Sets); room > 0 && count > 0 {
 			most := room
-			if count <= mostSorted {
-				most = mostSorted
+			if count <= maxSorted {
+				most = maxSorted
 			}
 			sets := f.ofOrder(tables, root, k, most)
 			slices.SortStableFunc(sets, moreLikely)

@@ -27,7 +27,7 @@ func (d *Diagram) FirstFailure() (FirstFailure, error) {
 
 // FirstFailure is like [Diagram.FirstFailure].
 func (s *Solution) FirstFailure() (FirstFailure, error) {
-	const most = 1 << 16 // maximum number of nodes; each is evaluated at several thousand time points
+	const limit = 1 << 16 // maximum number of nodes; each is evaluated at several thousand time points
 	d, c := s.d, s.c
 	if err := c.timed("FirstFailure"); err != nil {
 		return FirstFailure{}, err
@@ -38,8 +38,8 @@ func (s *Solution) FirstFailure() (FirstFailure, error) {
 	if hours, ok := d.chainFirst(); ok {
 		return exactFirst(hours), nil
 	}
-	if len(c.nodes) > most {
-		return FirstFailure{}, fmt.Errorf("reliability: FirstFailure: %w", sizeError{len(d.parts), most})
+	if len(c.nodes) > limit {
+		return FirstFailure{}, fmt.Errorf("reliability: FirstFailure: %w", sizeError{len(d.parts), limit})
 	}
 	hours := c.first()
 	if hours == 0 || math.IsInf(hours, 1) { // the system is down from the start, or never
@@ -70,7 +70,7 @@ func (c *decisions) first() float64 {
 	const (
 		settled = 40     // time to reach the steady state, in relaxation times of the slowest repaired component
 		over    = 1e-12  // survival probability at which to stop
-		most    = 10_000 // maximum number of integration intervals
+		limit   = 10_000 // maximum number of integration intervals
 	)
 	p, q := c.p, c.q
 	defer func() { c.p, c.q = p, q }()

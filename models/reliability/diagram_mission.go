@@ -143,14 +143,14 @@ func (c *decisions) integrate(m *Mission) {
 
 // chainFailed uses the full Markov chain to compute the probability that a small system has been down.
 func (d *Diagram) chainFailed(hours float64) (float64, bool) {
-	const most = 2e5 // expected jumps within the mission
+	const limit = 2e5 // expected jumps within the mission
 	moves := 0.
 	for _, p := range d.parts {
 		if p.MTTF > 0 && p.MTTR > 0 {
 			moves += hours/p.MTTF + hours/p.MTTR
 		}
 	}
-	if moves > most {
+	if moves > limit {
 		return 0, false
 	}
 	chain, failed, ok := d.untilFailed()

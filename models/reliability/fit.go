@@ -122,8 +122,8 @@ func FitLogNormal(s Sample) (Fit, error) {
 	n := float64(len(s.Failed) + len(s.Censored))
 	mu := s.sum(log) / n
 	sigma := math.Sqrt(s.sum(func(x float64) float64 { return float64((log(x) - mu) * (log(x) - mu)) }) / n)
-	law := func(p []float64) Law { return LogNormal{p[0], p[1]} }
-	return s.search(law, []string{"Median", "Sigma"}, exp(mu), sigma)
+	distribution := func(p []float64) Law { return LogNormal{p[0], p[1]} }
+	return s.search(distribution, []string{"Median", "Sigma"}, exp(mu), sigma)
 }
 
 // FitGamma fits a gamma distribution.
@@ -135,14 +135,14 @@ func FitGamma(s Sample) (Fit, error) {
 	mean := s.sum(func(x float64) float64 { return x }) / n
 	gap := log(mean) - s.sum(log)/n
 	shape := bisect(func(a float64) float64 { return gap - log(a) + mathext.Digamma(a) }, 1e-6, 1/gap+1)
-	law := func(p []float64) Law { return Gamma{p[0], p[1]} }
-	return s.search(law, []string{"Shape", "Scale"}, shape, mean/shape)
+	distribution := func(p []float64) Law { return Gamma{p[0], p[1]} }
+	return s.search(distribution, []string{"Shape", "Scale"}, shape, mean/shape)
 }
 
 // search maximizes the likelihood. start must be the solution for a sample without censoring.
-func (s Sample) search(law func([]float64) Law, names []string, start ...float64) (Fit, error) {
+func (s Sample) search(distribution func([]float64) Law, names []string, start ...float64) (Fit, error) {
 	if len(s.Censored) == 0 {
-		return s.fit(law, names, start...), nil
+		return s.fit(distribution, names, start...), nil
 	}
 	at := func(x []float64) []float64 {
 		p := make([]float64, len(x))
@@ -151,8 +151,8 @@ func (s Sample) search(law func([]float64) Law, names []string, start ...float64
 		}
 		return p
 	}
-	best := lowest(func(x []float64) float64 { return -s.logLikelihood(law(at(x))) }, len(start), 0.2)
-	return s.fit(law, names, at(best)...), nil
+	best := lowest(func(x []float64) float64 { return -s.logLikelihood(distribution(at(x))) }, len(start), 0.2)
+	return s.fit(distribution, names, at(best)...), nil
 }
 
 // logLikelihood sums the log densities of the failures and the log survival probabilities of the censored times.
@@ -178,14 +178,14 @@ func logDensity(l Law, x float64) float64 {
 }
 
 // fit builds the result for the fitted parameters. The information matrix is computed for their logarithms.
-func (s Sample) fit(law func([]float64) Law, names []string, values ...float64) Fit {
-	f := Fit{Law: law(values), N: len(s.Failed) + len(s.Censored), Failures: len(s.Failed)}
+func (s Sample) fit(distribution func([]float64) Law, names []string, values ...float64) Fit {
+	f := Fit{Law: distribution(values), N: len(s.Failed) + len(s.Censored), Failures: len(s.Failed)}
 	f.LogLikelihood = s.logLikelihood(f.Law)
 	at := func(a, b float64) float64 {
 		p := append([]float64(nil), values...)
 		p[0] = float64(p[0] * exp(a))
 		p[len(p)-1] = float64(p[len(p)-1] * exp(b))
-		return s.logLikelihood(law(p))
+		return s.logLikelihood(distribution(p))
 	}
 	const h = 1e-3
 	second := func(a, b float64) float64 { // second derivative along (a, b), to order h^4

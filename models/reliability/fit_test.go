@@ -29,9 +29,9 @@ func draw(r *rand.Rand, l rel.Law, n int, end float64) rel.Sample {
 func TestFitsRecoverTheTruth(t *testing.T) {
 	r := rand.New(rand.NewPCG(7, 7))
 	for _, c := range []struct {
-		law  rel.Law
-		fit  func(rel.Sample) (rel.Fit, error)
-		want []float64
+		distribution rel.Law
+		fit          func(rel.Sample) (rel.Fit, error)
+		want         []float64
 	}{
 		{rel.Exponential{MTTF: 50}, rel.FitExponential, []float64{50}},
 		{rel.Weibull{Shape: .7, Scale: 100}, rel.FitWeibull, []float64{.7, 100}},
@@ -40,7 +40,7 @@ func TestFitsRecoverTheTruth(t *testing.T) {
 		{rel.Gamma{Shape: 2, Scale: 30}, rel.FitGamma, []float64{2, 30}},
 	} {
 		for _, seen := range []float64{1, .6} {
-			t.Run(fmt.Sprintf("%T%v seen %v", c.law, c.law, seen), func(t *testing.T) {
+			t.Run(fmt.Sprintf("%T%v seen %v", c.distribution, c.distribution, seen), func(t *testing.T) {
 				within, runs := 0, tier.Size(6, 6, 60)
 				if long.Brief() {
 					runs = min(runs, 2)
@@ -48,9 +48,9 @@ func TestFitsRecoverTheTruth(t *testing.T) {
 				for range runs {
 					end := math.Inf(1)
 					if seen < 1 {
-						end = c.law.Quantile(seen)
+						end = c.distribution.Quantile(seen)
 					}
-					f, err := c.fit(draw(r, c.law, 300, end))
+					f, err := c.fit(draw(r, c.distribution, 300, end))
 					require.NoError(t, err)
 					for i, p := range f.Parameters {
 						require.InDelta(t, c.want[i], p.Value, 4*p.SE, p.Name)
@@ -140,16 +140,16 @@ func TestKaplanMeierByHand(t *testing.T) {
 }
 
 func TestKaplanMeierCoverage(t *testing.T) {
-	r, law, runs := rand.New(rand.NewPCG(9, 9)), rel.Weibull{Shape: .7, Scale: 100}, 2000
+	r, distribution, runs := rand.New(rand.NewPCG(9, 9)), rel.Weibull{Shape: .7, Scale: 100}, 2000
 	if long.Brief() {
 		runs = 300
 	}
 	loglog, greenwood := 0, 0
-	at := law.Quantile(.7)
+	at := distribution.Quantile(.7)
 	for range runs {
 		var s rel.Sample
 		for range 60 {
-			x, gone := law.Quantile(1-r.Float64()), 400*r.Float64()+1
+			x, gone := distribution.Quantile(1-r.Float64()), 400*r.Float64()+1
 			if x <= gone {
 				s.Failed = append(s.Failed, x)
 			} else {
@@ -171,14 +171,14 @@ func TestKaplanMeierCoverage(t *testing.T) {
 }
 
 func TestKolmogorovSmirnov(t *testing.T) {
-	r, law, small := rand.New(rand.NewPCG(10, 10)), rel.Weibull{Shape: .7, Scale: 100}, 0
+	r, distribution, small := rand.New(rand.NewPCG(10, 10)), rel.Weibull{Shape: .7, Scale: 100}, 0
 	const runs = 400
 	for range runs {
-		if _, p := rel.KolmogorovSmirnov(draw(r, law, 50, math.Inf(1)).Failed, law); p < .1 {
+		if _, p := rel.KolmogorovSmirnov(draw(r, distribution, 50, math.Inf(1)).Failed, distribution); p < .1 {
 			small++
 		}
 	}
 	require.InDelta(t, .1, float64(small)/runs, .06)
-	d, p := rel.KolmogorovSmirnov(draw(r, law, 1000, math.Inf(1)).Failed, rel.Exponential{MTTF: rel.Mean(law)})
+	d, p := rel.KolmogorovSmirnov(draw(r, distribution, 1000, math.Inf(1)).Failed, rel.Exponential{MTTF: rel.Mean(distribution)})
 	require.Less(t, p, .001, "distance %v", d)
 }

@@ -77,7 +77,7 @@ func (c *decisions) fussellVesely(list []Importance, system float64) {
 	cl := closure{c.bdd, map[[2]int32]int32{}}
 	events, scratch := make([]int32, len(list)), make([]int32, c.root+1)
 	for i := range list {
-		c.full = c.full || c.steps > mostClosures
+		c.full = c.full || c.steps > maxClosures
 		if c.full {
 			break
 		}
@@ -94,8 +94,8 @@ func (c *decisions) fussellVesely(list []Importance, system float64) {
 	c.truncate(nodes)
 }
 
-// mostClosures limits the total number of steps spent computing Fussell-Vesely importance.
-const mostClosures = 1 << 22
+// maxClosures limits the total number of steps spent computing Fussell-Vesely importance.
+const maxClosures = 1 << 22
 
 // truncate discards all but the first n nodes.
 func (c *decisions) truncate(n int) {

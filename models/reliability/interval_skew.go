@@ -4,8 +4,8 @@ import (
 	"math"
 )
 
-// leastForSkew is the minimum sample size for estimating skewness.
-const leastForSkew = 5
+// minForSkew is the minimum sample size for estimating skewness.
+const minForSkew = 5
 
 // SkewedMean estimates the mean of independent values with Student's interval, extended toward the tail if the sample
 // is more skewed than chance would explain. It uses Hall's cubic transformation (Journal of the Royal Statistical
@@ -24,7 +24,7 @@ func SkewedMean(xs []float64, level float64) Estimate {
 	if e.N < 2 || e.Low == e.High {
 		return e
 	}
-	if e.N < leastForSkew {
+	if e.N < minForSkew {
 		e.Method = "Student, for values near a normal law"
 		return e
 	}

@@ -85,10 +85,10 @@ const (
 	saysLittle = "none: the runs differ by too much to tell"
 )
 
-// mostFactor limits the width of a reported confidence interval: neither bound may differ from the ratio (for a
+// maxFactor limits the width of a reported confidence interval: neither bound may differ from the ratio (for a
 // fraction, from its odds) by more than this factor. A wider interval is useless, and relies on distributional
 // assumptions that so few runs cannot support.
-const mostFactor = 1000
+const maxFactor = 1000
 
 // Estimate returns the ratio with a jackknife confidence interval based on Student's t. It uses the log-odds scale for
 // a fraction and the log scale for any other positive ratio. Coverage at level 0.95 is 0.94 to 0.98 if at least ten
@@ -116,13 +116,13 @@ func (e Estimate) seen() Estimate {
 	return e.Nines()
 }
 
-// far reports whether a bound of e differs from its value by more than mostFactor. For a fraction, it compares odds.
+// far reports whether a bound of e differs from its value by more than maxFactor. For a fraction, it compares odds.
 func (s Sums) far(e Estimate) bool {
 	odds := func(x float64) float64 { return x }
 	if s.Share {
 		odds = func(p float64) float64 { return p / (1 - p) }
 	}
-	return e.Value > 0 && e.Low >= 0 && e.Low < e.High && odds(e.Low) < odds(e.Value)/mostFactor
+	return e.Value > 0 && e.Low >= 0 && e.Low < e.High && odds(e.Low) < odds(e.Value)/maxFactor
 }
 
 // Cautious returns the ratio with a conservative interval for levels near 1, like [CautiousMean].

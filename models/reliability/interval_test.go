@@ -125,14 +125,14 @@ func TestExactCoverage(t *testing.T) {
 	}
 	for i := 1; i <= points; i++ {
 		p := float64(i) / (points + 1)
-		law := distuv.Binomial{N: n, P: p}
+		distribution := distuv.Binomial{N: n, P: p}
 		exact := 0.0
 		for k := range n + 1 {
 			if cp[k].Covers(p) {
-				exact += law.Prob(float64(k))
+				exact += distribution.Prob(float64(k))
 			}
 			if score[k].Covers(p) {
-				wilson += law.Prob(float64(k)) / points
+				wilson += distribution.Prob(float64(k)) / points
 			}
 		}
 		require.GreaterOrEqual(t, exact, level, "Clopper-Pearson at %v", p)
@@ -143,11 +143,11 @@ func TestExactCoverage(t *testing.T) {
 		rates[k] = reliability.Rate(k, 2, level)
 	}
 	for mean := .5; mean < 30; mean += .5 {
-		law := distuv.Poisson{Lambda: mean}
+		distribution := distuv.Poisson{Lambda: mean}
 		exact := 0.0
 		for k := range rates {
 			if rates[k].Covers(mean / 2) {
-				exact += law.Prob(float64(k))
+				exact += distribution.Prob(float64(k))
 			}
 		}
 		require.GreaterOrEqual(t, exact, level, "Rate at %v", mean)

@@ -90,7 +90,7 @@ func integrateFrom(f func(float64) float64, a, scale float64) float64 {
 }
 
 // Gonum adapts a distribution from gonum's distuv.
-func Gonum(d GonumLaw) Law { return gonumLaw{d} }
+func Gonum(d GonumLaw) Law { return gonumDistribution{d} }
 
 // GonumLaw is implemented by the continuous distributions in gonum's distuv.
 type GonumLaw interface {
@@ -102,6 +102,6 @@ type GonumLaw interface {
 	Variance() float64
 }
 
-type gonumLaw struct{ GonumLaw }
+type gonumDistribution struct{ GonumLaw }
 
-func (g gonumLaw) Moments() (mean, variance float64) { return g.Mean(), g.Variance() }
+func (g gonumDistribution) Moments() (mean, variance float64) { return g.Mean(), g.Variance() }

@@ -200,9 +200,9 @@ func bit(b bool) float64 {
 // gamma is the gamma function. It is more accurate than exp(lgamma(x)).
 func gamma(x float64) float64 { return math.Gamma(x) } //det:ok shown, never drawn from
 
-func positive(law, field string, x float64) error {
+func positive(distribution, field string, x float64) error {
 	if !isTime(x) {
-		return fmt.Errorf("reliability: %s.%s is %v, want a finite number, more than 0", law, field, x)
+		return fmt.Errorf("reliability: %s.%s is %v, want a finite number, more than 0", distribution, field, x)
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 	rel "lightcone/models/reliability"
 )
 
-var laws = []rel.Law{
+var distributions = []rel.Law{
 	rel.Exponential{MTTF: 3}, rel.Weibull{Shape: .6, Scale: 2}, rel.Weibull{Shape: 3, Scale: 2}, rel.LogNormal{Median: 1, Sigma: .8},
 	rel.Gamma{Shape: .5, Scale: 2}, rel.Gamma{Shape: 4, Scale: .5}, rel.Lomax{Scale: 2, Shape: 3.5}, rel.Pareto{Least: 1, Shape: 3.5},
 	rel.Hyperexponential([]float64{.9, .1}, []float64{1, 10}),
@@ -31,7 +31,7 @@ func ExampleResidualLife() {
 }
 
 func TestLaws(t *testing.T) {
-	for _, l := range laws {
+	for _, l := range distributions {
 		t.Run(fmt.Sprintf("%T%v", l, l), func(t *testing.T) {
 			mean, variance := l.Moments()
 			for _, p := range []float64{.001, .1, .5, .9, .999} {
@@ -103,15 +103,15 @@ func TestRenewals(t *testing.T) {
 		require.InEpsilon(t, at/2-.25+math.Exp(-2*at)/4, rel.ErlangRenewals(2, 1, at), 1e-11)
 	}
 	for shape := 1; shape <= 5; shape++ {
-		want, law := rel.ErlangRenewals(shape, 1, 6), rel.Gamma{Shape: float64(shape), Scale: 1}
-		coarse, fine := sure(rel.Renewals(law, 6, 200)), sure(rel.Renewals(law, 6, 400))
+		want, distribution := rel.ErlangRenewals(shape, 1, 6), rel.Gamma{Shape: float64(shape), Scale: 1}
+		coarse, fine := sure(rel.Renewals(distribution, 6, 200)), sure(rel.Renewals(distribution, 6, 400))
 		require.InDelta(t, want, fine, 2e-4)
 		if shape > 1 {
 			require.Greater(t, math.Abs(coarse-want), 3*math.Abs(fine-want), "second order")
 		}
 	}
 	require.InDelta(t, 3, sure(rel.Renewals(rel.Fixed{Value: 2}, 7, 700)), 1e-12)
-	_, err := rel.Renewals(laws[0], -1, 10)
+	_, err := rel.Renewals(distributions[0], -1, 10)
 	require.ErrorContains(t, err, "t is -1")
 	_, err = rel.Renewals(rel.Fixed{Value: .001}, 10, 10)
 	require.ErrorContains(t, err, "a renewal takes less than a step")

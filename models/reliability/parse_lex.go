@@ -52,11 +52,11 @@ func (t token) quoted() string {
 
 // short truncates long text for an error message.
 func short(s string) string {
-	const most = 60
-	if len(s) <= most {
+	const limit = 60
+	if len(s) <= limit {
 		return s
 	}
-	cut := most
+	cut := limit
 	for cut > 0 && !utf8.RuneStart(s[cut]) {
 		cut--
 	}

@@ -64,10 +64,10 @@ func DowntimeWithin(up, down Law, x, t float64, steps int) (float64, error) {
 	if len(errs) > 0 {
 		return 0, errors.Join(errs...)
 	}
-	const most = 10_000
+	const limit = 10_000
 	ups, downs := newFolded(up, t-x, steps), newFolded(down, x, steps)
 	sum, reached := 0., 1. // reached is the probability of at least n failures in t - x
-	for range most {
+	for range limit {
 		next := ups.next()
 		sum += float64((reached - next) * downs.within)
 		reached = next
@@ -76,7 +76,7 @@ func DowntimeWithin(up, down Law, x, t float64, steps int) (float64, error) {
 		}
 		downs.next()
 	}
-	return 0, fmt.Errorf("reliability: DowntimeWithin: %v hours up hold more than %d failures, want fewer", t-x, most)
+	return 0, fmt.Errorf("reliability: DowntimeWithin: %v hours up hold more than %d failures, want fewer", t-x, limit)
 }
 
 // folded is the n-fold convolution of a distribution, up to a limit. The distribution is discretized into point masses

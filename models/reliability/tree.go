@@ -42,9 +42,9 @@ func (e *TreeError) Error() string {
 type TopError struct{ Tops []string }
 
 func (e *TopError) Error() string {
-	const most = 5
-	list := strings.Join(e.Tops[:min(most, len(e.Tops))], ", ")
-	if more := len(e.Tops) - most; more > 0 {
+	const limit = 5
+	list := strings.Join(e.Tops[:min(limit, len(e.Tops))], ", ")
+	if more := len(e.Tops) - limit; more > 0 {
 		list += fmt.Sprintf(" and %d more", more)
 	}
 	return fmt.Sprintf("reliability: fault tree: got %d gates that no other gate uses (%s), want one, or the name of the top event", len(e.Tops), list)

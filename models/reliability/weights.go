@@ -98,7 +98,7 @@ func (w *Weights) Largest() float64 {
 
 // Conditions that Weighted requires before it gives an interval.
 const (
-	leastESS     = 50  // minimum effective number of nonzero weighted observations
+	minESS       = 50  // minimum effective number of nonzero weighted observations
 	largestShare = 0.1 // maximum fraction of the sum from one observation
 	meanErrors   = 5   // maximum distance of the mean weight from 1, in standard errors
 )
@@ -145,8 +145,8 @@ func (w *Weighted) Err() error {
 	if !(math.Abs(mean-1) <= float64(meanErrors*se)+1e-9) {
 		return &Refusal{"mean weight", fmt.Sprintf("%.3g ± %.2g", mean, se), fmt.Sprintf("1 within %d standard errors", meanErrors)}
 	}
-	if ess := w.Hits.ESS(); ess < leastESS {
-		return &Refusal{"effective sample size", fmt.Sprintf("%.3g", ess), fmt.Sprintf("at least %d", leastESS)}
+	if ess := w.Hits.ESS(); ess < minESS {
+		return &Refusal{"effective sample size", fmt.Sprintf("%.3g", ess), fmt.Sprintf("at least %d", minESS)}
 	}
 	if share := w.Hits.Largest(); share > largestShare {
 		return &Refusal{"largest share", fmt.Sprintf("%.3g", share), fmt.Sprintf("at most %v", largestShare)}

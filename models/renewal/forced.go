@@ -159,18 +159,18 @@ func newForcedRun(s System, f Forcing) *forcedRun {
 	for i := range r.sources {
 		x := &r.sources[i]
 		x.key = keys[i]
-		if law := r.law(i); law != nil {
-			x.of = hazardOf(law)
+		if distribution := r.distribution(i); distribution != nil {
+			x.of = hazardOf(distribution)
 			x.sampled = x.of == nil
-			rate += 1 / dist.Mean(law)
+			rate += 1 / dist.Mean(distribution)
 		}
 	}
 	r.mean = 1 / rate
 	return r
 }
 
-// law returns the distribution of the time to the next failure of component or shock i, or nil if it has none.
-func (r *forcedRun) law(i int) dist.Dist {
+// distribution returns the distribution of the time to the next failure of component or shock i, or nil if it has none.
+func (r *forcedRun) distribution(i int) dist.Dist {
 	if i < len(r.Parts) {
 		return r.Parts[i].Up
 	}
@@ -213,7 +213,7 @@ func (r *forcedRun) renew(i int, born float64) {
 	x.born, x.at, x.factor = born, math.Inf(1), 1
 	switch {
 	case x.sampled:
-		x.at = born + r.law(i).Sample(&x.r)
+		x.at = born + r.distribution(i).Sample(&x.r)
 	case x.of != nil:
 		x.left = dist.Exponential{Mean: 1}.Sample(&x.r)
 		x.used = x.of.at(r.now - born)

@@ -49,7 +49,7 @@ func (s System) Validate() error {
 	if s.Crews < 0 {
 		wrong("Crews is %d, want at least 1, or 0 for one each", s.Crews)
 	}
-	law := func(where string, d dist.Dist) {
+	distribution := func(where string, d dist.Dist) {
 		if d == nil {
 			wrong("%s is nil, want a distribution", where)
 		} else if err := d.Validate(); err != nil {
@@ -69,13 +69,13 @@ func (s System) Validate() error {
 	for i, p := range s.Parts {
 		named("Parts", i, p.Name)
 		if p.Up != nil {
-			law(fmt.Sprintf("Parts[%d].Up", i), p.Up)
+			distribution(fmt.Sprintf("Parts[%d].Up", i), p.Up)
 		}
-		law(fmt.Sprintf("Parts[%d].Down", i), p.Down)
+		distribution(fmt.Sprintf("Parts[%d].Down", i), p.Down)
 	}
 	for i, k := range s.Shocks {
 		named("Shocks", i, k.Name)
-		law(fmt.Sprintf("Shocks[%d].Every", i), k.Every)
+		distribution(fmt.Sprintf("Shocks[%d].Every", i), k.Every)
 		if !(k.Hit > 0 && k.Hit <= 1) {
 			wrong("Shocks[%d].Hit is %v, want a probability above 0", i, k.Hit)
 		}

@@ -253,6 +253,6 @@ func separators(rows []line) []rune {
 
 // quoted quotes a piece of text for an error message.
 func quoted(s string) string {
-	const most = 60
-	return fmt.Sprintf("%q", spell.Clip(s, most))
+	const limit = 60
+	return fmt.Sprintf("%q", spell.Clip(s, limit))
 }

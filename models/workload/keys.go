@@ -99,11 +99,11 @@ func (h HotSet) Validate() error {
 	return errors.Join(errs...)
 }
 
-const mostKeys = 1e12
+const maxKeys = 1e12
 
 func validCount(place string, n int64) error {
-	if n >= 1 && n <= mostKeys {
+	if n >= 1 && n <= maxKeys {
 		return nil
 	}
-	return fmt.Errorf("workload: %s is %d, want 1 to %d", place, n, int64(mostKeys))
+	return fmt.Errorf("workload: %s is %d, want 1 to %d", place, n, int64(maxKeys))
 }

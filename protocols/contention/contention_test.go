@@ -163,8 +163,8 @@ func TestProperties(t *testing.T) {
 // Every planted bug is caught by its expected property.
 func TestBugsAreCaught(t *testing.T) {
 	for _, c := range []struct {
-		bug  contention.Bug
-		fell string
+		bug      contention.Bug
+		violated string
 	}{
 		{contention.NoCheck, "no update is lost"},
 		{contention.CheckThenAct, "the version increases by one"},
@@ -178,13 +178,13 @@ func TestBugsAreCaught(t *testing.T) {
 			cfg.Until = sim.Time(20 * time.Second)
 			w, err := sim.New(cfg)
 			require.NoError(t, err)
-			var fell []string
+			var violated []string
 			for _, p := range w.Run().Properties {
 				if p.Verdict != sim.Pass && p.Mode != sim.Sometimes && (p.Mode == sim.Always || w.Result().Verdict == sim.Liveness) {
-					fell = append(fell, p.Name)
+					violated = append(violated, p.Name)
 				}
 			}
-			require.Equal(t, []string{c.fell}, fell)
+			require.Equal(t, []string{c.violated}, violated)
 		})
 	}
 }
@@ -199,7 +199,7 @@ func (twice) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
 // The package assumes that messages are not duplicated. With duplicates, a client's write is first accepted and then
 // rejected, so the client writes again.
 func TestCopiesAreNotSurvived(t *testing.T) {
-	fell := 0
+	violated := 0
 	for seed := range uint64(20) {
 		cfg := config(6, blog(contention.FullJitter), twice{})
 		cfg.Seed, cfg.Until = seed, sim.Time(5*time.Second)
@@ -207,10 +207,10 @@ func TestCopiesAreNotSurvived(t *testing.T) {
 		require.NoError(t, err)
 		if w.Run().Verdict == sim.Violation {
 			require.ErrorContains(t, w.Err(), "each client writes once")
-			fell++
+			violated++
 		}
 	}
-	require.Positive(t, fell)
+	require.Positive(t, violated)
 }
 
 func TestClientHandlers(t *testing.T) {

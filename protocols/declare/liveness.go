@@ -92,13 +92,13 @@ func (b blocked) Error() string {
 
 // NodeList names nodes in a sentence: "n1, n2 and n4". It shortens a long list.
 func NodeList(ids []sim.NodeID) string {
-	const most = 8
+	const limit = 8
 	var names []string
-	for _, id := range ids[:min(len(ids), most)] {
+	for _, id := range ids[:min(len(ids), limit)] {
 		names = append(names, id.String())
 	}
-	if len(ids) > most {
-		names = append(names, fmt.Sprintf("%d more", len(ids)-most))
+	if len(ids) > limit {
+		names = append(names, fmt.Sprintf("%d more", len(ids)-limit))
 	}
 	return prose.And(names)
 }

@@ -16,7 +16,7 @@ type timeline[C any] struct {
 
 const (
 	batches   = 16
-	mostTimes = 8 * batches
+	maxTimes  = 8 * batches
 	firstStep = time.Millisecond
 )
 
@@ -32,13 +32,13 @@ func (c *timeline[C]) next() sim.Time {
 func (c *timeline[C]) take(now sim.Time, counts C) {
 	for c.due(now) {
 		c.at = append(c.at, counts)
-		if len(c.at) < mostTimes {
+		if len(c.at) < maxTimes {
 			continue
 		}
-		for i := range mostTimes / 2 {
+		for i := range maxTimes / 2 {
 			c.at[i] = c.at[2*i+1]
 		}
-		c.at, c.step = c.at[:mostTimes/2], 2*max(c.step, firstStep)
+		c.at, c.step = c.at[:maxTimes/2], 2*max(c.step, firstStep)
 	}
 }
 

@@ -48,7 +48,7 @@ func TestValidate(t *testing.T) {
 func TestRequirementsOfThePaper(t *testing.T) {
 	r := detector.Requirements{Detection: 30 * time.Second, Recurrence: 30 * 24 * time.Hour, Mistake: time.Minute}
 	l := link{0.01, exponential(20 * ms)}
-	eta, delta, err := r.NFDS(l.law())
+	eta, delta, err := r.NFDS(l.distribution())
 	require.NoError(t, err)
 	require.InDelta(t, 9.97, eta.Seconds(), 0.01)
 	require.Equal(t, r.Detection, eta+delta)
@@ -69,22 +69,22 @@ func TestRequirementsOfThePaper(t *testing.T) {
 // which the procedure only bounds.
 func TestRequirementsAreMet(t *testing.T) {
 	asked := detector.Requirements{Detection: 2 * time.Second, Recurrence: 10 * time.Minute, Mistake: time.Second}
-	for _, l := range laws() {
+	for _, l := range distributions() {
 		mean, variance := l.delay.Moments()
 		mean, variance = mean/1e9, variance/1e18
 		for name, find := range map[string]func() (time.Duration, time.Duration, error){
-			"known":   func() (time.Duration, time.Duration, error) { return asked.NFDS(l.law()) },
+			"known":   func() (time.Duration, time.Duration, error) { return asked.NFDS(l.distribution()) },
 			"moments": func() (time.Duration, time.Duration, error) { return asked.NFDSOfMoments(l.loss, mean, variance) },
 		} {
 			eta, delta, err := find()
 			require.NoError(t, err, "%s %v", name, l)
-			q := l.law().NFDS(eta, delta)
+			q := l.distribution().NFDS(eta, delta)
 			require.LessOrEqual(t, q.DetectionMax, 2.0)
 			require.GreaterOrEqual(t, q.Recurrence, 600.0, "%s %v", name, l)
 			require.LessOrEqual(t, q.Mistake, 1.0, "%s %v", name, l)
 			longer := eta + eta/100
 			if inTime := (1 - l.loss) * l.delay.CDF(2e9); name == "known" && longer.Seconds() < inTime {
-				q := l.law().NFDS(longer, asked.Detection-longer)
+				q := l.distribution().NFDS(longer, asked.Detection-longer)
 				require.Less(t, q.Recurrence, 600.0, "%v", l)
 			}
 		}

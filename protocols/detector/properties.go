@@ -72,7 +72,7 @@ func silence(v sim.View, unmet string) error {
 // that have since crashed, and of nodes that recovered no more than grace ago.
 func StrongAccuracy(from sim.Time, grace time.Duration) sim.Property {
 	return sim.Property{Name: "strong accuracy", Mode: sim.Always, Fresh: func() func(sim.View) error {
-		l := &lives{}
+		l := &incarnations{}
 		return func(v sim.View) error {
 			l.look(v)
 			if v.Now() < from {
@@ -95,7 +95,7 @@ func StrongAccuracy(from sim.Time, grace time.Duration) sim.Property {
 // Monitoring nodes that are paused, or have been up for less than bound, are exempt.
 func StrongCompleteness(bound time.Duration) sim.Property {
 	return sim.Property{Name: "strong completeness", Mode: sim.Always, Liveness: true, Fresh: func() func(sim.View) error {
-		l := &lives{}
+		l := &incarnations{}
 		return func(v sim.View) error {
 			l.look(v)
 			return l.touched(v, func(by sim.NodeID, p *Process) error {
@@ -119,10 +119,10 @@ func StrongCompleteness(bound time.Duration) sim.Property {
 func EventualAccuracy(from sim.Time, mistakes int, grace time.Duration) sim.Property {
 	type opinion struct {
 		pair
-		life int
+		incarnation int
 	}
 	return sim.Property{Name: "eventual strong accuracy", Mode: sim.Always, Liveness: true, Fresh: func() func(sim.View) error {
-		l, made, was := &lives{}, map[opinion]int{}, map[opinion]bool{}
+		l, made, was := &incarnations{}, map[opinion]int{}, map[opinion]bool{}
 		return func(v sim.View) error {
 			l.look(v)
 			return l.touched(v, func(by sim.NodeID, p *Process) error {
@@ -143,15 +143,15 @@ func EventualAccuracy(from sim.Time, mistakes int, grace time.Duration) sim.Prop
 	}}
 }
 
-// lives tracks when each node last came up or went down.
-type lives struct {
+// incarnations tracks when each node last came up or went down.
+type incarnations struct {
 	since []sim.Time
 	alive []bool
 	round []int // incarnations
 }
 
 // look records any changes.
-func (l *lives) look(v sim.View) {
+func (l *incarnations) look(v sim.View) {
 	if l.since == nil {
 		n := v.Nodes()
 		l.since, l.alive, l.round = make([]sim.Time, n), make([]bool, n), make([]int, n)
@@ -169,14 +169,14 @@ func (l *lives) look(v sim.View) {
 	}
 }
 
-func (l *lives) see(v sim.View, id sim.NodeID) {
+func (l *incarnations) see(v sim.View, id sim.NodeID) {
 	if up, round := v.Up(id), v.Incarnation(id); up != l.alive[id] || round != l.round[id] {
 		l.since[id], l.alive[id], l.round[id] = v.Now(), up, round
 	}
 }
 
 // touched calls f for the process that the last step changed, or for all after a fault.
-func (l *lives) touched(v sim.View, f func(by sim.NodeID, p *Process) error) error {
+func (l *incarnations) touched(v sim.View, f func(by sim.NodeID, p *Process) error) error {
 	first, last := sim.NodeID(0), sim.NodeID(v.Nodes()-1)
 	if id := v.Touched(); id != sim.Nobody {
 		first, last = id, id
@@ -192,11 +192,11 @@ func (l *lives) touched(v sim.View, f func(by sim.NodeID, p *Process) error) err
 }
 
 // up reports whether a node has been up for longer than d, or from the start.
-func (l *lives) up(v sim.View, id sim.NodeID, d time.Duration) bool {
+func (l *incarnations) up(v sim.View, id sim.NodeID, d time.Duration) bool {
 	return l.alive[id] && (l.round[id] == 0 || v.Now().Sub(l.since[id]) > d)
 }
 
 // down reports whether a node has been down for longer than d.
-func (l *lives) down(v sim.View, id sim.NodeID, d time.Duration) bool {
+func (l *incarnations) down(v sim.View, id sim.NodeID, d time.Duration) bool {
 	return !l.alive[id] && v.Now().Sub(l.since[id]) > d
 }

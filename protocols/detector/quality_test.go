@@ -40,14 +40,14 @@ func (l link) network() sim.Network {
 	return network.Loss{P: l.loss, Inner: network.Latency{Law: l.delay}}
 }
 
-func (l link) law() detector.Link {
+func (l link) distribution() detector.Link {
 	return detector.Link{Loss: l.loss, Late: func(d time.Duration) float64 { return 1 - l.delay.CDF(float64(d)) }}
 }
 
 func exponential(mean time.Duration) dist.Dist { return dist.Exponential{Mean: float64(mean)} }
 
-// laws lists links with different delay distributions.
-func laws() []link {
+// distributions lists links with different delay distributions.
+func distributions() []link {
 	return []link{
 		{0.01, exponential(20 * ms)}, {0.2, exponential(20 * ms)}, {0.05, dist.Gamma{Mean: 1e8, Shape: 2}},
 		{0, dist.LogNormal{Median: 5e7, Sigma: 0.8}}, {0.1, dist.Uniform{Lo: 1e7, Hi: 2e8}},
@@ -95,7 +95,7 @@ func TestNFDSHasTheQualityOfItsClosedForm(t *testing.T) {
 		{100 * ms, 150 * ms, link{0.1, dist.LogNormal{Median: 8e7, Sigma: 0.8}}, nil},
 	} {
 		t.Run(fmt.Sprintf("%v %v %v %v", c.eta, c.delta, c.link.loss, c.link.delay), func(t *testing.T) {
-			want := c.link.law().NFDS(c.eta, c.delta)
+			want := c.link.distribution().NFDS(c.eta, c.delta)
 			if c.known != nil {
 				require.InEpsilon(t, c.known[0], want.Recurrence, 5e-4)
 				require.InEpsilon(t, c.known[1], want.Mistake, 5e-4)
@@ -129,7 +129,7 @@ func TestTheComparisonCanFail(t *testing.T) {
 	r := observe(t, detector.Config{Algorithm: detector.NFDS, Interval: time.Second, Delta: time.Second}, sim.Config{
 		Network: l.network(), Until: sim.Time(50_000 * time.Second),
 	})
-	want := link{0.01, l.delay}.law().NFDS(time.Second, time.Second)
+	want := link{0.01, l.delay}.distribution().NFDS(time.Second, time.Second)
 	require.Greater(t, math.Abs(r.Recurrence().Value-want.Recurrence), 4*r.Recurrence().SE)
 }
 
@@ -139,7 +139,7 @@ func TestTheComparisonCanFail(t *testing.T) {
 func TestNFDEIsAsGoodAsNFDSWithoutItsClocks(t *testing.T) {
 	for _, alpha := range []time.Duration{30 * ms, 980 * ms} {
 		l := link{0.01, exponential(20 * ms)}
-		want := l.law().NFDS(time.Second, 20*ms+alpha)
+		want := l.distribution().NFDS(time.Second, 20*ms+alpha)
 		measure := func(window int) detector.Report {
 			return observe(t, detector.Config{Algorithm: detector.NFDE, Interval: time.Second, Alpha: alpha, Window: window}, sim.Config{
 				Seed: 3, Network: l.network(), Until: sim.Time(float64(sample()) * want.Recurrence * 1e9),
@@ -177,7 +177,7 @@ func TestNFDEEstimatesWhatItIsConfiguredBy(t *testing.T) {
 	truth, _, err := r.NFDU(0.1, 4e-4)
 	require.NoError(t, err)
 	require.InEpsilon(t, truth, eta, 0.05)
-	require.GreaterOrEqual(t, l.law().NFDS(eta, alpha+20*ms).Recurrence, 3600.0)
+	require.GreaterOrEqual(t, l.distribution().NFDS(eta, alpha+20*ms).Recurrence, 3600.0)
 
 	none, _ := detector.NewExpected(0, eta, alpha, 10).Estimate()
 	require.True(t, math.IsNaN(none))
@@ -270,11 +270,11 @@ func TestDetectionTimeOfAPlainTimeout(t *testing.T) {
 	require.LessOrEqual(t, slices.Max(r.Detections), 310*ms+1, "a nanosecond after the deadline")
 	require.Greater(t, slices.Max(r.Detections), 308*ms)
 
-	fallen := verdict(t, detector.Config{Interval: 100 * ms, Timeout: 300 * ms}, sim.Config{
+	violated := verdict(t, detector.Config{Interval: 100 * ms, Timeout: 300 * ms}, sim.Config{
 		Network: sim.ConstantDelay(10 * ms), Faults: []sim.Fault{crashes(20, 100*ms)}, Until: sim.Time(140 * time.Second),
 		Properties: []sim.Property{detector.StrongCompleteness(200 * ms)},
 	})
-	require.Equal(t, sim.Violation, fallen.Verdict)
+	require.Equal(t, sim.Violation, violated.Verdict)
 }
 
 // With message loss, crashes are detected sooner, because some nodes are already suspected when they crash.
@@ -285,8 +285,8 @@ func TestDetectionTimeOverLoss(t *testing.T) {
 		link   link
 		want   detector.Quality
 	}{
-		{detector.Config{Algorithm: detector.NFDS, Delta: 120 * ms}, link{0.3, exponential(40 * ms)}, link{0.3, exponential(40 * ms)}.law().NFDS(eta, 120*ms)},
-		{detector.Config{Algorithm: detector.NFDS, Delta: 300 * ms}, link{0.1, exponential(10 * ms)}, link{0.1, exponential(10 * ms)}.law().NFDS(eta, 300*ms)},
+		{detector.Config{Algorithm: detector.NFDS, Delta: 120 * ms}, link{0.3, exponential(40 * ms)}, link{0.3, exponential(40 * ms)}.distribution().NFDS(eta, 120*ms)},
+		{detector.Config{Algorithm: detector.NFDS, Delta: 300 * ms}, link{0.1, exponential(10 * ms)}, link{0.1, exponential(10 * ms)}.distribution().NFDS(eta, 300*ms)},
 		{detector.Config{Timeout: 150 * ms}, link{0.4, dist.Constant{Value: 1e7}}, detector.TimeoutOverLoss(eta, 150*ms, 10*ms, 0.4)},
 	} {
 		c.config.Interval = eta

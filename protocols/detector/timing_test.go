@@ -107,11 +107,11 @@ func TestSynchronousIsNeverWrong(t *testing.T) {
 				Properties: append(c.Properties(), detector.StrongAccuracy(0, eta+3*delta), detector.StrongCompleteness(bound), crashSeen()),
 				Shuffle:    true,
 			}, simtest.Options{Runs: 10, Vary: func(seed uint64, cfg *sim.Config) {
-				law := []dist.Dist{dist.Uniform{Lo: 0, Hi: float64(delta)}, dist.Bernoulli{P: 0.5}, dist.Exponential{Mean: 1e8}}[seed%3]
+				distribution := []dist.Dist{dist.Uniform{Lo: 0, Hi: float64(delta)}, dist.Bernoulli{P: 0.5}, dist.Exponential{Mean: 1e8}}[seed%3]
 				if seed%3 == 1 {
-					law = dist.Scaled{Of: law, By: float64(delta)}
+					distribution = dist.Scaled{Of: distribution, By: float64(delta)}
 				}
-				cfg.Network = network.Synchronous{Delta: delta, Inner: network.Loss{P: 0.1, Inner: network.Latency{Law: law}}}
+				cfg.Network = network.Synchronous{Delta: delta, Inner: network.Loss{P: 0.1, Inner: network.Latency{Law: distribution}}}
 				cfg.Clock = func(id sim.NodeID, r *sim.Rand) sim.Clock {
 					extreme := []clock.PPB{-drift, drift, clock.PPB(r.IntN(401)-200) * clock.PPM}
 					return clock.Drift{Offset: r.Duration(0, time.Hour), By: extreme[r.IntN(3)]}

@@ -15,7 +15,7 @@ import (
 // Suspecting a node that is up is a mistake, even if the node is paused or partitioned.
 type Watch struct {
 	cfg      Config
-	nodes    []life
+	nodes    []incarnation
 	pairs    []history
 	of       map[pair]int      // indexes into pairs
 	last     uint64            // ID of the latest event
@@ -28,8 +28,8 @@ type Watch struct {
 
 type pair struct{ by, of sim.NodeID }
 
-// life is the watch's state for a node.
-type life struct {
+// incarnation is the watch's state for a node.
+type incarnation struct {
 	down  bool
 	since sim.Time // when the node last went down or came up
 
@@ -63,7 +63,7 @@ type Report struct {
 // NewWatch returns an observer for sim.Config.Observers, for a detector with the given configuration and number of
 // nodes.
 func NewWatch(c Config, nodes int) *Watch {
-	w := &Watch{cfg: c, nodes: make([]life, nodes), of: map[pair]int{}}
+	w := &Watch{cfg: c, nodes: make([]incarnation, nodes), of: map[pair]int{}}
 	for p := range sim.NodeID(nodes) {
 		for _, q := range c.monitored(p, nodes) {
 			w.of[pair{p, q}] = len(w.pairs)
@@ -124,7 +124,7 @@ func (w *Watch) onCrash(id sim.NodeID, now sim.Time) {
 			h.mistaken, h.corrected = sim.Never, sim.Never
 		}
 	}
-	w.nodes[id] = life{down: true, since: now, noticed: noticed}
+	w.nodes[id] = incarnation{down: true, since: now, noticed: noticed}
 }
 
 // onInit records how the node's crash, if any, was detected, and discards the suspicions of its previous incarnation.
@@ -141,7 +141,7 @@ func (w *Watch) onInit(id sim.NodeID, now sim.Time) {
 			h.suspected, h.changed = false, now
 		}
 	}
-	w.nodes[id] = life{since: now}
+	w.nodes[id] = incarnation{since: now}
 }
 
 // witnesses reports whether a pair's target is down, and its monitor has been up since before the crash.

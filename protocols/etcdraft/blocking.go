@@ -16,8 +16,8 @@ type arrival struct {
 	message sim.Message
 }
 
-// mostPostponed bounds the backlog of a disk that hangs for good. Further messages are lost.
-const mostPostponed = 4096
+// maxPostponed bounds the backlog of a disk that hangs for good. Further messages are lost.
+const maxPostponed = 4096
 
 func (p *Process) isBlocked() bool { return p.cfg.BlockingSync && len(p.disk.syncs) > 0 }
 
@@ -26,7 +26,7 @@ func (p *Process) postpones(from sim.NodeID, m sim.Message) bool {
 	if !p.isBlocked() || from == p.id {
 		return false
 	}
-	if len(p.backlog.messages) < mostPostponed {
+	if len(p.backlog.messages) < maxPostponed {
 		p.backlog.messages = append(p.backlog.messages, arrival{from, m})
 	}
 	return true

@@ -45,8 +45,8 @@ func (untidy) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
 	return dst
 }
 
-// trouble crashes and partitions servers until the given time.
-func trouble(servers int, until time.Duration) sim.Fault {
+// crashesAndPartitions crashes and partitions servers until the given time.
+func crashesAndPartitions(servers int, until time.Duration) sim.Fault {
 	var all []sim.NodeID
 	for id := range sim.NodeID(servers) {
 		all = append(all, id)
@@ -85,7 +85,7 @@ func cluster(t testing.TB, cfg etcdraft.Config, clients int) sim.Config {
 func hostile(t testing.TB, cfg etcdraft.Config, until time.Duration) sim.Config {
 	c := cluster(t, cfg, 3)
 	c.Network, c.Until = untidy{}, sim.Time(until)
-	c.Faults = []sim.Fault{trouble(cfg.Servers, until*2/3)}
+	c.Faults = []sim.Fault{crashesAndPartitions(cfg.Servers, until*2/3)}
 	c.Properties = append(c.Properties, consensus.Coverage(cfg.Servers)...)
 	c.Properties = append(c.Properties, consensus.Recovers(cfg.Servers, sim.Time(until*2/3), 3*time.Second))
 	return c

@@ -117,8 +117,8 @@ func TestSignatures(t *testing.T) {
 	require.Equal(t, []simtest.Sent{{To: 1, Message: mine}, {To: 3, Message: mine}}, r.Receive(0, attack).Sends)
 	require.Empty(t, r.Receive(1, generals.KeyOf(1).Sign(attack)), "it is known")
 
-	hasty, _ := config(4, 0, true, generals.Attack)
-	r = simtest.Record(t, generals.New(hasty)(2), 2, 4)
+	shortTimeout, _ := config(4, 0, true, generals.Attack)
+	r = simtest.Record(t, generals.New(shortTimeout)(2), 2, 4)
 	r.Init()
 	require.Empty(t, r.Receive(1, generals.KeyOf(1).Sign(attack)))
 	require.Equal(t, []any{generals.Obedience{Order: generals.Retreat}}, r.Timeout(nil).Notes, "SM(0) has no time for a second signature")

@@ -159,14 +159,14 @@ func thin(p []float64, q float64) []float64 {
 	out := make([]float64, len(p))
 	for n, x := range p {
 		if x >= negligible {
-			binomialLaw(n, q, func(r int, y float64) { out[r] += float64(x * y) })
+			binomialProbabilities(n, q, func(r int, y float64) { out[r] += float64(x * y) })
 		}
 	}
 	return out
 }
 
-// binomialLaw calls f with the non-negligible probabilities of a binomial distribution.
-func binomialLaw(n int, q float64, f func(r int, p float64)) {
+// binomialProbabilities calls f with the non-negligible probabilities of a binomial distribution.
+func binomialProbabilities(n int, q float64, f func(r int, p float64)) {
 	if q <= 0 || q >= 1 {
 		f(map[bool]int{true: 0, false: n}[q <= 0], 1)
 		return
@@ -192,7 +192,7 @@ func (c *chain) fewKnow(u int) []float64 {
 	heard := []float64{1} // distribution of the number that hear
 	if c.pulls() {
 		heard = heard[:0]
-		binomialLaw(u, float64(k)/c.others, func(j int, p float64) {
+		binomialProbabilities(u, float64(k)/c.others, func(j int, p float64) {
 			for len(heard) <= j {
 				heard = append(heard, 0)
 			}
@@ -236,7 +236,7 @@ func (c *chain) middle(u int) float64 {
 	mean := float64(float64(u) * a(1))
 	if c.pulls() && mean < fewLeft {
 		sum := 0.0
-		binomialLaw(u, a(1), func(r int, p float64) { sum += float64(p * c.mean[min(r, u-1)]) })
+		binomialProbabilities(u, a(1), func(r int, p float64) { sum += float64(p * c.mean[min(r, u-1)]) })
 		return sum
 	}
 	variance := float64(float64(u)*float64(u-1)*a(2)) + mean - float64(mean*mean)

@@ -18,7 +18,7 @@ type Budget struct {
 const (
 	whole     = 1e9 // one token; levels are integers so that fractions add up exactly
 	maxTokens = 1000
-	leastBack = 0.001
+	minBack   = 0.001
 )
 
 // Validate reports every problem with the budget.
@@ -30,8 +30,8 @@ func (b Budget) Validate() error {
 	if b.Max < 1 || b.Max > maxTokens {
 		errs = append(errs, fmt.Errorf("kv: Budget.Max is %d, want 1 to %d", b.Max, maxTokens))
 	}
-	if !(b.Ratio >= leastBack && b.Ratio <= maxTokens) {
-		errs = append(errs, fmt.Errorf("kv: Budget.Ratio is %v, want %v to %d", b.Ratio, leastBack, maxTokens))
+	if !(b.Ratio >= minBack && b.Ratio <= maxTokens) {
+		errs = append(errs, fmt.Errorf("kv: Budget.Ratio is %v, want %v to %d", b.Ratio, minBack, maxTokens))
 	}
 	return errors.Join(errs...)
 }

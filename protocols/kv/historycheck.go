@@ -106,8 +106,8 @@ func (h *historyCheck) add(v sim.View, c *Client, note any) error {
 	return nil
 }
 
-// mostRechecked limits a history that is checked anew at each response, which takes quadratic time.
-const mostRechecked = 1000
+// maxRechecked limits a history that is checked anew at each response, which takes quadratic time.
+const maxRechecked = 1000
 
 // checkResponse checks the history, in which op has just returned.
 func (h *historyCheck) checkResponse(op *check.Operation, nodes int) error {
@@ -124,11 +124,11 @@ func (h *historyCheck) checkResponse(op *check.Operation, nodes int) error {
 		return h.checkWhenDue(op.Op.Key, nodes)
 	}
 	history := h.partWith(op.Op.Key)
-	if err := h.checkPart(history, nodes); err != nil || len(history) <= mostRechecked {
+	if err := h.checkPart(history, nodes); err != nil || len(history) <= maxRechecked {
 		return err
 	}
 	return undecided(fmt.Sprintf("the history has over %d operations, too many to check at each response; "+
-		"limit the workload, as with Plain.Ops", mostRechecked))
+		"limit the workload, as with Plain.Ops", maxRechecked))
 }
 
 func (h *historyCheck) checkPart(history check.History, nodes int) error {

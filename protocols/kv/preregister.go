@@ -48,12 +48,12 @@ func (c *Client) planSessions(env *sim.Env, roundTrip time.Duration) {
 func (c *Client) overlap(roundTrip time.Duration) int {
 	const (
 		roundTrips = 8       // to average over
-		most       = 1 << 16 // ends the preview of a workload that never waits
+		limit      = 1 << 16 // ends the preview of a workload that never waits
 	)
 	asks := c.asks
 	var elapsed time.Duration
 	arrivals := 0
-	for ; arrivals < most; arrivals++ {
+	for ; arrivals < limit; arrivals++ {
 		ask, ok := c.cfg.Workload.Next(c.drawn+uint64(arrivals), &asks)
 		if !ok || !ask.Open {
 			break

@@ -35,9 +35,9 @@ type Recorder struct {
 
 // opInfo holds the details of an operation that a history omits.
 type opInfo struct {
-	life  uint32        // incarnation of the client that issued the operation
-	late  time.Duration // how overdue the operation was
-	ended sim.Time      // when the client learned the outcome, gave up or crashed; sim.Never while it waits
+	incarnation uint32        // incarnation of the client that issued the operation
+	late        time.Duration // how overdue the operation was
+	ended       sim.Time      // when the client learned the outcome, gave up or crashed; sim.Never while it waits
 }
 
 // Wait is the interval during which a client waited for an operation.
@@ -108,7 +108,7 @@ func (r *Recorder) History(end sim.Time) check.History {
 	for i := range h {
 		h[i] = *r.ops.at(i)
 		h[i].ID = i
-		h[i].Client += int(r.infos.at(i).life) * int(r.nodes)
+		h[i].Client += int(r.infos.at(i).incarnation) * int(r.nodes)
 		if h[i].Return >= end {
 			h[i].Outcome, h[i].Result, h[i].Return = check.Unknown, Result{}, sim.Never
 		}

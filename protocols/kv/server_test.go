@@ -17,10 +17,10 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// rough loses one message in ten, delays one in ten by up to 400 ms, and duplicates a share.
-type rough struct{ duplicates float64 }
+// unreliable loses one message in ten, delays one in ten by up to 400 ms, and duplicates a share.
+type unreliable struct{ duplicates float64 }
 
-func (n rough) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
+func (n unreliable) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
 	way := func() sim.Copy {
 		if r.Bool(0.1) {
 			return sim.Copy{Delay: r.Duration(20*ms, 400*ms)}
@@ -55,16 +55,16 @@ func (restarts) Next(now sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim.Actio
 	return now.Add(r.Duration(10*ms, 400*ms)), sim.Crash{Node: 0}, true
 }
 
-// troubled configures clients that append to and read two keys.
-var troubled = kv.ClientConfig{
+// clientUnderFaults configures clients that append to and read two keys.
+var clientUnderFaults = kv.ClientConfig{
 	Servers: 2, Timeout: 40 * ms, Deadline: 300 * ms, Retry: kv.FullJitter{Base: 5 * ms, Cap: 200 * ms}, Hedge: 25 * ms, Tokens: true, Sticky: true, Lanes: 2,
 	Workload: kv.Plain{Ops: 80, Keys: 2, Think: 60 * ms, Open: true, Gets: 1, Appends: 1},
 }
 
-// trouble returns a world with a server that keeps restarting, a second node that redirects to it, and four clients.
+// faultyWorld returns a world with a server that keeps restarting, a second node that redirects to it, and four clients.
 // The network is unreliable and the disks are slow.
-func trouble(server kv.ServerConfig, client kv.ClientConfig) sim.Config {
-	network := rough{0.1}
+func faultyWorld(server kv.ServerConfig, client kv.ClientConfig) sim.Config {
+	network := unreliable{0.1}
 	if client.NoDuplicates {
 		network.duplicates = 0
 	}
@@ -121,8 +121,8 @@ func atomic(h check.History, final string) error {
 	return nil
 }
 
-// judge checks a whole run.
-func judge(v sim.View, h check.History) error {
+// checkHistory checks a whole run.
+func checkHistory(v sim.View, h check.History) error {
 	server, ok := v.Process(0).(*kv.Server)
 	if !ok {
 		return fmt.Errorf("the server is down")
@@ -147,7 +147,7 @@ func runs() int {
 // Each operation takes effect once and no acknowledged write is lost, despite lost, duplicated and late messages, and
 // wherever the server crashes.
 func TestOnceDespiteEverything(t *testing.T) {
-	closed, certain := troubled, troubled
+	closed, certain := clientUnderFaults, clientUnderFaults
 	closed.Workload = kv.Plain{Ops: 80, Keys: 2, Think: 60 * ms, Gets: 1, Appends: 1}
 	certain.NoDuplicates, certain.Sticky, certain.Retry = true, false, kv.Fixed{Wait: 5 * ms, Attempts: 2}
 	for name, c := range map[string]struct {
@@ -155,9 +155,9 @@ func TestOnceDespiteEverything(t *testing.T) {
 		client kv.ClientConfig
 		seen   func(kv.Counts) bool // reports whether the situation under test occurred
 	}{
-		"log":             {kv.ServerConfig{}, troubled, func(c kv.Counts) bool { return c.Unknown > 0 && c.Late > 0 }},
-		"snapshots":       {kv.ServerConfig{Snapshot: 5}, troubled, func(c kv.Counts) bool { return c.Redirects > 0 && c.Hedges > 0 }},
-		"sessions expire": {kv.ServerConfig{Snapshot: 50, Expiry: 100 * ms}, troubled, func(c kv.Counts) bool { return c.Expired > 0 }},
+		"log":             {kv.ServerConfig{}, clientUnderFaults, func(c kv.Counts) bool { return c.Unknown > 0 && c.Late > 0 }},
+		"snapshots":       {kv.ServerConfig{Snapshot: 5}, clientUnderFaults, func(c kv.Counts) bool { return c.Redirects > 0 && c.Hedges > 0 }},
+		"sessions expire": {kv.ServerConfig{Snapshot: 50, Expiry: 100 * ms}, clientUnderFaults, func(c kv.Counts) bool { return c.Expired > 0 }},
 		"closed loop":     {kv.ServerConfig{Snapshot: 20}, closed, func(c kv.Counts) bool { return c.Unknown > 0 }},
 		"certain to fail": {kv.ServerConfig{Snapshot: 20}, certain, func(c kv.Counts) bool { return c.Failed > 0 }},
 	} {
@@ -165,12 +165,12 @@ func TestOnceDespiteEverything(t *testing.T) {
 			var rec *kv.Recorder
 			var sum kv.Counts
 			restarted := 0
-			simtest.Run(t, trouble(c.server, c.client), simtest.Options{
+			simtest.Run(t, faultyWorld(c.server, c.client), simtest.Options{
 				Runs: runs(),
 				Vary: func(_ uint64, cfg *sim.Config) { rec = kv.NewRecorder(); cfg.Observers = []sim.Observer{rec} },
 				Check: func(v sim.View, _ *sim.Result) error {
 					sum, restarted = sum.Add(kv.CountsOf(v)), restarted+v.Incarnation(0)
-					return judge(v, rec.History(sim.Never))
+					return checkHistory(v, rec.History(sim.Never))
 				},
 			})
 			t.Logf("%+v, %d restarts", sum, restarted)
@@ -183,7 +183,7 @@ func TestOnceDespiteEverything(t *testing.T) {
 
 // mixed configures clients that use every kind of operation on many keys.
 func mixed() kv.ClientConfig {
-	c := troubled
+	c := clientUnderFaults
 	c.Deadline = time.Second
 	c.Workload = kv.Plain{Ops: 80, Keys: 8, Think: 60 * ms, Open: true, Gets: 4, Puts: 2, Appends: 1, Swaps: 2, Deletes: 1}
 	return c
@@ -191,7 +191,7 @@ func mixed() kv.ClientConfig {
 
 func TestHistoriesAreLinearizable(t *testing.T) {
 	var rec *kv.Recorder
-	simtest.Run(t, trouble(kv.ServerConfig{Snapshot: 20}, mixed()), simtest.Options{
+	simtest.Run(t, faultyWorld(kv.ServerConfig{Snapshot: 20}, mixed()), simtest.Options{
 		Runs: runs(),
 		Vary: func(_ uint64, cfg *sim.Config) { rec = kv.NewRecorder(); cfg.Observers = []sim.Observer{rec} },
 		Check: func(v sim.View, _ *sim.Result) error {
@@ -204,7 +204,7 @@ func TestHistoriesAreLinearizable(t *testing.T) {
 }
 
 // caught returns the first seed that exposes a planted bug, and the resulting failure.
-func caught(t *testing.T, cfg sim.Config, judge func(sim.View, check.History) error) (uint64, error) {
+func caught(t *testing.T, cfg sim.Config, checkHistory func(sim.View, check.History) error) (uint64, error) {
 	t.Helper()
 	for seed := uint64(1); seed <= 20; seed++ {
 		rec := kv.NewRecorder()
@@ -212,7 +212,7 @@ func caught(t *testing.T, cfg sim.Config, judge func(sim.View, check.History) er
 		w, err := sim.New(cfg)
 		require.NoError(t, err)
 		require.NoError(t, w.Run().Err)
-		if err := judge(w.View(), rec.History(sim.Never)); err != nil {
+		if err := checkHistory(w.View(), rec.History(sim.Never)); err != nil {
 			return seed, err
 		}
 	}
@@ -230,9 +230,9 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 	} {
 		t.Run(string(bug), func(t *testing.T) {
 			server := kv.ServerConfig{Snapshot: 5, Bug: bug}
-			seed, err := caught(t, trouble(server, troubled), judge)
+			seed, err := caught(t, faultyWorld(server, clientUnderFaults), checkHistory)
 			require.ErrorContains(t, err, want, "seed %d", seed)
-			seed, err = caught(t, trouble(server, troubled), func(_ sim.View, h check.History) error {
+			seed, err = caught(t, faultyWorld(server, clientUnderFaults), func(_ sim.View, h check.History) error {
 				if r := check.Linearizable(h, check.Options{}); r.Verdict == check.Violated {
 					return errors.New(r.String())
 				}
@@ -245,16 +245,16 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 }
 
 func TestServerContract(t *testing.T) {
-	simtest.TestProcess(t, trouble(kv.ServerConfig{Snapshot: 5}, troubled))
+	simtest.TestProcess(t, faultyWorld(kv.ServerConfig{Snapshot: 5}, clientUnderFaults))
 }
 
 func TestServerDeterminism(t *testing.T) {
-	simtest.Determinism(t, trouble(kv.ServerConfig{Snapshot: 5}, troubled))
+	simtest.Determinism(t, faultyWorld(kv.ServerConfig{Snapshot: 5}, clientUnderFaults))
 }
 
 // TestGolden pins the digest of a seed.
 func TestGolden(t *testing.T) {
-	cfg := trouble(kv.ServerConfig{Snapshot: 5}, troubled)
+	cfg := faultyWorld(kv.ServerConfig{Snapshot: 5}, clientUnderFaults)
 	cfg.Seed = 1
 	w, err := sim.New(cfg)
 	require.NoError(t, err)

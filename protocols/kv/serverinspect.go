@@ -7,14 +7,14 @@ import (
 	"lightcone/sim/brief"
 )
 
-// mostScanned is the size up to which Store.Fields looks for the first keys.
-const mostScanned = 64
+// maxScanned is the size up to which Store.Fields looks for the first keys.
+const maxScanned = 64
 
 // Fields returns at most n fields for a [sim.State], where n is at least 1: the first keys with their values, and the
 // number of keys if some are left out. A large store shows only that number.
 func (s *Store) Fields(n int) []sim.Field {
 	count := brief.Fields("keys", brief.OrNone(len(s.data)))
-	if len(s.data) == 0 || len(s.data) > mostScanned {
+	if len(s.data) == 0 || len(s.data) > maxScanned {
 		return count
 	}
 	var fields []sim.Field

@@ -73,17 +73,17 @@ func TestMutexUncontendedEntryTakesARoundTrip(t *testing.T) {
 // The algorithm needs FIFO links. Otherwise an acknowledgment can overtake an earlier request, and two processes hold
 // the resource at once.
 func TestMutexNeedsFIFO(t *testing.T) {
-	fell := 0
+	violated := 0
 	for seed := uint64(1); seed <= 20; seed++ {
 		cfg := mutexConfig(5, busy, jitter{time.Millisecond, 60 * time.Millisecond})
 		cfg.Seed = seed
 		w, err := sim.New(cfg)
 		require.NoError(t, err)
 		if r := w.Run(); r.Verdict == sim.Violation && strings.Contains(r.Err.Error(), "one holder at a time") {
-			fell++
+			violated++
 		}
 	}
-	require.Positive(t, fell, "no seed of 20 broke mutual exclusion without FIFO")
+	require.Positive(t, violated, "no seed of 20 broke mutual exclusion without FIFO")
 }
 
 // A single crashed process blocks all others forever.

@@ -9,9 +9,9 @@ import (
 	"lightcone/sim"
 )
 
-// mostLate is the largest share of messages or disk writes that may be late or lost. Above it, a stall is blamed on the
+// maxLate is the largest share of messages or disk writes that may be late or lost. Above it, a stall is blamed on the
 // network or the disks and does not violate the progress guarantee.
-const mostLate = 0.25
+const maxLate = 0.25
 
 // hears returns the longest delay between servers that the protocol's timeouts allow for.
 func (p *Progress) hears() time.Duration {
@@ -34,13 +34,13 @@ func (p *Progress) excused() string {
 			return fmt.Sprintf("the processor of %v was overloaded at %v", id, briefly(at))
 		}
 	}
-	if share := p.late(&p.stall, p.with, within); share > mostLate {
+	if share := p.late(&p.stall, p.with, within); share > maxLate {
 		return fmt.Sprintf("%.0f%% of the messages between servers are lost or take longer than %v, which is too slow for the protocol's timeouts", percent(share), within)
 	}
-	if share := p.unwritten(&p.stall, within); share > mostLate {
+	if share := p.unwritten(&p.stall, within); share > maxLate {
 		return fmt.Sprintf("%.0f%% of the disk writes take longer than %v, which is too slow for the protocol's timeouts", percent(share), within)
 	}
-	if share := p.late(&p.stall, p.someClients(100), asked); share > mostLate {
+	if share := p.late(&p.stall, p.someClients(100), asked); share > maxLate {
 		return fmt.Sprintf("%.0f%% of the messages between clients and servers are lost or take longer than %v", percent(share), asked)
 	}
 	return ""

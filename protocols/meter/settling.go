@@ -27,10 +27,10 @@ type Settling struct {
 
 // settledRounds is the number of rounds without a change after which the replicas count as converged. A replica that
 // receives a snapshot in chunks does not change until the last chunk arrives, so extra rounds are allowed for that,
-// assuming chunks of at least leastPart bytes.
+// assuming chunks of at least minPart bytes.
 const (
 	settledRounds = 50
-	leastPart     = 64
+	minPart       = 64
 )
 
 // NewSettling returns a Settling for a world whose servers are nodes 0 to servers-1. serving reports whether they can
@@ -84,7 +84,7 @@ func (s *Settling) Settled() bool {
 	rounds := settledRounds
 	for id := range sim.NodeID(s.servers) {
 		if p, ok := s.view.Process(id).(kv.Stored); ok {
-			rounds = max(rounds, settledRounds+p.Store().Size()/leastPart)
+			rounds = max(rounds, settledRounds+p.Store().Size()/minPart)
 		}
 	}
 	return s.quiet >= rounds

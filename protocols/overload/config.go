@@ -66,8 +66,8 @@ func (c Config) Validate() error {
 	if c.Law != Exponential && c.Law != Constant {
 		bad("Law is %q, want %s or %s", c.Law, Exponential, Constant)
 	}
-	if c.Workers < 1 || c.Workers > most {
-		bad("Workers is %d, want 1 to %d", c.Workers, most)
+	if c.Workers < 1 || c.Workers > maxWorkers {
+		bad("Workers is %d, want 1 to %d", c.Workers, maxWorkers)
 	}
 	if c.Queue < 0 {
 		bad("Queue is %d, want 0 (any number) or more", c.Queue)
@@ -85,8 +85,8 @@ func (c Config) Validate() error {
 }
 
 const (
-	longest = 24 * time.Hour
-	most    = 10_000 // workers
+	longest    = 24 * time.Hour
+	maxWorkers = 10_000 // workers
 )
 
 // draw samples a service time.

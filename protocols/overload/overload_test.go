@@ -152,8 +152,8 @@ func TestProperties(t *testing.T) {
 // Every planted bug is caught by its expected property.
 func TestBugsAreCaught(t *testing.T) {
 	for _, c := range []struct {
-		bug  overload.Bug
-		fell string
+		bug      overload.Bug
+		violated string
 	}{
 		{overload.NoBound, "the queue keeps its bound"},
 		{overload.LostWorker, "no worker idles while a request waits"},
@@ -164,7 +164,7 @@ func TestBugsAreCaught(t *testing.T) {
 			w, err := sim.New(cfg)
 			require.NoError(t, err)
 			require.Equal(t, sim.Violation, w.Run().Verdict)
-			require.ErrorContains(t, w.Err(), c.fell)
+			require.ErrorContains(t, w.Err(), c.violated)
 		})
 	}
 }

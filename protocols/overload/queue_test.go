@@ -72,10 +72,10 @@ func (b batches) error() float64 {
 // boundaries.
 func TestQueues(t *testing.T) {
 	for _, c := range []struct {
-		law     overload.Law
-		workers int
-		rate    float64 // arrivals per service time
-		wait    float64
+		distribution overload.Law
+		workers      int
+		rate         float64 // arrivals per service time
+		wait         float64
 	}{
 		{overload.Exponential, 1, 0.8, 4},
 		{overload.Exponential, 1, 0.5, 1},
@@ -83,9 +83,9 @@ func TestQueues(t *testing.T) {
 		{overload.Constant, 1, 0.8, 2},
 		{overload.Constant, 1, 0.5, 0.5},
 	} {
-		t.Run(fmt.Sprintf("%s %d %v", c.law, c.workers, c.rate), func(t *testing.T) {
+		t.Run(fmt.Sprintf("%s %d %v", c.distribution, c.workers, c.rate), func(t *testing.T) {
 			const service = ms
-			cfg := config(overload.Config{Service: service, Law: c.law, Workers: c.workers}, 1,
+			cfg := config(overload.Config{Service: service, Law: c.distribution, Workers: c.workers}, 1,
 				kv.ClientConfig{Workload: poisson(c.rate * 1000), Timeout: time.Hour}, 0)
 			cfg.Seed, cfg.Properties = 1, nil
 			w, err := sim.New(cfg)

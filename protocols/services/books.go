@@ -46,8 +46,8 @@ type Books struct {
 	lastFault        []Mark               // the last fault, if it is beyond the limit on marks
 }
 
-// mostPeriods bounds the number of periods. When it is reached, the period length is doubled.
-const mostPeriods = 320
+// maxPeriods bounds the number of periods. When it is reached, the period length is doubled.
+const maxPeriods = 320
 
 // Books starts collecting statistics for a world that has not started yet. until is when the run will end, or 0 if that
 // is unknown.
@@ -109,7 +109,7 @@ func (b *Books) turn(at sim.Time) {
 	p, r := &b.period, &b.record
 	p.Users.Latency.Merge(&p.Users.Good) // until now Latency held only the errors
 	r.Periods = append(r.Periods, Period{p.From, at, p.Users, slices.Clone(p.Services), slices.Clone(p.Edges)})
-	if len(r.Periods) >= mostPeriods {
+	if len(r.Periods) >= maxPeriods {
 		b.length *= 2
 		warmUp := b.joined(r.Periods[:r.First])
 		r.Periods, r.First = append(warmUp, b.joined(r.Periods[r.First:])...), len(warmUp)

@@ -9,8 +9,8 @@ import (
 	"lightcone/sim"
 )
 
-// mostMarks is the maximum number of timeline events of each kind, such as breaker openings, that a record keeps.
-const mostMarks = 1000
+// maxMarks is the maximum number of timeline events of each kind, such as breaker openings, that a record keeps.
+const maxMarks = 1000
 
 func (b *Books) mark(kind MarkKind, service int, text string) {
 	b.keep(Mark{Time: b.view.Now(), Kind: kind, Service: service, Text: text})
@@ -24,15 +24,15 @@ func (b *Books) keep(m Mark) {
 		b.faultChanged(m)
 	}
 	b.marks[kind]++
-	if b.marks[kind] <= mostMarks {
+	if b.marks[kind] <= maxMarks {
 		b.record.Marks = append(b.record.Marks, m)
 	} else if kind <= FaultEnds {
 		b.lastFault = []Mark{m}
 	}
 }
 
-// mostTraffic is the maximum length of Record.AtFaults.
-const mostTraffic = 64
+// maxTraffic is the maximum length of Record.AtFaults.
+const maxTraffic = 64
 
 // faultChanged records the beginning or the end of a fault.
 func (b *Books) faultChanged(m Mark) {
@@ -42,7 +42,7 @@ func (b *Books) faultChanged(m Mark) {
 	} else {
 		r.Unhealed = max(0, r.Unhealed-1)
 	}
-	if n := len(r.AtFaults); n == mostTraffic || n > 0 && r.AtFaults[n-1].Time == m.Time {
+	if n := len(r.AtFaults); n == maxTraffic || n > 0 && r.AtFaults[n-1].Time == m.Time {
 		return
 	}
 	t := Traffic{m.Time, make([]int, len(r.Edges)), make([]int, len(r.Edges))}

@@ -80,9 +80,9 @@ func (g *rig) world(t testing.TB) (*sv.Model, *sim.World) {
 // ran holds a record and the sum of all its periods.
 type ran struct {
 	sv.Period
-	record *sv.Record
-	result *sim.Result
-	fallen []string
+	record   *sv.Record
+	result   *sim.Result
+	violated []string
 }
 
 // run requires all checks to pass, unless a bug is planted.
@@ -99,7 +99,7 @@ func (g *rig) run(t testing.TB) ran {
 	for _, c := range r.record.Checks {
 		if !c.Holds {
 			require.NotEmpty(t, g.Bug, "seed %d: %v", g.cfg.Seed, c)
-			r.fallen = append(r.fallen, c.Name)
+			r.violated = append(r.violated, c.Name)
 		}
 	}
 	return r

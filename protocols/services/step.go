@@ -5,19 +5,19 @@ import "time"
 // chosen calls f for each edge of the step that a task takes. Random choices are derived from the task's token, so a
 // retried request takes the same edges.
 func (s *step) chosen(t *task, f func(e *edge, token uint64)) {
-	token, other, lot := t.is.token+uint64(t.is.round), Writes, 0.0
+	token, other, sample := t.is.token+uint64(t.is.round), Writes, 0.0
 	if t.is.flags&isWrite != 0 {
 		other = Reads
 	}
 	for i, e := range s.edges {
 		if e.chance < 1 && (i == 0 || !s.oneOf) {
-			lot = uniform(token, e.salt)
+			sample = uniform(token, e.salt)
 		}
-		if lot >= 0 && lot < e.chance && e.On != other {
+		if sample >= 0 && sample < e.chance && e.On != other {
 			f(e, mixed(token, e.salt))
 		}
 		if s.oneOf {
-			lot -= e.chance
+			sample -= e.chance
 		}
 	}
 }

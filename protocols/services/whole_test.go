@@ -17,8 +17,8 @@ import (
 
 func anyOf[T any](r *sim.Rand, of ...T) T { return of[r.IntN(len(of))] }
 
-// rough generates a random system with every feature, under faults that end after 2 s.
-func rough(seed uint64) *rig {
+// randomFaultySystem generates a random system with every feature, under faults that end after 2 s.
+func randomFaultySystem(seed uint64) *rig {
 	r := new(sim.NewRand(seed))
 	call := func(to string) sv.Call {
 		return sv.Call{To: to, Timeout: r.Duration(10*milli, 80*milli), Deadline: anyOf(r, 0, 100*milli), Hedge: anyOf(r, 0, 5*milli), Propagate: r.Bool(0.5),
@@ -58,7 +58,7 @@ func rough(seed uint64) *rig {
 
 // remedied adds endpoints, cancellation, rate limits, outlier detection and the Kubernetes autoscaler to a random system.
 func remedied(seed uint64) *rig {
-	g, r := rough(seed), new(sim.NewRand(^seed))
+	g, r := randomFaultySystem(seed), new(sim.NewRand(^seed))
 	limit := func() *sv.RateLimit { return anyOf(r, nil, &sv.RateLimit{Rate: 150, Burst: 3}) }
 	for i := range g.Services {
 		s := &g.Services[i]
@@ -92,7 +92,7 @@ func remedied(seed uint64) *rig {
 // anySystem alternates between the two kinds of random system.
 func anySystem(seed uint64) *rig {
 	if seed%2 == 0 {
-		return rough(seed / 2)
+		return randomFaultySystem(seed / 2)
 	}
 	return remedied(seed / 2)
 }
@@ -122,13 +122,13 @@ func TestAllThatBeginsEnds(t *testing.T) {
 func TestPlantedBugsFall(t *testing.T) {
 	for _, c := range [][2]string{{string(sv.LostRequest), sv.LittlesLaw}, {string(sv.IdleWorker), sv.WorkConserved},
 		{string(sv.AckBeforeDisk), sv.NoMessageLost}, {string(sv.VolatileTokens), sv.OnceOnly}} {
-		var fallen []string
-		for seed := uint64(0); seed < 50 && fallen == nil; seed++ {
-			g := rough(seed).until(3000)
+		var violated []string
+		for seed := uint64(0); seed < 50 && violated == nil; seed++ {
+			g := randomFaultySystem(seed).until(3000)
 			g.Bug = sv.Bug(c[0])
-			fallen = g.run(t).fallen
+			violated = g.run(t).violated
 		}
-		require.Equal(t, c[1:], fallen, c[0])
+		require.Equal(t, c[1:], violated, c[0])
 	}
 }
 

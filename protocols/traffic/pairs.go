@@ -12,8 +12,8 @@ import (
 // Limits on counting pairs. A partition makes their number quadratic in its length, so time needs a limit as well as
 // memory does.
 const (
-	mostPairedEvents = 100_000
-	mostPairingSteps = 10_000_000
+	maxPairedEvents = 100_000
+	maxPairingSteps = 10_000_000
 )
 
 // severalClocks is a Clock whose stamps hold the readings of several clocks, each of which gets its own metric.
@@ -210,7 +210,7 @@ func (w *pairs[S]) onNote(e *sim.Event) {
 // add counts the pairs that a new event forms with earlier ones. No earlier event can have happened after it, so those
 // outside its past are concurrent with it.
 func (w *pairs[S]) add(node sim.NodeID, stamp S) {
-	if w.events >= mostPairedEvents || w.steps >= mostPairingSteps {
+	if w.events >= maxPairedEvents || w.steps >= maxPairingSteps {
 		w.truncated = true
 		return
 	}

@@ -7,8 +7,8 @@ import (
 	"lightcone/sim"
 )
 
-// mostCounters limits how many of a process's counter fields are used. They are taken in declaration order.
-const mostCounters = 6
+// maxCounters limits how many of a process's counter fields are used. They are taken in declaration order.
+const maxCounters = 6
 
 // fields computes a run's default abstract state, used for coverage, by reflecting on the fields of its processes.
 type fields struct {
@@ -22,7 +22,7 @@ type figures struct {
 	places   []int        // the indexes of the relevant fields
 	reach    uint64
 	kind     uint64 // a hash of its role and boolean fields
-	counters [mostCounters]int64
+	counters [maxCounters]int64
 }
 
 func (f *fields) state(v sim.View) uint64 {
@@ -31,7 +31,7 @@ func (f *fields) state(v sim.View) uint64 {
 	} else {
 		f.readAll(v)
 	}
-	var most [mostCounters]int64
+	var most [maxCounters]int64
 	for i := range f.nodes {
 		for k, n := range f.nodes[i].counters {
 			most[k] = max(most[k], n)
@@ -79,7 +79,7 @@ func (x *figures) read(p sim.Process) {
 		switch field := value.Field(i); {
 		case field.Kind() == reflect.Bool:
 			x.kind = bit(x.kind, field.Bool())
-		case len(counters) == mostCounters:
+		case len(counters) == maxCounters:
 		case field.CanInt():
 			counters = append(counters, field.Int())
 		case field.CanUint():

@@ -6,8 +6,8 @@ import (
 	"lightcone/sim"
 )
 
-// mostNodes is the maximum number of nodes in an abstract state.
-const mostNodes = 16
+// maxNodes is the maximum number of nodes in an abstract state.
+const maxNodes = 16
 
 // Bits packs up to 63 booleans into a nonzero number.
 func Bits(truths ...bool) uint64 {
@@ -28,7 +28,7 @@ func bit(n uint64, t bool) uint64 {
 
 // Set collects the abstract states of nodes, ignoring order and duplicates. The zero Set is empty.
 type Set struct {
-	kinds [mostNodes]uint64
+	kinds [maxNodes]uint64
 	n     int
 }
 

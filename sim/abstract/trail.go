@@ -20,12 +20,12 @@ type Trail struct {
 	state    func(sim.View) uint64
 	last     uint64
 	seen     map[uint64]bool
-	versions [mostNodes]uint64
+	versions [maxNodes]uint64
 }
 
 // NewTrail returns a trail for nodes 0 to servers-1. If state is nil, the default abstraction is used.
 func NewTrail(servers int, state func(sim.View) uint64) *Trail {
-	servers = min(servers, mostNodes)
+	servers = min(servers, maxNodes)
 	if state == nil {
 		state = (&fields{nodes: make([]figures, servers)}).state
 	}

@@ -15,8 +15,8 @@ import (
 // None is shown in place of a value that is not set.
 const None = "none"
 
-// most is the number of items that a list shows.
-const most = 4
+// maxItems is the number of items that a list shows.
+const maxItems = 4
 
 // Fields returns the fields for alternating names and values. It panics if a name is not a string or has no value.
 func Fields(pairs ...any) []sim.Field {
@@ -42,10 +42,10 @@ func List[T any](items []T) string {
 		return None
 	}
 	var words []string
-	for _, item := range items[:min(len(items), most)] {
+	for _, item := range items[:min(len(items), maxItems)] {
 		words = append(words, fmt.Sprint(item))
 	}
-	if len(items) > most {
+	if len(items) > maxItems {
 		words = append(words, "…")
 	}
 	return strings.Join(words, ", ")
@@ -56,7 +56,7 @@ func Names(ids []sim.NodeID) string {
 	if len(ids) == 0 {
 		return "no node"
 	}
-	return prose.Few(prose.Strings(ids, sim.NodeID.String), most)
+	return prose.Few(prose.Strings(ids, sim.NodeID.String), maxItems)
 }
 
 // Nodes returns the members of a bit set of nodes, in order.
@@ -94,8 +94,8 @@ func Count(n int, noun string) string { return prose.Count(n, noun) }
 
 // Vector returns the first eight components of a vector that has one for each node: "[1 0 2]".
 func Vector[T any](v []T) string {
-	if len(v) > 2*most {
-		return strings.TrimSuffix(fmt.Sprint(v[:2*most]), "]") + " …]"
+	if len(v) > 2*maxItems {
+		return strings.TrimSuffix(fmt.Sprint(v[:2*maxItems]), "]") + " …]"
 	}
 	return fmt.Sprint(v)
 }

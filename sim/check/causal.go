@@ -217,7 +217,7 @@ func smallestCause(h History, ops []int32, more func(*causality) *violation) His
 			ops = append(ops, int32(i))
 		}
 	}
-	r := reduction{judge: &judge{h: h}}
+	r := reduction{checker: &checker{h: h}}
 	return h.pick(r.shrink(ops, bad))
 }
 

@@ -61,7 +61,7 @@ func TestOneRegisterInEveryForm(t *testing.T) {
 	} {
 		var b bytes.Buffer
 		require.NoError(t, write(&b))
-		r, j := judge(t, b.String(), check.Question{})
+		r, j := checkText(t, b.String(), check.Question{})
 		require.Equal(t, []string{form, "register"}, []string{r.Format, j.Model})
 	}
 }

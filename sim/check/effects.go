@@ -128,14 +128,14 @@ func (a *appended) look(key string, options Options) *violation {
 		}
 		last = now
 		who := fmt.Sprintf("%s read %s = %s at %s", clientName(o.Client), word(key), o.Result.read(), when(o))
-		if c := a.judge(o.Result.Value, who, i, o.Invoke); c != nil {
+		if c := a.checkRead(o.Result.Value, who, i, o.Invoke); c != nil {
 			return c
 		}
 	}
 	for _, r := range options.Replicas {
 		v, ok := r.State[key]
 		who := fmt.Sprintf("%s ends with %s = %s", r.Name, word(key), Result{Value: v, Found: ok}.read())
-		if c := a.judge(v, who, noOp, a.reach(v, options)); c != nil {
+		if c := a.checkRead(v, who, noOp, a.reach(v, options)); c != nil {
 			return c
 		}
 	}
@@ -188,9 +188,9 @@ type readInputs struct {
 	due, covering int
 }
 
-// judge checks a value returned by a read, or a final value if read is noOp. The value must contain every append
+// checkRead checks a value returned by a read, or a final value if read is noOp. The value must contain every append
 // acknowledged before due.
-func (a *appended) judge(value, who string, read int32, due sim.Time) *violation {
+func (a *appended) checkRead(value, who string, read int32, due sim.Time) *violation {
 	parts, ok := a.code.split(value, nil)
 	if !ok {
 		return &violation{with(read), who + ", which does not consist of written values"}

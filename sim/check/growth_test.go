@@ -11,7 +11,7 @@ import (
 // grown returns a random history of a grow-only counter.
 func grown(r *rand.Rand, ops int, unknown float64, spoil float64) []objectOp {
 	sum := int64(0)
-	objectOps := randomDeeds(r, ops, unknown, spoil, func(int) objectOp {
+	objectOps := randomOperations(r, ops, unknown, spoil, func(int) objectOp {
 		if r.IntN(2) == 0 {
 			return objectOp{does: doRead, n: sum}
 		}

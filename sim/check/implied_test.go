@@ -19,7 +19,7 @@ var weaker = map[string][]string{
 
 // If a check holds, so do the weaker checks. The checks share little code, so this tests them against each other.
 func TestStrongerImpliesWeaker(t *testing.T) {
-	held, fell := map[string]int{}, map[string]int{}
+	held, violated := map[string]int{}, map[string]int{}
 	for n := range trials(1500) {
 		r := rand.New(rand.NewPCG(uint64(n), 6))
 		h := shape{ops: 2 + r.IntN(16), clients: 1 + r.IntN(4), keys: 1 + r.IntN(2), kinds: mixes[n%2], unknown: 8, mutations: r.IntN(5), atOnce: n%4 == 0}.random(r)
@@ -30,7 +30,7 @@ func TestStrongerImpliesWeaker(t *testing.T) {
 			case Holds:
 				held[c.Name]++
 			case Violated:
-				fell[c.Name]++
+				violated[c.Name]++
 			}
 		}
 		for _, c := range All() {
@@ -42,9 +42,9 @@ func TestStrongerImpliesWeaker(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("held: %v\nfell: %v", held, fell)
+	t.Logf("held: %v\nfell: %v", held, violated)
 	for _, name := range []string{"linearizable", "sequential", "causal", "causal-convergence", "causal-memory", "read-your-writes", "monotonic-reads", "quorum-rule"} {
 		require.Positive(t, held[name], name)
-		require.Positive(t, fell[name], name)
+		require.Positive(t, violated[name], name)
 	}
 }

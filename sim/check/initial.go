@@ -40,8 +40,8 @@ func (h History) asked() int {
 	return len(h) - n
 }
 
-// most is the maximum number of candidate initial values to try.
-const most = 5
+// maxInitialValues is the maximum number of candidate initial values to try.
+const maxInitialValues = 5
 
 // hintAtInitial checks whether the violation in r disappears if keys are assumed to start with some value. If the
 // history passes with such a value, hintAtInitial returns the value. If it instead finds another violation that does
@@ -97,5 +97,5 @@ func early(h History) []string {
 		}
 	}
 	all := slices.Concat(sure, perhaps)
-	return all[:min(len(all), most)]
+	return all[:min(len(all), maxInitialValues)]
 }

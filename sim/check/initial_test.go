@@ -26,9 +26,9 @@ func TestNilThatIsWritten(t *testing.T) {
 	const text = `{:process 0 :type :invoke :f :cas :value [nil 1]} {:process 0 :type :ok :f :cas :value [nil 1]}
 {:process 0 :type :invoke :f :write :value nil} {:process 0 :type :ok :f :write :value nil}
 {:process 0 :type :invoke :f :read :value nil} {:process 0 :type :ok :f :read :value `
-	_, j := judge(t, text+"nil}", check.Question{})
+	_, j := checkText(t, text+"nil}", check.Question{})
 	require.Equal(t, check.Holds, j.Reports[0].Verdict)
-	_, j = judge(t, text+"1}", check.Question{})
+	_, j = checkText(t, text+"1}", check.Question{})
 	require.Equal(t, check.Violated, j.Reports[0].Verdict)
 }
 
@@ -38,16 +38,16 @@ func TestInitialOfObjects(t *testing.T) {
 		{"client,op,value,result\n1,add,2,\n1,read,,7\n", "5"},
 		{"client,op,value,result\n1,remove,a,\n1,read,,[b]\n", "[a b]"},
 	} {
-		_, j := judge(t, c.text, check.Question{Initial: &c.initial})
+		_, j := checkText(t, c.text, check.Question{Initial: &c.initial})
 		require.Equal(t, check.Holds, j.Reports[0].Verdict, "%s: %v", c.text, j.Reports[0])
-		_, j = judge(t, c.text, check.Question{})
+		_, j = checkText(t, c.text, check.Question{})
 		require.Equal(t, check.Violated, j.Reports[0].Verdict, "%s: %v", c.text, j.Reports[0])
 	}
 }
 
 // If an initial value explains one violation but another remains, the report describes the remaining one.
 func TestWhatIsWrongWhateverWasThere(t *testing.T) {
-	_, j := judge(t, "client,op,value,result\n1,read,,0\n1,write,1,\n1,write,2,\n2,read,,1\n", check.Question{})
+	_, j := checkText(t, "client,op,value,result\n1,read,,0\n1,write,1,\n1,write,2,\n2,read,,1\n", check.Question{})
 	require.Equal(t, check.Violated, j.Reports[0].Verdict)
 	require.Nil(t, j.Initial)
 	require.Contains(t, j.Reports[0].Detail, `c2 read register = "1"`)
@@ -69,7 +69,7 @@ func TestHintAtInitialOfObjects(t *testing.T) {
 		{"counter", "client,op,value,start,end\n1,add,5,1,9\n2,read,15,2,8\n2,read,15,10,11\n", "10"},
 		{"counter", "client,op,key,value\n1,read,x,10\n1,add,x,5\n1,read,y,9\n", ""},
 	} {
-		_, j := judge(t, c.text, check.Question{Model: c.model})
+		_, j := checkText(t, c.text, check.Question{Model: c.model})
 		require.Equal(t, check.Violated, j.Reports[0].Verdict, "%s", c.text)
 		if c.initial == "" {
 			require.Nil(t, j.Initial, "%s", c.text)
@@ -77,7 +77,7 @@ func TestHintAtInitialOfObjects(t *testing.T) {
 		}
 		require.NotNil(t, j.Initial, "%s", c.text)
 		require.Equal(t, c.initial, *j.Initial)
-		_, j = judge(t, c.text, check.Question{Model: c.model, Initial: j.Initial})
+		_, j = checkText(t, c.text, check.Question{Model: c.model, Initial: j.Initial})
 		require.Equal(t, check.Holds, j.Reports[0].Verdict, "%s", c.text)
 	}
 }

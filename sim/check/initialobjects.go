@@ -41,7 +41,7 @@ func initials(model string, objectOps map[string][]objectOp) []string {
 	}
 	slices.Sort(guesses)
 	guesses = slices.DeleteFunc(slices.Compact(guesses), func(s string) bool { return s == "" })
-	return guesses[:min(len(guesses), most)]
+	return guesses[:min(len(guesses), maxInitialValues)]
 }
 
 // offsets returns the range of initial counter values that is consistent with the reads.
@@ -90,13 +90,13 @@ func unexplained(objectOps []objectOp, by func(*objectOp) sim.Time) []string {
 	return all
 }
 
-// mostElements is the maximum number of initial elements to suggest to the user.
-const mostElements = 100
+// maxElements is the maximum number of initial elements to suggest to the user.
+const maxElements = 100
 
 // elementsText formats the initial elements of a queue or set in the syntax of Question.Initial. It returns "" if there
 // are too many.
 func elementsText(all []string) string {
-	if len(all) > mostElements {
+	if len(all) > maxElements {
 		return ""
 	}
 	if !slices.ContainsFunc(all, func(s string) bool { return s == "" || strings.ContainsAny(s, " ,[]{}()#\"\\;^\t\n") }) {

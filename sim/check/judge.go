@@ -135,14 +135,14 @@ func (r *Recording) Judge(q Question) (Judgement, error) {
 	if len(q.Checks) == 0 {
 		q.Checks = []string{"linearizable"}
 	}
-	judge := (*Recording).checkValues
+	checkHistory := (*Recording).checkValues
 	if at > 1 {
-		judge = (*Recording).checkObjects
+		checkHistory = (*Recording).checkObjects
 	}
-	j, err := judge(r, j, q)
+	j, err := checkHistory(r, j, q)
 	if err == nil && slices.ContainsFunc(r.calls, func(c recorded) bool { return c.noReturn }) {
 		var worst Judgement
-		worst, err = judge(r.returningAtOnce(), Judgement{Model: j.Model}, q)
+		worst, err = checkHistory(r.returningAtOnce(), Judgement{Model: j.Model}, q)
 		for i, other := range worst.Reports {
 			if report := &j.Reports[i]; report.Verdict == Holds && other.Verdict != Holds {
 				report.Verdict = Undecided

@@ -26,7 +26,7 @@ func Linearizable(h History, o Options) Report {
 	}
 	u, exact := untie(h)
 	p := partition(u)
-	j := judge{h: u, budget: o.budget(), seen: map[string]int32{}, wide: true}
+	j := checker{h: u, budget: o.budget(), seen: map[string]int32{}, wide: true}
 	var violated, undecided []int
 	accused, first := 0, sim.Never
 	var found evidence
@@ -61,9 +61,9 @@ func Linearizable(h History, o Options) Report {
 const dependsOnTies = "undecided: several clients sent a request at the same instant as a response, and the verdict depends on their order"
 
 // holds reports whether every key of h is certainly linearizable.
-func (j *judge) holds(h History) bool {
+func (j *checker) holds(h History) bool {
 	p := partition(h)
-	other := judge{h: h, budget: j.budget, seen: j.seen}
+	other := checker{h: h, budget: j.budget, seen: j.seen}
 	for n := range p.keys {
 		if other.decide(p.of(n)) != Holds {
 			return false
@@ -90,8 +90,8 @@ func verb(n int, one, others string) string {
 
 func oneLine(err error) string { return strings.ReplaceAll(err.Error(), "\n", "; ") }
 
-// judge checks linearizability one key at a time, and counts the search steps that it uses.
-type judge struct {
+// checker checks linearizability one key at a time, and counts the search steps that it uses.
+type checker struct {
 	h      History
 	budget int64
 	steps  int64
@@ -100,7 +100,7 @@ type judge struct {
 }
 
 // decide checks the operations on one key.
-func (j *judge) decide(ops []int32) Verdict {
+func (j *checker) decide(ops []int32) Verdict {
 	if isRegister(j.h, ops, j.seen) {
 		j.steps += int64(len(ops))
 		_, ok := zones(j.h, ops, j.seen)
@@ -137,7 +137,7 @@ func verdict(holds bool) Verdict {
 }
 
 // impossible returns a read whose result no writes can explain, or noOp if it finds none.
-func (j *judge) impossible(ops []int32) int32 {
+func (j *checker) impossible(ops []int32) int32 {
 	k := newWritten(j.h, ops)
 	for _, i := range ops {
 		if o := &j.h[i]; o.Outcome == OK && o.Op.Kind == Get && o.Result.Found && !k.possible(o.Result.Value) {
@@ -161,10 +161,10 @@ type evidence struct {
 const few = 200
 
 // evidence reduces the operations on a key to a few that show the violation.
-func (j *judge) evidence(ops []int32) evidence {
+func (j *checker) evidence(ops []int32) evidence {
 	if isRegister(j.h, ops, j.seen) {
 		c, _ := zones(j.h, ops, j.seen)
-		r := reduction{judge: j, until: sim.Never}
+		r := reduction{checker: j, until: sim.Never}
 		ops = c.ops()
 		if len(ops) > 1 {
 			ops = r.shrink(ops, r.violated)
@@ -184,13 +184,13 @@ func (j *judge) evidence(ops []int32) evidence {
 			return w.evidence(win)
 		}
 	}
-	r := reduction{judge: j, until: sim.Never}
+	r := reduction{checker: j, until: sim.Never}
 	ops, by := r.reduce(slices.Clone(ops))
 	return evidence{ops, by, beginning, 0, nil}
 }
 
 // latest returns the time of the last response among ops.
-func (j *judge) latest(ops []int32) sim.Time {
+func (j *checker) latest(ops []int32) sim.Time {
 	t := beginning
 	for _, i := range ops {
 		if j.h[i].Outcome == OK {
@@ -202,7 +202,7 @@ func (j *judge) latest(ops []int32) sim.Time {
 
 // witness builds a counterexample from e. It takes the times from h, the original history, because the times in j.h
 // were adjusted to break ties.
-func (j *judge) witness(e evidence, h History) *Witness {
+func (j *checker) witness(e evidence, h History) *Witness {
 	w := &Witness{Ops: h.pick(e.ops)}
 	says := describeViolation(j.h.pick(e.ops), w.Ops, h)
 	if e.list != nil {

@@ -24,7 +24,7 @@ func events(ops ...string) string {
 
 func verdictOf(t *testing.T, text string) check.Verdict {
 	t.Helper()
-	_, j := judge(t, text, check.Question{})
+	_, j := checkText(t, text, check.Question{})
 	return j.Reports[0].Verdict
 }
 
@@ -46,7 +46,7 @@ func historyFile(t *testing.T, name string) string {
 // succeeds.
 func requireEverywhere(t *testing.T, want check.Verdict, text string) {
 	t.Helper()
-	r, j := judge(t, text, check.Question{})
+	r, j := checkText(t, text, check.Question{})
 	require.Equal(t, want, j.Reports[0].Verdict, "%s%v", text, j.Reports[0])
 	if r.Format == "edn" {
 		h, err := check.ReadEDN(strings.NewReader(text))
@@ -101,7 +101,7 @@ func TestValuesOfJSONKeepTheirTypes(t *testing.T) {
 }
 
 func TestCounterexampleShowsTypes(t *testing.T) {
-	r, j := judge(t, historyFile(t, "string-for-number"), check.Question{})
+	r, j := checkText(t, historyFile(t, "string-for-number"), check.Question{})
 	require.Equal(t, check.Violated, j.Reports[0].Verdict)
 	require.Contains(t, j.Reports[0].Detail, `read register = "9"`)
 	var b bytes.Buffer
@@ -115,15 +115,15 @@ func TestSuggestedInitialValueKeepsItsType(t *testing.T) {
 		events(`read|nil|"9"`, "write|9"), events(`read|nil|9`, `write|"9"`),
 		events(`dequeue|nil|"9"`, "dequeue|nil|9"), events(`dequeue|nil|9.0`, `dequeue|nil|"a b"`),
 	} {
-		_, j := judge(t, text, check.Question{})
+		_, j := checkText(t, text, check.Question{})
 		require.NotNil(t, j.Initial, text)
-		_, j = judge(t, text, check.Question{Initial: j.Initial})
+		_, j = checkText(t, text, check.Question{Initial: j.Initial})
 		require.Equal(t, check.Holds, j.Reports[0].Verdict, text)
 	}
 }
 
 func TestNothingObservedIsUndecided(t *testing.T) {
-	_, j := judge(t, historyFile(t, "only-adds"), check.Question{})
+	_, j := checkText(t, historyFile(t, "only-adds"), check.Question{})
 	require.Equal(t, "counter", j.Model)
 	require.Equal(t, check.Undecided, j.Reports[0].Verdict)
 	const lost = "{:process 1 :type :invoke :f :read :value nil} {:process 1 :type :info :f :read :value nil}"
@@ -132,7 +132,7 @@ func TestNothingObservedIsUndecided(t *testing.T) {
 	}
 	for _, c := range check.All() {
 		for _, text := range []string{events("write|1") + lost, events(`append|"a"`), events("write|1", "delete|nil", "delete|nil"), "[]"} {
-			_, j := judge(t, text, check.Question{Checks: []string{c.Name}})
+			_, j := checkText(t, text, check.Question{Checks: []string{c.Name}})
 			require.Equal(t, check.Undecided, j.Reports[0].Verdict, "%s: %s", c.Name, text)
 		}
 	}
@@ -189,7 +189,7 @@ func TestANamedModelRefusesValuesThatDoNotFit(t *testing.T) {
 		_, err = r.Judge(check.Question{Model: model})
 		require.ErrorContains(t, err, "history line", model)
 	}
-	_, j := judge(t, events("read|nil|[1]", "write|1"), check.Question{Model: "register", Initial: new("[1]")})
+	_, j := checkText(t, events("read|nil|[1]", "write|1"), check.Question{Model: "register", Initial: new("[1]")})
 	require.Equal(t, check.Holds, j.Reports[0].Verdict, "the initial value counts as written")
 }
 

@@ -11,9 +11,9 @@ import (
 	"lightcone/sim"
 )
 
-// randomDeeds executes operations on an object at random instants within their intervals, and then corrupts some
+// randomOperations executes operations on an object at random instants within their intervals, and then corrupts some
 // results. step creates one operation and executes it.
-func randomDeeds(r *rand.Rand, n int, unknown, spoil float64, step func(i int) objectOp, change func(*objectOp)) []objectOp {
+func randomOperations(r *rand.Rand, n int, unknown, spoil float64, step func(i int) objectOp, change func(*objectOp)) []objectOp {
 	var all []objectOp
 	for i := range n {
 		d := step(i)
@@ -35,7 +35,7 @@ func randomDeeds(r *rand.Rand, n int, unknown, spoil float64, step func(i int) o
 func randomQueue(r *rand.Rand, n int, unknown, empties float64) []objectOp {
 	var q []string
 	next := 0
-	return randomDeeds(r, n, unknown, 0.1, func(int) objectOp {
+	return randomOperations(r, n, unknown, 0.1, func(int) objectOp {
 		if d := (objectOp{does: doDequeue}); r.IntN(2) == 0 && (len(q) > 0 || r.Float64() < empties) {
 			if d.none = len(q) == 0; !d.none {
 				d.value, q = q[0], q[1:]
@@ -141,7 +141,7 @@ func twice(objectOps []objectOp) []objectOp {
 
 func randomLock(r *rand.Rand) []objectOp {
 	holder := -1
-	all := randomDeeds(r, 6, 0.15, 0, func(int) objectOp {
+	all := randomOperations(r, 6, 0.15, 0, func(int) objectOp {
 		if holder >= 0 {
 			d := objectOp{does: doRelease, yes: true, n: int64(holder)}
 			holder = -1
@@ -162,7 +162,7 @@ func randomLock(r *rand.Rand) []objectOp {
 func randomSet(r *rand.Rand, grows bool) []objectOp {
 	var s []string
 	next := 0
-	return randomDeeds(r, 7, 0.15, 0.1, func(int) objectOp {
+	return randomOperations(r, 7, 0.15, 0.1, func(int) objectOp {
 		v := strconv.Itoa(r.IntN(3))
 		if grows {
 			next++
@@ -194,7 +194,7 @@ func randomSet(r *rand.Rand, grows bool) []objectOp {
 
 func randomCounter(r *rand.Rand) []objectOp {
 	sum := int64(0)
-	return randomDeeds(r, 7, 0.15, 0.15, func(int) objectOp {
+	return randomOperations(r, 7, 0.15, 0.15, func(int) objectOp {
 		if r.IntN(2) == 0 {
 			return objectOp{does: doRead, n: sum}
 		}

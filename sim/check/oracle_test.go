@@ -134,7 +134,7 @@ func requireWitness(t *testing.T, h History, w *Witness) {
 	for i := range w.Ops {
 		all = append(all, int32(i))
 	}
-	if j := (judge{h: w.Ops, seen: map[string]int32{}}); len(w.Ops) > 1 && j.impossible(all) != noOp {
+	if j := (checker{h: w.Ops, seen: map[string]int32{}}); len(w.Ops) > 1 && j.impossible(all) != noOp {
 		requireListWitness(t, h, w)
 		return
 	}
@@ -182,7 +182,7 @@ func TestWindowsAccuseOnlyTheGuilty(t *testing.T) {
 		r := rand.New(rand.NewPCG(uint64(n), 10))
 		h, _ := untie(shape{ops: 2 + r.IntN(6), clients: 1 + r.IntN(4), keys: 1, kinds: mixes[n%len(mixes)], unknown: 3, repeated: n%3 != 0, mutations: r.IntN(3)}.random(r))
 		p := partition(h)
-		w := newWindows(&judge{h: h, budget: DefaultBudget, seen: map[string]int32{}}, p.of(0))
+		w := newWindows(&checker{h: h, budget: DefaultBudget, seen: map[string]int32{}}, p.of(0))
 		holds := porcupine.CheckOperations(porcupineModel(), porcupineOps(h))
 		for i, first := range w.ops {
 			from := h[first].Invoke

@@ -33,7 +33,7 @@ func TestPublishedRecordings(t *testing.T) {
 		}
 		text, err := os.ReadFile(filepath.Join(dir, "test_data", name))
 		require.NoError(t, err)
-		_, j := judge(t, string(text), q)
+		_, j := checkText(t, string(text), q)
 		require.Equal(t, m[3] == "true", j.Reports[0].Verdict == check.Holds, "%s: %v", name, j.Reports[0])
 		require.NotEqual(t, check.Undecided, j.Reports[0].Verdict)
 		judged++
@@ -74,11 +74,11 @@ func TestHistoriesOfOtherOrigins(t *testing.T) {
 		{"table with slashes in dates", "register", "client,op,value,result,start,end\n1,write,a,,2026/01/05 10:00:00,2026/01/05 10:00:01\n2,read,,a,2026/01/05 10:00:02.5,2026/01/05 10:00:03\n", "read,,a", "read,,b"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, j := judge(t, c.text, check.Question{})
+			_, j := checkText(t, c.text, check.Question{})
 			require.Equal(t, c.model, j.Model)
 			require.Equal(t, check.Holds, j.Reports[0].Verdict, "%v", j.Reports[0])
 			require.Equal(t, 1, strings.Count(c.text, c.from))
-			_, j = judge(t, strings.Replace(c.text, c.from, c.to, 1), check.Question{})
+			_, j = checkText(t, strings.Replace(c.text, c.from, c.to, 1), check.Question{})
 			require.Equal(t, check.Violated, j.Reports[0].Verdict)
 		})
 	}

@@ -104,7 +104,7 @@ func (t *rowTable) recording(format string) (*Recording, error) {
 	} else {
 		r.whole(t, &s)
 	}
-	s.judge()
+	s.check()
 	if len(t.bad.errs) == 0 {
 		r.requireFields(&t.bad, events)
 	}

@@ -14,8 +14,8 @@ import (
 	"lightcone/sim/check"
 )
 
-// judge parses a history and checks it against the matching model.
-func judge(t *testing.T, text string, q check.Question) (*check.Recording, check.Judgement) {
+// checkText parses a history and checks it against the matching model.
+func checkText(t *testing.T, text string, q check.Question) (*check.Recording, check.Judgement) {
 	t.Helper()
 	r, err := check.ReadRecording(strings.NewReader(text))
 	require.NoError(t, err)
@@ -44,7 +44,7 @@ func TestHistoriesThatPeopleBring(t *testing.T) {
 		t.Run(c.file, func(t *testing.T) {
 			text, err := os.ReadFile("testdata/histories/" + c.file + ".edn")
 			require.NoError(t, err)
-			_, j := judge(t, string(text), check.Question{Initial: c.initial})
+			_, j := checkText(t, string(text), check.Question{Initial: c.initial})
 			require.Equal(t, c.model, j.Model)
 			require.Equal(t, c.want, j.Reports[0].Verdict)
 			require.Contains(t, j.Reports[0].Detail, c.says)
@@ -118,11 +118,11 @@ func TestFormsOfOneHistory(t *testing.T) {
 			"utf-16": utf16le,
 		} {
 			t.Run(name+", "+coding, func(t *testing.T) {
-				r, j := judge(t, code(text), check.Question{})
+				r, j := checkText(t, code(text), check.Question{})
 				require.Equal(t, 2, r.Operations)
 				require.Equal(t, check.Violated, j.Reports[0].Verdict)
 				require.Len(t, j.Reports[0].Witness.Ops, 2)
-				_, j = judge(t, strings.NewReplacer("null", "1", ":ok\t:read\tnil", ":ok\t:read\t1", "read\t\n", "read\t1\n", "read,x,,,", "read,x,,1,", "nil;", "1;", "read,,\n", "read,,1\n", ":read :value nil", ":read :value 1", "read,,,", "read,,1,").Replace(text), check.Question{})
+				_, j = checkText(t, strings.NewReplacer("null", "1", ":ok\t:read\tnil", ":ok\t:read\t1", "read\t\n", "read\t1\n", "read,x,,,", "read,x,,1,", "nil;", "1;", "read,,\n", "read,,1\n", ":read :value nil", ":read :value 1", "read,,,", "read,,1,").Replace(text), check.Question{})
 				require.Equal(t, check.Holds, j.Reports[0].Verdict, "with the value that was written")
 			})
 		}
@@ -165,7 +165,7 @@ func TestRecordingsThatAreRefused(t *testing.T) {
 
 // The parser accepts all EDN syntax, including in fields that it ignores.
 func TestSyntaxOfEDN(t *testing.T) {
-	_, j := judge(t, `#_ignored [#_#inst "2026-01-05" #_{:a 1}] [
+	_, j := checkText(t, `#_ignored [#_#inst "2026-01-05" #_{:a 1}] [
 ; a comment
 {:process 0, :type :invoke, :f :write, :value 1/2, :a \(, :b \newline, :c \", :d ##-Inf, :e #{1 2}, :f2 1.5M, {:k [1 2]} 1, [1 2] 2, [2 1] 3, :g (a b), #_ #_ 1 2}
 ^{:note "x"} {:process 0, :type :ok, :f :write, :value 1/2, :s "\u00e9\b"}
@@ -182,10 +182,10 @@ func TestModelsByKey(t *testing.T) {
 		fmt.Fprintf(&b, "{:process %d :type :invoke :f :add :value [%d 1]} {:process %d :type :ok :f :add :value [%d 1]}\n", k, k, k, k)
 		fmt.Fprintf(&b, "{:process %d :type :invoke :f :read :value [%d nil]} {:process %d :type :ok :f :read :value [%d #{1}]}\n", k, k, k, k)
 	}
-	_, j := judge(t, b.String(), check.Question{})
+	_, j := checkText(t, b.String(), check.Question{})
 	require.Equal(t, "set", j.Model)
 	require.Equal(t, check.Holds, j.Reports[0].Verdict, "%v", j.Reports[0])
-	_, j = judge(t, strings.Replace(b.String(), "[2 #{1}]", "[2 #{}]", 1), check.Question{})
+	_, j = checkText(t, strings.Replace(b.String(), "[2 #{1}]", "[2 #{}]", 1), check.Question{})
 	require.Equal(t, check.Violated, j.Reports[0].Verdict)
 	require.Contains(t, j.Reports[0].Detail, "key 2: ")
 }
@@ -198,7 +198,7 @@ func TestAClientAsksOneAfterTheOther(t *testing.T) {
 		"queue":    "client,op,value,result,start,end\n1,enqueue,a,,1,2\n1,enqueue,b,,2,3\n2,dequeue,,b,4,5\n",
 		"counter":  "client,op,value,result,start,end\n1,add,1,,1,2\n1,read,,0,2,3\n",
 	} {
-		_, j := judge(t, text, check.Question{Model: model})
+		_, j := checkText(t, text, check.Question{Model: model})
 		require.Equal(t, check.Violated, j.Reports[0].Verdict, model)
 		require.Regexp(t, `\b[2-5]ns\.\.`, strings.Join(j.Reports[0].Witness.Story, "\n"), "at the times of the table")
 	}
@@ -212,7 +212,7 @@ func TestNothingToJudge(t *testing.T) {
 		{"client,op,value,outcome\n1,append,1,failed\n1,read,,ok\n", "effects-once", "nothing to check: the history has no appends"},
 		{"client,op,value\n1,write,1\n1,read,1\n", "linearizable", ""},
 	} {
-		_, j := judge(t, c.text, check.Question{Checks: []string{c.check}})
+		_, j := checkText(t, c.text, check.Question{Checks: []string{c.check}})
 		if c.says == "" {
 			require.Equal(t, check.Holds, j.Reports[0].Verdict, "%v", j.Reports[0])
 			continue

@@ -18,7 +18,7 @@ import (
 //
 // Finally the original responses are restored, which only adds constraints.
 type reduction struct {
-	*judge
+	*checker
 	until sim.Time
 	spent int64 // steps used; the reduction stops at twice the budget
 }
@@ -109,7 +109,7 @@ func (r *reduction) violated(ops []int32) bool {
 			part[i].Outcome, part[i].Result, part[i].Return = Unknown, Result{}, sim.Never
 		}
 	}
-	j := judge{h: part, budget: r.budget, seen: map[string]int32{}}
+	j := checker{h: part, budget: r.budget, seen: map[string]int32{}}
 	v := j.decide(all)
 	r.steps += j.steps
 	r.spent += j.steps

@@ -19,7 +19,7 @@ func TestWordsForOutcomes(t *testing.T) {
 		"ABORTED": {check.Holds, check.Holds}, "503": {check.Holds, check.Holds}, "no reply": {check.Holds, check.Holds},
 	} {
 		for i, read := range []string{"5", "7"} {
-			_, j := judge(t, "client,op,value,start,end,status\n1,write,5,1,2,ok\n1,write,7,3,4,"+said+"\n2,read,"+read+",5,6,ok\n", check.Question{})
+			_, j := checkText(t, "client,op,value,start,end,status\n1,write,5,1,2,ok\n1,write,7,3,4,"+said+"\n2,read,"+read+",5,6,ok\n", check.Question{})
 			require.Equal(t, want[i], j.Reports[0].Verdict, "%s, then %s is read: %v", said, read, j.Reports[0])
 		}
 	}
@@ -39,10 +39,10 @@ func TestErrorsWithoutOutcomes(t *testing.T) {
 		`{"client":1,"op":"write","value":5,"err":null} {"client":1,"op":"write","value":7,"err":"#timeout"} {"client":1,"op":"read","value":5,"err":""}`,
 	} {
 		for _, read := range []string{"read,5", "read,7"} {
-			_, j := judge(t, strings.NewReplacer("#", "", "read,5", read).Replace(text), check.Question{})
+			_, j := checkText(t, strings.NewReplacer("#", "", "read,5", read).Replace(text), check.Question{})
 			require.Equal(t, check.Holds, j.Reports[0].Verdict, text)
 		}
-		_, j := judge(t, strings.NewReplacer("#connection refused", "", "#False", "True", "#0", "1", "#timeout", "").Replace(text), check.Question{})
+		_, j := checkText(t, strings.NewReplacer("#connection refused", "", "#False", "True", "#0", "1", "#timeout", "").Replace(text), check.Question{})
 		require.Equal(t, check.Violated, j.Reports[0].Verdict, text)
 	}
 }
@@ -58,9 +58,9 @@ func TestHowLongOperationsTook(t *testing.T) {
 		`{"client":1,"op":"write","value":5,"start_ms":1000,"latency_us":9} {"client":1,"op":"write","value":6,"start_ms":2000,"latency_us":#000}` +
 			` {"client":2,"op":"read","value":5,"start_ms":3000,"latency_us":9}`,
 	} {
-		_, j := judge(t, strings.ReplaceAll(text, "#", "2"), check.Question{})
+		_, j := checkText(t, strings.ReplaceAll(text, "#", "2"), check.Question{})
 		require.Equal(t, check.Violated, j.Reports[0].Verdict, text)
-		_, j = judge(t, strings.ReplaceAll(text, "#", "1502"), check.Question{})
+		_, j = checkText(t, strings.ReplaceAll(text, "#", "1502"), check.Question{})
 		require.Equal(t, check.Holds, j.Reports[0].Verdict, text)
 	}
 	for text, want := range map[string]string{
@@ -71,7 +71,7 @@ func TestHowLongOperationsTook(t *testing.T) {
 		_, err := check.ReadRecording(strings.NewReader(text))
 		require.ErrorContains(t, err, want, text)
 	}
-	r, j := judge(t, "client,op,value,start_s,latency_s\n1,write,5,1,1\n1,write,6,3,\n2,read,5,9,1\n", check.Question{})
+	r, j := checkText(t, "client,op,value,start_s,latency_s\n1,write,5,1,1\n1,write,6,3,\n2,read,5,9,1\n", check.Question{})
 	require.Equal(t, check.Holds, j.Reports[0].Verdict, "nobody knows how the write of 6 ended")
 	require.Equal(t, 2, r.Answered)
 }
@@ -79,7 +79,7 @@ func TestHowLongOperationsTook(t *testing.T) {
 // A unit in the name of one time column also applies to the other.
 func TestOneUnitForBothTimes(t *testing.T) {
 	for _, names := range []string{"start (ms),end", "start,end_ms", "start_ms,end_ms"} {
-		r, _ := judge(t, "client,op,value,"+names+"\n1,write,5,1.5,2.5\n", check.Question{})
+		r, _ := checkText(t, "client,op,value,"+names+"\n1,write,5,1.5,2.5\n", check.Question{})
 		h, err := r.History()
 		require.NoError(t, err)
 		require.Equal(t, ms, h[0].Return-h[0].Invoke, names)
@@ -88,7 +88,7 @@ func TestOneUnitForBothTimes(t *testing.T) {
 
 // Times may have exponents, unless a spreadsheet has rounded away some of their digits.
 func TestExponentsInTimes(t *testing.T) {
-	r, _ := judge(t, "client,op,value,start_s,end_s\n1,write,5,1.5E+00,1.25E+01\n", check.Question{})
+	r, _ := checkText(t, "client,op,value,start_s,end_s\n1,write,5,1.5E+00,1.25E+01\n", check.Question{})
 	h, err := r.History()
 	require.NoError(t, err)
 	require.Equal(t, 11000*ms, h[0].Return-h[0].Invoke)
@@ -99,16 +99,16 @@ func TestExponentsInTimes(t *testing.T) {
 // If each operation has only one timestamp, one client's operations are sequential and different clients' operations
 // are concurrent.
 func TestOneTimeForEachOperation(t *testing.T) {
-	r, j := judge(t, "time,client,op,value\n1,a,write,5\n2,a,write,6\n3,b,read,6\n4,b,read,5\n", check.Question{})
+	r, j := checkText(t, "time,client,op,value\n1,a,write,5\n2,a,write,6\n3,b,read,6\n4,b,read,5\n", check.Question{})
 	require.Equal(t, check.Violated, j.Reports[0].Verdict)
 	require.True(t, r.Endless)
-	r, j = judge(t, "time,client,op,value\n1,a,write,5\n2,a,write,6\n3,b,read,5\n4,b,read,6\n", check.Question{})
+	r, j = checkText(t, "time,client,op,value\n1,a,write,5\n2,a,write,6\n3,b,read,5\n4,b,read,6\n", check.Question{})
 	require.Equal(t, check.Undecided, j.Reports[0].Verdict, "a may or may not have waited for long")
 	require.True(t, r.Endless)
-	r, j = judge(t, "time,client,op,value\n1,a,write,5\n2,b,read,5\n3,a,write,6\n4,b,read,6\n", check.Question{})
+	r, j = checkText(t, "time,client,op,value\n1,a,write,5\n2,b,read,5\n3,a,write,6\n4,b,read,6\n", check.Question{})
 	require.Equal(t, check.Holds, j.Reports[0].Verdict, "whenever they returned")
 	require.True(t, r.Endless)
-	r, _ = judge(t, "time,client,op,value,end\n1,a,write,5,2\n", check.Question{})
+	r, _ = checkText(t, "time,client,op,value,end\n1,a,write,5,2\n", check.Question{})
 	require.False(t, r.Endless)
 }
 
@@ -124,7 +124,7 @@ func TestWholeNumbersWithAPoint(t *testing.T) {
 		`{"client":1,"op":"write","value":"5.0"} {"client":1,"op":"read","value":"5"}`:                                   check.Violated,
 		`{:process 1 :type :ok :f :write :value 1.50M :start 1 :end 2} {:process 1 :f :read :value 1.5 :start 3 :end 4}`: check.Violated,
 	} {
-		_, j := judge(t, text, check.Question{})
+		_, j := checkText(t, text, check.Question{})
 		require.Equal(t, want, j.Reports[0].Verdict, "%s: %v", text, j.Reports[0])
 	}
 }
@@ -137,7 +137,7 @@ func TestBeginningsBesideTimes(t *testing.T) {
 		`{"time":2,"client":1,"op":"write","value":5,"start":1,"end":2} {"time":4,"client":1,"op":"write","value":6,"start":2.5,"end":4}` +
 			`{"time":3,"client":2,"op":"read","value":5,"start":2.6,"end":3}`,
 	} {
-		r, j := judge(t, text, check.Question{})
+		r, j := checkText(t, text, check.Question{})
 		require.Equal(t, check.Holds, j.Reports[0].Verdict, text)
 		require.Empty(t, r.Unread, "the other is known, though it does not count")
 		h, err := r.History()

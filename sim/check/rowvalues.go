@@ -215,8 +215,8 @@ func (s *survey) told(e *row, c *recorded) {
 	}
 }
 
-// judge reports an error if arguments or results appear in no recognized column.
-func (s *survey) judge() {
+// check reports an error if arguments or results appear in no recognized column.
+func (s *survey) check() {
 	value := s.has[colValue]
 	s.missing(&s.in, value || s.has[colInput], colValue, colInput)
 	s.missing(&s.out, value || s.has[colResult] || s.has[colFound], colResult, colValue)

@@ -35,9 +35,9 @@ func TestWhereResultsStand(t *testing.T) {
 		`[{"ClientId":0,"Input":{"Op":"write","Value":1},"Call":0,"Output":0,"Return":10},` +
 			`{"ClientId":1,"Input":{"Op":"read","Value":0},"Call":12,"Output":#,"Return":20}]`,
 	} {
-		_, j := judge(t, strings.ReplaceAll(text, "#", "1"), check.Question{})
+		_, j := checkText(t, strings.ReplaceAll(text, "#", "1"), check.Question{})
 		require.Equal(t, check.Holds, j.Reports[0].Verdict, "%s%v", text, j.Reports[0])
-		_, j = judge(t, strings.ReplaceAll(text, "#", "9"), check.Question{})
+		_, j = checkText(t, strings.ReplaceAll(text, "#", "9"), check.Question{})
 		require.Equal(t, check.Violated, j.Reports[0].Verdict, "%s%v", text, j.Reports[0])
 	}
 }
@@ -45,12 +45,12 @@ func TestWhereResultsStand(t *testing.T) {
 // In a table, null means a missing value, unless an operation wrote that string.
 func TestNothingInATable(t *testing.T) {
 	for _, nothing := range []string{"", "nil", "NULL", "None", "<nil>"} {
-		_, j := judge(t, "client,op,value\n1,read,"+nothing+"\n1,write,1\n", check.Question{})
+		_, j := checkText(t, "client,op,value\n1,read,"+nothing+"\n1,write,1\n", check.Question{})
 		require.Equal(t, check.Holds, j.Reports[0].Verdict, "%q: %v", nothing, j.Reports[0])
-		_, j = judge(t, "client,op,value\n1,write,"+nothing+"x\n1,read,"+nothing+"\n", check.Question{})
+		_, j = checkText(t, "client,op,value\n1,write,"+nothing+"x\n1,read,"+nothing+"\n", check.Question{})
 		require.Equal(t, check.Violated, j.Reports[0].Verdict, "%q: %v", nothing, j.Reports[0])
 	}
-	_, j := judge(t, "client,op,value\n1,write,None\n1,read,None\n", check.Question{})
+	_, j := checkText(t, "client,op,value\n1,write,None\n1,read,None\n", check.Question{})
 	require.Equal(t, check.Holds, j.Reports[0].Verdict, "%v", j.Reports[0])
 }
 
@@ -70,9 +70,9 @@ func TestValuesThatAreNotFound(t *testing.T) {
 		_, err := check.ReadRecording(strings.NewReader(c.text))
 		require.ErrorContains(t, err, c.want, "%q", c.text)
 	}
-	r, _ := judge(t, "process,f,value,account,latency\n1,write,1,x,5\n2,read,1,x,5\n2,read,,x,5\n", check.Question{})
+	r, _ := checkText(t, "process,f,value,account,latency\n1,write,1,x,5\n2,read,1,x,5\n2,read,,x,5\n", check.Question{})
 	require.Equal(t, []string{"account"}, r.Unread)
-	r, _ = judge(t, `{"client":1,"op":"write","account":"x","value":1} {"client":1,"op":"read","account":"y","value":null}`, check.Question{})
+	r, _ = checkText(t, `{"client":1,"op":"write","account":"x","value":1} {"client":1,"op":"read","account":"y","value":null}`, check.Question{})
 	require.Equal(t, []string{"account"}, r.Unread)
 }
 
@@ -82,7 +82,7 @@ func TestNamesOfKeys(t *testing.T) {
 		"client,op,variable,value,exists\n1,put,x,1,\n1,put,y,2,\n1,get,x,1,true\n1,get,z,,false\n",
 		`{"client":1,"op":"put","k":"x","v":1}{"client":1,"op":"put","k":"y","v":2}{"client":1,"op":"get","k":"x","v":1}`,
 	} {
-		_, j := judge(t, text, check.Question{})
+		_, j := checkText(t, text, check.Question{})
 		require.Equal(t, check.Holds, j.Reports[0].Verdict, text)
 		require.Equal(t, "map", j.Model)
 	}
@@ -93,11 +93,11 @@ func TestListsInATable(t *testing.T) {
 	for _, list := range []string{`[a b "it's"]`, `["a","b","it's"]`, `['a', 'b', "it's"]`, `('a', 'b', 'it\'s')`, `{'b', 'a', "it's"}`, `#{a b "it's"}`} {
 		for element, want := range map[string]check.Verdict{"b": check.Holds, "c": check.Violated} {
 			text := "client\top\tvalue\n1\tadd\ta\n1\tadd\t" + element + "\n1\tadd\tit's\n1\tread\t\"" + strings.ReplaceAll(list, `"`, `""`) + "\"\n"
-			_, j := judge(t, text, check.Question{})
+			_, j := checkText(t, text, check.Question{})
 			require.Equal(t, want, j.Reports[0].Verdict, "%s: %v", text, j.Reports[0])
 		}
 	}
-	_, j := judge(t, "client,op,value\n1,read,set()\n1,add,1\n1,read,{1}\n", check.Question{})
+	_, j := checkText(t, "client,op,value\n1,read,set()\n1,add,1\n1,read,{1}\n", check.Question{})
 	require.Equal(t, check.Holds, j.Reports[0].Verdict, "%v", j.Reports[0])
 	r, err := check.ReadRecording(strings.NewReader("client,op,value\n1,add,1\n1,read,{'a': 1}\n"))
 	require.NoError(t, err)

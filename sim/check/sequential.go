@@ -50,7 +50,7 @@ func Sequential(h History, o Options) Report {
 
 // smallestUnordered shrinks a violation to a counterexample.
 func smallestUnordered(h History, budget int64) *Witness {
-	r := reduction{judge: &judge{h: h, budget: budget}}
+	r := reduction{checker: &checker{h: h, budget: budget}}
 	ops := make([]int32, len(h))
 	for i := range ops {
 		ops[i] = int32(i)

@@ -74,7 +74,7 @@ func MeasureStaleness(h History, versions func(key string) []string) Staleness {
 		if versions != nil {
 			k.listed = versions(p.keys[n])
 		}
-		k.judge()
+		k.check()
 	}
 	slices.SortStableFunc(s.Ages, func(a, b ReadAge) int { return cmp.Compare(a.Op, b.Op) })
 	slices.SortStableFunc(s.Inversions, func(a, b [2]int) int { return cmp.Or(cmp.Compare(a[1], b[1]), cmp.Compare(a[0], b[0])) })
@@ -99,7 +99,7 @@ type keyAges struct {
 	reads   []int32 // the measured reads
 }
 
-func (k *keyAges) judge() {
+func (k *keyAges) check() {
 	if k.opaque() {
 		return
 	}

@@ -21,7 +21,7 @@ func TestWhatWasNotExaminedDoesNotPass(t *testing.T) {
 		{table + "1,write,5,,0,1\n1,delete,,false,2,3\n1,delete,,,4,5\n1,read,,,6,7\n", "linearizable", "its deletes"},
 		{table + "1,add,1,,0,10\n2,add,2,,0,10\n1,contains,1,true,10,20\n2,contains,2,false,10,20\n", "linearizable", "same instant"},
 	} {
-		_, j := judge(t, c.history, check.Question{Checks: []string{c.check}})
+		_, j := checkText(t, c.history, check.Question{Checks: []string{c.check}})
 		require.Equal(t, check.Undecided, j.Reports[0].Verdict, "%v", j.Reports[0])
 		require.Contains(t, j.Reports[0].Detail, c.says)
 	}

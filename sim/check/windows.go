@@ -11,7 +11,7 @@ import (
 // the window's edges as having unknown outcomes. A violation in a window therefore proves that the whole history is not
 // linearizable.
 type windows struct {
-	*judge
+	*checker
 	ops   []int32
 	whole *keySpace
 	seen  map[string]sim.Time // time by which each value was certainly written, in the whole history
@@ -28,9 +28,9 @@ const (
 	perWindow = 20_000
 )
 
-func newWindows(j *judge, ops []int32) *windows {
+func newWindows(j *checker, ops []int32) *windows {
 	k, _ := newKeySpace(j.h, ops)
-	return &windows{judge: j, ops: k.ops, whole: k, seen: k.sightings()}
+	return &windows{checker: j, ops: k.ops, whole: k, seen: k.sightings()}
 }
 
 // find returns a non-linearizable window, and whether it found one.

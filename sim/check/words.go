@@ -8,11 +8,11 @@ import (
 
 // describeOps returns one sentence per operation.
 func describeOps(ops History) []string {
-	var story []string
+	var sentences []string
 	for i := range ops {
-		story = append(story, ops[i].sentence())
+		sentences = append(sentences, ops[i].sentence())
 	}
-	return story
+	return sentences
 }
 
 // sentence describes operation i.

@@ -11,7 +11,7 @@ import (
 // This file ends a hunt in time to report before go test -timeout kills the process.
 
 const (
-	leastReserve  = 3 * time.Second // for the reports
+	minReserve    = 3 * time.Second // for the reports
 	runsPerReport = 4               // a report takes two runs, and the second one also draws diagrams
 )
 
@@ -27,7 +27,7 @@ func newTimeLimit(t testing.TB) timeLimit {
 
 // usable returns the time that is not reserved for reporting some failures, if one run may take as long as slowest.
 func (l timeLimit) usable(failures int, slowest time.Duration) time.Duration {
-	return l.total - max(leastReserve, l.total/10, time.Duration(failures*runsPerReport)*slowest)
+	return l.total - max(minReserve, l.total/10, time.Duration(failures*runsPerReport)*slowest)
 }
 
 // searchLeft returns how much longer a hunt may search. Once it has a failure, a quarter of its time is for minimizing.

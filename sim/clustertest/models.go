@@ -15,7 +15,7 @@ import (
 
 const (
 	strongerTries  = 8  // runs under each stronger model, in one pass of minimizing
-	mostReruns     = 50 // under each model, for a report
+	maxReruns      = 50 // under each model, for a report
 	enoughFailures = 3  // end the reruns under a model early
 )
 
@@ -73,7 +73,7 @@ func (s *suite) tryModels(ctx context.Context, f *finding) modelResults {
 		j := f.job
 		j.FileSystem = model
 		j.ListChoices = false
-		for r.reruns < mostReruns && r.failures < enoughFailures && ctx.Err() == nil {
+		for r.reruns < maxReruns && r.failures < enoughFailures && ctx.Err() == nil {
 			j.DiskSeed++
 			r.reruns++
 			if s.launch(ctx, j).symptom() == f.outcome.symptom() {
@@ -112,7 +112,7 @@ func (results modelResults) describe(o *outcome) string {
 		text += "; also possible under " + prose.And(possible)
 	}
 	if notSeen != nil {
-		text += fmt.Sprintf("; not seen in %d reruns under %s, which is no proof", mostReruns, prose.And(notSeen))
+		text += fmt.Sprintf("; not seen in %d reruns under %s, which is no proof", maxReruns, prose.And(notSeen))
 	}
 	return text + "\n  Failing reruns with the same faults and new random losses: " + strings.Join(counts, ", ")
 }

@@ -9,8 +9,8 @@ import (
 	"lightcone/internal/search"
 )
 
-// mostScripted is the number of scheduling choices, and of decisions, up to which shrinkScript tries to remove some.
-const mostScripted = 64
+// maxScripted is the number of scheduling choices, and of decisions, up to which shrinkScript tries to remove some.
+const maxScripted = 64
 
 // shrinkScript removes more scheduling choices from a minimized finding. Without one choice, a strategy makes other
 // choices in the rest of that event, so minimizing often stops early. The decisions of a script are independent.
@@ -19,13 +19,13 @@ const mostScripted = 64
 func (s *suite) shrinkScript(ctx context.Context, f *finding) {
 	best := f.minimized.Best
 	choices := search.SizeOf(best.Outcome).Choices
-	if f.job.Strategy == nil || choices < 2 || choices > mostScripted {
+	if f.job.Strategy == nil || choices < 2 || choices > maxScripted {
 		return
 	}
 	recording := f.job
 	recording.ListDecisions = true
 	script := s.launch(ctx, recording).Decisions
-	if len(script) == 0 || len(script) > mostScripted {
+	if len(script) == 0 || len(script) > maxScripted {
 		return
 	}
 	trial := func(script schedule.Decisions) search.Trial {

@@ -226,7 +226,7 @@ func (s *simulation) run() {
 	stop := min(end, cmp.Or(s.job.Until, end))
 	for w.NextTime() <= stop && (!clients || s.waiting > 0) && s.machine.Step() {
 		if s.mix != nil {
-			s.mix.strike(w)
+			s.mix.injectDueCrashes(w)
 		}
 		s.watcher.reportLosses()
 		if s.logs.fresh {

@@ -78,8 +78,8 @@ func denser(f sim.Fault, seed uint64) sim.Fault {
 	return scaled
 }
 
-// mostBursts is the number of times that one outage may begin. The last burst lasts until the outage ends.
-const mostBursts = 16
+// maxBursts is the number of times that one outage may begin. The last burst lasts until the outage ends.
+const maxBursts = 16
 
 // burst is an outage that begins and ends several times.
 type burst struct {
@@ -124,7 +124,7 @@ func (m *mix) takes(c *sim.Control, fault sim.Action, number int, until sim.Time
 	}
 	b := &burst{m: m, fault: fault, number: number, length: until.Sub(c.Now())}
 	b.rand = sim.NewRand(m.s.job.faultSeed(), sim.ForStudy, forBursts, uint64(number))
-	b.left = 1 + b.rand.IntN(mostBursts)
+	b.left = 1 + b.rand.IntN(maxBursts)
 	m.bursts = append(m.bursts, b)
 	crash, isCrash := fault.(sim.Crash)
 	if isCrash && !m.aim && !m.kill {
@@ -317,9 +317,9 @@ func (m *mix) entered(node sim.NodeID, w kernel.Window) {
 	}
 }
 
-// strike schedules the crashes whose window has opened. They come a nanosecond later, since a plain crash at the same time,
+// injectDueCrashes schedules the crashes whose window has opened. They come a nanosecond later, since a plain crash at the same time,
 // as in a repro, would precede the event that opened the window.
-func (m *mix) strike(w *sim.World) {
+func (m *mix) injectDueCrashes(w *sim.World) {
 	for _, b := range m.due {
 		w.Act(step{b, func(b *burst, c *sim.Control) { c.Later(c.Now()+1, step{b, (*burst).begin}) }})
 	}

@@ -256,8 +256,8 @@ func newObvious(a *automaton, budget explore.Budget, bound int) *obvious {
 	return &obvious{automaton: a, budget: budget, costs: map[snapshot]int{}, least: bound + 1}
 }
 
-// leastCost returns the fewest timeouts and faults that lead to the violation, or bound+1.
-func leastCost(a *automaton, budget explore.Budget, bound int) int {
+// minCost returns the fewest timeouts and faults that lead to the violation, or bound+1.
+func minCost(a *automaton, budget explore.Budget, bound int) int {
 	o := newObvious(a, budget, bound)
 	o.visit(snapshot{}, 0)
 	return o.least
@@ -423,7 +423,7 @@ func TestReductionsAgreeOnGeneratedProtocols(t *testing.T) {
 		require.NoError(t, err)
 		byCost[want]++
 		if !o.FIFO && o.Write == nil {
-			require.Equal(t, leastCost(a, o.Budget, bound), want, "seed %d", seed)
+			require.Equal(t, minCost(a, o.Budget, bound), want, "seed %d", seed)
 		}
 		got, err := cost(func(m *untimed.Model) { m.KeepMessages = false })
 		require.NoError(t, err)

@@ -119,7 +119,7 @@ func (d *driver) play(from *state, mv move) outcome {
 	if err != nil {
 		o.failure = d.failure(err)
 	} else if o.state = d.reached(from, mv); o.state != nil {
-		d.judge(&o)
+		d.check(&o)
 	}
 	return o
 }
@@ -148,9 +148,9 @@ func firstWith(w *sim.World, v sim.Verdict) *Failure {
 	return nil
 }
 
-// judge runs the history checks (Judges) if the step added notes, and checks the liveness properties if the world is
+// check runs the history checks (Judges) if the step added notes, and checks the liveness properties if the world is
 // quiescent.
-func (d *driver) judge(o *outcome) {
+func (d *driver) check(o *outcome) {
 	s := o.state
 	for i := 0; i < len(d.Judges) && len(d.notes) > 0; i++ {
 		if err := d.Judges[i].Check(s.notes); errors.Is(err, ErrUndecided) {

@@ -122,7 +122,7 @@ func (p *player) play(s Step) (*Failure, error) {
 		return nil, errImpossible
 	}
 	p.dropOwnMessages(s.Node)
-	return p.judge(noted), nil
+	return p.check(noted), nil
 }
 
 // failureOf returns what has failed a world's run, or nil.
@@ -178,8 +178,8 @@ func isOwnMessage(e sim.Pending, id sim.NodeID) bool {
 	return e.Kind == sim.Deliver && e.From == id && e.Node == id
 }
 
-// judge runs the judges if there are more notes than before.
-func (p *player) judge(before int) *Failure {
+// check runs the judges if there are more notes than before.
+func (p *player) check(before int) *Failure {
 	for i := 0; i < len(p.Judges) && len(p.notes) > before; i++ {
 		if err := p.Judges[i].Check(p.notes); err != nil && !errors.Is(err, ErrUndecided) {
 			return &Failure{sim.Violation, p.Judges[i].Name, err.Error()}

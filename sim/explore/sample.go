@@ -110,7 +110,7 @@ func (s sampler) runTimed(seed uint64) (steps int) {
 		noted := len(notes.notes)
 		goesOn = w.Step() && (goesBeyond || spent.isWithin(&s.Options))
 		if failure = failureOf(w); failure == nil {
-			failure = notes.judge(noted)
+			failure = notes.check(noted)
 		}
 	}
 	switch {

@@ -53,8 +53,8 @@ func TestEachBudgetBreaksATimeout(t *testing.T) {
 	require.NoError(t, search(t, cfg, o).Err())
 	for _, c := range []struct {
 		explore.Budget
-		steps int
-		story string
+		steps   int
+		summary string
 	}{
 		{explore.Budget{Losses: 1}, 1, "the network drops it"},
 		{explore.Budget{Late: 1}, 1, "and the message is late"},
@@ -65,9 +65,9 @@ func TestEachBudgetBreaksATimeout(t *testing.T) {
 	} {
 		o.Budget = c.Budget
 		r := search(t, cfg, o)
-		require.Equal(t, sim.Violation, r.Verdict, c.story)
-		require.Len(t, r.Run.Steps, 1+c.steps, c.story)
-		require.ErrorContains(t, r.Err(), c.story)
+		require.Equal(t, sim.Violation, r.Verdict, c.summary)
+		require.Len(t, r.Run.Steps, 1+c.steps, c.summary)
+		require.ErrorContains(t, r.Err(), c.summary)
 	}
 }
 
@@ -138,8 +138,8 @@ func TestWhoReadsAClockSeesBothEnds(t *testing.T) {
 // writer persists two values and announces them. If hasty is set, it announces them too early.
 type writer struct {
 	quiet
-	hasty, told bool
-	found       string
+	shortTimeout, told bool
+	found              string
 }
 
 func (p *writer) Init(env *sim.Env) {
@@ -148,7 +148,7 @@ func (p *writer) Init(env *sim.Env) {
 		b, _ := env.Recall("b")
 		p.found = fmt.Sprintf("%T %T", a, b)
 	} else if env.ID() == 0 {
-		if env.Persist("a", 1); p.hasty {
+		if env.Persist("a", 1); p.shortTimeout {
 			env.Send(1, "written")
 		}
 		env.Persist("b", 2)
@@ -167,8 +167,8 @@ func TestWrites(t *testing.T) {
 		}
 		return nil
 	}}
-	for hasty, want := range []sim.Verdict{sim.Pass, sim.Violation} {
-		cfg := world(2, writer{hasty: hasty == 1}, kept)
+	for shortTimeout, want := range []sim.Verdict{sim.Pass, sim.Violation} {
+		cfg := world(2, writer{shortTimeout: shortTimeout == 1}, kept)
 		cfg.Disk = sim.LatentDisk{Min: ms, Max: 2 * ms, Torn: 0.1}
 		require.Equal(t, want, search(t, cfg, explore.Options{Budget: explore.Budget{Crashes: 1}, Frail: []sim.NodeID{0}}).Verdict)
 		require.Len(t, found, 3*3, "each write is lost, kept or torn")

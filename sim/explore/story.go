@@ -17,7 +17,7 @@ const shortRun = 5
 // the last step. If there is nothing to list before the last step, it lists every step.
 func (r *Run) Story() []string {
 	if r.isUntimed {
-		return r.storyWithoutTime()
+		return r.untimedSummary()
 	}
 	if lines := r.tell(false); len(r.Steps)-1 > shortRun && len(lines) > 1 {
 		return lines

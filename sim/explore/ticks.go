@@ -14,8 +14,8 @@ func (r *Result) noteTicks(found *untimed.Result) {
 	if ticks.InARow == 0 || first.Exhausted || r.Failure != nil {
 		return
 	}
-	const leastSeries = 2 // a single silent timeout may just clear a flag
-	if ticks.InARow < max(first.Completed, leastSeries) {
+	const minSeries = 2 // a single silent timeout may just clear a flag
+	if ticks.InARow < max(first.Completed, minSeries) {
 		r.Fixed = append(r.Fixed, fmt.Sprintf("each tick of timer %q costs a timeout, even if it only counts", ticks.Kind))
 		return
 	}

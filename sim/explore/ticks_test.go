@@ -36,10 +36,10 @@ func (p *tickingBackup) Timeout(env *sim.Env, tag any) {
 }
 
 func TestTicksExplore(t *testing.T) {
-	search := func(timeout, mostTakeovers int, timers map[string]int) *explore.Result {
+	search := func(timeout, maxTakeovers int, timers map[string]int) *explore.Result {
 		cfg := sim.Config{Nodes: 2, New: func(sim.NodeID) sim.Process { return &tickingBackup{timeout: timeout} }}
 		cfg.Properties = []sim.Property{{Name: "few takeovers", Check: func(v sim.View) error {
-			if p, up := v.Process(1).(*tickingBackup); up && p.takeovers > mostTakeovers {
+			if p, up := v.Process(1).(*tickingBackup); up && p.takeovers > maxTakeovers {
 				return errors.New("n1 has taken over")
 			}
 			return nil

@@ -9,14 +9,14 @@ import (
 	"lightcone/sim/trace"
 )
 
-// longStory is the number of lines above which the summary of an untimed run leaves out the deliveries.
-const longStory = 36
+// longSummary is the number of lines above which the summary of an untimed run leaves out the deliveries.
+const longSummary = 36
 
-// storyWithoutTime is Story for an untimed run. The run has been minimized, so every delivery is needed.
-func (r *Run) storyWithoutTime() []string {
+// untimedSummary is Story for an untimed run. The run has been minimized, so every delivery is needed.
+func (r *Run) untimedSummary() []string {
 	isOwnMessage := func(e *trace.Event) bool { return e.Kind == sim.Deliver && e.From == e.To }
 	lines := r.tellWithoutTime(func(e *trace.Event) bool { return e.Kind != sim.Init && !isOwnMessage(e) })
-	if len(lines) > longStory {
+	if len(lines) > longSummary {
 		return r.tellWithoutTime(func(e *trace.Event) bool { return e.Kind == sim.Timeout })
 	}
 	return lines

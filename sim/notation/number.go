@@ -50,8 +50,8 @@ func withoutSpaces(s string) string {
 	if end == 0 || end > 3 {
 		return s
 	}
-	const mostGroups = 6 // enough for 64 bits
-	for range mostGroups {
+	const maxGroups = 6 // enough for 64 bits
+	for range maxGroups {
 		r, size := utf8.DecodeRuneInString(s[end:])
 		if !strings.ContainsRune(" '’\u00a0\u2009\u202f", r) || leadingDigits(s[end+size:]) != 3 {
 			break

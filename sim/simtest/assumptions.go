@@ -88,13 +88,13 @@ func candidateAssumptions(m *adversary.Model, faults sim.Schedule) []assumption 
 	}
 	ruleOut(kinds.Lost, kinds.Reordered, kinds.Duplicated, kinds.Jumps)
 
-	crashed, mostDown := crashesOf(faults)
+	crashed, maxDown := crashesOf(faults)
 	if crashed == nil {
 		return all
 	}
 	ruleOut(kinds.CrashStop, kinds.CrashRecovery)
-	if mostDown > 1 {
-		all = append(all, assumption{fmt.Sprint("MaxDown: ", mostDown-1), func(m *adversary.Model) { m.MaxDown = mostDown - 1 }})
+	if maxDown > 1 {
+		all = append(all, assumption{fmt.Sprint("MaxDown: ", maxDown-1), func(m *adversary.Model) { m.MaxDown = maxDown - 1 }})
 	}
 	for _, id := range crashed {
 		add := func(m *adversary.Model) { m.NeverCrash = append(slices.Clip(m.NeverCrash), id) }
@@ -104,7 +104,7 @@ func candidateAssumptions(m *adversary.Model, faults sim.Schedule) []assumption 
 }
 
 // crashesOf returns the nodes that some faults crash, sorted, and the most that are down at once.
-func crashesOf(faults sim.Schedule) (crashed []sim.NodeID, mostDown int) {
+func crashesOf(faults sim.Schedule) (crashed []sim.NodeID, maxDown int) {
 	down := map[sim.NodeID]bool{}
 	for _, e := range faults {
 		id, _ := sim.Subject(e.Action)
@@ -112,11 +112,11 @@ func crashesOf(faults sim.Schedule) (crashed []sim.NodeID, mostDown int) {
 		case sim.Crash, sim.CrashDuring, sim.LoseDisk:
 			crashed = append(crashed, id)
 			down[id] = true
-			mostDown = max(mostDown, len(down))
+			maxDown = max(maxDown, len(down))
 		case sim.Recover:
 			delete(down, id)
 		}
 	}
 	slices.Sort(crashed)
-	return slices.Compact(crashed), mostDown
+	return slices.Compact(crashed), maxDown
 }

@@ -88,13 +88,13 @@ func (x *exercised) add(a *attempt) {
 
 // listed returns a line with an item for each key of a map, or "" if there is none.
 func listed[V any](heading string, items map[string]V, text func(string, V) string) string {
-	const mostItems = 30 // a type or a role may contain a number
+	const maxItems = 30 // a type or a role may contain a number
 	if len(items) == 0 {
 		return ""
 	}
 	texts := prose.Strings(slices.Sorted(maps.Keys(items)), func(key string) string { return text(key, items[key]) })
-	if len(texts) > mostItems {
-		texts = append(texts[:mostItems], fmt.Sprintf("and %d more", len(texts)-mostItems))
+	if len(texts) > maxItems {
+		texts = append(texts[:maxItems], fmt.Sprintf("and %d more", len(texts)-maxItems))
 	}
 	return heading + ": " + strings.Join(texts, ", ")
 }

@@ -20,7 +20,7 @@ type finding struct {
 
 	reordered bool // the minimized run passes with FIFO links
 
-	mostEvents uint64 // if not 0, it limits the work of minimizing
+	maxEvents uint64 // if not 0, it limits the work of minimizing
 }
 
 func findingOf(f *driver.Finding) *finding {
@@ -88,8 +88,8 @@ func (s *swarm) minimize(ctx context.Context, f *finding) error {
 	}
 	t, o := f.Run.Trial, f.Run.Outcome
 	budget := shrinkBudget(o.Events)
-	if s.mostShrinkRuns > 0 {
-		budget = min(budget, s.mostShrinkRuns)
+	if s.maxShrinkRuns > 0 {
+		budget = min(budget, s.maxShrinkRuns)
 	}
 	f.Minimized = &search.Minimized{First: f.Run, Best: f.Run, Budget: budget}
 	if err := s.search().Confirm(ctx, f.Run); err != nil {
@@ -113,7 +113,7 @@ func (s *swarm) minimize(ctx context.Context, f *finding) error {
 		t.Settings = &style
 	}
 	symptom, _ := o.Find(f.Recurrence.Failure)
-	limits := search.Limits{Budget: budget, Events: f.mostEvents, Keep: f.Recurrence}
+	limits := search.Limits{Budget: budget, Events: f.maxEvents, Keep: f.Recurrence}
 	m, err := s.describing.Minimize(ctx, t, cmp.Or(symptom.String(), o.Symptom), limits)
 	switch {
 	case err == nil:

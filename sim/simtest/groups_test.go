@@ -218,7 +218,7 @@ func TestChaseCrashesOnlyAMinorityOfEachGroup(t *testing.T) {
 	long.Only(t, "many runs")
 	h, err := newHunter(raftGroups(""), HuntOptions{})
 	require.NoError(t, err)
-	var mostDown [2]int
+	var maxDown [2]int
 	for seed := range uint64(1000) {
 		if h.styleOf(seed).Chased == "" { // a chase is always polite
 			continue
@@ -228,7 +228,7 @@ func TestChaseCrashesOnlyAMinorityOfEachGroup(t *testing.T) {
 			switch {
 			case e.Kind == sim.Crashed:
 				down[e.Node/3]++
-				mostDown[e.Node/3] = max(mostDown[e.Node/3], down[e.Node/3])
+				maxDown[e.Node/3] = max(maxDown[e.Node/3], down[e.Node/3])
 			case e.Kind == sim.Init && e.Time > 0:
 				down[e.Node/3]--
 			}
@@ -236,7 +236,7 @@ func TestChaseCrashesOnlyAMinorityOfEachGroup(t *testing.T) {
 		_, err := h.execute(h.trialOf(seed), watch{observers: []sim.Observer{watcher}})
 		require.NoError(t, err)
 	}
-	require.Equal(t, [2]int{1, 1}, mostDown)
+	require.Equal(t, [2]int{1, 1}, maxDown)
 }
 
 func TestLeaderOfEachGroupIsChased(t *testing.T) {

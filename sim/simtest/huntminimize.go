@@ -11,17 +11,17 @@ import (
 
 // Minimizing tries a few failures of a bug, until one has become small.
 const (
-	mostMinimized = 4
-	smallFailure  = 5 // faults and message faults
+	maxMinimized = 4
+	smallFailure = 5 // faults and message faults
 )
 
 // Long runs share one limit on the work of minimizing, since their steps are the slowest if a property reads a whole log.
 const (
-	mostLongEvents = DefaultHuntEvents / 2
+	maxLongEvents  = DefaultHuntEvents / 2
 	fewestLongRuns = 20 // a further failure is tried only if the rest pays for so many of its runs
 )
 
-// isCostly reports whether a run that has failed after some events counts toward mostLongEvents.
+// isCostly reports whether a run that has failed after some events counts toward maxLongEvents.
 func (h *hunt) isCostly(t search.Trial, events uint64) bool {
 	return events > shortRun && h.hunter.isLong(t)
 }
@@ -30,7 +30,7 @@ func (h *hunt) isCostly(t search.Trial, events uint64) bool {
 func (h *hunt) shortest(ctx context.Context, f *finding) error {
 	if f.Bug == nil {
 		if h.isCostly(f.Run.Trial, f.Run.Outcome.Events) {
-			f.mostEvents = mostLongEvents
+			f.maxEvents = maxLongEvents
 		}
 		err := h.minimize(ctx, f)
 		f.Run = f.Best
@@ -39,20 +39,20 @@ func (h *hunt) shortest(ctx context.Context, f *finding) error {
 	failures := slices.Clone(f.Bug.Failures)
 	sort.SliceStable(failures, func(i, k int) bool { return failures[i].Events < failures[k].Events })
 	var best *search.Minimized
-	left := uint64(mostLongEvents)
-	for _, failure := range failures[:min(len(failures), mostMinimized)] {
-		f.mostEvents = 0
+	left := uint64(maxLongEvents)
+	for _, failure := range failures[:min(len(failures), maxMinimized)] {
+		f.maxEvents = 0
 		if h.isCostly(h.trialOf(failure.Seed), failure.Events) {
 			if best != nil && left < fewestLongRuns*failure.Events {
 				break
 			}
-			f.mostEvents = left
+			f.maxEvents = left
 		}
 		f.Seed = failure.Seed
 		if err := h.minimize(ctx, f); err != nil && !errors.Is(err, ctx.Err()) {
 			return err
 		}
-		if f.mostEvents > 0 {
+		if f.maxEvents > 0 {
 			left -= min(f.Minimized.Events, left)
 		}
 		if best == nil || faultsLeft(f.Minimized) < faultsLeft(best) {

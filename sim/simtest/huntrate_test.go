@@ -121,6 +121,6 @@ func TestMinimizingLongRunsIsBoundedInEvents(t *testing.T) {
 	bug := h.driver.Triage.BugsWithoutRuns()[0]
 	f := findingOf(&driver.Finding{Bug: bug, Recurrence: &search.Recurrence{Failure: bug.Identity}})
 	require.NoError(t, h.shortest(t.Context(), f))
-	require.Greater(t, f.Minimized.Events, uint64(mostLongEvents/2))
-	require.LessOrEqual(t, f.Minimized.Events, mostLongEvents+search.Room(0))
+	require.Greater(t, f.Minimized.Events, uint64(maxLongEvents/2))
+	require.LessOrEqual(t, f.Minimized.Events, maxLongEvents+search.Room(0))
 }

@@ -67,15 +67,15 @@ func (h *hunt) settleAdvice(ctx context.Context, failed search.Run) string {
 func withLongerSettle(failed search.Run) search.Trial {
 	const (
 		timeFactor  = 100
-		mostTime    = 365 * 24 * time.Hour // keeps the product within the range of sim.Time
+		maxTime     = 365 * 24 * time.Hour // keeps the product within the range of sim.Time
 		eventFactor = 4
-		leastEvents = 50_000
+		minEvents   = 50_000
 	)
 	a := attemptOf(failed.Outcome)
 	t := failed.Trial
 	style := *t.Settings.(*styled)
-	style.settle = timeFactor * min(a.res.Now.Sub(a.end), mostTime)
+	style.settle = timeFactor * min(a.res.Now.Sub(a.end), maxTime)
 	t.Settings = &style
-	t.MaxEvents = max(eventFactor*a.res.Events, leastEvents)
+	t.MaxEvents = max(eventFactor*a.res.Events, minEvents)
 	return t
 }

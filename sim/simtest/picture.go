@@ -12,8 +12,8 @@ import (
 	"lightcone/sim/trace"
 )
 
-// picture draws a failed run and returns the output line that names the file.
-func (s *swarm) picture(f *finding) string {
+// diagram draws a failed run and returns the output line that names the file.
+func (s *swarm) diagram(f *finding) string {
 	page, err := s.draw(f)
 	if err != nil {
 		return fmt.Sprintf("diagram: not written: %v", err)

@@ -51,9 +51,9 @@ func (n *messageNumbers) UnmarshalText(text []byte) error {
 
 // Limits on realigning one case. They count work, so that no verdict depends on the machine.
 const (
-	mostSavedMessages   = 5_000
-	mostRealignedRuns   = 16
-	mostRealignedEvents = 40_000
+	maxSavedMessages   = 5_000
+	maxRealignedRuns   = 16
+	maxRealignedEvents = 40_000
 )
 
 // flowsOf repeats a run, and returns its first messages.
@@ -61,7 +61,7 @@ func (s *swarm) flowsOf(r search.Run) (all []savedFlow, err error) {
 	indexes := map[flow]int{}
 	count := 0
 	record := sim.ObserverFunc(func(e *sim.Event) {
-		if e.Kind != sim.Send || e.From == e.To || count == mostSavedMessages {
+		if e.Kind != sim.Send || e.From == e.To || count == maxSavedMessages {
 			return
 		}
 		count++
@@ -153,7 +153,7 @@ func (s *swarm) realign(ctx context.Context, c *savedCase, exact search.Run) (se
 		return exact, nil
 	}
 	var events uint64
-	for round := uint64(1); round <= mostRealignedRuns && events < mostRealignedEvents; round++ {
+	for round := uint64(1); round <= maxRealignedRuns && events < maxRealignedEvents; round++ {
 		t := c.realigned(round)
 		o, err := described{s}.Run(ctx, t)
 		if err != nil || o.Shows(c.Symptom) {

@@ -140,7 +140,7 @@ func (s *swarm) reportSeed(ctx context.Context, f *finding) error {
 	if err := s.checkInNewProcess(f); err != nil {
 		return err
 	}
-	diagram := s.picture(f)
+	diagram := s.diagram(f)
 	summary := search.Summary{Next: []string{diagram}}
 	if f.Bug != nil {
 		summary.Evidence = search.EvidenceText(f.Bug.Evidence)

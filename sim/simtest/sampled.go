@@ -115,16 +115,16 @@ func samplingWarnings(r *sim.Result, run *hunted.Run) string {
 	return lines
 }
 
-// mostPilotChecks is the number of events for which the runs that measure liveness check the invariants. Such a run is ten
+// maxPilotChecks is the number of events for which the runs that measure liveness check the invariants. Such a run is ten
 // times as long if a liveness property never holds without faults, and its verdict does not count.
-const mostPilotChecks = 100_000
+const maxPilotChecks = 100_000
 
 // forPilot returns the properties of the runs that measure liveness. The invariants remain at first, since a liveness property
 // may share their state.
 func forPilot(properties []sim.Property) []sim.Property {
 	onlyAtFirst := func(check checkFunc) checkFunc {
 		return func(v sim.View) error {
-			if v.Events() > mostPilotChecks {
+			if v.Events() > maxPilotChecks {
 				return nil
 			}
 			return check(v)

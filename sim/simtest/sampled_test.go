@@ -112,14 +112,14 @@ func TestPilotRunStopsCheckingInvariants(t *testing.T) {
 	})
 	late := invariant(func(v sim.View) bool {
 		ran = v.Events()
-		return ran > mostPilotChecks+1000
+		return ran > maxPilotChecks+1000
 	})
 	late.Name = "late"
 	late.Mode = sim.Eventually
 	_, err := newHunter(rereaders(safe, late), HuntOptions{})
 	require.NoError(t, err)
-	require.Greater(t, ran, uint64(mostPilotChecks))
-	require.EqualValues(t, mostPilotChecks, checked)
+	require.Greater(t, ran, uint64(maxPilotChecks))
+	require.EqualValues(t, maxPilotChecks, checked)
 }
 
 // The messages and timers of a segmentedLog.

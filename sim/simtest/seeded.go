@@ -47,9 +47,9 @@ func (d *seeded) restore(seed uint64, run *savedRun) (search.Settings, bool) {
 	return variedBy{seed: seed}, run.Hunt == nil
 }
 
-// mostEvents is the event limit for a run that has no other limit, since a protocol with heartbeats never ends by
+// maxEvents is the event limit for a run that has no other limit, since a protocol with heartbeats never ends by
 // itself.
-const mostEvents = 10_000_000
+const maxEvents = 10_000_000
 
 // config returns the configuration that the test gives a trial.
 func (d *seeded) config(t search.Trial, w watch) sim.Config {
@@ -74,7 +74,7 @@ func (d *seeded) execute(t search.Trial, w watch) (*attempt, error) {
 	cfg := d.config(t, w)
 	unbounded := cfg.Until == 0 && cfg.Limits.Events == 0
 	if unbounded {
-		cfg.Limits.Events = mostEvents
+		cfg.Limits.Events = maxEvents
 	}
 	a := &attempt{strict: w.strict, nodes: cfg.Nodes}
 	cfg.Observers = slices.Concat(cfg.Observers, w.observers)

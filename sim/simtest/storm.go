@@ -14,9 +14,9 @@ import (
 
 var errStorm = &sim.Error{What: "the messages do not stop", Node: sim.Nobody}
 
-// overran reports whether a run has stopped at mostHuntEvents or in a storm. That need not be a bug, so the hunt is undecided.
+// overran reports whether a run has stopped at maxHuntEvents or in a storm. That need not be a bug, so the hunt is undecided.
 func (h *hunter) overran(a *attempt) bool {
-	return h.cfg.Limits.Events == 0 && a.res.Verdict == sim.LimitReached && (a.res.Events >= mostHuntEvents || errors.Is(a.res.Err, errStorm))
+	return h.cfg.Limits.Events == 0 && a.res.Verdict == sim.LimitReached && (a.res.Events >= maxHuntEvents || errors.Is(a.res.Err, errStorm))
 }
 
 // reportStorm explains a run that has overrun.
@@ -30,7 +30,7 @@ func (h *hunt) reportStorm(ctx context.Context, tried search.Tried) error {
 	d.Minimize = step(h.minimizeStorm)
 	d.Measure = nil
 	d.Report = step(func(ctx context.Context, f *finding) error {
-		summary.Next = []string{"replay: " + harness.ReplayLine(h.t, f.Seed), h.picture(f)}
+		summary.Next = []string{"replay: " + harness.ReplayLine(h.t, f.Seed), h.diagram(f)}
 		return h.explain(ctx, f, summary)
 	})
 	d.Announce(search.FailuresOf(tried.Seed, tried.Run)...)
@@ -81,7 +81,7 @@ func (h *hunt) minimizeStorm(ctx context.Context, f *finding) error {
 	t.Faults = f.Run.Outcome.Faults
 	t.Until = max(f.Run.Outcome.End, 1)
 	load := min(loadOf(attemptOf(f.Run.Outcome))/2, clearLoad)
-	for events := uint64(shortestStart); events < 2*f.Run.Outcome.Events && events < mostHuntEvents; events *= 4 {
+	for events := uint64(shortestStart); events < 2*f.Run.Outcome.Events && events < maxHuntEvents; events *= 4 {
 		s := h.search()
 		s.System = storming{h.swarm, events, load}
 		m, err := s.Minimize(ctx, t, stormSymptom, search.Limits{Budget: search.DefaultBudget / 2})

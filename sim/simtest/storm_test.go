@@ -46,7 +46,7 @@ func TestOnlyAStormEndsTheWaitForLivenessEarly(t *testing.T) {
 		a, err := h.run(h.trialOf(1), watch{})
 		require.NoError(t, err)
 		require.Equal(t, answers, h.overran(a))
-		require.Less(t, a.res.Events, uint64(mostHuntEvents/10))
+		require.Less(t, a.res.Events, uint64(maxHuntEvents/10))
 	}
 }
 
@@ -136,7 +136,7 @@ func TestOnlyNewRunsWithoutALimitStopAtGrowth(t *testing.T) {
 	require.Equal(t, sim.Liveness, verdict(resenders(), &settling{}))
 
 	limited := resenders()
-	limited.Limits.Events = mostHuntEvents
+	limited.Limits.Events = maxHuntEvents
 	require.Equal(t, sim.Liveness, verdict(limited, current))
 }
 

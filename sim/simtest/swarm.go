@@ -37,7 +37,7 @@ type settings struct {
 	call     int          // which of the test's calls to Hunt this is, counting from 0
 	skipped  uint64       // the seeds that Config.Seed skips
 
-	mostShrinkRuns int // if not 0, it limits the budget for minimizing
+	maxShrinkRuns int // if not 0, it limits the budget for minimizing
 }
 
 // An executor turns trials into runs. Run and Hunt each have one.

@@ -33,7 +33,7 @@ type rowHunt struct {
 const (
 	rowFailures      = 5 // the shortest of them is minimized
 	fewestShrinkRuns = 60
-	mostShrinkRuns   = 1000
+	maxShrinkRuns    = 1000
 )
 
 // noTest takes the place of the test. Searching and minimizing use only its name.
@@ -161,7 +161,7 @@ func (r *rowHunt) recordFailure(h *hunt, runs uint64) error {
 		r.giveUp(r.cellOf(h.failedProperty(a.res)), runs, fmt.Sprintf("seed %d: %v: %s", first.Seed, first.Verdict, first.Message))
 		return nil
 	}
-	h.mostShrinkRuns = int(min(max(h.budget/(events+setupEvents), fewestShrinkRuns), mostShrinkRuns))
+	h.maxShrinkRuns = int(min(max(h.budget/(events+setupEvents), fewestShrinkRuns), maxShrinkRuns))
 	if err := step(h.minimize)(context.Background(), found); err != nil {
 		return err
 	}
@@ -223,7 +223,7 @@ func (h *hunt) cellDiagram(failed search.Run, kind kinds.Kind) (*trace.Trace, tr
 // pointOutFault marks the fault of a row in its diagram. The fault may be long before the failure, or lose its label among
 // others, and a lost disk would then look like a plain crash.
 func pointOutFault(t *trace.Trace, o *trace.Options, kind kinds.Kind) {
-	const mostRecords = 300 // that fit on a page
+	const maxRecords = 300 // that fit on a page
 	i := slices.IndexFunc(t.Events, func(e trace.Event) bool { return faultText(&e, kind) != "" })
 	if i < 0 {
 		return // the title names the row, and a faulty message has its own symbol
@@ -233,7 +233,7 @@ func pointOutFault(t *trace.Trace, o *trace.Options, kind kinds.Kind) {
 	if next := &t.Events[min(i+1, len(t.Events)-1)]; kind == kinds.LostDisks && next.Kind == sim.Crashed && next.Node == e.Node {
 		e = next // its label already has the loss
 	}
-	isNear := i+mostRecords >= len(t.Events) || t.Events[i+mostRecords].Time >= o.To
+	isNear := i+maxRecords >= len(t.Events) || t.Events[i+maxRecords].Time >= o.To
 	if isNear {
 		o.From = min(o.From, t.Events[max(i-1, 0)].Time)
 	}

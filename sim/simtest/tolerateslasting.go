@@ -16,11 +16,11 @@ import (
 
 // This file checks liveness while a minority stays faulty, and carries failures from weaker failure models to stronger ones.
 
-// mostFaulty returns how many servers may omit messages or lie.
-func (s *survey) mostFaulty() int { return cmp.Or(s.options.MaxFaulty, 1) }
+// maxFaulty returns how many servers may omit messages or lie.
+func (s *survey) maxFaulty() int { return cmp.Or(s.options.MaxFaulty, 1) }
 
-// mostCutOff returns how many servers a partition may cut off for good, in all groups together.
-func (s *survey) mostCutOff() int {
+// maxCutOff returns how many servers a partition may cut off for good, in all groups together.
+func (s *survey) maxCutOff() int {
 	total := 0
 	for _, size := range s.minorities() {
 		total += size
@@ -31,9 +31,9 @@ func (s *survey) mostCutOff() int {
 // minority returns how many servers may keep a fault other than a crash.
 func (s *survey) minority(kind kinds.Kind) int {
 	if kind == kinds.Partitions {
-		return s.mostCutOff()
+		return s.maxCutOff()
 	}
-	return s.mostFaulty()
+	return s.maxFaulty()
 }
 
 // keepFaulty makes a model keep some number of servers faulty.

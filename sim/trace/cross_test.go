@@ -9,7 +9,7 @@ import (
 )
 
 func TestCrossStandsNextToTheNodeThatLostTheMessage(t *testing.T) {
-	s := newStory("n4 is cut off", "a", "b", "c", "d", "e")
+	s := newTraceBuilder("n4 is cut off", "a", "b", "c", "d", "e")
 	for id := range sim.NodeID(5) {
 		s.on(0, id, sim.Init, "")
 	}

@@ -11,8 +11,8 @@ import (
 )
 
 // impaired is a run in which a node is slow, another lies, and the network is disturbed until the end.
-func impaired() *story {
-	s := newStory("Ailing", "", "", "")
+func impaired() *traceBuilder {
+	s := newTraceBuilder("Ailing", "", "", "")
 	begin := func(at time.Duration, node sim.NodeID, text string) {
 		s.add(at, Event{Kind: sim.Custom, Node: node, Text: text, Impairment: sim.ImpairmentFromText(text)})
 	}
@@ -62,7 +62,7 @@ func TestAilments(t *testing.T) {
 
 // A fault's Impairment, not its text, determines whether it lasts, even after a round trip through a file.
 func TestImpairmentsDoNotDependOnWording(t *testing.T) {
-	s := newStory("Reworded", "", "")
+	s := newTraceBuilder("Reworded", "", "")
 	s.add(10*ms, Event{Kind: sim.Custom, Node: 0, Text: "n0 takes ten times as long", Impairment: &sim.Impairment{Type: sim.Slowed, Name: "a"}})
 	s.add(20*ms, Event{Kind: sim.Custom, Node: 1, Text: "slow news day"})
 	s.add(30*ms, Event{Kind: sim.Custom, Node: 0, Text: "n0 is fast again", Impairment: &sim.Impairment{Type: sim.Slowed, Name: "a", Healed: true}})

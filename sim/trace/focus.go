@@ -13,7 +13,7 @@ import (
 const (
 	focusEvents  = 120
 	focusAfter   = 12
-	focusMost    = 400 // for a longer span, only the end is shown
+	maxFocus     = 400 // for a longer span, only the end is shown
 	focusCaption = 400 // characters
 )
 
@@ -37,7 +37,7 @@ func (f *Focus) Show(t *Trace, o *Options) {
 	last := max(min(at(f.To+1)+f.After, len(events))-1, 0)
 	first := max(0, last-focusEvents)
 	if f.From > 0 {
-		first = min(max(at(f.From)-focusAfter, last-focusMost, 0), last)
+		first = min(max(at(f.From)-focusAfter, last-maxFocus, 0), last)
 	}
 	o.From, o.To = events[first].Time, events[last].Time+1
 	o.Marks = f.Marks(t)
@@ -92,10 +92,10 @@ func pointOut(events []Event, i int, caption string) []Mark {
 // Caption shortens a sentence for use as a caption. Very long words, such as register values, keep only their start and
 // end.
 func Caption(sentence string) string {
-	const most, end = 50, 20
+	const limit, end = 50, 20
 	words := strings.Fields(sentence)
 	for i, w := range words {
-		if r := []rune(w); len(r) > most {
+		if r := []rune(w); len(r) > limit {
 			words[i] = string(r[:end]) + ellipsis + string(r[len(r)-end:])
 		}
 	}

@@ -498,7 +498,7 @@ func legend(t *testing.T, browser context.Context) {
 	}
 	require.Equal(t, all, ask[[]string](openPage(t, browser, everythingTrace(t), Options{Full: true}, ""), entries))
 
-	s := newStory("One message", "", "")
+	s := newTraceBuilder("One message", "", "")
 	s.deliver(2*ms, s.send(ms, 0, 1, "hello"))
 	require.Equal(t, []string{"message", "receives", "sends", "past of the selected event", "future of the selected event"},
 		ask[[]string](openPage(t, browser, s.t, Options{}, ""), entries))
@@ -544,7 +544,7 @@ const contrast = `(() => {
 // gossip is a run with many messages. Each node forwards two messages for each that it receives. Some are lost, and
 // nodes occasionally crash.
 func gossip(nodes, events int) *Trace {
-	s := newStory("Many messages", make([]string, nodes)...)
+	s := newTraceBuilder("Many messages", make([]string, nodes)...)
 	r := sim.NewRand(1)
 	type flight struct {
 		at   time.Duration
@@ -718,7 +718,7 @@ func stackedFaults(t *testing.T, browser context.Context) {
 }
 
 func crossNextToCutOffNode(t *testing.T, browser context.Context) {
-	s := newStory("n4 is cut off", "a", "b", "c", "d", "e")
+	s := newTraceBuilder("n4 is cut off", "a", "b", "c", "d", "e")
 	for j := range sim.NodeID(5) {
 		s.on(0, j, sim.Init, "")
 	}

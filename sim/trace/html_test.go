@@ -13,18 +13,18 @@ import (
 	"lightcone/sim"
 )
 
-// story builds a trace event by event, for diagram tests.
-type story struct {
+// traceBuilder builds a trace event by event, for diagram tests.
+type traceBuilder struct {
 	t *Trace
 }
 
-func newStory(title string, lanes ...string) *story {
-	return &story{&Trace{Header: Header{Title: title, Scenario: "by-hand", Seed: 7, Nodes: len(lanes), Lanes: lanes, Digest: "5ca1ab1e0ddba11"}}}
+func newTraceBuilder(title string, lanes ...string) *traceBuilder {
+	return &traceBuilder{&Trace{Header: Header{Title: title, Scenario: "by-hand", Seed: 7, Nodes: len(lanes), Lanes: lanes, Digest: "5ca1ab1e0ddba11"}}}
 }
 
 // add appends an event at a time and returns its ID. Node j's clock runs j*200 ppm fast and its wall clock is j*3 ms
 // ahead.
-func (s *story) add(at time.Duration, e Event) uint64 {
+func (s *traceBuilder) add(at time.Duration, e Event) uint64 {
 	e.ID = uint64(len(s.t.Events)) + 1
 	e.Time = sim.Time(at)
 	if e.At == 0 {
@@ -45,13 +45,13 @@ func (s *story) add(at time.Duration, e Event) uint64 {
 	return e.ID
 }
 
-func (s *story) on(at time.Duration, node sim.NodeID, k sim.Kind, text string) uint64 {
+func (s *traceBuilder) on(at time.Duration, node sim.NodeID, k sim.Kind, text string) uint64 {
 	return s.add(at, Event{Kind: k, Node: node, Text: text})
 }
 
 func words(text string) Value { return Value{Type: "story.Message", Text: text} }
 
-func (s *story) send(at time.Duration, from, to sim.NodeID, text string) uint64 {
+func (s *traceBuilder) send(at time.Duration, from, to sim.NodeID, text string) uint64 {
 	k := uint64(1)
 	for i := range s.t.Events {
 		if e := &s.t.Events[i]; e.Kind == sim.Send && e.From == from && e.To == to {
@@ -62,7 +62,7 @@ func (s *story) send(at time.Duration, from, to sim.NodeID, text string) uint64 
 }
 
 // end appends the Deliver or Drop event for a sent message.
-func (s *story) end(at time.Duration, send uint64, e Event) uint64 {
+func (s *traceBuilder) end(at time.Duration, send uint64, e Event) uint64 {
 	from := s.t.Events[send-1]
 	e.From, e.To, e.K, e.Link = from.From, from.To, from.K, send
 	if e.Value.IsZero() {
@@ -72,15 +72,15 @@ func (s *story) end(at time.Duration, send uint64, e Event) uint64 {
 	return s.add(at, e)
 }
 
-func (s *story) deliver(at time.Duration, send uint64) uint64 {
+func (s *traceBuilder) deliver(at time.Duration, send uint64) uint64 {
 	return s.end(at, send, Event{Kind: sim.Deliver})
 }
 
-func (s *story) timer(at, due time.Duration, node sim.NodeID, tag string) uint64 {
+func (s *traceBuilder) timer(at, due time.Duration, node sim.NodeID, tag string) uint64 {
 	return s.add(at, Event{Kind: sim.TimerSet, Node: node, At: sim.Time(due), Value: Value{Type: "string", Text: tag}})
 }
 
-func (s *story) fires(at time.Duration, set uint64) uint64 {
+func (s *traceBuilder) fires(at time.Duration, set uint64) uint64 {
 	from := s.t.Events[set-1]
 	return s.add(at, Event{Kind: sim.Timeout, Node: from.Node, Link: set, Value: from.Value})
 }
@@ -89,7 +89,7 @@ const ms = time.Millisecond
 
 // everyFault is a run with every kind of event that a diagram can show.
 func everyFault() *Trace {
-	s := newStory("Everything that can go wrong", "Frankfurt", "Ireland", "Virginia", "Tokyo", "Sydney")
+	s := newTraceBuilder("Everything that can go wrong", "Frankfurt", "Ireland", "Virginia", "Tokyo", "Sydney")
 	for j := range sim.NodeID(5) {
 		s.on(0, j, sim.Init, "")
 	}

@@ -27,12 +27,12 @@ type standing struct {
 	most   int // the length at which obsolete events are next pruned
 }
 
-// leastStanding is the minimum number of stored events before obsolete ones are pruned.
-const leastStanding = 1024
+// minStanding is the minimum number of stored events before obsolete ones are pruned.
+const minStanding = 1024
 
 func (s *standing) add(e Event) {
 	s.events = append(s.events, e)
-	if len(s.events) >= max(s.most, leastStanding) {
+	if len(s.events) >= max(s.most, minStanding) {
 		s.events = inForce(s.events)
 		s.most = 2 * len(s.events)
 	}

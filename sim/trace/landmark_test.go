@@ -192,7 +192,7 @@ func TestMessagesBeyondTheWindow(t *testing.T) {
 
 	late := tell("n0 init\nn1 init\nn0 send n1\nn0 note\nn0 note\nn1 deliver n0")
 	late.Events, late.Header.LeftBefore = late.Events[3:], 3
-	svg := &picture{layout: newLayout(late, Options{}, 100), canvas: newCanvas()}
+	svg := &drawing{layout: newLayout(late, Options{}, 100), canvas: newCanvas()}
 	svg.measure()
 	require.Equal(t, milli(3), svg.sel.from, "lanes begin with the record")
 	from, to := svg.ends(&svg.arrows[0])

@@ -18,8 +18,8 @@ type look struct {
 
 type looks []look
 
-// mostLooks is the number of roles that get their own letter. Further roles are all "?".
-const mostLooks = 36
+// maxLooks is the number of roles that get their own letter. Further roles are all "?".
+const maxLooks = 36
 
 // leadsByDefault reports whether a role leads in a trace that declares no leading role.
 func leadsByDefault(role string) bool { return role == "leader" || role == "primary" }
@@ -40,7 +40,7 @@ func looksOf(t *Trace, declared ...string) looks {
 		case e.Kind != sim.BadgeSet || e.Role == "" || all.of(e.Role).Role != "":
 		case t.Header.leads(e.Role):
 			all = slices.Insert(all, 0, look{Role: e.Role, Leads: true})
-		case len(all) < mostLooks:
+		case len(all) < maxLooks:
 			if !slices.Contains(shaded, e.Role) {
 				shaded = append(shaded, e.Role)
 			}

@@ -259,8 +259,8 @@ func (names nodeNames) sides(c *sim.Cut) string {
 
 // set formats a list of nodes, truncating a long one.
 func (names nodeNames) set(ids []sim.NodeID) string {
-	const most = 8
-	return "{" + strings.Join(prose.Truncated(prose.Strings(ids, names.of), most), " ") + "}"
+	const limit = 8
+	return "{" + strings.Join(prose.Truncated(prose.Strings(ids, names.of), limit), " ") + "}"
 }
 
 func signed(d sim.Local) string {

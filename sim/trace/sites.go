@@ -76,19 +76,19 @@ func (l *layout) sharedName(id sim.NodeID) string {
 }
 
 // marginName returns the name that is written at the start of a lane.
-func (p *picture) marginName(id sim.NodeID) string {
+func (p *drawing) marginName(id sim.NodeID) string {
 	if p.siteOf(id) == "" {
 		return p.laneName(id)
 	}
 	return p.nameInSite(id)
 }
 
-func (p *picture) siteName(row int) string {
+func (p *drawing) siteName(row int) string {
 	return spell.Shorten(brief(p.siteOf(p.lanes[row])), longestSite, ellipsis)
 }
 
 // siteMargin returns the width of the column that has the names of the sites.
-func (p *picture) siteMargin() float64 {
+func (p *drawing) siteMargin() float64 {
 	longest := 0
 	for row := range p.lanes {
 		longest = max(longest, utf8.RuneCountInString(p.siteName(row)))
@@ -100,7 +100,7 @@ func (p *picture) siteMargin() float64 {
 }
 
 // drawSites writes the name of each site next to a bar that spans its lanes, and draws a line between two sites.
-func (p *picture) drawSites() {
+func (p *drawing) drawSites() {
 	x := p.siteMargin() + 4
 	for first := 0; first < len(p.lanes); {
 		site := p.siteOf(p.lanes[first])

@@ -96,7 +96,7 @@ func writeSVG(w io.Writer, t *Trace, o Options) error {
 		_, err := w.Write(writeTextbook(execution, o))
 		return err
 	}
-	p := &picture{layout: layOut(t, o, svgLimit, !o.Full && !o.Collapse), canvas: newCanvas(), named: map[string][]point{}}
+	p := &drawing{layout: layOut(t, o, svgLimit, !o.Full && !o.Collapse), canvas: newCanvas(), named: map[string][]point{}}
 	p.measure()
 	p.begin()
 	p.take(0, 0, p.width, 28+mul(20, float64(len(p.heading))))
@@ -122,8 +122,8 @@ func writeSVG(w io.Writer, t *Trace, o Options) error {
 	return err
 }
 
-// picture is a layout being drawn.
-type picture struct {
+// drawing is a layout being drawn.
+type drawing struct {
 	*layout
 	*canvas
 
@@ -143,7 +143,7 @@ type picture struct {
 }
 
 // measure computes the diagram's dimensions.
-func (p *picture) measure() {
+func (p *drawing) measure() {
 	longest := 0
 	for _, id := range p.lanes {
 		longest = max(longest, utf8.RuneCountInString(p.marginName(id)))
@@ -169,7 +169,7 @@ func (p *picture) measure() {
 }
 
 // naturalSpan returns an axis width that fits the content.
-func (p *picture) naturalSpan() float64 {
+func (p *drawing) naturalSpan() float64 {
 	n := float64(len(p.axis.moments))
 	switch p.o.Mapping {
 	case Rank, Compressed:
@@ -189,7 +189,7 @@ func (p *picture) naturalSpan() float64 {
 	return min(max(mul(18, n), 720), 2400)
 }
 
-func (p *picture) laneGap() float64 {
+func (p *drawing) laneGap() float64 {
 	switch n := len(p.lanes); {
 	case n <= 3:
 		return 92
@@ -203,13 +203,13 @@ func (p *picture) laneGap() float64 {
 	return 30
 }
 
-func (p *picture) laneY(row int) float64 { return p.top + mul(float64(row), p.gap) }
+func (p *drawing) laneY(row int) float64 { return p.top + mul(float64(row), p.gap) }
 
-func (p *picture) axisY() float64 { return p.laneY(max(len(p.lanes)-1, 0)) + max(p.gap/2, 30) }
+func (p *drawing) axisY() float64 { return p.laneY(max(len(p.lanes)-1, 0)) + max(p.gap/2, 30) }
 
-func (p *picture) x(place float64) float64 { return p.left + mul(place, p.span) }
+func (p *drawing) x(place float64) float64 { return p.left + mul(place, p.span) }
 
-func (p *picture) at(row int, place float64) point {
+func (p *drawing) at(row int, place float64) point {
 	if row < 0 {
 		return point{p.x(place), p.top - p.gap/3}
 	}
@@ -217,7 +217,7 @@ func (p *picture) at(row int, place float64) point {
 }
 
 // collectRoles finds the roles that are drawn.
-func (p *picture) collectRoles() {
+func (p *drawing) collectRoles() {
 	for _, l := range p.looks {
 		if slices.ContainsFunc(p.spans, func(s span) bool { return s.state == spanRole && p.event(s.from).Role == l.Role }) {
 			p.roles = append(p.roles, l)
@@ -233,7 +233,7 @@ func (l look) class() string {
 	return fmt.Sprint("role", l.Shade%roleColors, [...]string{"", " dash"}[l.Shade/roleColors%2])
 }
 
-func (p *picture) begin() {
+func (p *drawing) begin() {
 	style := scoped(svgStyle)
 	if slices.ContainsFunc(p.looks, func(l look) bool { return l.Shade >= commonRoleColors }) {
 		style += scoped(moreRolesStyle)
@@ -265,7 +265,7 @@ func (p *picture) begin() {
 	p.text("sub", point{16, y - 2}, p.subtitle())
 }
 
-func (p *picture) subtitle() string {
+func (p *drawing) subtitle() string {
 	h := &p.sel.trace.Header
 	s := fmt.Sprintf("seed %d · %s · %v to %v", h.Seed, prose.Count(h.Nodes, "node"), p.sel.from, p.sel.to)
 	if p.o.View == AsNode {
@@ -275,7 +275,7 @@ func (p *picture) subtitle() string {
 }
 
 // describe returns the diagram's alternative text, for screen readers.
-func (p *picture) describe() string {
+func (p *drawing) describe() string {
 	var lost, late, duplicates, crashes uint64
 	for i := range p.arrows {
 		a := &p.arrows[i]
@@ -309,7 +309,7 @@ func one(b bool) uint64 {
 	return 0
 }
 
-func (p *picture) drawGrid() {
+func (p *drawing) drawGrid() {
 	if p.thins() && len(p.lanes) > 0 {
 		x := p.x(p.thinFrom(p.lanes[0]))
 		p.rect("wash", point{x, p.top - 20}, p.x(1)-x, p.axisY()-p.top+20)
@@ -321,9 +321,9 @@ func (p *picture) drawGrid() {
 	p.close()
 }
 
-func (p *picture) ticks() []tick { return p.axis.ticks(int(p.span / 90)) }
+func (p *drawing) ticks() []tick { return p.axis.ticks(int(p.span / 90)) }
 
-func (p *picture) drawAxis() {
+func (p *drawing) drawAxis() {
 	y := p.axisY()
 	p.path("lane", point{p.left, y}, point{p.left + p.span, y})
 	end := 0.0

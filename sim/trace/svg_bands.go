@@ -160,7 +160,7 @@ func (b *bundle) labels() []string {
 }
 
 // drawBundles draws each bundle as a strip below its lane.
-func (p *picture) drawBundles() {
+func (p *drawing) drawBundles() {
 	for i := range p.bundles {
 		b := &p.bundles[i]
 		at, class, text, priority := p.at(b.row, b.x0), "routine", "label onroutine", forBand

@@ -17,7 +17,7 @@ func (saver) Receive(*sim.Env, sim.NodeID, sim.Message) {}
 func (saver) Timeout(*sim.Env, any)                     {}
 
 func TestSVGShowsNoSurvivingStateAfterALostDisk(t *testing.T) {
-	picture := func(faults ...sim.At) string {
+	drawing := func(faults ...sim.At) string {
 		r := &Recorder{Header: Header{Nodes: 1, End: 100e6}}
 		w, err := sim.New(sim.Config{
 			Nodes:     1,
@@ -35,11 +35,11 @@ func TestSVGShowsNoSurvivingStateAfterALostDisk(t *testing.T) {
 	const survives = "durable state survives"
 	crash := sim.At{Time: 20e6, Action: sim.Crash{}}
 	loss := sim.At{Time: 30e6, Action: sim.LoseDisk{}}
-	require.Contains(t, picture(crash), survives)
-	require.NotContains(t, picture(loss), survives)
-	require.NotContains(t, picture(crash, loss), survives)
+	require.Contains(t, drawing(crash), survives)
+	require.NotContains(t, drawing(loss), survives)
+	require.NotContains(t, drawing(crash, loss), survives)
 
-	require.Contains(t, picture(loss), ">crash, disk lost<")
-	require.NotContains(t, picture(crash), "disk lost")
-	require.Contains(t, picture(sim.At{Time: 10e6, Action: sim.Rot{Key: "vote"}}, crash), ">disk corrupted: vote<")
+	require.Contains(t, drawing(loss), ">crash, disk lost<")
+	require.NotContains(t, drawing(crash), "disk lost")
+	require.Contains(t, drawing(sim.At{Time: 10e6, Action: sim.Rot{Key: "vote"}}, crash), ">disk corrupted: vote<")
 }

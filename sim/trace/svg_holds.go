@@ -27,7 +27,7 @@ var waitLevels = [...]float64{0.38, 0.54, 0.7}
 
 // placeFilters gives each hold and block the first row above the lanes that has room for its bar and its label. If all
 // rows are taken, the bar shares the row that is free soonest.
-func (p *picture) placeFilters() {
+func (p *drawing) placeFilters() {
 	var ends []float64 // where each row becomes free
 	for i := range p.filters {
 		f := &p.filters[i]
@@ -48,12 +48,12 @@ func (p *picture) placeFilters() {
 }
 
 // filterLabelX returns where the label of a hold or a block starts: at its bar, unless the label would leave the diagram.
-func (p *picture) filterLabelX(f *filter) float64 {
+func (p *drawing) filterLabelX(f *filter) float64 {
 	return max(min(p.x(f.x0)+5, p.width-8-textWidth(f.label)), p.left)
 }
 
 // drawFilters draws each hold and block as a labeled bar above the lanes.
-func (p *picture) drawFilters() {
+func (p *drawing) drawFilters() {
 	belowHeading := 50 + mul(20, float64(len(p.heading)))
 	for i := range p.filters {
 		f := &p.filters[i]
@@ -84,12 +84,12 @@ func (p *picture) drawFilters() {
 	}
 }
 
-func (p *picture) barEnd(class string, at point) {
+func (p *drawing) barEnd(class string, at point) {
 	p.path(class, point{at.x, at.y - 4}, point{at.x, at.y + 4})
 }
 
 // placeWaits gives each wait the level next to its sender's lane at which it covers the fewest earlier waits.
-func (p *picture) placeWaits() {
+func (p *drawing) placeWaits() {
 	for n, w := range p.waits {
 		towardReceiver := p.gap
 		if w.to < w.from {
@@ -113,10 +113,10 @@ func (p *picture) placeWaits() {
 }
 
 // waitEnd returns the point from which the messages of a wait go on.
-func (p *picture) waitEnd(w *wait) point { return point{p.x(w.x1), w.y} }
+func (p *drawing) waitEnd(w *wait) point { return point{p.x(w.x1), w.y} }
 
 // drawWaits draws held messages from their senders to their release. A wait that has no release ends in an open circle.
-func (p *picture) drawWaits() {
+func (p *drawing) drawWaits() {
 	for _, w := range p.waits {
 		end := p.waitEnd(w)
 		start := point{min(p.x(w.x0)+waitLead, end.x), w.y}
@@ -138,7 +138,7 @@ func (p *picture) drawWaits() {
 }
 
 // drawCatch draws a message's way from its sender to the line where it waits, and the marks of its detention.
-func (p *picture) drawCatch(w *wait, m waiting) {
+func (p *drawing) drawCatch(w *wait, m waiting) {
 	end := p.waitEnd(w)
 	caught := point{min(p.x(m.x)+waitLead, end.x), w.y}
 	if mark := max(p.markOf(m.held), p.markOf(m.released)); mark >= 0 {
@@ -154,7 +154,7 @@ func (p *picture) drawCatch(w *wait, m waiting) {
 }
 
 // waitLabel says what waits on a line and for whom, such as "3 × Prepare to n2 held".
-func (p *picture) waitLabel(w *wait) string {
+func (p *drawing) waitLabel(w *wait) string {
 	types := p.waitTypes(w)
 	what := spell.Shorten(types[0], longestLabel, ellipsis)
 	switch {
@@ -167,7 +167,7 @@ func (p *picture) waitLabel(w *wait) string {
 }
 
 // labelWait writes a label on a wait's line, so that it cannot be taken for the label of a line nearby.
-func (p *picture) labelWait(label string, start, end point) {
+func (p *drawing) labelWait(label string, start, end point) {
 	p.later(forLoss, end.x-start.x, func() {
 		for _, text := range [...]string{label, "held"} {
 			room := end.x - start.x - textWidth(text) - 12
@@ -186,7 +186,7 @@ func (p *picture) labelWait(label string, start, end point) {
 }
 
 // releasedEnds returns the endpoints of the arrow on which a held message goes on after its release.
-func (p *picture) releasedEnds(a *arrow) (from, to point) {
+func (p *drawing) releasedEnds(a *arrow) (from, to point) {
 	from = p.waitEnd(a.wait)
 	to = p.at(a.to, a.x1)
 	if a.end < 0 || a.lost {
@@ -196,7 +196,7 @@ func (p *picture) releasedEnds(a *arrow) (from, to point) {
 	return from, to
 }
 
-func (p *picture) legendHolds(add addItem) {
+func (p *drawing) legendHolds(add addItem) {
 	var released, unreleased, holds, blocks bool
 	for _, w := range p.waits {
 		released = released || w.released
@@ -206,15 +206,15 @@ func (p *picture) legendHolds(add addItem) {
 		holds = holds || !f.blocks
 		blocks = blocks || f.blocks
 	}
-	waitTo := func(class string, radius float64) func(*picture, point) {
-		return func(p *picture, at point) {
+	waitTo := func(class string, radius float64) func(*drawing, point) {
+		return func(p *drawing, at point) {
 			end := point{at.x + 25, at.y}
 			p.path("wait", at, end)
 			p.circle(class, end, radius)
 		}
 	}
-	bar := func(class string) func(*picture, point) {
-		return func(p *picture, at point) {
+	bar := func(class string) func(*drawing, point) {
+		return func(p *drawing, at point) {
 			end := point{at.x + 28, at.y}
 			p.path(class, at, end)
 			p.barEnd(class, at)

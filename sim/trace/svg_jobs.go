@@ -52,7 +52,7 @@ func (l *layout) endAtQueue(a *arrow, e *Event) {
 
 // drawJobs draws a box around the lane for each job. Narrow jobs that are close together make one box as wide as all of
 // them, so the share of the lane that is filled is always the utilization.
-func (p *picture) drawJobs() {
+func (p *drawing) drawJobs() {
 	for row, jobs := range p.jobs {
 		top := p.laneY(row) - jobReach
 		for len(jobs) > 0 {
@@ -77,10 +77,10 @@ func (p *picture) drawJobs() {
 }
 
 // waitsVisibly reports whether a message waited for its receiver's processor long enough to be drawn.
-func (p *picture) waitsVisibly(a *arrow) bool { return p.x(a.served)-p.x(a.x1) >= visibleWait }
+func (p *drawing) waitsVisibly(a *arrow) bool { return p.x(a.served)-p.x(a.x1) >= visibleWait }
 
 // besideLane returns a point at some distance from the receiver's lane, on the side of the sender.
-func (p *picture) besideLane(a *arrow, place, distance float64) point {
+func (p *drawing) besideLane(a *arrow, place, distance float64) point {
 	at := p.at(a.to, place)
 	if a.from < a.to {
 		distance = -distance
@@ -90,22 +90,22 @@ func (p *picture) besideLane(a *arrow, place, distance float64) point {
 }
 
 // queueEntry returns the point at which a message begins to wait.
-func (p *picture) queueEntry(a *arrow) point {
+func (p *drawing) queueEntry(a *arrow) point {
 	return p.besideLane(a, a.x1, min(queueReach, p.gap/2.5))
 }
 
 // drawQueued draws a message's wait, from its arrow to the start of its job. The line slants, so that waits that overlap
 // stay apart.
-func (p *picture) drawQueued(a *arrow, from point) {
+func (p *drawing) drawQueued(a *arrow, from point) {
 	p.path("queued", from, p.besideLane(a, a.served, jobReach))
 }
 
-func (p *picture) legendJobs(add addItem) {
-	add(p.jobs != nil, "processor is busy", func(p *picture, at point) {
+func (p *drawing) legendJobs(add addItem) {
+	add(p.jobs != nil, "processor is busy", func(p *drawing, at point) {
 		p.rect("busy job", point{at.x, at.y - 7}, 28, 14)
 	})
 	waits := slices.ContainsFunc(p.arrows, func(a arrow) bool { return p.waitsVisibly(&a) })
-	add(waits, "message waits for the processor", func(p *picture, at point) {
+	add(waits, "message waits for the processor", func(p *drawing, at point) {
 		p.path("queued", point{at.x, at.y - 4}, point{at.x + 28, at.y + 4})
 	})
 }

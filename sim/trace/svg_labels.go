@@ -34,12 +34,12 @@ type pending struct {
 }
 
 // later schedules a label.
-func (p *picture) later(priority int, size float64, write func()) {
+func (p *drawing) later(priority int, size float64, write func()) {
 	p.lettering = append(p.lettering, pending{priority, size, write})
 }
 
 // drawLabels writes the labels in order of importance, because there may not be room for all of them.
-func (p *picture) drawLabels() {
+func (p *drawing) drawLabels() {
 	slices.SortStableFunc(p.lettering, func(a, b pending) int { return cmp.Or(a.priority-b.priority, cmp.Compare(b.size, a.size)) })
 	for _, l := range p.lettering {
 		l.write()
@@ -67,13 +67,13 @@ func textWidth(s string) float64 {
 }
 
 // spend reports whether another label is allowed and, if so, counts it.
-func (p *picture) spend() bool {
+func (p *drawing) spend() bool {
 	p.written++
 	return !p.calm || p.written <= maxLabels
 }
 
 // fit writes s at the unoccupied place where it covers the fewest arrows, and reports whether there was one.
-func (p *picture) fit(class, s string, places ...point) bool {
+func (p *drawing) fit(class, s string, places ...point) bool {
 	w, best, least := textWidth(s), -1, math.MaxInt
 	for i, at := range places {
 		if at.x < p.left-8 || at.x+w > p.width || !p.free(at.x, at.y-labelSize+1, w, labelSize+1) {
@@ -92,7 +92,7 @@ func (p *picture) fit(class, s string, places ...point) bool {
 }
 
 // fitAlong is like fit for a text in direction d, centered on a point.
-func (p *picture) fitAlong(class, s string, at, d point) bool {
+func (p *drawing) fitAlong(class, s string, at, d point) bool {
 	const half = labelSize/2 + 1
 	w := textWidth(s)
 	var boxes []point

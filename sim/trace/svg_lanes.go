@@ -9,7 +9,7 @@ import (
 )
 
 // drawBands draws each partition with its duration, darker on the lanes of the smaller side.
-func (p *picture) drawBands() {
+func (p *drawing) drawBands() {
 	for n := range p.bands {
 		b := &p.bands[n]
 		p.open("partition", p.sentence(b.event))
@@ -38,7 +38,7 @@ func (p *picture) drawBands() {
 	}
 }
 
-func (p *picture) labelBand(b *band) {
+func (p *drawing) labelBand(b *band) {
 	if len(p.lanes) == 0 {
 		return
 	}
@@ -54,7 +54,7 @@ func (p *picture) labelBand(b *band) {
 }
 
 // drawLanes draws the nodes: up, down, paused, and their roles.
-func (p *picture) drawLanes() {
+func (p *drawing) drawLanes() {
 	for row, id := range p.lanes {
 		y := p.laneY(row)
 		p.take(0, y-4, p.width, 8)
@@ -74,7 +74,7 @@ func (p *picture) drawLanes() {
 }
 
 // drawLane draws the lane of a running node, dashed where messages are not recorded.
-func (p *picture) drawLane(row int, from, to float64) {
+func (p *drawing) drawLane(row int, from, to float64) {
 	if p.sel.blind {
 		return
 	}
@@ -88,7 +88,7 @@ func (p *picture) drawLane(row int, from, to float64) {
 }
 
 // gaps returns, in order, the spans of a lane during which its node is down or paused.
-func (p *picture) gaps(row int) []span {
+func (p *drawing) gaps(row int) []span {
 	var gaps []span
 	for _, s := range p.spans {
 		if s.row == row && (s.state == spanDown || s.state == spanPaused) {
@@ -99,7 +99,7 @@ func (p *picture) gaps(row int) []span {
 	return gaps
 }
 
-func (p *picture) drawSpan(s *span) {
+func (p *drawing) drawSpan(s *span) {
 	from, to := p.at(s.row, s.x0), p.at(s.row, s.x1)
 	switch s.state {
 	case spanDown:
@@ -132,7 +132,7 @@ func (p *picture) drawSpan(s *span) {
 }
 
 // saw draws a sawtooth below a lane for the duration of a lasting fault, or a square wave for a lie.
-func (p *picture) saw(state spanState, from, to point) {
+func (p *drawing) saw(state spanState, from, to point) {
 	class, teeth := "ails", [...]string{"l4 -4", "l4 4"}
 	if state == spanLying {
 		class, teeth = "lies", [...]string{"v-4h4", "v4h4"}
@@ -145,7 +145,7 @@ func (p *picture) saw(state spanState, from, to point) {
 }
 
 // drawRole draws a thick lane in the role's color.
-func (p *picture) drawRole(s *span, to point) {
+func (p *drawing) drawRole(s *span, to point) {
 	p.open("role", p.sentence(s.from))
 	class := p.looks.of(p.event(s.from).Role).class()
 	at := s.x0
@@ -165,7 +165,7 @@ func (p *picture) drawRole(s *span, to point) {
 }
 
 // labelRoles labels each run of spans in which a lane keeps one role.
-func (p *picture) labelRoles() {
+func (p *drawing) labelRoles() {
 	runs := make([][]*span, len(p.lanes))
 	for i := range p.spans {
 		s := &p.spans[i]
@@ -187,7 +187,7 @@ func (p *picture) labelRoles() {
 
 // labelRun writes a role above its lane, with its status text: "leader, term 2". If the text changes too often to be
 // read, it writes only the role.
-func (p *picture) labelRun(run []*span) {
+func (p *drawing) labelRun(run []*span) {
 	role, y := brief(p.event(run[0].from).Role), p.laneY(run[0].row)
 	class, priority := "label", forRole
 	if p.looks.of(p.event(run[0].from).Role).Leads {
@@ -220,7 +220,7 @@ func (p *picture) labelRun(run []*span) {
 }
 
 // disk draws the symbol for durable state.
-func (p *picture) disk(c point) {
+func (p *drawing) disk(c point) {
 	p.Put(`<path class="disk" d="M%v %vv8a5 2 0 0 0 10 0v-8"/>`, c.x-5, c.y-4)
 	p.Put(`<ellipse class="disk" cx="%v" cy="%v" rx="5" ry="2"/>`, c.x, c.y-4)
 }

@@ -10,7 +10,7 @@ import (
 
 // legendItem is a symbol and its meaning.
 type legendItem struct {
-	draw func(p *picture, at point) // draws about 28 pixels to the right of at
+	draw func(p *drawing, at point) // draws about 28 pixels to the right of at
 	says string
 }
 
@@ -25,7 +25,7 @@ const footStep = 20
 
 // footLines collects the lines below the diagram: the captions of marks, a legend of the symbols used, and notes on
 // omissions.
-func (p *picture) footLines() []footLine {
+func (p *drawing) footLines() []footLine {
 	var lines []footLine
 	for n, m := range p.o.Marks {
 		if p.sel.pointed(m) {
@@ -60,7 +60,7 @@ const (
 )
 
 // wrapped breaks text into lines that fit the diagram.
-func (p *picture) wrapped(words string, mark int) []footLine {
+func (p *drawing) wrapped(words string, mark int) []footLine {
 	var lines []footLine
 	for _, line := range wrap(words, p.width-48, 11) {
 		lines = append(lines, footLine{words: spell.Shorten(line, int((p.width-48)/6), ellipsis), mark: mark})
@@ -71,9 +71,9 @@ func (p *picture) wrapped(words string, mark int) []footLine {
 	return lines
 }
 
-func (p *picture) footHeight() float64 { return mul(footStep, float64(len(p.foot))) + 12 }
+func (p *drawing) footHeight() float64 { return mul(footStep, float64(len(p.foot))) + 12 }
 
-func (p *picture) drawFoot() {
+func (p *drawing) drawFoot() {
 	y := p.axisY() + 56
 	p.open("legend", "")
 	for _, line := range p.foot {
@@ -99,9 +99,9 @@ func (p *picture) drawFoot() {
 }
 
 // legend returns the symbols that the diagram uses.
-func (p *picture) legend() []legendItem {
+func (p *drawing) legend() []legendItem {
 	var items []legendItem
-	add := func(occurs bool, says string, draw func(*picture, point)) {
+	add := func(occurs bool, says string, draw func(*drawing, point)) {
 		if occurs {
 			items = append(items, legendItem{draw, says})
 		}
@@ -115,14 +115,14 @@ func (p *picture) legend() []legendItem {
 		timers = timers || p.hooks[i].fired
 		stopped = stopped || !p.hooks[i].fired
 	}
-	hook := func(p *picture, at point) {
+	hook := func(p *drawing, at point) {
 		p.Put(`<path class="hook" d="M%v %vv-8q0 -3 3 -3h15q3 0 3 3v4"/>`, at.x+2, at.y+6)
 	}
-	add(timers, "timer, set and fired", func(p *picture, at point) {
+	add(timers, "timer, set and fired", func(p *drawing, at point) {
 		hook(p, at)
 		p.polygon("hookhead", point{at.x + 23, at.y + 6}, point{at.x + 20, at.y}, point{at.x + 26, at.y})
 	})
-	add(stopped, "timer, set and stopped", func(p *picture, at point) {
+	add(stopped, "timer, set and stopped", func(p *drawing, at point) {
 		hook(p, at)
 		p.path("hook", point{at.x + 19, at.y + 1}, point{at.x + 27, at.y + 1})
 	})
@@ -131,9 +131,9 @@ func (p *picture) legend() []legendItem {
 	return items
 }
 
-type addItem = func(occurs bool, says string, draw func(*picture, point))
+type addItem = func(occurs bool, says string, draw func(*drawing, point))
 
-func (p *picture) legendArrows(add addItem, right func(point) point) {
+func (p *drawing) legendArrows(add addItem, right func(point) point) {
 	var plain, duplicate, late, altered, lost, open bool
 	for i := range p.arrows {
 		a := &p.arrows[i]
@@ -144,16 +144,16 @@ func (p *picture) legendArrows(add addItem, right func(point) point) {
 			plain = plain || !a.duplicate && !a.altered
 		}
 	}
-	sample := func(a arrow) func(*picture, point) {
-		return func(p *picture, at point) { p.delivered(&a, at, right(at)) }
+	sample := func(a arrow) func(*drawing, point) {
+		return func(p *drawing, at point) { p.delivered(&a, at, right(at)) }
 	}
 	add(plain, "message", sample(arrow{}))
 	for i, says := range [...]string{"routine messages from the lane above", "routine messages, mostly lost"} {
-		add(slices.ContainsFunc(p.bundles, func(b bundle) bool { return b.lossy() == (i == 1) }), says, func(p *picture, at point) {
+		add(slices.ContainsFunc(p.bundles, func(b bundle) bool { return b.lossy() == (i == 1) }), says, func(p *drawing, at point) {
 			p.rect([...]string{"routine", "lossy"}[i], point{at.x, at.y - 7}, 28, 14)
 		})
 	}
-	add(lost, "lost message, with the cause", func(p *picture, at point) {
+	add(lost, "lost message, with the cause", func(p *drawing, at point) {
 		end := point{at.x + 20, at.y}
 		p.path("lost", at, end)
 		p.path("cross", point{end.x - 4, end.y - 4}, point{end.x + 4, end.y + 4})
@@ -162,12 +162,12 @@ func (p *picture) legendArrows(add addItem, right func(point) point) {
 	add(duplicate, "duplicate", sample(arrow{duplicate: true}))
 	add(late, "late: arrived after its timeout", sample(arrow{late: true}))
 	add(altered, "corrupted or Byzantine", sample(arrow{altered: true}))
-	add(open, "still in flight", func(p *picture, at point) {
+	add(open, "still in flight", func(p *drawing, at point) {
 		p.path("open", at, point{at.x + 20, at.y})
 	})
 }
 
-func (p *picture) legendStates(add addItem, right func(point) point) {
+func (p *drawing) legendStates(add addItem, right func(point) point) {
 	var down, disk, pausing, impaired, lying bool
 	for i := range p.spans {
 		s := &p.spans[i]
@@ -177,23 +177,23 @@ func (p *picture) legendStates(add addItem, right func(point) point) {
 		impaired = impaired || s.state == spanImpaired
 		lying = lying || s.state == spanLying
 	}
-	add(p.thins(), "only faults and roles are recorded", func(p *picture, at point) {
+	add(p.thins(), "only faults and roles are recorded", func(p *drawing, at point) {
 		p.rect("wash", point{at.x, at.y - 7}, 28, 14)
 		p.path("thin", at, right(at))
 	})
-	add(down, "down: volatile state is lost", func(p *picture, at point) { p.rect("down", point{at.x, at.y - 7}, 28, 14) })
-	add(disk, "durable state survives", func(p *picture, at point) {
+	add(down, "down: volatile state is lost", func(p *drawing, at point) { p.rect("down", point{at.x, at.y - 7}, 28, 14) })
+	add(disk, "durable state survives", func(p *drawing, at point) {
 		p.rect("down", point{at.x, at.y - 7}, 28, 14)
 		p.disk(point{at.x + 14, at.y})
 	})
-	add(pausing, "paused", func(p *picture, at point) { p.path("dots", at, right(at)) })
-	add(impaired, "slow, lossy or otherwise impaired", func(p *picture, at point) { p.saw(spanImpaired, point{at.x, at.y - 7}, right(point{at.x, at.y - 7})) })
-	add(lying, "lies", func(p *picture, at point) { p.saw(spanLying, point{at.x, at.y - 7}, right(point{at.x, at.y - 7})) })
-	add(len(p.bands) > 0, "partition, darker on the smaller side", func(p *picture, at point) {
+	add(pausing, "paused", func(p *drawing, at point) { p.path("dots", at, right(at)) })
+	add(impaired, "slow, lossy or otherwise impaired", func(p *drawing, at point) { p.saw(spanImpaired, point{at.x, at.y - 7}, right(point{at.x, at.y - 7})) })
+	add(lying, "lies", func(p *drawing, at point) { p.saw(spanLying, point{at.x, at.y - 7}, right(point{at.x, at.y - 7})) })
+	add(len(p.bands) > 0, "partition, darker on the smaller side", func(p *drawing, at point) {
 		p.polygon("band", point{at.x, at.y - 7}, point{at.x + 28, at.y - 7}, point{at.x + 28, at.y + 7}, point{at.x, at.y + 7})
 	})
 	for _, role := range p.roles {
-		add(true, brief(role.Role), func(p *picture, at point) {
+		add(true, brief(role.Role), func(p *drawing, at point) {
 			p.path(role.class(), at, right(at))
 		})
 	}
@@ -205,7 +205,7 @@ var signWords = [...]string{
 	sim.Crashed: "crash", sim.Recovered: "recovery", sim.Paused: "pause", sim.Resumed: "resumes", sim.WallStepped: "wall clock stepped", sim.Custom: "other fault",
 }
 
-func (p *picture) legendSigns(add addItem) {
+func (p *drawing) legendSigns(add addItem) {
 	var occurs [len(signWords)]bool
 	for i := range p.glyphs {
 		if k := p.event(p.glyphs[i].event).Kind; int(k) < len(occurs) {
@@ -213,7 +213,7 @@ func (p *picture) legendSigns(add addItem) {
 		}
 	}
 	for k, says := range signWords {
-		add(occurs[k] && says != "", says, func(p *picture, at point) {
+		add(occurs[k] && says != "", says, func(p *drawing, at point) {
 			c := point{at.x + 14, at.y}
 			if sim.Kind(k) == sim.WriteLost {
 				c = point{at.x + 7, at.y - 13}

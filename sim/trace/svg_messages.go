@@ -10,7 +10,7 @@ import (
 )
 
 // drawMarks draws the highlights of marked events, beneath everything else.
-func (p *picture) drawMarks() {
+func (p *drawing) drawMarks() {
 	for i := range p.arrows {
 		if a := &p.arrows[i]; a.mark >= 0 {
 			from, to := p.ends(a)
@@ -32,7 +32,7 @@ func (p *picture) drawMarks() {
 }
 
 // badge writes the number of a mark near c.
-func (p *picture) badge(c point, mark int) {
+func (p *drawing) badge(c point, mark int) {
 	p.later(forMark, 0, func() {
 		for _, d := range [...]point{{0, 0}, {0, 28}, {-20, 0}, {-20, 28}, {16, 0}, {0, -16}} {
 			if at := (point{c.x + d.x, c.y + d.y}); p.free(at.x-6, at.y-6, 12, 12) && p.spend() {
@@ -47,7 +47,7 @@ func (p *picture) badge(c point, mark int) {
 
 // ends returns an arrow's endpoints. An arrow that is lost immediately, or whose outcome is not visible, slants
 // slightly to the right.
-func (p *picture) ends(a *arrow) (from, to point) {
+func (p *drawing) ends(a *arrow) (from, to point) {
 	if a.wait != nil {
 		return p.releasedEnds(a)
 	}
@@ -77,7 +77,7 @@ func (p *picture) ends(a *arrow) (from, to point) {
 	return from, to
 }
 
-func (p *picture) drawArrows() {
+func (p *drawing) drawArrows() {
 	for i := range p.arrows {
 		a := &p.arrows[i]
 		p.open("message", p.tooltip(a))
@@ -104,7 +104,7 @@ func (p *picture) drawArrows() {
 	}
 }
 
-func (p *picture) tooltip(a *arrow) string {
+func (p *drawing) tooltip(a *arrow) string {
 	if a.end < 0 {
 		return p.logLine(a.send)
 	}
@@ -117,7 +117,7 @@ func (p *picture) tooltip(a *arrow) string {
 
 // delivered draws the arrow of a delivered message. It is normally solid, dashed with two heads for a duplicate, and a
 // zigzag for an altered message. A late message also gets a clock symbol.
-func (p *picture) delivered(a *arrow, from, to point) {
+func (p *drawing) delivered(a *arrow, from, to point) {
 	d, length := from.direction(to)
 	tip := from.along(d, max(length-4, 0), 0)
 	line, head := "msg", "head"
@@ -141,11 +141,11 @@ func (p *picture) delivered(a *arrow, from, to point) {
 }
 
 // head draws an arrowhead that points in direction d.
-func (p *picture) head(class string, tip, d point) {
+func (p *drawing) head(class string, tip, d point) {
 	p.polygon(class, tip, tip.along(d, -8, 3.4), tip.along(d, -8, -3.4))
 }
 
-func (p *picture) zigzag(from, d point, length float64) {
+func (p *drawing) zigzag(from, d point, length float64) {
 	points := []point{from}
 	side := 3.5
 	for s := 5.0; s < length; s += 5 {
@@ -156,14 +156,14 @@ func (p *picture) zigzag(from, d point, length float64) {
 }
 
 // clock draws the symbol for a late message.
-func (p *picture) clock(c point) {
+func (p *drawing) clock(c point) {
 	p.take(c.x-6, c.y-6, 12, 12)
 	p.circle("clock", c, 5.5)
 	p.path("hand", point{c.x, c.y - 3.5}, c, point{c.x + 2.6, c.y + 1.4})
 }
 
 // lostArrow draws a message's path up to a cross where it was lost.
-func (p *picture) lostArrow(a *arrow, from, to point) {
+func (p *drawing) lostArrow(a *arrow, from, to point) {
 	line := "lost"
 	if a.duplicate {
 		line = "lost dash"
@@ -193,7 +193,7 @@ func (p *picture) lostArrow(a *arrow, from, to point) {
 }
 
 // loop draws a message from a node to itself.
-func (p *picture) loop(a *arrow, from, to point) {
+func (p *drawing) loop(a *arrow, from, to point) {
 	class := "msg"
 	if a.lost {
 		class = "lost"
@@ -209,7 +209,7 @@ const (
 )
 
 // near reports whether a text has been written within the given distance of a point.
-func (p *picture) near(text string, at point, distance float64) bool {
+func (p *drawing) near(text string, at point, distance float64) bool {
 	return slices.ContainsFunc(p.named[text], func(q point) bool {
 		_, d := at.direction(q)
 		return d < distance
@@ -218,7 +218,7 @@ func (p *picture) near(text string, at point, distance float64) bool {
 
 // labelArrow writes a message's type on its arrow. A small or full diagram has the whole text where that fits. Each type
 // is labeled once before any is labeled again.
-func (p *picture) labelArrow(a *arrow, from, to point) {
+func (p *drawing) labelArrow(a *arrow, from, to point) {
 	if a.from == a.to || a.start == 1 {
 		return
 	}
@@ -256,7 +256,7 @@ func (p *picture) labelArrow(a *arrow, from, to point) {
 }
 
 // labelAt writes a text along an arrow, or next to a steep or short one, and reports whether there was room.
-func (p *picture) labelAt(text string, from, to point) bool {
+func (p *drawing) labelAt(text string, from, to point) bool {
 	d, length := from.direction(to)
 	if d.x < 0 {
 		d = point{-d.x, -d.y}
@@ -274,7 +274,7 @@ func (p *picture) labelAt(text string, from, to point) bool {
 
 // drawHooks draws each timer as a line that leaves the lane where the timer was set. It returns to the lane with an
 // arrowhead where the timer fired, or a bar where it was canceled.
-func (p *picture) drawHooks() {
+func (p *drawing) drawHooks() {
 	for i := range p.hooks {
 		h := &p.hooks[i]
 		from, to := p.at(h.row, h.x0), p.at(h.row, h.x1)
@@ -301,7 +301,7 @@ func (p *picture) drawHooks() {
 }
 
 // hookLine draws a timer's line. The middle of a long line is dotted.
-func (p *picture) hookLine(from, to point, rise float64) {
+func (p *drawing) hookLine(from, to point, rise float64) {
 	const near = 40
 	top := from.y - rise
 	if to.x-from.x <= 3*near {

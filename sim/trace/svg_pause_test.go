@@ -22,7 +22,7 @@ func (boss) Badge() (role, text string)                { return "leader", "" }
 // A role's thick lane must not hide a pause, so it is drawn only before and after the pause.
 func TestSVGPausesShowThroughRoles(t *testing.T) {
 	ms := sim.Time(time.Millisecond)
-	picture := func(faults ...sim.At) string {
+	drawing := func(faults ...sim.At) string {
 		r := &Recorder{Header: Header{Nodes: 1}}
 		w, err := sim.New(sim.Config{Nodes: 1, New: func(sim.NodeID) sim.Process { return boss{} }, Until: 100 * ms,
 			Observers: []sim.Observer{r}, Faults: []sim.Fault{sim.Schedule(faults)}})
@@ -36,6 +36,6 @@ func TestSVGPausesShowThroughRoles(t *testing.T) {
 	lanes := func(svg string) int {
 		return strings.Count(svg, `class="leads"`) + strings.Count(svg, `class="lightcone-leads"`)
 	}
-	require.Equal(t, 1, lanes(picture()))
-	require.Equal(t, 2, lanes(picture(sim.At{Time: 30 * ms, Action: sim.Pause{}}, sim.At{Time: 60 * ms, Action: sim.Resume{}})))
+	require.Equal(t, 1, lanes(drawing()))
+	require.Equal(t, 2, lanes(drawing(sim.At{Time: 30 * ms, Action: sim.Pause{}}, sim.At{Time: 60 * ms, Action: sim.Resume{}})))
 }

@@ -16,7 +16,7 @@ const (
 
 // stackFaults moves a fault's symbol off its lane if it would cover an earlier one, as is common in a minimized run. The
 // symbol keeps its time. If all places are taken, it stays on the lane.
-func (p *picture) stackFaults() {
+func (p *drawing) stackFaults() {
 	type place struct {
 		row   int
 		shift float64
@@ -62,14 +62,14 @@ func (p *picture) stackFaults() {
 }
 
 // glyphAt returns the center of an event's symbol.
-func (p *picture) glyphAt(g *glyph) point {
+func (p *drawing) glyphAt(g *glyph) point {
 	at := p.at(g.row, g.x)
 	at.y += g.shift
 	return at
 }
 
 // drawGlyphs draws the symbols of events on their lanes.
-func (p *picture) drawGlyphs() {
+func (p *drawing) drawGlyphs() {
 	for i := range p.glyphs {
 		g := &p.glyphs[i]
 		e := p.event(g.event)
@@ -96,7 +96,7 @@ func (p *picture) drawGlyphs() {
 }
 
 // sign draws the symbol for a kind of event.
-func (p *picture) sign(k sim.Kind, at point) {
+func (p *drawing) sign(k sim.Kind, at point) {
 	switch k {
 	case sim.Init:
 		p.circle("start", at, 4)
@@ -136,7 +136,7 @@ func (p *picture) sign(k sim.Kind, at point) {
 const longestGlyphLabel = 44
 
 // labelGlyph writes an event's label below or above its symbol, if there is room.
-func (p *picture) labelGlyph(g *glyph, priority int, class string) {
+func (p *drawing) labelGlyph(g *glyph, priority int, class string) {
 	if g.label == "" || p.calm && p.event(g.event).Kind == sim.Recovered && g.shift == 0 {
 		return
 	}
@@ -153,7 +153,7 @@ func (p *picture) labelGlyph(g *glyph, priority int, class string) {
 }
 
 // labelLog writes a log line so that it starts at its symbol. Later lines come first, since they are closer to a failure.
-func (p *picture) labelLog(g *glyph) {
+func (p *drawing) labelLog(g *glyph) {
 	at := p.glyphAt(g)
 	text := spell.Shorten(g.label, longestGlyphLabel, ellipsis)
 	x := min(at.x+3, p.width-textWidth(text)-1)

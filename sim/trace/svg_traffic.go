@@ -49,8 +49,8 @@ func withStamps(t *Trace, notes []int) *Trace {
 
 // forStage lets the web page draw every stamp of a short run of random traffic. It returns any other trace unchanged.
 func forStage(t *Trace) *Trace {
-	const mostStamps = 200
-	if notes := stampsOf(t); notes != nil && len(notes) <= mostStamps {
+	const maxStamps = 200
+	if notes := stampsOf(t); notes != nil && len(notes) <= maxStamps {
 		return withStamps(t, notes)
 	}
 	return t

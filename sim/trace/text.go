@@ -73,7 +73,7 @@ func (d *textDiagram) lane(id sim.NodeID) string {
 // columnWidth returns the number of characters per lane: enough for its name and, if there are few lanes, for message
 // labels.
 func (d *textDiagram) columnWidth() int {
-	const least, most, diagram = 14, 24, 60
+	const minimum, limit, diagram = 14, 24, 60
 	name, label := 0, 0
 	for _, id := range d.lanes {
 		name = max(name, utf8.RuneCountInString(d.lane(id)))
@@ -82,7 +82,7 @@ func (d *textDiagram) columnWidth() int {
 		label = max(label, utf8.RuneCountInString(d.arrows[i].label))
 	}
 	room := diagram / max(len(d.lanes)-1, 1)
-	return max(least, min(name+2, most), min(label+6, most, room))
+	return max(minimum, min(name+2, limit), min(label+6, limit, room))
 }
 
 func (d *textDiagram) draw() {

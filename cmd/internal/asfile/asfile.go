@@ -54,8 +54,8 @@ func dataFiles(s *scenario.Scenario) fstest.MapFS {
 	return dir
 }
 
-// mostCompared keeps a grid of a million points from being expanded twice.
-const mostCompared = 1000
+// maxCompared keeps a grid of a million points from being expanded twice.
+const maxCompared = 1000
 
 // compare reports whether a text gives the same scenario as s, by itself and at each point. If not, it names a point that
 // differs.
@@ -80,7 +80,7 @@ func compare(s *scenario.Scenario, text string) (point string, isSame bool) {
 
 // somePoints returns all points of a small grid. Of a large one, it returns those that differ from the first in one level.
 func somePoints(vary grid.Vary) (points []int) {
-	if vary.Size() <= mostCompared {
+	if vary.Size() <= maxCompared {
 		for i := range vary.Size() {
 			points = append(points, i)
 		}
@@ -88,7 +88,7 @@ func somePoints(vary grid.Vary) (points []int) {
 	}
 	step := 1
 	for _, f := range slices.Backward(vary) {
-		for level := range min(len(f.Levels), mostCompared) {
+		for level := range min(len(f.Levels), maxCompared) {
 			points = append(points, level*step)
 		}
 		if step > grid.MaxPoints {

@@ -121,8 +121,8 @@ func (g Goal) boundsTopEvent(p Point) bool {
 	return p.Report.Tree != nil && g.limitsUnavailability() && g.quantity.ID != metrics.YearlyDowntimeID
 }
 
-// judge returns the finding of the goal for one diagram.
-func (g Goal) judge(p Point) goal.Finding {
+// check returns the finding of the goal for one diagram.
+func (g Goal) check(p Point) goal.Finding {
 	r := p.Report
 	value := g.value(p)
 	f := goal.Finding{Judgment: g.bound.Judge(value, value), Value: g.format(value), Distance: g.bound.Distance(value)}

@@ -48,7 +48,7 @@ func Judge(points []Point, goals []Goal) *Study {
 	for _, p := range points {
 		point := goal.Candidate{Label: p.Label()}
 		for _, g := range goals {
-			point.Proposals = append(point.Proposals, goal.Proposal{Estimate: g.judge(p)})
+			point.Proposals = append(point.Proposals, goal.Proposal{Estimate: g.check(p)})
 		}
 		judged = append(judged, point)
 		if r := withCrews(p.Report); p.Levels != nil {
@@ -247,7 +247,7 @@ func (s *Study) plot() ([]result.File, error) {
 
 // document returns the report, with those of its pictures that are among the files.
 func (s *Study) document(files []result.File) *report.Document {
-	pictures := func(names ...string) (figures []report.Figure) {
+	plots := func(names ...string) (figures []report.Figure) {
 		for _, f := range files {
 			if name := strings.TrimSuffix(f.Name, ".svg"); slices.Contains(names, name) {
 				figures = append(figures, report.Figure{Name: name, SVG: f.Data})
@@ -255,7 +255,7 @@ func (s *Study) document(files []result.File) *report.Document {
 		}
 		return figures
 	}
-	answer := report.Section{Heading: "Result", Table: &report.Grid{}, Figures: pictures("points")}
+	answer := report.Section{Heading: "Result", Table: &report.Grid{}, Figures: plots("points")}
 	if s.Goal != nil {
 		answer.Text = []string{s.Goal.Line}
 	}
@@ -270,7 +270,7 @@ func (s *Study) document(files []result.File) *report.Document {
 		}
 		answer.Table.Rows = append(answer.Table.Rows, cells)
 	}
-	diagram := report.Section{Heading: "Block diagram", Text: fallback.Notes(files), Figures: pictures("diagram"), Code: s.Chosen.Source.Text}
+	diagram := report.Section{Heading: "Block diagram", Text: fallback.Notes(files), Figures: plots("diagram"), Code: s.Chosen.Source.Text}
 	if s.Varied != nil {
 		diagram.Heading += " at " + s.Chosen.Label()
 	}
@@ -278,7 +278,7 @@ func (s *Study) document(files []result.File) *report.Document {
 		diagram.Text = append(diagram.Text, "The percentages are the probabilities of being up at the end of the mission.")
 	}
 	d := &report.Document{Title: s.Name, Sections: []report.Section{answer, diagram}}
-	if figures := pictures("nines", "importance", "convergence", "simulated"); figures != nil {
+	if figures := plots("nines", "importance", "convergence", "simulated"); figures != nil {
 		d.Sections = append(d.Sections, report.Section{Heading: "Plots", Figures: figures, SideBySide: true})
 	}
 	return d

@@ -27,8 +27,8 @@ type Point struct {
 // Label names the point. It is empty if nothing is varied.
 func (p Point) Label() string { return strings.Join(p.Levels, ", ") }
 
-// mostPoints keeps the table readable, and the work within minutes.
-const mostPoints = 1000
+// maxPoints keeps the table readable, and the work within minutes.
+const maxPoints = 1000
 
 // Vary returns the diagram at every combination of the factors, which are written KEY=A,B,C. The first factor varies
 // slowest. Vary edits the text, because parsing expands the copies.
@@ -47,8 +47,8 @@ func Vary(source availability.DiagramText, factors []string) ([]Point, error) {
 				"so begin with the one that you prefer, as in --vary %s=%s", factor, key, valuesOfRange(key, list))
 		case slices.Contains(keys, key):
 			return nil, fmt.Errorf("lightcone: got --vary %s twice, want all its values in one list", key)
-		case len(points)*len(values) > mostPoints:
-			return nil, fmt.Errorf("lightcone: --vary gives more than %d combinations, want fewer", mostPoints)
+		case len(points)*len(values) > maxPoints:
+			return nil, fmt.Errorf("lightcone: --vary gives more than %d combinations, want fewer", maxPoints)
 		}
 		if other := sameSlot(source.Text, key, keys); other != "" {
 			return nil, fmt.Errorf("lightcone: --vary %s and --vary %s set the same value, want only one of them", other, key)

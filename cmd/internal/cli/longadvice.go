@@ -30,11 +30,11 @@ type Question struct {
 // forRareFaults returns the commands that skip the time between faults, if that is most of a run. eventRate is the number
 // of events in a virtual second, or 0 if it is unknown.
 func (q *Question) forRareFaults(p *scenario.Plan, eventRate float64) string {
-	const leastGain = 10
+	const minGain = 10
 	s := p.Scenario
 	window := windowFor(p)
 	simulated := window.Seconds() * float64(len(p.Faults)+1)
-	if q == nil || s.IsExternal() || leastGain*simulated > time.Duration(s.Duration).Seconds() {
+	if q == nil || s.IsExternal() || minGain*simulated > time.Duration(s.Duration).Seconds() {
 		return ""
 	}
 	advice := ""
@@ -57,11 +57,11 @@ func (q *Question) forRareFaults(p *scenario.Plan, eventRate float64) string {
 
 // windowFor returns a time in which the service settles after a fault.
 func windowFor(p *scenario.Plan) time.Duration {
-	const least = 10 * time.Second
+	const minimum = 10 * time.Second
 	if p.Instance.Progress == nil {
-		return least
+		return minimum
 	}
-	return max(least, p.Instance.Progress.Settles.Round(time.Second))
+	return max(minimum, p.Instance.Progress.Settles.Round(time.Second))
 }
 
 // namesOtherMetrics reports whether a sweep asks for metrics that may need clients.

@@ -71,11 +71,11 @@ type ShownNotes struct {
 
 // ChooseNotes shows all notes with verbose, and otherwise the few that change how the results read.
 func ChooseNotes(notes []caveats.Note, verbose bool) ShownNotes {
-	const mostWarnings = 3
+	const maxWarnings = 3
 	shown := ShownNotes{Sorted: caveats.Sort(notes)}
 	shown.Printed = caveats.Texts(shown.Others)
 	if !verbose {
-		shown.Warnings = shown.Warnings[:min(len(shown.Warnings), mostWarnings)]
+		shown.Warnings = shown.Warnings[:min(len(shown.Warnings), maxWarnings)]
 		shown.Printed = caveats.Brief(shown.Others)
 	}
 	shown.Hidden = len(notes) - len(shown.Explanations) - len(shown.Damage) - len(shown.Warnings) - len(shown.Printed)

@@ -16,7 +16,7 @@ import (
 // memory, which is twice the room.
 const (
 	settledEvents = 100_000  // earlier growth is mostly that of the trace, which then is full
-	leastGrowth   = 2 << 20  // bytes; less may be the garbage collector's noise
+	minGrowth     = 2 << 20  // bytes; less may be the garbage collector's noise
 	clearGrowth   = 16 << 20 // bytes; less may be a table that fills once, so the prediction needs a wideMargin
 	wideMargin    = 8
 	farAway       = 64 // a run that has this many times longer to go is worth extra garbage collections
@@ -37,7 +37,7 @@ func (o *RunMonitor) refuse(p *scenario.Plan, t *trend, now point, events uint64
 	}
 	t.add(now)
 	slow, fast, grown := t.rates()
-	if slow <= 0 || grown < leastGrowth {
+	if slow <= 0 || grown < minGrowth {
 		return nil
 	}
 

@@ -14,8 +14,8 @@ import (
 
 // Widths of the screen, in columns.
 const (
-	pipeWidth   = 100
-	leastScreen = 40 // nothing is readable in less
+	pipeWidth = 100
+	minScreen = 40 // nothing is readable in less
 )
 
 // Width returns the width of the screen: that of COLUMNS, or else that of the terminal.
@@ -32,7 +32,7 @@ func (c *Env) Width() int {
 	if width, err := strconv.Atoi(os.Getenv("COLUMNS")); err == nil && width > 0 {
 		c.width = width
 	}
-	c.width = max(c.width, leastScreen)
+	c.width = max(c.width, minScreen)
 	return c.width
 }
 

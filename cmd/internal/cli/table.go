@@ -78,7 +78,7 @@ func (t Table) transposed() Table {
 
 // split divides the columns among as few tables as fit in the width once their cells are wrapped.
 func (t Table) split(width int) (parts []Table) {
-	least := t.leastWidths(width)
+	least := t.minWidths(width)
 	labels := max(t.Labels, 1)
 	if len(least) <= labels {
 		return []Table{t}
@@ -104,7 +104,7 @@ func (t Table) split(width int) (parts []Table) {
 // narrowed returns widths of the columns that fit in a line, if any do. Each step narrows the column that adds the fewest lines.
 func (t Table) narrowed(width int) []int {
 	widths := t.widths(func(cell string) int { return min(Width(cell), width) })
-	least := t.leastWidths(width)
+	least := t.minWidths(width)
 	for lineWidth(widths) > width {
 		best := -1
 		bestHeight := 0
@@ -156,15 +156,15 @@ func (t Table) widths(widthOf func(cell string) int) (widths []int) {
 	return widths
 }
 
-// leastWidths returns how narrow each column may become. The first one stays whole unless it takes much of the line.
-func (t Table) leastWidths(line int) []int {
-	least := t.widths(leastWidth)
+// minWidths returns how narrow each column may become. The first one stays whole unless it takes much of the line.
+func (t Table) minWidths(line int) []int {
+	least := t.widths(minWidth)
 	least[0] = max(least[0], min(t.widths(Width)[0], line*3/8))
 	return least
 }
 
-// leastWidth returns the width to which a cell can be wrapped and still be read. A color would spill into other cells.
-func leastWidth(cell string) int {
+// minWidth returns the width to which a cell can be wrapped and still be read. A color would spill into other cells.
+func minWidth(cell string) int {
 	if strings.Contains(cell, colorStart) {
 		return Width(cell)
 	}

@@ -145,12 +145,12 @@ func (p *point) areReplicasAlike() bool {
 	return p.calm.Declaration().LeadingRole() != "" || p.given.FailureDiagram() != ""
 }
 
-// mostAtOnce limits the cases with several servers.
-const mostAtOnce = 5
+// maxAtOnce limits the cases with several servers.
+const maxAtOnce = 5
 
 // severalCases returns the cases in which two or more voters or replicas are lost, and at least one is left.
 func (p *point) severalCases() (cases []Case) {
-	most := mostAtOnce
+	most := maxAtOnce
 	switch {
 	case p.areReplicasAlike():
 	case p.instance.KeyRange != nil: // one pair proves nothing if it survives, but neighbors on a ring usually share a key

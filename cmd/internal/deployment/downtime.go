@@ -263,11 +263,11 @@ func (e *enumeration) contradiction(row *Row) string {
 
 // Limits of the method.
 const (
-	// mostOverlap keeps the time with three failures to a few percent of that with two.
-	mostOverlap = 0.1
-	// leastRepairs is how many times as long as the longest failover a repair must be. A failover that a repair cuts short
+	// maxOverlap keeps the time with three failures to a few percent of that with two.
+	maxOverlap = 0.1
+	// minRepairs is how many times as long as the longest failover a repair must be. A failover that a repair cuts short
 	// is counted in full.
-	leastRepairs = 10
+	minRepairs = 10
 )
 
 // doubt says why the figures do not hold, or returns "".
@@ -289,9 +289,9 @@ func (e *enumeration) doubt(w walks) string {
 	switch {
 	case !recovers:
 		return "the service can stay down after all servers are repaired, and such an outage has no end that the rates would give"
-	case newChain(e.model.Components, 1).overlap() > mostOverlap:
+	case newChain(e.model.Components, 1).overlap() > maxOverlap:
 		return "failures are too common for runs of one or two at a time"
-	case shortestRepair < leastRepairs*longestFailover:
+	case shortestRepair < minRepairs*longestFailover:
 		return "a repair takes hardly longer than a failover"
 	}
 	return ""

@@ -47,8 +47,8 @@ func (d *Downtime) percentUpRoundedDown() string {
 	case missing == 0:
 		return "100 %"
 	}
-	const mostPlaces = 12
-	places := min(max(readable.Places(missing, 2), 0), mostPlaces)
+	const maxPlaces = 12
+	places := min(max(readable.Places(missing, 2), 0), maxPlaces)
 	scale := math.Pow(10, float64(places))
 	text := fmt.Sprintf("%.*f %%", places, math.Floor((100-missing)*scale)/scale)
 	switch {
@@ -153,11 +153,11 @@ func (d *Downtime) Findings() (sentences []string) {
 
 // largestCauses names the few causes that make up most of the downtime, with their shares.
 func (d *Downtime) largestCauses() string {
-	const mostNamed, enough = 3, 0.8
+	const maxNamed, enough = 3, 0.8
 	var named []string
 	covered := 0.0
 	for _, c := range d.Causes {
-		if len(named) == mostNamed || covered >= enough {
+		if len(named) == maxNamed || covered >= enough {
 			break
 		}
 		share := c.Seconds / d.Total.Mean

@@ -147,8 +147,8 @@ func (p *Point) drawLayout() []byte {
 	return w.Bytes()
 }
 
-// mostLinked is the number of sites up to which every pair has a line. Beyond it, only the leader's site has lines.
-const mostLinked = 5
+// maxLinked is the number of sites up to which every pair has a line. Beyond it, only the leader's site has lines.
+const maxLinked = 5
 
 func (p *point) drawLinks(w *svg.Writer, boxes []box) {
 	if p.calm.Network.Matrix == "" {
@@ -159,7 +159,7 @@ func (p *point) drawLinks(w *svg.Writer, boxes []box) {
 	for i, a := range boxes {
 		for j := i + 1; j < len(boxes); j++ {
 			b := boxes[j]
-			if len(boxes) > mostLinked && a.site != hub && b.site != hub {
+			if len(boxes) > maxLinked && a.site != hub && b.site != hub {
 				continue
 			}
 			w.Put(`<line class="d-link" x1="%v" y1="%v" x2="%v" y2="%v"/>`, a.x, a.y, b.x, b.y)

@@ -127,11 +127,11 @@ func sampleDesign(number int) *design {
 func pick[T any](r *rand.Rand, list ...T) T { return list[r.IntN(len(list))] }
 
 func (d *design) sampleMachines(r *rand.Rand) {
-	const mostMachines = 7
+	const maxMachines = 7
 	d.sites = slices.Clone([]string{"east", "west", "far-north", "south"}[:pick(r, 1, 2, 2, 3, 3, 3, 3, 4)])
 	for i, site := range d.sites {
 		laterSites := len(d.sites) - 1 - i
-		count := min(pick(r, 1, 1, 2, 2, 3), mostMachines-len(d.machines)-laterSites)
+		count := min(pick(r, 1, 1, 2, 2, 3), maxMachines-len(d.machines)-laterSites)
 		hasZones := r.IntN(3) == 0
 		firstInB := 1 + r.IntN(count)
 		for j := range count {

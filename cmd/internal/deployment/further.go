@@ -165,9 +165,9 @@ func (p *point) replicas() (nodes []int) {
 
 // followersOf returns the first replicas other than the leader. More would only lengthen a rolling restart.
 func (p *point) followersOf(leader int) []int {
-	const most = 3
+	const limit = 3
 	others := slices.DeleteFunc(p.replicas(), func(node int) bool { return node == leader })
-	return others[:min(len(others), most)]
+	return others[:min(len(others), limit)]
 }
 
 var placeholder = regexp.MustCompile(`"?\$([a-z-]+)"?`)

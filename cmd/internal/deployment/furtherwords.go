@@ -151,8 +151,8 @@ func (p *Point) standIn() string {
 
 const notTried = "Not tried by default: overload, operators' mistakes, lost disks, clock faults, membership changes."
 
-// judgeFurtherCase judges the goal that a case does no harm.
-func (p *Point) judgeFurtherCase(name string) goal.Finding {
+// checkFurtherCase judges the goal that a case does no harm.
+func (p *Point) checkFurtherCase(name string) goal.Finding {
 	row := p.furtherNamed(name)
 	switch {
 	case p.Cases[0].fails():

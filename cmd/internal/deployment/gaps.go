@@ -92,11 +92,11 @@ func (p *Point) gapSentences() (sentences []string) {
 			gaps.add(strconv.Quote(row.Name), []string{row.gap.Text})
 		}
 	}
-	const mostNamed = 3
+	const maxNamed = 3
 	for i, text := range gaps.texts {
 		subject := "The case " + gaps.labels[i][0] + " is "
 		if len(gaps.labels[i]) > 1 {
-			subject = "The cases " + prose.Few(gaps.labels[i], mostNamed) + " are "
+			subject = "The cases " + prose.Few(gaps.labels[i], maxNamed) + " are "
 		}
 		sentences = append(sentences, subject+text+".")
 	}

@@ -22,11 +22,11 @@ func larger(a, b Estimate) Estimate {
 	return Estimate{Mean: max(a.Mean, b.Mean), Low: max(a.Low, b.Low), High: max(a.High, b.High)}
 }
 
-func judged(b goal.Bound, e Estimate, value string) goal.Finding {
+func findingOf(b goal.Bound, e Estimate, value string) goal.Finding {
 	return goal.Finding{Judgment: b.Judge(e.Low, e.High), Value: value, Distance: b.Distance(e.Mean)}
 }
 
-func (p *Point) judgeSurvival(scope Scope) goal.Finding {
+func (p *Point) checkSurvival(scope Scope) goal.Finding {
 	if calm := p.Cases[0]; calm.fails() {
 		return missed("it fails without a fault", calm.Why)
 	}
@@ -50,8 +50,8 @@ func (p *Point) judgeSurvival(scope Scope) goal.Finding {
 	return f
 }
 
-// judgeLatency judges the median without a fault: that of one site, or else that of the slowest.
-func (p *Point) judgeLatency(b goal.Bound, site, operation string) goal.Finding {
+// checkLatency judges the median without a fault: that of one site, or else that of the slowest.
+func (p *Point) checkLatency(b goal.Bound, site, operation string) goal.Finding {
 	sites := p.Cases[0].Sites
 	if site != "" {
 		i := p.point.clientSiteNamed(site)
@@ -76,14 +76,14 @@ func (p *Point) judgeLatency(b goal.Bound, site, operation string) goal.Finding 
 		slowest = larger(slowest, l.interval)
 		failed = max(failed, l.Failed)
 	}
-	f := judged(b, slowest, milliseconds(slowest.Mean)+" ms")
+	f := findingOf(b, slowest, milliseconds(slowest.Mean)+" ms")
 	if f.Judgment != goal.Met && failed > fewFailures {
 		f.Why = fmt.Sprintf("%s of the %ss fail", percentage(failed), operation)
 	}
 	return f
 }
 
-func (p *Point) judgeDowntime(b goal.Bound, metric string) goal.Finding {
+func (p *Point) checkDowntime(b goal.Bound, metric string) goal.Finding {
 	d := p.Downtime
 	if d.Doubt != "" {
 		return undecided("unknown", d.Doubt)
@@ -92,10 +92,10 @@ func (p *Point) judgeDowntime(b goal.Bound, metric string) goal.Finding {
 	if d.LeftOut != nil {
 		total.High = secondsPerYear
 	}
-	f := judged(b, total, d.amount()+" a year")
+	f := findingOf(b, total, d.amount()+" a year")
 	if metric == "availability" {
 		share := func(seconds float64) float64 { return 1 - seconds/secondsPerYear }
-		f = judged(b, Estimate{Mean: share(total.Mean), Low: share(total.High), High: share(total.Low)}, d.percentUpRoundedDown())
+		f = findingOf(b, Estimate{Mean: share(total.Mean), Low: share(total.High), High: share(total.Low)}, d.percentUpRoundedDown())
 	}
 	switch {
 	case f.Judgment == goal.Undecided && d.LeftOut != nil:
@@ -108,8 +108,8 @@ func (p *Point) judgeDowntime(b goal.Bound, metric string) goal.Finding {
 	return f
 }
 
-// judgeOutage judges the longest mean outage among the cases that the service survives.
-func (p *Point) judgeOutage(b goal.Bound) goal.Finding {
+// checkOutage judges the longest mean outage among the cases that the service survives.
+func (p *Point) checkOutage(b goal.Bound) goal.Finding {
 	var longest Estimate
 	for _, row := range p.outageRows() {
 		if !b.Upper && row.fails() && !row.isOpen() { // the judge sees no runs of a goal that asks for harm
@@ -119,7 +119,7 @@ func (p *Point) judgeOutage(b goal.Bound) goal.Finding {
 			longest = larger(longest, *row.Outage)
 		}
 	}
-	f := judged(b, longest, longest.text())
+	f := findingOf(b, longest, longest.text())
 	if f.Judgment == goal.Undecided {
 		f.Why = "more --seeds would narrow the interval"
 	}

@@ -14,7 +14,7 @@ import (
 func (p *point) lighterLoad() string {
 	const (
 		usualRate = 10 // of each short client, per second
-		leastRate = 1  // keeps an outage that only the clients show exact to a few seconds
+		minRate   = 1  // keeps an outage that only the clients show exact to a few seconds
 		// usualTimeouts is the length of a case, in timeouts of a client, up to which the usual rate is cheap.
 		usualTimeouts = 40
 	)
@@ -26,7 +26,7 @@ func (p *point) lighterLoad() string {
 	if !isDefault || hasQueues || !p.declaresService() || share >= 1 {
 		return ""
 	}
-	set := fmt.Sprintf("clients.workload.rate=%v/s", readable.Round(max(usualRate*share, leastRate), 2))
+	set := fmt.Sprintf("clients.workload.rate=%v/s", readable.Round(max(usualRate*share, minRate), 2))
 	if _, err := s.With(set); err != nil { // the user has given the same rate as clients.rate
 		return ""
 	}

@@ -19,7 +19,7 @@ import (
 // This file runs every sequence of one or two failures and their repairs. Real failures are years apart, and nothing but
 // heartbeats happens between them, so each step is only as long as a failover.
 
-// A serverSet has a bit for each server. It holds more than mostServers.
+// A serverSet has a bit for each server. It holds more than maxServers.
 type serverSet uint64
 
 func setOf(servers []int) (set serverSet) {
@@ -50,8 +50,8 @@ type step struct {
 	needsRepair bool // the protocol says that it cannot recover by itself
 }
 
-// mostFailureSets limits the different sets of servers that fail together, since the runs grow with its square.
-const mostFailureSets = 40
+// maxFailureSets limits the different sets of servers that fail together, since the runs grow with its square.
+const maxFailureSets = 40
 
 // An enumeration holds the paths of a point's failures.
 type enumeration struct {
@@ -65,8 +65,8 @@ type enumeration struct {
 	rounds  int   // the number of runs of a single failure from each start
 }
 
-// leastRounds gives the failovers a confidence interval.
-const leastRounds = 4
+// minRounds gives the failovers a confidence interval.
+const minRounds = 4
 
 // newEnumeration returns nil if the scenario has no random crashes.
 func newEnumeration(p *point, seeds int) (*enumeration, error) {
@@ -83,8 +83,8 @@ func newEnumeration(p *point, seeds int) (*enumeration, error) {
 			sets = append(sets, set)
 		}
 	}
-	if len(sets) > mostFailureSets {
-		return nil, fmt.Errorf("lightcone: %s has %d servers, zones and sites that fail, want at most %d for the downtime per year", p.given.Name, len(sets), mostFailureSets)
+	if len(sets) > maxFailureSets {
+		return nil, fmt.Errorf("lightcone: %s has %d servers, zones and sites that fail, want at most %d for the downtime per year", p.given.Name, len(sets), maxFailureSets)
 	}
 	for _, a := range sets {
 		e.paths = append(e.paths, single(a))
@@ -100,7 +100,7 @@ func newEnumeration(p *point, seeds int) (*enumeration, error) {
 	if err := e.readStarts(); err != nil {
 		return nil, err
 	}
-	e.rounds = max(leastRounds, (seeds+len(e.starts)-1)/len(e.starts))
+	e.rounds = max(minRounds, (seeds+len(e.starts)-1)/len(e.starts))
 	return e, nil
 }
 

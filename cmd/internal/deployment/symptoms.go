@@ -30,8 +30,8 @@ type siteStall struct {
 	Length time.Duration
 }
 
-// leastRelapses is the number of relapses that neither a late failover nor a few lost messages explain.
-const leastRelapses = 2
+// minRelapses is the number of relapses that neither a late failover nor a few lost messages explain.
+const minRelapses = 2
 
 // failoverTimeouts is how many of its longest timeouts a protocol may need to react to a fault.
 const failoverTimeouts = 3
@@ -43,7 +43,7 @@ func (r furtherRunner) symptomsOf(o *scenario.Outcome, start sim.Time, measured 
 		return s
 	}
 	faults := o.Plan.Happened()
-	troubles := faults.Troubles(len(r.layout.Servers), o.Result.Now, fault.AnyTrouble)
+	faultSpans := faults.Troubles(len(r.layout.Servers), o.Result.Now, fault.AnyTrouble)
 	unsettled := measured
 	for _, outage := range record.Report.Outages {
 		if outage.To <= start {
@@ -60,7 +60,7 @@ func (r furtherRunner) symptomsOf(o *scenario.Outcome, start sim.Time, measured 
 		}
 		for _, repair := range r.repairsDuring(outage.Span, faults) {
 			s.UntilRepair = max(s.UntilRepair, repair.Sub(outage.From))
-			s.AwaitsRepair = s.AwaitsRepair || !r.canFailOver(repair, troubles)
+			s.AwaitsRepair = s.AwaitsRepair || !r.canFailOver(repair, faultSpans)
 		}
 	}
 	s.DownShare = record.Report.DownIn(unsettled).Seconds() / unsettled.Length().Seconds()
@@ -74,7 +74,7 @@ func (r furtherRunner) symptomsOf(o *scenario.Outcome, start sim.Time, measured 
 		}
 		s.SiteStalls = append(s.SiteStalls, siteStall{site.Name, longest})
 	}
-	hitsOnlyLeader := len(troubles) == 1 && troubles[0].Node == leader && !r.has("crash") && !r.has("partition")
+	hitsOnlyLeader := len(faultSpans) == 1 && faultSpans[0].Node == leader && !r.has("crash") && !r.has("partition")
 	s.KeepsFaultyLeader = hitsOnlyLeader && record.End.Leader == leader && len(r.replicas()) > 1
 	return s
 }
@@ -122,10 +122,10 @@ func (r furtherRunner) repairsDuring(outage measure.Span, faults fault.Plan) (ti
 
 // canFailOver reports whether enough servers work just before a repair. A restart may be quicker than the failover that would
 // have ended the outage.
-func (r furtherRunner) canFailOver(repair sim.Time, troubles fault.Intervals) bool {
+func (r furtherRunner) canFailOver(repair sim.Time, faultSpans fault.Intervals) bool {
 	faulty := 0
-	for _, trouble := range troubles {
-		if trouble.From < repair && repair <= trouble.To {
+	for _, span := range faultSpans {
+		if span.From < repair && repair <= span.To {
 			faulty++
 		}
 	}

@@ -50,8 +50,8 @@ func (p *Point) lineName(rows []*Row) string {
 	}
 	targets := prose.Strings(rows, func(row *Row) string { return row.Target })
 	name := either(targets)
-	const mostNamed = 3
-	if len(targets) > mostNamed {
+	const maxNamed = 3
+	if len(targets) > maxNamed {
 		name = "one of " + targets[0] + ".." + targets[len(targets)-1]
 	}
 	node := first.Servers[0]
@@ -362,7 +362,7 @@ func (p *Point) atOnceText() string {
 	hasFatalPair := slices.ContainsFunc(p.Cases, func(row *Row) bool {
 		return row.Kind == Lost && len(row.Servers) == 2 && row.fails() && !row.isOpen()
 	})
-	isUntried := p.AtOnce == mostAtOnce || p.AtOnce == 1 && !p.point.areReplicasAlike() && !hasFatalPair
+	isUntried := p.AtOnce == maxAtOnce || p.AtOnce == 1 && !p.point.areReplicasAlike() && !hasFatalPair
 	isNextOpen := slices.ContainsFunc(p.Cases, func(row *Row) bool {
 		return row.Kind == Lost && row.isOpen() && max(len(row.Servers), 1) == p.AtOnce+1
 	})

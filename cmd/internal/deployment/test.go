@@ -23,8 +23,8 @@ const DefaultSeeds = 20
 
 // Limits on a test. Its work grows with the square of the servers.
 const (
-	mostServers = 50
-	mostPoints  = 100
+	maxServers = 50
+	maxPoints  = 100
 )
 
 // Options holds the settings of a test.
@@ -73,8 +73,8 @@ func Takes(s *scenario.Scenario) bool { return s.System() == nil }
 func New(w *sweep.Sweep, o Options) (*Test, error) {
 	s := w.Scenario
 	t := &Test{Options: o, Name: s.Name, Notes: s.SetInVain(), ownGoals: s.Goals}
-	if size := s.Vary.Size(); size > mostPoints {
-		return nil, fmt.Errorf("lightcone: %s has %d points, want at most %d for stress; vary less, or add --set vary=null", s.Name, size, mostPoints)
+	if size := s.Vary.Size(); size > maxPoints {
+		return nil, fmt.Errorf("lightcone: %s has %d points, want at most %d for stress; vary less, or add --set vary=null", s.Name, size, maxPoints)
 	}
 	for i := range s.Vary.Size() {
 		at, err := w.At(w.Point(i))
@@ -171,8 +171,8 @@ func newPoint(s *scenario.Scenario) (*point, error) {
 	if !declared.Serves {
 		return nil, fmt.Errorf("lightcone: %s serves no clients, want a store such as raft, or a system of services such as three-tier", s.Protocol)
 	}
-	if s.NodeCount() > mostServers {
-		return nil, fmt.Errorf("lightcone: %s has %d servers, want at most %d for stress", s.Name, s.NodeCount(), mostServers)
+	if s.NodeCount() > maxServers {
+		return nil, fmt.Errorf("lightcone: %s has %d servers, want at most %d for stress", s.Name, s.NodeCount(), maxServers)
 	}
 	if c := s.Clients; c != nil && (c.Trace != "" || c.Workload.Loop == "none" || c.Workload.Operations > 0) {
 		return nil, fmt.Errorf("lightcone: the clients of %s stop or follow a trace, want a steady load for stress; "+

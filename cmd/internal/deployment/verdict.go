@@ -56,8 +56,8 @@ func shares(sites []served) (reads, writes []float64) {
 
 func (o operations) share() float64 { return float64(o.Succeeded) / float64(o.Started) }
 
-// leastShare returns the lowest of the shares, or 0 if there are none.
-func leastShare(sites []served) float64 {
+// minShare returns the lowest of the shares, or 0 if there are none.
+func minShare(sites []served) float64 {
 	all := slices.Concat(shares(sites))
 	if len(all) == 0 {
 		return 0
@@ -65,8 +65,8 @@ func leastShare(sites []served) float64 {
 	return slices.Min(all)
 }
 
-// mostShare returns the highest of the shares, or 0 if there are none.
-func mostShare(sites []served) float64 { return slices.Max(append(slices.Concat(shares(sites)), 0)) }
+// maxShare returns the highest of the shares, or 0 if there are none.
+func maxShare(sites []served) float64 { return slices.Max(append(slices.Concat(shares(sites)), 0)) }
 
 // mostSucceed is the share of a site's operations from which it counts as served at all. Message loss fails some operations
 // of a working service. To survive a fault, the service must also have no shortfall.
@@ -97,7 +97,7 @@ func (p *point) pooledIfAlike(c Case, trials []*trial) []*trial {
 	total := make([]served, len(p.clientSites()))
 	for _, t := range trials {
 		outside, _ := p.sides(c, t.Clients)
-		if leastShare(outside) < mostSucceed/2 {
+		if minShare(outside) < mostSucceed/2 {
 			return trials
 		}
 		for site, s := range t.Clients {

@@ -50,15 +50,15 @@ func (p *Point) target(row *Row) string {
 
 // anyOf names the targets of cases, as in "east or west".
 func (p *Point) anyOf(rows []*Row) string {
-	const mostNamed = 4
+	const maxNamed = 4
 	var names []string
 	for _, row := range rows {
 		if name := p.target(row); !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
-	if len(names) > mostNamed {
-		return fmt.Sprintf("%s or %d others", strings.Join(names[:mostNamed-1], ", "), len(names)-mostNamed+1)
+	if len(names) > maxNamed {
+		return fmt.Sprintf("%s or %d others", strings.Join(names[:maxNamed-1], ", "), len(names)-maxNamed+1)
 	}
 	return either(names)
 }
@@ -112,21 +112,21 @@ func (p *Point) failureSentence() string {
 	if calm.fails() {
 		return ""
 	}
-	worst := slices.MaxFunc(working, func(a, b *Row) int { return cmp.Compare(a.mostFailures(), b.mostFailures()) })
+	worst := slices.MaxFunc(working, func(a, b *Row) int { return cmp.Compare(a.maxFailures(), b.maxFailures()) })
 	const start = "Up to %s of the gets or puts fail "
 	switch {
-	case worst.mostFailures() <= fewFailures:
+	case worst.maxFailures() <= fewFailures:
 		return ""
-	case calm.mostFailures() <= fewFailures:
-		return fmt.Sprintf(start+"with %s.", percentage(worst.mostFailures()), worst.Name)
-	case worst.mostFailures() < 2*calm.mostFailures():
-		return fmt.Sprintf(start+"even without a fault.", percentage(calm.mostFailures()))
+	case calm.maxFailures() <= fewFailures:
+		return fmt.Sprintf(start+"with %s.", percentage(worst.maxFailures()), worst.Name)
+	case worst.maxFailures() < 2*calm.maxFailures():
+		return fmt.Sprintf(start+"even without a fault.", percentage(calm.maxFailures()))
 	}
-	return fmt.Sprintf(start+"without a fault, and up to %s with %s.", percentage(calm.mostFailures()), percentage(worst.mostFailures()), worst.Name)
+	return fmt.Sprintf(start+"without a fault, and up to %s with %s.", percentage(calm.maxFailures()), percentage(worst.maxFailures()), worst.Name)
 }
 
-// mostFailures returns the largest share of any site's gets or puts that fail.
-func (row *Row) mostFailures() (most float64) {
+// maxFailures returns the largest share of any site's gets or puts that fail.
+func (row *Row) maxFailures() (most float64) {
 	for _, site := range row.Sites {
 		share, _ := site.partialFailures()
 		most = max(most, share)
@@ -234,8 +234,8 @@ func (r *Results) survivalSentence() string {
 		case len(labels) == len(r.Points):
 			return fmt.Sprintf("Each deployment survives the loss of any one %s.", scope)
 		}
-		const mostNamed = 3
-		return fmt.Sprintf("To survive the loss of any one %s, it takes %s.", scope, strings.Join(prose.Truncated(labels, mostNamed), "; or "))
+		const maxNamed = 3
+		return fmt.Sprintf("To survive the loss of any one %s, it takes %s.", scope, strings.Join(prose.Truncated(labels, maxNamed), "; or "))
 	}
 	return "Each deployment has a server whose loss it does not survive."
 }

@@ -36,8 +36,8 @@ func (a Agreement) MarshalText() ([]byte, error) {
 // Percents lists the percentiles that are compared.
 var Percents = [...]float64{50, 95, 99}
 
-// minJudged is the number of requests below which an entry point gets no verdict.
-const minJudged = 10
+// minChecked is the number of requests below which an entry point gets no verdict.
+const minChecked = 10
 
 // Comparison holds the measured and simulated latencies of one entry point. They run from arrival to response at the
 // entry service, and include the requests that failed.
@@ -109,7 +109,7 @@ func (c *Comparison) compare(j int, simulated *measure.Histogram, rtt time.Durat
 		got = max(simulated.Quantile(percent/100)-rtt, 0)
 	}
 	c.Measured.Percentiles[j], c.Simulated.Percentiles[j] = want, got
-	if want < 0 || got < 0 || min(len(sorted), simulated.N) < minJudged {
+	if want < 0 || got < 0 || min(len(sorted), simulated.N) < minChecked {
 		return
 	}
 	// The 95 % confidence interval of the percentile, from the normal approximation to the rank's binomial distribution.
@@ -144,7 +144,7 @@ func Verdict(list []Comparison) (Agreement, string) {
 	var text string
 	switch worst {
 	case Unknown:
-		return worst, fmt.Sprintf("There are too few requests to tell how well the scenario reproduces the measurements: an entry point needs %d.", minJudged)
+		return worst, fmt.Sprintf("There are too few requests to tell how well the scenario reproduces the measurements: an entry point needs %d.", minChecked)
 	case Close:
 		text = "The scenario reproduces the measured latencies within 10 %."
 	case Noise:

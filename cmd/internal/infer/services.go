@@ -108,7 +108,7 @@ func (p *placer) tracedAt(address string) string {
 }
 
 // group creates the services and their endpoints, and returns the endpoint of each operation that has requests.
-func group(set *spans.Set, l *log, mostEndpoints int) (list []*Service, endpoints []*Endpoint, notes []string, err error) {
+func group(set *spans.Set, l *log, maxEndpoints int) (list []*Service, endpoints []*Endpoint, notes []string, err error) {
 	p := newPlacer(set, l)
 	places := make([]place, len(l.operations))
 	for i, n := range p.counts {
@@ -116,7 +116,7 @@ func group(set *spans.Set, l *log, mostEndpoints int) (list []*Service, endpoint
 			places[i] = p.place(int32(i))
 		}
 	}
-	notes = p.mergeRare(places, mostEndpoints)
+	notes = p.mergeRare(places, maxEndpoints)
 	byName, byPlace := map[place]*Service{}, map[place]*Endpoint{}
 	endpoints = make([]*Endpoint, len(places))
 	for i, at := range places {
@@ -145,7 +145,7 @@ func group(set *spans.Set, l *log, mostEndpoints int) (list []*Service, endpoint
 }
 
 // mergeRare merges the rarest external hosts, queues and endpoints, so that the scenario stays short.
-func (p *placer) mergeRare(places []place, mostEndpoints int) (notes []string) {
+func (p *placer) mergeRare(places []place, maxEndpoints int) (notes []string) {
 	hosts, queues, byService := map[string]int{}, map[string]int{}, map[string]map[string]int{}
 	for i, at := range places {
 		if p.counts[i] > 0 && at.queue {
@@ -169,12 +169,12 @@ func (p *placer) mergeRare(places []place, mostEndpoints int) (notes []string) {
 			byService[at.service][at.endpoint] += p.counts[i]
 		}
 	}
-	for mostEndpoints > 1 && countEndpoints(byService, mostEndpoints) > services.MaxEndpoints-maxExternal {
-		mostEndpoints--
+	for maxEndpoints > 1 && countEndpoints(byService, maxEndpoints) > services.MaxEndpoints-maxExternal {
+		maxEndpoints--
 	}
 	rare, merged := map[string]map[string]bool{}, 0
 	for service, counts := range byService {
-		rare[service] = rarest(counts, mostEndpoints)
+		rare[service] = rarest(counts, maxEndpoints)
 		merged += len(rare[service])
 	}
 	for i, at := range places {
@@ -184,7 +184,7 @@ func (p *placer) mergeRare(places []place, mostEndpoints int) (notes []string) {
 	}
 	if merged > 0 {
 		notes = append(notes, fmt.Sprintf(`%d rare endpoints were merged into "other", since a service keeps at most %d (--endpoints) and a scenario %d.`,
-			merged, mostEndpoints, services.MaxEndpoints))
+			merged, maxEndpoints, services.MaxEndpoints))
 	}
 	if n := len(rareHosts) + len(rareQueues); n > 0 {
 		notes = append(notes, fmt.Sprintf("%d rarely used hosts or queues were merged into other-hosts or other-queues.", n))

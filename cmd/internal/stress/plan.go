@@ -102,7 +102,7 @@ func (t *Test) loadSteps() (cases []Case) {
 	}
 	factors, length := t.factors(), t.For
 	if top := factors[len(factors)-1]; t.Loads == nil { // keep the work of the highest step near that of a fault
-		shortest := min(2*t.pilot.reaction(), t.affordable(2*mostEvents/top))
+		shortest := min(2*t.pilot.reaction(), t.affordable(2*maxEvents/top))
 		length = min(t.For, roundUp(max(time.Duration(4*float64(t.For)/top), shortest, 1)))
 	}
 	clients := t.Baseline.Clients.Count

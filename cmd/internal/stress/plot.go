@@ -9,8 +9,8 @@ import (
 
 // Limits that keep the plot readable.
 const (
-	mostPlotted = 12 // services
-	labelLine   = 24 // characters
+	maxPlotted = 12 // services
+	labelLine  = 24 // characters
 )
 
 const badLabel = "bad operations (%)"
@@ -25,10 +25,10 @@ func (r *Results) plot() *chart.Figure {
 	f := &chart.Figure{
 		Title:   "What breaks first in " + r.Scenario,
 		Caption: fmt.Sprintf("%d runs each; error bars and band: 95 %% confidence intervals.", r.Seeds),
-		Panels:  []chart.Panel{r.faultPanel(services[:min(len(services), mostPlotted)])},
+		Panels:  []chart.Panel{r.faultPanel(services[:min(len(services), maxPlotted)])},
 	}
-	if len(services) > mostPlotted {
-		f.Caption += fmt.Sprintf(" The %d most harmful of %d services are shown; %s has all.", mostPlotted, len(services), tableFile)
+	if len(services) > maxPlotted {
+		f.Caption += fmt.Sprintf(" The %d most harmful of %d services are shown; %s has all.", maxPlotted, len(services), tableFile)
 	}
 	if len(r.Questions) > 0 {
 		f.Caption += " The results depend on assumptions, which " + ReportFile + " lists."

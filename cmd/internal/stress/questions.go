@@ -162,8 +162,8 @@ func (r *Results) questions(trials [][]trial) []Question {
 	return list
 }
 
-// mostQuestions is the number of questions about faults in the headline.
-const mostQuestions = 3
+// maxQuestions is the number of questions about faults in the headline.
+const maxQuestions = 3
 
 // headline returns a sentence about the assumptions, and the questions that matter most.
 func (r *Results) headline() []string {
@@ -177,7 +177,7 @@ func (r *Results) headline() []string {
 	}
 	var questions []string
 	for _, q := range r.Questions {
-		if len(questions) < mostQuestions && q.change >= noticeable {
+		if len(questions) < maxQuestions && q.change >= noticeable {
 			questions = append(questions, fmt.Sprintf("%s If so, %s (import %s, or line %d).", q.Text, q.effectText(), q.Flag, q.Lines[0]))
 		}
 	}

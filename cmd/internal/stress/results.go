@@ -117,8 +117,8 @@ func (r *Results) impact(row *Row) {
 	slices.SortStableFunc(row.Hit, func(a, b Hit) int { return cmp.Compare(b.Bad.Value, a.Bad.Value) })
 }
 
-// leastBacklog is the smallest growth of a queue that is reported.
-const leastBacklog = 10
+// minBacklog is the smallest growth of a queue that is reported.
+const minBacklog = 10
 
 // damage fills in the harm that users may not see.
 func (r *Results) damage(row *Row) {
@@ -126,12 +126,12 @@ func (r *Results) damage(row *Row) {
 		return increase(column(row, value), column(r.Baseline, value), least)
 	}
 	for i, v := range r.test.system().Services {
-		if growth := over(leastBacklog, func(t *trial) float64 { return t.Growth[i] }); growth > row.Backlog {
+		if growth := over(minBacklog, func(t *trial) float64 { return t.Growth[i] }); growth > row.Backlog {
 			row.Backlog, row.BacklogAt = growth, v.Name
 		}
 	}
 	if row.Kind != Load { // more operations lose more, even at the same rate of loss
-		row.Lost, row.Stale = over(1, func(t *trial) float64 { return t.Lost }), over(leastBacklog, func(t *trial) float64 { return t.Stale })
+		row.Lost, row.Stale = over(1, func(t *trial) float64 { return t.Lost }), over(minBacklog, func(t *trial) float64 { return t.Stale })
 	}
 }
 

@@ -49,7 +49,7 @@ type Test struct {
 const (
 	usualFault       = 10 * time.Second
 	usualEvents      = 50_000  // during a fault, unless the system needs a longer one
-	mostEvents       = 300_000 // during a fault, unless Options.For is set
+	maxEvents        = 300_000 // during a fault, unless Options.For is set
 	wantedOperations = 500     // during a fault
 )
 
@@ -63,13 +63,13 @@ func (t *Test) schedule(warmUp time.Duration) {
 	if t.For == 0 {
 		sample := time.Duration(min(wantedOperations/t.pilot.rate, longest.Seconds()) * 1e9)
 		usual := min(max(usualFault, sample), t.affordable(usualEvents))
-		t.For = roundUp(min(max(usual, 2*t.pilot.reaction(), 2*t.SLO), t.affordable(mostEvents)))
+		t.For = roundUp(min(max(usual, 2*t.pilot.reaction(), 2*t.SLO), t.affordable(maxEvents)))
 	}
 	if reaction := t.pilot.reaction(); t.For < reaction {
 		t.Notes = append(t.Notes, fmt.Sprintf("The faults last %s, but the system takes up to %s to react to one. Use --for to make them longer.",
 			result.Brief(t.For), result.Brief(reaction)))
 	}
-	t.warmUp = max(t.For/2, min(warmUp, roundUp(t.affordable(mostEvents))))
+	t.warmUp = max(t.For/2, min(warmUp, roundUp(t.affordable(maxEvents))))
 	if t.warmUp < warmUp {
 		t.Notes = append(t.Notes, fmt.Sprintf("The warm-up is shortened from %s to %s.", result.Brief(warmUp), result.Brief(t.warmUp)))
 	}
@@ -77,7 +77,7 @@ func (t *Test) schedule(warmUp time.Duration) {
 
 // recovery returns how long a run goes on after its fault has ended.
 func (t *Test) recovery() time.Duration {
-	return max(2*t.For, slices.Max(t.Objectives), roundUp(min(t.For+t.pilot.probation(), t.affordable(2*mostEvents))))
+	return max(2*t.For, slices.Max(t.Objectives), roundUp(min(t.For+t.pilot.probation(), t.affordable(2*maxEvents))))
 }
 
 // baseline returns the steady scenario with the test's timeline, as a file of its own.

@@ -37,22 +37,22 @@ func barePercent(share float64) string {
 
 func seconds(s float64) string { return result.Brief(time.Duration(s * 1e9)) }
 
-// mostListed limits the items that a sentence lists.
-const mostListed = 5
+// maxListed limits the items that a sentence lists.
+const maxListed = 5
 
-// list joins items with commas, and counts those beyond mostListed.
+// list joins items with commas, and counts those beyond maxListed.
 func list(items []string) string { return joined(items, ", ") }
 
 func joined(items []string, separator string) string {
-	if more := len(items) - mostListed; more > 1 {
-		return strings.Join(items[:mostListed], separator) + fmt.Sprintf("%sand %d more", separator, more)
+	if more := len(items) - maxListed; more > 1 {
+		return strings.Join(items[:maxListed], separator) + fmt.Sprintf("%sand %d more", separator, more)
 	}
 	return strings.Join(items, separator)
 }
 
-// and joins names as in "a, b and c", and counts those beyond mostListed.
+// and joins names as in "a, b and c", and counts those beyond maxListed.
 func and(names []string) string {
-	if len(names) > mostListed+1 {
+	if len(names) > maxListed+1 {
 		return list(names)
 	}
 	return prose.And(names)

@@ -31,8 +31,8 @@ type Subject struct {
 // storeEvents is the budget of a row for a full key-value store, which has more states than a textbook algorithm.
 const storeEvents = 600_000
 
-// mostNodes keeps a table within minutes. A hunt's runs are too short for a larger cluster anyway.
-const mostNodes = 64
+// maxNodes keeps a table within minutes. A hunt's runs are too short for a larger cluster anyway.
+const maxNodes = 64
 
 // Open returns the subject for the name of a protocol, or else for a scenario. sets overrides values of the scenario.
 func Open(c *scenario.Catalog, arg string, sets []string) (*Subject, error) {
@@ -43,8 +43,8 @@ func Open(c *scenario.Catalog, arg string, sets []string) (*Subject, error) {
 	if s.System() != nil {
 		return nil, notHandlers(arg, s.Protocol)
 	}
-	if s.Population() > mostNodes {
-		return nil, fmt.Errorf("lightcone: %s has %d nodes and clients, want at most %d; use --set nodes=5 or --set clients.count=3", arg, s.Population(), mostNodes)
+	if s.Population() > maxNodes {
+		return nil, fmt.Errorf("lightcone: %s has %d nodes and clients, want at most %d; use --set nodes=5 or --set clients.count=3", arg, s.Population(), maxNodes)
 	}
 	plan, err := s.Plan(1)
 	if err != nil {

@@ -124,8 +124,8 @@ func (c cell) truths() map[string]float64 {
 	return truths
 }
 
-// mostCompared is the number of seeds above which a cell has only its first point, to save time.
-const mostCompared = 100
+// maxCompared is the number of seeds above which a cell has only its first point, to save time.
+const maxCompared = 100
 
 // scenario returns a sweep of three points. The second watches another node of the same kind, so none of its true
 // values differ. The third has exponential times from the same random numbers, so its MTTF and MTTR do not differ.
@@ -137,7 +137,7 @@ func (c cell) scenario(truths map[string]float64) string {
 		return fmt.Sprintf("[{kind: crash, up: %q, down: %q}]", up(lifetime, "s"), down(repair, "s"))
 	}
 	others := ", second: {availability.works: n1}, exponential: {faults: " + fault(exponential, exponential) + "}"
-	if c.seeds > mostCompared {
+	if c.seeds > maxCompared {
 		others = ""
 	}
 	text := fmt.Sprintf(`protocol: idle
@@ -284,9 +284,9 @@ func TestClaimsHoldAtTheirLevel(t *testing.T) {
 	allowed := tier.Size(3, 3, 20) // few sweeps need more room for chance
 	allowedRefutations := 2
 	if hasNewSeeds() {
-		allowed = mostByChance(sweeps, 1-runs.Confidence)
+		allowed = maxByChance(sweeps, 1-runs.Confidence)
 		const falseDisagreement = 0.001 // the rate that the manual states for expect
-		allowedRefutations = mostByChance(sweeps, falseDisagreement)
+		allowedRefutations = maxByChance(sweeps, falseDisagreement)
 	}
 	for _, c := range cells(t) {
 		if !tier.IsFull() && !slices.Contains(sample, c.name) {

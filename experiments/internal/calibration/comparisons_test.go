@@ -323,7 +323,7 @@ func (d design) sweepsOf(limit float64) (sweeps int, slack float64) {
 		}
 		if hasNewSeeds() {
 			rarer := min(limit, 100-limit) // the rate of false claims, or of missed effects
-			slack = 100*float64(mostByChance(sweeps, rarer/100))/float64(sweeps) - rarer
+			slack = 100*float64(maxByChance(sweeps, rarer/100))/float64(sweeps) - rarer
 		}
 		return sweeps, slack
 	}

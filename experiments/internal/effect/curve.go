@@ -46,8 +46,8 @@ const (
 	// fewSeeds is the number of seeds below which a search of all pairs needs the support of the F test. The t test of
 	// so few seeds is too often misled by two runs that happen to be alike.
 	fewSeeds = 5
-	// mostSearched limits the search for the widest significant change to so many of the lowest and highest levels.
-	mostSearched = 16
+	// maxSearched limits the search for the widest significant change to so many of the lowest and highest levels.
+	maxSearched = 16
 )
 
 // curve averages some series, which have the same levels.
@@ -77,7 +77,7 @@ func (c *Curve) Index(label string) int {
 // Planned compares two levels that were chosen before the runs, such as the ends.
 func (c *Curve) Planned(from, to int) Change {
 	d := c.groups.Difference(from, to)
-	return c.judge(Change{From: from, To: to, Difference: d}, d.P, c.alpha)
+	return c.classify(Change{From: from, To: to, Difference: d}, d.P, c.alpha)
 }
 
 // Compare compares any two levels, and allows for their having been picked from all pairs.
@@ -97,11 +97,11 @@ func (c *Curve) Compare(from, to int) Change {
 	if !c.searchable {
 		p = math.NaN()
 	}
-	return c.judge(Change{From: from, To: to, Difference: d}, p, alpha)
+	return c.classify(Change{From: from, To: to, Difference: d}, p, alpha)
 }
 
-// judge sets the claim of a change, given the p-value of its means.
-func (c *Curve) judge(change Change, p, alpha float64) Change {
+// classify sets the claim of a change, given the p-value of its means.
+func (c *Curve) classify(change Change, p, alpha float64) Change {
 	switch {
 	case change.Significant() && (p < alpha || c.metric.constant):
 		change.Claim = Means
@@ -156,8 +156,8 @@ func (c *Curve) between(low, high int) Change {
 func (c *Curve) pairsByGap() [][2]int {
 	var pairs [][2]int
 	order := c.Ascending()
-	for i, low := range order[:min(mostSearched, len(order))] {
-		for _, high := range order[max(i+1, len(order)-mostSearched):] {
+	for i, low := range order[:min(maxSearched, len(order))] {
+		for _, high := range order[max(i+1, len(order)-maxSearched):] {
 			pairs = append(pairs, [2]int{low, high})
 		}
 	}

@@ -72,9 +72,9 @@ type Collapse struct{ Point, Runs int }
 const (
 	// collapsedShare is the share of its normal value below which a throughput has collapsed.
 	collapsedShare = 0.1
-	// leastRise is the factor by which a throughput must first have grown with a setting. A setting that lowers it from
+	// minRise is the factor by which a throughput must first have grown with a setting. A setting that lowers it from
 	// the start, such as the network's latency, is no overload.
-	leastRise = 1.2
+	minRise = 1.2
 	// fewestOperations is the number of operations that a normal run must complete. Among fewer, a healthy run may by
 	// chance have none.
 	fewestOperations = 30
@@ -91,7 +91,7 @@ func Collapses(t *runs.Table, metric int, effects []Effect) []Collapse {
 		for _, c := range e.Series {
 			peak := 0.0
 			for i, points := range c.Points {
-				if c.Numeric && peak > leastRise*c.Means[0].Value {
+				if c.Numeric && peak > minRise*c.Means[0].Value {
 					normal[points[0]] = max(normal[points[0]], peak)
 				}
 				peak = max(peak, c.Means[i].Value)

@@ -26,8 +26,8 @@ func newEtcdTraffic(measured period) *etcdTraffic {
 	return &etcdTraffic{period: measured, highest: map[link]uint64{}, resentIn: map[linkSecond]float64{}}
 }
 
-// mostResent returns the most bytes that were sent again on one link in one second.
-func (c *etcdTraffic) mostResent() (most float64) {
+// maxResent returns the most bytes that were sent again on one link in one second.
+func (c *etcdTraffic) maxResent() (most float64) {
 	for _, bytes := range c.resentIn {
 		most = max(most, bytes)
 	}

@@ -48,7 +48,7 @@ func exceptions() []exception {
 			if s.protocol != "etcdraft" || s.loss == 0 {
 				return false
 			}
-			if s.bandwidth > 0 && a.run.etcd.mostResent() > s.bandwidth/2 { // the load may need the other half
+			if s.bandwidth > 0 && a.run.etcd.maxResent() > s.bandwidth/2 { // the load may need the other half
 				return true
 			}
 			// A few losses decide the bytes of a period. Without the copies, the figure must be within its tolerance.

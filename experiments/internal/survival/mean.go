@@ -57,7 +57,7 @@ func (c *Curve) Mean(level float64, interval Interval) Mean {
 
 	tail := c.unseenTail()
 	switch {
-	case c.stuck() || tail > m.Value || tail > minorTail*m.Value && tail > mostTailErrors*m.Error:
+	case c.stuck() || tail > m.Value || tail > minorTail*m.Value && tail > maxTailErrors*m.Error:
 		// Had a few more runs been made, one of them might have had only short intervals.
 		unseen := float64(m.Value * math.Pow((1-level)/2, 1/float64(m.N)))
 		if m.Low < unseen {

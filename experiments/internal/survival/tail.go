@@ -17,9 +17,9 @@ const (
 	heaviestTail = 1.5
 
 	// An unseen tail extends the confidence interval upward. It turns the estimate into a lower bound if it could add
-	// more than minorTail of the mean, and also more than mostTailErrors standard errors.
-	minorTail      = 0.1
-	mostTailErrors = 8
+	// more than minorTail of the mean, and also more than maxTailErrors standard errors.
+	minorTail     = 0.1
+	maxTailErrors = 8
 
 	// stuckFactor is how many times longer than all that ended an open interval may be, and still be one of their kind.
 	stuckFactor = 10

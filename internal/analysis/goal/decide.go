@@ -63,7 +63,7 @@ type Answer struct {
 func Decide(goals []Goal, candidates []Candidate, noun string) Answer {
 	var points []Point
 	for _, c := range candidates {
-		points = append(points, c.judge(goals))
+		points = append(points, c.check(goals))
 	}
 	a := Answer{Goals: prose.Strings(goals, Goal.String), Point: choose(points), Points: points}
 	chosen := points[a.Point]
@@ -111,8 +111,8 @@ func Decide(goals []Goal, candidates []Candidate, noun string) Answer {
 
 // list names a few points. A label may contain commas.
 func list(labels []string) string {
-	const most = 4
-	return strings.Join(prose.Truncated(labels, most), "; ")
+	const limit = 4
+	return strings.Join(prose.Truncated(labels, limit), "; ")
 }
 
 // choose returns the first point that meets the goals, or else the closest.

@@ -243,10 +243,10 @@ func (o *ordering) mediansBySite() []string {
 	of := func(metrics ...string) []string {
 		return slices.DeleteFunc(slices.Clone(o.Names), func(name string) bool { return !isAtSite(name, metrics...) })
 	}
-	const mostSites = 4
+	const maxSites = 4
 	writes := of(WriteMedian)
 	switch {
-	case len(writes) < 2 || len(writes) > mostSites:
+	case len(writes) < 2 || len(writes) > maxSites:
 		return nil
 	case o.has(ReadMedian) && o.anyPoint(o.mediansDiffer):
 		return of(ReadMedian, WriteMedian)

@@ -63,13 +63,13 @@ func (s *Service) Dead() (w Warning, isDead bool) {
 func (s *Service) recovery() time.Duration {
 	const (
 		elections = 5 // Progress.Settles also allows for very bad luck, which is too long to stay quiet
-		least     = time.Second
+		minimum   = time.Second
 		unstated  = 2 * time.Second
 	)
 	if s.Instance.Progress == nil {
 		return unstated
 	}
-	return max(least, s.Instance.Progress.Settles/declare.Elections*elections)
+	return max(minimum, s.Instance.Progress.Settles/declare.Elections*elections)
 }
 
 // moment returns the time for which a service must fail if it is known that it cannot recover.

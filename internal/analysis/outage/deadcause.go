@@ -341,18 +341,18 @@ func (s *Service) probe(net sim.Network, from, to sim.NodeID, k uint64) (delay t
 	return 0, false
 }
 
-// mostProbed limits the number of servers, and of clients, between which the network is sampled.
-const mostProbed = 16
+// maxProbed limits the number of servers, and of clients, between which the network is sampled.
+const maxProbed = 16
 
 // someServers returns the first servers that are running.
 func (s *Service) someServers() []sim.NodeID {
 	ids := s.servers(s.View.Works)
-	return ids[:min(len(ids), mostProbed)]
+	return ids[:min(len(ids), maxProbed)]
 }
 
 // someClients returns the first clients.
 func (s *Service) someClients() (ids []sim.NodeID) {
-	for id := s.Servers; id < min(s.View.Nodes(), s.Servers+mostProbed); id++ {
+	for id := s.Servers; id < min(s.View.Nodes(), s.Servers+maxProbed); id++ {
 		ids = append(ids, sim.NodeID(id))
 	}
 	return ids

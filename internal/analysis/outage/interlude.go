@@ -62,7 +62,7 @@ func (k *kind) interludes() (list []interlude) {
 func (k *kind) wasTriedInVain(i interlude) bool {
 	// Requests that were lost in the first outage say nothing about the interlude, unless no operation could have fit into it.
 	wasTried := slices.ContainsFunc(i.failures, func(a attempt) bool { return a.From >= i.From })
-	if !wasTried && i.Length() > mostRoundTrips*k.RoundTrip {
+	if !wasTried && i.Length() > maxRoundTrips*k.RoundTrip {
 		return false
 	}
 

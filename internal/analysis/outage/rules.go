@@ -15,9 +15,9 @@ const (
 	byChance = 1e-4
 	// unlucky is the share of attempts that is assumed to fail in any case, so that it takes at least four failures.
 	unlucky = 0.09
-	// leastSpared limits how far a fault's random loss excuses failures. A fault that spares fewer attempts than this is a cause
+	// minSpared limits how far a fault's random loss excuses failures. A fault that spares fewer attempts than this is a cause
 	// of outages, as a delay is. Without the limit, no number of failures would be evidence under a loss of 95 %.
-	leastSpared = 1.0 / 3
+	minSpared = 1.0 / 3
 )
 
 // BeyondTimeout returns the periods from the first request in a gap to the gap's end, if they are longer than the timeout.

@@ -50,8 +50,8 @@ const (
 	hopsAtOneServer = 3
 	// fewestSuccesses are needed to estimate from the history how often attempts fail.
 	fewestSuccesses = 10
-	// mostRoundTrips is what an operation may take in a store that works. It includes a redirect and two phases.
-	mostRoundTrips = 4
+	// maxRoundTrips is what an operation may take in a store that works. It includes a redirect and two phases.
+	maxRoundTrips = 4
 )
 
 // find returns the stalls of some clients in the measured period of a report, in time order. w has watched the run.
@@ -80,7 +80,7 @@ func (h *History) patience() time.Duration {
 
 // IsTimeoutAmple reports whether an attempt has time for an operation, as long as nothing holds its messages back.
 func (h *History) IsTimeoutAmple() bool {
-	return min(h.Client.Timeout, h.patience()) >= mostRoundTrips*h.RoundTrip
+	return min(h.Client.Timeout, h.patience()) >= maxRoundTrips*h.RoundTrip
 }
 
 // kind holds the reads or the writes of a history.
@@ -158,7 +158,7 @@ func (h *History) failedAttempts(op *check.Operation, wait kv.Wait) (attempts []
 // no server.
 func (k *kind) failsAt(at sim.Time, client int) float64 {
 	c := k.clients.at(at)
-	arrives := math.Pow((1-k.Loss)*(1-k.Bursts.Loss), hops) * max(c.spares, leastSpared)
+	arrives := math.Pow((1-k.Loss)*(1-k.Bursts.Loss), hops) * max(c.spares, minSpared)
 	searches := k.Client.Sticky && k.Client.Retry != nil
 	return 1 - k.clients.reachOf(client, c, searches)*arrives*(1-unlucky)
 }
@@ -184,7 +184,7 @@ func (k *kind) stalls() (stalls measure.Intervals) {
 	longestIdle := sync.OnceValue(k.longestIdle) // most runs have no gap that needs it
 
 	// A short timeout explains the failures, until some operations have shown that it is long enough.
-	if k.patience() < mostRoundTrips*k.RoundTrip {
+	if k.patience() < maxRoundTrips*k.RoundTrip {
 		gaps = gaps[min(fewestSuccesses, len(gaps)):]
 	}
 	for _, g := range gaps {

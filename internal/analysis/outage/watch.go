@@ -274,7 +274,7 @@ func (w *Watch) spares(action sim.Action) float64 {
 // heavyLoss returns the fault that loses most messages at a time, or nil if the loss is too light to cause an outage.
 func (w *Watch) heavyLoss(t sim.Time) sim.Action {
 	c := w.at(t)
-	if c.spares >= leastSpared {
+	if c.spares >= minSpared {
 		return nil
 	}
 	return slices.MinFunc(c.faults, func(a, b activeFault) int { return cmp.Compare(w.spares(a.action), w.spares(b.action)) }).action

@@ -83,9 +83,9 @@ const (
 	negligible = 0.05
 	// enoughLosses is also the number of outages from which a run has a confidence interval.
 	enoughLosses = 10
-	// leastShare is how much of their expected time the losses must have taken. Ten losses of one kind hardly ever fall
+	// minShare is how much of their expected time the losses must have taken. Ten losses of one kind hardly ever fall
 	// below it, but many short ones do if the runs have missed a rare and long kind.
-	leastShare = 0.2
+	minShare = 0.2
 )
 
 // Gap says that some runs saw too little of the loss of a quorum. Its JSON keys are stable.
@@ -106,7 +106,7 @@ func (r Risk) Gap(s Sample) *Gap {
 	}
 	// If every outage is a loss, no failovers narrow the confidence interval, so it already shows how few there were.
 	isCounted := s.Losses >= enoughLosses || s.Losses > 0 && s.Losses == s.Outages
-	isTypical := !r.IsExact || s.Lost >= leastShare*expected
+	isTypical := !r.IsExact || s.Lost >= minShare*expected
 	if isCounted && isTypical {
 		return nil
 	}

@@ -38,8 +38,8 @@ const (
 
 // Limits that keep a large diagram legible. The path to the weakest component is always drawn.
 const (
-	mostChildren = 7
-	mostShapes   = 120
+	maxChildren = 7
+	maxShapes   = 120
 )
 
 const style svg.Markup = `.lightcone text{font:12px monospace;fill:#222}
@@ -137,13 +137,13 @@ func (l *layout) shape(index int) shape {
 		return box("weakest", name+" (weakest)", l.shares[b.Name])
 	case b.Kind == "part":
 		return box("part", name, l.shares[b.Name])
-	case l.shapes > mostShapes && !l.leadsTo[index]:
+	case l.shapes > maxShapes && !l.leadsTo[index]:
 		return box("frame", name, b.Kind+" of "+prose.Count(len(b.Children), "block"))
 	}
 	s := shape{kind: b.Kind, title: titleOf(b)}
 	hidden := 0
 	for i, child := range b.Children {
-		if len(b.Children) > mostChildren && i >= mostChildren-2 && !l.leadsTo[child] {
+		if len(b.Children) > maxChildren && i >= maxChildren-2 && !l.leadsTo[child] {
 			hidden++
 			continue
 		}

@@ -48,10 +48,10 @@ type Picture[F ~file] struct {
 
 // All calls [Or] for the pictures on all cores, and returns their files in order. The pictures may share only data that
 // none of them changes.
-func All[F ~file](pictures ...Picture[F]) []F {
+func All[F ~file](drawings ...Picture[F]) []F {
 	draw := func(p Picture[F]) []F { return Or(p.Name, p.Draw) }
 	var files []F
-	for drawn := range pool.InOrder(0, slices.Values(pictures), draw) {
+	for drawn := range pool.InOrder(0, slices.Values(drawings), draw) {
 		files = append(files, drawn...)
 	}
 	return files

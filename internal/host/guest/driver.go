@@ -28,8 +28,8 @@ const hostName = "lightcone"
 // disk is about as fast as a solid-state drive.
 var disk = sim.LatentDisk{Min: 50 * time.Microsecond, Max: 500 * time.Microsecond}
 
-// mostOutput is the number of bytes after which the node's output is dropped, except for frames.
-const mostOutput = 64 << 20
+// maxOutput is the number of bytes after which the node's output is dropped, except for frames.
+const maxOutput = 64 << 20
 
 // nameFrame only says which test the next lines belong to.
 const nameFrame = "=== NAME"
@@ -202,10 +202,10 @@ func (d *driver) write(_ sim.NodeID, _ sim.Time, text []byte) {
 	case d.manual && isFrame && (bytes.HasPrefix(frame, []byte(FailFrame)) || bytes.HasPrefix(frame, []byte(nameFrame))):
 	case d.manual:
 		d.out.Write(frame)
-	case isFrame || d.written <= mostOutput:
+	case isFrame || d.written <= maxOutput:
 		d.out.Write(text)
-	case before <= mostOutput:
-		fmt.Fprintf(d.out, "\nlightcone: the output is cut off after %d MiB\n", mostOutput>>20)
+	case before <= maxOutput:
+		fmt.Fprintf(d.out, "\nlightcone: the output is cut off after %d MiB\n", maxOutput>>20)
 	}
 	if d.manual || isFrame && !bytes.HasPrefix(frame, []byte(nameFrame)) {
 		d.out.Flush()
@@ -227,12 +227,12 @@ func (d *driver) testOf(g uintptr) string {
 	return d.tests[label]
 }
 
-// mostContacts is the number of different contacts that a result lists.
-const mostContacts = 1000
+// maxContacts is the number of different contacts that a result lists.
+const maxContacts = 1000
 
 func (d *driver) reachesOutside(name string, g uintptr) {
 	c := Contact{d.testOf(g), strings.TrimSuffix(name, ".")}
-	if len(d.outside) < mostContacts && !slices.Contains(d.outside, c) {
+	if len(d.outside) < maxContacts && !slices.Contains(d.outside, c) {
 		d.outside = append(d.outside, c)
 	}
 }

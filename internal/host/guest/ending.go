@@ -52,7 +52,7 @@ func (d *driver) failure() Result {
 	}
 	if r.Ending.Kind == host.Panic { // the panic may come from a watchdog, whose own stack says nothing
 		for _, t := range d.tasks() {
-			if t.Handle != culprit && len(r.Goroutines) < mostGoroutines {
+			if t.Handle != culprit && len(r.Goroutines) < maxGoroutines {
 				r.Goroutines = append(r.Goroutines, d.describe(t.Handle))
 			}
 		}
@@ -127,10 +127,10 @@ func compareBools(a, b bool) int {
 	return -1
 }
 
-// mostGoroutines is the number of goroutines that a result describes.
-const mostGoroutines = 500
+// maxGoroutines is the number of goroutines that a result describes.
+const maxGoroutines = 500
 
-func limited(all []Goroutine) []Goroutine { return all[:min(len(all), mostGoroutines)] }
+func limited(all []Goroutine) []Goroutine { return all[:min(len(all), maxGoroutines)] }
 
 // After the tests, goroutines go on in rounds of limited work. Time jumps before each round, so that a ticker cannot use up
 // the work before a long timeout expires.

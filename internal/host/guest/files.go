@@ -15,7 +15,7 @@ import (
 
 // The limits on the files of one result.
 const (
-	mostFiles   = 20
+	maxFiles    = 20
 	largestFile = 16 << 20
 )
 
@@ -30,7 +30,7 @@ func (d *driver) collectFiles() {
 	d.machine.TakeFiles(theNode).Walk(func(file string, n *simfs.SavedInode) {
 		isWritten := n.Mode&syscall.S_IFMT == syscall.S_IFREG && n.ModTime >= earliest && !isSystemFile(file)
 		_, isNoted := d.files[file]
-		if isWritten && (isNoted || len(d.files) < mostFiles) && d.job.names(file) {
+		if isWritten && (isNoted || len(d.files) < maxFiles) && d.job.names(file) {
 			d.files[file] = File{Size: n.Size, Data: n.Bytes(largestFile)}
 		}
 	})

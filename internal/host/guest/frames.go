@@ -10,8 +10,8 @@ import (
 
 // This file turns the stacks of held goroutines into frames and sites.
 
-// mostFrames is the depth to which stacks are read.
-const mostFrames = 100
+// maxFrames is the depth to which stacks are read.
+const maxFrames = 100
 
 func resolve(pcs []uintptr) []Frame {
 	var all []Frame
@@ -35,7 +35,7 @@ func (d *driver) describe(handle uintptr) Goroutine {
 }
 
 func describe(handle uintptr) Goroutine {
-	var pcs [mostFrames]uintptr
+	var pcs [maxFrames]uintptr
 	n, creator := kernel.Patched.Callers(handle, pcs[:])
 	g := Goroutine{Frames: resolve(pcs[:n])}
 	g.Task, _, _, _ = kernel.Patched.Task(handle)

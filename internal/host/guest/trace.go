@@ -13,8 +13,8 @@ const (
 	eventsAfter  = 200
 )
 
-// mostTraced is the number of decisions whose events a trace has.
-const mostTraced = 16
+// maxTraced is the number of decisions whose events a trace has.
+const maxTraced = 16
 
 // tracer records the steps of a run up to the failure of one test, and keeps those that are near a decision.
 type tracer struct {
@@ -36,7 +36,7 @@ type tracer struct {
 const siteDepth = 40
 
 func newTracer(module string, script schedule.Decisions) *tracer {
-	script = script[:min(len(script), mostTraced)]
+	script = script[:min(len(script), maxTraced)]
 	return &tracer{
 		Trace:    Trace{Sites: []Site{{}}, Goroutines: map[uint64]Goroutine{}},
 		module:   module,

@@ -47,8 +47,8 @@ const (
 	stopsPerSample  = 61
 )
 
-// leastOwnPoints keeps the many short goroutines of a server's requests from counting as one loop.
-const leastOwnPoints = 2000
+// minOwnPoints keeps the many short goroutines of a server's requests from counting as one loop.
+const minOwnPoints = 2000
 
 // add counts some work, and returns the number of samples that are due.
 func (f *profile) add(work, perSample uint64) int {
@@ -105,14 +105,14 @@ func (p *process) profileStop(g uintptr, points uint64) {
 	case isChild && waitsForTimer:
 		p.sample(g, due)
 		p.reportPolling()
-	case !isChild && ownPoints >= leastOwnPoints:
+	case !isChild && ownPoints >= minOwnPoints:
 		p.sample(g, due)
 	}
 }
 
 // reportPolling tells the parent, once, about a goroutine that causes most of a child's events.
 func (p *process) reportPolling() {
-	const leastStops = 1000
+	const minStops = 1000
 	const longestPeriod = 2 * time.Millisecond
 	f := &p.profile
 	if f.reported || f.top == nil {
@@ -120,7 +120,7 @@ func (p *process) reportPolling() {
 	}
 	stops := f.top.samples * stopsPerSample
 	period := p.env.Now().Sub(p.startedAt) / time.Duration(stops)
-	if stops >= leastStops && period <= longestPeriod && 2*f.top.samples > f.samples {
+	if stops >= minStops && period <= longestPeriod && 2*f.top.samples > f.samples {
 		f.reported = true
 		p.m.parent.reply.BusyLoop = p.busyLoop()
 	}
@@ -129,10 +129,10 @@ func (p *process) reportPolling() {
 // BusyLoop returns the goroutines of a local node in a directed run that have passed a third of its switch points, if
 // those are many. Otherwise it returns nil.
 func (m *Machine) BusyLoop(id sim.NodeID) *BusyLoop {
-	const leastPoints = 20_000
+	const minPoints = 20_000
 	p := m.nodes[id].process
 	top := p.profile.top
-	if top == nil || top.samples*pointsPerSample < leastPoints || 3*top.samples < p.profile.samples {
+	if top == nil || top.samples*pointsPerSample < minPoints || 3*top.samples < p.profile.samples {
 		return nil
 	}
 	return p.busyLoop()

@@ -25,9 +25,9 @@ type ChoiceRange struct{ First, Last uint64 }
 // stallEvery is the mean number of yields per stall.
 const stallEvery = 16
 
-// mostYields is the number of yields in a row after which the default is to switch, so that a goroutine that polls does
+// maxYields is the number of yields in a row after which the default is to switch, so that a goroutine that polls does
 // not starve the one that it waits for.
-const mostYields = 50
+const maxYields = 50
 
 // yield requeues a goroutine, sometimes after a delay.
 func (p *process) yield(g uintptr) {
@@ -37,7 +37,7 @@ func (p *process) yield(g uintptr) {
 	}
 	id, locks := Patched.Describe(g)
 	p.eventYields++
-	if p.eventYields > mostWorkDuringDelay && p.waitForHeld(g, locks > 0) {
+	if p.eventYields > maxWorkDuringDelay && p.waitForHeld(g, locks > 0) {
 		return
 	}
 	if p.m.cfg.Stall > 0 && p.scheduling.IntN(stallEvery) == 0 {
@@ -74,7 +74,7 @@ func (p *process) waitForHeld(g uintptr, holdsLock bool) bool {
 func (p *process) pick(n int) int {
 	drawn := p.scheduling.IntN(n)
 	usual, preempted := 0, uint64(0)
-	if p.yielded != 0 && p.yields < mostYields {
+	if p.yielded != 0 && p.yields < maxYields {
 		usual, preempted = n-1, p.yielded // it was queued last
 		p.yields++
 	} else {

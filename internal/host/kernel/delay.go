@@ -40,8 +40,8 @@ func (p *process) endDelays(list []delayed) {
 	}
 }
 
-// mostFinishingRounds stops FinishCriticalSections if a goroutine polls while it holds a lock.
-const mostFinishingRounds = 1000
+// maxFinishingRounds stops FinishCriticalSections if a goroutine polls while it holds a lock.
+const maxFinishingRounds = 1000
 
 // FinishCriticalSections runs the goroutines that hold or wait for a lock until they are blocked or hold none, and
 // reports whether there were any. It does nothing during a handler.
@@ -51,7 +51,7 @@ func (m *Machine) FinishCriticalSections() (ran bool) {
 	}
 	m.finishing = true
 	Patched.Finishing(true)
-	for range mostFinishingRounds {
+	for range maxFinishingRounds {
 		progress := false
 		for _, n := range m.nodes {
 			if p := n.process; p.isLocal() && !p.paused && p.runLockHolders() {

@@ -69,12 +69,12 @@ const wakesPerPathCall = 8
 // operationsPerWake is the number of operations that take as long as waking a goroutine.
 const operationsPerWake = 32
 
-// mostLead is how far a process may compute ahead of the world, whose events it does not see meanwhile.
-const mostLead = 100 * time.Microsecond
+// maxLead is how far a process may compute ahead of the world, whose events it does not see meanwhile.
+const maxLead = 100 * time.Microsecond
 
-// mostWorkDuringDelay is the work that a process may do at one instant while a goroutine is delayed, if computation takes
+// maxWorkDuringDelay is the work that a process may do at one instant while a goroutine is delayed, if computation takes
 // no time. Goroutines that do more may be polling for the delayed one, which would then never run.
-const mostWorkDuringDelay = 5000
+const maxWorkDuringDelay = 5000
 
 // numbersPerPoint spaces the numbers of decisions by the switch points of the run. Unlike a count of the decisions, those
 // hardly change when earlier decisions are overruled.
@@ -171,7 +171,7 @@ func (p *process) runTasks() (busy bool) {
 		if p.scheduler.Ready() == 0 {
 			break
 		}
-		if p.env.lead() > mostLead {
+		if p.env.lead() > maxLead {
 			return true
 		}
 		t := p.scheduler.Next(p.now())
@@ -188,7 +188,7 @@ func (p *process) runTasks() (busy bool) {
 // waitForDelays returns for how long the process's goroutines must wait, after some work at this instant, so that the
 // pending delays can end. Those of all nodes count, since nodes share package variables.
 func (p *process) waitForDelays(work uint64) (wait time.Duration) {
-	if work <= mostWorkDuringDelay || p.m.cfg.Direction.WakeTime > 0 {
+	if work <= maxWorkDuringDelay || p.m.cfg.Direction.WakeTime > 0 {
 		return 0
 	}
 	for _, n := range p.m.nodes {

@@ -30,7 +30,7 @@ type DiskConfig struct {
 
 const (
 	fullSyncErrors = 0.5   // the probability that a sync fails on a full disk, instead of waiting for space
-	mostSpare      = 16384 // bytes that a disk has left when it fills up
+	maxSpare       = 16384 // bytes that a disk has left when it fills up
 )
 
 // diskState is the part of a node's disk that is not in its file system.
@@ -189,7 +189,7 @@ func (p *process) checkSpace() {
 	n.fs.SetFull(full)
 	if full && p.m.cfg.Disk.FullDiskErrors {
 		r := p.diskRand()
-		n.fs.SetSpare(int64(r.IntN(mostSpare >> max(r.IntN(16)-7, 0)))) // little room matters for small records
+		n.fs.SetSpare(int64(r.IntN(maxSpare >> max(r.IntN(16)-7, 0)))) // little room matters for small records
 	}
 }
 

@@ -52,8 +52,8 @@ type hit struct {
 
 // The limits of one sim.Failpoints.
 const (
-	mostStops    = 4 // crashes and pauses
-	mostHits     = 8 // of the other effects, in one incarnation
+	maxStops     = 4 // crashes and pauses
+	maxHits      = 8 // of the other effects, in one incarnation
 	longestDown  = time.Second
 	longestStall = 4 * time.Second
 	longestLag   = time.Second // between the hit and a late crash
@@ -128,7 +128,7 @@ func (p *process) arm(a arming) {
 // the chance.
 func (p *process) visit(id uint64, weight float64) (hits, later bool) {
 	f := &p.failpoints
-	if f.armed.Effect == noEffect || f.hits == mostHits || f.visits[id] == never {
+	if f.armed.Effect == noEffect || f.hits == maxHits || f.visits[id] == never {
 		return false, false
 	}
 	f.visits[id]++
@@ -198,7 +198,7 @@ func (p *process) hold(g uintptr, s site, when string) {
 	h.Text = "delay of " + length.String() + " " + when + " " + s.text
 	if h.Effect == pauses {
 		h.Text = "pause of " + length.String() + " " + when + " " + s.text
-		f.hits = mostHits // the next hit has another key
+		f.hits = maxHits // the next hit has another key
 		length = 1
 	}
 	p.holdFor(g, length)

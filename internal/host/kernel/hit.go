@@ -20,7 +20,7 @@ type armedNode struct {
 // arming returns what the node's process must be armed with now.
 func (p *process) arming() arming {
 	a := &p.node.armed
-	if a.effect == noEffect || a.stops >= mostStops {
+	if a.effect == noEffect || a.stops >= maxStops {
 		return arming{}
 	}
 	key := sim.NewRand(p.m.seed, forFailpoints, uint64(p.node.id), a.name, uint64(a.stops))

@@ -13,8 +13,8 @@ import (
 
 // This file serves inotify(7).
 
-// mostQueuedEvents is fs.inotify.max_queued_events.
-const mostQueuedEvents = 16384
+// maxQueuedEvents is fs.inotify.max_queued_events.
+const maxQueuedEvents = 16384
 
 // onlyNewWatch is IN_MASK_CREATE.
 const onlyNewWatch = 0x10000000
@@ -126,7 +126,7 @@ func encodeEvent(watch int32, kind, cookie uint32, name string) []byte {
 // queueEvent adds an event, unless it repeats the last unread one.
 func (p *process) queueEvent(s *socket, event []byte) {
 	queued := len(s.datagrams)
-	if queued >= mostQueuedEvents {
+	if queued >= maxQueuedEvents {
 		event = encodeEvent(-1, syscall.IN_Q_OVERFLOW, 0, "")
 	}
 	if queued == 0 || !bytes.Equal(s.datagrams[queued-1].data, event) {

@@ -17,8 +17,8 @@ import (
 
 // This file is the child's side of a node that runs in a child process.
 
-// mostSites is the number of choices whose site is reported.
-const mostSites = 8
+// maxSites is the number of choices whose site is reported.
+const maxSites = 8
 
 // parent is a child's link to its parent, and its view of the world.
 type parent struct {
@@ -374,7 +374,7 @@ func (up *parent) fail(f *host.Failure) {
 }
 
 func (up *parent) chose(c Choice) {
-	if up.chosen++; up.chosen <= mostSites && c.Goroutine != 0 {
+	if up.chosen++; up.chosen <= maxSites && c.Goroutine != 0 {
 		c.Site = up.p.siteOfGoroutine(c.handle).line
 	}
 	up.reply.Choices = append(up.reply.Choices, c)

@@ -60,11 +60,11 @@ func storeID(id int, addresses []uintptr) (int, error) {
 }
 
 func (p *process) getrandom(addr, size uintptr) (int, error) {
-	const most = 1<<25 - 1 // Linux returns no more in one call
+	const limit = 1<<25 - 1 // Linux returns no more in one call
 	if addr == 0 && size > 0 {
 		return 0, syscall.EFAULT
 	}
-	size = min(size, most)
+	size = min(size, limit)
 	return storeBytes(addr, size, randomBytes(&p.entropy, int(size))), nil
 }
 

@@ -111,14 +111,14 @@ type Exit struct {
 	Output string           // its real standard output and error
 }
 
-// mostOutput is the number of bytes of a process's real output that are read.
-const mostOutput = 256 << 20
+// maxOutput is the number of bytes of a process's real output that are read.
+const maxOutput = 256 << 20
 
 // Wait waits until the process has ended.
 func (p *Process) Wait() Exit {
 	defer p.output.Close()
 	state, _ := p.Process.Wait()
-	output, _ := io.ReadAll(io.NewSectionReader(p.output, 0, mostOutput))
+	output, _ := io.ReadAll(io.NewSectionReader(p.output, 0, maxOutput))
 	return Exit{State: state, Output: string(output)}
 }
 

@@ -78,8 +78,8 @@ func untilIdle(d schedule.Decision) schedule.Decision {
 	return schedule.Decision{At: d.At, Until: schedule.Idle, Time: d.Time}
 }
 
-// mostLengthened is the length of a script up to which each of its decisions is changed in turn.
-const mostLengthened = 30
+// maxLengthened is the length of a script up to which each of its decisions is changed in turn.
+const maxLengthened = 30
 
 // lengthened returns variants of a script in which goroutines wait until all others are blocked.
 func lengthened(script schedule.Decisions) (variants []schedule.Decisions) {
@@ -91,7 +91,7 @@ func lengthened(script schedule.Decisions) (variants []schedule.Decisions) {
 		if d.Delay == 0 {
 			changed++
 		}
-		if len(script) <= mostLengthened {
+		if len(script) <= maxLengthened {
 			one := slices.Clone(script)
 			one[i] = untilIdle(d)
 			variants = append(variants, one)
@@ -106,8 +106,8 @@ func lengthened(script schedule.Decisions) (variants []schedule.Decisions) {
 // singles returns scripts of one decision each: first those of the best script in several strengths, and then those of
 // the original run, from its end.
 func singles(best, recorded schedule.Decisions) (scripts []schedule.Decisions) {
-	const most = 300
-	for _, d := range best[:min(len(best), mostLengthened)] {
+	const limit = 300
+	for _, d := range best[:min(len(best), maxLengthened)] {
 		scripts = append(scripts, schedule.Decisions{untilIdle(d)})
 		if d.Delay > 0 {
 			longer := d
@@ -115,7 +115,7 @@ func singles(best, recorded schedule.Decisions) (scripts []schedule.Decisions) {
 			scripts = append(scripts, schedule.Decisions{longer})
 		}
 	}
-	if len(recorded) <= most {
+	if len(recorded) <= limit {
 		for _, d := range slices.Backward(recorded) {
 			scripts = append(scripts, schedule.Decisions{untilIdle(d)})
 		}
@@ -125,7 +125,7 @@ func singles(best, recorded schedule.Decisions) (scripts []schedule.Decisions) {
 
 // pairs returns each pair of a short script's decisions.
 func pairs(best schedule.Decisions) (scripts []schedule.Decisions) {
-	if len(best) > mostLengthened/2 {
+	if len(best) > maxLengthened/2 {
 		return nil
 	}
 	for i, first := range best {
@@ -178,8 +178,8 @@ func (c scripted) kept(ranges []search.Choices) schedule.Decisions {
 	return script
 }
 
-// mostRanges is about the number of ranges into which a script is divided.
-const mostRanges = 64
+// maxRanges is about the number of ranges into which a script is divided.
+const maxRanges = 64
 
 func (c scripted) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
 	digest, fails := c.k.Fails(ctx, c.kept(t.Choices))
@@ -188,7 +188,7 @@ func (c scripted) Run(ctx context.Context, t search.Trial) (*search.Outcome, err
 	}
 	result := &search.Outcome{Verdict: sim.Violation, Symptom: symptom, Digest: digest}
 	indexes := c.indexes(t.Choices)
-	size := len(indexes)/mostRanges + 1
+	size := len(indexes)/maxRanges + 1
 	for _, i := range indexes {
 		last := len(result.Choices) - 1
 		if last < 0 || result.Choices[last].Count == size || result.Choices[last].Last+1 != i {

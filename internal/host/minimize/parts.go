@@ -32,10 +32,10 @@ func (k *Shrinker) Trim(ctx context.Context) (lastIsNeeded bool) {
 // TryParts tries the few decisions that are most likely to matter on their own, and reports whether some have failed.
 // Those are each goroutine's last ones, and the longest waits of the recorded run.
 func (k *Shrinker) TryParts(ctx context.Context, recorded schedule.Decisions) bool {
-	const most = 64
+	const limit = 64
 	longest := longestFirst(recorded)
 	var scripts []schedule.Decisions
-	for n := 1; n <= most; n *= 4 {
+	for n := 1; n <= limit; n *= 4 {
 		for _, part := range []schedule.Decisions{lastOfEach(k.Best, n), inOrder(longest[:min(2*n, len(longest))])} {
 			if len(part) <= len(k.Best)/2 {
 				scripts = append(scripts, part, allUntilIdle(part))
@@ -47,11 +47,11 @@ func (k *Shrinker) TryParts(ctx context.Context, recorded schedule.Decisions) bo
 
 // lastOfEach returns the last n decisions of each of the goroutines that made the last decisions.
 func lastOfEach(script schedule.Decisions, n int) (part schedule.Decisions) {
-	const mostTasks = 16 // a test may start a goroutine for each message
+	const maxTasks = 16 // a test may start a goroutine for each message
 	taken := map[uint64]int{}
 	for _, d := range slices.Backward(script) {
 		count, isKnown := taken[d.At.Task]
-		if count < n && (isKnown || len(taken) < mostTasks) {
+		if count < n && (isKnown || len(taken) < maxTasks) {
 			taken[d.At.Task]++
 			part = append(part, d)
 		}

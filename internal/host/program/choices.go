@@ -11,7 +11,7 @@ import (
 
 // Limits on the scheduling choices that a run reports.
 const (
-	mostRanges = 128
+	maxRanges = 128
 	// MostDescribed is the number of choices up to which a failure summary lists each.
 	MostDescribed = 8
 )
@@ -40,7 +40,7 @@ func (c *Choices) Add(choice kernel.Choice, now sim.Time) {
 
 // Ranges returns the decisions, in a limited number of ranges.
 func (c *Choices) Ranges() (ranges []search.Choices) {
-	for part := range slices.Chunk(c.made, len(c.made)/mostRanges+1) {
+	for part := range slices.Chunk(c.made, len(c.made)/maxRanges+1) {
 		ranges = append(ranges, search.Choices{First: part[0].number, Last: part[len(part)-1].number, Count: len(part), At: part[0].at})
 	}
 	return ranges

@@ -13,8 +13,8 @@ import (
 
 // The limits of a node's log.
 const (
-	mostWhole    = 16 << 20 // bytes of a log that is kept
-	mostRecent   = 64 << 10 // bytes of one that is not
+	maxWhole     = 16 << 20 // bytes of a log that is kept
+	maxRecent    = 64 << 10 // bytes of one that is not
 	lastLines    = 10       // in a failure
 	longestShown = 1000     // bytes of each of those
 )
@@ -29,9 +29,9 @@ type nodeLog struct {
 
 // add keeps text.
 func (l *nodeLog) add(at sim.Time, text []byte) {
-	limit := mostRecent
+	limit := maxRecent
 	if l.whole {
-		limit = mostWhole
+		limit = maxWhole
 	}
 	if extra := len(text) - limit; extra > 0 {
 		l.dropped += extra

@@ -24,8 +24,8 @@ var quotedKinds = func() (all [][]byte) {
 	return all
 }()
 
-// mostTypos is the number of edits within which a key is taken for kindKey.
-const mostTypos = 2
+// maxTypos is the number of edits within which a key is taken for kindKey.
+const maxTypos = 2
 
 // misspelled returns an error if a line without the key of a report is plainly meant as one. Ignoring it would let a run
 // pass with part of its history missing.
@@ -47,7 +47,7 @@ func misspelled(line []byte) error {
 		if _, known := keys[Kind(kind)]; !known {
 			continue
 		}
-		if spell.Distance(strings.ToLower(key), kindKey) <= mostTypos || hasOnlyKeysOf(Kind(kind), object) {
+		if spell.Distance(strings.ToLower(key), kindKey) <= maxTypos || hasOnlyKeysOf(Kind(kind), object) {
 			return fmt.Errorf("the key of a report is %q, not %q", kindKey, key)
 		}
 	}

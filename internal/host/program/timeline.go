@@ -38,8 +38,8 @@ const (
 
 // The limits of a timeline. Above either, it forgets its older half.
 const (
-	mostTimelineLines = 1 << 20
-	mostTimelineBytes = 128 << 20
+	maxTimelineLines = 1 << 20
+	maxTimelineBytes = 128 << 20
 )
 
 // timeline collects the lines of a run. It is also the observer of faults, and does nothing until it is turned on.
@@ -75,7 +75,7 @@ func (r *Run) KeepTimeline() {
 }
 
 func (t *timeline) add(node sim.NodeID, kind LineKind, text string) *entry {
-	if len(t.lines) >= mostTimelineLines || t.size > mostTimelineBytes {
+	if len(t.lines) >= maxTimelineLines || t.size > maxTimelineBytes {
 		t.forgetOlderHalf()
 	}
 	t.serial++

@@ -50,15 +50,15 @@ func (t Timeline) Excerpt(first, last int) (text []byte) {
 	return text
 }
 
-// mostDrawn is the number of one event's lines that a diagram shows. A server that starts may log hundreds.
-const mostDrawn = 4
+// maxDrawn is the number of one event's lines that a diagram shows. A server that starts may log hundreds.
+const maxDrawn = 4
 
 // ForDiagram returns the log lines, without the reports. A diagram already marks the operations that matter.
 func (t Timeline) ForDiagram() (logs []trace.LogLine) {
 	drawn := map[uint64]int{} // by event
 	for i, l := range t.Lines {
 		o := l.output
-		if l.Kind != LogLine || drawn[o.Event] == mostDrawn || meantAsReport.MatchString(l.Text) {
+		if l.Kind != LogLine || drawn[o.Event] == maxDrawn || meantAsReport.MatchString(l.Text) {
 			continue
 		}
 		drawn[o.Event]++

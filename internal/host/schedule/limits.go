@@ -27,20 +27,20 @@ func (s Strategy) Validate(name string) error {
 	if !slices.Contains([]Order{InOrder, Uniform, PCT, POS}, s.Order) {
 		errs = append(errs, fmt.Errorf("%s.order is %q, want %s, %s or %s", name, s.Order, Uniform, PCT, POS))
 	}
-	const mostCount = 1_000_000_000
-	const mostTime = int64(365 * 24 * time.Hour)
+	const maxCount = 1_000_000_000
+	const maxTime = int64(365 * 24 * time.Hour)
 	for _, field := range []struct {
 		key         string
 		value, most int64
 	}{
-		{"switch-every", int64(s.SwitchEvery), mostCount},
-		{"changes", int64(s.Changes), mostCount},
-		{"stall-every", int64(s.StallEvery), mostCount},
-		{"longest-stall", int64(s.LongestStall), mostTime},
-		{"slow", int64(s.Slow), mostCount},
-		{"delays", int64(s.Delays), mostCount},
-		{"delayed-step", int64(s.DelayedStep), mostCount},
-		{"longest-delay", int64(s.LongestDelay), mostTime},
+		{"switch-every", int64(s.SwitchEvery), maxCount},
+		{"changes", int64(s.Changes), maxCount},
+		{"stall-every", int64(s.StallEvery), maxCount},
+		{"longest-stall", int64(s.LongestStall), maxTime},
+		{"slow", int64(s.Slow), maxCount},
+		{"delays", int64(s.Delays), maxCount},
+		{"delayed-step", int64(s.DelayedStep), maxCount},
+		{"longest-delay", int64(s.LongestDelay), maxTime},
 	} {
 		if field.value < 0 || field.value > field.most {
 			errs = append(errs, fmt.Errorf("%s.%s is %d, want 0 to %d", name, field.key, field.value, field.most))

@@ -120,8 +120,8 @@ func start(key uint64) operation {
 // program has the code of each goroutine. The first has key 1, and starts the others.
 type program [][]operation
 
-// mostOperations ends a run in which a goroutine starves.
-const mostOperations = 200_000
+// maxOperations ends a run in which a goroutine starves.
+const maxOperations = 200_000
 
 // run runs a program until no goroutine can continue.
 func (p program) run(cfg Config, seed uint64) *toy {
@@ -142,7 +142,7 @@ func newToy(p program, cfg Config, seed uint64) *toy {
 func (m *toy) finished() bool { return m.exited == len(m.all) }
 
 func (m *toy) runUntil(end sim.Time) {
-	for len(m.trace) < mostOperations {
+	for len(m.trace) < maxOperations {
 		for len(m.timers) > 0 && m.timers[0].at <= m.now {
 			m.ready = append(m.ready, m.timers[0].g)
 			m.timers = m.timers[1:]

@@ -25,13 +25,13 @@ func (g *Guard) makesFaulty(a sim.Action) (sim.NodeID, bool) {
 	return sim.Nobody, false
 }
 
-// mostOwnFaulty returns how many nodes the adversary may make faulty.
-func (m *Model) mostOwnFaulty() int { return cmp.Or(m.MaxFaulty, 1) }
+// maxOwnFaulty returns how many nodes the adversary may make faulty.
+func (m *Model) maxOwnFaulty() int { return cmp.Or(m.MaxFaulty, 1) }
 
 // mayMakeFaulty reports whether the adversary may make a node faulty. The nodes that the test's own faults have made faulty
 // count too, since the protocol must tolerate all of them together.
 func (g *Guard) mayMakeFaulty(id sim.NodeID) bool {
-	return !slices.Contains(g.model.NeverCrash, id) && fits(g.faulty, id, g.model.mostOwnFaulty())
+	return !slices.Contains(g.model.NeverCrash, id) && fits(g.faulty, id, g.model.maxOwnFaulty())
 }
 
 // fits reports whether a node is among the first few of a list, or can be.

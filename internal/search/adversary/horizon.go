@@ -15,8 +15,8 @@ type horizon struct {
 }
 
 const (
-	mostLongEvents = 1_000_000
-	usualPerLong   = 8 // the usual runs get this many times the work of the long ones
+	maxLongEvents = 1_000_000
+	usualPerLong  = 8 // the usual runs get this many times the work of the long ones
 )
 
 // horizonFor returns the horizon of a protocol that executes one event per gap of time. The parameter until is the
@@ -26,7 +26,7 @@ func (p *Profile) horizonFor(gap time.Duration, until sim.Time) horizon {
 	if until > 0 {
 		length = time.Duration(until)
 	}
-	events := min(uint64(length/max(gap, 1)), mostLongEvents)
+	events := min(uint64(length/max(gap, 1)), maxLongEvents)
 	usual := p.longest / 2
 	if events <= p.longest {
 		return horizon{}
@@ -44,7 +44,7 @@ func (h horizon) lengthened(s Style, seed uint64, r *sim.Rand) Style {
 	if turn == first { // a restart resets a node's timers, so one run has no faults
 		s = s.withoutFaults()
 	}
-	s.Events = mostLongEvents
+	s.Events = maxLongEvents
 	s.Until = sim.Time(h.length)
 	s.phase = durationBetween(r, h.length/100, h.length/2)
 	return s

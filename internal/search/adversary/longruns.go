@@ -14,10 +14,10 @@ const (
 	openingSeeds  = 40 // a shallow bug fails in these first, and a short run is cheaper to minimize
 	seedsPerRound = 256
 
-	// mostFaultyEvents leaves room for the check of liveness, which may take ten times as long as the faults.
-	mostFaultyEvents = 128_000
-	// mostLongTime keeps that multiple of a run's length within the range of sim.Time.
-	mostLongTime = sim.Time(10 * 365 * 24 * time.Hour)
+	// maxFaultyEvents leaves room for the check of liveness, which may take ten times as long as the faults.
+	maxFaultyEvents = 128_000
+	// maxLongTime keeps that multiple of a run's length within the range of sim.Time.
+	maxLongTime = sim.Time(10 * 365 * 24 * time.Hour)
 )
 
 // SeedsForLongRuns is the number of seeds after which a hunt has had long runs, with and without faults, and a run with
@@ -75,7 +75,7 @@ func (p *Profile) longFaultyStyle(r *sim.Rand, round uint32, rarity int) Style {
 	s := p.phasedStyle(r)
 	s.enable(r, isolate, restart, crash) // there are too few of these runs to leave out the main faults
 	shortest := 4 * p.longest
-	p.makeLong(&s, max(shortest, min(shortest<<rarity/2, mostFaultyEvents)))
+	p.makeLong(&s, max(shortest, min(shortest<<rarity/2, maxFaultyEvents)))
 	switch round % 3 {
 	case 1: // the faults hit a protocol that has a long history
 		s.Noise = s.withoutFaults().Noise
@@ -97,7 +97,7 @@ func (p *Profile) outageStyle(r *sim.Rand, rarity int) Style {
 		s.quieten()
 	}
 	shortest := 2 * p.longest
-	p.makeLong(&s, max(shortest, min(shortest<<(2*rarity/3), mostFaultyEvents)))
+	p.makeLong(&s, max(shortest, min(shortest<<(2*rarity/3), maxFaultyEvents)))
 	s.outageAt = sim.Time(durationBetween(r, p.Short, 12*p.Long))
 	s.warmUp = s.Events * 4 / 5
 	return s
@@ -130,8 +130,8 @@ func (a *attack) isWarm(v sim.View) bool {
 // makeLong gives a style the length of a long run, within the test's own limit.
 func (p *Profile) makeLong(s *Style, events uint64) {
 	s.Long = true
-	s.Until = mostLongTime
-	s.Events = min(events, p.mostEvents)
+	s.Until = maxLongTime
+	s.Events = min(events, p.maxEvents)
 }
 
 func (s *Style) withoutFaults() Style {

@@ -148,7 +148,7 @@ func (s *Style) quieten() {
 // addMove makes a requested move begin phases, or follow rare messages.
 func (p *Profile) addMove(s *Style, r *sim.Rand, m move) {
 	if (m == lie || m == omit) && r.Bool(0.85) {
-		s.firstMoves = append(s.firstMoves, slices.Repeat([]move{m}, p.model.mostOwnFaulty())...)
+		s.firstMoves = append(s.firstMoves, slices.Repeat([]move{m}, p.model.maxOwnFaulty())...)
 		if r.Bool(0.7) {
 			return
 		}

@@ -129,7 +129,7 @@ const longestScopedRun = 3000
 // run, and its model, which must have a scope. The profile is to be used through [Profile.Within].
 func LearnScoped(setup func(run uint64) (sim.Config, *Model, error)) (*Profile, error) {
 	calm := newCensus()
-	rough := newCensus()
+	faulty := newCensus()
 	p := &Profile{usualRoles: calm.roles, longest: usualRun}
 	var events uint64
 	var elapsed sim.Time
@@ -142,7 +142,7 @@ func LearnScoped(setup func(run uint64) (sim.Config, *Model, error)) (*Profile, 
 		cfg.Faults = nil
 		seen := calm
 		if run >= scopedCalmRuns {
-			seen = rough
+			seen = faulty
 			within := p.Within(m, cfg.Servers)
 			style, _ := within.ScopedStyle(run)
 			cfg.Faults = []sim.Fault{within.Attack(&style, run, NewGuard(m))}
@@ -155,7 +155,7 @@ func LearnScoped(setup func(run uint64) (sim.Config, *Model, error)) (*Profile, 
 		events += r.Events
 		elapsed += r.Now
 		if run%scopedCalmRuns == scopedCalmRuns-1 {
-			p.describe(calm, rough, scopedCalmRuns)
+			p.describe(calm, faulty, scopedCalmRuns)
 		}
 	}
 	p.longest = min(longestRun(events, elapsed, p.Long), longestScopedRun)

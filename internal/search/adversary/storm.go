@@ -10,11 +10,11 @@ import (
 // Virtual time barely advances in a storm, so a run of any length sees only the protocol's first moments.
 func (p *Profile) Storm(cfg sim.Config) *sim.Result {
 	const (
-		mostEvents       = 250_000
+		maxEvents        = 250_000
 		eventsPerMessage = 20 // in a storm, the messages in flight grow in proportion to the events
 	)
 	nodes := uint64(cfg.Nodes)
-	mostInFlight := 1_000_000 + 4*nodes*nodes // all nodes may broadcast at once
+	maxInFlight := 1_000_000 + 4*nodes*nodes // all nodes may broadcast at once
 
 	cfg.Strict = false
 	cfg.Properties = nil
@@ -33,7 +33,7 @@ func (p *Profile) Storm(cfg sim.Config) *sim.Result {
 		if !grows || cfg.Until > 0 && r.Now > cfg.Until {
 			return nil
 		}
-		if before > 0 && (r.Events > mostEvents+nodes*nodes || inFlight > mostInFlight) {
+		if before > 0 && (r.Events > maxEvents+nodes*nodes || inFlight > maxInFlight) {
 			return r
 		}
 		before = inFlight
@@ -53,14 +53,14 @@ type StormRules struct {
 // gauges returns a gauge for each rule, which starts at the current step.
 func (r StormRules) gauges(v sim.View) (gauges []*stormGauge) {
 	if r.ByTicks {
-		const mostBroadcastsPerTick = 50
-		rule := stormRule{shortestWindow: 2500, leastRises: 4, mostPerTimeout: mostBroadcastsPerTick, messagesPerUnit: uint64(v.Nodes())}
+		const maxBroadcastsPerTick = 50
+		rule := stormRule{shortestWindow: 2500, minRises: 4, maxPerTimeout: maxBroadcastsPerTick, messagesPerUnit: uint64(v.Nodes())}
 		gauges = append(gauges, newStormGauge(v, rule))
 	}
 	if r.ByGrowth {
 		// The limit is low, since two nodes of many may be in the storm. So the other conditions must be stricter.
-		const mostMessagesPerTimeout = 20
-		rule := stormRule{shortestWindow: 4000, leastRises: 5, mostPerTimeout: mostMessagesPerTimeout, messagesPerUnit: 1, needsGrowth: true}
+		const maxMessagesPerTimeout = 20
+		rule := stormRule{shortestWindow: 4000, minRises: 5, maxPerTimeout: maxMessagesPerTimeout, messagesPerUnit: 1, needsGrowth: true}
 		gauges = append(gauges, newStormGauge(v, rule))
 	}
 	return gauges
@@ -69,10 +69,10 @@ func (r StormRules) gauges(v sim.View) (gauges []*stormGauge) {
 // stormRule holds the thresholds of a stormGauge.
 type stormRule struct {
 	shortestWindow uint64 // in events
-	leastRises     int
+	minRises       int
 
-	// A window is busy if it has more than mostPerTimeout units of deliveries for each timeout.
-	mostPerTimeout  uint64
+	// A window is busy if it has more than maxPerTimeout units of deliveries for each timeout.
+	maxPerTimeout   uint64
 	messagesPerUnit uint64
 
 	// needsGrowth also requires that timers have kept firing during the rises, and that the deliveries for each timeout have grown
@@ -113,7 +113,7 @@ func (g *stormGauge) isStorm() bool {
 	delivered := now.Delivered - g.before.Delivered
 	timeouts := now.Timeouts - g.before.Timeouts
 	load := delivered / max(timeouts, 1)
-	isBusy := delivered/g.messagesPerUnit > g.mostPerTimeout*timeouts
+	isBusy := delivered/g.messagesPerUnit > g.maxPerTimeout*timeouts
 	if isBusy && g.fewest > g.fewestBefore {
 		g.addRise(load, timeouts)
 	} else {
@@ -129,8 +129,8 @@ func (g *stormGauge) isStorm() bool {
 	g.fewest = math.MaxUint64
 
 	// The load need not rise in every window, since a window may have only two timeouts.
-	hasGrown := g.timed >= g.leastRises && load >= g.firstLoad+g.firstLoad/2
-	return g.rises >= g.leastRises && (hasGrown || !g.needsGrowth)
+	hasGrown := g.timed >= g.minRises && load >= g.firstLoad+g.firstLoad/2
+	return g.rises >= g.minRises && (hasGrown || !g.needsGrowth)
 }
 
 func (g *stormGauge) addRise(load, timeouts uint64) {

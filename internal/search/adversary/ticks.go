@@ -22,15 +22,15 @@ type timeScale struct {
 
 // The work of learnTicks.
 const (
-	silenceRuns     = 8
-	warmUpSends     = 30     // timeouts that send; by then a leader has usually been elected
-	mostSilentSends = 1000   // timeouts that send, until a reaction to silence is given up on
-	mostStageEvents = 30_000 // in the warm-up, and in the silence
-	stageStride     = 50     // events
+	silenceRuns    = 8
+	warmUpSends    = 30     // timeouts that send; by then a leader has usually been elected
+	maxSilentSends = 1000   // timeouts that send, until a reaction to silence is given up on
+	maxStageEvents = 30_000 // in the warm-up, and in the silence
+	stageStride    = 50     // events
 )
 
-// leastTicks is how often a timer must fire before a reaction, for the reaction to count as timed in ticks.
-const leastTicks = 3
+// minTicks is how often a timer must fire before a reaction, for the reaction to count as timed in ticks.
+const minTicks = 3
 
 // countedTimer is the name in Profile.Timers of a timeout that is counted in ticks.
 const countedTimer = "the timeout counted in ticks"
@@ -100,7 +100,7 @@ func (s *silences) addRun(cfg sim.Config, m *Model) {
 
 	start := isolated.Now()
 	isolated.Act(m.silence(log.lastSender))
-	lastEvent := connected.View().Events() + mostStageEvents
+	lastEvent := connected.View().Events() + maxStageEvents
 	var reactions []firstEffect
 	runWhile(isolated, func() bool {
 		// The connected world gets twice the time, since it may do the same a little later.
@@ -109,12 +109,12 @@ func (s *silences) addRun(cfg sim.Config, m *Model) {
 			return log.firstBeyond(usual) != nil && connected.Now() < until && connected.View().Events() < lastEvent
 		})
 		reactions = log.firstBeyond(usual)
-		return len(reactions) < s.awaited && log.sending < mostSilentSends
+		return len(reactions) < s.awaited && log.sending < maxSilentSends
 	})
 	s.awaited = min(s.awaited, max(len(reactions), 1))
 	for _, r := range reactions {
 		s.reactions = append(s.reactions, r.at.Sub(start))
-		s.countsTicks = s.countsTicks || r.ticks >= leastTicks
+		s.countsTicks = s.countsTicks || r.ticks >= minTicks
 	}
 }
 
@@ -151,9 +151,9 @@ func cutAllLinks(c *sim.Control) {
 	}
 }
 
-// runWhile runs a world while a condition holds, for at most mostStageEvents.
+// runWhile runs a world while a condition holds, for at most maxStageEvents.
 func runWhile(w *sim.World, condition func() bool) {
-	for done := 0; condition() && done < mostStageEvents; done += stageStride {
+	for done := 0; condition() && done < maxStageEvents; done += stageStride {
 		if w.Steps(stageStride) == 0 {
 			return
 		}

@@ -70,8 +70,8 @@ type parser struct {
 }
 
 func (p *parser) problem(line int, format string, args ...any) {
-	const most = 50 // the file is probably no list at all
-	if len(p.errs) < most {
+	const limit = 50 // the file is probably no list at all
+	if len(p.errs) < limit {
 		p.errs = append(p.errs, fmt.Errorf("%s:%d: %s", p.list.File, line, fmt.Sprintf(format, args...)))
 	}
 }
@@ -124,11 +124,11 @@ func (p *parser) addFact(line int, facts, value string) string {
 }
 
 func (p *parser) parseRate(line int, value string) {
-	const mostRuns = 1_000_000_000 // so that products of counts do not overflow
+	const maxRuns = 1_000_000_000 // so that products of counts do not overflow
 	failedText, runsText, _ := strings.Cut(strings.Join(strings.Fields(strings.ToLower(value)), " "), " of ")
 	failed, failedErr := strconv.Atoi(failedText)
 	runs, runsErr := strconv.Atoi(runsText)
-	if failedErr != nil || runsErr != nil || failed < 1 || runs < failed || runs > mostRuns {
+	if failedErr != nil || runsErr != nil || failed < 1 || runs < failed || runs > maxRuns {
 		p.problem(line, `rate is %.40q, want the failing runs and all runs, as in "rate: 12 of 200"`, value)
 	}
 	p.entry.Rate = search.Count{Failed: failed, Runs: runs}

@@ -14,8 +14,8 @@ import (
 
 // These bound the reruns for the advice about barriers.
 const (
-	mostLossyCrashes = 3 // counted from the latest
-	mostMessageTypes = 6 // for each crash
+	maxLossyCrashes = 3 // counted from the latest
+	maxMessageTypes = 6 // for each crash
 )
 
 // barrierAdvice names Env.Barrier if the failure needs both the loss of a write, and a later handler's message that has not
@@ -26,7 +26,7 @@ func (r *Run) barrierAdvice() []string {
 		return nil
 	}
 	crashes := r.lostWrites()
-	for _, lost := range slices.Backward(crashes[max(len(crashes)-mostLossyCrashes, 0):]) {
+	for _, lost := range slices.Backward(crashes[max(len(crashes)-maxLossyCrashes, 0):]) {
 		if r.sentDespite(lost[0]) == nil {
 			continue
 		}
@@ -99,7 +99,7 @@ func (r *Run) neededMessage(sent []*trace.Event) *trace.Event {
 		}
 		byType[name] = append(byType[name], e)
 	}
-	for _, name := range types[:min(len(types), mostMessageTypes)] {
+	for _, name := range types[:min(len(types), maxMessageTypes)] {
 		alike := byType[name]
 		passesFrom := func(i int) bool { return r.Passes(&withholder{first: alike[i].ID, node: alike[i].Node}) }
 		if passesFrom(0) {

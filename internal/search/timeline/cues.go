@@ -42,8 +42,8 @@ type timerOrigin struct {
 	tag     string
 }
 
-// mostCopied bounds the values that are copied, once while the run is watched and once for the slice.
-const mostCopied = 5_000_000
+// maxCopied bounds the values that are copied, once while the run is watched and once for the slice.
+const maxCopied = 5_000_000
 
 // cues collects the cues of a run's handlers.
 type cues struct {
@@ -113,7 +113,7 @@ func (c *cues) add(e *sim.Event, w *Watcher) {
 	}
 	c.byHandler[e.ID] = added
 	c.latest[e.Node] = e.ID
-	if c.copied > mostCopied {
+	if c.copied > maxCopied {
 		c.byHandler = nil
 	}
 }

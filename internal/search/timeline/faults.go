@@ -142,12 +142,12 @@ func (r *Run) affected(caught []*trace.Event, start sim.Time, messageType string
 		return search.Line{At: caught[0].Time, Text: message(caught[0]) + " is"}
 	}
 	if messageType == "" {
-		const mostTypes = 4
+		const maxTypes = 4
 		var types []string
 		for _, e := range caught {
 			types = append(types, r.typeOf(e))
 		}
-		messageType = prose.First(distinct(types), mostTypes)
+		messageType = prose.First(distinct(types), maxTypes)
 	}
 	return search.Line{At: caught[0].Time, Text: fmt.Sprintf("%d %s messages %s are", len(caught), messageType, linksOf(caught))}
 }
@@ -229,8 +229,8 @@ const isLost = "is lost"
 // lossLines describes the lost messages of one sender, given their Send events in order. Many losses share a line: minimizing
 // cannot remove them if a link stays broken, and then the link is the cause.
 func (r *Run) lossLines(lost []*trace.Event) []search.Line {
-	const mostLines = 4
-	if len(lost) > mostLines {
+	const maxLines = 4
+	if len(lost) > maxLines {
 		line := r.affected(lost, lost[0].Time, "", nil, nil)
 		line.Text += " lost, the last at " + search.Briefly(lost[len(lost)-1].Time).String()
 		return []search.Line{line}
@@ -270,7 +270,7 @@ func (r *Run) fate(sent *trace.Event, later []*trace.Event) string {
 // Overtakings returns a line for each of the last few messages that another has overtaken, although no fault has delayed
 // them. Such a reordering comes from the usual variation of latencies.
 func (r *Run) Overtakings() []search.Line {
-	const most = 2
+	const limit = 2
 	explained := map[sim.MessageName]bool{}
 	for _, name := range r.MessageFaults {
 		explained[name] = true
@@ -288,5 +288,5 @@ func (r *Run) Overtakings() []search.Line {
 			lines = append(lines, search.Line{At: e.Time, Text: fmt.Sprintf("%s arrives after the later %s", message(e), content(ahead))})
 		}
 	}
-	return lines[max(0, len(lines)-most):]
+	return lines[max(0, len(lines)-limit):]
 }

@@ -68,8 +68,8 @@ func graft(to, from reflect.Value, path string) bool {
 	return true
 }
 
-// mostEmbeddings bounds the search through embedded structs, which may point to each other.
-const mostEmbeddings = 8
+// maxEmbeddings bounds the search through embedded structs, which may point to each other.
+const maxEmbeddings = 8
 
 func graftField(to, from reflect.Value, path string) bool {
 	for i := range to.NumField() {
@@ -78,7 +78,7 @@ func graftField(to, from reflect.Value, path string) bool {
 		}
 	}
 	// A path leaves out the names of embedded structs. As in Go, the shallowest field wins, so each step gets closer to it.
-	for levels := range mostEmbeddings {
+	for levels := range maxEmbeddings {
 		for i := range to.NumField() {
 			if !to.Type().Field(i).Anonymous {
 				continue

@@ -59,7 +59,7 @@ func (r *Run) lies() []*lie {
 // lieLines returns lines for the last few lies of each node in each type of message, so that false heartbeats do not hide
 // a false vote.
 func lieLines(all []*lie) []search.Line {
-	const mostAlike = 2
+	const maxAlike = 2
 	type kind struct {
 		from        sim.NodeID
 		messageType string
@@ -69,7 +69,7 @@ func lieLines(all []*lie) []search.Line {
 	for _, l := range slices.Backward(all) {
 		k := kind{l.truth.From, l.truth.Value.Type}
 		shown[k]++
-		if shown[k] > mostAlike {
+		if shown[k] > maxAlike {
 			continue
 		}
 		told, truth := contrast(l.told, l.truth)

@@ -77,14 +77,14 @@ func (l loop) progress(all []*handler) []*handler {
 // markStuck marks the last progress of the nodes that the failure names, or else of any nodes. If the failure also has a word
 // of some change, such as the name of a variable, that change counts.
 func (r *Run) markStuck(progress []*handler, l loop) {
-	const mostNodes = 3
+	const maxNodes = 3
 	named := r.named()
 	failure := slices.DeleteFunc(wordsOf(r.Failure), hasDigit)
 	isMarked := map[sim.NodeID]bool{}
 	for _, mustBeMentioned := range []bool{true, false} {
 		for _, h := range slices.Backward(progress) {
 			switch {
-			case isMarked[h.Node] || len(isMarked) == mostNodes || r.Watcher.down[h.Node]:
+			case isMarked[h.Node] || len(isMarked) == maxNodes || r.Watcher.down[h.Node]:
 			case named != nil && !slices.Contains(named, h.Node):
 			case named == nil && h.originals != nil: // another replica has made this progress first
 			case l.isRoutine[h.activity()] || !h.changesState() && (h.Kind != sim.Init || h.Time == 0):
@@ -101,7 +101,7 @@ func (r *Run) markStuck(progress []*handler, l loop) {
 
 // loopLines tells one turn of a loop. Handlers that do the same have one line.
 func (r *Run) loopLines(l loop, usual habits) []string {
-	const mostKinds = 8
+	const maxKinds = 8
 	if l.starts == nil {
 		return nil
 	}
@@ -115,7 +115,7 @@ func (r *Run) loopLines(l loop, usual habits) []string {
 			kinds = append(kinds, h)
 		}
 	}
-	for _, h := range kinds[:min(len(kinds), mostKinds)] {
+	for _, h := range kinds[:min(len(kinds), maxKinds)] {
 		text := r.stepText(h, nil, usual)
 		if h.sends == nil && !h.changesState() && len(h.ticks) == 0 {
 			text += ": no visible change" // snapshots leave some variables out
@@ -125,7 +125,7 @@ func (r *Run) loopLines(l loop, usual habits) []string {
 		}
 		lines = append(lines, format(search.Line{At: h.Time, Text: text}, false)...)
 	}
-	if len(kinds) > mostKinds {
+	if len(kinds) > maxKinds {
 		lines = append(lines, fmt.Sprintf("  (the turn has %d kinds of steps in all)", len(kinds)))
 	}
 	return lines

@@ -7,13 +7,13 @@ import (
 	"lightcone/sim"
 )
 
-// mostRemembered bounds the events of a run that remembered searches. The search repeats such a run up to 17 times.
-const mostRemembered = 50_000
+// maxRemembered bounds the events of a run that remembered searches. The search repeats such a run up to 17 times.
+const maxRemembered = 50_000
 
 // remembered returns the earlier step that an invariant with a memory holds against the last one, or nil. A new check of the
 // invariant sees the run up to some event, and then only the final state. The step is the first that it must have seen to fail.
 func (r *Run) remembered(all []*handler) *handler {
-	if r.Repeat == nil || !r.Repeats() || r.Panic != nil || r.Last > mostRemembered {
+	if r.Repeat == nil || !r.Repeats() || r.Panic != nil || r.Last > maxRemembered {
 		return nil
 	}
 	invariant, found := r.Watcher.world.FailedProperty()

@@ -127,7 +127,7 @@ func (c *clerk) check(env *sim.Env, o order) {
 // hanging blocks a handler until the test closes it.
 var hanging chan struct{}
 
-func office(orders map[int]order) sim.Config {
+func orderSystem(orders map[int]order) sim.Config {
 	return sim.Config{
 		Nodes:         2,
 		ChooseSetting: func(string, []string) int { return 1 },
@@ -142,7 +142,7 @@ func office(orders map[int]order) sim.Config {
 
 // limitThen has a deciding step between others that are just as rare, and a last step that panics.
 func limitThen(last string) sim.Config {
-	return office(map[int]order{10: {"color", 7}, 20: {"limit", 9}, 30: {"color", 3}, 900: {Verb: last}})
+	return orderSystem(map[int]order{10: {"color", 7}, 20: {"limit", 9}, 30: {"color", 3}, 900: {Verb: last}})
 }
 
 func TestSliceShowsTheDecidingVariableFirst(t *testing.T) {
@@ -164,7 +164,7 @@ func (c *courier) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 }
 
 func TestSliceRepeatsAProcessWithItsWrapper(t *testing.T) {
-	cfg := office(map[int]order{10: {"color", 7}, 20: {"do limit", 9}, 30: {"color", 3}, 900: {Verb: "do check"}})
+	cfg := orderSystem(map[int]order{10: {"color", 7}, 20: {"do limit", 9}, 30: {"color", 3}, 900: {Verb: "do check"}})
 	create := cfg.New
 	cfg.New = func(id sim.NodeID) sim.Process { return &courier{create(id)} }
 	text := summary(t, cfg)
@@ -173,13 +173,13 @@ func TestSliceRepeatsAProcessWithItsWrapper(t *testing.T) {
 }
 
 func TestSliceFollowsTheDisk(t *testing.T) {
-	text := summary(t, office(map[int]order{10: {"store", 1}, 20: {"store", 2}, 30: {"store", 3}, 900: {Verb: "check disk"}}))
+	text := summary(t, orderSystem(map[int]order{10: {"store", 1}, 20: {"store", 2}, 30: {"store", 3}, 900: {Verb: "check disk"}}))
 	require.Contains(t, text, "writes key 2 = 2")
 	require.NotRegexp(t, "key [13]", text)
 }
 
 func TestSliceFollowsTheTagOfATimer(t *testing.T) {
-	text := summary(t, office(map[int]order{10: {"remind", 1}, 20: {"remind", 2}, 30: {"remind", 3}}))
+	text := summary(t, orderSystem(map[int]order{10: {"remind", 1}, 20: {"remind", 2}, 30: {"remind", 3}}))
 	require.Contains(t, text, `n1 gets order{Verb:"remind" N:2}`)
 	require.NotRegexp(t, `N:[13]`, text)
 }
@@ -230,7 +230,7 @@ func unchanging() func(sim.View) error {
 }
 
 func colors() sim.Config {
-	cfg := office(map[int]order{10: {"color", 4}, 20: {"color", 5}, 30: {"color", 6}, 40: {"color", 7}, 50: {"color", 5}})
+	cfg := orderSystem(map[int]order{10: {"color", 4}, 20: {"color", 5}, 30: {"color", 6}, 40: {"color", 7}, 50: {"color", 5}})
 	cfg.Properties = []sim.Property{{Name: "no return", Fresh: unchanging}}
 	return cfg
 }
@@ -288,7 +288,7 @@ func TestSearchOfAMemoryGivesUpIfARunIsCutShort(t *testing.T) {
 func TestMemoryOfALongRunIsNotSearched(t *testing.T) {
 	r := failingRun(t, colors())
 	all := r.handlers()
-	r.Last = mostRemembered + 1
+	r.Last = maxRemembered + 1
 	r.Repeat = func(sim.Property) bool {
 		t.Error("the run was repeated")
 		return false

@@ -51,7 +51,7 @@ func (r *Run) weigh(all []*handler, usual habits) {
 		if (h.interrupted || h.disturbed) && (h.changesState() || h.sends != nil) {
 			h.weight += disturbed
 		}
-		if h.disturbed && h.changesState() && len(r.MessageFaults) <= mostMessageFaults && slices.Contains(r.MessageFaults, h.Name()) {
+		if h.disturbed && h.changesState() && len(r.MessageFaults) <= maxMessageFaults && slices.Contains(r.MessageFaults, h.Name()) {
 			h.weight += needed
 		}
 		if h.concurrent {

@@ -29,7 +29,7 @@ func (r *Run) writeLines() []search.Line {
 	}
 	var lines []search.Line
 	for _, d := range all {
-		const mostKeys = 4
+		const maxKeys = 4
 		verb := "loses"
 		if d.fate == sim.WriteTorn {
 			verb = "tears"
@@ -38,7 +38,7 @@ func (r *Run) writeLines() []search.Line {
 		if len(keys[d]) > 1 {
 			writes = fmt.Sprint(len(keys[d]), " writes")
 		}
-		text := fmt.Sprintf("the crash %s %v's %s of %s", verb, d.node, writes, prose.Few(distinct(keys[d]), mostKeys))
+		text := fmt.Sprintf("the crash %s %v's %s of %s", verb, d.node, writes, prose.Few(distinct(keys[d]), maxKeys))
 		lines = append(lines, search.Line{At: d.at, Text: text})
 	}
 	return lines

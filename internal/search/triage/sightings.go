@@ -21,8 +21,8 @@ type sightings struct {
 	all []Sighting
 }
 
-// mostSightings limits the report on a program that fails with another message each time.
-const mostSightings = 5
+// maxSightings limits the report on a program that fails with another message each time.
+const maxSightings = 5
 
 // Notice adds to [Triage.Sightings], as search.Search.Notice. No run may be added meanwhile.
 func (t *Triage) Notice(r search.Run) {
@@ -33,7 +33,7 @@ func (t *Triage) Notice(r search.Run) {
 		counts := s.IsSafety() || s.IsDecided() && !r.Trial.Edited
 		identity := s.Identity()
 		isSeen := slices.ContainsFunc(t.sightings.all, func(other Sighting) bool { return other.Identity() == identity })
-		if counts && !isSeen && t.counts[identity] == 0 && !t.known.Has(s) && len(t.sightings.all) < mostSightings {
+		if counts && !isSeen && t.counts[identity] == 0 && !t.known.Has(s) && len(t.sightings.all) < maxSightings {
 			t.sightings.all = append(t.sightings.all, Sighting{s, r})
 		}
 	}

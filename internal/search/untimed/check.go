@@ -37,7 +37,7 @@ func Check(m Model, limits Limits) (*Result, error) {
 		return nil, t.err
 	}
 
-	r := &Result{Bytes: x.mostBytes, BlindSpots: t.blindSpots, Held: first.held, Undecided: c.undecided, Reached: first.reached}
+	r := &Result{Bytes: x.maxBytes, BlindSpots: t.blindSpots, Held: first.held, Undecided: c.undecided, Reached: first.reached}
 	r.Work = t.work
 	r.ChangesValues = t.changesValues
 	r.SendsToSelf = t.sendsToSelf
@@ -57,11 +57,11 @@ func Check(m Model, limits Limits) (*Result, error) {
 
 // turns divides the work among the searches.
 type turns struct {
-	checker   *checker
-	limits    Limits
-	all       []*turn // AnyOrder first
-	running   []*turn
-	mostBytes int64
+	checker  *checker
+	limits   Limits
+	all      []*turn // AnyOrder first
+	running  []*turn
+	maxBytes int64
 }
 
 type turn struct {
@@ -115,7 +115,7 @@ func (x *turns) run() *search {
 		before := t.work
 		_, hasPaused := next.resume()
 		next.spent += (t.work - before) / share(next.Order)
-		x.mostBytes = max(x.mostBytes, x.bytes())
+		x.maxBytes = max(x.maxBytes, x.bytes())
 
 		switch {
 		case next.failure != nil:

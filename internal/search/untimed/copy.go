@@ -19,7 +19,7 @@ type copier struct {
 	hasContainer bool                        // the value holds a slice or a map
 	hasFunction  bool                        // the value holds a function or a channel, which the copy shares
 	depth        int                         // of the value that is being read
-	isTooDeep    bool                        // the depth has exceeded mostDepth
+	isTooDeep    bool                        // the depth has exceeded maxDepth
 }
 
 type reference struct {
@@ -30,9 +30,9 @@ type reference struct {
 // deepCopy returns a copy of v.
 func deepCopy(v any) any { return new(copier).copy(v) }
 
-// mostDepth bounds the nesting of values in Copy. A slice that contains itself has no end, since only pointers and maps are
+// maxDepth bounds the nesting of values in Copy. A slice that contains itself has no end, since only pointers and maps are
 // recognized when they recur.
-const mostDepth = 10_000
+const maxDepth = 10_000
 
 // Copy returns a deep copy of a process, and the number of values that it has read. The copy shares errors, the loggers of
 // packages log and log/slog, and functions with the tag explore:"-". It is nil if the process holds any other function, a
@@ -71,7 +71,7 @@ func (c *copier) copy(v any) any {
 // detach turns the shallow copy v, which must be settable, into a deep one.
 func (c *copier) detach(v reflect.Value) {
 	c.values++
-	c.isTooDeep = c.isTooDeep || c.depth > mostDepth
+	c.isTooDeep = c.isTooDeep || c.depth > maxDepth
 	if c.isIsolating && c.skips(v) {
 		return
 	}

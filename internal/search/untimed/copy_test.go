@@ -46,6 +46,6 @@ func TestSliceThatContainsItselfIsNotCopied(t *testing.T) {
 }
 
 func TestCopyLimitsDepthAndNotSize(t *testing.T) {
-	long := make([]int, 2*mostDepth)
+	long := make([]int, 2*maxDepth)
 	require.Equal(t, long, copyOfPart(long))
 }

@@ -327,8 +327,8 @@ func (c *checker) accepts(notes *noteList) bool {
 		events[i].ID = uint64(i + 1)
 	}
 	accepted = true
-	for i, judge := range c.table.Judges {
-		holds, decided := judge(events)
+	for i, checkEvents := range c.table.Judges {
+		holds, decided := checkEvents(events)
 		if !decided {
 			c.undecided |= 1 << i
 		} else if !holds {

@@ -32,8 +32,8 @@ func Add(f *testing.F, entry ...any) {
 	r := rand.New(rand.NewPCG(uint64(n), 0))
 	for range max(firstEntryMutants/n, 1) {
 		mutant := slices.Clone(entry)
-		const mostEdits = 3
-		for range 1 + r.IntN(mostEdits) {
+		const maxEdits = 3
+		for range 1 + r.IntN(maxEdits) {
 			i := r.IntN(len(mutant))
 			mutant[i] = mutate(r, mutant[i])
 		}

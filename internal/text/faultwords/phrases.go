@@ -117,7 +117,7 @@ func (t Teller) name(id sim.NodeID) string {
 
 // Nodes lists some nodes in order, as in "n0, n1 and n2". No nodes means all of them.
 func (t Teller) Nodes(ids []sim.NodeID) string {
-	const most = 5
+	const limit = 5
 	if len(ids) == 0 {
 		return "any node"
 	}
@@ -125,5 +125,5 @@ func (t Teller) Nodes(ids []sim.NodeID) string {
 	for _, id := range slices.Sorted(slices.Values(ids)) {
 		names = append(names, t.name(id))
 	}
-	return prose.Few(names, most)
+	return prose.Few(names, limit)
 }

@@ -97,9 +97,9 @@ func (l *Line) Print(w io.Writer, text string) {
 // PrintOnce prints a line at once, which updates leave in place. It prints only the first line about each topic, and reports
 // whether it has printed this one.
 func (l *Line) PrintOnce(topic, text string) (hasPrinted bool) {
-	const mostTopics = 20
+	const maxTopics = 20
 	l.locked(func() {
-		if len(l.topics) < mostTopics && !slices.Contains(l.topics, topic) {
+		if len(l.topics) < maxTopics && !slices.Contains(l.topics, topic) {
 			l.topics = append(l.topics, topic)
 			l.erase()
 			fmt.Fprintln(l.Out, text)

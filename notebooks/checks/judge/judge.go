@@ -55,15 +55,15 @@ func millis(from, to float64) dist.Dist { return dist.Uniform{Lo: from * 1e6, Hi
 
 // faulty returns a stage with random faults. When the leader has lasted, two servers fail for the rest of the run.
 func faulty(test string, server func() Server, crashes bool) monitor.Stage {
-	laws := []fault.Law{fault.Partitions{Up: millis(50, 400), Down: millis(300, 900)}}
+	faultModels := []fault.Law{fault.Partitions{Up: millis(50, 400), Down: millis(300, 900)}}
 	if crashes {
-		laws = append(laws, fault.Renewal{Kind: fault.Crash, Up: millis(100, 1000), Down: millis(5, 50)})
+		faultModels = append(faultModels, fault.Renewal{Kind: fault.Crash, Up: millis(100, 1000), Down: millis(5, 50)})
 	}
 	s := stage(test, server, healed, crashes)
 	latency := network.Latency{Law: millis(5, 30)}
 	s.Config.Network = network.Duplicate{Inner: latency, P: 0.2, Lag: millis(0, 400)}
 	s.Faults = func(r *sim.Rand) []sim.Fault {
-		return []sim.Fault{fault.Model{Laws: laws, Until: randomEnd}, longAbsence(r)}
+		return []sim.Fault{fault.Model{Laws: faultModels, Until: randomEnd}, longAbsence(r)}
 	}
 	s.Outage = &monitor.Outage{From: s.Config.Until, Crash: crashes}
 	s.Config.Until = s.Outage.From.Add(monitor.OutageWindow + monitor.Blackout + graceForThree + reign)

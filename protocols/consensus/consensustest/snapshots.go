@@ -91,15 +91,15 @@ func (c *Cluster) work(name string, n int) {
 // logsShort requires that no reachable server keeps much more of its log than necessary. A leader may keep entries for a
 // follower until it notices that the follower is gone.
 func (c *Cluster) logsShort() {
-	const most = 5 * snapshotEvery
+	const limit = 5 * snapshotEvery
 	for _, id := range c.reachable() {
 		s := c.Server(id)
 		length := func() consensus.Index { return s.Last() - s.First() + 1 }
-		if s.Applied() < s.Last() || length() <= most {
+		if s.Applied() < s.Last() || length() <= limit {
 			continue
 		}
-		short := c.Until(2*ElectionMax, func() bool { return length() <= most })
-		c.Require(short, "%v has a log of %d entries, want at most %d", id, length(), most)
+		short := c.Until(2*ElectionMax, func() bool { return length() <= limit })
+		c.Require(short, "%v has a log of %d entries, want at most %d", id, length(), limit)
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 // of the adds that succeeded and of some adds whose outcome is unknown. Any other read may be stale, but must lie within
 // the range of the adds that had begun. The verdict is undecided if a node answered none of its final reads.
 func Counter(h History) Report {
-	const name, mostRanges = "counter", 100_000
+	const name, maxRanges = "counter", 100_000
 	sums := []span{{0, 0}}
 	for i := range h {
 		op := &h[i]
@@ -26,7 +26,7 @@ func Counter(h History) Report {
 		if !ok {
 			return undecided(name, fmt.Sprintf("%v adds %s, want a whole number", op, short(op.Value)))
 		}
-		if sums = added(sums, delta, op.Outcome == check.Unknown); len(sums) > mostRanges {
+		if sums = added(sums, delta, op.Outcome == check.Unknown); len(sums) > maxRanges {
 			return undecided(name, "the adds with unknown outcomes have too many possible sums")
 		}
 	}
@@ -93,16 +93,16 @@ func added(sums []span, delta int64, optional bool) (next []span) {
 }
 
 func listed(sums []span) string {
-	const most = 5
+	const limit = 5
 	var texts []string
-	for _, s := range sums[:min(len(sums), most)] {
+	for _, s := range sums[:min(len(sums), limit)] {
 		if s.low == s.high {
 			texts = append(texts, fmt.Sprint(s.low))
 		} else {
 			texts = append(texts, fmt.Sprint(s.low, " to ", s.high))
 		}
 	}
-	if len(sums) > most {
+	if len(sums) > limit {
 		texts = append(texts, "…")
 	}
 	return strings.Join(texts, " or ")

@@ -102,10 +102,10 @@ type reader struct {
 type pending struct{ op, line int }
 
 func (r *reader) bad(line int, err error) {
-	const most = 10
-	if len(r.errs) < most {
+	const limit = 10
+	if len(r.errs) < limit {
 		r.errs = append(r.errs, fmt.Errorf("line %d: %w", line, err))
-	} else if len(r.errs) == most {
+	} else if len(r.errs) == limit {
 		r.errs = append(r.errs, errors.New("further errors are not shown"))
 	}
 }

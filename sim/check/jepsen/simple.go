@@ -65,9 +65,9 @@ func identity(v any) any {
 
 // short returns the text of a value, cut to fit a sentence.
 func short(v any) string {
-	const most = 60
-	if text := []rune(Text(v)); len(text) > most {
-		return string(text[:most]) + "…"
+	const limit = 60
+	if text := []rune(Text(v)); len(text) > limit {
+		return string(text[:limit]) + "…"
 	}
 	return Text(v)
 }

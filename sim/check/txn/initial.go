@@ -42,8 +42,8 @@ func (a *analysis) inferInitialValues() {
 		}
 		m.version = none
 	})
-	const most = 3
-	examples = prose.Truncated(examples, most)
+	const limit = 3
+	examples = prose.Truncated(examples, limit)
 	if len(examples) > 0 {
 		a.notes = append(a.notes,
 			"assuming that the database started with "+strings.Join(examples, ", ")+", which no transaction wrote")

@@ -64,14 +64,14 @@ func conclusion(r *availability.Report, limits []float64) string {
 
 // reportMainParts prints the components with the greatest Fussell-Vesely importance.
 func (c *command) reportMainParts(r *availability.Report) {
-	const mostParts = 10
+	const maxParts = 10
 	var t cli.Table
 	if r.Tree == nil {
 		t.Row("component", "availability", "share of the downtime", "")
 	} else {
 		t.Row("event", "probability", "share of the failures", "")
 	}
-	for _, p := range r.Parts[:min(len(r.Parts), mostParts)] {
+	for _, p := range r.Parts[:min(len(r.Parts), maxParts)] {
 		own := percentUpOfBoth(1-p.Unavailability, p.Unavailability)
 		if r.Tree != nil {
 			own = scientific(p.Unavailability)
@@ -88,7 +88,7 @@ func (c *command) reportMainParts(r *availability.Report) {
 	t.Trim()
 	fmt.Fprintln(c.Out)
 	c.PrintTable(t)
-	if more := len(r.Parts) - mostParts; more > 0 {
+	if more := len(r.Parts) - maxParts; more > 0 {
 		fmt.Fprintf(c.Out, "  and %d more (--verbose)\n", more)
 	}
 	if len(r.Parts) > len(r.SinglePoints) && r.Monotone {

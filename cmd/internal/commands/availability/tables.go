@@ -264,13 +264,13 @@ func (c *command) reportCuts(r *availability.Report) {
 
 // byOrder formats the number of cut sets of each size.
 func byOrder(counts []float64) string {
-	const most = 6
+	const limit = 6
 	var list []string
 	for k, n := range counts {
 		switch {
-		case n > 0 && len(list) < most:
+		case n > 0 && len(list) < limit:
 			list = append(list, fmt.Sprintf("%s of size %d", figure(n), k))
-		case n > 0 && len(list) == most:
+		case n > 0 && len(list) == limit:
 			list = append(list, "...")
 		}
 	}

@@ -124,8 +124,8 @@ func (c *command) printOrders(e *explore.Explored) {
 // printUnchecked prints what an untimed search could not explore, and what it did not reach.
 func (c *command) printUnchecked(e *explore.Explored) {
 	u := e.Untimed
-	const most = 8
-	for _, what := range prose.Truncated(u.BlindSpots, most) {
+	const limit = 8
+	for _, what := range prose.Truncated(u.BlindSpots, limit) {
 		fmt.Fprintf(c.Out, "blind spot: %s\n", what)
 	}
 	if e.Failure != nil {

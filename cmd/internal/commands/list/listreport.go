@@ -86,9 +86,9 @@ func (c *command) listKeys(section string, keys []describe.Key) {
 
 // keyMeaning returns a key's description, followed by its values if they are few and the description omits any.
 func keyMeaning(k describe.Key) string {
-	const mostChoices = 12
+	const maxChoices = 12
 	omitted := slices.ContainsFunc(k.Choices, func(choice string) bool { return !strings.Contains(k.About, choice) })
-	if !omitted || len(k.Choices) > mostChoices {
+	if !omitted || len(k.Choices) > maxChoices {
 		return k.About
 	}
 	return k.About + " (" + strings.Join(k.Choices, ", ") + ")"

@@ -106,10 +106,10 @@ if no deployment meets the goals, and 4 if one is undecided.`,
 
 // Limits on the flags of stress.
 const (
-	mostStressSeeds  = 10_000
-	mostStressFactor = 10_000
-	mostStressSteps  = 50
-	longestStress    = 30 * 24 * time.Hour
+	maxStressSeeds  = 10_000
+	maxStressFactor = 10_000
+	maxStressSteps  = 50
+	longestStress   = 30 * 24 * time.Hour
 )
 
 // parse fills in the options, and reports all invalid flags.
@@ -120,8 +120,8 @@ func (f *stressFlags) parse(cmd *cobra.Command) error {
 	}
 	factor := func(flag, text string) float64 {
 		x, err := strconv.ParseFloat(strings.TrimSuffix(strings.TrimSpace(text), "x"), 64)
-		if err != nil || !(x > 1 && x <= mostStressFactor) {
-			bad(flag, strconv.Quote(text), fmt.Sprint("a factor above 1 and at most ", mostStressFactor))
+		if err != nil || !(x > 1 && x <= maxStressFactor) {
+			bad(flag, strconv.Quote(text), fmt.Sprint("a factor above 1 and at most ", maxStressFactor))
 		}
 		return x
 	}
@@ -136,8 +136,8 @@ func (f *stressFlags) parse(cmd *cobra.Command) error {
 	for _, text := range f.loads {
 		f.Loads = append(f.Loads, factor("load", text))
 	}
-	if len(f.loads) > mostStressSteps {
-		bad("load", prose.Count(len(f.loads), "step"), fmt.Sprint("at most ", mostStressSteps))
+	if len(f.loads) > maxStressSteps {
+		bad("load", prose.Count(len(f.loads), "step"), fmt.Sprint("at most ", maxStressSteps))
 	}
 	for _, name := range []string{"slo", "slow", "for", "load"} {
 		if cmd.Flags().Changed(name) {
@@ -154,8 +154,8 @@ func (f *stressFlags) parse(cmd *cobra.Command) error {
 		span = "1.." + span
 	}
 	first, last, err := amount.Range(span)
-	if err != nil || last <= first || last-first >= mostStressSeeds {
-		bad("seeds", strconv.Quote(f.seeds), fmt.Sprintf("2 to %d seeds, as a count or a range such as 101..120; one seed gives no confidence interval", mostStressSeeds))
+	if err != nil || last <= first || last-first >= maxStressSeeds {
+		bad("seeds", strconv.Quote(f.seeds), fmt.Sprintf("2 to %d seeds, as a count or a range such as 101..120; one seed gives no confidence interval", maxStressSeeds))
 	}
 	f.FirstSeed, f.Seeds = first, int(last-first+1)
 	if f.workers < 0 {
@@ -239,8 +239,8 @@ func lastRemark(out string, verbose bool) string {
 	return cli.ShownNotes{}.Hint()
 }
 
-// mostStressRows limits the printed ranking.
-const mostStressRows = 20
+// maxStressRows limits the printed ranking.
+const maxStressRows = 20
 
 func (c *command) printStress(r *stress.Results, verbose bool) {
 	cases := len(r.Rows())
@@ -248,14 +248,14 @@ func (c *command) printStress(r *stress.Results, verbose bool) {
 	c.Say("%s", r.Method())
 	answer, rest := r.Brief()
 	c.PrintAnswer(answer)
-	faults := cli.TableOf(r.FaultTable(mostStressRows))
+	faults := cli.TableOf(r.FaultTable(maxStressRows))
 	faults.Labels = 2
 	fmt.Fprintln(c.Out)
 	c.PrintTable(faults)
 	if verbose {
 		rest = slices.DeleteFunc(slices.Clone(r.Findings), func(finding string) bool { return finding == answer })
 	}
-	c.PrintFindings(slices.Concat(r.Legend(mostStressRows), rest, r.Headline))
+	c.PrintFindings(slices.Concat(r.Legend(maxStressRows), rest, r.Headline))
 	if loads := r.LoadTable(); verbose && len(loads.Rows) > 0 {
 		fmt.Fprintf(c.Out, "\n%s:\n", loads.Caption)
 		c.PrintGrid(loads)

@@ -36,9 +36,9 @@ func (c *command) stressStore(arg string, s *scenario.Scenario, f stressFlags) e
 	case f.hasSeeds:
 	case own == nil:
 		options.Seeds = deployment.DefaultSeeds
-	case own.Count < 2 || own.Count > mostStressSeeds: // a precision has no count
+	case own.Count < 2 || own.Count > maxStressSeeds: // a precision has no count
 		options.Seeds = deployment.DefaultSeeds
-		notes = append(notes, fmt.Sprintf("stress ignores the scenario's seeds, since it takes a count from 2 to %d", mostStressSeeds))
+		notes = append(notes, fmt.Sprintf("stress ignores the scenario's seeds, since it takes a count from 2 to %d", maxStressSeeds))
 	default:
 		options.FirstSeed = own.First
 		options.Seeds = own.Count

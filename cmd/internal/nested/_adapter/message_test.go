@@ -41,7 +41,7 @@ var protobuf = reflect.TypeFor[interface{ ProtoMessage() }]()
 
 // describe formats a value briefly, without its zero fields.
 func describe(v reflect.Value, depth int) string {
-	const mostDepth = 4
+	const maxDepth = 4
 	for v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface {
 		v = v.Elem()
 	}
@@ -67,7 +67,7 @@ func describe(v reflect.Value, depth int) string {
 		}
 		return fmt.Sprintf("[len %d]", v.Len())
 	case reflect.Struct:
-		if depth == mostDepth {
+		if depth == maxDepth {
 			return "{…}"
 		}
 		return describeFields(v, isProtobuf, depth+1)

@@ -29,10 +29,10 @@ func quoted(s string) string { return fmt.Sprintf("%q", spell.Clip(s, 100)) }
 
 // listed lists a few names, starting with those most like the given one.
 func listed(names []string, like string) string {
-	const most = 20
+	const limit = 20
 	if i := slices.IndexFunc(names, func(n string) bool { return like != "" && len(n)+len(like) < 400 && spell.Distance(n, like) <= 2 }); i > 0 {
 		names[0], names[i] = names[i], names[0]
 	}
-	list := prose.Truncated(prose.Strings(names, quoted), most)
+	list := prose.Truncated(prose.Strings(names, quoted), limit)
 	return cmp.Or(strings.Join(list, ", "), "none")
 }

@@ -136,12 +136,12 @@ func (k *cluster) randomFaults(nodes []sim.NodeID) []sim.Fault {
 	short := fault.Chaos(k.faultsEnd, nodes)
 	lasting, end := fault.Model{Until: short.Until}, float64(k.faultsEnd)
 	for _, id := range nodes[pick(0, 0, 1):] {
-		law := fault.Renewal{Nodes: []sim.NodeID{id}, Up: dist.Uniform{Hi: end / 3}, Down: dist.Uniform{Lo: end / 3, Hi: 2 * end}}
-		law.Kind = pick(fault.Crash, fault.Crash, fault.Pause, fault.Isolate, fault.OmitSend, fault.OmitReceive)
-		if law.Name = fmt.Sprint("lasting-", id); law.Kind == fault.OmitSend || law.Kind == fault.OmitReceive {
-			law.Degree.P = 1
+		renewal := fault.Renewal{Nodes: []sim.NodeID{id}, Up: dist.Uniform{Hi: end / 3}, Down: dist.Uniform{Lo: end / 3, Hi: 2 * end}}
+		renewal.Kind = pick(fault.Crash, fault.Crash, fault.Pause, fault.Isolate, fault.OmitSend, fault.OmitReceive)
+		if renewal.Name = fmt.Sprint("lasting-", id); renewal.Kind == fault.OmitSend || renewal.Kind == fault.OmitReceive {
+			renewal.Degree.P = 1
 		}
-		lasting.Laws = append(lasting.Laws, law)
+		lasting.Laws = append(lasting.Laws, renewal)
 	}
 	return pick([]sim.Fault{short}, []sim.Fault{lasting}, []sim.Fault{short, lasting})
 }

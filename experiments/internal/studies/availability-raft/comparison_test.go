@@ -104,7 +104,7 @@ func TestShocksMakeTheDifference(t *testing.T) {
 		}
 	}
 	r := &studies.Report{}
-	c.judgeShocks(r)
+	c.checkShocks(r)
 	require.Equal(t, "with shocks, the chain does not agree either", r.Verdicts[0].Name)
 	require.False(t, scenario.Failed(r.Verdicts[0].Verdict))
 }

@@ -121,7 +121,7 @@ func (d Replicated) report(r *studies.Report, trials []trial) {
 	batches.Name, batches.Expected = "unavailability, 3 nodes with shocks", math.NaN()
 	r.Measure(batches, composite)
 	compareAll(r, all)
-	shocked.judgeShocks(r)
+	shocked.checkShocks(r)
 	r.Check("the composite of validation within 1 %", math.Abs(composite.Value/composite.Expected-1) < 0.01,
 		"%.4g by the protocol, %.4g by formula with a failover of %v s", composite.Value, composite.Expected, compositeFailover)
 	r.Verdicts = append(r.Verdicts, doubled)
@@ -157,8 +157,8 @@ func compareAll(r *studies.Report, all []*Comparison) {
 	r.Check("the formula does not agree with the protocol", formula == 0, "%s", gaps)
 }
 
-// judgeShocks checks that correlated failures explain the difference in the trial with shocks.
-func (c *Comparison) judgeShocks(r *studies.Report) {
+// checkShocks checks that correlated failures explain the difference in the trial with shocks.
+func (c *Comparison) checkShocks(r *studies.Report) {
 	correlation := 0.0
 	for _, g := range c.Gap {
 		if g.Term == measure.Correlation.String() {

@@ -11,13 +11,13 @@ import (
 
 // The ranges of the study.
 const (
-	leastGenerals, mostGenerals = 3, 10
-	mostLiars                   = 3
-	exhaustedGenerals           = 4      // up to this many generals, all behaviors are run
-	exhaustedBehaviours         = 15_000 // with more generals, all are run if there are at most this many
-	drawnBehaviours             = 200
-	drawnMessages               = 200_000    // limits the sampled behaviors if a run has many messages
-	drawLiars                   = 0x6c696172 // "liar"
+	minGenerals, maxGenerals = 3, 10
+	maxLiars                 = 3
+	exhaustedGenerals        = 4      // up to this many generals, all behaviors are run
+	exhaustedBehaviours      = 15_000 // with more generals, all are run if there are at most this many
+	drawnBehaviours          = 200
+	drawnMessages            = 200_000    // limits the sampled behaviors if a run has many messages
+	drawLiars                = 0x6c696172 // "liar"
 )
 
 // cell is the result for n generals with a given number of liars.

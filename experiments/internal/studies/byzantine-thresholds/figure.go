@@ -12,14 +12,14 @@ import (
 // with its outcome, and a line marks the theoretical boundary.
 func thresholds(cells []cell, signed bool) *figure.Figure {
 	f := &figure.Figure{
-		X: figure.Axis{Label: "generals, the commander included (n)", Categories: whole(leastGenerals, mostGenerals)},
-		Y: figure.Axis{Label: "liars", Categories: whole(0, mostLiars)},
+		X: figure.Axis{Label: "generals, the commander included (n)", Categories: whole(minGenerals, maxGenerals)},
+		Y: figure.Axis{Label: "liars", Categories: whole(0, maxLiars)},
 	}
 	heat := figure.Heat{Max: 1}
 	for i := range cells {
 		if c := &cells[i]; c.signed == signed && c.m == c.liars {
 			value, text := c.words()
-			heat.Cells = append(heat.Cells, figure.Cell{X: c.n - leastGenerals, Y: c.liars, Value: value, Text: text})
+			heat.Cells = append(heat.Cells, figure.Cell{X: c.n - minGenerals, Y: c.liars, Value: value, Text: text})
 		}
 	}
 	f.Layers = append(f.Layers, heat)
@@ -44,8 +44,8 @@ func whole(from, to int) (names []string) {
 // theoremOne returns the boundary n > 3 liars, as steps between the cells.
 func theoremOne() []figure.XY {
 	xy := []figure.XY{{X: -0.5, Y: 0.5}}
-	for liars := 1; liars <= mostLiars; liars++ {
-		x := float64(3*liars-leastGenerals) + 0.5
+	for liars := 1; liars <= maxLiars; liars++ {
+		x := float64(3*liars-minGenerals) + 0.5
 		xy = append(xy, figure.XY{X: x, Y: float64(liars) - 0.5}, figure.XY{X: x, Y: float64(liars) + 0.5})
 	}
 	return xy

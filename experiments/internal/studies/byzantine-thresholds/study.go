@@ -38,8 +38,8 @@ func New(d studies.Declared) scenario.Study {
 // groups.
 func cells(any, *scenario.Plan) (list []cell) {
 	for _, signed := range []bool{false, true} {
-		for liars := range mostLiars + 1 {
-			for n := leastGenerals; n <= mostGenerals; n++ {
+		for liars := range maxLiars + 1 {
+			for n := minGenerals; n <= maxGenerals; n++ {
 				list = append(list, cell{n: n, liars: liars, m: liars, signed: signed})
 			}
 		}
@@ -126,7 +126,7 @@ func liarTable(r *studies.Report, cells []cell) {
 func clusterTable(r *studies.Report) {
 	t := r.Table("clusters.csv", "faults", "f", "nodes", "node_unavailability", "cluster_unavailability")
 	for i, kind := range []string{"crash", "byzantine"} {
-		for f := 1; f <= mostLiars; f++ {
+		for f := 1; f <= maxLiars; f++ {
 			for _, q := range []float64{0.1, 0.01, 0.001} {
 				n := (i+2)*f + 1
 				t.Row(kind, f, n, q, reliability.UnavailabilityAlike(n-f, n, q))

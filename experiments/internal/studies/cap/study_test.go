@@ -46,19 +46,19 @@ func TestCapFindsAnInconsistentStore(t *testing.T) {
 	require.NoError(t, err)
 	s, err = s.With("params.bug=local-reads", "params.check-quorum=false", "params.pre-vote=false", "faults[0].nodes=[0, 1, 5, 6, 7]", "regions=[west, west, east, east, east]", "clients.regions=[west, west, west, east, east, east]")
 	require.NoError(t, err)
-	fell := 0
-	for seed := uint64(1); seed <= 10 && fell == 0; seed++ {
+	violated := 0
+	for seed := uint64(1); seed <= 10 && violated == 0; seed++ {
 		p, err := s.Plan(seed)
 		require.NoError(t, err)
 		o, err := p.Execute(scenario.Execution{Study: study})
 		require.NoError(t, err)
 		for _, v := range o.Verdicts {
 			if v.Name == "consistent: linearizable" && v.Verdict == sim.Violation {
-				fell++
+				violated++
 			}
 		}
 	}
-	require.Positive(t, fell)
+	require.Positive(t, violated)
 }
 
 func TestRewound(t *testing.T) {

@@ -70,7 +70,7 @@ func (l *links) report(r *studies.Report, curve []invertedAt) {
 	c := l.watch.Pairs()
 	r.Check("inverted as expected", studies.Agrees(r.Measures[0]),
 		"%d of %d messages inverted, expected %.1f +- %.1f (4 standard errors)", all.Inverted, all.Messages, all.Mean, 4*math.Sqrt(all.Variance))
-	judgeLinks(r, links)
+	checkLinks(r, links)
 	r.Check("lamport never inverts", c.Lamport == 0, "%d of %d causal pairs inverted", c.Lamport, c.Causal)
 	r.Check("hybrid never inverts", c.Hybrid == 0, "%d of %d causal pairs inverted", c.Hybrid, c.Causal)
 	r.Check("vector is exact", c.Wrong == 0, "%d of %d timestamps differ from the causal past", c.Wrong, c.Events)
@@ -113,8 +113,8 @@ func shareOf(name, unit string, part, whole int, expected float64) result.Measur
 	return m
 }
 
-// judgeLinks writes a row for each link, counts the links that match their expectation, and names the worst one.
-func judgeLinks(r *studies.Report, links []clocks.Inversions) {
+// checkLinks writes a row for each link, counts the links that match their expectation, and names the worst one.
+func checkLinks(r *studies.Report, links []clocks.Inversions) {
 	t := r.Table("links.csv", "from", "from_region", "to", "to_region", "messages", "inverted", "expected", "standard_error",
 		"share", "expected_share", "agrees")
 	n, used, agreeing, worst := r.Plan.Config.Nodes, 0, 0, 0

@@ -138,7 +138,7 @@ func TestLinkTableSaysWhetherEachLinkAgrees(t *testing.T) {
 	}
 	judged := func() ([][]string, result.Verdict) {
 		r := &studies.Report{Plan: p}
-		judgeLinks(r, links)
+		checkLinks(r, links)
 		rows, err := csv.NewReader(bytes.NewReader(r.Files[0].Data)).ReadAll()
 		require.NoError(t, err)
 		return rows, r.Verdicts[0]

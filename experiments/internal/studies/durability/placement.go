@@ -19,7 +19,7 @@ const (
 	placedScatter  = 10 // the number of nodes with which a node shares data
 	placedLayouts  = 3
 	placedEvents   = 4000 // per layout
-	mostChunks     = 1_000_000
+	maxChunks      = 1_000_000
 	drawPlacement  = 0x706c616365 // "place"
 )
 
@@ -36,7 +36,7 @@ type placedPoint struct {
 
 // losePlacements repeatedly fails 1% of the nodes at once, with random placement and with copysets.
 func losePlacements(p *scenario.Plan) ([]placedPoint, error) {
-	chunks := []int{1_000, 10_000, 100_000, mostChunks}
+	chunks := []int{1_000, 10_000, 100_000, maxChunks}
 	points, events := make([]placedPoint, 2*len(chunks)), p.Times(placedEvents)
 	err := studies.SideBySide(len(chunks), func(i int) error {
 		n, r := chunks[i], sim.NewRand(p.Seed, sim.ForStudy, drawPlacement, uint64(i))
@@ -158,7 +158,7 @@ func placementFindings(r *studies.Report, points []placedPoint) {
 	ratio := random.loss.Expected / few.loss.Expected
 	losses := studies.Each(points, func(_ int, pt placedPoint) result.Measure { return pt.loss })
 	r.CheckAll("events lose data as in the closed forms", studies.Agreeing(losses...), len(points), "points (placement.csv)")
-	r.Check("copysets lose data seldom", ratio > 50, "%.0f times less often according to the closed forms, with %d chunks and 1%% of the nodes failing at once", ratio, mostChunks)
+	r.Check("copysets lose data seldom", ratio > 50, "%.0f times less often according to the closed forms, with %d chunks and 1%% of the nodes failing at once", ratio, maxChunks)
 	r.Check("and no less of them on average", studies.Agreeing(few.share, random.share) == 2,
 		"an event loses %.2g of the chunks on average with either placement: copysets lose data less often, but more at a time", random.share.Expected)
 }

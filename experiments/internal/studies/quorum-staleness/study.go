@@ -246,11 +246,11 @@ func report(m quorum.WARS, r *studies.Report, points []quorums) {
 		r.Add(scenario.WitnessFiles("inversion", witness))
 	}
 	draw(m, r, points)
-	r.Picture = stalePicture(r.Own)
+	r.Picture = staleReadDiagram(r.Own)
 }
 
-// stalePicture selects the first stale read of the run and the write that it missed.
-func stalePicture(o *scenario.Outcome) trace.Options {
+// staleReadDiagram selects the first stale read of the run and the write that it missed.
+func staleReadDiagram(o *scenario.Outcome) trace.Options {
 	const around = 3 * sim.Time(time.Millisecond)
 	for _, a := range check.MeasureStaleness(o.History, nil).Ages {
 		if a.Versions > 0 {

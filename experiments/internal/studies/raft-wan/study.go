@@ -84,11 +84,11 @@ func draw(r *studies.Report, reigns []measure.Reign) {
 	r.Picture = electionUnderPartition(p, reigns)
 	timelineTable(r, reigns)
 	sides, side := continents(p)
-	picture := &result.Timeline{
+	diagram := &result.Timeline{
 		Title: "Raft operations in five regions", Caption: fmt.Sprintf("seed %d; each point is an operation, plotted at the time of its call", p.Seed),
 		End: o.Result.Now, History: o.History, Groups: sides, Group: side, Servers: p.Lanes[:p.Scenario.NodeCount()], Role: "leader", Reigns: reigns, Faults: p.Happened(),
 	}
-	r.Add(fallback.Or("timeline", func() ([]result.File, error) { return picture.Files("timeline") }), nil)
+	r.Add(fallback.Or("timeline", func() ([]result.File, error) { return diagram.Files("timeline") }), nil)
 }
 
 // fastestAnswers returns the lowest possible latency for each client.

@@ -96,7 +96,7 @@ func placedExactly(zones []int, node, zone float64) float64 {
 // nodesIn returns the simulated nodes of a placement. Nodes crash independently, and a zone failure crashes all its
 // nodes.
 func nodesIn(zones []int) *studies.Nodes {
-	law := func(mean float64) dist.Dist { return dist.Exponential{Mean: mean * float64(studies.WorldHour)} }
+	exponential := func(mean float64) dist.Dist { return dist.Exponential{Mean: mean * float64(studies.WorldHour)} }
 	var places []string
 	for i, n := range zones {
 		for range n {
@@ -104,7 +104,7 @@ func nodesIn(zones []int) *studies.Nodes {
 		}
 	}
 	tree := fault.Tree{Places: places, Levels: []fault.Level{
-		{Name: "zone", Up: law(zoneUp), Down: law(zoneDown)}, {Name: "node", Up: law(nodeUp), Down: law(nodeDown)}}}
+		{Name: "zone", Up: exponential(zoneUp), Down: exponential(zoneDown)}, {Name: "node", Up: exponential(nodeUp), Down: exponential(nodeDown)}}}
 	return &studies.Nodes{N: len(places), Laws: []fault.Law{tree}, Works: studies.Majority}
 }
 

@@ -41,7 +41,7 @@ func load(p *scenario.Plan) (*scenario.Analysis, error) {
 		l.add(watch, v.Now())
 		f := &figure.Figure{Title: "Load and goodput", Caption: "one run, second by second", Panels: []figure.Panel{l.panel()}}
 		files := fallback.Or("run", func() ([]result.File, error) { return result.FigureFiles(f, "run") })
-		return &scenario.Report{Files: files, Picture: l.picture()}, nil
+		return &scenario.Report{Files: files, Picture: l.diagramOptions()}, nil
 	}
 	return &scenario.Analysis{Observers: []sim.Observer{watch}, Finish: finish}, nil
 }
@@ -114,8 +114,8 @@ type loadCurve struct {
 	goodput  []float64
 }
 
-// picture selects the start of the outage and the first retries.
-func (l *loadCurve) picture() trace.Options {
+// diagramOptions selects the start of the outage and the first retries.
+func (l *loadCurve) diagramOptions() trace.Options {
 	return trace.Options{From: max(0, l.from-sim.Time(100*time.Millisecond)), To: l.from + sim.Time(600*time.Millisecond)}
 }
 

@@ -33,7 +33,7 @@ import (
 func New(d studies.Declared) scenario.Study {
 	return studies.Trials[machinePark, machineDays]{
 		Declared: d,
-		Model:    parkOf, Points: machinePark.laws, Try: (*machineDays).count, Report: machinePark.report,
+		Model:    parkOf, Points: machinePark.failureModels, Try: (*machineDays).count, Report: machinePark.report,
 	}
 }
 
@@ -44,7 +44,7 @@ const (
 	machineWorlds = 3
 	batchShare    = .2
 	largestBatch  = 20
-	mostADay      = 30 // the last bin of the histogram
+	maxPerDay     = 30 // the last bin of the histogram
 	drawMachines  = 0x6d616368696e65
 	month         = 30 // days
 	machineYear   = 365
@@ -74,16 +74,16 @@ func (c machinePark) weibull() reliability.Weibull {
 	return reliability.Weibull{Shape: machineShape, Scale: c.up / dist.Exp(dist.Lgamma(1+1/machineShape))}
 }
 
-// laws returns the three failure models.
-func (c machinePark) laws(*scenario.Plan) []machineDays {
+// failureModels returns the three failure models.
+func (c machinePark) failureModels(*scenario.Plan) []machineDays {
 	ns := func(days float64) float64 { return days * float64(24*time.Hour) }
 	down := dist.Constant{Value: ns(c.down)}
 	size, squares := batches(batchShare, largestBatch)
 	return []machineDays{
-		{number: constant, name: "constant rate", law: fault.Renewal{Up: dist.Exponential{Mean: ns(c.up)}, Down: down}, events: c.perDay(), dispersion: 1},
-		{number: aged, name: fmt.Sprintf("Weibull, shape %g", machineShape), law: fault.Renewal{Up: dist.Weibull{Shape: machineShape, Scale: ns(c.weibull().Scale)}, Down: down},
+		{number: constant, name: "constant rate", model: fault.Renewal{Up: dist.Exponential{Mean: ns(c.up)}, Down: down}, events: c.perDay(), dispersion: 1},
+		{number: aged, name: fmt.Sprintf("Weibull, shape %g", machineShape), model: fault.Renewal{Up: dist.Weibull{Shape: machineShape, Scale: ns(c.weibull().Scale)}, Down: down},
 			events: math.NaN(), dispersion: reliability.Dispersion(c.weibull(), 1, c.up+c.down)},
-		{number: batched, name: fmt.Sprintf("%g%% in batches to %d", 100*batchShare, largestBatch), law: fault.Batches{Share: batchShare, Size: largestBatch,
+		{number: batched, name: fmt.Sprintf("%g%% in batches to %d", 100*batchShare, largestBatch), model: fault.Batches{Share: batchShare, Size: largestBatch,
 			Every: dist.Exponential{Mean: ns(size / c.perDay())}, Down: down}, events: c.perDay() / size, dispersion: squares / size},
 	}
 }
@@ -112,7 +112,7 @@ func batches(share float64, most int) (mean, square float64) {
 type machineDays struct {
 	number     uint64
 	name       string
-	law        fault.Law
+	model      fault.Law
 	events     float64 // per day; a batch counts as one
 	dispersion float64 // the variance of the daily failure count divided by its mean
 
@@ -127,7 +127,7 @@ func (d *machineDays) count(p *scenario.Plan, c machinePark) error {
 	seeds := sim.NewRand(p.Seed, sim.ForStudy, drawMachines, d.number)
 	for range p.Times(machineWorlds) {
 		const days = (machineWarmup + machineYears) * machineYear
-		world, err := studies.Felled(d.law, c.machines, sim.Time(days*24*time.Hour), seeds.Uint64())
+		world, err := studies.Felled(d.model, c.machines, sim.Time(days*24*time.Hour), seeds.Uint64())
 		if err != nil {
 			return err
 		}
@@ -265,11 +265,11 @@ func histogram(days []float64, bins int) []int {
 // poissonFit runs a chi-square test of the counts against the Poisson distribution, using the bins that expect at least
 // 5 days.
 func poissonFit(days []float64, mean float64) (chi, p float64) {
-	law := distuv.Poisson{Lambda: mean}
-	counts, n := histogram(days, mostADay), float64(len(days))
+	model := distuv.Poisson{Lambda: mean}
+	counts, n := histogram(days, maxPerDay), float64(len(days))
 	bins, rest, restExpected := 0, n, n
 	for k := range counts {
-		if want := n * law.Prob(float64(k)); want >= 5 {
+		if want := n * model.Prob(float64(k)); want >= 5 {
 			got := float64(counts[k])
 			chi += (got - want) * (got - want) / want
 			rest, restExpected = rest-got, restExpected-want
@@ -290,10 +290,10 @@ func (c machinePark) table(r *studies.Report, all []machineDays) {
 		head = append(head, d.name)
 	}
 	t := r.Table("days.csv", head...)
-	for k := range mostADay {
+	for k := range maxPerDay {
 		row := []any{k, distuv.Poisson{Lambda: c.perDay()}.Prob(float64(k))}
 		for _, d := range all {
-			row = append(row, float64(histogram(d.days, mostADay)[k])/float64(len(d.days)))
+			row = append(row, float64(histogram(d.days, maxPerDay)[k])/float64(len(d.days)))
 		}
 		t.Row(row...)
 	}
@@ -302,10 +302,10 @@ func (c machinePark) table(r *studies.Report, all []machineDays) {
 // figure plots the fraction of days with each number of failures.
 func (c machinePark) figure(all []machineDays) *figure.Figure {
 	least := .5 / float64(len(all[0].days))
-	curve := studies.Curve(0, mostADay-1, mostADay-1, distuv.Poisson{Lambda: c.perDay()}.Prob)
+	curve := studies.Curve(0, maxPerDay-1, maxPerDay-1, distuv.Poisson{Lambda: c.perDay()}.Prob)
 	f := &figure.Figure{
 		Title:   fmt.Sprintf("Failures per day among %d machines with a mean time to failure of %.4g days", c.machines, c.up),
-		Caption: fmt.Sprintf("%d days per model, after %d years; the last point is %d or more; error bars: ±4 standard errors", len(all[0].days), machineWarmup, mostADay-1),
+		Caption: fmt.Sprintf("%d days per model, after %d years; the last point is %d or more; error bars: ±4 standard errors", len(all[0].days), machineWarmup, maxPerDay-1),
 		X:       figure.Axis{Label: "failures in a day"},
 		Y:       figure.Axis{Label: "share of days", Log: true, Min: least, Max: 1},
 		Layers:  []figure.Layer{figure.Curve{Form: "Poisson", Data: slices.DeleteFunc(curve, func(at figure.XY) bool { return at.Y <= least })}},
@@ -313,7 +313,7 @@ func (c machinePark) figure(all []machineDays) *figure.Figure {
 	for i, d := range all {
 		var points []figure.Estimate
 		n := float64(len(d.days))
-		for k, count := range histogram(d.days, mostADay) {
+		for k, count := range histogram(d.days, maxPerDay) {
 			if count > 0 {
 				q := float64(count) / n
 				half := 4 * math.Sqrt(q*(1-q)/n)

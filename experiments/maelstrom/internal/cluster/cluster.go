@@ -158,7 +158,7 @@ func (n *network) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
 		dst[first] = sim.Copy{Delay: dst[first].Delay}
 	}
 	for i := range dst[first:] {
-		if dst[first+i].Delay += Overhead; m.bounces >= mostBounces {
+		if dst[first+i].Delay += Overhead; m.bounces >= maxBounces {
 			dst[first+i].Delay += bounceDelay
 		}
 		n.lastArrival = max(n.lastArrival, p.Now+sim.Time(dst[first+i].Delay))

@@ -39,7 +39,7 @@ type body = map[string]any
 
 // String returns a label for diagrams: the type, and the other keys except the message ids.
 func (m *Message) String() string {
-	const most = 120
+	const limit = 120
 	b := m.decode()
 	text := fmt.Sprint(b["type"])
 	for _, key := range slices.Sorted(maps.Keys(b)) {
@@ -53,9 +53,9 @@ func (m *Message) String() string {
 		}
 	}
 	if m.stale {
-		return cut(text, most) + " (stale)"
+		return cut(text, limit) + " (stale)"
 	}
-	return cut(text, most)
+	return cut(text, limit)
 }
 
 // Line returns the message as a node reads it.

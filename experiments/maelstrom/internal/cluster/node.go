@@ -169,7 +169,7 @@ func (n *node) output(env *sim.Env, line []byte, cause *Message) bool {
 		return false
 	}
 	if m.bounced(cause) {
-		if m.bounces = cause.bounces + 1; m.bounces == mostBounces {
+		if m.bounces = cause.bounces + 1; m.bounces == maxBounces {
 			n.note("%s and %s keep responding to each other's responses (%s). The network slowed this exchange down, so the messages per operation are too low.",
 				m.Src, m.Dest, quoted([]byte(m.String())))
 		}

@@ -20,8 +20,8 @@ type weakStore interface {
 	latest(key string) register
 }
 
-// mostStale is the number of stale responses after which the older half is forgotten.
-const mostStale = 100_000
+// maxStale is the number of stale responses after which the older half is forgotten.
+const maxStale = 100_000
 
 // services is the process that hosts all services.
 type services struct {
@@ -49,8 +49,8 @@ func (s *services) Receive(env *sim.Env, _ sim.NodeID, message sim.Message) {
 	reply := s.byName[m.Dest].serve(m.Src, request, env.Rand())
 	stale := fresh != nil && jepsen.Text(fresh) != jepsen.Text(reply)
 	if stale {
-		if len(s.Stale) == mostStale {
-			s.Stale = slices.Delete(s.Stale, 0, mostStale/2)
+		if len(s.Stale) == maxStale {
+			s.Stale = slices.Delete(s.Stale, 0, maxStale/2)
 		}
 		s.Stale = append(s.Stale, StaleResponse{s.view.Now(), m.Dest, m.Src, label(reply), label(fresh)})
 	}

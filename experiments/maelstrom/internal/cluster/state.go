@@ -44,8 +44,8 @@ const (
 )
 
 // Two nodes may respond to each other's responses forever. Under Maelstrom the processor slows them down, and the test goes
-// on. Here the network delays each message of such an exchange by bounceDelay, once it is mostBounces long.
-const mostBounces, bounceDelay = 10, 5 * time.Second
+// on. Here the network delays each message of such an exchange by bounceDelay, once it is maxBounces long.
+const maxBounces, bounceDelay = 10, 5 * time.Second
 
 // The random streams of a run.
 const (

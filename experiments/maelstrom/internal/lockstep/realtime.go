@@ -85,7 +85,7 @@ type lastLine struct {
 }
 
 func (l *lastLine) Write(p []byte) (int, error) {
-	const most = 1024
+	const limit = 1024
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	rest := p
@@ -93,7 +93,7 @@ func (l *lastLine) Write(p []byte) (int, error) {
 		l.start = nil
 		rest = p[i+1:]
 	}
-	l.start = append(l.start, rest[:min(len(rest), most-len(l.start))]...)
+	l.start = append(l.start, rest[:min(len(rest), limit-len(l.start))]...)
 	return len(p), nil
 }
 

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	mostLanes = 12 // with more components, only the system gets a lane
-	fewSpans  = 40 // with more periods of downtime, a lane of the whole run is too crowded to read
+	maxLanes = 12 // with more components, only the system gets a lane
+	fewSpans = 40 // with more periods of downtime, a lane of the whole run is too crowded to read
 )
 
 // Availability shows when the system and its components were down. Its times are those of the diagram.
@@ -75,7 +75,7 @@ func availabilityOf(o *scenario.Outcome) *Availability {
 func (a *Availability) addComponents(s *scenario.Scenario, r *measure.Report) {
 	d, _ := s.Availability.Diagram(s.NodeCount(), scenario.AlwaysUp) // validated when the scenario was read
 	a.Diagram = blocksOf(d)
-	if len(d.Parts()) > mostLanes {
+	if len(d.Parts()) > maxLanes {
 		return
 	}
 	for _, part := range d.Parts() {

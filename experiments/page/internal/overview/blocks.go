@@ -11,8 +11,8 @@ import (
 	"lightcone/models/reliability"
 )
 
-// mostBlocks is the size of the largest block diagram that the page draws, counting components and groups.
-const mostBlocks = 40
+// maxBlocks is the size of the largest block diagram that the page draws, counting components and groups.
+const maxBlocks = 40
 
 // Block is a node, or a group that works if at least Need of its blocks work. A series needs all, and a parallel group one.
 type Block struct {
@@ -88,7 +88,7 @@ func (r *blockReader) group(kind string) *Block {
 			return nil
 		}
 		b.Blocks = append(b.Blocks, inner)
-		if b.size() > mostBlocks {
+		if b.size() > maxBlocks {
 			return nil
 		}
 	}

@@ -5,8 +5,8 @@ import "lightcone/sim"
 // columns is the resolution of a plot's time axis.
 const columns = 500
 
-// mostPoints is the size at which a series is thinned. Thinning leaves about two points for each column.
-const mostPoints = 4 * columns
+// maxPoints is the size at which a series is thinned. Thinning leaves about two points for each column.
+const maxPoints = 4 * columns
 
 // Point is a duration that was observed at a time.
 type Point struct {
@@ -20,7 +20,7 @@ type Series struct {
 }
 
 func (s *Series) add(p Point) {
-	if len(s.Points) >= mostPoints {
+	if len(s.Points) >= maxPoints {
 		s.thin()
 	}
 	s.Points = append(s.Points, p)

@@ -37,12 +37,12 @@ func availabilityPercent(a float64) string { return rounded(100*a, decimalsOf(a)
 
 // decimalsOf returns the number of decimals that show three digits of the unavailability, so that 0.99996 does not become 1.
 func decimalsOf(a float64) int {
-	const fewest, most = 4, 15
+	const fewest, limit = 4, 15
 	if a >= 1 {
 		return fewest
 	}
 	nines := int(-math.Log10(1 - a))
-	return min(max(nines+3, fewest), most)
+	return min(max(nines+3, fewest), limit)
 }
 
 // rounded formats a number without trailing zeros.

@@ -103,7 +103,7 @@ func (p *period) throughput() float64 { return float64(p.responses) / p.to.Sub(p
 
 // Table returns the course as a CSV file.
 func (c *Course) Table() result.File {
-	nodes := c.nodes[:min(len(c.nodes), mostNodes)]
+	nodes := c.nodes[:min(len(c.nodes), maxNodes)]
 	text := []byte("from_s,to_s,throughput_per_s,latency_p50_ms,latency_p99_ms,highest_utilization")
 	for _, id := range nodes {
 		text = fmt.Appendf(text, ",%v_utilization", id)

@@ -11,8 +11,8 @@ import (
 	"lightcone/sim/measure"
 )
 
-// mostNodes is how many processors have metrics of their own. Only the table lists the others.
-const mostNodes = 16
+// maxNodes is how many processors have metrics of their own. Only the table lists the others.
+const maxNodes = 16
 
 // Watch measures the processors of one run. It is a sim.Observer and a notes.Source.
 type Watch struct {
@@ -204,7 +204,7 @@ func (w *Watch) metrics() (list []declare.Measure) {
 		}
 		list = append(list, declare.Count("queue overflows", "messages", dropped))
 	}
-	for _, l := range loads[:min(len(loads), mostNodes)] {
+	for _, l := range loads[:min(len(loads), maxNodes)] {
 		list = append(list, l.utilization(l.node.String()+": utilization"), l.waitingTime(l.node.String()+": waiting time"))
 	}
 	return list

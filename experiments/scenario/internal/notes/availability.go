@@ -129,11 +129,11 @@ func seenByClients(metrics []result.Measure) (name string, share float64) {
 // availability is measured.
 func (c Clients) tolerance(r *measure.Report) float64 {
 	const (
-		least = 0.001
-		most  = 0.1
+		minimum = 0.001
+		limit   = 0.1
 	)
 	length := r.Length().Seconds()
 	timeouts := c.Timeout.Seconds() * float64(len(r.Outages)+1) / length
 	unmeasured := r.From.Sub(c.From).Seconds() / r.To.Sub(c.From).Seconds()
-	return min(max(timeouts, least), most) + unmeasured
+	return min(max(timeouts, minimum), limit) + unmeasured
 }

@@ -20,14 +20,14 @@ func (*Siblings) Wants(k sim.Kind) bool { return k == sim.Note }
 
 // Observe describes the first such read.
 func (s *Siblings) Observe(e *sim.Event) {
-	const mostNamed = 4
+	const maxNamed = 4
 	found, ok := e.Value.(conflict)
 	if !ok || s.first != nil {
 		return
 	}
 	key, values := found.Values()
 	s.first = []caveats.Note{caveats.New(caveats.Ordinary, "a read found concurrent versions, and returned only one").
-		Detail(": at %v, %s had the siblings %s", brief.Time(e.Time), key, prose.Few(values, mostNamed))}
+		Detail(": at %v, %s had the siblings %s", brief.Time(e.Time), key, prose.Few(values, maxNamed))}
 }
 
 // Caveats returns a caveat if any read found siblings.

@@ -82,10 +82,10 @@ func (c *ClockSync) isLate(id sim.NodeID) bool {
 }
 
 func uncorrected(nodes []string, why string) []caveats.Note {
-	const mostNamed = 3
+	const maxNamed = 3
 	if len(nodes) == 0 {
 		return nil
 	}
-	note := caveats.New(caveats.Ordinary, "clocks.sync never corrected the clock of "+prose.First(nodes, mostNamed))
+	note := caveats.New(caveats.Ordinary, "clocks.sync never corrected the clock of "+prose.First(nodes, maxNamed))
 	return []caveats.Note{note.More(": " + why).CountedAs("clocks.sync never corrected some clocks: " + why)}
 }

@@ -78,9 +78,9 @@ func (f *FailedTransfer) reason(ask sim.Ask, at sim.Time, faults fault.Plan) str
 	if slow := outage.Slowdowns(faults, measure.Span{From: at, To: at + 1}); len(slow) > 0 {
 		return " while a " + slow[0].Name + " held up the writes that it must wait for"
 	}
-	for _, trouble := range faults.Troubles(f.Servers, at+1, fault.AnyTrouble) {
-		if trouble.To > at && (len(ask.With) == 0 || slices.Contains(ask.With, trouble.Node)) {
-			return fmt.Sprintf(" while %v was faulty", trouble.Node)
+	for _, span := range faults.Troubles(f.Servers, at+1, fault.AnyTrouble) {
+		if span.To > at && (len(ask.With) == 0 || slices.Contains(ask.With, span.Node)) {
+			return fmt.Sprintf(" while %v was faulty", span.Node)
 		}
 	}
 	return ""

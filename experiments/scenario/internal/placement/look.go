@@ -149,9 +149,9 @@ func (l *look) assess(v sim.View, id sim.NodeID) readiness {
 // attempt doubles each time.
 func (l *look) request(c *sim.Control, target sim.NodeID) {
 	const firstWait = 4 // in election timeouts
-	const mostDoublings = 8
+	const maxDoublings = 8
 	s := &l.servers[target]
-	timeouts := firstWait << min(s.attempts, mostDoublings)
+	timeouts := firstWait << min(s.attempts, maxDoublings)
 	*s = candidate{
 		notBefore: c.Now().Add(time.Duration(timeouts) * l.policy.timeout),
 		attempts:  s.attempts + 1,

@@ -92,19 +92,19 @@ func withoutEmptyColumns(g *report.Grid) *report.Grid {
 	return g
 }
 
-// mostFaults is the maximum number of faults that a report lists.
-const mostFaults = 40
+// maxFaults is the maximum number of faults that a report lists.
+const maxFaults = 40
 
 // Faults returns the section that lists a fault plan and what its power failures lost. named inserts the names of nodes.
 func Faults(plan string, losses []string, named func(string) string) report.Section {
 	lines := strings.Split(strings.TrimRight(plan, "\n"), "\n")
 	s := report.Section{Heading: "Faults"}
-	if len(lines) > mostFaults {
-		s.Text = []string{fmt.Sprintf("The first %d of %d; all are in faults.txt.", mostFaults, len(lines))}
-		lines = lines[:mostFaults]
+	if len(lines) > maxFaults {
+		s.Text = []string{fmt.Sprintf("The first %d of %d; all are in faults.txt.", maxFaults, len(lines))}
+		lines = lines[:maxFaults]
 	}
 	s.Code = named(strings.Join(lines, "\n"))
-	for _, loss := range losses[:min(len(losses), mostFaults)] {
+	for _, loss := range losses[:min(len(losses), maxFaults)] {
 		s.Code += "\n# " + loss
 	}
 	return s

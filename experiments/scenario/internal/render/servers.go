@@ -14,9 +14,9 @@ func Servers(w *check.Witness, servers map[int]string) string {
 	if w == nil {
 		return ""
 	}
-	const most = 4
+	const limit = 4
 	var parts []string
-	for _, op := range w.Ops[max(len(w.Ops)-most, 0):] {
+	for _, op := range w.Ops[max(len(w.Ops)-limit, 0):] {
 		if server := servers[op.ID]; server != "" {
 			parts = append(parts, fmt.Sprintf("the %v at %v went to %s", op.Op.Kind, search.Briefly(op.Invoke), server))
 		}

@@ -91,9 +91,9 @@ func (x *expander) replaceGroup(name *document.Value) bool {
 
 // serverCount returns the number of nodes that run the protocol, or 0 if that is invalid or too large to list.
 func (x *expander) serverCount() int {
-	const most = 100_000
+	const limit = 100_000
 	count := cmp.Or(wholeOf(x.root.Get("nodes")), len(texts(x.root.Get("regions"))))
-	if count < 0 || count > most {
+	if count < 0 || count > limit {
 		return 0
 	}
 	return count

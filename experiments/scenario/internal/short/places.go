@@ -29,9 +29,9 @@ func (x *expander) placesOf(p declare.Protocol) places {
 	if x.root.Key("nodes") == nil {
 		servers = len(regions)
 	}
-	const most = 100_000 // neither number is validated yet
+	const limit = 100_000 // neither number is validated yet
 	clients := x.clientCount()
-	if len(regions)+len(paths) == 0 || servers < 1 || servers > most || clients < 0 || clients > most {
+	if len(regions)+len(paths) == 0 || servers < 1 || servers > limit || clients < 0 || clients > limit {
 		return places{}
 	}
 	l := layout.New(servers, regions, paths, clients, x.clientRegions())

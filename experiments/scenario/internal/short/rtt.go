@@ -99,7 +99,7 @@ func (x *expander) allSites() (sites []string) {
 		}
 	}
 	for _, site := range others {
-		if !slices.Contains(sites, site) && len(sites) < 2*mostSites && placeName.MatchString(site) {
+		if !slices.Contains(sites, site) && len(sites) < 2*maxSites && placeName.MatchString(site) {
 			sites = append(sites, site)
 		}
 	}
@@ -204,8 +204,8 @@ func (r roundTrips) missing(sites []string) (keys []string) {
 }
 
 func (x *expander) reportMissing(at *document.Value, missing []string, hasKey bool) {
-	const mostNamed = 4
-	got := "no round trip for " + strings.Join(prose.Truncated(missing, mostNamed), ", ")
+	const maxNamed = 4
+	got := "no round trip for " + strings.Join(prose.Truncated(missing, maxNamed), ", ")
 	if hasKey {
 		want := fmt.Sprintf("one for each pair of sites, as in %s=30ms, or %s=30ms for the others", missing[0], otherPairs)
 		x.Problems = append(x.Problems, at.Problem("$.rtt", got, want))

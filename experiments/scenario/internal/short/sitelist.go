@@ -17,8 +17,8 @@ import (
 
 // Limits on the key sites. The round trips grow with the square of the sites.
 const (
-	mostSites       = 50
-	mostSiteServers = 1000
+	maxSites       = 50
+	maxSiteServers = 1000
 )
 
 // A duty is what a server does in the protocol.
@@ -64,8 +64,8 @@ func (x *expander) readSites(v *document.Value, p declare.Protocol) (list siteLi
 	for _, item := range v.Items { // a list gives each site one server
 		sites = append(sites, keyAt(item.Raw, generated("1", item), item))
 	}
-	if len(sites) == 0 || len(sites) > mostSites {
-		x.bad(v, "$.sites", fmt.Sprintf("1 to %d sites with their servers, as in {east: 2, west: 1}", mostSites))
+	if len(sites) == 0 || len(sites) > maxSites {
+		x.bad(v, "$.sites", fmt.Sprintf("1 to %d sites with their servers, as in {east: 2, west: 1}", maxSites))
 		return list, false
 	}
 	for _, site := range sites {
@@ -139,8 +139,8 @@ func (x *expander) readServers(list *siteList, like siteServer, path string) {
 		if parts[1] != "" {
 			count, _ = strconv.Atoi(parts[1])
 		}
-		if len(list.servers)+count > mostSiteServers {
-			x.bad(v, path, fmt.Sprintf("at most %d servers in all sites together", mostSiteServers))
+		if len(list.servers)+count > maxSiteServers {
+			x.bad(v, path, fmt.Sprintf("at most %d servers in all sites together", maxSiteServers))
 			return
 		}
 		like.duty = dutyNamed(parts[2])

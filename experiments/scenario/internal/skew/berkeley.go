@@ -183,11 +183,11 @@ func (r *Rounds) FirstRound() string {
 			silent = append(silent, id.String())
 		}
 	}
-	const mostNamed = 10
-	list := func(items []string) string { return strings.Join(prose.Truncated(items, mostNamed), ", ") }
+	const maxNamed = 10
+	list := func(items []string) string { return strings.Join(prose.Truncated(items, maxNamed), ", ") }
 	text := fmt.Sprintf("In the first round, the master %v reads these offsets from its own clock: %s.", r.Master, list(offsets))
 	if silent != nil {
-		text += fmt.Sprintf(" No reply came in time from %s.", prose.Few(silent, mostNamed))
+		text += fmt.Sprintf(" No reply came in time from %s.", prose.Few(silent, maxNamed))
 	}
 	leftOut := "with no outlier"
 	if outliers != nil {

@@ -21,8 +21,8 @@ type cristian struct {
 	roundTrip   time.Duration
 }
 
-func (c *cristian) add(roundTrip, leastDelay time.Duration, isEarly bool) {
-	bound := max(clock.CristianBound(roundTrip, leastDelay), 0) // a slow clock measures too short a round trip
+func (c *cristian) add(roundTrip, minDelay time.Duration, isEarly bool) {
+	bound := max(clock.CristianBound(roundTrip, minDelay), 0) // a slow clock measures too short a round trip
 	if bound >= c.bound || c.isEarly && !isEarly {
 		*c = cristian{hasExchange: true, isEarly: isEarly, bound: bound, roundTrip: roundTrip}
 	}

@@ -21,18 +21,18 @@ func (p *Run) Tables() []result.File {
 // Figures plots the distribution of outage lengths, and a timeline of the outages and their causes. sites is nil, or
 // has the site of each node.
 func (p *Run) Figures(caption string, faults fault.Plan, nodeNames, sites []string) []result.File {
-	type picture = fallback.Picture[result.File]
-	var pictures []picture
+	type plot = fallback.Picture[result.File]
+	var plots []plot
 	if len(p.Report.Outages) > 0 {
 		draw := func() ([]result.File, error) { return result.OutageFigure(p.Report, caption) }
-		pictures = append(pictures, picture{Name: "outages", Draw: draw})
+		plots = append(plots, plot{Name: "outages", Draw: draw})
 	}
 	l := &result.Lanes{Title: "When the service was available", Caption: caption, Report: p.Report, Faults: faults, Names: nodeNames}
 	if sites != nil {
 		groupBySite(l, sites)
 	}
 	drawLanes := func() ([]result.File, error) { return l.Files("lanes") }
-	return fallback.All(append(pictures, picture{Name: "lanes", Draw: drawLanes})...)
+	return fallback.All(append(plots, plot{Name: "lanes", Draw: drawLanes})...)
 }
 
 // groupBySite reorders the lanes of the nodes, so that those of a site are together.

@@ -15,7 +15,7 @@ import (
 func TestManyProbes(t *testing.T) {
 	const hour = 3600 * sim.Time(1e9)
 	r := &measure.Report{Span: measure.Span{To: 1000 * hour}, Outages: []measure.Outage{{Span: measure.Span{From: 10 * hour, To: 110 * hour}}}}
-	for _, c := range []struct{ rate, want float64 }{{0.1, 360_000}, {10, 36e6}, {1000, mostProbes}, {1e9, mostProbes}} {
+	for _, c := range []struct{ rate, want float64 }{{0.1, 360_000}, {10, 36e6}, {1000, maxProbes}, {1e9, maxProbes}} {
 		total := map[int]bool{}
 		for seed := range uint64(5) {
 			p := &Run{Seed: seed}

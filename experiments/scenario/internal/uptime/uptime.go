@@ -108,10 +108,10 @@ func (p *Run) probed(byTime result.Measure) result.Measure {
 }
 
 // Up to followedProbes availability probes are simulated individually. Larger numbers, such as the 315 million in a
-// year, are sampled in bulk. Above mostProbes, the probe rate is lowered, since more probes would add no information.
+// year, are sampled in bulk. Above maxProbes, the probe rate is lowered, since more probes would add no information.
 const (
 	followedProbes = 1e6
-	mostProbes     = 1e9
+	maxProbes      = 1e9
 )
 
 // probe runs random probes against the service's recorded outages.
@@ -120,7 +120,7 @@ func (p *Run) probe(r *measure.Report, perSecond float64) measure.Probes {
 	if expected <= followedProbes {
 		return r.Probe(p.Seed, perSecond)
 	}
-	return r.ProbeAtOnce(p.Seed, min(perSecond, mostProbes/r.Length().Seconds()), func(mean float64, draw *sim.Rand) int {
+	return r.ProbeAtOnce(p.Seed, min(perSecond, maxProbes/r.Length().Seconds()), func(mean float64, draw *sim.Rand) int {
 		return int(dist.Poisson{Mean: mean}.Sample(draw))
 	})
 }

@@ -78,7 +78,7 @@ func (t httpTransport) send(ctx context.Context, server, request string) (respon
 	target := t.scheme + "://" + server + parts[2]
 	body := parts[3]
 	mayHaveWritten := false
-	for range mostRedirects + 1 {
+	for range maxRedirects + 1 {
 		resp, err := t.do(ctx, method, target, body)
 		var last noEffectError
 		if mayHaveWritten && errors.As(err, &last) { // only the last request has no effect

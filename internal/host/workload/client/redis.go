@@ -31,7 +31,7 @@ type redisConnection struct {
 var redisRedirect = regexp.MustCompile(`^- (MOVED|ASK|REDIRECT|TRY) (?:-?\d+ )?(\S*):(\d+)$`)
 
 func (t *redisTransport) send(ctx context.Context, server, command string) (response, error) {
-	for range mostRedirects + 1 {
+	for range maxRedirects + 1 {
 		r, err := t.exchange(ctx, server, command)
 		redirect := redisRedirect.FindStringSubmatch(r.text())
 		if err != nil || redirect == nil {

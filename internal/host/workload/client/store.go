@@ -48,8 +48,8 @@ var errAccepted = errors.New("accepted, but not confirmed")
 
 // The limits of one request.
 const (
-	mostRedirects = 5
-	longestBody   = 1 << 20
+	maxRedirects = 5
+	longestBody  = 1 << 20
 )
 
 // transport sends a request to a server, and follows redirects. It never sends a request again that may have arrived.

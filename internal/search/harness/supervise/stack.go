@@ -32,13 +32,13 @@ var worldMethod = reflect.TypeFor[sim.World]().PkgPath() + ".(*World)."
 
 func isInWorld(stack string) bool { return strings.Contains(stack, "\n"+worldMethod) }
 
-const mostFrames = 8
+const maxFrames = 8
 
 // ownFrames returns the innermost frames of a stack trace that are the test's own code, each on one line.
 func ownFrames(stack string) []string {
 	var frames []string
 	lines := strings.Split(stack, "\n")
-	for i := 1; i+1 < len(lines) && len(frames) < mostFrames; i++ {
+	for i := 1; i+1 < len(lines) && len(frames) < maxFrames; i++ {
 		place, isFrame := strings.CutPrefix(lines[i+1], "\t")
 		arguments := strings.LastIndex(lines[i], "(")
 		if !isFrame || arguments < 0 {

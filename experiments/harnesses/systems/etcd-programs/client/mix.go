@@ -114,9 +114,9 @@ func formatRates(rates map[string]float64) (text string) {
 	return text
 }
 
-// mostInFlight limits the requests of one action to one member, so that a member that hangs does not hold up the others,
+// maxInFlight limits the requests of one action to one member, so that a member that hangs does not hold up the others,
 // and the number of unknown outcomes stays small enough for the linearizability check.
-const mostInFlight = 3
+const maxInFlight = 3
 
 // repeat starts an action at random times until ctx ends, except while idle reports true. Requests that are in flight at
 // the end are canceled or left behind.
@@ -126,7 +126,7 @@ func (c *cluster) repeat(ctx context.Context, a action, rate float64, idle func(
 	}
 	inFlight := map[*member]chan struct{}{}
 	for _, m := range c.members {
-		inFlight[m] = make(chan struct{}, mostInFlight)
+		inFlight[m] = make(chan struct{}, maxInFlight)
 	}
 	for {
 		select {
@@ -135,7 +135,7 @@ func (c *cluster) repeat(ctx context.Context, a action, rate float64, idle func(
 		case <-time.After(time.Duration(rand.ExpFloat64() / rate * float64(time.Second))):
 		}
 		m := c.randomMember()
-		if m == nil || idle() || len(inFlight[m]) == mostInFlight {
+		if m == nil || idle() || len(inFlight[m]) == maxInFlight {
 			continue
 		}
 		inFlight[m] <- struct{}{}
