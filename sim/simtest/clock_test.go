@@ -47,7 +47,7 @@ var clockReaders = map[string]string{
 	"sim/simtest/huntseeds.go":                        "ends the search with -sim.hunt, or before -timeout",
 	"sim/simtest/longruns.go":                         "ends long runs with -sim.hunt, or after their share of -timeout",
 	"sim/simtest/newprocess.go":                       "ends the replay in a new process before -timeout",
-	"sim/simtest/picture.go":                          "ends the recording of a diagram before -timeout",
+	"sim/simtest/diagram.go":                          "ends the recording of a diagram before -timeout",
 	"sim/simtest/slowchecks.go":                       "times the properties, only for advice",
 	"sim/simtest/storm.go":                            "ends the report of a storm before -timeout",
 	"sim/simtest/summary.go":                          "ends the reruns for advice before -timeout",
