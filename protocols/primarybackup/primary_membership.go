@@ -67,7 +67,8 @@ func (p *Replica) raiseCatchUpMarks(env *sim.Env) {
 	}
 }
 
-// isResponsive reports whether a server has replied to this primary within the timeout.
+// isResponsive reports whether a server has replied to this primary within the timeout. A new candidate counts every
+// server as having just replied.
 func (p *Replica) isResponsive(env *sim.Env, id sim.NodeID) bool {
 	return env.Now().Sub(p.peers[id].heard) <= p.cfg.Timeout
 }

@@ -15,8 +15,8 @@ func (p *Dynamo) onHandOffTimeout(env *sim.Env, id uint64) {
 	if c == nil || c.answered && !c.writing { // the call has ended, or is a read that already has its quorum
 		return
 	}
-	// The stamp is not durable yet, so another write could get it after a crash. No stand-in or hint may have it before
-	// then (TestNobodyHearsOfAStampThatCanBeForgotten).
+	// The version's stamp or dot is not durable yet, so another write could get it after a crash. No stand-in or hint may
+	// have it before then (TestNobodyHearsOfAStampThatCanBeForgotten).
 	if c.writing && p.isAwaitingDisk(c) {
 		c.handOff = env.After(p.cfg.HandOff, handOff{c.id})
 		return
