@@ -72,10 +72,10 @@ func world(c pb.Config, l load) sim.Config {
 func hostile(servers int) func(seed uint64, cfg *sim.Config) {
 	return func(seed uint64, cfg *sim.Config) {
 		r := sim.NewRand(seed, 77)
-		var laws []fault.Law
+		var generators []fault.Law
 		add := func(l fault.Law) {
 			if r.Bool(0.5) {
-				laws = append(laws, l)
+				generators = append(generators, l)
 			}
 		}
 		add(fault.Renewal{Up: dist.Exponential{Mean: 1500 * ms}, Down: dist.Exponential{Mean: 300 * ms}})
@@ -83,7 +83,7 @@ func hostile(servers int) func(seed uint64, cfg *sim.Config) {
 		add(fault.Renewal{Kind: fault.Pause, Up: dist.Exponential{Mean: 2000 * ms}, Down: dist.Uniform{Lo: 50 * ms, Hi: 600 * ms}})
 		add(fault.Partitions{Up: dist.Exponential{Mean: 800 * ms}, Down: dist.Uniform{Lo: 100 * ms, Hi: 600 * ms},
 			Shapes: []fault.Shape{fault.Halves, fault.Split, fault.One, fault.OneWay, fault.Bridge}})
-		cfg.Faults = []sim.Fault{plan(fault.Model{Laws: laws, Until: sim.Time(8 * time.Second)}, seed, servers)}
+		cfg.Faults = []sim.Fault{plan(fault.Model{Laws: generators, Until: sim.Time(8 * time.Second)}, seed, servers)}
 		net := sim.Network(network.Latency{Law: dist.Uniform{Lo: 1 * ms, Hi: 8 * ms}})
 		if r.Bool(0.5) {
 			net = network.Latency{Law: dist.Mixture{Parts: []dist.Part{{Weight: 0.9, Of: dist.Uniform{Lo: 1 * ms, Hi: 5 * ms}}, {Weight: 0.1, Of: dist.Uniform{Lo: 5 * ms, Hi: 200 * ms}}}}}

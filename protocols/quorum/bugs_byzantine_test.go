@@ -38,7 +38,7 @@ func TestALiarsValueIsRead(t *testing.T) {
 					reads++
 				}
 			}
-			_, err := judge(h)
+			_, err := checkHistory(h)
 			if err != nil {
 				broken++
 			}

@@ -39,7 +39,7 @@ var (
 	disk = fitted{0.38, 1.05, 1.51, 0.183}
 )
 
-func (f fitted) law() dist.Dist {
+func (f fitted) distribution() dist.Dist {
 	return dist.Mixture{Parts: []dist.Part{
 		{Weight: f.weight, Of: dist.Pareto{Min: 1e6 * f.min, Alpha: f.alpha}},
 		{Weight: 1 - f.weight, Of: dist.Exponential{Mean: 1e6 / f.rate}},
@@ -56,20 +56,20 @@ func (f fitted) sample(r *rand.Rand) float64 {
 
 // Route delays messages between servers according to their distributions. The client is colocated with the coordinator.
 func (n wars) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
-	var law dist.Dist
+	var distribution dist.Dist
 	switch p.Message.(type) {
 	case quorum.Write:
-		law = n.w
+		distribution = n.w
 	case quorum.WriteReply:
-		law = n.a
+		distribution = n.a
 	case quorum.Read:
-		law = n.r
+		distribution = n.r
 	case quorum.ReadReply:
-		law = n.s
+		distribution = n.s
 	default:
 		return append(dst, sim.Copy{})
 	}
-	return append(dst, sim.Copy{Delay: dist.Duration(law, r)})
+	return append(dst, sim.Copy{Delay: dist.Duration(distribution, r)})
 }
 
 // prober repeatedly writes, waits for the acknowledgment plus a delay, and then reads. It can make several writes per
@@ -227,7 +227,7 @@ func TestStalenessIsThatOfWARS(t *testing.T) {
 			n := samples(t)
 			want, reads, writes := simulated(3, 1, 1, c.write, ssd, waits, 20*n)
 			p := probe(t, 1, quorum.Config{Quorums: quorum.Threshold{N: 3, R: 1, W: 1}},
-				wars{c.write.law(), ssd.law(), ssd.law(), ssd.law()}, &prober{waits: waits, each: 1, n: n * len(waits)})
+				wars{c.write.distribution(), ssd.distribution(), ssd.distribution(), ssd.distribution()}, &prober{waits: waits, each: 1, n: n * len(waits)})
 			for i, wait := range waits {
 				got := share(p.lags[i], 1)
 				se := math.Sqrt(want[i]*(1-want[i])/float64(n)) * math.Sqrt(1.05)
@@ -259,7 +259,7 @@ func TestMeetingQuorumsAreNeverStale(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(c.Quorums, c.Narrow), func(t *testing.T) {
 			require.True(t, c.Fresh())
-			p := probe(t, 1, c, wars{disk.law(), ssd.law(), ssd.law(), ssd.law()}, &prober{waits: []time.Duration{0}, each: 1, n: samples(t)})
+			p := probe(t, 1, c, wars{disk.distribution(), ssd.distribution(), ssd.distribution(), ssd.distribution()}, &prober{waits: []time.Duration{0}, each: 1, n: samples(t)})
 			require.Equal(t, 1.0, share(p.lags[0], 1))
 		})
 	}

@@ -15,8 +15,8 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// judge reports whether a history has stale reads, and whether it is linearizable.
-func judge(h check.History) (stale int, linear error) {
+// checkHistory reports whether a history has stale reads, and whether it is linearizable.
+func checkHistory(h check.History) (stale int, linear error) {
 	s := check.MeasureStaleness(h, nil)
 	switch r := check.Linearizable(h, check.Options{}); r.Verdict {
 	case check.Holds:
@@ -38,7 +38,7 @@ func TestABDIsLinearizable(t *testing.T) {
 			o := simtest.Options{
 				Vary: func(seed uint64, cfg *sim.Config) { vary(seed, cfg, c.Servers) },
 				Check: func(sim.View, *sim.Result) error {
-					_, err := judge(rec.History(sim.Never))
+					_, err := checkHistory(rec.History(sim.Never))
 					return err
 				},
 			}
@@ -101,7 +101,7 @@ func sweep(t *testing.T, seeds uint64, newServer func() sim.Process, claims []si
 		require.NoError(t, err)
 		require.NoError(t, w.Run().Err)
 		h := rec.History(sim.Never)
-		stale, linear := judge(h)
+		stale, linear := checkHistory(h)
 		require.Zero(t, stale, "seed %d", seed)
 		if linear != nil {
 			if len(broken) == 0 {
@@ -162,7 +162,7 @@ func TestNewOldInversion(t *testing.T) {
 			require.Len(t, h, 3)
 			require.True(t, h[1].Result.Found)
 			require.Equal(t, writeBack, h[2].Result.Found, "the later read")
-			stale, linear := judge(h)
+			stale, linear := checkHistory(h)
 			require.Zero(t, stale)
 			require.Equal(t, writeBack, linear == nil, "%v", linear)
 		})
@@ -191,7 +191,7 @@ func TestClockSkewLosesWrites(t *testing.T) {
 				w, err := sim.New(cfg)
 				require.NoError(t, err)
 				require.NoError(t, w.Run().Err, "by the quorum rule no read is stale")
-				n, _ := judge(rec.History(sim.Never))
+				n, _ := checkHistory(rec.History(sim.Never))
 				stale += n
 			}
 			t.Logf("%d stale reads", stale)
