@@ -13,7 +13,8 @@ import (
 
 // Falsify claims a longer and later log, so that the candidate passes every voter's election restriction.
 func (m RequestVote) Falsify(sim.NodeID, *sim.Rand) sim.Message {
-	m.LastIndex = m.LastIndex + 1000
+	const inventedEntries = 1000
+	m.LastIndex = m.LastIndex + inventedEntries
 	m.LastTerm = m.Term
 	return m
 }

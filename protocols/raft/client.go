@@ -10,7 +10,9 @@ import (
 
 // onRequest handles a client request. The leader appends the command; other servers redirect the client.
 func (p *Process) onRequest(env *sim.Env, from sim.NodeID, m kv.Request) {
-	bypassesLog := m.Op.Kind == kv.Get && !m.Register && p.readMode() != ReadLog
+	opensSession := m.Register // such a request has no operation, and must be replicated (§6.3)
+	isRead := m.Op.Kind == kv.Get && !opensSession
+	bypassesLog := isRead && p.readMode() != ReadLog
 	switch {
 	case bypassesLog:
 		p.onRead(env, from, m)

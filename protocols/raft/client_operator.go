@@ -14,15 +14,15 @@ const (
 // Request returns the message that asks this server for an operator's command, such as AddServer, on the servers in
 // with. An empty list selects the command's default. It returns nil if a membership command would change nothing.
 func (p *Process) Request(operation string, with []sim.NodeID) sim.Message {
-	was := p.members()
-	voters := was.voters
-	learners := setOf(was.config.Learners)
+	current := p.members()
+	voters := current.voters
+	learners := setOf(current.config.Learners)
 	allServers := set(1)<<p.cfg.Servers - 1
 	nonVoters := allServers &^ voters
 	joining, leaving := setOf(with), setOf(with)
 	if len(with) == 0 {
 		joining = nonVoters &^ nonVoters.rest() // the first non-voter, if there is one
-		leaving = set(0).with(p.id)
+		leaving = noServers.with(p.id)
 	}
 	switch operation {
 	case Transfer:
@@ -42,7 +42,7 @@ func (p *Process) Request(operation string, with []sim.NodeID) sim.Message {
 		voters = (voters | nonVoters) &^ leaving
 	}
 	learners &^= voters // a promoted learner is a learner no more
-	if voters == was.voters && learners == setOf(was.config.Learners) {
+	if voters == current.voters && learners == setOf(current.config.Learners) {
 		return nil
 	}
 	return ChangeRequest{Voters: voters.nodes(), Learners: learners.nodes(), Joint: operation == ReplaceServer}

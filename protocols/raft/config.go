@@ -85,20 +85,7 @@ func (c Config) Validate() error {
 	if c.Servers < 1 || c.Servers > maxServers {
 		wrong("Servers is %d, want 1 to %d", c.Servers, maxServers)
 	}
-	// d has the effective timeouts. Servers may be invalid, so no default list of voters is built from it.
-	d := c
-	d.Voters = nil
-	d.Servers = 0
-	d = d.withDefaults()
-	if c.ElectionMin < 0 {
-		wrong("ElectionMin is %v, want more than 0", c.ElectionMin)
-	}
-	if d.ElectionMax < d.ElectionMin {
-		wrong("ElectionMax is %v, want at least ElectionMin, %v", d.ElectionMax, d.ElectionMin)
-	}
-	if d.Heartbeat <= 0 || d.Heartbeat >= d.ElectionMin && d.ElectionMin > 0 {
-		wrong("Heartbeat is %v, want more than 0 and less than ElectionMin, %v", d.Heartbeat, d.ElectionMin)
-	}
+	c.validateTimeouts(wrong)
 	for _, n := range []struct {
 		name  string
 		value int
@@ -137,6 +124,23 @@ func (c Config) Validate() error {
 	}
 	errs = append(errs, c.validateVoters(), voting.CheckLearners("raft", c.Learners, c.Servers), c.Bug.validate())
 	return errors.Join(errs...)
+}
+
+// validateTimeouts calls wrong for each problem with the election timeouts and the heartbeat interval. It compares the
+// values that are in effect, so a zero field counts as its default.
+func (c Config) validateTimeouts(wrong func(format string, args ...any)) {
+	effective := Config{ElectionMin: c.ElectionMin, ElectionMax: c.ElectionMax, Heartbeat: c.Heartbeat}.withDefaults()
+	isMinValid := effective.ElectionMin > 0
+	if !isMinValid {
+		wrong("ElectionMin is %v, want more than 0", c.ElectionMin)
+	}
+	if effective.ElectionMax < effective.ElectionMin {
+		wrong("ElectionMax is %v, want at least ElectionMin, %v", effective.ElectionMax, effective.ElectionMin)
+	}
+	isTooSlow := isMinValid && effective.Heartbeat >= effective.ElectionMin
+	if effective.Heartbeat <= 0 || isTooSlow {
+		wrong("Heartbeat is %v, want more than 0 and less than ElectionMin, %v", effective.Heartbeat, effective.ElectionMin)
+	}
 }
 
 // validateVoters checks that the initial voters are distinct servers, that none is also a learner, and that the list is

@@ -113,7 +113,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	if err := errors.Join(declare.AtLeast("raft", 1, nodes), errLearners, errLogs, err); err != nil {
 		return declare.Instance{}, err
 	}
-	return counting(p, nodes).Of(declare.Instance{
+	instance := declare.Instance{
 		New:        servers,
 		Properties: consensus.Properties(nodes),
 		Moments:    consensus.Moments(nodes),
@@ -131,7 +131,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Stale:      p.Reads == string(ReadStale),
 		Assumes:    p.assumptions(),
 		Warnings:   p.warnings(),
-	}), nil
+	}
+	return counting(p, nodes).Of(instance), nil // Of adds the metrics to the instance
 }
 
 // guarantees returns the consistency guarantees for clients. A planted bug violates guarantees but does not remove them
@@ -166,6 +167,7 @@ func features() []declare.Feature {
 	lease := func(ppm int, set ...string) declare.Case {
 		return declare.Leased(ppm, append(set, "params.reads=lease", "params.check-quorum=true", "params.drift-bound="+strconv.Itoa(ppm))...)
 	}
+	var unchanged declare.Case // leaves the scenario as written
 	long := []string{"params.election-min=500ms", "params.election-max=525ms", "params.heartbeat=50ms"}
 	// A drift of 10 % needs long timeouts to matter: during a short lease, clocks drift apart by less than a message
 	// delay.
@@ -173,18 +175,18 @@ func features() []declare.Feature {
 	drifting.Stalls = true
 	return []declare.Feature{
 		{Name: "timeouts", Cases: []declare.Case{
-			{}, declare.Stalling(long...),
+			unchanged, declare.Stalling(long...),
 			declare.Stalling("params.election-min=30ms", "params.election-max=60ms", "params.heartbeat=10ms"),
 		}},
 		declare.OneOf("params.pre-vote", "false", "true"),
 		declare.OneOf("params.check-quorum", "false", "true"),
-		{Name: "start of a term", Cases: []declare.Case{{}, declare.Stalling("params.no-entry-at-term-start=true")}}, // reads wait for a write
-		{Name: "batches", Cases: []declare.Case{{}, declare.With("params.max-batch=3"), declare.Stalling("params.max-batch=1")}},
-		{Name: "pipeline", Cases: []declare.Case{{}, declare.Stalling("params.window=1")}},
-		{Name: "reads", Cases: []declare.Case{{}, declare.With("params.reads=read-index"), lease(100), drifting}},
+		{Name: "start of a term", Cases: []declare.Case{unchanged, declare.Stalling("params.no-entry-at-term-start=true")}}, // reads wait for a write
+		{Name: "batches", Cases: []declare.Case{unchanged, declare.With("params.max-batch=3"), declare.Stalling("params.max-batch=1")}},
+		{Name: "pipeline", Cases: []declare.Case{unchanged, declare.Stalling("params.window=1")}},
+		{Name: "reads", Cases: []declare.Case{unchanged, declare.With("params.reads=read-index"), lease(100), drifting}},
 		declare.OneOf("params.follower-reads", "false", "true"),
 		{Name: "snapshots", Cases: []declare.Case{
-			{}, declare.With("params.snapshot-every=20"), declare.With("params.snapshot-every=3", "params.snapshot-keep=0"),
+			unchanged, declare.With("params.snapshot-every=20"), declare.With("params.snapshot-every=3", "params.snapshot-keep=0"),
 			declare.With("params.snapshot-every=8", "params.snapshot-keep=2", "params.snapshot-chunk=64"),
 		}},
 	}

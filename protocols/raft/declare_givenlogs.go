@@ -47,8 +47,8 @@ func (p Params) GivenLogs() any {
 	for id := range servers {
 		start := cfg.firstCheckpoint(sim.NodeID(id))
 		servers[id].cfg = cfg
-		servers[id].log = newLog(0, 0, start.Entries)
-		servers[id].configs = []members{membersOf(0, start.Base)}
+		servers[id].log = newLog(start.Offset, start.OffsetTerm, start.Entries)
+		servers[id].configs = []members{membersOf(start.Offset, start.Base)}
 	}
 	return &raftlogs.Question{
 		Cluster:      cluster,

@@ -36,9 +36,12 @@ type handover struct {
 	spent bool // a TimeoutNow was sent in this term and may still arrive, so the lease is void
 }
 
+// inProgress reports whether there is a transfer.
+func (h handover) inProgress() bool { return h.to != sim.Nobody }
+
 // endsLease reports whether a transfer has voided the lease: servers may vote for its target even while they hear from
 // the leader.
-func (h handover) endsLease() bool { return h.to != sim.Nobody || h.spent }
+func (h handover) endsLease() bool { return h.inProgress() || h.spent }
 
 // onTransferRequest starts a transfer. The leader stops accepting commands, stops relying on its lease, and brings the
 // target up to date.
@@ -50,11 +53,13 @@ func (p *Process) onTransferRequest(env *sim.Env, from sim.NodeID, m TransferReq
 	if m.To == sim.Nobody {
 		m.To = p.successor()
 	}
-	if p.handover.to != sim.Nobody || m.To == p.id || !p.members().voters.has(m.To) {
+	isOtherVoter := m.To != p.id && p.members().voters.has(m.To)
+	if p.handover.inProgress() || !isOtherVoter {
 		env.Send(from, TransferReply{ID: m.ID, Status: kv.Unavailable, Leader: sim.Nobody})
 		return
 	}
-	p.handover = handover{to: m.To, asker: from, id: m.ID, spent: p.handover.spent}
+	isLeaseVoid := p.handover.spent // the TimeoutNow of an earlier transfer in this term may still arrive
+	p.handover = handover{to: m.To, asker: from, id: m.ID, spent: isLeaseVoid}
 	env.After(p.cfg.ElectionMin, transferTimeout(p.term))
 	p.replicate(env, m.To)
 	p.maybeSendTimeoutNow(env, m.To)
@@ -76,7 +81,9 @@ func (p *Process) successor() sim.NodeID {
 // once per transfer.
 func (p *Process) maybeSendTimeoutNow(env *sim.Env, from sim.NodeID) {
 	h := &p.handover
-	if h.to != from || h.told || p.progress[from].match < p.log.last() {
+	isTarget := h.to == from
+	alreadySent := h.told
+	if !isTarget || alreadySent || p.progress[from].match < p.log.last() {
 		return
 	}
 	h.told = true
@@ -86,7 +93,7 @@ func (p *Process) maybeSendTimeoutNow(env *sim.Env, from sim.NodeID) {
 
 // onTransferTimeout aborts a transfer that has not succeeded within an election timeout. The server remains leader.
 func (p *Process) onTransferTimeout(env *sim.Env, term Term) {
-	if p.role != Leader || p.term != term || p.handover.to == sim.Nobody {
+	if p.role != Leader || p.term != term || !p.handover.inProgress() {
 		return
 	}
 	env.Send(p.handover.asker, TransferReply{ID: p.handover.id, Status: kv.Unavailable, Leader: sim.Nobody})
@@ -101,7 +108,7 @@ func (p *Process) onTransferTimeout(env *sim.Env, term Term) {
 // onTimeoutNow starts an election immediately, skipping Pre-Vote because the leader requested it.
 func (p *Process) onTimeoutNow(env *sim.Env, m TimeoutNow) {
 	if m.Term == p.term && p.role != Leader && p.mayCampaign() {
-		p.campaign(env, true)
+		p.campaign(env, forTransfer)
 	}
 }
 
@@ -109,7 +116,7 @@ func (p *Process) onTimeoutNow(env *sim.Env, m TimeoutNow) {
 // election.
 func (p *Process) abandonTransfer(env *sim.Env) {
 	h := p.handover
-	if h.to == sim.Nobody {
+	if !h.inProgress() {
 		return
 	}
 	status := kv.Unavailable
@@ -120,4 +127,4 @@ func (p *Process) abandonTransfer(env *sim.Env) {
 }
 
 // HandsOver reports whether this server is a leader that refuses commands because it is transferring its leadership.
-func (p *Process) HandsOver() bool { return p.role == Leader && p.handover.to != sim.Nobody }
+func (p *Process) HandsOver() bool { return p.role == Leader && p.handover.inProgress() }

@@ -106,10 +106,10 @@ func (e Entry) String() string {
 // String shows the term, the vote if there is one, and the entries if the log has changed.
 func (r record) String() string {
 	s := termText(r.Term)
-	if r.Vote >= 0 {
+	if hasVote := r.Vote >= 0; hasVote {
 		s += ", vote " + r.Vote.String()
 	}
-	if r.From > 0 {
+	if changesLog := r.From > 0; changesLog {
 		s += ", log from " + decimal(r.From) + ":" + formatEntries(r.Entries)
 	}
 	return s

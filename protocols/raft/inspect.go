@@ -17,6 +17,10 @@ var _ consensus.Node = (*Process)(nil)
 // Version changes whenever the result of another consensus.Node method changes.
 func (p *Process) Version() uint64 { return p.version }
 
+// notifyInvariantChecks must be called after a change to state that the invariant checks read. They skip a server whose
+// Version has not changed.
+func (p *Process) notifyInvariantChecks() { p.version++ }
+
 // Observed implements sim.Observable. It returns the state that the invariant checks can see.
 func (p *Process) Observed() any {
 	var status consensus.Status

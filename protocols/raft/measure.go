@@ -73,7 +73,8 @@ func addIncarnation(sum *counted, l declare.Life, servers int) {
 		sum.behind++
 	}
 	// Only a leader that has not crashed awaits replies.
-	if !q.Leader() || l.Over() {
+	hasCrashed := l.Over()
+	if !q.Leader() || hasCrashed {
 		return
 	}
 	for id := range sim.NodeID(servers) {
@@ -95,11 +96,13 @@ func measures(c *declare.Period[counted], p Params, servers int) []declare.Measu
 	stats := c.Stats()
 	// Theory predicts one AppendEntries and one reply per follower for each entry. That holds only without batching,
 	// and if nothing is resent: no lost messages, no crashes and a single term.
-	steady := stats.Lost() == 0 && c.End.behind == 0
+	noCrashes := true
 	for id := range sim.NodeID(servers) {
-		steady = steady && c.Up(id) && c.Incarnation(id) == 0
+		noCrashes = noCrashes && c.Up(id) && c.Incarnation(id) == 0
 	}
-	if steady && c.End.term == 1 && p.MaxBatch == 1 {
+	nothingResent := stats.Lost() == 0 && noCrashes && c.End.term == 1
+	allCommitted := c.End.behind == 0 // otherwise some of the messages may be still to come
+	if nothingResent && allCommitted && p.MaxBatch == 1 {
 		perEntry.Expected = float64(2 * (servers - 1))
 	}
 	return []declare.Measure{

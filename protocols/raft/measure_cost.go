@@ -55,17 +55,19 @@ func (c *Cost) Observe(e *sim.Event) {
 		}
 	case AppendEntriesReply:
 		if e.Kind == sim.Send {
-			c.count(m.Round, m.Size(), false)
+			const hasEntry = false // a reply carries no entries
+			c.count(m.Round, m.Size(), hasEntry)
 		}
 	case kv.Request:
 		if e.Kind == sim.Deliver && e.To == c.leader {
 			c.receivedAt[requestKey{e.From, m.ID}] = e.Time
 		}
 	case kv.Reply:
-		q := requestKey{e.To, m.ID}
-		if at, ok := c.receivedAt[q]; ok && e.Kind == sim.Send && e.From == c.leader && m.Status == kv.OK {
+		request := requestKey{e.To, m.ID}
+		isLeadersSuccess := e.Kind == sim.Send && e.From == c.leader && m.Status == kv.OK
+		if at, ok := c.receivedAt[request]; ok && isLeadersSuccess {
 			c.Commits = append(c.Commits, e.Time.Sub(at))
-			delete(c.receivedAt, q)
+			delete(c.receivedAt, request)
 		}
 	}
 }

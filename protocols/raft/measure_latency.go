@@ -69,7 +69,8 @@ func (w *commitWatch) recordCommits(l *proposals, commit Index, now sim.Time) {
 	for ; done < len(l.pending) && l.pending[done].index <= commit; done++ {
 		// A command that was proposed during the warm-up is not measured.
 		if at := l.pending[done].at; at >= w.from {
-			w.commits = append(w.commits, measure.Between(at, now, now))
+			committedAt := now
+			w.commits = append(w.commits, measure.Between(at, committedAt, now))
 		}
 	}
 	if done == len(l.pending) {

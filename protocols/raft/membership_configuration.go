@@ -69,7 +69,7 @@ func (p *Process) mayCampaign() bool {
 // activateConfiguration puts the configuration at log index i into effect, without waiting for its commit (§4.1).
 func (p *Process) activateConfiguration(i Index, c Configuration) {
 	p.configs = append(p.configs, membersOf(i, c))
-	p.version++
+	p.notifyInvariantChecks()
 	if p.role == Leader {
 		p.updatePeers()
 	}
@@ -92,7 +92,7 @@ func (p *Process) rebuildConfigurations(base Configuration) {
 			p.configs = append(p.configs, membersOf(i, c))
 		}
 	}
-	p.version++
+	p.notifyInvariantChecks()
 }
 
 // configAt returns the configuration in effect at an applied index.

@@ -54,7 +54,7 @@ func (p *Process) dropOldFollowerReads(env *sim.Env) {
 // onReadIndexRequest handles a follower's request like any other read, except that the result is an index.
 func (p *Process) onReadIndexRequest(env *sim.Env, from sim.NodeID, m ReadIndexRequest) {
 	if p.role != Leader {
-		p.send(env, from, ReadIndexReply{ID: m.ID})
+		p.send(env, from, ReadIndexReply{ID: m.ID, OK: false})
 		return
 	}
 	p.serveQuery(env, query{from: from, id: m.ID, follower: true})
@@ -90,7 +90,8 @@ func (p *Process) serveFollowerReads(env *sim.Env) {
 		return
 	}
 	p.followerReads.list = slices.DeleteFunc(p.followerReads.list, func(r followerRead) bool {
-		ready := r.known && r.index <= p.applied
+		hasReadIndex := r.known
+		ready := hasReadIndex && r.index <= p.applied
 		if ready {
 			env.Send(r.client, kv.Reply{ID: r.request, Result: p.store.Get(r.key)})
 		}

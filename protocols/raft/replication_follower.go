@@ -25,7 +25,8 @@ func (p *Process) onAppendEntries(env *sim.Env, from sim.NodeID, m AppendEntries
 	p.appendEntries(env, m)
 	// Only the entries that this leader has sent are known to match. The log may go on with entries of an earlier
 	// leader, so the reply must not report its end.
-	matched := max(m.last(), p.appendEarly(env))
+	lastEarly := p.appendEarly(env) // m may have filled the gap before messages that overtook it
+	matched := max(m.last(), lastEarly)
 	p.acknowledge(env, from, AppendEntriesReply{Term: p.term, Success: true, Index: matched, Contact: m.Contact})
 }
 

@@ -9,7 +9,7 @@ import (
 
 // appendAsLeader appends an entry to the leader's log. The caller is responsible for replicating it.
 func (p *Process) appendAsLeader(data any) Index {
-	p.log.append(Entry{p.term, data, hashData(data)})
+	p.log.append(Entry{Term: p.term, Data: data, hash: hashData(data)})
 	i := p.log.last()
 	p.logChanged(i)
 	p.stats.Proposals++
@@ -29,14 +29,14 @@ func (p *Process) propose(env *sim.Env, c kv.Command) {
 // sent something, the next heartbeat is postponed.
 func (p *Process) replicateToAll(env *sim.Env) {
 	p.round++
-	all := true
+	sentToAll := true
 	for s := p.peers; s != 0; s = s.rest() {
 		if !p.replicate(env, s.first()) {
-			all = false
+			sentToAll = false
 		}
 	}
 	p.acknowledgeOwnRound(env)
-	if all {
+	if sentToAll {
 		env.Reset(p.heartbeatTimer, p.cfg.Heartbeat)
 	}
 }
@@ -77,11 +77,13 @@ func (p *Process) onHeartbeatTimeout(env *sim.Env) {
 func (p *Process) sendHeartbeat(env *sim.Env, to sim.NodeID) {
 	switch pr := &p.progress[to]; {
 	case pr.flow == snapshotting:
-		p.sendChunk(env, to, 0)
+		const noBytes = 0
+		p.sendChunk(env, to, noBytes)
 	case pr.next <= p.log.offset: // the entries were compacted
 		p.sendSnapshot(env, to)
 	default:
-		p.sendAppend(env, to, 0)
+		const noEntries = 0
+		p.sendAppend(env, to, noEntries)
 	}
 }
 
@@ -110,7 +112,8 @@ func (p *Process) stream(env *sim.Env, to sim.NodeID) (sent bool) {
 		n := p.batchSize(pr.next)
 		p.sendAppend(env, to, n)
 		pr.next += n
-		pr.inflight = append(pr.inflight, pr.next-1)
+		lastSent := pr.next - 1
+		pr.inflight = append(pr.inflight, lastSent)
 		sent = true
 	}
 	return sent
@@ -168,8 +171,10 @@ func (p *Process) onAppendEntriesReply(env *sim.Env, from sim.NodeID, m AppendEn
 	if p.role != Leader {
 		return // the leader committed its own removal
 	}
-	// This follower has been sent a snapshot, or needs one. While it responds, keep the entries that it will need next.
-	if pr.holdsLog > 0 || pr.next <= p.log.offset {
+	// While a follower that catches up from a snapshot responds, keep the entries that it will need next.
+	wasSentSnapshot := pr.holdsLog > 0
+	needsSnapshot := pr.next <= p.log.offset
+	if wasSentSnapshot || needsSnapshot {
 		p.holdLog(pr)
 	}
 	p.replicate(env, from)

@@ -58,12 +58,12 @@ func (pr *progress) probe(next Index) {
 func (pr *progress) acknowledge(i Index) {
 	pr.match = max(pr.match, i)
 	pr.next = max(pr.next, pr.match+1)
-	n := 0
-	for n < len(pr.inflight) && pr.inflight[n] <= i {
-		n++
+	acknowledged := 0 // inflight has the last index of each message in flight, oldest first
+	for acknowledged < len(pr.inflight) && pr.inflight[acknowledged] <= i {
+		acknowledged++
 	}
-	if n > 0 {
-		pr.inflight = append(pr.inflight[:0], pr.inflight[n:]...)
+	if acknowledged > 0 {
+		pr.inflight = append(pr.inflight[:0], pr.inflight[acknowledged:]...)
 	}
 }
 

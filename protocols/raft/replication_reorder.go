@@ -21,7 +21,8 @@ const busyBacklog = 16
 // is filled. It does so only under load (see busyBacklog), and keeps the latest Window messages.
 func (p *Process) keepEarly(m AppendEntries) {
 	isEarly := len(m.Entries) > 0 && m.PrevIndex > p.log.last()
-	if !isEarly || m.last() < p.commit+busyBacklog {
+	isBusy := m.last() >= p.commit+busyBacklog
+	if !isEarly || !isBusy {
 		return
 	}
 	if len(p.early) == p.cfg.Window {

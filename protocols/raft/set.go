@@ -16,6 +16,9 @@ const maxServers = 64
 //	}
 type set uint64
 
+// noServers is the empty set.
+const noServers set = 0
+
 // setOf returns the set of the given servers.
 func setOf(ids []sim.NodeID) set {
 	var s set

@@ -165,7 +165,7 @@ func (p *Process) onInstallSnapshot(env *sim.Env, from sim.NodeID, m InstallSnap
 		in.add(m)
 	}
 	// The previous checkpoint must be durable first. Otherwise the next heartbeat installs the snapshot.
-	if !reply.Done && in.complete && !p.disk.checking {
+	if !reply.Done && in.complete && !p.disk.isWritingCheckpoint() {
 		p.installSnapshot(env, snapshot{Index: m.Index, Term: m.At, Config: m.Config, Data: in.data})
 		reply.Done = true
 	}

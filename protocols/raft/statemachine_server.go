@@ -40,7 +40,8 @@ type Server struct {
 //
 // All commands go through the log, so NewServer refuses the settings of the key-value store's reads and sessions.
 func NewServer(cfg Config, m StateMachine) (*Server, error) {
-	if members := slices.Concat(cfg.Voters, cfg.Learners); cfg.Servers == 0 && len(cfg.Voters) > 0 {
+	members := slices.Concat(cfg.Voters, cfg.Learners)
+	if cfg.Servers == 0 && len(cfg.Voters) > 0 {
 		cfg.Servers = int(slices.Max(members)) + 1
 	}
 	errs := cfg.ignoredSettings()

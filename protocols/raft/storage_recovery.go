@@ -7,7 +7,8 @@ import "lightcone/sim"
 func (p *Process) recoverFromDisk(env *sim.Env) {
 	d := &p.disk
 	c := latestCheckpoint(env)
-	if c.Generation == 0 {
+	hasCheckpoint := c.Generation > 0
+	if !hasCheckpoint {
 		c = p.cfg.firstCheckpoint(p.id)
 	}
 	p.term = c.Term
@@ -19,10 +20,11 @@ func (p *Process) recoverFromDisk(env *sim.Env) {
 	incarnation := c.Incarnation
 	// Records that were written while the checkpoint was in flight are still in the previous generation's bank. They
 	// may hold acknowledged entries (TestOneServerAndItsDisk).
-	if c.Generation > 0 {
+	if hasCheckpoint {
 		p.replay(env, c.Generation-1, c.Slot, &incarnation)
 	}
-	d.slot = p.replay(env, c.Generation, 0, &incarnation)
+	const firstSlot = 0
+	d.slot = p.replay(env, c.Generation, firstSlot, &incarnation)
 	d.durable = p.log.last()
 	d.term = p.term
 	d.vote = p.vote
@@ -61,7 +63,7 @@ func (p *Process) replay(env *sim.Env, generation uint64, slot int, incarnation 
 		*incarnation = int(r.Incarnation)
 		p.term = r.Term
 		p.vote = r.Vote
-		if r.From > 0 {
+		if changesLog := r.From > 0; changesLog {
 			p.log.truncate(r.From)
 			p.log.append(r.Entries...)
 		}
