@@ -29,12 +29,16 @@ func (a *Agenda) Ineffective(i int, latent bool, r *sim.Result) string {
 		if !wrote {
 			return noWrites
 		}
-		mayCrash := len(a.Laws) > 0 || slices.ContainsFunc(a.Faults, func(other Spec) bool { return other.Kind == "crash" })
+		hasOtherGenerators := len(a.Laws) > 0 // any of them might crash a node
+		mayCrash := hasOtherGenerators || slices.ContainsFunc(a.Faults, func(other Spec) bool { return other.Kind == "crash" })
 		if r.Stats.Crashes == 0 && !mayCrash {
 			return "the damage shows only after a crash; add one"
 		}
 	case "slow":
-		if s.Degree.Work == 0 && r.Stats.Tasks == 0 && !(wrote && latent) {
+		handlersTakeTime := s.Degree.Work != 0
+		ranTasks := r.Stats.Tasks != 0
+		waitedForDisk := wrote && latent
+		if !handlersTakeTime && !ranTasks && !waitedForDisk {
 			return "nothing that the nodes do takes time; set the fault's work"
 		}
 	case "isolate", "mute", "deafen", "partition":
@@ -86,7 +90,7 @@ func (a *Agenda) Endings() *Endings {
 			f = &refusable
 		}
 		isScheduled := s.At != nil && (a.Until <= 0 || *s.At < a.Until)
-		if f.noEffect == "" || !isScheduled { // only the kinds that can miss have a noEffect text
+		if !f.canMiss() || !isScheduled {
 			continue
 		}
 		for _, act := range a.actions(i) {

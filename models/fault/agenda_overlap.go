@@ -72,6 +72,9 @@ func (a *Agenda) explicitRepairs() Plan {
 // fixedNodes is the source of the faults on fixed nodes in a finished plan, which Draw has already combined.
 const fixedNodes actions.Source = 0
 
+// roleSource returns the source for a fault on a role. Each i gives another source, and none is fixedNodes.
+func roleSource(i int) actions.Source { return fixedNodes + 1 + actions.Source(i) }
+
 // Schedule returns a plan of the agenda as a fault for Config.Faults. Unlike [Plan.Schedule], it also keeps a node down or
 // paused until the last cause ends if a fault targets a role, whose node is known only during the run.
 func (a *Agenda) Schedule(p Plan) sim.Schedule {
@@ -90,7 +93,7 @@ func (a *Agenda) Schedule(p Plan) sim.Schedule {
 		case slices.Contains(explicit, e):
 			source = actions.Operator
 		case isByRole:
-			source = fixedNodes + 1 + actions.Source(i)
+			source = roleSource(i)
 		}
 		switch {
 		case isByRole:
@@ -141,8 +144,9 @@ func (a *Agenda) Happened(h *Hits, p Plan) Plan {
 		case actions.EndsCause(x.act): // a recover or resume by role
 			all = append(all, fromSource(actions.Operator, x.plan())...)
 		default:
-			all = append(all, fromSource(fixedNodes+1+actions.Source(i), x.plan())...)
+			all = append(all, fromSource(roleSource(i), x.plan())...)
 		}
 	}
-	return Merge(a.combine(all, Budget{}), aimed)
+	var unlimited Budget // Draw has already applied the agenda's budget
+	return Merge(a.combine(all, unlimited), aimed)
 }

@@ -27,7 +27,10 @@ type specChecker struct {
 	wrongs []Wrong
 }
 
-// reject records an error at a key. An empty got stands for the value of the key.
+// writtenValue, as the got of an error, stands for the value that the key has in the scenario.
+const writtenValue = ""
+
+// reject records an error at a key: what the key got, and what it should have.
 func (c *specChecker) reject(key, got, want string) {
 	c.wrongs = append(c.wrongs, Wrong{Key: key, Got: got, Want: want})
 }
@@ -58,7 +61,7 @@ func (a *Agenda) Check(s *Spec, says func(key string) bool) []Wrong {
 func (a *Agenda) Validate() error {
 	var errs []error
 	for i := range a.Faults {
-		for _, w := range a.Check(&a.Faults[i], nil) {
+		for _, w := range a.Check(&a.Faults[i], a.Faults[i].has) {
 			got := ""
 			if w.Got != "" {
 				got = "got " + w.Got + ", "
@@ -142,15 +145,20 @@ func (c *specChecker) timing() {
 		c.reject("for", "for together with up", "down, the distribution of the time to repair")
 	}
 	if c.hasKey("stagger") && c.form.takes("stagger") {
-		switch {
-		case c.Start > 0:
-			c.reject("stagger", "stagger with a recurring fault", "only one of them; every gives each node its own turn")
-		case !at:
-			c.reject("stagger", "stagger without at", "a start time for the first node, such as at: 1s")
-		}
+		c.checkStagger()
 	}
 	if c.Crews > 0 && !up {
 		c.reject("crews", "crews without up", "the distributions up and down, so that there are failures to repair")
+	}
+}
+
+// checkStagger checks that a fault that hits its nodes one after another happens once, at a fixed time.
+func (c *specChecker) checkStagger() {
+	switch {
+	case c.Start > 0: // only a recurring fault has a Start
+		c.reject("stagger", "stagger with a recurring fault", "only one of them; every gives each node its own turn")
+	case !c.hasKey("at"):
+		c.reject("stagger", "stagger without at", "a start time for the first node, such as at: 1s")
 	}
 }
 
@@ -169,7 +177,7 @@ func (c *specChecker) rejectKeys(what, want string, keys ...string) {
 func (c *specChecker) periodic(hasRepair bool) {
 	switch {
 	case *c.Every == 0:
-		c.reject("every", "", "more than 0s")
+		c.reject("every", writtenValue, "more than 0s")
 	case !hasRepair: // an instantaneous fault needs no duration
 	case c.form.kind == Upgrade && !c.hasKey("for") && !c.hasKey("down"): // an upgrade restarts its node at once
 	case !c.hasKey("for") && !c.hasKey("down"):
@@ -177,7 +185,7 @@ func (c *specChecker) periodic(hasRepair bool) {
 	case c.hasKey("for") && c.hasKey("down"):
 		c.reject("down", "for and down", "one of them")
 	case c.hasKey("for") && (*c.For == 0 || *c.For >= *c.Every):
-		c.reject("for", "", fmt.Sprintf("more than 0s and less than every (%v)", *c.Every))
+		c.reject("for", writtenValue, fmt.Sprintf("more than 0s and less than every (%v)", *c.Every))
 	}
 }
 
@@ -188,7 +196,7 @@ func (c *specChecker) targets(a *Agenda) {
 		c.reject("nodes", "node and nodes", "one of them")
 	}
 	switch {
-	case c.form.takes("to") && c.form.takes("nodes"): // a partition
+	case c.form.isOnLinks() && c.form.takes("nodes"): // a partition
 		c.sides(a, hasNodes)
 	case c.form.takes("nodes") && !hasNodes && !c.recurs() && !c.hasKey("trace"): // a recurring fault hits all nodes by default
 		c.reject("node", "nothing", "the target node, such as 0 (or nodes, a list)")
@@ -225,7 +233,9 @@ func (c *specChecker) sides(a *Agenda, hasNodes bool) {
 	}
 	listsAllNodes := len(c.Nodes) == a.Nodes && !c.namesNodeFrom(a.Nodes)
 	listsClientsToo := len(c.Nodes) == a.Nodes+a.Clients
-	if c.hasKey("nodes") && !c.hasKey("node") && a.Nodes > 0 && (listsAllNodes || listsClientsToo) {
+	usesOnlyNodesKey := c.hasKey("nodes") && !c.hasKey("node") // having both keys is reported separately
+	isOtherSideEmpty := a.Nodes > 0 && (listsAllNodes || listsClientsToo)
+	if usesOnlyNodesKey && isOtherSideEmpty {
 		c.reject("nodes", "all nodes", "only some of them: the rest are the other side")
 	}
 }
@@ -252,21 +262,21 @@ func (c *specChecker) severity() {
 	by, constant := c.By.(dist.Constant)
 	switch {
 	case c.Kind == "clock-step" && constant && by.Value <= 0:
-		c.reject("by", "", "more than 0s: a monotonic clock does not step back")
+		c.reject("by", writtenValue, "more than 0s: a monotonic clock does not step back")
 	case c.hasKey("by") && !c.recurs() && !constant:
-		c.reject("by", "", "a duration, such as -2s (a distribution needs up)")
+		c.reject("by", writtenValue, "a duration, such as -2s (a distribution needs up)")
 	case c.hasKey("p") && c.P == 0:
-		c.reject("p", "", "more than 0")
+		c.reject("p", writtenValue, "more than 0")
 	case c.hasKey("grace") && c.form.takes("grace") && c.Grace <= 0:
-		c.reject("grace", "", "more than 0s; for SIGKILL at once, use the kind kill")
+		c.reject("grace", writtenValue, "more than 0s; for SIGKILL at once, use the kind kill")
 	case c.hasKey("ppm") && c.PPM == 0:
-		c.reject("ppm", "", "a nonzero value")
+		c.reject("ppm", writtenValue, "a nonzero value")
 	}
 	if c.Kind == "disturb" && c.Loss == 0 && c.Delay == 0 && c.Jitter == 0 {
 		c.reject("loss", "no loss, delay or jitter", "an effect on messages, such as loss: 0.3")
 	}
 	if c.Kind == "disturb" && c.OneWay && c.From == nil && c.To == nil {
-		c.reject("one-way", "", "one-way only together with from or to")
+		c.reject("one-way", writtenValue, "one-way only together with from or to")
 	}
 }
 

@@ -21,7 +21,8 @@ func (a *Agenda) Notes() []string {
 		}
 	}
 	for i := range a.Faults {
-		trace, late := a.Faults[i].Trace, 0
+		trace := a.Faults[i].Trace
+		late := 0
 		for _, v := range trace {
 			if a.Until > 0 && v.From >= a.Until {
 				late++
@@ -82,8 +83,8 @@ func (a *Agenda) simultaneousNote(s *Spec) string {
 	if !constant || up.Value >= float64(a.Until) {
 		return ""
 	}
-	// Repair crews stagger the nodes, and a fault on links ("to") is one fault for all of them.
-	if len(nodes) < 2 || s.Crews > 0 || s.form().takes("to") {
+	// Repair crews stagger the nodes, and a fault on links is one fault for all of them.
+	if len(nodes) < 2 || s.Crews > 0 || s.form().isOnLinks() {
 		return ""
 	}
 	period := time.Duration(up.Value) // the period to suggest: up plus the mean of down

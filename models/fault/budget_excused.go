@@ -11,10 +11,11 @@ func Excused(p Plan, nodes, f int, until sim.Time) Spans {
 
 // Excused returns the periods before until in which a plan exceeds the budget. It returns nil for an unlimited budget.
 func (b Budget) Excused(p Plan, nodes int, until sim.Time) Spans {
-	if b.F == 0 {
+	if b.isUnlimited() {
 		return nil
 	}
-	return excused(p.Troubles(nodes, until, b.Of).withSettleTime(b), nodes, b.F, until)
+	faulty := p.Troubles(nodes, until, b.Of)
+	return excused(faulty.withSettleTime(b), nodes, b.F, until)
 }
 
 // excused returns the periods before until in which more than f nodes are faulty, given the periods in which each node

@@ -74,12 +74,13 @@ func (c *census) admitRole(a ByRole, now sim.Time) (ByRole, bool) {
 // admits reports whether the budget allows all of the given nodes to become faulty. Nodes that are already faulty are
 // not counted again.
 func (c *census) admits(targets []sim.NodeID, now sim.Time) bool {
-	if c.budget.F == 0 {
+	if c.budget.isUnlimited() {
 		return true
 	}
 	added := 0
 	for i, node := range targets {
-		if c.hasNode(node) && !c.isCounted(node, now) && !slices.Contains(targets[:i], node) {
+		isDuplicate := slices.Contains(targets[:i], node)
+		if c.hasNode(node) && !c.isCounted(node, now) && !isDuplicate {
 			added++
 		}
 	}

@@ -93,7 +93,8 @@ func ParseHostLog(text string, nodes int, hosts []string, zero sheet.Zero) (Inte
 	for _, row := range table.Rows {
 		r.line = row.Line
 		if len(r.rows) == maxIntervals {
-			r.reject(1, fmt.Sprintf("more than %d intervals", maxIntervals), "at most that many")
+			const firstColumn = 1
+			r.reject(firstColumn, fmt.Sprintf("more than %d intervals", maxIntervals), "at most that many")
 		}
 		r.row(row)
 		if len(r.errs) > maxReported {
@@ -148,20 +149,23 @@ func (r *traceReader) row(row sheet.Row) {
 		r.rejectAt(row.Wrong.Line, row.Wrong.Column, row.Wrong.Got, row.Wrong.Want)
 		return
 	}
+	const nodeColumn, fromColumn, toColumn = 0, 1, 2
 	earlierErrors := len(r.errs)
-	node := r.node(row.Cells[0])
-	from := r.time(row, 1)
-	to := sim.Never
-	if end := row.Cells[2]; end.Text != "" {
-		to = r.time(row, 2)
+	node := r.node(row.Cells[nodeColumn])
+	from := r.time(row, fromColumn)
+	to := sim.Never // an empty cell means that the node never came back
+	end := row.Cells[toColumn]
+	if end.Text != "" {
+		to = r.time(row, toColumn)
 	}
 	if to == from {
 		to++ // an outage shorter than the log's resolution lasts 1 ns, so that the node still restarts
 	}
-	if len(r.errs) == earlierErrors && to <= from {
-		r.rejectAt(row.Cells[2].Line, row.Cells[2].Column, fmt.Sprintf("%v down from %v to %v", node, from, to), "an end that is later than the start")
-	}
-	if len(r.errs) == earlierErrors && to > 0 { // an outage that ended before the run is ignored
+	switch {
+	case len(r.errs) > earlierErrors: // a cell is invalid, and has been reported
+	case to <= from:
+		r.rejectAt(end.Line, end.Column, fmt.Sprintf("%v down from %v to %v", node, from, to), "an end that is later than the start")
+	case to > 0: // an outage that ended before the run is ignored
 		r.rows = append(r.rows, Interval{node, max(from, 0), to})
 	}
 }
@@ -171,8 +175,10 @@ func (r *traceReader) node(f sheet.Cell) sim.NodeID {
 	if i := slices.Index(r.hosts, f.Text); i >= 0 {
 		return sim.NodeID(i)
 	}
-	id, err := strconv.ParseUint(strings.TrimPrefix(f.Text, "n"), 10, 31)
-	if err != nil || r.nodes > 0 && id >= uint64(r.nodes) {
+	const idBits = 31 // so that the number fits a sim.NodeID
+	id, err := strconv.ParseUint(strings.TrimPrefix(f.Text, "n"), 10, idBits)
+	isTooHigh := r.nodes > 0 && id >= uint64(r.nodes) // with r.nodes 0, any node is accepted
+	if err != nil || isTooHigh {
 		want := "a node, such as n0"
 		if r.nodes > 0 {
 			want = "a node, " + formatNodeRange(r.nodes)

@@ -99,7 +99,8 @@ func (v Intervals) Outages(nodes int, until sim.Time, works func(up []bool) bool
 		up[i] = true
 	}
 	var outages Spans
-	since, isWorking := sim.Time(0), works(up) // the state of the system, and when it was last evaluated
+	isWorking := works(up)
+	since := sim.Time(0) // when isWorking was last evaluated
 	changes := v.changes()
 	for i, c := range changes {
 		if c.at >= until {
@@ -135,9 +136,9 @@ type change struct {
 func (v Intervals) changes() []change {
 	list := make([]change, 0, 2*len(v))
 	for _, a := range v {
-		list = append(list, change{a.From, a.Node, false})
+		list = append(list, change{at: a.From, node: a.Node, up: false})
 		if a.To != sim.Never {
-			list = append(list, change{a.To, a.Node, true})
+			list = append(list, change{at: a.To, node: a.Node, up: true})
 		}
 	}
 	slices.SortStableFunc(list, func(a, b change) int {

@@ -46,7 +46,7 @@ func (l Batches) Validate(nodes int) error {
 // nodes has its own repair time.
 func (l Batches) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
-		for s := range w.periods(l.Every, nil, allNodes) {
+		for s := range w.arrivals(l.Every, allNodes) {
 			r := w.Rand(allNodes, forDetails, uint64(s.k))
 			n := 1
 			if r.Bool(l.batchProbability()) {

@@ -40,7 +40,8 @@ func (l Bursts) disturb(name string) sim.Disturb {
 func (l Bursts) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		for s := range w.periods(l.Up, l.Down, allNodes) {
-			if !yield(Outage{From: s.from, To: s.to, Action: l.disturb(w.faultName(sim.Nobody, s.k))}) {
+			name := w.faultName(sim.Nobody, s.k) // a burst belongs to no single node
+			if !yield(Outage{From: s.from, To: s.to, Action: l.disturb(name)}) {
 				return
 			}
 		}

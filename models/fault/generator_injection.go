@@ -27,7 +27,9 @@ func (x injection) onGroup(w Window, nodes []sim.NodeID, tag string) []sim.Actio
 		if len(rest) == 0 {
 			return nil
 		}
-		return []sim.Action{x.kind.form().action(&arguments{Spec: Spec{From: nodes, To: rest}, name: name})}
+		sides := Spec{From: nodes, To: rest}
+		cut := x.kind.form().action(&arguments{Spec: sides, name: name})
+		return []sim.Action{cut}
 	}
 	acts := make([]sim.Action, len(nodes))
 	for i, node := range nodes {

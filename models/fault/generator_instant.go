@@ -136,7 +136,7 @@ func instantOutages(w Window, nodes []sim.NodeID, every dist.Dist, action func(s
 	return func(yield func(Outage) bool) {
 		for _, node := range w.targets(nodes) {
 			details := w.Rand(uint64(node), forDetails)
-			for s := range w.periods(every, nil, uint64(node)) {
+			for s := range w.arrivals(every, uint64(node)) {
 				if !yield(Outage{From: s.from, To: s.to, Action: action(node, &details)}) {
 					return
 				}

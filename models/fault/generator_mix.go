@@ -65,8 +65,9 @@ func (l Mix) Validate(nodes int) error {
 	}
 	p.dist("Up", l.Up)
 	p.dist("Down", l.Down)
-	if l.Group < 0 || l.Group >= max(nodes, 2) {
-		p.add("Group is %d, want 0 to %d", l.Group, max(nodes, 2)-1)
+	maxGroup := max(nodes, 2) - 1 // a cut leaves a node on the other side, but the default of 1 is always valid
+	if l.Group < 0 || l.Group > maxGroup {
+		p.add("Group is %d, want 0 to %d", l.Group, maxGroup)
 	}
 	return p.err()
 }
@@ -89,12 +90,13 @@ func (l Mix) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		shares := l.shares(w)
 		slowUntil := map[sim.NodeID]sim.Time{} // when the latest slow-disk fault of each node ends
-		for s := range w.periods(l.Up, nil, allNodes) {
+		for s := range w.arrivals(l.Up, allNodes) {
 			r := w.Rand(allNodes, forDetails, uint64(s.k))
 			downs := w.Rand(allNodes, forDown, uint64(s.k))
 			to := sampleRepair(s.from, l.Down, &downs)
 			share := pick(shares, &r)
-			x := injection{kind: share.Kind, effects: r.IntN(share.Effects + 1), degree: share.Degree}
+			effects := r.IntN(share.Effects + 1) // how far a handler gets before a Midway crash; 0 for other kinds
+			x := injection{kind: share.Kind, effects: effects, degree: share.Degree}
 			targets := l.sampleTargets(w, share.Kind, &r)
 			// The factors of overlapping slow-disk faults would multiply (TestChaosSlowsADiskOnceAtATime).
 			if l.slowOnce && share.Kind == DiskSlow {
@@ -103,7 +105,7 @@ func (l Mix) Outages(w Window) iter.Seq[Outage] {
 				}
 				slowUntil[targets[0]] = to
 			}
-			for _, act := range x.onGroup(w, targets, tagOf("", s.k)) {
+			for _, act := range x.onGroup(w, targets, tagOf(noCause, s.k)) {
 				if !yield(Outage{From: s.from, To: to, Action: act}) {
 					return
 				}

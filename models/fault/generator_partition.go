@@ -58,7 +58,7 @@ func (l Partitions) Validate(nodes int) error {
 	p := problems{subject: "Partitions"}
 	p.name(l.Name)
 	for i, s := range l.shapes() {
-		if s > Bridge {
+		if isUnknown := s > Bridge; isUnknown {
 			p.add("Shapes[%d] is %v, want halves, split, one, one-way or bridge", i, s)
 		} else if nodes < s.minNodes() {
 			p.add("Shapes[%d] is %v with %d nodes, want at least %d", i, s, nodes, s.minNodes())
@@ -75,7 +75,8 @@ func (l Partitions) Outages(w Window) iter.Seq[Outage] {
 		shapes := l.shapes()
 		for s := range w.periods(l.Up, l.Down, allNodes) {
 			r := w.Rand(allNodes, forDetails, uint64(s.k))
-			cut := shapes[r.IntN(len(shapes))].cut(w.shuffled(s.k), &r)
+			shape := shapes[r.IntN(len(shapes))]
+			cut := shape.cut(w.shuffled(s.k), &r)
 			cut.Name = w.faultName(sim.Nobody, s.k)
 			if !yield(Outage{From: s.from, To: s.to, Action: cut}) {
 				return

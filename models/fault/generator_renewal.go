@@ -72,7 +72,10 @@ func (l Renewal) Outages(w Window) iter.Seq[Outage] {
 				if l.Kind == Stop {
 					s.to = sim.Never
 				}
-				if !yield(Outage{From: s.from, To: s.to, Action: act}) || !l.backUp(w, node, s.to, yield) {
+				if !yield(Outage{From: s.from, To: s.to, Action: act}) {
+					return
+				}
+				if !l.backUp(w, node, s.to, yield) {
 					return
 				}
 				if l.Kind == Stop {

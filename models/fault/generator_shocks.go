@@ -110,7 +110,8 @@ type group struct {
 // outages yields the group's outages. It returns false if yield returned false.
 func (g group) outages(w Window, yield func(Outage) bool) bool {
 	for s := range w.periods(g.up, g.down, g.key) {
-		for _, act := range g.injection.onGroup(w, g.hitNodes(w, s.k), tagOf(g.tag, s.k)) {
+		targets := g.hitNodes(w, s.k)
+		for _, act := range g.injection.onGroup(w, targets, tagOf(g.tag, s.k)) {
 			if !yield(Outage{From: s.from, To: s.to, Action: act}) {
 				return false
 			}
@@ -135,9 +136,12 @@ func (g group) hitNodes(w Window, k int) []sim.NodeID {
 	return hit
 }
 
+// noCause is the cause in the tags of a generator that has only one sequence of failures.
+const noCause = ""
+
 // tagOf returns a label for the k-th failure from a common cause, such as "g0.3".
 func tagOf(cause string, k int) string {
-	if cause == "" {
+	if cause == noCause {
 		return strconv.Itoa(k)
 	}
 	return cause + "." + strconv.Itoa(k)

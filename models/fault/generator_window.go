@@ -85,12 +85,19 @@ type outagePeriod struct {
 	from, to sim.Time
 }
 
+// arrivals yields the times of one entity's renewal process, as periods without length. gap is the time between them.
+func (w Window) arrivals(gap dist.Dist, entity uint64) iter.Seq[outagePeriod] {
+	var noRepairTime dist.Dist
+	return w.periods(gap, noRepairTime, entity)
+}
+
 // periods yields the outages of one entity (a node, a group of nodes or the network), alternating samples of the time
 // to failure (up) and the time to repair (down). The two use separate random streams, so changing one distribution does
 // not affect the other's samples. If down is nil, repairs are instantaneous.
 func (w Window) periods(up, down dist.Dist, entity uint64) iter.Seq[outagePeriod] {
 	return func(yield func(outagePeriod) bool) {
-		ups, downs := w.Rand(entity, forUp), w.Rand(entity, forDown)
+		ups := w.Rand(entity, forUp)
+		downs := w.Rand(entity, forDown)
 		// s is the previous outage. The window starts as if one had just ended.
 		s := outagePeriod{to: w.From}
 		for {

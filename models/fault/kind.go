@@ -77,7 +77,8 @@ func kindsText(without ...Kind) string {
 // On returns the action that injects this kind of fault on a node, in a world with the given number of nodes. Faults
 // that are healed by name, such as cuts, use name. A Midway crash happens before the first effect.
 func (k Kind) On(node sim.NodeID, nodes int, name string, d Degree) sim.Action {
-	return k.action(node, nodes, name, 0, d)
+	const effectsBeforeCrash = 0
+	return k.action(node, nodes, name, effectsBeforeCrash, d)
 }
 
 // action is like On, but also takes the number of handler effects, such as sends, that precede a Midway (mid-handler)

@@ -171,6 +171,12 @@ func (f *Form) NeedsProgram() bool { return f.Signals() || f.kind == Failpoint }
 // takes reports whether a Spec of this kind may have the given scenario key.
 func (f *Form) takes(key string) bool { return slices.Contains(f.Takes, key) }
 
+// isOnLinks reports whether the fault affects the links between two sets of nodes, as a partition or a disturbance does.
+func (f *Form) isOnLinks() bool { return f.takes("to") }
+
+// canMiss reports whether the action may find nothing to act on, as a heal, a recover or a resume may.
+func (f *Form) canMiss() bool { return f.noEffect != "" }
+
 // formOf returns the form with the given name, or nil.
 func formOf(name string) *Form {
 	for i := range forms {

@@ -58,6 +58,8 @@ func (p *problems) degree(k Kind, d Degree, nodes int) {
 			p.add("Degree.Action is %q, want one of %q", d.Action, sim.FailpointEffects())
 		}
 	default:
-		p.action("Degree", k.On(0, nodes, "", d), max(nodes, 1))
+		const anyNode, noName = 0, ""
+		sample := k.On(anyNode, nodes, noName, d)
+		p.action("Degree", sample, max(nodes, 1)) // at least one node, so that anyNode exists
 	}
 }

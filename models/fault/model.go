@@ -62,7 +62,8 @@ func (m Model) Validate(nodes int) error {
 // random streams, keyed by its name, so removing one generator does not change the faults of the others. Generators
 // with the same name are numbered in order.
 func (m Model) Draw(seed uint64, nodes int) (Plan, error) {
-	return m.draw(planRand(seed), nodes, nil)
+	var noRepairs Plan
+	return m.draw(planRand(seed), nodes, noRepairs)
 }
 
 // planRand returns the random stream from which a run's plan is generated. It is separate from the engine's streams.
@@ -147,7 +148,8 @@ func (m *modelRun) Next(_ sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim.Acti
 		if from == sim.FaultRand(v.Seed(), 0) {
 			from = planRand(v.Seed())
 		}
-		plan, err := m.model.draw(from, v.Nodes(), nil)
+		var noRepairs Plan
+		plan, err := m.model.draw(from, v.Nodes(), noRepairs)
 		if err != nil {
 			panic(err)
 		}

@@ -14,7 +14,8 @@ import (
 // and clocks that drift by 1 %. Each seed uses a random subset of these kinds. Any number of nodes may be faulty at
 // once; set Budget on the result to limit that. In a world with one node, the network faults are left out.
 func Chaos(until time.Duration, nodes []sim.NodeID) Model {
-	mean := dist.Exponential{Mean: float64(until) / 10}
+	const expectedFaults = 10
+	mean := dist.Exponential{Mean: float64(until) / expectedFaults}
 	return Model{Until: sim.Time(until), Laws: []Law{Mix{
 		Name:     "chaos",
 		Nodes:    nodes,

@@ -155,5 +155,6 @@ func parseEntry(text string, line int) (sim.At, error) {
 
 // parseTime parses a time since the start of the run, which is written as a duration.
 func parseTime(p *actions.Parser) sim.Time {
-	return sim.Time(p.Span("a time since the start, such as 1.5s", 0))
+	const earliest = 0
+	return sim.Time(p.Span("a time since the start, such as 1.5s", earliest))
 }

@@ -191,10 +191,11 @@ func parseAimedCrash(p *actions.Parser) sim.Action {
 		p.Expect("steps")
 	}
 	p.Expect("for")
-	// The second argument of Span is the shortest duration allowed.
-	a.For = p.Span(actions.WantSpan, 0)
+	const minDowntime = 0
+	const minWait = time.Nanosecond // a Within of 0 would mean no limit
+	a.For = p.Span(actions.WantSpan, minDowntime)
 	if p.Clause("within") {
-		a.Within = p.Span(actions.WantSpan, 1)
+		a.Within = p.Span(actions.WantSpan, minWait)
 	}
 	return a
 }

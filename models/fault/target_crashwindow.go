@@ -74,17 +74,19 @@ func (n *watchedNode) enters(w CrashWindow, v sim.View, e *sim.Event, selects fu
 		n.sentStep = v.Events()
 		return v.Unsynced(e.Node) > 0 && selects(classHash(typeName(e.Value), keyStem(n.key)))
 	case w == UnsyncedSend && e.Kind == sim.Persist: // the handler sent first and wrote afterward
-		return n.sentStep == v.Events() && selects(classHash(typeName(n.sent), keyStem(n.key), "sent first"))
+		isSameHandler := n.sentStep == v.Events()
+		return isSameHandler && selects(classHash(typeName(n.sent), keyStem(n.key), "sent first"))
 	case w == PartialWrite && e.Kind == sim.Durable: // one write is durable; the window opens if another is not
 		return v.Unsynced(e.Node) > 0 && selects(classHash(keyStem(e.Text), keyStem(n.key)))
 	case w == RoleChange && (e.Kind == sim.BadgeSet || e.Kind == sim.Crashed):
 		was := n.role
 		n.role = e.Role
-		return e.Role != was && e.Role != "" && selects(classHash(was, e.Role))
+		hasNewRole := e.Role != was && e.Role != "" // a crash only clears the role, so that the first one after it is new
+		return hasNewRole && selects(classHash(was, e.Role))
 	case w == StateReplaced && e.Kind == sim.Deliver:
 		return selects(classHash(typeName(e.Value))) && isLarge(e.Value)
 	case w == StateReplaced && e.Kind == sim.Persist:
-		if e.Value == nil {
+		if isDeletion := e.Value == nil; isDeletion {
 			return selects(classHash(keyStem(e.Text), "deleted"))
 		}
 		if !selects(classHash(keyStem(e.Text))) {
@@ -114,18 +116,22 @@ func keyStem(key string) string {
 
 // classHash returns the FNV-1a hash of the words. It folds the high bits into the low ones, which select the class.
 func classHash(words ...string) uint64 {
-	h := uint64(14695981039346656037)
+	const offsetBasis, prime = 14695981039346656037, 1099511628211
+	h := uint64(offsetBasis)
 	for _, word := range words {
 		for i := range len(word) {
-			h = (h ^ uint64(word[i])) * 1099511628211
+			h = (h ^ uint64(word[i])) * prime
 		}
-		h = (h ^ 0xff) * 1099511628211 // a separator, so that "ab", "c" differs from "a", "bc"
+		h = (h ^ 0xff) * prime // a separator, so that "ab", "c" differs from "a", "bc"
 	}
 	return h ^ h>>32
 }
 
 // isLarge reports whether a value holds a collection of at least four elements, or 256 bytes, in its top few levels.
-func isLarge(v any) bool { return holdsMany(reflect.ValueOf(v), 6) }
+func isLarge(v any) bool {
+	const maxDepth = 6
+	return holdsMany(reflect.ValueOf(v), maxDepth)
+}
 
 // holdsMany reports whether v is or contains a large string, slice or map. It follows pointers, interfaces and struct
 // fields for at most depth levels, which also stops it on cyclic values.

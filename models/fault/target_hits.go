@@ -116,10 +116,13 @@ func (h *Hits) Notes(p Plan, now sim.Time) []string {
 	var notes []string
 	hitOf := h.Of()
 	for _, e := range p {
-		if a, isByRole := e.Action.(ByRole); isByRole {
-			if _, ok := hitOf(e); !ok && a.Waits() && e.Time <= now {
-				notes = append(notes, fmt.Sprintf("%q never happened: no node had the role from that time on", Line(e)))
-			}
+		a, isByRole := e.Action.(ByRole)
+		if !isByRole {
+			continue
+		}
+		_, hasHit := hitOf(e)
+		if !hasHit && a.Waits() && e.Time <= now { // a recover or resume does not wait for its role, so it gets no warning
+			notes = append(notes, fmt.Sprintf("%q never happened: no node had the role from that time on", Line(e)))
 		}
 	}
 	return notes
@@ -132,7 +135,8 @@ func (h *Hits) Missed(p Plan, s Spec, now sim.Time) string {
 		return ""
 	}
 	atItsTime := slices.DeleteFunc(slices.Clone(p), func(e sim.At) bool { return e.Time != *s.At })
-	if len(h.Notes(atItsTime, now)) == 0 {
+	missed := h.Notes(atItsTime, now) // one note for each entry that still waits for its role
+	if len(missed) == 0 {
 		return ""
 	}
 	return fmt.Sprintf("no node had the role %s from %v on", strings.Join(s.Roles, " and "), *s.At)

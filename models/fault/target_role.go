@@ -120,7 +120,9 @@ func (a *seeking) Apply(c *sim.Control) {
 	act := a.withHolders(holders)
 	c.RecordAction(holders[0], sim.Picked{By: a.ByRole, Action: act})
 	a.wrap(act).Apply(c)
-	if undo, end := Undo(act), a.end(c.Now()); undo != nil && end < sim.Never {
+	undo := Undo(act)
+	end := a.end(c.Now())
+	if undo != nil && end < sim.Never {
 		c.Later(end, a.wrap(undo))
 	}
 }
@@ -212,7 +214,8 @@ func (a *seeking) withHolders(holders []sim.NodeID) sim.Action {
 // Sample returns the action as it would be applied to some nodes, so that its type can be inspected. It returns nil if
 // the text is invalid.
 func (a ByRole) Sample() sim.Action {
-	act, _ := a.sample(0)
+	const firstDummy = 0
+	act, _ := a.sample(firstDummy)
 	return act
 }
 
@@ -241,7 +244,8 @@ func (a ByRole) sample(nodes int) (act sim.Action, population int) {
 
 // affected returns how many nodes the action makes faulty, counting only faults of the given class.
 func (a ByRole) affected(of Trouble) int {
-	act, _ := a.sample(int(actions.FirstRole))
+	const firstDummy = int(actions.FirstRole) // above every real node, so that no dummy is a node that the text names
+	act, _ := a.sample(firstDummy)
 	if Undo(act) == nil {
 		return 0 // an instantaneous action makes no node faulty
 	}
@@ -274,8 +278,9 @@ func parseByRole(p *actions.Parser, text string) sim.Action {
 		a.Text = strings.Trim(text, actions.Blanks)
 	}
 	if p.Clause("for") {
-		a.For = p.Span(actions.WantSpan, 0)
-		if a.For == 0 {
+		const minDuration = 0
+		a.For = p.Span(actions.WantSpan, minDuration)
+		if a.For == 0 { // a For of 0 would mean forever
 			p.Fail("a duration, such as 10s")
 		}
 	}
