@@ -145,8 +145,8 @@ func (b Bug) validate() error {
 	return fmt.Errorf("raft: Config.Bug is %q, want none or one of %v", string(b), Bugs())
 }
 
-// bugs lists, for each planted bug, the properties that should catch it and the settings that expose it in the scenario
-// raft-hunt.
+// bugs lists, for each planted bug, the properties that should catch it. For some it also gives the settings that expose
+// the bug in raft-hunt, the scenario that searches for failures under random faults.
 func bugs() []declare.Bug {
 	// A lost committed entry shows up first as a quorum that does not hold it or, once a leader is elected without it,
 	// as a violation of leader completeness.

@@ -12,11 +12,14 @@ const (
 )
 
 // Request returns the message that asks this server for an operator's command, such as AddServer, on the servers in
-// with. An empty list selects the command's default. It returns nil if a membership command would change nothing.
+// with. It returns nil if a membership command would change nothing.
+//
+// If with is empty, the first non-voter joins, this server leaves, and the leader chooses the target of a transfer.
 func (p *Process) Request(operation string, with []sim.NodeID) sim.Message {
 	current := p.members()
 	voters := current.voters
 	learners := setOf(current.config.Learners)
+	// The sets are bit masks: | is the union, and &^ is the difference.
 	allServers := set(1)<<p.cfg.Servers - 1
 	nonVoters := allServers &^ voters
 	joining, leaving := setOf(with), setOf(with)

@@ -84,10 +84,12 @@ func (p Params) config(servers int) Config {
 	}
 }
 
-// Protocol declares "raft" for use in scenarios.
+// Protocol declares "raft" for use in scenarios: its parameters and their defaults, and what reports and searches for
+// bugs need to know about it.
 func Protocol() declare.Protocol {
 	return declare.Of(defaults(), build, declare.Protocol{
-		Name:       "raft",
+		Name: "raft",
+		// The metrics that reports show first.
 		Leading:    []string{"terms", "commit latency", "committed entries", "messages per entry", "elections stood for", "elections won"},
 		About:      "A leader-based replicated log with a key-value store on top (Ongaro and Ousterhout, 2014)",
 		MaxNodes:   maxServers,
@@ -95,8 +97,8 @@ func Protocol() declare.Protocol {
 		Features:   features(),
 		Operations: []string{AddServer, RemoveServer, AddLearner, ReplaceServer, Transfer},
 		Roles:      []string{"leader", "follower", "candidate", "precandidate"},
-		Serves:     true,
-		Lies:       true,
+		Serves:     true, // it serves key-value clients
+		Lies:       true, // its messages define how a Byzantine server falsifies them
 		Bugs:       bugs(),
 	})
 }
@@ -116,7 +118,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	instance := declare.Instance{
 		New:        servers,
 		Properties: consensus.Properties(nodes),
-		Moments:    consensus.Moments(nodes),
+		Moments:    consensus.Moments(nodes), // situations that a scenario may require a run to reach
 		Serving:    func(v sim.View) bool { return consensus.Serving(v, nodes) },
 		ServesAt:   consensus.ServesAt,
 		State:      func(v sim.View) uint64 { return consensus.State(v, nodes) },
@@ -127,7 +129,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Successor:  consensus.Successor,
 		Leadership: func(v sim.View) (uint64, bool) { return consensus.Leadership(v, nodes) },
 		Progress:   consensus.Progress(nodes, p.ElectionMin, p.ElectionMax),
-		Promises:   guarantees(p),
+		Promises:   guarantees(p), // the consistency checks that client histories must pass
 		Stale:      p.Reads == string(ReadStale),
 		Assumes:    p.assumptions(),
 		Warnings:   p.warnings(),
@@ -160,8 +162,8 @@ func (p Params) warnings() []declare.Warning {
 	)
 }
 
-// features returns the options that a hunt may vary. The empty case leaves the scenario as written. A Stalling case is
-// safe, but may be too slow for the liveness check.
+// features returns the options that the random search for bugs may vary, each with its alternatives. An alternative
+// that is marked as stalling is safe, but may be too slow for the liveness check.
 func features() []declare.Feature {
 	// lease returns a case with lease reads, in which clocks drift by up to ppm parts per million.
 	lease := func(ppm int, set ...string) declare.Case {

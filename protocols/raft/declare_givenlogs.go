@@ -61,8 +61,9 @@ func (p Params) GivenLogs() any {
 	}
 }
 
-// firstCheckpoint returns the state of a server that has written nothing. Given logs are part of it, so they are durable from
-// the start. Their entries are empty.
+// firstCheckpoint returns the state of a server that has written nothing: the initial configuration and, if the scenario
+// gives them (c.given), an initial term and log. A given log therefore counts as durable from the start. Its entries
+// have terms but no commands.
 func (c *Config) firstCheckpoint(id sim.NodeID) checkpoint {
 	first := checkpoint{Vote: sim.Nobody, Base: Configuration{Voters: c.Voters, Learners: c.Learners}}
 	if c.given == nil {

@@ -43,8 +43,9 @@ func (h handover) inProgress() bool { return h.to != sim.Nobody }
 // the leader.
 func (h handover) endsLease() bool { return h.inProgress() || h.spent }
 
-// onTransferRequest starts a transfer. The leader stops accepting commands, stops relying on its lease, and brings the
-// target up to date.
+// onTransferRequest starts a leadership transfer (§3.10), unless one is in progress or the target is not another voter.
+// While p.handover is set, the leader accepts no commands and does not rely on its lease. It brings the target up to
+// date, and gives up after an election timeout.
 func (p *Process) onTransferRequest(env *sim.Env, from sim.NodeID, m TransferRequest) {
 	if p.role != Leader {
 		env.Send(from, TransferReply{ID: m.ID, Status: kv.NotLeader, Leader: p.leader})
@@ -65,7 +66,7 @@ func (p *Process) onTransferRequest(env *sim.Env, from sim.NodeID, m TransferReq
 	p.maybeSendTimeoutNow(env, m.To)
 }
 
-// successor returns the voter with the longest matching log, or sim.Nobody if there is no other voter.
+// successor returns the other voter with the longest matching log, or sim.Nobody if there is none.
 func (p *Process) successor() sim.NodeID {
 	best := sim.Nobody
 	for s := p.members().voters & p.peers; s != 0; s = s.rest() {
@@ -87,7 +88,7 @@ func (p *Process) maybeSendTimeoutNow(env *sim.Env, from sim.NodeID) {
 		return
 	}
 	h.told = true
-	h.spent = true
+	h.spent = true // voids the lease for the rest of the term, since the message may arrive at any time
 	p.send(env, from, TimeoutNow{p.term})
 }
 
@@ -97,8 +98,8 @@ func (p *Process) onTransferTimeout(env *sim.Env, term Term) {
 		return
 	}
 	env.Send(p.handover.asker, TransferReply{ID: p.handover.id, Status: kv.Unavailable, Leader: sim.Nobody})
-	// spent stays set. The TimeoutNow may still arrive and elect the target, so the lease is void for the rest of the
-	// term (the planted bug LeaseAfterTransfer).
+	// spent, which says that a TimeoutNow was sent, stays set. That message may still arrive and elect the target, so
+	// the lease is void for the rest of the term (the planted bug LeaseAfterTransfer).
 	p.handover = handover{to: sim.Nobody, spent: p.handover.spent}
 	if p.cfg.Bug == LeaseAfterTransfer {
 		p.handover.spent = false
@@ -120,7 +121,7 @@ func (p *Process) abandonTransfer(env *sim.Env) {
 		return
 	}
 	status := kv.Unavailable
-	if h.told {
+	if h.told { // TimeoutNow was sent, which is all that the old leader can know of a success
 		status = kv.OK
 	}
 	env.Send(h.asker, TransferReply{ID: h.id, Status: status, Leader: sim.Nobody})

@@ -10,6 +10,7 @@ import (
 
 // Text forms of messages and servers, for diagrams and transcripts. 4@2 is the entry at index 4 with term 2.
 
+// String shows the candidate's term, and the end of its log as index@term.
 func (m RequestVote) String() string {
 	name, by := "RequestVote", ""
 	if m.Pre {
@@ -21,6 +22,7 @@ func (m RequestVote) String() string {
 	return fmt.Sprintf("%s{term %d, log to %d@%d%s}", name, m.Term, m.LastIndex, m.LastTerm, by)
 }
 
+// String shows the term, and whether the vote or pre-vote was granted.
 func (m RequestVoteReply) String() string {
 	name, answer := "Vote", "no"
 	if m.Pre {
@@ -48,14 +50,15 @@ func (m AppendEntriesReply) String() string {
 	switch {
 	case m.Success:
 		return "Appended{term " + decimal(m.Term) + ", to " + decimal(m.Index) + "}"
-	case m.ConflictIndex == 0:
+	case m.ConflictIndex == 0: // no hint: the leader's term is stale
 		return fmt.Sprintf("NotAppended{term %d}", m.Term)
-	case m.ConflictTerm == 0:
+	case m.ConflictTerm == 0: // the follower has no entry at m.Index
 		return fmt.Sprintf("NotAppended{term %d, after %d: ends before %d}", m.Term, m.Index, m.ConflictIndex)
 	}
 	return fmt.Sprintf("NotAppended{term %d, after %d: from %d on @%d}", m.Term, m.Index, m.ConflictIndex, m.ConflictTerm)
 }
 
+// String shows the snapshot's last entry as index@term, and the bytes in this chunk. An empty chunk is a heartbeat.
 func (m InstallSnapshot) String() string {
 	if m.Data == "" {
 		return fmt.Sprintf("InstallSnapshot{term %d, of %d@%d: heartbeat after %d bytes}", m.Term, m.Index, m.At, m.Offset)
@@ -93,7 +96,7 @@ func formatEntries(list []Entry) string {
 func (e Entry) String() string {
 	switch d := e.Data.(type) {
 	case kv.Command:
-		if d.Register {
+		if d.Register { // the command opens a client session
 			return fmt.Sprintf("@%d register %v", e.Term, d.Client)
 		}
 		return "@" + decimal(e.Term) + " " + d.Op.Kind.String() + " " + d.Op.Key + " " + d.Op.Value

@@ -66,10 +66,10 @@ func (p *Process) Applied() Index { return p.applied }
 func (p *Process) Entry(i Index) consensus.Entry {
 	e := p.log.at(i)
 	if own, ok := e.Data.(proposal); ok {
-		// A proposal is hashed only on demand, since most tests of a state machine never compare logs.
+		// A command for the user's StateMachine is hashed only on demand, since most tests of one never compare logs.
 		return consensus.Entry{Term: e.Term, Hash: sim.Fingerprint(own.Command)}
 	}
-	if e.hash == 0 { // not cached
+	if e.hash == 0 { // the leader that created the entry cached no hash
 		return consensus.Entry{Term: e.Term, Hash: hashData(e.Data)}
 	}
 	return consensus.Entry{Term: e.Term, Hash: e.hash}
@@ -80,7 +80,8 @@ func (p *Process) Configuration() consensus.Configuration {
 	return consensus.Configuration(p.members().config)
 }
 
-// Report fills s with the results of the methods above in a single call.
+// Report fills s with the state that the invariant checks read, in a single call. It returns the server itself, so that
+// the checks can tell it from a type that embeds it and may override its methods.
 func (p *Process) Report(s *consensus.Status) consensus.Node {
 	s.Term = p.Term()
 	s.Leader = p.Leader()
@@ -95,7 +96,7 @@ func (p *Process) Report(s *consensus.Status) consensus.Node {
 }
 
 // hashData returns a hash of an entry's data, which the invariant checks use to compare logs. It is 0 for an empty
-// entry and for a proposal.
+// entry, and for a command of the user's StateMachine, which Process.Entry hashes on demand.
 func hashData(data any) uint64 {
 	switch d := data.(type) {
 	case kv.Command:
@@ -140,7 +141,7 @@ func (p *Process) Stats() Stats { return p.stats }
 func (p *Process) UnderWay(to *Process) int {
 	n := 0
 	if p.role == Leader && p.progress != nil {
-		for _, last := range p.progress[to.id].inflight {
+		for _, last := range p.progress[to.id].inflight { // the index of each message's last entry
 			if last > to.log.last() {
 				n++
 			}
@@ -149,12 +150,12 @@ func (p *Process) UnderWay(to *Process) int {
 	return n
 }
 
-// Badge shows the role and the term.
+// Badge returns the status that diagrams show: the role and the term.
 func (p *Process) Badge() (role, text string) {
 	return p.role.String(), termText(p.term)
 }
 
-// Inspect shows the vote, the log, and the votes that a candidate has received.
+// Inspect returns the state that the web page shows: the vote, the log, and the votes that a candidate has received.
 func (p *Process) Inspect() sim.State {
 	s := sim.State{Log: &sim.Log{
 		First:  uint64(p.First()),
@@ -209,7 +210,8 @@ func (p *Process) FollowerIndexes(id sim.NodeID) (next, match uint64, ok bool) {
 
 var termText = prose.Tabulated(func(t Term) string { return "term " + decimal(t) })
 
-// Clone returns an independent copy.
+// Clone returns an independent copy, for a fork of the simulation. It copies the store and every slice that a handler
+// modifies in place. Log entries, messages and snapshots are immutable, so the copies share them.
 func (p *Process) Clone() sim.Process {
 	c := *p
 	c.log = p.log.clone()

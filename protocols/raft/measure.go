@@ -34,11 +34,11 @@ func (s Stats) Add(t Stats) Stats {
 	return s
 }
 
-// recordCommit records a committed command and its latency.
+// recordCommit records a command that was committed the given time after its proposal.
 func (s *Stats) recordCommit(after time.Duration) {
 	s.Commits++
 	s.Latency += after
-	s.LatencySquared += float64(float64(after) * float64(after))
+	s.LatencySquared += float64(float64(after) * float64(after)) // the outer conversion prevents a fused multiply-add
 }
 
 // counted holds the servers' counters.
@@ -60,7 +60,7 @@ func counting(p Params, servers int) declare.Counting[counted] {
 	}
 }
 
-// addIncarnation adds the counters of one incarnation of a server to sum.
+// addIncarnation adds the counters of one incarnation of a server, from its start until its crash or until now, to sum.
 func addIncarnation(sum *counted, l declare.Life, servers int) {
 	q, ok := l.Process.(*Process)
 	if !ok {
@@ -84,10 +84,10 @@ func addIncarnation(sum *counted, l declare.Life, servers int) {
 	}
 }
 
-// measures returns Raft's metrics for a period, from the counters at its start and its end.
+// measures returns Raft's metrics for a period of a run, from the servers' summed counters at its start and its end.
 func measures(c *declare.Period[counted], p Params, servers int) []declare.Measure {
-	// Messages that were in flight at the start are answered within the period. Those replies belong to earlier
-	// entries, so they are left out.
+	// Replication counts the messages with entries, and their replies. Messages that were in flight at the start are
+	// answered within the period. Those replies belong to earlier entries, so they are counted as sent before the start.
 	c.Start.Replication += c.Start.unacknowledged
 	proposals := func(s *counted) int { return s.Proposals }
 	perEntry := c.Mean("messages per entry", "messages", proposals, func(s *counted) (part, whole float64) {

@@ -43,7 +43,8 @@ func NewCost(leader sim.NodeID, from sim.Time) *Cost {
 // Wants selects sends and deliveries.
 func (c *Cost) Wants(k sim.Kind) bool { return k == sim.Send || k == sim.Deliver }
 
-// Observe adds a message to its round, and times requests until their replies.
+// Observe counts each AppendEntries and each reply toward the replication round that it belongs to. It also times each
+// client request, from its delivery to the leader until the leader sends a successful reply.
 func (c *Cost) Observe(e *sim.Event) {
 	if e.Time < c.from {
 		return

@@ -36,10 +36,10 @@ func (w *commitWatch) Wants(sim.Kind) bool { return false }
 // Observe does nothing.
 func (w *commitWatch) Observe(*sim.Event) {}
 
-// Stepped runs after each step of the simulation. If the step ran on a leader, it records what that leader has just
-// proposed and committed.
+// Stepped runs after each step of the simulation. If the step ran on a leader, it starts timing the commands that the
+// leader has just appended, and records the latency of those that it has just committed.
 func (w *commitWatch) Stepped(v sim.View) {
-	id := v.Touched()
+	id := v.Touched() // the node on which the step ran
 	p := w.leaderOn(v, id)
 	if p == nil {
 		return
@@ -108,13 +108,13 @@ func (w *commitWatch) Measures(end sim.View) []declare.Measure {
 			continue // crashed or replaced, so its commands have no latency
 		}
 		for _, command := range l.pending {
-			if wait := measure.Between(command.at, sim.Never, end.Now()); wait.Length() > overdue {
+			if wait := measure.Between(command.at, sim.Never, end.Now()); wait.Length() > overdue { // Never: still open
 				stuck = append(stuck, wait)
 			}
 		}
 	}
 	all := append(slices.Clip(w.commits), stuck.After(w.from)...)
 	m := declare.MeanDuration("commit latency", "ms", all, measure.Span{From: w.from, To: end.Now()}).As(measure.KindLatency)
-	m.N = max(m.N, 1) // the number of observations is reported as 1 even if nothing was committed
+	m.N = max(m.N, 1) // like the other means (see declare.Period.Mean), one without observations has N = 1, not 0
 	return []declare.Measure{m}
 }

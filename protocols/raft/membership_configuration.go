@@ -55,6 +55,7 @@ func (m *members) all() set { return m.voters | m.outgoing | m.learners }
 // be in effect: the latest one, or an earlier one whose successor is not known to be committed. A server that is being
 // removed may still be needed for its log (§4.2.2).
 func (p *Process) mayCampaign() bool {
+	// p.configs is in log order, so this goes from the latest configuration back.
 	for i := len(p.configs) - 1; i >= 0; i-- {
 		if p.configs[i].voting().has(p.id) {
 			return true
@@ -95,7 +96,8 @@ func (p *Process) rebuildConfigurations(base Configuration) {
 	p.notifyInvariantChecks()
 }
 
-// configAt returns the configuration in effect at an applied index.
+// configAt returns the configuration that was in effect at log index i: the latest one whose entry is at or before i.
+// p.configs is in log order, and starts with the configuration that precedes the log.
 func (p *Process) configAt(i Index) Configuration {
 	n := len(p.configs) - 1
 	for n > 0 && p.configs[n].index > i {

@@ -26,10 +26,10 @@ func (p *Process) hasLease(at sim.Local) bool {
 		switch {
 		case id == p.id:
 			return now
-		case pr.round == 0:
+		case pr.round == 0: // the server has not answered in this term
 			return never
 		}
-		return uint64(pr.sent) + bias
+		return uint64(pr.sent) + bias // when the leader sent the latest message that this server answered
 	})
 	return start != never && time.Duration(now-start) < p.leaseDuration()
 }

@@ -19,7 +19,7 @@ func (p *Process) onAppendEntries(env *sim.Env, from sim.NodeID, m AppendEntries
 	p.followLeader(env, from, m.Term)
 	if !p.logMatches(m) {
 		p.sendWhenDurable(from, p.rejection(m))
-		p.keepEarly(m)
+		p.keepEarly(m) // if m has merely overtaken an earlier message, it can be used once that one arrives
 		return
 	}
 	p.appendEntries(env, m)
@@ -30,10 +30,11 @@ func (p *Process) onAppendEntries(env *sim.Env, from sim.NodeID, m AppendEntries
 	p.acknowledge(env, from, AppendEntriesReply{Term: p.term, Success: true, Index: matched, Contact: m.Contact})
 }
 
-// appendEntries stores a message from the current leader that has passed the consistency check.
+// appendEntries stores the entries of a message that has passed the consistency check, and adopts the leader's commit
+// index.
 func (p *Process) appendEntries(env *sim.Env, m AppendEntries) {
 	if len(m.Entries) > 0 {
-		p.stats.Replication++
+		p.stats.Replication++ // counts the acknowledgment; those of heartbeats do not count
 	}
 	last := m.last()
 	p.storeEntries(env, m)

@@ -25,8 +25,9 @@ func (p *Process) propose(env *sim.Env, c kv.Command) {
 	p.replicateToAll(env)
 }
 
-// replicateToAll starts a heartbeat round, and sends each follower the entries that it lacks. If every follower was
-// sent something, the next heartbeat is postponed.
+// replicateToAll sends each follower the entries that it lacks. These messages double as a new round of heartbeats: the
+// replies echo p.round, which confirms the leadership for reads. If every follower was sent something, the next
+// periodic heartbeat is postponed.
 func (p *Process) replicateToAll(env *sim.Env) {
 	p.round++
 	sentToAll := true
@@ -67,13 +68,13 @@ func (p *Process) broadcastHeartbeat(env *sim.Env) {
 // onHeartbeatTimeout sends the periodic heartbeats, which keep the followers from starting an election (§3.4).
 func (p *Process) onHeartbeatTimeout(env *sim.Env) {
 	p.heartbeatTimer = env.After(p.cfg.Heartbeat, heartbeatTimeout)
-	p.releaseLog()
+	p.releaseLog() // the time for which entries are kept for a silent follower is counted in heartbeats
 	p.broadcastHeartbeat(env)
 	p.confirmReads(env) // a leader that is a quorum by itself needs no reply
 }
 
-// sendHeartbeat sends a follower an empty AppendEntries, whose reply reveals any lost entries. A follower that is being sent
-// a snapshot gets an empty chunk instead.
+// sendHeartbeat sends a follower an empty AppendEntries, whose reply reveals any lost entries. A follower that is being
+// sent a snapshot gets an empty chunk instead, and one that needs compacted entries gets the first chunks.
 func (p *Process) sendHeartbeat(env *sim.Env, to sim.NodeID) {
 	switch pr := &p.progress[to]; {
 	case pr.flow == snapshotting:
@@ -126,7 +127,7 @@ func (p *Process) batchSize(from Index) Index { return min(Index(p.cfg.MaxBatch)
 func (p *Process) sendAppend(env *sim.Env, to sim.NodeID, n Index) {
 	pr := &p.progress[to]
 	prev := pr.next - 1
-	c := p.contact(env)
+	c := p.contact(env) // the heartbeat round and, for leases, the send time, which the reply echoes
 	// The followers usually get the same message, so it is built and allocated only once.
 	cache := &p.latest
 	isCached := cache.prev == prev && cache.n == n && cache.commit == p.commit && cache.contact == c && cache.term == p.term
@@ -143,7 +144,7 @@ func (p *Process) sendAppend(env *sim.Env, to sim.NodeID, n Index) {
 		*cache = latestAppend{term: p.term, prev: prev, n: n, commit: p.commit, contact: c, m: m}
 	}
 	if n > 0 {
-		p.stats.Replication++
+		p.stats.Replication++ // heartbeats do not count
 	}
 	p.send(env, to, cache.m)
 }
@@ -157,7 +158,8 @@ type latestAppend struct {
 	m       Message
 }
 
-// onAppendEntriesReply updates a follower's progress and sends it more entries.
+// onAppendEntriesReply updates a follower's progress and sends it more entries. The reply may also confirm the
+// leadership for pending reads, or show that the target of a leadership transfer has caught up.
 func (p *Process) onAppendEntriesReply(env *sim.Env, from sim.NodeID, m AppendEntriesReply) {
 	if !p.recordReply(env, from, m.Term, m.Contact) {
 		return
@@ -199,7 +201,7 @@ func (p *Process) recordReply(env *sim.Env, from sim.NodeID, term Term, c Contac
 }
 
 // onAccepted handles a follower's acknowledgment that its log durably matches the leader's up to index i. That ends a
-// probe, may end a snapshot transfer, and may commit entries.
+// probe, and may end a snapshot transfer. If matchIndex grows, a new voter may have caught up, and entries may commit.
 func (p *Process) onAccepted(env *sim.Env, pr *progress, i Index) {
 	// A stale reply must not end a probe, or the leader would send the whole window again
 	// (TestStaleAcknowledgmentDoesNotEndAProbe).
@@ -211,7 +213,7 @@ func (p *Process) onAccepted(env *sim.Env, pr *progress, i Index) {
 	switch {
 	case pr.flow == probing:
 		pr.flow = replicating
-		pr.waits = false
+		pr.waits = false // the probe has been answered
 		pr.next = pr.match + 1
 	case pr.flow == snapshotting && pr.match >= min(pr.transfer.Index, p.log.offset):
 		// The follower has the snapshot, or no longer needs it.
@@ -229,7 +231,7 @@ func (p *Process) onRejected(pr *progress, m AppendEntriesReply) {
 	switch {
 	case pr.flow == snapshotting || m.Index <= pr.match:
 		return // the leader has since started a snapshot, or learned that the logs match there
-	case pr.flow == replicating && m.Round < pr.resent:
+	case pr.flow == replicating && m.Round < pr.resent: // the message was sent before the leader last went back
 		// The follower rejects every message that follows a gap, and the leader has already gone back for this gap
 		// (TestLeaderGoesBackOnceForAGap).
 		return

@@ -48,9 +48,9 @@ type progress struct {
 func (pr *progress) probe(next Index) {
 	pr.flow = probing
 	pr.next = max(next, pr.match+1)
-	pr.waits = false
-	pr.inflight = pr.inflight[:0]
-	pr.transfer = outgoing{}
+	pr.waits = false              // no probe is in flight yet
+	pr.inflight = pr.inflight[:0] // forgets the pipelined messages
+	pr.transfer = outgoing{}      // ends any snapshot transfer
 }
 
 // acknowledge records that the server has all entries up to index i, and frees the slots of the window that those

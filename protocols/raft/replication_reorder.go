@@ -18,7 +18,8 @@ import (
 const busyBacklog = 16
 
 // keepEarly keeps a rejected message that starts beyond the end of the log, so that appendEarly can use it once the gap
-// is filled. It does so only under load (see busyBacklog), and keeps the latest Window messages.
+// is filled. It keeps the latest Window messages, and only under load: with a short backlog, one retransmission by the
+// leader makes up for the dropped messages.
 func (p *Process) keepEarly(m AppendEntries) {
 	isEarly := len(m.Entries) > 0 && m.PrevIndex > p.log.last()
 	isBusy := m.last() >= p.commit+busyBacklog
@@ -31,8 +32,8 @@ func (p *Process) keepEarly(m AppendEntries) {
 	p.early = append(p.early, m)
 }
 
-// appendEarly appends the entries of the kept messages that the log has now reached. It returns the index of the last
-// one, or 0 if there is none.
+// appendEarly goes through the AppendEntries that arrived ahead of their predecessors (p.early), and appends the entries
+// of those that the log has now reached. It returns the index of the last entry appended, or 0 if there is none.
 func (p *Process) appendEarly(env *sim.Env) (last Index) {
 	for {
 		i := slices.IndexFunc(p.early, func(m AppendEntries) bool { return m.PrevIndex <= p.log.last() })

@@ -23,7 +23,7 @@ type outgoing struct {
 
 // beginSnapshotTransfer makes the latest snapshot the one that a follower gets.
 func (p *Process) beginSnapshotTransfer(pr *progress) {
-	pr.probe(pr.next)
+	pr.probe(pr.next) // forgets the messages in flight
 	pr.flow = snapshotting
 	pr.transfer = outgoing{snapshot: p.disk.snapshot}
 }
@@ -34,8 +34,9 @@ func (p *Process) holdLog(pr *progress) {
 	pr.holdsLog = 1 + int(p.cfg.ElectionMax/p.cfg.Heartbeat)
 }
 
-// releaseLog runs at each heartbeat, and counts down the holds that holdLog has placed. When a hold expires, its
-// follower has fallen silent, and the entries that were kept for it are discarded.
+// releaseLog runs at each heartbeat. The leader keeps log entries for a follower that catches up from a snapshot, for
+// holdsLog more heartbeats after its last reply. When that count runs out, the follower has fallen silent, and the
+// entries are discarded.
 func (p *Process) releaseLog() {
 	for id := range p.progress {
 		pr := &p.progress[id]
@@ -62,7 +63,7 @@ func (p *Process) sendSnapshot(env *sim.Env, to sim.NodeID) (sent bool) {
 			break
 		}
 		p.sendChunk(env, to, min(p.cfg.SnapshotChunk, len(out.Data)-out.sent))
-		out.lastRound = p.round
+		out.lastRound = p.round // a reply to a later heartbeat round reveals lost chunks
 		sent = true
 	}
 	return sent
@@ -74,8 +75,8 @@ func (p *Process) sendChunk(env *sim.Env, to sim.NodeID, size int) {
 	end := out.sent + size
 	p.send(env, to, InstallSnapshot{
 		Term:    p.term,
-		Index:   out.Index,
-		At:      out.Term,
+		Index:   out.Index, // lastIncludedIndex
+		At:      out.Term,  // lastIncludedTerm
 		Config:  out.Config,
 		Offset:  out.sent,
 		Data:    out.Data[out.sent:end],
@@ -85,13 +86,15 @@ func (p *Process) sendChunk(env *sim.Env, to sim.NodeID, size int) {
 	out.sent = end
 }
 
-// onInstallSnapshotReply sends further chunks, or resumes log replication.
+// onInstallSnapshotReply records how many bytes of the snapshot a follower has (m.Next). It then sends further chunks,
+// or resumes log replication once the follower has the whole snapshot. Like any reply, this one may also confirm the
+// leadership for pending reads, or let a leadership transfer proceed.
 func (p *Process) onInstallSnapshotReply(env *sim.Env, from sim.NodeID, m InstallSnapshotReply) {
 	if !p.recordReply(env, from, m.Term, m.Contact) {
 		return
 	}
 	pr := &p.progress[from]
-	p.holdLog(pr)
+	p.holdLog(pr) // the follower is alive, so keep the entries that follow its snapshot
 	out := &pr.transfer
 	switch {
 	case m.Done:
@@ -143,7 +146,8 @@ func (in *incoming) add(chunk InstallSnapshot) {
 	}
 }
 
-// onInstallSnapshot collects the chunks of a snapshot, and installs it.
+// onInstallSnapshot collects the chunks of a snapshot, and installs it once all have arrived (figure 5.3). The reply
+// gives the offset of the first missing byte, and says whether this server now has everything that the snapshot covers.
 func (p *Process) onInstallSnapshot(env *sim.Env, from sim.NodeID, m InstallSnapshot) {
 	if m.Term < p.term {
 		p.sendWhenDurable(from, InstallSnapshotReply{Term: p.term, Index: m.Index})

@@ -151,7 +151,7 @@ func (s *Server) KnownLeader() sim.NodeID { return s.process.KnownLeader() }
 // have indexes too, so the indexes of the commands have gaps.
 func (s *Server) Applied() Index { return s.process.Applied() }
 
-// Badge shows the role and the term.
+// Badge returns the status that diagrams show: the role and the term.
 func (s *Server) Badge() (role, text string) { return s.process.Badge() }
 
 // ReplicaGroup implements sim.GroupMember.

@@ -18,20 +18,23 @@ func (p *Process) recoverFromDisk(env *sim.Env) {
 	d.generation = c.Generation
 	d.number = c.Number
 	incarnation := c.Incarnation
-	// Records that were written while the checkpoint was in flight are still in the previous generation's bank. They
-	// may hold acknowledged entries (TestOneServerAndItsDisk).
+	// Each checkpoint starts a generation of records, with its own bank of storage keys. Records that were written while
+	// the checkpoint was in flight are still in the previous generation's bank. They may hold acknowledged entries
+	// (TestOneServerAndItsDisk).
 	if hasCheckpoint {
 		p.replay(env, c.Generation-1, c.Slot, &incarnation)
 	}
 	const firstSlot = 0
 	d.slot = p.replay(env, c.Generation, firstSlot, &incarnation)
+	// Everything that was read back is durable.
 	d.durable = p.log.last()
 	d.term = p.term
 	d.vote = p.vote
 	p.restoreSnapshot(c.Base)
 }
 
-// latestCheckpoint returns the newer of the two checkpoints, or the zero value if there is none.
+// latestCheckpoint returns the newer of the two checkpoints on disk, or the zero value if there is none. Checkpoints
+// alternate between two keys, so that one survives a torn write.
 func latestCheckpoint(env *sim.Env) (latest checkpoint) {
 	for generation := range uint64(2) {
 		v, _ := env.Recall(checkpointKey(generation))
@@ -42,11 +45,12 @@ func latestCheckpoint(env *sim.Env) (latest checkpoint) {
 	return latest
 }
 
-// replay applies a generation's records, starting at slot, as long as their numbers are consecutive. It returns the
-// next slot. *incarnation is the incarnation that wrote the last record applied, and replay updates it.
+// replay applies the write-ahead records that were written under one checkpoint generation, starting at the storage
+// position slot, as long as their sequence numbers are consecutive. It returns the next slot. *incarnation is the
+// incarnation that wrote the last record applied, and replay updates it.
 func (p *Process) replay(env *sim.Env, generation uint64, slot int, incarnation *int) int {
 	d := &p.disk
-	var ahead [readAhead]record
+	var ahead [readAhead]record // the records are read in batches, which is faster
 	for n := 0; ; n++ {
 		if n%readAhead == 0 {
 			recallRecords(env, generation, slot, &ahead)
