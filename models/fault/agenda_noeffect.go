@@ -80,13 +80,15 @@ type ending struct {
 }
 
 // Endings returns an observer that checks whether the agenda's scripted heals, recovers, resumes and operator requests
-// take effect.
+// take effect. Each may miss: a recover, for example, does nothing to a node that is up.
 func (a *Agenda) Endings() *Endings {
 	x := &Endings{}
 	for i := range a.Faults {
 		s := &a.Faults[i]
 		f := s.form()
-		if f.Name == "ask" && len(s.Roles) == 0 { // a request addressed to a role waits until some node has the role
+		// An operator request ("ask") may be refused. One that is addressed to a role is not checked: it waits until some
+		// node has the role, so it need not happen at its scripted time.
+		if f.Name == "ask" && len(s.Roles) == 0 {
 			f = &refusable
 		}
 		isScheduled := s.At != nil && (a.Until <= 0 || *s.At < a.Until)
@@ -108,17 +110,18 @@ func (a *Agenda) Endings() *Endings {
 // Any reports whether there are any faults to observe.
 func (x *Endings) Any() bool { return len(x.scripted) > 0 }
 
-// Wants reports whether the observer needs events of kind k. Sends are frequent, so it asks for them only if an
-// operator request is scripted.
+// Wants reports whether the observer needs events of kind k: those that show that a recover, a resume or a heal took
+// effect. An accepted operator request shows as a send. Sends are frequent, so it asks for them only if such a request
+// is scripted.
 func (x *Endings) Wants(k sim.Kind) bool {
 	if k == sim.Send {
 		return slices.ContainsFunc(x.scripted, func(s ending) bool { return s.form.effectEvent == k })
 	}
-	return k == sim.Recovered || k == sim.Resumed || k == sim.CutHealed || k == sim.Custom
+	return k == sim.Recovered || k == sim.Resumed || k == sim.CutHealed || k == sim.Custom // Custom: a heal of a fault other than a cut
 }
 
-// Observe marks the scripted faults that an event confirms: those with the event's time and node, whose form expects
-// that kind of event.
+// Observe marks the scripted heals, recovers, resumes and operator requests that an event shows to have taken effect:
+// those with the event's time and node that cause this kind of event.
 func (x *Endings) Observe(e *sim.Event) {
 	kind := e.Kind
 	if kind == sim.Send && e.From != e.To {

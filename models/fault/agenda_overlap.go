@@ -75,11 +75,12 @@ const fixedNodes actions.Source = 0
 // roleSource returns the source for a fault on a role. Each i gives another source, and none is fixedNodes.
 func roleSource(i int) actions.Source { return fixedNodes + 1 + actions.Source(i) }
 
-// Schedule returns a plan of the agenda as a fault for Config.Faults. Unlike [Plan.Schedule], it also keeps a node down or
-// paused until the last cause ends if a fault targets a role, whose node is known only during the run.
+// Schedule returns a plan of the agenda as a fault for Config.Faults. If crashes or pauses overlap, a node must stay
+// stopped until the last of them ends. Draw has arranged that for faults on fixed nodes. Unlike [Plan.Schedule], this
+// method also does so for a fault on a role, whose node is known only during the run.
 func (a *Agenda) Schedule(p Plan) sim.Schedule {
 	hasRoles := slices.ContainsFunc(p, func(e sim.At) bool { return targetsRole(e.Action) })
-	if a.EndTogether || !hasRoles {
+	if a.EndTogether || !hasRoles { // with EndTogether, the first repair ends all overlapping faults
 		return p.Schedule()
 	}
 	explicit := a.explicitRepairs()
@@ -123,13 +124,13 @@ func (a countedRole) Apply(c *sim.Control) {
 // that h saw being hit. Unlike [Hits.Plan], it leaves out the repairs that had no effect because another fault still
 // kept the node stopped.
 func (a *Agenda) Happened(h *Hits, p Plan) Plan {
-	if a.EndTogether || !p.PicksTargets() {
+	if a.EndTogether || !p.PicksTargets() { // the run left out no repairs
 		return h.Plan(p)
 	}
 	explicit := a.explicitRepairs()
 	// Give each entry the source that Schedule gave it, and resolve the overlaps as the run did.
 	var all []sourced
-	for _, e := range p.without(isDeferred) {
+	for _, e := range p.without(isDeferred) { // the entries with fixed targets
 		source := fixedNodes
 		if slices.Contains(explicit, e) {
 			source = actions.Operator
@@ -139,7 +140,7 @@ func (a *Agenda) Happened(h *Hits, p Plan) Plan {
 	var aimed Plan
 	for i, x := range h.hits {
 		switch {
-		case !x.isByRole: // an AimedCrash, which the run does not count as a cause
+		case !x.isByRole: // an AimedCrash, which restarts its node regardless of other faults
 			aimed = append(aimed, x.plan()...)
 		case actions.EndsCause(x.act): // a recover or resume by role
 			all = append(all, fromSource(actions.Operator, x.plan())...)

@@ -39,8 +39,9 @@ type Spec struct {
 	Together      bool   // a recurring fault hits all Nodes at the same times
 }
 
-// withDefaults returns the spec with the defaults of its kind. The kind errors fails every request unless P is set. A
-// kind that sends SIGTERM gets DefaultGrace. An upgrade restarts its node at once unless it has a duration.
+// withDefaults returns the spec with the defaults of its kind. A fault of the kind "errors" fails every request unless
+// the probability P is set. A kind that sends SIGTERM gets DefaultGrace. An upgrade restarts its node at once unless it
+// has a duration.
 func (s *Spec) withDefaults() Spec {
 	full := *s
 	if s.Kind == Errors.String() && s.P == 0 {

@@ -57,7 +57,7 @@ func (a *Agenda) Check(s *Spec, says func(key string) bool) []Wrong {
 	return c.wrongs
 }
 
-// Validate reports every problem with the Faults. Problems with the generators and the limits are reported by Draw.
+// Validate reports every problem with the Faults. Problems with the other generators and the limits are reported by Draw.
 func (a *Agenda) Validate() error {
 	var errs []error
 	for i := range a.Faults {
@@ -72,7 +72,8 @@ func (a *Agenda) Validate() error {
 	return errors.Join(errs...)
 }
 
-// has reports whether the field for a scenario key is nonzero. The keys node and nodes share one field.
+// has reports whether the field for a scenario key, such as one-way, is nonzero. The keys node and nodes share the field
+// Nodes, so its length tells them apart.
 func (s *Spec) has(key string) bool {
 	switch key {
 	case "node":
@@ -98,7 +99,8 @@ var fields = func() map[string][]int {
 	return all
 }()
 
-// keys reports an error for each key that this kind of fault does not accept but another kind does.
+// keys reports an error for each key that this kind of fault does not accept but another kind does. forms has the
+// definitions of all kinds.
 func (c *specChecker) keys() {
 	seen := map[string]bool{} // many kinds share a key, which must be reported once
 	for i := range forms {
@@ -119,8 +121,9 @@ func (c *specChecker) keys() {
 // recurs reports whether the fault recurs.
 func (c *specChecker) recurs() bool { return c.hasKey("up") || c.hasKey("every") }
 
-// timing checks that the fault's timing is given in exactly one way: a fixed time (at), a distribution (up), a period
-// (every) or a trace.
+// timing checks that the fault's timing is given in exactly one way: a fixed time (at), a distribution of the time to
+// failure (up), a period (every) or a trace of outages. It also checks the keys that depend on the timing: the duration
+// (for, or the distribution down), the delay between nodes (stagger) and the number of repair crews.
 func (c *specChecker) timing() {
 	canRecur := c.form.takes("up")
 	hasRepair := c.form.takes("down")
@@ -189,7 +192,8 @@ func (c *specChecker) periodic(hasRepair bool) {
 	}
 }
 
-// targets validates the targets of a fault.
+// targets checks that a fault names its nodes in one way, and that it names any if it must. It also rejects cutting off
+// the only node of a cluster, which has no peers to be cut off from.
 func (c *specChecker) targets(a *Agenda) {
 	hasNodes := len(c.Nodes) > 0
 	if c.hasKey("node") && c.hasKey("nodes") {
@@ -252,7 +256,8 @@ var requiredKeyHints = map[string]string{
 	"how":       "the kind of lie, such as corrupt",
 }
 
-// severity validates the severity of a fault.
+// severity checks the keys that say how strong a fault is, such as the size of a clock step (by), a probability (p) or
+// a clock's drift (ppm). The keys that the kind requires must be present, and useless values, such as a p of 0, are rejected.
 func (c *specChecker) severity() {
 	for _, key := range c.form.needs {
 		if !c.hasKey(key) {

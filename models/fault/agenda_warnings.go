@@ -12,7 +12,8 @@ import (
 )
 
 // Notes returns warnings about faults that probably do not do what was intended: several nodes fail at the same
-// instant, or a fault comes after the run. The sentences have no final period.
+// instant, a fault or some rows of an outage trace come too late for the run, or a trace is empty. The sentences have no
+// final period.
 func (a *Agenda) Notes() []string {
 	notes := a.simultaneousNotes()
 	for i := range a.Faults {
@@ -61,6 +62,7 @@ func (a *Agenda) simultaneousNotes() []string {
 			notes = append(notes, note)
 		}
 	}
+	// Of the other generators, only a Tree of failure domains is checked. Its levels are zones, racks and the like.
 	for _, l := range a.Laws {
 		tree, _ := l.(Tree) // any other generator gives a Tree without levels
 		for _, level := range tree.Levels {
@@ -80,7 +82,7 @@ func (a *Agenda) simultaneousNote(s *Spec) string {
 		nodes = allBut(a.Nodes)
 	}
 	up, constant := s.Up.(dist.Constant)
-	if !constant || up.Value >= float64(a.Until) {
+	if !constant || up.Value >= float64(a.Until) { // the nodes fail at random times, or not within the run
 		return ""
 	}
 	// Repair crews stagger the nodes, and a fault on links is one fault for all of them.
@@ -112,7 +114,7 @@ func formatTargets(nodes []sim.NodeID, roles []string) string {
 			break
 		}
 		if IsRole(id) {
-			names = append(names, "the "+roles[id-RoleNode(0)])
+			names = append(names, "the "+roles[id-RoleNode(0)]) // the placeholder RoleNode(i) stands for roles[i]
 		} else {
 			names = append(names, id.String())
 		}

@@ -39,7 +39,8 @@ func ParseTrouble(name string) (Trouble, bool) {
 // not implement it.
 type Troubler interface{ Troubles() []sim.NodeID }
 
-// affected returns the nodes on which an action starts a fault of this class.
+// affected returns the nodes that an action makes faulty, as far as the class of faults t counts them. Every class
+// counts crashes and pauses, and Stopped counts nothing else.
 func (t Trouble) affected(a sim.Action) []sim.NodeID {
 	if node, ok := stoppedNode(a); ok {
 		return []sim.NodeID{node}
@@ -50,11 +51,11 @@ func (t Trouble) affected(a sim.Action) []sim.NodeID {
 	switch a := a.(type) {
 	case sim.Cut:
 		return minority(a)
-	case sim.Condition:
+	case sim.Condition: // a lasting fault, such as a slow disk; one on the network has no node
 		if node, ok := sim.Subject(a); ok {
 			return []sim.NodeID{node}
 		}
-	case Troubler:
+	case Troubler: // a user-defined action that names its nodes
 		return a.Troubles()
 	}
 	return nil

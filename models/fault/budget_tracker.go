@@ -46,8 +46,9 @@ func (c *census) count(now sim.Time) int {
 	return n
 }
 
-// admitRole reports whether the budget allows a fault on a role, and counts it if so. Its targets are not known yet, so
-// it assumes the worst: that they are all healthy now. It returns the action to use.
+// admitRole reports whether the budget allows a fault on a role, such as "crash leader", and counts it if so. Its
+// targets are not known yet, so it assumes the worst: that they are all healthy now. It returns the action to use, which
+// gets a deadline if the fault has an end.
 func (c *census) admitRole(a ByRole, now sim.Time) (ByRole, bool) {
 	added := 0
 	if c.budget.F > 0 {
@@ -87,7 +88,7 @@ func (c *census) admits(targets []sim.NodeID, now sim.Time) bool {
 	return added == 0 || c.count(now)+added <= c.budget.F
 }
 
-// add counts one more active fault on each of the targets.
+// add counts one more active fault on each of the targets, and lists those that were healthy in c.changed.
 func (c *census) add(targets ...sim.NodeID) {
 	for _, node := range targets {
 		if !c.hasNode(node) {
@@ -100,7 +101,8 @@ func (c *census) add(targets ...sim.NodeID) {
 	}
 }
 
-// remove counts one active fault less on each of the targets. A node whose last fault ends starts to settle.
+// remove counts one active fault less on each of the targets. A node whose last fault ends is listed in c.changed, and
+// still counts against the budget for Budget.Settle, while it catches up.
 func (c *census) remove(now sim.Time, targets ...sim.NodeID) {
 	for _, node := range targets {
 		if !c.hasNode(node) {
@@ -146,7 +148,8 @@ func newTracker(nodes int, b Budget) *tracker {
 	}
 }
 
-// apply applies a plan entry. Nodes that do not exist are ignored.
+// apply updates which nodes are faulty after a plan entry. Nodes that do not exist are ignored. A node that is to crash
+// inside its next handler counts as down, but not as certainlyDown, since it may still be running.
 func (p *tracker) apply(e sim.At) {
 	switch a := e.Action.(type) {
 	case sim.Pause:

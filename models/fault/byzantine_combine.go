@@ -10,7 +10,8 @@ import (
 // Chain applies several liars in sequence. Each rewrites the output of the previous one, and delays add up.
 type Chain []sim.Liar
 
-// Tell passes the message through each liar in turn.
+// Tell appends to dst the messages that a Byzantine node sends in place of p.Message. It passes the message through each
+// liar in turn, and each may replace a message with any number of others.
 func (c Chain) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	messages := []sim.Told{{Message: p.Message}}
 	for _, l := range c {
@@ -32,7 +33,8 @@ func (c Chain) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 // AnyOf picks one of its liars uniformly at random for each message. List a liar several times to give it more weight.
 type AnyOf []sim.Liar
 
-// Tell passes the message to one of the liars, at random. The others that keep a history still get to record it.
+// Tell lets one of the liars, chosen at random, rewrite a Byzantine node's message, and appends the result to dst. The
+// other liars still record the message if they keep a history, so that they can replay it later.
 func (a AnyOf) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	chosen := r.IntN(len(a))
 	for i, l := range a {

@@ -46,9 +46,10 @@ type replayer struct {
 // link is an ordered pair of nodes.
 type link struct{ from, to sim.NodeID }
 
-// Tell replays an earlier message with probability P, if there is one.
+// Tell appends to dst the message that a Byzantine node sends in place of p.Message. With probability P, that is an
+// earlier message on the same link, if there is one. Otherwise it is the original.
 func (l *replayer) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
-	before := l.sent[link{p.From, p.To}] // taken before hear, so that a message cannot replay itself
+	before := l.sent[link{p.From, p.To}] // read before this message is recorded, so that a message cannot replay itself
 	replay := r.Bool(l.P)
 	l.hear(p)
 	if replay && len(before) > 0 {

@@ -74,7 +74,8 @@ func ParseLog(text string, nodes int, zero sheet.Zero) (Intervals, error) {
 	return ParseHostLog(text, nodes, nil, zero)
 }
 
-// ParseHostLog is like [ParseLog] for a log that may also give a node by its host name. hosts has the names by node ID.
+// ParseHostLog parses a table of node outages like [ParseLog], but the table may also give a node by its host name.
+// hosts has the names by node ID, and zero is the date and time at which the run starts.
 func ParseHostLog(text string, nodes int, hosts []string, zero sheet.Zero) (Intervals, error) {
 	r := traceReader{nodes: nodes, hosts: hosts, zero: zero}
 	table, err := sheet.Read(text, traceColumns...)
@@ -191,7 +192,8 @@ func (r *traceReader) node(f sheet.Cell) sim.NodeID {
 	return sim.NodeID(id)
 }
 
-// time parses a time relative to the start of the run. A negative time is allowed only if the start's date is known.
+// time parses a cell as a time relative to the start of the run. A negative time is allowed only if the date of the
+// start (r.zero) is known, since a log with dates may begin before the run.
 func (r *traceReader) time(row sheet.Row, column int) sim.Time {
 	row.Cells[column].Text, _, _ = strings.Cut(row.Cells[column].Text, "#") // drop a trailing comment
 	c := row.Cells[column]

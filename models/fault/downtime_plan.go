@@ -12,13 +12,13 @@ func (p Plan) Down(node sim.NodeID, until sim.Time) time.Duration {
 }
 
 // Intervals returns each node's downtime from the crashes and recoveries before until, in a form that [Trace] can
-// replay. A crash inside a handler counts from when it is armed. A node that is still down at until has an open
-// interval.
+// replay. A crash inside a handler counts from its time in the plan, although the node runs on until that handler. A
+// node that is still down at until has an open interval.
 func (p Plan) Intervals(nodes int, until sim.Time) Intervals {
 	var list Intervals
 	x := newTracker(nodes, Budget{Of: Stopped})
 	open := make(map[sim.NodeID]int) // the index in list of each node's open interval
-	// Stopped also counts pauses, but a paused node is not down.
+	// The tracker would also count a paused node as Stopped, but such a node is not down. So pauses are left out.
 	p.without(isPause).replay(x, until, func(node sim.NodeID, now sim.Time) {
 		switch k, isOpen := open[node]; {
 		case x.down[node] && !isOpen:

@@ -42,8 +42,9 @@ func (l Batches) Validate(nodes int) error {
 	return p.err()
 }
 
-// Outages yields the failures in time order. Each failure event hits one random node or a batch, and each of those
-// nodes has its own repair time.
+// Outages yields the failures that start in the window w, in time order. Each failure event hits one random node or a
+// batch, and each of those nodes has its own repair time. The random streams are keyed by the event's number, so one
+// event's samples do not shift those of the next.
 func (l Batches) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		for s := range w.arrivals(l.Every, allNodes) {
@@ -65,8 +66,8 @@ func (l Batches) Outages(w Window) iter.Seq[Outage] {
 }
 
 // batchProbability returns the probability p that a failure event hits several nodes at once. With the mean batch size
-// m, an event causes on average m*p node failures in batches, and 1-p single ones. So p solves Share = m*p / (m*p + 1 -
-// p).
+// m, an event causes on average m*p node failures in batches, and 1-p single ones. So p solves
+// Share = m*p / (m*p + 1 - p).
 func (l Batches) batchProbability() float64 {
 	mean := (2 + float64(l.Size)) / 2
 	return l.Share / (l.Share + float64(mean*(1-l.Share)))

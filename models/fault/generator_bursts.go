@@ -36,7 +36,8 @@ func (l Bursts) disturb(name string) sim.Disturb {
 	return sim.Disturb{Name: name, From: l.From, To: l.To, OneWay: l.OneWay, Loss: l.Loss, Delay: l.Delay, Jitter: l.Jitter}
 }
 
-// Outages yields the bursts.
+// Outages yields the periods of message loss and delay that start in the window w. Each has its own name, by which it is
+// healed.
 func (l Bursts) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		for s := range w.periods(l.Up, l.Down, allNodes) {

@@ -39,7 +39,8 @@ type Level struct {
 	Hit    float64 // the independent probability that a failure hits each node; 0 means 1
 }
 
-// Validate reports every problem with the generator.
+// Validate reports every problem with the levels and the places. A node's place is its path of failure domains, such as
+// eu/a/r1, with one name for each level, or Nowhere.
 func (l Tree) Validate(nodes int) error {
 	p := problems{subject: "Tree"}
 	p.name(l.Name)
@@ -62,7 +63,7 @@ func (l Tree) Validate(nodes int) error {
 	return p.err()
 }
 
-// validate adds the problems of level i of a Tree to p.
+// validate adds the problems of level i of a Tree to p. A level without the distributions Up and Down never fails.
 func (v Level) validate(p *problems, i, nodes int) {
 	q := problems{subject: p.subject + "." + element("Levels", i)}
 	if (v.Up == nil) != (v.Down == nil) {
@@ -86,11 +87,12 @@ func isPlainPlace(names []string) bool {
 	return true
 }
 
-// Outages yields the failures of each domain, level by level.
+// Outages yields the failures of each failure domain, such as a zone or a rack, level by level. A domain's path keys its
+// random streams, and goes into the names of its faults.
 func (l Tree) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		for i, level := range l.Levels {
-			if level.Up == nil {
+			if level.Up == nil { // no time to failure, so the level never fails
 				continue
 			}
 			for _, d := range l.Domains(i) {
@@ -125,7 +127,7 @@ func (l Tree) Domains(level int) []Domain {
 		if place == Nowhere {
 			continue
 		}
-		d := strings.Join(strings.Split(place, "/")[:level+1], "/")
+		d := strings.Join(strings.Split(place, "/")[:level+1], "/") // for the place eu/a/r1, level 1 gives eu/a
 		k, ok := index[d]
 		if !ok {
 			k = len(list)
@@ -178,8 +180,8 @@ func Groups(sizes ...int) []string {
 	return places
 }
 
-// placesBy returns each node's path of domains, such as 0/1. It has one number for each level in counts, which at
-// computes.
+// placesBy returns each node's path of domains, such as 0/1. The path has one number for each level in counts, and the
+// function at gives that number.
 func placesBy(nodes int, counts []int, at func(node, level int) int) []string {
 	places := make([]string, nodes)
 	names := make([]string, len(counts))

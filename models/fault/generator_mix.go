@@ -83,8 +83,8 @@ func (l Mix) forNodes(nodes int) Mix {
 	return l
 }
 
-// Outages yields the faults in time order. The k-th fault has its own random streams for its kind, targets and
-// duration.
+// Outages yields the faults that start in the window w, in time order. For each, it samples a duration, a kind and the
+// targets, from random streams that are keyed by the fault's number.
 func (l Mix) Outages(w Window) iter.Seq[Outage] {
 	l = l.forNodes(w.Nodes)
 	return func(yield func(Outage) bool) {
@@ -98,7 +98,8 @@ func (l Mix) Outages(w Window) iter.Seq[Outage] {
 			effects := r.IntN(share.Effects + 1) // how far a handler gets before a Midway crash; 0 for other kinds
 			x := injection{kind: share.Kind, effects: effects, degree: share.Degree}
 			targets := l.sampleTargets(w, share.Kind, &r)
-			// The factors of overlapping slow-disk faults would multiply (TestChaosSlowsADiskOnceAtATime).
+			// Skip a disk that is already slow, since the factors would multiply (TestChaosSlowsADiskOnceAtATime). Such a
+			// fault has a single target.
 			if l.slowOnce && share.Kind == DiskSlow {
 				if s.from < slowUntil[targets[0]] {
 					continue
@@ -123,7 +124,7 @@ func (l Mix) sampleTargets(w Window, kind Kind, r *sim.Rand) []sim.NodeID {
 	return sampleNodes(w.targets(l.Nodes), n, r)
 }
 
-// shares returns the weighted fault kinds to pick from: all of l.Kinds, or a random subset if l.Swarm is set.
+// shares returns the weighted fault kinds to pick from: all of l.Kinds or, for swarm testing, a random subset.
 func (l Mix) shares(w Window) []Share {
 	if !l.Swarm {
 		return l.Kinds

@@ -36,7 +36,7 @@ func (l Once) Validate(nodes int) error {
 	return p.err()
 }
 
-// Outages yields the fault if it is in the window.
+// Outages yields the fault if it starts in the window w. Without a duration, it lasts until the window ends.
 func (l Once) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		to := w.Until

@@ -69,7 +69,8 @@ func (l Partitions) Validate(nodes int) error {
 	return p.err()
 }
 
-// Outages yields the cuts in order.
+// Outages yields the partitions that start in the window w, in time order. Each has a random shape, random sides, and
+// its own name, by which it is healed.
 func (l Partitions) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		shapes := l.shapes()
@@ -113,11 +114,11 @@ func (w Window) shuffled(k int) []sim.NodeID {
 func (s Shape) cut(order []sim.NodeID, r *sim.Rand) sim.Cut {
 	n := len(order)
 	switch s {
-	case Split:
+	case Split: // two groups of any sizes
 		return divide(order, 1+r.IntN(n-1))
 	case One:
 		return divide(order, 1)
-	case OneWay:
+	case OneWay: // one node either cannot send or cannot receive
 		cut := divide(order, 1)
 		cut.OneWay = true
 		if r.Bool(0.5) {
@@ -126,7 +127,7 @@ func (s Shape) cut(order []sim.NodeID, r *sim.Rand) sim.Cut {
 		return cut
 	case Bridge:
 		return divide(order[1:], (n-1)/2) // order[0] is on neither side, so it reaches both
-	default:
+	default: // Halves
 		return divide(order, n/2)
 	}
 }
@@ -156,7 +157,7 @@ func (l Flapping) Validate(nodes int) error {
 	return p.err()
 }
 
-// Outages yields each occurrence of the cut.
+// Outages yields each occurrence of the cut in the window w. Each has its own name, by which it is healed.
 func (l Flapping) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		for s := range w.periods(l.Up, l.Down, allNodes) {

@@ -22,7 +22,7 @@ type Every struct {
 	Law    Law // a generator from this package, without Crews
 }
 
-// Validate reports every problem with the generator.
+// Validate reports every problem with the period, and with the wrapped fault generator (Law).
 func (l Every) Validate(nodes int) error {
 	p := problems{subject: "Every"}
 	if l.Period <= 0 {
@@ -39,11 +39,12 @@ func (l Every) Validate(nodes int) error {
 	return p.err()
 }
 
-// Outages yields the outages of the wrapped generator, once per period.
+// Outages yields the outages of the wrapped generator, once per period. It puts the period and each node's offset within
+// it into the window, and Window.periods then uses them in place of the generator's time to failure.
 func (l Every) Outages(w Window) iter.Seq[Outage] {
 	w.period = l.Period
 	w.phases = &turns{w.sampleOffsets(l.Law)}
-	// The fault has a start time, so the earliest turn must come exactly then.
+	// If the scenario gives a start time, the first outage must come exactly then, so the smallest offset becomes 0.
 	if w.startsAtFrom {
 		entities, _ := w.periodicEntities(l.Law)
 		w.phases.advance(entities)
@@ -54,10 +55,10 @@ func (l Every) Outages(w Window) iter.Seq[Outage] {
 // label returns the wrapped generator's name, which keys its random streams.
 func (l Every) label() string { return labelOf(l.Law) }
 
-// sampleOffsets samples the offset within the period of each entity that l hits. The period is divided into one slot
-// per entity. If an outage of mean length fits into a slot, the slots are dealt out in random order, and each offset
-// leaves room for that outage within its slot. Otherwise, or if the entities are to fail together, the offsets are
-// uniform over the whole period.
+// sampleOffsets samples the offset within the period at which the generator l hits each entity: each node, or the
+// network as a whole. The period is divided into one slot per entity. If an outage of mean length fits into a slot, the
+// slots are dealt out in random order, and each offset leaves room for that outage within its slot. Otherwise, or if
+// the entities are to fail together (sharesStreams), the offsets are uniform over the whole period.
 func (w Window) sampleOffsets(l Law) map[uint64]time.Duration {
 	entities, meanOutage := w.periodicEntities(l)
 	slot := w.period / time.Duration(len(entities))
@@ -82,14 +83,15 @@ func (w Window) sampleOffsets(l Law) map[uint64]time.Duration {
 	return offsets
 }
 
-// periodicEntities returns the IDs of the nodes that need their own offset within the period, and the mean length of an outage.
-// A network-wide generator has the single ID everybody.
+// periodicEntities returns the IDs of the nodes that the generator l hits, each of which needs its own offset within
+// the period. Any generator that is not listed here counts as one entity, allNodes. meanOutage is the mean time to
+// repair a node, or 0 if the generator has none, as for clock steps.
 func (w Window) periodicEntities(l Law) (entities []uint64, meanOutage time.Duration) {
 	var nodes []sim.NodeID
 	switch l := l.(type) {
 	case Renewal:
 		nodes = w.targets(l.Nodes)
-		if l.Down != nil {
+		if l.Down != nil { // a permanent stop has no time to repair; Lying, below, always has one
 			meanOutage = time.Duration(min(dist.Mean(l.Down), maxStep))
 		}
 	case WallSteps:
@@ -102,7 +104,7 @@ func (w Window) periodicEntities(l Law) (entities []uint64, meanOutage time.Dura
 		nodes = w.targets(l.Nodes)
 		meanOutage = time.Duration(min(dist.Mean(l.Down), maxStep))
 	default:
-		return []uint64{allNodes}, 0 // a partition or a network disturbance
+		return []uint64{allNodes}, 0 // such as a partition or a network disturbance
 	}
 	for _, id := range nodes {
 		entities = append(entities, uint64(id))
@@ -112,7 +114,7 @@ func (w Window) periodicEntities(l Law) (entities []uint64, meanOutage time.Dura
 
 // nextTurn returns when a periodic fault next hits the entity (a node or the whole network): the first time after the
 // last outage that falls on the entity's offset within the period. last has that outage's times, but already the number
-// k of the next one.
+// of the next one, counting from 1.
 func (w Window) nextTurn(entity uint64, last outagePeriod) sim.Time {
 	first := w.From.Add(w.phases.offsets[entity])
 	if last.k == 1 || last.to < first {

@@ -48,6 +48,7 @@ func (l Renewal) Validate(nodes int) error {
 		p.add("Down is %v, want nil: a stopped node is never repaired", l.Down)
 	}
 	if l.Effects < 0 || l.Effects > 0 && l.Kind != Midway {
+		// Only a Midway crash happens inside a handler, after some of its effects.
 		p.add("Effects is %d, want 0 or more, and 0 unless Kind is midway", l.Effects)
 	}
 	if l.Crews < 0 || l.Crews > 0 && l.Kind == Stop {
@@ -56,9 +57,10 @@ func (l Renewal) Validate(nodes int) error {
 	return p.err()
 }
 
-// Outages yields each node's outages.
+// Outages yields each node's outages in the window w. A Stop is permanent, so a node has at most one. For the kind
+// DiskOld, which restarts a node from a backup, it also yields a backup at the start of each healthy period.
 func (l Renewal) Outages(w Window) iter.Seq[Outage] {
-	if l.Crews > 0 {
+	if l.Crews > 0 { // failed nodes queue for a limited number of repair crews
 		return l.outagesWithCrews(w)
 	}
 	return func(yield func(Outage) bool) {

@@ -9,7 +9,8 @@ import (
 )
 
 // outagesWithCrews yields outages in time order for the case in which failed nodes must wait for one of l.Crews repair crews.
-// Each node samples the same times to failure and to repair as it would without waiting.
+// Each node samples the same times to failure and to repair as it would without waiting. For the kind DiskOld, it also
+// yields a backup of the disk at the start of each healthy period.
 func (l Renewal) outagesWithCrews(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		queue := newRepairQueue(l, w)

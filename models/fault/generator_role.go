@@ -18,7 +18,7 @@ type Cast struct {
 	Law   Law
 }
 
-// Validate reports every problem with the generator.
+// Validate reports every problem with the role names, and with the wrapped fault generator (Law).
 func (l Cast) Validate(nodes int) error {
 	p := problems{subject: "Cast"}
 	for i, role := range l.Roles {
@@ -40,12 +40,12 @@ func (l Cast) Validate(nodes int) error {
 func (l Cast) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		for o := range l.Law.Outages(w) {
-			if a, ok := Named(o.Action, l.Roles).(ByRole); ok {
+			if a, ok := Named(o.Action, l.Roles).(ByRole); ok { // the outage targets a role's placeholder, not a node
 				if o.To < w.Until && o.To > o.From { // otherwise the fault has no length, or lasts until the window ends
 					a.For = o.To.Sub(o.From)
 				}
 				if isLasting(o.Action) {
-					a.Until = w.Until
+					a.Until = w.Until // healed by the end of the window, like any other fault
 				}
 				o = Outage{From: o.From, To: o.From, Action: a}
 			}

@@ -59,7 +59,8 @@ func (l Rolling) round(nodes int) time.Duration {
 // batch returns the number of nodes per batch, which is 1 by default.
 func (l Rolling) batch() int { return max(l.Batch, 1) }
 
-// Outages yields the batches of each round.
+// Outages yields the outages of rolling maintenance that start in the window w. Each round takes the nodes out one batch
+// after another, for l.For each and l.Gap apart. Rounds repeat with the period l.Every, or not at all if that is 0.
 func (l Rolling) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		x := injection{kind: l.Kind, degree: l.Degree}

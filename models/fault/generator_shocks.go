@@ -49,7 +49,8 @@ func (l Shocks) Validate(nodes int) error {
 	return p.err()
 }
 
-// Outages yields the shocks of each group.
+// Outages yields the common-cause failures of each group of nodes. A group's index keys its random streams, and goes
+// into the names of its faults.
 func (l Shocks) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		for i, s := range l.Groups {
@@ -107,7 +108,8 @@ type group struct {
 	injection injection
 }
 
-// outages yields the group's outages. It returns false if yield returned false.
+// outages yields the outages of a group of nodes that fail together: for each common-cause failure, the faults of the
+// nodes that it hits. It returns false if yield returned false.
 func (g group) outages(w Window, yield func(Outage) bool) bool {
 	for s := range w.periods(g.up, g.down, g.key) {
 		targets := g.hitNodes(w, s.k)

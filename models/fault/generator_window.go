@@ -102,7 +102,7 @@ func (w Window) periods(up, down dist.Dist, entity uint64) iter.Seq[outagePeriod
 		s := outagePeriod{to: w.From}
 		for {
 			s.k++
-			if w.period > 0 {
+			if w.period > 0 { // the generator is wrapped in an Every, whose period replaces the time to failure
 				s.from = w.nextTurn(entity, s)
 			} else {
 				s.from = s.to.Add(atLeast1ns(dist.Duration(up, &ups)))

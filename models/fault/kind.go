@@ -44,11 +44,11 @@ func (k Kind) String() string {
 	return fmt.Sprintf("kind(%d)", uint8(k))
 }
 
-// Kinds returns all kinds.
+// Kinds returns all kinds of lasting faults of a single node.
 func Kinds() []Kind {
 	var list []Kind
 	for i := range forms {
-		if forms[i].kind != noKind {
+		if forms[i].kind != noKind { // forms also defines partitions, clock steps and the like
 			list = append(list, forms[i].kind)
 		}
 	}

@@ -27,8 +27,8 @@ type Degree struct {
 // DefaultGrace is how long a program has to exit after SIGTERM, as in Docker.
 const DefaultGrace = 10 * time.Second
 
-// degree validates a Degree for a kind of fault. Fields that the kind does not use must be zero. The others are checked
-// by building a sample action from them, and validating that.
+// degree validates the severity settings d for a kind of fault. Fields that the kind does not use must be zero. The
+// others are checked by building a sample action from them, and validating that.
 func (p *problems) degree(k Kind, d Degree, nodes int) {
 	form := k.form()
 	takes := func(field string) bool { return form != nil && form.takes(strings.ToLower(field)) }

@@ -33,7 +33,8 @@ const maxOutages = 1 << 20
 // forPlan is the key that separates a plan's random streams from other streams outside the engine.
 const forPlan = 0x6661756c74 // "fault"
 
-// Validate reports every problem with the model, for a world with the given number of nodes.
+// Validate reports every problem with the model's times, its budget and its fault generators (Laws), for a world with
+// the given number of nodes.
 func (m Model) Validate(nodes int) error {
 	var errs []error
 	if nodes < 1 {
@@ -69,8 +70,8 @@ func (m Model) Draw(seed uint64, nodes int) (Plan, error) {
 // planRand returns the random stream from which a run's plan is generated. It is separate from the engine's streams.
 func planRand(seed uint64) sim.Rand { return sim.NewRand(seed, sim.ForStudy, forPlan) }
 
-// draw generates the plan from the random stream r. repairs holds the recovers and resumes of another plan, which end
-// outages early (see planOutages).
+// draw generates the plan from the random stream r: it collects the outages of each fault generator (m.Laws), and
+// resolves their overlaps. repairs holds the recovers and resumes of another plan, which end outages early.
 func (m Model) draw(r sim.Rand, nodes int, repairs Plan) (Plan, error) {
 	if err := m.Validate(nodes); err != nil {
 		return nil, err
@@ -111,7 +112,7 @@ func (m Model) checkOutage(o Outage, nodes int) error {
 	return p.err()
 }
 
-// occurrence returns 1 if generator i is the first with its label, 2 if it is the second, and so on.
+// occurrence returns 1 if the fault generator m.Laws[i] is the first with its name, 2 if it is the second, and so on.
 func (m Model) occurrence(i int) int {
 	n := 0
 	for _, l := range m.Laws[:i+1] {

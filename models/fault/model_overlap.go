@@ -31,7 +31,7 @@ func planOutages(drawn []Outage, nodes int, budget Budget, repairs Plan) Plan {
 			if a, ok := s.faulty.admitRole(o.Action.(ByRole), o.From); ok {
 				s.add(o.From, a)
 			}
-		default:
+		default: // the start of an outage; an instantaneous one has no end, so it must not be counted
 			if isLasting(o.Action) {
 				s.faulty.add(budget.Of.affected(o.Action)...)
 			}
@@ -119,8 +119,8 @@ func (s *planBuilder) begin(o Outage) {
 		if h.pause == 1 {
 			s.add(o.From, o.Action)
 		}
-	default:
-		_, isMidway := o.Action.(sim.CrashDuring)
+	default: // some kind of crash
+		_, isMidway := o.Action.(sim.CrashDuring) // happens only inside the node's next handler, so the node may still be up
 		h.crash++
 		// The loss of a disk or an upgrade matters even if the node is already down (TestADownNodeLosesItsDisk).
 		if !h.certainlyDown || changesDownNode(o.Action) {

@@ -7,8 +7,8 @@ import (
 	"lightcone/sim"
 )
 
-// Scaled returns the model with other rates, for a hunt of a Go test. In each [Mix], it multiplies the mean time between
-// faults by up, and their mean duration by down.
+// Scaled returns the model with other rates, so that a Go test's random search for bugs can vary them. In each [Mix], it
+// multiplies the mean time between faults by up, and their mean duration by down.
 //
 // Only exponential distributions change. They already allow any time, so the model could have generated each of the
 // result's plans by itself.

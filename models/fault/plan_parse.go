@@ -130,7 +130,8 @@ func withoutComment(s string) string {
 	return s
 }
 
-// parseEntry parses a line without its comment. line is its number.
+// parseEntry parses a line of a plan, without its comment: a time, and then an aimed crash or an ordinary action. An
+// action that names a role may have further clauses. line is the line's number, for errors.
 func parseEntry(text string, line int) (sim.At, error) {
 	p := &actions.Parser{Rest: text}
 	e := sim.At{Time: parseTime(p)}

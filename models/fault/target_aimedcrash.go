@@ -77,7 +77,7 @@ func (a AimedCrash) arm(c *sim.Control, deadline sim.Time) {
 func (a AimedCrash) end(hit sim.Time) sim.Time { return hit.Add(a.For) }
 
 // asRole returns a stand-in for this crash when checking a Budget: a ByRole action that takes one unknown node down
-// from now until the latest possible restart.
+// from now until the latest possible restart. If the wait for a window is unlimited (Within is 0), so is the stand-in.
 func (a AimedCrash) asRole() ByRole {
 	r := ByRole{Text: "crash any"}
 	if a.Within > 0 {
@@ -108,8 +108,9 @@ func (t *aiming) Wants(k sim.Kind) bool { return t.Window.wants(k) || t.Steps > 
 // isStep reports whether an event counts toward AimedCrash.Steps: a handler or a completed write.
 func isStep(k sim.Kind) bool { return k.Handler() || k == sim.Durable }
 
-// Fire examines an event, and returns the action to apply, or nil to keep waiting. The first node that enters a window
-// becomes the target, and crashes after Steps further steps of its own.
+// Fire examines an event, and returns the crash to apply, or nil to keep waiting. The first node that enters a crash
+// window, such as the time between a send and the sync of a write, becomes the target. It crashes after Steps further
+// handlers or completed writes of its own.
 func (t *aiming) Fire(v sim.View, e *sim.Event) sim.Action {
 	i := slices.Index(t.Nodes, e.Node)
 	switch {
@@ -143,8 +144,8 @@ type aimedHit struct {
 	node sim.NodeID
 }
 
-// Apply crashes the node and schedules its restart. If the chance has passed, it waits for another window instead,
-// until the deadline.
+// Apply crashes the node that has entered a crash window, a short period in which a crash is likely to expose a bug, and
+// schedules its restart. If the chance has passed, it waits for another window instead, until the deadline.
 func (h aimedHit) Apply(c *sim.Control) {
 	if c.Now() > h.deadline {
 		return
@@ -159,12 +160,14 @@ func (h aimedHit) Apply(c *sim.Control) {
 		return
 	}
 	crash := sim.Crash{Node: h.node}
-	c.RecordAction(h.node, sim.Picked{By: h.AimedCrash, Action: crash})
+	c.RecordAction(h.node, sim.Picked{By: h.AimedCrash, Action: crash}) // tells observers which node was chosen
 	crash.Apply(c)
 	c.Later(h.end(c.Now()), sim.Recover(crash))
 }
 
-// parseAimedCrash parses an AimedCrash.
+// parseAimedCrash parses an AimedCrash, in which the clauses class, after and within are optional:
+//
+//	aim crash at {n0 n1} in unsynced-send class 2 of 8 after 1 steps for 3ms within 1s
 func parseAimedCrash(p *actions.Parser) sim.Action {
 	var a AimedCrash
 	p.Expect("aim", "crash", "at")
@@ -209,6 +212,7 @@ func (p *problems) aimedCrash(field string, a AimedCrash, nodes int) {
 	if !slices.Contains(CrashWindows(), a.Window) {
 		p.add("%s.Window is %q, want one of %v", field, a.Window, CrashWindows())
 	}
+	// Crash windows are hashed into Classes buckets, and Class selects one. Without buckets, both are 0.
 	if a.Class < 0 || a.Classes < 0 || a.Class >= max(a.Classes, 1) {
 		p.add("%s is for class %d of %d, want a class from 0 to one below Classes", field, a.Class, a.Classes)
 	}

@@ -33,15 +33,15 @@ func CrashWindows() []CrashWindow {
 	return []CrashWindow{UnsyncedSend, PartialWrite, RoleChange, StateReplaced}
 }
 
-// wants reports whether events of kind k are needed to recognize the window.
+// wants reports whether events of kind k are needed to recognize this kind of crash window.
 func (w CrashWindow) wants(k sim.Kind) bool {
 	switch w {
 	case UnsyncedSend:
-		return k == sim.Send || k == sim.Persist
+		return k == sim.Send || k == sim.Persist // a handler may send and write in either order
 	case PartialWrite:
 		return k == sim.Durable || k == sim.Persist
 	case RoleChange:
-		return k == sim.BadgeSet || k == sim.Crashed
+		return k == sim.BadgeSet || k == sim.Crashed // a process reports its role, or loses it in a crash
 	}
 	return k == sim.Deliver || k == sim.Persist // StateReplaced
 }
@@ -57,13 +57,14 @@ type watchedNode struct {
 // watchNode starts watching a node. It records the node's current role, so that the next change is recognized.
 func watchNode(v sim.View, id sim.NodeID) (n watchedNode) {
 	if b, ok := v.Process(id).(sim.StatusReporter); ok {
-		n.role, _ = b.Badge()
+		n.role, _ = b.Badge() // the role and the status text that diagrams show
 	}
 	return n
 }
 
-// enters processes the node's next event. It reports whether the event opens a crash window of kind w that selects
-// accepts. selects receives a hash of the message type, storage key or roles involved.
+// enters processes the node's next event. It reports whether the event opens a crash window of kind w, a short period in
+// which a crash is likely to expose a bug. The caller narrows the windows down with selects, which receives a hash of the
+// message type, storage key or roles involved.
 func (n *watchedNode) enters(w CrashWindow, v sim.View, e *sim.Event, selects func(hash uint64) bool) bool {
 	if e.Kind == sim.Persist {
 		n.key = e.Text // the Text of a write is its key
@@ -78,12 +79,12 @@ func (n *watchedNode) enters(w CrashWindow, v sim.View, e *sim.Event, selects fu
 		return isSameHandler && selects(classHash(typeName(n.sent), keyStem(n.key), "sent first"))
 	case w == PartialWrite && e.Kind == sim.Durable: // one write is durable; the window opens if another is not
 		return v.Unsynced(e.Node) > 0 && selects(classHash(keyStem(e.Text), keyStem(n.key)))
-	case w == RoleChange && (e.Kind == sim.BadgeSet || e.Kind == sim.Crashed):
+	case w == RoleChange && (e.Kind == sim.BadgeSet || e.Kind == sim.Crashed): // BadgeSet: the process reports its role
 		was := n.role
 		n.role = e.Role
 		hasNewRole := e.Role != was && e.Role != "" // a crash only clears the role, so that the first one after it is new
 		return hasNewRole && selects(classHash(was, e.Role))
-	case w == StateReplaced && e.Kind == sim.Deliver:
+	case w == StateReplaced && e.Kind == sim.Deliver: // a large message may be a snapshot
 		return selects(classHash(typeName(e.Value))) && isLarge(e.Value)
 	case w == StateReplaced && e.Kind == sim.Persist:
 		if isDeletion := e.Value == nil; isDeletion {

@@ -51,7 +51,8 @@ func (x hit) plan() Plan {
 // Wants reports whether the observer needs events of kind k.
 func (h *Hits) Wants(k sim.Kind) bool { return k == sim.Custom }
 
-// Observe records which node a fault hit, if e reports that.
+// Observe records which node a fault hit, if e announces the choice of a fault that picks its target during the run. In
+// such a sim.Picked, By is the planned fault and Action the actual one.
 func (h *Hits) Observe(e *sim.Event) {
 	picked, _ := e.Action().(sim.Picked)
 	if planned, ok := picked.By.(deferred); ok {
@@ -93,7 +94,8 @@ func (h *Hits) Plan(p Plan) Plan {
 	return Merge(p.without(isDeferred), actual)
 }
 
-// Text returns the plan as text, with a comment on each role-targeted fault that says which node it hit.
+// Text returns the plan as text. Each fault that picks its target during the run gets a comment that says which node it
+// hit.
 func (h *Hits) Text(p Plan) string {
 	var b strings.Builder
 	hitOf := h.Of()

@@ -34,7 +34,7 @@ func Named(a sim.Action, roles []string) sim.Action {
 	if len(roles) == 0 {
 		return a
 	}
-	// A generated name contains its node, as in slow-1.n2.
+	// A fault's generated name contains its node, as in slow-1.n2. Put the role there too, as in slow-1.leader.
 	named := actions.Renamed(a, func(name string) string {
 		for i, role := range roles {
 			name = strings.ReplaceAll(name, RoleNode(i).String(), role)
@@ -118,8 +118,8 @@ func (a *seeking) Apply(c *sim.Control) {
 		return
 	}
 	act := a.withHolders(holders)
-	c.RecordAction(holders[0], sim.Picked{By: a.ByRole, Action: act})
-	a.wrap(act).Apply(c)
+	c.RecordAction(holders[0], sim.Picked{By: a.ByRole, Action: act}) // tells observers which nodes were chosen
+	a.wrap(act).Apply(c)                                              // wrap lets an Agenda count the overlapping faults of a node
 	undo := Undo(act)
 	end := a.end(c.Now())
 	if undo != nil && end < sim.Never {
@@ -166,7 +166,7 @@ func (a *seeking) holders(v sim.View) ([]sim.NodeID, bool) {
 	var holders []sim.NodeID
 	for _, role := range a.roles {
 		isUnusable := func(id sim.NodeID) bool { return !a.canAffect(v, id) || slices.Contains(holders, id) }
-		free := slices.DeleteFunc(v.Holders(role), isUnusable)
+		free := slices.DeleteFunc(v.Holders(role), isUnusable) // the most recent holder comes first
 		if len(free) == 0 {
 			return nil, false
 		}
@@ -183,7 +183,7 @@ func (a *seeking) canAffect(v sim.View, id sim.NodeID) bool {
 	case sim.Resume:
 		return v.Paused(id)
 	case sim.Pause:
-		return v.Works(id)
+		return v.Works(id) // up, and not paused already
 	}
 	return v.Up(id)
 }
@@ -219,7 +219,8 @@ func (a ByRole) Sample() sim.Action {
 	return act
 }
 
-// Classify implements sim.Classifier.
+// Classify implements sim.Classifier. It returns the name and the class of the underlying action, such as the crash in
+// "crash leader".
 func (a ByRole) Classify() (string, sim.FaultClass) {
 	if act := a.Sample(); act != nil {
 		return sim.Classify(act)

@@ -104,7 +104,7 @@ func (p *problems) action(field string, a sim.Action, nodes int) {
 		p.aimedCrash(field, a, nodes)
 	case sim.Condition:
 		p.condition(field, a, nodes)
-		return
+		return // its own Validate has checked the node
 	case sim.Heal:
 		p.cutName(field, a.Name)
 	case sim.Cut:
