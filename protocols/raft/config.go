@@ -86,7 +86,7 @@ func (c Config) Validate() error {
 		wrong("Servers is %d, want 1 to %d", c.Servers, maxServers)
 	}
 	c.validateTimeouts(wrong)
-	for _, n := range []struct {
+	for _, field := range []struct {
 		name  string
 		value int
 	}{
@@ -97,8 +97,8 @@ func (c Config) Validate() error {
 		{"SnapshotChunk", c.SnapshotChunk},
 		{"CatchUpRounds", c.CatchUpRounds},
 	} {
-		if n.value < 0 {
-			wrong("%s is %d, want 0 or more", n.name, n.value)
+		if field.value < 0 {
+			wrong("%s is %d, want 0 or more", field.name, field.value)
 		}
 	}
 	if c.LeaseMargin < 0 {

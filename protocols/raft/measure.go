@@ -41,56 +41,56 @@ func (s *Stats) recordCommit(after time.Duration) {
 	s.LatencySquared += float64(float64(after) * float64(after)) // the outer conversion prevents a fused multiply-add
 }
 
-// counted holds the servers' counters.
-type counted struct {
+// counters holds the servers' counters.
+type counters struct {
 	Stats
-	term           Term  // the highest term
-	committed      Index // the highest commit index
-	behind         int   // servers that do not know their whole log to be committed
-	unacknowledged int   // messages with entries that await a reply
+	term            Term  // the highest term
+	committed       Index // the highest commit index
+	withUncommitted int   // servers that do not know their whole log to be committed
+	unacknowledged  int   // messages with entries that await a reply
 }
 
 // counting declares how the metrics are computed: the counters of all incarnations are summed, and measures derives the
 // metrics from those sums.
-func counting(p Params, servers int) declare.Counting[counted] {
-	return declare.Counting[counted]{
+func counting(p Params, servers int) declare.Counting[counters] {
+	return declare.Counting[counters]{
 		Means:    true,
-		Add:      func(sum *counted, l declare.Life) { addIncarnation(sum, l, servers) },
-		Measures: func(c *declare.Period[counted]) []declare.Measure { return measures(c, p, servers) },
+		Add:      func(sum *counters, incarnation declare.Life) { addIncarnation(sum, incarnation, servers) },
+		Measures: func(c *declare.Period[counters]) []declare.Measure { return measures(c, p, servers) },
 	}
 }
 
 // addIncarnation adds the counters of one incarnation of a server, from its start until its crash or until now, to sum.
-func addIncarnation(sum *counted, l declare.Life, servers int) {
-	q, ok := l.Process.(*Process)
+func addIncarnation(sum *counters, incarnation declare.Life, servers int) {
+	server, ok := incarnation.Process.(*Process)
 	if !ok {
 		return // not a Raft server
 	}
-	sum.Stats = sum.Add(q.Stats())
-	sum.term = max(sum.term, q.Term())
-	sum.committed = max(sum.committed, q.Committed())
-	if q.Last() != q.Committed() {
-		sum.behind++
+	sum.Stats = sum.Add(server.Stats())
+	sum.term = max(sum.term, server.Term())
+	sum.committed = max(sum.committed, server.Committed())
+	if server.Last() != server.Committed() {
+		sum.withUncommitted++
 	}
 	// Only a leader that has not crashed awaits replies.
-	hasCrashed := l.Over()
-	if !q.Leader() || hasCrashed {
+	hasCrashed := incarnation.Over()
+	if !server.Leader() || hasCrashed {
 		return
 	}
 	for id := range sim.NodeID(servers) {
-		if to, ok := l.View.Process(id).(*Process); ok {
-			sum.unacknowledged += q.UnderWay(to)
+		if to, ok := incarnation.View.Process(id).(*Process); ok {
+			sum.unacknowledged += server.UnderWay(to)
 		}
 	}
 }
 
 // measures returns Raft's metrics for a period of a run, from the servers' summed counters at its start and its end.
-func measures(c *declare.Period[counted], p Params, servers int) []declare.Measure {
+func measures(c *declare.Period[counters], p Params, servers int) []declare.Measure {
 	// Replication counts the messages with entries, and their replies. Messages that were in flight at the start are
 	// answered within the period. Those replies belong to earlier entries, so they are counted as sent before the start.
 	c.Start.Replication += c.Start.unacknowledged
-	proposals := func(s *counted) int { return s.Proposals }
-	perEntry := c.Mean("messages per entry", "messages", proposals, func(s *counted) (part, whole float64) {
+	proposals := func(s *counters) int { return s.Proposals }
+	perEntry := c.Mean("messages per entry", "messages", proposals, func(s *counters) (part, whole float64) {
 		return float64(s.Replication), float64(s.Proposals)
 	})
 	stats := c.Stats()
@@ -101,19 +101,19 @@ func measures(c *declare.Period[counted], p Params, servers int) []declare.Measu
 		noCrashes = noCrashes && c.Up(id) && c.Incarnation(id) == 0
 	}
 	nothingResent := stats.Lost() == 0 && noCrashes && c.End.term == 1
-	allCommitted := c.End.behind == 0 // otherwise some of the messages may be still to come
+	allCommitted := c.End.withUncommitted == 0 // otherwise some of the messages may be still to come
 	if nothingResent && allCommitted && p.MaxBatch == 1 {
 		perEntry.Expected = float64(2 * (servers - 1))
 	}
 	return []declare.Measure{
-		c.Total("terms", "terms", func(s *counted) int { return int(s.term) }),
-		c.Count("elections stood for", "elections", func(s *counted) int { return s.Campaigns }),
-		c.Count("elections won", "elections", func(s *counted) int { return s.Elections }),
-		c.Count("committed entries", "entries", func(s *counted) int { return int(s.committed) }),
+		c.Total("terms", "terms", func(s *counters) int { return int(s.term) }),
+		c.Count("elections stood for", "elections", func(s *counters) int { return s.Campaigns }),
+		c.Count("elections won", "elections", func(s *counters) int { return s.Elections }),
+		c.Count("committed entries", "entries", func(s *counters) int { return int(s.committed) }),
 		perEntry,
 		// The time from the proposal of a command to its commit, on the leader's clock. In a run with observers,
 		// commitWatch replaces this metric.
-		c.Mean("commit latency", "ms", func(s *counted) int { return s.Commits }, func(s *counted) (part, whole float64) {
+		c.Mean("commit latency", "ms", func(s *counters) int { return s.Commits }, func(s *counters) (part, whole float64) {
 			return float64(s.Latency) / float64(time.Millisecond), float64(s.Commits)
 		}).As(measure.KindLatency),
 	}

@@ -14,19 +14,19 @@ type Cost struct {
 	Others  int             // messages sent by other leaders
 	Commits []time.Duration // time from the receipt of each request to its reply
 
-	leader     sim.NodeID
-	from       sim.Time
-	first      uint64 // the leader's round that sent the first entry; 0 if none yet
-	rounds     []round
-	last       int // index of the last round with an entry
-	receivedAt map[requestKey]sim.Time
+	leader         sim.NodeID
+	from           sim.Time
+	firstRound     uint64 // the leader's round that sent the first entry; 0 if none yet
+	rounds         []round
+	lastEntryRound int // index of the last round with an entry
+	receivedAt     map[requestKey]sim.Time
 }
 
 // round counts the messages and bytes of one replication round: an entry or a heartbeat to every follower, plus their
 // replies.
 type round struct {
 	messages, bytes int
-	entry           bool
+	hasEntry        bool
 }
 
 // requestKey identifies a client request.
@@ -57,7 +57,7 @@ func (c *Cost) Observe(e *sim.Event) {
 	case AppendEntriesReply:
 		if e.Kind == sim.Send {
 			const hasEntry = false // a reply carries no entries
-			c.count(m.Round, m.Size(), hasEntry)
+			c.addToRound(m.Round, m.Size(), hasEntry)
 		}
 	case kv.Request:
 		if e.Kind == sim.Deliver && e.To == c.leader {
@@ -81,20 +81,20 @@ func (c *Cost) countAppend(e *sim.Event, m AppendEntries) {
 		return
 	}
 	entry := len(m.Entries) > 0
-	if c.first == 0 && entry {
-		c.first = m.Round
+	if c.firstRound == 0 && entry {
+		c.firstRound = m.Round
 		c.Begun = e.Time
 	}
-	c.count(m.Round, m.Size(), entry)
+	c.addToRound(m.Round, m.Size(), entry)
 }
 
-// count adds a message of the given size to the round with the given number. entry says whether the message carries log
+// addToRound adds a message of the given size to the round with the given number. entry says whether the message carries log
 // entries. Rounds before the first entry are ignored.
-func (c *Cost) count(number uint64, bytes int, entry bool) {
-	if c.first == 0 || number < c.first {
+func (c *Cost) addToRound(number uint64, bytes int, entry bool) {
+	if c.firstRound == 0 || number < c.firstRound {
 		return
 	}
-	i := int(number - c.first)
+	i := int(number - c.firstRound)
 	for len(c.rounds) <= i {
 		c.rounds = append(c.rounds, round{})
 	}
@@ -102,18 +102,18 @@ func (c *Cost) count(number uint64, bytes int, entry bool) {
 	r.messages++
 	r.bytes += bytes
 	if entry {
-		r.entry = true
-		c.last = max(c.last, i)
+		r.hasEntry = true
+		c.lastEntryRound = max(c.lastEntryRound, i)
 	}
 }
 
 // Sum returns the totals from the first entry's round up to, but excluding, the last entry's round, whose replies may
 // still be missing. A round with entries counts as one entry.
 func (c *Cost) Sum() (entries, messages, bytes int) {
-	for _, r := range c.rounds[:c.last] {
+	for _, r := range c.rounds[:c.lastEntryRound] {
 		messages += r.messages
 		bytes += r.bytes
-		if r.entry {
+		if r.hasEntry {
 			entries++
 		}
 	}

@@ -68,7 +68,7 @@ func (p *Process) broadcastHeartbeat(env *sim.Env) {
 // onHeartbeatTimeout sends the periodic heartbeats, which keep the followers from starting an election (§3.4).
 func (p *Process) onHeartbeatTimeout(env *sim.Env) {
 	p.heartbeatTimer = env.After(p.cfg.Heartbeat, heartbeatTimeout)
-	p.releaseLog() // the time for which entries are kept for a silent follower is counted in heartbeats
+	p.expireLogHolds() // the time for which entries are kept for a silent follower is counted in heartbeats
 	p.broadcastHeartbeat(env)
 	p.confirmReads(env) // a leader that is a quorum by itself needs no reply
 }
@@ -96,7 +96,7 @@ func (p *Process) replicate(env *sim.Env, to sim.NodeID) (sent bool) {
 	case pr.next <= p.log.offset: // the entries were compacted
 		return p.sendSnapshot(env, to)
 	case pr.flow == replicating:
-		return p.stream(env, to)
+		return p.sendPipelined(env, to)
 	case pr.waits: // a probe is in flight
 		return false
 	}
@@ -106,8 +106,8 @@ func (p *Process) replicate(env *sim.Env, to sim.NodeID) (sent bool) {
 	return true
 }
 
-// stream sends entries until the window is full, without waiting for answers.
-func (p *Process) stream(env *sim.Env, to sim.NodeID) (sent bool) {
+// sendPipelined sends entries until the window is full, without waiting for answers.
+func (p *Process) sendPipelined(env *sim.Env, to sim.NodeID) (sent bool) {
 	pr := &p.progress[to]
 	for pr.next <= p.log.last() && len(pr.inflight) < p.cfg.Window {
 		n := p.batchSize(pr.next)

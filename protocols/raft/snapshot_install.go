@@ -34,10 +34,10 @@ func (p *Process) holdLog(pr *progress) {
 	pr.holdsLog = 1 + int(p.cfg.ElectionMax/p.cfg.Heartbeat)
 }
 
-// releaseLog runs at each heartbeat. The leader keeps log entries for a follower that catches up from a snapshot, for
+// expireLogHolds runs at each heartbeat. The leader keeps log entries for a follower that catches up from a snapshot, for
 // holdsLog more heartbeats after its last reply. When that count runs out, the follower has fallen silent, and the
 // entries are discarded.
-func (p *Process) releaseLog() {
+func (p *Process) expireLogHolds() {
 	for id := range p.progress {
 		pr := &p.progress[id]
 		if pr.holdsLog == 0 {
@@ -56,14 +56,14 @@ func (p *Process) sendSnapshot(env *sim.Env, to sim.NodeID) (sent bool) {
 	if pr.flow != snapshotting {
 		p.beginSnapshotTransfer(pr)
 	}
-	out := &pr.transfer
-	for out.sent < len(out.Data) {
-		chunksInFlight := (out.sent - out.received) / p.cfg.SnapshotChunk
+	transfer := &pr.transfer
+	for transfer.sent < len(transfer.Data) {
+		chunksInFlight := (transfer.sent - transfer.received) / p.cfg.SnapshotChunk
 		if chunksInFlight >= p.cfg.Window {
 			break
 		}
-		p.sendChunk(env, to, min(p.cfg.SnapshotChunk, len(out.Data)-out.sent))
-		out.lastRound = p.round // a reply to a later heartbeat round reveals lost chunks
+		p.sendChunk(env, to, min(p.cfg.SnapshotChunk, len(transfer.Data)-transfer.sent))
+		transfer.lastRound = p.round // a reply to a later heartbeat round reveals lost chunks
 		sent = true
 	}
 	return sent
@@ -71,19 +71,19 @@ func (p *Process) sendSnapshot(env *sim.Env, to sim.NodeID) (sent bool) {
 
 // sendChunk sends a follower the next bytes of its snapshot. A chunk of size 0 is a heartbeat.
 func (p *Process) sendChunk(env *sim.Env, to sim.NodeID, size int) {
-	out := &p.progress[to].transfer
-	end := out.sent + size
+	transfer := &p.progress[to].transfer
+	end := transfer.sent + size
 	p.send(env, to, InstallSnapshot{
 		Term:    p.term,
-		Index:   out.Index, // lastIncludedIndex
-		At:      out.Term,  // lastIncludedTerm
-		Config:  out.Config,
-		Offset:  out.sent,
-		Data:    out.Data[out.sent:end],
-		Done:    size > 0 && end == len(out.Data),
+		Index:   transfer.Index, // lastIncludedIndex
+		At:      transfer.Term,  // lastIncludedTerm
+		Config:  transfer.Config,
+		Offset:  transfer.sent,
+		Data:    transfer.Data[transfer.sent:end],
+		Done:    size > 0 && end == len(transfer.Data),
 		Contact: p.contact(env),
 	})
-	out.sent = end
+	transfer.sent = end
 }
 
 // onInstallSnapshotReply records how many bytes of the snapshot a follower has (m.Next). It then sends further chunks,
@@ -95,22 +95,22 @@ func (p *Process) onInstallSnapshotReply(env *sim.Env, from sim.NodeID, m Instal
 	}
 	pr := &p.progress[from]
 	p.holdLog(pr) // the follower is alive, so keep the entries that follow its snapshot
-	out := &pr.transfer
+	transfer := &pr.transfer
 	switch {
 	case m.Done:
 		p.onAccepted(env, pr, m.Index)
-	case pr.flow != snapshotting || m.Index != out.Index || m.Next > len(out.Data):
+	case pr.flow != snapshotting || m.Index != transfer.Index || m.Next > len(transfer.Data):
 		// The reply belongs to an earlier transfer.
-	case out.Index < p.log.offset:
+	case transfer.Index < p.log.offset:
 		// The follower was silent for so long that the log no longer continues this snapshot.
 		p.beginSnapshotTransfer(pr)
-	case m.Round > out.lastRound:
+	case m.Round > transfer.lastRound:
 		// The follower answers a heartbeat that followed all chunks, so any chunk that it lacks was lost.
-		out.received = m.Next
-		out.sent = m.Next
+		transfer.received = m.Next
+		transfer.sent = m.Next
 	default:
-		out.received = max(out.received, m.Next)
-		out.sent = max(out.sent, m.Next)
+		transfer.received = max(transfer.received, m.Next)
+		transfer.sent = max(transfer.sent, m.Next)
 	}
 	if p.role != Leader {
 		return // the leader committed its own removal

@@ -22,10 +22,10 @@ func (p *Process) recoverFromDisk(env *sim.Env) {
 	// the checkpoint was in flight are still in the previous generation's bank. They may hold acknowledged entries
 	// (TestOneServerAndItsDisk).
 	if hasCheckpoint {
-		p.replay(env, c.Generation-1, c.Slot, &incarnation)
+		p.replayRecords(env, c.Generation-1, c.Slot, &incarnation)
 	}
 	const firstSlot = 0
-	d.slot = p.replay(env, c.Generation, firstSlot, &incarnation)
+	d.slot = p.replayRecords(env, c.Generation, firstSlot, &incarnation)
 	// Everything that was read back is durable.
 	d.durable = p.log.last()
 	d.term = p.term
@@ -45,10 +45,10 @@ func latestCheckpoint(env *sim.Env) (latest checkpoint) {
 	return latest
 }
 
-// replay applies the write-ahead records that were written under one checkpoint generation, starting at the storage
+// replayRecords applies the write-ahead records that were written under one checkpoint generation, starting at the storage
 // position slot, as long as their sequence numbers are consecutive. It returns the next slot. *incarnation is the
 // incarnation that wrote the last record applied, and replay updates it.
-func (p *Process) replay(env *sim.Env, generation uint64, slot int, incarnation *int) int {
+func (p *Process) replayRecords(env *sim.Env, generation uint64, slot int, incarnation *int) int {
 	d := &p.disk
 	var ahead [readAhead]record // the records are read in batches, which is faster
 	for n := 0; ; n++ {
