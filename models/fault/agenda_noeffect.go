@@ -64,18 +64,18 @@ func (s *Spec) lastsLong(end sim.Time) bool {
 
 // Endings is an observer that detects an [Agenda]'s scripted faults that had no effect: a heal, recover or resume with
 // nothing to end, or an operator request that did not reach its process. Use a new one for each run.
-type Endings struct{ scripted []ending }
+type Endings struct{ scripted []scriptedAction }
 
 // refusable is the Form used to check whether an operator request (sim.Ask) took effect, since a node may refuse one.
 // An accepted request appears as a message from the node to itself.
 var refusable = Form{effectEvent: sim.Send, noEffect: "the node was down, or its process refused the request"}
 
-// ending is a scripted fault that may turn out to have no effect.
-type ending struct {
+// scriptedAction is a scripted fault that may turn out to have no effect.
+type scriptedAction struct {
 	at         sim.Time
 	node       sim.NodeID // Nobody means any node
 	form       *Form
-	line       string
+	planLine   string
 	tookEffect bool
 }
 
@@ -101,7 +101,7 @@ func (a *Agenda) Endings() *Endings {
 				node = sim.Nobody // any node may have the role
 			}
 			line := Line(sim.At{Time: *s.At, Action: Named(act, s.Roles)})
-			x.scripted = append(x.scripted, ending{at: *s.At, node: node, form: f, line: line})
+			x.scripted = append(x.scripted, scriptedAction{at: *s.At, node: node, form: f, planLine: line})
 		}
 	}
 	return x
@@ -115,7 +115,7 @@ func (x *Endings) Any() bool { return len(x.scripted) > 0 }
 // is scripted.
 func (x *Endings) Wants(k sim.Kind) bool {
 	if k == sim.Send {
-		return slices.ContainsFunc(x.scripted, func(s ending) bool { return s.form.effectEvent == k })
+		return slices.ContainsFunc(x.scripted, func(s scriptedAction) bool { return s.form.effectEvent == k })
 	}
 	return k == sim.Recovered || k == sim.Resumed || k == sim.CutHealed || k == sim.Custom // Custom: a heal of a fault other than a cut
 }
@@ -144,7 +144,7 @@ func (x *Endings) Notes(end sim.Time) []string {
 	var notes []string
 	for _, s := range x.scripted {
 		if !s.tookEffect && s.at < end {
-			notes = append(notes, fmt.Sprintf("%q had no effect: %s", s.line, s.form.noEffect))
+			notes = append(notes, fmt.Sprintf("%q had no effect: %s", s.planLine, s.form.noEffect))
 		}
 	}
 	return notes

@@ -142,7 +142,7 @@ func (a *Agenda) Happened(h *Hits, p Plan) Plan {
 		switch {
 		case !x.isByRole: // an AimedCrash, which restarts its node regardless of other faults
 			aimed = append(aimed, x.plan()...)
-		case actions.EndsCause(x.act): // a recover or resume by role
+		case actions.EndsCause(x.action): // a recover or resume by role
 			all = append(all, fromSource(actions.Operator, x.plan())...)
 		default:
 			all = append(all, fromSource(roleSource(i), x.plan())...)

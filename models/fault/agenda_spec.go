@@ -48,7 +48,7 @@ func (s *Spec) withDefaults() Spec {
 		full.P = 1
 	}
 	f := s.form()
-	if f.takes("grace") && s.Grace == 0 {
+	if f.takesKey("grace") && s.Grace == 0 {
 		full.Grace = DefaultGrace
 	}
 	if f.kind == Upgrade && s.For == nil && s.Down == nil {

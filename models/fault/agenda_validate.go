@@ -50,10 +50,10 @@ func (a *Agenda) Check(s *Spec, says func(key string) bool) []Wrong {
 		}
 		return []Wrong{{Key: "kind", Want: "one of " + strings.Join(names, ", ")}}
 	}
-	c.keys()
-	c.timing()
-	c.targets(a)
-	c.severity()
+	c.checkForeignKeys()
+	c.checkTiming()
+	c.checkTargets(a)
+	c.checkSeverity()
 	return c.wrongs
 }
 
@@ -81,12 +81,12 @@ func (s *Spec) has(key string) bool {
 	case "nodes":
 		return len(s.Nodes) > 1
 	}
-	field, ok := fields[key]
+	field, ok := fieldsByKey[key]
 	return ok && !reflect.ValueOf(s).Elem().FieldByIndex(field).IsZero()
 }
 
-// fields maps keys, such as one-way, to the fields of Spec.
-var fields = func() map[string][]int {
+// fieldsByKey maps keys, such as one-way, to the fields of Spec.
+var fieldsByKey = func() map[string][]int {
 	all := map[string][]int{}
 	for i := range forms {
 		for _, key := range forms[i].Takes {
@@ -99,13 +99,13 @@ var fields = func() map[string][]int {
 	return all
 }()
 
-// keys reports an error for each key that this kind of fault does not accept but another kind does. forms has the
+// checkForeignKeys reports an error for each key that this kind of fault does not accept but another kind does. forms has the
 // definitions of all kinds.
-func (c *specChecker) keys() {
+func (c *specChecker) checkForeignKeys() {
 	seen := map[string]bool{} // many kinds share a key, which must be reported once
 	for i := range forms {
 		for _, key := range forms[i].Takes {
-			if !seen[key] && !c.form.takes(key) && c.hasKey(key) {
+			if !seen[key] && !c.form.takesKey(key) && c.hasKey(key) {
 				c.wrongs = append(c.wrongs, Wrong{
 					Key:     key,
 					Got:     "the key " + key + " with kind " + c.Kind,
@@ -121,19 +121,19 @@ func (c *specChecker) keys() {
 // recurs reports whether the fault recurs.
 func (c *specChecker) recurs() bool { return c.hasKey("up") || c.hasKey("every") }
 
-// timing checks that the fault's timing is given in exactly one way: a fixed time (at), a distribution of the time to
+// checkTiming checks that the fault's timing is given in exactly one way: a fixed time (at), a distribution of the time to
 // failure (up), a period (every) or a trace of outages. It also checks the keys that depend on the timing: the duration
 // (for, or the distribution down), the delay between nodes (stagger) and the number of repair crews.
-func (c *specChecker) timing() {
-	canRecur := c.form.takes("up")
-	hasRepair := c.form.takes("down")
+func (c *specChecker) checkTiming() {
+	canRecur := c.form.takesKey("up")
+	hasRepair := c.form.takesKey("down")
 	at, up, down := c.hasKey("at"), c.hasKey("up"), c.hasKey("down")
 	switch {
-	case c.hasKey("trace") && c.form.takes("trace"):
+	case c.hasKey("trace") && c.form.takesKey("trace"):
 		c.rejectKeys("a trace", "only the trace, which gives the times, nodes and durations", "at", "for", "node", "nodes", "effect", "every", "up", "down", "crews")
 	case c.hasKey("every"):
 		c.rejectKeys("every", "only every, with for or down to give the duration", "at", "up", "crews")
-		c.periodic(hasRepair)
+		c.checkPeriodic(hasRepair)
 	case at && up:
 		c.reject("at", "both a time (at) and a distribution (up)", "one of them")
 	case !at && !up && canRecur:
@@ -147,7 +147,7 @@ func (c *specChecker) timing() {
 	case up && c.hasKey("for"):
 		c.reject("for", "for together with up", "down, the distribution of the time to repair")
 	}
-	if c.hasKey("stagger") && c.form.takes("stagger") {
+	if c.hasKey("stagger") && c.form.takesKey("stagger") {
 		c.checkStagger()
 	}
 	if c.Crews > 0 && !up {
@@ -175,9 +175,9 @@ func (c *specChecker) rejectKeys(what, want string, keys ...string) {
 	}
 }
 
-// periodic validates the period and duration of a fault with the key every. hasRepair says whether faults of its kind
+// checkPeriodic validates the period and duration of a fault with the key every. hasRepair says whether faults of its kind
 // have a duration.
-func (c *specChecker) periodic(hasRepair bool) {
+func (c *specChecker) checkPeriodic(hasRepair bool) {
 	switch {
 	case *c.Every == 0:
 		c.reject("every", writtenValue, "more than 0s")
@@ -192,17 +192,17 @@ func (c *specChecker) periodic(hasRepair bool) {
 	}
 }
 
-// targets checks that a fault names its nodes in one way, and that it names any if it must. It also rejects cutting off
+// checkTargets checks that a fault names its nodes in one way, and that it names any if it must. It also rejects cutting off
 // the only node of a cluster, which has no peers to be cut off from.
-func (c *specChecker) targets(a *Agenda) {
+func (c *specChecker) checkTargets(a *Agenda) {
 	hasNodes := len(c.Nodes) > 0
 	if c.hasKey("node") && c.hasKey("nodes") {
 		c.reject("nodes", "node and nodes", "one of them")
 	}
 	switch {
-	case c.form.isOnLinks() && c.form.takes("nodes"): // a partition
-		c.sides(a, hasNodes)
-	case c.form.takes("nodes") && !hasNodes && !c.recurs() && !c.hasKey("trace"): // a recurring fault hits all nodes by default
+	case c.form.isOnLinks() && c.form.takesKey("nodes"): // a partition
+		c.checkSides(a, hasNodes)
+	case c.form.takesKey("nodes") && !hasNodes && !c.recurs() && !c.hasKey("trace"): // a recurring fault hits all nodes by default
 		c.reject("node", "nothing", "the target node, such as 0 (or nodes, a list)")
 	}
 	targetsFirstNode := !hasNodes || len(c.Nodes) == 1 && c.Nodes[0] == 0
@@ -211,9 +211,9 @@ func (c *specChecker) targets(a *Agenda) {
 	}
 }
 
-// sides validates the two sides of a partition. They are given by from and to, or by nodes, with the rest as the other
+// checkSides validates the two sides of a partition. They are given by from and to, or by nodes, with the rest as the other
 // side. A recurring partition may give neither, and then has random sides.
-func (c *specChecker) sides(a *Agenda, hasNodes bool) {
+func (c *specChecker) checkSides(a *Agenda, hasNodes bool) {
 	from, to := len(c.From) > 0, len(c.To) > 0
 	switch {
 	case c.recurs() && !hasNodes && !from && !to: // the sides are random
@@ -226,12 +226,12 @@ func (c *specChecker) sides(a *Agenda, hasNodes bool) {
 	case from && !to:
 		c.reject("to", "nothing", "the other side of the partition")
 	}
-	inFrom := make(map[sim.NodeID]bool, len(c.From))
+	isInFrom := make(map[sim.NodeID]bool, len(c.From))
 	for _, id := range c.From {
-		inFrom[id] = true
+		isInFrom[id] = true
 	}
 	for i, id := range c.To {
-		if inFrom[id] {
+		if isInFrom[id] {
 			c.reject(element("to", i), "a node on both sides", "each node on one side only")
 		}
 	}
@@ -256,10 +256,10 @@ var requiredKeyHints = map[string]string{
 	"how":       "the kind of lie, such as corrupt",
 }
 
-// severity checks the keys that say how strong a fault is, such as the size of a clock step (by), a probability (p) or
+// checkSeverity checks the keys that say how strong a fault is, such as the size of a clock step (by), a probability (p) or
 // a clock's drift (ppm). The keys that the kind requires must be present, and useless values, such as a p of 0, are rejected.
-func (c *specChecker) severity() {
-	for _, key := range c.form.needs {
+func (c *specChecker) checkSeverity() {
+	for _, key := range c.form.requiredKeys {
 		if !c.hasKey(key) {
 			c.reject(key, "nothing", requiredKeyHints[key])
 		}
@@ -272,7 +272,7 @@ func (c *specChecker) severity() {
 		c.reject("by", writtenValue, "a duration, such as -2s (a distribution needs up)")
 	case c.hasKey("p") && c.P == 0:
 		c.reject("p", writtenValue, "more than 0")
-	case c.hasKey("grace") && c.form.takes("grace") && c.Grace <= 0:
+	case c.hasKey("grace") && c.form.takesKey("grace") && c.Grace <= 0:
 		c.reject("grace", writtenValue, "more than 0s; for SIGKILL at once, use the kind kill")
 	case c.hasKey("ppm") && c.PPM == 0:
 		c.reject("ppm", writtenValue, "a nonzero value")

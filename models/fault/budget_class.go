@@ -20,18 +20,18 @@ const (
 	Stopped            // the node is crashed or paused
 )
 
-var troubleNames = [...]string{"any", "stopped"}
+var faultClassNames = [...]string{"any", "stopped"}
 
 func (t Trouble) String() string {
-	if int(t) < len(troubleNames) {
-		return troubleNames[t]
+	if int(t) < len(faultClassNames) {
+		return faultClassNames[t]
 	}
 	return "trouble?"
 }
 
 // ParseTrouble returns the class with the given name.
 func ParseTrouble(name string) (Trouble, bool) {
-	i := slices.Index(troubleNames[:], name)
+	i := slices.Index(faultClassNames[:], name)
 	return Trouble(max(i, 0)), i >= 0
 }
 

@@ -23,8 +23,8 @@ func (b Budget) Excused(p Plan, nodes int, until sim.Time) Spans {
 func excused(faults Intervals, nodes, f int, until sim.Time) Spans {
 	return faults.Outages(nodes, until, func(healthy []bool) bool {
 		faulty := 0
-		for _, w := range healthy {
-			if !w {
+		for _, isHealthy := range healthy {
+			if !isHealthy {
 				faulty++
 			}
 		}
@@ -40,14 +40,14 @@ func (v Intervals) withSettleTime(b Budget) Intervals {
 	}
 	var longer Intervals
 	last := make(map[sim.NodeID]int) // the index in longer of each node's latest interval
-	for _, a := range v {
-		a.To = a.To.Add(b.Settle)
-		if k, ok := last[a.Node]; ok && a.From <= longer[k].To {
-			longer[k].To = a.To
+	for _, interval := range v {
+		interval.To = interval.To.Add(b.Settle)
+		if k, ok := last[interval.Node]; ok && interval.From <= longer[k].To {
+			longer[k].To = interval.To
 			continue
 		}
-		last[a.Node] = len(longer)
-		longer = append(longer, a)
+		last[interval.Node] = len(longer)
+		longer = append(longer, interval)
 	}
 	return longer
 }

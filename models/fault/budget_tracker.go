@@ -154,12 +154,12 @@ func (p *tracker) apply(e sim.At) {
 	switch a := e.Action.(type) {
 	case sim.Pause:
 		if p.hasNode(a.Node) && !p.certainlyDown[a.Node] { // a crashed node cannot be paused
-			p.set(p.paused, a.Node, true, e.Time)
+			p.setCondition(p.paused, a.Node, true, e.Time)
 		}
 	case sim.Resume:
-		p.set(p.paused, a.Node, false, e.Time)
+		p.setCondition(p.paused, a.Node, false, e.Time)
 	case sim.Recover:
-		p.set(p.down, a.Node, false, e.Time)
+		p.setCondition(p.down, a.Node, false, e.Time)
 		if p.hasNode(a.Node) {
 			p.certainlyDown[a.Node] = false
 		}
@@ -177,8 +177,8 @@ func (p *tracker) apply(e sim.At) {
 	}
 }
 
-// set sets a node's entry in condition, which is p.down or p.paused, and updates the node's fault count.
-func (p *tracker) set(condition []bool, node sim.NodeID, on bool, now sim.Time) {
+// setCondition sets a node's entry in condition, which is p.down or p.paused, and updates the node's fault count.
+func (p *tracker) setCondition(condition []bool, node sim.NodeID, on bool, now sim.Time) {
 	if !p.hasNode(node) || condition[node] == on {
 		return
 	}
@@ -193,10 +193,10 @@ func (p *tracker) set(condition []bool, node sim.NodeID, on bool, now sim.Time) 
 // crash marks a node as down. A crash also ends any pause, except for a mid-handler crash, which may not have fired
 // yet.
 func (p *tracker) crash(node sim.NodeID, e sim.At) {
-	p.set(p.down, node, true, e.Time)
+	p.setCondition(p.down, node, true, e.Time)
 	if _, isMidway := e.Action.(sim.CrashDuring); !isMidway && p.hasNode(node) {
 		p.certainlyDown[node] = true
-		p.set(p.paused, node, false, e.Time)
+		p.setCondition(p.paused, node, false, e.Time)
 	}
 }
 

@@ -52,9 +52,9 @@ func flip(w sim.Words, r *sim.Rand) sim.Words {
 	return w
 }
 
-// tell appends the message that f sends in place of p.Message to dst, unless f suppresses the message. A nil f means
+// appendFalsified appends the message that f sends in place of p.Message to dst, unless f suppresses the message. A nil f means
 // the default, falsify.
-func (f Falsehood) tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
+func (f Falsehood) appendFalsified(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	if f == nil {
 		f = falsify
 	}
@@ -103,7 +103,7 @@ type TwoFaced struct {
 func (l TwoFaced) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	isDeceivedByDefault := l.To == nil && p.To%2 == 1 // the odd-numbered nodes
 	if slices.Contains(l.To, p.To) || isDeceivedByDefault {
-		return l.Falsehood.tell(dst, p, r)
+		return l.Falsehood.appendFalsified(dst, p, r)
 	}
 	return appendOriginal(dst, p)
 }
@@ -117,13 +117,13 @@ type Corrupting struct {
 // Tell falsifies the message with probability P.
 func (l Corrupting) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	if r.Bool(l.P) {
-		return l.Falsehood.tell(dst, p, r)
+		return l.Falsehood.appendFalsified(dst, p, r)
 	}
 	return appendOriginal(dst, p)
 }
 
 // Validate checks that P is a probability.
-func (l Corrupting) Validate() error { return probability("Corrupting", l.P) }
+func (l Corrupting) Validate() error { return validateProbability("Corrupting", l.P) }
 
 // Delaying is a liar that delays each message.
 type Delaying struct {
@@ -155,8 +155,8 @@ func (l Lies) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	return dst
 }
 
-// probability checks the field P of the named liar.
-func probability(liar string, x float64) error {
+// validateProbability checks the field P of the named liar.
+func validateProbability(liar string, x float64) error {
 	if x >= 0 && x <= 1 {
 		return nil
 	}

@@ -16,13 +16,13 @@ func (c Chain) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	messages := []sim.Told{{Message: p.Message}}
 	for _, l := range c {
 		var next []sim.Told
-		for _, s := range messages {
-			q := *p
-			q.Message = s.Message
+		for _, input := range messages {
+			packet := *p
+			packet.Message = input.Message
 			first := len(next)
-			next = l.Tell(next, &q, r)
+			next = l.Tell(next, &packet, r)
 			for i := first; i < len(next); i++ {
-				next[i].After += s.After // add the delay from the earlier liars
+				next[i].After += input.After // add the delay from the earlier liars
 			}
 		}
 		messages = next
@@ -38,15 +38,15 @@ type AnyOf []sim.Liar
 func (a AnyOf) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	chosen := r.IntN(len(a))
 	for i, l := range a {
-		if w, ok := l.(listener); ok && i != chosen {
-			w.hear(p)
+		if w, ok := l.(recorder); ok && i != chosen {
+			w.record(p)
 		}
 	}
 	return a[chosen].Tell(dst, p, r)
 }
 
-// listener is a liar that must see every message, even when [AnyOf] picks another liar, for example to replay it later.
-type listener interface{ hear(p *sim.Packet) }
+// recorder is a liar that must see every message, even when [AnyOf] picks another liar, for example to replay it later.
+type recorder interface{ record(p *sim.Packet) }
 
 // CloneLiar clones the liars.
 func (c Chain) CloneLiar() sim.Liar { return Chain(cloneLiars(c)) }

@@ -30,7 +30,7 @@ func (l Replaying) CloneLiar() sim.Liar {
 
 // Validate checks that P and Keep are in range.
 func (l Replaying) Validate() error {
-	err := probability("Replaying", l.P)
+	err := validateProbability("Replaying", l.P)
 	if l.Keep < 0 {
 		err = errors.Join(err, errors.New("fault: Replaying.Keep is negative, want 1 or more, or 0 for 64"))
 	}
@@ -51,16 +51,16 @@ type link struct{ from, to sim.NodeID }
 func (l *replayer) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	before := l.sent[link{p.From, p.To}] // read before this message is recorded, so that a message cannot replay itself
 	replay := r.Bool(l.P)
-	l.hear(p)
+	l.record(p)
 	if replay && len(before) > 0 {
 		return append(dst, sim.Told{Message: before[r.IntN(len(before))]})
 	}
 	return appendOriginal(dst, p)
 }
 
-// hear adds the original message to its link's history, and drops the oldest if the history is full. It copies the
+// record adds the original message to its link's history, and drops the oldest if the history is full. It copies the
 // slice, which a clone of the liar may share.
-func (l *replayer) hear(p *sim.Packet) {
+func (l *replayer) record(p *sim.Packet) {
 	kept := l.sent[link{p.From, p.To}]
 	if len(kept) == l.Keep {
 		kept = kept[1:]

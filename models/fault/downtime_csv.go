@@ -97,7 +97,7 @@ func ParseHostLog(text string, nodes int, hosts []string, zero sheet.Zero) (Inte
 			const firstColumn = 1
 			r.reject(firstColumn, fmt.Sprintf("more than %d intervals", maxIntervals), "at most that many")
 		}
-		r.row(row)
+		r.addRow(row)
 		if len(r.errs) > maxReported {
 			break
 		}
@@ -144,20 +144,20 @@ func (r *traceReader) err() error {
 	return errors.Join(errs...)
 }
 
-// row adds a row's interval, or reports every problem with the row.
-func (r *traceReader) row(row sheet.Row) {
+// addRow adds a row's interval, or reports every problem with the row.
+func (r *traceReader) addRow(row sheet.Row) {
 	if row.Wrong != nil {
 		r.rejectAt(row.Wrong.Line, row.Wrong.Column, row.Wrong.Got, row.Wrong.Want)
 		return
 	}
 	const nodeColumn, fromColumn, toColumn = 0, 1, 2
 	earlierErrors := len(r.errs)
-	node := r.node(row.Cells[nodeColumn])
-	from := r.time(row, fromColumn)
+	node := r.parseNode(row.Cells[nodeColumn])
+	from := r.parseTime(row, fromColumn)
 	to := sim.Never // an empty cell means that the node never came back
 	end := row.Cells[toColumn]
 	if end.Text != "" {
-		to = r.time(row, toColumn)
+		to = r.parseTime(row, toColumn)
 	}
 	if to == from {
 		to++ // an outage shorter than the log's resolution lasts 1 ns, so that the node still restarts
@@ -171,13 +171,13 @@ func (r *traceReader) row(row sheet.Row) {
 	}
 }
 
-// node parses a host name, or a node such as n2 or 2. It reports an error if there is no such node.
-func (r *traceReader) node(f sheet.Cell) sim.NodeID {
-	if i := slices.Index(r.hosts, f.Text); i >= 0 {
+// parseNode parses a host name, or a node such as n2 or 2. It reports an error if there is no such node.
+func (r *traceReader) parseNode(cell sheet.Cell) sim.NodeID {
+	if i := slices.Index(r.hosts, cell.Text); i >= 0 {
 		return sim.NodeID(i)
 	}
 	const idBits = 31 // so that the number fits a sim.NodeID
-	id, err := strconv.ParseUint(strings.TrimPrefix(f.Text, "n"), 10, idBits)
+	id, err := strconv.ParseUint(strings.TrimPrefix(cell.Text, "n"), 10, idBits)
 	isTooHigh := r.nodes > 0 && id >= uint64(r.nodes) // with r.nodes 0, any node is accepted
 	if err != nil || isTooHigh {
 		want := "a node, such as n0"
@@ -187,14 +187,14 @@ func (r *traceReader) node(f sheet.Cell) sim.NodeID {
 		if len(r.hosts) > 0 {
 			want = "the name of a node, such as " + r.hosts[0]
 		}
-		r.rejectAt(f.Line, f.Column, strconv.Quote(f.Text), want)
+		r.rejectAt(cell.Line, cell.Column, strconv.Quote(cell.Text), want)
 	}
 	return sim.NodeID(id)
 }
 
-// time parses a cell as a time relative to the start of the run. A negative time is allowed only if the date of the
+// parseTime parses a cell as a time relative to the start of the run. A negative time is allowed only if the date of the
 // start (r.zero) is known, since a log with dates may begin before the run.
-func (r *traceReader) time(row sheet.Row, column int) sim.Time {
+func (r *traceReader) parseTime(row sheet.Row, column int) sim.Time {
 	row.Cells[column].Text, _, _ = strings.Cut(row.Cells[column].Text, "#") // drop a trailing comment
 	c := row.Cells[column]
 	d, wrong := r.table.When(row, column, r.zero)

@@ -16,15 +16,15 @@ func (p Plan) Down(node sim.NodeID, until sim.Time) time.Duration {
 // node that is still down at until has an open interval.
 func (p Plan) Intervals(nodes int, until sim.Time) Intervals {
 	var list Intervals
-	x := newTracker(nodes, Budget{Of: Stopped})
+	state := newTracker(nodes, Budget{Of: Stopped})
 	open := make(map[sim.NodeID]int) // the index in list of each node's open interval
 	// The tracker would also count a paused node as Stopped, but such a node is not down. So pauses are left out.
-	p.without(isPause).replay(x, until, func(node sim.NodeID, now sim.Time) {
+	p.without(isPause).replay(state, until, func(node sim.NodeID, now sim.Time) {
 		switch k, isOpen := open[node]; {
-		case x.down[node] && !isOpen:
+		case state.down[node] && !isOpen:
 			open[node] = len(list)
 			list = append(list, Interval{node, now, sim.Never})
-		case !x.down[node] && isOpen:
+		case !state.down[node] && isOpen:
 			list[k].To = now
 			delete(open, node)
 		}
@@ -36,11 +36,11 @@ func (p Plan) Intervals(nodes int, until sim.Time) Intervals {
 // node's overlapping or adjacent faults form one interval.
 func (p Plan) Troubles(nodes int, until sim.Time, of Trouble) Intervals {
 	var list Intervals
-	x := newTracker(nodes, Budget{Of: of})
+	state := newTracker(nodes, Budget{Of: of})
 	last := make(map[sim.NodeID]int) // the index in list of each node's latest interval
-	p.replay(x, until, func(node sim.NodeID, now sim.Time) {
+	p.replay(state, until, func(node sim.NodeID, now sim.Time) {
 		k, hasInterval := last[node]
-		isFaulty := x.faults[node] > 0
+		isFaulty := state.faults[node] > 0
 		switch {
 		case !isFaulty && hasInterval:
 			list[k].To = now
@@ -56,14 +56,14 @@ func (p Plan) Troubles(nodes int, until sim.Time, of Trouble) Intervals {
 
 // replay applies the entries before until to the tracker x. After each entry, it calls changed for each node that the
 // entry may have made faulty or healthy.
-func (p Plan) replay(x *tracker, until sim.Time, changed func(node sim.NodeID, now sim.Time)) {
+func (p Plan) replay(state *tracker, until sim.Time, changed func(node sim.NodeID, now sim.Time)) {
 	for _, e := range p {
 		if e.Time >= until {
 			return
 		}
-		x.changed = x.changed[:0]
-		x.apply(e)
-		for _, node := range x.changed {
+		state.changed = state.changed[:0]
+		state.apply(e)
+		for _, node := range state.changed {
 			changed(node, e.Time)
 		}
 	}

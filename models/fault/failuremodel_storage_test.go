@@ -138,11 +138,11 @@ func restart(claim func(*runLog) bool, faults ...sim.At) trial {
 // its write is durable loses acknowledged data. A server that waits acknowledges nothing while the disk is full, and
 // continues afterward.
 func TestSlowAndFullDisk(t *testing.T) {
-	hasty := &ledger{Servers: 1, AckFirst: true}
-	restart(keeps).survives(t, hasty)
+	acksBeforeDurable := &ledger{Servers: 1, AckFirst: true}
+	restart(keeps).survives(t, acksBeforeDurable)
 	for _, act := range []sim.Action{sim.SlowDisk{Name: "x", Node: 1, Factor: 300}, sim.FullDisk{Name: "x", Node: 1}} {
 		x := restart(keeps, when(1050, act))
-		x.breaks(t, hasty)
+		x.breaks(t, acksBeforeDurable)
 		s := x.survives(t, &ledger{Servers: 1})
 		writes, stored := s.some(sim.Persist, 1), s.some(sim.Durable, 1)
 		require.Len(t, writes, puts)

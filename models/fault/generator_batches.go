@@ -47,16 +47,16 @@ func (l Batches) Validate(nodes int) error {
 // event's samples do not shift those of the next.
 func (l Batches) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
-		for s := range w.arrivals(l.Every, allNodes) {
-			r := w.Rand(allNodes, forDetails, uint64(s.k))
+		for event := range w.arrivals(l.Every, allNodes) {
+			r := w.Rand(allNodes, forDetails, uint64(event.number))
 			n := 1
 			if r.Bool(l.batchProbability()) {
 				n = 2 + r.IntN(l.Size-1) // uniform from 2 to Size
 			}
 			for _, id := range sampleNodes(w.targets(l.Nodes), n, &r) {
-				downs := w.Rand(uint64(id), forDown, uint64(s.k))
-				o := Outage{From: s.from, To: sampleRepair(s.from, l.Down, &downs)}
-				o.Action = injection{kind: l.Kind, degree: l.Degree}.on(w, id, s.k)
+				downRand := w.Rand(uint64(id), forDown, uint64(event.number))
+				o := Outage{From: event.from, To: sampleRepair(event.from, l.Down, &downRand)}
+				o.Action = injection{kind: l.Kind, degree: l.Degree}.on(w, id, event.number)
 				if !yield(o) {
 					return
 				}

@@ -40,9 +40,9 @@ func (l Bursts) disturb(name string) sim.Disturb {
 // healed.
 func (l Bursts) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
-		for s := range w.periods(l.Up, l.Down, allNodes) {
-			name := w.faultName(sim.Nobody, s.k) // a burst belongs to no single node
-			if !yield(Outage{From: s.from, To: s.to, Action: l.disturb(name)}) {
+		for burst := range w.periods(l.Up, l.Down, allNodes) {
+			name := w.faultName(sim.Nobody, burst.number) // a burst belongs to no single node
+			if !yield(Outage{From: burst.from, To: burst.to, Action: l.disturb(name)}) {
 				return
 			}
 		}

@@ -23,7 +23,7 @@ func (l Lying) Validate(nodes int) error {
 	p := problems{subject: "Lying"}
 	p.name(l.Name)
 	p.nodes("Nodes", l.Nodes, nodes)
-	p.word("How", l.How, "a liar's")
+	p.plainWord("How", l.How, "a liar's")
 	p.dist("Up", l.Up)
 	p.dist("Down", l.Down)
 	return p.err()

@@ -97,13 +97,13 @@ func (l Tree) Outages(w Window) iter.Seq[Outage] {
 			}
 			for _, d := range l.Domains(i) {
 				g := group{
-					key:       fnv1a.Sum(d.Place),
-					tag:       d.Place,
-					nodes:     d.Nodes,
-					up:        level.Up,
-					down:      level.Down,
-					hit:       level.Hit,
-					injection: injection{kind: level.Kind, degree: level.Degree},
+					streamKey:      fnv1a.Sum(d.Place),
+					tag:            d.Place,
+					nodes:          d.Nodes,
+					up:             level.Up,
+					down:           level.Down,
+					hitProbability: level.Hit,
+					injection:      injection{kind: level.Kind, degree: level.Degree},
 				}
 				if !g.outages(w, yield) {
 					return
@@ -127,12 +127,12 @@ func (l Tree) Domains(level int) []Domain {
 		if place == Nowhere {
 			continue
 		}
-		d := strings.Join(strings.Split(place, "/")[:level+1], "/") // for the place eu/a/r1, level 1 gives eu/a
-		k, ok := index[d]
+		path := strings.Join(strings.Split(place, "/")[:level+1], "/") // for the place eu/a/r1, level 1 gives eu/a
+		k, ok := index[path]
 		if !ok {
 			k = len(list)
-			index[d] = k
-			list = append(list, Domain{Place: d})
+			index[path] = k
+			list = append(list, Domain{Place: path})
 		}
 		list[k].Nodes = append(list[k].Nodes, sim.NodeID(i))
 	}

@@ -32,7 +32,7 @@ func (l ClockSteps) Validate(nodes int) error {
 // Outages yields each node's steps.
 func (l ClockSteps) Outages(w Window) iter.Seq[Outage] {
 	return instantOutages(w, l.Nodes, l.Every, func(node sim.NodeID, r *sim.Rand) sim.Action {
-		step := time.Duration(min(math.Round(l.By.Sample(r)), maxStep))
+		step := time.Duration(min(math.Round(l.By.Sample(r)), maxSampledNanos))
 		return sim.StepClock{Node: node, By: atLeast1ns(step)}
 	})
 }
@@ -84,7 +84,7 @@ func (l Asks) Validate(nodes int) error {
 	p.name(l.Name)
 	p.nodes("Nodes", l.Nodes, nodes)
 	p.dist("Every", l.Every)
-	p.word("Operation", l.Operation, "an operation's")
+	p.plainWord("Operation", l.Operation, "an operation's")
 	p.nodes("With", l.With, nodes)
 	return p.err()
 }
@@ -135,9 +135,9 @@ func (l WallSteps) label() string { return cmp.Or(l.Name, "wall-step") }
 func instantOutages(w Window, nodes []sim.NodeID, every dist.Dist, action func(sim.NodeID, *sim.Rand) sim.Action) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		for _, node := range w.targets(nodes) {
-			details := w.Rand(uint64(node), forDetails)
-			for s := range w.arrivals(every, uint64(node)) {
-				if !yield(Outage{From: s.from, To: s.to, Action: action(node, &details)}) {
+			detailRand := w.Rand(uint64(node), forDetails)
+			for event := range w.arrivals(every, uint64(node)) {
+				if !yield(Outage{From: event.from, To: event.to, Action: action(node, &detailRand)}) {
 					return
 				}
 			}

@@ -88,26 +88,26 @@ func (l Mix) forNodes(nodes int) Mix {
 func (l Mix) Outages(w Window) iter.Seq[Outage] {
 	l = l.forNodes(w.Nodes)
 	return func(yield func(Outage) bool) {
-		shares := l.shares(w)
+		shares := l.enabledKinds(w)
 		slowUntil := map[sim.NodeID]sim.Time{} // when the latest slow-disk fault of each node ends
-		for s := range w.arrivals(l.Up, allNodes) {
-			r := w.Rand(allNodes, forDetails, uint64(s.k))
-			downs := w.Rand(allNodes, forDown, uint64(s.k))
-			to := sampleRepair(s.from, l.Down, &downs)
-			share := pick(shares, &r)
+		for event := range w.arrivals(l.Up, allNodes) {
+			r := w.Rand(allNodes, forDetails, uint64(event.number))
+			downRand := w.Rand(allNodes, forDown, uint64(event.number))
+			to := sampleRepair(event.from, l.Down, &downRand)
+			share := pickWeighted(shares, &r)
 			effects := r.IntN(share.Effects + 1) // how far a handler gets before a Midway crash; 0 for other kinds
 			x := injection{kind: share.Kind, effects: effects, degree: share.Degree}
 			targets := l.sampleTargets(w, share.Kind, &r)
 			// Skip a disk that is already slow, since the factors would multiply (TestChaosSlowsADiskOnceAtATime). Such a
 			// fault has a single target.
 			if l.slowOnce && share.Kind == DiskSlow {
-				if s.from < slowUntil[targets[0]] {
+				if event.from < slowUntil[targets[0]] {
 					continue
 				}
 				slowUntil[targets[0]] = to
 			}
-			for _, act := range x.onGroup(w, targets, tagOf(noCause, s.k)) {
-				if !yield(Outage{From: s.from, To: to, Action: act}) {
+			for _, act := range x.onGroup(w, targets, failureTag(noCause, event.number)) {
+				if !yield(Outage{From: event.from, To: to, Action: act}) {
 					return
 				}
 			}
@@ -124,8 +124,8 @@ func (l Mix) sampleTargets(w Window, kind Kind, r *sim.Rand) []sim.NodeID {
 	return sampleNodes(w.targets(l.Nodes), n, r)
 }
 
-// shares returns the weighted fault kinds to pick from: all of l.Kinds or, for swarm testing, a random subset.
-func (l Mix) shares(w Window) []Share {
+// enabledKinds returns the weighted fault kinds to pick from: all of l.Kinds or, for swarm testing, a random subset.
+func (l Mix) enabledKinds(w Window) []Share {
 	if !l.Swarm {
 		return l.Kinds
 	}
@@ -140,8 +140,8 @@ func (l Mix) shares(w Window) []Share {
 	return kept
 }
 
-// pick returns one of the fault kinds at random, with probability proportional to its weight.
-func pick(shares []Share, r *sim.Rand) Share {
+// pickWeighted returns one of the fault kinds at random, with probability proportional to its weight.
+func pickWeighted(shares []Share, r *sim.Rand) Share {
 	sum := 0.0
 	for _, s := range shares {
 		sum += s.weight()

@@ -74,12 +74,12 @@ func (l Partitions) Validate(nodes int) error {
 func (l Partitions) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		shapes := l.shapes()
-		for s := range w.periods(l.Up, l.Down, allNodes) {
-			r := w.Rand(allNodes, forDetails, uint64(s.k))
+		for period := range w.periods(l.Up, l.Down, allNodes) {
+			r := w.Rand(allNodes, forDetails, uint64(period.number))
 			shape := shapes[r.IntN(len(shapes))]
-			cut := shape.cut(w.shuffled(s.k), &r)
-			cut.Name = w.faultName(sim.Nobody, s.k)
-			if !yield(Outage{From: s.from, To: s.to, Action: cut}) {
+			cut := shape.cut(w.shuffled(period.number), &r)
+			cut.Name = w.faultName(sim.Nobody, period.number)
+			if !yield(Outage{From: period.from, To: period.to, Action: cut}) {
 				return
 			}
 		}
@@ -115,25 +115,25 @@ func (s Shape) cut(order []sim.NodeID, r *sim.Rand) sim.Cut {
 	n := len(order)
 	switch s {
 	case Split: // two groups of any sizes
-		return divide(order, 1+r.IntN(n-1))
+		return cutAfter(order, 1+r.IntN(n-1))
 	case One:
-		return divide(order, 1)
+		return cutAfter(order, 1)
 	case OneWay: // one node either cannot send or cannot receive
-		cut := divide(order, 1)
+		cut := cutAfter(order, 1)
 		cut.OneWay = true
 		if r.Bool(0.5) {
 			cut.From, cut.To = cut.To, cut.From
 		}
 		return cut
 	case Bridge:
-		return divide(order[1:], (n-1)/2) // order[0] is on neither side, so it reaches both
+		return cutAfter(order[1:], (n-1)/2) // order[0] is on neither side, so it reaches both
 	default: // Halves
-		return divide(order, n/2)
+		return cutAfter(order, n/2)
 	}
 }
 
-// divide cuts the first m nodes from the rest.
-func divide(order []sim.NodeID, m int) sim.Cut {
+// cutAfter cuts the first m nodes from the rest.
+func cutAfter(order []sim.NodeID, m int) sim.Cut {
 	return sim.Cut{From: slices.Sorted(slices.Values(order[:m])), To: slices.Sorted(slices.Values(order[m:]))}
 }
 
@@ -160,9 +160,9 @@ func (l Flapping) Validate(nodes int) error {
 // Outages yields each occurrence of the cut in the window w. Each has its own name, by which it is healed.
 func (l Flapping) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
-		for s := range w.periods(l.Up, l.Down, allNodes) {
-			cut := sim.Cut{Name: w.faultName(sim.Nobody, s.k), From: l.From, To: l.To, OneWay: l.OneWay}
-			if !yield(Outage{From: s.from, To: s.to, Action: cut}) {
+		for period := range w.periods(l.Up, l.Down, allNodes) {
+			cut := sim.Cut{Name: w.faultName(sim.Nobody, period.number), From: l.From, To: l.To, OneWay: l.OneWay}
+			if !yield(Outage{From: period.from, To: period.to, Action: cut}) {
 				return
 			}
 		}

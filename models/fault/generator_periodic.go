@@ -47,7 +47,7 @@ func (l Every) Outages(w Window) iter.Seq[Outage] {
 	// If the scenario gives a start time, the first outage must come exactly then, so the smallest offset becomes 0.
 	if w.startsAtFrom {
 		entities, _ := w.periodicEntities(l.Law)
-		w.phases.advance(entities)
+		w.phases.shiftToStart(entities)
 	}
 	return l.Law.Outages(w)
 }
@@ -92,7 +92,7 @@ func (w Window) periodicEntities(l Law) (entities []uint64, meanOutage time.Dura
 	case Renewal:
 		nodes = w.targets(l.Nodes)
 		if l.Down != nil { // a permanent stop has no time to repair; Lying, below, always has one
-			meanOutage = time.Duration(min(dist.Mean(l.Down), maxStep))
+			meanOutage = time.Duration(min(dist.Mean(l.Down), maxSampledNanos))
 		}
 	case WallSteps:
 		nodes = w.targets(l.Nodes)
@@ -102,7 +102,7 @@ func (w Window) periodicEntities(l Law) (entities []uint64, meanOutage time.Dura
 		nodes = w.targets(l.Nodes)
 	case Lying:
 		nodes = w.targets(l.Nodes)
-		meanOutage = time.Duration(min(dist.Mean(l.Down), maxStep))
+		meanOutage = time.Duration(min(dist.Mean(l.Down), maxSampledNanos))
 	default:
 		return []uint64{allNodes}, 0 // such as a partition or a network disturbance
 	}
@@ -117,7 +117,7 @@ func (w Window) periodicEntities(l Law) (entities []uint64, meanOutage time.Dura
 // of the next one, counting from 1.
 func (w Window) nextTurn(entity uint64, last outagePeriod) sim.Time {
 	first := w.From.Add(w.phases.offsets[entity])
-	if last.k == 1 || last.to < first {
+	if last.number == 1 || last.to < first {
 		return first
 	}
 	periodsPassed := last.to.Sub(first) / w.period
@@ -127,9 +127,9 @@ func (w Window) nextTurn(entity uint64, last outagePeriod) sim.Time {
 // turns maps each node, or the whole network, to the offset within the period at which its periodic fault starts.
 type turns struct{ offsets map[uint64]time.Duration }
 
-// advance subtracts the smallest offset from the offsets of all entities, so that the earliest turn comes at the start
+// shiftToStart subtracts the smallest offset from the offsets of all entities, so that the earliest turn comes at the start
 // of the period.
-func (t *turns) advance(entities []uint64) {
+func (t *turns) shiftToStart(entities []uint64) {
 	first := t.offsets[entities[0]]
 	for _, e := range entities {
 		first = min(first, t.offsets[e])

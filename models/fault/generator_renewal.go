@@ -65,19 +65,19 @@ func (l Renewal) Outages(w Window) iter.Seq[Outage] {
 	}
 	return func(yield func(Outage) bool) {
 		for _, node := range w.targets(l.Nodes) {
-			details := w.Rand(uint64(node), forDetails)
-			if !l.backUp(w, node, w.From, yield) {
+			detailRand := w.Rand(uint64(node), forDetails)
+			if !l.yieldBackup(w, node, w.From, yield) {
 				return
 			}
-			for s := range w.periods(l.Up, l.Down, uint64(node)) {
-				act := l.action(w, node, s.k, &details)
+			for period := range w.periods(l.Up, l.Down, uint64(node)) {
+				act := l.action(w, node, period.number, &detailRand)
 				if l.Kind == Stop {
-					s.to = sim.Never
+					period.to = sim.Never
 				}
-				if !yield(Outage{From: s.from, To: s.to, Action: act}) {
+				if !yield(Outage{From: period.from, To: period.to, Action: act}) {
 					return
 				}
-				if !l.backUp(w, node, s.to, yield) {
+				if !l.yieldBackup(w, node, period.to, yield) {
 					return
 				}
 				if l.Kind == Stop {
@@ -89,13 +89,13 @@ func (l Renewal) Outages(w Window) iter.Seq[Outage] {
 }
 
 // action returns a node's k-th fault. It samples from details how many of a handler's effects precede a Midway crash.
-func (l Renewal) action(w Window, node sim.NodeID, k int, details *sim.Rand) sim.Action {
-	return l.Kind.action(node, w.Nodes, w.faultName(node, k), details.IntN(l.Effects+1), l.Degree)
+func (l Renewal) action(w Window, node sim.NodeID, k int, detailRand *sim.Rand) sim.Action {
+	return l.Kind.action(node, w.Nodes, w.faultName(node, k), detailRand.IntN(l.Effects+1), l.Degree)
 }
 
-// backUp yields a backup of the node's disk at the start of a healthy period, if the kind is DiskOld. The node's next
+// yieldBackup yields a backup of the node's disk at the start of a healthy period, if the kind is DiskOld. The node's next
 // failure restores that backup. It returns false if yield returned false.
-func (l Renewal) backUp(w Window, node sim.NodeID, at sim.Time, yield func(Outage) bool) bool {
+func (l Renewal) yieldBackup(w Window, node sim.NodeID, at sim.Time, yield func(Outage) bool) bool {
 	if l.Kind != DiskOld || at >= w.Until {
 		return true
 	}

@@ -15,7 +15,7 @@ func (l Renewal) outagesWithCrews(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		queue := newRepairQueue(l, w)
 		for _, node := range w.targets(l.Nodes) {
-			if !l.backUp(w, node, w.From, yield) {
+			if !l.yieldBackup(w, node, w.From, yield) {
 				return
 			}
 		}
@@ -27,12 +27,12 @@ func (l Renewal) outagesWithCrews(w Window) iter.Seq[Outage] {
 				continue
 			}
 			repaired := queue.repair(f)
-			o := Outage{From: f.at, To: repaired, Action: l.action(w, f.node, f.k, &f.details)}
-			if !yield(o) || !l.backUp(w, f.node, repaired, yield) {
+			o := Outage{From: f.at, To: repaired, Action: l.action(w, f.node, f.number, &f.detailRand)}
+			if !yield(o) || !l.yieldBackup(w, f.node, repaired, yield) {
 				return
 			}
-			f.at = repaired.Add(atLeast1ns(dist.Duration(l.Up, &f.ups)))
-			f.k++
+			f.at = repaired.Add(atLeast1ns(dist.Duration(l.Up, &f.upRand)))
+			f.number++
 			heap.Fix(&queue.failures, 0)
 		}
 	}
@@ -40,48 +40,48 @@ func (l Renewal) outagesWithCrews(w Window) iter.Seq[Outage] {
 
 // repairQueue holds the nodes ordered by next failure, and the crews ordered by when they become free.
 type repairQueue struct {
-	renewal  Renewal
-	failures failures
-	free     times
+	renewal     Renewal
+	failures    failures
+	crewsFreeAt times
 }
 
 // newRepairQueue returns a queue in which all crews are free, and each node's first failure has been sampled.
 func newRepairQueue(l Renewal, w Window) *repairQueue {
-	s := &repairQueue{renewal: l, free: make(times, l.Crews)}
-	for i := range s.free {
-		s.free[i] = w.From
+	queue := &repairQueue{renewal: l, crewsFreeAt: make(times, l.Crews)}
+	for i := range queue.crewsFreeAt {
+		queue.crewsFreeAt[i] = w.From
 	}
 	for _, node := range w.targets(l.Nodes) {
 		f := failure{
-			node:    node,
-			k:       1,
-			ups:     w.Rand(uint64(node), forUp),
-			downs:   w.Rand(uint64(node), forDown),
-			details: w.Rand(uint64(node), forDetails),
+			node:       node,
+			number:     1,
+			upRand:     w.Rand(uint64(node), forUp),
+			downRand:   w.Rand(uint64(node), forDown),
+			detailRand: w.Rand(uint64(node), forDetails),
 		}
-		f.at = w.From.Add(atLeast1ns(dist.Duration(l.Up, &f.ups)))
-		s.failures = append(s.failures, f)
+		f.at = w.From.Add(atLeast1ns(dist.Duration(l.Up, &f.upRand)))
+		queue.failures = append(queue.failures, f)
 	}
-	heap.Init(&s.failures)
-	return s
+	heap.Init(&queue.failures)
+	return queue
 }
 
 // repair assigns the earliest free crew to a failure, and returns when the repair finishes. Failures are processed in
 // time order, so service is first come, first served.
-func (s *repairQueue) repair(f *failure) sim.Time {
-	begun := max(f.at, s.free[0])
-	done := sampleRepair(begun, s.renewal.Down, &f.downs)
-	s.free[0] = done
-	heap.Fix(&s.free, 0)
+func (queue *repairQueue) repair(f *failure) sim.Time {
+	begun := max(f.at, queue.crewsFreeAt[0])
+	done := sampleRepair(begun, queue.renewal.Down, &f.downRand)
+	queue.crewsFreeAt[0] = done
+	heap.Fix(&queue.crewsFreeAt, 0)
 	return done
 }
 
 // failure is a node's next (k-th) failure, with the node's random streams.
 type failure struct {
-	at                  sim.Time
-	node                sim.NodeID
-	k                   int
-	ups, downs, details sim.Rand
+	at                           sim.Time
+	node                         sim.NodeID
+	number                       int
+	upRand, downRand, detailRand sim.Rand
 }
 
 // failures is a min-heap by time.

@@ -70,7 +70,7 @@ func (l Rolling) Outages(w Window) iter.Seq[Outage] {
 			for batch := range slices.Chunk(w.targets(l.Nodes), l.batch()) {
 				k++
 				isInWindow := at >= w.From && at < w.Until
-				for _, act := range x.onGroup(w, batch, tagOf(noCause, k)) {
+				for _, act := range x.onGroup(w, batch, failureTag(noCause, k)) {
 					if isInWindow && !yield(Outage{From: at, To: at.Add(l.For), Action: act}) {
 						return
 					}

@@ -55,13 +55,13 @@ func (l Shocks) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		for i, s := range l.Groups {
 			g := group{
-				key:       uint64(i),
-				tag:       "g" + strconv.Itoa(i),
-				nodes:     s.Nodes,
-				up:        s.Up,
-				down:      s.Down,
-				hit:       s.Hit,
-				injection: injection{kind: s.Kind, degree: s.Degree},
+				streamKey:      uint64(i),
+				tag:            "g" + strconv.Itoa(i),
+				nodes:          s.Nodes,
+				up:             s.Up,
+				down:           s.Down,
+				hitProbability: s.Hit,
+				injection:      injection{kind: s.Kind, degree: s.Degree},
 			}
 			if !g.outages(w, yield) {
 				return
@@ -100,21 +100,21 @@ func withRateScaled(up dist.Dist, share float64) dist.Dist {
 
 // group is a set of nodes that fail together.
 type group struct {
-	key       uint64 // the key of its random streams
-	tag       string
-	nodes     []sim.NodeID
-	up, down  dist.Dist
-	hit       float64
-	injection injection
+	streamKey      uint64 // the key of its random streams
+	tag            string
+	nodes          []sim.NodeID
+	up, down       dist.Dist
+	hitProbability float64
+	injection      injection
 }
 
 // outages yields the outages of a group of nodes that fail together: for each common-cause failure, the faults of the
 // nodes that it hits. It returns false if yield returned false.
 func (g group) outages(w Window, yield func(Outage) bool) bool {
-	for s := range w.periods(g.up, g.down, g.key) {
-		targets := g.hitNodes(w, s.k)
-		for _, act := range g.injection.onGroup(w, targets, tagOf(g.tag, s.k)) {
-			if !yield(Outage{From: s.from, To: s.to, Action: act}) {
+	for period := range w.periods(g.up, g.down, g.streamKey) {
+		targets := g.hitNodes(w, period.number)
+		for _, act := range g.injection.onGroup(w, targets, failureTag(g.tag, period.number)) {
+			if !yield(Outage{From: period.from, To: period.to, Action: act}) {
 				return false
 			}
 		}
@@ -125,13 +125,13 @@ func (g group) outages(w Window, yield func(Outage) bool) bool {
 // hitNodes returns the nodes that the k-th shock hits: each with probability g.hit, where 0 means 1. Each node has its
 // own random stream, so adding a node does not change which others are hit.
 func (g group) hitNodes(w Window, k int) []sim.NodeID {
-	if g.hit == 0 || g.hit == 1 {
+	if g.hitProbability == 0 || g.hitProbability == 1 {
 		return g.nodes
 	}
 	var hit []sim.NodeID
 	for _, id := range g.nodes {
-		r := w.Rand(g.key, forDetails, uint64(k), uint64(id))
-		if r.Bool(g.hit) {
+		r := w.Rand(g.streamKey, forDetails, uint64(k), uint64(id))
+		if r.Bool(g.hitProbability) {
 			hit = append(hit, id)
 		}
 	}
@@ -141,8 +141,8 @@ func (g group) hitNodes(w Window, k int) []sim.NodeID {
 // noCause is the cause in the tags of a generator that has only one sequence of failures.
 const noCause = ""
 
-// tagOf returns a label for the k-th failure from a common cause, such as "g0.3".
-func tagOf(cause string, k int) string {
+// failureTag returns a label for the k-th failure from a common cause, such as "g0.3".
+func failureTag(cause string, k int) string {
 	if cause == noCause {
 		return strconv.Itoa(k)
 	}

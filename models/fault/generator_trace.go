@@ -30,13 +30,13 @@ func (l Trace) Validate(nodes int) error {
 // Outages yields the intervals that overlap the window.
 func (l Trace) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
-		k := make(map[sim.NodeID]int) // numbers each node's intervals, for the names of the faults
+		countByNode := make(map[sim.NodeID]int) // numbers each node's intervals, for the names of the faults
 		for _, v := range l.Intervals {
-			k[v.Node]++
+			countByNode[v.Node]++
 			if v.From >= w.Until || v.To <= w.From {
 				continue
 			}
-			act := injection{kind: l.Kind, degree: l.Degree}.on(w, v.Node, k[v.Node])
+			act := injection{kind: l.Kind, degree: l.Degree}.on(w, v.Node, countByNode[v.Node])
 			o := Outage{From: max(v.From, w.From), To: v.To, Action: act}
 			if !yield(o) {
 				return

@@ -17,7 +17,7 @@ type Window struct {
 	From, Until sim.Time
 	Label       string // the generator's name, unique within the model
 
-	key           uint64
+	seed          uint64
 	period        time.Duration // the period of an Every, or 0
 	phases        *turns        // each node's offset within the period; a pointer, so that Window stays comparable
 	sharesStreams bool          // all nodes share the same random streams, and so fail together
@@ -30,7 +30,7 @@ func (w Window) Rand(name ...uint64) sim.Rand {
 	if w.sharesStreams && len(name) > 0 {
 		name = name[1:]
 	}
-	return sim.NewRand(w.key, name...)
+	return sim.NewRand(w.seed, name...)
 }
 
 // together wraps a generator so that all of its nodes share random streams and fail at the same times.
@@ -81,7 +81,7 @@ func (w Window) targets(listed []sim.NodeID) []sim.NodeID {
 
 // outagePeriod is the k-th period, counting from 1, in which a node, a group of nodes or the network is faulty.
 type outagePeriod struct {
-	k        int
+	number   int
 	from, to sim.Time
 }
 
@@ -96,22 +96,22 @@ func (w Window) arrivals(gap dist.Dist, entity uint64) iter.Seq[outagePeriod] {
 // not affect the other's samples. If down is nil, repairs are instantaneous.
 func (w Window) periods(up, down dist.Dist, entity uint64) iter.Seq[outagePeriod] {
 	return func(yield func(outagePeriod) bool) {
-		ups := w.Rand(entity, forUp)
-		downs := w.Rand(entity, forDown)
+		upRand := w.Rand(entity, forUp)
+		downRand := w.Rand(entity, forDown)
 		// s is the previous outage. The window starts as if one had just ended.
-		s := outagePeriod{to: w.From}
+		outage := outagePeriod{to: w.From}
 		for {
-			s.k++
+			outage.number++
 			if w.period > 0 { // the generator is wrapped in an Every, whose period replaces the time to failure
-				s.from = w.nextTurn(entity, s)
+				outage.from = w.nextTurn(entity, outage)
 			} else {
-				s.from = s.to.Add(atLeast1ns(dist.Duration(up, &ups)))
+				outage.from = outage.to.Add(atLeast1ns(dist.Duration(up, &upRand)))
 			}
-			s.to = s.from
+			outage.to = outage.from
 			if down != nil {
-				s.to = sampleRepair(s.from, down, &downs)
+				outage.to = sampleRepair(outage.from, down, &downRand)
 			}
-			if s.from >= w.Until || !yield(s) {
+			if outage.from >= w.Until || !yield(outage) {
 				return
 			}
 		}
@@ -139,12 +139,12 @@ func sampleRepair(start sim.Time, down dist.Dist, r *sim.Rand) sim.Time {
 // atLeast1ns rounds a duration up to 1 ns, so that time always advances.
 func atLeast1ns(d time.Duration) time.Duration { return max(d, 1) }
 
-// maxStep limits a sampled clock step to about 146 years in either direction.
-const maxStep = 1 << 62
+// maxSampledNanos limits a sampled clock step to about 146 years in either direction.
+const maxSampledNanos = 1 << 62
 
 // sampleSigned samples a duration that may be negative.
 func sampleSigned(d dist.Dist, r *sim.Rand) time.Duration {
-	return time.Duration(max(-maxStep, min(math.Round(d.Sample(r)), maxStep)))
+	return time.Duration(max(-maxSampledNanos, min(math.Round(d.Sample(r)), maxSampledNanos)))
 }
 
 // labeled is implemented by this package's fault generators to report their names. Any other generator is named "law".
@@ -160,7 +160,7 @@ func windowFor(l Law, nth int, seed uint64, w Window) Window {
 		w.Label = fmt.Sprintf("%s~%d", w.Label, nth)
 	}
 	r := sim.NewRand(seed, fnv1a.Sum(w.Label))
-	w.key = r.Uint64()
+	w.seed = r.Uint64()
 	return w
 }
 

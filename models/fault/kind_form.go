@@ -14,13 +14,13 @@ type Form struct {
 	Name  string   // the value of Spec.Kind
 	Takes []string // the keys that a Spec of this kind may have
 
-	needs       []string                    // the required keys, which set the severity
-	kind        Kind                        // the node fault that generators inject, or noKind
-	action      func(*arguments) sim.Action // builds the action that starts the fault
-	generator   func(*Spec) Law             // for noKind: builds the generator for a recurring fault
-	verb        string                      // the verb for warnings, such as "are muted"; "" means "are hit by"
-	effectEvent sim.Kind                    // for recover, resume and heal: the kind of event that shows that it took effect
-	noEffect    string                      // the explanation if that event is missing
+	requiredKeys []string                    // the required keys, which set the severity
+	kind         Kind                        // the node fault that generators inject, or noKind
+	action       func(*arguments) sim.Action // builds the action that starts the fault
+	generator    func(*Spec) Law             // for noKind: builds the generator for a recurring fault
+	verb         string                      // the verb for warnings, such as "are muted"; "" means "are hit by"
+	effectEvent  sim.Kind                    // for recover, resume and heal: the kind of event that shows that it took effect
+	noEffect     string                      // the explanation if that event is missing
 }
 
 // noKind is the Kind of a Form that is not a lasting fault of one node, such as a partition or a clock step.
@@ -29,10 +29,10 @@ const noKind Kind = 255
 // arguments holds the arguments of one action.
 type arguments struct {
 	Spec
-	node    sim.NodeID
-	name    string // the name by which Heal ends it
-	effects int
-	by      time.Duration
+	node     sim.NodeID
+	name     string // the name by which Heal ends it
+	effects  int
+	stepSize time.Duration
 }
 
 // forms defines every kind of fault, in display order. Entries that have a Kind follow the order of the Kind constants.
@@ -55,30 +55,30 @@ var forms = [...]Form{
 	{Name: "deafen", kind: Deafen, Takes: lastingKeys(""), verb: "are deafened",
 		action: func(d *arguments) sim.Action { return sim.Cut{Name: d.name, From: d.To, To: d.From, OneWay: true} }},
 	{Name: "partition", kind: noKind, Takes: words("at for node nodes from to one-way name every up down shapes"),
-		action: cutOff, generator: partitions},
+		action: cutOff, generator: partitionGenerator},
 	{Name: "heal", kind: noKind, Takes: words("at name"), effectEvent: sim.CutHealed, noEffect: "there was nothing to heal",
 		action: func(d *arguments) sim.Action { return sim.Heal{Name: d.name} }},
-	{Name: "omit-send", kind: OmitSend, Takes: lastingKeys("p max peers"), needs: words("p"),
+	{Name: "omit-send", kind: OmitSend, Takes: lastingKeys("p max peers"), requiredKeys: words("p"),
 		action: func(d *arguments) sim.Action {
 			return sim.OmitSends{Name: d.name, Node: d.node, P: d.P, Max: d.Max, Peers: d.Peers}
 		}},
-	{Name: "omit-receive", kind: OmitReceive, Takes: lastingKeys("p max peers"), needs: words("p"),
+	{Name: "omit-receive", kind: OmitReceive, Takes: lastingKeys("p max peers"), requiredKeys: words("p"),
 		action: func(d *arguments) sim.Action {
 			return sim.OmitReceives{Name: d.name, Node: d.node, P: d.P, Max: d.Max, Peers: d.Peers}
 		}},
-	{Name: "slow", kind: Slow, Takes: lastingKeys("factor work"), needs: words("factor"),
+	{Name: "slow", kind: Slow, Takes: lastingKeys("factor work"), requiredKeys: words("factor"),
 		action: func(d *arguments) sim.Action {
 			return sim.Slow{Name: d.name, Node: d.node, Factor: d.Factor, Work: d.Work}
 		}},
-	{Name: "drift", kind: Drift, Takes: lastingKeys("ppm"), needs: words("ppm"),
+	{Name: "drift", kind: Drift, Takes: lastingKeys("ppm"), requiredKeys: words("ppm"),
 		action: func(d *arguments) sim.Action { return sim.Drift{Name: d.name, Node: d.node, PPM: d.PPM} }},
-	{Name: "clock-step", kind: noKind, Takes: words("at node nodes by every up"), needs: words("by"),
-		action:    func(d *arguments) sim.Action { return sim.StepClock{Node: d.node, By: d.by} },
+	{Name: "clock-step", kind: noKind, Takes: words("at node nodes by every up"), requiredKeys: words("by"),
+		action:    func(d *arguments) sim.Action { return sim.StepClock{Node: d.node, By: d.stepSize} },
 		generator: func(s *Spec) Law { return ClockSteps{Name: s.Name, Nodes: s.Nodes, Every: s.up(), By: s.By} }},
-	{Name: "wall-step", kind: noKind, Takes: words("at node nodes by every up"), needs: words("by"),
-		action:    func(d *arguments) sim.Action { return sim.StepWall{Node: d.node, By: d.by} },
+	{Name: "wall-step", kind: noKind, Takes: words("at node nodes by every up"), requiredKeys: words("by"),
+		action:    func(d *arguments) sim.Action { return sim.StepWall{Node: d.node, By: d.stepSize} },
 		generator: func(s *Spec) Law { return WallSteps{Name: s.Name, Nodes: s.Nodes, Every: s.up(), By: s.By} }},
-	{Name: "disk-slow", kind: DiskSlow, Takes: lastingKeys("factor"), needs: words("factor"),
+	{Name: "disk-slow", kind: DiskSlow, Takes: lastingKeys("factor"), requiredKeys: words("factor"),
 		action: func(d *arguments) sim.Action { return sim.SlowDisk{Name: d.name, Node: d.node, Factor: d.Factor} }},
 	{Name: "disk-full", kind: DiskFull, Takes: lastingKeys(""),
 		action: func(d *arguments) sim.Action { return sim.FullDisk{Name: d.name, Node: d.node} }},
@@ -88,9 +88,9 @@ var forms = [...]Form{
 		action: func(d *arguments) sim.Action { return sim.OldDisk{Node: d.node} }},
 	{Name: "backup", kind: noKind, Takes: words("at node nodes"),
 		action: func(d *arguments) sim.Action { return sim.Backup{Node: d.node} }},
-	{Name: "lose-writes", kind: LoseWrites, Takes: lastingKeys("p max"), needs: words("p"),
+	{Name: "lose-writes", kind: LoseWrites, Takes: lastingKeys("p max"), requiredKeys: words("p"),
 		action: func(d *arguments) sim.Action { return sim.LoseWrites{Name: d.name, Node: d.node, P: d.P, Max: d.Max} }},
-	{Name: "tear-writes", kind: TearWrites, Takes: lastingKeys("p max"), needs: words("p"),
+	{Name: "tear-writes", kind: TearWrites, Takes: lastingKeys("p max"), requiredKeys: words("p"),
 		action: func(d *arguments) sim.Action { return sim.TearWrites{Name: d.name, Node: d.node, P: d.P, Max: d.Max} }},
 	{Name: "rot", kind: noKind, Takes: words("at node nodes key undetected every up"),
 		action: func(d *arguments) sim.Action { return sim.Rot{Node: d.node, Key: d.Key, Undetected: d.Undetected} },
@@ -104,11 +104,11 @@ var forms = [...]Form{
 		generator: func(s *Spec) Law {
 			return Bursts{Name: s.Name, From: s.From, To: s.To, OneWay: s.OneWay, Up: s.up(), Down: s.down(), Loss: s.Loss, Delay: s.Delay, Jitter: s.Jitter}
 		}},
-	{Name: "lie", kind: Lie, Takes: lastingKeys("how"), needs: words("how"),
+	{Name: "lie", kind: Lie, Takes: lastingKeys("how"), requiredKeys: words("how"),
 		action: func(d *arguments) sim.Action { return sim.Lie{Name: d.name, Node: d.node, How: d.How} }},
 	{Name: "errors", kind: Errors, Takes: lastingKeys("p"), verb: "return errors",
 		action: func(d *arguments) sim.Action { return sim.FailRequests{Name: d.name, Node: d.node, P: d.P} }},
-	{Name: "ask", kind: noKind, Takes: words("at node nodes operation peers every up"), needs: words("operation"),
+	{Name: "ask", kind: noKind, Takes: words("at node nodes operation peers every up"), requiredKeys: words("operation"),
 		action: func(d *arguments) sim.Action { return sim.Ask{Node: d.node, Operation: d.Operation, With: d.Peers} },
 		generator: func(s *Spec) Law {
 			return Asks{Name: s.Name, Nodes: s.Nodes, Every: s.up(), Operation: s.Operation, With: s.Peers}
@@ -117,9 +117,9 @@ var forms = [...]Form{
 		action: func(d *arguments) sim.Action { return sim.Kill{Node: d.node} }},
 	{Name: "terminate", kind: Terminate, Takes: lastingKeys("grace stagger"), verb: "are terminated",
 		action: func(d *arguments) sim.Action { return sim.Terminate{Node: d.node, Grace: d.Grace} }},
-	{Name: "upgrade", kind: Upgrade, Takes: lastingKeys("version grace stagger"), needs: words("version"), verb: "are upgraded",
+	{Name: "upgrade", kind: Upgrade, Takes: lastingKeys("version grace stagger"), requiredKeys: words("version"), verb: "are upgraded",
 		action: func(d *arguments) sim.Action { return sim.Upgrade{Node: d.node, Version: d.Version, Grace: d.Grace} }},
-	{Name: "failpoint", kind: Failpoint, Takes: lastingKeys("action"), needs: words("action"), verb: "have failpoints",
+	{Name: "failpoint", kind: Failpoint, Takes: lastingKeys("action"), requiredKeys: words("action"), verb: "have failpoints",
 		action: func(d *arguments) sim.Action { return sim.Failpoints{Name: d.name, Node: d.node, How: d.Action} }},
 }
 
@@ -128,9 +128,9 @@ func cutOff(d *arguments) sim.Action {
 	return sim.Cut{Name: d.name, From: d.From, To: d.To, OneWay: d.OneWay}
 }
 
-// partitions returns the generator for a recurring partition: one with random sides if the spec names none, and
+// partitionGenerator returns the generator for a recurring partition: one with random sides if the spec names none, and
 // otherwise one that repeats the same cut.
-func partitions(s *Spec) Law {
+func partitionGenerator(s *Spec) Law {
 	if s.From == nil {
 		return Partitions{Name: s.Name, Shapes: s.Shapes, Up: s.up(), Down: s.down()}
 	}
@@ -168,11 +168,11 @@ func (f *Form) Signals() bool { return f.kind == Kill || f.kind == Terminate || 
 // NeedsProgram reports whether the fault applies only to nodes that run real programs.
 func (f *Form) NeedsProgram() bool { return f.Signals() || f.kind == Failpoint }
 
-// takes reports whether a Spec of this kind may have the given scenario key.
-func (f *Form) takes(key string) bool { return slices.Contains(f.Takes, key) }
+// takesKey reports whether a Spec of this kind may have the given scenario key.
+func (f *Form) takesKey(key string) bool { return slices.Contains(f.Takes, key) }
 
 // isOnLinks reports whether the fault affects the links between two sets of nodes, as a partition or a disturbance does.
-func (f *Form) isOnLinks() bool { return f.takes("to") }
+func (f *Form) isOnLinks() bool { return f.takesKey("to") }
 
 // canMiss reports whether the action may find nothing to act on, as a heal, a recover or a resume may.
 func (f *Form) canMiss() bool { return f.noEffect != "" }

@@ -26,7 +26,7 @@ func specOf(f Form) Spec {
 			s.Loss = 1
 		}
 	}
-	for _, key := range f.needs {
+	for _, key := range f.requiredKeys {
 		switch key {
 		case "p":
 			s.P = 0.5
@@ -56,7 +56,7 @@ func TestEveryFormFromASpecToTheDiagram(t *testing.T) {
 	for _, f := range append(Forms(), *Midway.form()) {
 		t.Run(f.Name, func(t *testing.T) {
 			a := Agenda{Nodes: 3, Until: sim.Time(3 * time.Second), Faults: []Spec{specOf(f)}}
-			for _, key := range f.needs {
+			for _, key := range f.requiredKeys {
 				require.NotEmpty(t, requiredKeyHints[key])
 				require.ErrorContains(t, (&Agenda{Nodes: 3, Faults: []Spec{{Kind: f.Name}}}).Validate(), requiredKeyHints[key])
 			}

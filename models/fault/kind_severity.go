@@ -31,7 +31,7 @@ const DefaultGrace = 10 * time.Second
 // others are checked by building a sample action from them, and validating that.
 func (p *problems) degree(k Kind, d Degree, nodes int) {
 	form := k.form()
-	takes := func(field string) bool { return form != nil && form.takes(strings.ToLower(field)) }
+	takes := func(field string) bool { return form != nil && form.takesKey(strings.ToLower(field)) }
 	for _, f := range []struct {
 		name string
 		set  bool

@@ -57,7 +57,7 @@ func TestKindsTakeTheirDegree(t *testing.T) {
 	want := 0
 	for field := range reflect.TypeFor[Degree]().Fields() {
 		for _, f := range Forms() {
-			if f.kind != noKind && f.takes(strings.ToLower(field.Name)) {
+			if f.kind != noKind && f.takesKey(strings.ToLower(field.Name)) {
 				want++
 			}
 		}

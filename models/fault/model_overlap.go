@@ -13,32 +13,32 @@ import (
 //
 // repairs holds the recovers and resumes of another plan, in time order. Each ends the crashes or pauses of its node that began
 // before it, so that they cannot swallow a later one.
-func planOutages(drawn []Outage, nodes int, budget Budget, repairs Plan) Plan {
-	s := planBuilder{stops: make([]stopCount, nodes), dropped: make([]bool, len(drawn)), faulty: newCensus(nodes, budget)}
-	for _, e := range edges(drawn) {
+func planOutages(outages []Outage, nodes int, budget Budget, repairs Plan) Plan {
+	builder := planBuilder{stops: make([]stopCount, nodes), dropped: make([]bool, len(outages)), faulty: newCensus(nodes, budget)}
+	for _, e := range edges(outages) {
 		for len(repairs) > 0 && repairs[0].Time <= e.at {
-			s.endEarly(drawn, repairs[0])
+			builder.endEarly(outages, repairs[0])
 			repairs = repairs[1:]
 		}
-		switch o := drawn[e.outage]; {
-		case s.dropped[e.outage]: // the end of an outage that was skipped or has already ended
-		case e.end:
-			s.faulty.remove(o.To, budget.Of.affected(o.Action)...)
-			s.end(o)
-		case !s.faulty.admits(budget.Of.affected(o.Action), o.From):
-			s.dropped[e.outage] = true
+		switch o := outages[e.outage]; {
+		case builder.dropped[e.outage]: // the end of an outage that was skipped or has already ended
+		case e.isEnd:
+			builder.faulty.remove(o.To, budget.Of.affected(o.Action)...)
+			builder.end(o)
+		case !builder.faulty.admits(budget.Of.affected(o.Action), o.From):
+			builder.dropped[e.outage] = true
 		case targetsRole(o.Action): // its node is not known yet, and the action carries its own end
-			if a, ok := s.faulty.admitRole(o.Action.(ByRole), o.From); ok {
-				s.add(o.From, a)
+			if a, ok := builder.faulty.admitRole(o.Action.(ByRole), o.From); ok {
+				builder.add(o.From, a)
 			}
 		default: // the start of an outage; an instantaneous one has no end, so it must not be counted
 			if isLasting(o.Action) {
-				s.faulty.add(budget.Of.affected(o.Action)...)
+				builder.faulty.add(budget.Of.affected(o.Action)...)
 			}
-			s.begin(o)
+			builder.begin(o)
 		}
 	}
-	return s.plan
+	return builder.plan
 }
 
 // targetsRole reports whether an action is a ByRole.
@@ -53,19 +53,19 @@ func isLasting(a sim.Action) bool { return Undo(a) != nil }
 // edge is the start or end of an outage.
 type edge struct {
 	at     sim.Time
-	end    bool
+	isEnd  bool
 	outage int
 }
 
 // edges returns the starts and ends of the outages in time order. At equal times, ends come first. Otherwise outages
 // that follow each other without a gap would overlap for an instant, and the budget could skip the second
 // (TestOutagesInTurnAreOneAtATime).
-func edges(drawn []Outage) []edge {
+func edges(outages []Outage) []edge {
 	var list []edge
-	for i, o := range drawn {
+	for i, o := range outages {
 		list = append(list, edge{at: o.From, outage: i})
 		if o.To != sim.Never && isLasting(o.Action) {
-			list = append(list, edge{at: o.To, end: true, outage: i})
+			list = append(list, edge{at: o.To, isEnd: true, outage: i})
 		}
 	}
 	//det:ok the order is total: no two edges have the same time, direction and outage
@@ -73,8 +73,8 @@ func edges(drawn []Outage) []edge {
 		if c := cmp.Compare(a.at, b.at); c != 0 {
 			return c
 		}
-		if a.end != b.end {
-			if a.end {
+		if a.isEnd != b.isEnd {
+			if a.isEnd {
 				return -1
 			}
 			return 1
@@ -86,8 +86,8 @@ func edges(drawn []Outage) []edge {
 
 // stopCount counts the overlapping crashes and pauses that are active on one node.
 type stopCount struct {
-	crash         int  // active crashes, including Midway ones
-	pause         int  // active pauses
+	crashes       int  // active crashes, including Midway ones
+	pauses        int  // active pauses
 	certainlyDown bool // the node is certainly down; false if only a mid-handler crash, which may not have fired, is active
 }
 
@@ -100,94 +100,94 @@ type planBuilder struct {
 }
 
 // add appends an entry to the plan.
-func (s *planBuilder) add(t sim.Time, a sim.Action) {
-	s.plan = append(s.plan, sim.At{Time: t, Action: a})
+func (builder *planBuilder) add(t sim.Time, a sim.Action) {
+	builder.plan = append(builder.plan, sim.At{Time: t, Action: a})
 }
 
 // begin adds the start of an outage to the plan. It leaves out a pause of a node that is already paused, and a crash of
 // a node that is certainly down.
-func (s *planBuilder) begin(o Outage) {
+func (builder *planBuilder) begin(o Outage) {
 	node, ok := stoppedNode(o.Action)
 	if !ok {
-		s.add(o.From, o.Action)
+		builder.add(o.From, o.Action)
 		return
 	}
-	h := &s.stops[node]
+	active := &builder.stops[node]
 	switch o.Action.(type) {
 	case sim.Pause:
-		h.pause++
-		if h.pause == 1 {
-			s.add(o.From, o.Action)
+		active.pauses++
+		if active.pauses == 1 {
+			builder.add(o.From, o.Action)
 		}
 	default: // some kind of crash
 		_, isMidway := o.Action.(sim.CrashDuring) // happens only inside the node's next handler, so the node may still be up
-		h.crash++
+		active.crashes++
 		// The loss of a disk or an upgrade matters even if the node is already down (TestADownNodeLosesItsDisk).
-		if !h.certainlyDown || changesDownNode(o.Action) {
-			s.add(o.From, o.Action)
+		if !active.certainlyDown || changesDownNode(o.Action) {
+			builder.add(o.From, o.Action)
 		}
-		h.certainlyDown = h.certainlyDown || !isMidway
+		active.certainlyDown = active.certainlyDown || !isMidway
 	}
 }
 
 // end adds the end of an outage to the plan. A node restarts or resumes only when its last crash or pause ends, so that
 // a short outage cannot cut short a longer one (TestOverlappingOutagesAddUp).
-func (s *planBuilder) end(o Outage) {
+func (builder *planBuilder) end(o Outage) {
 	node, ok := stoppedNode(o.Action)
 	if !ok {
-		s.add(o.To, Undo(o.Action))
+		builder.add(o.To, Undo(o.Action))
 		return
 	}
-	h := &s.stops[node]
+	active := &builder.stops[node]
 	if isPause(o.Action) {
-		h.pause--
-		if h.pause == 0 {
-			s.add(o.To, sim.Resume{Node: node})
+		active.pauses--
+		if active.pauses == 0 {
+			builder.add(o.To, sim.Resume{Node: node})
 		}
 		return
 	}
-	h.crash--
-	if h.crash == 0 {
-		s.recover(o.To, node)
+	active.crashes--
+	if active.crashes == 0 {
+		builder.recover(o.To, node)
 	}
 }
 
 // endEarly drops the active crashes or pauses that an explicit recover or resume ends. Otherwise the node would still
 // count as stopped, and begin would leave out its next crash or pause. The repair itself is in another plan, so it is
 // not added here.
-func (s *planBuilder) endEarly(drawn []Outage, repair sim.At) {
-	for i, o := range drawn {
+func (builder *planBuilder) endEarly(outages []Outage, repair sim.At) {
+	for i, o := range outages {
 		node, isStopped := stoppedNode(o.Action)
-		isActive := !s.dropped[i] && o.From < repair.Time && repair.Time <= o.To
+		isActive := !builder.dropped[i] && o.From < repair.Time && repair.Time <= o.To
 		if !isStopped || !isActive || Undo(o.Action) != repair.Action {
 			continue
 		}
-		s.dropped[i] = true
-		s.faulty.remove(repair.Time, s.faulty.budget.Of.affected(o.Action)...)
-		h := &s.stops[node]
+		builder.dropped[i] = true
+		builder.faulty.remove(repair.Time, builder.faulty.budget.Of.affected(o.Action)...)
+		active := &builder.stops[node]
 		if isPause(o.Action) {
-			h.pause = 0
+			active.pauses = 0
 		} else {
-			h.crash = 0
-			h.certainlyDown = false
+			active.crashes = 0
+			active.certainlyDown = false
 		}
 	}
 }
 
 // recover adds the restart of a node whose last crash has ended.
-func (s *planBuilder) recover(t sim.Time, node sim.NodeID) {
-	h := &s.stops[node]
+func (builder *planBuilder) recover(t sim.Time, node sim.NodeID) {
+	active := &builder.stops[node]
 	// A mid-handler crash may not have fired yet. Crash the node outright, so that it cannot fire after its outage has
 	// ended (TestMidwayInAWorld).
-	if !h.certainlyDown {
-		s.add(t, sim.Crash{Node: node})
+	if !active.certainlyDown {
+		builder.add(t, sim.Crash{Node: node})
 	}
-	h.certainlyDown = false
-	s.add(t, sim.Recover{Node: node})
+	active.certainlyDown = false
+	builder.add(t, sim.Recover{Node: node})
 	// The engine forgets a pause when the node crashes, so a pause that is still active must be renewed
 	// (TestOverlappingOutagesAddUp).
-	if h.pause > 0 {
-		s.add(t, sim.Pause{Node: node})
+	if active.pauses > 0 {
+		builder.add(t, sim.Pause{Node: node})
 	}
 }
 

@@ -131,12 +131,12 @@ func classHash(words ...string) uint64 {
 // isLarge reports whether a value holds a collection of at least four elements, or 256 bytes, in its top few levels.
 func isLarge(v any) bool {
 	const maxDepth = 6
-	return holdsMany(reflect.ValueOf(v), maxDepth)
+	return containsLarge(reflect.ValueOf(v), maxDepth)
 }
 
-// holdsMany reports whether v is or contains a large string, slice or map. It follows pointers, interfaces and struct
+// containsLarge reports whether v is or contains a large string, slice or map. It follows pointers, interfaces and struct
 // fields for at most depth levels, which also stops it on cyclic values.
-func holdsMany(v reflect.Value, depth int) bool {
+func containsLarge(v reflect.Value, depth int) bool {
 	const elements, bytes = 4, 256
 	if depth == 0 {
 		return false
@@ -150,10 +150,10 @@ func holdsMany(v reflect.Value, depth int) bool {
 		}
 		return v.Len() >= elements
 	case reflect.Pointer, reflect.Interface:
-		return holdsMany(v.Elem(), depth-1)
+		return containsLarge(v.Elem(), depth-1)
 	case reflect.Struct:
 		for i := range v.NumField() {
-			if holdsMany(v.Field(i), depth-1) {
+			if containsLarge(v.Field(i), depth-1) {
 				return true
 			}
 		}

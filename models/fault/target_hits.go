@@ -32,17 +32,17 @@ func (plan Plan) PicksTargets() bool {
 
 // hit records what a fault that picks its target during the run has actually done.
 type hit struct {
-	entry    string // the planned action
-	at       sim.Time
-	act      sim.Action // the actual action
-	end      sim.Time
-	isByRole bool // otherwise it is an AimedCrash
+	plannedText string // the planned action
+	at          sim.Time
+	action      sim.Action // the actual action
+	end         sim.Time
+	isByRole    bool // otherwise it is an AimedCrash
 }
 
 // plan returns the fault, and its repair if it has one.
 func (x hit) plan() Plan {
-	actual := Plan{{Time: x.at, Action: x.act}}
-	if undo := Undo(x.act); undo != nil && x.end < sim.Never {
+	actual := Plan{{Time: x.at, Action: x.action}}
+	if undo := Undo(x.action); undo != nil && x.end < sim.Never {
 		actual = append(actual, sim.At{Time: x.end, Action: undo})
 	}
 	return actual
@@ -57,11 +57,11 @@ func (h *Hits) Observe(e *sim.Event) {
 	picked, _ := e.Action().(sim.Picked)
 	if planned, ok := picked.By.(deferred); ok {
 		h.hits = append(h.hits, hit{
-			entry:    picked.By.String(),
-			at:       e.Time,
-			act:      picked.Action,
-			end:      planned.end(e.Time),
-			isByRole: targetsRole(picked.By),
+			plannedText: picked.By.String(),
+			at:          e.Time,
+			action:      picked.Action,
+			end:         planned.end(e.Time),
+			isByRole:    targetsRole(picked.By),
 		})
 	}
 }
@@ -71,11 +71,11 @@ func (h *Hits) Observe(e *sim.Event) {
 func (h *Hits) Of() func(e sim.At) (sim.At, bool) {
 	unmatched := slices.Clone(h.hits) // each hit is matched once, since several entries may have the same text
 	return func(e sim.At) (sim.At, bool) {
-		i := slices.IndexFunc(unmatched, func(x hit) bool { return x.at >= e.Time && x.entry == e.Action.String() })
+		i := slices.IndexFunc(unmatched, func(x hit) bool { return x.at >= e.Time && x.plannedText == e.Action.String() })
 		if i < 0 {
 			return sim.At{}, false
 		}
-		actual := sim.At{Time: unmatched[i].at, Action: unmatched[i].act}
+		actual := sim.At{Time: unmatched[i].at, Action: unmatched[i].action}
 		unmatched = slices.Delete(unmatched, i, i+1)
 		return actual, true
 	}

@@ -84,16 +84,16 @@ func (p *problems) action(field string, a sim.Action, nodes int) {
 			p.add("%s.After is %d, want 0 or more", field, a.After)
 		}
 	case sim.Lie:
-		p.cutName(field, a.Name)
-		p.word(field+".How", a.How, "a liar's")
+		p.faultName(field, a.Name)
+		p.plainWord(field+".How", a.How, "a liar's")
 	case sim.Ask:
-		p.word(field+".Operation", a.Operation, "an operation's")
+		p.plainWord(field+".Operation", a.Operation, "an operation's")
 		p.nodes(field+".With", a.With, nodes)
 	case sim.Terminate:
 		p.grace(field+".Grace", a.Grace)
 	case sim.Upgrade:
 		p.grace(field+".Grace", a.Grace)
-		p.word(field+".Version", a.Version, "a version's")
+		p.plainWord(field+".Version", a.Version, "a version's")
 	case sim.StepClock:
 		if a.By <= 0 {
 			p.add("%s.By is %v, want more than 0: a monotonic clock does not step back", field, a.By)
@@ -106,9 +106,9 @@ func (p *problems) action(field string, a sim.Action, nodes int) {
 		p.condition(field, a, nodes)
 		return // its own Validate has checked the node
 	case sim.Heal:
-		p.cutName(field, a.Name)
+		p.faultName(field, a.Name)
 	case sim.Cut:
-		p.cutName(field, a.Name)
+		p.faultName(field, a.Name)
 		q := problems{subject: p.subject + "." + field}
 		q.sides(a, nodes)
 		p.errs = append(p.errs, q.errs...)
@@ -121,7 +121,7 @@ func (p *problems) action(field string, a sim.Action, nodes int) {
 // condition calls the Validate method of a lasting fault (sim.Condition), and checks that its name can be written in a
 // plan.
 func (p *problems) condition(field string, a sim.Condition, nodes int) {
-	p.cutName(field, a.Label())
+	p.faultName(field, a.Label())
 	if err := a.Validate(nodes); err != nil {
 		for line := range strings.SplitSeq(err.Error(), "\n") { // such as "sim: Slow.Factor is 0, want ..."
 			line = strings.TrimPrefix(line, "sim: ")
@@ -131,9 +131,9 @@ func (p *problems) condition(field string, a sim.Condition, nodes int) {
 	}
 }
 
-// word checks a name that a plan must be able to write as one word. whose completes the error message, as in "a
+// plainWord checks a name that a plan must be able to write as one word. whose completes the error message, as in "a
 // liar's".
-func (p *problems) word(field, name, whose string) {
+func (p *problems) plainWord(field, name, whose string) {
 	if name == "" || !actions.IsPlainName(name) {
 		p.add("%s is %q, want %s name without spaces, braces or #", field, name, whose)
 	}
@@ -146,8 +146,8 @@ func (p *problems) grace(field string, d time.Duration) {
 	}
 }
 
-// cutName checks that the name of a fault can be written in a plan.
-func (p *problems) cutName(field, name string) {
+// faultName checks that the name of a fault can be written in a plan.
+func (p *problems) faultName(field, name string) {
 	if !actions.IsPlainName(name) {
 		p.add("%s.Name is %q, want a name without spaces, braces or #", field, name)
 	}
