@@ -88,8 +88,8 @@ func (c *Cost) countAppend(e *sim.Event, m AppendEntries) {
 	c.addToRound(m.Round, m.Size(), entry)
 }
 
-// addToRound adds a message of the given size to the round with the given number. entry says whether the message carries log
-// entries. Rounds before the first entry are ignored.
+// addToRound adds a message of the given size to the round with the given number. entry says whether the message
+// carries log entries. Rounds before the first entry are ignored.
 func (c *Cost) addToRound(number uint64, bytes int, entry bool) {
 	if c.firstRound == 0 || number < c.firstRound {
 		return

@@ -63,7 +63,7 @@ func (leader *proposals) addNew(log *log, now sim.Time) {
 	leader.lastSeen = log.last()
 }
 
-// recordCommits records the latency of a leader's pending commands up to its commit index, and removes them from l.
+// recordCommits records the latency of a leader's pending commands up to its commit index, and stops tracking them.
 func (w *commitWatch) recordCommits(leader *proposals, commit Index, now sim.Time) {
 	done := 0
 	for ; done < len(leader.pending) && leader.pending[done].index <= commit; done++ {
