@@ -99,8 +99,8 @@ var fieldsByKey = func() map[string][]int {
 	return all
 }()
 
-// checkForeignKeys reports an error for each key that this kind of fault does not accept but another kind does. forms has the
-// definitions of all kinds.
+// checkForeignKeys reports an error for each key that this kind of fault does not accept but another kind does. forms
+// has the definitions of all kinds.
 func (c *specChecker) checkForeignKeys() {
 	seen := map[string]bool{} // many kinds share a key, which must be reported once
 	for i := range forms {
@@ -121,9 +121,9 @@ func (c *specChecker) checkForeignKeys() {
 // recurs reports whether the fault recurs.
 func (c *specChecker) recurs() bool { return c.hasKey("up") || c.hasKey("every") }
 
-// checkTiming checks that the fault's timing is given in exactly one way: a fixed time (at), a distribution of the time to
-// failure (up), a period (every) or a trace of outages. It also checks the keys that depend on the timing: the duration
-// (for, or the distribution down), the delay between nodes (stagger) and the number of repair crews.
+// checkTiming checks that the fault's timing is given in exactly one way: a fixed time (at), a distribution of the time
+// to failure (up), a period (every) or a trace of outages. It also checks the keys that depend on the timing: the
+// duration (for, or the distribution down), the delay between nodes (stagger) and the number of repair crews.
 func (c *specChecker) checkTiming() {
 	canRecur := c.form.takesKey("up")
 	hasRepair := c.form.takesKey("down")
@@ -175,8 +175,8 @@ func (c *specChecker) rejectKeys(what, want string, keys ...string) {
 	}
 }
 
-// checkPeriodic validates the period and duration of a fault with the key every. hasRepair says whether faults of its kind
-// have a duration.
+// checkPeriodic validates the period and duration of a fault with the key every. hasRepair says whether faults of its
+// kind have a duration.
 func (c *specChecker) checkPeriodic(hasRepair bool) {
 	switch {
 	case *c.Every == 0:
@@ -192,8 +192,8 @@ func (c *specChecker) checkPeriodic(hasRepair bool) {
 	}
 }
 
-// checkTargets checks that a fault names its nodes in one way, and that it names any if it must. It also rejects cutting off
-// the only node of a cluster, which has no peers to be cut off from.
+// checkTargets checks that a fault names its nodes in one way, and that it names any if it must. It also rejects
+// cutting off the only node of a cluster, which has no peers to be cut off from.
 func (c *specChecker) checkTargets(a *Agenda) {
 	hasNodes := len(c.Nodes) > 0
 	if c.hasKey("node") && c.hasKey("nodes") {
@@ -211,8 +211,8 @@ func (c *specChecker) checkTargets(a *Agenda) {
 	}
 }
 
-// checkSides validates the two sides of a partition. They are given by from and to, or by nodes, with the rest as the other
-// side. A recurring partition may give neither, and then has random sides.
+// checkSides validates the two sides of a partition. They are given by from and to, or by nodes, with the rest as the
+// other side. A recurring partition may give neither, and then has random sides.
 func (c *specChecker) checkSides(a *Agenda, hasNodes bool) {
 	from, to := len(c.From) > 0, len(c.To) > 0
 	switch {
@@ -256,8 +256,9 @@ var requiredKeyHints = map[string]string{
 	"how":       "the kind of lie, such as corrupt",
 }
 
-// checkSeverity checks the keys that say how strong a fault is, such as the size of a clock step (by), a probability (p) or
-// a clock's drift (ppm). The keys that the kind requires must be present, and useless values, such as a p of 0, are rejected.
+// checkSeverity checks the keys that say how strong a fault is, such as the size of a clock step (by), a probability
+// (p) or a clock's drift (ppm). The keys that the kind requires must be present, and useless values, such as a p of 0,
+// are rejected.
 func (c *specChecker) checkSeverity() {
 	for _, key := range c.form.requiredKeys {
 		if !c.hasKey(key) {

@@ -52,8 +52,8 @@ func flip(w sim.Words, r *sim.Rand) sim.Words {
 	return w
 }
 
-// appendFalsified appends the message that f sends in place of p.Message to dst, unless f suppresses the message. A nil f means
-// the default, falsify.
+// appendFalsified appends the message that f sends in place of p.Message to dst, unless f suppresses the message. A nil
+// f means the default, falsify.
 func (f Falsehood) appendFalsified(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	if f == nil {
 		f = falsify

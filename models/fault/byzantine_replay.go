@@ -70,5 +70,5 @@ func (l *replayer) record(p *sim.Packet) {
 
 // CloneLiar returns an independent copy, including the history.
 func (l *replayer) CloneLiar() sim.Liar {
-	return &replayer{Replaying: l.Replaying, sent: maps.Clone(l.sent)} // hear never modifies a slice in place
+	return &replayer{Replaying: l.Replaying, sent: maps.Clone(l.sent)} // record never modifies a slice in place
 }

@@ -54,7 +54,7 @@ func (p Plan) Troubles(nodes int, until sim.Time, of Trouble) Intervals {
 	return list.sorted()
 }
 
-// replay applies the entries before until to the tracker x. After each entry, it calls changed for each node that the
+// replay applies the entries before until to the tracker. After each entry, it calls changed for each node that the
 // entry may have made faulty or healthy.
 func (p Plan) replay(state *tracker, until sim.Time, changed func(node sim.NodeID, now sim.Time)) {
 	for _, e := range p {

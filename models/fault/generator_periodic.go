@@ -127,8 +127,8 @@ func (w Window) nextTurn(entity uint64, last outagePeriod) sim.Time {
 // turns maps each node, or the whole network, to the offset within the period at which its periodic fault starts.
 type turns struct{ offsets map[uint64]time.Duration }
 
-// shiftToStart subtracts the smallest offset from the offsets of all entities, so that the earliest turn comes at the start
-// of the period.
+// shiftToStart subtracts the smallest offset from the offsets of all entities, so that the earliest turn comes at the
+// start of the period.
 func (t *turns) shiftToStart(entities []uint64) {
 	first := t.offsets[entities[0]]
 	for _, e := range entities {

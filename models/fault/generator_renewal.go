@@ -88,13 +88,13 @@ func (l Renewal) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-// action returns a node's k-th fault. It samples from details how many of a handler's effects precede a Midway crash.
+// action returns a node's k-th fault. It samples from detailRand how many of a handler's effects precede a Midway crash.
 func (l Renewal) action(w Window, node sim.NodeID, k int, detailRand *sim.Rand) sim.Action {
 	return l.Kind.action(node, w.Nodes, w.faultName(node, k), detailRand.IntN(l.Effects+1), l.Degree)
 }
 
-// yieldBackup yields a backup of the node's disk at the start of a healthy period, if the kind is DiskOld. The node's next
-// failure restores that backup. It returns false if yield returned false.
+// yieldBackup yields a backup of the node's disk at the start of a healthy period, if the kind is DiskOld. The node's
+// next failure restores that backup. It returns false if yield returned false.
 func (l Renewal) yieldBackup(w Window, node sim.NodeID, at sim.Time, yield func(Outage) bool) bool {
 	if l.Kind != DiskOld || at >= w.Until {
 		return true

@@ -76,7 +76,7 @@ func (queue *repairQueue) repair(f *failure) sim.Time {
 	return done
 }
 
-// failure is a node's next (k-th) failure, with the node's random streams.
+// failure is a node's next failure, with its number, counting from 1, and the node's random streams.
 type failure struct {
 	at                           sim.Time
 	node                         sim.NodeID

@@ -122,8 +122,8 @@ func (g group) outages(w Window, yield func(Outage) bool) bool {
 	return true
 }
 
-// hitNodes returns the nodes that the k-th shock hits: each with probability g.hit, where 0 means 1. Each node has its
-// own random stream, so adding a node does not change which others are hit.
+// hitNodes returns the nodes that the k-th shock hits: each with probability g.hitProbability, where 0 means 1. Each
+// node has its own random stream, so adding a node does not change which others are hit.
 func (g group) hitNodes(w Window, k int) []sim.NodeID {
 	if g.hitProbability == 0 || g.hitProbability == 1 {
 		return g.nodes

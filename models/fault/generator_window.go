@@ -79,7 +79,7 @@ func (w Window) targets(listed []sim.NodeID) []sim.NodeID {
 	return allBut(w.Nodes)
 }
 
-// outagePeriod is the k-th period, counting from 1, in which a node, a group of nodes or the network is faulty.
+// outagePeriod is a period in which a node, a group of nodes or the network is faulty. Periods are numbered from 1.
 type outagePeriod struct {
 	number   int
 	from, to sim.Time
@@ -98,7 +98,7 @@ func (w Window) periods(up, down dist.Dist, entity uint64) iter.Seq[outagePeriod
 	return func(yield func(outagePeriod) bool) {
 		upRand := w.Rand(entity, forUp)
 		downRand := w.Rand(entity, forDown)
-		// s is the previous outage. The window starts as if one had just ended.
+		// The loop starts from the previous outage. The window starts as if one had just ended.
 		outage := outagePeriod{to: w.From}
 		for {
 			outage.number++
@@ -139,7 +139,7 @@ func sampleRepair(start sim.Time, down dist.Dist, r *sim.Rand) sim.Time {
 // atLeast1ns rounds a duration up to 1 ns, so that time always advances.
 func atLeast1ns(d time.Duration) time.Duration { return max(d, 1) }
 
-// maxSampledNanos limits a sampled clock step to about 146 years in either direction.
+// maxSampledNanos limits a sampled clock step, or a mean time to repair, to about 146 years in either direction.
 const maxSampledNanos = 1 << 62
 
 // sampleSigned samples a duration that may be negative.
