@@ -271,8 +271,8 @@ func (w *World) discardStale(k key, s *slot) bool {
 	return true
 }
 
-// replaceFront replaces the earliest entry in the event queue, which belongs to slot i, with by. If by is noKey, it only
-// removes the entry.
+// replaceFront replaces the earliest entry in the event queue with by. If by is noKey, it only removes the entry. The queue
+// is either a tournament tree or a radix heap. The tree has a leaf for each pending event, so it needs the event's index i.
 func (w *World) replaceFront(i uint32, by key) {
 	if w.pending.queue.radix == nil {
 		w.pending.queue.tree.set(i, by)

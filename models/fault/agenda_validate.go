@@ -202,10 +202,10 @@ func (c *specChecker) checkTargets(a *Agenda) {
 	switch {
 	case c.form.isOnLinks() && c.form.takesKey("nodes"): // a partition
 		c.checkSides(a, hasNodes)
-	case c.form.takesKey("nodes") && !hasNodes && !c.recurs() && !c.hasKey("trace"): // a recurring fault hits all nodes by default
+	case c.form.takesKey("nodes") && !hasNodes && !c.recurs() && !c.hasKey("trace"): // a recurring fault hits all nodes by default, and a trace lists its own
 		c.reject("node", "nothing", "the target node, such as 0 (or nodes, a list)")
 	}
-	targetsFirstNode := !hasNodes || len(c.Nodes) == 1 && c.Nodes[0] == 0
+	targetsFirstNode := !hasNodes || len(c.Nodes) == 1 && c.Nodes[0] == 0 // no list means all nodes
 	if c.nodes == 1 && c.form.kind.isCut() && targetsFirstNode {
 		c.reject("kind", c.Kind+" with one node", "other nodes to cut it off from; to cut it off from its clients, use {kind: partition, from: [0], to: [1]}")
 	}

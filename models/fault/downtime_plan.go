@@ -36,8 +36,9 @@ func (p Plan) Intervals(nodes int, until sim.Time) Intervals {
 // node's overlapping or adjacent faults form one interval.
 func (p Plan) Troubles(nodes int, until sim.Time, of Trouble) Intervals {
 	var list Intervals
-	state := newTracker(nodes, Budget{Of: of})
-	last := make(map[sim.NodeID]int) // the index in list of each node's latest interval
+	state := newTracker(nodes, Budget{Of: of}) // the budget has no limit, and only selects the class
+	last := make(map[sim.NodeID]int)           // the index in list of each node's latest interval
+	// The function is called for each node that an entry of the plan may have made faulty or healthy.
 	p.replay(state, until, func(node sim.NodeID, now sim.Time) {
 		k, hasInterval := last[node]
 		isFaulty := state.faults[node] > 0

@@ -95,11 +95,11 @@ func (l Mix) Outages(w Window) iter.Seq[Outage] {
 			downRand := w.Rand(allNodes, forDown, uint64(event.number))
 			to := sampleRepair(event.from, l.Down, &downRand)
 			share := pickWeighted(shares, &r)
-			effects := r.IntN(share.Effects + 1) // how far a handler gets before a Midway crash; 0 for other kinds
+			effects := r.IntN(share.Effects + 1) // for a crash inside a handler, how many of its effects come first
 			x := injection{kind: share.Kind, effects: effects, degree: share.Degree}
 			targets := l.sampleTargets(w, share.Kind, &r)
-			// Skip a disk that is already slow, since the factors would multiply (TestChaosSlowsADiskOnceAtATime). Such a
-			// fault has a single target.
+			// Chaos sets slowOnce to skip a disk that is already slow, since the factors would multiply
+			// (TestChaosSlowsADiskOnceAtATime). Such a fault has a single target.
 			if l.slowOnce && share.Kind == DiskSlow {
 				if event.from < slowUntil[targets[0]] {
 					continue

@@ -41,7 +41,7 @@ func (c Config) hasEnoughBackups(v sim.View, p *Replica) bool {
 // explainOutage implements declare.Instance.Lacks. It explains why the service is down at the end of a run: cause is a
 // few fixed words, and detail describes this run. Both are "" if the service can recover by itself.
 func (c Config) explainOutage(v sim.View) (cause, detail string) {
-	if c.firstReplica() == 0 { // with naive failover, any running server takes over
+	if c.firstReplica() == 0 { // naive failover has no view service, and any running server takes over
 		return "", ""
 	}
 	service, viewService, _ := c.viewService(v)

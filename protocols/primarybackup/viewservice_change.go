@@ -135,7 +135,8 @@ func (s *Service) hasSealQuorum() bool {
 func (s *Service) maybeChoosePrimary(env *sim.Env) {
 	c := &s.change
 	isLastResort := s.needsLastResort(env)
-	// With fewer promises, no respondent need have the last acknowledged write (TestSoundModesSurviveEverything).
+	// If fewer servers have sealed the view, they may all lack the last acknowledged write
+	// (TestSoundModesSurviveEverything).
 	enough := s.hasSealQuorum()
 	if isLastResort || s.cfg.Bug == StalePromotion {
 		enough = len(c.answers) > 0

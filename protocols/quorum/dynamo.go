@@ -45,8 +45,8 @@ func NewDynamo(c Config) *Dynamo {
 	return &Dynamo{
 		replica: newReplica(c.ring(), rule{vector: c.Versions == Vector, bug: c.Bug}, hasAntiEntropy),
 		cfg:     c,
-		seen:    map[reader]Context{},
-		replays: make([]replay, c.Servers),
+		seen:    map[reader]Context{},      // the versions that each client has read
+		replays: make([]replay, c.Servers), // the progress of handing hints back to each server
 	}
 }
 

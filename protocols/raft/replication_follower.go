@@ -104,7 +104,7 @@ func (p *Process) rejection(m AppendEntries) AppendEntriesReply {
 func (p *Process) storeEntries(env *sim.Env, m AppendEntries) {
 	from := m.PrevIndex + 1
 	if p.cfg.Bug == AppendWithoutCheck {
-		from = min(from, p.log.last()+1)
+		from = min(from, p.log.last()+1) // without the check, the entries may start beyond the end of the log
 	}
 	if p.cfg.Bug == TruncateAlways {
 		if from > p.log.offset {
@@ -126,7 +126,7 @@ func (p *Process) storeEntries(env *sim.Env, m AppendEntries) {
 		p.noteOverwritten(env, at)
 		p.truncate(at)
 		p.append(at, m.Entries[i:])
-		if len(leftover) > 0 {
+		if len(leftover) > 0 { // the bug puts them back on disk, although truncate has removed them from memory
 			p.writeRecord(env, at, slices.Concat(m.Entries[i:], leftover))
 		}
 		return
