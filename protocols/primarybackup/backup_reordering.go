@@ -26,8 +26,8 @@ type early struct {
 // end returns the index of the last entry that the message carries or follows.
 func (m Append) end() uint64 { return m.Prev.Index + uint64(len(m.Entries)) }
 
-// isGap reports whether the sender lacks only the entries from Want to upTo. Otherwise its log conflicts with the
-// primary's.
+// isGap reports whether the message asks for one gap in the sender's log, from Want to upTo. Each gap has its own
+// message. Otherwise the sender's log conflicts with the primary's, or cannot be compared with it.
 func (m Missing) isGap() bool { return m.upTo > 0 }
 
 // onEarly handles an Append that begins beyond the end of the log. It buffers the entries, and asks the primary for
@@ -39,7 +39,7 @@ func (p *Replica) onEarly(env *sim.Env, m Append) {
 	}
 	have, asked := p.askForGaps(env, m.Prev.Index)
 	switch {
-	case have < m.Prev.Index: // a heartbeat has revealed a gap that no buffered entry follows, and perhaps none will
+	case have < m.Prev.Index: // a heartbeat has revealed a gap, which perhaps no entry will follow
 		p.askFor(env, have+1, m.Prev.Index)
 	case heartbeat && !asked:
 		p.sendAppended(env) // the primary takes silence for a failure

@@ -46,7 +46,7 @@ func (c Config) explainOutage(v sim.View) (cause, detail string) {
 	}
 	service, viewService, _ := c.viewService(v)
 	if c.Witnesses > 1 {
-		// The view service works only if a majority of the witnesses each reach a majority.
+		// The view service counts as working only if a majority of the witnesses each reach a majority.
 		hasMajority := func(id sim.NodeID) bool { return c.isMajority(v.Reached(id, c.Witnesses)) }
 		if !c.holdsForMajority(hasMajority) {
 			return "no view service", fmt.Sprintf("it takes %d of the %d witnesses", c.Witnesses/2+1, c.Witnesses)

@@ -71,7 +71,7 @@ func (p *Replica) summary() string {
 }
 
 // firstPrimarySummary says that the primary of the first view has lost some or all of its backups, or returns "". silent
-// lists the backups that it no longer hears from.
+// lists the backups that it wants to drop, usually because it no longer hears from them.
 func (p *Replica) firstPrimarySummary(silent []sim.NodeID) string {
 	replicas := p.cfg.Servers - p.cfg.firstReplica()
 	switch {
@@ -84,7 +84,7 @@ func (p *Replica) firstPrimarySummary(silent []sim.NodeID) string {
 }
 
 // successorSummary says how a later primary got its role, and whether it has lost backups. silent lists the backups that
-// it no longer hears from.
+// it wants to drop, usually because it no longer hears from them.
 func (p *Replica) successorSummary(silent []sim.NodeID) string {
 	h := &p.history // began is the view in which it took over, and replaced is the primary that it knew before
 	var text string

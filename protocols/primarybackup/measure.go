@@ -203,7 +203,7 @@ func (w *Watch) Report(end sim.Time) Report {
 	r.Lost, r.Reach = w.losses.count() // Reach is the recovery point (RPO)
 	r.Overlap = w.overlap.Intervals(measured).Total().Duration
 	// A takeover lasts until a primary can serve, and a downtime until it has acknowledged a write. Complete leaves out
-	// an interval that is still open.
+	// an interval that is still open, or that began during the warm-up.
 	r.Takeovers = w.outages.takeover.Intervals(measured).Complete()
 	r.Downtimes = downtimes.Complete()
 	r.Gap = w.outages.longestGap(measured).Duration

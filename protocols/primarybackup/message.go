@@ -71,7 +71,7 @@ type (
 		Number Number
 		Want   uint64
 
-		upTo     uint64   // the last entry of a gap; 0 if the log conflicts with the primary's
+		upTo     uint64   // the last entry of a gap; 0 if the log conflicts with the primary's, or cannot be compared with it
 		conflict Position // the entry that is in the place of the one that precedes the Append, if known
 	}
 	// Refused says that a view is outdated. The sender has promised Number, and View is the latest view that it knows.

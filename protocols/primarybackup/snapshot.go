@@ -102,7 +102,7 @@ func (p *Replica) snapshotToSend() *Snapshot {
 }
 
 // onChunked handles a server's request for the snapshot chunk at m.Offset. A request for the chunk that was sent last
-// is not answered here, since the next tick resends that chunk if need be.
+// is not answered here, since a later tick resends that chunk if need be.
 func (p *Replica) onChunked(env *sim.Env, from sim.NodeID, m Chunked) {
 	q := p.recordReply(env, from, m.Number)
 	if q == nil {
