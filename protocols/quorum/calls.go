@@ -16,7 +16,7 @@ type coordinated[C any] interface {
 	comparable
 	number() uint64
 	key() string  // the key
-	writes() bool // writes have been sent and not yet acknowledged
+	writes() bool // a write has begun, and its client is still waiting
 	clone() C
 }
 

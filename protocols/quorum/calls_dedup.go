@@ -37,8 +37,8 @@ func (b begun) has(client sim.NodeID, request uint64) bool {
 }
 
 // with returns a copy of b in which one more write of a client counts as started. The client has ended all operations
-// below request-window. Once more than minRemembered requests are listed, the ended ones are folded into Floor, below
-// which every request counts as started.
+// below request-window. While more than minRemembered requests are listed, the oldest ended one is folded into Floor,
+// below which every request counts as started.
 func (b begun) with(client sim.NodeID, request, window uint64) begun {
 	i, ok := b.find(client)
 	b = slices.Clone(b)

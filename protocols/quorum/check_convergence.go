@@ -20,7 +20,7 @@ func Diverged(v sim.View) int {
 }
 
 // Converged returns nil if all servers are up and all replicas of every key have the same versions, and otherwise says
-// why not.
+// why not. It also returns nil if no server is up.
 func Converged(v sim.View) error {
 	servers := 0 // the size of the cluster, which any running server knows
 	for id := range sim.NodeID(v.Nodes()) {
@@ -55,7 +55,7 @@ func ConvergedAfter(t sim.Time) sim.Property {
 		if err := firstDifference(v); err != nil {
 			return err
 		}
-		if Converged(v) == nil { // all servers are up
+		if Converged(v) == nil { // all servers are up, or none is
 			return nil
 		}
 		// The running replicas agree, but a server that is down may return with other versions.

@@ -177,7 +177,7 @@ func (g gap) String() string {
 }
 
 // smallestGaps returns the gaps (the groups with too few reachable replicas) of the running server that misses the
-// fewest replicas. It returns nil without levels by site.
+// fewest replicas. It assumes that every running server has a gap. It returns nil without levels by site.
 func (c Config) smallestGaps(v sim.View) (smallest []gap) {
 	if c.bySite == nil {
 		return nil

@@ -78,7 +78,7 @@ func (p *Dynamo) newCall(env *sim.Env, client sim.NodeID, m kv.Request) *call {
 		}
 	}
 	c.timer = env.After(p.cfg.Timeout, expire{c.id})
-	// A silent replica's write becomes a hint in any case, but a read can use a stand-in only in a sloppy quorum.
+	// With HandOff, a silent replica's write becomes a hint, but a read can use a stand-in only in a sloppy quorum.
 	if p.cfg.HandOff > 0 && (p.cfg.Sloppy || m.Op.Kind.Writes()) {
 		c.handOff = env.After(p.cfg.HandOff, handOff{c.id})
 	}
