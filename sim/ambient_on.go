@@ -63,8 +63,8 @@ func (a *ambient) attach(w *World) {
 func (a *ambient) detach() { runtime.SimSwap(a.outer) }
 
 // enterHandler makes the standard library serve the given node, for a handler or Config.New. The order of the handler's
-// maps depends on the node's random stream and the time. A node's New and Init count as one handler, so a second call
-// for the same node does nothing.
+// maps depends on the node's random stream and the time, except under a model checker. A node's New and Init count as one
+// handler, so a second call for the same node does nothing.
 func (a *ambient) enterHandler(id NodeID) {
 	if a.node == id {
 		return
@@ -81,6 +81,7 @@ func (a *ambient) enterHandler(id NodeID) {
 
 // clock returns the number, from 1, by which the patched runtime identifies the running node's monotonic clock, or 0 for
 // none. Each incarnation has its own number, so a time.Time from before a restart is treated like one from another node.
+// The numbers wrap around after runtime.SimClocks.
 func (a *ambient) clock() uint16 {
 	n := &a.w.nodes[a.node]
 	if n.rand.underModelChecker() { // a model checker copies and renames states, so a time must not refer to its node

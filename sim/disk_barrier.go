@@ -22,7 +22,8 @@ func (w *World) awaitWrites(e *Env) {
 }
 
 // delaySend keeps the message in slot i at its sender until the given time, when the write that it waits for is durable.
-// The write's completion was queued earlier for the same time, so it runs first.
+// The write's completion was queued earlier for the same time, so it runs first. With untilDiskHasSpace, setDiskFull
+// queues the message later.
 func (w *World) delaySend(i uint32, from, to NodeID, until Time) {
 	w.markUnsent(i, from, to)
 	if until == untilDiskHasSpace {

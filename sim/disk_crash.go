@@ -35,8 +35,8 @@ func (w *World) settleWrites(id NodeID) {
 	}
 }
 
-// fateOf returns what a crash does to a write in flight. An active TearWrites fault decides first, and otherwise the
-// disk model does.
+// fateOf returns what a crash does to a write in flight. A write that a full disk has blocked is lost. For any other, an
+// active TearWrites fault decides first, and otherwise the disk model does.
 func (w *World) fateOf(id NodeID, wr *write) WriteFate {
 	switch {
 	case wr.blocked || w.disk == nil: // the disk was full, so the write never began, or there is no model to ask

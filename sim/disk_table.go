@@ -129,7 +129,7 @@ func (s *table) rebuild() {
 			live++
 		}
 	}
-	capacity := 1 << bits.Len(uint(max(1, 2*live-1))) // the smallest power of two that is at least 2*left, and at least 2
+	capacity := 1 << bits.Len(uint(max(1, 2*live-1))) // the smallest power of two that is at least 2*live, and at least 2
 	if logLikeCapacity <= capacity && capacity < minLogCapacity {
 		capacity = minLogCapacity
 	}

@@ -36,8 +36,8 @@ func OneOf[T any](env *Env, name string, first T, others ...T) T {
 	return others[s.chosen-1]
 }
 
-// settingText returns the text of the index-th value of a setting. A value that would print as an address is named by
-// its index, because an address would differ from run to run.
+// settingText returns the text of the index-th value of a setting. A pointer, function or channel without a String method
+// is named by its index, because it may print as an address, which would differ from run to run.
 func settingText(value any, index int) string {
 	_, hasText := value.(fmt.Stringer)
 	if kind := reflect.ValueOf(value).Kind(); !hasText && (kind == reflect.Pointer || kind == reflect.Func || kind == reflect.Chan) {

@@ -30,8 +30,8 @@ func (s *observerState) add(o Observer) {
 	}
 }
 
-// subscribe recomputes which kinds of events any observer or trigger wants. It runs after nearly every fault, so it only
-// combines the bit sets that were computed when they were added.
+// subscribe recomputes which kinds of events any observer or trigger wants. It runs whenever a lasting fault begins or
+// ends, so it only combines the bit sets that were computed when they were added.
 func (s *observerState) subscribe(triggers []armedTrigger) {
 	s.wanted = 0
 	for _, o := range s.all {
@@ -54,7 +54,8 @@ func (w *World) note(id NodeID, v any) {
 }
 
 // recordEvent assigns the next event ID to e, updates the digest and notifies observers. The digest is updated even if no
-// observer wants the event, so that observing a run cannot change its digest. Events about messages do not use it.
+// observer wants the event, so that observing a run cannot change its digest. Events about messages are recorded without
+// this function.
 func (w *World) recordEvent(e Event) {
 	w.recordDigest(e.Kind, e.Node, uint64(e.Step)^e.Link) // no event has both a Step and a Link
 	if w.hasSubscriber(e.Kind) {

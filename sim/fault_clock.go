@@ -76,7 +76,8 @@ func (c *adjustedClock) fromBase(base Local) Local {
 }
 
 // When returns the first true time, at or after the last change of rate or reading, at which the clock reads at least l.
-// It inverts fromBase, and then asks the underlying clock.
+// It inverts fromBase, and then asks the underlying clock. If that clock is coarse, the result can be earlier than the
+// change.
 func (c *adjustedClock) When(l Local) Time {
 	if l <= c.reading {
 		return c.Clock.When(c.base)

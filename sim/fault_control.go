@@ -48,14 +48,15 @@ func (w *World) nextFault(i int) error {
 	return nil
 }
 
-// apply executes an action as one step, and then checks the properties.
+// apply executes an action as one step, and then checks the properties, unless the action is a planner.
 func (w *World) apply(a Action) {
 	w.attributeErrorsTo(Nobody)
 	w.totals.handlers++  // an action counts as a handler in Result.Events and Limits.Events
 	w.step.control.w = w // a new Control would be allocated for each action
 	a.Apply(&w.step.control)
 	if _, onlyPlans := a.(planner); !onlyPlans {
-		// A fault alone can violate an invariant, and no handler may follow it (TestPropertiesAreCheckedAfterFaultsToo).
+		// A fault alone can violate an invariant, and there may be no handler after it
+		// (TestPropertiesAreCheckedAfterFaultsToo).
 		w.checkProperties(Nobody)
 	}
 	w.attributeErrorsTo(Nobody) // the action may have run the Init of a node

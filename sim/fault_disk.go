@@ -166,9 +166,9 @@ func (a Rot) Apply(c *Control) {
 	store.lostData = true
 }
 
-// corruptedCopy returns a silently corrupted copy of v, or nil if corruption of v's type is always detected. A number
-// has one random bit flipped. A signed integer keeps its sign, an int changes only in the 31 low bits that it has on
-// every platform, and a Time only in its 62 low bits.
+// corruptedCopy returns a silently corrupted copy of v, or nil if corruption of v's type is always detected. A string,
+// byte slice, int, int64, uint64 or Time has one random bit flipped. A signed integer keeps its sign, an int changes only
+// in the 31 low bits that it has on every platform, and a Time only in its 62 low bits.
 func corruptedCopy(v any, r *Rand) any {
 	switch v := v.(type) {
 	case corruptible:

@@ -78,7 +78,7 @@ type heldMessage struct {
 }
 
 // interceptor returns the first active Hold or Block that catches the message in s, or nil. A fault catches a message if
-// it covers the link, and names either the message's type or no type.
+// it covers the link, and names either the message's type or no type. A Hold catches none once its For has passed.
 func (w *World) interceptor(s *slot) Condition {
 	var messageType string // looked up at most once, since that takes reflection
 	for i := range w.faults.conditions {

@@ -79,7 +79,7 @@ func (w *World) omits(side uint64, s *slot) bool {
 	return false
 }
 
-// coversPeer reports whether a node is among the Peers of an OmitSends or OmitReceives.
+// coversPeer reports whether a node is among the Peers of an OmitSends or OmitReceives. Nil Peers cover every node.
 func (cond *condition) coversPeer(id NodeID) bool { return cond.to.matches(id) }
 
 // messageFaultRand returns the random stream that decides whether a fault, identified by key, affects the message in s. Each

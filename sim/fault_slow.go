@@ -72,7 +72,7 @@ func scaled(d time.Duration, f float64) time.Duration {
 }
 
 // setHandlerTime sets how long Slow makes a node spend on each message or timer from now on. A processor changes its
-// speed at once. A node without a processor finishes its current job as planned, unless it is no longer slow at all.
+// speed at once. A node without a processor finishes its current job as planned, unless work is now 0.
 func (w *World) setHandlerTime(id NodeID, work time.Duration) {
 	extras := w.extras[id]
 	was := extras.jobs.handlerTime

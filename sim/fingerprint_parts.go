@@ -103,7 +103,7 @@ func (f *hasher) foldInline(h uint64, v reflect.Value) uint64 {
 }
 
 // hashSeparately returns the hash of the part p, which v refers to. The hash does not depend on the words before the
-// part, so it is reused if the part is shared.
+// part, so it can be reused if the part is shared.
 func (f *hasher) hashSeparately(p part, v reflect.Value) uint64 {
 	if h, ok := f.parts.hashes[p]; ok {
 		f.mutable = true // the part may hold a reference

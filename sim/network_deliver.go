@@ -2,7 +2,8 @@ package sim
 
 import "fmt"
 
-// deliveryPath says how a message reaches its delivery. A message that had to wait is not checked twice for the same fault.
+// deliveryPath says how a message reaches its delivery. A message that has waited at its receiver is not checked again
+// for a partition or an omission.
 type deliveryPath uint8
 
 const (

@@ -143,7 +143,8 @@ func (w *World) inspectSend(i uint32, s *slot) bool {
 		// receiver unnoticed (TestStrictModeCatches).
 		w.pending.checksums[i] = w.checksum(s.message())
 	}
-	// No fault affects a message to the sender itself. Only a failure summary can drop it, through rehearsal.Withhold.
+	// No network fault affects a message to the sender itself. Only a failure summary can drop it here, through
+	// rehearsal.Withhold.
 	if s.from == s.to && !w.step.dropCurrentSend {
 		return true
 	}

@@ -17,7 +17,7 @@ type node struct {
 	latestTimerSlot uint16 // the slot of the latest timer, as a hint for prefetching
 }
 
-// cacheInterfaces notes which optional interfaces a new process implements. A type assertion at every event is slow,
+// cacheInterfaces notes whether a new process is a WordReceiver or a Wrapper. A type assertion at every event is slow,
 // especially in WebAssembly.
 func (n *node) cacheInterfaces() {
 	n.wordReceiver, _ = n.proc.(WordReceiver)

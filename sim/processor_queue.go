@@ -47,8 +47,8 @@ func (w *World) enqueueJob(id NodeID, j job) {
 	w.startJobIfIdle(id)
 }
 
-// startJobIfIdle starts a node's next job, unless the node is busy, is paused, or is about to run the handler of its last
-// job.
+// startJobIfIdle starts a node's next job, unless the node is busy, is paused, or has a processor and is about to run the
+// handler of its last job.
 func (w *World) startJobIfIdle(id NodeID) {
 	extras := w.extras[id]
 	handling := extras.processor != nil && extras.processor.handlerDue
@@ -91,16 +91,16 @@ func (w *World) scheduleJobEnd(id NodeID) {
 }
 
 // finishJob handles the event of scheduleJobEnd: a node that is slow or has a processor has spent the time for its
-// current job. If the job is a message or timer, its handler runs next. The next job starts only after that handler,
-// which may cancel a queued timer.
+// current job. If the job is a message or timer, its handler runs next. finishJob starts the next job only after that
+// handler, which may cancel a queued timer.
 func (w *World) finishJob(id NodeID, generation uint64) {
 	jobs := &w.extras[id].jobs
 	p := w.extras[id].processor
 	switch {
 	case generation != jobs.generation:
-		// A pause or a change of speed has superseded this event. It stays in the event queue, and must not end a job
-		// (TestAPauseSuspendsABroadcastAndACrashEndsIt).
-	case !jobs.busy: // the handler has run (see scheduleHandler), or a crash or a heal has emptied the queue
+		// A pause, a change of speed or a later job has superseded this event. It stays in the event queue, and must not
+		// end a job (TestAPauseSuspendsABroadcastAndACrashEndsIt).
+	case !jobs.busy: // after a handler (see scheduleHandler), the resume of an idle processor, a crash or a heal
 		if p != nil {
 			p.handlerDue = false
 		}

@@ -40,7 +40,8 @@ func (v View) Excused(id NodeID) bool {
 }
 
 // isOutsider reports whether a node is missing from the latest membership that any running node of its group knows. The
-// node's own view is not enough, since a node that has been removed may never learn of it.
+// node's own view is not enough, since a node that has been removed may never learn of it. The result is false for a node
+// that is down or is not Reconfigurable.
 func (v View) isOutsider(id NodeID) bool {
 	if _, ok := v.Process(id).(Reconfigurable); !ok {
 		return false
@@ -66,8 +67,9 @@ func (v View) isOutsider(id NodeID) bool {
 	return latest != nil && !slices.Contains(latest, id)
 }
 
-// lateDivisor says that a restart in the last 1/lateDivisor of a run is too late, whatever Property.CatchUp is. A protocol
-// knows its own timeouts, but only the length of the run reflects how slow the network and the disks are.
+// lateDivisor says that a restart in the last 1/lateDivisor of a run is too late for a property with EachNode or CatchUp,
+// however short CatchUp is. A protocol knows its own timeouts, but only the length of the run reflects how slow the
+// network and the disks are.
 const lateDivisor = 10
 
 // noteRestart records that a node restarts now, so that liveness properties can allow it time to catch up.
@@ -113,7 +115,8 @@ func (p *propertyRun) blocked(v View, id NodeID) bool {
 }
 
 // livenessResult returns the outcome of an Eventually property. It passes if it has held and no awaited node is still
-// blocked. Otherwise it is violated, unless the run ended early or a node restarted too late to catch up.
+// blocked, or if it holds for now (ErrHoldsForNow) at the end. Otherwise it is violated, unless the run ended early or a
+// node restarted too late to catch up.
 func (p *propertyRun) livenessResult(w *World) PropertyResult {
 	r := PropertyResult{Name: p.Name, Mode: p.Mode}
 	holdsAtEnd := p.lastErr == ErrHoldsForNow && w.status.err == nil // a run that failed did not reach its end

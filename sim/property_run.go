@@ -25,9 +25,9 @@ type checkState struct {
 	restartedAt []Time   // each node's last restart; nil before the first one, or if there are no properties
 }
 
-// newCheckState returns the state of the properties at the start of a run. Properties with OnChange are checked only
-// when a process's version changes, so they need a record of the versions. checkProperties skips those at the start of
-// the list in one jump.
+// newCheckState returns the state of the properties at the start of a run. Properties with OnChange are checked only when
+// a process's version may have changed, so they need a record of the versions. checkProperties skips those at the start
+// of the list in one jump.
 func newCheckState(cfg *Config) checkState {
 	var c checkState
 	for i, p := range cfg.Properties {
@@ -115,9 +115,9 @@ func (w *World) checkProperties(touched NodeID) {
 	w.checks.current = nil
 }
 
-// recordCheck records err, the result of a property's check, and marks the property as decided if that result settles
-// it. It reports whether an invariant was violated, which ends the run. A property with Ends also stops the run when it
-// holds.
+// recordCheck records err, the result of a property's check, and marks the property as decided if that result settles it.
+// It reports whether an invariant was violated, which ends the run. A property with Ends also stops the run when it is
+// decided.
 func (w *World) recordCheck(p *propertyRun, err error) (violated bool) {
 	if err == nil && p.awaitsLaterFaults { // a later fault may undo the goal, so keep checking
 		err = ErrHoldsForNow

@@ -131,7 +131,7 @@ func (w *World) verdictError(verdict Verdict, ps []PropertyResult) error {
 	return w.newError(verdict, what+strings.Join(names, ", "), Nobody)
 }
 
-// newError returns an Error for the current point of the run, with all that is needed to replay it.
+// newError returns an Error for the current point of the run, with the seed and any command that replays it.
 func (w *World) newError(v Verdict, what string, node NodeID) *Error {
 	return &Error{
 		Verdict: v,

@@ -51,9 +51,10 @@ func (e *Env) reset(id NodeID) {
 	e.now = 0
 }
 
-// finishHandler runs when a handler returns. It invalidates the Env in strict mode, and crashes the node if a
-// CrashDuring has interrupted the handler. It then publishes the process's role and status text, queues the actions of
-// triggers that have fired, and checks the properties.
+// finishHandler runs when a handler returns, unless the run needs none of its work (see slowPaths). It invalidates the
+// Env in strict mode, and crashes the node if a CrashDuring is planned and the handler has had an effect. It then
+// publishes the process's role and status text, queues the actions of triggers that have fired, and checks the
+// properties.
 func (w *World) finishHandler(env *Env) {
 	id := env.id
 	if w.cfg.Strict {

@@ -205,7 +205,8 @@ func (w *World) requeueIfEarlier(s *slot, k key) {
 	s.storeQueuedAt(k.time)
 }
 
-// cancelTimer implements Env.Cancel. It marks the timer as dead, and then keeps its slot for reuse or frees it.
+// cancelTimer implements Env.Cancel. It marks the timer as dead, and then keeps its slot for reuse, frees it, or leaves
+// it to discardStale.
 func (w *World) cancelTimer(id NodeID, t Timer) bool {
 	s := w.pendingTimer(id, t)
 	if s == nil {
