@@ -15,6 +15,7 @@ const (
 // with. It returns nil if a membership command would change nothing.
 //
 // If with is empty, the first non-voter joins, this server leaves, and the leader chooses the target of a transfer.
+// With ReplaceServer, all non-voters join, except any that are to leave.
 func (p *Process) Request(operation string, with []sim.NodeID) sim.Message {
 	current := p.members()
 	voters := current.voters

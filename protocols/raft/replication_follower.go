@@ -31,7 +31,7 @@ func (p *Process) onAppendEntries(env *sim.Env, from sim.NodeID, m AppendEntries
 }
 
 // appendEntries stores the entries of a message that has passed the consistency check, and adopts the leader's commit
-// index.
+// index, capped at the message's last entry.
 func (p *Process) appendEntries(env *sim.Env, m AppendEntries) {
 	if len(m.Entries) > 0 {
 		p.stats.Replication++ // counts the acknowledgment; those of heartbeats do not count

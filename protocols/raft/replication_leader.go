@@ -25,9 +25,9 @@ func (p *Process) propose(env *sim.Env, c kv.Command) {
 	p.replicateToAll(env)
 }
 
-// replicateToAll sends each follower the entries that it lacks. These messages double as a new round of heartbeats: the
-// replies echo p.round, which confirms the leadership for reads. If every follower was sent something, the next
-// periodic heartbeat is postponed.
+// replicateToAll sends each follower the entries that it lacks, as far as flow control allows. These messages double as
+// a new round of heartbeats: the replies echo p.round, which confirms the leadership for reads. If every follower was
+// sent something, the next periodic heartbeat is postponed.
 func (p *Process) replicateToAll(env *sim.Env) {
 	p.round++
 	sentToAll := true

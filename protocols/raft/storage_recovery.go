@@ -47,7 +47,7 @@ func latestCheckpoint(env *sim.Env) (latest checkpoint) {
 
 // replayRecords applies the write-ahead records that were written under one checkpoint generation, starting at the
 // storage position slot, as long as their sequence numbers are consecutive. It returns the next slot. *incarnation is
-// the incarnation that wrote the last record applied, and replay updates it.
+// the incarnation that wrote the last record applied, and replayRecords updates it.
 func (p *Process) replayRecords(env *sim.Env, generation uint64, slot int, incarnation *int) int {
 	d := &p.disk
 	var ahead [readAhead]record // the records are read in batches, which is faster
