@@ -12,8 +12,8 @@ import (
 )
 
 // Notes returns warnings about faults that probably do not do what was intended: several nodes fail at the same
-// instant, a fault or some rows of an outage trace come too late for the run, or a trace is empty. The sentences have no
-// final period.
+// instant, a fault is scheduled just as the run ends, rows of an outage trace come too late for the run, or a trace is
+// empty. The sentences have no final period.
 func (a *Agenda) Notes() []string {
 	notes := a.simultaneousNotes()
 	for i := range a.Faults {
@@ -85,7 +85,7 @@ func (a *Agenda) simultaneousNote(s *Spec) string {
 	if !constant || up.Value >= float64(a.Until) { // the nodes fail at random times, or not within the run
 		return ""
 	}
-	// Repair crews stagger the nodes, and a fault on links is one fault for all of them.
+	// Repair crews stagger the nodes after the first failure, and a fault on links is one fault for all of them.
 	if len(nodes) < 2 || s.Crews > 0 || s.form().isOnLinks() {
 		return ""
 	}

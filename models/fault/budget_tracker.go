@@ -48,7 +48,7 @@ func (c *census) count(now sim.Time) int {
 
 // admitRole reports whether the budget allows a fault on a role, such as "crash leader", and counts it if so. Its
 // targets are not known yet, so it assumes the worst: that they are all healthy now. It returns the action to use, which
-// gets a deadline if the fault has an end.
+// gets a deadline if the fault counts against the budget and has an end.
 func (c *census) admitRole(a ByRole, now sim.Time) (ByRole, bool) {
 	added := 0
 	if c.budget.F > 0 {
@@ -165,7 +165,7 @@ func (p *tracker) apply(e sim.At) {
 		}
 	case sim.Heal:
 		p.heal(a, e.Time)
-	default: // a crash, the start of another lasting fault, or the end of one
+	default: // a crash, the start or end of another lasting fault, or an instantaneous fault
 		if node, ok := stoppedNode(a); ok {
 			p.crash(node, e)
 			return

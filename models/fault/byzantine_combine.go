@@ -33,8 +33,8 @@ func (c Chain) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 // AnyOf picks one of its liars uniformly at random for each message. List a liar several times to give it more weight.
 type AnyOf []sim.Liar
 
-// Tell lets one of the liars, chosen at random, rewrite a Byzantine node's message, and appends the result to dst. The
-// other liars still record the message if they keep a history, so that they can replay it later.
+// Tell lets one of the liars, chosen at random, rewrite a Byzantine node's message, and appends the result to dst. Each
+// [Replaying] among the other liars still records the message, so that it can replay it later.
 func (a AnyOf) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	chosen := r.IntN(len(a))
 	for i, l := range a {

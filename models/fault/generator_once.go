@@ -28,7 +28,7 @@ func (l Once) Validate(nodes int) error {
 	case sim.Recover, sim.Resume, sim.Heal:
 		p.add("Action is %q, want an action that starts a fault", a)
 	default:
-		// A heal without a name would end all other faults too.
+		// A heal without a name would end all other healable faults too.
 		if heal, ok := Undo(a).(sim.Heal); ok && heal.Name == "" {
 			p.add("Action is %q, without a name, want a name to heal it by", a)
 		}
@@ -49,5 +49,5 @@ func (l Once) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-// label returns the generator's name, which keys its random streams.
+// label returns the generator's name.
 func (l Once) label() string { return "once" }

@@ -85,7 +85,7 @@ func (w Window) sampleOffsets(l Law) map[uint64]time.Duration {
 
 // periodicEntities returns the IDs of the nodes that the generator l hits, each of which needs its own offset within
 // the period. Any generator that is not listed here counts as one entity, allNodes. meanOutage is the mean time to
-// repair a node, or 0 if the generator has none, as for clock steps.
+// repair a node. It is 0 if the generator has none, as for clock steps, or is not listed, such as Batches.
 func (w Window) periodicEntities(l Law) (entities []uint64, meanOutage time.Duration) {
 	var nodes []sim.NodeID
 	switch l := l.(type) {

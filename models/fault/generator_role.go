@@ -45,7 +45,7 @@ func (l Cast) Outages(w Window) iter.Seq[Outage] {
 					a.For = o.To.Sub(o.From)
 				}
 				if isLasting(o.Action) {
-					a.Until = w.Until // healed by the end of the window, like any other fault
+					a.Until = w.Until // healed by the end of the window, even if the outage is permanent
 				}
 				o = Outage{From: o.From, To: o.From, Action: a}
 			}

@@ -84,5 +84,5 @@ func (l Rolling) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-// label returns the generator's name, which keys its random streams.
+// label returns the generator's name, which goes into the names of its faults.
 func (l Rolling) label() string { return cmp.Or(l.Name, "rolling") }

@@ -45,5 +45,5 @@ func (l Trace) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-// label returns the generator's name, which keys its random streams.
+// label returns the generator's name, which goes into the names of its faults.
 func (l Trace) label() string { return cmp.Or(l.Name, "trace") }

@@ -105,7 +105,7 @@ func (builder *planBuilder) add(t sim.Time, a sim.Action) {
 }
 
 // begin adds the start of an outage to the plan. It leaves out a pause of a node that is already paused, and a crash of
-// a node that is certainly down.
+// a node that is certainly down, unless that crash replaces the node's disk or program.
 func (builder *planBuilder) begin(o Outage) {
 	node, ok := stoppedNode(o.Action)
 	if !ok {

@@ -131,7 +131,7 @@ func (h *Hits) Notes(p Plan, now sim.Time) []string {
 }
 
 // Missed returns the reason why the fault s, which targets a role, had not hit any node by now. It returns "" if the
-// fault did hit, or targets no role. A fault on a role must have a fixed time (At).
+// fault did hit, or targets no role. If s targets a role, it must have a fixed time (At).
 func (h *Hits) Missed(p Plan, s Spec, now sim.Time) string {
 	if len(s.Roles) == 0 {
 		return ""

@@ -104,7 +104,7 @@ type seeking struct {
 }
 
 // Apply injects the fault on the current holders of the roles, and schedules its repair on the same nodes. If a role
-// has no holder, the action is retried at the next role change.
+// has no holder, the action is retried at the next role change, unless it is a recover or a resume.
 func (a *seeking) Apply(c *sim.Control) {
 	// The fault may have waited for its role. It must not start after its deadline (TestByRoleHits).
 	if a.Until > 0 && c.Now() >= a.Until {
