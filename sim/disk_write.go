@@ -151,11 +151,24 @@ func (w *World) completeWrite(id NodeID, number uint64) {
 	if len(store.inFlight) == 0 || store.inFlight[0].number != number {
 		return
 	}
-	wr := store.inFlight[0]
-	store.inFlight = append(store.inFlight[:0], store.inFlight[1:]...)
+	wr := store.popOldest()
 	w.checkWritten(id, wr.key, wr.value, wr.checksum)
 	w.commitWrite(id, &wr)
 	w.checkProperties(id)
+}
+
+// popOldest removes and returns the oldest write in flight. A short queue is shifted, so that it keeps its capacity and never
+// allocates. Shifting a long queue, as on an overloaded disk, would take quadratic time.
+func (s *storage) popOldest() write {
+	const maxShifted = 16
+	oldest := s.inFlight[0]
+	if len(s.inFlight) <= maxShifted {
+		s.inFlight = append(s.inFlight[:0], s.inFlight[1:]...)
+		return oldest
+	}
+	s.inFlight[0] = write{} // lets the garbage collector free the value
+	s.inFlight = s.inFlight[1:]
+	return oldest
 }
 
 // recall implements Env.Recall. It searches from the newest data to the oldest: the handler's writes after its crash

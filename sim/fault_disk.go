@@ -306,18 +306,20 @@ func (w *World) setDiskFull(id NodeID, full bool) {
 	}
 	waiting := store.stalled
 	store.stalled = nil
+	next := 0 // an index into inFlight
 	for _, item := range waiting {
 		if item.isMessage() {
 			// The writes that the message waits for came earlier in the list, so lastDurableAt already covers them.
 			w.pending.queue.push(key{uint64(max(store.lastDurableAt, w.now)), w.nextRank(item.slot)})
 			continue
 		}
-		for k := range store.inFlight {
-			if wr := &store.inFlight[k]; wr.number == item.writeNumber {
-				wr.blocked = false
-				w.scheduleCompletion(id, wr.number, w.durableAt(id, wr))
-			}
+		// Every blocked write is in flight, and both lists are in issue order, so one pass finds them all.
+		for store.inFlight[next].number != item.writeNumber {
+			next++
 		}
+		wr := &store.inFlight[next]
+		wr.blocked = false
+		w.scheduleCompletion(id, wr.number, w.durableAt(id, wr))
 	}
 }
 
