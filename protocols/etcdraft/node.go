@@ -2,10 +2,10 @@ package etcdraft
 
 import (
 	"fmt"
-	"strings"
 
 	etcd "go.etcd.io/raft/v3"
 
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/consensus"
 	"lightcone/sim"
 )
@@ -79,5 +79,16 @@ func (p *Process) Configuration() consensus.Configuration {
 
 // Badge shows the role in raft, and the term.
 func (p *Process) Badge() (role, text string) {
-	return strings.ToLower(strings.TrimPrefix(p.state.RaftState.String(), "State")), fmt.Sprintf("term %d", p.term)
+	return roleTexts[p.state.RaftState], termText(p.term)
 }
+
+// A badge is read after every step, so its texts are made in advance.
+var (
+	roleTexts = [...]string{
+		etcd.StateFollower:     "follower",
+		etcd.StateCandidate:    "candidate",
+		etcd.StateLeader:       "leader",
+		etcd.StatePreCandidate: "precandidate",
+	}
+	termText = prose.Tabulated(func(term uint64) string { return fmt.Sprintf("term %d", term) })
+)

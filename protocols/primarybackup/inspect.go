@@ -174,7 +174,12 @@ func (p *Replica) Badge() (role, text string) {
 var viewText = prose.Tabulated(func(n Number) string { return "view " + strconv.FormatUint(uint64(n), 10) })
 
 // Badge implements sim.StatusReporter. Diagrams label the node with the view in effect.
-func (s *Service) Badge() (role, text string) { return "views", s.view.String() }
+func (s *Service) Badge() (role, text string) {
+	if s.viewText == "" { // the service has not started
+		return "views", s.view.String()
+	}
+	return "views", s.viewText
+}
 
 // Badge implements sim.StatusReporter. Diagrams label the leading witness like a single view service.
 func (w *witness) Badge() (role, text string) {

@@ -25,6 +25,9 @@ type Service struct {
 
 	replacing replacing
 	pinged    []sim.Local // by node: when its last ping arrived; nil unless stale servers may be promoted
+
+	// viewText is view as text, for Badge, which may be called after every step. Only setView changes the two.
+	viewText string `explore:"-" summary:"-"`
 }
 
 // register is the view service's durable state.
@@ -59,7 +62,7 @@ func (s *Service) Init(env *sim.Env) {
 // incarnation or leader may have granted a lease.
 func (s *Service) resume(env *sim.Env, r register, mayHaveGranted bool) {
 	s.writes = r.Count
-	s.view = r.View
+	s.setView(r.View)
 	s.issued = r.Issued
 	if s.cfg.Bug == LeasesForgotten {
 		mayHaveGranted = false
@@ -74,6 +77,12 @@ func (s *Service) resume(env *sim.Env, r register, mayHaveGranted bool) {
 	if s.issued > s.view.Number {                // a view number was issued, but its view never took effect
 		s.startViewChangeBecause(env, "a view change was pending when the view service restarted")
 	}
+}
+
+// setView puts a view into effect.
+func (s *Service) setView(v View) {
+	s.view = v
+	s.viewText = v.String()
 }
 
 // Receive handles a message.
@@ -202,7 +211,7 @@ func (s *Service) persistRegister(env *sim.Env, v View) {
 func (s *Service) onDecided(env *sim.Env, m decided) {
 	switch m.number {
 	case s.next.Number: // the new view takes effect
-		s.view = s.next
+		s.setView(s.next)
 		s.next = View{}
 		s.change = change{}
 		s.changes++
