@@ -87,16 +87,20 @@ type checker interface {
 // invariant returns a safety property with its own checker for each run. The checker first sees every replica. After
 // that it sees only the node that a step changed (Touched), or all replicas after a fault, which can change any.
 func (c Config) invariant(name string, newChecker func() checker) sim.Property {
+	servers := sim.NodeID(c.Servers)
 	return sim.Property{Name: name, Mode: sim.Always, Fresh: func() func(sim.View) error {
 		runChecker := newChecker()
 		hasSeenAll := false
 		return func(v sim.View) error {
 			if id := v.Touched(); hasSeenAll && id != sim.Nobody {
-				return c.checkReplica(runChecker, v, id)
+				if id >= servers { // a client
+					return nil
+				}
+				return checkReplica(runChecker, v, id)
 			}
 			hasSeenAll = true
-			for id := range sim.NodeID(c.Servers) {
-				if err := c.checkReplica(runChecker, v, id); err != nil {
+			for id := range servers {
+				if err := checkReplica(runChecker, v, id); err != nil {
 					return err
 				}
 			}
@@ -105,12 +109,9 @@ func (c Config) invariant(name string, newChecker func() checker) sim.Property {
 	}}
 }
 
-// checkReplica shows a node to the checker, unless the node is a client or a running view service. A node that is down
-// is shown as a nil Replica.
-func (c Config) checkReplica(runChecker checker, v sim.View, id sim.NodeID) error {
-	if int(id) >= c.Servers {
-		return nil
-	}
+// checkReplica shows a server to the checker, unless it is a running view service. A server that is down is shown as a nil
+// Replica.
+func checkReplica(runChecker checker, v sim.View, id sim.NodeID) error {
 	p, ok := v.Process(id).(*Replica)
 	if !ok && v.Up(id) { // the view service
 		return nil
@@ -336,7 +337,13 @@ func (c Config) newViewOrderCheck() func(sim.View) error {
 	var last View
 	var highestBallot uint64 // the highest ballot of any witness that has run the view service
 	var lastResort Number    // the latest view whose primary was chosen as the last resort
+	firstReplica := sim.NodeID(c.firstReplica())
+	hasSeenService := false
 	return func(v sim.View) error {
+		if hasSeenService && v.Touched() >= firstReplica { // a step of a replica or a client cannot change the view service
+			return nil
+		}
+		hasSeenService = true
 		s, _, ballot := c.viewService(v)
 		highestBallot = max(highestBallot, ballot)
 		if s == nil || ballot < highestBallot { // a deposed leader of the witnesses may have an old view

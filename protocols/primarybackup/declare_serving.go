@@ -27,7 +27,7 @@ func servesAt(v sim.View, id sim.NodeID) bool {
 
 // hasEnoughBackups reports whether primary p can get the confirmations that a write needs. A backup counts if the
 // primary reaches it, its disk works, and it has not fenced off the primary's view.
-func (c Config) hasEnoughBackups(v sim.View, p *Replica) bool {
+func (c *Config) hasEnoughBackups(v sim.View, p *Replica) bool {
 	usable := 0
 	for _, id := range p.view.Backups {
 		backup, ok := v.Process(id).(*Replica)
