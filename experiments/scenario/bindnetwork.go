@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/scenario/internal/short"
 	"lightcone/internal/exercise/given"
 	"lightcone/models/dist"
 	"lightcone/models/network"
@@ -48,7 +49,7 @@ func (s *Scenario) Matrix() *network.Matrix {
 	if s.own != nil {
 		return s.own
 	}
-	return network.AWS()
+	return short.AWS()
 }
 
 // defaultLatency is the delay of every message if the scenario gives none.

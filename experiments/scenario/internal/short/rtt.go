@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"lightcone/experiments/document"
@@ -106,7 +107,10 @@ func (x *expander) allSites() (sites []string) {
 	return sites
 }
 
-func isInAWS(site string) bool { return slices.Contains(network.AWS().Regions(), site) }
+// AWS is like network.AWS, but parses the measurements only once. Callers can share the result, since a Matrix never changes.
+var AWS = sync.OnceValue(network.AWS)
+
+func isInAWS(site string) bool { return slices.Contains(AWS().Regions(), site) }
 
 // texts returns the items of a list. v may be nil.
 func texts(v *document.Value) []string {
@@ -184,7 +188,7 @@ func (r roundTrips) between(a, b string) time.Duration {
 	case a == b:
 		return withinSite
 	}
-	measured, _ := network.AWS().RTT(a, b) // 0 for another name
+	measured, _ := AWS().RTT(a, b) // 0 for another name
 	if r.keepsMeasured {
 		return cmp.Or(measured, r.others)
 	}
