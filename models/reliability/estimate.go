@@ -87,11 +87,28 @@ func studentReach(level, degrees float64) float64 {
 	return math.Sqrt(float64(degrees*(1-t)) / t)
 }
 
+const (
+	usualLevel       = 0.95
+	minSeriesDegrees = 20 // from here on, studentQuantile uses a series
+)
+
+// usualQuantiles has studentReach at the usual level, by degrees of freedom. Each takes an iterative search, and every run
+// needs several.
+var usualQuantiles = func() (quantiles [minSeriesDegrees]float64) {
+	for degrees := 1; degrees < len(quantiles); degrees++ {
+		quantiles[degrees] = studentReach(usualLevel, float64(degrees))
+	}
+	return quantiles
+}()
+
 // studentQuantile is like normalQuantile for Student's t distribution. From 20 degrees of freedom on, it uses a series
 // expansion (Abramowitz, Stegun, Handbook of Mathematical Functions, 26.7.5) with a relative error below 2e-6 for
 // levels up to 0.99.
 func studentQuantile(level float64, degrees int) float64 {
-	if degrees < 20 {
+	if level == usualLevel && 0 < degrees && degrees < minSeriesDegrees {
+		return usualQuantiles[degrees]
+	}
+	if degrees < minSeriesDegrees {
 		return studentReach(level, float64(degrees))
 	}
 	z, n := normalQuantile(level), float64(degrees)
