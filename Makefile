@@ -26,6 +26,8 @@ bugs: ## count the seeds needed to catch each planted bug
 
 test: ## run the quick tests
 
+core: ## run the quick tests of the engine, the protocols, the models and the main commands
+
 release-check: ## decide whether this commit can be released; it resumes, and SINCE=COMMIT keeps earlier passes
 	@$(RUNNER) -release -jobs $(JOBS) -since '$(SINCE)'
 

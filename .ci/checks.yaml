@@ -1,6 +1,7 @@
 # All checks. make NAME runs one, or a group such as long. cmd/internal/checks is the runner.
 #
 # changes  what needs this check if you change it; make checks prints these
+# protects for a soak check, the page whose claim it tests, or "code" if it only looks for bugs in our own code
 # level    quick (make test), release (make release-check) or soak (make soak); without one, a check runs only by its name
 # needs    programs besides Go and bash; the checks of real code also need Linux
 # minutes  a guess at the duration on two cores, until make soak has measured it
@@ -37,6 +38,14 @@ checks:
     about: the quick tier of all tests
     level: quick
     steps: [{test: ./...}]
+
+  - name: core
+    about: the quick tier of the core, as the map in CONTRIBUTING.md defines it
+    steps:
+      - test: ./sim ./sim/{simtest,trace} ./sim/check/... ./models/... $(go list ./protocols/... | grep -v /services)
+          ./internal/{analysis,search,setup,text,draw,files,actions,release,stats,fnv1a,testkit}/...
+          ./experiments/{scenario,internal/studies}/... ./experiments/{studies,sweep,hunt,runs,figure}
+          ./cmd/command ./cmd/internal/{commands,cli,deployment}/...
 
   # The release level. The long tier has a sample of each statistical check of the soak level.
 
@@ -245,6 +254,7 @@ checks:
 
   - name: calibration
     about: how often a sweep's intervals, bounds and sentences are wrong, or miss an effect
+    protects: docs/statistics.md#comparisons
     changes:
       - statistics
     level: soak
@@ -253,6 +263,7 @@ checks:
     steps: [{test: ./experiments/internal/calibration, tier: full}]
   - name: goals
     about: how often a sweep calls a goal met that the truth misses by a fifth, or meets by a factor of two; 300 random questions keep seven relations between verdicts, and sound setups meet their goals
+    protects: docs/sweeps.md#meeting-a-goal
     changes:
       - how a sweep or stress judges a goal, or a note that can block one
     level: soak
@@ -263,6 +274,7 @@ checks:
       - {test: ./cmd/command, tier: full, run: ^TestGoalRelations$ ^TestGoalsOfSoundSetups}
   - name: sharded-store
     about: the example of a store on several groups of Raft passes its hunts, and five of its planted bugs are found
+    protects: docs/building-on-raft.md#several-groups
     changes:
       - raft.Server, or how a hunt treats groups
     level: soak
@@ -271,6 +283,7 @@ checks:
     steps: [{test: ./experiments/examples/shardkv, tier: full}]
   - name: recovery
     about: the stores carry their load and recover, also from gray failures, in 100 random settings each; no default moves a mean, and worse conditions never help
+    protects: docs/validation-details.md#load-and-recovery
     changes:
       - a store, Multi-Paxos or PBFT
       - a default of a starter or of a short form
@@ -280,6 +293,7 @@ checks:
     steps: [{test: ./experiments/internal/recovery, tier: full, run: Recovery Starter}]
   - name: alarms
     about: 10,000 random scenarios of each protocol raise no false alarm
+    protects: docs/validation.md#planted-bugs
     changes:
       - a protocol, a check or the hunt
     level: soak
@@ -288,6 +302,7 @@ checks:
     steps: [{test: ./experiments/tests, tier: full, run: NoFalseAlarm}]
   - name: role-alarms
     about: 2,000 hunted runs of each Raft with learners, a witness and a placed leader raise no false alarm
+    protects: code
     changes:
       - learners, transfers or the placement of the leader
     level: soak
@@ -296,6 +311,7 @@ checks:
     steps: [{test: ./experiments/hunt, tier: full, run: RolesRaiseNoFalseAlarm}]
   - name: layouts
     about: in 200 random deployments, stress agrees with the count of a quorum and with the sums of the round trips; in 100 with random timers, it agrees with longer runs
+    protects: code
     changes:
       - sites, round trips, or stress for a store
     level: soak
@@ -304,6 +320,7 @@ checks:
     steps: [{test: ./cmd/internal/deployment, tier: full, run: RandomLayouts}]
   - name: downtime
     about: the downtime per year agrees with the exact diagram for 100 random layouts and rates, and with plain runs of each store
+    protects: docs/deployments-details.md#method
     changes:
       - sites, round trips, or stress for a store
     level: soak
@@ -312,17 +329,20 @@ checks:
     steps: [{test: ./cmd/internal/deployment, tier: full, run: RandomRates PlainRuns}]
   - name: alarms-by-site
     about: 2,000 random scenarios and 2,000 runs of a hunt with quorums by site raise no false alarm
+    protects: code
     level: soak
     minutes: 3
     seeded: true
     steps: [{test: ./experiments/tests, tier: full, run: LevelsRaiseNoAlarm}]
   - name: fuzz
     about: each fuzz target for FUZZTIME (30s)
+    protects: code
     level: soak
     minutes: 30
     steps: [{sh: '.ci/fuzz "${FUZZTIME:-30s}"', prints: ^PASS}]
   - name: etcd-library
     about: etcd's Raft library 3.7 with settings, snapshots, reads and changes of membership
+    protects: experiments/harnesses/etcd-library/README.md
     changes:
       - the files that new --library writes (copy them to experiments/harnesses/etcd-library first)
     level: soak
@@ -331,6 +351,7 @@ checks:
     steps: [{test: ., dir: experiments/harnesses/etcd-library}]
   - name: claims
     about: the statements about services, by experiment on 500 random graphs
+    protects: docs/validation.md#findings-about-services
     changes:
       - the output for a system of services
     level: soak
@@ -339,6 +360,7 @@ checks:
     steps: [{test: ./experiments/services, tier: full, run: RandomGraphs}]
   - name: swarm
     about: every planted bug is found without hints, and 10,000 runs of each correct protocol pass
+    protects: docs/validation.md#planted-bugs
     changes:
       - a protocol, a check or the hunt
     level: soak
@@ -353,6 +375,7 @@ checks:
             grep -v '^etcdraft:.* election safety at seed [0-9]*$'
   - name: relations
     about: the relations between metrics of duration and of availability, for every protocol and fault; each store's metrics agree with its history and its message delays; pairs of faults and block diagrams agree with their oracles
+    protects: docs/validation-details.md#defaults
     changes:
       - a metric of time or availability, or what a fault stops
       - a kind of fault, or the command availability
@@ -364,6 +387,7 @@ checks:
       - {test: ./cmd/command, tier: full, run: Relations, flags: -skip TestGoalRelations}
   - name: settings
     about: in 1,300 random command lines, each setting reaches every run, and each saved or printed copy gives the same runs
+    protects: code
     changes:
       - a flag that changes the scenario, a short form, how overrides apply, or a file or command that repeats a run (give a new flag
         or form a row in cmd/internal/settingscheck/knobs_test.go)
@@ -373,6 +397,7 @@ checks:
     steps: [{test: ./cmd/internal/settingscheck, tier: full}]
   - name: coverage
     about: how often the confidence intervals of a queue contain the true value
+    protects: docs/statistics.md#confidence-intervals
     changes:
       - statistics
     level: soak
@@ -380,6 +405,7 @@ checks:
     steps: [{test: ./experiments/tests, tier: full, run: IntervalsCoverAtEveryLoad}]
   - name: checkers
     about: the checkers of transactions against brute force, on 10,000 histories of each kind
+    protects: docs/validation.md#histories
     changes:
       - Maelstrom's workloads, a lockstep shim, the runtime patch or the transaction checker
     level: soak
@@ -388,6 +414,7 @@ checks:
     steps: [{test: ./sim/check/txn, tier: full, run: BruteForce}]
   - name: large
     about: the classics with 1,000 seeds, Chord with 10,000 nodes, and scenarios with very many mistakes
+    protects: protocols/classics/chord/README.md#lookup-hops
     changes:
       - a classic, or how scenarios are read
     level: soak
@@ -397,21 +424,25 @@ checks:
       - {test: ./experiments/tests, tier: full, run: ^TestVeryWrong$}
   - name: large-samples/models
     about: the models and the checkers against their formulas and oracles
+    protects: docs/validation.md#models
     level: soak
     minutes: 4
     steps: [{test: ./models/... ./sim/check ./internal/host/simfs, tier: full}]
   - name: large-samples/protocols
     about: the protocols against their formulas and papers
+    protects: docs/validation.md#models
     level: soak
     minutes: 8
     steps: [{test: ./protocols/..., tier: full}]
   - name: large-samples/intervals
     about: the coverage of the confidence intervals of latencies, at every load and length of a run
+    protects: docs/statistics.md#confidence-intervals
     level: soak
     minutes: 6
     steps: [{test: ./experiments/insight ./experiments/result, tier: full}]
   - name: large-samples/studies
     about: every planted bug in its own scenario, and a copy of every study
+    protects: docs/validation.md#models
     changes:
       - how a study is selected or swept
     level: soak
@@ -419,6 +450,7 @@ checks:
     steps: [{test: ./experiments/tests, tier: full, run: ^TestBugsAreCaught$ ^TestFigures$}]
   - name: fixes
     about: replay confirms the fixes of ten planted bugs, and rejects thirty other edits
+    protects: docs/triage.md#confirming-a-fix
     changes:
       - how a fix is confirmed
     level: soak
@@ -426,6 +458,7 @@ checks:
     steps: [{test: ./experiments/tests, tier: full, run: RealFixes}]
   - name: published
     about: simtest.Hunt on ten published bugs, and on their fixed protocols
+    protects: docs/validation.md#published-bugs
     changes:
       - internal/search/adversary, or simtest.Hunt
     level: soak
@@ -433,6 +466,7 @@ checks:
     steps: [{test: ./sim/simtest, tier: full, run: Published}]
   - name: disguises
     about: the published protocols with unrelated timers, and other changes that must not affect the verdict
+    protects: docs/validation.md#published-bugs
     changes:
       - internal/search/adversary, or simtest.Hunt
     level: soak
@@ -442,6 +476,7 @@ checks:
       - {test: ./sim/simtest, tier: full, run: Disguised/.*/plain, flags: -under-main}
   - name: explore
     about: the untimed model checker on the published bugs and Raft, and against Spin if that is installed
+    protects: docs/exploring.md#measured-results
     changes:
       - internal/search/untimed, or sim.Solo
     level: soak
@@ -451,6 +486,7 @@ checks:
       - {sh: go test -run '^$' -bench Spin -benchtime 1x ./sim/explore}
   - name: mutants
     about: every mutant of the Raft labs' solutions, wrong answers in five ranges of seeds, and correct ones in ten
+    protects: notebooks/README.md#for-instructors
     changes:
       - the labs in Go, or notebooks/checks/judge
     level: soak
@@ -458,6 +494,7 @@ checks:
     steps: [{test: ./notebooks/solutions/..., tier: full, run: Mutants OtherDesigns PlausibleMistakes}]
   - name: maelstrom
     about: Maelstrom nodes in Go, Python and JavaScript, with 100 seeds
+    protects: docs/lockstep.md
     changes:
       - Maelstrom's workloads, a lockstep shim, the runtime patch or the transaction checker
     level: soak
@@ -466,6 +503,7 @@ checks:
     steps: [{test: ./experiments/maelstrom ./experiments/maelstrom/internal/lockstep, tier: full}]
   - name: corpus
     about: lightcone test on twenty correct tests and twenty planted bugs, with thousands of seeds and with -race
+    protects: docs/validation.md#flaky-tests
     changes:
       - lightcone test, the schedulers or the runtime patch
     level: soak
@@ -474,6 +512,7 @@ checks:
     steps: [{test: ./cmd/command, tier: full, run: GoTest}]
   - name: rare-window
     about: a bug that needs a power failure between two system calls of a rare compaction
+    protects: docs/validation.md#real-code
     changes:
       - failpoints, or what a hunt of real code varies (if the change affects this check)
     level: soak
@@ -481,11 +520,13 @@ checks:
     steps: [{test: ./sim/clustertest, tier: full, run: CutsThePower}]
   - name: study-commands
     about: the commands on the pages of the studies
+    protects: experiments/README.md
     level: soak
     minutes: 8
     steps: [{test: ./cmd/tests, tier: full, run: StudyCommands}]
   - name: race-all
     about: every package with concurrent code or tests, and the studies, under the race detector
+    protects: code
     level: soak
     needs: [gcc]
     minutes: 30
@@ -501,6 +542,7 @@ checks:
         env: CGO_ENABLED=1
   - name: platforms/amd64
     about: all simulations and the studies' digests on amd64 v3, without FMA and on one core
+    protects: docs/validation.md#determinism
     changes:
       - simtest.Main, or its patch
     level: soak
@@ -513,6 +555,7 @@ checks:
       - {test: ./experiments/tests, tier: long, run: Digests, env: GOMAXPROCS=1}
   - name: platforms/others
     about: the same on arm64 and wasm, and the builds for macOS and Windows
+    protects: docs/validation.md#determinism
     changes:
       - simtest.Main, or its patch
     level: soak
@@ -527,6 +570,7 @@ checks:
       - {test: ./experiments/tests, tier: long, run: Digests, env: *wasm}
   - name: cluster
     about: sharded sweeps and hunts with Slurm and with GNU parallel, on this machine, and the Kubernetes template against its schema
+    protects: experiments/cluster/README.md
     changes:
       - plans, shards or their templates
     level: soak
@@ -537,6 +581,7 @@ checks:
       - {test: ./experiments/cluster, tier: long, flags: -tags slurm}
   - name: debugger
     about: Delve starts with the commands that --debug and -sim.debug print
+    protects: docs/triage.md#delve
     changes:
       - the runtime patch, or how real code is built
     level: soak
@@ -546,6 +591,7 @@ checks:
       - {test: ./cmd/tests, tier: full, run: Delve, env: PATH="$ROOT/bin:$PATH"}
   - name: next-go
     about: the runtime patch, and a sample of each kind of real code, on the next version of Go
+    protects: docs/go-test.md
     changes:
       - simtest.Main, or its patch
       - the runtime patch, or how real code is built
@@ -566,6 +612,7 @@ checks:
         env: *nextGo
   - name: real-services
     about: predictions from imported traces, compared with three real HTTP services
+    protects: docs/validation.md#predictions-from-traces
     changes:
       - import, or how services queue and hold workers (for import, also run LIGHTCONE_LONG=1 go test ./cmd/internal/infer -traces
         FOLDER on real exports)
@@ -577,6 +624,7 @@ checks:
       - sh: go build -C cmd/internal/realservices -o "$ROOT/bin/realservices" . && bin/realservices -lightcone bin/lightcone
   - name: subjects
     about: hashicorp/raft, memberlist, an HTTP service and a replicated store, unmodified
+    protects: docs/existing-code.md
     level: soak
     minutes: 6
     steps:
@@ -584,11 +632,13 @@ checks:
       - {test: ./kvhttp, dir: *subjects, flags: -sim.hunt=5m -sim.runs=40}
   - name: confirm-fixes
     about: each of the replicated store's ten bugs, with its fix and with three edits that leave it in
+    protects: experiments/harnesses/subjects/replstore/README.md#confirming-fixes
     level: soak
     minutes: 12
     steps: [{test: ./replstore, dir: *subjects, tier: full, run: OnlyFixesAreConfirmed}]
   - name: subjects-portability
     about: the same digests of real code in repeated runs, under the race detector and on arm64
+    protects: docs/existing-code.md
     changes:
       - clustertest, its kernel or the runtime patch
     level: soak
@@ -606,6 +656,7 @@ checks:
           [ "$here" = "$there" ]
   - name: systems/bbolt
     about: bbolt, unmodified, with 100 seeds
+    protects: experiments/harnesses/systems/README.md#in-a-go-test
     changes:
       - clustertest, its kernel or the runtime patch
     level: soak
@@ -618,6 +669,7 @@ checks:
         flags: -skip 'WithoutFaults|Speed' -sim.runs=100
   - name: systems/pebble
     about: Pebble, unmodified, with 100 seeds
+    protects: docs/validation.md#real-code
     changes:
       - clustertest, its kernel or the runtime patch
     level: soak
@@ -630,6 +682,7 @@ checks:
         flags: -skip 'WithoutFaults|Speed' -sim.runs=100
   - name: systems/grpc
     about: gRPC, unmodified, with 100 seeds
+    protects: experiments/harnesses/systems/README.md#in-a-go-test
     changes:
       - clustertest, its kernel or the runtime patch
     level: soak
@@ -642,6 +695,7 @@ checks:
         flags: -skip 'WithoutFaults|Speed' -sim.runs=100
   - name: systems/serf
     about: serf, unmodified, with 100 seeds
+    protects: experiments/harnesses/systems/README.md#in-a-go-test
     changes:
       - clustertest, its kernel or the runtime patch
     level: soak
@@ -653,6 +707,7 @@ checks:
         flags: -skip 'WithoutFaults|Speed' -sim.runs=100 -sim.known=known.txt
   - name: systems/etcd
     about: etcd, unmodified, with 100 seeds
+    protects: experiments/harnesses/systems/README.md#in-a-go-test
     changes:
       - clustertest, its kernel or the runtime patch
     level: soak
@@ -664,6 +719,7 @@ checks:
         flags: -skip 'WithoutFaults|Speed' -sim.runs=100
   - name: systems/nats
     about: NATS JetStream, unmodified, with 100 seeds
+    protects: experiments/harnesses/systems/README.md#in-a-go-test
     changes:
       - clustertest, its kernel or the runtime patch
     level: soak
@@ -675,6 +731,7 @@ checks:
         flags: -skip 'WithoutFaults|Speed' -sim.runs=100
   - name: systems-repeat
     about: 100 runs of one seed of each system give one digest, with frequent and with rare garbage collection
+    protects: experiments/harnesses/systems/README.md#in-a-go-test
     changes:
       - clustertest, its kernel or the runtime patch
     level: soak
@@ -691,6 +748,7 @@ checks:
           done
   - name: programs
     about: the released etcd 3.7, etcd 3.6 and nats-server as programs, with 20 seeds each
+    protects: docs/validation.md#real-code
     changes:
       - how programs run in child processes
     level: soak
@@ -706,6 +764,7 @@ checks:
           lightcone hunt nats-programs/scenario.yaml --runs 20 --out "$ROOT/out/nats"
   - name: programs-repeat
     about: 50 runs of one seed of each of those give one digest, at GOMAXPROCS 1 and 4
+    protects: docs/validation.md#real-code
     changes:
       - how programs run in child processes
     level: soak
@@ -726,6 +785,7 @@ checks:
           done
   - name: etcd-upgrade
     about: a rolling upgrade of etcd from 3.6 to 3.7 under load and faults, with 100 seeds
+    protects: docs/validation.md#real-code
     changes:
       - how programs run in child processes
     level: soak
@@ -735,6 +795,7 @@ checks:
       - sh: go run ./cmd/lightcone hunt experiments/harnesses/systems/etcd-programs/upgrade.yaml --runs 100 --out out/etcd-upgrade
   - name: etcd-raft
     about: simtest.Hunt finds the stale ReadIndex of etcd's Raft library 3.1.0, and confirms that 3.2.0 has fixed it
+    protects: experiments/harnesses/etcd-raft/README.md
     changes:
       - simtest.Main, or its patch
     level: soak
@@ -748,11 +809,13 @@ checks:
           GOFLAGS=-modfile=fixed.mod go test -count=1 -v -timeout 0 "$repro"
   - name: reproductions
     about: bugs of etcd and NATS on real processes, without lightcone, each with a control
+    protects: docs/bugs-found.md#bugs-in-recent-releases
     level: soak
     minutes: 10
     steps: [{test: ., dir: experiments/harnesses/reproductions, tier: full}]
   - name: etcd-failover/leader
     about: the failover times of real etcd, compared with the models
+    protects: docs/validation.md#real-clusters
     changes:
       - elections in raft or etcdraft
     level: soak
@@ -766,6 +829,7 @@ checks:
       - sh: go run ./cmd/internal/etcdfailover out/etcd-failover/real.csv out/etcd-failover
   - name: etcd-failover/sites
     about: the write latency and the outage of real etcd when it loses a site, compared with lightcone stress
+    protects: docs/validation.md#the-loss-of-a-site
     changes:
       - elections in raft or etcdraft
     level: soak
@@ -779,6 +843,7 @@ checks:
       - sh: go run ./cmd/internal/etcdfailover sites out/etcd-failover/sites.json out/etcd-failover/stress
   - name: real-systems
     about: the outages of real Patroni and Redis Sentinel, compared with their scenarios; it needs an idle machine
+    protects: docs/validation.md#patroni-and-redis-sentinel
     changes:
       - failover in primary-backup, or the scenarios patroni and redis-sentinel
     level: soak
@@ -792,6 +857,7 @@ checks:
         env: LIGHTCONE_TRIALS="$ROOT/bin/real-systems"
   - name: real-alarms
     about: ten CPU minutes of hunting each of three correct systems raise no false alarm
+    protects: docs/validation.md#real-code
     changes:
       - failpoints, or what a hunt of real code varies (if the change affects this check)
     level: soak

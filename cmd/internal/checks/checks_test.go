@@ -44,10 +44,27 @@ func TestTheTableIsValid(t *testing.T) {
 	require.NoError(t, err)
 }
 
+func TestTheProtectedPagesExist(t *testing.T) {
+	table, err := readTable("../../../" + tableFile)
+	require.NoError(t, err)
+	for _, c := range table.Checks {
+		if c.Protects == "" || c.Protects == ownCode {
+			continue
+		}
+		page, anchor, hasAnchor := strings.Cut(c.Protects, "#")
+		text, err := os.ReadFile("../../../" + page)
+		require.NoError(t, err, c.Name)
+		if hasAnchor {
+			heading := "# " + strings.ReplaceAll(anchor, "-", " ") + "\n"
+			require.True(t, strings.Contains(strings.ToLower(string(text)), heading), "%s: %s lacks that heading", c.Name, c.Protects)
+		}
+	}
+}
+
 func TestAllMistakesInATableAreReported(t *testing.T) {
 	inProject(t, `checks: [{name: a, level: soak, needs: [x], steps: [{tier: huge, run: "("}]}, {name: a, level: daily}]`)
 	_, err := checks("a")
-	for _, text := range []string{"name of its own", "add minutes", `needs "x"`, "either sh or test", `"huge"`, "missing closing )", `"daily"`, "add a step"} {
+	for _, text := range []string{"name of its own", "add minutes", "add protects", `needs "x"`, "either sh or test", `"huge"`, "missing closing )", `"daily"`, "add a step"} {
 		require.ErrorContains(t, err, text)
 	}
 }
@@ -73,7 +90,7 @@ func TestReleaseResumesOnlyOnTheSameSource(t *testing.T) {
 checks:
   - {name: a, level: quick, steps: [{sh: "echo a >>out/ran"}]}
   - {name: b, level: release, steps: [{sh: "echo b >>out/ran; test -e out/mended"}]}
-  - {name: c, level: soak, minutes: 1, steps: [{sh: "echo c >>out/ran"}]}`)
+  - {name: c, level: soak, protects: code, minutes: 1, steps: [{sh: "echo c >>out/ran"}]}`)
 	write(t, ".gitignore", "out")
 	commit := func() {
 		const script = "git init -q && git add . && git -c user.name=a -c user.email=a@example.org -c commit.gpgsign=false commit -qm a"
@@ -107,9 +124,9 @@ checks:
 func TestSoakTakesTheStalestCheckThatFits(t *testing.T) {
 	inProject(t, `
 checks:
-  - {name: huge, level: soak, minutes: 100, steps: [{sh: "echo huge >>out/ran"}]}
-  - {name: a, level: soak, minutes: 1, steps: [{sh: "echo a$LIGHTCONE_RANGE >>out/ran"}]}
-  - {name: b, level: soak, minutes: 1, seeded: true, steps: [{sh: "echo b$LIGHTCONE_RANGE >>out/ran"}]}`)
+  - {name: huge, level: soak, protects: code, minutes: 100, steps: [{sh: "echo huge >>out/ran"}]}
+  - {name: a, level: soak, protects: code, minutes: 1, steps: [{sh: "echo a$LIGHTCONE_RANGE >>out/ran"}]}
+  - {name: b, level: soak, protects: code, minutes: 1, seeded: true, steps: [{sh: "echo b$LIGHTCONE_RANGE >>out/ran"}]}`)
 	table, err := readTable(tableFile)
 	require.NoError(t, err)
 	day := 0

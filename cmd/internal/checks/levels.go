@@ -121,6 +121,13 @@ func (r *runner) list() {
 			about += " (needs " + strings.Join(c.Needs, ", ") + ")"
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", c.Name, cmp.Or(c.Level, "-"), latest, about)
+		switch c.Protects {
+		case "":
+		case ownCode:
+			fmt.Fprintln(w, "\t\t\t  it protects our own code")
+		default:
+			fmt.Fprintf(w, "\t\t\t  it protects a claim in %s\n", c.Protects)
+		}
 		for _, change := range c.Changes {
 			fmt.Fprintf(w, "\t\t\t  run it if you change %s\n", change)
 		}

@@ -21,6 +21,9 @@ const (
 	soakLevel    = "soak"
 )
 
+// ownCode is the value of protects for a check that tests no claim of the manual.
+const ownCode = "code"
+
 // table is the content of tableFile, whose first lines explain the fields.
 type table struct {
 	Programs map[string]program
@@ -33,14 +36,15 @@ type program struct {
 }
 
 type check struct {
-	Name    string
-	About   string
-	Changes []string // the changes that need the check
-	Level   string
-	Needs   []string
-	Minutes float64
-	Seeded  bool
-	Steps   []step
+	Name     string
+	About    string
+	Protects string   // the page whose claim the check tests, with an optional #anchor, or ownCode
+	Changes  []string // the changes that need the check
+	Level    string
+	Needs    []string
+	Minutes  float64
+	Seeded   bool
+	Steps    []step
 }
 
 // step has either Sh or Test.
@@ -88,6 +92,7 @@ func (t *table) problems(c *check) (all []string) {
 	require(c.Name != "" && !slices.ContainsFunc(t.Checks, isNamesake), "give it a name of its own")
 	require(slices.Contains([]string{"", quickLevel, releaseLevel, soakLevel}, c.Level), "level is %q, want quick, release or soak", c.Level)
 	require(c.Level != soakLevel || c.Minutes > 0, "add minutes, so that make soak can plan")
+	require(c.Level != soakLevel || c.Protects != "", "add protects, with the page whose claim it tests, or %q", ownCode)
 	require(len(c.Steps) > 0, "add a step")
 	for _, name := range c.Needs {
 		_, isKnown := t.Programs[name]
