@@ -31,9 +31,9 @@ type LoseWrites struct {
 	Max  int     // 0 means no limit
 }
 
-// TearWrites makes the node's writes nonatomic. Each write issued while the condition is active, whether in flight or
-// already acknowledged, is found torn after the next crash with probability P (see [Torn]). If Max is not 0, at most
-// Max writes are torn.
+// TearWrites makes the node's writes nonatomic. Each write that completes, or that a crash interrupts, while the
+// condition is active is found torn after the next crash with probability P (see [Torn]). If Max is not 0, at most Max
+// writes are torn.
 type TearWrites struct {
 	Name string
 	Node NodeID
@@ -46,7 +46,7 @@ type TearWrites struct {
 //
 // By default the corruption is detected: Recall returns a [Torn]. With Undetected, the value is silently changed
 // instead. A value with a method Corrupt(*Rand) Message is replaced by that method's result, as a message would be.
-// Strings, byte slices and integers have one bit flipped. Corruption of any other type is always detected.
+// A string, byte slice, int, int64, uint64 or Time has one bit flipped. Corruption of any other type is always detected.
 type Rot struct {
 	Node       NodeID
 	Key        string

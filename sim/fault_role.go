@@ -88,8 +88,8 @@ func (v View) Holders(role string) []NodeID {
 		}
 	}
 	if lastRoles != nil {
-		slices.SortStableFunc(ids, func(a, reporter NodeID) int {
-			return cmp.Compare(lastRoles[reporter].changeNumber, lastRoles[a].changeNumber)
+		slices.SortStableFunc(ids, func(a, b NodeID) int {
+			return cmp.Compare(lastRoles[b].changeNumber, lastRoles[a].changeNumber)
 		})
 	}
 	return ids
