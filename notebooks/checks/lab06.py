@@ -22,6 +22,16 @@ def _between(first, last):
     return {"from_": f"{max(first, 0):.0f}ms", "to": f"{last:.0f}ms"}
 
 
+def _run_of_version_1(event):
+    """Version 1 of the lab names no defaults, and event numbers depend on them. Return the run that an answer refers to."""
+    current = lc.run("pair", *LOOK)
+    serves = current.events("note", node=1, type="primarybackup.Serving")["id"]
+    if event in {*current.events("badge", node=1, role="primary")["id"], *serves}:
+        return current
+    settings, seed = LOOK
+    return lc.run("pair", settings | {"defaults": "0.10.0"}, seed)
+
+
 @exercise("find the event that creates a second primary, and the old primary's next reply", points=2, hints=[
     Hint("A server is not yet the primary when its timer fires. It must first write the new view to disk.", "the first is"),
     Hint("Both servers reply to clients. Look at the column node, and at the column to: messages to n1 are not replies.", "the second is"),
@@ -29,7 +39,7 @@ def _between(first, last):
     task="Your run has seed **{seed}**, and its partition begins at **{start} ms**.", prediction=True)
 def exercise_1(answer, report, seeds, start=None, seed=None):
     answer = want_pair(answer, "a pair of event numbers")
-    run = partitioned(start, seed) if start else lc.run("pair", *LOOK)
+    run = partitioned(start, seed) if start else _run_of_version_1(answer[0])
     window = _between((start or 3000) + 150, (start or 3000) + 290)
     second = run.events("badge", node=1, role="primary").iloc[0]
     serves = run.events("note", node=1, type="primarybackup.Serving")["id"]  # said in the same moment
