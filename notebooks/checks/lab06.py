@@ -23,13 +23,12 @@ def _between(first, last):
 
 
 def _run_of_version_1(event):
-    """Version 1 of the lab names no defaults, and event numbers depend on them. Return the run that an answer refers to."""
-    current = lc.run("pair", *LOOK)
-    serves = current.events("note", node=1, type="primarybackup.Serving")["id"]
-    if event in {*current.events("badge", node=1, role="primary")["id"], *serves}:
-        return current
+    """Return the run that an answer refers to. Version 1 of the lab names no defaults, and event numbers depend on them."""
     settings, seed = LOOK
-    return lc.run("pair", settings | {"defaults": "0.10.0"}, seed)
+    released = lc.run("pair", settings | {"defaults": "0.10.0"}, seed)
+    takeover = released.events("badge", node=1, role="primary")["id"].iloc[0]
+    serves = released.events("note", node=1, type="primarybackup.Serving")["id"]
+    return released if event in {takeover, *serves} else lc.run("pair", settings, seed)
 
 
 @exercise("find the event that creates a second primary, and the old primary's next reply", points=2, hints=[
