@@ -10,6 +10,7 @@ func TestNounAgreesWithCount(t *testing.T) {
 	require.Equal(t, "0 jobs", Count(0, "job"))
 	require.Equal(t, "1 job", Count(1, "job"))
 	require.Equal(t, "2 jobs", Count(uint64(2), "job"))
+	require.Equal(t, "2 crashes", Count(2, "crash"))
 }
 
 func TestAndPrecedesOnlyTheLastItem(t *testing.T) {
