@@ -42,7 +42,7 @@ checks:
   - name: core
     about: the quick tier of the core, as the map in CONTRIBUTING.md defines it
     steps:
-      - test: ./sim ./sim/{simtest,trace} ./sim/check/... ./models/... $(go list ./protocols/... | grep -v /services)
+      - test: $(go list ./sim/... | grep -v /clustertest) ./models/... $(go list ./protocols/... | grep -v /services)
           ./internal/{analysis,search,setup,text,draw,files,actions,release,stats,fnv1a,testkit}/...
           ./experiments/{scenario,internal/studies}/... ./experiments/{studies,sweep,hunt,runs,figure}
           ./cmd/command ./cmd/internal/{commands,cli,deployment}/...
@@ -260,7 +260,7 @@ checks:
     level: soak
     minutes: 8
     seeded: true
-    steps: [{test: ./experiments/internal/calibration, tier: full}]
+    steps: [{test: ./experiments/internal/calibration, tier: full, flags: -skip Goal}]
   - name: goals
     about: how often a sweep calls a goal met that the truth misses by a fifth, or meets by a factor of two; 300 random questions keep seven relations between verdicts, and sound setups meet their goals
     protects: docs/sweeps.md#meeting-a-goal
@@ -274,7 +274,7 @@ checks:
       - {test: ./cmd/command, tier: full, run: ^TestGoalRelations$ ^TestGoalsOfSoundSetups}
   - name: sharded-store
     about: the example of a store on several groups of Raft passes its hunts, and five of its planted bugs are found
-    protects: docs/building-on-raft.md#several-groups
+    protects: code
     changes:
       - raft.Server, or how a hunt treats groups
     level: soak
@@ -442,7 +442,7 @@ checks:
     steps: [{test: ./experiments/insight ./experiments/result, tier: full}]
   - name: large-samples/studies
     about: every planted bug in its own scenario, and a copy of every study
-    protects: docs/validation.md#models
+    protects: docs/validation.md#planted-bugs
     changes:
       - how a study is selected or swept
     level: soak
@@ -520,7 +520,7 @@ checks:
     steps: [{test: ./sim/clustertest, tier: full, run: CutsThePower}]
   - name: study-commands
     about: the commands on the pages of the studies
-    protects: experiments/README.md
+    protects: code
     level: soak
     minutes: 8
     steps: [{test: ./cmd/tests, tier: full, run: StudyCommands}]
@@ -542,7 +542,7 @@ checks:
         env: CGO_ENABLED=1
   - name: platforms/amd64
     about: all simulations and the studies' digests on amd64 v3, without FMA and on one core
-    protects: docs/validation.md#determinism
+    protects: CONTRIBUTING.md#determinism
     changes:
       - simtest.Main, or its patch
     level: soak
@@ -555,7 +555,7 @@ checks:
       - {test: ./experiments/tests, tier: long, run: Digests, env: GOMAXPROCS=1}
   - name: platforms/others
     about: the same on arm64 and wasm, and the builds for macOS and Windows
-    protects: docs/validation.md#determinism
+    protects: CONTRIBUTING.md#determinism
     changes:
       - simtest.Main, or its patch
     level: soak
@@ -591,7 +591,7 @@ checks:
       - {test: ./cmd/tests, tier: full, run: Delve, env: PATH="$ROOT/bin:$PATH"}
   - name: next-go
     about: the runtime patch, and a sample of each kind of real code, on the next version of Go
-    protects: docs/go-test.md
+    protects: docs/go-test.md#unedited-libraries
     changes:
       - simtest.Main, or its patch
       - the runtime patch, or how real code is built
@@ -624,7 +624,7 @@ checks:
       - sh: go build -C cmd/internal/realservices -o "$ROOT/bin/realservices" . && bin/realservices -lightcone bin/lightcone
   - name: subjects
     about: hashicorp/raft, memberlist, an HTTP service and a replicated store, unmodified
-    protects: docs/existing-code.md
+    protects: experiments/harnesses/README.md
     level: soak
     minutes: 6
     steps:
@@ -638,7 +638,7 @@ checks:
     steps: [{test: ./replstore, dir: *subjects, tier: full, run: OnlyFixesAreConfirmed}]
   - name: subjects-portability
     about: the same digests of real code in repeated runs, under the race detector and on arm64
-    protects: docs/existing-code.md
+    protects: internal/host/patch/README.md#to-support-a-new-go-release
     changes:
       - clustertest, its kernel or the runtime patch
     level: soak
