@@ -141,6 +141,9 @@ var programProgress = regexp.MustCompile(`(?m)^building \S+ from .*\n`)
 // stageProgress matches what any hunt, run or replay prints on standard error while it works.
 var stageProgress = regexp.MustCompile(`(?m)^\S+: (running seeds|seed \d+ failed|grouping|minimizing|measuring|explaining|comparing|trying|repeating)\b.*\n`)
 
+// rowProgress matches the lines in which tolerates names the row that it is working on, which only a slow machine prints.
+var rowProgress = regexp.MustCompile(`(?m)^\S+: .* \(\d+ of \d+\)\n`)
+
 var exitComment = regexp.MustCompile(`  # exit code (\d)$`)
 
 // testCommands runs the sh blocks of a page, and returns the directory in which the last command ran.
@@ -206,6 +209,9 @@ func runLine(t *testing.T, dir, bin, line string) (next, out string) {
 		out = runWith(t, code, dir, bin, args[1:]...)
 		if args[1] == "test" {
 			out = testProgress.ReplaceAllString(out, "")
+		}
+		if args[1] == "tolerates" {
+			out = rowProgress.ReplaceAllString(out, "")
 		}
 		out = programProgress.ReplaceAllString(out, "")
 	default:
