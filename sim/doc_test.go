@@ -51,7 +51,9 @@ func TestTourNamesDeclarationsInTheirFiles(t *testing.T) {
 	var file string
 	var declared []string
 	for _, m := range mentions {
-		name, label, target := m[1], m[2], m[3]
+		name := m[1]
+		label := m[2]
+		target := m[3]
 		if target != "" {
 			require.Equal(t, target, label)
 			file = target

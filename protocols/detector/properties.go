@@ -122,7 +122,9 @@ func EventualAccuracy(from sim.Time, mistakes int, grace time.Duration) sim.Prop
 		incarnation int
 	}
 	return sim.Property{Name: "eventual strong accuracy", Mode: sim.Always, Liveness: true, Fresh: func() func(sim.View) error {
-		l, made, was := &incarnations{}, map[opinion]int{}, map[opinion]bool{}
+		l := &incarnations{}
+		made := map[opinion]int{}
+		was := map[opinion]bool{}
 		return func(v sim.View) error {
 			l.look(v)
 			return l.touched(v, func(by sim.NodeID, p *Process) error {
