@@ -6,6 +6,7 @@
 # needs    programs besides Go and bash; the checks of real code also need Linux
 # minutes  a guess at the duration on two cores, until make soak has measured it
 # seeded   make soak and RANGE=N give the check other seeds, as LIGHTCONE_RANGE and as a number to add, OFFSET
+# cached   go test may reuse the result of a package that no change has affected
 #
 # A step has one of two forms. Either may have a dir and an env, and can use $ROOT.
 #   test, run, tier, flags   packages for go test; each pattern in run must match a test that passes; tier is long or full
@@ -37,10 +38,12 @@ checks:
   - name: test
     about: the quick tier of all tests
     level: quick
+    cached: true
     steps: [{test: ./...}]
 
   - name: core
     about: the quick tier of the core, as the map in CONTRIBUTING.md defines it
+    cached: true
     steps:
       - test: $(go list ./sim/... | grep -v /clustertest) ./models/... $(go list ./protocols/... | grep -v /services)
           ./internal/{analysis,search,setup,text,draw,files,actions,release,stats,fnv1a,testkit}/...

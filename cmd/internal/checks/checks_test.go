@@ -168,7 +168,7 @@ func TestMakeTestSaysWhatItRan(t *testing.T) {
 	long.Only(t, "runs the go command")
 	inProject(t, `
 checks:
-  - {name: cached, level: quick, steps: [{test: ./p, run: Passes$/^part}]}
+  - {name: cached, cached: true, steps: [{test: ./p, run: Passes$/^part}]}
   - {name: full, steps: [{test: ./p, run: Huge, tier: full}]}
   - {name: fails, steps: [{test: ./p, flags: -skip Dies}]}
   - {name: dies, steps: [{test: ./p, run: Dies}]}

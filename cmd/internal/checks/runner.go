@@ -57,7 +57,7 @@ func (r *runner) runOne(c *check, seedRange int) error {
 	defer log.Close()
 
 	var held bytes.Buffer
-	x := &execution{table: r.table, log: log, shown: &held, mayCache: c.Level == quickLevel}
+	x := &execution{table: r.table, log: log, shown: &held, mayCache: c.Cached}
 	if r.isVerbose {
 		x.shown = r.out
 	}

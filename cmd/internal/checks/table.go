@@ -44,6 +44,7 @@ type check struct {
 	Needs    []string
 	Minutes  float64
 	Seeded   bool
+	Cached   bool // go test may reuse the results of unchanged packages
 	Steps    []step
 }
 
