@@ -178,7 +178,7 @@ var metricLabels = labels{
 	"undecided first rounds":                                                "split votes in the first round",
 	"won by the fastest clock":                                              "elections won by the fastest clock",
 	"time with a deposed leader beside the new one":                         "time with both an old and a new leader",
-	"fastest operation, beside its bound":                                   "fastest operation's margin over its bound",
+	"fastest operation, beside its bound":                                   "latency of the operation closest to its bound",
 	"first detection":                                                       "time to first detection",
 	"messages that the wall clock inverts":                                  "messages misordered by wall clocks",
 	"causal pairs that the wall clock inverts":                              "causal pairs misordered by wall clocks",

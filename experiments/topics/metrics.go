@@ -193,7 +193,7 @@ var metricGroups = []struct {
 		{"writes lost", "writes", "Acknowledged writes that the latest primary lacks. quorum has this metric too, for the writes that last-write-wins discarded in favor of an earlier write."},
 		{"recovery point", "s", "Longest period of writes that was lost (RPO)."},
 		{"takeover", "s", "Mean time from a failure that stops writes until a primary can serve them again."},
-		{"downtime", "s", "Mean time from a failure that stops writes until a write is acknowledged again (RTO), or until clients go idle after the takeover."},
+		{"downtime", "s", "Mean time from a failure that stops writes until a write is acknowledged again, or until clients go idle after the takeover."},
 		{"longest time without a write", "s", "Longest gap between acknowledged writes."},
 	}},
 	{"quorum", []metric{
