@@ -198,9 +198,7 @@ func runLine(t *testing.T, dir, bin, line string) (next, out string) {
 	args := words(strings.Replace(line, "go run ./cmd/lightcone ", "lightcone ", 1))
 	switch args[0] {
 	case "make":
-		makefile, err := os.ReadFile("../../Makefile")
-		require.NoError(t, err)
-		require.Contains(t, string(makefile), "\n"+args[1]+": ##", "the page names a target that does not exist")
+		require.True(t, isMakeTarget(t, args[1]), "the page names the target %s, which does not exist", args[1])
 	case "cd":
 		return filepath.Join(dir, args[1]), ""
 	case "go":
@@ -218,6 +216,16 @@ func runLine(t *testing.T, dir, bin, line string) (next, out string) {
 		t.Fatalf("cannot run %q, want lightcone, go, make or cd", line)
 	}
 	return dir, out
+}
+
+// isMakeTarget reports whether the Makefile has a target. Each check, and each group of checks, is a target too.
+func isMakeTarget(t *testing.T, name string) bool {
+	makefile, err := os.ReadFile("../../Makefile")
+	require.NoError(t, err)
+	checks, err := os.ReadFile("../../.ci/checks.yaml")
+	require.NoError(t, err)
+	asCheck := regexp.MustCompile(`(?m)^  - name: ` + regexp.QuoteMeta(name) + `(/|$)`)
+	return strings.Contains(string(makefile), "\n"+name+": ##") || asCheck.Match(checks)
 }
 
 var fileComment = regexp.MustCompile(`^(?:#|;|//) (\S+\.(?:yaml|edn|go))\n`)
@@ -244,7 +252,7 @@ func words(line string) (list []string) {
 }
 
 // TestStudyCommands runs the commands on the pages of the studies, without --full. Below the full tier, it only checks that
-// each page has commands.
+// each page has commands, and that its make targets exist.
 func TestStudyCommands(t *testing.T) {
 	var pages []string
 	for _, scenario := range glob(t, "../../experiments/studies/*/*/scenario.yaml") {
@@ -257,10 +265,14 @@ func TestStudyCommands(t *testing.T) {
 		t.Run(study, func(t *testing.T) {
 			_, blocks := readme(t, page[len("../../"):])
 			commands := find(t, blocks, "sh", 0).text
-			if !tier.IsFull() {
-				return
-			}
 			for line := range strings.Lines(commands) {
+				if strings.HasPrefix(line, "make ") {
+					runLine(t, "", "", line)
+					continue
+				}
+				if !tier.IsFull() {
+					continue
+				}
 				line, _, _ = strings.Cut(strings.TrimSpace(line), " > ")
 				line = regexp.MustCompile(` --full| +# .*`).ReplaceAllStringFunc(line, func(cut string) string { return exitComment.FindString(cut) })
 				t.Run(line, func(t *testing.T) { runLine(t, t.TempDir(), buildCommand(t), line) })
