@@ -33,6 +33,7 @@ programs:
     debian: redis-server python3-redis
     probe: test -x /usr/bin/redis-server && /usr/bin/python3 -c 'import redis'
   slurm: {debian: slurmctld slurmd slurm-client munge, probe: type slurmctld slurmd sbatch munged}
+  spin: {debian: spin}
 
 checks:
   - name: test
@@ -478,15 +479,16 @@ checks:
       - {test: ./sim/simtest, tier: full, run: Disguised}
       - {test: ./sim/simtest, tier: full, run: Disguised/.*/plain, flags: -under-main}
   - name: explore
-    about: the untimed model checker on the published bugs and Raft, and against Spin if that is installed
+    about: the untimed model checker on the published bugs and Raft, and against Spin
     protects: docs/exploring.md#measured-results
     changes:
       - internal/search/untimed, or sim.Solo
     level: soak
+    needs: [spin, gcc]
     minutes: 8
     steps:
       - {test: ./sim/explore, tier: full, run: Published Generated TwoPhase}
-      - {sh: go test -run '^$' -bench Spin -benchtime 1x ./sim/explore}
+      - {sh: go test -run '^$' -bench Spin -benchtime 1x ./sim/explore, prints: x-spin}
   - name: mutants
     about: every mutant of the Raft labs' solutions, wrong answers in five ranges of seeds, and correct ones in ten
     protects: notebooks/README.md#for-instructors
