@@ -29,6 +29,14 @@ func TestBugs(t *testing.T) {
 	}
 }
 
+func TestBugsCatchesARareBugByDefault(t *testing.T) {
+	long.Only(t, "hunts a hundred seeds")
+	inEmptyDir(t)
+	code, out, _ := lightcone(t, "bugs", "two-phase-commit", "--bug", "send-before-log", "--runs", "0")
+	require.Equal(t, exitPass, code, out)
+	require.Regexp(t, `send-before-log +\d+ +all decisions agree`, out)
+}
+
 func TestListBugs(t *testing.T) {
 	code, out, _ := lightcone(t, "list", "bugs")
 	require.Equal(t, exitPass, code)

@@ -19,7 +19,7 @@ import (
 // Every planted bug is caught by one of its expected checks, and no check fails without the bug.
 func TestBugsAreCaught(t *testing.T) {
 	long.Only(t, "hunts twice what the tests of the command hunt")
-	h := &hunt.BugHunt{Catalog: experiments.Catalog(), Protocol: "kv", Tries: 20, Runs: 5}
+	h := &hunt.BugHunt{Catalog: experiments.Catalog(), Protocol: "kv", Tries: 500, Runs: 5}
 	if tier.IsFull() {
 		h.Protocol = ""
 	}
@@ -40,7 +40,7 @@ func TestBugsAreCaught(t *testing.T) {
 	}
 	require.Positive(t, none)
 
-	again, err := (&hunt.BugHunt{Catalog: experiments.Catalog(), Protocol: h.Protocol, Tries: 20, Runs: 5, Workers: 1}).Run()
+	again, err := (&hunt.BugHunt{Catalog: experiments.Catalog(), Protocol: h.Protocol, Tries: h.Tries, Runs: 5, Workers: 1}).Run()
 	require.NoError(t, err)
 	require.Equal(t, string(hunt.SummaryOfBugs(fates).JSON()), string(hunt.SummaryOfBugs(again).JSON()), "whatever the number of workers")
 	var doc hunt.BugsSummary

@@ -61,7 +61,7 @@ Exit codes: 0 if every bug was caught and nothing else failed; 3 if two runs of 
 			return c.huntBugs(&h, out, asJSON)
 		},
 	}
-	cmd.Flags().IntVar(&h.Tries, "tries", 20, "number of seeds to try for each bug; with --swarm the default is "+strconv.Itoa(swarmTries))
+	cmd.Flags().IntVar(&h.Tries, "tries", defaultTries, "number of seeds to try for each bug; with --swarm the default is "+strconv.Itoa(swarmTries))
 	cmd.Flags().BoolVar(&h.Swarm, "swarm", false, "sample settings at random instead of using those that each bug suggests, and minimize the failures")
 	cmd.Flags().StringSliceVar(&h.Bugs, "bug", nil, "hunt only the bugs with these names")
 	cmd.Flags().StringVarP(&out, "out", "o", "", "with --swarm: directory for the failure summary and repro of each bug")
@@ -69,6 +69,10 @@ Exit codes: 0 if every bug was caught and nothing else failed; 3 if two runs of 
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
 	return cmd
 }
+
+// defaultTries is the default number of seeds for each bug. Some built-in bugs fail only about one run in 50, such as
+// send-before-log of two-phase-commit. A hunt stops at its first failure, so the other bugs cost no more.
+const defaultTries = 500
 
 // swarmTries is the default number of seeds for each bug with --swarm.
 const swarmTries = 20_000
