@@ -70,6 +70,7 @@ var formerMetricLabels = labels{
 	"good period":        "good period duration",
 
 	"pairs ordered by Lamport clocks that are concurrent": "concurrent pairs ordered by Lamport clocks",
+	"fastest operation, beside its bound":                 "fastest operation's margin over its bound",
 }
 
 // formerMetricLabel is like MetricLabel, but uses the former label of the metric, or of a check that it is named after.

@@ -42,3 +42,13 @@ func TestCheckLabelsAreUnambiguous(t *testing.T) {
 		seen[label] = true
 	}
 }
+
+func TestFormerLabelsAreAcceptedAsInput(t *testing.T) {
+	for name, former := range map[string]string{
+		"mistake recurrence":                  "mistake recurrence time",
+		"fastest operation, beside its bound": "fastest operation's margin over its bound",
+	} {
+		require.NotEqual(t, former, MetricLabel(name))
+		require.True(t, RefersTo(former, name), former)
+	}
+}
