@@ -93,7 +93,7 @@
 //
 // By default a primary drops failed backups and continues, alone if need be. With Config.Strict it refuses writes
 // while its view has fewer than Acks backups, and pending writes wait. Replicated reads are refused too, since they go
-// through the log. Local reads continue.
+// through the log. Local and stale reads continue.
 //
 // # Switchover
 //

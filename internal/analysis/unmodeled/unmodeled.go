@@ -35,7 +35,7 @@ type Condition struct {
 	AtOnce       int    `yaml:"at-once" jsonschema:"minimum=2" jsonschema_description:"at least this many replicas are down, paused or cut off at once"`
 	SiteLoses    string `yaml:"site-loses" jsonschema:"enum=majority,enum=all" jsonschema_description:"some site has no majority of its replicas left, or none of them"`
 	Partial      bool   `yaml:"partial" jsonschema_description:"the fault is a partition that leaves some server connected to both sides"`
-	EarlyRestart bool   `yaml:"early-restart" jsonschema_description:"the leader crashes, and restarts before another server has replaced it, or within failover-adds after that"`
+	EarlyRestart bool   `yaml:"early-restart" jsonschema_description:"the leader crashes, and restarts before another server has replaced it, or within another entry's failover-adds after the replacement"`
 }
 
 // Setup holds the facts about a scenario that conditions need.

@@ -50,10 +50,10 @@ off each site. Each case says whether the service survives, its outage, and the 
 Other cases lose several servers at once. Repeat --sites, or add --vary, to compare deployments side by side. With --failures,
 it also computes the downtime per year. Outages depend on the protocol's timeouts; "lightcone list raft" has its parameters.
 
-Further cases try the faults behind real outages, such as a hung disk, a one-way link or two failures that overlap. Those that
-pass without harm or stale reads are not printed. --crash, --partition and the timed faults of the file together make one more
-case, named given, which goals on outages and damage cover. Apart from a violation, the other cases count only in a goal
-survives=CASE.
+Further cases try the faults behind real outages, such as a hung disk, a one-way link or two failures that overlap. A case is
+printed if it does harm, has stale reads, is undecided or is not modeled. --crash, --partition and the timed faults of the file
+together make one more case, named given, which goals on outages and damage cover. Apart from a violation, the other cases count
+only in a goal survives=CASE.
 
 A site with 0 servers has only clients. Zones share the round trips of their site, so make each a site if they differ.
 
