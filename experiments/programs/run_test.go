@@ -116,7 +116,9 @@ func TestKillLosesNoUnsyncedWrite(t *testing.T) {
 }
 
 func TestPowerFailureReachesAKilledNode(t *testing.T) {
-	o := execute(t, "programs.db.env.BUG=no-fsync", "faults=[{kind: kill, node: db, at: 2s, for: 1s}, {kind: crash, node: db, at: 2.5s}]")
+	// The loss shows only when the node starts again, so the crash must end too.
+	const faults = "faults=[{kind: kill, node: db, at: 2s, for: 1s}, {kind: crash, node: db, at: 2.5s, for: 500ms}]"
+	o := execute(t, "programs.db.env.BUG=no-fsync", faults)
 	require.Regexp(t, `# 2.5s db .*/data/wal`, fileOf(t, o, "faults.txt"))
 	require.NotContains(t, strings.Join(o.Notes(), "\n"), "n0")
 }
