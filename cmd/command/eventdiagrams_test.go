@@ -166,7 +166,7 @@ func TestSeriesParallelOpensWithItsBlockDiagram(t *testing.T) {
 	long.Only(t, "a whole study")
 	file := resultsOf(t, "run series-parallel")
 	opening, _, _ := strings.Cut(file("report.html"), "</figure>")
-	require.Contains(t, wordsIn(opening), fmt.Sprintf("4 in series down %.3g %%", 100*(1-math.Pow(0.95, 4))))
+	require.Contains(t, wordsIn(opening), fmt.Sprintf("4 in series up %.4g %%", 100*math.Pow(0.95, 4)))
 	require.Contains(t, wordsIn(opening), "n5")
 	require.NotContains(t, opening, ">% of the time<", "time up next to time down")
 	require.NotRegexp(t, `\b(renewals|world)\b`, wordsIn(file("ladder.svg")))

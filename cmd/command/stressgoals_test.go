@@ -27,6 +27,8 @@ func TestGoalsOfStressReadEveryRowAndNote(t *testing.T) {
 		localQuorum = " --read local-quorum --write local-quorum"
 		// Each key has three of the six servers of a site, so the loss of two leaves some keys without a local quorum.
 		ring = "cassandra --sites dc1=6,dc2=6 --rtt 40ms --set params.replicas=6" + localQuorum + " "
+		// Without this, cassandra gives no verdict once a whole site is down.
+		anySiteServes = "--set not-modeled=[] "
 	)
 	for _, c := range []struct {
 		name, arguments string
@@ -47,7 +49,8 @@ func TestGoalsOfStressReadEveryRowAndNote(t *testing.T) {
 			exitFailed, `the worst case is the given faults`},
 		{"given fault has no effect", "raft --crash candidate --goal rto<1h", exitUndecided, `with the given faults`},
 		{"too few operations to tell", ring + "--crash 0,1 --goal survives=given", exitUndecided, `too few ran`},
-		{"an outage hides that", ring + "--crash 0,1,2,3,4,5,6,7,8,9,10,11@5s+3s --crash 0,2@20s --goal rto<1m", exitFailed, `unbounded`},
+		{"an outage hides that", ring + anySiteServes + "--crash 0,1,2,3,4,5,6,7,8,9,10,11@5s+3s --crash 0,2@20s --goal rto<1m",
+			exitFailed, `unbounded`},
 		{"a periodic fault hides that",
 			ring + `--set "faults=[{kind: crash, nodes: [0, 1], at: 5s}, {kind: pause, node: 8, at: 5s, every: 5s, for: 1ms}]" --goal rto<5s`,
 			exitFailed, `unbounded`},
