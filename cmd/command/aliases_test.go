@@ -211,7 +211,7 @@ func TestCompareTakesSystemsAndFiles(t *testing.T) {
 	require.NoError(t, os.WriteFile("slow.yaml", []byte("protocol: raft\nnodes: 5\nclients: 3\nnetwork: lan\ndisk: 2ms\nseeds: 7\n"), 0o644))
 	code, out := inOwnWords(t, "compare patroni raft slow.yaml --set ttl=25 --duration 2s --seeds 2 -o mixed")
 	require.Zero(t, code, out)
-	assert.Contains(t, out, "nodes 2 replicas and 3 witnesses 3 servers 5 servers")
+	assert.Contains(t, out, "nodes 2 replicas + 3 witnesses 3 servers 5 servers")
 	assert.Contains(t, out, "disk - - disk latency of 2ms")
 	assert.Contains(t, out, "patroni: This is a model of")
 	_, saved := inOwnWords(t, "show mixed/study.yaml")

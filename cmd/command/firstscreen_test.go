@@ -64,7 +64,7 @@ func TestARunLeadsWithItsAnswer(t *testing.T) {
 		// Two round trips of 60 ms.
 		"listed-scenario": {"availability by time", "warning: the clients' timeout is too short: an operation takes 120ms, and they wait for 100ms"},
 		"same-drift":      {"unit\n  max clock skew  0", "warning: every clock has the same drift", "drift: -100ppm..100ppm"},
-		"no-backup":       {"1 replica and the view service", "availability by time", "nodes: 2 includes the view service"},
+		"no-backup":       {"1 replica + view service", "availability by time", "nodes: 2 includes the view service"},
 		"async-crash":     {"writes lost  0", "warning: the setup hides a risk: no write was lost", "params.lag"},
 		"split-brain-comes-last": {
 			"pass, with damage", "availability by time", "damage: there were two primaries at once", "damage: acknowledged writes were lost", " checks passed\n",
