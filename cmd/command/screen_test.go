@@ -62,6 +62,12 @@ func TestCommandsOfTheREADMEFitTheTerminal(t *testing.T) {
 	require.GreaterOrEqual(t, len(commands), 4)
 	for _, command := range commands {
 		out := requireFits(t, string(command[1]))
+		// stress must also say what it does not model, so its setup may scroll off the screen. Its answer may not.
+		if string(command[2]) == "stress" {
+			_, fromAnswer, found := strings.Cut(out, "\nTo survive the loss")
+			require.True(t, found, out)
+			out = fromAnswer
+		}
 		require.LessOrEqual(t, lineCount(out), screenLines, out)
 	}
 }
