@@ -138,6 +138,7 @@ func TestCommandOfAFurtherCaseRepeatsItsRun(t *testing.T) {
 	long.Only(t, "repeats each case")
 	inEmptyDir(t)
 	for _, store := range []string{"raft", "primary-backup --leader b", "cassandra"} {
+		repeated := 0
 		for _, row := range deploymentsOf(t, store+" --sites a=1,b=1,c=1 --rtt 10ms --crash b@10s+2s")[0].Further {
 			if row.Harm == deployment.Unmodeled {
 				require.Empty(t, row.Command, "a case that is not modeled has no run")
@@ -145,7 +146,9 @@ func TestCommandOfAFurtherCaseRepeatsItsRun(t *testing.T) {
 			}
 			_, out, errs := lightcone(t, slices.Concat(shellWords(row.Command)[1:], []string{"--data-only"})...)
 			require.Contains(t, out, row.Digest, "%s\n%s", row.Command, errs)
+			repeated++
 		}
+		require.NotZero(t, repeated, store)
 	}
 }
 

@@ -27,7 +27,7 @@ func TestGoalsOfStressReadEveryRowAndNote(t *testing.T) {
 		localQuorum = " --read local-quorum --write local-quorum"
 		// Each key has three of the six servers of a site, so the loss of two leaves some keys without a local quorum.
 		ring = "cassandra --sites dc1=6,dc2=6 --rtt 40ms --set params.replicas=6" + localQuorum + " "
-		// Without this, cassandra gives no verdict once a whole site is down.
+		// Without this, cassandra gives no verdict once a site loses its majority.
 		anySiteServes = "--set not-modeled=[] "
 	)
 	for _, c := range []struct {
