@@ -50,10 +50,8 @@ func (c Config) Linearizable() bool {
 
 // Coverage returns the events that a swarm of runs with faults should reach at least once.
 func (c Config) Coverage() []sim.Property {
-	tookOver := func(p *Replica) bool {
-		firstPrimary := c.withDefaults().firstReplica()
-		return p.counts.Promotions > 0 && int(p.id) != firstPrimary
-	}
+	firstPrimary := c.withDefaults().firstReplica()
+	tookOver := func(p *Replica) bool { return p.counts.Promotions > 0 && int(p.id) != firstPrimary }
 	return []sim.Property{
 		c.sometimes("a backup takes over", tookOver),
 		c.sometimes(snapshotTransferred, func(p *Replica) bool { return p.counts.Transfers > 0 }),
