@@ -54,6 +54,9 @@ type Config struct {
 	// Shuffle orders simultaneous events at random, based on the seed, instead of in the order in which they were
 	// scheduled.
 	Shuffle bool
+	// FIFO keeps each link in order from Env.Send to Process.Receive. A Network cannot do that alone: a message may wait for
+	// a write before it is routed, be delayed by a fault afterward, and wait at a paused receiver.
+	FIFO bool
 	// Naming selects how messages are numbered.
 	Naming Naming
 

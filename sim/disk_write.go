@@ -26,6 +26,7 @@ type storage struct {
 // write is one write in flight.
 type write struct {
 	number    uint64
+	handler   uint64 // the count of handlers at its issue, which identifies the one that issued it
 	persistID uint64 // its Persist record
 	key       string
 	value     any
@@ -53,7 +54,8 @@ func (w *World) persist(e *Env, under string, value any) {
 	if w.hasSubscriber(Persist) {
 		w.notify(Event{Kind: Persist, Node: e.id, Text: under, Value: value})
 	}
-	wr := write{number: store.issued, persistID: w.totals.lastEventID, key: under, value: value, checksum: sum, blocked: store.full}
+	wr := write{number: store.issued, handler: w.totals.handlers, persistID: w.totals.lastEventID,
+		key: under, value: value, checksum: sum, blocked: store.full}
 	// The write cannot begin. setDiskFull schedules its completion when the disk has space again.
 	if store.full {
 		store.inFlight = append(store.inFlight, wr)
@@ -90,7 +92,7 @@ func (w *World) durableAt(id NodeID, wr *write) Time {
 		d = scaled(d, store.slowFactor)
 	}
 	if disk, ok := w.disk.(SyncingDisk); ok && disk.Syncs() != SyncParallel {
-		return w.queueSync(store, disk.Syncs(), d)
+		return w.queueSync(store, disk.Syncs(), d, wr.handler)
 	}
 	// completeWrite and awaitWrites rely on this order. Without the max, a fast write would overtake a slow one
 	// (TestReference).
@@ -100,15 +102,15 @@ func (w *World) durableAt(id NodeID, wr *write) Time {
 // queueSync returns when a write becomes durable on a disk that does one sync at a time. The write joins the last queued
 // sync if the same handler asked for that sync or, with group commit, if that sync has not begun. Otherwise it adds a
 // sync that takes d.
-func (w *World) queueSync(store *storage, mode SyncMode, d time.Duration) Time {
+func (w *World) queueSync(store *storage, mode SyncMode, d time.Duration, handler uint64) Time {
 	busy := store.lastDurableAt > w.now
-	sameHandler := store.syncHandler == w.totals.handlers // the count of handlers identifies the running one
+	sameHandler := store.syncHandler == handler
 	notBegun := store.syncStart > w.now
 	if busy && (sameHandler || mode == SyncGroup && notBegun) {
 		return store.lastDurableAt
 	}
 	store.syncStart = max(w.now, store.lastDurableAt)
-	store.syncHandler = w.totals.handlers
+	store.syncHandler = handler
 	return store.syncStart.Add(d)
 }
 

@@ -251,7 +251,7 @@ func (e *Env) Barrier() { e.world().awaitWrites(e) }
 // decides later how long a write takes, so there it is always true.
 func (e *Env) Syncing() bool {
 	w := e.world()
-	waitsForWrite := e.barrier != noBarrier && View{w}.Unsynced(e.id) > 0
+	waitsForWrite := e.barrier != noBarrier && e.barrier != afterProcessor && View{w}.Unsynced(e.id) > 0
 	return waitsForWrite || w.nodes[e.id].rand.underModelChecker()
 }
 

@@ -30,7 +30,7 @@ type CrashDuring struct {
 	After int
 }
 
-// Recover restarts a crashed node with a new process and its durable state.
+// Recover restarts a crashed node with a new process and its durable state. It cancels a [CrashDuring] that has not happened yet.
 type Recover struct{ Node NodeID }
 
 // Pause suspends a node and keeps its state, as a long garbage collection or a stopped virtual machine does. Arriving

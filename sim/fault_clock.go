@@ -146,7 +146,8 @@ func (w *World) adjustedClockOf(id NodeID) *adjustedClock {
 	case nil:
 		return &adjustedClock{Clock: PerfectClock{}}
 	}
-	return &adjustedClock{Clock: extras.clock}
+	start := extras.clock.Read(0) // may be negative
+	return &adjustedClock{Clock: extras.clock, base: start, reading: start}
 }
 
 // driftPPM returns the total rate change that Drift has applied to the node's clock.

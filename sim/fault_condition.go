@@ -165,7 +165,7 @@ func (w *World) sumConditions(id NodeID) conditionSum {
 		case Slow:
 			sum.slowdown.add(a.Work, a.Factor)
 		case SlowDisk:
-			sum.slowdown.disk = float64(sum.slowdown.diskFactor() * a.Factor)
+			sum.slowdown.disk = float64(max(sum.slowdown.disk, 1) * a.Factor)
 		case FullDisk:
 			sum.diskFull = true
 		case Drift:

@@ -8,6 +8,7 @@ import (
 
 // linkOrder is the state that keeps links FIFO.
 type linkOrder struct {
+	gap             time.Duration // the least time between two arrivals on a link
 	unsent          map[senderLink]unsentMessages
 	lastArrival     map[[2]NodeID]Time // of the last copy on each link
 	dueAfterWaiting []int              // by node: the messages that have waited there, and are due at this instant
@@ -25,12 +26,18 @@ type unsentMessages struct {
 	barrier Time // of the last message
 }
 
-// newLinkOrder returns nil unless the network asks for FIFO links.
+// newLinkOrder returns nil unless the configuration or its network asks for FIFO links.
 func newLinkOrder(cfg *Config) *linkOrder {
-	if _, ok := cfg.Network.(orderedNetwork); !ok {
+	_, isOrdered := cfg.Network.(orderedNetwork)
+	if !isOrdered && !cfg.FIFO {
 		return nil
 	}
+	var gap time.Duration
+	if isOrdered || cfg.Shuffle { // Config.Shuffle reorders simultaneous arrivals
+		gap = time.Nanosecond
+	}
 	return &linkOrder{
+		gap:             gap,
 		unsent:          map[senderLink]unsentMessages{},
 		lastArrival:     map[[2]NodeID]Time{},
 		dueAfterWaiting: make([]int, cfg.Nodes),
@@ -42,7 +49,7 @@ func (o *linkOrder) clone() *linkOrder {
 	if o == nil {
 		return nil
 	}
-	return &linkOrder{maps.Clone(o.unsent), maps.Clone(o.lastArrival), slices.Clone(o.dueAfterWaiting)}
+	return &linkOrder{o.gap, maps.Clone(o.unsent), maps.Clone(o.lastArrival), slices.Clone(o.dueAfterWaiting)}
 }
 
 // orderedBarrier returns the time until which a new message on a FIFO link must wait at its sender, given the barrier of
@@ -76,8 +83,7 @@ func (o *linkOrder) leftDisk(link senderLink) {
 // records the new arrival time.
 func (o *linkOrder) delay(from, to NodeID, now Time, d time.Duration) time.Duration {
 	link := [2]NodeID{from, to}
-	// Arrivals are a nanosecond apart, since Config.Shuffle reorders simultaneous ones.
-	d = max(d, o.lastArrival[link].Sub(now)+1)
+	d = max(d, o.lastArrival[link].Sub(now)+o.gap)
 	o.lastArrival[link] = now.Add(d)
 	return d
 }

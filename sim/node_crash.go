@@ -58,6 +58,7 @@ func (w *World) dropBacklog(id NodeID) {
 // restart.
 func (w *World) recoverNode(id NodeID) {
 	n := w.node(id)
+	n.status &^= statusCrashPlanned // a crash that came after its repair would last forever
 	if p, ok := n.proc.(Supervised); ok {
 		p.Restart()
 	}

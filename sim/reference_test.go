@@ -190,6 +190,7 @@ func (r *reference) act(a sim.Action) {
 			n.armed, n.after = true, a.After
 		}
 	case sim.Recover:
+		r.nodes[a.Node].armed = false
 		if n := r.nodes[a.Node]; !n.up {
 			n.incarnation++
 			r.record(sim.Event{Kind: sim.Recovered, Node: n.id})

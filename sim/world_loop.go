@@ -67,7 +67,6 @@ func (w *World) execute(i uint32, s *slot) {
 	switch s.kind {
 	case slotMessage, slotWords:
 		w.deliver(i, s, viaNetwork)
-		return // finishHandler, and not the code below, queues the actions of triggers
 	case slotBacklog, slotBacklogWords:
 		s.changeStage(slotBacklog, slotMessage)
 		w.deliver(i, s, viaBacklog)

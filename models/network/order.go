@@ -42,7 +42,8 @@ func (n Reorder) Validate() error {
 // in a TCP connection, but never waits for a lost message.
 //
 // Messages that arrive at the same instant are handled in send order, unless Config.Shuffle is set, in which case Gap
-// must be at least 1 ns. Layers that delay copies must be inside the FIFO, not around it.
+// must be at least 1 ns. Layers that delay copies must be inside the FIFO, not around it. To keep the order across disks
+// and faults too, set sim.Config.FIFO.
 type FIFO struct {
 	Inner sim.Network   // nil delivers instantly
 	Gap   time.Duration // the minimum time between two arrivals on a link

@@ -39,6 +39,7 @@ func newModel(cfg sim.Config, o Options) (*model, error) {
 		return nil, err
 	}
 	cfg.Properties = withoutIdleOnChange(cfg)
+	cfg.FIFO = false // the search orders the links itself, and its fingerprints lack the engine's state for them
 	m := &model{Options: o, cfg: cfg, forkable: true, dated: cfg.Until > 0}
 	if m.Untimed {
 		m.fillInUntimed()
