@@ -3,6 +3,7 @@ package workload
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -91,6 +92,9 @@ func otherQuantity(name string) string {
 	return ""
 }
 
+// productName matches the start of a name such as k8s or k6, whose k does not mean thousands.
+var productName = regexp.MustCompile(`(?i)k\d+s?`)
+
 // unitOfSeries returns the rate per second that the number 1 stands for in a column. It is 0 if the description names a
 // count and no period, so that each cell needs its own unit. times holds the times of the rows.
 func unitOfSeries(description sheet.Cell, times []time.Duration) (float64, *sheet.Problem) {
@@ -99,7 +103,7 @@ func unitOfSeries(description sheet.Cell, times []time.Duration) (float64, *shee
 		return 0, description.Wrong(fmt.Sprintf("%.60q, a series that does not count requests (%s)", description.Text, word),
 			"a request rate; if it is one, change the heading to its unit, such as rps or rpm")
 	}
-	words := wordsOf(name)
+	words := wordsOf(productName.ReplaceAllString(name, " "))
 	countsPerRow := strings.Contains(name, "as_count()") // Datadog's count in each interval
 	computed := strings.ContainsAny(name, "*/")
 	switch unit := perSecond(words); {

@@ -74,7 +74,7 @@ func readTime(t *sheet.Table, row sheet.Row, unit time.Duration) (time.Duration,
 		return at, timeOfDay, nil
 	}
 	if unit > time.Second {
-		if x, wrong := t.Number(row.Cells[0]); wrong == nil && x >= 0 && x < 1e4 {
+		if x, wrong := t.Number(row.Cells[0]); wrong == nil && x >= 0 && x < float64(30*year/unit) {
 			return time.Duration(float64(x*float64(unit)) + 0.5), sinceStart, nil
 		}
 	}
