@@ -12,6 +12,9 @@ type Source int
 // Operator is the source of an explicit recover or resume, which ends the crashes or pauses of every source.
 const Operator Source = -1
 
+// Uncounted is the source of actions that take effect whatever else keeps the node down or paused.
+const Uncounted Source = -2
+
 // A cause keeps a node down or paused until its source repairs the node.
 type cause struct {
 	source Source
@@ -33,13 +36,23 @@ func EndsCause(a sim.Action) bool {
 	return false
 }
 
+// Sources returns the sources of the open causes that await the given Recover or Resume.
+func (open Causes) Sources(repair sim.Action) (sources []Source) {
+	for _, c := range open {
+		if c.repair == repair {
+			sources = append(sources, c.source)
+		}
+	}
+	return sources
+}
+
 // After returns the causes that are open after an action of a source, and the actions that the world must apply in its place.
 func (open Causes) After(from Source, a sim.Action) (Causes, []sim.Action) {
+	if from == Uncounted || !StartsOrEndsCause(a) {
+		return open, []sim.Action{a}
+	}
 	if repair := sim.Undo(a); EndsCause(repair) {
 		return append(slices.Clip(open), cause{from, repair}), []sim.Action{a}
-	}
-	if !EndsCause(a) {
-		return open, []sim.Action{a}
 	}
 
 	isEnded := func(c cause) bool { return c.repair == a && (c.source == from || from == Operator) }

@@ -72,33 +72,32 @@ func (a *Agenda) explicitRepairs() Plan {
 // fixedNodes is the source of the faults on fixed nodes in a finished plan, which Draw has already combined.
 const fixedNodes actions.Source = 0
 
-// roleSource returns the source for a fault on a role. Each i gives another source, and none is fixedNodes.
-func roleSource(i int) actions.Source { return fixedNodes + 1 + actions.Source(i) }
+// pickSource returns the source for a fault that picks its node. Each i gives another source, and none is fixedNodes.
+func pickSource(i int) actions.Source { return fixedNodes + 1 + actions.Source(i) }
 
 // Schedule returns a plan of the agenda as a fault for Config.Faults. If crashes or pauses overlap, a node must stay
 // stopped until the last of them ends. Draw has arranged that for faults on fixed nodes. Unlike [Plan.Schedule], this
-// method also does so for a fault on a role, whose node is known only during the run.
+// method also does so for a fault on a role or an [AimedCrash], whose node is known only during the run.
 func (a *Agenda) Schedule(p Plan) sim.Schedule {
-	hasRoles := slices.ContainsFunc(p, func(e sim.At) bool { return targetsRole(e.Action) })
-	if a.EndTogether || !hasRoles { // with EndTogether, the first repair ends all overlapping faults
+	if a.EndTogether || !p.PicksTargets() { // with EndTogether, the first repair ends all overlapping faults
 		return p.Schedule()
 	}
 	explicit := a.explicitRepairs()
 	schedule := slices.Clone(p).Schedule()
 	for i, e := range p {
 		// Each action is labeled with its source, so that the run can count the causes on each node. Explicit repairs
-		// come from the operator, each fault on a role is a source of its own, and the rest share one.
-		role, isByRole := e.Action.(ByRole)
+		// come from the operator, each fault that picks its node is a source of its own, and the rest share one.
+		pick, picks := e.Action.(deferred)
 		source := fixedNodes
 		switch {
 		case slices.Contains(explicit, e):
 			source = actions.Operator
-		case isByRole:
-			source = roleSource(i)
+		case picks:
+			source = pickSource(i)
 		}
 		switch {
-		case isByRole:
-			schedule[i].Action = countedRole{role, source}
+		case picks:
+			schedule[i].Action = countedPick{pick, source}
 		case actions.StartsOrEndsCause(e.Action):
 			schedule[i].Action = actions.Counted{Action: e.Action, Source: source}
 		}
@@ -106,19 +105,14 @@ func (a *Agenda) Schedule(p Plan) sim.Schedule {
 	return schedule
 }
 
-// countedRole is a fault on a role whose actions are counted as those of a source.
-type countedRole struct {
-	ByRole
+// countedPick is a fault that picks its node during the run, and whose actions are counted as those of a source.
+type countedPick struct {
+	deferred
 	source actions.Source
 }
 
-// Apply applies the fault like ByRole.Apply, but labels the fault and its repair with the source. The repair then takes
-// effect only if no other source still keeps the node down or paused.
-func (a countedRole) Apply(c *sim.Control) {
-	s := a.mustParse()
-	s.wrap = func(act sim.Action) sim.Action { return actions.Counted{Action: act, Source: a.source} }
-	s.Apply(c)
-}
+func (a countedPick) Apply(c *sim.Control) { a.start(c, a.source) }
+func (a countedPick) SeeksRoles() bool     { return targetsRole(a.deferred) }
 
 // Happened returns the plan as it actually happened in a run of [Agenda.Schedule], with roles replaced by the nodes
 // that h saw being hit. Unlike [Hits.Plan], it leaves out the repairs that had no effect because another fault still
@@ -137,17 +131,13 @@ func (a *Agenda) Happened(h *Hits, p Plan) Plan {
 		}
 		all = append(all, sourced{e, source})
 	}
-	var aimed Plan
 	for i, x := range h.hits {
-		switch {
-		case !x.isByRole: // an AimedCrash, which restarts its node regardless of other faults
-			aimed = append(aimed, x.plan()...)
-		case actions.EndsCause(x.action): // a recover or resume by role
-			all = append(all, fromSource(actions.Operator, x.plan())...)
-		default:
-			all = append(all, fromSource(roleSource(i), x.plan())...)
+		source := pickSource(i)
+		if actions.EndsCause(x.action) { // a recover or resume by role
+			source = actions.Operator
 		}
+		all = append(all, fromSource(source, x.plan())...)
 	}
 	var unlimited Budget // Draw has already applied the agenda's budget
-	return Merge(a.combine(all, unlimited), aimed)
+	return a.combine(all, unlimited)
 }

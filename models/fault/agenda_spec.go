@@ -56,8 +56,7 @@ func (s *Spec) withDefaults() Spec {
 	}
 	// A generator cannot yield an outage of length 0, and ByRole reads 0 as forever. So "at once" becomes 1 ns
 	// (TestUpgradeWithoutADurationEndsHoweverItIsTimed).
-	isGeneratedOrByRole := s.At == nil || len(s.Roles) > 0
-	if f.Signals() && full.For != nil && isGeneratedOrByRole {
+	if full.For != nil && (s.At == nil || len(s.Roles) > 0) {
 		full.For = new(max(*full.For, time.Nanosecond))
 	}
 	return full

@@ -82,7 +82,7 @@
 // targets of a Mix or a batch, the order of turns under Every, the wait for a repair crew, and the Budget.
 //
 // Outages may overlap. A node is down while any crash is active, and otherwise paused while any pause is active. A
-// fault on a role follows that rule only in [Agenda.Schedule], since a plan does not know its node. Each cut has its own name,
+// [ByRole] or [AimedCrash] follows that rule only in [Agenda.Schedule], since a plan does not know its node. Each cut has its own name,
 // and any number of cuts can be active at once.
 //
 // # Byzantine faults

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"iter"
 
 	"lightcone/sim"
@@ -20,6 +21,39 @@ type Law interface {
 type Outage struct {
 	From, To sim.Time
 	Action   sim.Action
+}
+
+// endingBy returns the outage as it happens if all faults are healed at the given time, which may be sim.Never. Every
+// fault, whether it has a fixed time or comes from a generator, gets its end here. A permanent one has none.
+//
+// An outage on a role becomes an instantaneous one, whose action carries the end: only that action will know which node
+// to repair.
+func (o Outage) endingBy(healed sim.Time) Outage {
+	role, isByRole := o.Action.(ByRole)
+	if !isByRole {
+		if o.To != sim.Never {
+			o.To = min(o.To, healed)
+		}
+		return o
+	}
+	if o.From < o.To && o.To != sim.Never && isLasting(role.Sample()) {
+		if o.To < healed {
+			role.For = o.To.Sub(o.From)
+		}
+		if healed != sim.Never {
+			role.Until = min(cmp.Or(role.Until, healed), healed)
+		}
+	}
+	return Outage{From: o.From, To: o.From, Action: role}
+}
+
+// entries returns the start of the outage, and its end if it has one.
+func (o Outage) entries() Plan {
+	plan := Plan{{Time: o.From, Action: o.Action}}
+	if undo := Undo(o.Action); undo != nil && o.To != sim.Never {
+		plan = append(plan, sim.At{Time: o.To, Action: undo})
+	}
+	return plan
 }
 
 // Undoer is an action that provides the action that reverses it.

@@ -61,7 +61,7 @@ func (l Every) label() string { return labelOf(l.Law) }
 // the entities are to fail together (sharesStreams), the offsets are uniform over the whole period.
 func (w Window) sampleOffsets(l Law) map[uint64]time.Duration {
 	entities, meanOutage := w.periodicEntities(l)
-	slot := w.period / time.Duration(len(entities))
+	slot := w.period / time.Duration(max(len(entities), 1))
 	offsets := make(map[uint64]time.Duration, len(entities))
 	if slot <= meanOutage || w.sharesStreams {
 		for _, e := range entities {
@@ -97,6 +97,8 @@ func (w Window) periodicEntities(l Law) (entities []uint64, meanOutage time.Dura
 	case WallSteps:
 		nodes = w.targets(l.Nodes)
 	case ClockSteps:
+		nodes = w.targets(l.Nodes)
+	case Asks:
 		nodes = w.targets(l.Nodes)
 	case Rots:
 		nodes = w.targets(l.Nodes)

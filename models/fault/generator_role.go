@@ -40,16 +40,8 @@ func (l Cast) Validate(nodes int) error {
 func (l Cast) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		for o := range l.Law.Outages(w) {
-			if a, ok := Named(o.Action, l.Roles).(ByRole); ok { // the outage targets a role's placeholder, not a node
-				if o.To < w.Until && o.To > o.From { // otherwise the fault has no length, or lasts until the window ends
-					a.For = o.To.Sub(o.From)
-				}
-				if isLasting(o.Action) {
-					a.Until = w.Until // healed by the end of the window, even if the outage is permanent
-				}
-				o = Outage{From: o.From, To: o.From, Action: a}
-			}
-			if !yield(o) {
+			o.Action = Named(o.Action, l.Roles)
+			if !yield(o.endingBy(w.Until)) {
 				return
 			}
 		}
@@ -62,7 +54,8 @@ func (l Cast) label() string { return labelOf(l.Law) }
 // SeeksRoles reports whether any of the model's generators targets a role.
 func (m *modelRun) SeeksRoles() bool {
 	for _, l := range m.model.Laws {
-		if _, ok := l.(Cast); ok {
+		once, _ := l.(Once)
+		if _, ok := l.(Cast); ok || targetsRole(once.Action) {
 			return true
 		}
 	}

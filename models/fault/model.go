@@ -3,6 +3,7 @@ package fault
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"lightcone/sim"
 )
@@ -24,6 +25,8 @@ type Model struct {
 	// Budget limits how many nodes are faulty at once, by skipping any outage that would exceed it. A budget couples
 	// the nodes, so adding a node may change the faults of the others. The zero Budget is unlimited.
 	Budget Budget
+
+	earlier []Law // the generators of an agenda's other model, whose names these must not share
 }
 
 // maxOutages limits the outages of one model, so that a distribution in the wrong unit causes an error instead of an
@@ -89,10 +92,7 @@ func (m Model) draw(r sim.Rand, nodes int, repairs Plan) (Plan, error) {
 			}
 			// Every fault that is not permanent ends by Until, so that liveness can be checked afterward
 			// (TestEverythingIsHealedAtUntil).
-			if o.To != sim.Never {
-				o.To = min(o.To, m.Until)
-			}
-			drawn = append(drawn, o)
+			drawn = append(drawn, o.endingBy(m.Until))
 		}
 	}
 	return planOutages(drawn, nodes, m.Budget, repairs), nil
@@ -115,7 +115,7 @@ func (m Model) checkOutage(o Outage, nodes int) error {
 // occurrence returns 1 if the fault generator m.Laws[i] is the first with its name, 2 if it is the second, and so on.
 func (m Model) occurrence(i int) int {
 	n := 0
-	for _, l := range m.Laws[:i+1] {
+	for _, l := range slices.Concat(m.earlier, m.Laws[:i+1]) {
 		if labelOf(l) == labelOf(m.Laws[i]) {
 			n++
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"lightcone/internal/actions"
 	"lightcone/sim"
 )
 
@@ -14,17 +15,18 @@ import (
 // repairs holds the recovers and resumes of another plan, in time order. Each ends the crashes or pauses of its node that began
 // before it, so that they cannot swallow a later one.
 func planOutages(outages []Outage, nodes int, budget Budget, repairs Plan) Plan {
-	builder := planBuilder{stops: make([]stopCount, nodes), dropped: make([]bool, len(outages)), faulty: newCensus(nodes, budget)}
+	builder := planBuilder{causes: make([]actions.Causes, nodes), certainlyDown: make([]bool, nodes),
+		dropped: make([]bool, len(outages)), faulty: newCensus(nodes, budget)}
 	for _, e := range edges(outages) {
 		for len(repairs) > 0 && repairs[0].Time <= e.at {
-			builder.endEarly(outages, repairs[0])
+			builder.endEarly(repairs[0])
 			repairs = repairs[1:]
 		}
 		switch o := outages[e.outage]; {
 		case builder.dropped[e.outage]: // the end of an outage that was skipped or has already ended
 		case e.isEnd:
 			builder.faulty.remove(o.To, budget.Of.affected(o.Action)...)
-			builder.end(o)
+			builder.end(e.outage, o)
 		case !builder.faulty.admits(budget.Of.affected(o.Action), o.From):
 			builder.dropped[e.outage] = true
 		case targetsRole(o.Action): // its node is not known yet, and the action carries its own end
@@ -35,7 +37,7 @@ func planOutages(outages []Outage, nodes int, budget Budget, repairs Plan) Plan 
 			if isLasting(o.Action) {
 				builder.faulty.add(budget.Of.affected(o.Action)...)
 			}
-			builder.begin(o)
+			builder.begin(e.outage, o)
 		}
 	}
 	return builder.plan
@@ -84,19 +86,13 @@ func edges(outages []Outage) []edge {
 	return list
 }
 
-// stopCount counts the overlapping crashes and pauses that are active on one node.
-type stopCount struct {
-	crashes       int  // active crashes, including Midway ones
-	pauses        int  // active pauses
-	certainlyDown bool // the node is certainly down; false if only a mid-handler crash, which may not have fired, is active
-}
-
 // planBuilder builds a plan by processing the starts and ends of outages in time order.
 type planBuilder struct {
-	plan    Plan
-	stops   []stopCount
-	dropped []bool // by outage: the budget has skipped it, or an explicit repair has ended it
-	faulty  census
+	plan          Plan
+	causes        []actions.Causes // by node; each outage is a source
+	certainlyDown []bool           // by node; false if only a mid-handler crash, which may not have fired, is active
+	dropped       []bool           // by outage: the budget has skipped it, or an explicit repair has ended it
+	faulty        census
 }
 
 // add appends an entry to the plan.
@@ -104,91 +100,65 @@ func (builder *planBuilder) add(t sim.Time, a sim.Action) {
 	builder.plan = append(builder.plan, sim.At{Time: t, Action: a})
 }
 
-// begin adds the start of an outage to the plan. It leaves out a pause of a node that is already paused, and a crash of
+// begin adds the start of outage i to the plan. It leaves out a pause of a node that is already paused, and a crash of
 // a node that is certainly down, unless that crash replaces the node's disk or program.
-func (builder *planBuilder) begin(o Outage) {
+func (builder *planBuilder) begin(i int, o Outage) {
 	node, ok := stoppedNode(o.Action)
 	if !ok {
 		builder.add(o.From, o.Action)
 		return
 	}
-	active := &builder.stops[node]
+	// The loss of a disk or an upgrade matters even if the node is already down (TestADownNodeLosesItsDisk).
+	isNeeded := !builder.certainlyDown[node] || changesDownNode(o.Action)
 	switch o.Action.(type) {
 	case sim.Pause:
-		active.pauses++
-		if active.pauses == 1 {
-			builder.add(o.From, o.Action)
-		}
-	default: // some kind of crash
-		_, isMidway := o.Action.(sim.CrashDuring) // happens only inside the node's next handler, so the node may still be up
-		active.crashes++
-		// The loss of a disk or an upgrade matters even if the node is already down (TestADownNodeLosesItsDisk).
-		if !active.certainlyDown || changesDownNode(o.Action) {
-			builder.add(o.From, o.Action)
-		}
-		active.certainlyDown = active.certainlyDown || !isMidway
+		isNeeded = len(builder.causes[node].Sources(Undo(o.Action))) == 0
+	case sim.CrashDuring: // happens only inside the node's next handler, so the node may still be up
+	default:
+		builder.certainlyDown[node] = true
 	}
+	if isNeeded {
+		builder.add(o.From, o.Action)
+	}
+	builder.causes[node], _ = builder.causes[node].After(actions.Source(i), o.Action)
 }
 
-// end adds the end of an outage to the plan. A node restarts or resumes only when its last crash or pause ends, so that
+// end adds the end of outage i to the plan. A node restarts or resumes only when its last crash or pause ends, so that
 // a short outage cannot cut short a longer one (TestOverlappingOutagesAddUp).
-func (builder *planBuilder) end(o Outage) {
-	node, ok := stoppedNode(o.Action)
-	if !ok {
-		builder.add(o.To, Undo(o.Action))
-		return
+func (builder *planBuilder) end(i int, o Outage) {
+	due := []sim.Action{Undo(o.Action)}
+	if node, ok := stoppedNode(o.Action); ok {
+		builder.causes[node], due = builder.causes[node].After(actions.Source(i), due[0])
 	}
-	active := &builder.stops[node]
-	if isPause(o.Action) {
-		active.pauses--
-		if active.pauses == 0 {
-			builder.add(o.To, sim.Resume{Node: node})
+	for _, a := range due {
+		if restart, ok := a.(sim.Recover); ok {
+			// A mid-handler crash may not have fired yet. Crash the node outright, so that it cannot fire after its outage has
+			// ended (TestMidwayInAWorld).
+			if !builder.certainlyDown[restart.Node] {
+				builder.add(o.To, sim.Crash(restart))
+			}
+			builder.certainlyDown[restart.Node] = false
 		}
-		return
-	}
-	active.crashes--
-	if active.crashes == 0 {
-		builder.recover(o.To, node)
+		builder.add(o.To, a)
 	}
 }
 
 // endEarly drops the active crashes or pauses that an explicit recover or resume ends. Otherwise the node would still
 // count as stopped, and begin would leave out its next crash or pause. The repair itself is in another plan, so it is
 // not added here.
-func (builder *planBuilder) endEarly(outages []Outage, repair sim.At) {
-	for i, o := range outages {
-		node, isStopped := stoppedNode(o.Action)
-		isActive := !builder.dropped[i] && o.From < repair.Time && repair.Time <= o.To
-		if !isStopped || !isActive || Undo(o.Action) != repair.Action {
-			continue
-		}
+func (builder *planBuilder) endEarly(repair sim.At) {
+	node, ok := sim.Subject(repair.Action)
+	if !ok || !builder.faulty.hasNode(node) { // a repair of a role, or of a client
+		return
+	}
+	for _, i := range builder.causes[node].Sources(repair.Action) {
 		builder.dropped[i] = true
-		builder.faulty.remove(repair.Time, builder.faulty.budget.Of.affected(o.Action)...)
-		active := &builder.stops[node]
-		if isPause(o.Action) {
-			active.pauses = 0
-		} else {
-			active.crashes = 0
-			active.certainlyDown = false
-		}
+		builder.faulty.remove(repair.Time, node)
 	}
-}
-
-// recover adds the restart of a node whose last crash has ended.
-func (builder *planBuilder) recover(t sim.Time, node sim.NodeID) {
-	active := &builder.stops[node]
-	// A mid-handler crash may not have fired yet. Crash the node outright, so that it cannot fire after its outage has
-	// ended (TestMidwayInAWorld).
-	if !active.certainlyDown {
-		builder.add(t, sim.Crash{Node: node})
+	if _, ok := repair.Action.(sim.Recover); ok {
+		builder.certainlyDown[node] = false
 	}
-	active.certainlyDown = false
-	builder.add(t, sim.Recover{Node: node})
-	// The engine forgets a pause when the node crashes, so a pause that is still active must be renewed
-	// (TestOverlappingOutagesAddUp).
-	if active.pauses > 0 {
-		builder.add(t, sim.Pause{Node: node})
-	}
+	builder.causes[node], _ = builder.causes[node].After(actions.Operator, repair.Action)
 }
 
 // stoppedNode returns the node that an action crashes or pauses, if any.

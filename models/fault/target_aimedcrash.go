@@ -56,17 +56,19 @@ func joinNodes(ids []sim.NodeID) string {
 func (a AimedCrash) Classify() (string, sim.FaultClass) { return sim.Classify(sim.Crash{}) }
 
 // Apply starts waiting for a crash window.
-func (a AimedCrash) Apply(c *sim.Control) {
+func (a AimedCrash) Apply(c *sim.Control) { a.start(c, actions.Uncounted) }
+
+func (a AimedCrash) start(c *sim.Control, source actions.Source) {
 	deadline := sim.Never
 	if a.Within > 0 {
 		deadline = c.Now().Add(a.Within)
 	}
-	a.arm(c, deadline)
+	a.arm(c, deadline, source)
 }
 
 // arm installs a trigger that watches the nodes for a crash window until the deadline.
-func (a AimedCrash) arm(c *sim.Control, deadline sim.Time) {
-	t := &aiming{AimedCrash: a, deadline: deadline, target: sim.Nobody}
+func (a AimedCrash) arm(c *sim.Control, deadline sim.Time, source actions.Source) {
+	t := &aiming{AimedCrash: a, deadline: deadline, source: source, target: sim.Nobody}
 	for _, id := range a.Nodes {
 		t.watched = append(t.watched, watchNode(c.View, id))
 	}
@@ -90,6 +92,7 @@ func (a AimedCrash) asRole() ByRole {
 type aiming struct {
 	AimedCrash
 	deadline sim.Time
+	source   actions.Source
 	watched  []watchedNode // parallel to Nodes
 	target   sim.NodeID    // the node that has entered a window; Nobody until one has
 	left     int           // steps remaining until the target crashes
@@ -151,18 +154,15 @@ func (h aimedHit) Apply(c *sim.Control) {
 		return
 	}
 	if !c.Up(h.node) { // another fault came first, so wait for the next window
-		h.arm(c, h.deadline)
+		h.arm(c, h.deadline, h.source)
 		return
 	}
 	needsUnsyncedWrite := h.Window == UnsyncedSend && h.Steps == 0
 	if needsUnsyncedWrite && c.Unsynced(h.node) == 0 { // the window has already closed
-		h.arm(c, h.deadline)
+		h.arm(c, h.deadline, h.source)
 		return
 	}
-	crash := sim.Crash{Node: h.node}
-	c.RecordAction(h.node, sim.Picked{By: h.AimedCrash, Action: crash}) // tells observers which node was chosen
-	crash.Apply(c)
-	c.Later(h.end(c.Now()), sim.Recover(crash))
+	strike(c, h.AimedCrash, h.source, h.node, sim.Crash{Node: h.node})
 }
 
 // parseAimedCrash parses an AimedCrash, in which the clauses class, after and within are optional:

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/actions"
 	"lightcone/sim"
 )
 
@@ -14,8 +15,22 @@ type Hits struct{ hits []hit }
 
 // deferred is an action that picks its target during the run.
 type deferred interface {
+	sim.Action
+	sim.Classifier
+	// start is like Apply. The fault and its repair are counted as those of the source.
+	start(c *sim.Control, source actions.Source)
 	// end returns when the fault ends, given the time at which it was injected.
 	end(hit sim.Time) sim.Time
+}
+
+// strike injects the action that a fault has picked for a node, and schedules its repair. The repair takes effect only if
+// no other source still keeps the node down or paused.
+func strike(c *sim.Control, by deferred, source actions.Source, node sim.NodeID, act sim.Action) {
+	c.RecordAction(node, sim.Picked{By: by, Action: act}) // tells observers which nodes were chosen
+	actions.Counted{Action: act, Source: source}.Apply(c)
+	if undo, end := Undo(act), by.end(c.Now()); undo != nil && end < sim.Never {
+		c.Later(end, actions.Counted{Action: undo, Source: source})
+	}
 }
 
 // isDeferred reports whether an action picks its target during the run.
@@ -36,17 +51,10 @@ type hit struct {
 	at          sim.Time
 	action      sim.Action // the actual action
 	end         sim.Time
-	isByRole    bool // otherwise it is an AimedCrash
 }
 
 // plan returns the fault, and its repair if it has one.
-func (x hit) plan() Plan {
-	actual := Plan{{Time: x.at, Action: x.action}}
-	if undo := Undo(x.action); undo != nil && x.end < sim.Never {
-		actual = append(actual, sim.At{Time: x.end, Action: undo})
-	}
-	return actual
-}
+func (x hit) plan() Plan { return Outage{From: x.at, To: x.end, Action: x.action}.entries() }
 
 // Wants reports whether the observer needs events of kind k.
 func (h *Hits) Wants(k sim.Kind) bool { return k == sim.Custom }
@@ -61,7 +69,6 @@ func (h *Hits) Observe(e *sim.Event) {
 			at:          e.Time,
 			action:      picked.Action,
 			end:         planned.end(e.Time),
-			isByRole:    targetsRole(picked.By),
 		})
 	}
 }

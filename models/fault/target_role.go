@@ -74,15 +74,16 @@ func (a ByRole) SeeksRoles() bool { return true }
 
 // Apply applies the action to the current holders of the roles, or waits for them. If the text is invalid, it ends the
 // run with an error that says so.
-func (a ByRole) Apply(c *sim.Control) { a.mustParse().Apply(c) }
+func (a ByRole) Apply(c *sim.Control) { a.start(c, actions.Uncounted) }
 
-// mustParse parses the text, and panics if it is invalid.
-func (a ByRole) mustParse() *seeking {
+// start parses the text, and applies the action. It panics if the text is invalid.
+func (a ByRole) start(c *sim.Control, source actions.Source) {
 	s, ok := a.parse()
 	if !ok {
 		panic(fmt.Errorf("fault: ByRole."+badText, a.Text)) // the world turns this into the run's error
 	}
-	return s
+	s.source = source
+	s.Apply(c)
 }
 
 // badText is the format of the error for an invalid ByRole.Text.
@@ -91,8 +92,7 @@ const badText = `Text is %q, want an action in ParsePlan syntax with a role, suc
 // parse parses the text, and reports whether it is one action with at least one role.
 func (a ByRole) parse() (*seeking, bool) {
 	template, roles := actions.Parse(a.Text)
-	unchanged := func(act sim.Action) sim.Action { return act }
-	return &seeking{ByRole: a, template: template, roles: roles, wrap: unchanged}, len(roles) > 0
+	return &seeking{ByRole: a, template: template, roles: roles}, len(roles) > 0
 }
 
 // seeking is a ByRole action with its text parsed. If no node has a role yet, it is retried at every role change.
@@ -100,7 +100,7 @@ type seeking struct {
 	ByRole
 	template sim.Action // RoleNode(i) stands for roles[i]
 	roles    []string
-	wrap     func(sim.Action) sim.Action // returns what to apply in place of the fault, or of its repair
+	source   actions.Source
 }
 
 // Apply injects the fault on the current holders of the roles, and schedules its repair on the same nodes. If a role
@@ -117,14 +117,7 @@ func (a *seeking) Apply(c *sim.Control) {
 		}
 		return
 	}
-	act := a.withHolders(holders)
-	c.RecordAction(holders[0], sim.Picked{By: a.ByRole, Action: act}) // tells observers which nodes were chosen
-	a.wrap(act).Apply(c)                                              // wrap lets an Agenda count the overlapping faults of a node
-	undo := Undo(act)
-	end := a.end(c.Now())
-	if undo != nil && end < sim.Never {
-		c.Later(end, a.wrap(undo))
-	}
+	strike(c, a.ByRole, a.source, holders[0], a.withHolders(holders))
 }
 
 // end returns when the fault ends, given the time at which it was injected.
