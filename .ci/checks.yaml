@@ -389,6 +389,15 @@ checks:
     steps:
       - {test: ./experiments/tests, tier: full, run: Relations}
       - {test: ./cmd/command, tier: full, run: Relations, flags: -skip TestGoalRelations}
+  - name: relations/faults
+    about: in 2,000 random mixes of faults each, the engine and a fault agenda keep their relations, such as that links stay FIFO and that a fork continues identically
+    protects: code
+    changes:
+      - a kind of fault, or how the engine or an agenda combines faults
+    level: soak
+    minutes: 1
+    seeded: true
+    steps: [{test: ./models/fault, tier: full, run: ^TestRelation}]
   - name: settings
     about: in 1,300 random command lines, each setting reaches every run, and each saved or printed copy gives the same runs
     protects: code
