@@ -16,7 +16,7 @@ type Disk interface {
 type DiskCloner interface{ CloneDisk() Disk }
 
 // SyncingDisk is a [Disk] with a limited throughput. Its Latency is the time that one sync takes, and it does one sync at
-// a time. On any other Disk, writes overlap freely.
+// a time. A [Slow] or [SlowDisk] affects the syncs that begin while it is active. On any other Disk, writes overlap freely.
 type SyncingDisk interface{ Syncs() SyncMode }
 
 // SyncMode says which writes share a sync. The writes of one handler always do.

@@ -69,7 +69,7 @@ func (w *World) sendAfterWrite(i uint32) {
 		return
 	}
 	if w.net.fifo != nil {
-		w.net.fifo.leftDisk(senderLink{m.from, m.to, n.incarnation})
+		w.net.fifo.link(m.from, m.to).unsent--
 	}
 	// popEvent has given up the slot, so the message needs one again.
 	i = w.allocSlot()

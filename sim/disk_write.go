@@ -1,7 +1,9 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -26,8 +28,9 @@ type storage struct {
 // write is one write in flight.
 type write struct {
 	number    uint64
-	handler   uint64 // the count of handlers at its issue, which identifies the one that issued it
-	persistID uint64 // its Persist record
+	handler   uint64        // the number of the handler that issued it
+	persistID uint64        // its Persist record
+	latency   time.Duration // on a disk that is not slow; set when the write is scheduled
 	key       string
 	value     any
 	checksum  checksum // in strict mode, the checksum of value
@@ -54,8 +57,10 @@ func (w *World) persist(e *Env, under string, value any) {
 	if w.hasSubscriber(Persist) {
 		w.notify(Event{Kind: Persist, Node: e.id, Text: under, Value: value})
 	}
-	wr := write{number: store.issued, handler: w.totals.handlers, persistID: w.totals.lastEventID,
-		key: under, value: value, checksum: sum, blocked: store.full}
+	wr := write{
+		number: store.issued, handler: w.totals.handlers, persistID: w.totals.lastEventID,
+		key: under, value: value, checksum: sum, blocked: store.full,
+	}
 	// The write cannot begin. setDiskFull schedules its completion when the disk has space again.
 	if store.full {
 		store.inFlight = append(store.inFlight, wr)
@@ -88,15 +93,30 @@ func (w *World) durableAt(id NodeID, wr *write) Time {
 	if d < 0 {
 		panic(misuse{fmt.Sprintf("the disk (%T) gave a write of %v a latency of %v, want 0 or more", w.disk, id, d)})
 	}
-	if store.slowFactor > 1 && d > 0 { // scaled would turn a latency of 0 into 1 ns
-		d = scaled(d, store.slowFactor)
-	}
-	if disk, ok := w.disk.(SyncingDisk); ok && disk.Syncs() != SyncParallel {
-		return w.queueSync(store, disk.Syncs(), d, wr.handler)
+	wr.latency = d
+	d = store.slowed(d)
+	if mode := w.syncMode(); mode != SyncParallel {
+		return w.queueSync(store, mode, d, wr.handler)
 	}
 	// completeWrite and awaitWrites rely on this order. Without the max, a fast write would overtake a slow one
 	// (TestReference).
 	return max(w.now.Add(d), store.lastDurableAt)
+}
+
+// slowed returns how long a write or a sync takes at the disk's present speed.
+func (s *storage) slowed(latency time.Duration) time.Duration {
+	if s.slowFactor > 1 && latency > 0 { // scaled would turn a latency of 0 into 1 ns
+		return scaled(latency, s.slowFactor)
+	}
+	return latency
+}
+
+// syncMode returns how the nodes' disks sync.
+func (w *World) syncMode() SyncMode {
+	if disk, ok := w.disk.(SyncingDisk); ok {
+		return disk.Syncs()
+	}
+	return SyncParallel
 }
 
 // queueSync returns when a write becomes durable on a disk that does one sync at a time. The write joins the last queued
@@ -157,6 +177,15 @@ func (w *World) completeWrite(id NodeID, number uint64) {
 	w.checkWritten(id, wr.key, wr.value, wr.checksum)
 	w.commitWrite(id, &wr)
 	w.checkProperties(id)
+}
+
+// findInFlight returns the write in flight with the given number, or nil.
+func (s *storage) findInFlight(number uint64) *write {
+	i, found := slices.BinarySearchFunc(s.inFlight, number, func(wr write, n uint64) int { return cmp.Compare(wr.number, n) })
+	if !found {
+		return nil
+	}
+	return &s.inFlight[i]
 }
 
 // popOldest removes and returns the oldest write in flight. A short queue is shifted, so that it keeps its capacity and never

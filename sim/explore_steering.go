@@ -92,10 +92,14 @@ func (w *World) steerTo(i uint32, p Pending, arrived bool) {
 	}
 }
 
-// queued yields the queue entries of all pending events, in slot order. It works only with the tournament tree, which is
-// why Steering limits the number of pending events.
+// queued yields the queue entries of all pending events. Only a tournament tree yields them in slot order, and can execute
+// them out of turn, which is why Steering limits the number of pending events.
 func (w *World) queued(yield func(key) bool) {
 	w.finishLazyPop()
+	if w.pending.queue.radix != nil {
+		w.pending.queue.radix.all(yield)
+		return
+	}
 	for _, k := range w.pending.queue.tree.leaves() {
 		if k != noKey && !yield(k) {
 			return
@@ -114,10 +118,8 @@ func (w *World) pendingAt(k key) (Pending, bool) {
 		timer := Pending{Kind: Timeout, Node: s.to, From: s.to, Link: s.causeID, Due: Time(s.deadline().time), Value: s.value}
 		return timer, w.isAlive(s.to, s.setterIncarnation()) // obsolete if the node has crashed since
 	case slotWriteDone: // obsolete if a crash has settled the write
-		for _, x := range w.extras[s.to].store.inFlight {
-			if x.number == s.writeNumber() {
-				return Pending{Kind: Durable, Node: s.to, From: s.to, Link: x.persistID, Due: Time(k.time)}, true
-			}
+		if wr := w.extras[s.to].store.findInFlight(s.writeNumber()); wr != nil {
+			return Pending{Kind: Durable, Node: s.to, From: s.to, Link: wr.persistID, Due: Time(k.time)}, true
 		}
 	}
 	return Pending{}, false

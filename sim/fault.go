@@ -30,14 +30,17 @@ type CrashDuring struct {
 	After int
 }
 
-// Recover restarts a crashed node with a new process and its durable state. It cancels a [CrashDuring] that has not happened yet.
+// Recover restarts a crashed node with a new process and its durable state. It cancels a [CrashDuring] that has not
+// happened yet.
 type Recover struct{ Node NodeID }
 
 // Pause suspends a node and keeps its state, as a long garbage collection or a stopped virtual machine does. Arriving
-// messages and expiring timers wait.
+// messages and expiring timers wait. Writes in flight complete, and the messages that waited for them leave, unless the node
+// has a [Processor].
 type Pause struct{ Node NodeID }
 
-// Resume resumes a paused node, which immediately handles its waiting messages and timers in order.
+// Resume resumes a paused node, which immediately handles its waiting messages and timers in order. A timer that is due at
+// that very instant may come before them, and so may a message, unless Config.FIFO is set. The same holds at the end of a [Slow].
 type Resume struct{ Node NodeID }
 
 // Cut is a network partition. Messages between the nodes in From and the nodes in To are lost, in both directions or,

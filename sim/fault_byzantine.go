@@ -29,7 +29,8 @@ type Told struct {
 }
 
 // Lie makes a node Byzantine until the lie is healed. The node's messages are rewritten by Config.Liars[How]. If
-// several lies are active on one node, each rewrites the output of the previous one.
+// several lies are active on one node, each rewrites the output of the previous one. A liar's random choices depend on
+// how many of the active lies, on any node, began before it.
 type Lie struct {
 	Name string
 	Node NodeID
@@ -47,7 +48,7 @@ func (a Lie) Troubles() []NodeID { return []NodeID{a.Node} }
 // byzantineState is a world's Byzantine state.
 type byzantineState struct {
 	liars    map[string]Liar
-	active   []Lie   // the active lies
+	active   []Lie   // the active lies; never changed in place, so held messages share it
 	everLied nodeSet // the nodes that have ever lied
 }
 
@@ -131,18 +132,18 @@ func (v View) Lied(id NodeID) bool {
 	return everLied != nil && everLied.has(id)
 }
 
-// liesNow reports whether a lie is active on a node.
-func (w *World) liesNow(id NodeID) bool {
-	return slices.ContainsFunc(w.net.byzantine.active, func(a Lie) bool { return a.Node == id })
+// hasLieOn reports whether one of the lies is on a node.
+func hasLieOn(lies []Lie, id NodeID) bool {
+	return slices.ContainsFunc(lies, func(a Lie) bool { return a.Node == id })
 }
 
 // forLie is the key that separates the random streams of Byzantine nodes from all other streams.
 const forLie = 100
 
-// applyLiars lets each Liar (a Byzantine adversary) that is active on the sender rewrite the message in slot i, whose
+// applyLiars lets the Liar (a Byzantine adversary) of each lie on the sender rewrite the message in slot i, whose
 // packet is p. It routes each resulting message through the network, and queues all of them as copies of the original.
 // If the liars send nothing, the message is dropped as an omission.
-func (w *World) applyLiars(i uint32, p *Packet) {
+func (w *World) applyLiars(i uint32, p *Packet, lies []Lie) {
 	if p.Words != nil { // a Liar sees every message boxed
 		p.Message = *p.Words
 		p.Words = nil
@@ -150,7 +151,7 @@ func (w *World) applyLiars(i uint32, p *Packet) {
 	original := p.Message
 	originalHash := Fingerprint(original)
 	told := []Told{{Message: original}}
-	for n, a := range w.net.byzantine.active {
+	for n, a := range lies {
 		if a.Node == p.From {
 			link := uint64(p.From)<<32 | uint64(p.To)
 			r := NewRand(w.cfg.Seed, forLie, uint64(n), link, p.K)

@@ -24,7 +24,8 @@ const MaxDrift = 500_000
 // StepClock is a clock timing failure: the node's monotonic and wall clocks both jump forward by By, as when a virtual
 // machine is migrated and its time is corrected. Timers that have expired as a result fire immediately. By must be
 // positive, because a monotonic clock never steps back. Use [StepWall] to step only the wall clock, in either
-// direction.
+// direction. The expired timers are simultaneous events, which Config.Shuffle reorders. So are those that a [Resume] has just
+// released, if a Drift begins or ends at that instant.
 type StepClock struct {
 	Node NodeID
 	By   time.Duration
@@ -146,7 +147,8 @@ func (w *World) adjustedClockOf(id NodeID) *adjustedClock {
 	case nil:
 		return &adjustedClock{Clock: PerfectClock{}}
 	}
-	start := extras.clock.Read(0) // may be negative
+	// fromBase holds the clock at its base until the underlying clock gets there, and that one may start below 0.
+	start := extras.clock.Read(0)
 	return &adjustedClock{Clock: extras.clock, base: start, reading: start}
 }
 
@@ -192,7 +194,8 @@ func (w *World) moveTimers(id NodeID, before, after Clock) {
 		isPending := s.kind == slotTimer && s.to == id && s.setterIncarnation() == n.incarnation
 		hasExpired := s.queuedAt() == inJobQueue
 		isReachable := Time(s.deadline().time) < lastInstant // otherwise the deadline was clamped, and its reading is lost
-		if isPending && !hasExpired && isReachable {
+		// The failure detector runs on true time, as Env.Failed does (TestClockFaultDoesNotMoveTheFailureDetector).
+		if isPending && !hasExpired && isReachable && !w.isDownNotice(s) {
 			timers = append(timers, uint32(i))
 		}
 	}

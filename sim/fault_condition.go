@@ -7,7 +7,7 @@ import "slices"
 // each type documents how their effects combine. A condition stays active across crashes and restarts of its node.
 type Condition interface {
 	Action
-	Label() string            // the name; conditions that share a name are healed together
+	Label() string            // the name; conditions that share a name are healed together, and share their random choices
 	Validate(nodes int) error // reports every problem, for a world with that many nodes
 	subject() NodeID          // the affected node, or Nobody for the network
 }
@@ -118,8 +118,12 @@ func (w *World) recomputeConditions(id NodeID) {
 	}
 	sum := w.sumConditions(id)
 	extras := w.extrasOf(id)
-	extras.store.slowFactor = sum.slowdown.diskFactor()
+	if factor := sum.slowdown.diskFactor(); factor != max(extras.store.slowFactor, 1) {
+		extras.store.slowFactor = factor
+		w.retimeSyncs(id)
+	}
 	extras.slowFactor = sum.slowdown.factor
+	extras.slowWork = sum.slowdown.work
 	extras.failureRate = 1 - sum.successRate
 	if sum.diskFull != extras.store.full {
 		w.setDiskFull(id, sum.diskFull)

@@ -75,6 +75,7 @@ type heldMessage struct {
 	slot     slot
 	checksum checksum // in strict mode, its checksum when it was sent
 	hold     string   // the name of the Hold
+	lies     []Lie    // those that were active when it was sent
 }
 
 // interceptor returns the first active Hold or Block that catches the message in s, or nil. A fault catches a message if
@@ -122,14 +123,14 @@ func (w *World) typeOf(s *slot) string {
 }
 
 // intercepted drops the message in slot i if a Block catches it, or keeps a copy for later if a Hold does. It reports
-// whether either did. The caller must then free the slot.
-func (w *World) intercepted(i uint32) bool {
+// whether either did. The caller must then free the slot. lies holds the lies that were active when the message was sent.
+func (w *World) intercepted(i uint32, lies []Lie) bool {
 	s := &w.pending.slots[i]
 	switch a := w.interceptor(s).(type) {
 	case Block:
 		w.drop(s, Omission, w.now)
 	case Hold:
-		m := heldMessage{slot: *s, hold: a.Name}
+		m := heldMessage{slot: *s, hold: a.Name, lies: lies}
 		if w.cfg.Strict {
 			m.checksum = w.pending.checksums[i]
 		}
@@ -163,10 +164,10 @@ func (w *World) releaseMessages(name string) {
 		if w.cfg.Strict {
 			w.pending.checksums[i] = m.checksum
 		}
-		if w.intercepted(i) {
+		if w.intercepted(i, m.lies) {
 			w.unallocSlot(i)
 		} else {
-			w.route(i)
+			w.route(i, m.lies)
 		}
 	}
 	// Keep the buffer for the next call, but let go of the messages.

@@ -24,9 +24,8 @@ type faultPhases interface {
 	IsSettling() bool // the faults have ended
 }
 
-// An orderedNetwork is a Network that asks the world to keep each link FIFO from Env.Send to Process.Receive, as simtest.Hunt
-// does for a protocol that assumes so. A network cannot do that alone: a message may wait for a write before it is routed,
-// be delayed by a fault afterward, and wait at a paused receiver. See network_fifo.go.
+// An orderedNetwork is a Network that asks for Config.FIFO, with arrivals that are a nanosecond apart, as simtest.Hunt
+// does for a protocol that assumes FIFO links. See network_fifo.go.
 //
 // Implemented by:
 //   - internal/search/adversary.ordered

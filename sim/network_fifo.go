@@ -9,39 +9,40 @@ import (
 // linkOrder is the state that keeps links FIFO.
 type linkOrder struct {
 	gap             time.Duration // the least time between two arrivals on a link
-	unsent          map[senderLink]unsentMessages
-	lastArrival     map[[2]NodeID]Time // of the last copy on each link
-	dueAfterWaiting []int              // by node: the messages that have waited there, and are due at this instant
+	dueAfterWaiting []int         // by node: the messages that have waited there, and are due at this instant
+
+	links   []orderedLink     // with few nodes, indexed by from*nodes+to
+	indexOf map[[2]NodeID]int // with many nodes, the index in links of each link that has been used; otherwise nil
 }
 
-// senderLink is a link during one incarnation of its sender. A crash discards the unsent messages.
-type senderLink struct {
-	from, to    NodeID
-	incarnation uint32
+// orderedLink is the state of one FIFO link.
+type orderedLink struct {
+	lastArrival Time   // of the last copy
+	unsent      int32  // the messages that wait for the sender's disk
+	incarnation uint32 // of the sender of those messages; a crash discards them
+	barrier     Time   // of the last of those messages
 }
 
-// unsentMessages describes the messages of a link that wait for the sender's disk.
-type unsentMessages struct {
-	count   int
-	barrier Time // of the last message
-}
+// maxNodesInLinkTable is the number of nodes up to which a linkOrder has a table of all links. Each fork copies it.
+const maxNodesInLinkTable = 64
 
 // newLinkOrder returns nil unless the configuration or its network asks for FIFO links.
 func newLinkOrder(cfg *Config) *linkOrder {
-	_, isOrdered := cfg.Network.(orderedNetwork)
-	if !isOrdered && !cfg.FIFO {
+	_, isHunted := cfg.Network.(orderedNetwork)
+	if !isHunted && !cfg.FIFO {
 		return nil
 	}
-	var gap time.Duration
-	if isOrdered || cfg.Shuffle { // Config.Shuffle reorders simultaneous arrivals
-		gap = time.Nanosecond
+	o := &linkOrder{dueAfterWaiting: make([]int, cfg.Nodes)}
+	// Config.Shuffle reorders simultaneous arrivals. The saved runs of hunts have the gap even without it.
+	if cfg.Shuffle || isHunted {
+		o.gap = time.Nanosecond
 	}
-	return &linkOrder{
-		gap:             gap,
-		unsent:          map[senderLink]unsentMessages{},
-		lastArrival:     map[[2]NodeID]Time{},
-		dueAfterWaiting: make([]int, cfg.Nodes),
+	if cfg.Nodes <= maxNodesInLinkTable {
+		o.links = make([]orderedLink, cfg.Nodes*cfg.Nodes)
+	} else {
+		o.indexOf = map[[2]NodeID]int{}
 	}
+	return o
 }
 
 // clone returns an independent copy, or nil if the world does not keep links FIFO.
@@ -49,42 +50,71 @@ func (o *linkOrder) clone() *linkOrder {
 	if o == nil {
 		return nil
 	}
-	return &linkOrder{o.gap, maps.Clone(o.unsent), maps.Clone(o.lastArrival), slices.Clone(o.dueAfterWaiting)}
+	return &linkOrder{
+		gap:             o.gap,
+		dueAfterWaiting: slices.Clone(o.dueAfterWaiting),
+		links:           slices.Clone(o.links),
+		indexOf:         maps.Clone(o.indexOf),
+	}
+}
+
+// nodes returns the number of nodes.
+func (o *linkOrder) nodes() int { return len(o.dueAfterWaiting) }
+
+// link returns the state of a link. The result is valid until the next call.
+func (o *linkOrder) link(from, to NodeID) *orderedLink {
+	if o.indexOf == nil {
+		return &o.links[int(from)*o.nodes()+int(to)]
+	}
+	i, isUsed := o.indexOf[[2]NodeID{from, to}]
+	if !isUsed {
+		i = len(o.links)
+		o.indexOf[[2]NodeID{from, to}] = i
+		o.links = append(o.links, orderedLink{})
+	}
+	return &o.links[i]
 }
 
 // orderedBarrier returns the time until which a new message on a FIFO link must wait at its sender, given the barrier of
 // its handler. A message that needs no write itself must still wait if an earlier message on its link does. Otherwise it
-// would overtake that message. A message that has to wait for the disk is counted, until leftDisk counts it off.
+// would overtake that message. A message that has to wait for the disk is counted, until sendAfterWrite counts it off.
 func (w *World) orderedBarrier(from, to NodeID, barrier Time) Time {
-	link := senderLink{from, to, w.nodes[from].incarnation}
-	earlier := w.net.fifo.unsent[link]
+	link := w.net.fifo.link(from, to)
+	if incarnation := w.nodes[from].incarnation; link.incarnation != incarnation {
+		link.incarnation = incarnation
+		link.unsent = 0
+	}
 	if barrier == noBarrier || barrier == afterProcessor { // the message itself waits for no write
-		if earlier.count == 0 {
+		if link.unsent == 0 {
 			return barrier
 		}
-		barrier = earlier.barrier
+		barrier = link.barrier
 		// If the earlier messages waited for a full disk that has space again, they now leave after the last write.
 		if store := &w.extras[from].store; barrier == untilDiskHasSpace && !store.full {
 			barrier = max(store.lastDurableAt, w.now, earliestBarrier)
 		}
 	}
-	w.net.fifo.unsent[link] = unsentMessages{earlier.count + 1, barrier}
+	link.unsent++
+	link.barrier = barrier
 	return barrier
 }
 
-// leftDisk notes that one message of a link no longer waits for its sender's disk.
-func (o *linkOrder) leftDisk(link senderLink) {
-	waiting := o.unsent[link]
-	waiting.count--
-	o.unsent[link] = waiting
+// moveBarriers follows retimeSyncs, which has moved the messages that wait for a node's disk from old to new times.
+func (o *linkOrder) moveBarriers(from NodeID, newTimes map[Time]Time) {
+	for to := range NodeID(o.nodes()) {
+		link := o.link(from, to)
+		if due, isMoved := newTimes[link.barrier]; isMoved {
+			link.barrier = due
+		}
+	}
 }
 
 // delay returns the delay d of a copy, lengthened so that the copy arrives after all earlier copies on its link. It
 // records the new arrival time.
 func (o *linkOrder) delay(from, to NodeID, now Time, d time.Duration) time.Duration {
-	link := [2]NodeID{from, to}
-	d = max(d, o.lastArrival[link].Sub(now)+o.gap)
-	o.lastArrival[link] = now.Add(d)
+	link := o.link(from, to)
+	d = max(d, link.lastArrival.Sub(now)+o.gap)
+	link.lastArrival = now.Add(d)
 	return d
 }
 

@@ -71,7 +71,7 @@ func (w *World) transmit(i uint32, from, to NodeID) {
 		return
 	}
 	if len(w.net.byzantine.active) > 0 { // a Byzantine sender may rewrite the message
-		w.route(i)
+		w.route(i, w.net.byzantine.active)
 		return
 	}
 
@@ -84,7 +84,7 @@ func (w *World) transmit(i uint32, from, to NodeID) {
 	w.step.scratchRand = w.messageRand(from, to, s.number)
 	copies := w.net.model.Route(w.net.copies[:0], w.packetOf(s), &w.step.scratchRand)
 	if len(copies) == 1 && copies[0].Cause == Delivered && copies[0].Altered == nil && copies[0].Delay >= 0 {
-		if w.cfg.Shuffle || w.pending.queue.radix != nil {
+		if w.cfg.Shuffle || w.pending.queue.radix != nil || w.net.fifo != nil {
 			w.scheduleArrival(i, s, copies[0].Delay)
 		} else { // scheduleArrival, inlined
 			w.pending.queue.tree.set(i, key{uint64(w.now.Add(copies[0].Delay)), w.nextRank(i)})
@@ -94,14 +94,14 @@ func (w *World) transmit(i uint32, from, to NodeID) {
 	w.scheduleCopies(i, copies)
 }
 
-// route passes the message in slot i to the Byzantine adversaries that are active on its sender, if any, and then to the
-// network, and queues its copies.
-func (w *World) route(i uint32) {
+// route passes the message in slot i to the Byzantine adversaries on its sender, if any, and then to the network, and queues
+// its copies. lies holds the lies that were active when the message was sent.
+func (w *World) route(i uint32, lies []Lie) {
 	s := &w.pending.slots[i]
 	p := w.packetOf(s)
 	w.step.scratchRand = w.messageRand(s.from, s.to, s.number)
-	if w.liesNow(s.from) {
-		w.applyLiars(i, p)
+	if hasLieOn(lies, s.from) {
+		w.applyLiars(i, p, lies)
 		return
 	}
 	w.scheduleCopies(i, w.net.model.Route(w.net.copies[:0], p, &w.step.scratchRand))
@@ -133,7 +133,7 @@ func (w *World) messageRand(from, to NodeID, k uint32) Rand {
 
 // inspectSend is the slow path of sending the message in slot i. It notifies observers, checksums the message in strict mode,
 // and applies Config.Drop and the active faults. It returns true if transmit must go on to route the message, and false
-// if the message was dropped, held or already routed.
+// if the message was dropped or held.
 func (w *World) inspectSend(i uint32, s *slot) bool {
 	if w.hasSubscriber(Send) {
 		w.notify(Event{Kind: Send, Node: s.from, From: s.from, To: s.to, K: uint64(s.number), Value: s.message()})
@@ -157,10 +157,7 @@ func (w *World) inspectSend(i uint32, s *slot) bool {
 		w.drop(s, Partition, w.now)
 	case hasConditions && w.omits(sending, s):
 		w.drop(s, Omission, w.now)
-	case hasConditions && w.intercepted(i): // a Block has dropped the message, or a Hold keeps a copy
-	case w.net.fifo != nil:
-		w.route(i) // the fast paths of transmit do not keep the order
-		return false
+	case hasConditions && w.intercepted(i, w.net.byzantine.active): // a Block has dropped the message, or a Hold keeps a copy
 	default:
 		return true
 	}
@@ -223,9 +220,6 @@ func (w *World) scheduleCopies(i uint32, copies []Copy) {
 				w.pending.checksums[i] = w.checksum(c.Altered)
 			}
 		}
-		if w.net.fifo != nil { // on a FIFO link, a copy must not overtake earlier ones
-			c.Delay = w.net.fifo.delay(m.from, m.to, w.now, c.Delay)
-		}
 		w.scheduleArrival(i, s, c.Delay)
 	}
 	if slotUnused {
@@ -236,6 +230,9 @@ func (w *World) scheduleCopies(i uint32, copies []Copy) {
 // scheduleArrival queues the message in slot i to arrive after d. With Config.Shuffle, its place among simultaneous
 // events depends on its name, and not on when it was sent.
 func (w *World) scheduleArrival(i uint32, s *slot, d time.Duration) {
+	if w.net.fifo != nil && s.from != s.to { // on a FIFO link, a copy must not overtake earlier ones
+		d = w.net.fifo.delay(s.from, s.to, w.now, d)
+	}
 	rank := w.nextRank(i)
 	if w.cfg.Shuffle {
 		link := uint64(uint32(s.from))<<32 | uint64(uint32(s.to))

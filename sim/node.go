@@ -1,6 +1,9 @@
 package sim
 
-import "fmt"
+import (
+	"fmt"
+	"time"
+)
 
 // node is the per-node state that every event touches. It fits in one cache line.
 type node struct {
@@ -47,11 +50,13 @@ type nodeExtras struct {
 	backlog            []uint32 // slots of events held back while paused
 	effectsBeforeCrash int      // statusCrashPlanned: the number of effects before the crash
 	jobs               jobQueue
-	processor          *processor // nil unless statusProcessor is set
-	slowFactor         float64    // the slowdown factor from Slow; 0 means 1
-	failureRate        float64    // the probability that a request fails, from FailRequests
-	crashedAt          Time       // when the node last crashed, if Config.FailStop is set
-	omitted            bool       // see View.Omitted
+	processor          *processor    // nil unless statusProcessor is set
+	slowFactor         float64       // the slowdown factor from Slow; 0 means 1
+	slowWork           time.Duration // the Work of Slow, before the factor
+	downNotices        []Timer       // the timers of notifyMonitors; never changed in place, so forks share it
+	failureRate        float64       // the probability that a request fails, from FailRequests
+	crashedAt          Time          // when the node last crashed, if Config.FailStop is set
+	omitted            bool          // see View.Omitted
 }
 
 // extrasOf returns a node's nodeExtras, and creates it on first use.

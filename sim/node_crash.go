@@ -54,11 +54,15 @@ func (w *World) dropBacklog(id NodeID) {
 	}
 }
 
-// recoverNode restarts a crashed node with a new process. For a node that is up, it only tells a Supervised process to
-// restart.
+// recoverNode restarts a crashed node with a new process. For a node that is up, it only cancels a planned crash, and tells
+// a Supervised process to restart.
 func (w *World) recoverNode(id NodeID) {
 	n := w.node(id)
-	n.status &^= statusCrashPlanned // a crash that came after its repair would last forever
+	// A CrashDuring that fired after its repair would last forever (TestRepairCancelsACrashThatHasNotFired). On a node that
+	// is down, a model checker has planned the crash for the coming Init.
+	if n.status&statusUp != 0 {
+		n.status &^= statusCrashPlanned
+	}
 	if p, ok := n.proc.(Supervised); ok {
 		p.Restart()
 	}

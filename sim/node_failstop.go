@@ -1,6 +1,9 @@
 package sim
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // FailStop makes crashes fail-stop (Schlichting and Schneider 1983): processes can tell a crashed node from a slow or
 // partitioned one. Env.Failed reports a crash once Within has passed, and is never wrong. This is a perfect failure
@@ -36,9 +39,18 @@ func (d Down) String() string { return d.Node.String() + " is down" }
 func (w *World) notifyMonitors(crashed NodeID) {
 	for id := range NodeID(len(w.nodes)) {
 		if m, ok := (View{w}).Process(id).(Monitor); ok && m.Monitors(crashed) {
-			w.setTimer(id, w.localDuration(id, w.cfg.FailStop.Within), Down{crashed})
+			notice := w.setTimer(id, w.localDuration(id, w.cfg.FailStop.Within), Down{crashed})
+			extras := w.extrasOf(id)
+			hasFired := func(t Timer) bool { return w.pendingTimer(id, t) == nil }
+			extras.downNotices = append(slices.DeleteFunc(slices.Clone(extras.downNotices), hasFired), notice)
 		}
 	}
+}
+
+// isDownNotice reports whether the pending timer in s is one of notifyMonitors. Its tag does not tell, since a process may
+// set timers with the tag Down too.
+func (w *World) isDownNotice(s *slot) bool {
+	return slices.ContainsFunc(w.extras[s.to].downNotices, func(t Timer) bool { return w.pendingTimer(s.to, t) == s })
 }
 
 // localDuration converts d from true time to a duration on the node's clock, so that waiting for the result takes at least d.

@@ -19,7 +19,7 @@ type processor struct {
 	handlerDue      bool  // a handler is due at this instant; no job may start before it, since its sends come first
 
 	factor       float64       // the slowdown that the current job's remaining work includes; at least 1
-	slowWork     time.Duration // the part of the current job that is Slow.Work
+	slowWork     time.Duration // the Slow.Work in the current job, before the factor
 	workingSince Time          // when work on the current job started or resumed
 	spent        time.Duration // the work on the current job up to workingSince
 
@@ -122,8 +122,8 @@ func (w *World) beginJob(id NodeID) time.Duration {
 	if !j.isTimer() {
 		p.usage.Queued-- // it counts only messages
 	}
-	p.slowWork = extras.jobs.handlerTime
-	return min(p.slowed(w.costOf(id, j)), maxJobTime-1) + p.slowWork // the sum cannot overflow
+	p.slowWork = extras.slowWork
+	return min(p.slowed(w.costOf(id, j)), maxJobTime-1) + extras.jobs.handlerTime // the sum cannot overflow
 }
 
 // slowed returns how long work takes at the processor's current speed. Free work stays free, although scaled returns at
@@ -237,7 +237,7 @@ func (w *World) changeSpeed(id NodeID) {
 	jobs := &extras.jobs
 	p := extras.processor
 	factor := max(extras.slowFactor, 1)
-	healed := max(p.slowWork-jobs.handlerTime, 0) // Slow.Work that no longer applies; it is the last part of the job
+	healed := max(p.slowWork-extras.slowWork, 0) // Slow.Work that no longer applies; it is the last part of the job
 	if !jobs.busy || factor == p.factor && healed == 0 {
 		return
 	}
@@ -245,7 +245,7 @@ func (w *World) changeSpeed(id NodeID) {
 	if w.isWorking(id) {
 		left = jobs.due.Sub(w.now)
 	}
-	left = scaled(left-healed, factor/p.factor)
+	left = scaled(left-p.slowed(healed), factor/p.factor)
 	p.factor = factor
 	p.slowWork -= healed
 	if !w.isWorking(id) { // the node is paused, and resumeProcessor schedules the end

@@ -61,6 +61,23 @@ func (h *radixHeap) newChunk(next *chunk) *chunk {
 	return c
 }
 
+// all yields every key, in no particular order.
+func (h *radixHeap) all(yield func(key) bool) {
+	lists := [][]key{h.inOrder[h.head:], h.outOfOrder}
+	for _, first := range h.buckets {
+		for c := first; c != nil; c = c.next {
+			lists = append(lists, c.keys[:c.n])
+		}
+	}
+	for _, list := range lists {
+		for _, k := range list {
+			if !yield(k) {
+				return
+			}
+		}
+	}
+}
+
 // min returns the smallest key, or noKey if the heap is empty.
 func (h *radixHeap) min() key {
 	// Bucket 0 has the earliest keys, in a FIFO queue and a binary heap. Refill it if both are empty.

@@ -29,6 +29,7 @@ func (o *Outcome) reservations() []caveats.Note {
 	)
 	if o.Plan.window == nil {
 		list = append(list, notes.MissedRoles(o.Plan.Faults, o.Plan.hits, o.Result.Now)...)
+		list = append(list, o.Plan.skippedFaults(o.Result.Now)...)
 		list = append(list, o.Plan.Scenario.faultNotes(o.Plan.endings.Notes(o.Result.Now))...)
 	}
 	nothingFailed := o.Overall() == sim.Pass || o.Overall() == sim.Undecided

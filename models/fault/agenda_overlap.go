@@ -111,8 +111,11 @@ type countedPick struct {
 	source actions.Source
 }
 
+// Apply starts the fault.
 func (a countedPick) Apply(c *sim.Control) { a.start(c, a.source) }
-func (a countedPick) SeeksRoles() bool     { return targetsRole(a.deferred) }
+
+// SeeksRoles reports whether the world must track roles for the fault.
+func (a countedPick) SeeksRoles() bool { return targetsRole(a.deferred) }
 
 // Happened returns the plan as it actually happened in a run of [Agenda.Schedule], with roles replaced by the nodes
 // that h saw being hit. Unlike [Hits.Plan], it leaves out the repairs that had no effect because another fault still

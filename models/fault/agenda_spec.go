@@ -56,7 +56,8 @@ func (s *Spec) withDefaults() Spec {
 	}
 	// A generator cannot yield an outage of length 0, and ByRole reads 0 as forever. So "at once" becomes 1 ns
 	// (TestUpgradeWithoutADurationEndsHoweverItIsTimed).
-	if full.For != nil && (s.At == nil || len(s.Roles) > 0) {
+	isGeneratedOrByRole := s.At == nil || len(s.Roles) > 0
+	if full.For != nil && isGeneratedOrByRole {
 		full.For = new(max(*full.For, time.Nanosecond))
 	}
 	return full

@@ -36,11 +36,12 @@ func (o Outage) endingBy(healed sim.Time) Outage {
 		}
 		return o
 	}
-	if o.From < o.To && o.To != sim.Never && isLasting(role.Sample()) {
-		if o.To < healed {
+	hasEnd := o.From < o.To && o.To != sim.Never
+	if hasEnd && isLasting(role.Sample()) {
+		if o.To < healed { // otherwise Until ends it
 			role.For = o.To.Sub(o.From)
 		}
-		if healed != sim.Never {
+		if healed != sim.Never { // the fault may have to wait for its role, and must still end in time
 			role.Until = min(cmp.Or(role.Until, healed), healed)
 		}
 	}

@@ -11,7 +11,7 @@ type injection struct {
 
 // on returns the generator's k-th fault on a node.
 func (x injection) on(w Window, node sim.NodeID, k int) sim.Action {
-	return x.kind.action(node, w.Nodes, w.faultName(node, k), x.effects, x.degree)
+	return x.kind.action(node, w.population(node), w.faultName(node, k), x.effects, x.degree)
 }
 
 // onGroup returns the faults for several nodes that are hit by a common cause: one cut around all of them, or the same

@@ -16,7 +16,7 @@ import (
 // Each node's offset within the period is sampled once. A constant time to failure would hit all nodes at the same
 // instant, whereas Every staggers them: outages of average length do not overlap if the period has room for all of
 // them. Adding or removing a node therefore changes the other nodes' offsets. An outage that lasts into its node's next
-// turn replaces that turn.
+// turn replaces that turn. The groups of a [Tree] or of [Shocks] are not staggered: all fail at the start of each period.
 type Every struct {
 	Period time.Duration
 	Law    Law // a generator from this package, without Crews

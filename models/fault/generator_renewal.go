@@ -12,6 +12,8 @@ import (
 // In the long run, a node is healthy for a fraction E[Up] / (E[Up] + E[Down]) of the time. For crashes, that is its
 // availability, MTTF / (MTTF + MTTR) (Cox, Renewal Theory, 1962, chapter 7). Each node has its own random streams, so
 // adding or removing a node does not affect the others.
+//
+// With DiskOld, each backup follows a restore, so a node returns to the same disk every time, unless a sim.Backup comes between.
 type Renewal struct {
 	Name  string       // default: the name of the kind
 	Kind  Kind         // the fault to inject; with DiskOld, the disk is backed up at the start of each healthy period
@@ -90,7 +92,7 @@ func (l Renewal) Outages(w Window) iter.Seq[Outage] {
 
 // action returns a node's k-th fault. It samples from detailRand how many of a handler's effects precede a Midway crash.
 func (l Renewal) action(w Window, node sim.NodeID, k int, detailRand *sim.Rand) sim.Action {
-	return l.Kind.action(node, w.Nodes, w.faultName(node, k), detailRand.IntN(l.Effects+1), l.Degree)
+	return l.Kind.action(node, w.population(node), w.faultName(node, k), detailRand.IntN(l.Effects+1), l.Degree)
 }
 
 // yieldBackup yields a backup of the node's disk at the start of a healthy period, if the kind is DiskOld. The node's

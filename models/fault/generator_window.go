@@ -18,6 +18,7 @@ type Window struct {
 	Label       string // the generator's name, unique within the model
 
 	seed          uint64
+	clients       int           // how many of the Nodes, at the end, are clients
 	period        time.Duration // the period of an Every, or 0
 	phases        *turns        // each node's offset within the period; a pointer, so that Window stays comparable
 	sharesStreams bool          // all nodes share the same random streams, and so fail together
@@ -77,6 +78,16 @@ func (w Window) targets(listed []sim.NodeID) []sim.NodeID {
 		return listed
 	}
 	return allBut(w.Nodes)
+}
+
+// population returns the number of nodes from which isolating the given node cuts it off. Clients still reach an isolated
+// server or role, but an isolated client is cut off from the other clients too.
+func (w Window) population(node sim.NodeID) int {
+	servers := w.Nodes - w.clients
+	if int(node) < servers || IsRole(node) {
+		return servers
+	}
+	return w.Nodes
 }
 
 // outagePeriod is a period in which a node, a group of nodes or the network is faulty. Periods are numbered from 1.

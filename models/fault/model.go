@@ -25,8 +25,14 @@ type Model struct {
 	// Budget limits how many nodes are faulty at once, by skipping any outage that would exceed it. A budget couples
 	// the nodes, so adding a node may change the faults of the others. The zero Budget is unlimited.
 	Budget Budget
+}
 
-	earlier []Law // the generators of an agenda's other model, whose names these must not share
+// surroundings is what a model must know of the run, and of the rest of its agenda.
+type surroundings struct {
+	nodes   int   // all that the model can hit
+	clients int   // how many of those, at the end, are clients
+	earlier []Law // the generators of the agenda's other model, whose names and random streams these must not share
+	repairs Plan  // the agenda's recovers and resumes, which end outages early
 }
 
 // maxOutages limits the outages of one model, so that a distribution in the wrong unit causes an error instead of an
@@ -66,28 +72,27 @@ func (m Model) Validate(nodes int) error {
 // random streams, keyed by its name, so removing one generator does not change the faults of the others. Generators
 // with the same name are numbered in order.
 func (m Model) Draw(seed uint64, nodes int) (Plan, error) {
-	var noRepairs Plan
-	return m.draw(planRand(seed), nodes, noRepairs)
+	return m.draw(planRand(seed), surroundings{nodes: nodes})
 }
 
 // planRand returns the random stream from which a run's plan is generated. It is separate from the engine's streams.
 func planRand(seed uint64) sim.Rand { return sim.NewRand(seed, sim.ForStudy, forPlan) }
 
 // draw generates the plan from the random stream r: it collects the outages of each fault generator (m.Laws), and
-// resolves their overlaps. repairs holds the recovers and resumes of another plan, which end outages early.
-func (m Model) draw(r sim.Rand, nodes int, repairs Plan) (Plan, error) {
-	if err := m.Validate(nodes); err != nil {
+// resolves their overlaps.
+func (m Model) draw(r sim.Rand, in surroundings) (Plan, error) {
+	if err := m.Validate(in.nodes); err != nil {
 		return nil, err
 	}
 	seed := r.Uint64() // the only use of r: each generator derives its own streams from this seed
 	var drawn []Outage
 	for i, l := range m.Laws {
-		w := windowFor(l, m.occurrence(i), seed, Window{Nodes: nodes, From: m.From, Until: m.Until})
+		w := windowFor(l, m.occurrence(i, in.earlier), seed, Window{Nodes: in.nodes, From: m.From, Until: m.Until, clients: in.clients})
 		for o := range l.Outages(w) {
 			if len(drawn) == maxOutages {
 				return nil, fmt.Errorf("fault: Model.Laws generate more than %d outages before %v, want fewer; the limit was reached in Laws[%d] (%s)", maxOutages, m.Until, i, w.Label)
 			}
-			if err := m.checkOutage(o, nodes); err != nil {
+			if err := m.checkOutage(o, in.nodes); err != nil {
 				return nil, fmt.Errorf("fault: Model.Laws[%d] (%s): %w", i, w.Label, err)
 			}
 			// Every fault that is not permanent ends by Until, so that liveness can be checked afterward
@@ -95,7 +100,7 @@ func (m Model) draw(r sim.Rand, nodes int, repairs Plan) (Plan, error) {
 			drawn = append(drawn, o.endingBy(m.Until))
 		}
 	}
-	return planOutages(drawn, nodes, m.Budget, repairs), nil
+	return planOutages(drawn, in.nodes, m.Budget, in.repairs), nil
 }
 
 // checkOutage validates an outage, which may come from a user-defined generator.
@@ -113,9 +118,10 @@ func (m Model) checkOutage(o Outage, nodes int) error {
 }
 
 // occurrence returns 1 if the fault generator m.Laws[i] is the first with its name, 2 if it is the second, and so on.
-func (m Model) occurrence(i int) int {
+// The earlier generators count too.
+func (m Model) occurrence(i int, earlier []Law) int {
 	n := 0
-	for _, l := range slices.Concat(m.earlier, m.Laws[:i+1]) {
+	for _, l := range slices.Concat(earlier, m.Laws[:i+1]) {
 		if labelOf(l) == labelOf(m.Laws[i]) {
 			n++
 		}
@@ -149,8 +155,7 @@ func (m *modelRun) Next(_ sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim.Acti
 		if from == sim.FaultRand(v.Seed(), 0) {
 			from = planRand(v.Seed())
 		}
-		var noRepairs Plan
-		plan, err := m.model.draw(from, v.Nodes(), noRepairs)
+		plan, err := m.model.draw(from, surroundings{nodes: v.Nodes()})
 		if err != nil {
 			panic(err)
 		}

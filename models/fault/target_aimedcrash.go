@@ -58,6 +58,7 @@ func (a AimedCrash) Classify() (string, sim.FaultClass) { return sim.Classify(si
 // Apply starts waiting for a crash window.
 func (a AimedCrash) Apply(c *sim.Control) { a.start(c, actions.Uncounted) }
 
+// start is like Apply. The crash and its repair are counted as those of the source.
 func (a AimedCrash) start(c *sim.Control, source actions.Source) {
 	deadline := sim.Never
 	if a.Within > 0 {

@@ -11,7 +11,16 @@ import (
 
 // Hits is an observer that records which nodes are hit by the faults that pick their target during the run: [ByRole]
 // and [AimedCrash]. Use a new Hits for each run.
-type Hits struct{ hits []hit }
+type Hits struct {
+	hits   []hit
+	pauses []pausedNode // they explain why a pause of a role found no node
+}
+
+// pausedNode is a period in which a node was paused.
+type pausedNode struct {
+	node     sim.NodeID
+	from, to sim.Time
+}
 
 // deferred is an action that picks its target during the run.
 type deferred interface {
@@ -57,11 +66,17 @@ type hit struct {
 func (x hit) plan() Plan { return Outage{From: x.at, To: x.end, Action: x.action}.entries() }
 
 // Wants reports whether the observer needs events of kind k.
-func (h *Hits) Wants(k sim.Kind) bool { return k == sim.Custom }
+func (h *Hits) Wants(k sim.Kind) bool {
+	return k == sim.Custom || k == sim.Paused || k == sim.Resumed || k == sim.Crashed
+}
 
 // Observe records which node a fault hit, if e announces the choice of a fault that picks its target during the run. In
 // such a sim.Picked, By is the planned fault and Action the actual one.
 func (h *Hits) Observe(e *sim.Event) {
+	if e.Kind != sim.Custom {
+		h.observePause(e)
+		return
+	}
 	picked, _ := e.Action().(sim.Picked)
 	if planned, ok := picked.By.(deferred); ok {
 		h.hits = append(h.hits, hit{
@@ -71,6 +86,35 @@ func (h *Hits) Observe(e *sim.Event) {
 			end:         planned.end(e.Time),
 		})
 	}
+}
+
+// observePause records the start or the end of a pause. A crash ends one too.
+func (h *Hits) observePause(e *sim.Event) {
+	switch e.Kind {
+	case sim.Paused:
+		h.pauses = append(h.pauses, pausedNode{node: e.Node, from: e.Time, to: sim.Never})
+	case sim.Resumed, sim.Crashed:
+		for i, p := range slices.Backward(h.pauses) {
+			if p.node == e.Node {
+				h.pauses[i].to = min(p.to, e.Time)
+				return
+			}
+		}
+	}
+}
+
+// whoLacked returns the subject of a sentence that says why a fault on a role found no node at its time.
+func (h *Hits) whoLacked(a ByRole, at sim.Time) string {
+	var paused []string
+	for _, p := range h.pauses {
+		if p.from <= at && at <= p.to {
+			paused = append(paused, p.node.String())
+		}
+	}
+	if len(paused) == 0 || !isPause(a.Sample()) {
+		return "no node"
+	}
+	return fmt.Sprintf("a pause already held %s, and no other node", strings.Join(paused, " and "))
 }
 
 // Of returns a function that maps each [ByRole] entry of a plan to the action that it performed and its time. Call the
@@ -123,6 +167,15 @@ func (h *Hits) Text(p Plan) string {
 // Notes returns a warning for each fault that had not happened by now because no node had its role.
 func (h *Hits) Notes(p Plan, now sim.Time) []string {
 	var notes []string
+	for _, e := range h.missed(p, now) {
+		who := h.whoLacked(e.Action.(ByRole), e.Time)
+		notes = append(notes, fmt.Sprintf("%q never happened: %s had the role from that time on", Line(e), who))
+	}
+	return notes
+}
+
+// missed returns the faults on roles that were due by now, and are still waiting for a node.
+func (h *Hits) missed(p Plan, now sim.Time) (missed Plan) {
 	hitOf := h.Of()
 	for _, e := range p {
 		a, isByRole := e.Action.(ByRole)
@@ -131,10 +184,10 @@ func (h *Hits) Notes(p Plan, now sim.Time) []string {
 		}
 		_, hasHit := hitOf(e)
 		if !hasHit && a.Waits() && e.Time <= now { // a recover or resume does not wait for its role, so it gets no warning
-			notes = append(notes, fmt.Sprintf("%q never happened: no node had the role from that time on", Line(e)))
+			missed = append(missed, e)
 		}
 	}
-	return notes
+	return missed
 }
 
 // Missed returns the reason why the fault s, which targets a role, had not hit any node by now. It returns "" if the
@@ -144,9 +197,10 @@ func (h *Hits) Missed(p Plan, s Spec, now sim.Time) string {
 		return ""
 	}
 	atItsTime := slices.DeleteFunc(slices.Clone(p), func(e sim.At) bool { return e.Time != *s.At })
-	missed := h.Notes(atItsTime, now) // one note for each entry that still waits for its role
+	missed := h.missed(atItsTime, now)
 	if len(missed) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("no node had the role %s from %v on", strings.Join(s.Roles, " and "), *s.At)
+	who := h.whoLacked(missed[0].Action.(ByRole), *s.At)
+	return fmt.Sprintf("%s had the role %s from %v on", who, strings.Join(s.Roles, " and "), *s.At)
 }

@@ -12,8 +12,9 @@ import (
 
 // ByRole is an action that targets whichever node has a role at the time, such as "crash leader for 10s". Each role
 // refers to a node that reports it (see sim.StatusReporter). If several nodes do, the role refers to the one that took
-// it most recently, and a second mention of the role refers to the next one. If too few nodes have the roles, the
-// action waits until enough do. The fault is undone on the nodes that it hit, whatever their roles are by then.
+// it most recently, and a second mention of the role refers to the next one. A node that is down does not count, nor
+// does a paused one for a pause. If too few nodes have the roles, the action waits until enough take them. The fault is
+// undone on the nodes that it hit, whatever their roles are by then.
 //
 // Recover and resume target the node that most recently had the role when it crashed or was paused. They do not wait.
 type ByRole struct {

@@ -19,9 +19,9 @@ import (
 // may be lost unless the claim allows it. With FIFO, no message may be overtaken by a later one on its link.
 //
 // Process failures are not blamed on the network. A message is excused if its receiver was down or either end omitted
-// it. Time spent waiting at a paused receiver does not count. Once a node has been slow, no late delivery to it counts.
-// Partitions are blamed on the network, so a message lost to one violates the claim, as does a message removed by an
-// edit of the run. For a node with a processor, see [Certifier.HasProcessor].
+// it. Time spent waiting at a paused receiver does not count. Once a node has been slow, no late delivery to it counts,
+// and once it has lied, no late or overtaken message from it does. Partitions are blamed on the network, so a message lost to one
+// violates the claim, as does a message removed by an edit of the run. For a node with a processor, see [Certifier.HasProcessor].
 //
 // Use a new certifier for each run. It takes 40 bytes per message.
 type Certifier struct {
@@ -42,6 +42,7 @@ type certified struct {
 	lost     sim.Cause // why the network lost a copy, if it did
 	arrived  bool      // a copy arrived
 	excused  bool      // a copy was lost in an allowed way
+	byLiar   bool      // its sender had lied, and may have delayed it or an earlier message on its link
 }
 
 // pause is the latest pause of a node.
@@ -49,6 +50,7 @@ type pause struct {
 	now   bool
 	until sim.Time // when the previous pause ended
 	slow  bool     // the node has been slow (sim.Slow)
+	lied  bool     // the node has been Byzantine (sim.Lie)
 
 	processor bool // see HasProcessor
 }
@@ -78,7 +80,7 @@ func (c *Certifier) Observe(e *sim.Event) {
 	c.checkDue(e.Time)
 	switch e.Kind {
 	case sim.Send:
-		c.sent = append(c.sent, certified{record: e.ID, at: e.Time, k: e.K, from: e.From, to: e.To})
+		c.sent = append(c.sent, certified{record: e.ID, at: e.Time, k: e.K, from: e.From, to: e.To, byLiar: c.pause(e.From).lied})
 	case sim.Deliver:
 		c.onDeliver(e)
 	case sim.Drop:
@@ -94,6 +96,9 @@ func (c *Certifier) Observe(e *sim.Event) {
 		if e.Impairment.Starts() && e.Impairment.Type == sim.Slowed {
 			c.pause(e.Node).slow = true
 		}
+		if e.Impairment.Starts() && e.Impairment.Type == sim.Lying {
+			c.pause(e.Node).lied = true
+		}
 	}
 }
 
@@ -103,6 +108,9 @@ func (c *Certifier) onDeliver(e *sim.Event) {
 		return
 	}
 	m.arrived = true
+	if m.byLiar {
+		return
+	}
 	arrived := e.Time.Add(-e.Waited - e.Worked)
 	if due, p := c.claim.Due(m.at), c.pause(m.to); arrived > due && p.until != arrived && !p.slow {
 		c.breaks(m, arrived, 0)
@@ -136,6 +144,9 @@ func (c *Certifier) onDrop(e *sim.Event) {
 	}
 }
 
+// mayWait reports whether a process, and not the network, may be keeping a message.
+func (c *Certifier) mayWait(m *certified) bool { return m.byLiar || c.pause(m.to).waits() }
+
 // checkDue checks the messages that were due before now. It runs before each event is processed, so a message that was
 // already overdue when a pause began is not excused by the pause.
 func (c *Certifier) checkDue(now sim.Time) {
@@ -144,7 +155,7 @@ func (c *Certifier) checkDue(now sim.Time) {
 		if c.claim.Due(m.at) >= now {
 			return
 		}
-		waits := c.pause(m.to).waits() && m.lost == sim.Delivered // decided at its delivery, or by Err
+		waits := c.mayWait(m) && m.lost == sim.Delivered // decided at its delivery, or by Err
 		if !m.arrived && !m.excused && !waits {
 			c.breaks(m, sim.Never, 0)
 		}
@@ -156,7 +167,7 @@ func (c *Certifier) Err(end sim.Time) error {
 	c.checkDue(end)
 	for i := range c.sent {
 		m := &c.sent[i]
-		overdue := i < c.checked && !c.pause(m.to).waits()
+		overdue := i < c.checked && !c.mayWait(m)
 		if !m.arrived && !m.excused && (overdue || m.lost != sim.Delivered) {
 			c.breaks(m, sim.Never, 0)
 		}

@@ -28,9 +28,18 @@ func MissedRoles(plan fault.Plan, hits *fault.Hits, end sim.Time) (list []caveat
 		}
 		if len(notes) > 0 {
 			kind := fmt.Sprintf("a fault on %s was not injected, since no node had the role from then on", role)
+			if slices.ContainsFunc(aimed[role], pausesRole) {
+				kind += ", or that node was already paused"
+			}
 			list = append(list, caveats.New(caveats.Setup, notes[0]).CountedAs(kind).About(caveats.MissedRole).
 				Unless("give the fault a later time, or name a node"))
 		}
 	}
 	return list
+}
+
+// pausesRole reports whether a fault on a role is a pause.
+func pausesRole(e sim.At) bool {
+	_, isPause := e.Action.(fault.ByRole).Sample().(sim.Pause)
+	return isPause
 }
