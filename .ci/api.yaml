@@ -28,6 +28,7 @@ releases:
   - commit: 890c4089
   - commit: a46ebd12
   - commit: 7505cc3a
+  - commit: aeda26d8
 
 # These are accepted for every release.
 accepted:
@@ -36,27 +37,4 @@ accepted:
 
 # A package whose comment says that most programs need not import it may gain only the exports listed here, since the latest
 # release. Each is permanent, so prefer a package under internal.
-added:
-  - experiments/availability.Report.FirstLow # the field first_failure_low_hours of the JSON
-  - experiments/availability.Report.FirstHigh
-  - experiments/document.Problem.Edit # the command builds its offer from it
-  - sim/rerun.Mismatch.Difference # simtest lists other causes
-  - protocols/meter.MissedOwnWrites # scenarios compute it, like StaleReads
-  - protocols/meter.OwnWritesName
-  - experiments/document.Law.ByNode # scenarios give each node its value from a list
-  - experiments/document.SignedLaw.ByNode
-  - experiments/document.Problem.UnknownKey # advice depends on these three, and not on the text
-  - experiments/document.Problem.HasSynonym
-  - experiments/document.Problem.WantsCollection
-  - experiments/document.QuantityText.Ends
-  - experiments/sweep.Options.Read # stress and compare read their scenarios themselves
-  - models/sheet.Problem.NoHeader
-  - experiments/page.Question.Retimed # the page's script reads and writes these fields as JSON
-  - experiments/page.Opened.Retimed
-  - experiments/page.Reading.Liars
-  - experiments/page.Reading.Lies
-  - experiments/page.Run.Compared
-  - experiments/page.Run.Fails
-  - experiments/page.Scene.SendsMessages
-  - experiments/page.Scene.SetsTimers
-  - experiments/page.states.Walls
+added: []
