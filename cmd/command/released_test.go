@@ -298,6 +298,7 @@ func TestReleasedReprosKeepTheirDefaults(t *testing.T) {
 		replaysWithItsDefaults(t, "0.9.0", "defaults/async.json", "defaults/detector.json", "defaults/default-rtt.json")
 	})
 	t.Run("0.10.0", func(t *testing.T) { replaysWithItsDefaults(t, "0.10.0", "defaults/nested-crash.json") })
+	t.Run("0.11.0", func(t *testing.T) { replaysWithItsDefaults(t, "0.11.0", "defaults/fifo-duplicates.json") })
 }
 
 // replaysWithItsDefaults replays the repros in a release's folder defaults. The quick tier takes only the sample.
@@ -346,4 +347,12 @@ func TestReleasedHuntOfAStarterRunsAndMerges(t *testing.T) {
 	require.NoError(t, os.Remove("hunt/part-0-of-2"))
 	passes(t, "run hunt --shard 0/2")
 	require.Contains(t, passes(t, "merge hunt --out mixed"), "seeds 1..4  4 pass")
+}
+
+// The repro sets a parameter and crashes a role by their aliases. Its scenario says that this crash is not modeled.
+func TestReleasedReproWithAliasesAndAGapReplays(t *testing.T) {
+	inRelease(t, "0.11.0")
+	out := passes(t, "replay aliases/repro.json")
+	require.Contains(t, out, "the digest matches the recorded one")
+	require.Contains(t, out, "The real system replays its log before it takes over")
 }
