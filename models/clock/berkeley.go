@@ -60,11 +60,34 @@ type polled struct {
 	lead time.Duration
 }
 
-// startRound ends any round that is still open, and polls all other nodes.
-func (s *Synced) startRound(env *sim.Env) {
+// onRoundPoll ends any round that is still open, and starts the next one as soon as that is safe.
+func (s *Synced) onRoundPoll(env *sim.Env) {
 	if s.open {
 		s.endRound(env)
 	}
+	if wait := s.headStart() - env.Now().Sub(s.ended); s.missing > 0 && wait > 0 {
+		env.After(wait, roundDue)
+		return
+	}
+	s.startRound(env)
+}
+
+// headStart returns how long the adjustments of a round that has timed out must travel before the next queries leave. A
+// node ignores an adjustment that a query has overtaken.
+func (s *Synced) headStart() time.Duration {
+	if s.polled == nil || s.opt.Timeout <= s.opt.Every/2 { // onRoundTimeout has left enough time
+		return 0
+	}
+	var slowest time.Duration
+	for _, p := range s.polled.nodes {
+		slowest = max(slowest, p.delay)
+	}
+	spare := s.opt.Every - slowest // the next round's replies must still arrive before the poll after it
+	return min(2*slowest, spare/2)
+}
+
+// startRound polls all other nodes.
+func (s *Synced) startRound(env *sim.Env) {
 	s.polled = &poll{nodes: make([]polled, env.Nodes())}
 	s.polled.nodes[env.ID()].hasReplied = true
 	s.missing = env.Nodes() - 1
@@ -84,8 +107,8 @@ func (s *Synced) askMissing(env *sim.Env) {
 	}
 }
 
-// onRoundTimeout asks the silent nodes again, or goes on without them. It leaves one timeout for the adjustments to
-// arrive, because a node ignores an adjustment that the next round's query has overtaken.
+// onRoundTimeout asks the silent nodes again, or goes on without them. A further try must leave one timeout for the
+// adjustments to arrive, because a node ignores an adjustment that the next round's query has overtaken.
 func (s *Synced) onRoundTimeout(env *sim.Env) {
 	triesThatFit := int(s.opt.Every/s.opt.Timeout) - 1
 	if s.tries < min(s.opt.Tries, triesThatFit) {
@@ -97,7 +120,7 @@ func (s *Synced) onRoundTimeout(env *sim.Env) {
 
 // onRoundReply estimates a clock as Cristian's algorithm does. It ignores late and duplicate replies.
 func (s *Synced) onRoundReply(env *sim.Env, from sim.NodeID, m Reply) {
-	if !s.open || m.Seq != s.seq || s.polled.nodes[from].hasReplied {
+	if !s.awaits(env, m) || s.polled.nodes[from].hasReplied {
 		return
 	}
 	rtt := env.Now().Sub(s.sent)
@@ -111,6 +134,7 @@ func (s *Synced) onRoundReply(env *sim.Env, from sim.NodeID, m Reply) {
 // endRound adjusts every clock that was read to the average. That includes the outliers and the master's own clock.
 func (s *Synced) endRound(env *sim.Env) {
 	s.open = false
+	s.ended = env.Now()
 	env.Cancel(s.late)
 	master := env.ID()
 	ownLead := env.Wall().Sub(env.Now())

@@ -132,3 +132,53 @@ func TestBerkeleyUnderCrashes(t *testing.T) {
 	require.Equal(t, []time.Duration{0, 2 * s, 10 * s}, errorsWith(10*s, midRound), "nobody replaces the master")
 	require.Equal(t, all(3, 4*s), errorsWith(10*s, midRound, sim.At{Time: sim.Time(s), Action: sim.Recover{Node: 0}}))
 }
+
+// All clocks are perfect and both directions take equally long, so any reply that is used must give a correction of 0.
+func TestReplyThatWaitedForAPauseIsDiscarded(t *testing.T) {
+	for method, asker := range map[Method]sim.NodeID{Cristian: 1, NTP: 1, Berkeley: 0} {
+		t.Run(method.String(), func(t *testing.T) {
+			var corrections []time.Duration
+			collect := sim.ObserverFunc(func(e *sim.Event) {
+				if c, ok := e.Value.(Correction); ok && e.Node == 1 {
+					corrections = append(corrections, c.By)
+				}
+			})
+			pause := sim.Schedule{
+				{Time: sim.Time(5 * ms), Action: sim.Pause{Node: asker}},
+				{Time: sim.Time(20 * time.Second), Action: sim.Resume{Node: asker}},
+			}
+			w, err := sim.New(sim.Config{
+				Nodes:     2,
+				New:       synced(Sync{Method: method, Every: time.Minute, Timeout: 100 * ms}, 0),
+				Network:   ways(10*ms, 10*ms),
+				Faults:    []sim.Fault{pause},
+				Observers: []sim.Observer{collect},
+				Until:     sim.Time(30 * time.Second),
+			})
+			require.NoError(t, err)
+			require.NoError(t, w.Run().Err)
+			require.Equal(t, []time.Duration{0}, corrections, "only the second try counts")
+		})
+	}
+}
+
+// n2 is down, so every round lasts until its timeout. No message to n1 is lost.
+func TestBerkeleyAdjustsInEveryRoundDespiteALongTimeout(t *testing.T) {
+	const rounds = 100
+	for _, timeout := range []time.Duration{500 * ms, 900 * ms, 999 * ms, time.Second} {
+		adjusted := 0
+		count := sim.ObserverFunc(func(e *sim.Event) {
+			if _, ok := e.Value.(Correction); ok && e.Node == 1 {
+				adjusted++
+			}
+		})
+		cfg := sim.Config{
+			Network:   uniform(5*ms, 15*ms),
+			Faults:    []sim.Fault{sim.Schedule{{Action: sim.Crash{Node: 2}}}},
+			Observers: []sim.Observer{count},
+			Until:     sim.Time(rounds*time.Second + 100*ms),
+		}
+		berkeleyRun(t, Sync{Every: time.Second, Timeout: timeout, Tries: 1}, cfg, 0, 0, 0)
+		require.Equal(t, rounds, adjusted, "timeout %v", timeout)
+	}
+}

@@ -28,6 +28,7 @@ type Synced struct {
 	// open means that they await its adjustment.
 	polled   *poll     // at the master
 	missing  int       // at the master: the nodes that have not replied in this round
+	ended    sim.Local // at the master: when the last round ended, on the monotonic clock
 	reported sim.Local // at the other nodes: the wall time in the last reply
 
 	left    time.Duration // the correction still to be slewed
@@ -74,9 +75,12 @@ const (
 	pollDue tag = iota
 	replyLate
 	slewDue
+	roundDue
 )
 
-func (t tag) String() string { return [...]string{"time poll", "time reply late", "slew"}[t] }
+func (t tag) String() string {
+	return [...]string{"time poll", "time reply late", "slew", "time round"}[t]
+}
 
 // Inner returns the wrapped process.
 func (s *Synced) Inner() sim.Process { return s.inner }
@@ -146,6 +150,8 @@ func (s *Synced) Timeout(env *sim.Env, t any) {
 		}
 		s.open = false
 		s.retry(env)
+	case roundDue:
+		s.startRound(env)
 	case slewDue:
 		s.slew(env)
 	default:
@@ -181,7 +187,7 @@ func (s *Synced) Badge() (role, text string) {
 func (s *Synced) poll(env *sim.Env) {
 	env.After(s.opt.Every, pollDue)
 	if s.opt.Method == Berkeley {
-		s.startRound(env)
+		s.onRoundPoll(env)
 		return
 	}
 	if s.open {
@@ -216,9 +222,16 @@ func (s *Synced) retry(env *sim.Env) {
 	}
 }
 
+// awaits reports whether a reply belongs to the current exchange and is in time. The timer alone cannot tell: after a
+// pause, a waiting reply is handled before the overdue timer, and half of the pause would count as the message's delay.
+func (s *Synced) awaits(env *sim.Env, m Reply) bool {
+	roundTrip := env.Now().Sub(s.sent)
+	return s.open && m.Seq == s.seq && roundTrip <= s.opt.Timeout
+}
+
 // onReply handles the reply to the current exchange, and ignores late and duplicate replies.
 func (s *Synced) onReply(env *sim.Env, m Reply) {
-	if !s.open || m.Seq != s.seq {
+	if !s.awaits(env, m) {
 		return
 	}
 	s.open = false
