@@ -152,6 +152,7 @@ func (c *checker) clocks() {
 	if w := c.Clocks.Walk; w != nil && w.Every == 0 && c.has("clocks", "walk", "every") {
 		c.bad("$.clocks.walk.every", "", "more than 0s")
 	}
+	c.walk()
 	if s := c.Clocks.Sync; s != nil {
 		c.node(int(s.Server), "$.clocks.sync.server")
 		if s.Every == 0 && c.has("clocks", "sync", "every") {
