@@ -17,6 +17,12 @@ func minFloat(lo, hi float64, ok func(x float64) bool) float64 {
 	return unrank(h)
 }
 
+// maxFloat returns the largest x that satisfies ok, which must be true up to some x and false above it.
+func maxFloat(ok func(x float64) bool) float64 {
+	firstFalse := minFloat(math.Inf(-1), math.Inf(1), func(x float64) bool { return !ok(x) })
+	return math.Nextafter(firstFalse, math.Inf(-1))
+}
+
 // rank numbers the float64s in ascending order; unrank is its inverse.
 func rank(x float64) int64 {
 	b := int64(math.Float64bits(x))

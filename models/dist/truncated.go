@@ -32,7 +32,27 @@ func (t Truncated) Sample(r *sim.Rand) float64 {
 
 // ends returns the probabilities that a value of Of is below Lo, and that it is at most Hi.
 func (t Truncated) ends() (below, upTo float64) {
-	return t.Of.CDF(math.Nextafter(t.Lo, math.Inf(-1))), t.Of.CDF(t.Hi)
+	below = atMost(t.Of, math.Nextafter(t.Lo, math.Inf(-1)))
+	upTo = atMost(t.Of, t.Hi)
+	return below, upTo
+}
+
+// atMost returns the probability that a sample of d is at most x. Unlike d.CDF, it tells neighboring floats apart. The
+// CDF undoes a scale or a shift with a rounding error, which can move all the probability of a single value across x.
+func atMost(d Dist, x float64) float64 {
+	switch d := d.(type) {
+	case Shifted:
+		return atMost(d.Of, maxFloat(func(y float64) bool { return y+d.By <= x }))
+	case Scaled:
+		return atMost(d.Of, maxFloat(func(y float64) bool { return float64(d.By*y) <= x }))
+	case Mixture:
+		sum := 0.0
+		for _, p := range d.Parts {
+			sum += float64(p.Weight * atMost(p.Of, x))
+		}
+		return math.Min(sum/d.total(), 1)
+	}
+	return d.CDF(x)
 }
 
 // Quantile returns the smallest x with CDF(x) >= p.
@@ -56,7 +76,7 @@ func (t Truncated) CDF(x float64) float64 {
 		return 1
 	}
 	below, upTo := t.ends()
-	return math.Min((t.Of.CDF(x)-below)/(upTo-below), 1)
+	return math.Min((atMost(t.Of, x)-below)/(upTo-below), 1)
 }
 
 // Moments returns the mean and the variance by numerical integration of the CDF. The error is about 1e-9 of the
