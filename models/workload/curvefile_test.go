@@ -185,3 +185,50 @@ func TestASeriesThatIsNoRequestRateIsRefused(t *testing.T) {
 	_, err := ReadCurve("time,rps,p99 latency\n0,1,2\n", "p99 latency", sheet.Zero{})
 	require.ErrorContains(t, err, "does not count requests (latency)")
 }
+
+func TestLetterOfAProductNameIsNoMultipleOrUnit(t *testing.T) {
+	for heading, want := range map[string]float64{
+		"k8s ingress rps":                     1,
+		"k6_requests_per_second":              1,
+		"K3s rps":                             1,
+		"prodK8sRps":                          1,
+		"k6 rpm":                              1.0 / 60,
+		"m5 instances rps":                    1,
+		"requests per m5 instance per second": 1,
+		"requests per s3 bucket per minute":   1.0 / 60,
+		"p99 rps":                             1,
+		"requests per 1m0s":                   1.0 / 60,
+		"10k rps":                             1000,
+		"krps":                                1000,
+		"kreq/s":                              1000,
+		"requests (k/s)":                      1000,
+		"k8s requests (k/s)":                  1000,
+		"rps (k) 2026":                        1000,
+	} {
+		steps, err := ReadCurve("time,"+heading+"\n0,1\n5,4\n", "", sheet.Zero{})
+		require.NoError(t, err, heading)
+		require.InEpsilon(t, want, steps[0].Rate, 1e-9, heading)
+	}
+}
+
+func TestLargeTimesKeepTheUnitOfTheirHeading(t *testing.T) {
+	for heading, unit := range map[string]time.Duration{"minute": time.Minute, "hours": time.Hour, "Day": 24 * time.Hour} {
+		read := func(first, second int) ([]Step, error) {
+			return ReadCurve(fmt.Sprintf("%s,rps\n%d,1\n%d,2\n", heading, first, second), "", sheet.Zero{})
+		}
+		steps, err := read(0, 10_080)
+		require.NoError(t, err, heading)
+		require.Equal(t, 10_080*unit, steps[1].At, heading)
+
+		const unixTime = 1_767_607_200
+		steps, err = read(unixTime, unixTime+3600)
+		require.NoError(t, err, heading)
+		require.Equal(t, time.Hour, steps[1].At, heading)
+
+		since1970 := unixTime / int(unit.Seconds())
+		_, err = read(since1970, since1970+1)
+		var problem *sheet.Problem
+		require.ErrorAs(t, err, &problem, heading)
+		require.Equal(t, 2, problem.Line, heading)
+	}
+}

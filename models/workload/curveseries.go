@@ -92,8 +92,9 @@ func otherQuantity(name string) string {
 	return ""
 }
 
-// productName matches the start of a name such as k8s or k6, whose k does not mean thousands.
-var productName = regexp.MustCompile(`(?i)k\d+s?`)
+// productName matches the start of a name such as k8s, k6, m5 or s3. wordsOf would split off its letter, which would then
+// mean thousands or, after "per", a unit of time. A real multiple or unit follows its number, as in 10k or 5m.
+var productName = regexp.MustCompile(`(?i)(^|[^a-z\d])[a-z]\d+|k\d+`)
 
 // unitOfSeries returns the rate per second that the number 1 stands for in a column. It is 0 if the description names a
 // count and no period, so that each cell needs its own unit. times holds the times of the rows.
@@ -103,13 +104,13 @@ func unitOfSeries(description sheet.Cell, times []time.Duration) (float64, *shee
 		return 0, description.Wrong(fmt.Sprintf("%.60q, a series that does not count requests (%s)", description.Text, word),
 			"a request rate; if it is one, change the heading to its unit, such as rps or rpm")
 	}
-	words := wordsOf(productName.ReplaceAllString(name, " "))
+	words := wordsOf(productName.ReplaceAllString(name, "$1 product "))
 	countsPerRow := strings.Contains(name, "as_count()") // Datadog's count in each interval
 	computed := strings.ContainsAny(name, "*/")
 	switch unit := perSecond(words); {
 	case computed && (countsPerRow || strings.Contains(name, "rate(")):
 		return 0, description.Wrong(fmt.Sprintf("%.60q, a query whose unit is unclear", description.Text), "a heading with the unit, such as rps or rpm")
-	case unit > 0 && hasAny(words, "k", "thousand", "thousands"):
+	case unit > 0 && hasAny(words, "k", "kreq", "kreqs", "thousand", "thousands"):
 		return float64(1000 * unit), nil
 	case unit > 0:
 		return unit, nil

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -73,10 +74,11 @@ func readTime(t *sheet.Table, row sheet.Row, unit time.Duration) (time.Duration,
 	if at, ok := parseTimeOfDay(row.Cells[0].Text); ok {
 		return at, timeOfDay, nil
 	}
-	if unit > time.Second {
-		if x, wrong := t.Number(row.Cells[0]); wrong == nil && x >= 0 && x < float64(30*year/unit) {
-			return time.Duration(float64(x*float64(unit)) + 0.5), sinceStart, nil
-		}
+	// Exports also put Unix times under a heading such as "minute". Those are far more than 30 years in its unit.
+	x, notNumber := t.Number(row.Cells[0])
+	hasLongUnit := unit > time.Second && notNumber == nil
+	if hasLongUnit && math.Abs(x) < float64(30*year/unit) {
+		return time.Duration(math.Round(float64(x * float64(unit)))), sinceStart, nil
 	}
 	at, wrong := t.When(row, 0, sheet.Zero{At: time.Unix(0, 0), Known: true})
 	switch {
@@ -86,6 +88,9 @@ func readTime(t *sheet.Table, row sheet.Row, unit time.Duration) (time.Duration,
 		return 0, "", row.Cells[0].Wrong(fmt.Sprintf("%.60q", row.Cells[0].Text), "a time since the start, or a date from 1980 to 2160")
 	case at > 10*year:
 		return at, absolute, nil
+	case hasLongUnit: // When has read the number as seconds, against the heading
+		return 0, "", row.Cells[0].Wrong(fmt.Sprintf("%.60q, which is 30 years or more in the heading's unit", row.Cells[0].Text),
+			"a shorter time since the start, a date, or a Unix time in seconds")
 	}
 	return at, sinceStart, nil
 }
