@@ -72,7 +72,7 @@ func inRelease(t *testing.T, version string) {
 }
 
 func TestReleasedExploreReproReplays(t *testing.T) {
-	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"} {
+	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"} {
 		t.Run(version, func(t *testing.T) {
 			inRelease(t, version)
 			code, out, errs := lightcone(t, "replay", "explored.json")
@@ -84,7 +84,7 @@ func TestReleasedExploreReproReplays(t *testing.T) {
 }
 
 func TestReleasedUntimedReproReplays(t *testing.T) {
-	for _, version := range []string{"0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"} {
+	for _, version := range []string{"0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"} {
 		t.Run(version, func(t *testing.T) {
 			inRelease(t, version)
 			code, out, errs := lightcone(t, "replay", "untimed.json")
@@ -298,6 +298,7 @@ func TestReleasedReprosKeepTheirDefaults(t *testing.T) {
 		replaysWithItsDefaults(t, "0.9.0", "defaults/async.json", "defaults/detector.json", "defaults/default-rtt.json")
 	})
 	t.Run("0.10.0", func(t *testing.T) { replaysWithItsDefaults(t, "0.10.0", "defaults/nested-crash.json") })
+	t.Run("0.11.0", func(t *testing.T) { replaysWithItsDefaults(t, "0.11.0", "defaults/fifo-duplicates.json") })
 }
 
 // replaysWithItsDefaults replays the repros in a release's folder defaults. The quick tier takes only the sample.
@@ -346,4 +347,12 @@ func TestReleasedHuntOfAStarterRunsAndMerges(t *testing.T) {
 	require.NoError(t, os.Remove("hunt/part-0-of-2"))
 	passes(t, "run hunt --shard 0/2")
 	require.Contains(t, passes(t, "merge hunt --out mixed"), "seeds 1..4  4 pass")
+}
+
+// The repro sets a parameter and crashes a role by their aliases. Its scenario says that this crash is not modeled.
+func TestReleasedReproWithAliasesAndAGapReplays(t *testing.T) {
+	inRelease(t, "0.11.0")
+	out := passes(t, "replay aliases/repro.json")
+	require.Contains(t, out, "the digest matches the recorded one")
+	require.Contains(t, out, "The real system replays its log before it takes over")
 }
