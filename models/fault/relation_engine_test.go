@@ -22,6 +22,8 @@ const (
 	askNeedsNodeUp      relation.Exemption = "sim.Ask: it has no effect if the node is down"
 	askIsAnEvent        relation.Exemption = "sim.Config.Shuffle: simultaneous events, such as a request and a timer, run in the order of scheduling"
 	diskIsReplaced      relation.Exemption = "sim.Backup, sim.LoseDisk, sim.OldDisk and sim.Rot: each acts on what is stored at that moment"
+	tearsWhileActive    relation.Exemption = "sim.TearWrites: it tears the writes that a crash interrupts while it is active"
+	oneCrashIsArmed     relation.Exemption = "sim.CrashDuring: the node crashes in its next handler, so only one After can apply"
 	reseedIsForFuture   relation.Exemption = "sim.Reseed: it changes only the random choices that come after it"
 )
 
@@ -81,6 +83,10 @@ func whyOrderMatters(a, b piece) error {
 		return reseedIsForFuture
 	case a.node != b.node:
 		return nil
+	case is(a, "TearWrites") && crashes:
+		return tearsWhileActive
+	case is(a, "CrashDuring") && is(b, "CrashDuring"):
+		return oneCrashIsArmed
 	case is(a, "Ask") && crashes:
 		return askNeedsNodeUp
 	case is(a, "Ask") && is(b, "StepClock"):
