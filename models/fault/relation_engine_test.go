@@ -30,7 +30,7 @@ const (
 // testRelation checks a relation on the sample of the selected tier.
 func testRelation[P relation.Part](t *testing.T, rel relation.Relation[P]) {
 	t.Helper()
-	rel.Test(t, tier.Offset(), tier.Size(50, 300, 2000))
+	rel.Test(t, tier.Offset(), tier.Size(80, 300, 2000))
 }
 
 // anyPair reports whether the condition holds for two different faults, in either order.
