@@ -11,16 +11,13 @@ import (
 	"lightcone/models/dist"
 )
 
-// checkedWalks makes a scenario refuse a walk that its clocks cannot follow. Earlier repros with such a walk still open.
-const checkedWalks release.Change = "0.12.0"
-
 // maxWalkSteps is the number of steps after which a clock.RandomWalk keeps its rate.
 const maxWalkSteps = 1 << 20
 
 // walk refuses the settings that a clock.RandomWalk would silently alter.
 func (c *checker) walk() {
 	w := c.Clocks.Walk
-	if w == nil || w.Every <= 0 || w.Step.Dist == nil || c.isInvalid("$.clocks") || !checkedWalks.AppliesTo(c.Defaults) {
+	if w == nil || w.Every <= 0 || w.Step.Dist == nil || c.isInvalid("$.clocks") || !release.CheckedWalks.AppliesTo(c.Defaults) {
 		return
 	}
 	if drift := largestDrift(c.Clocks.Drift); drift > clock.FromPPM(float64(w.Max)) {

@@ -189,7 +189,7 @@ type Network struct {
 	Bursts    *Bursts               `yaml:"bursts" jsonschema_description:"burst loss on each link (the Gilbert-Elliott model)"`
 	Duplicate *document.Probability `yaml:"duplicate" jsonschema_description:"probability that a message arrives twice"`
 	Reorder   *Reorder              `yaml:"reorder" jsonschema_description:"delay some messages, so that later ones overtake them"`
-	FIFO      bool                  `yaml:"fifo" jsonschema_description:"deliver the messages on each link in order"`
+	FIFO      bool                  `yaml:"fifo" jsonschema_description:"deliver the messages on each link in order, whatever delays them"`
 	Corrupt   *Corrupt              `yaml:"corrupt" jsonschema_description:"corrupt some messages in transit"`
 	Bandwidth *document.Rate        `yaml:"bandwidth" jsonschema_description:"bandwidth of each link; messages queue behind earlier ones"`
 	Queue     *document.Size        `yaml:"queue" jsonschema_description:"buffer size of each link, if 'bandwidth' is set; messages that do not fit are lost; default: no limit"`

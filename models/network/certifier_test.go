@@ -218,3 +218,23 @@ func TestABreachEndsTheRunAsAProperty(t *testing.T) {
 	equal(t, at(11*ms), res.Now)
 	holds(t, errors.As(res.Err, new(*network.Breach)), res.Err)
 }
+
+// laggard is a liar that delays every message by a second.
+type laggard struct{}
+
+func (laggard) Tell(dst []sim.Told, p *sim.Packet, _ *sim.Rand) []sim.Told {
+	return append(dst, sim.Told{Message: p.Message, After: time.Second})
+}
+
+func TestNetworkIsNotBlamedForALiarsDelay(t *testing.T) {
+	claim := network.Claim{Delta: 10 * ms, FIFO: true}
+	withLiar := func(latency time.Duration) error {
+		cfg := chat(sim.ConstantDelay(latency), 1)
+		cfg.Liars = map[string]sim.Liar{"lag": laggard{}}
+		cfg.Faults = []sim.Fault{sim.Schedule{{Time: at(20 * ms), Action: sim.Lie{Name: "l", How: "lag"}}, {Time: at(50 * ms), Action: sim.Heal{}}}}
+		_, err := certify(t, claim, cfg)
+		return err
+	}
+	holds(t, withLiar(ms) == nil, withLiar(ms))
+	holds(t, withLiar(20*ms) != nil, "the messages of honest nodes are late")
+}
