@@ -56,7 +56,8 @@ type Config struct {
 	Shuffle bool
 	// FIFO keeps each link in order from Env.Send to Process.Receive. A Network cannot do that alone: a message may wait for
 	// a write before it is routed, be delayed by a fault afterward, and wait at a paused receiver. Only a [Hold] can still
-	// reorder a link, since the messages that it does not catch go on.
+	// reorder a link, since the messages that it does not catch go on. Package explore orders only the messages that have
+	// left their sender.
 	FIFO bool
 	// Naming selects how messages are numbered.
 	Naming Naming

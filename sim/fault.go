@@ -24,7 +24,8 @@ type Action interface {
 type Crash struct{ Node NodeID }
 
 // CrashDuring crashes a node inside its next handler that has at least one effect (a send, write or note). The first
-// After effects happen and the rest do not. If After is 0, the node crashes before the first effect.
+// After effects happen and the rest do not. If After is 0, the node crashes before the first effect. A second
+// CrashDuring replaces one that has not happened yet.
 type CrashDuring struct {
 	Node  NodeID
 	After int

@@ -25,7 +25,7 @@ const MaxDrift = 500_000
 // machine is migrated and its time is corrected. Timers that have expired as a result fire immediately. By must be
 // positive, because a monotonic clock never steps back. Use [StepWall] to step only the wall clock, in either
 // direction. The expired timers are simultaneous events, which Config.Shuffle reorders. So are those that a [Resume] has just
-// released, if a Drift begins or ends at that instant.
+// released, if a step or a change of Drift comes at that instant; they then also follow the released messages.
 type StepClock struct {
 	Node NodeID
 	By   time.Duration

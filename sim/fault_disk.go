@@ -310,7 +310,11 @@ func (w *World) setDiskFull(id NodeID, full bool) {
 	for _, item := range waiting {
 		if item.isMessage() {
 			// The writes that the message waits for came earlier in the list, so lastDurableAt already covers them.
-			w.pending.queue.push(key{uint64(max(store.lastDurableAt, w.now)), w.nextRank(item.slot)})
+			leaves := max(store.lastDurableAt, w.now)
+			w.pending.queue.push(key{uint64(leaves), w.nextRank(item.slot)})
+			if w.net.fifo != nil {
+				w.net.fifo.link(id, w.pending.slots[item.slot].to).barrier = max(leaves, earliestBarrier)
+			}
 			continue
 		}
 		// Every blocked write is in flight, and both lists are in issue order, so one pass finds them all.

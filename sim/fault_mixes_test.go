@@ -138,6 +138,50 @@ func TestFIFOLinksOfALargeWorldAreIndependent(t *testing.T) {
 	require.Equal(t, []int{3, 1, 2}, deliveredTicks(&rec))
 }
 
+func TestFIFOHoldsAmongSimultaneousEvents(t *testing.T) {
+	inPairs := func(env *sim.Env, k int) {
+		sendTick(env, 2*k)
+		sendTick(env, 2*k+1)
+	}
+	slow := after(0, sim.Slow{Name: "s", Node: 1, Factor: 1, Work: 2 * unit})
+	// A schedule queues each action after the previous one, so the idle step moves the next action among the events of its instant.
+	for idle := range 8 {
+		for later := idle; later < 10; later++ {
+			for _, fault := range []sim.Action{sim.Heal{}, sim.Pause{Node: 1}} {
+				for delay := range 3 {
+					cfg := sim.Config{New: cast(ticking(unit, 8, inPairs)), Network: sim.ConstantDelay(time.Duration(delay) * unit), FIFO: true}
+					rec := underFaults(t, cfg, slow, after(idle, sim.StepWall{By: 1}), after(later, fault), after(later+2, sim.Resume{Node: 1}))
+					require.IsIncreasing(t, deliveredTicks(rec), "idle at %d, %v at %d, delay %d", idle, fault, later, delay)
+				}
+			}
+		}
+	}
+
+	toItself := acts{init: func(env *sim.Env) {
+		for k := range 8 {
+			env.Send(0, k)
+		}
+	}}
+	require.IsIncreasing(t, deliveredTicks(underFaults(t, sim.Config{New: cast(toItself), FIFO: true, Shuffle: true})))
+}
+
+func TestFIFOHoldsIfTheDiskFillsTwice(t *testing.T) {
+	p := ticking(2*unit, 3, func(env *sim.Env, k int) {
+		switch k {
+		case 1:
+			persistTick(env, k)
+		case 3:
+			env.Barrier()
+		}
+		sendTick(env, k)
+	})
+	full := sim.FullDisk{Name: "f"}
+	rec := underFaults(t, sim.Config{New: cast(p), Disk: sim.LatentDisk{Min: 5 * unit}, FIFO: true},
+		after(0, full), after(3, sim.Heal{}), after(3, full), after(30, sim.Heal{}))
+	require.Equal(t, []int{1, 2, 3}, deliveredTicks(rec))
+	require.Equal(t, []sim.Time{at(8), at(8), at(8)}, times(rec.of(sim.Send)))
+}
+
 func TestSerialDiskSyncsEachHandlerAfterItWasFull(t *testing.T) {
 	cfg := sim.Config{New: cast(ticking(10*unit, 100, persistTick)), Disk: syncingDisk{sim.LatentDisk{Min: 4 * unit}, sim.SyncSerial}}
 	rec := underFaults(t, cfg, after(0, sim.FullDisk{Name: "f"}), after(2000, sim.Heal{Name: "f"}))

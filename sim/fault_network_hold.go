@@ -11,7 +11,8 @@ import (
 // node's messages to itself, are not affected.
 //
 // A [Heal] releases the messages in the order in which they were sent. Each one then enters the network, unless another
-// Hold or a [Block] catches it. A held message survives a crash of its sender or its receiver.
+// Hold or a [Block] catches it. A held message survives a crash of its sender or its receiver. If several of these faults
+// cover a message, the one that began first catches it.
 type Hold struct {
 	Name     string
 	Type     string   // as [MessageType] returns it; "" means all types

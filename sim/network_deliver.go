@@ -94,6 +94,9 @@ func (w *World) admit(i uint32, s *slot, path deliveryPath) bool {
 	// A processor's queue takes messages even during a pause, so this case comes before the next.
 	case status&statusProcessor != 0 && path == viaNetwork:
 		w.enqueueMessage(i, s)
+	case status&statusPaused != 0 && status&statusProcessor == 0 && path == viaJobQueue:
+		w.popKeepingSlot(i)
+		w.returnToFront(i, s.to)
 	case status&statusPaused != 0:
 		w.addToBacklog(i, s.to)
 	case impaired && path != viaJobQueue && status&statusProcessor == 0 && w.extras[s.to].jobs.handlerTime > 0:

@@ -10,6 +10,7 @@ import (
 type linkOrder struct {
 	gap             time.Duration // the least time between two arrivals on a link
 	dueAfterWaiting []int         // by node: the messages that have waited there, and are due at this instant
+	yielded         []uint32      // the slots of the arrivals that yieldsToBacklog has queued again, in their first order
 
 	links   []orderedLink     // with few nodes, indexed by from*nodes+to
 	indexOf map[[2]NodeID]int // with many nodes, the index in links of each link that has been used; otherwise nil
@@ -53,6 +54,7 @@ func (o *linkOrder) clone() *linkOrder {
 	return &linkOrder{
 		gap:             o.gap,
 		dueAfterWaiting: slices.Clone(o.dueAfterWaiting),
+		yielded:         slices.Clone(o.yielded),
 		links:           slices.Clone(o.links),
 		indexOf:         maps.Clone(o.indexOf),
 	}
@@ -89,10 +91,6 @@ func (w *World) orderedBarrier(from, to NodeID, barrier Time) Time {
 			return barrier
 		}
 		barrier = link.barrier
-		// If the earlier messages waited for a full disk that has space again, they now leave after the last write.
-		if store := &w.extras[from].store; barrier == untilDiskHasSpace && !store.full {
-			barrier = max(store.lastDurableAt, w.now, earliestBarrier)
-		}
 	}
 	link.unsent++
 	link.barrier = barrier
@@ -130,12 +128,24 @@ func (w *World) keepAheadOfNewArrivals(id NodeID) {
 // message in slot i is a new arrival, it is queued again behind those, and the result is true. If it has waited itself,
 // it is counted off.
 func (w *World) yieldsToBacklog(i uint32, to NodeID, path deliveryPath) bool {
-	backlog := &w.net.fifo.dueAfterWaiting[to]
-	if *backlog == 0 {
+	o := w.net.fifo
+	backlog := &o.dueAfterWaiting[to]
+	if *backlog == 0 && len(o.yielded) == 0 {
 		return false
 	}
 	if path != viaNetwork {
 		*backlog--
+		return false
+	}
+	if !slices.Contains(o.yielded, i) {
+		o.yielded = append(o.yielded, i)
+	}
+	// The backlog may grow between two arrivals on a link, so their new ranks alone would not keep their order.
+	first := slices.IndexFunc(o.yielded, func(j uint32) bool {
+		return w.pending.slots[j].from == w.pending.slots[i].from && w.pending.slots[j].to == to
+	})
+	if *backlog == 0 && o.yielded[first] == i {
+		o.yielded = slices.Delete(o.yielded, first, first+1)
 		return false
 	}
 	w.popKeepingSlot(i)

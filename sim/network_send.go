@@ -234,7 +234,8 @@ func (w *World) scheduleArrival(i uint32, s *slot, d time.Duration) {
 		d = w.net.fifo.delay(s.from, s.to, w.now, d)
 	}
 	rank := w.nextRank(i)
-	if w.cfg.Shuffle {
+	keepsOwnOrder := w.cfg.FIFO && s.from == s.to // messages to the sender itself have no delay that could order them
+	if w.cfg.Shuffle && !keepsOwnOrder {
 		link := uint64(uint32(s.from))<<32 | uint64(uint32(s.to))
 		number := uint64(s.number)<<8 | uint64(s.copy)
 		rank = w.shuffledRank(link, number, i)

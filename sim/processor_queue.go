@@ -1,6 +1,9 @@
 package sim
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // jobQueue is the FIFO queue of a node that is slow or has a processor. The node works on the first job.
 type jobQueue struct {
@@ -162,6 +165,17 @@ func (w *World) pauseWork(id NodeID) {
 	jobs.generation++ // cancels the scheduled end of the job
 	if p := w.extras[id].processor; p != nil {
 		p.countWork(w.now)
+	}
+}
+
+// returnToFront makes the message in slot i the first that a paused node without a processor handles. The pause came between
+// the end of the work on the message and its handler, so all that wait at the node arrived later.
+func (w *World) returnToFront(i uint32, id NodeID) {
+	extras := w.extras[id]
+	if extras.jobs.handlerTime > 0 {
+		extras.jobs.queue = slices.Insert(extras.jobs.queue, 0, job{slot: i})
+	} else { // endSlowdown has moved the queue to the backlog
+		extras.backlog = slices.Insert(extras.backlog, 0, i)
 	}
 }
 

@@ -78,12 +78,8 @@ func (s *Synced) headStart() time.Duration {
 	if s.polled == nil || s.opt.Timeout <= s.opt.Every/2 { // onRoundTimeout has left enough time
 		return 0
 	}
-	var slowest time.Duration
-	for _, p := range s.polled.nodes {
-		slowest = max(slowest, p.delay)
-	}
-	spare := s.opt.Every - slowest // the next round's replies must still arrive before the poll after it
-	return min(2*slowest, spare/2)
+	spare := s.opt.Every - s.slowest // the next round's replies must still arrive before the poll after it
+	return min(2*s.slowest, spare/2)
 }
 
 // startRound polls all other nodes.
@@ -124,6 +120,7 @@ func (s *Synced) onRoundReply(env *sim.Env, from sim.NodeID, m Reply) {
 		return
 	}
 	rtt := env.Now().Sub(s.sent)
+	s.slowest = max(s.slowest, rtt)
 	s.polled.nodes[from] = polled{hasReplied: true, reply: m, delay: rtt, lead: m.T3.Sub(env.Now()) + rtt/2}
 	s.missing--
 	if s.missing == 0 {

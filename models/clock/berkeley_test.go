@@ -182,3 +182,26 @@ func TestBerkeleyAdjustsInEveryRoundDespiteALongTimeout(t *testing.T) {
 		require.Equal(t, rounds, adjusted, "timeout %v", timeout)
 	}
 }
+
+func TestDistantNodeIsReadAgainAfterALostQuery(t *testing.T) {
+	complete := 0
+	count := sim.ObserverFunc(func(e *sim.Event) {
+		if r, ok := e.Value.(Round); ok && len(r.Readings) == 3 {
+			complete++
+		}
+	})
+	net := route(func(p *sim.Packet, _ *sim.Rand) []time.Duration {
+		switch {
+		case p.To == 2 && p.Now == sim.Time(3*time.Second):
+			return []time.Duration{time.Hour}
+		case p.To == 2 || p.From == 2:
+			return []time.Duration{350 * ms}
+		}
+		return []time.Duration{100 * ms}
+	})
+	cfg := sim.Config{Network: net, Observers: []sim.Observer{count}, Until: sim.Time(100 * time.Second)}
+	berkeleyRun(t, Sync{Every: time.Second, Timeout: 900 * ms, Tries: 1}, cfg, 0, 0, 0)
+	if complete != 99 {
+		t.Errorf("%d rounds read every node, want all 100 but the one that lost a query", complete)
+	}
+}

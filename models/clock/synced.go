@@ -26,10 +26,11 @@ type Synced struct {
 
 	// With Berkeley, the master's exchange is with all other nodes at once. At those, seq is that of the last query, and
 	// open means that they await its adjustment.
-	polled   *poll     // at the master
-	missing  int       // at the master: the nodes that have not replied in this round
-	ended    sim.Local // at the master: when the last round ended, on the monotonic clock
-	reported sim.Local // at the other nodes: the wall time in the last reply
+	polled   *poll         // at the master
+	missing  int           // at the master: the nodes that have not replied in this round
+	ended    sim.Local     // at the master: when the last round ended, on the monotonic clock
+	slowest  time.Duration // at the master: the longest round trip so far, since a node that is silent now may be far away
+	reported sim.Local     // at the other nodes: the wall time in the last reply
 
 	left    time.Duration // the correction still to be slewed
 	slewing bool          // a slew step is scheduled

@@ -71,6 +71,12 @@ func TestEveryFaultEndsByTheSameRules(t *testing.T) {
 			spec:    fault.Spec{Kind: "crash", Nodes: []sim.NodeID{0, 1, 2}, At: new(ms(2000)), For: new(time.Second), Stagger: 2 * time.Second},
 			crashes: []sim.Time{ms(2000), ms(4000)}, restarts: []sim.Time{ms(3000), ms(5000)},
 		},
+		"so is such a turn on a role": {
+			spec: fault.Spec{
+				Kind: "crash", Nodes: []sim.NodeID{0, fault.RoleNode(0)}, Roles: []string{"leader"}, At: new(ms(1000)), Stagger: 4 * time.Second,
+			},
+			crashes: []sim.Time{ms(1000)}, restarts: []sim.Time{ms(5000)},
+		},
 		"no length on a role ends at once": {
 			spec:    onLeader(fault.Spec{Kind: "crash", At: new(ms(1000)), For: new(time.Duration(0))}),
 			crashes: []sim.Time{ms(1000)}, restarts: []sim.Time{ms(1000) + 1},
@@ -152,6 +158,15 @@ func TestEveryStaggersRequestsButNotDomains(t *testing.T) {
 
 	nobody := fault.Renewal{Nodes: []sim.NodeID{}, Up: second, Down: second}
 	require.Empty(t, planOfAgenda(t, &fault.Agenda{Nodes: 3, Laws: []fault.Law{fault.Every{Period: time.Second, Law: nobody}}}))
+}
+
+func TestTurnAfterTheHealingIsReported(t *testing.T) {
+	rolling := fault.Spec{Kind: "crash", Nodes: []sim.NodeID{0, 1, 2}, At: new(ms(1000)), For: new(time.Second), Stagger: 10 * time.Second}
+	a := fault.Agenda{Nodes: 3, Until: ms(60_000), Healed: ms(5000), Faults: []fault.Spec{rolling}}
+	require.Len(t, a.Notes(), 1)
+	require.Contains(t, a.Notes()[0], "on n1, n2")
+	a.Healed = ms(30_000)
+	require.Empty(t, a.Notes())
 }
 
 func TestRecurringFaultNeedsAnEnd(t *testing.T) {

@@ -12,14 +12,15 @@ import (
 )
 
 // Notes returns warnings about faults that probably do not do what was intended: several nodes fail at the same
-// instant, a fault is scheduled just as the run ends, rows of an outage trace come too late for the run, or a trace is
-// empty. The sentences have no final period.
+// instant, a fault is scheduled just as the run ends, a staggered turn or rows of an outage trace come too late, or a trace
+// is empty. The sentences have no final period.
 func (a *Agenda) Notes() []string {
 	notes := a.simultaneousNotes()
 	for i := range a.Faults {
 		if at := a.Faults[i].At; at != nil && a.Until > 0 && *at == a.Until {
 			notes = append(notes, fmt.Sprintf("faults[%d] has no effect: it is scheduled for %v, when the run ends", i, time.Duration(*at)))
 		}
+		notes = append(notes, a.lateTurnNotes(i)...)
 	}
 	for i := range a.Faults {
 		trace := a.Faults[i].Trace
@@ -35,6 +36,21 @@ func (a *Agenda) Notes() []string {
 		}
 	}
 	return notes
+}
+
+// lateTurnNotes warns if a.Faults[i] is staggered so widely that all faults are healed before its last turns.
+func (a *Agenda) lateTurnNotes(i int) []string {
+	s := &a.Faults[i]
+	if s.At == nil || s.Stagger == 0 {
+		return nil
+	}
+	for k, act := range a.actions(i) {
+		if a.comesTooLate(s, k, act) {
+			return []string{fmt.Sprintf("faults[%d] has no effect on %s: all faults are healed at %v, before that turn",
+				i, formatTargets(s.Nodes[k:], s.Roles), formatDuration(time.Duration(a.Healed)))}
+		}
+	}
+	return nil
 }
 
 // LeftOut returns a note that the given number of log rows are ignored because they start after the run ends. It

@@ -3,6 +3,7 @@ package fault
 import (
 	"fmt"
 	"iter"
+	"math"
 	"sort"
 	"time"
 
@@ -132,7 +133,7 @@ type turns struct{ offsets map[uint64]time.Duration }
 // shiftToStart subtracts the smallest offset from the offsets of all entities, so that the earliest turn comes at the
 // start of the period.
 func (t *turns) shiftToStart(entities []uint64) {
-	first := t.offsets[entities[0]]
+	first := time.Duration(math.MaxInt64)
 	for _, e := range entities {
 		first = min(first, t.offsets[e])
 	}

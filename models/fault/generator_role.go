@@ -10,7 +10,7 @@ import (
 
 // Cast applies a generator's outages to whichever node has a role when each outage starts (see [ByRole]). In the
 // generator, RoleNode(i) stands for the i-th role. A role has its own random streams, as a node does, regardless of
-// which node holds it:
+// which node holds it. A Stop has no deadline, so it may wait for its role beyond Model.Until.
 //
 //	fault.Cast{Roles: []string{"leader"}, Law: fault.Renewal{Nodes: []sim.NodeID{fault.RoleNode(0)}, Up: up, Down: down}}
 type Cast struct {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode"
 
 	"lightcone/models/sheet"
@@ -75,15 +76,34 @@ func perSecond(words []string) float64 {
 		}
 		if rest := words[i+1:]; w == "per" && len(rest) > 0 {
 			n, err := strconv.Atoi(rest[0])
-			if err == nil && len(rest) > 1 {
+			hasNumber := err == nil && len(rest) > 1
+			if hasNumber {
 				rest = rest[1:]
 			}
 			if _, unit, ok := amount.Unit(rest[0]); ok {
-				return 1 / float64(float64(max(n, 1))*unit.Seconds())
+				period := float64(float64(max(n, 1)) * unit.Seconds())
+				if hasNumber {
+					period += furtherSeconds(rest[1:], unit)
+				}
+				return 1 / period
 			}
 		}
 	}
 	return 0
+}
+
+// furtherSeconds returns the rest of a period such as 1m30s, given the words that follow a part with the given unit.
+func furtherSeconds(words []string, after time.Duration) float64 {
+	if len(words) < 2 {
+		return 0
+	}
+	n, err := strconv.Atoi(words[0])
+	_, unit, isUnit := amount.Unit(words[1])
+	isRemainder := err == nil && isUnit && n < int(after/unit) // as opposed to "per 1m, 5m average"
+	if !isRemainder {
+		return 0
+	}
+	return float64(float64(n)*unit.Seconds()) + furtherSeconds(words[2:], unit)
 }
 
 // missing lists the ways in which exports write that a sample is missing.

@@ -107,19 +107,40 @@ func unitOfSeries(description sheet.Cell, times []time.Duration) (float64, *shee
 	words := wordsOf(productName.ReplaceAllString(name, "$1 product "))
 	countsPerRow := strings.Contains(name, "as_count()") // Datadog's count in each interval
 	computed := strings.ContainsAny(name, "*/")
+	multiple := multipleOfSeries(name, words)
 	switch unit := perSecond(words); {
 	case computed && (countsPerRow || strings.Contains(name, "rate(")):
 		return 0, description.Wrong(fmt.Sprintf("%.60q, a query whose unit is unclear", description.Text), "a heading with the unit, such as rps or rpm")
-	case unit > 0 && hasAny(words, "k", "kreq", "kreqs", "thousand", "thousands"):
-		return float64(1000 * unit), nil
 	case unit > 0:
-		return unit, nil
+		return float64(multiple * unit), nil
 	case hasAny(words, "per") && hasAny(words, "row", "interval"), countsPerRow && len(times) > 1:
-		return 1 / shortestGap(times).Seconds(), nil
+		return multiple / shortestGap(times).Seconds(), nil
 	case hasAny(words, countWords...) && !hasAny(words, "rate", "irate"):
 		return 0, nil
 	}
-	return 1, nil
+	return multiple, nil
+}
+
+// The ways in which a heading writes a multiple, other than as a word. Only a capital M means a million, and only before
+// what is counted or a slash, since m and 5M are minutes.
+var (
+	timesThousand = regexp.MustCompile(`(?i)[x×] ?1,?000($|[^,\d])`)
+	mega          = regexp.MustCompile(`(^|[ (])M ?(/|(?i:req|ops|quer|msg|tx|[rqt]ps))`)
+)
+
+// multipleOfSeries returns how many requests the number 1 stands for under a heading, which is also given as words.
+func multipleOfSeries(heading string, words []string) float64 {
+	isKilo := func(word string) bool {
+		counted, hasPrefix := strings.CutPrefix(word, "k")
+		return hasPrefix && (counted == "" || slices.Contains(countWords, counted) || slices.Contains(requestWords, counted))
+	}
+	switch {
+	case hasAny(words, "million", "millions"), mega.MatchString(heading):
+		return 1e6
+	case hasAny(words, "thousand", "thousands"), slices.ContainsFunc(words, isKilo), timesThousand.MatchString(heading):
+		return 1e3
+	}
+	return 1
 }
 
 // shortestGap returns the shortest time between two rows, or a second if there is only one row.

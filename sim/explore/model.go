@@ -39,7 +39,9 @@ func newModel(cfg sim.Config, o Options) (*model, error) {
 		return nil, err
 	}
 	cfg.Properties = withoutIdleOnChange(cfg)
-	cfg.FIFO = false // the search orders the links itself, and its fingerprints lack the engine's state for them
+	// The search orders the links itself, and its fingerprints lack the engine's state for them.
+	o.FIFO = o.FIFO || cfg.FIFO
+	cfg.FIFO = false
 	m := &model{Options: o, cfg: cfg, forkable: true, dated: cfg.Until > 0}
 	if m.Untimed {
 		m.fillInUntimed()

@@ -16,6 +16,7 @@ import (
 type Watch struct {
 	servers  int
 	contacts [][]sim.NodeID // by client; nil stands for all servers
+	isFIFO   bool
 
 	active     []activeFault // of the servers and the network
 	hasChanged bool          // the links or the active faults may have changed since the last condition
@@ -63,7 +64,7 @@ const PropertyName = "stalls are measured"
 // Attach adds a watch to a configuration whose first nodes are servers. contacts has the servers that each client uses, or
 // nil for all.
 func Attach(cfg *sim.Config, servers int, contacts [][]sim.NodeID) *Watch {
-	w := &Watch{servers: servers, contacts: contacts, conditions: []condition{{spares: 1}}, own: map[sim.NodeID][]ownFault{}}
+	w := &Watch{servers: servers, contacts: contacts, isFIFO: cfg.FIFO, conditions: []condition{{spares: 1}}, own: map[sim.NodeID][]ownFault{}}
 	fresh := func() func(sim.View) error {
 		if w.isAttached { // a fork
 			return func(sim.View) error { return nil }
@@ -127,8 +128,22 @@ func (w *Watch) end(e *sim.Event, kind sim.Kind, name string) {
 	}
 	i := slices.IndexFunc(w.active, func(f activeFault) bool { return f.kind == kind && f.Node == e.Node && f.name == name })
 	if i >= 0 {
+		w.awaitDelayedMessages(w.active[i].action, e.Time)
 		w.active = slices.Delete(w.active, i, i+1)
 		w.hasChanged = true
+	}
+}
+
+// awaitDelayedMessages prolongs a disturbance of some clients' own links, which ends now, by its longest delay. On a FIFO
+// link, their next messages wait behind the delayed ones, and the service is not to blame for that.
+func (w *Watch) awaitDelayedMessages(action sim.Action, now sim.Time) {
+	clients, isOwn := w.clientsOf(action)
+	if !isOwn || !w.isFIFO {
+		return
+	}
+	d := action.(sim.Disturb)
+	for _, id := range clients {
+		w.own[id] = append(w.own[id], ownFault{Span: measure.Span{From: now, To: now.Add(d.Delay + d.Jitter)}})
 	}
 }
 
