@@ -886,6 +886,12 @@ checks:
     changes:
       - any output, or a study (run make figures first, and read the diff; for diagrams, also python3 notebooks/clean.py)
     steps: [{test: ./experiments/tests, tier: long, run: Figures}]
+  - name: mutation
+    about: the mutants of the engine and the three stores that their quick tests miss, out of MUTANTS (300)
+    changes:
+      - a safety rule of sim, raft, primarybackup or quorum, or its tests
+    seeded: true
+    steps: [{sh: 'go run ./cmd/internal/mutation -seed $((OFFSET + 1)) -mutants "${MUTANTS:-300}"', prints: mutants killed}]
   - name: bench
     about: the benchmarks; those of the engine include a minimal reference loop
     steps: [{sh: go test -run '^$' -bench . ./sim ./models/... ./protocols/... ./experiments/tests, prints: ^Benchmark}]
