@@ -113,12 +113,46 @@ func TestConvergenceExcusesAFaultyMinority(t *testing.T) {
 func TestHuntThatComparedNothingIsUndecided(t *testing.T) {
 	for _, p := range []sim.Property{
 		property.LogsAgree(func(*register) (uint64, []int) { return 1, nil }),
+		property.LogsAgree(func(*register) (uint64, []int) { return 0, []int{0} }), // a state machine without any command
 		property.DecisionsAgree(func(*register) (int, bool) { return 0, false }),
 		property.Converges((*register).Value),
 	} {
 		want := fmt.Sprintf("undecided: %q checked nothing", p.Name)
 		p.Name = "renamed"
 		require.Contains(t, hunted(t, registers(register{stopped: true}, p), 0).failure, want)
+	}
+}
+
+// loner decides after its first timer if it is among the deciders.
+type loner struct {
+	deciders   int
+	hasDecided bool
+}
+
+func (p *loner) Init(env *sim.Env)                         { env.After(10*time.Millisecond, nil) }
+func (p *loner) Receive(*sim.Env, sim.NodeID, sim.Message) {}
+func (p *loner) Timeout(env *sim.Env, _ any) {
+	p.hasDecided = int(env.ID()) < p.deciders
+	env.Broadcast("ping")
+	p.Init(env)
+}
+
+func TestAgreementNeedsTwoNodesUnlessThereIsOnlyOne(t *testing.T) {
+	decisions := property.DecisionsAgree(func(p *loner) (int, bool) { return 7, p.hasDecided })
+	logs := property.LogsAgree(func(p *loner) (uint64, []int) {
+		if p.hasDecided {
+			return 0, []int{7}
+		}
+		return 0, nil
+	})
+	for _, p := range []sim.Property{decisions, logs} {
+		failure := func(nodes, deciders int) string {
+			newLoner := func(sim.NodeID) sim.Process { return &loner{deciders: deciders} }
+			return hunted(t, sim.Config{Nodes: nodes, New: newLoner, Properties: []sim.Property{p}}, 0).failure
+		}
+		require.Contains(t, failure(3, 1), "checked nothing", p.Name)
+		require.Empty(t, failure(3, 2), p.Name)
+		require.Empty(t, failure(1, 1), p.Name)
 	}
 }
 
