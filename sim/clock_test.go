@@ -131,3 +131,11 @@ func TestTimersOnACoarseClock(t *testing.T) {
 	require.NoError(t, w.RunUntil(sim.Never))
 	require.Equal(t, []sim.Time{at(2) + 7, at(3), sim.Never - 1}, times(rec.of(sim.Timeout)))
 }
+
+func TestElapsedCountsFromTheStartOnTheNodesOwnClock(t *testing.T) {
+	var elapsed []time.Duration
+	p := ticking(10*unit, 1, func(env *sim.Env, _ int) { elapsed = append(elapsed, env.Elapsed()) })
+	clocks := []sim.Clock{behind(time.Hour), fast{}}
+	run(t, sim.Config{Nodes: 2, New: each(p), Clock: func(id sim.NodeID, _ *sim.Rand) sim.Clock { return clocks[id] }})
+	require.Equal(t, []time.Duration{10 * unit, 10 * unit}, elapsed)
+}

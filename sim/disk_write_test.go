@@ -164,3 +164,44 @@ func TestSyncModes(t *testing.T) {
 		require.Equal(t, c.want, got, name)
 	}
 }
+
+func TestOnlyAnAcknowledgedWriteCountsAsLostData(t *testing.T) {
+	lostData := func(latency time.Duration, faults ...sim.At) bool {
+		schedule := append(sim.Schedule(faults), after(5, sim.Crash{}))
+		w := newWorld(t, sim.Config{Nodes: 1, New: cast(ticking(unit, 1, persistTick)), Disk: sim.LatentDisk{Min: latency}, Faults: []sim.Fault{schedule}})
+		w.Run()
+		return w.View().LostData(0)
+	}
+	require.False(t, lostData(unit), "it was durable")
+	require.False(t, lostData(10*unit), "it was in flight")
+	require.True(t, lostData(unit, after(0, sim.LoseWrites{Name: "f", P: 1})))
+	require.True(t, lostData(unit, after(0, sim.TearWrites{Name: "f", P: 1})))
+}
+
+func TestTearOfAnAcknowledgedWriteDoesNotDependOnTheDiskModel(t *testing.T) {
+	writer := ticking(unit, 1, func(env *sim.Env, _ int) { env.Persist("k", string(make([]byte, 10_000))) })
+	remains := func(disk sim.Disk) any {
+		faults := sim.Schedule{after(0, sim.TearWrites{Name: "f", P: 1}), after(5, sim.Crash{})}
+		w := newWorld(t, sim.Config{Nodes: 1, New: cast(writer), Disk: disk, Faults: []sim.Fault{faults}})
+		w.Run()
+		v, _ := w.View().Durable(0, "k")
+		return len(v.(sim.Torn).Have.(string))
+	}
+	require.Equal(t, remains(nil), remains(sim.LatentDisk{Kept: 0.5, Torn: 0.5}))
+}
+
+func TestKeysWithEqualHashesStayApart(t *testing.T) {
+	p := acts{init: func(env *sim.Env) {
+		env.Persist("k", 1)
+		_, exists := env.Recall("\x00k") // a short key is hashed as a number, so a leading zero changes nothing
+		require.False(t, exists)
+	}}
+	require.NoError(t, run(t, sim.Config{Nodes: 1, New: cast(p)}).Err)
+}
+
+func TestStrictModeHashesPersistedValues(t *testing.T) {
+	content := func(v int) uint64 {
+		return run(t, sim.Config{Nodes: 1, Strict: true, New: cast(acts{init: func(env *sim.Env) { env.Persist("k", v) }})}).Content
+	}
+	require.NotEqual(t, content(1), content(2))
+}

@@ -321,3 +321,48 @@ func TestOnlyAProcessorKeepsBackTheMessagesOfAPausedNode(t *testing.T) {
 	cfg.Processor = func(sim.NodeID) sim.Processor { return sim.FixedCosts{} }
 	require.Equal(t, []sim.Time{at(500)}, times(underFaults(t, cfg, pause...).of(sim.Send)))
 }
+
+func TestLiarSeesWordsOnlyBoxed(t *testing.T) {
+	var seen sim.Packet
+	spy := teller(func(p *sim.Packet, r *sim.Rand) []sim.Told {
+		seen = *p
+		return truth(p, r)
+	})
+	p := ticking(unit, 1, func(env *sim.Env, _ int) { env.SendWords(1, sim.Words{A: 7}) })
+	underFaults(t, sim.Config{New: cast(p), Liars: map[string]sim.Liar{"spy": spy}}, after(0, sim.Lie{Name: "l", How: "spy"}))
+	require.Equal(t, sim.Words{A: 7}, seen.Message)
+	require.Nil(t, seen.Words)
+}
+
+func TestBothSidesOfAHoldOrBlockAreValidated(t *testing.T) {
+	valid, missing := []sim.NodeID{0}, []sim.NodeID{2}
+	for _, a := range []sim.Condition{
+		sim.Hold{From: missing, To: valid}, sim.Hold{From: valid, To: missing}, sim.Block{From: missing, To: valid}, sim.Block{From: valid, To: missing},
+	} {
+		require.Error(t, a.Validate(2), a)
+		require.NoError(t, a.Validate(3), a)
+	}
+}
+
+func TestPauseAtTheEndOfAJobDoesNotRepeatItsWork(t *testing.T) {
+	cfg := sim.Config{
+		New:       cast(acts{init: func(env *sim.Env) { env.Send(1, 1) }}),
+		Processor: func(sim.NodeID) sim.Processor { return sim.FixedCosts{Receive: unit} },
+	}
+	// The idle step puts the pause between the end of the job, at 1 + 1 + 2, and its handler.
+	rec := underFaults(t, cfg, after(0, sim.Slow{Name: "s", Node: 1, Factor: 1, Work: 2 * unit}),
+		after(2, sim.StepWall{By: 1}), after(4, sim.Pause{Node: 1}), after(10, sim.Resume{Node: 1}))
+	require.Equal(t, []sim.Time{at(10)}, times(rec.of(sim.Deliver)))
+}
+
+func TestStrictModeWatchesEveryCopyOfAMessage(t *testing.T) {
+	sender := acts{init: func(env *sim.Env) { env.Send(1, []int{1}) }}
+	changer := acts{receive: func(_ *sim.Env, _ sim.NodeID, m sim.Message) { m.([]int)[0]++ }}
+	for _, altered := range []sim.Message{nil, []int{2}} {
+		twice := routed(func(*sim.Packet) []sim.Copy {
+			return []sim.Copy{{Delay: unit, Altered: altered}, {Delay: 2 * unit, Altered: altered}}
+		})
+		r := run(t, sim.Config{Nodes: 2, New: cast(sender, changer), Network: twice, Strict: true})
+		require.ErrorContains(t, r.Err, "was changed after it was sent", altered)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	randv2 "math/rand/v2"
 	"runtime"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -327,4 +328,34 @@ func BenchmarkFingerprint(b *testing.B) {
 	for b.Loop() {
 		sim.Fingerprint(message)
 	}
+}
+
+func TestNodeFingerprintTellsANumberFromATimer(t *testing.T) {
+	number := func(n uint64) uint64 { return nodeFingerprint(t, func(*sim.Env) any { return n }) }
+	require.NotEqual(t, number(1), number(2), "two timers that are not pending would be equal")
+}
+
+func TestNodeFingerprintHasTheTimeOfACrashOnlyIfItIsDetectedLater(t *testing.T) {
+	crashedAt := func(units int, failStop *sim.FailStop) uint64 {
+		w := newWorld(t, sim.Config{Nodes: 1, New: cast(), FailStop: failStop})
+		require.NoError(t, w.RunUntil(at(units)))
+		require.NoError(t, w.Act(sim.Crash{}))
+		print, _ := w.Steer().Fingerprint(0)
+		return print
+	}
+	require.NotEqual(t, crashedAt(1, &sim.FailStop{Within: time.Second}), crashedAt(2, &sim.FailStop{Within: time.Second}))
+	require.Equal(t, crashedAt(1, &sim.FailStop{}), crashedAt(2, &sim.FailStop{}))
+	require.Equal(t, crashedAt(1, nil), crashedAt(2, nil))
+}
+
+func TestSoloCountsTheChoicesOfAHandler(t *testing.T) {
+	p := acts{init: func(env *sim.Env) {
+		env.Rand().IntN(3)
+		env.Rand().IntN(5)
+		env.Rand().IntN(1000)
+	}}
+	solo, err := sim.NewSolo(sim.Config{Nodes: 1, New: cast(p)}, 0)
+	require.NoError(t, err)
+	defer solo.Close()
+	require.Equal(t, sim.Chosen{Ways: 3 * 5, Large: 1}, solo.Start(0, nil, sim.Choices{}).Chosen)
 }
