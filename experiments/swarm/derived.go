@@ -124,7 +124,8 @@ func (s written) environment() (all []choice) {
 		}
 	}
 	if s.untimely() {
-		all = append(all, s.paces("network.latency", 0.2, 4), s.paces("disk.latency", 0.1, 8))
+		// The slowest disk outlasts many round trips, so a write is still in flight when a later message supersedes it.
+		all = append(all, s.paces("network.latency", 0.2, 4), s.paces("disk.latency", 0.1, 8, 25))
 	}
 	return all
 }
@@ -156,6 +157,12 @@ func (s written) clientBehavior() choice {
 	aggressive := slices.Concat([]string{"clients.sticky=false"}, times(0.15, "workload.think", "timeout"))
 	c := oneOf(mild(2), harsh(1, fmt.Sprint("clients.sticky=", !s.Clients.Sticky)), stalling(2, times(5, "workload.think")...),
 		stalling(2, slices.Concat(aggressive, times(0.1, "retry.base", "retry.cap"))...).inFailovers(1))
+	// Only a client that never gives up shows that a server ignores a retried request.
+	persistent := []string{"clients.deadline=null"}
+	if s.Clients.Retry == nil {
+		persistent = append(persistent, fmt.Sprintf("clients.retry={policy: fixed, base: %v}", time.Duration(s.Clients.Timeout)))
+	}
+	c.options = append(c.options, mild(1, persistent...))
 	// A history with many unknown outcomes can be checked quickly only if it has just gets and puts.
 	if mix := s.Clients.Workload.Mix; mix == nil || mix.Get > 0 && mix.Put > 0 {
 		impatient := stalling(3, slices.Concat(aggressive, []string{"clients.retry=null", "clients.workload.mix={get: 2, put: 1}"})...)
@@ -164,13 +171,17 @@ func (s written) clientBehavior() choice {
 	return c
 }
 
-// mixes returns variations of the operation mix, each of which makes one kind of operation five times as frequent.
+// mixes returns variations of the operation mix. Each makes one kind of operation five times as frequent, or leaves almost only
+// reads. With few writes, a server that was away is not behind, and so can win an election at once.
 func (s written) mixes() choice {
 	c := oneOf(mild(2))
 	if mix := s.Document().Given("clients.workload.mix"); mix != nil && len(mix.Keys) > 1 {
 		for _, k := range mix.Keys {
 			if q, ok := document.QuantityOf(k.Value); ok && q.Value > 0 {
 				c.options = append(c.options, harsh(1, fmt.Sprintf("clients.workload.mix.%s=%g", k.Name, 5*q.Value)))
+				if k.Name == "get" {
+					c.options = append(c.options, harsh(2, fmt.Sprintf("clients.workload.mix.get=%g", 100*q.Value)))
+				}
 			}
 		}
 	}
