@@ -48,8 +48,12 @@ const (
 	// heartbeat sent before the Get arrived, violating step 3 of §6.4. Caught by linearizability.
 	ReadWithoutConfirmation Bug = "read-without-confirmation"
 	// LeaseWithoutMargin trusts its lease for the whole election timeout, ignoring clock drift, violating §6.4.1.
-	// Caught by linearizability when clocks drift.
+	// Caught by the lease invariant or by linearizability, when clocks drift.
 	LeaseWithoutMargin Bug = "lease-without-margin"
+	// VoteDuringLease votes although it has just heard from a leader, if a late reply has already told it the
+	// candidate's term, violating §4.2.3 and §6.4.1. The candidate is elected while the old leader's lease lasts. Caught
+	// by the lease invariant or by linearizability.
+	VoteDuringLease Bug = "vote-during-lease"
 	// ChangeBeforeCommit changes the membership before an entry of the leader's own term has committed. This is the bug
 	// found in 2015 in single-server changes as first published. It shows only with NoEntryAtTermStart. Caught by
 	// election safety or leader completeness.
@@ -83,7 +87,7 @@ const (
 	IndexLeasedEarly Bug = "index-leased-early"
 	// LeaseAfterTransfer trusts the lease again after an aborted transfer, violating §3.10 and §6.4.1. The TimeoutNow
 	// arrives late, and the target is elected and commits a write, while the old leader hears nothing and serves a Get.
-	// Caught by linearizability.
+	// Caught by the lease invariant or by linearizability.
 	LeaseAfterTransfer Bug = "lease-after-transfer"
 	// ConfigurationKept keeps using a configuration whose entry was truncated from the log, violating §4.1. An
 	// isolated leader starts a change, its successor overwrites the entry and makes a different change, and their
@@ -130,7 +134,7 @@ const (
 func Bugs() []Bug {
 	return []Bug{VoteWithoutLogCheck, VoteNotPersisted, TermNotPersisted, StaleVotesCounted, QuorumOffByOne,
 		AppendWithoutCheck, TruncateAlways, CommitNotClamped, CommitOldTerm, AckBeforeDurable,
-		LocalReads, ReadBeforeCommit, ReadWithoutConfirmation, LeaseWithoutMargin,
+		LocalReads, ReadBeforeCommit, ReadWithoutConfirmation, LeaseWithoutMargin, VoteDuringLease,
 		ChangeBeforeCommit, ChangeWhileChanging, SessionsNotInSnapshot, OldSnapshotInstalled,
 		VoteKept, StandsOnce, NeverLooksBack,
 		PreVoteCounted, IndexLeasedEarly, LeaseAfterTransfer, ConfigurationKept, JointCommitByNew, StaleSuffixKept,
@@ -152,6 +156,7 @@ func bugs() []declare.Bug {
 	// as a violation of leader completeness.
 	const lost = "leader completeness, every quorum holds the committed prefix"
 	const twoVotes = "election safety, one vote per term"
+	const staleLease = exclusiveLease + ", linearizable"
 	fastCrashes := []string{"faults[0].up=exponential(mean=200ms)", "faults[0].down=exponential(mean=5ms)", "params.election-max=153ms"}
 	frequentCrashes := []string{"faults[0].up=exponential(mean=1s)", "faults[0].down=exponential(mean=100ms)"}
 	calm := []string{"nodes=3", "duration=45s", "budget={f: 2, healed: 15s}"} // long enough after the last fault to detect a stall
@@ -180,12 +185,16 @@ func bugs() []declare.Bug {
 			append([]string{"nodes=3", "params.snapshot-every=3", "clients.timeout=30ms", "network.reorder.share=0.3"}, frequentCrashes...)...),
 		bug(ReadBeforeCommit, "A read index is issued before an entry of the current term is committed (section 6.4)", "linearizable",
 			append([]string{"params.reads=read-index", "params.no-entry-at-term-start=true", "clients.timeout=30ms"}, frequentCrashes...)...),
+		bug(VoteDuringLease, "A server that has learned a term from a late reply votes while a lease relies on it (section 6.4.1)", staleLease,
+			"nodes=3", "params.reads=lease", "params.check-quorum=true", "params.drift-bound=100",
+			"params.heartbeat=140ms", "params.election-max=180ms", "network.reorder.share=0.5", "network.duplicate=0.5",
+			"clients.count=1", "clients.workload.mix={get: 50, put: 1}"),
 		bug(VoteKept, "The vote is not cleared when the term increases, so a server never votes for anyone else (section 3.4)", "progress", calm...),
 		bug(StandsOnce, "A candidate that loses an election never starts another (section 3.4)", "progress", calm...),
 		bug(NeverLooksBack, "A leader retries the same index when a follower lacks the preceding entry (section 3.5)", "progress", calm...),
 		scripted(CommitOldTerm, "An entry of an earlier term is committed by counting replicas (section 3.6.2)", lost),
 		scripted(ReadWithoutConfirmation, "A heartbeat sent before a read arrived counts as confirming leadership for that read (section 6.4)", "linearizable"),
-		scripted(LeaseWithoutMargin, "A lease lasts a whole election timeout, ignoring clock drift (section 6.4.1)", "linearizable"),
+		scripted(LeaseWithoutMargin, "A lease lasts a whole election timeout, ignoring clock drift (section 6.4.1)", staleLease),
 		scripted(ChangeBeforeCommit, "The membership changes before an entry of the leader's own term is committed (Ongaro, raft-dev, July 2015)", "configurations intersect, election safety, "+lost),
 		scripted(ChangeWhileChanging, "A membership change starts before the previous one is committed (section 4.1)", "configurations intersect, election safety, "+lost),
 
@@ -194,7 +203,7 @@ func bugs() []declare.Bug {
 			About: "A pre-vote that arrives after the election has started counts as a vote (section 9.6)"},
 		{Name: string(IndexLeasedEarly), Property: "linearizable",
 			About: "A leader with a lease gives a follower a read index before an entry of the current term is committed (TiKV, pull request 6340)"},
-		{Name: string(LeaseAfterTransfer), Property: "linearizable",
+		{Name: string(LeaseAfterTransfer), Property: staleLease,
 			About: "A leader that aborts a transfer relies on its lease again, though its TimeoutNow may still arrive (sections 3.10 and 6.4.1)"},
 		{Name: string(ConfigurationKept), Property: "configurations intersect, election safety, " + lost + ", progress",
 			About: "A configuration stays in effect after its entry is truncated from the log (section 4.1)"},

@@ -72,7 +72,10 @@ func TestEveryBugIsFound(t *testing.T) {
 	// No case is written for these bugs: they are left to hunts.
 	untuned := []raft.Bug{raft.PreVoteCounted, raft.IndexLeasedEarly, raft.LeaseAfterTransfer,
 		raft.ConfigurationKept, raft.JointCommitByNew}
-	directed := []raft.Bug{raft.StaleSuffixKept} // covered by TestStaleSuffixKept
+	directed := []raft.Bug{
+		raft.StaleSuffixKept, // TestStaleSuffixKept
+		raft.VoteDuringLease, // TestLeaseSurvivesATermLearnedFromAReply
+	}
 	for _, w := range crashWindows {
 		directed = append(directed, w.bug)
 	}

@@ -117,7 +117,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	}
 	instance := declare.Instance{
 		New:        servers,
-		Properties: consensus.Properties(nodes),
+		Properties: Properties(cfg),
 		Moments:    consensus.Moments(nodes), // situations that a scenario may require a run to reach
 		Serving:    func(v sim.View) bool { return consensus.Serving(v, nodes) },
 		ServesAt:   consensus.ServesAt,

@@ -57,7 +57,8 @@
 // # Invariants
 //
 // Package consensus checks the invariants of figure 3.2, and others, from outside the servers. A Process implements
-// consensus.Node.
+// consensus.Node. With ReadLease, [Properties] adds the invariant that no server holds a lease while a later term has a
+// leader.
 //
 // # Not modeled
 //

@@ -34,6 +34,21 @@ func (p *Process) hasLease(at sim.Local) bool {
 	return start != never && time.Duration(now-start) < p.leaseDuration()
 }
 
+// leaseForbidsVote reports whether an earlier leader's lease may rely on this server not voting for a candidate of its
+// current term. Ignoring the requests of later terms is not enough: a late reply can tell this server the candidate's
+// term just after it has renewed the lease (§6.4.1; the planted bug VoteDuringLease).
+func (p *Process) leaseForbidsVote(env *sim.Env, candidate sim.NodeID, m RequestVote) bool {
+	if p.cfg.Reads != ReadLease || p.cfg.Bug == VoteDuringLease {
+		return false
+	}
+	if m.Transfer { // the leader gave up its lease before it asked for this election
+		return false
+	}
+	isRepeated := p.vote == candidate
+	isDecided := p.leader != sim.Nobody // this term has its leader, so the vote elects nobody
+	return !isRepeated && !isDecided && p.hasRecentLeader(env)
+}
+
 const million = 1_000_000
 
 // leaseDuration returns how long a lease lasts on the leader's clock: ElectionMin*(1-d)/(1+d) for the drift bound d,

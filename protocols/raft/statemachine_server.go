@@ -55,7 +55,8 @@ func NewServer(cfg Config, m StateMachine) (*Server, error) {
 }
 
 // storeBugs are the planted bugs that lie in the reads or the sessions of the key-value store.
-var storeBugs = []Bug{LocalReads, ReadBeforeCommit, ReadWithoutConfirmation, LeaseWithoutMargin, IndexLeasedEarly, LeaseAfterTransfer, SessionsNotInSnapshot}
+var storeBugs = []Bug{LocalReads, ReadBeforeCommit, ReadWithoutConfirmation, LeaseWithoutMargin, VoteDuringLease,
+	IndexLeasedEarly, LeaseAfterTransfer, SessionsNotInSnapshot}
 
 // ignoredSettings returns an error for each setting that a Server would ignore.
 func (c Config) ignoredSettings() (errs []error) {
