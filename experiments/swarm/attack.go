@@ -18,7 +18,7 @@ func (s written) attacks() choice {
 	if s.System() != nil || s.Duration == 0 || s.anyRigid() || s.model(declare.Assumptions{}, s.Scenario) == nil {
 		return oneOf()
 	}
-	return choice{planned: true, options: []option{mild(2).inFailovers(1), {weight: 1, strain: Stalling, attack: true}}}
+	return choice{planned: true, options: []option{mild(2).inFailovers(1).inContests(1), {weight: 1, strain: Stalling, attack: true}}}
 }
 
 // isReplaced reports whether the adversary takes the place of a fault.

@@ -37,8 +37,8 @@ type option struct {
 	long      bool // it makes the run long enough for the liveness checks
 	attack    bool // it leaves faults to the adversary
 
-	// failoverWeight replaces weight in a failover run, if any option of the choice has one.
-	failoverWeight int
+	// focusWeights replaces weight in a run with that focus, if any option of the choice has a weight for it.
+	focusWeights [focuses]int
 }
 
 // Strain says how far settings exceed the conditions that a protocol is designed for. Invariants are checked under any
@@ -110,22 +110,28 @@ func (o *option) touches(root *document.Value, paths [][]document.Step) bool {
 
 // inFailovers returns the option with a weight for failover runs.
 func (o option) inFailovers(weight int) option {
-	o.failoverWeight = weight
+	o.focusWeights[failover] = weight
 	return o
 }
 
-func (c *choice) failoverWeight() (total int) {
+// inContests returns the option with a weight for contested runs.
+func (o option) inContests(weight int) option {
+	o.focusWeights[contest] = weight
+	return o
+}
+
+func (c *choice) focusWeight(f focus) (total int) {
 	for _, o := range c.options {
-		total += o.failoverWeight
+		total += o.focusWeights[f]
 	}
 	return total
 }
 
-// failoverOption returns the index of the option that a number below c.failoverWeight() stands for.
-func (c *choice) failoverOption(n int) int {
+// focusOption returns the index of the option that a number below c.focusWeight(f) stands for.
+func (c *choice) focusOption(f focus, n int) int {
 	i := 0
-	for n >= c.options[i].failoverWeight {
-		n -= c.options[i].failoverWeight
+	for n >= c.options[i].focusWeights[f] {
+		n -= c.options[i].focusWeights[f]
 		i++
 	}
 	return i

@@ -79,6 +79,7 @@ func (s written) nodes() choice {
 		}
 	}
 	c.options = append(c.options, mild(2))
+	c.options[0] = c.options[0].inContests(1)
 	return c
 }
 
@@ -90,7 +91,7 @@ func (s written) length(progress *declare.Progress) choice {
 	if d == 0 || s.Pace().Paced {
 		return c
 	}
-	c.options = append(c.options, stalling(2, fmt.Sprint("duration=", d/10)).inFailovers(1), stalling(1, fmt.Sprint("duration=", d/5)))
+	c.options = append(c.options, stalling(2, fmt.Sprint("duration=", d/10)).inFailovers(1), stalling(1, fmt.Sprint("duration=", d/5)).inContests(1))
 	if progress != nil && s.Budget == nil {
 		budget := fmt.Sprintf("budget={f: %d, healed: %v}", min(s.NodeCount(), fewestNodes), d/5)
 		calm := harsh(4, fmt.Sprint("duration=", d/5+progress.Settles*9/4), budget)
@@ -102,21 +103,21 @@ func (s written) length(progress *declare.Progress) choice {
 
 // environment returns the random variations of the network, clock and disk settings.
 func (s written) environment() (all []choice) {
-	messageFault := func(key, share string, p document.Probability, most float64) {
+	messageFault := func(key, share string, p document.Probability, most float64, inContests int) {
 		if p > 0 {
 			more := fmt.Sprintf("network.%s%s=%.3g", key, share, max(float64(p), min(6*float64(p), most)))
-			all = append(all, oneOf(absent(3, "network."+key+"=null").inFailovers(1), mild(2), stalling(2, more)))
+			all = append(all, oneOf(absent(3, "network."+key+"=null").inFailovers(1), mild(2), stalling(2, more).inContests(inContests)))
 		}
 	}
 	n := &s.Network
 	if n.Loss != nil {
-		messageFault("loss", "", *n.Loss, 0.2)
+		messageFault("loss", "", *n.Loss, 0.2, 0)
 	}
 	if n.Duplicate != nil {
-		messageFault("duplicate", "", *n.Duplicate, 0.3)
+		messageFault("duplicate", "", *n.Duplicate, 0.3, 1)
 	}
 	if n.Reorder != nil {
-		messageFault("reorder", ".share", n.Reorder.Share, 0.3)
+		messageFault("reorder", ".share", n.Reorder.Share, 0.3, 1)
 	}
 	for _, key := range []string{"network.bursts", "network.corrupt", "clocks.drift", "clocks.offset", "clocks.walk", "disk.kept", "disk.torn"} {
 		if s.Document().Given(key) != nil {
@@ -180,7 +181,7 @@ func (s written) mixes() choice {
 			if q, ok := document.QuantityOf(k.Value); ok && q.Value > 0 {
 				c.options = append(c.options, harsh(1, fmt.Sprintf("clients.workload.mix.%s=%g", k.Name, 5*q.Value)))
 				if k.Name == "get" {
-					c.options = append(c.options, harsh(2, fmt.Sprintf("clients.workload.mix.get=%g", 100*q.Value)))
+					c.options = append(c.options, harsh(1, fmt.Sprintf("clients.workload.mix.get=%g", 100*q.Value)).inContests(1))
 				}
 			}
 		}

@@ -12,6 +12,9 @@ import (
 // faultScales lists the factors by which to scale the time between faults (up) and their duration (down).
 var faultScales = [...]struct{ up, down float64 }{{0.25, 1}, {0.25, 0.4}, {0.1, 0.2}, {0.1, 0.04}, {0.025, 0.04}, {0.025, 0.004}}
 
+// quickRestart is the largest of those factors with which a server is usually back before the others suspect it.
+const quickRestart = 0.04
+
 // faults returns the variations that decide which random faults happen, how often, and to which nodes.
 func (s written) faults() (all []choice) {
 	for i := range s.Faults {
@@ -44,7 +47,7 @@ func (s written) rates(i int) choice {
 	if f.Up == nil && f.Every == nil {
 		return oneOf()
 	}
-	c := oneOf(absent(12, path+"=null").inFailovers(1), mild(4))
+	c := oneOf(absent(12, path+"=null").inFailovers(1).inContests(1), mild(4).inContests(1))
 	if f.Up == nil {
 		return c
 	}
@@ -53,7 +56,11 @@ func (s written) rates(i int) choice {
 		if f.Down != nil && !s.rigid(i) {
 			sets = append(sets, path+".down="+s.distribution(i, "down", r.down))
 		}
-		c.options = append(c.options, harsh(2, sets...))
+		o := harsh(2, sets...)
+		if f.Kind == "crash" && r.down <= quickRestart {
+			o = o.inContests(1)
+		}
+		c.options = append(c.options, o)
 		if f.Kind == "crash" && f.Effect == nil {
 			c.options = append(c.options, harsh(1, append(slices.Clip(sets), path+".effect=3")...))
 		}
@@ -154,7 +161,7 @@ func (s written) operations() choice {
 		}
 		c.options = append(c.options, harsh(1, all...))
 	}
-	c.options = append(c.options, absent(len(c.options)).inFailovers(2*len(p.Operations)))
+	c.options = append(c.options, absent(len(c.options)).inFailovers(2*len(p.Operations)).inContests(1))
 	return c
 }
 

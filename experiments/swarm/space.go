@@ -144,7 +144,7 @@ func (x *Space) Draw(seed uint64) Settings {
 	for n := range uint64(tries) {
 		picks := x.picks(seed, n, strain)
 		if strain == Stalling {
-			x.scenario.narrowToFailover(x.choices, picks, seed)
+			x.scenario.narrowToFocus(x.choices, picks, seed)
 		}
 		if s, err := x.at(picks); err == nil {
 			return s

@@ -175,17 +175,22 @@ func features() []declare.Feature {
 	// delay.
 	drifting := lease(100_000, long...)
 	drifting.Stalls = true
+	// One late heartbeat starts an election, while the leader still hears from the others and renews its lease.
+	tight := []string{"params.election-min=150ms", "params.election-max=180ms", "params.heartbeat=140ms"}
+	contested := lease(100, tight...)
+	contested.Stalls = true
 	return []declare.Feature{
 		{Name: "timeouts", Cases: []declare.Case{
 			unchanged, declare.Stalling(long...),
 			declare.Stalling("params.election-min=30ms", "params.election-max=60ms", "params.heartbeat=10ms"),
+			declare.Stalling(tight...),
 		}},
 		declare.OneOf("params.pre-vote", "false", "true"),
 		declare.OneOf("params.check-quorum", "false", "true"),
 		{Name: "start of a term", Cases: []declare.Case{unchanged, declare.Stalling("params.no-entry-at-term-start=true")}}, // reads wait for a write
 		{Name: "batches", Cases: []declare.Case{unchanged, declare.With("params.max-batch=3"), declare.Stalling("params.max-batch=1")}},
 		{Name: "pipeline", Cases: []declare.Case{unchanged, declare.Stalling("params.window=1")}},
-		{Name: "reads", Cases: []declare.Case{unchanged, declare.With("params.reads=read-index"), lease(100), drifting}},
+		{Name: "reads", Cases: []declare.Case{unchanged, declare.With("params.reads=read-index"), lease(100), drifting, contested}},
 		declare.OneOf("params.follower-reads", "false", "true"),
 		{Name: "snapshots", Cases: []declare.Case{
 			unchanged, declare.With("params.snapshot-every=20"), declare.With("params.snapshot-every=3", "params.snapshot-keep=0"),
