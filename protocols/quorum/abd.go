@@ -17,9 +17,9 @@ import (
 // timestamp and skips the query.
 //
 // The paper's writers execute their own operations. Here any server coordinates requests from any client, and durably
-// remembers which writes it has started, so a duplicated request does not write twice. A client that retries a put at a
-// different server does write twice, unless Home assigns all its writes to one server; the other servers then reply
-// NotLeader.
+// remembers which writes it has started, so a retried or duplicated put gets its outcome and does not write twice. A
+// client that retries a put at a different server does write twice, unless Home assigns all its writes to one server;
+// the other servers then reply NotLeader.
 type ABD struct {
 	replica
 	cfg   ABDConfig
@@ -110,12 +110,26 @@ func (p *ABD) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
 		env.Send(client, kv.Reply{ID: m.ID, Status: kv.NotLeader, Leader: writer})
 	case m.Op.Kind == kv.Put && p.isPutInFlight(client, m.ID): // a duplicate; the first copy will be answered
 	case m.Op.Kind == kv.Put && p.issue.begun.has(client, m.ID):
-		// The durable record (issue) says that the put was stamped before, but not how it ended. Executing it again would
-		// give the value a new timestamp, and could undo a later write (TestABDIsLinearizable).
-		p.Uncertain++
-		env.Send(client, kv.Reply{ID: m.ID, Status: kv.Uncertain})
+		p.onRetry(env, client, m)
 	default:
 		p.start(env, client, m)
+	}
+}
+
+// onRetry handles a put that was stamped before, and is not in flight. A new timestamp could undo a later write
+// (TestABDIsLinearizable), so an unfinished put repeats only its store phase, with the timestamp that it has.
+func (p *ABD) onRetry(env *sim.Env, client sim.NodeID, m kv.Request) {
+	w, isListed := p.issue.begun.lookup(client, m.ID)
+	switch {
+	case !isListed: // its client has ended it long ago
+		p.Uncertain++
+		env.Send(client, kv.Reply{ID: m.ID, Status: kv.Uncertain})
+	case w.Acknowledged:
+		env.Send(client, w.reply())
+	default:
+		o := p.newOperation(env, client, m)
+		o.best = w.Versions
+		p.beginStorePhase(env, o)
 	}
 }
 
@@ -132,16 +146,22 @@ func (p *ABD) isPutInFlight(client sim.NodeID, request uint64) bool {
 	})
 }
 
-// start begins an operation with its query phase. A single writer's put skips the query, since the writer knows the
-// latest timestamp. With several writers, a put that skipped it could get an earlier timestamp than a completed write,
-// and be lost (the planted bug NoQuery).
-func (p *ABD) start(env *sim.Env, client sim.NodeID, m kv.Request) {
+// newOperation starts to coordinate a client's request, with the timers for giving up and for resending.
+func (p *ABD) newOperation(env *sim.Env, client sim.NodeID, m kv.Request) *operation {
 	o := &operation{id: p.calls.next(), client: client, request: m.ID, window: m.Window, op: m.Op}
 	o.timer = env.After(p.cfg.Timeout, expire{o.id})
 	if p.cfg.Resend > 0 {
 		o.again = env.After(p.cfg.Resend, resend{o.id})
 	}
 	p.calls.add(o)
+	return o
+}
+
+// start begins an operation with its query phase. A single writer's put skips the query, since the writer knows the
+// latest timestamp. With several writers, a put that skipped it could get an earlier timestamp than a completed write,
+// and be lost (the planted bug NoQuery).
+func (p *ABD) start(env *sim.Env, client sim.NodeID, m kv.Request) {
+	o := p.newOperation(env, client, m)
 	if o.writes() {
 		p.record(event{what: writeBegan, call: o.id, key: o.op.Key}) // for the property checks
 	}
@@ -219,9 +239,9 @@ func (p *ABD) stampAndStore(env *sim.Env, o *operation) {
 		latest = max(latest, o.best[0].Stamp.Count)
 	}
 	p.issue.stamp = Stamp{Count: latest + 1, Writer: p.id}
-	p.issue.begun = p.issue.begun.with(o.client, o.request, o.window)
-	p.issue.dirty = true
 	o.best = []Version{{Value: o.op.Value, Stamp: p.issue.stamp}}
+	p.issue.begun = p.issue.begun.with(o.client, begunWrite{ID: o.request, Versions: o.best}, o.window)
+	p.issue.dirty = true
 	p.beginStorePhase(env, o)
 }
 
@@ -255,6 +275,7 @@ func (p *ABD) complete(env *sim.Env, o *operation) {
 	reply := kv.Reply{ID: o.request}
 	if o.writes() {
 		p.Puts++
+		p.issue.begun = p.issue.begun.withAcknowledged(o.client, o.request, o.window)
 		p.record(event{what: acknowledged, call: o.id, key: o.op.Key, versions: o.best})
 	} else {
 		p.Gets++

@@ -21,7 +21,7 @@ type event struct {
 	entries  []Entry   // for pageDurable: the entries now on disk
 	call     uint64    // for queryBegan, queryDone, writeBegan and acknowledged
 	key      string    // for the same events, and returned
-	versions []Version // for queryDone and returned, the versions found; for acknowledged, those written
+	versions []Version // for queryDone and returned, the versions found; for acknowledged and Dynamo's writeBegan, those written
 }
 
 type what uint8

@@ -17,7 +17,6 @@ type Dynamo struct {
 	clock hybrid // used with Hybrid versions
 
 	calls calls[*call]
-	begun begun              // write requests that must not be executed again
 	seen  map[reader]Context // for version vectors: what each client has read of a key through this server
 
 	replays []replay // by server
@@ -128,13 +127,8 @@ func (p *Dynamo) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
 		env.Send(client, kv.Reply{ID: m.ID, Status: kv.Unavailable})
 		return
 	}
-	if m.Op.Kind.Writes() {
-		// Ignore a duplicate. A second execution would get a new stamp, and could undo a later write
-		// (TestDynamoWriteNeedsWAnswers).
-		if p.begun.has(client, m.ID) {
-			return
-		}
-		p.begun = p.begun.with(client, m.ID, m.Window)
+	if m.Op.Kind.Writes() && p.answerRetry(env, client, m) {
+		return
 	}
 	c := p.newCall(env, client, m)
 	if m.Op.Kind == kv.Put {

@@ -13,6 +13,7 @@ type call struct {
 	id      uint64
 	client  sim.NodeID
 	request uint64
+	window  uint64 // the request's Window
 	op      kv.Op
 	span    int // the key's range
 	timer   sim.Timer
@@ -63,6 +64,7 @@ func (p *Dynamo) newCall(env *sim.Env, client sim.NodeID, m kv.Request) *call {
 		id:      p.calls.next(),
 		client:  client,
 		request: m.ID,
+		window:  m.Window,
 		op:      m.Op,
 		span:    p.place(m.Op.Key).keyRange,
 		asked:   firstN(n),
@@ -116,20 +118,34 @@ func (p *Dynamo) beginRead(env *sim.Env, c *call) {
 	}
 }
 
-// beginWrite begins a call's write phase. It creates the new version, and sends it to the replicas that the call
-// contacts (asked) once the version's stamp or dot is durable.
+// beginWrite creates a call's new version, remembers it for retries, and sends it to the replicas.
 func (p *Dynamo) beginWrite(env *sim.Env, c *call) {
+	p.enterWritePhase(env, c)
+	c.versions = []Version{p.newVersion(env, c)}
+	p.record(event{what: writeBegan, call: c.id, key: c.op.Key, versions: c.versions})
+	record := p.begunFor(c.op.Key)
+	*record = record.with(c.client, begunWrite{ID: c.request, Versions: c.versions, Found: c.result.Found}, c.window)
+	p.sendWrites(env, c)
+}
+
+// enterWritePhase makes a call count acknowledgments, and no longer responses to its read.
+func (p *Dynamo) enterWritePhase(env *sim.Env, c *call) {
 	c.writing = true
 	c.got = 0 // no replica has responded in this phase yet
 	if c.op.Kind == kv.Delete {
 		p.retargetDelete(env, c)
 	}
-	p.record(event{what: writeBegan, call: c.id, key: c.op.Key})
-	waitFor := p.newVersion(env, c)
-	// If that page is not durable, the messages below wait for the next batch of disk writes. The call remembers the
+}
+
+// sendWrites sends a call's version to the replicas that it contacts (asked), once the version's stamp or dot is durable.
+func (p *Dynamo) sendWrites(env *sim.Env, c *call) {
+	waitFor := p.stampPage(c.op.Key)
+	// If that page is not durable, the messages below wait for a batch of disk writes. The call remembers the
 	// batch, so that hinted handoff does not reveal the version before then either.
-	if !p.isDurable(waitFor) {
+	if p.isDirty(waitFor) {
 		c.batch = p.batch + 1
+	} else if !p.isDurable(waitFor) { // a retry finds the page in flight
+		c.batch = p.batch
 	}
 	for i := range p.cfg.Quorums.Size() {
 		if c.asked.Has(i) {
@@ -153,30 +169,33 @@ func (p *Dynamo) retargetDelete(env *sim.Env, c *call) {
 	}
 }
 
-// newVersion creates the version that a call writes, and returns the page that must be durable before the version is
-// sent. That page has the hybrid clock's last stamp or the key's dot counter. A coordinator that lost the counter in a
-// crash would give another write the same dot (the planted bug DotSentEarly).
-func (p *Dynamo) newVersion(env *sim.Env, c *call) (page int) {
+// stampPage returns the page that must be durable before a new version of a key is sent. That page has the hybrid
+// clock's last stamp or the key's dot counter. A coordinator that lost the counter in a crash would give another write
+// the same dot (the planted bug DotSentEarly).
+func (p *Dynamo) stampPage(key string) int {
+	if p.cfg.Versions == Vector && p.cfg.Bug != DotSentEarly {
+		return p.pageOf(key)
+	}
+	return issuePage
+}
+
+// newVersion creates the version that a call writes.
+func (p *Dynamo) newVersion(env *sim.Env, c *call) Version {
 	v := Version{Value: c.op.Value, Deleted: c.op.Kind == kv.Delete}
 	wall := env.Wall() - env.Wall()%sim.Local(p.cfg.Resolution) // rounded down to the resolution
 	v.Stamp = Stamp{Time: wall, Writer: p.id}
-	page = issuePage // the coordinator's own record, which has its last stamp
 	switch p.cfg.Versions {
 	case Hybrid:
 		v.Stamp = p.clock.next(wall, p.id)
 		p.issue.stamp = v.Stamp
 		p.issue.dirty = true
 	case Vector:
-		if p.cfg.Bug != DotSentEarly {
-			page = p.pageOf(c.op.Key)
-		}
 		// The write replaces what this client has read or written of the key through this server.
 		v.Context = p.seen[c.reader()]
 		v.Dot = p.nextDot(c.op.Key)
 		p.seen[c.reader()] = v.Context.With(v.Dot)
 	}
-	c.versions = []Version{v}
-	return page
+	return v
 }
 
 // observeStamps advances the hybrid clock past the given versions.
@@ -269,6 +288,8 @@ func (p *Dynamo) onWriteReply(env *sim.Env, m WriteReply) {
 	}
 	if !c.answered && enough {
 		p.Puts++
+		record := p.begunFor(c.op.Key)
+		*record = record.withAcknowledged(c.client, c.request, c.window)
 		p.record(event{what: acknowledged, call: c.id, key: c.op.Key, versions: c.versions})
 		p.replyToClient(env, c, kv.OK)
 	}

@@ -137,7 +137,7 @@ func TestABDWrite(t *testing.T) {
 	require.Len(t, did.Writes, 1, "the timestamp is durable before it is used")
 	require.Empty(t, r.Receive(2, quorum.WriteReply{Call: 1, For: 2}))
 	require.Equal(t, []sim.Message{kv.Reply{ID: 1}}, to(r.Receive(0, quorum.WriteReply{Call: 1, For: 0}), client))
-	require.Equal(t, []sim.Message{kv.Reply{ID: 1, Status: kv.Uncertain}}, to(r.Receive(client, put(1, "x", "b")), client), "not again")
+	require.Equal(t, []sim.Message{kv.Reply{ID: 1}}, to(r.Receive(client, put(1, "x", "b")), client), "a retry gets the outcome")
 }
 
 func TestABDRead(t *testing.T) {

@@ -33,6 +33,7 @@ type replica struct {
 type page struct {
 	entries       []Entry
 	written       []Entry // the entries when the page was last written
+	begun         begun   // for Dynamo: the writes of these keys that this server has coordinated
 	sequence      uint64
 	dirty, flying bool // dirty: changed since the last write; flying: a write is not yet durable
 }
@@ -41,6 +42,7 @@ type page struct {
 type saved struct {
 	Sequence uint64
 	Entries  []Entry
+	Begun    begun
 }
 
 func (s saved) sequence() uint64 { return s.Sequence }

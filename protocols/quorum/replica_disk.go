@@ -125,7 +125,7 @@ func (r *replica) persistPage(env *sim.Env, i int) {
 	p.written = p.entries
 	p.dirty = false
 	p.flying = true // until onFlushed learns that the write is durable
-	env.Persist(pageName(i, p.sequence), saved{p.sequence, p.entries})
+	env.Persist(pageName(i, p.sequence), saved{p.sequence, p.entries, p.begun})
 }
 
 // persistIssue starts to write the coordinator's last stamp, and the client requests that it has begun, to disk.
@@ -189,7 +189,7 @@ func (r *replica) restore(env *sim.Env) {
 		for _, e := range s.Entries {
 			r.rehash(i, Entry{Key: e.Key}, e.Versions) // adds the entry to its Merkle tree
 		}
-		r.pages[i] = page{entries: s.Entries, written: s.Entries, sequence: s.Sequence}
+		r.pages[i] = page{entries: s.Entries, written: s.Entries, begun: s.Begun, sequence: s.Sequence}
 	}
 	s := recall[savedIssue](env, issuePage)
 	if r.bug == StampsForgotten {

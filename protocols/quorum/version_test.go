@@ -183,26 +183,26 @@ func TestBegun(t *testing.T) {
 	var b begun
 	for i := range uint64(40) {
 		require.False(t, b.has(3, i+1))
-		b = b.with(3, i+1, 0)
+		b = b.with(3, begunWrite{ID: i + 1}, 0)
 		require.True(t, b.has(3, i+1))
 	}
 	require.True(t, b.has(3, 1), "what is forgotten counts as begun")
 	require.Len(t, b[0].Requests, minRemembered)
 	require.False(t, b.has(4, 1), "another client's")
-	require.False(t, b.with(4, 9, 1).has(4, 8), "a request that another overtook")
+	require.False(t, b.with(4, begunWrite{ID: 9}, 1).has(4, 8), "a request that another overtook")
 }
 
 func TestBegunForgetsOnlyWhatTheClientHasEnded(t *testing.T) {
 	const overtaking = 10 * minRemembered
 	var b begun
 	for id := uint64(2); id < 2+overtaking; id++ {
-		b = b.with(3, id, id-1) // request 1 is pending
+		b = b.with(3, begunWrite{ID: id}, id-1) // request 1 is pending
 	}
 	require.False(t, b.has(3, 1))
-	b = b.with(3, 1, 0)
+	b = b.with(3, begunWrite{ID: 1}, 0)
 	require.True(t, b.has(3, 1))
 
-	b = b.with(3, 2+overtaking, 0)
+	b = b.with(3, begunWrite{ID: 2 + overtaking}, 0)
 	require.Len(t, b[0].Requests, minRemembered)
 	for id := uint64(1); id <= 2+overtaking; id++ {
 		require.True(t, b.has(3, id), "request %d", id)
@@ -214,9 +214,9 @@ func TestLateWriteDoesNotLowerTheFloor(t *testing.T) {
 	const last = 3 * minRemembered
 	var b begun
 	for id := uint64(2); id <= last; id++ {
-		b = b.with(3, id, 0)
+		b = b.with(3, begunWrite{ID: id}, 0)
 	}
-	b = b.with(3, 1, 0).with(3, last+1, last-1)
+	b = b.with(3, begunWrite{ID: 1}, 0).with(3, begunWrite{ID: last + 1}, last-1)
 	for id := uint64(1); id <= last; id++ {
 		require.True(t, b.has(3, id), "request %d", id)
 	}
