@@ -81,7 +81,7 @@ func (p *Dynamo) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 		p.observeStamps(m.Versions) // onWrite is shared with ABD, which has no hybrid clock
 		p.onWrite(env, from, m)
 	case WriteReply:
-		p.onWriteReply(env, m)
+		p.onWriteReply(env, from, m)
 	case Handoff:
 		p.onHandoff(env, from, m)
 	case HandoffReply:

@@ -25,8 +25,9 @@ type call struct {
 	writing    bool     // in the write phase; any read phase comes first
 	answered   bool     // the client has its reply
 	result     kv.Result
-	next       int    // position of the next server that can stand in
-	batch      uint64 // when writing: the batch that must be durable before the stamp is sent; 0 for none
+	standIns   []standIn // the servers beyond the replicas that this phase has contacted, in preference-list order
+	hinted     Set       // positions of the replicas for which the coordinator has kept a hint
+	batch      uint64    // when writing: the batch that must be durable before the stamp is sent; 0 for none
 }
 
 // answer is one server's versions of a key.
@@ -53,6 +54,7 @@ func (c *call) key() string  { return c.op.Key }
 func (c *call) clone() *call {
 	d := *c
 	d.answers = slices.Clone(c.answers)
+	d.standIns = slices.Clone(c.standIns)
 	return &d
 }
 
@@ -68,7 +70,6 @@ func (p *Dynamo) newCall(env *sim.Env, client sim.NodeID, m kv.Request) *call {
 		op:      m.Op,
 		span:    p.place(m.Op.Key).keyRange,
 		asked:   firstN(n),
-		next:    n, // the first stand-in follows the replicas in the preference list
 	}
 	if m.Op.Kind != kv.Put { // a get or a delete begins with a read, which may stay in the coordinator's site
 		c.asked = p.cfg.readFrom(c.keyRange(), p.id)
@@ -158,7 +159,7 @@ func (p *Dynamo) sendWrites(env *sim.Env, c *call) {
 // retargetDelete prepares a delete for its write phase, after the read phase has determined its result. It picks the
 // replicas to contact (asked) again, and restarts the search for stand-ins and its timer.
 func (p *Dynamo) retargetDelete(env *sim.Env, c *call) {
-	c.next = p.cfg.Quorums.Size()                               // the first stand-in follows the replicas in the preference list
+	c.standIns = nil
 	c.asked = firstN(p.cfg.Quorums.Size())                      // the read may have stayed in the coordinator's site
 	if t, ok := p.cfg.Quorums.(Threshold); ok && p.cfg.Narrow { // contact only one random quorum
 		c.asked = p.randomReplicas(env, t.W)
@@ -216,6 +217,9 @@ func (p *Dynamo) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 		return
 	}
 	i := p.position(c.keyRange(), m.For)
+	if replacesStandIn := c.credit(from, m.For, i); replacesStandIn && !c.answered {
+		c.versions = p.merge(c.versions, m.Versions)
+	}
 	// A replica counts once. Otherwise a duplicated response could complete the quorum (the planted bug
 	// AnswerCountedTwice).
 	if c.got.Has(i) && p.cfg.Bug == AnswerCountedTwice {
@@ -274,12 +278,14 @@ func (p *Dynamo) onReadQuorum(env *sim.Env, c *call) {
 }
 
 // onWriteReply counts a replica's acknowledgment, and answers the client once a write quorum has the write.
-func (p *Dynamo) onWriteReply(env *sim.Env, m WriteReply) {
+func (p *Dynamo) onWriteReply(env *sim.Env, from sim.NodeID, m WriteReply) {
 	c := p.calls.find(m.Call)
 	if c == nil || !c.writing {
 		return
 	}
-	c.got = c.got.With(p.position(c.keyRange(), m.For))
+	i := p.position(c.keyRange(), m.For)
+	c.credit(from, m.For, i)
+	c.got = c.got.With(i)
 	q := p.cfg.system(c.keyRange(), p.id)
 	// With less than a write quorum, a later read quorum could miss the write (the planted bug AckEarly).
 	enough := q.Write(c.got)
@@ -329,7 +335,7 @@ func (p *Dynamo) replyToClient(env *sim.Env, c *call, s kv.Status) {
 		storing:  c.writing,
 		got:      c.got,
 		span:     c.span,
-		standIns: c.next > p.cfg.Quorums.Size(), // a server beyond the replicas was contacted
+		standIns: len(c.standIns) > 0,
 		versions: c.versions,
 	})
 	c.answered = true

@@ -23,7 +23,7 @@ func (p *Dynamo) onHandOffTimeout(env *sim.Env, id uint64) {
 	}
 	for i := range p.cfg.Quorums.Size() {
 		if c.asked.Has(i) && !c.got.Has(i) { // contacted, but silent
-			p.useStandIn(env, c, p.server(c.keyRange(), i))
+			p.useStandIn(env, c, i)
 		}
 	}
 	if p.cfg.Sloppy { // the stand-ins may be silent too
@@ -37,24 +37,66 @@ func (p *Dynamo) isAwaitingDisk(c *call) bool {
 	return c.batch > p.batch || c.batch == p.batch && p.flushing
 }
 
-// useStandIn sends a call's request for a silent replica to the next server in the preference list. If there is none,
-// or the quorum is not sloppy, the coordinator keeps a write as a hint for the replica.
-func (p *Dynamo) useStandIn(env *sim.Env, c *call, replica sim.NodeID) {
-	isStandInLeft := c.next < p.servers // next is the position of the first unused server in the preference list
-	switch {
-	case p.cfg.Sloppy && isStandInLeft:
-		to := p.server(c.keyRange(), c.next)
-		c.next++
-		if c.writing {
-			env.Send(to, Write{c.id, c.op.Key, c.versions, replica})
-		} else {
-			env.Send(to, Read{c.id, c.op.Key, replica})
+// standIn is a server that a call has asked in place of a replica. It counts for at most one replica, so a sloppy quorum
+// consists of distinct servers.
+type standIn struct {
+	server   sim.NodeID
+	position int  // of the replica
+	counts   bool // the call counts its response for the replica
+}
+
+// credit records which server counts for the replica at a position: the first to respond, until the replica itself
+// does. It must be called before the response is added to got. It reports whether the replica has replaced a stand-in.
+func (c *call) credit(from, replica sim.NodeID, position int) (replacesStandIn bool) {
+	for i := range c.standIns {
+		switch s := &c.standIns[i]; {
+		case s.position != position:
+		case from == replica && s.counts:
+			s.counts = false
+			return true
+		case from == s.server && !c.got.Has(position):
+			s.counts = true
 		}
-	case c.writing && replica != p.id:
+	}
+	return false
+}
+
+// useStandIn sends a call's request for the silent replica at a position to a stand-in. If there is none, or the quorum
+// is not sloppy, the coordinator keeps a write as a hint for the replica.
+func (p *Dynamo) useStandIn(env *sim.Env, c *call, position int) {
+	replica := p.server(c.keyRange(), position)
+	to, ok := p.assignStandIn(c, position)
+	switch {
+	case ok && c.writing:
+		env.Send(to, Write{c.id, c.op.Key, c.versions, replica})
+	case ok:
+		env.Send(to, Read{c.id, c.op.Key, replica})
+	case c.writing && replica != p.id && !c.hinted.Has(position):
+		c.hinted = c.hinted.With(position) // the call may outlast the hint's delivery, and must not store it again
 		if p.store(p.hintPage(replica), c.op.Key, c.versions) {
 			p.HintsKept++
 		}
 	}
+}
+
+// assignStandIn picks a stand-in for the replica at a position: the next unused server in the preference list. If none
+// is left and the call still lacks its quorum, it takes a stand-in that is no longer needed. Otherwise replicas that
+// are merely slow would use up the stand-ins of one that is down.
+func (p *Dynamo) assignStandIn(c *call, position int) (server sim.NodeID, ok bool) {
+	if !p.cfg.Sloppy {
+		return sim.Nobody, false
+	}
+	if next := p.replicas + len(c.standIns); next < p.servers {
+		server = p.server(c.keyRange(), next)
+		c.standIns = append(c.standIns, standIn{server: server, position: position})
+		return server, true
+	}
+	spare := slices.IndexFunc(c.standIns, func(s standIn) bool { return c.got.Has(s.position) && !s.counts })
+	if spare < 0 || c.answered {
+		return sim.Nobody, false
+	}
+	c.standIns[spare].position = position
+	return c.standIns[spare].server, true
 }
 
 // onHandoff stores a delivered hint. It replies only once the hint is durable, because the sender then deletes its
