@@ -58,6 +58,7 @@ func (b Bug) validate(config string, known []Bug) error {
 const (
 	ackStoredName       = "an acknowledged write is on a write quorum"
 	versionsAdvanceName = "versions never go backwards"
+	noStaleReadName     = "no read is stale"
 	stampsDifferName    = "no two writes have the same stamp"
 )
 

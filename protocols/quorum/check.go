@@ -2,6 +2,7 @@ package quorum
 
 import (
 	"fmt"
+	"time"
 
 	"lightcone/sim"
 )
@@ -9,7 +10,7 @@ import (
 // Properties returns the properties for a run with this configuration:
 //
 //   - versions never go backwards: a replica never replaces a key's version with an earlier one, or forgets it once it
-//     is durable. Only a tombstone may be removed, and nothing older may then reappear.
+//     is durable. Only a tombstone may be removed, with Grace, and no value that it deleted may then reappear.
 //   - an acknowledged write is on a write quorum: it is durable there or, with Sloppy, in hints for those replicas.
 //     With a level by site, the quorum is that of the write's coordinator.
 //   - of two versions one wins: if two replicas have different versions, one replaces the other.
@@ -20,9 +21,10 @@ import (
 func (c Config) Properties() []sim.Property {
 	fresh := c.Fresh()
 	c = c.withDefaults()
+	collects := c.Grace > 0
 	claims := []sim.Property{
-		versionsAdvance(),
-		acknowledgedIsStored(c.system, c.Sloppy),
+		versionsAdvance(collects),
+		acknowledgedIsStored(c.system, storage{sloppy: c.Sloppy, grace: c.Grace}),
 		twoWriters(),
 	}
 	if c.Versions == Vector {
@@ -34,7 +36,7 @@ func (c Config) Properties() []sim.Property {
 		claims = append(claims, stampsDiffer())
 	}
 	if fresh {
-		claims = append(claims, noReadIsStale())
+		claims = append(claims, noReadIsStale(collects))
 	}
 	if c.Repair {
 		claims = append(claims, sometimes("a read repairs a replica", repaired))
@@ -54,11 +56,12 @@ func (c Config) Properties() []sim.Property {
 func (c ABDConfig) Properties() []sim.Property {
 	c = c.withDefaults()
 	sameForAll := func(int, sim.NodeID) System { return c.Quorums } // whatever the key and the coordinator
+	const collects = false                                          // ABD has no tombstones
 	claims := []sim.Property{
-		versionsAdvance(),
-		acknowledgedIsStored(sameForAll, notSloppy),
+		versionsAdvance(collects),
+		acknowledgedIsStored(sameForAll, storage{}),
 		stampsDiffer(),
-		noReadIsStale(),
+		noReadIsStale(collects),
 		writesAreOrdered(),
 		twoWriters(),
 	}
@@ -96,19 +99,23 @@ func writersOf(v sim.View, key string) int {
 	return n
 }
 
-// notSloppy says that hints do not count toward a quorum.
-const notSloppy = false
+// storage says when a replica counts toward a write quorum without having the write on its own disk. With the zero
+// storage, it never does.
+type storage struct {
+	sloppy bool          // a hint on any disk counts for its replica
+	grace  time.Duration // the age at which a tombstone may be missing; 0 means never
+}
 
 // acknowledgedIsStored returns the invariant that a write is durable on a write quorum when it is acknowledged.
-// systemOf gives the quorum system for a key range and a coordinator. With sloppy, a hint counts for its replica.
-func acknowledgedIsStored(systemOf func(keyRange int, coordinator sim.NodeID) System, sloppy bool) sim.Property {
+// systemOf gives the quorum system for a key range and a coordinator.
+func acknowledgedIsStored(systemOf func(keyRange int, coordinator sim.NodeID) System, s storage) sim.Property {
 	return journalInvariant(ackStoredName, func() *journalReader {
 		return &journalReader{onEvent: func(v sim.View, id sim.NodeID, r *replica, ev *event) error {
 			if ev.what != acknowledged {
 				return nil
 			}
 			q := systemOf(r.place(ev.key).keyRange, id)
-			return checkOnWriteQuorum(v, r, q, sloppy, ev, id, "acknowledged the write")
+			return checkOnWriteQuorum(v, r, q, s, ev, id, "acknowledged the write")
 		}}
 	})
 }
@@ -121,20 +128,21 @@ func returnedIsStored(q System) sim.Property {
 			if ev.what != returned || len(ev.versions) == 0 {
 				return nil
 			}
-			return checkOnWriteQuorum(v, r, q, notSloppy, ev, id, "returned its read")
+			return checkOnWriteQuorum(v, r, q, storage{}, ev, id, "returned its read")
 		}}
 	})
 }
 
-// checkOnWriteQuorum returns an error unless a write quorum has the versions of event ev, or later ones, on disk. With
-// sloppy, a hint on any disk counts for its replica. r supplies only the ring and the conflict rule. The error begins
-// with the coordinator and its action.
-func checkOnWriteQuorum(v sim.View, r *replica, q System, sloppy bool, ev *event, coordinator sim.NodeID, action string) error {
+// checkOnWriteQuorum returns an error unless a write quorum has the versions of event ev, or later ones, on disk. r
+// supplies only the ring and the conflict rule. The error begins with the coordinator and its action.
+func checkOnWriteQuorum(v sim.View, r *replica, q System, s storage, ev *event, coordinator sim.NodeID, action string) error {
 	var have Set
 	at := r.place(ev.key)
 	for i := range q.Size() {
 		id := r.server(at.keyRange, i)
-		if r.onDisk(v, id, r.page(at), ev) || sloppy && r.hintOnDisk(v, id, ev) {
+		// Half of the grace period suffices, since the replica's clock may have been set back after it dropped a tombstone.
+		mayBeCollected := s.grace > 0 && areExpired(ev.versions, v.Wall(id), max(s.grace/2, 1))
+		if mayBeCollected || r.onDisk(v, id, r.page(at), ev) || s.sloppy && r.hintOnDisk(v, id, ev) {
 			have = have.With(i)
 		}
 	}
@@ -160,9 +168,7 @@ func (r *replica) hintOnDisk(v sim.View, owner sim.NodeID, ev *event) bool {
 	return false
 }
 
-// onDisk reports whether page n on the disk of node id has the versions of event ev, or later ones. A deleted key may
-// be missing entirely because its tombstone was collected. That does not apply to hints, whose tombstones are never
-// collected.
+// onDisk reports whether page n on the disk of node id has the versions of event ev, or later ones.
 func (r *replica) onDisk(v sim.View, id sim.NodeID, n int, ev *event) bool {
 	var latest saved
 	for i := range uint64(keysPerPage) {
@@ -173,10 +179,7 @@ func (r *replica) onDisk(v sim.View, id sim.NodeID, n int, ev *event) bool {
 	}
 	p := page{entries: latest.Entries}
 	e := p.find(ev.key)
-	if e == nil {
-		return !r.isHintPage(n) && allDeleted(ev.versions)
-	}
-	return r.subsumes(e.Versions, ev.versions)
+	return e != nil && r.subsumes(e.Versions, ev.versions)
 }
 
 // query identifies a coordinator's call.
@@ -186,9 +189,9 @@ type query struct {
 }
 
 // noReadIsStale returns the invariant that a query finds every write that was acknowledged before the query began, or a
-// later version. A deleted key may also be missing, because its tombstone was collected.
-func noReadIsStale() sim.Property {
-	return journalInvariant("no read is stale", func() *journalReader {
+// later version. If the store collects tombstones, a deleted key may also be missing.
+func noReadIsStale(collects bool) sim.Property {
+	return journalInvariant(noStaleReadName, func() *journalReader {
 		acked := map[string][]Version{}       // by key: all acknowledged writes, merged
 		ackedAtStart := map[query][]Version{} // for each query in flight: the writes acknowledged when it began
 		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, ev *event) error {
@@ -201,7 +204,7 @@ func noReadIsStale() sim.Property {
 			case queryDone:
 				ackedBefore := ackedAtStart[q]
 				delete(ackedAtStart, q)
-				isCollected := len(ev.versions) == 0 && allDeleted(ackedBefore)
+				isCollected := collects && len(ev.versions) == 0 && allDeleted(ackedBefore)
 				if !r.subsumes(ev.versions, ackedBefore) && !isCollected {
 					return fmt.Errorf("%v read %s and found %v, but %v was acknowledged before the read began", id, ev.key, ev.versions, ackedBefore)
 				}
@@ -308,12 +311,36 @@ func (r *replica) findTie(peer *replica, page int) (mine, theirs Entry, ok bool)
 type replicaHistory struct {
 	current, durable [][]Entry            // by page
 	collected        map[string][]Version // tombstones that were collected
+	order            *writeOrder          // shared by all replicas; nil if the store collects no tombstones
+}
+
+// writeOrder numbers the writes of a run in the order in which they began. Their stamps may have another order, since
+// clocks differ.
+type writeOrder struct {
+	numbers map[stamped]int // from 1
+	last    int
+}
+
+// add numbers a write that has begun.
+func (o *writeOrder) add(key string, v Version) {
+	o.last++
+	o.numbers[stamped{key, v.Value, v.Stamp}] = o.last
+}
+
+// isAfter reports whether the write of v began after that of w.
+func (o *writeOrder) isAfter(key string, v, w Version) bool {
+	return o.numbers[stamped{key, v.Value, v.Stamp}] > o.numbers[stamped{key, w.Value, w.Stamp}]
 }
 
 // versionsAdvance returns the invariant that no replica's version of a key ever goes backward. Each change of a page is
-// compared with the page before it, and a restarted server with what it had made durable.
-func versionsAdvance() sim.Property {
-	return journalInvariant("versions never go backwards", func() *journalReader {
+// compared with the page before it, and a restarted server with what it had made durable. collects says whether the
+// store collects tombstones.
+func versionsAdvance(collects bool) sim.Property {
+	return journalInvariant(versionsAdvanceName, func() *journalReader {
+		var order *writeOrder
+		if collects {
+			order = &writeOrder{numbers: map[stamped]int{}}
+		}
 		histories := map[sim.NodeID]*replicaHistory{}
 		return &journalReader{
 			onStart: func(id sim.NodeID, r *replica) error {
@@ -324,6 +351,7 @@ func versionsAdvance() sim.Property {
 						current:   make([][]Entry, n),
 						durable:   make([][]Entry, n),
 						collected: map[string][]Version{},
+						order:     order,
 					}
 					histories[id] = history
 				}
@@ -332,9 +360,11 @@ func versionsAdvance() sim.Property {
 			onEvent: func(_ sim.View, id sim.NodeID, r *replica, ev *event) error {
 				history := histories[id]
 				switch {
+				case ev.what == writeBegan && collects:
+					order.add(ev.key, ev.versions[0])
 				case ev.page >= len(history.current): // a page of hints, which are deleted on delivery
 				case ev.what == pageChanged:
-					return history.checkPage(id, r, ev.page, history.current)
+					return history.checkPage(id, r, ev.page, history.current, false)
 				case ev.what == pageDurable:
 					history.durable[ev.page] = ev.entries
 				}
@@ -347,7 +377,7 @@ func versionsAdvance() sim.Property {
 // checkRestart compares a server's recovered state with what was durable.
 func (p *replicaHistory) checkRestart(id sim.NodeID, r *replica) error {
 	for i := range p.current {
-		if err := p.checkPage(id, r, i, p.durable); err != nil {
+		if err := p.checkPage(id, r, i, p.durable, true); err != nil {
 			return fmt.Errorf("after a restart %w", err)
 		}
 		p.current[i] = r.pages[i].entries
@@ -357,8 +387,8 @@ func (p *replicaHistory) checkRestart(id sim.NodeID, r *replica) error {
 }
 
 // checkPage compares page i of a replica with before[i], and then updates before[i]. Every key must have its earlier
-// versions or later ones. Only a tombstone may vanish, and no older version may then return.
-func (p *replicaHistory) checkPage(id sim.NodeID, r *replica, i int, before [][]Entry) error {
+// versions or later ones. Only a tombstone may vanish, and no value that it deleted may then return.
+func (p *replicaHistory) checkPage(id sim.NodeID, r *replica, i int, before [][]Entry, isRestart bool) error {
 	after := &r.pages[i]
 	for _, e := range before[i] {
 		var have []Version
@@ -367,17 +397,32 @@ func (p *replicaHistory) checkPage(id sim.NodeID, r *replica, i int, before [][]
 		}
 		switch {
 		case r.subsumes(have, e.Versions):
-		case len(have) == 0 && allDeleted(e.Versions):
-			p.collected[e.Key] = e.Versions
+		case p.order != nil && len(have) == 0 && allDeleted(e.Versions):
+			p.collected[e.Key] = r.merge(p.collected[e.Key], e.Versions)
+		case isRestart && r.subsumes(p.collected[e.Key], e.Versions): // a write with the collection reached the disk
 		default:
 			return fmt.Errorf("%v has %v for key %s, but had %v before", id, have, e.Key, e.Versions)
 		}
 	}
 	for _, e := range after.entries {
-		if len(e.Versions) > 0 && !r.subsumes(e.Versions, p.collected[e.Key]) {
+		if p.isResurrected(r, e) {
 			return fmt.Errorf("%v has %v for key %s, which was deleted by %v", id, e.Versions, e.Key, p.collected[e.Key])
 		}
 	}
 	before[i] = after.entries
 	return nil
+}
+
+// isResurrected reports whether an entry has a value that a collected tombstone had deleted. A put that is concurrent
+// with the tombstone is a new value. So is a put that began after the delete, even if a slow clock stamped it earlier.
+func (p *replicaHistory) isResurrected(r *replica, e Entry) bool {
+	for _, tombstone := range p.collected[e.Key] {
+		for _, v := range e.Versions {
+			loses := r.subsumes([]Version{tombstone}, []Version{v})
+			if !v.Deleted && loses && !p.order.isAfter(e.Key, v, tombstone) {
+				return true
+			}
+		}
+	}
+	return false
 }

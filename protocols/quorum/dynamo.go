@@ -79,6 +79,9 @@ func (p *Dynamo) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 		p.onReadReply(env, from, m)
 	case Write:
 		p.observeStamps(m.Versions) // onWrite is shared with ABD, which has no hybrid clock
+		if m.For == p.id {          // a hint is kept at any age, since its replica may still have the deleted value
+			m.Versions = p.unlessExpired(env, m.Key, m.Versions)
+		}
 		p.onWrite(env, from, m)
 	case WriteReply:
 		p.onWriteReply(env, from, m)

@@ -97,7 +97,7 @@ func (p *Dynamo) sendEntries(env *sim.Env, to sim.NodeID, m Fill) {
 func (p *Dynamo) onFill(env *sim.Env, from sim.NodeID, m Fill) {
 	for _, e := range m.Entries {
 		p.observeStamps(e.Versions)
-		if p.store(p.pageOf(e.Key), e.Key, e.Versions) {
+		if p.store(p.pageOf(e.Key), e.Key, p.unlessExpired(env, e.Key, e.Versions)) {
 			p.Mended++
 			p.record(event{what: mended}) // for the coverage check that anti-entropy has repaired a replica
 		}

@@ -37,7 +37,7 @@ type Config struct {
 	SyncEvery   time.Duration // how often a server compares its Merkle trees with another's; 0 means never
 	Leaves      int           // leaves per Merkle tree, a power of 2; default 16
 	Grace       time.Duration // age at which a tombstone is collected; 0 means never. All older versions must be gone by then
-	CollectTick time.Duration // how often to look for such tombstones; default Grace/2
+	CollectTick time.Duration // how often to look for such tombstones; default Grace/2, and at least 1 ms
 	Timeout     time.Duration // how long a coordinator waits for replicas; default 1 s
 	Bug         Bug           // empty for none
 
@@ -97,6 +97,7 @@ func (c Config) Validate() error {
 const (
 	defaultLeaves  = 16
 	defaultTimeout = time.Second
+	minCollectTick = time.Millisecond // a tiny Grace must not fill the run with timers
 )
 
 // withDefaults returns the configuration with its zero fields filled in.
@@ -114,7 +115,7 @@ func (c Config) withDefaults() Config {
 		c.Resolution = time.Nanosecond
 	}
 	if c.CollectTick == 0 {
-		c.CollectTick = c.Grace / 2
+		c.CollectTick = max(c.Grace/2, minCollectTick)
 	}
 	if c.Bug == CollectEarly { // tombstones vanish while older versions may still be in flight
 		c.Grace = c.Timeout / 4

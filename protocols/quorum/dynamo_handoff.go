@@ -104,7 +104,7 @@ func (p *Dynamo) assignStandIn(c *call, position int) (server sim.NodeID, ok boo
 func (p *Dynamo) onHandoff(env *sim.Env, from sim.NodeID, m Handoff) {
 	p.observeStamps(m.Versions)
 	page := p.pageOf(m.Key)
-	p.store(page, m.Key, m.Versions)
+	p.store(page, m.Key, p.unlessExpired(env, m.Key, m.Versions))
 	p.sendWhenDurable(env, page, from, HandoffReply(m))
 }
 
