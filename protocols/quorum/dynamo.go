@@ -65,6 +65,12 @@ func (p *Dynamo) Init(env *sim.Env) {
 	if p.cfg.Grace > 0 {
 		env.After(p.cfg.CollectTick, collect{})
 	}
+	// The hybrid clock must also pass the stamps of other servers, or a new write could lose to one that is stored here.
+	for _, page := range p.pages {
+		for _, e := range page.entries {
+			p.observeStamps(e.Versions)
+		}
+	}
 }
 
 // Receive handles a message, and then writes whatever it changed.
