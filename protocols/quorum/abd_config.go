@@ -38,7 +38,7 @@ func (c ABDConfig) Validate() error {
 	return errors.Join(append(errs, c.Bug.validate("ABDConfig", abdBugs))...)
 }
 
-// validateQuorums checks that the quorum system fits the servers and, if it is small enough to enumerate, that its
+// validateQuorums checks that the quorum system fits the servers and, if that can be decided, that its
 // quorums intersect. With a single writer, two write quorums need not intersect.
 func (c ABDConfig) validateQuorums() error {
 	q := c.withDefaults().Quorums
@@ -48,7 +48,7 @@ func (c ABDConfig) validateQuorums() error {
 	if q.Size() != c.Servers {
 		return fmt.Errorf("quorum: ABDConfig.Quorums has %d replicas, want Servers, which is %d", q.Size(), c.Servers)
 	}
-	if q.Size() > maxEnumeratedSize {
+	if !canDecideIntersection(q) {
 		return nil
 	}
 	readWrite, writeWrite := Intersects(q)

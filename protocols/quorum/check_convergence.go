@@ -20,13 +20,16 @@ func Diverged(v sim.View) int {
 }
 
 // Converged returns nil if all servers are up and all replicas of every key have the same versions, and otherwise says
-// why not. It also returns nil if no server is up.
+// why not.
 func Converged(v sim.View) error {
 	servers := 0 // the size of the cluster, which any running server knows
 	for id := range sim.NodeID(v.Nodes()) {
 		if r := replicaOn(v, id); r != nil {
 			servers = r.servers
 		}
+	}
+	if servers == 0 {
+		return noServerUp{}
 	}
 	for id := range sim.NodeID(servers) {
 		if replicaOn(v, id) == nil {
@@ -35,6 +38,12 @@ func Converged(v sim.View) error {
 	}
 	return firstDifference(v)
 }
+
+// noServerUp is the error of a check that had no replica to compare.
+type noServerUp struct{}
+
+func (noServerUp) Error() string   { return "no server is up, so nothing was compared" }
+func (noServerUp) Undecided() bool { return true }
 
 // firstDifference returns an error that names two running replicas with different versions of a key, or nil.
 func firstDifference(v sim.View) (err error) {
@@ -55,8 +64,8 @@ func ConvergedAfter(t sim.Time) sim.Property {
 		if err := firstDifference(v); err != nil {
 			return err
 		}
-		if Converged(v) == nil { // all servers are up, or none is
-			return nil
+		if err := Converged(v); err == nil || err == (noServerUp{}) {
+			return err
 		}
 		// The running replicas agree, but a server that is down may return with other versions.
 		return sim.ErrHoldsForNow

@@ -137,15 +137,12 @@ func (c Config) Fresh() bool {
 		return false
 	case c.bySite != nil: // consistency levels by site, such as local-quorum
 		return c.bySite.intersects()
-	case c.Quorums.Size() > maxEnumeratedSize: // too large to check
+	case !canDecideIntersection(c.Quorums):
 		return false
 	}
 	readsMeetWrites, _ := Intersects(c.Quorums)
 	return readsMeetWrites
 }
-
-// maxEnumeratedSize is the largest system whose quorums are enumerated. No guarantee is claimed for larger ones.
-const maxEnumeratedSize = 20
 
 // Replicas returns the servers that store a key, in preference-list order.
 func (c Config) Replicas(key string) []sim.NodeID {

@@ -182,9 +182,38 @@ func (g Grid) Validate() error {
 }
 
 // Intersects reports whether every read quorum intersects every write quorum, and whether every two write quorums
-// intersect. The system must have at most 20 replicas, because Intersects tries all sets: two quorums are disjoint if
-// and only if some set contains one and its complement contains the other.
+// intersect. A Threshold, a valid Weighted and a valid Grid may have any size. Any other system must have at most 20
+// replicas, because Intersects tries all sets.
 func Intersects(q System) (readWrite, writeWrite bool) {
+	if readWrite, writeWrite, ok := intersectsByFormula(q); ok {
+		return readWrite, writeWrite
+	}
+	return intersectsByEnumeration(q)
+}
+
+// maxEnumeratedSize is the largest system whose quorums are enumerated.
+const maxEnumeratedSize = 20
+
+// canDecideIntersection reports whether Intersects accepts a system. No guarantee is claimed for any other.
+func canDecideIntersection(q System) bool {
+	_, _, hasFormula := intersectsByFormula(q)
+	return hasFormula || q.Size() <= maxEnumeratedSize
+}
+
+// intersectsByFormula is Intersects for the systems of this package. ok is false for any other.
+func intersectsByFormula(q System) (readWrite, writeWrite, ok bool) {
+	switch q := q.(type) {
+	case Threshold:
+		return q.R+q.W > q.N, 2*q.W > q.N, true
+	case Weighted, Grid: // Validate refuses votes that allow disjoint quorums, and a grid has none
+		return true, true, q.Validate() == nil
+	}
+	return false, false, false
+}
+
+// intersectsByEnumeration tries all sets: two quorums are disjoint if and only if some set contains one and its
+// complement contains the other.
+func intersectsByEnumeration(q System) (readWrite, writeWrite bool) {
 	readWrite, writeWrite = true, true
 	whole := firstN(q.Size())
 	for s := Set(0); s <= whole; s++ {
