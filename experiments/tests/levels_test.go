@@ -145,11 +145,11 @@ func TestPlantedBugsAreCaughtUnderLevels(t *testing.T) {
 func TestLevelsExpand(t *testing.T) {
 	for want, sets := range map[string][]string{
 		"N=6, R=4, W=6": levels("quorum", "ALL"),
-		"N=3, R=1, W=2, each key on 3 of the 6 servers":                       levels("one", "QUORUM", "params.replicas=3"),
-		"N=3, R=3, W=3, each key on 3 of the 6 servers":                       levels("quorum", "quorum", "params.votes=[2, 1, 1]"),
-		"N=6, R=local-one, W=each-quorum":                                     {"params.r=LOCAL_ONE", "params.w=each-quorum"},
-		"N=4, R=local-quorum, W=local-quorum, each key on 4 of the 6 servers": levels("local-quorum", "local-quorum", "params.replicas=4", "nodes=6", "regions=[dc1, dc2]"),
-		"N=6, R=2, W=each-quorum":                                             {"params.write-level=each-quorum"},
+		"N=3, R=1, W=2, each key on 3 of the 6 servers":                                          levels("one", "QUORUM", "params.replicas=3"),
+		"N=3, R=3, W=3, each key on 3 of the 6 servers, votes follow each key's preference list": levels("quorum", "quorum", "params.votes=[2, 1, 1]"),
+		"N=6, R=local-one, W=each-quorum":                                                        {"params.r=LOCAL_ONE", "params.w=each-quorum"},
+		"N=4, R=local-quorum, W=local-quorum, each key on 4 of the 6 servers":                    levels("local-quorum", "local-quorum", "params.replicas=4", "nodes=6", "regions=[dc1, dc2]"),
+		"N=6, R=2, W=each-quorum":                                                                {"params.write-level=each-quorum"},
 	} {
 		sets = append(sets, "duration=100ms")
 		require.Equal(t, want, notedPlan(t, twoSites, sets...).Instance.Mode)

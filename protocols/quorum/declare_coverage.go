@@ -45,8 +45,8 @@ func (m operationMix) unserved(canRead, canWrite bool) float64 {
 
 // Covers implements declare.Instance.Covers. demand lists the clients' operations with their keys and shares. The
 // result gives the share of those operations for which a server lacks a quorum. Without clients, it assumes reads and
-// writes of every key. Unequal votes are the exception: they describe a single replicated item (Gifford 1979), and over
-// all keys every server would hold the most votes for some key.
+// writes of every key. Unequal votes on a ring with more servers than replicas are the exception: they describe a single
+// replicated item (Gifford 1979), and over all keys every server would hold the most votes for some key.
 func (c Config) Covers(demand []declare.Demand) declare.Coverage {
 	r := c.withDefaults().ring()
 	byRange := make([]operationMix, r.ranges)
@@ -54,7 +54,7 @@ func (c Config) Covers(demand []declare.Demand) declare.Coverage {
 	switch {
 	case len(demand) > 0:
 		addDemand(demand, r, byRange)
-	case c.hasUnequalVotes():
+	case c.hasUnequalVotes() && r.replicas < r.servers:
 		byRange[0] = operationMix{gets: 0.5, puts: 0.5}
 		note = fmt.Sprintf("without clients, availability is that of reads and writes of one key, whose votes belong to n0 to n%d in order", r.replicas-1)
 	default:

@@ -178,10 +178,13 @@ func mustIntersect(read, write requirement, replicas Set) bool {
 
 // system returns the quorum system that a coordinator uses for a key range.
 func (c *Config) system(keyRange int, coordinator sim.NodeID) System {
-	if c.bySite == nil {
-		return c.Quorums
+	if c.bySite != nil {
+		return c.bySite.at(keyRange, coordinator)
 	}
-	return c.bySite.at(keyRange, coordinator)
+	if w, ok := c.Quorums.(Weighted); ok && w.Size() == c.Servers {
+		return serverVotes{Weighted: w, first: keyRange}
+	}
+	return c.Quorums
 }
 
 // readFrom returns the replicas to which a coordinator sends a read. A read at a local level stays in its site.

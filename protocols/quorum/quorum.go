@@ -37,7 +37,7 @@ func firstN(n int) Set { return Set(1)<<n - 1 }
 
 // System is a quorum system: it defines which sets of replicas suffice to read and which to write. Any superset of a
 // quorum suffices. Replicas are identified by position: the server number in ABD, and the position in the key's
-// preference list in Dynamo.
+// preference list in Dynamo. [Weighted] has an exception.
 type System interface {
 	Size() int      // number of replicas, at most maxReplicas
 	Read(Set) bool  // the set contains a read quorum
@@ -83,6 +83,9 @@ func (t Threshold) Validate() error {
 // Weighted is Gifford's weighted voting. Replica i has Votes[i] votes; a read needs R votes and a write needs W. R + W
 // > total makes every read quorum intersect every write quorum, and 2W > total makes write quorums intersect each
 // other.
+//
+// If every server stores every key, replica i is server i. On a larger ring, it is the server at position i of each key's
+// preference list.
 type Weighted struct {
 	Votes []int
 	R, W  int
@@ -135,6 +138,22 @@ func (w Weighted) Validate() error {
 	}
 	return errors.Join(errs...)
 }
+
+// serverVotes is the System of one key range if every server stores every key. The votes then belong to the servers,
+// and do not rotate with the range's preference list.
+type serverVotes struct {
+	Weighted
+	first int // the server at position 0; the others follow around the ring
+}
+
+// servers converts positions in the preference list to server numbers.
+func (v serverVotes) servers(positions Set) Set {
+	wrapped := positions >> (v.Size() - v.first)
+	return (positions<<v.first | wrapped) & firstN(v.Size())
+}
+
+func (v serverVotes) Read(s Set) bool  { return v.Weighted.Read(v.servers(s)) }
+func (v serverVotes) Write(s Set) bool { return v.Weighted.Write(v.servers(s)) }
 
 // Grid arranges Rows x Columns replicas row by row. A read quorum has one replica from every column; a write quorum
 // also has one whole column (Cheung, Ammar, Ahamad, The Grid Protocol, TKDE 4(6), 1992).
