@@ -17,7 +17,6 @@ type Dynamo struct {
 	clock hybrid // used with Hybrid versions
 
 	calls calls[*call]
-	begun begun              // write requests that must not be executed again
 	seen  map[reader]Context // for version vectors: what each client has read of a key through this server
 
 	replays []replay // by server
@@ -66,6 +65,12 @@ func (p *Dynamo) Init(env *sim.Env) {
 	if p.cfg.Grace > 0 {
 		env.After(p.cfg.CollectTick, collect{})
 	}
+	// The hybrid clock must also pass the stamps of other servers, or a new write could lose to one that is stored here.
+	for _, page := range p.pages {
+		for _, e := range page.entries {
+			p.observeStamps(e.Versions)
+		}
+	}
 }
 
 // Receive handles a message, and then writes whatever it changed.
@@ -80,9 +85,12 @@ func (p *Dynamo) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 		p.onReadReply(env, from, m)
 	case Write:
 		p.observeStamps(m.Versions) // onWrite is shared with ABD, which has no hybrid clock
+		if m.For == p.id {          // a hint is kept at any age, since its replica may still have the deleted value
+			m.Versions = p.unlessExpired(env, m.Key, m.Versions)
+		}
 		p.onWrite(env, from, m)
 	case WriteReply:
-		p.onWriteReply(env, m)
+		p.onWriteReply(env, from, m)
 	case Handoff:
 		p.onHandoff(env, from, m)
 	case HandoffReply:
@@ -128,13 +136,8 @@ func (p *Dynamo) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
 		env.Send(client, kv.Reply{ID: m.ID, Status: kv.Unavailable})
 		return
 	}
-	if m.Op.Kind.Writes() {
-		// Ignore a duplicate. A second execution would get a new stamp, and could undo a later write
-		// (TestDynamoWriteNeedsWAnswers).
-		if p.begun.has(client, m.ID) {
-			return
-		}
-		p.begun = p.begun.with(client, m.ID, m.Window)
+	if m.Op.Kind.Writes() && p.answerRetry(env, client, m) {
+		return
 	}
 	c := p.newCall(env, client, m)
 	if m.Op.Kind == kv.Put {
