@@ -147,6 +147,8 @@ func (p *propertyRun) livenessResult(w *World) PropertyResult {
 		}
 	case w.status.ended: // a property with Ends has stopped the run
 		r.Verdict = Unseen
+	case straggler == Nobody && GaveUp(p.lastErr): // the last check had nothing to go by
+		r.Verdict = Undecided
 	case late != Nobody:
 		r.Verdict = Undecided
 		left := w.now.Sub(w.checks.restartedAt[late]).Round(time.Microsecond)

@@ -79,6 +79,10 @@ type tooHard struct{}
 func (tooHard) Error() string   { return "too hard" }
 func (tooHard) Undecided() bool { return true }
 
+func TestLivenessIsUndecidedIfItsLastCheckGivesUp(t *testing.T) {
+	require.Equal(t, sim.Undecided, restartingRun(t, sim.Property{Check: func(sim.View) error { return tooHard{} }}).Verdict)
+}
+
 func TestOnlyAViolationEndsARunAndLeavesLivenessUndecided(t *testing.T) {
 	for err, want := range map[error][]sim.Verdict{errNotYet: {sim.Violation, sim.Undecided}, tooHard{}: {sim.Undecided, sim.Liveness}} {
 		r := run(t, sim.Config{Nodes: 1, New: cast(), Properties: []sim.Property{
