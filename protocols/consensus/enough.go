@@ -1,9 +1,13 @@
 package consensus
 
-import "lightcone/sim"
+import (
+	"slices"
+
+	"lightcone/sim"
+)
 
 // Enough reports whether a leader can be elected and commit entries, given which servers have been working and
-// connected for long enough. Some server must be connected to a majority of its configuration, counting itself, and no
+// connected for long enough. Some voter must be connected to a majority of its configuration, counting itself, and no
 // log in that majority may be ahead of its own, because a server with a more up-to-date log would not vote for it
 // (Ongaro and Ousterhout, section 5.4.1). A joint configuration needs a majority of both halves. With several groups, each
 // needs such a server.
@@ -13,6 +17,9 @@ func Enough(v sim.View, servers int, steady func(a, b sim.NodeID) bool) bool {
 			return false
 		}
 		c := n.Configuration()
+		if !slices.Contains(c.Voters, id) && !slices.Contains(c.Outgoing, id) {
+			return false // a learner or a spare server never campaigns, however well it is connected
+		}
 		return backed(v, id, n, c.Voters, steady) && (len(c.Outgoing) == 0 || backed(v, id, n, c.Outgoing, steady))
 	})
 }

@@ -45,8 +45,11 @@ type ballot struct {
 	granted  bool
 }
 
-// Run simulates one election.
+// Run simulates one election. If no majority is up, nobody wins: At is infinite, and Term is 0.
 func (m FirstElection) Run(r *sim.Rand) Won {
+	if m.Up <= m.Servers/2 {
+		return Won{At: math.Inf(1)}
+	}
 	servers := make([]voter, m.Up)
 	fastest := 0
 	for i := range servers {
@@ -73,6 +76,9 @@ func (m FirstElection) Run(r *sim.Rand) Won {
 		if k < 0 { // a server times out and becomes a candidate
 			s := &servers[next]
 			*s = voter{rate: s.rate, term: s.term + 1, voted: true, votes: 1}
+			if s.votes > m.Servers/2 { // a single server needs no reply
+				return Won{at, s.term, next == fastest}
+			}
 			m.wait(s, at, r)
 			for to := range servers {
 				if to != next {

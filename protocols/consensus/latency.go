@@ -32,7 +32,11 @@ func MeanLatency(servers int, delay func() float64) float64 {
 			trips[i] = delay() + delay()
 		}
 		slices.Sort(trips)
-		sum += delay() + trips[servers/2-1] + delay()
+		majorityTrip := 0.0 // a single server is its own majority
+		if servers > 1 {
+			majorityTrip = trips[servers/2-1]
+		}
+		sum += delay() + majorityTrip + delay()
 	}
 	return sum / rounds
 }

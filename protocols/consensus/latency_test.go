@@ -1,6 +1,7 @@
 package consensus_test
 
 import (
+	"math"
 	"testing"
 	"time"
 
@@ -25,4 +26,13 @@ func TestLatencies(t *testing.T) {
 	trip := func(a, b int) time.Duration { return time.Duration(10*a+b) * time.Millisecond }
 	require.Equal(t, 21*time.Millisecond, consensus.MajorityTrip(5, 2, trip))
 	require.Zero(t, consensus.MajorityTrip(1, 0, trip))
+}
+
+func TestSingleServerIsItsOwnMajority(t *testing.T) {
+	require.Equal(t, 2.0, consensus.MeanLatency(1, func() float64 { return 1 }))
+	r := sim.NewRand(1)
+	election := consensus.FirstElection{Servers: 1, Up: 1, Min: 150, Max: 150, Fast: 5, Slow: 5}
+	require.Equal(t, consensus.Won{At: 150, Term: 1, Fastest: true}, election.Run(&r))
+	election.Servers = 2
+	require.Equal(t, consensus.Won{At: math.Inf(1)}, election.Run(&r), "one of two servers never wins")
 }

@@ -88,8 +88,13 @@ func (m *commitSeen) Check(v sim.View) error {
 	return errNotReached
 }
 
+// hasCommittedInTerm reports whether the last entry that a server has committed is of its own term. A snapshot may have
+// compacted that entry in the very handler that committed it.
 func hasCommittedInTerm(n Node) bool {
 	i := n.Committed()
+	if compacted, ok := n.(interface{ CompactedTerm() Term }); ok && i > 0 && i == n.First()-1 {
+		return compacted.CompactedTerm() == n.Term()
+	}
 	return n.First() <= i && i <= n.Last() && n.Entry(i).Term == n.Term()
 }
 
@@ -134,11 +139,7 @@ func Recovers(servers int, after sim.Time, within time.Duration) sim.Property {
 
 // commits reports whether a server is a leader that has committed an entry of its own term.
 func commits(n *server) bool {
-	if n == nil || !n.leader {
-		return false
-	}
-	i := n.committed
-	return i >= n.first && n.entry(i).Term == n.term
+	return n != nil && n.leader && hasCommittedInTerm(n.node)
 }
 
 func secondCommits() func(change) bool {
