@@ -20,7 +20,7 @@ type read struct {
 }
 
 func (p *Process) onRequest(env *sim.Env, from sim.NodeID, q kv.Request) {
-	indexed := p.cfg.Reads != ReadLog && q.Op.Kind == kv.Get && !q.Register && !p.leaseIsVoid()
+	indexed := p.cfg.Reads != ReadLog && q.Op.Kind == kv.Get && !q.Register && !p.readsNeedLog()
 	switch {
 	case indexed && p.cfg.Reads == ReadStale:
 		env.Send(from, kv.Reply{ID: q.ID, Result: p.store.Get(q.Op.Key)})
@@ -31,6 +31,19 @@ func (p *Process) onRequest(env *sim.Env, from sim.NodeID, q kv.Request) {
 	default:
 		env.Send(from, kv.Reply{ID: q.ID, Status: kv.NotLeader, Leader: node(p.state.Lead)})
 	}
+}
+
+// readsNeedLog reports whether the library could give this leader a stale read index, so that reads must go through the log.
+func (p *Process) readsNeedLog() bool { return p.leaseIsVoid() || p.soleVoterMayLag() }
+
+// soleVoterMayLag reports whether this server is the only voter, and leads without having committed an entry of its term.
+// The library then returns its commit index at once, although a crash may have set that index back.
+func (p *Process) soleVoterMayLag() bool {
+	if len(p.members.Voters) > 1 || !p.leads() || p.cfg.Reads == ReadStale {
+		return false
+	}
+	term, err := p.log.Term(p.commit)
+	return err != nil || term != p.term
 }
 
 func (p *Process) propose(env *sim.Env, from sim.NodeID, q kv.Request) {

@@ -115,6 +115,9 @@ func TestSurvivesEverything(t *testing.T) {
 			c.Observers = []sim.Observer{seen}
 			simtest.Run(t, c, simtest.Options{Runs: runs, Check: func(v sim.View, r *sim.Result) error {
 				require.Greater(t, kv.CountsOf(v).OK, 20)
+				if cfg.Reads == etcdraft.ReadLease { // such reads may be stale
+					return nil
+				}
 				report := check.Linearizable(seen.History(sim.Never), check.Options{})
 				require.Equal(t, check.Holds, report.Verdict, "%v", report)
 				return nil

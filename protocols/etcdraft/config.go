@@ -51,7 +51,7 @@ type ReadMode string
 const (
 	ReadLog   ReadMode = ""           // as an entry of the log
 	ReadIndex ReadMode = "read-index" // from the state machine, once a majority has confirmed the leadership (ReadOnlySafe)
-	ReadLease ReadMode = "lease"      // from the state machine, as long as CheckQuorum has not deposed the leader (ReadOnlyLeaseBased)
+	ReadLease ReadMode = "lease"      // from the state machine, as long as CheckQuorum has not deposed the leader (ReadOnlyLeaseBased); may be stale
 	ReadStale ReadMode = "stale"      // from the state machine of any server at once, like etcd's serializable reads
 )
 

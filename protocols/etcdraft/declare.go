@@ -20,7 +20,7 @@ type Params struct {
 	CheckQuorum   bool          `yaml:"check-quorum" jsonschema_description:"make a leader step down when it loses its majority, and make voters reject candidates while they hear from a leader"`
 	MaxMessage    int           `yaml:"max-message" jsonschema:"minimum=1,description=maximum bytes of entries per message; a message can always hold one entry"`
 	Window        int           `yaml:"window" jsonschema:"minimum=1,description=maximum messages with entries in flight per follower"`
-	Reads         string        `yaml:"reads" jsonschema:"enum=log,enum=read-index,enum=lease,enum=stale" jsonschema_description:"how a get is served; stale (by any server at once) may return old values"`
+	Reads         string        `yaml:"reads" jsonschema:"enum=log,enum=read-index,enum=lease,enum=stale" jsonschema_description:"how a get is served; lease and stale (by any server at once) may return old values"`
 	FollowerReads bool          `yaml:"follower-reads" jsonschema:"description=followers serve gets at a read index obtained from the leader"`
 	SnapshotEvery int           `yaml:"snapshot-every" jsonschema:"minimum=0,description=applied entries between snapshots; 0 means no snapshots"`
 	SessionExpiry time.Duration `yaml:"session-expiry" jsonschema:"description=idle time after which a session expires; 0s means never"`
@@ -91,10 +91,10 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	}), nil
 }
 
-// promises returns the consistency guarantees for clients. Lease reads also assume that clocks do not drift too far
-// apart, but the library states no bound.
+// promises returns the consistency guarantees for clients. The library's lease can outlast the election of the next
+// leader even with perfect clocks, so lease reads have none.
 func promises(p Params) []string {
-	if p.Reads == string(ReadStale) {
+	if p.Reads == string(ReadStale) || p.Reads == string(ReadLease) {
 		return nil
 	}
 	return []string{"linearizable", "sequential", "causal", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"}

@@ -57,6 +57,14 @@
 // The test in divergence shows the whole failure with the library alone, and docs/etcd-raft-async-storage.md explains it.
 // With [Config.DurableVotes] the driver holds vote requests back until they are durable, which prevents both failures.
 //
+// Lease-based reads can be stale, even with perfect clocks (etcd-io/raft, issue 166). The library trusts its lease until
+// CheckQuorum deposes the leader. That takes up to two election timeouts, but the followers may elect another leader after
+// one. So "etcdraft" promises no consistency with [ReadLease], unlike package raft, whose lease has its own end.
+//
+// With a single voter, the library answers ReadIndex before it has committed an entry of its term. The commit index need not
+// be durable, so after a restart a read could miss an acknowledged write. Until such an entry is committed, the driver
+// therefore confirms each read through the log.
+//
 // # Assumptions
 //
 // Crash-recovery failures, and messages that are lost, duplicated, delayed or reordered. A write in flight at a crash

@@ -152,7 +152,7 @@ func (p *Process) Timeout(env *sim.Env, tag any) {
 }
 
 func (p *Process) onMessage(env *sim.Env, from sim.NodeID, m Message) {
-	if m.Type == pb.MsgReadIndex && p.leaseIsVoid() {
+	if m.Type == pb.MsgReadIndex && p.readsNeedLog() {
 		p.confirmRead(env, from, m)
 		return
 	}
