@@ -51,6 +51,11 @@
 // Timeouts run on each server's own clock. A stable leader emerges if messages take much less time than ElectionMin
 // (§3.9).
 //
+// The promotion of a learner has a gap in liveness, as it has under the rules of chapter 4. Suppose that only a deposed
+// leader has the promotion, and that the next leader's entries reach only the learner before that leader fails. The deposed
+// leader then needs the vote of the learner, whose log is newer. The learner does not know of its promotion, and never
+// campaigns. If the other voters need the deposed leader's vote, nobody is elected until the failed server returns.
+//
 // A command takes effect only once if the client sends a token, which holds a session and a serial number. Without a
 // token, a request that is delivered twice is executed twice.
 //

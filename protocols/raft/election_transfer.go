@@ -43,6 +43,16 @@ func (h handover) inProgress() bool { return h.to != sim.Nobody }
 // the leader.
 func (h handover) endsLease() bool { return h.inProgress() || h.spent }
 
+// freezesLog reports whether the leader must append nothing, not even a configuration. The target has been told to
+// campaign, and would lose to the servers that got a further entry (§3.10).
+func (h handover) freezesLog() bool { return h.told }
+
+// isRequestedBy reports whether m is the request that began the transfer in progress.
+func (h handover) isRequestedBy(from sim.NodeID, m TransferRequest) bool {
+	hasSameTarget := m.To == h.to || m.To == sim.Nobody
+	return h.inProgress() && from == h.asker && m.ID == h.id && hasSameTarget
+}
+
 // onTransferRequest starts a leadership transfer (§3.10), unless one is in progress or the target is not another voter.
 // While p.handover is set, the leader accepts no commands and does not rely on its lease. It brings the target up to
 // date, and gives up after an election timeout.
@@ -50,6 +60,9 @@ func (p *Process) onTransferRequest(env *sim.Env, from sim.NodeID, m TransferReq
 	if p.role != Leader {
 		env.Send(from, TransferReply{ID: m.ID, Status: kv.NotLeader, Leader: p.leader})
 		return
+	}
+	if from != p.id && p.handover.isRequestedBy(from, m) {
+		return // the network has duplicated the request, which gets its reply when the transfer ends
 	}
 	if m.To == sim.Nobody {
 		m.To = p.successor()
@@ -104,6 +117,9 @@ func (p *Process) onTransferTimeout(env *sim.Env, term Term) {
 	if p.cfg.Bug == LeaseAfterTransfer {
 		p.handover.spent = false
 	}
+	// A membership change may have waited for the transfer to end.
+	p.maybeFinishCatchUp(env)
+	p.maybeFinishChange(env)
 }
 
 // onTimeoutNow starts an election immediately, skipping Pre-Vote because the leader requested it.

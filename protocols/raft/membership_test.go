@@ -1,6 +1,7 @@
 package raft_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -229,5 +230,150 @@ func TestRemovedServerDisrupts(t *testing.T) {
 			require.Greater(t, s.server(leader).Term(), term+3)
 		}
 		require.Empty(t, s.violated())
+	}
+}
+
+// brisk returns settings with realistic timeouts.
+func brisk(servers int) raft.Config {
+	return raft.Config{Servers: servers, ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 50 * ms, PreVote: true, CheckQuorum: true}
+}
+
+// Figure 4.1 gives up on a new server only if it stalls, or if the last round is too long. Here the first round takes
+// 100 round trips of 20 ms, where two rounds of ElectionMax are 600 ms.
+func TestNewServerIsAddedWhileItAdvances(t *testing.T) {
+	for name, c := range map[string]struct {
+		snapshotEvery int
+		crashes       bool
+		want          kv.Status
+	}{
+		"through entries":    {want: kv.OK},
+		"through a snapshot": {snapshotEvery: 100, want: kv.OK},
+		"until it crashes":   {crashes: true, want: kv.Unavailable},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cfg := brisk(4)
+			cfg.Voters = nodes(0, 1, 2)
+			cfg.Window = 1
+			cfg.MaxBatch = 1
+			cfg.CatchUpRounds = 2
+			cfg.SnapshotEvery = c.snapshotEvery
+			cfg.SnapshotChunk = 1
+			s := play(t, cfg)
+			s.elect(0, 1, 2)
+			s.together()
+			for range 100 {
+				s.put(0, strings.Repeat("v", 100))
+			}
+			s.run(2 * time.Second)
+			s.change(0, 0, 1, 2, 3)
+			s.run(time.Second)
+			_, ok := s.reply()
+			require.False(t, ok, "n3 is still catching up")
+			if c.crashes {
+				s.crash(3)
+				s.run(cfg.ElectionMax + 2*hop)
+			} else {
+				s.run(4 * time.Second)
+			}
+			status, ok := s.reply()
+			require.True(t, ok)
+			require.Equal(t, c.want, status)
+		})
+	}
+}
+
+// Once the target of a transfer is told to campaign, a further entry would make it lose (§3.10).
+func TestChangeWaitsForATransfer(t *testing.T) {
+	for name, c := range map[string]struct {
+		request raft.ChangeRequest
+		lead    time.Duration // the change's next entry is then due while the TimeoutNow is in flight
+	}{
+		"catch-up": {raft.ChangeRequest{Voters: nodes(0, 1, 2, 3)}, 35 * ms},
+		"joint":    {raft.ChangeRequest{Voters: nodes(0, 1), Joint: true}, ms},
+	} {
+		begin := func(t *testing.T) *stage {
+			cfg := brisk(4)
+			cfg.Voters = nodes(0, 1, 2)
+			s := play(t, cfg)
+			s.elect(0, 1, 2)
+			s.together()
+			s.run(100 * ms)
+			require.NoError(t, s.w.Inject(4, 0, c.request))
+			s.run(c.lead)
+			s.say(4, 0, raft.TransferRequest{To: 1})
+			return s
+		}
+		t.Run(name+", the target leads", func(t *testing.T) {
+			s := begin(t)
+			s.run(10 * hop)
+			require.Equal(t, sim.NodeID(1), leaderOf(s.w.View(), 4))
+		})
+		t.Run(name+", the change resumes if the target fails", func(t *testing.T) {
+			s := begin(t)
+			s.until(func() bool { return s.server(1).Role() == raft.Candidate })
+			s.crash(1)
+			s.act(sim.Cut{From: nodes(1), To: nodes(0, 2, 3), OneWay: true})
+			s.run(200 * ms)
+			require.True(t, s.server(0).Leader())
+			require.Equal(t, c.request.Voters, s.server(0).Configuration().Voters)
+			require.Empty(t, s.server(0).Configuration().Outgoing)
+		})
+	}
+}
+
+// Unavailable would tell the requester that nothing was started.
+func TestDuplicateOfAPendingRequestIsNotRefused(t *testing.T) {
+	for _, request := range []sim.Message{raft.ChangeRequest{ID: 7, Voters: nodes(0, 1)}, raft.TransferRequest{ID: 7, To: 1}} {
+		s := play(t, raft.Config{Servers: 3})
+		s.elect(0, 1, 2)
+		s.run(100 * ms)
+		require.NoError(t, s.w.Inject(3, 0, request))
+		require.NoError(t, s.w.Inject(3, 0, request))
+		s.run(time.Second)
+		require.Len(t, s.replies.others, 1)
+		status, _ := s.reply()
+		require.Equal(t, kv.OK, status)
+	}
+}
+
+func TestInvalidChangeIsRefusedAtOnce(t *testing.T) {
+	for name, request := range map[string]raft.ChangeRequest{
+		"a voter that is no server":   {Voters: nodes(0, 1, 2, 3)},
+		"a learner that is no server": {Voters: nodes(0, 1, 2), Learners: nodes(3)},
+		"a negative ID":               {Voters: nodes(0, 1, sim.Nobody)},
+		"no voters":                   {Learners: nodes(0)},
+		"both voter and learner":      {Voters: nodes(0, 1, 2), Learners: nodes(2)},
+	} {
+		s := play(t, raft.Config{Servers: 3})
+		s.elect(0, 1, 2)
+		s.run(4 * hop)
+		s.say(3, 0, request)
+		s.run(hop)
+		require.Empty(t, s.violated(), name)
+		require.Equal(t, []sim.Message{raft.ChangeReply{Status: kv.Unavailable, Leader: sim.Nobody}}, s.replies.others, name)
+		require.Equal(t, raft.Index(1), s.server(0).Last(), name)
+	}
+}
+
+// The commit of an earlier entry must not end a step of a change: the new configuration follows only a committed joint one
+// (§4.3), and a leader steps down only once its removal is committed (§4.2.2).
+func TestChangeWaitsForTheCommitOfItsOwnEntry(t *testing.T) {
+	for name, c := range map[string]struct{ voters, outgoing []sim.NodeID }{
+		"joint":        {nodes(0), nodes(0, 1, 2)},
+		"self-removal": {nodes(1, 2), nil},
+	} {
+		s := play(t, raft.Config{Servers: 3})
+		s.elect(0, 1, 2)
+		s.run(4 * hop)
+		s.put(0, "earlier")
+		s.run(hop / 2)
+		require.NoError(t, s.w.Inject(3, 0, raft.ChangeRequest{Voters: c.voters}))
+		s.run(hop / 2) // the acknowledgments of the put are on their way back
+		s.act(sim.Cut{From: nodes(0), To: nodes(1, 2), OneWay: true})
+		s.run(4 * hop)
+		require.Empty(t, s.violated(), name)
+		require.Equal(t, raft.Index(2), s.server(0).Committed(), name)
+		require.Equal(t, raft.Configuration{Voters: c.voters, Outgoing: c.outgoing}.String(), raft.Configuration(s.server(0).Configuration()).String(), name)
+		require.True(t, s.server(0).Leader(), name)
 	}
 }

@@ -58,7 +58,10 @@ func (p *Process) leaseDuration() (d time.Duration) {
 	if p.cfg.Bug == LeaseWithoutMargin {
 		return p.cfg.ElectionMin
 	}
-	drift := time.Duration(p.cfg.DriftBound)                   // in parts per million
-	allowance := p.cfg.ElectionMin*2*drift/(million+drift) + 1 // 1 ns more, since the division rounds down
+	// The allowance is ElectionMin*2d/(1+d). That product can overflow, so ElectionMin is divided first.
+	drift := time.Duration(p.cfg.DriftBound) // in parts per million
+	quotient := p.cfg.ElectionMin / (million + drift)
+	remainder := p.cfg.ElectionMin % (million + drift)
+	allowance := quotient*2*drift + remainder*2*drift/(million+drift) + 1 // 1 ns more, since the division rounds down
 	return p.cfg.ElectionMin - allowance - p.cfg.LeaseMargin
 }

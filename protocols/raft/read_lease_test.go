@@ -232,3 +232,14 @@ func TestLeasesOfDifferentGroupsAreIndependent(t *testing.T) {
 	require.Greater(t, leaderOf(s.w.View(), 6), sim.NodeID(2))
 	require.Empty(t, s.violated())
 }
+
+// With a drift bound of 20 %, a lease lasts 0.8/1.2 of ElectionMin.
+func TestLongLeaseEndsOnTime(t *testing.T) {
+	s := play(t, raft.Config{Servers: 3, CheckQuorum: true, Reads: raft.ReadLease, DriftBound: 200_000, ElectionMin: 12 * time.Hour})
+	s.elect(0, 1, 2)
+	s.run(time.Second)
+	for age, want := range map[time.Duration]bool{8*time.Hour - time.Minute: true, 8 * time.Hour: false} {
+		_, isLeased := s.server(0).Reading(sim.Local(s.w.Now().Add(age)))
+		require.Equal(t, want, isLeased, "after %v", age)
+	}
+}

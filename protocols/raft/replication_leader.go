@@ -208,6 +208,10 @@ func (p *Process) onAccepted(env *sim.Env, pr *progress, i Index) {
 	if i < pr.match {
 		return
 	}
+	// No honest follower has more of this leader's log than the leader itself.
+	if i > p.log.last() {
+		return
+	}
 	grew := i > pr.match
 	pr.acknowledge(i)
 	switch {
@@ -220,6 +224,7 @@ func (p *Process) onAccepted(env *sim.Env, pr *progress, i Index) {
 		pr.probe(pr.match + 1)
 	}
 	if grew {
+		p.recordAdvance(env, pr)
 		p.maybeFinishCatchUp(env)
 		p.advanceCommit(env)
 	}

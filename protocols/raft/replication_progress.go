@@ -37,10 +37,14 @@ type progress struct {
 	round uint64    // the latest round that the server answered; 0 if none in this term
 	sent  sim.Local // the leader's clock when it sent the latest answered message
 
+	advanced sim.Local // when catching up as a new voter: the leader's clock when the server last gained anything
+
 	transfer outgoing // when snapshotting: the snapshot being sent
 	// holdsLog is the number of further heartbeats for which the leader keeps the entries that the server lacks. It is 0
 	// unless the server has been sent a snapshot, and has kept responding since.
 	holdsLog int
+	// wastedSnapshots counts the snapshots that the server acknowledged after the entries that follow them were discarded.
+	wastedSnapshots int
 }
 
 // probe restarts the search for the point where the logs agree, at nextIndex next. It never goes back over entries that

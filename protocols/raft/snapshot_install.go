@@ -30,8 +30,13 @@ func (p *Process) beginSnapshotTransfer(pr *progress) {
 
 // holdLog protects the entries that a follower lacks from compaction, for the longest election timeout. That time is
 // counted in heartbeats, so that a server without leases need not read its clock.
+//
+// A follower answers nothing while it writes a snapshot. With a slow disk, it could outlast every hold, and need one
+// snapshot after another. So each wasted snapshot doubles the hold.
 func (p *Process) holdLog(pr *progress) {
-	pr.holdsLog = 1 + int(p.cfg.ElectionMax/p.cfg.Heartbeat)
+	const maxDoublings = 8 // bounds the log that is kept for a follower that never returns
+	heartbeats := 1 + int(p.cfg.ElectionMax/p.cfg.Heartbeat)
+	pr.holdsLog = heartbeats << min(pr.wastedSnapshots, maxDoublings)
 }
 
 // expireLogHolds runs at each heartbeat. The leader keeps log entries for a follower that catches up from a snapshot, for
@@ -94,8 +99,14 @@ func (p *Process) onInstallSnapshotReply(env *sim.Env, from sim.NodeID, m Instal
 		return
 	}
 	pr := &p.progress[from]
+	if m.Done && pr.match < m.Index && m.Index < p.log.offset {
+		pr.wastedSnapshots++
+	}
 	p.holdLog(pr) // the follower is alive, so keep the entries that follow its snapshot
 	transfer := &pr.transfer
+	if m.Index == transfer.Index && m.Next > transfer.received {
+		p.recordAdvance(env, pr)
+	}
 	switch {
 	case m.Done:
 		p.onAccepted(env, pr, m.Index)

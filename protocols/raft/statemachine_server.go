@@ -126,7 +126,7 @@ func (s *Server) Timeout(env *sim.Env, tag any) {
 // may still overwrite the command, so the proposer must retry until Apply has seen it. The log may then have the command twice.
 //
 // The command must not be modified afterward. Messages that the handler sends after Propose may wait for the leader's own disk,
-// but never for the commit.
+// but never for the commit. The command itself does not wait for the handler's earlier writes.
 func (s *Server) Propose(env *sim.Env, command any) bool {
 	p := s.started()
 	if p.role != Leader || p.HandsOver() {
@@ -134,7 +134,13 @@ func (s *Server) Propose(env *sim.Env, command any) bool {
 	}
 	env.Note(proposalMade{p.log.last() + 1, proposal{command}})
 	p.appendAsLeader(proposal{command})
-	p.replicateToAll(env)
+	// After a write, such as that of an earlier proposal, this handler's messages wait for the disk. Those of a timer do
+	// not, so the followers still write in parallel with the leader (§10.2.1).
+	if env.Syncing() {
+		env.After(0, replicationTimeout)
+	} else {
+		p.replicateToAll(env)
+	}
 	// A flush may take a snapshot, which must not hold half of a command. The handler that applies the command flushes later.
 	if !p.isApplying {
 		p.flush(env)
