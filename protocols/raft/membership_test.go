@@ -285,17 +285,18 @@ func TestNewServerIsAddedWhileItAdvances(t *testing.T) {
 // Once the target of a transfer is told to campaign, a further entry would make it lose (§3.10).
 func TestChangeWaitsForATransfer(t *testing.T) {
 	for name, c := range map[string]struct {
+		voters  []sim.NodeID
 		request raft.ChangeRequest
 		lead    time.Duration // the change's next entry is then due while the TimeoutNow is in flight
 	}{
-		"catch-up": {raft.ChangeRequest{Voters: nodes(0, 1, 2, 3)}, 35 * ms},
-		"joint":    {raft.ChangeRequest{Voters: nodes(0, 1), Joint: true}, ms},
+		"catch-up": {nodes(0, 1, 2), raft.ChangeRequest{Voters: nodes(0, 1, 2, 3)}, 35 * ms},
+		"joint":    {nodes(0, 1, 2, 3), raft.ChangeRequest{Voters: nodes(0, 1, 2), Joint: true}, ms},
 	} {
 		begin := func(t *testing.T) *stage {
 			cfg := brisk(4)
-			cfg.Voters = nodes(0, 1, 2)
+			cfg.Voters = c.voters
 			s := play(t, cfg)
-			s.elect(0, 1, 2)
+			s.elect(0, c.voters...)
 			s.together()
 			s.run(100 * ms)
 			require.NoError(t, s.w.Inject(4, 0, c.request))

@@ -91,7 +91,9 @@ func TestAcknowledgmentBeyondTheLogIsIgnored(t *testing.T) {
 func TestWriteOfAnEarlierIncarnationIsIgnored(t *testing.T) {
 	s := play(t, raft.Config{Servers: 3})
 	require.NoError(t, s.w.Inject(0, 0, raft.TimeoutNow{}))
-	s.until(func() bool { return s.server(0).Role() == raft.Candidate })
+	for s.server(0).Role() != raft.Candidate {
+		require.True(t, s.w.Step()) // one event at a time, so that the notification stays in flight
+	}
 	s.crash(0)
 	s.recover(0)
 	s.run(hop)
