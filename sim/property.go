@@ -12,7 +12,8 @@ type Property struct {
 	Mode Mode
 
 	// Check returns nil if the property holds now. The check of an invariant can give up by returning an error whose method
-	// Undecided() bool returns true. The run then goes on without that check, and its verdict is at best Undecided.
+	// Undecided() bool returns true. The run then goes on without that check, and its verdict is at best Undecided. An
+	// Eventually property is Undecided if its last check returns such an error.
 	Check func(View) error
 
 	// Fresh is an alternative to Check for a stateful property, such as one that remembers the value chosen at each log
