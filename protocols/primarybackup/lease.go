@@ -103,7 +103,7 @@ func (p *Replica) mayServeLocalReads(now sim.Local) bool {
 // Grant returns how long the view service waits, on its own clock, between its last reply to a primary and installing
 // another. The old primary's lease has expired by then, provided that both clocks drift by at most Drift (rho). A lease
 // lasts at most Lease/(1-rho) of true time from when the primary sent its ping, which precedes the reply, and a wait of
-// W lasts at least W/(1+rho).
+// W lasts at least W/(1+rho). The result is at most 100 years, and Validate refuses a lease that needs as much.
 func (c Config) Grant() time.Duration {
 	if c.Bug == NoDriftMargin {
 		return c.Lease
@@ -111,8 +111,14 @@ func (c Config) Grant() time.Duration {
 	slow, fast := int64(million-c.Drift), int64(million+c.Drift)
 	// Lease*fast/slow, rounded up. Dividing first keeps the product from overflowing.
 	whole, rest := int64(c.Lease)/slow, int64(c.Lease)%slow
-	return time.Duration(whole*fast + (rest*fast+slow-1)/slow)
+	if whole > int64(maxGrant)/fast {
+		return maxGrant
+	}
+	return min(maxGrant, time.Duration(whole*fast+(rest*fast+slow-1)/slow))
 }
+
+// maxGrant limits the wait for a lease, so that adding it to a clock reading does not overflow.
+const maxGrant = 100 * 365 * 24 * time.Hour
 
 // recordLease records the time by which a lease granted now is certain to have expired.
 func (s *Service) recordLease(env *sim.Env) {

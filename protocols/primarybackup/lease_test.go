@@ -30,3 +30,22 @@ func TestNoLeaseBeforeTheFirst(t *testing.T) {
 	require.True(t, ok)
 	require.True(t, q.Serving(w.View().Local(2)), "another has taken over long ago")
 }
+
+// The wait for a lease is never shorter than the lease, however long that is.
+func TestGrantDoesNotOverflow(t *testing.T) {
+	const year = 365 * 24 * time.Hour
+	for _, lease := range []time.Duration{time.Second, 2 * time.Hour, 50 * year, 290 * year} {
+		for _, drift := range []pb.PPM{0, 200, 500_000, 999_999} {
+			c := pb.Config{Servers: 3, Lease: lease, Drift: drift}
+			rho := float64(drift) / 1e6
+			want := float64(lease) * (1 + rho) / (1 - rho)
+			if want > float64(100*year) {
+				require.ErrorContains(t, c.Validate(), "100 years")
+				require.Equal(t, 100*year, c.Grant())
+				continue
+			}
+			require.NoError(t, c.Validate())
+			require.InEpsilon(t, want, float64(c.Grant()), 1e-6)
+		}
+	}
+}
