@@ -62,6 +62,9 @@ func (l *log) has(p Position) bool {
 	return l.base.Index <= p.Index && p.Index <= l.last() && l.position(p.Index) == p
 }
 
+// includes is like has, but also finds an entry that the snapshot covers.
+func (l *log) includes(p Position) bool { return p.Index <= l.last() && l.position(p.Index) == p }
+
 // entry returns the entry at index i, which must be after the snapshot and at most last.
 func (l *log) entry(i uint64) Entry { return l.entries[i-l.base.Index-1] }
 

@@ -56,6 +56,8 @@ type (
 
 		original bool // the entry was sent as soon as it could be, and so for the first time
 		beat     int  // the receiver's peer.beat when the message was sent; 0 in a streamed entry
+
+		commitLags bool // the sender has yet to commit the log that it inherited, so earlier primaries may have committed more
 	}
 	// Appended confirms that the log agrees with the primary's, and is durable, up to Match.
 	Appended struct {

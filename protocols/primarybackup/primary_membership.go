@@ -168,7 +168,10 @@ func (p *Replica) onLead(env *sim.Env, m Lead) {
 	// A request for an earlier incarnation is outdated too, since the choice relied on that incarnation's log.
 	isOutdated := v.Number < p.promised || v.Incarnation != p.incarnation
 	alreadyLeads := v.Number == p.promised && p.role != Backup
-	if isOutdated || alreadyLeads {
+	// A primary that stepped down has forgotten the backups that it proposed. If late copies of Lead and Pong restored it,
+	// it would acknowledge writes without them (TestPrimaryThatSteppedDownStaysDown).
+	hasResigned := v.Number <= p.resigned
+	if isOutdated || alreadyLeads || hasResigned {
 		return
 	}
 	p.stepDown(env)

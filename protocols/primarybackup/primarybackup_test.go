@@ -2,6 +2,7 @@ package primarybackup_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -210,4 +211,87 @@ func TestNoReadBeforeTheStoreCaughtUp(t *testing.T) {
 	require.Equal(t, []simtest.Sent{{To: 4, Message: kv.Reply{ID: 9, Status: kv.Unavailable}}}, r.Receive(4, get).Sends)
 	r.Receive(3, pb.Appended{Number: 2, Match: 1})
 	require.Equal(t, []simtest.Sent{{To: 4, Message: kv.Reply{ID: 9, Result: kv.Result{Value: "a", Found: true}}}}, r.Receive(4, get).Sends)
+}
+
+// n2 proposes n1 as its backup, is replaced by it, and steps down. Late copies of the messages that appointed n2 must
+// not restore it, since it would then acknowledge writes alone.
+func TestPrimaryThatSteppedDownStaysDown(t *testing.T) {
+	const copiesArrive = 1400
+	writer := puts(2, "v", copiesArrive+10, copiesArrive+11)
+	cfg := staged(pb.Config{Servers: 3}, copiesArrive+100, sim.Schedule{
+		at(100, sim.Crash{Node: 1}),
+		at(400, sim.Recover{Node: 1}),
+	}, writer)
+	hasProposed := false
+	cfg.Network = routes(func(p *sim.Packet) []time.Duration {
+		once := []time.Duration{time.Millisecond}
+		late := sim.Time(copiesArrive * time.Millisecond).Sub(p.Now)
+		_, isRefusal := p.Message.(pb.Refused)
+		isRefusalPhase := late < 400*time.Millisecond && late > 300*time.Millisecond
+		switch isServer := p.From != 3 && p.To != 3; {
+		case !isServer || p.From != 2 && p.To != 2:
+			return once
+		case hasProposed && isRefusalPhase && (p.To == 1 || isRefusal):
+			return once
+		case hasProposed: // n2 is cut off
+			return nil
+		}
+		switch p.Message.(type) {
+		case pb.Propose:
+			hasProposed = true
+		case pb.Lead:
+			return append(once, late)
+		case pb.Pong:
+			return append(once, late+time.Millisecond)
+		}
+		return once
+	})
+	v := run(t, cfg)
+	require.Equal(t, pb.Primary, replica(v, 1).Role())
+	require.Len(t, writer.replies, 1)
+	require.Equal(t, kv.NotLeader, writer.replies[0].Status)
+}
+
+// All replicas restart, so the candidate does not know what is committed. Its backup refuses stale reads until it does.
+func TestRestartedBackupDoesNotServeAnEmptyStore(t *testing.T) {
+	c := pb.Config{Servers: 4, Reads: pb.Stale, Lease: time.Second}
+	for _, server := range []sim.NodeID{2, 3} { // the next primary, and its backup
+		reader := &repeater{server: server, op: kv.Op{Kind: kv.Get, Key: "x"}, from: 400, until: 2000}
+		run(t, staged(c, 2000, sim.Schedule{
+			at(500, sim.Crash{Node: 1}),
+			at(500, sim.Crash{Node: 2}),
+			at(500, sim.Crash{Node: 3}),
+			at(600, sim.Recover{Node: 2}),
+			at(600, sim.Recover{Node: 3}),
+		}, puts(1, "v", 100, 200), reader))
+		var phases []string
+		for _, reply := range reader.replies {
+			phase := reply.Result.Value
+			if reply.Status == kv.Unavailable {
+				phase = "refused"
+			}
+			phases = append(phases, phase)
+		}
+		require.Equal(t, []string{"v", "refused", "v"}, slices.Compact(phases), server)
+	}
+}
+
+// The view service repeats its Seal 40 times while the disk of n2 stalls, and a crash then tears every write in flight.
+// n2 must still refuse the first primary.
+func TestRepeatedSealsKeepTheDurablePromise(t *testing.T) {
+	const stall, crash = 1000, 3000
+	cfg := staged(pb.Config{Servers: 3}, crash+500, sim.Schedule{
+		at(200, isolate("service", 1, 0)),
+		at(200, isolate("backup", 1, 2)),
+		at(stall, sim.SlowDisk{Name: "stall", Node: 2, Factor: 5000}),
+		at(stall, sim.Cut{Name: "pings", From: []sim.NodeID{2}, To: []sim.NodeID{0}, OneWay: true}),
+		at(crash, sim.Crash{Node: 2}),
+		at(crash, sim.Heal{Name: "stall"}),
+		at(crash, sim.Heal{Name: "backup"}),
+		at(crash, isolate("seals", 2, 0)),
+		at(crash+100, sim.Recover{Node: 2}),
+	}, puts(1, "old", 0, 300), puts(2, "new", 700, 800))
+	cfg.Disk = sim.LatentDisk{Min: time.Millisecond, Max: time.Millisecond, Torn: 1}
+	v := run(t, cfg)
+	require.Equal(t, pb.Backup, replica(v, 1).Role())
 }

@@ -14,6 +14,15 @@ func (p *Replica) serveStaleRead(env *sim.Env, from sim.NodeID, m kv.Request) {
 	env.Send(from, kv.Reply{ID: m.ID, Result: p.store.Get(m.Op.Key)})
 }
 
+// maybeEndRestoring lets a restarted replica serve stale reads again, once its store has every committed entry of its
+// log. knowsCommit says whether its commit index is up to date. One from a candidate that has restarted too is not, and
+// the store would lack keys that this replica has returned before (TestRestartedBackupDoesNotServeAnEmptyStore).
+func (p *Replica) maybeEndRestoring(knowsCommit bool) {
+	if knowsCommit || p.applied == p.log.last() {
+		p.isRestoring = false
+	}
+}
+
 // announceCommit sends the new commit index to the other replicas, if they serve stale reads. before is the previous
 // commit index. They would otherwise learn it with the next write or heartbeat, and Ping would decide how stale their
 // reads are.

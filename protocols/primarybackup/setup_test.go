@@ -130,3 +130,73 @@ func plan(m fault.Model, seed uint64, servers int) sim.Schedule {
 	}
 	return p.Schedule()
 }
+
+// at schedules an action for a time in milliseconds.
+func at(millis int, action sim.Action) sim.At {
+	return sim.At{Time: sim.Time(time.Duration(millis) * time.Millisecond), Action: action}
+}
+
+// isolate cuts a node off from some others.
+func isolate(name string, node sim.NodeID, from ...sim.NodeID) sim.Cut {
+	return sim.Cut{Name: name, From: []sim.NodeID{node}, To: from}
+}
+
+// repeater is a client that sends one operation to one server every 20 ms, and keeps the replies.
+type repeater struct {
+	server      sim.NodeID
+	op          kv.Op
+	from, until int // in milliseconds
+	sent        uint64
+	replies     []kv.Reply
+}
+
+// puts returns a client that writes a value to x between two times in milliseconds.
+func puts(server sim.NodeID, value string, from, until int) *repeater {
+	return &repeater{server: server, op: put(0, value).Op, from: from, until: until}
+}
+
+func (r *repeater) Init(env *sim.Env) { env.After(time.Duration(r.from)*time.Millisecond, struct{}{}) }
+
+func (r *repeater) Timeout(env *sim.Env, tag any) {
+	const interval = 20
+	r.sent++
+	env.Send(r.server, kv.Request{ID: r.sent, Op: r.op})
+	if r.from+int(r.sent)*interval < r.until {
+		env.After(interval*time.Millisecond, tag)
+	}
+}
+
+func (r *repeater) Receive(_ *sim.Env, _ sim.NodeID, m sim.Message) {
+	r.replies = append(r.replies, m.(kv.Reply))
+}
+
+// staged returns a run of the servers and then the clients, on links of 1 ms, that ends at a time in milliseconds.
+func staged(c pb.Config, until int, faults sim.Schedule, clients ...*repeater) sim.Config {
+	return sim.Config{
+		Nodes: c.Servers + len(clients),
+		New: func(id sim.NodeID) sim.Process {
+			if int(id) < c.Servers {
+				return pb.New(c, id)
+			}
+			return clients[int(id)-c.Servers]
+		},
+		Network:    sim.ConstantDelay(time.Millisecond),
+		Properties: c.Properties(),
+		Faults:     []sim.Fault{faults},
+		Until:      sim.Time(time.Duration(until) * time.Millisecond),
+	}
+}
+
+// routes is a network that returns the delay of each copy of a packet. No copy means that the packet is lost.
+type routes func(*sim.Packet) []time.Duration
+
+func (r routes) Route(dst []sim.Copy, p *sim.Packet, _ *sim.Rand) []sim.Copy {
+	delays := r(p)
+	if len(delays) == 0 {
+		return append(dst, sim.Copy{Cause: sim.Loss})
+	}
+	for _, delay := range delays {
+		dst = append(dst, sim.Copy{Delay: delay})
+	}
+	return dst
+}

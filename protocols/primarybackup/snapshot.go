@@ -130,13 +130,15 @@ func (p *Replica) onChunk(env *sim.Env, from sim.NodeID, m Chunk) {
 		return
 	}
 	// The replica's own snapshot extends beyond the sender's log, so it needs a new snapshot (restart), even an earlier
-	// one. That request is outdated if some entries are known to match by now.
-	if m.Replaces && p.matched == 0 {
+	// one. That request is outdated if its own snapshot, or an entry after the sender's, is known to match by now.
+	matchesOnlyAPrefix := p.matched <= m.At.Index && m.At.Index < p.log.base.Index
+	if m.Replaces && (p.matched == 0 || matchesOnlyAPrefix) {
 		p.restart = true
 	}
-	// The replica already has what the snapshot covers.
-	if !p.needsNewSnapshot() && (p.log.has(m.At) || m.At.Index < p.log.base.Index) {
-		p.matched = max(p.matched, min(m.At.Index, p.log.last()))
+	// The replica already has what the snapshot covers. Installing it would drop later entries that the replica may have
+	// confirmed. A longer log alone is no evidence, since a former primary's may hold other entries.
+	if !p.needsNewSnapshot() && p.log.includes(m.At) {
+		p.matched = max(p.matched, m.At.Index)
 		p.sendAppended(env)
 		return
 	}

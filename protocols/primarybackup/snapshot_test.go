@@ -3,6 +3,7 @@ package primarybackup_test
 import (
 	"fmt"
 	"math"
+	"slices"
 	"testing"
 	"time"
 
@@ -125,4 +126,67 @@ func TestResumedBackupGetsItsSnapshotOnce(t *testing.T) {
 	}))
 	run(t, cfg)
 	require.Equal(t, 1, firstChunks)
+}
+
+// A former primary whose snapshot lies beyond its successor's log rejoins, whether the successor's own snapshot conflicts
+// with its log or is a prefix of it.
+func TestFormerPrimaryWithALaterSnapshotRejoins(t *testing.T) {
+	for _, newWrites := range []int{1, 4, 8, 28} {
+		c := pb.Config{Servers: 3, PromoteStale: true, Compact: 10}
+		v := run(t, staged(c, 6000, sim.Schedule{
+			at(500, sim.Crash{Node: 2}),
+			at(3000, sim.Crash{Node: 1}),
+			at(3000, sim.Recover{Node: 2}),
+			at(5000, sim.Recover{Node: 1}),
+		}, puts(1, "old", 0, 2900), puts(2, "new", 4000, 4000+20*newWrites)))
+		require.Equal(t, []sim.NodeID{1}, replica(v, 2).View().Backups, "%d new writes", newWrites)
+		require.Equal(t, "new", replica(v, 1).Store().Get("x").Value, "%d new writes", newWrites)
+	}
+}
+
+// A replica installs a snapshot exactly if it lacks the snapshot's last entry, or is told that its own snapshot is beyond
+// the sender's log. Otherwise it keeps its log, and confirms only as far as the snapshot goes.
+func TestSnapshotReplacesOnlyALogThatLacksIt(t *testing.T) {
+	const compacted, last = 3, 5
+	// backup has the entries of view 1 up to last on disk, and a snapshot up to compacted.
+	backup := func() (*pb.Replica, *simtest.Recorder) {
+		p := pb.New(pb.Config{Servers: 4, Replication: pb.Async, Compact: compacted}, 3).(*pb.Replica)
+		r := simtest.Record(t, p, 3, 4)
+		r.Init()
+		entries := slices.Repeat([]pb.Entry{{View: 1, Command: kv.Command{Op: put(1, "a").Op}}}, last)
+		written := r.Receive(1, pb.Append{View: pb.View{Number: 1, Primary: 1}, Entries: entries, Commit: compacted})
+		for _, done := range written.Sends {
+			r.Receive(3, done.Message)
+		}
+		return p, r
+	}
+	chunk := func(end pb.Position) pb.Chunk {
+		s := &pb.Snapshot{At: end, Spans: []pb.Span{{View: end.View, Last: end.Index}}, Store: kv.NewStore(0)}
+		return pb.Chunk{View: pb.View{Number: 3, Primary: 2}, At: end, Snapshot: s}
+	}
+	for _, view := range []pb.Number{1, 2} {
+		for index := uint64(1); index <= last+1; index++ {
+			end := pb.Position{View: view, Index: index}
+			p, r := backup()
+			did := r.Receive(2, chunk(end))
+			if view != 1 || index > last {
+				require.Equal(t, end, p.Applied(), "it lacks %v", end)
+				continue
+			}
+			require.EqualValues(t, last, p.Inspect().Log.Last, "it has %v", end)
+			require.Equal(t, []simtest.Sent{{To: 2, Message: pb.Appended{Number: 3, Match: index}}}, did.Sends)
+		}
+	}
+
+	p, r := backup()
+	prefix := chunk(pb.Position{View: 1, Index: compacted - 1})
+	r.Receive(2, prefix)
+	prefix.Replaces = true
+	written := r.Receive(2, prefix)
+	require.Equal(t, prefix.At, p.Applied(), "a shared prefix does not vouch for the rest of its snapshot")
+
+	r.Receive(3, written.Sends[0].Message)
+	r.Receive(2, pb.Append{View: prefix.View, Prev: prefix.At, Entries: []pb.Entry{{View: 3}}})
+	r.Receive(2, prefix)
+	require.EqualValues(t, compacted, p.Inspect().Log.Last, "a late copy removes nothing")
 }

@@ -21,8 +21,11 @@ type (
 )
 
 // slotCount is the number of keys through which promises rotate, so that several torn writes cannot destroy the last durable
-// promise.
+// promise. A crash still destroys it if this many writes are in flight and all of them tear.
 const slotCount = 16
+
+// maxRepeats is the most copies of repeated promises that may be in flight. It leaves most keys to new promises.
+const maxRepeats = slotCount / 4
 
 // snapshotSlots is the number of keys between which snapshots alternate.
 const snapshotSlots = 2
@@ -44,6 +47,23 @@ func deleteRecord(env *sim.Env, i uint64) { env.Persist(logKey(i), nil) }
 func (p *Replica) promise(env *sim.Env, n Number) {
 	p.promised = n
 	p.persistPromise(env)
+}
+
+// repeatPromise makes the handler's later messages wait until the current promise is durable. Its first write may still
+// be in flight, and a crash could undo a promise that a reply has already given (TestAPromiseGivenAgainIsDurable).
+//
+// The barrier is enough for that. The promise is written again because the digests of released versions include that
+// write. On a stalled disk the copies must stop before they are in flight on every key, or a crash could tear them all
+// (TestRepeatedSealsKeepTheDurablePromise).
+func (p *Replica) repeatPromise(env *sim.Env) {
+	env.Barrier()
+	if !env.Syncing() {
+		p.repeats = 0
+	}
+	if p.repeats < maxRepeats {
+		p.repeats++
+		p.persistPromise(env)
+	}
 }
 
 // persistPromise writes the promised view number and the current view. The handler's later messages wait for the write.
