@@ -73,3 +73,20 @@ func TestWitnessesAndNamedStandbysAreSafe(t *testing.T) {
 		}
 	}
 }
+
+// A new leader of the witnesses does not know which leases the previous one granted, so it waits for a whole lease.
+func TestNewLeaderOfTheWitnessesWaitsOutTheLease(t *testing.T) {
+	const primary, successor = 3, 4
+	const cut, lease, ping = 500, 1000, 20
+	c := witnessed(leased(base()), 3)
+	c.Lease = lease * time.Millisecond
+	for witness := range sim.NodeID(3) { // one of them leads
+		faults := sim.Schedule{at(cut, sim.Crash{Node: witness}), at(cut, isolate("off", primary, 0, 1, 2, 4, 5))}
+		v := run(t, staged(c, cut+lease-2*ping, faults))
+		require.True(t, replica(v, primary).Serving(v.Local(primary)), "its last lease is still valid")
+		require.Equal(t, pb.Candidate, replica(v, successor).Role())
+
+		v = run(t, staged(c, cut+2*lease, faults))
+		require.True(t, replica(v, successor).Serving(v.Local(successor)))
+	}
+}
