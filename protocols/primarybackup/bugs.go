@@ -66,7 +66,8 @@ func Bugs() []Bug {
 }
 
 // bugs lists, for each planted bug, the properties that should catch it, and the settings that expose it to the random
-// search of the scenario failover-hunt. Random runs do not reach PromiseNotPersisted, which has a script in testdata.
+// search of the scenario failover-hunt. Random runs do not reach the write that PromiseNotPersisted loses, which
+// has a script in testdata.
 func bugs() []declare.Bug {
 	const lost = "no acknowledged write is lost"
 	bug := func(b Bug, about, property string, set ...string) declare.Bug {
@@ -90,7 +91,7 @@ func bugs() []declare.Bug {
 		bug(NoSessionsInTransfer, "The state sent to a backup omits the session table", "stores agree, linearizable"),
 		bug(NoPreviousCheck, "A backup appends entries without checking the preceding entry", "logs agree"),
 		bug(ViewNotPersisted, "The view service forgets the view when it restarts (as in the first lab of MIT 6.824, 2012)", "views follow each other"),
-		{Name: string(PromiseNotPersisted), About: "A restarted server forgets which views it has promised to reject", Property: lost},
+		{Name: string(PromiseNotPersisted), About: "A restarted server forgets which views it has promised to reject", Property: "views follow each other, " + lost},
 		bug(ReignAfterRestart, "A restarted primary continues in its old view, although it may have lost entries", "a view has one primary, logs agree"),
 		{Name: string(LeaseWithoutMajority), Property: "one primary at a time, linearizable", Scenario: "witness-hunt",
 			About: "One of several witnesses grants a lease without hearing from a majority"},

@@ -79,6 +79,7 @@ var hunts = []hunt{
 	{pb.NoSessionsInTransfer, base(), usual, hostile, 5, []string{"stores agree"}},
 	{pb.NoPreviousCheck, base(), usual, hostile, 5, []string{"logs agree"}},
 	{pb.ViewNotPersisted, base(), usual, hostile, 5, []string{"views follow each other"}},
+	{pb.PromiseNotPersisted, base(), usual, crashes, 5, []string{"views follow each other"}},
 	{pb.ReignAfterRestart, base(), usual, hostile, 5, []string{"a view has one primary", "logs agree"}},
 }
 
@@ -111,12 +112,11 @@ func TestTheSameWithoutTheBug(t *testing.T) {
 	}
 }
 
-// Every bug is in the table, has a script in testdata, or is left to hunts that are not tuned to it.
+// Every bug is in the table, or is left to hunts that are not tuned to it.
 func TestEveryBugIsShown(t *testing.T) {
-	scripted := []pb.Bug{pb.PromiseNotPersisted}
 	untuned := []pb.Bug{pb.LeasesForgotten, pb.LeaseFromReceipt, pb.ProposedNotAwaited, pb.SwitchoverWithoutCatchUp}
 	for _, b := range pb.Bugs() {
 		hunted := slices.ContainsFunc(hunts, func(h hunt) bool { return h.bug == b })
-		require.True(t, hunted || slices.Contains(scripted, b) || slices.Contains(untuned, b), b)
+		require.True(t, hunted || slices.Contains(untuned, b), b)
 	}
 }

@@ -3,7 +3,6 @@ package primarybackup
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"lightcone/sim"
 )
@@ -13,7 +12,9 @@ import (
 // pretends to be.
 func (c Config) Properties() []sim.Property {
 	n := c.Servers
-	onePrimary := func() checker { return &onePrimaryChecker{byView: map[Number]tenure{}, lastSeen: make([]tenure, n)} }
+	onePrimary := func() checker {
+		return &onePrimaryChecker{byView: map[Number]tenure{}, lastSeen: make([]tenure, n), hasLeft: make([]bool, n)}
+	}
 	logs := func() checker {
 		return &logChecker{prefixHashes: map[Position]uint64{}, checked: make([]checkedPrefix, n)}
 	}
@@ -131,10 +132,11 @@ func (c Config) sometimes(name string, holds func(*Replica) bool) sim.Property {
 	}}
 }
 
-// onePrimaryChecker checks that a view has one primary: one incarnation of one node.
+// onePrimaryChecker checks that a view has one primary: one incarnation of one node, without a break.
 type onePrimaryChecker struct {
 	byView   map[Number]tenure
 	lastSeen []tenure // the latest, by node
+	hasLeft  []bool   // by node: it has been something other than a primary since lastSeen
 }
 
 // tenure identifies the primary of a view: one incarnation of one node.
@@ -144,17 +146,22 @@ type tenure struct {
 	incarnation int
 }
 
-// check fails if another node, or another incarnation of this node, has been the primary of the same view. p is nil if
-// the replica is down.
+// check fails if another node, or another incarnation of this node, has been the primary of the same view, or if this
+// one has stepped down in it. p is nil if the replica is down.
 func (c *onePrimaryChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil || p.role != Primary {
+		c.hasLeft[id] = true
 		return nil
 	}
 	current := tenure{p.view.Number, id, v.Incarnation(id)}
 	if c.lastSeen[id] == current {
+		if c.hasLeft[id] {
+			return fmt.Errorf("%v is primary of view %d again, although it had stepped down", id, current.number)
+		}
 		return nil
 	}
 	c.lastSeen[id] = current
+	c.hasLeft[id] = false
 	before, ok := c.byView[current.number]
 	if ok && before != current {
 		return fmt.Errorf("%v (incarnation %d) and %v (incarnation %d) are both primaries of view %d",
@@ -182,13 +189,14 @@ func (c *logChecker) check(_ sim.View, id sim.NodeID, p *Replica) error {
 	}
 	l := &p.log
 	checked := &c.checked[id]
-	from := l.base.Index
+	// One handler can append entries and compact them. The hash at the end of the snapshot covers those.
+	first := max(1, l.base.Index)
 	// Skip the prefix that was checked before, unless it has been truncated or replaced since.
 	isInLog := l.base.Index <= checked.index && checked.index <= l.last()
 	if isInLog && l.sum(checked.index) == checked.sum {
-		from = checked.index
+		first = checked.index + 1
 	}
-	for i := from + 1; i <= l.last(); i++ {
+	for i := first; i <= l.last(); i++ {
 		at, sum := l.position(i), l.sum(i)
 		if known, ok := c.prefixHashes[at]; ok && known != sum {
 			return fmt.Errorf("%v has entry %v, but the log before it differs from another server's", id, at)
@@ -221,148 +229,6 @@ func (c *storeChecker) check(_ sim.View, id sim.NodeID, p *Replica) error {
 	}
 	c.hashes[at] = hash
 	return nil
-}
-
-// durabilityChecker checks that every write acknowledged by a primary is in the log of every later primary.
-type durabilityChecker struct {
-	ackedHashes    []uint64 // by index-1: hash of the log up to an acknowledged entry; 0 for none
-	lastAckedIndex uint64   // the highest acknowledged index
-	lastAcked      Position // the position of that entry
-	latestAckView  Number   // the latest view in which an entry was acknowledged
-	primaries      []primaryProgress
-}
-
-// primaryProgress is a primary's state at the last check.
-type primaryProgress struct {
-	tenure
-	recordedUpTo uint64 // the entries up to this index have been recorded, or were inherited
-}
-
-// check verifies that a new primary has all acknowledged entries, and records the entries that a primary has
-// acknowledged since the last check. A primary acknowledges an entry of its own when it applies that entry. p is nil if
-// the replica is down.
-func (c *durabilityChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
-	if p == nil || p.role != Primary {
-		c.primaries[id] = primaryProgress{}
-		return nil
-	}
-	progress := &c.primaries[id]
-	// View number 0 means that the node was not a primary at the last check.
-	isNewPrimary := progress.node != id || progress.incarnation != v.Incarnation(id) || progress.number == 0
-	if isNewPrimary {
-		*progress = primaryProgress{recordedUpTo: p.lastInherited()}
-		if err := c.checkNewPrimary(id, p); err != nil {
-			return err
-		}
-	}
-	progress.tenure = tenure{p.view.Number, id, v.Incarnation(id)}
-	for ; progress.recordedUpTo < p.applied; progress.recordedUpTo++ {
-		i := progress.recordedUpTo + 1
-		if i <= p.lastInherited() || i <= p.log.base.Index { // an earlier primary's entry, or a compacted one
-			continue
-		}
-		if err := c.recordAcknowledged(id, p.view.Number, p.log.position(i), p.log.sum(i)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// checkNewPrimary fails if a new primary's log lacks the last acknowledged entry. Each hash covers the whole prefix, so
-// one comparison checks all earlier entries too.
-func (c *durabilityChecker) checkNewPrimary(id sim.NodeID, p *Replica) error {
-	// The log has no hashes for indexes before its snapshot.
-	canCompare := c.lastAckedIndex > 0 && c.lastAckedIndex >= p.log.base.Index
-	switch {
-	case p.view.Number < c.latestAckView: // its view was already outdated, so it is exempt
-	case p.log.last() < c.lastAckedIndex:
-		return fmt.Errorf("%v is primary of view %d, but its log ends at %v and lacks %v, which was acknowledged",
-			id, p.view.Number, p.log.end(), c.lastAcked)
-	case canCompare && p.log.sum(c.lastAckedIndex) != c.ackedHashes[c.lastAckedIndex-1]:
-		return fmt.Errorf("%v is primary of view %d, but has %v where %v was acknowledged",
-			id, p.view.Number, p.log.position(c.lastAckedIndex), c.lastAcked)
-	}
-	return nil
-}
-
-// recordAcknowledged records that the primary of view number has acknowledged the entry at a position, where sum is the
-// hash of the log up to that entry. It fails if a different log was acknowledged up to the same index.
-func (c *durabilityChecker) recordAcknowledged(id sim.NodeID, number Number, at Position, sum uint64) error {
-	if n := int(at.Index); n > len(c.ackedHashes) {
-		c.ackedHashes = slices.Grow(c.ackedHashes, n-len(c.ackedHashes))[:n]
-	}
-	known := &c.ackedHashes[at.Index-1]
-	if *known != 0 && *known != sum { // 0 means that nothing was acknowledged at this index
-		return fmt.Errorf("%v acknowledged %v, but a different entry was acknowledged at that index", id, at)
-	}
-	*known = sum
-	c.latestAckView = max(c.latestAckView, number)
-	if at.Index > c.lastAckedIndex {
-		c.lastAckedIndex = at.Index
-		c.lastAcked = at
-	}
-	return nil
-}
-
-// leaseChecker checks that no two nodes would accept a request at the same time. A paused node would not accept one.
-type leaseChecker struct {
-	primaries []*Replica // by node; nil if the node is not a primary
-}
-
-// check fails if this replica and another one would both serve now, each by its own clock. A paused node serves
-// nothing. p is nil if the replica is down.
-func (c *leaseChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
-	c.primaries[id] = nil
-	if p == nil || p.role != Primary {
-		return nil
-	}
-	c.primaries[id] = p
-	if v.Paused(id) || !p.mayServeLocalReads(v.Local(id)) {
-		return nil
-	}
-	for other, q := range c.primaries {
-		o := sim.NodeID(other)
-		if o != id && q != nil && v.Up(o) && !v.Paused(o) && q.mayServeLocalReads(v.Local(o)) {
-			return fmt.Errorf("%v serves in view %d, and %v in view %d", o, q.view.Number, id, p.view.Number)
-		}
-	}
-	return nil
-}
-
-// newViewOrderCheck returns a check that view numbers never decrease, and that each primary was a member of the
-// previous view. The exception is a stale server that PromoteStale allowed as the last resort.
-func (c Config) newViewOrderCheck() func(sim.View) error {
-	var last View
-	var highestBallot uint64 // the highest ballot of any witness that has run the view service
-	var lastResort Number    // the latest view whose primary was chosen as the last resort
-	firstReplica := sim.NodeID(c.firstReplica())
-	hasSeenService := false
-	return func(v sim.View) error {
-		if hasSeenService && v.Touched() >= firstReplica { // a step of a replica or a client cannot change the view service
-			return nil
-		}
-		hasSeenService = true
-		s, _, ballot := c.viewService(v)
-		highestBallot = max(highestBallot, ballot)
-		if s == nil || ballot < highestBallot { // a deposed leader of the witnesses may have an old view
-			return nil
-		}
-		if s.change.isLastResort {
-			lastResort = s.change.number
-		}
-		if s.view.Number == last.Number {
-			return nil
-		}
-		before := last
-		last = s.view
-		switch {
-		case last.Number < before.Number:
-			return fmt.Errorf("view %d took effect after view %d", last.Number, before.Number)
-		case before.Number > 0 && !before.has(last.Primary) && last.Number != lastResort:
-			return fmt.Errorf("the primary of view %v was not a member of view %v", last, before)
-		}
-		return nil
-	}
 }
 
 // viewService returns the running Service and its node, or nil. If several witnesses believe that they lead, it picks

@@ -57,8 +57,9 @@
 // # Reads from backups
 //
 // With [Stale] reads, every replica answers a get at once from its own store, even if it is a spare or is cut off. Only a
-// replica that has restarted refuses, until it hears from a primary. A backup applies an entry when it learns that the entry is
-// committed, so even synchronous replication allows stale reads. The primary announces each commit at once.
+// replica that has restarted refuses, until it learns which of its entries are committed. A backup applies an entry when it
+// learns that the entry is committed, so even synchronous replication allows stale reads. The primary announces each commit
+// at once.
 //
 // # Replication
 //
@@ -114,7 +115,8 @@
 //
 // [Config.Properties] checks in every run that a view has one primary, that logs that agree on an entry agree up to
 // that entry, that an acknowledged write is in the log of every later primary (synchronous and semi-synchronous,
-// unless stale servers are promoted), that views only advance, and that with leases no two primaries serve at once.
+// unless stale servers are promoted), that views only advance and are accepted by a majority of the witnesses, and that no
+// server holds a lease while a later view has another primary.
 // Client histories are linearizable if writes are durable and reads are replicated or leased. Asynchronous replication
 // and PromoteStale guarantee clients nothing, since losing the tail of the log undoes writes that they have seen. A
 // [Watch] measures that cost, and also the effects of naive failover and unfenced servers.
