@@ -177,7 +177,7 @@ func TestViewServiceWritesFirst(t *testing.T) {
 	require.Equal(t, []simtest.Sent{{To: 1, Message: pb.Pong{View: s.View()}}}, r.Receive(1, pb.Propose{Number: 1}).Sends, "that view is over")
 }
 
-// A repeated promise is written again. The first write may not be durable yet, and a crash could otherwise undo a
+// A repeated promise waits for a write too. The first write may not be durable yet, and a crash could otherwise undo a
 // promise that was already given.
 func TestAPromiseGivenAgainIsDurable(t *testing.T) {
 	r := simtest.Record(t, pb.New(pb.Config{Servers: 3}, 2), 2, 3)
@@ -185,7 +185,7 @@ func TestAPromiseGivenAgainIsDurable(t *testing.T) {
 	first, again := r.Receive(0, pb.Seal{Number: 7}), r.Receive(0, pb.Seal{Number: 7})
 	require.Equal(t, first.Sends, again.Sends)
 	require.Equal(t, []string{"promise 1"}, keys(first))
-	require.Equal(t, []string{"promise 2"}, keys(again))
+	require.Equal(t, []string{"repeated promise"}, keys(again))
 }
 
 // A new primary serves reads only once its store has every previously acknowledged write. The store may lag even though

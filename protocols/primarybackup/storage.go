@@ -24,9 +24,6 @@ type (
 // promise. A crash still destroys it if this many writes are in flight and all of them tear.
 const slotCount = 16
 
-// maxRepeats is the most copies of repeated promises that may be in flight. It leaves most keys to new promises.
-const maxRepeats = slotCount / 4
-
 // snapshotSlots is the number of keys between which snapshots alternate.
 const snapshotSlots = 2
 
@@ -52,19 +49,10 @@ func (p *Replica) promise(env *sim.Env, n Number) {
 // repeatPromise makes the handler's later messages wait until the current promise is durable. Its first write may still
 // be in flight, and a crash could undo a promise that a reply has already given (TestAPromiseGivenAgainIsDurable).
 //
-// The barrier is enough for that. The promise is written again because the digests of released versions include that
-// write. On a stalled disk the copies must stop before they are in flight on every key, or a crash could tear them all
+// Writes finish in order, so waiting for any later write is enough. That write has a key of its own, which nobody reads.
+// On a stalled disk, copies of the promise would soon be in flight on all of its keys, and a crash could tear them all
 // (TestRepeatedSealsKeepTheDurablePromise).
-func (p *Replica) repeatPromise(env *sim.Env) {
-	env.Barrier()
-	if !env.Syncing() {
-		p.repeats = 0
-	}
-	if p.repeats < maxRepeats {
-		p.repeats++
-		p.persistPromise(env)
-	}
-}
+func (p *Replica) repeatPromise(env *sim.Env) { env.Persist("repeated promise", p.promised) }
 
 // persistPromise writes the promised view number and the current view. The handler's later messages wait for the write.
 // A server that forgot its promise in a crash would confirm a replaced primary's entries again (the planted bug
