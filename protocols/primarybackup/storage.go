@@ -21,7 +21,7 @@ type (
 )
 
 // slotCount is the number of keys through which promises rotate, so that several torn writes cannot destroy the last durable
-// promise.
+// promise. A crash still destroys it if this many writes are in flight and all of them tear.
 const slotCount = 16
 
 // snapshotSlots is the number of keys between which snapshots alternate.
@@ -45,6 +45,14 @@ func (p *Replica) promise(env *sim.Env, n Number) {
 	p.promised = n
 	p.persistPromise(env)
 }
+
+// repeatPromise makes the handler's later messages wait until the current promise is durable. Its first write may still
+// be in flight, and a crash could undo a promise that a reply has already given (TestAPromiseGivenAgainIsDurable).
+//
+// Writes finish in order, so waiting for any later write is enough. That write has a key of its own, which nobody reads.
+// On a stalled disk, copies of the promise would soon be in flight on all of its keys, and a crash could tear them all
+// (TestRepeatedSealsKeepTheDurablePromise).
+func (p *Replica) repeatPromise(env *sim.Env) { env.Persist("repeated promise", p.promised) }
 
 // persistPromise writes the promised view number and the current view. The handler's later messages wait for the write.
 // A server that forgot its promise in a crash would confirm a replaced primary's entries again (the planted bug
