@@ -252,3 +252,12 @@ func TestChoosersSeeTheirKinds(t *testing.T) {
 		require.Equal(t, want, alone.events)
 	}
 }
+
+func TestLossesAndInjectionsAreFaults(t *testing.T) {
+	for _, k := range []sim.Kind{sim.Drop, sim.WriteLost, sim.Crashed, sim.Paused, sim.CutMade} {
+		require.True(t, k.Fault(), k)
+	}
+	for _, k := range []sim.Kind{sim.Init, sim.Send, sim.Deliver, sim.Timeout, sim.Persist, sim.Durable, sim.Note} {
+		require.False(t, k.Fault(), k)
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/sim"
+	"lightcone/sim/simtest/long"
 )
 
 // ticking returns a process that calls f once per period, n times, with the number of the call.
@@ -163,6 +164,82 @@ func TestFIFOHoldsAmongSimultaneousEvents(t *testing.T) {
 		}
 	}}
 	require.IsIncreasing(t, deliveredTicks(underFaults(t, sim.Config{New: cast(toItself), FIFO: true, Shuffle: true})))
+}
+
+func TestFIFOHoldsUnderRandomFaultsAtFewInstants(t *testing.T) {
+	for seed := range uint64(long.Size(200, 20_000)) {
+		r := sim.NewRand(seed, sim.ForStudy)
+		var faults []sim.At
+		for units := 0; units < 12; units += r.IntN(2) {
+			choices := []sim.Action{
+				sim.Slow{Name: "s", Node: 1, Factor: 1, Work: unit}, sim.Heal{}, sim.Pause{Node: 1}, sim.Resume{Node: 1}, sim.StepWall{By: 1},
+			}
+			faults = append(faults, after(units, choices[r.IntN(len(choices))]))
+		}
+		faults = append(faults, after(12, sim.Resume{Node: 1}))
+		inPairs := ticking(unit, 8, func(env *sim.Env, k int) {
+			sendTick(env, 2*k)
+			sendTick(env, 2*k+1)
+		})
+		cfg := sim.Config{New: cast(inPairs), Network: sim.ConstantDelay(time.Duration(r.IntN(3)) * unit), FIFO: true}
+		ticks := deliveredTicks(underFaults(t, cfg, faults...))
+		require.Len(t, ticks, 16, "seed %d", seed)
+		require.IsIncreasing(t, ticks, "seed %d", seed)
+	}
+}
+
+func TestFIFOHoldsIfTheBacklogGrowsBetweenTwoArrivals(t *testing.T) {
+	// At 6, the job of the first message ends, the third arrives, the heal releases the second, and the fourth arrives.
+	arrivals := []int{1, 2, 6, 6}
+	net := routed(func(p *sim.Packet) []sim.Copy { return []sim.Copy{{Delay: at(arrivals[p.K-1]).Sub(p.Now)}} })
+	cfg := sim.Config{New: cast(ticking(unit, 4, sendTick)), Network: net, FIFO: true}
+	rec := underFaults(t, cfg, after(0, sim.Slow{Name: "s", Node: 1, Factor: 1, Work: 5 * unit}),
+		sim.At{Time: at(3) + 1, Action: sim.StepWall{By: 1}}, after(6, sim.Heal{}))
+	require.Equal(t, []int{1, 2, 3, 4}, deliveredTicks(rec))
+}
+
+func TestFIFOHoldsInARadixHeap(t *testing.T) {
+	sleeper := acts{init: func(env *sim.Env) {
+		for range 70_000 {
+			env.After(time.Hour, nil)
+		}
+	}}
+	cfg := sim.Config{New: cast(ticking(10*unit, 16, sendTick), sleeper), Network: sim.ConstantDelay(10 * unit), FIFO: true, Until: at(200)}
+	ticks := deliveredTicks(underFaults(t, cfg, after(100, sim.Pause{Node: 1}), after(150, sim.Resume{Node: 1})))
+	require.Len(t, ticks, 16)
+	require.IsIncreasing(t, ticks)
+}
+
+func TestFIFOLinkDoesNotWaitForMessagesThatDiedWithTheirSender(t *testing.T) {
+	p := acts{init: func(env *sim.Env) {
+		if env.Incarnation() == 0 {
+			env.Persist("k", 1)
+		}
+		sendTick(env, env.Incarnation())
+	}}
+	cfg := sim.Config{New: cast(p), Disk: sim.LatentDisk{Min: 100 * unit}, FIFO: true}
+	rec := underFaults(t, cfg, after(10, sim.Crash{}), after(20, sim.Recover{}))
+	require.Equal(t, []sim.Time{at(20)}, times(rec.of(sim.Send)))
+}
+
+func TestStrictModeWatchesAMessageWhoseSyncWasMoved(t *testing.T) {
+	m := []int{1}
+	p := ticking(unit, 9, func(env *sim.Env, k int) {
+		if k <= 2 {
+			persistTick(env, k)
+		}
+		switch k {
+		case 2:
+			env.Send(1, m)
+		case 9:
+			m[0]++
+		}
+	})
+	r := run(t, sim.Config{
+		Nodes: 2, New: cast(p), Strict: true, Disk: syncingDisk{sim.LatentDisk{Min: 10 * unit}, sim.SyncSerial},
+		Faults: []sim.Fault{sim.Schedule{after(5, sim.SlowDisk{Name: "f", Factor: 2})}},
+	})
+	require.ErrorContains(t, r.Err, "was changed after it was sent")
 }
 
 func TestFIFOHoldsIfTheDiskFillsTwice(t *testing.T) {

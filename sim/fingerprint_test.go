@@ -359,3 +359,15 @@ func TestSoloCountsTheChoicesOfAHandler(t *testing.T) {
 	defer solo.Close()
 	require.Equal(t, sim.Chosen{Ways: 3 * 5, Large: 1}, solo.Start(0, nil, sim.Choices{}).Chosen)
 }
+
+func TestProbeSelectsEitherEndOfALargeChoice(t *testing.T) {
+	const n = 1 << 20
+	var got int
+	solo, err := sim.NewSolo(sim.Config{Nodes: 1, New: cast(acts{init: func(env *sim.Env) { got = env.Rand().IntN(n) }})}, 0)
+	require.NoError(t, err)
+	defer solo.Close()
+	solo.Start(0, nil, sim.Choices{Probe: 1})
+	require.LessOrEqual(t, got, n/2048)
+	solo.Start(0, nil, sim.Choices{Probe: -1})
+	require.GreaterOrEqual(t, got, n-1-n/2048)
+}

@@ -218,3 +218,9 @@ func requireOneJobAtATime(t *testing.T, w *sim.World, rec *recording) {
 		require.GreaterOrEqual(t, usage.Queued, 0)
 	}
 }
+
+func TestEveryNegativeCostIsRefused(t *testing.T) {
+	for _, costs := range []sim.FixedCosts{{Receive: -1}, {Send: -1}, {Timer: -1}, {Byte: -1}, {Queue: -1}} {
+		require.Error(t, costs.Validate(), "%+v", costs)
+	}
+}

@@ -118,3 +118,17 @@ func TestJointCheckCoversOnlyInvariantsThatDependOnChanges(t *testing.T) {
 	require.Equal(t, sim.Violation, verdictOf(sim.Property{Fresh: failing}))
 	require.Equal(t, sim.Pass, verdictOf(sim.Property{Fresh: holding, OnChange: true, Mode: sim.Sometimes}))
 }
+
+// member is a process with a fixed membership.
+type member struct {
+	acts
+	members []sim.NodeID
+}
+
+func (p member) Membership() (uint64, []sim.NodeID) { return 1, p.members }
+
+func TestOnlyNodesOutsideTheMembershipAreExcused(t *testing.T) {
+	w := newWorld(t, sim.Config{Nodes: 3, New: each(member{members: []sim.NodeID{0, 2}})})
+	w.Run()
+	require.Equal(t, []bool{false, true, false}, []bool{w.View().Excused(0), w.View().Excused(1), w.View().Excused(2)})
+}
