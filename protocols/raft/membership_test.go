@@ -378,3 +378,19 @@ func TestChangeWaitsForTheCommitOfItsOwnEntry(t *testing.T) {
 		require.True(t, s.server(0).Leader(), name)
 	}
 }
+
+// A new server has CatchUpRounds election timeouts to respond, whatever timers earlier changes have left behind.
+func TestEachChangeGetsItsWholeGracePeriod(t *testing.T) {
+	s := play(t, raft.Config{Servers: 5, Voters: nodes(0, 1, 2), CatchUpRounds: 3,
+		ElectionMin: time.Second, ElectionMax: 2 * time.Second, Heartbeat: 500 * ms})
+	s.elect(0, 1, 2, 3)
+	s.run(4 * hop)
+	s.change(0, 0, 1, 2, 3)
+	s.run(3 * time.Second)
+	s.change(0, 0, 1, 2, 3, 4) // n4 cannot be reached
+	s.run(6*time.Second - hop)
+	require.Equal(t, []sim.Message{raft.ChangeReply{ID: 1, Status: kv.OK, Leader: sim.Nobody}}, s.replies.others)
+	s.run(3 * hop)
+	status, _ := s.reply()
+	require.Equal(t, kv.Unavailable, status)
+}

@@ -179,3 +179,35 @@ func TestBusyFollowerKeepsEntriesThatArriveEarly(t *testing.T) {
 	s.settle(2, batch(2, 31))
 	require.Equal(t, raft.Index(41), s.p.Last(), "the entries of an earlier leader are dropped")
 }
+
+func TestFollowerKeepsOnlyEarlyEntriesAndOnlyUnderLoad(t *testing.T) {
+	after := func(prev raft.Index, entries int) raft.AppendEntries {
+		return raft.AppendEntries{Term: 1, PrevIndex: prev, PrevTerm: 1, Entries: formatEntries(slices.Repeat([]raft.Term{1}, entries)...)}
+	}
+	for name, c := range map[string]struct {
+		early []raft.AppendEntries
+		last  raft.Index
+	}{
+		"a backlog of 15":                  {[]raft.AppendEntries{after(2, 13)}, 2},
+		"a backlog of 16":                  {[]raft.AppendEntries{after(2, 14)}, 16},
+		"a heartbeat takes no slot":        {[]raft.AppendEntries{after(2, 14), after(16, 0)}, 16},
+		"a full window drops its earliest": {[]raft.AppendEntries{after(2, 14), after(16, 1)}, 2},
+	} {
+		s := start(t, raft.Config{Window: 1}, 1)
+		for _, m := range c.early {
+			s.settle(1, m)
+		}
+		s.settle(1, after(1, 1))
+		require.Equal(t, c.last, s.p.Last(), name)
+	}
+}
+
+func TestReplicationResumesAfterTheAcknowledgedEntry(t *testing.T) {
+	for acknowledged := range raft.Index(4) {
+		s := start(t, raft.Config{}, 1, 1, 1)
+		s.lead()
+		sent := sentTo[raft.AppendEntries](s.settle(2, raft.AppendEntriesReply{Term: 2, Success: true, Index: acknowledged}), 2)
+		require.Len(t, sent, 1)
+		require.Equal(t, acknowledged, sent[0].PrevIndex)
+	}
+}

@@ -180,3 +180,10 @@ func TestStaleSuffixKept(t *testing.T) {
 		require.Greater(s.t, s.server(2).First(), raft.Index(1), "n2 has installed a snapshot")
 	})
 }
+
+func TestUnreadableSnapshotStopsTheRun(t *testing.T) {
+	s := play(t, raft.Config{Servers: 3})
+	config := raft.Configuration{Voters: nodes(0, 1, 2)}
+	s.say(0, 2, raft.InstallSnapshot{Term: 1, Index: 50, At: 1, Config: config, Data: "garbage", Done: true})
+	require.ErrorContains(t, s.w.Err(), "the snapshot of 50 is unreadable")
+}

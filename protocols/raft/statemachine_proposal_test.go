@@ -55,11 +55,30 @@ func playProposers(t *testing.T, cfg raft.Config, disk sim.Disk) *stage {
 // The leader writes in parallel with its followers (§10.2.1), so a commit takes one write and one round trip.
 func TestProposalsOfOneHandlerCommitTogether(t *testing.T) {
 	const write = 7 * ms
-	s := playProposers(t, brisk(3), sim.LatentDisk{Min: write, Max: write})
-	due := sim.Local(s.w.Now().Add(write + 2*hop))
-	s.say(0, 0, commandBatch{"a", "b", "c"})
-	s.run(time.Second)
-	require.Equal(t, map[any]sim.Local{"a": due, "b": due, "c": due}, s.w.View().Process(0).(*proposer).applied)
+	for _, commands := range []commandBatch{{"a"}, {"a", "b", "c"}} {
+		s := playProposers(t, brisk(3), sim.LatentDisk{Min: write, Max: write})
+		due := map[any]sim.Local{}
+		for _, c := range commands {
+			due[c] = sim.Local(s.w.Now().Add(write + 2*hop))
+		}
+		s.say(0, 0, commands)
+		s.run(time.Second)
+		require.Equal(t, due, s.w.View().Process(0).(*proposer).applied)
+	}
+}
+
+func TestProposalsAreRefusedDuringATransfer(t *testing.T) {
+	cfg := brisk(3)
+	s := playProposers(t, cfg, nil)
+	s.together(0, 2)
+	s.say(2, 0, raft.TransferRequest{To: 1})
+	s.say(0, 0, commandBatch{"during"})
+	s.run(cfg.ElectionMin + hop)
+	s.say(0, 0, commandBatch{"after"})
+	s.run(4 * hop)
+	applied := s.w.View().Process(0).(*proposer).applied
+	require.NotContains(t, applied, "during")
+	require.Contains(t, applied, "after")
 }
 
 func TestProposalsThatASnapshotDiscardsAreNoted(t *testing.T) {

@@ -84,3 +84,24 @@ func TestBatchingLeaderInstallsASnapshot(t *testing.T) {
 	require.NoError(t, w.RunUntil(sim.Time(3*time.Second+ms)))
 	require.Equal(t, snapshot.Index, server.Committed())
 }
+
+func TestLeaderBatchesOnceAWindowOfWritesIsInFlight(t *testing.T) {
+	for _, window := range []int{1, 3} {
+		s := play(t, raft.Config{Servers: 1, Window: window}, func(c *sim.Config) { c.Disk = sim.LatentDisk{Min: 100 * ms, Max: 100 * ms} })
+		s.stand(0)
+		s.run(time.Second)
+		writes := 0
+		s.w.Observe(sim.ObserverFunc(func(e *sim.Event) {
+			if e.Kind == sim.Persist {
+				writes++
+			}
+		}))
+		for range 6 {
+			s.put(0, "1")
+		}
+		require.Equal(t, window, writes)
+		s.run(time.Second)
+		require.Equal(t, window+1, writes, "the other entries share one record")
+		require.Equal(t, raft.Index(7), s.server(0).Committed())
+	}
+}
