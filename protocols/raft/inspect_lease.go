@@ -59,7 +59,7 @@ func (c *leaseCheck) findOverlap(v sim.View) error {
 	var few [4]*Process // avoids an allocation in nearly every step
 	leaders := few[:0]
 	for id := range sim.NodeID(len(c.clocks)) {
-		if p, ok := v.Process(id).(*Process); ok && p.role == Leader {
+		if p, ok := serverIn(v.Process(id)); ok && p.role == Leader {
 			leaders = append(leaders, p)
 		}
 	}
@@ -73,6 +73,20 @@ func (c *leaseCheck) findOverlap(v sim.View) error {
 	}
 	return nil
 }
+
+// serverIn returns the server that a process is, embeds, or has as its lower layer.
+func serverIn(process sim.Process) (*Process, bool) {
+	switch p := process.(type) {
+	case interface{ self() *Process }:
+		return p.self(), true
+	case sim.Layered:
+		return serverIn(p.LowerLayer())
+	}
+	return nil, false
+}
+
+// self is promoted to the types that embed a server, so that serverIn finds it there.
+func (p *Process) self() *Process { return p }
 
 // isExempt reports whether the run has left the assumptions of a lease.
 func (c *leaseCheck) isExempt(v sim.View) bool {

@@ -4,8 +4,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"lightcone/models/fault"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
@@ -241,5 +243,64 @@ func TestLongLeaseEndsOnTime(t *testing.T) {
 	for age, want := range map[time.Duration]bool{8*time.Hour - time.Minute: true, 8 * time.Hour: false} {
 		_, isLeased := s.server(0).Reading(sim.Local(s.w.Now().Add(age)))
 		require.Equal(t, want, isLeased, "after %v", age)
+	}
+}
+
+// overrideLease elects n1 with a forged TimeoutNow while n0 holds its lease.
+func overrideLease(s *stage) {
+	s.say(0, 0, raft.TimeoutNow{})
+	s.run(6 * hop)
+	s.together(1, 2)
+	s.say(1, 1, raft.TimeoutNow{Term: 1})
+	s.run(6 * hop)
+}
+
+type (
+	embeddingServer struct{ *raft.Process }
+	layeredServer   struct{ sim.Process }
+)
+
+func (l layeredServer) LowerLayer() sim.Process { return l.Process }
+
+func TestLeaseInvariantSeesServersInsideOtherProcesses(t *testing.T) {
+	for name, enclose := range map[string]func(*raft.Process) sim.Process{
+		"plain":    func(p *raft.Process) sim.Process { return p },
+		"embedded": func(p *raft.Process) sim.Process { return embeddingServer{p} },
+		"layered":  func(p *raft.Process) sim.Process { return layeredServer{p} },
+	} {
+		s := play(t, leasing, func(c *sim.Config) {
+			c.Nodes = leasing.Servers
+			c.Properties = raft.Properties(leasing)
+			servers := c.New
+			c.New = func(id sim.NodeID) sim.Process { return enclose(servers(id).(*raft.Process)) }
+		})
+		overrideLease(s)
+		assert.Equal(t, exclusiveLease, s.violated(), name)
+	}
+}
+
+func TestLeaseInvariantEndsWhenAServerLosesDataOrLies(t *testing.T) {
+	const client = 3
+	for name, c := range map[string]struct {
+		faults   []sim.Action
+		violated string
+	}{
+		"a server restarts":       {[]sim.Action{sim.Crash{Node: 2}, sim.Recover{Node: 2}}, exclusiveLease},
+		"a server loses its disk": {[]sim.Action{sim.Backup{Node: 2}, sim.OldDisk{Node: 2}, sim.Recover{Node: 2}}, ""},
+		"a server has lied":       {[]sim.Action{sim.Lie{Name: "lie", Node: 2, How: "liar"}, sim.Heal{}}, ""},
+		"a client loses its disk": {[]sim.Action{sim.Backup{Node: client}, sim.OldDisk{Node: client}}, exclusiveLease},
+		"a client lies":           {[]sim.Action{sim.Lie{Name: "lie", Node: client, How: "liar"}}, exclusiveLease},
+	} {
+		s := play(t, leasing, func(c *sim.Config) {
+			c.Properties = raft.Properties(leasing)
+			c.Liars = map[string]sim.Liar{"liar": fault.Honest{}}
+		})
+		for _, f := range c.faults {
+			s.act(f)
+		}
+		overrideLease(s)
+		_, isLeased := s.server(0).Reading(s.w.View().Local(0))
+		require.True(t, isLeased && s.server(1).Leader(), name)
+		require.Equal(t, c.violated, s.violated(), name)
 	}
 }
