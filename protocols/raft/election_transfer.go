@@ -118,7 +118,7 @@ func (p *Process) onTransferTimeout(env *sim.Env, term Term) {
 		p.handover.spent = false
 	}
 	// A membership change may have waited for the transfer to end.
-	p.maybeFinishCatchUp(env)
+	p.resumeCatchUp(env)
 	p.maybeFinishChange(env)
 }
 

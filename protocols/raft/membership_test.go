@@ -394,3 +394,19 @@ func TestEachChangeGetsItsWholeGracePeriod(t *testing.T) {
 	status, _ := s.reply()
 	require.Equal(t, kv.Unavailable, status)
 }
+
+// The wait for a transfer neither counts against a server that has caught up, nor extends the time of a silent one.
+func TestFailedTransferDoesNotDecideACatchUp(t *testing.T) {
+	for want, connected := range map[kv.Status][]sim.NodeID{kv.OK: nodes(0, 2, 3), kv.Unavailable: nodes(0, 2)} {
+		s := play(t, raft.Config{Servers: 4, Voters: nodes(0, 1, 2), CatchUpRounds: 1,
+			ElectionMin: time.Second, ElectionMax: 2 * time.Second, Heartbeat: 100 * ms})
+		s.elect(0, 1, 2)
+		s.run(4 * hop)
+		s.together(connected...)
+		s.change(0, 0, 1, 2, 3)
+		s.say(4, 0, raft.TransferRequest{To: 1})
+		s.run(2*time.Second + hop)
+		require.Empty(t, s.violated())
+		require.Contains(t, s.replies.others, raft.ChangeReply{ID: 1, Status: want, Leader: sim.Nobody})
+	}
+}
