@@ -7,21 +7,28 @@ import (
 )
 
 // Enough reports whether a leader can be elected and commit entries, given which servers have been working and
-// connected for long enough. Some voter must be connected to a majority of its configuration, counting itself, and no
-// log in that majority may be ahead of its own, because a server with a more up-to-date log would not vote for it
-// (Ongaro and Ousterhout, section 5.4.1). A joint configuration needs a majority of both halves. With several groups, each
-// needs such a server.
+// connected for long enough. Some server that may campaign must be connected to a majority of its configuration,
+// counting itself if it is a voter. No log in that majority may be ahead of its own, because a server with a more
+// up-to-date log would not vote for it (Ongaro and Ousterhout, section 5.4.1). A joint configuration needs a majority of
+// both halves. With several groups, each needs such a server.
 func Enough(v sim.View, servers int, steady func(a, b sim.NodeID) bool) bool {
 	return inEveryGroup(v, servers, func(id sim.NodeID, n Node) bool {
-		if !steady(id, id) {
+		if !steady(id, id) || !mayCampaign(id, n) {
 			return false
 		}
 		c := n.Configuration()
-		if !slices.Contains(c.Voters, id) && !slices.Contains(c.Outgoing, id) {
-			return false // a learner or a spare server never campaigns, however well it is connected
-		}
 		return backed(v, id, n, c.Voters, steady) && (len(c.Outgoing) == 0 || backed(v, id, n, c.Outgoing, steady))
 	})
+}
+
+// mayCampaign reports whether a server may start an election. A learner or a spare server never does, however well it is
+// connected. Whether a server that is being removed still does depends on the protocol.
+func mayCampaign(id sim.NodeID, n Node) bool {
+	if candidate, ok := n.(interface{ MayCampaign() bool }); ok {
+		return candidate.MayCampaign()
+	}
+	c := n.Configuration()
+	return slices.Contains(c.Voters, id) || slices.Contains(c.Outgoing, id)
 }
 
 // backed reports whether a majority of the voters are steadily connected to a server and have no entries that it lacks.
@@ -39,17 +46,27 @@ func backed(v sim.View, id sim.NodeID, n Node, voters []sim.NodeID, steady func(
 }
 
 // ahead reports whether a's log is more up to date than b's: its last entry has a later term, or the terms are equal
-// and it is longer. Entries in a snapshot are committed, so a log that ends with a snapshot is behind any log that goes
-// further.
+// and it is longer.
 func ahead(a, b Node) bool {
+	termOfA, isKnownForA := lastTerm(a)
+	termOfB, isKnownForB := lastTerm(b)
 	switch {
-	case a.Last() < a.First():
+	// A snapshot's entries are committed. Without its term, only a commit index shows that another log has them too.
+	case !isKnownForA:
 		return b.Committed() < a.Last()
-	case b.Last() < b.First():
-		return a.Last() > b.Last()
-	}
-	if x, y := a.Entry(a.Last()).Term, b.Entry(b.Last()).Term; x != y {
-		return x > y
+	case isKnownForB && termOfA != termOfB:
+		return termOfA > termOfB
 	}
 	return a.Last() > b.Last()
+}
+
+// lastTerm returns the term of a log's last entry. It is unknown if the log is empty and the node has no CompactedTerm.
+func lastTerm(n Node) (term Term, isKnown bool) {
+	if n.Last() >= n.First() {
+		return n.Entry(n.Last()).Term, true
+	}
+	if compacted, ok := n.(interface{ CompactedTerm() Term }); ok {
+		return compacted.CompactedTerm(), true
+	}
+	return 0, false
 }

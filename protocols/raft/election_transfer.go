@@ -124,7 +124,7 @@ func (p *Process) onTransferTimeout(env *sim.Env, term Term) {
 
 // onTimeoutNow starts an election immediately, skipping Pre-Vote because the leader requested it.
 func (p *Process) onTimeoutNow(env *sim.Env, m TimeoutNow) {
-	if m.Term == p.term && p.role != Leader && p.mayCampaign() {
+	if m.Term == p.term && p.role != Leader && p.MayCampaign() {
 		p.campaign(env, forTransfer)
 	}
 }

@@ -51,10 +51,10 @@ func (m *members) voting() set { return m.voters | m.outgoing }
 // all returns the servers that the leader replicates to.
 func (m *members) all() set { return m.voters | m.outgoing | m.learners }
 
-// mayCampaign reports whether this server may start an election. It must be a voter in a configuration that may still
+// MayCampaign reports whether this server may start an election. It must be a voter in a configuration that may still
 // be in effect: the latest one, or an earlier one whose successor is not known to be committed. A server that is being
 // removed may still be needed for its log (§4.2.2).
-func (p *Process) mayCampaign() bool {
+func (p *Process) MayCampaign() bool {
 	// p.configs is in log order, so this goes from the latest configuration back.
 	for i := len(p.configs) - 1; i >= 0; i-- {
 		if p.configs[i].voting().has(p.id) {

@@ -201,3 +201,48 @@ func TestProgressNeedsAVoterThatReachesAMajority(t *testing.T) {
 		require.Equal(t, hub <= 2, consensus.Enough(s.w.View(), 5, star), "all links lead to %v", hub)
 	}
 }
+
+// Only the removed leader has the latest entry, so only that server can win. It campaigns until it knows that its
+// removal is committed (§4.2.2).
+func TestProgressCountsAServerUntilItsRemovalCommits(t *testing.T) {
+	s := play(t, raft.Config{Servers: 2})
+	s.elect(0, 1)
+	s.run(4 * hop)
+	s.together(0)
+	s.change(0, 1)
+	s.run(4 * hop)
+	s.crash(0)
+	s.recover(0)
+	require.True(t, consensus.Enough(s.w.View(), 2, func(a, b sim.NodeID) bool { return true }))
+
+	s.elect(0, 1)
+	s.run(time.Second)
+	require.Equal(t, raft.Index(3), s.server(0).Committed())
+	onlyFromRemoved := func(a, _ sim.NodeID) bool { return a == 0 }
+	require.False(t, consensus.Enough(s.w.View(), 2, onlyFromRemoved))
+}
+
+// The log of n0 ends with a snapshot of two entries of term 2. n1 knows of no commit, as after a restart.
+func TestProgressComparesASnapshotAsAnElectionDoes(t *testing.T) {
+	for name, c := range map[string]struct {
+		terms   []raft.Term // of n1
+		winners []sim.NodeID
+	}{
+		"shorter":                    {[]raft.Term{2}, nodes(0)},
+		"equal":                      {[]raft.Term{2, 2}, nodes(0, 1)},
+		"longer":                     {[]raft.Term{2, 2, 2}, nodes(1)},
+		"longer, of an earlier term": {[]raft.Term{1, 1, 1}, nodes(0)},
+	} {
+		s := play(t, raft.Config{Servers: 3, SnapshotEvery: 2}, func(c *sim.Config) { c.Properties = nil }) // no leader sent these logs
+		s.say(2, 0, raft.AppendEntries{Term: 2, Entries: formatEntries(2, 2), Commit: 2})
+		s.say(2, 1, raft.AppendEntries{Term: 2, Entries: formatEntries(c.terms...)})
+		require.Equal(t, raft.Index(3), s.server(0).First())
+		var winners []sim.NodeID
+		for _, candidate := range nodes(0, 1) {
+			if consensus.Enough(s.w.View(), 3, func(a, b sim.NodeID) bool { return a == candidate && b != 2 }) {
+				winners = append(winners, candidate)
+			}
+		}
+		require.Equal(t, c.winners, winners, name)
+	}
+}
