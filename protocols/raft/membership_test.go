@@ -410,3 +410,63 @@ func TestFailedTransferDoesNotDecideACatchUp(t *testing.T) {
 		require.Contains(t, s.replies.others, raft.ChangeReply{ID: 1, Status: want, Leader: sim.Nobody})
 	}
 }
+
+// Only a duplicate may go unanswered. Neither request can finish, since n3 and n2 cannot be reached.
+func TestOtherRequestsAreRefusedWhileOneIsPending(t *testing.T) {
+	const asker, other = 4, 1
+	change := raft.ChangeRequest{ID: 7, Voters: nodes(0, 1, 2, 3)}
+	transfer := raft.TransferRequest{ID: 7, To: 2}
+	changeRefused := func(id uint64) sim.Message {
+		return raft.ChangeReply{ID: id, Status: kv.Unavailable, Leader: sim.Nobody}
+	}
+	transferRefused := func(id uint64) sim.Message {
+		return raft.TransferReply{ID: id, Status: kv.Unavailable, Leader: sim.Nobody}
+	}
+	for name, c := range map[string]struct {
+		pending        sim.Message
+		from           sim.NodeID
+		request, reply sim.Message
+	}{
+		"change, other sender":   {change, other, change, changeRefused(7)},
+		"change, other ID":       {change, asker, raft.ChangeRequest{ID: 8, Voters: change.Voters}, changeRefused(8)},
+		"change, other voters":   {change, asker, raft.ChangeRequest{ID: 7, Voters: nodes(0, 1)}, changeRefused(7)},
+		"transfer, other sender": {transfer, other, transfer, transferRefused(7)},
+		"transfer, other ID":     {transfer, asker, raft.TransferRequest{ID: 8, To: 2}, transferRefused(8)},
+		"transfer, other target": {transfer, asker, raft.TransferRequest{ID: 7, To: 1}, transferRefused(7)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := play(t, raft.Config{Servers: 4, Voters: nodes(0, 1, 2)})
+			s.elect(0, 1)
+			s.run(4 * hop)
+			s.say(asker, 0, c.pending)
+			reply := latestSent[sim.Message](s)
+			s.say(c.from, 0, c.request)
+			require.Equal(t, c.reply, reply(0, c.from))
+		})
+	}
+}
+
+// The first round takes longer than an election timeout, and a second one would be fast (§4.2.1).
+func TestChangeIsRefusedIfItsLastRoundIsSlow(t *testing.T) {
+	for rounds, want := range map[int]kv.Status{1: kv.Unavailable, 2: kv.OK} {
+		s := play(t, raft.Config{Servers: 4, Voters: nodes(0, 1, 2), CatchUpRounds: rounds,
+			ElectionMin: time.Second, ElectionMax: 2 * time.Second, Heartbeat: 100 * ms})
+		s.elect(0, 1, 2)
+		s.run(4 * hop)
+		s.change(0, 0, 1, 2, 3)
+		s.run(time.Second)
+		s.together()
+		s.run(500 * ms)
+		require.Equal(t, []sim.Message{raft.ChangeReply{ID: 1, Status: want, Leader: sim.Nobody}}, s.replies.others)
+	}
+}
+
+func TestRemovedServerCampaignsUntilItsRemovalCommits(t *testing.T) {
+	entries := []raft.Entry{{Term: 1}, {Term: 1, Data: raft.Configuration{Voters: nodes(1, 2)}}, {Term: 1}}
+	for commit, want := range map[raft.Index]raft.Role{1: raft.Candidate, 2: raft.Follower, 3: raft.Follower} {
+		s := start(t, raft.Config{})
+		s.settle(1, raft.AppendEntries{Term: 1, Entries: entries, Commit: commit})
+		s.stand()
+		require.Equal(t, want, s.p.Role(), "with the commit index %d", commit)
+	}
+}

@@ -211,3 +211,17 @@ func TestReplicationResumesAfterTheAcknowledgedEntry(t *testing.T) {
 		require.Equal(t, acknowledged, sent[0].PrevIndex)
 	}
 }
+
+// A heartbeat's reply may report fewer bytes than before, after a restart, or more, after lost replies.
+func TestSnapshotResumesWithOneWindowFromTheReportedOffset(t *testing.T) {
+	for _, next := range []int{0, 2, 6} {
+		s, chunks := behind(t, raft.Config{SnapshotChunk: 2, Window: 2})
+		s.settle(2, received(chunks[0], 2))
+		heartbeat := s.heartbeats(1)[0]
+		var offsets []int
+		for _, chunk := range sentTo[raft.InstallSnapshot](s.settle(2, received(heartbeat, next)), 2) {
+			offsets = append(offsets, chunk.Offset)
+		}
+		require.Equal(t, []int{next, next + 2}, offsets)
+	}
+}
