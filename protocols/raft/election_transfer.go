@@ -118,13 +118,13 @@ func (p *Process) onTransferTimeout(env *sim.Env, term Term) {
 		p.handover.spent = false
 	}
 	// A membership change may have waited for the transfer to end.
-	p.maybeFinishCatchUp(env)
+	p.resumeCatchUp(env)
 	p.maybeFinishChange(env)
 }
 
 // onTimeoutNow starts an election immediately, skipping Pre-Vote because the leader requested it.
 func (p *Process) onTimeoutNow(env *sim.Env, m TimeoutNow) {
-	if m.Term == p.term && p.role != Leader && p.mayCampaign() {
+	if m.Term == p.term && p.role != Leader && p.MayCampaign() {
 		p.campaign(env, forTransfer)
 	}
 }

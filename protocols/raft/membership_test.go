@@ -378,3 +378,95 @@ func TestChangeWaitsForTheCommitOfItsOwnEntry(t *testing.T) {
 		require.True(t, s.server(0).Leader(), name)
 	}
 }
+
+// A new server has CatchUpRounds election timeouts to respond, whatever timers earlier changes have left behind.
+func TestEachChangeGetsItsWholeGracePeriod(t *testing.T) {
+	s := play(t, raft.Config{Servers: 5, Voters: nodes(0, 1, 2), CatchUpRounds: 3,
+		ElectionMin: time.Second, ElectionMax: 2 * time.Second, Heartbeat: 500 * ms})
+	s.elect(0, 1, 2, 3)
+	s.run(4 * hop)
+	s.change(0, 0, 1, 2, 3)
+	s.run(3 * time.Second)
+	s.change(0, 0, 1, 2, 3, 4) // n4 cannot be reached
+	s.run(6*time.Second - hop)
+	require.Equal(t, []sim.Message{raft.ChangeReply{ID: 1, Status: kv.OK, Leader: sim.Nobody}}, s.replies.others)
+	s.run(3 * hop)
+	status, _ := s.reply()
+	require.Equal(t, kv.Unavailable, status)
+}
+
+// The wait for a transfer neither counts against a server that has caught up, nor extends the time of a silent one.
+func TestFailedTransferDoesNotDecideACatchUp(t *testing.T) {
+	for want, connected := range map[kv.Status][]sim.NodeID{kv.OK: nodes(0, 2, 3), kv.Unavailable: nodes(0, 2)} {
+		s := play(t, raft.Config{Servers: 4, Voters: nodes(0, 1, 2), CatchUpRounds: 1,
+			ElectionMin: time.Second, ElectionMax: 2 * time.Second, Heartbeat: 100 * ms})
+		s.elect(0, 1, 2)
+		s.run(4 * hop)
+		s.together(connected...)
+		s.change(0, 0, 1, 2, 3)
+		s.say(4, 0, raft.TransferRequest{To: 1})
+		s.run(2*time.Second + hop)
+		require.Empty(t, s.violated())
+		require.Contains(t, s.replies.others, raft.ChangeReply{ID: 1, Status: want, Leader: sim.Nobody})
+	}
+}
+
+// Only a duplicate may go unanswered. Neither request can finish, since n3 and n2 cannot be reached.
+func TestOtherRequestsAreRefusedWhileOneIsPending(t *testing.T) {
+	const asker, other = 4, 1
+	change := raft.ChangeRequest{ID: 7, Voters: nodes(0, 1, 2, 3)}
+	transfer := raft.TransferRequest{ID: 7, To: 2}
+	changeRefused := func(id uint64) sim.Message {
+		return raft.ChangeReply{ID: id, Status: kv.Unavailable, Leader: sim.Nobody}
+	}
+	transferRefused := func(id uint64) sim.Message {
+		return raft.TransferReply{ID: id, Status: kv.Unavailable, Leader: sim.Nobody}
+	}
+	for name, c := range map[string]struct {
+		pending        sim.Message
+		from           sim.NodeID
+		request, reply sim.Message
+	}{
+		"change, other sender":   {change, other, change, changeRefused(7)},
+		"change, other ID":       {change, asker, raft.ChangeRequest{ID: 8, Voters: change.Voters}, changeRefused(8)},
+		"change, other voters":   {change, asker, raft.ChangeRequest{ID: 7, Voters: nodes(0, 1)}, changeRefused(7)},
+		"transfer, other sender": {transfer, other, transfer, transferRefused(7)},
+		"transfer, other ID":     {transfer, asker, raft.TransferRequest{ID: 8, To: 2}, transferRefused(8)},
+		"transfer, other target": {transfer, asker, raft.TransferRequest{ID: 7, To: 1}, transferRefused(7)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := play(t, raft.Config{Servers: 4, Voters: nodes(0, 1, 2)})
+			s.elect(0, 1)
+			s.run(4 * hop)
+			s.say(asker, 0, c.pending)
+			reply := latestSent[sim.Message](s)
+			s.say(c.from, 0, c.request)
+			require.Equal(t, c.reply, reply(0, c.from))
+		})
+	}
+}
+
+// The first round takes longer than an election timeout, and a second one would be fast (§4.2.1).
+func TestChangeIsRefusedIfItsLastRoundIsSlow(t *testing.T) {
+	for rounds, want := range map[int]kv.Status{1: kv.Unavailable, 2: kv.OK} {
+		s := play(t, raft.Config{Servers: 4, Voters: nodes(0, 1, 2), CatchUpRounds: rounds,
+			ElectionMin: time.Second, ElectionMax: 2 * time.Second, Heartbeat: 100 * ms})
+		s.elect(0, 1, 2)
+		s.run(4 * hop)
+		s.change(0, 0, 1, 2, 3)
+		s.run(time.Second)
+		s.together()
+		s.run(500 * ms)
+		require.Equal(t, []sim.Message{raft.ChangeReply{ID: 1, Status: want, Leader: sim.Nobody}}, s.replies.others)
+	}
+}
+
+func TestRemovedServerCampaignsUntilItsRemovalCommits(t *testing.T) {
+	entries := []raft.Entry{{Term: 1}, {Term: 1, Data: raft.Configuration{Voters: nodes(1, 2)}}, {Term: 1}}
+	for commit, want := range map[raft.Index]raft.Role{1: raft.Candidate, 2: raft.Follower, 3: raft.Follower} {
+		s := start(t, raft.Config{})
+		s.settle(1, raft.AppendEntries{Term: 1, Entries: entries, Commit: commit})
+		s.stand()
+		require.Equal(t, want, s.p.Role(), "with the commit index %d", commit)
+	}
+}
