@@ -83,3 +83,27 @@ func TestServingByQuorums(t *testing.T) {
 	require.True(t, declaretest.ServesWith(t, w, in, 0, 1), "two stand in")
 	require.False(t, declaretest.ServesWith(t, w, in, 0), "nobody to stand in")
 }
+
+func TestLevelBySiteIsRefusedExactlyWhereItCannotWork(t *testing.T) {
+	build := func(change func(*quorum.Params)) error {
+		p := quorum.Params{Replicas: 3, Write: 2, ReadLevel: "local-quorum", Sites: []string{"a", "b"}}
+		change(&p)
+		_, err := quorum.Protocol().Build(&p, 3)
+		return err
+	}
+	require.NoError(t, build(func(*quorum.Params) {}))
+	for _, c := range []struct {
+		change func(*quorum.Params)
+		want   string
+	}{
+		{func(p *quorum.Params) { p.Sites = nil }, "needs the site of each server"},
+		{func(p *quorum.Params) { p.Sites[1] = "" }, "needs the site of each server"},
+		{func(p *quorum.Params) { p.WriteLevel = "most" }, `the level is "most"`},
+		{func(p *quorum.Params) { p.Votes = []int{1, 1, 1} }, "not votes"},
+		{func(p *quorum.Params) { p.Narrow = true }, "params.narrow=false"},
+		{func(p *quorum.Params) { p.Sloppy = true }, "params.sloppy=false"},
+		{func(p *quorum.Params) { p.Replicas, p.Write = 1, 1 }, "some keys have no replica"},
+	} {
+		require.ErrorContains(t, build(c.change), c.want)
+	}
+}

@@ -136,3 +136,11 @@ func TestConfigurationsReportEverything(t *testing.T) {
 	require.NoError(t, quorum.ABDConfig{Servers: 4, Quorums: quorum.Threshold{N: 4, R: 3, W: 2}, SingleWriter: true}.Validate(),
 		"the writes of a single writer need not meet")
 }
+
+func TestFreshnessOfAUserSystemIsDecidedUpTo20Replicas(t *testing.T) {
+	type userSystem struct{ quorum.System } // no formula applies to it
+	for n, want := range map[int]bool{3: true, 20: true, 21: false} {
+		c := quorum.Config{Servers: n, Quorums: userSystem{quorum.Majority(n)}}
+		require.Equal(t, want, c.Fresh(), "%d replicas", n)
+	}
+}

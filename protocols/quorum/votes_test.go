@@ -48,3 +48,8 @@ func TestVotesFollowThePreferenceListOnALargerRing(t *testing.T) {
 		require.Equal(t, kv.Uncertain, c.ask((first+1)%4, put(2, key, "b")).Status)
 	}
 }
+
+func TestReplicaMayHaveNoVotesButNotFewer(t *testing.T) {
+	require.NoError(t, quorum.Weighted{Votes: []int{3, 0}, R: 2, W: 2}.Validate())
+	require.ErrorContains(t, quorum.Weighted{Votes: []int{4, -1}, R: 2, W: 2}.Validate(), "Votes[1] is -1")
+}
