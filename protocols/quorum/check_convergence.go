@@ -2,6 +2,7 @@ package quorum
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,7 +21,7 @@ func Diverged(v sim.View) int {
 }
 
 // Converged returns nil if all servers are up and all replicas of every key have the same versions, and otherwise says
-// why not.
+// why not. With Grace, it ignores a tombstone that a concurrent value hides.
 func Converged(v sim.View) error {
 	servers := 0 // the size of the cluster, which any running server knows
 	for id := range sim.NodeID(v.Nodes()) {
@@ -93,13 +94,27 @@ func differences(v sim.View, yield func(id sim.NodeID, e Entry, other sim.NodeID
 				}
 				for _, e := range r.pages[page].entries {
 					have := o.versions(e.Key)
-					if !equal(have, e.Versions) && !yield(id, e, other, have) {
+					agree := equal(r.compared(have), r.compared(e.Versions))
+					if !agree && !yield(id, e, other, have) {
 						return
 					}
 				}
 			}
 		}
 	}
+}
+
+// compared returns those of a key's versions on which its replicas must agree. If tombstones are collected, it omits
+// the ones that a concurrent value hides from clients. Such a tombstone stays for good where the value arrived before
+// the collection, and is gone elsewhere.
+func (r *replica) compared(versions []Version) []Version {
+	if !r.collects || len(versions) < 2 {
+		return versions
+	}
+	if shown, _ := newest(versions); shown.Deleted {
+		return versions
+	}
+	return slices.DeleteFunc(slices.Clone(versions), func(v Version) bool { return v.Deleted })
 }
 
 // syncsPerPeer is how many anti-entropy periods to allow for each peer that a server can pick. Two given servers then
@@ -169,10 +184,11 @@ func (r ring) replicaSet(v sim.View, first, end int) declare.ReplicaSet {
 	}
 	set.State = func(id sim.NodeID) map[string]string {
 		state := map[string]string{}
-		for _, p := range replicaOn(v, id).pages[first*r.leaves : end*r.leaves] {
+		server := replicaOn(v, id)
+		for _, p := range server.pages[first*r.leaves : end*r.leaves] {
 			for _, e := range p.entries {
 				if !allDeleted(e.Versions) { // replicas collect tombstones at different times
-					state[e.Key] = siblingValues(e.Versions)
+					state[e.Key] = siblingValues(server.compared(e.Versions))
 				}
 			}
 		}

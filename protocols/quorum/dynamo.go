@@ -41,8 +41,10 @@ type (
 func NewDynamo(c Config) *Dynamo {
 	c = c.withDefaults()
 	hasAntiEntropy := c.SyncEvery > 0
+	r := newReplica(c.ring(), rule{vector: c.Versions == Vector, bug: c.Bug}, hasAntiEntropy)
+	r.collects = c.Grace > 0
 	return &Dynamo{
-		replica: newReplica(c.ring(), rule{vector: c.Versions == Vector, bug: c.Bug}, hasAntiEntropy),
+		replica: r,
 		cfg:     c,
 		seen:    map[reader]Context{},      // the versions that each client has read
 		replays: make([]replay, c.Servers), // the progress of handing hints back to each server

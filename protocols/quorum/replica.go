@@ -18,6 +18,8 @@ type replica struct {
 	trees []tree // by range; empty without anti-entropy
 	issue issue
 
+	collects bool // tombstones are collected; for the convergence checks
+
 	changed  []int    // pages whose latest state is not yet being written
 	flushing bool     // a batch of writes is in flight, and the next must wait for it
 	batch    uint64   // the current batch number

@@ -1,6 +1,7 @@
 package quorum
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -157,7 +158,8 @@ func (r rule) mergeSiblings(have, got []Version) []Version {
 		}
 	}
 	// A fixed order makes equal sets compare and hash alike (TestMergeIsASemilattice).
-	slices.SortStableFunc(out, func(a, b Version) int { return a.Dot.compare(b.Dot) })
+	// Dots can tie, since a server that has lost its disk uses them again.
+	slices.SortStableFunc(out, func(a, b Version) int { return cmp.Or(a.Dot.compare(b.Dot), a.compare(b)) })
 	if r.bug == SiblingsDropped {
 		v, _ := newest(out)
 		return []Version{v}
