@@ -183,7 +183,7 @@ func (p *Dynamo) stampPage(key string) int {
 // newVersion creates the version that a call writes.
 func (p *Dynamo) newVersion(env *sim.Env, c *call) Version {
 	v := Version{Value: c.op.Value, Deleted: c.op.Kind == kv.Delete}
-	wall := env.Wall() - env.Wall()%sim.Local(p.cfg.Resolution) // rounded down to the resolution
+	wall := roundDown(env.Wall(), sim.Local(p.cfg.Resolution))
 	v.Stamp = Stamp{Time: wall, Writer: p.id}
 	switch p.cfg.Versions {
 	case Hybrid:
@@ -197,6 +197,15 @@ func (p *Dynamo) newVersion(env *sim.Env, c *call) Version {
 		p.seen[c.reader()] = v.Context.With(v.Dot)
 	}
 	return v
+}
+
+// roundDown returns the start of the tick that contains a clock reading, which may be negative.
+func roundDown(reading, tick sim.Local) sim.Local {
+	excess := reading % tick
+	if excess < 0 {
+		excess += tick
+	}
+	return reading - excess
 }
 
 // observeStamps advances the hybrid clock past the given versions.

@@ -60,3 +60,29 @@ func TestHybridClockWorksBeforeTimeZero(t *testing.T) {
 		require.Equal(t, "new", c.ask(0, get(3, "x")).Result.Value)
 	}
 }
+
+func TestStampIsTheWallClockRoundedDown(t *testing.T) {
+	config := with(three, func(c *quorum.Config) { c.Resolution = 100 * ms })
+	for wall, want := range map[time.Duration]time.Duration{
+		-101 * ms: -200 * ms,
+		-100 * ms: -100 * ms,
+		-1:        -100 * ms,
+		0:         0,
+		99 * ms:   0,
+		100 * ms:  100 * ms,
+	} {
+		var stamp quorum.Stamp
+		watch := sim.ObserverFunc(func(e *sim.Event) {
+			if m, ok := e.Value.(quorum.Write); ok {
+				stamp = m.Versions[0].Stamp
+			}
+		})
+		c := dynamoCluster(t, config, func(cfg *sim.Config) {
+			cfg.Network = near{3} // a request arrives at once
+			cfg.Observers = []sim.Observer{watch}
+		})
+		c.do(sim.StepWall{Node: 0, By: wall - time.Duration(c.Now())})
+		c.ask(0, put(1, "x", "a"))
+		require.Equal(t, sim.Local(want), stamp.Time, "at %v", wall)
+	}
+}
