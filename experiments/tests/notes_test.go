@@ -103,7 +103,7 @@ func TestNotesAppearOnlyWithTheirCause(t *testing.T) {
 		{"can take effect twice", "kv, clients: {count: 1, timeout: 1s}, network: {duplicate: 0.1}", "clients.tokens=true"},
 		{"at most 100ms", "generals, network: {latency: 150ms}", "network.latency=90ms"},
 		{"at most 1 faulty node", "generals, faults: [{kind: lie, how: silent, nodes: [1, 2], at: 0s}]", "faults[0].nodes=[1]"},
-		{"faulty for at most 500ms", "quorum, params: {grace: 500ms}, faults: [{kind: crash, node: 1, at: 1s, for: 600ms}]", "params.grace=1s"},
+		{"faulty for at most 500ms", "quorum, params: {grace: 1s}, faults: [{kind: crash, node: 1, at: 1s, for: 600ms}]", "params.grace=2s"},
 
 		// The round trips are 1020ms and 980ms, and the next poll comes after 1s.
 		{"after the timeout of 1s", sync + "network: {latency: 510ms}", "network.latency=490ms"},

@@ -2,6 +2,7 @@ package quorum
 
 import (
 	"slices"
+	"time"
 
 	"lightcone/protocols/kv"
 	"lightcone/sim"
@@ -52,5 +53,8 @@ func (p *Dynamo) isInFlight(client sim.NodeID, request uint64) bool {
 // isTooOldToResend reports whether a version might arrive after the tombstone of a later delete is collected, and so
 // bring back a deleted value. Half of Grace is left for its delivery.
 func (p *Dynamo) isTooOldToResend(env *sim.Env, v Version) bool {
-	return p.cfg.Grace > 0 && env.Wall().Sub(v.Stamp.Time) > p.cfg.Grace/2
+	return p.cfg.Grace > 0 && env.Wall().Sub(v.Stamp.Time) > maxResendAge(p.cfg.Grace)
 }
+
+// maxResendAge returns the age up to which a retry keeps its version.
+func maxResendAge(grace time.Duration) time.Duration { return grace / 2 }

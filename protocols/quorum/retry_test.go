@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/protocols/declare/declaretest"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/quorum"
 	"lightcone/sim"
@@ -78,4 +79,40 @@ func TestRetryAfterTheGracePeriodIsANewWrite(t *testing.T) {
 	c.ask(1, del(2, "x"))
 	c.wait(2 * time.Second)
 	require.Equal(t, kv.Reply{ID: 1}, c.ask(0, put(1, "x", "a")))
+}
+
+// The restarted server no longer knows that the write has succeeded.
+func TestDuplicateAfterARestartKeepsItsStampForHalfOfGrace(t *testing.T) {
+	for age, want := range map[time.Duration]string{490 * ms: "new", 510 * ms: "old"} {
+		c := dynamoCluster(t, collecting)
+		c.ask(0, put(1, "x", "old"))
+		c.restart(0)
+		c.ask(1, put(2, "x", "new"))
+		require.NoError(t, c.RunUntil(sim.Time(age)))
+		c.ask(0, put(1, "x", "old"))
+		require.Equal(t, want, c.ask(0, get(3, "x")).Result.Value, "after %v", age)
+	}
+}
+
+// The put is retried just before it is too old to resend, and then stays a hint for as long as the assumptions allow.
+func TestLateRetryWithinTheAssumedOutageRestoresNoDeletedValue(t *testing.T) {
+	assumes := declaretest.Build(t, quorum.Protocol(), 3, func(p *quorum.Params) { p.Grace = time.Second }).Assumes
+	require.Equal(t, 500*ms, assumes.MaxDelay)
+	c := dynamoCluster(t, with(collecting, func(c *quorum.Config) {
+		c.HandOff = 30 * ms
+		c.HintEvery = 20 * ms
+	}))
+	c.wait(300 * ms)
+	c.isolate(0)
+	c.ask(0, put(1, "x", "a"))
+	c.do(sim.Heal{})
+	c.wait(30 * ms)
+	c.ask(1, del(2, "x"))
+	require.NoError(t, c.RunUntil(sim.Time(780*ms)))
+	c.isolate(0)
+	c.send(0, put(1, "x", "a"))
+	c.wait(assumes.MaxOutage)
+	c.do(sim.Heal{})
+	c.wait(time.Second)
+	require.False(t, c.ask(1, get(3, "x")).Result.Found)
 }
