@@ -2,6 +2,7 @@ package quorum_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -52,4 +53,16 @@ func TestVotesFollowThePreferenceListOnALargerRing(t *testing.T) {
 func TestReplicaMayHaveNoVotesButNotFewer(t *testing.T) {
 	require.NoError(t, quorum.Weighted{Votes: []int{3, 0}, R: 2, W: 2}.Validate())
 	require.ErrorContains(t, quorum.Weighted{Votes: []int{4, -1}, R: 2, W: 2}.Validate(), "Votes[1] is -1")
+}
+
+func TestQuorumSystemHasOneTo63Replicas(t *testing.T) {
+	for n, isValid := range map[int]bool{0: false, 1: true, 63: true, 64: false} {
+		for _, system := range []interface{ Validate() error }{
+			quorum.Threshold{N: n, R: n, W: n},
+			quorum.Weighted{Votes: slices.Repeat([]int{1}, n), R: n, W: n},
+			quorum.Grid{Rows: 1, Columns: n},
+		} {
+			require.Equal(t, isValid, system.Validate() == nil, "%T of %d replicas", system, n)
+		}
+	}
 }
