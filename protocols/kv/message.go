@@ -3,7 +3,6 @@ package kv
 import (
 	"time"
 
-	"lightcone/protocols/internal/carried"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )
@@ -58,8 +57,6 @@ type Request struct {
 	// Window is ID minus the ID of the client's oldest pending operation, so it is 0 if no earlier operation is pending.
 	// The client waits for no request below ID-Window, and a server that deduplicates by ID need not remember those.
 	Window uint64
-
-	slot
 }
 
 // Reply answers a Request.
@@ -70,12 +67,7 @@ type Reply struct {
 	Result  Result     // set if Status is OK
 	Session uint64     // the new session, after a successful registration
 	Leader  sim.NodeID // with NotLeader, the server to try instead; sim.Nobody if unknown
-
-	slot
 }
-
-// slot holds the context that a store with version vectors sends with a response, and that a Client returns.
-type slot = carried.Slot
 
 func (Request) kv() {}
 func (Reply) kv()   {}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/protocols/internal/carried"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
@@ -15,7 +14,6 @@ type call struct {
 	client  sim.NodeID
 	request uint64
 	window  uint64 // the request's Window
-	returns bool   // the client returns the context of the response
 	op      kv.Op
 	span    int // the key's range
 	timer   sim.Timer
@@ -30,12 +28,6 @@ type call struct {
 	standIns   []standIn // the servers beyond the replicas that this phase has contacted, in preference-list order
 	hinted     Set       // positions of the replicas for which the coordinator has kept a hint
 	batch      uint64    // when writing: the batch that must be durable before the stamp is sent; 0 for none
-}
-
-// receipt travels with the response to a get. The client returns it, which proves that the response has arrived.
-type receipt struct {
-	incarnation int // of the coordinator
-	read        Context
 }
 
 // answer is one server's versions of a key.
@@ -75,14 +67,9 @@ func (p *Dynamo) newCall(env *sim.Env, client sim.NodeID, m kv.Request) *call {
 		client:  client,
 		request: m.ID,
 		window:  m.Window,
-		returns: carried.In(&m).Returns,
 		op:      m.Op,
 		span:    p.place(m.Op.Key).keyRange,
 		asked:   firstN(n),
-	}
-	// A restarted server may have lost its disk. It would then use the dots of an earlier receipt for other writes.
-	if r, ok := carried.In(&m).Context.(*receipt); ok && r.incarnation == env.Incarnation() {
-		p.seen[c.reader()] = p.seen[c.reader()].Join(r.read)
 	}
 	if m.Op.Kind != kv.Put { // a get or a delete begins with a read, which may stay in the coordinator's site
 		c.asked = p.cfg.readFrom(c.keyRange(), p.id)
@@ -278,9 +265,9 @@ func (p *Dynamo) onReadQuorum(env *sim.Env, c *call) {
 		p.record(event{what: siblings})
 		env.Note(Siblings{c.op.Key, c.versions})
 	}
-	if p.cfg.Versions == Vector && !c.returns {
+	if p.cfg.Versions == Vector {
 		// The server keeps the client's context, so that the client's next write replaces the versions that it has
-		// read. If the client returns a receipt, the server waits for that, since the response may be lost.
+		// read.
 		p.seen[c.reader()] = p.seen[c.reader()].Join(contextOf(c.versions))
 	}
 	v, found := newest(c.versions)
@@ -364,9 +351,6 @@ func (p *Dynamo) replyToClient(env *sim.Env, c *call, s kv.Status) {
 	r := kv.Reply{ID: c.request, Status: s}
 	if s == kv.OK {
 		r.Result = c.result
-	}
-	if s == kv.OK && c.returns && p.cfg.Versions == Vector {
-		carried.In(&r).Context = &receipt{env.Incarnation(), contextOf(c.versions)}
 	}
 	env.Send(c.client, r)
 }
