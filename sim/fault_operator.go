@@ -9,7 +9,8 @@ type Ask struct {
 	With      []NodeID // the nodes that the operation applies to; if empty, the process chooses
 }
 
-// Operable is a process that accepts operator requests from an [Ask].
+// Operable is a process that accepts operator requests from an [Ask]. To have a scenario report a refusal, record a note, or
+// send the node itself a message, with a method Refusal(operation string) string that returns the reason.
 type Operable interface {
 	// Request returns the message that asks the process to perform an operation, or nil if the operation does not apply
 	// now. It must not change the process.
@@ -34,7 +35,14 @@ func (c *Control) Request(a Ask) {
 		return
 	}
 	// The node sends the request to itself, so it arrives at once and no network fault can drop it.
-	if m := p.Request(a.Operation, a.With); m != nil {
+	m := p.Request(a.Operation, a.With)
+	switch {
+	case m == nil:
+	case c.w.cfg.FIFO: // the request comes from outside, so it does not wait behind the messages that wait for the disk
+		i := c.w.allocSlot()
+		c.w.pending.slots[i] = slot{kind: slotMessage, value: m}
+		c.w.transmit(i, a.Node, a.Node)
+	default:
 		(&Env{w: c.w, id: a.Node}).Send(a.Node, m)
 	}
 }

@@ -3,6 +3,7 @@ package fault
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"lightcone/sim"
 )
@@ -63,12 +64,11 @@ func (s *Spec) lastsLong(end sim.Time) bool {
 }
 
 // Endings is an observer that detects an [Agenda]'s scripted faults that had no effect: a heal, recover or resume with
-// nothing to end, or an operator request that did not reach its process. Use a new one for each run.
-type Endings struct{ scripted []scriptedAction }
-
-// refusable is the Form used to check whether an operator request (sim.Ask) took effect, since a node may refuse one.
-// An accepted request appears as a message from the node to itself.
-var refusable = Form{effectEvent: sim.Send, noEffect: "the node was down, or its process refused the request"}
+// nothing to end, or an operator request that did not reach its process or was refused. Use a new one for each run.
+type Endings struct {
+	scripted []scriptedAction
+	asked    requestWatch
+}
 
 // scriptedAction is a scripted fault that may turn out to have no effect.
 type scriptedAction struct {
@@ -86,47 +86,48 @@ func (a *Agenda) Endings() *Endings {
 	for i := range a.Faults {
 		s := &a.Faults[i]
 		f := s.form()
-		// An operator request ("ask") may be refused. One that is addressed to a role is not checked: it waits until some
-		// node has the role, so it need not happen at its scripted time.
-		if f.Name == "ask" && len(s.Roles) == 0 {
-			f = &refusable
-		}
+		isRequest := f.Name == "ask"
 		isScheduled := s.At != nil && (a.Until <= 0 || *s.At < a.Until)
-		if !f.canMiss() || !isScheduled {
+		if !f.canMiss() && !isRequest || !isScheduled {
 			continue
 		}
-		for _, act := range a.actions(i) {
+		for k, act := range a.actions(i) {
 			node, _ := sim.Subject(act)
 			if IsRole(node) {
 				node = sim.Nobody // any node may have the role
 			}
-			line := Line(sim.At{Time: *s.At, Action: Named(act, s.Roles)})
-			x.scripted = append(x.scripted, scriptedAction{at: *s.At, node: node, form: f, planLine: line})
+			at := s.At.Add(time.Duration(k) * s.Stagger)
+			line := Line(sim.At{Time: at, Action: Named(act, s.Roles)})
+			if isRequest {
+				x.asked.requests = append(x.asked.requests, scriptedRequest{at: at, node: node, operation: s.Operation, planLine: line})
+			} else {
+				x.scripted = append(x.scripted, scriptedAction{at: at, node: node, form: f, planLine: line})
+			}
 		}
 	}
 	return x
 }
 
 // Any reports whether there are any faults to observe.
-func (x *Endings) Any() bool { return len(x.scripted) > 0 }
+func (x *Endings) Any() bool { return len(x.scripted) > 0 || len(x.asked.requests) > 0 }
 
 // Wants reports whether the observer needs events of kind k: those that show that a recover, a resume or a heal took
-// effect. An accepted operator request shows as a send. Sends are frequent, so it asks for them only if such a request
-// is scripted.
+// effect. An operator request and its refusal show as messages and notes. Those are frequent, so it asks for them only if
+// such a request is scripted.
 func (x *Endings) Wants(k sim.Kind) bool {
-	if k == sim.Send {
-		return slices.ContainsFunc(x.scripted, func(s scriptedAction) bool { return s.form.effectEvent == k })
+	if k == sim.Send || k == sim.Deliver || k == sim.Note {
+		return len(x.asked.requests) > 0
 	}
 	return k == sim.Recovered || k == sim.Resumed || k == sim.CutHealed || k == sim.Custom // Custom: a heal of a fault other than a cut
 }
 
-// Observe marks the scripted heals, recovers, resumes and operator requests that an event shows to have taken effect:
-// those with the event's time and node that cause this kind of event.
+// Observe follows the operator requests, and marks the scripted heals, recovers and resumes that an event shows to have taken
+// effect: those with the event's time and node that cause this kind of event.
 func (x *Endings) Observe(e *sim.Event) {
-	kind := e.Kind
-	if kind == sim.Send && e.From != e.To {
-		return // only a node's message to itself shows an accepted request
+	if len(x.asked.requests) > 0 {
+		x.asked.observe(e)
 	}
+	kind := e.Kind
 	if e.Impairment.Ends() {
 		kind = sim.CutHealed // a heal also takes effect if it ends a fault other than a cut
 	}
@@ -147,5 +148,5 @@ func (x *Endings) Notes(end sim.Time) []string {
 			notes = append(notes, fmt.Sprintf("%q had no effect: %s", s.planLine, s.form.noEffect))
 		}
 	}
-	return notes
+	return append(notes, x.asked.notes(end)...)
 }

@@ -1,6 +1,7 @@
 package abd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -9,6 +10,9 @@ import (
 	"lightcone/protocols/quorum"
 	"lightcone/sim"
 )
+
+// defaultTimeout is also what quorum.ABDConfig takes a Timeout of 0 for.
+const defaultTimeout = time.Second
 
 // Params are the parameters of "abd".
 type Params struct {
@@ -21,7 +25,7 @@ type Params struct {
 	Home      bool          `yaml:"home" jsonschema_description:"route all of a client's writes through one server, so that the client can retry them safely"`
 	WriteBack bool          `yaml:"write-back" jsonschema:"description=whether a read writes its result back to a write quorum before it returns"`
 	Resend    time.Duration `yaml:"resend" jsonschema:"description=interval between resends to servers that have not responded; 0s means never"`
-	Timeout   time.Duration `yaml:"timeout" jsonschema:"description=how long a server waits for a quorum"`
+	Timeout   time.Duration `yaml:"timeout" jsonschema:"description=how long a server waits for a quorum; 0s means 1s"`
 	Bug       string        `yaml:"bug" jsonschema:"description=a bug to plant; empty for none"`
 }
 
@@ -55,7 +59,7 @@ func (p Params) config(servers int) (quorum.ABDConfig, error) {
 // Protocol declares "abd" for use in scenarios.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{
-		Quorums: "majority", Columns: 1, Writers: "multi", WriteBack: true, Resend: 100 * time.Millisecond, Timeout: time.Second,
+		Quorums: "majority", Columns: 1, Writers: "multi", WriteBack: true, Resend: 100 * time.Millisecond, Timeout: defaultTimeout,
 	}, build, declare.Protocol{
 		Name:     "abd",
 		Leading:  []string{},
@@ -81,7 +85,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Properties:  c.Properties(),
 		Serving:     c.Serving,
 		Lacks:       lacks(c),
-		Progress:    declare.EverybodySteady(nodes, declare.Leaderless, p.Timeout/4),
+		Progress:    declare.EverybodySteady(nodes, declare.Leaderless, cmp.Or(p.Timeout, defaultTimeout)/4),
 		Replication: c.Replication(),
 		Promises:    c.Promises(),
 		Assumes:     declare.Benign(),

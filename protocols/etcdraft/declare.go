@@ -13,9 +13,9 @@ import (
 
 // Params are the parameters of "etcdraft". Those that "raft" also has mean the same.
 type Params struct {
-	ElectionMin   time.Duration `yaml:"election-min" jsonschema:"description=shortest election timeout; the longest is twice that"`
-	Heartbeat     time.Duration `yaml:"heartbeat" jsonschema:"description=the leader's heartbeat interval"`
-	Tick          time.Duration `yaml:"tick" jsonschema:"description=length of a tick; timeouts are whole numbers of ticks"`
+	ElectionMin   time.Duration `yaml:"election-min" jsonschema:"description=shortest election timeout; the longest is twice that; 0s means 150ms"`
+	Heartbeat     time.Duration `yaml:"heartbeat" jsonschema:"description=the leader's heartbeat interval; 0s means a third of election-min"`
+	Tick          time.Duration `yaml:"tick" jsonschema:"description=length of a tick; timeouts are whole numbers of ticks; 0s means a fiftieth of election-min"`
 	PreVote       bool          `yaml:"pre-vote" jsonschema:"description=check that an election could be won before starting it"`
 	CheckQuorum   bool          `yaml:"check-quorum" jsonschema_description:"make a leader step down when it loses its majority, and make voters reject candidates while they hear from a leader"`
 	MaxMessage    int           `yaml:"max-message" jsonschema:"minimum=1,description=maximum bytes of entries per message; a message can always hold one entry"`
@@ -72,6 +72,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	if err := errors.Join(declare.AtLeast("etcdraft", 1, nodes), errLearners, c.Validate()); err != nil {
 		return declare.Instance{}, err
 	}
+	electionMin := c.withDefaults().ElectionMin
 	return counting().Of(declare.Instance{
 		New:        func(id sim.NodeID) sim.Process { return New(id, c) },
 		Properties: consensus.Properties(nodes),
@@ -84,7 +85,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Voters:     func(v sim.View) [][]sim.NodeID { return consensus.Voters(v, nodes) },
 		Successor:  consensus.Successor,
 		Leadership: func(v sim.View) (uint64, bool) { return consensus.Leadership(v, nodes) },
-		Progress:   consensus.Progress(nodes, p.ElectionMin, 2*p.ElectionMin),
+		Progress:   consensus.Progress(nodes, electionMin, 2*electionMin),
 		Promises:   promises(p),
 		Stale:      p.Reads == string(ReadStale),
 		Assumes:    p.assumptions(),

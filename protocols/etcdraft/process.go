@@ -188,11 +188,16 @@ func (p *Process) drain(env *sim.Env) {
 // onReady processes one Ready. Its messages are sent before its state is on disk, except for those that must wait,
 // which raft lists as responses to the write (MsgStorageAppend).
 func (p *Process) onReady(env *sim.Env, rd etcd.Ready) {
+	termBefore := p.term
 	if h := rd.HardState; !etcd.IsEmptyHardState(h) {
 		p.term, p.vote, p.commit = h.GetTerm(), h.GetVote(), h.GetCommit()
 	}
 	if rd.SoftState != nil {
 		p.onState(env, *rd.SoftState)
+	}
+	// A candidate that campaigns again keeps its state, so only the new term shows the election.
+	if p.state.RaftState == etcd.StateCandidate && p.term > termBefore {
+		p.Campaigns++
 	}
 	for _, s := range rd.ReadStates {
 		p.onReadState(s)
@@ -220,14 +225,9 @@ func (p *Process) onReady(env *sim.Env, rd etcd.Ready) {
 }
 
 func (p *Process) onState(env *sim.Env, s etcd.SoftState) {
-	if was := p.state.RaftState; s.RaftState != was {
-		switch s.RaftState {
-		case etcd.StateCandidate:
-			p.Campaigns++
-		case etcd.StateLeader:
-			p.Elections++
-			env.Note(Elected{p.Term()})
-		}
+	if s.RaftState == etcd.StateLeader && p.state.RaftState != etcd.StateLeader {
+		p.Elections++
+		env.Note(Elected{p.Term()})
 	}
 	if s.Lead != p.state.Lead {
 		p.refuseReads(env)

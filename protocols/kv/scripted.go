@@ -12,7 +12,7 @@ import (
 type Scripted struct {
 	At time.Duration // on the client's clock
 	To sim.NodeID    // the server for the first attempt; redirects and retries work as usual
-	Op Op            // if the value to write is empty, the client generates one
+	Op Op            // the client generates a Value that is empty, and fills an empty Expect with what it last saw
 }
 
 // ScriptTimer is the tag of the timer that issues an operation of ClientConfig.Script. Its value is the operation's index.
@@ -35,6 +35,9 @@ func (c *Client) issueScripted(env *sim.Env, s Scripted) {
 	t.op = c.operation(Ask{Kind: s.Op.Kind, Key: s.Op.Key}, t.id)
 	if s.Op.Value != "" {
 		t.op.Value = s.Op.Value
+	}
+	if s.Op.Expect != "" {
+		t.op.Expect = s.Op.Expect
 	}
 	c.Counts.Asked++
 	c.note(env, Invoked{ID: t.id, Op: t.op})

@@ -2,6 +2,7 @@ package quorum
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"lightcone/sim"
@@ -15,11 +16,12 @@ import (
 //     With a level by site, the quorum is that of the write's coordinator.
 //   - of two versions one wins: if two replicas have different versions, one replaces the other.
 //   - no two writes have the same stamp, except with wall clock stamps.
-//   - no read is stale, if Fresh reports true: a read finds all writes acknowledged before it began.
+//   - no read is stale, if Fresh reports true: a read finds all writes acknowledged before it began. With Grace,
+//     that is still checked for the keys that were never deleted.
 //
 // It also requires that each enabled mechanism is exercised, since otherwise the run did not test it.
 func (c Config) Properties() []sim.Property {
-	fresh := c.Fresh()
+	readsMeetWrites := c.readsMeetWrites()
 	c = c.withDefaults()
 	collects := c.Grace > 0
 	claims := []sim.Property{
@@ -35,7 +37,7 @@ func (c Config) Properties() []sim.Property {
 	if c.Versions != Wall {
 		claims = append(claims, stampsDiffer())
 	}
-	if fresh {
+	if readsMeetWrites {
 		claims = append(claims, noReadIsStale(collects))
 	}
 	if c.Repair {
@@ -194,18 +196,22 @@ func noReadIsStale(collects bool) sim.Property {
 	return journalInvariant(noStaleReadName, func() *journalReader {
 		acked := map[string][]Version{}       // by key: all acknowledged writes, merged
 		ackedAtStart := map[query][]Version{} // for each query in flight: the writes acknowledged when it began
+		mayVanish := map[string]bool{}        // the keys that have had a tombstone which may be collected
 		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, ev *event) error {
 			q := query{id, ev.call}
 			switch ev.what {
 			case acknowledged:
 				acked[ev.key] = rule{vector: r.vector}.merge(acked[ev.key], ev.versions) // the conflict rule without any planted bug
+			case writeBegan:
+				if collects && slices.ContainsFunc(ev.versions, func(v Version) bool { return v.Deleted }) {
+					mayVanish[ev.key] = true
+				}
 			case queryBegan:
 				ackedAtStart[q] = acked[ev.key]
 			case queryDone:
 				ackedBefore := ackedAtStart[q]
 				delete(ackedAtStart, q)
-				isCollected := collects && len(ev.versions) == 0 && allDeleted(ackedBefore)
-				if !r.subsumes(ev.versions, ackedBefore) && !isCollected {
+				if !mayVanish[ev.key] && !r.subsumes(ev.versions, ackedBefore) {
 					return fmt.Errorf("%v read %s and found %v, but %v was acknowledged before the read began", id, ev.key, ev.versions, ackedBefore)
 				}
 			}

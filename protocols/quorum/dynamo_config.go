@@ -132,16 +132,24 @@ func (c Config) ring() ring {
 // Fresh reports whether this configuration rules out stale reads: every read quorum intersects every write quorum, and
 // no server stands in for another. A read is stale if it misses a write that was acknowledged before the read began.
 func (c Config) Fresh() bool {
+	return c.Grace == 0 && c.readsMeetWrites() // with Grace, a tombstone may have been collected
+}
+
+// hasStandIns reports whether a server that is no replica of a key can count toward its quorums.
+func (c Config) hasStandIns() bool { return c.Sloppy && c.Quorums.Size() < c.Servers }
+
+// readsMeetWrites reports whether every read asks some server that has each acknowledged write.
+func (c Config) readsMeetWrites() bool {
 	switch {
-	case c.Sloppy || c.Grace > 0: // a stand-in may lack the write, and a tombstone may have been collected
+	case c.hasStandIns(): // a stand-in may lack the write
 		return false
 	case c.bySite != nil: // consistency levels by site, such as local-quorum
 		return c.bySite.intersects()
 	case !canDecideIntersection(c.Quorums):
 		return false
 	}
-	readsMeetWrites, _ := Intersects(c.Quorums)
-	return readsMeetWrites
+	intersects, _ := Intersects(c.Quorums)
+	return intersects
 }
 
 // Replicas returns the servers that store a key, in preference-list order.

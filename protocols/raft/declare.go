@@ -14,9 +14,9 @@ import (
 
 // Params are the parameters of "raft".
 type Params struct {
-	ElectionMin        time.Duration `yaml:"election-min" jsonschema:"description=shortest election timeout"`
-	ElectionMax        time.Duration `yaml:"election-max" jsonschema:"description=longest election timeout"`
-	Heartbeat          time.Duration `yaml:"heartbeat" jsonschema:"description=how often an idle leader sends a heartbeat"`
+	ElectionMin        time.Duration `yaml:"election-min" jsonschema:"description=shortest election timeout; 0s means 150ms"`
+	ElectionMax        time.Duration `yaml:"election-max" jsonschema:"description=longest election timeout; 0s means twice election-min"`
+	Heartbeat          time.Duration `yaml:"heartbeat" jsonschema:"description=how often an idle leader sends a heartbeat; 0s means a third of election-min"`
 	PreVote            bool          `yaml:"pre-vote" jsonschema:"description=check that an election could be won before starting it (section 9.6)"`
 	CheckQuorum        bool          `yaml:"check-quorum" jsonschema_description:"make a leader step down when it loses its majority, and make voters reject candidates while they hear from a leader (sections 6.2 and 4.2.3)"`
 	MaxBatch           int           `yaml:"max-batch" jsonschema:"minimum=1,description=maximum entries per AppendEntries"`
@@ -115,6 +115,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	if err := errors.Join(declare.AtLeast("raft", 1, nodes), errLearners, errLogs, err); err != nil {
 		return declare.Instance{}, err
 	}
+	timers := cfg.withDefaults()
 	instance := declare.Instance{
 		New:        servers,
 		Properties: Properties(cfg),
@@ -128,7 +129,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Voters:     func(v sim.View) [][]sim.NodeID { return consensus.Voters(v, nodes) },
 		Successor:  consensus.Successor,
 		Leadership: func(v sim.View) (uint64, bool) { return consensus.Leadership(v, nodes) },
-		Progress:   consensus.Progress(nodes, p.ElectionMin, p.ElectionMax),
+		Progress:   consensus.Progress(nodes, timers.ElectionMin, timers.ElectionMax),
 		Promises:   guarantees(p), // the consistency checks that client histories must pass
 		Stale:      p.Reads == string(ReadStale),
 		Assumes:    p.assumptions(),

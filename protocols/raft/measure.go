@@ -48,6 +48,7 @@ type counters struct {
 	committed       Index // the highest commit index
 	withUncommitted int   // servers that do not know their whole log to be committed
 	unacknowledged  int   // messages with entries that await a reply
+	reconfigured    int   // servers that have seen a change of membership
 }
 
 // counting declares how the metrics are computed: the counters of all incarnations are summed, and measures derives the
@@ -69,6 +70,9 @@ func addIncarnation(sum *counters, incarnation declare.Life, servers int) {
 	sum.Stats = sum.Add(server.Stats())
 	sum.term = max(sum.term, server.Term())
 	sum.committed = max(sum.committed, server.Committed())
+	if server.members().index > 0 {
+		sum.reconfigured++
+	}
 	if server.Last() != server.Committed() {
 		sum.withUncommitted++
 	}
@@ -95,14 +99,14 @@ func measures(c *declare.Period[counters], p Params, servers int) []declare.Meas
 	})
 	stats := c.Stats()
 	// Theory predicts one AppendEntries and one reply per follower for each entry. That holds only without batching,
-	// and if nothing is resent: no lost messages, no crashes and a single term.
+	// with fixed members, and if nothing is resent: no lost or duplicated messages, no crashes and a single term.
 	noCrashes := true
 	for id := range sim.NodeID(servers) {
 		noCrashes = noCrashes && c.Up(id) && c.Incarnation(id) == 0
 	}
-	nothingResent := stats.Lost() == 0 && noCrashes && c.End.term == 1
+	nothingResent := stats.Lost() == 0 && stats.Duplicated == 0 && noCrashes && c.End.term == 1
 	allCommitted := c.End.withUncommitted == 0 // otherwise some of the messages may be still to come
-	if nothingResent && allCommitted && p.MaxBatch == 1 {
+	if nothingResent && allCommitted && c.End.reconfigured == 0 && p.MaxBatch == 1 {
 		perEntry.Expected = float64(2 * (servers - 1))
 	}
 	return []declare.Measure{
@@ -129,9 +133,10 @@ func (p Params) Failover(servers int, delay time.Duration) float64 {
 	if p.Learners != nil {
 		voters -= len(*p.Learners)
 	}
-	low, high := p.ElectionMin.Seconds(), p.ElectionMax.Seconds()
+	timers := p.config(servers).withDefaults()
+	low, high := timers.ElectionMin.Seconds(), timers.ElectionMax.Seconds()
 	// The least of n uniform samples is on average 1/(n+1) of the way through the range, and n is voters-1.
 	firstTimeout := low + (high-low)/float64(voters)
 	threeDelays := float64(3 * delay.Seconds()) // the heartbeat, the RequestVote and its reply
-	return firstTimeout - p.Heartbeat.Seconds()/2 + threeDelays
+	return firstTimeout - timers.Heartbeat.Seconds()/2 + threeDelays
 }
