@@ -65,3 +65,51 @@ func TestWitnessLeadsOnlyWhileAMajorityConfirms(t *testing.T) {
 		}
 	}
 }
+
+// following returns witness 0 of five, just after its start.
+func following(t *testing.T) (*witness, *simtest.Recorder) {
+	w := New(Config{Servers: 7, Witnesses: 5}, 0).(*witness)
+	r := simtest.Record(t, w, 0, 7)
+	r.Init()
+	return w, r
+}
+
+func TestWitnessSupportsAPreVoteOnlyAfterItHasLostItsLeader(t *testing.T) {
+	w, r := following(t)
+	r.Receive(1, accept{Ballot: 6, Round: 1})
+	r.Sleep(w.cfg.WitnessTimeout - 1)
+	require.Empty(t, r.Receive(2, preVote{}).Sends)
+	r.Sleep(1)
+	require.Equal(t, []support{{Promised: 6}}, sentTo[support](r.Receive(2, preVote{}), 2))
+}
+
+func TestPreVoteNeedsAMajorityOfDifferentWitnesses(t *testing.T) {
+	_, r := following(t)
+	r.Timeout(leaderless{})
+	for range 3 {
+		require.Zero(t, r.Receive(1, support{}))
+	}
+	require.Len(t, sentTo[campaign](r.Receive(2, support{}), 1), 1)
+}
+
+// A voter gives the candidate a whole timeout to win. A campaign that it refuses postpones nothing.
+func TestVotePostponesTheVotersOwnElection(t *testing.T) {
+	w, r := following(t)
+	did := r.Receive(1, campaign{Ballot: 11})
+	require.Equal(t, []any{leaderless{}}, did.Stopped)
+	require.Len(t, did.Timers, 1)
+	require.GreaterOrEqual(t, did.Timers[0].After, w.cfg.WitnessTimeout)
+	require.Zero(t, r.Receive(2, campaign{Ballot: 7}))
+}
+
+func TestClonedWitnessesCountVotesIndependently(t *testing.T) {
+	w, r, ballot := campaigning(t, 9)
+	for id := range sim.NodeID(3) { // the list of voters then has room for a fourth
+		r.Receive(id, vote{Ballot: ballot})
+	}
+	clone := w.Clone().(*witness)
+	r.Receive(3, vote{Ballot: ballot})
+	simtest.Record(t, clone, 0, w.cfg.Servers).Receive(4, vote{Ballot: ballot})
+	require.Equal(t, []sim.NodeID{0, 1, 2, 3}, w.voters)
+	require.Equal(t, []sim.NodeID{0, 1, 2, 4}, clone.voters)
+}
