@@ -11,34 +11,25 @@ import (
 type leaseChecker struct {
 	primaries []*Replica // by node; nil if the node is not a primary
 	newest    tenure     // the primary with the highest view so far, which may have failed since
-
-	// outlived describes a lease that was valid under a later primary, and holder is the node that held it. The report
-	// waits until that lease ends, since two primaries that serve at once are the clearer counterexample.
-	outlived error
-	holder   sim.NodeID
 }
 
 // check fails if this replica and another one would both serve now, each by its own clock, or if a lease has outlived
 // its view. p is nil if the replica is down.
 func (c *leaseChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	c.primaries[id] = nil
-	if p != nil && p.role == Primary {
-		c.primaries[id] = p
-		if p.view.Number > c.newest.number {
-			c.newest = tenure{p.view.Number, id, v.Incarnation(id)}
-		}
-		if err := c.checkOthers(v, id); err != nil {
-			return err
-		}
+	if p == nil || p.role != Primary {
+		return nil
 	}
-	if c.outlived != nil && !c.serves(v, c.holder) {
-		return c.outlived
+	c.primaries[id] = p
+	if p.view.Number > c.newest.number {
+		c.newest = tenure{p.view.Number, id, v.Incarnation(id)}
 	}
-	return nil
+	return c.checkOthers(v, id)
 }
 
-// checkOthers fails if a primary and another node both serve. It also notes any lease of a view before the newest.
+// checkOthers fails if a primary and another node both serve, or if any node serves in a view before the newest.
 func (c *leaseChecker) checkOthers(v sim.View, id sim.NodeID) error {
+	var outlived error // two primaries that serve at once are the clearer counterexample, so they come first
 	for other := range sim.NodeID(len(c.primaries)) {
 		if !c.serves(v, other) {
 			continue
@@ -47,13 +38,12 @@ func (c *leaseChecker) checkOthers(v sim.View, id sim.NodeID) error {
 		if other != id && c.serves(v, id) {
 			return fmt.Errorf("%v serves in view %d, and %v in view %d", other, number, id, c.primaries[id].view.Number)
 		}
-		if number < c.newest.number && c.outlived == nil {
-			c.holder = other
-			c.outlived = fmt.Errorf("%v still held a lease for view %d after %v had become primary of view %d",
+		if number < c.newest.number {
+			outlived = fmt.Errorf("%v still holds a lease for view %d, although %v has become primary of view %d",
 				other, number, c.newest.node, c.newest.number)
 		}
 	}
-	return nil
+	return outlived
 }
 
 // serves reports whether a node would answer a local read now.

@@ -79,18 +79,21 @@ func TestLateAcknowledgmentOfAKeptWriteIsNoViolation(t *testing.T) {
 	require.Equal(t, []kv.Reply{{ID: 1}}, writer.replies)
 }
 
-// The successor never gets a lease, so two primaries never serve at once. The old lease has outlived its view anyway.
+// The successor never gets a lease, so two primaries never serve at once. The old lease has outlived its view anyway,
+// whether or not it expires before the run ends.
 func TestLeaseUnderALaterPrimaryIsAViolation(t *testing.T) {
 	for bug, want := range map[pb.Bug]string{"": "", pb.NoLeaseWait: "one primary at a time"} {
-		c := pb.Config{Servers: 3, Lease: time.Second, Bug: bug}
-		cfg := staged(c, 1500, sim.Schedule{at(200, isolate("cut", 1, 0, 2))})
-		cfg.Network = routes(func(p *sim.Packet) []time.Duration {
-			if m, ok := p.Message.(pb.Pong); ok && m.Leased && p.To == 2 {
-				return nil
-			}
-			return []time.Duration{time.Millisecond}
-		})
-		require.Equal(t, want, violated(t, cfg))
+		for _, until := range []int{1000, 1500} {
+			c := pb.Config{Servers: 3, Lease: time.Second, Bug: bug}
+			cfg := staged(c, until, sim.Schedule{at(200, isolate("cut", 1, 0, 2))})
+			cfg.Network = routes(func(p *sim.Packet) []time.Duration {
+				if m, ok := p.Message.(pb.Pong); ok && m.Leased && p.To == 2 {
+					return nil
+				}
+				return []time.Duration{time.Millisecond}
+			})
+			require.Equal(t, want, violated(t, cfg), until)
+		}
 	}
 }
 
