@@ -21,13 +21,25 @@ type durabilityChecker struct {
 // primaryProgress is a node's state at the last check. It is zero unless the node was a primary.
 type primaryProgress struct {
 	tenure
-	recordedUpTo uint64 // the entries up to this index have been recorded, or were inherited
+	replica      *Replica // kept because a crash removes the process before the next check
+	recordedUpTo uint64   // the entries up to this index have been recorded, or were inherited
 }
 
-// check verifies that a new primary has all acknowledged entries, and checks the entries that a primary has
-// acknowledged since the last check. A primary acknowledges an entry of its own when it applies that entry. p is nil if
-// the replica is down.
+// check checks a replica after a step. p is nil if the replica is down.
 func (c *durabilityChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
+	// A primary may have acknowledged writes in the handler in which it crashed (sim.CrashDuring).
+	if crashed := c.primaries[id].replica; p == nil && crashed != nil {
+		if err := c.checkState(v, id, crashed); err != nil {
+			return err
+		}
+	}
+	return c.checkState(v, id, p)
+}
+
+// checkState verifies that a new primary has all acknowledged entries, and checks the entries that a primary has
+// acknowledged since the last check. A primary acknowledges an entry of its own when it applies that entry, even if the
+// network or a crash then loses the reply.
+func (c *durabilityChecker) checkState(v sim.View, id sim.NodeID, p *Replica) error {
 	if p == nil || p.role != Primary {
 		c.primaries[id] = primaryProgress{}
 		return nil
@@ -35,6 +47,7 @@ func (c *durabilityChecker) check(v sim.View, id sim.NodeID, p *Replica) error {
 	progress := &c.primaries[id]
 	isNewPrimary := progress.number == 0 || progress.incarnation != v.Incarnation(id)
 	progress.tenure = tenure{p.view.Number, id, v.Incarnation(id)}
+	progress.replica = p
 	if p.view.Number >= c.newest.number {
 		c.newest = progress.tenure
 		c.newestLog = append(c.newestLog[:0], p.log.spans...)

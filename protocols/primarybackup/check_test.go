@@ -1,6 +1,7 @@
 package primarybackup_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -107,5 +108,29 @@ func TestForgottenViewNumberIsAViolation(t *testing.T) {
 	}
 	for bug, want := range map[pb.Bug]string{"": "", pb.ViewNotPersisted: "views follow each other"} {
 		require.Equal(t, want, violated(t, staged(pb.Config{Servers: 3, Bug: bug}, 600, faults)))
+	}
+}
+
+// The primary crashes inside the handler that acknowledges a write. Only with the planted bug does the backup lack it.
+func TestWriteAcknowledgedInACrashingHandlerIsChecked(t *testing.T) {
+	crashAfter := func(bug pb.Bug, effects int) (string, []kv.Reply) {
+		writer := puts(1, "v", 110, 111)
+		faults := sim.Schedule{at(113, sim.CrashDuring{Node: 1, After: effects})}
+		if bug != "" {
+			faults = slices.Insert(faults, 0, at(105, isolate("cut", 1, 2)))
+		}
+		cfg := staged(pb.Config{Servers: 3, Bug: bug}, 600, faults, writer)
+		cfg.Disk = sim.LatentDisk{Min: 5 * time.Millisecond}
+		property := violated(t, cfg)
+		return property, writer.replies
+	}
+	const noteAndReply = 2
+	property, replies := crashAfter(pb.EarlyReply, noteAndReply)
+	require.Equal(t, []kv.Reply{{ID: 1}}, replies)
+	require.Equal(t, "no acknowledged write is lost", property)
+	for effects := range noteAndReply + 1 {
+		property, replies = crashAfter("", effects)
+		require.Equal(t, effects == noteAndReply, len(replies) > 0, effects)
+		require.Empty(t, property, effects)
 	}
 }
