@@ -7,7 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/protocols/kv"
 	"lightcone/sim"
+	"lightcone/sim/simtest"
 )
 
 // A confirmation would tell the primary to stream entries, which cannot repair a snapshot.
@@ -112,5 +114,27 @@ func TestWhoWatchesAndReportsAStalledDisk(t *testing.T) {
 			want = []Appended{{Number: 1, stalled: true}}
 		}
 		require.Equal(t, want, sentTo[Appended](did, primary), id)
+	}
+}
+
+// A restarted backup has two entries of view 1, and gets a heartbeat that commits only the first.
+func TestOutdatedHeartbeatDoesNotEndRestoring(t *testing.T) {
+	c := Config{Servers: 4, Reads: Stale}
+	for name, test := range map[string]struct {
+		view View
+		prev uint64
+		want kv.Status
+	}{
+		"sent before the second entry":      {c.firstView(), 1, kv.Unavailable},
+		"the second entry is not committed": {c.firstView(), 2, kv.OK},
+		"a later primary lacks the entry":   {View{Number: 2, Primary: 2}, 1, kv.OK},
+	} {
+		const id, client = 3, 4
+		records := []record{{Entry{View: 1}, 0}, {Entry{View: 1}, 1}}
+		r := simtest.Record(t, withRecords{New(c, id).(*Replica), records}, id, client+1)
+		r.Init()
+		r.Receive(test.view.Primary, Append{View: test.view, Prev: Position{1, test.prev}, Commit: 1})
+		did := r.Receive(client, kv.Request{Op: kv.Op{Kind: kv.Get, Key: "x"}})
+		require.Equal(t, test.want, sentTo[kv.Reply](did, client)[0].Status, name)
 	}
 }

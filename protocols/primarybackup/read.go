@@ -17,6 +17,8 @@ func (p *Replica) serveStaleRead(env *sim.Env, from sim.NodeID, m kv.Request) {
 // maybeEndRestoring lets a restarted replica serve stale reads again, once its store has every committed entry of its
 // log. knowsCommit says whether its commit index is up to date. One from a candidate that has restarted too is not, and
 // the store would lack keys that this replica has returned before (TestRestartedBackupDoesNotServeAnEmptyStore).
+// A message from before the crash can still pass for a current one, if nothing in the log shows its age. Reads then
+// go back in time until the next message, which stale reads allow.
 func (p *Replica) maybeEndRestoring(knowsCommit bool) {
 	if knowsCommit || p.applied == p.log.last() {
 		p.isRestoring = false
