@@ -126,3 +126,27 @@ func TestImpossibleSwitchoverIsRefusedWithANote(t *testing.T) {
 		require.True(t, refused(backup, successor, fresh), successor)
 	}
 }
+
+// The successor takes over and fails. The old primary leads again, and must not resume its switchover.
+func TestSwitchoverEndsWhenThePrimaryStepsDown(t *testing.T) {
+	p, d := drive(t, Config{Servers: 3}, 1)
+	require.NotEmpty(t, sentTo[Handover](d.Receive(d.client, TransferRequest{To: 2}), 0))
+	d.Receive(0, Seal{Number: 2})
+	v := View{Number: 3, Primary: 1, Backups: []sim.NodeID{2}}
+	d.Receive(0, Lead{v})
+	require.Empty(t, sentTo[Handover](d.Receive(0, Pong{View: v}), 0))
+	require.True(t, p.Serving(0))
+}
+
+// The view service may have installed the proposal, or never have received it. So the primary repeats it unchanged,
+// even if the backup that it drops responds again.
+func TestProposalIsRepeatedUntilTheViewServiceReplies(t *testing.T) {
+	_, d := drive(t, Config{Servers: 3}, 1)
+	d.Sleep(defaultTimeout + 1)
+	for range 3 {
+		require.Equal(t, []Propose{{Number: 1, Backups: []sim.NodeID{}}}, sentTo[Propose](d.Timeout(tick{}), 0))
+		d.Receive(2, Appended{Number: 1})
+	}
+	d.Receive(0, Pong{View: View{Number: 2, Primary: 1}})
+	require.Equal(t, []Propose{{Number: 2, Backups: []sim.NodeID{2}}}, sentTo[Propose](d.Timeout(tick{}), 0))
+}

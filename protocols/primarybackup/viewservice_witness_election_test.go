@@ -113,3 +113,10 @@ func TestClonedWitnessesCountVotesIndependently(t *testing.T) {
 	require.Equal(t, []sim.NodeID{0, 1, 2, 3}, w.voters)
 	require.Equal(t, []sim.NodeID{0, 1, 2, 4}, clone.voters)
 }
+
+// However long the election took, the winner has a whole timeout to get its first round accepted.
+func TestOnlyTheDecidingVotePostponesTheCandidatesNextElection(t *testing.T) {
+	_, r, ballot := campaigning(t, 3)
+	require.Zero(t, r.Receive(0, vote{Ballot: ballot}))
+	require.Equal(t, []any{leaderless{}}, r.Receive(1, vote{Ballot: ballot}).Stopped)
+}
