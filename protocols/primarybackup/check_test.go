@@ -1,6 +1,7 @@
 package primarybackup_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -79,18 +80,21 @@ func TestLateAcknowledgmentOfAKeptWriteIsNoViolation(t *testing.T) {
 	require.Equal(t, []kv.Reply{{ID: 1}}, writer.replies)
 }
 
-// The successor never gets a lease, so two primaries never serve at once. The old lease has outlived its view anyway.
+// The successor never gets a lease, so two primaries never serve at once. The old lease has outlived its view anyway,
+// whether or not it expires before the run ends.
 func TestLeaseUnderALaterPrimaryIsAViolation(t *testing.T) {
 	for bug, want := range map[pb.Bug]string{"": "", pb.NoLeaseWait: "one primary at a time"} {
-		c := pb.Config{Servers: 3, Lease: time.Second, Bug: bug}
-		cfg := staged(c, 1500, sim.Schedule{at(200, isolate("cut", 1, 0, 2))})
-		cfg.Network = routes(func(p *sim.Packet) []time.Duration {
-			if m, ok := p.Message.(pb.Pong); ok && m.Leased && p.To == 2 {
-				return nil
-			}
-			return []time.Duration{time.Millisecond}
-		})
-		require.Equal(t, want, violated(t, cfg))
+		for _, until := range []int{1000, 1500} {
+			c := pb.Config{Servers: 3, Lease: time.Second, Bug: bug}
+			cfg := staged(c, until, sim.Schedule{at(200, isolate("cut", 1, 0, 2))})
+			cfg.Network = routes(func(p *sim.Packet) []time.Duration {
+				if m, ok := p.Message.(pb.Pong); ok && m.Leased && p.To == 2 {
+					return nil
+				}
+				return []time.Duration{time.Millisecond}
+			})
+			require.Equal(t, want, violated(t, cfg), until)
+		}
 	}
 }
 
@@ -104,5 +108,29 @@ func TestForgottenViewNumberIsAViolation(t *testing.T) {
 	}
 	for bug, want := range map[pb.Bug]string{"": "", pb.ViewNotPersisted: "views follow each other"} {
 		require.Equal(t, want, violated(t, staged(pb.Config{Servers: 3, Bug: bug}, 600, faults)))
+	}
+}
+
+// The primary crashes inside the handler that acknowledges a write. Only with the planted bug does the backup lack it.
+func TestWriteAcknowledgedInACrashingHandlerIsChecked(t *testing.T) {
+	crashAfter := func(bug pb.Bug, effects int) (string, []kv.Reply) {
+		writer := puts(1, "v", 110, 111)
+		faults := sim.Schedule{at(113, sim.CrashDuring{Node: 1, After: effects})}
+		if bug != "" {
+			faults = slices.Insert(faults, 0, at(105, isolate("cut", 1, 2)))
+		}
+		cfg := staged(pb.Config{Servers: 3, Bug: bug}, 600, faults, writer)
+		cfg.Disk = sim.LatentDisk{Min: 5 * time.Millisecond}
+		property := violated(t, cfg)
+		return property, writer.replies
+	}
+	const noteAndReply = 2
+	property, replies := crashAfter(pb.EarlyReply, noteAndReply)
+	require.Equal(t, []kv.Reply{{ID: 1}}, replies)
+	require.Equal(t, "no acknowledged write is lost", property)
+	for effects := range noteAndReply + 1 {
+		property, replies = crashAfter("", effects)
+		require.Equal(t, effects == noteAndReply, len(replies) > 0, effects)
+		require.Empty(t, property, effects)
 	}
 }
