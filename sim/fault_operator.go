@@ -9,8 +9,8 @@ type Ask struct {
 	With      []NodeID // the nodes that the operation applies to; if empty, the process chooses
 }
 
-// Operable is a process that accepts operator requests from an [Ask]. To have a scenario report a refusal, record a note, or
-// send the node itself a message, with a method Refusal(operation string) string that returns the reason.
+// Operable is a process that accepts operator requests from an [Ask]. To have a scenario report a refusal, send the node
+// itself a message with a method Refusal(operation string) string that returns the reason.
 type Operable interface {
 	// Request returns the message that asks the process to perform an operation, or nil if the operation does not apply
 	// now. It must not change the process.

@@ -50,7 +50,7 @@ func TestWindowBugsAreFoundWithoutHints(t *testing.T) {
 // A request to a server that is down is reported, and one that is accepted is not.
 func TestAnOperatorRequestWithoutEffectIsNoted(t *testing.T) {
 	s, err := experiments.Catalog().Read("ask.yaml", []byte(`{protocol: raft, nodes: 3, duration: 3s, faults: [{kind: crash, node: 0, at: 1s},
-  {kind: ask, node: 0, operation: transfer, at: 2s}, {kind: ask, nodes: [1, 2], operation: add-learner, peers: [0], at: 2500ms}]}`))
+  {kind: ask, node: 0, operation: transfer, at: 2s}, {kind: ask, node: leader, operation: add-learner, peers: [0], at: 2500ms}]}`))
 	require.NoError(t, err)
 	p, err := s.Plan(1)
 	require.NoError(t, err)

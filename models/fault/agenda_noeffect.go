@@ -112,10 +112,10 @@ func (a *Agenda) Endings() *Endings {
 func (x *Endings) Any() bool { return len(x.scripted) > 0 || len(x.asked.requests) > 0 }
 
 // Wants reports whether the observer needs events of kind k: those that show that a recover, a resume or a heal took
-// effect. An operator request and its refusal show as messages and notes. Those are frequent, so it asks for them only if
+// effect. An operator request and its refusal show as messages. Those are frequent, so it asks for them only if
 // such a request is scripted.
 func (x *Endings) Wants(k sim.Kind) bool {
-	if k == sim.Send || k == sim.Deliver || k == sim.Note {
+	if k == sim.Send || k == sim.Deliver {
 		return len(x.asked.requests) > 0
 	}
 	return k == sim.Recovered || k == sim.Resumed || k == sim.CutHealed || k == sim.Custom // Custom: a heal of a fault other than a cut

@@ -7,7 +7,7 @@ import (
 	"lightcone/sim"
 )
 
-// refuser is a message that a node sends to itself, or a note, with which a process may refuse an operator's request.
+// refuser is a message that a node sends to itself, and with which it may refuse an operator's request.
 // raft.ChangeReply is one.
 type refuser interface {
 	// Refusal returns the reason if the value refuses a request for the operation, and otherwise "".
@@ -39,8 +39,6 @@ func (w *requestWatch) observe(e *sim.Event) {
 		if ask, ok := e.Action().(sim.Ask); ok {
 			w.onAsk(e, ask)
 		}
-	case sim.Note:
-		w.onAnswer(e)
 	case sim.Send, sim.Deliver:
 		if e.From == e.To {
 			w.onOwnMessage(e)
@@ -72,7 +70,6 @@ func (w *requestWatch) onOwnMessage(e *sim.Event) {
 			return
 		case e.Kind == sim.Deliver && e.Link == r.askID+1:
 			w.delivered = append(w.delivered, i)
-			w.onAnswer(e) // a request may itself say that it will be refused
 			return
 		}
 	}

@@ -12,13 +12,7 @@ import (
 const Transfer = "transfer"
 
 // transferRequest asks the leader to hand over. If To is sim.Nobody, the leader chooses.
-type transferRequest struct {
-	To      sim.NodeID
-	refusal string // why the server will ignore the request, if it will; the library gives no reply
-}
-
-// Refusal tells a scenario that the request has no effect; see sim.Operable.
-func (m transferRequest) Refusal(string) string { return m.refusal }
+type transferRequest struct{ To sim.NodeID }
 
 func (m transferRequest) String() string {
 	if m.To == sim.Nobody {
@@ -45,27 +39,13 @@ type unconfirmedRead struct {
 // Request implements sim.Operable. The first node in with is the successor. The default is the voter with the longest
 // matching log.
 func (p *Process) Request(operation string, with []sim.NodeID) sim.Message {
-	if operation != Transfer {
+	switch {
+	case operation != Transfer:
 		return nil
+	case len(with) == 0:
+		return transferRequest{To: sim.Nobody}
 	}
-	m := transferRequest{To: sim.Nobody}
-	if len(with) > 0 {
-		m.To = with[0]
-	}
-	if !p.leads() {
-		m.refusal = "it was not the leader"
-	} else if !p.isOtherVoter(m.To) {
-		m.refusal = "the target was no other voter"
-	}
-	return m
-}
-
-// isOtherVoter reports whether the leader could hand over to a server or, for sim.Nobody, to any.
-func (p *Process) isOtherVoter(id sim.NodeID) bool {
-	if id == sim.Nobody {
-		return p.successor() != sim.Nobody
-	}
-	return number(id) != p.raft.BasicStatus().ID && slices.Contains(p.members.Voters, id)
+	return transferRequest{To: with[0]}
 }
 
 // onTransferRequest starts a transfer. A follower ignores the request, as in package raft.

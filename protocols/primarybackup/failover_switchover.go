@@ -21,14 +21,6 @@ func (p *Replica) Request(operation string, with []sim.NodeID) sim.Message {
 	return TransferRequest{To: with[0]}
 }
 
-// refusal is the note of a replica that does not carry out a switchover.
-type refusal struct{ verb, reason string }
-
-func (n refusal) String() string { return n.verb + " the switchover: " + n.reason }
-
-// Refusal tells a scenario that the request had no effect; see sim.Operable.
-func (n refusal) Refusal(string) string { return n.reason }
-
 // draining is the primary's side of a switchover: it refuses new writes, so that the successor can catch up.
 type draining struct {
 	active    bool
@@ -61,7 +53,7 @@ func (p *Replica) followUpNominee(env *sim.Env) {
 	case p.view.has(n.server):
 		p.onTransferRequest(env, TransferRequest{To: n.server})
 	case env.Now().Sub(n.since) > 2*p.cfg.Timeout:
-		env.Note(refusal{"abandons", "the successor did not become a standby"})
+		env.Note("abandons the switchover: the successor did not become a standby")
 		p.cancelNomination()
 	}
 }
@@ -72,7 +64,7 @@ func (p *Replica) followUpNominee(env *sim.Env) {
 func (p *Replica) onTransferRequest(env *sim.Env, m TransferRequest) {
 	p.cancelNomination()
 	if p.role != Primary || p.draining.active {
-		env.Note(refusal{"refuses", "it is not the primary, or has already begun one"})
+		env.Note("refuses the switchover: it is not the primary, or has already begun one")
 		return
 	}
 	// A spare must first replace one of the backups. It is remembered as the nominee, and the request is repeated once it
@@ -85,7 +77,7 @@ func (p *Replica) onTransferRequest(env *sim.Env, m TransferRequest) {
 		return (m.To == id || m.To == sim.Nobody) && p.isHealthy(env, id)
 	})
 	if i < 0 {
-		env.Note(refusal{"refuses", "the successor must be a backup that responds"})
+		env.Note("refuses the switchover: the successor must be a backup that responds")
 		return
 	}
 	p.draining = draining{active: true, successor: p.view.Backups[i], since: env.Now()}
@@ -122,7 +114,7 @@ func (p *Replica) maybeHandOver(env *sim.Env) {
 // abandonSlowSwitchover resumes service if a switchover has not finished within the timeout.
 func (p *Replica) abandonSlowSwitchover(env *sim.Env) {
 	if p.draining.active && env.Now().Sub(p.draining.since) > p.cfg.Timeout {
-		env.Note(refusal{"abandons", "it timed out"})
+		env.Note("abandons the switchover: it timed out")
 		p.draining = draining{}
 		p.startServing(env)
 	}

@@ -22,14 +22,6 @@ type TransferReply struct {
 	Leader sim.NodeID // with kv.NotLeader, the server to try instead
 }
 
-// Refusal returns the reason if the reply refuses a request for the operation, and otherwise "". See sim.Operable.
-func (m TransferReply) Refusal(operation string) string {
-	if operation != Transfer {
-		return ""
-	}
-	return refusalOf(m.Status, "it was busy, or the target was no other voter or did not take over in time")
-}
-
 // transferTimeout is the timer that aborts a transfer started in the given term.
 type transferTimeout Term
 

@@ -77,16 +77,18 @@ func TestRefusedRequestIsReported(t *testing.T) {
 		"a dead server":         {"raft", []string{"params.learners=[2]", "duration=5s", stopLearner, ask("leader", "add-server", ", peers: [2]")}, "add-server"},
 		"a transfer":            {"raft", []string{ask("leader", "transfer", "")}, ""},
 		"transfer to a learner": {"raft", []string{"params.learners=[2]", ask("leader", "transfer", ", peers: [2]")}, "transfer"},
+		"a second transfer":     {"raft", []string{"nodes=5", ask("leader", "transfer", ", peers: [3]"), ask("leader", "transfer", ", peers: [4]")}, "transfer"},
 		"etcd's leader":         {"etcdraft", []string{ask("leader", "transfer", "")}, ""},
 		"etcd's follower":       {"etcdraft", []string{ask("follower", "transfer", "")}, "transfer"},
 		"etcd's learner":        {"etcdraft", []string{"params.learners=[2]", ask("leader", "transfer", ", peers: [2]")}, "transfer"},
 		"a primary":             {"primary-backup", []string{ask("primary", "transfer", "")}, ""},
 		"a backup":              {"primary-backup", []string{ask("backup", "transfer", "")}, "transfer"},
 		"among recurring ones": {"raft", []string{
-			ask("leader", "transfer", ""), "faults[]={kind: ask, node: follower, operation: transfer, every: 70ms}",
+			"nodes=5", ask("leader", "remove-server", ", peers: [3]"), "faults[]={kind: ask, node: 4, operation: add-learner, peers: [2], every: 70ms}",
 		}, ""},
 	} {
-		warnings := notesWith(outcomeOf(t, c.protocol, c.sets...), "had no effect")
+		o := outcomeOf(t, c.protocol, c.sets...)
+		warnings := slices.Concat(notesWith(o, "had no effect"), notesWith(o, "transfer failed"))
 		if c.refused == "" {
 			require.Empty(t, warnings, name)
 			continue

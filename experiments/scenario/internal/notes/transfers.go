@@ -50,6 +50,7 @@ func (f *FailedTransfer) leaderAt(t sim.Time) sim.NodeID {
 
 // Caveats returns a note on the first transfer that failed.
 func (f *FailedTransfer) Caveats(r Run) []caveats.Note {
+	unclaimed := slices.Clone(f.reigns) // a change of leader fulfills only one request
 	for _, change := range r.Faults {
 		ask, isAsk := change.Action.(sim.Ask)
 		if !isAsk || ask.Operation != placement.Operation || change.Time.Add(f.Timeout) > r.End.Now() {
@@ -58,13 +59,24 @@ func (f *FailedTransfer) Caveats(r Run) []caveats.Note {
 		const timeouts = 4 // a successor may have to catch up, be elected, and wait for a lease
 		span := measure.Span{From: change.Time, To: change.Time.Add(timeouts * f.Timeout)}
 		leader := f.leaderAt(span.From)
+		if leader == sim.Nobody || slices.Contains(ask.With, leader) {
+			continue
+		}
 		follows := func(next reign) bool { return span.From <= next.from && next.from <= span.To }
-		if leader == sim.Nobody || slices.Contains(ask.With, leader) || slices.ContainsFunc(f.reigns, follows) {
+		fulfills := func(next reign) bool {
+			isTarget := len(ask.With) == 0 || ask.With[0] == next.leader
+			return ask.Node == leader && follows(next) && isTarget
+		}
+		if i := slices.IndexFunc(unclaimed, fulfills); i >= 0 {
+			unclaimed = slices.Delete(unclaimed, i, i+1)
 			continue
 		}
 		const failed = "a transfer failed"
 		note := caveats.New(caveats.Untested, failed+f.reason(ask, span.From, r.Faults)).CountedAs(failed).
 			Unless("ask at another time, or remove the request")
+		if slices.ContainsFunc(f.reigns, follows) {
+			return []caveats.Note{note.Detail(": the request at %v did not decide the next %s", brief.Time(span.From), f.Role)}
+		}
 		return []caveats.Note{note.Detail(": %v stayed %s after the request at %v", leader, f.Role, brief.Time(span.From))}
 	}
 	return nil
