@@ -398,6 +398,15 @@ checks:
     minutes: 1
     seeded: true
     steps: [{test: ./models/fault, tier: full, run: ^TestRelation}]
+  - name: relations/losses
+    about: in 500 random settings and faults for each store, the lost writes that a run reports are the acknowledged writes that cannot be read back
+    protects: code
+    changes:
+      - a store, or how its lost writes are counted
+    level: soak
+    minutes: 1
+    seeded: true
+    steps: [{test: ./experiments/internal/storeoracle, tier: full, run: ^TestRelationLostWrites}]
   - name: settings
     about: in 1,300 random command lines, each setting reaches every run, and each saved or printed copy gives the same runs
     protects: code
