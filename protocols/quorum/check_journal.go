@@ -20,8 +20,8 @@ type event struct {
 	page     int       // for pageChanged and pageDurable
 	entries  []Entry   // for pageDurable: the entries now on disk
 	call     uint64    // for queryBegan, queryDone, writeBegan and acknowledged
-	key      string    // for the same events, and returned
-	versions []Version // for queryDone and returned, the versions found; for acknowledged and Dynamo's writeBegan, those written
+	key      string    // for the same events, returned and pageChanged
+	versions []Version // for queryDone and returned, the versions found; for acknowledged and Dynamo's writeBegan, those written; for pageChanged, those stored
 }
 
 type what uint8

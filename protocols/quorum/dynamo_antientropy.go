@@ -24,6 +24,9 @@ func (p *Dynamo) beginSync(env *sim.Env) {
 			roots = append(roots, Node{keyRange, rootIndex, p.trees[keyRange][rootIndex]})
 		}
 	}
+	if len(roots) == 0 { // on a large ring, most servers share no range
+		return
+	}
 	p.Syncs++
 	p.sendNodes(env, peer, roots)
 }

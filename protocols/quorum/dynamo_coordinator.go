@@ -256,12 +256,13 @@ func (p *Dynamo) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 }
 
 // onReadQuorum continues a call once a read quorum has responded. A get is answered with the newest version, and a
-// delete goes on to write its tombstone. Several versions are concurrent writes (siblings), which are counted and
-// noted.
+// delete goes on to write its tombstone. Several versions are concurrent writes (siblings), which are noted.
 func (p *Dynamo) onReadQuorum(env *sim.Env, c *call) {
 	p.record(event{what: queryDone, call: c.id, key: c.op.Key, versions: c.versions})
 	if len(c.versions) > 1 {
-		p.Siblings++
+		if c.op.Kind == kv.Get { // the first phase of a delete is no read to its client
+			p.Siblings++
+		}
 		p.record(event{what: siblings})
 		env.Note(Siblings{c.op.Key, c.versions})
 	}

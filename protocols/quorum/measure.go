@@ -13,7 +13,7 @@ type Counts struct {
 	Repaired       int // entries updated by read repair
 	HintsKept      int // versions stored for another server
 	HintsDelivered int // hints that reached their server
-	Siblings       int // reads that found more than one version
+	Siblings       int // gets that found more than one version
 	Syncs          int // Merkle tree comparisons started
 	Compared       int // Merkle tree nodes sent
 	Exchanged      int // entries that anti-entropy sent

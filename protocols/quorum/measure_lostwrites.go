@@ -13,12 +13,16 @@ import (
 // states cannot show these, because the next write of the key hides the loss.
 //
 // The clients' times decide which write is earlier. Either of two concurrent writes may win, and neither is lost.
+//
+// It also records which servers store each version, to count the writes that are stranded on servers that never return.
 type discards struct {
-	journals  journalReader
-	warmUpEnd sim.Time // the end of the warm-up
+	journals    journalReader
+	warmUpEnd   sim.Time                        // the end of the warm-up
+	goneServers func(end sim.View) []sim.NodeID // nil if any server may return
 
 	writes   map[request]*clientWrite
 	attempts map[stamped]attempt
+	holders  map[stamped]Set    // the replicas that have stored a version, or had a later one when it was acknowledged
 	winners  map[string]attempt // by key: the greatest version that was acknowledged or read
 }
 
@@ -34,12 +38,16 @@ type stamped struct {
 	stamp      Stamp
 }
 
+func stampedOf(key string, v Version) stamped { return stamped{key, v.Value, v.Stamp} }
+
 // clientWrite is a put or a delete.
 type clientWrite struct {
 	invoked      sim.Time
 	ended        sim.Time // when the client got a response or gave up; sim.Never while it waits
+	isDelete     bool
 	acknowledged bool
 	discarded    bool
+	isNoOp       bool // a delete that found nothing
 }
 
 // attempt is one execution of a write. A client that repeats a write can cause several, each with its own stamp.
@@ -54,6 +62,7 @@ func watchDiscards() declare.Watcher {
 	d := &discards{
 		writes:   map[request]*clientWrite{},
 		attempts: map[stamped]attempt{},
+		holders:  map[stamped]Set{},
 		winners:  map[string]attempt{},
 	}
 	d.journals.onEvent = d.onJournal
@@ -68,12 +77,13 @@ func (d *discards) Observe(e *sim.Event) {
 	switch note := e.Value.(type) {
 	case kv.Invoked:
 		if note.Op.Kind.Writes() {
-			d.writes[request{e.Node, note.ID}] = &clientWrite{invoked: e.Time, ended: sim.Never}
+			d.writes[request{e.Node, note.ID}] = &clientWrite{invoked: e.Time, ended: sim.Never, isDelete: note.Op.Kind == kv.Delete}
 		}
 	case kv.Returned:
 		if w := d.writes[request{e.Node, note.ID}]; w != nil {
 			w.ended = e.Time
 			w.acknowledged = note.Outcome == check.OK
+			w.isNoOp = w.isDelete && !note.Result.Found
 		}
 	}
 }
@@ -87,17 +97,18 @@ func (d *discards) Begin(now sim.View) { d.warmUpEnd = now.Now() }
 // onJournal follows the servers' events to find the writes that last write wins discards. It records each attempt to
 // write, by the version that the attempt creates. When such a version is acknowledged or read, it is compared with the
 // key's winner so far.
-func (d *discards) onJournal(v sim.View, id sim.NodeID, _ *replica, e *event) error {
+func (d *discards) onJournal(v sim.View, id sim.NodeID, r *replica, e *event) error {
+	d.recordHolders(v, id, r, e)
 	switch e.what {
 	case writeBegan:
 		c := v.Process(id).(*Dynamo).calls.find(e.call)
 		version := c.versions[0]
 		if w := d.writes[request{c.client, c.request}]; w != nil {
-			d.attempts[stamped{e.key, version.Value, version.Stamp}] = attempt{w, version, v.Now()}
+			d.attempts[stampedOf(e.key, version)] = attempt{w, version, v.Now()}
 		}
 	case acknowledged, queryDone: // only these show that a replica has stored the version
 		for _, version := range e.versions {
-			if a, ok := d.attempts[stamped{e.key, version.Value, version.Stamp}]; ok {
+			if a, ok := d.attempts[stampedOf(e.key, version)]; ok {
 				d.updateWinner(v, e, a)
 			}
 		}
@@ -162,33 +173,38 @@ func isHeld(v sim.View, key string, version Version) bool {
 
 // Measures returns the number of lost writes. It is a lower bound, or has no value, if faults may have destroyed others.
 func (d *discards) Measures(end sim.View) []declare.Measure {
+	stranded := d.strandedWrites(end)
 	lost := 0
 	for _, w := range d.writes { //det:ok it only counts
-		if w.discarded && w.acknowledged && w.ended >= d.warmUpEnd {
+		isLost := w.discarded || stranded[w] && !w.isNoOp
+		if isLost && w.acknowledged && w.ended >= d.warmUpEnd {
 			lost++
 		}
 	}
 	m := declare.Count(declare.WritesLost, "writes", lost)
-	switch reason := d.whyUncertain(end); {
+	switch reason := d.whyUncertain(end, stranded); {
 	case reason == "":
 	case lost == 0:
 		m.Value = math.NaN()
 		m.Note = "lost writes are not counted, since " + reason
 	default:
 		m.Above = true // the value is a lower bound
-		m.Note = "more writes may be lost than last-write-wins discarded, since " + reason
+		m.Note = "more writes may be lost than were counted, since " + reason
 	}
 	return []declare.Measure{m}
 }
 
 // whyUncertain returns a reason why writes may also have been lost to faults, which this metric does not count, or "".
-func (d *discards) whyUncertain(end sim.View) string {
+func (d *discards) whyUncertain(end sim.View, stranded map[*clientWrite]bool) string {
 	for id := range sim.NodeID(end.Nodes()) {
 		if end.LostData(id) {
 			return "a disk lost data"
 		}
 	}
 	for key, winner := range d.winners { //det:ok any key gives the same result
+		if stranded[winner.write] { // it is counted
+			continue
+		}
 		if !winner.version.Deleted && !isHeld(end, key, winner.version) { // a tombstone may have been collected
 			return "no running server has the latest write of some key"
 		}

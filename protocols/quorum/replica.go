@@ -138,7 +138,7 @@ func (r *replica) setVersions(page int, key string, versions []Version) {
 		p.entries = slices.Insert(slices.Clone(p.entries), i, e)
 	}
 	r.markDirty(page)
-	r.record(event{what: pageChanged, page: page}) // for the property checks
+	r.record(event{what: pageChanged, page: page, key: key, versions: versions}) // for the checks and metrics
 }
 
 // nextDot returns the dot (this server's ID and its next write counter) that identifies a new write of a key in version
