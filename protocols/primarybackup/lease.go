@@ -73,7 +73,7 @@ func (p *Replica) startServing(env *sim.Env) {
 	}
 	if p.cfg.Lease == 0 || p.holdsLease(env.Now()) {
 		p.serving = true
-		env.Note(Serving{p.view.Number, truncateSpans(p.log.spans, p.log.last())})
+		env.Note(Serving{p.view.Number, p.spans()})
 	}
 }
 

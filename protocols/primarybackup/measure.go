@@ -1,6 +1,7 @@
 package primarybackup
 
 import (
+	"slices"
 	"time"
 
 	"lightcone/sim"
@@ -15,7 +16,7 @@ type Watch struct {
 	warmUpEnd     sim.Time // the end of the warm-up
 	report        Report
 	losses        losses
-	latestView    Number            // the latest view in which a primary has served
+	latestView    Number            // the latest view that has had a primary
 	latestPrimary sim.NodeID        // that view's primary
 	overlap       measure.Stopwatch // runs while several nodes would accept writes
 	degraded      measure.Stopwatch // runs while a fault is active whose effect outages cannot see
@@ -26,8 +27,11 @@ type Watch struct {
 
 // watched is the watch's state for a node.
 type watched struct {
+	isReplica       bool // it is no client, and no part of the view service
 	serving, paused bool
 	stoppedAt       sim.Time // when the node last stopped serving, for any reason
+	firstView       Number   // the view in which the node last took over; 0 if it has not done so since it started
+	couldCommit     bool     // a write would have been acknowledged there after the last step
 }
 
 // acceptsWrites reports whether the node would accept a write now.
@@ -40,7 +44,7 @@ type Report struct {
 	Overlap      time.Duration   // how long two or more nodes would have accepted writes
 	Acknowledged int             // acknowledged writes, counting retries once
 	Contested    int             // writes acknowledged by a node while a later primary served
-	Lost         int             // acknowledged writes missing from the latest primary's log: never received, or overwritten
+	Lost         int             // acknowledged changes missing from the latest primary's log: never received, or overwritten
 	Reach        time.Duration   // RPO: the longest span of lost writes, from the first until its primary failed or made its last write
 	Takeovers    []time.Duration // time from a failure that stops writes until a primary can serve
 	Downtimes    []time.Duration // RTO: time from that failure until a write is acknowledged, or until the clients go idle
@@ -53,7 +57,11 @@ func NewWatch() *Watch {
 	return &Watch{
 		losses:        losses{writeByPosition: map[Position]write{}, ackedByStale: map[write]bool{}},
 		latestPrimary: sim.Nobody,
-		outages:       outages{delayedOps: map[operation]bool{}},
+		outages: outages{
+			awaitsAck:  map[sim.NodeID]bool{},
+			pendingOps: map[operation]bool{},
+			delayedOps: map[operation]bool{},
+		},
 	}
 }
 
@@ -69,15 +77,51 @@ func (w *Watch) Stepped(v sim.View) {
 	if v.Touched() == sim.Nobody { // the step belongs to no single node, so it may have been a fault
 		w.degraded.Set(v.Now(), len(v.Degradations()) > 0)
 	}
+	w.followReplica(v)
 	available := false
 	for id := range sim.NodeID(len(w.nodes)) {
-		if w.nodes[id].serving && servesAt(v, id) {
+		n := &w.nodes[id]
+		n.couldCommit = n.serving && (servesAt(v, id) || n.couldCommit && awaitsOwnView(v, id))
+		if n.couldCommit {
 			servers := v.Process(id).(*Replica).cfg.Servers
 			available = available || v.Accessible(id, servers) // some client can reach this primary
 		}
 	}
 	w.outages.setAvailable(v.Now(), available)
 }
+
+// followReplica looks at the node that took the last step. A primary takes over without a Serving note if it lacks a lease
+// or, in strict mode, backups. The writes that its log lacks are lost all the same.
+func (w *Watch) followReplica(v sim.View) {
+	id := v.Touched()
+	if id == sim.Nobody || int(id) >= len(w.nodes) {
+		return
+	}
+	p, ok := v.Process(id).(*Replica)
+	if !ok {
+		return
+	}
+	w.nodes[id].isReplica = true
+	if p.role == Primary && !w.nodes[id].serving && p.view.Number > w.latestView {
+		w.onPrimary(id, p.view.Number, p.spans())
+	}
+}
+
+// awaitsOwnView reports whether a backup has heard of a primary's next view before that primary has. The backup's next reply
+// tells the primary, so the wait is no failure and no takeover.
+func awaitsOwnView(v sim.View, id sim.NodeID) bool {
+	p, ok := v.Process(id).(*Replica)
+	if !ok || !v.CanWrite(id) {
+		return false
+	}
+	return slices.ContainsFunc(p.view.Backups, func(other sim.NodeID) bool {
+		backup, ok := v.Process(other).(*Replica)
+		return ok && v.Reaches(id, other) && backup.view.Number > p.view.Number && p.isPrimaryOf(backup.view)
+	})
+}
+
+// spans returns the index ranges of the replica's log by view.
+func (p *Replica) spans() []Span { return truncateSpans(p.log.spans, p.log.last()) }
 
 // Observe follows, event by event, which nodes accept writes, what the primaries write to their logs, and which writes
 // they acknowledge.
@@ -119,7 +163,7 @@ func (w *Watch) onNote(n *watched, e *sim.Event) {
 		n.stoppedAt = e.Time
 		w.countPrimaries(e.Time)
 	case Acknowledged:
-		w.onAcknowledged(e, note.At)
+		w.onAcknowledged(e, note)
 	}
 }
 
@@ -153,27 +197,41 @@ func (w *Watch) onFailure(n *watched, e *sim.Event) {
 	}
 	n.paused = e.Kind == sim.Paused
 	n.serving = n.serving && n.paused
+	if !n.paused {
+		n.firstView = 0
+	}
 	w.countPrimaries(e.Time)
 }
 
-// onServing records that a node has begun to serve. If its view is the latest so far, its log becomes the one against
-// which lost writes are counted.
+// onServing records that a node has begun to serve.
 func (w *Watch) onServing(id sim.NodeID, now sim.Time, v Serving) {
 	w.nodes[id].serving = true
 	w.countPrimaries(now)
-	if v.Number <= w.latestView {
+	w.onPrimary(id, v.Number, v.Log)
+}
+
+// onPrimary records that a node is the primary of a view. If that view is the latest so far, the node's log becomes the one
+// against which lost writes are counted.
+func (w *Watch) onPrimary(id sim.NodeID, view Number, log []Span) {
+	if n := &w.nodes[id]; n.firstView == 0 || id != w.latestPrimary {
+		n.firstView = view
+	}
+	if view <= w.latestView {
 		return
 	}
-	w.latestView = v.Number
+	w.latestView = view
 	w.latestPrimary = id
-	w.losses.switchPrimary(v.Log, func(id sim.NodeID) sim.Time { return w.nodes[id].stoppedAt })
+	w.losses.switchPrimary(log, w.stoppedAt)
 }
+
+// stoppedAt returns when a node last stopped serving.
+func (w *Watch) stoppedAt(id sim.NodeID) sim.Time { return w.nodes[id].stoppedAt }
 
 // onAcknowledged counts an acknowledged write once, even if it is retried. It also counts the write as contested if a
 // primary that had already been replaced (a stale one) acknowledged it.
-func (w *Watch) onAcknowledged(e *sim.Event, at Position) {
+func (w *Watch) onAcknowledged(e *sim.Event, note Acknowledged) {
 	byLatestPrimary := e.Node == w.latestPrimary
-	first, stale := w.losses.recordAck(e, at, byLatestPrimary)
+	first, stale := w.losses.recordAck(e, note, w.nodes[e.Node].firstView, byLatestPrimary)
 	if first {
 		w.report.Acknowledged++
 	}

@@ -12,7 +12,7 @@ import (
 type losses struct {
 	log             []Span
 	writeByPosition map[Position]write
-	firstAcks       []ack
+	firstAcks       []ack          // of the writes that changed the store
 	ackedByStale    map[write]bool // has every acknowledged write; true if a stale primary was among those that acknowledged it
 }
 
@@ -24,6 +24,7 @@ type ack struct {
 	write           write
 	at              Position
 	node            sim.NodeID
+	firstView       Number   // the view in which the node took over
 	time, lostUntil sim.Time // lostUntil is when the node failed if its successor lacked the entry; otherwise it equals time
 }
 
@@ -66,18 +67,19 @@ func (l *losses) endWith(at Position) {
 	l.log = append(truncateSpans(l.log, at.Index-1), Span{at.View, at.Index})
 }
 
-// recordAck records the acknowledgment of the entry at a position. latest says whether it came from the latest primary,
-// and not from a stale one that has been replaced. recordAck reports whether this is the write's first acknowledgment,
-// and whether it is the first by a stale primary.
-func (l *losses) recordAck(e *sim.Event, at Position, latest bool) (first, firstStale bool) {
+// recordAck records an acknowledgment by a primary that took over in firstView. latest says whether that is the latest
+// primary, and not a stale one that has been replaced. recordAck reports whether this is the write's first
+// acknowledgment, and whether it is the first by a stale primary.
+func (l *losses) recordAck(e *sim.Event, note Acknowledged, firstView Number, latest bool) (first, firstStale bool) {
+	at := note.At
 	if latest && !spansContain(l.log, at) { // the entry was not observed, because the caller forwards only notes
 		l.endWith(at)
 	}
 	w := l.writeAt(at)
 	wasStale, wasAcked := l.ackedByStale[w]
 	l.ackedByStale[w] = wasStale || !latest
-	if !wasAcked {
-		l.firstAcks = append(l.firstAcks, ack{write: w, at: at, node: e.Node, time: e.Time, lostUntil: e.Time})
+	if !wasAcked && !note.isNoOp {
+		l.firstAcks = append(l.firstAcks, ack{write: w, at: at, node: e.Node, firstView: firstView, time: e.Time, lostUntil: e.Time})
 	}
 	return !wasAcked, !wasStale && !latest
 }
@@ -94,7 +96,7 @@ func (l *losses) switchPrimary(log []Span, ended func(sim.NodeID) sim.Time) {
 }
 
 // count returns the number of acknowledged writes that the latest primary's log lacks (Report.Lost). reach is the
-// longest time, in any view, from the first lost write until the last one or until the primary failed (Report.Reach).
+// longest time from a primary's first lost write until its last one or until it failed (Report.Reach).
 func (l *losses) count() (lost int, reach time.Duration) {
 	kept := map[write]bool{} // the writes in the log
 	index := uint64(1)
@@ -103,16 +105,17 @@ func (l *losses) count() (lost int, reach time.Duration) {
 			kept[l.writeAt(Position{s.View, index})] = true
 		}
 	}
-	first := map[Number]sim.Time{} // by view: when its first lost write was acknowledged
+	// A primary gets a new view number whenever its backups change, so it is known by the view in which it took over.
+	first := map[Number]sim.Time{} // by primary: when it acknowledged its first lost write
 	for _, a := range l.firstAcks {
 		if kept[a.write] {
 			continue
 		}
-		if _, ok := first[a.at.View]; !ok {
-			first[a.at.View] = a.time
+		if _, ok := first[a.firstView]; !ok {
+			first[a.firstView] = a.time
 		}
 		lost++
-		reach = max(reach, a.lostUntil.Sub(first[a.at.View]))
+		reach = max(reach, a.lostUntil.Sub(first[a.firstView]))
 	}
 	return lost, reach
 }

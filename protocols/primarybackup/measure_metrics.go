@@ -37,7 +37,10 @@ func counting() declare.Counting[counters] {
 }
 
 // failoverWatch reports a Watch's failover measurements as metrics.
-type failoverWatch struct{ *Watch }
+type failoverWatch struct {
+	*Watch
+	goneServers func(end sim.View) []sim.NodeID // nil if any server may return
+}
 
 // Begin discards everything measured so far.
 func (w *failoverWatch) Begin(now sim.View) { w.Watch.Begin(now.Now()) }
@@ -48,7 +51,7 @@ func (w *failoverWatch) Measures(v sim.View) []declare.Measure {
 	r := w.Report(v.Now())
 	measured := measure.Span{From: w.warmUpEnd, To: v.Now()}
 	overlap := w.overlap.Intervals(measured).Total()
-	losing := r.Lost > 0 && w.keepsLosing(measured) // if so, the recovery point is only a lower bound
+	lost, recoveryPoint := w.lossMetrics(v, r)
 	downtime := declare.MeanDuration("downtime", "s", w.outages.downtimes(measured), measured)
 	if len(w.degraded.Intervals(measured)) > 0 { // some fault slowed the service without stopping it for certain
 		downtime.Note = "downtime and takeover time leave out slowness and partial loss; see the longest time without a write, " +
@@ -58,8 +61,8 @@ func (w *failoverWatch) Measures(v sim.View) []declare.Measure {
 		declare.Duration("two primaries", "s", overlap),
 		declare.Count("writes acknowledged", "writes", r.Acknowledged),
 		declare.Count("writes acknowledged by a stale primary", "writes", r.Contested),
-		declare.Count("writes lost", "writes", r.Lost),
-		declare.Duration("recovery point", "s", measure.Length{Duration: r.Reach, AtLeast: losing}),
+		lost,
+		recoveryPoint,
 		declare.MeanDuration("takeover", "s", w.outages.takeover.Intervals(measured), measured),
 		downtime,
 		declare.Duration("longest time without a write", "s", w.outages.longestGap(measured)),

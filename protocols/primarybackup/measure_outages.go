@@ -1,8 +1,6 @@
 package primarybackup
 
 import (
-	"maps"
-
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/measure"
@@ -19,8 +17,9 @@ type outages struct {
 
 	isPastStartup bool // a primary has served or a fault has begun; the time before that is startup, not an outage
 	sawWrites     bool // clients have issued writes
-	awaitsAck     bool // a write has been issued since the last acknowledgment
-	pendingOps    int  // operations of any kind that clients are waiting for
+
+	awaitsAck  map[sim.NodeID]bool // the running clients that have issued a write since the last acknowledgment
+	pendingOps map[operation]bool  // the operations of any kind that running clients are waiting for
 
 	delayedOps     map[operation]bool // the pending operations that an outage can hold up: writes, and reads from before its end
 	lastDelayedEnd sim.Time           // when one of those last ended
@@ -59,6 +58,7 @@ func (o *outages) endDowntimeIfIdle(now sim.Time) {
 
 // endOperation records the end of an operation.
 func (o *outages) endOperation(now sim.Time, op operation) {
+	delete(o.pendingOps, op)
 	if o.delayedOps[op] {
 		delete(o.delayedOps, op)
 		o.lastDelayedEnd = now
@@ -67,10 +67,11 @@ func (o *outages) endOperation(now sim.Time, op operation) {
 
 // endOperationsOf ends the operations of a client that has crashed.
 func (o *outages) endOperationsOf(now sim.Time, client sim.NodeID) {
-	before := len(o.delayedOps)
-	maps.DeleteFunc(o.delayedOps, func(op operation, _ bool) bool { return op.client == client })
-	if len(o.delayedOps) < before {
-		o.lastDelayedEnd = now
+	delete(o.awaitsAck, client)
+	for op := range o.pendingOps { //det:ok all of them end at the same time
+		if op.client == client {
+			o.endOperation(now, op)
+		}
 	}
 }
 
@@ -98,7 +99,7 @@ func (o *outages) setAvailable(now sim.Time, available bool) {
 }
 
 // hasWaitingClients reports whether clients are waiting for a response, or have issued a write since the last acknowledgment.
-func (o *outages) hasWaitingClients() bool { return o.awaitsAck || o.pendingOps > 0 }
+func (o *outages) hasWaitingClients() bool { return len(o.awaitsAck) > 0 || len(o.pendingOps) > 0 }
 
 // observe follows one event: a fault, the start or end of a client's operation, or the acknowledgment of a write.
 func (o *outages) observe(e *sim.Event) {
@@ -110,7 +111,6 @@ func (o *outages) observe(e *sim.Event) {
 	case kv.Invoked:
 		o.beginOperation(e.Time, operation{e.Node, note.ID}, note.Op.Kind)
 	case kv.Returned:
-		o.pendingOps--
 		o.endOperation(e.Time, operation{e.Node, note.ID})
 	case Acknowledged:
 		o.onAcknowledged(e.Time)
@@ -120,7 +120,7 @@ func (o *outages) observe(e *sim.Event) {
 // beginOperation records that a client has invoked an operation. The takeover stopwatch runs while no primary can
 // acknowledge a write, and the downtime stopwatch runs on until a primary has done so.
 func (o *outages) beginOperation(now sim.Time, op operation, kind kv.Kind) {
-	o.pendingOps++
+	o.pendingOps[op] = true
 	isWrite := kind != kv.Get
 	awaitsFirstWrite := o.downtime.Running() && !o.takeover.Running()
 	if isWrite || !awaitsFirstWrite { // the outage does not delay a read that starts after the takeover
@@ -131,7 +131,7 @@ func (o *outages) beginOperation(now sim.Time, op operation, kind kv.Kind) {
 	}
 	if isWrite {
 		o.sawWrites = true
-		o.awaitsAck = true
+		o.awaitsAck[op.client] = true
 		o.betweenAcks.Start(now) // unless it is running already
 	}
 }
@@ -144,7 +144,7 @@ func (o *outages) onAcknowledged(now sim.Time) {
 	if o.takeover.Running() {
 		return
 	}
-	o.awaitsAck = false
+	clear(o.awaitsAck)
 	o.downtime.Stop(now)
 	o.betweenAcks.Stop(now)
 	o.betweenAcks.Start(now)

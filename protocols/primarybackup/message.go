@@ -179,5 +179,9 @@ type (
 	// Stopped says that the primary no longer accepts writes.
 	Stopped struct{ Number Number }
 	// Acknowledged says that the write at a log position is being acknowledged to its client.
-	Acknowledged struct{ At Position }
+	Acknowledged struct {
+		At Position
+
+		isNoOp bool // the write changed nothing, so it cannot be lost
+	}
 )
