@@ -4,14 +4,65 @@ import (
 	"math"
 	"slices"
 
+	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )
+
+// lossCounter is a store's watcher that counts lost writes. The world does not show whether a server that is down at the end
+// would return with its data, so the watcher gets a function that lists the servers that would not.
+type lossCounter interface {
+	SetGoneServers(gone func(end sim.View) []sim.NodeID)
+}
+
+// measuredInstance returns the plan's instance, with a watcher that knows which servers never return.
+func (p *Plan) measuredInstance() declare.Instance {
+	in := p.Instance
+	if in.Watch == nil {
+		return in
+	}
+	in.Watch = func() declare.Watcher {
+		watcher := p.Instance.Watch()
+		if counter, ok := watcher.(lossCounter); ok {
+			counter.SetGoneServers(p.goneServers)
+		}
+		return watcher
+	}
+	return in
+}
+
+// goneServers returns the servers that are down at the end of a run, and that a longer run would not restart either.
+func (p *Plan) goneServers(end sim.View) (gone []sim.NodeID) {
+	// The error is nil, since these faults are among those that the run has drawn.
+	permanent, _ := p.Scenario.permanentFaults().Draw(p.Seed)
+	for _, down := range p.hits.Plan(permanent).Intervals(p.Scenario.NodeCount(), sim.Never) {
+		if down.To == sim.Never && !end.Up(down.Node) {
+			gone = append(gone, down.Node)
+		}
+	}
+	return gone
+}
+
+// permanentFaults returns the faults that have no end of their own. That includes the faults of the kind recover.
+func (s *Scenario) permanentFaults() *fault.Agenda {
+	agenda := s.agenda()
+	agenda.Laws = nil // failed domains are repaired
+	faults := slices.Clone(s.Faults)
+	for i, f := range faults {
+		if f.For != nil || f.Down != nil || f.Trace != "" {
+			// A heal restarts no server. It holds the fault's place, so that the others keep their random streams.
+			faults[i] = Fault{Kind: "heal", At: new(document.Duration)}
+		}
+	}
+	agenda.Faults = specs(faults)
+	return agenda
+}
 
 // inferLoss returns a caveat on the lost writes that the metrics do not show, or on the lack of a count. linearizable says
 // whether the history passed that check.
@@ -25,8 +76,9 @@ func (o *Outcome) inferLoss(run notes.Run, linearizable bool) []caveats.Note {
 	mayHaveLost := !linearizable || len(run.Faults) > 0
 	var replicas []check.Replica
 	if mayHaveLost && p.recovered(run) {
-		replicas = p.finalStates(run.End)
-	} else if isCutShort {
+		// A server may apply its log only after the next request, so a write that is in a log is not missing either.
+		replicas = append(p.finalStates(run.End), loggedStates(run.End, p.Scenario.NodeCount())...)
+	} else if isCutShort && !hasIntactServerDown(run.End, p.Scenario.NodeCount()) {
 		replicas = loggedStates(run.End, p.Scenario.NodeCount())
 	}
 	if lost := notes.MissingWrites(o.History, replicas); lost > 0 {
@@ -54,11 +106,21 @@ func (o *Outcome) withdrawCountOfLostWrites() {
 // logged is a server whose store can lag behind its log, as it does after a restart.
 type logged interface{ LoggedStore() *kv.Store }
 
+// hasIntactServerDown reports whether a write may have survived on the disk of a server that is down.
+func hasIntactServerDown(end sim.View, servers int) bool {
+	for id := range sim.NodeID(servers) {
+		if !end.Up(id) && !end.LostData(id) {
+			return true
+		}
+	}
+	return false
+}
+
 // loggedStates returns the data that each running server would have after applying its whole log. It returns nil if the
-// servers do not tell, or if a write may have survived on the intact disk of a server that is down.
+// servers do not tell.
 func loggedStates(end sim.View, servers int) (replicas []check.Replica) {
 	for id := range sim.NodeID(servers) {
-		if !end.Up(id) && end.LostData(id) {
+		if !end.Up(id) {
 			continue
 		}
 		server, ok := end.Process(id).(logged)

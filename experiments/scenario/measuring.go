@@ -50,7 +50,7 @@ func (m *measuring) attach(p *Plan, cfg *sim.Config, x Execution) {
 
 // begin starts measuring a world and runs it through the warm-up, which the metrics exclude.
 func (m *measuring) begin(p *Plan, w *sim.World) {
-	m.meter = meter.New(p.Instance, w)
+	m.meter = meter.New(p.measuredInstance(), w)
 	if m.clocks != nil {
 		m.clocks.Start(w.View())
 	}

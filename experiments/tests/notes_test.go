@@ -161,6 +161,6 @@ func TestEveryProtocolDeclaresItsAssumptions(t *testing.T) {
 func TestWriteLostToATimestampTieIsNoted(t *testing.T) {
 	// Both writes get the timestamp 0s, and the tie goes to the higher coordinator, which has the earlier write.
 	const text = writeThenRead + "    - {at: 600ms, to: 0, operation: put, key: x, value: B}\nprotocol: quorum"
-	require.Regexp(t, "writes were lost: the store discarded 1 write", notedRun(t, text, "params.resolution=1s").Notes())
+	require.Regexp(t, "writes were lost: the store lacks 1 write", notedRun(t, text, "params.resolution=1s").Notes())
 	require.Empty(t, notedRun(t, text).Notes())
 }

@@ -195,7 +195,7 @@ func TestPartitionOfAnIdleLinkNamesTheLeader(t *testing.T) {
 }
 
 func TestUnknownLossDeniesNoEarlierTakeover(t *testing.T) {
-	o := threeSiteRun(t, "primary-backup", 1, "params={replication: async, lag: 0s}", "duration=7s", "faults=[{crash: a, at: 2s, for: 3s}, {crash: b, at: 4s}]")
+	o := threeSiteRun(t, "primary-backup", 1, "params={replication: async, lag: 0s}", "duration=7s", "faults=[{crash: a, at: 2s, for: 3s}, {crash: b, at: 4s, for: 1h}]")
 	require.Contains(t, joinedNotes(o), "no backup took over after the last failure")
 	require.Equal(t, "no backup", o.Outages().End.Cause.Name)
 }

@@ -190,7 +190,7 @@ var metricGroups = []struct {
 		{"two primaries", "s", "Time in which two nodes acted as primary (split brain)."},
 		{"writes acknowledged", "writes", "Writes acknowledged to clients."},
 		{"writes acknowledged by a stale primary", "writes", "Writes acknowledged by a primary that had been replaced."},
-		{"writes lost", "writes", "Acknowledged writes that the latest primary lacks. quorum has this metric too, for the writes that last-write-wins discarded in favor of an earlier write."},
+		{"writes lost", "writes", "Acknowledged writes that the latest primary lacks, or that only servers which never return have stored. quorum has this metric too, and also counts the writes that last-write-wins discarded in favor of an earlier write."},
 		{"recovery point", "s", "Longest period of writes that was lost (RPO)."},
 		{"takeover", "s", "Mean time from a failure that stops writes until a primary can serve them again."},
 		{"downtime", "s", "Mean time from a failure that stops writes until a write is acknowledged again, or until clients go idle after the takeover."},

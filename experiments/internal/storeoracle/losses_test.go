@@ -50,7 +50,8 @@ func TestRelationLostWritesAreThoseThatCannotBeReadBack(t *testing.T) {
 					}
 					return err
 				},
-				MinApplied: 0.3, // many of the faults leave a small store without a quorum
+				// Many of the faults leave a small store without a quorum, and the share varies more in a small sample.
+				MinApplied: float64(tier.Size(10, 20, 30)) / 100,
 			}
 			cases := tier.Size(6, 60, 500)
 			rel.Test(t, 1+tier.Offset(), cases)

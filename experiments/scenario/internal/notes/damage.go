@@ -51,7 +51,7 @@ func countedLoss(lost declare.Measure, metrics []declare.Measure) caveats.Note {
 	if hasPrimary {
 		return lostWrites().Detail(": the latest primary lacks %s", writes)
 	}
-	return lostWrites().Detail(": the store discarded %s", writes)
+	return lostWrites().Detail(": the store lacks %s", writes)
 }
 
 // stalePrimaryName is the name of a metric of primary-backup.
@@ -94,7 +94,8 @@ func MissingWrites(h check.History, replicas []check.Replica) (missing int) {
 			survivor = max(survivor, writtenBy(ofKey, value, found))
 		}
 		for _, op := range ofKey {
-			if op.Outcome == check.OK && op.Invoke > survivor {
+			deletedNothing := op.Op.Kind == check.Delete && !op.Result.Found
+			if op.Outcome == check.OK && op.Invoke > survivor && !deletedNothing {
 				missing++
 			}
 		}
