@@ -142,14 +142,22 @@ func lossCheck(store declare.Protocol, seed uint64, settings []setting) error {
 	if err != nil {
 		return err
 	}
-	overlapsAtEnd := slices.ContainsFunc(o.Measures, func(m result.Measure) bool { return m.Name == declare.TwoPrimaries && m.Above })
-	if overlapsAtEnd && len(missing) > most {
-		return relation.Exemption("two primaries still lead at the end, and overwrite each other's writes after the repair")
+	// Only a store that makes no promise may let a repair destroy writes.
+	if len(missing) > most && len(o.Plan.Instance.Promises) == 0 && lossLeadersAtEnd(store, seed, settings) > 1 {
+		return relation.Exemption("two servers still lead at the end, and one overwrites the other's writes after the repair")
 	}
 	if len(missing) < least || len(missing) > most {
 		return fmt.Errorf("the run reports %d to %d lost writes, but %d cannot be read back: %v", least, most, len(missing), missing)
 	}
 	return nil
+}
+
+// lossLeadersAtEnd repeats a run that has succeeded before, and returns the number of servers that lead at its end.
+func lossLeadersAtEnd(store declare.Protocol, seed uint64, settings []setting) int {
+	plan, _ := lossPlan(store, seed, settings)
+	w, _ := sim.New(plan.Config)
+	w.Run()
+	return len(w.View().Holders(store.LeadingRole()))
 }
 
 // lossExcuse returns an exemption for an error that has ended a run, if the run has left the usual failure model.
