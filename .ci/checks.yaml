@@ -398,6 +398,15 @@ checks:
     minutes: 1
     seeded: true
     steps: [{test: ./models/fault, tier: full, run: ^TestRelation}]
+  - name: relations/availability
+    about: in 500 random settings and faults for each store, real reads and writes succeed exactly where the store claims to serve
+    protects: code
+    changes:
+      - a store's Serving, ServesAt or Covers, or what its reads and writes wait for
+    level: soak
+    minutes: 2
+    seeded: true
+    steps: [{test: ./experiments/internal/storeoracle, tier: full, run: ^TestRelationAvailability}]
   - name: settings
     about: in 1,300 random command lines, each setting reaches every run, and each saved or printed copy gives the same runs
     protects: code
