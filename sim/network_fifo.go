@@ -77,6 +77,14 @@ func (o *linkOrder) link(from, to NodeID) *orderedLink {
 	return &o.links[i]
 }
 
+// peek returns a copy of the state of a link. Unlike link, it changes nothing.
+func (o *linkOrder) peek(from, to NodeID) orderedLink {
+	if _, isUsed := o.indexOf[[2]NodeID{from, to}]; o.indexOf != nil && !isUsed {
+		return orderedLink{}
+	}
+	return *o.link(from, to)
+}
+
 // orderedBarrier returns the time until which a new message on a FIFO link must wait at its sender, given the barrier of
 // its handler. A message that needs no write itself must still wait if an earlier message on its link does. Otherwise it
 // would overtake that message. A message that has to wait for the disk is counted, until sendAfterWrite counts it off.

@@ -83,6 +83,16 @@ func (v View) Accessible(server NodeID, servers int) bool {
 	return servers >= v.Nodes() // true if there are no clients
 }
 
+// HeldByDisk reports whether a FIFO link is blocked by a message that waits for the sender's full disk. Later messages
+// on the link wait too, even those that need no write. It is always false without [Config.FIFO].
+func (v View) HeldByDisk(from, to NodeID) bool {
+	if v.w.net.fifo == nil || !v.DiskFull(from) {
+		return false
+	}
+	link := v.w.net.fifo.peek(from, to)
+	return link.incarnation == v.w.nodes[from].incarnation && link.unsent > 0 && link.barrier == untilDiskHasSpace
+}
+
 // dropsAll reports whether the condition stops every message on a link until it is healed.
 func (cond *condition) dropsAll(from, to NodeID) bool {
 	switch a := cond.action.(type) {
