@@ -124,6 +124,9 @@ func (s *Scenario) quorumSize(in declare.Instance) int {
 		}
 	}
 	params := document.ParamsFormulaic(s.Params)
+	if params["narrow"] == true { // a random quorum needs every server that it may pick
+		return 0
+	}
 	number := func(key string) int {
 		switch value := params[key].(type) {
 		case int:

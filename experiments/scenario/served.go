@@ -189,12 +189,21 @@ func (t *tracker) covering(p *Plan) (func(sim.View) bool, error) {
 	covered := p.level(t.From)
 	t.covered = &covered
 	t.note = coverage.Note
-	t.Passive = coverage.Passive
 	return func(v sim.View) bool {
+		t.Passive = coverage.Passive && !isAnyDiskFull(v, t.Servers)
 		share := coverage.Share(v, t.Servers)
 		covered.Set(v.Now(), share)
 		return share == 1
 	}, nil
+}
+
+func isAnyDiskFull(v sim.View, servers int) bool {
+	for id := range sim.NodeID(servers) {
+		if v.DiskFull(id) {
+			return true
+		}
+	}
+	return false
 }
 
 // level returns an average over the real time after a warm-up.

@@ -16,6 +16,7 @@ type Coverage struct {
 	// Note says which keys were assumed, if there are no clients and the choice matters. It has no final period.
 	Note string
 	// Passive says that Unserved depends only on faults and not on the processes, so it need not be called after each step.
+	// It still is while a server's disk is full, since a server then blocks only once it has something to write.
 	Passive bool
 }
 

@@ -28,62 +28,83 @@ func (m *operationMix) add(operation string, share float64) {
 	}
 }
 
-// unserved returns the share of the operations that lack a quorum.
-func (m operationMix) unserved(canRead, canWrite bool) float64 {
+// unserved returns the share of the operations that would fail.
+func (m operationMix) unserved(c chances) float64 {
+	return float64(m.gets*(1-c.get)) + float64(m.puts*(1-c.put)) + float64(m.deletes*(1-c.delete))
+}
+
+// placedDemand is the clients' demand by the place of its keys on a ring.
+type placedDemand struct {
+	ring    ring
+	byRange []operationMix
+	byPage  []operationMix
+}
+
+func newPlacedDemand(r ring) placedDemand {
+	return placedDemand{ring: r, byRange: make([]operationMix, r.ranges), byPage: make([]operationMix, r.dataPages())}
+}
+
+// add adds each part of the demand to the place of its key. A part without a key is spread evenly over the first ranges.
+func (p placedDemand) add(demand []declare.Demand, ranges int) {
+	for _, d := range demand {
+		if d.Key != "" {
+			at := p.ring.place(d.Key)
+			p.byRange[at.keyRange].add(d.Operation, d.Share)
+			p.byPage[p.ring.page(at)].add(d.Operation, d.Share)
+			continue
+		}
+		for keyRange := range ranges {
+			p.byRange[keyRange].add(d.Operation, d.Share/float64(ranges))
+		}
+		pages := ranges * p.ring.leaves
+		for page := range pages {
+			p.byPage[page].add(d.Operation, d.Share/float64(pages))
+		}
+	}
+}
+
+// unserved returns the share of the demand that would fail, given the chances at each place.
+func (p placedDemand) unserved(v sim.View, chancesAt func(place) chances) float64 {
+	leaves := p.ring.distinctLeaves(v)
+	mixes := p.byPage
+	if leaves == 1 {
+		mixes = p.byRange
+	}
 	share := 0.0
-	if !canRead {
-		share += m.gets
-	}
-	if !canWrite {
-		share += m.puts
-	}
-	if !canRead || !canWrite {
-		share += m.deletes
+	for i, m := range mixes {
+		if m != (operationMix{}) {
+			share += m.unserved(chancesAt(place{keyRange: i / leaves, leaf: i % leaves}))
+		}
 	}
 	return share
 }
 
 // Covers implements declare.Instance.Covers. demand lists the clients' operations with their keys and shares. The
-// result gives the share of those operations for which a server lacks a quorum. Without clients, it assumes reads and
+// result gives the share of those operations that would fail at a server. Without clients, it assumes reads and
 // writes of every key. Unequal votes on a ring with more servers than replicas are the exception: they describe a single
 // replicated item (Gifford 1979), and over all keys every server would hold the most votes for some key.
 func (c Config) Covers(demand []declare.Demand) declare.Coverage {
-	r := c.withDefaults().ring()
-	byRange := make([]operationMix, r.ranges)
+	c = c.withDefaults()
+	r := c.ring()
+	placed := newPlacedDemand(r)
 	note := ""
 	switch {
 	case len(demand) > 0:
-		addDemand(demand, r, byRange)
+		placed.add(demand, r.ranges)
 	case c.hasUnequalVotes() && r.replicas < r.servers:
-		byRange[0] = operationMix{gets: 0.5, puts: 0.5}
+		placed.add(readsAndWrites(), 1)
 		note = fmt.Sprintf("without clients, availability is that of reads and writes of one key, whose votes belong to n0 to n%d in order", r.replicas-1)
 	default:
-		addDemand(readsAndWrites(), r, byRange)
+		placed.add(readsAndWrites(), r.ranges)
 	}
 	unserved := func(v sim.View, id sim.NodeID) float64 {
-		share := 0.0
-		for keyRange, m := range byRange {
-			if m != (operationMix{}) {
-				share += m.unserved(c.quorumsOf(v, r, keyRange, id))
-			}
-		}
-		return share
+		o := c.outlookAt(v, id)
+		return placed.unserved(v, func(at place) chances {
+			o.at = at
+			return o.chances()
+		})
 	}
-	return declare.Coverage{Unserved: unserved, Note: note, Passive: true} // Passive: only faults change the result
-}
-
-// addDemand adds each part of the demand to the range of its key. A part without a key is spread evenly over all
-// ranges.
-func addDemand(demand []declare.Demand, r ring, byRange []operationMix) {
-	for _, d := range demand {
-		if d.Key != "" {
-			byRange[r.place(d.Key).keyRange].add(d.Operation, d.Share)
-			continue
-		}
-		for keyRange := range byRange {
-			byRange[keyRange].add(d.Operation, d.Share/float64(r.ranges))
-		}
-	}
+	return declare.Coverage{Unserved: unserved, Note: note, Passive: true}
 }
 
 // hasUnequalVotes reports whether the quorums are weighted, and some replicas have more votes than others.
@@ -93,45 +114,17 @@ func (c Config) hasUnequalVotes() bool {
 }
 
 // Covers implements declare.Instance.Covers. demand lists the clients' operations with their shares. The result gives
-// the share of those operations for which a server lacks a quorum. Every server stores every key, so only the kinds of
-// operations matter. Only faults change the result, so it is Passive.
+// the share of those operations that would fail at a server. Every server stores every key, so the keys matter only
+// on a full disk.
 func (c ABDConfig) Covers(demand []declare.Demand) declare.Coverage {
 	c = c.withDefaults()
 	if len(demand) == 0 {
 		demand = readsAndWrites()
 	}
-	var m operationMix
-	for _, d := range demand {
-		m.add(d.Operation, d.Share)
-	}
-	writesBack := c.WriteBack && m.puts > 0 // a read of a key that was never written has nothing to write back
+	placed := newPlacedDemand(c.ring())
+	placed.add(demand, 1)
+	isWritten := placed.byRange[0].puts > 0 // a read of a key that was never written has nothing to write back
 	return declare.Coverage{Passive: true, Unserved: func(v sim.View, id sim.NodeID) float64 {
-		reads, writes := c.quorumsOf(v, id)
-		canGet := reads && (writes || !writesBack)
-		return m.unserved(canGet, c.canPutAt(v, id))
+		return placed.unserved(v, func(at place) chances { return c.chances(v, id, at.leaf, isWritten) })
 	}}
-}
-
-// canPutAt reports whether a put that is sent to a server would succeed.
-func (c ABDConfig) canPutAt(v sim.View, id sim.NodeID) bool {
-	if c.SingleWriter { // the writer knows the last timestamp, so it needs no read quorum
-		_, writes := c.quorumsOf(v, id)
-		return id == singleWriter && writes
-	}
-	return c.ServesAt(v, id)
-}
-
-// quorumsOf reports whether a server reaches a read quorum and a write quorum.
-func (c ABDConfig) quorumsOf(v sim.View, id sim.NodeID) (reads, writes bool) {
-	var reached, writable Set
-	for other := range sim.NodeID(c.Servers) {
-		if !v.Reaches(id, other) {
-			continue
-		}
-		reached = reached.With(int(other))
-		if v.CanWrite(other) {
-			writable = writable.With(int(other))
-		}
-	}
-	return c.Quorums.Read(reached), c.Quorums.Write(writable)
 }

@@ -10,11 +10,11 @@ import (
 
 // Serving reports whether a read and a write of any key, sent to the right server now, would be answered if nothing
 // changed. That requires a server that is connected in both directions to a read and a write quorum for every key. With
-// Sloppy, the next reachable servers replace unreachable replicas.
+// Sloppy, the next reachable servers replace unreachable replicas, if their turn comes before the timeout. With Narrow,
+// every quorum that the server may pick must respond.
 func (c Config) Serving(v sim.View) bool {
-	r := c.ring()
 	for id := range sim.NodeID(c.Servers) {
-		if v.Works(id) && c.hasAllQuorums(v, r, id) {
+		if c.ServesAt(v, id) {
 			return true
 		}
 	}
@@ -23,97 +23,60 @@ func (c Config) Serving(v sim.View) bool {
 
 // ServesAt is like [Config.Serving], for requests that are sent to the given server.
 func (c Config) ServesAt(v sim.View, id sim.NodeID) bool {
-	return v.Works(id) && c.hasAllQuorums(v, c.ring(), id)
-}
-
-// hasAllQuorums reports whether a server reaches a read quorum and a write quorum of every key range.
-func (c Config) hasAllQuorums(v sim.View, r ring, id sim.NodeID) bool {
-	for keyRange := range r.ranges {
-		if reads, writes := c.quorumsOf(v, r, keyRange, id); !reads || !writes {
+	if !v.Works(id) {
+		return false
+	}
+	c = c.withDefaults()
+	o := c.outlookAt(v, id)
+	leaves := o.ring.distinctLeaves(v)
+	for keyRange := range o.ring.ranges {
+		if !o.servesRange(keyRange, leaves) {
 			return false
 		}
 	}
 	return true
 }
 
-// quorumsOf reports whether a server reaches a read quorum and a write quorum of a key range.
-func (c Config) quorumsOf(v sim.View, r ring, keyRange int, id sim.NodeID) (reads, writes bool) {
-	readable, writable := c.usableBy(v, r, keyRange, id)
-	q := c.system(keyRange, id)
-	return q.Read(readable), q.Write(writable)
+// outlookAt returns the outlook of a coordinator, without a key yet. The configuration must have its defaults.
+func (c *Config) outlookAt(v sim.View, coordinator sim.NodeID) outlook {
+	return outlook{v: v, cfg: c, ring: c.ring(), coordinator: coordinator}
 }
 
-// usableBy returns the replicas of a key range from which a server can read, and those to which it can write.
-func (c Config) usableBy(v sim.View, r ring, keyRange int, id sim.NodeID) (readable, writable Set) {
-	reached := func(server sim.NodeID) bool { return v.Reaches(id, server) }
-	stores := func(server sim.NodeID) bool { return reached(server) && v.CanWrite(server) }
-	return c.respondingReplicas(r, keyRange, reached), c.respondingReplicas(r, keyRange, stores)
-}
-
-// respondingReplicas returns the positions of a key range's replicas that respond. With sloppy quorums, it adds the
-// silent ones for which a responding server can stand in.
-func (c Config) respondingReplicas(r ring, keyRange int, responds func(sim.NodeID) bool) Set {
-	var got Set
-	spare := 0 // servers beyond the replicas that respond; each can stand in for one
-	for i := range r.servers {
-		switch reached := responds(r.server(keyRange, i)); {
-		case reached && i < r.replicas:
-			got = got.With(i)
-		case reached && c.Sloppy:
-			spare++
+// servesRange reports whether every get and put in the first leaves of a key range would succeed.
+func (o outlook) servesRange(keyRange, leaves int) bool {
+	for leaf := range leaves {
+		o.at = place{keyRange, leaf}
+		if !o.chances().canReadAndWrite() {
+			return false
 		}
 	}
-	for i := 0; i < r.replicas && spare > 0; i++ {
-		if !got.Has(i) {
-			got = got.With(i)
-			spare--
-		}
-	}
-	return got
+	return true
 }
 
 // Serving reports whether any client's read and write, sent to the right server now, would be answered if nothing
 // changed. Some server must be connected in both directions to a read and a write quorum. So must every server to which
-// a client's writes are bound: server 0 with SingleWriter, and all servers with Home.
+// a client's writes are bound: server 0 with SingleWriter, and the clients' homes with Home. Without clients, every
+// server counts as a home.
 func (c ABDConfig) Serving(v sim.View) bool {
-	c = c.withDefaults()
-	some, all := false, true
 	for id := range sim.NodeID(c.Servers) {
-		can := c.hasBothQuorums(v, id)
-		some = some || can
-		all = all && can
-	}
-	switch {
-	case c.Home:
-		return all
-	case c.SingleWriter:
-		return some && c.hasBothQuorums(v, singleWriter)
-	}
-	return some
-}
-
-// ServesAt is like [ABDConfig.Serving], for requests that are sent to the given server. With Home, each server takes
-// the writes of some clients, so all servers need their quorums.
-func (c ABDConfig) ServesAt(v sim.View, id sim.NodeID) bool {
-	if c.SingleWriter && id != singleWriter {
-		return false
-	}
-	return c.withDefaults().hasBothQuorums(v, id) && (!c.Home || c.Serving(v))
-}
-
-// hasBothQuorums reports whether a server is running, and reaches a read quorum and a write quorum of servers whose
-// disks work.
-func (c ABDConfig) hasBothQuorums(v sim.View, id sim.NodeID) bool {
-	if !v.Works(id) {
-		return false
-	}
-	var got Set
-	for other := range sim.NodeID(c.Servers) {
-		if v.Reaches(id, other) && v.CanWrite(other) {
-			got = got.With(int(other))
+		if c.ServesAt(v, id) {
+			return true
 		}
 	}
-	return c.Quorums.Read(got) && c.Quorums.Write(got)
+	return false
+}
+
+// ServesAt is like [ABDConfig.Serving], for requests that are sent to the given server. With Home, that includes the
+// writes that the server redirects.
+func (c ABDConfig) ServesAt(v sim.View, id sim.NodeID) bool {
+	c = c.withDefaults()
+	const isWritten = true
+	for page := range c.ring().distinctLeaves(v) {
+		if !c.chances(v, id, page, isWritten).canReadAndWrite() {
+			return false
+		}
+	}
+	return true
 }
 
 // explainOutage implements declare.Instance.Lacks. It explains why the service is down at the end of a run: cause is a
@@ -121,6 +84,7 @@ func (c ABDConfig) hasBothQuorums(v sim.View, id sim.NodeID) bool {
 // With consistency levels by site, the cause names the sites in which the best-placed coordinator reaches too few
 // replicas (its gaps).
 func (c Config) explainOutage(v sim.View) (cause, detail string) {
+	c = c.withDefaults()
 	gaps := c.smallestGaps(v)
 	var sites []string
 	for _, g := range gaps {
@@ -140,8 +104,7 @@ func (c Config) stoppedKeys(v sim.View) string {
 	r := c.ring()
 	isServed := func(keyRange int) bool {
 		for id := range sim.NodeID(c.Servers) {
-			readable, writable := c.usableBy(v, r, keyRange, id)
-			if system := c.system(keyRange, id); system.Read(readable) && system.Write(writable) {
+			if c.outlookAt(v, id).servesRange(keyRange, r.distinctLeaves(v)) {
 				return true
 			}
 		}
@@ -177,7 +140,7 @@ func (g gap) String() string {
 }
 
 // smallestGaps returns the gaps (the groups with too few reachable replicas) of the running server that misses the
-// fewest replicas. It assumes that every running server has a gap. It returns nil without levels by site.
+// fewest replicas. It returns nil if some running server has no gap, and without levels by site.
 func (c Config) smallestGaps(v sim.View) (smallest []gap) {
 	if c.bySite == nil {
 		return nil
@@ -186,7 +149,11 @@ func (c Config) smallestGaps(v sim.View) (smallest []gap) {
 		if !v.Works(id) {
 			continue
 		}
-		if gaps := c.gapsOf(v, id); smallest == nil || shortfall(gaps) < shortfall(smallest) {
+		gaps := c.gapsOf(v, id)
+		if gaps == nil {
+			return nil
+		}
+		if smallest == nil || shortfall(gaps) < shortfall(smallest) {
 			smallest = gaps
 		}
 	}
@@ -203,12 +170,16 @@ func (c Config) gapsOf(v sim.View, id sim.NodeID) (gaps []gap) {
 			}
 		}
 	}
-	r := c.ring()
-	for keyRange := range r.ranges {
-		readable, writable := c.usableBy(v, r, keyRange, id)
+	o := c.outlookAt(v, id)
+	for keyRange := range o.ring.ranges {
+		readable := firstN(o.ring.replicas)
+		for leaf := range o.ring.distinctLeaves(v) {
+			o.at = place{keyRange, leaf}
+			readable &= o.respondingReplicas(queryPhase)
+		}
 		system := c.bySite.at(keyRange, id)
 		check("read", system.read, readable)
-		check("write", system.write, writable)
+		check("write", system.write, o.respondingReplicas(storePhase))
 	}
 	return gaps
 }
