@@ -9,7 +9,8 @@ import (
 
 // Serving reports whether a write sent to the right server now would be acknowledged if nothing changed. That requires
 // a primary that is not paused and would accept the write, holding a lease if leases are used. It must also be
-// connected in both directions to enough of its backups that have not promised a later view.
+// connected in both directions to enough of its backups that have not promised a later view, including any
+// that it has proposed.
 func (c Config) Serving(v sim.View) bool {
 	for id := range sim.NodeID(c.Servers) {
 		if servesAt(v, id) {
@@ -25,17 +26,23 @@ func servesAt(v sim.View, id sim.NodeID) bool {
 	return ok && v.CanWrite(id) && p.Serving(v.Local(id)) && p.cfg.hasEnoughBackups(v, p)
 }
 
-// hasEnoughBackups reports whether primary p can get the confirmations that a write needs. A backup counts if the
-// primary reaches it, its disk works, and it has not fenced off the primary's view.
+// hasEnoughBackups reports whether primary p can get the confirmations that a write needs: from the backups of its view,
+// and from those that it wants instead, for which awaitNewBackups waits.
 func (c *Config) hasEnoughBackups(v sim.View, p *Replica) bool {
+	return c.canConfirm(v, p, p.view.Backups) && (!p.awaitsTarget() || c.canConfirm(v, p, p.target))
+}
+
+// canConfirm reports whether enough of the given backups would confirm a write of primary p. A backup counts if the
+// primary reaches it, its disk works, and it has not fenced off the primary's view.
+func (c *Config) canConfirm(v sim.View, p *Replica, backups []sim.NodeID) bool {
 	usable := 0
-	for _, id := range p.view.Backups {
+	for _, id := range backups {
 		backup, ok := v.Process(id).(*Replica)
 		if ok && v.Reaches(p.id, id) && v.CanWrite(id) && (c.Unfenced || backup.promised <= p.view.Number) {
 			usable++
 		}
 	}
-	return usable >= c.acksNeeded(len(p.view.Backups))
+	return usable >= c.acksNeeded(len(backups))
 }
 
 // explainOutage implements declare.Instance.Lacks. It explains why the service is down at the end of a run: cause is a
@@ -46,9 +53,13 @@ func (c Config) explainOutage(v sim.View) (cause, detail string) {
 	}
 	service, viewService, _ := c.viewService(v)
 	if c.Witnesses > 1 {
-		// The view service counts as working only if a majority of the witnesses each reach a majority.
+		// The view service needs one witness that reaches a majority. The others need not reach each other.
 		hasMajority := func(id sim.NodeID) bool { return c.isMajority(v.Reached(id, c.Witnesses)) }
-		if !c.holdsForMajority(hasMajority) {
+		canElect := false
+		for id := range sim.NodeID(c.Witnesses) {
+			canElect = canElect || hasMajority(id)
+		}
+		if !canElect {
 			return "no view service", fmt.Sprintf("it takes %d of the %d witnesses", c.Witnesses/2+1, c.Witnesses)
 		}
 		if service == nil || !hasMajority(viewService) { // an election is due

@@ -34,7 +34,7 @@
 // a server of the new view goes silent, or if the preparation takes four timeouts, a limit that doubles each time.
 //
 // While the view service is down, no view changes. It is a single point of failure for failover but not for service: a
-// primary continues as long as its backups respond and its lease, if any, holds.
+// primary continues as long as its backups respond, including any that it has proposed, and its lease, if any, holds.
 //
 // With several Witnesses, the view service works while a majority of them does. They elect a leader, and a view or a lease
 // takes effect only once a majority has confirmed it. A new leader gives the primary a full timeout, and waits out any lease.
