@@ -76,7 +76,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		New:        func(id sim.NodeID) sim.Process { return New(id, c) },
 		Properties: consensus.Properties(nodes),
 		Moments:    consensus.Moments(nodes),
-		Serving:    func(v sim.View) bool { return consensus.Serving(v, nodes) },
+		Serving:    func(v sim.View) bool { return serving(v, nodes) },
 		ServesAt:   servesAt,
 		State:      func(v sim.View) uint64 { return consensus.State(v, nodes) },
 		Majority:   voting.Majority(nodes - len(learners)),
@@ -125,6 +125,16 @@ func measures(p *declare.Period[counted]) []declare.Measure {
 		committed,
 		declare.Ratio("entries committed per second", "1/s", committed.Value, p.Length()).As(measure.KindThroughput),
 	}
+}
+
+// serving is consensus.Serving, unless the leader fails the further condition of servesAt.
+func serving(v sim.View, servers int) bool {
+	for id := range sim.NodeID(servers) {
+		if v.DiskFull(id) && consensus.ServesAt(v, id) {
+			return false
+		}
+	}
+	return consensus.Serving(v, servers)
 }
 
 // servesAt also requires the leader's own disk, because the library applies only entries that are durable locally.
