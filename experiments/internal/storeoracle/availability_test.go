@@ -24,7 +24,7 @@ func TestRelationAvailabilityIsWhatClientsSee(t *testing.T) {
 				Generate:   func(r *sim.Rand) []relation.Part { return drawOutage(r, store) },
 				Check:      func(seed uint64, parts []relation.Part) error { return checkAvailability(store, seed, parts) },
 				MinApplied: tier.Size(0.5, 0.8, 0.9),
-			}.Test(t, tier.Offset(), tier.Size(8, 60, 500))
+			}.Test(t, tier.Offset(), tier.Size(12, 60, 500))
 		})
 	}
 }
@@ -35,7 +35,8 @@ const (
 	faultsBegin = 3 * time.Second // every store has started by then
 	faultsLast  = 3 * time.Second // at most
 	settleTime  = 5 * time.Second
-	replyTime   = 3 * time.Second // longer than any timeout that is drawn
+	replyTime   = 3 * time.Second        // longer than any timeout that is drawn
+	probeGap    = 150 * time.Millisecond // the next probe waits this long for a reply, so that probes overload no server
 )
 
 var probedKeys = []string{"a", "b", "c", "d"}
@@ -179,7 +180,7 @@ func checkAvailability(store declare.Protocol, seed uint64, parts []relation.Par
 	must(err)
 	b := &testbed{in: plan.Instance, servers: s.NodeCount()}
 	b.World, err = sim.New(sim.Config{
-		Seed: seed, Nodes: b.servers + proberCount, Servers: b.servers, FIFO: true, Faults: []sim.Fault{scheduleOf(faults)},
+		Seed: seed, Nodes: b.servers + proberCount, Servers: b.servers, FIFO: seed%2 == 0, Faults: []sim.Fault{scheduleOf(faults)},
 		New: func(id sim.NodeID) sim.Process {
 			if int(id) < b.servers {
 				return b.in.New(id)
@@ -200,7 +201,7 @@ func checkAvailability(store declare.Protocol, seed uint64, parts []relation.Par
 	const attempts = 4
 	for range attempts {
 		if rounds, isSteady := b.probeAll(kinds); isSteady {
-			return errors.Join(b.compareServing(slices.Concat(rounds[0].probes, rounds[1].probes)), b.compareCoverage(rounds))
+			return errors.Join(b.compareServing(rounds[0], rounds[1]), b.compareCoverage(rounds))
 		}
 	}
 	return relation.Exemption("the protocol never settles, as when servers keep deposing each other across a partial partition")
@@ -252,9 +253,12 @@ func (b *testbed) probeAll(kinds []kv.Kind) (rounds []round, isSteady bool) {
 	const repeatsByChance = 10
 	servesAt := b.claimedServers()
 	isSteady = true
-	advance := func(d time.Duration) {
-		for end := b.Now() + sim.Time(d); b.NextTime() <= end && b.Step(); {
-			isSteady = isSteady && b.claimedServers() == servesAt
+	await := func(p *probe, deadline time.Duration) {
+		for !p.isDone && b.NextTime() <= sim.Time(deadline) && b.Step() {
+			isSteady = isSteady && (b.in.Covers != nil || b.claimedServers() == servesAt)
+		}
+		if !p.isDone {
+			b.runTo(deadline)
 		}
 	}
 	for repeats := 1; len(rounds) < repeats*len(kinds) && isSteady; {
@@ -263,16 +267,20 @@ func (b *testbed) probeAll(kinds []kv.Kind) (rounds []round, isSteady bool) {
 		for server := range sim.NodeID(b.servers) {
 			for _, key := range probedKeys {
 				for client := range sim.NodeID(proberCount) {
-					r.probes = append(r.probes, b.send(sim.NodeID(b.servers)+client, server, kind, key))
+					p := b.send(sim.NodeID(b.servers)+client, server, kind, key)
+					r.probes = append(r.probes, p)
+					if b.View().Works(server) {
+						await(p, b.Now().Sub(0)+probeGap)
+					}
 				}
 			}
 		}
 		deadline := b.Now().Sub(0) + replyTime
-		advance(replyTime)
-		b.runTo(deadline)
 		for _, p := range r.probes {
+			await(p, deadline)
 			p.isDone = true // a later reply does not count
 		}
+		isSteady = isSteady && b.claimedServers() == servesAt
 		for at, share := range b.claimedShares(kind) {
 			isSteady = isSteady && share == r.claimed[at]
 			if share > 0 && share < 1 {
@@ -345,14 +353,15 @@ func (b *testbed) servedAt(server sim.NodeID, probes []*probe) served {
 }
 
 // compareServing checks ServesAt, Serving and Available against the gets and puts.
-func (b *testbed) compareServing(probes []*probe) error {
+func (b *testbed) compareServing(gets, puts round) error {
+	probes := slices.Concat(gets.probes, puts.probes)
 	v := b.View()
 	var anywhere served
 	areAllAccessible := true
 	for id := range sim.NodeID(b.servers) {
 		got := b.servedAt(id, probes)
 		anywhere.someClient = anywhere.someClient || got.someClient
-		anywhere.allClients = anywhere.allClients || got.allClients
+		anywhere.allClients = anywhere.allClients || got.allClients && !b.mayBeLuck(id, gets, puts)
 		for client := range proberCount {
 			areAllAccessible = areAllAccessible && v.Linked(id, sim.NodeID(b.servers+client))
 		}
@@ -362,12 +371,9 @@ func (b *testbed) compareServing(probes []*probe) error {
 		switch claim := b.in.ServesAt(v, id); {
 		case claim && !got.someClient:
 			return fmt.Errorf("ServesAt(%v) is true, but no client is served there", id)
-		case !claim && got.directly && !b.mayBeLuck(id):
+		case !claim && got.directly && !b.mayBeLuck(id, gets, puts):
 			return fmt.Errorf("ServesAt(%v) is false, but it serves every operation", id)
 		}
-	}
-	for id := range sim.NodeID(b.servers) {
-		anywhere.allClients = anywhere.allClients && !b.mayBeLuck(id)
 	}
 	switch claim := b.in.Available(v, b.servers); {
 	case claim && !anywhere.someClient:
@@ -389,12 +395,13 @@ func (b *testbed) compareServing(probes []*probe) error {
 
 // mayBeLuck reports whether Covers expects some operations to fail at a server, although none of the probes need to.
 // They may fail by chance, or be for other keys. compareCoverage checks those claims.
-func (b *testbed) mayBeLuck(server sim.NodeID) bool {
-	if b.in.Covers == nil || b.in.Covers(nil).Unserved(b.View(), server) == 0 {
+func (b *testbed) mayBeLuck(server sim.NodeID, rounds ...round) bool {
+	anyKey := []declare.Demand{{Operation: "get", Share: 0.5}, {Operation: "put", Share: 0.5}}
+	if b.in.Covers == nil || b.in.Covers(anyKey).Unserved(b.View(), server) == 0 {
 		return false
 	}
-	for _, kind := range []kv.Kind{kv.Get, kv.Put} {
-		for at, share := range b.claimedShares(kind) {
+	for _, r := range rounds {
+		for at, share := range r.claimed {
 			if at.server == server && share == 0 {
 				return false
 			}
