@@ -86,7 +86,7 @@ func (v View) Accessible(server NodeID, servers int) bool {
 // HeldByDisk reports whether a FIFO link is blocked by a message that waits for the sender's full disk. Later messages
 // on the link wait too, even those that need no write. It is always false without [Config.FIFO].
 func (v View) HeldByDisk(from, to NodeID) bool {
-	if v.w.net.fifo == nil || !v.DiskFull(from) {
+	if v.w.net.fifo == nil || !v.DiskFull(from) || !v.Up(from) {
 		return false
 	}
 	link := v.w.net.fifo.peek(from, to)
