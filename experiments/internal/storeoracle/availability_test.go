@@ -57,6 +57,11 @@ func (f timedFault) String() string {
 	return fmt.Sprintf("{%v from %v to %v}", f.begin, f.from, f.to)
 }
 
+func (f timedFault) isLastingCut() bool {
+	_, isCut := f.begin.(sim.Cut)
+	return isCut && f.to == 0
+}
+
 // drawOutage returns settings and faults for a store.
 func drawOutage(r *sim.Rand, store declare.Protocol) (parts []relation.Part) {
 	settings, nodes := drawSettings(r, store)
@@ -204,7 +209,10 @@ func checkAvailability(store declare.Protocol, seed uint64, parts []relation.Par
 			return errors.Join(b.compareServing(rounds[0], rounds[1]), b.compareCoverage(rounds))
 		}
 	}
-	return relation.Exemption("the protocol never settles, as when servers keep deposing each other across a partial partition")
+	if !slices.ContainsFunc(faults, timedFault.isLastingCut) {
+		return errors.New("the store's claims keep changing, although no link is cut")
+	}
+	return relation.Exemption("elections never end, since servers keep deposing each other across a partial or one-way partition")
 }
 
 func scheduleOf(faults []timedFault) (s sim.Schedule) {
@@ -276,9 +284,9 @@ func (b *testbed) probeAll(kinds []kv.Kind) (rounds []round, isSteady bool) {
 			}
 		}
 		deadline := b.Now().Sub(0) + replyTime
+		// A reply in a later round counts too. A new leader may hold reads until it has committed a write.
 		for _, p := range r.probes {
 			await(p, deadline)
-			p.isDone = true // a later reply does not count
 		}
 		isSteady = isSteady && b.claimedServers() == servesAt
 		for at, share := range b.claimedShares(kind) {
