@@ -24,7 +24,7 @@ func (s *Scenario) watchStalls(cfg *sim.Config) *outage.Watch {
 	for i := range contacts {
 		contacts[i] = s.contacts(i)
 	}
-	return outage.Attach(cfg, s.NodeCount(), contacts)
+	return outage.Attach(cfg, s.NodeCount(), contacts, time.Duration(s.Clients.Timeout))
 }
 
 // Outages returns what the run shows about its service. It is for lightcone's own commands. The record of a Quick run is empty.

@@ -1,7 +1,9 @@
 package tests
 
 import (
+	"fmt"
 	"math"
+	"strings"
 	"testing"
 	"time"
 
@@ -66,4 +68,28 @@ func TestWriteInALogIsNotLost(t *testing.T) {
 		"faults[]={kind: crash, node: 0, at: 2s, for: 1s}")
 	require.Equal(t, check.OK, o.History[0].Outcome)
 	require.False(t, reportsLoss(o), noteTextsOf(o))
+}
+
+func TestDeposedPrimaryDoesNotHideTheBackupThatHasEveryWrite(t *testing.T) {
+	o := runOfStore(t, "primary-backup", 1, "nodes=4", "duration=5s", "network.latency=1ms",
+		"faults=[{kind: pause, node: 1, at: 1s}, {kind: stop, nodes: [0, 2], at: 4s}]")
+	require.False(t, lostWritesOf(t, o).Value > 0, "replication is synchronous, and n3 is still running")
+}
+
+// n0 is cut off from the other servers, so it keeps the writes for their keys as hints.
+func TestHintsAreLostWithTheOnlyServerThatHasThem(t *testing.T) {
+	const writes = 12
+	var requests []string
+	for i := range writes {
+		requests = append(requests, fmt.Sprintf("{at: %dms, to: 0, operation: put, key: k%d}", 1100+10*i, i/2))
+	}
+	sets := []string{
+		"nodes=6", "duration=5s", "network.latency=1ms", "params={read: 1, write: 1, sloppy: true, hand-off: 10ms}",
+		"clients={count: 1, timeout: 1s, workload: {loop: none}, requests: [" + strings.Join(requests, ", ") + "]}",
+		"faults[]={kind: partition, nodes: [0], at: 1s, for: 1500ms}",
+	}
+	for stop, want := range map[string]float64{"2s": writes, "4s": 0} { // before and after the hints are delivered
+		o := runOfStore(t, "quorum", 1, append(sets, "faults[]={kind: stop, node: 0, at: "+stop+"}")...)
+		require.Equal(t, want, lostWritesOf(t, o).Value, stop)
+	}
 }

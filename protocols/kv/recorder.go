@@ -31,6 +31,8 @@ type Recorder struct {
 	open  waiting
 	nodes sim.NodeID // number of nodes
 	last  uint64     // ID of the latest event
+
+	leads []time.Duration // by node: how far its clock was ahead of true time when it was last on time
 }
 
 // opInfo holds the details of an operation that a history omits.
@@ -67,10 +69,13 @@ func (r *Recorder) Observe(e *sim.Event) {
 		r.open.takeAll(e.Node, func(i int) { r.infos.at(i).ended = e.Time })
 		return
 	}
+	if e.Kind == sim.Init {
+		r.trueLateness(e, 0)
+	}
 	switch v := e.Value.(type) {
 	case Invoked:
 		r.open.add(name{e.Node, v.ID}, r.ops.length)
-		r.infos.add(opInfo{uint32(v.ID >> 32), v.Late, sim.Never})
+		r.infos.add(opInfo{uint32(v.ID >> 32), r.trueLateness(e, v.Late), sim.Never})
 		r.ops.add(check.Operation{Client: int(e.Node), Op: v.Op, Invoke: e.Time, Return: sim.Never})
 	case Returned:
 		i, ok := r.open.take(name{e.Node, v.ID})
@@ -83,6 +88,20 @@ func (r *Recorder) Observe(e *sim.Event) {
 			op.Outcome, op.Result, op.Return = v.Outcome, v.Result, e.Time
 		}
 	}
+}
+
+// trueLateness converts how overdue an event is on its node's clock to true time. A step of that clock makes operations overdue
+// although nobody has waited for them.
+func (r *Recorder) trueLateness(e *sim.Event, late time.Duration) time.Duration {
+	for int(e.Node) >= len(r.leads) {
+		r.leads = append(r.leads, 0)
+	}
+	lead := time.Duration(e.Local) - time.Duration(e.Time)
+	if late == 0 {
+		r.leads[e.Node] = lead
+	}
+	gained := max(lead-r.leads[e.Node], 0)
+	return max(late-gained, 0)
 }
 
 // Waits returns the Wait of each operation in History(end), in the same order.

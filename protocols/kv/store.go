@@ -46,7 +46,9 @@ func (s *Store) Apply(c Command) (r Reply) {
 // neither pointer.
 func (s *Store) ApplyTo(r *Reply, c *Command) {
 	s.applied++
-	s.now = max(s.now, c.Time)
+	if s.applied == 1 || c.Time > s.now { // a clock may read below zero
+		s.now = c.Time
+	}
 	*r = Reply{ID: c.Request}
 	switch {
 	case c.Register:

@@ -283,3 +283,13 @@ func TestHashLazily(t *testing.T) {
 		}
 	}
 }
+
+func TestSessionsExpireOnAClockBelowZero(t *testing.T) {
+	const start = sim.Local(-time.Hour)
+	for idle, want := range map[time.Duration]kv.Status{time.Millisecond: kv.OK, time.Minute: kv.Expired} {
+		s := kv.NewStore(time.Second)
+		session := s.Apply(kv.Command{Register: true, Client: 1, Request: 1, Time: start}).Session
+		later := kv.Command{Token: kv.Token{Session: session, Serial: 1}, Client: 1, Request: 2, Time: start + sim.Local(idle)}
+		require.Equal(t, want, s.Apply(later).Status, idle)
+	}
+}

@@ -12,7 +12,8 @@ import (
 
 // StaleReads returns the share of reads, among those issued at or after from, that missed a write that had already
 // completed. Deletes and appends are writes. If several writes can explain what a read returned, the read is stale only
-// if all of them had been superseded. A read that no write explains is not counted.
+// if all of them had been superseded. A read that no write explains is not counted. A value that ends with an append is taken
+// to include the earlier ones.
 func StaleReads(h check.History, from sim.Time) declare.Measure {
 	return shareOfReads(StaleName, h, from, func(_ *check.Operation, writes *keyWrites) completions { return writes.completed })
 }
@@ -48,7 +49,7 @@ func shareOfReads(name string, h check.History, from sim.Time, expected func(*ch
 			continue
 		}
 		counted++
-		if expected(read, writes).anyBetween(settled, read.Invoke) {
+		if expected(read, writes).anyBetween(settled, moment{read.Invoke, read.Client}) {
 			stale++
 		}
 	}
@@ -62,7 +63,25 @@ type effect struct {
 }
 
 // writeSpan says when a write was invoked, and by when it had taken effect.
-type writeSpan struct{ invoked, settled sim.Time }
+type writeSpan struct{ invoked, settled moment }
+
+// moment is the time of a request or a response, with its client.
+type moment struct {
+	at     sim.Time
+	client int
+}
+
+// precedes reports whether the response at m came before a request. A client that does not think sends its next request at
+// the very instant of a response, and the checkers of histories take that to be later too.
+func (m moment) precedes(request moment) bool { return m.at < request.at || m == request }
+
+// later returns the later of two moments.
+func later(a, b moment) moment {
+	if b.at > a.at {
+		return b
+	}
+	return a
+}
 
 // keyWrites indexes the writes of one key. Its lists are in order of invocation, as a history is.
 type keyWrites struct {
@@ -77,7 +96,7 @@ type keyWrites struct {
 
 func newKeyWrites() *keyWrites {
 	// A key starts as if it had been deleted before the run.
-	initial := writeSpan{invoked: -1, settled: -1}
+	initial := writeSpan{invoked: moment{at: -1}, settled: moment{at: -1}}
 	return &keyWrites{byEffect: map[effect][]writeSpan{{kind: check.Delete}: {initial}}, byClient: map[int]completions{}}
 }
 
@@ -100,13 +119,13 @@ func (k *keyWrites) add(op *check.Operation) {
 			k.suffixes = append(k.suffixes, len(e.value))
 		}
 	}
-	span := writeSpan{op.Invoke, op.Return}
+	span := writeSpan{moment{op.Invoke, op.Client}, moment{op.Return, op.Client}}
 	if op.Outcome == check.OK {
 		k.completed = k.completed.with(span)
 		k.byClient[op.Client] = k.byClient[op.Client].with(span)
 	}
 	if earlier := k.byEffect[e]; len(earlier) > 0 {
-		span.settled = max(span.settled, earlier[len(earlier)-1].settled)
+		span.settled = later(span.settled, earlier[len(earlier)-1].settled)
 	}
 	k.byEffect[e] = append(k.byEffect[e], span)
 }
@@ -116,7 +135,7 @@ func (k *keyWrites) sources(read *check.Operation) [][]writeSpan {
 	var lists [][]writeSpan
 	include := func(e effect) {
 		writes := k.byEffect[e]
-		begun := sort.Search(len(writes), func(i int) bool { return writes[i].invoked > read.Return })
+		begun := sort.Search(len(writes), func(i int) bool { return writes[i].invoked.at > read.Return })
 		if begun > 0 {
 			lists = append(lists, writes[:begun])
 		}
@@ -139,16 +158,18 @@ func (k *keyWrites) sources(read *check.Operation) [][]writeSpan {
 func (k *keyWrites) confirm(read *check.Operation) {
 	if lists := k.sources(read); len(lists) == 1 && len(lists[0]) == 1 {
 		write := &lists[0][0]
-		write.settled = min(write.settled, read.Return)
+		if read.Return < write.settled.at {
+			write.settled = moment{read.Return, read.Client}
+		}
 	}
 }
 
 // settled returns the time by which every write that explains a read had taken effect, and whether there is such a write.
-func (k *keyWrites) settled(read *check.Operation) (sim.Time, bool) {
-	latest := sim.Time(-1)
+func (k *keyWrites) settled(read *check.Operation) (moment, bool) {
+	latest := moment{at: -1}
 	lists := k.sources(read)
 	for _, writes := range lists {
-		latest = max(latest, writes[len(writes)-1].settled)
+		latest = later(latest, writes[len(writes)-1].settled)
 	}
 	return latest, len(lists) > 0
 }
@@ -158,12 +179,23 @@ type completions []writeSpan
 
 // with adds the write that was invoked last.
 func (c completions) with(write writeSpan) completions {
-	enclosing := sort.Search(len(c), func(i int) bool { return c[i].settled > write.settled })
+	enclosing := sort.Search(len(c), func(i int) bool { return c[i].settled.at > write.settled.at })
 	return append(c[:enclosing], write)
 }
 
-// anyBetween reports whether a write was invoked after one time and acknowledged before another.
-func (c completions) anyBetween(after, before sim.Time) bool {
-	first := sort.Search(len(c), func(i int) bool { return c[i].invoked > after })
-	return first < len(c) && c[first].settled < before
+// anyBetween reports whether a write was invoked after a response and acknowledged before a request.
+func (c completions) anyBetween(response, request moment) bool {
+	first := sort.Search(len(c), func(i int) bool { return c[i].invoked.at >= response.at })
+	for _, write := range c[first:] {
+		if write.settled.at > request.at {
+			break
+		}
+		// A write that takes no time may itself be the one that the response answered, or come after the request.
+		isTied := write.invoked.at == response.at || write.settled.at == request.at
+		isAmbiguous := isTied && write.invoked.at == write.settled.at
+		if response.precedes(write.invoked) && write.settled.precedes(request) && !isAmbiguous {
+			return true
+		}
+	}
+	return false
 }

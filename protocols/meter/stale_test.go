@@ -46,6 +46,7 @@ func TestStaleReadsAgreeWithMeasureStaleness(t *testing.T) {
 		h := make(check.History, 40)
 		for i := range h {
 			op := &h[i]
+			op.Client = i // MeasureStaleness does not order a client's request after a response at the same instant
 			op.Invoke = sim.Time(i)
 			op.Return = sim.Time(i + r.IntN(10))
 			op.Outcome = check.OK

@@ -107,14 +107,14 @@ func (w *Watch) followReplica(v sim.View) {
 	}
 }
 
-// awaitsOwnView reports whether a backup has heard of a primary's next view before that primary has. The backup's next reply
+// awaitsOwnView reports whether a backup, or a proposed one, has heard of a primary's next view before that primary has. The backup's next reply
 // tells the primary, so the wait is no failure and no takeover.
 func awaitsOwnView(v sim.View, id sim.NodeID) bool {
 	p, ok := v.Process(id).(*Replica)
 	if !ok || !v.CanWrite(id) {
 		return false
 	}
-	return slices.ContainsFunc(p.view.Backups, func(other sim.NodeID) bool {
+	return slices.ContainsFunc(slices.Concat(p.view.Backups, p.target), func(other sim.NodeID) bool {
 		backup, ok := v.Process(other).(*Replica)
 		return ok && v.Reaches(id, other) && backup.view.Number > p.view.Number && p.isPrimaryOf(backup.view)
 	})

@@ -31,7 +31,7 @@ func (w *failoverWatch) lossMetrics(end sim.View, r Report) (lost, recoveryPoint
 		}
 		left.switchPrimary(log, w.stoppedAt)
 		count, reach := left.count()
-		hasPrimary := heir != nil && heir.role == Primary
+		hasPrimary := heir != nil && w.stillLeads(heir)
 		isUncertain = count > r.Lost && !hasPrimary && w.awaitsReplica(end, gone)
 		if !isUncertain {
 			r.Lost = count
@@ -74,8 +74,8 @@ func (w *Watch) heir(end sim.View) (best *Replica) {
 		case !ok:
 		case best == nil:
 			best = p
-		case (p.role == Primary) != (best.role == Primary):
-			if p.role == Primary {
+		case w.stillLeads(p) != w.stillLeads(best):
+			if w.stillLeads(p) {
 				best = p
 			}
 		case best.log.end().less(p.log.end()):
@@ -83,6 +83,12 @@ func (w *Watch) heir(end sim.View) (best *Replica) {
 		}
 	}
 	return best
+}
+
+// stillLeads reports whether a replica is a primary that can go on. Under a view service, one that has been replaced only does
+// not know yet, because it is paused or cut off.
+func (w *Watch) stillLeads(p *Replica) bool {
+	return p.role == Primary && (p.cfg.Failover == Naive || p.view.Number >= w.latestView)
 }
 
 // awaitsReplica reports whether a replica is down that may return.

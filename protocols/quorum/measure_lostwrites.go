@@ -23,6 +23,8 @@ type discards struct {
 	writes   map[request]*clientWrite
 	attempts map[stamped]attempt
 	holders  map[stamped]Set    // the replicas that have stored a version, or had a later one when it was acknowledged
+	hinters  map[stamped]Set    // the servers that have stored a version as a hint
+	latest   map[int]*replica   // by server: its latest process, which shows what it held when it crashed
 	winners  map[string]attempt // by key: the greatest version that was acknowledged or read
 }
 
@@ -63,6 +65,8 @@ func watchDiscards() declare.Watcher {
 		writes:   map[request]*clientWrite{},
 		attempts: map[stamped]attempt{},
 		holders:  map[stamped]Set{},
+		hinters:  map[stamped]Set{},
+		latest:   map[int]*replica{},
 		winners:  map[string]attempt{},
 	}
 	d.journals.onEvent = d.onJournal

@@ -1,19 +1,26 @@
 package quorum
 
-import "lightcone/sim"
+import (
+	"slices"
+
+	"lightcone/sim"
+)
 
 // SetGoneServers sets the function that lists the servers that never return. A scenario calls it before the run.
 func (d *discards) SetGoneServers(gone func(end sim.View) []sim.NodeID) { d.goneServers = gone }
 
-// recordHolders learns from a journal event of server id which replicas have a version. Hints do not count here, since a
+// recordHolders learns from a journal event of server id which replicas have a version. Hints are kept apart, since a
 // server drops a hint when it has delivered it.
 func (d *discards) recordHolders(v sim.View, id sim.NodeID, r *replica, e *event) {
+	d.latest[int(id)] = r
 	if len(e.versions) == 0 {
 		return
 	}
 	version := stampedOf(e.key, e.versions[0]) // with last write wins, a key has only one version
 	switch {
-	case e.what == pageChanged && !r.isHintPage(e.page):
+	case e.what == pageChanged && r.isHintPage(e.page):
+		d.hinters[version] = d.hinters[version].With(int(id))
+	case e.what == pageChanged:
 		d.holders[version] = d.holders[version].With(int(id))
 	case e.what == acknowledged:
 		// A replica that has a later version confirms the write without storing it.
@@ -46,12 +53,17 @@ func (d *discards) strandedWrites(end sim.View) map[*clientWrite]bool {
 	if gone == 0 {
 		return nil
 	}
-	survivors := d.latestSurvivors(end, gone)
+	hinted := hintedVersions(end)
+	survivors := d.latestSurvivors(gone, hinted)
 	stranded := map[*clientWrite]bool{}
 	kept := map[*clientWrite]bool{}      // one attempt that survives is enough
 	for version, a := range d.attempts { //det:ok the sets do not depend on the order
 		holders := d.holders[version]
 		if holders == 0 { // it is nowhere, or only in hints
+			if hinters := d.hinters[version]; hinters != 0 {
+				stranded[a.write] = true
+				kept[a.write] = kept[a.write] || hinters&^gone != 0 || !d.areHintsStranded(version.key, hinters, gone, hinted)
+			}
 			continue
 		}
 		stranded[a.write] = true
@@ -65,16 +77,37 @@ func (d *discards) strandedWrites(end sim.View) map[*clientWrite]bool {
 			}
 		}
 	}
-	for w := range kept { //det:ok it only deletes
-		delete(stranded, w)
+	for w, isKept := range kept { //det:ok it only deletes
+		if isKept {
+			delete(stranded, w)
+		}
 	}
 	return stranded
 }
 
+// areHintsStranded reports whether each of some gone servers was left with a hint for a key, and no such hint survives elsewhere.
+// A server without one has delivered it.
+func (d *discards) areHintsStranded(key string, hinters, gone Set, hinted map[stamped]bool) bool {
+	for server := range maxReplicas {
+		if !hinters.Has(server) {
+			continue
+		}
+		r := d.latest[server]
+		var left []Version
+		for owner := range sim.NodeID(r.servers) {
+			left = append(left, r.hinted(key, owner)...)
+		}
+		survives := func(v Version) bool { return d.holders[stampedOf(key, v)]&^gone != 0 || hinted[stampedOf(key, v)] }
+		if len(left) == 0 || slices.ContainsFunc(left, survives) {
+			return false
+		}
+	}
+	return true
+}
+
 // latestSurvivors returns, for each key on each server, the greatest version that the server has held and that survives the
 // loss of the servers in gone: another replica has stored it, or a running server has it as a hint.
-func (d *discards) latestSurvivors(end sim.View, gone Set) map[heldKey]Version {
-	hinted := hintedVersions(end)
+func (d *discards) latestSurvivors(gone Set, hinted map[stamped]bool) map[heldKey]Version {
 	latest := map[heldKey]Version{}
 	for version, a := range d.attempts { //det:ok a maximum does not depend on the order
 		holders := d.holders[version]

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"time"
 
 	"lightcone/sim"
 	"lightcone/sim/measure"
@@ -17,6 +18,7 @@ type Watch struct {
 	servers  int
 	contacts [][]sim.NodeID // by client; nil stands for all servers
 	isFIFO   bool
+	timeout  time.Duration // of a client's attempt
 
 	active     []activeFault // of the servers and the network
 	hasChanged bool          // the links or the active faults may have changed since the last condition
@@ -62,9 +64,12 @@ func (c *condition) reached(client int) float64 {
 const PropertyName = "stalls are measured"
 
 // Attach adds a watch to a configuration whose first nodes are servers. contacts has the servers that each client uses, or
-// nil for all.
-func Attach(cfg *sim.Config, servers int, contacts [][]sim.NodeID) *Watch {
-	w := &Watch{servers: servers, contacts: contacts, isFIFO: cfg.FIFO, conditions: []condition{{spares: 1}}, own: map[sim.NodeID][]ownFault{}}
+// nil for all. timeout is how long a client waits for one attempt.
+func Attach(cfg *sim.Config, servers int, contacts [][]sim.NodeID, timeout time.Duration) *Watch {
+	w := &Watch{
+		servers: servers, contacts: contacts, isFIFO: cfg.FIFO, timeout: timeout,
+		conditions: []condition{{spares: 1}}, own: map[sim.NodeID][]ownFault{},
+	}
 	fresh := func() func(sim.View) error {
 		if w.isAttached { // a fork
 			return func(sim.View) error { return nil }
@@ -259,7 +264,12 @@ func (w *Watch) clientsOf(action sim.Action) (clients []sim.NodeID, isOwn bool) 
 	default:
 		return nil, false
 	}
-	return clients, len(clients) < len(w.contacts) || len(w.contacts) == 1
+	isOwn = len(clients) < len(w.contacts) || len(w.contacts) == 1
+	// A delay that leaves half of the timeout for the service fails no attempt, and so must not excuse one.
+	if addedToRoundTrip := 2 * (d.Delay + d.Jitter); d.Loss == 0 && addedToRoundTrip < w.timeout/2 {
+		return nil, isOwn
+	}
+	return clients, isOwn
 }
 
 // spares returns the probability that an action drops none of the messages of an attempt at random. A total loss is not

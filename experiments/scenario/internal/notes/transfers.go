@@ -59,7 +59,8 @@ func (f *FailedTransfer) Caveats(r Run) []caveats.Note {
 		const timeouts = 4 // a successor may have to catch up, be elected, and wait for a lease
 		span := measure.Span{From: change.Time, To: change.Time.Add(timeouts * f.Timeout)}
 		leader := f.leaderAt(span.From)
-		if leader == sim.Nobody || slices.Contains(ask.With, leader) {
+		staysLeader := len(ask.With) > 0 && ask.With[0] == leader
+		if leader == sim.Nobody || staysLeader {
 			continue
 		}
 		follows := func(next reign) bool { return span.From <= next.from && next.from <= span.To }
