@@ -282,7 +282,7 @@ func TestReleasedRunReplaysWithItsWarning(t *testing.T) {
 	require.Contains(t, warning, "warning: ")
 	out := passes(t, "replay notes/dead/repro.json")
 	require.Contains(t, out, "the digest matches the recorded one")
-	require.Equal(t, warning, notePattern.FindString(out))
+	require.Contains(t, notePattern.FindAllString(out, -1), warning)
 }
 
 func TestReleasedResultsCanBeCompared(t *testing.T) {

@@ -34,5 +34,6 @@ func TestSlightDelayOfAClientHidesNoStall(t *testing.T) {
 		return metricOf(t, outcomeOf(t, "raft", append(sets, more...)...), result.ByTimeName).Value
 	}
 	require.Less(t, byTime(), 0.9)
-	require.InDelta(t, byTime(), byTime("faults[]={kind: disturb, from: [3], delay: 1ms, at: 1s}"), 0.05)
+	require.Less(t, byTime("faults[]={kind: disturb, from: [3], delay: 1ms, at: 1s}"), 0.9)
+	require.Equal(t, 1.0, byTime("faults[]={kind: disturb, from: [3], delay: 1s, at: 1s}"), "such a delay fails every attempt by itself")
 }

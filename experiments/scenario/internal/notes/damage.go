@@ -14,15 +14,16 @@ import (
 	"lightcone/sim/check"
 )
 
-// Damage returns a caveat for each metric that shows lost writes, two primaries or stale reads.
-func Damage(metrics ...declare.Measure) (list []caveats.Note) {
+// Damage returns a caveat for each metric that shows lost writes, two primaries or stale reads. hasPrimary says whether a
+// primary is running, with whose log the lost writes were compared.
+func Damage(hasPrimary bool, metrics ...declare.Measure) (list []caveats.Note) {
 	for _, m := range metrics {
 		if !(m.Value > 0) {
 			continue
 		}
 		switch m.Name {
 		case declare.WritesLost:
-			list = append(list, countedLoss(m, metrics))
+			list = append(list, countedLoss(m, hasPrimary))
 		case declare.TwoPrimaries:
 			overlap := time.Duration(m.Value * float64(time.Second))
 			if isHarmless(metrics) {
@@ -44,10 +45,9 @@ func lostWrites() caveats.Note {
 	return caveats.New(caveats.Damage, "acknowledged writes were lost").About(caveats.LostWrites)
 }
 
-// countedLoss returns the caveat for a positive count of lost writes, given all metrics of the run.
-func countedLoss(lost declare.Measure, metrics []declare.Measure) caveats.Note {
+// countedLoss returns the caveat for a positive count of lost writes.
+func countedLoss(lost declare.Measure, hasPrimary bool) caveats.Note {
 	writes := prose.Count(int(lost.Value), "write")
-	hasPrimary := slices.ContainsFunc(metrics, func(m declare.Measure) bool { return m.Name == declare.TwoPrimaries })
 	if hasPrimary {
 		return lostWrites().Detail(": the latest primary lacks %s", writes)
 	}
