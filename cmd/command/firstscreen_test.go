@@ -99,9 +99,14 @@ func TestASoundSetupGetsNoWarning(t *testing.T) {
 
 func TestLostWritesAreUnknownWithoutAFailover(t *testing.T) {
 	long.Only(t, "writes the reports of many runs")
-	out := runAnswer(t, "async-crash", "--nodes", "2")
+	out := runAnswer(t, "async-crash", "--nodes", "2", "--set", "faults=[{kind: crash, node: primary, at: 10s, for: 1h}]")
 	require.NotContains(t, out, "writes lost")
 	require.Contains(t, out, "the number of lost writes is unknown")
+}
+
+func TestWritesAreLostWithTheOnlyReplica(t *testing.T) {
+	long.Only(t, "writes the reports of many runs")
+	require.Positive(t, rowOf(t, runAnswer(t, "async-crash", "--nodes", "2"), "writes lost")[0])
 }
 
 // With W = N, one crash stops all writes and no read.

@@ -212,12 +212,12 @@ seeds: 3
 }
 
 // Clients write for 20s to a site that is cut off, and that never returns.
-func TestComparisonSaysThatLostWritesAreNotCounted(t *testing.T) {
+func TestComparisonSaysWhichLostWritesAreCounted(t *testing.T) {
 	long.Only(t, "each comparison draws its plots")
 	inEmptyDir(t)
 	out := withStores(t, "compare quorum raft --sites a=3,b=3 --rtt 40ms --set params.read=local-quorum --set params.write=local-quorum "+
 		"--partition a@10s --crash a@30s --seeds 3 --set clients.workload.keys.count=1000")
-	assert.Contains(t, out, "lost writes not counted unknown")
+	assert.Regexp(t, `lost writes [1-9]\d+ \(\S+\) unknown`, out)
 	assert.Contains(t, out, "In 3 of 3 runs, at protocol=quorum")
 	assert.Contains(t, withStores(t, "compare quorum raft --duration 3s --seeds 3"), "lost writes none seen none seen")
 	assert.Contains(t, withStores(t, "compare quorum raft --set params.versions=vector --duration 3s --seeds 3"), "lost writes not counted none seen")
