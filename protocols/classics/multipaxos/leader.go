@@ -110,6 +110,9 @@ func (p *Process) onStatus(env *sim.Env, from sim.NodeID, m Status) {
 	}
 	for slot := m.due.chosen; slot < m.due.proposed; slot++ {
 		if accept, ok := p.open(slot); ok && !p.accepts.At(slot).Has(from) {
+			// The leader has counted its own vote, which must be durable before any other arrives. The first Accept may
+			// still be waiting for that write (TestResentAcceptWaitsForTheLeadersVote).
+			env.Barrier()
 			env.Send(from, Message{p.Promised, accept})
 		}
 	}

@@ -82,3 +82,25 @@ func TestLostMessagesAreSentAgain(t *testing.T) {
 	runUntilKnown(t, w, commands)
 	require.Equal(t, 1, w.View().Process(0).(*Process).Promised.Round)
 }
+
+// slowLeaderDisk takes four heartbeats for each write of n0 after its first, and no time for the others.
+type slowLeaderDisk struct{ sim.LatentDisk }
+
+func (slowLeaderDisk) Latency(now sim.Time, node sim.NodeID, _ string, _ any, _ *sim.Rand) time.Duration {
+	if node == 0 && now > 0 {
+		return 4 * beat
+	}
+	return 0
+}
+
+func TestResentAcceptWaitsForTheLeadersVote(t *testing.T) {
+	protocol, err := build(Params{Sources: 1, Commands: 1, Alpha: 3, Beat: beat}, nodes)
+	require.NoError(t, err)
+	w, err := sim.New(sim.Config{
+		Nodes: nodes, New: protocol.New, Disk: slowLeaderDisk{}, Properties: protocol.Properties, Until: sim.Time(time.Second),
+		Faults: []sim.Fault{sim.Schedule{{Action: sim.Crash{Node: 2}}}}, // so the majority needs the leader's vote
+	})
+	require.NoError(t, err)
+	require.NoError(t, w.Run().Err)
+	require.Equal(t, 1, w.View().Process(0).(*Process).known())
+}
