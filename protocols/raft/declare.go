@@ -178,7 +178,7 @@ func features() []declare.Feature {
 	drifting.Stalls = true
 	// One late heartbeat starts an election, while the leader still hears from the others and renews its lease.
 	tight := []string{"params.election-min=150ms", "params.election-max=180ms", "params.heartbeat=140ms"}
-	contested := lease(100, tight...)
+	contested := lease(100, append(slices.Clip(tight), "params.pre-vote=false")...) // Pre-Vote would stop most of those elections
 	contested.Stalls = true
 	return []declare.Feature{
 		{Name: "timeouts", Cases: []declare.Case{
