@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -290,10 +291,12 @@ func beside(t testing.TB, o *Outcome) (within, steady, answered int) {
 		}
 		end := min(op.Return, op.Invoke.Add(patience))
 		up, down := true, false
+		// A write can collect its quorum from servers that never work at the same time.
+		spansAFault := slices.ContainsFunc(o.Plan.Faults, func(f sim.At) bool { return op.Invoke < f.Time && f.Time < end })
 		for _, out := range r.Outages {
 			down = down || out.From < op.Invoke && op.Invoke.Add(patience) < out.To
 			up = up && (out.To.Add(calm) < op.Invoke || out.From > op.Invoke.Add(patience))
-			if op.Outcome == check.OK && op.Op.Kind.Writes() && out.From < op.Invoke && end < out.To {
+			if op.Outcome == check.OK && op.Op.Kind.Writes() && out.From < op.Invoke && end < out.To && !spansAFault {
 				t.Errorf("an operation asked for at %v and answered at %v is within the outage from %v to %v (%v)", op.Invoke, op.Return, out.From, out.To, out.Blame)
 			}
 		}

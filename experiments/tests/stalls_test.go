@@ -85,7 +85,8 @@ func TestStallIsMeasuredToWithinOneDeadline(t *testing.T) {
 					}
 					require.GreaterOrEqual(t, o.Served.Down(), fault-deadline)
 					require.InDelta(t, longestWithoutWrite(o).Seconds(), o.Served.Down().Seconds(), deadline.Seconds())
-					if o.Served.Term(measure.Stall) > 0 {
+					// A moment between two declared outages joins them, and is no stall of its own.
+					if o.Served.Term(measure.Stall) > deadline/10 {
 						require.Contains(t, strings.Join(o.Notes(), "\n"), "the service stalled ("+cause+")")
 					}
 				}
