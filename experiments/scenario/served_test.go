@@ -13,6 +13,7 @@ import (
 
 	_ "lightcone/experiments/formula" // evaluates the closed forms
 	"lightcone/experiments/result"
+	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/measure"
 	"lightcone/sim/simtest/long"
