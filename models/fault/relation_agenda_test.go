@@ -470,5 +470,5 @@ func TestRelationRecurringFaultsAreIndependent(t *testing.T) {
 // continuesPause reports whether the two actions restart a node and pause it again, as they do if its pause outlasts its crash.
 func continuesPause(first, second sim.Action) bool {
 	restart, ok := first.(sim.Recover)
-	return ok && second == sim.Pause{Node: restart.Node}
+	return ok && second == sim.Pause(restart)
 }

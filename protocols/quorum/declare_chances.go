@@ -46,7 +46,8 @@ func (r ring) distinctLeaves(v sim.View) int {
 	return 1
 }
 
-// outlook is what a Dynamo server would meet if it coordinated an operation now. A phase is queryPhase or storePhase.
+// outlook is what a Dynamo server would meet if it coordinated an operation now. The argument isStore of its methods is
+// queryPhase or storePhase.
 type outlook struct {
 	v           sim.View
 	cfg         *Config // with its defaults
@@ -86,18 +87,18 @@ func (c *Config) handOffsInTime() int {
 }
 
 // chanceOfQuorum returns the probability that a phase gets its quorum within a number of hand-offs.
-func (o *outlook) chanceOfQuorum(phase bool, handOffs int) float64 {
-	direct := o.respondingReplicas(phase)
+func (o *outlook) chanceOfQuorum(isStore bool, handOffs int) float64 {
+	direct := o.respondingReplicas(isStore)
 	silent := firstN(o.ring.replicas) &^ direct
 	if t, ok := o.cfg.Quorums.(Threshold); ok && o.cfg.Narrow {
-		if phase == queryPhase {
-			return o.chanceOfRandomQuorum(phase, t.R, silent, handOffs)
+		if !isStore {
+			return o.chanceOfRandomQuorum(isStore, t.R, silent, handOffs)
 		}
-		return o.chanceOfRandomQuorum(phase, t.W, silent, handOffs)
+		return o.chanceOfRandomQuorum(isStore, t.W, silent, handOffs)
 	}
-	got := direct | o.replaced(phase, silent, handOffs)
+	got := direct | o.replaced(isStore, silent, handOffs)
 	q := o.cfg.system(o.at.keyRange, o.coordinator)
-	if phase == queryPhase {
+	if !isStore {
 		return chanceOf(q.Read(got))
 	}
 	return chanceOf(q.Write(got))
@@ -105,7 +106,7 @@ func (o *outlook) chanceOfQuorum(phase bool, handOffs int) float64 {
 
 // chanceOfRandomQuorum returns the probability that a random quorum of a given size has only replicas that respond or
 // get a stand-in.
-func (o *outlook) chanceOfRandomQuorum(phase bool, size int, silent Set, handOffs int) float64 {
+func (o *outlook) chanceOfRandomQuorum(isStore bool, size int, silent Set, handOffs int) float64 {
 	if silent == 0 {
 		return 1
 	}
@@ -113,7 +114,7 @@ func (o *outlook) chanceOfRandomQuorum(phase bool, size int, silent Set, handOff
 	// count returns the number of good quorums whose silent replicas before position next are those in asked.
 	var count func(asked Set, next int) float64
 	count = func(asked Set, next int) float64 {
-		if asked.Len() > size || o.replaced(phase, asked, handOffs) != asked {
+		if asked.Len() > size || o.replaced(isStore, asked, handOffs) != asked {
 			return 0
 		}
 		quorums := binomial(responding, size-asked.Len())
@@ -140,9 +141,9 @@ func binomial(n, k int) float64 {
 }
 
 // respondingReplicas returns the positions of the replicas that would respond themselves in a phase.
-func (o *outlook) respondingReplicas(phase bool) (got Set) {
+func (o *outlook) respondingReplicas(isStore bool) (got Set) {
 	for i := range o.ring.replicas {
-		if o.answers(phase, o.ring.server(o.at.keyRange, i), o.ring.page(o.at)) {
+		if o.answers(isStore, o.ring.server(o.at.keyRange, i), o.ring.page(o.at)) {
 			got = got.With(i)
 		}
 	}
@@ -151,7 +152,7 @@ func (o *outlook) respondingReplicas(phase bool) (got Set) {
 
 // replaced returns the silent replicas for which a stand-in would respond within a number of hand-offs. As in
 // onHandOffTimeout, each hand-off tries the next server of the preference list for each replica that is still silent.
-func (o *outlook) replaced(phase bool, silent Set, handOffs int) (got Set) {
+func (o *outlook) replaced(isStore bool, silent Set, handOffs int) (got Set) {
 	next := o.ring.replicas
 	for ; handOffs > 0 && got != silent && next < o.ring.servers; handOffs-- {
 		for i := 0; i < o.ring.replicas && next < o.ring.servers; i++ {
@@ -159,7 +160,7 @@ func (o *outlook) replaced(phase bool, silent Set, handOffs int) (got Set) {
 				continue
 			}
 			hints := o.ring.hintPage(o.ring.server(o.at.keyRange, i))
-			if o.answers(phase, o.ring.server(o.at.keyRange, next), hints) {
+			if o.answers(isStore, o.ring.server(o.at.keyRange, next), hints) {
 				got = got.With(i)
 			}
 			next++
@@ -169,11 +170,11 @@ func (o *outlook) replaced(phase bool, silent Set, handOffs int) (got Set) {
 }
 
 // answers reports whether a server would respond to a read or a write of one of its pages.
-func (o *outlook) answers(phase bool, server sim.NodeID, page int) bool {
+func (o *outlook) answers(isStore bool, server sim.NodeID, page int) bool {
 	if !responds(o.v, o.coordinator, server) {
 		return false
 	}
-	if phase == queryPhase {
+	if !isStore {
 		return reveals(o.v, server, page)
 	}
 	return !o.v.DiskFull(server)
