@@ -330,12 +330,12 @@ type writeOrder struct {
 // add numbers a write that has begun.
 func (o *writeOrder) add(key string, v Version) {
 	o.last++
-	o.numbers[stamped{key, v.Value, v.Stamp}] = o.last
+	o.numbers[stampedOf(key, v)] = o.last
 }
 
 // isAfter reports whether the write of v began after that of w.
 func (o *writeOrder) isAfter(key string, v, w Version) bool {
-	return o.numbers[stamped{key, v.Value, v.Stamp}] > o.numbers[stamped{key, w.Value, w.Stamp}]
+	return o.numbers[stampedOf(key, v)] > o.numbers[stampedOf(key, w)]
 }
 
 // versionsAdvance returns the invariant that no replica's version of a key ever goes backward. Each change of a page is
