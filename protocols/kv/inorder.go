@@ -69,7 +69,7 @@ func (c *Client) probe(env *sim.Env, l *lane) {
 			c.avoid(env, server, afterSilence)
 			k.sent++
 			c.Counts.Attempts++
-			env.Send(server, k.request)
+			c.sendRequest(env, server, k.request)
 			return
 		}
 	}
