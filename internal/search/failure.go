@@ -22,6 +22,8 @@ type Symptom struct {
 	// without causes then still go by the Text.
 	Stem    string `json:",omitempty"`
 	Message string `json:"-"` // describes the failure in one line, with its numbers
+
+	NamesProperty bool `json:"-"` // any number in Text is a part of a property's name, and is the same in every run
 }
 
 func (s Symptom) String() string {

@@ -44,6 +44,7 @@ var clockReaders = map[string]string{
 	"sim/simtest/allowance.go":                        "counts the share of -timeout that the long runs have used",
 	"internal/search/timeline/hang.go":                "stops a call that hangs in a state that never occurred",
 	"sim/simtest/found.go":                            "ends a report before -timeout",
+	"sim/simtest/kept.go":                             "ends the replay of a new file before -timeout",
 	"sim/simtest/huntseeds.go":                        "ends the search with -sim.hunt, or before -timeout",
 	"sim/simtest/longruns.go":                         "ends long runs with -sim.hunt, or after their share of -timeout",
 	"sim/simtest/newprocess.go":                       "ends the replay in a new process before -timeout",

@@ -210,7 +210,7 @@ func (c *contract) unknown() string {
 }
 
 func (c *contract) takesUnknown(id sim.NodeID, p sim.Process) string {
-	r, err := newRecorder(p, id, c.cfg.Nodes)
+	r, err := newRecorder(p, id, c.cfg)
 	if err != nil {
 		return err.Error()
 	}

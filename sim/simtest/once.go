@@ -62,7 +62,7 @@ func runOnce(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) err
 	switch {
 	case err != nil:
 		return err
-	case a.failed():
+	case len(h.countedFailures(c, a.outcome())) > 0:
 		return errors.New(a.failure())
 	}
 	return errors.New("undecided: the run no longer fails; to confirm a fix, leave out --sim.once")

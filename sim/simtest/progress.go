@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"slices"
+	"strings"
 
 	"lightcone/internal/search"
 	"lightcone/sim"
@@ -10,34 +11,66 @@ import (
 // Correct code makes progress only with the test's requests, repairs and time. A run that is minimized for a lack of progress
 // keeps them. A run that is minimized for another failure may lose them, and is then no test of progress.
 
-// needsProgress reports whether correct code could have a failure in a run that lacks those things.
-func needsProgress(s search.Symptom) bool { return !s.IsSafety() || s.Text == "check" }
+// needsProgress reports whether correct code could have a failure in a run that lacks those things. Options.Check may ask
+// for anything.
+func needsProgress(s search.Symptom) bool { return !s.IsSafety() || s.Text == checkSymptom }
 
-// keepsPromises returns the condition for the edits of a trial that has such a failure.
-func (d *seeded) keepsPromises(first search.Trial) func(search.Trial) bool {
-	return func(t search.Trial) bool {
-		return !slices.ContainsFunc(first.Faults, func(e sim.At) bool {
-			if hasEntry(t.Faults, e) {
-				return isRepaired(first.Faults, e) && !isRepaired(t.Faults, e)
-			}
-			return isRequest(e)
-		})
+// ignores reports whether a failure does not count in the run of a saved case, or in another run with its faults.
+func (s *swarm) ignores(c *savedCase, failure search.Symptom) bool {
+	return s.mayLoseProgress() && needsProgress(failure) && !c.wasSavedFor(failure)
+}
+
+// wasSavedFor reports whether a failure is that of the case's own property or check. Its cause may differ, since an edit may
+// have changed only the words of an error.
+func (c *savedCase) wasSavedFor(failure search.Symptom) bool {
+	own := search.Identity(c.Symptom)
+	if c.Recurrence != nil {
+		own = c.Recurrence.Failure
 	}
+	withoutCause := search.Identity(failure.Text)
+	return own == withoutCause || strings.HasPrefix(own, withoutCause+": ")
 }
 
-// keepsPromises needs to keep only the time, part of which follows from the length of the faults. A hunt repairs every fault
-// itself, and lacksNeededAction keeps the requests.
-func (h *hunter) keepsPromises(first search.Trial) func(search.Trial) bool {
-	return func(t search.Trial) bool { return !h.hasOwnSettle || t.Until >= first.Until }
+// countedFailures returns the failures of a saved case's run that count against the code.
+func (s *swarm) countedFailures(c *savedCase, o *search.Outcome) []search.Symptom {
+	isIgnored := func(failure search.Symptom) bool { return s.ignores(c, failure) }
+	return slices.DeleteFunc(slices.Clone(o.Symptoms()), isIgnored)
 }
 
-func (d *seeded) hasPromises() bool { return true }
-func (h *hunter) hasPromises() bool { return h.hasOwnSettle || len(h.cfg.Faults) > 0 }
+func (d *seeded) mayLoseProgress() bool { return true }
 
+// keepsProgress need not compare the lengths, since Run shortens only a run that an invariant has ended.
+func (d *seeded) keepsProgress(original, edited search.Trial) bool {
+	for _, e := range original.Faults {
+		isKept := hasEntry(edited.Faults, e)
+		if !isKept && isRequest(e) {
+			return false
+		}
+		if isKept && isRepaired(original.Faults, e) && !isRepaired(edited.Faults, e) {
+			return false
+		}
+	}
+	return true
+}
+
+// isRepaired reports whether a schedule undoes one of its faults.
 func isRepaired(s sim.Schedule, fault sim.At) bool {
 	undo := sim.Undo(fault.Action)
-	_, heals := undo.(sim.Heal)
-	return undo != nil && slices.ContainsFunc(s, func(e sim.At) bool {
-		return e.Time >= fault.Time && (sameAction(e.Action, undo) || heals && sameAction(e.Action, sim.Heal{}))
+	if undo == nil {
+		return false
+	}
+	_, isHealed := undo.(sim.Heal)
+	return slices.ContainsFunc(s, func(e sim.At) bool {
+		healsAll := sameAction(e.Action, sim.Heal{})
+		return e.Time >= fault.Time && (sameAction(e.Action, undo) || isHealed && healsAll)
 	})
+}
+
+// mayLoseProgress is usually false, since a hunt repairs every fault itself, and measures how long to wait.
+func (h *hunter) mayLoseProgress() bool { return h.hasOwnSettle || len(h.cfg.Faults) > 0 }
+
+// keepsProgress compares only the time, since lacksNeededAction keeps the requests. HuntOptions.Settle starts when the faults
+// end, so it may be enough only after faults of the original length.
+func (h *hunter) keepsProgress(original, edited search.Trial) bool {
+	return !h.hasOwnSettle || edited.Until >= original.Until
 }

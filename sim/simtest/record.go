@@ -57,7 +57,7 @@ type Write struct {
 // Record returns a [Recorder] for process p, which runs as node id in a world with the given number of nodes.
 func Record(t testing.TB, p sim.Process, id sim.NodeID, nodes int) *Recorder {
 	t.Helper()
-	r, err := newRecorder(p, id, nodes)
+	r, err := newRecorder(p, id, sim.Config{Nodes: nodes})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,23 +65,25 @@ func Record(t testing.TB, p sim.Process, id sim.NodeID, nodes int) *Recorder {
 	return r
 }
 
-func newRecorder(p sim.Process, id sim.NodeID, nodes int) (*Recorder, error) {
-	if id < 0 || int(id) >= nodes {
-		return nil, fmt.Errorf("simtest: Record was given node %v of %d, want n0 to n%d", id, nodes, nodes-1)
+// newRecorder returns a recorder whose world has the settings of cfg, apart from those that would act on their own.
+func newRecorder(p sim.Process, id sim.NodeID, cfg sim.Config) (*Recorder, error) {
+	if id < 0 || int(id) >= cfg.Nodes {
+		return nil, fmt.Errorf("simtest: Record was given node %v of %d, want n0 to n%d", id, cfg.Nodes, cfg.Nodes-1)
 	}
 	r := &Recorder{invoker: &invoker{process: p}, id: id}
-	w, err := sim.New(sim.Config{
-		Nodes: nodes,
-		New: func(n sim.NodeID) sim.Process {
-			if n == id {
-				return r.invoker
-			}
-			return idle{}
-		},
-		Network:   nowhere{},
-		Observers: []sim.Observer{sim.ObserverFunc(r.observe)},
-		Strict:    true,
-	})
+	cfg.New = func(n sim.NodeID) sim.Process {
+		if n == id {
+			return r.invoker
+		}
+		return idle{}
+	}
+	cfg.Network = nowhere{}
+	cfg.Observers = []sim.Observer{sim.ObserverFunc(r.observe)}
+	cfg.Strict = true
+	cfg.Faults = nil
+	cfg.Processor = nil // an input must be handled at once
+	cfg.Limits = sim.Limits{}
+	w, err := sim.New(cfg)
 	if err != nil {
 		return nil, err
 	}

@@ -130,9 +130,15 @@ func LeaveRepro(t testing.TB, owner string) {
 // undecided answer, unless more runs would decide it.
 func ConfirmFix(ctx context.Context, t testing.TB, d *driver.Driver, saved driver.Case, advice string) error {
 	result, err := d.Confirm(ctx, saved)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
+	}
+	return ReportConfirmation(t, result, advice)
+}
+
+// ReportConfirmation is the second half of [ConfirmFix].
+func ReportConfirmation(t testing.TB, result *driver.Confirmation, advice string) error {
+	switch {
 	case result.Lead != nil:
 		return errors.New(result.String())
 	case result.NeededRuns > 0:

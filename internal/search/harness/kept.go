@@ -11,6 +11,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"lightcone/internal/files/jsonfile"
 	"lightcone/internal/search"
@@ -20,10 +21,16 @@ import (
 
 // The file formats of a kept case. The earliest that is enough is written.
 const (
-	keptFormat     = "lightcone kept 1"
-	reproFormat    = "lightcone kept 2" // adds Call, Digest, Run, Kernel, Version, Code, Recurrence and Hunt
-	extendedFormat = "lightcone kept 3" // see Kept.IsExtended
+	firstFormat = 1
+	reproFormat = 2 // adds Call, Digest, Run, Kernel, Version, Code, Recurrence and Hunt
+
+	// MessagesFormat adds the messages and the settling of simtest.Hunt to Run.
+	MessagesFormat = 3
+	// CallsFormat adds Fault.KeyBytes, and the fields early and split to Run. In it, Call also counts the calls to simtest.Run.
+	CallsFormat = 4
 )
+
+func formatName(number int) string { return fmt.Sprint("lightcone kept ", number) }
 
 // Kept is a saved failure that is replayed before any seed. It stores the faults themselves, because the seed may
 // generate different faults later.
@@ -45,7 +52,8 @@ type Kept struct {
 	Recurrence *search.Recurrence `json:"recurrence,omitzero"` // nil if it was not recorded
 	Hunt       Hunt               `json:"hunt,omitzero"`
 
-	IsExtended bool `json:"-"` // Run has the messages or the settling of simtest.Hunt
+	// FormatNumber is the format of a case that has been read. To write a case, set it to the format that Run needs.
+	FormatNumber int `json:"-"`
 }
 
 // Hunt holds what clustertest needs, besides the run, to look for a failure again.
@@ -63,6 +71,8 @@ type Fault struct {
 	Says   string          `json:"says"` // for human readers
 	Action string          `json:"action"`
 	Of     json.RawMessage `json:"of"`
+
+	KeyBytes []byte `json:"key-bytes,omitzero"` // the key of a sim.Rot, if it is not valid UTF-8, which JSON would change
 }
 
 // Actions returns the action types that a kept case may use: those of package sim, and more.
@@ -91,7 +101,11 @@ func Keepable(faults sim.Schedule, more ...sim.Action) error {
 // Encode returns the stored form of a fault.
 func Encode(e sim.At) (Fault, error) {
 	of, err := json.Marshal(e.Action)
-	return Fault{e.Time, fmt.Sprintf("%v %v", e.Time, e.Action), typeName(e.Action), of}, err
+	f := Fault{At: e.Time, Says: fmt.Sprintf("%v %v", e.Time, e.Action), Action: typeName(e.Action), Of: of}
+	if rot, isRot := e.Action.(sim.Rot); isRot && !utf8.ValidString(rot.Key) {
+		f.KeyBytes = []byte(rot.Key)
+	}
+	return f, err
 }
 
 // EncodeAll returns the stored form of some faults. The result is not nil, which would mean the faults of the seed.
@@ -119,6 +133,10 @@ func Decode(stored []Fault, more ...sim.Action) (sim.Schedule, error) {
 		action, err := decodeAction(f.Of, reflect.TypeOf(known[n]))
 		if err != nil {
 			return nil, fmt.Errorf("faults[%d].of: %w", i, err)
+		}
+		if rot, isRot := action.(sim.Rot); isRot && f.KeyBytes != nil {
+			rot.Key = string(f.KeyBytes)
+			action = rot
 		}
 		if f.At < 0 || i > 0 && f.At < stored[i-1].At {
 			return nil, fmt.Errorf("faults[%d].at is %d, want no earlier than the previous fault", i, f.At)
@@ -216,14 +234,19 @@ func createFile(name string, data []byte) error {
 	return err
 }
 
+// neededFormat returns the earliest format that can hold the case.
+func (k Kept) neededFormat() int {
+	switch {
+	case slices.ContainsFunc(k.Faults, func(f Fault) bool { return f.KeyBytes != nil }):
+		return CallsFormat
+	case k.Call != 0 || k.Digest != "" || k.Run != nil || k.Kernel != 0 || k.Recurrence != nil:
+		return max(k.FormatNumber, reproFormat)
+	}
+	return max(k.FormatNumber, firstFormat)
+}
+
 func (k Kept) encode() ([]byte, error) {
-	k.Format = keptFormat
-	if k.Call != 0 || k.Digest != "" || k.Run != nil || k.Kernel != 0 || k.Recurrence != nil {
-		k.Format = reproFormat
-	}
-	if k.IsExtended {
-		k.Format = extendedFormat
-	}
+	k.Format = formatName(k.neededFormat())
 	data, err := json.MarshalIndent(k, "", "  ")
 	return append(data, '\n'), err
 }
@@ -261,11 +284,15 @@ func ReadKeptHeader(name string) (k Kept, err error) {
 	if err := jsonfile.Decode(data, &k); err != nil {
 		return k, err
 	}
-	k.IsExtended = k.Format == extendedFormat
-	if k.Format != keptFormat && k.Format != reproFormat && !k.IsExtended {
-		return k, fmt.Errorf("format is %q, want %q, %q or %q", k.Format, keptFormat, reproFormat, extendedFormat)
+	for number := firstFormat; number <= CallsFormat; number++ {
+		if k.Format == formatName(number) {
+			k.FormatNumber = number
+		}
 	}
-	if k.Format == keptFormat && k.Faults == nil {
+	if k.FormatNumber == 0 {
+		return k, fmt.Errorf("format is %q, want %q to %q", k.Format, formatName(firstFormat), formatName(CallsFormat))
+	}
+	if k.FormatNumber == firstFormat && k.Faults == nil {
 		k.Faults = []Fault{}
 	}
 	errs := []error{requireFields(data)}

@@ -87,6 +87,9 @@ func (p *parser) parseLine(number int, line string) {
 	case key == "failure":
 		p.endEntry()
 		p.entry = &Entry{Failure: search.Identity(value), Line: number}
+		if masked := search.Mask(value); masked != value && masked == p.entry.Failure {
+			p.entry.unmasked = value
+		}
 		p.keys = nil
 	case !slices.Contains(entryKeys, key):
 		p.problem(number, `got %.40q, want a line that starts with "failure:", "%s:" or "#"`, line, strings.Join(entryKeys, `:", "`))
@@ -135,6 +138,14 @@ func (p *parser) parseRate(line int, value string) {
 	p.entry.rateLine = line
 }
 
+// joinUnmasked combines the field unmasked of two entries. An entry that was written masked covers every number.
+func joinUnmasked(a, b string) string {
+	if a == "" || b == "" {
+		return ""
+	}
+	return a + "\n" + b
+}
+
 func (p *parser) endEntry() {
 	e := p.entry
 	if e == nil {
@@ -150,6 +161,7 @@ func (p *parser) endEntry() {
 	for _, earlier := range p.list.Entries {
 		if earlier.Failure == e.Failure && earlier.String() == e.String() && earlier.Test == e.Test && earlier.Rate.Runs == e.Rate.Runs {
 			earlier.Rate.Failed = min(earlier.Rate.Failed+e.Rate.Failed, e.Rate.Runs)
+			earlier.unmasked = joinUnmasked(earlier.unmasked, e.unmasked)
 			return
 		}
 	}

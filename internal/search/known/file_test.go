@@ -23,6 +23,7 @@ func TestParseReadsEveryKey(t *testing.T) {
 	want := []*Entry{{
 		Failure: search.Identity("lost write 99"), Test: "TestA", Needs: search.Crashes, Rate: count(3, 40), Reason: "see: here",
 		With: torn + "\nlog: " + search.Identity("retry 8"), Without: wiped + "\neffect: full", example: "real", Line: 2, rateLine: 5,
+		unmasked: "lost write 17",
 	}, {Failure: "stale read", Reason: "cache", Line: 13}}
 	for _, ending := range []string{"\n", "\r\n", "\r"} {
 		l, err := Parse("list", strings.Join(lines, ending))

@@ -29,6 +29,7 @@ type Entry struct {
 	Reason  string       `json:"reason"`
 	Line    int          `json:"line"`
 
+	unmasked string // each line "failure" that masking has changed into Failure, or ""
 	example  string // a real message, which is only shown; may be empty
 	rateLine int
 }
@@ -42,6 +43,9 @@ func (e *Entry) Distinction() search.Distinction {
 // names reports whether the entry has a symptom's identity. An entry without a rate may date from before symptoms had causes,
 // and then covers all causes, as it did.
 func (e *Entry) names(s search.Symptom) bool {
+	if s.NamesProperty && e.unmasked != "" { // the entry of "invariant 1" must not hide "invariant 2"
+		return slices.Contains(strings.Split(e.unmasked, "\n"), s.Text)
+	}
 	return e.Failure == s.Identity() || e.Rate.Runs == 0 && e.Failure == search.Identity(s.Text)
 }
 

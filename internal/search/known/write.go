@@ -147,15 +147,27 @@ func (e *newEntry) isCoveredBy(listed *Entry) bool {
 	sameNeeds := listed.Needs == "" || listed.Needs == e.Needs
 	lacks := func(f search.Failure) bool { return !listed.Distinction().Fits(f.Facts) }
 	sameFacts := listed.With == e.With && listed.Without == e.Without || !slices.ContainsFunc(e.failures, lacks)
-	return listed.names(e.failures[0].Symptom) && sameNeeds && sameFacts
+	isUnnamed := func(f search.Failure) bool { return f.NamesProperty && !listed.names(f.Symptom) }
+	namesAll := listed.names(e.failures[0].Symptom) && !slices.ContainsFunc(e.failures, isUnnamed)
+	return namesAll && sameNeeds && sameFacts
 }
 
 func (e *newEntry) rateText() string {
 	return fmt.Sprintf("rate: %d of %d", e.Rate.Failed, e.Rate.Runs)
 }
 
+// failureText returns the identity. It keeps the numbers in a property's name, unless several such properties have failed.
+func (e *newEntry) failureText() string {
+	first := e.failures[0].Symptom
+	isOther := func(f search.Failure) bool { return f.Text != first.Text }
+	if first.NamesProperty && search.Mask(first.Text) == e.Failure && !slices.ContainsFunc(e.failures, isOther) {
+		return first.Text
+	}
+	return e.Failure
+}
+
 func (e *newEntry) paragraph() string {
-	lines := []string{"failure: " + e.Failure}
+	lines := []string{"failure: " + e.failureText()}
 	if example := exampleOf(e.failures[0].Symptom); example != "" {
 		lines = append(lines, "example: "+example)
 	}
