@@ -6,7 +6,10 @@ import (
 )
 
 // shared is a value that the property checks of one world share.
-type shared struct{ key, value any }
+type shared struct {
+	key, value any
+	creator    *propertyRun // nil if no check has created the value in this world
+}
 
 // Shared returns the world's value for a key, and calls fresh to create the value on first use. It lets several
 // properties share work that each would otherwise repeat after every step. As with Property.Fresh, a fork starts
@@ -23,7 +26,7 @@ func (v View) Shared(key any, fresh func() any) any {
 		}
 	}
 	value := fresh()
-	v.w.checks.shared = append(v.w.checks.shared, shared{key, value})
+	v.w.checks.shared = append(v.w.checks.shared, shared{key, value, v.w.checks.current})
 	return value
 }
 

@@ -38,3 +38,28 @@ func TestDocumentedLockService(t *testing.T) {
 	saveFile(t, dir, file)
 	run(t, dir, "go", "test", "./lock")
 }
+
+// TestDocumentedTransactions runs the page's example of txn.Isolated, first with its bug and then with its fix.
+func TestDocumentedTransactions(t *testing.T) {
+	long.Only(t, "builds a module")
+	const page = "docs/building-on-raft.md"
+	t.Setenv("TMPDIR", t.TempDir())
+	t.Setenv("LIGHTCONE_RANGE", "") // the page shows the default seeds
+	text, blocks := readme(t, page)
+	dir := t.TempDir()
+	run(t, dir, "go", "mod", "init", "example.org/mine")
+	run(t, dir, "go", "work", "init", ".", absolute(t, repository))
+	file := find(t, blocks, "go", 3)
+	saveFile(t, dir, file)
+
+	summary := summaryIn(t, runWith(t, 1, dir, "go", "test", "./store"))
+	if shown := find(t, blocks, "text", 1); *update {
+		rewrite(t, page, text, shown, summary)
+	} else {
+		require.Equal(t, shown.text, summary, "run make figures")
+	}
+
+	file.text = strings.Replace(file.text, "true { // should be: m.Old == s.V", "m.Old == s.V {", 1)
+	saveFile(t, dir, file)
+	run(t, dir, "go", "test", "./store")
+}

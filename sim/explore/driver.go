@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/search/hunted"
 	"lightcone/sim"
 )
 
@@ -213,7 +214,9 @@ func (d *driver) watched(i int, p sim.Property) func(sim.View) error {
 		if err == nil && !always {
 			d.held |= 1 << i
 		}
-		if always && sim.GaveUp(err) {
+		// The search neither compares the notes that a property has recorded, nor makes its last check.
+		isBeyondSearch := p.Fresh != nil && hunted.Of(v).ReadsNotes
+		if always && (sim.GaveUp(err) || isBeyondSearch) {
 			d.gaveUp = true
 		}
 		d.shown = d.shown || d.remembering.has(i)

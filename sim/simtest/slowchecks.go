@@ -63,8 +63,10 @@ func cureOf(p sim.Property) string {
 	switch {
 	case isIn("sim/property"):
 		return "let the function that you have passed to it return its data without copying it"
-	case isIn("protocols") && !isIn("protocols/declare"): // that package only wraps the user's checks
+	case isIn("sim/check"), isIn("protocols") && !isIn("protocols/declare"): // that package only wraps the user's checks
 		return ""
+	case p.Sampled:
+		return "let it read only what is new"
 	}
 	return "let it read only what is new, or set its field Sampled"
 }
@@ -79,11 +81,11 @@ func fileOf(function any) string {
 	return file
 }
 
-// timed returns the properties with checks that add to the times. It leaves out those that have the cure already.
+// timed returns the properties with checks that add to the times.
 func (c *checkTimes) timed(properties []sim.Property) []sim.Property {
 	properties = slices.Clone(properties)
 	for i, p := range properties {
-		if p.Sampled || mayBeJoint(p) {
+		if mayBeJoint(p) {
 			continue
 		}
 		properties[i] = wrapCheck(p, func(check checkFunc) checkFunc { return c.timedCheck(check, &c.properties[i]) })

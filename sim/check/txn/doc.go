@@ -1,6 +1,8 @@
 // Package txn checks histories of transactions for isolation anomalies, as Elle does.
 //
-// A transaction is a [jepsen.Op] whose F is "txn". Its Value and Result are lists of micro-operations:
+// In a simulation, each client records its transactions in a [Log], and the property [Isolated] checks them.
+//
+// In a history, a transaction is a [jepsen.Op] whose F is "txn". Its Value and Result are lists of micro-operations:
 //
 //	[]any{"r", key, nil}           // a read; in the Result, the third element is the value read
 //	[]any{"append", key, element}  // for ListAppend
