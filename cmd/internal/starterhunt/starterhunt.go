@@ -75,6 +75,7 @@ func Of(starter *scenario.Scenario, also []string) (*scenario.Scenario, kinds.Li
 	}
 	w.set("faults=null") // a starter's own fault is a demonstration at a fixed time
 	w.addMessageFaults()
+	w.addReordering()
 	w.addNodeFaults()
 	w.addClockFaults()
 	w.addDiskFaults()
@@ -98,11 +99,21 @@ func networkKeys(starter *scenario.Scenario) (sets []string) {
 	}
 	for _, k := range network.Keys {
 		path := "network." + k.Name
-		if !overrides(starter.Set(), path) {
+		isPresetOrder := path == "network.fifo" && !choosesOrder(starter.Set())
+		if !overrides(starter.Set(), path) && !isPresetOrder {
 			sets = append(sets, document.Override{Path: path, Value: k.Value}.String())
 		}
 	}
 	return sets
+}
+
+// choosesOrder reports whether one of some overrides spells out network.fifo. The presets lan and wan have that key too, but
+// they are chosen for their latency.
+func choosesOrder(sets []string) bool {
+	return slices.ContainsFunc(sets, func(set string) bool {
+		o, _ := document.ParseOverride(set) // the starter has been read
+		return o.Path == "network.fifo" || o.Path == "network" && o.Value.Get("fifo") != nil
+	})
 }
 
 // reorderingAdversary returns the overrides that make the preset async or partial hold back single messages. Its stalled links
@@ -186,13 +197,20 @@ func (w *writer) addMessageFaults() {
 		w.addKey(kinds.Duplicated, "network.duplicate", "4%")
 	}
 	w.addKey(kinds.Late, "network.reorder", fmt.Sprintf(`{share: 4%%, by: "uniform(%s, %s)"}`, w.part(2500), w.part(200)))
-	if w.wants(kinds.Reordered, "network.fifo") {
-		w.addKey(kinds.Reordered, "network.fifo", "false")
-	} else if w.starter.Document().Given("network.fifo") == nil {
-		w.set("network.fifo=true")
-	}
 	if w.starter.NodeCount() > 1 {
 		w.addFault(kinds.Partitions, "partition", 25, w.down(50), w.shapes())
+	}
+}
+
+// addReordering lets messages overtake each other, unless the protocol needs their order or somebody has chosen it.
+func (w *writer) addReordering() {
+	if choosesOrder(w.starter.Set()) || choosesOrder(w.starter.Declaration().Starter.Set) && w.starter.Network.FIFO {
+		return
+	}
+	reorders := w.wants(kinds.Reordered, "network.fifo")
+	w.set("network.fifo=%t", !reorders)
+	if reorders {
+		w.added = append(w.added, kinds.Reordered)
 	}
 }
 
