@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/experiments/document"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )
@@ -62,8 +63,12 @@ func (s Settings) AimedCrashes(seed uint64) fault.Plan {
 
 // crashable returns the nodes that the scenario, as written, crashes and restarts at random times. A fault on a role may hit any node.
 func (s Settings) crashable() (nodes []sim.NodeID) {
+	faults := s.space.scenario.Faults
+	if s.space.scenario.samplesTargets() { // a crash of the nodes as written would make more nodes faulty than the user allows
+		faults = s.Scenario.Faults
+	}
 	for id := range s.Scenario.NodeCount() {
-		for _, f := range s.space.scenario.Faults {
+		for _, f := range faults {
 			named := slices.Clone(f.Nodes)
 			if f.Node != nil {
 				named = append(named, *f.Node)
@@ -79,4 +84,11 @@ func (s Settings) crashable() (nodes []sim.NodeID) {
 		}
 	}
 	return nodes
+}
+
+// samplesTargets reports whether the swarm section chooses the nodes of a fault.
+func (s written) samplesTargets() bool {
+	return slices.ContainsFunc(s.held[len(s.set):], func(path []document.Step) bool {
+		return len(path) > 2 && path[0].Name == "faults" && (path[2].Name == "nodes" || path[2].Name == "node")
+	})
 }

@@ -142,9 +142,9 @@ type writer struct {
 	model   *adversary.Model
 	allowed kinds.List
 
-	sets      []string
-	added     kinds.List
-	hasFaults bool // the key faults is not empty
+	sets   []string
+	added  kinds.List
+	faults int // the number of elements of the key faults
 }
 
 func (w *writer) set(format string, args ...any) {
@@ -181,7 +181,7 @@ func (w *writer) addFault(k kinds.Kind, written string, times time.Duration, key
 	keys = append([]string{"kind: " + written, fmt.Sprintf(`up: "exponential(mean=%s)"`, w.part(times))}, keys...)
 	w.set("faults[]={%s}", strings.Join(slices.DeleteFunc(keys, func(key string) bool { return key == "" }), ", "))
 	w.added = append(w.added, k)
-	w.hasFaults = true
+	w.faults++
 }
 
 func (w *writer) down(parts time.Duration) string {
@@ -221,33 +221,69 @@ func (w *writer) shapes() string {
 	return "shapes: [halves, split, one, one-way, bridge]"
 }
 
-// targets returns the key that confines a fault to the first few nodes that may fail, or "" if those are all nodes. ok is false
-// if there are none.
-func (w *writer) targets(most int) (key string, ok bool) {
-	var ids []string
+// mayFail returns the nodes that the protocol allows to crash or to lie.
+func (w *writer) mayFail() (ids []string) {
 	for id := range w.starter.NodeCount() {
-		if len(ids) < most && !slices.Contains(w.model.NeverCrash, sim.NodeID(id)) {
+		if !slices.Contains(w.model.NeverCrash, sim.NodeID(id)) {
 			ids = append(ids, fmt.Sprint(id))
 		}
 	}
+	return ids
+}
+
+// targets returns the key that confines a fault to some nodes, or "" if those are all nodes.
+func (w *writer) targets(ids []string) string {
 	if len(ids) == w.starter.NodeCount() {
-		return "", true
+		return ""
 	}
-	return "nodes: [" + strings.Join(ids, ", ") + "]", ids != nil
+	return "nodes: [" + strings.Join(ids, ", ") + "]"
+}
+
+// varyFaulty makes a swarm choose which size nodes are faulty in each run. The faults from the index first on all hit the same
+// group, since together they must stay within MaxFaulty. The groups do not overlap, except that the last one wraps around, so
+// the scenario grows only in proportion to the nodes.
+func (w *writer) varyFaulty(first int, ids []string, size int) {
+	if first == w.faults || size == len(ids) {
+		return
+	}
+	ring := slices.Concat(ids, ids)
+	var cases []string
+	for start := 0; start < len(ids); start += size {
+		group := ring[start : start+size]
+		var keys []string
+		for i := first; i < w.faults; i++ {
+			keys = append(keys, fmt.Sprintf(`"faults[%d].nodes": [%s]`, i, strings.Join(group, ", ")))
+		}
+		cases = append(cases, fmt.Sprintf("from-n%s: {%s}", group[0], strings.Join(keys, ", ")))
+	}
+	w.set("swarm.faulty={cases: {%s}}", strings.Join(cases, ", "))
 }
 
 func (w *writer) addNodeFaults() {
 	w.addFault(kinds.Pauses, "pause", 5, w.down(200))
 
-	// A budget limits only the nodes that are faulty at once, but MaxFaulty counts those of the whole run.
-	faulty, ok := w.targets(max(w.model.MaxFaulty, 1))
-	if !ok {
+	ids := w.mayFail()
+	if ids == nil {
 		return
 	}
-	crashing, _ := w.targets(w.starter.NodeCount())
+	// A budget limits only the nodes that are faulty at once, but MaxFaulty counts those of the whole run.
+	size := min(max(w.model.MaxFaulty, 1), len(ids))
+	faulty := w.targets(ids[:size])
+	first := w.faults
 	if w.model.CrashesAreFaulty {
-		crashing = faulty
+		w.addCrashes(faulty)
+	} else {
+		w.addCrashes(w.targets(ids))
+		first = w.faults
 	}
+	w.addFault(kinds.LostDisks, "disk-lost", 10, w.down(100), faulty)
+	w.addFault(kinds.CorruptDisks, "rot", 20, faulty)
+	w.addFault(kinds.Lies, "lie", 1000, w.down(10), "how: random", faulty) // a protocol may be done within milliseconds
+	w.varyFaulty(first, ids, size)
+}
+
+// addCrashes adds crashes of the nodes that the key crashing names.
+func (w *writer) addCrashes(crashing string) {
 	isSynchronous := w.model.MaxDelay > 0
 	switch {
 	case w.allowed.Has(kinds.CrashRecovery) && isSynchronous && w.model.CrashesAreFaulty:
@@ -259,9 +295,6 @@ func (w *writer) addNodeFaults() {
 	default:
 		w.addFault(kinds.CrashStop, "stop", 10, crashing)
 	}
-	w.addFault(kinds.LostDisks, "disk-lost", 10, w.down(100), faulty)
-	w.addFault(kinds.CorruptDisks, "rot", 20, faulty)
-	w.addFault(kinds.Lies, "lie", 1000, w.down(10), "how: random", faulty) // a protocol may be done within milliseconds
 }
 
 func (w *writer) addClockFaults() {
@@ -290,7 +323,7 @@ func (w *writer) addBudget(in declare.Instance) {
 		voters := w.starter.NodeCount() - len(in.Learners)
 		w.set("budget={f: %d, of: stopped}", max((voters-1)/2, 1))
 	}
-	if w.hasFaults && slices.ContainsFunc(in.Properties, func(p sim.Property) bool { return p.Mode == sim.Eventually }) {
+	if w.faults > 0 && slices.ContainsFunc(in.Properties, func(p sim.Property) bool { return p.Mode == sim.Eventually }) {
 		w.set("budget.healed=%s", w.part(4))
 	}
 }
