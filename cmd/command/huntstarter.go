@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -44,7 +45,7 @@ func (c *command) openHunt(cmd *cobra.Command, arg string, sets, also []string) 
 		}
 		return s, isSwarm, nil
 	}
-	s, faults, err := starterhunt.Of(s, also)
+	s, added, err := starterhunt.Of(s, also)
 	if err != nil {
 		return nil, false, err
 	}
@@ -62,7 +63,11 @@ func (c *command) openHunt(cmd *cobra.Command, arg string, sets, also []string) 
 			again += " --set " + cli.PathArgument(set)
 		}
 	}
-	fmt.Fprintln(c.Err, c.Wrapped(fmt.Sprintf("%s: a swarm hunt that adds %v", arg, faults)))
+	faults, warnings := starterhunt.Acting(s, added)
+	fmt.Fprintln(c.Err, c.Wrapped(fmt.Sprintf("%s: a swarm hunt that adds %s", arg, cmp.Or(faults.String(), "no faults"))))
+	for _, warning := range warnings {
+		fmt.Fprintln(c.Err, c.Wrapped("warning: "+warning))
+	}
 	fmt.Fprintf(c.Err, "as a file: %s > hunt.yaml; %s\n", show, again)
 	return s, true, nil
 }

@@ -87,8 +87,9 @@ func (s Settings) crashable() (nodes []sim.NodeID) {
 }
 
 // samplesTargets reports whether the swarm section chooses the nodes of a fault.
-func (s written) samplesTargets() bool {
-	return slices.ContainsFunc(s.held[len(s.set):], func(path []document.Step) bool {
-		return len(path) > 2 && path[0].Name == "faults" && (path[2].Name == "nodes" || path[2].Name == "node")
-	})
+func (s written) samplesTargets() bool { return slices.ContainsFunc(s.held[len(s.set):], isTarget) }
+
+// isTarget reports whether a path names the nodes of a fault.
+func isTarget(path []document.Step) bool {
+	return len(path) > 2 && path[0].Name == "faults" && (path[2].Name == "nodes" || path[2].Name == "node")
 }

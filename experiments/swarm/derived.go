@@ -241,11 +241,13 @@ func (s written) features() (all []choice) {
 // section returns the variations that the user listed in the scenario's swarm section.
 func (s written) section() (all []choice) {
 	for _, v := range s.Swarm {
-		c := choice{source: stated}
+		// A minimized run keeps its faults, so a simpler choice of their nodes would name nodes that they did not hit.
+		c := choice{source: stated, planned: true}
 		for _, level := range v.Levels {
 			o := option{weight: 1, overrides: level.Overrides}
 			for _, x := range level.Overrides {
 				o.sets = append(o.sets, x.String())
+				c.planned = c.planned && isTarget(x.Steps)
 			}
 			c.options = append(c.options, o)
 		}

@@ -9,8 +9,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
+	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/raft"
+	"lightcone/sim"
 )
 
 const crashing = `protocol: raft
@@ -113,6 +115,20 @@ func TestAimedCrashesKeepToTheTimesOfTheBudget(t *testing.T) {
 	for seed := range uint64(30) {
 		for _, crash := range x.Draw(seed).AimedCrashes(seed) {
 			require.InDelta(t, 5e9, float64(crash.Time), 1e9)
+			crashes++
+		}
+	}
+	require.Positive(t, crashes)
+}
+
+func TestAimedCrashesHitOnlyTheSampledNodes(t *testing.T) {
+	text := strings.Replace(crashing, "kind: crash,", "kind: crash, nodes: [0],", 1)
+	x, err := spaceOf(t, text+`swarm: {who: {cases: {other: {"faults[0].nodes": [2]}}}}`)
+	require.NoError(t, err)
+	var crashes int
+	for seed := range uint64(30) {
+		for _, crash := range x.Draw(seed).AimedCrashes(seed) {
+			require.Equal(t, []sim.NodeID{2}, crash.Action.(fault.AimedCrash).Nodes)
 			crashes++
 		}
 	}
