@@ -21,6 +21,8 @@ func TestStarterHuntHasTheDeclaredFaults(t *testing.T) {
 		"raft --network sync(delta=10ms)":      {`crash`, `loss|partition`},
 		"raft --set clients.workload.rate=5/s": {`loop: open`, `think`},
 		"lamport-mutex":                        {`fifo: true`, `loss|duplicate|partition|crash|stop`},
+		"lamport":                              {`duration: 1.981s`, `fifo: true`}, // 100 times the 99th percentile of 1ms..20ms
+		"lamport --duration 80ms":              {`duration: 80ms`, `fifo: true`},
 		"generals":                             {`crash.*nodes: \[0\]`, `kind: lie|pause|reorder`},
 		"--protocol total-order-broadcast":     {`kind: stop.*nodes: \[1, 2\]`, `crash|loss`},
 	} {

@@ -168,18 +168,26 @@ func TestStarterHuntInjectsTheFaultsThatItNames(t *testing.T) {
 		}
 		t.Run(p.Name, func(t *testing.T) {
 			runs := uint64(300)
-			switch {
-			case p.Serves:
+			if p.Serves || p.Name == "gossip" { // their runs are long
 				runs = 60
-			case slices.Contains([]string{"lamport", "vector", "hlc", "clocks"}, p.Name):
-				runs = 3000 // these send few messages, and a late one seldom exceeds the usual latency
 			}
-			checkStarterHunt(t, p.Name, runs, nil)
-			checkStarterHunt(t, p.Name, runs, starterhunt.Requests())
+			var sets []string
+			if p.Name == "etcdraft" { // the library has a real bug; see docs/etcd-raft-async-storage.md
+				sets = []string{"params.durable-votes=true"}
+			}
+			checkStarterHunt(t, p.Name, runs, nil, sets...)
+			checkStarterHunt(t, p.Name, runs, starterhunt.Requests(), sets...)
 		})
 	}
 	checkStarterHunt(t, "generals", 300, []string{"lies"}, "nodes=7", "params.m=2")
 	checkStarterHunt(t, "ben-or", 300, nil, "nodes=5")
+}
+
+func TestStarterHuntOfAHugeClusterSpreadsItsLiars(t *testing.T) {
+	long.Only(t, "reads a scenario with a thousand cases")
+	text := passes(t, "show gossip --nodes 3000 --also lies")
+	require.Equal(t, 1000, strings.Count(text, "from-n"))
+	require.Contains(t, text, "[2997]")
 }
 
 func TestStarterHuntKeepsOrderOnlyIfNeededOrChosen(t *testing.T) {

@@ -74,6 +74,7 @@ func Of(starter *scenario.Scenario, also []string) (*scenario.Scenario, kinds.Li
 		}
 	}
 	w.set("faults=null") // a starter's own fault is a demonstration at a fixed time
+	w.setDuration()
 	w.addMessageFaults()
 	w.addReordering()
 	w.addNodeFaults()
@@ -142,6 +143,8 @@ type writer struct {
 	model   *adversary.Model
 	allowed kinds.List
 
+	duration time.Duration // of the hunt's runs
+
 	sets   []string
 	added  kinds.List
 	faults int // the number of elements of the key faults
@@ -151,9 +154,20 @@ func (w *writer) set(format string, args ...any) {
 	w.sets = append(w.sets, fmt.Sprintf(format, args...))
 }
 
-// part returns a part of the starter's duration, which is the only time scale that every protocol has.
+// setDuration lengthens a starter that lasts only a few message delays, such as one that must fit in a diagram. The faults
+// follow the duration, so they would otherwise come so often that hardly any message arrives.
+func (w *writer) setDuration() {
+	w.duration = time.Duration(w.starter.Duration)
+	least := 100 * w.starter.MessageDelay()
+	if w.duration < least && !overrides(w.starter.Set(), "duration") {
+		w.duration = least
+		w.set("duration=%s", amount.Short(least))
+	}
+}
+
+// part returns a part of the hunt's duration, which is the only time scale that every protocol has.
 func (w *writer) part(parts time.Duration) string {
-	return amount.Short(max((time.Duration(w.starter.Duration) / parts).Round(time.Microsecond), time.Microsecond))
+	return amount.Short(max((w.duration / parts).Round(time.Microsecond), time.Microsecond))
 }
 
 // wants reports whether to add a fault, given its key or its kind in a scenario. A swarm skips the features whose guarantees a
@@ -246,9 +260,11 @@ func (w *writer) varyFaulty(first int, ids []string, size int) {
 	if first == w.faults || size == len(ids) {
 		return
 	}
+	const maxCases = 1000 // a scenario refuses a larger mapping, so a huge cluster gets evenly spaced groups
+	step := max(size, (len(ids)+maxCases-1)/maxCases)
 	ring := slices.Concat(ids, ids)
 	var cases []string
-	for start := 0; start < len(ids); start += size {
+	for start := 0; start < len(ids); start += step {
 		group := ring[start : start+size]
 		var keys []string
 		for i := first; i < w.faults; i++ {
