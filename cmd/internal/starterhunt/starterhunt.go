@@ -74,7 +74,9 @@ func Of(starter *scenario.Scenario, also []string) (*scenario.Scenario, kinds.Li
 		}
 	}
 	w.set("faults=null") // a starter's own fault is a demonstration at a fixed time
+	w.setDuration()
 	w.addMessageFaults()
+	w.addReordering()
 	w.addNodeFaults()
 	w.addClockFaults()
 	w.addDiskFaults()
@@ -98,11 +100,21 @@ func networkKeys(starter *scenario.Scenario) (sets []string) {
 	}
 	for _, k := range network.Keys {
 		path := "network." + k.Name
-		if !overrides(starter.Set(), path) {
+		isPresetOrder := path == "network.fifo" && !choosesOrder(starter.Set())
+		if !overrides(starter.Set(), path) && !isPresetOrder {
 			sets = append(sets, document.Override{Path: path, Value: k.Value}.String())
 		}
 	}
 	return sets
+}
+
+// choosesOrder reports whether one of some overrides spells out network.fifo. The presets lan and wan have that key too, but
+// they are chosen for their latency.
+func choosesOrder(sets []string) bool {
+	return slices.ContainsFunc(sets, func(set string) bool {
+		o, _ := document.ParseOverride(set) // the starter has been read
+		return o.Path == "network.fifo" || o.Path == "network" && o.Value.Get("fifo") != nil
+	})
 }
 
 // reorderingAdversary returns the overrides that make the preset async or partial hold back single messages. Its stalled links
@@ -131,18 +143,31 @@ type writer struct {
 	model   *adversary.Model
 	allowed kinds.List
 
-	sets      []string
-	added     kinds.List
-	hasFaults bool // the key faults is not empty
+	duration time.Duration // of the hunt's runs
+
+	sets   []string
+	added  kinds.List
+	faults int // the number of elements of the key faults
 }
 
 func (w *writer) set(format string, args ...any) {
 	w.sets = append(w.sets, fmt.Sprintf(format, args...))
 }
 
-// part returns a part of the starter's duration, which is the only time scale that every protocol has.
+// setDuration lengthens a starter that lasts only a few message delays, such as one that must fit in a diagram. The faults
+// follow the duration, so they would otherwise come so often that hardly any message arrives.
+func (w *writer) setDuration() {
+	w.duration = time.Duration(w.starter.Duration)
+	least := 100 * w.starter.MessageDelay()
+	if w.duration < least && !overrides(w.starter.Set(), "duration") {
+		w.duration = least
+		w.set("duration=%s", amount.Short(least))
+	}
+}
+
+// part returns a part of the hunt's duration, which is the only time scale that every protocol has.
 func (w *writer) part(parts time.Duration) string {
-	return amount.Short(max((time.Duration(w.starter.Duration) / parts).Round(time.Microsecond), time.Microsecond))
+	return amount.Short(max((w.duration / parts).Round(time.Microsecond), time.Microsecond))
 }
 
 // wants reports whether to add a fault, given its key or its kind in a scenario. A swarm skips the features whose guarantees a
@@ -170,7 +195,7 @@ func (w *writer) addFault(k kinds.Kind, written string, times time.Duration, key
 	keys = append([]string{"kind: " + written, fmt.Sprintf(`up: "exponential(mean=%s)"`, w.part(times))}, keys...)
 	w.set("faults[]={%s}", strings.Join(slices.DeleteFunc(keys, func(key string) bool { return key == "" }), ", "))
 	w.added = append(w.added, k)
-	w.hasFaults = true
+	w.faults++
 }
 
 func (w *writer) down(parts time.Duration) string {
@@ -186,13 +211,20 @@ func (w *writer) addMessageFaults() {
 		w.addKey(kinds.Duplicated, "network.duplicate", "4%")
 	}
 	w.addKey(kinds.Late, "network.reorder", fmt.Sprintf(`{share: 4%%, by: "uniform(%s, %s)"}`, w.part(2500), w.part(200)))
-	if w.wants(kinds.Reordered, "network.fifo") {
-		w.addKey(kinds.Reordered, "network.fifo", "false")
-	} else if w.starter.Document().Given("network.fifo") == nil {
-		w.set("network.fifo=true")
-	}
 	if w.starter.NodeCount() > 1 {
 		w.addFault(kinds.Partitions, "partition", 25, w.down(50), w.shapes())
+	}
+}
+
+// addReordering lets messages overtake each other, unless the protocol needs their order or somebody has chosen it.
+func (w *writer) addReordering() {
+	if choosesOrder(w.starter.Set()) || choosesOrder(w.starter.Declaration().Starter.Set) && w.starter.Network.FIFO {
+		return
+	}
+	reorders := w.wants(kinds.Reordered, "network.fifo")
+	w.set("network.fifo=%t", !reorders)
+	if reorders {
+		w.added = append(w.added, kinds.Reordered)
 	}
 }
 
@@ -203,33 +235,71 @@ func (w *writer) shapes() string {
 	return "shapes: [halves, split, one, one-way, bridge]"
 }
 
-// targets returns the key that confines a fault to the first few nodes that may fail, or "" if those are all nodes. ok is false
-// if there are none.
-func (w *writer) targets(most int) (key string, ok bool) {
-	var ids []string
+// mayFail returns the nodes that the protocol allows to crash or to lie.
+func (w *writer) mayFail() (ids []string) {
 	for id := range w.starter.NodeCount() {
-		if len(ids) < most && !slices.Contains(w.model.NeverCrash, sim.NodeID(id)) {
+		if !slices.Contains(w.model.NeverCrash, sim.NodeID(id)) {
 			ids = append(ids, fmt.Sprint(id))
 		}
 	}
+	return ids
+}
+
+// targets returns the key that confines a fault to some nodes, or "" if those are all nodes.
+func (w *writer) targets(ids []string) string {
 	if len(ids) == w.starter.NodeCount() {
-		return "", true
+		return ""
 	}
-	return "nodes: [" + strings.Join(ids, ", ") + "]", ids != nil
+	return "nodes: [" + strings.Join(ids, ", ") + "]"
+}
+
+// varyFaulty makes a swarm choose which size nodes are faulty in each run. The faults from the index first on all hit the same
+// group, since together they must stay within MaxFaulty. The groups do not overlap, except that the last one wraps around, so
+// the scenario grows only in proportion to the nodes.
+func (w *writer) varyFaulty(first int, ids []string, size int) {
+	if first == w.faults || size == len(ids) {
+		return
+	}
+	const maxCases = 1000 // a scenario refuses a larger mapping, so a huge cluster gets evenly spaced groups
+	step := max(size, (len(ids)+maxCases-1)/maxCases)
+	ring := slices.Concat(ids, ids)
+	var cases []string
+	for start := 0; start < len(ids); start += step {
+		group := ring[start : start+size]
+		var keys []string
+		for i := first; i < w.faults; i++ {
+			keys = append(keys, fmt.Sprintf(`"faults[%d].nodes": [%s]`, i, strings.Join(group, ", ")))
+		}
+		cases = append(cases, fmt.Sprintf("from-n%s: {%s}", group[0], strings.Join(keys, ", ")))
+	}
+	w.set("swarm.faulty={cases: {%s}}", strings.Join(cases, ", "))
 }
 
 func (w *writer) addNodeFaults() {
 	w.addFault(kinds.Pauses, "pause", 5, w.down(200))
 
-	// A budget limits only the nodes that are faulty at once, but MaxFaulty counts those of the whole run.
-	faulty, ok := w.targets(max(w.model.MaxFaulty, 1))
-	if !ok {
+	ids := w.mayFail()
+	if ids == nil {
 		return
 	}
-	crashing, _ := w.targets(w.starter.NodeCount())
+	// A budget limits only the nodes that are faulty at once, but MaxFaulty counts those of the whole run.
+	size := min(max(w.model.MaxFaulty, 1), len(ids))
+	faulty := w.targets(ids[:size])
+	first := w.faults
 	if w.model.CrashesAreFaulty {
-		crashing = faulty
+		w.addCrashes(faulty)
+	} else {
+		w.addCrashes(w.targets(ids))
+		first = w.faults
 	}
+	w.addFault(kinds.LostDisks, "disk-lost", 10, w.down(100), faulty)
+	w.addFault(kinds.CorruptDisks, "rot", 20, faulty)
+	w.addFault(kinds.Lies, "lie", 1000, w.down(10), "how: random", faulty) // a protocol may be done within milliseconds
+	w.varyFaulty(first, ids, size)
+}
+
+// addCrashes adds crashes of the nodes that the key crashing names.
+func (w *writer) addCrashes(crashing string) {
 	isSynchronous := w.model.MaxDelay > 0
 	switch {
 	case w.allowed.Has(kinds.CrashRecovery) && isSynchronous && w.model.CrashesAreFaulty:
@@ -241,9 +311,6 @@ func (w *writer) addNodeFaults() {
 	default:
 		w.addFault(kinds.CrashStop, "stop", 10, crashing)
 	}
-	w.addFault(kinds.LostDisks, "disk-lost", 10, w.down(100), faulty)
-	w.addFault(kinds.CorruptDisks, "rot", 20, faulty)
-	w.addFault(kinds.Lies, "lie", 1000, w.down(10), "how: random", faulty) // a protocol may be done within milliseconds
 }
 
 func (w *writer) addClockFaults() {
@@ -272,7 +339,7 @@ func (w *writer) addBudget(in declare.Instance) {
 		voters := w.starter.NodeCount() - len(in.Learners)
 		w.set("budget={f: %d, of: stopped}", max((voters-1)/2, 1))
 	}
-	if w.hasFaults && slices.ContainsFunc(in.Properties, func(p sim.Property) bool { return p.Mode == sim.Eventually }) {
+	if w.faults > 0 && slices.ContainsFunc(in.Properties, func(p sim.Property) bool { return p.Mode == sim.Eventually }) {
 		w.set("budget.healed=%s", w.part(4))
 	}
 }
