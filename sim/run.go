@@ -70,7 +70,7 @@ func (w *World) Steps(n uint64) uint64 {
 	if !w.status.canContinue() {
 		return 0
 	}
-	return w.loop(lastInstant, n)
+	return w.loop(w.faults.lastStep(), n)
 }
 
 // NextTime returns a lower bound on the time of the next event, or Never if nothing is pending.

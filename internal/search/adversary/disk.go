@@ -30,6 +30,7 @@ func (d faultyDisk) Latency(now sim.Time, node sim.NodeID, key string, value any
 	}
 	if latency >= 0 && d.faults.Latency > 0 && !d.guard.ended { // the world reports a negative latency
 		latency += d.faults.sample(r)
+		d.guard.lastDelayed = max(d.guard.lastDelayed, now.Add(latency))
 	}
 	if latency > 0 {
 		d.guard.Seen |= SlowWrites

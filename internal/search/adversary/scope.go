@@ -153,7 +153,7 @@ func LearnScoped(setup func(run uint64) (sim.Config, *Model, error)) (*Profile, 
 			return nil, err
 		}
 		events += r.Events
-		elapsed += r.Now
+		elapsed = elapsed.Add(time.Duration(r.Now))
 		if run%scopedCalmRuns == scopedCalmRuns-1 {
 			p.describe(calm, faulty, scopedCalmRuns)
 		}
