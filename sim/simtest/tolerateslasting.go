@@ -123,7 +123,11 @@ func (s *survey) isInverted(v inversion) bool {
 	if blocks && v.column == livenessColumn {
 		return false
 	}
-	return len(faultyNodes(failed.run.Outcome.Faults)) <= s.minority(v.stronger)
+	faulty := faultyNodes(failed.run.Outcome.Faults)
+	if slices.ContainsFunc(faulty, func(id sim.NodeID) bool { return int(id) >= s.servers() }) { // the stronger faults spare clients
+		return false
+	}
+	return len(faulty) <= s.minority(v.stronger)
 }
 
 // carryOver makes the cells fail whose faults can imitate the failure of another cell.

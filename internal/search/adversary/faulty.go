@@ -18,9 +18,11 @@ func (g *Guard) makesFaulty(a sim.Action) (sim.NodeID, bool) {
 	case kind == nil:
 	case kind.LosesData,
 		kind.Impairs == sim.Lying,
-		kind.Impairs == sim.Omitting && m.Also.Has(Omissions),
-		kind.Class == sim.ClassCrash && m.CrashesAreFaulty:
+		kind.Impairs == sim.Omitting && m.Also.Has(Omissions):
 		return sim.Subject(a)
+	case kind.Class == sim.ClassCrash && m.CrashesAreFaulty:
+		id, ok := sim.Subject(a)
+		return id, ok && !m.isClient(id)
 	}
 	return sim.Nobody, false
 }
