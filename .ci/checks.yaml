@@ -398,6 +398,15 @@ checks:
     minutes: 1
     seeded: true
     steps: [{test: ./models/fault, tier: full, run: ^TestRelation}]
+  - name: relations/hunts
+    about: under 120 random HuntOptions, 7,200 runs keep their assumptions, and nearly all repeat from their lists of faults
+    protects: code
+    changes:
+      - how a hunt chooses, limits or replays its faults
+    level: soak
+    minutes: 1
+    seeded: true
+    steps: [{test: ./sim/simtest, tier: full, run: ^TestRelationsOfAHunt}]
   - name: relations/losses
     about: in 500 random settings and faults for each store, the lost writes that a run reports are the acknowledged writes that cannot be read back
     protects: code

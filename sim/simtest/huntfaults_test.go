@@ -231,7 +231,9 @@ func TestPassNamesWhatItLeftOut(t *testing.T) {
 	require.Contains(t, log, "reads the wall clock, which never stepped back; writes were instant")
 	require.Contains(t, log, "Also: Everyday | TornWrites | Lies | LastingFaults")
 	require.Contains(t, log, "no disk was lost")
-	require.NotRegexp(t, "not tested|no effect", logOf(cfg, HuntOptions{Also: allFaults}))
+	log = logOf(cfg, HuntOptions{Also: allFaults})
+	require.Regexp(t, `(?m)^not tested: no wall clock stepped by more than \S+$`, log)
+	require.NotContains(t, log, "no effect")
 	require.Contains(t, logOf(cfg, HuntOptions{Also: LostDisks, NoCrashes: true}), "LostDisks had no effect")
 	require.Regexp(t, "(?m)Also: Pauses$", logOf(counters(), HuntOptions{}), "it has no disk, wall clock or goal")
 

@@ -67,7 +67,9 @@ func TestFailureIsReportedSoon(t *testing.T) {
 		require.Greater(t, m.measuring, uint64(budget/8))
 	})
 	t.Run("a later failure gets twice the work so far", func(t *testing.T) {
+		const budget = 2 * budget // the further seeds get at most half of it, and that bound must not be what ends them
 		m, _ := meteredHunt(t, 200, budget, harness.Request{})
+		require.Less(t, m.untilFailure, uint64(budget/2))
 		require.Greater(t, 2*m.untilFailure, uint64(budget/4))
 		require.LessOrEqual(t, m.measuring, 2*m.untilFailure+m.longestRun)
 		require.Greater(t, m.measuring, m.untilFailure)
