@@ -26,6 +26,8 @@ type dropAll struct {
 
 func (*dropAll) Excuses(sim.NodeID) bool { return false }
 
+func (*dropAll) LastStep() sim.Time { return sim.Never }
+
 func (*dropAll) IsScreening() bool { return true }
 
 func (d *dropAll) ScreenAction(_ *sim.Control, a sim.Action) bool {

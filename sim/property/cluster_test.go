@@ -88,6 +88,7 @@ type excusing struct{ sim.Fault }
 
 func (e excusing) CloneFault() sim.Fault                    { return excusing{e.Fault.(sim.FaultCloner).CloneFault()} }
 func (excusing) IsScreening() bool                          { return true }
+func (excusing) LastStep() sim.Time                         { return sim.Never }
 func (excusing) ScreenAction(*sim.Control, sim.Action) bool { return false }
 func (excusing) Excuses(id sim.NodeID) bool                 { return id == 0 }
 
