@@ -23,7 +23,8 @@ type Symptom struct {
 	Stem    string `json:",omitempty"`
 	Message string `json:"-"` // describes the failure in one line, with its numbers
 
-	NamesProperty bool `json:"-"` // any number in Text is a part of a property's name, and is the same in every run
+	NamesProperty     bool `json:"-"` // any number in Text is a part of a property's name, and is the same in every run
+	StandsForLiveness bool `json:"-"` // see sim.Property.Liveness
 }
 
 func (s Symptom) String() string {
@@ -81,7 +82,10 @@ func (o *Outcome) SetSymptoms(all ...Symptom) {
 		if i == 0 {
 			lead = s
 		}
-		isRepeated := func(earlier Symptom) bool { return earlier.Identity() == s.Identity() }
+		isRepeated := func(earlier Symptom) bool {
+			isAnotherProperty := s.NamesProperty && earlier.Text != s.Text
+			return earlier.Identity() == s.Identity() && !isAnotherProperty
+		}
 		if i == 0 || s.IsDecided() && !slices.ContainsFunc(o.symptoms, isRepeated) {
 			o.symptoms = append(o.symptoms, s)
 		}

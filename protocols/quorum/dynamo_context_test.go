@@ -20,15 +20,18 @@ func (noOperations) Next(uint64, *sim.Rand) (kv.Ask, bool) { return kv.Ask{}, fa
 func TestPutReplacesOnlyWhatItsClientHasReceived(t *testing.T) {
 	const reader = 3
 	firstResponse := []sim.MessageName{{From: 0, To: reader, K: 1}}
+	restart := sim.Schedule{{Time: sim.Time(102 * ms), Action: sim.Crash{Node: reader}}, {Time: sim.Time(150 * ms), Action: sim.Recover{Node: reader}}}
 	for name, test := range map[string]struct {
-		drop  []sim.MessageName
-		retry kv.Retrier
-		putAt time.Duration
-		want  string
+		drop   []sim.MessageName
+		retry  kv.Retrier
+		faults sim.Schedule
+		putAt  time.Duration
+		want   string
 	}{
 		"received":          {putAt: 200 * ms, want: "b"},
 		"lost":              {drop: firstResponse, putAt: 200 * ms, want: "b | a"},
 		"lost, and retried": {drop: firstResponse, retry: retryAtOnce{}, putAt: 200 * ms, want: "b"},
+		"restarted":         {faults: restart, putAt: 200 * ms, want: "b | a"},
 		"still in flight":   {putAt: 103 * ms, want: "b | a"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -39,6 +42,7 @@ func TestPutReplacesOnlyWhatItsClientHasReceived(t *testing.T) {
 			client := kv.ClientConfig{Servers: 1, Workload: noOperations{}, Timeout: 20 * ms, Retry: test.retry, Script: script}
 			c := dynamoCluster(t, vectorStore, func(cfg *sim.Config) {
 				cfg.Drop = test.drop
+				cfg.Faults = []sim.Fault{test.faults}
 				cfg.Nodes++ // for the writer of a
 				cfg.New = func(id sim.NodeID) sim.Process {
 					switch {

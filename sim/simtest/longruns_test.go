@@ -47,7 +47,7 @@ func TestFiveSlowHuntsFitInTheDefaultTimeout(t *testing.T) {
 // slowFrom is a number of events that no short run of rereaders reaches.
 const slowFrom = 5000
 
-// slowingHunt returns a hunt with a second property, whose check takes a millisecond late in a run.
+// slowingHunt returns a hunt with a second property, whose check takes a millisecond late in a run. It is Sampled if p is.
 func slowingHunt(t *testing.T, p sim.Property, o HuntOptions, r harness.Request) (*hunt, *fakeT) {
 	slowing := invariant(func(v sim.View) bool {
 		if v.Events() > slowFrom {
@@ -56,6 +56,7 @@ func slowingHunt(t *testing.T, p sim.Property, o HuntOptions, r harness.Request)
 		return true
 	})
 	slowing.Name = "slowing"
+	slowing.Sampled = p.Sampled
 	o.Serial = true
 	f := &fakeT{name: "TestHunt"}
 	h, err := newHunt(f, rereaders(p, slowing), o, r)
@@ -165,6 +166,18 @@ func TestSlowHuntNamesItsProperty(t *testing.T) {
 			h.logSlowdowns()
 			require.Len(t, f.logs, 2)
 			require.Regexp(t, advice, f.logs[1])
+		})
+	})
+	t.Run("sampled", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			sampled := alwaysHolds()
+			sampled.Sampled = true
+			h, f := slowingHunt(t, sampled, HuntOptions{}, harness.Request{Runs: calmSeed})
+			require.NoError(t, h.searchSeeds(t.Context()))
+			h.lackedTime = true // the few checks take less than five seconds
+			h.logSlowdowns()
+			require.Len(t, f.logs, 2)
+			require.Regexp(t, `^property "slowing" gets slower as a run goes on, .*; let it read only what is new$`, f.logs[1])
 		})
 	})
 	t.Run("undecided", func(t *testing.T) {

@@ -33,6 +33,7 @@ func runOnce(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) err
 	}
 	executor := hunterWithoutPilots(cfg, o)
 	h := &hunt{swarm: newSwarm(t, executor, r, shared), hunter: executor}
+	h.properties = cfg.Properties
 	c, err := h.readRepro(r.Repro)
 	if c == nil {
 		return err

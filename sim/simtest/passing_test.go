@@ -108,6 +108,16 @@ func TestContractKeepsTheConfiguration(t *testing.T) {
 	cfg.FailStop = &sim.FailStop{Within: time.Millisecond}
 	require.Empty(t, failures("TestToys", func(t testing.TB) { TestProcess(t, cfg) }))
 
+	waitsForDisk := cfg
+	waitsForDisk.FIFO = true
+	waitsForDisk.Disk = sim.LatentDisk{Min: time.Millisecond}
+	waitsForDisk.New = toys(3, toy{receive: p.receive, init: func(_ *toy, env *sim.Env) {
+		env.Persist("epoch", 1)
+		env.Barrier()
+		env.Send(env.ID(), toyPing{})
+	}}).New
+	require.Empty(t, failures("TestToys", func(t testing.TB) { TestProcess(t, waitsForDisk) }))
+
 	p.receive = nil
 	cfg.New = toys(3, p).New
 	require.Contains(t, failures("TestToys", func(t testing.TB) { TestProcess(t, cfg) }), "unknown message")

@@ -13,11 +13,18 @@ import (
 
 // needsProgress reports whether correct code could have a failure in a run that lacks those things. Options.Check may ask
 // for anything.
-func needsProgress(s search.Symptom) bool { return !s.IsSafety() || s.Text == checkSymptom }
+func needsProgress(s search.Symptom) bool {
+	return !s.IsSafety() || s.StandsForLiveness || s.Text == checkSymptom
+}
 
 // ignores reports whether a failure does not count in the run of a saved case, or in another run with its faults.
 func (s *swarm) ignores(c *savedCase, failure search.Symptom) bool {
-	return s.mayLoseProgress() && needsProgress(failure) && !c.wasSavedFor(failure)
+	if !s.mayLoseProgress() || !needsProgress(failure) || c.wasSavedFor(failure) {
+		return false
+	}
+	// If the case's own liveness property has been renamed, any other may be it.
+	_, isGone := c.removedProperty(s.properties)
+	return !isGone || c.verdictOfProperty() != sim.Liveness
 }
 
 // wasSavedFor reports whether a failure is that of the case's own property or check. Its cause may differ, since an edit may
@@ -39,18 +46,32 @@ func (s *swarm) countedFailures(c *savedCase, o *search.Outcome) []search.Sympto
 
 func (d *seeded) mayLoseProgress() bool { return true }
 
-// keepsProgress need not compare the lengths, since Run shortens only a run that an invariant has ended.
-func (d *seeded) keepsProgress(original, edited search.Trial) bool {
-	for _, e := range original.Faults {
-		isKept := hasEntry(edited.Faults, e)
-		if !isKept && isRequest(e) {
-			return false
-		}
-		if isKept && isRepaired(original.Faults, e) && !isRepaired(edited.Faults, e) {
-			return false
-		}
+// keepingProgress need not compare the lengths, since Run does not shorten such a run.
+func (d *seeded) keepingProgress(original search.Trial, symptom string) func(search.Trial) bool {
+	needed := entriesWhere(original.Faults, isRequest)
+	// A failure without any fault may be a bug. But a property such as "the backup takes over" also needs the test's crash.
+	control := original
+	control.Edited = true
+	control.Faults = needed
+	control.MessageFaults = []sim.MessageName{}
+	if a, err := d.execute(control, watch{}); err == nil && a.outcome().Shows(symptom) {
+		scheduled := scheduledIn(d.config(original, watch{}))
+		needed = entriesWhere(original.Faults, func(e sim.At) bool { return isRequest(e) || hasEntry(scheduled, e) })
 	}
-	return true
+	return func(edited search.Trial) bool {
+		isMissing := func(e sim.At) bool { return !hasEntry(edited.Faults, e) }
+		lacksRepair := func(e sim.At) bool { return isRepaired(original.Faults, e) && !isRepaired(edited.Faults, e) }
+		return !slices.ContainsFunc(needed, isMissing) && !slices.ContainsFunc(edited.Faults, lacksRepair)
+	}
+}
+
+// scheduledIn returns the entries of all the schedules of a configuration.
+func scheduledIn(cfg sim.Config) (all sim.Schedule) {
+	for _, f := range cfg.Faults {
+		schedule, _ := f.(sim.Schedule)
+		all = append(all, schedule...)
+	}
+	return all
 }
 
 // isRepaired reports whether a schedule undoes one of its faults.
@@ -69,8 +90,8 @@ func isRepaired(s sim.Schedule, fault sim.At) bool {
 // mayLoseProgress is usually false, since a hunt repairs every fault itself, and measures how long to wait.
 func (h *hunter) mayLoseProgress() bool { return h.hasOwnSettle || len(h.cfg.Faults) > 0 }
 
-// keepsProgress compares only the time, since lacksNeededAction keeps the requests. HuntOptions.Settle starts when the faults
+// keepingProgress compares only the time, since lacksNeededAction keeps the requests. HuntOptions.Settle starts when the faults
 // end, so it may be enough only after faults of the original length.
-func (h *hunter) keepsProgress(original, edited search.Trial) bool {
-	return !h.hasOwnSettle || edited.Until >= original.Until
+func (h *hunter) keepingProgress(original search.Trial, _ string) func(search.Trial) bool {
+	return func(edited search.Trial) bool { return !h.hasOwnSettle || edited.Until >= original.Until }
 }

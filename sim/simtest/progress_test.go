@@ -82,6 +82,37 @@ func slowStarters(stalls, violates bool) sim.Config {
 	return toys(3, p, toysAreSound(), toysAreDone())
 }
 
+// failoverToys lose n0 at 50 ms, and n1 takes over after five silent ticks. With the bug, it never does.
+func failoverToys(hasBug bool, kind func(sim.Property) sim.Property) sim.Config {
+	p := toy{init: (*toy).tick, receive: func(p *toy, _ *sim.Env, _ sim.Message) { p.count = 0 }}
+	p.timeout = func(p *toy, env *sim.Env) {
+		p.count++
+		p.isDone = p.isDone || !hasBug && p.count > 5
+		p.beat(env)
+	}
+	takesOver := sim.Property{Name: "n1 takes over", Mode: sim.Eventually, Check: func(v sim.View) error {
+		if p, isUp := v.Process(1).(*toy); !isUp || !p.isDone {
+			return errors.New("not yet")
+		}
+		return nil
+	}}
+	cfg := withSchedule(toys(2, p, kind(takesOver)), atMillisecond(50, sim.Crash{}))
+	cfg.Until = sim.Time(300 * time.Millisecond)
+	return cfg
+}
+
+func withoutDeadline(p sim.Property) sim.Property { return p }
+
+// withDeadline turns a liveness property into an invariant from 250 ms on.
+func withDeadline(p sim.Property) sim.Property {
+	return sim.Property{Name: p.Name, Liveness: true, Check: func(v sim.View) error {
+		if v.Now() < sim.Time(250*time.Millisecond) {
+			return nil
+		}
+		return p.Check(v)
+	}}
+}
+
 func TestKeptCaseFailsExactlyWhileItsBugIsThere(t *testing.T) {
 	cut := atMillisecond(15, sim.Cut{Name: "split", From: []sim.NodeID{0}, To: []sim.NodeID{1}})
 	cutAgain := atMillisecond(25, sim.Cut{Name: "split", From: []sim.NodeID{1}, To: []sim.NodeID{0}})
@@ -104,6 +135,19 @@ func TestKeptCaseFailsExactlyWhileItsBugIsThere(t *testing.T) {
 			cfg := connectedToys(hasBug, toysAreSound(), toysAreDone())
 			cfg.Network = network.Loss{Inner: sim.ConstantDelay(time.Millisecond), P: 0.4}
 			return runToys(cfg, Options{}, r)
+		},
+		"an invariant needs no repair, but a deadline does": func(hasBug bool, r harness.Request) string {
+			return runToys(withSchedule(connectedToys(hasBug, toysAreSound(), withDeadline(toysAreDone())), cut, heal), Options{}, r)
+		},
+		"liveness keeps its crash": func(hasBug bool, r harness.Request) string {
+			return runToys(failoverToys(hasBug, withoutDeadline), Options{}, r)
+		},
+		"a deadline keeps its crash": func(hasBug bool, r harness.Request) string {
+			return runToys(failoverToys(hasBug, withDeadline), Options{}, r)
+		},
+		"a hunt's deadline keeps its crash": func(hasBug bool, r harness.Request) string {
+			o := HuntOptions{NeverCrash: []sim.NodeID{1}, NoRestarts: true, BoundedClocks: true, MaxDelay: time.Millisecond, ReliableLinks: true}
+			return huntToys(failoverToys(hasBug, withDeadline), o, r)
 		},
 		"liveness keeps its request": func(hasBug bool, r harness.Request) string {
 			return runToys(transferringToy(hasBug), Options{}, r)
@@ -157,4 +201,16 @@ func TestKeptCaseCountsAnotherInvariant(t *testing.T) {
 	neverSilent := everyToy("never silent", sim.Always, func(p *toy) bool { return p.count < 3 })
 	report := runToys(connectedToys(false, toysAreSound(), neverSilent), Options{}, harness.Request{})
 	require.Regexp(t, "(?s)^kept case.*never silent", report)
+}
+
+func TestKeptCaseSurvivesTheRenamingOfItsLivenessProperty(t *testing.T) {
+	harness.MovePackage(t, t.TempDir())
+	cut := atMillisecond(15, sim.Cut{Name: "split", From: []sim.NodeID{0}, To: []sim.NodeID{1}})
+	cfg := withSchedule(connectedToys(true, toysAreDone()), cut, atMillisecond(105, sim.Heal{}))
+	require.Contains(t, runToys(cfg, Options{}, harness.Request{Keep: true}), "kept: ")
+
+	renamed := toysAreDone()
+	renamed.Name = "all done"
+	require.Regexp(t, "^kept case", runToys(connectedToys(true, renamed), Options{}, harness.Request{}))
+	require.Empty(t, runToys(connectedToys(false, renamed), Options{}, harness.Request{}))
 }

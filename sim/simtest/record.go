@@ -81,7 +81,8 @@ func newRecorder(p sim.Process, id sim.NodeID, cfg sim.Config) (*Recorder, error
 	cfg.Observers = []sim.Observer{sim.ObserverFunc(r.observe)}
 	cfg.Strict = true
 	cfg.Faults = nil
-	cfg.Processor = nil // an input must be handled at once
+	cfg.Processor = nil // an input must be handled at once, and so must not wait for a write either
+	cfg.Disk = nil
 	cfg.Limits = sim.Limits{}
 	w, err := sim.New(cfg)
 	if err != nil {

@@ -129,6 +129,16 @@ func TestKnownEntryCoversOnlyItsOwnNumberedProperty(t *testing.T) {
 	require.Empty(t, verdictOn("invariant 2", masked))
 }
 
+func TestKnownEntryDoesNotHideAnotherNumberInTheSameRun(t *testing.T) {
+	harness.MovePackage(t, t.TempDir())
+	never := func(name string) sim.Property {
+		return everyToy(name, sim.Eventually, func(*toy) bool { return false })
+	}
+	r := harness.Request{Runs: 1, Known: knownList(t, "failure: liveness of goal 1\nreason: not built yet\n")}
+	require.Empty(t, runToys(connectedToys(false, never("goal 1")), Options{}, r))
+	require.Contains(t, runToys(connectedToys(false, never("goal 1"), never("goal 2")), Options{}, r), "goal 2")
+}
+
 // requireReproduces makes the run of the repro in a report.
 func requireReproduces(t *testing.T, cfg sim.Config, o HuntOptions, report string) {
 	t.Helper()
@@ -170,14 +180,19 @@ func tiedToys() sim.Config {
 
 func TestReproKeepsTheTiesOfASchedule(t *testing.T) {
 	harness.MovePackage(t, t.TempDir())
-	failed := 0
-	for seed := range long.Size[uint64](8, 40) {
-		if report := huntToys(tiedToys(), HuntOptions{}, harness.Request{OneSeed: true, Seed: seed + 1}); report != "" {
-			failed++
-			requireReproduces(t, tiedToys(), HuntOptions{}, report)
+	other := sim.Schedule{atMillisecond(45, sim.Pause{Node: 1}), atMillisecond(50, sim.Resume{Node: 1})}
+	twoSchedules := tiedToys()
+	twoSchedules.Faults = append([]sim.Fault{other}, twoSchedules.Faults...)
+	for _, cfg := range []sim.Config{tiedToys(), twoSchedules} {
+		failed := 0
+		for seed := range long.Size[uint64](5, 40) {
+			if report := huntToys(cfg, HuntOptions{}, harness.Request{OneSeed: true, Seed: seed + 1}); report != "" {
+				failed++
+				requireReproduces(t, cfg, HuntOptions{}, report)
+			}
 		}
+		require.Positive(t, failed)
 	}
-	require.Positive(t, failed)
 }
 
 // secretCrash crashes a node that its stored form lacks.

@@ -10,27 +10,45 @@ import (
 // schedules keeps its place in that schedule, since the moment at which it is queued decides its ties.
 func (g *Guard) Replay(actions sim.Schedule, own []sim.Fault) []sim.Fault {
 	rest := slices.Clone(actions)
-	var schedules []sim.Fault
+	var schedules []sim.Schedule
 	for _, f := range own {
 		if schedule, isSchedule := f.(sim.Schedule); isSchedule {
-			schedules = append(schedules, g.Fault(takeScheduled(&rest, schedule)))
+			schedules = append(schedules, slices.Clone(schedule))
 		}
 	}
-	return append([]sim.Fault{g.Fault(rest)}, schedules...)
+	// Several schedules may act at one time, so equal actions are matched first. The guard may have changed any other.
+	var unmatched []*sim.At
+	for _, schedule := range schedules {
+		for i := range schedule {
+			isEqual := func(a sim.Action) bool { return a.String() == schedule[i].Action.String() }
+			if !take(&rest, &schedule[i], isEqual) {
+				unmatched = append(unmatched, &schedule[i])
+			}
+		}
+	}
+	for _, entry := range unmatched {
+		if !take(&rest, entry, func(sim.Action) bool { return true }) {
+			entry.Action = step(func(*sim.Control) {}) // it queues the next entry when the original did
+		}
+	}
+	faults := []sim.Fault{g.Fault(rest)}
+	for _, schedule := range schedules {
+		faults = append(faults, g.Fault(schedule))
+	}
+	return faults
 }
 
-// takeScheduled moves the actions at the times of a schedule out of a list, and returns them. The guard may have changed an
-// action, so only its time identifies it. A time without an action gets an empty step, which queues the next entry when the
-// original did.
-func takeScheduled(actions *sim.Schedule, schedule sim.Schedule) (taken sim.Schedule) {
-	for _, e := range schedule {
-		i := slices.IndexFunc(*actions, func(a sim.At) bool { return a.Time == e.Time })
-		if i < 0 || e.Time == 0 { // the adversary acts at time 0 too, and the order of the list holds there
-			taken = append(taken, sim.At{Time: e.Time, Action: step(func(*sim.Control) {})})
-			continue
-		}
-		taken = append(taken, (*actions)[i])
-		*actions = slices.Delete(*actions, i, i+1)
+// take moves the first action of a list that has the time of an entry, and that fits, into that entry. It reports whether there
+// was one.
+func take(actions *sim.Schedule, entry *sim.At, fits func(sim.Action) bool) bool {
+	if entry.Time == 0 { // the adversary acts at time 0 too, and the order of the list holds there
+		return false
 	}
-	return taken
+	i := slices.IndexFunc(*actions, func(a sim.At) bool { return a.Time == entry.Time && fits(a.Action) })
+	if i < 0 {
+		return false
+	}
+	*entry = (*actions)[i]
+	*actions = slices.Delete(*actions, i, i+1)
+	return true
 }

@@ -133,7 +133,7 @@ var reportWord = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bT\d+\b`)
 func (r *recorded) withNames(detail string) string {
 	return reportWord.ReplaceAllStringFunc(detail, func(word string) string {
 		index, err := strconv.Atoi(word[1:])
-		if err != nil {
+		if err != nil || index >= len(r.txns) { // a report shortens a long value, and so may leave a quotation open
 			return word
 		}
 		return r.txns[index].Transaction()

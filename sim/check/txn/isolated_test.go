@@ -226,6 +226,22 @@ func update(l *Log, env *sim.Env, outcome check.Outcome, read any, writes ...any
 	l.End(env, outcome)
 }
 
+// perform records a transaction that commits. w1 writes 1 to x, and r0 finds no value there.
+func perform(l *Log, env *sim.Env, calls string) {
+	l.Begin(env)
+	for call := range strings.FieldsSeq(calls) {
+		switch {
+		case call == "r0":
+			l.Read(env, "x", nil)
+		case call[0] == 'r':
+			l.Read(env, "x", call[1:])
+		default:
+			l.Write(env, "x", call[1:])
+		}
+	}
+	l.End(env, check.OK)
+}
+
 func TestVerdictsOnRecordedHistories(t *testing.T) {
 	type number uint8
 	for name, test := range map[string]struct {
@@ -254,7 +270,11 @@ func TestVerdictsOnRecordedHistories(t *testing.T) {
 			update(l, env, check.OK, nil, 1)
 			update(l, env, check.OK, nil)
 		}, sim.Violation},
-		"a value returns within a transaction": {func(l *Log, env *sim.Env) { update(l, env, check.OK, nil, 1, 2, 1) }, sim.Undecided},
+		"a value returns after it was read":   {func(l *Log, env *sim.Env) { perform(l, env, "r0 w1 r1 w2 w1") }, sim.Undecided},
+		"one request reads and writes":        {func(l *Log, env *sim.Env) { perform(l, env, "w1 r0 w1") }, sim.Pass},
+		"one request writes twice":            {func(l *Log, env *sim.Env) { perform(l, env, "w1 w2 r0 w1 r1 w2") }, sim.Pass},
+		"a retry follows a read of its write": {func(l *Log, env *sim.Env) { perform(l, env, "w1 r1 w1") }, sim.Pass},
+		"a read misses its own write":         {func(l *Log, env *sim.Env) { perform(l, env, "w1 r0") }, sim.Violation},
 		"two transactions write one value": {func(l *Log, env *sim.Env) {
 			update(l, env, check.OK, nil, 1)
 			update(l, env, check.OK, 1, 1)

@@ -87,22 +87,31 @@ func (r *recorded) open(name txnName) *recordedTxn {
 
 func (r *recorded) access(a accessed) {
 	r.changes++
-	if t := r.open(a.txnName); t != nil && !t.isRetry(a) {
-		t.accesses = append(t.accesses, a)
+	if t := r.open(a.txnName); t != nil {
+		t.add(a)
 	}
 }
 
-// isRetry reports whether an access repeats the transaction's latest write of its key.
-func (t *recordedTxn) isRetry(a accessed) bool {
-	if !a.isWrite {
-		return false
+// add appends an access. A repeated write moves to the end, since the reads before it may have become known only now. If the
+// transaction has read that value in between, the write had happened, and the repeat is a retry.
+func (t *recordedTxn) add(a accessed) {
+	first := -1
+	if a.isWrite {
+		first = slices.Index(t.accesses, a)
 	}
-	for _, earlier := range slices.Backward(t.accesses) {
-		if earlier.isWrite && earlier.key == a.key {
-			return earlier.value == a.value
-		}
+	if first < 0 {
+		t.accesses = append(t.accesses, a)
+		return
 	}
-	return false
+	since := t.accesses[first+1:]
+	wasRead := slices.ContainsFunc(since, func(b accessed) bool { return !b.isWrite && b.key == a.key && b.value == a.value })
+	wasReplaced := slices.ContainsFunc(since, func(b accessed) bool { return b.isWrite && b.key == a.key })
+	switch {
+	case !wasRead:
+		t.accesses = append(slices.Delete(t.accesses, first, first+1), a)
+	case wasReplaced: // the value is really written twice, which Register reports
+		t.accesses = append(t.accesses, a)
+	}
 }
 
 func (r *recorded) end(e ended, now sim.Time) {
