@@ -17,6 +17,7 @@ import (
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
+	"lightcone/sim/property"
 	"lightcone/sim/simtest/long"
 )
 
@@ -136,6 +137,25 @@ func TestPassNamesTheGroups(t *testing.T) {
 	require.Regexp(t, `no fault lasted in group 0, .* HuntOptions.Learners`, log)
 }
 
+// otherMember is a groupMember that a property for that type skips.
+type otherMember struct{ *groupMember }
+
+func TestPassNamesAGroupThatNoPropertyCompared(t *testing.T) {
+	cfg := memberGroups(0, 0, 0, 1, 1)
+	newMember := cfg.New
+	cfg.New = func(id sim.NodeID) sim.Process {
+		if id >= 2 {
+			return otherMember{newMember(id).(*groupMember)}
+		}
+		return newMember(id)
+	}
+	cfg.Properties = []sim.Property{property.LogsAgree(func(m *groupMember) (uint64, []int) { return 1, []int{m.group} })}
+	report, log := huntWith(cfg, HuntOptions{}, harness.Request{OneSeed: true, Seed: 1})
+	require.Empty(t, report)
+	require.Contains(t, log, "each checked by itself: n0 and n1\n")
+	require.Contains(t, log, "no ready-made property compared: n2 and n3\n")
+}
+
 // groupless hides the group of a process.
 type groupless struct{ sim.Process }
 
@@ -183,7 +203,7 @@ func TestPassSaysThatChangingRaftGroupsAreIgnored(t *testing.T) {
 		return p
 	}}, HuntOptions{})
 	require.NoError(t, err)
-	require.Contains(t, h.profile.GroupLines()[0], "the faults ignored the replicated groups")
+	require.Contains(t, h.profile.GroupLines(nil)[0], "the faults ignored the replicated groups")
 }
 
 func TestReproKeepsTheGroups(t *testing.T) {
