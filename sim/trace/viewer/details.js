@@ -103,7 +103,8 @@ function overview(v) {
   if (marks.length) {
     parts.push(element('h3', {}, 'Highlighted events'));
     for (const m of marks) {
-      const b = element('button', { type: 'button', class: 'jump' }, m.caption);
+      const number = r.show.marks.length > MAX_CAPTIONS ? `${r.show.marks.indexOf(m) + 1}. ` : '';
+      const b = element('button', { type: 'button', class: 'jump' }, number + m.caption);
       b.addEventListener('click', () => v.select(m.events[0]));
       parts.push(b);
     }

@@ -92,10 +92,14 @@ function glyphColour(v, i) {
   return kind === TIMER_SET || kind === TIMER_STOPPED ? t.muted : t.ink;
 }
 
+// More captions than this would cover the diagram. The marks then get numbers, and the panel has their captions.
+const MAX_CAPTIONS = 3;
+
 // paintMarks rings what the maker of the page points out, joins it, and writes the caption.
 function paintMarks(v) {
   const c = v.c, t = v.theme;
-  for (const mark of v.r.show.marks) {
+  const marks = v.r.show.marks, numbered = [];
+  for (const [n, mark] of marks.entries()) {
     const points = mark.events.filter((i) => v.shown[i]).map((i) => eventPoint(v, i));
     if (!points.length) continue;
     for (const p of points) { ring(c, p, 9, t.mark, 5); ring(c, p, 12, t.ink, 1); }
@@ -105,11 +109,35 @@ function paintMarks(v) {
     points.forEach(([x, y], i) => i ? c.lineTo(x, y) : c.moveTo(x, y));
     c.stroke();
     c.setLineDash([]);
+    if (marks.length > MAX_CAPTIONS) {
+      paintMarkNumber(v, points[0], n + 1, numbered);
+      continue;
+    }
     const middle = points.reduce((sum, p) => sum + p[0], 0) / points.length;
     const top = Math.min(...points.map((p) => p[1])), bottom = Math.max(...points.map((p) => p[1]));
     const places = [bottom + 30, top - 30, (top + bottom) / 2, bottom + 54].map((y) => [middle, y]);
     v.labels.add(...places[0], shortTimes(mark.caption), { priority: 10, weight: 600, box: t.mark, about: (top + bottom) / 2, clamp: true, or: [...places.slice(1), ...[-54, 78, -78].map((dy) => [middle, top + dy]), [middle, 26]] });
   }
+}
+
+// paintMarkNumber writes the number of a mark below its ring, and below any earlier number there. It adds its place to taken.
+function paintMarkNumber(v, [x, ringY], number, taken) {
+  const c = v.c, radius = 8;
+  const isTaken = (y) => taken.some((p) => Math.hypot(p[0] - x, p[1] - y) < 2 * radius);
+  let y = ringY + 20;
+  while (isTaken(y)) y += 2 * radius;
+  taken.push([x, y]);
+  c.save();
+  c.fillStyle = v.theme.ink;
+  c.beginPath();
+  c.arc(x, y, radius, 0, 2 * Math.PI);
+  c.fill();
+  c.fillStyle = v.theme.bg;
+  c.font = '700 10px system-ui, sans-serif';
+  c.textAlign = 'center';
+  c.textBaseline = 'middle';
+  c.fillText(String(number), x, y);
+  c.restore();
 }
 
 // paintFocus rings the event under the pointer and the selected one.
