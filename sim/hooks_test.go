@@ -73,6 +73,12 @@ func TestEngineTypesMatchTheInterfacesOfOtherPackages(t *testing.T) {
 	checkImplements(t, sourceType{dir: "sim", name: "Lie"}, sourceType{dir: "models/fault", name: "Troubler"})
 }
 
+func TestNotesOfTransactionsMatchTheInterfacesOfTheSummary(t *testing.T) {
+	for note, iface := range map[string]string{"txnName": "txnNote", "accessed": "accessNote", "ended": "endNote"} {
+		checkImplements(t, sourceType{dir: "sim/check/txn", name: note}, sourceType{dir: "internal/search/timeline", name: iface})
+	}
+}
+
 // sourceType names a type in a folder of the module.
 type sourceType struct {
 	dir, name string

@@ -19,6 +19,7 @@ type rehearsal interface {
 	Servers() int
 	FailedProperty() (p sim.Property, found bool)
 	NewCheck(sim.Property) func(sim.View) error
+	Reads(func(sim.View) error, sim.NodeID) bool
 	Fails(func(sim.View) error, sim.NodeID, sim.Process) bool
 }
 

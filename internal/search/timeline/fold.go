@@ -18,6 +18,7 @@ func (r *Run) fold(all []*handler) []*handler {
 	for _, h := range all {
 		if l.lower[h.Node] != "" {
 			l.strip(h)
+			l.divideChanges(h)
 		}
 	}
 	linkProposers(all)
@@ -51,19 +52,49 @@ func (l *layers) strip(h *handler) {
 	}
 }
 
-// linkProposers makes the step that has proposed a command the cause of the steps that apply it. The last command of a step counts.
+// divideChanges gives each command that a handler applies its own changes.
+func (l *layers) divideChanges(h *handler) {
+	after := h.changes
+	for i, s := range slices.Backward(h.effects) {
+		if s.isApplied {
+			before := l.before[s.ID]
+			h.effects[i].changes = slices.DeleteFunc(slices.Clone(after), func(c change) bool { return slices.Contains(before, c) })
+			after = before
+		}
+	}
+}
+
+// linkProposers makes the step that has proposed a command the cause of the steps that apply it. In a batch, the last command
+// that changes a variable counts, or else the last of all.
 func linkProposers(all []*handler) {
 	proposers := map[entry]*handler{}
 	for _, h := range all {
-		for _, s := range h.effects {
+		hasChanged := false
+		for i, s := range h.effects {
 			switch {
 			case s.isProposal():
 				proposers[*s.entry] = h
 			case s.isApplied && h.isFromBelow && proposers[*s.entry] != h:
-				h.cause = proposers[*s.entry]
+				h.effects[i].proposer = proposers[*s.entry]
+				if len(s.changes) > 0 || !hasChanged {
+					h.cause = proposers[*s.entry]
+				}
+				hasChanged = hasChanged || len(s.changes) > 0
 			}
 		}
 	}
+}
+
+// proposerOf returns the step that has proposed the command behind the effect of a goal. It may return nil.
+func (w *Watcher) proposerOf(g goal) *handler {
+	for _, s := range slices.Backward(g.effects) {
+		sets := g.path != "" && slices.ContainsFunc(s.changes, func(c change) bool { return overlaps(c.path, g.path) })
+		sends := g.receiver != nil && s.ID <= w.calls[g.receiver.Link]
+		if s.isApplied && (sets || sends) {
+			return s.proposer
+		}
+	}
+	return g.cause
 }
 
 func (s step) isProposal() bool { return s.entry != nil && !s.isApplied && !s.isOverwritten }

@@ -100,6 +100,15 @@ var neverDone = sim.Property{Name: "done", Mode: sim.Eventually, Check: func(sim
 // foldedSummary returns the summary of a failing run, for which the Watcher was asked to fold the lower layers.
 func foldedSummary(t *testing.T, cfg sim.Config, faults ...sim.At) string {
 	t.Helper()
+	r, _ := foldedRun(t, cfg, faults...)
+	text := strings.Join(r.Lines(), "\n")
+	t.Log(text)
+	return text
+}
+
+// foldedRun returns the run of foldedSummary, and its result.
+func foldedRun(t *testing.T, cfg sim.Config, faults ...sim.At) (*Run, *sim.Result) {
+	t.Helper()
 	cfg.Faults = []sim.Fault{sim.Schedule(faults)}
 	run := func(first sim.Property, observers ...sim.Observer) *sim.Result {
 		own := cfg
@@ -119,9 +128,7 @@ func foldedSummary(t *testing.T, cfg sim.Config, faults ...sim.At) string {
 	r.Watcher.FoldLowerLayers(result, cfg.Properties)
 	require.Equal(t, result.Digest, run(r.Watcher.Property(), recorder, r.Watcher).Digest)
 	r.Trace = recorder.Trace()
-	text := strings.Join(r.Lines(), "\n")
-	t.Log(text)
-	return text
+	return r, result
 }
 
 // ofRaft matches the messages, timers, variables, notes and badges of Raft.
@@ -293,4 +300,61 @@ func TestCommandsOfAStepAreNotCutSilently(t *testing.T) {
 	}
 	require.Regexp(t, `applies deposit{Amount:2};.* applies deposit{Amount:9}; balance 1→45`, batch(8))
 	require.Regexp(t, `\(8 earlier commands and notes\); applies deposit{Amount:10};.* balance 1→231`, batch(20))
+}
+
+func TestNodeThatTheInvariantDoesNotReadHasNoMark(t *testing.T) {
+	for id := range sim.NodeID(3) { // two of them apply the deposits after the leader
+		reads := sim.Property{Name: "small", Check: func(v sim.View) error {
+			if b, isUp := v.Process(id).(*bank); isUp && b.balance >= 3 {
+				return errors.New("too much")
+			}
+			return nil
+		}}
+		steps := markedSteps(foldedSummary(t, bankWith(twoDeposits, nil, reads)))
+		require.NotEmpty(t, steps)
+		for _, step := range steps {
+			require.Equal(t, id.String(), strings.Fields(step)[0])
+		}
+	}
+}
+
+// batcher is a bank whose leader sends one request at a time, so the commands that arrive meanwhile form a batch.
+type batcher struct{ bank }
+
+func (b *batcher) Init(env *sim.Env) {
+	b.Server, _ = raft.NewServer(raft.Config{Voters: []sim.NodeID{0, 1, 2}, Window: 1}, b)
+	b.Server.Init(env)
+}
+
+// depositor sends one deposit.
+type depositor struct{ amount int }
+
+func (*depositor) Init(env *sim.Env)                         { env.After(time.Second, nil) }
+func (d *depositor) Timeout(env *sim.Env, _ any)             { env.BroadcastToServers(deposit{d.amount}) }
+func (*depositor) Receive(*sim.Env, sim.NodeID, sim.Message) {}
+
+func TestBatchIsFollowedToTheCommandThatMattered(t *testing.T) {
+	for _, guilty := range []sim.NodeID{4, 5} { // the first and the last of the batch
+		cfg := sim.Config{Nodes: 6, Servers: 3, Until: ms(2000), New: func(id sim.NodeID) sim.Process {
+			switch {
+			case id < 3:
+				return &batcher{}
+			case id == guilty:
+				return &depositor{7}
+			}
+			return &depositor{}
+		}}
+		cfg.Properties = []sim.Property{{Name: "empty", Check: func(v sim.View) error {
+			for id := range sim.NodeID(3) {
+				if b, isUp := v.Process(id).(*batcher); isUp && b.balance > 0 {
+					return errors.New("not empty")
+				}
+			}
+			return nil
+		}}}
+		text := foldedSummary(t, cfg)
+		require.Regexp(t, `applies deposit\S+; applies deposit`, text)
+		require.Contains(t, text, fmt.Sprintf("from %v: proposes deposit{Amount:7}", guilty))
+		require.Equal(t, 1, strings.Count(text, "proposes"))
+	}
 }

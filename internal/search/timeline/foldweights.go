@@ -3,6 +3,7 @@ package timeline
 import (
 	"slices"
 
+	"lightcone/sim"
 	"lightcone/sim/trace"
 )
 
@@ -94,7 +95,10 @@ func weighDuplicates(all []*handler) {
 			continue
 		}
 		for _, e := range h.applied() {
-			if earlier := previous[e.command]; earlier != nil && slices.ContainsFunc(earlier.changes, h.isDeciding) {
+			earlier := previous[e.command]
+			// Equal commands that the timers of two groups propose have nothing to do with each other.
+			isUnrelated := earlier != nil && earlier.group != h.group && h.cause != nil && h.cause.Kind == sim.Timeout
+			if earlier != nil && !isUnrelated && slices.ContainsFunc(earlier.changes, h.isDeciding) {
 				earlier.takeShareOf(h)
 			}
 			previous[e.command] = h

@@ -23,8 +23,24 @@ func (s *slicer) followProperty() (readsOnlyVariables bool) {
 	}
 	for id := range sim.NodeID(s.nodes) {
 		s.followCheck(check, id)
+		if readsOnlyVariables {
+			s.dropGuess(check, id)
+		}
 	}
 	return readsOnlyVariables
+}
+
+// dropGuess removes a guessed mark from a node that a check does not read. Its step only resembles the last one.
+func (s *slicer) dropGuess(check func(sim.View) error, id sim.NodeID) {
+	i := slices.IndexFunc(s.lanes[id], func(h *handler) bool { return h.guessed })
+	if i < 0 || s.world.Process(id) == nil {
+		return
+	}
+	isRead := true
+	if s.calls.make(func() { isRead = s.world.Reads(check, id) }) && !isRead {
+		s.lanes[id][i].marked = false
+		s.lanes[id][i].decisive = nil
+	}
 }
 
 // followCheck adds the setters of those variables of a node without which a check would not fail.

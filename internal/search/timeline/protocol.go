@@ -19,6 +19,9 @@ type step struct {
 	entry         *entry // if it is a lower layer's note on a proposal, in a folded summary
 	isApplied     bool   // the handler applies that entry
 	isOverwritten bool   // that entry is lost
+
+	proposer *handler // of an applied entry; may be nil
+	changes  []change // those that applying the entry has made
 }
 
 // detail ranks steps by how much they explain.
