@@ -9,6 +9,7 @@ import (
 
 	"lightcone/internal/search"
 	"lightcone/internal/search/harness"
+	"lightcone/internal/search/timeline"
 	"lightcone/sim/trace"
 )
 
@@ -71,6 +72,23 @@ func (s *swarm) draw(f *finding) (string, error) {
 		return "", err
 	}
 	return name + ".html", os.WriteFile(name+".txt", []byte(plan.String()), 0o644)
+}
+
+// redraw replaces the diagram of a failure with one of its summary's steps. It cannot be the first diagram, because choosing the
+// steps may end the process. If it leaves events out, the first page stays under another name.
+func (s *swarm) redraw(f *finding, run *timeline.Run) error {
+	name := s.outputName(fmt.Sprint("seed-", attemptOf(f.Best.Outcome).res.Seed))
+	d := run.Diagram(harness.DiagramEvents)
+	if _, err := os.Stat(name + ".html"); d == nil || err != nil { // the line about the diagram has that error
+		return nil
+	}
+	if d.Omits != "" {
+		if err := os.Rename(name+".html", name+"-end.html"); err != nil {
+			return err
+		}
+		d.Trace.Header.Title += fmt.Sprintf(" (without %s; %s-end.html has the last events in full)", d.Omits, filepath.Base(name))
+	}
+	return harness.WriteDiagram(name, d.Trace, d.Options)
 }
 
 // diagramOptions returns the options that show the failure in a trace of the run.

@@ -39,6 +39,9 @@ func (s *swarm) explain(ctx context.Context, f *finding, summary search.Summary)
 		s.warnOfRepeating(f)
 	}
 	summary.Failure += settingsLine(best) + "\n" + strings.Join(run.Lines(), "\n")
+	if err := s.redraw(f, run); err != nil {
+		summary.Next = append(summary.Next, fmt.Sprintf("diagram: the steps are not drawn: %v", err))
+	}
 	f.Summary = harness.Report(summary)
 	return nil
 }
@@ -83,13 +86,14 @@ func (f *finding) particulars() string {
 // heading returns the seed, how many seeds have failed, and the failure of the minimized run.
 func (s *swarm) heading(f *finding) string {
 	best := attemptOf(f.Best.Outcome)
-	if f.Rate == "" {
-		return best.failure()
-	}
 	start := fmt.Sprintf("seed %d (%s):", f.Seed, f.Rate)
 	firstLine, _, _ := strings.Cut(best.violation(), "\n")
-	if !prose.AtMost(timeline.Width)(start + " " + firstLine) {
-		return start + "\n" + best.violation()
+	rest := strings.TrimPrefix(best.violation(), firstLine) // it may be a stack or a table, which must not be wrapped
+	switch {
+	case f.Rate == "":
+		return timeline.Wrap(fmt.Sprintf("seed %d: %s", best.res.Seed, firstLine)) + rest
+	case !prose.AtMost(timeline.Width)(start + " " + firstLine):
+		return start + "\n" + timeline.Wrap(firstLine) + rest
 	}
 	return start + " " + best.violation()
 }

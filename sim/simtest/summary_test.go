@@ -3,6 +3,7 @@ package simtest
 import (
 	"errors"
 	"fmt"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/search/timeline"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
@@ -213,4 +215,29 @@ func TestSummaryFoldsRaftUnlessItsPropertyFails(t *testing.T) {
 
 	report, _ = run(consensus.Recovers(3, sim.Time(900*time.Millisecond), time.Millisecond))
 	require.Contains(t, report, "AppendEntries")
+}
+
+func TestReportWrapsTheViolationAndDrawsItsSteps(t *testing.T) {
+	message := strings.Repeat("the flag is raised, ", 10) + "the end"
+	cfg := sim.Config{Nodes: 3, Until: sim.Time(time.Second), New: func(sim.NodeID) sim.Process { return &flagger{} }}
+	cfg.Properties = []sim.Property{{Name: "low", Check: func(v sim.View) error {
+		if p, isUp := v.Process(0).(*flagger); isUp && p.isRaised {
+			return errors.New(message)
+		}
+		return nil
+	}}}
+	report := swarmFailures(cfg, Options{}, harness.Request{OneSeed: true, Seed: 1})
+	heading, _, _ := strings.Cut(report, "steps:")
+	require.Contains(t, strings.Join(strings.Fields(heading), " "), message)
+	for line := range strings.Lines(heading) {
+		require.LessOrEqual(t, len(strings.TrimSpace(line)), timeline.Width)
+	}
+
+	name := regexp.MustCompile(`diagram: (.*)\.html`).FindStringSubmatch(report)[1]
+	for suffix, isFolded := range map[string]bool{".svg": true, ".html": true, "-end.html": false} {
+		data, err := os.ReadFile(name + suffix)
+		require.NoError(t, err)
+		require.Equal(t, isFolded, strings.Contains(string(data), "n0 applies raise; isRaised false→true"), suffix)
+		require.Equal(t, !isFolded, strings.Contains(string(data), "AppendEntries{"), suffix)
+	}
 }
