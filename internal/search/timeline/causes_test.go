@@ -60,7 +60,7 @@ func TestSummariesShowTheCause(t *testing.T) {
 			`stage 2→3`,
 			`gets Value.* from n4`,
 		}},
-		{"hermes with a stale copy", "525", func(t testing.TB) { hermes.Hunt(t, staleSynced) }, []string{
+		{"hermes with a stale copy", "21474837141", func(t testing.TB) { hermes.Hunt(t, staleSynced) }, []string{
 			`gets Data{Epoch:3 .* synced 0→3`,
 			`put .* is ok`,
 			`gets Ping{.* Synced:3}.* view.Members gains`,
