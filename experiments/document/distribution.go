@@ -135,7 +135,8 @@ func Distribution(v *Value, unit dist.Unit, want string) (dist.Dist, *Complaint)
 func uniform(v *Value, low, high string, unit dist.Unit) (dist.Dist, *Complaint) {
 	text := dist.Plain(fmt.Sprintf("uniform(%s, %s)", low, high))
 	d, err := dist.Parse(text, unit)
-	if err != nil {
+	hasThirdDot := strings.Contains(v.Raw, "...") // 0ms...50ms would end at .50ms
+	if err != nil || hasThirdDot {
 		example := map[dist.Unit]string{dist.Durations: "10ms..50ms", dist.PPM: "-50ppm..50ppm", dist.Numbers: "1..5"}[unit]
 		return nil, Wrong("", "a range from a lower to a higher value, each written in full, such as "+example)
 	}

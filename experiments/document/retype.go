@@ -1,6 +1,7 @@
 package document
 
 import (
+	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -95,11 +96,17 @@ func (v *Value) Each(f func(*Value)) {
 	}
 }
 
+// threeDots matches a range such as 0ms...50ms.
+var threeDots = regexp.MustCompile(`^[-+]?[\d.]+ ?[^\s.]* ?\.\.\.\d\S*$`)
+
 // AsSaved makes the document of a saved run mean what it meant to the version that saved it: it applies [Value.Octals],
 // and the keys that overrides added count as written, so that they are not suspected of being misspelled.
 func (v *Value) AsSaved() {
 	v.Octals()
 	v.Each(func(v *Value) {
+		if threeDots.MatchString(v.Raw) { // such a range is now refused
+			v.Raw = strings.Replace(v.Raw, "...", ".. .", 1)
+		}
 		for _, k := range v.Keys {
 			k.grafted = false
 		}

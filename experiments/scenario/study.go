@@ -78,7 +78,7 @@ func Refuse(s *Scenario, why string, paths ...string) (errs []error) {
 // Declared is the name of the scenario file in a folder.
 const Declared = "scenario.yaml"
 
-// Open reads a scenario by the name of a built-in study, or by the path of a file or of a folder with a scenario.yaml.
+// Open reads a scenario by the path of a file or of a folder with a scenario.yaml, or else by the name of a built-in study.
 // Failing those, it reads the starter of the protocol with that name. The starter also replaces a built-in example
 // of the same name, if the overrides would spoil the execution that the example stages.
 // The Study is the one that the key study names. Without that key, it is nil unless the scenario is built in.
@@ -100,7 +100,7 @@ func (c *Catalog) Open(arg string, sets ...string) (*Scenario, Study, error) {
 		study, err = s.study(study)
 		return s, study, err
 	}
-	if isStudy && !c.hidden(arg) {
+	if isStudy && !isOnDisk(arg) {
 		s, err := c.read(filesOf(study), arg+".yaml", study.Scenario(), sets)
 		if err != nil {
 			return nil, study, err
@@ -149,9 +149,6 @@ func (s *Scenario) study(builtIn Study) (Study, error) {
 }
 
 func setsStudy(override string) bool { return strings.HasPrefix(override, "study=") }
-
-// hidden reports whether a user's file or folder shadows the unlisted scenario of the same name.
-func (c *Catalog) hidden(name string) bool { return c.isUnlisted(name) && isOnDisk(name) }
 
 func (c *Catalog) isUnlisted(name string) bool {
 	return slices.ContainsFunc(c.or().unlisted, func(s Study) bool { return s.Name() == name })

@@ -72,7 +72,11 @@ var oneNumber = regexp.MustCompile(`^(0,\d+|\d+,\d+[^,.\d]+|\d+(,0\d\d)+)$`)
 
 // isList reports whether the value of a flag can only be several values.
 func isList(value string) bool {
-	levels, _ := document.Parse("", []byte("["+parenthesis.ReplaceAllString(value, "")+"]"))
+	outside := value
+	for parenthesis.MatchString(outside) { // distributions can be nested
+		outside = parenthesis.ReplaceAllString(outside, "")
+	}
+	levels, _ := document.Parse("", []byte("["+outside+"]"))
 	return levels != nil && len(levels.Items) > 1 && !oneNumber.MatchString(value)
 }
 
@@ -101,7 +105,7 @@ func (c *command) spellLists(cmd *cobra.Command) error {
 	return nil
 }
 
-var parenthesis = regexp.MustCompile(`\([^)]*\)`)
+var parenthesis = regexp.MustCompile(`\([^()]*\)`)
 
 // listOf returns the values of a repeatable flag, or nil if the command lacks it.
 func listOf(cmd *cobra.Command, name string) pflag.SliceValue {

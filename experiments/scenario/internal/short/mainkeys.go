@@ -34,7 +34,12 @@ func (x *expander) mainKeys(at *document.Value, path string) {
 	for _, row := range mainKeys {
 		var v *document.Value
 		if rest, isInside := strings.CutPrefix(row.path, path+"."); isInside || path == "" {
-			v = at.Given(rest)
+			v = at
+			for name := range strings.SplitSeq(rest, ".") { // Given would take 0s for an absent value
+				if v != nil {
+					v = v.Get(name)
+				}
+			}
 		}
 		if path == row.path {
 			v = at

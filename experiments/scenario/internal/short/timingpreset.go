@@ -92,7 +92,8 @@ func (x *expander) defaultGST(usual time.Duration) time.Duration {
 		return usual
 	}
 	var from time.Duration
-	if p, _ := x.Protocol(x.root); p.Serves && x.clientsStart() >= min(usual, duration/3) {
+	hasShortClients := x.shortClients() != nil || !x.has(release.GSTOfOwnClients)
+	if p, _ := x.Protocol(x.root); p.Serves && hasShortClients && x.clientsStart() >= min(usual, duration/3) {
 		from = x.clientsStart()
 	}
 	return from + min(usual, rounded((duration-from)/3))
