@@ -140,7 +140,9 @@ func uniform(v *Value, low, high string, unit dist.Unit) (dist.Dist, *Complaint)
 		example := map[dist.Unit]string{dist.Durations: "10ms..50ms", dist.PPM: "-50ppm..50ppm", dist.Numbers: "1..5"}[unit]
 		return nil, Wrong("", "a range from a lower to a higher value, each written in full, such as "+example)
 	}
-	v.Raw = text // the source keeps the range, since a comma would need quotes in a flow mapping
+	// The source keeps the range as it was typed, since a comma would need quotes in a flow mapping.
+	v.Raw = text
+	v.Typed = nil
 	return d, nil
 }
 

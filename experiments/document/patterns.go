@@ -11,7 +11,7 @@ var patternWords = map[string]string{
 	`^[a-z0-9-]+$`:          "lowercase letters, digits and dashes",
 	`^[a-z0-9][a-z0-9.-]*$`: "lowercase letters, digits, dashes and dots, with a letter or digit first",
 
-	`^[A-Za-z0-9][A-Za-z0-9_.-]*[.](csv|txt|prom|om)$`: "a file name without spaces or a folder that ends in .csv, .txt, .prom or .om",
+	`^[A-Za-z0-9_-][A-Za-z0-9_.-]*[.](csv|txt|prom|om)$`: "a file name without spaces or a folder that ends in .csv, .txt, .prom or .om",
 }
 
 // wantMatch returns the "want" part of the error for a text that does not match a pattern. It suggests a similar name

@@ -18,7 +18,7 @@ import (
 
 // Attachment is a data file that a scenario reads.
 type Attachment struct {
-	Name string `yaml:"name" json:"name" jsonschema:"required,pattern=^[A-Za-z0-9][A-Za-z0-9_.-]*[.](csv|txt|prom|om)$,maxLength=100" jsonschema_description:"the file's name"`
+	Name string `yaml:"name" json:"name" jsonschema:"required,pattern=^[A-Za-z0-9_-][A-Za-z0-9_.-]*[.](csv|txt|prom|om)$,maxLength=100" jsonschema_description:"the file's name"`
 	Text string `yaml:"text" json:"text" jsonschema:"required" jsonschema_description:"the file's contents"`
 }
 

@@ -120,7 +120,7 @@ func (s *Scenario) equalLevels(f grid.Variable) string {
 	labels := map[string]string{} // by the scenario that the level gives
 	for _, level := range f.Levels[:min(len(f.Levels), maxLevelsCompared)] {
 		all := short.Ordered(slices.Concat(others, short.Levels(level.Overrides)))
-		at, _ := s.grafted(all, nil, s.expansion.Slowest) // the sweep reports any problem
+		at, _ := s.grafted(all, nil, true) // the sweep reports any problem
 		settings := fmt.Sprint(at.document.Plain())
 		if earlier, isEqual := labels[settings]; isEqual {
 			return fmt.Sprintf("the levels %s and %s of %s are the same, because of the setting of %s", earlier, level.Label, f.Name, strings.Join(narrower, " and "))

@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
@@ -38,12 +39,18 @@ func (c *Catalog) ReadSaved(name, source string, files []Attachment, sets []stri
 }
 
 func (c *Catalog) read(files *datafile.Set, name string, data []byte, sets []string) (*Scenario, error) {
+	return c.readAs(false, files, name, data, sets)
+}
+
+// readAs reads a single run or, with inSweep, a point whose levels are among the overrides.
+func (c *Catalog) readAs(inSweep bool, files *datafile.Set, name string, data []byte, sets []string) (*Scenario, error) {
 	root, problems := document.Parse(name, data)
 	if root == nil {
 		return nil, problems.Sorted()
 	}
 	overrides, wrong := parseOverrides(sets)
 	s := &Scenario{Name: NameOf(name), source: string(data), set: append([]string(nil), sets...), files: files, catalog: c.or()}
+	s.inSweep = inSweep
 	invalid := s.build(root, overrides)
 	// The levels of a sweep must keep their spelling, so this comes before any of them enters the document.
 	var plain spelling
@@ -60,6 +67,11 @@ func (c *Catalog) read(files *datafile.Set, name string, data []byte, sets []str
 	s.overrides = s.expansion.Applied
 	s.set = s.withoutAliases(s.set)
 	s.plain.set = s.withoutAliases(s.plain.set)
+	s.slowest = sync.OnceValue(func() short.Slowest {
+		sweep := &Scenario{files: s.files.Clone(), catalog: s.catalog, inSweep: true}
+		sweep.expand(s.written, slices.Concat(s.overrides, s.supplied), short.Slowest{}) // each point reports its problems
+		return sweep.expansion.Slowest
+	})
 	return s, nil
 }
 
@@ -71,7 +83,7 @@ func (s *Scenario) build(written *document.Value, overrides []short.Override) do
 
 // With returns a copy of the scenario with further overrides.
 func (s *Scenario) With(sets ...string) (*Scenario, error) {
-	return s.catalog.read(s.files.Clone(), s.Name+".yaml", []byte(s.source), slices.Concat(s.set, sets))
+	return s.catalog.readAs(s.inSweep, s.files.Clone(), s.Name+".yaml", []byte(s.source), slices.Concat(s.set, sets))
 }
 
 // Anew returns the scenario as its file defines it, with only the given overrides.
@@ -85,7 +97,7 @@ func (s *Scenario) Anew(sets ...string) (*Scenario, error) {
 	if s.starter != "" {
 		return s.catalog.readStarter(s.Name, s.starter, sets)
 	}
-	return s.catalog.read(s.files.Clone(), s.Name+".yaml", []byte(s.source), sets)
+	return s.catalog.readAs(s.inSweep, s.files.Clone(), s.Name+".yaml", []byte(s.source), sets)
 }
 
 // interpret fills s from a document and validates it. Before suggesting a replacement for an unknown key, it tries the
@@ -182,7 +194,7 @@ func (s *Scenario) At(p grid.Point) (*Scenario, error) {
 		all = append(all, short.Levels(s.Vary[f].Levels[l].Overrides)...)
 	}
 	problems := s.Vary.Clashes(s.document, p)
-	at, more := s.grafted(short.Ordered(all), p.Set, s.expansion.Slowest)
+	at, more := s.grafted(short.Ordered(all), p.Set, true)
 	at.set = precedence.Sets(at.set)
 	at.plain.set = precedence.Sets(at.plain.set)
 	problems = append(problems, more...)
@@ -195,16 +207,21 @@ func (s *Scenario) At(p grid.Point) (*Scenario, error) {
 // Overridden is like With, but faster, for overrides that are already parsed. sets holds the same overrides as
 // key=value text.
 func (s *Scenario) Overridden(overrides document.Overrides, sets []string) (*Scenario, error) {
-	with, problems := s.grafted(slices.Concat(s.overrides, s.supplied, short.Levels(overrides)), sets, short.Slowest{})
+	with, problems := s.grafted(slices.Concat(s.overrides, s.supplied, short.Levels(overrides)), sets, false)
 	return with, problems.Sorted()
 }
 
 // grafted returns the scenario of one run, from the file of s and all the overrides of that run. added has the text of those
-// that s lacks. The result lacks the sections for sweeps and hunts.
-func (s *Scenario) grafted(all []short.Override, added []string, known short.Slowest) (*Scenario, document.Problems) {
+// that s lacks. isPoint says that the run is a point of the sweep of s. The result lacks the sections for sweeps and hunts.
+func (s *Scenario) grafted(all []short.Override, added []string, isPoint bool) (*Scenario, document.Problems) {
 	at := &Scenario{Name: s.Name, source: s.source, set: slices.Concat(s.set, added), files: s.files.Clone(), catalog: s.catalog}
 	at.replacesExample = s.replacesExample
 	at.plain = spelling{s.plain.source, slices.Concat(s.plain.set, added)}
+	at.inSweep = s.inSweep || isPoint
+	var known short.Slowest
+	if isPoint && len(s.Vary) > 0 && s.slowest != nil {
+		known = s.slowest()
+	}
 	// What a short form stands for can depend on the new values, so it is expanded again.
 	problems := at.expand(cmp.Or(s.written, s.document), all, known)
 	at.document.Keys = slices.DeleteFunc(at.document.Keys, func(k *document.Key) bool {

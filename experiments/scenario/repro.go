@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"sync"
 
@@ -74,7 +75,50 @@ func (o *Outcome) Repro() *Repro {
 }
 
 // SavedSet returns the scenario's overrides as a repro stores them, with paths that also hold in another clone.
-func (s *Scenario) SavedSet() []string { return overridden(s.Set(), s.located...) }
+// For a point of a sweep, they include the defaults that other points have decided, since a repro is a single run.
+func (s *Scenario) SavedSet() []string {
+	sets := s.Set()
+	if s.inSweep && s.readsBack(sets) != nil {
+		sets = slices.Clone(sets)
+		for _, o := range s.expansion.OfSweep {
+			sets = append(sets, o.Path+"="+o.Value.Typable())
+		}
+	}
+	return overridden(sets, s.located...)
+}
+
+// readsBack returns an error unless the scenario's source and some overrides give its settings, when read as a saved run.
+func (s *Scenario) readsBack(sets []string) error {
+	files := s.files.Clone()
+	files.Saved = true
+	again, err := s.catalog.read(files, s.Name+".yaml", []byte(s.Source()), sets)
+	if err != nil {
+		return err
+	}
+	for _, k := range slices.Concat(s.document.Keys, again.document.Keys) {
+		want, got := s.document.Get(k.Name), again.document.Get(k.Name)
+		isSame := want == got || want != nil && got != nil && reflect.DeepEqual(want.Plain(), got.Plain())
+		if !isSame && !slices.Contains(document.Sections(), k.Name) {
+			return fmt.Errorf("its key %s differs", k.Name)
+		}
+	}
+	return nil
+}
+
+// reproFile returns the run's repro.json, after checking that it can be read and gives the settings of the run.
+func (o *Outcome) reproFile() (result.File, error) {
+	s := o.Plan.Scenario
+	file := result.File{Name: "repro.json", Data: o.Repro().JSON()}
+	r, err := s.catalog.ReadRepro(file.Name, file.Data)
+	// A scenario that was built in code has no text, and Locate changes the paths of a scenario on purpose.
+	if err == nil && s.written != nil && s.located == nil {
+		err = s.readsBack(r.Set)
+	}
+	if err != nil {
+		return file, fmt.Errorf("experiments: the repro of seed %d would not repeat the run, which is a bug in lightcone: %w", o.Plan.Seed, err)
+	}
+	return file, nil
+}
 
 // JSON returns the contents of the repro file.
 func (r *Repro) JSON() []byte { return result.Indented(r) }

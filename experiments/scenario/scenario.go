@@ -78,6 +78,9 @@ type Scenario struct {
 	overrides []short.Override // those in set
 	supplied  []short.Override // the first levels that complete the scenario; see completedByVary
 
+	inSweep bool                 // it is a point, whose defaults suit the whole sweep; a single run ignores vary
+	slowest func() short.Slowest // of its sweep; computed once, since every point needs it
+
 	catalog *Catalog        // the protocols and studies that it may refer to
 	files   *datafile.Set   // its data files
 	own     *network.Matrix // the latency matrix from a data file; nil if there is none

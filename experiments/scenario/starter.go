@@ -113,7 +113,7 @@ func (c *Catalog) longerDuration(file, starter string, sets []string) time.Durat
 	// Reading the starter reports any problems.
 	root, _ := document.Parse(file, []byte(starter))
 	overrides, _ := parseOverrides(append([]string{"duration=null"}, sets...))
-	s := &Scenario{files: &datafile.Set{Dir: folderOf(".")}, catalog: c.or()}
+	s := &Scenario{files: &datafile.Set{Dir: folderOf(".")}, catalog: c.or(), inSweep: true} // only flags give a starter factors
 	s.expand(root, overrides, short.Slowest{})
 	return s.expansion.LongerDuration
 }

@@ -21,7 +21,7 @@ func (s *Scenario) completedByVary(overrides []short.Override, problems document
 		return nil, nil
 	}
 	with := func(levels []short.Override) (*Scenario, document.Problems) {
-		completed := &Scenario{Name: s.Name, source: s.source, set: s.set, files: s.files, catalog: s.catalog, supplied: levels}
+		completed := &Scenario{Name: s.Name, source: s.source, set: s.set, files: s.files, catalog: s.catalog, supplied: levels, inSweep: s.inSweep}
 		return completed, completed.build(s.written, slices.Concat(overrides, levels))
 	}
 	completed, remaining := with(supplied)

@@ -195,6 +195,9 @@ func (w *Swept) fail(point int, rec record) {
 	r := &scenario.Repro{Format: scenario.ReproFormat, Version: versionOf(rec.Revision), Scenario: s.Name, Source: s.Source(), Files: s.Files(),
 		Set: append([]string{}, precedence.Sets(slices.Concat(s.Set(), w.Sweep.Point(point).Set))...), Seed: rec.Seed, Drop: []string{}, Without: []string{},
 		Property: rec.Failed, Digest: rec.Digest, Every: 1}
+	if at, err := w.Sweep.cache.get(w.Sweep, point); err == nil { // the point has run
+		r.Set = append([]string{}, at.SavedSet()...)
+	}
 	if t := rec.Trail; t != nil {
 		r.Records, r.Every, r.Trail = t.Records, t.Every, t.Steps
 	}

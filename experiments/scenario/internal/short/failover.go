@@ -51,7 +51,7 @@ func (x *expander) chosenTimes() (times []time.Duration) {
 	if faults := x.root.Get("faults"); faults != nil {
 		faults.Each(addFault)
 	}
-	for _, f := range factorsThatMaySet(x.root, "faults") {
+	for _, f := range x.shared(factorsThatMaySet(x.root, "faults")) {
 		for _, l := range f.Levels {
 			for _, o := range l.Overrides {
 				switch {
@@ -90,7 +90,7 @@ func (x *expander) slowestTimers() leaderTimers {
 		return *x.leaderTimers
 	}
 	own := x.timersAt(x)
-	factors := timerFactors(x.root)
+	factors := x.shared(timerFactors(x.root))
 	electionAt := func(point *expander) time.Duration { return x.timersAt(point).election }
 	failoverAt := func(point *expander) time.Duration { return x.timersAt(point).failover }
 	x.leaderTimers = &leaderTimers{

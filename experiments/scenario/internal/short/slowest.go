@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/internal/release"
 )
@@ -13,6 +14,38 @@ type Slowest struct {
 	delay    *time.Duration
 	election *time.Duration
 	failover *time.Duration
+}
+
+// followsSweep reports whether the defaults must suit all points of the document's sweep.
+func (x *expander) followsSweep() bool { return x.InSweep || !x.has(release.RunIgnoresVary) }
+
+// shared returns the factors whose points must have the same defaults.
+func (x *expander) shared(factors grid.Vary) grid.Vary {
+	if !x.followsSweep() {
+		return nil
+	}
+	return slices.DeleteFunc(factors, x.hasOwnTimers)
+}
+
+// hasOwnTimers reports whether each case of a factor is a scenario of its own, as in a comparison of files. Nobody would tune
+// one of them for the network of another.
+func (x *expander) hasOwnTimers(f grid.Variable) bool {
+	return x.has(release.OwnTimers) && selectsProtocol(f) && x.changesDelay(f)
+}
+
+// listOfSweep fills OfSweep.
+func (x *expander) listOfSweep() {
+	list := func(path string, v *document.Value) {
+		if v != nil {
+			x.OfSweep = append(x.OfSweep, document.Override{Path: path, Value: v})
+		}
+	}
+	for _, path := range []string{"duration", "network.timing.gst", "params", "clients"} {
+		list(path, x.root.Given(path))
+	}
+	for _, i := range x.untimed {
+		list(x.timePath(i), x.root.Get("faults").Items[i].Get("at"))
+	}
 }
 
 // overSweep returns a time from which defaults follow. If factors vary it, that is the time at the sweep's slowest point, since
