@@ -82,7 +82,8 @@ func (c *command) shown(name string, f showing) (text string, data []scenario.At
 		return "", nil, err
 	}
 	if isUnchanged {
-		return s.Source(), s.Files(), nil
+		text, err = asfile.Text(s, false)
+		return text, s.Files(), err
 	}
 	if isHunt {
 		if !c.getsFaults(name, s) {

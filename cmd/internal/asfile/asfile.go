@@ -18,15 +18,21 @@ import (
 )
 
 // Text returns the text of a scenario with its overrides written in. With expanded, short forms are written in full. It is
-// an error if the text would not give the same scenario at every point of the sweep.
+// an error if the text would not give the same scenario, by itself and at every point of the sweep.
 func Text(s *scenario.Scenario, expanded bool) (string, error) {
 	text, err := rewritten(s, nil, expanded)
-	if err != nil || len(s.Vary) == 0 {
-		return text, err
+	if err != nil {
+		return "", err
 	}
 	point, isSame := compare(s, text)
 	if isSame {
 		return text, nil
+	}
+	if len(s.Vary) == 0 {
+		if !expanded { // an override has changed what another short form stands for
+			return Text(s, true)
+		}
+		return "", fmt.Errorf("lightcone: the settings cannot be written into %s without changing its run; give them to run instead", s.Name)
 	}
 	for _, restored := range [][]string{nil, {"clients", "faults"}, {"clients", "faults", "network"}} {
 		text, err := rewritten(s, levelEdits(s, restored), expanded)
@@ -43,6 +49,9 @@ func Text(s *scenario.Scenario, expanded bool) (string, error) {
 }
 
 func rewritten(s *scenario.Scenario, edits []string, expanded bool) (string, error) {
+	if len(s.Set())+len(edits) == 0 && !expanded {
+		return s.Source(), nil
+	}
 	return s.Catalog().Rewritten(dataFiles(s), s.Name+".yaml", s.Source(), slices.Concat(s.Set(), edits), expanded)
 }
 
