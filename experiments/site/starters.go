@@ -56,7 +56,7 @@ func forWatching(s *scenario.Scenario) []string {
 	if s.Declaration().Serves {
 		sets = append(sets, "clients={count: 1, timeout: 1s, workload: {loop: none}}", "duration=10s")
 	}
-	if p := s.Declaration(); p.LeadingRole() != "" && p.Starter.Replicas != nil {
+	if p := s.Declaration(); p.Serves && p.LeadingRole() != "" && p.Starter.Replicas != nil {
 		sets = append(sets, p.Starter.Replicas(3)...) // with two, a comparison with Raft would show no failover
 	}
 	const maxLanes = 6 // on a laptop

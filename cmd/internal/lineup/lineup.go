@@ -77,13 +77,20 @@ func open(c *scenario.Catalog, file, text string, options sweep.Options) (*sweep
 	return sweep.From(s, nil, options)
 }
 
-// defaultDuration returns the duration that a scenario would have if its text had none, or 0.
-func defaultDuration(s *scenario.Scenario) time.Duration {
+// defaultDuration returns the longest duration that a column would have if the text had none, or 0.
+func defaultDuration(s *scenario.Scenario) (longest time.Duration) {
 	without, err := s.Anew(append([]string{"duration=null"}, s.Set()...)...)
 	if err != nil {
 		return 0
 	}
-	return time.Duration(without.Duration)
+	// The columns are the first factor. The first point of each has room for the slowest levels of the others.
+	columns := len(without.Vary[0].Levels)
+	for column := range columns {
+		if at, err := without.At(without.Vary.Point(column * (without.Vary.Size() / columns))); err == nil {
+			longest = max(longest, time.Duration(at.Duration))
+		}
+	}
+	return longest
 }
 
 // write returns the text of the sweep, and the options that are not written into it.
@@ -125,7 +132,11 @@ func write(c *scenario.Catalog, r Request, entries []entry) (string, sweep.Optio
 			first = text
 		}
 		longest = max(longest, duration)
-		cases += fmt.Sprintf("      %s: %s\n", e.name(), caseOf(text, keys))
+		inCase := keys
+		if duration == 0 { // it ends by itself, and another column's duration could cut it short
+			inCase = append(slices.Clip(keys), "duration")
+		}
+		cases += fmt.Sprintf("      %s: %s\n", e.name(), caseOf(text, inCase))
 	}
 	if len(errs) == 0 && slices.ContainsFunc(entries, entry.isScenario) {
 		first, err = sharedPart(first, longest)
@@ -212,7 +223,7 @@ func topKey(set string) string {
 func sized(p declare.Protocol, replicas int) []string {
 	const usual = 3 // as most starters have; with fewer, a store would seem to be cheaper
 	switch {
-	case replicas == 0 && p.Starter.Replicas != nil:
+	case replicas == 0 && p.Starter.Replicas != nil && p.Serves: // three replicas of PBFT would tolerate no fault
 		return p.Starter.Replicas(usual)
 	case replicas == 0:
 		return nil

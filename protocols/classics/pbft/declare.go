@@ -44,7 +44,7 @@ func Protocol() declare.Protocol {
 		Name:     "pbft",
 		About:    "3f+1 replicas order requests in three phases despite f Byzantine replicas, and replace a faulty primary",
 		MaxNodes: 90, // 64 replicas and 26 clients
-		Starter:  declare.Starter{Timers: []string{"timeout"}},
+		Starter:  declare.Starter{Timers: []string{"timeout"}, Replicas: sized},
 		Terms:    declare.Terms{Source: "Castro and Liskov 1999", Guarantees: "one order of requests, correct results", Timing: "asynchronous; liveness needs timely messages", Failures: "f of 3f+1 Byzantine"},
 		Roles:    []string{"primary", "backup", "view-change", "client", "served"},
 		Lies:     true,
@@ -63,6 +63,11 @@ func Protocol() declare.Protocol {
 			{Name: "haste", Cases: []declare.Case{declare.With(), declare.With("params.timeout=15ms"), declare.Stalling("network.loss=0.1")}},
 		},
 	})
+}
+
+// sized returns the settings for n replicas and one client, with as many faults as n replicas tolerate.
+func sized(n int) []string {
+	return []string{fmt.Sprint("nodes=", n+1), fmt.Sprint("params.replicas=", n), fmt.Sprint("params.f=", (n-1)/3)}
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {
