@@ -133,7 +133,7 @@ func write(c *scenario.Catalog, r Request, entries []entry) (string, sweep.Optio
 		}
 		longest = max(longest, duration)
 		inCase := keys
-		if duration == 0 { // it ends by itself, and another column's duration could cut it short
+		if duration == 0 && !isVaried(r, "duration") { // it ends by itself, and another column's duration could cut it short
 			inCase = append(slices.Clip(keys), "duration")
 		}
 		cases += fmt.Sprintf("      %s: %s\n", e.name(), caseOf(text, inCase))
