@@ -110,8 +110,10 @@ func (o *Outcome) reproFile() (result.File, error) {
 	s := o.Plan.Scenario
 	file := result.File{Name: "repro.json", Data: o.Repro().JSON()}
 	r, err := s.catalog.ReadRepro(file.Name, file.Data)
-	// A scenario that was built in code has no text, and Locate changes the paths of a scenario on purpose.
-	if err == nil && s.written != nil && s.located == nil {
+	// A scenario that was built in code has no text, and a repro names programs by other paths on purpose.
+	_, isCompiled := s.system.(Compiled)
+	_, isExternal := s.system.(External)
+	if err == nil && s.written != nil && !isCompiled && !isExternal {
 		err = s.readsBack(r.Set)
 	}
 	if err != nil {

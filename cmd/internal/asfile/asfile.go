@@ -24,6 +24,9 @@ func Text(s *scenario.Scenario, expanded bool) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	if len(s.Vary) == 0 && namesPrograms(s) {
+		return text, nil
+	}
 	point, isSame := compare(s, text)
 	if isSame {
 		return text, nil
@@ -46,6 +49,15 @@ func Text(s *scenario.Scenario, expanded bool) (string, error) {
 	}
 	return "", fmt.Errorf("lightcone: the settings cannot be written into the sweep of %s without changing it at %s; "+
 		"give them to sweep instead, or add --set vary=null", s.Name, point)
+}
+
+// namesPrograms reports whether a scenario has paths of programs, so that its text can be read only in its own folder.
+func namesPrograms(s *scenario.Scenario) bool {
+	switch s.System().(type) {
+	case scenario.Compiled, scenario.External:
+		return true
+	}
+	return false
 }
 
 func rewritten(s *scenario.Scenario, edits []string, expanded bool) (string, error) {
