@@ -24,13 +24,22 @@ func (c *Client) avoid(env *sim.Env, server sim.NodeID, timeouts time.Duration) 
 }
 
 // best returns the first contact that the client does not avoid, or else the one that it will stop avoiding first. It returns
-// the server not only if there is no other.
-func (c *Client) best(now sim.Local, not sim.NodeID) sim.NodeID {
+// the server not only if there is no other. A client that is not sticky picks at random among equally good contacts.
+func (c *Client) best(env *sim.Env, not sim.NodeID) sim.NodeID {
+	now := env.Now()
+	isUsable := func(server sim.NodeID) bool { return c.avoided[server] == 0 || c.avoided[server] <= now }
+	if !c.cfg.Sticky {
+		equals := slices.Clone(c.contacts[:c.cfg.BackupsFirst])
+		equals = slices.DeleteFunc(equals, func(server sim.NodeID) bool { return server == not || !isUsable(server) })
+		if len(equals) > 1 {
+			return equals[env.Rand().IntN(len(equals))]
+		}
+	}
 	soonest := not
 	for _, server := range c.contacts {
 		switch {
 		case server == not:
-		case c.avoided[server] == 0 || c.avoided[server] <= now:
+		case isUsable(server):
 			return server
 		case soonest == not || c.avoided[server] < c.avoided[soonest]:
 			soonest = server
