@@ -69,7 +69,7 @@ func Protocol() declare.Protocol {
 		Features: []declare.Feature{declare.OneOf("params.writers", "multi", "single"), declare.OneOf("params.quorums", "majority", "read-one-write-all")},
 		Roles:    []string{"replica", "reader", "writer"},
 		Serves:   true,
-		Refuses:  []string{"tokens", "append", "cas", "delete"},
+		Refuses:  []string{"tokens", "append", "cas", "delete", "propagate"},
 		Lies:     true,
 		Bugs:     bugs(),
 	})

@@ -3,7 +3,7 @@ package declare
 // Warning says that a parameter does not do what a user would expect, given the other parameters. A run shows it as a
 // note if the scenario sets the parameter.
 type Warning struct {
-	Param string // the key under params
+	Param string // the key under params, or a dotted path such as load.each
 	Text  string // the rest of a sentence that starts with the key, such as "has no effect without a lease"
 }
 

@@ -58,6 +58,7 @@ func Protocol() declare.Protocol {
 		Features: features(),
 		Roles:    []string{"leader", "follower", "candidate", "precandidate"},
 		Serves:   true,
+		Refuses:  []string{"propagate"}, // a server drops no expired request
 		Bugs:     bugs(),
 
 		Operations:          []string{Transfer},

@@ -43,6 +43,7 @@ func Instance(load kit.Load, layer func() Layer, strongest string) declare.Insta
 		AtRest:     []string{Agreement, Validity},
 		Watch:      load.Watch(kit.Cost(nil)),
 		Assumes:    declare.Benign(declare.Restarts, declare.Loss),
+		Warnings:   declare.IgnoredIf(len(load.Script) > 0, "with params.load.script", "load.each", "load.within"),
 	}
 }
 

@@ -38,10 +38,11 @@ func Protocol() declare.Protocol {
 			Timers:   []string{"beat"},
 			Replicas: func(n int) []string { return []string{fmt.Sprint("nodes=", n+1)} },
 		},
-		Terms:  declare.Terms{Source: "van Renesse and Schneider 2004", Guarantees: "a linearizable store", Timing: "synchronous, to detect failures; FIFO links", Failures: "fail-stop of all but one server; the master must stay up"},
-		Roles:  []string{"head", "inner", "tail", "master", "out"},
-		Leader: "head",
-		Serves: true,
+		Terms:   declare.Terms{Source: "van Renesse and Schneider 2004", Guarantees: "a linearizable store", Timing: "synchronous, to detect failures; FIFO links", Failures: "fail-stop of all but one server; the master must stay up"},
+		Roles:   []string{"head", "inner", "tail", "master", "out"},
+		Leader:  "head",
+		Serves:  true,
+		Refuses: []string{"propagate"}, // a server drops no expired request
 		Bugs: []declare.Bug{
 			{Name: "read-anywhere", Property: linearizable, About: "any server answers queries, even with data that the tail does not have yet"},
 			{Name: "head-replies", Property: linearizable, About: "the head answers an update as soon as it has applied it"},

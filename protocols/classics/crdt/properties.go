@@ -56,8 +56,9 @@ func Instance(initial Payload, spec Specification, load kit.Load, every time.Dur
 			delivery,
 			kit.Somebody("concurrent updates are merged", concurrent),
 		},
-		Watch:   load.Watch(kit.Cost(nil)),
-		Assumes: declare.Benign(),
+		Watch:    load.Watch(kit.Cost(nil)),
+		Assumes:  declare.Benign(),
+		Warnings: declare.IgnoredIf(len(load.Script) > 0, "with params.load.script", "load.each", "load.within"),
 	}, errors.Join(errs...)
 }
 

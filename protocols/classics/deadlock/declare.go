@@ -61,9 +61,10 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			kit.Somebody("a deadlock is found", func(p *Process) bool { return p.Deadlocked }),
 			kit.Somebody("a suspicion is unfounded", func(p *Process) bool { return p.Probed && len(p.WaitsFor) == 0 }),
 		},
-		AtRest:  []string{complete},
-		Watch:   p.Load.Watch(kit.CostOf("probes", func(m sim.Message) bool { _, ok := m.(Probe); return ok })),
-		Assumes: declare.Benign(declare.Crashes, declare.Loss, declare.Duplicates, declare.Reordering),
+		AtRest:   []string{complete},
+		Watch:    p.Load.Watch(kit.CostOf("probes", func(m sim.Message) bool { _, ok := m.(Probe); return ok })),
+		Assumes:  declare.Benign(declare.Crashes, declare.Loss, declare.Duplicates, declare.Reordering),
+		Warnings: declare.IgnoredIf(len(p.Load.Script) > 0, "with params.load.script", "load.each", "load.within"),
 	}, p.Load.FitsOneAction("deadlock-detection", nodes)
 }
 

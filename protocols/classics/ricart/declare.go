@@ -54,7 +54,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			kit.Eventually(served, "never finished entering the critical section", func(p *Process) bool { return p.Left == 0 }),
 			kit.Somebody("a reply is deferred", func(p *Process) bool { return len(p.ReplyDeferred) > 0 }),
 		},
-		Watch:   p.Load.Watch(kit.Cost(nil)),
-		Assumes: declare.Benign(declare.Crashes, declare.Loss, declare.Duplicates),
+		Watch:    p.Load.Watch(kit.Cost(nil)),
+		Assumes:  declare.Benign(declare.Crashes, declare.Loss, declare.Duplicates),
+		Warnings: declare.IgnoredIf(len(p.Load.Script) > 0, "with params.load.script", "load.each", "load.within"),
 	}, err
 }

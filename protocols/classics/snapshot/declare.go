@@ -52,8 +52,9 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			kit.Eventually("the snapshot is finished", "never finished recording", (*Process).Done),
 			kit.Somebody("money is caught under way", func(p *Process) bool { return p.UnderWay() > 0 }),
 		},
-		Watch:   p.Load.Watch(kit.CostOf("markers", func(m sim.Message) bool { return m == Marker{} })),
-		Assumes: declare.Benign(declare.Crashes, declare.Loss, declare.Duplicates, declare.Reordering),
+		Watch:    p.Load.Watch(kit.CostOf("markers", func(m sim.Message) bool { return m == Marker{} })),
+		Assumes:  declare.Benign(declare.Crashes, declare.Loss, declare.Duplicates, declare.Reordering),
+		Warnings: declare.IgnoredIf(len(p.Load.Script) > 0, "with params.load.script", "load.each", "load.within"),
 	}, errors.Join(p.Load.Fits("chandy-lamport", nodes), checkTransfers(p.Load.Script, nodes))
 }
 

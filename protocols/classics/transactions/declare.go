@@ -78,7 +78,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			declare.Liveness{Unmet: "never finished committing", Blocked: unfinished}.Property(allCommit),
 			kit.Somebody("a deadlock is broken", func(c *Client) bool { return c.Txn.Attempt > 0 }),
 		},
-		Watch:   kit.Cost(nil),
-		Assumes: declare.Benign(declare.Crashes, declare.Loss),
+		Watch:    kit.Cost(nil),
+		Assumes:  declare.Benign(declare.Crashes, declare.Loss),
+		Warnings: declare.IgnoredIf(len(p.Programs) > 0, "with params.programs", "operations"),
 	}, errors.Join(errs...)
 }
