@@ -8,5 +8,8 @@
 // Both checks watch the runs that a command executes, so neither needs expected numbers or the wording of a message.
 // To cover a new flag or short form, add a row to the table in knobs_test.go.
 //
+// A third check sets each key of the schema alone, and requires another run, an error or a note. It finds a new key or
+// parameter by itself. Its exemptions, with their reasons, are in everykey_tables_test.go.
+//
 // The tests have a package of their own because they turn off drawing, which would take most of their time.
 package settingscheck
