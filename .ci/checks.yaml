@@ -426,14 +426,14 @@ checks:
     seeded: true
     steps: [{test: ./experiments/internal/storeoracle, tier: full, run: ^TestRelationAvailability}]
   - name: settings
-    about: in 1,300 random command lines, each setting reaches every run, and each saved or printed copy gives the same runs; every key acts, or says that it cannot
+    about: in 1,300 random command lines, each setting reaches every run, and each saved or printed copy gives the same runs; every key acts, or says that it cannot; other spellings of 250 scenarios give the same digests
     protects: code
     changes:
       - a flag that changes the scenario, a short form, how overrides apply, or a file or command that repeats a run (give a new flag
         or form a row in cmd/internal/settingscheck/knobs_test.go)
       - a key of a scenario, or a parameter of a protocol
     level: soak
-    minutes: 11
+    minutes: 13
     seeded: true
     steps: [{test: ./cmd/internal/settingscheck, tier: full}]
   - name: coverage

@@ -70,7 +70,7 @@ func readingOf(s *scenario.Scenario, source string) *Reading {
 
 func replicasOf(s *scenario.Scenario) int {
 	nodes := s.NodeCount()
-	if sized := s.Declaration().Starter.Replicas; sized != nil {
+	if sized := s.Declaration().Starter.Replicas; sized != nil && s.Declaration().Serves { // the nodes of PBFT include any number of clients
 		for replicas := nodes; replicas > 0; replicas-- {
 			if slices.Contains(sized(replicas), fmt.Sprint("nodes=", nodes)) {
 				return replicas
