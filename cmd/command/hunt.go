@@ -16,8 +16,8 @@ import (
 	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/huntplan"
 	"lightcone/experiments/hunt"
-	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/files/resultdir"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 	"lightcone/internal/search/known"
@@ -45,8 +45,9 @@ type hunting struct {
 	verbose    bool
 	workers    int
 
-	brief  bool             // explain only the first failure; see also hunt.Shrinker.Brief
-	merged *huntplan.Merged // nil unless the seeds have run in shards
+	brief   bool             // explain only the first failure; see also hunt.Shrinker.Brief
+	merged  *huntplan.Merged // nil unless the seeds have run in shards
+	discard string           // see resultdir.Rule; set by merge --fresh
 }
 
 func (c *command) hunt() *cobra.Command {
@@ -130,7 +131,7 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 		last = swarmRuns
 	}
 	if f.out != "" {
-		if err := result.CanSave(f.out); err != nil {
+		if err := cli.CanSave(f.out, resultdir.Run); err != nil {
 			return err
 		}
 	}
@@ -246,7 +247,7 @@ func (c *command) reportHunt(found *hunt.Hunted, f hunting, e explained) error {
 	if e.known != "" {
 		fmt.Fprintln(c.Err, e.known)
 	}
-	e.dir = f.dir(found)
+	e.dir = c.Beside(f.wantedDir(found), f.rule())
 	e.replay = c.replayCommand(e.dir, "repro.json")
 	e.alsoFound = found.AlsoFound(e.dir)
 	e.groups.files = slices.Concat(e.groups.files, e.alsoFound.Files)
@@ -256,7 +257,8 @@ func (c *command) reportHunt(found *hunt.Hunted, f hunting, e explained) error {
 		if e.files == nil || filesErr != nil {
 			return filesErr
 		}
-		return c.saveKeepingRepros(e.dir, e.files)
+		_, err := c.SaveBy(f.rule(), e.dir, e.files)
+		return err
 	}
 	return printThenSave(func() error { return c.printHunt(found, e, f) }, save)
 }

@@ -14,6 +14,7 @@ import (
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/files/resultdir"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 )
@@ -79,7 +80,7 @@ func (c *command) explain(ctx context.Context, found *hunt.Hunted, f hunting, re
 }
 
 // saveBeforeSummary saves the minimized run of a protocol. Its summary runs handlers in states that never occurred, which may end
-// the process. A directory that exists is left alone, since its repros must be kept. The final save reports any error.
+// the process. A directory that exists is left alone, since these files are incomplete. The final save reports any error.
 func saveBeforeSummary(first *driver.Finding, dir string) {
 	shrunk, isMinimized := first.Detail.(*hunt.Shrunk)
 	if !isMinimized || shrunk.Outcome.Plan.Scenario.System() != nil {
@@ -127,6 +128,16 @@ func (f *hunting) rarity(s *hunt.Shrunk, outOfTime bool) string {
 
 // dir returns the directory for the first failure of a hunt.
 func (f *hunting) dir(found *hunt.Hunted) string {
+	dir, _ := f.rule().Beside(f.wantedDir(found))
+	return dir
+}
+
+func (f *hunting) rule() resultdir.Rule {
+	return resultdir.Rule{Kind: resultdir.Run, Discard: f.discard}
+}
+
+// wantedDir returns the directory that a hunt uses unless it must not be replaced.
+func (f *hunting) wantedDir(found *hunt.Hunted) string {
 	return cmp.Or(f.out, filepath.Join("out", found.Scenario.Name+"-"+strconv.FormatUint(found.Failures[0].Seed, 10)))
 }
 

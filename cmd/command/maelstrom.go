@@ -1,7 +1,6 @@
 package command
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -13,6 +12,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/maelstrom"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/files/resultdir"
 )
 
 func (c *command) maelstrom() *cobra.Command {
@@ -148,7 +148,9 @@ func (c *command) testNode(s *scenario.Scenario, m maelstromFlags) error {
 			p.Config.Observers = append(p.Config.Observers, maelstrom.MessageLog(c.Err, m.logSend, m.logRecv))
 		}
 		f := m.runFlags
-		f.out = cmp.Or(f.out, filepath.Join("out", fmt.Sprint(s.Name, "-", m.seed)))
+		if f.out, err = c.Destination(f.out, filepath.Join("out", fmt.Sprint(s.Name, "-", m.seed)), resultdir.Run); err != nil {
+			return err
+		}
 		o, err := c.runPlan(p, nil, filepath.Join(f.out, "scenario.yaml"), choice{seed: m.seed}, f)
 		if err != nil {
 			return err

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -67,7 +68,11 @@ func (c *command) execute(args []string) int {
 	}
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return cli.Usage(cmd, c.flagError(cmd, err)) })
 	root.SetArgs(args)
-	if cmd, err := root.ExecuteC(); err != nil {
+	cmd, err := root.ExecuteC()
+	if dir := c.EarlierRepros; dir != "" { // only now, since a later save may replace a repro that an earlier one has kept
+		c.Note("%s had the repros of other failures, which are now in %s", dir, filepath.Join(dir, "earlier-N.json"))
+	}
+	if err != nil {
 		text := strings.NewReplacer(c.TypedAs...).Replace(err.Error())
 		offer := c.offer(err)
 		if offer == "" && isUnknownFlag(err) && cmd.HasParent() {

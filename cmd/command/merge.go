@@ -8,6 +8,7 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/files/resultdir"
 )
 
 // mergeFlags holds the flags of merge.
@@ -59,8 +60,9 @@ func (c *command) mergeParts(arg string, f mergeFlags) error {
 
 func (c *command) mergeSweep(s *sweep.Sweep, dir string, f mergeFlags) error {
 	d := destination{sweep: s, out: orDefault(f.out, s), json: f.json, verbose: f.verbose}
-	done, err := d.prepare(f.fresh)
-	if done || err != nil {
+	d.discard = resultdir.DiscardIf(f.fresh, d.out)
+	done, err := d.prepare()
+	if done && !f.fresh || err != nil {
 		return errors.Join(err, c.printFinished(d, done))
 	}
 	spareMemory(s)
@@ -69,7 +71,7 @@ func (c *command) mergeSweep(s *sweep.Sweep, dir string, f mergeFlags) error {
 		return err
 	}
 	c.sweepHead(d)
-	sum, err := c.saveSweep(d, records)
+	sum, err := c.saveSweep(&d, records)
 	if err != nil {
 		return err
 	}

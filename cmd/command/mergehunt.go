@@ -16,6 +16,7 @@ import (
 	"lightcone/cmd/internal/huntplan"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/files/resultdir"
 	"lightcone/internal/search"
 )
 
@@ -39,6 +40,7 @@ func (c *command) mergeScenarioHunt(p *huntplan.Plan, dir string, f mergeFlags) 
 		return err
 	}
 	options := hunting{out: f.out, json: f.json, known: f.known, merged: merged}
+	options.discard = resultdir.DiscardIf(f.fresh, f.out)
 	options.strict = p.Scenario.Strict
 	options.shrink = hunt.ShrinkRuns
 	options.reruns = search.DefaultReruns

@@ -15,6 +15,7 @@ import (
 	"lightcone/experiments/programs"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/files/resultdir"
 	"lightcone/sim/trace"
 )
 
@@ -47,7 +48,7 @@ func (f *inspectFlags) check(cmd *cobra.Command, repro string) error {
 	case sameFolder(f.out, filepath.Dir(repro)):
 		return fmt.Errorf("lightcone: --out is %s, which would replace the repro; want another directory", f.out)
 	}
-	return result.CanSave(f.out)
+	return cli.CanSave(f.out, resultdir.Run)
 }
 
 func sameFolder(a, b string) bool {

@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/files/resultdir"
 	"lightcone/sim"
 )
 
@@ -113,11 +113,8 @@ func (c *command) runPlan(p *scenario.Plan, study scenario.Study, arg string, ch
 	if f.shrink < 0 {
 		return nil, fmt.Errorf("lightcone: --shrink is %d, want 0 or more", f.shrink)
 	}
-	out := f.out
-	if out == "" {
-		out = filepath.Join("out", p.Scenario.Name+"-"+strconv.FormatUint(ch.seed, 10))
-	}
-	if err := result.CanSave(out); err != nil { // fail before the run, not after it
+	out, err := c.Destination(f.out, filepath.Join("out", p.Scenario.Name+"-"+strconv.FormatUint(ch.seed, 10)), resultdir.Run)
+	if err != nil { // fail before the run, not after it
 		return nil, err
 	}
 	replay := c.CommandOn("replay", filepath.Join(out, "repro.json"))
@@ -164,7 +161,7 @@ func (c *command) runPlan(p *scenario.Plan, study scenario.Study, arg string, ch
 	if minimize {
 		next = func() error { return c.concludeRun(r, f, nil) }
 	}
-	err = c.SaveAndThen(func() error { return errors.Join(spans.finish(), c.saveKeepingRepros(out, r.files)) }, next)
+	err = c.SaveAndThen(func() error { return errors.Join(spans.finish(), c.saveRun(&r)) }, next)
 	if err != nil {
 		return nil, err
 	}
@@ -181,6 +178,17 @@ func (c *command) runPlan(p *scenario.Plan, study scenario.Study, arg string, ch
 		fmt.Fprintf(c.Out, "spans: %s  (%d spans)\n", f.spans, spans.Count)
 	}
 	return final.Outcome, nil
+}
+
+// saveRun saves the files of a run. If they had to go to another folder, the report names that one.
+func (c *command) saveRun(r *runReport) (err error) {
+	r.dir, err = c.SaveBy(resultdir.Rule{}, r.dir, r.files)
+	r.replay = c.replayCommand(r.dir, "repro.json")
+	r.minimized.replay = c.replayCommand(r.dir, minimizedRepro)
+	if r.minimized.diagram != "" {
+		r.minimized.diagram = filepath.Join(r.dir, minimizedDiagram)
+	}
+	return err
 }
 
 // printRun prints the result of a run, and sets the exit code.

@@ -81,7 +81,8 @@ func (c *command) minimize(r runReport, f runFlags, strict bool) (runReport, err
 	if r.files, err = o.ResultFiles(); err != nil {
 		return r, err
 	}
-	return r, c.SaveAndThen(func() error { return c.saveKeepingRepros(r.dir, r.files) }, nil)
+	err = c.SaveAndThen(func() error { return c.saveRun(&r) }, nil)
+	return r, err
 }
 
 // addMinimized adds the files of a minimized run to those of the original run.
@@ -113,7 +114,7 @@ func (c *command) concludeRun(r runReport, f runFlags, best *hunt.Shrunk) error 
 	}
 	r.undrawn = r.files == nil
 	if best != nil {
-		r.minimized = explained{shrunk: best, replay: c.CommandOn("replay", filepath.Join(r.dir, minimizedRepro))}
+		r.minimized = explained{shrunk: best}
 		if err := addMinimized(&o, best); err != nil {
 			return err
 		}
@@ -121,7 +122,7 @@ func (c *command) concludeRun(r runReport, f runFlags, best *hunt.Shrunk) error 
 	if r.files, err = o.DataFiles(); err != nil {
 		return err
 	}
-	if err := c.saveKeepingRepros(r.dir, r.files); err != nil {
+	if err := c.saveRun(&r); err != nil {
 		return err
 	}
 	c.BestSoFar()

@@ -9,6 +9,7 @@ import (
 	"lightcone/cmd/internal/spans"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/services"
+	"lightcone/internal/files/atomicfile"
 )
 
 // spanFile receives the spans of a run. They go to a temporary file until the run has ended.
@@ -33,6 +34,7 @@ func openSpans(name, results string, p *scenario.Plan, x *scenario.Execution) (*
 	if inside(results, name) {
 		return nil, fmt.Errorf("lightcone: --spans is in %s, which the results replace, want a file elsewhere", results)
 	}
+	name = atomicfile.Target(name)
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return nil, fmt.Errorf("lightcone: %s cannot be written: %w", name, err)
 	}

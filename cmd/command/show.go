@@ -12,6 +12,7 @@ import (
 	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/starterhunt"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/files/atomicfile"
 )
 
 // showing holds the flags of show.
@@ -124,11 +125,18 @@ func (c *command) writeCopy(folder string, files []scenario.Attachment) error {
 	if err := os.MkdirAll(folder, 0o755); err != nil {
 		return fmt.Errorf("lightcone: %w; give --out another folder", err)
 	}
+	var written []string
 	for _, f := range files {
 		path := filepath.Join(folder, f.Name)
-		if err := os.WriteFile(path, []byte(f.Text), 0o644); err != nil {
-			return fmt.Errorf("lightcone: %w; give --out another folder", err)
+		if err := atomicfile.Write(path, []byte(f.Text), 0o644); err != nil {
+			for _, path := range written { // they would block the next attempt
+				_ = os.Remove(path)
+			}
+			return fmt.Errorf("lightcone: %s cannot be written: %w; give --out another folder", path, err)
 		}
+		written = append(written, path)
+	}
+	for _, path := range written {
 		fmt.Fprintln(c.Out, "wrote", path)
 	}
 	return nil

@@ -103,7 +103,7 @@ func (c *command) traceRun(run tracedRun, strict bool, d drawing) error {
 	c.finish(o)
 	c.complain(o)
 	if d.out != "" {
-		if err := cli.Uninterrupted(func() error { return result.SaveFile(d.out, b.Bytes()) }); err != nil {
+		if err := cli.SaveFile(d.out, b.Bytes()); err != nil {
 			return err
 		}
 		fmt.Fprintf(c.Out, "wrote the trace of %s, seed %d, as %s to %s\n", p.Scenario.Name, p.Seed, d.format, d.out)

@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"lightcone/internal/files/resultdir"
 )
 
 // The files of a work directory.
@@ -70,7 +72,7 @@ func onlyOurs(dir string) error {
 		return fileError(dir, "read", err)
 	}
 	for _, f := range files {
-		if !slices.Contains([]string{journalFile, freshFile, lockedFile}, f.Name()) || f.IsDir() {
+		if !slices.Contains([]string{resultdir.DiscardFile, journalFile, freshFile, lockedFile}, f.Name()) || f.IsDir() {
 			return fmt.Errorf("%s holds something else (%s), want a directory that is not there, or one of an interrupted batch", dir, f.Name())
 		}
 	}
@@ -88,7 +90,7 @@ func Remove(dir string) error {
 		return err
 	}
 	defer h.release()
-	for _, name := range []string{journalFile, freshFile, lockedFile} { // the lock goes last, since another process may then take the directory
+	for _, name := range []string{resultdir.DiscardFile, journalFile, freshFile, lockedFile} { // the lock goes last, since another process may then take the directory
 		if err := os.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fileError(dir, "removed", err)
 		}

@@ -4,16 +4,14 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"lightcone/internal/files/atomicfile"
+	"lightcone/internal/files/resultdir"
 )
 
 // ManifestName is the file that marks a directory as lightcone's results, which Save may replace.
@@ -95,161 +93,30 @@ func Extend(results, more []File) ([]File, error) {
 }
 
 // Save writes files to a new directory atomically. It writes them to a temporary directory next to dir, syncs them, and
-// renames that directory. An existing dir is replaced only if it holds nothing but lightcone's results. Otherwise Save
-// returns an error and leaves it unchanged.
+// renames that directory. If dir is a symbolic link, its target gets the files.
+//
+// An existing dir is replaced only if it holds nothing but lightcone's results of the same kind, such as a sweep or a run, and
+// none of its files has been edited. Otherwise Save returns an error and leaves it unchanged. The repros of a hunt's
+// failures that the new files lack are kept, as earlier-N.json.
 func Save(dir string, files []File) (err error) {
-	dir = filepath.Clean(dir)
-	if err := CanSave(dir); err != nil {
-		return err
-	}
-	parent := filepath.Dir(dir)
-	if err := os.MkdirAll(parent, 0o755); err != nil {
-		return fmt.Errorf("experiments: output directory %s cannot be created: %w", dir, err)
-	}
-	temp, err := os.MkdirTemp(parent, ".lightcone-")
-	if err != nil {
-		return fmt.Errorf("experiments: output directory %s cannot be written: %w", dir, err)
-	}
-	defer func() {
-		if e := os.RemoveAll(temp); err == nil {
-			err = e
-		}
-	}()
-	fresh := filepath.Join(temp, "new")
-	if err := writeAll(fresh, files); err != nil {
-		return fmt.Errorf("experiments: output directory %s cannot be written: %w", dir, err)
-	}
-	if err := replace(dir, fresh, filepath.Join(temp, "old")); err != nil {
-		return fmt.Errorf("experiments: output directory %s cannot be replaced: %w", dir, err)
-	}
-	return atomicfile.SyncDir(parent)
+	_, err = resultdir.Save(dir, files, resultdir.Rule{})
+	return err
 }
 
-// CanSave returns the error that Save would return for dir, as far as that can be known in advance. dir must not exist,
-// or must hold nothing but lightcone's results.
+// CanSave returns the error that Save would return for dir, as far as that can be known without the files. dir must not
+// exist, or must hold nothing but lightcone's results, unedited.
 func CanSave(dir string) error {
-	dir = filepath.Clean(dir)
-	if name := filepath.Base(dir); name == "." || name == ".." || name == string(filepath.Separator) {
-		return fmt.Errorf("experiments: output directory is %s, want one with a name, so that it can be replaced as a whole", dir)
-	}
-	info, err := os.Stat(dir)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return canMake(dir)
-	case err != nil:
-		return fmt.Errorf("experiments: output directory %s cannot be accessed: %w", dir, err)
-	case !info.IsDir():
-		return fmt.Errorf("experiments: output directory %s is a file, want a directory or nothing", dir)
-	}
-	other, err := otherFile(dir)
-	if err != nil {
-		return fmt.Errorf("experiments: output directory %s cannot be read: %w", dir, err)
-	}
-	if other != "" {
-		return fmt.Errorf("experiments: output directory %s holds another file (%s), want only the files of earlier results, as listed in their %s",
-			dir, other, ManifestName)
-	}
-	return canMake(dir)
+	_, err := resultdir.Rule{}.Check(dir)
+	return err
 }
 
-// otherFile returns the name of a file or folder below dir that is not among its results, or "".
-func otherFile(dir string) (other string, err error) {
-	ours := writtenTo(dir)
-	err = fs.WalkDir(os.DirFS(dir), ".", func(name string, _ fs.DirEntry, err error) error {
-		if name != "." && !ours[name] {
-			other = name
-			return fs.SkipAll
-		}
-		return err
-	})
-	return other, err
-}
-
-// canMake tests whether dir can be created, by creating a temporary directory in its nearest existing ancestor.
-func canMake(dir string) error {
-	parent := filepath.Dir(dir)
-	for {
-		_, err := os.Stat(parent)
-		if up := filepath.Dir(parent); errors.Is(err, fs.ErrNotExist) && up != parent {
-			parent = up
-			continue
-		}
-		break
-	}
-	temp, err := os.MkdirTemp(parent, ".lightcone-")
-	if err != nil {
-		return fmt.Errorf("experiments: output directory %s cannot be written: %w", dir, err)
-	}
-	return os.Remove(temp)
-}
-
-// writtenTo returns the set of files that a results directory's manifest lists, including the manifest. It returns nil
-// if there is no valid manifest.
-func writtenTo(dir string) map[string]bool {
-	var m Manifest
-	data, err := os.ReadFile(filepath.Join(dir, ManifestName))
-	formats := []string{ManifestFormat, SweepFormat, StressFormat, ToleratesFormat}
-	if err != nil || json.Unmarshal(data, &m) != nil || !slices.Contains(formats, m.Format) {
-		return nil
-	}
-	ours := map[string]bool{ManifestName: true}
-	for _, f := range m.Files {
-		for name := f.Name; !ours[name]; name = path.Dir(name) { // with its folders
-			ours[name] = true
-		}
-	}
-	return ours
-}
-
-func writeAll(dir string, files []File) error {
-	if err := os.Mkdir(dir, 0o755); err != nil {
-		return err
-	}
-	for _, f := range files {
-		name := filepath.Join(dir, f.Name)
-		if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-			return err
-		}
-		if err := writeFile(name, f.Data); err != nil {
-			return err
-		}
-	}
-	return atomicfile.SyncDir(dir)
-}
-
-func writeFile(name string, data []byte) error {
-	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(data)
-	return errors.Join(err, f.Sync(), f.Close())
-}
-
-// SaveFile writes a file atomically.
+// SaveFile writes a file atomically, and follows symbolic links. It writes to a pipe or a device directly.
 func SaveFile(name string, data []byte) error {
 	if info, err := os.Stat(name); err == nil && info.IsDir() {
 		return fmt.Errorf("experiments: output %s is a directory, want a file or nothing", name)
 	}
 	if err := atomicfile.Write(name, data, 0o644); err != nil {
 		return fmt.Errorf("experiments: %s cannot be written: %w", name, err)
-	}
-	return nil
-}
-
-// replace renames dir, if it exists, to the path old, and then renames the directory fresh to dir. If the second step
-// fails, it restores dir.
-func replace(dir, fresh, old string) error {
-	err := os.Rename(dir, old)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	had := err == nil
-	if err := os.Rename(fresh, dir); err != nil {
-		if had {
-			return errors.Join(err, os.Rename(old, dir))
-		}
-		return err
 	}
 	return nil
 }

@@ -20,6 +20,8 @@ type Env struct {
 	Protocol string   // the value of --protocol
 	TypedAs  []string // pairs of the place of an override in an error, and of the flag that the user typed for it
 
+	EarlierRepros string // the folder of the last save, if that has kept the repros of earlier failures
+
 	width        int           // of the screen; 0 until Width has measured it
 	undrawn      []string      // the notes on missing pictures that were printed; a run is saved again once it is minimized
 	Interruption *interruption // nil unless the command is interruptible

@@ -11,6 +11,8 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/internal/draw/fallback"
+	"lightcone/internal/files/atomicfile"
+	"lightcone/internal/files/resultdir"
 )
 
 // SaveResults writes the files of a result to dir and returns them.
@@ -60,13 +62,68 @@ func Paths(dir string, files []result.File) []string {
 	return list
 }
 
-// Save writes result files, whatever interrupts come, and names the pictures that are missing from them.
+// Destination returns the folder for a command's results, before the work that makes them. If the user has named a folder,
+// it is an error if that must not be replaced. Otherwise the folder is usual, or one beside it.
+func (c *Env) Destination(named, usual string, kind resultdir.Kind) (string, error) {
+	dir := named
+	if named == "" {
+		dir = c.Beside(usual, resultdir.Rule{Kind: kind})
+	}
+	return filepath.Clean(dir), CanSave(dir, kind)
+}
+
+// CanSave returns an error if results of a kind could not be saved in dir.
+func CanSave(dir string, kind resultdir.Kind) error {
+	_, err := resultdir.Rule{Kind: kind}.Check(dir)
+	return err
+}
+
+// Beside returns dir if the rule lets new results replace it. Otherwise it returns a folder beside dir, and says so.
+func (c *Env) Beside(dir string, rule resultdir.Rule) string {
+	free, refusal := rule.Beside(dir)
+	if refusal != nil {
+		c.Note("%s %s, so these results go to %s", dir, refusal.Why, free)
+	}
+	return free
+}
+
+// Save is like [Env.SaveBy], with the usual rule.
 func (c *Env) Save(dir string, files []result.File) error {
+	_, err := c.SaveBy(resultdir.Rule{}, dir, files)
+	return err
+}
+
+// SaveBy writes result files, whatever interrupts come, and names the pictures that are missing from them. It returns
+// their folder, which lies beside dir if dir must not be replaced.
+func (c *Env) SaveBy(rule resultdir.Rule, dir string, files []result.File) (saved string, err error) {
 	for _, note := range fallback.Notes(files) {
 		if !slices.Contains(c.undrawn, note) {
 			c.undrawn = append(c.undrawn, note)
 			c.Note("%s", note)
 		}
 	}
-	return Uninterrupted(func() error { return result.Save(dir, files) })
+	err = Uninterrupted(func() error {
+		for {
+			hasKept, err := resultdir.Save(dir, files, rule)
+			refusal, isRefused := errors.AsType[*resultdir.Refusal](err)
+			if !isRefused {
+				c.EarlierRepros = ""
+				if hasKept {
+					c.EarlierRepros = dir
+				}
+				return err
+			}
+			rule.Kind = refusal.Wanted
+			dir = c.Beside(dir, rule)
+		}
+	})
+	return dir, err
+}
+
+// SaveFile writes one file, whatever interrupts come. A pipe may wait for its reader forever, so an interrupt ends that.
+func SaveFile(name string, data []byte) error {
+	if atomicfile.IsSpecial(name) {
+		return result.SaveFile(name, data)
+	}
+	return Uninterrupted(func() error { return result.SaveFile(name, data) })
 }

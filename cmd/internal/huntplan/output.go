@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/result"
+	"lightcone/internal/files/resultdir"
 )
 
 // outputFormat is the value of the format field in the manifest of a Go test's merged hunt.
@@ -40,7 +41,8 @@ func readManifest(dir string) manifest {
 func (p *Plan) CheckOutput(dir string, fresh bool) error {
 	there := readManifest(dir)
 	if p.Test == nil || there.Format != outputFormat {
-		if err := result.CanSave(dir); err != nil {
+		rule := resultdir.Rule{Discard: resultdir.DiscardIf(fresh, dir)}
+		if _, err := rule.Check(dir); err != nil {
 			return err
 		}
 	}

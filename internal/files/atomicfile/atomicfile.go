@@ -7,8 +7,13 @@ import (
 	"path/filepath"
 )
 
-// Write creates or replaces a file, by way of a temporary file in the same folder.
+// Write creates or replaces a file, by way of a temporary file in the same folder. It follows symbolic links, and writes
+// to a pipe or a device directly, since a rename would replace those.
 func Write(name string, data []byte, mode os.FileMode) error {
+	if IsSpecial(name) {
+		return os.WriteFile(name, data, mode)
+	}
+	name = Target(name)
 	temp, err := os.CreateTemp(filepath.Dir(name), ".lightcone-")
 	if err != nil {
 		return err
@@ -22,6 +27,29 @@ func Write(name string, data []byte, mode os.FileMode) error {
 		return errors.Join(err, os.Remove(temp.Name()))
 	}
 	return nil
+}
+
+// IsSpecial reports whether a path exists, and is not a regular file.
+func IsSpecial(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && !info.Mode().IsRegular()
+}
+
+// Target returns the path at the end of a chain of symbolic links, which need not exist. It returns any other path as it is.
+func Target(name string) string {
+	const maxLinks = 40 // the chain may be a loop
+	for range maxLinks {
+		next, err := os.Readlink(name)
+		if err != nil {
+			break
+		}
+		if !filepath.IsAbs(next) {
+			folder, _ := filepath.EvalSymlinks(filepath.Dir(name)) // ".." in a link leaves its real folder
+			next = filepath.Join(folder, next)
+		}
+		name = filepath.Clean(next)
+	}
+	return name
 }
 
 // SyncDir makes the entries of a directory durable, on systems whose directories can be synced.

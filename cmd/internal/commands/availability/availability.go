@@ -15,6 +15,7 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/availability"
 	"lightcone/experiments/result"
+	"lightcone/internal/files/resultdir"
 	"lightcone/models/reliability"
 	"lightcone/sim/amount"
 )
@@ -92,7 +93,7 @@ A system whose decision diagram needs more than a million nodes cannot be solved
 				given.goals = append(given.goals, g)
 			}
 			if given.out != "" {
-				if err := result.CanSave(given.out); err != nil { // fail before the work, not after it
+				if err := cli.CanSave(given.out, resultdir.Availability); err != nil { // fail before the work, not after it
 					return err
 				}
 			}

@@ -10,6 +10,7 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/result"
+	"lightcone/internal/files/resultdir"
 	"lightcone/sim/check"
 	"lightcone/sim/check/txn"
 )
@@ -155,7 +156,7 @@ func (q *checkFlags) check(files int) error {
 
 func (c *command) checkFiles(in io.Reader, names []string, q checkFlags) error {
 	if q.out != "" {
-		if err := result.CanSave(q.out); err != nil { // fail before the work, not after it
+		if err := cli.CanSave(q.out, resultdir.Histories); err != nil { // fail before the work, not after it
 			return err
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/result"
 )
 
 // formOf returns the format that a file's name stands for, or "" if there is none.
@@ -27,5 +26,5 @@ func (f *checked) convert(name string) error {
 	if err := f.recording.Convert(&b, formOf(name)); err != nil {
 		return fmt.Errorf("lightcone: %s: %w", f.File, err)
 	}
-	return cli.Uninterrupted(func() error { return result.SaveFile(name, b.Bytes()) })
+	return cli.SaveFile(name, b.Bytes())
 }

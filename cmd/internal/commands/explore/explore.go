@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -17,6 +16,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/files/resultdir"
 	"lightcone/internal/text/prose"
 	search "lightcone/sim/explore"
 )
@@ -138,9 +138,9 @@ func (c *command) exploreScenario(cmd *cobra.Command, arg string, x exploring) e
 	if x.Untimed {
 		x.applyUntimedDefaults(cmd)
 	}
-	dir := cmp.Or(x.out, filepath.Join("out", s.Name+"-explored"))
+	dir, dirErr := c.Destination(x.out, filepath.Join("out", s.Name+"-explored"), resultdir.Exploration)
 	w, err := x.world(cmd, s)
-	if err := errors.Join(err, result.CanSave(dir)); err != nil {
+	if err := errors.Join(err, dirErr); err != nil {
 		return err
 	}
 	found, err := c.exploreWorld(w, x)

@@ -17,6 +17,7 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/result"
 	"lightcone/experiments/site"
+	"lightcone/internal/files/resultdir"
 )
 
 // paging holds the flags of page and serve.
@@ -44,7 +45,7 @@ no data leaves the browser. A release archive includes the compiled simulator. O
 needs Go and takes a minute or two the first time.`,
 		Args: cli.ExactArgs(1, "1: a directory for the files"),
 		RunE: func(_ *cobra.Command, args []string) error {
-			if err := result.CanSave(args[0]); err != nil {
+			if err := cli.CanSave(args[0], resultdir.Page); err != nil {
 				return err
 			}
 			files, err := c.pageFiles(p)

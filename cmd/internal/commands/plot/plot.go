@@ -11,7 +11,6 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/comparison"
 	"lightcone/experiments/grid"
-	"lightcone/experiments/result"
 )
 
 // plotting holds the flags of plot.
@@ -108,7 +107,7 @@ func (c *command) plotResults(dir string, f plotting) error {
 	if err != nil {
 		return err
 	}
-	if err := cli.Uninterrupted(func() error { return result.SaveFile(f.out, data) }); err != nil {
+	if err := cli.SaveFile(f.out, data); err != nil {
 		return err
 	}
 	fmt.Fprintf(c.Out, "%s\n\n%s\n", description, f.out)

@@ -1,7 +1,6 @@
 package stress
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -20,6 +19,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/files/resultdir"
 	"lightcone/internal/text/prose"
 	"lightcone/sim/amount"
 )
@@ -193,8 +193,8 @@ func (c *command) stressScenario(arg string, f stressFlags) error {
 	if len(f.vary)+len(f.goals) > 0 {
 		return errors.New("lightcone: got --vary or --goal with a system of services, want them only with a store; sweep takes both")
 	}
-	out := filepath.Clean(cmp.Or(f.out, filepath.Join("out", s.Name+"-stress")))
-	if err := result.CanSave(out); err != nil {
+	out, err := c.Destination(f.out, filepath.Join("out", s.Name+"-stress"), resultdir.Stress)
+	if err != nil {
 		return err
 	}
 	f.Watch = cli.MonitorMany(cli.Cores(f.workers))

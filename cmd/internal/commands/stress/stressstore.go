@@ -1,7 +1,6 @@
 package stress
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -17,6 +16,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/files/resultdir"
 	"lightcone/internal/setup/precedence"
 	"lightcone/sim/amount"
 )
@@ -57,8 +57,8 @@ func (c *command) stressStore(arg string, s *scenario.Scenario, f stressFlags) e
 		}
 		return c.CommandOn(subcommand, arg)
 	}
-	out := filepath.Clean(cmp.Or(f.out, filepath.Join("out", s.Name+"-stress")))
-	if err := result.CanSave(out); err != nil {
+	out, err := c.Destination(f.out, filepath.Join("out", s.Name+"-stress"), resultdir.Stress)
+	if err != nil {
 		return err
 	}
 	remark := lastRemark(out, f.verbose)

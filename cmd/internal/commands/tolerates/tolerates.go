@@ -15,6 +15,7 @@ import (
 	"lightcone/cmd/internal/tolerates"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/files/resultdir"
 	"lightcone/internal/search/adversary"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
@@ -119,8 +120,8 @@ func (f *toleratesFlags) open(catalog *scenario.Catalog, args []string) (*tolera
 // tabulate makes, saves and prints the tables.
 func (c *command) tabulate(r *tolerates.Results, f toleratesFlags) error {
 	folder := fmt.Sprintf("%.100s-tolerates", strings.Join(r.Names(), "-"))
-	out := filepath.Clean(cmp.Or(f.out, filepath.Join("out", folder)))
-	if err := result.CanSave(out); err != nil {
+	out, err := c.Destination(f.out, filepath.Join("out", folder), resultdir.Tolerates)
+	if err != nil {
 		return err
 	}
 	for _, s := range r.Subjects {
