@@ -37,7 +37,8 @@ type Task struct {
 	Sequential bool
 	// Run executes a job and returns its record, one line of text without the newline. The same job must give the same
 	// bytes. Run is called from several goroutines at once. An error means that the job cannot run, and ends the batch.
-	// A run with a failing verdict is still a record.
+	// A run with a failing verdict is still a record. A job that cannot give the same bytes, such as a run in real
+	// time, returns a JSON object with "unrepeatable": true. It is then not repeated when the batch resumes.
 	Run func(Job) ([]byte, error)
 }
 

@@ -2,6 +2,7 @@ package batch
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 )
@@ -59,6 +60,10 @@ func resume(name string, t Task, s Shard, kept runs) (*grid, error) {
 func again(name string, t Task, e entry) error {
 	if e.Point >= t.Points {
 		return fmt.Errorf("%s has %v, want points up to %d", name, e.Job, t.Points-1)
+	}
+	var marks struct{ Unrepeatable bool }
+	if json.Unmarshal(e.record, &marks) == nil && marks.Unrepeatable {
+		return nil
 	}
 	record, err := t.Run(e.Job)
 	if err != nil {

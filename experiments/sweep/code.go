@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/search/pool"
 )
 
 // Build builds the programs of every point, if the scenario has programs, so that a compiler error comes before any run. If
@@ -46,4 +47,27 @@ func (s *Sweep) code() []scenario.Code {
 	}
 	_ = s.Build() // the first run reports the error
 	return s.programs.code
+}
+
+// dataFiles returns the data files that the scenario or any point reads. In a large grid it looks at each level only once.
+func (s *Sweep) dataFiles() []scenario.Attachment {
+	s.filesOnce.Do(func() {
+		s.files = s.Scenario.Files()
+		points := s.levelPoints()
+		if n := s.Scenario.Vary.Size(); n <= checkedPoints {
+			points = slices.Collect(pool.UpTo(n))
+		}
+		for _, point := range points {
+			at, err := s.cache.get(s, point)
+			if err != nil { // the point's first run reports it
+				continue
+			}
+			for _, f := range at.Files() {
+				if !slices.ContainsFunc(s.files, func(other scenario.Attachment) bool { return other.Name == f.Name }) {
+					s.files = append(s.files, f)
+				}
+			}
+		}
+	})
+	return s.files
 }

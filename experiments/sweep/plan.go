@@ -33,7 +33,7 @@ type Plan struct {
 // Plan returns the sweep's plan.
 func (s *Sweep) Plan() *Plan {
 	p := &Plan{Format: planFormat, Version: scenario.Version, Key: s.Key(), About: s.about(), Scenario: s.Scenario.Name, Source: s.Scenario.Source(),
-		Files: s.Scenario.Files(), Set: append([]string{}, s.Scenario.Set()...)}
+		Files: s.dataFiles(), Set: append([]string{}, s.Scenario.Set()...)}
 	p.Code = s.code()
 	if s.Study != nil {
 		p.Study = s.Study.Name()

@@ -47,6 +47,8 @@ type record struct {
 	Stuck       string        `json:"stuck,omitempty"`    // why its services did not recover
 	Trail       *recordTrail  `json:"trail,omitempty"`    // for the repro of a failed run
 
+	Unrepeatable bool `json:"unrepeatable,omitempty"` // see batch.Task.Run
+
 	Random  bool                        `json:"random,omitempty"`  // see runs.Row.Random
 	Spared  bool                        `json:"spared,omitempty"`  // see runs.Row.Spared
 	Lengths map[string]*measure.Lengths `json:"lengths,omitempty"` // the intervals behind the mean durations, by metric

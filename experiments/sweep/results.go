@@ -192,7 +192,7 @@ func (w *Swept) measureNames() (names []string) {
 func (w *Swept) fail(point int, rec record) {
 	s := w.Sweep.Scenario
 	f := Failure{Point: point, Seed: rec.Seed, Check: rec.Failed, Detail: rec.Detail, Repro: fmt.Sprintf("repro-%d-%d.json", point, rec.Seed)}
-	r := &scenario.Repro{Format: scenario.ReproFormat, Version: versionOf(rec.Revision), Scenario: s.Name, Source: s.Source(), Files: s.Files(),
+	r := &scenario.Repro{Format: scenario.ReproFormat, Version: versionOf(rec.Revision), Scenario: s.Name, Source: s.Source(), Files: w.Sweep.dataFiles(),
 		Set: append([]string{}, precedence.Sets(slices.Concat(s.Set(), w.Sweep.Point(point).Set))...), Seed: rec.Seed, Drop: []string{}, Without: []string{},
 		Property: rec.Failed, Digest: rec.Digest, Every: 1}
 	if t := rec.Trail; t != nil {

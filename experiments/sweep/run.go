@@ -54,7 +54,7 @@ func (s *Sweep) inputs() []input {
 		name += ", run as the built-in study " + study // a copy of a study's file differs in nothing else
 	}
 	var files []string
-	for _, a := range s.Scenario.Files() {
+	for _, a := range s.dataFiles() {
 		files = append(files, a.Name+" "+shortHash(a.Text))
 	}
 	all := []input{
@@ -62,7 +62,7 @@ func (s *Sweep) inputs() []input {
 		{"scenario " + name, []any{study, s.Scenario.Name}},
 		{"its text " + shortHash(s.Scenario.Source()), []any{s.Scenario.Source()}},
 		{"settings " + orNone(strings.Join(s.Scenario.Set(), " ")), []any{s.Scenario.Set()}},
-		{"files " + orNone(strings.Join(files, ", ")), []any{s.Scenario.Files()}},
+		{"files " + orNone(strings.Join(files, ", ")), []any{s.dataFiles()}},
 	}
 	for _, c := range s.code() {
 		all = append(all, input{c.String(), []any{c}})
@@ -273,6 +273,12 @@ func (s *Sweep) outcome(point int, seed uint64, lean bool) (*scenario.Outcome, e
 	if err != nil {
 		return nil, err
 	}
+	for _, f := range at.Files() {
+		if !slices.Contains(s.dataFiles(), f) { // the key would not cover this run
+			return nil, fmt.Errorf("experiments: %s reads %s, which has changed or was not known when the sweep began; "+
+				"start again, with at most %d points if only a combination of levels reads it", s.labelOf(point), f.Name, checkedPoints)
+		}
+	}
 	x := scenario.Execution{Lean: lean, Watch: s.Watch, Sweep: s.Scenario}
 	switch study := s.Study.(type) {
 	case WatchedStudy:
@@ -316,6 +322,7 @@ func (s *Sweep) record(point int, o *scenario.Outcome) ([]byte, error) {
 	r.Notes = o.ClassifiedKinds()
 	r.Reserved = caveats.Texts(r.Notes)
 	r.Random = o.Plan.Scenario.FailsByChance()
+	r.Unrepeatable = o.Plan.Scenario.Unrepeatable() != ""
 	r.Spared = o.Spared()
 	if r.Random && o.Served != nil {
 		r.Outages = new(quorumloss.SampleOf(o.Served))
