@@ -81,10 +81,8 @@ func (c *command) compareProtocols(cmd *cobra.Command, names []string, f compari
 
 // refuseSweepFlags returns an error if a comparison of folders has a flag that only a comparison of protocols takes.
 func refuseSweepFlags(cmd *cobra.Command) error {
-	for _, name := range []string{"set", "vary", "seeds", "goal", "yes", "out", "workers", "fresh"} {
-		if cmd.Flags().Changed(name) {
-			return cli.Usage(cmd, errors.New("lightcone: the folders have been run already, so only --metric, --only-differences, --verbose and --json apply"))
-		}
+	if givenBesides(cmd, "metric", formerFlags["metric"], "only-differences", "verbose", "json") != "" {
+		return cli.Usage(cmd, errors.New("lightcone: the folders have been run already, so only --metric, --only-differences, --verbose and --json apply"))
 	}
 	return nil
 }

@@ -2,7 +2,6 @@ package command
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -148,7 +147,7 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	ctx, stop := c.Within(f.budget)
 	defer stop()
 	found, err := c.runSeeds(h, f)
-	if err != nil {
+	if found == nil { // otherwise there are failures to report, and a note has the error
 		return err
 	}
 	return c.concludeSeeds(ctx, found, f)
@@ -180,7 +179,11 @@ func (c *command) runSeeds(h *hunt.Hunt, f hunting) (*hunt.Hunted, error) {
 		if !c.Interruption.Expired {
 			fmt.Fprintf(c.Err, "%s: interrupted\n%s", name, h.Status)
 		}
-		return c.concludeSearch(h.Status.Stop(), f)
+		found := h.Status.Stop()
+		if c.Interruption.Expired && found != nil && found.Total() == 0 { // no report will name the seeds
+			fmt.Fprint(c.Err, h.Status)
+		}
+		return c.concludeSearch(found, f)
 	})
 	if !f.swarm && h.Scenario.Population() <= cli.SmallWorld {
 		cli.SetGCPercent(cli.GarbageOfHunts)
@@ -189,7 +192,7 @@ func (c *command) runSeeds(h *hunt.Hunt, f hunting) (*hunt.Hunted, error) {
 	return h.Run()
 }
 
-// concludeSeeds explains and reports the failures of a hunt whose seeds have run. An error on the way comes after the report.
+// concludeSeeds explains and reports the failures of a hunt whose seeds have run.
 func (c *command) concludeSeeds(ctx context.Context, found *hunt.Hunted, f hunting) error {
 	if len(found.Failures) == 0 {
 		c.IfInterrupted(nil)
@@ -197,7 +200,10 @@ func (c *command) concludeSeeds(ctx context.Context, found *hunt.Hunted, f hunti
 	}
 	c.IfInterrupted(func() error { return c.concludeSearch(found, f) })
 	e, err := c.explain(ctx, found, f, "repro.json", func(soFar explained) error { return c.concludeHunt(found, f, soFar) })
-	return errors.Join(err, c.SaveAndThen(func() error { return c.reportHunt(found, f, e) }, nil))
+	if err != nil { // the failures stand, and decide the exit code
+		c.Note("the failure was not minimized: %v", err)
+	}
+	return c.SaveAndThen(func() error { return c.reportHunt(found, f, e) }, nil)
 }
 
 // knownFailures reads the file of --known, if there is one, and checks that of --write-known.
@@ -266,10 +272,6 @@ func (c *command) reportHunt(found *hunt.Hunted, f hunting, e explained) error {
 // printHunt prints the result of a hunt, and sets the exit code.
 func (c *command) printHunt(found *hunt.Hunted, e explained, f hunting) error {
 	c.Code = cli.ExitCode(max(found.Verdict(), e.alsoFound.Worst))
-	if !f.json {
-		c.hunted(found, e, f)
-		return nil
-	}
 	summary := found.Summary(e.shrunk, cli.Paths(e.dir, e.files))
 	summary.Why = e.why
 	summary.Groups = e.groups.summary
@@ -277,7 +279,12 @@ func (c *command) printHunt(found *hunt.Hunted, e explained, f hunting) error {
 	if f.merged != nil {
 		summary.Notes = f.merged.Notes
 		summary.Drawn = f.merged.Drawn
-		summary.Novelty = nil
+		summary.Novelty = nil // each block had its own coverage
+		summary.VirtualTime += f.merged.MoreSeconds
+	}
+	if !f.json {
+		c.hunted(found, summary, e, f.verbose)
+		return nil
 	}
 	_, err := c.Out.Write(summary.JSON())
 	return err

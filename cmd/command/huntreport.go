@@ -2,9 +2,11 @@ package command
 
 import (
 	"fmt"
+	"math"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/hunt"
@@ -18,22 +20,21 @@ import (
 )
 
 // hunted prints the result of a hunt: the verdicts, the groups of failures, the first failure if it was minimized, and the checks.
-func (c *command) hunted(d *hunt.Hunted, e explained, f hunting) {
+func (c *command) hunted(d *hunt.Hunted, s *hunt.Summary, e explained, verbose bool) {
 	paint := cli.Painter(cli.UsesColor(c.Out))
-	verbose := f.verbose
-	notes := d.Notes()
-	if f.merged != nil {
-		notes = f.merged.Notes
-	}
-	c.firstFailure(d, e, notes)
+	c.firstFailure(d, s, e)
 	c.failureDetails(d, e, verbose)
 	c.tallies(d, paint, verbose)
-	c.PrintNotes(notes)
-	fmt.Fprintf(c.Out, "\nevents %d  virtual time %v\n", d.Events, briefTime(d.VirtualTime))
-	if d.Novelty != nil && f.merged == nil { // each block had its own coverage
-		fmt.Fprintln(c.Out, d.Novelty)
+	c.PrintNotes(s.Notes)
+	virtualTime := briefTime(d.VirtualTime).String()
+	if s.VirtualTime > time.Duration(math.MaxInt64).Seconds() {
+		virtualTime = virtual(s.VirtualTime)
 	}
-	if worth := d.Worth(); worth != "" && d.Novelty == nil {
+	fmt.Fprintf(c.Out, "\nevents %d  virtual time %s\n", s.Events, virtualTime)
+	if s.Novelty != nil {
+		fmt.Fprintln(c.Out, s.Novelty)
+	}
+	if worth := s.Worth; worth != "" && d.Novelty == nil {
 		fmt.Fprintln(c.Out, worth+"; --swarm tries other settings too")
 	} else if worth != "" {
 		fmt.Fprintln(c.Out, worth)
@@ -51,17 +52,17 @@ func (c *command) hunted(d *hunt.Hunted, e explained, f hunting) {
 }
 
 // firstFailure prints the verdicts of a hunt, its groups of failures, and the summary of its first failure if that was minimized.
-func (c *command) firstFailure(d *hunt.Hunted, e explained, notes []string) {
+func (c *command) firstFailure(d *hunt.Hunted, s *hunt.Summary, e explained) {
 	paint := cli.Painter(cli.UsesColor(c.Out))
-	verdicts := d.Runs
-	if d.Verdict() == sim.Undecided && verdicts[sim.Undecided] == 0 { // no client got a response in any run
-		verdicts = map[sim.Verdict]int{sim.Undecided: d.Total()}
+	verdicts := map[sim.Verdict]int{}
+	for name, n := range s.Verdicts {
+		verdicts[verdictOf(name)] = n
 	}
 	counts := counted(paint, verdicts)
 	if d.Known > 0 {
 		counts = strings.TrimPrefix(fmt.Sprintf("%s, %d known", counts, d.Known), ", ")
 	}
-	fmt.Fprintf(c.Out, "%s  seeds %d..%d  %s%s\n", d.Scenario.Name, d.First, d.Last, counts, cli.NoteSuffix(notes))
+	fmt.Fprintf(c.Out, "%s  seeds %d..%d  %s%s\n", s.Scenario, s.First, s.Last, counts, cli.NoteSuffix(s.Notes))
 	if e.groups.text != "" && (len(d.Failures) > 1 || len(e.groups.summary) > 1 || e.shrunk == nil) {
 		fmt.Fprint(c.Out, "\n", e.groups.text)
 	}

@@ -58,6 +58,10 @@ func Run(catalog *scenario.Catalog, args []string, stdout, stderr io.Writer) int
 func (c *command) execute(args []string) int {
 	c.Args = args
 	c.Width() // measure the screen before any output is redirected
+	lostOutput := func() error { return nil }
+	if len(args) == 0 || args[0] != "lab" { // the grader's process needs the file itself
+		lostOutput = c.WatchOutput()
+	}
 	root := c.root()
 	if len(args) > 0 && args[0] == "test" {
 		test, _, _ := root.Find(args[:1])
@@ -71,6 +75,9 @@ func (c *command) execute(args []string) int {
 	cmd, err := root.ExecuteC()
 	if dir := c.EarlierRepros; dir != "" { // only now, since a later save may replace a repro that an earlier one has kept
 		c.Note("%s had the repros of other failures, which are now in %s", dir, filepath.Join(dir, "earlier-N.json"))
+	}
+	if err == nil {
+		err = lostOutput()
 	}
 	if err != nil {
 		text := strings.NewReplacer(c.TypedAs...).Replace(err.Error())

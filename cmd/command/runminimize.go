@@ -138,7 +138,10 @@ func (c *command) huntLine(arg string, ch choice, o *scenario.Outcome) string {
 	for _, set := range ch.set {
 		line += " --set " + sweep.ShellQuoted(set)
 	}
-	if o.Plan.Scenario.Swarm != nil {
+	if ch.strict {
+		line += " --strict"
+	}
+	if o.Plan.Scenario.Swarm != nil || c.getsFaults(arg, o.Plan.Scenario) {
 		line += " --swarm=false"
 	}
 	return line

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/huntplan"
@@ -42,15 +44,23 @@ func (p *partFlags) given(cmd *cobra.Command, arg string, isProtocol bool) (bool
 		}
 		return false, nil
 	}
-	for _, name := range []string{"seed", "set", "strict", "out", "json", "spans"} {
-		if cmd.Flags().Changed(name) {
-			return false, fmt.Errorf("lightcone: --%s cannot be used with --shard, since the plan defines the runs", name)
-		}
+	if name := givenBesides(cmd, "shard", "workers", "verbose"); name != "" {
+		return false, fmt.Errorf("lightcone: --%s cannot be used with --shard, since the plan defines the runs", name)
 	}
 	if p.workers < 0 {
 		return false, fmt.Errorf("lightcone: --workers is %d, want 0 or more", p.workers)
 	}
 	return true, nil
+}
+
+// givenBesides returns the name of a flag that was given and is not allowed, or "".
+func givenBesides(cmd *cobra.Command, allowed ...string) (name string) {
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if name == "" && !slices.Contains(allowed, f.Name) {
+			name = f.Name
+		}
+	})
+	return name
 }
 
 // parseShard parses INDEX/COUNT, such as 0/4. The index starts at 0.

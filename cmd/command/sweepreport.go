@@ -217,12 +217,14 @@ func virtual(seconds float64) string {
 	return briefTime(sim.Time(d)).String()
 }
 
-// sweepCode returns the exit code of a sweep. The worst run or expectation determines it. It is at least cli.ExitUndecided
-// if no client got a response in any run. With goals, their answer decides unless something failed.
+// sweepCode returns the exit code of a sweep. The worst run or expectation determines it, and runs count as they do on
+// the screen. With goals, their answer decides unless something failed.
 func sweepCode(s *sweep.Summary) int {
-	codes := map[int]bool{cli.ExitUndecided: s.Silent > 0 && s.Silent == s.Runs}
-	for _, n := range s.Verdicts {
-		codes[cli.ExitCode(verdictOf(n.Verdict))] = true
+	codes := map[int]bool{cli.ExitUndecided: s.Silent > 0 && s.Silent == s.Runs} // older summaries lack OnlySilent
+	for verdict, runs := range overallVerdicts(s) {
+		if runs > 0 {
+			codes[cli.ExitCode(verdict)] = true
+		}
 	}
 	for _, e := range s.Expectations {
 		switch {

@@ -47,7 +47,8 @@ type Hunt struct {
 	Known *known.List
 }
 
-// Run executes the hunt. An error means that a run could not be executed, not that a check failed.
+// Run executes the hunt. An error means that a run could not be executed, not that a check failed. If other seeds have
+// failed, Run returns the result as well, in which that seed is undecided.
 func (h *Hunt) Run() (*Hunted, error) {
 	found, err := h.begin()
 	if err != nil {
@@ -67,17 +68,22 @@ func (h *Hunt) Run() (*Hunted, error) {
 	if err != nil {
 		return nil, err
 	}
+	var firstErr error
 	for r, err := range runs {
 		var matched *triage.Run
 		if err == nil {
 			matched = found.failures.describe(r)
 			err = found.failures.Match(ctx, matched)
 		}
-		if err != nil {
-			return nil, fmt.Errorf("experiments: seed %d: %w", r.seed, err)
-		}
 		var enough bool
 		err = status.update(func() {
+			if err != nil {
+				firstErr = cmp.Or(firstErr, fmt.Errorf("experiments: seed %d: %w", r.seed, err))
+				found.addUnfinished(r.seed, err.Error())
+				// If most seeds have an error, it lies in the setup, and further seeds would only repeat it.
+				enough = !h.KeepGoing || len(found.unfinished) > max(found.Total(), toleratedErrors)
+				return
+			}
 			found.add(r, matched)
 			if h.Progress != nil {
 				h.Progress(found)
@@ -91,8 +97,14 @@ func (h *Hunt) Run() (*Hunted, error) {
 	if err := status.update(func() { status.ended = true }); err != nil {
 		return nil, err
 	}
-	return found, nil
+	if firstErr != nil && len(found.Failures) == 0 {
+		return nil, firstErr
+	}
+	return found, firstErr
 }
+
+// toleratedErrors is the number of seeds with an error after which a hunt keeps going, even if no seed has finished.
+const toleratedErrors = 2
 
 // begin checks the hunt, and returns its result before the first run.
 func (h *Hunt) begin() (*Hunted, error) {

@@ -3,6 +3,7 @@ package hunt
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -25,7 +26,7 @@ type Hunted struct {
 	Checks      []Tally             // in the order in which a run reports them
 	Failures    []Failure           // in seed order
 	Events      uint64              // handlers and faults executed, in all runs
-	VirtualTime sim.Time            // in all runs
+	VirtualTime sim.Time            // in all runs, unless that exceeds 292 years; Summary has no such limit
 	Quiet       int                 // runs in which no fault was injected and no message was lost
 	Silent      int                 // runs in which clients sent requests and got no response
 	Known       int                 // runs with only known failures, which are in neither Runs nor Failures
@@ -40,6 +41,10 @@ type Hunted struct {
 	mild     int                 // those passing runs that stayed within the swarm.Mild level of stress
 	limited  string              // describes the first swarm run that reached a limit
 	drawn    map[uint64][]string // the sampled settings of each failure, by seed
+
+	moreSeconds   float64  // the virtual time of the runs that do not fit into VirtualTime
+	unfinished    []uint64 // the seeds that had an error or were stuck, which are not in Runs
+	whyUnfinished string   // of the first such seed
 
 	firstVerdict sim.Verdict // the worst verdict of the first failing run
 
@@ -73,7 +78,11 @@ func (d *Hunted) add(r ran, matched *triage.Run) {
 	d.digests[r.digest] = true
 	d.Distinct = len(d.digests)
 	d.Events += r.events
-	d.VirtualTime += r.now
+	if r.now <= math.MaxInt64-d.VirtualTime {
+		d.VirtualTime += r.now
+	} else {
+		d.moreSeconds += float64(r.now) / 1e9
+	}
 	if r.quiet {
 		d.Quiet++
 	}
@@ -102,6 +111,27 @@ func (d *Hunted) add(r ran, matched *triage.Run) {
 	if worst == sim.LimitReached && r.trial != nil && d.limited == "" {
 		d.limited = fmt.Sprintf("seed %d, with %s", r.trial.Seed, strings.Join(settingsOf(*r.trial).Set(), "  "))
 	}
+}
+
+func (d *Hunted) addUnfinished(seed uint64, why string) {
+	d.Last = max(d.Last, seed)
+	d.unfinished = append(d.unfinished, seed)
+	d.whyUnfinished = cmp.Or(d.whyUnfinished, why)
+}
+
+// verdicts counts the seeds by verdict, for both Verdict and Summary.
+func (d *Hunted) verdicts() map[sim.Verdict]int {
+	counts := map[sim.Verdict]int{}
+	for v, n := range d.Runs {
+		if v < sim.Undecided && d.Silent == d.Total() { // no client got a response in any run
+			v = sim.Undecided
+		}
+		counts[v] += n
+	}
+	if n := len(d.unfinished); n > 0 {
+		counts[sim.Undecided] += n
+	}
+	return counts
 }
 
 // classify counts a run as known, or by its worst verdict that is not known.
@@ -178,6 +208,13 @@ func (d *Hunted) Total() int {
 // Notes returns caveats on the verdicts, as sentences without a final period.
 func (d *Hunted) Notes() []string {
 	var notes []string
+	if len(d.unfinished) > 0 {
+		note := fmt.Sprintf("seed %d did not finish, and is undecided", d.unfinished[0])
+		if len(d.unfinished) > 1 {
+			note += " (also " + strings.Trim(fmt.Sprint(d.unfinished[1:]), "[]") + ")"
+		}
+		notes = append(notes, note+": "+strings.TrimSuffix(d.whyUnfinished, "."))
+	}
 	switch total := d.Total(); {
 	case total > 1 && d.Distinct == 1:
 		notes = append(notes, fmt.Sprintf("all %d seeds give the same run, so only one run was tested: make something random, such as network.latency or the times of faults", total))
@@ -196,7 +233,8 @@ func (d *Hunted) Notes() []string {
 	return slices.Concat(notes, d.notes, d.reserved.Notes(d.Total()), d.Scenario.Reservations())
 }
 
-// Verdict returns the worst verdict of any run. It is Undecided if no client got a response in any run.
+// Verdict returns the worst verdict of any run. It is Undecided if no client got a response in any run, or if a seed
+// did not finish.
 //
 // A swarm hunt sets an event limit of its own, unless the scenario has one, to discard sampled settings that cause a
 // message storm. The runs that reach this limit count only if they are more than a tenth of all runs.
@@ -206,7 +244,7 @@ func (d *Hunted) Verdict() sim.Verdict {
 		worst = sim.Undecided
 	}
 	ownLimit := d.Novelty != nil && d.Scenario.Limits.Events == 0
-	for v, n := range d.Runs {
+	for v, n := range d.verdicts() {
 		if discarded := v == sim.LimitReached && ownLimit && 10*n <= d.Total(); !discarded {
 			worst = max(worst, v)
 		}
@@ -241,7 +279,7 @@ func (d *Hunted) Drawn(f Failure) []string { return d.drawn[f.Seed] }
 // Lippman-Hand, 1983). It counts only independently sampled runs that passed; runs with the same digest count as one.
 // It returns "" if there are too few for a bound.
 func (d *Hunted) Worth() string {
-	if d.clean <= 3 || len(d.Failures) > 0 || d.Known > 0 {
+	if d.clean <= 3 || len(d.Failures) > 0 || d.Known > 0 || len(d.unfinished) > 0 {
 		return ""
 	}
 	worth := fmt.Sprintf("no failure in %d distinct, independent runs: at most %.3g %% of such runs fail (95 %% confidence)", d.clean, 300/float64(d.clean))

@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"errors"
+	"fmt"
 	"sync"
 
 	"lightcone/experiments/result"
@@ -24,9 +25,12 @@ func (s *Status) String() string { return s.seeds.String() }
 
 var errStopped = errors.New("experiments: the hunt was stopped")
 
+// A seed is stuck once it has run this many times as long as any that has finished.
+const stuckFactor = 10
+
 // Stop returns the results so far, or nil if the hunt has not begun. They include every failure that has been found, even
-// if an earlier seed is still running. Stop does not wait for the runs in flight. If the hunt has not ended, [Hunt.Run]
-// then returns an error. Hunt.Progress must not call Stop.
+// if an earlier seed is still running. Stop does not wait for the runs in flight, and counts those that are stuck as
+// undecided. If the hunt has not ended, [Hunt.Run] then returns an error. Hunt.Progress must not call Stop.
 func (s *Status) Stop() *Hunted {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -38,6 +42,10 @@ func (s *Status) Stop() *Hunted {
 			if isMissing && !s.found.failures.MayBeKnown(described) { // it would take reruns to tell
 				s.found.add(r, described)
 			}
+		}
+		for _, seed := range s.seeds.Stuck(stuckFactor) {
+			why := fmt.Sprintf("it had run at least %d times as long as any seed that finished, and may loop forever", stuckFactor)
+			s.found.addUnfinished(seed, why)
 		}
 	}
 	s.stopped = true

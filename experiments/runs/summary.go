@@ -153,7 +153,7 @@ type Count struct {
 // and its unit, n and missing, and the statistics with the ends of their intervals. The first metric of each point is
 // "failed", the proportion of runs in which a check failed. If the table has ratios, the columns part and whole hold
 // their summed numerators and denominators. If it has lower bounds, the last columns count them and mark the statistics
-// that depend on them. Unknown values are empty.
+// that depend on them. Unknown values are empty. A factor with the name of another column gets the prefix run_.
 func (t *Table) WriteSummaryCSV(w io.Writer) error {
 	if err := t.Check(); err != nil {
 		return err
@@ -170,6 +170,12 @@ func (t *Table) WriteSummaryCSV(w io.Writer) error {
 	hasBounds := len(t.boundedMetrics()) > 0
 	if hasBounds {
 		names = append(names, summaryBoundHeaders...)
+	}
+	for i := range factors {
+		// A statistic keeps its name, by which the reader will look for it.
+		for slices.Contains(names[i+1:], names[i]) || slices.Contains(names[:i], names[i]) {
+			names[i] = "run_" + names[i]
+		}
 	}
 	if err := c.Write(names); err != nil {
 		return err

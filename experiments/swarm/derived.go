@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/declare"
+	"lightcone/sim/amount"
 )
 
 // written is the scenario as the user wrote it, from which the randomized variations are derived.
@@ -202,16 +203,18 @@ func (s written) paces(key string, factors ...float64) choice {
 	return c
 }
 
-var durations = regexp.MustCompile(`\b([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+\b`)
+// durations matches numbers that are followed by words, such as 1m30s, 6e1s or 2 days. Package amount decides which are durations.
+var durations = regexp.MustCompile(`(\b[0-9]|\.[0-9])[0-9_.]*([eE][-+]?[0-9]+)? *\pL+( *[0-9][0-9_.]* *\pL+)*`)
 
 // scaled multiplies every duration in the text of a distribution by factor.
 func scaled(distribution string, factor float64) string {
 	return durations.ReplaceAllStringFunc(distribution, func(text string) string {
-		d, err := time.ParseDuration(text)
+		d, err := amount.Duration(text)
 		if err != nil {
 			return text
 		}
-		return time.Duration(document.Rounded(float64(d)*factor, 3)).String()
+		const longest = 9e18 // a little less than a time.Duration holds
+		return time.Duration(min(document.Rounded(float64(d)*factor, 3), longest)).String()
 	})
 }
 

@@ -106,6 +106,19 @@ func (s *Status) Interrupted() (SlowSeed, bool) {
 	return slow, true
 }
 
+// Stuck returns the running seeds that have taken at least factor times as long as any that has finished.
+func (s *Status) Stuck(factor int) (seeds []uint64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, r := range s.running {
+		if time.Since(r.at) >= time.Duration(factor)*s.longest {
+			seeds = append(seeds, r.seed)
+		}
+	}
+	slices.Sort(seeds)
+	return seeds
+}
+
 // slowText names the oldest running seed if it is slow, for the line of progress. Otherwise it returns "".
 func (s *Status) slowText() string {
 	s.mu.Lock()

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"lightcone/experiments/hunt"
@@ -123,6 +124,7 @@ type record struct {
 	Drawn       map[uint64][]string         `json:",omitempty"`
 	Events      uint64
 	VirtualTime int64
+	MoreSeconds float64 `json:",omitempty"` // the virtual time that does not fit into VirtualTime
 	Quiet       int
 	Silent      int
 	Distinct    int
@@ -147,6 +149,7 @@ func (h *ScenarioHunt) Record(ctx context.Context, seeds Seeds) ([]byte, error) 
 		Drawn:       map[uint64][]string{},
 		Events:      found.Events,
 		VirtualTime: int64(found.VirtualTime),
+		MoreSeconds: found.Summary(nil, nil).VirtualTime - float64(found.VirtualTime)/1e9,
 		Quiet:       found.Quiet,
 		Silent:      found.Silent,
 		Distinct:    found.Distinct,
@@ -174,6 +177,8 @@ type Merged struct {
 	Notes []string
 	// Drawn has the sampled settings of each failure, by seed.
 	Drawn map[uint64][]string
+	// MoreSeconds is the virtual time that does not fit into Total.
+	MoreSeconds float64
 
 	further map[uint64][]result.Verdict
 }
@@ -202,7 +207,12 @@ func (m *Merged) add(r record) {
 	total := m.Total
 	total.Failures = append(total.Failures, r.Failures...)
 	total.Events += r.Events
-	total.VirtualTime += sim.Time(r.VirtualTime)
+	m.MoreSeconds += r.MoreSeconds
+	if t := sim.Time(r.VirtualTime); t <= math.MaxInt64-total.VirtualTime {
+		total.VirtualTime += t
+	} else {
+		m.MoreSeconds += float64(t) / 1e9
+	}
 	total.Quiet += r.Quiet
 	total.Silent += r.Silent
 	total.Distinct += r.Distinct
