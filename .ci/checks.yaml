@@ -142,6 +142,12 @@ checks:
     steps:
       - {test: ./cmd/tests, tier: full, run: TestingTutorial LibraryPage EtcdReproduction GradingCommand}
       - {test: ./cmd/command, tier: full, run: ^TestNew FailingTestIsTheAnswer OnesOwn NoBuildCache}
+  - name: saving
+    about: earlier results stay whole if a sweep, a hunt or a run is killed, or meets a full disk
+    changes:
+      - how results are saved or replaced
+    level: release
+    steps: [{test: ./cmd/command, tier: full, run: SurviveKillsAndAFullDisk}]
   - name: install-check
     about: installing from an archive, from a git URL and by version
     changes:

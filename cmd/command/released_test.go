@@ -11,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/cmd/internal/cli"
+	"lightcone/internal/files/resultdir"
 	"lightcone/internal/release"
 	"lightcone/sim/simtest/long"
 	"lightcone/sim/trace"
@@ -46,6 +48,7 @@ func TestReleasedFilesOpen(t *testing.T) {
 			require.NoError(t, err)
 			require.NotEmpty(t, tr.Events)
 
+			require.NoError(t, cli.CanSave("swept", resultdir.Sweep), "the folder is recognized, and counts as unedited")
 			code, out, errs = lightcone(t, "merge", "parts", "--out", "merged")
 			require.Zero(t, code, "%s%s", out, errs)
 			code, out, errs = lightcone(t, "compare", "swept", "merged")
@@ -55,10 +58,14 @@ func TestReleasedFilesOpen(t *testing.T) {
 			require.Zero(t, code, "%s%s", out, errs)
 
 			code, out, errs = lightcone(t, "sweep", "half.yaml", "--out", "half")
-			require.Zero(t, code, "%s%s", out, errs)
+			want := exitPass
+			if strings.Contains(out, " pass, 1 undecided\n") { // no client gets a response in that run
+				want = exitUndecided
+			}
+			require.Equal(t, want, code, "%s%s", out, errs)
 			require.Contains(t, errs, "its runs are repeated")
 			code, anew, _ := lightcone(t, "sweep", "half.yaml", "--out", "anew")
-			require.Zero(t, code)
+			require.Equal(t, want, code)
 			require.Equal(t, strings.ReplaceAll(anew, "open: anew", "open: half"), out)
 		})
 	}

@@ -150,11 +150,11 @@ func TestKnownFailureHidesNoOtherInItsRun(t *testing.T) {
 }
 
 func TestFailuresArePrintedIfTheyCannotBeSaved(t *testing.T) {
-	run := withLedger(t, func() { _ = os.WriteFile("found", nil, 0o644) }) // a file takes the directory's place
-	code, out, errs := run("hunt", "ledger.yaml", "--runs", "50", "--keep-going", "--out", "found")
+	run := withLedger(t, func() { _ = os.WriteFile("found", nil, 0o644) }) // a file takes the place of the directory's parent
+	code, out, errs := run("hunt", "ledger.yaml", "--runs", "50", "--keep-going", "--out", "found/here")
 	require.Equal(t, exitUsage, code)
 	require.Regexp(t, `\d+ failures in \d groups:\n 1. violation of intact`, out)
-	require.Contains(t, errs, "found is a file")
+	require.Contains(t, errs, "found/here cannot be created")
 }
 
 func TestNoReproReplacesThatOfAnotherFailure(t *testing.T) {

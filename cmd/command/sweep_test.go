@@ -21,6 +21,7 @@ import (
 	"lightcone/experiments/batch"
 	tables "lightcone/experiments/runs"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/files/resultdir"
 	"lightcone/sim/simtest/long"
 )
 
@@ -420,6 +421,7 @@ func TestSweepBegunAnew(t *testing.T) {
 		task.Need = func(int, [][]byte) int { return 2 }
 		_, err = batch.Run(t.Context(), "out/swept.partial", task, batch.Options{})
 		require.NoError(t, err)
+		require.NoError(t, destination{out: "out/swept", discard: resultdir.DiscardIf(true, "out/swept")}.recordDiscard())
 		return contents(t, "out/swept.partial")
 	}
 

@@ -105,6 +105,10 @@ func TestMistakesOfTheSection(t *testing.T) {
 
 func TestScaled(t *testing.T) {
 	require.Equal(t, "quantiles(p50=1ms, p99=45s)", scaled("quantiles(p50=2ms, p99=1m30s)", 0.5))
+	for _, minute := range []string{"60s", "6e1s", "1min", "1 minute", ".5m30s", "60_000ms"} {
+		require.Equal(t, "exponential(mean=30s)", scaled("exponential(mean="+minute+")", 0.5), minute)
+	}
+	require.Equal(t, "uniform(12h0m0s, 24h0m0s)", scaled("uniform(1d, 2d)", 0.5))
 	require.Equal(t, "weibull(shape=1.5, scale=3s)", scaled("weibull(shape=1.5, scale=1.5s)", 2))
 }
 

@@ -19,25 +19,28 @@ type repro struct {
 	failure string
 }
 
+func (r repro) wasKept() bool { return strings.HasPrefix(r.Name, "earlier-") }
+
 // keepRepros copies the repros of the folder old to the folder fresh as earlier-N.json, unless fresh has their failures.
 func keepRepros(old, fresh string) (hasKept bool, err error) {
-	const prefix = "earlier-"
 	have := reprosIn(fresh)
 	m, _ := readManifest(fresh)
+	// Those that were kept before go first, so that a later repro of the same failure does not displace them.
+	candidates := reprosIn(old)
+	first := max(slices.IndexFunc(candidates, repro.wasKept), 0)
 	kept := 0
-	for _, r := range reprosIn(old) {
+	for _, r := range slices.Concat(candidates[first:], candidates[:first]) {
 		// A run saves twice: before and after it is minimized. Its own repro of the same failure must not displace
 		// the hunt's, which the first save has kept, and which has better rates.
-		wasKept := strings.HasPrefix(r.Name, prefix)
 		replaces := func(other repro) bool {
 			isOfRun := other.Name == "minimized.json"
-			return bytes.Equal(other.Data, r.Data) || other.failure == r.failure && !(wasKept && isOfRun)
+			return bytes.Equal(other.Data, r.Data) || other.failure == r.failure && !(r.wasKept() && isOfRun)
 		}
 		if slices.ContainsFunc(have, replaces) {
 			continue
 		}
 		kept++
-		r.Name = fmt.Sprintf("%s%d.json", prefix, kept)
+		r.Name = fmt.Sprintf("earlier-%d.json", kept)
 		if err := writeFile(fresh, r.File); err != nil {
 			return false, err
 		}
