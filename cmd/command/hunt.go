@@ -2,7 +2,6 @@ package command
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -16,8 +15,8 @@ import (
 	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/huntplan"
 	"lightcone/experiments/hunt"
-	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/files/resultdir"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 	"lightcone/internal/search/known"
@@ -45,8 +44,9 @@ type hunting struct {
 	verbose    bool
 	workers    int
 
-	brief  bool             // explain only the first failure; see also hunt.Shrinker.Brief
-	merged *huntplan.Merged // nil unless the seeds have run in shards
+	brief   bool             // explain only the first failure; see also hunt.Shrinker.Brief
+	merged  *huntplan.Merged // nil unless the seeds have run in shards
+	discard string           // see resultdir.Rule; set by merge --fresh
 }
 
 func (c *command) hunt() *cobra.Command {
@@ -130,7 +130,7 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 		last = swarmRuns
 	}
 	if f.out != "" {
-		if err := result.CanSave(f.out); err != nil {
+		if err := cli.CanSave(f.out, resultdir.Run); err != nil {
 			return err
 		}
 	}
@@ -147,7 +147,7 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	ctx, stop := c.Within(f.budget)
 	defer stop()
 	found, err := c.runSeeds(h, f)
-	if err != nil {
+	if found == nil { // otherwise there are failures to report, and a note has the error
 		return err
 	}
 	return c.concludeSeeds(ctx, found, f)
@@ -179,7 +179,11 @@ func (c *command) runSeeds(h *hunt.Hunt, f hunting) (*hunt.Hunted, error) {
 		if !c.Interruption.Expired {
 			fmt.Fprintf(c.Err, "%s: interrupted\n%s", name, h.Status)
 		}
-		return c.concludeSearch(h.Status.Stop(), f)
+		found := h.Status.Stop()
+		if c.Interruption.Expired && found != nil && found.Total() == 0 { // no report will name the seeds
+			fmt.Fprint(c.Err, h.Status)
+		}
+		return c.concludeSearch(found, f)
 	})
 	if !f.swarm && h.Scenario.Population() <= cli.SmallWorld {
 		cli.SetGCPercent(cli.GarbageOfHunts)
@@ -188,7 +192,7 @@ func (c *command) runSeeds(h *hunt.Hunt, f hunting) (*hunt.Hunted, error) {
 	return h.Run()
 }
 
-// concludeSeeds explains and reports the failures of a hunt whose seeds have run. An error on the way comes after the report.
+// concludeSeeds explains and reports the failures of a hunt whose seeds have run.
 func (c *command) concludeSeeds(ctx context.Context, found *hunt.Hunted, f hunting) error {
 	if len(found.Failures) == 0 {
 		c.IfInterrupted(nil)
@@ -196,7 +200,10 @@ func (c *command) concludeSeeds(ctx context.Context, found *hunt.Hunted, f hunti
 	}
 	c.IfInterrupted(func() error { return c.concludeSearch(found, f) })
 	e, err := c.explain(ctx, found, f, "repro.json", func(soFar explained) error { return c.concludeHunt(found, f, soFar) })
-	return errors.Join(err, c.SaveAndThen(func() error { return c.reportHunt(found, f, e) }, nil))
+	if err != nil { // the failures stand, and decide the exit code
+		c.Note("the failure was not minimized: %v", err)
+	}
+	return c.SaveAndThen(func() error { return c.reportHunt(found, f, e) }, nil)
 }
 
 // knownFailures reads the file of --known, if there is one, and checks that of --write-known.
@@ -246,7 +253,7 @@ func (c *command) reportHunt(found *hunt.Hunted, f hunting, e explained) error {
 	if e.known != "" {
 		fmt.Fprintln(c.Err, e.known)
 	}
-	e.dir = f.dir(found)
+	e.dir = c.Beside(f.wantedDir(found), f.rule())
 	e.replay = c.replayCommand(e.dir, "repro.json")
 	e.alsoFound = found.AlsoFound(e.dir)
 	e.groups.files = slices.Concat(e.groups.files, e.alsoFound.Files)
@@ -256,7 +263,8 @@ func (c *command) reportHunt(found *hunt.Hunted, f hunting, e explained) error {
 		if e.files == nil || filesErr != nil {
 			return filesErr
 		}
-		return c.saveKeepingRepros(e.dir, e.files)
+		_, err := c.SaveBy(f.rule(), e.dir, e.files)
+		return err
 	}
 	return printThenSave(func() error { return c.printHunt(found, e, f) }, save)
 }
@@ -264,10 +272,6 @@ func (c *command) reportHunt(found *hunt.Hunted, f hunting, e explained) error {
 // printHunt prints the result of a hunt, and sets the exit code.
 func (c *command) printHunt(found *hunt.Hunted, e explained, f hunting) error {
 	c.Code = cli.ExitCode(max(found.Verdict(), e.alsoFound.Worst))
-	if !f.json {
-		c.hunted(found, e, f)
-		return nil
-	}
 	summary := found.Summary(e.shrunk, cli.Paths(e.dir, e.files))
 	summary.Why = e.why
 	summary.Groups = e.groups.summary
@@ -275,7 +279,12 @@ func (c *command) printHunt(found *hunt.Hunted, e explained, f hunting) error {
 	if f.merged != nil {
 		summary.Notes = f.merged.Notes
 		summary.Drawn = f.merged.Drawn
-		summary.Novelty = nil
+		summary.Novelty = nil // each block had its own coverage
+		summary.VirtualTime += f.merged.MoreSeconds
+	}
+	if !f.json {
+		c.hunted(found, summary, e, f.verbose)
+		return nil
 	}
 	_, err := c.Out.Write(summary.JSON())
 	return err

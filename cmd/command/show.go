@@ -12,6 +12,8 @@ import (
 	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/starterhunt"
 	"lightcone/experiments/scenario"
+	"lightcone/experiments/sweep"
+	"lightcone/internal/files/atomicfile"
 )
 
 // showing holds the flags of show.
@@ -83,7 +85,7 @@ func (c *command) shown(name string, f showing) (text string, data []scenario.At
 	}
 	if isUnchanged {
 		text, err = asfile.Text(s, false)
-		return text, s.Files(), err
+		return text, filesOf(s), err
 	}
 	if isHunt {
 		if !c.getsFaults(name, s) {
@@ -98,7 +100,15 @@ func (c *command) shown(name string, f showing) (text string, data []scenario.At
 		fmt.Fprintln(c.Err, c.Wrapped("warning: "+warning))
 	}
 	text, err = asfile.Text(s, f.expand)
-	return text, s.Files(), err
+	return text, filesOf(s), err
+}
+
+// filesOf returns the data files of a scenario, and those of the points that it varies over.
+func filesOf(s *scenario.Scenario) []scenario.Attachment {
+	if _, isCompiled := s.System().(scenario.Compiled); isCompiled || len(s.Vary) == 0 { // a plan would build the programs
+		return s.Files()
+	}
+	return (&sweep.Sweep{Scenario: s, Factors: s.Vary.Factors()}).Plan().Files
 }
 
 // dataFilesOf returns the data files that a study's scenario reads.
@@ -111,7 +121,7 @@ func (c *command) dataFilesOf(study scenario.Study) ([]scenario.Attachment, erro
 	if err != nil {
 		return nil, err
 	}
-	return s.Files(), nil
+	return filesOf(s), nil
 }
 
 // writeCopy writes files to a folder. It writes none if any of them exists, since the user may have edited that file.
@@ -125,11 +135,18 @@ func (c *command) writeCopy(folder string, files []scenario.Attachment) error {
 	if err := os.MkdirAll(folder, 0o755); err != nil {
 		return fmt.Errorf("lightcone: %w; give --out another folder", err)
 	}
+	var written []string
 	for _, f := range files {
 		path := filepath.Join(folder, f.Name)
-		if err := os.WriteFile(path, []byte(f.Text), 0o644); err != nil {
-			return fmt.Errorf("lightcone: %w; give --out another folder", err)
+		if err := atomicfile.Write(path, []byte(f.Text), 0o644); err != nil {
+			for _, path := range written { // they would block the next attempt
+				_ = os.Remove(path)
+			}
+			return fmt.Errorf("lightcone: %s cannot be written: %w; give --out another folder", path, err)
 		}
+		written = append(written, path)
+	}
+	for _, path := range written {
 		fmt.Fprintln(c.Out, "wrote", path)
 	}
 	return nil
