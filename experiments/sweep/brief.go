@@ -20,6 +20,11 @@ type Brief struct {
 // brief selects from the findings. comparison is nil unless the sweep is one.
 func (w *Swept) brief(comparison *Comparison) *Brief {
 	b := &Brief{Choices: w.Sweep.ofFirstPoints((*scenario.Scenario).Choices)}
+	if comparison != nil {
+		for i, choice := range b.Choices {
+			b.Choices[i] += w.Sweep.columnsWith(choice)
+		}
+	}
 	showsOutages := false
 	strongest := -1
 	for _, metric := range w.tabulated() {

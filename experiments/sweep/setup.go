@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/text/prose"
 )
 
 // setupLines says what all points of the sweep simulate, in a line or two.
@@ -85,6 +86,22 @@ func sharedClauses(setups [][]scenario.Fact, fact int) string {
 
 // Derived returns what the short forms have chosen at the first points of the sweep, without repetitions.
 func (s *Sweep) Derived() []string { return s.ofFirstPoints((*scenario.Scenario).Derived) }
+
+// columnsWith names the columns of a comparison that have a choice, as in " for slow". It returns "" if all have it.
+func (s *Sweep) columnsWith(choice string) string {
+	var with []string
+	columns := s.Factors[0].Levels
+	for point := range min(s.Extent().Points, maxAsked) {
+		label := columns[s.Point(point).Levels[0]].Label
+		if at, err := s.cache.get(s, point); err == nil && slices.Contains(at.Choices(), choice) && !slices.Contains(with, label) {
+			with = append(with, label)
+		}
+	}
+	if len(with) == len(columns) || s.Extent().Points > maxAsked {
+		return ""
+	}
+	return " for " + prose.And(with)
+}
 
 // ofFirstPoints returns some texts of the first points, without repetitions.
 func (s *Sweep) ofFirstPoints(textsOf func(*scenario.Scenario) []string) (texts []string) {

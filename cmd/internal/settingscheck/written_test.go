@@ -261,6 +261,8 @@ func TestEachColumnIsTheRunThatItNames(t *testing.T) {
 	}
 	assert.Equal(t, digests(t, want), digests(t, columnsOf(t, "slow.yaml fast.yaml"+flags)))
 
+	assert.Regexp(t, `scaled\s+\d+\s+times\s+for\s+slow`, invoke(argsOf("compare slow.yaml fast.yaml --seeds 1 --duration 1s")...).stdout)
+
 	plans := columnsOf(t, "multi-paxos pbft --nodes 7 --duration 1s")
 	assertValues(t, plans[0].Scenario, map[string]string{"nodes": "7"})
 	assertValues(t, plans[len(plans)-1].Scenario, map[string]string{"nodes": "8", "params.replicas": "7", "params.f": "2"})
