@@ -108,7 +108,7 @@ func (c *command) inspect(f inspectFlags, r *scenario.Repro, o *scenario.Outcome
 	if files, err = result.Extend(files, state); err != nil {
 		return err
 	}
-	if err := c.Save(dir, files); err != nil {
+	if dir, err = c.SaveBy(resultdir.Rule{}, dir, files); err != nil {
 		return err
 	}
 	c.noteOtherRun(r, o)

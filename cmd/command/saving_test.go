@@ -82,6 +82,35 @@ func TestEarlierResultsStay(t *testing.T) {
 	require.Equal(t, edited, contents(t, "out/small-1"))
 }
 
+func TestFinishedSweepIsPrintedAndKeptAfterAChangeByHand(t *testing.T) {
+	inEmptyDir(t)
+	const line = "sweep small.yaml --seeds 2 --metric rounds -o r"
+	exits(t, exitPass, line)
+	report := contents(t, "r")["report.md"]
+	putFile(t, "r/report.md", "my note")
+	require.Contains(t, exits(t, exitPass, line), "saved earlier")
+	require.Equal(t, "my note", contents(t, "r")["report.md"])
+
+	putFile(t, "r/report.md", report)
+	manifest := contents(t, "r")["manifest.json"]
+	putFile(t, "r/manifest.json", regexp.MustCompile(`"version": "[^"]*"`).ReplaceAllString(manifest, `"version": "0.11.0"`))
+	require.NoError(t, os.Remove("r/report.html"))
+	older := contents(t, "r")
+	require.Contains(t, exits(t, exitUsage, line), "--fresh")
+	require.Equal(t, older, contents(t, "r"))
+	exits(t, exitPass, line+" --fresh")
+}
+
+func TestExplorationKeepsItsKindWithoutItsRepro(t *testing.T) {
+	inEmptyDir(t)
+	putFile(t, "px.yaml", "{protocol: paxos, params: {bug: own-value}, nodes: 3, duration: 1s}")
+	const line = "explore px.yaml --untimed -o ex"
+	exits(t, 1, line)
+	require.NoError(t, os.Remove("ex/repro.json"))
+	exits(t, exitUsage, "run small.yaml -o ex")
+	exits(t, 1, line)
+}
+
 func TestSweepLeavesResultsThatArriveWhileItRuns(t *testing.T) {
 	var arrive func()
 	run := withLedger(t, func() {

@@ -87,7 +87,7 @@ func sharedClauses(setups [][]scenario.Fact, fact int) string {
 // Derived returns what the short forms have chosen at the first points of the sweep, without repetitions.
 func (s *Sweep) Derived() []string { return s.ofFirstPoints((*scenario.Scenario).Derived) }
 
-// columnsWith names the columns of a comparison that have a choice, as in " for slow". It returns "" if all have it.
+// columnsWith names the columns of a comparison that have a choice, as in " for slow". It returns "" if that is not needed.
 func (s *Sweep) columnsWith(choice string) string {
 	var with []string
 	columns := s.Factors[0].Levels
@@ -97,7 +97,8 @@ func (s *Sweep) columnsWith(choice string) string {
 			with = append(with, label)
 		}
 	}
-	if len(with) == len(columns) || s.Extent().Points > maxAsked {
+	namesItsColumn := len(with) == 1 && strings.HasPrefix(choice, with[0]+" ")
+	if len(with) == len(columns) || namesItsColumn || s.Extent().Points > maxAsked {
 		return ""
 	}
 	return " for " + prose.And(with)

@@ -18,7 +18,7 @@ import (
 )
 
 // Text returns the text of a scenario with its overrides written in. With expanded, short forms are written in full. It is
-// an error if the text would not give the same scenario, by itself and at every point of the sweep.
+// an error if the text would not give the same scenario or, if that has a sweep, the same at every point.
 func Text(s *scenario.Scenario, expanded bool) (string, error) {
 	text, err := rewritten(s, nil, expanded)
 	if err != nil {
@@ -29,7 +29,7 @@ func Text(s *scenario.Scenario, expanded bool) (string, error) {
 	}
 	point, isSame := compare(s, text)
 	if isSame {
-		return text, nil
+		return withCaveat(s, text), nil
 	}
 	if len(s.Vary) == 0 {
 		if !expanded { // an override has changed what another short form stands for
@@ -40,7 +40,7 @@ func Text(s *scenario.Scenario, expanded bool) (string, error) {
 	for _, restored := range [][]string{nil, {"clients", "faults"}, {"clients", "faults", "network"}} {
 		text, err := rewritten(s, levelEdits(s, restored), expanded)
 		if _, isSame := compare(s, text); err == nil && isSame {
-			return text, nil
+			return withCaveat(s, text), nil
 		}
 	}
 	if expanded {
@@ -49,6 +49,18 @@ func Text(s *scenario.Scenario, expanded bool) (string, error) {
 	}
 	return "", fmt.Errorf("lightcone: the settings cannot be written into the sweep of %s without changing it at %s; "+
 		"give them to sweep instead, or add --set vary=null", s.Name, point)
+}
+
+// withCaveat adds a comment to the text of a sweep if a single run of it would differ. A single run ignores vary, but a short
+// form that is written in full keeps the values that suit all points.
+func withCaveat(s *scenario.Scenario, text string) string {
+	if len(s.Vary) == 0 {
+		return text
+	}
+	if copied, err := s.Catalog().ReadIn(dataFiles(s), s.Name+".yaml", []byte(text)); err == nil && haveSameSettings(s, copied) {
+		return text
+	}
+	return "# These defaults suit the whole sweep. A single run of the original scenario has others.\n" + text
 }
 
 // namesPrograms reports whether a scenario has paths of programs, so that its text can be read only in its own folder.
@@ -78,11 +90,11 @@ func dataFiles(s *scenario.Scenario) fstest.MapFS {
 // maxCompared keeps a grid of a million points from being expanded twice.
 const maxCompared = 1000
 
-// compare reports whether a text gives the same scenario as s, by itself and at each point. If not, it names a point that
+// compare reports whether a text gives the same scenario as s or, if s has a sweep, at each point. If not, it names a point that
 // differs.
 func compare(s *scenario.Scenario, text string) (point string, isSame bool) {
 	copied, err := s.Catalog().ReadIn(dataFiles(s), s.Name+".yaml", []byte(text))
-	if err != nil || !haveSameSettings(s, copied) {
+	if err != nil || len(s.Vary) == 0 && !haveSameSettings(s, copied) {
 		return s.Vary.Point(0).Label, false
 	}
 	for _, i := range somePoints(s.Vary) {

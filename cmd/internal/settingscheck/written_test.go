@@ -98,6 +98,8 @@ func TestDefaultsFollowWhatWasWritten(t *testing.T) {
 		{"reorder in 0.11.0", "fast.yaml --set defaults=0.11.0" + reorder, values{"network.fifo": "true"}},
 		{"the master as a witness", "--protocol chain-replication --partition witnesses", values{"faults[0].nodes": "[3]"}},
 		{"fewer copies than servers", "quorum --nodes '5 replicas' --set params.replicas=3", values{"params.read": "2", "params.write": "2"}},
+		{"the faults of PBFT among sites", "--protocol pbft --sites a=4,b=4 --rtt 10ms --set params.replicas=7", values{"params.f": "2"}},
+		{"a sweep has the timeout of its slowest point", "fast.yaml --set 'vary={network: [lan, wan]}'", values{"clients.timeout": "1.25s"}},
 		{"numbers in quotes", "quoted.yaml", values{"params.replicas": "5", "params.write": "3", "clients.workload.rate": "25/s"}},
 		{"the rate of clients in one site", "sites.yaml --set clients.regions=[east] --set clients.rate=30/s",
 			values{"clients.count": "3", "clients.workload.rate": "10/s"}},
@@ -197,6 +199,16 @@ func TestReproOfAPointKeepsTheDefaultsOfItsSweep(t *testing.T) {
 		require.NoError(t, err)
 		assert.Equal(t, at.Clients.Timeout, changed.Clients.Timeout)
 	}
+}
+
+func TestReproOfAFastPointKeepsAConsistencyLevel(t *testing.T) {
+	s, _, err := experiments.Catalog().Open("quorum", "sites={a: 3, b: 3}", "rtt=100ms", "params.read=local-one", "vary={rtt: [100ms, 200ms]}")
+	require.NoError(t, err)
+	at, err := s.At(s.Vary.Point(0))
+	require.NoError(t, err)
+	saved, err := experiments.Catalog().ReadSaved(at.Name, at.Source(), nil, at.SavedSet())
+	require.NoError(t, err)
+	assert.Equal(t, at.Params, saved.Params)
 }
 
 func TestFailureOfASweepReplays(t *testing.T) {

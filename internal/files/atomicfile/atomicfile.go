@@ -5,11 +5,18 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 )
 
 // Write creates or replaces a file, by way of a temporary file in the same folder. It follows symbolic links, and writes
 // to a pipe or a device directly, since a rename would replace those.
 func Write(name string, data []byte, mode os.FileMode) error {
+	for _, stream := range []*os.File{os.Stdout, os.Stderr} {
+		if strings.HasPrefix(name, "/dev/") && isSameFile(name, stream) { // the shell may have opened a file for appending
+			_, err := stream.Write(data)
+			return err
+		}
+	}
 	if IsSpecial(name) {
 		return os.WriteFile(name, data, mode)
 	}
@@ -27,6 +34,12 @@ func Write(name string, data []byte, mode os.FileMode) error {
 		return errors.Join(err, os.Remove(temp.Name()))
 	}
 	return nil
+}
+
+func isSameFile(name string, f *os.File) bool {
+	named, _ := os.Stat(name)
+	opened, _ := f.Stat()
+	return os.SameFile(named, opened) // false after an error
 }
 
 // IsSpecial reports whether a path exists, and is not a regular file.

@@ -33,6 +33,7 @@ const (
 // manifest has the fields that all manifests share, and those that identify a sweep.
 type manifest struct {
 	Format   string
+	Version  string
 	Scenario string
 	Key      string
 	About    []string
@@ -71,9 +72,8 @@ func (m manifest) kindByFiles(dir string) Kind {
 	lists := func(name string) bool {
 		return slices.ContainsFunc(m.Files, func(e entry) bool { return e.Name == name })
 	}
-	repro, _ := os.ReadFile(filepath.Join(dir, "repro.json"))
 	switch {
-	case lists("repro.json") && !bytes.Contains(repro, []byte(`"lightcone steps 1"`)):
+	case lists("repro.json") && !isExploration(dir):
 		return Run
 	case lists("scenario.yaml"):
 		return Exploration
@@ -87,12 +87,24 @@ func (m manifest) kindByFiles(dir string) Kind {
 	return Run
 }
 
+// isExploration reports whether a folder with a repro is that of a model checker. The user may have moved the repro away.
+func isExploration(dir string) bool {
+	if repro, err := os.ReadFile(filepath.Join(dir, "repro.json")); err == nil {
+		return bytes.Contains(repro, []byte(`"lightcone steps 1"`))
+	}
+	var summary struct{ Exhaustive *bool }
+	data, _ := os.ReadFile(filepath.Join(dir, "summary.json"))
+	return json.Unmarshal(data, &summary) == nil && summary.Exhaustive != nil
+}
+
 // Contents describes what a folder holds. The zero value describes a folder that is empty or missing.
 type Contents struct {
-	Kind    Kind
-	Key     string   // identifies the runs of a sweep
-	About   []string // describes the key
-	IsWhole bool     // no file of the manifest is missing
+	Kind       Kind
+	Key        string   // identifies the runs of a sweep
+	About      []string // describes the key
+	Version    string   // of lightcone
+	IsWhole    bool     // no file of the manifest is missing
+	HasSummary bool     // summary.json is as it was written
 
 	fingerprint string // a hash of all files
 	unlisted    string // a file or folder that the manifest lacks
@@ -108,7 +120,7 @@ func inspect(dir string) (Contents, error) {
 			isListed[name] = true
 		}
 	}
-	c := Contents{Kind: kind, Key: m.Key, About: m.About, IsWhole: kind != ""}
+	c := Contents{Kind: kind, Key: m.Key, About: m.About, Version: m.Version, IsWhole: kind != ""}
 	sums := map[string]string{}
 	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error {
 		if !isListed[name] {
@@ -128,6 +140,8 @@ func inspect(dir string) (Contents, error) {
 			c.IsWhole = false
 		} else if f.SHA256 != "" && sum != f.SHA256 {
 			c.edited = f.Name
+		} else if f.Name == "summary.json" {
+			c.HasSummary = true
 		}
 	}
 	if kind != "" {

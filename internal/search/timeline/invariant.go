@@ -30,10 +30,10 @@ func (s *slicer) followProperty() (readsOnlyVariables bool) {
 	return readsOnlyVariables
 }
 
-// dropGuess removes a guessed mark from a node that a check does not read. Its step only resembles the last one.
+// dropGuess removes a guessed mark from a node that a check neither reads nor names. Its step only resembles the last one.
 func (s *slicer) dropGuess(check func(sim.View) error, id sim.NodeID) {
 	i := slices.IndexFunc(s.lanes[id], func(h *handler) bool { return h.guessed })
-	if i < 0 || s.world.Process(id) == nil {
+	if i < 0 || slices.Contains(s.named, id) || s.world.Process(id) == nil {
 		return
 	}
 	isRead := true

@@ -132,9 +132,15 @@ func (x *expander) settleBounds(params, timeout *document.Value) {
 
 // overridesParam reports whether an override sets a parameter, by itself or along with all of params.
 func (x *expander) overridesParam(name string) bool {
-	return slices.ContainsFunc(x.applied, func(o Override) bool {
-		return o.Path == "params."+name || o.Path == "params" && o.Value.Key(name) != nil
-	})
+	for _, o := range slices.Backward(x.applied) {
+		switch o.Path {
+		case "params." + name:
+			return true
+		case "params": // it has replaced the earlier overrides
+			return o.Value.Key(name) != nil
+		}
+	}
+	return false
 }
 
 // tickFor returns a tick of at most a thirtieth of the election timeout. It divides the heartbeat, which the protocol would
