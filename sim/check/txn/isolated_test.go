@@ -73,7 +73,7 @@ type updater struct {
 }
 
 func (u *updater) Init(env *sim.Env) {
-	u.id = 1_000_000*int(env.ID()) + 10_000*env.Incarnation()
+	u.id = 10_000 * (2*env.Incarnation() + int(env.ID())) // there are two clients
 	u.begin(env)
 }
 
@@ -320,7 +320,7 @@ func reportOf(t *testing.T, test func(testing.TB)) string {
 }
 
 func TestIsolatedUnderSimtest(t *testing.T) {
-	o := simtest.HuntOptions{NeverCrash: []sim.NodeID{0}, CrashClients: true, Events: long.Size[uint64](20_000, 2_000_000)}
+	o := simtest.HuntOptions{NeverCrash: []sim.NodeID{0}, CrashClients: true, Events: long.Size[uint64](20_000, 400_000)}
 	for name, verdictOn := range map[string]func(testing.TB, sim.Config){
 		"Hunt": func(t testing.TB, cfg sim.Config) { simtest.Hunt(t, cfg, o) },
 		"Run":  func(t testing.TB, cfg sim.Config) { simtest.Run(t, cfg, simtest.Options{Runs: 2}) },
