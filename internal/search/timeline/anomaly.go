@@ -45,7 +45,7 @@ func (r *Run) markAnomaly(all []*handler) bool {
 	latest := map[sim.NodeID]string{} // each client's transaction
 	for _, h := range all {
 		h.isOfAnomaly = marks[latest[h.Node]] != nil
-		for _, s := range h.effects {
+		for i, s := range h.effects {
 			note := r.Watcher.txnNotes[s.ID]
 			if note == nil || s.Kind != sim.Note {
 				continue
@@ -56,7 +56,7 @@ func (r *Run) markAnomaly(all []*handler) bool {
 				continue
 			}
 			h.isOfAnomaly = true
-			r.findCitation(h, note)
+			h.effects[i].isCited = r.findCitation(h, note)
 			if _, isEnd := note.(endNote); isEnd || marks[name] == nil {
 				marks[name] = h
 			}
@@ -78,19 +78,22 @@ func (r *Run) markAnomaly(all []*handler) bool {
 	return len(marks) > 0
 }
 
-// findCitation checks whether one clause of the failure has both the transaction and the subject of a read or a write.
-func (r *Run) findCitation(h *handler, note txnNote) {
+// findCitation reports whether one clause of the failure has both the transaction and the subject of a read or a write. If so, it
+// flags the handler.
+func (r *Run) findCitation(h *handler, note txnNote) bool {
 	access, isAccess := note.(accessNote)
 	if !isAccess {
-		return
+		return false
 	}
 	subject, isWrite := access.Subject()
 	for clause := range strings.SplitSeq(r.Failure, "; ") {
 		if mentions(clause, note.Transaction()) && mentions(clause, subject) {
 			h.isCitedWrite = h.isCitedWrite || isWrite
 			h.isCitedRead = h.isCitedRead || !isWrite
+			return true
 		}
 	}
+	return false
 }
 
 // followAnomaly starts a slice at the steps of an anomaly. A wrong read or a timeout says more than a routine commit.

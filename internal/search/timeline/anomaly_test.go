@@ -45,6 +45,8 @@ type updater struct {
 	times   []int // in milliseconds
 	written int
 	isDeaf  bool // it never ends a transaction
+	reads   int  // of other keys, after its write
+	note    any  // as it ends a transaction; may be nil
 }
 
 func (u *updater) Init(env *sim.Env) {
@@ -64,8 +66,14 @@ func (u *updater) Receive(env *sim.Env, _ sim.NodeID, m sim.Message) {
 		value := 100*int(env.ID()) + u.written
 		u.log.Read(env, u.key, m.Value)
 		u.log.Write(env, u.key, value)
+		for key := range u.reads {
+			u.log.Read(env, key, nil)
+		}
 		env.Send(0, store{u.key, value})
 	} else if !u.isDeaf {
+		if u.note != nil {
+			env.Note(u.note)
+		}
 		u.log.End(env, check.OK)
 	}
 }
@@ -110,6 +118,29 @@ func TestAnomalyMarksTheBeginningOfATransactionWithoutAnEnd(t *testing.T) {
 	deaf := updater{key: "y", times: []int{10}, isDeaf: true}
 	text := anomalyOf(t, "; T3.1 too", updater{key: "x", times: []int{100}}, updater{key: "x", times: []int{101}}, deaf)
 	require.Equal(t, `n3's timer fires: begins T3.1; sends load{Key:"y"}`, markedSteps(text)[0])
+}
+
+func TestLongTransactionShowsTheAccessesThatTheAnomalyNames(t *testing.T) {
+	text := anomalyOf(t, "", updater{key: "x", times: []int{100}, reads: 20}, updater{key: "x", times: []int{101}})
+	require.Contains(t, strings.Join(strings.Fields(text), " "), `(8 other commands and notes); T1.1 reads key "x" = null; T1.1 writes`)
+}
+
+func TestLongNoteLeavesRoomForTheOtherSteps(t *testing.T) {
+	log := strings.Repeat("entry ", 800)
+	text := anomalyOf(t, "", updater{key: "x", times: []int{100}, note: log}, updater{key: "x", times: []int{101}})
+	require.Len(t, markedSteps(text), 2)
+	require.Contains(t, text, `T1.1 reads key "x"`)
+}
+
+// prepared is a user's note that happens to have a method of the notes of a txn.Log.
+type prepared struct{}
+
+func (prepared) Transaction() string { return "tx1" }
+
+func TestOwnNoteIsNoTransaction(t *testing.T) {
+	bystander := updater{key: "y", times: []int{10}, note: prepared{}}
+	text := anomalyOf(t, "; tx1 too", updater{key: "x", times: []int{100}}, updater{key: "x", times: []int{101}}, bystander)
+	require.Len(t, markedSteps(text), 2)
 }
 
 func TestNameIsNotMentionedByALongerOne(t *testing.T) {

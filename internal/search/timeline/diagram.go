@@ -41,7 +41,10 @@ func (r *Run) Diagram(events int) *Diagram {
 	isNeeded := r.eventsOfSteps()
 	isNeeded[last] = true
 	first := slices.IndexFunc(r.Trace.Events, func(e trace.Event) bool { return isNeeded[e.ID] })
-	d.Options.From = r.Trace.Events[first].Time
+	if len(r.shown) > 1 { // a single step would leave the window empty
+		d.Options.From = r.Trace.Events[first].Time
+	}
+	d.Options.From = min(d.Options.From, r.Trace.Events[first].Time)
 	first = min(first, max(len(r.Trace.Events)-events, 0))
 
 	isFolded := r.foldedEvents()
@@ -63,7 +66,7 @@ func (r *Run) markSteps() (marks []trace.Mark) {
 		if s.marked {
 			caption = "> " + caption
 		}
-		marks = append(marks, trace.Mark{Events: []uint64{s.anchor()}, Caption: caption})
+		marks = append(marks, trace.Mark{Events: []uint64{s.anchor()}, Caption: trace.Caption(caption)})
 	}
 	return marks
 }

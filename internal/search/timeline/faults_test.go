@@ -50,6 +50,17 @@ func TestCrashNamesItsLostAndTornWrites(t *testing.T) {
 	require.NotContains(t, crashWith(0, ms(1), sim.LoseDisk{Node: 1}), "the crash", "the whole disk is lost")
 }
 
+func TestCanceledInterruptionDoesNotTakeALaterCrash(t *testing.T) {
+	text := told(t, sim.Config{Until: ms(60)}, sim.Schedule{
+		{Time: ms(1), Action: sim.CrashDuring{Node: 2}},
+		{Time: ms(5), Action: sim.Recover{Node: 2}},
+		{Time: ms(50), Action: sim.Crash{Node: 2}},
+	})
+	t.Log(text)
+	require.NotContains(t, text, "restarts at")
+	require.Equal(t, 1, strings.Count(text, "50ms"))
+}
+
 func TestCorruptionNamesItsKey(t *testing.T) {
 	cfg := sim.Config{New: func(sim.NodeID) sim.Process { return &writer{} }, Until: ms(5)}
 	require.Contains(t, told(t, cfg, sim.Schedule{{Time: ms(1), Action: sim.Rot{Node: 1, Key: "tail"}}}), `"tail" on n1's disk is corrupted`)

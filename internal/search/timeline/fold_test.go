@@ -299,7 +299,7 @@ func TestCommandsOfAStepAreNotCutSilently(t *testing.T) {
 		return strings.Join(strings.Fields(text), " ")
 	}
 	require.Regexp(t, `applies deposit{Amount:2};.* applies deposit{Amount:9}; balance 1→45`, batch(8))
-	require.Regexp(t, `\(8 earlier commands and notes\); applies deposit{Amount:10};.* balance 1→231`, batch(20))
+	require.Regexp(t, `\(8 other commands and notes\); applies deposit{Amount:10};.* balance 1→231`, batch(20))
 }
 
 func TestNodeThatTheInvariantDoesNotReadHasNoMark(t *testing.T) {

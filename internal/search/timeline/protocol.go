@@ -15,6 +15,7 @@ type step struct {
 	*trace.Event
 	detail  detail
 	request *request // if it is the note of a client's response
+	isCited bool     // it is the note of a read or a write that the failure names
 
 	entry         *entry // if it is a lower layer's note on a proposal, in a folded summary
 	isApplied     bool   // the handler applies that entry

@@ -4,6 +4,9 @@ package typenames
 // KV is the import path of package kv.
 const KV = "lightcone/protocols/kv"
 
+// Txn is the import path of package txn.
+const Txn = "lightcone/sim/check/txn"
+
 // The notes of a client of package kv, as a trace names them. A test of that package keeps them current.
 const (
 	Invoked  = "kv.Invoked"
