@@ -101,7 +101,7 @@ func TestAnAnswerThatNeedsFourServers(t *testing.T) {
 func TestAFailureSaysThatNoVoteWasGranted(t *testing.T) {
 	out := labtest.Copy(t, lab).Loses(t, labtest.Read(t, "testdata/zero-vote.go.txt"), "TestPartitions", threeAreEnough)
 	const message = `without n0 and n\d, no server sent a Heartbeat in the last 500ms; no vote was granted in \d+ elections`
-	require.Regexp(t, "violated: "+message, out)
+	require.Regexp(t, "violated: "+message, strings.Join(strings.Fields(out), " "))
 	diagram := labtest.Read(t, labtest.Group(t, "diagram: (.*)", out))
 	require.Regexp(t, message, labtest.Group(t, "<title>(.*?)</title>", diagram))
 }

@@ -144,5 +144,6 @@ func (m Module) ShowsFailure(t *testing.T, out string) {
 		}
 	}
 	require.FileExists(t, Group(t, "diagram: (.*)", out))
-	require.Contains(t, m.Shell(t, 1, Group(t, "replay: (.*)", shown)), Group(t, "(.* violated: .*)", shown))
+	replayed := strings.Fields(m.Shell(t, 1, Group(t, "replay: (.*)", shown))) // a replay breaks its lines elsewhere
+	require.Contains(t, strings.Join(replayed, " "), Group(t, "(.* violated: .*)", shown))
 }
