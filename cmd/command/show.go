@@ -12,7 +12,6 @@ import (
 	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/starterhunt"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
 	"lightcone/internal/files/atomicfile"
 )
 
@@ -85,7 +84,7 @@ func (c *command) shown(name string, f showing) (text string, data []scenario.At
 	}
 	if isUnchanged {
 		text, err = asfile.Text(s, false)
-		return text, filesOf(s), err
+		return text, asfile.Files(s), err
 	}
 	if isHunt {
 		if !c.getsFaults(name, s) {
@@ -100,15 +99,7 @@ func (c *command) shown(name string, f showing) (text string, data []scenario.At
 		fmt.Fprintln(c.Err, c.Wrapped("warning: "+warning))
 	}
 	text, err = asfile.Text(s, f.expand)
-	return text, filesOf(s), err
-}
-
-// filesOf returns the data files of a scenario, and those of the points that it varies over.
-func filesOf(s *scenario.Scenario) []scenario.Attachment {
-	if _, isCompiled := s.System().(scenario.Compiled); isCompiled || len(s.Vary) == 0 { // a plan would build the programs
-		return s.Files()
-	}
-	return (&sweep.Sweep{Scenario: s, Factors: s.Vary.Factors()}).Plan().Files
+	return text, asfile.Files(s), err
 }
 
 // dataFilesOf returns the data files that a study's scenario reads.
@@ -121,7 +112,7 @@ func (c *command) dataFilesOf(study scenario.Study) ([]scenario.Attachment, erro
 	if err != nil {
 		return nil, err
 	}
-	return filesOf(s), nil
+	return asfile.Files(s), nil
 }
 
 // writeCopy writes files to a folder. It writes none if any of them exists, since the user may have edited that file.

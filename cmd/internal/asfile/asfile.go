@@ -14,6 +14,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario"
+	"lightcone/experiments/sweep"
 	"lightcone/internal/setup/precedence"
 )
 
@@ -79,9 +80,17 @@ func rewritten(s *scenario.Scenario, edits []string, expanded bool) (string, err
 	return s.Catalog().Rewritten(dataFiles(s), s.Name+".yaml", s.Source(), slices.Concat(s.Set(), edits), expanded)
 }
 
+// Files returns the data files of a scenario, and those of the points that it varies over.
+func Files(s *scenario.Scenario) []scenario.Attachment {
+	if _, isCompiled := s.System().(scenario.Compiled); isCompiled || len(s.Vary) == 0 { // a plan would build the programs
+		return s.Files()
+	}
+	return (&sweep.Sweep{Scenario: s, Factors: s.Vary.Factors()}).Plan().Files
+}
+
 func dataFiles(s *scenario.Scenario) fstest.MapFS {
 	dir := fstest.MapFS{}
-	for _, file := range s.Files() {
+	for _, file := range Files(s) {
 		dir[file.Name] = &fstest.MapFile{Data: []byte(file.Text)}
 	}
 	return dir
