@@ -66,6 +66,8 @@ func engines(source, program string, progress func(done, all int)) ([]result.Fil
 var rare = []string{"compress", "crypto", "encoding/csv", "encoding/json", "net", "regexp", "github.com/goccy", "github.com/invopop", "google.golang.org/protobuf",
 	"lightcone/experiments", "lightcone/models/fault", "lightcone/models/reliability", "lightcone/models/sheet",
 	"lightcone/internal/analysis", "lightcone/internal/text", "lightcone/internal/search", "lightcone/internal/actions", "lightcone/internal/draw",
+	"lightcone/internal/setup", "lightcone/internal/files", "lightcone/internal/exercise",
+	"lightcone/sim/brief", "lightcone/sim/notation", "lightcone/sim/rerun", "lightcone/sim/shrink", "lightcone/sim/trace",
 	"lightcone/protocols/classics"}
 
 // compilerFlags returns the flags of the go command with which every engine is compiled.
