@@ -34,6 +34,7 @@ releases:
 accepted:
   - '^\./experiments(/scenario)?\.Version: value changed from '
   - '^package .*/experiments/faults: removed$' # it had only tests
+  - '^\./sim/simtest\.DefaultHuntEvents: value changed from ' # the budget has grown
 
 # A package whose comment says that most programs need not import it may gain only the exports listed here, since the latest
 # release. Each is permanent, so prefer a package under internal.
