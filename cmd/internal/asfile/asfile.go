@@ -6,6 +6,7 @@ package asfile
 
 import (
 	"fmt"
+	"io/fs"
 	"reflect"
 	"slices"
 	"strings"
@@ -21,16 +22,17 @@ import (
 // Text returns the text of a scenario with its overrides written in. With expanded, short forms are written in full. It is
 // an error if the text would not give the same scenario or, if that has a sweep, the same at every point.
 func Text(s *scenario.Scenario, expanded bool) (string, error) {
-	text, err := rewritten(s, nil, expanded)
+	dir := dataFiles(s)
+	text, err := rewritten(s, dir, nil, expanded)
 	if err != nil {
 		return "", err
 	}
 	if len(s.Vary) == 0 && namesPrograms(s) {
 		return text, nil
 	}
-	point, isSame := compare(s, text)
+	point, isSame := compare(s, dir, text)
 	if isSame {
-		return withCaveat(s, text), nil
+		return withCaveat(s, dir, text), nil
 	}
 	if len(s.Vary) == 0 {
 		if !expanded { // an override has changed what another short form stands for
@@ -39,9 +41,9 @@ func Text(s *scenario.Scenario, expanded bool) (string, error) {
 		return "", fmt.Errorf("lightcone: the settings cannot be written into %s without changing its run; give them to run instead", s.Name)
 	}
 	for _, restored := range [][]string{nil, {"clients", "faults"}, {"clients", "faults", "network"}} {
-		text, err := rewritten(s, levelEdits(s, restored), expanded)
-		if _, isSame := compare(s, text); err == nil && isSame {
-			return withCaveat(s, text), nil
+		text, err := rewritten(s, dir, levelEdits(s, restored), expanded)
+		if _, isSame := compare(s, dir, text); err == nil && isSame {
+			return withCaveat(s, dir, text), nil
 		}
 	}
 	if expanded {
@@ -54,11 +56,11 @@ func Text(s *scenario.Scenario, expanded bool) (string, error) {
 
 // withCaveat adds a comment to the text of a sweep if a single run of it would differ. A single run ignores vary, but a short
 // form that is written in full keeps the values that suit all points.
-func withCaveat(s *scenario.Scenario, text string) string {
+func withCaveat(s *scenario.Scenario, dir fs.FS, text string) string {
 	if len(s.Vary) == 0 {
 		return text
 	}
-	if copied, err := s.Catalog().ReadIn(dataFiles(s), s.Name+".yaml", []byte(text)); err == nil && haveSameSettings(s, copied) {
+	if copied, err := s.Catalog().ReadIn(dir, s.Name+".yaml", []byte(text)); err == nil && haveSameSettings(s, copied) {
 		return text
 	}
 	return "# These defaults suit the whole sweep. A single run of the original scenario has others.\n" + text
@@ -73,11 +75,11 @@ func namesPrograms(s *scenario.Scenario) bool {
 	return false
 }
 
-func rewritten(s *scenario.Scenario, edits []string, expanded bool) (string, error) {
+func rewritten(s *scenario.Scenario, dir fs.FS, edits []string, expanded bool) (string, error) {
 	if len(s.Set())+len(edits) == 0 && !expanded {
 		return s.Source(), nil
 	}
-	return s.Catalog().Rewritten(dataFiles(s), s.Name+".yaml", s.Source(), slices.Concat(s.Set(), edits), expanded)
+	return s.Catalog().Rewritten(dir, s.Name+".yaml", s.Source(), slices.Concat(s.Set(), edits), expanded)
 }
 
 // Files returns the data files of a scenario, and those of the points that it varies over.
@@ -101,8 +103,8 @@ const maxCompared = 1000
 
 // compare reports whether a text gives the same scenario as s or, if s has a sweep, at each point. If not, it names a point that
 // differs.
-func compare(s *scenario.Scenario, text string) (point string, isSame bool) {
-	copied, err := s.Catalog().ReadIn(dataFiles(s), s.Name+".yaml", []byte(text))
+func compare(s *scenario.Scenario, dir fs.FS, text string) (point string, isSame bool) {
+	copied, err := s.Catalog().ReadIn(dir, s.Name+".yaml", []byte(text))
 	if err != nil || len(s.Vary) == 0 && !haveSameSettings(s, copied) {
 		return s.Vary.Point(0).Label, false
 	}
