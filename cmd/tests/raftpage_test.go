@@ -10,25 +10,32 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// TestDocumentedLockService runs the page's lock service in a module of its own, first with its bug and then with its fix.
-func TestDocumentedLockService(t *testing.T) {
+// failingExample saves one of the page's Go blocks in a module of its own, and checks that it fails as a text block shows.
+func failingExample(t *testing.T, pkg string, goBlock, textBlock int) (dir string, file block, blocks []block) {
+	t.Helper()
 	long.Only(t, "builds a module")
 	const page = "docs/building-on-raft.md"
 	t.Setenv("TMPDIR", t.TempDir())
 	t.Setenv("LIGHTCONE_RANGE", "") // the page shows the default seeds
 	text, blocks := readme(t, page)
-	dir := t.TempDir()
+	dir = t.TempDir()
 	run(t, dir, "go", "mod", "init", "example.org/mine")
 	run(t, dir, "go", "work", "init", ".", absolute(t, repository))
-	file := find(t, blocks, "go", 0)
+	file = find(t, blocks, "go", goBlock)
 	saveFile(t, dir, file)
 
-	summary := summaryIn(t, runWith(t, 1, dir, "go", "test", "./lock"))
-	if shown := find(t, blocks, "text", 0); *update {
+	summary := summaryIn(t, runWith(t, 1, dir, "go", "test", pkg))
+	if shown := find(t, blocks, "text", textBlock); *update {
 		rewrite(t, page, text, shown, summary)
 	} else {
 		require.Equal(t, shown.text, summary, "run make figures")
 	}
+	return dir, file, blocks
+}
+
+// TestDocumentedLockService runs the page's lock service in a module of its own, first with its bug and then with its fix.
+func TestDocumentedLockService(t *testing.T) {
+	dir, file, blocks := failingExample(t, "./lock", 0, 0)
 
 	// The fixed service also gets the property of the page's last section.
 	apply := regexp.MustCompile(`(?s)func \(l \*Lock\) Apply.*?\n}\n`)
@@ -41,23 +48,7 @@ func TestDocumentedLockService(t *testing.T) {
 
 // TestDocumentedTransactions runs the page's example of txn.Isolated, first with its bug and then with its fix.
 func TestDocumentedTransactions(t *testing.T) {
-	long.Only(t, "builds a module")
-	const page = "docs/building-on-raft.md"
-	t.Setenv("TMPDIR", t.TempDir())
-	t.Setenv("LIGHTCONE_RANGE", "") // the page shows the default seeds
-	text, blocks := readme(t, page)
-	dir := t.TempDir()
-	run(t, dir, "go", "mod", "init", "example.org/mine")
-	run(t, dir, "go", "work", "init", ".", absolute(t, repository))
-	file := find(t, blocks, "go", 3)
-	saveFile(t, dir, file)
-
-	summary := summaryIn(t, runWith(t, 1, dir, "go", "test", "./store"))
-	if shown := find(t, blocks, "text", 1); *update {
-		rewrite(t, page, text, shown, summary)
-	} else {
-		require.Equal(t, shown.text, summary, "run make figures")
-	}
+	dir, file, _ := failingExample(t, "./store", 3, 1)
 
 	file.text = strings.Replace(file.text, "true { // should be: m.Old == s.V", "m.Old == s.V {", 1)
 	saveFile(t, dir, file)
