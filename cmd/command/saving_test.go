@@ -220,7 +220,8 @@ func follow(t *testing.T, output, label string, more ...string) (code int, stdou
 	return code, stdout
 }
 
-// Each kind of command that run, hunt, sweep, plan, explore and show print leads to the run that they mean.
+// Each kind of command that run, hunt, sweep, plan, explore, show and import print leads to the run that they mean. The
+// tests of stress, test, page, replay --at and the advice on long runs follow their commands themselves.
 func TestPrintedCommandsGiveTheSameRun(t *testing.T) {
 	inEmptyDir(t)
 	digestIn := func(repro string) string {
@@ -276,6 +277,18 @@ func TestPrintedCommandsGiveTheSameRun(t *testing.T) {
 	require.Equal(t, contents(t, "swept")["runs.csv"], contents(t, "copied")["runs.csv"])
 
 	replays(exits(t, exitFailed, "explore paxos --set params.bug=own-value -o explored"), "\nreplay:", "explored/repro.json")
+
+	writeZipkin(t, "traces.json", 100, "db")
+	imported := exits(t, exitPass, "import traces.json --out shop's.yaml")
+	_, next := follow(t, imported, "\nnext:", "--set", "duration=5s", "-o", "shop")
+	require.Contains(t, next, "digest "+digestIn("shop/repro.json"))
+	require.Equal(t, exits(t, exitPass, "run shop's.yaml --set duration=5s -o shop"), next)
+	withoutRemark, _, _ := strings.Cut(imported, "  (what breaks first")
+	follow(t, withoutRemark, "\n      ", "--seeds", "2", "-o", "followed")
+	exits(t, exitPass, "stress shop's.yaml --seeds 2 -o typed")
+	typed := strings.ReplaceAll(contents(t, "typed")["stress.csv"], "typed/", "followed/") // in the commands of its rows
+	require.Contains(t, typed, ",db,")
+	require.Equal(t, typed, contents(t, "followed")["stress.csv"])
 
 	_, offered := follow(t, exits(t, exitUsage, "run small.yaml --sed 3"), "try:")
 	require.Equal(t, exits(t, exitPass, "run small.yaml --seed 3"), offered)

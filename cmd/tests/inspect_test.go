@@ -61,6 +61,12 @@ func TestLookingInsideAFailure(t *testing.T) {
 		readLater := group(t, `(?s)restarts.*?ok get x: "(\d*)"`, timeline)
 		require.Equal(t, readLater, valueAt(p.lineOf("lost .*")))
 	})
+	subtest("the printed command", func(t *testing.T, p *project) {
+		printed := group(t, `at one of its lines: (.*)LINE`, p.run(1, "lightcone replay found/repro.json --out again"))
+		p.run(1, printed+p.lineOf("power fails")+" --out there")
+		require.Equal(t, timeline, p.read("there/timeline.txt"))
+		require.Equal(t, lastSaved, strings.TrimSpace(p.read("there/files/data/value")))
+	})
 	subtest("bad flags", func(t *testing.T, p *project) {
 		require.Contains(t, p.run(2, at+"9999"), "from 1 to")
 		require.Contains(t, p.run(2, at+"0"), "counting from 1")

@@ -26,6 +26,7 @@ func TestBrowser(t *testing.T) {
 	s := serve(t)
 	t.Run("size and speed", s.sizeAndSpeed)
 	t.Run("a crash by click, and its link", s.crash)
+	t.Run("the printed command serves it", s.byPrintedCommand)
 	t.Run("a delayed message", s.delayedMessage)
 	t.Run("asynchrony, a partition and drift in six actions", s.sixActions)
 	t.Run("each position of the conditions", s.conditions)

@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/chromedp/cdproto/page"
@@ -30,6 +31,8 @@ import (
 type served struct {
 	browser  context.Context
 	dir, url string
+	module   string // the folder in which the page was written
+	printed  string // the output of that command
 }
 
 func serve(t *testing.T) served {
@@ -41,7 +44,26 @@ func serve(t *testing.T) served {
 	require.NoError(t, err, "%s", out)
 	server := httptest.NewServer(http.FileServer(http.Dir(root)))
 	t.Cleanup(server.Close)
-	return served{browsertest.Start(t, 1300), filepath.Join(root, "course"), server.URL + "/course/"}
+	return served{browsertest.Start(t, 1300), filepath.Join(root, "course"), server.URL + "/course/", write.Dir, string(out)}
+}
+
+// byPrintedCommand opens the page through the command that lightcone page prints.
+func (s served) byPrintedCommand(t *testing.T) {
+	_, line, found := strings.Cut(s.printed, ", or\n")
+	require.True(t, found, s.printed)
+	server := exec.Command("sh", "-c", strings.TrimSpace(line)+" --port 0")
+	server.Dir = s.module
+	server.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // go run leaves its child alive if it is killed alone
+	output, err := server.StdoutPipe()
+	require.NoError(t, err)
+	require.NoError(t, server.Start())
+	t.Cleanup(func() {
+		assert.NoError(t, syscall.Kill(-server.Process.Pid, syscall.SIGKILL))
+		assert.Error(t, server.Wait())
+	})
+	_, err = fmt.Fscanf(output, "the page is at %s", &s.url)
+	require.NoError(t, err)
+	require.Equal(t, digestOfTheCommand(t, "raft-wan", "7"), s.open(t, "#name=raft-wan&seed=7").digest())
 }
 
 func lightcone(t *testing.T, args ...string) string {
