@@ -218,7 +218,7 @@ func TestExpectTakesAnyPercentile(t *testing.T) {
 	expect := func(statistic string) []string {
 		return []string{"sweep", "swept.yaml", "--fresh", "--set", "expect=[{metric: pings per round, statistic: " + statistic + ", at-least: 1}]"}
 	}
-	require.Contains(t, printed(t, expect("p5")...), "6 of 6 as expected")
+	require.Contains(t, printed(t, expect("p25")...), "6 of 6 as expected")
 	_, _, errs := lightcone(t, expect("p500")...)
 	require.Contains(t, errs, `$.expect[0].statistic: got "p500", want a percentile between p0 and p100`)
 }

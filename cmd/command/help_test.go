@@ -181,7 +181,7 @@ func TestFailureReadsTopDown(t *testing.T) {
 
 func TestMetricIDsAndRenamedKeys(t *testing.T) {
 	inEmptyDir(t)
-	const base = "protocol: overload\nnodes: 1\nduration: 1s\nseeds: 3\nvary: {params.law: [constant, exponential]}\n" +
+	const base = "protocol: overload\nnodes: 1\nduration: 5s\nseeds: 3\nvary: {params.law: [constant, exponential]}\n" +
 		"clients: {count: 2, timeout: 1s, workload: {keys: {%s: zipf}}}\n"
 	write := func(name, text string) { require.NoError(t, os.WriteFile(name, []byte(text), 0o644)) }
 	write("old.yaml", strings.Replace(base, "%s", "law", 1)+`measure: [error rate]

@@ -252,7 +252,7 @@ func TestSweepWithExpectations(t *testing.T) {
 		{"differs", formula + `}, {measure: pings per round, value: 7, where: {network.loss: 0.1, params.retry: 40ms}}]`, exitFailed, []string{"  7         differs\n", "6 of 7 as expected"}},
 		{"explained", `expect=[{measure: pings per round, value: 7, because: seven is too many}]`, exitPass, []string{"  7         differs as explained  seven is too many\n"}},
 		{"declared to differ", formula + `, because: it is said so}]`, exitFailed, []string{"agrees, though declared to differ"}},
-		{"a bound", `expect=[{measure: pings per round, statistic: p90, at-most: 3}]`, exitPass, []string{"pings per round, messages: p90\n", " (expected at most 3)", "6 of 6 as expected"}},
+		{"a bound", `expect=[{measure: pings per round, statistic: p75, at-most: 3}]`, exitPass, []string{"pings per round, messages: p75\n", " (expected at most 3)", "6 of 6 as expected"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			code, out, errs := lightcone(t, "sweep", "swept.yaml", "--fresh", "--set", c.expect)

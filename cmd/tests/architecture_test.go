@@ -52,7 +52,7 @@ func forbidden(from, to string) bool {
 	case in(from, "sim"), in(from, "internal"):
 		return !in(to, "sim") && !in(to, "internal")
 	case in(from, "models/reliability"):
-		return true // pure mathematics, with no other imports from this module
+		return to != "lightcone/sim/amount" // pure mathematics, with only the table of units
 	case in(from, "models"):
 		return !in(to, "models") && !in(to, "sim")
 	case from == "lightcone/protocols":
@@ -147,7 +147,7 @@ var floors = [][]string{
 	{"batch", "chart", "report", "runs"},
 	{"document/internal/promtext", "internal/effect"},
 	{"document", "figure", "table"},
-	{"assumed", "formula", "internal/origin", "result", "schematest"},
+	{"assumed", "formula", "internal/level", "internal/origin", "result", "schematest"},
 	{"grid", "insight", "scenario/internal/skew", "scenario/internal/uptime"},
 	{"scenario/internal/placement"},
 	{"scenario/internal/advice", "scenario/internal/datafile", "scenario/internal/notes", "scenario/internal/render", "scenario/internal/short"},

@@ -83,7 +83,7 @@ const declaredChance = 0.01
 // chance is the significance level: the highest probability of rejecting a true expectation.
 func AgreementOf(t *runs.Table, measure int, s runs.Statistic, e Expectation, chance float64) result.Agreement {
 	v := e.Value.Value
-	if math.IsNaN(v) || math.IsInf(v, 0) || math.IsNaN(e.Expected) || math.IsInf(e.Expected, 0) {
+	if math.IsNaN(v) || s == runs.Mean && math.IsInf(v, 0) || math.IsNaN(e.Expected) || math.IsInf(e.Expected, 0) {
 		return result.Unknown
 	}
 	if e.Value.Partial {
@@ -93,21 +93,38 @@ func AgreementOf(t *runs.Table, measure int, s runs.Statistic, e Expectation, ch
 		return byBound(t, measure, s, e, chance)
 	}
 	agreement := byValue(t, measure, s, e, chance)
-	if agreement == result.Agrees && !confirmable(t, measure, s, e) {
+	if agreement == result.Agrees && !confirmable(t, measure, s, e, chance) {
 		return result.Unknown
 	}
 	return agreement
 }
 
-// confirmable reports whether the runs saw enough events to confirm an expectation that they do not refute.
-func confirmable(t *runs.Table, measure int, s runs.Statistic, e Expectation) bool {
+// confirmable reports whether the runs saw enough to confirm an expectation that they do not refute.
+func confirmable(t *runs.Table, measure int, s runs.Statistic, e Expectation, chance float64) bool {
 	// Random faults cause an outage sooner or later, so here even "never" is a claim about a rate.
 	if t.Random(e.Point) && t.Eventless(e.Point, measure) && slices.Contains(result.OfOutages, t.Measures[measure].Name) {
 		if e.span().Never(true) || t.Measures[measure].Name == result.LongestName {
 			return false
 		}
 	}
-	return t.Confirms(e.Point, measure, s, e.span())
+	if e.isOneRunWithTolerance() && !t.Random(e.Point) {
+		return true
+	}
+	return t.Confirms(e.Point, measure, s, e.span()) && rulesOutTenfold(t, measure, s, e, chance)
+}
+
+// rulesOutTenfold reports whether the runs refute a mean of ten times the expected one. A handful of runs of a skewed
+// metric can all be small by chance, and their confidence interval is then narrow too.
+func rulesOutTenfold(t *runs.Table, measure int, s runs.Statistic, e Expectation, chance float64) bool {
+	const handful, factor = 10, 10
+	tenfold := runs.Range{Low: factor * e.span().High, High: math.Inf(1)}
+	hasScale := tenfold.Low > 0 && !math.IsInf(tenfold.Low, 1)
+	isPossible := tenfold.Low < 1 || !t.Kind(measure).IsShare()
+	varies := e.Value.Error > 0
+	if s != runs.Mean || e.Value.N >= handful || !hasScale || !isPossible || !varies || t.Pooled(e.Point, measure) {
+		return true
+	}
+	return t.Judge(e.Point, measure, s, tenfold, max(chance, FalseAlarm)) == runs.Refuted
 }
 
 // byValue tests an expectation against a measured value that is not a bound.
@@ -128,10 +145,16 @@ func byValue(t *runs.Table, measure int, s runs.Statistic, e Expectation, chance
 	case runs.Upheld:
 		return result.Agrees
 	}
-	if e.Within > 0 && e.Value.N == 1 && !e.Value.Rare {
-		return result.Differs // a single run can only be compared with the tolerance
+	if e.isOneRunWithTolerance() {
+		return result.Differs
 	}
 	return result.Unknown
+}
+
+// isOneRunWithTolerance reports whether the expectation is tested against a single run, which has no confidence interval
+// and can only be compared with the tolerance.
+func (e Expectation) isOneRunWithTolerance() bool {
+	return e.Within > 0 && e.Value.N == 1 && !e.Value.Rare
 }
 
 // byBound tests an expectation when the measured value is only a lower bound. An "at least" expectation agrees if the

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/internal/level"
 	"lightcone/experiments/runs"
 )
 
@@ -36,7 +37,7 @@ func (f Variable) factor() runs.Factor {
 	for _, s := range f.Levels {
 		v := s.value
 		if v == nil {
-			v = named(s.Label)
+			v = level.Value(s.Label)
 		}
 		q, ok := document.QuantityOf(v)
 		fitsAnyUnit := s.value != nil && isPlainZero(q)
@@ -58,14 +59,6 @@ func (f Variable) factor() runs.Factor {
 
 // isPlainZero reports whether a quantity is 0 without a unit.
 func isPlainZero(q document.Quantity) bool { return q == document.Quantity{} }
-
-// named parses the label of one of a sweep variable's named cases: as a number if possible, and as text otherwise.
-func named(label string) *document.Value {
-	if v, problems := document.Parse(document.SetFile, []byte(label)); len(problems) == 0 && v != nil && v.Shape == document.Number {
-		return v
-	}
-	return &document.Value{Shape: document.Text, Raw: label}
-}
 
 // Size returns the number of points in the grid, or math.MaxInt64 if that overflows.
 func (y Vary) Size() int {

@@ -9,6 +9,7 @@ import (
 
 	"lightcone/experiments/chart"
 	"lightcone/experiments/document"
+	"lightcone/experiments/internal/level"
 	"lightcone/experiments/runs"
 )
 
@@ -35,13 +36,13 @@ func writtenUnit(f runs.Factor, metricUnit string) scaling {
 	best := scaling{1, f.Unit}
 	most := 0
 	counts := map[string]int{}
-	for _, level := range f.Levels {
-		q, ok := document.QuantityOf(named(level.Label))
+	for _, l := range f.Levels {
+		q, ok := document.QuantityOf(level.Value(l.Label))
 		if !ok || q.Written == "" || q.Value == 0 {
 			continue
 		}
 		counts[q.Written]++
-		one, ok := document.QuantityOf(named("1" + q.Written))
+		one, ok := document.QuantityOf(level.Value("1" + q.Written))
 		if ok && q.Written == metricUnit {
 			return scaling{1 / one.Value, q.Written}
 		}

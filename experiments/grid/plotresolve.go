@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/internal/level"
 	"lightcone/experiments/runs"
 	"lightcone/internal/text/mismatch"
 )
@@ -158,7 +158,7 @@ func (r *plotting) matchFactors(say func(error)) {
 	}
 	for _, w := range r.spec.Where {
 		if i := find("where", w.Factor); i >= 0 {
-			r.fixed[i] = levelOf(r.t.Factors[i], w.Level)
+			r.fixed[i] = level.Index(labels(r.t.Factors[i]), w.Level)
 			if r.fixed[i] < 0 {
 				say(mismatch.Got("where: level of %s is %q", r.t.Factors[i].Name, w.Level).Want("%s", document.OneOf(w.Level, labels(r.t.Factors[i]))))
 			}
@@ -169,21 +169,6 @@ func (r *plotting) matchFactors(say func(error)) {
 			r.facets = append(r.facets, i)
 		}
 	}
-}
-
-// levelOf finds a level by its label or its numeric value. It returns -1 if there is none.
-func levelOf(f runs.Factor, label string) int {
-	if i := slices.IndexFunc(f.Levels, func(l runs.Level) bool { return l.Label == label }); i >= 0 {
-		return i
-	}
-	v, err := strconv.ParseFloat(label, 64)
-	if err != nil {
-		return -1
-	}
-	return slices.IndexFunc(f.Levels, func(l runs.Level) bool {
-		own, err := strconv.ParseFloat(l.Label, 64)
-		return err == nil && own == v
-	})
 }
 
 func labels(f runs.Factor) []string {

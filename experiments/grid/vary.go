@@ -45,7 +45,7 @@ type rangeForm struct {
 	Count int    `yaml:"count" jsonschema:"minimum=2,maximum=10000" jsonschema_description:"number of levels, including both ends"`
 	Step  any    `yaml:"step" jsonschema_description:"distance between levels, as an alternative to 'count'"`
 	Scale string `yaml:"scale" jsonschema:"enum=linear,enum=log" jsonschema_description:"linear: equal differences; log: equal ratios, rounded to four digits; default: linear"`
-	Whole bool   `yaml:"whole" jsonschema_description:"round the levels to whole numbers and drop duplicates"`
+	Whole bool   `yaml:"whole" jsonschema_description:"round the levels to whole numbers, such as whole milliseconds if an end is written in ms, and drop duplicates"`
 }
 
 // casesForm is the YAML form of a sweep variable whose values are named cases, each a set of overrides.
@@ -290,9 +290,19 @@ func (r *levelRange) at(i, n int) float64 {
 		x = document.Rounded(r.from.Value+(r.to.Value-r.from.Value)*share, 10)
 	}
 	if r.whole {
-		return math.Round(x)
+		unit := min(1, sizeOfUnit(r.from), sizeOfUnit(r.to)) // whole seconds would turn 1ms into 0s
+		x = math.Round(x/unit) * unit
 	}
 	return document.Rounded(x, 12)
+}
+
+// sizeOfUnit returns the size of the unit in which a quantity was written, such as 0.001 for 5ms.
+func sizeOfUnit(q document.Quantity) float64 {
+	one, ok := document.QuantityOf(&document.Value{Shape: document.Text, Raw: "1" + q.Written})
+	if !ok {
+		return 1
+	}
+	return one.Value
 }
 
 // disjoint rejects factors that set the same value.

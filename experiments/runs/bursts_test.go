@@ -92,15 +92,14 @@ func TestRunWithAnErrorDoesNotHelpToConfirmABound(t *testing.T) {
 
 func TestSteadyErrorsNeedNoAllowanceForBursts(t *testing.T) {
 	for name, errors := range map[string][]float64{
-		"one run":        {12},
-		"two equal runs": {12, 12},
-		"similar runs":   {12, 10, 14},
+		"five equal runs": {12, 12, 12, 12, 12},
+		"similar runs":    {12, 10, 14},
 	} {
 		failures, _ := errorTables(slices.Repeat([]float64{400}, len(errors)), errors)
 		require.True(t, failures.Confirms(0, 0, Mean, noMoreThan(0.04)), name)
 	}
 
-	half, _ := errorTables(slices.Repeat([]float64{400}, 6), []float64{1, 1, 1})
+	half, _ := errorTables(slices.Repeat([]float64{400}, 10), []float64{1, 1, 1, 1, 1})
 	require.True(t, half.Confirms(0, 0, Nonzero, noMoreThan(0.6)))
 }
 

@@ -133,7 +133,7 @@ func matchFactors(first, second *Table) ([]int, error) {
 		switch {
 		case order[i] < 0:
 			errs = append(errs, fmt.Errorf("table: factor %s is varied in the first sweep only, want it in both", f.Name))
-		case f.Unit != second.Factors[order[i]].Unit:
+		case f.Numeric && second.Factors[order[i]].Numeric && f.Unit != second.Factors[order[i]].Unit:
 			errs = append(errs, fmt.Errorf("table: factor %s is in %q in the first sweep and in %q in the second, want one unit", f.Name, f.Unit, second.Factors[order[i]].Unit))
 		}
 	}
@@ -147,9 +147,13 @@ func matchFactors(first, second *Table) ([]int, error) {
 
 // matchPoints returns, for each point of the first table, its index in the second, or -1.
 func (c *Comparison) matchPoints(first, second *Table, order []int) []int {
+	byValue := make([]bool, len(order))
+	for f := range order {
+		byValue[f] = first.Factors[f].Numeric && second.Factors[order[f]].Numeric
+	}
 	keys := map[string]int{}
 	for q := range second.Points {
-		keys[second.key(q, order)] = q
+		keys[second.key(q, order, byValue)] = q
 	}
 	own := make([]int, len(first.Factors))
 	for f := range own {
@@ -158,7 +162,7 @@ func (c *Comparison) matchPoints(first, second *Table, order []int) []int {
 	partners := make([]int, len(first.Points))
 	matched := map[int]bool{}
 	for p := range first.Points {
-		q, ok := keys[first.key(p, own)]
+		q, ok := keys[first.key(p, own, byValue)]
 		if !ok {
 			q = -1
 			c.PointsLeft[0] = append(c.PointsLeft[0], first.Label(p))
@@ -173,12 +177,13 @@ func (c *Comparison) matchPoints(first, second *Table, order []int) []int {
 	return partners
 }
 
-// key identifies a point by the levels of its factors, taken in the given order.
-func (t *Table) key(point int, order []int) string {
+// key identifies a point by the levels of its factors, taken in the given order. byValue marks the places in that order
+// where a level is identified by its value, and not by its label.
+func (t *Table) key(point int, order []int, byValue []bool) string {
 	var b strings.Builder
-	for _, f := range order {
+	for i, f := range order {
 		level := t.Factors[f].Levels[t.Points[point][f]]
-		if t.Factors[f].Numeric {
+		if byValue[i] {
 			fmt.Fprintf(&b, "%v|", level.Value)
 			continue
 		}

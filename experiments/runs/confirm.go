@@ -13,41 +13,52 @@ import (
 const (
 	valueFactor = 2
 	boundFactor = 1.25
+	// steadyFactor replaces both if no rare event decides the estimate. It only has to rule out a tenfold error.
+	steadyFactor = 3
 )
 
-// Confirms reports whether the runs of a point saw enough events to tell an expected range from one that is far off.
-// Without that, the range is not refuted, but neither is it confirmed.
+// Confirms reports whether the runs of a point can tell an expected range from one that is far off. Without that, the
+// range may not be refuted, but neither is it confirmed.
 //
 // A claim that an event never happens needs no number of events, since one would refute it. See [Range.Never].
 func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 	share := t.Kind(metric).IsShare() || s == Nonzero
-	ofEvents := (s == Mean || s == Nonzero) && (share || t.isCount(metric)) && !expected.Never(share)
+	isMean := s == Mean || s == Nonzero
+	ofEvents := isMean && (share || t.isCount(metric)) && !expected.Never(share)
 	if t.Untried(point) && !ofEvents { // a fault could change such a value by any amount
 		return false
 	}
-	if s != Mean && s != Nonzero || t.Certain(point) || t.Pooled(point, metric) {
+	if s == Min || s == Max || t.Certain(point) { // such a value is no estimate
 		return true
 	}
 	e := t.Estimate(point, metric, s, Confidence)
+	isEventless := isMean && t.Eventless(point, metric)
 	switch {
-	case t.Eventless(point, metric):
-		if expected.Never(share) || !share && !t.isCount(metric) {
-			return true
-		}
-		low, high := t.unseenRange(point, metric, s, e.Value, share)
-		return expected.Low <= low && high <= expected.High
-	case !t.Random(point) && !t.needsMoreEvents(metric, s, e, expected):
+	case s == SD: // it has no interval
+		return e.N >= eventsToCompare && (e.Value > 0 || expected.Never(false))
+	case isEventless && expected.Never(share):
 		return true
+	case isEventless && !share && !t.isCount(metric):
+		return e.N >= FewEqual
 	case e.restsOnFewEvents() && e.Events >= fewestEvents && t.allowsLongerOutages(metric, e, expected):
 		return true
-	case (!e.Known() || e.restsOnFewEvents()) && share:
+	case isEventless, isMean && share && (!e.Known() || e.restsOnFewEvents()):
 		low, high := t.unseenRange(point, metric, s, e.Value, share)
 		return expected.Low <= low && high <= expected.High
 	case !e.Known() || e.restsOnFewEvents():
 		return false
 	}
-	wide := expected.widened(t.Kind(metric), share)
-	return wide.Low <= e.Low && e.High <= wide.High
+	factor := float64(valueFactor)
+	switch {
+	case !isMean || t.Pooled(point, metric) || !t.Random(point) && !t.needsMoreEvents(metric, s, e, expected):
+		factor = steadyFactor
+	case expected.isBound():
+		factor = boundFactor
+	}
+	wide := expected.widened(t.Kind(metric), share, factor)
+	// A quantile of few runs has no limit on one side, which a range without a scale would otherwise accept.
+	lacksLimit := math.IsInf(e.Low, -1) && !math.IsInf(expected.Low, -1) || math.IsInf(e.High, 1) && !math.IsInf(expected.High, 1)
+	return wide.Low <= e.Low && e.High <= wide.High && !lacksLimit
 }
 
 // outageMargin is the factor by which the exceptions of a share may exceed their upper confidence limit, if a few
@@ -91,11 +102,17 @@ func (r Range) isBound() bool { return math.IsInf(r.Low, 0) || math.IsInf(r.High
 // Contradicts reports whether a range says that an event never happens, and a run of the point had one.
 func (t *Table) Contradicts(point, metric int, expected Range) bool {
 	share := t.Kind(metric).IsShare()
-	if !expected.Never(share) || !t.positive(metric) || !share && !t.isCount(metric) {
+	if !expected.Never(share) || !t.positive(metric) {
+		return false
+	}
+	// An offset that is expected to average 0 can be positive in a few runs by chance. It is rarely exactly 0.
+	values := t.Values(point, metric)
+	mayHaveSign := !share && !t.isCount(metric) && !expected.isBound() && !slices.Contains(values, 0)
+	if mayHaveSign {
 		return false
 	}
 	outside := func(x float64) bool { return x < expected.Low-rounding || x > expected.High+rounding }
-	return slices.ContainsFunc(t.Values(point, metric), outside)
+	return slices.ContainsFunc(values, outside)
 }
 
 // unseenRange returns the true values that runs with few events, or none, leave plausible. Under random faults,
@@ -110,6 +127,9 @@ func (t *Table) unseenRange(point, metric int, s Statistic, value float64, share
 		var runs int
 		events, runs = t.eventRuns(point, metric)
 		trials = float64(runs)
+		if s == Nonzero { // a run without a value counts too
+			trials = float64(len(t.At(point)))
+		}
 	}
 	most := reliability.Rate(events, trials, Confidence).High
 	if share && value > 0.5 {
@@ -133,11 +153,7 @@ func (s sums) inBursts() (events int, trials float64) {
 }
 
 // widened extends a range by the factor within which it counts as confirmed. For a share, that applies to the odds.
-func (r Range) widened(kind measure.Kind, share bool) Range {
-	factor := float64(valueFactor)
-	if r.isBound() {
-		factor = boundFactor
-	}
+func (r Range) widened(kind measure.Kind, share bool, factor float64) Range {
 	times := func(x, factor float64) float64 {
 		switch {
 		case math.IsInf(x, 0):

@@ -67,6 +67,9 @@ func (d *Difference) pair(a, b sample) {
 	}
 	d.Paired = common > 0
 	d.N = len(a.runs) + len(b.runs) - common
+	if d.Paired {
+		d.Left = d.N - common
+	}
 
 	// Seeds of unknown order count against the claim.
 	differing := d.Higher + d.Lower + d.Unordered
@@ -99,6 +102,9 @@ func (d *Difference) testTerms(a, b sample) {
 	}
 	test := newTTest(a, b, x, y, d.Paired)
 	linear := test.of(average(off), standardError)
+	if standardError > 0 { // the ratio may still be the same in every seed, and then has no test of its own
+		test.constantP = min(test.constantP, linear.p)
+	}
 	d.P = linear.p
 	d.LinearP = linear.p
 	d.Gain = gain(x, y, off)

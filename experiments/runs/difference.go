@@ -18,7 +18,7 @@ type Difference struct {
 
 	Paired        bool
 	First, Second Estimate // the two means, over the compared runs
-	Left          int      // runs that a paired comparison omits because they have no partner
+	Left          int      // runs of a paired comparison that have no partner; only [Groups] still uses them
 	Missing       int      // runs that have no value
 
 	untested  bool    // incomplete runs could overturn the difference

@@ -47,6 +47,8 @@ type pool struct {
 	value       float64
 	least, most float64   // the range of the runs' own percentiles, which contains the pooled one
 	censored    int       // samples that are only lower bounds, from runs in which such a bound is below value
+	isExact     bool      // the runs are Certain
+	isSame      bool      // the runs all have the same percentile
 	residuals   []float64 // each run's contribution to the error in the share of samples beyond value
 }
 
@@ -54,6 +56,8 @@ type pool struct {
 func (t *Table) poolOf(point, metric int) *pool {
 	o := &pool{least: math.Inf(1), most: math.Inf(-1), value: math.NaN()}
 	o.unit = cmp.Or(math.Round(1e9*secondsPer[t.Measures[metric].Unit]), float64(time.Millisecond))
+	o.isExact = t.Certain(point)
+	o.isSame = t.allEqual(point, metric)
 	var parts []measure.Packed
 	for _, r := range t.At(point) {
 		if r.hasSamples(metric) {
@@ -105,7 +109,7 @@ func (o *pool) woodruff(level float64) Estimate {
 	n := len(o.residuals)
 	e := Estimate{Value: o.value, Low: math.NaN(), High: math.NaN(), Level: level, Error: math.NaN(), N: n}
 	switch {
-	case n > 1 && o.least == o.most:
+	case o.isSame && (o.isExact || o.tail() >= minPooledTail): // otherwise all runs may have missed the tail
 		e.Low, e.High, e.Error, e.Method = o.value, o.value, 0, PooledMethod+", all the same"
 	case n < minPooledRuns:
 		e.Method = PooledMethod + ", no interval: too few runs"

@@ -92,7 +92,7 @@ func (t *Table) allowForRareEvents(e Estimate, point, metric int) Estimate {
 	case events < fewestEvents && events < all && t.Random(point):
 		e.Rare = true
 		e.dropInterval(ReasonFewEvents)
-	case ratio && e.Low < e.High:
+	case ratio && e.Low < e.High && e.Error != 0:
 		e.allowForSkew(t.sums(point, metric), events)
 	case events == 1 && all > 1 && !e.Known():
 		e.Reason = ReasonFewEvents
@@ -167,9 +167,6 @@ func (t *Table) isCount(metric int) bool { return t.Kind(metric) == measure.Kind
 // countInterval allows for runs with an event more or less than any that was made. Larger counts need no such
 // allowance.
 func countInterval(e Estimate, counts []float64) Estimate {
-	if !e.Known() && slices.Min(counts) == slices.Max(counts) {
-		e.Low, e.High = e.Value, e.Value
-	}
 	if e.Value <= 1 && e.Known() {
 		low, high := rare(counts, reliability.Estimate{Value: e.Value, Low: e.Low, High: e.High}, e.Level)
 		e.widen(max(0, low), high, ", longer for rare events, conservative")
@@ -255,8 +252,4 @@ func rare(xs []float64, e reliability.Estimate, level float64) (low, high float6
 		low, high = min(low, p.Low), max(high, p.High)
 	}
 	return low, high
-}
-
-func whole(xs []float64) bool {
-	return all(xs, func(x float64) bool { return x == math.Trunc(x) && math.Abs(x) < 1<<50 })
 }

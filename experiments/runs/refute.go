@@ -2,7 +2,6 @@ package runs
 
 import (
 	"math"
-	"slices"
 
 	"gonum.org/v1/gonum/mathext"
 
@@ -31,15 +30,15 @@ const (
 //
 // An expected value within the 95% confidence interval is upheld. A value outside the interval that is not refuted is
 // upheld too, because some of many expectations fall outside by chance. That requires enough runs for the test to have
-// power: the refutation bound must be at most maxReach times as wide as the interval. Otherwise the result is Untold.
-// One expectation needs 8 runs, and 288 need about 20.
+// power: the refutation bound must be finite, and at most maxReach times as wide as the interval. Otherwise the result
+// is Untold. One expectation on a mean needs 8 runs, and 288 need about 20.
 //
 // The bound is valid for few runs, for distributions as skewed as the exponential, and for counts of rare events. A
 // mean uses Student's interval with half the degrees of freedom, extended for skewness (reliability.CautiousMean).
 // Proportions and quantiles use exact intervals.
 func (t *Table) Judge(point, measure int, s Statistic, expected Range, chance float64) Judgement {
 	now := t.Estimate(point, measure, s, Confidence)
-	if !(expected.Low <= expected.High) || math.IsNaN(now.Value) || math.IsInf(now.Value, 0) {
+	if !(expected.Low <= expected.High) || math.IsNaN(now.Value) || s == Mean && math.IsInf(now.Value, 0) {
 		return Untold
 	}
 	if now.Partial {
@@ -61,14 +60,15 @@ func (t *Table) Judge(point, measure int, s Statistic, expected Range, chance fl
 
 // check is like Judge, but takes the estimate now as exact.
 func (t *Table) check(point, measure int, s Statistic, now Estimate, expected Range, chance float64) Judgement {
-	xs := t.Values(point, measure)
+	xs := t.valuesFor(point, measure, s)
 	s = t.Suited(point, measure, s)
 	if s.kind == "min" || s.kind == "max" {
 		return expected.check(now.Value, now.Value)
 	}
 	sampled := t.sampled(point, measure)
-	if s == Mean && !sampled && !t.Ratio(point, measure) && len(xs) > 1 && slices.Min(xs) == slices.Max(xs) {
-		return t.checkEqual(point, xs, expected, chance)
+	hasSamples := t.Pooled(point, measure) && now.N >= FewEqual // they say more than the runs' own percentiles
+	if s == Mean && !sampled && !hasSamples && !t.Ratio(point, measure) && t.allEqual(point, measure) {
+		return t.checkEqual(point, measure, xs, expected, chance)
 	}
 	if s == Mean && !sampled && t.Ratio(point, measure) && len(xs) > 1 && !t.Certain(point) {
 		sums := t.sums(point, measure)
@@ -88,7 +88,10 @@ func (t *Table) check(point, measure int, s Statistic, now Estimate, expected Ra
 		return Untold
 	}
 	told := now.Known() && !(math.IsInf(now.Low, -1) && math.IsInf(now.High, 1)) && !s.beyond(len(xs))
-	if told && (reach(now.N, chance) <= maxReach || expected.about(now.Value, now.Low, now.High, usual) == Upheld) {
+	// The bounds of a quantile of few runs are infinite, and refute nothing.
+	hasBound := expected.Low > now.High && !math.IsInf(high, 1) || expected.High < now.Low && !math.IsInf(low, -1)
+	hasPower := hasBound && reach(now.N, chance) <= maxReach
+	if told && (hasPower || expected.about(now.Value, now.Low, now.High, usual) == Upheld) {
 		return Upheld
 	}
 	return Untold
@@ -110,6 +113,9 @@ func reach(n int, chance float64) float64 {
 
 // about compares r with an interval around value, widened by the given multiple of r's standard error.
 func (r Range) about(value, low, high, errors float64) Judgement {
+	if math.IsInf(value, 0) { // a quantile of the nines of runs without an outage
+		return r.check(low, high)
+	}
 	return r.check(value-math.Hypot(value-low, errors*r.Error), value+math.Hypot(high-value, errors*r.Error))
 }
 
@@ -142,7 +148,7 @@ func (t *Table) bounds(point, measure int, s Statistic, level float64) (low, hig
 
 // cautiousInterval is like bounds, but trusts the events that the runs had. The estimate shown has the same level.
 func (t *Table) cautiousInterval(point, measure int, s Statistic, shown Estimate, level float64) (low, high float64) {
-	xs := t.Values(point, measure)
+	xs := t.valuesFor(point, measure, s)
 	switch {
 	case s == Mean && t.sampled(point, measure):
 		e, _ := t.meanLength(point, measure, level, reliability.CautiousMean)
@@ -167,7 +173,7 @@ func (t *Table) cautiousInterval(point, measure int, s Statistic, shown Estimate
 		return e.Low, e.High
 	case s == Mean:
 		e := reliability.CautiousMean(xs, level)
-		if whole(xs) {
+		if t.isCount(measure) {
 			return rare(xs, e, level)
 		}
 		return e.Low, e.High
@@ -184,17 +190,17 @@ func (s Statistic) beyond(n int) bool {
 	return s.kind == "quantile" && float64(n)*min(s.quantile, 1-s.quantile) < 1-1e-9
 }
 
-// checkEqual tests an expected range when all runs gave the same value. If they also have the same digest, they involve
-// no randomness and the value is exact. Otherwise it allows for further runs that would differ. For a count, it assumes
+// checkEqual tests an expected range when all runs gave the same value. If they are Certain,
+// the value is exact. Otherwise it allows for further runs that would differ. For a count, it assumes
 // rare Poisson events. For any other metric, it allows that all runs fell on one side of the true value by chance.
-func (t *Table) checkEqual(point int, xs []float64, expected Range, chance float64) Judgement {
+func (t *Table) checkEqual(point, metric int, xs []float64, expected Range, chance float64) Judgement {
 	v, n := xs[0], float64(len(xs))
 	switch {
-	case expected.check(v, v) == Upheld:
-		return Upheld
 	case t.Certain(point):
 		return expected.check(v-4*expected.Error, v+4*expected.Error)
-	case !whole(xs):
+	case t.areEqual(metric, v, min(max(v, expected.Low), expected.High)):
+		return Upheld
+	case !t.isCount(metric):
 		if math.Ldexp(2, -len(xs)) <= chance && expected.check(v-4*expected.Error, v+4*expected.Error) == Refuted {
 			return Refuted
 		}

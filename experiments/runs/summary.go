@@ -34,9 +34,9 @@ type Cell struct {
 // the runs are TooShort. A mean that rests on too few events is Rare, and has no interval. A rare share has the gamma
 // interval of [reliability.Sums.Skewed] once two runs have an event.
 //
-// Fewer than FewEqual runs with the same value give no interval, because the next run may well differ, unless all runs
-// have the same digest and so involve no randomness. If a metric is never negative in the table, the interval of its
-// mean does not extend below 0. An estimate that is a lower bound, or is Partial, has no interval.
+// Fewer than FewEqual runs with the same value give no interval, because the next run may well differ, unless they are
+// Certain. Values that differ by less than a millionth count as the same. If a metric is never negative in the table,
+// the interval of its mean does not extend below 0. An estimate that is a lower bound, or is Partial, has no interval.
 func (t *Table) Estimate(point, measure int, s Statistic, level float64) Estimate {
 	if s == Mean && t.sampled(point, measure) {
 		e, _ := t.meanLength(point, measure, level, reliability.SkewedMean)
@@ -47,7 +47,14 @@ func (t *Table) Estimate(point, measure int, s Statistic, level float64) Estimat
 	}
 	e := t.estimate(point, measure, s, level)
 	pooled := s == Mean && t.Pooled(point, measure)
-	if s == Mean && e.N < FewEqual && e.Low == e.High && !t.Certain(point) {
+	if s == Mean && !pooled {
+		if e.Known() && t.hasNoWidth(e, point, measure) {
+			e.Error = 0 // so that no rule takes the noise for a distribution
+		}
+		e = t.allowForRareEvents(e, point, measure)
+	}
+	// This rule comes after all that widen an interval, so that none of them can restore one without width.
+	if s == Mean && e.N < FewEqual && e.Known() && t.hasNoWidth(e, point, measure) && !t.Certain(point) {
 		e.Low, e.High, e.Error, e.Method = math.NaN(), math.NaN(), math.NaN(), "none: too few runs that are all the same"
 		if pooled {
 			e.Method = PooledMethod + ", no interval: too few runs"
@@ -57,11 +64,11 @@ func (t *Table) Estimate(point, measure int, s Statistic, level float64) Estimat
 	if pooled {
 		return t.censor(e, point, measure, s)
 	}
-	if s == Mean {
-		e = t.allowForRareEvents(e, point, measure)
-	}
 	if s == Mean && e.Reason == "" && !e.Known() && finite(e.Value) != nil {
 		e.Reason = ReasonFewRuns
+	}
+	if s != Mean && math.IsInf(e.Value, 1) && t.isNines(measure) {
+		e.Reason = ReasonNoEvent // JSON has no infinity, and would show only a missing value
 	}
 	if s == Mean && e.N > 0 && t.isPercentile(measure) {
 		e.Method = UnpooledMethod + "; " + e.Method
@@ -73,6 +80,13 @@ func (t *Table) Estimate(point, measure int, s Statistic, level float64) Estimat
 	return t.censor(e, point, measure, s)
 }
 
+// hasNoWidth reports whether a confidence interval shows only that the runs were all the same.
+func (t *Table) hasNoWidth(e Estimate, point, metric int) bool {
+	// Student's interval from two runs is about twelve times as wide as their spread.
+	const widest = 100 * negligible
+	return e.Low == e.High || t.allEqual(point, metric) && e.High-e.Low <= widest*math.Abs(e.Value)
+}
+
 func (t *Table) estimate(point, measure int, s Statistic, level float64) Estimate {
 	if s == Mean && t.Pooled(point, measure) {
 		return t.poolOf(point, measure).estimate(level)
@@ -80,7 +94,7 @@ func (t *Table) estimate(point, measure int, s Statistic, level float64) Estimat
 	if s == Mean && t.Ratio(point, measure) {
 		return t.pooled(point, measure, level)
 	}
-	xs := t.Values(point, measure)
+	xs := t.valuesFor(point, measure, s)
 	suited := t.Suited(point, measure, s)
 	if suited != s && !t.coin(measure) {
 		suited = s
@@ -95,7 +109,7 @@ func (t *Table) estimate(point, measure int, s Statistic, level float64) Estimat
 
 // Cell summarizes a metric at a point, with intervals at level Confidence.
 func (t *Table) Cell(point, measure int) Cell {
-	xs := t.Values(point, measure)
+	xs := t.valuesFor(point, measure, Median)
 	c := Cell{Point: point, Measure: measure, N: len(xs), Missing: len(t.At(point)) - len(xs),
 		Mean: t.Estimate(point, measure, Mean, Confidence), SD: math.NaN(), Min: math.NaN(), Max: math.NaN(), Part: math.NaN(), Whole: math.NaN()}
 	if t.Ratio(point, measure) {

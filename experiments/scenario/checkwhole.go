@@ -10,6 +10,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
+	"lightcone/experiments/internal/level"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario/internal/skew"
 	"lightcone/internal/analysis/metrics"
@@ -85,7 +86,9 @@ func (c *checker) held(set grid.LevelSet, v *document.Value, path string) {
 		for _, s := range c.Vary[i].Levels {
 			labels = append(labels, s.Label)
 		}
-		if !slices.Contains(labels, l.Level) && !c.Vary[i].Replaced() {
+		if at := level.Index(labels, l.Level); at >= 0 {
+			set[n].Level = labels[at] // from here on, labels can be compared as text
+		} else if !c.Vary[i].Replaced() {
 			c.problems = append(c.problems, k.Value.Problem(document.Member(path, l.Factor), k.Value.String()+", which is not a level of "+l.Factor, document.OneOf(l.Level, labels)))
 		}
 	}

@@ -85,7 +85,7 @@ func (w *Swept) casesOf(g sweptGoal, c goal.Claim, point int, e runs.Estimate) [
 
 	// The metrics of outages are those of the whole service, as far as the store declares them.
 	name := w.Table.Measures[g.metric].Name
-	seconds := w.secondsPerRun(point)
+	seconds := w.secondsPerRun(point, g.metric)
 	site := goal.Case{Name: "for the clients of one site that is not cut off", AtMost: true}
 	unseen := goal.Case{Name: "with the outages that clients wait out, which a store without ServesAt does not show", AtMost: true}
 	for _, run := range w.evidence[point] {
@@ -100,13 +100,13 @@ func (w *Swept) casesOf(g sweptGoal, c goal.Claim, point int, e runs.Estimate) [
 		cases = append(cases, unseen)
 	}
 	if w.runsWith(point, func(e evidence) bool { return e.TotalAdded > 0 }) > 0 {
-		cases = append(cases, w.withLongerFailovers(name, point, e))
+		cases = append(cases, w.withLongerFailovers(name, point, e, seconds))
 	}
 	return cases
 }
 
 // withLongerFailovers returns the worst values of a metric if the failovers take as long as the key not-modeled allows.
-func (w *Swept) withLongerFailovers(name string, point int, e runs.Estimate) goal.Case {
+func (w *Swept) withLongerFailovers(name string, point int, e runs.Estimate, seconds float64) goal.Case {
 	// Operations fail for at most the time that is added.
 	switch {
 	case name == meter.ErrorRateName:
@@ -116,7 +116,7 @@ func (w *Swept) withLongerFailovers(name string, point int, e runs.Estimate) goa
 	}
 	k := goal.Case{Name: "with " + goal.LongerFailovers, AtMost: true}
 	for _, run := range w.evidence[point] {
-		k.Runs = append(k.Runs, goal.Run{Value: withOutages(name, e, run.LongestWithAdded, run.TotalAdded/w.secondsPerRun(point))})
+		k.Runs = append(k.Runs, goal.Run{Value: withOutages(name, e, run.LongestWithAdded, run.TotalAdded/seconds)})
 	}
 	return k
 }

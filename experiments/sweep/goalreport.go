@@ -49,7 +49,7 @@ func (w *Swept) goalValues(g sweptGoal) func(point int, e runs.Estimate) string 
 			text += " " + unit.Name
 		}
 		if g.perRun {
-			text += " per " + timeText(w.secondsPerRun(point))
+			text += " per " + timeText(w.secondsPerRun(point, g.metric))
 		}
 		if e.Known() && number(e.Low) != number(e.High) {
 			text += " (" + number(e.Low) + " to " + number(e.High) + ")"
@@ -89,7 +89,7 @@ func (w *Swept) whyUndecided(g sweptGoal, point int, e runs.Estimate) string {
 		return "some runs have no value"
 	case e.TooShort:
 		return "the runs are too short; " + longerRuns(e.Settles, e.Events)
-	case allowed > 0 && allowed < eventsToDecide && (isRare || !t.Kind(g.metric).IsShare()):
+	case allowed > 0 && allowed < eventsToDecide && (isRare || e.Known() && !t.Kind(g.metric).IsShare()):
 		return w.tooRare(g, point, allowed)
 	case isRare:
 		return "the runs had too few events; use more seeds or longer runs"
@@ -143,7 +143,7 @@ func (w *Swept) allowedEvents(g sweptGoal, point int, e runs.Estimate) float64 {
 		return 0
 	}
 	if failover := w.unseenOutage(g, point); failover > 0 {
-		return exceptions * seeds * w.secondsPerRun(point) / failover
+		return exceptions * seeds * w.secondsPerRun(point, g.metric) / failover
 	}
 	if !w.Table.Random(point) {
 		return exceptions * cell.Whole // the events are operations
@@ -153,7 +153,7 @@ func (w *Swept) allowedEvents(g sweptGoal, point int, e runs.Estimate) float64 {
 	if err != nil {
 		return 0
 	}
-	return exceptions * seeds * w.secondsPerRun(point) / longestRepair(at)
+	return exceptions * seeds * w.secondsPerRun(point, g.metric) / longestRepair(at)
 }
 
 // tooRare says how long the runs must be, given the events that a goal allows in the present ones.
@@ -163,7 +163,7 @@ func (w *Swept) tooRare(g sweptGoal, point int, allowed float64) string {
 		return fmt.Sprintf("the event is too rare for %s, and may take %.0f",
 			document.Counting(seeds, "seed"), readable.Round(float64(seeds)*eventsToDecide/allowed, 1))
 	}
-	perEvent := w.secondsPerRun(point) / allowed
+	perEvent := w.secondsPerRun(point, g.metric) / allowed
 	text := "the event is too rare for these runs: with " + document.Counting(seeds, "seed") + ", deciding it takes a duration of "
 	if fewest := unseenEvents(); allowed < fewest {
 		text += "at least " + durationText(fewest*perEvent) + ", and "

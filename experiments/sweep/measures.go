@@ -212,7 +212,7 @@ func (w *Swept) differenceGrid(list []Difference, unit document.Unit) *report.Gr
 	g := &report.Grid{Columns: append(w.factorColumns(), numericColumns(append(names, "p", "gain from pairing")...)...)}
 	g.Columns = append(g.Columns, report.Column{Name: "finding"})
 	for _, d := range list {
-		texts := []string{fmt.Sprint(d.N), marked(d.Estimate, unit), unit.DifferenceInterval(d.Estimate.JSON())}
+		texts := []string{fmt.Sprint(d.N - d.Left), marked(d.Estimate, unit), unit.DifferenceInterval(d.Estimate.JSON())}
 		switch {
 		case hasRatio(d):
 			texts = append(texts, document.RatioCells(d.Ratio.JSON())...)

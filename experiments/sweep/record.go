@@ -105,11 +105,13 @@ type recordValue struct {
 	Kind     measure.Kind `json:"kind,omitempty"`     // "" if it is undeclared
 
 	Predicted bool `json:"predicted,omitempty"` // the sweep's study has an expected value for it
+	WholeRun  bool `json:"whole_run,omitempty"` // it includes the warm-up
 }
 
 func recorded(m result.Measure) recordValue {
 	v := recordValue{Name: m.Name, Unit: m.Unit, Value: result.Known(m.Value), Above: m.Above}
 	v.Kind = m.Kind
+	v.WholeRun = m.WholeRun
 	v.Unbiased = m.Above && m.Unbiased
 	if m.Part != 0 || m.Whole != 0 || m.Unbiased && v.Value != nil {
 		v.Part, v.Whole = result.Known(m.Part), result.Known(m.Whole)

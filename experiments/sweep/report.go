@@ -28,7 +28,9 @@ func (w *Swept) result(hasDamage bool) []string {
 		}
 		text += " of " + strings.Join(of, " by ")
 	}
-	text += ", all points with the same seeds"
+	if w.Sweep.Seeds().Count > 0 { // with a precision, each point stops on its own
+		text += ", all points with the same seeds"
+	}
 	verdicts := w.verdicts()
 	switch {
 	case failed > 0:

@@ -125,6 +125,9 @@ func (w *Swept) row(point int, rec record, columns map[string]int) {
 			t.Measures = append(t.Measures, runs.Measure{Name: v.Name, Unit: v.Unit})
 			t.Kinds = append(t.Kinds, "")
 		}
+		if v.WholeRun && !slices.Contains(w.wholeRun, c) {
+			w.wholeRun = append(w.wholeRun, c)
+		}
 		t.Kinds[c] = cmp.Or(t.Kinds[c], v.Kind)
 		if v.Above {
 			row.Above = widened(row.Above, c+1)

@@ -341,7 +341,7 @@ func (s *Sweep) record(point int, o *scenario.Outcome) ([]byte, error) {
 				r.Histograms = runs.AddHistogram(r.Histograms, m.Name, runs.Percentile{Quantile: m.Quantile, Samples: m.Samples})
 			}
 		}
-		if m.Name == meter.AvailabilityName && runs.AnyRefersTo(wanted, meter.EndedName) && !o.Has(meter.EndedName) {
+		if m.Name == meter.AvailabilityName && runs.AnyRefersTo(s.Scenario.NamedMetrics(), meter.EndedName) && !o.Has(meter.EndedName) {
 			m.Name = meter.EndedName // no operation was overdue at the end, so the two are equal
 			r.Values = append(r.Values, recorded(m))
 		}

@@ -141,6 +141,9 @@ func (w *Swept) Differences() (list []Difference) {
 		for _, b := range base {
 			if b.Factor == f.Name {
 				levels[i] = slices.IndexFunc(f.Levels, func(l runs.Level) bool { return l.Label == b.Level })
+				if levels[i] < 0 { // --vary has replaced the levels
+					return nil
+				}
 			}
 		}
 	}

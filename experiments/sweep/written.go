@@ -7,6 +7,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
+	"lightcone/experiments/internal/level"
 	"lightcone/experiments/scenario"
 )
 
@@ -26,7 +27,7 @@ func AsWritten(s *scenario.Scenario) (list []grid.Expectation) {
 		}
 	}
 	for i := range s.Expect {
-		if e := &s.Expect[i]; !slices.ContainsFunc(e.Where, func(l grid.FactorLevel) bool { return levels[l.Factor] != l.Level }) {
+		if e := &s.Expect[i]; !slices.ContainsFunc(e.Where, func(l grid.FactorLevel) bool { return !level.Same(levels[l.Factor], l.Level) }) {
 			more, _ := computed(e, names, s.Name) // a sweep reports the error
 			list = append(list, more...)
 		}

@@ -78,7 +78,7 @@ func (f Faults) repairs(end, bound sim.Time) (list fault.Plan) {
 		}
 	}
 	for _, e := range f.Longer(bound) {
-		if e.Time > end && undoes[fmt.Sprint(e.Action)] {
+		if e.Time >= end && undoes[fmt.Sprint(e.Action)] {
 			list = append(list, e)
 		}
 	}
