@@ -38,4 +38,8 @@ accepted:
 
 # A package whose comment says that most programs need not import it may gain only the exports listed here, since the latest
 # release. Each is permanent, so prefer a package under internal.
-added: []
+added:
+  - experiments/availability.Target.MissedHigh
+  - experiments/availability.Target.MissedLow
+  - experiments/availability.Target.Periods
+  - models/sheet.Table.UnknownUnit

@@ -31,7 +31,8 @@ func ReadLatencies(text string, used ...string) (*Matrix, error) {
 	from := sheet.Column{Name: "from", Also: []string{"source", "src", "origin", "from region", "source region", "a"}}
 	to := sheet.Column{Name: "to", Also: []string{"target", "destination", "dst", "dest", "to region", "target region", "destination region", "b"}}
 	pairs, err := sheet.Read(text, from, to, sheet.Column{Name: "ms", Also: []string{"rtt", "latency", "time", "ping", "round trip", "round-trip time",
-		"avg", "mean", "average", "median", "p50", "avg rtt", "mean rtt", "median rtt", "avg latency", "mean latency", "median latency"}})
+		"avg", "mean", "average", "median", "p50", "avg rtt", "rtt avg", "mean rtt", "rtt mean", "median rtt", "avg latency",
+		"latency avg", "mean latency", "latency mean", "median latency"}})
 	if err == nil {
 		return pairsMatrix(pairs, used)
 	}
@@ -88,7 +89,8 @@ func (l *latencies) name(c sheet.Cell) string {
 
 // time parses a round-trip time, in milliseconds unless the cell or heading has a unit.
 func (l *latencies) time(t *sheet.Table, row sheet.Row, column int, within bool) time.Duration {
-	c, unit := row.Cells[column], cmp.Or(t.Unit(column), time.Millisecond)
+	c := row.Cells[column]
+	unit := cmp.Or(t.Unit(column), t.Unit(0), time.Millisecond) // a square table has its unit in the corner
 	text, p := t.Plain(c)
 	if x, err := strconv.ParseFloat(text, 64); p == nil && err == nil && x == 0 && within {
 		return 0 // treated as missing
@@ -99,6 +101,10 @@ func (l *latencies) time(t *sheet.Table, row sheet.Row, column int, within bool)
 	}
 	d, ok := sheet.ParseDuration(text)
 	if x, err := strconv.ParseFloat(text, 64); err == nil {
+		if unit == time.Minute {
+			l.bad(c.Wrong(c.Text+" under a heading with min, which may mean minutes or minimum", "a heading with ms or s, such as rtt_ms"))
+			return 0
+		}
 		d, ok = 0, x > 0 && x <= float64(longestRTT)/float64(unit)
 		if ok {
 			d = time.Duration(float64(x*float64(unit)) + 0.5)
@@ -164,6 +170,10 @@ func pairsMatrix(t *sheet.Table, used []string) (*Matrix, error) {
 			l.bad(r.Wrong)
 			continue
 		}
+		if _, notNumber := t.Number(r.Cells[2]); notNumber == nil && t.UnknownUnit(2) != nil {
+			l.bad(t.UnknownUnit(2))
+			break
+		}
 		a, b := l.name(r.Cells[0]), l.name(r.Cells[1])
 		l.add(a, b, l.time(t, r, 2, a == b), r.Cells[2])
 	}
@@ -174,13 +184,18 @@ func pairsMatrix(t *sheet.Table, used []string) (*Matrix, error) {
 // others.
 func squareMatrix(text string, t *sheet.Table, used []string) (*Matrix, error) {
 	var columns []sheet.Column
-	header := slices.DeleteFunc(slices.Clone(t.Header.Cells[1:]), func(c sheet.Cell) bool { return c.Text == "" })
+	var header []sheet.Cell
+	for _, column := range t.Unread {
+		header = append(header, column[0])
+	}
+	// The names of the rows need not be in the first column.
+	corner := t.Header.Cells[max(0, slices.IndexFunc(t.Header.Cells, func(c sheet.Cell) bool { return c.Text != "" && !slices.Contains(header, c) }))]
 	for _, c := range header {
 		if name, _, _ := strings.Cut(c.Text, "("); strings.TrimSpace(name) != "" {
 			columns = append(columns, sheet.Column{Name: strings.TrimSpace(name)})
 		}
 	}
-	all, err := sheet.Read(text, append([]sheet.Column{{Name: headingOf(t.Header.Cells[0].Text)}}, columns...)...)
+	all, err := sheet.Read(text, append([]sheet.Column{{Name: headingOf(corner.Text)}}, columns...)...)
 	if err != nil {
 		return nil, fmt.Errorf("network: latencies: %w", err)
 	}

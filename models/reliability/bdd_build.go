@@ -10,9 +10,10 @@ type decisions struct {
 	*bdd
 	root  int32
 	parts []Part
-	level []int32 // level of each component
-	part  []int   // component at each level
-	p, q  []float64
+	level []int32   // level of each component
+	part  []int     // component at each level
+	p, q  []float64 // the probabilities that the component at each level is up and down
+	pools []pool
 
 	monotone bool // no component failure brings the system up
 }
@@ -21,14 +22,25 @@ type decisions struct {
 // standard order with a small limit, then the most-shared-first order, which either succeeds quickly or not at all, and
 // then the standard orders with larger limits. If those fail and the diagram is a formula, it is built module by module
 // with dynamic reordering.
-func (d *Diagram) compile(limit int) (*decisions, error) {
+func (d *Diagram) compile(limit int) (*decisions, error) { return d.compileWith(d.pools(), limit) }
+
+// compileInFull is like compile, but gives each member of a pool a variable, as the minimal sets need.
+func (d *Diagram) compileInFull(limit int) (*decisions, error) {
+	if slices.ContainsFunc(d.pools(), func(p pool) bool { return p.nodes() > limit }) {
+		return nil, sizeError{len(d.parts), limit}
+	}
+	return d.compileWith(nil, limit)
+}
+
+func (d *Diagram) compileWith(pools []pool, limit int) (*decisions, error) {
 	if d.err != nil {
 		return nil, d.err
 	}
-	c, err := d.decide(limit)
+	c, err := d.reduced(pools).decide(limit)
 	if err != nil {
 		return nil, err
 	}
+	c.pools = pools
 	c.monotone = !d.logic() || c.isMonotone()
 	return c, nil
 }
@@ -109,8 +121,19 @@ func (d *Diagram) lateFirst(i int, last []int32) []int {
 	return d.kids[i]
 }
 
-// levels returns an empty decision diagram with the given variable order.
+// levels returns an empty decision diagram with the given variable order. The components that the order lacks come last,
+// and the system must not depend on them.
 func (d *Diagram) levels(order []int, limit int) *decisions {
+	placed := make([]bool, len(d.parts))
+	for _, part := range order {
+		placed[part] = true
+	}
+	order = slices.Clip(order)
+	for part, done := range placed {
+		if !done {
+			order = append(order, part)
+		}
+	}
 	c := &decisions{bdd: newBDD(limit), parts: d.parts, part: order, level: make([]int32, len(order))}
 	for level, part := range order {
 		c.level[part] = int32(level)
@@ -210,13 +233,17 @@ func (b *bdd) odd(functions []int32) int32 {
 func (b *bdd) atLeast(k int, functions []int32) int32 {
 	row := make([]int32, k+1) // row[j]: at least j of the functions so far are up
 	row[0] = isUp
-	for _, f := range b.deepestFirst(functions) {
-		for j := k; j >= 1 && !b.full; j-- {
+	for i, f := range b.deepestFirst(functions) {
+		low, high := countsThatMatter(k, i, len(functions))
+		for j := high; j >= low && !b.full; j-- {
 			row[j] = b.ite(f, row[j-1], row[j])
 		}
 	}
 	return row[k]
 }
+
+// countsThatMatter returns the numbers of inputs that may be up after input i of n, and from which k can still be reached.
+func countsThatMatter(k, i, n int) (low, high int) { return max(1, k-(n-1-i)), min(k, i+1) }
 
 // vote returns the BDD for "the weights of the inputs that are up sum to at least need".
 func (b *bdd) vote(need int, weights []int, functions []int32) int32 {

@@ -54,9 +54,10 @@ func times(up, down, frequency float64) (mut, mdt float64) {
 func (c *decisions) probabilities() (down, up []float64) {
 	down, up = make([]float64, len(c.nodes)), make([]float64, len(c.nodes))
 	down[isDown], up[isUp] = 1, 1
+	ps, qs := c.variables()
 	for i := 2; i < len(c.nodes); i++ {
 		n := c.nodes[i]
-		p, q := c.p[n.level], c.q[n.level]
+		p, q := ps[n.level], qs[n.level]
 		down[i] = float64(q*down[n.down]) + float64(p*down[n.up])
 		up[i] = float64(q*up[n.down]) + float64(p*up[n.up])
 	}
@@ -73,15 +74,23 @@ func (c *decisions) birnbaum(down, up []float64) []float64 {
 	reach := make([]float64, len(c.nodes)) // probability of reaching each node
 	reach[c.root] = 1
 	b := make([]float64, len(c.parts))
-	g := gap{c.bdd, c.p, c.q, down, up, map[[2]int32]float64{}, 0}
+	p, q := c.variables()
+	g := gap{c.bdd, p, q, down, up, map[[2]int32]float64{}, 0}
 	for i := len(c.nodes) - 1; i >= 2; i-- {
 		if reach[i] == 0 {
 			continue
 		}
 		n := c.nodes[i]
-		reach[n.down] += float64(c.q[n.level] * reach[i])
-		reach[n.up] += float64(c.p[n.level] * reach[i])
+		reach[n.down] += float64(q[n.level] * reach[i])
+		reach[n.up] += float64(p[n.level] * reach[i])
 		b[c.part[n.level]] += float64(reach[i] * g.between(n.down, n.up))
+	}
+	for _, pool := range c.pools {
+		_, decides, _ := c.others(pool)
+		each := float64(b[pool.members[0]] * decides)
+		for _, member := range pool.members {
+			b[member] = each
+		}
 	}
 	return b
 }

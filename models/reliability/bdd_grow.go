@@ -40,10 +40,11 @@ type module struct {
 	uses  map[int32]int   // number of unbuilt gates that need each gate
 	root  int32
 
-	sifting bool    // reorder variables while building
-	held    []int32 // functions in use by the gate being built
-	next    int     // the size that triggers the next sweep
-	void    bool    // the limit was exceeded, so later results are invalid
+	sifting  bool     // reorder variables while building
+	held     []int32  // functions in use by the gate being built
+	operands [3]int32 // of the latest call of choose
+	next     int      // the size that triggers the next sweep
+	void     bool     // the limit was exceeded, so later results are invalid
 }
 
 // grow builds the decision diagram of the independent subformula at root. It tries several variable orders with a small
@@ -134,9 +135,7 @@ func (m *module) choose(f, g, h int32) int32 {
 	if m.void {
 		return isDown
 	}
-	held := m.held
-	defer func() { m.held = held }()
-	m.held = append(held[:len(held):len(held)], f, g, h)
+	m.operands = [3]int32{f, g, h}
 	if m.live > m.next {
 		m.tidy()
 	}
@@ -165,7 +164,7 @@ func (m *module) tidy() {
 
 // roots returns the BDD nodes that are still needed, as roots for garbage collection.
 func (m *module) roots() []int32 {
-	list := slices.Clone(m.held)
+	list := slices.Concat(m.held, m.operands[:])
 	for _, i := range m.gates {
 		if w, ok := m.works[i]; ok {
 			list = append(list, w)
@@ -210,11 +209,12 @@ func (m *module) gate(g gate) int32 {
 		}
 		return odd
 	}
-	row := make([]int32, g.need+1) // row[j]: at least j of the children so far are up
+	m.held = slices.Concat(kids, make([]int32, g.need+1))
+	row := m.held[len(kids):] // row[j]: at least j of the children so far are up
 	row[0] = isUp
-	for _, k := range kids {
-		for j := g.need; j >= 1; j-- {
-			m.held = append(kids[:len(kids):len(kids)], row...)
+	for i, k := range kids {
+		low, high := countsThatMatter(g.need, i, len(kids))
+		for j := high; j >= low && !m.void; j-- {
 			row[j] = m.choose(k, row[j-1], row[j])
 		}
 	}
@@ -251,12 +251,10 @@ func (f *formula) orders() []func(a, b int32) int {
 // joined combines the modules into one decision diagram by substituting each module for its variable.
 func (d *Diagram) joined(f *formula, grown []*module, limit int) (*decisions, error) {
 	root := int32(len(f.gates) - 1)
-	placed := make([]bool, len(d.parts))
 	var order []int
 	var place func(i int32)
 	place = func(i int32) {
 		if g := f.gates[i]; g.op == opPart {
-			placed[g.need] = true
 			order = append(order, g.need)
 			return
 		}
@@ -265,11 +263,6 @@ func (d *Diagram) joined(f *formula, grown []*module, limit int) (*decisions, er
 		}
 	}
 	place(root)
-	for part, done := range placed {
-		if !done {
-			order = append(order, part) // the system does not depend on it
-		}
-	}
 	c := d.levels(order, limit)
 	type key struct{ module, node, down, up int32 }
 	memo := map[key]int32{}

@@ -40,12 +40,14 @@ func (e *elimination) mean(start []float64, gone []bool) float64 {
 		s := e.order[i]
 		m[s] = e.weight[s]
 		for _, r := range e.out[s] {
-			if gone[r.to] {
+			if gone[r.to] && r.per > 0 { // a mean may have overflowed, and 0 times infinity is NaN
 				m[s] += float64(r.per * m[r.to])
 			}
 		}
 		m[s] /= e.total[s]
-		sum += float64(start[s] * m[s])
+		if start[s] > 0 {
+			sum += float64(start[s] * m[s])
+		}
 	}
 	return sum
 }

@@ -1,7 +1,10 @@
 package reliability
 
 import (
+	"errors"
 	"fmt"
+	"math"
+	"slices"
 	"strings"
 )
 
@@ -17,16 +20,27 @@ func (c *Chain) Steady() ([]float64, error) {
 		return nil, fmt.Errorf("reliability: Chain: it ends in %s or in %s, want a single closed set of states", c.list(closed[0]), c.list(closed[1]))
 	}
 	class := closed[0]
+	for _, reference := range []int{class[0], class[len(class)-1]} {
+		// The rates into a very unlikely state underflow, which leaves NaN.
+		if p, err := c.steadyFrom(reference, class); err != nil || !slices.ContainsFunc(p, math.IsNaN) {
+			return p, err
+		}
+	}
+	return nil, errors.New("reliability: Chain: its rates differ too much to compute the steady state in floating point")
+}
+
+// steadyFrom returns the steady state of a closed class, by eliminating all its states but one.
+func (c *Chain) steadyFrom(reference int, class []int) ([]float64, error) {
 	inner := make([]bool, len(c.out))
-	for _, s := range class[1:] {
-		inner[s] = true
+	for _, s := range class {
+		inner[s] = s != reference
 	}
 	e, err := c.within(class).eliminate(inner, nil)
 	if err != nil {
 		return nil, err
 	}
 	p := make([]float64, len(c.out))
-	p[class[0]] = 1
+	p[reference] = 1
 	sum := 1.
 	for i := len(e.order) - 1; i >= 0; i-- {
 		s := e.order[i]
@@ -36,6 +50,12 @@ func (c *Chain) Steady() ([]float64, error) {
 		}
 		p[s] = flow / e.total[s]
 		sum += p[s]
+		if sum > 1e100 { // the reference is so unlikely that the others would overflow
+			for other := range p {
+				p[other] /= sum
+			}
+			sum = 1
+		}
 	}
 	for s := range p {
 		p[s] /= sum

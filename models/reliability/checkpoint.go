@@ -43,7 +43,7 @@ func (c Checkpoint) Optimum() float64 {
 	if y > .5 {
 		y = -expm1(-r - 1)
 	}
-	for range 100 {
+	for i := 0; i < 100 && y > 0 && y < 1; i++ { // y rounds to 1 if Cost is many times MTTF
 		step := (excessLog(y) - r) * (1 - y) / y
 		y -= step
 		if math.Abs(step) <= 1e-16*y {

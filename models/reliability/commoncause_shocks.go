@@ -46,10 +46,11 @@ func (c *decisions) lifetime() float64 {
 	if c.up() > 0 {
 		return math.Inf(1)
 	}
-	return overHalfLine(shortest, func(t float64) float64 {
+	reliability := func(t float64) float64 {
 		c.p, c.q = c.survival(t)
 		return c.up()
-	})
+	}
+	return integrateFrom(reliability, 0, shortest)
 }
 
 // up returns the probability that the system is up.
@@ -64,7 +65,8 @@ func (c *decisions) timed(what string) error {
 	if err := c.wantMonotone(what); err != nil {
 		return err
 	}
-	defer func(p, q []float64) { c.p, c.q = p, q }(c.p, c.q)
+	defer func(p, q []float64, pools []pool) { c.p, c.q, c.pools = p, q, pools }(c.p, c.q, c.pools)
+	c.pools = nil // a binomial sum could underflow, and hide the dependence on a component
 	c.p, c.q = slices.Clone(c.p), slices.Clone(c.q)
 	for level, part := range c.part {
 		if c.parts[part].MTTF > 0 {
@@ -85,25 +87,11 @@ func (c *decisions) survival(t float64) (p, q []float64) {
 	p, q = make([]float64, len(c.part)), make([]float64, len(c.part))
 	for level, part := range c.part {
 		p[level], q[level] = 1-c.parts[part].Q, c.parts[part].Q
-		if mttf := c.parts[part].MTTF; mttf > 0 {
+		if c.repeatsLevel(level) {
+			p[level], q[level] = p[level-1], q[level-1]
+		} else if mttf := c.parts[part].MTTF; mttf > 0 {
 			p[level], q[level] = exp(-t/mttf), -expm1(-t/mttf)
 		}
 	}
 	return p, q
-}
-
-// overHalfLine integrates a smooth, decaying f from 0 to infinity by the double exponential rule (Takahasi and Mori
-// 1974), with t = scale exp(pi/2 sinh x).
-func overHalfLine(scale float64, f func(t float64) float64) float64 {
-	const step = 1. / 32
-	sum := 0.
-	for i := -4 / step; i <= 4/step; i++ {
-		x := float64(i * step)
-		grow, shrink := exp(x), exp(-x)
-		t := float64(scale * exp(float64(math.Pi/4*(grow-shrink))))
-		if v := f(t); v > 0 {
-			sum += float64(v * t * (math.Pi / 4) * (grow + shrink))
-		}
-	}
-	return float64(sum * step)
 }

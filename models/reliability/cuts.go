@@ -56,19 +56,28 @@ func (d *Diagram) MinCutBound() (float64, error) {
 	return s.MinCutBound()
 }
 
-// bound computes the min-cut upper bound over s.Sets.
-func (s Sets) bound() float64 {
-	sum := 0.
-	for _, cut := range slices.Backward(s.Sets) { // add the small terms first
-		sum += log1p(-cut.Probability)
+// bound computes the min-cut upper bound over the sets of a node, without listing them.
+func (f *families) bound(root int32) float64 {
+	sums := f.fold(func(level int32) float64 { return f.of[level] })
+	var logUp func(id int32, prefix float64) float64
+	logUp = func(id int32, prefix float64) float64 {
+		const linear = 1e-16 // below this, log(1 - x) is -x
+		switch total := float64(prefix * sums[id]); {
+		case total < linear:
+			return -total
+		case id == empty:
+			return log1p(-prefix)
+		}
+		n := f.nodes[id]
+		return logUp(n.without(), prefix) + logUp(n.with(), float64(prefix*f.of[n.level]))
 	}
-	return -expm1(sum)
+	return -expm1(logUp(root, 1))
 }
 
 // RareEvents returns the rare-event approximation: the sum of the probabilities of all minimal cut sets. It is larger
 // than MinCutBound, but works for any number of sets.
 func (d *Diagram) RareEvents() (float64, error) {
-	c, err := d.compile(maxNodes)
+	c, err := d.compileInFull(maxNodes)
 	if err != nil {
 		return 0, err
 	}
@@ -95,12 +104,16 @@ func (d *Diagram) SinglePoints() []int {
 		return nil
 	}
 	var list []int
-	for i := range up {
-		up[i] = false
-		if !d.Works(up) {
+	isSingle := make([]bool, len(up))
+	for i, first := range firstMembers(d.pools(), len(up)) {
+		if first == i {
+			up[i] = false
+			isSingle[i] = !d.Works(up)
+			up[i] = true
+		}
+		if isSingle[first] {
 			list = append(list, i)
 		}
-		up[i] = true
 	}
 	return list
 }
@@ -217,40 +230,82 @@ func (f *families) fold(weight func(level int32) float64) []float64 {
 // list returns the smallest sets.
 func (f *families) list(root int32, order, limit int) Sets {
 	const (
-		maxWork   = 1 << 25 // total entries in the tables of counts by size
-		maxSorted = 1 << 16 // sets of one size that are sorted by probability
+		maxWork   = 1 << 25 // total entries in the tables by size
+		maxSorted = 1 << 16 // up to this many sets of one size, equally likely ones are in the order of their components
 	)
 	s := Sets{Count: f.fold(func(int32) float64 { return 1 })[root]}
-	var tables [][]float64 // tables[k][n] is the number of sets of size k under node n
+	if len(f.nodes)*f.smallest(root) > maxWork {
+		return s
+	}
+	var counts []float64      // the number of sets of the latest size under each node
+	var likeliest [][]float64 // likeliest[k][n] is the highest probability of a set of size k under node n, or noSet
 	total := 0.
 	for k := 0; k <= min(order, len(f.part)) && total < s.Count && len(f.nodes)*k <= maxWork; k++ {
-		table := make([]float64, len(f.nodes))
-		if k == 0 {
-			table[empty] = 1
-		}
-		for i := 2; i < len(f.nodes); i++ {
-			n := f.nodes[i]
-			table[i] = table[n.without()]
-			if k > 0 {
-				table[i] += tables[k-1][n.with()]
-			}
-		}
-		tables = append(tables, table)
-		count := table[root]
+		counts = f.nextCounts(counts)
+		count := counts[root]
 		s.Orders = append(s.Orders, count)
 		total += count
-		if room := limit - len(s.Sets); room > 0 && count > 0 {
+		room := limit - len(s.Sets)
+		if room <= 0 {
+			continue
+		}
+		likeliest = append(likeliest, f.nextLikeliest(likeliest))
+		if count > 0 {
 			most := room
 			if count <= maxSorted {
 				most = maxSorted
 			}
-			sets := f.ofOrder(tables, root, k, most)
-			slices.SortStableFunc(sets, moreLikely)
+			sets := f.ofOrder(likeliest, root, k, most)
 			s.Sets = append(s.Sets, sets[:min(room, len(sets))]...)
 			s.Largest = k
 		}
 	}
 	return s
+}
+
+// smallest returns the size of the smallest set under a node.
+func (f *families) smallest(root int32) int {
+	size := make([]int, len(f.nodes))
+	size[noSets] = len(f.part)
+	for i := 2; i < len(f.nodes); i++ {
+		size[i] = min(size[f.nodes[i].without()], 1+size[f.nodes[i].with()])
+	}
+	return size[root]
+}
+
+// nextCounts returns the number of sets of some size under each node, given the numbers for the size before, or nil.
+func (f *families) nextCounts(before []float64) []float64 {
+	counts := make([]float64, len(f.nodes))
+	if before == nil {
+		counts[empty] = 1
+	}
+	for i := 2; i < len(f.nodes); i++ {
+		counts[i] = counts[f.nodes[i].without()]
+		if before != nil {
+			counts[i] += before[f.nodes[i].with()]
+		}
+	}
+	return counts
+}
+
+// noSet stands for the probability of the likeliest set if there is none. A set may have the probability 0.
+const noSet = -1
+
+// nextLikeliest returns the highest probability of a set of some size under each node, given those for all smaller sizes.
+func (f *families) nextLikeliest(smaller [][]float64) []float64 {
+	k := len(smaller)
+	best := slices.Repeat([]float64{noSet}, len(f.nodes))
+	if k == 0 {
+		best[empty] = 1
+	}
+	for i := 2; i < len(f.nodes); i++ {
+		n := f.nodes[i]
+		best[i] = best[n.without()]
+		if k > 0 && smaller[k-1][n.with()] != noSet {
+			best[i] = max(best[i], float64(f.of[n.level]*smaller[k-1][n.with()]))
+		}
+	}
+	return best
 }
 
 // moreLikely orders sets by decreasing probability, ignoring rounding error, and then by their components.
@@ -264,28 +319,47 @@ func nineDigits(x float64) float64 {
 	return math.Ldexp(math.Round(float64(fraction*(1<<30))), exponent)
 }
 
-// ofOrder returns up to limit sets of size k.
-func (f *families) ofOrder(tables [][]float64, root int32, k, limit int) []Set {
+// ofOrder returns the likeliest sets of size k, up to limit of them, in order. It skips the nodes under which no set is
+// likelier than those that it has.
+func (f *families) ofOrder(likeliest [][]float64, root int32, k, limit int) []Set {
 	var list []Set
+	toBeat := float64(noSet)
+	keepBest := func() {
+		slices.SortStableFunc(list, moreLikely)
+		if len(list) >= limit {
+			list = list[:limit]
+			toBeat = nineDigits(list[limit-1].Probability)
+		}
+	}
 	var levels []int32
-	var walk func(id int32, k int)
-	walk = func(id int32, k int) {
-		if len(list) == limit || tables[k][id] == 0 {
+	var walk func(id int32, k int, prefix float64)
+	walk = func(id int32, k int, prefix float64) {
+		if k < 0 || likeliest[k][id] == noSet || nineDigits(float64(prefix*likeliest[k][id])) <= toBeat {
 			return
 		}
 		if id == empty {
 			list = append(list, f.set(levels))
+			if len(list)/2 >= limit {
+				keepBest()
+			}
 			return
 		}
 		n := f.nodes[id]
-		if k > 0 {
-			levels = append(levels, n.level)
-			walk(n.with(), k-1)
-			levels = levels[:len(levels)-1]
+		with := float64(prefix * f.of[n.level])
+		// The likelier branch comes first, so that the other can often be skipped.
+		isWithoutFirst := k == 0 || nineDigits(float64(prefix*likeliest[k][n.without()])) > nineDigits(float64(with*likeliest[k-1][n.with()]))
+		if isWithoutFirst {
+			walk(n.without(), k, prefix)
 		}
-		walk(n.without(), k)
+		levels = append(levels, n.level)
+		walk(n.with(), k-1, with)
+		levels = levels[:len(levels)-1]
+		if !isWithoutFirst {
+			walk(n.without(), k, prefix)
+		}
 	}
-	walk(root, k)
+	walk(root, k, 1)
+	keepBest()
 	return list
 }
 

@@ -120,7 +120,7 @@ func (c *decisions) reached() []bool {
 
 // Irrelevant returns the components that the system does not depend on, as indices into Parts.
 func (d *Diagram) Irrelevant() ([]int, error) {
-	c, err := d.compile(maxNodes)
+	c, err := d.compileInFull(maxNodes)
 	if err != nil {
 		return nil, err
 	}

@@ -68,9 +68,18 @@ func (c *decisions) repairs() bool {
 func (c *decisions) point(t float64) (p, q []float64) {
 	p, q = make([]float64, len(c.part)), make([]float64, len(c.part))
 	for level, part := range c.part {
-		p[level], q[level] = c.parts[part].point(t)
+		if c.repeatsLevel(level) {
+			p[level], q[level] = p[level-1], q[level-1]
+		} else {
+			p[level], q[level] = c.parts[part].point(t)
+		}
 	}
 	return p, q
+}
+
+// repeatsLevel reports whether the component at a level has the same probabilities as the one above it.
+func (c *decisions) repeatsLevel(level int) bool {
+	return level > 0 && c.parts[c.part[level]].failsLike(c.parts[c.part[level-1]])
 }
 
 // point returns the probabilities that the component is up and down at time t, given that it is up at 0.
@@ -120,8 +129,10 @@ func (c *decisions) integrate(m *Mission) {
 	start, _, _ := c.moment(0)
 	hazard := 0.
 	m.FailedLow = start
-	for from, piece := 0., max(shortest/4, float64(m.Hours*1e-12)); from < m.Hours; piece = float64(piece * 1.25) {
-		to := min(from+piece, m.Hours)
+	for from, piece := 0., max(shortest/4, float64(m.Hours*1e-12)); from < m.Hours; {
+		step := c.gentlePart(from, piece)
+		piece += step / 4
+		to := min(from+step, m.Hours)
 		half := (to - from) / 2
 		for i, x := range gaussNodes {
 			down, up, frequency := c.moment(from + float64(half*(1+x)))
@@ -139,6 +150,21 @@ func (c *decisions) integrate(m *Mission) {
 	m.FailedLow = max(m.FailedLow, m.Unavailability)
 	m.FailedHigh = start + m.Failures
 	m.Failed = start + float64((1-start)*-expm1(-hazard))
+}
+
+// gentlePart returns how much of an interval one step of the integration may take. A block that counts very many
+// components goes from surely up to surely down within a few percent of the time.
+func (c *decisions) gentlePart(from, length float64) float64 {
+	const many, negligible = 256, 1e-20
+	if len(c.parts) <= many {
+		return length
+	}
+	before, _, _ := c.moment(from)
+	after, _, _ := c.moment(from + length)
+	if after-before > 0.01 || after > 2*before && after > negligible {
+		return length / 8
+	}
+	return length
 }
 
 // chainFailed uses the full Markov chain to compute the probability that a small system has been down.

@@ -15,9 +15,10 @@ type Law interface {
 
 // Optional methods of a Law. Without them, the values are derived from the CDF.
 type (
-	survivor interface{ Survival(x float64) float64 } // 1 - CDF, without cancellation
-	dense    interface{ Prob(x float64) float64 }     // the density
-	exceeder interface{ Excess(x float64) float64 }   // the integral of Survival from x on
+	survivor interface{ Survival(x float64) float64 }   // 1 - CDF, without cancellation
+	dense    interface{ Prob(x float64) float64 }       // the density
+	exceeder interface{ Excess(x float64) float64 }     // the integral of Survival from x on
+	tailed   interface{ tailHazard(x float64) float64 } // -log R(x), where R(x) is below smallestSurvival
 )
 
 // Survival returns R(x), the probability that the time exceeds x.
@@ -34,30 +35,72 @@ func Mean(l Law) float64 {
 	return mean
 }
 
+// smallestSurvival is the probability below which R(x) is about to underflow, so that ratios must come from H(x).
+const smallestSurvival = 1e-290
+
 // CumulativeHazard returns H(x) = -log R(x).
 func CumulativeHazard(l Law, x float64) float64 {
 	if p := l.CDF(x); p < .5 {
 		return -log1p(-p)
 	}
-	return -log(Survival(l, x))
+	r := Survival(l, x)
+	if t, ok := l.(tailed); ok && r < smallestSurvival && !math.IsInf(x, 1) {
+		return t.tailHazard(x)
+	}
+	return -log(r)
 }
 
 // Hazard returns h(x) = f(x)/R(x), the failure rate at age x. It uses the density if l has one, and otherwise finite
-// differences of H, accurate to about 1e-8.
+// differences of H, accurate to about 1e-8. It is +Inf at an age that nothing survives.
 func Hazard(l Law, x float64) float64 {
-	if d, ok := l.(dense); ok {
+	if d, ok := l.(dense); ok && Survival(l, x) >= smallestSurvival {
 		return d.Prob(x) / Survival(l, x)
 	}
-	slope := func(h float64) float64 { return (CumulativeHazard(l, x+h) - CumulativeHazard(l, x-h)) / (2 * h) }
+	if x == 0 {
+		return hazardOfNew(l)
+	}
 	h := float64(2e-3 * x)
+	if math.IsInf(CumulativeHazard(l, x+h), 1) {
+		return math.Inf(1)
+	}
+	slope := func(h float64) float64 { return (CumulativeHazard(l, x+h) - CumulativeHazard(l, x-h)) / (2 * h) }
 	return (float64(4*slope(h/2)) - slope(h)) / 3
 }
 
-// Conditional returns R(x | age), the probability of surviving x longer, given survival to age.
-func Conditional(l Law, x, age float64) float64 { return Survival(l, age+x) / Survival(l, age) }
+// hazardOfNew returns the limit of H(x)/x at 0.
+func hazardOfNew(l Law) float64 {
+	h := float64(1e-30 * l.Quantile(.5))
+	near, nearer := CumulativeHazard(l, h)/h, CumulativeHazard(l, h/2)/(h/2)
+	if h == 0 || nearer > float64(near*(1+1e-6)) {
+		return math.Inf(1)
+	}
+	return nearer
+}
 
-// ResidualLife returns the mean remaining lifetime, given survival to age.
-func ResidualLife(l Law, age float64) float64 { return excess(l, age) / Survival(l, age) }
+// Conditional returns R(x | age), the probability of surviving x longer, given survival to age. It is 0 at an age that
+// nothing survives.
+func Conditional(l Law, x, age float64) float64 {
+	if later := Survival(l, age+x); later >= smallestSurvival {
+		return later / Survival(l, age)
+	}
+	before := CumulativeHazard(l, age)
+	if math.IsInf(before, 1) {
+		return 0
+	}
+	return exp(before - CumulativeHazard(l, age+x))
+}
+
+// ResidualLife returns the mean remaining lifetime, given survival to age. It is 0 at an age that nothing survives.
+func ResidualLife(l Law, age float64) float64 {
+	const tail = 1e-200 // the integral of R underflows before R does
+	if r := Survival(l, age); r >= tail {
+		return excess(l, age) / r
+	}
+	// This far out the hazard changes slowly, so its reciprocal needs only a first correction.
+	mean := func(x float64) float64 { return 1 / Hazard(l, x) }
+	growth := (mean(float64(1.01*age)) - mean(float64(.99*age))) / float64(.02*age)
+	return mean(age) / (1 - growth)
+}
 
 // excess integrates R from x on.
 func excess(l Law, x float64) float64 {
@@ -65,28 +108,6 @@ func excess(l Law, x float64) float64 {
 		return e.Excess(x)
 	}
 	return integrateFrom(func(y float64) float64 { return Survival(l, y) }, x, Mean(l))
-}
-
-// integrateFrom integrates f from a to infinity by the double exponential formula (Takahasi and Mori 1974). scale is
-// the typical size of x. It is accurate to 1e-12 for smooth functions, but not for discontinuous ones.
-func integrateFrom(f func(float64) float64, a, scale float64) float64 {
-	const reach, finest = 4.3, 1. / 128
-	last := math.NaN()
-	for step := .25; ; step /= 2 {
-		sum := 0.
-		for i := -int(reach / step); i <= int(reach/step); i++ {
-			u := float64(float64(i) * step)
-			x := scale * exp(math.Pi/2*math.Sinh(u)) //det:ok shown, never drawn from
-			if y := f(a + x); y != 0 {
-				sum += float64(y * float64(x*math.Cosh(u))) //det:ok shown, never drawn from
-			}
-		}
-		sum = float64(sum * float64(math.Pi/2*step))
-		if math.Abs(sum-last) <= 1e-15*sum || step <= finest {
-			return sum
-		}
-		last = sum
-	}
 }
 
 // Gonum adapts a distribution from gonum's distuv.

@@ -66,13 +66,7 @@ func (m Mixture) Validate() error {
 // First is the distribution of the minimum of several independent times (competing risks). Their hazard rates add.
 type First struct{ Laws []Law }
 
-func (f First) CDF(x float64) float64 {
-	sum := 0.
-	for _, l := range f.Laws {
-		sum += CumulativeHazard(l, x)
-	}
-	return -expm1(-sum)
-}
+func (f First) CDF(x float64) float64 { return -expm1(-f.tailHazard(x)) }
 
 func (f First) Survival(x float64) float64 {
 	product := 1.

@@ -111,6 +111,12 @@ func (g Gamma) Moments() (mean, variance float64) {
 func (g Gamma) Prob(x float64) float64 { return exp(g.logProb(x)) }
 func (g Gamma) logProb(x float64) float64 {
 	y := x / g.Scale
+	switch {
+	case y < 0:
+		return math.Inf(-1)
+	case g.Shape == 1: // at 0, the first term below would be 0 times infinity
+		return -y - log(g.Scale)
+	}
 	return float64((g.Shape-1)*log(y)) - y - lgamma(g.Shape) - log(g.Scale)
 }
 

@@ -8,6 +8,10 @@ import (
 // ErlangRenewals returns m(t), the mean number of renewals by time t, when each takes shape exponential stages with
 // mean stage. Every shape-th event of a Poisson process is then a renewal.
 func ErlangRenewals(shape int, stage, t float64) float64 {
+	// The transient part falls faster than exp(-2 t/stage/shape²).
+	if k := float64(shape); t/stage > 100*k*k {
+		return t/stage/k - (k-1)/(2*k)
+	}
 	first, weights := poisson(t/stage, 100)
 	sum := 0.
 	for i, w := range weights {
@@ -26,6 +30,15 @@ func Renewals(l Law, t float64, steps int) (float64, error) {
 	if steps < 1 || steps > 1<<14 {
 		return 0, fmt.Errorf("reliability: Renewals: steps is %d, want 1 to %d", steps, 1<<14)
 	}
+	m := renewalsOnGrid(l, t, steps)
+	if l.CDF(t/float64(steps)) > .5 || math.IsNaN(m[steps]) || math.IsInf(m[steps], 0) {
+		return 0, fmt.Errorf("reliability: Renewals: steps is %d, want more: a renewal takes less than a step", steps)
+	}
+	return m[steps], nil
+}
+
+// renewalsOnGrid returns m at 0 and at the end of each step.
+func renewalsOnGrid(l Law, t float64, steps int) []float64 {
 	h := t / float64(steps)
 	at, mid := make([]float64, steps+1), make([]float64, steps+1) // F at i h, and at (i - 1/2) h
 	for i := 1; i <= steps; i++ {
@@ -39,24 +52,33 @@ func Renewals(l Law, t float64, steps int) (float64, error) {
 		}
 		m[i] = sum / (1 - mid[1])
 	}
-	if math.IsNaN(m[steps]) || math.IsInf(m[steps], 0) {
-		return 0, fmt.Errorf("reliability: Renewals: steps is %d, want more: a renewal takes less than a step", steps)
-	}
-	return m[steps], nil
+	return m
 }
 
 // Dispersion returns the variance-to-mean ratio of the number of renewals in an interval of length t, for a stationary
 // process with the given mean time between renewals. It is 1 + (2/t) (integral of m from 0 to t) - t/mean (Cox, Renewal
 // Theory, 1962, section 4.5), or NaN if m cannot be computed.
 func Dispersion(l Law, t, mean float64) float64 {
-	const grid = 40
-	sum := 0.
-	for i := 1; i <= grid; i++ { // midpoint rule
-		m, err := Renewals(l, float64((float64(i)-.5)/grid*t), grid)
-		if err != nil {
-			return math.NaN()
-		}
-		sum += m / grid
+	if !isTime(t) {
+		return math.NaN()
 	}
-	return 1 + float64(2*sum) - t/mean
+	// No grid resolves very many renewals. After a while, however, the variance of their number grows linearly.
+	own, variance := l.Moments()
+	limit := variance / float64(own*own)
+	if settled := float64(20 * own * max(1, limit)); t > settled {
+		return limit + float64((Dispersion(l, settled, own)-limit)*(settled/t)) + (t/own - t/mean)
+	}
+	onGrid := func(steps int) float64 {
+		m := renewalsOnGrid(l, t, steps)
+		sum := m[steps] / 2 // the trapezoidal rule
+		for _, x := range m[:steps] {
+			sum += x
+		}
+		return 1 + 2*sum/float64(steps) - t/mean
+	}
+	coarse, fine := onGrid(1<<10), onGrid(1<<11)
+	if !(math.Abs(fine-coarse) <= .05*max(1, fine)) {
+		return math.NaN()
+	}
+	return fine + (fine-coarse)/3 // Richardson's extrapolation
 }

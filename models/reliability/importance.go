@@ -1,6 +1,9 @@
 package reliability
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // Importance holds the importance measures of one component. Measures relative to the system's unavailability are NaN
 // if that is 0.
@@ -37,13 +40,21 @@ func (c *decisions) importance() []Importance {
 	system := down[c.root]
 	birnbaum := c.derivative(down, up)
 	list := make([]Importance, len(c.parts))
+	first := firstMembers(c.pools, len(c.parts))
 	for i := range list {
+		if first[i] != i {
+			continue
+		}
 		p, q := c.p[c.level[i]], c.q[c.level[i]]
 		b := birnbaum[i]
 		list[i] = Importance{Part: i, Birnbaum: b, Criticality: min(b*q/system, 1), RAW: (system + float64(p*b)) / system,
 			RRW: system / c.without(i, down, b)}
 	}
-	c.fussellVesely(list, system)
+	c.fussellVesely(list, first, system)
+	for i := range list {
+		list[i] = list[first[i]]
+		list[i].Part = i
+	}
 	return list
 }
 
@@ -54,17 +65,25 @@ func (c *decisions) without(i int, down []float64, birnbaum float64) float64 {
 	if less := down[c.root] - float64(birnbaum*c.q[level]); less > down[c.root]/4 {
 		return less
 	}
-	p, q := c.p[level], c.q[level]
-	c.p[level], c.q[level] = 1, 0
-	down, _ = c.probabilities()
-	c.p[level], c.q[level] = p, q
+	without := *c
+	without.pools = nil
+	p, q := c.variables()
+	without.p, without.q = slices.Clone(p), slices.Clone(q)
+	without.p[level], without.q[level] = 1, 0
+	for _, pool := range c.pools {
+		if pool.members[0] == i {
+			fewer, exactly, more := c.others(pool)
+			without.p[level], without.q[level] = exactly+more, fewer
+		}
+	}
+	down, _ = without.probabilities()
 	return down[c.root]
 }
 
 // fussellVesely computes, for each component, the probability that a minimal cut set containing it is down. That is the
 // case if some subset of the failed components takes the system down with the component but not without it. These
 // states are the closure, under further failures, of the states in which the component is critical.
-func (c *decisions) fussellVesely(list []Importance, system float64) {
+func (c *decisions) fussellVesely(list []Importance, first []int, system float64) {
 	if !c.monotone {
 		for i := range list {
 			list[i].FussellVesely = math.NaN()
@@ -81,6 +100,9 @@ func (c *decisions) fussellVesely(list []Importance, system float64) {
 		if c.full {
 			break
 		}
+		if first[i] != i {
+			continue
+		}
 		c.steps += len(scratch) / 4
 		events[i] = cl.ofPart(c.level[i], scratch)
 	}
@@ -90,6 +112,10 @@ func (c *decisions) fussellVesely(list []Importance, system float64) {
 		if !c.full {
 			list[i].FussellVesely = c.q[c.level[i]] * up[e] / system
 		}
+	}
+	for _, pool := range c.pools { // a member is in a cut set only if enough others are down too
+		fewer, exactly, _ := c.others(pool)
+		list[pool.members[0]].FussellVesely *= fewer + exactly
 	}
 	c.truncate(nodes)
 }

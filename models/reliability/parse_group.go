@@ -22,6 +22,43 @@ func (r *resolver) evalGroup(s *scope, e *expr) []*node {
 	return list
 }
 
+// inheritGroups gives the copy of a definition the groups that its originals have from outside that definition. All
+// copies share a failure domain. Each gets a common cause of its own, as if the group stood inside the definition.
+func (r *resolver) inheritGroups(inner *scope, definition *expr) {
+	definition.walk(func(e *expr) {
+		original, copied := inner.above.byExpr[e], inner.byExpr[e]
+		if original == nil || copied == nil {
+			return
+		}
+		original.used = true
+		for _, g := range original.domains {
+			if inner.groups[g.expr] == nil {
+				copied.domains = append(copied.domains, g)
+			}
+		}
+		for _, g := range original.commons {
+			if inner.groups[g.expr] == nil {
+				r.copyCommonCause(inner, g)
+			}
+		}
+	})
+}
+
+// copyCommonCause repeats a group among the copies of its members.
+func (r *resolver) copyCommonCause(inner *scope, g *group) {
+	own := &group{expr: g.expr, scope: inner}
+	inner.groups[g.expr] = own
+	for _, member := range g.members {
+		copied := inner.byExpr[member.expr]
+		if copied == nil {
+			r.wrong(g.expr.at, "a common cause with only some members in a block that is copied", "all of them or none; make the copies inside the group")
+			return
+		}
+		own.members = append(own.members, copied)
+		copied.commons = append(copied.commons, own)
+	}
+}
+
 // within puts each block in series with a domain.
 func (r *resolver) within(g *group, blocks []*node) []*node {
 	domain := r.eval(g.scope, g.expr.domain)

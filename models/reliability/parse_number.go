@@ -5,28 +5,15 @@ import (
 	"math"
 	"strconv"
 	"strings"
-)
+	"time"
 
-// hours maps the time units of sim/amount, in lower case and singular, to hours. A year has 365 days.
-var hours = map[string]float64{
-	"ns": 1. / 3.6e12, "nsec": 1. / 3.6e12, "nano": 1. / 3.6e12, "nanosecond": 1. / 3.6e12,
-	"us": 1. / 3.6e9, "µs": 1. / 3.6e9, "μs": 1. / 3.6e9, "usec": 1. / 3.6e9, "micro": 1. / 3.6e9, "microsecond": 1. / 3.6e9,
-	"ms": 1. / 3.6e6, "msec": 1. / 3.6e6, "milli": 1. / 3.6e6, "millisecond": 1. / 3.6e6,
-	"s": 1. / 3600, "sec": 1. / 3600, "second": 1. / 3600, "m": 1. / 60, "min": 1. / 60, "minute": 1. / 60, "h": 1, "hr": 1, "hour": 1,
-	"d": 24, "day": 24, "w": 168, "week": 168, "y": 8760, "year": 8760,
-}
+	"lightcone/sim/amount"
+)
 
 // unitOf returns the length of a unit in hours.
 func unitOf(name string) (per float64, ok bool) {
-	name = strings.ToLower(name)
-	if per, ok = hours[name]; ok {
-		return per, true
-	}
-	name = strings.TrimSuffix(name, "s")
-	if len(name) > 1 { // accept minutes, but not ds
-		per, ok = hours[name]
-	}
-	return per, ok
+	_, length, ok := amount.Unit(name)
+	return float64(length) / float64(time.Hour), ok
 }
 
 // plain removes digit separators for strconv.

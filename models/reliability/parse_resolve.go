@@ -1,7 +1,9 @@
 package reliability
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -70,6 +72,7 @@ func (p *parser) resolve(statements []*expr) (*Diagram, error) {
 		r.place(top, e)
 	}
 	nodes, at := r.system(top, statements)
+	unused := top.unused(statements)
 	for _, e := range statements { // unused definitions can have errors too
 		r.eval(top, e)
 	}
@@ -83,7 +86,7 @@ func (p *parser) resolve(statements []*expr) (*Diagram, error) {
 	if d.err != nil {
 		return nil, &ParseError{at.line, at.column, "a diagram that is too large", strings.TrimPrefix(d.err.Error(), "reliability: ")}
 	}
-	d.unused = top.unused(statements)
+	d.unused = unused
 	return d, nil
 }
 
@@ -339,8 +342,8 @@ func (r *resolver) copyName(name string) string {
 // copy evaluates an item repeatedly, each time in a new scope.
 func (r *resolver) copy(s *scope, e *expr) []*node {
 	item := e.kids[0]
-	var domains []*group
-	if item.kind == exprName && item.name.text == "" {
+	isNamed := item.kind == exprName && item.name.text == ""
+	if isNamed {
 		y := s.look(item.at.text)
 		if y == nil {
 			r.wrong(item.at, item.at.quoted(), r.unknown(item.at.text))
@@ -354,7 +357,7 @@ func (r *resolver) copy(s *scope, e *expr) []*node {
 			r.wrong(item.at, item.at.quoted(), "a component without common causes, since its copies would not share them; make the copies inside the group")
 			return nil
 		}
-		s, item, domains = y.scope, y.expr, y.domains
+		s, item = y.scope, y.expr
 		r.path = append(r.path, y.name)
 		defer func(old state) { y.state, r.path = old, r.path[:len(r.path)-1] }(y.state)
 		y.state = looking
@@ -365,11 +368,10 @@ func (r *resolver) copy(s *scope, e *expr) []*node {
 		r.define(inner, item)
 		r.place(inner, item)
 		before := len(r.problems)
-		made := r.eval(inner, item)
-		for _, g := range domains {
-			made = r.within(g, made)
+		if isNamed {
+			r.inheritGroups(inner, item)
 		}
-		list = append(list, made...)
+		list = append(list, r.eval(inner, item)...)
 		if len(r.problems) > before || r.full {
 			return nil // the other copies have the same problems
 		}
@@ -448,12 +450,23 @@ func (r *resolver) fits(e *expr, n *node) bool {
 	return true
 }
 
-// unused returns the top-level names that the system does not use.
+// unused returns the top-level names, and the members of top-level groups, that the system does not use. Nothing but the
+// system may have been evaluated.
 func (s *scope) unused(statements []*expr) []string {
 	var list []string
 	for _, e := range statements {
-		if y := s.byExpr[e]; y != nil && y.name != "" && !y.used {
-			list = append(list, y.name)
+		members := []*symbol{s.byExpr[e]}
+		if g := s.groups[e]; g != nil { // a group acts through its members, whether or not its name is used
+			members = g.members
+		}
+		for _, y := range members {
+			if y == nil || y.used || y.state == found {
+				continue
+			}
+			name := cmp.Or(y.name, fmt.Sprintf("the item at line %d, column %d", y.expr.at.line, y.expr.at.column))
+			if !slices.Contains(list, name) {
+				list = append(list, name)
+			}
 		}
 	}
 	return list

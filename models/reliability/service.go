@@ -137,12 +137,13 @@ func (p Replicated) RandomLoss(failed, chunks int) float64 {
 }
 
 // Copysets returns the smallest number of copysets that gives a scatter width of scatter (Cidon et al. 2013, section
-// 3): nodes scatter/(R ). With one replica, each node is a copyset.
+// 3): nodes scatter/(R ), rounded up. With one replica, each node is a copyset.
 func (p Replicated) Copysets(scatter int) int {
 	if p.Replicas < 2 {
 		return p.Nodes
 	}
-	return p.Nodes * scatter / (p.Replicas * (p.Replicas - 1))
+	pairs := p.Replicas * (p.Replicas - 1)
+	return (p.Nodes*scatter + pairs - 1) / pairs
 }
 
 // CopysetLoss returns the probability that the failed nodes include a whole copyset, treating copysets as independent.

@@ -42,7 +42,7 @@ func (s *Solution) minimal(goal int32, order, limit int) (Sets, error) {
 		return Sets{}, err
 	}
 	if s.families[goal] == nil && s.err[goal] == nil {
-		s.families[goal], s.root[goal], s.err[goal] = s.c.families(goal)
+		s.families[goal], s.root[goal], s.err[goal] = s.findFamilies(goal)
 	}
 	if s.err[goal] != nil {
 		return Sets{}, s.err[goal]
@@ -50,14 +50,25 @@ func (s *Solution) minimal(goal int32, order, limit int) (Sets, error) {
 	return s.families[goal].list(s.root[goal], order, limit), nil
 }
 
+func (s *Solution) findFamilies(goal int32) (*families, int32, error) {
+	if len(s.c.pools) == 0 {
+		return s.c.families(goal)
+	}
+	full, err := s.d.compileInFull(maxNodes)
+	if err != nil {
+		return nil, 0, err
+	}
+	return full.families(goal)
+}
+
 // MinCutBound is like [Diagram.MinCutBound].
 func (s *Solution) MinCutBound() (float64, error) {
-	cuts, err := s.CutSets(MostCuts)
+	cuts, err := s.minimal(isDown, 0, 0)
 	if err != nil {
 		return 0, err
 	}
 	if cuts.Count > MostCuts {
 		return 0, fmt.Errorf("reliability: MinCutBound: %.0f minimal cut sets, want at most %d", cuts.Count, MostCuts)
 	}
-	return cuts.bound(), nil
+	return s.families[isDown].bound(s.root[isDown]), nil
 }

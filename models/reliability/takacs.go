@@ -3,6 +3,7 @@ package reliability
 import (
 	"errors"
 	"fmt"
+	"math"
 )
 
 // DowntimeWithin returns the probability that a component that is up at time 0 has at most x of total downtime by time
@@ -16,6 +17,8 @@ func (a Alternating) DowntimeWithin(x, t float64) float64 {
 		return 0
 	case x >= t:
 		return 1
+	case (t-x)/a.MTTF > countless:
+		return normalTail(-a.standardScore(x, t))
 	}
 	first, weights := poisson((t-x)/a.MTTF, 100)
 	sum := 0.
@@ -32,6 +35,8 @@ func (a Alternating) DowntimeBeyond(x, t float64) float64 {
 		return 1
 	case x >= t:
 		return 0
+	case (t-x)/a.MTTF > countless:
+		return normalTail(a.standardScore(x, t))
 	}
 	first, weights := poisson((t-x)/a.MTTF, 100)
 	sum := 0.
@@ -41,6 +46,16 @@ func (a Alternating) DowntimeBeyond(x, t float64) float64 {
 		}
 	}
 	return min(sum, 1)
+}
+
+// countless is the number of failures from which their total repair time is taken to be normal. The error is then about
+// a hundred-thousandth, and the exact sum would have a million terms.
+const countless = 1e9
+
+// standardScore returns by how many standard deviations x exceeds the total repair time of the failures in t - x.
+func (a Alternating) standardScore(x, t float64) float64 {
+	failures := (t - x) / a.MTTF
+	return (x/a.MTTR - failures) / math.Sqrt(2*failures)
 }
 
 func repairsWithin(n int, x float64) float64 {

@@ -104,6 +104,7 @@ type treeReader struct {
 	values     map[*definition]float64
 	made       map[*definition]*happens
 	timed      bool
+	unitOfTime string // "hours" or "years", once an expression has named it
 	gates      int
 	depth      int
 }

@@ -149,9 +149,12 @@ func (r *treeReader) reference(d *definition, e *element) *happens {
 		return h
 	}
 	var h *happens
-	if t.kind == "house-event" {
+	switch {
+	case t.kind == "house-event" && len(t.element.content()) == 0: // the format's default is false
+		h = &happens{}
+	case t.kind == "house-event":
 		h = r.only(t, func(_ *definition, e *element) *happens { return r.constant(e) })
-	} else {
+	default:
 		h = &happens{not: &node{op: opPart, part: Part{Q: r.probability(t)}}}
 	}
 	r.made[t] = h

@@ -1,9 +1,11 @@
 package reliability
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strconv"
+	"strings"
 )
 
 // probability returns the probability of a basic event.
@@ -124,7 +126,12 @@ func (r *treeReader) value(d *definition, e *element) (float64, bool) {
 			r.wrong(e.at, e.name, "a mission time too: this tree depends on it")
 		}
 		r.timed = true
-		return r.options.Mission, r.options.Mission > 0
+		unit := cmp.Or(e.attribute["unit"], "hours")
+		mission := r.options.Mission
+		if unit == "years" {
+			mission /= Year
+		}
+		return mission, r.fitsUnit(e, unit) && mission > 0
 	case "parameter":
 		return r.parameter(d, e)
 	}
@@ -163,6 +170,26 @@ func (r *treeReader) value(d *definition, e *element) (float64, bool) {
 	return v, true
 }
 
+// fitsUnit checks the unit of an element. A plain number has none, so nothing can be converted: all times and rates of a
+// tree must use the same unit.
+func (r *treeReader) fitsUnit(e *element, unit string) bool {
+	got := fmt.Sprintf("%s with unit %q", e.name, short(unit))
+	switch unit {
+	case "", "bool", "int", "float", "demands":
+		return true
+	case "hours", "hours-1", "years", "years-1":
+	default:
+		r.wrong(e.at, got, "hours, hours-1, years or years-1; a rate of 1 fit is 1e-9 in hours-1")
+		return false
+	}
+	base := strings.TrimSuffix(unit, "-1")
+	r.unitOfTime = cmp.Or(r.unitOfTime, base)
+	if base != r.unitOfTime {
+		r.wrong(e.at, got, "the unit of the tree's other times and rates, "+r.unitOfTime+"; without a unit, system-mission-time is in hours")
+	}
+	return base == r.unitOfTime
+}
+
 func (r *treeReader) parameter(d *definition, e *element) (float64, bool) {
 	p := r.parameters.look(d.path, e.attribute["name"])
 	switch {
@@ -184,6 +211,7 @@ func (r *treeReader) parameter(d *definition, e *element) (float64, bool) {
 		return 0, false
 	}
 	v, ok := r.value(p, content[0])
+	ok = r.fitsUnit(p.element, p.element.attribute["unit"]) && ok
 	if ok {
 		r.values[p] = v
 	}

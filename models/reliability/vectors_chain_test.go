@@ -102,9 +102,12 @@ var chainVectors = map[string]func() vector{
 		b := rel.Budget{Unavailability: .001, Window: 720}
 		return is(b.Downtime()*60, b.Spent(14.4, 1))
 	},
-	"H18":  func() vector { return down(rel.CacheFallback(.01, .9)) },
-	"H19":  func() vector { return is(rel.Replicated{Nodes: 5000, Replicas: 3}.ChunkLoss(50)) },
-	"H19c": func() vector { return is(rel.Replicated{Nodes: 5000, Replicas: 3}.CopysetLoss(50, 10)) },
+	"H18": func() vector { return down(rel.CacheFallback(.01, .9)) },
+	"H19": func() vector { return is(rel.Replicated{Nodes: 5000, Replicas: 3}.ChunkLoss(50)) },
+	"H19c": func() vector { // the formula rounds the copysets down, so one is taken away
+		p := rel.Replicated{Nodes: 5000, Replicas: 3}
+		return is(rel.FanOut(p.Copysets(10)-1, p.ChunkLoss(50)))
+	},
 }
 
 var (

@@ -20,21 +20,25 @@ var newlines = strings.NewReplacer("\r\n", "\r\n", "\r", "\n") // a lone carriag
 func Lines(text string) []string { return strings.Split(newlines.Replace(text), "\n") }
 
 // split divides text into rows. It drops empty rows, comments, and the code fences of text copied from a chat or wiki.
-func split(text string) ([]line, error) {
+// It returns separately the comments that start a line with # and a digit.
+func split(text string) (rows, numbered []line, err error) {
 	if strings.Count(text, "\r") > strings.Count(text, "\r\n") {
 		text = newlines.Replace(text)
 	}
-	rows := make([]line, 0, min(strings.Count(text, "\n")+1, len(text)/4+1))
+	rows = make([]line, 0, min(strings.Count(text, "\n")+1, len(text)/4+1))
 	separator := rune(0)
 	for number, rest := 1, text; rest != ""; {
 		end, open := endOfRow(rest)
 		if open >= 0 {
-			return nil, &Problem{Line: number, Column: open + 1, Got: "an unclosed quote", Want: `a closing " after the cell`}
+			return nil, nil, &Problem{Line: number, Column: open + 1, Got: "an unclosed quote", Want: `a closing " after the cell`}
 		}
 		row := rest[:end]
 		rest = rest[end:]
 		at := number
 		number += strings.Count(row, "\n")
+		if len(row) > 1 && row[0] == '#' && '0' <= row[1] && row[1] <= '9' {
+			numbered = append(numbered, line{text: strings.TrimRight(row, "\r\n"), number: at})
+		}
 		row = withoutComment(row)
 		if sep, ok := declared(row); ok && len(rows) == 0 {
 			separator = sep
@@ -47,7 +51,7 @@ func split(text string) ([]line, error) {
 	if len(rows) > 0 {
 		rows[0].separator = separator
 	}
-	return rows, nil
+	return rows, numbered, nil
 }
 
 // declared returns the separator that a line such as sep=; declares.

@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"math"
 	"strings"
 	"time"
 
@@ -41,6 +42,9 @@ func decimal(s string, unit time.Duration) (time.Duration, bool) {
 		}
 		n = n*10 + time.Duration(whole[i]-'0')
 	}
+	if n >= math.MaxInt64/unit {
+		return 0, false
+	}
 	n *= unit
 	for i := range len(part) {
 		if part[i] < '0' || part[i] > '9' {
@@ -74,7 +78,12 @@ func (t *Table) Time(c Cell, zero Zero) (time.Duration, *Problem) { return t.tim
 
 // When is like Time for the cell at a row and column. If the column's heading has a unit, numbers are in that unit.
 func (t *Table) When(r Row, column int, zero Zero) (time.Duration, *Problem) {
-	return t.time(r.Cells[column], zero, t.units[column])
+	if p := t.UnknownUnit(column); p != nil {
+		if _, notNumber := t.Number(r.Cells[column]); notNumber == nil {
+			return 0, p
+		}
+	}
+	return t.time(r.Cells[column], zero, t.Unit(column))
 }
 
 func (t *Table) time(c Cell, zero Zero, unit time.Duration) (time.Duration, *Problem) {
@@ -120,10 +129,10 @@ func (c Cell) unanchored(what string, at time.Time) *Problem {
 // clocked is the earliest Unix time expected in a log, around the year 2000.
 const clocked = 30 * 365 * 24 * time.Hour
 
-// since converts d from Unix nanoseconds to the time since the start of the run. If that start, zero, is unknown, it
-// returns d unchanged.
+// since converts d from Unix nanoseconds to the time since the start of the run. It returns d unchanged if that
+// start, zero, is unknown, or if d is too small to be a Unix time around then.
 func since(d time.Duration, zero Zero) time.Duration {
-	if !zero.Known {
+	if !zero.Known || d < time.Duration(zero.At.UnixNano()/2) {
 		return d
 	}
 	return d - time.Duration(zero.At.UnixNano())

@@ -28,7 +28,8 @@ type Table struct {
 	// Unread holds the table's other columns, each as its heading followed by its first few cells.
 	Unread [][]Cell
 	comma  rune
-	units  []time.Duration // each column's unit from its heading, or 0
+	places []int           // each column's index in the header, or -1
+	units  []time.Duration // each column's unit from its heading, 0 or unknownUnit
 	wrong  int             // the number of invalid rows
 
 	notations []notation.Column // by column
@@ -75,16 +76,19 @@ const lookedAt = 20
 
 // Read reads a table whose header names the given columns. Any error is a *[Problem].
 func Read(text string, columns ...Column) (*Table, error) {
-	rows, err := split(text)
+	rows, numbered, err := split(text)
 	if err != nil {
 		return nil, err
 	}
 	for _, comma := range separators(rows) {
 		if at, places, units := header(rows, comma, columns); at >= 0 {
-			t := &Table{comma: comma, Header: rows[at].cells(comma), units: units, Rows: make([]Row, 0, len(rows)-at-1)}
+			t := &Table{comma: comma, Header: rows[at].cells(comma), places: places, units: units, Rows: make([]Row, 0, len(rows)-at-1)}
 			t.noteUnread(rows[at+1:], places)
 			for _, r := range rows[at+1:] {
 				t.add(r.cells(comma), places)
+			}
+			if p := t.hiddenRow(numbered); p != nil {
+				return nil, p
 			}
 			t.survey()
 			return t, nil
@@ -98,6 +102,18 @@ func Read(text string, columns ...Column) (*Table, error) {
 	problem := first.Cells[0].Wrong(quoted(rows[0].text), want)
 	problem.NoHeader = true
 	return nil, problem
+}
+
+// hiddenRow returns a problem if one of some comments may be a row that starts with a number such as #101. A comment that
+// would begin with a column that is read is a row that the user has switched off.
+func (t *Table) hiddenRow(comments []line) *Problem {
+	for _, comment := range comments {
+		r := comment.cells(t.comma)
+		if r.Line > t.Header.Line && !slices.Contains(t.places, 0) && fits(r, t.named()) {
+			return r.Cells[0].Wrong(quoted(r.Cells[0].Text)+", which may start a row or a comment", "it in double quotes for a row, or a space after # for a comment")
+		}
+	}
+	return nil
 }
 
 // noteUnread fills in Unread, given the indexes of the columns that are read.
@@ -201,7 +217,7 @@ func (c Column) among(headings []Cell) (place int, unit time.Duration) {
 			if name == "" && (i > 0 || !slices.ContainsFunc(headings, func(c Cell) bool { return c.Text != "" })) {
 				break
 			}
-			if unit, ok := called(heading.Text, name); ok {
+			if unit, ok := called(heading.Text, name); ok && !(unit == time.Minute && isMinimum(headings, name)) {
 				return i, unit
 			}
 		}
@@ -223,12 +239,53 @@ func called(heading, name string) (unit time.Duration, ok bool) {
 			base, rest = strings.TrimRight(heading[:i], "_ "), heading[i+1:]
 		}
 	}
-	_, unit, _ = amount.Unit(rest)
-	return unit, strings.EqualFold(strings.ReplaceAll(base, "_", " "), strings.ReplaceAll(name, "_", " "))
+	return unitIn(rest), strings.EqualFold(strings.ReplaceAll(base, "_", " "), strings.ReplaceAll(name, "_", " "))
+}
+
+// unknownUnit stands for words in a heading's brackets that may be a unit, but are none that is known.
+const unknownUnit time.Duration = -1
+
+// unitIn returns the unit that the words after a column's name give, as in "ms" or "in hours". It is 0 if they give none.
+func unitIn(remark string) (unit time.Duration) {
+	harmless := []string{"in", "utc", "gmt", "unix", "epoch", "avg", "mean", "average", "median", "p50"}
+	isUnknown := false
+	for _, word := range strings.FieldsFunc(remark, func(r rune) bool { return strings.ContainsRune(" .,", r) }) {
+		_, length, isUnit := amount.Unit(word)
+		switch {
+		case isUnit && unit != 0:
+			return unknownUnit
+		case isUnit:
+			unit = length
+		case !slices.Contains(harmless, strings.ToLower(word)):
+			isUnknown = true
+		}
+	}
+	if isUnknown {
+		return unknownUnit
+	}
+	return unit
+}
+
+// isMinimum reports whether the "min" in a heading that matches a name is a statistic, as in rtt_min beside rtt_max.
+func isMinimum(headings []Cell, name string) bool {
+	return slices.ContainsFunc(headings, func(c Cell) bool {
+		rest, hasName := strings.CutPrefix(strings.ToLower(c.Text), strings.ToLower(name))
+		return hasName && slices.Contains([]string{"max", "avg", "mean"}, strings.Trim(rest, " _()[]"))
+	})
 }
 
 // Unit returns the time unit in a column's heading, such as a millisecond for "latency (ms)", or 0 if there is none.
-func (t *Table) Unit(column int) time.Duration { return t.units[column] }
+func (t *Table) Unit(column int) time.Duration { return max(0, t.units[column]) }
+
+// UnknownUnit returns a problem if the brackets in a column's heading hold something other than a unit of time. A plain
+// number in that column is then no time.
+func (t *Table) UnknownUnit(column int) *Problem {
+	if t.units[column] != unknownUnit {
+		return nil
+	}
+	heading := t.Header.Cells[t.places[column]]
+	return heading.Wrong(quoted(heading.Text), "a unit of time in the brackets, one of "+amount.Units)
+}
 
 // separators returns the candidate field separators: the one that a sep= line declares, or else all of them, most
 // frequent first.

@@ -28,8 +28,11 @@ var units = map[string]struct {
 }
 
 // Unit looks up a unit of time by any of its names. It returns Go's name for the unit, or "" if Go has none, and the
-// unit's length.
+// unit's length. Letter case does not matter, except that M is no unit: it may mean months or millions.
 func Unit(name string) (plain string, is time.Duration, ok bool) {
+	if name == "M" {
+		return "", 0, false
+	}
 	name = strings.ToLower(name)
 	u, ok := units[name]
 	if !ok {
