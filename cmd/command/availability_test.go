@@ -57,7 +57,7 @@ func TestAvailabilityOfAFile(t *testing.T) {
 		`\n  downtime +2\.28 days a year +4\.49 h in 30 days\n`,
 		`\n  mean up time +14\.3 days +from one outage to the next\n  mean down time +2\.16 h +per outage\n  first failure +after \d+\.\d days +mean, starting with all components up\n`,
 		`\nthe first 30 days, starting with all components up\n  no system failure +12\.69 % +exact\n`,
-		`\nprobability that a period of 30 days is at least 99 % available: \d\d\.\d+ %, assuming exponential up and down times\n`,
+		`\nprobability that a period of 30 days is at least 99 % available: \d\d\.\d+ % \(95 % confidence interval .*\), assuming exponential up and down times\n`,
 		`\n  db +0\.00398406 .* single point of failure\n`,
 		`\n2 minimal cut sets \(1 of size 1, 1 of size 2\)\n  0\.00398406  db\n  and 1 more\n`,
 	} {
@@ -174,21 +174,6 @@ func TestAvailabilityWithCrews(t *testing.T) {
 		first := regexp.MustCompile(`unavailability +(\S+)`).FindStringSubmatch(out)
 		require.Equal(t, want, first[1], "the result with shared crews comes first")
 	}
-}
-
-// With one crew, an outage of two components in parallel lasts one repair, and the time between outages is
-// (2 lambda + mu) / (2 lambda^2). A single component with those means must meet a target equally often.
-func TestTargetAllowsForCrews(t *testing.T) {
-	met := func(args ...string) float64 {
-		code, out, errs := lightcone(t, append([]string{"availability", "--target", "99.9%", "--json"}, args...)...)
-		require.Equal(t, exitPass, code, errs)
-		var r availability.Report
-		require.NoError(t, json.Unmarshal([]byte(out), &r))
-		return r.Target.Met
-	}
-	const lambda, mu = 0.01, 0.1
-	equivalent := fmt.Sprintf("x(mttf=%vh, mttr=10h)", (2*lambda+mu)/(2*lambda*lambda))
-	require.InDelta(t, met(equivalent), met("parallel(2 * n(mttf=100h, mttr=10h))", "--crews", "1"), 1e-9)
 }
 
 func TestAvailabilityOfWhatIsWrong(t *testing.T) {

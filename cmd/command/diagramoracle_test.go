@@ -369,16 +369,3 @@ func simpson(f func(t float64) float64, end float64) (sum float64) {
 	}
 	return sum
 }
-
-// chanceOfTarget returns the probability that a system with exponential up and down times, which starts up, is down for
-// at most the allowed share of t. All failures in the required up time must be repaired in the allowed down time.
-func chanceOfTarget(down, frequency, allowed, t float64) (p float64) {
-	failures := frequency / (1 - down) * (1 - allowed) * t
-	repairs := frequency / down * allowed * t
-	enoughRepairs := 1.
-	for k := range 150 {
-		p += poissonMass(failures, k) * enoughRepairs
-		enoughRepairs -= poissonMass(repairs, k)
-	}
-	return p
-}

@@ -75,7 +75,7 @@ func TestAvailabilityVerdictDiffers(t *testing.T) {
 	require.NoError(t, err)
 	exact.Unavailability *= 1.5
 	r := &Report{}
-	r.simulation, err = simulateDiagram(d, exact, 1)
+	r.simulation, err = simulateDiagram(d, exact, nil, 1)
 	require.NoError(t, err)
 	r.addSimulation()
 	require.False(t, r.Agrees())
@@ -105,7 +105,7 @@ func TestAvailabilityTarget(t *testing.T) {
 	}
 	never, err := target("x(mttf=10h, mttr=0)", 720)
 	require.NoError(t, err)
-	require.Equal(t, &Target{0.01, 720, 1, 0}, never)
+	require.Equal(t, &Target{Unavailability: 0.01, Hours: 720, Met: 1}, never)
 	rarely, err := target("x(mttf=100000h, mttr=1h)", 720)
 	require.NoError(t, err)
 	lambda := 712.8 / 100000 // the expected number of failures; the target is missed if their outages total more than 7.2 hours

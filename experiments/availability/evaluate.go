@@ -32,7 +32,8 @@ func (q Query) Evaluate(name string, d *reliability.Diagram) (*Report, error) {
 	exact := solved.Evaluate()
 	r := q.report(name, d, exact)
 	r.Unrepaired, r.Monotone = len(unrepaired) > 0, solved.Monotone()
-	r.addParts(d, moment, solved.Importance())
+	importance := solved.Importance()
+	r.addParts(d, moment, importance)
 	r.addSets(moment, solved, q.Cuts)
 	if err := r.addFirstFailure(d, solved); err != nil {
 		return nil, err
@@ -55,12 +56,12 @@ func (q Query) Evaluate(name string, d *reliability.Diagram) (*Report, error) {
 		r.Mission = (*Mission)(&m)
 	}
 	if !math.IsNaN(q.Target) {
-		if err := r.addTarget(q, steady); err != nil {
+		if err := r.addTarget(q, d, steady); err != nil {
 			return nil, err
 		}
 	}
 	if q.Simulate {
-		r.simulation, err = r.simulate(d, exact, q.Seed)
+		r.simulation, err = r.simulate(d, exact, importance, q.Seed)
 		if err != nil {
 			return nil, err
 		}

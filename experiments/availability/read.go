@@ -23,12 +23,12 @@ type DiagramText struct {
 // OpenDiagram returns the diagram that a command-line argument refers to. The argument is a file name, "-" for standard
 // input, or the diagram itself.
 func OpenDiagram(arg string, stdin io.Reader) (DiagramText, error) {
-	if arg == "-" {
+	if _, wasRead := stdin.(alreadyRead); wasRead || arg == "-" {
 		data, err := io.ReadAll(io.LimitReader(stdin, document.MaxSize+1))
 		if err == nil && len(data) > document.MaxSize {
-			err = document.Problems{{File: "standard input", Got: fmt.Sprintf("more than %d bytes", document.MaxSize), Want: "at most that"}}
+			err = document.Problems{{File: streamName(arg), Got: fmt.Sprintf("more than %d bytes", document.MaxSize), Want: "at most that"}}
 		}
-		return DiagramText{"diagram", "standard input", trimmed(string(document.Decoded(data)))}, err
+		return DiagramText{"diagram", streamName(arg), trimmed(string(document.Decoded(data)))}, err
 	}
 	data, err := document.ReadFile(arg, document.MaxSize)
 	switch {

@@ -2,7 +2,6 @@ package availability
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -18,7 +17,7 @@ import (
 
 // Query says what to compute for a block diagram.
 type Query struct {
-	Cuts     int     // how many cut sets to list
+	Cuts     int     // how many cut sets to list; if it is negative, the minimal sets are not even counted
 	Mission  float64 // the mission time in hours; 0 for none
 	Target   float64 // the maximum unavailability over the mission, or over a month if there is none; NaN for no target
 	Crews    int     // the number of shared repair crews; 0 gives each component its own
@@ -131,15 +130,6 @@ type Mission struct {
 	Failures       float64 `json:"failures"`
 }
 
-// Target is the probability of staying below an unavailability for a number of hours. It assumes exponential up and
-// down times with the system's means (Takacs 1957).
-type Target struct {
-	Unavailability float64 `json:"unavailability"`
-	Hours          float64 `json:"hours"`
-	Met            float64 `json:"probability"`
-	Missed         float64 `json:"missed"` // 1 - Met, without loss of precision
-}
-
 const availabilityFormat = "lightcone availability 1"
 
 // neverRepaired returns the names of the components that are never repaired.
@@ -194,10 +184,14 @@ func (r *Report) addFirstFailure(d *reliability.Diagram, solved *reliability.Sol
 // addParts lists the components, most important first, with their unavailabilities taken from the diagram passed as
 // moment.
 func (r *Report) addParts(d, moment *reliability.Diagram, list []reliability.Importance) {
-	single, now := moment.SinglePoints(), moment.Parts()
+	now := moment.Parts()
+	isSingle := make([]bool, len(now))
+	for _, i := range moment.SinglePoints() {
+		isSingle[i] = true
+	}
 	for i, p := range d.Parts() {
 		part := Part{
-			Name: p.Name, Unavailability: now[i].Q, SinglePoint: slices.Contains(single, i), Birnbaum: list[i].Birnbaum,
+			Name: p.Name, Unavailability: now[i].Q, SinglePoint: isSingle[i], Birnbaum: list[i].Birnbaum,
 			Criticality: result.Known(list[i].Criticality), FussellVesely: result.Known(list[i].FussellVesely), RAW: result.Known(list[i].RAW), RRW: result.Known(list[i].RRW),
 		}
 		if p.MTTF > 0 {
@@ -229,9 +223,15 @@ func orZero(f *float64) float64 {
 // addSets lists the minimal cut sets. It lists none if there are too many to find.
 func (r *Report) addSets(d *reliability.Diagram, solved *reliability.Solution, limit int) {
 	r.CutSets.Sets, r.CutSets.ByOrder = []Set{}, []float64{}
-	cuts, err := solved.CutSets(limit)
-	if err != nil {
+	if limit < 0 {
 		return
+	}
+	cuts, err := solved.CutSets(limit)
+	if err != nil || math.IsInf(cuts.Count, 1) {
+		return
+	}
+	if cuts.Count == 0 {
+		cuts.Orders = []float64{0} // an empty list would say that they are too many
 	}
 	parts := d.Parts()
 	r.CutSets.Count, r.CutSets.ByOrder = cuts.Count, append(r.CutSets.ByOrder, cuts.Orders...)
@@ -250,35 +250,6 @@ func (r *Report) addSets(d *reliability.Diagram, solved *reliability.Solution, l
 	if paths, err := solved.PathSets(0); err == nil {
 		r.PathSets = result.Known(paths.Count)
 	}
-}
-
-var errNoMeanTimes = errors.New("experiments: --target needs the system's mean up time and mean down time")
-
-// addTarget computes the probability of meeting the target.
-func (r *Report) addTarget(q Query, exact reliability.Result) error {
-	hours := q.Mission
-	if hours == 0 {
-		hours = reliability.Month
-	}
-	const limit = 1e7 // failures; the computation time grows with their square root
-	a := reliability.Alternating{MTTF: exact.MUT, MTTR: exact.MDT}
-	switch {
-	case exact.Unavailability == 0:
-		r.Target = &Target{q.Target, hours, 1, 0}
-		return nil
-	case r.Unrepaired:
-		return fmt.Errorf("%w, but some components are never repaired; give each mttr=, "+
-			"or use --goal 'availability>=...' for the average over the mission", errNoMeanTimes)
-	case exact.Availability == 0:
-		return fmt.Errorf("%w, but the system is never up; leave out --target", errNoMeanTimes)
-	case a.Validate() != nil:
-		return fmt.Errorf("%w, got %v and %v hours; give each component mttf= and mttr=", errNoMeanTimes, exact.MUT, exact.MDT)
-	case hours/exact.MUT > limit:
-		return fmt.Errorf("experiments: --target: %s may have %.3g failures, want at most %.0g; use a shorter --mission", Lasting(hours), hours/exact.MUT, limit)
-	}
-	down := q.Target * hours
-	r.Target = &Target{q.Target, hours, a.DowntimeWithin(down, hours), a.DowntimeBeyond(down, hours)}
-	return nil
 }
 
 // JSON returns the report as an indented document.

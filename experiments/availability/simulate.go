@@ -1,9 +1,11 @@
 package availability
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 
 	"lightcone/experiments/result"
 	"lightcone/models/reliability"
@@ -20,11 +22,12 @@ const (
 	maxLooks         = 5e8    // limits lookups of component states, but always allows fewestOutages outages
 	forcedCycles     = 50_000
 	fewestOutages    = 500
+	maxOutages       = 500_000 // each is kept
 )
 
 // simulateDiagram simulates failures and repairs if the components have an MTTF and an MTTR, and samples their states
 // otherwise. In both cases it uses importance sampling if outages are too rare.
-func simulateDiagram(d *reliability.Diagram, exact reliability.Result, seed uint64) (*availabilitySimulation, error) {
+func simulateDiagram(d *reliability.Diagram, exact reliability.Result, importance []reliability.Importance, seed uint64) (*availabilitySimulation, error) {
 	if u := exact.Unavailability; u == 0 || u == 1 {
 		return nil, fmt.Errorf("experiments: --simulate: the system is down with probability %v, want between 0 and 1", u)
 	}
@@ -44,13 +47,58 @@ func simulateDiagram(d *reliability.Diagram, exact reliability.Result, seed uint
 	if !timed {
 		return simulateForced(system, exact, timed, seed)
 	}
-	outages := int(min(simulatedOutages, maxTransitions/2*exact.Frequency/rate))
-	if outages < fewestOutages {
+	outagesPerTransition := exact.Frequency / rate / 2
+	if maxTransitions*outagesPerTransition < fewestOutages {
 		return simulateForced(system, exact, timed, seed)
 	}
 	looks := float64(len(system.Parts)) // lookups per transition
-	quick := int(min(simulatedOutages, maxLooks/looks/2*exact.Frequency/rate))
-	return simulateRenewals(system, exact, min(outages, max(quick, fewestOutages)), seed)
+	affordable := min(maxTransitions*outagesPerTransition, max(maxLooks/looks*outagesPerTransition, fewestOutages), maxOutages)
+	usual := min(simulatedOutages, affordable)
+	needed := hoursForRareCauses(d.Parts(), importance) * exact.Frequency
+	if needed <= affordable {
+		return simulateRenewals(system, exact, int(max(usual, needed)), seed)
+	}
+	if s, err := simulateForced(system, exact, timed, seed); err == nil {
+		return s, nil
+	}
+	s, err := simulateRenewals(system, exact, int(usual), seed)
+	if err != nil {
+		return nil, err
+	}
+	s.method += ", too short for the rarest cause of outages"
+	for i := range s.measures {
+		s.measures[i].Low, s.measures[i].High = math.NaN(), math.NaN()
+	}
+	return s, nil
+}
+
+// hoursForRareCauses returns how long a simulation must be so that each component that matters causes enough outages.
+// Otherwise the interval would rest on the frequent short outages alone, and be far too narrow.
+func hoursForRareCauses(parts []reliability.Part, importance []reliability.Importance) float64 {
+	const (
+		enough     = 200
+		negligible = 0.002 // the share of the downtime that the components which are left out may cause together
+	)
+	outagesPerHour := func(c reliability.Importance) float64 { return math.Abs(c.Birnbaum) * parts[c.Part].Frequency() }
+	rarestFirst := slices.SortedFunc(slices.Values(importance), func(a, b reliability.Importance) int {
+		return cmp.Compare(outagesPerHour(a), outagesPerHour(b))
+	})
+	leftOut := 0.
+	for i, c := range rarestFirst {
+		leftOut += math.Abs(c.Criticality)
+		if leftOut <= negligible || outagesPerHour(c) == 0 {
+			continue
+		}
+		// Components that cause outages about as rarely, such as the copies of one, share the count.
+		rate := 0.
+		for _, other := range rarestFirst[i:] {
+			if outagesPerHour(other) <= 2*outagesPerHour(c) && parts[other.Part].MTTR >= parts[c.Part].MTTR/2 {
+				rate += outagesPerHour(other)
+			}
+		}
+		return enough / rate
+	}
+	return 0
 }
 
 // tooUnlike returns an error if the shorter mean time would be lost in the rounding error of the total simulated time.
@@ -63,7 +111,7 @@ func tooUnlike(exact reliability.Result, outages int) error {
 }
 
 // simulate simulates the diagram. It also simulates the time to the first failure if the exact value is known.
-func (r *Report) simulate(d *reliability.Diagram, exact reliability.Result, seed uint64) (*availabilitySimulation, error) {
+func (r *Report) simulate(d *reliability.Diagram, exact reliability.Result, importance []reliability.Importance, seed uint64) (*availabilitySimulation, error) {
 	if r.Unrepaired {
 		s := &availabilitySimulation{method: "time to first failure, starting with all components up", unit: "systems"}
 		if err := s.addLives(r, d, seed); err != nil {
@@ -74,7 +122,7 @@ func (r *Report) simulate(d *reliability.Diagram, exact reliability.Result, seed
 		}
 		return s, nil
 	}
-	s, err := simulateDiagram(d, exact, seed)
+	s, err := simulateDiagram(d, exact, importance, seed)
 	if err != nil {
 		return nil, err
 	}
@@ -229,6 +277,10 @@ func (r *Report) addSimulation() {
 		r.Measures = append(r.Measures, result.SummaryOf(m))
 		v := result.VerdictBy(m.Name+" agrees with the exact value", result.Agree(m) == result.Agrees, "%s: %s within %s .. %s by %d %s", r.simulation.method,
 			result.Decimals(m.Expected), result.Decimals(m.Low), result.Decimals(m.High), m.N, r.simulation.unit)
+		if result.Agree(m) == result.Unknown {
+			v.Verdict = sim.Undecided
+			v.Detail = r.simulation.method
+		}
 		r.Verdicts = append(r.Verdicts, result.SummaryVerdict{Name: v.Name, Verdict: v.Verdict.String(), Detail: v.Detail})
 	}
 }

@@ -29,25 +29,26 @@ type TreeText struct {
 }
 
 // OpenTree returns the fault tree that command-line arguments refer to. It returns nil if the only argument is not XML,
-// and is therefore a diagram.
+// and is therefore a diagram. [OpenDiagram] then needs the reader that OpenTree returns.
 func OpenTree(args []string, stdin io.Reader) (*TreeText, io.Reader, error) {
 	t := &TreeText{Name: "tree"}
 	var plain []string
 	for i, arg := range args {
-		if arg == "-" {
-			data, err := io.ReadAll(io.LimitReader(stdin, MaxTree+1))
+		if arg == "-" || isPipe(arg) {
+			data, err := readStream(arg, stdin)
 			if err != nil {
 				return nil, nil, err
 			}
-			stdin = bytes.NewReader(data)
+			name := streamName(arg)
 			if !isXML(data) {
-				plain = append(plain, "standard input")
+				stdin = alreadyRead{bytes.NewReader(data)}
+				plain = append(plain, name)
 				continue
 			}
 			if len(data) > MaxTree {
-				return nil, nil, document.Problems{{File: "standard input", Got: fmt.Sprintf("more than %d bytes", MaxTree), Want: "at most that"}}
+				return nil, nil, document.Problems{{File: name, Got: fmt.Sprintf("more than %d bytes", MaxTree), Want: "at most that"}}
 			}
-			t.Files = append(t.Files, reliability.TreeFile{Name: "standard input", Text: treeText(data)})
+			t.Files = append(t.Files, reliability.TreeFile{Name: name, Text: treeText(data)})
 			continue
 		}
 		if !startsAsXML(arg) {
@@ -70,6 +71,35 @@ func OpenTree(args []string, stdin io.Reader) (*TreeText, io.Reader, error) {
 		return nil, stdin, nil
 	}
 	return nil, nil, fmt.Errorf("experiments: %s is not an XML file; give either one diagram, or the files of one fault tree", document.Shorten(strings.Join(plain, ", "), 80))
+}
+
+// alreadyRead holds the content of standard input or of a pipe, which can be read only once.
+type alreadyRead struct{ io.Reader }
+
+// isPipe reports whether an argument names something like /dev/stdin.
+func isPipe(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && !info.IsDir() && !info.Mode().IsRegular()
+}
+
+// readStream reads a pipe, or standard input for "-", up to one byte more than MaxTree.
+func readStream(arg string, stdin io.Reader) ([]byte, error) {
+	if arg != "-" {
+		f, err := os.Open(arg)
+		if err != nil {
+			return nil, err
+		}
+		defer f.Close()
+		stdin = f
+	}
+	return io.ReadAll(io.LimitReader(stdin, MaxTree+1))
+}
+
+func streamName(arg string) string {
+	if arg == "-" {
+		return "standard input"
+	}
+	return arg
 }
 
 // startsAsXML reports whether an argument is the name of an XML file.

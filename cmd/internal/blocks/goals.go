@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"lightcone/experiments/availability"
 	"lightcone/experiments/document"
@@ -12,6 +13,7 @@ import (
 	"lightcone/internal/text/readable"
 	"lightcone/models/reliability"
 	"lightcone/sim/amount"
+	"lightcone/sim/spell"
 )
 
 // figures has the quantities that do not follow from the unavailability. A function returns nil if its figure is unknown.
@@ -104,6 +106,8 @@ func (g Goal) value(p Point) float64 {
 	switch {
 	case g.boundsTopEvent(p):
 		return r.Unavailability
+	case r.Unrepaired && g.quantity.ID == metrics.YearlyDowntimeID: // every year has more than the one before
+		return math.NaN()
 	case of == nil:
 		return p.timeDown()
 	case r.NeverFails() && (g.quantity.ID == metrics.FirstFailureID || g.quantity.ID == metrics.MeanUpTimeID):
@@ -131,7 +135,10 @@ func (g Goal) check(p Point) goal.Finding {
 		f.Subject = "the probability of not " + r.Tree.Top
 	}
 	switch {
-	case r.Estimated && r.Unrepaired && r.Monotone && g.limitsUnavailability():
+	case len(r.Unused) > 0: // the user may mean another system
+		f.Judgment = goal.Undecided
+		f.Why = Unused(r)
+	case r.Estimated && r.Unrepaired && r.Monotone && g.limitsUnavailability() && g.quantity.ID != metrics.YearlyDowntimeID:
 		// Only the end of the mission was simulated. A monotone system is never more likely to be down than then.
 		simulated, _ := r.Simulated()
 		worst := simulated[0].High
@@ -157,11 +164,18 @@ func (g Goal) check(p Point) goal.Finding {
 	return f
 }
 
+// Unused names the definitions that a diagram's system does not use.
+func Unused(r *availability.Report) string {
+	return "defined and not used: " + spell.Shorten(strings.Join(r.Unused, ", "), 100, "...")
+}
+
 // whyUnknown says why a point has no value for the goal.
 func (g Goal) whyUnknown(p Point) string {
 	switch {
 	case p.TimedTree:
 		return "the fault tree gives only a probability at the end of the mission"
+	case p.Report.Unrepaired && g.quantity.ID == metrics.YearlyDowntimeID:
+		return "a system without repair has no yearly downtime; bound the availability over the mission instead"
 	case p.Report.Crews != nil && g.quantity.ID == metrics.FirstFailureID:
 		return "it is not computed with --crews"
 	}
@@ -192,7 +206,7 @@ func (g Goal) blame(r *availability.Report, f *goal.Finding) {
 	usesBudget := weakest.SinglePoint && reached.Judge(weakest.Unavailability, weakest.Unavailability) == goal.Met
 	othersAdd := slices.ContainsFunc(r.Parts[1:], func(p availability.Part) bool { return p.Birnbaum > 0 && p.Unavailability > 0 })
 	if !usesBudget || !othersAdd || !r.Monotone || r.Unrepaired {
-		if f.Judgment != goal.Met {
+		if f.Judgment != goal.Met && !areAllAlike(r.Parts) {
 			f.Why = "the weakest component is " + weakest.Name
 		}
 		return

@@ -71,12 +71,31 @@ func Judge(points []Point, goals []Goal) *Study {
 	return s
 }
 
-// weakest returns the component that contributes most to the unavailability, or "" if that is unknown.
+// weakest returns the component that contributes most to the unavailability, or "" if that is unknown or all
+// contribute the same.
 func weakest(r *availability.Report) string {
-	if len(r.Parts) == 0 || r.Unavailability == 0 {
+	if len(r.Parts) == 0 || r.Unavailability == 0 || areAllAlike(r.Parts) {
 		return ""
 	}
 	return r.Parts[0].Name
+}
+
+// areAllAlike reports whether there are several components, and they matter equally.
+func areAllAlike(parts []availability.Part) bool {
+	differ := func(x, y float64) bool { return math.Abs(x-y) > 1e-9*math.Abs(x) }
+	standsOut := func(p availability.Part) bool {
+		return differ(p.Unavailability, parts[0].Unavailability) || differ(p.Birnbaum, parts[0].Birnbaum)
+	}
+	return len(parts) > 1 && !slices.ContainsFunc(parts, standsOut)
+}
+
+// period returns the hours to which the study's downtimes refer, and the words for them. A system without repair has no
+// downtime per year.
+func (s *Study) period() (hours float64, words string) {
+	if s.Unrepaired && s.Mission != nil {
+		return s.Mission.Hours, "in the mission"
+	}
+	return reliability.Year, "a year"
 }
 
 // Table returns a row for each point, after a row of headings.
@@ -93,7 +112,8 @@ func (s *Study) Table() [][]string {
 	case s.Unrepaired:
 		shareHeading = "mission availability"
 	}
-	head = append(head, shareHeading, "downtime a year", "weakest component")
+	hours, inPeriod := s.period()
+	head = append(head, shareHeading, "downtime "+inPeriod, "weakest component")
 	for _, g := range s.goals {
 		head = append(head, g.String())
 	}
@@ -109,7 +129,7 @@ func (s *Study) Table() [][]string {
 		switch down := p.timeDown(); {
 		case !math.IsNaN(down):
 			share = PercentUp(down, Limits(s.goals)...)
-			downtime = availability.Lasting(reliability.Downtime(down, reliability.Year))
+			downtime = availability.Lasting(reliability.Downtime(down, hours))
 		case r.Unrepaired:
 			share += " at the end"
 		}
@@ -121,7 +141,9 @@ func (s *Study) Table() [][]string {
 			case metrics.ByTimeID:
 				share = f.Value
 			case metrics.YearlyDowntimeID:
-				downtime = strings.Replace(f.Value, " a year", "", 1)
+				if !r.Unrepaired {
+					downtime = strings.Replace(f.Value, " a year", "", 1)
+				}
 			default:
 				text += ": " + f.Value
 			}
@@ -185,22 +207,23 @@ func (s *Study) pointsTable() []byte {
 // plot draws the metric of the first goal, or else the downtime, against the first factor. Each combination of the
 // other factors is a series.
 func (s *Study) plot() ([]result.File, error) {
-	shown := Goal{quantity: metrics.Quantity{ID: metrics.YearlyDowntimeID}}
+	shown := Goal{quantity: metrics.Quantity{ID: metrics.UnavailabilityID}}
 	if len(s.goals) > 0 {
 		shown = s.goals[0]
 	}
 	key, _, _ := strings.Cut(s.Chosen.Levels[0], "=")
 	f := &chart.Figure{X: chart.Axis{Label: key}}
 	f.Title = "Downtime by " + key
+	period, inPeriod := s.period()
 	var hours []float64
 	for _, p := range s.points {
 		if down := p.timeDown(); !math.IsNaN(down) {
-			hours = append(hours, reliability.Downtime(down, reliability.Year))
+			hours = append(hours, reliability.Downtime(down, period))
 		}
 	}
 	unit, perHour := unitFor(hours...)
-	f.Y.Label = "downtime (" + unit + " a year)"
-	scale := reliability.Year * perHour
+	f.Y.Label = "downtime (" + unit + " " + inPeriod + ")"
+	scale := period * perHour
 	if !shown.limitsUnavailability() {
 		f.Title = strings.ReplaceAll(shown.Metric, "_", " ") + " by " + key
 		f.Y.Label = fmt.Sprintf("%s (%s)", strings.ReplaceAll(shown.Metric, "_", " "), shown.quantity.Unit)
@@ -258,6 +281,9 @@ func (s *Study) document(files []result.File) *report.Document {
 	answer := report.Section{Heading: "Result", Table: &report.Grid{}, Figures: plots("points")}
 	if s.Goal != nil {
 		answer.Text = []string{s.Goal.Line}
+	}
+	if len(s.Unused) > 0 {
+		answer.Text = append(answer.Text, "Note: "+Unused(s.Report)+".")
 	}
 	rows := s.Table()
 	for _, name := range rows[0] {

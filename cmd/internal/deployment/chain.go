@@ -1,7 +1,11 @@
 package deployment
 
 import (
+	"math/bits"
+	"slices"
+
 	"lightcone/internal/setup/failures"
+	"lightcone/models/reliability"
 )
 
 // secondsPerYear is that of a year of 365 days, as everywhere in lightcone.
@@ -97,4 +101,43 @@ func (c *chain) visits() (visits []visit) {
 		}
 	}
 	return visits
+}
+
+// tenures returns the share of the time in which each of some servers leads. A leader stays until it fails, and any of the
+// survivors is equally likely to follow it, so the role settles where failures are rare.
+func tenures(leaders []int, components []failures.Component) []float64 {
+	if len(leaders) < 2 {
+		return []float64{1}
+	}
+	// Among servers that never fail, the first to lead would stay. A trace of movement lets them share the time.
+	const trace = 1e-30
+	moves := reliability.NewChain(len(leaders))
+	for from, leader := range leaders {
+		rates := slices.Repeat([]float64{trace}, len(leaders))
+		for _, c := range components {
+			down := setOf(c.Servers)
+			if !down.has(leader) {
+				continue
+			}
+			successors := setOf(leaders) &^ down
+			if successors == 0 { // all start anew
+				successors = setOf(leaders)
+			}
+			for to, next := range leaders {
+				if successors.has(next) {
+					rates[to] += 1 / c.MTTF.Hours() / float64(bits.OnesCount64(uint64(successors)))
+				}
+			}
+		}
+		for to, rate := range rates {
+			if to != from {
+				moves.Rate(from, to, rate)
+			}
+		}
+	}
+	shares, err := moves.Steady()
+	if err != nil {
+		panic("lightcone: " + err.Error()) // every state leads to every other
+	}
+	return shares
 }

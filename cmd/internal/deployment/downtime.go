@@ -84,8 +84,11 @@ func (e *enumeration) sumOf(c *chain, w walks, round int) sum {
 		if v.path.length == 1 {
 			runs = runs[round*len(e.starts):][:len(e.starts)]
 		}
-		for _, steps := range runs {
-			weight := secondsPerYear / float64(len(runs))
+		for start, steps := range runs {
+			weight := float64(secondsPerYear)
+			if len(runs) > 1 {
+				weight *= e.tenure[start]
+			}
 			if !steps[v.step].StaysDown {
 				s.failovers += weight * v.rate * steps[v.step].Outage
 				if steps[v.step].Outage > 0 {

@@ -221,3 +221,13 @@ func TestDowntimeAgreesWithPlainRuns(t *testing.T) {
 		})
 	}
 }
+
+// Each server is elected equally often, so a leader lasts (1 + 365 + 365)/3 days on average.
+func TestLeaderSettlesWhereFailuresAreRare(t *testing.T) {
+	d := downtimeOf(t, starter(t, "raft", `faults=[{kind: crash, node: 0, up: "exponential(1d)", down: "exponential(1m)"},
+		{kind: crash, nodes: [1, 2], up: "exponential(365d)", down: "exponential(1m)"}]`), 4)
+	require.InEpsilon(t, 365/((1+365+365)/3.), d.failoversPerYear, 0.02)
+
+	flaky := []failures.Component{{Servers: []int{0}, MTTF: time.Hour}}
+	require.InDeltaSlice(t, []float64{0, 0.5, 0.5}, tenures([]int{0, 1, 2}, flaky), 1e-12)
+}

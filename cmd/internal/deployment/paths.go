@@ -58,11 +58,11 @@ type enumeration struct {
 	*point
 	model failures.Model
 	paths []path
-	// starts has the scenario for each server that may lead when a path begins. In the long run, a leader that nobody places is
-	// about equally often at each of them.
+	// starts has the scenario for each server that may lead when a path begins.
 	starts  []*scenario.Scenario
-	leaders []int // the leader of each start; nil if there is only one start
-	rounds  int   // the number of runs of a single failure from each start
+	leaders []int     // the leader of each start; nil if there is only one start
+	tenure  []float64 // for each start, the share of the time in which it holds in the long run
+	rounds  int       // the number of runs of a single failure from each start
 }
 
 // minRounds gives the failovers a confidence interval.
@@ -100,6 +100,7 @@ func newEnumeration(p *point, seeds int) (*enumeration, error) {
 	if err := e.readStarts(); err != nil {
 		return nil, err
 	}
+	e.tenure = tenures(e.leaders, e.model.Components)
 	e.rounds = max(minRounds, (seeds+len(e.starts)-1)/len(e.starts))
 	return e, nil
 }

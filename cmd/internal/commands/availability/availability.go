@@ -17,6 +17,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/internal/files/resultdir"
 	"lightcone/models/reliability"
+	"lightcone/sim"
 	"lightcone/sim/amount"
 )
 
@@ -82,6 +83,9 @@ A system whose decision diagram needs more than a million nodes cannot be solved
 			if q.Cuts < 0 {
 				return cli.Usage(cmd, fmt.Errorf("lightcone: --cuts is %d, want at least 0", q.Cuts))
 			}
+			if !given.wantsCuts && !given.verbose && !given.json && given.out == "" {
+				q.Cuts = -1 // they are not printed, and can take far longer than the rest
+			}
 			if q.Crews < 0 {
 				return cli.Usage(cmd, fmt.Errorf("lightcone: --crews is %d, want at least 1, or 0 for one crew per component", q.Crews))
 			}
@@ -121,7 +125,7 @@ A system whose decision diagram needs more than a million nodes cannot be solved
 	f.StringArrayVar(&given.vary, "vary", nil, "vary a count or an attribute: --vary count=1,2,3 or --vary db.mttr=1h,4h (repeatable)")
 	f.StringArrayVar(&goals, "goal", nil, "name the first setting that meets a bound: --goal 'availability>99.99%' (repeatable)")
 	f.BoolVar(&q.Simulate, "simulate", false, "also simulate the system and compare the results; gives an estimate if the system is too large to solve")
-	f.Uint64Var(&q.Seed, "seed", 1, "seed of the simulation")
+	f.Uint64Var(&q.Seed, "seed", 1, "seed of the simulation, and of that for --target")
 	f.IntVar(&q.Crews, "crews", 0, "number of repair crews that all components share, solved as a Markov chain (default: one per component)")
 	f.IntVar(&q.Cuts, "cuts", 10, "number of minimal cut sets to list")
 	f.StringVar(&top, "top", "", "top event of a fault tree that has several candidates")
@@ -242,9 +246,13 @@ func (c *command) answer(points []blocks.Point, f diagramFlags) (err error) {
 	if s.Goal != nil {
 		c.Code = s.Goal.ExitCode
 	}
-	differs := slices.IndexFunc(points, func(p blocks.Point) bool { return !p.Report.Agrees() })
-	if differs >= 0 {
+	differs := firstWithVerdict(points, sim.Violation)
+	undecided := firstWithVerdict(points, sim.Undecided)
+	switch {
+	case differs >= 0:
 		c.Code = cli.ExitFailed
+	case undecided >= 0 && c.Code != cli.ExitFailed:
+		c.Code = cli.ExitUndecided
 	}
 	if f.json {
 		_, err = c.Out.Write(result.Indented(s))
@@ -263,7 +271,10 @@ func (c *command) answer(points []blocks.Point, f diagramFlags) (err error) {
 		c.PrintTable(t)
 		if differs >= 0 {
 			fmt.Fprintf(c.Out, "\nthe simulation differs from the exact result at %s\n", points[differs].Label())
+		} else if undecided >= 0 {
+			fmt.Fprintf(c.Out, "\nthe simulation is too short to compare with the exact result at %s\n", points[undecided].Label())
 		}
+		c.reportUnused(s.Report)
 	}
 	c.notationNotes(s.Chosen.Source.Text, s.Report)
 	switch {
@@ -277,6 +288,13 @@ func (c *command) answer(points []blocks.Point, f diagramFlags) (err error) {
 		fmt.Fprintln(c.Out, "\n--out DIR writes the plot, and a report with the block diagram")
 	}
 	return nil
+}
+
+// firstWithVerdict returns the first point at which a simulated value has some verdict, or -1.
+func firstWithVerdict(points []blocks.Point, verdict sim.Verdict) int {
+	return slices.IndexFunc(points, func(p blocks.Point) bool {
+		return slices.ContainsFunc(p.Report.Verdicts, func(v result.SummaryVerdict) bool { return v.Verdict == verdict.String() })
+	})
 }
 
 // notationNotes says how textbook notation was read, where the user may have meant something else.

@@ -13,6 +13,7 @@ import (
 	"lightcone/experiments/availability"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
+	"lightcone/internal/text/readable"
 	"lightcone/models/reliability"
 	"lightcone/sim/spell"
 )
@@ -24,6 +25,7 @@ func (c *command) reportAvailability(r *availability.Report, limits []float64) {
 	switch {
 	case r.Estimated:
 		c.reportEstimate(r)
+		c.reportUnused(r)
 		return
 	case r.Tree != nil:
 		c.reportCrews(r, limits)
@@ -51,7 +53,7 @@ func (c *command) reportAvailability(r *availability.Report, limits []float64) {
 
 func (c *command) reportUnused(r *availability.Report) {
 	if len(r.Unused) > 0 {
-		c.Say("note: defined and not used: %s", spell.Shorten(strings.Join(r.Unused, ", "), 100, "..."))
+		c.Say("note: %s", blocks.Unused(r))
 	}
 }
 
@@ -176,11 +178,19 @@ func (c *command) reportMission(r *availability.Report, limits []float64) {
 }
 
 func (c *command) reportTarget(r *availability.Report) {
-	if g := r.Target; g != nil {
-		fmt.Fprintln(c.Out)
-		c.Say("probability that a period of %s is at least %s available: %s, assuming exponential up and down times",
-			availability.Lasting(g.Hours), percentUpOfBoth(1-g.Unavailability, g.Unavailability), percentUpOfBoth(g.Met, g.Missed))
+	g := r.Target
+	if g == nil {
+		return
 	}
+	met := percentUpOfBoth(g.Met, g.Missed)
+	if g.Periods > 0 {
+		rounded := func(missed float64) string { return percentUp(readable.Round(missed, 3)) }
+		met = fmt.Sprintf("%s (95 %% confidence interval %s to %s, from %d simulated periods)",
+			rounded(g.Missed), rounded(g.MissedHigh), rounded(g.MissedLow), g.Periods)
+	}
+	fmt.Fprintln(c.Out)
+	c.Say("probability that a period of %s is at least %s available: %s, assuming exponential up and down times",
+		availability.Lasting(g.Hours), percentUpOfBoth(1-g.Unavailability, g.Unavailability), met)
 }
 
 func (c *command) reportParts(r *availability.Report) {
