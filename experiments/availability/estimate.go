@@ -43,12 +43,12 @@ func (q Query) estimate(name string, d, moment *reliability.Diagram, tooLarge er
 // refine improves the estimate from sampled states where it can. It uses importance sampling if too few of the states
 // were outages, and otherwise simulates failures and repairs if the components have an MTTF and an MTTR.
 func refine(states *availabilitySimulation, system renewal.System, parts []reliability.Part, unknown reliability.Result, seed uint64) *availabilitySimulation {
-	rate, allUp := 0., 1. // failures of parts per hour, NaN without mean times; probability that no part is down
+	rate := 0. // failures of parts per hour, NaN without mean times
 	for _, p := range parts {
-		rate, allUp = rate+p.Frequency(), allUp*(1-p.Q)
+		rate += p.Frequency()
 	}
 	if states.last().Value*simulatedStates < fewestOutages {
-		if allUp < 0.1 { // a cycle ends when all parts are up, which would take too long
+		if !hasShortCycles(parts) {
 			return states
 		}
 		if forced, err := simulateForced(system, unknown, !math.IsNaN(rate), seed); err == nil && forced.measures[0].Value > 0 {

@@ -260,7 +260,8 @@ type availabilitySimulation struct {
 	method   string
 	unit     string // the unit of the sample, such as outages
 	measures []result.Measure
-	steps    []simulationStep // the estimate of the unavailability as the sample grows
+	steps    []simulationStep      // the estimate of the unavailability as the sample grows
+	begunBy  []reliability.Weights // with importance sampling, the weights of the outages that each component has begun
 }
 
 // simulationStep is the estimate after n samples.

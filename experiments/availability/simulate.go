@@ -44,12 +44,19 @@ func simulateDiagram(d *reliability.Diagram, exact reliability.Result, importanc
 	if err != nil {
 		return nil, fmt.Errorf("experiments: --simulate: %w", err)
 	}
+	forced := func() (*availabilitySimulation, error) {
+		s, err := simulateForced(system, exact, timed, seed)
+		if err == nil && s.lacksACause(d.Parts(), importance) {
+			s.withholdIntervals()
+		}
+		return s, err
+	}
 	if !timed {
-		return simulateForced(system, exact, timed, seed)
+		return forced()
 	}
 	outagesPerTransition := exact.Frequency / rate / 2
 	if maxTransitions*outagesPerTransition < fewestOutages {
-		return simulateForced(system, exact, timed, seed)
+		return forced()
 	}
 	looks := float64(len(system.Parts)) // lookups per transition
 	affordable := min(maxTransitions*outagesPerTransition, max(maxLooks/looks*outagesPerTransition, fewestOutages), maxOutages)
@@ -58,27 +65,66 @@ func simulateDiagram(d *reliability.Diagram, exact reliability.Result, importanc
 	if needed <= affordable {
 		return simulateRenewals(system, exact, int(max(usual, needed)), seed)
 	}
-	if s, err := simulateForced(system, exact, timed, seed); err == nil {
-		return s, nil
+	if hasShortCycles(d.Parts()) {
+		if s, err := forced(); err == nil {
+			return s, nil
+		}
 	}
 	s, err := simulateRenewals(system, exact, int(usual), seed)
-	if err != nil {
-		return nil, err
+	if err == nil {
+		s.withholdIntervals()
 	}
+	return s, err
+}
+
+// hasShortCycles reports whether all components are up often enough for importance sampling, whose cycles end only then.
+func hasShortCycles(parts []reliability.Part) bool {
+	allUp := 1.
+	for _, p := range parts {
+		allUp *= 1 - p.Q
+	}
+	return allUp >= 0.1
+}
+
+// withholdIntervals leaves a simulation undecided.
+func (s *availabilitySimulation) withholdIntervals() {
 	s.method += ", too short for the rarest cause of outages"
 	for i := range s.measures {
 		s.measures[i].Low, s.measures[i].High = math.NaN(), math.NaN()
 	}
-	return s, nil
+}
+
+// negligibleDowntime is the share of the downtime that the components which a simulation misses may cause together.
+const negligibleDowntime = 0.002
+
+// lacksACause reports whether importance sampling has seen too few outages that some important components have begun.
+func (s *availabilitySimulation) lacksACause(parts []reliability.Part, importance []reliability.Importance) bool {
+	const enough = 20 // the effective sample size, since a few outages may have nearly all the weight
+	alike := func(c reliability.Importance) reliability.Part {
+		p := parts[c.Part]
+		p.Name = ""
+		return p
+	}
+	begun := map[reliability.Part]*reliability.Weights{}
+	for _, c := range importance {
+		if begun[alike(c)] == nil {
+			begun[alike(c)] = &reliability.Weights{}
+		}
+		begun[alike(c)].Merge(&s.begunBy[c.Part])
+	}
+	missed := 0.
+	for _, c := range importance {
+		if !(begun[alike(c)].ESS() >= enough) {
+			missed += math.Abs(c.Criticality)
+		}
+	}
+	return missed > negligibleDowntime
 }
 
 // hoursForRareCauses returns how long a simulation must be so that each component that matters causes enough outages.
 // Otherwise the interval would rest on the frequent short outages alone, and be far too narrow.
 func hoursForRareCauses(parts []reliability.Part, importance []reliability.Importance) float64 {
-	const (
-		enough     = 200
-		negligible = 0.002 // the share of the downtime that the components which are left out may cause together
-	)
+	const enough = 200
 	outagesPerHour := func(c reliability.Importance) float64 { return math.Abs(c.Birnbaum) * parts[c.Part].Frequency() }
 	rarestFirst := slices.SortedFunc(slices.Values(importance), func(a, b reliability.Importance) int {
 		return cmp.Compare(outagesPerHour(a), outagesPerHour(b))
@@ -86,7 +132,7 @@ func hoursForRareCauses(parts []reliability.Part, importance []reliability.Impor
 	leftOut := 0.
 	for i, c := range rarestFirst {
 		leftOut += math.Abs(c.Criticality)
-		if leftOut <= negligible || outagesPerHour(c) == 0 {
+		if leftOut <= negligibleDowntime || outagesPerHour(c) == 0 {
 			continue
 		}
 		// Components that cause outages about as rarely, such as the copies of one, share the count.
@@ -238,8 +284,12 @@ func simulateForced(system renewal.System, exact reliability.Result, timed bool,
 	s := &availabilitySimulation{method: "component failures and repairs, with importance sampling", unit: "cycles"}
 	found := &renewal.Rarely{}
 	look := 100
+	s.begunBy = make([]reliability.Weights, len(system.Parts))
 	for c := range cycles {
 		found.Add(c)
+		if c.Outages > 0 {
+			s.countCauses(system, c)
+		}
 		n := found.Length.N()
 		if n == look || n == forcedCycles {
 			if e, err := found.Unavailability(result.FourErrors); err == nil {
@@ -263,6 +313,20 @@ func simulateForced(system renewal.System, exact reliability.Result, timed bool,
 		return nil, errors.New("experiments: --simulate: importance sampling produced no estimate")
 	}
 	return s, nil
+}
+
+// countCauses counts each outage of a cycle for the component whose failure has begun it.
+func (s *availabilitySimulation) countCauses(system renewal.System, c renewal.Cycle) {
+	up := slices.Repeat([]bool{true}, len(system.Parts))
+	worked := system.Works(up)
+	for _, t := range c.Transitions {
+		up[t.Part] = t.Up
+		works := system.Works(up)
+		if worked && !works {
+			s.begunBy[t.Part].Add(c.LogWeight)
+		}
+		worked = works
+	}
 }
 
 func (s *availabilitySimulation) last() reliability.Estimate { return s.steps[len(s.steps)-1].e }

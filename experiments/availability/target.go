@@ -96,12 +96,13 @@ func (t *Target) simulate(q Query, d *reliability.Diagram) error {
 		return d.Works(up)
 	}
 
-	// Each transition looks at every component, and has a fixed cost too. So does starting a component.
+	// Each transition looks at every component, and has a fixed cost too. So has the start of a component.
 	const fixedLooks = 50
-	looksPerStep := float64(len(up) + fixedLooks)
-	t.Periods = int(min(mostPeriods, maxLooks/looksPerStep/(2*failures+float64(len(changing)))))
+	looksPerFailure := 2 * float64(len(up)+fixedLooks)
+	looksAtStart := 2 * float64(fixedLooks*len(changing))
+	t.Periods = int(min(mostPeriods, maxLooks/(looksAtStart+failures*looksPerFailure)))
 	if t.Periods < fewestPeriods {
-		return t.tooLong(failures, failures*float64(t.Periods+1)/fewestPeriods/2)
+		return t.tooLong(failures, (maxLooks/fewestPeriods-looksAtStart)/looksPerFailure)
 	}
 	seeds := sim.NewRand(q.Seed, sim.ForStudy)
 	missed := 0

@@ -110,18 +110,28 @@ func TestSimulationSeesTheRareOutageThatDominates(t *testing.T) {
 
 	long.Only(t, "simulates many systems")
 	r := rand.New(rand.NewPCG(167, uint64(tier.Offset())))
+	undecided := 0
 	for i := range 50 {
 		d := drawUnlikeSystem(r).diagram(t)
 		report, err := Query{Simulate: true, Target: math.NaN(), Seed: uint64(i)}.Evaluate("x", d)
 		require.NoError(t, err, d)
-		require.True(t, report.Agrees(), "%s: %+v", d, report.Verdicts)
+		if report.Verdicts[0].Verdict == "undecided" {
+			undecided++
+		} else {
+			require.True(t, report.Agrees(), "%s: %+v", d, report.Verdicts)
+		}
 	}
+	t.Log(undecided, "of 50 are undecided")
+	require.LessOrEqual(t, undecided, 10)
 }
 
-// With so many components, some are always down, and importance sampling has no cycles.
 func TestSimulationThatIsTooShortIsUndecided(t *testing.T) {
 	long.Only(t, "simulates until it gives up")
-	const text = "series(kofn(20, 30 * app(mttf=1h, mttr=20min)), site(mttf=1000y, mttr=10y))"
-	report, _ := availabilityOf(t, text, Query{Simulate: true, Target: math.NaN(), Seed: 1})
-	require.Equal(t, "undecided", report.Verdicts[0].Verdict)
+	for _, text := range []string{
+		"series(kofn(20, 30 * app(mttf=1h, mttr=20min)), site(mttf=1000y, mttr=10y))",            // some component is always down
+		"series(kofn(8, 10 * app(mttf=10h, mttr=1min)), parallel(3 * db(mttf=2000h, mttr=48h)))", // the forced failures hit the apps
+	} {
+		report, _ := availabilityOf(t, text, Query{Simulate: true, Target: math.NaN(), Seed: 1})
+		require.Equal(t, "undecided", report.Verdicts[0].Verdict, text)
+	}
 }

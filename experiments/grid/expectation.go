@@ -6,6 +6,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
+	"lightcone/sim/measure"
 )
 
 // Expectation holds the measured and expected values of a statistic of a metric at one point.
@@ -121,10 +122,16 @@ func rulesOutTenfold(t *runs.Table, measure int, s runs.Statistic, e Expectation
 	hasScale := tenfold.Low > 0 && !math.IsInf(tenfold.Low, 1)
 	isPossible := tenfold.Low < 1 || !t.Kind(measure).IsShare()
 	varies := e.Value.Error > 0
-	if s != runs.Mean || e.Value.N >= handful || !hasScale || !isPossible || !varies || t.Pooled(e.Point, measure) {
+	if s != runs.Mean || e.Value.N >= handful || !hasScale || !isPossible || !varies || countsOperations(t, e.Point, measure) {
 		return true
 	}
 	return t.Judge(e.Point, measure, s, tenfold, max(chance, FalseAlarm)) == runs.Refuted
+}
+
+// countsOperations reports whether the value of each run rests on its many operations, so that chance cannot make it tiny.
+func countsOperations(t *runs.Table, point, metric int) bool {
+	kind := t.Kind(metric)
+	return t.Pooled(point, metric) || t.Ratio(point, metric) && (kind == measure.KindShare || kind == measure.KindThroughput)
 }
 
 // byValue tests an expectation against a measured value that is not a bound.

@@ -184,7 +184,7 @@ func (t *Table) key(point int, order []int, byValue []bool) string {
 	for i, f := range order {
 		level := t.Factors[f].Levels[t.Points[point][f]]
 		if byValue[i] {
-			fmt.Fprintf(&b, "%v|", level.Value)
+			fmt.Fprintf(&b, "%.15g|", level.Value) // 0.7% is not exactly 0.007
 			continue
 		}
 		fmt.Fprintf(&b, "%q|", level.Label)

@@ -35,7 +35,9 @@ func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 	isEventless := isMean && t.Eventless(point, metric)
 	switch {
 	case s == SD: // it has no interval
-		return e.N >= eventsToCompare && (e.Value > 0 || expected.Never(false))
+		unseen := math.Sqrt(reliability.Rate(0, float64(max(e.N, 1)), Confidence).High) // of a count that is rarely one more
+		mayHideEvents := e.Value == 0 && (share || t.isCount(metric)) && expected.High < unseen
+		return e.N >= eventsToCompare && (!mayHideEvents || expected.Never(false))
 	case isEventless && expected.Never(share):
 		return true
 	case isEventless && !share && !t.isCount(metric):
@@ -47,6 +49,10 @@ func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 		return expected.Low <= low && high <= expected.High
 	case !e.Known() || e.restsOnFewEvents():
 		return false
+	case math.IsInf(e.Low, -1) || math.IsInf(e.High, 1): // nothing can refute a quantile on that side, so it gets no allowance
+		return expected.Low <= e.Low && e.High <= expected.High
+	case expected.High == 0 && e.Value > 0 && t.positive(metric): // no factor widens 0
+		return false
 	}
 	factor := float64(valueFactor)
 	switch {
@@ -56,9 +62,7 @@ func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 		factor = boundFactor
 	}
 	wide := expected.widened(t.Kind(metric), share, factor)
-	// A quantile of few runs has no limit on one side, which a range without a scale would otherwise accept.
-	lacksLimit := math.IsInf(e.Low, -1) && !math.IsInf(expected.Low, -1) || math.IsInf(e.High, 1) && !math.IsInf(expected.High, 1)
-	return wide.Low <= e.Low && e.High <= wide.High && !lacksLimit
+	return wide.Low <= e.Low && e.High <= wide.High
 }
 
 // outageMargin is the factor by which the exceptions of a share may exceed their upper confidence limit, if a few
@@ -107,7 +111,8 @@ func (t *Table) Contradicts(point, metric int, expected Range) bool {
 	}
 	// An offset that is expected to average 0 can be positive in a few runs by chance. It is rarely exactly 0.
 	values := t.Values(point, metric)
-	mayHaveSign := !share && !t.isCount(metric) && !expected.isBound() && !slices.Contains(values, 0)
+	kind := t.Kind(metric)
+	mayHaveSign := (kind == measure.KindAmount || kind == measure.KindDuration) && !expected.isBound() && !slices.Contains(values, 0)
 	if mayHaveSign {
 		return false
 	}
@@ -160,7 +165,9 @@ func (r Range) widened(kind measure.Kind, share bool, factor float64) Range {
 			return x
 		case kind == measure.KindNines:
 			return x + math.Log10(factor)
-		case x <= 0 || share && x >= 1: // there is no scale to go by
+		case x < 0:
+			return x / factor
+		case x == 0 || share && x >= 1: // there is no scale to go by
 			return math.Inf(int(math.Copysign(1, factor-1)))
 		case share:
 			return factor * x / (float64(factor*x) + 1 - x)

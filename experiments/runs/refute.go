@@ -2,6 +2,7 @@ package runs
 
 import (
 	"math"
+	"slices"
 
 	"gonum.org/v1/gonum/mathext"
 
@@ -30,8 +31,8 @@ const (
 //
 // An expected value within the 95% confidence interval is upheld. A value outside the interval that is not refuted is
 // upheld too, because some of many expectations fall outside by chance. That requires enough runs for the test to have
-// power: the refutation bound must be finite, and at most maxReach times as wide as the interval. Otherwise the result
-// is Untold. One expectation on a mean needs 8 runs, and 288 need about 20.
+// power: the refutation bound must be at most maxReach times as wide as the interval, and a quantile must lie among the
+// runs. Otherwise the result is Untold. One expectation on a mean needs 8 runs, and 288 need about 20.
 //
 // The bound is valid for few runs, for distributions as skewed as the exponential, and for counts of rare events. A
 // mean uses Student's interval with half the degrees of freedom, extended for skewness (reliability.CautiousMean).
@@ -66,8 +67,7 @@ func (t *Table) check(point, measure int, s Statistic, now Estimate, expected Ra
 		return expected.check(now.Value, now.Value)
 	}
 	sampled := t.sampled(point, measure)
-	hasSamples := t.Pooled(point, measure) && now.N >= FewEqual // they say more than the runs' own percentiles
-	if s == Mean && !sampled && !hasSamples && !t.Ratio(point, measure) && t.allEqual(point, measure) {
+	if s == Mean && !sampled && t.allEqual(point, measure) && !t.knowsSpread(point, measure) {
 		return t.checkEqual(point, measure, xs, expected, chance)
 	}
 	if s == Mean && !sampled && t.Ratio(point, measure) && len(xs) > 1 && !t.Certain(point) {
@@ -88,13 +88,22 @@ func (t *Table) check(point, measure int, s Statistic, now Estimate, expected Ra
 		return Untold
 	}
 	told := now.Known() && !(math.IsInf(now.Low, -1) && math.IsInf(now.High, 1)) && !s.beyond(len(xs))
-	// The bounds of a quantile of few runs are infinite, and refute nothing.
-	hasBound := expected.Low > now.High && !math.IsInf(high, 1) || expected.High < now.Low && !math.IsInf(low, -1)
-	hasPower := hasBound && reach(now.N, chance) <= maxReach
+	// The bounds of a quantile of few runs are infinite, and refute nothing. Beyond all runs, they must uphold nothing either.
+	isBeyondRuns := s.kind == "quantile" && expected.check(slices.Min(xs), slices.Max(xs)) == Refuted
+	hasPower := !isBeyondRuns && reach(now.N, chance) <= maxReach
 	if told && (hasPower || expected.about(now.Value, now.Low, now.High, usual) == Upheld) {
 		return Upheld
 	}
 	return Untold
+}
+
+// knowsSpread reports whether runs that all have the same value still show how much a metric varies, since each has many
+// samples or operations.
+func (t *Table) knowsSpread(point, metric int) bool {
+	if t.Pooled(point, metric) {
+		return len(t.At(point)) >= FewEqual && t.poolOf(point, metric).woodruff(Confidence).Known()
+	}
+	return t.Ratio(point, metric) && (t.Kind(metric).IsShare() || !t.Eventless(point, metric))
 }
 
 // maxReach is how many times wider than the 95% confidence interval a test's acceptance region may be. A wider test
@@ -192,7 +201,7 @@ func (s Statistic) beyond(n int) bool {
 
 // checkEqual tests an expected range when all runs gave the same value. If they are Certain,
 // the value is exact. Otherwise it allows for further runs that would differ. For a count, it assumes
-// rare Poisson events. For any other metric, it allows that all runs fell on one side of the true value by chance.
+// rare Poisson events.
 func (t *Table) checkEqual(point, metric int, xs []float64, expected Range, chance float64) Judgement {
 	v, n := xs[0], float64(len(xs))
 	switch {
@@ -200,10 +209,9 @@ func (t *Table) checkEqual(point, metric int, xs []float64, expected Range, chan
 		return expected.check(v-4*expected.Error, v+4*expected.Error)
 	case t.areEqual(metric, v, min(max(v, expected.Low), expected.High)):
 		return Upheld
+	case !t.isCount(metric) && t.refutesByEqualValues(point, metric, xs, expected, chance):
+		return Refuted
 	case !t.isCount(metric):
-		if math.Ldexp(2, -len(xs)) <= chance && expected.check(v-4*expected.Error, v+4*expected.Error) == Refuted {
-			return Refuted
-		}
 		return Untold
 	}
 	within := func(chance float64) Judgement {
@@ -217,6 +225,24 @@ func (t *Table) checkEqual(point, metric int, xs []float64, expected Range, chan
 		return Upheld
 	}
 	return Untold
+}
+
+// refutesByEqualValues reports whether equal values that are no counts refute a range that they miss.
+func (t *Table) refutesByEqualValues(point, metric int, xs []float64, expected Range, chance float64) bool {
+	v, n := xs[0], float64(len(xs))
+	low, high := expected.Low-4*expected.Error, expected.High+4*expected.Error
+	unit := secondsPer[t.Measures[metric].Unit]
+	length := t.At(point)[0].VirtualTime
+	switch {
+	case v == 0 && low > 0 && unit > 0: // a rare wait or outage can at most fill its run
+		return length > 0 && low > -math.Log(chance)/n*length/unit
+	case v == 0 && t.Random(point):
+		return false
+	case 0 <= high && high < v && math.Pow(high/v, n) <= chance: // Markov's inequality
+		return true
+	}
+	allOnOneSide := math.Ldexp(2, -len(xs))
+	return allOnOneSide <= chance && (v < low || v > high)
 }
 
 // checkUnbroken tests the expected range r for a proportion that was exactly 0, or exactly 1, in every run. It upholds

@@ -238,3 +238,32 @@ func TestSequentialCoverage(t *testing.T) {
 		})
 	}
 }
+
+func TestEqualDurationsRefuteOnlyWhatTheyCan(t *testing.T) {
+	judged := func(n int, ms float64, s runs.Statistic, e grid.Expectation) result.Agreement {
+		table := &runs.Table{Points: [][]int{{}}, Measures: []runs.Measure{{Name: "wait", Unit: "ms"}}}
+		for i := range n {
+			row := runs.Row{Seed: uint64(i), Digest: scenario.Hex(uint64(i)), VirtualTime: 4, Values: []float64{ms}}
+			if ms == 0 {
+				row.Parts, row.Wholes = []float64{0}, []float64{100}
+			}
+			table.Rows = append(table.Rows, row)
+		}
+		e.Value = table.Estimate(0, 0, s, runs.Confidence)
+		return grid.AgreementOf(table, 0, s, e, grid.FalseAlarm)
+	}
+	require.Equal(t, result.Differs, judged(10, 200, runs.Mean, grid.Expectation{Expected: 10, Bound: grid.AtMost}))
+	require.Equal(t, result.Unknown, judged(100, 0, runs.Mean, grid.Expectation{Expected: 1e-5}), "a wait may be that rare")
+	require.Equal(t, result.Differs, judged(100, 0, runs.Mean, grid.Expectation{Expected: 1000}))
+	require.Equal(t, result.Agrees, judged(10, 200, runs.SD, grid.Expectation{Expected: 1, Bound: grid.AtMost}))
+	require.Equal(t, result.Unknown, judged(10, 200, runs.Quantile(0.9), grid.Expectation{Expected: 500, Bound: grid.AtLeast}))
+	require.Equal(t, result.Agrees, judged(10, 200, runs.Quantile(0.9), grid.Expectation{Expected: 100, Bound: grid.AtLeast}))
+}
+
+// Three short runs with random delays cannot confirm a formula by themselves.
+func TestFormulaThatOnePointConfirmsMayAgreeAtAnother(t *testing.T) {
+	const text = `{protocol: kv, nodes: 1, duration: 3s, clients: 1, seeds: 3, vary: {network.latency: [%s"exponential(10ms)"]},
+expect: [{metric: latency_mean, value: 20ms, within: 5%%}]}`
+	require.Equal(t, []grid.Finding{grid.Undecidable}, findings(swept(t, fmt.Sprintf(text, ""), Options{})))
+	require.Equal(t, []grid.Finding{grid.Agreed, grid.Agreed}, findings(swept(t, fmt.Sprintf(text, `"uniform(9999us, 10001us)", `), Options{})))
+}

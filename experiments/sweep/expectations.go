@@ -3,6 +3,7 @@ package sweep
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -30,15 +31,61 @@ func (w *Swept) checkExpectations() error {
 		}
 	}
 	for i := range w.Expectations {
-		if err := w.compare(&w.Expectations[i], grid.FalseAlarm/float64(len(w.Expectations))); err != nil {
+		if err := w.compare(&w.Expectations[i], w.chanceOfEach()); err != nil {
 			return err
 		}
 	}
+	w.shareConfirmations()
 	slices.SortStableFunc(w.Expectations, func(a, b grid.Expectation) int {
 		return cmp.Or(strings.Compare(a.Measure, b.Measure), strings.Compare(a.Statistic, b.Statistic), cmp.Compare(a.Bound, b.Bound))
 	})
 	return nil
 }
+
+// shareConfirmations lets a formula agree at a point whose confidence interval is too wide to confirm it, if it fits there
+// and another point has confirmed it. A formula that is far off would have failed at that point. Rare events get no such
+// credit, since the runs may have missed what decides them.
+func (w *Swept) shareConfirmations() {
+	type formula struct {
+		metric, statistic, source string
+		bound                     grid.Bound
+	}
+	isConfirmed := map[formula]bool{}
+	for _, e := range w.Expectations {
+		if e.Agrees == result.Agrees {
+			isConfirmed[formula{e.Measure, e.Statistic, e.Source, e.Bound}] = true
+		}
+	}
+	for i := range w.Expectations {
+		e := &w.Expectations[i]
+		v := e.Value
+		isSteady := !w.Table.Random(e.Point) && v.Events == 0 && v.Reason == "" && v.Low < v.High && !math.IsInf(v.High-v.Low, 1)
+		if e.Agrees != result.Unknown || !isSteady || !isConfirmed[formula{e.Measure, e.Statistic, e.Source, e.Bound}] {
+			continue
+		}
+		if w.fits(*e) {
+			e.Agrees = result.Agrees
+		}
+	}
+}
+
+// fits reports whether the runs of its point are consistent with an expected value that compare has seen.
+func (w *Swept) fits(e grid.Expectation) bool {
+	statistic, _ := runs.ParseStatistic(e.Statistic)
+	metric, _ := w.Table.Measure(e.Measure)
+	off := e.Within * math.Abs(e.Expected)
+	expected := runs.Range{Low: e.Expected - off, High: e.Expected + off, Error: e.Error}
+	switch e.Bound {
+	case grid.AtMost:
+		expected.Low = math.Inf(-1)
+	case grid.AtLeast:
+		expected.High = math.Inf(1)
+	}
+	return w.Table.Judge(e.Point, metric, statistic, expected, w.chanceOfEach()) == runs.Upheld
+}
+
+// chanceOfEach returns the significance level of one expectation.
+func (w *Swept) chanceOfEach() float64 { return grid.FalseAlarm / float64(len(w.Expectations)) }
 
 // expected returns the expectations at a point, for the metrics that are kept.
 func (s *Sweep) expected(p grid.Point) (list []grid.Expectation, err error) {

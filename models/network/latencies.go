@@ -57,6 +57,10 @@ type latencies struct {
 	rtt     map[[2]string]time.Duration
 	errs    []error
 
+	// The heading of the times, or the corner of a square table, may give the unit of plain numbers.
+	unit        time.Duration
+	unknownUnit *sheet.Problem
+
 	misnamed map[string]string // see Matrix.MisnamedRow
 }
 
@@ -90,7 +94,7 @@ func (l *latencies) name(c sheet.Cell) string {
 // time parses a round-trip time, in milliseconds unless the cell or heading has a unit.
 func (l *latencies) time(t *sheet.Table, row sheet.Row, column int, within bool) time.Duration {
 	c := row.Cells[column]
-	unit := cmp.Or(t.Unit(column), t.Unit(0), time.Millisecond) // a square table has its unit in the corner
+	unit := cmp.Or(l.unit, time.Millisecond)
 	text, p := t.Plain(c)
 	if x, err := strconv.ParseFloat(text, 64); p == nil && err == nil && x == 0 && within {
 		return 0 // treated as missing
@@ -101,6 +105,10 @@ func (l *latencies) time(t *sheet.Table, row sheet.Row, column int, within bool)
 	}
 	d, ok := sheet.ParseDuration(text)
 	if x, err := strconv.ParseFloat(text, 64); err == nil {
+		if l.unknownUnit != nil {
+			l.errs = []error{l.unknownUnit}
+			return 0
+		}
 		if unit == time.Minute {
 			l.bad(c.Wrong(c.Text+" under a heading with min, which may mean minutes or minimum", "a heading with ms or s, such as rtt_ms"))
 			return 0
@@ -164,15 +172,11 @@ func (l *latencies) leave(a, b string, used []string) bool {
 }
 
 func pairsMatrix(t *sheet.Table, used []string) (*Matrix, error) {
-	l := latencies{used: used, rtt: map[[2]string]time.Duration{}}
+	l := latencies{used: used, rtt: map[[2]string]time.Duration{}, unit: t.Unit(2), unknownUnit: t.UnknownUnit(2)}
 	for _, r := range t.Rows {
 		if r.Wrong != nil {
 			l.bad(r.Wrong)
 			continue
-		}
-		if _, notNumber := t.Number(r.Cells[2]); notNumber == nil && t.UnknownUnit(2) != nil {
-			l.bad(t.UnknownUnit(2))
-			break
 		}
 		a, b := l.name(r.Cells[0]), l.name(r.Cells[1])
 		l.add(a, b, l.time(t, r, 2, a == b), r.Cells[2])
@@ -191,15 +195,17 @@ func squareMatrix(text string, t *sheet.Table, used []string) (*Matrix, error) {
 	// The names of the rows need not be in the first column.
 	corner := t.Header.Cells[max(0, slices.IndexFunc(t.Header.Cells, func(c sheet.Cell) bool { return c.Text != "" && !slices.Contains(header, c) }))]
 	for _, c := range header {
-		if name, _, _ := strings.Cut(c.Text, "("); strings.TrimSpace(name) != "" {
-			columns = append(columns, sheet.Column{Name: strings.TrimSpace(name)})
-		}
+		columns = append(columns, sheet.Column{Name: c.Text})
 	}
-	all, err := sheet.Read(text, append([]sheet.Column{{Name: headingOf(corner.Text)}}, columns...)...)
+	all, err := sheet.Read(text, append([]sheet.Column{{Name: corner.Text}}, columns...)...)
 	if err != nil {
 		return nil, fmt.Errorf("network: latencies: %w", err)
 	}
 	l := latencies{used: used, rtt: map[[2]string]time.Duration{}}
+	if name := strings.ToLower(corner.Text); strings.HasPrefix(name, "rtt") || strings.HasPrefix(name, "latency") { // and not "Region (US)"
+		l.unit = t.Unit(0)
+		l.unknownUnit = t.UnknownUnit(0)
+	}
 	names := l.columns(header, all)
 	var rows []string
 	for _, r := range all.Rows {
@@ -241,9 +247,4 @@ func (l *latencies) columns(header []sheet.Cell, t *sheet.Table) []string {
 		}
 	}
 	return names
-}
-
-func headingOf(s string) string {
-	s, _, _ = strings.Cut(s, "(")
-	return strings.TrimSpace(s)
 }

@@ -23,7 +23,7 @@ func (r *resolver) evalGroup(s *scope, e *expr) []*node {
 }
 
 // inheritGroups gives the copy of a definition the groups that its originals have from outside that definition. All
-// copies share a failure domain. Each gets a common cause of its own, as if the group stood inside the definition.
+// copies share a failure domain outside it. Each gets a common cause of its own, as if the group stood inside the definition.
 func (r *resolver) inheritGroups(inner *scope, definition *expr) {
 	definition.walk(func(e *expr) {
 		original, copied := inner.above.byExpr[e], inner.byExpr[e]
@@ -32,7 +32,12 @@ func (r *resolver) inheritGroups(inner *scope, definition *expr) {
 		}
 		original.used = true
 		for _, g := range original.domains {
-			if inner.groups[g.expr] == nil {
+			domain := g.expr.domain
+			switch {
+			case inner.groups[g.expr] != nil:
+			case domain.kind == exprName && inner.symbol[domain.at.text] != nil: // the domain is copied too
+				copied.domains = append(copied.domains, &group{expr: g.expr, scope: inner})
+			default:
 				copied.domains = append(copied.domains, g)
 			}
 		}

@@ -18,6 +18,7 @@ func TestCopiesKeepTheirGroups(t *testing.T) {
 		"x = series(a=0.9, b=0.8); in(zone=0.7, a)",
 		"x = series(a=0.9, b=0.8); in(zone=0.7, x); in(rack=0.6, b)",
 		"y = series(a=0.9, b=0.8); in(zone=0.7, a); x = parallel(2 * y)",
+		"x = series(power=0.9, parallel(a=0.9, b=0.8)); in(power, a, b)",
 		"x = parallel(a = 2 * 0.9); in(zone=0.7, a); common(beta=0.2, a)",
 	} {
 		require.InEpsilon(t, unavailability(definitions+"; series(x)"), unavailability(definitions+"; series(1 * x)"), 1e-12, definitions)

@@ -133,7 +133,8 @@ func (r *treeReader) value(d *definition, e *element) (float64, bool) {
 		}
 		return mission, r.fitsUnit(e, unit) && mission > 0
 	case "parameter":
-		return r.parameter(d, e)
+		v, ok := r.parameter(d, e)
+		return v, r.fitsUnit(e, e.attribute["unit"]) && ok
 	}
 	f, known := functionOf(e.name)
 	content := e.content()

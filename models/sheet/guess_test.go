@@ -36,6 +36,10 @@ func TestUnitsOfLatenciesAreReadOrRefused(t *testing.T) {
 		"from,to,RTT (min),RTT (avg)\nx,y,10,120\n",
 		"from,to,rtt (sec.)\nx,y,0.12\n",
 		"rtt (s),x,y\nx,,0.12\ny,0.12,\n",
+		"rtt_us,x,y\nx,,120000\ny,120000,\n",
+		"Region (US),x,y\nx,,120\ny,120,\n",
+		"region,y (a),x,y\ny (a),1,5,7\nx,5,1,120\ny,7,120,1\n",
+		"from,to,rtt (p99),rtt (ms RTT)\nx,y,300,120\n",
 		"x,y,site\n,120,x\n120,,y\n",
 	} {
 		got, err := network.ReadLatencies(text)
@@ -51,8 +55,8 @@ func TestUnitsOfLatenciesAreReadOrRefused(t *testing.T) {
 }
 
 func TestNoRowVanishes(t *testing.T) {
-	_, err := fault.ParseIntervals("ticket,node,from,to\n#101,n0,2,6\nINC-3,n2,8,9\n", 3)
-	require.ErrorContains(t, err, "#101")
+	_, err := fault.ParseIntervals("ticket,node,from,to\n#INC-1,n0,2,6\nINC-3,n2,8,9\n", 3)
+	require.ErrorContains(t, err, "#INC-1")
 	for text, rows := range map[string]int{
 		"ticket,node,from,to\n\"#101\",n0,2,6\nINC-3,n2,8,9\n": 2,
 		"ticket,node,from,to\n# 101,n0,2,6\nINC-3,n2,8,9\n":    1,

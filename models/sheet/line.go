@@ -20,8 +20,8 @@ var newlines = strings.NewReplacer("\r\n", "\r\n", "\r", "\n") // a lone carriag
 func Lines(text string) []string { return strings.Split(newlines.Replace(text), "\n") }
 
 // split divides text into rows. It drops empty rows, comments, and the code fences of text copied from a chat or wiki.
-// It returns separately the comments that start a line with # and a digit.
-func split(text string) (rows, numbered []line, err error) {
+// It returns separately the comments that start a line, and have no space after their #.
+func split(text string) (rows, tagged []line, err error) {
 	if strings.Count(text, "\r") > strings.Count(text, "\r\n") {
 		text = newlines.Replace(text)
 	}
@@ -36,8 +36,8 @@ func split(text string) (rows, numbered []line, err error) {
 		rest = rest[end:]
 		at := number
 		number += strings.Count(row, "\n")
-		if len(row) > 1 && row[0] == '#' && '0' <= row[1] && row[1] <= '9' {
-			numbered = append(numbered, line{text: strings.TrimRight(row, "\r\n"), number: at})
+		if after, ok := strings.CutPrefix(strings.TrimLeft(row, blanks), "#"); ok && comments(row, strings.IndexByte(row, '#')) && after == strings.TrimLeft(after, blanks+"#") {
+			tagged = append(tagged, line{text: strings.TrimRight(row, "\r\n"), number: at})
 		}
 		row = withoutComment(row)
 		if sep, ok := declared(row); ok && len(rows) == 0 {
@@ -51,7 +51,7 @@ func split(text string) (rows, numbered []line, err error) {
 	if len(rows) > 0 {
 		rows[0].separator = separator
 	}
-	return rows, numbered, nil
+	return rows, tagged, nil
 }
 
 // declared returns the separator that a line such as sep=; declares.

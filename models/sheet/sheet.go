@@ -76,7 +76,7 @@ const lookedAt = 20
 
 // Read reads a table whose header names the given columns. Any error is a *[Problem].
 func Read(text string, columns ...Column) (*Table, error) {
-	rows, numbered, err := split(text)
+	rows, comments, err := split(text)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ func Read(text string, columns ...Column) (*Table, error) {
 			for _, r := range rows[at+1:] {
 				t.add(r.cells(comma), places)
 			}
-			if p := t.hiddenRow(numbered); p != nil {
+			if p := t.hiddenRow(comments); p != nil {
 				return nil, p
 			}
 			t.survey()
@@ -104,7 +104,7 @@ func Read(text string, columns ...Column) (*Table, error) {
 	return nil, problem
 }
 
-// hiddenRow returns a problem if one of some comments may be a row that starts with a number such as #101. A comment that
+// hiddenRow returns a problem if one of some comments may be a row that starts with a ticket such as #101. A comment that
 // would begin with a column that is read is a row that the user has switched off.
 func (t *Table) hiddenRow(comments []line) *Problem {
 	for _, comment := range comments {
@@ -213,13 +213,21 @@ func header(rows []line, comma rune, columns []Column) (at int, places []int, un
 func (c Column) among(headings []Cell) (place int, unit time.Duration) {
 	names := append([]string{c.Name}, c.Also...)
 	for _, name := range names {
+		unclear := -1
 		for i, heading := range headings {
 			if name == "" && (i > 0 || !slices.ContainsFunc(headings, func(c Cell) bool { return c.Text != "" })) {
 				break
 			}
-			if unit, ok := called(heading.Text, name); ok && !(unit == time.Minute && isMinimum(headings, name)) {
+			switch unit, ok := called(heading.Text, name); {
+			case !ok, unit == time.Minute && isMinimum(headings, name):
+			case unit != unknownUnit:
 				return i, unit
+			case unclear < 0:
+				unclear = i
 			}
+		}
+		if unclear >= 0 {
+			return unclear, unknownUnit
 		}
 	}
 	return -1, 0
@@ -247,12 +255,13 @@ const unknownUnit time.Duration = -1
 
 // unitIn returns the unit that the words after a column's name give, as in "ms" or "in hours". It is 0 if they give none.
 func unitIn(remark string) (unit time.Duration) {
-	harmless := []string{"in", "utc", "gmt", "unix", "epoch", "avg", "mean", "average", "median", "p50"}
+	harmless := strings.Fields("in since start utc gmt local unix epoch time timestamp rtt round-trip avg mean average median p50")
 	isUnknown := false
 	for _, word := range strings.FieldsFunc(remark, func(r rune) bool { return strings.ContainsRune(" .,", r) }) {
 		_, length, isUnit := amount.Unit(word)
+		isMultiple := strings.Trim(word, "0123456789x×") == "" || word == "of" // as in "100 ms" and "tenths of s"
 		switch {
-		case isUnit && unit != 0:
+		case isUnit && unit != 0, isMultiple:
 			return unknownUnit
 		case isUnit:
 			unit = length
@@ -260,7 +269,7 @@ func unitIn(remark string) (unit time.Duration) {
 			isUnknown = true
 		}
 	}
-	if isUnknown {
+	if isUnknown && unit == 0 {
 		return unknownUnit
 	}
 	return unit
