@@ -334,15 +334,15 @@ func replaysWithItsDefaults(t *testing.T, version string, sample ...string) {
 func TestReleasedPlanWithSitesAndAGoalRunsAndMerges(t *testing.T) {
 	long.Only(t, "merges a sweep twice")
 	inRelease(t, "0.9.0")
-	const answer = "The first setting that meets latency_mean<25ms is leader=east"
-	out := passes(t, "merge goals --out old")
-	require.Contains(t, out, answer)
+	code, out, errs := lightcone(t, "merge", "goals", "--out", "old")
+	require.Equal(t, exitUndecided, code, errs) // three runs with the same value give no confidence interval
+	require.Contains(t, out, "The closest is leader=east, which is undecided: latency_mean is 2 ms")
 	require.Contains(t, out, "An earlier version made these runs")
 
 	require.NoError(t, os.Remove("goals/part-0-of-2"))
 	passes(t, "run goals --shard 0/2")
 	out = passes(t, "merge goals --out mixed")
-	require.Contains(t, out, answer)
+	require.Contains(t, out, "The first setting that meets latency_mean<25ms is leader=east")
 	require.Contains(t, out, "An earlier version made 3 of 6 runs")
 }
 
