@@ -42,4 +42,6 @@ added:
   - experiments/availability.Target.MissedHigh
   - experiments/availability.Target.MissedLow
   - experiments/availability.Target.Periods
+  - experiments/scenario.Scenario.Decides
+  - experiments/sweep.Sweep.DefaultDuration
   - models/sheet.Table.UnknownUnit

@@ -49,6 +49,10 @@ Exit codes for folders: 0 if nothing differs beyond chance; 1 if a metric differ
 			if c.namesProtocols(args) {
 				return c.compareProtocols(cmd, args, f)
 			}
+			if len(args) == 1 && c.namesProtocols(strings.Split(args[0], ",")) {
+				want := strings.ReplaceAll(args[0], ",", " ")
+				return cli.Usage(cmd, fmt.Errorf("lightcone: got %s, want a space between the names, as in compare %s", args[0], want))
+			}
 			if err := cli.ExactArgs(2, "protocols, or 2 directories written by run or sweep")(cmd, args); err != nil {
 				return err
 			}

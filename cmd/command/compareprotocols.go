@@ -65,9 +65,12 @@ func (c *command) compareProtocols(cmd *cobra.Command, names []string, f compari
 		flag := slices.Index(f.options.Set, "nodes="+given[0])
 		request.Options.Set = slices.Delete(f.options.Set, flag, flag+1)
 	}
-	w, err := lineup.Sweep(c.Catalog, request)
+	w, forStress, err := lineup.Sweep(c.Catalog, request)
 	if err != nil {
 		return err
+	}
+	if forStress != nil {
+		fmt.Fprintf(c.Err, "warning: compare does not judge %s; use %s stress for that\n", prose.And(forStress), c.Name)
 	}
 	if w.Rewritten == "" {
 		fmt.Fprintln(c.Err, "warning: study.yaml cannot hold these flags; the report has the command that repeats the sweep")

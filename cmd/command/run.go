@@ -13,6 +13,7 @@ import (
 	"lightcone/experiments/studies"
 	"lightcone/experiments/sweep"
 	"lightcone/internal/files/resultdir"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 
@@ -103,6 +104,9 @@ func (c *command) runScenario(arg string, ch choice, f runFlags) error {
 		return fmt.Errorf("lightcone: --full does not apply to one run of %s, which is a sweep: want %s --full", p.Scenario.Name, c.CommandOn("sweep", arg))
 	case study == nil || len(p.Scenario.Vary) > 0:
 		return fmt.Errorf("lightcone: --full does not apply to %s, want a built-in study that has a full form: leave out --full", p.Scenario.Name)
+	}
+	if goals := p.Scenario.Goals; goals != nil {
+		fmt.Fprintf(c.Err, "note: one run judges no goal; use %s sweep or stress for %s\n", c.Name, prose.And(goals))
 	}
 	_, err = c.runPlan(p, study, arg, ch, f)
 	return err

@@ -18,6 +18,7 @@ import (
 type unknownFlagError struct {
 	name string
 
+	fix      string   // from flagFixes
 	commands []string // the other commands for scenarios that have the flag
 	flag     string   // the command's flag that it misspells or abbreviates
 	keys     []string // the keys of the scenario that it may stand for
@@ -29,12 +30,27 @@ var commandsForScenarios = []string{"sweep", "stress", "run", "hunt", "trace"}
 // unambiguousFlags say what kind of experiment the user wants. A word such as --time may mean something else in another command.
 var unambiguousFlags = []string{"vary", "seeds", "runs", "goal", "metric", "full"}
 
+// flagFixes has the words that people try as flags, if no flag or key has a similar name.
+var flagFixes = map[string]string{
+	"at":   "the time belongs to the fault, as in --crash leader@10s",
+	"kill": "use --crash, as in --crash leader",
+}
+
 // unknownFlag returns the error for a flag that a command lacks.
 func (c *command) unknownFlag(cmd *cobra.Command, name string) error {
 	if !cmd.HasParent() && len(c.Args) > 0 && !strings.HasPrefix(c.Args[0], "-") {
 		return c.unknownCommand(cmd, c.Args)
 	}
 	e := &unknownFlagError{name: name}
+	if slices.Contains(flagNames(cmd), "crash") {
+		e.fix = flagFixes[name]
+	}
+	if cmd.Name() == "stress" && name == "duration" {
+		e.fix = "stress chooses the duration of each case, so leave the flag out"
+	}
+	if e.fix != "" {
+		return e
+	}
 	var keys []string
 	if takesScenario(cmd) {
 		e.commands = commandsWithFlag(cmd.Root(), name)
@@ -105,6 +121,8 @@ func (c *command) keysLike(word string) []string {
 func (e *unknownFlagError) Error() string {
 	text := "lightcone: unknown flag: --" + document.Shorten(e.name, 80)
 	switch {
+	case e.fix != "":
+		return text + "; " + e.fix
 	case e.commands != nil:
 		return text + "; it is a flag of " + prose.And(e.commands)
 	case e.flag != "":

@@ -115,6 +115,11 @@ func (c *Catalog) unknownScenario(got string) error {
 	for _, s := range slices.Concat(c.Studies(), c.Unlisted()) {
 		studies = append(studies, advice.Named{Name: s.Name()})
 	}
+	for _, s := range c.Unlisted() { // a real system is also known by the product that it runs
+		if about := aboutOf(s); len(got) > 3 && strings.HasPrefix(strings.ToLower(about), strings.ToLower(got)) {
+			studies = append(studies, advice.Named{Name: s.Name(), About: got})
+		}
+	}
 	var near []string
 	for _, name := range []string{c.nearestProtocol(got), advice.Nearest(got, studies)} {
 		if name != "" && !slices.Contains(near, name) {
@@ -129,4 +134,12 @@ func (c *Catalog) unknownScenario(got string) error {
 		return err
 	}
 	return &slip.Error{Err: err, Edit: slip.Rename(got, near[0])}
+}
+
+func aboutOf(s Study) string {
+	root, _ := document.Parse("", s.Scenario())
+	if root == nil || root.Get("about") == nil {
+		return ""
+	}
+	return root.Get("about").Raw
 }

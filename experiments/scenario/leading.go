@@ -41,7 +41,13 @@ func (s *Scenario) Question() metrics.Question {
 	note(metrics.HasDiagram, s.availability().Works != "")
 	note(metrics.LimitedSpeed, s.hasLimitedSpeed())
 	note(metrics.BackupReads, s.readsFromBackups())
+	note(metrics.OurDuration, s.starter != "" || s.isBuiltIn() || s.written.Get("duration") == nil)
 	return q
+}
+
+func (s *Scenario) isBuiltIn() bool {
+	study, ok := s.catalog.Study(s.Name)
+	return ok && string(study.Scenario()) == s.source
 }
 
 func (s *Scenario) readsFromBackups() bool {

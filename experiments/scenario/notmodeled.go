@@ -12,6 +12,10 @@ func (c *checker) notModeled() {
 		c.bad("$.not-modeled", "this key without a protocol", "it only with a protocol")
 		return
 	}
+	if c.system != nil && c.Decides != nil {
+		c.bad("$.decides", "this key without a protocol", "it only with a protocol")
+		return
+	}
 	params := c.Params
 	protocol, isKnown := c.entry()
 	lacksLeader := isKnown && protocol.LeadingRole() == ""
@@ -37,5 +41,5 @@ func (g gapSource) Caveats(notes.Run) []caveats.Note { return g.Notes() }
 func (p *Plan) watchGaps() gapSource {
 	s := p.Scenario
 	setup := unmodeled.NewSetup(s.Declaration(), s.Params, p.Instance, s.Layout())
-	return gapSource{unmodeled.NewWatch(setup, s.NotModeled)}
+	return gapSource{unmodeled.NewWatch(setup, s.NotModeled, s.Decides)}
 }

@@ -72,7 +72,16 @@ func (s *Scenario) ClassifiedReservations() []caveats.Note {
 		caveats.All(caveats.Ordinary, s.refused()...),
 		s.assumedLatencies(),
 		s.addedDrifts(),
+		s.exceededLimits(),
 	)
+}
+
+// exceededLimits returns a warning for each setting that the real system rejects or adjusts.
+func (s *Scenario) exceededLimits() (list []caveats.Note) {
+	for _, text := range s.expansion.Exceeded {
+		list = append(list, caveats.New(caveats.Setup, text).Unless("correct the setting, or add --set aliases=null for the generic model"))
+	}
+	return list
 }
 
 // faultNotes returns the notes about faults that do not do what their author meant, with the names of the hosts.

@@ -23,34 +23,35 @@ import (
 // the checks. [Catalog.Read] parses one, [Catalog.Schema] returns its JSON Schema, and [Scenario.Plan] binds it to a
 // seed.
 type Scenario struct {
-	Name         string            `yaml:"name" jsonschema:"pattern=^[a-z0-9][a-z0-9.-]*$,maxLength=60" jsonschema_description:"name of the runs and their output directories; default: the file's name"`
-	About        string            `yaml:"about" jsonschema_description:"the question that the scenario answers, in one sentence"`
-	Study        string            `yaml:"study" jsonschema:"minLength=1,maxLength=60" jsonschema_description:"built-in study that adds its metrics, checks and plots to runs and sweeps (lightcone list studies); a copy of a study keeps them through this key; default: none"`
-	Protocol     string            `yaml:"protocol" jsonschema:"required" jsonschema_description:"protocol that every node runs (lightcone list protocols)"`
-	Params       any               `yaml:"params" jsonschema_description:"the protocol's parameters; omitted ones have the protocol's defaults"`
-	Nodes        int               `yaml:"nodes" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"number of nodes that run the protocol, numbered from 0; default: one per region"`
-	Regions      []string          `yaml:"regions" jsonschema:"minItems=1" jsonschema_description:"regions of the nodes, from network.matrix, assigned round robin"`
-	Leader       Preference        `yaml:"leader" jsonschema_description:"where the leader should be: a site, a zone such as sea.a, or a node number, or a list of them with the best first. The leader is moved to the best server that works and keeps up, at the start and after repairs. Any voter may still win an election; default: the leader stays where it is elected"`
-	Witnesses    []int             `yaml:"witnesses" jsonschema:"minimum=0" jsonschema_description:"voters that should not lead, by node number. A witness keeps the log, and hands over if it wins an election; default: none"`
-	Clients      *Clients          `yaml:"clients" jsonschema_description:"clients that send requests to the nodes, if the protocol serves clients. A number, such as 3, gives that many clients that send a steady load and retry, with timeouts that suit the network"`
-	Duration     document.Duration `yaml:"duration" jsonschema_description:"virtual time to simulate; default: until no events remain"`
-	Until        string            `yaml:"until" jsonschema:"minLength=1,maxLength=100" jsonschema_description:"end the run when this coverage or liveness property first holds, such as 'a leader is elected' (lightcone list checks); the time is reported as the metric 'time until PROPERTY'"`
-	WarmUp       document.Duration `yaml:"warm-up" jsonschema_description:"initial period to exclude from the metrics; any metric that still includes it is marked"`
-	Network      Network           `yaml:"network" jsonschema_description:"network model, or one of lan, wan, sync(delta=10ms), partial(gst=20s), async, and a latency such as 5ms..20ms; default: every message arrives after 1ms"`
-	Timers       string            `yaml:"timers" jsonschema:"enum=auto" jsonschema_description:"auto: multiply the protocol's timers that params does not set, so that they suit the network's delays"`
-	Clocks       Clocks            `yaml:"clocks" jsonschema_description:"clock model; default: every clock shows true time"`
-	Disk         Disk              `yaml:"disk" jsonschema_description:"durable storage model; default: writes are durable at once"`
-	Processor    *Processor        `yaml:"processor" jsonschema_description:"processor model of the servers; default: computation takes no time"`
-	Faults       []Fault           `yaml:"faults" jsonschema_description:"faults to inject, at given or random times (lightcone list faults), such as {crash: leader, at: 10s} or {kind: crash, mtbf: 1h, mttr: 1m}"`
-	Domains      *Domains          `yaml:"domains" jsonschema_description:"failure domains, such as zones and racks, and how they fail; default: none"`
-	Budget       *FaultBudget      `yaml:"budget" jsonschema_description:"limit on simultaneous faults, and the time at which all faults end; default: no limit"`
-	Limits       Limits            `yaml:"limits" jsonschema_description:"limits that end the run with the verdict 'limit reached'"`
-	Checks       []string          `yaml:"checks" jsonschema:"uniqueItems=true" jsonschema_description:"checks to run (lightcone list checks): the protocol's properties; timing (the network obeyed its timing model); trace integrity (every message is accounted for, and no node runs while down); and checks of the client history such as linearizable, sequential and causal. Default: all that apply, and the history checks that the protocol promises; timing then gives only a note if the scenario's own faults break it"`
-	Availability *Availability     `yaml:"availability" jsonschema_description:"how to measure the availability of the service; default: not measured"`
-	Trace        Tracing           `yaml:"trace" jsonschema_description:"how much of the run to record, and how to draw it"`
-	Defaults     string            `yaml:"defaults" jsonschema_description:"version of lightcone whose defaults apply, such as 0.9.0. Repros and page links of earlier versions get this key, so that they keep their runs; default: this version"`
-	Caveat       string            `yaml:"caveat" jsonschema_description:"a sentence that is printed with the setup, such as what the scenario models"`
-	NotModeled   []unmodeled.Gap   `yaml:"not-modeled" jsonschema:"maxItems=100" jsonschema_description:"faults and further cases whose effect on the real system the scenario does not model. A run that touches an entry prints its reason, stress gives no result for it, and a goal that depends on it is undecided; default: none"`
+	Name         string             `yaml:"name" jsonschema:"pattern=^[a-z0-9][a-z0-9.-]*$,maxLength=60" jsonschema_description:"name of the runs and their output directories; default: the file's name"`
+	About        string             `yaml:"about" jsonschema_description:"the question that the scenario answers, in one sentence"`
+	Study        string             `yaml:"study" jsonschema:"minLength=1,maxLength=60" jsonschema_description:"built-in study that adds its metrics, checks and plots to runs and sweeps (lightcone list studies); a copy of a study keeps them through this key; default: none"`
+	Protocol     string             `yaml:"protocol" jsonschema:"required" jsonschema_description:"protocol that every node runs (lightcone list protocols)"`
+	Params       any                `yaml:"params" jsonschema_description:"the protocol's parameters; omitted ones have the protocol's defaults"`
+	Nodes        int                `yaml:"nodes" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"number of nodes that run the protocol, numbered from 0; default: one per region"`
+	Regions      []string           `yaml:"regions" jsonschema:"minItems=1" jsonschema_description:"regions of the nodes, from network.matrix, assigned round robin"`
+	Leader       Preference         `yaml:"leader" jsonschema_description:"where the leader should be: a site, a zone such as sea.a, or a node number, or a list of them with the best first. The leader is moved to the best server that works and keeps up, at the start and after repairs. Any voter may still win an election; default: the leader stays where it is elected"`
+	Witnesses    []int              `yaml:"witnesses" jsonschema:"minimum=0" jsonschema_description:"voters that should not lead, by node number. A witness keeps the log, and hands over if it wins an election; default: none"`
+	Clients      *Clients           `yaml:"clients" jsonschema_description:"clients that send requests to the nodes, if the protocol serves clients. A number, such as 3, gives that many clients that send a steady load and retry, with timeouts that suit the network"`
+	Duration     document.Duration  `yaml:"duration" jsonschema_description:"virtual time to simulate; default: until no events remain"`
+	Until        string             `yaml:"until" jsonschema:"minLength=1,maxLength=100" jsonschema_description:"end the run when this coverage or liveness property first holds, such as 'a leader is elected' (lightcone list checks); the time is reported as the metric 'time until PROPERTY'"`
+	WarmUp       document.Duration  `yaml:"warm-up" jsonschema_description:"initial period to exclude from the metrics; any metric that still includes it is marked"`
+	Network      Network            `yaml:"network" jsonschema_description:"network model, or one of lan, wan, sync(delta=10ms), partial(gst=20s), async, and a latency such as 5ms..20ms; default: every message arrives after 1ms"`
+	Timers       string             `yaml:"timers" jsonschema:"enum=auto" jsonschema_description:"auto: multiply the protocol's timers that params does not set, so that they suit the network's delays"`
+	Clocks       Clocks             `yaml:"clocks" jsonschema_description:"clock model; default: every clock shows true time"`
+	Disk         Disk               `yaml:"disk" jsonschema_description:"durable storage model; default: writes are durable at once"`
+	Processor    *Processor         `yaml:"processor" jsonschema_description:"processor model of the servers; default: computation takes no time"`
+	Faults       []Fault            `yaml:"faults" jsonschema_description:"faults to inject, at given or random times (lightcone list faults), such as {crash: leader, at: 10s} or {kind: crash, mtbf: 1h, mttr: 1m}"`
+	Domains      *Domains           `yaml:"domains" jsonschema_description:"failure domains, such as zones and racks, and how they fail; default: none"`
+	Budget       *FaultBudget       `yaml:"budget" jsonschema_description:"limit on simultaneous faults, and the time at which all faults end; default: no limit"`
+	Limits       Limits             `yaml:"limits" jsonschema_description:"limits that end the run with the verdict 'limit reached'"`
+	Checks       []string           `yaml:"checks" jsonschema:"uniqueItems=true" jsonschema_description:"checks to run (lightcone list checks): the protocol's properties; timing (the network obeyed its timing model); trace integrity (every message is accounted for, and no node runs while down); and checks of the client history such as linearizable, sequential and causal. Default: all that apply, and the history checks that the protocol promises; timing then gives only a note if the scenario's own faults break it"`
+	Availability *Availability      `yaml:"availability" jsonschema_description:"how to measure the availability of the service; default: not measured"`
+	Trace        Tracing            `yaml:"trace" jsonschema_description:"how much of the run to record, and how to draw it"`
+	Defaults     string             `yaml:"defaults" jsonschema_description:"version of lightcone whose defaults apply, such as 0.9.0. Repros and page links of earlier versions get this key, so that they keep their runs; default: this version"`
+	Caveat       string             `yaml:"caveat" jsonschema_description:"a sentence that is printed with the setup, such as what the scenario models"`
+	NotModeled   []unmodeled.Gap    `yaml:"not-modeled" jsonschema:"maxItems=100" jsonschema_description:"faults and further cases whose effect on the real system the scenario does not model. A run that touches an entry prints its reason, stress gives no result for it, and a goal that depends on it is undecided; default: none"`
+	Decides      *unmodeled.Decides `yaml:"decides" jsonschema_description:"the kinds of goal on which the model of a real system gives a verdict. All other goals are undecided; default: every goal gets one"`
 
 	Vary     grid.Vary          `yaml:"vary" jsonschema_description:"settings that a sweep varies (its factors). Each key maps to a list of values; use 'cases' to change several keys together. The sweep runs every combination, and the first factor varies slowest. A single run ignores this section, unless the scenario is incomplete without it; the run then takes the first level of each key that the scenario needs"`
 	Seeds    *grid.Seeds        `yaml:"seeds" jsonschema_description:"seeds that a sweep runs at every point of the grid; default: 1 to 30"`

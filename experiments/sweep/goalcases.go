@@ -4,14 +4,13 @@ import (
 	"math"
 	"slices"
 
-	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/goal"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/analysis/outage"
-	"lightcone/protocols/meter"
+	"lightcone/internal/analysis/unmodeled"
 	"lightcone/sim"
 	"lightcone/sim/measure"
 )
@@ -38,32 +37,35 @@ func (w *Swept) claimOf(g sweptGoal, point int) goal.Claim {
 	valueText := w.goalValues(g)
 	c := goal.Claim{About: w.aspectOf(g, point), Site: metrics.SiteOf(name), Bound: g.bounds[point]}
 	c.Text = func(v float64) string { return valueText(point, runs.Estimate{Value: v, Low: v, High: v}) }
-	c.IsLength = isLength(name) && c.Bound.Upper
+	form := w.natureOf(g).Form
+	c.IsLength = form == metrics.Length && c.Bound.Upper
+	c.IsMaximum = form == metrics.RunsMaximum
 	return c
 }
 
-func isLength(metric string) bool { return metric == result.LongestName || metric == recoveryPointName }
-
-// The metrics of which more is better, and those of the highest percentiles.
-var (
-	successes = []string{result.ByTimeName, result.NinesName, meter.AvailabilityName, meter.ReadsName, meter.WritesName}
-	tails     = []string{meter.TailName, meter.P999Name, meter.MaximumName, meter.OKTailName, meter.OKP999Name}
-)
+// natureOf returns the nature of a goal's metric. A user's protocol may use a name of the table for another quantity.
+func (w *Swept) natureOf(g sweptGoal) metrics.Nature {
+	m := w.Table.Measures[g.metric]
+	n := metrics.NatureOf(m.Name)
+	if n.Form == metrics.Length && m.Unit != "s" || n.Kind == metrics.Latency && m.Unit != "ms" {
+		n.Form = metrics.Amount
+	}
+	return n
+}
 
 func (w *Swept) aspectOf(g sweptGoal, point int) caveats.Aspect {
-	name := w.Table.Measures[g.metric].Name
+	n := w.natureOf(g)
 	kind := w.Table.Kind(g.metric)
 	isUpper := g.bounds[point].Upper
-	isSuccess := slices.Contains(successes, name)
-	isDamage := isLoss(name) || name == meter.StaleName
+	isSuccess := n.Form == metrics.GoodShare || n.Form == metrics.InNines
 	switch {
-	case isSuccess && isUpper, (isLength(name) || isDamage) && !isUpper:
+	case isSuccess && isUpper, (n.Form == metrics.Length || n.Kind == metrics.Damage) && !isUpper:
 		return caveats.Harm
-	case isDamage:
+	case n.Kind == metrics.Damage:
 		return caveats.Data
-	case isSuccess || name == meter.ErrorRateName || slices.Contains(result.OfOutages, name):
+	case n.Kind == metrics.OutageTime || n.Kind == metrics.Survival:
 		return caveats.Service
-	case slices.Contains(tails, name) || metrics.IsTail(name):
+	case n.IsTail():
 		return caveats.Latency | caveats.Tail
 	case kind == measure.KindLatency || kind == measure.KindPercentile:
 		return caveats.Latency
@@ -73,72 +75,35 @@ func (w *Swept) aspectOf(g sweptGoal, point int) caveats.Aspect {
 
 // casesOf returns all that the runs of a point show about a goal, apart from the estimate e.
 func (w *Swept) casesOf(g sweptGoal, c goal.Claim, point int, e runs.Estimate) []goal.Case {
-	all := goal.Case{Notes: slices.Concat(w.blindSpots(g, c, point, e), w.notesAt(point), w.runsWithoutVerdict(point))}
-	if c.IsLength {
-		for _, r := range w.Table.At(point) {
-			all.Runs = append(all.Runs, goal.Run{Seed: r.Seed, Value: r.Values[g.metric]})
-		}
+	n := w.natureOf(g)
+	all := goal.Case{Notes: slices.Concat(w.refusalAt(point, n.Kind), w.blindSpots(g, c, point, e), w.notesAt(point), w.runsWithoutVerdict(point))}
+	if c.IsLength || c.IsMaximum && c.Bound.Upper {
+		all.Runs = w.valuesAt(point, g.metric)
 	}
-	if c.About != caveats.Service {
-		return []goal.Case{all}
-	}
-
-	// The metrics of outages are those of the whole service, as far as the store declares them.
-	name := w.Table.Measures[g.metric].Name
-	seconds := w.secondsPerRun(point, g.metric)
-	site := goal.Case{Name: "for the clients of one site that is not cut off", AtMost: true}
-	unseen := goal.Case{Name: "with the outages that clients wait out, which a store without ServesAt does not show", AtMost: true}
-	for _, run := range w.evidence[point] {
-		site.Runs = append(site.Runs, goal.Run{Value: withOutages(name, e, run.SiteOutage, run.SiteTotal/seconds)})
-		unseen.Runs = append(unseen.Runs, goal.Run{Value: withOutages(name, e, run.LongestUnseen, run.TotalUnseen/seconds)})
-	}
-	cases := []goal.Case{all}
-	if w.runsWith(point, func(e evidence) bool { return e.SiteOutage > 0 }) > 0 {
-		cases = append(cases, site)
-	}
-	if w.runsWith(point, func(e evidence) bool { return e.TotalUnseen > 0 }) > 0 {
-		cases = append(cases, unseen)
-	}
-	if w.runsWith(point, func(e evidence) bool { return e.TotalAdded > 0 }) > 0 {
-		cases = append(cases, w.withLongerFailovers(name, point, e, seconds))
-	}
-	return cases
-}
-
-// withLongerFailovers returns the worst values of a metric if the failovers take as long as the key not-modeled allows.
-func (w *Swept) withLongerFailovers(name string, point int, e runs.Estimate, seconds float64) goal.Case {
-	// Operations fail for at most the time that is added.
 	switch {
-	case name == meter.ErrorRateName:
-		name = result.UnavailabilityName
-	case slices.Contains(successes, name) && name != result.NinesName:
-		name = result.ByTimeName
+	case c.About == caveats.Service:
+		return append([]goal.Case{all}, w.outageCases(g, point, e)...)
+	case n.Kind == metrics.Latency && c.Bound.Upper:
+		return append([]goal.Case{all}, w.latencyCases(g, point)...)
 	}
-	k := goal.Case{Name: "with " + goal.LongerFailovers, AtMost: true}
-	for _, run := range w.evidence[point] {
-		k.Runs = append(k.Runs, goal.Run{Value: withOutages(name, e, run.LongestWithAdded, run.TotalAdded/seconds)})
-	}
-	return k
+	return []goal.Case{all}
 }
 
-// withOutages returns the worst value of a metric if a run has further outages. The longest takes some seconds, and together they
-// take a share of the time. It returns NaN if the metric is not a length or a share of the time.
-func withOutages(name string, e runs.Estimate, longest, share float64) float64 {
-	if !e.Known() {
-		e.Low = e.Value
-		e.High = e.Value
+func (w *Swept) valuesAt(point, metric int) (values []goal.Run) {
+	for _, r := range w.Table.At(point) {
+		values = append(values, goal.Run{Seed: r.Seed, Value: r.Values[metric]})
 	}
-	switch name {
-	case result.LongestName:
-		return longest
-	case result.ByTimeName:
-		return max(e.Low-share, 0)
-	case result.UnavailabilityName:
-		return min(e.High+share, 1)
-	case result.NinesName:
-		return -math.Log10(math.Pow(10, -e.Low) + share)
+	return values
+}
+
+// refusalAt returns the note that the scenario of a point decides no goal of a kind, or nil.
+func (w *Swept) refusalAt(point int, kind metrics.Kind) []caveats.Note {
+	at, err := w.Sweep.cache.get(w.Sweep, point)
+	if err != nil || at.Decides == nil {
+		return nil
 	}
-	return math.NaN()
+	instance, _ := at.Declaration().Build(at.Params, at.NodeCount()) // the point has run
+	return at.Decides.Refusal(kind, unmodeled.NewSetup(at.Declaration(), at.Params, instance, at.Layout()))
 }
 
 // notesAt returns the notes on a point's scenario, and those of more runs than the timing of random faults explains.
@@ -151,7 +116,7 @@ func (w *Swept) notesAt(point int) []caveats.Note {
 		// A factor may switch off what another setting is for, and then the sweep has meant it.
 		worksSomewhere := t.note.Topic == caveats.NoEffect && w.hasEffectSomewhere(t.note.Setting)
 		// The mean has no meaning if even one of its runs is not modeled.
-		leavesModel := t.note.Topic == caveats.NotModeled && t.runs[point] > 0
+		leavesModel := (t.note.Topic == caveats.NotModeled || t.note.Topic == caveats.Unsynced) && t.runs[point] > 0
 		if leavesModel || w.areMany(point, t.runs[point]) && !worksSomewhere {
 			notes = append(notes, t.note)
 		}
@@ -222,6 +187,10 @@ func (w *Swept) blindSpotsOfLoss(point int, e runs.Estimate) (notes []caveats.No
 	clocksAgree := w.runsWith(point, func(e evidence) bool { return e.ClocksDiffer }) == 0
 	if e.Value == 0 && !w.isLinearizableAt(point) && w.isCalm(point) && clocksAgree {
 		notes = append(notes, caveats.New(caveats.Untested, "only a fault can lose a write here").Unless("add one, such as --crash leader"))
+	}
+	hasFaults := w.Sweep.factsAt(point)&metrics.HasFaults != 0
+	if hasFaults && w.runsWith(point, func(e evidence) bool { return !e.Faultless }) == 0 {
+		notes = append(notes, caveats.New(caveats.Untested, "no fault happened in any run").Unless("raise the duration, or add --crash leader"))
 	}
 	if w.isDueToSetup(point, func(e evidence) bool { return e.BeforeLag }) {
 		notes = append(notes, caveats.New(caveats.Untested, "the clients write for less than the replication lag before the fault").

@@ -104,10 +104,23 @@ func (w *Swept) subject(g sweptGoal, point int) string {
 	return words
 }
 
-// isMean reports whether the value of a goal is a mean over the runs, and its name does not say so. A share and a percentile
-// describe all runs together, and the words for a count end with "per run".
+// isMean reports whether the words for a goal name the worst of a run, although its value is a mean over the runs.
 func (w *Swept) isMean(g sweptGoal) bool {
-	return !g.IsObjective() && isLength(w.Table.Measures[g.metric].Name)
+	name := w.Table.Measures[g.metric].Name
+	return !g.IsObjective() && (name == result.LongestName || name == metrics.RecoveryPoint)
+}
+
+// basis says how the estimate of a goal sums up the runs.
+func (w *Swept) basis(g sweptGoal, point int, e runs.Estimate) string {
+	switch {
+	case w.isMean(g) || math.IsNaN(e.Value):
+		return ""
+	case g.isYearly() || w.isPerFailure(g):
+		return goal.OnAverage
+	case w.Table.Ratio(point, g.metric) || w.Table.Pooled(point, g.metric):
+		return goal.Pooled
+	}
+	return goal.OnAverage
 }
 
 // isPerFailure reports whether a goal bounds a protocol's own mean downtime. Other commands take that word for a year's.

@@ -93,6 +93,8 @@ func (w *Swept) whyUndecided(g sweptGoal, point int, e runs.Estimate) string {
 		return w.tooRare(g, point, allowed)
 	case isRare:
 		return "the runs had too few events; use more seeds or longer runs"
+	case e.Above && w.natureOf(g).Kind == metrics.Latency:
+		return "some operations timed out, which gives only a lower bound; raise clients.deadline"
 	case e.Above:
 		return "some runs give only a lower bound; raise duration"
 	case !e.Known():

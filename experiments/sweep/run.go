@@ -15,6 +15,7 @@ import (
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/analysis/quorumloss"
 	"lightcone/protocols/meter"
 	"lightcone/sim/measure"
@@ -235,6 +236,10 @@ func (s *Sweep) missing(have []string) error {
 		path := document.Element("$.goals", i)
 		if want := s.refusal(g); want != "" {
 			problems = append(problems, v.Problem(path, v.String(), want))
+			continue
+		}
+		if meant := metrics.Meant(g.ref); meant != g.ref && !slices.ContainsFunc(have, func(name string) bool { return runs.RefersTo(g.ref, name) }) {
+			problems = append(problems, v.Problem(path, v.String(), "the name of a metric; did you mean "+meant+"?"))
 			continue
 		}
 		need(g.ref, &v, path)

@@ -310,7 +310,7 @@ func (p *parser) number() *expr {
 	t := p.advance()
 	_, q, ok := probability(t, negative)
 	if !ok {
-		p.wrong(at, signed(t, negative), wantProbability)
+		p.wrong(at, signed(t, negative), wantProbabilityFor(t, negative))
 	}
 	return &expr{kind: exprPart, at: at, part: Part{Q: q}}
 }
@@ -520,7 +520,7 @@ func (a *attributes) set(name string, t token, negative bool, wrong func(want st
 		var up float64
 		a.q, up, ok = probability(t, negative)
 		if !ok {
-			fail(wantProbability)
+			fail(wantProbabilityFor(t, negative))
 		}
 		if name == "a" {
 			a.q = up

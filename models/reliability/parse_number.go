@@ -139,3 +139,11 @@ func ParseUnavailability(text string) (float64, error) {
 	}
 	return 0, fmt.Errorf("reliability: availability is %q, want %s, such as 99.9%%", short(text), wantProbability)
 }
+
+// wantProbabilityFor offers a percent sign for a number that is no probability, if that would make it one.
+func wantProbabilityFor(t token, negative bool) string {
+	if number, err := strconv.ParseFloat(t.text, 64); err == nil && !negative && 1 < number && number <= 100 {
+		return wantProbability + ", or a percentage such as " + t.text + "%"
+	}
+	return wantProbability
+}

@@ -2,6 +2,9 @@
 package aliases
 
 import (
+	"slices"
+	"strings"
+
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 )
@@ -11,6 +14,8 @@ type Alias struct {
 	Name    string
 	Meaning string // for people, such as "params.timeout; a number counts in units of 1s"
 	IsRole  bool   // it is a target of faults, and no setting
+
+	isTranslated bool
 }
 
 // Of returns the aliases of a scenario, in the order of its file.
@@ -20,7 +25,12 @@ func Of(s *scenario.Scenario) (list []Alias) {
 		return nil
 	}
 	for _, k := range root.Get("aliases").Keys {
-		list = append(list, Alias{Name: k.Name, Meaning: meaning(k.Value), IsRole: k.Value.Key("role") != nil})
+		list = append(list, Alias{
+			Name:         k.Name,
+			Meaning:      meaning(k.Value),
+			IsRole:       k.Value.Key("role") != nil,
+			isTranslated: k.Value.Key("means") != nil,
+		})
 	}
 	return list
 }
@@ -35,12 +45,28 @@ func meaning(entry *document.Value) string {
 	switch {
 	case text("role") != "":
 		return "the fault target " + text("role")
+	case text("as") != "":
+		return "params." + text("param") + " is " + text("as") + "; a number counts in units of " + text("unit")
+	case entry.Get("means") != nil:
+		return translations(entry.Get("means"))
 	case text("unit") != "":
 		return "params." + text("param") + "; a number counts in units of " + text("unit")
 	case text("param") != "":
 		return "params." + text("param")
 	}
 	return text("hint")
+}
+
+func translations(means *document.Value) string {
+	var list []string
+	for _, k := range means.Keys {
+		if k.Name == "any" {
+			list = append(list, strings.ReplaceAll("N means "+k.Value.Raw, "$", "N"))
+		} else {
+			list = append(list, k.Name+" means "+k.Value.Raw)
+		}
+	}
+	return strings.Join(list, "; ")
 }
 
 // HasSetting reports whether a scenario has an alias that can stand under params.
@@ -51,4 +77,9 @@ func HasSetting(s *scenario.Scenario, name string) bool {
 		}
 	}
 	return false
+}
+
+// IsTranslated reports whether a scenario has an alias whose values stand for overrides of other keys.
+func IsTranslated(s *scenario.Scenario, name string) bool {
+	return slices.ContainsFunc(Of(s), func(a Alias) bool { return a.Name == name && a.isTranslated })
 }

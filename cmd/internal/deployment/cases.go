@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/setup/layout"
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -67,7 +68,7 @@ func (p *point) listCases() []Case {
 	}
 	for _, zone := range p.layout.Zones() {
 		servers := p.layout.ServersIn(zone)
-		if !isListed(servers) && (len(servers) > 1 || !isNumbered(zone)) {
+		if !isListed(servers) && (len(servers) > 1 || !layout.IsNumbered(zone)) {
 			larger = append(larger, newCase(Lost, Zone, zone, servers))
 		}
 	}
@@ -103,12 +104,6 @@ func (p *point) isHelper(node int) bool {
 	return slices.ContainsFunc(p.instance.Helpers, func(h declare.Helper) bool { return h.Node == node })
 }
 
-// isNumbered reports whether a zone has no name, as east.2.
-func isNumbered(zone string) bool {
-	_, err := strconv.Atoi(zone[strings.LastIndexByte(zone, '.')+1:])
-	return err == nil
-}
-
 // serverCases returns the case of the leader, and that of each other server which no case takes alone yet.
 func (p *point) serverCases(kind Kind, isListed func(servers []int) bool) (cases []Case) {
 	if role := p.calm.Declaration().LeadingRole(); role != "" {
@@ -137,6 +132,32 @@ func (p *point) leaderInsideCases(losses []Case) (cases []Case) {
 		}
 	}
 	return cases
+}
+
+// possibleLeaders returns the usual first leader. If the user has not placed the leader, a replica of each other site follows.
+func (p *point) possibleLeaders() []sim.NodeID {
+	leaders := []sim.NodeID{p.firstLeader}
+	if p.firstLeader == sim.Nobody || len(p.given.Leader) > 0 {
+		return leaders
+	}
+	for _, node := range p.replicas() {
+		sharesSite := func(leader sim.NodeID) bool { return p.layout.SiteOf(int(leader)) == p.layout.SiteOf(node) }
+		if !slices.ContainsFunc(leaders, sharesSite) {
+			leaders = append(leaders, sim.NodeID(node))
+		}
+	}
+	return leaders
+}
+
+// tryEachLeader repeats the case without a fault with the leader in each other site, unless it has done so.
+func (p *point) tryEachLeader() {
+	if len(p.cases) > 1 && p.cases[1].Kind == NoFault {
+		return
+	}
+	for i, node := range p.possibleLeaders()[1:] {
+		name := p.calm.Declaration().LeadingRole() + " in " + p.layout.SiteOf(int(node))
+		p.cases = slices.Insert(p.cases, 1+i, Case{Name: name, Kind: NoFault, Leader: new(int(node))})
+	}
 }
 
 // areReplicasAlike reports whether it makes no difference which of the other replicas are lost along with any leader. It does

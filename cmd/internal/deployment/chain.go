@@ -47,9 +47,9 @@ func (c *chain) overlap() (sum float64) {
 	return sum
 }
 
-// threeOrMore returns the share of the time in which at least three components are down.
-func (c *chain) threeOrMore() float64 {
-	shares := [4]float64{1} // by the number that are down so far; no subtraction, which would lose the digits
+// byNumberDown returns the shares of the time in which no, one, two, and three or more components are down.
+func (c *chain) byNumberDown() [4]float64 {
+	shares := [4]float64{1} // no subtraction, which would lose the digits
 	for i := range c.components {
 		down := c.failure[i] / (c.failure[i] + c.repair[i])
 		shares[3] += shares[2] * down
@@ -57,7 +57,7 @@ func (c *chain) threeOrMore() float64 {
 		shares[1] = shares[1]*(1-down) + shares[0]*down
 		shares[0] *= 1 - down
 	}
-	return shares[3]
+	return shares
 }
 
 // A visit is a step of a path, with its weights.

@@ -23,7 +23,7 @@ type Downtime struct {
 	Failovers     Estimate `json:"failovers"`
 	// NotRun is the time in which three or more components are down. The service may be down for any part of it.
 	NotRun float64 `json:"not_run"`
-	// NotModeled is the most time that the key not-modeled adds to the failovers.
+	// NotModeled is the most time that the keys not-modeled and decides add.
 	NotModeled float64 `json:"not_modeled,omitempty"`
 	// Formula is the exact downtime of the block diagram, which has no failovers. It is nil if the protocol has no diagram.
 	Formula *float64 `json:"formula"`
@@ -131,7 +131,7 @@ func (e *enumeration) causeOf(v visit, w walks) string {
 // estimate returns the downtime if failures are some factor more frequent than given.
 func (e *enumeration) estimate(w walks, factor float64) *Downtime {
 	c := newChain(e.model.Components, factor)
-	d := &Downtime{NotRun: c.threeOrMore() * secondsPerYear}
+	d := &Downtime{NotRun: c.byNumberDown()[3] * secondsPerYear}
 	var tooFew, failovers, totals []float64
 	causes := map[string]float64{}
 	for round := range e.rounds {
@@ -169,7 +169,7 @@ func (e *enumeration) downtime(records batch.Records, cases []*Row, sweepCommand
 	if e.neverRejoins() {
 		return voidDowntime("a repaired server never rejoins, so the service stops for good once enough servers have failed"), nil
 	}
-	if row := unmodeledLoss(cases); row != nil {
+	if row := unmodeledLoss(cases, false); row != nil {
 		return voidDowntime("the case \"" + row.Name + "\" is not modeled"), nil
 	}
 	w, err := e.decode(records)
@@ -178,6 +178,9 @@ func (e *enumeration) downtime(records batch.Records, cases []*Row, sweepCommand
 	}
 	d := e.estimate(w, 1)
 	d.addMargin(cases)
+	if unmodeledLoss(cases, true) != nil {
+		d.allowForPairs(newChain(e.model.Components, 1))
+	}
 	d.Doubled = e.estimate(w, 2).Total
 	d.LeftOut = slices.Clone(e.model.LeftOut)
 	if e.losesMessages() {
@@ -210,6 +213,14 @@ func (d *Downtime) addMargin(cases []*Row) {
 		d.NotModeled = max(d.NotModeled, d.failoversPerYear*row.margin)
 	}
 	d.Total.High += d.NotModeled
+}
+
+// allowForPairs widens the total by the time in which two components are down. The real system may be up or down in all of it.
+func (d *Downtime) allowForPairs(c *chain) {
+	seconds := c.byNumberDown()[2] * secondsPerYear
+	d.NotModeled += seconds
+	d.Total.High += seconds
+	d.Total.Low = max(d.Total.Low-seconds-d.NotRun, 0)
 }
 
 // voidDowntime returns a result without a figure. Its interval covers the whole year.

@@ -104,7 +104,7 @@ func (d *Downtime) Table() *report.Grid {
 		rows[2] = append(rows[2], "included above")
 	}
 	if d.NotModeled > 0 {
-		added := []string{"longer failovers, not modeled", "at most " + lasting(d.NotModeled), "-"}
+		added := []string{"not modeled", "at most " + lasting(d.NotModeled), "-"}
 		rows = append(rows, added[:len(g.Columns)])
 	}
 	for _, row := range rows {

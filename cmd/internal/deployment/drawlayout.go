@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"lightcone/internal/draw/svg"
+	"lightcone/internal/setup/layout"
 	"lightcone/sim"
 )
 
@@ -116,7 +117,7 @@ func (p *point) namedZone(node int) string {
 		return ""
 	}
 	zone := server.Domains[len(server.Domains)-1]
-	if zone == server.Site || isNumbered(zone) {
+	if zone == server.Site || layout.IsNumbered(zone) {
 		return ""
 	}
 	return strings.TrimPrefix(zone, server.Site+".")

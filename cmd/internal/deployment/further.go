@@ -27,6 +27,7 @@ const givenCase = "given"
 type furtherCase struct {
 	name, about string
 	faults      []timedFault
+	isAsked     bool // a goal covers it, so it gets all seeds and each possible leader
 }
 
 // A timedFault is one fault of a case.
@@ -143,14 +144,39 @@ func (c furtherCase) losesServers() bool {
 	return slices.ContainsFunc(c.faults, crashesForGood) || c.has("disk-lost") || c.has("disk-old")
 }
 
-// variantsOf returns the number of ways in which a case is run. A case with $other-site takes each such site in turn, so that the
-// order of the sites decides nothing.
-func (p *point) variantsOf(c furtherCase) int {
-	namesOtherSite := func(f timedFault) bool { return strings.Contains(f.keys, "$other-site") }
-	if c.name == givenCase || !slices.ContainsFunc(c.faults, namesOtherSite) {
-		return 1
+// A variant is one way to run a case.
+type variant struct {
+	leader    sim.NodeID // when the case begins; sim.Nobody if it cannot be chosen
+	otherSite int        // the index of $other-site among the sites without the leader
+}
+
+// variantsOf returns the ways in which a case is run, so that the order of the sites decides nothing. A case with $other-site
+// takes each such site in turn.
+func (p *point) variantsOf(c furtherCase) (variants []variant) {
+	leaders := p.possibleLeaders()
+	if !c.isAsked {
+		leaders = leaders[:1]
 	}
-	return max(len(p.sites())-1, 1)
+	otherSites := 1
+	namesOtherSite := func(f timedFault) bool { return strings.Contains(f.keys, "$other-site") }
+	if c.name != givenCase && slices.ContainsFunc(c.faults, namesOtherSite) {
+		otherSites = max(len(p.sites())-1, 1)
+	}
+	for _, leader := range leaders {
+		for site := range otherSites {
+			variants = append(variants, variant{leader, site})
+		}
+	}
+	return variants
+}
+
+// ask marks the further case of a name as covered by a goal.
+func (p *point) ask(name string) {
+	for i := range p.further {
+		if p.further[i].name == name {
+			p.further[i].isAsked = true
+		}
+	}
 }
 
 // replicas returns the servers that can lead, or that hold data if none leads.
@@ -173,9 +199,9 @@ func (p *point) followersOf(leader int) []int {
 var placeholder = regexp.MustCompile(`"?\$([a-z-]+)"?`)
 
 // faultsOf returns the faults of a case as YAML. If the deployment has no target for one of them, it says what is lacking.
-func (p *point) faultsOf(c furtherCase, start time.Duration, leader, variant int) (faults []string, lacking string) {
+func (p *point) faultsOf(c furtherCase, start time.Duration, leader, otherSite int) (faults []string, lacking string) {
 	replace := func(match string) string {
-		target, lacks := p.targetNamed(strings.Trim(match, `"$`), leader, variant)
+		target, lacks := p.targetNamed(strings.Trim(match, `"$`), leader, otherSite)
 		if lacks != "" {
 			lacking = lacks
 		}
@@ -192,7 +218,7 @@ func (p *point) faultsOf(c furtherCase, start time.Duration, leader, variant int
 }
 
 // targetNamed returns the YAML for a placeholder of further.yaml, or what the deployment lacks for it.
-func (p *point) targetNamed(name string, leader, variant int) (target, lacking string) {
+func (p *point) targetNamed(name string, leader, otherSite int) (target, lacking string) {
 	followers := prose.Strings(p.followersOf(leader), strconv.Itoa)
 	site := p.layout.SiteOf(leader)
 	otherSites := slices.DeleteFunc(p.sites(), func(other string) bool { return other == site })
@@ -210,7 +236,7 @@ func (p *point) targetNamed(name string, leader, variant int) (target, lacking s
 	case name == "leader-site":
 		return quoted(site), ""
 	case name == "other-site":
-		return quoted(otherSites[variant]), ""
+		return quoted(otherSites[otherSite]), ""
 	}
 	panic("deployment: further.yaml has the unknown target $" + name)
 }

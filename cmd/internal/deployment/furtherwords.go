@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/goal"
 	"lightcone/internal/text/prose"
 	"lightcone/internal/text/readable"
@@ -99,6 +100,11 @@ func (r *Results) FurtherTable(showsAll bool) *report.Grid {
 	return g
 }
 
+// repeatsWrites reports whether a second copy of a write may have caused the damage of a case.
+func (row *FurtherRow) repeatsWrites() bool {
+	return slices.ContainsFunc(row.trials, func(t *trial) bool { return caveats.Has(t.Notes, caveats.RepeatedWrites) })
+}
+
 // cell says what happens in a case. row may be nil.
 func (row *FurtherRow) cell(isDetailed bool) report.Cell {
 	if row == nil {
@@ -108,6 +114,9 @@ func (row *FurtherRow) cell(isDetailed bool) report.Cell {
 	switch {
 	case row.Harm == NoHarm && row.readsStale():
 		cell = report.Cell{Text: "up, with " + percentage(row.StaleReads) + " stale reads", Mark: report.Doubt}
+		if row.repeatsWrites() {
+			cell.Text += "; clients repeat writes"
+		}
 	case row.Harm == NoHarm && row.Name == givenCase:
 		cell = report.Cell{Text: "survives", Mark: report.Good}
 	case row.Harm == NoHarm:

@@ -36,13 +36,16 @@ func (p *point) findGapsOfCases() error {
 	}
 
 	p.gapOfCase = map[string]caveats.Note{}
-	setup := unmodeled.NewSetup(p.given.Declaration(), p.given.Params, p.instance, p.layout)
-	for _, gap := range setup.In(p.given.NotModeled) {
+	for _, gap := range p.setup().In(p.given.NotModeled) {
 		for _, name := range gap.Cases {
 			p.gapOfCase[name] = gap.Note()
 		}
 	}
 	return nil
+}
+
+func (p *point) setup() unmodeled.Setup {
+	return unmodeled.NewSetup(p.given.Declaration(), p.given.Params, p.instance, p.layout)
 }
 
 // gapOf returns the first gap that any of the runs has touched.
@@ -63,6 +66,19 @@ func (t *trial) failoverMargin() float64 {
 		return 0
 	}
 	return caveats.Margin(t.Notes)
+}
+
+// isListedMargin reports whether a note has the margin of an entry of not-modeled. That of the key decides is only for goals.
+func isListedMargin(note caveats.Note) bool {
+	return note.Topic == caveats.LongerFailover && note.Class != caveats.Routine
+}
+
+// listedMargin is like failoverMargin, for the entries of not-modeled.
+func (t *trial) listedMargin() float64 {
+	if t.Outage == 0 {
+		return 0
+	}
+	return caveats.Margin(slices.DeleteFunc(slices.Clone(t.Notes), func(note caveats.Note) bool { return !isListedMargin(note) }))
 }
 
 // withoutFigures returns the row of a case that is not modeled. Its figures would describe another system.
@@ -102,7 +118,7 @@ func (p *Point) gapSentences() (sentences []string) {
 	}
 	for _, row := range p.singleFaults() {
 		for _, note := range p.notesOf(row.trials) {
-			if text := note.Sentence().Text; note.Topic == caveats.LongerFailover && !slices.Contains(sentences, text) {
+			if text := note.Sentence().Text; isListedMargin(note) && !slices.Contains(sentences, text) {
 				sentences = append(sentences, text)
 			}
 		}
@@ -110,10 +126,10 @@ func (p *Point) gapSentences() (sentences []string) {
 	return sentences
 }
 
-// unmodeledLoss returns the first loss of servers that is not modeled, or nil.
-func unmodeledLoss(cases []*Row) *Row {
+// unmodeledLoss returns the first loss that is not modeled, or nil. It looks either at the losses of several servers, or at the others.
+func unmodeledLoss(cases []*Row, ofSeveral bool) *Row {
 	for _, row := range cases {
-		if row.Kind == Lost && row.Survives == NotModeled {
+		if row.Kind == Lost && row.Survives == NotModeled && (row.Scope == Several) == ofSeveral {
 			return row
 		}
 	}

@@ -37,6 +37,9 @@ func (p *Point) checkSurvival(scope Scope) goal.Finding {
 	if scope == Zone && len(p.point.layout.Zones()) == 0 {
 		return missed("it has no zones", "")
 	}
+	if why := p.point.layout.UnnamedZones(); scope == Zone && why != "" {
+		return undecided(why, "")
+	}
 	failing := slices.DeleteFunc(losses, func(row *Row) bool { return !row.fails() })
 	if len(failing) == 0 {
 		return goal.Finding{Judgment: goal.Met, Value: "it survives the loss of any one " + string(scope)}
@@ -50,15 +53,22 @@ func (p *Point) checkSurvival(scope Scope) goal.Finding {
 	return f
 }
 
-// checkLatency judges the median without a fault: that of one site, or else that of the slowest.
+// calmRows returns the cases without a fault, which differ in the site of the leader.
+func (p *Point) calmRows() []*Row { return p.rows(func(row *Row) bool { return row.Kind == NoFault }) }
+
+// checkLatency judges the worst median without a fault: that of one site, or else that of the slowest.
 func (p *Point) checkLatency(b goal.Bound, site, operation string) goal.Finding {
-	sites := p.Cases[0].Sites
-	if site != "" {
-		i := p.point.clientSiteNamed(site)
-		if i < 0 {
-			return missed("unknown", "it has no clients in "+site)
+	i := p.point.clientSiteNamed(site)
+	if site != "" && i < 0 {
+		return missed("unknown", "it has no clients in "+site)
+	}
+	var sites []SiteRow
+	for _, row := range p.calmRows() {
+		if site == "" {
+			sites = append(sites, row.Sites...)
+		} else {
+			sites = append(sites, row.Sites[i])
 		}
-		sites = sites[i : i+1]
 	}
 	var slowest Estimate
 	failed := 0.0
@@ -77,6 +87,10 @@ func (p *Point) checkLatency(b goal.Bound, site, operation string) goal.Finding 
 		failed = max(failed, l.Failed)
 	}
 	f := findingOf(b, slowest, milliseconds(slowest.Mean)+" ms")
+	f.Basis = goal.Pooled
+	if f.Judgment == goal.Missed && len(p.calmRows()) > 1 {
+		f.Why = "--leader places it"
+	}
 	if f.Judgment != goal.Met && failed > fewFailures {
 		f.Why = fmt.Sprintf("%s of the %ss fail", percentage(failed), operation)
 	}
@@ -88,6 +102,9 @@ func (p *Point) checkDowntime(b goal.Bound, metric string) goal.Finding {
 	if d.Doubt != "" {
 		return undecided("unknown", d.Doubt)
 	}
+	if why := p.point.layout.UnnamedZones(); why != "" && p.point.given.Failures().HasZones() {
+		return undecided("unknown", why)
+	}
 	total := d.Total
 	if d.LeftOut != nil {
 		total.High = secondsPerYear
@@ -97,6 +114,7 @@ func (p *Point) checkDowntime(b goal.Bound, metric string) goal.Finding {
 		share := func(seconds float64) float64 { return 1 - seconds/secondsPerYear }
 		f = findingOf(b, Estimate{Mean: share(total.Mean), Low: share(total.High), High: share(total.Low)}, d.percentUpRoundedDown())
 	}
+	f.Basis = goal.OnAverage
 	switch {
 	case f.Judgment == goal.Undecided && d.LeftOut != nil:
 		f.Why = "the figure leaves out " + prose.And(d.LeftOut)

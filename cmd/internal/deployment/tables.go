@@ -161,8 +161,8 @@ func (row *Row) describeOutage(hasInterval bool) string {
 	if hasInterval {
 		text += fmt.Sprintf(" (%s..%s)", rounded(row.Outage.Low), rounded(row.Outage.High))
 	}
-	if row.margin > 0 {
-		text += fmt.Sprintf(" + up to %v s", row.margin)
+	if row.listedMargin > 0 {
+		text += fmt.Sprintf(" + up to %v s", row.listedMargin)
 	}
 	return text
 }

@@ -63,6 +63,8 @@ type point struct {
 	failures    *enumeration // nil without failure rates
 	setInVain   []string     // the warnings on overrides that others replace
 
+	ignoredFaults []string // such as faults[1]; they are neither timed nor rates of crashes
+
 	gapOfCase map[string]caveats.Note // for each further case that the key not-modeled names
 }
 
@@ -94,7 +96,7 @@ func New(w *sweep.Sweep, o Options) (*Test, error) {
 		p.label = labelOf(w, i)
 		p.setInVain = s.SetInVain()
 		t.points = append(t.points, p)
-		t.noteIgnored(at)
+		t.noteIgnored(at, p.ignoredFaults)
 	}
 	return t, nil
 }
@@ -141,19 +143,14 @@ func labelOf(w *sweep.Sweep, point int) string {
 // ignoredKeys are the keys that would add faults to a case, or change its times.
 var ignoredKeys = []string{"faults", "budget", "until", "warm-up", "study"}
 
-func (t *Test) noteIgnored(s *scenario.Scenario) {
+func (t *Test) noteIgnored(s *scenario.Scenario, faults []string) {
 	var ignored []string
 	for _, key := range ignoredKeys {
 		if key != "faults" && s.Document().Given(key) != nil { // the faults give a case or the rates
 			ignored = append(ignored, key)
 		}
 	}
-	ignored = append(ignored, s.Failures().LeftOut...)
-	for i := range s.Faults {
-		if isTimed(s.Document().Get("faults").Items[i]) {
-			ignored = slices.DeleteFunc(ignored, func(part string) bool { return part == fmt.Sprintf("faults[%d]", i) })
-		}
-	}
+	ignored = append(ignored, faults...)
 	for _, key := range []string{"duration", "clients.start"} { // every starter has these two
 		makesRoom := key == "duration" && slices.ContainsFunc(s.Faults, func(f scenario.Fault) bool { return f.At != nil })
 		if !makesRoom && slices.ContainsFunc(s.Set(), func(set string) bool { return strings.HasPrefix(set, key+"=") }) {
@@ -164,6 +161,16 @@ func (t *Test) noteIgnored(s *scenario.Scenario) {
 	if len(ignored) > 0 && !slices.Contains(t.Notes, note) {
 		t.Notes = append(t.Notes, note)
 	}
+}
+
+func ignoredFaultsOf(s *scenario.Scenario) []string {
+	ignored := s.Failures().LeftOut
+	for i := range s.Faults {
+		if isTimed(s.Document().Get("faults").Items[i]) {
+			ignored = slices.DeleteFunc(ignored, func(part string) bool { return part == fmt.Sprintf("faults[%d]", i) })
+		}
+	}
+	return ignored
 }
 
 func newPoint(s *scenario.Scenario) (*point, error) {
@@ -183,7 +190,7 @@ func newPoint(s *scenario.Scenario) (*point, error) {
 		return nil, err
 	}
 
-	p := &point{given: s, instance: instance, layout: s.Layout()}
+	p := &point{given: s, instance: instance, layout: s.Layout(), ignoredFaults: ignoredFaultsOf(s)}
 	p.firstLeader = p.chooseFirstLeader()
 	if s.Domains.MayFail() || len(s.Faults) > 0 {
 		if s, err = s.With("failures=null"); err != nil {

@@ -1,6 +1,10 @@
 package deployment
 
-import "slices"
+import (
+	"slices"
+
+	"lightcone/internal/setup/layout"
+)
 
 // Verdict says whether the service survives a case.
 type Verdict string
@@ -159,7 +163,7 @@ func (p *Point) survivedScope() Scope {
 		return ""
 	}
 	scopes := []Scope{Server}
-	if slices.ContainsFunc(p.point.layout.Zones(), func(zone string) bool { return !isNumbered(zone) }) {
+	if slices.ContainsFunc(p.point.layout.Zones(), func(zone string) bool { return !layout.IsNumbered(zone) }) {
 		scopes = append(scopes, Zone)
 	}
 	if len(p.point.layout.Sites()) > 1 {

@@ -18,6 +18,9 @@ func (row *Row) fails() bool { return row.Survives != Yes }
 
 // phrase returns the words that introduce a fact about a case, such as "with east lost".
 func (row *Row) phrase() string {
+	if row.Kind == NoFault && row.Leader != nil {
+		return "with the " + row.Name
+	}
 	if row.Kind == NoFault {
 		return "without a fault"
 	}
@@ -219,10 +222,14 @@ func (r *Results) survivalSentence() string {
 			return "Some losses have no verdict, so compare the deployments in the table."
 		}
 	}
+	lacksZones := slices.ContainsFunc(r.Points, func(p *Point) bool { return p.point.layout.UnnamedZones() != "" })
 	for _, scope := range []Scope{Site, Zone, Server} {
+		if scope == Zone && lacksZones { // nothing says whether that deployment would survive one
+			continue
+		}
 		var labels []string
 		for _, p := range r.Points {
-			if p.Survives == scope {
+			if p.Survives == scope || p.Survives == Zone && scope == Server {
 				labels = append(labels, p.Label)
 			}
 		}

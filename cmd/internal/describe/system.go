@@ -16,6 +16,7 @@ type System struct {
 	Settings   []Setting `json:"settings"`
 	Aliases    []Alias   `json:"aliases"`
 	NotModeled []Gap     `json:"not_modeled"`
+	Decides    string    `json:"decides"` // the kinds of goal, in words
 }
 
 // Setting is a key of a system's scenario, with its value as YAML.
@@ -56,7 +57,7 @@ func SystemOf(c *scenario.Catalog, name string) (System, error) {
 	if err != nil {
 		return System{}, err
 	}
-	d := System{Name: name, About: s.About, Caveat: s.Caveat, Protocol: s.Protocol}
+	d := System{Name: name, About: s.About, Caveat: s.Caveat, Protocol: s.Protocol, Decides: s.Decides.String()}
 	written, _ := document.Parse(name, study.Scenario()) // it has "3 replicas", where the scenario has 6 nodes
 	d.Settings = append(d.Settings, Setting{"nodes", written.Get("nodes").Raw})
 	for _, key := range written.Get("params").Keys {

@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/analysis/metrics"
 	"lightcone/protocols/declare"
 	"lightcone/sim/amount"
 )
@@ -22,6 +23,10 @@ type entry struct {
 }
 
 func (e entry) isScenario() bool { return e.scenario != nil }
+
+func (e entry) hasOwnDuration() bool {
+	return e.isScenario() && e.scenario.Question().Facts&metrics.OurDuration == 0
+}
 
 func (e entry) name() string {
 	if e.isScenario() {

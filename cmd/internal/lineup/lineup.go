@@ -17,6 +17,7 @@ import (
 	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/setup/precedence"
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
@@ -38,25 +39,27 @@ const seeds = 10
 var ownKeys = []string{"protocol", "nodes", "timers", "params"}
 
 // Sweep returns the sweep, which has one case for each protocol. The file that it saves has the options written in.
-func Sweep(c *scenario.Catalog, r Request) (*sweep.Sweep, error) {
+// It also returns the goals of the files that only stress judges.
+func Sweep(c *scenario.Catalog, r Request) (w *sweep.Sweep, forStress []string, err error) {
 	entries, err := lookUp(c, r.Protocols)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	text, options, err := write(c, r, entries)
+	goals, forStress := goalsOf(entries, r)
+	text, options, err := write(c, r, entries, goals)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	name := scenario.NameOf(strings.Join(prose.Strings(entries, entry.name), "-") + ".yaml")
-	w, err := open(c, name+".yaml", text, options)
+	w, err = open(c, name+".yaml", text, options)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	// The text has the duration of the first starter, and another protocol may need longer for a failover.
 	if needed := defaultDuration(w.Scenario); needed > time.Duration(w.Scenario.Duration) {
 		text = durationLine.ReplaceAllString(text, "duration: "+amount.Short(needed))
 		if w, err = open(c, name+".yaml", text, options); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
 	// If no file has the same points, the report gives the overrides in its command, as for any sweep.
@@ -64,7 +67,35 @@ func Sweep(c *scenario.Catalog, r Request) (*sweep.Sweep, error) {
 	for _, goal := range w.Scenario.Goals { // the writer escapes < and >
 		w.Rewritten = strings.ReplaceAll(w.Rewritten, document.Quoted(goal), strconv.Quote(goal))
 	}
-	return w, nil
+	w.DefaultDuration = true
+	return w, forStress, nil
+}
+
+// goalsOf returns the goals of all entries, which a comparison judges for each of them. The flag --goal replaces them.
+func goalsOf(entries []entry, r Request) (goals, forStress []string) {
+	if r.hasGoals() {
+		return nil, nil
+	}
+	for _, e := range entries {
+		if !e.isScenario() {
+			continue
+		}
+		for _, text := range e.scenario.Goals {
+			g, _ := metrics.ParseGoal(text) // reading the scenario has checked it
+			switch {
+			case slices.Contains(goals, text) || slices.Contains(forStress, text):
+			case g.Relation == "=":
+				forStress = append(forStress, text)
+			default:
+				goals = append(goals, text)
+			}
+		}
+	}
+	return goals, forStress
+}
+
+func (r Request) hasGoals() bool {
+	return len(r.Options.Goals) > 0 || slices.ContainsFunc(r.Options.Set, func(set string) bool { return topKey(set) == "goals" })
 }
 
 var durationLine = regexp.MustCompile(`(?m)^duration: .*$`)
@@ -94,7 +125,7 @@ func defaultDuration(s *scenario.Scenario) (longest time.Duration) {
 }
 
 // write returns the text of the sweep, and the options that are not written into it.
-func write(c *scenario.Catalog, r Request, entries []entry) (string, sweep.Options, error) {
+func write(c *scenario.Catalog, r Request, entries []entry, goals []string) (string, sweep.Options, error) {
 	options := r.Options
 	keys := ownKeysOf(c, entries)
 	var own []string
@@ -133,7 +164,9 @@ func write(c *scenario.Catalog, r Request, entries []entry) (string, sweep.Optio
 		}
 		longest = max(longest, duration)
 		inCase := keys
-		if duration == 0 && !isVaried(r, "duration") { // it ends by itself, and another column's duration could cut it short
+		// Another column's duration could cut short a run that ends by itself, or decide a goal.
+		keepsDuration := duration == 0 || (goals != nil || r.hasGoals()) && e.hasOwnDuration() && !setsDuration(r)
+		if keepsDuration && !isVaried(r, "duration") {
 			inCase = append(slices.Clip(keys), "duration")
 		}
 		cases += fmt.Sprintf("      %s: %s\n", e.name(), caseOf(text, inCase))
@@ -142,7 +175,14 @@ func write(c *scenario.Catalog, r Request, entries []entry) (string, sweep.Optio
 		first, err = sharedPart(first, longest)
 		errs = append(errs, err)
 	}
+	if goals != nil {
+		first += "goals: [" + strings.Join(prose.Strings(goals, strconv.Quote), ", ") + "]\n"
+	}
 	return fmt.Sprintf("%sseeds: %d\nvary:\n  protocol:\n    cases:\n%s", first, seeds, cases), options, document.Distinct(errs...)
+}
+
+func setsDuration(r Request) bool {
+	return slices.ContainsFunc(r.Options.Set, func(set string) bool { return topKey(set) == "duration" })
 }
 
 // hasSites reports whether sites give the protocols their sizes.

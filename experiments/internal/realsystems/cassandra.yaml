@@ -20,6 +20,9 @@ params:
   hint-every: 10s # the period of the hint dispatcher, which is no setting
 clients:
   repeat: false # our coordinator would give a repeated write a new timestamp
+decides:
+  kinds: [survival, outage-time, damage, latency]
+  margin: 4s # the largest that was measured for any system
 not-modeled:
   - faults: [crash, pause, partition]
     if: {several-sites: true, site-loses: majority, settings: [read-level=local-quorum, write-level=local-quorum]}
@@ -36,10 +39,11 @@ not-modeled:
   - faults: [disk-lost, disk-old, lose-writes, tear-writes, rot]
     why: Repairs and the replacement of a node are left out.
 aliases:
-  write_request_timeout: {param: timeout, unit: 1ms}
+  write_request_timeout: {param: timeout, unit: 1ms, follows: {hand-off: 0.5 * $}}
   write_request_timeout_in_ms: {param: timeout, unit: 1ms}
+  read: {param: read, follows: {repair: "false"}, when: [one, local-one, "1"]} # one replica has nothing to compare
   read_request_timeout: {hint: "there is no equivalent; write_request_timeout comes nearest, since the model applies it to reads too"}
   consistency: {hint: "set params.read and params.write to the level, such as ONE or LOCAL_QUORUM"}
-  replication_factor: {hint: "set params.replicas, which counts the copies in all sites together"}
-  hinted_handoff_enabled: {hint: "true is the default; for false, set params.hand-off=0s"}
+  replication_factor: {means: {any: params.replicas=$}, hint: "set params.replicas, which counts the copies in all sites together"}
+  hinted_handoff_enabled: {means: {"false": params.hand-off=0s}, hint: "true is the default; for false, set params.hand-off=0s"}
   max_hint_window: {hint: "there is no equivalent, since the model stores hints without a limit; params.hand-off=0s stores none"}

@@ -16,9 +16,14 @@ params:
   check-quorum: true # COCKROACH_RAFT_ENABLE_CHECKQUORUM
   reads: lease # the leaseholder answers alone
 clients: 3
+decides:
+  kinds: [survival, outage-time, damage, latency]
+  margin: 3s # a new leader waits for the old lease
+  syncs-writes: true
+  replicas: 3 # num_replicas
 not-modeled:
   - faults: [crash, pause, partition, mute, deafen]
-    if: {servers-over: 3, at-once: 2}
+    if: {servers-over: 3, at-once: 2, except-one-site: true}
     why: Each range of CockroachDB has three replicas by default, however many nodes there are, but every server of the model votes.
   - faults: [crash, pause, partition, mute, deafen]
     if: {hits: leader}
@@ -36,7 +41,7 @@ not-modeled:
     why: A node of CockroachDB that has lost or damaged data must be replaced, and the model just restarts it.
 aliases:
   COCKROACH_RAFT_HEARTBEAT_INTERVAL_TICKS: {param: heartbeat, unit: 500ms}
-  COCKROACH_RAFT_ENABLE_CHECKQUORUM: {param: check-quorum}
+  COCKROACH_RAFT_ENABLE_CHECKQUORUM: {hint: "true is the default; for false, set params.check-quorum=false and params.reads=read-index, since the model's leases need it"}
   COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS: {hint: "set params.election-min to 500ms for each tick, and params.election-max to that plus the jitter, which is 2s by default"}
   num_replicas: {hint: "give the number of replicas with --nodes"}
   lease_preferences: {hint: "name the sites with --leader, the best first"}

@@ -17,6 +17,10 @@ params:
   reads: read-index # linearizable reads; stale stands for serializable ones
   blocking-sync: true # one loop syncs the log and sends the heartbeats
 clients: 3
+decides:
+  kinds: [survival, outage-time, damage, latency]
+  margin: 1s # real failovers took up to 0.7 s longer
+  syncs-writes: true
 not-modeled:
   - faults: [partition]
     if: {partial: true, hits: leader}
@@ -25,6 +29,11 @@ not-modeled:
     why: A member of etcd that has lost or damaged data must be removed and added again, and the model just restarts it.
 aliases:
   heartbeat-interval: {param: heartbeat, unit: 1ms}
-  election-timeout: {param: election-timeout, unit: 1ms}
-  consistency: {hint: "linearizable reads are the default; for serializable ones, set params.reads=stale"}
+  election-timeout:
+    param: election-timeout
+    unit: 1ms
+    limits:
+      election-timeout >= 5 * heartbeat: etcd does not start unless its election timeout is at least five heartbeats
+      50s >= election-timeout: etcd does not start with an election timeout of more than 50 s
+  consistency: {means: {s: params.reads=stale, l: params.reads=read-index}, hint: "linearizable reads are the default; for serializable ones, set params.reads=stale"}
   members: {role: all}

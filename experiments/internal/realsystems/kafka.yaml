@@ -1,5 +1,4 @@
-# The producer has acks=all, and min.insync.replicas is 1. For 2, set params.strict=true; params.acks is then
-# min.insync.replicas minus one. For a producer with acks=1, set params.replication=async.
+# The producer has acks=all, and min.insync.replicas is 1.
 #
 # Sources: KRaftConfigs.java, QuorumConfig.java, ReplicationConfigs.java and ServerLogConfigs.java in
 # https://github.com/apache/kafka
@@ -19,6 +18,9 @@ params:
   witnesses: 3 # the controllers
   witness-timeout: 2s # controller.quorum.fetch.timeout.ms
 clients: 3
+decides:
+  kinds: [survival, outage-time, damage, latency]
+  margin: 4s # the largest that was measured for any system
 not-modeled:
   - faults: [disk-slow, disk-full]
     why: Kafka acknowledges a write without syncing its disks, but the model syncs every write.
@@ -34,9 +36,13 @@ aliases:
   broker.session.timeout.ms: {param: timeout, unit: 1ms}
   broker.heartbeat.interval.ms: {param: ping, unit: 1ms}
   controller.quorum.fetch.timeout.ms: {param: witness-timeout, unit: 1ms}
-  acks: {hint: "for acks=1, set params.replication=async in its place; acks=all is the default; acks=0 has no equivalent, and acks=1 comes nearest"}
-  min.insync.replicas: {hint: "1 is the default; for 2, set params.strict=true; for more, also set params.acks to min.insync.replicas minus one"}
-  replication.factor: {hint: "give the number of replicas with --nodes"}
+  acks:
+    means: {"1": params.replication=async, all: params.replication=sync, "-1": params.replication=sync}
+    hint: "for acks=1, set params.replication=async in its place, without params.strict; acks=all is the default; acks=0 has no equivalent, and acks=1 comes nearest"
+  min.insync.replicas:
+    means: {"1": params.strict=false, "2": params.strict=true}
+    hint: "for 2, set params.strict=true; for more, also set params.acks to min.insync.replicas minus one"
+  replication.factor: {means: {any: nodes=$ replicas}, hint: "give the number of replicas under nodes"}
   replica.lag.time.max.ms: {hint: "there is no equivalent; broker.session.timeout.ms comes nearest, since the model also drops a follower after that time"}
   unclean.leader.election.enable: {hint: "false is the default; for true, params.promote-stale=true comes nearest"}
   controllers: {role: witnesses}

@@ -1,9 +1,8 @@
-# For synchronous_mode, set params.replication=sync. For synchronous_mode_strict, also set params.strict=true.
 # If you lower the timeout, lower the lease too, since a failover waits for both.
 # The writes that a crash loses follow from params.lag, so set that to the lag that you measure.
 #
 # Sources: patroni/config.py, patroni/ha.py, patroni/postgresql/sync.py and docs/ha_multi_dc.rst in
-# https://github.com/patroni/patroni (3.0.2)
+# https://github.com/patroni/patroni (3.0.2). The limits on ttl are those of 3.2 and later.
 #
 # A crash here is a host that goes silent. If only the processes of a synchronous standby are killed, its
 # peers see its connections close, and Patroni replaces it within 10 s.
@@ -27,6 +26,10 @@ params:
   witnesses: 3 # the members of etcd
   witness-timeout: 1s # etcd's --election-timeout
 clients: 3
+decides:
+  kinds: [survival, outage-time, damage, latency]
+  margin: 4s # real failovers took up to 4 s longer
+  syncs-writes: true # synchronous_commit
 not-modeled:
   - faults: [disk-full]
     if: {hits: follower, settings: [replication=sync, replication=semi-sync]}
@@ -38,12 +41,21 @@ not-modeled:
   - faults: [disk-lost, disk-old, lose-writes, tear-writes, rot]
     why: How PostgreSQL detects damaged data, and how Patroni rebuilds a server, is left out.
 aliases:
-  ttl: {param: timeout, unit: 1s}
-  loop_wait: {param: ping, unit: 1s}
+  ttl:
+    param: timeout
+    unit: 1s
+    limits:
+      timeout >= 20s: Patroni raises a ttl below 20 s to that value
+      timeout >= 2 * lease - ping: Patroni shortens its timers unless loop_wait + 2 * retry_timeout is at most ttl
+  loop_wait: {param: ping, unit: 1s, follows: {lease: $ + lease - ping}}
   synchronous_node_count: {param: standbys}
   retry_timeout: {hint: "set params.lease to loop_wait + retry_timeout, such as params.lease=20s for the defaults"}
-  synchronous_mode: {hint: "for on, set params.replication=sync; off is the default; quorum has no equivalent, and params.replication=semi-sync comes nearest"}
-  synchronous_mode_strict: {hint: "for true, set params.replication=sync and params.strict=true"}
+  synchronous_mode:
+    means: {"on": params.replication=sync, "true": params.replication=sync, "off": params.replication=async, "false": params.replication=async}
+    hint: "for on, set params.replication=sync; quorum has no equivalent, and params.replication=semi-sync with params.standbys=0 comes nearest"
+  synchronous_mode_strict:
+    means: {"on": params.strict=true, "true": params.strict=true, "off": params.strict=false, "false": params.strict=false}
+    hint: "for true, set params.replication=sync and params.strict=true"
   maximum_lag_on_failover: {hint: "there is no equivalent, since the model counts no bytes; params.lag sets how long the standby lags"}
   failsafe_mode: {hint: "there is no equivalent for true; params.lease=0s comes nearest, but also keeps an isolated primary serving"}
   etcd: {role: witnesses}

@@ -16,10 +16,13 @@ params:
   promote-stale: true # sentinelSelectSlave takes the best replica that responds
   reads: local
   ping: 1s # SENTINEL_PING_PERIOD
-  timeout: 30s # down-after-milliseconds
+  timeout: 31s # down-after-milliseconds plus one ping, since Sentinel counts from the first unanswered ping
   witnesses: 3 # the sentinels
   witness-timeout: 1s # Sentinel has no such setting; this is the period at which sentinels ping each other
 clients: 3
+decides:
+  kinds: [survival, outage-time, damage, latency]
+  margin: 3s # real failovers took up to 2.4 s longer
 not-modeled:
   - faults: [crash]
     if: {early-restart: true}
@@ -30,7 +33,7 @@ not-modeled:
   - faults: [crash, pause, partition, mute, deafen]
     if: {hits: leader}
     failover-adds: 3s
-    why: Sentinels start their timers at the first unanswered ping, and then need time to elect a leader and promote a replica.
+    why: Sentinels need time to elect a leader and promote a replica.
   - faults: [crash, pause]
     if: {at-once: 2}
     failover-adds: 6m
@@ -38,9 +41,9 @@ not-modeled:
   - faults: [disk-lost, disk-old, lose-writes, tear-writes, rot]
     why: Redis restarts from its last snapshot, but the model has a log.
 aliases:
-  down-after-milliseconds: {param: timeout, unit: 1ms}
-  min-replicas-to-write: {hint: "there is no equivalent; params.lease=10s comes nearest, but it follows the sentinels and not the replicas, and stops reads as well as writes"}
-  min-replicas-max-lag: {hint: "there is no equivalent; params.lease comes nearest, but it follows the sentinels and not the replicas, and stops reads as well as writes"}
+  down-after-milliseconds: {param: timeout, unit: 1ms, as: "min(2 * $, $ + 1s)", follows: {ping: "min(1s, 0.5 * $)"}}
+  min-replicas-to-write: {hint: "there is no equivalent, so a primary that is cut off goes on taking writes"}
+  min-replicas-max-lag: {hint: "there is no equivalent, so a primary that is cut off goes on taking writes"}
   quorum: {hint: "the quorum is always a majority of the sentinels; params.witnesses sets their number"}
   failover-timeout: {hint: "there is no equivalent; params.witness-timeout, after which the sentinels vote again, comes nearest"}
   appendfsync: {hint: "there is no equivalent, since the model syncs every write, as with always; disk.latency sets how long that takes"}

@@ -32,9 +32,10 @@ type Claim struct {
 	Site  string // the only site whose clients the goal is about; "" means all
 
 	// These are needed only if a case has runs.
-	Bound    Bound
-	IsLength bool                 // of an outage or of lost writes, so a run without one says nothing about it
-	Text     func(float64) string // formats a value with its unit
+	Bound     Bound
+	IsLength  bool                 // of an outage or of lost writes, so a run without one says nothing about it
+	IsMaximum bool                 // the quantity is the highest value of a run, so an upper bound is for every run
+	Text      func(float64) string // formats a value with its unit
 }
 
 // Case is a set of runs that a goal covers: those of a sweep's point, or a row of stress.
@@ -43,10 +44,15 @@ type Case struct {
 	Runs   []Run
 	AtMost bool // the truth may be better than the values, so they can withhold a goal, but not miss it
 	Notes  []caveats.Note
+
+	Advice string // how to get a verdict if its values speak against the goal; may be ""
 }
 
 // LongerFailovers names the margin of a note, for the case that adds it to each failover.
 const LongerFailovers = "the part of the failover that is not modeled"
+
+// Unanswered names the case that has the longest time in which operations waited and none succeeded.
+const Unanswered = "counting the time in which operations waited and none succeeded"
 
 // Run is the value of a goal's quantity in one run.
 type Run struct {
@@ -60,6 +66,10 @@ var objectives = map[string]string{"rto": "longest_outage", "rpo": "recovery_poi
 // IsObjective reports whether a goal bounds every run, and not their mean.
 func (g Goal) IsObjective() bool {
 	return objectives[g.Metric] != "" && (g.Relation == "<" || g.Relation == "<=")
+}
+
+func (p Proposal) boundsEveryRun(g Goal) bool {
+	return g.IsObjective() || p.Claim.IsMaximum && p.Claim.Bound.Upper
 }
 
 // MeanOf returns the words for the mean of a quantity, whose own words may name the worst of a run.
@@ -80,7 +90,7 @@ func (p Proposal) check(g Goal) Finding {
 	if gap, ok := p.gapOfEstimate(); ok {
 		return Finding{Judgment: Undecided, Subject: f.Subject, Value: gap.Text, Distance: math.Inf(1), Why: gap.Intent}
 	}
-	if g.IsObjective() {
+	if p.boundsEveryRun(g) {
 		f = p.byWorstRun(g)
 	}
 	if f.Judgment == Missed {
@@ -89,6 +99,7 @@ func (p Proposal) check(g Goal) Finding {
 	if k, isEndless := p.endlessCase(); isEndless {
 		f.Judgment = Missed
 		f.Value = "unbounded"
+		f.Basis = ""
 		f.Why = joined(k.Name, "the harm lasts until the repair")
 		f.Distance = math.Inf(1)
 		return f
@@ -122,6 +133,7 @@ func (p Proposal) byWorstRun(g Goal) Finding {
 		return f
 	}
 	f.Value = p.Claim.Text(worst.Value)
+	f.Basis = ""
 	if worst.Value > 0 {
 		f.Value += " in the worst run (" + joined(k.Name, fmt.Sprint("seed ", worst.Seed)) + ")"
 		f.caveat = "more seeds may find a worse one"
@@ -132,7 +144,7 @@ func (p Proposal) byWorstRun(g Goal) Finding {
 	if beyond := p.Claim.beyond(k); beyond > 0 {
 		f.Judgment = Missed
 		f.Why = fmt.Sprintf("the bound is exceeded in %d of %s", beyond, prose.Count(len(k.Runs), "run"))
-		if p.Estimate.Judgment == Met && p.Claim.objectionOfValues(k, false) == "" {
+		if g.IsObjective() && p.Estimate.Judgment == Met && p.Claim.objectionOfValues(k, false) == "" {
 			f.Why += fmt.Sprintf("; to bound only the mean, ask for %s%s%s", objectives[g.Metric], g.Relation, g.Value)
 		}
 	}
@@ -169,7 +181,10 @@ func (p Proposal) objection(g Goal) string {
 		}
 	}
 	for _, k := range p.Cases {
-		if text := p.Claim.objectionOfValues(k, g.IsObjective()); text != "" {
+		switch text := p.Claim.objectionOfValues(k, p.boundsEveryRun(g)); {
+		case text != "" && k.Advice != "":
+			return text + "; " + k.Advice
+		case text != "":
 			return text
 		}
 	}
@@ -177,7 +192,7 @@ func (p Proposal) objection(g Goal) string {
 }
 
 // objectionOfValues says how the values of a case fail the bound, or returns "".
-func (c Claim) objectionOfValues(k Case, isObjective bool) string {
+func (c Claim) objectionOfValues(k Case, isForEveryRun bool) string {
 	var values []float64
 	for _, r := range k.Runs {
 		if !math.IsNaN(r.Value) && !(c.IsLength && r.Value == 0) {
@@ -195,7 +210,7 @@ func (c Claim) objectionOfValues(k Case, isObjective bool) string {
 	switch {
 	case math.IsInf(worst, 1) && c.Bound.Upper:
 		return joined(k.Name, "it may last until the repair")
-	case isObjective && !c.Bound.allows(worst):
+	case isForEveryRun && !c.Bound.allows(worst):
 		return joined(k.Name, "it may be up to "+c.Text(worst))
 	case c.Bound.allows(mean):
 		return ""

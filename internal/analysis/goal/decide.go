@@ -18,11 +18,19 @@ type Finding struct {
 	Why      string  `json:"why,omitempty"` // a clause on what stands in the way of a goal that is not met
 	// Subject names the quantity exactly, as in "downtime per failure". If it is empty, the goal's own name does.
 	Subject string `json:"-"`
+	// Basis says how the value sums up the runs: [OnAverage] or [Pooled]. It is empty if Subject or Value says so.
+	Basis string `json:"-"`
 
 	// Only the judge sets these.
 	isObjection bool   // Why overrules the value, and so comes first
 	caveat      string // a clause that qualifies a goal that is met
 }
+
+// The values of Finding.Basis.
+const (
+	OnAverage = "on average"
+	Pooled    = "with all runs pooled"
+)
 
 // Point is one of the settings among which the user chooses.
 type Point struct {
@@ -161,6 +169,9 @@ func (p Point) describe(goals []Goal) string {
 			continue
 		}
 		fact := cmp.Or(f.Subject, goals[i].Metric) + " is " + f.Value
+		if f.Basis != "" {
+			fact += " " + f.Basis
+		}
 		if goals[i].Relation == "=" { // the name is not a metric, so the value must be a clause
 			fact = f.Value
 		}

@@ -55,11 +55,6 @@ func SiteOf(name string) string {
 	return site
 }
 
-// IsTail reports whether a metric is the 99th percentile of the reads or the writes, of all clients or at one site.
-func IsTail(name string) bool {
-	return name == ReadTail || name == WriteTail || isAtSite(name, ReadTail, WriteTail)
-}
-
 // isAtSite reports whether a name is the result of AtSite for one of some metrics.
 func isAtSite(name string, metrics ...string) bool {
 	_, metric, hasSite := strings.Cut(name, ": ")
@@ -81,6 +76,7 @@ const (
 	LimitedSpeed                   // of a processor, a disk or a link; otherwise the throughput only repeats the load
 	Compared                       // it is a comparison of protocols or of a few cases
 	BackupReads                    // its clients read from backups
+	OurDuration                    // its text has no duration that the user wrote
 )
 
 // topics is a set of the questions that a sweep can ask by varying a setting.
@@ -113,6 +109,7 @@ const (
 // row describes a metric.
 type row struct {
 	name    string
+	is      Nature
 	leads   Facts  // any of these makes it lead
 	answers topics // it comes first if one of these is varied
 	roles   Roles
@@ -124,79 +121,79 @@ type row struct {
 // table lists the general metrics, the most important first.
 var table = []row{
 	// Availability by time is essential only with faults; see isEssential.
-	{name: ByTime, leads: MayBeDown | HasDiagram | System, answers: faults, roles: OfClients | Tracked | Spotless},
-	{name: meter.AvailabilityName, leads: Any, answers: loss, roles: OfClients | Spotless | essential,
+	{name: ByTime, is: served, leads: MayBeDown | HasDiagram | System, answers: faults, roles: OfClients | Tracked | Spotless},
+	{name: meter.AvailabilityName, is: served, leads: Any, answers: loss, roles: OfClients | Spotless | essential,
 		reads: meter.ReadsName, writes: meter.WritesName},
-	{name: declare.WritesLost, leads: HasFaults, answers: faults, roles: essential | optional},
-	{name: meter.StaleName, leads: Store, answers: clocks | quorums, roles: OfClients | essential | optional},
-	{name: meter.OwnWritesName, leads: BackupReads, roles: OfClients | essential | optional | detail},
-	{name: Throughput, leads: LimitedSpeed | System, answers: load},
-	{name: meter.MedianName, leads: Any, answers: load | delay | quorums, roles: OfClients | essential,
+	{name: declare.WritesLost, is: Nature{Kind: Damage}, leads: HasFaults, answers: faults, roles: essential | optional},
+	{name: meter.StaleName, is: Nature{Kind: Damage, Form: BadShare}, leads: Store, answers: clocks | quorums, roles: OfClients | essential | optional},
+	{name: meter.OwnWritesName, is: Nature{Kind: Damage, Form: BadShare}, leads: BackupReads, roles: OfClients | essential | optional | detail},
+	{name: Throughput, is: capacity, leads: LimitedSpeed | System, answers: load},
+	{name: meter.MedianName, is: median, leads: Any, answers: load | delay | quorums, roles: OfClients | essential,
 		successes: meter.OKMedianName, reads: ReadMedian, writes: WriteMedian},
-	{name: meter.TailName, leads: Any, answers: delay | loss, roles: OfClients,
+	{name: meter.TailName, is: percentile(0.99), leads: Any, answers: delay | loss, roles: OfClients,
 		successes: meter.OKTailName, reads: ReadTail, writes: WriteTail},
-	{name: Bottleneck, leads: Any, answers: load},
-	{name: Recovery, leads: Any, answers: faults},
-	{name: Headroom, leads: Any},
-	{name: MTTF, leads: FaultsRecur | HasDiagram, roles: OfClients | Tracked},
-	{name: MTTR, leads: FaultsRecur | HasDiagram, roles: OfClients | Tracked},
-	{name: Longest, leads: Compared, answers: faults, roles: OfClients | Tracked | Spotless},
+	{name: Bottleneck, is: capacity, leads: Any, answers: load},
+	{name: Recovery, is: outageLength, leads: Any, answers: faults},
+	{name: Headroom, is: capacity, leads: Any},
+	{name: MTTF, is: Nature{Kind: Survival}, leads: FaultsRecur | HasDiagram, roles: OfClients | Tracked},
+	{name: MTTR, is: outageLength, leads: FaultsRecur | HasDiagram, roles: OfClients | Tracked},
+	{name: Longest, is: outageLength, leads: Compared, answers: faults, roles: OfClients | Tracked | Spotless},
 	{name: meter.MessagesName, leads: Compared, roles: OfClients},
-	{name: meter.ServedName, leads: System, roles: OfClients | Spotless | detail},
-	{name: Outages, leads: System, roles: OfClients | Tracked | Spotless},
+	{name: meter.ServedName, is: served, leads: System, roles: OfClients | Spotless | detail},
+	{name: Outages, is: Nature{Kind: Survival}, leads: System, roles: OfClients | Tracked | Spotless},
 	{name: meter.AskedName, leads: System, roles: OfClients | Tally | detail},
 
 	{name: "time to skew limit", leads: Any, answers: clocks, roles: ofClocks},
 	{name: "messages that the wall clock inverts", leads: Any, answers: clocks, roles: ofClocks},
-	{name: SyncedSkew, leads: Any, answers: clocks, roles: ofClocks},
-	{name: "max clock skew", leads: Any, answers: clocks, roles: ofClocks},
-	{name: "max clock skew after a round", leads: Any, roles: ofClocks},
+	{name: SyncedSkew, is: maximum, leads: Any, answers: clocks, roles: ofClocks},
+	{name: "max clock skew", is: maximum, leads: Any, answers: clocks, roles: ofClocks},
+	{name: "max clock skew after a round", is: maximum, leads: Any, roles: ofClocks},
 	{name: "bound on clock skew after a round", leads: Any, roles: ofClocks},
 	{name: "clock messages per round", leads: Any, roles: ofClocks},
-	{name: "max Cristian bound", leads: Any, roles: ofClocks},
+	{name: "max Cristian bound", is: maximum, leads: Any, roles: ofClocks},
 	{name: "round trip of max Cristian bound", leads: Any, roles: ofClocks},
 	{name: "final clock skew", leads: Any, roles: ofClocks},
-	{name: "max clock error once synchronized", leads: Any, roles: ofClocks},
-	{name: "max clock error", leads: Any, roles: ofClocks},
+	{name: "max clock error once synchronized", is: maximum, leads: Any, roles: ofClocks},
+	{name: "max clock error", is: maximum, leads: Any, roles: ofClocks},
 	{name: "mean clock skew", leads: Any, roles: ofClocks},
 
-	{name: meter.ReadsName, roles: OfClients | Spotless | detail},
-	{name: meter.WritesName, roles: OfClients | Spotless | detail},
-	{name: ReadMedian, roles: OfClients | detail},
-	{name: WriteMedian, roles: OfClients | detail},
-	{name: ReadTail, roles: OfClients | detail},
-	{name: WriteTail, roles: OfClients | detail},
-	{name: meter.MeanName, roles: OfClients | detail},
-	{name: meter.P95Name, roles: OfClients | detail},
-	{name: meter.P999Name, roles: OfClients | detail},
-	{name: meter.MaximumName, roles: OfClients | detail},
-	{name: meter.ErrorRateName, roles: OfClients | detail},
+	{name: meter.ReadsName, is: served, roles: OfClients | Spotless | detail},
+	{name: meter.WritesName, is: served, roles: OfClients | Spotless | detail},
+	{name: ReadMedian, is: median, roles: OfClients | detail},
+	{name: WriteMedian, is: median, roles: OfClients | detail},
+	{name: ReadTail, is: percentile(0.99), roles: OfClients | detail},
+	{name: WriteTail, is: percentile(0.99), roles: OfClients | detail},
+	{name: meter.MeanName, is: meanLatency, roles: OfClients | detail},
+	{name: meter.P95Name, is: percentile(0.95), roles: OfClients | detail},
+	{name: meter.P999Name, is: percentile(0.999), roles: OfClients | detail},
+	{name: meter.MaximumName, is: Nature{Kind: Latency, Form: RunsMaximum, Below: 1}, roles: OfClients | detail},
+	{name: meter.ErrorRateName, is: unserved, roles: OfClients | detail},
 	{name: meter.EndedName, roles: OfClients | detail},
-	{name: ByRequest, roles: OfClients | Tracked | Spotless | detail},
-	{name: Nines, roles: OfClients | Tracked | detail},
-	{name: Unavailability, roles: OfClients | Tracked | Spotless | detail},
-	{name: ByProbes, roles: OfClients | Tracked | Spotless | detail},
+	{name: ByRequest, is: served, roles: OfClients | Tracked | Spotless | detail},
+	{name: Nines, is: Nature{Kind: OutageTime, Form: InNines}, roles: OfClients | Tracked | detail},
+	{name: Unavailability, is: unserved, roles: OfClients | Tracked | Spotless | detail},
+	{name: ByProbes, is: served, roles: OfClients | Tracked | Spotless | detail},
 	{name: Excused, roles: OfClients | detail},
-	{name: ByOperation, roles: OfClients | Tracked | detail},
+	{name: ByOperation, is: served, roles: OfClients | Tracked | detail},
 	{name: meter.OKName, roles: OfClients | Tally | detail},
 	{name: meter.FailedName, roles: OfClients | Tally | detail},
 	{name: meter.UnknownName, roles: OfClients | Tally | detail},
 	{name: meter.UnderWayName, roles: OfClients | Tally | detail},
 	{name: meter.AttemptsPerName, roles: OfClients},
 	{name: meter.BetweenName, roles: OfClients | detail},
-	{name: meter.OKMeanName, roles: OfClients | detail},
-	{name: meter.OKMedianName, roles: OfClients | detail},
-	{name: meter.OKP95Name, roles: OfClients | detail},
-	{name: meter.OKTailName, roles: OfClients | detail},
-	{name: meter.OKP999Name, roles: OfClients | detail},
+	{name: meter.OKMeanName, is: meanLatency, roles: OfClients | detail},
+	{name: meter.OKMedianName, is: median, roles: OfClients | detail},
+	{name: meter.OKP95Name, is: percentile(0.95), roles: OfClients | detail},
+	{name: meter.OKTailName, is: percentile(0.99), roles: OfClients | detail},
+	{name: meter.OKP999Name, is: percentile(0.999), roles: OfClients | detail},
 	{name: NodesDown, roles: Tally | detail},
-	{name: "downtime by quorum", roles: detail},
-	{name: "downtime by correlation", roles: detail},
-	{name: "downtime by partition", roles: detail},
-	{name: "downtime by failover", roles: detail},
-	{name: "downtime by restart and catch-up", roles: detail},
-	{name: "downtime by impaired leader", roles: detail},
-	{name: "downtime by stall", roles: detail},
+	{name: "downtime by quorum", is: unserved, roles: detail},
+	{name: "downtime by correlation", is: unserved, roles: detail},
+	{name: "downtime by partition", is: unserved, roles: detail},
+	{name: "downtime by failover", is: unserved, roles: detail},
+	{name: "downtime by restart and catch-up", is: unserved, roles: detail},
+	{name: "downtime by impaired leader", is: unserved, roles: detail},
+	{name: "downtime by stall", is: unserved, roles: detail},
 }
 
 // With returns the general metrics that have all of some roles, the most important first.
@@ -212,7 +209,8 @@ func With(roles Roles) (names []string) {
 // rowOf returns the row of a metric. That of a protocol's own metric has only a name.
 func rowOf(name string) (r row, isGeneral bool) {
 	if isAtSite(name, ReadMedian, WriteMedian, ReadTail, WriteTail) {
-		return row{name: name, roles: OfClients | detail}, true
+		_, metric, _ := strings.Cut(name, ": ")
+		return row{name: name, is: NatureOf(metric), roles: OfClients | detail}, true
 	}
 	i := slices.IndexFunc(table, func(r row) bool { return r.name == name })
 	if i < 0 {

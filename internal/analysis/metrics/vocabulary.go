@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -14,6 +15,7 @@ type Quantity struct {
 	ID      string   // such as write_latency_p50; if runs measure the quantity, this is the id of their metric
 	Aliases []string // such as put
 	Unit    string   // of a bound that has none
+	Kind    Kind     // "" for the figures of a diagram
 	Words   string   // how the line of a goal names it; "" if its names are exact enough
 
 	commands []string // those that judge it
@@ -57,18 +59,20 @@ var (
 
 // Vocabulary lists all quantities. A sweep also takes the id of any metric of its runs, and looks among those first.
 var Vocabulary = []Quantity{
-	{ID: ByTimeID, Aliases: []string{"availability"}, Unit: "of the time", Words: ByTime, commands: everywhere},
-	{ID: UnavailabilityID, Unit: "of the time", commands: everywhere},
-	{ID: NinesID, Unit: "nines", commands: everywhere},
-	{ID: YearlyDowntimeID, Aliases: []string{"downtime"}, Unit: "s/year", Words: "downtime", commands: everywhere},
+	{ID: ByTimeID, Kind: OutageTime, Aliases: []string{"availability"}, Unit: "of the time", Words: ByTime, commands: everywhere},
+	{ID: UnavailabilityID, Kind: OutageTime, Unit: "of the time", commands: everywhere},
+	{ID: NinesID, Kind: OutageTime, Unit: "nines", commands: everywhere},
+	{ID: YearlyDowntimeID, Kind: OutageTime, Aliases: []string{"downtime"}, Unit: "s/year", Words: "downtime", commands: everywhere},
 
-	{ID: LongestID, Aliases: []string{"rto", "outage", "failover"}, Unit: "s", Words: "the longest outage", commands: ofRuns},
-	{ID: RecoveryPointID, Aliases: []string{"rpo"}, Unit: "s", Words: "the longest span of lost writes", commands: ofRuns},
-	{ID: WritesLostID, Aliases: []string{"lost_writes"}, Unit: "writes", commands: ofRuns},
-	{ID: StaleReadsID, Unit: "of reads", commands: ofRuns},
-	{ID: ReadMedianID, Aliases: []string{"get"}, Unit: "ms", Words: "the median read latency", commands: ofRuns, bySite: true},
-	{ID: WriteMedianID, Aliases: []string{"put"}, Unit: "ms", Words: "the median write latency", commands: ofRuns, bySite: true},
-	{ID: SurvivesID, commands: []string{InStress}},
+	{ID: LongestID, Kind: OutageTime, Aliases: []string{"rto", "outage", "failover"}, Unit: "s", Words: "the longest outage", commands: ofRuns},
+	{ID: RecoveryPointID, Kind: Damage, Aliases: []string{"rpo"}, Unit: "s", Words: "the longest span of lost writes", commands: ofRuns},
+	{ID: WritesLostID, Kind: Damage, Aliases: []string{"lost_writes"}, Unit: "writes", commands: ofRuns},
+	{ID: StaleReadsID, Kind: Damage, Unit: "of reads", commands: ofRuns},
+	{ID: ReadMedianID, Kind: Latency, Aliases: []string{"get"}, Unit: "ms",
+		Words: "the median read latency", commands: ofRuns, bySite: true},
+	{ID: WriteMedianID, Kind: Latency, Aliases: []string{"put"}, Unit: "ms",
+		Words: "the median write latency", commands: ofRuns, bySite: true},
+	{ID: SurvivesID, Kind: Survival, commands: []string{InStress}},
 
 	{ID: FailuresID, Unit: "1/year", commands: ofDiagrams},
 	{ID: MeanUpTimeID, Unit: "h", commands: ofDiagrams},
@@ -99,6 +103,19 @@ func Resolve(name string) (q Quantity, site string, ok bool) {
 	}
 	return Quantity{}, "", false
 }
+
+// Meant returns the name in a goal for a word that people often write in its place, or else the word.
+func Meant(word string) string {
+	switch {
+	case word == "uptime" || word == "sla":
+		return "availability"
+	case percentileWord.MatchString(word):
+		return "latency_" + word
+	}
+	return word
+}
+
+var percentileWord = regexp.MustCompile(`^p(50|95|99|999)$`)
 
 // NamesIn returns the names that a command takes.
 func NamesIn(command string) (names []string) {

@@ -31,14 +31,17 @@ func (g Gap) Check(c Checker) {
 			c.Bad(fmt.Sprintf(".if.settings[%d]", i), "", want)
 		}
 	}
-	isAboutFault := g.If.Hits != "" || g.If.AtOnce > 0 || g.If.SiteLoses != "" || g.If.Partial || g.If.EarlyRestart
+	isAboutFault := g.If.Hits != "" || g.If.AtOnce > 0 || g.If.SiteLoses != "" || g.If.ExceptOneSite || g.If.Partial || g.If.EarlyRestart
 	switch {
 	case g.Cases != nil && (isAboutFault || g.FailoverAdds > 0):
-		c.Bad(".cases", "cases", "faults, since hits, at-once, site-loses, partial, early-restart and failover-adds are about a fault")
+		c.Bad(".cases", "cases",
+			"faults, since hits, at-once, site-loses, except-one-site, partial, early-restart and failover-adds are about a fault")
 	case c.LacksLeader && (g.FailoverAdds > 0 || g.If.EarlyRestart || g.If.Hits == hitsLeader):
 		c.Bad("", "an entry about the leader", "no failover-adds, early-restart or hits: leader, since the protocol has no leader")
 	case g.If.EarlyRestart && g.FailoverAdds > 0:
 		c.Bad(".failover-adds", "this key with early-restart", "only one of them, since such a restart has no failover")
+	case g.If.ExceptOneSite && (g.If.EarlyRestart || g.FailoverAdds > 0):
+		c.Bad(".if.except-one-site", "this condition with early-restart or failover-adds", "it in an entry of its own")
 	case g.If.Partial && !slices.Equal(g.Faults, []string{partition}):
 		c.Bad(".if.partial", "this condition on other faults", "faults: [partition]")
 	case g.If.EarlyRestart && !slices.Equal(g.Faults, []string{crash}):

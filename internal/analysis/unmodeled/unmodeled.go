@@ -1,5 +1,5 @@
 // Package unmodeled reads the key not-modeled, with which a scenario lists the gaps between its model and a real system, and finds
-// the gaps that a run touches.
+// the gaps that a run touches. It also reads the key decides.
 package unmodeled
 
 import (
@@ -31,11 +31,12 @@ type Condition struct {
 	SeveralSites bool     `yaml:"several-sites" jsonschema_description:"the servers are in more than one site"`
 	ServersOver  int      `yaml:"servers-over" jsonschema:"minimum=1" jsonschema_description:"there are more servers than this, without witnesses and learners"`
 
-	Hits         string `yaml:"hits" jsonschema:"enum=leader,enum=follower" jsonschema_description:"the fault hits the server that leads, or another replica. A partition hits its smaller side, and a partial one both sides"`
-	AtOnce       int    `yaml:"at-once" jsonschema:"minimum=2" jsonschema_description:"at least this many replicas are down, paused or cut off at once"`
-	SiteLoses    string `yaml:"site-loses" jsonschema:"enum=majority,enum=all" jsonschema_description:"some site has no majority of its replicas left, or none of them"`
-	Partial      bool   `yaml:"partial" jsonschema_description:"the fault is a partition that leaves some server connected to both sides"`
-	EarlyRestart bool   `yaml:"early-restart" jsonschema_description:"the leader crashes, and restarts before another server has replaced it, or within another entry's failover-adds after the replacement"`
+	Hits          string `yaml:"hits" jsonschema:"enum=leader,enum=follower" jsonschema_description:"the fault hits the server that leads, or another replica. A partition hits its smaller side, and a partial one both sides"`
+	AtOnce        int    `yaml:"at-once" jsonschema:"minimum=2" jsonschema_description:"at least this many replicas are down, paused or cut off at once"`
+	SiteLoses     string `yaml:"site-loses" jsonschema:"enum=majority,enum=all" jsonschema_description:"some site has no majority of its replicas left, or none of them"`
+	ExceptOneSite bool   `yaml:"except-one-site" jsonschema_description:"the replicas that have failed are anything but one whole site of three or more, with fewer than half of the replicas"`
+	Partial       bool   `yaml:"partial" jsonschema_description:"the fault is a partition that leaves some server connected to both sides"`
+	EarlyRestart  bool   `yaml:"early-restart" jsonschema_description:"the leader crashes, and restarts before another server has replaced it, or within another entry's failover-adds after the replacement"`
 }
 
 // Setup holds the facts about a scenario that conditions need.
@@ -76,24 +77,25 @@ func (s Setup) satisfies(c Condition) bool {
 	if c.Settings != nil && !slices.ContainsFunc(c.Settings, s.hasSetting) {
 		return false
 	}
-	isElsewhere := func(site string) bool { return site != s.SiteOf[0] }
-	if c.SeveralSites && !slices.ContainsFunc(s.SiteOf, isElsewhere) {
+	if c.SeveralSites && !s.hasSeveralSites() {
 		return false
 	}
 	return s.replicas() > c.ServersOver
 }
 
-const toGetGenericResult = "to get the generic result, delete that entry under not-modeled"
+func (s Setup) hasSeveralSites() bool {
+	return slices.ContainsFunc(s.SiteOf, func(site string) bool { return site != s.SiteOf[0] })
+}
 
 // Note returns the note for a run that touches the gap.
 func (g Gap) Note() caveats.Note {
 	reason := strings.TrimSuffix(strings.TrimSpace(g.Why), ".")
 	if g.FailoverAdds == 0 {
-		return caveats.New(caveats.Setup, "not modeled: "+reason).About(caveats.NotModeled).Unless(toGetGenericResult)
+		return caveats.New(caveats.Setup, "not modeled: "+reason).About(caveats.NotModeled).Unless(AskGenericModel)
 	}
 	note := caveats.New(caveats.Setup, "a real failover takes up to "+amount.Short(g.FailoverAdds)+" longer: "+reason)
 	note.Margin = g.FailoverAdds.Seconds()
-	return note.About(caveats.LongerFailover).Unless(toGetGenericResult)
+	return note.About(caveats.LongerFailover).Unless(AskGenericModel)
 }
 
 // Scope says what the gap covers, as in "crash, if there are more than 3 servers".
@@ -122,6 +124,7 @@ func (c Condition) clauses() (clauses []string) {
 	add(c.AtOnce > 0, prose.Count(c.AtOnce, "server")+" fail at once")
 	add(c.SiteLoses == losesMajority, "a site has no majority of its replicas left")
 	add(c.SiteLoses == losesAll, "a site has no replica left")
+	add(c.ExceptOneSite, "they are not one of three or more sites")
 	add(c.Partial, "some server still reaches both sides")
 	add(c.EarlyRestart, "the leader restarts before it is replaced")
 	return clauses

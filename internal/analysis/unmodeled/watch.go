@@ -69,12 +69,21 @@ type Watch struct {
 	gaps    []Gap
 	touched []bool // by gap
 
+	decides    *Decides // may be nil
+	hasFault   bool
+	allCrashed bool // at some time, every replica was down
+
 	leader    sim.NodeID // the server that took the leading role last, and has not given it up
 	isStopped []bool     // by server
+	isDown    []bool     // by server; it has crashed
 	cuts      []sim.Cut  // those in force
 
 	awaitingFailover []int // the gaps with FailoverAdds that the next change of leader touches
 	crashedLeaders   []crashedLeader
+
+	// The servers of a site fail one by one, so the gaps with ExceptOneSite wait for the end of the instant.
+	awaitingSite []int
+	now          sim.Time
 }
 
 // A crashedLeader touches a gap if it restarts before the real system would have replaced it.
@@ -86,13 +95,15 @@ type crashedLeader struct {
 }
 
 // NewWatch returns a Watch for one run.
-func NewWatch(setup Setup, gaps []Gap) *Watch {
+func NewWatch(setup Setup, gaps []Gap, decides *Decides) *Watch {
 	gaps = setup.In(gaps)
 	return &Watch{
 		setup:     setup,
 		gaps:      gaps,
 		touched:   make([]bool, len(gaps)),
+		decides:   decides,
 		leader:    sim.Nobody,
+		isDown:    make([]bool, len(setup.IsReplica)),
 		isStopped: make([]bool, len(setup.IsReplica)),
 	}
 }
@@ -111,17 +122,24 @@ func (w *Watch) Observe(e *sim.Event) {
 	if int(e.Node) >= len(w.isStopped) { // the fault of a client says nothing about the system
 		return
 	}
+	if e.Time > w.now {
+		w.endInstant()
+		w.now = e.Time
+	}
 	switch e.Kind {
 	case sim.BadgeSet:
 		w.followLeader(e)
 	case sim.Crashed:
 		w.isStopped[e.Node] = true
+		w.isDown[e.Node] = true
+		w.allCrashed = w.allCrashed || w.replicasAmong(w.isDown) == w.setup.replicas()
 		w.begin(fault{kind: crash, servers: []sim.NodeID{e.Node}})
 	case sim.Paused:
 		w.isStopped[e.Node] = true
 		w.begin(fault{kind: pause, servers: []sim.NodeID{e.Node}})
 	case sim.Recovered:
 		w.isStopped[e.Node] = false
+		w.isDown[e.Node] = false
 		w.restart(e.Node, e.Time)
 	case sim.Resumed:
 		w.isStopped[e.Node] = false
@@ -181,6 +199,7 @@ type fault struct {
 
 // begin marks the gaps that a fault touches, or may go on to touch.
 func (w *Watch) begin(f fault) {
+	w.hasFault = true
 	var margin time.Duration
 	for i, g := range w.gaps {
 		if g.FailoverAdds > 0 && w.matches(g, f) {
@@ -195,10 +214,35 @@ func (w *Watch) begin(f fault) {
 		case g.FailoverAdds > 0 || !w.matches(g, f):
 		case g.If.EarlyRestart:
 			w.crashedLeaders = append(w.crashedLeaders, crashedLeader{server: w.leader, gap: i, margin: margin, deadline: sim.Never})
+		case g.If.ExceptOneSite:
+			w.awaitingSite = append(w.awaitingSite, i)
 		default:
 			w.touched[i] = true
 		}
 	}
+}
+
+func (w *Watch) endInstant() {
+	for _, i := range w.awaitingSite {
+		w.touched[i] = w.touched[i] || !w.lacksOneSite()
+	}
+	w.awaitingSite = nil
+}
+
+// lacksOneSite reports whether the failed replicas are a minority, and are those of one of at least three sites.
+func (w *Watch) lacksOneSite() bool {
+	var failed, working []string
+	for server, hasFailed := range w.failed() {
+		switch {
+		case !w.setup.IsReplica[server]:
+		case hasFailed:
+			failed = append(failed, w.setup.SiteOf[server])
+		default:
+			working = append(working, w.setup.SiteOf[server])
+		}
+	}
+	distinct := func(sites []string) int { return len(slices.Compact(slices.Sorted(slices.Values(sites)))) }
+	return len(failed) < len(working) && distinct(failed) == 1 && distinct(working) >= 2 && !slices.Contains(working, failed[0])
 }
 
 // matches reports whether a fault is of a gap's kinds, and satisfies its conditions so far.
@@ -210,7 +254,7 @@ func (w *Watch) matches(g Gap, f fault) bool {
 	case (c.Hits == hitsLeader || c.EarlyRestart) && !slices.ContainsFunc(f.servers, isLeader):
 	case c.Hits == hitsFollower && !slices.ContainsFunc(f.servers, isFollower):
 	case c.Partial && !f.isPartial:
-	case c.AtOnce > w.failedReplicas():
+	case c.AtOnce > w.replicasAmong(w.failed()):
 	case c.SiteLoses != "" && !w.someSiteLoses(c.SiteLoses):
 	default:
 		return true
@@ -252,16 +296,20 @@ func (w *Watch) serversAmong(nodes []sim.NodeID) []sim.NodeID {
 	return slices.DeleteFunc(slices.Clone(nodes), func(node sim.NodeID) bool { return int(node) >= len(w.isStopped) })
 }
 
-// failedReplicas counts the replicas that are down, paused or cut off.
-func (w *Watch) failedReplicas() (count int) {
+// failed says for each server whether it is down, paused or cut off.
+func (w *Watch) failed() []bool {
 	hasFailed := slices.Clone(w.isStopped)
 	for _, c := range w.cuts {
 		for _, server := range w.smallerSide(c) {
 			hasFailed[server] = true
 		}
 	}
-	for server, failed := range hasFailed {
-		if failed && w.setup.IsReplica[server] {
+	return hasFailed
+}
+
+func (w *Watch) replicasAmong(servers []bool) (count int) {
+	for server, isAmong := range servers {
+		if isAmong && w.setup.IsReplica[server] {
 			count++
 		}
 	}
@@ -305,6 +353,13 @@ func (w *Watch) largestGroup(servers []sim.NodeID) (most int) {
 
 // Notes returns a note for each gap that the run has touched. Entries with the same reason share one.
 func (w *Watch) Notes() (notes []caveats.Note) {
+	w.endInstant()
+	if d := w.decides; d != nil && d.Margin > 0 && w.hasFault {
+		notes = append(notes, d.marginNote())
+	}
+	if d := w.decides; d != nil && !d.SyncsWrites && w.allCrashed {
+		notes = append(notes, unsyncedNote())
+	}
 	for i, g := range w.gaps {
 		if note := g.Note(); w.touched[i] && !slices.Contains(notes, note) {
 			notes = append(notes, note)

@@ -29,6 +29,11 @@ type Model struct {
 	LeftOut []string
 }
 
+// HasZones reports whether zones fail at a rate of their own.
+func (m Model) HasZones() bool {
+	return slices.ContainsFunc(m.Components, func(c Component) bool { return c.Level == "zone" })
+}
+
 // Diagram returns the block diagram, as text, of a service that needs some of the given servers.
 func (m Model) Diagram(servers []int, needed int) string {
 	var text strings.Builder

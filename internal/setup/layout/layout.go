@@ -4,7 +4,9 @@
 package layout
 
 import (
+	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"lightcone/sim"
@@ -85,6 +87,25 @@ func (l Layout) Zones() []string {
 		}
 	}
 	return distinct(zones)
+}
+
+// IsNumbered reports whether a zone has no name, as east.2. It then has just one server.
+func IsNumbered(zone string) bool {
+	_, err := strconv.Atoi(zone[strings.LastIndexByte(zone, '.')+1:])
+	return err == nil
+}
+
+// UnnamedZones returns a clause on the first site whose several servers are in zones that nobody has named, or "".
+func (l Layout) UnnamedZones() string {
+	for _, zone := range l.Zones() {
+		servers := l.ServersIn(zone)
+		site := l.SiteOf(servers[0])
+		if IsNumbered(zone) && len(servers) == 1 && site != "" && len(l.ServersIn(site)) > 1 {
+			return fmt.Sprintf("the zones of %[1]s have no names, so each of its servers counts as one; name them, as in --sites %[1]s.x=%[2]d,%[1]s.y=1",
+				site, len(l.ServersIn(site))-1)
+		}
+	}
+	return ""
 }
 
 // Places returns the sites, including those with only clients, and then the zones.

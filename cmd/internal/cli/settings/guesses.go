@@ -194,6 +194,9 @@ func (c *command) pathsOf(word string, args []string) (paths []string) {
 	case len(args) == 0:
 		args = []string{cli.ScenarioArg(args)}
 	}
+	if isAlias(catalog, word, args) && isTakenByProtocol(catalog, word, args) {
+		return []string{word}
+	}
 	if isAlias(catalog, word, args) {
 		return []string{"params." + word}
 	}
@@ -234,6 +237,14 @@ func isAlias(catalog *scenario.Catalog, word string, scenarios []string) bool {
 	return slices.ContainsFunc(scenarios, func(arg string) bool {
 		s, _, err := catalog.Open(arg)
 		return err == nil && aliases.HasSetting(s, word) && !hasFactor(s, word)
+	})
+}
+
+// isTakenByProtocol reports whether an alias has another meaning under params, as Kafka's acks does.
+func isTakenByProtocol(catalog *scenario.Catalog, word string, scenarios []string) bool {
+	return slices.ContainsFunc(scenarios, func(arg string) bool {
+		s, _, err := catalog.Open(arg)
+		return err == nil && aliases.IsTranslated(s, word) && slices.Contains(catalog.KeysLike(word, s.Protocol), "params."+word)
 	})
 }
 

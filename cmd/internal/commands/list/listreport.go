@@ -151,6 +151,7 @@ func (c *command) listSystem(s describe.System) {
 		gaps.Row(gap.Scope, gap.Why)
 	}
 	c.printSection("Not modeled", gaps)
+	fmt.Fprintf(c.Out, "\nIt decides goals on %s.\n", s.Decides)
 	fmt.Fprintf(c.Out, "\n%s show %s prints its scenario, with the sources and the features that are left out.\n", c.Name, s.Name)
 }
 

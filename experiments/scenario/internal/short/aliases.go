@@ -3,6 +3,7 @@ package short
 import (
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -22,6 +23,12 @@ type alias struct {
 	Unit  time.Duration `yaml:"unit" jsonschema_description:"with param: the duration that the number 1 stands for, such as 1ms"`
 	Hint  string        `yaml:"hint" jsonschema:"minLength=1" jsonschema_description:"what to set instead; the name is refused with this text"`
 	Role  string        `yaml:"role" jsonschema:"minLength=1" jsonschema_description:"the target of a fault that the name stands for: a role, witnesses or all"`
+
+	As      string            `yaml:"as" jsonschema_description:"with param: a formula for the parameter's value, in which $ is that of the alias, such as $ + 1s"`
+	Means   map[string]string `yaml:"means" jsonschema_description:"with hint: the override that a value stands for, such as {'on': params.replication=sync}. The key any covers whole numbers, for which $ stands"`
+	Follows map[string]string `yaml:"follows" jsonschema_description:"with param: the parameters that change if an override changes this one, each with a formula, such as {hand-off: 0.5 * $}"`
+	When    []string          `yaml:"when" jsonschema_description:"the values for which follows applies; default: all"`
+	Limits  map[string]string `yaml:"limits" jsonschema_description:"conditions on the parameters, such as timeout >= 20s, each with the warning for a run that breaks it"`
 }
 
 func describeAlias() *jsonschema.Schema {
@@ -63,8 +70,12 @@ func (x *expander) readAliases() {
 		case len(d.Problems) > 0:
 		case len(meanings) != 1:
 			d.Bad(k.Value, path, k.Value.Typable(), "exactly one of param, hint and role")
+		case a.As != "" && a.Param == k.Name: // the formula would apply again to its own result
+			d.Bad(k.Value, path, "as for a parameter's own name", "as only for another name")
 		case a.Unit > 0 && a.Param == "":
 			d.Bad(k.Value, path, "a unit without param", "a unit only for a parameter")
+		case a.checkRules() != "":
+			d.Bad(k.Value, path, k.Value.Typable(), a.checkRules())
 		default:
 			x.aliases[k.Name] = a
 		}
@@ -72,14 +83,26 @@ func (x *expander) readAliases() {
 	}
 }
 
-// value returns the value of the alias's parameter, given that of the alias.
-func (a alias) value(v *document.Value) *document.Value {
-	q, _ := document.QuantityOf(v)
-	nanoseconds := math.Round(q.Value * float64(a.Unit))
-	if v.Shape != document.Number || a.Unit == 0 || !(math.Abs(nanoseconds) < math.MaxInt64) {
-		return v
+// valueOf returns the value of an alias's parameter, given that of the alias.
+func (x *expander) valueOf(a alias, v *document.Value) *document.Value {
+	number, err := strconv.ParseFloat(v.Raw, 64) // real systems also take a number in quotes
+	if v.Shape == document.Number {
+		q, _ := document.QuantityOf(v)
+		number = q.Value
+		err = nil
 	}
-	return generated(amount.Short(time.Duration(nanoseconds)), v)
+	if err == nil && a.Unit != 0 {
+		nanoseconds := math.Round(number * float64(a.Unit))
+		if !(math.Abs(nanoseconds) < math.MaxInt64) {
+			x.Problems = append(x.Problems, v.Problem("$.params."+a.Param, v.Raw+", which is too large", "at most 292 years"))
+			nanoseconds = float64(time.Hour) // one error is enough
+		}
+		v = generated(amount.Short(time.Duration(nanoseconds)), v)
+	}
+	if d, ok := sumOf(a.As, durationsIn(new(document.Value), v)); ok {
+		return generated(amount.Short(d), v)
+	}
+	return v
 }
 
 // unaliasParams replaces the aliases among the keys of params, which may be nil.
@@ -93,7 +116,7 @@ func (x *expander) unaliasParams(params *document.Value) {
 			continue
 		}
 		x.Used = true
-		k.Value = a.value(k.Value)
+		k.Value = x.valueOf(a, k.Value)
 		if a.Param == k.Name { // the alias only adds a unit
 			continue
 		}
@@ -117,15 +140,25 @@ func (x *expander) unaliased(overrides []Override) []Override {
 		a := x.aliases[name]
 		isAlias := a.Param != "" || a.Hint != ""
 		// A factor needs the full path, by which the sweep finds the timers that its duration must allow for.
-		if !isParam && (!isAlias || o.IsLevel) {
+		if !isParam && (!isAlias || o.IsLevel && a.Means == nil) {
 			continue
+		}
+		// Under params, a name of the protocol's own keeps its meaning.
+		if meant, ok := a.translation(o.Value); ok && !(isParam && x.isProtocolsOwn(name)) {
+			x.Used = true
+			o.Override = meant
+			o.WasAlias = true
+			continue
+		}
+		if !isParam && a.Means != nil && x.isProtocolsOwn(name) {
+			x.refuse(name, o.Value)
 		}
 		param := name
 		if a.Param != "" {
 			x.Used = true
 			param = a.Param
 			o.Path = "params." + param
-			o.Value = a.value(o.Value)
+			o.Value = x.valueOf(a, o.Value)
 			o.WasAlias = true
 		}
 		if isAlias || len(o.Steps) > 2 && x.isAliasInSweep(name) { // a name with dots is one key
@@ -163,9 +196,22 @@ func (x *expander) hints() {
 		if hint == "" || x.mayHaveEffect(params, k.Name) {
 			continue
 		}
-		x.Problems = append(x.Problems, k.Value.Problem(document.Member("$.params", k.Name), k.Name+"="+k.Value.Label(), "another setting: "+hint))
+		x.refuse(k.Name, k.Value)
 		remove(params, k.Name) // one error is enough
 	}
+}
+
+// refuse reports an alias with its hint, unless it has done so.
+func (x *expander) refuse(name string, v *document.Value) {
+	p := v.Problem(document.Member("$.params", name), name+"="+v.Label(), "another setting: "+x.aliases[name].Hint)
+	if !slices.ContainsFunc(x.Problems, func(earlier document.Problem) bool { return earlier.Path == p.Path }) {
+		x.Problems = append(x.Problems, p)
+	}
+}
+
+func (x *expander) isProtocolsOwn(param string) bool {
+	p, ok := x.Protocol(x.root)
+	return ok && x.hasParam(p.Name, param)
 }
 
 // mayHaveEffect reports whether the protocol has a parameter, and neither refuses nor ignores its value.
