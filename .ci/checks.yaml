@@ -272,16 +272,16 @@ checks:
     seeded: true
     steps: [{test: ./experiments/internal/calibration, tier: full, flags: -skip Goal}]
   - name: goals
-    about: how often a sweep calls a goal met that the truth misses by a fifth, or meets by a factor of two; 300 random questions keep seven relations between verdicts, and sound setups meet their goals
+    about: how often a sweep calls a goal met that the truth misses by a fifth, or meets by a factor of two; 300 random questions keep seven relations between verdicts, sound setups meet their goals, 300 met goals are recomputed from the histories, and 100 verdicts ignore the order of sites and the other points
     protects: docs/sweeps.md#meeting-a-goal
     changes:
       - how a sweep or stress judges a goal, or a note that can block one
     level: soak
-    minutes: 8
+    minutes: 12
     seeded: true
     steps:
       - {test: ./experiments/internal/calibration, tier: full, run: Goal}
-      - {test: ./cmd/command, tier: full, run: ^TestGoalRelations$ ^TestGoalsOfSoundSetups}
+      - {test: ./cmd/command, tier: full, run: ^TestGoalRelations$ ^TestGoalsOfSoundSetups ^TestMetGoalsHoldInTheHistory ^TestVerdictsIgnoreOrderAndNeighbors}
   - name: sharded-store
     about: the example of a store on several groups of Raft passes its hunts, and five of its planted bugs are found
     protects: code

@@ -43,12 +43,16 @@ func TestAliasesMeanOurNames(t *testing.T) {
 	for theirs, ours := range map[string]string{
 		"patroni --set ttl=20":                              "patroni --set params.timeout=20s",
 		"patroni --set params.ttl=1m --set loop_wait=2.5":   "patroni --set params.timeout=1m --set params.ping=2.5s",
-		"redis-sentinel --set down-after-milliseconds=5000": "redis-sentinel --set params.timeout=5s",
+		"redis-sentinel --set down-after-milliseconds=5000": "redis-sentinel --set params.timeout=6s",
 		"kafka --set broker.session.timeout.ms=4000":        "kafka --set params.timeout=4s",
 		"kafka --set params.broker.session.timeout.ms=4s":   "kafka --set params.timeout=4s",
 		"cassandra --set write_request_timeout=500":         "cassandra --set params.timeout=500ms",
 		"etcd --set election-timeout=2000":                  "etcd --set params.election-timeout=2s",
 		"etcd --set heartbeat-interval=250":                 "etcd --set params.heartbeat=250ms --set params.tick=250ms",
+		"kafka --acks 1":                                    "kafka --set params.replication=async",
+		"kafka --set min.insync.replicas=2":                 "kafka --set params.strict=true",
+		"kafka --set replication.factor=5":                  "kafka --nodes 5",
+		"patroni --set synchronous_mode=on":                 "patroni --set params.replication=sync",
 		"etcd":                                              "etcd --set params.tick=100ms",
 		"patroni --crash etcd":                              "patroni --crash 0,1,2",
 		"patroni --crash witnesses,1,master":                "patroni --crash 0,2,1,primary",
@@ -60,7 +64,8 @@ func TestAliasesMeanOurNames(t *testing.T) {
 		"primary-backup --set params.witnesses=3 --nodes 5 --crash witnesses": "primary-backup --set params.witnesses=3 --nodes 5 --crash 0,1,2",
 		"raft --sites a=2,b=witness --rtt 2ms --crash witnesses,0":            "raft --sites a=2,b=witness --rtt 2ms --crash 2,0",
 	} {
-		assert.Equal(t, expandedText(t, ours), expandedText(t, theirs), theirs)
+		unquoted := func(args string) string { return strings.ReplaceAll(expandedText(t, args), `"`, "") }
+		assert.Equal(t, unquoted(ours), unquoted(theirs), theirs)
 	}
 	assert.Contains(t, expandedText(t, "patroni --sites etcd=1,b=1 --rtt 2ms --crash etcd"), "zone: etcd", "a site wins")
 	assert.Contains(t, expandedText(t, "patroni --set faults[0].kind=pause --set faults[0].node=etcd --set faults[0].at=5s"), "nodes: [0, 1, 2]")
@@ -96,23 +101,26 @@ func TestNamesThatNeedATranslationAreRefused(t *testing.T) {
 
 	long.Only(t, "each error searches for a command line to offer")
 	for line, want := range map[string]string{
-		"run kafka --acks 1":                                               "params.replication=async",
-		"sweep kafka --vary acks=1,all":                                    "params.replication=async",
-		"compare raft kafka --set acks=1":                                  "params.replication=async",
-		"hunt kafka --set params.strict=true --set acks=all":               "acks=all is the default",
-		"run kafka --set min.insync.replicas=2":                            "params.strict=true",
-		"run redis-sentinel --set params.min-replicas-to-write=1":          "params.lease",
-		"run patroni --set synchronous_mode=true":                          "params.replication=sync",
-		"run patroni --set ttl=20 --set params.timeout=25s":                "both ttl and timeout",
-		"sweep patroni --vary ttl=20,40 --set params.timeout=25s":          "both timeout and ttl",
-		"run raft --crash witnesses":                                       "no such servers",
-		"run raft --set aliases.x.unit=1s":                                 "exactly one of param, hint and role",
-		"run raft --set aliases.x.role=leader --set aliases.x.unit=1s":     "a unit without param",
-		"run raft --set aliases.x.parameter=heartbeat":                     "unknown key parameter",
-		"run raft --set aliases=3":                                         "a mapping from names",
-		"compare etcd etcd":                                                "got etcd twice",
-		"show redis-sentinel --set params.strict=true --expand":            "async replication",
-		"show kafka --set params.strict=true --set acks=1 --set lease=1ms": "params.lease",
+		"run kafka --acks 0 --set params.strict=true":                             "acks=0 has no equivalent",
+		"run kafka --acks 1 --set params.strict=true":                             "async replication",
+		"sweep kafka --vary acks=0,all":                                           "acks=0 has no equivalent",
+		"run kafka --set min.insync.replicas=3":                                   "params.strict=true",
+		"run redis-sentinel --set params.min-replicas-to-write=1":                 "no equivalent",
+		"run patroni --set synchronous_mode=quorum":                               "params.standbys=0",
+		"run patroni --ttl 99999999999":                                           "too large",
+		"run cockroachdb --set COCKROACH_RAFT_ENABLE_CHECKQUORUM=false":           "params.reads=read-index",
+		"run patroni --set aliases.ttl.as=$+":                                     "a formula for as",
+		"run patroni --set aliases.ttl.limits.timeout=x":                          "two formulas for each limit",
+		"run patroni --set ttl=20 --set params.timeout=25s":                       "both ttl and timeout",
+		"sweep patroni --vary ttl=20,40 --set params.timeout=25s":                 "both timeout and ttl",
+		"run raft --crash witnesses":                                              "no such servers",
+		"run raft --set aliases.x.unit=1s":                                        "exactly one of param, hint and role",
+		"run raft --set aliases.x.role=leader --set aliases.x.unit=1s":            "a unit without param",
+		"run raft --set aliases.x.parameter=heartbeat":                            "unknown key parameter",
+		"run raft --set aliases=3":                                                "a mapping from names",
+		"compare etcd etcd":                                                       "got etcd twice",
+		"show redis-sentinel --set params.strict=true --expand":                   "async replication",
+		"show kafka --set params.strict=true --set params.acks=1 --set lease=1ms": "params.lease",
 	} {
 		code, out := inOwnWords(t, line)
 		assert.Equal(t, 2, code, line)
@@ -203,7 +211,7 @@ func TestReproWithAliasesReplays(t *testing.T) {
 	assert.NotContains(t, out, "differs")
 	code, out = inOwnWords(t, "replay "+repros[0]+" --set min-replicas-to-write=1")
 	assert.Equal(t, 2, code)
-	assert.Contains(t, out, "params.lease")
+	assert.Contains(t, out, "no equivalent")
 }
 
 func TestCompareTakesSystemsAndFiles(t *testing.T) {
@@ -225,4 +233,49 @@ func TestCompareTakesSystemsAndFiles(t *testing.T) {
 	assert.Contains(t, out, "etcd: This is a model of")
 	assert.NotContains(t, out, "can end before the failover")
 	assert.Regexp(t, `longest outage [\d.]+ s \S+ [\d.]+ s`, out, "both have recovered")
+}
+
+func TestDependentValuesFollowAnAlias(t *testing.T) {
+	quoted := goalInput(t, "quoted.yaml")
+	inEmptyDir(t)
+	for args, want := range map[string]string{
+		"patroni --ttl 60 --loop_wait 20":                    "lease: 30s", // loop_wait + retry_timeout
+		"patroni --set params.lease=25s --loop_wait 5":       "lease: 25s",
+		"redis-sentinel --down-after-milliseconds 400":       "ping: 400ms",
+		"cassandra --set write_request_timeout=1000":         "hand-off: 500ms",
+		"cassandra --set params.read=ONE":                    "repair: false",
+		"cassandra --set read=ONE --set params.repair=true":  "repair: true",
+		"cassandra --set params.read=LOCAL_QUORUM --nodes 5": "read: 2",
+		"cassandra --set params.write=LOCAL_ONE":             "write: 1",
+		quoted:                                               "timeout: 25s",
+	} {
+		assert.Contains(t, expandedText(t, args), want, args)
+	}
+	assert.NotContains(t, expandedText(t, "cassandra --set params.read=ALL"), "repair: false")
+}
+
+func TestSettingsThatTheRealSystemRejectsGetAWarning(t *testing.T) {
+	long.Only(t, "writes the reports of several runs")
+	inEmptyDir(t)
+	for args, want := range map[string]string{
+		"patroni --ttl 20":              "loop_wait + 2 * retry_timeout",
+		"patroni --ttl 12":              "below 20 s",
+		"etcd --heartbeat-interval 500": "five heartbeats",
+		"etcd --election-timeout 60000": "more than 50 s",
+	} {
+		_, out := inOwnWords(t, "run "+args)
+		assert.Contains(t, out, want, args)
+	}
+	for _, args := range []string{"patroni --ttl 60 --loop_wait 20", "etcd --heartbeat-interval 200"} {
+		_, out := inOwnWords(t, "run "+args)
+		assert.NotContains(t, out, "warning", args)
+	}
+}
+
+// Sentinel counts from the first ping that is left unanswered.
+func TestSentinelOutlastsAPauseBelowItsLimit(t *testing.T) {
+	long.Only(t, "sweeps twice")
+	inEmptyDir(t)
+	const paused = "redis-sentinel --set faults[0].kind=pause --set faults[0].node=master --set faults[0].at=20s --set faults[0].for=8.5s --duration 1m"
+	assert.Equal(t, []float64{1, 0}, meansOf(t, paused+" --vary down-after-milliseconds=5000,9000 --seeds 20", "promotions"))
 }

@@ -186,7 +186,7 @@ func TestAvailabilityOfWhatIsWrong(t *testing.T) {
 		args       []string
 	}{
 		{"syntax", "diagram:1:11: got the end, want \",\" or \")\"\n    series(0.9\n              ^\n", []string{"series(0.9"}},
-		{"all at once, with a caret", "diagram:1:8: got \"1.2\", want a probability from 0 to 1\n    series(1.2, x)\n           ^\n" +
+		{"all at once, with a caret", "diagram:1:8: got \"1.2\", want a probability from 0 to 1, or a percentage such as 1.2%\n    series(1.2, x)\n           ^\n" +
 			"diagram:1:13: got \"x\", want the name of a defined component", []string{"series(1.2, x)"}},
 		{"a file", "bad.rbd:1:12: got \"b\", want a diagram without cycles: b -> a -> b\n    a = series(b, 0.9)\n               ^\nbad.rbd:3:3: got \"1.5\"", []string{"bad.rbd"}},
 		{"k", "want 1 to 2, the number of blocks", []string{"kofn(3, 0.9, 0.9)"}},

@@ -139,7 +139,10 @@ func (q goalQuestion) String() string { return fmt.Sprintf("lightcone %q", q.arg
 type goalAnswer struct {
 	code   int
 	folder string
-	Goal   struct{ Judgment, Line string }
+	Goal   struct {
+		Judgment, Line string
+		Points         []json.RawMessage
+	}
 	Points json.RawMessage
 }
 

@@ -191,7 +191,7 @@ func TestLevelsAreValidated(t *testing.T) {
 		_, err := experiments.Catalog().Read("s.yaml", []byte(twoSites), "params.read=local-quorum", set)
 		require.ErrorContains(t, err, want, set)
 	}
-	_, err := experiments.Catalog().Read("s.yaml", []byte(shortQuorum), "params.read=local-quorum")
+	_, err := experiments.Catalog().Read("s.yaml", []byte(shortQuorum), "params.read-level=local-quorum")
 	require.ErrorContains(t, err, "want sites or regions")
 }
 

@@ -38,7 +38,7 @@ func ExampleParse_error() {
 	_, err := reliability.Parse("series(1.2, kofn(3, a=0.9, a))")
 	fmt.Println(err)
 	// Output:
-	// reliability: line 1, column 8: got "1.2", want a probability from 0 to 1
+	// reliability: line 1, column 8: got "1.2", want a probability from 0 to 1, or a percentage such as 1.2%
 	// reliability: line 1, column 18: got "3", want 1 to 2, the number of blocks
 }
 

@@ -26,8 +26,10 @@ func TestParseReportsEverythingThatIsWrong(t *testing.T) {
 		}},
 		{"empty", "series()", []string{`line 1, column 8: got ")", want a block: an availability such as 0.999, a name, or a kind such as series(...)`}},
 		{"not a probability", "series(1.2, -0.3, 101%, x(u=2))", []string{
-			`line 1, column 8: got "1.2", want a probability from 0 to 1`, `line 1, column 13: got "-0.3", want a probability from 0 to 1`,
-			`line 1, column 19: got "101%", want a probability from 0 to 1`, `line 1, column 29: got "2", want a probability from 0 to 1`,
+			`line 1, column 8: got "1.2", want a probability from 0 to 1, or a percentage such as 1.2%`,
+			`line 1, column 13: got "-0.3", want a probability from 0 to 1`,
+			`line 1, column 19: got "101%", want a probability from 0 to 1`,
+			`line 1, column 29: got "2", want a probability from 0 to 1, or a percentage such as 2%`,
 		}},
 		{"unknown part", "series(0.9, database)", []string{`line 1, column 13: got "database", want the name of a defined component or block, or a value for it as in database=0.999`}},
 		{"cycle", "a = series(b, 0.9); b = series(a, 0.8)", []string{`line 1, column 12: got "b", want a diagram without cycles: b -> a -> b`}},
@@ -58,7 +60,7 @@ func TestParseReportsEverythingThatIsWrong(t *testing.T) {
 		{"common block", "parallel(common(beta=0.1, 2 * series(0.9)))", []string{`line 1, column 27: got "2", want a component: only components have common causes`}},
 		{"too many blocks", "series(1000 * (series(1000 * 0.9)))", []string{`line 1, column 16: got a diagram of more blocks, want at most 16384`}},
 		{"several at once", "series(a=1.5, kofn(3, a, b))", []string{
-			`line 1, column 10: got "1.5", want a probability from 0 to 1`,
+			`line 1, column 10: got "1.5", want a probability from 0 to 1, or a percentage such as 1.5%`,
 			`line 1, column 26: got "b", want the name of a defined component or block, or a value for it as in b=0.999`,
 		}},
 	} {

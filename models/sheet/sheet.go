@@ -253,9 +253,11 @@ func called(heading, name string) (unit time.Duration, ok bool) {
 // unknownUnit stands for words in a heading's brackets that may be a unit, but are none that is known.
 const unknownUnit time.Duration = -1
 
+// harmless lists the words in brackets that are known to be no unit.
+var harmless = strings.Fields("in since start utc gmt local unix epoch time timestamp rtt round-trip avg mean average median p50")
+
 // unitIn returns the unit that the words after a column's name give, as in "ms" or "in hours". It is 0 if they give none.
 func unitIn(remark string) (unit time.Duration) {
-	harmless := strings.Fields("in since start utc gmt local unix epoch time timestamp rtt round-trip avg mean average median p50")
 	isUnknown := false
 	for _, word := range strings.FieldsFunc(remark, func(r rune) bool { return strings.ContainsRune(" .,", r) }) {
 		_, length, isUnit := amount.Unit(word)

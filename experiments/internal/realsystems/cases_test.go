@@ -24,7 +24,7 @@ import (
 // shortenedTimers has the settings of the servers in testdata/cases.csv, as overrides.
 var shortenedTimers = map[string][]string{
 	"etcd":           {"params.election-timeout=3s", "params.heartbeat=300ms"},
-	"redis-sentinel": {"params.timeout=5s"},
+	"redis-sentinel": {"down-after-milliseconds=5000"},
 	"patroni":        {"params.timeout=20s", "params.ping=5s", "params.lease=10s"},
 }
 

@@ -3,6 +3,7 @@ package short
 import (
 	"maps"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -37,7 +38,7 @@ func (a alias) translation(v *document.Value) (document.Override, bool) {
 // checkRules returns what the rules of an alias should be, or "" if they are valid.
 func (a alias) checkRules() (want string) {
 	isValid := func(formula string) bool {
-		_, ok := sumOf(formula, func(string) (time.Duration, bool) { return time.Second, true })
+		_, ok := sumOf(formula, func(name string) (time.Duration, bool) { return time.Second, nameInFormula.MatchString(name) })
 		return ok
 	}
 	switch {
@@ -68,6 +69,8 @@ func (a alias) checkRules() (want string) {
 	return ""
 }
 
+var nameInFormula = regexp.MustCompile(`^(\$|[A-Za-z][\w-]*)$`)
+
 func isBoolean(text string) bool { return text == "true" || text == "false" }
 
 // sumOf evaluates a formula over durations, such as "2 * lease - ping" or "min($, 1s)". The language of package formula is no
@@ -93,7 +96,7 @@ func sumOf(formula string, named func(string) (time.Duration, bool)) (time.Durat
 		d, err := amount.Duration(term)
 		if err != nil {
 			var isKnown bool
-			if d, isKnown = named(term); !isKnown || term == "" || strings.Contains(term, " ") {
+			if d, isKnown = named(term); !isKnown {
 				return 0, false
 			}
 		}
