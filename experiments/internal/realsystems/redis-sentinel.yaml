@@ -22,7 +22,7 @@ params:
 clients: 3
 decides:
   kinds: [survival, outage-time, damage, latency]
-  margin: 3s # real failovers took up to 2.4 s longer
+  margin: 3s # the mean of real failovers was up to 1.7 s longer
 not-modeled:
   - faults: [crash]
     if: {early-restart: true}
