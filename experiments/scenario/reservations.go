@@ -79,7 +79,7 @@ func (s *Scenario) ClassifiedReservations() []caveats.Note {
 // exceededLimits returns a warning for each setting that the real system rejects or adjusts.
 func (s *Scenario) exceededLimits() (list []caveats.Note) {
 	for _, text := range s.expansion.Exceeded {
-		list = append(list, caveats.New(caveats.Setup, text).Unless("correct the setting, or add --set aliases=null for the generic model"))
+		list = append(list, caveats.New(caveats.Setup, text).Unless("correct the setting"))
 	}
 	return list
 }

@@ -19,8 +19,13 @@ func (w *Swept) ourChoice(g sweptGoal, point int, proposed goal.Judgment) string
 		return why
 	}
 	facts := at.Question().Facts
+	if proposed == goal.Met && facts&metrics.HasFaults == 0 && w.isStarterAmongFaults(point, at.Protocol) {
+		return "only other columns have faults; give them to all with a flag such as --crash"
+	}
 	setsDuration := func(set string) bool { return precedence.Path(set) == "duration" && set != "duration=null" }
-	isOurs := (w.Sweep.DefaultDuration || facts&metrics.OurDuration != 0) && !slices.ContainsFunc(at.Set(), setsDuration)
+	// A point does not know that its scenario is a starter.
+	isDefault := w.Sweep.DefaultDuration || w.Sweep.Scenario.Question().Facts&metrics.OurDuration != 0
+	isOurs := isDefault && !slices.ContainsFunc(at.Set(), setsDuration)
 	hasFixedFaults := facts&metrics.HasFaults != 0 && facts&metrics.FaultsRecur == 0
 	staysMissed := proposed == goal.Missed && w.endsDown(point) // a longer run only adds to the outage
 	if !isOurs || !hasFixedFaults || staysMissed || !w.dependsOnDuration(g, point) {
@@ -30,6 +35,20 @@ func (w *Swept) ourChoice(g sweptGoal, point int, proposed goal.Judgment) string
 		return "the default duration decides that share; give --duration"
 	}
 	return "the default duration decides that figure; give --duration, or bound the outage with rto"
+}
+
+// isStarterAmongFaults reports whether a point is the starter of a protocol, in a comparison in which a file has faults.
+func (w *Swept) isStarterAmongFaults(point int, protocol string) bool {
+	vary := w.Sweep.Scenario.Vary
+	if !w.Sweep.DefaultDuration || len(vary) == 0 || vary[0].Levels[vary.Point(point).Levels[0]].Label != protocol {
+		return false
+	}
+	for other := range vary.Size() {
+		if at, err := w.Sweep.cache.get(w.Sweep, other); err == nil && at.Question().Facts&metrics.HasFaults != 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // dependsOnDuration reports whether the verdict on a goal could change if the same faults came in a longer or a shorter run.

@@ -7,10 +7,12 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/cmd/internal/aliases"
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/setup/precedence"
 	"lightcone/protocols/declare"
 	"lightcone/sim/amount"
 )
@@ -26,6 +28,11 @@ func (e entry) isScenario() bool { return e.scenario != nil }
 
 func (e entry) hasOwnDuration() bool {
 	return e.isScenario() && e.scenario.Question().Facts&metrics.OurDuration == 0
+}
+
+// translates reports whether an override has one of the entry's aliases that stand outside params, as Kafka's acks does.
+func (e entry) translates(set string) bool {
+	return e.isScenario() && aliases.IsTranslated(e.scenario, precedence.Path(set))
 }
 
 func (e entry) name() string {

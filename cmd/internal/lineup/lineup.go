@@ -131,7 +131,7 @@ func write(c *scenario.Catalog, r Request, entries []entry, goals []string) (str
 	var own []string
 	options.Set = nil
 	for _, set := range r.Options.Set {
-		if slices.Contains(keys, topKey(set)) {
+		if slices.Contains(keys, topKey(set)) || slices.ContainsFunc(entries, func(e entry) bool { return e.translates(set) }) {
 			own = append(own, set)
 		} else {
 			options.Set = append(options.Set, set)
@@ -290,6 +290,9 @@ func unsized(p declare.Protocol) (sets []string) {
 // it is reported.
 func applicable(c *scenario.Catalog, sets []string, e entry, all []entry) []string {
 	return slices.DeleteFunc(slices.Clone(sets), func(set string) bool {
+		if slices.ContainsFunc(all, func(other entry) bool { return other.translates(set) }) {
+			return !e.translates(set)
+		}
 		key, _, _ := strings.Cut(set, "=")
 		has := func(e entry) bool {
 			isAlias := e.isScenario() && aliases.HasSetting(e.scenario, strings.TrimPrefix(key, "params."))

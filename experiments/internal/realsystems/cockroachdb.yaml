@@ -41,7 +41,9 @@ not-modeled:
     why: A node of CockroachDB that has lost or damaged data must be replaced, and the model just restarts it.
 aliases:
   COCKROACH_RAFT_HEARTBEAT_INTERVAL_TICKS: {param: heartbeat, unit: 500ms}
-  COCKROACH_RAFT_ENABLE_CHECKQUORUM: {hint: "true is the default; for false, set params.check-quorum=false and params.reads=read-index, since the model's leases need it"}
+  COCKROACH_RAFT_ENABLE_CHECKQUORUM:
+    means: {"true": params.check-quorum=true}
+    hint: "for false, set params.check-quorum=false and params.reads=read-index, since the model's leases need it"
   COCKROACH_RAFT_ELECTION_TIMEOUT_TICKS: {hint: "set params.election-min to 500ms for each tick, and params.election-max to that plus the jitter, which is 2s by default"}
   num_replicas: {hint: "give the number of replicas with --nodes"}
   lease_preferences: {hint: "name the sites with --leader, the best first"}

@@ -100,12 +100,20 @@ func (l Layout) UnnamedZones() string {
 	for _, zone := range l.Zones() {
 		servers := l.ServersIn(zone)
 		site := l.SiteOf(servers[0])
-		if IsNumbered(zone) && len(servers) == 1 && site != "" && len(l.ServersIn(site)) > 1 {
+		if IsNumbered(zone) && site != "" && len(l.ServersIn(site)) > 1 && !l.hasSharedZone(site) {
 			return fmt.Sprintf("the zones of %[1]s have no names, so each of its servers counts as one; name them, as in --sites %[1]s.x=%[2]d,%[1]s.y=1",
 				site, len(l.ServersIn(site))-1)
 		}
 	}
 	return ""
+}
+
+// hasSharedZone reports whether a zone of a site has several servers. Only the user makes such a zone, whatever its name is.
+func (l Layout) hasSharedZone(site string) bool {
+	return slices.ContainsFunc(l.Zones(), func(zone string) bool {
+		servers := l.ServersIn(zone)
+		return len(servers) > 1 && l.SiteOf(servers[0]) == site
+	})
 }
 
 // Places returns the sites, including those with only clients, and then the zones.
