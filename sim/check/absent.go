@@ -8,7 +8,8 @@ import (
 
 // absence describes how a recorded history represents a key that has no value.
 type absence struct {
-	nilIsValue    bool    // some operation writes or expects nil, so nil does not mean "missing"
+	// A History cannot write or expect a missing value. If the recording does, missing returns the text that stands for it in a key.
+	missing       func(key string) string
 	emptyIsAbsent bool    // a read of "" means the key was missing
 	initial       *string // the initial value of every key, if the recording implies one
 }
@@ -17,9 +18,8 @@ type absence struct {
 // such as porcupine's key-value model, it returns "", unless the history shows that the store reports missing keys in
 // another way.
 func (r *Recording) absence() absence {
-	if r.writesNothing() {
-		initial := "nil"
-		return absence{nilIsValue: true, initial: &initial}
+	if r.usesMissing() {
+		return absence{missing: r.missingText()}
 	}
 	if r.Format == "csv" || r.Format == "jsonl" || r.literal && len(r.concatenated()) == 0 || len(r.calls) == 0 || r.calls[0].client == Beginning {
 		return absence{}
@@ -46,14 +46,61 @@ func (r *Recording) absence() absence {
 	return absence{}
 }
 
+// missingText returns the value of absence.missing.
+func (r *Recording) missingText() func(key string) string {
+	text := "nil"
+	for written := r.writtenStrings(); written[text] && !r.literal; {
+		text += "'"
+	}
+	lists := r.appendsToLists()
+	joined := r.concatenated()
+	return func(key string) string {
+		if lists || joined[key] || !r.keyed && len(joined) > 0 { // an append to nothing gives just its own text
+			return ""
+		}
+		return text
+	}
+}
+
+func (r *Recording) writtenStrings() map[string]bool {
+	written := map[string]bool{}
+	for i := range r.calls {
+		r.calls[i].eachValue(func(v edn.Value) { written[v.Text()] = written[v.Text()] || isString(v) })
+	}
+	return written
+}
+
+// textOf returns one of an operation's values as a string.
+func (a absence) textOf(c *recorded, v edn.Value) string {
+	if v.Any == nil && a.missing != nil {
+		return a.missing(c.object())
+	}
+	return c.spell(v)
+}
+
+// start returns h preceded by the writes of the initial values, if it needs any.
+func (a absence) start(h History) History {
+	switch {
+	case a.initial != nil:
+		return Initially(h, *a.initial)
+	case a.missing == nil:
+		return h
+	}
+	all := Initially(h, "")
+	for i := range len(all) - len(h) {
+		all[i].Op.Value = a.missing(all[i].Op.Key)
+	}
+	return all
+}
+
 // selfContained returns the history, preceded by writes of the initial value if the recorded operations imply one.
 func (r *Recording) selfContained() (History, error) {
 	a := r.absence()
 	h, err := r.history(a)
-	if err != nil || a.initial == nil {
+	if err != nil || a.initial == nil && a.missing == nil {
 		return h, err
 	}
-	h = Ordered(Initially(h, *a.initial))
+	h = Ordered(a.start(h))
 	if early := h[0].Invoke; early < 0 { // files have no negative times
 		for i := range h {
 			h[i].Invoke -= early
@@ -66,23 +113,23 @@ func (r *Recording) selfContained() (History, error) {
 }
 
 // withTombstones returns h with each delete rewritten as a write of a tombstone value, which succeeds whether or not
-// the key existed. This is needed only if deletes do not report whether the key existed, or if nil is an ordinary
-// value. Otherwise withTombstones returns nil.
+// the key existed. This is needed only if deletes do not report whether the key existed, or if a text stands for
+// a missing value. Otherwise withTombstones returns nil.
 func (r *Recording) withTombstones(h History, a absence) History {
 	if !slices.ContainsFunc(r.calls, func(c recorded) bool {
-		return c.does == doDelete && (a.nilIsValue || c.outcome == OK && !c.saysFound())
+		return c.does == doDelete && (a.missing != nil || c.outcome == OK && !c.saysFound())
 	}) {
 		return nil
 	}
 	marker := unusedValue(h, "(absent)")
-	if a.nilIsValue {
-		marker = "nil"
-	} else if slices.ContainsFunc(h, func(o Operation) bool { return o.Op.Kind == Append }) {
+	if slices.ContainsFunc(h, func(o Operation) bool { return o.Op.Kind == Append }) {
 		marker = ""
 	}
 	h = slices.Clone(h)
 	for i := range h {
 		switch o := &h[i]; {
+		case o.Op.Kind == Delete && a.missing != nil:
+			o.Op.Kind, o.Op.Value, o.Result = Put, a.missing(o.Op.Key), Result{}
 		case o.Op.Kind == Delete:
 			o.Op.Kind, o.Op.Value, o.Result = Put, marker, Result{}
 		case o.Op.Kind == Get && o.Outcome == OK && !o.Result.Found:

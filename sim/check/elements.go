@@ -14,6 +14,10 @@ func elements() Machine[[]string, objectOp, objectOp] {
 		Init: func() []string { return nil },
 		Step: func(s []string, in objectOp, out *objectOp) ([]string, bool) {
 			at, there := slices.BinarySearch(s, in.value)
+			// An add changes the set if the element is absent, and a remove if it is present.
+			if out != nil && out.tells && in.does != doContains && out.yes != (there == (in.does == doDelete)) {
+				return s, false
+			}
 			switch in.does {
 			case doRead:
 				return s, out == nil || slices.Equal(s, out.all)

@@ -145,17 +145,17 @@ func isKeyTuple(v edn.Value) bool {
 }
 
 // observes reports whether the response reveals anything about the object's state.
-func (c *recorded) observes() bool {
+func (c *recorded) observes(isSet bool) bool {
 	switch c.does {
 	case doRead, doSwap, doDequeue, doDrain, doContains, doAcquire:
 		return c.outcome == OK
 	case doDelete:
 		return c.outcome == OK && c.saysFound()
+	case doAdd: // of a set; the result of a counter's add is a number, or a refusal
+		return c.outcome == OK && c.says != saysNothing && isSet
 	}
 	return false
 }
 
 // saysFound reports whether a delete's result includes whether the key existed.
-func (c *recorded) saysFound() bool {
-	return c.said || slices.Contains([]string{"true", "false", "yes", "no"}, strings.ToLower(c.out.Text()))
-}
+func (c *recorded) saysFound() bool { return c.says != saysNothing }

@@ -86,11 +86,15 @@ func (c *recorded) spellList(v edn.Value) edn.Value {
 	}
 	var b strings.Builder
 	for _, e := range list {
-		text := c.spell(e)
-		if !c.literal && (text == "" || strings.ContainsAny(text, " \"")) {
-			text = strconv.Quote(text)
-		}
-		b.WriteString(text + " ")
+		b.WriteString(asElement(c.spell(e), c.literal))
 	}
 	return edn.Value{Any: b.String(), Line: v.Line}
+}
+
+// asElement returns the part of a string that stands for one element of a list.
+func asElement(text string, isLiteral bool) string {
+	if !isLiteral && (text == "" || strings.ContainsAny(text, " \"")) {
+		text = strconv.Quote(text)
+	}
+	return text + " "
 }

@@ -130,6 +130,22 @@ func (r *Recording) initialValue(text string) string {
 	return text
 }
 
+// initialText returns the user's initial value of a register as the checks compare it, or nil for an empty list.
+func (r *Recording) initialText(text string) *string {
+	if !r.appendsToLists() {
+		return new(r.initialValue(text))
+	}
+	elements, _ := r.initialElements("queue", &text) // only locks and counters give an error
+	if len(elements) == 0 {
+		return nil
+	}
+	var b strings.Builder
+	for _, element := range elements {
+		b.WriteString(asElement(element, r.literal))
+	}
+	return new(b.String())
+}
+
 // initialElements parses the user-supplied initial contents of a queue, a set or a counter.
 func (r *Recording) initialElements(model string, initial *string) ([]string, error) {
 	start, err := startOf(model, initial)

@@ -18,7 +18,8 @@ type objectOp struct {
 	does    function
 	value   string      // the element; "" for a dequeue that returned none
 	none    bool        // a dequeue that found the queue empty
-	yes     bool        // contains returned true
+	yes     bool        // contains, add or remove returned true
+	tells   bool        // an add or a remove said whether it changed the set
 	all     []string    // the sorted elements returned by a read of a set
 	n       int64       // the amount added to a counter, or the value read
 	print   fingerprint // fingerprint of the added or read elements, for grow-only sets
@@ -28,8 +29,8 @@ type objectOp struct {
 }
 
 // objectOps groups the operations by object. It omits failed operations and unanswered reads, which carry no
-// information. It takes their times from times, which has one operation for each of r.calls.
-func (r *Recording) objectOps(model string, times History) (map[string][]objectOp, error) {
+// information. It takes their times from times, which has one operation for each of r.calls. initial is the number of elements at the start.
+func (r *Recording) objectOps(model string, times History, initial int) (map[string][]objectOp, error) {
 	all := map[string][]objectOp{}
 	var bad faults
 	enqueued := map[string]int{}
@@ -44,12 +45,15 @@ func (r *Recording) objectOps(model string, times History) (map[string][]objectO
 			continue
 		}
 		key := c.object()
-		list, err := c.objectOps(i, model, enqueued[key])
+		list, err := c.objectOps(i, model, initial+enqueued[key])
 		if c.does == doDrain && c.outcome == Unknown {
-			enqueued[key] = 0 // this drain already accounts for any element that a later drain may have taken
+			enqueued[key] = -initial // this drain already accounts for any element that a later drain may have taken
 		}
 		for n := range list {
 			list[n].invoke, list[n].ret = times[i].Invoke, times[i].Return
+			if list[n].outcome == Unknown {
+				list[n].ret = sim.Never
+			}
 		}
 		if err != nil {
 			bad.add(c.line, err)
@@ -89,17 +93,20 @@ func (c *recorded) objectOps(id int, model string, enqueued int) ([]objectOp, er
 	ok := c.outcome == OK
 	switch {
 	case model == "lock":
-		if c.does == doAcquire && ok && strings.EqualFold(c.out.Text(), "false") {
-			return nil, nil // not granted
+		if c.says == saysNo {
+			return nil, nil // refused
 		}
 	case model == "counter":
 		return c.sum(d)
 	case c.does == doEnqueue && c.in.Any == nil && !c.table:
 		return nil, errors.New("nil is enqueued, want another value: a dequeue of nil means that the queue was empty")
-	case c.does == doContains && !c.said && !slices.Contains([]string{"true", "false", "yes", "no", "1", "0", "nil", ""}, strings.ToLower(c.out.Text())) && !c.table:
-		return nil, fmt.Errorf("a contains returned %v, want true or false", c.out)
+	case c.does == doEnqueue && c.says == saysNo && !isNumber(c.out):
+		return nil, nil // the queue was full
 	case c.does == doEnqueue:
 		d.value = c.spell(c.in)
+		if c.says == saysNo { // a 0 may be a refusal or a position
+			d.outcome = Unknown
+		}
 	case c.does == doDequeue && ok:
 		d.value, d.none = c.spell(c.out), c.out.Any == nil
 	case c.does == doDrain:
@@ -116,22 +123,11 @@ func (c *recorded) objectOps(id int, model string, enqueued int) ([]objectOp, er
 		slices.Sort(d.all)
 		d.all = slices.Compact(d.all)
 	default:
-		d.value, d.yes = c.spell(c.in), c.yesOrNo()
+		d.value = c.spell(c.in)
+		d.yes = c.says == saysYes
+		d.tells = c.says != saysNothing
 	}
 	return []objectOp{d}, nil
-}
-
-// yesOrNo returns the result of a contains operation.
-func (c *recorded) yesOrNo() bool {
-	answer := c.out
-	if c.said {
-		answer = c.more
-	}
-	switch strings.ToLower(answer.Text()) {
-	case "false", "no", "0", "nil", "":
-		return false
-	}
-	return true
 }
 
 func (c *recorded) drained(d objectOp, enqueued int) ([]objectOp, error) {
@@ -161,6 +157,9 @@ func (c *recorded) sum(d objectOp) ([]objectOp, error) {
 	case c.in.Any == nil && c.does != doAdd:
 		from.Any = int64(1)
 	}
+	if c.says == saysNo && !isNumber(c.out) {
+		return nil, nil // refused
+	}
 	var err error
 	d.n, err = numberIn(from)
 	if err != nil || isString(from) && !c.table {
@@ -170,6 +169,11 @@ func (c *recorded) sum(d objectOp) ([]objectOp, error) {
 		d.n = -d.n
 	}
 	return []objectOp{d}, nil
+}
+
+func isNumber(v edn.Value) bool {
+	_, err := strconv.ParseFloat(v.Text(), 64)
+	return err == nil
 }
 
 // numberIn returns v as an integer.
@@ -216,7 +220,7 @@ func (d *objectOp) label() string {
 		return s + ": none"
 	case d.does == doDequeue:
 		return s + ": " + word(d.value)
-	case d.does == doContains:
+	case d.does == doContains || d.tells:
 		return s + ": " + strconv.FormatBool(d.yes)
 	case d.does == doRead && d.all == nil:
 		return s + ": " + strconv.FormatInt(d.n, 10)
@@ -241,6 +245,9 @@ func (d *objectOp) did() string {
 	case doRelease:
 		return "released the lock"
 	case doDelete:
+		if d.tells && !d.yes {
+			return "found no " + word(d.value) + " to remove"
+		}
 		return "removed " + word(d.value)
 	case doContains:
 		if d.yes {
@@ -252,6 +259,9 @@ func (d *objectOp) did() string {
 			return "read " + strconv.FormatInt(d.n, 10)
 		}
 		return "read " + shortList(d.all)
+	}
+	if d.tells && !d.yes {
+		return "found " + word(d.value) + " already in the set"
 	}
 	if d.value != "" {
 		return "added " + word(d.value)

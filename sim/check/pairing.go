@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"lightcone/sim"
 	"lightcone/sim/check/internal/edn"
@@ -110,6 +109,7 @@ func (r *Recording) skip(e *row, underWay map[string]bool) {
 // complete records an operation's completion.
 func (c *recorded) complete(e *row, outcome Outcome, at sim.Time, s *survey) {
 	c.end, c.outcome, c.out = e.line, outcome, s.result(e)
+	c.hasOutcome = true
 	if v := e.cells[colValue]; c.in.Any == nil && v.Any != nil && outcome == OK && !c.table && c.does.takesValue() && c.does != doContains {
 		c.in, c.noValue = v, false // as in Knossos, the completion supplies a value that the invocation lacks
 	}
@@ -122,8 +122,10 @@ func (c *recorded) complete(e *row, outcome Outcome, at sim.Time, s *survey) {
 
 // answer copies a response's found, swapped and error fields into c.
 func (c *recorded) answer(e *row) {
+	c.hasResult = e.cells[colResult].Any != nil
 	for _, col := range [...]column{colFound, colSwapped} {
-		if v := e.cells[col]; v.Any != nil {
+		if _, isBlank := blankText(e.cells[col]); !isBlank && e.name(col) != "" {
+			v := e.cells[col]
 			c.more, c.said = v, true
 		}
 	}
@@ -134,6 +136,13 @@ func (c *recorded) answer(e *row) {
 	case c.does == doDequeue && (says == "empty" || says == "exhausted"):
 		c.outcome, c.out.Any = OK, nil
 	}
+}
+
+func (c *recorded) foundNothing() {
+	c.outcome = OK
+	c.out = edn.Value{}
+	c.more.Any = false
+	c.said = true
 }
 
 // newRecorded creates an operation from its invocation.
@@ -194,12 +203,17 @@ func (r *Recording) whole(t *rowTable, s *survey) {
 		}
 		c, err := newRecorded(e)
 		c.client, c.end = who.of(e), e.line
-		outcome, wrong := e.outcome()
+		outcome, isStated, wrong := e.outcome()
 		c.outcome, c.out = outcome, e.cells[colResult]
+		c.hasOutcome = isStated
 		if c.does.asksOnly() {
 			c.out = s.result(e)
 		}
 		c.answer(e)
+		if e.saysNotFound() && (c.does == doRead || c.does == doDelete || c.does == doContains) {
+			c.foundNothing()
+			wrong = nil
+		}
 		if err == nil {
 			s.given(e, &c)
 			s.told(e, &c)
@@ -235,6 +249,7 @@ func (r *Recording) whole(t *rowTable, s *survey) {
 		}
 	}
 	r.names = who.names()
+	r.anonymous = timed && !s.has[colProcess]
 	r.untuple(&t.bad)
 }
 
@@ -253,53 +268,6 @@ func (r *Recording) endAtNext() {
 		}
 		next[c.client] = c.invoke
 	}
-}
-
-// outcome returns the operation's outcome. A response with no other information is OK.
-func (e *row) outcome() (Outcome, error) {
-	for _, c := range [...]column{colOutcome, colType} {
-		if o, ok := completions[e.name(c)]; ok {
-			return o, nil
-		}
-	}
-	if said := e.cells[colOutcome]; said.Any != nil && strings.TrimSpace(said.Text()) != "" {
-		return ofStatus(said)
-	}
-	if e.erred() {
-		return Unknown, nil
-	}
-	for _, c := range [...]column{colEnd, colLasted} {
-		if e.has[c] {
-			return map[bool]Outcome{true: Unknown, false: OK}[e.cells[c].Any == nil || e.cells[c].Any == int64(-1) || e.cells[c].Any == "-1"], nil
-		}
-	}
-	return OK, nil
-}
-
-// erred reports whether an entry has an error.
-func (e *row) erred() bool {
-	switch said := e.name(colError); said {
-	case "", "-", "0", "false", "no", "nan", "ok":
-		return false
-	default:
-		return !nothing(said)
-	}
-}
-
-// ofStatus maps an HTTP status to an outcome (RFC 9110, section 15). A 5xx status is Unknown, because the server may
-// have carried out the request.
-func ofStatus(said edn.Value) (Outcome, error) {
-	if n, err := numberIn(said); err == nil {
-		switch n / 100 {
-		case 2:
-			return OK, nil
-		case 4:
-			return Failed, nil
-		case 5:
-			return Unknown, nil
-		}
-	}
-	return Unknown, fmt.Errorf("the outcome is %.40q, want ok, failed or unknown", said.Text())
 }
 
 // times reads the operation's invocation and return times.

@@ -117,6 +117,9 @@ func (r *Recording) Judge(q Question) (Judgement, error) {
 			return j, err
 		}
 	}
+	if q.Initial != nil && r.meansMissing(*q.Initial) {
+		q.Initial = nil
+	}
 	models := Models()
 	at := slices.IndexFunc(models, func(m Model) bool { return m.Name == j.Model })
 	if at < 0 {
@@ -150,6 +153,15 @@ func (r *Recording) Judge(q Question) (Judgement, error) {
 			}
 		}
 	}
+	if err == nil && r.anonymous && len(r.times().touching()) > 0 {
+		var apart Judgement
+		apart, err = checkHistory(r.withOwnClients(), Judgement{Model: j.Model}, q)
+		for i, other := range apart.Reports {
+			if j.Reports[i].Name == "linearizable" && j.Reports[i].Verdict == Violated && other.Verdict != Violated {
+				j.Reports[i] = Report{Name: other.Name, Detail: "the verdict depends on whether one client sent the operations that touch; record the clients"}
+			}
+		}
+	}
 	for i, report := range j.Reports {
 		if report.Witness != nil {
 			report.Witness.Names = r.names
@@ -175,6 +187,16 @@ func (r *Recording) returningAtOnce() *Recording {
 	return &strict
 }
 
+// withOwnClients returns a copy in which each operation has a client of its own.
+func (r *Recording) withOwnClients() *Recording {
+	apart := *r
+	apart.calls = slices.Clone(r.calls)
+	for i := range apart.calls {
+		apart.calls[i].client = i
+	}
+	return &apart
+}
+
 func functionList(list []function) string {
 	var names []string
 	for _, f := range list {
@@ -189,23 +211,30 @@ func (r *Recording) checkObjects(j Judgement, q Question) (Judgement, error) {
 	if i := slices.IndexFunc(q.Checks, func(c string) bool { return c != "linearizable" }); i >= 0 {
 		return j, fmt.Errorf("check: a check of a %s is %q, want linearizable", j.Model, q.Checks[i])
 	}
-	times := r.times()
-	untied, exact := untie(times)
-	objectOps, err := r.objectOps(j.Model, times.near(untied))
+	start, err := r.initialElements(j.Model, q.Initial)
 	if err != nil {
 		return j, err
 	}
-	start, err := r.initialElements(j.Model, q.Initial)
+	times := r.times()
+	untied, exact := untie(times)
+	objectOps, err := r.objectOps(j.Model, times.near(untied), len(start))
 	if err != nil {
 		return j, err
 	}
 	all := checkEach(j.Model, objectOps, start, q.Options)
 	if all.Verdict == Holds && !exact {
-		ordered, _ := r.objectOps(j.Model, untieAll(times)) // only the times differ, so there is no error
+		ordered, _ := r.objectOps(j.Model, untieAll(times), len(start)) // only the times differ, so there is no error
 		if checkEach(j.Model, ordered, start, q.Options).Verdict != Holds {
 			all.Verdict = Undecided
 			all.Detail = dependsOnTies
 		}
+	}
+	returnsCount := func(c recorded) bool {
+		return c.does != doRead && c.outcome == OK && c.hasResult && isNumber(c.out) && c.out.Text() != c.in.Text()
+	}
+	if i := slices.IndexFunc(r.calls, returnsCount); all.Verdict == Holds && j.Model == "counter" && i >= 0 {
+		all.Verdict = Undecided
+		all.Detail = fmt.Sprintf("the result on line %d is not checked, since it may be the old or the new count; leave the results of adds out", r.calls[i].end)
 	}
 	if all.Verdict == Holds {
 		all.Detail = fmt.Sprintf("%s %s a linearization", prose.Count(r.Operations, "operation"), verb(r.Operations, "has", "have"))
@@ -217,7 +246,7 @@ func (r *Recording) checkObjects(j Judgement, q Question) (Judgement, error) {
 			*j.Initial = "[" + strings.Join(literals, " ") + "]"
 		}
 	}
-	j.Reports = []Report{r.vain(all)}
+	j.Reports = []Report{r.vain(all, j.Model)}
 	return j, nil
 }
 

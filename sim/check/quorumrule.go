@@ -27,8 +27,8 @@ func QuorumRule(h History, o Options) Report {
 		r.Detail = fmt.Sprintf("%s returned versions of unknown age", prose.Count(s.Skipped, "read"))
 		return r
 	}
-	if read := unlistedRead(h, s.Ages, o); read != nil {
-		r.Detail = fmt.Sprintf("Options.Versions omits %s = %q, so its age is unknown", word(read.Op.Key), read.Result.Value)
+	if key, value, isOmitted := unlisted(h, o); isOmitted {
+		r.Detail = fmt.Sprintf("Options.Versions omits %s = %q, so its age is unknown", word(key), value)
 		return r
 	}
 	r.Verdict = Holds
@@ -36,26 +36,39 @@ func QuorumRule(h History, o Options) Report {
 	return r.unlessSkipped(h, o, func(op *Operation) bool { return op.Op.Kind == CompareAndSwap && op.Outcome == OK })
 }
 
-// unlistedRead returns a read of a value that Options.Versions omits from its key's order, or nil.
-func unlistedRead(h History, reads []ReadAge, o Options) *Operation {
+// unlisted returns a value that Options.Versions omits from its key's order, although it was read or acknowledged.
+func unlisted(h History, o Options) (key, value string, ok bool) {
 	if o.Versions == nil {
-		return nil
+		return "", "", false
 	}
 	listed := map[string]map[string]bool{}
-	for _, a := range reads {
-		read := &h[a.Op]
-		key := read.Op.Key
+	for i := range h {
+		op := &h[i]
+		key = op.Op.Key
+		switch {
+		case op.isVersion():
+			value = op.Op.Value
+		case op.Op.Kind == Get && op.Outcome == OK && op.Result.Found:
+			value = op.Result.Value
+		default:
+			continue
+		}
 		if listed[key] == nil {
 			listed[key] = map[string]bool{}
 			for _, value := range o.Versions(key) {
 				listed[key][value] = true
 			}
 		}
-		if read.Result.Found && len(listed[key]) > 0 && !listed[key][read.Result.Value] {
-			return read
+		if len(listed[key]) > 0 && !listed[key][value] {
+			return key, value, true
 		}
 	}
-	return nil
+	return "", "", false
+}
+
+// isVersion reports whether an operation is a client's acknowledged put, which a store's order of versions must have.
+func (o *Operation) isVersion() bool {
+	return o.Op.Kind == Put && o.Outcome == OK && o.Client != Beginning
 }
 
 // describeStale describes a stale read, with the write that it returned and the first acknowledged newer write.

@@ -27,6 +27,7 @@ type Recording struct {
 	names      map[int]string // client names, unless they are numbers
 	keyed      bool
 	literal    bool // values are compared by their EDN literals, see chooseSpelling
+	anonymous  bool // it has times, but does not say which client sent what
 	timed      bool // the recorded times of events agree with the order of the lines
 }
 
@@ -41,6 +42,9 @@ type recorded struct {
 	out        edn.Value
 	more       edn.Value // found or swapped, if given as a separate field
 	said       bool      // more is set
+	says       reply     // what more or out says, if the outcome is OK
+	hasResult  bool      // out is from a field for results, and no echo of the argument
+	hasOutcome bool      // the outcome is stated, and not just the absence of an error
 	expects    bool      // expect is given as a separate field
 	table      bool      // it comes from a table, where an empty cell may be an empty string
 	mismatch   bool      // a compare-and-swap that found another value
@@ -75,8 +79,8 @@ func ReadRecording(in io.Reader) (*Recording, error) {
 	if err != nil {
 		return nil, fmt.Errorf("check: history: %w", err)
 	}
-	text := edn.Decode(data)
-	if strings.HasPrefix(text, anyHistoryFormat) {
+	text := withoutFence(edn.Decode(data))
+	if strings.HasPrefix(strings.TrimLeft(text, "\r\n"), anyHistoryFormat) {
 		h, err := ReadJSONL(strings.NewReader(text))
 		if err != nil {
 			return nil, err
@@ -85,6 +89,17 @@ func ReadRecording(in io.Reader) (*Recording, error) {
 	}
 	t := rowTable{headings: map[string]heading{}}
 	return t.recording(t.read(text))
+}
+
+// withoutFence removes the code fence of Markdown around a text. The lines keep their numbers.
+func withoutFence(text string) string {
+	const fence = "```"
+	before, rest, hasFence := strings.Cut(text, fence)
+	if !hasFence || strings.TrimSpace(before) != "" {
+		return text
+	}
+	_, rest, _ = strings.Cut(rest, "\n")
+	return before + "\n" + strings.TrimSuffix(strings.TrimRight(rest, " \t\r\n"), fence)
 }
 
 // recording builds a Recording from the parsed entries.
@@ -105,13 +120,14 @@ func (t *rowTable) recording(format string) (*Recording, error) {
 		r.whole(t, &s)
 	}
 	s.check()
+	r.readResults(&t.bad)
 	if len(t.bad.errs) == 0 {
 		r.requireFields(&t.bad, events)
 	}
 	if len(t.names) > 0 || r.Format == "json" {
 		r.Unread = t.others
 	}
-	r.clearNilResults()
+	r.readMissingCells(slices.Equal(t.names, ownHeader))
 	if err := t.bad.join(); err != nil {
 		return nil, err
 	}
@@ -134,6 +150,9 @@ func recordingOf(h History) *Recording {
 			c.more.Any, c.said = o.Result.Found, true
 		case o.Op.Kind == Get && o.Result.Found:
 			c.out.Any = o.Result.Value
+		}
+		if c.said && c.outcome == OK {
+			c.says = replyOf(c.more)
 		}
 		if o.Op.Key != "" {
 			c.key.Any, r.keyed = o.Op.Key, true

@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"lightcone/sim/check/internal/edn"
@@ -113,15 +114,10 @@ func newHeading(text string) heading {
 	return h
 }
 
-// cell converts 1 and 0 to "true" and "false" if the column holds booleans, and returns any other value unchanged.
+// cell converts a yes or a no, such as 1 and 0, to "true" and "false" if the column holds booleans, and returns any other value unchanged.
 func (h heading) cell(v edn.Value) edn.Value {
-	if h.truth && v.Any != nil {
-		switch strings.TrimSpace(v.Text()) {
-		case "1", "1.0":
-			v.Any = "true"
-		case "0", "0.0":
-			v.Any = "false"
-		}
+	if says := replyOf(v); h.truth && says != saysNothing {
+		v.Any = strconv.FormatBool(says == saysYes)
 	}
 	return v
 }

@@ -40,7 +40,7 @@ func newTimetable(rowTable *rowTable) timetable {
 	}
 	for _, c := range [...]column{colTime, colEnd} {
 		if t.unit[c] == 0 && broken {
-			t.unit[c] = 1e9
+			t.unit[c] = unitOfFractions(rowTable)
 		}
 		t.unit[c] = max(t.unit[c], 1)
 	}
@@ -53,6 +53,19 @@ func newTimetable(rowTable *rowTable) timetable {
 		t.zero = first
 	}
 	return t
+}
+
+// unitOfFractions returns the unit of times that have fractions but no unit. They are seconds, unless they are too large for that,
+// as Unix time in milliseconds is.
+func unitOfFractions(t *rowTable) int64 {
+	unit := int64(time.Second)
+	for r := range t.all() {
+		at, err := strconv.ParseFloat(r.cells[colTime].Text(), 64)
+		for err == nil && !math.IsInf(at, 0) && unit > 1 && at > float64(latest/unit) {
+			unit /= 1000
+		}
+	}
+	return unit
 }
 
 // fraction reports whether v is a number with a decimal point or an exponent.
@@ -73,6 +86,9 @@ func (t *timetable) of(r *row, c column) (sim.Time, error) {
 		return t.since(x, t.unit[c]), nil
 	}
 	text := strings.TrimSpace(r.cells[c].Text())
+	if isNoTime(r.cells[c]) {
+		return untimed, nil
+	}
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
 		return t.since(n, t.unit[c]), nil
 	}
@@ -142,7 +158,7 @@ func decimal(text string, unit int64) (int64, error) {
 func (t *timetable) after(begin sim.Time, r *row) (sim.Time, error) {
 	v := r.cells[colLasted]
 	text := strings.TrimSpace(v.Text())
-	if v.Any == nil || text == "-1" {
+	if isNoTime(v) {
 		return untimed, nil
 	}
 	if _, err := strconv.ParseInt(strings.TrimSpace(r.cells[colTime].Text()), 10, 64); err == nil && t.bare {

@@ -158,8 +158,12 @@ func (t *rowTable) resultsAreOutcomes() bool {
 	return len(t.names) > 0 && !t.any(func(r *row) bool {
 		said := r.name(colResult)
 		_, ends := completions[said]
-		if said != "" && functions[r.name(colFunction)] == doWrite {
+		does := functions[r.name(colFunction)]
+		if said != "" && does == doWrite {
 			writes = true
+		}
+		if (does == doSwap || does == doDelete) && replyOf(r.cells[colResult]) != saysNothing {
+			return true
 		}
 		return r.has[colOutcome] || said != "" && (!ends || said == "true" || said == "false")
 	}) && writes
@@ -255,27 +259,4 @@ func (t *rowTable) columnNames() []string {
 	}
 	slices.Sort(names)
 	return names[:min(len(names), maxProblems)]
-}
-
-// nothings lists the spellings of a missing value in tables.
-var nothings = []string{"nil", "null", "none", "<nil>"}
-
-// clearNilResults treats a result such as "null" in a table as missing, unless some operation wrote that string.
-func (r *Recording) clearNilResults() {
-	var written []string
-	for i := range r.calls {
-		if text, is := r.calls[i].in.Any.(string); is && nothing(text) && !r.calls[i].does.asksOnly() && !slices.Contains(written, text) {
-			written = append(written, text)
-		}
-	}
-	for i := range r.calls {
-		c := &r.calls[i]
-		if text, is := c.out.Any.(string); is && c.table && !c.said && nothing(text) && !slices.Contains(written, text) {
-			c.out.Any = nil
-		}
-	}
-}
-
-func nothing(text string) bool {
-	return len(text) < 6 && slices.Contains(nothings, strings.ToLower(text))
 }

@@ -12,24 +12,31 @@ import (
 // PDIS 1994. Each client is a session. The guarantees are defined by the writes that a server has and their order, but
 // a history shows only the values read. The checks therefore compare versions, ordered by Options.Versions, or else by
 // causality and, with Options.RealTime, by real time. Unordered versions never cause a violation, but
-// the verdict is undecided if no order of them explains the reads, or if a version that was read is not listed. A read of a value
+// the verdict is undecided if no order of them explains the reads, or if a version that was read is not listed. Where a reader misses what
+// must precede a write to another key, the verdict is undecided too. A read of a value
 // that was never written violates all four guarantees.
 
 // ReadYourWrites checks that no read returns a version older than one that its session wrote earlier.
 func ReadYourWrites(h History, o Options) Report {
-	return session("read-your-writes", h, o, func(s *sessionChecker) *violation { return s.readsOlder(s.isWrite) })
+	return session("read-your-writes", h, o, func(s *sessionChecker) *violation {
+		s.ranksWrites = true
+		return s.readsOlder(s.isWrite)
+	})
 }
 
 // MonotonicReads checks that no read returns a version older than one that its session read earlier.
 func MonotonicReads(h History, o Options) Report {
-	return session("monotonic-reads", h, o, func(s *sessionChecker) *violation { return s.readsOlder(s.isRead) })
+	return session("monotonic-reads", h, o, func(s *sessionChecker) *violation { return cmp.Or(s.readsOlder(s.isRead), s.returnsToAVersion()) })
 }
 
 // MonotonicWrites checks that the version order respects the order of each session's writes. The version order comes
 // from Options.Versions, or else from the order in which readers saw the versions. The latter assumes monotonic reads:
 // if a reader sees two writes out of order, the history cannot show whether the writes or the reads were at fault.
 func MonotonicWrites(h History, o Options) Report {
-	return session("monotonic-writes", h, o, func(s *sessionChecker) *violation { return s.outOfOrder(s.isWrite) })
+	return session("monotonic-writes", h, o, func(s *sessionChecker) *violation {
+		s.ranksWrites = true
+		return s.outOfOrder(s.isWrite)
+	})
 }
 
 // WritesFollowReads checks that each session's writes are newer than the versions that it read earlier. The version
@@ -41,7 +48,8 @@ func WritesFollowReads(h History, o Options) Report {
 // sessionChecker checks one session at a time.
 type sessionChecker struct {
 	*age
-	unordered *violation // set if readers saw versions in conflicting orders
+	unordered   *violation // set if readers saw versions in conflicting orders
+	ranksWrites bool       // the guarantee is about a session's own writes, so it needs the age of those that nobody read
 }
 
 func session(name string, h History, o Options, look func(*sessionChecker) *violation) Report {
@@ -79,11 +87,16 @@ func session(name string, h History, o Options, look func(*sessionChecker) *viol
 	return r.unlessSkipped(h, o, (*Operation).swapFailed)
 }
 
-// unranked returns a write that the store's version order omits although a client read it, or noOp.
+// unranked returns a write that the store's version order omits although it was read or acknowledged, or noOp.
 func (s *sessionChecker) unranked() int32 {
 	for _, w := range s.reads {
 		if s.given && w >= 0 && s.rank(w) == 0 {
 			return w
+		}
+	}
+	for i, isWrite := range s.write {
+		if o := &s.dataflow.h[i]; s.given && s.ranksWrites && isWrite && o.isVersion() && s.rank(int32(i)) == 0 {
+			return int32(i)
 		}
 	}
 	return noOp
@@ -137,6 +150,41 @@ func (s *sessionChecker) readsOlder(had func(int32) (int32, bool)) *violation {
 	return nil
 }
 
+// returnsToAVersion looks for a session that reads one version, then another, and then the first again. Whichever is newer, one
+// of its reads went back.
+func (s *sessionChecker) returnsToAVersion() *violation {
+	h := s.dataflow.h
+	for client := range s.clients {
+		last := map[int32]int32{}    // the latest completed read of each key
+		before := map[int32]int32{}  // the read that each read in flight follows
+		left := map[int32][2]int32{} // for a version: a read of it, and a later read of another
+		for _, m := range s.walk(client) {
+			w := s.reads[m.op]
+			if w < 0 {
+				continue
+			}
+			if reads, hasLeft := left[w]; hasLeft && !m.response {
+				r := &h[m.op]
+				says := fmt.Sprintf("%s read %s = %s at %s, then %s at %s, and the first value again at %s",
+					clientName(r.Client), word(r.Op.Key), r.seen(), when(&h[reads[0]]), h[reads[1]].seen(), when(&h[reads[1]]), when(r))
+				return &violation{sorted([]int32{w, s.reads[reads[1]], reads[0], reads[1], m.op}), says}
+			}
+			if earlier, ok := last[s.key[m.op]]; ok && !m.response {
+				before[m.op] = earlier
+			}
+			if !m.response {
+				continue
+			}
+			if earlier, ok := before[m.op]; ok && s.reads[earlier] != w {
+				left[s.reads[earlier]] = [2]int32{earlier, m.op}
+			}
+			delete(before, m.op)
+			last[s.key[m.op]] = m.op
+		}
+	}
+	return nil
+}
+
 func (s *sessionChecker) describeRead(read, from int32, x observation) *violation {
 	h := s.dataflow.h
 	r := &h[read]
@@ -182,6 +230,7 @@ func (s *sessionChecker) outOfOrder(had func(int32) (int32, bool)) *violation {
 	}
 	nodes, edges := g.cycle()
 	if edges == nil {
+		s.unordered = s.missedAcrossKeys(had)
 		return nil
 	}
 	ops := opsOf(nodes, edges, n)

@@ -31,7 +31,7 @@ func TestSessionGuaranteesByDefinition(t *testing.T) {
 		o := check.Options{Versions: func(string) []string { return versions }}
 		for name, want := range map[string]bool{
 			"read-your-writes":    !olderRead(h, versions, check.Put),
-			"monotonic-reads":     !olderRead(h, versions, check.Get),
+			"monotonic-reads":     !olderRead(h, versions, check.Get) && !goesBack(h),
 			"monotonic-writes":    someOrder(h, versions, check.Put),
 			"writes-follow-reads": someOrder(h, versions, check.Get),
 		} {
@@ -39,7 +39,16 @@ func TestSessionGuaranteesByDefinition(t *testing.T) {
 			got := c.Run(h, o)
 			require.Equal(t, want, got.Verdict != check.Violated, "history %d by %v: %v\n%s", seed, versions, got, (&check.Witness{Ops: h, Story: nil}).String())
 			if want {
-				unlisted := slices.ContainsFunc(h, func(o check.Operation) bool { return o.Op.Kind == check.Get && version(&o, versions) == -2 })
+				ofWrites := name == "read-your-writes" || name == "monotonic-writes"
+				unlisted := slices.ContainsFunc(h, func(o check.Operation) bool {
+					return (o.Op.Kind == check.Get || ofWrites) && version(&o, versions) == -2
+				})
+				had := map[string]check.Kind{"monotonic-writes": check.Put, "writes-follow-reads": check.Get}
+				kind, ordersKeys := had[name]
+				if !unlisted && ordersKeys && missesOtherKey(h, versions, kind) {
+					require.Equal(t, check.Undecided, got.Verdict, "history %d: %v", seed, got)
+					continue
+				}
 				require.Equal(t, unlisted, got.Verdict == check.Undecided, "history %d: %v", seed, got)
 			}
 			if !want {
@@ -79,6 +88,42 @@ func olderRead(h check.History, versions []string, had check.Kind) bool {
 			nothing := now == -1 && before != -1
 			if nothing || now >= 0 && before > now {
 				return true
+			}
+		}
+	}
+	return false
+}
+
+// goesBack reports whether a session read one value of a key, then another, and then the first again.
+func goesBack(h check.History) bool {
+	for i := range h {
+		for j := range i {
+			for k := range j {
+				isRead := func(o check.Operation) bool {
+					return o.Op.Kind == check.Get && o.Result.Found && o.Client == h[i].Client && o.Op.Key == h[i].Op.Key
+				}
+				if isRead(h[i]) && isRead(h[j]) && isRead(h[k]) && h[k].Result == h[i].Result && h[j].Result != h[i].Result {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
+// missesOtherKey reports whether a session read a write, and then missed a version of another key that the writer had before.
+func missesOtherKey(h check.History, versions []string, had check.Kind) bool {
+	for miss := range h {
+		for read := range miss {
+			if h[miss].Op.Kind != check.Get || h[read].Op.Kind != check.Get || h[read].Client != h[miss].Client || !h[read].Result.Found {
+				continue
+			}
+			write := slices.IndexFunc(h, func(o check.Operation) bool { return o.Op.Kind == check.Put && o.Op.Value == h[read].Result.Value })
+			for _, o := range h[:write] {
+				isBefore := o.Client == h[write].Client && o.Op.Kind == had && o.Op.Key == h[miss].Op.Key && o.Op.Key != h[write].Op.Key
+				if isBefore && version(&h[miss], versions) < version(&o, versions) {
+					return true
+				}
 			}
 		}
 	}

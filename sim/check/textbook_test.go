@@ -68,7 +68,7 @@ func TestRegisters(t *testing.T) {
 		{"and the second does not find what it wrote",
 			timed(t, "1 w x a 0 10", "2 w y b 0 10", "1 r x a 10 20", "2 r y - 10 20"), "linearizable? sequential- read-your-writes-"},
 		{"no order of two concurrent writes explains going back and forth",
-			timed(t, "1 w x a 0 10", "2 w x b 0 10", "3 r x a 20 30", "3 r x b 40 50", "3 r x a 60 70"), "monotonic-reads? read-your-writes+"},
+			timed(t, "1 w x a 0 10", "2 w x b 0 10", "3 r x a 20 30", "3 r x b 40 50", "3 r x a 60 70"), "monotonic-reads- read-your-writes+"},
 		{"two clients that meet at a moment", timed(t, "1 w x a 0 10", "2 r x - 10 20"), "linearizable+"},
 	} {
 		t.Run(c.name, func(t *testing.T) { verdicts(t, c.h, check.Options{}, c.want) })

@@ -9,12 +9,15 @@ import (
 	"lightcone/sim/check/internal/edn"
 )
 
+// onlyKey names the register of a history without keys.
+const onlyKey = "register"
+
 // checkValues checks registers and maps.
 func (r *Recording) checkValues(j Judgement, q Question) (Judgement, error) {
 	a := r.absence()
 	if q.Initial != nil {
-		initial := r.initialValue(*q.Initial)
-		a.initial, a.emptyIsAbsent = &initial, false
+		a.initial = r.initialText(*q.Initial)
+		a.emptyIsAbsent = false
 	}
 	h, err := r.history(a)
 	if err != nil {
@@ -22,31 +25,35 @@ func (r *Recording) checkValues(j Judgement, q Question) (Judgement, error) {
 	}
 	for i := range h {
 		if !r.keyed {
-			h[i].Op.Key = "register"
+			h[i].Op.Key = onlyKey
 		}
 	}
-	if a.initial != nil {
-		h = Initially(h, *a.initial)
+	if q.Initial != nil { // it replaces the initial values that a conversion has written
+		h = slices.DeleteFunc(h, func(o Operation) bool { return o.Client == Beginning })
 	}
+	h = a.start(h)
 	lenient := r.withTombstones(h, a)
+	if lenient != nil && a.missing != nil { // a delete must leave the same value as a write of nil does
+		h = lenient
+	}
 	for _, name := range q.Checks {
 		c, ok := Find(name)
 		if !ok {
 			return j, fmt.Errorf("check: a check is %q, want one of %s", name, checkNames())
 		}
 		report := c.Run(h, q.Options)
-		if report.Verdict == Violated && lenient != nil {
+		if lenient != nil && (report.Verdict == Violated || a.missing != nil) {
 			if other := c.Run(lenient, q.Options); other.Verdict != Violated || report.Witness == nil ||
 				slices.ContainsFunc(report.Witness.Ops, func(o Operation) bool { return o.Op.Kind == Delete }) {
 				report = other
 			}
-			if report.Verdict == Holds && slices.ContainsFunc(r.calls, func(c recorded) bool { return c.does == doDelete && c.observes() }) {
+			if report.Verdict == Holds && slices.ContainsFunc(r.calls, func(c recorded) bool { return c.does == doDelete && c.saysFound() }) {
 				report.Verdict = Undecided
 				report.Detail = "the history passes only if the results of its deletes are ignored; " +
 					"record whether the key existed for every delete, and write no nil"
 			}
 		}
-		report = r.vain(r.idle(report))
+		report = r.vain(r.idle(report), j.Model)
 		if report.Verdict == Violated && q.Initial == nil {
 			better, v, holds := hintAtInitial(h, report, c.Run, q.Options)
 			report = better
@@ -69,13 +76,13 @@ func checkNames() string {
 
 // vain downgrades Holds to Undecided if no response reveals anything about the state, since any store would have
 // passed.
-func (r *Recording) vain(report Report) Report {
+func (r *Recording) vain(report Report, model string) Report {
 	switch {
 	case report.Verdict != Holds:
 	case r.Answered == 0:
 		report.Verdict = Undecided
 		report.Detail = fmt.Sprintf("none of %s is known to have taken effect: there is nothing to check", prose.Count(r.Operations, "operation"))
-	case !slices.ContainsFunc(r.calls, func(c recorded) bool { return c.observes() }):
+	case !slices.ContainsFunc(r.calls, func(c recorded) bool { return c.observes(model == "set") }):
 		report.Verdict = Undecided
 		report.Detail = fmt.Sprintf("nothing was read in %s, so any store would pass; record reads too", prose.Count(r.Operations, "operation"))
 	}
@@ -89,22 +96,6 @@ func (r *Recording) idle(report Report) Report {
 		report.Verdict, report.Detail = Undecided, "nothing to check: the history has no appends"
 	}
 	return report
-}
-
-// writesNothing reports whether some operation writes or expects nil, which makes nil an ordinary value.
-func (r *Recording) writesNothing() bool {
-	return slices.ContainsFunc(r.calls, func(c recorded) bool {
-		switch {
-		case c.table:
-			return false
-		case c.does == doWrite:
-			return c.in.Any == nil
-		case c.does == doSwap:
-			old, _, err := c.swap()
-			return err == nil && old.Any == nil
-		}
-		return false
-	})
 }
 
 // History returns the operations on registers or keys as a history for the checks of [All]. Each operation's ID is its
@@ -158,44 +149,23 @@ func (c *recorded) fill(o *Operation, a absence) error {
 		if a.emptyIsAbsent && c.out.Any == "" && !c.said {
 			break
 		}
-		o.Result.Found = ok && (a.nilIsValue || c.out.Any != nil || c.said && c.yes())
+		o.Result.Found = ok && (a.missing != nil || c.out.Any != nil || c.says == saysYes)
 		if o.Result.Found {
-			o.Result.Value = c.textOf(c.out)
+			o.Result.Value = a.textOf(c, c.out)
 		}
 	case Put, Append:
-		o.Op.Value = c.textOf(c.in)
+		o.Op.Value = a.textOf(c, c.in)
 	case CompareAndSwap:
 		old, next, err := c.swap()
 		if err != nil {
 			return err
 		}
-		o.Op.Expect, o.Op.Value = c.textOf(old), c.textOf(next)
-		o.Result.Swapped = ok && !c.mismatch && c.yes()
+		o.Op.Expect, o.Op.Value = a.textOf(c, old), a.textOf(c, next)
+		o.Result.Swapped = ok && !c.mismatch && c.says != saysNo
 	case Delete:
-		o.Result.Found = ok && c.yes()
+		o.Result.Found = ok && c.says != saysNo
 	}
 	return nil
-}
-
-// textOf returns v as a string. An empty table cell is the empty string.
-func (c *recorded) textOf(v edn.Value) string {
-	if c.table && v.Any == nil {
-		return ""
-	}
-	return c.spell(v)
-}
-
-// yes reports whether the operation succeeded. Success is the default if the result does not say.
-func (c *recorded) yes() bool {
-	said := c.out
-	if c.said {
-		said = c.more
-	}
-	switch strings.ToLower(said.Text()) {
-	case "false", "no", "mismatch":
-		return false
-	}
-	return true
 }
 
 // swap returns the expected and new values of a compare-and-swap.

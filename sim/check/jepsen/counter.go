@@ -30,10 +30,15 @@ func Counter(h History) Report {
 			return undecided(name, "the adds with unknown outcomes have too many possible sums")
 		}
 	}
+	for _, op := range h.ok("read") {
+		if _, ok := countOf(op); !ok {
+			return undecided(name, fmt.Sprintf("%v returned %s, want a whole number", op, short(op.Result)))
+		}
+	}
 	reads := slices.DeleteFunc(h.ok("read"), func(op *Op) bool { return !op.Final })
 	for _, op := range reads {
-		value, ok := op.Result.(int64)
-		if !ok || !slices.ContainsFunc(sums, func(s span) bool { return s.low <= value && value <= s.high }) {
+		value, _ := countOf(op)
+		if !slices.ContainsFunc(sums, func(s span) bool { return s.low <= value && value <= s.high }) {
 			return violated(name, op, "wrong total: the final read, %v, returned %s, but the adds sum to %s", op, short(op.Result), listed(sums))
 		}
 	}
@@ -50,6 +55,12 @@ func Counter(h History) Report {
 	return holds(name, "%s returned %s", brief.Count(len(reads), "final read"), listed(sums))
 }
 
+// countOf returns the value of a read. A counter that does not exist yet is 0.
+func countOf(read *Op) (int64, bool) {
+	value, ok := read.Result.(int64)
+	return value, ok || read.Result == nil
+}
+
 // outOfRange returns a read that is below or above every sum of the adds that began before it returned, and the range.
 func outOfRange(h History) (*Op, span) {
 	ranges := make([]span, len(h)+1) // ranges[n] is for the adds among the first n operations
@@ -62,7 +73,7 @@ func outOfRange(h History) (*Op, span) {
 	}
 	for _, op := range h.ok("read") {
 		within := ranges[sort.Search(len(h), func(i int) bool { return h[i].Invoke > op.Return })]
-		if value, ok := op.Result.(int64); !ok || value < within.low || value > within.high {
+		if value, _ := countOf(op); value < within.low || value > within.high {
 			return op, within
 		}
 	}

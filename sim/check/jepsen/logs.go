@@ -19,9 +19,9 @@ type record struct {
 // log is what a history shows of one key.
 type log struct {
 	key     string
-	sends   map[any]*Op // by message
-	sent    []record    // the sends that succeeded
-	polls   [][]record  // the polls that returned messages
+	sends   map[any][]*Op // by message
+	sent    []record      // the sends that succeeded
+	polls   [][]record    // the polls that returned messages
 	records map[int64]record
 }
 
@@ -29,7 +29,7 @@ type log struct {
 // [["send", key, message]] and the result [["send", key, [offset, message]]]; poll, with the result
 // [["poll", {key: [[offset, message], ...]}]]; and assign, after which a process may poll from any offset.
 //
-// An offset must hold one message, and a message one offset. A process's sends and polls must move forward, and its polls
+// An offset must hold one message, and a message one offset for each time that it was sent. A process's sends and polls must move forward, and its polls
 // must skip nothing. A message is lost if no poll returns it, although one returns a later offset. If the history has
 // final polls then, as in Jepsen, some poll must have returned every acknowledged message. Otherwise a message that no
 // poll returned may still be lost, and the verdict is undecided. So it is if a result has another form.
@@ -84,7 +84,7 @@ func gather(h History) (logs map[string]*log, assigned map[*Op]int) {
 			name = Text(key)
 		}
 		if logs[name] == nil {
-			logs[name] = &log{key: name, sends: map[any]*Op{}, records: map[int64]record{}}
+			logs[name] = &log{key: name, sends: map[any][]*Op{}, records: map[int64]record{}}
 		}
 		return logs[name]
 	}
@@ -97,7 +97,8 @@ func gather(h History) (logs map[string]*log, assigned map[*Op]int) {
 		assigned[op] = resets[op.Process]
 		for _, step := range list(op.Value) {
 			if s := list(step); len(s) == 3 && s[0] == "send" {
-				of(s[1]).sends[identity(s[2])] = op
+				sends := of(s[1]).sends
+				sends[identity(s[2])] = append(sends[identity(s[2])], op)
 			}
 		}
 		for _, step := range list(op.Result) {
@@ -171,21 +172,26 @@ func (l *log) violated(op *Op, anomaly, format string, args ...any) Report {
 // checkOffsets checks that offsets and messages correspond one to one, and fills in l.records.
 func (l *log) checkOffsets() Report {
 	byMessage := map[any]record{}
+	copies := map[any]int{} // the offsets that each message has so far
 	for _, r := range slices.Concat(l.sent, slices.Concat(l.polls...)) {
 		message := identity(r.message)
 		if other, ok := l.records[r.offset]; ok && identity(other.message) != message {
 			return l.violated(r.op, "inconsistent offsets", "offset %d holds %s for %v, but %s for %v", r.offset, short(other.message), other.op, short(r.message), r.op)
 		}
-		if other, ok := byMessage[message]; ok && other.offset != r.offset {
+		sends := l.sends[message]
+		possible := slices.DeleteFunc(slices.Clone(sends), func(send *Op) bool { return send.Outcome == check.Failed })
+		_, isKnown := l.records[r.offset]
+		if other, ok := byMessage[message]; ok && !isKnown && copies[message] >= len(possible) {
 			return l.violated(r.op, "duplicate", "%s has offset %d for %v, and offset %d for %v", short(r.message), other.offset, other.op, r.offset, r.op)
 		}
-		switch send := l.sends[message]; {
-		case send == nil:
+		switch {
+		case sends == nil:
 			return l.violated(r.op, "unexpected message", "%v returned %s, which nobody sent", r.op, short(r.message))
-		case send.Outcome == check.Failed:
-			return l.violated(r.op, "aborted read", "%v returned %s, although %v failed", r.op, short(r.message), send)
+		case len(possible) == 0:
+			return l.violated(r.op, "aborted read", "%v returned %s, although %v failed", r.op, short(r.message), sends[0])
 		}
-		if _, ok := l.records[r.offset]; !ok {
+		if !isKnown {
+			copies[message]++
 			l.records[r.offset], byMessage[message] = r, r
 		}
 	}

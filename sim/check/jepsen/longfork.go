@@ -30,7 +30,7 @@ func LongFork(h History) Report {
 				}
 			}
 		}
-		if slices.Sort(keys); len(keys) > 0 {
+		if slices.Sort(keys); len(keys) > 0 && !readsAndWrites(op) {
 			groups[Text(keys)], reads = append(groups[Text(keys)], s), reads+1
 		}
 	}
@@ -44,11 +44,11 @@ func LongFork(h History) Report {
 			}
 		}
 	}
-	if reads == 0 {
-		return undecided(name, "no read succeeded")
-	}
 	if problem := notLongFork(h); problem != "" {
 		return undecided(name, problem+"; check the history as transactions on registers instead")
+	}
+	if reads == 0 {
+		return undecided(name, "no read succeeded")
 	}
 	return holds(name, "no fork in %s", brief.Count(reads, "read"))
 }
@@ -60,6 +60,9 @@ func notLongFork(h History) string {
 	for _, op := range h.ok("txn", "read", "write") {
 		if !isList(op.Result) {
 			return fmt.Sprintf("%v returned %s, want a list of micro-operations", op, short(op.Result))
+		}
+		if readsAndWrites(op) {
+			return fmt.Sprintf("%v both reads and writes, want only one of them", op)
 		}
 		var keys []string
 		for _, step := range list(op.Result) {
@@ -89,6 +92,13 @@ func notLongFork(h History) string {
 		}
 	}
 	return ""
+}
+
+func readsAndWrites(op *Op) bool {
+	has := func(function string) bool {
+		return slices.ContainsFunc(list(op.Result), func(step any) bool { return len(list(step)) == 3 && list(step)[0] == function })
+	}
+	return has("r") && has("w")
 }
 
 // beyond returns a key that s found written and other did not, or "".

@@ -77,7 +77,10 @@ func Set(h History) Report {
 	unread := slices.DeleteFunc(slices.Clone(elements), func(e *element) bool { return e.known == sim.Never || e.present != nil })
 	reads := h.ok("read")
 	malformed := slices.IndexFunc(reads, func(op *Op) bool { return op.Result != nil && !isList(op.Result) })
+	keyed := slices.IndexFunc(reads, func(op *Op) bool { return len(list(op.Value)) == 2 && list(op.Value)[1] == nil })
 	switch {
+	case keyed >= 0:
+		return undecided(name, fmt.Sprintf("%v names a key, want one set; check each key by itself, or leave out the model", reads[keyed]))
 	case malformed >= 0:
 		return undecided(name, fmt.Sprintf("%v returned %s, want a list of elements", reads[malformed], short(reads[malformed].Result)))
 	case wrong != nil:

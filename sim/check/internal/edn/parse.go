@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf16"
@@ -85,6 +86,14 @@ func (p *Parser) Value(depth int) (Value, error) {
 	case strings.HasPrefix(rest, "##"): // ##Inf, ##-Inf, ##NaN
 		p.At += 2
 		v.Any = Other("##" + p.Token())
+	case strings.HasPrefix(rest, `#"`): // Clojure's pattern, whose escapes are not those of a string
+		pattern := clojurePattern.FindString(rest)
+		if pattern == "" {
+			return v, Unfinished(io.EOF)
+		}
+		p.At += len(pattern)
+		p.Line += strings.Count(pattern, "\n")
+		v.Any = Other(pattern)
 	case c == '#': // a tag
 		p.At++
 		tag := p.Token()
@@ -294,3 +303,5 @@ func atom(t string) (any, error) {
 	}
 	return Other(t), nil
 }
+
+var clojurePattern = regexp.MustCompile(`(?s)^#"([^"\\]|\\.)*"`)
