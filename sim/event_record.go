@@ -20,6 +20,8 @@ type observerState struct {
 	statuses      []reportedStatus // each node's last status; allocated when first wanted
 
 	onBarrier func() // set only by a Solo; Env.Barrier has no event, so that a needless call cannot change a run
+
+	assumesDisk bool // set only by a Solo, whose own writes are durable at once
 }
 
 // add registers an observer. The caller must then call updateSlowPaths.

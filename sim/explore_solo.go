@@ -37,13 +37,14 @@ type Effect struct {
 }
 
 // NewSolo returns a node of the world that cfg describes, before its start. Only Nodes, Servers, New and ChooseSetting are
-// used. The node runs in a private world, which the Solo observes to collect the effects of each handler.
+// used, and [Env.Syncing] is true if there is a Disk. The node runs in a private world, which the Solo observes to collect the effects of each handler.
 func NewSolo(cfg Config, id NodeID) (*Solo, error) {
 	// PerSender naming saves the table of links.
 	w, err := New(Config{Nodes: cfg.Nodes, Servers: cfg.Servers, New: cfg.New, ChooseSetting: cfg.ChooseSetting, Naming: PerSender})
 	if err != nil {
 		return nil, err
 	}
+	w.observers.assumesDisk = cfg.Disk != nil
 	s := &Solo{w: w, id: id}
 	s.nodeHash = nodeHash{w: w, id: id}
 	s.hasher = hasher{node: &s.nodeHash, cache: &hashCache{}}
@@ -51,6 +52,9 @@ func NewSolo(cfg Config, id NodeID) (*Solo, error) {
 	w.observers.onBarrier = s.recordBarrier
 	return s, nil
 }
+
+// hasSlowWrites reports whether a model checker may delay a write.
+func (w *World) hasSlowWrites() bool { return w.cfg.Disk != nil || w.observers.assumesDisk }
 
 // soloObserver collects the effects and timers of a Solo's handler.
 type soloObserver struct{ *Solo }

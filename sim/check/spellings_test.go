@@ -158,7 +158,9 @@ func (h smallHistory) mayBeUndecided() bool {
 	observes := has(func(a act) bool {
 		return a.outcome == check.OK && (a.does == "read" || a.does == "dequeue" || a.tells && (a.does != "acquire" || a.yes))
 	})
-	usesMissing := has(func(a act) bool { return (a.does == "write" || a.does == "cas") && a.arg == "" || a.does == "cas" && a.expect == "" })
+	usesMissing := has(func(a act) bool {
+		return (a.does == "write" || a.does == "cas") && a.arg == "" || a.does == "cas" && a.expect == ""
+	})
 	hasSilentDelete := has(func(a act) bool { return a.does == "delete" && a.outcome == check.OK && !a.tells })
 	hasTellingDelete := has(func(a act) bool { return a.does == "delete" && a.outcome == check.OK && a.tells })
 	return !observes || hasTellingDelete && (usesMissing || hasSilentDelete)

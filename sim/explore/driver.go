@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"lightcone/internal/search/hunted"
+	"lightcone/internal/search/untimed"
 	"lightcone/sim"
 )
 
@@ -53,10 +54,11 @@ type driver struct {
 	left      Budget
 	drifts    []int
 	liars     set
-	memories  []sim.Memory // of the properties that can fail or end a run
+	memories  []sim.Memory // of the properties from sim.Remembering
 	effects
 
-	gaveUp bool // the check of an invariant could not decide
+	gaveUp  bool // the check of an invariant could not decide
+	sharing set  // the properties whose history may be in View.Shared, which is no part of a state
 }
 
 // effects records what happened during the latest step.
@@ -178,11 +180,12 @@ func (d *driver) close() {
 }
 
 func (d *driver) config() sim.Config {
-	cfg := sim.Config{
-		Seed: d.cfg.Seed, Nodes: d.cfg.Nodes, Servers: d.cfg.Servers, New: d.cfg.New, FailStop: d.cfg.FailStop, Strict: d.cfg.Strict,
-		Network: d, Clock: d.clock, Liars: map[string]sim.Liar{byChoice: d}, Observers: append([]sim.Observer{d}, d.observers...),
-		Limits: sim.Limits{Pending: 1 << 16}, Properties: make([]sim.Property, len(d.cfg.Properties)),
-	}
+	cfg := d.steered()
+	cfg.Network = d
+	cfg.Clock = d.clock
+	cfg.Liars = map[string]sim.Liar{byChoice: d}
+	cfg.Observers = append([]sim.Observer{d}, d.observers...)
+	cfg.Properties = make([]sim.Property, len(d.cfg.Properties))
 	if d.Write.Max > 0 {
 		cfg.Disk = d
 	}
@@ -196,7 +199,7 @@ func (d *driver) config() sim.Config {
 // whether the property held.
 func (d *driver) watched(i int, p sim.Property) func(sim.View) error {
 	check, counts, always := p.Check, decisive(p), p.Mode == sim.Always
-	if memory := p.NewMemory(); memory != nil && counts {
+	if memory := p.NewMemory(); memory != nil {
 		check = memory.Check
 		d.memories = append(d.memories, memory)
 	} else if p.Fresh != nil {
@@ -204,7 +207,11 @@ func (d *driver) watched(i int, p sim.Property) func(sim.View) error {
 	}
 	return func(v sim.View) error {
 		before := d.looks()
+		sim.Stage(v).Reads() // forget those of other properties
 		err := check(v)
+		if counts && untimed.HidesHistory(p, sim.Stage(v).Reads()) {
+			d.sharing |= 1 << i
+		}
 		if err == nil && p.Mode == sim.Eventually && p.EachNode != nil && !p.Ends {
 			err = everyNode(p, v)
 		}

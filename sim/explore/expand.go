@@ -44,6 +44,9 @@ type expansion struct {
 	cutShort  set // would fail
 	heldAtEnd set // would pass, since they return sim.ErrHoldsForNow
 
+	needsRestart set // the liveness properties that fail if nothing more happens, while a node is down
+	sharing      set // see driver.sharing
+
 	traits
 	err error
 }
@@ -57,6 +60,7 @@ const (
 	goesOn // some event lies beyond the end of the run
 	replayed
 	givesUp // the check of an invariant could not decide
+	ends    // some run ends, which is when liveness is checked
 )
 
 // expand tries every move from a visit, with every combination of choices.
@@ -64,6 +68,7 @@ func (m *model) expand(v *visit) (x expansion) {
 	d, path := &driver{model: m}, v.path()
 	defer d.close()
 	defer func() {
+		x.sharing = d.sharing
 		if d.gaveUp {
 			x.traits |= givesUp
 		}
@@ -82,13 +87,21 @@ func (m *model) expand(v *visit) (x expansion) {
 		x.cutShort = d.awaited(v.state)
 		x.heldAtEnd = d.eventually &^ v.state.held &^ x.cutShort
 	}
+	isQuiescent := v.state.depth >= 0 && len(v.state.events) == 0
+	hasEnded := v.state.held&d.ending != 0
+	if cut || isQuiescent || hasEnded {
+		x.traits |= ends
+	}
+	if isQuiescent && !hasEnded && v.state.down != 0 && v.state.paused == 0 {
+		x.needsRestart = d.awaited(v.state)
+	}
 	back := d.restorer(path, &x.traits)
 	for _, mv := range moves {
 		if !x.try(d, v.state, mv, back) {
 			continue
 		}
 		x.traits |= readsClocks
-		if _, last := mv.zone.span(mv.time); last > mv.At && last <= endOfTime {
+		if last := mv.latest(); last > mv.At {
 			mv.At = last
 			x.try(d, v.state, mv, back)
 		}

@@ -57,12 +57,35 @@ func newModel(cfg sim.Config, o Options) (*model, error) {
 	return m, errors.Join(m.validate(cfg.Nodes), m.takeFaults(), m.validateUntimed(o))
 }
 
+// steered returns the user's configuration without the parts that a search replaces, or that only concern one ordinary run.
+func (m *model) steered() sim.Config {
+	cfg := m.cfg
+
+	// The search makes these choices itself.
+	cfg.Network = nil
+	cfg.Clock = nil
+	cfg.Disk = nil
+	cfg.Faults = nil
+	cfg.Liars = nil
+	cfg.Until = 0
+	cfg.Shuffle = false
+	cfg.Naming = sim.PerLink
+
+	cfg.Processor = nil // Result.Fixed says so
+
+	cfg.Limits = sim.Limits{Pending: 1 << 16}
+	cfg.Observers = nil
+	cfg.Meanwhile = nil
+	cfg.Replay = ""
+	return cfg
+}
+
 // withoutIdleOnChange returns the properties, with OnChange turned off if no process has a version that could change.
 func withoutIdleOnChange(cfg sim.Config) []sim.Property {
 	if !slices.ContainsFunc(cfg.Properties, func(p sim.Property) bool { return p.OnChange }) {
 		return cfg.Properties
 	}
-	w, err := sim.New(sim.Config{Nodes: cfg.Nodes, Servers: cfg.Servers, New: cfg.New})
+	w, err := sim.New(sim.Config{Nodes: cfg.Nodes, Servers: cfg.Servers, New: cfg.New, ChooseSetting: cfg.ChooseSetting})
 	if err != nil {
 		return cfg.Properties // the search reports it
 	}

@@ -3,6 +3,7 @@ package explore
 import (
 	"errors"
 	"slices"
+	"time"
 
 	"lightcone/sim"
 )
@@ -13,6 +14,18 @@ type move struct {
 	Step
 	zone zone // the timings under which this move can be next
 	time int  // the index in zone of the time at which the move happens
+}
+
+// longWait stands for a wait without a bound. It is longer than any lease or timeout.
+const longWait = sim.Time(365 * 24 * time.Hour)
+
+// latest returns the last time at which a move is tried.
+func (mv *move) latest() sim.Time {
+	first, last := mv.zone.span(mv.time)
+	if last > endOfTime {
+		return max(first, min(first+longWait, endOfTime))
+	}
+	return last
 }
 
 // moves returns every possible next step from s, which must be the state of the driver's world. cut reports that

@@ -24,18 +24,10 @@ type player struct {
 
 func (m *model) newPlayer(observers ...sim.Observer) *player {
 	p := &player{model: m}
-	cfg := sim.Config{
-		Seed:       m.cfg.Seed,
-		Nodes:      m.cfg.Nodes,
-		Servers:    m.cfg.Servers,
-		New:        m.cfg.New,
-		Words:      m.cfg.Words,
-		Strict:     m.cfg.Strict,
-		Properties: m.safetyProperties(),
-		Network:    p,
-		Observers:  append([]sim.Observer{p}, observers...),
-		Limits:     sim.Limits{Pending: 1 << 16},
-	}
+	cfg := m.steered()
+	cfg.Properties = m.safetyProperties()
+	cfg.Network = p
+	cfg.Observers = append([]sim.Observer{p}, observers...)
 	if m.Write.Max > 0 {
 		cfg.Disk = p
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/search/untimed"
 	"lightcone/sim"
 )
 
@@ -19,7 +20,7 @@ type Result struct {
 	Claims     []Claim     // the properties, then the judges
 	Fixed      []string    // descriptions of what the search did not vary
 	Failure    *Failure    // nil if nothing was violated
-	Run        *Run        // a counterexample, a shortest one in a timed search; nil if there is no repeatable one
+	Run        *Run        // a counterexample, a shortest one in a timed search unless a random run found it; nil if there is no repeatable one
 	Untimed    *Untimed    // nil for a timed search
 
 	hint string // why Failure may be a mistake of the test, or ""
@@ -99,7 +100,7 @@ func (r *Result) err() error {
 
 // conclude builds the result from the first search and the last one, which may be the same.
 func conclude(first, last *search) *Result {
-	r := &Result{Counts: first.Counts, Exhaustive: last.exhaustive(), Bound: last.bound, Forked: first.traits&replayed == 0,
+	r := &Result{Counts: first.Counts, Exhaustive: last.exhaustive() && first.sharing == 0, Bound: last.bound, Forked: first.traits&replayed == 0,
 		Fixed: first.fixed(), Failure: last.failure}
 	if last != first {
 		r.Pasts = &last.Counts
@@ -118,9 +119,14 @@ func conclude(first, last *search) *Result {
 		if s.remembering.has(i) {
 			s = last
 		}
-		if s.cutShort.has(i) {
+		switch {
+		case s.cutShort.has(i):
 			r.add(Claim{sim.Undecided, p.Name, "some run reaches its end before this holds, with events still pending"})
-		} else {
+		case s.needsRestart.has(i):
+			r.add(Claim{sim.Undecided, p.Name, "in some run, this does not hold unless a crashed node restarts"})
+		case s.sharing.has(i):
+			r.add(Claim{sim.Undecided, p.Name, "not violated, but the property " + untimed.UsesShared})
+		default:
 			r.add(s.claim(p.Name, p.Mode, (first.held | last.held).has(i)))
 		}
 	}
@@ -152,7 +158,9 @@ func (r *Result) add(c Claim) {
 // claim returns the verdict on a property or judge that was not violated.
 func (s *search) claim(name string, mode sim.Mode, held bool) Claim {
 	switch {
-	case mode != sim.Always && !held:
+	case mode == sim.Eventually && !held:
+		return Claim{sim.Undecided, name, "not reached in any visited state"}
+	case mode == sim.Sometimes && !held:
 		return Claim{sim.Unseen, name, "not reached in any visited state"}
 	case mode == sim.Sometimes:
 		return Claim{sim.Pass, name, "in some state"}
@@ -162,6 +170,8 @@ func (s *search) claim(name string, mode sim.Mode, held bool) Claim {
 		return Claim{sim.Undecided, name, fmt.Sprintf("stateful: holds in one run to each state, and in all runs up to step %d; sim.Remembering needs no second search", s.Depth)}
 	case !s.exhaustive():
 		return Claim{sim.Undecided, name, "not violated so far"}
+	case mode == sim.Eventually && s.traits&ends == 0:
+		return Claim{sim.Undecided, name, "never checked, since no run ends; give the runs a duration (Config.Until)"}
 	case mode == sim.Eventually && s.traits&goesOn != 0:
 		return Claim{sim.Pass, name, "in every run that becomes quiescent or reaches its end"}
 	case mode == sim.Eventually:
@@ -196,6 +206,7 @@ func (s *search) fixed() (list []string) {
 	say(s.cfg.Processor != nil, withoutProcessor)
 	say(len(s.stated) > 0, "scheduled faults happen at their scheduled times")
 	say(s.Budget.Crashes > 0, "nodes crash between handlers, not inside them")
+	say(s.Budget.Pauses > 0 && s.eventually != 0, "liveness is checked only after paused nodes have resumed")
 	say(lies, "for each message, a liar sends the original, its falsified form, both or neither")
 	say(s.remembering != 0 && !s.exhaustive(), "stateful properties saw one run to each state, not all runs")
 	return list

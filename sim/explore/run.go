@@ -45,7 +45,11 @@ func Replay(cfg sim.Config, o Options, steps []Step) (*Run, error) {
 	if m.Untimed {
 		return m.replayUntimed(steps)
 	}
-	return m.replay(steps)
+	r, err := m.replay(steps)
+	if err == nil && r.Failure == nil && !m.cfg.Strict { // the steps may come from the sample, which is always strict
+		return m.strict().replay(steps)
+	}
+	return r, err
 }
 
 func (m *model) replay(steps []Step) (*Run, error) {

@@ -7,7 +7,7 @@ import (
 )
 
 // Search explores the states of a world until it finds a violation, reaches a bound, or runs out of states. It ignores
-// the Config's Observers, Limits and Meanwhile. An error means that the search could not start.
+// the Config's Observers, Limits, Meanwhile and Replay. An error means that the search could not start.
 func Search(cfg sim.Config, o Options) (*Result, error) {
 	m, err := newModel(cfg, o)
 	if err != nil {
@@ -34,6 +34,9 @@ func (m *model) explore() (*Result, error) {
 		m.byPast, m.dated = true, first.dated
 		last = run(*m)
 	}
+	if last.exhaustive() {
+		last.sampleTimed()
+	}
 	return conclude(first, last), nil
 }
 
@@ -48,6 +51,8 @@ type search struct {
 	held      set // the properties that held in some state
 	undecided set // the judges that could not decide
 	cutShort  set // the liveness properties that had not held when some run reached its end
+
+	needsRestart, sharing set // as in an expansion
 
 	bound   Bound
 	failure *Failure
@@ -101,6 +106,8 @@ func (s *search) merge(v *visit, x *expansion) {
 	s.traits |= x.traits
 	s.cutShort |= x.cutShort
 	s.held |= x.heldAtEnd
+	s.needsRestart |= x.needsRestart
+	s.sharing |= x.sharing
 	s.Depth = max(s.Depth, v.state.depth)
 	deepest := v.state.depth == s.Bounds.Depth
 	s.retire(v)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"lightcone/internal/search/untimed"
 	"lightcone/sim"
 )
 
@@ -174,11 +175,17 @@ func (d *driver) events(s *state, step Step) []event {
 		pending = append(pending, sim.Pending{Kind: sim.Custom, Node: sim.Nobody, From: sim.Nobody, Link: uint64(s.stated), Due: d.stated[s.stated].Time})
 	}
 	list := make([]event, 0, len(pending))
+	var closures uint64 // among the new events
 	for _, p := range pending[:min(len(pending), MaxPending+1)] {
 		i := slices.IndexFunc(s.events, func(e event) bool { return e.link == p.Link && e.copy == p.Copy && e.kind == p.Kind })
 		if i < 0 {
+			content := hash(uint64(p.Kind), uint64(p.Node), uint64(p.From), fingerprint(p.Value))
+			if p.From != sim.Nobody && untimed.HoldsFunction(p.Value) { // only the same inputs are sure to give the same closure
+				closures++
+				content = hash(content, s.nodes[p.From].handled, closures)
+			}
 			list = append(list, event{kind: p.Kind, copy: p.Copy, to: p.Node, from: p.From, link: p.Link, since: s.depth, window: d.window(p, list),
-				content: hash(uint64(p.Kind), uint64(p.Node), uint64(p.From), fingerprint(p.Value))})
+				content: content})
 			continue
 		}
 		e := s.events[i]

@@ -123,7 +123,9 @@ func (m *model) untimedModel() untimed.Model {
 		PayEveryTimeout: m.Unreduced,
 	}
 	u.Config.Properties = m.safetyProperties()
+	u.Config.Disk = nil
 	if m.Write.Max > 0 {
+		u.Config.Disk = sim.LatentDisk{Min: 1} // the handlers need only know that a write takes time
 		u.Fates = m.Fates
 	}
 	for _, j := range m.Judges {
@@ -211,7 +213,9 @@ func (r *Result) confirm(run *Run, err error, original string) {
 
 // survey adds the roles and message types that the search has missed.
 func (m *model) survey(reached untimed.Reach, u *Untimed) {
-	longer := untimed.Survey(m.cfg)
+	cfg := m.steered()
+	cfg.Properties = nil
+	longer := untimed.Survey(cfg)
 	u.UnreachedRoles = appendMissing(u.UnreachedRoles, slices.Concat(m.Roles, longer.Roles), reached.Roles)
 	u.UnreachedMessages = appendMissing(u.UnreachedMessages, longer.MessageTypes, reached.MessageTypes)
 	u.TimerKinds = appendMissing(u.TimerKinds, longer.TimerKinds, nil)

@@ -4,6 +4,7 @@ import (
 	"log"
 	"log/slog"
 	"reflect"
+	"time"
 
 	"lightcone/sim"
 )
@@ -29,6 +30,13 @@ type reference struct {
 
 // deepCopy returns a copy of v.
 func deepCopy(v any) any { return new(copier).copy(v) }
+
+// HoldsFunction reports whether a value holds a function or a channel, whose contents no fingerprint covers.
+func HoldsFunction(v any) bool {
+	c := copier{isIsolating: true}
+	c.copy(v)
+	return c.hasFunction
+}
 
 // maxDepth bounds the nesting of values in Copy. A slice that contains itself has no end, since only pointers and maps are
 // recognized when they recur.
@@ -82,7 +90,9 @@ func (c *copier) detach(v reflect.Value) {
 			v.SetInt(int64(c.rename.of(sim.NodeID(v.Int()))))
 		}
 	case reflect.Struct:
-		c.detachFields(v)
+		if !isInterned(v.Type()) {
+			c.detachFields(v)
+		}
 	case reflect.Array:
 		c.detachElements(v)
 	case reflect.Slice:
@@ -106,6 +116,11 @@ func (c *copier) detach(v reflect.Value) {
 		c.hasFunction = c.hasFunction || !v.IsNil()
 	}
 	c.depth--
+}
+
+// isInterned reports whether a struct holds a pointer that == compares, and whose target never changes. A netip.Addr has one.
+func isInterned(t reflect.Type) bool {
+	return t.PkgPath() == "unique" || t == reflect.TypeFor[time.Time]()
 }
 
 func (c *copier) copyOf(v reflect.Value) reflect.Value {

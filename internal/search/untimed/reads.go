@@ -28,12 +28,17 @@ func (c *checker) noteReads(i int, reads sim.Reads, readsClock bool) {
 	if reads.Usage && t.Config.Processor != nil {
 		t.noteBlindSpot("the property %q reads View.Usage, but the search leaves out the processor", p.Name)
 	}
-	// A sim.Memory promises to hold all of its property's history, and to use View.Shared only as a cache.
-	if reads.Shared && p.Fresh == nil {
-		t.noteBlindSpot("the property %q uses View.Shared or View.Round, which are not a part of a state; "+
-			"use sim.Remembering, and keep any history in its memory", p.Name)
+	if HidesHistory(*p, reads) {
+		t.noteBlindSpot("the property %q %s", p.Name, UsesShared)
 	}
 }
+
+// UsesShared is the blind spot of a property for which [HidesHistory] is true.
+const UsesShared = "uses View.Shared or View.Round, which are not a part of a state; use sim.Remembering, and keep any history in its memory"
+
+// HidesHistory reports whether a property may keep its history where no search sees it. A sim.Memory promises to hold all of
+// its property's history, and to use View.Shared only as a cache.
+func HidesHistory(p sim.Property, reads sim.Reads) bool { return reads.Shared && p.Fresh == nil }
 
 // checkIdleSteps notes a blind spot if a property could react to a step that leaves its node as it was. The search skips
 // the check after such a step, but the engine does not, and View.Touched then names the node. After a fault that changes

@@ -50,7 +50,7 @@ func (r *Reach) Observe(e *sim.Event) {
 }
 
 // Survey returns what some long random runs reach, with losses, early timeouts and crashes. A protocol does not declare its
-// message types, so this is how a search learns which ones it has missed.
+// message types, so this is how a search learns which ones it has missed. cfg must have no faults, properties or models of its own.
 func Survey(cfg sim.Config) Reach {
 	const (
 		runs  = 24
@@ -58,7 +58,9 @@ func Survey(cfg sim.Config) Reach {
 	)
 	var reach Reach
 	for seed := range uint64(runs) {
-		w, err := sim.New(sim.Config{Seed: seed, Nodes: cfg.Nodes, Servers: cfg.Servers, New: cfg.New, Observers: []sim.Observer{&reach}})
+		cfg.Seed = seed
+		cfg.Observers = []sim.Observer{&reach}
+		w, err := sim.New(cfg)
 		if err != nil {
 			break
 		}
