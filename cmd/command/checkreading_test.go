@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// An earlier version gave each of these histories a wrong verdict, or refused it.
+// Each of these histories is easy to misread.
 func TestHistoriesAreReadAsTheyWereMeant(t *testing.T) {
-	const pass, violated, undecided = 0, 1, 4
+	const pass, violated, refused, undecided = 0, 1, 2, 4
 	for line, want := range map[string]int{
 		"swap-to-nil.edn":                      pass,
 		"starts-at-nil.edn --initial nil":      pass,
@@ -40,6 +40,22 @@ func TestHistoriesAreReadAsTheyWereMeant(t *testing.T) {
 		"regex.edn":                            pass,
 		"a-b-a.jsonl --checks monotonic-reads": violated,
 
+		"revisions.csv":    pass,
+		"revision-500.csv": violated,
+		"pending-as-a-value.csv --initial pending": violated,
+		"enqueued-at-0.csv":                        undecided,
+		"found-in-every-row.json":                  pass,
+		"acquire-false.json":                       pass,
+		"create-and-delete.json":                   pass,
+		"ok-and-yes.csv":                           pass,
+		"fencing-token.csv":                        pass,
+		"zero-and-not-found.json":                  violated,
+		"response-503.csv":                         pass,
+		"error-not-found.edn":                      violated,
+		"error-in-a-map.json":                      refused,
+		"write-returns-false.json":                 refused,
+
+		"unknown-readers.csv --checks monotonic-reads":                       undecided,
 		"writes-across-keys.csv --checks monotonic-reads,monotonic-writes":   undecided,
 		"reads-across-keys.csv --checks monotonic-reads,writes-follow-reads": undecided,
 	} {

@@ -112,6 +112,41 @@ func (r *Recording) selfContained() (History, error) {
 	return h, nil
 }
 
+// withDeletesAsSwaps returns h, in which a text stands for a missing value and deletes write it, with the results of the deletes.
+// One that has found its key swaps the value that began to be written last. That is a guess, so only a pass counts. It returns
+// nil if there is no value to guess.
+func (r *Recording) withDeletesAsSwaps(h History) History {
+	h = slices.Clone(h)
+	latest := map[string]string{}
+	for i := range h {
+		o := &h[i]
+		says := saysNothing
+		if o.ID >= 0 && r.calls[o.ID].does == doDelete {
+			says = r.calls[o.ID].says
+		}
+		value := o.Op.Value
+		switch {
+		case says == saysNo:
+			o.Op = Op{Kind: Get, Key: o.Op.Key}
+			o.Result = Result{Value: value, Found: true}
+		case says == saysYes && latest[o.Op.Key] == value:
+			return nil
+		case says == saysYes:
+			o.Op.Kind = CompareAndSwap
+			o.Op.Expect = latest[o.Op.Key]
+			o.Result.Swapped = true
+		}
+		switch {
+		case o.Outcome == Failed:
+		case o.Op.Kind == Append:
+			latest[o.Op.Key] += value
+		case o.Op.Kind == Put || o.Result.Swapped:
+			latest[o.Op.Key] = value
+		}
+	}
+	return h
+}
+
 // withTombstones returns h with each delete rewritten as a write of a tombstone value, which succeeds whether or not
 // the key existed. This is needed only if deletes do not report whether the key existed, or if a text stands for
 // a missing value. Otherwise withTombstones returns nil.

@@ -47,11 +47,13 @@ func (r *Recording) readMissingCells(isOwnTable bool) {
 			c.in.Any = ""
 		case c.does == doRead && c.said && c.out.Any == nil && c.says == saysYes:
 			c.out.Any = ""
-		case c.does.asksOnly() && c.out.Any != nil && !(c.said && c.says == saysYes):
+		case c.does.asksOnly() && (c.out.Any != nil || c.does == doRead) && !c.said:
 			settle(&c.out)
 		}
 	}
 }
+
+func lacksFound(c recorded) bool { return c.does == doRead && c.outcome == OK && !c.said }
 
 // foundColumn stands among the spellings of nothing for a column that says whether a value was found.
 const foundColumn = "found"
@@ -111,5 +113,6 @@ func (r *Recording) meansMissing(initial string) bool {
 		r.calls[i].eachValue(func(v edn.Value) { isWritten = isWritten || isString(v) && v.Any == initial })
 	}
 	isConverted := len(r.calls) > 0 && r.calls[0].client == Beginning // it has a text for the missing value
-	return nothing(initial) && (!isWritten || initial == "nil" && (r.literal || isConverted))
+	isBlank := nothing(initial) || initial == "" && r.Format == "csv"
+	return isBlank && (!isWritten || initial == "nil" && (r.literal || isConverted))
 }

@@ -104,9 +104,6 @@ func (c *recorded) objectOps(id int, model string, enqueued int) ([]objectOp, er
 		return nil, nil // the queue was full
 	case c.does == doEnqueue:
 		d.value = c.spell(c.in)
-		if c.says == saysNo { // a 0 may be a refusal or a position
-			d.outcome = Unknown
-		}
 	case c.does == doDequeue && ok:
 		d.value, d.none = c.spell(c.out), c.out.Any == nil
 	case c.does == doDrain:

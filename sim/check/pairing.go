@@ -106,27 +106,49 @@ func (r *Recording) skip(e *row, underWay map[string]bool) {
 	underWay[name] = !underWay[name]
 }
 
+// bareResponses lists the types of events that say only that a response came.
+var bareResponses = []string{"return", "response", "end", "finish"}
+
 // complete records an operation's completion.
 func (c *recorded) complete(e *row, outcome Outcome, at sim.Time, s *survey) {
 	c.end, c.outcome, c.out = e.line, outcome, s.result(e)
-	c.hasOutcome = true
+	c.hasOutcome = !slices.Contains(bareResponses, e.name(colType))
+	var wrong error
+	if outcome == OK && (e.name(colOutcome) != "" || !c.hasOutcome && e.erred()) {
+		c.outcome, c.hasOutcome, wrong = e.outcome()
+		outcome = c.outcome
+	}
 	if v := e.cells[colValue]; c.in.Any == nil && v.Any != nil && outcome == OK && !c.table && c.does.takesValue() && c.does != doContains {
 		c.in, c.noValue = v, false // as in Knossos, the completion supplies a value that the invocation lacks
 	}
 	c.answer(e)
+	if !c.tookNotFound(e) && wrong != nil {
+		s.rowTable.bad.add(e.line, wrong)
+	}
 	s.told(e, c)
 	if c.outcome != Unknown {
 		c.ret = at
 	}
 }
 
+// replyColumns lists the columns that can have an operation's yes or no, the best first.
+var replyColumns = map[function][]column{
+	doRead:     {colFound},
+	doDelete:   {colFound},
+	doContains: {colFound},
+	doDequeue:  {colFound},
+	doSwap:     {colSwapped, colFound},
+}
+
 // answer copies a response's found, swapped and error fields into c.
 func (c *recorded) answer(e *row) {
 	c.hasResult = e.cells[colResult].Any != nil
-	for _, col := range [...]column{colFound, colSwapped} {
+	// A program may write both fields for every operation.
+	for _, col := range replyColumns[c.does] {
 		if _, isBlank := blankText(e.cells[col]); !isBlank && e.name(col) != "" {
-			v := e.cells[col]
-			c.more, c.said = v, true
+			c.more = e.cells[col]
+			c.said = true
+			break
 		}
 	}
 	switch says := e.name(colError); { // a failure that reveals the state
@@ -138,11 +160,16 @@ func (c *recorded) answer(e *row) {
 	}
 }
 
-func (c *recorded) foundNothing() {
+// tookNotFound reports whether a response says that the key or the element was not there, and then makes that its result.
+func (c *recorded) tookNotFound(e *row) bool {
+	if c.does != doRead && c.does != doDelete && c.does != doContains || !e.saysNotFound(c.does) {
+		return false
+	}
 	c.outcome = OK
 	c.out = edn.Value{}
 	c.more.Any = false
 	c.said = true
+	return true
 }
 
 // newRecorded creates an operation from its invocation.
@@ -210,8 +237,7 @@ func (r *Recording) whole(t *rowTable, s *survey) {
 			c.out = s.result(e)
 		}
 		c.answer(e)
-		if e.saysNotFound() && (c.does == doRead || c.does == doDelete || c.does == doContains) {
-			c.foundNothing()
+		if c.tookNotFound(e) {
 			wrong = nil
 		}
 		if err == nil {

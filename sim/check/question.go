@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lightcone/internal/text/prose"
+	"lightcone/sim"
 	"lightcone/sim/check/internal/edn"
 )
 
@@ -120,6 +121,9 @@ func (r *Recording) Judge(q Question) (Judgement, error) {
 	if q.Initial != nil && r.meansMissing(*q.Initial) {
 		q.Initial = nil
 	}
+	if q.Initial != nil {
+		r = r.withInitial(*q.Initial)
+	}
 	models := Models()
 	at := slices.IndexFunc(models, func(m Model) bool { return m.Name == j.Model })
 	if at < 0 {
@@ -153,12 +157,12 @@ func (r *Recording) Judge(q Question) (Judgement, error) {
 			}
 		}
 	}
-	if err == nil && r.anonymous && len(r.times().touching()) > 0 {
+	if err == nil && r.anonymous && r.hasSimultaneousOperations() {
 		var apart Judgement
 		apart, err = checkHistory(r.withOwnClients(), Judgement{Model: j.Model}, q)
 		for i, other := range apart.Reports {
-			if j.Reports[i].Name == "linearizable" && j.Reports[i].Verdict == Violated && other.Verdict != Violated {
-				j.Reports[i] = Report{Name: other.Name, Detail: "the verdict depends on whether one client sent the operations that touch; record the clients"}
+			if j.Reports[i].Verdict == Violated && other.Verdict != Violated {
+				j.Reports[i] = Report{Name: other.Name, Detail: "the verdict depends on which client sent each operation; record the clients"}
 			}
 		}
 	}
@@ -185,6 +189,16 @@ func (r *Recording) returningAtOnce() *Recording {
 		}
 	}
 	return &strict
+}
+
+// hasSimultaneousOperations reports whether two operations touch or overlap, so that there may be several clients.
+func (r *Recording) hasSimultaneousOperations() bool {
+	for i := 1; i < len(r.calls); i++ {
+		if before := &r.calls[i-1]; before.ret != sim.Never && before.ret >= r.calls[i].invoke {
+			return true
+		}
+	}
+	return false
 }
 
 // withOwnClients returns a copy in which each operation has a client of its own.
@@ -235,6 +249,10 @@ func (r *Recording) checkObjects(j Judgement, q Question) (Judgement, error) {
 	if i := slices.IndexFunc(r.calls, returnsCount); all.Verdict == Holds && j.Model == "counter" && i >= 0 {
 		all.Verdict = Undecided
 		all.Detail = fmt.Sprintf("the result on line %d is not checked, since it may be the old or the new count; leave the results of adds out", r.calls[i].end)
+	}
+	returnsZero := func(c recorded) bool { return c.does == doEnqueue && c.says == saysNo && isNumber(c.out) }
+	if i := slices.IndexFunc(r.calls, returnsZero); all.Verdict == Violated && i >= 0 {
+		all = Report{Name: all.Name, Detail: fmt.Sprintf("the 0 on line %d may be a position or a refusal; write true or false", r.calls[i].end)}
 	}
 	if all.Verdict == Holds {
 		all.Detail = fmt.Sprintf("%s %s a linearization", prose.Count(r.Operations, "operation"), verb(r.Operations, "has", "have"))

@@ -44,6 +44,7 @@ type recorded struct {
 	said       bool      // more is set
 	says       reply     // what more or out says, if the outcome is OK
 	hasResult  bool      // out is from a field for results, and no echo of the argument
+	asValue    *recorded // a read whose result was taken for its outcome, as it was before that
 	hasOutcome bool      // the outcome is stated, and not just the absence of an error
 	expects    bool      // expect is given as a separate field
 	table      bool      // it comes from a table, where an empty cell may be an empty string
@@ -127,7 +128,7 @@ func (t *rowTable) recording(format string) (*Recording, error) {
 	if len(t.names) > 0 || r.Format == "json" {
 		r.Unread = t.others
 	}
-	r.readMissingCells(slices.Equal(t.names, ownHeader))
+	r.readMissingCells(slices.Equal(t.names, ownHeader) && !slices.ContainsFunc(r.calls, lacksFound))
 	if err := t.bad.join(); err != nil {
 		return nil, err
 	}

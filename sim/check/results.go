@@ -2,6 +2,7 @@ package check
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -60,23 +61,26 @@ func outcomeOf(v edn.Value) (o Outcome, isKnown bool) {
 }
 
 // saysNotFound reports whether the status or the error of an operation says that its key or element was not there.
-func (e *row) saysNotFound() bool {
+func (e *row) saysNotFound(does function) bool {
 	notFound := []string{strconv.Itoa(statusNotFound), "not found", "notfound", "key not found", "no such key"}
-	return slices.Contains(notFound, e.name(colOutcome)) || slices.Contains(notFound, e.name(colError))
+	isInResult := does != doRead && slices.Contains(notFound, e.name(colResult)) // that of a read may be a value
+	return isInResult || slices.Contains(notFound, e.name(colOutcome)) || slices.Contains(notFound, e.name(colError))
 }
 
 // outcome returns the operation's outcome. isStated is false if the row has only the absence of an error to show for it.
 func (e *row) outcome() (o Outcome, isStated bool, err error) {
-	for _, c := range [...]column{colOutcome, colType} {
-		if o, ok := completions[e.name(c)]; ok {
+	ofType, hasType := completions[e.name(colType)]
+	if said := e.cells[colOutcome]; e.name(colOutcome) != "" {
+		o, isStated = outcomeOf(said)
+		switch {
+		case isStated:
 			return o, true, nil
+		case !hasType || slices.Contains(bareResponses, e.name(colType)):
+			return o, false, fmt.Errorf("the outcome is %.40q, want ok, failed or unknown", said.Text())
 		}
 	}
-	if said := e.cells[colOutcome]; e.name(colOutcome) != "" {
-		if o, isStated = outcomeOf(said); !isStated {
-			err = fmt.Errorf("the outcome is %.40q, want ok, failed or unknown", said.Text())
-		}
-		return o, isStated, err
+	if hasType && !slices.Contains(bareResponses, e.name(colType)) {
+		return ofType, true, nil
 	}
 	if e.erred() {
 		return Unknown, true, nil
@@ -114,18 +118,51 @@ func (r *Recording) readResults(bad *faults) {
 		}
 		return written[v.Text()]
 	}
+	numbers := r.numbersInResults()
 	for i := range r.calls {
 		c := &r.calls[i]
+		var err error
 		if c.hasResult && !c.hasOutcome {
-			c.readOutcomeInResult(isWritten)
+			err = c.readOutcomeInResult(isWritten, numbers)
 		}
-		if c.outcome != OK {
-			continue
+		if err == nil && c.outcome == OK {
+			err = c.readReply(isWritten, numbers)
 		}
-		if err := c.readReply(isWritten); err != nil {
+		if err != nil {
 			bad.add(c.end, err)
 		}
 	}
+}
+
+// resultNumbers describes the numbers that updates have returned. One cell cannot show whether 500 is a status or a revision, or
+// whether 0 is a no or a position.
+type resultNumbers struct {
+	hasSuccess bool              // there is a status such as 200
+	hasOthers  bool              // there is a number that is no status, and no yes or no
+	areValues  map[function]bool // the operation has returned a number that is no yes or no
+}
+
+// usualStatuses lists the HTTP statuses with which a store answers.
+var usualStatuses = []int64{200, 201, 202, 204, 400, 401, 403, 404, 408, 409, 412, 429, 499, 500, 502, 503, 504}
+
+func (r *Recording) numbersInResults() resultNumbers {
+	numbers := resultNumbers{areValues: map[function]bool{}}
+	for i := range r.calls {
+		c := &r.calls[i]
+		if !c.hasResult || c.returnsValue() || !isNumber(c.out) || replyOf(c.out) != saysNothing || c.out.Text() == c.in.Text() {
+			continue
+		}
+		n, _ := numberIn(c.out)
+		isStatus := slices.Contains(usualStatuses, n)
+		numbers.hasSuccess = numbers.hasSuccess || isStatus && n/100 == 2
+		numbers.hasOthers = numbers.hasOthers || !isStatus
+		numbers.areValues[c.does] = numbers.areValues[c.does] || !isStatus
+	}
+	return numbers
+}
+
+func (c *recorded) returnsValue() bool {
+	return c.does == doRead || c.does == doDequeue || c.does == doDrain
 }
 
 func (r *Recording) writtenTexts() map[string]bool {
@@ -142,12 +179,23 @@ func (r *Recording) writtenTexts() map[string]bool {
 }
 
 // readOutcomeInResult takes a result such as timeout for the outcome, unless that word is one of the values.
-func (c *recorded) readOutcomeInResult(isWritten func(edn.Value) bool) {
+func (c *recorded) readOutcomeInResult(isWritten func(edn.Value) bool, numbers resultNumbers) error {
 	outcome, isKnown := outcomeOf(c.out)
-	sendsValue := c.does == doWrite || c.does == doAppend
 	isReply := replyOf(c.out) != saysNothing
-	if !isKnown || outcome == OK || (isNumber(c.out) || isReply) && !sendsValue || isWritten(c.out) {
-		return
+	switch {
+	case !isKnown || isReply && c.does != doWrite && c.does != doAppend || isWritten(c.out):
+		return nil
+	case isNumber(c.out) && (c.returnsValue() || numbers.hasOthers):
+		return nil
+	case isNumber(c.out) && !numbers.hasSuccess:
+		return fmt.Errorf("the result of a %s is %s, which may be a status or a value; want a column for the outcome", c.does, c.out.Text())
+	case outcome == OK && c.returnsValue() && c.in.Any != nil: // the value has a column of its own
+		c.out = c.in
+		return nil
+	case outcome == OK:
+		return nil
+	case c.returnsValue():
+		c.asValue = new(*c)
 	}
 	c.outcome = outcome
 	c.out = edn.Value{}
@@ -155,13 +203,32 @@ func (c *recorded) readOutcomeInResult(isWritten func(edn.Value) bool) {
 		c.ret = sim.Never
 		c.noReturn = false
 	}
+	return nil
+}
+
+// withInitial returns the recording in which a result that is the initial value counts as a value, even if it looks like an outcome.
+func (r *Recording) withInitial(initial string) *Recording {
+	with := *r
+	with.calls = slices.Clone(r.calls)
+	for i, c := range r.calls {
+		if c.asValue != nil && slices.Contains(strings.Split(initial, ","), c.asValue.out.Text()) {
+			with.calls[i].outcome = OK
+			with.calls[i].out = c.asValue.out
+			with.calls[i].ret = c.asValue.ret
+			with.Answered++
+		}
+	}
+	return &with
 }
 
 // readReply sets c.says.
-func (c *recorded) readReply(isWritten func(edn.Value) bool) error {
+func (c *recorded) readReply(isWritten func(edn.Value) bool, numbers resultNumbers) error {
 	if c.said {
 		if c.says = replyOf(c.more); c.says == saysNothing {
 			return fmt.Errorf("the column found or swapped has %.40q, want true or false", c.more.Text())
+		}
+		if c.says == saysNo && c.returnsValue() { // a program may write the zero value beside it
+			c.out = edn.Value{}
 		}
 		return nil
 	}
@@ -171,26 +238,38 @@ func (c *recorded) readReply(isWritten func(edn.Value) bool) error {
 		c.says = saysNo
 	}
 	isEcho := c.in.Any != nil && c.out.Text() == c.in.Text() && (!c.hasResult || !c.does.replies())
-	if isBlank || isEcho && c.does != doContains || c.does == doRead || c.does == doDequeue || c.does == doDrain {
+	isEcho = isEcho && c.does != doContains && !(c.does.asksOnly() && c.out.Any == false)
+	if isBlank || isEcho || c.returnsValue() {
 		return nil
 	}
 	// A number in the value field of a completion is a value, such as a lock's token.
-	if !isNumber(c.out) || c.hasResult || c.does == doContains {
+	if !isNumber(c.out) || c.hasResult && !numbers.areValues[c.does] || c.does == doContains {
 		c.says = replyOf(c.out)
 	}
 	outcome, isOutcome := outcomeOf(c.out)
+	isValue := isNumber(c.out) || isCollection(c.out) && !hasError(c.out) || isWritten(c.out) || c.does == doAppend && strings.HasSuffix(c.out.Text(), c.in.Text())
 	switch {
+	case c.says == saysNo && c.does == doWrite && c.hasResult && !isValue:
+		return fmt.Errorf("a write returned %s, want a cas for a write with a condition, or the outcome failed", c.out.Text())
 	case c.says != saysNothing:
 	case c.does == doContains:
 		return fmt.Errorf("a contains returned %v, want true or false", c.out)
 	case !c.hasResult || isOutcome && outcome == OK:
+	case c.does == doAcquire && isNumber(c.out) && c.hasOutcome: // a fencing token
 	case c.does.replies():
 		return fmt.Errorf("the result of a %s is %.40q, want true or false", c.does, c.out.Text())
-	case !isNumber(c.out) && !c.hasOutcome && !isCollection(c.out) && !isWritten(c.out) && c.does != doAppend:
+	case !isValue && !c.hasOutcome:
 		return fmt.Errorf("the result of a %s is %.40q, want ok, failed or unknown, or a column for the outcome", c.does, c.out.Text())
 	}
 	return nil
 }
+
+// hasError reports whether a response in the form of a map has an error.
+func hasError(response edn.Value) bool {
+	return errorField.MatchString(response.Written())
+}
+
+var errorField = regexp.MustCompile(`(?i)[{ ,][:"]err(or)?"?:? *[":{]`)
 
 // replies reports whether the result of an operation can only be a yes or a no.
 func (f function) replies() bool {

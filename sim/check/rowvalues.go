@@ -91,7 +91,8 @@ func (t *rowTable) wholeNumbers() bool {
 	return len(t.names) > 0 && !t.any(func(r *row) bool {
 		for _, c := range valueColumns {
 			text, is := r.cells[c].Any.(string)
-			if !is || strings.TrimSpace(text) == "" || nothing(text) {
+			_, isOutcome := completions[r.name(c)]
+			if !is || strings.TrimSpace(text) == "" || nothing(text) || c == colResult && isOutcome {
 				continue
 			}
 			short := edn.Shortest(text)

@@ -47,7 +47,12 @@ func (r *Recording) checkValues(j Judgement, q Question) (Judgement, error) {
 				slices.ContainsFunc(report.Witness.Ops, func(o Operation) bool { return o.Op.Kind == Delete }) {
 				report = other
 			}
-			if report.Verdict == Holds && slices.ContainsFunc(r.calls, func(c recorded) bool { return c.does == doDelete && c.saysFound() }) {
+			passesWithResults := func() bool {
+				strict := r.withDeletesAsSwaps(lenient)
+				return a.missing != nil && strict != nil && c.Run(strict, q.Options).Verdict == Holds
+			}
+			hasResults := slices.ContainsFunc(r.calls, func(c recorded) bool { return c.does == doDelete && c.saysFound() })
+			if report.Verdict == Holds && hasResults && !passesWithResults() {
 				report.Verdict = Undecided
 				report.Detail = "the history passes only if the results of its deletes are ignored; " +
 					"record whether the key existed for every delete, and write no nil"

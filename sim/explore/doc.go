@@ -40,7 +40,7 @@
 // the notes passed to any [Judge]. A state is revisited only with times or a remaining budget that no earlier visit
 // covers. States are identified by a 64-bit hash, so a search of a million states has a collision with probability 1 in
 // 37 million. A process that holds a function or is a sim.Script is identified by the history of its inputs.
-// So is a message or a timer that holds a function.
+// So is a message or a timer that holds a closure, so a periodic one needs a Config.Until.
 //
 // Worlds are forked if every process is a sim.Cloner and no property is stateful. Otherwise, each step starts by
 // replaying the run that leads to it. Every state is also reached once by replay, so a Clone that shares memory, or a
@@ -51,7 +51,7 @@
 // An Always property is checked after every step. An Eventually property must have held by the time a run becomes
 // quiescent. It is undecided if a run can reach Config.Until while it does not hold, if it needs a crashed node to restart, or if no
 // run ends. It is not checked for runs that go on forever. A property that may keep its history in sim.View.Shared is undecided.
-// The counters of a sim.View (Stats, Events) are not part of a state.
+// The counters of a sim.View (Stats, Events) are not part of a state, and [Result.Fixed] says if an invariant reads them.
 //
 // The memory of a property from sim.Remembering is a part of the state. That of any other stateful property
 // (sim.Property.Fresh) cannot be compared. The search checks such a property

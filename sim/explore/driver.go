@@ -57,8 +57,8 @@ type driver struct {
 	memories  []sim.Memory // of the properties from sim.Remembering
 	effects
 
-	gaveUp  bool // the check of an invariant could not decide
-	sharing set  // the properties whose history may be in View.Shared, which is no part of a state
+	gaveUp bool // the check of an invariant could not decide
+	reservations
 }
 
 // effects records what happened during the latest step.
@@ -207,10 +207,15 @@ func (d *driver) watched(i int, p sim.Property) func(sim.View) error {
 	}
 	return func(v sim.View) error {
 		before := d.looks()
-		sim.Stage(v).Reads() // forget those of other properties
+		stage := sim.Stage(v)
+		stage.Reads() // forget those of other properties
+		countersBefore := stage.ClockReads() - before
 		err := check(v)
-		if counts && untimed.HidesHistory(p, sim.Stage(v).Reads()) {
+		if counts && untimed.HidesHistory(p, stage.Reads()) {
 			d.sharing |= 1 << i
+		}
+		if always && stage.ClockReads()-d.looks() > countersBefore { // it has both clocks and counters, and looks has only clocks
+			d.counting |= 1 << i
 		}
 		if err == nil && p.Mode == sim.Eventually && p.EachNode != nil && !p.Ends {
 			err = everyNode(p, v)

@@ -40,15 +40,31 @@ type expansion struct {
 	outcomes []outcome
 	bytes    int64
 
-	// If a run can reach its end in this state, these divide the liveness properties that have not held for good.
-	cutShort  set // would fail
-	heldAtEnd set // would pass, since they return sim.ErrHoldsForNow
-
-	needsRestart set // the liveness properties that fail if nothing more happens, while a node is down
-	sharing      set // see driver.sharing
-
+	reservations
 	traits
 	err error
+}
+
+// reservations holds the properties whose verdicts need more than the absence of a failure.
+type reservations struct {
+	// These are about the liveness properties, in the states in which a run can end.
+	heldAtEnd    set // it holds there
+	cutShort     set // it does not hold when the time runs out
+	needsRestart set // it does not hold while a node is down, and nothing else can happen
+	unsettled    set // its check could not decide
+
+	// These properties read what is no part of a state.
+	sharing  set // View.Shared, which may hold a history
+	counting set // a counter of the run
+}
+
+func (r *reservations) add(other reservations) {
+	r.heldAtEnd |= other.heldAtEnd
+	r.cutShort |= other.cutShort
+	r.needsRestart |= other.needsRestart
+	r.unsettled |= other.unsettled
+	r.sharing |= other.sharing
+	r.counting |= other.counting
 }
 
 // traits are flags for what the search has seen the simulated system do, such as read a clock or draw a random number.
@@ -68,7 +84,7 @@ func (m *model) expand(v *visit) (x expansion) {
 	d, path := &driver{model: m}, v.path()
 	defer d.close()
 	defer func() {
-		x.sharing = d.sharing
+		x.reservations.add(d.reservations)
 		if d.gaveUp {
 			x.traits |= givesUp
 		}
@@ -84,17 +100,8 @@ func (m *model) expand(v *visit) (x expansion) {
 	moves, cut := d.moves(v.state)
 	if cut {
 		x.traits |= goesOn
-		x.cutShort = d.awaited(v.state)
-		x.heldAtEnd = d.eventually &^ v.state.held &^ x.cutShort
 	}
-	isQuiescent := v.state.depth >= 0 && len(v.state.events) == 0
-	hasEnded := v.state.held&d.ending != 0
-	if cut || isQuiescent || hasEnded {
-		x.traits |= ends
-	}
-	if isQuiescent && !hasEnded && v.state.down != 0 && v.state.paused == 0 {
-		x.needsRestart = d.awaited(v.state)
-	}
+	x.checkEnd(d, v.state, cut)
 	back := d.restorer(path, &x.traits)
 	for _, mv := range moves {
 		if !x.try(d, v.state, mv, back) {
@@ -109,17 +116,32 @@ func (m *model) expand(v *visit) (x expansion) {
 	return x
 }
 
-// awaited returns the liveness properties that a run would fail if it ended in the driver's state s.
-func (d *driver) awaited(s *state) (properties set) {
-	if d.eventually&^s.held == 0 {
-		return 0
+// checkEnd notes the engine's verdicts on liveness, if a run can end in the driver's state s. cut says that its time can run out.
+func (x *expansion) checkEnd(d *driver, s *state, cut bool) {
+	hasEnded := s.held&d.ending != 0
+	isQuiescent := s.depth >= 0 && len(s.events) == 0 && s.paused == 0
+	if d.eventually == 0 || !cut && !isQuiescent && !hasEnded {
+		return
 	}
+	x.traits |= ends
+	if hasEnded {
+		return
+	}
+	var awaited set
 	for i, p := range d.world.Result().Properties {
 		if p.Mode == sim.Eventually && p.Verdict != sim.Pass {
-			properties |= 1 << i
+			awaited |= 1 << i
 		}
 	}
-	return properties &^ s.held
+	x.heldAtEnd = d.eventually &^ awaited
+	switch {
+	case cut:
+		x.cutShort = awaited
+	case s.down != 0:
+		x.needsRestart = awaited
+	default: // a violation would have ended the search
+		x.unsettled = awaited
+	}
 }
 
 // try executes the step mv once for each combination of its nondeterministic choices, and reports whether its exact

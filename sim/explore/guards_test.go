@@ -233,3 +233,52 @@ func TestLivenessThatWasNeverCheckedIsUndecided(t *testing.T) {
 	cfg.Until = sim.Time(1500 * time.Millisecond)
 	require.Equal(t, sim.Pass, search(t, cfg, explore.Options{}).Verdict)
 }
+
+func TestInvariantOnACounterIsNamed(t *testing.T) {
+	cfg := world(1, blinker{}, sim.Property{Name: "few events", Check: func(v sim.View) error {
+		if v.Events() > 1000 {
+			return errors.New("too many")
+		}
+		return nil
+	}})
+	require.Len(t, search(t, cfg, explore.Options{}).Fixed, 1)
+	require.Empty(t, search(t, world(1, blinker{}), explore.Options{}).Fixed)
+}
+
+func TestLivenessGetsTheVerdictOfTheEngine(t *testing.T) {
+	decides := sim.Property{Name: "n1 decides", Mode: sim.Eventually, Check: func(v sim.View) error {
+		if p, up := v.Process(1).(*waiter); !v.FaultsEnded() || !up || !p.Decided {
+			return errors.New("n1 waits")
+		}
+		return nil
+	}}
+	cfg := world(2, waiter{}, decides)
+	cfg.Network = sim.ConstantDelay(time.Millisecond)
+	require.Equal(t, sim.Pass, search(t, cfg, explore.Options{}).Verdict)
+	cfg.Faults = []sim.Fault{sim.Schedule{
+		{Time: sim.Time(2 * time.Second), Action: sim.Crash{Node: 1}},
+		{Time: sim.Time(3 * time.Second), Action: sim.Recover{Node: 1}},
+	}}
+	require.Equal(t, sim.Liveness, search(t, cfg, explore.Options{}).Verdict)
+
+	holdsForNow := sim.Property{Name: "for now", Mode: sim.Eventually, Check: func(sim.View) error { return sim.ErrHoldsForNow }}
+	require.Equal(t, sim.Pass, search(t, world(2, waiter{}, holdsForNow), explore.Options{}).Verdict)
+}
+
+// flipper has a method as the tag of its timer.
+type flipper struct {
+	quiet
+	IsOn bool
+}
+
+func (p *flipper) flip()             { p.IsOn = !p.IsOn }
+func (p *flipper) Init(env *sim.Env) { env.After(time.Second, (*flipper).flip) }
+
+func (p *flipper) Timeout(env *sim.Env, tag any) {
+	tag.(func(*flipper))(p)
+	p.Init(env)
+}
+
+func TestDeclaredFunctionAsATagAddsNoStates(t *testing.T) {
+	require.Equal(t, 2, search(t, world(1, flipper{}), explore.Options{}).States)
+}

@@ -22,10 +22,13 @@ const longWait = sim.Time(365 * 24 * time.Hour)
 // latest returns the last time at which a move is tried.
 func (mv *move) latest() sim.Time {
 	first, last := mv.zone.span(mv.time)
-	if last > endOfTime {
-		return max(first, min(first+longWait, endOfTime))
+	switch {
+	case last <= endOfTime:
+		return last
+	case first < endOfTime/2: // the rest of the run must still fit
+		return first + longWait
 	}
-	return last
+	return first
 }
 
 // moves returns every possible next step from s, which must be the state of the driver's world. cut reports that
@@ -173,7 +176,7 @@ func (d *driver) check(o *outcome) {
 			return
 		}
 	}
-	if len(s.events) == 0 && s.down|s.paused == 0 && s.held&d.ending == 0 && d.eventually&^s.held != 0 {
+	if len(s.events) == 0 && s.down|s.paused == 0 && s.held&d.ending == 0 && d.eventually != 0 {
 		o.failure = firstWith(d.world, sim.Liveness)
 	}
 }

@@ -124,6 +124,8 @@ func conclude(first, last *search) *Result {
 			r.add(Claim{sim.Undecided, p.Name, "some run reaches its end before this holds, with events still pending"})
 		case s.needsRestart.has(i):
 			r.add(Claim{sim.Undecided, p.Name, "in some run, this does not hold unless a crashed node restarts"})
+		case s.unsettled.has(i):
+			r.add(Claim{sim.Undecided, p.Name, "its check could not decide at the end of some run"})
 		case s.sharing.has(i):
 			r.add(Claim{sim.Undecided, p.Name, "not violated, but the property " + untimed.UsesShared})
 		default:
@@ -207,6 +209,8 @@ func (s *search) fixed() (list []string) {
 	say(len(s.stated) > 0, "scheduled faults happen at their scheduled times")
 	say(s.Budget.Crashes > 0, "nodes crash between handlers, not inside them")
 	say(s.Budget.Pauses > 0 && s.eventually != 0, "liveness is checked only after paused nodes have resumed")
+	// That is no blind spot, since the usual counter, of the messages in flight, follows from the state.
+	say(s.counting != 0, "an invariant reads a counter of the run, and sees its value in one run to each state")
 	say(lies, "for each message, a liar sends the original, its falsified form, both or neither")
 	say(s.remembering != 0 && !s.exhaustive(), "stateful properties saw one run to each state, not all runs")
 	return list

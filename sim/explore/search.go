@@ -50,9 +50,7 @@ type search struct {
 	bytes     int64
 	held      set // the properties that held in some state
 	undecided set // the judges that could not decide
-	cutShort  set // the liveness properties that had not held when some run reached its end
-
-	needsRestart, sharing set // as in an expansion
+	reservations
 
 	bound   Bound
 	failure *Failure
@@ -104,10 +102,8 @@ func (s *search) dequeue() (visits []*visit) {
 // merge adds the successors of a visit to the search.
 func (s *search) merge(v *visit, x *expansion) {
 	s.traits |= x.traits
-	s.cutShort |= x.cutShort
+	s.reservations.add(x.reservations)
 	s.held |= x.heldAtEnd
-	s.needsRestart |= x.needsRestart
-	s.sharing |= x.sharing
 	s.Depth = max(s.Depth, v.state.depth)
 	deepest := v.state.depth == s.Bounds.Depth
 	s.retire(v)

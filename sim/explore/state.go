@@ -2,6 +2,9 @@ package explore
 
 import (
 	"cmp"
+	"reflect"
+	"regexp"
+	"runtime"
 	"slices"
 
 	"lightcone/internal/search/untimed"
@@ -180,7 +183,9 @@ func (d *driver) events(s *state, step Step) []event {
 		i := slices.IndexFunc(s.events, func(e event) bool { return e.link == p.Link && e.copy == p.Copy && e.kind == p.Kind })
 		if i < 0 {
 			content := hash(uint64(p.Kind), uint64(p.Node), uint64(p.From), fingerprint(p.Value))
-			if p.From != sim.Nobody && untimed.HoldsFunction(p.Value) { // only the same inputs are sure to give the same closure
+			if name, isNamed := namedFunction(p.Value); isNamed {
+				content = hash(content, fingerprint(name))
+			} else if p.From != sim.Nobody && untimed.HoldsFunction(p.Value) { // only the same inputs are sure to give the same closure
 				closures++
 				content = hash(content, s.nodes[p.From].handled, closures)
 			}
@@ -203,6 +208,19 @@ func (d *driver) events(s *state, step Step) []event {
 		list = append(list, e)
 	}
 	return list
+}
+
+// closureName matches the compiler's names for function literals and method values, which may capture variables.
+var closureName = regexp.MustCompile(`\.func\d|-fm$|^reflect\.`)
+
+// namedFunction returns the name of a value that is a declared function.
+func namedFunction(value any) (name string, ok bool) {
+	v := reflect.ValueOf(value)
+	if v.Kind() != reflect.Func || v.IsNil() {
+		return "", false
+	}
+	name = runtime.FuncForPC(v.Pointer()).Name()
+	return name, !closureName.MatchString(name)
 }
 
 // window returns the range of delays for a newly scheduled event.

@@ -236,7 +236,7 @@ func howItEnded(e *explore.Explored) string {
 	case e.Untimed != nil:
 		return howUntimedEnded(e)
 	case e.Run != nil:
-		return "in a shortest run of " + prose.Count(e.Run.Length(), "step")
+		return "in a run of " + prose.Count(e.Run.Length(), "step")
 	case e.Exhaustive:
 		return "exhaustive"
 	case e.Bound == "":
