@@ -209,7 +209,9 @@ func TestHTMLHoldsEveryKindOfEvent(t *testing.T) {
 		require.Contains(t, d.Cause, int(c), "no message lost for cause %v", c)
 	}
 	require.Contains(t, d.Copy, 1, "no duplicate")
-	require.Len(t, d.Late, 1, "the answer after the timer had fired")
+	require.Empty(t, d.Late, "no reply cancels the timer that has fired")
+	late := readPage(t, writePage(t, everythingTrace(t), Options{})).Late
+	require.Equal(t, []int{3, 3}, []int{late[0][1], late[1][1]}, "n3 has timed out for both its job and the reply")
 	require.Equal(t, []pageCut{{From: []sim.NodeID{0, 1}, To: []sim.NodeID{2, 3, 4}}}, d.Cut)
 	require.Equal(t, []sim.Local{sim.Local(-40 * ms)}, d.Step)
 	require.Equal(t, []int{int(sim.WriteTorn)}, d.Fate)

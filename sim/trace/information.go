@@ -42,9 +42,10 @@ func (o *Order) Informed(i int) []int {
 	return cone
 }
 
-// memory lists the Persist records whose values were durable when a node restarted.
+// memory lists the Persist records whose values were durable when a node restarted, or at the end of the trace if it did not.
 type memory struct {
-	recovered int
+	crashed   int // -1 if the crash is not in the trace
+	recovered int // the number of events if the node stays down
 	writes    []int
 }
 
@@ -60,18 +61,54 @@ func (m memories) at(recovered int) []int {
 
 // memories returns the durable writes at each restart, in restart order.
 func (o *Order) memories() memories {
-	disk := make([][]write, o.nodes)
+	type storage struct {
+		disk, backup []write
+		crashed      int
+		replacement  *[]write // what a fault puts in place of the disk, after the crash has dealt with the writes in flight
+	}
+	nodes := make([]storage, o.nodes)
+	for id := range nodes {
+		nodes[id].crashed = -1
+	}
 	var all memories
+	restart := func(s *storage, at int) {
+		if s.replacement != nil {
+			s.disk = *s.replacement
+		}
+		m := memory{crashed: s.crashed, recovered: at}
+		for _, w := range s.disk {
+			m.writes = append(m.writes, w.persist)
+		}
+		all = append(all, m)
+		s.crashed = -1
+		s.replacement = nil
+	}
 	for i := range o.trace.Events {
-		switch e := &o.trace.Events[i]; {
+		e := &o.trace.Events[i]
+		if e.Node == sim.Nobody {
+			continue
+		}
+		switch s := &nodes[e.Node]; {
 		case e.Kind == sim.Durable, e.Kind == sim.WriteLost && e.Fate != sim.WriteGone:
-			disk[e.Node] = store(disk[e.Node], e.Text, o.trace.Cause(i))
+			s.disk = store(s.disk, e.Text, o.trace.Cause(i))
+		case e.Kind == sim.Crashed:
+			s.crashed = i
 		case e.Kind == sim.Recovered:
-			m := memory{recovered: i}
-			for _, w := range disk[e.Node] {
-				m.writes = append(m.writes, w.persist)
+			restart(s, i)
+		case e.Kind == sim.Custom:
+			switch e.Action().(type) {
+			case sim.Backup:
+				s.backup = slices.Clone(s.disk)
+			case sim.LoseDisk:
+				s.replacement = new([]write)
+			case sim.OldDisk:
+				s.replacement = new(slices.Clone(s.backup))
 			}
-			all = append(all, m)
+		}
+	}
+	for id := range nodes {
+		if nodes[id].crashed >= 0 {
+			restart(&nodes[id], len(o.trace.Events))
 		}
 	}
 	return all

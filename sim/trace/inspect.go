@@ -191,7 +191,7 @@ func (in *inspector) link(e *Event) {
 func (in *inspector) missing(e *Event, kind sim.Kind) {
 	switch {
 	case !in.trace.Header.Level.Records(kind):
-	case len(in.trace.Events) == 0 || e.Link < max(in.first, in.trace.Events[0].ID):
+	case len(in.trace.Events) == 0 || e.Link <= max(in.first, in.trace.Events[0].ID): // a badge has the ID of the record before it
 		if in.dangling == 0 {
 			in.dangling = e.ID
 		}

@@ -14,13 +14,13 @@ func landmark(k sim.Kind) bool {
 
 // lasts reports whether an event of kind k, with the impairment m or nil, starts or ends a lasting state.
 func lasts(k sim.Kind, m *sim.Impairment) bool {
-	if holdEvent(k) || isFilter(m) {
+	if holdEvent(k) || m != nil {
 		return true
 	}
 	return k == sim.BadgeSet || k >= sim.Crashed && k <= sim.CutHealed
 }
 
-// standing holds the earlier events whose effects persist: crashes, pauses, role changes, partitions, holds, blocks and
+// standing holds the earlier events whose effects persist: crashes, pauses, role changes, partitions, impairments and
 // held messages.
 type standing struct {
 	events []Event
@@ -43,8 +43,12 @@ func inForce(events []Event) []Event {
 	type state struct{ down, paused, role bool } // whether a later event has already determined each state
 	nodes := map[sim.NodeID]state{}
 	healed := map[string]int{}
-	healedFilters := map[string]bool{} // by name; a heal ends all holds and blocks of its name
-	released := map[uint64]bool{}      // by the ID of the Send
+	type impairment struct {
+		node sim.NodeID
+		name string
+	}
+	repaired := map[impairment]bool{} // a heal ends all impairments of its name
+	released := map[uint64]bool{}     // by the ID of the Send
 	var kept []Event
 	for _, e := range slices.Backward(events) {
 		s, keep := nodes[e.Node], false
@@ -68,10 +72,11 @@ func inForce(events []Event) []Event {
 				healed[e.Text]--
 			}
 		case sim.Custom:
-			if isFilter(e.Impairment) && e.Impairment.Healed {
-				healedFilters[e.Impairment.Name] = true
+			if e.Impairment != nil {
+				id := impairment{e.Node, e.Impairment.Name}
+				repaired[id] = repaired[id] || e.Impairment.Healed
+				keep = !repaired[id]
 			}
-			keep = isFilter(e.Impairment) && !healedFilters[e.Impairment.Name]
 		case sim.Released:
 			released[e.Link] = true
 		case sim.Held:
@@ -94,28 +99,40 @@ type aftermath struct {
 	last   sim.Time
 	until  sim.Time // the time of the last event before capacity ran out; 0 if it has not
 	roles  map[sim.NodeID]string
+
+	hasText map[sim.NodeID]bool // the node's last recorded badge has a status text, which its next badge ends
 }
 
 // newAftermath returns an aftermath that follows the given events and can hold room events.
 func newAftermath(room int, before ...[]Event) aftermath {
-	a := aftermath{room: room, roles: map[sim.NodeID]string{}}
+	a := aftermath{room: room, roles: map[sim.NodeID]string{}, hasText: map[sim.NodeID]bool{}}
 	for _, events := range before {
 		for i := range events {
-			a.see(events[i].Kind, events[i].Node, events[i].Role)
-			a.last = events[i].Time
+			e := &events[i]
+			a.follows(e.Time, e.Kind, e.Node, e.Role, e.Text)
 		}
 	}
 	return a
 }
 
-// see tracks the roles of nodes, and reports whether an event changes a role.
+// follows notes an event that is recorded in full.
+func (a *aftermath) follows(at sim.Time, k sim.Kind, id sim.NodeID, role, text string) {
+	a.see(k, id, role)
+	a.last = at
+	if k == sim.BadgeSet {
+		a.hasText[id] = text != ""
+	}
+}
+
+// see tracks the roles of nodes, and reports whether an event changes a role or outdates a recorded text.
 func (a *aftermath) see(k sim.Kind, id sim.NodeID, role string) bool {
 	switch k {
 	case sim.Crashed:
 		delete(a.roles, id)
 	case sim.BadgeSet:
-		if a.roles[id] != role {
+		if a.roles[id] != role || a.hasText[id] {
 			a.roles[id] = role
+			a.hasText[id] = false
 			return true
 		}
 	}

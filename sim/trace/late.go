@@ -1,63 +1,89 @@
 package trace
 
-import "lightcone/sim"
+import (
+	"strings"
+	"unicode"
+
+	"lightcone/sim"
+)
 
 // lateDeliveries reports, for each event, whether it delivers a message that arrived after its timeout.
-//
-// A timer is a message's timeout if the same handler set the timer and sent the message. The message is late if it
-// arrives after that timer has fired. So is a reply to it, meaning a message sent back by the handler that received it,
-// either immediately or once that handler's write was durable. A periodic timer is not a timeout (see ticks).
-//
-// A trace below level Full does not record when timers were set, so it has no late messages.
 func (o *Order) lateDeliveries() []bool {
-	events := o.trace.Events
-	gaveUp := make([]int32, len(events)) // for each handler: 1 + the first event at which one of its timers fired
-	for i := range events {
-		if events[i].Kind != sim.Timeout {
-			continue
-		}
-		if set := o.trace.Cause(i); set >= 0 && !o.ticks(set, i) {
-			if h := o.Handler(set); h >= 0 && gaveUp[h] == 0 {
-				gaveUp[h] = int32(i) + 1
-			}
-		}
-	}
-	after := func(h, i int) bool { return h >= 0 && gaveUp[h] != 0 && int(gaveUp[h]) <= i }
-	late := make([]bool, len(events))
-	for i := range events {
-		s := o.Sent(i)
-		if s < 0 {
-			continue
-		}
-		h := o.sender(s)
-		late[i] = after(h, i)
-		if late[i] || h < 0 {
-			continue
-		}
-		if request := o.Sent(h); request >= 0 && events[request].Node == events[i].Node {
-			late[i] = after(o.sender(request), i)
-		}
+	late := make([]bool, len(o.trace.Events))
+	for i, node := range o.timedOut() {
+		late[i] = node != sim.Nobody
 	}
 	return late
 }
 
-// sender returns the handler that sent a message, even if the message waited for that handler's write. It returns -1 if
-// the handler is not in the trace.
-func (o *Order) sender(send int) int {
-	if h := o.Handler(send); h >= 0 {
-		return h
-	}
-	lane := o.lane[o.trace.Events[send].Node]
-	ready := o.trace.Events[send].arrival()
-	for at := int(o.index[send]) - 1; at >= 0 && o.trace.Events[lane[at]].Time >= ready; at-- {
-		if e := int(lane[at]); o.trace.Events[e].Kind == sim.Durable && o.trace.Events[e].Time == ready {
-			if issued := o.trace.Cause(e); issued >= 0 {
-				return o.Handler(issued)
+// timedOut returns, for each event that delivers a message after its timeout, the node whose timer had fired. It has sim.Nobody for
+// all other events.
+//
+// A timer is a message's timeout if the same handler set the timer and sent the message, and the trace shows that a reply to such a
+// message cancels such a timer. The message is late if it arrives after that timer has fired. So is a reply to it, meaning a message
+// sent back by the handler that received it, either immediately or once that handler's write was durable. A periodic timer is not a
+// timeout (see ticks).
+//
+// A trace below level Full does not record when timers were set, so it has no late messages.
+func (o *Order) timedOut() []sim.NodeID {
+	events := o.trace.Events
+	waits := map[awaited]bool{}
+	fired := map[int][]int{} // for each handler, the events at which its timers fired
+	for i := range events {
+		switch set := o.trace.Cause(i); {
+		case set < 0:
+		case events[i].Kind == sim.TimerStopped:
+			if request := o.request(o.Handler(i)); request >= 0 {
+				waits[waitOf(&events[request], &events[set])] = true
 			}
-			return -1
+		case events[i].Kind == sim.Timeout && o.Handler(set) >= 0 && !o.ticks(set, i):
+			fired[o.Handler(set)] = append(fired[o.Handler(set)], i)
 		}
 	}
-	return -1
+	hasExpired := func(send, by int) bool {
+		for _, timeout := range fired[o.sender(send)] {
+			if timeout < by && waits[waitOf(&events[send], &events[timeout])] {
+				return true
+			}
+		}
+		return false
+	}
+	nodes := make([]sim.NodeID, len(events))
+	for i := range events {
+		nodes[i] = sim.Nobody
+		if len(waits) == 0 || o.Sent(i) < 0 {
+			continue
+		}
+		if request := o.request(i); request >= 0 && hasExpired(request, i) {
+			nodes[i] = events[i].Node
+		} else if hasExpired(o.Sent(i), i) {
+			nodes[i] = events[i].From
+		}
+	}
+	return nodes
+}
+
+// awaited is a type of request with a kind of timer.
+type awaited struct{ request, tagType, tag string }
+
+func waitOf(request, timer *Event) awaited {
+	name := timer.Value.Text
+	if end := strings.IndexFunc(name, unicode.IsDigit); end >= 0 { // a number tells only the timers of one kind apart
+		name = name[:end]
+	}
+	return awaited{request.Value.Type, timer.Value.Type, name}
+}
+
+// request returns the Send to which event i delivers a reply, or -1. i may be -1.
+func (o *Order) request(i int) int {
+	if i < 0 || o.Sent(i) < 0 {
+		return -1
+	}
+	replier := o.sender(o.Sent(i))
+	if replier < 0 || o.Sent(replier) < 0 || o.trace.Events[replier].From != o.trace.Events[i].Node {
+		return -1
+	}
+	return o.Sent(replier)
 }
 
 // ticks reports whether a timer is periodic, given the indexes of the events that set it and fired it. A periodic timer

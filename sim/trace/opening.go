@@ -38,7 +38,7 @@ func (s *selection) opening(hosts nodeNames) string {
 		}
 		nodes[name] = append(nodes[name], id)
 	}
-	var network []string // partitions, holds and blocks
+	var network []string // partitions, and the impairments that are on no lane
 	held := 0
 	for _, e := range s.earlier() {
 		switch {
@@ -50,8 +50,10 @@ func (s *selection) opening(hosts nodeNames) string {
 			add(brief(e.Role), e.Node)
 		case e.Kind == sim.CutMade:
 			network = append(network, partition(e.Text)+" "+hosts.sides(e.Cut))
-		case isFilter(e.Impairment):
+		case isFilter(e.Impairment), e.Impairment != nil && e.Node == sim.Nobody:
 			network = append(network, faultLabel(&e, hosts))
+		case e.Impairment != nil:
+			add(faultLabel(&e, hosts), e.Node)
 		case e.Kind == sim.Held:
 			held++
 		}

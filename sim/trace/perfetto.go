@@ -103,13 +103,14 @@ func (p *perfetto) share(together []int32, room int64) {
 	}
 }
 
-// isSlice reports whether an event is drawn as a slice: a handler, an event outside any handler, or a lasting state.
+// isSlice reports whether an event is drawn as a slice: a handler, a send after its handler, or a lasting state.
 func (p *perfetto) isSlice(i int) bool {
 	switch p.trace.Events[i].Kind {
 	case sim.Init, sim.Timeout, sim.Deliver, sim.Durable, sim.Crashed, sim.Paused:
 		return true
 	case sim.Send:
-		return p.order.Handler(i) < 0
+		h := p.order.Handler(i)
+		return h < 0 || p.trace.Events[h].Time < p.trace.Events[i].Time
 	}
 	return false
 }
@@ -123,7 +124,7 @@ func (p *perfetto) tie() {
 			continue
 		}
 		from := p.order.Handler(send)
-		if from < 0 {
+		if p.isSlice(send) {
 			from = send
 		}
 		p.leave[from] = append(p.leave[from], i)

@@ -2,6 +2,7 @@ package trace
 
 import (
 	"errors"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -74,11 +75,14 @@ func numberAfter(words, text string) uint64 {
 
 // prepend moves the events that the closing line carries to the start of the trace.
 func (d *reader) prepend() error {
-	if d.before == "" || len(d.trace.Events) == 0 {
+	if d.before == "" {
 		return nil
 	}
 	b := &reader{limits: d.limits, number: d.number, trace: &Trace{Header: d.trace.Header}}
-	first := d.trace.Events[0]
+	first := Event{ID: math.MaxInt64, Time: sim.Never} // a quiet window has no events of its own
+	if len(d.trace.Events) > 0 {
+		first = d.trace.Events[0]
+	}
 	// The events before the span include held messages, but not the sends that they link to.
 	b.inspector = inspector{trace: b.trace, report: b.reportField, first: first.ID}
 	for line := range strings.Lines(d.before) {

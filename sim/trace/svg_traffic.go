@@ -44,6 +44,21 @@ func withStamps(t *Trace, notes []int) *Trace {
 		}
 		events[i].Value = Value{Type: given.StampedType, Text: text}
 	}
+	// A given event is noted before its send, so that its effects include the message.
+	order := newLazyOrder(t)
+	for _, i := range notes {
+		handler := order.Handler(i)
+		if handler < 0 {
+			continue
+		}
+		if n := slices.IndexFunc(events[handler:i], func(e Event) bool { return e.Kind == sim.Send }); n >= 0 {
+			send := handler + n
+			note := events[i]
+			note.ID = events[send].ID - 1 // Index needs ascending IDs
+			copy(events[send+1:i+1], events[send:i])
+			events[send] = note
+		}
+	}
 	return &Trace{Header: t.Header, Events: events}
 }
 
@@ -68,12 +83,6 @@ func asGiven(t *Trace) *Trace {
 	for i := range events {
 		if events[i].Message() {
 			events[i].Value.Type = given.MessageType
-		}
-	}
-	for _, i := range notes {
-		if i > 0 && events[i-1].Kind == sim.Send { // a given event is noted before its send
-			events[i].ID = events[i-1].ID - 1 // Index needs ascending IDs
-			events[i], events[i-1] = events[i-1], events[i]
 		}
 	}
 	return t

@@ -52,9 +52,35 @@ func (o *Order) outside(i int) bool {
 	return false
 }
 
+// sender returns the handler that sent a message, even if the message waited for that handler's write. It returns -1 if
+// the handler is not in the trace.
+func (o *Order) sender(send int) int {
+	if h := o.Handler(send); h >= 0 {
+		return h
+	}
+	if durable := o.awaitedWrite(send); durable >= 0 {
+		if issued := o.trace.Cause(durable); issued >= 0 {
+			return o.Handler(issued)
+		}
+	}
+	return -1
+}
+
+// awaitedWrite returns the Durable event that released a message, or -1.
+func (o *Order) awaitedWrite(send int) int {
+	lane := o.lane[o.trace.Events[send].Node]
+	ready := o.trace.Events[send].arrival()
+	for at := int(o.index[send]) - 1; at >= 0 && o.trace.Events[lane[at]].Time >= ready; at-- {
+		if e := int(lane[at]); o.trace.Events[e].Kind == sim.Durable && o.trace.Events[e].Time == ready {
+			return e
+		}
+	}
+	return -1
+}
+
 // Trigger returns the direct cause of event i, or -1 if there is none. An effect is caused by its handler, a delivery
-// or loss by its send, a timeout by the setting of its timer, and a completed write by its Persist. The Init after a
-// restart is caused by the recovery, and the recovery by the crash.
+// or loss by its send, a timeout by the setting of its timer, a completed write by its Persist, and a send that waited by that
+// write. The Init after a restart is caused by the recovery, and the recovery by the crash.
 func (o *Order) Trigger(i int) int {
 	e := &o.trace.Events[i]
 	if e.Link != 0 {
@@ -67,11 +93,11 @@ func (o *Order) Trigger(i int) int {
 		return -1
 	}
 	before := int(o.lane[e.Node][o.index[i]-1])
-	kind := o.trace.Events[before].Kind
 	switch {
-	case e.Kind == sim.Init && kind == sim.Recovered,
-		e.Kind == sim.Send && (kind == sim.Durable || kind == sim.Send):
+	case e.Kind == sim.Init && o.trace.Events[before].Kind == sim.Recovered:
 		return before
+	case e.Kind == sim.Send:
+		return o.awaitedWrite(i)
 	case e.Kind == sim.Recovered:
 		return o.lastOf(i, sim.Crashed)
 	case e.Kind == sim.Resumed:

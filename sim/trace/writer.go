@@ -87,8 +87,7 @@ func (w *Writer) Observe(e *sim.Event) {
 		w.count()
 		w.last = e.ID
 		if w.keep.Landmarks > 0 {
-			w.after.see(e.Kind, e.Node, e.Role)
-			w.after.last = e.Time
+			w.after.follows(e.Time, e.Kind, e.Node, e.Role, e.Text)
 		}
 	}
 }

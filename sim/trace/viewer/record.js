@@ -4,7 +4,6 @@ const INIT = 1, DELIVER = 2, TIMEOUT = 3, SEND = 4, DROP = 5, TIMER_SET = 6, TIM
   WRITE_LOST = 10, NOTE = 11, BADGE = 12, CRASHED = 13, RECOVERED = 14, PAUSED = 15, RESUMED = 16, CUT_MADE = 17,
   CUT_HEALED = 18, WALL_STEPPED = 19, CUSTOM = 20, HELD = 21, RELEASED = 22;
 const NOBODY = -1, NONE = -1;
-const GONE = 0; // a write's fate
 
 const isHandler = (k) => k >= INIT && k <= TIMEOUT;
 const isHoldEvent = (k) => k === HELD || k === RELEASED;
@@ -24,7 +23,8 @@ function readRecord(data) {
     local: new Float64Array(n), wall: new Float64Array(n), at: new Float64Array(n), link: new Int32Array(n),
     from: new Int32Array(n).fill(NOBODY), to: new Int32Array(n).fill(NOBODY), k: new Float64Array(n),
     copy: new Uint8Array(n), cause: new Uint8Array(n), role: new Int32Array(n), fate: new Uint8Array(n),
-    step: new Float64Array(n), cut: new Map(), late: new Set(data.late), ails: data.ails, labels: data.labels,
+    step: new Float64Array(n), cut: new Map(), late: new Map(data.late), disks: data.disks, ails: data.ails, labels: data.labels,
+    handler: new Int32Array(n), trigger: new Int32Array(n),
     jobs: new Map((data.jobs ?? []).map(([i, waited, worked]) => [i, { waited, worked }])),
   };
   const next = reader();
@@ -35,6 +35,8 @@ function readRecord(data) {
       r.wall[i] = r.local[i] + next(data.wall);
     }
     r.link[i] = data.link[i] > 0 ? i - data.link[i] : NONE;
+    r.handler[i] = data.handler[i] < 0 ? NONE : i - data.handler[i];
+    r.trigger[i] = data.trigger[i] < 0 ? NONE : data.trigger[i] === 0 ? r.link[i] : i - data.trigger[i];
     r.at[i] = r.time[i];
     if (isMessage(kind)) {
       [r.from[i], r.to[i]] = next(data.ends);

@@ -3,8 +3,7 @@
 // makeScene returns
 //   laneEvents      of each lane, its events in order;
 //   before, after   of each event, its neighbours on its lane;
-// causeOf         of each event, what immediately led to it: its link, the handler it is an effect of, or its lane's
-// last event;
+//   handler, causeOf  of each event, its handler and its direct cause, as the record gives them;
 //   effects         a function: what an event immediately led to;
 // messages        every copy of every message, in order of sending; messageOf (i), that which a Deliver or Drop ended;
 //   timers, gaps, pauses, cuts, roles, notable.
@@ -20,7 +19,7 @@ function makeScene(r) {
     lane.push(i);
   }
   s.linked = linkedFrom(r);
-  s.handler = handlers(r);
+  s.handler = r.handler;
   addCauses(r, s);
   s.messages = messages(r, s);
   s.messageOf = endings(r, s.messages);
@@ -51,41 +50,16 @@ function linkedFrom(r) {
   };
 }
 
-// handlers returns, of each event, the last handler on its lane, itself included.
-function handlers(r) {
-  const last = new Int32Array(Math.max(r.nodes, 1)).fill(NONE);
-  const out = new Int32Array(r.n).fill(NONE);
-  for (let i = 0; i < r.n; i++) {
-    const lane = r.node[i];
-    if (lane < 0 || lane >= r.nodes) continue;
-    if (isHandler(r.kind[i])) last[lane] = i;
-    if (r.kind[i] === CRASHED) last[lane] = NONE;
-    out[i] = last[lane];
-  }
-  return out;
-}
-
 function addCauses(r, s) {
-  s.causeOf = new Int32Array(r.n).fill(NONE);
+  s.causeOf = r.trigger;
   const effects = new Map();
   for (let i = 0; i < r.n; i++) {
-    const c = causeOf(r, s, i);
-    s.causeOf[i] = c;
+    const c = s.causeOf[i];
     if (c === NONE) continue;
     if (!effects.has(c)) effects.set(c, []);
     effects.get(c).push(i);
   }
   s.effects = (i) => effects.get(i) || [];
-}
-
-function causeOf(r, s, i) {
-  const kind = r.kind[i];
-  if (r.link[i] !== NONE) return r.link[i];
-  if (r.node[i] === NOBODY || kind === DELIVER || kind === TIMEOUT) return NONE;
-  if (kind === INIT) return s.before[i];
-  if (kind === RECOVERED || kind === RESUMED) return s.before[i];
-  if (kind >= CRASHED) return NONE; // a fault comes from outside
-  return s.handler[i] === i ? NONE : s.handler[i];
 }
 
 // messages lists each copy of each message as {send, end, drop, copy, late, altered}: end is its Deliver or Drop, NONE
@@ -178,28 +152,12 @@ function roles(r) {
   return out;
 }
 
-// LOSES_DISK matches the text of sim.LoseDisk. A record has only the text of an action.
-const LOSES_DISK = /^crash .+ losing its disk$/;
-
 // addDurable adds durable: of each recovery, the last of its node's writes that was there, whole or torn, NONE if none
 // was; and to each gap whether anything durable outlived it.
 function addDurable(r, s) {
-  const last = new Map(), survives = new Set(), gapAt = new Map(s.gaps.map((g) => [g.start, g])), open = new Map();
-  s.durable = new Map();
-  for (let i = 0; i < r.n; i++) {
-    const node = r.node[i], kind = r.kind[i];
-    if (kind === DURABLE || (kind === WRITE_LOST && r.fate[i] !== GONE)) {
-      last.set(node, Math.max(r.link[i], last.get(node) ?? NONE));
-      survives.add(node);
-    }
-    if (kind === CUSTOM && LOSES_DISK.test(textOf(r, i))) survives.delete(node);
-    if (gapAt.has(i)) open.set(node, gapAt.get(i));
-    if (open.has(node)) open.get(node).durable = survives.has(node);
-    if (kind === RECOVERED) {
-      s.durable.set(i, last.get(node) ?? NONE);
-      open.delete(node);
-    }
-  }
+  const survives = new Set(r.disks.filter((d) => d.survives).map((d) => d.crash));
+  s.durable = new Map(r.disks.map((d) => [d.restart, d.write]));
+  for (const gap of s.gaps) gap.durable = survives.has(gap.start);
 }
 
 // notable marks what is never drawn in the aggregate: faults, losses, changes of role, and marked events.

@@ -99,7 +99,7 @@ function deliverSentence(r, s, i) {
   out += ago(r, i, ', sent ');
   if (r.copy[i]) out += ', a duplicate';
   if (m && m.altered) out += `, altered in transit: it was sent as ${valueOr(r, m.send, 'something else')}`;
-  if (m && m.late) out += ', after its sender had timed out';
+  if (m && m.late) out += `, after ${nodeName(r.late.get(i))} had timed out`;
   return out;
 }
 
