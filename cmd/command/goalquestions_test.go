@@ -19,17 +19,23 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-func goalInput(t *testing.T, name string) string {
-	path, err := filepath.Abs(filepath.Join("testdata", "goals", name))
-	require.NoError(t, err)
-	return path
-}
-
 var wordOrQuoted = regexp.MustCompile(`'[^']*'|\S+`)
 
 func TestQuestionsWithGoalsGetTheirAnswers(t *testing.T) {
 	long.Only(t, "each question is a sweep or a stress test")
-	text, err := os.ReadFile(goalInput(t, "questions.txt"))
+	askQuestions(t, "goals")
+}
+
+func TestSentencesAreTrueOfTheirRuns(t *testing.T) {
+	long.Only(t, "some questions are studies or stress tests")
+	askQuestions(t, "sentences")
+}
+
+// askQuestions runs the commands in the file questions.txt of a folder. Words that begin with ! must not be in the answer.
+func askQuestions(t *testing.T, folder string) {
+	folder, err := filepath.Abs(filepath.Join("testdata", folder))
+	require.NoError(t, err)
+	text, err := os.ReadFile(filepath.Join(folder, "questions.txt"))
 	require.NoError(t, err)
 	for line := range strings.Lines(string(text)) {
 		fields := strings.Split(strings.TrimSpace(line), " | ")
@@ -39,15 +45,17 @@ func TestQuestionsWithGoalsGetTheirAnswers(t *testing.T) {
 		var args []string
 		for _, word := range wordOrQuoted.FindAllString(fields[3], -1) {
 			if strings.HasSuffix(word, ".yaml") {
-				word = goalInput(t, word)
+				word = filepath.Join(folder, word)
 			}
 			args = append(args, strings.Trim(word, "'"))
 		}
 		t.Run(fields[0], func(t *testing.T) {
 			inEmptyDir(t)
 			code, out, errs := lightcone(t, args...)
-			assert.Equal(t, fields[1], strconv.Itoa(code))
-			assert.Contains(t, strings.Join(strings.Fields(out+" "+errs), " "), fields[2])
+			answer := strings.Join(strings.Fields(out+" "+errs), " ")
+			assert.Equal(t, fields[1], strconv.Itoa(code), answer)
+			words, isForbidden := strings.CutPrefix(fields[2], "!")
+			assert.Equal(t, !isForbidden, strings.Contains(answer, words), answer)
 		})
 	}
 }
@@ -127,4 +135,10 @@ func withAnotherLevel(r *rand.Rand) (first, second []string) {
 	first = slices.Concat(rest, []string{"--set", "params.timeout=30s"})
 	second = slices.Concat(rest, []string{"--vary", fmt.Sprint("params.timeout=30s,", oneOf(r, "1m", "2m"))})
 	return first, second
+}
+
+func goalInput(t *testing.T, name string) string {
+	path, err := filepath.Abs(filepath.Join("testdata", "goals", name))
+	require.NoError(t, err)
+	return path
 }

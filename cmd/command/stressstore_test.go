@@ -56,7 +56,7 @@ func TestStressNamesTheFirstLayoutThatMeetsAGoal(t *testing.T) {
 	long.Only(t, "stresses several deployments")
 	inEmptyDir(t)
 	args := []string{"stress", "raft", "--sites", "a=3", "--sites", "a=2,b=1", "--sites", "a=1,b=1,c=1", "--rtt", "20ms", "--seeds", "2",
-		"--failures", "server=1h/90d,zone=4h/2y,site.mttr=8h,site.mtbf=5y", "--json"}
+		"--leader", "a", "--failures", "server=1h/90d,zone=4h/2y,site.mttr=8h,site.mtbf=5y", "--json"}
 	code, out, errs := lightcone(t, append(args, "--goal", "availability>99.99%", "--goal", "survives=site", "--goal", "a.put<25ms")...)
 	require.Equal(t, exitPass, code, errs)
 	var r deployment.Results

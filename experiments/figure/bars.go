@@ -25,19 +25,10 @@ func (l bars) tall(p *pane) vg.Length {
 }
 
 func (l bars) extent(r *extents) {
-	var v span
 	for _, e := range l.Data {
-		for _, y := range []float64{e.Y, e.Low, e.High} {
-			v.add(y)
-		}
-	}
-	if !r.logY && !r.logX {
-		v.add(0)
-	}
-	// The category axis needs no extent.
-	for _, s := range []*span{&r.x, &r.y} {
-		for _, y := range []float64{v.min, v.max} {
-			s.addPositive(y, s == &r.x && r.logX || s == &r.y && r.logY)
+		for _, v := range []float64{0, e.Y, e.Low, e.High} { // the category axis ignores its extent
+			r.x.addPositive(v, r.logX)
+			r.y.addPositive(v, r.logY)
 		}
 	}
 	r.wishX, r.wishY = r.wishX|toZero, r.wishY|toZero
@@ -75,11 +66,11 @@ func foot(s scale) float64 {
 
 // lyingInterval draws the error bar of a horizontal bar.
 func (p *pane) lyingInterval(at float64, e Estimate) {
-	if !(e.Low < e.High) {
+	y, low, high := p.y.at(at), max(p.x.at(e.Low), p.Min.X), min(p.x.at(e.High), p.Max.X)
+	if !(e.Low < e.High) || low > high {
 		return
 	}
 	line := draw.LineStyle{Color: black, Width: vg.Points(1)}
-	y, low, high := p.y.at(at), max(p.x.at(e.Low), p.Min.X), min(p.x.at(e.High), p.Max.X)
 	p.StrokeLine2(line, low, y, high, y)
 	for _, x := range []vg.Length{low, high} {
 		p.StrokeLine2(line, x, y-2.5, x, y+2.5)

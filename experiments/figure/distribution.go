@@ -145,8 +145,7 @@ func (l histogram) draw(p *pane) {
 	var strokes vg.Path
 	for i, share := range l.shares(edges) {
 		a, b := p.at(edges[i], 0), p.at(edges[i+1], share)
-		if share > 0 {
-			box := p.box(a, b)
+		if box := p.box(a, b); share > 0 && box.Size().Y >= 0 {
 			p.SetColor(translucent(s.color))
 			p.Fill(box.Path())
 			strokes = append(strokes, hatching(box, s.hatch, 5)...)

@@ -25,6 +25,9 @@ const (
 // fillHatched fills a rectangle with a tint and a pattern, and draws its outline. A rectangle that is too narrow for a
 // pattern is filled with the solid color.
 func fillHatched(c *draw.Canvas, r vg.Rectangle, ink color.RGBA, h hatch) {
+	if size := r.Size(); size.X < 0 || size.Y < 0 { // it lies outside the panel
+		return
+	}
 	const narrow = 3
 	if r.Size().X < narrow {
 		c.SetColor(ink)

@@ -94,7 +94,7 @@ func thinned(points []vg.Point) []vg.Point {
 	return kept
 }
 
-// box returns the rectangle between two corners, clipped to the panel.
+// box returns the rectangle between two corners, clipped to the panel. One that lies outside has a negative size.
 func (p *pane) box(a, b vg.Point) vg.Rectangle {
 	x0, x1 := min(a.X, b.X), max(a.X, b.X)
 	y0, y1 := min(a.Y, b.Y), max(a.Y, b.Y)

@@ -74,7 +74,9 @@ func (l line) draw(p *pane) {
 		}
 		edge, back = append(edge, p.at(e.X, high)), append(back, p.at(e.X, low))
 	}
-	if !slices.Equal(edge, back) { // some point has a confidence interval
+	if len(l.Data) == 1 { // a band would have no width
+		p.interval(s, l.Data[0].X, l.Data[0])
+	} else if !slices.Equal(edge, back) { // some point has a confidence interval
 		upper, lower := envelope(edge, back)
 		p.fillBetween(s.color, upper, lower)
 	}

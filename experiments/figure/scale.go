@@ -121,8 +121,8 @@ func logScale(s span, flush bool) scale {
 	switch {
 	case same:
 		pad = 0.3
-	case flush:
-		pad = 0
+	case flush: // a power of the logarithm may fall short of the last value
+		return scale{min: s.min, max: s.max, log: true}
 	}
 	return scale{min: math.Pow(10, low-pad), max: math.Pow(10, high+pad), log: true}
 }
@@ -135,12 +135,13 @@ func (s scale) share(v float64) float64 {
 	return (v - s.min) / (s.max - s.min)
 }
 
-// at returns the position of v. Values far outside the range are clamped, so that strokes stay finite.
+// at returns the position of v. Clamping a coordinate bends the line to that point, so it only keeps strokes finite.
 func (s scale) at(v float64) vg.Length {
 	if s.log && v <= 0 {
 		return s.from - (s.to - s.from)
 	}
-	p := min(max(s.share(v), -4), 5)
+	const far = 1e9 // in widths of the panel; a float64 still places the clipped end within a thousandth of a point
+	p := min(max(s.share(v), -far), far)
 	return s.from + vg.Length(p)*(s.to-s.from)
 }
 

@@ -52,7 +52,9 @@ func (h Shrinker) Why(s *Shrunk) (*Why, error) {
 		event := firsts[curve.Odds[curve.Step].Moment]
 		w.Event = describeMoment(o, event)
 		// A protocol's timer is critical only for the random numbers that follow it.
-		if !s.hasSteps() || o.Trace.Events[event].Kind != sim.Timeout {
+		// So is a message to a node that is down, which changes nothing.
+		e := &o.Trace.Events[event]
+		if !s.hasSteps() || e.Kind != sim.Timeout && e.Cause != sim.Dead {
 			s.rest.critical = timeline.Wrap(o.Plan.Named(curve.Decisive(w.Event, o.FellAt())))
 		}
 	}

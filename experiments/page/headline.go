@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"lightcone/experiments/document"
@@ -26,6 +27,8 @@ type findings struct {
 
 	// blocking says what the nodes wait for, if that is why a liveness check fails.
 	blocking string
+	// failingSeed is a seed that fails, if this one passes outside the protocol's assumptions; otherwise it is "".
+	failingSeed string
 }
 
 func findingsOf(o *scenario.Outcome, views *overview.Overview, watch *causes.Watch, isMinimized bool) findings {
@@ -35,8 +38,28 @@ func findingsOf(o *scenario.Outcome, views *overview.Overview, watch *causes.Wat
 	}
 	if !isMinimized { // its scenario alone gives another run
 		f.blocking = watch.OfBlocking(o)
+		if failure(o) == "" && brokenAssumption(o) != "" {
+			f.failingSeed = failingSeed(o)
+		}
 	}
 	return f
+}
+
+// failingSeed returns the first seed after that of a run with which its scenario violates a check, or "". It tries only as many as
+// keep nobody waiting.
+func failingSeed(o *scenario.Outcome) string {
+	const maxSeeds, maxEvents = 50, 20_000
+	for n := range min(maxSeeds, maxEvents/max(o.Result.Events, 1)) {
+		seed := o.Plan.Seed + 1 + n
+		plan, err := o.Plan.Scenario.Plan(seed)
+		if err != nil {
+			return ""
+		}
+		if other, err := plan.Execute(scenario.Execution{Quick: true}); err == nil && other.Overall() == sim.Violation {
+			return strconv.FormatUint(seed, 10)
+		}
+	}
+	return ""
 }
 
 // causeOfStaleRead returns a sentence on the first stale read whose cause is known, or "".
@@ -66,6 +89,9 @@ func (f findings) causeOfFailure(o *scenario.Outcome) string {
 	if cause := f.watch.OfTooFewRounds(o); cause != "" && brokenAssumption(o) == "" {
 		return cause
 	}
+	if cause := f.watch.OfLateMessages(o); cause != "" && len(brokenAssumptions(o)) == 1 {
+		return cause
+	}
 	return cmp.Or(f.blocking, f.watch.OfTraitors(o))
 }
 
@@ -73,7 +99,7 @@ func (f findings) causeOfFailure(o *scenario.Outcome) string {
 // The wording of a failed check appears only if no cause is known.
 func (f findings) headline(o *scenario.Outcome) string {
 	causeOfFailure := f.causeOfFailure(o)
-	cause := cmp.Or(causeOfFailure, f.causeOfStaleRead(), f.watch.OfLostWrites(o))
+	cause := cmp.Or(causeOfFailure, f.causeOfStaleRead(), f.watch.OfLostWrites(o), f.watch.OfReturningServer(o))
 	elections := f.watch.OfElections()
 	if elections == "" && f.views.Timing != nil {
 		elections = f.watch.OfSteadyLeader()
@@ -87,6 +113,8 @@ func (f findings) headline(o *scenario.Outcome) string {
 	switch {
 	case failure(o) != "" && causeOfFailure == "":
 		checks = failure(o) + brokenAssumption(o)
+	case causeOfFailure == "" && brokenAssumption(o) != "":
+		checks = f.luck(o)
 	case cause != "": // it says more than the checks would
 	case len(f.stale) > 0:
 		checks = "No check of this scenario forbids stale reads."
@@ -114,12 +142,28 @@ func (f findings) firstEffectOfTiming(o *scenario.Outcome) (Moment, bool) {
 	return Moment{At: at, Says: says}, ok
 }
 
-// brokenAssumption returns a sentence with the first assumption of the protocol that a run has broken, or "".
-func brokenAssumption(o *scenario.Outcome) string {
+// luck says that a run passes outside the protocol's assumptions.
+func (f findings) luck(o *scenario.Outcome) string {
+	if f.failingSeed == "" {
+		return "No check fails, but that may be luck: " + brokenAssumptions(o)[0] + "."
+	}
+	return fmt.Sprintf("No check fails, but only by luck: %s. Seed %s fails.", brokenAssumptions(o)[0], f.failingSeed)
+}
+
+// brokenAssumptions returns a clause for each assumption of the protocol that a run has broken.
+func brokenAssumptions(o *scenario.Outcome) (clauses []string) {
 	for _, note := range o.Summary(nil).ClassifiedNotes {
 		if note.Topic == caveats.OutsideAssumptions {
-			return " " + strings.ToUpper(note.Kind[:1]) + note.Kind[1:] + "."
+			clauses = append(clauses, note.Kind)
 		}
+	}
+	return clauses
+}
+
+// brokenAssumption returns a space and a sentence with the first of those, or "".
+func brokenAssumption(o *scenario.Outcome) string {
+	if clauses := brokenAssumptions(o); clauses != nil {
+		return " " + asSentence(clauses[0])
 	}
 	return ""
 }

@@ -409,7 +409,7 @@ func (n *narrator) rivalry() string {
 			}
 		}
 		if len(rivals) > 1 && n.badges[first] != "" {
-			return fmt.Sprintf("%s are candidates for %s, and split the votes.", declare.NodeList(rivals), document.Shorten(n.badges[first], shownRunes))
+			return fmt.Sprintf("%s are candidates for %s, and compete for its votes.", declare.NodeList(rivals), document.Shorten(n.badges[first], shownRunes))
 		}
 	}
 	return ""

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/internal/defaults"
 	"lightcone/experiments/page/internal/overview"
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/declare"
@@ -58,7 +59,7 @@ func readingOf(s *scenario.Scenario, source string) *Reading {
 			r.Faults = append(r.Faults, f.Typable())
 		}
 	}
-	params := reflect.ValueOf(s.Declaration().Params()).Elem()
+	params := reflect.ValueOf(defaults.Params(s.Declaration(), s.Defaults)).Elem()
 	for i := range params.NumField() {
 		unset := params.Field(i).Kind() == reflect.Pointer && params.Field(i).IsNil()
 		if name, _, _ := strings.Cut(params.Type().Field(i).Tag.Get("yaml"), ","); name != "" && !unset {

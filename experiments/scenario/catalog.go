@@ -12,6 +12,7 @@ import (
 	"github.com/invopop/jsonschema"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/internal/defaults"
 	"lightcone/experiments/scenario/internal/short"
 	"lightcone/internal/release"
 	"lightcone/models/fault"
@@ -225,7 +226,7 @@ func paramsOf(e declare.Protocol, defs jsonschema.Definitions) *jsonschema.Schem
 	params := document.Reflector().Reflect(e.Params())
 	params.Version = ""
 	if _, isSection := e.Params().(System); !isSection {
-		document.SetDefaults(params, defaultParams(e, Version))
+		document.SetDefaults(params, defaults.Params(e, Version))
 	}
 	for name, def := range params.Definitions {
 		defs[name] = def

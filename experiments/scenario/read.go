@@ -4,20 +4,17 @@ import (
 	"cmp"
 	"io/fs"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"sync"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
+	"lightcone/experiments/internal/defaults"
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/short"
-	"lightcone/internal/release"
-	"lightcone/internal/setup/periodic"
 	"lightcone/internal/setup/precedence"
-	"lightcone/protocols/declare"
 )
 
 // Read parses a scenario from YAML or JSON. name is the file name used in errors. Each element of sets is an override
@@ -127,7 +124,7 @@ func (s *Scenario) fill(root *document.Value) (ofValues, ofWhole document.Proble
 	}
 	entry, known := s.entry()
 	if known {
-		s.Params = defaultParams(entry, s.Defaults)
+		s.Params = defaults.Params(entry, s.Defaults)
 		if v := root.Get("params"); v != nil {
 			d.Into(v, s.Params, "$.params")
 		}
@@ -144,22 +141,6 @@ func (s *Scenario) fill(root *document.Value) (ofValues, ofWhole document.Proble
 		problems = s.system.Compose(s, problems)
 	}
 	return problems, s.check(problems)
-}
-
-// defaultParams returns the parameters that a protocol has in a scenario with the defaults of a version.
-func defaultParams(p declare.Protocol, version string) any {
-	params := p.Params()
-	if phase := periodic.Of(params); phase != nil && release.RandomPhases.AppliesTo(version) {
-		*phase = periodic.Random
-	}
-	// Importing primary-backup would link it into every engine of the web page. A user's field of the same name must stay as it is.
-	fields := reflect.ValueOf(params).Elem()
-	isPrimaryBackup := strings.HasSuffix(fields.Type().PkgPath(), "/protocols/primarybackup")
-	steady := fields.FieldByName("SteadyStreaming")
-	if isPrimaryBackup && steady.IsValid() && release.SteadyStreaming.AppliesTo(version) {
-		steady.SetBool(true)
-	}
-	return params
 }
 
 // NameOf derives a scenario name from a file name.

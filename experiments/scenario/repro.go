@@ -226,7 +226,7 @@ func (r *Repro) Study() Study {
 func (s *Scenario) Unsupported(study Study, seed uint64) error {
 	p, err := s.Plan(seed)
 	if err == nil {
-		_, err = study.Analyse(p)
+		_, err = p.analysisOf(Execution{Study: study})
 	}
 	return err
 }

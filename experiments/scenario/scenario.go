@@ -258,7 +258,7 @@ type Clocks struct {
 	Drift  *document.DriftLaw  `yaml:"drift" jsonschema_description:"clock rate error in ppm, % or ms/s, sampled for each node; a list gives each node its own"`
 	Walk   *Walk               `yaml:"walk" jsonschema_description:"vary the rate error over time, as a bounded random walk"`
 	Steps  []ClockStep         `yaml:"steps" jsonschema_description:"jumps of wall clocks at given times"`
-	Sync   *Sync               `yaml:"sync" jsonschema_description:"synchronize wall clocks by exchanging messages over the network; all methods correct the offset and never the rate, unlike real NTP"`
+	Sync   *Sync               `yaml:"sync" jsonschema_description:"synchronize wall clocks by exchanging messages over the network, with the method cristian, ntp or berkeley; all methods correct the offset and never the rate, unlike real NTP"`
 
 	SkewLimit document.Duration `yaml:"skew-limit" jsonschema_description:"report when two wall clocks are first this far apart, as the metric time_to_skew_limit; it does not change the run"`
 }

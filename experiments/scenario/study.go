@@ -2,17 +2,21 @@ package scenario
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/internal/accepted"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/datafile"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -34,8 +38,56 @@ type answeringStudy interface {
 	Findings(o *Outcome) []string
 }
 
+// analysisOf returns the analysis of an execution's study, or nil. With an override that the study does not accept, only a sweep
+// still gets its metrics, since the plots name them.
+func (p *Plan) analysisOf(x Execution) (*Analysis, error) {
+	if x.Study == nil {
+		return nil, nil
+	}
+	isAccepted := p.Scenario.keyOutside(x.Study) == ""
+	if !isAccepted && x.Sweep == nil {
+		return nil, nil
+	}
+	analysis, err := x.Study.Analyse(p)
+	switch {
+	case !isAccepted && err != nil:
+		return nil, nil
+	case !isAccepted:
+		return analysis.withOnlyMetrics(), nil
+	case err == nil:
+		return analysis, nil
+	case cmp.Or(x.Sweep, p.Scenario).Study != "":
+		err = fmt.Errorf("%w\nto run without the study's own metrics and checks, remove the key study or add --set study=null", err)
+	}
+	return nil, fmt.Errorf("experiments: study %s: %w", x.Study.Name(), err)
+}
+
+// keyOutside returns the key of an override that a study does not accept, or "".
+func (s *Scenario) keyOutside(study Study) string { return accepted.FirstOutside(study.Name(), s.set) }
+
+func (a Analysis) withOnlyMetrics() *Analysis {
+	finish := a.Finish
+	if finish == nil {
+		return &a
+	}
+	a.Finish = func(v sim.View, o *Outcome) (*Report, error) {
+		r, err := finish(v, o)
+		if err != nil || r == nil {
+			return r, err
+		}
+		for i := range r.Measures {
+			r.Measures[i].Expected = math.NaN()
+		}
+		return &Report{Measures: r.Measures, Labels: r.Labels}, nil
+	}
+	return &a
+}
+
 func (o *Outcome) addAnswer(s Study) {
-	if study, ok := s.(answeringStudy); ok {
+	if study, ok := s.(answeringStudy); s != nil && o.Plan.Scenario.keyOutside(s) != "" {
+		text := fmt.Sprintf("the study %s does not cover %s, so its conclusion and its own checks are left out", s.Name(), o.Plan.Scenario.keyOutside(s))
+		o.caveats = append(o.caveats, caveats.New(caveats.Ordinary, text))
+	} else if ok {
 		o.Account.Findings = append(o.Account.Findings, study.Findings(o)...)
 	}
 	if o.firstRound != "" {

@@ -53,3 +53,41 @@ faults:
 	require.NotContains(t, late, cause)
 	require.Contains(t, late, "outside the assumptions")
 }
+
+func TestHeadlineNamesOnlyTheServersThatAreNeeded(t *testing.T) {
+	for source, want := range map[string]string{
+		"{protocol: two-phase-commit, nodes: 4, faults: [{kind: crash, node: 0, at: 15ms}, {kind: crash, node: 3, at: 1s}]}": "until the coordinator n0 returns",
+		"{protocol: paxos, nodes: 3, faults: [{kind: crash, nodes: [1, 2], at: 5ms}]}":                                       "until one of n1 and n2 returns",
+		"{protocol: paxos, nodes: 5, faults: [{kind: crash, nodes: [1, 2, 3, 4], at: 5ms}]}":                                 "until enough of n1, n2, n3 and n4 return",
+	} {
+		require.Contains(t, ownRun(t, source, "duration=2s", "network.latency=10ms").Headline, want)
+	}
+}
+
+func TestHeadlineBlamesSplitBrainAndNotTheFailover(t *testing.T) {
+	const source = `
+protocol: primary-backup
+params: {failover: naive}
+nodes: 2
+duration: 4s
+network: 10ms
+faults: [{partition: [[0], [1]], at: 1s, for: 1500ms}]
+clients:
+  count: 1
+  timeout: 1s
+  workload: {loop: none}
+  requests:
+    - {at: 2s, to: 0, operation: put, key: x, value: A}
+    - {at: 2200ms, to: 1, operation: get, key: x}
+`
+	run := ownRun(t, source)
+	require.Contains(t, run.Headline, "Two servers were primary at once: n0 acknowledged the write x=A although n1 had replaced it")
+	require.Equal(t, "true", run.Reading.Defaults["params.steady-streaming"])
+}
+
+func TestAdviceOnGeneralsWorks(t *testing.T) {
+	const source = `{protocol: generals, nodes: 4, duration: 1s, network: 10ms, faults: [
+  {kind: lie, node: 0, how: twofaced, at: 0s}, {kind: lie, node: 3, how: twofaced, at: 0s}]}`
+	require.Contains(t, ownRun(t, source).Headline, "which takes 7 generals and m = 2")
+	require.Equal(t, "pass", ownRun(t, source, "nodes=7", "params.m=2").Verdict)
+}

@@ -38,6 +38,7 @@ func TestBrowser(t *testing.T) {
 	t.Run("causes", s.causes)
 	t.Run("the first view", s.firstView)
 	t.Run("generals", s.generals)
+	t.Run("truth", s.truth)
 	t.Run("another protocol", s.otherProtocol)
 	t.Run("a violation in the words of its tour", s.tourViolation)
 	t.Run("the keyboard alone", s.keyboard)

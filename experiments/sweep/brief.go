@@ -66,7 +66,7 @@ type answeringStudy interface {
 
 // studyAnswer returns the study's own answer, or "".
 func (w *Swept) studyAnswer() string {
-	if study, ok := w.Sweep.Study.(answeringStudy); ok {
+	if study, ok := w.Sweep.Study.(answeringStudy); ok && w.Sweep.isCoveredByStudy() {
 		return study.Answer(w)
 	}
 	return ""

@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/document"
 	_ "lightcone/experiments/formula" // evaluates the formulas of expectations
 	"lightcone/experiments/grid"
+	"lightcone/experiments/internal/accepted"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
@@ -93,6 +94,11 @@ func (s *Sweep) expected(p grid.Point) (list []grid.Expectation, err error) {
 	if err != nil {
 		return nil, err
 	}
+	isCovered := s.Study == nil || accepted.FirstOutside(s.Study.Name(), at.Set()) == ""
+	setsExpect := func(set string) bool { return strings.HasPrefix(set, "expect") }
+	if !isCovered && !slices.ContainsFunc(s.Scenario.Set(), setsExpect) { // the section is the study's own
+		return nil, nil
+	}
 	names := s.names(at, p)
 	for i := range s.Scenario.Expect {
 		e := &s.Scenario.Expect[i]
@@ -105,7 +111,7 @@ func (s *Sweep) expected(p grid.Point) (list []grid.Expectation, err error) {
 		}
 		list = append(list, more...)
 	}
-	if study, ok := s.Study.(Study); ok {
+	if study, ok := s.Study.(Study); ok && isCovered {
 		more, err := study.Expect(s, p)
 		if err != nil {
 			return nil, fmt.Errorf("experiments: study %s at %s: %w\n%s", study.Name(), p.Label, err,
@@ -119,6 +125,16 @@ func (s *Sweep) expected(p grid.Point) (list []grid.Expectation, err error) {
 		}
 	}
 	return list, nil
+}
+
+// isCoveredByStudy reports whether the study accepts the overrides of every point.
+func (s *Sweep) isCoveredByStudy() bool {
+	for point := range s.Scenario.Vary.Size() {
+		if accepted.FirstOutside(s.Study.Name(), slices.Concat(s.Scenario.Set(), s.Point(point).Set)) != "" {
+			return false
+		}
+	}
+	return true
 }
 
 // computed evaluates an entry of the expect section at a point.

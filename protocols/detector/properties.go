@@ -114,7 +114,7 @@ func StrongCompleteness(bound time.Duration) sim.Property {
 }
 
 // EventualAccuracy returns the invariant that after time from, each incarnation of a node makes at most the given
-// number of mistakes about each other node. It is a quantitative form of the eventual strong accuracy of Chandra and
+// number of mistakes about each incarnation of another node: a monitor learns of a mistake only from a later heartbeat. It is a quantitative form of the eventual strong accuracy of Chandra and
 // Toueg 1996, section 2.2. Suspecting a node that recovered no more than grace ago is not a mistake.
 func EventualAccuracy(from sim.Time, mistakes int, grace time.Duration) sim.Property {
 	type opinion struct {
@@ -123,7 +123,11 @@ func EventualAccuracy(from sim.Time, mistakes int, grace time.Duration) sim.Prop
 	}
 	return sim.Property{Name: "eventual strong accuracy", Mode: sim.Always, Liveness: true, Fresh: func() func(sim.View) error {
 		l := &incarnations{}
-		made := map[opinion]int{}
+		type mistake struct {
+			opinion
+			about int // the incarnation of the suspect
+		}
+		made := map[mistake]int{}
 		was := map[opinion]bool{}
 		return func(v sim.View) error {
 			l.look(v)
@@ -132,9 +136,10 @@ func EventualAccuracy(from sim.Time, mistakes int, grace time.Duration) sim.Prop
 					w := &p.watched[i]
 					k := opinion{pair{by, w.id}, v.Incarnation(by)}
 					if w.suspected && !was[k] && v.Now() >= from && l.up(v, w.id, grace) {
-						made[k]++
-						if made[k] > mistakes {
-							return fmt.Errorf("%v makes mistake %d about %v after %v, want at most %d", by, made[k], w.id, from, mistakes)
+						m := mistake{k, v.Incarnation(w.id)}
+						made[m]++
+						if made[m] > mistakes {
+							return fmt.Errorf("%v makes mistake %d about %v after %v, want at most %d", by, made[m], w.id, from, mistakes)
 						}
 					}
 					was[k] = w.suspected

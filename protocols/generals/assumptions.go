@@ -1,14 +1,17 @@
 package generals
 
-import "lightcone/protocols/declare"
+import (
+	"lightcone/protocols/declare"
+	"lightcone/protocols/internal/synchrony"
+)
 
-// assumptions returns the failure model. Oral messages need more than three generals for each traitor.
+// assumptions returns the failure model. By lemma 1 of Lamport, Shostak and Pease, OM(m) needs more than 2k + m generals for k traitors.
 func (p Params) assumptions(nodes int) declare.Assumptions {
 	traitors := p.M
 	if !p.Signatures {
-		traitors = min(traitors, (nodes-1)/3)
+		traitors = max(min(traitors, (nodes-p.M-1)/2), 0)
 	}
-	a := declare.Assumptions{}.WithMaxDelay(p.Round).WithMaxFaulty(traitors)
+	a := synchrony.Within(declare.Assumptions{}, p.Round, p.M+2).WithMaxFaulty(traitors)
 	a.DelayParam = "round"
 	return a
 }

@@ -11,7 +11,7 @@ func (p *Process) Inspect() sim.State {
 		return sim.State{Fields: brief.Fields("rumor", "not heard")}
 	}
 	s := sim.State{Fields: brief.Fields("rumor", "source", "sent", p.told)}
-	if p.heard >= 0 || p.hops > 0 {
+	if p.state&isSource == 0 {
 		s.Fields = brief.Fields("heard from", p.teller, "hops", p.hops, "sent", p.told)
 	}
 	if !p.Interested() {

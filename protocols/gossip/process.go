@@ -10,7 +10,7 @@ import (
 // Process is one node. It takes only 32 bytes, so a million of them fit in little memory.
 type Process struct {
 	cfg       *Config
-	heard     sim.Local  // when the node heard the rumor, on its own clock; negative for a source
+	heard     sim.Local  // when the node heard the rumor, on its own clock; -1 for a source
 	teller    sim.NodeID // the node that it heard the rumor from; itself for a source
 	told      uint32     // number of times that it sent the rumor
 	count     uint16     // for the stop rule: rounds since it heard, or consecutive rounds in which it informed nobody
@@ -24,6 +24,7 @@ const (
 	lost            // the node has stopped spreading the rumor
 	ticking         // a timer for the next round is pending
 	hasCalled       // the node received a message from itself
+	isSource
 )
 
 // Knows reports whether the node knows the rumor.
@@ -38,8 +39,14 @@ func (p *Process) Hops() int { return int(p.hops) }
 // Told returns how many times the node has sent the rumor since it started.
 func (p *Process) Told() int { return int(p.told) }
 
-// Round returns the round, counting from 1 on the node's own clock, in which it heard the rumor. It is 0 at a source.
-func (p *Process) Round() int { return p.cfg.roundOf(p.heard) }
+// Round returns the round, counting from 1 on the node's own clock, in which it heard the rumor. It is 0 at a source,
+// and 1 if the clock read less than 0.
+func (p *Process) Round() int {
+	if p.state&isSource != 0 {
+		return 0
+	}
+	return max(p.cfg.roundOf(p.heard), 1)
+}
 
 // Heard returns how long after the start the node heard the rumor, in rounds. It is 0 at a source.
 func (p *Process) Heard() float64 {
@@ -58,7 +65,7 @@ type Kept struct {
 func (p *Process) Init(env *sim.Env) {
 	p.teller = env.ID()
 	if int(env.ID()) < p.cfg.Sources {
-		p.state, p.heard = knows, -1
+		p.state, p.heard = knows|isSource, -1
 	} else if v, ok := env.Recall(storageKey); ok {
 		if k, ok := v.(Kept); ok { // otherwise the write was torn
 			p.state, p.hops, p.teller, p.heard = knows, k.Hops, k.Teller, env.Now()
@@ -95,7 +102,8 @@ func (p *Process) gap(env *sim.Env, first bool) time.Duration {
 	case p.cfg.Timing == Staggered && first:
 		return env.Rand().Duration(0, p.cfg.Round-1)
 	case p.cfg.Timing == Aligned:
-		return p.cfg.Round - time.Duration(env.Now())%p.cfg.Round
+		end := time.Duration(p.cfg.roundOf(env.Now())) * p.cfg.Round
+		return end - time.Duration(env.Now())
 	}
 	return p.cfg.Round
 }
@@ -246,7 +254,7 @@ func (p *Process) onAsk(env *sim.Env, from sim.NodeID) {
 // settled reports whether a node that knows the rumor already counts as informed to other nodes. With aligned rounds,
 // the node must have known the rumor when the round began.
 func (p *Process) settled(env *sim.Env) bool {
-	return p.cfg.Timing != Aligned || p.Round() < p.cfg.roundOf(env.Now())
+	return p.cfg.Timing != Aligned || p.state&isSource != 0 || p.cfg.roundOf(p.heard) < p.cfg.roundOf(env.Now())
 }
 
 func (p *Process) onKnew(env *sim.Env) {

@@ -104,7 +104,7 @@ func (h *hearsay) check(v sim.View) error {
 			return nil
 		}
 		isFromSource := int(p.teller) < p.cfg.Sources // which may have crashed in Init, before any check
-		if !first && p.heard >= 0 && !isFromSource && !h.knew.has(p.teller) {
+		if !first && p.state&isSource == 0 && !isFromSource && !h.knew.has(p.teller) {
 			return fmt.Errorf("%v learned the rumor from %v, which never knew it", id, p.teller)
 		}
 		h.knew.put(id, true)

@@ -42,7 +42,7 @@ func (e Entry) String() string {
 
 func (m Append) String() string {
 	if len(m.Entries) == 0 {
-		return fmt.Sprintf("Append{view %d, after %v, acknowledged %d}", m.View.Number, m.Prev, m.Commit)
+		return fmt.Sprintf("Heartbeat{view %d, after %v, acknowledged %d}", m.View.Number, m.Prev, m.Commit)
 	}
 	return fmt.Sprintf("Append{view %d, after %v: %v, acknowledged %d}", m.View.Number, m.Prev, m.Entries, m.Commit)
 }

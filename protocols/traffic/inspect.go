@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"fmt"
+	"reflect"
 
 	"lightcone/sim"
 	"lightcone/sim/brief"
@@ -26,7 +27,9 @@ func (p *Process[S]) Inspect() sim.State {
 	s := sim.State{Fields: p.describe(p.Last)}
 	if p.Events() == 0 {
 		for i := range s.Fields {
-			s.Fields[i].Value = brief.None
+			if reflect.TypeFor[S]().Kind() != reflect.Slice { // a vector starts at zero
+				s.Fields[i].Value = brief.None
+			}
 		}
 	} else if r := &p.receipt; r.event == p.Events() {
 		now, was := s.Fields[0], ""

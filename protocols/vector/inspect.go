@@ -6,4 +6,9 @@ import (
 )
 
 // Describe implements traffic.Describer.
-func (*stamper) Describe(v Vector) []sim.Field { return brief.Fields("vector", brief.Vector(v)) }
+func (s *stamper) Describe(v Vector) []sim.Field {
+	if len(v) == 0 { // before the first event
+		v = make(Vector, len(s.clock.time))
+	}
+	return brief.Fields("vector", brief.Vector(v))
+}

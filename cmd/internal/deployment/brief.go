@@ -12,8 +12,8 @@ import (
 // SetupLines says what was simulated. Of several deployments it names only what decides their figures, and no label shows.
 func (r *Results) SetupLines() []string {
 	first := fmt.Sprintf("%s, %d seeds", r.Scenario, r.Seeds)
-	if i := slices.IndexFunc(r.Points, func(p *Point) bool { return p.point.choosesLeadersSite() }); i >= 0 {
-		first += "; " + r.Points[i].point.calm.Declaration().LeadingRole() + " in the first site"
+	if role, sites := r.leadersSites(); sites != "" {
+		first += "; " + role + " in " + sites
 	}
 	p := r.Points[0]
 	if len(r.Points) == 1 {
@@ -35,6 +35,26 @@ func (r *Results) SetupLines() []string {
 		lines = append(lines, caveat)
 	}
 	return lines
+}
+
+// leadersSites names the site in which stress has put the leader of each deployment, or returns "" if it has not.
+func (r *Results) leadersSites() (role, sites string) {
+	var names []string
+	isFirst := true
+	for _, at := range r.Points {
+		if p := at.point; p.choosesLeadersSite() {
+			role = p.calm.Declaration().LeadingRole()
+			site := p.layout.SiteOf(int(p.firstLeader))
+			isFirst = isFirst && site == p.layout.Sites()[0]
+			if !slices.Contains(names, site) {
+				names = append(names, site)
+			}
+		}
+	}
+	if isFirst && names != nil {
+		return role, "the first site"
+	}
+	return role, strings.Join(names, " or ")
 }
 
 // choosesLeadersSite reports whether stress, and not the user, has decided in which site the leader starts.

@@ -7,7 +7,9 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/actions"
+	"lightcone/internal/analysis/outage"
 	"lightcone/models/fault"
+	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/measure"
 )
@@ -37,11 +39,12 @@ const minRelapses = 2
 const failoverTimeouts = 3
 
 // symptomsOf reads the outages of a run whose faults began at start, when the given server led.
-func (r furtherRunner) symptomsOf(o *scenario.Outcome, start sim.Time, measured measure.Span, leader sim.NodeID) (s symptoms) {
+func (r furtherRunner) symptomsOf(o *scenario.Outcome, start sim.Time, measured measure.Span, leader sim.NodeID) (s symptoms, err error) {
 	record := o.Outages()
 	if record.Report == nil {
-		return s
+		return s, nil
 	}
+	var repairs []sim.Time
 	faults := o.Plan.Happened()
 	faultSpans := faults.Troubles(len(r.layout.Servers), o.Result.Now, fault.AnyTrouble)
 	unsettled := measured
@@ -60,7 +63,7 @@ func (r furtherRunner) symptomsOf(o *scenario.Outcome, start sim.Time, measured 
 		}
 		for _, repair := range r.repairsDuring(outage.Span, faults) {
 			s.UntilRepair = max(s.UntilRepair, repair.Sub(outage.From))
-			s.AwaitsRepair = s.AwaitsRepair || !r.canFailOver(repair, faultSpans)
+			repairs = append(repairs, repair)
 		}
 	}
 	s.DownShare = record.Report.DownIn(unsettled).Seconds() / unsettled.Length().Seconds()
@@ -76,7 +79,8 @@ func (r furtherRunner) symptomsOf(o *scenario.Outcome, start sim.Time, measured 
 	}
 	hitsOnlyLeader := len(faultSpans) == 1 && faultSpans[0].Node == leader && !r.has("crash") && !r.has("partition")
 	s.KeepsFaultyLeader = hitsOnlyLeader && record.End.Leader == leader && len(r.replicas()) > 1
-	return s
+	s.AwaitsRepair, err = r.needsAny(o, repairs)
+	return s, err
 }
 
 // followsFault reports whether a fault or a repair explains an outage that began at some time.
@@ -120,19 +124,39 @@ func (r furtherRunner) repairsDuring(outage measure.Span, faults fault.Plan) (ti
 	return times
 }
 
-// canFailOver reports whether enough servers work just before a repair. A restart may be quicker than the failover that would
-// have ended the outage.
-func (r furtherRunner) canFailOver(repair sim.Time, faultSpans fault.Intervals) bool {
-	faulty := 0
-	for _, span := range faultSpans {
-		if span.From < repair && repair <= span.To {
-			faulty++
-		}
+// needsAny reports whether the service could not have failed over just before one of some repairs. A restart may be quicker than the
+// failover that would have ended the outage, so it repeats the run, and asks the protocol.
+func (r furtherRunner) needsAny(o *scenario.Outcome, repairs []sim.Time) (bool, error) {
+	if len(repairs) == 0 {
+		return false, nil
 	}
-	if majority := r.instance.Majority; majority > 0 {
-		return r.left(Case{})-faulty >= majority
+	plan, err := o.Plan.Scenario.Plan(o.Plan.Seed)
+	if err != nil {
+		return false, err
 	}
-	return r.calm.Declaration().LeadingRole() != "" && faulty <= 1 && len(r.replicas()) > 1
+	lacks := func(v sim.View) (cause, detail string) { return r.lacking(&plan.Instance, v), "" }
+	needsRepair := make([]bool, len(repairs))
+	var questions sim.Schedule
+	for i, repair := range repairs {
+		questions = append(questions, sim.At{Time: repair - 1, Action: diagnosis{lacks, &needsRepair[i]}})
+	}
+	plan.Config.Faults = append(plan.Config.Faults, questions)
+	plan.Config.Until = slices.Max(repairs)
+	_, err = plan.Execute(scenario.Execution{Lean: true, Watch: r.watch})
+	return slices.Contains(needsRepair, true), err
+}
+
+// lacking names what keeps the service down until a repair, or returns "" if it may fail over.
+func (p *point) lacking(in *declare.Instance, v sim.View) string {
+	if in.Lacks != nil || in.Majority > 0 {
+		return (&outage.Service{Instance: in, Servers: len(p.layout.Servers), View: &v}).Lacking().Name
+	}
+	// This protocol does not say, so only a leader with a working replica can be replaced.
+	works := func(node int) bool { return v.Works(sim.NodeID(node)) }
+	if p.calm.Declaration().LeadingRole() == "" || len(p.replicas()) < 2 || !slices.ContainsFunc(p.replicas(), works) {
+		return "no replica to take over"
+	}
+	return ""
 }
 
 func isRepair(action sim.Action) bool {

@@ -340,7 +340,8 @@ func (r *Results) Method() []string {
 	for _, p := range r.Points {
 		at := p.point
 		if at.choosesLeadersSite() {
-			add(fmt.Sprintf("The %s starts in the first site; --leader chooses another.", at.calm.Declaration().LeadingRole()))
+			role, sites := r.leadersSites()
+			add(fmt.Sprintf("The %s starts in %s; --leader chooses another.", role, sites))
 		}
 		if len(at.layout.Sites()) > 1 {
 			add("The clients of a lost site keep running.")

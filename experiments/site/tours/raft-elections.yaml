@@ -44,4 +44,4 @@ steps:
     set: ["faults=[{kind: crash, node: 0, at: 1250ms}]", duration=4s]
     caption: In this new run the leader crashes, and two timers fire almost together. n1 and n3 get two votes each, so term 2 has no leader. This is a split vote. Each server then waits for a new random time, which makes a second tie unlikely.
     try: Press Play. The next timer to fire starts term 3, and that election has a winner.
-    expect: ["n1 and n3 are candidates for term 2, and split the votes"]
+    expect: ["n1 and n3 are candidates for term 2, and compete for its votes"]

@@ -12,7 +12,7 @@ scenario:
 steps:
   - at: 40ms
     caption: A vector clock has one counter per node, and says how many events of each node are known. The vector of d, [0 1 1], covers no event of n0, one of n1, and one of n2.
-    try: Step forward with › and work out n1's next vector.
+    try: Step forward with › and explain how n1 gets its next vector.
     show: [diagram, nodes]
     expect: ["n1 received a message with vector [0 0 1] from n2", "to [0 1 1]"]
   - at: 70ms

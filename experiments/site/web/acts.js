@@ -78,6 +78,15 @@ function fault(says, kind, keys = {}) {
 
 const toChosen = (verb, kind, keys) => chosen.length ? fault(`you ${verb} ${names(chosen)}`, kind, { nodes: list(chosen), ...keys }) : CHOOSE;
 
+// crashInBroadcast crashes the selected node inside the handler whose messages are in flight, or returns null if there is no such handler.
+function crashInBroadcast() {
+  const cut = chosen.length === 1 && !session.runs[0].Reading.Values.budget && player.stages[0].broadcast(chosen[0]); // a budget may refuse a fault
+  if (!cut) return null;
+  const whom = cut.reached.map((j) => 'n' + j).join(', ');
+  const says = `At ${player.stages[0].clock(cut.sent)} you crash ${names(chosen)} in the middle of its broadcast, which reaches only ${whom}.`;
+  return { At: cut.sent || 1, says, Set: [`faults[]={kind: crash, node: ${chosen[0]}, effect: ${cut.effects}, at: ${written(Math.max(cut.sent - 1, 0))}}`] };
+}
+
 const liesOfChosen = () => (session.runs[0].Reading.Liars ?? []).filter((l) => chosen.includes(l.Node));
 const chosenAreLiars = () => chosen.length > 0 && chosen.every((j) => liesOfChosen().some((l) => l.Node === j));
 
@@ -110,7 +119,7 @@ const fromStart = (Set, says) => ({ At: 1, fromStart: true, Set, says });
 const ACTS = {
   write: () => request('put'),
   read: () => request('get'),
-  crash: () => all('down') ? toChosen('restart', 'recover') : toChosen('crash', 'crash'),
+  crash: () => all('down') ? toChosen('restart', 'recover') : crashInBroadcast() ?? toChosen('crash', 'crash'),
   pause: () => all('paused') ? toChosen('thaw', 'resume') : toChosen('freeze', 'pause'),
   cut() {
     const { Servers } = session.runs[0].Reading, serversOnly = Servers > 1 && chosen.every((j) => j < Servers); // clients can reach both sides

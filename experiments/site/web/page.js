@@ -143,7 +143,8 @@ $('share').onclick = async () => {
 
 function typed() {
   const state = { Name: 'mine', Seed: '1', ...session.state, ...session.draft }, Source = $('source').value;
-  return { ...state, Source, Changes: Source === state.Source?.replaceAll('\r\n', '\n') && state.Changes || null };
+  const isSame = Source === state.Source?.replaceAll('\r\n', '\n');
+  return { ...state, Source, Changes: isSame && state.Changes || null, ownTiming: isSame ? state.ownTiming : undefined };
 }
 
 $('run').onclick = async () => {

@@ -2,6 +2,7 @@
 
 import { $ } from './dom.js';
 import { contents } from './engine.js';
+import { isSeed } from './link.js';
 import { restingTime } from './player.js';
 import { session } from './session.js';
 import { offerSettings } from './toursettings.js';
@@ -34,7 +35,9 @@ export function enterTour(link) {
   if (!tour) throw new Error('unknown tour');
   const step = tour.Steps[current.index], At = /^\d{1,18}$/.test(fields.get('at')) ? Number(fields.get('at')) : step.At;
   const times = step.From < At ? [step.From, At + (At - step.From) / 6] : undefined;
-  return { state: stateOf(current), Set: fields.getAll('set'), At, times, playsFrom: plays ? step.From : undefined };
+  const state = { ...stateOf(current), Seed: fields.get('seed') ?? tour.Seed, other: fields.get('compare') };
+  if (!isSeed(String(state.Seed))) throw new Error('damaged');
+  return { state, Set: fields.getAll('set'), At, times, playsFrom: plays ? step.From : undefined };
 }
 
 export const leaveTour = () => enterTour('');

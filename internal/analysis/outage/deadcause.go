@@ -40,7 +40,7 @@ func (s *Service) cause() Cause {
 
 // lastingCause returns a cause from which no service recovers by itself.
 func (s *Service) lastingCause() Cause {
-	return s.firstCause(s.lacking, s.inaccessible, s.shortClientTimeout)
+	return s.firstCause(s.Lacking, s.inaccessible, s.shortClientTimeout)
 }
 
 func (s *Service) firstCause(causes ...func() Cause) Cause {
@@ -94,8 +94,8 @@ func (s *Service) leaderCannotReceive() Cause {
 	return cause
 }
 
-// lacking returns what the servers lack: a quorum, or whatever the protocol names.
-func (s *Service) lacking() Cause {
+// Lacking returns what the servers lack: a quorum, or whatever the protocol names.
+func (s *Service) Lacking() Cause {
 	in, v := s.Instance, *s.View
 	working := s.servers(v.Works)
 	switch {

@@ -7,6 +7,7 @@ import (
 
 	"lightcone/protocols/classics/kit"
 	"lightcone/protocols/declare"
+	"lightcone/protocols/internal/synchrony"
 	"lightcone/sim"
 )
 
@@ -70,20 +71,38 @@ func (p Params) settled() func(sim.View) error {
 		if up != before {
 			before, since = up, v.Now()
 		}
-		calm := v.Now().Sub(since)
-		if calm <= 20*p.T {
-			return nil
-		}
-		if ids := kit.Where(v, func(q *Process) bool { return !q.Normal() || q.C != highest }); ids != nil {
+		last := v.Shared(lastElection{}, func() any { return &lastElection{} }).(*lastElection)
+		ids := kit.Where(v, func(q *Process) bool { return !q.Normal() || q.C != highest })
+		last.isOpen = ids != nil
+		if calm := v.Now().Sub(since); calm > 20*p.T && last.isOpen {
 			return fmt.Errorf("%s did not follow %v within %v of the last crash or recovery", declare.NodeList(ids), highest, calm)
 		}
 		return nil
 	}
 }
 
+// lastElection keeps a run from passing if it ends during an election, before the deadline for a leader.
+type lastElection struct{ isOpen bool }
+
+// LastCheck is called by the engine when the run is over.
+func (l *lastElection) LastCheck() error {
+	if l.isOpen {
+		return endsTooSoon{}
+	}
+	return nil
+}
+
+type endsTooSoon struct{}
+
+func (endsTooSoon) Undecided() bool { return true }
+
+func (endsTooSoon) Error() string {
+	return "the run ends before all nodes follow the highest, and within 20 timeouts of its last crash or recovery; make it longer"
+}
+
 // assumptions returns the failure model. A round trip must fit in the timeout.
 func (p Params) assumptions() declare.Assumptions {
-	a := declare.Benign().WithMaxDelay(p.T / 2)
+	a := synchrony.Within(declare.Benign(), p.T/2, 1)
 	a.DelayParam = "timeout"
 	return a
 }

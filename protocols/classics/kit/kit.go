@@ -121,7 +121,7 @@ type cost struct {
 	which         string // describes the messages that are counted; may be empty
 	all           int    // the messages between nodes, whether or not they are counted
 	counted       func(sim.Message) bool
-	depth         map[uint64]int     // chain length of each message in flight, by its send event
+	depth         map[uint64]int     // chain length of each message and write in flight, by the event that began it
 	at            map[sim.NodeID]int // chain length of the last event that each node handled
 	sent, longest int
 }
@@ -132,7 +132,12 @@ func (c *cost) Observe(e *sim.Event) {
 		c.at[e.Node] = c.depth[e.Link]
 		c.longest = max(c.longest, c.at[e.Node])
 		delete(c.depth, e.Link)
-	case sim.Drop:
+	case sim.Persist:
+		c.depth[e.ID] = c.at[e.Node]
+	case sim.Durable: // the messages that have waited for the write leave now, although other handlers may have run since
+		c.at[e.Node] = c.depth[e.Link]
+		delete(c.depth, e.Link)
+	case sim.Drop, sim.WriteLost:
 		delete(c.depth, e.Link)
 	case sim.Send:
 		if e.From == e.To {

@@ -102,13 +102,33 @@ func learning(all commandSet, catchUp time.Duration) sim.Property {
 		}
 		return false
 	}
-	return declare.Liveness{
+	learns := declare.Liveness{
 		Unmet:   "never learned the outcome",
 		Blocked: blocked,
 		Enough:  func(v sim.View) bool { return len(kit.Where(v, hasAll)) > v.Nodes()/2 },
 		CatchUp: catchUp,
 	}.Property("all learn all commands")
+	check := learns.Check
+	learns.Check = func(v sim.View) error {
+		err := check(v)
+		if err != sim.ErrHoldsForNow || len(kit.Where(v, func(p *Process) bool { return len(p.Log) > 0 })) > 0 {
+			return err
+		}
+		if len(kit.Where(v, func(*Process) bool { return true })) <= v.Nodes()/2 {
+			return errNoQuorum
+		}
+		return nothingDue{}
+	}
+	return learns
 }
+
+var errNoQuorum = errors.New("no command was learned, and the quorum is lost")
+
+// nothingDue is the error for a run in which there was nothing to learn.
+type nothingDue struct{}
+
+func (nothingDue) Error() string   { return "no command was learned, and their sources are down" }
+func (nothingDue) Undecided() bool { return true }
 
 // gap reports a slot that would block all later slots for as long as this leader leads.
 func gap(_ sim.View, p *Process) error {

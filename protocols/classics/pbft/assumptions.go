@@ -5,12 +5,13 @@ import (
 	"lightcone/sim"
 )
 
-// assumptions returns the failure model. Tolerating f faulty replicas takes 3f+1 replicas. Replicas do not retransmit, so
+// assumptions returns the failure model. Two quorums of n-f replicas share n-2f, of which one must be honest.
+// Replicas do not retransmit, so
 // liveness needs reliable links.
 func (p Params) assumptions(nodes int) declare.Assumptions {
 	a := declare.Assumptions{Excludes: declare.Restarts | declare.Loss}
 	for client := p.Replicas; client < nodes; client++ {
 		a.StayUp = append(a.StayUp, sim.NodeID(client))
 	}
-	return a.WithMaxFaulty(min(p.F, (p.Replicas-1)/3))
+	return a.WithMaxFaulty(max(min(p.F, p.Replicas-2*p.F-1), 0))
 }

@@ -7,6 +7,7 @@ import (
 	"lightcone/protocols/classics/commit"
 	"lightcone/protocols/classics/kit"
 	"lightcone/protocols/declare"
+	"lightcone/protocols/internal/synchrony"
 	"lightcone/sim"
 )
 
@@ -46,7 +47,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	in.Properties = append(in.Properties,
 		nonBlocking,
 		kit.Somebody("a new coordinator precommits", func(p *Process) bool { return p.ticks > 3 && p.asked == PreCommit }))
-	in.Assumes = in.Assumes.WithMaxDelay(p.Patience / 2)
+	in.Assumes = synchrony.Within(in.Assumes, p.Patience/2, 3*nodes)
 	in.Assumes.DelayParam = "timeout"
 	return in, err
 }

@@ -12,6 +12,7 @@ type graph []edge
 type edge struct {
 	from, to Txn
 	why      string
+	key      byte // of a dependency
 }
 
 // cycle returns the edges of some cycle in their order, or nil.

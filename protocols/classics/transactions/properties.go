@@ -55,7 +55,7 @@ func (r *record) dependencies() (g graph, err error) {
 			return nil, fmt.Errorf("%v of %v is installed but was not committed", w, w.Txn)
 		}
 		if before := versions[w.Key]; before != nil {
-			g = append(g, edge{before[len(before)-1].By, w.Txn, writeWrite})
+			g = append(g, edge{before[len(before)-1].By, w.Txn, writeWrite, w.Key})
 		}
 		versions[w.Key] = append(versions[w.Key], w.Version)
 	}
@@ -71,9 +71,9 @@ func (r *record) dependencies() (g graph, err error) {
 		if i < 0 {
 			return nil, fmt.Errorf("%v read that %v, a version that no shard holds", d.Txn, d)
 		}
-		g = append(g, edge{d.Version.By, d.Txn, writeRead})
+		g = append(g, edge{d.Version.By, d.Txn, writeRead, d.Key})
 		if i+1 < len(order) {
-			g = append(g, edge{d.Txn, order[i+1].By, readWrite})
+			g = append(g, edge{d.Txn, order[i+1].By, readWrite, d.Key})
 		}
 	}
 	return g, nil
@@ -92,14 +92,18 @@ func lastWrite(seen []Done, d Done) (Version, bool) {
 	return Version{}, false
 }
 
+// anomaly names a cycle as Berenson et al. 1995 do: a lost update (P4) has one key, and write skew (A5B) has two.
 func anomaly(cycle graph) string {
-	if len(cycle) == 2 {
-		switch cycle[0].why + cycle[1].why {
-		case readWrite + writeWrite, writeWrite + readWrite:
-			return "lost update"
-		case readWrite + readWrite:
-			return "write skew"
-		}
+	if len(cycle) != 2 {
+		return "a cycle"
+	}
+	whys := cycle[0].why + cycle[1].why
+	hasOneKey := cycle[0].key == cycle[1].key
+	switch {
+	case hasOneKey && (whys == readWrite+writeWrite || whys == writeWrite+readWrite):
+		return "lost update"
+	case !hasOneKey && whys == readWrite+readWrite:
+		return "write skew"
 	}
 	return "a cycle"
 }

@@ -109,7 +109,7 @@ func (s *Shard) onEnd(m End) {
 // onWaits breaks all cycles. Delayed edges cause no phantom deadlocks, because a wait lasts until one of the two
 // transactions ends, and in a cycle only a victim can end.
 func (s *Shard) onWaits(env *sim.Env, m Waits) {
-	s.waits = append(s.waits, edge{m.Who, m.For, "waits for"})
+	s.waits = append(s.waits, edge{from: m.Who, to: m.For, why: "waits for"})
 	for {
 		s.waits = slices.DeleteFunc(s.waits, func(e edge) bool { return s.ended[e.from] || s.ended[e.to] })
 		cycle := s.waits.cycle()

@@ -134,7 +134,7 @@ function labelMessage(v, m, s, inKnot) {
     v.labels.add(...places[0].slice(0, 2), name, { arrow: s, align: 'left', shorter: ['refused'], weight: 600, priority: 4.4, or: places.slice(1) });
     return;
   }
-  v.labels.add(...places[0].slice(0, 2), whole ? text : name,
+  v.labels.add(...places[0].slice(0, 2), whole ? shortTimes(text) : name,
     { arrow: s, contents: whole, align: 'left', shorter: whole && !unnamed ? [name] : [], priority: chosen ? 11 : 4 - (v.r.weight[m.send] ?? 0), alpha, apart: chosen ? 0 : 160, or: places.slice(1) });
 }
 
@@ -142,7 +142,7 @@ function labelMessage(v, m, s, inKnot) {
 function labelEvent(v, i, x, y) {
   const { r } = v, kind = r.kind[i], alpha = eventAlpha(v, i) < 0.5 ? 0.35 : 1;
   if (kind === CRASHED) labelCrash(v, i, x, y, alpha);
-  if (kind === NOTE) v.labels.add(x + 9, y, valueText(r, i) || textOf(r, i), { align: 'left', priority: v.scene.notable[i] ? 9 : 3.5, alpha, or: [[x - 9, y, 'right']] });
+  if (kind === NOTE) v.labels.add(x + 9, y, shortTimes(valueText(r, i) || textOf(r, i)), { align: 'left', priority: v.scene.notable[i] ? 9 : 3.5, alpha, or: [[x - 9, y, 'right']] });
   if (kind === WALL_STEPPED) v.labels.add(x + 11, y, signedDuration(r.step[i]), { align: 'left', weight: 600, priority: 7, alpha, must: true, or: [[x - 11, y, 'right'], [x, y - 16, 'center']] });
   if (kind === WRITE_LOST) v.labels.add(x + 10, y, ['lost', 'kept', 'torn'][r.fate[i]] || '', { align: 'left', weight: 600, priority: 7, alpha, must: true, or: [[x - 10, y, 'right'], [x, y + 16, 'center']] });
   if (kind === CUSTOM && r.labels[i]) v.labels.add(x + 10, y, r.labels[i], { align: 'left', priority: 9.2, colour: v.theme.crash, strip: r.node[i] === NOBODY, alpha, or: [[x - 10, y, 'right']] });

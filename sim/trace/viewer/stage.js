@@ -109,6 +109,25 @@ class Stage extends Viewer {
     return list;
   }
 
+  // broadcast describes how a crash can cut short the messages that a node has just sent to several others, or returns null. sent is the
+  // time of their handler, effects how many of its effects come before the crash, and reached the receivers that are left. They include
+  // the first, and all that have the message by now.
+  broadcast(node) {
+    const { r, scene, now } = this;
+    const effects = scene.laneEvents[node].filter((i) => r.time[i] <= now && [SEND, PERSIST, NOTE].includes(r.kind[i]));
+    const handler = scene.handler[effects.at(-1)] ?? NONE, sent = r.time[handler];
+    if (handler === NONE || r.kind[handler] === INIT) return null;
+    // The fault hits the first handler with an effect from the nanosecond before on, and only what leaves at once is among its effects.
+    const own = effects.filter((i) => r.time[i] >= sent - 1);
+    if (own.some((i) => scene.handler[i] !== handler || r.time[i] !== sent)) return null;
+    const sends = own.filter((i) => r.kind[i] === SEND && r.to[i] !== node);
+    const hasArrived = (send) => scene.linked(send).some((i) => r.kind[i] === DELIVER && r.time[i] <= now);
+    const isInFlight = (send) => scene.linked(send).every((i) => r.at[i] > now);
+    const kept = Math.max(sends.findLastIndex(hasArrived) + 1, 1), reached = [...new Set(sends.slice(0, kept).map((i) => r.to[i]))];
+    if (!sends.slice(kept).some((i) => isInFlight(i) && !reached.includes(r.to[i]))) return null;
+    return { sent, effects: own.indexOf(sends[kept]), reached };
+  }
+
   // cuts returns the partitions that are active at present.
   cuts() {
     const last = lastAtOrBefore(this.r.time, this.now);

@@ -79,6 +79,13 @@ func divided(p *scenario.Plan) (*division, error) {
 	if cuts != 1 || d.to < d.from+2*d.deadline || p.Config.Until < d.to+2*d.deadline {
 		return nil, fmt.Errorf("faults are %d partitions from %v to %v, want one that lasts at least two deadlines of the clients, and two before the end", cuts, d.from, d.to)
 	}
+	var clients [2]int // by side
+	for c := range s.Clients.Count {
+		clients[d.side(&check.Operation{Client: s.NodeCount() + c})]++
+	}
+	if side := slices.Index(clients[:], 0); side >= 0 {
+		return nil, fmt.Errorf("the %s side of the partition has no client, want one on each side; the clients are the nodes from %d on", sideNames[side], s.NodeCount())
+	}
 	return d, nil
 }
 

@@ -86,6 +86,9 @@ func (q *quorums) try(p *scenario.Plan, m quorum.WARS) error {
 	if err != nil {
 		return err
 	}
+	if len(reads) == 0 || len(writes) == 0 {
+		return fmt.Errorf("no read or no write succeeded with R=%d and W=%d, want shorter delays or a longer clients.timeout", q.r, q.w)
+	}
 	model := m.Run(p.Times(modelOps), &seeds)
 	q.is[stale] = batchMean("of reads", shares, len(reads), float64(model.Stale)/float64(len(model.Reads)))
 	q.is[readMean], q.is[readTail] = result.MeanBeside(reads, model.Reads), quantileBeside(reads, model.Reads, 0.99)

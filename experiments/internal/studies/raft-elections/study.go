@@ -80,6 +80,9 @@ func fitsElections(s *scenario.Scenario) (consensus.FirstElection, error) {
 		}
 		m.Up--
 	}
+	if 2*m.Up <= m.Servers {
+		errs = append(errs, fmt.Errorf("%d of the %d servers are up, want a majority: otherwise nobody is elected", m.Up, m.Servers))
+	}
 	return m, errors.Join(errs...)
 }
 

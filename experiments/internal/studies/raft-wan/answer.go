@@ -37,7 +37,7 @@ func (answering) Findings(o *scenario.Outcome) []string {
 	if cutOff == 0 || float64(cutOff) < nearlyAll*float64(failed) {
 		return []string{"In this run, " + figures}
 	}
-	return []string{fmt.Sprintf("Raft serves the majority during partitions: in the whole run, %s Of the %d failures, %d come from clients in a region that is cut off.",
+	return []string{fmt.Sprintf("In this run, %s Of the %d failures, %d come from clients in a region that is cut off.",
 		figures, failed, cutOff)}
 }
 

@@ -3,6 +3,7 @@ package seriesparallel
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"lightcone/experiments/result"
@@ -59,7 +60,7 @@ func ownDiagram(r *studies.Report) (blockdiagram.Diagram, error) {
 	d.Heading = append(d.Heading, upText(1-served.Up().Seconds()/length, 2))
 	for id, node := range served.Nodes {
 		down := 0.0
-		for _, span := range node.Down {
+		for _, span := range slices.Concat(node.Down, node.Paused) {
 			down += span.Length().Seconds()
 		}
 		d.Shares[fmt.Sprint("n", id)] = fmt.Sprintf("%.1f %%", math.Max(0, 100*(1-down/length)))

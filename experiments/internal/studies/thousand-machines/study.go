@@ -266,7 +266,7 @@ func histogram(days []float64, bins int) []int {
 // 5 days.
 func poissonFit(days []float64, mean float64) (chi, p float64) {
 	model := distuv.Poisson{Lambda: mean}
-	counts, n := histogram(days, maxPerDay), float64(len(days))
+	counts, n := histogram(days, int(slices.Max(days))+int(mean)+2), float64(len(days)) // no bin stands for "or more"
 	bins, rest, restExpected := 0, n, n
 	for k := range counts {
 		if want := n * model.Prob(float64(k)); want >= 5 {

@@ -2,6 +2,7 @@ package causes
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,7 +16,7 @@ import (
 )
 
 // OfBlocking returns a sentence if a run fails a liveness check only because it waits for crashed servers, and otherwise "". It
-// finds out by running the scenario on, once with those servers restarted and once without.
+// finds out by running the scenario on, with and without some of those servers restarted.
 func (w *Watch) OfBlocking(o *scenario.Outcome) string {
 	var down, uncertain []sim.NodeID
 	for server := range sim.NodeID(len(w.roles)) {
@@ -34,15 +35,44 @@ func (w *Watch) OfBlocking(o *scenario.Outcome) string {
 		return ""
 	}
 
-	awaited := declare.NodeList(down) + " " + verb(down, "returns", "return")
+	awaited, only := awaitedOf(o, down)
 	if uncertain == nil {
 		return "The protocol is blocked until " + awaited + "."
 	}
-	if len(down) == 1 && down[0] == commit.Coordinator {
+	if only == commit.Coordinator {
 		awaited = "the coordinator " + awaited
 	}
 	return fmt.Sprintf("%s %s blocked until %s: a participant that has voted yes can neither commit nor abort alone.",
 		declare.NodeList(uncertain), verb(uncertain, "is", "are"), awaited)
+}
+
+// awaitedOf returns a clause on whose return a run needs, given that it passes with all of those that are down. only is the one server
+// that the clause names, or sim.Nobody.
+func awaitedOf(o *scenario.Outcome, down []sim.NodeID) (clause string, only sim.NodeID) {
+	const maxTried = 5
+	if len(down) > maxTried {
+		return "enough of " + declare.NodeList(down) + " return", sim.Nobody
+	}
+	suffices := func(servers ...sim.NodeID) bool {
+		return len(servers) == len(down) || verdictOfLongerRun(o, restartAtEnd(o, servers)) == sim.Pass
+	}
+	alone := slices.DeleteFunc(slices.Clone(down), func(server sim.NodeID) bool { return !suffices(server) })
+	switch {
+	case len(alone) == 1 && len(down) <= 2:
+		return alone[0].String() + " returns", alone[0]
+	case len(alone) == len(down):
+		return "one of " + declare.NodeList(down) + " returns", sim.Nobody
+	}
+	needed := slices.DeleteFunc(slices.Clone(down), func(server sim.NodeID) bool {
+		return suffices(slices.DeleteFunc(slices.Clone(down), func(other sim.NodeID) bool { return other == server })...)
+	})
+	switch {
+	case len(needed) == 0 || !suffices(needed...):
+		return "enough of " + declare.NodeList(down) + " return", sim.Nobody
+	case len(needed) == 1:
+		return needed[0].String() + " returns", needed[0]
+	}
+	return declare.NodeList(needed) + " return", sim.Nobody
 }
 
 func verb(subjects []sim.NodeID, singular, plural string) string {

@@ -6,6 +6,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/classics/floodset"
+	"lightcone/protocols/generals"
 	"lightcone/sim"
 )
 
@@ -29,4 +30,41 @@ func (w *Watch) OfTooFewRounds(o *scenario.Outcome) string {
 	}
 	return fmt.Sprintf("The nodes decide differently: in every round, a node crashed in the middle of its broadcast. "+
 		"Agreement despite %s takes %d rounds, not %d.", document.Counting(crashes, "crash"), crashes+1, params.Rounds)
+}
+
+// OfLateMessages returns a sentence if an algorithm with synchronous rounds violates a check after a message has missed its round, and
+// otherwise "". The run must break no other assumption.
+func (w *Watch) OfLateMessages(o *scenario.Outcome) string {
+	if HasPlantedBug(o.Plan.Scenario) || o.Overall() != sim.Violation {
+		return ""
+	}
+	slowest := w.slowest
+	for _, sent := range w.inFlight { //det:ok a maximum
+		slowest = max(slowest, o.Result.Now.Sub(sent))
+	}
+	switch p := o.Plan.Scenario.Params.(type) {
+	case *floodset.Params:
+		if slowest >= p.Round && w.OfTooFewRounds(o) == "" {
+			return "The nodes decide differently: a message missed its round, so a slow node was taken for a crashed one."
+		}
+	case *generals.Params:
+		if slowest >= p.Round {
+			return "The loyal generals go wrong: a message missed its round, so a late order was taken for a missing one."
+		}
+	}
+	return ""
+}
+
+// recordDelay follows the messages of a protocol that assumes a bound on their delay.
+func (w *Watch) recordDelay(e *sim.Event) {
+	switch sent, isKnown := w.inFlight[e.Link]; {
+	case w.inFlight == nil:
+	case e.Kind == sim.Send:
+		w.inFlight[e.ID] = e.Time
+	case isKnown:
+		delete(w.inFlight, e.Link)
+		if e.Kind == sim.Deliver {
+			w.slowest = max(w.slowest, e.Time.Sub(sent))
+		}
+	}
 }

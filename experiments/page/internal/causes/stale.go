@@ -21,7 +21,7 @@ type Kind int
 const (
 	Unknown         Kind = iota
 	LostInFailover       // the new leader never had the write
-	DeposedLeader        // the server that responded had been replaced as the leader
+	DeposedLeader        // the server that responded to the read or the write had been replaced as the leader
 	LaggingReplica       // the server that responded was no leader, and did not have the write yet
 	LaterTimestamp       // an older write won by its timestamp
 	DisjointQuorums      // no replica that the read asked had the write yet
@@ -88,6 +88,9 @@ func (s staleRead) inStoreWithLeader() Cause {
 	leadsNow := reader == latest.server && s.reader.role == s.leadingRole
 	hasLed := slices.ContainsFunc(s.leaders, func(t tenure) bool { return t.server == reader && t.from < latest.from })
 	switch {
+	case leadsNow && reader != s.writer.server && s.writer.role == s.leadingRole && latest.from <= s.write.Invoke:
+		return Cause{DeposedLeader, fmt.Sprintf("two servers were %s at once: %v acknowledged the %s although %v had replaced it",
+			s.leadingRole, s.writer.server, write, reader)}
 	// In a store whose replicas all answer reads, a new leader may answer before it has applied its log.
 	case leadsNow && reader != s.writer.server && LostWrites(s.run) > 0 && !s.run.Plan.Instance.Stale:
 		return Cause{LostInFailover, fmt.Sprintf("the failover lost the %s: %v acknowledged it, but %v took over without it, so waiting would not help",

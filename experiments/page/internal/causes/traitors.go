@@ -9,15 +9,28 @@ import (
 	"lightcone/sim"
 )
 
-// OfTraitors returns a sentence if generals with oral messages violate a check because they are too few for their traitors, and
-// otherwise "". Signed messages allow for any number.
+// OfTraitors returns a sentence if generals violate a check because they, or their rounds, are too few for their traitors, and
+// otherwise "". Signed messages allow for any number of generals.
 func (w *Watch) OfTraitors(o *scenario.Outcome) string {
 	servers := len(w.roles)
 	traitors := len(w.liars)
 	params, areGenerals := o.Plan.Scenario.Params.(*generals.Params)
-	if !areGenerals || params.Signatures || HasPlantedBug(o.Plan.Scenario) || o.Overall() != sim.Violation || servers > 3*traitors {
+	if !areGenerals || traitors == 0 || HasPlantedBug(o.Plan.Scenario) || o.Overall() != sim.Violation {
 		return ""
 	}
-	return fmt.Sprintf("The loyal generals go wrong, since they cannot tell who lies: %d generals are too few for %s, which takes %d.",
-		servers, document.Counting(traitors, "traitor"), 3*traitors+1)
+	m := max(params.M, traitors)
+	needed := 2*traitors + m + 1 // lemma 1 of Lamport, Shostak and Pease
+	whom := document.Counting(traitors, "traitor")
+	const wrong = "The loyal generals go wrong, since they cannot tell who lies: "
+	switch areTooFew := !params.Signatures && servers < needed; {
+	case areTooFew && params.M < m:
+		return fmt.Sprintf(wrong+"%d generals are too few for %s, which takes %d generals and m = %d.", servers, whom, needed, m)
+	case areTooFew && m > traitors:
+		return fmt.Sprintf(wrong+"with m = %d, %d generals are too few for %s, which takes %d.", m, servers, whom, needed)
+	case areTooFew:
+		return fmt.Sprintf(wrong+"%d generals are too few for %s, which takes %d.", servers, whom, needed)
+	case params.M < m:
+		return fmt.Sprintf(wrong+"m = %d gives too few rounds for %s, which takes m = %d.", params.M, whom, m)
+	}
+	return ""
 }

@@ -4,6 +4,7 @@ package causes
 
 import (
 	"slices"
+	"time"
 
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/kv"
@@ -25,6 +26,10 @@ type Watch struct {
 	liars      []sim.NodeID
 	losesData  bool // a fault has damaged a disk
 
+	inFlight map[uint64]sim.Time // when each message was sent; nil unless the protocol assumes a bound on delays
+	slowest  time.Duration       // of the delivered messages
+
+	returns
 	lastSender sim.NodeID
 	indexes    map[operationID]int // in the history
 	responses  []response          // by operation
@@ -65,6 +70,9 @@ func Attach(p *scenario.Plan) *Watch {
 		indexes:     map[operationID]int{},
 		stamps:      map[written]stampRange{},
 	}
+	if p.Instance.Assumes.MaxDelay > 0 {
+		w.inFlight = map[uint64]sim.Time{}
+	}
 	if p.Scenario.System() == nil {
 		p.Config.Observers = append(slices.Clip(p.Config.Observers), w)
 	}
@@ -73,7 +81,7 @@ func Attach(p *scenario.Plan) *Watch {
 
 // Wants selects messages, the notes of clients, changes of role and faults.
 func (*Watch) Wants(k sim.Kind) bool {
-	return k == sim.Send || k == sim.Deliver || k == sim.Note || k == sim.BadgeSet || k >= sim.Crashed
+	return k == sim.Send || k == sim.Deliver || k == sim.Drop || k == sim.Note || k == sim.BadgeSet || k >= sim.Crashed
 }
 
 // Observe records one event.
@@ -81,8 +89,12 @@ func (w *Watch) Observe(e *sim.Event) {
 	switch {
 	case e.Kind == sim.Send:
 		w.recordStamps(e)
+		w.recordDelay(e)
 	case e.Kind == sim.Deliver:
 		w.lastSender = e.From
+		w.recordDelay(e)
+	case e.Kind == sim.Drop:
+		w.recordDelay(e)
 	case e.Kind == sim.Note:
 		w.recordOperation(e)
 	case e.Kind == sim.BadgeSet:
@@ -134,6 +146,7 @@ func (w *Watch) recordRole(e *sim.Event) {
 		return
 	}
 	takesLead := w.leadingRole != "" && e.Role == w.leadingRole && w.roles[e.Node] != e.Role
+	w.followReturns(e)
 	w.roles[e.Node] = e.Role
 	w.followElections(e, takesLead)
 	if former, ok := w.leaderAt(e.Time); takesLead && (!ok || former.server != e.Node) {
@@ -145,6 +158,7 @@ func (w *Watch) recordFault(e *sim.Event) {
 	if e.Kind == sim.WallStepped { // it moves no timer, and clock synchronization causes it too
 		return
 	}
+	w.followCuts(e)
 	w.firstFault = min(w.firstFault, e.Time)
 	w.losesData = w.losesData || losesData(e.Action())
 	if lie, ok := e.Action().(sim.Lie); ok && !slices.Contains(w.liars, lie.Node) {

@@ -19,7 +19,8 @@ type Clocks struct {
 	Table      string   // clock-skew.csv
 	Worst      *Message // the misordered message that seems to go back furthest, or nil
 
-	limitAt sim.Time // when the skew reached clocks.skew-limit, or 0
+	adjustedAt sim.Time // when the Berkeley algorithm had adjusted the clocks for the first time, or 0
+	limitAt    sim.Time // when the skew reached clocks.skew-limit, or 0
 }
 
 // Message is a message with its times, both true and by the wall clocks of its two nodes.
@@ -64,13 +65,20 @@ type clockRecorder struct {
 	warmUp   sim.Time
 	inFlight map[uint64]Message // by the ID of the send
 	worst    *Message
+
+	rounds   int      // of the Berkeley algorithm
+	adjusted sim.Time // when the last adjustment of its first round arrived
 }
 
 func (r *clockRecorder) Wants(k sim.Kind) bool {
-	return k == sim.Send || k == sim.Deliver || k == sim.Drop
+	return k == sim.Send || k == sim.Deliver || k == sim.Drop || k == sim.Note
 }
 
 func (r *clockRecorder) Observe(e *sim.Event) {
+	r.followFirstRound(e)
+	if e.Kind == sim.Note {
+		return
+	}
 	if e.Kind == sim.Send {
 		if e.Time >= r.warmUp && !clock.Synchronises(e.Value) {
 			r.inFlight[e.ID] = Message{From: e.From, To: e.To, Sent: e.Time, SentWall: e.Wall, Send: e.ID}
@@ -93,6 +101,20 @@ func (r *clockRecorder) Observe(e *sim.Event) {
 	}
 }
 
+func (r *clockRecorder) followFirstRound(e *sim.Event) {
+	switch e.Value.(type) {
+	case clock.Round:
+		r.rounds++
+		if r.rounds == 1 {
+			r.adjusted = e.Time
+		}
+	case clock.Adjustment:
+		if r.rounds == 1 && e.Kind == sim.Deliver {
+			r.adjusted = e.Time
+		}
+	}
+}
+
 // finish returns nil if the run has no clock metrics.
 func (r *clockRecorder) finish(o *scenario.Outcome) *Clocks {
 	i := slices.IndexFunc(o.Files, func(f result.File) bool { return f.Name == "clock-skew.csv" })
@@ -107,6 +129,10 @@ func (r *clockRecorder) finish(o *scenario.Outcome) *Clocks {
 	c.Says = fmt.Sprintf("The clocks were up to %s apart.", largest)
 	if skew.Above {
 		c.Says = fmt.Sprintf("The largest clock skew was at least %s.", largest)
+	}
+	if findings := o.Account.Findings; r.rounds > 0 && len(findings) > 0 { // the first round is the last finding
+		c.Says = findings[len(findings)-1] + " " + c.Says
+		c.adjustedAt = r.adjusted
 	}
 	c.describeLimit(o)
 	c.describeMessages(o)

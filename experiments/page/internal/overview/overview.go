@@ -44,7 +44,8 @@ func (v *Overview) GST() sim.Time {
 // Focus is a moment that illustrates a view, and the period to draw around it.
 type Focus struct{ From, At, To sim.Time }
 
-// Focus returns the longest outage of a block diagram, the time at which the skew reached its limit, or the most misordered message.
+// Focus returns the longest outage of a block diagram, the first round of the Berkeley algorithm, the time at which the skew reached its
+// limit, or the most misordered message.
 func (v *Overview) Focus() (f Focus, ok bool) {
 	const context = 8 // how much to show on each side, in lengths of the outage or of the message's delay
 	var length sim.Time
@@ -53,6 +54,8 @@ func (v *Overview) Focus() (f Focus, ok bool) {
 		outage := v.Availability.Longest
 		length = outage.To - outage.From
 		f.At = outage.From + length/2
+	case v.Clocks != nil && !v.Clocks.Incidental && v.Clocks.adjustedAt > 0 && v.Clocks.limitAt == 0:
+		return Focus{At: v.Clocks.adjustedAt, To: v.Clocks.adjustedAt + v.Clocks.adjustedAt/3}, true
 	case v.Clocks != nil && v.Clocks.limitAt > 0:
 		return Focus{At: v.Clocks.limitAt, To: v.End}, true
 	case v.Clocks != nil && !v.Clocks.Incidental && v.Clocks.Worst != nil:

@@ -58,7 +58,7 @@ func ofExecution(t *trace.Trace, params any) Answer {
 	}
 	events := stampedIn(t, execution)
 	if given.KeysOf(params).IsMulticast {
-		return ofMulticasts(execution, events)
+		return ofMulticasts(t, execution, events)
 	}
 	var a Answer
 	var pairs []string
@@ -75,7 +75,7 @@ func ofExecution(t *trace.Trace, params any) Answer {
 		}
 		a.Rows = append(a.Rows, []string{e.Label, execution.Lane(e.node), action(execution.Named(e.Name())), e.Stamp, strings.Join(concurrent, " ")})
 	}
-	a.Sentences = append(differences(execution, events), pairSentence(pairs))
+	a.Sentences = append(differences(t, execution, events), pairSentence(pairs))
 	a.Sentences = append(a.Sentences, cutSentences(execution, events)...)
 	return a
 }
@@ -138,7 +138,7 @@ func pairSentence(pairs []string) string {
 }
 
 // differences says how the run departed from the execution, so that nobody takes its timestamps for the exercise's.
-func differences(x *given.Execution, events []stamped) []string {
+func differences(t *trace.Trace, x *given.Execution, events []stamped) []string {
 	var sentences, missing, repeated, early []string
 	times := map[string]int{}
 	for i, e := range events {
@@ -166,6 +166,15 @@ func differences(x *given.Execution, events []stamped) []string {
 		sentences = append(sentences, strings.Join(repeated, ", ")+" happened more than once")
 	}
 	sentences = append(sentences, early...)
+	for i := range t.Events {
+		e := &t.Events[i]
+		if e.Kind != sim.Recovered {
+			continue
+		}
+		if restarted := x.Lane(e.Node) + " restarted"; !slices.Contains(sentences, restarted) { // which may reset its clock
+			sentences = append(sentences, restarted)
+		}
+	}
 	if len(sentences) == 0 {
 		return nil
 	}

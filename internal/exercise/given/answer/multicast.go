@@ -6,10 +6,11 @@ import (
 
 	"lightcone/internal/exercise/given"
 	"lightcone/internal/text/prose"
+	"lightcone/sim/trace"
 )
 
 // ofMulticasts returns the rows and sentences that say which messages are held back, and when they are delivered.
-func ofMulticasts(x *given.Execution, events []stamped) Answer {
+func ofMulticasts(t *trace.Trace, x *given.Execution, events []stamped) Answer {
 	var a Answer
 	var held []string
 	for i, e := range events {
@@ -24,7 +25,7 @@ func ofMulticasts(x *given.Execution, events []stamped) Answer {
 	if len(held) == 0 {
 		held = []string{"No message is held back."}
 	}
-	a.Sentences = slices.Concat(differences(x, events), held, cutSentences(x, events))
+	a.Sentences = slices.Concat(differences(t, x, events), held, cutSentences(x, events))
 	return a
 }
 

@@ -51,9 +51,6 @@ func (q *Question) fate(entry Log, electable []sim.NodeID) Fate {
 	if !rival.isAheadOf(entry) {
 		return Safe
 	}
-	if !q.IsQuorum(q.votersAfter(holders, rival)) {
-		return Safe
-	}
 	for _, leader := range electable {
 		if q.IsQuorum(q.votersAfter([]sim.NodeID{leader}, rival)) {
 			return LosableLater
