@@ -224,7 +224,7 @@ func TestStarterHuntNamesOnlyFaultsThatCanAct(t *testing.T) {
 			"partitions, crash-recovery, pauses, clock drift, clock jumps and slow writes", 1},
 		{"idle --also lies,torn-writes,lost-disks,corrupt-disks", "crash-recovery, pauses and clock jumps", 4},
 		// In synchronous rounds with a constant latency, no message can overtake another.
-		{"generals --also lies --latency 1ms --set network.duplicate=0", "crash-recovery and lies", 0},
+		{"generals --also lies --latency 1ms --set network.duplicate=0", "crash-recovery, clock drift and lies", 0},
 	} {
 		_, _, errs := lightcone(t, strings.Fields("hunt --runs 1 --shrink 0 --reruns 0 --why=false "+c.args)...)
 		got := list.FindStringSubmatch(strings.Join(strings.Fields(errs), " "))

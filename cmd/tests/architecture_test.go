@@ -135,7 +135,7 @@ func hostLayer(pkg string) int {
 }
 
 // leaves are the packages that any protocol may import.
-var leaves = []string{"declare", "kv", "traffic", "consensus", "internal/unread"}
+var leaves = []string{"declare", "kv", "traffic", "consensus", "internal/unread", "internal/synchrony"}
 
 // parts are the protocols that another protocol is built from.
 var parts = map[string][]string{"abd": {"quorum"}, "clocks": {"hlc", "lamport", "vector"}, "mutex": {"lamport"}}
@@ -143,7 +143,7 @@ var parts = map[string][]string{"abd": {"quorum"}, "clocks": {"hlc", "lamport", 
 // floors lists the layers of experiments, lowest first. Packages in one layer do not import each other, except for
 // studies. A package that is not listed is a study's code, or forwards to it.
 var floors = [][]string{
-	{"internal/survival"},
+	{"internal/accepted", "internal/defaults", "internal/survival"},
 	{"batch", "chart", "report", "runs"},
 	{"document/internal/promtext", "internal/effect"},
 	{"document", "figure", "table"},

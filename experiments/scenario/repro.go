@@ -226,7 +226,7 @@ func (r *Repro) Study() Study {
 func (s *Scenario) Unsupported(study Study, seed uint64) error {
 	p, err := s.Plan(seed)
 	if err == nil {
-		_, err = p.analysisOf(Execution{Study: study})
+		_, err = study.Analyse(p)
 	}
 	return err
 }

@@ -16,7 +16,6 @@ import (
 	"lightcone/experiments/internal/accepted"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/datafile"
-	"lightcone/internal/analysis/caveats"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -50,12 +49,10 @@ func (p *Plan) analysisOf(x Execution) (*Analysis, error) {
 	}
 	analysis, err := x.Study.Analyse(p)
 	switch {
-	case !isAccepted && err != nil:
-		return nil, nil
-	case !isAccepted:
-		return analysis.withOnlyMetrics(), nil
-	case err == nil:
+	case err == nil && isAccepted:
 		return analysis, nil
+	case err == nil:
+		return analysis.withOnlyMetrics(), nil
 	case cmp.Or(x.Sweep, p.Scenario).Study != "":
 		err = fmt.Errorf("%w\nto run without the study's own metrics and checks, remove the key study or add --set study=null", err)
 	}
@@ -84,10 +81,9 @@ func (a Analysis) withOnlyMetrics() *Analysis {
 }
 
 func (o *Outcome) addAnswer(s Study) {
-	if study, ok := s.(answeringStudy); s != nil && o.Plan.Scenario.keyOutside(s) != "" {
-		text := fmt.Sprintf("the study %s does not cover %s, so its conclusion and its own checks are left out", s.Name(), o.Plan.Scenario.keyOutside(s))
-		o.caveats = append(o.caveats, caveats.New(caveats.Ordinary, text))
-	} else if ok {
+	if s != nil && o.Plan.Scenario.keyOutside(s) != "" {
+		o.Account.Findings = append(o.Account.Findings, accepted.LeftOut(s.Name(), o.Plan.Scenario.keyOutside(s)))
+	} else if study, ok := s.(answeringStudy); ok {
 		o.Account.Findings = append(o.Account.Findings, study.Findings(o)...)
 	}
 	if o.firstRound != "" {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/experiments/internal/accepted"
 	"lightcone/experiments/internal/effect"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
@@ -51,6 +52,9 @@ func (w *Swept) brief(comparison *Comparison) *Brief {
 	if answer := w.studyAnswer(); answer != "" {
 		b.Answer = answer
 	}
+	if key := w.Sweep.keyOutsideStudy(); key != "" {
+		b.Answer = strings.TrimSpace(b.Answer + " " + accepted.LeftOut(w.Sweep.Study.Name(), key))
+	}
 	if showsOutages {
 		b.Caveats = slices.Concat(b.Caveats, w.quorumGaps(), w.noOutage(false))
 	}
@@ -66,7 +70,7 @@ type answeringStudy interface {
 
 // studyAnswer returns the study's own answer, or "".
 func (w *Swept) studyAnswer() string {
-	if study, ok := w.Sweep.Study.(answeringStudy); ok && w.Sweep.isCoveredByStudy() {
+	if study, ok := w.Sweep.Study.(answeringStudy); ok && w.Sweep.keyOutsideStudy() == "" {
 		return study.Answer(w)
 	}
 	return ""

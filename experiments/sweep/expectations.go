@@ -127,14 +127,14 @@ func (s *Sweep) expected(p grid.Point) (list []grid.Expectation, err error) {
 	return list, nil
 }
 
-// isCoveredByStudy reports whether the study accepts the overrides of every point.
-func (s *Sweep) isCoveredByStudy() bool {
-	for point := range s.Scenario.Vary.Size() {
-		if accepted.FirstOutside(s.Study.Name(), slices.Concat(s.Scenario.Set(), s.Point(point).Set)) != "" {
-			return false
+// keyOutsideStudy returns the key of an override, at any point, that the study does not accept, or "".
+func (s *Sweep) keyOutsideStudy() string {
+	for point := 0; s.Study != nil && point < s.Scenario.Vary.Size(); point++ {
+		if key := accepted.FirstOutside(s.Study.Name(), slices.Concat(s.Scenario.Set(), s.Point(point).Set)); key != "" {
+			return key
 		}
 	}
-	return true
+	return ""
 }
 
 // computed evaluates an entry of the expect section at a point.

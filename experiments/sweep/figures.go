@@ -33,7 +33,7 @@ func (w *Swept) figures() (drawn []illustration, missing []string) {
 		built = append(built, attempt{figure: Figure{name, f}, err: err})
 	}
 	var own []Figure
-	if study, ok := w.Sweep.Study.(Study); ok && w.Sweep.isCoveredByStudy() {
+	if study, ok := w.Sweep.Study.(Study); ok && w.Sweep.keyOutsideStudy() == "" {
 		var err error
 		if own, err = fallback.Try(func() ([]Figure, error) { return study.Figures(w) }); err != nil {
 			failed("The study's plots", err)

@@ -37,14 +37,15 @@ func TestStudiesRefuse(t *testing.T) {
 	}
 }
 
-// requireRefusal requires that a study rejects these settings and gives the reason.
+// requireRefusal requires that a study rejects these settings and gives the reason. A single run leaves the study out if it does
+// not accept a key, but a sweep needs its metrics.
 func requireRefusal(t *testing.T, why, name string, sets ...string) {
 	t.Helper()
 	s, study, err := experiments.Catalog().Open(name, sets...)
 	require.NoError(t, err, "%s %v", name, sets)
 	p, err := s.Plan(1)
 	require.NoError(t, err, "%s %v", name, sets)
-	_, err = p.Execute(scenario.Execution{Study: study})
+	_, err = p.Execute(scenario.Execution{Study: study, Sweep: s})
 	require.ErrorContains(t, err, why, "%s %v", name, sets)
 }
 
@@ -85,7 +86,7 @@ func TestDetectorsStudyRefuses(t *testing.T) {
 	require.NoError(t, err)
 	p, err := s.Plan(1)
 	require.NoError(t, err)
-	_, err = p.Execute(scenario.Execution{Study: study})
+	_, err = p.Execute(scenario.Execution{Study: study, Sweep: s})
 	require.ErrorContains(t, err, `protocol is "pingpong", want detector`)
 }
 

@@ -57,3 +57,8 @@ func FirstOutside(study string, overrides []string) string {
 	}
 	return ""
 }
+
+// LeftOut returns the sentence that takes the place of a study's conclusion.
+func LeftOut(study, key string) string {
+	return "The study " + study + " does not cover " + key + ", so its conclusion and its own checks are left out."
+}

@@ -114,15 +114,13 @@ func learning(all commandSet, catchUp time.Duration) sim.Property {
 		if err != sim.ErrHoldsForNow || len(kit.Where(v, func(p *Process) bool { return len(p.Log) > 0 })) > 0 {
 			return err
 		}
-		if len(kit.Where(v, func(*Process) bool { return true })) <= v.Nodes()/2 {
-			return errNoQuorum
+		if up := kit.Where(v, func(*Process) bool { return true }); 0 < len(up) && len(up) <= v.Nodes()/2 {
+			return fmt.Errorf("%s never learned a command (the quorum is lost)", declare.NodeList(up))
 		}
 		return nothingDue{}
 	}
 	return learns
 }
-
-var errNoQuorum = errors.New("no command was learned, and the quorum is lost")
 
 // nothingDue is the error for a run in which there was nothing to learn.
 type nothingDue struct{}

@@ -60,7 +60,7 @@ func TestThresholdStudyRefuses(t *testing.T) {
 	require.NoError(t, err)
 	p, err := s.Plan(1)
 	require.NoError(t, err)
-	_, err = p.Execute(scenario.Execution{Study: study})
+	_, err = p.Execute(scenario.Execution{Study: study, Sweep: s})
 	require.ErrorContains(t, err, `protocol is "pingpong", want generals`)
 	require.True(t, slices.ContainsFunc(catalog.Studies(), func(s scenario.Study) bool { return s.Name() == study.Name() }))
 }

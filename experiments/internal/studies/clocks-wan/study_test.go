@@ -92,7 +92,7 @@ func TestClocksWANSaysWhatItCannotExpect(t *testing.T) {
 		require.NoError(t, err, set)
 		p, err := s.Plan(1)
 		require.NoError(t, err, set)
-		_, err = p.Execute(scenario.Execution{Study: study})
+		_, err = p.Execute(scenario.Execution{Study: study, Sweep: s})
 		require.ErrorContains(t, err, "experiments: study clocks-wan: "+want)
 	}
 }

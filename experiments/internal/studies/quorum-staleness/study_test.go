@@ -55,7 +55,7 @@ func TestStalenessStudyRefuses(t *testing.T) {
 			p, err = s.Plan(1)
 		}
 		if err == nil {
-			_, err = p.Execute(scenario.Execution{Study: study})
+			_, err = p.Execute(scenario.Execution{Study: study, Sweep: s})
 		}
 		require.Error(t, err, set)
 	}

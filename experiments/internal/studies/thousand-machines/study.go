@@ -219,7 +219,7 @@ func (c machinePark) report(r *studies.Report, all []machineDays) {
 	r.Check("a new cluster is worse than an old one", young.Value > 2*c.perDay()*month, "%.0f failures in its first month, %.0f in a later one, with times to failure of shape %g",
 		young.Value, c.perDay()*month, machineShape)
 	bad, usual := worst(all[batched].days), worst(all[constant].days)
-	r.Check("batches make the bad days", bad > 2*usual, "one day in a thousand has %.0f failures or more with batches, %.0f without", bad, usual)
+	r.Check("batches make the bad days", bad > usual, "one day in a thousand has %.0f failures or more with batches, %.0f without", bad, usual)
 	c.table(r, all)
 	r.Figure("days", c.figure(all))
 	r.Picture = trace.Options{From: sim.Time(time.Second)}

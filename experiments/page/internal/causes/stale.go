@@ -21,10 +21,11 @@ type Kind int
 const (
 	Unknown         Kind = iota
 	LostInFailover       // the new leader never had the write
-	DeposedLeader        // the server that responded to the read or the write had been replaced as the leader
+	DeposedLeader        // the server that responded had been replaced as the leader
 	LaggingReplica       // the server that responded was no leader, and did not have the write yet
 	LaterTimestamp       // an older write won by its timestamp
 	DisjointQuorums      // no replica that the read asked had the write yet
+	TwoLeaders           // the server that acknowledged the write had been replaced as the leader
 )
 
 // Cause is why a read missed a write.
@@ -89,7 +90,7 @@ func (s staleRead) inStoreWithLeader() Cause {
 	hasLed := slices.ContainsFunc(s.leaders, func(t tenure) bool { return t.server == reader && t.from < latest.from })
 	switch {
 	case leadsNow && reader != s.writer.server && s.writer.role == s.leadingRole && latest.from <= s.write.Invoke:
-		return Cause{DeposedLeader, fmt.Sprintf("two servers were %s at once: %v acknowledged the %s although %v had replaced it",
+		return Cause{TwoLeaders, fmt.Sprintf("two servers were %s at once: %v acknowledged the %s although %v had replaced it",
 			s.leadingRole, s.writer.server, write, reader)}
 	// In a store whose replicas all answer reads, a new leader may answer before it has applied its log.
 	case leadsNow && reader != s.writer.server && LostWrites(s.run) > 0 && !s.run.Plan.Instance.Stale:

@@ -51,6 +51,17 @@ func (q *Question) fate(entry Log, electable []sim.NodeID) Fate {
 	if !rival.isAheadOf(entry) {
 		return Safe
 	}
+	var tried Log                    // the terms of the next entries
+	for _, holder := range holders { // an entry is as safe as any that follows it
+		log := q.Logs[holder]
+		if len(log) == len(entry) || slices.Contains(tried, log[len(entry)]) {
+			continue
+		}
+		tried = append(tried, log[len(entry)])
+		if q.fate(log[:len(entry)+1], electable) == Safe {
+			return Safe
+		}
+	}
 	for _, leader := range electable {
 		if q.IsQuorum(q.votersAfter([]sim.NodeID{leader}, rival)) {
 			return LosableLater
