@@ -38,7 +38,7 @@ func findingsOf(o *scenario.Outcome, views *overview.Overview, watch *causes.Wat
 	}
 	if !isMinimized { // its scenario alone gives another run
 		f.blocking = watch.OfBlocking(o)
-		if failure(o) == "" && brokenAssumption(o) != "" {
+		if failure(o) == "" && brokenAssumption(o) != "" && !causes.HasPlantedBug(o.Plan.Scenario) {
 			f.failingSeed = failingSeed(o)
 		}
 	}
@@ -92,7 +92,10 @@ func (f findings) causeOfFailure(o *scenario.Outcome) string {
 	if cause := f.watch.OfLateMessages(o); cause != "" && len(brokenAssumptions(o)) == 1 {
 		return cause
 	}
-	return cmp.Or(f.blocking, f.watch.OfTraitors(o))
+	if len(brokenAssumptions(o)) == 1 { // traitors who cause a failure break one, so a second may be the cause too
+		return cmp.Or(f.blocking, f.watch.OfTraitors(o))
+	}
+	return f.blocking
 }
 
 // headline says why a run went as it did, what its clients experienced, what its overview shows, and whether its checks pass.

@@ -36,6 +36,12 @@ func (t *Trace) extent() extent {
 		switch {
 		case h.Last == 0:
 			x.until = x.to
+		case h.Until > 0 && x.last == len(t.Events): // a window that is quiet at its end
+			x.to = max(h.Until, x.to)
+			x.until = x.to
+			if x.first == x.last { // its start is not recorded
+				x.from = x.to
+			}
 		case h.Until > 0:
 			x.until = max(h.Until, x.to)
 		}

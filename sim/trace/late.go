@@ -27,7 +27,7 @@ func (o *Order) lateDeliveries() []bool {
 // A trace below level Full does not record when timers were set, so it has no late messages.
 func (o *Order) timedOut() []sim.NodeID {
 	events := o.trace.Events
-	waits := map[awaited]bool{}
+	waits := map[awaited]bool{clientsAttempt: true}
 	fired := map[int][]int{} // for each handler, the events at which its timers fired
 	for i := range events {
 		switch set := o.trace.Cause(i); {
@@ -51,7 +51,7 @@ func (o *Order) timedOut() []sim.NodeID {
 	nodes := make([]sim.NodeID, len(events))
 	for i := range events {
 		nodes[i] = sim.Nobody
-		if len(waits) == 0 || o.Sent(i) < 0 {
+		if len(fired) == 0 || o.Sent(i) < 0 {
 			continue
 		}
 		if request := o.request(i); request >= 0 && hasExpired(request, i) {
@@ -65,6 +65,9 @@ func (o *Order) timedOut() []sim.NodeID {
 
 // awaited is a type of request with a kind of timer.
 type awaited struct{ request, tagType, tag string }
+
+// clientsAttempt is known to be a timeout, even if no reply ever comes in time. It is that of a client of package kv.
+var clientsAttempt = awaited{"kv.Request", "kv.alarm", "attempt"}
 
 func waitOf(request, timer *Event) awaited {
 	name := timer.Value.Text

@@ -10,6 +10,10 @@ func (l *layout) addStates() {
 	for row := range states {
 		states[row] = nodeState{down: -1, paused: -1, role: -1}
 	}
+	survives := map[int]bool{} // by crash
+	for _, m := range l.sel.order.memories() {
+		survives[m.crashed] = len(m.writes) > 0
+	}
 	for i := range l.sel.trace.Events {
 		e := l.event(i)
 		if e.Time > l.sel.to {
@@ -18,7 +22,7 @@ func (l *layout) addStates() {
 		if e.Node == sim.Nobody || l.row[e.Node] < 0 || l.sharing[e.Node] || !l.visible(i) {
 			continue
 		}
-		l.follow(&states[l.row[e.Node]], i)
+		l.follow(&states[l.row[e.Node]], i, survives)
 	}
 	for row := range states {
 		l.endSpans(&states[row], row, 1)
@@ -34,12 +38,11 @@ func (l *layout) visible(i int) bool {
 // nodeState holds the events that started a lane's current states, or -1 for none.
 type nodeState struct {
 	down, paused, role int
-	durable            bool
-	disk               bool
+	disk               bool // something durable survives the crash at down
 	known              bool // the trace has an earlier event on this node
 }
 
-func (l *layout) follow(s *nodeState, i int) {
+func (l *layout) follow(s *nodeState, i int, survives map[int]bool) {
 	e := l.event(i)
 	row, x := l.row[e.Node], l.place(i)
 	if !s.known && l.sel.trace.Header.LeftBefore > 0 {
@@ -47,18 +50,6 @@ func (l *layout) follow(s *nodeState, i int) {
 	}
 	s.known = true
 	switch e.Kind {
-	case sim.Durable:
-		s.durable = true
-		if s.down >= 0 {
-			s.disk = true
-		}
-	case sim.WriteLost:
-		s.disk = s.disk || e.Fate != sim.WriteGone
-	case sim.Custom:
-		if _, isLoss := e.Action().(sim.LoseDisk); isLoss { // the node may be down already
-			s.durable = false
-			s.disk = false
-		}
 	case sim.BadgeSet:
 		l.endRole(s, row, x)
 		if e.Role != "" && !(l.calm && e.Role == "client") {
@@ -66,7 +57,8 @@ func (l *layout) follow(s *nodeState, i int) {
 		}
 	case sim.Crashed:
 		l.endSpans(s, row, x)
-		s.down, s.disk = i, s.durable
+		s.down = i
+		s.disk = survives[i]
 	case sim.Paused:
 		s.paused = i
 	case sim.Recovered, sim.Resumed:

@@ -296,7 +296,8 @@ class Viewer {
     if (this.sel === NONE) return this.step(1);
     const sel = isGiven(r, this.sel) && scene.handler[this.sel] !== NONE ? scene.handler[this.sel] : this.sel;
     let to = NONE;
-    if (way < 0) to = isMessage(r.kind[sel]) && r.kind[sel] !== SEND ? r.link[sel] : scene.handler[sel] !== NONE ? r.link[scene.handler[sel]] : NONE;
+    const handler = r.kind[sel] === SEND ? scene.causeOf[sel] : scene.handler[sel]; // a send may have waited for a write
+    if (way < 0) to = isMessage(r.kind[sel]) && r.kind[sel] !== SEND ? r.link[sel] : handler !== NONE ? r.link[handler] : NONE;
     else if (r.kind[sel] === SEND) to = scene.linked(sel).find((j) => this.shown[j] && !isHoldEvent(r.kind[j])) ?? NONE;
     else to = scene.effects(sel).find((j) => r.kind[j] === SEND && this.shown[j]) ?? NONE;
     this.jumpTo(to, way > 0 ? 'No message to follow to its receiver.' : 'No message to follow back.');

@@ -49,8 +49,8 @@ func (w *Watch) OfBlocking(o *scenario.Outcome) string {
 // awaitedOf returns a clause on whose return a run needs, given that it passes with all of those that are down. only is the one server
 // that the clause names, or sim.Nobody.
 func awaitedOf(o *scenario.Outcome, down []sim.NodeID) (clause string, only sim.NodeID) {
-	const maxTried = 5
-	if len(down) > maxTried {
+	const maxEvents = 100_000 // each server takes two more runs
+	if len(down) > 1 && uint64(len(down))*o.Result.Events > maxEvents {
 		return "enough of " + declare.NodeList(down) + " return", sim.Nobody
 	}
 	suffices := func(servers ...sim.NodeID) bool {

@@ -13,6 +13,13 @@ type returns struct {
 	cuts    []sim.Cut
 	lonely  map[sim.NodeID]string // the last status of each such server, such as "term 12"
 	deposed string                // a clause on the first leader that one of them has made step down
+
+	delivered delivery // the latest
+}
+
+type delivery struct {
+	to sim.NodeID
+	at sim.Time
 }
 
 func (w *Watch) followCuts(e *sim.Event) {
@@ -42,7 +49,7 @@ func (w *Watch) followReturns(e *sim.Event) {
 			w.lonely = map[sim.NodeID]string{}
 		}
 		w.lonely[e.Node] = e.Text
-	case stepsDown && hasReturned && w.deposed == "" && w.roles[w.lastSender] == candidate:
+	case stepsDown && hasReturned && w.delivered == delivery{e.Node, e.Time} && w.deposed == "" && w.roles[w.lastSender] == candidate:
 		w.deposed = fmt.Sprintf("%v went up to %s while it was cut off, which forced the leader %v to step down", w.lastSender, ballot, e.Node)
 	case e.Role != candidate:
 		delete(w.lonely, e.Node)

@@ -24,6 +24,7 @@ type Watch struct {
 
 	firstFault sim.Time // sim.Never if there was none
 	liars      []sim.NodeID
+	hasCrashed bool // some node has
 	losesData  bool // a fault has damaged a disk
 
 	inFlight map[uint64]sim.Time // when each message was sent; nil unless the protocol assumes a bound on delays
@@ -92,6 +93,7 @@ func (w *Watch) Observe(e *sim.Event) {
 		w.recordDelay(e)
 	case e.Kind == sim.Deliver:
 		w.lastSender = e.From
+		w.delivered = delivery{e.Node, e.Time}
 		w.recordDelay(e)
 	case e.Kind == sim.Drop:
 		w.recordDelay(e)
@@ -159,6 +161,7 @@ func (w *Watch) recordFault(e *sim.Event) {
 		return
 	}
 	w.followCuts(e)
+	w.hasCrashed = w.hasCrashed || e.Kind == sim.Crashed
 	w.firstFault = min(w.firstFault, e.Time)
 	w.losesData = w.losesData || losesData(e.Action())
 	if lie, ok := e.Action().(sim.Lie); ok && !slices.Contains(w.liars, lie.Node) {
