@@ -68,7 +68,8 @@ var rare = []string{"compress", "crypto", "encoding/csv", "encoding/json", "net"
 	"lightcone/internal/analysis", "lightcone/internal/text", "lightcone/internal/search", "lightcone/internal/actions", "lightcone/internal/draw",
 	"lightcone/internal/setup", "lightcone/internal/files", "lightcone/internal/exercise",
 	"lightcone/sim/brief", "lightcone/sim/notation", "lightcone/sim/rerun", "lightcone/sim/shrink", "lightcone/sim/trace",
-	"lightcone/protocols/classics"}
+	"lightcone/sim/amount", "lightcone/sim/spell", "lightcone/internal/stats", "math/big", "html", "text",
+	"lightcone/protocols/classics", "lightcone/protocols/generals"}
 
 // compilerFlags returns the flags of the go command with which every engine is compiled.
 func compilerFlags() []string {

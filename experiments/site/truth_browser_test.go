@@ -151,11 +151,11 @@ func (s served) adviceOnGenerals(t *testing.T) {
 	ask[bool](r.tab, `$('settings-box').open = true`)
 	r.fill("#set-nodes", "7")
 	r.sees("headline", "too few rounds for 2 traitors, which takes m = 2")
-	r.fill(`[name="params.m"]`, "2")
+	r.fill(`[id="set-params.m"]`, "2")
 	r.sees("verdict", "pass")
 	assert.NotContains(t, r.text("headline"), "luck")
 
-	r.visit("#watch=generals")
+	r = s.openStill(t, "#watch=generals")
 	r.act("lie", 1).sees("headline", `luck: the run is outside the assumptions of generals \(at most 1 faulty node\)`)
 }
 
@@ -175,8 +175,9 @@ func (s served) returningFollower(t *testing.T) {
 
 func (s served) berkeleyAdjustments(t *testing.T) {
 	r := s.openStill(t, "#watch=idle&set=clocks.sync=berkeley&set=clocks.offset=[0s, 25m, -10m]")
-	r.sees("headline", `^In the first round.*The average is \+5m.*n1 -20m, n2 \+15m`)
+	r.sees("headline", `^The first average is \+5m, which adjusts n0 by \+5m, n1 by -20m and n2 by \+15m`)
 	assert.Less(t, ask[float64](r.tab, stage+`.times()[1]`), 60e9)
+	assert.Less(t, ask[float64](r.tab, `session.runs[0].Overview.Clocks.Until`), 1e9)
 	r.screenshot("berkeley")
 }
 

@@ -88,8 +88,10 @@ function misordered(m) {
 export function clocksView(run, stage) {
   const { Clocks: view, End } = run.Overview;
   const { names, points } = readTable(view.Table, run.Stage.head.nodes);
-  const draw = (x) => drawErrors(names, points, x, End);
-  const plot = timeline({ name: 'Clock error over time. ' + view.Says, height: HEIGHT, margin: 36, period: () => [0, End], draw });
+  const end = view.Until ?? End;
+  const shown = view.Until ? [...points.filter((p) => p.at < end), { at: end, ...readingAt(points, end) }] : points;
+  const draw = (x) => drawErrors(names, shown, x, end);
+  const plot = timeline({ name: 'Clock error over time. ' + view.Says, height: HEIGHT, margin: 36, period: () => [0, end], draw });
   const reading = element('p', { class: 'reading' });
   const main = [element('h2', {}, 'Clock error: wall clock minus true time'), plot.svg, reading];
   if (view.Incidental) main.push(element('p', {}, view.Says));

@@ -27,13 +27,21 @@ function exactDuration(ns) {
 // shortTimes rounds the times in a text to four digits, or to as many as keep different times apart. It leaves quoted values alone.
 function shortTimes(text) {
   const pattern = /"[^"]*"|(?<!\w|\d\.)((?:\d+h)?(?:\d+m)?)(\d+\.\d+)(s|ms|µs)\b/g;
-  const rounded = (digits) => (all, minutes, number, unit) => number ? minutes + Number(Number(number).toPrecision(digits)) + unit : all;
+  const rounded = (digits) => (all, minutes, number, unit) => !number ? all : minutes ? withMinutes(minutes, number, digits) : Number(Number(number).toPrecision(digits)) + unit;
   const count = (s) => new Set(s.match(/(\d+h)?(\d+m)?\d+(\.\d+)?(s|ms|µs)\b/g)).size;
   for (let digits = 4; digits < 12; digits++) {
     const short = text.replace(pattern, rounded(digits));
     if (count(short) === count(text)) return short;
   }
   return text;
+}
+
+// withMinutes rounds a time such as 4m59.99998s, whose minutes and seconds count as three of its digits.
+function withMinutes(minutes, seconds, digits) {
+  const [, h = 0, m = 0] = minutes.match(/(?:(\d+)h)?(?:(\d+)m)?/);
+  const total = Number((3600 * h + 60 * m + Number(seconds)).toFixed(digits - 3));
+  const hours = total >= 3600 ? Math.floor(total / 3600) + 'h' : '';
+  return `${hours}${Math.floor(total / 60) % 60}m${Number((total % 60).toFixed(digits - 3))}s`;
 }
 
 const signedDuration = (ns) => (ns > 0 ? '+' : '') + duration(ns);

@@ -10,6 +10,8 @@ import (
 	"lightcone/internal/text/prose"
 	"lightcone/models/clock"
 	"lightcone/sim"
+	"lightcone/sim/amount"
+	"lightcone/sim/brief"
 )
 
 // Clocks shows how far each wall clock is from true time.
@@ -18,6 +20,7 @@ type Clocks struct {
 	Incidental bool     // the scenario is about something else, so the page folds this view away
 	Table      string   // clock-skew.csv
 	Worst      *Message // the misordered message that seems to go back furthest, or nil
+	Until      sim.Time `json:",omitzero"` // the end of the plot, if that is before the end of the run
 
 	adjustedAt sim.Time // when the Berkeley algorithm had adjusted the clocks for the first time, or 0
 	limitAt    sim.Time // when the skew reached clocks.skew-limit, or 0
@@ -66,7 +69,8 @@ type clockRecorder struct {
 	inFlight map[uint64]Message // by the ID of the send
 	worst    *Message
 
-	rounds   int      // of the Berkeley algorithm
+	rounds   int // of the Berkeley algorithm
+	first    clock.Round
 	adjusted sim.Time // when the last adjustment of its first round arrived
 }
 
@@ -102,10 +106,11 @@ func (r *clockRecorder) Observe(e *sim.Event) {
 }
 
 func (r *clockRecorder) followFirstRound(e *sim.Event) {
-	switch e.Value.(type) {
+	switch round := e.Value.(type) {
 	case clock.Round:
 		r.rounds++
 		if r.rounds == 1 {
+			r.first = round
 			r.adjusted = e.Time
 		}
 	case clock.Adjustment:
@@ -130,13 +135,31 @@ func (r *clockRecorder) finish(o *scenario.Outcome) *Clocks {
 	if skew.Above {
 		c.Says = fmt.Sprintf("The largest clock skew was at least %s.", largest)
 	}
-	if findings := o.Account.Findings; r.rounds > 0 && len(findings) > 0 { // the first round is the last finding
-		c.Says = findings[len(findings)-1] + " " + c.Says
+	if r.rounds > 0 {
+		c.Says = describeRound(r.first) + " " + c.Says
 		c.adjustedAt = r.adjusted
+		isInstant := r.adjusted < o.Result.Now/100
+		later, _ := metricOf(o, "max clock skew once synchronized")
+		if isInstant && later.Value < skew.Value/10 && o.Plan.Scenario.Clocks.SkewLimit == 0 { // the plot would be one flat line
+			c.Until = 2 * r.adjusted
+		}
 	}
 	c.describeLimit(o)
 	c.describeMessages(o)
 	return c
+}
+
+// describeRound gives the average and the adjustments of the first round of the Berkeley algorithm.
+func describeRound(round clock.Round) string {
+	signed := func(d time.Duration) string {
+		if d = brief.Time(d); d > 0 {
+			return "+" + amount.Short(d)
+		}
+		return amount.Short(d)
+	}
+	adjustments := prose.Strings(round.Readings, func(r clock.Reading) string { return r.Node.String() + " by " + signed(round.Average-r.Offset) })
+	const maxNamed = 4
+	return fmt.Sprintf("The first average is %s, which adjusts %s.", signed(round.Average), prose.Few(adjustments, maxNamed))
 }
 
 func (c *Clocks) describeLimit(o *scenario.Outcome) {
