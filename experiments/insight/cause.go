@@ -3,6 +3,7 @@ package insight
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"lightcone/internal/stats"
 	"lightcone/protocols/services"
@@ -164,6 +165,7 @@ func (r *run) slowestConsumer(s int, p *period) (consumer int, full bool) {
 // rootCause follows the chain of services that s waits for, and returns the last service whose incoming calls are
 // delayed. If s simply has too few workers for a healthy dependency, the cause is s itself.
 func (c *analysis) rootCause(s int, p *period) int {
+	first := s
 	patience, cause := forever, s
 	for _, e := range c.in[s] {
 		call := c.Edges[e].Call
@@ -177,6 +179,41 @@ func (c *analysis) rootCause(s int, p *period) int {
 		slower := c.calm > 0 && open > float64(3*calls*c.usualDuration(e))+2
 		if queued || tooSlow || slower || calls == 0 {
 			cause = s
+		}
+	}
+	if cause == first {
+		return c.straggler(first, p, patience)
+	}
+	return cause
+}
+
+// straggler returns the service below s whose calls use up the patience of s's callers. Only a few requests need make
+// such calls, so they may be off the chain with the most calls in flight. It returns s if there are no such calls, or if
+// s itself is short of workers or slow.
+func (c *analysis) straggler(s int, p *period, patience time.Duration) int {
+	own, limit := &p.Services[s], patience.Seconds()
+	if patience == forever || c.short(s, p) || level(own.Working+own.Queued, p) > float64(rate(own.Arrived, p)*limit)/2 {
+		return s
+	}
+	// The requests that time out during p made their calls up to one timeout earlier.
+	window := new(c.sum(c.Periods[over(c.Periods, p.From.Add(-patience)):over(c.Periods, p.To)]))
+	cause, longest := s, 0.0
+	reached := map[int]bool{s: true}
+	for _, caller := range c.order {
+		for _, e := range c.out[caller] {
+			if !reached[caller] || c.back[e] || c.Edges[e].Call.NoWait {
+				continue
+			}
+			reached[c.Edges[e].To] = true
+			spent := float64(c.awaited(window)[e] * length(window).Seconds())
+			takes := spent / float64(max(window.Edges[e].Calls, 1))
+			// Where a fault begins or ends, the window's fast calls dilute the mean.
+			slow := takes > limit/2 || c.calm > 0 && takes > max(limit/8, 3*c.usualDuration(e))
+			explains := spent > float64(float64(own.Blamed)*limit)/2
+			if slow && explains && takes > longest {
+				cause = c.culprit(c.Edges[e].To, window)
+				longest = takes
+			}
 		}
 	}
 	return cause

@@ -225,7 +225,13 @@ func (c *analysis) isDegraded(p *period, moment int) bool {
 // behind reports whether a service has an abnormally large backlog, which users may not notice. If the run has no
 // baseline and is stationary, any backlog counts as normal.
 func (c *analysis) behind(p *period, s int) bool {
-	return c.piled(p, s) && (c.calm > 0 || c.batches == nil && c.System.Services[s].Messages != nil)
+	return c.piled(p, s) && (c.calm > 0 || c.batches == nil && (c.System.Services[s].Messages != nil || c.hasGrown(p, s)))
+}
+
+// hasGrown reports whether a service's queue is longer in p than at the start of the run, by more than chance. Even at
+// full utilization, chance moves a queue only by about the square root of its arrivals.
+func (c *analysis) hasGrown(p *period, s int) bool {
+	return pile(p, s)-pile(&c.moments[0], s) > 3*math.Sqrt(float64(c.total.Services[s].Arrived))
 }
 
 // faultSpans returns the intervals in which at least one fault is active. A [measure.FaultWatch] cannot time them,

@@ -44,7 +44,11 @@ func peakOf(c *scenario.Clients, w workload.Workload, r *model.Record) peak {
 		p.rate, p.periods = curve.Mean(begin, end), overlapping(periods, sim.Time(begin), sim.Time(end))
 		return p
 	}
-	if w.Arrivals == nil || c.Requests() != nil {
+	_, bursts := w.Arrivals.(workload.Bursts)
+	steady := !bursts && len(r.System.Users.Surges) == 0
+	// Clients that are down send nothing, so the mean over the run would understate their rate.
+	interrupted := slices.ContainsFunc(r.Marks, func(m model.Mark) bool { return m.Kind == model.FaultBegins && m.Service == model.TheUsers })
+	if w.Arrivals == nil || c.Requests() != nil || steady && interrupted {
 		p.periods = busiestStretch(periods)
 		p.rate = rateIn(p.periods)
 		return p

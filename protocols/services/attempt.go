@@ -29,7 +29,9 @@ func (p *instance) send(c *call, to sim.NodeID) {
 	s, e := &c.is, c.is.edge
 	l, hedge := &p.links[e.link], s.open > 0
 	if why := p.blockedBy(s, l, to); why != OK {
-		if !hedge {
+		if e.topic { // no consumer is usable, so the message stays in the queue and uses up no delivery
+			s.timer = p.env.After(e.Timeout, c.tag)
+		} else if !hedge {
 			p.end(c, e.failure(why))
 		}
 		return
@@ -128,7 +130,7 @@ func (p *instance) settle(a *attempt, r result) {
 	}
 	p.stop(&s.timer)
 	c := p.calls.find(s.call)
-	if c == nil {
+	if c == nil || p.orphaned(c) {
 		p.recorder.unwanted(s.to, r)
 	}
 	if !s.overdue {

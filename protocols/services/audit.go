@@ -24,6 +24,12 @@ type parcel struct {
 	lost      bool // some messages were missing from the disk after a crash
 }
 
+// messageID identifies a message within one instance of a queue, across restarts.
+type messageID struct {
+	receipt uint64
+	link    int
+}
+
 func (d *recorder) violate(check, what string) {
 	if b := d.stats; b.violations[check].Name == "" {
 		b.violations[check] = Check{Name: check, Detail: fmt.Sprintf("%s at %v: %s", b.model.Name(d.id), b.now, what), At: b.now}
@@ -75,15 +81,16 @@ func (d *recorder) left(receipt uint64, n int) {
 	}
 }
 
-func (d *recorder) posted(t *task, receipt uint64) {
+func (d *recorder) posted(t *task, l letter) {
 	if d == nil {
 		return
 	}
 	d.counts.Accepted++
-	d.left(receipt, -1)
-	if p := d.parcels[receipt]; t.is.stamps.span != nil {
+	d.unsettled[messageID{l.receipt, l.link}] = true
+	d.left(l.receipt, -1)
+	if p := d.parcels[l.receipt]; t.is.stamps.span != nil {
 		p.span = t.is.stamps.span
-		d.parcels[receipt] = p
+		d.parcels[l.receipt] = p
 	}
 }
 
@@ -100,10 +107,41 @@ func (d *recorder) dispatched(c *call) {
 	}
 }
 
-func (d *recorder) acknowledged(c *callState) {
-	if d != nil {
+// delivered counts the fate of a message whose last delivery has ended. If a crash undoes the message's removal from the
+// disk, the message is delivered again, but its first fate stands.
+func (d *recorder) delivered(c *callState, how Outcome) {
+	id := messageID{c.letter.receipt, c.edge.link}
+	if d == nil || !d.unsettled[id] {
+		return
+	}
+	delete(d.unsettled, id)
+	switch {
+	case how.Good():
 		d.counts.Acknowledged++
 		d.stats.record.Ages[d.place.Service].Add(d.stats.now.Sub(c.stamps.began))
+	case d.of.Messages.AtMostOnce:
+		d.counts.Dropped++
+	default:
+		d.counts.Dead++
+	}
+}
+
+// settleMissing counts the fate of the messages that a crash took from a queue, given those that are still on its disk.
+func (d *recorder) settleMissing(onDisk []letter) {
+	missing := d.unsettled
+	d.unsettled = map[messageID]bool{}
+	for _, l := range onDisk {
+		if id := (messageID{l.receipt, l.link}); missing[id] {
+			d.unsettled[id] = true
+			delete(missing, id)
+		}
+	}
+	for id := range missing { //det:ok only counts
+		if d.of.Messages.AtMostOnce || d.parcels[id.receipt].confirmed {
+			d.counts.Dropped++
+		} else { // the crash came before the write, and the sender got no response
+			d.counts.Accepted--
+		}
 	}
 }
 
@@ -112,6 +150,7 @@ func (d *recorder) found(letters []letter) {
 	if d == nil {
 		return
 	}
+	d.settleMissing(letters)
 	had := maps.Clone(d.parcels)
 	if had == nil {
 		d.parcels = map[uint64]parcel{}

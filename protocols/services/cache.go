@@ -107,6 +107,22 @@ func (p *instance) fetched(t *task, how Outcome) {
 	}
 }
 
+// leaveFetch takes a task out of the chain that waits for a fetch, so that the tasks behind it still get their response.
+func (p *instance) leaveFetch(t *task) {
+	if p.Cache == nil || t.is.phase != resting {
+		return
+	}
+	for before := range p.tasks.all() {
+		if before.is.joined != t.ref {
+			continue
+		}
+		before.is.joined = t.is.joined
+		if p.memory.flights[t.is.key] == t.ref {
+			p.memory.flights[t.is.key] = before.ref
+		}
+	}
+}
+
 func (p *instance) invalidate(key uint32) {
 	p.memory.forget(key)
 	for _, id := range p.nodes {

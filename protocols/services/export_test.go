@@ -11,3 +11,19 @@ func TrackedAttempts(b *Books, id sim.NodeID) (n int) {
 	}
 	return n
 }
+
+// StoredMessages returns the number of messages that the queues are delivering, without those that a crash brought back
+// after their fate was counted.
+func StoredMessages(b *Books) (n int) {
+	for _, d := range b.recorders {
+		if d.process == nil {
+			continue
+		}
+		for c := range d.process.calls.all() {
+			if d.unsettled[messageID{c.is.letter.receipt, c.is.edge.link}] {
+				n++
+			}
+		}
+	}
+	return n
+}

@@ -40,7 +40,8 @@ func (e errand) nth(i, n int) errand {
 	return e
 }
 
-// fanOut starts the calls of a fan-out and returns their number.
+// fanOut starts the calls of a fan-out and returns their number. With Call.Parallel it returns 0, since only
+// continueFan knows how many calls are made.
 func (p *instance) fanOut(e *edge, what errand, owner *task) int {
 	o := &p.pools[e.pool]
 	members, n := o.Members, e.width(what.token)
@@ -61,7 +62,7 @@ func (p *instance) fanOut(e *edge, what errand, owner *task) int {
 		for range min(e.Parallel, n) {
 			p.continueFan(e, fan, owner, nil)
 		}
-		return n
+		return 0
 	}
 	for i := range n {
 		if e.Cancel && owner != nil && p.fans.find(fan) == nil {
@@ -89,6 +90,7 @@ func (p *instance) continueFan(e *edge, fan ref, owner *task, after *trip) {
 		c := p.newCall(e, f.is.what.nth(f.is.begun, f.is.total), owner)
 		c.is.fan, c.is.stamps.trip = fan, after
 		f.is.begun++
+		owner.is.merge += e.Merge
 		p.start(c)
 	}
 }

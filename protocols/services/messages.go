@@ -79,7 +79,7 @@ func (p *instance) accept(t *task) {
 		s.chosen(t, func(e *edge, token uint64) {
 			l := letter{errand{token: token, key: t.is.key, flags: t.is.flags | isWrite}, letterRef{b.take(), b.receipt}, e.link}
 			p.env.Persist(placeName(l.place), l)
-			p.recorder.posted(t, l.receipt)
+			p.recorder.posted(t, l)
 			p.deliver(l)
 		})
 	}
@@ -106,14 +106,7 @@ func (p *instance) deliver(l letter) {
 
 // delivered handles the end of a message's last delivery.
 func (p *instance) delivered(c *callState, r result) {
-	switch counts := p.recorder.service(); {
-	case r.outcome.Good():
-		p.recorder.acknowledged(c)
-	case p.Messages.AtMostOnce:
-		counts.Dropped++
-	default:
-		counts.Dead++
-	}
+	p.recorder.delivered(c, r.outcome)
 	if !p.Messages.AtMostOnce {
 		p.discard(c.letter)
 	}

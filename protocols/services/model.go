@@ -17,6 +17,8 @@ type Model struct {
 	services []*service
 	users    *service
 	edges    []*edge
+
+	uncoveredWrites bool // the users write, and some call has a fallback that covers only reads
 }
 
 // service is a Service with its defaults, its nodes and its calls.
@@ -99,6 +101,7 @@ func New(s System) (*Model, error) {
 			e.mayCancel()
 		}
 	}
+	m.uncoveredWrites = slices.ContainsFunc(m.edges, func(e *edge) bool { return e.Fallback == OldValue }) && s.Users.writes()
 	return m, nil
 }
 

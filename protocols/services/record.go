@@ -177,9 +177,13 @@ type Counts struct {
 
 	Hits, Misses, Joined int // for Cache: reads served from memory, fetched, and joined to another read's fetch
 
-	Backlog                               float64 // for Messages: time integral of stored messages
-	Deepest                               int     // peak number of stored messages
-	Accepted, Acknowledged, Dead, Dropped int     // Dead counts dead letters; Dropped counts at-most-once messages that were never acknowledged
+	Backlog float64 // for Messages: time integral of stored messages
+	Deepest int     // peak number of stored messages
+
+	// Over a whole run, each accepted message is acknowledged, dead, dropped or still stored. Dead counts dead letters.
+	// Dropped counts at-most-once messages that were not acknowledged within Messages.Visibility, and messages that the
+	// disk lost. A message that a crash kept from reaching the disk is subtracted from Accepted at the restart.
+	Accepted, Acknowledged, Dead, Dropped int
 
 	Effects, Repeated int // writes and messages that took effect, and how many of them were duplicates
 

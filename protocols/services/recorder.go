@@ -26,7 +26,8 @@ type recorder struct {
 	active *Span // the span of the task that last changed its phase, which is the one that makes calls
 
 	requests, letters little
-	parcels           map[uint64]parcel // for Messages: by receipt
+	parcels           map[uint64]parcel  // for Messages: by receipt
+	unsettled         map[messageID]bool // for Messages: those that were accepted, and whose fate is not counted yet
 }
 
 // stamps holds the timestamps that the statistics keep for a task.
@@ -189,8 +190,10 @@ func (d *recorder) crashed() {
 			if entries := d.stats.record.Entries; len(entries) > 1 {
 				entries[e.index].Ended[Crashed]++
 			}
-		} else if e.topic && p.Messages.AtMostOnce && c.is.tries > 0 {
-			d.counts.Dropped++
+			if c.is.stamps.began >= d.stats.measuredFrom {
+				d.stats.measured[e.index].Ended[Crashed]++
+				d.stats.byAccess.of(c.is.flags).Ended[Crashed]++
+			}
 		}
 	}
 	d.process, d.busy, d.working = nil, 0, 0

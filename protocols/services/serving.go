@@ -6,13 +6,32 @@ import "lightcone/sim"
 // fallback needs an instance that the caller can reach, and that can serve in turn. For shards and fan-outs, all required
 // instances must serve. Serving ignores load.
 func (m *Model) Serving(v sim.View) bool {
-	s := dependencies{view: v, known: map[sim.NodeID]bool{}}
+	all := dependencies{view: v, known: map[sim.NodeID]bool{}}
+	writes := dependencies{view: v, known: map[sim.NodeID]bool{}, writes: true}
 	for _, user := range m.users.nodes {
-		if s.callsSucceed(m.users, user) {
+		if all.callsSucceed(m.users, user) && (!m.uncoveredWrites || writes.callsSucceed(m.users, user)) {
 			return true
 		}
 	}
 	return len(m.users.nodes) == 0
+}
+
+// writes reports whether some user writes. A Workload does not state its mix, so its first operations are sampled.
+func (u *Users) writes() bool {
+	const samples = 100_000
+	r := sim.NewRand(0)
+	for _, w := range u.Asks {
+		for n := range uint64(samples/len(u.Asks) + 1) {
+			a, ok := w.Next(n, &r)
+			if !ok {
+				break
+			}
+			if a.Write {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // Passive implements measure.Passive, since Serving reads no state of an instance.
@@ -20,8 +39,9 @@ func (*instance) Passive() {}
 
 // dependencies finds the instances that can serve at one moment.
 type dependencies struct {
-	view  sim.View
-	known map[sim.NodeID]bool // whether each instance that was visited can serve
+	view   sim.View
+	known  map[sim.NodeID]bool // whether each instance that was visited can serve
+	writes bool                // only writes are considered
 }
 
 // serves reports whether a request that arrives at an instance can succeed.
@@ -44,6 +64,9 @@ func (s *service) writesToDisk() bool {
 func (s *dependencies) callsSucceed(of *service, caller sim.NodeID) bool {
 	for _, e := range of.edges {
 		optional := e.NoWait || e.Fallback != "" || e.chance == 0
+		if s.writes { // an old value is no response to a write
+			optional = e.NoWait || e.Fallback == Partial || e.chance == 0 || e.On == Reads
+		}
 		if !optional && !s.callSucceeds(e, caller) {
 			return false
 		}

@@ -35,7 +35,7 @@ func (p *instance) issue(t *task, s *step) {
 		if !t.is.outcome.Good() {
 			return
 		}
-		what, owner := errand{token: token, key: t.is.key, flags: t.is.flags &^ isCopy}, t
+		what, owner := errand{token: token, key: t.is.key, flags: t.is.flags}, t
 		if e.Urgent {
 			what.flags |= isUrgent
 		}

@@ -217,7 +217,8 @@ type Cache struct {
 }
 
 // Messages is a message queue between services. It responds to a request once the request is on disk, then delivers it
-// to each of its calls. Only To, Chance and On of those calls are used.
+// to each of its calls. Only To, Chance and On of those calls are used. An instance counts a message's deliveries in
+// memory, so the count toward Deliveries starts again when the instance restarts.
 type Messages struct {
 	AtMostOnce bool          // remove a message before delivery, instead of on acknowledgment
 	Visibility time.Duration // time until an unacknowledged delivery is repeated; default 30 s
@@ -234,7 +235,7 @@ type Job struct {
 	Restart    time.Duration // delay after a failure; default 1 s
 }
 
-// Replica serves reads from copies of a Store's writes.
+// Replica serves reads from copies of a Store's writes. It applies a copy without making its calls.
 type Replica struct {
 	Of  string
 	Lag Law // delay before a write is sent to the replica; nil means none

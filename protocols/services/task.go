@@ -66,7 +66,9 @@ func (p *instance) onRequest(from sim.NodeID, attempt ref, e errand, at *endpoin
 	}
 	urgent := e.flags&isUrgent != 0
 	if n := len(p.evictable); urgent && p.busy == p.Workers && n > 0 {
-		p.fail(p.tasks.items[p.evictable[n-1]], PreEmpted)
+		victim := p.tasks.items[p.evictable[n-1]]
+		p.leaveFetch(victim)
+		p.fail(victim, PreEmpted)
 	}
 	switch limit := p.Queue.Limit; {
 	case p.busy < p.Workers:
@@ -168,6 +170,10 @@ func (p *instance) worked(t *task) {
 		p.resume(t)
 	case p.Store || p.Replica != nil:
 		p.access(t, fresh)
+	}
+	if t.is.flags&isCopy != 0 { // a replica that forwards writes would send the copy back to its store
+		p.answer(t, OK)
+		return
 	}
 	p.proceed(t)
 }

@@ -105,6 +105,7 @@ func TestAllThatBeginsEnds(t *testing.T) {
 		require.Equal(t, r.Users.Asked, r.Users.Ended.All(), seed)
 		for i, s := range r.Services {
 			require.Equal(t, s.Arrived, s.Ended.All()+s.Canceled, "seed %d, service %d", seed, i)
+			require.Equal(t, s.Accepted, s.Acknowledged+s.Dead+s.Dropped, "seed %d, service %d: no message is left", seed, i)
 			canceled += s.Canceled
 		}
 		for i, e := range r.Edges[:len(r.Edges)-1] { // copies back off for longer
@@ -117,6 +118,32 @@ func TestAllThatBeginsEnds(t *testing.T) {
 	}
 	require.NotContains(t, seen[:], 0, "every outcome happens")
 	require.Positive(t, canceled)
+}
+
+func TestEachMessageHasOneFate(t *testing.T) {
+	var seen [4]int
+	for seed := range tier.Size[uint64](6, 100, 400) {
+		// Crashes of the queue undo writes, and the consumer db stays down, so that messages are left at the end.
+		const inbox, db = 2, 5
+		g := anySystem(seed).until(2400)
+		g.Services[inbox].Messages = &sv.Messages{Visibility: 200 * milli, Deliveries: int(seed % 3), AtMostOnce: seed%3 == 1}
+		for i, at := range g.Places() {
+			if id := sim.NodeID(i); at.Service == inbox {
+				g.at(500, sim.Crash{Node: id}).at(510, sim.Recover{Node: id}).at(900, sim.Crash{Node: id}).at(910, sim.Recover{Node: id})
+			} else if at.Service == db {
+				g.at(1500, sim.Crash{Node: id})
+			}
+		}
+		m, w := g.world(t)
+		b := m.Books(w, g.cfg.Until)
+		w.Run()
+		c, stored := sv.Sum(b.Record().Periods).Services[inbox], sv.StoredMessages(b)
+		require.Equal(t, c.Accepted, c.Acknowledged+c.Dead+c.Dropped+stored, seed)
+		for i, n := range []int{c.Acknowledged, c.Dead, c.Dropped, stored} {
+			seen[i] += n
+		}
+	}
+	require.NotContains(t, seen, 0, "every fate occurs")
 }
 
 func TestPlantedBugsFall(t *testing.T) {

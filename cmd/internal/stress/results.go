@@ -194,9 +194,10 @@ func rank(rows []*Row) {
 	}
 }
 
-// trivial reports whether a row only shows that nothing works without the service that all users call.
+// trivial reports whether a row only shows that nothing works without the service that all users call. An
+// operation whose retries outlast the fault is slow, but it did not work during the fault either.
 func (r *Results) trivial(row *Row) bool {
-	return row.Kind == Dead && row.Failed+row.Unfinished > 0.99 &&
+	return row.Kind == Dead && row.Failed+row.Unfinished+row.Slow > 0.99 &&
 		!slices.ContainsFunc(r.test.system().AllEntries(), func(e model.Entry) bool { return e.To != row.Service })
 }
 

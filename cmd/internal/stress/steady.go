@@ -35,7 +35,7 @@ func withoutFaults(s *scenario.Scenario) (sets, notes []string) {
 // steadyLoad returns the overrides that hold the load at its peak for as long as a run lasts.
 func steadyLoad(s *scenario.Scenario) (sets, notes []string) {
 	c := s.Clients
-	for _, key := range []string{"workload.operations", "surges", "trace", "zero", "column", "load-factor", "speedup"} {
+	for _, key := range []string{"workload.operations", "start", "surges", "trace", "zero", "column", "load-factor", "speedup"} {
 		v := s.Document().Get("clients")
 		for name := range strings.SplitSeq(key, ".") {
 			if v != nil {

@@ -289,3 +289,36 @@ func TestRecoveryCountsTheRunsWithoutATime(t *testing.T) {
 	require.Contains(t, r.outlasting(), "recovers in 5s in 1 of 3 runs, unknown in the rest")
 	require.Equal(t, 5.0, *row.Recovery)
 }
+
+func TestLostMessagesAreCountedOnce(t *testing.T) {
+	t.Parallel()
+	const queue = `
+services:
+  q: {messages: {visibility: 1s, deliveries: 1}, calls: [worker]}
+  worker: {workers: 20, time: 500ms, balancer: round-robin}
+clients: {timeout: 1s, workload: {loop: open, rate: 20/s, arrivals: constant}}
+`
+	r := only(t, *plan(t, queue, Options{For: 2 * time.Second, Seeds: 2, Loads: []float64{2}}), string(Dead))
+	require.InDelta(t, 20*(2+0.5), r.find("worker", Dead).Lost, 1, "those sent during the fault, and those in progress")
+	require.Zero(t, r.find("q", Dead).Lost, "stored messages are delivered again")
+}
+
+func TestClosedLoopWithRetriesHasSinglePointsOfFailure(t *testing.T) {
+	t.Parallel()
+	const closed = `
+services:
+  web: {workers: 8, time: 10ms, calls: [db]}
+  db: {workers: 4, time: 10ms}
+clients: {count: 2, timeout: 1s, retry: {policy: fixed, base: 100ms, attempts: 3}}
+`
+	r := only(t, *plan(t, closed, Options{For: 2 * time.Second, Seeds: 2, Loads: []float64{2}}), string(Dead))
+	require.InDelta(t, 1, r.find("db", Dead).Failed, 0.1, "only the last 200 ms of retries reach the repair")
+	require.True(t, r.trivial(r.find("web", Dead)))
+	require.Contains(t, r.singlePoints(false), "db (")
+}
+
+func TestLateClientsStartAtOnce(t *testing.T) {
+	t.Parallel()
+	test := plan(t, "services: {db: {time: 5ms}}\nclients: {start: 2s, workload: {loop: open, rate: 20/s}}", Options{Loads: []float64{2}})
+	require.Zero(t, test.Baseline.Clients.Start)
+}

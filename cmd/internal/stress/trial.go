@@ -123,10 +123,17 @@ func (t *Test) count(c *counts, op model.Operation, from, to sim.Time) {
 	due := op.From.Add(t.Objectives[op.Entry])
 	if t.closed {
 		// A client that waits sends nothing, which would hide a stall (coordinated omission). So the operations that it
-		// would have sent after the objective passed count as slow.
+		// would have sent after the objective passed share the failure of the operation that it waits for, or else count as slow.
 		blocked := max(min(op.To, to).Sub(max(due, from)), 0)
 		unsent := blocked.Seconds() * t.pilot.rate / float64(t.Baseline.Clients.Count)
-		c.add(counts{All: unsent, Slow: unsent})
+		switch {
+		case op.Pending:
+			c.add(counts{All: unsent, Unfinished: unsent})
+		case !op.Outcome.Good():
+			c.add(counts{All: unsent, Failed: unsent})
+		default:
+			c.add(counts{All: unsent, Slow: unsent})
+		}
 	}
 	if op.From < from || op.From >= to || op.Pending && op.To < due { // the last happens only if the run was stopped
 		return
@@ -153,7 +160,9 @@ func (r *trial) damage(record *model.Record, c *Case) {
 		r.Lost += float64(s.Dead + s.Dropped)
 	}
 	for i, e := range record.Edges {
-		if ended := &total.Edges[i].Ended; e.Call.NoWait {
+		// A failed delivery is no loss in itself: its message is delivered again, or was counted above.
+		delivery := e.From != model.TheUsers && record.System.Services[e.From].Messages != nil
+		if ended := &total.Edges[i].Ended; e.Call.NoWait && !delivery {
 			r.Lost += float64(ended.All() - ended.Good())
 		}
 	}
