@@ -16,8 +16,19 @@ type Counts struct {
 	Began  int           // requests whose service began
 	Waited time.Duration // total waiting time of those requests
 	Area   time.Duration // time integral of the queue length, up to its last change
-	Worked time.Duration // total service time of completed requests
+	Worked time.Duration // total time for which completed requests occupied a worker
 	Since  sim.Local     // when this incarnation began
+}
+
+// waitSums holds Counts.Waited and Counts.Area as floats, in nanoseconds. A Duration overflows at 292 years, which the
+// sums of a long overload can reach.
+type waitSums struct{ waited, area float64 }
+
+// waitsAt returns the waits at the given local time, including the queue up to then.
+func (s *Server) waitsAt(now sim.Local) waitSums {
+	w := s.waits
+	w.area += float64(float64(s.queue.len()) * float64(now.Sub(s.changed)))
+	return w
 }
 
 // Add returns the sum of two incarnations' counters, keeping a's Since.
@@ -39,7 +50,7 @@ func (s *Server) CountsAt(now sim.Local) Counts {
 	c.Area += time.Duration(s.queue.len()) * now.Sub(s.changed)
 	for i := range s.workers {
 		if s.workers[i].busy {
-			c.Worked += min(now.Sub(s.workers[i].since), s.workers[i].takes)
+			c.Worked += now.Sub(s.workers[i].since)
 		}
 	}
 	return c

@@ -89,6 +89,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 // counted holds the server's counters and uptime, and the number of responses that its clients received.
 type counted struct {
 	Counts
+	waitSums
 	lived    time.Duration
 	answered int
 }
@@ -106,6 +107,9 @@ func add(sum *counted, l declare.Life) {
 	case *Server:
 		now := l.Local(l.Node)
 		sum.Counts = sum.Add(p.CountsAt(now))
+		w := p.waitsAt(now)
+		sum.waited += w.waited
+		sum.area += w.area
 		sum.lived += now.Sub(p.Counts.Since)
 	case *kv.Client:
 		sum.answered += p.Counts.OK
@@ -131,10 +135,10 @@ func measures(p *declare.Period[counted], workers int) []declare.Measure {
 			return float64(c.Worked), float64(float64(c.lived) * float64(workers))
 		}),
 		p.Mean("queue length", "requests", came, func(c *counted) (part, whole float64) {
-			return float64(c.Area), float64(c.lived)
+			return c.area, float64(c.lived)
 		}),
 		p.Mean("wait for service", "ms", began, func(c *counted) (part, whole float64) {
-			return float64(c.Waited.Seconds() * 1000), float64(c.Began)
+			return c.waited / 1e6, float64(c.Began)
 		}).As(measure.KindLatency),
 		vain,
 	}

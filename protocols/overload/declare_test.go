@@ -83,3 +83,34 @@ func TestAWarmUpCutsQueueStatistics(t *testing.T) {
 	require.Zero(t, got["work in vain"].Value)
 	require.Equal(t, 50, m.Clients().Asked)
 }
+
+// queued returns a server's metrics at the given time, if n requests of a constant service time arrive at time 0.
+func queued(t *testing.T, n uint64, service, at time.Duration, faults ...sim.Fault) map[string]float64 {
+	in := declaretest.Build(t, overload.Protocol(), 1, func(p *overload.Params) { p.Law, p.Service = "constant", service })
+	w, err := sim.New(sim.Config{Nodes: 2, Network: sim.ConstantDelay(0), Faults: faults, New: func(id sim.NodeID) sim.Process {
+		if id == 0 {
+			return in.New(0)
+		}
+		return silent{}
+	}})
+	require.NoError(t, err)
+	defer w.Close()
+	require.NoError(t, w.RunUntil(0))
+	for id := range n {
+		require.NoError(t, w.Inject(1, 0, kv.Request{ID: id + 1}))
+	}
+	return declaretest.ValuesAt(t, w, in, at)
+}
+
+func TestSlowNodeServesSlowly(t *testing.T) {
+	got := queued(t, 2, 10*time.Millisecond, time.Second, sim.Schedule{{Action: sim.Slow{Node: 0, Factor: 10}}})
+	require.Equal(t, (0+100)/2., got["wait for service"])
+	require.Equal(t, 2*0.1, got["utilisation"])
+}
+
+func TestLongWaitsDoNotOverflow(t *testing.T) {
+	const n = 3000 // their waits add up to 513 years
+	got := queued(t, n, time.Hour, n*time.Hour)
+	require.InEpsilon(t, (n-1)/2., got["queue length"], 1e-9)
+	require.InEpsilon(t, (n-1)/2.*3600e3, got["wait for service"], 1e-9)
+}

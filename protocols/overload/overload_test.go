@@ -359,3 +359,31 @@ func TestErrors(t *testing.T) {
 		"overload: Config.Patience is -1ns, want 0s (no limit) or more\noverload: Config.Bug is \"none\", want none or one of no-bound lost-worker lost-request")
 	require.NoError(t, overload.Config{Service: ms, Law: overload.Constant, Workers: 1}.Validate())
 }
+
+// A client issues an operation each second until an outage from 10 s to 15 s, waits for the last, and goes on at 30 s.
+func TestBlockedClientsHaveNotRecovered(t *testing.T) {
+	const second = sim.Time(time.Second)
+	for waitsUntil, want := range map[sim.Time]time.Duration{30: 15 * time.Second, 12: 0} {
+		w := overload.NewWatch(time.Second)
+		for at := range sim.Time(50) {
+			if at == 10 {
+				w.Observe(&sim.Event{Kind: sim.Crashed, Time: at * second})
+			}
+			if at == 15 {
+				w.Observe(&sim.Event{Kind: sim.Recovered, Time: at * second})
+			}
+			if at == waitsUntil {
+				w.Observe(&sim.Event{Kind: sim.Note, Time: at * second, Node: 1, Value: kv.Returned{ID: 10, Outcome: check.OK}})
+			}
+			if at <= 10 || at >= 30 {
+				w.Observe(&sim.Event{Kind: sim.Note, Time: at * second, Node: 1, Value: kv.Invoked{ID: uint64(at)}})
+			}
+			if at < 10 || at >= 30 {
+				w.Observe(&sim.Event{Kind: sim.Note, Time: at * second, Node: 1, Value: kv.Returned{ID: uint64(at), Outcome: check.OK}})
+			}
+		}
+		r := w.Report(50 * second)
+		require.True(t, r.Recovered)
+		require.Equal(t, want, r.After)
+	}
+}

@@ -17,6 +17,7 @@ type Server struct {
 	inner   *kv.Server
 	queue   queue
 	workers []worker
+	waits   waitSums
 	changed sim.Local // when the queue length last changed
 }
 
@@ -24,7 +25,6 @@ type Server struct {
 type worker struct {
 	busy  bool
 	item  waiting
-	takes time.Duration
 	since sim.Local // when the service began
 }
 
@@ -90,7 +90,7 @@ func (s *Server) Timeout(env *sim.Env, tag any) {
 	w := s.workers[i]
 	s.workers[i] = worker{}
 	s.Counts.Served++
-	s.Counts.Worked += w.takes
+	s.Counts.Worked += env.Now().Sub(w.since) // a slow node takes longer than was sampled
 	s.inner.Receive(env, w.item.from, w.item.ask)
 	s.next(env, i)
 }
@@ -122,15 +122,17 @@ func (s *Server) next(env *sim.Env, i int) {
 func (s *Server) serve(env *sim.Env, i int, x waiting) {
 	s.Counts.Began++
 	s.Counts.Waited += env.Now().Sub(x.since)
+	s.waits.waited += float64(env.Now().Sub(x.since))
 	takes := s.cfg.draw(env.Rand())
-	s.workers[i] = worker{true, x, takes, env.Now()}
-	env.After(takes, service(i))
+	s.workers[i] = worker{true, x, env.Now()}
+	env.Work(takes, service(i))
 }
 
 // measure advances the time integral of the queue length to now.
 func (s *Server) measure(env *sim.Env) {
 	now := env.Now()
 	s.Counts.Area += time.Duration(s.queue.len()) * now.Sub(s.changed)
+	s.waits = s.waitsAt(now)
 	s.changed = now
 }
 

@@ -26,6 +26,7 @@ type Watch struct {
 	Seconds []Second
 
 	open   map[operation]sim.Time // when each pending operation was issued
+	ended  []int                  // by second: the operations that ended in it
 	faults measure.FaultWatch
 	from   sim.Time // the end of the warm-up
 }
@@ -69,8 +70,16 @@ func (w *Watch) Observe(e *sim.Event) {
 func (w *Watch) onReturned(e *sim.Event, v kv.Returned) {
 	op := operation{e.Node, v.ID}
 	asked, ok := w.open[op]
+	if !ok {
+		return
+	}
 	delete(w.open, op)
-	if ok && v.Outcome == check.OK && e.Time.Sub(asked) <= w.Good {
+	second := int(e.Time / sim.Time(time.Second))
+	for len(w.ended) <= second {
+		w.ended = append(w.ended, 0)
+	}
+	w.ended[second]++
+	if v.Outcome == check.OK && e.Time.Sub(asked) <= w.Good {
 		w.at(asked).Served++
 		w.at(e.Time).Answered++
 	}
@@ -111,7 +120,8 @@ type Report struct {
 func (w *Watch) Report(end sim.Time) Report {
 	const second = sim.Time(time.Second)
 	judged := min(len(w.Seconds), max(0, int((end-sim.Time(w.Good))/second)))
-	faults := w.withoutHarmless(w.faults.Intervals(measure.Span{From: w.from, To: end}), judged)
+	unhealthy := w.unhealthySeconds()[:judged]
+	faults := withoutHarmless(w.faults.Intervals(measure.Span{From: w.from, To: end}), unhealthy)
 	r := Report{Outage: len(faults) > 0}
 	if r.Outage {
 		r.From = faults[0].From
@@ -137,7 +147,7 @@ func (w *Watch) Report(end sim.Time) Report {
 	for i := from; i < judged; i++ {
 		s := &w.Seconds[i]
 		r.Peak = max(r.Peak, 1+float64(s.Attempts-s.Asked)/r.Before)
-		if i >= to && s.unhealthy() {
+		if i >= to && unhealthy[i] {
 			last = i
 		}
 	}
@@ -151,12 +161,12 @@ func (w *Watch) Report(end sim.Time) Report {
 }
 
 // withoutHarmless removes the later faults from whose start on all seconds were healthy, so that they do not reset the
-// time to recover. Only the given number of seconds can be judged.
-func (w *Watch) withoutHarmless(faults measure.Intervals, judged int) measure.Intervals {
+// time to recover. unhealthy covers the seconds that can be judged.
+func withoutHarmless(faults measure.Intervals, unhealthy []bool) measure.Intervals {
 	for len(faults) > 1 {
 		last := len(faults) - 1
 		start := int(faults[last].From / sim.Time(time.Second))
-		if start >= judged || slices.ContainsFunc(w.Seconds[start:judged], Second.unhealthy) {
+		if start >= len(unhealthy) || slices.Contains(unhealthy[start:], true) {
 			break
 		}
 		faults = faults[:last]
@@ -164,7 +174,21 @@ func (w *Watch) withoutHarmless(faults measure.Intervals, judged int) measure.In
 	return faults
 }
 
-func (s Second) unhealthy() bool { return float64(s.Served) < float64(Enough*float64(s.Asked)) }
+// unhealthySeconds reports for each second whether too few of its operations were served. Closed-loop clients issue
+// nothing while they wait. So a second without new operations stays unhealthy while earlier ones are pending.
+func (w *Watch) unhealthySeconds() []bool {
+	unhealthy := make([]bool, len(w.Seconds))
+	pending := 0
+	for i, s := range w.Seconds {
+		pending += s.Asked
+		if i < len(w.ended) {
+			pending -= w.ended[i]
+		}
+		blocked := s.Asked == 0 && pending > 0 && unhealthy[i-1] // an earlier second issued the pending operations
+		unhealthy[i] = blocked || float64(s.Served) < float64(Enough*float64(s.Asked))
+	}
+	return unhealthy
+}
 
 func sum(list []Second) (t Second) {
 	for _, s := range list {
