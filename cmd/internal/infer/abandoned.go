@@ -13,8 +13,16 @@ const timeoutSlack = 0.1
 // edge is the calls of one service to another.
 type edge struct{ from, to *Service }
 
+// route is the calls of one service to one endpoint of another, or to all of them if endpoint is nil.
+type route struct {
+	edge
+	endpoint *Endpoint
+}
+
+func routeTo(from *Service, to *Endpoint) route { return route{edge{from, to.Service}, to} }
+
 // eachAttempt visits the calls of all requests, except the deliveries of queues.
-func (b *builder) eachAttempt(visit func(edge, *call)) {
+func (b *builder) eachAttempt(visit func(route, *call)) {
 	for i := range b.log.requests {
 		r := &b.log.requests[i]
 		if r.dropped || b.log.operations[r.operation].role == queue {
@@ -23,19 +31,19 @@ func (b *builder) eachAttempt(visit func(edge, *call)) {
 		for j := r.from; j < r.to; j++ {
 			k := &b.log.calls[j]
 			callee := b.endpoints[b.log.requests[k.callee].operation]
-			visit(edge{b.endpoints[r.operation].Service, callee.Service}, k)
+			visit(routeTo(b.endpoints[r.operation].Service, callee), k)
 		}
 	}
 }
 
-// findTimeouts sets the timeout of each edge, from the options or else from the traces. It then turns the failures that
+// findTimeouts sets the timeout of each route, from the options or else from the traces. It then turns the failures that
 // a timeout explains into slow requests, since the scenario would otherwise count them twice: as errors of the callee,
 // and again when its slow requests time out.
 func (b *builder) findTimeouts(entries []int32) {
 	b.timeouts = b.observedTimeouts()
 	inferred := map[string]bool{}
-	b.eachAttempt(func(e edge, k *call) {
-		if given, ok := forCall(b.Timeouts, e); ok {
+	b.eachAttempt(func(e route, k *call) {
+		if given, ok := forCall(b.Timeouts, e.edge); ok {
 			b.timeouts[e] = given
 		} else if timeout := b.timeouts[e]; timeout > 0 && k.failed {
 			inferred[fmt.Sprintf("%s:%s=%v", e.from.Name, e.to.Name, timeout)] = true
@@ -45,7 +53,7 @@ func (b *builder) findTimeouts(entries []int32) {
 		b.note("Callers gave up after a fixed time while the callee worked on, which is taken for a timeout: %s.",
 			some(slices.Sorted(maps.Keys(inferred))))
 	}
-	b.eachAttempt(func(e edge, k *call) {
+	b.eachAttempt(func(e route, k *call) {
 		if k.failed && reaches(k.length(), b.timeouts[e]) {
 			b.excuse(k.callee, b.timeouts[e])
 		}
@@ -64,23 +72,31 @@ func reaches(wait, timeout time.Duration) bool {
 	return timeout > 0 && float64(wait) >= (1-timeoutSlack)*float64(timeout)
 }
 
-// observedTimeouts finds the edges on which callers gave up while the callee was still working. There must be at least
-// two such calls, nearly all of one length, and no call may have lasted much longer.
-func (b *builder) observedTimeouts() map[edge]time.Duration {
-	abandoned := map[edge][]time.Duration{}
-	longest := map[edge]time.Duration{}
-	b.eachAttempt(func(e edge, k *call) {
-		longest[e] = max(longest[e], k.length())
-		if k.failed && !k.clientless && b.log.requests[k.callee].duration > k.length() {
-			abandoned[e] = append(abandoned[e], k.length())
+// observedTimeouts finds the routes on which callers gave up while the callee was still working. There must be at least
+// two such calls, nearly all of one length, and no call may have lasted much longer. A timeout applies to all
+// endpoints of the callee, unless the calls to one of them contradict it.
+func (b *builder) observedTimeouts() map[route]time.Duration {
+	abandoned := map[route][]time.Duration{}
+	longest := map[route]time.Duration{}
+	b.eachAttempt(func(e route, k *call) {
+		for _, e := range []route{e, {edge: e.edge}} {
+			longest[e] = max(longest[e], k.length())
+			if k.failed && !k.clientless && b.log.requests[k.callee].duration > k.length() {
+				abandoned[e] = append(abandoned[e], k.length())
+			}
 		}
 	})
-	timeouts := map[edge]time.Duration{}
+	timeouts := map[route]time.Duration{}
 	for e, lengths := range abandoned {
 		slices.Sort(lengths)
 		timeout := percentile(lengths, 50).Round(time.Millisecond)
 		if len(lengths) >= 2 && reaches(percentile(lengths, 10), timeout) && reaches(timeout, longest[e]) {
 			timeouts[e] = timeout
+		}
+	}
+	for e := range longest {
+		if common, ok := timeouts[route{edge: e.edge}]; ok {
+			timeouts[e] = common
 		}
 	}
 	return timeouts
@@ -101,7 +117,7 @@ func (b *builder) prolong(r *request, extra time.Duration) {
 	for j := r.from; j < r.to; j++ {
 		k := &b.log.calls[j]
 		callee := &b.log.requests[k.callee]
-		own := b.timeouts[edge{b.endpoints[r.operation].Service, b.endpoints[callee.operation].Service}]
+		own := b.timeouts[routeTo(b.endpoints[r.operation].Service, b.endpoints[callee.operation])]
 		if k.failed && reaches(time.Duration(k.end-r.start), r.duration) && !reaches(k.length(), own) {
 			k.failed = false
 			k.end += int64(extra)

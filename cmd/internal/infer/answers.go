@@ -13,7 +13,12 @@ import (
 )
 
 // aliases returns the names by which the options can select a service.
-func (s *Service) aliases() []string { return []string{s.Name, s.original} }
+func (s *Service) aliases() []string {
+	if s.displaced {
+		return []string{s.Name}
+	}
+	return []string{s.Name, s.original}
+}
 
 // forService returns the value that an option gives for a service by its name.
 func forService[T any](values map[string]T, s *Service) (value T, ok bool) {
@@ -71,26 +76,32 @@ func (m *Model) eachEdge(visit func(edge, *Endpoint, *Call)) {
 func (b *builder) checkNames() error {
 	var services, calls []string
 	isService := map[string]bool{"": true}
-	isCall := map[string]bool{}
+	isCall := map[string]bool{"": true} // by the name of the call or of its callee
+	isAwaited := map[string]bool{"": true}
 	for _, s := range b.Services {
 		services = append(services, s.Name)
 		for _, name := range s.aliases() {
 			isService[name] = true
 		}
 	}
-	b.eachEdge(func(e edge, _ *Endpoint, _ *Call) {
+	b.eachEdge(func(e edge, _ *Endpoint, c *Call) {
 		if name := e.aliases()[0]; !isCall[name] {
 			calls = append(calls, name)
 		}
-		for _, name := range e.aliases() {
+		for _, name := range slices.Concat(e.aliases(), e.to.aliases()) {
 			isCall[name] = true
+			isAwaited[name] = isAwaited[name] || !c.Async
 		}
 	})
 	var errs []error
 	check := func(flag string, given []string, ofCalls bool) {
 		for _, name := range given {
 			switch {
-			case isService[name], ofCalls && isCall[name], flag == "retries" && name == b.clientsName():
+			case flag == "fallback" && isCall[name] && !isAwaited[name] && b.Fallbacks[name]:
+				errs = append(errs, fmt.Errorf("--fallback names %q, but no request waits for those calls, want a call that is awaited", name))
+			case !ofCalls && isService[name], ofCalls && isCall[name], flag == "retries" && name == b.clientsName():
+			case isService[name]:
+				errs = append(errs, fmt.Errorf("--%s names %q, which no service calls in the traces, want a callee or caller:callee", flag, name))
 			case ofCalls:
 				errs = append(errs, fmt.Errorf("--%s names %q, which is not a service or a call in the traces, want %s",
 					flag, name, document.OneOf(name, slices.Concat(services, calls))))
@@ -118,7 +129,7 @@ func (b *builder) answerCalls() {
 	b.eachEdge(func(e edge, from *Endpoint, c *Call) {
 		b.answerFallback(e, c)
 		b.answerRetries(e, c)
-		timeout, known := b.timeouts[e]
+		timeout, known := b.timeouts[route{e, c.To}]
 		c.timeout = timeout
 		if !known && !b.noTimeouts() {
 			c.assumed = append(c.assumed, assumed.NoTimeout)
@@ -145,7 +156,7 @@ func (b *builder) answerCalls() {
 			b.assume(format, some(names))
 		}
 	}
-	report(assumed.NoFallback, "A request fails if one of these calls does, since the traces show no failure of them: %s (--fallback).")
+	report(assumed.NoFallback, "A request fails if one of these calls does, since the traces show no fallback for them: %s (--fallback).")
 	report(assumed.NoRetries, "These calls are not retried, since the traces show no failure of them: %s (--retries).")
 	report(assumed.RetryLimit, "The traces show retries of these calls, but not their policy and limit: %s (--retries).")
 	report(assumed.NoTimeout, "These calls have no timeout: %s (--timeout).")

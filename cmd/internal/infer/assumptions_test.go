@@ -31,7 +31,7 @@ func TestOnlyWhatTheTracesDoNotShowIsMarked(t *testing.T) {
 		return each(40, func(tr *tracer, i int) {
 			r := tr.root(9)
 			tr.last().Instance = tr.Intern(fmt.Sprint("pod", i%2))
-			tr.call(r, "ads", 1, 3, failsIf(i == 0))
+			tr.call(r, "ads", 1, 3, failsIf(i < 2))
 			tr.call(r, "db", 4, 6)
 		})
 	}

@@ -10,7 +10,8 @@
 //  3. entries.go decides which requests came from outside, and split.go separates those from unlike inner requests.
 //  4. services.go assigns requests to services and endpoints.
 //  5. endpoint.go fits each endpoint: its calls (uses.go, steps.go), its own time (owntime.go, fit.go) and its errors.
-//     Before that, abandoned.go finds the failures that timeouts and cancellations explain.
+//     Before that, abandoned.go finds the failures that timeouts and cancellations explain, and rounding.go repairs
+//     start times that were rounded to milliseconds.
 //  6. rate.go estimates the rate. load.go counts the instances, and looks for signs of queueing.
 //  7. settings.go and answers.go apply the options, and mark what neither they nor the traces show.
 //

@@ -48,6 +48,7 @@ func (f *fitter) fitCalls(e *Endpoint) {
 	if !slices.ContainsFunc(f.sample, func(i int32) bool { return f.requests[i].to > f.requests[i].from }) {
 		return
 	}
+	f.undoRounding()
 	f.findRetries()
 	for i := range f.sample {
 		f.observe(i)

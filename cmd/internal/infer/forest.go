@@ -25,13 +25,17 @@ type forest struct {
 	offsets  []int32 // the children of span i are siblings[offsets[i]:offsets[i+1]]
 	siblings []int32
 	roots    []int32
+	polls    map[spanName]bool // the consumer spans that only fetch messages; see adopt
 	traces   int
 	skipped  *spans.Skips
 }
 
+// spanName identifies the spans that one piece of code records.
+type spanName struct{ service, name spans.Text }
+
 // newForest sorts the spans of a set in place, and connects them.
 func newForest(set *spans.Set, skipped *spans.Skips) (*forest, error) {
-	f := &forest{spans: set.Spans, skipped: skipped}
+	f := &forest{spans: set.Spans, skipped: skipped, polls: map[spanName]bool{}}
 	slices.SortFunc(f.spans, compareSpans)
 	f.removeDuplicates()
 	f.findParents()

@@ -45,6 +45,9 @@ func (f *forest) adopt(child, linked int) bool {
 		return false
 	case cause.Kind == spans.Producer && (s.Kind == spans.Consumer || parent < 0):
 		s.Kind = spans.Consumer
+		if parent >= 0 && f.spans[parent].Kind == spans.Consumer && f.spans[parent].Name != s.Name {
+			f.polls[spanName{f.spans[parent].Service, f.spans[parent].Name}] = true
+		}
 	case parent >= 0:
 		return false
 	case s.Kind == spans.Consumer:
@@ -66,6 +69,13 @@ func (f *forest) adopt(child, linked int) bool {
 	}
 	f.parent[child] = int32(linked)
 	return true
+}
+
+// onlyPolls reports whether a root span is a consumer's wait for messages. The spans that processed them, if any came, have
+// moved to their producers, and what is left is no user's request.
+func (f *forest) onlyPolls(root int32) bool {
+	s := &f.spans[root]
+	return f.polls[spanName{s.Service, s.Name}] && len(f.children(root)) == 0
 }
 
 // clockSlack is the skew between two hosts that during allows for.

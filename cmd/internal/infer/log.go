@@ -37,6 +37,7 @@ type request struct {
 	weight      float32       // as in spans.Span
 	rateLimited bool
 	failed      bool
+	refused     bool // its response blames the caller
 	abandoned   bool // it failed because its caller timed out or canceled it
 	dropped     bool
 }
@@ -48,6 +49,7 @@ type call struct {
 	failed     bool
 	clientless bool // the times are those of the callee's span
 	follows    bool // the caller is known not to wait
+	awaited    bool // the call outlasts its request only because their start times are rounded
 }
 
 // tree is the range of requests that descend from one root span. The first is the root's.
@@ -68,3 +70,5 @@ type log struct {
 
 func (l *log) callsOf(r *request) []call     { return l.calls[r.from:r.to] }
 func (l *log) operationOf(i int32) operation { return l.operations[l.requests[i].operation] }
+
+func (r *request) end() int64 { return r.start + int64(r.duration) }

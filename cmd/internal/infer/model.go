@@ -57,6 +57,7 @@ type Service struct {
 	Endpoints          []*Endpoint // at least one, the most frequent first
 
 	original                         string // the name in the traces
+	displaced                        bool   // another service has that name in the scenario
 	role                             role
 	database                         bool
 	workersAssumed, instancesCounted bool

@@ -25,6 +25,7 @@ func nameAll(list []*Service) {
 	})
 	taken := map[string]bool{}
 	for _, s := range list {
+		s.displaced = taken[s.original]
 		s.Name = unique(s.original, taken)
 		slices.SortStableFunc(s.Endpoints, func(a, b *Endpoint) int { return cmp.Or(b.Requests-a.Requests, cmp.Compare(a.Name, b.Name)) })
 		used := map[string]bool{}

@@ -52,7 +52,7 @@ func (f *fitter) findStagger(steps [][]*target) {
 		for _, d := range extras[i] {
 			extra += float64(min(d, limit))
 		}
-		if limit > 0 && extra > 0.05*(total[i]+extra) {
+		if limit > time.Microsecond && extra > 0.05*(total[i]+extra) {
 			t := slices.MaxFunc(step, func(a, b *target) int { return a.calls - b.calls })
 			t.Merge = time.Duration(extra / float64(t.calls))
 			f.staggered[i] = limit

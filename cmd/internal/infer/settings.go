@@ -15,7 +15,7 @@ type builder struct {
 	log       *log
 	endpoints []*Endpoint // by operation
 	arrivals  arrivals
-	timeouts  map[edge]time.Duration // those that are known; 0 for none
+	timeouts  map[route]time.Duration // those that are known; 0 for none
 }
 
 // size sets the instances, workers and health checks.

@@ -13,7 +13,12 @@ const (
 	asyncShare  = 0.2
 	maxAttempts = 10   // the most attempts that are assumed when no call ran out of them
 	maxTargets  = 1000 // the most calls that a scenario allows in a list
+	// minTolerated is the number of survived failures that show a fallback. One odd trace must not make a dependency optional.
+	minTolerated = 2
 )
+
+// notAwaited marks a call that is taken for fire-and-forget although most requests outlasted it.
+const notAwaited = "nothing waits for the call"
 
 // settle turns a target's statistics into the settings of its call.
 func (t *target) settle() {
@@ -32,9 +37,13 @@ func (t *target) settle() {
 	if n, err := strconv.Atoi(t.Times); err == nil && !t.Async && t.Parallel == 0 && 2*len(t.awaited) > len(t.present) {
 		t.Need = min(median(t.awaited), n)
 	}
-	t.Fallback = !t.Async && t.Need == 0 && t.tolerated > t.fatal
+	if t.Async && 2*t.allLate < len(t.present) {
+		t.assumed = append(t.assumed, notAwaited)
+	}
+	tolerates := t.Need == 0 && t.tolerated >= minTolerated
+	t.Fallback = !t.Async && tolerates && t.tolerated > t.fatal
 	// Only a failure shows what a caller does about one. A quorum hides a few failures without a fallback.
-	t.fallbackSeen = t.fatal > 0 || t.tolerated > 0 && t.Need == 0
+	t.fallbackSeen = t.fatal > 0 || tolerates
 	t.retriesSeen = t.failures > 0
 	if t.Attempts == 0 {
 		return

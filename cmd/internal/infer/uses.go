@@ -1,6 +1,8 @@
 package infer
 
 import (
+	"math"
+	"slices"
 	"time"
 )
 
@@ -55,8 +57,10 @@ type fitter struct {
 	buffer    []use
 }
 
+func (f *fitter) callee(k call) *Endpoint { return f.endpoints[f.requests[k.callee].operation] }
+
 func (f *fitter) targetOf(k call) *target {
-	callee := f.endpoints[f.requests[k.callee].operation]
+	callee := f.callee(k)
 	t := f.byCallee[callee]
 	if t == nil {
 		t = &target{Call: &Call{To: callee}, retries: true}
@@ -94,7 +98,7 @@ func (f *fitter) use(r *request, k call) use {
 	start, end := time.Duration(k.start-r.start), time.Duration(k.end-r.start)
 	length := end - start
 	u := use{target: f.targetOf(k), attempts: 1, ended: end, failed: k.failed}
-	u.late = k.follows || end-r.duration > max(length/10, 50*time.Microsecond)
+	u.late = k.follows || !k.awaited && end-r.duration > max(length/10, 50*time.Microsecond)
 	rtt := f.rtt
 	if u.target.To.Service == f.local {
 		rtt = 0
@@ -127,9 +131,13 @@ func eachTarget(uses []use, visit func(*target)) {
 }
 
 // findRetries decides for each target whether a call after a failed call is a retry. It is the next call of a loop
-// instead if the number of calls per request varies less than it would with retries merged.
+// instead if the number of calls per request varies less than it would with retries merged, or if a failure does not
+// make another call more likely.
 func (f *fitter) findRetries() {
-	type counts struct{ attempts, calls []int }
+	type counts struct {
+		attempts, calls []int
+		sequels
+	}
 	seen := map[*target]*counts{}
 	for _, i := range f.sample {
 		r := &f.requests[i]
@@ -145,10 +153,43 @@ func (f *fitter) findRetries() {
 				c.attempts, c.calls = append(c.attempts, attempts[t]), append(c.calls, len(t.intervals))
 			}
 		})
+		if r.failed { // the request may have stopped because of the failure
+			continue
+		}
+		followed := map[*target]bool{}
+		for _, u := range slices.Backward(uses) {
+			seen[u.target].add(u, followed[u.target])
+			followed[u.target] = true
+		}
 	}
 	for t, c := range seen {
-		t.retries = variance(c.calls) <= variance(c.attempts)
+		t.retries = variance(c.calls) <= variance(c.attempts) && !c.ignoreFailures()
 	}
+}
+
+// sequels counts how often another call to the same target came after a first attempt, by whether that attempt failed.
+type sequels struct{ successes, afterSuccess, failures, afterFailure float64 }
+
+func (s *sequels) add(u use, followed bool) {
+	switch {
+	case u.attempts > 1:
+		s.failures++
+		s.afterFailure++
+	case u.failed:
+		s.failures++
+	case followed:
+		s.successes++
+		s.afterSuccess++
+	default:
+		s.successes++
+	}
+}
+
+// ignoreFailures reports whether some failures were not repeated, and the others about as often as successes: within
+// three standard deviations.
+func (s *sequels) ignoreFailures() bool {
+	p := s.afterSuccess / max(s.successes, 1)
+	return s.afterFailure < s.failures && s.afterFailure <= s.failures*p+3*math.Sqrt(s.failures*p*(1-p))
 }
 
 // observe adds the request at an index of the sample to the statistics of its targets.
@@ -165,7 +206,14 @@ func (f *fitter) observe(index int) {
 	for _, u := range uses {
 		// A request survived a failed call if it succeeded, or if it went on and failed at another service.
 		wentOn := lastFailure.failed && lastFailure.start >= u.ended && lastFailure.target.To.Service != u.target.To.Service
-		u.target.count(u, !r.failed || wentOn)
+		u.target.count(u)
+		switch {
+		case !u.failed:
+		case !r.failed && !r.refused || wentOn:
+			u.target.tolerated++
+		case r.failed: // a response such as 409 only passes on the callee's objection, and says nothing about its outage
+			u.target.fatal++
+		}
 		distinct[u.target] = true
 		if u.late && !r.failed { // a request that fails abandons its other calls
 			late[u.target]++
@@ -197,8 +245,8 @@ func (f *fitter) observe(index int) {
 	})
 }
 
-// count adds a call to the statistics. If the call failed, survived says whether its request tolerated that.
-func (t *target) count(u use, survived bool) {
+// count adds a call to the statistics.
+func (t *target) count(u use) {
 	t.calls++
 	t.attempts += u.attempts
 	t.failures += u.attempts - 1
@@ -210,10 +258,5 @@ func (t *target) count(u use, survived bool) {
 	}
 	if t.failures++; u.attempts > 1 {
 		t.exhausted++
-	}
-	if survived {
-		t.tolerated++
-	} else {
-		t.fatal++
 	}
 }

@@ -20,7 +20,7 @@ type walker struct {
 func newLog(f *forest) (l *log, skewed int) {
 	w := &walker{forest: f, indexes: map[operation]int32{}, log: log{answered: map[[2]int32]int{}}}
 	for _, root := range f.roots {
-		if from := int32(len(w.requests)); w.usable(root) {
+		if from := int32(len(w.requests)); w.usable(root) && !f.onlyPolls(root) {
 			w.request(root)
 			w.trees = append(w.trees, tree{from, int32(len(w.requests)), new(f.spans[root]), f.parent[root] == missingParent})
 		}
@@ -51,7 +51,7 @@ func (w *walker) intern(op operation) int32 {
 func (w *walker) begin(op operation, s *spans.Span) int32 {
 	w.requests = append(w.requests, request{
 		operation: w.intern(op), instance: s.Instance, start: s.Start, duration: s.Duration, gap: -1, failed: s.Is(spans.Failed),
-		weight: s.Weight, rateLimited: s.Is(spans.RateLimited),
+		weight: s.Weight, rateLimited: s.Is(spans.RateLimited), refused: s.Is(spans.Refused),
 	})
 	return int32(len(w.requests) - 1)
 }

@@ -208,6 +208,8 @@ func (d *draft) classify(set *Set) {
 	}
 	if d.attributes.failed(d.failed) {
 		flags |= Failed
+	} else if d.Kind == Server && d.attributes.hasErrorCode() {
+		flags |= Refused
 	}
 	if d.proxy() {
 		flags |= Proxy

@@ -75,6 +75,7 @@ func read(text string) (*Set, error) {
 func requireTheTwoSpans(t *testing.T, s *Set) {
 	t.Helper()
 	s.Identify()
+	s.Spans[0].Flags &^= Refused // only the Jaeger export has a 404
 	const start = 1700000000 * int64(time.Second)
 	web, host := s.Intern("web"), s.Intern("h1")
 	require.Equal(t, []Span{
@@ -295,4 +296,12 @@ func FuzzRead(f *testing.F) {
 			require.True(t, span.ID != 0 && span.Start >= 0 && span.End() >= span.Start && span.Kind >= Internal && span.Kind <= Consumer, "%+v", span)
 		}
 	})
+}
+
+func TestResponseThatBlamesTheCallerIsRefused(t *testing.T) {
+	for status, want := range map[string]Flags{"404": Refused, "503": Failed} {
+		s, err := read(strings.Replace(jaegerOne, "404", status, 1))
+		require.NoError(t, err)
+		require.Equal(t, want, s.Spans[0].Flags)
+	}
 }

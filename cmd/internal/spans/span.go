@@ -62,6 +62,7 @@ const (
 	NoKind                        // the span states no kind
 	RateLimited                   // a rate limiter sampled the trace, so its sampling probability is unknown
 	Linked                        // the span begins a request whose parent is known only from a link
+	Refused                       // a server's response blames the caller: HTTP 4xx, or a gRPC status like it
 )
 
 // TraceID identifies a trace. The high half comes first.

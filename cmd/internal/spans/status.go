@@ -60,3 +60,12 @@ func (a *attributes) failed(status bool) bool {
 	tagged := a.ranks[attrError] > 0 && !strings.EqualFold(a.values[attrError], "false") // Zipkin's tag may be empty
 	return status || tagged || isError(a.values[attrStatus])
 }
+
+// hasErrorCode reports whether a span's gRPC or HTTP status is an error of either side.
+func (a *attributes) hasErrorCode() bool {
+	if code := a.grpcCode(); code != "" && code != "ok" {
+		return true
+	}
+	text := a.values[attrHTTPStatus]
+	return len(text) == 3 && text >= "400"
+}
