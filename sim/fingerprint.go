@@ -227,7 +227,7 @@ func (f *hasher) foldElements(h uint64, v reflect.Value) uint64 {
 func (f *hasher) foldEntries(h uint64, v reflect.Value) uint64 {
 	f.items += uint64(v.Len()) // a statistic of the cost of hashing
 	var sum uint64
-	for it := v.MapRange(); it.Next(); {
+	for it := v.MapRange(); it.Next(); { //det:ok a sum does not depend on the order
 		f.forgetPreceding() // an entry's hash must not depend on the entry before it
 		entry := f.foldValue(0, it.Key())
 		entry = f.foldValue(entry, it.Value())

@@ -4,10 +4,12 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"slices"
 	"strconv"
 	"strings"
 
 	"golang.org/x/tools/go/analysis"
+	"golang.org/x/tools/go/types/typeutil"
 )
 
 // Analyzer reports constructs that break determinism.
@@ -42,13 +44,22 @@ var bannedTime = set("Now Since Until Sleep After AfterFunc Tick NewTimer NewTic
 var exactMath = set(`Abs Ceil Copysign FMA Float32bits Float32frombits Float64bits Float64frombits Floor Frexp Inf IsInf
 	IsNaN Ldexp Max Min Mod Modf NaN Nextafter Round RoundToEven Signbit Sqrt Trunc`)
 
-// unordered are the functions of package maps that expose map iteration order.
-var unordered = set("All Keys Values")
+// unordered are the functions that expose map iteration order.
+var unordered = map[string]map[string]bool{
+	"maps":                  set("All Keys Values"),
+	"golang.org/x/exp/maps": set("Keys Values"),
+}
+
+// unorderedMethods are the methods that expose it, by their full names.
+var unorderedMethods = set("(reflect.Value).MapKeys (reflect.Value).MapRange")
+
+// printing are the functions of package fmt that format their arguments.
+var printing = set("Append Appendf Appendln Errorf Fprint Fprintf Fprintln Print Printf Println Sprint Sprintf Sprintln")
 
 // unstable are sorts that leave equal elements in any order.
 var unstable = map[string]map[string]bool{
 	"sort":   set("Slice Sort"),
-	"slices": set("SortFunc"),
+	"slices": set("SortFunc SortedFunc"),
 }
 
 func set(words string) map[string]bool {
@@ -61,11 +72,13 @@ func set(words string) map[string]bool {
 
 type checker struct {
 	*analysis.Pass
-	excused map[string]map[int]bool // file, line
+	excused map[string]map[int]bool     // file, line
+	aliases map[types.Object]*types.Var // the package-level variable that a local one refers to, at the point of the walk
+	methods map[*types.Func]*ast.FuncDecl
 }
 
 func run(pass *analysis.Pass) (any, error) {
-	c := &checker{pass, map[string]map[int]bool{}}
+	c := &checker{pass, map[string]map[int]bool{}, map[types.Object]*types.Var{}, methodsOf(pass)}
 	for _, f := range pass.Files {
 		if strings.HasSuffix(pass.Fset.Position(f.Pos()).Filename, "_test.go") {
 			continue
@@ -132,9 +145,7 @@ func (c *checker) node(n ast.Node, parents []ast.Node) {
 	case *ast.SelectorExpr:
 		c.function(n, parents)
 	case *ast.CallExpr:
-		if f, ok := n.Fun.(*ast.Ident); ok && len(n.Args) > 0 && (f.Name == "delete" || f.Name == "clear") {
-			c.state(n.Args[0])
-		}
+		c.call(n)
 	case *ast.BasicLit:
 		if n.Kind == token.STRING && strings.Contains(n.Value, "%p") {
 			c.report(n.Pos(), "%p", "addresses differ from run to run")
@@ -143,30 +154,36 @@ func (c *checker) node(n ast.Node, parents []ast.Node) {
 		c.product(n, parents)
 	case *ast.AssignStmt:
 		c.assign(n)
-	case *ast.IncDecStmt:
-		c.state(n.X)
+	}
+	c.state(n)
+}
+
+// call reports the calls whose arguments make them expose map order or an address.
+func (c *checker) call(n *ast.CallExpr) {
+	fn, ok := typeutil.Callee(c.TypesInfo, n).(*types.Func)
+	if !ok || fn.Pkg() == nil || len(n.Args) == 0 {
+		return
+	}
+	switch name := fn.FullName(); {
+	case (name == "maps.DeleteFunc" || name == "maps.EqualFunc") && hasEffect(n.Args[len(n.Args)-1]):
+		c.report(n.Pos(), name+" with an effect", "the order differs from run to run: sort the keys, or add //det:ok with a reason")
+	case fn.Pkg().Path() == "fmt" && printing[fn.Name()] && !slices.ContainsFunc(n.Args, c.excusesPointers):
+		for _, arg := range n.Args[min(fn.Signature().Params().Len()-1, len(n.Args)):] {
+			if printsAsAddress(c.TypesInfo.TypeOf(arg)) {
+				c.report(arg.Pos(), "printing a pointer", "addresses differ from run to run")
+			}
+		}
 	}
 }
 
-func (c *checker) under(x ast.Expr) types.Type {
-	if t := c.TypesInfo.TypeOf(x); t != nil {
-		return t.Underlying()
-	}
-	return nil
-}
-
-// isMap reports whether t is a map type or, for a type parameter, whether it may be one.
-func isMap(t types.Type) bool {
-	p, ok := t.(*types.TypeParam)
-	if !ok {
-		_, ok := t.Underlying().(*types.Map)
-		return ok
-	}
-	constraint := p.Constraint().Underlying().(*types.Interface)
-	for i := range constraint.NumEmbeddeds() {
-		union, ok := constraint.EmbeddedType(i).(*types.Union)
-		for k := 0; ok && k < union.Len(); k++ {
-			if isMap(union.Term(k).Type()) {
+// hasEffect reports whether a function literal has a statement that may change something.
+func hasEffect(literal ast.Expr) bool {
+	for n := range ast.Preorder(literal) {
+		switch n := n.(type) {
+		case *ast.IncDecStmt, *ast.ExprStmt:
+			return true
+		case *ast.AssignStmt:
+			if n.Tok != token.DEFINE {
 				return true
 			}
 		}
@@ -174,9 +191,56 @@ func isMap(t types.Type) bool {
 	return false
 }
 
+// excusesPointers reports whether x is a format with %T, which prints no address, or with %p, which has its own report.
+func (c *checker) excusesPointers(x ast.Expr) bool {
+	v := c.TypesInfo.Types[x].Value
+	return v != nil && (strings.Contains(v.ExactString(), "%T") || strings.Contains(v.ExactString(), "%p"))
+}
+
+// printsAsAddress reports whether package fmt prints a value of type t as an address.
+func printsAsAddress(t types.Type) bool {
+	for _, name := range []string{"String", "Error", "Format"} {
+		if types.NewMethodSet(t).Lookup(nil, name) != nil {
+			return false
+		}
+	}
+	switch t := t.Underlying().(type) {
+	case *types.Signature:
+		return true
+	case *types.Pointer:
+		switch t.Elem().Underlying().(type) {
+		case *types.Basic, *types.Pointer:
+			return true
+		}
+	}
+	return false
+}
+
+func isMap(t types.Type) bool {
+	return mayBe(t, func(t types.Type) bool {
+		_, ok := t.(*types.Map)
+		return ok
+	})
+}
+
+// mayBe reports whether the underlying type of t matches or, for a type parameter, whether one that it allows does.
+func mayBe(t types.Type, matches func(types.Type) bool) bool {
+	switch t := t.Underlying().(type) {
+	case *types.Interface: // the constraint of a type parameter
+		return slices.ContainsFunc(slices.Collect(t.EmbeddedTypes()), func(t types.Type) bool { return mayBe(t, matches) })
+	case *types.Union:
+		return slices.ContainsFunc(slices.Collect(t.Terms()), func(term *types.Term) bool { return mayBe(term.Type(), matches) })
+	default:
+		return matches(t)
+	}
+}
+
 // function reports any reference to a standard library function that simulated code must not call.
 func (c *checker) function(n *ast.SelectorExpr, parents []ast.Node) {
 	fn, ok := c.TypesInfo.Uses[n.Sel].(*types.Func)
+	if ok && unorderedMethods[fn.FullName()] {
+		c.report(n.Pos(), "reflect.Value."+fn.Name(), "the order differs from run to run: sort the keys, and add //det:ok with that reason")
+	}
 	if !ok || fn.Pkg() == nil || fn.Signature().Recv() != nil {
 		return
 	}
@@ -186,7 +250,7 @@ func (c *checker) function(n *ast.SelectorExpr, parents []ast.Node) {
 		c.report(n.Pos(), "time."+name, "simulated code reads its time from Env")
 	case path == "math" && !exactMath[name]:
 		c.report(n.Pos(), "math."+name, "its last bit differs between platforms: use the function in models/dist")
-	case path == "maps" && unordered[name] && !c.sorted(parents):
+	case unordered[path][name] && !c.sorted(parents):
 		c.report(n.Pos(), "maps."+name, "the order differs from run to run: use slices.Sorted(maps.Keys(m)), or add //det:ok with a reason")
 	case unstable[path][name]:
 		c.report(n.Pos(), path+"."+name, "it leaves ties in any order: use a stable sort, or add //det:ok with the reason why there are no ties")
@@ -239,46 +303,15 @@ func (c *checker) product(m *ast.BinaryExpr, parents []ast.Node) {
 }
 
 func (c *checker) float(x ast.Expr) bool {
-	b, ok := c.under(x).(*types.Basic)
-	return ok && b.Info()&(types.IsFloat|types.IsComplex) != 0
+	t := c.TypesInfo.TypeOf(x)
+	return t != nil && mayBe(t, func(t types.Type) bool {
+		b, ok := t.(*types.Basic)
+		return ok && b.Info()&(types.IsFloat|types.IsComplex) != 0
+	})
 }
 
 func (c *checker) assign(n *ast.AssignStmt) {
 	if n.Tok == token.MUL_ASSIGN && c.float(n.Lhs[0]) {
 		c.report(n.Pos(), "x *= y of floats", "some platforms fuse it with a later sum: write x = float64(x*y)")
-	}
-	if n.Tok == token.DEFINE {
-		return
-	}
-	for _, x := range n.Lhs {
-		c.state(x)
-	}
-}
-
-// state reports a write to a package-level variable or to something inside it.
-func (c *checker) state(x ast.Expr) {
-	at := x.Pos()
-	for {
-		switch y := x.(type) {
-		case *ast.ParenExpr:
-			x = y.X
-		case *ast.IndexExpr:
-			x = y.X
-		case *ast.StarExpr:
-			x = y.X
-		case *ast.SelectorExpr:
-			if v, ok := c.TypesInfo.Uses[y.Sel].(*types.Var); ok && !v.IsField() {
-				x = y.Sel
-			} else {
-				x = y.X
-			}
-		case *ast.Ident:
-			if v, ok := c.TypesInfo.Uses[y].(*types.Var); ok && v.Pkg() != nil && v.Parent() == v.Pkg().Scope() {
-				c.report(at, "change of package-level "+v.Name(), "worlds would share it")
-			}
-			return
-		default:
-			return
-		}
 	}
 }

@@ -9,6 +9,16 @@
 //
 // To suppress a report for a line that provably cannot affect a run, put a comment with //det:ok and the reason on that
 // line or the one above. Test files are not checked.
+//
+// # Limits
+//
+// detvet reads one package at a time, and does not follow values through calls or data structures. It misses:
+//
+//   - a change of a package-level variable by a function that gets it as an argument, by a method of another package or
+//     of an interface, or through a reference that is kept in a field. It does know the functions of slices, sort and maps.
+//   - map order that a callback of maps.DeleteFunc or maps.EqualFunc exposes, unless it is a literal with a statement
+//     that has an effect; and map order in reflect.Value.Seq, reflect.Value.Seq2 or other libraries.
+//   - an address that is printed from within a struct, a slice, a map or an interface, or by a package other than fmt.
 package main
 
 import (

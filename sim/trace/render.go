@@ -258,7 +258,7 @@ func (p *printer) list(v reflect.Value) {
 // identical.
 func (p *printer) mapping(v reflect.Value) {
 	entries := make([]string, 0, v.Len())
-	for _, k := range v.MapKeys() {
+	for _, k := range v.MapKeys() { //det:ok the entries are sorted below
 		entry := printer{limit: maxText, depth: p.depth}
 		entry.print(k)
 		entry.puts(":")

@@ -173,7 +173,7 @@ func (c *copier) referent(v reflect.Value) reflect.Value {
 	c.hasContainer = true
 	entries := reflect.MakeMapWithSize(v.Type(), v.Len())
 	c.copies[key] = entries
-	for it := v.MapRange(); it.Next(); {
+	for it := v.MapRange(); it.Next(); { //det:ok the entries go into another map
 		entries.SetMapIndex(c.copyOf(it.Key()), c.copyOf(it.Value()))
 	}
 	return entries

@@ -154,7 +154,7 @@ func (s *scanner) scanEntries(v reflect.Value) {
 		key, value reflect.Value
 	}
 	var entries []mapEntry
-	for it := v.MapRange(); it.Next(); {
+	for it := v.MapRange(); it.Next(); { //det:ok the entries are sorted below, and ties are skipped
 		entries = append(entries, mapEntry{s.prints.Of(it.Key().Interface()), it.Key(), it.Value()})
 	}
 	sort.SliceStable(entries, func(i, j int) bool { return entries[i].order < entries[j].order })
