@@ -16,7 +16,7 @@ func (l Lomax) tailHazard(x float64) float64       { return float64(l.Shape * lo
 func (l LogNormal) tailHazard(x float64) float64 {
 	z := l.z(x)
 	square := float64(z * z)
-	return square/2 + log(z*math.Sqrt(2*math.Pi)) - log1p((3/square-1)/square)
+	return float64(square/2) + log(float64(z*math.Sqrt(2*math.Pi))) - log1p((3/square-1)/square)
 }
 
 // tailHazard uses the series for the incomplete gamma function (Abramowitz and Stegun, 6.5.32).

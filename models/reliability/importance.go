@@ -115,7 +115,8 @@ func (c *decisions) fussellVesely(list []Importance, first []int, system float64
 	}
 	for _, pool := range c.pools { // a member is in a cut set only if enough others are down too
 		fewer, exactly, _ := c.others(pool)
-		list[pool.members[0]].FussellVesely *= fewer + exactly
+		first := &list[pool.members[0]]
+		first.FussellVesely = float64(first.FussellVesely * (fewer + exactly))
 	}
 	c.truncate(nodes)
 }

@@ -34,8 +34,8 @@ func integrateFrom(f func(float64) float64, a, scale float64) float64 {
 func integrateInPieces(f func(float64) float64, a, scale, rough float64) float64 {
 	tolerance := float64(1e-12 * rough)
 	sum := 0.
-	for length := scale; !math.IsInf(a+length, 1); length *= 2 {
-		piece := simpson(f, a, a+length, f(a), f(a+length/2), f(a+length), tolerance)
+	for length := scale; !math.IsInf(a+length, 1); length += length {
+		piece := simpson(f, a, a+length, f(a), f(a+float64(length/2)), f(a+length), tolerance)
 		sum += piece
 		if piece <= tolerance && sum >= rough/2 {
 			break

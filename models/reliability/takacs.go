@@ -55,7 +55,7 @@ const countless = 1e9
 // standardScore returns by how many standard deviations x exceeds the total repair time of the failures in t - x.
 func (a Alternating) standardScore(x, t float64) float64 {
 	failures := (t - x) / a.MTTF
-	return (x/a.MTTR - failures) / math.Sqrt(2*failures)
+	return (x/a.MTTR - failures) / math.Sqrt(float64(2*failures))
 }
 
 func repairsWithin(n int, x float64) float64 {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"reflect"
 	"regexp"
-	"runtime"
+	"runtime" //det:ok only for the names of functions, which are the same in every run
 	"slices"
 
 	"lightcone/internal/search/untimed"
