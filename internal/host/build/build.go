@@ -150,7 +150,7 @@ func (b *builder) compile(ctx context.Context, binary string) error {
 	if err := b.writeOverlay(index); err != nil {
 		return err
 	}
-	args, err := b.arguments(binary, index)
+	args, err := b.arguments(ctx, binary, index)
 	if err != nil {
 		return err
 	}

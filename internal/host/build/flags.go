@@ -1,6 +1,7 @@
 package build
 
 import (
+	"context"
 	"regexp"
 	"slices"
 	"strings"
@@ -90,7 +91,7 @@ func (b *builder) selection() []string {
 }
 
 // arguments returns the arguments of the go command that builds a binary with an overlay.
-func (b *builder) arguments(binary, overlay string) ([]string, error) {
+func (b *builder) arguments(ctx context.Context, binary, overlay string) ([]string, error) {
 	args := []string{"build"}
 	if b.Kind.isTest() {
 		args = []string{"test", "-c", "-vet=off"}
@@ -102,7 +103,7 @@ func (b *builder) arguments(binary, overlay string) ([]string, error) {
 	}
 	args = append(args, "-trimpath=false") // the runtime tells the standard library from the program by their paths
 
-	linker, err := b.Kind.patch().LinkerFlags(b.tools.Root)
+	linker, err := b.Kind.patch().LinkerFlags(func() ([]string, error) { return b.listStandard(ctx, overlay) })
 	if err != nil {
 		return nil, err
 	}
@@ -126,6 +127,13 @@ func (b *builder) arguments(binary, overlay string) ([]string, error) {
 		args = append(args, patch.ProgramFlags(b.Package[0])...)
 	}
 	return append(args, b.Package...), nil
+}
+
+// listStandard returns the import paths of the standard library, with those that an overlay adds to it.
+func (b *builder) listStandard(ctx context.Context, overlay string) ([]string, error) {
+	args := slices.Concat([]string{"list", "-e", "-find"}, b.selection(), []string{"-overlay=" + overlay, "std"})
+	out, err := Output(b.tools.Go(ctx, args...))
+	return strings.Fields(string(out)), err
 }
 
 // TestSelection returns the flags that make go list select the files that a [Test] with the given flags is built from.

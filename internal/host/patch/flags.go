@@ -28,14 +28,15 @@ const AssemblerFlags = "-asmflags=golang.org/x/sys/unix=" +
 	"'-D=SYSCALL=RET syscall·rawSyscallNoError(SB)' '-D=SVC=RET syscall·rawSyscallNoError(SB)' " +
 	"-D=runtime·entersyscall=runtime·simNothing"
 
-// LinkerFlags returns the flags for the linker.
-func (p Patch) LinkerFlags(goroot string) (string, error) {
+// LinkerFlags returns the flags for the linker. listStandard returns the import paths of the patched standard library,
+// which a program with package guest initializes before the simulation starts.
+func (p Patch) LinkerFlags(listStandard func() ([]string, error)) (string, error) {
 	const always = "-checklinkname=0" // without intrinsics, package sync links to internal/runtime/atomic
 	if !p.hasGuest() {
 		return always, nil
 	}
-	folders, err := standardFolders(goroot)
-	return always + " " + folders, err
+	packages, err := listStandard()
+	return always + " -X 'runtime.simStandardPackages= " + strings.Join(packages, " ") + " '", err
 }
 
 // ProgramFlags returns the flags that link package guest into a main package; see programEdits.

@@ -2,9 +2,7 @@ package patch
 
 import (
 	"io/fs"
-	"os"
 	"path"
-	"path/filepath"
 	"reflect"
 	"regexp"
 	"strings"
@@ -59,15 +57,3 @@ func guestFiles() (map[string]string, error) {
 
 // movedImport returns the new path of an import. Both are quoted.
 func movedImport(quoted string) string { return `"` + guestFolder + "/" + path.Base(quoted) }
-
-// standardFolders returns the linker flag that tells the runtime which packages to initialize before the simulation starts.
-func standardFolders(goroot string) (string, error) {
-	entries, err := os.ReadDir(filepath.Join(goroot, "src"))
-	names := " "
-	for _, e := range entries {
-		if e.IsDir() && e.Name() != "cmd" {
-			names += e.Name() + " "
-		}
-	}
-	return "-X 'runtime.simStandardFolders=" + names + "'", err
-}
