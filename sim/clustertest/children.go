@@ -50,6 +50,8 @@ func (s *simulation) configureChildren(cfg *kernel.Config) error {
 			s.configureProgram(id, &cfg.Programs[i])
 		case n.ownProcess:
 			cfg.Programs[i].Command, err = s.ownCommand(id)
+			// As in a shared process, only a client ends, and only by returning from its main function.
+			cfg.Programs[i].MayExit = func() bool { return n.client && s.mains[id] == 0 }
 		}
 		if err != nil {
 			return err
@@ -165,12 +167,13 @@ func (s *simulation) failFrom(c kernel.Caller, f *host.Failure, goroutine uint64
 // serveParent runs the one node of a child process. It does not return.
 func (s *simulation) serveParent() {
 	n := s.cluster.nodes[*s.job.Node]
+	hasFailed := watchFailures(s.t)
 	kernel.ServeParent(kernel.Child{
 		Main:        func() { runOwnMain(n) },
 		Inherited:   startEnvironment,
 		Environment: os.Environ(),
-		Logged: func(c kernel.Caller) {
-			if s.t.Failed() {
+		AfterEvent: func(c kernel.Caller) { // the process may not live to see another event
+			if hasFailed() {
 				s.failFrom(c, &host.Failure{Verdict: sim.Violation, Symptom: testFailed, Detail: "see the log"}, 0)
 			}
 		},

@@ -20,6 +20,13 @@ func SetWorkerEnvironment(t *testing.T, setting string) {
 // InWorker reports whether this process is a worker.
 func InWorker() bool { return kernel.Patched != nil }
 
+// OwnProcesses gives every node of a cluster a process of its own.
+func OwnProcesses(c *Cluster) {
+	for i := range c.nodes {
+		c.nodes[i].ownProcess = true
+	}
+}
+
 const RaceEnabled = raceEnabled
 
 // ForgetInterrupt lets hunts start again after one was interrupted, as they would in a new process.

@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -89,6 +90,13 @@ func TestFailures(t *testing.T) {
 			c.Restart = time.Second
 			c.Client("solo", does(func() { os.Exit(2) }))
 		}, []string{"exit status 2 at failure_test.go:[0-9]+ on solo"}},
+		"client exit with status 0": {alone(func() { os.Exit(0) }), []string{"exit status 0 at failure_test.go:[0-9]+ on solo"}},
+		"server exit with status 0": {func(c *cluster) {
+			c.Node("server", does(func() { os.Exit(0) }))
+		}, []string{"exit status 0 at failure_test.go:[0-9]+ on server"}},
+		"main error": {func(c *cluster) {
+			c.Node("server", func() error { return errors.New("no quorum") })
+		}, []string{"main returned an error on server: no quorum"}},
 		"lock order": {func(c *cluster) {
 			c.Node("server", does(func() {
 				var a, b sync.Mutex
@@ -181,32 +189,86 @@ func TestFailures(t *testing.T) {
 			c.Faults = schedule(at(1, sim.TearWrites{P: 1}))
 		}, []string{`the fault "tear writes of server with 1" is not supported`}},
 	} {
-		t.Run(name, func(t *testing.T) { fails(t, 1, test.setup, test.want...) })
+		t.Run(name, func(t *testing.T) {
+			if slices.Contains(sharesMemory, name) {
+				fails(t, 1, test.setup, test.want...)
+				return
+			}
+			inBothPlaces(t, func(t *testing.T, place placer) { fails(t, 1, place(test.setup), test.want...) })
+		})
 	}
 }
+
+// sharesMemory lists the cases of TestFailures whose checks see a node's variables, which OwnProcess rules out.
+var sharesMemory = []string{"invariant", "blocked check"}
 
 func TestCgoIsRefused(t *testing.T) {
 	if cgo.Call == nil {
 		t.Skip("cgo is disabled")
 	}
-	fails(t, 1, alone(cgo.Call), "cgo cannot be simulated")
+	inBothPlaces(t, func(t *testing.T, place placer) { fails(t, 1, place(alone(cgo.Call)), "cgo cannot be simulated") })
 }
 
-func TestAssertionsFailTheRun(t *testing.T) {
+func TestAssertionsFailTheRun(t *testing.T) { inBothPlaces(t, testAssertions) }
+
+func testAssertions(t *testing.T, place placer) {
+	server := func(main func()) func(*cluster) {
+		return place(func(c *cluster) { c.Node("server", does(main)) })
+	}
 	t.Run("in a node", func(t *testing.T) {
-		fails(t, 1, alone(func() { t.Fatal("wrong answer") }), "the test failed", `solo \| +failure_test.go:\d+: wrong answer`)
+		fails(t, 1, place(alone(func() { t.Fatal("wrong answer") })), "the test failed", `solo \| +failure_test.go:\d+: wrong answer`)
+	})
+	t.Run("Fail", func(t *testing.T) { fails(t, 1, server(t.Fail), "the test failed") })
+	t.Run("FailNow", func(t *testing.T) { fails(t, 1, server(t.FailNow), "the test failed") })
+	t.Run("of an enclosing test", func(inner *testing.T) {
+		fails(inner, 1, server(func() { t.Error("wrong sum") }), "the test failed", "wrong sum")
 	})
 	t.Run("in a cleanup function", func(t *testing.T) {
-		fails(t, 1, func(c *cluster) {
+		fails(t, 1, place(func(c *cluster) {
 			c.Node("server", does(func() {}))
 			t.Cleanup(func() { t.Error("missing call") })
-		}, "the test failed", "missing call")
+		}), "the test failed", "missing call")
 	})
 	t.Run("in a check", func(t *testing.T) {
-		fails(t, 1, func(c *cluster) {
+		fails(t, 1, place(func(c *cluster) {
 			c.Node("server", does(func() {}))
 			c.Finally("", does(func() { t.Fatal("wrong total") }))
-		}, "the test failed", "wrong total")
+		}), "the test failed", "wrong total")
+	})
+	t.Run("after a check that skips", func(t *testing.T) {
+		fails(t, 1, place(func(c *cluster) {
+			c.Node("server", does(func() {}))
+			c.Finally("first", does(t.SkipNow))
+			c.Finally("second", func() error { return errors.New("wrong total") })
+		}), "a check has skipped the test")
+	})
+}
+
+func TestServerRestartsAfterExitWithStatus0(t *testing.T) {
+	inBothPlaces(t, func(t *testing.T, place placer) {
+		passes(t, 1, place(func(c *cluster) {
+			c.Restart = time.Second
+			c.Duration = 1500 * time.Millisecond
+			db := c.Node("db", does(func() { os.Exit(0) }))
+			c.Property(sim.Property{Name: "restarts", Mode: sim.Sometimes, Check: func(v sim.View) error {
+				if v.Incarnation(db) == 0 {
+					return errors.New("not yet")
+				}
+				return nil
+			}})
+		}))
+	})
+}
+
+func TestNodeStartsInItsFolderAfterRemovingIt(t *testing.T) {
+	inBothPlaces(t, func(t *testing.T, place placer) {
+		passes(t, 1, place(func(c *cluster) {
+			c.Node("db", func() error {
+				require.Equal(t, "/data", must(os.Getwd()))
+				return errors.Join(os.WriteFile("state", nil, 0o644), os.RemoveAll("/data"))
+			})
+			c.Faults = schedule(at(time.Second, sim.Kill{}), at(2*time.Second, sim.Recover{}))
+		}))
 	})
 }
 

@@ -56,6 +56,23 @@ func fails(t *testing.T, n int, setup func(*cluster), patterns ...string) string
 	return report
 }
 
+// inBothPlaces runs a test twice. place wraps a setup function, so that the nodes share a process, or each has its own.
+func inBothPlaces(t *testing.T, test func(t *testing.T, place placer)) {
+	t.Run("shared", func(t *testing.T) {
+		test(t, func(setup func(*cluster)) func(*cluster) { return setup })
+	})
+	t.Run("own", func(t *testing.T) {
+		test(t, func(setup func(*cluster)) func(*cluster) {
+			return func(c *cluster) {
+				setup(c)
+				clustertest.OwnProcesses(c)
+			}
+		})
+	})
+}
+
+type placer func(setup func(*cluster)) func(*cluster)
+
 // alone returns the setup of a cluster with one client.
 func alone(main func()) func(*cluster) {
 	return func(c *cluster) { c.Client("solo", does(main)) }

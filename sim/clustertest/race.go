@@ -4,7 +4,6 @@ package clustertest
 
 import (
 	"math"
-	"reflect"
 	"sync/atomic"
 	"testing"
 )
@@ -16,15 +15,9 @@ const raceEnabled = true
 //
 // Package testing fails a test if the number of races exceeds lastRaceErrors, and has no option for that.
 func keepRacesFromFailing(t testing.TB) {
-	test := reflect.Indirect(reflect.ValueOf(t))
-	if wrapped := test.FieldByName("TB"); wrapped.IsValid() {
-		keepRacesFromFailing(wrapped.Interface().(testing.TB))
-		return
-	}
 	// Each enclosing test would report the race when it ends.
-	for test.IsValid() && test.FieldByName("lastRaceErrors").IsValid() {
+	for _, test := range enclosingTests(t) {
 		reported := test.FieldByName("lastRaceErrors").Addr().UnsafePointer()
 		(*atomic.Int64)(reported).Store(math.MaxInt64)
-		test = test.FieldByName("parent").Elem()
 	}
 }

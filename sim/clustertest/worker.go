@@ -56,6 +56,8 @@ func work(t testing.TB, j job, setup func(*Cluster)) {
 		t.SkipNow()
 	}
 	s.prepared.Store(true)
+	hasFailed := watchFailures(t)
+	returned := false
 	defer func() { // also after t.Fatal in a check
 		done.Store(true)
 		s.checkTest()
@@ -63,12 +65,15 @@ func work(t testing.TB, j job, setup func(*Cluster)) {
 			f := &host.Failure{Verdict: sim.Panicked, Symptom: "a check panicked", Detail: fmt.Sprintf("%v\n%s", p, debug.Stack())}
 			f.Cause = program.CauseOf(fmt.Sprint(p), s.peers)
 			s.failures = slices.Insert(s.failures, 0, f)
+		} else if !returned && !hasFailed() { // the remaining events and checks have not run, so this is no pass
+			s.fail(host.Invalid.Failure("a check has skipped the test", "call t.Skip before Run, or return nil from the check"), sim.Nobody)
 		}
 		s.send(message{Outcome: s.outcome()})
 		s.machine.Close()
 		kernel.Patched.Stop()
 	}()
 	s.run()
+	returned = true
 	t.SkipNow() // the rest of the test belongs to the test process
 }
 

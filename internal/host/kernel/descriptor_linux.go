@@ -13,8 +13,14 @@ import (
 // descriptor returns what a descriptor refers to: a *simfs.File, a *socket or a *device. It ends the run if the
 // descriptor belongs to another process.
 func (p *process) descriptor(g uintptr, fd int) (any, error) {
+	if fd == ResultsFD {
+		return standardStreams[syscall.Stdout], nil
+	}
 	if f, open := p.fds[fd]; open {
 		return f, nil
+	}
+	if fd == syscall.Stdin && p.m.cfg.Workstation {
+		return nullInput, nil
 	}
 	if fd >= 0 && fd < len(standardStreams) {
 		return standardStreams[fd], nil

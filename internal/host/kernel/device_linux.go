@@ -26,6 +26,9 @@ var standardStreams = [...]*device{
 	{"stderr", simfs.Info{Mode: syscall.S_IFIFO | 0o600, Links: 1}, syscall.O_WRONLY},
 }
 
+// nullInput is the standard input of a test, for which go test opens /dev/null.
+var nullInput = &device{"null", simfs.Info{Mode: syscall.S_IFCHR | 0o666, Links: 1}, syscall.O_RDONLY}
+
 // onDevice serves a system call on a device. Standard input is empty, and standard output and error are the node's log.
 func (p *process) onDevice(c *call, d *device) (int, error) {
 	switch a := c.arg; c.number {

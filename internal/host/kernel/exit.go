@@ -55,12 +55,18 @@ func (p *process) restartDelay() time.Duration {
 	return cmp.Or(p.node.program.Restart, p.m.cfg.Restart)
 }
 
+// mayExit reports whether the process can end by itself without failing. The nodes of a shared process have no reason to.
+func (p *process) mayExit() bool {
+	allows := p.node.program.MayExit
+	return p.child != nil && (allows == nil || allows())
+}
+
 // supervise takes the node down after its process has ended, and arranges for any restart. It reports false instead if the
 // end is a failure.
 func (p *process) supervise(e ending) bool {
 	p.m.AddToDigest(e.Status)
 	n := p.node
-	succeeded := e.Status == 0 && p.child != nil // the nodes of a shared process have no reason to exit
+	succeeded := e.Status == 0 && p.mayExit()
 	var delay time.Duration
 	switch {
 	case p.terminating: // many programs exit with an error, or raise the signal again

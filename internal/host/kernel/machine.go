@@ -41,6 +41,8 @@ type Program struct {
 	// Restart overrides Config.Restart. An exit with status 0 is no failure, and leads to a restart only with RestartsAlways.
 	Restart        time.Duration
 	RestartsAlways bool
+	// MayExit, if not nil, reports whether an exit with status 0 is a success now. If it is not, the exit is like any other.
+	MayExit func() bool
 }
 
 // File is a file that a node starts with.

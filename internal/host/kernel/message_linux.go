@@ -171,6 +171,9 @@ func (p *process) sendPart(c *socketCall, m *message) (int, error) {
 			return 0, syscall.EPIPE
 		}
 		room, err := s.stream.room()
+		if err == syscall.EAGAIN && size == 0 && !s.stream.connecting { // an empty write needs no room
+			return 0, nil
+		}
 		if err != nil {
 			return 0, err
 		}

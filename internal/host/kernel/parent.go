@@ -46,8 +46,8 @@ type Child struct {
 	Inherited, Environment []string
 	Signal                 func(g uintptr, signal uint32) bool
 
-	// Logged, if not nil, is called after each event in which the node has written to its log.
-	Logged func(Caller)
+	// AfterEvent, if not nil, is called after each event of the node.
+	AfterEvent func(Caller)
 }
 
 // ServeParent runs the node that the parent process describes, and exits when the parent does. The caller must be the host.
@@ -69,7 +69,7 @@ func ServeParent(cfg Child) {
 			if up.request.Start != nil {
 				up.start(cfg)
 			}
-			up.step(cfg.Logged)
+			up.step(cfg.AfterEvent)
 		case introduce:
 			up.reply.StandardFolder = StandardFolder
 		case dumpStacks:
@@ -146,7 +146,7 @@ func (up *parent) start(child Child) {
 }
 
 // step handles an event.
-func (up *parent) step(logged func(Caller)) {
+func (up *parent) step(afterEvent func(Caller)) {
 	p := up.p
 	m := p.m
 	q := &up.request
@@ -174,8 +174,8 @@ func (up *parent) step(logged func(Caller)) {
 	r.Next, r.Waits = p.compute()
 	up.log(nil)
 	m.handling = false
-	if logged != nil && len(r.Log) > 0 {
-		logged(Caller{p: p})
+	if afterEvent != nil {
+		afterEvent(Caller{p: p})
 	}
 	if len(m.after) > 0 { // FinishCriticalSections has run, and asks for another event
 		m.after = nil

@@ -104,7 +104,8 @@ func (p *process) startLocally() {
 	p.segments = p.rand(forSegments)
 	p.entropy = p.rand(forEntropy)
 	p.fds = map[int]any{}
-	p.cwd, _ = p.node.fs.Open(nil, cmp.Or(p.node.program.Dir, WorkingDir), syscall.O_RDONLY, 0)
+	p.cwd = p.node.openWorkingDir()
+	p.node.fs.SealKernelFolders()
 	if p.m.cfg.Unprivileged {
 		p.node.fs.Enforce()
 	}
@@ -114,6 +115,18 @@ func (p *process) startLocally() {
 	p.setEnvironment()
 	p.newScheduler()
 	p.m.owners = append(p.m.owners, p.node)
+}
+
+// openWorkingDir opens the folder in which a process starts. If an earlier process has removed the folder, it is made again,
+// as a container runtime would. If that fails too, the process starts in the root.
+func (n *node) openWorkingDir() *simfs.File {
+	dir := cmp.Or(n.program.Dir, WorkingDir)
+	_ = n.fs.Mkdir(nil, dir, 0o755) // it usually exists
+	f, err := n.fs.Open(nil, dir, syscall.O_RDONLY, 0)
+	if err != nil {
+		f, _ = n.fs.Open(nil, "/", syscall.O_RDONLY, 0)
+	}
+	return f
 }
 
 func (p *process) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {

@@ -32,6 +32,10 @@ func (p *process) signal(g uintptr, pid int, number uintptr) error {
 	deliver := p.m.cfg.Signal
 	s := syscall.Signal(number)
 	switch {
+	case pid == parentPID && number == 0:
+		return nil
+	case pid == parentPID:
+		return errors.New("sending a signal to the parent process is not simulated")
 	case pid > 0 && pid != p.pid:
 		return syscall.ESRCH
 	case number == 0:

@@ -14,6 +14,10 @@ import (
 // descriptor that escapes from its process is recognized.
 const firstFD = 1 << 24
 
+// ResultsFD is a descriptor that writes to the node's log, and that the program can neither close nor replace. The patched
+// package testing reports on it. The patch's runtime_sched.go.txt and poll.go.txt also have the number.
+const ResultsFD = firstFD
+
 // install gives a file or socket a new descriptor.
 func (p *process) install(f any) int {
 	p.m.openers = append(p.m.openers, int32(p.id))

@@ -102,6 +102,11 @@ func (p *process) pathCall(c *call) (int, error) {
 		target, err := fs.Readlink(p.dir(a[0]), loadString(a[1]))
 		return storeBytes(a[2], a[3], []byte(target)), err
 	case syscall.SYS_FCHMODAT, sysFchmodat:
+		if c.number == sysFchmodat && a[3]&atNoFollow != 0 {
+			if _, err := fs.Readlink(p.dir(a[0]), loadString(a[1])); err == nil {
+				return 0, syscall.EOPNOTSUPP // a symbolic link has no mode of its own
+			}
+		}
 		return 0, fs.Chmod(p.dir(a[0]), loadString(a[1]), uint32(a[2]))
 	case syscall.SYS_UTIMENSAT:
 		return 0, p.setTimes(a[0], a[1], a[2], a[3])
@@ -115,6 +120,9 @@ func (p *process) pathCall(c *call) (int, error) {
 	case syscall.SYS_CHDIR:
 		return 0, p.chdir(p.cwd, loadString(a[0]))
 	case syscall.SYS_GETCWD:
+		if p.cwd.Stat().Links == 0 {
+			return 0, syscall.ENOENT
+		}
 		path := []byte(p.cwd.Path() + "\x00")
 		if len(path) > int(a[1]) {
 			return 0, syscall.ERANGE

@@ -66,6 +66,9 @@ func (p *process) dispatchGuarded(c *call) (result int, err error) {
 }
 
 func (p *process) dispatch(c *call) (int, error) {
+	if flags := c.unknownFlags(); flags != 0 {
+		return 0, fmt.Errorf("the flag %#x of the system call %s is not simulated", flags, callName(c.number))
+	}
 	switch c.number {
 	case syscall.SYS_READ, syscall.SYS_WRITE, syscall.SYS_WRITEV, syscall.SYS_CLOSE, syscall.SYS_FCNTL, syscall.SYS_IOCTL,
 		syscall.SYS_PREAD64, syscall.SYS_PWRITE64, syscall.SYS_LSEEK, syscall.SYS_FSTAT, syscall.SYS_FSYNC, syscall.SYS_FDATASYNC,

@@ -21,6 +21,9 @@ var sysGetrandom, sysTime, sysGetpgrp = func() (getrandom, time, getpgrp uintptr
 	return 278, ^uintptr(0), ^uintptr(0)
 }()
 
+// parentPID is the ID of the parent of every process. The parent never exits.
+const parentPID = 1
+
 // processCall serves a system call about the process or its clocks. It returns errUnknown for any other call.
 func (p *process) processCall(c *call) (int, error) {
 	switch a := c.arg; c.number {
@@ -32,7 +35,7 @@ func (p *process) processCall(c *call) (int, error) {
 		}
 		return p.pid, nil
 	case syscall.SYS_GETPPID:
-		return 1, nil
+		return parentPID, nil
 	case syscall.SYS_GETUID, syscall.SYS_GETEUID, syscall.SYS_GETGID, syscall.SYS_GETEGID:
 		return p.m.user(), nil
 	case syscall.SYS_GETRESUID, syscall.SYS_GETRESGID:

@@ -26,6 +26,7 @@ type FS struct {
 	usage    map[uint64]*usage    // by inode number
 	real     map[uint64]*realFile // by inode number; see Share
 	enforced bool                 // see Enforce
+	sealed   bool                 // see SealKernelFolders
 	notify   func(Event)          // may be nil
 	isCopy   bool                 // see Snapshot
 	changes  []Change             // of a copy, since the last call to TakeChanges

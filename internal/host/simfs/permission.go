@@ -18,7 +18,22 @@ func (fs *FS) Permits(mode, permissions uint32) bool {
 }
 
 // mayChange reports whether entries may be added to a directory and removed from it.
-func (fs *FS) mayChange(dir *inode) bool { return fs.Permits(dir.mode, mayWrite|maySearch) }
+func (fs *FS) mayChange(dir *inode) bool {
+	return fs.Permits(dir.mode, mayWrite|maySearch) && !(fs.sealed && fs.inKernelFolder(dir))
+}
+
+// SealKernelFolders makes the file system refuse, even to root, to add or remove entries below /proc and /sys.
+func (fs *FS) SealKernelFolders() { fs.sealed = true }
+
+func isKernelFolder(path string) bool { return path == "/proc" || path == "/sys" }
+
+// inKernelFolder reports whether a directory is /proc or /sys, or lies below them.
+func (fs *FS) inKernelFolder(dir *inode) bool {
+	for dir.at.dir != rootIno {
+		dir = fs.tree.inodes[dir.at.dir]
+	}
+	return isKernelFolder("/" + dir.at.name)
+}
 
 // permissionsToOpen returns the permissions that the flags of open(2) need.
 func permissionsToOpen(flags int) (permissions uint32) {

@@ -69,7 +69,9 @@ func (fs *FS) copyEntry(dir *inode, name string) {
 	// The real time of the last change would differ between two checkouts.
 	fs.do(op{kind: opTouch, ino: ino, time: sharedTime})
 	fs.do(op{kind: opTouch, ino: dir.ino, time: dirTime})
-	fs.real[ino] = &realFile{path: source, asked: map[string]bool{}}
+	if !isKernelFolder(source) { // such a folder describes the real machine, so it stays empty
+		fs.real[ino] = &realFile{path: source, asked: map[string]bool{}}
+	}
 }
 
 // sharedTime is the modification time of all shared files: January 1, 2025, which is before any run starts.
