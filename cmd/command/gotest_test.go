@@ -268,9 +268,13 @@ func TestGoTestSeesThroughTestMain(t *testing.T) {
 		t.Setenv("SETUP", setup)
 		return test(code, append([]string{"./setup", "--runs", "2", "--shrink", "0"}, args...)...)
 	}
-	for _, setup := range []string{"silent", "terse"} {
-		require.Equal(t, map[string]string{"TestFails": always}, classesOf(run(setup, exitFailed, "-run", "Test")), setup)
+	for _, setup := range []string{"silent", "terse", "redirected", "closed", "tolerant"} {
+		out := run(setup, exitFailed, "-run", "Test|Example")
+		require.Equal(t, map[string]string{"TestFails": always}, classesOf(out), setup)
+		require.Contains(t, out, ": 2 pass, ", setup)
 	}
+	run("", exitUsage, "-args", "-unknown")
+	run("", exitUsage, "-run", "(")
 	require.Contains(t, run("absent", exitUndecided), "TestMain exits before it runs any test")
 	require.Equal(t, "Flaky", classesOf(run("flaky", exitFailed, "-run", "Passes", "--runs", "20"))["TestPasses"])
 	run("watchdog", exitPass, "-skip", "Fails", "--leaks")

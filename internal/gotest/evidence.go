@@ -140,7 +140,7 @@ func (s *session) showWithSleeps(ctx context.Context, p *pkg, d *diagnosis, file
 	}
 	dir, _ := filepath.Rel(p.module, p.dir) // both are absolute
 	test := slices.Concat([]string{"go", "test", "./" + strings.TrimSuffix(dir, "."), fmt.Sprint("-count=", reportedRuns)},
-		s.selectionFlags(s.runPattern(x.in.job.Only)), s.testArguments())
+		s.selectionFlags(s.runPattern(p, x.in.job.Only)), s.testArguments())
 	command := variables(runVariables()) + shellWords(test)
 	return fmt.Sprintf("%s\n    in the module's folder: patch -p1 <%s && %s", text, shellWords([]string{realPath(file)}), command), nil
 }
@@ -183,7 +183,7 @@ func (t *plainTest) countFailures(ctx context.Context, x *explanation, patch sle
 	}
 	for range runs {
 		out, exit := t.run(ctx, x.in.job, timeout, timeout+shortestPlainLimit)
-		if x.recursIn(parseLog(out), exit, patch) {
+		if x.recursIn(parsePlainLog(out), exit, patch) {
 			failures++
 		}
 	}

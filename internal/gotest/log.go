@@ -52,15 +52,20 @@ func (t *loggedTest) end(s status, elapsed time.Duration) {
 }
 
 var (
-	endFrame    = regexp.MustCompile(`^--- (PASS|FAIL|SKIP): (\S+) \(([\d.]+s)\)$`)
-	logEntry    = regexp.MustCompile(`^    (\S+\.\w+:\d+): `)
-	unknownFlag = regexp.MustCompile(`(?m)^(flag provided but not defined|testing: invalid regexp|invalid value ".*" for flag).*`)
+	endFrame   = regexp.MustCompile(`^--- (PASS|FAIL|SKIP): (\S+) \(([\d.]+s)\)$`)
+	logEntry   = regexp.MustCompile(`^    (\S+\.\w+:\d+): `)
+	plainFrame = regexp.MustCompile(`(?m)(=== (RUN  |PAUSE|CONT |NAME ) | *--- (PASS|FAIL|SKIP): |^(PASS|FAIL)$)`)
 )
 
 var statusOfFrame = map[string]status{"PASS": passed, "FAIL": failed, "SKIP": skipped}
 
 // Go 1.27 puts these bytes around the messages of t.Error, and escapes them elsewhere.
 var errorMarks = strings.NewReplacer("\x1b\x1b", "\x1b", "\x0f", "", "\x0e", "")
+
+// parsePlainLog reads the output of -test.v=true, whose frames have no marker.
+func parsePlainLog(output string) *log {
+	return parseLog(plainFrame.ReplaceAllString(output, guest.Marker+"$0"))
+}
 
 // parseLog reads output with the frames of -test.v=test2json.
 func parseLog(output string) *log {

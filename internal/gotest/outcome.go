@@ -22,6 +22,7 @@ type outcome struct {
 	message   string // why it failed, or cannot be simulated
 	inherited bool   // it has its status only because a subtest has
 	ended     bool   // it ended the process
+	cutOff    bool   // it had failed when something that cannot be simulated ended the process
 	elapsed   time.Duration
 	parallel  bool
 	ancestors []string
@@ -80,7 +81,8 @@ func combined(failures []*outcome) *outcome {
 	return first
 }
 
-// outcomes returns those of the tests that finished in a process, or that ended it.
+// outcomes returns those of the tests that finished in a process, or that ended it. A test that fails, and then ends the
+// process with something that cannot be simulated, has an outcome for each. Its failure comes first.
 func (e *execution) outcomes() []*outcome {
 	var all []*outcome
 	for _, name := range e.log.names {
@@ -89,8 +91,13 @@ func (e *execution) outcomes() []*outcome {
 		}
 	}
 	if ending := e.ending(all); ending != nil {
+		if ending.status == unsimulated {
+			all = append(all, e.cutOffFailures()...)
+		}
 		for _, name := range e.culprits() {
-			all = slices.DeleteFunc(all, func(other *outcome) bool { return other.test == name })
+			all = slices.DeleteFunc(all, func(other *outcome) bool {
+				return other.test == name && (ending.status == failed || other.failures() == nil)
+			})
 			all = append(all, e.endedBy(name, *ending))
 		}
 	}
@@ -105,10 +112,26 @@ func (e *execution) outcomes() []*outcome {
 	return all
 }
 
+// cutOffFailures returns the failures of the tests that had not finished when the process ended.
+func (e *execution) cutOffFailures() (all []*outcome) {
+	for _, name := range e.log.names {
+		t := e.log.tests[name]
+		if t.status >= passed {
+			continue
+		}
+		o := outcome{test: name, cutOff: true, parallel: t.parallel, ancestors: t.ancestors, in: e}
+		if failures := e.reported(o, t); failures != nil {
+			all = append(all, combined(failures))
+		}
+	}
+	return all
+}
+
 // excuse takes back a failure that is due to the simulation, and reports whether it has.
 func (e *execution) excuse(o *outcome) bool {
 	before := o.status
 	e.checkCollector(o)
+	e.checkLeftOut(o)
 	checkSystemFiles(o)
 	checkCertificates(o)
 	return o.status != before

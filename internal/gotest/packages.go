@@ -10,8 +10,10 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"lightcone/internal/host"
 	"lightcone/internal/host/build"
@@ -32,6 +34,8 @@ type pkg struct {
 	code       build.Code // of binary
 	buildError string
 	tests      []string // the selected top-level tests, examples and fuzz targets
+	onlySetup  bool     // tests holds only startup, which is then not the name of a test
+	controls   sync.Map // see passingTests
 
 	series    []*series
 	untried   int      // the tests whose first seed has neither ended nor been cut off
@@ -158,8 +162,10 @@ const startup = "TestMain"
 // listingSeeds is the number of seeds with which a package's setup may fail before its tests count as unknown.
 const listingSeeds = 20
 
-// listTests asks a test binary which top-level tests the flags select.
+// listTests asks a test binary which top-level tests the flags select. If it lists none, and its setup fails with some seed,
+// the setup takes the place of the tests.
 func (s *session) listTests(ctx context.Context, p *pkg) error {
+	setupFails := false
 	for n := range min(cmp.Or(s.Runs, listingSeeds), listingSeeds) {
 		job := s.job(p, s.FirstSeed+n, nil)
 		job.List = true
@@ -168,19 +174,42 @@ func (s *session) listTests(ctx context.Context, p *pkg) error {
 		if err != nil {
 			return err
 		}
-		if unknown := unknownFlag.FindString(e.log.text()); unknown != "" {
-			return fmt.Errorf("%s: %s", p.importPath, unknown)
-		}
-		p.tests = e.log.listed
-		if len(p.tests) > 0 || e.Started && e.Ending.Kind == host.Exit && e.Code == 0 {
+		if p.tests = e.log.listed; len(p.tests) > 0 {
 			return nil
 		}
-		p.tests = []string{startup} // which selects no test, but runs the setup
-		if e.Ending.Kind == host.Unsupported || e.Ending.DependsOnMachine() {
-			return nil
+		if complaint := e.refusedFlag(); complaint != "" {
+			return fmt.Errorf("%s: %s", p.importPath, complaint)
+		}
+		isClean := e.Started && e.Ending.Kind == host.Exit && e.Code == 0
+		setupFails = setupFails || !isClean
+		// In a package without tests, TestMain may run a suite of its own, which then needs the other seeds too.
+		mayFailLater := s.Run == "" && e.Varied && !setupFails
+		if isClean && !mayFailLater || e.Ending.Kind == host.Unsupported || e.Ending.DependsOnMachine() {
+			break
 		}
 	}
+	if setupFails {
+		p.tests = []string{startup} // which selects no test, but runs the setup
+		p.onlySetup = true
+	}
 	return nil
+}
+
+var (
+	unknownFlag    = regexp.MustCompile(`(?m)^(flag provided but not defined|invalid value ".*" for flag).*`)
+	invalidPattern = regexp.MustCompile(`(?m)^testing: invalid regexp.*`)
+)
+
+// refusedFlag returns the complaint with which a test binary has refused its flags, or "". The text alone proves nothing,
+// since a program may parse the arguments with flags of its own, and go on.
+func (e *execution) refusedFlag() string {
+	switch {
+	case e.Ending.Kind == host.Exit && e.Code == 2 && !e.Started:
+		return unknownFlag.FindString(e.log.text())
+	case e.Ending.Kind == host.Exit && e.Code == 1 && e.Started:
+		return invalidPattern.FindString(e.log.text())
+	}
+	return ""
 }
 
 // simulatedFolders are the top-level folders in which a node sees no real files, unless they hold the module.

@@ -74,10 +74,10 @@ func (s *session) runPlain(ctx context.Context, p *pkg, failure *outcome) (findi
 	if errors.Is(exit, context.DeadlineExceeded) {
 		return fmt.Sprintf("under plain go test, it does not finish within %v", limit), false, nil
 	}
-	switch t := parseLog(out).tests[failure.test]; {
+	switch t := parsePlainLog(out).tests[failure.test]; {
 	case t != nil && t.status == skipped:
 		return "it is skipped under plain go test", false, nil
-	case t != nil && t.status == passed && (exit == nil || !failure.ended), failure.test == startup && exit == nil:
+	case t != nil && t.status == passed && (exit == nil || !failure.ended), p.onlySetup && exit == nil:
 		return "it passes under plain go test, so the simulation may be at fault", false, nil
 	case t == nil && (exit == nil || strings.Contains(failure.test, "/")):
 		return "plain go test does not get to it", false, nil
@@ -139,7 +139,9 @@ func (t *plainTest) build(ctx context.Context, patch sleepPatch) error {
 func (t *plainTest) run(ctx context.Context, job guest.Job, timeout, limit time.Duration) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, t.binary(), t.s.testFlags(t.s.runPattern(job.Only), timeout)...)
+	// Under -test.v=test2json, package testing would replace os.Stderr.
+	flags := append([]string{"-test.v=true"}, t.s.testFlags(t.s.runPattern(t.p, job.Only), timeout)...)
+	cmd := exec.CommandContext(ctx, t.binary(), flags...)
 	cmd.Dir = filepath.Join(t.root(), t.p.dir)
 	build.Supervise(cmd)
 	out, err := cmd.CombinedOutput()

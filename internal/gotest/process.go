@@ -25,6 +25,9 @@ type execution struct {
 	cpu  time.Duration
 
 	sources *sources // may be nil
+
+	leftOut []string // the subtests that the job skips because they cannot be simulated
+	canPass []string // failed tests that pass with another seed; see tryOtherSeeds
 }
 
 // The purposes of a seed's random streams.
@@ -63,15 +66,16 @@ func (s *session) job(p *pkg, seed uint64, tests []string) guest.Job {
 
 // flagsOf returns the arguments of a simulated test binary.
 func (s *session) flagsOf(job guest.Job) []string {
+	timeout := s.Timeout
 	if job.Ordered { // the job limits each test, and the flag would limit their sum
-		return s.testFlags(s.Run, 0)
+		timeout = 0
 	}
-	return s.testFlags(s.Run, s.Timeout)
+	return append([]string{"-test.v=test2json"}, s.testFlags(s.Run, timeout)...)
 }
 
 // testFlags returns the arguments of a test binary, with a pattern for -run. They do not depend on -v, which must not change a run.
 func (s *session) testFlags(run string, timeout time.Duration) []string {
-	flags := []string{"-test.v=test2json", "-test.paniconexit0", "-test.timeout=" + timeout.String()}
+	flags := []string{"-test.paniconexit0", "-test.timeout=" + timeout.String()}
 	if run != "" {
 		flags = append(flags, "-test.run="+run)
 	}
@@ -89,7 +93,11 @@ func (s *session) testFlags(run string, timeout time.Duration) []string {
 
 // execute runs a job with a package's binary. After an error, the result has only the CPU time.
 func (s *session) execute(ctx context.Context, p *pkg, job guest.Job) (*execution, error) {
-	return s.executeBinary(ctx, p.binary, job)
+	e, err := s.executeBinary(ctx, p.binary, job)
+	if err == nil && e.Collector != "" {
+		err = s.tryOtherSeeds(ctx, p, e)
+	}
+	return e, err
 }
 
 func (s *session) executeBinary(ctx context.Context, binary string, job guest.Job) (*execution, error) {

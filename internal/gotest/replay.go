@@ -81,8 +81,8 @@ func (s *session) argument(p *pkg) []string {
 }
 
 // runPattern returns the value of -run that selects the given tests, and the same subtests as the user's pattern.
-func (s *session) runPattern(tests []string) string {
-	if slices.Equal(tests, []string{startup}) || strings.Contains(s.Run, "/") {
+func (s *session) runPattern(p *pkg, tests []string) string {
+	if p.onlySetup || strings.Contains(s.Run, "/") {
 		return s.Run
 	}
 	var patterns []string
@@ -118,7 +118,7 @@ func (s *session) testArguments() []string {
 
 // replayCommand returns the command that runs the tests of a job with its seed.
 func (s *session) replayCommand(p *pkg, job guest.Job) string {
-	selection := s.selectionFlags(s.runPattern(job.Only))
+	selection := s.selectionFlags(s.runPattern(p, job.Only))
 	if job.Ordered {
 		selection = append(s.selectionFlags(s.Run), "--order", strings.Join(job.Only, ","))
 	}

@@ -140,15 +140,22 @@ func (s *session) verdict(problems []*record, complete bool) sim.Verdict {
 	return verdict
 }
 
-// counted returns the tests that the totals count. A test with subtests counts only if it has a problem of its own.
+// counted returns the tests that the totals count. A test with subtests counts only if it has a problem of its own, or if it
+// passes and they are all skipped.
 func (p *pkg) counted() (tests []*record) {
 	if p.exitsEarly() {
 		return nil
 	}
 	all := p.sorted()
 	for i, r := range all {
-		isParent := i+1 < len(all) && slices.Contains(all[i+1].ancestors, r.name)
-		if c := r.class(); c < ofSubtests || c > ofSubtests && !isParent {
+		end := i + 1
+		for end < len(all) && slices.Contains(all[end].ancestors, r.name) {
+			end++
+		}
+		subtests := all[i+1 : end]
+		hasRun := func(sub *record) bool { return sub.class() != skips }
+		switch c := r.class(); {
+		case c < ofSubtests, c == skips && len(subtests) == 0, c == passes && !slices.ContainsFunc(subtests, hasRun):
 			tests = append(tests, r)
 		}
 	}
@@ -166,7 +173,7 @@ func (p *pkg) untested() bool { return len(p.order) > 0 && !p.ran() }
 // exitsEarly reports whether a package's setup exits with status 0 before any test has run.
 func (p *pkg) exitsEarly() bool {
 	r := p.records[startup]
-	return r != nil && r.class() == skips
+	return p.onlySetup && r != nil && r.class() == skips
 }
 
 // title names a test, with its package if there are several.

@@ -285,7 +285,7 @@ func (v *survey) count(t *task) {
 		if overLimit && t.grouping != inSequence {
 			p.record(p, topOf(o.test)).unsimulated = o.message
 		}
-		if overLimit || o.status == failed && o.in.Work > costlyWork {
+		if overLimit || o.cutOff && o.in.Ending.DependsOnMachine() || o.status == failed && o.in.Work > costlyWork {
 			t.closed = true
 		}
 	}
@@ -303,7 +303,7 @@ func (t *task) learn(r *record) {
 	if t.n > 0 {
 		return
 	}
-	t.shareable = !t.closed && r.name != startup
+	t.shareable = !t.closed && !t.p.onlySetup
 	t.parallel = r.parallel
 	processes := processesOf(t.tried.Outcome)
 	r.runsOnce = processes[0].log.hasGinkgoSuite()

@@ -51,8 +51,13 @@ func (u unit) runJob(ctx context.Context, job guest.Job) (*search.Outcome, error
 	if u.asSaved {
 		execute = u.s.execute
 	}
+	var leftOut []string
 	for process := 1; ; process++ {
 		e, err := execute(ctx, u.p, job)
+		if err == nil && leftOut != nil {
+			e.leftOut = leftOut
+			err = u.s.tryOtherSeeds(ctx, u.p, e)
+		}
 		if u.cpu != nil {
 			*u.cpu += e.cpu
 		}
@@ -63,10 +68,13 @@ func (u unit) runJob(ctx context.Context, job guest.Job) (*search.Outcome, error
 		result.Events += e.Work
 		ended := all.merge(e)
 		job.Skip = slices.Concat(job.Skip, ended)
+		if e.Ending.Kind == host.Unsupported || e.Ending.DependsOnMachine() {
+			leftOut = slices.Concat(leftOut, ended)
+		}
 		// A sequence that exceeds the machine's limits, or that TestMain has ended, would end in the same way again.
 		futile := job.Ordered && (e.Ending.DependsOnMachine() || e.endsOutsideTests())
 		if futile || len(ended) == 0 || process == maxProcesses || len(all.missing(job.Only)) == 0 {
-			all.explainMissing(job.Only, e, len(ended) > 0)
+			all.explainMissing(u.p, job.Only, e, len(ended) > 0)
 			break
 		}
 	}
@@ -111,7 +119,7 @@ func (all *outcomes) merge(e *execution) (ended []string) {
 		}
 	}
 	for _, o := range found {
-		if o.ended || !slices.Contains(unfinished, o.test) {
+		if o.ended || o.cutOff || !slices.Contains(unfinished, o.test) {
 			all.add(o)
 		}
 	}
@@ -123,14 +131,16 @@ func (all *outcomes) missing(tests []string) []string {
 }
 
 // explainMissing gives an outcome to each test that has none after the last process, so that no test goes unmentioned.
-func (all *outcomes) explainMissing(tests []string, last *execution, gaveUp bool) {
+func (all *outcomes) explainMissing(p *pkg, tests []string, last *execution, gaveUp bool) {
 	for _, name := range all.missing(tests) {
 		o := &outcome{test: name, status: unsimulated, message: "it did not run to its end, or did not report a result", in: last}
 		switch {
 		case gaveUp:
 			o.message = fmt.Sprintf("%d of its subtests have ended the process, and the rest did not run", len(last.job.Skip)+1)
-		case name == startup && !last.Started:
+		case p.onlySetup && !last.Started:
 			o.status = skipped
+		case p.onlySetup:
+			o.status = passed
 		}
 		all.add(o)
 	}

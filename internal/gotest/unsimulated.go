@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"context"
 	"fmt"
 	"net/netip"
 	"os"
@@ -14,12 +15,72 @@ import (
 
 // checkCollector takes back the failure of a test that may wait for the garbage collector to free an object.
 func (e *execution) checkCollector(o *outcome) {
-	if e.Collector == "" || o.status != failed || o.inherited || o.symptom == raceSymptom {
+	if e.Collector == "" || !e.mayBeDueToLack(o) {
 		return
 	}
 	first, _, _ := strings.Cut(o.message, "\n")
 	o.status = unsimulated
 	o.message = fmt.Sprintf("%s cannot be simulated, and it fails after calling runtime.GC: %s", e.Collector, first)
+}
+
+// checkLeftOut takes back the failure of a test that may need the work of a subtest that cannot be simulated.
+func (e *execution) checkLeftOut(o *outcome) {
+	i := slices.IndexFunc(e.leftOut, func(name string) bool { return topOf(name) == topOf(o.test) })
+	if i < 0 || !e.mayBeDueToLack(o) {
+		return
+	}
+	first, _, _ := strings.Cut(o.message, "\n")
+	o.status = unsimulated
+	o.message = fmt.Sprintf("%s cannot be simulated, and it fails without that subtest: %s", e.leftOut[i], first)
+}
+
+// mayBeDueToLack reports whether an outcome is a failure that something could cause which every seed lacks.
+func (e *execution) mayBeDueToLack(o *outcome) bool {
+	return o.status == failed && !o.inherited && o.symptom != raceSymptom && !slices.Contains(e.canPass, o.test)
+}
+
+// tryOtherSeeds finds out which of the excused tests can pass. Those do not need what the simulation lacks, so their failures
+// count. It does not use the results of the survey, since a replay of one seed must come to the same verdict.
+func (s *session) tryOtherSeeds(ctx context.Context, p *pkg, e *execution) error {
+	for _, o := range e.outcomes() {
+		if o.excused == nil {
+			continue
+		}
+		passing, err := s.passingTests(ctx, p, topOf(o.test), e.job.Skip)
+		if err != nil {
+			return err
+		}
+		if slices.Contains(passing, o.test) {
+			e.canPass = append(e.canPass, o.test)
+		}
+	}
+	return nil
+}
+
+// controlSeeds is the number of seeds with which an excused test gets the chance to pass.
+const controlSeeds = 10
+
+// passingTests runs a top-level test without some subtests, and returns the tests that pass with any of the control seeds.
+// The package keeps the answer.
+func (s *session) passingTests(ctx context.Context, p *pkg, top string, skip []string) (names []string, err error) {
+	key := fmt.Sprint(top, skip)
+	if known, ok := p.controls.Load(key); ok {
+		return known.([]string), nil
+	}
+	for n := range uint64(controlSeeds) {
+		job := s.job(p, n+1, []string{top})
+		job.Skip = skip
+		e, err := s.executeBinary(ctx, p.binary, job)
+		if err != nil {
+			return nil, err
+		}
+		names = append(names, filter(e.log.names, func(name string) bool { return e.log.tests[name].status == passed })...)
+		if e.Ending.DependsOnMachine() || e.Work > costlyWork { // the other seeds would take as long
+			break
+		}
+	}
+	p.controls.Store(key, names)
+	return names, nil
 }
 
 // missingSystemFile matches the error for a file in a folder whose real contents a test does not see.

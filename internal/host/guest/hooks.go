@@ -13,8 +13,9 @@ import (
 // current is the host of this process.
 var current *driver
 
-// Stdout is the standard output with which the process started.
-var Stdout = os.Stdout
+// Stdout takes the list of tests and their results. It leads to the standard output with which the process started, even
+// after a test has closed or redirected its own.
+var Stdout = os.NewFile(kernel.ResultsFD, "results")
 
 // Start notes that the setup is over, and the tests are about to run.
 func Start() {

@@ -412,8 +412,13 @@ var testingEdits = []edit{
 	// TestMain can change neither the form of the frames nor where they go.
 	first("testing/testing.go", "M.before", "chatty.Set(\"test2json\"); guest.Start()"),
 	first("testing/testing.go", "newChattyPrinter", "if !guest.InTest() { w = guest.Stdout }"),
+	replace("testing/run_example.go", "runExample", "fmt.Printf(", "fmt.Fprintf(guest.Stdout, "),
+	replace("testing/example.go", "InternalExample.processRunResult", "fmt.Printf(", "fmt.Fprintf(guest.Stdout, ").times(3),
 
-	rewrite("testing/match.go testing/testing.go testing/fuzz.go testing/run_example.go",
+	// The frames need -test.v=test2json, but a test must not see os.Stderr change, which it does not under plain go test.
+	replace("testing/testing.go", "M.Run", "\tos.Stderr = os.Stdout", ""),
+
+	rewrite("testing/match.go testing/testing.go testing/fuzz.go testing/example.go testing/run_example.go",
 		`(?m)^package testing$`, `$0; import "`+guestFolder+`/guest"`),
 
 	// A test may run others with testing.RunTests, and expect them to fail. They count as its own code and output.

@@ -6,15 +6,24 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"syscall"
 	"testing"
 	"time"
 )
 
 func TestMain(m *testing.M) {
+	if os.Getenv("SETUP") == "tolerant" {
+		flag.NewFlagSet("app", flag.ContinueOnError).Parse(os.Args[1:])
+	}
 	flag.Parse()
 	switch os.Getenv("SETUP") {
 	case "silent":
 		os.Stdout, _ = os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+	case "redirected":
+		f, _ := os.Open(os.DevNull)
+		syscall.Dup3(int(f.Fd()), syscall.Stdout, 0)
+	case "closed":
+		os.Stdout.Close()
 	case "terse":
 		flag.Set("test.v", "false")
 	case "absent":
