@@ -39,25 +39,29 @@ func staleThen(fail func()) func(*cluster) {
 	}
 }
 
-func TestOneFailureHidesNoOther(t *testing.T) {
+func TestOneFailureHidesNoOther(t *testing.T) { inBothPlaces(t, testSeveralFailures) }
+
+func testSeveralFailures(t *testing.T, place placer) {
 	const stale = `consistency check "linearizable" violated`
 	t.Run("blocked client", func(t *testing.T) {
-		fails(t, 1, staleThen(waitForever), `^2 failures in 2 groups:\n 1. `+stale, ` 2. deadlock`, "seed 1: violation")
+		fails(t, 1, place(staleThen(waitForever)), `^2 failures in 2 groups:\n 1. `+stale, ` 2. deadlock`, "seed 1: violation")
 	})
 	t.Run("panic", func(t *testing.T) {
-		fails(t, 1, staleThen(func() { panic("boom") }), ` 1. panic: boom`, ` 2. `+stale)
+		fails(t, 1, place(staleThen(func() { panic("boom") })), ` 1. panic: boom`, ` 2. `+stale)
 	})
 	t.Run("final checks", func(t *testing.T) {
-		fails(t, 1, func(c *cluster) {
+		fails(t, 1, place(func(c *cluster) {
 			staleThen(func() {})(c)
 			c.Finally("sum", func() error { return errors.New("it is 3") })
 			c.Finally("count", does(func() { t.Fatal("too few") }))
-		}, `\d. final check "sum" failed\n.*: it is 3\n`, `\d. the test failed: several_test.go: too few\n`, `\d. `+stale)
+		}), `\d. final check "sum" failed\n.*: it is 3\n`, `\d. the test failed: several_test.go: too few\n`, `\d. `+stale)
 	})
 }
 
-func TestCausesTellErrorsAndAssertionsApart(t *testing.T) {
-	fails(t, 8, func(c *cluster) {
+func TestCausesTellErrorsAndAssertionsApart(t *testing.T) { inBothPlaces(t, testCauses) }
+
+func testCauses(t *testing.T, place placer) {
+	fails(t, 8, place(func(c *cluster) {
 		for i, name := range []string{"east", "west"} {
 			c.Node(name, func() error {
 				if int(c.Seed/4%2) != i {
@@ -76,8 +80,8 @@ func TestCausesTellErrorsAndAssertionsApart(t *testing.T) {
 				return nil
 			})
 		}
-	}, `^8 failures in 4 groups`, `error on west: west has no quorum\n +2 seeds`, `error: the log is torn\n`,
-		`failed: several_test.go: the sum is 2\n +2 seeds`, `failed: several_test.go: Not equal: the count\n`)
+	}), `^8 failures in 4 groups`, `error on west: west has no quorum\n +2 seeds`, `error: the log is torn\n`,
+		`failed( on east)?: several_test.go: the sum is 2\n +2 seeds`, `failed: several_test.go: Not equal: the count\n`)
 }
 
 // threeBugs has independent bugs, which often hit the same run. The version names the one that is fixed.
