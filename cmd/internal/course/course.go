@@ -109,12 +109,13 @@ func (c Course) Size() (n int) {
 }
 
 // Enroll adds students to the class list. A student who is already listed keeps their place. It is an error if
-// a newcomer's id is what another student may already type.
+// a newcomer's id is what another student may already type, or if an id has passed from one student to another.
 func (c *Course) Enroll(students []Student) error {
 	var problems []error
 	for size := c.Size(); len(c.Class) < size; {
 		c.Class = append(c.Class, Student{})
 	}
+	enrolled := map[int]bool{} // the places that students of this list have taken
 	for _, student := range students {
 		place, isListed := c.find(student)
 		if !isListed {
@@ -126,6 +127,12 @@ func (c *Course) Enroll(students []Student) error {
 				"list the newcomer by another id, or spell the names alike if they are one student", student.Names[0], other.Names[0]))
 			continue
 		}
+		if isListed && (enrolled[place] || c.contradicts(student, place)) {
+			problems = append(problems, fmt.Errorf("the row with the ids %q mixes up two students of the course; keep each student's ids "+
+				"and name as in the earlier class list, and remove any column of ids that only numbers the rows", student.IDs))
+			continue
+		}
+		enrolled[place] = true
 		for _, id := range student.IDs {
 			c.Students[c.hash("student "+id)] = place
 		}
@@ -141,7 +148,32 @@ func (c *Course) Enroll(students []Student) error {
 	return errors.Join(problems...)
 }
 
-// differsFrom reports whether two students have names, and share neither an id nor a name. Word order does not matter.
+// contradicts reports whether a student who shares an id with the one at a place is somebody else. A new name alone does not
+// show that, and neither does a new id.
+func (c Course) contradicts(student Student, place int) bool {
+	hasNewID := false
+	for _, id := range student.IDs {
+		other, isTaken := c.place(id)
+		if isTaken && other != place {
+			return true
+		}
+		hasNewID = hasNewID || !isTaken
+	}
+	listed := c.Class[place]
+	if len(student.Names) == 0 || len(listed.Names) == 0 || student.sharesName(listed) {
+		return false
+	}
+	if slices.ContainsFunc(c.Class, student.sharesName) {
+		return true
+	}
+	listedWords := sortedWords(strings.Join(listed.Names, " "))
+	isListedWord := func(word string) bool { return slices.Contains(listedWords, word) }
+	isKept := func(id string) bool { return slices.Contains(student.IDs, id) }
+	hasLostID := len(slices.DeleteFunc(slices.Clone(listed.IDs), isKept)) > 0
+	return hasNewID && hasLostID && !slices.ContainsFunc(sortedWords(strings.Join(student.Names, " ")), isListedWord)
+}
+
+// differsFrom reports whether two students have names, and share neither an id nor a name.
 func (s Student) differsFrom(other Student) bool {
 	if len(s.Names) == 0 || len(other.Names) == 0 {
 		return false
@@ -151,13 +183,18 @@ func (s Student) differsFrom(other Student) bool {
 			return false
 		}
 	}
+	return !s.sharesName(other)
+}
+
+// sharesName reports whether two students have a name in common. Word order does not matter.
+func (s Student) sharesName(other Student) bool {
 	for _, name := range s.Names {
 		isSame := func(otherName string) bool { return slices.Equal(sortedWords(name), sortedWords(otherName)) }
 		if slices.ContainsFunc(other.Names, isSame) {
-			return false
+			return true
 		}
 	}
-	return true
+	return false
 }
 
 func sortedWords(name string) []string {

@@ -1,6 +1,7 @@
 package course
 
 import (
+	"maps"
 	"slices"
 	"testing"
 
@@ -99,4 +100,40 @@ func TestEnrollKeepsStudentsApart(t *testing.T) {
 	require.ErrorContains(t, enroll("name,login\nJane Smith,jsmith\n"), `"jane smith" and the listed student "john smith"`)
 	require.NoError(t, enroll("name,login\n\"Smith, John\",jsmith\n"))
 	require.Equal(t, 1, c.Size())
+}
+
+func TestAnEnrolledIDNeverMoves(t *testing.T) {
+	const numbered = "id,name,login\n1,Ada Lovelace,ada\n2,Cy Young,cy\n"
+	for name, c := range map[string]struct {
+		first, later string
+		size         int // 0 if the later list is refused
+	}{
+		"a newcomer shifts the rows": {numbered, "id,name,login\n1,Ada Lovelace,ada\n2,Bea Young,bea\n3,Cy Young,cy\n", 0},
+		"a newcomer takes a row":     {numbered, "id,name,login\n1,Ada Lovelace,ada\n2,Bea Arthur,bea\n", 0},
+		"rows without names swap":    {"id,login\n1,ada\n2,cy\n", "id,login\n1,cy\n2,ada\n", 0},
+		"rows without logins swap":   {"id,name\n1,Ada\n2,Cy\n", "id,name\n1,Cy\n2,Ada\n", 0},
+		"a newcomer comes last":      {numbered, numbered + "3,Bea Arthur,bea\n", 3},
+		"a new name":                 {numbered, "id,name,login\n1,Augusta King,ada\n", 2},
+		"a new login":                {numbered, "id,name,login\n1,Ada Lovelace,al\n", 2},
+		"a new surname and login":    {numbered, "id,name,login\n1,Ada King,aking\n", 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			course := New("secret")
+			enroll := func(list string) error {
+				students, err := ReadRoster("class.csv", []byte(list))
+				require.NoError(t, err)
+				return course.Enroll(students)
+			}
+			require.NoError(t, enroll(c.first))
+			before := maps.Clone(course.Students)
+			err := enroll(c.later)
+			require.Subset(t, course.Students, before)
+			if c.size == 0 {
+				require.Error(t, err)
+				return
+			}
+			require.NoError(t, err)
+			require.Equal(t, c.size, course.Size())
+		})
+	}
 }
