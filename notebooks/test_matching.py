@@ -20,6 +20,7 @@ import types
 import unicodedata
 import unittest
 
+import labs
 import lightcone
 import solutions
 from grading import identity, machine, notebook, roster
@@ -178,6 +179,41 @@ class Matching(unittest.TestCase):
             who = identity.of_class(course, {student: claimed})[student]
             self.assertIsNone(who.id, claimed)
             self.assertIn("--match " + shlex.quote(f"{student.id}={claimed}"), who.note)
+
+    def gradebook(self, *options: str) -> list[tuple[str, str]]:
+        """Grade the folder "in" for the course "c", and return each row's login and points."""
+        self.execute(lightcone.command(), "lab", "grade", "in", "--course", "c/teacher/course.json", "--out", "g", *options)
+        rows = list(csv.DictReader((self.dir / "g/gradebook.csv").read_text(encoding="utf-8").splitlines()))
+        return [(row["SIS Login ID"], row["Lab 9"]) for row in rows[1:]]
+
+    def test_a_grade_goes_to_the_submitter(self) -> None:
+        self.write("class.csv", "Name,SID,Login\nAda,1001,ada\nBob,1002,bob\nCy,1003,cy\nDi,1004,di\n")
+        self.pack("--roster", "class.csv")
+        metadata = ""
+        for n, claimed in enumerate(["1010", "1003", "cy", "di"], 1):
+            metadata += f"submission_{n}:\n  :submitters:\n  - :sid: '100{n}'\n    :email: s{n}@u.example\n"
+            self.write(f"in/submission_{n}/lab.ipynb", json.dumps({"cells": [{"source": f"lab = Lab(9, '{claimed}')"}]}))
+        self.write("in/submission_metadata.yml", metadata)
+        rows = self.gradebook("--lab", "9", "--match", "s1@u.example=1010", "--match", "s2@u.example=1003", "--match", "s4@u.example=di")
+        self.assertEqual([login for login, _ in rows], ["1001", "1002", "cy", "di"])
+
+    def test_an_anonymous_grade_goes_to_no_doubtful_login(self) -> None:
+        course = self.pack("--roster", DATA / "canvas.csv")
+        ids = ["zmueller", "mistyped", "sobrien", "sobrien"]
+        found = {roster.identify(f"anon_aaaa{n}_5_a.ipynb", False): identity.Identity(text) for n, text in enumerate(ids)}
+        self.assertEqual([identity.login(course, found, student) for student in found], ["zmueller", "", "", ""])
+
+    def test_every_file_gets_a_row(self) -> None:
+        self.pack("--secret", "s3", "--roster", DATA / "canvas.csv")
+        for name in ("a.b.pdf", "bob.zip", "cy.tar.gz", "zmueller.ipynb.json", "zmueller.pdf"):
+            self.write(f"in/{name}", NOTEBOOK)
+        self.assertEqual(self.gradebook(), [("a.b", ""), ("bob", ""), ("cy", ""), ("zmueller", "14")])
+
+    def test_unlucky_seeds_do_not_fail_the_solution_of_lab_8(self) -> None:
+        for exercise, seeds in [(3, range(701, 711)), (4, range(101, 111)), (4, range(141, 161))]:
+            answer = getattr(solutions.module(8), f"answer_{exercise}")(solutions.given(8, 0, exercise))
+            report = labs.grade(labs.assigned(8, 0), exercise, answer, seeds)
+            self.assertTrue(report.passed, report.text())
 
     def test_headings_in_german(self):
         self.assertEqual(set(self.pack("--roster", DATA / "semicolons-german.csv").students.values()), {0, 1})

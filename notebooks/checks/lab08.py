@@ -113,6 +113,8 @@ def exercise_3(answer, report, seeds, heartbeat=100, delay=75, median=1000, tail
     report.always(f"a heartbeat is sent at most every {heartbeat} ms", _ms(answer["params.heartbeat"]) >= heartbeat, detail=answer["params.heartbeat"])
     settings = answer | {"network.latency": f"{delay}ms", "duration": f"{1200 * heartbeat}ms"}
     found, rows = waits(settings, many(seeds, 10))
+    if quantile(found, 0.9) <= tail / 1000 < quantile(found, 0.99):  # one or two slow elections would fail a right answer
+        found, rows = waits(settings, many(seeds, 100))
     window = {"events": 150}
     for run in rows:
         report.always("at most one leader per term, and a leader is elected", run.failed == "" and not run.above(ELECTED), run, run.failed, window)
@@ -157,6 +159,11 @@ def _attack(answer):
     return fault, defence
 
 
+def _by_term(settings: dict[str, object], seeds: range) -> list[lc.Row]:
+    """Return the runs of exercise 4, sorted by their final terms."""
+    return sorted(lc.measured("reign", settings, seeds), key=lambda run: run.value("terms"))
+
+
 @exercise("drive the cluster's term up to 16 with one fault, and choose settings that prevent it", points=3, hints=[
     Hint("Which faults keep a follower running, but stop it from hearing the leader? What does it do each time its timer fires?",
          "final term"),
@@ -175,7 +182,10 @@ def exercise_4(answer, report, seeds, low):
         return
     cluster = timeouts(low, 2 * low, heartbeat=low // 4) | {"network.latency": f"{low // 20}ms", "duration": f"{55 * low}ms", "faults": [fault]}
     window = {"from_": f"{max(at + length - 2 * low, 0):.0f}ms", "to": f"{at + length + 2 * low:.0f}ms"}
-    attacked, defended = (sorted(lc.measured("reign", cluster | settings, seeds), key=lambda run: run.value("terms")) for settings in ({}, defense))
+    attacked, defended = (_by_term(cluster | settings, seeds) for settings in ({}, defense))
+    # The term stays low in the fifth of the runs in which the fault hits the leader. In a small sample, they can decide the median.
+    if statistics.median(run.value("terms") for run in attacked) < 15:
+        attacked = _by_term(cluster, many(seeds, 10))
     term = statistics.median(run.value("terms") for run in attacked)
     report.always("the median of the final term is from 15 to 17", 15 <= term <= 17, quantile(attacked, 0.5), f"it is {term:g}", window)
     term = statistics.median(run.value("terms") for run in defended)

@@ -200,6 +200,8 @@ def grade(options: argparse.Namespace) -> int:
         settings = options.first, options.last, options.seconds, options.megabytes, taught.key, taught.students
         with _claimed(out, {student.slug() for student in students}):
             results = _in_parallel(Batch(out, lab, identities, settings), students, options.workers)
+            for student, result in zip(students, results):
+                result["login"] = printable(identity.login(taught, identities, student))
             for partial in out.glob("**/.*.partial"):  # left by an interrupted run
                 partial.unlink()
             names = outputs.summaries(out, results, options.assignment or outputs.title(lab.lab))

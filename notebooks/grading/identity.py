@@ -142,3 +142,26 @@ def of_class(course: Course, claims: Mapping[Student, str], matches: Mapping[str
             else:
                 identities[student] = dataclasses.replace(_overruled(course, claimed, text), is_confirmed=True)
     return identities
+
+
+def _submitter(course: Course, student: Student, who: Identity) -> str:
+    """Return the login of a student whom Gradescope names. The id from --match may be mistyped, or another student's."""
+    ids = [text for author in student.authors for text in author.ids]
+    if who.id and (not who.is_confirmed or _own_id(student, who.id) or any(_same(course, who.id, text) for text in ids)):
+        return who.id
+    return next((author.ids[-1] for author in student.authors if author.ids), "")  # the student number, or else the address
+
+
+def login(course: Course, identities: Mapping[Student, Identity], student: Student) -> str:
+    """Return the login that gets a hand-in's grade, or "" if it is not known or the platform needs none."""
+    who = identities[student]
+    if not student.system:
+        return student.id
+    if student.authors:
+        return _submitter(course, student, who)
+    if student.system not in ("anonymous", "gradescope") or not who.id:
+        return ""
+    # Only the id says whose hand-in this is. It is a mistyped one if it is not listed, and may be if another hand-in has it too.
+    is_unlisted = bool(course.students) and course.place(who.id) is None
+    is_shared = any(other != student and rival.id and _same(course, rival.id, who.id) for other, rival in identities.items())
+    return "" if is_unlisted or is_shared else who.id

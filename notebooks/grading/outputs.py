@@ -47,10 +47,8 @@ def gradebook(results: list[Result], assignment: str) -> str:
     for result in results:
         student = result["student"]
         name = student["name"].replace("Points Possible", "points possible")  # Canvas would read that row as the maximum
-        canvas, login = (student["id"] if student["system"] == system else "" for system in ("canvas", ""))
-        if student["system"] in ("anonymous", "gradescope"):
-            login = result["checked_as"]
-        rows.append([name, canvas, "", login, "", result["points"]])
+        canvas = student["id"] if student["system"] == "canvas" else ""
+        rows.append([name, canvas, "", result["login"], "", result["points"]])
     return _table(rows)
 
 

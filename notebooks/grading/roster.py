@@ -15,6 +15,8 @@ MOODLE = re.compile(r"(?P<name>.*?)_(?P<id>\d+)_assignsubmission_.*", re.DOTALL)
 PARTICIPANT = re.compile(r"(?i)participante?|partecipante|teilnehmer(in)?|deelnemer|uczestnik")
 NAMELESS = re.compile(r"(?i)(\d\d-[a-z-]+|lab[ _-]?\d*|notebook|untitled\d*|submission(_\d+)?)( ?\(\d+\))?")
 IGNORED = (".", "__MACOSX", "__pycache__")
+EXTENSION = re.compile(r"(?i)(?<=.)(\.ipynb|\.tar)?\.[^.]+$")  # a browser may add a second one, as in ada.ipynb.json
+METADATA = "submission_metadata.yml"  # of an export from Gradescope
 MARK = ".lightcone-grades"  # this file marks an output folder
 
 
@@ -63,7 +65,7 @@ def identify(name: str, is_folder: bool) -> Student:
     for system, pattern in (("moodle", MOODLE), ("anonymous", CANVAS_ANONYMOUS), ("canvas", CANVAS)):
         if found := pattern.fullmatch(name):
             return Student(found["name"], found["id"], system, hidden=system == "moodle" and bool(PARTICIPANT.fullmatch(found["name"])))
-    name = name if is_folder else pathlib.PurePath(name).stem
+    name = name if is_folder else EXTENSION.sub("", name)
     return Student(name, name, "")
 
 
@@ -77,7 +79,7 @@ def on_gradescope(users: list[dict[str, str]]) -> Student:
 
 def _exported(folder: pathlib.Path) -> dict[str, Student]:
     """Return the students in an export of Gradescope's submissions, by folder name."""
-    file = folder / "submission_metadata.yml"
+    file = folder / METADATA
     text = file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
     students = {}
     for name, block in re.findall(r"(?m)^(submission_\d+):\n(?:  .*\n)*?  :submitters:\n((?:  [ -] .*\n?)+)", text):
@@ -97,7 +99,7 @@ def find(path: pathlib.Path) -> dict[Student, list[pathlib.Path]]:
     exported = _exported(path)
     for entry in _entries(path):
         student = exported.get(entry.name) or identify(entry.name, entry.is_dir())
-        if student.system or entry.is_dir() or entry.suffix.lower() in (".ipynb", ".go"):
+        if entry.name != METADATA:
             first, own = students.setdefault((student.system, student.id), (student, []))
             if first != student:
                 raise Ambiguous(f"{entry} reads as a download from {student.system.title()} with the id {student.id}, which {first.name} "
