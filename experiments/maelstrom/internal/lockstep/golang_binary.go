@@ -17,7 +17,7 @@ import (
 	"lightcone/internal/host/build"
 )
 
-// sourceOfBinary returns the source that a binary was built from, unless that is gone or has changed since.
+// sourceOfBinary returns the source that a binary was built from, unless that is gone or gives another binary.
 func sourceOfBinary(path string) (p build.Node, err error) {
 	info, err := buildinfo.ReadFile(path)
 	if err != nil {
@@ -68,7 +68,37 @@ func sourceOfBinary(path string) (p build.Node, err error) {
 			p.LDFlags = s.Value
 		}
 	}
-	return p, nil
+	if _, err := exec.LookPath("go"); err != nil {
+		return p, nil // the build reports that
+	}
+	for _, files := range fileLists(p, table) {
+		p.Files = files
+		if same, err := reproduces(p, path, info); err == nil && same {
+			return p, nil
+		}
+	}
+	const why = "Its source in %s does not give the same binary; the source, the Go release or the flags differ. %s"
+	return p, &unavailable{fmt.Sprintf(why, p.Dir, advice)}
+}
+
+// fileLists returns the lists of files that the command which built a binary may have named. A binary depends on their
+// order, which its functions keep, and its line table lacks the files without functions.
+func fileLists(p build.Node, table *gosym.Table) [][]string {
+	if len(p.Files) == 0 {
+		return [][]string{nil}
+	}
+	var ordered []string
+	for _, f := range table.Funcs {
+		file, _, _ := table.PCToLine(f.Entry)
+		name := filepath.Base(file)
+		isDeclared := f.PackageName() == "main" && f.Name != "main.init" // the compiler generates that one
+		if isDeclared && slices.Contains(p.Files, name) && !slices.Contains(ordered, name) {
+			ordered = append(ordered, name)
+		}
+	}
+	p.Files = ordered
+	all := slices.Concat(ordered, otherGoFiles(p))
+	return [][]string{ordered, all, slices.Sorted(slices.Values(all))}
 }
 
 // findPackage returns the folder of a binary's main package, if it is in the module of one of the given folders.

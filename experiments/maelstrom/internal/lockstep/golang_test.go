@@ -139,16 +139,17 @@ func TestGoFindsTheSourceOfABinary(t *testing.T) {
 	dir := writeGo(t, map[string]string{
 		"go.mod":  "module example.com/node\ngo 1.20\n",
 		"main.go": "package main\nvar word string\nfunc main() { println(word, other); select {} }\n",
-		"more.go": "package main\nconst other = 42\n",
+		"more.go": "package main\nvar other = f()\n//go:noinline\nfunc f() int { return answer }\n",
+		"last.go": "package main\nconst answer = 42\n",
 	})
 	binary, source := filepath.Join(dir, "node"), filepath.Join(dir, "main.go")
-	for _, subject := range [][]string{{"."}, {"main.go", "more.go"}} {
+	for _, subject := range [][]string{{"."}, {"more.go", "main.go", "last.go"}, {"last.go", "main.go", "more.go"}} {
 		build := exec.Command("go", append([]string{"build", "-o", binary, "-ldflags=-s -X main.word=linked"}, subject...)...)
 		build.Dir = dir
 		require.NoError(t, build.Run())
 		p, why, err := Open(binary, nil, Auto)
 		require.NoError(t, err)
-		require.Empty(t, why)
+		require.Empty(t, why, subject)
 		n, err := p.Start(Options{})
 		require.NoError(t, err)
 		_, err = runGo(n, "")
@@ -167,6 +168,39 @@ func TestGoFindsTheSourceOfABinary(t *testing.T) {
 	fallsBack("main.go is newer than the binary")
 	require.NoError(t, os.Remove(source))
 	fallsBack("main.go is gone")
+}
+
+func TestGoReplacesABinaryOnlyIfItsSourceGivesIt(t *testing.T) {
+	const constant = "package main\nconst other = 42\n"
+	dir := writeGo(t, map[string]string{
+		"go.mod":  "module example.com/node\ngo 1.20\n",
+		"main.go": "package main\nvar word string\nfunc main() { println(word, other); select {} }\n",
+		"more.go": constant,
+	})
+	binary := filepath.Join(dir, "node")
+	run := func(args ...string) {
+		cmd := exec.Command(args[0], args[1:]...)
+		cmd.Dir = dir
+		out, err := cmd.CombinedOutput()
+		require.NoError(t, err, "%s", out)
+	}
+	isReplaced := func() bool {
+		_, err := sourceOfBinary(binary)
+		return err == nil
+	}
+	run("go", "build", "-trimpath", "-ldflags=-s -w")
+	require.True(t, isReplaced(), "flags that change no code")
+	run("go", "build", "-trimpath", "-ldflags=-X main.word=linked")
+	require.False(t, isReplaced(), "flags that are not recorded")
+
+	if _, err := exec.LookPath("git"); err == nil {
+		run("git", "init")
+	}
+	run("go", "build")
+	require.NoError(t, os.RemoveAll(filepath.Join(dir, ".git")))
+	require.True(t, isReplaced(), "another state of version control")
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "more.go"), []byte(strings.Replace(constant, "42", "43", 1)), 0o644))
+	require.False(t, isReplaced(), "a changed file without functions")
 }
 
 func TestGoThatCannotBeBuilt(t *testing.T) {

@@ -35,6 +35,8 @@ func TestJavaScriptModulesAndTimers(t *testing.T) {
 			await (await import('util')).promisify(setTimeout)(200);
 			say(new Date().toISOString(), Date.now(), performance.now(), new Date(5) instanceof Date);`,
 			"AbortError@0.3 tick@0.8 2023-11-14T22:13:21.000Z 1700000001000 1000 true@1.0" + exits},
+		{"long work", `for (let i = 0; i < 100_000; i++) Date.now();
+			say('done');`, "done@0.0" + exits},
 		{"spinning", `for (const start = process.hrtime(); process.hrtime(start)[0] < 1; );
 			say('clock');
 			let done;

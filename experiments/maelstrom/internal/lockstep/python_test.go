@@ -100,6 +100,7 @@ time.sleep(2.5)
 say((Clock().now() - start[0], time.perf_counter_ns() - start[1], time.time_ns()))
 say(f"{datetime.now()} {datetime.now(timezone.utc):%S} {date.today()} {time.strftime('%X')}")`,
 			`\(2.5, 2500000000, 1700000002500000000\)@2.5 2023-11-14 22:13:22.500000 22 2023-11-14 22:13:22@2.5` + exits},
+		{"long work", "lock = threading.Lock()\nfor _ in range(100_000):\n with lock: pass\nsay('done')", "done@0.0" + exits},
 	})
 }
 

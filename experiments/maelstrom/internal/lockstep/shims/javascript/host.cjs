@@ -6,12 +6,15 @@ const { readSync, writeSync } = require('fs');
 // the program continues after a delay that doubles for as long as it keeps polling.
 const FIRST_BUDGET = 20_000;
 const POLLING_BUDGET = 20; // for each later step, and for each line of its input
+// A callback that keeps reading the clock may be working and not polling, so its budget grows, up to this many reads.
+const LONGEST_WORK = 500_000;
 const MIN_DELAY = 10_000;
 const MAX_DELAY = 10_000_000;
 
 const host = { now: 0n, wall: 0n, input: [], write, endStep, charge };
 let budget = 0;
 let pollingDelay = 0;
+let work = 0; // the operations of the current callback
 let unread = Buffer.alloc(0);
 const chunk = Buffer.allocUnsafe(1 << 16);
 
@@ -52,10 +55,12 @@ function endStep(next, delay = 0) {
 
 // charge counts an operation that a polling loop may repeat. untilTimer is given if timers can run afterward.
 function charge(untilTimer) {
+  work = untilTimer ? 0 : work + 1;
   if (--budget > 0) return;
   const delay = Math.min(Math.max(2 * pollingDelay, MIN_DELAY), MAX_DELAY);
   const timer = untilTimer?.() ?? -1;
   endStep(timer > 0 && timer < delay ? timer : delay, delay);
+  if (work < LONGEST_WORK) budget = Math.max(budget, work >> 2);
 }
 
 readStep();

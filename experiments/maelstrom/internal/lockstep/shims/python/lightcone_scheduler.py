@@ -18,6 +18,8 @@ FIRST_BUDGET = 20_000
 POLLING_BUDGET = 300  # for each later step, and for each line of its input
 EMPTY_POLL_COST = 10
 REPEATED_POLL_COST = 50  # once the delay has reached its maximum
+# A thread that waits for nothing may be working and not polling, so its budget grows, up to this many operations.
+LONGEST_WORK = 500_000
 MIN_DELAY_NS = 10_000
 MAX_DELAY_NS = 10_000_000
 
@@ -36,6 +38,7 @@ class Thread:
         self.gate.acquire()
         self.wait = 0  # the number of the wait that blocks it, or 0
         self.timed_out = False
+        self.work = 0  # its operations since it last waited, slept or polled in vain
         self.polled_input = self.read_clock = False  # since its last sleep
 
 
@@ -106,6 +109,7 @@ class Scheduler:
     def block(self, timeout: float | None = None, waiters: list[Thread] | None = None) -> bool:
         """Blocks the current thread, as a member of waiters, until it is woken. Returns False after timeout seconds."""
         thread = self.current
+        thread.work = 0
         self.waits += 1
         if timeout is not None and timeout < 1e9:
             heappush(self.timers, (self.now + max(1, round(timeout * 1e9)), self.waits, thread))
@@ -123,6 +127,7 @@ class Scheduler:
         while not is_done():
             left = None if timeout is None else timeout - (self.now - start) / 1e9
             if left is not None and left < 1e-9:
+                thread.work = 0
                 if self.now == start:
                     self.budget -= REPEATED_POLL_COST if self.delay == MAX_DELAY_NS else EMPTY_POLL_COST
                 return False
@@ -136,6 +141,7 @@ class Scheduler:
         thread, start = self.current, self.now
         polling = thread.polled_input and thread.read_clock
         thread.polled_input = thread.read_clock = False
+        thread.work = 0
         # A loop that polls its input and its deadlines would take a step for every short sleep. It oversleeps while no
         # input arrives. A loop that reads no clock may be counting its sleeps, so those stay exact.
         quiet = min(start - self.last_input, MAX_DELAY_NS) / 1e9
@@ -157,6 +163,7 @@ class Scheduler:
     def preempt(self) -> None:
         """Counts an operation, and may let another thread run."""
         self.budget -= 1
+        self.current.work += 1
         if self.budget > 0 and not (self.ready and self.random() < self.preemption):
             return
         if self.switching or sys.is_finalizing():
@@ -175,6 +182,8 @@ class Scheduler:
             self.check_watchers()
         if ready and self.budget <= 0:
             self.end_step(min(max(2 * self.delay, MIN_DELAY_NS), MAX_DELAY_NS))
+            if this.work < LONGEST_WORK:
+                self.budget = max(self.budget, this.work // 4)
         while not ready:
             self.end_step(0)
         thread = self.current = ready.pop(int(self.random() * len(ready)) if len(ready) > 1 else 0)
