@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 )
 
@@ -26,6 +27,25 @@ func refuseFault(f *scenario.Fault) (got, want string) {
 		return "slow without work", "the time that a step takes too, such as work: 1ms"
 	}
 	return "", ""
+}
+
+// spareHosts limits a disturbance to the links between the nodes under test. A side that is left out would otherwise
+// include the clients and the services, whose links have no faults.
+func spareHosts(f *scenario.Fault, nodes int) {
+	lacksDirection := f.OneWay && f.From == nil && f.To == nil // the scenario reports that
+	if f.Kind != "disturb" || lacksDirection {
+		return
+	}
+	var all []document.NodeRef
+	for id := range nodes {
+		all = append(all, document.NodeRef(id))
+	}
+	if f.From == nil {
+		f.From = all
+	}
+	if f.To == nil {
+		f.To = all
+	}
 }
 
 // refuseClocks returns an error if a scenario manipulates clocks, for a program that runs in real time.

@@ -91,7 +91,7 @@ func (r *results) Close(o *scenario.Outcome) error {
 func (r *results) check(o *scenario.Outcome) {
 	own := r.Workload.Check(r.History, &r.Config)
 	own.Name = r.Workload.Name
-	reports := []jepsen.Report{own, success(r.History)}
+	reports := []jepsen.Report{own, success(r.History, own.Verdict == check.Holds)}
 	if least := r.availability; least != nil {
 		reports = append(reports, availability(r.History, float64(*least)))
 	}
@@ -119,22 +119,40 @@ func (r *results) check(o *scenario.Outcome) {
 	}
 }
 
-// success checks that each kind of operation gets a proper response at least once. Otherwise a node that responds to
-// nothing would pass.
-func success(h jepsen.History) jepsen.Report {
-	served, last := map[string]bool{}, map[string]*jepsen.Op{}
+// success checks that each kind of operation succeeds at least once. Otherwise a node that responds to nothing would pass.
+// isConsistent says that the workload's own check holds, which confirms the errors that tell the state of a key.
+func success(h jepsen.History, isConsistent bool) jepsen.Report {
+	const advice = "; raise the time limit or the rate"
+	if len(h) == 0 {
+		return jepsen.Report{Name: checkSuccess, Verdict: check.Undecided, Detail: "no operation was started" + advice}
+	}
+	served := map[string]bool{}
+	observed := map[string]bool{}
+	last := map[string]*jepsen.Op{}
 	for i, op := range h {
-		found := strings.HasPrefix(op.Error, "key-does-not-exist") || strings.HasPrefix(op.Error, "precondition-failed")
-		_, keyed := op.Value.([]any)
-		served[op.F], last[op.F] = served[op.F] || op.Outcome == check.OK || found && keyed && (op.F == "read" || op.F == "cas"), &h[i]
-	}
-	for _, f := range slices.Sorted(maps.Keys(served)) {
-		if op := last[f]; !served[f] {
-			return jepsen.Report{Name: checkSuccess, Verdict: check.Violated, At: op.Invoke,
-				Detail: fmt.Sprintf("no %s succeeded; the last one, %v, ended with %s", f, op, op.Error)}
+		if op.F == "assign" && op.Final { // it sends no request
+			continue
 		}
+		served[op.F] = served[op.F] || op.Outcome == check.OK
+		observed[op.F] = observed[op.F] || cluster.Observes(op)
+		last[op.F] = &h[i]
 	}
-	return jepsen.Report{Name: checkSuccess, Verdict: check.Holds, Detail: "each kind of operation succeeded at least once"}
+	r := jepsen.Report{Name: checkSuccess, Verdict: check.Holds, Detail: "each kind of operation succeeded at least once"}
+	for _, f := range slices.Sorted(maps.Keys(served)) {
+		if served[f] {
+			continue
+		}
+		op := last[f]
+		r.Detail = fmt.Sprintf("no %s succeeded; the last one, %v, ended with %s", f, op, op.Error)
+		if !observed[f] || !isConsistent {
+			r.Verdict = check.Violated
+			r.At = op.Invoke
+			return r
+		}
+		r.Verdict = check.Undecided // in a short test, every cas may rightly fail
+		r.Detail += advice
+	}
+	return r
 }
 
 func availability(h jepsen.History, least float64) jepsen.Report {

@@ -206,6 +206,7 @@ func (x *section) Compose(s *scenario.Scenario, problems document.Problems) docu
 		if got, want := refuseFault(&s.Faults[i]); got != "" && !s.Saved() {
 			bad(document.Element("faults", i)+".kind", got, want)
 		}
+		spareHosts(&s.Faults[i], x.nodes)
 	}
 	if x.settings.Bin != "" {
 		path, err := s.Locate(Name+".bin", x.settings.Bin, lockstep.Find)

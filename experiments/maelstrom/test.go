@@ -138,6 +138,10 @@ func (t Test) faults(chosen []string) (faults []string) {
 			faults = append(faults, fmt.Sprintf("{kind: %s, up: %q, down: %q}", fault, uniform(up), uniform(down)))
 		}
 	}
+	var nodes []int
+	for id := range min(t.NodeCount, maxNodes) {
+		nodes = append(nodes, id)
+	}
 	if t.NodeCount > 1 {
 		shapes := "[one, halves]"
 		if t.NodeCount > 2 {
@@ -145,15 +149,17 @@ func (t Test) faults(chosen []string) (faults []string) {
 		}
 		add("partition", "partition, shapes: "+shapes, up, down)
 		add("one-way", "partition, name: one-way, shapes: [one-way]", up, down)
-		var nodes []int
-		for id := range min(t.NodeCount, maxNodes) {
-			nodes = append(nodes, id)
-		}
 		add("loss", fmt.Sprintf("disturb, from: %[1]s, to: %[1]s, loss: 0.3", jepsen.Text(nodes)), up, down)
 	}
 	each := up * time.Duration(max(1, t.NodeCount)) // these hit each node independently
-	add("crash", "crash", each, down/2)
-	add("pause", "pause", each, down/2)
+	for _, kind := range []string{"crash", "pause"} {
+		if limit := seconds(t.TimeLimit); each > limit && len(nodes) > 1 { // all nodes could outlast the test, so one must not
+			add(kind, kind+", nodes: [0]", limit, down/2)
+			add(kind, kind+", nodes: "+jepsen.Text(nodes[1:]), each, down/2)
+		} else {
+			add(kind, kind, each, down/2)
+		}
+	}
 	if slices.Contains(chosen, "clock-skew") {
 		faults = append(faults, fmt.Sprintf(`{kind: wall-step, up: %q, by: "uniform(-5s, 5s)"}`, uniform(up)))
 	}

@@ -11,7 +11,7 @@ import (
 // up sends many messages at once, a heartbeat is repeated forever, and a broadcast travels far.
 const (
 	multiplyingHops     = 8    // from the cause of the cascade to its latest message
-	multiplyingInFlight = 2000 // messages that were sent and not read
+	multiplyingInFlight = 2000 // messages that were sent, and neither read nor lost
 	multiplyingRepeats  = 200  // of one request on one link
 )
 
@@ -46,8 +46,8 @@ func (m *Message) follow(cause *Message) bool {
 	return c.repeats[h.Sum64()] >= multiplyingRepeats
 }
 
-// delivered takes a message out of the count of its cascade.
-func (m *Message) delivered() {
+// landed takes a message that was read or lost out of the count of its cascade.
+func (m *Message) landed() {
 	if m.cascade != nil {
 		m.cascade.inFlight--
 	}

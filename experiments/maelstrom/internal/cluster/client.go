@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"lightcone/sim"
@@ -120,6 +121,13 @@ func (c *client) abandon(code int64, text string) {
 	} else {
 		c.finish(check.Unknown, nil)
 	}
+}
+
+// temporarilyUnavailable is the error code with which a node asks a client to try again.
+const temporarilyUnavailable = 11
+
+func endedWith(op jepsen.Op, code int64) bool {
+	return strings.HasPrefix(op.Error, errorCodes[code].name)
 }
 
 // succeed ends the operation with its result.

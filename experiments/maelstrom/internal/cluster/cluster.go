@@ -112,15 +112,19 @@ func (c *Cluster) stop(id sim.NodeID) {
 	}
 }
 
-// watcher applies crashes, pauses and disk faults to the programs.
+// watcher applies crashes, pauses and disk faults to the programs, and takes lost messages out of their cascades.
 type watcher struct{ *Cluster }
 
 func (watcher) Wants(k sim.Kind) bool {
-	return k == sim.Crashed || k == sim.Paused || k == sim.Resumed || k == sim.Custom
+	return k == sim.Crashed || k == sim.Paused || k == sim.Resumed || k == sim.Custom || k == sim.Drop
 }
 
 func (w watcher) Observe(e *sim.Event) {
 	switch {
+	case e.Kind == sim.Drop:
+		if m, ok := e.Value.(*Message); ok {
+			m.landed()
+		}
 	case e.Kind == sim.Custom:
 		if e.Node != sim.Nobody && e.Node < w.clientHost() {
 			w.invalid = errors.Join(w.invalid, w.diskFault(e.Node, e.Action(), w.stop))

@@ -11,7 +11,7 @@ import (
 	"lightcone/sim/check/jepsen"
 )
 
-// The final phase of kafka polls for at most finalPolling, and waits pollPause after a poll that brings nothing new.
+// The final phase polls or reads for at most finalPolling, and waits pollPause after a poll that brings nothing new.
 const finalPolling, pollPause = 10 * time.Second, 500 * time.Millisecond
 
 // kafka returns the workload of append-only logs. jepsen.Logs describes the values of its operations.
@@ -142,7 +142,11 @@ func readAllLogs(c *client) {
 			return
 		}
 		before := maps.Clone(c.offsets)
+		index := len(c.host.History)
 		c.start(operation{"poll", []any{[]any{"poll"}}}, func() {
+			if c.host.History[index].Outcome != check.OK { // the history lacks the messages of a poll whose commit failed
+				c.offsets = before
+			}
 			if maps.Equal(before, c.offsets) {
 				c.sleep(pollPause, poll)
 			} else {

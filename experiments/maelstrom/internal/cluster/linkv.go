@@ -43,7 +43,15 @@ func linKV() *Workload {
 	}
 }
 
-// linearizable checks the history of lin-kv. As in Maelstrom, an operation that failed says nothing about the key.
+// Observes reports whether an operation of lin-kv ended with an error that tells the state of its key.
+func Observes(op jepsen.Op) bool {
+	_, hasKey := op.Value.([]any)
+	isMissing := endedWith(op, keyDoesNotExist)
+	return hasKey && (op.F == "read" && isMissing || op.F == "cas" && (isMissing || endedWith(op, preconditionFailed)))
+}
+
+// linearizable checks the history of lin-kv. Maelstrom ignores every operation that failed, and so passes a node that
+// forgets its keys. Here an error that tells the state of a key must be true.
 func linearizable(h jepsen.History) jepsen.Report {
 	var ops []check.Operation
 	for _, op := range h {
@@ -59,6 +67,9 @@ func linearizable(h jepsen.History) jepsen.Report {
 			if read, ok := op.Result.([]any); ok && read[1] != nil {
 				o.Result = check.Result{Value: jepsen.Text(read[1]), Found: true}
 			}
+		}
+		if Observes(op) { // a read that found nothing, or a cas that did not swap
+			o.Outcome = check.OK
 		}
 		ops = append(ops, o)
 	}

@@ -30,7 +30,7 @@ type Message struct {
 // cascade is the set of messages between nodes that follow from one client request or timer, each written while its
 // sender handled an earlier one.
 type cascade struct {
-	inFlight int            // lost messages stay in this count
+	inFlight int
 	repeats  map[uint64]int // by link and content; counted only while inFlight is high, since that takes time
 }
 

@@ -110,10 +110,9 @@ func (n *node) step(env *sim.Env, m *Message) {
 	if n.Failure != nil {
 		return
 	}
-	// Wall clocks differ by nanoseconds, because programs seed their random numbers with the time at which they start.
-	in := lockstep.Input{Now: env.Now().Sub(n.start), Wall: epoch + int64(env.Wall()) + int64(n.id)}
+	in := lockstep.Input{Now: env.Now().Sub(n.start), Wall: epoch + int64(env.Wall()) + int64(n.wallOffset())}
 	if m != nil {
-		m.delivered()
+		m.landed()
 		in.Lines, n.read = [][]byte{m.Line(n.read)}, n.read+1
 	}
 	if n.Program.Runtime() == lockstep.RealTime {
@@ -140,6 +139,14 @@ func (n *node) step(env *sim.Env, m *Message) {
 	if advanced {
 		n.continueSetup(env)
 	}
+}
+
+// wallOffset makes the wall clocks differ, because programs seed their random numbers with the time at which they start.
+func (n *node) wallOffset() time.Duration {
+	if n.Program.Runtime() == lockstep.Python { // time.time returns a float, which has steps of 238 ns
+		return time.Duration(n.id) * time.Microsecond
+	}
+	return time.Duration(n.id)
 }
 
 // startFactor is the multiple of the step timeout for which virtual time waits for nodes in real time to start.

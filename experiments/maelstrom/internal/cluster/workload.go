@@ -34,7 +34,20 @@ func (c *client) update(request body, o operation) {
 	c.call(request, nil, func(body) { c.succeed(o.value) })
 }
 
-func finalRead(c *client) { c.start(operation{f: "read"}, nil) }
+// finalRead repeats a read for as long as the node asks for that. Otherwise a node that sheds load would go unchecked.
+func finalRead(c *client) {
+	end := c.env.Elapsed() + finalPolling
+	var read func()
+	read = func() {
+		index := len(c.host.History)
+		c.start(operation{f: "read"}, func() {
+			if endedWith(c.host.History[index], temporarilyUnavailable) && c.env.Elapsed() < end {
+				c.sleep(pollPause, read)
+			}
+		})
+	}
+	read()
+}
 
 // keys chooses among the keys in use. As in Elle, each is twice as likely as the one before it, and a key is replaced by a
 // new one after a number of writes.
