@@ -1,6 +1,7 @@
 package programs
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -56,6 +57,22 @@ func (c *composer) checkFault(f *scenario.Fault, path string) {
 // lastStart returns when a scheduled fault hits its last node.
 func lastStart(f *scenario.Fault) time.Duration {
 	return time.Duration(*f.At) + time.Duration(max(len(f.Nodes)-1, 0))*time.Duration(f.Stagger)
+}
+
+// scheduledStarts returns times at which a scenario says that a fault begins, including the first and the last. A random
+// fault has none. The rows of a trace count unless the scenario's own duration or budget leaves them out.
+func scheduledStarts(f *scenario.Fault, s *scenario.Scenario) (starts []time.Duration) {
+	if f.At != nil {
+		return []time.Duration{time.Duration(*f.At), lastStart(f)}
+	}
+	budget := cmp.Or(s.Budget, &scenario.FaultBudget{})
+	end := *cmp.Or(budget.Healed, &s.Duration)
+	for _, row := range f.Intervals() {
+		if start := document.Duration(row.From); budget.From <= start && start < end {
+			starts = append(starts, time.Duration(start))
+		}
+	}
+	return starts
 }
 
 // checkUpgrade checks that every node that an upgrade may hit has its version. A random upgrade without nodes hits the

@@ -80,6 +80,7 @@ func (c *composer) setOrder() {
 	c.setStart()
 	c.refuseCycles()
 	c.setNeeded()
+	c.refuseLateServers()
 	for _, n := range c.nodes {
 		if n.program.Client && n.after == nil && (c.ordered || c.start.Spread > 0) {
 			c.waitForCluster(n)
@@ -135,9 +136,7 @@ func (c *composer) readiness(n *node, r *readiness, path string) hosted.Readines
 		ready.Reported = "report that it is ready"
 	}
 	scheme, probed := r.probed()
-	if probed != "" {
-		ready.Reported = "pass the probe of " + probed
-	}
+	ready.Probed = probed
 	if len(c.root.Follow(path).Keys) == 0 {
 		c.bad(path, "", "port, http, log, role or report, as in {port: 8080}")
 	}
@@ -197,6 +196,23 @@ func (c *composer) setNeeded() {
 			n.needed = hosted.Completed
 		default:
 			n.needed = hosted.Ready
+		}
+	}
+}
+
+// refuseLateServers reports each server that waits for the end of all clients. The run would end before it starts.
+func (c *composer) refuseLateServers() {
+	for _, p := range c.programs {
+		isLate := func(n *node) bool {
+			outlasts := func(other *node) bool {
+				end := hosted.Dependency{Node: sim.NodeID(other.id), Condition: hosted.Completed}
+				return other.endsRun() && !slices.Contains(n.after, end)
+			}
+			return n.needed == hosted.Waiting && !slices.ContainsFunc(c.nodes, outlasts)
+		}
+		if p.isServer() && slices.ContainsFunc(p.nodes, isLate) {
+			c.bad(p.path+".depends-on", "a server that starts after the last client has completed, which ends the run",
+				"once: true for "+p.name+", so that the run waits for it")
 		}
 	}
 }

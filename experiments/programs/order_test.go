@@ -17,6 +17,7 @@ func TestMistakesInStartOrderAndWorkloadAreNamed(t *testing.T) {
 		`"dv", which is no program or node`:     {"programs.load.depends-on=[dv]"},
 		"started, ready or completed":           {"programs.load.depends-on={db: service_healthy}"},
 		"a wait until the server b completes":   {"programs.load.depends-on={b: completed}"},
+		"once: true for check":                  {"programs.check={package: ., depends-on: {load: completed}}"},
 		"a path and a port":                     {"programs.db.ready={http: /health}"},
 		"port, http, log, role or report":       {"programs.db.ready={}"},
 		"a role that is listed under":           {"programs.db.ready={role: primary}"},

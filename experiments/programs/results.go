@@ -142,7 +142,7 @@ func (r *run) Close(o *scenario.Outcome) error {
 		a.Aborted = f.DependsOnMachine()
 		a.Fell = focusOn(f.Node, f.At, r.headline(f))
 	case o.Result.Err == nil:
-		o.Verdicts = append(o.Verdicts, result.Verdict{Name: checkPrograms})
+		o.Verdicts = append(o.Verdicts, r.checkStarts())
 		if !e.checkReady() {
 			break
 		}
@@ -208,6 +208,23 @@ func (r *run) verdictOf(f *host.Failure) result.Verdict {
 	return v
 }
 
+// checkStarts returns the verdict on the programs of a run without a failure. It is undecided if the clients exited
+// before a server that follows one of them had started. The other checks explain a cluster or a client that is stuck.
+func (r *run) checkStarts() result.Verdict {
+	v := result.Verdict{Name: checkPrograms}
+	if r.edited || r.result.ReadyAt == sim.Never || len(r.result.Unfinished) > 0 {
+		return v
+	}
+	for _, n := range r.nodes {
+		if n.program.isServer() && n.needed == hosted.Waiting && !r.result.Started[n.id] {
+			v.Verdict = sim.Undecided
+			v.Detail = n.name + " had not started when the clients exited; if it is a final check, set once: true"
+			break
+		}
+	}
+	return v
+}
+
 // checkFaultTimes makes the run undecided if the clients exited before a scheduled fault, or if the
 // cluster was not ready for it.
 func (r *run) checkFaultTimes(o *scenario.Outcome) {
@@ -217,16 +234,17 @@ func (r *run) checkFaultTimes(o *scenario.Outcome) {
 	for i := range r.plan.Scenario.Faults {
 		f := &r.plan.Scenario.Faults[i]
 		isRepair := f.Kind == "recover" || f.Kind == "resume" || f.Kind == "heal"
+		starts := scheduledStarts(f, r.plan.Scenario)
 		var detail string
 		switch {
-		case f.At == nil || isRepair:
+		case len(starts) == 0 || isRepair:
 			continue
-		case r.start.Timeout > 0 && sim.Time(*f.At) <= r.result.ReadyAt:
+		case r.start.Timeout > 0 && sim.Time(slices.Min(starts)) <= r.result.ReadyAt:
 			detail = fmt.Sprintf("faults[%d] (%s) was due at %v, but the cluster was not ready until %v; schedule it later, or set start.faults",
-				i, f.Kind, time.Duration(*f.At), search.Briefly(r.result.ReadyAt))
-		case sim.Time(lastStart(f)) > o.Result.Now:
+				i, f.Kind, slices.Min(starts), search.Briefly(r.result.ReadyAt))
+		case sim.Time(slices.Max(starts)) > o.Result.Now:
 			detail = fmt.Sprintf("faults[%d] (%s) was due at %v, but the clients had exited by %v; let them run longer",
-				i, f.Kind, lastStart(f), search.Briefly(o.Result.Now))
+				i, f.Kind, slices.Max(starts), search.Briefly(o.Result.Now))
 		default:
 			continue
 		}

@@ -70,6 +70,8 @@ func (c *Collector) Read(from kernel.Caller, text []byte) {
 	node := from.Node()
 	if rest := c.partial[node]; rest.process == from.Child() && len(rest.text) <= longestLine {
 		text = append(rest.text, text...)
+	} else if rest.process != from.Child() {
+		c.flush(node)
 	}
 	delete(c.partial, node)
 	for line := range bytes.Lines(text) {
@@ -81,6 +83,13 @@ func (c *Collector) Read(from kernel.Caller, text []byte) {
 			c.partial = map[sim.NodeID]partialLine{}
 		}
 		c.partial[node] = partialLine{from.Child(), line[:len(line):len(line)]}
+	}
+}
+
+// flush checks the last output of a process that will write no more, if that output lacks a newline.
+func (c *Collector) flush(node sim.NodeID) {
+	if rest, ok := c.partial[node]; ok {
+		c.checkLine(node, rest.text)
 	}
 }
 

@@ -10,8 +10,8 @@ import (
 	"lightcone/sim"
 )
 
-// HandlerPanic starts the line that net/http logs after it has recovered from a panic.
-const HandlerPanic = "http: panic serving "
+// HandlerPanic follows "http" or "http2" in the line that net/http logs after it has recovered from a panic.
+const HandlerPanic = ": panic serving "
 
 // HandlerPanicked returns the failure for the text that follows [HandlerPanic].
 func HandlerPanicked(node sim.NodeID, text []byte) *host.Failure {

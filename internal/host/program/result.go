@@ -25,6 +25,7 @@ type Result struct {
 	ReadyAt   sim.Time        // when the cluster became ready, or sim.Never
 	Obstacles []Obstacle      // why it did not
 	Exits     [][]Exit        // by node
+	Started   []bool          // by node: its program has started
 	Up        []bool          // by node, at the end
 	LastStop  sim.Time        // when a fault last ended a process, or the end of the run if one is still terminating
 	Idle      bool            // there are clients, but no sign that any has done anything

@@ -128,6 +128,9 @@ func (r *Run) Close() *Result {
 		return &Result{}
 	}
 	defer r.machine.Close()
+	for id := range r.cfg.Nodes {
+		r.reports.flush(sim.NodeID(id))
+	}
 	r.checkDeadlock()
 	result := &Result{Failure: r.describe(), History: r.reports.History, Losses: r.losses}
 	result.Digest = r.machine.Digest(result.Failure)
@@ -151,6 +154,7 @@ func (r *Run) Close() *Result {
 		result.Stacks = append(result.Stacks, formatStack(Goroutines(r.machine, id), MainGoroutine))
 	}
 	for i := range r.logs {
+		result.Started = append(result.Started, r.startup.condition(sim.NodeID(i)) >= Started)
 		result.Up = append(result.Up, r.machine.World.View().Up(sim.NodeID(i)))
 		if r.cfg.KeepLogs {
 			result.Logs = append(result.Logs, r.logs[i].bytes())
@@ -215,7 +219,9 @@ func (r *Run) reason(node sim.NodeID) string {
 func (r *Run) log(node sim.NodeID, now sim.Time, text []byte) {
 	r.logs[node].add(now, WithoutSDK(text))
 	r.timeline.log(node, text)
-	if from, ok := r.machine.Handler(); ok {
+	// The system's remarks are not the program's output. Its bare newline ends the last line of a program that has exited.
+	isRemark := r.machine.Output().Event == 0 && string(text) != "\n"
+	if from, ok := r.machine.Handler(); ok && !isRemark {
 		r.reports.Read(from, text)
 	}
 }

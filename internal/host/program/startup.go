@@ -37,7 +37,8 @@ type Readiness struct {
 	Log      *regexp.Regexp // a line of its log matches
 	Role     string         // one of the nodes in Group takes this role
 	Group    []sim.NodeID
-	Reported string // a report says that the node is ready; the text says what that means, such as "respond to a probe"
+	Reported string // a report says that the node is ready; the text says what that means, such as "report that it is ready"
+	Probed   string // the built-in client's probe of this path succeeds
 }
 
 // unmet describes the first part that is set, or returns "".
@@ -49,6 +50,8 @@ func (r *Readiness) unmet() string {
 		return fmt.Sprintf("log a line that matches %q", r.Log)
 	case r.Role != "":
 		return "get a " + r.Role
+	case r.Probed != "":
+		return "pass the probe of " + r.Probed
 	}
 	return r.Reported
 }
@@ -174,7 +177,11 @@ func (s *startup) reportsReady(from sim.NodeID, name string) error {
 	if id < 0 {
 		return fmt.Errorf(`"node" is %q, want a host name`, name)
 	}
-	s.nodes[id].awaited.Reported = ""
+	if isProbe := s.cfg.Nodes[from].BuiltIn && name != ""; isProbe {
+		s.nodes[id].awaited.Probed = ""
+	} else {
+		s.nodes[id].awaited.Reported = ""
+	}
 	return nil
 }
 

@@ -326,3 +326,20 @@ func FuzzReply(f *testing.F) {
 		}
 	})
 }
+
+func TestValuesDoNotResembleAStatus(t *testing.T) {
+	written := func(cfg workload.Config) (values []string) {
+		cfg.Clients = 1
+		s := newSession(cfg, time.Time{})
+		for range 600 {
+			values = append(values, s.nextValue())
+		}
+		return values
+	}
+	values := written(workload.Config{Missing: "404", Error: "500", Rejected: "503"})
+	for _, status := range []string{"404", "500", "503"} {
+		require.NotContains(t, values, status)
+	}
+	require.Equal(t, "603", values[599])
+	require.Equal(t, "600", written(workload.Config{Missing: "^404", Error: "^5"})[599])
+}

@@ -248,9 +248,23 @@ func (s *session) mayBeDueTo(key string, err error) bool {
 	return err != nil && !hasNoEffect(err) && !s.written[key]
 }
 
+// nextValue starts an operation, and returns a value that no other put has. It skips values such as 404, since a response
+// that returns one would match a pattern that is meant for a status.
+func (s *session) nextValue() (value string) {
+	const mostSkipped = 10_000 // a pattern may match every number
+	for range mostSkipped {
+		s.operations++
+		value = strconv.Itoa(s.operations*s.Clients + s.Index)
+		echo := response{status: "200", body: value}
+		if !matches(s.missing, echo) && !matches(s.failed, echo) && !matches(s.rejected, echo) {
+			break
+		}
+	}
+	return value
+}
+
 func (s *session) recordPut(server, key string) error {
-	s.operations++
-	value := strconv.Itoa(s.operations*s.Clients + s.Index) // no two puts have the same value
+	value := s.nextValue()
 	report(line{"lightcone": "invoke", "id": s.operations, "op": "put", "key": key, "value": value, "server": server})
 	err := s.put(server, key, value)
 	switch {

@@ -18,6 +18,16 @@ func main() {
 	switch os.Args[1] {
 	case "init":
 		check(os.Mkdir("keys", 0o755)) // it fails if it runs twice
+	case "say": // prints its second argument at once, and its third after 5 s
+		go serveHTTP2()
+		os.Stdout.WriteString(os.Args[2])
+		time.Sleep(5 * time.Second)
+		os.Stdout.WriteString(os.Args[3])
+		select {}
+	case "get":
+		time.Sleep(time.Second)
+		_, err := (&http.Client{Transport: &http.Transport{Protocols: withHTTP2()}}).Get(os.Args[2])
+		log.Print(err)
 	case "lead":
 		lead()
 	case "follow":
@@ -29,6 +39,20 @@ func check(err error) {
 	if err != nil {
 		log.Fatal(err)
 	}
+}
+
+func withHTTP2() *http.Protocols {
+	var p http.Protocols
+	p.SetUnencryptedHTTP2(true)
+	return &p
+}
+
+func serveHTTP2() {
+	http.HandleFunc("/health", func(http.ResponseWriter, *http.Request) {})
+	http.HandleFunc("/bug", func(http.ResponseWriter, *http.Request) { panic("bug") })
+	server := http.Server{Addr: ":80", Protocols: withHTTP2()}
+	server.Protocols.SetHTTP1(true)
+	check(server.ListenAndServe())
 }
 
 func lead() {
