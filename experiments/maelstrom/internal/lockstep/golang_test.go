@@ -196,7 +196,7 @@ func TestGoReplacesABinaryOnlyIfItsSourceGivesIt(t *testing.T) {
 	if _, err := exec.LookPath("git"); err == nil {
 		run("git", "init")
 	}
-	run("go", "build")
+	run("go", "build", "-buildvcs=auto") // whatever GOFLAGS says
 	require.NoError(t, os.RemoveAll(filepath.Join(dir, ".git")))
 	require.True(t, isReplaced(), "another state of version control")
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "more.go"), []byte(strings.Replace(constant, "42", "43", 1)), 0o644))
