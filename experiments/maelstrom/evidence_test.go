@@ -67,12 +67,16 @@ func TestAPassNeedsASuccessOfEachKind(t *testing.T) {
 	require.Equal(t, sim.Undecided, verdict(test))
 }
 
-func read(t *testing.T, text string) *scenario.Scenario {
+func read(t *testing.T, text string) (*scenario.Scenario, error) {
 	catalog, err := scenario.NewCatalog([]declare.Protocol{maelstrom.Protocol()}, nil)
 	require.NoError(t, err)
-	s, err := catalog.Read("scenario.yaml", []byte(text))
-	require.NoError(t, err)
-	return s
+	return catalog.Read("scenario.yaml", []byte(text))
+}
+
+func TestOneNodeHasNoLinkToDisturb(t *testing.T) {
+	const test = "nodes: 1\nduration: 5s\nmaelstrom: {bin: testdata/node, workload: echo}\n"
+	_, err := read(t, test+"faults: [{kind: disturb, loss: 1, at: 1s}]")
+	require.ErrorContains(t, err, "disturb with one node")
 }
 
 func TestEvenAShortTestHasAFault(t *testing.T) {
@@ -108,7 +112,9 @@ for line in sys.stdin:
 	file := filepath.Join(t.TempDir(), "node.py")
 	require.NoError(t, os.WriteFile(file, []byte(handler+loop), 0o644))
 	text := "nodes: 3\nduration: 6s\nnetwork: {latency: 2ms}\nmaelstrom: {bin: " + file + ", workload: " + workload + "}\nfaults: " + faults
-	return outcomeOf(t, read(t, text), 1)
+	s, err := read(t, text)
+	require.NoError(t, err)
+	return outcomeOf(t, s, 1)
 }
 
 func TestNodesThatSeedWithTheTimeDiffer(t *testing.T) {

@@ -18,11 +18,13 @@ var (
 
 // refuseFault returns why a fault cannot take effect on external programs, and what to write instead. It returns "" if
 // the fault can.
-func refuseFault(f *scenario.Fault) (got, want string) {
+func refuseFault(f *scenario.Fault, nodes int) (got, want string) {
 	switch {
 	case slices.Contains(fileFaults, f.Kind):
 		return f.Kind + ", which cannot reach the real files that the nodes use",
 			"another kind; of the disk faults, only disk-lost and disk-old apply"
+	case f.Kind == "disturb" && nodes == 1:
+		return "disturb with one node", "more nodes, since the links to the clients and the services have no faults"
 	case f.Kind == "slow" && f.Work == 0:
 		return "slow without work", "the time that a step takes too, such as work: 1ms"
 	}

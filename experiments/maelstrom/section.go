@@ -203,7 +203,7 @@ func (x *section) Compose(s *scenario.Scenario, problems document.Problems) docu
 		x.models = append(x.models, model)
 	}
 	for i := range s.Faults {
-		if got, want := refuseFault(&s.Faults[i]); got != "" && !s.Saved() {
+		if got, want := refuseFault(&s.Faults[i], x.nodes); got != "" && !s.Saved() {
 			bad(document.Element("faults", i)+".kind", got, want)
 		}
 		spareHosts(&s.Faults[i], x.nodes)
