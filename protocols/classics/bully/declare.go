@@ -68,25 +68,33 @@ func (p Params) settled() func(sim.View) error {
 		for id := range kit.Up[*Process](v) {
 			up, highest = up+1, id
 		}
+		last := v.Shared(lastElection{}, func() any { return &lastElection{} }).(*lastElection)
 		if up != before {
+			last.hasLatecomer = last.hasLatecomer || up > before && v.Now() > 0
 			before, since = up, v.Now()
 		}
-		last := v.Shared(lastElection{}, func() any { return &lastElection{} }).(*lastElection)
 		ids := kit.Where(v, func(q *Process) bool { return !q.Normal() || q.C != highest })
 		last.isOpen = ids != nil
-		if calm := v.Now().Sub(since); calm > 20*p.T && last.isOpen {
+		calm := v.Now().Sub(since)
+		isDue := calm > 20*p.T
+		last.hasEvidence = last.hasEvidence || isDue || last.hasLatecomer && !last.isOpen
+		if isDue && last.isOpen {
 			return fmt.Errorf("%s did not follow %v within %v of the last crash or recovery", declare.NodeList(ids), highest, calm)
 		}
 		return nil
 	}
 }
 
-// lastElection keeps a run from passing if it ends during an election, before the deadline for a leader.
-type lastElection struct{ isOpen bool }
+// lastElection keeps a run from passing if it ends during an election, unless earlier elections have tested the check.
+type lastElection struct {
+	isOpen       bool
+	hasLatecomer bool // a node has started late or recovered
+	hasEvidence  bool // a deadline has passed, or all nodes have followed the highest after a latecomer arrived
+}
 
 // LastCheck is called by the engine when the run is over.
 func (l *lastElection) LastCheck() error {
-	if l.isOpen {
+	if l.isOpen && !l.hasEvidence {
 		return endsTooSoon{}
 	}
 	return nil
