@@ -272,23 +272,27 @@ func TestNodeStartsInItsFolderAfterRemovingIt(t *testing.T) {
 	})
 }
 
-func TestDataRaces(t *testing.T) {
+func TestDataRaces(t *testing.T) { inBothPlaces(t, testDataRaces) }
+
+func testDataRaces(t *testing.T, place placer) {
 	if !clustertest.RaceEnabled {
 		t.Skip("needs -race")
 	}
-	fails(t, 1, alone(func() {
+	fails(t, 1, place(alone(func() {
 		go func() { spins++ }()
 		time.Sleep(time.Second) // the order is fixed, but nothing synchronizes the two writes
 		spins++
-	}), "^seed 1: data race", "failure_test.go")
+	})), "^seed 1: data race", "failure_test.go")
 }
 
-func TestDataRaceDoesNotHideAnAssertion(t *testing.T) {
+func TestDataRaceDoesNotHideAnAssertion(t *testing.T) { inBothPlaces(t, testRaceAndAssertion) }
+
+func testRaceAndAssertion(t *testing.T, place placer) {
 	if !clustertest.RaceEnabled {
 		t.Skip("needs -race")
 	}
 	t.Run("in a subtest", func(t *testing.T) {
-		fails(t, 1, func(c *cluster) {
+		fails(t, 1, place(func(c *cluster) {
 			c.Client("solo", does(func() {}))
 			c.Finally("", does(func() {
 				t.Error("wrong total")
@@ -296,15 +300,17 @@ func TestDataRaceDoesNotHideAnAssertion(t *testing.T) {
 				runtime.Gosched()
 				spins++
 			}))
-		}, "data race", "the test failed: .*wrong total")
+		}), "data race", "the test failed: .*wrong total")
 	})
 }
 
-func TestLogBesideADataRaceIsNoFailure(t *testing.T) {
+func TestLogBesideADataRaceIsNoFailure(t *testing.T) { inBothPlaces(t, testRaceAndLog) }
+
+func testRaceAndLog(t *testing.T, place placer) {
 	if !clustertest.RaceEnabled {
 		t.Skip("needs -race")
 	}
-	report := fails(t, 1, func(c *cluster) {
+	report := fails(t, 1, place(func(c *cluster) {
 		c.Client("solo", does(func() {}))
 		c.Finally("", does(func() {
 			t.Log("the total is right")
@@ -312,16 +318,18 @@ func TestLogBesideADataRaceIsNoFailure(t *testing.T) {
 			runtime.Gosched()
 			spins++
 		}))
-	}, "data race")
+	}), "data race")
 	require.NotContains(t, report, "the test failed")
 }
 
 // A file or connection may be closed while another goroutine uses it, so the patch must add no race of its own there.
-func TestUseAfterAConcurrentCloseIsNoDataRace(t *testing.T) {
+func TestUseAfterAConcurrentCloseIsNoDataRace(t *testing.T) { inBothPlaces(t, testUseAfterClose) }
+
+func testUseAfterClose(t *testing.T, place placer) {
 	if !clustertest.RaceEnabled {
 		t.Skip("needs -race")
 	}
-	passes(t, 1, alone(func() {
+	passes(t, 1, place(alone(func() {
 		file := must(os.Create("file"))
 		conn := must(net.Dial("udp", "127.0.0.1:7"))
 		for _, stream := range []io.ReadWriteCloser{file, conn} {
@@ -333,7 +341,7 @@ func TestUseAfterAConcurrentCloseIsNoDataRace(t *testing.T) {
 				clustertest.Fail("closed", "Write returned %v, and Read %v", writeErr, readErr)
 			}
 		}
-	}))
+	})))
 }
 
 // forgetful fails if its node has restarted.
