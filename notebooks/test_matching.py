@@ -23,12 +23,13 @@ import unittest
 import labs
 import lightcone
 import solutions
-from grading import identity, machine, notebook, roster
+from grading import handin, identity, machine, notebook, roster
 from grading.course import notebooks as current_notebooks
 from labkit import variants
 
 DATA = pathlib.Path(__file__).resolve().parent / "testdata"
 NOTEBOOK = (DATA / "lab9.ipynb").read_text()
+EXPLAIN = next("".join(cell["source"]) for cell in current_notebooks()[9]["cells"] if cell["id"] == "explain")
 WITHOUT_REPORTS = types.SimpleNamespace(reports=lambda *_: [])  # a checker that runs nothing
 
 
@@ -208,6 +209,60 @@ class Matching(unittest.TestCase):
         for name in ("a.b.pdf", "bob.zip", "cy.tar.gz", "zmueller.ipynb.json", "zmueller.pdf"):
             self.write(f"in/{name}", NOTEBOOK)
         self.assertEqual(self.gradebook(), [("a.b", ""), ("bob", ""), ("cy", ""), ("zmueller", "14")])
+
+    def test_a_matched_mailbox_is_not_another_students_login(self) -> None:
+        self.write("class.csv", "name,login,email\nJo Smith,js,jo@cs.example\nJay Sato,jsato,js@math.example\n")
+        course = self.pack("--roster", "class.csv")
+        student = roster.on_gradescope([{"name": "Jay Sato", "email": "js@math.example"}])
+        found = identity.of_class(course, {student: "js"}, {"js@math.example": "js"})
+        self.assertEqual(identity.login(course, found, student), "js@math.example")
+
+    def test_a_stray_file_does_not_make_a_notebook_a_copy(self) -> None:
+        self.write("in/zmueller.zip", "")
+        self.write("in/zmueller_lab9.ipynb", NOTEBOOK)
+        self.pack("--secret", "s3", "--roster", DATA / "canvas.csv")
+        self.assertEqual(self.gradebook(), [("zmueller", ""), ("zmueller_lab9", "14")])
+        shutil.rmtree(self.dir / "c")
+        self.pack("--secret", "s3")
+        self.gradebook()
+        self.assertEqual(json.loads((self.dir / "g/results/zmueller_lab9.json").read_text())["checked_as"], "zmueller")
+
+    def test_a_stray_file_can_be_removed_between_runs(self) -> None:
+        self.pack("--secret", "s3", "--roster", DATA / "canvas.csv")
+        self.write("in/submissions.zip", "")
+        self.write("in/zmueller.ipynb", NOTEBOOK)
+        self.gradebook()
+        (self.dir / "in/submissions.zip").unlink()
+        self.assertEqual(self.gradebook(), [("zmueller", "14")])
+
+    def test_a_dot_in_a_name_is_kept(self) -> None:
+        for name in (". Sukarno_7_assignsubmission_file/lab9.ipynb", "._anna.tar.ipynb", "anna.tar.ipynb", "bob.ipynb.tar.gz"):
+            self.write(f"in/{name}", "")
+        self.assertEqual([student.id for student in roster.find(self.dir / "in")], ["7", "anna.tar", "bob"])
+
+    def test_a_compressed_or_printed_notebook_is_not_a_zero(self) -> None:
+        lab = notebook.NotebookLab(9, variants.Course(), WITHOUT_REPORTS)
+        for name, points in {"ada.ipynb.gz": None, "ada.ipynb.pdf": None, "ada.ipynb": 0}.items():
+            self.write(name, "not JSON")
+            self.assertEqual(lab.grade([self.dir / name], identity.Identity("ada"))["points"], points, name)
+
+    def written(self, *texts: str) -> list[str]:
+        """Return the free-text answers of a hand-in for lab 9 with these Markdown cells."""
+        cells = [{"cell_type": "markdown", "source": text} for text in texts]
+        return [entry["answer"] for entry in handin.written(handin.parse({"cells": cells}), 9)]
+
+    def test_an_answer_that_echoes_its_question_is_kept(self) -> None:
+        answer = ("1. The incident report is wrong: the garbage collection pause is the trigger, and not the root cause. "
+                  "The feedback loop is the retries, and a better fix is a retry budget.")
+        reworded = EXPLAIN.replace("The incident report says", "The report says")
+        for explain in (EXPLAIN, reworded):
+            self.assertEqual(self.written(explain.replace("*(your words)*", answer, 1)), [answer, ""])
+            self.assertEqual(self.written(explain, answer), [answer, ""])
+
+    def test_a_split_explain_cell_keeps_its_answers(self) -> None:
+        text = EXPLAIN.replace("*(your words)*", "Mine.")
+        for at in (text.index("1. "), text.index("Mine."), text.index("2. "), text.rindex("Mine.")):
+            self.assertEqual(self.written(text[:at], text[at:]), ["Mine.", "Mine."], at)
 
     def test_unlucky_seeds_do_not_fail_the_solution_of_lab_8(self) -> None:
         for exercise, seeds in [(3, range(701, 711)), (4, range(101, 111)), (4, range(141, 161))]:

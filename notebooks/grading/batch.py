@@ -117,7 +117,8 @@ def _common_lab(students: dict[roster.Student, list[pathlib.Path]], go_labs: lis
 @contextlib.contextmanager
 def _claimed(out: pathlib.Path, slugs: set[str]) -> Iterator[None]:
     """Create the output folder for the given students, and keep other graders out of it."""
-    if others := sorted(saved.stem for saved in (out / "results").glob("*.json") if saved.stem not in slugs):
+    absent = [saved for saved in (out / "results").glob("*.json") if saved.stem not in slugs]
+    if others := sorted(saved.stem for saved in absent if _load(saved).get("notebook") != ""):  # a stray file has no grade to lose
         raise Invalid(f"{out} holds the result of {others[0]}, who is not in this batch and would be missing from the gradebook; "
                       f"choose another folder with --out, or delete that student's files in {out}")
     if out.exists() and any(out.iterdir()) and not (out / roster.MARK).exists():
@@ -181,6 +182,12 @@ def grade_submission(options: argparse.Namespace) -> int:
     return 0
 
 
+def _is_stray(student: roster.Student, files: list[pathlib.Path], folder: pathlib.Path) -> bool:
+    """Report whether a hand-in has only loose files that cannot be graded, and that no platform has named."""
+    is_loose = all(file.parent == folder for file in files)
+    return is_loose and not student.system and not notebook.candidates(files) + golab.candidates(files)
+
+
 def grade(options: argparse.Namespace) -> int:
     """Grade a hand-in or a folder of hand-ins, and return the exit code."""
     students = roster.find(options.path)
@@ -196,7 +203,10 @@ def grade(options: argparse.Namespace) -> int:
     out = pathlib.Path(options.out or f"out/grades-{f'lab{int(name):02d}' if name.isdigit() else name}{single}")
     with simulator.installed() as scratch:
         lab = _lab(options, name, taught, scratch)
-        identities = identity.of_class(taught, {student: lab.claim(own) for student, own in students.items()}, options.matches)
+        claims = {student: lab.claim(own) for student, own in students.items()}
+        # A stray ada.zip or ada.pdf gets a row, but must not make ada_lab9.ipynb look like a copy.
+        rivals = {student: claims[student] for student, own in students.items() if not _is_stray(student, own, options.path)}
+        identities = identity.of_class(taught, claims, options.matches) | identity.of_class(taught, rivals, options.matches)
         settings = options.first, options.last, options.seconds, options.megabytes, taught.key, taught.students
         with _claimed(out, {student.slug() for student in students}):
             results = _in_parallel(Batch(out, lab, identities, settings), students, options.workers)

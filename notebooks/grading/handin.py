@@ -103,17 +103,26 @@ def written(handin: HandIn, lab: int, version_1: bool = False) -> list[dict[str,
     ids = {cell.get("id") for cell in course.notebooks(version_1)[lab]["cells"]}
     answers: dict[str, list[str]] = {question: [] for question in [*questions, OTHER]}
     current = OTHER
+    # A student may split the Explain cell, or delete its heading.
+    rubrics = [line for text in given if text.startswith("## Explain") for line in re.findall(r"(?m)^\*Rubric:.*", text)]
+    marks = ["## Explain", *questions, *rubrics]
+    # Once a question is found, a line that resembles it is an answer, and not the wording of another release.
+    found = {question for question in questions if any(question in cell.source for cell in handin.cells)}
     for cell in handin.cells:
         if cell.kind not in ("markdown", "raw"):
             continue
-        explains = "## Explain" in cell.source
+        explains = any(mark in cell.source for mark in marks)
         if not explains and (cell.id in ids or any(_similar(cell.source, text, 0.5) for text in given)):
             continue
         further = False
         for line in cell.source.splitlines():
             if asked := next((q for q in questions if line[:3] == q[:3] and _similar(line[:len(q)], q, 0.25)), None):
                 current = asked
-                line = line[len(asked):] if line.startswith(asked) else line if len(line) > 1.3 * len(asked) else ""
+                if line.startswith(asked):
+                    line = line[len(asked):]
+                elif asked not in found and len(line) <= 1.3 * len(asked):
+                    line = ""
+                found.add(asked)
             if line.startswith("## Further"):
                 current, further = OTHER, True
             elif not line.startswith(("## Explain", "*Rubric:")) and not (further and line.startswith("* ")):

@@ -147,7 +147,7 @@ def of_class(course: Course, claims: Mapping[Student, str], matches: Mapping[str
 def _submitter(course: Course, student: Student, who: Identity) -> str:
     """Return the login of a student whom Gradescope names. The id from --match may be mistyped, or another student's."""
     ids = [text for author in student.authors for text in author.ids]
-    if who.id and (not who.is_confirmed or _own_id(student, who.id) or any(_same(course, who.id, text) for text in ids)):
+    if who.id and (not who.is_confirmed or any(_same(course, who.id, text) for text in ids)):
         return who.id
     return next((author.ids[-1] for author in student.authors if author.ids), "")  # the student number, or else the address
 

@@ -47,7 +47,8 @@ class NotebookLab:
         except handin.Inaccessible as problem:
             raise machine.Fault(str(problem)) from None
         except handin.Unreadable as problem:
-            return result | {"notes": [*notes, str(problem)]}
+            points = 0 if file.suffix.lower() == ".ipynb" else None  # ada.ipynb.gz and ada.ipynb.pdf are not damaged notebooks
+            return result | {"points": points, "notes": [*notes, str(problem)]}
         if work.lab not in (self.lab, None):
             notes.append(f"the notebook is for lab {work.lab}, and was graded as lab {self.lab}")
         is_foreign = bool(work.course) and work.course != self.course.hash("course")

@@ -14,8 +14,8 @@ MOODLE = re.compile(r"(?P<name>.*?)_(?P<id>\d+)_assignsubmission_.*", re.DOTALL)
 # Moodle's word for a student in an anonymous download, in some of its languages.
 PARTICIPANT = re.compile(r"(?i)participante?|partecipante|teilnehmer(in)?|deelnemer|uczestnik")
 NAMELESS = re.compile(r"(?i)(\d\d-[a-z-]+|lab[ _-]?\d*|notebook|untitled\d*|submission(_\d+)?)( ?\(\d+\))?")
-IGNORED = (".", "__MACOSX", "__pycache__")
-EXTENSION = re.compile(r"(?i)(?<=.)(\.ipynb|\.tar)?\.[^.]+$")  # a browser may add a second one, as in ada.ipynb.json
+IGNORED = re.compile(r"\.(?! )|__MACOSX|__pycache__")  # a student with only one name may have "." as their first name in Moodle
+EXTENSION = re.compile(r"(?i)(?<=.)(\.ipynb)?\.(tar\.(gz|bz2|xz|zst)|[^.]+)$")  # a browser may add a second one: ada.ipynb.json
 METADATA = "submission_metadata.yml"  # of an export from Gradescope
 MARK = ".lightcone-grades"  # this file marks an output folder
 
@@ -117,7 +117,7 @@ def _upload(file: pathlib.Path) -> int:
 
 
 def _entries(folder: pathlib.Path) -> list[pathlib.Path]:
-    return [e for e in sorted(folder.iterdir()) if not (e.name.startswith(IGNORED) or e.is_symlink() or os.path.exists(e / MARK))]
+    return [e for e in sorted(folder.iterdir()) if not (IGNORED.match(e.name) or e.is_symlink() or os.path.exists(e / MARK))]
 
 
 def files(path: pathlib.Path) -> list[pathlib.Path]:
