@@ -31,6 +31,9 @@ var errNotRecorded = errors.New("its schedule could not be recorded")
 
 // newShrinker records the decisions of a failure, and checks that they repeat it.
 func (s *session) newShrinker(ctx context.Context, p *pkg, t target, failure *outcome) (*shrinker, error) {
+	if failure.in.Ending.DependsOnMachine() { // see run
+		return nil, errNotRecorded
+	}
 	k := &shrinker{s: s, p: p, target: t, failure: failure, job: failure.in.job}
 	if failure.symptom == hangSymptom {
 		// Timers that go on for the whole timeout would make every run slow.
@@ -149,7 +152,7 @@ func (k *shrinker) run(ctx context.Context, job guest.Job, script schedule.Decis
 	script = append(schedule.Decisions{}, script...)
 	job.Script = &script
 	e, err := k.s.execute(ctx, k.p, job)
-	if err != nil {
+	if err != nil || e.Ending.DependsOnMachine() { // the watchdog reports no decisions and no trace
 		return nil
 	}
 	return e.outcomes()
