@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"lightcone/internal/host/guest"
@@ -63,7 +62,7 @@ func (u suspect) runIn(ctx context.Context, tests unit, job guest.Job) (*search.
 	o := all[i]
 	result := &search.Outcome{Digest: o.in.Digest, Events: whole.Events, Facts: o.in.factsOf(o.test), Detail: o}
 	var symptoms []search.Symptom
-	result.Complete = true
+	result.Complete = !o.cutOff
 	for _, f := range o.failures() {
 		symptoms = append(symptoms, f.asSymptom())
 		result.Complete = result.Complete && f.goesOn
@@ -163,8 +162,15 @@ func (s *session) replay(ctx context.Context, r *repro) (sim.Verdict, error) {
 	if p.buildError != "" {
 		return sim.Undecided, fmt.Errorf("cannot build %s:\n%s", p.importPath, p.buildError)
 	}
-	if top, _, _ := strings.Cut(r.Test, "/"); !p.hasTests() || top != startup && !slices.Contains(p.tests, top) {
-		return sim.Undecided, fmt.Errorf("%s: %s has no test %s; if it was renamed, edit the file", s.Repro, p.importPath, top)
+	// The failure may need the other tests of its process, so a run without one of them would pass without a fix.
+	for _, name := range append([]string{r.Test}, r.Run.Only...) {
+		if top := topOf(name); !p.hasTests() || top != startup && !slices.Contains(p.tests, top) {
+			return sim.Undecided, fmt.Errorf("%s: %s has no test %s; if it was renamed, edit the file", s.Repro, p.importPath, top)
+		}
+	}
+	if r.Test == startup && !slices.Contains(p.tests, startup) { // the setup no longer fails, so listTests has not chosen it
+		p.tests = []string{startup}
+		p.onlySetup = true
 	}
 	if s.Hunt > 0 || s.Budget == 0 {
 		var cancel func()

@@ -136,11 +136,10 @@ func (f *sourceFile) describe(stmt ast.Stmt, outer []ast.Node, counts map[string
 	s := statement{callee: calleeOf(stmt), afterOutput: printingCall.MatchString(calleeOf(before))}
 
 	var rest string // of the branch that the statement is in
-	guard := guardOf(outer)
-	if guard != nil {
+	if isBranch(outer) {
 		rest = f.between(stmt.End(), parent.End())
 	}
-	if guard != nil && reportingCall.MatchString(s.callee) {
+	if guard := guardOf(outer); guard != nil && reportingCall.MatchString(s.callee) {
 		s.name = f.names[guard]
 	} else {
 		s.name = nameOf(stmt, before, outer[0], counts)
@@ -158,6 +157,18 @@ func (f *sourceFile) describe(stmt ast.Stmt, outer []ast.Node, counts map[string
 
 func (f *sourceFile) between(start, end token.Pos) string {
 	return string(f.text[f.lines.Offset(start):f.lines.Offset(end)])
+}
+
+// isBranch reports whether the last of some nested nodes is a branch of an if, a switch or a select statement.
+func isBranch(outer []ast.Node) bool {
+	switch outer[len(outer)-1].(type) {
+	case *ast.CaseClause, *ast.CommClause:
+		return true
+	case *ast.BlockStmt:
+		_, isIf := outer[len(outer)-2].(*ast.IfStmt)
+		return isIf
+	}
+	return false
 }
 
 // guardOf returns the if statement whose body is the last of some nested nodes, or nil.
