@@ -62,6 +62,28 @@ func TestGoTestExcusesOnlyFailuresThatALackExplains(t *testing.T) {
 	}
 }
 
+func TestGoTestRunsLaterSubtestsOfAFailedTest(t *testing.T) {
+	test := inCorpus(t)
+	out := test(exitFailed, "./results", "-run", "StepAfterFailure", "--runs", "20", "--no-orders")
+	require.Equal(t, map[string]string{
+		"TestStepAfterFailure":       always,
+		"TestStepAfterFailure/child": cannot,
+		"TestStepAfterFailure/racy":  "Flaky",
+	}, classesOf(out))
+}
+
+func TestGoTestExcusesALeakThatNeedsAFinalizer(t *testing.T) {
+	test := inCorpus(t)
+	out := test(exitUndecided, "./results", "-run", "Janitor", "--leaks", "--runs", "2")
+	require.Equal(t, map[string]string{"TestJanitor": cannot}, classesOf(out))
+}
+
+func TestGoTestBlamesNoSubtestForALaterPlainExit(t *testing.T) {
+	test := inCorpus(t)
+	out := test(exitUndecided, "./results", "-run", "PlainExitsLater", "--plain", "--runs", "2", "--no-orders")
+	require.Equal(t, cannot, classesOf(out)["TestPlainExitsLater/use"])
+}
+
 func TestGoTestGivesSeedsToASuiteInTestMain(t *testing.T) {
 	test := inCorpus(t)
 	for first := 1; first <= 4; first++ {

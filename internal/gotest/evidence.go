@@ -209,10 +209,11 @@ func (o *outcome) recursIn(l *log, exit error, patch sleepPatch) bool {
 	case o.ended:
 		return t != nil && t.status == running && !strings.Contains(text, "panic: ")
 	}
-	if t == nil || t.status != failed {
+	place := strings.TrimPrefix(o.symptom, failureAt)
+	mayHaveFailed := t != nil && (t.status == failed || place != "" && l.lacksResultOf(o.test))
+	if !mayHaveFailed {
 		return false
 	}
-	place := strings.TrimPrefix(o.symptom, failureAt)
 	wholePlace := regexp.MustCompile(`(^|[\s/])` + regexp.QuoteMeta(place) + `(\D|$)`)
 	return place == "" || slices.ContainsFunc(t.lines, wholePlace.MatchString)
 }

@@ -69,3 +69,11 @@ func TestOnlyTheSameFailureRecurs(t *testing.T) {
 	require.True(t, recurs(race, raceIn("x.get")+raceIn("x.put")))
 	require.False(t, recurs(race, raceIn("x.get")))
 }
+
+func TestFailureRecursAlthoughALaterSubtestExits(t *testing.T) {
+	o := &outcome{test: "TestA/one", status: failed, symptom: failureAt + "a_test.go:9"}
+	const start = "=== RUN   TestA\n=== RUN   TestA/one\n"
+	const next = "=== RUN   TestA/two\n"
+	require.True(t, o.recursIn(parsePlainLog(start+"    a_test.go:9: wrong\n"+next), nil, nil))
+	require.False(t, o.recursIn(parsePlainLog(start+next), nil, nil))
+}

@@ -150,6 +150,15 @@ func (l *log) ancestors(name string) (names []string) {
 	return names
 }
 
+// lacksResultOf reports whether a subtest has no result, although another test has started after it. Under -test.v=true, the
+// result waits for the top-level test, and is lost if a later subtest ends the process.
+func (l *log) lacksResultOf(name string) bool {
+	t := l.tests[name]
+	last := l.names[len(l.names)-1]
+	isLast := last == name || slices.Contains(l.tests[last].ancestors, name)
+	return t.status < passed && len(t.ancestors) > 0 && !isLast
+}
+
 // text returns all output, without the frames.
 func (l *log) text() string {
 	var b strings.Builder

@@ -74,13 +74,16 @@ func (s *session) runPlain(ctx context.Context, p *pkg, failure *outcome) (findi
 	if errors.Is(exit, context.DeadlineExceeded) {
 		return fmt.Sprintf("under plain go test, it does not finish within %v", limit), false, nil
 	}
-	switch t := parsePlainLog(out).tests[failure.test]; {
+	l := parsePlainLog(out)
+	switch t := l.tests[failure.test]; {
 	case t != nil && t.status == skipped:
 		return "it is skipped under plain go test", false, nil
 	case t != nil && t.status == passed && (exit == nil || !failure.ended), p.onlySetup && exit == nil:
 		return "it passes under plain go test, so the simulation may be at fault", false, nil
 	case t == nil && (exit == nil || strings.Contains(failure.test, "/")):
 		return "plain go test does not get to it", false, nil
+	case t != nil && l.lacksResultOf(failure.test):
+		return "plain go test ends before it prints the result", false, nil
 	case len(p.tests) > 1 && len(failure.in.job.Only) == 1:
 		return "it also fails under plain go test, when run on its own", true, nil
 	}

@@ -93,14 +93,19 @@ func (u unit) runJob(ctx context.Context, job guest.Job) (*search.Outcome, error
 type outcomes struct {
 	list   []*outcome
 	byName map[string]*outcome
+	isOver map[string]bool // false for a test that was only cut off, since it has more to run
 }
 
 func (all *outcomes) add(o *outcome) {
+	if all.byName == nil {
+		all.byName = map[string]*outcome{}
+		all.isOver = map[string]bool{}
+	}
+	if !o.cutOff {
+		all.isOver[o.test] = true
+	}
 	switch known := all.byName[o.test]; {
 	case known == nil:
-		if all.byName == nil {
-			all.byName = map[string]*outcome{}
-		}
 		all.byName[o.test] = o
 		all.list = append(all.list, o)
 	case o.status >= failed && (known.status < failed || known.inherited):
@@ -127,7 +132,7 @@ func (all *outcomes) merge(e *execution) (ended []string) {
 }
 
 func (all *outcomes) missing(tests []string) []string {
-	return slices.DeleteFunc(slices.Clone(tests), func(name string) bool { return all.byName[name] != nil })
+	return slices.DeleteFunc(slices.Clone(tests), func(name string) bool { return all.isOver[name] })
 }
 
 // explainMissing gives an outcome to each test that has none after the last process, so that no test goes unmentioned.

@@ -34,9 +34,11 @@ func (e *execution) checkLeftOut(o *outcome) {
 	o.message = fmt.Sprintf("%s cannot be simulated, and it fails without that subtest: %s", e.leftOut[i], first)
 }
 
-// mayBeDueToLack reports whether an outcome is a failure that something could cause which every seed lacks.
+// mayBeDueToLack reports whether an outcome is a failure that something could cause which every seed lacks. A data
+// race never is, and it would be lost with an earlier failure of its test.
 func (e *execution) mayBeDueToLack(o *outcome) bool {
-	return o.status == failed && !o.inherited && o.symptom != raceSymptom && !slices.Contains(e.canPass, o.test)
+	hasRace := slices.ContainsFunc(o.failures(), func(f *outcome) bool { return f.symptom == raceSymptom })
+	return o.status == failed && !o.inherited && !hasRace && !slices.Contains(e.canPass, o.test)
 }
 
 // tryOtherSeeds finds out which of the excused tests can pass. Those do not need what the simulation lacks, so their failures
@@ -74,7 +76,11 @@ func (s *session) passingTests(ctx context.Context, p *pkg, top string, skip []s
 		if err != nil {
 			return nil, err
 		}
-		names = append(names, filter(e.log.names, func(name string) bool { return e.log.tests[name].status == passed })...)
+		for _, o := range e.outcomes() { // the log alone would pass a test that leaks, or that TestMain fails afterward
+			if o.status == passed {
+				names = append(names, o.test)
+			}
+		}
 		if e.Ending.DependsOnMachine() || e.Work > costlyWork { // the other seeds would take as long
 			break
 		}

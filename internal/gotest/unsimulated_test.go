@@ -52,6 +52,21 @@ func TestFailureDueToTheSimulationIsNoFailure(t *testing.T) {
 	}
 }
 
+func TestDataRaceAfterAnotherFailureIsNotExcused(t *testing.T) {
+	output := framed(
+		"=== RUN   TestA",
+		"    a_test.go:1: got 1, want 2",
+		"=== FAIL  TestA",
+		"WARNING: DATA RACE\nWrite\n==================",
+		"--- FAIL: TestA (0.00s)",
+	)
+	e := &execution{Result: guest.Result{Ending: host.Failure{Kind: host.Exit}, Code: 1}, log: parseLog(output)}
+	e.leftOut = []string{"TestA/child"}
+	failures := e.outcomes()[0].failures()
+	require.NotEmpty(t, failures)
+	require.Equal(t, raceSymptom, failures[len(failures)-1].symptom)
+}
+
 func TestTestsOfOneNameCountAsOne(t *testing.T) {
 	require.Equal(t, []string{"Test"}, parseLog(framed("=== LIST  Test", "=== LIST  Test")).listed)
 

@@ -97,3 +97,33 @@ func TestLackOfStep(t *testing.T) {
 	})
 	t.Run("racy", loseUpdate)
 }
+
+func TestStepAfterFailure(t *testing.T) {
+	t.Error("wrong")
+	t.Run("child", startChild)
+	t.Run("racy", loseUpdate)
+}
+
+// TestJanitor leaks a goroutine unless a finalizer runs.
+func TestJanitor(t *testing.T) {
+	stop := make(chan bool)
+	go func() { <-stop }()
+	runtime.SetFinalizer(new([64]byte), func(*[64]byte) { close(stop) })
+	runtime.GC()
+}
+
+// TestPlainExitsLater exits outside the simulation, after the subtest "use" has passed.
+func TestPlainExitsLater(t *testing.T) {
+	built := false
+	t.Run("build", func(t *testing.T) { built = exec.Command("true").Run() == nil })
+	t.Run("use", func(t *testing.T) {
+		if !built {
+			t.Error("nothing was built")
+		}
+	})
+	t.Run("exit", func(t *testing.T) {
+		if built {
+			os.Exit(1)
+		}
+	})
+}
