@@ -90,6 +90,8 @@ func TestGoTestGivesSeedsToASuiteInTestMain(t *testing.T) {
 		out := test(exitFailed, "./suite", "--seed", fmt.Sprint(first), "--runs", "20", "--shrink", "0")
 		require.Equal(t, map[string]string{"TestMain": "Flaky"}, classesOf(out))
 	}
+	t.Setenv("SUITE", "alone")
+	require.Equal(t, map[string]string{"TestMain": "Flaky"}, classesOf(test(exitFailed, "./suite", "--runs", "20", "--shrink", "0")))
 }
 
 func TestGoTestCountsEveryTestThatHasRun(t *testing.T) {

@@ -263,7 +263,11 @@ func (r *record) failsWithEverySeed() bool {
 
 // isEverySeed reports whether some seeds are all those in which the test could have failed in one kind of process.
 func (r *record) isEverySeed(t *tally, seeds []uint64) bool {
-	return t != &r.ordered && len(seeds) > 0 && len(seeds) == r.seedsIn(t)-t.skips && r.unsimulated == ""
+	possible := r.seedsIn(t)
+	if !r.p.onlySetup { // a suite in TestMain counts as skipped if it passes without calling m.Run
+		possible -= t.skips
+	}
+	return t != &r.ordered && len(seeds) > 0 && len(seeds) == possible && r.unsimulated == ""
 }
 
 func (r *record) knownRuns() int { return r.alone.known + r.together.known + r.ordered.known }

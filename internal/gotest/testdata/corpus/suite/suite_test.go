@@ -7,4 +7,10 @@ import (
 	"testing"
 )
 
-func TestMain(m *testing.M) { os.Exit(max(rand.N(2), m.Run())) }
+func TestMain(m *testing.M) {
+	status := rand.N(2)
+	if os.Getenv("SUITE") != "alone" {
+		status = max(status, m.Run())
+	}
+	os.Exit(status)
+}
