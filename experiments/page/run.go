@@ -101,7 +101,6 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 	}
 	recorded := newRecording(p, target)
 	views := overview.Attach(p)
-	leaders := roles.Watch(p)
 	watch := causes.Attach(p)
 	o, err := recorded.execute(scenario.Execution{Watch: e.Watch, Preview: !q.LoadTest})
 	if err != nil {
@@ -112,7 +111,7 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 	found := findingsOf(o, r.Overview, watch, q.Changes != nil)
 	r.Headline = found.headline(o)
 	r.Fails = failure(o) != ""
-	r.Cast = roles.CastOf(p, leaders)
+	r.Cast = roles.CastOf(p, watch.Log())
 	r.Skips = skipsOf(p)
 	r.Notes = len(o.Notes())
 	r.LoadTested = q.LoadTest

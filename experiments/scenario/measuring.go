@@ -12,6 +12,7 @@ import (
 	"lightcone/experiments/scenario/internal/skew"
 	"lightcone/experiments/scenario/internal/uptime"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/analysis/runlog"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
@@ -39,13 +40,23 @@ func (m *measuring) attach(p *Plan, cfg *sim.Config, x Execution) {
 		m.down = &uptime.NodesDown{Level: p.level(s.availabilityFrom()), Servers: s.NodeCount()}
 		cfg.Observers = append(cfg.Observers, m.down)
 	}
-	if p.Scenario.Processor != nil {
-		m.load = hardware.NewWatch(p.Scenario.Processor, p.Scenario.NodeCount(), p.Scenario.Declaration().LeadingRole())
-	}
 	if p.Scenario.keepsHistory() && p.open == nil {
 		m.traffic = meter.NewTraffic(p.Scenario.NodeCount(), p.Scenario.Clients.Count, sim.Time(p.Scenario.WarmUp))
 		cfg.Observers = append(cfg.Observers, m.traffic)
 	}
+}
+
+// watchProcessors prepares to measure the processors, if the nodes have any.
+func (r *running) watchProcessors() {
+	s := r.plan.Scenario
+	if s.Processor == nil {
+		return
+	}
+	var log *runlog.Log
+	if s.Declaration().LeadingRole() != "" {
+		log = r.keepLog()
+	}
+	r.measuring.load = hardware.NewWatch(s.Processor, s.NodeCount(), log)
 }
 
 // begin starts measuring a world and runs it through the warm-up, which the metrics exclude.

@@ -4,6 +4,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/runlog"
 	"lightcone/internal/analysis/unmodeled"
 )
 
@@ -38,8 +39,8 @@ type gapSource struct{ *unmodeled.Watch }
 
 func (g gapSource) Caveats(notes.Run) []caveats.Note { return g.Notes() }
 
-func (p *Plan) watchGaps() gapSource {
+func (p *Plan) watchGaps(log *runlog.Log) gapSource {
 	s := p.Scenario
 	setup := unmodeled.NewSetup(s.Declaration(), s.Params, p.Instance, s.Layout())
-	return gapSource{unmodeled.NewWatch(setup, s.NotModeled, s.Decides)}
+	return gapSource{unmodeled.NewWatch(log, setup, s.NotModeled, s.Decides)}
 }

@@ -1,12 +1,15 @@
 package scenario
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
+	"lightcone/experiments/document"
 	"lightcone/internal/actions"
 	"lightcone/internal/text/prose"
 	"lightcone/models/fault"
+	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
 
@@ -20,15 +23,41 @@ func (s setup) targetsText() string {
 			if text == "" {
 				continue
 			}
-			if nodes := s.plan.nodesHit(&s.Faults[i], role); nodes != nil {
-				text += " (" + strings.Join(prose.Strings(nodes, sim.NodeID.String), ", then ") + ")"
-			}
+			text += s.whichHit(&s.Faults[i], role)
 			if !slices.Contains(targets, text) {
 				targets = append(targets, text)
 			}
 		}
 	}
 	return strings.Join(targets, "; ")
+}
+
+// nameIn returns a function that names a target of a fault. After a run, a role is followed by the node that it stood for, unless
+// targetsText names that node.
+func (s setup) nameIn(f *Fault) func(document.NodeRef) string {
+	return func(n document.NodeRef) string {
+		if i := int(-1 - n); 0 <= i && i < len(f.roles) { // see Fault.Role
+			role := f.roles[i]
+			if s.oneHolder(role) != "" {
+				return "the " + role
+			}
+			return "the " + role + s.whichHit(f, role)
+		}
+		helpers := s.instance.Helpers
+		if i := slices.IndexFunc(helpers, func(h declare.Helper) bool { return h.Node == int(n) }); i >= 0 {
+			return fmt.Sprintf("%v (%s)", n.ID(), helpers[i].Name)
+		}
+		return n.ID().String()
+	}
+}
+
+// whichHit returns the nodes that a role stood for, as in " (n2)", or "" if they are unknown.
+func (s setup) whichHit(f *Fault, role string) string {
+	nodes := s.plan.nodesHit(f, role)
+	if nodes == nil {
+		return ""
+	}
+	return " (" + strings.Join(prose.Strings(nodes, sim.NodeID.String), ", then ") + ")"
 }
 
 // oneHolder describes the node that a role stands for, or returns "" unless there are several to choose from.

@@ -30,19 +30,6 @@ func (s *Scenario) watchStalls(cfg *sim.Config) *outage.Watch {
 // Outages returns what the run shows about its service. It is for lightcone's own commands. The record of a Quick run is empty.
 func (o *Outcome) Outages() *outage.Record { return &o.outages }
 
-// watchLeader attaches the observer for the leader at the end of the run. Following roles costs a call after every event, so a
-// sweep does without.
-func (r *running) watchLeader() {
-	s := r.plan.Scenario
-	if r.Sweep != nil || !s.keepsHistory() || s.system != nil {
-		return
-	}
-	r.leader.Role = s.Declaration().LeadingRole()
-	if r.leader.Role != "" {
-		r.cfg.Observers = append(slices.Clip(r.cfg.Observers), &r.leader)
-	}
-}
-
 // clientHistory returns what the clients of a store saw, and what may explain their failures.
 func (o *Outcome) clientHistory() outage.History {
 	s := o.Plan.Scenario

@@ -74,19 +74,3 @@ func (r *Record) stallsOf(includes func(client int) bool) []Stall {
 func overlap(a, b measure.Span) time.Duration {
 	return max(0, min(a.To, b.To).Sub(max(a.From, b.From)))
 }
-
-// LastLeader is an observer that records which node took a role last.
-type LastLeader struct {
-	Role string
-	Node sim.NodeID // start with sim.Nobody
-}
-
-// Wants selects the changes of roles.
-func (l *LastLeader) Wants(k sim.Kind) bool { return k == sim.BadgeSet }
-
-// Observe records a new leader.
-func (l *LastLeader) Observe(e *sim.Event) {
-	if e.Kind == sim.BadgeSet && e.Role == l.Role {
-		l.Node = e.Node
-	}
-}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/runlog"
 	"lightcone/sim"
 )
 
@@ -65,6 +66,7 @@ func Kinds() []string {
 // Watch is a sim.Observer that finds the gaps which a run touches. It reads the run's events and not its scenario, so it also sees
 // random faults, faults of whole sites, and the server that a role stood for.
 type Watch struct {
+	log     *runlog.Log
 	setup   Setup
 	gaps    []Gap
 	touched []bool // by gap
@@ -73,16 +75,12 @@ type Watch struct {
 	hasFault   bool
 	allCrashed bool // at some time, every replica was down
 
-	leader    sim.NodeID // the server that took the leading role last, and has not given it up
-	isStopped []bool     // by server
-	isDown    []bool     // by server; it has crashed
-	cuts      []sim.Cut  // those in force
-
 	awaitingFailover []int // the gaps with FailoverAdds that the next change of leader touches
 	crashedLeaders   []crashedLeader
 
 	// The servers of a site fail one by one, so the gaps with ExceptOneSite wait for the end of the instant.
 	awaitingSite []int
+	lacksSite    bool // the result of lacksOneSite after the latest event, while any gap waits
 	now          sim.Time
 }
 
@@ -94,18 +92,10 @@ type crashedLeader struct {
 	deadline sim.Time      // the end of that failover; sim.Never until the simulated one has ended
 }
 
-// NewWatch returns a Watch for one run.
-func NewWatch(setup Setup, gaps []Gap, decides *Decides) *Watch {
+// NewWatch returns a Watch for the run that a log records.
+func NewWatch(log *runlog.Log, setup Setup, gaps []Gap, decides *Decides) *Watch {
 	gaps = setup.In(gaps)
-	return &Watch{
-		setup:     setup,
-		gaps:      gaps,
-		touched:   make([]bool, len(gaps)),
-		decides:   decides,
-		leader:    sim.Nobody,
-		isDown:    make([]bool, len(setup.IsReplica)),
-		isStopped: make([]bool, len(setup.IsReplica)),
-	}
+	return &Watch{log: log, setup: setup, gaps: gaps, touched: make([]bool, len(gaps)), decides: decides}
 }
 
 // Wants selects changes of role, and the events that begin and end faults.
@@ -117,9 +107,9 @@ func (*Watch) Wants(k sim.Kind) bool {
 	return false
 }
 
-// Observe follows the leader and the faults.
+// Observe compares a fault or a change of the leader with the gaps.
 func (w *Watch) Observe(e *sim.Event) {
-	if int(e.Node) >= len(w.isStopped) { // the fault of a client says nothing about the system
+	if int(e.Node) >= w.servers() { // the fault of a client says nothing about the system
 		return
 	}
 	if e.Time > w.now {
@@ -128,26 +118,18 @@ func (w *Watch) Observe(e *sim.Event) {
 	}
 	switch e.Kind {
 	case sim.BadgeSet:
-		w.followLeader(e)
+		if w.log.LastChange().IsNewLeader {
+			w.endFailover(e.Time)
+		}
 	case sim.Crashed:
-		w.isStopped[e.Node] = true
-		w.isDown[e.Node] = true
-		w.allCrashed = w.allCrashed || w.replicasAmong(w.isDown) == w.setup.replicas()
+		w.allCrashed = w.allCrashed || w.replicasAmong(w.serversWhere(w.log.IsDown)) == w.setup.replicas()
 		w.begin(fault{kind: crash, servers: []sim.NodeID{e.Node}})
 	case sim.Paused:
-		w.isStopped[e.Node] = true
 		w.begin(fault{kind: pause, servers: []sim.NodeID{e.Node}})
 	case sim.Recovered:
-		w.isStopped[e.Node] = false
-		w.isDown[e.Node] = false
 		w.restart(e.Node, e.Time)
-	case sim.Resumed:
-		w.isStopped[e.Node] = false
 	case sim.CutMade:
-		w.cuts = append(w.cuts, *e.Cut)
 		w.begin(w.faultOfCut(*e.Cut))
-	case sim.CutHealed:
-		w.cuts = slices.DeleteFunc(w.cuts, func(c sim.Cut) bool { return c.Name == e.Text })
 	case sim.WallStepped:
 		w.begin(fault{kind: wallStep, servers: []sim.NodeID{e.Node}})
 	case sim.Custom:
@@ -157,17 +139,18 @@ func (w *Watch) Observe(e *sim.Event) {
 			}
 		}
 	}
+	w.lacksSite = w.awaitingSite != nil && w.lacksOneSite()
 }
 
-func (w *Watch) followLeader(e *sim.Event) {
-	leads := w.setup.LeadingRole != "" && e.Role == w.setup.LeadingRole
-	switch {
-	case leads && e.Node != w.leader:
-		w.leader = e.Node
-		w.endFailover(e.Time)
-	case !leads && e.Node == w.leader:
-		w.leader = sim.Nobody
+func (w *Watch) servers() int { return len(w.setup.IsReplica) }
+
+// serversWhere says for each server whether it satisfies a condition.
+func (w *Watch) serversWhere(is func(sim.NodeID) bool) []bool {
+	answers := make([]bool, w.servers())
+	for server := range answers {
+		answers[server] = is(sim.NodeID(server))
 	}
+	return answers
 }
 
 func (w *Watch) endFailover(now sim.Time) {
@@ -213,7 +196,7 @@ func (w *Watch) begin(f fault) {
 		switch {
 		case g.FailoverAdds > 0 || !w.matches(g, f):
 		case g.If.EarlyRestart:
-			w.crashedLeaders = append(w.crashedLeaders, crashedLeader{server: w.leader, gap: i, margin: margin, deadline: sim.Never})
+			w.crashedLeaders = append(w.crashedLeaders, crashedLeader{server: w.log.Leader(), gap: i, margin: margin, deadline: sim.Never})
 		case g.If.ExceptOneSite:
 			w.awaitingSite = append(w.awaitingSite, i)
 		default:
@@ -224,7 +207,7 @@ func (w *Watch) begin(f fault) {
 
 func (w *Watch) endInstant() {
 	for _, i := range w.awaitingSite {
-		w.touched[i] = w.touched[i] || !w.lacksOneSite()
+		w.touched[i] = w.touched[i] || !w.lacksSite
 	}
 	w.awaitingSite = nil
 }
@@ -247,7 +230,7 @@ func (w *Watch) lacksOneSite() bool {
 
 // matches reports whether a fault is of a gap's kinds, and satisfies its conditions so far.
 func (w *Watch) matches(g Gap, f fault) bool {
-	isLeader := func(server sim.NodeID) bool { return server != sim.Nobody && server == w.leader }
+	isLeader := func(server sim.NodeID) bool { return server != sim.Nobody && server == w.log.Leader() }
 	isFollower := func(server sim.NodeID) bool { return w.isReplica(server) && !isLeader(server) }
 	switch c := g.If; {
 	case !slices.Contains(g.Faults, f.kind):
@@ -273,7 +256,7 @@ func (w *Watch) faultOfCut(c sim.Cut) fault {
 		f.kind = deafen
 	case c.OneWay:
 		f.kind = mute
-	case len(from)+len(to) < len(w.isStopped):
+	case len(from)+len(to) < w.servers():
 		f.isPartial = true
 		f.servers = slices.Concat(from, to)
 	case len(from) == len(to):
@@ -293,13 +276,13 @@ func (w *Watch) smallerSide(c sim.Cut) []sim.NodeID {
 }
 
 func (w *Watch) serversAmong(nodes []sim.NodeID) []sim.NodeID {
-	return slices.DeleteFunc(slices.Clone(nodes), func(node sim.NodeID) bool { return int(node) >= len(w.isStopped) })
+	return slices.DeleteFunc(slices.Clone(nodes), func(node sim.NodeID) bool { return int(node) >= w.servers() })
 }
 
 // failed says for each server whether it is down, paused or cut off.
 func (w *Watch) failed() []bool {
-	hasFailed := slices.Clone(w.isStopped)
-	for _, c := range w.cuts {
+	hasFailed := w.serversWhere(w.log.IsStopped)
+	for _, c := range w.log.Cuts() {
 		for _, server := range w.smallerSide(c) {
 			hasFailed[server] = true
 		}
@@ -335,14 +318,14 @@ func (w *Watch) someSiteLoses(share string) bool {
 
 // largestGroup returns the most of some servers that are running, and that one of them can reach.
 func (w *Watch) largestGroup(servers []sim.NodeID) (most int) {
-	running := slices.DeleteFunc(slices.Clone(servers), func(server sim.NodeID) bool { return w.isStopped[server] })
+	running := slices.DeleteFunc(slices.Clone(servers), w.log.IsStopped)
 	for _, a := range running {
 		reached := 0
 		for _, b := range running {
 			separates := func(c sim.Cut) bool {
 				return slices.Contains(c.From, a) && slices.Contains(c.To, b) || slices.Contains(c.From, b) && slices.Contains(c.To, a)
 			}
-			if !slices.ContainsFunc(w.cuts, separates) {
+			if !slices.ContainsFunc(w.log.Cuts(), separates) {
 				reached++
 			}
 		}

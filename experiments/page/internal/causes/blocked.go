@@ -18,16 +18,15 @@ import (
 // OfBlocking returns a sentence if a run fails a liveness check only because it waits for crashed servers, and otherwise "". It
 // finds out by running the scenario on, with and without some of those servers restarted.
 func (w *Watch) OfBlocking(o *scenario.Outcome) string {
-	var down, uncertain []sim.NodeID
-	for server := range sim.NodeID(len(w.roles)) {
-		if w.isDown[server] {
-			down = append(down, server)
-		} else if w.roles[server] == string(commit.Uncertain) {
+	down := w.downServers()
+	var uncertain []sim.NodeID
+	for server := range sim.NodeID(w.servers) {
+		if w.log.Role(server) == string(commit.Uncertain) {
 			uncertain = append(uncertain, server)
 		}
 	}
 	const maxEvents = 200_000 // a second run of a longer one would keep the reader waiting
-	if o.Overall() != sim.Liveness || down == nil || len(down) == len(w.roles) || o.Result.Events > maxEvents {
+	if o.Overall() != sim.Liveness || down == nil || len(down) == w.servers || o.Result.Events > maxEvents {
 		return ""
 	}
 	// More time alone may be enough.

@@ -5,6 +5,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/page/internal/overview"
+	"lightcone/internal/analysis/runlog"
 	"lightcone/sim"
 )
 
@@ -27,8 +28,7 @@ type election struct {
 	candidate, leader sim.NodeID
 }
 
-// followElections must see a change of role before it is added to the leaders.
-func (w *Watch) followElections(e *sim.Event, takesLead bool) {
+func (w *Watch) followElections(e *sim.Event, change runlog.Change) {
 	isNewBallot := e.Role == candidate && !w.ballots[e.Text]
 	if isNewBallot {
 		if w.ballots == nil {
@@ -36,19 +36,19 @@ func (w *Watch) followElections(e *sim.Event, takesLead bool) {
 		}
 		w.ballots[e.Text] = true
 	}
-	leader, hasLeader := w.leaderAt(e.Time)
+	leader := change.Predecessor
 	// A protocol without candidates shows an election only by its winner.
-	begins := isNewBallot || takesLead && w.ballots == nil && e.Node != leader.server
-	if begins && hasLeader && !w.isPlaced && e.Time < w.firstFault {
-		w.needless = append(w.needless, election{e.Time, e.Node, leader.server})
+	begins := isNewBallot || change.TakesLead && w.ballots == nil && e.Node != leader
+	if begins && leader != sim.Nobody && !w.isPlaced && e.Time < w.log.FirstFault() {
+		w.needless = append(w.needless, election{e.Time, e.Node, leader})
 		if !w.isElecting {
 			w.electing = e.Time
 		}
 		w.isElecting = true
 	}
-	if takesLead && w.isElecting {
+	if change.TakesLead && w.isElecting {
 		w.isElecting = false
-		w.spent += min(e.Time, w.firstFault) - w.electing
+		w.spent += min(e.Time, w.log.FirstFault()) - w.electing
 	}
 }
 
@@ -66,7 +66,7 @@ func (w *Watch) OfElections() string {
 		return ""
 	}
 	when := ", and nobody crashed"
-	if w.firstFault != sim.Never {
+	if w.log.FirstFault() != sim.Never {
 		when = " before the first fault"
 	}
 	noun := w.electionNoun()
@@ -80,13 +80,13 @@ func (w *Watch) OfElections() string {
 func (w *Watch) CostOfElections(end, gst sim.Time) string {
 	spent := w.spent
 	if w.isElecting {
-		spent += min(end, w.firstFault) - w.electing
+		spent += min(end, w.log.FirstFault()) - w.electing
 	}
 	clause := "progress suffers"
 	if spent > 0 {
 		clause += fmt.Sprintf(": the %ss took %s", w.electionNoun(), overview.Roughly(spent))
 	}
-	if last := w.needless[len(w.needless)-1].at; last < gst && gst < min(end, w.firstFault) {
+	if last := w.needless[len(w.needless)-1].at; last < gst && gst < min(end, w.log.FirstFault()) {
 		clause += ", and none began after GST"
 	}
 	return clause
@@ -94,11 +94,12 @@ func (w *Watch) CostOfElections(end, gst sim.Time) string {
 
 // OfSteadyLeader returns a sentence if the first leader of a run without faults stays, and otherwise "".
 func (w *Watch) OfSteadyLeader() string {
-	if len(w.leaders) != 1 || len(w.needless) > 0 || w.firstFault != sim.Never {
+	takeovers := w.log.Takeovers()
+	if len(takeovers) != 1 || len(w.needless) > 0 || w.log.FirstFault() != sim.Never {
 		return ""
 	}
-	first := w.leaders[0]
-	if wasElected := first.from > 0; !wasElected || w.roles[first.server] != w.leadingRole {
+	first := takeovers[0]
+	if wasElected := first.At > 0; !wasElected || w.log.Role(first.Node) != w.leadingRole {
 		return ""
 	}
 	return fmt.Sprintf("No needless %s: the first %s keeps its role.", w.electionNoun(), w.leadingRole)

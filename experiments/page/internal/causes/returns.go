@@ -5,12 +5,12 @@ import (
 	"slices"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/runlog"
 	"lightcone/sim"
 )
 
 // returns follows the servers that stand for election while a partition keeps them from the leader.
 type returns struct {
-	cuts    []sim.Cut
 	lonely  map[sim.NodeID]string // the last status of each such server, such as "term 12"
 	deposed string                // a clause on the first leader that one of them has made step down
 
@@ -22,34 +22,24 @@ type delivery struct {
 	at sim.Time
 }
 
-func (w *Watch) followCuts(e *sim.Event) {
-	switch e.Kind {
-	case sim.CutMade:
-		w.cuts = append(w.cuts, sim.Cut{Name: e.Text, From: slices.Clone(e.Cut.From), To: slices.Clone(e.Cut.To)})
-	case sim.CutHealed:
-		w.cuts = slices.DeleteFunc(w.cuts, func(c sim.Cut) bool { return c.Name == e.Text })
-	}
-}
-
-// followReturns must see a change of role before it is added to the roles.
-func (w *Watch) followReturns(e *sim.Event) {
-	leader, hasLeader := w.leaderAt(e.Time)
+func (w *Watch) followReturns(e *sim.Event, change runlog.Change) {
+	leader := change.Predecessor
 	isInMinority := func(c sim.Cut) bool {
 		own, other := c.From, c.To
 		if slices.Contains(other, e.Node) {
 			own, other = other, own
 		}
 		others := slices.DeleteFunc(slices.Clone(other), func(id sim.NodeID) bool { return !w.isServer(id) })
-		return slices.Contains(own, e.Node) && slices.Contains(others, leader.server) && len(others) > len(w.roles)/2
+		return slices.Contains(own, e.Node) && slices.Contains(others, leader) && len(others) > w.servers/2
 	}
-	stepsDown := hasLeader && e.Node == leader.server && w.roles[e.Node] == w.leadingRole && e.Role != w.leadingRole
+	stepsDown := e.Node == leader && change.FormerRole == w.leadingRole && e.Role != w.leadingRole
 	switch ballot, hasReturned := w.lonely[w.lastSender]; {
-	case e.Role == candidate && hasLeader && slices.ContainsFunc(w.cuts, isInMinority):
+	case e.Role == candidate && slices.ContainsFunc(w.log.Cuts(), isInMinority):
 		if w.lonely == nil {
 			w.lonely = map[sim.NodeID]string{}
 		}
 		w.lonely[e.Node] = e.Text
-	case stepsDown && hasReturned && w.delivered == delivery{e.Node, e.Time} && w.deposed == "" && w.roles[w.lastSender] == candidate:
+	case stepsDown && hasReturned && w.delivered == delivery{e.Node, e.Time} && w.deposed == "" && w.log.Role(w.lastSender) == candidate:
 		w.deposed = fmt.Sprintf("%v went up to %s while it was cut off, which forced the leader %v to step down", w.lastSender, ballot, e.Node)
 	case e.Role != candidate:
 		delete(w.lonely, e.Node)

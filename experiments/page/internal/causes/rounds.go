@@ -18,12 +18,7 @@ func (w *Watch) OfTooFewRounds(o *scenario.Outcome) string {
 	if !isFloodSet || HasPlantedBug(o.Plan.Scenario) || o.Overall() != sim.Violation {
 		return ""
 	}
-	crashes := 0
-	for _, isDown := range w.isDown {
-		if isDown {
-			crashes++
-		}
-	}
+	crashes := len(w.downServers())
 	hasSpareRound := params.Rounds == 0 || params.Rounds > crashes // 0 means f + 1
 	if hasSpareRound {
 		return ""

@@ -8,6 +8,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/runlog"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/quorum"
 	"lightcone/sim"
@@ -70,7 +71,7 @@ func (s staleRead) inQuorumStore(p *quorum.Params) Cause {
 			s.name(older), s.name(s.write.Op))}
 	}
 	wouldWin := !s.read.Result.Found || isSeenStamped && seen.last < missed.first
-	replicas := cmp.Or(p.Replicas, len(s.roles))
+	replicas := cmp.Or(p.Replicas, s.servers)
 	hasCounts := p.Votes == nil && p.ReadLevel == "" && p.WriteLevel == "" && p.Read > 0 && p.Write > 0
 	if wouldWin && hasCounts && p.Read+p.Write <= replicas {
 		return Cause{DisjointQuorums, fmt.Sprintf("the read asked only replicas that did not have the %s yet, since the quorums need not overlap: R + W = %d ≤ N = %d",
@@ -80,26 +81,27 @@ func (s staleRead) inQuorumStore(p *quorum.Params) Cause {
 }
 
 func (s staleRead) inStoreWithLeader() Cause {
-	latest, hasLeader := s.leaderAt(s.read.Return)
-	if !hasLeader || s.reader.server == sim.Nobody || s.writer.server == sim.Nobody {
+	takeovers := slices.DeleteFunc(s.log.Takeovers(), func(t runlog.Takeover) bool { return t.At > s.read.Return })
+	if len(takeovers) == 0 || s.reader.server == sim.Nobody || s.writer.server == sim.Nobody {
 		return Cause{}
 	}
+	latest := takeovers[len(takeovers)-1]
 	write := s.name(s.write.Op)
 	reader := s.reader.server
-	leadsNow := reader == latest.server && s.reader.role == s.leadingRole
-	hasLed := slices.ContainsFunc(s.leaders, func(t tenure) bool { return t.server == reader && t.from < latest.from })
+	leadsNow := reader == latest.Node && s.reader.role == s.leadingRole
+	hasLed := slices.ContainsFunc(takeovers, func(t runlog.Takeover) bool { return t.Node == reader && t.At < latest.At })
 	switch {
-	case leadsNow && reader != s.writer.server && s.writer.role == s.leadingRole && latest.from <= s.write.Invoke:
+	case leadsNow && reader != s.writer.server && s.writer.role == s.leadingRole && latest.At <= s.write.Invoke:
 		return Cause{TwoLeaders, fmt.Sprintf("two servers were %s at once: %v acknowledged the %s although %v had replaced it",
 			s.leadingRole, s.writer.server, write, reader)}
 	// In a store whose replicas all answer reads, a new leader may answer before it has applied its log.
 	case leadsNow && reader != s.writer.server && LostWrites(s.run) > 0 && !s.run.Plan.Instance.Stale:
 		return Cause{LostInFailover, fmt.Sprintf("the failover lost the %s: %v acknowledged it, but %v took over without it, so waiting would not help",
 			write, s.writer.server, reader)}
-	case !leadsNow && hasLed && s.reader.role == s.leadingRole && s.writer.server == latest.server:
+	case !leadsNow && hasLed && s.reader.role == s.leadingRole && s.writer.server == latest.Node:
 		return Cause{DeposedLeader, fmt.Sprintf("%v answered a read although %v had replaced it as %s, so it missed the %s",
-			reader, latest.server, s.leadingRole, write)}
-	case s.reader.role != s.leadingRole && s.reader.role != "" && s.writer.server == latest.server && latest.from < s.write.Invoke:
+			reader, latest.Node, s.leadingRole, write)}
+	case s.reader.role != s.leadingRole && s.reader.role != "" && s.writer.server == latest.Node && latest.At < s.write.Invoke:
 		return Cause{LaggingReplica, fmt.Sprintf("%v answered a read from its own copy, which the %s had not reached yet", reader, write)}
 	}
 	return Cause{}
@@ -117,11 +119,12 @@ func LostWrites(o *scenario.Outcome) int {
 // OfLostWrites returns a sentence if a failover has lost writes, and otherwise "".
 func (w *Watch) OfLostWrites(o *scenario.Outcome) string {
 	lost := LostWrites(o)
-	if lost == 0 || len(w.leaders) < 2 || w.losesData {
+	failovers := len(w.log.Takeovers()) - 1
+	if lost == 0 || failovers < 1 || w.losesData {
 		return ""
 	}
 	subject := "The failover"
-	if len(w.leaders) > 2 {
+	if failovers > 1 {
 		subject = "The failovers"
 	}
 	return subject + " lost " + document.Counting(lost, "acknowledged write") + "."

@@ -13,10 +13,10 @@ import (
 // OfTraitors returns a sentence if generals violate a check because they, or their rounds, are too few for their traitors, and
 // otherwise "". Signed messages allow for any number of generals.
 func (w *Watch) OfTraitors(o *scenario.Outcome) string {
-	servers := len(w.roles)
+	servers := w.servers
 	traitors := len(w.liars)
 	params, areGenerals := o.Plan.Scenario.Params.(*generals.Params)
-	if !areGenerals || traitors == 0 || w.hasCrashed || HasPlantedBug(o.Plan.Scenario) || o.Overall() != sim.Violation {
+	if !areGenerals || traitors == 0 || w.log.HasCrash() || HasPlantedBug(o.Plan.Scenario) || o.Overall() != sim.Violation {
 		return ""
 	}
 	m := max(params.M, traitors)

@@ -3,10 +3,12 @@
 package causes
 
 import (
+	"reflect"
 	"slices"
 	"time"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/runlog"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/quorum"
 	"lightcone/sim"
@@ -14,18 +16,15 @@ import (
 
 // Watch is an observer that collects the evidence. It does not change the run.
 type Watch struct {
+	log         *runlog.Log
+	servers     int
 	leadingRole string // "" if the protocol has no leader
 	isPlaced    bool   // the scenario moves the leader on purpose
 
-	roles   []string // by server
-	isDown  []bool   // by server
-	leaders []tenure // each time that another server took the leading role
 	elections
 
-	firstFault sim.Time // sim.Never if there was none
-	liars      []sim.NodeID
-	hasCrashed bool // some node has
-	losesData  bool // a fault has damaged a disk
+	liars     []sim.NodeID
+	losesData bool // a fault has damaged a disk
 
 	inFlight map[uint64]sim.Time // when each message was sent; nil unless the protocol assumes a bound on delays
 	slowest  time.Duration       // of the delivered messages
@@ -35,12 +34,6 @@ type Watch struct {
 	indexes    map[operationID]int // in the history
 	responses  []response          // by operation
 	stamps     map[written]stampRange
-}
-
-// A tenure is the start of a server's time as the leader.
-type tenure struct {
-	server sim.NodeID
-	from   sim.Time
 }
 
 type operationID struct {
@@ -59,15 +52,14 @@ type written struct{ key, value string }
 // stampRange covers the timestamps of a value. A write that was repeated has several.
 type stampRange struct{ first, last sim.Local }
 
-// Attach adds a Watch to a plan.
+// Attach adds a Watch to a plan, with the record of roles and faults that it reads.
 func Attach(p *scenario.Plan) *Watch {
-	servers := p.Scenario.NodeCount()
+	leadingRole := p.Scenario.Declaration().LeadingRole()
 	w := &Watch{
-		leadingRole: p.Scenario.Declaration().LeadingRole(),
+		log:         runlog.New(leadingRole),
+		servers:     p.Scenario.NodeCount(),
+		leadingRole: leadingRole,
 		isPlaced:    len(p.Scenario.Leader)+len(p.Scenario.Witnesses) > 0,
-		roles:       make([]string, servers),
-		isDown:      make([]bool, servers),
-		firstFault:  sim.Never,
 		indexes:     map[operationID]int{},
 		stamps:      map[written]stampRange{},
 	}
@@ -75,14 +67,17 @@ func Attach(p *scenario.Plan) *Watch {
 		w.inFlight = map[uint64]sim.Time{}
 	}
 	if p.Scenario.System() == nil {
-		p.Config.Observers = append(slices.Clip(p.Config.Observers), w)
+		p.Config.Observers = append(slices.Clip(p.Config.Observers), w.log, w)
 	}
 	return w
 }
 
+// Log returns the record of the run's roles and faults.
+func (w *Watch) Log() *runlog.Log { return w.log }
+
 // Wants selects messages, the notes of clients, changes of role and faults.
 func (*Watch) Wants(k sim.Kind) bool {
-	return k == sim.Send || k == sim.Deliver || k == sim.Drop || k == sim.Note || k == sim.BadgeSet || k >= sim.Crashed
+	return k == sim.Send || k == sim.Deliver || k == sim.Drop || k == sim.Note || k == sim.BadgeSet || k == sim.Custom
 }
 
 // Observe records one event.
@@ -101,12 +96,12 @@ func (w *Watch) Observe(e *sim.Event) {
 		w.recordOperation(e)
 	case e.Kind == sim.BadgeSet:
 		w.recordRole(e)
-	default:
-		w.recordFault(e)
+	case e.Kind == sim.Custom:
+		w.recordFault(e.Action())
 	}
 }
 
-func (w *Watch) isServer(node sim.NodeID) bool { return node >= 0 && int(node) < len(w.roles) }
+func (w *Watch) isServer(node sim.NodeID) bool { return node >= 0 && int(node) < w.servers }
 
 func (w *Watch) recordStamps(e *sim.Event) {
 	write, ok := e.Value.(quorum.Write)
@@ -137,7 +132,7 @@ func (w *Watch) recordOperation(e *sim.Event) {
 		id := operationID{e.Node, note.ID}
 		// A successful operation returns in the handler of its response.
 		if i, ok := w.indexes[id]; ok && w.isServer(w.lastSender) {
-			w.responses[i] = response{w.lastSender, w.roles[w.lastSender]}
+			w.responses[i] = response{w.lastSender, w.log.Role(w.lastSender)}
 		}
 		delete(w.indexes, id)
 	}
@@ -147,46 +142,30 @@ func (w *Watch) recordRole(e *sim.Event) {
 	if !w.isServer(e.Node) {
 		return
 	}
-	takesLead := w.leadingRole != "" && e.Role == w.leadingRole && w.roles[e.Node] != e.Role
-	w.followReturns(e)
-	w.roles[e.Node] = e.Role
-	w.followElections(e, takesLead)
-	if former, ok := w.leaderAt(e.Time); takesLead && (!ok || former.server != e.Node) {
-		w.leaders = append(w.leaders, tenure{e.Node, e.Time})
-	}
+	change := w.log.LastChange()
+	w.followReturns(e, change)
+	w.followElections(e, change)
 }
 
-func (w *Watch) recordFault(e *sim.Event) {
-	if e.Kind == sim.WallStepped { // it moves no timer, and clock synchronization causes it too
-		return
-	}
-	w.followCuts(e)
-	w.hasCrashed = w.hasCrashed || e.Kind == sim.Crashed
-	w.firstFault = min(w.firstFault, e.Time)
-	w.losesData = w.losesData || losesData(e.Action())
-	if lie, ok := e.Action().(sim.Lie); ok && !slices.Contains(w.liars, lie.Node) {
+func (w *Watch) recordFault(action sim.Action) {
+	w.losesData = w.losesData || losesData(action)
+	if lie, ok := action.(sim.Lie); ok && !slices.Contains(w.liars, lie.Node) {
 		w.liars = append(w.liars, lie.Node)
-	}
-	if w.isServer(e.Node) && (e.Kind == sim.Crashed || e.Kind == sim.Recovered) {
-		w.isDown[e.Node] = e.Kind == sim.Crashed
-		w.roles[e.Node] = ""
 	}
 }
 
 func losesData(a sim.Action) bool {
-	switch a.(type) {
-	case sim.LoseDisk, sim.OldDisk, sim.LoseWrites, sim.TearWrites, sim.Rot:
-		return true
-	}
-	return false
+	return slices.ContainsFunc(sim.ActionKinds(), func(k sim.ActionKind) bool {
+		return k.LosesData && reflect.TypeOf(k.Zero) == reflect.TypeOf(a)
+	})
 }
 
-// leaderAt returns the tenure that had begun last by a time.
-func (w *Watch) leaderAt(at sim.Time) (tenure, bool) {
-	for _, t := range slices.Backward(w.leaders) {
-		if t.from <= at {
-			return t, true
+// downServers returns the servers that are down.
+func (w *Watch) downServers() (down []sim.NodeID) {
+	for server := range sim.NodeID(w.servers) {
+		if w.log.IsDown(server) {
+			down = append(down, server)
 		}
 	}
-	return tenure{}, false
+	return down
 }

@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/text/prose"
+	"lightcone/internal/analysis/runlog"
 	"lightcone/sim"
 )
 
@@ -42,14 +43,16 @@ func (c *Cast) Recast(plan func(overrides []string) (*scenario.Plan, error)) ([]
 func (a Action) removal() []string { return []string{a.Path + "=null"} }
 
 func leaderBefore(p *scenario.Plan, at sim.Time) (int, error) {
-	leaders := Watch(p)
-	w, err := sim.New(p.Config)
+	log := runlog.New(p.Scenario.Declaration().LeadingRole())
+	cfg := p.Config
+	cfg.Observers = append(slices.Clip(cfg.Observers), log)
+	w, err := sim.New(cfg)
 	if err != nil {
 		return 0, err
 	}
 	defer w.Close()
 	w.RunUntil(at)
-	return leaders.before(at), nil
+	return int(log.LastElected(at - 1)), nil
 }
 
 // pairing gives the nodes of the first run their partners in the second.

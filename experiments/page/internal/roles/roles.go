@@ -12,6 +12,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/runlog"
 	"lightcone/sim"
 )
 
@@ -40,43 +41,8 @@ type Target struct {
 	IsList bool
 }
 
-// Leaders is an observer that records each node that takes the leading role.
-type Leaders struct {
-	role  string
-	holds map[sim.NodeID]bool
-	nodes []int
-	since []sim.Time
-}
-
-// Watch adds a Leaders to a plan.
-func Watch(p *scenario.Plan) *Leaders {
-	l := &Leaders{role: p.Scenario.Declaration().LeadingRole(), holds: map[sim.NodeID]bool{}}
-	p.Config.Observers = append(slices.Clip(p.Config.Observers), l)
-	return l
-}
-
-// Wants implements sim.Chooser.
-func (l *Leaders) Wants(k sim.Kind) bool { return k == sim.BadgeSet && l.role != "" }
-
-// Observe implements sim.Observer. A deposed leader that still has the role does not count again.
-func (l *Leaders) Observe(e *sim.Event) {
-	if e.Role == l.role && !l.holds[e.Node] {
-		l.nodes = append(l.nodes, int(e.Node))
-		l.since = append(l.since, e.Time)
-	}
-	l.holds[e.Node] = e.Role == l.role
-}
-
-// before returns the newest leader before a time, or -1.
-func (l *Leaders) before(t sim.Time) int {
-	if later, _ := slices.BinarySearch(l.since, t); later > 0 {
-		return l.nodes[later-1]
-	}
-	return -1
-}
-
-// CastOf returns the cast of a finished run.
-func CastOf(p *scenario.Plan, leaders *Leaders) *Cast {
+// CastOf returns the cast of a finished run, which the log has recorded.
+func CastOf(p *scenario.Plan, log *runlog.Log) *Cast {
 	s := p.Scenario
 	c := &Cast{Nodes: nodesOf(p)}
 	written, _ := document.Parse(s.Name, []byte(s.Source())) // a role such as "leader" may expand to a number
@@ -86,7 +52,7 @@ func CastOf(p *scenario.Plan, leaders *Leaders) *Cast {
 			return
 		}
 		if targets := targetsOf(items.Items[i]); targets != nil {
-			c.Actions = append(c.Actions, Action{document.Element(list, i), at, until, leaders.before(at), targets})
+			c.Actions = append(c.Actions, Action{document.Element(list, i), at, until, int(log.LastElected(at - 1)), targets})
 		}
 	}
 	for i, f := range s.Faults {

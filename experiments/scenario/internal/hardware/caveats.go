@@ -31,7 +31,7 @@ func (w *Watch) Caveats(notes.Run) []caveats.Note {
 
 // swampedNow reports whether requests have piled up at a server that has no leader yet.
 func (w *Watch) swampedNow() bool {
-	if w.role == "" || w.faulted { // after a fault, the lack of a leader is the cause of the queue and not its effect
+	if w.log.HasStop() { // after a fault, the lack of a leader is the cause of the queue and not its effect
 		return false
 	}
 	isLong := func(u sim.Usage) bool { return u.Queued >= longQueue+w.servers || u.Dropped > 0 }
@@ -41,7 +41,10 @@ func (w *Watch) swampedNow() bool {
 // swampedElection returns a caveat if requests piled up before the first leader was elected, and a processor was still
 // saturated when the measurement began.
 func (w *Watch) swampedElection() []caveats.Note {
-	swamped := w.swamped || w.leader == sim.Nobody && w.swampedNow()
+	if w.log == nil {
+		return nil
+	}
+	swamped := w.swamped || w.log.LastElected(sim.Never) == sim.Nobody && w.swampedNow()
 	windows := w.windows()
 	hasClients := w.view.Nodes() > w.servers
 	if !swamped || !hasClients || len(windows) == 0 || !windows[0].isSaturated() {

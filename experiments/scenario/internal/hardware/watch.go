@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"lightcone/experiments/result"
+	"lightcone/internal/analysis/runlog"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/measure"
@@ -18,16 +19,14 @@ const maxNodes = 16
 type Watch struct {
 	section *Processor
 	servers int
-	role    string   // the protocol's leading role; "" if it has none
-	view    sim.View // set by Start
+	log     *runlog.Log // nil if the protocol has no leader
+	view    sim.View    // set by Start
 
 	before  snapshot   // at the end of the warm-up
-	leader  sim.NodeID // the last node to take the leading role, or sim.Nobody
-	changes []snapshot // whenever another node took that role after the warm-up
+	changes []snapshot // whenever another node took the leading role after the warm-up
 	samples []reading  // at regular times, in order; see Advance
 	totals  []load     // see loads
 
-	faulted bool // a fault came before the first leader
 	swamped bool // see swampedNow
 
 	types      []string // of the messages sent, if an exception names a type
@@ -40,9 +39,9 @@ type snapshot struct {
 	usage []sim.Usage // by node
 }
 
-// NewWatch returns a Watch for one run of a protocol with the given leading role, which may be "".
-func NewWatch(p *Processor, servers int, role string) *Watch {
-	return &Watch{section: p, servers: servers, role: role, leader: sim.Nobody}
+// NewWatch returns a Watch for one run. log is nil if the protocol has no leader.
+func NewWatch(p *Processor, servers int, log *runlog.Log) *Watch {
+	return &Watch{section: p, servers: servers, log: log}
 }
 
 // Start must be called before the world runs. It does nothing if w is nil.
@@ -73,27 +72,28 @@ func (w *Watch) snapshot() snapshot {
 	return s
 }
 
-// Wants selects changes of role and the faults that stop a node or a link. It also selects sends if an exception might
-// match no message.
+// Wants selects changes of role. It also selects sends if an exception might match no message.
 func (w *Watch) Wants(k sim.Kind) bool {
 	if k == sim.Send {
 		return slices.ContainsFunc(w.section.Exceptions, func(x ProcessorException) bool { return x.Message != "" || x.Operation != "" })
 	}
-	return w.role != "" && (k == sim.BadgeSet || k == sim.Crashed || k == sim.Paused || k == sim.CutMade)
+	return w.log != nil && k == sim.BadgeSet
 }
 
-// Observe follows the leader, and records the kinds of messages.
+// Observe takes a snapshot for a new leader, and records the kinds of messages.
 func (w *Watch) Observe(e *sim.Event) {
 	switch e.Kind {
 	case sim.Send:
 		w.types = including(w.types, typeName(e.Value))
 		w.operations = including(w.operations, operationOf(e.Value))
 	case sim.BadgeSet:
-		if e.Role == w.role && e.Node != w.leader {
-			w.newLeader(e.Node)
+		switch change := w.log.LastChange(); {
+		case !change.TakesLead:
+		case change.Predecessor == sim.Nobody:
+			w.swamped = w.swampedNow()
+		case change.Predecessor != e.Node:
+			w.changes = append(w.changes, w.snapshot())
 		}
-	default:
-		w.faulted = w.faulted || w.leader == sim.Nobody
 	}
 }
 
@@ -102,15 +102,6 @@ func including(names []string, name string) []string {
 		return names
 	}
 	return append(names, name)
-}
-
-func (w *Watch) newLeader(id sim.NodeID) {
-	if w.leader == sim.Nobody {
-		w.swamped = w.swampedNow()
-	} else {
-		w.changes = append(w.changes, w.snapshot())
-	}
-	w.leader = id
 }
 
 // load is what a processor did during some period.

@@ -1,9 +1,11 @@
 package notes
 
 import (
+	"fmt"
 	"time"
 
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/runlog"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 )
@@ -12,64 +14,37 @@ import (
 // election, and get no note.
 const handover = 100 * time.Millisecond
 
-// Leaders is a Source that finds the longest time for which several running nodes had the leading role.
+// Leaders is the Source for several running nodes of one group that have the leading role at once.
 type Leaders struct {
-	role   string
-	nodes  []contender
-	acting int      // the number of nodes that act as leader
-	since  sim.Time // when acting last rose above 1
-
-	longest time.Duration
-	start   sim.Time // of the longest overlap
-}
-
-type contender struct{ leads, stopped bool }
-
-func (c contender) acts() bool { return c.leads && !c.stopped }
-
-// NewLeaders returns a Source for a world with the given number of nodes.
-func NewLeaders(role string, nodes int) *Leaders {
-	return &Leaders{role: role, nodes: make([]contender, nodes)}
-}
-
-// Wants selects changes of role, and the events that stop and start nodes.
-func (*Leaders) Wants(k sim.Kind) bool {
-	return k == sim.BadgeSet || k == sim.Crashed || k == sim.Recovered || k == sim.Paused || k == sim.Resumed
-}
-
-// Observe follows a node's state.
-func (l *Leaders) Observe(e *sim.Event) {
-	l.advance(e.Time)
-	node := &l.nodes[e.Node]
-	if node.acts() {
-		l.acting--
-	}
-	if e.Kind == sim.BadgeSet {
-		node.leads = e.Role == l.role
-	} else {
-		node.stopped = e.Kind == sim.Crashed || e.Kind == sim.Paused
-	}
-	if node.acts() {
-		l.acting++
-	}
-}
-
-func (l *Leaders) advance(now sim.Time) {
-	if l.acting < 2 {
-		l.since = now
-	}
-	if overlap := now.Sub(l.since); overlap > l.longest {
-		l.longest = overlap
-		l.start = l.since
-	}
+	Log  *runlog.Log
+	Role string
 }
 
 // Caveats returns a caveat if an overlap outlasted a handover.
-func (l *Leaders) Caveats(r Run) []caveats.Note {
-	l.advance(r.End.Now())
-	if l.longest <= handover {
+func (l Leaders) Caveats(r Run) []caveats.Note {
+	overlap := l.Log.LongestOverlap(r.End.Now())
+	if overlap.Length() <= handover {
 		return nil
 	}
-	kind := "two nodes claimed to be " + l.role + " at once"
-	return []caveats.Note{caveats.New(caveats.Doubtful, kind).Detail(": the longest overlap was %v, from %v", brief.Time(l.longest), brief.Time(l.start))}
+	return []caveats.Note{caveats.New(caveats.Doubtful, "two nodes claimed to be "+l.Role+" at once").
+		Detail(": the longest overlap was %v, from %v", brief.Time(overlap.Length()), brief.Time(overlap.From))}
+}
+
+// SparedLeader is a Source that says so if a fault on a numbered node did not hit the elected leader. A sweep counts the runs
+// with that note, which shows how much of its mean is the luck of the elections.
+type SparedLeader struct {
+	Log  *runlog.Log
+	Role string // the leading role
+	Node sim.NodeID
+	At   sim.Time // of the fault
+}
+
+// Caveats returns a note if the node did not lead just before the fault.
+func (s *SparedLeader) Caveats(r Run) []caveats.Note {
+	if s.Log.Leads(s.Node, s.At-1) || r.End.Now() < s.At {
+		return nil
+	}
+	finding := fmt.Sprintf("%v was not the %s when the fault hit it", s.Node, s.Role)
+	advice := fmt.Sprintf("; for a failover in every run, write %s in place of %d", s.Role, s.Node)
+	return []caveats.Note{caveats.New(caveats.Ordinary, finding).More(advice)}
 }

@@ -8,6 +8,7 @@ import (
 	"lightcone/experiments/scenario/internal/placement"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/outage"
+	"lightcone/internal/analysis/runlog"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/brief"
@@ -16,41 +17,16 @@ import (
 
 // FailedTransfer is a Source that finds an operator's request for a transfer after which the leader did not change.
 type FailedTransfer struct {
+	Log     *runlog.Log
 	Role    string
 	Servers int
 	Timeout time.Duration // the protocol's longest
-
-	reigns []reign
-}
-
-// A reign begins when a server takes the leading role from another.
-type reign struct {
-	leader sim.NodeID
-	from   sim.Time
-}
-
-// Wants selects changes of role.
-func (*FailedTransfer) Wants(k sim.Kind) bool { return k == sim.BadgeSet }
-
-// Observe records a new leader.
-func (f *FailedTransfer) Observe(e *sim.Event) {
-	if e.Role == f.Role && e.Node != f.leaderAt(e.Time) {
-		f.reigns = append(f.reigns, reign{e.Node, e.Time})
-	}
-}
-
-func (f *FailedTransfer) leaderAt(t sim.Time) sim.NodeID {
-	for _, r := range slices.Backward(f.reigns) {
-		if r.from <= t {
-			return r.leader
-		}
-	}
-	return sim.Nobody
 }
 
 // Caveats returns a note on the first transfer that failed.
-func (f *FailedTransfer) Caveats(r Run) []caveats.Note {
-	unclaimed := slices.Clone(f.reigns) // a change of leader fulfills only one request
+func (f FailedTransfer) Caveats(r Run) []caveats.Note {
+	takeovers := f.Log.Takeovers()
+	unclaimed := slices.Clone(takeovers) // a change of leader fulfills only one request
 	for _, change := range r.Faults {
 		ask, isAsk := change.Action.(sim.Ask)
 		if !isAsk || ask.Operation != placement.Operation || change.Time.Add(f.Timeout) > r.End.Now() {
@@ -58,14 +34,14 @@ func (f *FailedTransfer) Caveats(r Run) []caveats.Note {
 		}
 		const timeouts = 4 // a successor may have to catch up, be elected, and wait for a lease
 		span := measure.Span{From: change.Time, To: change.Time.Add(timeouts * f.Timeout)}
-		leader := f.leaderAt(span.From)
+		leader := f.Log.LastElected(span.From)
 		staysLeader := len(ask.With) > 0 && ask.With[0] == leader
 		if leader == sim.Nobody || staysLeader {
 			continue
 		}
-		follows := func(next reign) bool { return span.From <= next.from && next.from <= span.To }
-		fulfills := func(next reign) bool {
-			isTarget := len(ask.With) == 0 || ask.With[0] == next.leader
+		follows := func(next runlog.Takeover) bool { return span.From <= next.At && next.At <= span.To }
+		fulfills := func(next runlog.Takeover) bool {
+			isTarget := len(ask.With) == 0 || ask.With[0] == next.Node
 			return ask.Node == leader && follows(next) && isTarget
 		}
 		if i := slices.IndexFunc(unclaimed, fulfills); i >= 0 {
@@ -75,7 +51,7 @@ func (f *FailedTransfer) Caveats(r Run) []caveats.Note {
 		const failed = "a transfer failed"
 		note := caveats.New(caveats.Untested, failed+f.reason(ask, span.From, r.Faults)).CountedAs(failed).
 			Unless("ask at another time, or remove the request")
-		if slices.ContainsFunc(f.reigns, follows) {
+		if slices.ContainsFunc(takeovers, follows) {
 			return []caveats.Note{note.Detail(": the request at %v did not decide the next %s", brief.Time(span.From), f.Role)}
 		}
 		return []caveats.Note{note.Detail(": %v stayed %s after the request at %v", leader, f.Role, brief.Time(span.From))}
@@ -84,8 +60,8 @@ func (f *FailedTransfer) Caveats(r Run) []caveats.Note {
 }
 
 // reason returns a clause on what stood in the way of a transfer, or "" if the faults do not show it.
-func (f *FailedTransfer) reason(ask sim.Ask, at sim.Time, faults fault.Plan) string {
-	if ask.Node != f.leaderAt(at) {
+func (f FailedTransfer) reason(ask sim.Ask, at sim.Time, faults fault.Plan) string {
+	if ask.Node != f.Log.LastElected(at) {
 		return fmt.Sprintf(", since %v was not the %s", ask.Node, f.Role)
 	}
 	if slow := outage.Slowdowns(faults, measure.Span{From: at, To: at + 1}); len(slow) > 0 {
