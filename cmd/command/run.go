@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/deployment"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
 	"lightcone/experiments/sweep"
@@ -123,7 +124,7 @@ func (c *command) runPlan(p *scenario.Plan, study scenario.Study, arg string, ch
 	}
 	replay := c.CommandOn("replay", filepath.Join(out, "repro.json"))
 	watch := c.MonitorOne()
-	watch.Question = &cli.Question{Env: c.Env, Arg: arg, Options: sweep.Options{Set: ch.set}, Seed: ch.seed}
+	watch.Question = &cli.Question{Env: c.Env, Arg: arg, Options: sweep.Options{Set: ch.set}, Seed: ch.seed, CanStress: deployment.Accepts}
 	how := scenario.Execution{Study: studies.OrExpecting(study, p.Scenario), Strict: ch.strict, Record: true, Replay: replay, Watch: watch}
 	spans, err := openSpans(f.spans, out, p, &how)
 	if err != nil {

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/cmd/internal/deployment"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
@@ -25,6 +24,8 @@ type Question struct {
 	Options sweep.Options // a run has only Set
 	Seed    uint64        // of a run
 	Sweep   *sweep.Sweep  // nil for a run
+
+	CanStress func(*sweep.Sweep) bool // reports whether the command stress takes a sweep as a store
 }
 
 // forRareFaults returns the commands that skip the time between faults, if that is most of a run. eventRate is the number
@@ -116,10 +117,7 @@ func (q *Question) stressCommand() string {
 	isDuration := func(set string) bool { return precedence.Path(set) == "duration" } // stress would warn of it
 	o := sweep.Options{Set: slices.DeleteFunc(slices.Clone(q.Options.Set), isDuration), Vary: q.Options.Vary}
 	w, err := sweep.New(q.Catalog, q.Arg, o)
-	if err != nil || !deployment.Takes(w.Scenario) {
-		return ""
-	}
-	if _, err := deployment.New(w, deployment.Options{Seeds: deployment.DefaultSeeds}); err != nil {
+	if err != nil || !q.CanStress(w) {
 		return ""
 	}
 	return q.CommandOn("stress", q.Arg) + flagsOf(o)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/cmd/internal/deployment"
 	"lightcone/experiments"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
@@ -37,7 +38,7 @@ func paced(t *testing.T, arg string, o sweep.Options) *pacedMonitor {
 	require.NoError(t, err)
 	m.RunMonitor = overseerOf(&m.out, new(uint64), new(uint64), &m.now)
 	m.ShowsProgress = false
-	m.Question = &Question{Env: c, Arg: arg, Options: o, Seed: 1}
+	m.Question = &Question{Env: c, Arg: arg, Options: o, Seed: 1, CanStress: deployment.Accepts}
 	if o.Seeds != "" {
 		m.Question.Sweep = w
 		m.sweepRuns = w.Extent().Least

@@ -71,6 +71,15 @@ type point struct {
 // Takes reports whether a scenario has a store, and not a system of services or programs.
 func Takes(s *scenario.Scenario) bool { return s.System() == nil }
 
+// Accepts reports whether stress would run a sweep as a store, with its default options.
+func Accepts(w *sweep.Sweep) bool {
+	if !Takes(w.Scenario) {
+		return false
+	}
+	_, err := New(w, Options{Seeds: DefaultSeeds})
+	return err == nil
+}
+
 // New returns the test for each point of a sweep.
 func New(w *sweep.Sweep, o Options) (*Test, error) {
 	s := w.Scenario
