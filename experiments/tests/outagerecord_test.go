@@ -69,12 +69,12 @@ func TestGapsEndAtTheSelectedSuccesses(t *testing.T) {
 		{Invoke: 5, Return: 7, Outcome: check.OK, Client: 1},
 		{Invoke: 8, Return: 9, Outcome: check.Failed},
 	}
-	want := []outage.Gap{
+	want := []outage.Silence{
 		{Span: measure.Span{From: 0, To: 4}, FirstRequest: 1},
 		{Span: measure.Span{From: 4, To: 6}, FirstRequest: sim.Never},
 		{Span: measure.Span{From: 6, To: 10}, FirstRequest: 8},
 	}
-	require.Equal(t, want, outage.Gaps(h, measure.Span{To: 10}, func(op *check.Operation) bool { return op.Client == 0 }))
+	require.Equal(t, want, outage.Silences(h, measure.Span{To: 10}, func(op *check.Operation) bool { return op.Client == 0 }))
 }
 
 func TestHeavyLossFromAFaultIsAnOutage(t *testing.T) {

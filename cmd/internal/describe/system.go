@@ -9,14 +9,14 @@ import (
 
 // System is the model of a real system.
 type System struct {
-	Name       string    `json:"name"`
-	About      string    `json:"about"`
-	Caveat     string    `json:"caveat"`
-	Protocol   string    `json:"protocol"`
-	Settings   []Setting `json:"settings"`
-	Aliases    []Alias   `json:"aliases"`
-	NotModeled []Gap     `json:"not_modeled"`
-	Decides    string    `json:"decides"` // the kinds of goal, in words
+	Name       string     `json:"name"`
+	About      string     `json:"about"`
+	Caveat     string     `json:"caveat"`
+	Protocol   string     `json:"protocol"`
+	Settings   []Setting  `json:"settings"`
+	Aliases    []Alias    `json:"aliases"`
+	NotModeled []Omission `json:"not_modeled"`
+	Decides    string     `json:"decides"` // the kinds of goal, in words
 }
 
 // Setting is a key of a system's scenario, with its value as YAML.
@@ -31,8 +31,8 @@ type Alias struct {
 	Meaning string `json:"meaning"`
 }
 
-// Gap is an entry of the key not-modeled, in words.
-type Gap struct {
+// Omission is an entry of the key not-modeled, in words.
+type Omission struct {
 	Scope string `json:"scope"`
 	Why   string `json:"why"`
 }
@@ -67,7 +67,7 @@ func SystemOf(c *scenario.Catalog, name string) (System, error) {
 		d.Aliases = append(d.Aliases, Alias{alias.Name, alias.Meaning})
 	}
 	for _, gap := range s.NotModeled {
-		d.NotModeled = append(d.NotModeled, Gap{gap.Scope(), gap.Why})
+		d.NotModeled = append(d.NotModeled, Omission{gap.Scope(), gap.Why})
 	}
 	return d, nil
 }

@@ -109,7 +109,7 @@ func (s *Service) symptom(least time.Duration) (w Warning, isDead bool) {
 	if writes := s.finalSilence(isWrite); !canServe && s.isBeyondChance(writes, least) {
 		return warn(DownForWrites, "reads still succeed, but "+writes.describe("write"))
 	}
-	if gap, found := s.gapOverMostOfRun(); found && gap.Length() >= least {
+	if gap, found := s.silenceOverMostOfRun(); found && gap.Length() >= least {
 		return warn(AlmostNothing, fmt.Sprintf("no operation succeeded from %v to %v", brief.Time(gap.From), brief.Time(gap.To)))
 	}
 	return w, false

@@ -8,7 +8,7 @@ import (
 	"lightcone/sim/measure"
 )
 
-// interlude is the time between two outages that lie in one gap. By its state, the service was up.
+// interlude is the time between two outages that lie in one silence. By its state, the service was up.
 type interlude struct {
 	measure.Span
 	failures []attempt // those that overlap it
@@ -35,13 +35,13 @@ func (h *History) falseRecoveries(w *Watch, r *measure.Report) (stalls []Stall) 
 	return stalls
 }
 
-// interludes returns the interludes of the gaps that outlast the clients' patience, in time order.
+// interludes returns the interludes of the silences that outlast the clients' patience, in time order.
 func (k *kind) interludes() (list []interlude) {
-	gaps := Gaps(k.Operations, k.report.Span, k.has)
+	silences := Silences(k.Operations, k.report.Span, k.has)
 	outages := k.report.Outages
 	for i := 1; i < len(outages); i++ {
 		up := measure.Span{From: outages[i-1].To, To: outages[i].From}
-		g := gaps[sort.Search(len(gaps), func(i int) bool { return gaps[i].To >= up.To })]
+		g := silences[sort.Search(len(silences), func(i int) bool { return silences[i].To >= up.To })]
 		if up.Length() > 0 && g.From <= up.From && g.Length() > k.patience() {
 			list = append(list, interlude{Span: up})
 		}

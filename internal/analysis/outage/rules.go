@@ -20,10 +20,10 @@ const (
 	minSpared = 1.0 / 3
 )
 
-// BeyondTimeout returns the periods from the first request in a gap to the gap's end, if they are longer than the timeout.
+// BeyondTimeout returns the periods from the first request in a silence to its end, if they are longer than the timeout.
 // This rule is for external programs, whose attempts are unknown, so that chance cannot be estimated.
 func BeyondTimeout(h check.History, timeout time.Duration, end sim.Time) (outages []measure.Span) {
-	for _, g := range Gaps(h, measure.Span{To: end}, nil) {
+	for _, g := range Silences(h, measure.Span{To: end}, nil) {
 		if g.FirstRequest != sim.Never && g.To.Sub(g.FirstRequest) > timeout {
 			outages = append(outages, measure.Span{From: g.FirstRequest, To: g.To})
 		}
@@ -31,7 +31,7 @@ func BeyondTimeout(h check.History, timeout time.Duration, end sim.Time) (outage
 	return outages
 }
 
-// Conspicuous returns the longest gap while the clients were active, if it is far longer than the mean gap. The gap is open if
+// Conspicuous returns the longest silence while the clients were active, if it is far longer than the mean. It is open if
 // no success follows. This rule needs no timeout, so it also finds a failover that the clients waited out.
 func Conspicuous(h check.History) (longest measure.Interval, found bool) {
 	const timesTheMean = 20 // random arrivals are that far apart twice in a billion
@@ -45,21 +45,21 @@ func Conspicuous(h check.History) (longest measure.Interval, found bool) {
 		}
 	}
 	active := measure.Span{From: h[0].Invoke, To: max(h[len(h)-1].Invoke, lastSuccess)}
-	gaps := Gaps(h, active, nil)
-	mean := active.Length() / time.Duration(len(gaps)+1)
-	for i, g := range gaps {
+	silences := Silences(h, active, nil)
+	mean := active.Length() / time.Duration(len(silences)+1)
+	for i, g := range silences {
 		if g.Length()/timesTheMean > mean {
-			gaps[i].From = afterIdleTime(h, g, timesTheMean/2*mean)
+			silences[i].From = afterIdleTime(h, g, timesTheMean/2*mean)
 		}
 	}
-	longest.Span = slices.MaxFunc(gaps, func(a, b Gap) int { return cmp.Compare(a.Length(), b.Length()) }).Span
+	longest.Span = slices.MaxFunc(silences, func(a, b Silence) int { return cmp.Compare(a.Length(), b.Length()) }).Span
 	longest.Open = longest.From >= lastSuccess
-	successes := len(gaps) - 1
+	successes := len(silences) - 1
 	return longest, successes > timesTheMean && longest.Length()/timesTheMean > mean
 }
 
-// afterIdleTime returns the first request of a gap if no client was waiting for a while before it, and otherwise the gap's start.
-func afterIdleTime(h check.History, g Gap, while time.Duration) sim.Time {
+// afterIdleTime returns the first request of a silence if no client was waiting for a while before it, and otherwise its start.
+func afterIdleTime(h check.History, g Silence, while time.Duration) sim.Time {
 	first := min(g.FirstRequest, g.To)
 	waits := func(op check.Operation) bool {
 		return op.Outcome == check.OK && op.Invoke < first && op.Return > g.From
@@ -70,18 +70,19 @@ func afterIdleTime(h check.History, g Gap, while time.Duration) sim.Time {
 	return g.From
 }
 
-// gapOverMostOfRun returns the gap that takes nine tenths of the time after the warm-up, if clients waited for half of the gap.
+// silenceOverMostOfRun returns the silence that takes nine tenths of the time after the warm-up, if clients waited for half
+// of it.
 // A closed loop issues few operations during an outage, so its share of successes can hide a long one.
-func (s *Service) gapOverMostOfRun() (_ measure.Span, found bool) {
+func (s *Service) silenceOverMostOfRun() (_ measure.Span, found bool) {
 	run := measure.Span{From: s.From, To: s.End}
 	tenth := run.Length() / 10
-	// Nearly every run has a success that rules such a gap out, and so need not sort its successes.
+	// Nearly every run has a success that rules such a silence out, and so need not sort its successes.
 	for i := range s.History {
 		if op := &s.History[i]; op.Outcome == check.OK && op.Return.Sub(run.From) > 2*tenth && run.To.Sub(op.Return) > 2*tenth {
 			return measure.Span{}, false
 		}
 	}
-	for _, g := range Gaps(s.History, run, nil) {
+	for _, g := range Silences(s.History, run, nil) {
 		if g.Length() >= 9*tenth {
 			return g.Span, s.waitedIn(g.Span) >= g.Length()/2
 		}

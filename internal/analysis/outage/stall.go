@@ -202,14 +202,14 @@ func (k *kind) stalls() (stalls measure.Intervals) {
 	return stalls
 }
 
-// gap is a [Gap] with its failed attempts.
+// gap is a [Silence] with its failed attempts.
 type gap struct {
 	measure.Span
 	failures []attempt // those that ended in it
 }
 
 func (k *kind) gaps() []gap {
-	plain := Gaps(k.Operations, measure.Span{To: k.report.To}, k.has)
+	plain := Silences(k.Operations, measure.Span{To: k.report.To}, k.has)
 	gaps := make([]gap, len(plain))
 	left := k.failures
 	for i, g := range plain {

@@ -8,15 +8,15 @@ import (
 	"lightcone/sim/measure"
 )
 
-// Gap is the time between two successes, or between one and an end of the run.
-type Gap struct {
+// Silence is the time between two successes, or between one and an end of the run.
+type Silence struct {
 	measure.Span
-	FirstRequest sim.Time // the start of the first operation that began in the gap, or sim.Never
+	FirstRequest sim.Time // the start of the first operation that began in the silence, or sim.Never
 }
 
-// Gaps divides a span at the successes of the selected operations, so it returns at least one gap. A nil function selects all
+// Silences divides a span at the successes of the selected operations, so it returns at least one silence. A nil function selects all
 // operations. The history must be in the order of its invocations.
-func Gaps(h check.History, within measure.Span, selects func(*check.Operation) bool) []Gap {
+func Silences(h check.History, within measure.Span, selects func(*check.Operation) bool) []Silence {
 	if selects == nil {
 		selects = anyOperation
 	}
@@ -30,20 +30,20 @@ func Gaps(h check.History, within measure.Span, selects func(*check.Operation) b
 	slices.Sort(ends)
 	ends = append(ends, within.To)
 
-	gaps := make([]Gap, len(ends))
+	silences := make([]Silence, len(ends))
 	from := within.From
 	next := 0 // the first selected operation that began at from or later
 	for i, to := range ends {
 		for next < len(h) && (h[next].Invoke < from || !selects(&h[next])) {
 			next++
 		}
-		gaps[i] = Gap{Span: measure.Span{From: from, To: to}, FirstRequest: sim.Never}
+		silences[i] = Silence{Span: measure.Span{From: from, To: to}, FirstRequest: sim.Never}
 		if next < len(h) && h[next].Invoke < to {
-			gaps[i].FirstRequest = h[next].Invoke
+			silences[i].FirstRequest = h[next].Invoke
 		}
 		from = to
 	}
-	return gaps
+	return silences
 }
 
 func anyOperation(*check.Operation) bool { return true }

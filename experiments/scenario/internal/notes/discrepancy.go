@@ -12,9 +12,9 @@ import (
 	"lightcone/sim/measure"
 )
 
-// Gap holds what explains a difference between the share of time in which a service could serve, and the share of its
+// Discrepancy holds what explains a difference between the share of time in which a service could serve, and the share of its
 // clients' operations that succeeded.
-type Gap struct {
+type Discrepancy struct {
 	Clients
 	Report            *measure.Report // nil if the outages are unknown
 	ByTime, Succeeded float64
@@ -34,20 +34,20 @@ type Gap struct {
 const largeGap = 0.05
 
 // Caveats returns the reason for a large difference, or nothing.
-func (g Gap) Caveats() []caveats.Note {
-	if g.Succeeded < 1-largeGap && !g.Queues && !g.Disturbed && !g.HeldBack {
-		if typical := g.medianSuccess(); typical > g.Timeout {
+func (d Discrepancy) Caveats() []caveats.Note {
+	if d.Succeeded < 1-largeGap && !d.Queues && !d.Disturbed && !d.HeldBack {
+		if typical := d.medianSuccess(); typical > d.Timeout {
 			return []caveats.Note{caveats.New(caveats.Setup, "the clients' timeout is too short").About(caveats.OnlyWorse).
-				Detail(": an operation takes %v, and they wait for %v; raise clients.timeout", brief.Time(typical), g.Timeout)}
+				Detail(": an operation takes %v, and they wait for %v; raise clients.timeout", brief.Time(typical), d.Timeout)}
 		}
 	}
 	switch {
-	case g.Report == nil:
+	case d.Report == nil:
 		return nil
-	case g.Succeeded < g.ByTime-largeGap, g.Served < g.ByTime-largeGap && g.Disturbed && !g.Retries:
-		return g.whyLess()
-	case g.Succeeded > g.ByTime+largeGap:
-		return []caveats.Note{caveats.New(caveats.Gap, g.gotMore()).More(": " + g.whyMore())}
+	case d.Succeeded < d.ByTime-largeGap, d.Served < d.ByTime-largeGap && d.Disturbed && !d.Retries:
+		return d.whyLess()
+	case d.Succeeded > d.ByTime+largeGap:
+		return []caveats.Note{caveats.New(caveats.Gap, d.gotMore()).More(": " + d.whyMore())}
 	}
 	return nil
 }
@@ -68,8 +68,8 @@ func (c Clients) medianSuccess() time.Duration {
 }
 
 // outageAt returns the outage in which a time lies, or nil.
-func (g Gap) outageAt(t sim.Time) *measure.Outage {
-	outages := g.Report.Outages
+func (d Discrepancy) outageAt(t sim.Time) *measure.Outage {
+	outages := d.Report.Outages
 	i := sort.Search(len(outages), func(i int) bool { return outages[i].To > t })
 	if i == len(outages) || outages[i].From > t {
 		return nil
@@ -78,15 +78,15 @@ func (g Gap) outageAt(t sim.Time) *measure.Outage {
 }
 
 // whyLess names the cause of most failures outside of the outages, if there are any.
-func (g Gap) whyLess() []caveats.Note {
+func (d Discrepancy) whyLess() []caveats.Note {
 	var failed, early, writes int
-	for i, w := range g.Waits {
-		op := &g.History[i]
-		if op.Outcome == check.OK || w.Until > g.End || op.Invoke < g.From || g.outageAt(op.Invoke) != nil {
+	for i, w := range d.Waits {
+		op := &d.History[i]
+		if op.Outcome == check.OK || w.Until > d.End || op.Invoke < d.From || d.outageAt(op.Invoke) != nil {
 			continue
 		}
 		failed++
-		if op.Invoke < g.Report.From {
+		if op.Invoke < d.Report.From {
 			early++
 		}
 		if op.Op.Kind.Writes() {
@@ -97,24 +97,24 @@ func (g Gap) whyLess() []caveats.Note {
 	gotLess := caveats.New(caveats.Gap, "operations failed while the service could serve")
 	var note caveats.Note
 	switch {
-	case failed == 0 && g.Succeeded >= g.ByTime-largeGap:
+	case failed == 0 && d.Succeeded >= d.ByTime-largeGap:
 		return nil
 	case failed == 0:
 		note = gotLess.More(": they were still pending at the end")
-	case g.Disturbed && !g.Retries && failed > early:
+	case d.Disturbed && !d.Retries && failed > early:
 		note = neverRetry.More(", so operations failed even while the service could serve; set clients.retry, or write clients: 3")
-	case g.Disturbed && g.Outlasted && failed > early:
+	case d.Disturbed && d.Outlasted && failed > early:
 		note = neverRetry.More(", since clients.deadline is no longer than clients.timeout")
 	case 2*early > failed:
 		note = gotLess.More(": the clients began before it first came up; clients.start delays them")
-	case g.Disturbed && !g.RetriesWrites && 10*writes >= 9*failed:
+	case d.Disturbed && !d.RetriesWrites && 10*writes >= 9*failed:
 		note = caveats.New(caveats.Setup, "clients do not retry writes").About(caveats.OnlyWorse).
 			More(": without clients.tokens or clients.repeat, one lost message fails a write")
-	case g.NamesSite:
+	case d.NamesSite:
 		return nil
-	case g.Disturbed:
+	case d.Disturbed:
 		note = gotLess.More(": messages were lost or slow, or went to servers that were down or cut off")
-	case g.HeldBack:
+	case d.HeldBack:
 		note = gotLess.More(": network.timing held their messages back")
 	default:
 		note = gotLess.More(": responses came too late, or requests were rejected")
@@ -123,24 +123,24 @@ func (g Gap) whyLess() []caveats.Note {
 }
 
 // gotMore says that the clients fared better than the outages suggest, which need not mean that they fared well.
-func (g Gap) gotMore() string {
+func (d Discrepancy) gotMore() string {
 	const few = 0.1
-	if 1-g.Succeeded <= few {
+	if 1-d.Succeeded <= few {
 		return "few operations failed despite the outages"
 	}
 	return "more operations succeeded than the outages suggest"
 }
 
 // whyMore says why operations did not fail in the outages.
-func (g Gap) whyMore() string {
+func (d Discrepancy) whyMore() string {
 	var all, during, servedDuring float64
-	for i := range g.History {
-		op := &g.History[i]
-		if op.Invoke < g.Report.From {
+	for i := range d.History {
+		op := &d.History[i]
+		if op.Invoke < d.Report.From {
 			continue
 		}
 		all++
-		if outage := g.outageAt(op.Invoke); outage != nil {
+		if outage := d.outageAt(op.Invoke); outage != nil {
 			during++
 			if op.Outcome == check.OK && op.Return < outage.To {
 				servedDuring++
@@ -148,7 +148,7 @@ func (g Gap) whyMore() string {
 		}
 	}
 	switch {
-	case g.Closed && during < all*g.Report.Unavailability()/2:
+	case d.Closed && during < all*d.Report.Unavailability()/2:
 		return "clients sent few requests meanwhile, as in a closed loop"
 	case servedDuring > during/4:
 		return "an outage counts as soon as one kind of operation or one key is unavailable"
@@ -156,7 +156,7 @@ func (g Gap) whyMore() string {
 	if during == 0 {
 		return "no operation began during one"
 	}
-	if last := g.Report.Outages[len(g.Report.Outages)-1]; last.Open {
+	if last := d.Report.Outages[len(d.Report.Outages)-1]; last.Open {
 		return "the run ends in an outage, and the pending operations could succeed after it"
 	}
 	return "clients waited or retried until they were over"
