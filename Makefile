@@ -5,7 +5,7 @@ JOBS  ?= 2
 SINCE ?=
 RANGE ?= 0
 
-RUNNER := go run ./cmd/internal/checks
+RUNNER := go run ./cmd/internal/tools/checks
 NAMES  := $(shell sed -n 's/^  - name: //p' .ci/checks.yaml)
 GROUPS := $(foreach name,$(NAMES),$(firstword $(subst /, ,$(name))))
 CHECKS := $(sort $(NAMES) $(GROUPS))
@@ -47,10 +47,10 @@ figures: ## regenerate the committed tables, plots, command output and reference
 	LIGHTCONE_LONG=full go test -count=1 -timeout 30m -run 'Documented|README(Diagram|Questions)|ExerciseDiagram|TestingTutorial' ./cmd/tests -update
 
 dist: ## build release archives for Linux, macOS and Windows, with checksums, in bin/dist (needs git)
-	go run ./cmd/internal/dist -o bin/dist
+	go run ./cmd/internal/tools/dist -o bin/dist
 
 rename: ## change the path of the module to MODULE, to publish it
-	go run ./cmd/internal/rename "$(MODULE)"
+	go run ./cmd/internal/tools/rename "$(MODULE)"
 
 clean: ## remove the files that the targets create, including the results of the checks
 	rm -rf bin out

@@ -1,4 +1,4 @@
-# All checks. make NAME runs one, or a group such as long. cmd/internal/checks is the runner.
+# All checks. make NAME runs one, or a group such as long. cmd/internal/tools/checks is the runner.
 #
 # changes  what needs this check if you change it; make checks prints these
 # protects for a soak check, the page whose claim it tests, or "code" if it only looks for bugs in our own code
@@ -49,7 +49,7 @@ checks:
       - test: $(go list ./sim/... | grep -v /clustertest) ./models/... $(go list ./protocols/... | grep -v /services)
           ./internal/{analysis,search,setup,text,draw,files,actions,release,stats,fnv1a,testkit}/...
           ./experiments/{scenario,internal/studies}/... ./experiments/{studies,sweep,hunt,runs,figure}
-          ./cmd/command ./cmd/internal/{commands,cli,deployment}/...
+          ./cmd/command ./cmd/internal/{cli,scenarios}/... $(go list ./cmd/internal/commands/... | grep -vE '/(services|spans|infer|course)$')
 
   # The release level. The long tier has a sample of each statistical check of the soak level.
 
@@ -95,17 +95,17 @@ checks:
     about: the Go API against the latest release in .ci/api.yaml, including new exports
     level: release
     needs: [git]
-    steps: [{sh: go run ./cmd/internal/apicheck}]
+    steps: [{sh: go run ./cmd/internal/tools/apicheck}]
   - name: api/earlier
     about: the Go API against the other releases
     level: release
     needs: [git]
-    steps: [{sh: go run ./cmd/internal/apicheck -earlier}]
+    steps: [{sh: go run ./cmd/internal/tools/apicheck -earlier}]
   - name: api/systems
     about: the types of all packages on macOS and Windows, and the API there
     level: release
     needs: [git]
-    steps: [{sh: go build -o bin/apicheck ./cmd/internal/apicheck && GOOS=darwin bin/apicheck && GOOS=windows bin/apicheck}]
+    steps: [{sh: go build -o bin/apicheck ./cmd/internal/tools/apicheck && GOOS=darwin bin/apicheck && GOOS=windows bin/apicheck}]
   - name: notebooks/all
     about: every notebook, unsolved and solved, and the grader
     changes:
@@ -327,7 +327,7 @@ checks:
     level: soak
     minutes: 6
     seeded: true
-    steps: [{test: ./cmd/internal/deployment, tier: full, run: RandomLayouts}]
+    steps: [{test: ./cmd/internal/commands/stress/deployment, tier: full, run: RandomLayouts}]
   - name: downtime
     about: the downtime per year agrees with the exact diagram for 100 random layouts and rates, and with plain runs of each store
     protects: docs/deployments-details.md#method
@@ -336,7 +336,7 @@ checks:
     level: soak
     minutes: 6
     seeded: true
-    steps: [{test: ./cmd/internal/deployment, tier: full, run: RandomRates PlainRuns}]
+    steps: [{test: ./cmd/internal/commands/stress/deployment, tier: full, run: RandomRates PlainRuns}]
   - name: alarms-by-site
     about: 2,000 random scenarios and 2,000 runs of a hunt with quorums by site raise no false alarm
     protects: code
@@ -662,14 +662,14 @@ checks:
     about: predictions from imported traces, compared with three real HTTP services
     protects: docs/validation.md#predictions-from-traces
     changes:
-      - import, or how services queue and hold workers (for import, also run LIGHTCONE_LONG=1 go test ./cmd/internal/infer -traces
-        FOLDER on real exports)
+      - import, or how services queue and hold workers (for import, also run LIGHTCONE_LONG=1 go test
+        ./cmd/internal/commands/importing/infer -traces FOLDER on real exports)
     level: soak
     minutes: 4
     steps:
       - *build
-      - sh: .ci/vet cmd/internal/realservices
-      - sh: go build -C cmd/internal/realservices -o "$ROOT/bin/realservices" . && bin/realservices -lightcone bin/lightcone
+      - sh: .ci/vet cmd/internal/tools/realservices
+      - sh: go build -C cmd/internal/tools/realservices -o "$ROOT/bin/realservices" . && bin/realservices -lightcone bin/lightcone
   - name: subjects
     about: hashicorp/raft, memberlist, an HTTP service and a replicated store, unmodified
     protects: experiments/harnesses/README.md
@@ -874,7 +874,7 @@ checks:
         dir: experiments/harnesses/reproductions
         run: EtcdFailoverTimes
         flags: -parallel 3 -failovers "$ROOT/out/etcd-failover/real.csv"
-      - sh: go run ./cmd/internal/etcdfailover out/etcd-failover/real.csv out/etcd-failover
+      - sh: go run ./cmd/internal/tools/etcdfailover out/etcd-failover/real.csv out/etcd-failover
   - name: etcd-failover/sites
     about: the write latency and the outage of real etcd when it loses a site, compared with lightcone stress
     protects: docs/validation.md#the-loss-of-a-site
@@ -888,7 +888,7 @@ checks:
         dir: experiments/harnesses/reproductions
         run: EtcdSiteLoss
         flags: -site-losses "$ROOT/out/etcd-failover/sites.json"
-      - sh: go run ./cmd/internal/etcdfailover sites out/etcd-failover/sites.json out/etcd-failover/stress
+      - sh: go run ./cmd/internal/tools/etcdfailover sites out/etcd-failover/sites.json out/etcd-failover/stress
   - name: real-systems
     about: the outages of real Patroni and Redis Sentinel, compared with their scenarios; it needs an idle machine
     protects: docs/validation.md#patroni-and-redis-sentinel
@@ -911,7 +911,7 @@ checks:
     level: soak
     minutes: 20
     seeded: true
-    steps: [{sh: go run ./cmd/internal/rediscover -bugs '^false-alarm-' -limit 10m -first $((OFFSET + 1))}]
+    steps: [{sh: go run ./cmd/internal/tools/rediscover -bugs '^false-alarm-' -limit 10m -first $((OFFSET + 1))}]
 
   # Measurements, and parts of other checks.
 
@@ -925,7 +925,7 @@ checks:
     changes:
       - a safety rule of sim, raft, primarybackup or quorum, or its tests
     seeded: true
-    steps: [{sh: 'go run ./cmd/internal/mutation -seed $((OFFSET + 1)) -mutants "${MUTANTS:-300}"', prints: mutants killed}]
+    steps: [{sh: 'go run ./cmd/internal/tools/mutation -seed $((OFFSET + 1)) -mutants "${MUTANTS:-300}"', prints: mutants killed}]
   - name: bench
     about: the benchmarks; those of the engine include a minimal reference loop
     steps: [{sh: go test -run '^$' -bench . ./sim ./models/... ./protocols/... ./experiments/tests, prints: ^Benchmark}]
@@ -950,7 +950,7 @@ checks:
     about: hunt old releases for the known bugs that match BUGS, and check that their fixes pass (CPU hours)
     changes:
       - failpoints, or what a hunt of real code varies (if the change affects this check)
-    steps: [{sh: 'go run ./cmd/internal/rediscover -bugs "${BUGS:-^(etcd|nats|serf)-}" -fixed'}]
+    steps: [{sh: 'go run ./cmd/internal/tools/rediscover -bugs "${BUGS:-^(etcd|nats|serf)-}" -fixed'}]
   - name: search-gain
     about: a hunt compared with independent random seeds, and with a hunt that lacks one technique (CPU hours)
     changes:
@@ -958,7 +958,7 @@ checks:
     steps:
       # The hunt was tuned on the first seeds, so the cheap bugs are measured on others.
       - sh: |
-          rediscover="go run ./cmd/internal/rediscover"
+          rediscover="go run ./cmd/internal/tools/rediscover"
           gain="$rediscover -first 50000001 -repeat 5"
           $gain -bugs '^planted-' -limit 30s -without nothing,variations
           $gain -bugs '^hashicorp-' -limit 15s -without nothing,variations
@@ -987,4 +987,4 @@ checks:
           study=experiments/harnesses/systems/etcd-availability
           go run ./cmd/lightcone sweep $study/model.yaml --fresh --out out/etcd-availability/model
           go run ./cmd/lightcone sweep $study/etcd.yaml --fresh --yes --out out/etcd-availability/etcd
-          go run ./cmd/internal/etcdstudy $study out/etcd-availability/model out/etcd-availability/etcd
+          go run ./cmd/internal/tools/etcdstudy $study out/etcd-availability/model out/etcd-availability/etcd

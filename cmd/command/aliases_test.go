@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/aliases"
+	"lightcone/cmd/internal/scenarios/aliases"
 	"lightcone/experiments"
 	"lightcone/sim/simtest/long"
 )

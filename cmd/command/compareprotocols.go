@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/lineup"
+	"lightcone/cmd/internal/scenarios/lineup"
 	"lightcone/experiments/result"
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/tolerates"
+	"lightcone/cmd/internal/commands/tolerates/tolerance"
 	"lightcone/internal/search/adversary/kinds"
 	"lightcone/models/reliability"
 	"lightcone/sim/simtest/long"
@@ -83,7 +83,7 @@ func TestBroadcastsOfTheLabFormTheHierarchy(t *testing.T) {
 			requireHierarchy(t, table)
 			for _, kind := range (kinds.List{kinds.Lost, kinds.Late, kinds.CrashStop, kinds.Omissions, kinds.CrashRecovery, kinds.Lies}) {
 				row := table.Rows[kind]
-				fails := row.Safety.Verdict == tolerates.Fails || row.Liveness.Verdict == tolerates.Fails
+				fails := row.Safety.Verdict == tolerance.Fails || row.Liveness.Verdict == tolerance.Fails
 				require.Equal(t, failing.Has(kind), fails, kind)
 			}
 			if name == "vote" {

@@ -13,7 +13,7 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
-	"lightcone/cmd/internal/huntplan"
+	"lightcone/cmd/internal/scenarios/huntplan"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/resultdir"

@@ -11,7 +11,7 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
-	"lightcone/cmd/internal/starterhunt"
+	"lightcone/cmd/internal/scenarios/starterhunt"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/setup/precedence"
 )

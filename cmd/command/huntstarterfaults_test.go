@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/starterhunt"
+	"lightcone/cmd/internal/scenarios/starterhunt"
 	"lightcone/experiments"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"

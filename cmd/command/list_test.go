@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/describe"
+	"lightcone/cmd/internal/commands/list/describe"
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"

@@ -13,7 +13,7 @@ import (
 	"syscall"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/huntplan"
+	"lightcone/cmd/internal/scenarios/huntplan"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/resultdir"

@@ -12,7 +12,7 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/scaffold/_newstore/store"
-	"lightcone/cmd/internal/tolerates"
+	"lightcone/cmd/internal/commands/tolerates/tolerance"
 	"lightcone/experiments"
 	"lightcone/internal/search/timeline/testdata/hermes"
 	"lightcone/protocols/declare"
@@ -62,7 +62,7 @@ func TestHelperIsNoReplica(t *testing.T) {
 func TestToleratesUsesThreeReplicasAndTheHelper(t *testing.T) {
 	catalog, err := experiments.With(storeWithHelper())
 	require.NoError(t, err)
-	subject, err := tolerates.Open(catalog, "hermes", nil)
+	subject, err := tolerance.Open(catalog, "hermes", nil)
 	require.NoError(t, err)
 	require.Equal(t, 4, subject.Config.Servers)
 	require.Equal(t, []sim.NodeID{0}, subject.Limits.NeverCrash)

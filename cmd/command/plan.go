@@ -12,7 +12,7 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
-	"lightcone/cmd/internal/huntplan"
+	"lightcone/cmd/internal/scenarios/huntplan"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"

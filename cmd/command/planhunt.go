@@ -15,7 +15,7 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
-	"lightcone/cmd/internal/huntplan"
+	"lightcone/cmd/internal/scenarios/huntplan"
 	"lightcone/internal/text/prose"
 	"lightcone/sim/amount"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/deployment"
+	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/experiments"
 	"lightcone/protocols/pingpong"
 	"lightcone/sim/simtest/long"

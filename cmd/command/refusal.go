@@ -8,7 +8,7 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
-	"lightcone/cmd/internal/deployment"
+	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/experiments/sweep"
 	"lightcone/internal/analysis/metrics"
 )

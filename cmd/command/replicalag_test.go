@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/deployment"
+	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/meter"
 	"lightcone/sim/simtest/long"

@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"lightcone/cmd/internal/spans"
+	"lightcone/cmd/internal/commands/importing/spans"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/services"
 	"lightcone/internal/files/atomicfile"

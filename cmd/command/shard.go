@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/huntplan"
+	"lightcone/cmd/internal/scenarios/huntplan"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/text/prose"

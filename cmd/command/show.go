@@ -7,10 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"lightcone/cmd/internal/asfile"
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
-	"lightcone/cmd/internal/starterhunt"
+	"lightcone/cmd/internal/scenarios/asfile"
+	"lightcone/cmd/internal/scenarios/starterhunt"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/atomicfile"
 )

@@ -9,16 +9,16 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/tolerates"
+	"lightcone/cmd/internal/commands/tolerates/tolerance"
 	"lightcone/experiments/report"
 	"lightcone/internal/search/adversary/kinds"
 	"lightcone/sim/simtest/long"
 )
 
-func toleranceOf(t *testing.T, args string) *tolerates.Results {
+func toleranceOf(t *testing.T, args string) *tolerance.Results {
 	code, out, errs := lightcone(t, strings.Fields("tolerates --json "+args)...)
 	require.Equal(t, exitPass, code, errs)
-	var r tolerates.Results
+	var r tolerance.Results
 	require.NoError(t, json.Unmarshal([]byte(out), &r))
 	return &r
 }
@@ -42,8 +42,8 @@ func TestToleratesKeepsRecoveryInTheFieldLiveness(t *testing.T) {
 	long.Only(t, "hunts and minimizes")
 	inEmptyDir(t)
 	s := toleranceOf(t, "pingpong --events 5000").Subjects[0]
-	require.Equal(t, tolerates.OK, s.Rows[kinds.Partitions].Liveness.Verdict)
-	require.Equal(t, tolerates.Fails, s.Rows[kinds.Partitions].Lasting.Verdict)
+	require.Equal(t, tolerance.OK, s.Rows[kinds.Partitions].Liveness.Verdict)
+	require.Equal(t, tolerance.Fails, s.Rows[kinds.Partitions].Lasting.Verdict)
 	requireHierarchy(t, s)
 }
 
@@ -52,7 +52,7 @@ func TestToleratesPutsPropertiesInTheirTextbookColumns(t *testing.T) {
 	inEmptyDir(t)
 	r := toleranceOf(t, "reliable-broadcast bully --events 20000")
 	broadcast := r.Subjects[0].Rows[kinds.Lost]
-	require.Equal(t, tolerates.OK, broadcast.Safety.Verdict)
+	require.Equal(t, tolerance.OK, broadcast.Safety.Verdict)
 	require.Contains(t, []string{"agreement", "validity"}, broadcast.Liveness.Property)
 	require.Equal(t, "the highest live node leads once stable", r.Subjects[1].Rows[kinds.Lost].Liveness.Property)
 }
@@ -115,7 +115,7 @@ func TestTablesAgreeWithThePapers(t *testing.T) {
 	manual, err := os.ReadFile("../../docs/tolerates.md")
 	require.NoError(t, err)
 	inEmptyDir(t)
-	tables := map[string]*tolerates.Subject{}
+	tables := map[string]*tolerance.Subject{}
 	for _, want := range publishedTolerance {
 		t.Run(want.args, func(t *testing.T) {
 			s := toleranceOf(t, want.args).Subjects[0]
@@ -139,7 +139,7 @@ func TestTablesAgreeWithThePapers(t *testing.T) {
 		require.NotContains(t, s.Source, "CorruptDisks", "the declaration excludes them")
 	}
 	if s := tables["paxos"]; s != nil {
-		require.Equal(t, tolerates.OK, s.Rows[kinds.Partitions].Lasting.Verdict)
+		require.Equal(t, tolerance.OK, s.Rows[kinds.Partitions].Lasting.Verdict)
 	}
 	if tables["raft"] != nil {
 		page, err := os.ReadFile("out/raft-tolerates/report.html")
@@ -148,18 +148,18 @@ func TestTablesAgreeWithThePapers(t *testing.T) {
 			require.True(t, strings.Contains(string(page), want), "the report lacks %q", want)
 		}
 	}
-	shown := tolerates.Results{Subjects: []*tolerates.Subject{tables["two-phase-commit"], tables["three-phase-commit"], tables["raft"]}}
+	shown := tolerance.Results{Subjects: []*tolerance.Subject{tables["two-phase-commit"], tables["three-phase-commit"], tables["raft"]}}
 	if !slices.Contains(shown.Subjects, nil) { // -run may have left one out
 		requireExcerpt(t, string(manual), shown.Table())
 	}
 }
 
 // requireHierarchy checks that no failure model passes where a weaker one fails.
-func requireHierarchy(t *testing.T, s *tolerates.Subject) {
+func requireHierarchy(t *testing.T, s *tolerance.Subject) {
 	for _, kind := range (kinds.List{kinds.Omissions, kinds.Lies}) {
 		weaker, stronger := s.Rows[kind.Row().Includes], s.Rows[kind]
-		require.False(t, weaker.Safety.Verdict == tolerates.Fails && stronger.Safety.Verdict == tolerates.OK, kind)
-		require.False(t, weaker.Lasting.Verdict == tolerates.Fails && stronger.Lasting.Verdict == tolerates.OK, kind)
+		require.False(t, weaker.Safety.Verdict == tolerance.Fails && stronger.Safety.Verdict == tolerance.OK, kind)
+		require.False(t, weaker.Lasting.Verdict == tolerance.Fails && stronger.Lasting.Verdict == tolerance.OK, kind)
 	}
 }
 

@@ -68,7 +68,7 @@ func requireServes(t *testing.T, dir, program string, args []string, env ...stri
 
 func TestInstallationFromAnArchive(t *testing.T) {
 	source, home := cloned(t), t.TempDir()
-	sh(t, source, "go run ./cmd/internal/dist -o "+home+" -targets "+runtime.GOOS+"/"+runtime.GOARCH)
+	sh(t, source, "go run ./cmd/internal/tools/dist -o "+home+" -targets "+runtime.GOOS+"/"+runtime.GOARCH)
 	require.NoError(t, os.RemoveAll(source))
 	unpack := strings.ReplaceAll(documented(t, install, 0), "linux-amd64", runtime.GOOS+"-"+runtime.GOARCH)
 	require.Contains(t, sh(t, home, unpack+"command -v lightcone"), home)

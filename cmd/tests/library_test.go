@@ -61,7 +61,7 @@ func TestLibraryPage(t *testing.T) {
 
 // The complete example shows what a user writes, so its other files must be those that the command generates.
 func TestLibraryExampleHasTheGeneratedFiles(t *testing.T) {
-	generated, err := filepath.Glob("../internal/nested/_adapter/*.go")
+	generated, err := filepath.Glob("../internal/commands/scaffold/nested/_adapter/*.go")
 	require.NoError(t, err)
 	require.NotEmpty(t, generated)
 	for _, file := range generated {

@@ -38,7 +38,7 @@ var failoverCases = []failoverCase{
 }
 
 // TestEtcdFailoverTimes is a measurement, and shows no bug. Each row of its file has the settings too, from which
-// cmd/internal/etcdfailover simulates the same cases.
+// cmd/internal/tools/etcdfailover simulates the same cases.
 func TestEtcdFailoverTimes(t *testing.T) {
 	if *failoverFile == "" {
 		t.Skip("a measurement: make etcd-failover")

@@ -21,7 +21,7 @@ var siteLossFile = flag.String("site-losses", "", "measure how etcd survives the
 
 const siteKills = 30
 
-// A siteMeasurement is the file that cmd/internal/etcdfailover reads. Its durations are in nanoseconds.
+// A siteMeasurement is the file that cmd/internal/tools/etcdfailover reads. Its durations are in nanoseconds.
 type siteMeasurement struct {
 	siteLayout
 	WithinSite time.Duration // the median round trip through a proxy that adds no delay
@@ -90,7 +90,7 @@ func (l siteLayout) delay(a, b string) time.Duration {
 	return 0
 }
 
-// TestEtcdSiteLoss is a measurement, and shows no bug. Its file has the settings too, which cmd/internal/etcdfailover
+// TestEtcdSiteLoss is a measurement, and shows no bug. Its file has the settings too, which cmd/internal/tools/etcdfailover
 // gives to lightcone stress.
 func TestEtcdSiteLoss(t *testing.T) {
 	if *siteLossFile == "" {

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"lightcone/cmd/internal/aliases"
 	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/scenarios/aliases"
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario"

@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"lightcone/cmd/internal/blocks"
 	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/commands/availability/blocks"
 	"lightcone/experiments/availability"
 	"lightcone/experiments/result"
 	"lightcone/internal/files/resultdir"

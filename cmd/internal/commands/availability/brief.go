@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"lightcone/cmd/internal/blocks"
 	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/commands/availability/blocks"
 	"lightcone/experiments/availability"
 	"lightcone/internal/text/readable"
 	"lightcone/models/reliability"

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/cmd/internal/blocks"
 	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/commands/availability/blocks"
 	"lightcone/experiments/availability"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/infer"
-	"lightcone/cmd/internal/spans"
+	"lightcone/cmd/internal/commands/importing/infer"
+	"lightcone/cmd/internal/commands/importing/spans"
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"lightcone/cmd/internal/infer"
+	"lightcone/cmd/internal/commands/importing/infer"
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/services"
 	"lightcone/sim/amount"

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/infer"
-	"lightcone/cmd/internal/spans"
+	"lightcone/cmd/internal/commands/importing/infer"
+	"lightcone/cmd/internal/commands/importing/spans"
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/internal/text/readable"

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/course"
+	"lightcone/cmd/internal/commands/lab/course"
 )
 
 // labChoice is what --lab selects.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/course"
+	"lightcone/cmd/internal/commands/lab/course"
 )
 
 func TestFolderOfHandInsIsNotTakenForTheirLab(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/course"
+	"lightcone/cmd/internal/commands/lab/course"
 	"lightcone/experiments/scenario"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/describe"
+	"lightcone/cmd/internal/commands/list/describe"
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"

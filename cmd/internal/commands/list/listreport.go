@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/describe"
+	"lightcone/cmd/internal/commands/list/describe"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/topics"
 	"lightcone/internal/text/prose"

@@ -7,7 +7,7 @@ import (
 	"golang.org/x/mod/modfile"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/nested"
+	"lightcone/cmd/internal/commands/scaffold/nested"
 )
 
 // newLibrary writes or updates a test module in dir, for the module that encloses it.

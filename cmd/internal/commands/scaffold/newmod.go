@@ -14,7 +14,7 @@ import (
 	"golang.org/x/mod/sumdb/dirhash"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/nested"
+	"lightcone/cmd/internal/commands/scaffold/nested"
 )
 
 // testOnly lists the modules that only lightcone's own tests need. A new module does not require them.

@@ -1,5 +1,5 @@
-// Package stress implements the command stress. The cases of a store are in cmd/internal/deployment, and those of
-// services in cmd/internal/stress.
+// Package stress implements the command stress. The cases of a store are in package deployment, and those of a system
+// of services in package services.
 package stress
 
 import "lightcone/cmd/internal/cli"

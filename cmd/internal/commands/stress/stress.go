@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/deployment"
-	"lightcone/cmd/internal/stress"
+	"lightcone/cmd/internal/commands/stress/deployment"
+	"lightcone/cmd/internal/commands/stress/services"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
@@ -26,7 +26,7 @@ import (
 
 // stressFlags holds the flags of stress.
 type stressFlags struct {
-	stress.Options
+	services.Options
 	set, vary, goals []string
 	seeds, slow, out string
 	loads            []string
@@ -89,11 +89,11 @@ if no deployment meets the goals, and 4 if one is undecided.`,
 	}
 	flags := cmd.Flags()
 	flags.DurationVar(&f.SLO, "slo", 0, "services: latency objective (default: twice the p99 without faults, for each entry point)")
-	flags.StringVar(&f.slow, "slow", strconv.Itoa(stress.DefaultSlow), "services: factor by which a slow service is slower")
+	flags.StringVar(&f.slow, "slow", strconv.Itoa(services.DefaultSlow), "services: factor by which a slow service is slower")
 	flags.DurationVar(&f.For, "for", 0, "services: length of each fault (default: about 10s, adjusted to the load and to the system's timers)")
 	flags.StringSliceVar(&f.loads, "load", nil, "services: load steps, as multiples of the scenario's load: --load 1.5,2,4 (default: steps up to and past saturation)")
 	flags.StringVar(&f.seeds, "seeds", "", fmt.Sprintf("seeds for every case: a count starting at 1, or a range such as 101..120 (default: for a store, the scenario's or else %d; for services, %d)",
-		deployment.DefaultSeeds, stress.DefaultSeeds))
+		deployment.DefaultSeeds, services.DefaultSeeds))
 	flags.StringArrayVar(&f.set, "set", nil, "override a scenario value: --set params.reads=lease (repeatable)")
 	flags.StringArrayVar(&f.vary, "vary", nil, "a store: compare the values of a key, as in --vary params.acks=1,2 (repeatable)")
 	flags.StringArrayVar(&f.goals, "goal", nil, "a store: name the first deployment that meets this `goal`, in quotes: 'availability>99.99%', 'downtime_per_year<5m', "+
@@ -148,7 +148,7 @@ func (f *stressFlags) parse(cmd *cobra.Command) error {
 	f.hasFaults = cmd.Flags().Changed("crash") || cmd.Flags().Changed("partition")
 	f.hasSeeds = cmd.Flags().Changed("seeds")
 	if !f.hasSeeds {
-		f.seeds = strconv.Itoa(stress.DefaultSeeds)
+		f.seeds = strconv.Itoa(services.DefaultSeeds)
 	}
 	span := f.seeds
 	if !strings.Contains(span, "..") { // a count
@@ -199,7 +199,7 @@ func (c *command) stressScenario(arg string, f stressFlags) error {
 	}
 	f.Watch = cli.MonitorMany(cli.Cores(f.workers))
 	done := c.Busy(s.Name + "  measuring the baseline")
-	t, err := stress.New(s, f.Options)
+	t, err := services.New(s, f.Options)
 	done()
 	if err != nil {
 		return err
@@ -207,7 +207,7 @@ func (c *command) stressScenario(arg string, f stressFlags) error {
 	if len(s.Goals) > 0 {
 		t.Notes = append(t.Notes, "The scenario's goals are ignored: for a system of services, lightcone sweep judges them.")
 	}
-	baseline := filepath.Join(out, stress.BaselineFile)
+	baseline := filepath.Join(out, services.BaselineFile)
 	if strings.HasPrefix(baseline, "-") {
 		baseline = "./" + baseline
 	}
@@ -218,12 +218,12 @@ func (c *command) stressScenario(arg string, f stressFlags) error {
 			return cli.Result{}, err
 		}
 		answer := cli.Result{Data: r, Paths: &r.Files, AsJSON: f.json}
-		if slices.ContainsFunc(r.Rows(), func(row *stress.Row) bool { return row.Violated != "" }) {
+		if slices.ContainsFunc(r.Rows(), func(row *services.Row) bool { return row.Violated != "" }) {
 			answer.ExitCode = cli.ExitFailed
 		}
 		answer.Print = func([]result.File) {
 			c.printStress(r, f.verbose)
-			c.PrintOpen(filepath.Join(out, stress.ReportFile), remark)
+			c.PrintOpen(filepath.Join(out, services.ReportFile), remark)
 		}
 		return answer, nil
 	})
@@ -243,7 +243,7 @@ func lastRemark(out string, verbose bool) string {
 // maxStressRows limits the printed ranking.
 const maxStressRows = 20
 
-func (c *command) printStress(r *stress.Results, verbose bool) {
+func (c *command) printStress(r *services.Results, verbose bool) {
 	cases := len(r.Rows())
 	fmt.Fprintf(c.Out, "%s  %d cases x %d seeds = %d runs\n", r.Scenario, cases, r.Seeds, cases*r.Seeds)
 	c.Say("%s", r.Method())

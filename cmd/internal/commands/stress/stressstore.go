@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/deployment"
+	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/experiments/batch"
 	"lightcone/experiments/document"
 	"lightcone/experiments/report"

@@ -1,4 +1,4 @@
-// Package tolerates implements the command tolerates. Its tables come from cmd/internal/tolerates.
+// Package tolerates implements the command tolerates. Its tables come from package tolerance.
 package tolerates
 
 import "lightcone/cmd/internal/cli"

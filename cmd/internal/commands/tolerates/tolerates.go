@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/tolerates"
+	"lightcone/cmd/internal/commands/tolerates/tolerance"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/resultdir"
@@ -93,11 +93,11 @@ func (f *toleratesFlags) validate(cmd *cobra.Command) error {
 }
 
 // open returns results whose subjects have no tables yet.
-func (f *toleratesFlags) open(catalog *scenario.Catalog, args []string) (*tolerates.Results, error) {
-	r := &tolerates.Results{Format: result.ToleratesFormat, Set: f.set}
+func (f *toleratesFlags) open(catalog *scenario.Catalog, args []string) (*tolerance.Results, error) {
+	r := &tolerance.Results{Format: result.ToleratesFormat, Set: f.set}
 	var errs []error
 	for _, arg := range args {
-		s, err := tolerates.Open(catalog, arg, f.set)
+		s, err := tolerance.Open(catalog, arg, f.set)
 		if err != nil {
 			errs = append(errs, err)
 			continue
@@ -118,7 +118,7 @@ func (f *toleratesFlags) open(catalog *scenario.Catalog, args []string) (*tolera
 }
 
 // tabulate makes, saves and prints the tables.
-func (c *command) tabulate(r *tolerates.Results, f toleratesFlags) error {
+func (c *command) tabulate(r *tolerance.Results, f toleratesFlags) error {
 	folder := fmt.Sprintf("%.100s-tolerates", strings.Join(r.Names(), "-"))
 	out, err := c.Destination(f.out, filepath.Join("out", folder), resultdir.Tolerates)
 	if err != nil {
@@ -140,35 +140,35 @@ func (c *command) tabulate(r *tolerates.Results, f toleratesFlags) error {
 	answer := cli.Result{Data: r, Paths: &r.Files, AsJSON: f.json, ExitCode: exitCodeWithoutFaults(r)}
 	answer.Print = func([]result.File) {
 		c.printTolerance(r, f.verbose)
-		fmt.Fprintf(c.Out, "\nopen: %s\n", filepath.Join(out, tolerates.ReportFile))
+		fmt.Fprintf(c.Out, "\nopen: %s\n", filepath.Join(out, tolerance.ReportFile))
 	}
 	return c.Finish(out, answer)
 }
 
 // exitCodeWithoutFaults ignores the rows with faults, since no protocol tolerates them all.
-func exitCodeWithoutFaults(r *tolerates.Results) int {
+func exitCodeWithoutFaults(r *tolerance.Results) int {
 	code := cli.ExitPass
 	for _, s := range r.Subjects {
 		verdicts := []string{s.Rows[0].Safety.Verdict, s.Rows[0].Liveness.Verdict}
 		switch {
-		case slices.Contains(verdicts, tolerates.Fails):
+		case slices.Contains(verdicts, tolerance.Fails):
 			return cli.ExitFailed
-		case slices.Contains(verdicts, tolerates.Undecided), !slices.Contains(verdicts, tolerates.OK):
+		case slices.Contains(verdicts, tolerance.Undecided), !slices.Contains(verdicts, tolerance.OK):
 			code = cli.ExitUndecided
 		}
 	}
 	return code
 }
 
-func (c *command) printTolerance(r *tolerates.Results, verbose bool) {
+func (c *command) printTolerance(r *tolerance.Results, verbose bool) {
 	fmt.Fprintf(c.Out, "%s  one kind of fault at a time\n", strings.Join(r.Names(), ", "))
 	c.PrintGrid(r.Table())
 	if len(r.Subjects) > 1 {
-		c.PrintFindings([]string{tolerates.Legend})
+		c.PrintFindings([]string{tolerance.Legend})
 	}
 	for _, s := range r.Subjects {
 		if verbose {
-			for _, cell := range s.Cells(tolerates.Fails) {
+			for _, cell := range s.Cells(tolerance.Fails) {
 				fmt.Fprintf(c.Out, "\n%s\n%s", s.Heading(cell), cell.Summary)
 			}
 		}
