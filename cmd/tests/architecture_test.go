@@ -47,8 +47,12 @@ func forbidden(from, to string) bool {
 		return false // see internalFolders
 	case in(to, "internal/analysis"):
 		return !in(from, "experiments") && !in(from, "cmd")
-	case in(from, commands) && in(to, commands), in(from, "cmd/internal/cli") && in(to, commands):
-		return true
+	case in(from, commands) && in(to, commands):
+		return commandOf(from) != commandOf(to)
+	case in(to, commands):
+		return !in(from, "cmd") || in(from, "cmd/internal/cli") || in(from, "cmd/internal/scenarios")
+	case in(to, "cmd/internal/tools"):
+		return !in(from, "cmd/internal/tools")
 	case in(from, "sim"), in(from, "internal"):
 		return !in(to, "sim") && !in(to, "internal")
 	case in(from, "models/reliability"):
@@ -71,8 +75,14 @@ func forbidden(from, to string) bool {
 	return false
 }
 
-// commands holds the commands that have a package each. They share only what is in cmd/internal/cli.
+// commands holds the commands that have a folder each. They share only what is in cmd/internal/cli and cmd/internal/scenarios.
 const commands = "cmd/internal/commands"
+
+// commandOf returns the name of the command to which a package in commands belongs.
+func commandOf(pkg string) string {
+	name, _, _ := strings.Cut(strings.TrimPrefix(pkg, modulePrefix+commands+"/"), "/")
+	return name
+}
 
 // internalFolders lists every folder of internal, with the other folders that its packages may import directly. Each group's
 // package comment says the same.
