@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/cmd/internal/commands/list/describe"
+	"lightcone/experiments"
 	"lightcone/sim/simtest/long"
 )
 
@@ -62,13 +64,22 @@ func TestCommandsOfTheREADMEFitTheTerminal(t *testing.T) {
 	require.GreaterOrEqual(t, len(commands), 4)
 	for _, command := range commands {
 		out := requireFits(t, string(command[1]))
-		// stress must also say what it does not model, so its setup may scroll off the screen. Its answer may not.
-		if string(command[2]) == "stress" {
-			_, fromAnswer, found := strings.Cut(out, "\nTo survive the loss")
-			require.True(t, found, out)
-			out = fromAnswer
-		}
 		require.LessOrEqual(t, lineCount(out), screenLines, out)
+	}
+}
+
+func TestStressOfEachRealSystemFitsOneScreen(t *testing.T) {
+	long.Only(t, "stresses six systems")
+	inEmptyDir(t)
+	t.Setenv("COLUMNS", "100")
+	systems := describe.SystemNames(experiments.Catalog())
+	require.GreaterOrEqual(t, len(systems), 6)
+	for _, system := range systems {
+		out := outputOf(t, "stress "+system)
+		require.LessOrEqual(t, lineCount(out), screenLines, out)
+		for line := range strings.SplitSeq(out, "\n") {
+			require.LessOrEqual(t, len([]rune(line)), 100, out)
+		}
 	}
 }
 

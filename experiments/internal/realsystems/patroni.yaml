@@ -11,7 +11,7 @@
 # restart. Witnesses are machines of their own. Patroni does not promote a server that lags by more than
 # maximum_lag_on_failover (1 MB); for a load that writes as much, set params.promote-stale=false.
 about: PostgreSQL under Patroni, with one standby, three members of etcd and the default timers
-caveat: This is a model of how Patroni replicates. Its failover after crashes was compared with real servers.
+caveat: This is a model of how Patroni replicates. Its crash failovers were compared with real servers.
 protocol: primary-backup
 nodes: 2 replicas
 network: lan

@@ -104,15 +104,24 @@ func concernsFaults(err error) bool {
 }
 
 func (c *command) printDeployments(r *deployment.Results, verbose bool) {
-	c.PrintSetup(r.SetupLines(), nil, verbose)
+	setup := r.BriefSetup()
+	answer := r.BriefAnswer()
+	if verbose {
+		setup = r.SetupLines()
+		answer = r.Answer()
+	}
+	c.PrintSetup(setup, nil, verbose)
 	if r.Goal != nil {
 		c.PrintAnswer(r.Goal.Line)
 	}
-	c.PrintAnswer(r.Answer())
-	if len(r.Points) == 1 {
-		c.printCaptioned(r.Points[0].Table(), false)
-	} else {
+	c.PrintAnswer(answer)
+	switch {
+	case len(r.Points) > 1:
 		c.printCaptioned(r.Table(), true)
+	case verbose:
+		c.printCaptioned(r.Points[0].Table(), false)
+	default:
+		c.printCaptioned(r.Points[0].BriefTable(), false)
 	}
 	fmt.Fprintln(c.Out)
 	if further := r.FurtherTable(verbose); further != nil {

@@ -5,24 +5,60 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/experiments/report"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 
 // SetupLines says what was simulated. Of several deployments it names only what decides their figures, and no label shows.
 func (r *Results) SetupLines() []string {
-	first := fmt.Sprintf("%s, %d seeds", r.Scenario, r.Seeds)
-	if role, sites := r.leadersSites(); sites != "" {
-		first += "; " + role + " in " + sites
-	}
-	p := r.Points[0]
 	if len(r.Points) == 1 {
-		return append([]string{first + "; " + p.Setup[0]}, p.Setup[1:]...)
+		return r.afterOpening(r.Points[0].Setup)
 	}
-	lines := []string{first}
-	if timers := p.point.timers(); len(timers) > 0 && r.shareTimers() {
-		lines = append(lines, "timers: "+strings.Join(timers, ", "))
+	lines := []string{r.opening()}
+	if timers := r.sharedTimers(); timers != "" {
+		lines = append(lines, timers)
 	}
+	return append(lines, r.sharedFacts()...)
+}
+
+// BriefSetup is like SetupLines for the default output. The timers join the first line. The list of parameters is left out, since
+// that line has those that decide the answer.
+func (r *Results) BriefSetup() []string {
+	lines := append([]string{r.opening()}, r.sharedFacts()...)
+	if len(r.Points) == 1 {
+		lines = r.afterOpening(r.Points[0].point.factLines())
+	}
+	if timers := r.sharedTimers(); timers != "" {
+		lines[0] += "; " + timers
+	}
+	return lines
+}
+
+// opening names the scenario, the seeds and the leader's site.
+func (r *Results) opening() string {
+	text := fmt.Sprintf("%s, %d seeds", r.Scenario, r.Seeds)
+	if role, sites := r.leadersSites(); sites != "" {
+		text += "; " + role + " in " + sites
+	}
+	return text
+}
+
+func (r *Results) afterOpening(setup []string) []string {
+	return append([]string{r.opening() + "; " + setup[0]}, setup[1:]...)
+}
+
+// sharedTimers returns the line on the timers, or "" if the deployments have none or different ones.
+func (r *Results) sharedTimers() string {
+	if !r.shareTimers() {
+		return ""
+	}
+	return r.Points[0].point.timersLine()
+}
+
+// sharedFacts returns the targets of the faults in all deployments, and the scenario's caveat.
+func (r *Results) sharedFacts() (lines []string) {
 	for _, p := range r.Points {
 		targets := slices.DeleteFunc(p.point.given.Setup(), func(f scenario.Fact) bool { return f.Topic != "target" })
 		for _, line := range scenario.SetupLines(targets) {
@@ -31,10 +67,31 @@ func (r *Results) SetupLines() []string {
 			}
 		}
 	}
-	if caveat := p.point.given.Caveat; caveat != "" {
+	if caveat := r.Points[0].point.given.Caveat; caveat != "" {
 		lines = append(lines, caveat)
 	}
 	return lines
+}
+
+// BriefTable is like Table for the default output. Servers have one row if it makes no difference whether they are lost or cut off.
+func (p *Point) BriefTable() *report.Grid {
+	lines := p.lines()
+	for i := 0; i < len(lines); i++ {
+		lost := lines[i]
+		isTwin := func(other line) bool {
+			return other.Kind == CutOff && other.subject == lost.subject && slices.Equal(p.cells(other.Row), p.cells(lost.Row))
+		}
+		twin := slices.IndexFunc(lines, isTwin)
+		if lost.Kind == Lost && lost.Scope == Server && lost.Leader == nil && twin > i {
+			lines[i].name = lost.subject + " " + Lost.words() + " or " + CutOff.words()
+			lines = slices.Delete(lines, twin, twin+1)
+		}
+	}
+	g := p.tableOf(lines)
+	if slices.ContainsFunc(lines, func(l line) bool { return l.listedMargin > 0 }) {
+		g.Caption += " A real failover may add the time after +."
+	}
+	return g
 }
 
 // leadersSites names the site in which stress has put the leader of each deployment, or returns "" if it has not.
@@ -70,7 +127,16 @@ func (r *Results) Caveats() []string {
 	for _, p := range r.Points {
 		caveats.add(p.Label, p.caveats(len(r.Points) > 1))
 	}
-	return caveats.labeled(len(r.Points), "")
+	sentences := caveats.labeled(len(r.Points), "")
+	if names := r.unmodeledCases(); names != nil {
+		const maxNamed = 3 // they fit on a line
+		label := "Not modeled: "
+		if len(r.Points) > 1 {
+			label = "Not modeled in one deployment or more: "
+		}
+		sentences = append(sentences, label+prose.Few(names, maxNamed)+".")
+	}
+	return sentences
 }
 
 func (p *Point) caveats(isCompared bool) []string {
@@ -83,7 +149,10 @@ func (p *Point) caveats(isCompared bool) []string {
 		sentences = p.reasons(func(row *Row) bool { return isPuzzling(row) && row.Scope != Several })
 		sentences = append(sentences[:min(len(sentences), 1)], p.point.fixedCopies(), p.failureSentence())
 	}
-	sentences = append(sentences, p.gapSentences()...)
+	sentences = append(sentences, p.gapSentences(func(row *FurtherRow) bool { return row.Name == givenCase })...)
+	if isCompared { // otherwise the caption explains the margin
+		sentences = append(sentences, p.marginSentences()...)
+	}
 	if !isCompared && slices.ContainsFunc(p.shown(), (*Row).hasRange) {
 		sentences = append(sentences, rangeLegend)
 	}
@@ -98,8 +167,5 @@ func (p *Point) caveats(isCompared bool) []string {
 	}
 	sentences = append(sentences, p.point.modelCaveats()...)
 	sentences = append(sentences, p.standIn())
-	if !isCompared {
-		sentences = append(sentences, notTried)
-	}
 	return slices.DeleteFunc(sentences, func(s string) bool { return s == "" })
 }

@@ -39,6 +39,24 @@ func (r *Results) furtherNames(is func(*FurtherRow) bool) (names []string) {
 
 // Answer returns the headline, which is about clean losses, and what the further cases add to it.
 func (r *Results) Answer() string {
+	unmodeled := r.unmodeledCases()
+	if unmodeled == nil {
+		return r.BriefAnswer()
+	}
+	sentence := areNotModeled(len(unmodeled), "further case")
+	if len(r.Points) > 1 {
+		sentence = "In one deployment or more, " + sentence
+	}
+	return r.BriefAnswer() + " " + sentence
+}
+
+// unmodeledCases names the further cases that are not modeled in some deployment.
+func (r *Results) unmodeledCases() []string {
+	return r.furtherNames(func(row *FurtherRow) bool { return row.Name != givenCase && row.Harm == Unmodeled })
+}
+
+// BriefAnswer is like Answer, without the cases that are not modeled. Caveats names those.
+func (r *Results) BriefAnswer() string {
 	sentences := []string{r.Headline}
 	if given := r.Points[0].furtherNamed(givenCase); len(r.Points) == 1 && given != nil && given.doesHarm() {
 		sentences = append(sentences, "It does not survive the given faults.")
@@ -57,13 +75,6 @@ func (r *Results) Answer() string {
 	default:
 		sentences = append(sentences, fmt.Sprintf("%d of %s do harm.", len(harmful), cases))
 	}
-	if unmodeled := r.furtherNames(func(row *FurtherRow) bool { return row.Name != givenCase && row.Harm == Unmodeled }); unmodeled != nil {
-		sentence := areNotModeled(len(unmodeled), "further case")
-		if len(r.Points) > 1 {
-			sentence = "In one deployment or more, " + sentence
-		}
-		sentences = append(sentences, sentence)
-	}
 	return strings.Join(sentences, " ")
 }
 
@@ -76,11 +87,11 @@ func areNotModeled(count int, noun string) string {
 
 func (row *FurtherRow) readsStale() bool { return row.StaleReads > 0 }
 
-// FurtherTable returns the user's case and the further cases that may do harm or have stale reads, or all cases. It is nil if it
-// would be empty.
+// FurtherTable returns the user's case and the further cases that do harm, are undecided or have stale reads, or all cases. It
+// is nil if it would be empty.
 func (r *Results) FurtherTable(showsAll bool) *report.Grid {
 	names := r.furtherNames(func(row *FurtherRow) bool {
-		return showsAll || row.Name == givenCase || row.Harm.isWorseThan(Skipped) || row.readsStale()
+		return showsAll || row.Name == givenCase || row.Harm.isWorseThan(Unmodeled) || row.readsStale()
 	})
 	if names == nil {
 		return nil
@@ -157,8 +168,6 @@ func (p *Point) standIn() string {
 	}
 	return "The store has no leader, so the further cases take its first servers."
 }
-
-const notTried = "Not tried by default: overload, operators' mistakes, lost disks, clock faults, membership changes."
 
 // checkFurtherCase judges the goal that a case does no harm.
 func (p *Point) checkFurtherCase(name string) goal.Finding {

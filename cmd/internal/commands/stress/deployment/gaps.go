@@ -95,8 +95,9 @@ func (row *FurtherRow) withoutFigures(gap caveats.Note) *FurtherRow {
 	return &FurtherRow{Name: row.Name, About: row.About, Harm: Unmodeled, Why: gap.Text, gap: gap}
 }
 
-// gapSentences returns the reason for each gap that a case touches, after the names of those cases.
-func (p *Point) gapSentences() (sentences []string) {
+// gapSentences returns the reason for each gap that a case touches, after the names of those cases. Of the further cases, it covers
+// only those that are selected.
+func (p *Point) gapSentences(selects func(*FurtherRow) bool) (sentences []string) {
 	var gaps sharedTexts
 	for _, l := range p.lines() {
 		if l.Survives == NotModeled {
@@ -104,7 +105,7 @@ func (p *Point) gapSentences() (sentences []string) {
 		}
 	}
 	for _, row := range p.Further {
-		if row.Harm == Unmodeled {
+		if row.Harm == Unmodeled && selects(row) {
 			gaps.add(strconv.Quote(row.Name), []string{row.gap.Text})
 		}
 	}
@@ -116,6 +117,11 @@ func (p *Point) gapSentences() (sentences []string) {
 		}
 		sentences = append(sentences, subject+text+".")
 	}
+	return sentences
+}
+
+// marginSentences says by how much, and why, the real system's failovers may be longer.
+func (p *Point) marginSentences() (sentences []string) {
 	for _, row := range p.singleFaults() {
 		for _, note := range p.notesOf(row.trials) {
 			if text := note.Sentence().Text; isListedMargin(note) && !slices.Contains(sentences, text) {

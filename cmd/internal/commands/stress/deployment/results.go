@@ -406,12 +406,24 @@ func meanOf(values []float64) *Estimate {
 
 // setupLines says what a point simulates.
 func (p *point) setupLines() []string {
+	if timers := p.timersLine(); timers != "" {
+		return append(p.factLines(), timers)
+	}
+	return p.factLines()
+}
+
+// factLines is like setupLines, without the timers.
+func (p *point) factLines() []string {
 	facts := slices.DeleteFunc(p.given.Setup(), func(f scenario.Fact) bool {
 		return slices.Contains([]string{"duration", "measured", "faults", "fault budget", "service", "clients"}, f.Topic)
 	})
-	lines := scenario.SetupLines(facts)
+	return scenario.SetupLines(facts)
+}
+
+// timersLine lists the timers that decide a failover. It is "" if the store has none.
+func (p *point) timersLine() string {
 	if timers := p.timers(); len(timers) > 0 {
-		lines = append(lines, "timers: "+strings.Join(timers, ", "))
+		return "timers: " + strings.Join(timers, ", ")
 	}
-	return lines
+	return ""
 }

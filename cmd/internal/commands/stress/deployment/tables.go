@@ -15,7 +15,8 @@ import (
 
 // A line is a row of a table, which stands for one case or for several with the same outcome.
 type line struct {
-	name string
+	name    string
+	subject string // a short name without the kind of fault; "" unless the cases are about servers or zones
 	*Row
 }
 
@@ -27,7 +28,7 @@ func (p *Point) lines() (lines []line) {
 		for count < len(rest) && p.areAlike(first, rest[count]) {
 			count++
 		}
-		lines = append(lines, line{p.lineName(rest[:count]), first})
+		lines = append(lines, p.lineOf(rest[:count]))
 		rest = rest[count:]
 	}
 	return lines
@@ -42,11 +43,11 @@ func (p *Point) areAlike(a, b *Row) bool {
 	return places[x].Site == places[y].Site && p.point.dutyOf(x) == p.point.dutyOf(y) && slices.Equal(p.cells(a), p.cells(b))
 }
 
-// lineName names cases, as in "n2 or n3 in central lost".
-func (p *Point) lineName(rows []*Row) string {
+// lineOf returns the line for cases that are alike, with a name such as "n2 or n3 in central lost".
+func (p *Point) lineOf(rows []*Row) line {
 	first := rows[0]
 	if first.Scope != Server && first.Scope != Zone || first.Leader != nil {
-		return first.Name
+		return line{name: first.Name, Row: first}
 	}
 	targets := prose.Strings(rows, func(row *Row) string { return row.Target })
 	name := either(targets)
@@ -56,19 +57,25 @@ func (p *Point) lineName(rows []*Row) string {
 	}
 	node := first.Servers[0]
 	site := p.point.layout.Servers[node].Site
+	var subject string
 	switch duty := p.point.dutyOf(node); {
 	case first.Scope == Zone:
 		name = "zone " + name
+	case duty != "" && len(rows) > 1 && len(rows) == p.point.countWithDuty(duty):
+		subject = "any " + duty
+		name += " (" + duty + ")"
 	case duty != "":
 		name += " (" + duty + ")"
 	case site != "":
 		name += " in " + site
 	}
-	return name + " " + first.Kind.words()
+	return line{name: name + " " + first.Kind.words(), subject: cmp.Or(subject, name), Row: first}
 }
 
 // Table returns a row for each case.
-func (p *Point) Table() *report.Grid {
+func (p *Point) Table() *report.Grid { return p.tableOf(p.lines()) }
+
+func (p *Point) tableOf(lines []line) *report.Grid {
 	left := "replicas left"
 	if p.point.instance.Majority > 0 {
 		left = "voters left"
@@ -79,7 +86,7 @@ func (p *Point) Table() *report.Grid {
 	g := &report.Grid{Caption: "Latencies are medians after the failover, as get/put.", Columns: columns("case", left, "survives", "outage (95 % CI)")}
 	g.Columns = append(g.Columns, siteColumns(p.point.clientSites())...)
 	g.Columns = append(g.Columns, damageColumns(p.shown())...)
-	for _, l := range p.lines() {
+	for _, l := range lines {
 		g.Rows = append(g.Rows, append([]report.Cell{{Text: l.name}}, p.cells(l.Row)...))
 	}
 	return g

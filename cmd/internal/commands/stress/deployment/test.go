@@ -266,6 +266,16 @@ func (p *point) dutyOf(node int) string {
 	return ""
 }
 
+// countWithDuty returns the number of servers for which dutyOf returns a duty.
+func (p *point) countWithDuty(duty string) (count int) {
+	for node := range p.layout.Servers {
+		if p.dutyOf(node) == duty {
+			count++
+		}
+	}
+	return count
+}
+
 // counts reports whether a server is among the voters or, if the protocol does not vote, among the replicas.
 func (p *point) counts(node int) bool {
 	return !p.isHelper(node) && p.dutyOf(node) != learner

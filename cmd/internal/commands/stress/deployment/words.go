@@ -250,7 +250,8 @@ func (r *Results) survivalSentence() string {
 // Reasons says, for each case that does not survive, why. Cases with the same reason share a line.
 func (p *Point) Reasons() []string {
 	reasons := p.reasons(func(*Row) bool { return true })
-	for _, sentence := range p.gapSentences() {
+	gaps := p.gapSentences(func(*FurtherRow) bool { return true })
+	for _, sentence := range append(gaps, p.marginSentences()...) {
 		reasons = append(reasons, strings.TrimSuffix(sentence, "."))
 	}
 	return reasons
@@ -368,7 +369,8 @@ func (r *Results) Method() []string {
 			add(standIn)
 		}
 	}
-	return append(lines, "The further cases ran with up to three seeds.", notTried)
+	return append(lines, "The further cases ran with up to three seeds.",
+		"Not tried by default: overload, operators' mistakes, lost disks, clock faults, membership changes.")
 }
 
 // modelCaveats says where the model may differ from the user's store in a way that decides an outage.
