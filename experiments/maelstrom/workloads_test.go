@@ -82,6 +82,9 @@ func TestWorkloads(t *testing.T) {
 			t.Parallel()
 			test := ofGoNode(workload, workload)
 			test.Nemesis = strings.Split(cases[workload].nemesis, ",")
+			if workload == "lin-kv" { // under these faults, a shorter test can end before any cas succeeds, and is then undecided
+				test.TimeLimit *= 3
+			}
 			require.Empty(t, firstFailure(t, test, workloadSeeds()))
 			require.Len(t, cases[workload].bugs, 2)
 			for bug, reason := range cases[workload].bugs {
