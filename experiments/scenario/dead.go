@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"lightcone/internal/analysis/caveats"
@@ -81,11 +80,7 @@ func (o *Outcome) unservedSites(service *outage.Service) (list []caveats.Note) {
 		return nil
 	}
 	for _, site := range o.outages.Unserved {
-		for _, note := range service.Unserved(site, o.Plan.Scenario.Layout()) {
-			if !slices.Contains(list, note) {
-				list = append(list, note)
-			}
-		}
+		list = append(list, service.Unserved(site, o.Plan.Scenario.Layout()))
 	}
 	return list
 }

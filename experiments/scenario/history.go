@@ -34,7 +34,6 @@ func (p *Plan) HistoryChecks() []check.Check {
 
 // checkHistory checks the client history, and keeps the counterexamples for the result files.
 func (o *Outcome) checkHistory(v sim.View) {
-	o.Plan.lost.Count(v)
 	// If one log orders the writes, a write that returned before another started has the older version.
 	options := check.Options{RealTime: slices.Contains(o.Plan.Instance.Promises, "linearizable")}
 	for i, c := range o.Plan.HistoryChecks() {

@@ -86,22 +86,15 @@ func (o *Outcome) Covered(m result.Measure) result.Measure {
 	return m
 }
 
-// noteOf returns the note of a metric, which holds only the text. A protocol that watches its own failovers has a metric for their
-// downtime. A note on what that leaves out is routine, since availability by time leads, and includes the stalls.
-func (o *Outcome) noteOf(m result.Measure) caveats.Note {
-	if o.Plan.Instance.MeasuresDamage && m.Name == "downtime" {
-		return caveats.New(caveats.Routine, m.Note)
-	}
-	return caveats.FromText(m.Note)
-}
-
 // metricCaveats returns what the run's metrics leave out or cannot tell.
 func (o *Outcome) metricCaveats() (list []caveats.Note) {
 	for _, m := range o.Measures {
-		if m.Note == "" {
+		// A protocol that watches its own failovers has a metric for their downtime. What that leaves out needs no note, since
+		// availability by time leads, and includes the stalls.
+		if m.Note == "" || o.Plan.Instance.MeasuresDamage && m.Name == "downtime" {
 			continue
 		}
-		note := o.noteOf(m)
+		note := caveats.FromText(m.Note)
 		hasClass := slices.ContainsFunc(o.caveats, func(added caveats.Note) bool { return added.Text == note.Text })
 		if !hasClass {
 			list = append(list, note)
@@ -115,11 +108,8 @@ func (o *Outcome) metricCaveats() (list []caveats.Note) {
 	if s.seesStalls() && !o.Plan.declaresService() && len(o.Plan.Faults) > 0 {
 		list = append(list, outage.OnlyStalls(s.Protocol))
 	}
-	if s.Clients != nil && s.Availability == nil { // clientCaveats compares the two figures that such a run shows
+	if s.Clients != nil && s.Availability == nil { // such a run also shows what its clients saw
 		return list
-	}
-	if s.Clients != nil {
-		list = append(list, notes.PartialOutages(o.Served, o.Measures)...)
 	}
 	if s.Hosts() != nil { // the outages of programs come from their clients' history
 		return list

@@ -163,8 +163,6 @@ func (o *Outcome) notes() []caveats.Note {
 	all := slices.Concat(
 		o.allReservations(),
 		caveats.All(caveats.Advice, o.Account.Unrepeatable, o.Account.Assumed, o.Account.BusyLoop),
-		o.clients().SlowAnswers(o.Measures),
-		caveats.All(caveats.Advice, o.astray()),
 		notes.Exemptions(o.Result, o.Plan.Instance.AtRest),
 	)
 	return slices.DeleteFunc(all, func(n caveats.Note) bool { return n.Text == "" })

@@ -127,11 +127,6 @@ func (w *Swept) metricNotes() []caveats.Note {
 		if assumed := t.where(func(p int) bool { return t.means[p].LightTail }); len(assumed) > 0 && len(all) > 1 {
 			notes = append(notes, caveats.New(caveats.Ordinary, "The upper limit of "+t.name+" assumes a light tail"+w.where(assumed)+"."))
 		}
-		s := w.Sweep.Scenario
-		const negligible = 100 // a warm-up of one part in so many adds nothing to the age of a node
-		if w.Table.Measures[metric].Name == result.MTTFName && s.FailsByChance() && s.WarmUp > s.Duration/negligible {
-			notes = append(notes, caveats.New(caveats.Ordinary, "The first time to failure of each run counts from the end of the warm-up."))
-		}
 	}
 	return notes
 }

@@ -99,7 +99,7 @@ var metricGroups = []struct {
 		{"availability by probes", "of probes", "Share of randomly timed probes that found the service up. Its confidence interval allows for both the probes and the outages being random."},
 		{"availability by requests", "of operations", "Share of client requests that succeeded."},
 		{"outages", "outages", "Number of outages."},
-		{"mean time to failure", "s", "In a run, uptime divided by the number of outages that began. A sweep with random faults uses survival analysis."},
+		{"mean time to failure", "s", "In a run, uptime divided by the number of outages that began. A sweep with random faults uses survival analysis, and counts from the end of the warm-up."},
 		{"mean time to repair", "s", "Mean duration of the outages."},
 		{"nines", "nines", "Availability by time as a number of nines: 99.9 % is 3."},
 		{"unavailability", "of the time", "One minus availability by time. Unlike availability, it is a useful target for a relative precision."},

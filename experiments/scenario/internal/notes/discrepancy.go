@@ -12,8 +12,8 @@ import (
 	"lightcone/sim/measure"
 )
 
-// Discrepancy holds what explains a difference between the share of time in which a service could serve, and the share of its
-// clients' operations that succeeded.
+// Discrepancy finds the settings of the clients that keep the share of successful operations far below the share of time in which
+// the service could serve.
 type Discrepancy struct {
 	Clients
 	Report            *measure.Report // nil if the outages are unknown
@@ -24,16 +24,14 @@ type Discrepancy struct {
 	Outlasted     bool // but their deadline comes first
 	RetriesWrites bool // they may also retry a write
 	Disturbed     bool // the run has faults or message loss
-	Closed        bool // each client waits for a response before it sends again
 	Queues        bool // a limited capacity can delay the responses
 	HeldBack      bool // a timing model adds delays, without which the timeout would be long enough
-	NamesSite     bool // another note names a site whose clients got nothing
 }
 
 // largeGap is the least difference between the two shares that gets an explanation.
 const largeGap = 0.05
 
-// Caveats returns the reason for a large difference, or nothing.
+// Caveats returns a warning on such a setting, or nothing.
 func (d Discrepancy) Caveats() []caveats.Note {
 	if d.Succeeded < 1-largeGap && !d.Queues && !d.Disturbed && !d.HeldBack {
 		if typical := d.medianSuccess(); typical > d.Timeout {
@@ -41,13 +39,10 @@ func (d Discrepancy) Caveats() []caveats.Note {
 				Detail(": an operation takes %v, and they wait for %v; raise clients.timeout", brief.Time(typical), d.Timeout)}
 		}
 	}
-	switch {
-	case d.Report == nil:
-		return nil
-	case d.Succeeded < d.ByTime-largeGap, d.Served < d.ByTime-largeGap && d.Disturbed && !d.Retries:
-		return d.whyLess()
-	case d.Succeeded > d.ByTime+largeGap:
-		return []caveats.Note{caveats.New(caveats.Gap, d.gotMore()).More(": " + d.whyMore())}
+	hasFewerSuccesses := d.Succeeded < d.ByTime-largeGap
+	hasLessUptime := d.Served < d.ByTime-largeGap && !d.Retries
+	if d.Report != nil && d.Disturbed && (hasFewerSuccesses || hasLessUptime) {
+		return d.missingRetries()
 	}
 	return nil
 }
@@ -77,8 +72,8 @@ func (d Discrepancy) outageAt(t sim.Time) *measure.Outage {
 	return &outages[i]
 }
 
-// whyLess names the cause of most failures outside of the outages, if there are any.
-func (d Discrepancy) whyLess() []caveats.Note {
+// missingRetries returns a warning if retries could have saved operations that failed outside of the outages.
+func (d Discrepancy) missingRetries() []caveats.Note {
 	var failed, early, writes int
 	for i, w := range d.Waits {
 		op := &d.History[i]
@@ -94,70 +89,16 @@ func (d Discrepancy) whyLess() []caveats.Note {
 		}
 	}
 	neverRetry := caveats.New(caveats.Setup, "clients never retry").About(caveats.OnlyWorse)
-	gotLess := caveats.New(caveats.Gap, "operations failed while the service could serve")
-	var note caveats.Note
 	switch {
-	case failed == 0 && d.Succeeded >= d.ByTime-largeGap:
-		return nil
-	case failed == 0:
-		note = gotLess.More(": they were still pending at the end")
-	case d.Disturbed && !d.Retries && failed > early:
-		note = neverRetry.More(", so operations failed even while the service could serve; set clients.retry, or write clients: 3")
-	case d.Disturbed && d.Outlasted && failed > early:
-		note = neverRetry.More(", since clients.deadline is no longer than clients.timeout")
-	case 2*early > failed:
-		note = gotLess.More(": the clients began before it first came up; clients.start delays them")
-	case d.Disturbed && !d.RetriesWrites && 10*writes >= 9*failed:
-		note = caveats.New(caveats.Setup, "clients do not retry writes").About(caveats.OnlyWorse).
-			More(": without clients.tokens or clients.repeat, one lost message fails a write")
-	case d.NamesSite:
-		return nil
-	case d.Disturbed:
-		note = gotLess.More(": messages were lost or slow, or went to servers that were down or cut off")
-	case d.HeldBack:
-		note = gotLess.More(": network.timing held their messages back")
-	default:
-		note = gotLess.More(": responses came too late, or requests were rejected")
+	case failed == early: // no retry helps before the service first comes up
+	case !d.Retries:
+		return []caveats.Note{
+			neverRetry.More(", so operations failed even while the service could serve; set clients.retry, or write clients: 3")}
+	case d.Outlasted:
+		return []caveats.Note{neverRetry.More(", since clients.deadline is no longer than clients.timeout")}
+	case 2*early <= failed && !d.RetriesWrites && 10*writes >= 9*failed:
+		return []caveats.Note{caveats.New(caveats.Setup, "clients do not retry writes").About(caveats.OnlyWorse).
+			More(": without clients.tokens or clients.repeat, one lost message fails a write")}
 	}
-	return []caveats.Note{note}
-}
-
-// gotMore says that the clients fared better than the outages suggest, which need not mean that they fared well.
-func (d Discrepancy) gotMore() string {
-	const few = 0.1
-	if 1-d.Succeeded <= few {
-		return "few operations failed despite the outages"
-	}
-	return "more operations succeeded than the outages suggest"
-}
-
-// whyMore says why operations did not fail in the outages.
-func (d Discrepancy) whyMore() string {
-	var all, during, servedDuring float64
-	for i := range d.History {
-		op := &d.History[i]
-		if op.Invoke < d.Report.From {
-			continue
-		}
-		all++
-		if outage := d.outageAt(op.Invoke); outage != nil {
-			during++
-			if op.Outcome == check.OK && op.Return < outage.To {
-				servedDuring++
-			}
-		}
-	}
-	switch {
-	case d.Closed && during < all*d.Report.Unavailability()/2:
-		return "clients sent few requests meanwhile, as in a closed loop"
-	case servedDuring > during/4:
-		return "an outage counts as soon as one kind of operation or one key is unavailable"
-	}
-	if during == 0 {
-		return "no operation began during one"
-	}
-	if last := d.Report.Outages[len(d.Report.Outages)-1]; last.Open {
-		return "the run ends in an outage, and the pending operations could succeed after it"
-	}
-	return "clients waited or retried until they were over"
+	return nil
 }
