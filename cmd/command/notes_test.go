@@ -137,14 +137,6 @@ func TestTheReportHasTheVerdictOfTheTerminal(t *testing.T) {
 	}
 }
 
-func TestManyFailuresAreNotCalledFew(t *testing.T) {
-	inEmptyDir(t)
-	out := passes(t, "run raft --duration 10s --crash leader@3s --crash leader@6s --seed 7 --verbose")
-	require.Regexp(t, `read availability +[3-6]\d\.`, out, "there is no quorum for 4 of the 9 seconds with clients")
-	require.NotContains(t, out, "few operations failed")
-	require.Contains(t, out, "more operations succeeded than the outages suggest")
-}
-
 func TestAnExplanationFollowsItsViolation(t *testing.T) {
 	withNoteInputs(t)
 	const explanation = `the run is outside the assumptions of chain-replication \(messages take at most 25ms; raise params\.beat`

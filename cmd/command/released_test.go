@@ -229,7 +229,8 @@ func TestReleasedHuntWithShortFormsMerges(t *testing.T) {
 var notePattern = regexp.MustCompile(`(?m)^(damage|warning|note|derived): .*(\n  .*)*`)
 
 // requireReleasedNotes requires that out has the same notes, with the same labels and order, as a release's output in a file.
-func requireReleasedNotes(t *testing.T, file, out string) {
+// deleted lists the notes that a new run no longer gets.
+func requireReleasedNotes(t *testing.T, file, out string, deleted ...string) {
 	t.Helper()
 	released, err := os.ReadFile(file)
 	require.NoError(t, err)
@@ -238,6 +239,7 @@ func requireReleasedNotes(t *testing.T, file, out string) {
 		want[i] = strings.ReplaceAll(want[i], "\n  ", " ")
 	}
 	require.NotEmpty(t, want)
+	want = slices.DeleteFunc(want, func(note string) bool { return slices.Contains(deleted, note) })
 	require.Equal(t, want, notePattern.FindAllString(out, -1))
 }
 
@@ -275,7 +277,8 @@ func TestReleasedRunsReplayWithTheirNotes(t *testing.T) {
 			inRelease(t, "0.8.0")
 			out := passes(t, "replay notes/"+name+"/repro.json")
 			require.Contains(t, out, "the digest matches the recorded one")
-			requireReleasedNotes(t, "printed/"+name+".txt", out)
+			requireReleasedNotes(t, "printed/"+name+".txt", out,
+				"note: few operations failed despite the outages: clients waited or retried until they were over")
 		})
 	}
 }

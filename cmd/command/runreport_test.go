@@ -20,6 +20,8 @@ faults: [{kind: crash, node: primary, at: 1s, for: 1s}]`), 0o644))
 	require.Equal(t, exitPass, code, errs)
 	require.Contains(t, out, "% of the time (1 outage of ")
 	require.NotContains(t, out, "snapshot")
+
+	_, out, _ = lightcone(t, "run", "failover.yaml", "--set", "faults[0].kind=isolate", "--set", "protocol=raft", "--set", "faults[0].node=leader")
 	require.Less(t, strings.Index(out, "write availability"), strings.Index(out, "note:"), "notes follow the table")
 
 	_, out, _ = lightcone(t, "run", "failover.yaml", "--set", "params.snapshot-every=100000")

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/text/readable"
 	"lightcone/sim"
 	"lightcone/sim/spell"
 )
@@ -34,11 +35,8 @@ func fixed(x float64, decimals int) string {
 
 // adaptivePercent formats a share without rounding it to 0% or 100%.
 func adaptivePercent(share float64) string {
-	decimals := 0
-	for rest := math.Min(share, 1-share); rest > 1e-9 && rest < 0.1; rest *= 10 {
-		decimals++
-	}
-	return fixed(100*share, decimals) + " %"
+	const digits = 2
+	return readable.Share(share, digits, 0)
 }
 
 // wholePercent formats a share in whole percent, or with two decimals if it is below 1%.

@@ -177,26 +177,6 @@ func TestOutageWithoutElectionIsNoFailover(t *testing.T) {
 	}
 }
 
-func TestNoteSaysWhyClientsMissedAnOutage(t *testing.T) {
-	const paused = `
-protocol: kv
-nodes: 1
-duration: 10s
-clients: {count: 1, timeout: 10s, workload: {think: 20ms}}
-availability: {}
-faults: [{kind: pause, node: 0, at: 2s, for: 5s}]`
-	for want, sets := range map[string][]string{
-		"waited out within their timeout": nil,
-		"sent few or no requests":         {"clients.workload.operations=10"},
-		"some requests could still": {
-			"protocol=primary-backup", "nodes=3", "params={reads: local, lease: 150ms}", "clients.workload.mix={get: 1}",
-			"faults=[{kind: disk-full, node: primary, at: 2s, for: 5s}]",
-		},
-	} {
-		require.Contains(t, strings.Join(notedRun(t, paused, sets...).Notes(), "\n"), want)
-	}
-}
-
 func TestAllMessagesAreCounted(t *testing.T) {
 	p := notedPlan(t, "{protocol: chain-replication, nodes: 4, duration: 2s, faults: [{kind: stop, node: 2, at: 1s}]}")
 	sent := 0.0

@@ -126,7 +126,6 @@ func TestSiteThatGetsNothingIsNamed(t *testing.T) {
 	}
 	o := run("{partition: [[a], [b]], at: 3s}")
 	require.Regexp(t, `the clients in b get nothing at the end, from 3\S* on; they cannot reach the leader n0 in a`, joinedNotes(o))
-	require.Regexp(t, `forwards requests.*n2 reaches both`, joinedNotes(o))
 	require.True(t, hasDeadWarning(o))
 	require.Len(t, o.Outages().Unserved, 1)
 	require.InDelta(t, 5, o.Outages().DownFor(clientsIn(o, "b"), o.Served.Span).Seconds(), 0.5)

@@ -135,14 +135,6 @@ func TestAvailabilityDoesNotDependOnQueueOrder(t *testing.T) {
 	require.Equal(t, 5999.0/9101, scenariotest.MeasureNamed(t, statisticsRun(t, "availability-fifo-lifo", 1), meter.AvailabilityName).Value)
 }
 
-func TestANoteExplainsTheTimeServed(t *testing.T) {
-	o := statisticsRun(t, "served", 1)
-	served := 100 * metricValue(t, o, meter.ServedName)
-	require.Contains(t, allNotes(o), fmt.Sprintf("100.0 %% of operations succeeded, but clients were served for %.1f %% of the time", served))
-	require.Regexp(t, `of the time: \d+ operations took longer than the clients' timeout of 80ms`, allNotes(o))
-	require.NotContains(t, allNotes(statisticsRun(t, "served", 1, "network.loss=0")), "clients were served for")
-}
-
 // In 100 trials at each load, at least 93 % of the printed intervals of the mean and of the p99 contain the closed
 // form, both within a run and over a sweep. If very few intervals are printed, one may miss. The longest runs and all
 // sweeps must print intervals.

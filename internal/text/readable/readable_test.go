@@ -67,3 +67,12 @@ func TestTimeUnitSuitsTheValues(t *testing.T) {
 		require.InEpsilon(t, c.scale, scale, 1e-12, c)
 	}
 }
+
+func TestShareRoundsToNeitherEnd(t *testing.T) {
+	for share, want := range map[float64]string{
+		0: "0 %", 1: "100 %", 0.5: "50 %", 0.456: "46 %", 0.954: "95.4 %", 0.9999996: "99.99996 %", 0.00001234: "0.0012 %",
+	} {
+		require.Equal(t, want, Share(share, 2, 0))
+	}
+	require.Equal(t, "45.68 %", Share(0.45678, 2, 2))
+}

@@ -21,6 +21,17 @@ func Percent(share float64, digits int) string {
 	return fmt.Sprintf("%v %%", Round(100*share, digits))
 }
 
+// Share formats a share as a percentage without trailing zeros. It shows the given number of digits of the distance to 0 % or
+// 100 %, whichever is nearer, so that it rounds to neither. It has at least the given number of decimal places.
+func Share(share float64, digits, places int) string {
+	const noise = 1e-13
+	if rest := min(share, 1-share); rest > noise {
+		places = max(places, Places(100*rest, digits))
+	}
+	rounded := parse(strconv.FormatFloat(100*share, 'f', places, 64))
+	return strconv.FormatFloat(rounded, 'f', -1, 64) + " %"
+}
+
 // Places returns the number of decimal places at which x has the given number of significant digits. The result is
 // negative if the last of those digits is before the decimal point.
 func Places(x float64, digits int) int {

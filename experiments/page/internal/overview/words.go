@@ -33,7 +33,10 @@ func digits(x float64) string { return strconv.FormatFloat(readable.Significant(
 func probability(a float64) string { return rounded(a, decimalsOf(a)) }
 
 // availabilityPercent formats an availability as a percentage.
-func availabilityPercent(a float64) string { return rounded(100*a, decimalsOf(a)-2) + " %" }
+func availabilityPercent(a float64) string {
+	const digits, places = 3, 2
+	return readable.Share(a, digits, places)
+}
 
 // decimalsOf returns the number of decimals that show three digits of the unavailability, so that 0.99996 does not become 1.
 func decimalsOf(a float64) int {
