@@ -113,7 +113,7 @@ func (t Table) narrowed(width int) []int {
 				continue
 			}
 			widths[i]--
-			height := t.height(widths)
+			height := t.roughHeight(widths)
 			widths[i]++
 			if best < 0 || height < bestHeight || height == bestHeight && widths[i] > widths[best] {
 				best = i
@@ -128,14 +128,13 @@ func (t Table) narrowed(width int) []int {
 	return widths
 }
 
-// height returns the number of lines that the table takes with the given widths of its columns.
-func (t Table) height(widths []int) (lines int) {
+// roughHeight returns the number of lines that the table would take if cells could break anywhere.
+func (t Table) roughHeight(widths []int) (lines int) {
 	for _, row := range t.Rows {
 		tallest := 1
 		for i, cell := range row {
 			if len(cell) > widths[i] && widths[i] > 0 {
-				first, _, _ := strings.Cut(cell, "\n")
-				tallest = max(tallest, len(wrap(first, "", widths[i])))
+				tallest = max(tallest, (Width(cell)+widths[i]-1)/widths[i])
 			}
 		}
 		lines += tallest

@@ -62,7 +62,7 @@ func (p *Point) lineOf(rows []*Row) line {
 	case first.Scope == Zone:
 		name = "zone " + name
 	case duty != "" && len(rows) > 1 && len(rows) == p.point.countWithDuty(duty):
-		subject = "any " + duty
+		subject = "a " + duty
 		name += " (" + duty + ")"
 	case duty != "":
 		name += " (" + duty + ")"
