@@ -21,7 +21,7 @@ const (
 	coursePage       = "docs/course.md"
 	maelstromPage    = "docs/maelstrom.md"
 	libraryPage      = "docs/test-a-library.md"
-	etcdReport       = "docs/etcd-raft-async-storage.md"
+	etcdReport       = "protocols/etcdraft/divergence/README.md"
 )
 
 // consoleUse names the test that runs a console block, or gives the reason why no test can.
