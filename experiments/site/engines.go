@@ -69,7 +69,8 @@ var rare = []string{"compress", "crypto", "encoding/csv", "encoding/json", "net"
 	"lightcone/internal/setup", "lightcone/internal/files", "lightcone/internal/exercise",
 	"lightcone/sim/brief", "lightcone/sim/notation", "lightcone/sim/rerun", "lightcone/sim/shrink", "lightcone/sim/trace",
 	"lightcone/sim/amount", "lightcone/sim/spell", "lightcone/internal/stats", "math/big", "html", "text",
-	"lightcone/protocols/classics", "lightcone/protocols/generals"}
+	"lightcone/protocols/classics", "lightcone/protocols/generals", "lightcone/protocols/declare", "lightcone/models/renewal",
+	"go", "go.yaml.in", "github.com/pb33f", "github.com/buger", "encoding/xml", "log", "os", "gonum.org/v1/gonum"}
 
 // compilerFlags returns the flags of the go command with which every engine is compiled.
 func compilerFlags() []string {
