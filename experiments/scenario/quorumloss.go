@@ -70,7 +70,7 @@ func (o *Outcome) noteQuorumGap() {
 	if o.Served == nil {
 		return
 	}
-	gap := o.Plan.Scenario.QuorumRisk().Shortfall(quorumloss.SampleOf(o.Served))
+	gap := o.Plan.Scenario.QuorumRisk().Gap(quorumloss.SampleOf(o.Served))
 	if gap == nil {
 		return
 	}

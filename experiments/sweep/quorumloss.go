@@ -17,7 +17,7 @@ func (w *Swept) findQuorumGaps(seen []quorumloss.Sample) error {
 	if !slices.ContainsFunc(w.measureNames(), quorumloss.Affects) {
 		return nil
 	}
-	w.gaps = map[int]*quorumloss.Shortfall{}
+	w.gaps = map[int]*quorumloss.Gap{}
 	for point, sample := range seen {
 		if sample.Measured == 0 {
 			continue
@@ -26,7 +26,7 @@ func (w *Swept) findQuorumGaps(seen []quorumloss.Sample) error {
 		if err != nil {
 			return err
 		}
-		if gap := at.QuorumRisk().Shortfall(sample); gap != nil {
+		if gap := at.QuorumRisk().Gap(sample); gap != nil {
 			gap.Point = w.Sweep.Point(point).Label
 			w.gaps[point] = gap
 		}

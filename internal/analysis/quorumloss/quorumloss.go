@@ -2,7 +2,7 @@
 //
 // At real failure rates, runs see many failovers of a second each, and no loss of a quorum, which lasts for hours and
 // may be most of the downtime. Their confidence interval is then narrow, and far from the truth. [SampleOf] counts what
-// a run saw, and [Risk.Shortfall] compares the sum over some runs with what the fault model allows.
+// a run saw, and [Risk.Gap] compares the sum over some runs with what the fault model allows.
 package quorumloss
 
 import (
@@ -88,8 +88,9 @@ const (
 	minShare = 0.2
 )
 
-// Shortfall says that some runs saw too little of the loss of a quorum. Its JSON keys are stable.
-type Shortfall struct {
+// Gap says that some runs saw too little of the loss of a quorum. Its JSON keys are stable, and so is its name, since it is the
+// type of a released field.
+type Gap struct {
 	Point  string `json:"point"`  // in a sweep
 	Losses int    `json:"losses"` // in all runs
 	// Diagram is the unavailability by the block diagram. It is nil if the protocol has none.
@@ -98,8 +99,8 @@ type Shortfall struct {
 	risk Risk
 }
 
-// Shortfall returns what a sample has missed, or nil if its metrics can be trusted.
-func (r Risk) Shortfall(s Sample) *Shortfall {
+// Gap returns what a sample has missed, or nil if its metrics can be trusted.
+func (r Risk) Gap(s Sample) *Gap {
 	expected := r.Unavailability * s.Measured
 	if expected <= negligible*s.Down {
 		return nil
@@ -110,11 +111,11 @@ func (r Risk) Shortfall(s Sample) *Shortfall {
 	if isCounted && isTypical {
 		return nil
 	}
-	short := &Shortfall{Losses: s.Losses, risk: r}
+	g := &Gap{Losses: s.Losses, risk: r}
 	if r.IsExact {
-		short.Diagram = &r.Unavailability
+		g.Diagram = &r.Unavailability
 	}
-	return short
+	return g
 }
 
 // The metrics that the loss of a quorum lowers, and those that it raises.
@@ -137,43 +138,43 @@ func IsWorse(metric string, measured, expected float64) bool {
 	return measured > expected
 }
 
-// Note describes the shortfall. The subject is "the run" or "the runs". where is empty, or names points after a space.
-func (short *Shortfall) Note(subject, where string) caveats.Note {
+// Note describes the gap. The subject is "the run" or "the runs". where is empty, or names points after a space.
+func (g *Gap) Note(subject, where string) caveats.Note {
 	seen := "never lost a quorum"
 	switch {
-	case short.Diagram == nil && short.Losses == 0:
+	case g.Diagram == nil && g.Losses == 0:
 		seen = "had no outage that lasted until a repair"
-	case short.Diagram == nil:
-		seen = "had only " + prose.Count(short.Losses, "outage") + " that lasted until a repair"
-	case short.Losses >= enoughLosses:
+	case g.Diagram == nil:
+		seen = "had only " + prose.Count(g.Losses, "outage") + " that lasted until a repair"
+	case g.Losses >= enoughLosses:
 		seen = "lost a quorum for far less time than expected"
-	case short.Losses > 0:
-		seen = "lost a quorum only " + prose.Count(short.Losses, "time")
+	case g.Losses > 0:
+		seen = "lost a quorum only " + prose.Count(g.Losses, "time")
 	}
 	covers := "covers only failovers"
-	if short.Losses > 0 {
+	if g.Losses > 0 {
 		covers = "is reliable only for failovers"
 	}
-	if short.risk.HasOtherFaults {
+	if g.risk.HasOtherFaults {
 		covers += " and the other faults"
 	}
 	note := caveats.New(caveats.Untested, fmt.Sprintf("availability by time %s%s: %s %s", covers, where, subject, seen))
 	return note.About(caveats.OnlyFailovers)
 }
 
-// Size says how much downtime the shortfall stands for.
-func (short *Shortfall) Size() string {
-	if short.Diagram == nil {
+// Size says how much downtime the gap stands for.
+func (g *Gap) Size() string {
+	if g.Diagram == nil {
 		return "the faults can take down every server"
 	}
 	const year = 365 * 24 * time.Hour
-	value := strconv.FormatFloat(readable.Round(*short.Diagram, 3), 'g', -1, 64)
-	apart := timeText(short.risk.Apart)
-	if years := short.risk.Apart / year.Seconds(); years >= 1 {
+	value := strconv.FormatFloat(readable.Round(*g.Diagram, 3), 'g', -1, 64)
+	apart := timeText(g.risk.Apart)
+	if years := g.risk.Apart / year.Seconds(); years >= 1 {
 		apart = fmt.Sprintf("%v years", readable.Round(years, 3))
 	}
 	return fmt.Sprintf("by the block diagram, a quorum is lost once in %s, for an unavailability of %s (%s a year)",
-		apart, value, timeText(*short.Diagram*year.Seconds()))
+		apart, value, timeText(*g.Diagram*year.Seconds()))
 }
 
 func timeText(seconds float64) string {

@@ -14,9 +14,9 @@ func TestGapNeedsLossesThatMatterAndWereMissed(t *testing.T) {
 	exact := Risk{Unavailability: 1e-3, IsExact: true} // 1000 s of the measured time
 	bound := Risk{Unavailability: 1e-3}
 	for name, c := range map[string]struct {
-		risk    Risk
-		sample  Sample
-		isShort bool
+		risk   Risk
+		sample Sample
+		isGap  bool
 	}{
 		"no outage":             {exact, Sample{}, true},
 		"only failovers":        {exact, Sample{Outages: 100, Down: 100}, true},
@@ -31,7 +31,7 @@ func TestGapNeedsLossesThatMatterAndWereMissed(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.sample.Measured = 1e6
-			require.Equal(t, c.isShort, c.risk.Shortfall(c.sample) != nil)
+			require.Equal(t, c.isGap, c.risk.Gap(c.sample) != nil)
 		})
 	}
 }
