@@ -16,7 +16,7 @@ import zipfile
 import lightcone
 
 HERE = pathlib.Path(__file__).resolve().parent
-PAGE = (HERE.parent / "docs" / "own-labs.md").read_text()
+PAGE = (HERE / "README.md").read_text().partition("## Labs of your own")[2]
 
 
 class Instructor(unittest.TestCase):

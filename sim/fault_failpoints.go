@@ -6,6 +6,11 @@ package sim
 // except that a lookup that has begun to time out still does so.
 //
 // If several are active on a node, only the first applies. They have no effect on other processes.
+//
+// A crash or a kill triggers after a call that changes or syncs a file, or sends data. The goroutine first continues until it
+// blocks, or is about to make another such call. Pauses, delays and late crashes can also trigger before a lock, channel or atomic
+// operation. A failed lookup ends with "no such host", with a temporary error, or with a timeout after 5 seconds. An edit that only
+// changes line numbers does not change where failpoints trigger.
 type Failpoints struct {
 	Name string
 	Node NodeID

@@ -16,11 +16,12 @@ import (
 )
 
 const (
+	contributing     = "CONTRIBUTING.md"
 	webPage          = "docs/web-page.md"
 	teachingTutorial = "docs/tutorial-teaching.md"
-	coursePage       = "docs/course.md"
+	coursePage       = "docs/teaching.md"
 	maelstromPage    = "docs/maelstrom.md"
-	libraryPage      = "docs/test-a-library.md"
+	libraryPage      = "docs/existing-code.md"
 	etcdReport       = "protocols/etcdraft/divergence/README.md"
 )
 
@@ -33,9 +34,8 @@ var consoleBlocks = map[string][]consoleUse{
 	install: {
 		{test: "TestInstallationFromAnArchive"},
 		{test: "TestInstallationFromAGitURL"},
-		{test: "TestInstallationByVersion"},
-		{test: "TestInstallationByVersion"},
 	},
+	contributing:          {{test: "TestInstallationByVersion"}, {test: "TestInstallationByVersion"}},
 	webPage:               {{test: "TestInstallationFromAnArchive"}},
 	teachingTutorial:      {{test: "TestInstallationFromAnArchive"}},
 	etcdReport:            {{test: "TestEtcdReproduction"}},
@@ -48,10 +48,10 @@ var consoleBlocks = map[string][]consoleUse{
 		{test: "TestGradingCommandForAClass"},
 		{reason: "it needs Docker, and downloads an image"},
 	},
-	"docs/own-labs.md": {{reason: "it needs Python with pandas; notebooks/test_own_labs.py follows it in make notebooks"}},
 	"notebooks/README.md": {
 		{reason: "apt-get changes the system and needs root, and Jupyter's server is interactive; make notebooks executes the notebooks"},
 		{test: "TestGradingCommand"},
+		{reason: "it needs Python with pandas; notebooks/test_own_labs.py follows it in make notebooks"},
 	},
 }
 

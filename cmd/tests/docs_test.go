@@ -387,10 +387,10 @@ func absolute(t *testing.T, path string) string {
 	return abs
 }
 
-// TestExerciseDiagram keeps the diagram of the page on exercises equal to what the page's first scenario draws.
+// TestExerciseDiagram keeps the diagram of the page on teaching equal to what the page's first scenario draws.
 func TestExerciseDiagram(t *testing.T) {
 	long.Only(t, "builds the command")
-	page, err := os.ReadFile("../../docs/exercises.md")
+	page, err := os.ReadFile("../../docs/teaching.md")
 	require.NoError(t, err)
 	_, rest, _ := strings.Cut(string(page), "```yaml\n")
 	source, _, _ := strings.Cut(rest, "```")

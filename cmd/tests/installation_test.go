@@ -113,13 +113,13 @@ func TestInstallationFromAGitURL(t *testing.T) {
 func TestInstallationByVersion(t *testing.T) {
 	source, home := cloned(t), t.TempDir()
 	published := module.Version{Path: "example.org/team/lightcone", Version: "v" + release.Version}
-	sh(t, source, documented(t, install, 2))
+	sh(t, source, documented(t, contributing, 0))
 	serve(t, source, filepath.Join(home, "proxy"), published)
 	env := []string{
 		"GOBIN=" + home, "GOMODCACHE=" + filepath.Join(home, "modules"), "GOFLAGS=-modcacherw", "GOSUMDB=off",
 		"GOPROXY=file://" + filepath.ToSlash(filepath.Join(home, "proxy")) + "," + downloadCache(t),
 	}
-	sh(t, home, documented(t, install, 3), env...)
+	sh(t, home, documented(t, contributing, 1), env...)
 	require.NoError(t, os.RemoveAll(source))
 	requireUsable(t, filepath.Join(home, "lightcone"), env...)
 	mod := sh(t, home, "./lightcone new mine >/dev/null && cd mine && go test ./lock >/dev/null && cat go.mod", env...)
@@ -129,7 +129,7 @@ func TestInstallationByVersion(t *testing.T) {
 
 // A new release must update these pages, or their readers install an old version.
 func TestManualInstallsTheCurrentVersion(t *testing.T) {
-	for _, page := range []string{install, "docs/flaky-tests.md"} {
+	for _, page := range []string{contributing, "docs/flaky-tests.md"} {
 		text, _ := readme(t, page)
 		named := regexp.MustCompile(`cmd/lightcone@v(\S+)`).FindAllStringSubmatch(text, -1)
 		require.NotEmpty(t, named, page)

@@ -26,7 +26,7 @@ func TestLibraryPage(t *testing.T) {
 	require.Contains(t, runWith(t, 1, host, "sh", "-ec", hunt), "fill in library_test.go")
 
 	text, blocks := readme(t, libraryPage)
-	adapter := find(t, blocks, "go", 0).text
+	adapter := find(t, blocks, "go", 1).text // the first one is a test of a cluster
 	file := filepath.Join(host, "hunt", "library_test.go")
 	write(t, file, adapter)
 	report := runWith(t, 1, host, "sh", "-ec", hunt)
@@ -43,11 +43,12 @@ func TestLibraryPage(t *testing.T) {
 	require.Contains(t, sh(t, filepath.Join(host, "hunt"), "lightcone new --library ."), "Updated")
 	sh(t, host, hunt)
 
-	// The pass recommends LastingFaults, and the page says what that needs.
-	code := func(i int) string { return find(t, blocks, "go", i).text + "\n" }
-	adapter = regexp.MustCompile(`.*MaxSizePerMsg.*\n`).ReplaceAllLiteralString(adapter, code(1)+"CheckQuorum: true, PreVote: true,\n")
-	adapter = strings.Replace(adapter, "n.raw.Advance", code(4)+"n.raw.Advance", 1)
-	write(t, file, adapter+code(2)+code(3)+code(5))
+	// The pass recommends LastingFaults, and the example's page says what that needs.
+	_, extensions := readme(t, "experiments/harnesses/etcd-library/README.md")
+	code := func(i int) string { return find(t, extensions, "go", i).text + "\n" }
+	adapter = regexp.MustCompile(`.*MaxSizePerMsg.*\n`).ReplaceAllLiteralString(adapter, code(0)+"CheckQuorum: true, PreVote: true,\n")
+	adapter = strings.Replace(adapter, "n.raw.Advance", code(3)+"n.raw.Advance", 1)
+	write(t, file, adapter+code(1)+code(2)+code(4))
 	test := filepath.Join(host, "hunt", "hunt_test.go")
 	source, err := os.ReadFile(test)
 	require.NoError(t, err)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -63,7 +64,8 @@ func TestMaelstromPage(t *testing.T) {
 	require.NoError(t, os.CopyFS(filepath.Join(dir, "node"), os.DirFS("../../experiments/maelstrom/testdata/node")))
 	out := runWith(t, 1, dir, bin, append(words(documented(t, maelstromPage, 0))[1:], "--step-timeout", "2m", "broadcast", "no-retry")...)
 	_, blocks := readme(t, maelstromPage)
-	require.Contains(t, out, find(t, blocks, "text", 0).text)
+	shown := find(t, blocks, "text", 0).text
+	require.Contains(t, out, strings.TrimSuffix(shown, "...\n"))
 	require.Contains(t, runWith(t, 1, dir, bin, "replay", "out/broadcast-1/minimized.json"), "the digest matches")
 	require.Contains(t, runWith(t, 1, dir, bin, "hunt", "out/broadcast-1/scenario.yaml", "--shrink", "0", "--out", "hunted"), "violation: broadcast")
 }

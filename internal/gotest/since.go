@@ -19,6 +19,10 @@ import (
 )
 
 // This file selects the packages that a change can affect.
+//
+// A change to Go source, prose or a file in testdata affects the packages that build, embed or may read the file. A change to any
+// other file affects all packages. A test is assumed to read the files below its folder, and the files that its code names. A test
+// that uses "..", runtime.Caller or os.Getwd could read any file. A change to comments or layout does not make a test edited.
 
 // change is the difference between a commit and the files on disk. All its paths are absolute.
 type change struct {

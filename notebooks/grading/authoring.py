@@ -1,4 +1,4 @@
-"""The program that lightcone lab pack and lab grade run for the labs in an instructor's folder. docs/own-labs.md is the manual."""
+"""The program that lightcone lab pack and lab grade run for the labs in an instructor's folder. notebooks/README.md explains them."""
 
 import importlib
 import json

@@ -12,7 +12,13 @@ import (
 )
 
 // FileSystem names a model of what a power failure (sim.Crash) can do to unsynced changes. Each model allows everything
-// that the one before it allows. docs/simulated-disk.md has the details and the sources.
+// that the one before it allows. docs/existing-code.md has a table of the outcomes.
+//
+// The models follow Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014: sections 2.2 and 4.4 for Ordered, and the
+// default model of ALICE in section 3.2 for POSIX. Btrfs and ext2 reorder directory operations as POSIX does. Ext4 and Writeback
+// also follow Linux's Documentation/admin-guide/ext4.rst, and Ext4 follows fs/ext4/fsync.c.
+//
+// When a hunt minimizes a failure, it prefers the strongest model under which the test still fails. The repro records that model.
 type FileSystem string
 
 // The file-system models, from the strongest to the weakest.
@@ -46,6 +52,9 @@ func (f FileSystem) validate() error {
 // Kill is a fault that ends a node's process, as kill -9 does. sim.Recover restarts it. Unlike sim.Crash, which is a
 // power failure, it leaves the host running: peers get a reset, and the next process sees all unsynced changes, which a
 // later sim.Crash can still lose.
+//
+// Some bugs need a kill and then a power failure. For example, a store writes a record, and is killed before it syncs. After
+// restarting, it finds the record in its file, assumes that it is durable, and acknowledges it. The power failure then loses it.
 type Kill struct{ Node sim.NodeID }
 
 // Apply kills the node's process.
@@ -65,7 +74,8 @@ func (a Kill) Classify() (string, sim.FaultClass) { return sim.Classify(sim.Kill
 func (a Kill) String() string { return "kill " + a.Node.String() }
 
 // FailSync is a fault that makes one sync of a node's current process fail with EIO: the next one that has data to
-// write. As on ext4, the data stays readable, and later syncs succeed without writing it.
+// write. As on ext4, the data stays readable, and later syncs succeed without writing it. Each open file description
+// reports the error once. A page reaches the disk only if it is written again.
 //
 // After a failed sync, a process may exit, panic or return an error from main without failing the test. It restarts after
 // Cluster.Restart, or after 100 ms if that is zero.

@@ -33,5 +33,8 @@
 //	-sim.debug      with -sim.seed, print the command that replays the run under a debugger
 //	-sim.survey     print each failing seed as soon as it is found, and do not minimize
 //
-// docs/existing-code.md describes the models and their limits, and docs/simulated-disk.md the disk.
+// With -sim.seed or -sim.keep, the report explains every group of failures. With -sim.hunt, -sim.repro also minimizes the run as
+// a hunt would. A relative path in -sim.known starts in the package's folder. -sim.keep never replaces an earlier saved failure.
+//
+// docs/existing-code.md describes the models and their limits.
 package clustertest

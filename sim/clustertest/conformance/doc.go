@@ -3,6 +3,6 @@
 // Most programs need not import this package.
 //
 // A probe is a function that makes some calls and describes their results. It runs once on the real kernel, in a temporary
-// folder and on loopback, and once in a node. The results must be equal, unless docs/simulated-linux.md lists the
+// folder and on loopback, and once in a node. The results must be equal, unless docs/existing-code.md lists the
 // difference.
 package conformance
