@@ -1,7 +1,6 @@
 package tests
 
 import (
-	"regexp"
 	"strings"
 	"testing"
 
@@ -14,7 +13,7 @@ import (
 func failingExample(t *testing.T, pkg string, goBlock, textBlock int) (dir string, file block, blocks []block) {
 	t.Helper()
 	long.Only(t, "builds a module")
-	const page = "docs/building-on-raft.md"
+	const page = "docs/protocols.md"
 	t.Setenv("TMPDIR", t.TempDir())
 	t.Setenv("LIGHTCONE_RANGE", "") // the page shows the default seeds
 	text, blocks := readme(t, page)
@@ -35,12 +34,13 @@ func failingExample(t *testing.T, pkg string, goBlock, textBlock int) (dir strin
 
 // TestDocumentedLockService runs the page's lock service in a module of its own, first with its bug and then with its fix.
 func TestDocumentedLockService(t *testing.T) {
-	dir, file, blocks := failingExample(t, "./lock", 0, 0)
+	dir, file, blocks := failingExample(t, "./lock", 5, 0)
 
-	// The fixed service also gets the property of the page's last section.
-	apply := regexp.MustCompile(`(?s)func \(l \*Lock\) Apply.*?\n}\n`)
-	file.text = apply.ReplaceAllLiteralString(file.text, find(t, blocks, "go", 1).text)
-	file.text = strings.Replace(file.text, "tokensDiffer}}", "tokensDiffer}, "+strings.TrimSpace(find(t, blocks, "go", 2).text)+"}", 1)
+	// The fixed service also gets the property of the section on several groups.
+	text, _ := readme(t, protocols)
+	require.Contains(t, text, "Move `l.State.Token++` before `if l.Leader() {`")
+	file.text = strings.Replace(file.text, "if l.Leader() {\n\t\t\tl.State.Token++", "l.State.Token++\n\t\tif l.Leader() {", 1)
+	file.text = strings.Replace(file.text, "tokensDiffer}}", "tokensDiffer}, "+strings.TrimSpace(find(t, blocks, "go", 6).text)+"}", 1)
 	file.text = strings.Replace(file.text, `"lightcone/sim"`, `"lightcone/sim"; "lightcone/sim/property"`, 1)
 	saveFile(t, dir, file)
 	run(t, dir, "go", "test", "./lock")
@@ -48,7 +48,7 @@ func TestDocumentedLockService(t *testing.T) {
 
 // TestDocumentedTransactions runs the page's example of txn.Isolated, first with its bug and then with its fix.
 func TestDocumentedTransactions(t *testing.T) {
-	dir, file, _ := failingExample(t, "./store", 3, 1)
+	dir, file, _ := failingExample(t, "./store", 7, 1)
 
 	file.text = strings.Replace(file.text, "true { // should be: m.Old == s.V", "m.Old == s.V {", 1)
 	saveFile(t, dir, file)

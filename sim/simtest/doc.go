@@ -63,6 +63,68 @@
 //   - [Determinism] runs a configuration twice and reports the first event that differs.
 //   - [Scripts] runs scripted scenarios from testdata and compares their output with the expected transcripts.
 //
+// # Combinations of flags
+//
+// A function that ignores a flag or a variable that you have set prints a notice.
+//
+//   - -sim.seed overrides -sim.runs and -sim.hunt.
+//   - -sim.repro overrides -sim.seed, -sim.keep and -sim.write-known. The test fails if the file is missing, or if it
+//     belongs to a test that no longer exists. Only the test that saved the file replays it. Other hunts are skipped, but
+//     functions that ignore the flag, such as Run, run as usual.
+//   - With -sim.hunt and without -sim.runs, package hunttest runs at least its default number of seeds, even if that takes
+//     longer. If time remains, it runs further seeds, which -sim.v does not log.
+//   - Repros from lightcone 0.9.0 or earlier do not record how long to wait for a liveness property. -sim.once then first
+//     measures that time in a few extra runs, which also hit prints and breakpoints.
+//
+// The commands that tests print work in sh, PowerShell and cmd.exe, unless an argument contains a double quote, a backquote
+// or $name. That argument is quoted for PowerShell on Windows, and for sh elsewhere.
+//
+// # Time limits
+//
+// A hunt's budget counts events, so that results do not depend on the machine. Only -sim.hunt, -sim.stall and the -timeout
+// of go test use real time.
+//
+// The long runs of a hunt may use at most half of the time that remains before -timeout, or less if the short runs need
+// that time. Once one hunt has run out of time, the package's later hunts give their long runs only a tenth, so that the
+// last hunts can still finish. A hunt without time for its long runs passes with a note if a property had nothing to check,
+// since either the test or the lack of time could be to blame. A run that has taken far longer than any other probably has
+// a message or a state that grows without end, so the verdict at a timeout is then undecided even with -sim.hunt.
+//
+// After its first failure, Hunt measures how often the failure occurs, so that a fix can be confirmed. That takes up to a
+// quarter of the budget, or twice as many events as it took to find the failure. With -sim.hunt or -sim.runs, it takes all
+// of the time or runs, but stops once 20 runs have failed. With -sim.write-known, it takes the whole budget, since the list
+// must cover every seed. Minimizing the failures of long runs takes at most half of DefaultHuntEvents in all.
+//
+// # Test code
+//
+// t.Fatal in a handler or a property prints the failing seed, as it does under [Each]. If a parallel subtest calls Fatal on
+// its parent's t, only [Main] prints the seed. t.Skip skips the whole test. A hang outside handlers and properties, as in
+// Options.Check, is reported just before -timeout.
+//
+// If Hunt or Run detects that a property keeps state in a variable outside its function, it stops running seeds in
+// parallel, and names the variable in any failure report.
+//
+// Hunt and Tolerates obey sim.Property.Sampled, whereas Run and scenarios check every step. The checks of kv.WithClients
+// and txn.Isolated need no sampling. Their violations last, so a hunt checks a history at growing intervals and at the end,
+// and repeats a failing run to find the step.
+//
+// A kept case of Hunt identifies each message by its link, type and position, such as the second Ack from n1 to n0. It
+// therefore survives a new type of message, but not one more message of an existing type. A run that was minimized for a
+// liveness failure or for Options.Check keeps the requests, repairs and time that correct code needs to make progress.
+//
+// # Several groups
+//
+// A process declares a group if it is a sim.GroupMember, as any process that embeds a raft.Server is. Raft names each group
+// after its lowest initial voter. The group of a plain raft.Process, or of a struct that embeds one, counts, but not as
+// declared. Unless some process declares a group, the servers without the method join the only Raft group. Otherwise they
+// form one further group, which package consensus counts as group 0. Properties decide this as the servers start, in the
+// order of their IDs, and never split a group again.
+//
+// If some process declares a group, Hunt refuses a number that is negative, or that changes between runs or after a
+// restart. If plain Raft groups change between runs, the faults ignore the groups, and a pass says so. Every group gets
+// runs that cut off each of its new leaders. Each group has its own membership, if its processes implement
+// sim.Reconfigurable.
+//
 // # Limits
 //
 // simtest checks only what it can observe. It detects state hidden in a closure or a package variable only if that

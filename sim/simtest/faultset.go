@@ -30,6 +30,17 @@ const (
 	Lies = FaultSet(adversary.Lies)
 	// LastingFaults also checks liveness while a minority of the servers stays down, lying, or cut off from some other servers.
 	// The minority has at most MaxDown servers and, with Lies, at most MaxFaulty. See sim.View.Excused.
+	//
+	// Servers that have lost data or are Recovering count as part of the minority. Each group keeps a healthy majority. If
+	// the membership can change, only one server of each group stays faulty, and each group must keep at least three
+	// voters. A group with fewer voters gets no lasting fault, and a pass names it.
+	//
+	// No link stays cut under ReliableLinks or Stabilizes, since a cut link loses messages. A cut or an omission lasts
+	// only within a group, since a leader that only another group cannot reach has no reason to step down.
+	//
+	// The liveness check begins a few timeouts after the other faults have ended, since a leader that has not yet noticed
+	// the lasting fault could otherwise satisfy it. Some lasting faults are present from the start of the run, since a
+	// goal such as "a value is decided" could otherwise be reached before the fault begins.
 	LastingFaults = FaultSet(adversary.LastingFaults)
 
 	// Everyday has the faults that happen on healthy machines.
