@@ -89,7 +89,7 @@ func TestEveryNameHasOneMeaningInAllCommands(t *testing.T) {
 }
 
 func TestManualListsTheVocabulary(t *testing.T) {
-	page := goalFile(t, "../../docs/sweeps.md")
+	page := goalFile(t, "../../docs/goals.md")
 	for _, q := range metrics.Vocabulary {
 		for _, name := range q.Names() {
 			assert.Regexp(t, "(?m)^\\|[^|]*`"+name+"[`=]", page)

@@ -140,7 +140,7 @@ func TestEstimateGivesTheReasonForItsUncertainty(t *testing.T) {
 	}
 }
 
-// The figures are in docs/statistics.md.
+// The figures are in README.md.
 func TestRareSharesAreCovered(t *testing.T) {
 	long.Only(t, "9,000 synthetic sweeps")
 	const n, operations, sweeps = 30, 100_000, 1000

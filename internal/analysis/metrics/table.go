@@ -4,6 +4,14 @@
 // The table has the metrics that any protocol can have. A protocol names its own in declare.Protocol.Leading.
 //
 // [Vocabulary] has the names that goals share across commands, and [Resolve] looks one up.
+//
+// # Which latency leads
+//
+// If reads take 2 ms and writes take 60 ms, a combined figure describes neither, so they lead separately if their medians clearly
+// differ. A service that sheds load seems to get faster, because its latency includes its quick errors. The latency of the
+// successes therefore leads if that of all operations is more than 10 % lower at some point. It leaves out timeouts and could
+// hide them, so it does not lead if, at any point, the latency of all operations is only a lower bound, or that of the successes
+// is more than 10 % lower.
 package metrics
 
 import (

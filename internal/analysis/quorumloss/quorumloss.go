@@ -3,6 +3,9 @@
 // At real failure rates, runs see many failovers of a second each, and no loss of a quorum, which lasts for hours and
 // may be most of the downtime. Their confidence interval is then narrow, and far from the truth. [SampleOf] counts what
 // a run saw, and [Risk.Gap] compares the sum over some runs with what the fault model allows.
+//
+// A protocol without a block diagram, such as primary-backup, has a risk only if every server can crash. If some server never
+// crashes, the service might never have to wait for a repair.
 package quorumloss
 
 import (
