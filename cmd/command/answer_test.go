@@ -43,9 +43,9 @@ func firstTwelveLines(out string) string {
 
 func TestTeachingCommandsFitOnAScreen(t *testing.T) {
 	long.Only(t, "runs eight studies")
-	readme, err := os.ReadFile("../../README.md")
+	readme, err := os.ReadFile("../../docs/README.md")
 	require.NoError(t, err)
-	_, section, _ := strings.Cut(string(readme), "\n## Teach\n")
+	_, section, _ := strings.Cut(string(readme), "\n## First questions\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	rows := regexp.MustCompile("(?m)^\\|.*\\| `lightcone (.*)` \\|$").FindAllStringSubmatch(section, -1)
 	require.GreaterOrEqual(t, len(rows), 8)

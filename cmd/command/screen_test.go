@@ -61,7 +61,7 @@ func TestCommandsOfTheREADMEFitTheTerminal(t *testing.T) {
 	question := regexp.MustCompile("# question.yaml[^`]*").Find(readme)
 	require.NoError(t, os.WriteFile("question.yaml", question, 0o644))
 	commands := regexp.MustCompile("lightcone ((run|sweep|compare|stress) [^`\n]*)\n").FindAllSubmatch(readme, -1)
-	require.GreaterOrEqual(t, len(commands), 4)
+	require.GreaterOrEqual(t, len(commands), 3)
 	for _, command := range commands {
 		out := requireFits(t, string(command[1]))
 		require.LessOrEqual(t, lineCount(out), screenLines, out)
@@ -74,7 +74,8 @@ func TestStressOfEachRealSystemFitsOneScreen(t *testing.T) {
 	t.Setenv("COLUMNS", "100")
 	systems := describe.SystemNames(experiments.Catalog())
 	require.GreaterOrEqual(t, len(systems), 6)
-	for _, system := range systems {
+	const twoLayouts = "etcd --sites a=3 --sites a=1,b=1,c=1 --rtt 20ms --failures server=1h/90d,site=8h/5y"
+	for _, system := range append(systems, twoLayouts) {
 		out := outputOf(t, "stress "+system)
 		require.LessOrEqual(t, lineCount(out), screenLines, out)
 		for line := range strings.SplitSeq(out, "\n") {

@@ -313,10 +313,10 @@ func TestREADMEProtocol(t *testing.T) {
 	require.Equal(t, string(code), first.text)
 }
 
-// TestREADMEQuestions runs the commands in the README's table, each of which must draw something.
+// TestREADMEQuestions runs the commands in the table of first questions, each of which must draw something.
 func TestREADMEQuestions(t *testing.T) {
 	long.Only(t, "builds the command, and runs whole studies")
-	text, _ := readme(t, "README.md")
+	text, _ := readme(t, "docs/README.md")
 	rows := regexp.MustCompile("(?m)\\? \\| `(lightcone .*)` \\|$").FindAllStringSubmatch(text, -1)
 	require.Len(t, rows, 8)
 	for _, row := range rows {

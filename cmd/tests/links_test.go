@@ -13,8 +13,9 @@ import (
 
 var link = regexp.MustCompile(`\]\(([^)#\s]*)(?:#([^)\s]+))?\)`)
 
-// maxPage is the size limit of a page in bytes, without its generated parts.
-const maxPage = 18_000
+// maxWords is the budget of all pages in docs together, without their generated parts. If it is spent, cut a subject, or move a
+// rule to the comment of its code.
+const maxWords = 58_000
 
 var generated = regexp.MustCompile(`(?s)<!-- from here on: written by make figures -->.*?(<!-- up to here -->|$)`)
 
@@ -28,7 +29,7 @@ func anchors(t *testing.T, page string) (list []string) {
 	return list
 }
 
-// TestLinks checks that every link resolves, and that no page is too long.
+// TestLinks checks that every link resolves.
 func TestLinks(t *testing.T) {
 	pages := 0
 	require.NoError(t, filepath.WalkDir(repository, func(path string, d fs.DirEntry, err error) error {
@@ -44,9 +45,6 @@ func TestLinks(t *testing.T) {
 		pages++
 		text, err := os.ReadFile(path)
 		require.NoError(t, err)
-		if d.Name() != "CHANGELOG.md" { // it grows with every release
-			require.LessOrEqual(t, len(generated.ReplaceAll(text, nil)), maxPage, "%s is too long: split it", path)
-		}
 		prose := fence.ReplaceAllString(string(text), "") // brackets in code are not links
 		for _, m := range link.FindAllStringSubmatch(prose, -1) {
 			if strings.Contains(m[1], "://") {
@@ -64,6 +62,20 @@ func TestLinks(t *testing.T) {
 		return nil
 	}))
 	require.Greater(t, pages, 5)
+}
+
+// A page or a section of details is where special cases gather that belong beside their code.
+func TestManualStaysWithinItsBudget(t *testing.T) {
+	words := 0
+	for _, page := range glob(t, "../../docs/*.md") {
+		text, err := os.ReadFile(page)
+		require.NoError(t, err)
+		words += len(strings.Fields(generated.ReplaceAllString(string(text), "")))
+		require.NotContains(t, filepath.Base(page), "-details")
+		require.NotContains(t, anchors(t, page), "details", page)
+	}
+	require.Positive(t, words)
+	require.LessOrEqual(t, words, maxWords)
 }
 
 // Users cannot import an internal package, and its files move without notice.

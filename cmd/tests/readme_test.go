@@ -26,6 +26,19 @@ func TestREADMEDiagram(t *testing.T) {
 	requireFile(t, "docs/leader-crash.svg", string(drawn))
 }
 
+// TestREADMEDiagramOfTheSweep keeps the README's second plot equal to what its sweep draws.
+func TestREADMEDiagramOfTheSweep(t *testing.T) {
+	long.Only(t, "builds the command")
+	_, blocks := readme(t, "README.md")
+	dir := t.TempDir()
+	runLine(t, dir, buildCommand(t), strings.TrimSpace(find(t, blocks, "sh", 1).text))
+	plots := glob(t, filepath.Join(dir, "out", "*", "write-availability-loss.svg"))
+	require.Len(t, plots, 1)
+	drawn, err := os.ReadFile(plots[0])
+	require.NoError(t, err)
+	requireFile(t, "docs/message-loss.svg", string(drawn))
+}
+
 // TestREADMETest checks that the README's protocol is the one that the testing tutorial fixes.
 func TestREADMETest(t *testing.T) {
 	_, shown := readme(t, "README.md")
@@ -36,7 +49,7 @@ func TestREADMETest(t *testing.T) {
 // TestREADMEExecution checks that the README's execution is the one that TestExerciseDiagram draws.
 func TestREADMEExecution(t *testing.T) {
 	text, _ := readme(t, "README.md")
-	_, exercises := readme(t, "docs/exercises.md")
+	_, exercises := readme(t, "docs/teaching.md")
 	require.Contains(t, text, find(t, exercises, "yaml", 0).text)
 }
 
@@ -68,7 +81,7 @@ func TestDocumentedSummary(t *testing.T) {
 	saveFile(t, dir, find(t, blocks, "go", 0))
 
 	summary := summaryIn(t, runWith(t, 1, dir, "go", "test", "./bank"))
-	shown := find(t, blocks, "text", 2)
+	shown := find(t, blocks, "text", 1)
 	if *update {
 		rewrite(t, "README.md", text, shown, summary)
 		return

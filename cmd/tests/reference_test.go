@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -15,7 +14,7 @@ import (
 // generatedMark starts the part of a page that make figures writes.
 const generatedMark = "<!-- from here on: written by make figures -->"
 
-// testReference checks that the reference pages match the command's own help and listings.
+// testReference checks that the reference pages match the command's own listings.
 func testReference(t *testing.T, bin string) {
 	ask := func(args ...string) string { return run(t, t.TempDir(), bin, args...) }
 	page := func(name, title, intro, body string) {
@@ -25,7 +24,6 @@ func testReference(t *testing.T, bin string) {
 		require.True(t, strings.HasPrefix(written, "# "+title+"\n"), file)
 		requireFile(t, file, written+generatedMark+"\n\n"+intro+"\n"+body)
 	}
-	page("command", "The lightcone command", "This page has the output of `lightcone --help` and of `lightcone help COMMAND`.", commandReference(t, ask))
 	page("scenario", "Scenario keys",
 		"Every key of a scenario file, from `lightcone schema`. [Scenarios](scenarios.md) is the introduction. `[]` stands for any item of a "+
 			"list and `*` for any name. The keys under `params` depend on the protocol: see `lightcone list PROTOCOL`.",
@@ -40,25 +38,6 @@ func testReference(t *testing.T, bin string) {
 	page("metrics", "Metrics",
 		"The metrics of a run, from `lightcone list metrics`. Use the id or the name wherever a metric is named. JSON and CSV files keep the names of earlier versions; the last column shows those that differ, and they are accepted too.",
 		topicReference(t, ask("list", "metrics", "--json")))
-}
-
-// commandReference returns the help of the program and of each command that it lists.
-func commandReference(t *testing.T, ask func(...string) string) string {
-	help := ask("--help")
-	text := "\n```\n" + help + "```\n"
-	commands := regexp.MustCompile(`(?m)^([a-z]+)\t`).FindAllStringSubmatch(ask("__complete", ""), -1)
-	require.NotEmpty(t, commands)
-	for _, m := range commands {
-		if m[1] == "help" || m[1] == "completion" {
-			continue
-		}
-		require.Regexp(t, ` `+m[1]+`\b`, help)
-		text += "\n## " + m[1] + "\n\n```\n" + ask("help", m[1]) + "```\n"
-		for _, sub := range map[string][]string{"lab": {"new", "pack", "grade"}, "maelstrom": {"test"}}[m[1]] {
-			text += "\n## " + m[1] + " " + sub + "\n\n```\n" + ask("help", m[1], sub) + "```\n"
-		}
-	}
-	return text
 }
 
 // topicReference turns the output of list TOPIC --json into one table for each group of entries.
