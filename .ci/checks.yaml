@@ -273,7 +273,7 @@ checks:
     steps: [{test: ./experiments/internal/calibration, tier: full, flags: -skip Goal}]
   - name: goals
     about: how often a sweep calls a goal met that the truth misses by a fifth, or meets by a factor of two; 300 random questions keep seven relations between verdicts, sound setups meet their goals, 300 met goals are recomputed from the histories, and 100 verdicts ignore the order of sites and the other points
-    protects: docs/sweeps.md#meeting-a-goal
+    protects: docs/goals.md#meeting-a-goal
     changes:
       - how a sweep or stress judges a goal, or a note that can block one
     level: soak
@@ -293,7 +293,7 @@ checks:
     steps: [{test: ./experiments/examples/shardkv, tier: full}]
   - name: recovery
     about: the stores carry their load and recover, also from gray failures, in 100 random settings each; no default moves a mean, and worse conditions never help
-    protects: docs/validation-details.md#load-and-recovery
+    protects: docs/evidence.md#models-and-checkers
     changes:
       - a store, Multi-Paxos or PBFT
       - a default of a starter or of a short form
@@ -303,7 +303,7 @@ checks:
     steps: [{test: ./experiments/internal/recovery, tier: full, run: Recovery Starter}]
   - name: alarms
     about: 10,000 random scenarios of each protocol raise no false alarm
-    protects: docs/validation.md#planted-bugs
+    protects: docs/evidence.md#finding-bugs
     changes:
       - a protocol, a check or the hunt
     level: soak
@@ -330,7 +330,7 @@ checks:
     steps: [{test: ./cmd/internal/commands/stress/deployment, tier: full, run: RandomLayouts}]
   - name: downtime
     about: the downtime per year agrees with the exact diagram for 100 random layouts and rates, and with plain runs of each store
-    protects: docs/deployments-details.md#method
+    protects: docs/deployments.md#downtime-per-year
     changes:
       - sites, round trips, or stress for a store
     level: soak
@@ -361,7 +361,7 @@ checks:
     steps: [{test: ., dir: experiments/harnesses/etcd-library}]
   - name: claims
     about: the statements about services, by experiment on 500 random graphs
-    protects: docs/validation.md#findings-about-services
+    protects: docs/evidence.md#models-and-checkers
     changes:
       - the output for a system of services
     level: soak
@@ -370,14 +370,14 @@ checks:
     steps: [{test: ./experiments/services, tier: full, run: RandomGraphs}]
   - name: swarm
     about: every planted bug is found without hints, and 10,000 runs of each correct protocol pass
-    protects: docs/validation.md#planted-bugs
+    protects: docs/evidence.md#finding-bugs
     changes:
       - a protocol, a check or the hunt
     level: soak
     minutes: 18
     steps:
       - &build {sh: go build -o bin/lightcone ./cmd/lightcone}
-      # etcd's Raft has a real bug (docs/etcd-raft-async-storage.md), so the command exits with 1. Only that failure is accepted.
+      # etcd's Raft has a real bug (protocols/etcdraft/divergence/README.md), so the command exits with 1. Only that failure is accepted.
       - sh: |
           bin/lightcone bugs --swarm --runs 10000 --out out/bugs | tee out/bugs.txt || [ $? = 1 ]
           grep -Eq '^([0-9]+) of \1 caught' out/bugs.txt
@@ -385,7 +385,7 @@ checks:
             grep -v '^etcdraft:.* election safety at seed [0-9]*$'
   - name: relations
     about: the relations between metrics of duration and of availability, for every protocol and fault; each store's metrics agree with its history and its message delays; pairs of faults and block diagrams agree with their oracles
-    protects: docs/validation-details.md#defaults
+    protects: docs/evidence.md#models-and-checkers
     changes:
       - a metric of time or availability, or what a fault stops
       - a kind of fault, or the command availability
@@ -452,7 +452,7 @@ checks:
     steps: [{test: ./experiments/tests, tier: full, run: IntervalsCoverAtEveryLoad}]
   - name: checkers
     about: the checkers of transactions against brute force, on 10,000 histories of each kind
-    protects: docs/validation.md#histories
+    protects: docs/evidence.md#models-and-checkers
     changes:
       - Maelstrom's workloads, a lockstep shim, the runtime patch or the transaction checker
     level: soak
@@ -471,13 +471,13 @@ checks:
       - {test: ./experiments/tests, tier: full, run: ^TestVeryWrong$}
   - name: large-samples/models
     about: the models and the checkers against their formulas and oracles
-    protects: docs/validation.md#models
+    protects: docs/evidence.md#models-and-checkers
     level: soak
     minutes: 4
     steps: [{test: ./models/... ./sim/check ./internal/host/simfs, tier: full}]
   - name: large-samples/protocols
     about: the protocols against their formulas and papers
-    protects: docs/validation.md#models
+    protects: docs/evidence.md#models-and-checkers
     level: soak
     minutes: 8
     steps: [{test: ./protocols/..., tier: full}]
@@ -489,7 +489,7 @@ checks:
     steps: [{test: ./experiments/insight ./experiments/result, tier: full}]
   - name: large-samples/studies
     about: every planted bug in its own scenario, and a copy of every study
-    protects: docs/validation.md#planted-bugs
+    protects: docs/evidence.md#finding-bugs
     changes:
       - how a study is selected or swept
     level: soak
@@ -497,7 +497,7 @@ checks:
     steps: [{test: ./experiments/tests, tier: full, run: ^TestBugsAreCaught$ ^TestFigures$}]
   - name: fixes
     about: replay confirms the fixes of ten planted bugs, and rejects thirty other edits
-    protects: docs/triage.md#confirming-a-fix
+    protects: docs/failures.md#confirming-a-fix
     changes:
       - how a fix is confirmed
     level: soak
@@ -505,7 +505,7 @@ checks:
     steps: [{test: ./experiments/tests, tier: full, run: RealFixes}]
   - name: published
     about: simtest.Hunt on ten published bugs, and on their fixed protocols
-    protects: docs/validation.md#published-bugs
+    protects: docs/evidence.md#finding-bugs
     changes:
       - internal/search/adversary, or simtest.Hunt
     level: soak
@@ -513,7 +513,7 @@ checks:
     steps: [{test: ./sim/simtest, tier: full, run: Published}]
   - name: disguises
     about: the published protocols with unrelated timers, and other changes that must not affect the verdict
-    protects: docs/validation.md#published-bugs
+    protects: docs/evidence.md#finding-bugs
     changes:
       - internal/search/adversary, or simtest.Hunt
     level: soak
@@ -523,7 +523,7 @@ checks:
       - {test: ./sim/simtest, tier: full, run: Disguised/.*/plain, flags: -under-main}
   - name: explore
     about: the untimed model checker on the published bugs and Raft, and against Spin
-    protects: docs/exploring.md#measured-results
+    protects: sim/explore/README.md#measured-results
     changes:
       - internal/search/untimed, or sim.Solo
     level: soak
@@ -542,7 +542,7 @@ checks:
     steps: [{test: ./notebooks/solutions/..., tier: full, run: Mutants OtherDesigns PlausibleMistakes}]
   - name: maelstrom
     about: Maelstrom nodes in Go, Python and JavaScript, with 100 seeds
-    protects: docs/lockstep.md
+    protects: experiments/maelstrom/lockstep.md
     changes:
       - Maelstrom's workloads, a lockstep shim, the runtime patch or the transaction checker
     level: soak
@@ -551,7 +551,7 @@ checks:
     steps: [{test: ./experiments/maelstrom ./experiments/maelstrom/internal/lockstep, tier: full}]
   - name: corpus
     about: lightcone test on twenty correct tests and twenty planted bugs, with thousands of seeds and with -race
-    protects: docs/validation.md#flaky-tests
+    protects: docs/evidence.md#finding-bugs
     changes:
       - lightcone test, the schedulers or the runtime patch
     level: soak
@@ -560,7 +560,7 @@ checks:
     steps: [{test: ./cmd/command, tier: full, run: GoTest}]
   - name: rare-window
     about: a bug that needs a power failure between two system calls of a rare compaction
-    protects: docs/validation.md#real-code
+    protects: docs/evidence.md#finding-bugs
     changes:
       - failpoints, or what a hunt of real code varies (if the change affects this check)
     level: soak
@@ -629,7 +629,7 @@ checks:
       - {test: ./experiments/cluster, tier: long, flags: -tags slurm}
   - name: debugger
     about: Delve starts with the commands that --debug and -sim.debug print
-    protects: docs/triage.md#delve
+    protects: docs/failures.md#delve
     changes:
       - the runtime patch, or how real code is built
     level: soak
@@ -639,7 +639,7 @@ checks:
       - {test: ./cmd/tests, tier: full, run: Delve, env: PATH="$ROOT/bin:$PATH"}
   - name: next-go
     about: the runtime patch, and a sample of each kind of real code, on the next version of Go
-    protects: docs/go-test.md#unedited-libraries
+    protects: docs/hunting.md#unedited-libraries
     changes:
       - simtest.Main, or its patch
       - the runtime patch, or how real code is built
@@ -660,7 +660,7 @@ checks:
         env: *nextGo
   - name: real-services
     about: predictions from imported traces, compared with three real HTTP services
-    protects: docs/validation.md#predictions-from-traces
+    protects: docs/evidence.md#real-systems
     changes:
       - import, or how services queue and hold workers (for import, also run LIGHTCONE_LONG=1 go test
         ./cmd/internal/commands/importing/infer -traces FOLDER on real exports)
@@ -717,7 +717,7 @@ checks:
         flags: -skip 'WithoutFaults|Speed' -sim.runs=100
   - name: systems/pebble
     about: Pebble, unmodified, with 100 seeds
-    protects: docs/validation.md#real-code
+    protects: docs/evidence.md#finding-bugs
     changes:
       - clustertest, its kernel or the runtime patch
     level: soak
@@ -796,7 +796,7 @@ checks:
           done
   - name: programs
     about: the released etcd 3.7, etcd 3.6 and nats-server as programs, with 20 seeds each
-    protects: docs/validation.md#real-code
+    protects: docs/evidence.md#finding-bugs
     changes:
       - how programs run in child processes
     level: soak
@@ -812,7 +812,7 @@ checks:
           lightcone hunt nats-programs/scenario.yaml --runs 20 --out "$ROOT/out/nats"
   - name: programs-repeat
     about: 50 runs of one seed of each of those give one digest, at GOMAXPROCS 1 and 4
-    protects: docs/validation.md#real-code
+    protects: docs/evidence.md#finding-bugs
     changes:
       - how programs run in child processes
     level: soak
@@ -833,13 +833,13 @@ checks:
           done
   - name: etcd-upgrade
     about: a rolling upgrade of etcd from 3.6 to 3.7 under load and faults, with 100 seeds
-    protects: docs/validation.md#real-code
+    protects: docs/evidence.md#finding-bugs
     changes:
       - how programs run in child processes
     level: soak
     minutes: 8
     steps:
-      # The seeds are fixed, since others might reach the bugs of etcd 3.7.5 in docs/bugs-found.md.
+      # The seeds are fixed, since others might reach the bugs of etcd 3.7.5 in docs/evidence.md#bugs-in-other-projects.
       - sh: go run ./cmd/lightcone hunt experiments/harnesses/systems/etcd-programs/upgrade.yaml --runs 100 --out out/etcd-upgrade
   - name: etcd-raft
     about: simtest.Hunt finds the stale ReadIndex of etcd's Raft library 3.1.0, and confirms that 3.2.0 has fixed it
@@ -857,13 +857,13 @@ checks:
           GOFLAGS=-modfile=fixed.mod go test -count=1 -v -timeout 0 "$repro"
   - name: reproductions
     about: bugs of etcd and NATS on real processes, without lightcone, each with a control
-    protects: docs/bugs-found.md#bugs-in-recent-releases
+    protects: docs/evidence.md#bugs-in-other-projects
     level: soak
     minutes: 10
     steps: [{test: ., dir: experiments/harnesses/reproductions, tier: full}]
   - name: etcd-failover/leader
     about: the failover times of real etcd, compared with the models
-    protects: docs/validation.md#real-clusters
+    protects: docs/evidence.md#real-systems
     changes:
       - elections in raft or etcdraft
     level: soak
@@ -877,7 +877,7 @@ checks:
       - sh: go run ./cmd/internal/tools/etcdfailover out/etcd-failover/real.csv out/etcd-failover
   - name: etcd-failover/sites
     about: the write latency and the outage of real etcd when it loses a site, compared with lightcone stress
-    protects: docs/validation.md#the-loss-of-a-site
+    protects: docs/evidence.md#real-systems
     changes:
       - elections in raft or etcdraft
     level: soak
@@ -891,7 +891,7 @@ checks:
       - sh: go run ./cmd/internal/tools/etcdfailover sites out/etcd-failover/sites.json out/etcd-failover/stress
   - name: real-systems
     about: the outages of real Patroni and Redis Sentinel, compared with their scenarios; it needs an idle machine
-    protects: docs/validation.md#patroni-and-redis-sentinel
+    protects: docs/evidence.md#real-systems
     changes:
       - failover in primary-backup, or the scenarios patroni and redis-sentinel
     level: soak
@@ -905,7 +905,7 @@ checks:
         env: LIGHTCONE_TRIALS="$ROOT/bin/real-systems"
   - name: real-alarms
     about: ten CPU minutes of hunting each of three correct systems raise no false alarm
-    protects: docs/validation.md#real-code
+    protects: docs/evidence.md#finding-bugs
     changes:
       - failpoints, or what a hunt of real code varies (if the change affects this check)
     level: soak

@@ -172,7 +172,7 @@ func TestStarterHuntInjectsTheFaultsThatItNames(t *testing.T) {
 				runs = 60
 			}
 			var sets []string
-			if p.Name == "etcdraft" { // the library has a real bug; see docs/etcd-raft-async-storage.md
+			if p.Name == "etcdraft" { // the library has a real bug; see protocols/etcdraft/divergence/README.md
 				sets = []string{"params.durable-votes=true"}
 			}
 			checkStarterHunt(t, p.Name, runs, nil, sets...)

@@ -112,7 +112,7 @@ func scenarioReference(t *testing.T, schema string) string {
 }
 
 // keyRows returns a row for each key below path. open holds the definitions that are being listed, since some are recursive.
-// It also holds Law, whose keys for a histogram are documented once, in scenarios.md.
+// It also holds Law, whose keys for a histogram are documented once, in file-formats.md.
 func keyRows(root *keySchema, path string, s *keySchema, open map[string]bool) (rows string) {
 	if s == nil {
 		return ""

@@ -54,7 +54,7 @@
 // sends entries, and loses its term in a crash; the same servers then elect it for the same term again. It can now
 // create a different entry with the same index and term, so servers apply different commands at one index: state
 // machine safety is lost. testdata/leads-twice.json, for `lightcone replay`, is a run up to the second election.
-// The test in divergence shows the whole failure with the library alone, and docs/etcd-raft-async-storage.md explains it.
+// The test in divergence shows the whole failure with the library alone, and protocols/etcdraft/divergence/README.md explains it.
 // With [Config.DurableVotes] the driver holds vote requests back until they are durable, which prevents both failures.
 //
 // Lease-based reads can be stale, even with perfect clocks (etcd-io/raft, issue 166). The library trusts its lease until

@@ -116,7 +116,7 @@ func (n *node) flush(env *sim.Env) {
 	for n.raw.HasReady() {
 		ready := n.raw.Ready()
 		// With AsyncStorageWrites, these fields repeat the storage messages. Writing first makes a candidate's requests wait
-		// for its vote, which avoids the bug in docs/etcd-raft-async-storage.md.
+		// for its vote, which avoids the bug in protocols/etcdraft/divergence/README.md.
 		n.write(env, record{Snapshot: ready.Snapshot, Entries: ready.Entries, State: ready.HardState}, ready.MustSync)
 		if !raft.IsEmptySnap(ready.Snapshot) {
 			n.restore(ready.Snapshot)

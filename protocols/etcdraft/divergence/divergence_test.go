@@ -3,7 +3,7 @@
 package divergence
 
 // This file imports only go.etcd.io/raft and the standard library, so that it runs when copied to an empty module.
-// docs/etcd-raft-async-storage.md explains the failure.
+// protocols/etcdraft/divergence/README.md explains the failure.
 
 import (
 	"io"

@@ -1,4 +1,4 @@
-// Package nodebuild builds a Go program so that it runs as one node in lockstep; see docs/lockstep.md.
+// Package nodebuild builds a Go program so that it runs as one node in lockstep; see experiments/maelstrom/lockstep.md.
 //
 // Most programs need not import this package. It only forwards to an internal package, for the programs that imported
 // it in lightcone 0.4.

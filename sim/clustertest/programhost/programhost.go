@@ -3,7 +3,7 @@
 // Most programs need not import this package. It only forwards to internal packages, for the programs that imported it
 // in lightcone 0.4.
 //
-// Deprecated: Use Cluster.Program in package clustertest, or a scenario; see docs/programs.md.
+// Deprecated: Use Cluster.Program in package clustertest, or a scenario; see docs/existing-code.md#whole-programs.
 package programhost
 
 import (
