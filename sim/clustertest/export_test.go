@@ -12,6 +12,9 @@ import (
 
 // SetWorkerEnvironment adds a variable to the environment of the workers of one test.
 func SetWorkerEnvironment(t *testing.T, setting string) {
+	if InWorker() { // it repeats the test, but must pass its own environment on to the processes of its nodes
+		return
+	}
 	before := startEnvironment
 	t.Cleanup(func() { startEnvironment = before })
 	startEnvironment = append(slices.Clip(before), setting)

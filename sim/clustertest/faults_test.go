@@ -96,20 +96,22 @@ func probe(plan string) func(*cluster) {
 	}
 }
 
-func TestEveryFaultHasAnEffectOrIsRefused(t *testing.T) {
+func TestEveryFaultHasAnEffectOrIsRefused(t *testing.T) { inBothPlaces(t, testEffectsOfFaults) }
+
+func testEffectsOfFaults(t *testing.T, place placer) {
 	seen := regexp.MustCompile(`saw \d+`)
 	for _, form := range fault.Forms() {
 		t.Run(form.Name, func(t *testing.T) {
 			c, known := faultCases[form.Name]
 			require.True(t, known, "add the new kind to faultCases")
 			plan := fault.Merge(must(fault.ParsePlan("500ms "+c.line)), must(fault.ParsePlan(c.with)))
-			r := record(t, 1, probe(plan.String()))
+			r := record(t, 1, place(probe(plan.String())))
 			with := r.errors
 			if c.refused {
 				require.Contains(t, with, "is not supported")
 				return
 			}
-			clustertest.RunN(r, 1, probe(c.with))
+			clustertest.RunN(r, 1, place(probe(c.with)))
 			without := r.errors[len(with):]
 			require.Regexp(t, seen, with)
 			require.Regexp(t, seen, without)

@@ -106,8 +106,10 @@ func threeBugs(c *cluster, version string) {
 	})
 }
 
-func TestEachBugHasAReproThatConfirmsOnlyItsFix(t *testing.T) {
-	run := edited(t, threeBugs)
+func TestEachBugHasAReproThatConfirmsOnlyItsFix(t *testing.T) { inBothPlaces(t, testReproOfEachBug) }
+
+func testReproOfEachBug(t *testing.T, place placer) {
+	run := edited(t, place.versions(threeBugs))
 	setFlag(t, "sim.hunt", "9m")
 	setFlag(t, "sim.runs", "30")
 	report, _ := run("none", 1)
@@ -127,14 +129,21 @@ func TestEachBugHasAReproThatConfirmsOnlyItsFix(t *testing.T) {
 	}
 }
 
-func TestEachFailureOfASeedIsKeptOnItsOwn(t *testing.T) {
+func TestEachFailureOfASeedIsKeptOnItsOwn(t *testing.T) { inBothPlaces(t, testKeptFailures) }
+
+func testKeptFailures(t *testing.T, place placer) {
 	harness.MovePackage(t, t.TempDir())
 	setFlag(t, "sim.keep", "true")
-	report := fails(t, 1, staleThen(waitForever), `seed 1: deadlock\n(.*\n)+.*waitForever`, `repro: \S+seed-1.json`, `repro: \S+seed-1-2.json`)
+	report := fails(t, 1, place(staleThen(waitForever)), `seed 1: deadlock\n(.*\n)+.*waitForever`,
+		`repro: \S+seed-1.json`, `repro: \S+seed-1-2.json`)
 	require.Len(t, must(filepath.Glob("testdata/kept/*.json")), 2, report)
 }
 
 func TestMergeReportsTheFailureBehindAKnownOne(t *testing.T) {
+	inBothPlaces(t, testMergeWithAKnownFailure)
+}
+
+func testMergeWithAKnownFailure(t *testing.T, place placer) {
 	dir := t.TempDir()
 	known := filepath.Join(dir, "known.txt")
 	require.NoError(t, os.WriteFile(known, []byte("failure: consistency check \"linearizable\" violated\nreason: old\n"), 0o644))
@@ -142,7 +151,7 @@ func TestMergeReportsTheFailureBehindAKnownOne(t *testing.T) {
 	step := func(r huntshard.Request) string {
 		r.Worker = filepath.Join(dir, "worker")
 		t.Setenv(huntshard.Variable, string(must(json.Marshal(r))))
-		return record(t, 1, staleThen(waitForever)).errors
+		return record(t, 1, place(staleThen(waitForever))).errors
 	}
 	tallies := filepath.Join(dir, "tallies")
 	step(huntshard.Request{Build: true})
@@ -151,6 +160,10 @@ func TestMergeReportsTheFailureBehindAKnownOne(t *testing.T) {
 }
 
 func TestFailureThatOnlyMinimizingMeetsGetsARepro(t *testing.T) {
+	inBothPlaces(t, testFailureOfMinimizing)
+}
+
+func testFailureOfMinimizing(t *testing.T, place placer) {
 	setup := func(c *cluster) {
 		c.Node("db", does(func() {
 			if clustertest.Now() > 0 {
@@ -161,9 +174,9 @@ func TestFailureThatOnlyMinimizingMeetsGetsARepro(t *testing.T) {
 		}))
 		c.Faults = schedule(at(time.Second, sim.Crash{}), at(2*time.Second, sim.Recover{}))
 	}
-	report := record(t, 1, setup).errors
+	report := record(t, 1, place(setup)).errors
 	setFlag(t, "sim.repro", capture(t, report, `also found, .*"uptime".*repro: (\S+)`))
-	fails(t, 1, setup, `^seed 1: violation\n.*"uptime"`)
+	fails(t, 1, place(setup), `^seed 1: violation\n.*"uptime"`)
 }
 
 func TestVerdictSaysThatAFailureNeedsMoreFaults(t *testing.T) {

@@ -29,6 +29,13 @@ func edited(t *testing.T, setup func(c *cluster, version string)) (run func(vers
 	}
 }
 
+// versions is like a placer, for a setup function that depends on the version.
+func (place placer) versions(setup func(*cluster, string)) func(*cluster, string) {
+	return func(c *cluster, version string) {
+		place(func(c *cluster) { setup(c, version) })(c)
+	}
+}
+
 // coin fails in half of its runs. The version "shifted" fails in the other half, and "idle" no longer tosses the coin.
 func coin(c *cluster, version string) {
 	tossed := sometimes(c, "the coin is tossed")
@@ -91,9 +98,11 @@ func twoBugs(c *cluster, version string) {
 	}
 }
 
-func TestKnownFailureHidesOnlyItsOwnBug(t *testing.T) {
+func TestKnownFailureHidesOnlyItsOwnBug(t *testing.T) { inBothPlaces(t, testKnownFailure) }
+
+func testKnownFailure(t *testing.T, place placer) {
 	file := filepath.Join(t.TempDir(), "known.txt")
-	run := edited(t, twoBugs)
+	run := edited(t, place.versions(twoBugs))
 	setFlag(t, "sim.write-known", file)
 	report, _ := run("one", 24)
 	require.Regexp(t, `(?s)effect: undid the creation of /data/state .*In this run:\s+1.000000s db \| undid.*needs a crash`, report)
