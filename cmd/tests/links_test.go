@@ -15,7 +15,7 @@ var link = regexp.MustCompile(`\]\(([^)#\s]*)(?:#([^)\s]+))?\)`)
 
 // maxWords is the budget of all pages in docs together, without their generated parts. If it is spent, cut a subject, or move a
 // rule to the comment of its code.
-const maxWords = 62_000
+const maxWords = 60_000
 
 var generated = regexp.MustCompile(`(?s)<!-- from here on: written by make figures -->.*?(<!-- up to here -->|$)`)
 

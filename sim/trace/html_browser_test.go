@@ -746,6 +746,6 @@ func wholeCallout(t *testing.T, browser context.Context) {
 		{Events: []uint64{run.Events[4].ID}, Caption: "1.596883274s is before 1.596983274s"},
 	}
 	texts := ask[[]string](openPage(t, browser, run, Options{Marks: marks}, ""), "lightcone.labels().map((l) => l.text)")
-	require.Contains(t, texts, `read "1.23456789s" at 200ms..218.9ms, after 1m2.146s`+rest)
+	require.Contains(t, texts, `read "1.23456789s" at 200ms..218.9ms, after 1m2.1s`+rest)
 	require.Contains(t, texts, "1.5969s is before 1.597s")
 }
