@@ -66,7 +66,7 @@ func TestTeachingCommandsFitOnAScreen(t *testing.T) {
 		"run clocks-wan":           "Synchronized wall clocks show",
 		"sweep last-write-wins":    "Although R + W > N,",
 		"sweep failover-timeout":   "When the primary fails, writes stop",
-		"run raft-wan --seed 7":    "Raft serves the majority",
+		"run raft-wan --seed 7":    "In this run, ",
 		"sweep latency-throughput": "Latency climbs",
 		"run series-parallel":      "If each component is up 95 %",
 	}

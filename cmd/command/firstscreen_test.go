@@ -59,7 +59,7 @@ func TestARunLeadsWithItsAnswer(t *testing.T) {
 		"first-figure": {
 			"1 server; 1 client in a closed loop; 10 keys; delays of 1ms; 20s\nfaults: crash of n0 at 5s for 10s\n",
 			"unit\n  availability by time  50  % of the time (1 outage of 10s, from 5s)", "read availability", "write availability",
-			"clients sent few requests meanwhile",
+			"(0 % during the faults)",
 		},
 		// Two round trips of 60 ms.
 		"listed-scenario": {"availability by time", "warning: the clients' timeout is too short: an operation takes 120ms, and they wait for 100ms"},

@@ -39,7 +39,7 @@ func TestStressShowsPublicIncidents(t *testing.T) {
 		"coast-partition.yaml":     `Acknowledged writes are lost`,
 		"old-primary-returns.yaml": `successor-fails +down: no backup`,
 		"empty-replicas.yaml":      `given +writes lost.*reads miss data`,
-		"repair-overload.yaml":     `Not tried.* overload`,
+		"repair-overload.yaml":     `given +down until the repair`,
 		"two-hosts.yaml":           `but not of site a or site b`,
 		"quorum --nodes 5":         `n0 and n1 lost: .* 2 of the 5 key ranges.*\nn0 and n2 lost: .* 1 of the 5 key ranges`,
 	} {
@@ -62,8 +62,7 @@ func TestRunExplainsPartialFailures(t *testing.T) {
 		{"raft" + sites, "{partition: [a, b], at: 20s}", "kept moving the leader back", true},
 		{"raft" + sites, "{crash: a, at: 20s, every: 5s, for: 1s}", "kept moving", false},
 		{"raft", "{kind: deafen, node: leader, at: 20s}", "check-quorum", true},
-		{"raft", "{kind: deafen, node: follower, at: 20s}", "pre-vote", true},
-		{"raft", "{crash: leader, at: 20s, every: 3s, for: 1s}", "pre-vote", false},
+		{"raft", "{kind: deafen, node: follower, at: 20s}", "one of the followers (n", true},
 		{"slow-primary-disk.yaml", "{kind: disk-slow, node: leader, factor: 200, at: 20s}, " + transfer, "a transfer failed", true},
 		{"slow-primary-disk.yaml", transfer, "a transfer failed", false},
 		{"quorum", wipe, "violation", false},

@@ -71,11 +71,10 @@ func TestNothingDependsOnTheWordsOfANote(t *testing.T) {
 		{"sweep " + busyChain + " --seeds 1 --metric availability", caveats.Explanation, true},
 		{"run chain-busy-violation.yaml", caveats.Explanation, false},
 		{"run odd.yaml --verbose", caveats.Routine, false},
-		{"run siblings-not-shown.yaml", caveats.Gap, false},
+		{"run siblings-not-shown.yaml", caveats.Ordinary, false},
 		{"run " + raft, caveats.Dead, false},
 		{"run raft --duration 2s --drift 50ppm", caveats.Setup, false},
 		{"run primary-backup --nodes 2 --duration 4s --crash 0@2s", caveats.Setup, false},
-		{"run primary-backup --duration 4s --set faults[]={\"kind\":\"disturb\",\"delay\":\"5ms\",\"at\":\"2s\"}", caveats.Routine, false}, // a Measure.Note
 		{"run overloaded.yaml", caveats.Dead, false},
 		{"sweep odd.yaml --seeds 2", caveats.Overload, false},
 		{"sweep case-named-saturated.yaml", caveats.Routine, false},

@@ -118,7 +118,7 @@ func TestStressWithGaps(t *testing.T) {
 		writeGap(t, "cases: [follower-disk-slow]")
 		code, out := stress("--goal survives=follower-disk-slow")
 		require.Equal(t, exitUndecided, code)
-		require.Contains(t, out, "follower-disk-slow not modeled")
+		require.Contains(t, out, "Not modeled: follower-disk-slow.")
 		code, _ = stress("--goal survives=server")
 		require.Equal(t, exitPass, code)
 	})

@@ -42,11 +42,8 @@ func TestExam(t *testing.T) {
 		t.Logf("%d unjudged; %v", r.Unjudged, r.Mistakes)
 		require.True(t, r.Passed(), "%+v", r)
 		limit := r.Runs / 100
-		switch c.Name {
-		case "chord": // its swarm goes beyond the assumptions on purpose, and such a run is undecided
+		if c.Name == "chord" { // its swarm goes beyond the assumptions on purpose, and such a run is undecided
 			limit = r.Runs / 10
-		case "bully": // a swarm's run is undecided if its faults leave no quiet period, and it ends during an election
-			limit = r.Runs / 30
 		}
 		require.Less(t, r.Unjudged, limit)
 	})

@@ -64,6 +64,9 @@ func (o *Outcome) decideVerdicts(view sim.View) {
 			o.Verdicts = append(o.Verdicts, result.LeftModel(r)...)
 			continue
 		}
+		if r.Verdict == sim.Undecided && o.Plan.waivesLiveness(r.Name) {
+			continue
+		}
 		v := result.Verdict{Name: r.Name, Verdict: r.Verdict, Detail: propertyDetail(r), Cause: o.Account.Causes[r.Name]}
 		o.Verdicts = append(o.Verdicts, v)
 	}
@@ -83,6 +86,12 @@ func (o *Outcome) decideVerdicts(view sim.View) {
 	if o.Trace != nil && o.Plan.Scenario.Enables(CheckRecord) {
 		o.checkRecord()
 	}
+}
+
+// waivesLiveness reports whether a property is an invariant that stands for liveness, in an edited run. Such a run may end before
+// the property's deadline, which is also why it has no Eventually properties.
+func (p *Plan) waivesLiveness(name string) bool {
+	return p.edits != nil && slices.ContainsFunc(p.Config.Properties, func(q sim.Property) bool { return q.Name == name && q.Liveness })
 }
 
 // checkTiming checks that the network obeyed its timing model. A breach by the scenario's own faults says nothing against

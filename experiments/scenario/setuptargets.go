@@ -92,7 +92,12 @@ func (p *Plan) nodesHit(f *Fault, role string) (nodes []sim.NodeID) {
 		}
 		named := nodesOf(template)
 		actual := nodesOf(hit.Action)
-		place := slices.Index(named, fault.RoleNode(slices.Index(roles, role)))
+		placeholder := fault.RoleNode(slices.Index(roles, role))
+		if cut, isCut := template.(sim.Cut); isCut && slices.Contains(cut.To, placeholder) {
+			named = cut.To
+			actual = hit.Action.(sim.Cut).To
+		}
+		place := slices.Index(named, placeholder)
 		// A cut drops a node that would be on both of its sides, which shifts the later nodes.
 		if place == 0 || place > 0 && len(actual) == len(named) {
 			nodes = append(nodes, actual[place])

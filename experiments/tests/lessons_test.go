@@ -170,7 +170,7 @@ func TestLessonOfRaftWAN(t *testing.T) {
 			succeeded++
 		}
 	}
-	got := figuresIn(t, firstParagraph(o), `during partitions: in the whole run, # % of operations succeed`)
+	got := figuresIn(t, firstParagraph(o), `In this run, # % of operations succeed`)
 	require.InDelta(t, 100*succeeded/float64(len(o.History)), got[0], 1, "a few operations are pending at the end")
 	failures := figuresIn(t, firstParagraph(o), `Of the # failures`)[0]
 	require.InEpsilon(t, float64(len(o.History))*(1-got[0]/100), failures, 0.1)

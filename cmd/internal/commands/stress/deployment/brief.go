@@ -126,6 +126,9 @@ func (r *Results) Caveats() []string {
 	var caveats sharedTexts
 	for _, p := range r.Points {
 		caveats.add(p.Label, p.caveats(len(r.Points) > 1))
+		if len(r.Points) > 1 || r.Goal != nil { // otherwise the caption says enough about the margin
+			caveats.add(p.Label, p.marginSentences())
+		}
 	}
 	sentences := caveats.labeled(len(r.Points), "")
 	if names := r.unmodeledCases(); names != nil {
@@ -150,9 +153,6 @@ func (p *Point) caveats(isCompared bool) []string {
 		sentences = append(sentences[:min(len(sentences), 1)], p.point.fixedCopies(), p.failureSentence())
 	}
 	sentences = append(sentences, p.gapSentences(func(row *FurtherRow) bool { return row.Name == givenCase })...)
-	if isCompared { // otherwise the caption explains the margin
-		sentences = append(sentences, p.marginSentences()...)
-	}
 	if !isCompared && slices.ContainsFunc(p.shown(), (*Row).hasRange) {
 		sentences = append(sentences, rangeLegend)
 	}
