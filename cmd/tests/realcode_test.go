@@ -191,9 +191,9 @@ func TestCommandReadsGoFlags(t *testing.T) {
 	require.Contains(t, out, "mode strict")
 }
 
-func TestExcusedParallelFailureIsNoPass(t *testing.T) {
+func TestFinalizerExcusesNoFailureOfATestThatCanPass(t *testing.T) {
 	p := newProject(t, "parallel-excused")
-	require.Regexp(t, `TestWrite: in parallel with other tests, .*the store is read-only`, p.run(4, "lightcone test"))
+	require.Regexp(t, `(?s)TestWrite: .*only in parallel with other tests.*the store is read-only`, p.run(1, "lightcone test"))
 }
 
 func TestPackageThatRunsNoTestIsNoPass(t *testing.T) {
@@ -201,7 +201,7 @@ func TestPackageThatRunsNoTestIsNoPass(t *testing.T) {
 	require.Contains(t, p.run(4, "lightcone test"), "No test has run")
 	p.write("other/other_test.go", `package other; import "testing"; func TestOther(*testing.T) {}`)
 	require.Contains(t, p.run(4, "lightcone test ./..."), "TestMain exits before it runs any test")
-	p.write("store_test.go", `package store; import "testing"; func TestAll(t *testing.T) { t.Run("a", (*testing.T).SkipNow) }`)
+	p.write("store_test.go", `package store; import "testing"; func TestAll(t *testing.T) { t.SkipNow() }`)
 	require.Contains(t, p.run(4, "lightcone test ./..."), "Every test of example.com/store is skipped")
 }
 
