@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/text/prose"
 	"lightcone/internal/analysis/runlog"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 
