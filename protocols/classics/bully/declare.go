@@ -7,7 +7,6 @@ import (
 
 	"lightcone/protocols/classics/kit"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/internal/synchrony"
 	"lightcone/sim"
 )
 
@@ -75,6 +74,7 @@ func (p Params) settled() func(sim.View) error {
 		}
 		ids := kit.Where(v, func(q *Process) bool { return !q.Normal() || q.C != highest })
 		last.isOpen = ids != nil
+		last.isCalm = v.FaultsEnded()
 		calm := v.Now().Sub(since)
 		isDue := calm > 20*p.T
 		last.hasEvidence = last.hasEvidence || isDue || last.hasLatecomer && !last.isOpen
@@ -88,13 +88,14 @@ func (p Params) settled() func(sim.View) error {
 // lastElection keeps a run from passing if it ends during an election, unless earlier elections have tested the check.
 type lastElection struct {
 	isOpen       bool
+	isCalm       bool // false while a hunt injects faults; it may end such a run at any time
 	hasLatecomer bool // a node has started late or recovered
 	hasEvidence  bool // a deadline has passed, or all nodes have followed the highest after a latecomer arrived
 }
 
 // LastCheck is called by the engine when the run is over.
 func (l *lastElection) LastCheck() error {
-	if l.isOpen && !l.hasEvidence {
+	if l.isOpen && l.isCalm && !l.hasEvidence {
 		return endsTooSoon{}
 	}
 	return nil
@@ -110,7 +111,10 @@ func (endsTooSoon) Error() string {
 
 // assumptions returns the failure model. A round trip must fit in the timeout.
 func (p Params) assumptions() declare.Assumptions {
-	a := synchrony.Within(declare.Benign(), p.T/2, 1)
+	// A timer wins a tie with a message, so a message gets 99 % of its time. The rest is for two clocks that drift apart.
+	const driftInPPM = 5_000
+	oneWay := p.T / 2
+	a := declare.Benign().WithMaxDelay(oneWay - oneWay/100).WithMaxDrift(driftInPPM)
 	a.DelayParam = "timeout"
 	return a
 }
