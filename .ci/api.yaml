@@ -45,3 +45,4 @@ added:
   - experiments/scenario.Scenario.Decides
   - experiments/sweep.Sweep.DefaultDuration
   - models/sheet.Table.UnknownUnit
+  - protocols/classics/kit.Phase

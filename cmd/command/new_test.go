@@ -1,6 +1,9 @@
 package command
 
 import (
+	"go/parser"
+	"go/token"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,8 +16,10 @@ import (
 	"golang.org/x/mod/modfile"
 
 	"lightcone/cmd/internal/cli"
+	"lightcone/experiments/classics"
 	_ "lightcone/experiments/hunttest" // the generated modules import it
 	"lightcone/internal/testkit/tier"
+	papers "lightcone/protocols/classics"
 )
 
 func longer(t *testing.T) {
@@ -116,6 +121,36 @@ func TestNewRequiresOnlyWhatItNeeds(t *testing.T) {
 		go list -deps -f '{{with .Module}}{{.Path}}{{end}}' tool`)
 	used = regexp.MustCompile(`(?m)^go: downloading .*$`).ReplaceAllString(used, "")
 	require.ElementsMatch(t, slices.Compact(slices.Sorted(strings.FieldsSeq(used))), required)
+}
+
+// Go refuses an import of another module's internal package.
+func TestCopiesOfClassicsImportNoInternalPackage(t *testing.T) {
+	for _, c := range classics.All() {
+		files, err := fs.Glob(papers.Sources(), c.Folder+"/*.go")
+		require.NoError(t, err)
+		require.NotEmpty(t, files, c.Name)
+		for _, file := range files {
+			source, err := fs.ReadFile(papers.Sources(), file)
+			require.NoError(t, err)
+			parsed, err := parser.ParseFile(token.NewFileSet(), file, source, parser.ImportsOnly)
+			require.NoError(t, err)
+			for _, imported := range parsed.Imports {
+				require.NotContains(t, imported.Path.Value, "/internal/", file)
+			}
+		}
+	}
+}
+
+func TestNewFromEachClassicPassesItsTests(t *testing.T) {
+	longer(t)
+	for _, c := range classics.All() {
+		t.Run(c.Name, func(t *testing.T) {
+			dir := filepath.Join(t.TempDir(), "mine")
+			code, _, errs := lightcone(t, "new", dir, "--from", c.Name)
+			require.Equal(t, exitPass, code, errs)
+			succeeds(t, dir, "go test ./...")
+		})
+	}
 }
 
 // A copy of a classic passes, and fails once it is broken.

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/internal/setup/periodic"
 	"lightcone/protocols/classics/kit"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
@@ -18,7 +17,7 @@ type Params struct {
 	Beat time.Duration `yaml:"beat" jsonschema:"description=heartbeat interval; must be more than twice the longest delay"`
 	Bug  string        `yaml:"bug" jsonschema:"enum=,enum=read-anywhere,enum=head-replies,enum=no-resend,enum=ack-on-receipt,description=a bug to plant"`
 
-	Phase periodic.Phase `yaml:"phase" jsonschema:"enum=random,enum=aligned" jsonschema_description:"random: the heartbeats start at a random point of their interval; aligned: they start with the node, which is useful for staging one execution"`
+	Phase kit.Phase `yaml:"phase" jsonschema:"enum=random,enum=aligned" jsonschema_description:"random: the heartbeats start at a random point of their interval; aligned: they start with the node, which is useful for staging one execution"`
 }
 
 const (

@@ -8,9 +8,15 @@ import (
 	"fmt"
 	"iter"
 
+	"lightcone/internal/setup/periodic"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
+
+// Phase is the type of a parameter that says where periodic timers start: "aligned" with the node, which the zero value also
+// means, or at a "random" point of their period, which is the default in a scenario. Its method Elapsed(period, rand) returns
+// the part of the first period that counts as over. A copy of a classic in another module can name the type only here.
+type Phase = periodic.Phase
 
 // Up yields the processes of type P on the nodes that are up.
 func Up[P any](v sim.View) iter.Seq2[sim.NodeID, P] {
