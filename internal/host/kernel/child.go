@@ -8,6 +8,7 @@ import (
 
 	"lightcone/internal/host"
 	"lightcone/internal/host/launch"
+	"lightcone/internal/host/schedule"
 	"lightcone/sim"
 )
 
@@ -48,7 +49,11 @@ type child struct {
 
 	output    Output     // of the current event
 	recording *Recording // may be nil
+	decisions schedule.Decisions
 }
+
+// Decisions implements decider.
+func (c *child) Decisions() schedule.Decisions { return c.decisions }
 
 func newChild(p *process) *child {
 	m, n := p.m, p.node
@@ -69,6 +74,9 @@ func newChild(p *process) *child {
 	}
 	if d := m.cfg.Direction; d != nil {
 		s.Direction, _ = json.Marshal(d) // it has only plain data
+		if d.Record {
+			m.recorders = append(m.recorders, c)
+		}
 	}
 	return c
 }
@@ -262,6 +270,7 @@ func (c *child) applyEffects(r *reply) {
 	for _, choice := range r.Choices {
 		m.cfg.Chose(choice)
 	}
+	c.decisions = append(c.decisions, r.Decisions...)
 	for _, w := range r.Windows {
 		p.enters(w)
 	}

@@ -100,6 +100,9 @@ func (m *Machine) direct() {
 // Scheduler returns the scheduler of a node that is up, in a directed run.
 func (m *Machine) Scheduler(id sim.NodeID) *schedule.Scheduler { return m.nodes[id].process.scheduler }
 
+// decider has the decisions of one incarnation: its scheduler, or the child that runs it.
+type decider interface{ Decisions() schedule.Decisions }
+
 // Decisions returns the decisions of all incarnations, if Direction.Record is set. Their goroutines have different keys, so
 // the list is a script for the whole machine.
 func (m *Machine) Decisions() (all schedule.Decisions) {

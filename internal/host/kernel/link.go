@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"lightcone/internal/host"
+	"lightcone/internal/host/schedule"
 	"lightcone/internal/host/simfs"
 	"lightcone/sim"
 )
@@ -135,6 +136,8 @@ type rareEffects struct {
 	Choices []Choice
 	Hits    []hit
 	Listens []uint16 // TCP ports
+
+	Decisions schedule.Decisions // of this event, if Direction.Record is set
 
 	BusyLoop *BusyLoop
 

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"lightcone/internal/host"
-	"lightcone/internal/host/schedule"
 	"lightcone/internal/host/simfs"
 	"lightcone/sim"
 )
@@ -138,10 +137,10 @@ type Machine struct {
 	finishing   bool   // FinishCriticalSections is running
 	seed        uint64 // of the kernel's random streams
 	switchEvery int
-	decisions   uint64                // of the scheduler
-	points      uint64                // the switch points that all nodes have reached, in a directed run
-	recorders   []*schedule.Scheduler // of every incarnation, if Direction.Record is set
-	openers     []int32               // the process that opened each descriptor, from firstFD+1 on
+	decisions   uint64    // of the scheduler
+	points      uint64    // the switch points that all nodes have reached, in a directed run
+	recorders   []decider // of every incarnation, if Direction.Record is set
+	openers     []int32   // the process that opened each descriptor, from firstFD+1 on
 	memory      addressSpace
 	restarts    int       // of all nodes
 	content     uint32    // a checksum of all scheduling decisions and all bytes sent

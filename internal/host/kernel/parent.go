@@ -32,6 +32,7 @@ type parent struct {
 	lastID    uint64
 	logged    int
 	chosen    int
+	decided   int           // the recorded decisions that the parent has
 	traps     int           // in this event
 	busySince time.Duration // the CPU time when watchSpin first looked in this event
 	cpu       int
@@ -186,6 +187,7 @@ func (up *parent) step(afterEvent func(Caller)) {
 		m.Fail(foreignFailure(id, p.node.id))
 	}
 	up.reportStreams()
+	up.reportDecisions()
 	r.Changes = p.node.fs.TakeChanges()
 	r.Counters = p.counters()
 	r.Content = m.content
@@ -378,6 +380,17 @@ func (up *parent) chose(c Choice) {
 		c.Site = up.p.siteOfGoroutine(c.handle).line
 	}
 	up.reply.Choices = append(up.reply.Choices, c)
+}
+
+// reportDecisions adds the scheduler's new decisions to the reply. They are final once no goroutine is ready.
+func (up *parent) reportDecisions() {
+	if up.p.scheduler == nil {
+		return
+	}
+	if all := up.p.scheduler.Decisions(); len(all) > up.decided {
+		up.reply.Decisions = all[up.decided:]
+		up.decided = len(all)
+	}
 }
 
 // exit reports the end of the process. As on Linux, its connections close after the data that it has written.
