@@ -34,22 +34,30 @@ func huntUntil(t *testing.T, left time.Duration, setup func(*cluster)) *recorder
 }
 
 func TestHuntReportsItsFailureBeforeTheTestTimesOut(t *testing.T) {
-	report := huntUntil(t, 5*time.Second, broken).errors
+	inBothPlaces(t, testFailureBeforeTheTimeout)
+}
+
+func testFailureBeforeTheTimeout(t *testing.T, place placer) {
+	report := huntUntil(t, 5*time.Second, place(broken)).errors
 	if !strings.Contains(report, "replay: ") { // a busy machine may finish no run in the first two seconds
-		report = huntUntil(t, time.Minute, broken).errors
+		report = huntUntil(t, time.Minute, place(broken)).errors
 	}
 	require.Regexp(t, `(?s)"works".*replay: .*the hunt stopped after \d+ runs`, report)
 }
 
-func TestHuntThatTheTimeoutCutsShortDoesNotPass(t *testing.T) {
-	r := huntUntil(t, time.Second, alone(func() {}))
+func TestHuntThatTheTimeoutCutsShortDoesNotPass(t *testing.T) { inBothPlaces(t, testHuntCutShort) }
+
+func testHuntCutShort(t *testing.T, place placer) {
+	r := huntUntil(t, time.Second, place(alone(func() {})))
 	require.Contains(t, r.errors, "the hunt stopped after")
 	require.NotContains(t, r.logs, "passed")
 }
 
-func TestMinimizingStopsBeforeTheTestTimesOut(t *testing.T) {
+func TestMinimizingStopsBeforeTheTestTimesOut(t *testing.T) { inBothPlaces(t, testMinimizingCutShort) }
+
+func testMinimizingCutShort(t *testing.T, place placer) {
 	replayAs(t, t.Name(), 0)
-	report := huntUntil(t, time.Second, broken).errors
+	report := huntUntil(t, time.Second, place(broken)).errors
 	require.Regexp(t, `(?s)"works".*replay: .*minimizing stopped early`, report)
 	require.NotContains(t, report, "Minimized")
 }

@@ -59,8 +59,10 @@ func staleCache(c *cluster) {
 	}))
 }
 
-func TestHuntFindsAndShrinksAParticularOrder(t *testing.T) {
-	report := hunt(t, 60, staleCache).errors
+func TestHuntFindsAndShrinksAParticularOrder(t *testing.T) { inBothPlaces(t, testParticularOrder) }
+
+func testParticularOrder(t *testing.T, place placer) {
+	report := hunt(t, 60, place(staleCache)).errors
 	require.Contains(t, report, `"fresh cache" violated`)
 	require.Regexp(t, `Minimized: no faults, \d+ scheduling choices? (→ [12]|\(none removed\)),`, report)
 	require.Regexp(t, `a goroutine on app is (preempted|delayed by \S+) at directed_test.go:\d+`, report)
@@ -98,14 +100,18 @@ func lateStore(c *cluster) {
 }
 
 func TestHuntShrinksToTheDelayThatMattersAndReplaysIt(t *testing.T) {
-	found := hunt(t, 70, lateStore).errors
+	inBothPlaces(t, testDelayThatMatters)
+}
+
+func testDelayThatMatters(t *testing.T, place placer) {
+	found := hunt(t, 70, place(lateStore)).errors
 	require.Regexp(t, `with Cluster.Stall=\S+\n(.*\n)* +\S+ a goroutine on db is delayed by \S+ at directed_test.go:\d+`, found)
 	require.Regexp(t, `Critical event at 1(\.\d+)?s`, found, "reruns from before the first write must draw new delays")
 
 	repro := capture(t, found, `-sim.repro=(\S+)`)
 	require.Contains(t, string(must(os.ReadFile(repro))), `"strategy"`)
 	setFlag(t, "sim.repro", repro)
-	replayed := record(t, 1, lateStore).errors
+	replayed := record(t, 1, place(lateStore)).errors
 	require.Contains(t, replayed, "digest "+capture(t, found, `digest (\w+)`))
 }
 
@@ -180,8 +186,10 @@ func TestNodesDrawDifferentRandomNumbersInAHunt(t *testing.T) {
 	}).errors)
 }
 
-func TestPollingForADelayedGoroutineIsNoSpinLoop(t *testing.T) {
-	r := hunt(t, 30, alone(func() {
+func TestPollingForADelayedGoroutineIsNoSpinLoop(t *testing.T) { inBothPlaces(t, testPollingInAHunt) }
+
+func testPollingInAHunt(t *testing.T, place placer) {
+	r := hunt(t, 30, place(alone(func() {
 		echo := make(chan bool)
 		go func() {
 			for range echo {
@@ -196,22 +204,24 @@ func TestPollingForADelayedGoroutineIsNoSpinLoop(t *testing.T) {
 				}
 			}
 		}
-	}))
+	})))
 	require.Empty(t, r.errors)
 }
 
-func TestSpinLoopIsReportedUnderAStrategy(t *testing.T) {
+func TestSpinLoopIsReportedUnderAStrategy(t *testing.T) { inBothPlaces(t, testSpinLoopUnderAStrategy) }
+
+func testSpinLoopUnderAStrategy(t *testing.T, place placer) {
 	repro := filepath.Join(t.TempDir(), "repro.json")
 	require.NoError(t, os.WriteFile(repro, fmt.Appendf(nil, `{"format": "lightcone kept 2", "test": %q, "seed": 1,
 		"run": {"strategy": {"order": "pos"}}}`, t.Name()), 0o644))
 	setFlag(t, "sim.repro", repro)
-	fails(t, 1, func(c *cluster) {
+	fails(t, 1, place(func(c *cluster) {
 		c.SpinLimit = 100 * time.Millisecond
 		c.Client("solo", does(func() {
 			for never := new(atomic.Bool); !never.Load(); {
 			}
 		}))
-	}, "spin loop\n.*virtual time cannot advance on solo", `directed_test.go:\d+`)
+	}), "spin loop\n.*virtual time cannot advance on solo", `directed_test.go:\d+`)
 }
 
 func TestHuntRaisesNoFalseAlarmAboutWhatNodesShare(t *testing.T) {
@@ -227,7 +237,11 @@ func TestHuntRaisesNoFalseAlarmAboutWhatNodesShare(t *testing.T) {
 }
 
 func TestNodeThatCrashesWhileItPrintsBlocksNoOther(t *testing.T) {
-	require.Empty(t, hunt(t, 20, func(c *cluster) {
+	inBothPlaces(t, testCrashWhilePrinting)
+}
+
+func testCrashWhilePrinting(t *testing.T, place placer) {
+	require.Empty(t, hunt(t, 20, place(func(c *cluster) {
 		c.Stall = time.Millisecond // for the seeds that run the cluster as written
 		c.Node("server", does(func() {
 			for {
@@ -244,5 +258,5 @@ func TestNodeThatCrashesWhileItPrintsBlocksNoOther(t *testing.T) {
 			crashes = append(crashes, at(d, sim.Crash{}), at(d+time.Millisecond, sim.Recover{}))
 		}
 		c.Faults = schedule(crashes...)
-	}).errors)
+	})).errors)
 }

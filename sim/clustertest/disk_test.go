@@ -121,7 +121,11 @@ func storeNamed(name string) store {
 }
 
 func TestFailureNamesTheModelsUnderWhichItHappens(t *testing.T) {
-	fails(t, 10, func(c *cluster) {
+	inBothPlaces(t, testModelsOfAFailure)
+}
+
+func testModelsOfAFailure(t *testing.T, place placer) {
+	fails(t, 10, place(func(c *cluster) {
 		c.FileSystem = clustertest.POSIX
 		acrossCrash(c, func() {
 			writeSynced("state", "old")
@@ -134,7 +138,7 @@ func TestFailureNamesTheModelsUnderWhichItHappens(t *testing.T) {
 				clustertest.Fail("replaced", "found %q", got)
 			}
 		})
-	}, `File systems: fails under ordered, writeback and posix; not seen in 50 reruns under ext4, which is no proof\n`,
+	}), `File systems: fails under ordered, writeback and posix; not seen in 50 reruns under ext4, which is no proof\n`,
 		`ext4 0 of 50, ordered 3 of \d+`)
 }
 
@@ -148,9 +152,13 @@ func TestHuntTriesKillsAndSyncErrors(t *testing.T) {
 }
 
 func TestHuntTriesWeakerModelsAndMinimizesToTheStrongest(t *testing.T) {
+	inBothPlaces(t, testHuntOfWeakerModels)
+}
+
+func testHuntOfWeakerModels(t *testing.T, place placer) {
 	s := storeNamed("one append without checksum")
 	s.save = appendAgain // has the same bug, but survives a failed sync
-	report := hunt(t, 30, crashing(s, 10, "", failRecovery)).errors
+	report := hunt(t, 30, place(crashing(s, 10, "", failRecovery))).errors
 	require.Regexp(t, `with Cluster.FileSystem="writeback"\n(.*\n)*.* crash db: lost \d+ unsynced bytes of /data/log, leaving`, report)
 	require.Contains(t, report, "File systems: fails under writeback and posix; not seen in 50 reruns under ext4 and ordered")
 	repro := regexp.MustCompile(`-sim.repro=(\S+)`).FindStringSubmatch(report)[1]
@@ -166,17 +174,21 @@ func TestHuntKeepsAChosenModel(t *testing.T) {
 }
 
 func TestKillKeepsThePageCacheUntilThePowerFails(t *testing.T) {
+	inBothPlaces(t, testPageCacheAfterAKill)
+}
+
+func testPageCacheAfterAKill(t *testing.T, place placer) {
 	write := func() { must(0, os.WriteFile("f", []byte("unsynced"), 0o644)) }
 	kill := at(time.Second, clustertest.Kill{})
 	t.Run("kill", func(t *testing.T) {
-		passes(t, 10, func(c *cluster) {
+		passes(t, 10, place(func(c *cluster) {
 			acrossCrash(c, write, func() { require.Equal(t, "unsynced", string(must(os.ReadFile("f")))) }, kill)
-		})
+		}))
 	})
 	t.Run("power failure while down", func(t *testing.T) {
-		fails(t, 10, func(c *cluster) {
+		fails(t, 10, place(func(c *cluster) {
 			acrossCrash(c, write, func() { must(os.ReadFile("f")) }, kill, at(1500*time.Millisecond, sim.Crash{}))
-		}, `crash solo: undid the creation of /data/f`)
+		}), `crash solo: undid the creation of /data/f`)
 	})
 }
 
@@ -188,8 +200,10 @@ func TestKeptCaseStoresKillsAndFailedSyncs(t *testing.T) {
 	}, `kept case`, `fail the next sync of db\n.* kill db; 21ms recover db\n.* crash db: .*whose sync had failed`)
 }
 
-func TestSyncAfterAKillCoversTheInterruptedOne(t *testing.T) {
-	passes(t, 10, func(c *cluster) {
+func TestSyncAfterAKillCoversTheInterruptedOne(t *testing.T) { inBothPlaces(t, testSyncAfterAKill) }
+
+func testSyncAfterAKill(t *testing.T, place placer) {
+	passes(t, 10, place(func(c *cluster) {
 		c.Disk = sim.LatentDisk{Min: time.Second}
 		c.Faults = schedule(
 			at(500*time.Millisecond, clustertest.Kill{}), at(600*time.Millisecond, sim.Recover{}),
@@ -204,21 +218,27 @@ func TestSyncAfterAKillCoversTheInterruptedOne(t *testing.T) {
 			}
 			require.Equal(t, "data", string(must(os.ReadFile("f"))))
 		}))
-	})
+	}))
 }
 
 func TestGivingUpAfterAFailedSyncIsNoFailure(t *testing.T) {
+	inBothPlaces(t, testGivingUpAfterAFailedSync)
+}
+
+func testGivingUpAfterAFailedSync(t *testing.T, place placer) {
 	for name, giveUp := range map[string]func(error) error{
 		"error": func(err error) error { return err },
 		"panic": func(err error) error { panic(err) },
 		"exit":  func(error) error { os.Exit(1); return nil },
 	} {
 		t.Run(name, func(t *testing.T) {
-			passes(t, 1, func(c *cluster) {
-				restarted := sometimes(c, "restarted")
+			passes(t, 1, place(func(c *cluster) {
+				reportRestart := sometimesReported(c, "restarted")
 				c.Faults = schedule(at(time.Second, clustertest.FailSync{}))
 				c.Node("db", func() error {
-					restarted.Store(clustertest.Now() > 0)
+					if hasRestarted() {
+						reportRestart()
+					}
 					time.Sleep(2 * time.Second)
 					if err := createFile(1); err != nil {
 						require.ErrorIs(t, err, syscall.EIO)
@@ -226,7 +246,7 @@ func TestGivingUpAfterAFailedSyncIsNoFailure(t *testing.T) {
 					}
 					return nil
 				})
-			})
+			}))
 		})
 	}
 }
@@ -260,10 +280,12 @@ func TestConnectionToACrashedNodeDoesNotRetainItsFiles(t *testing.T) {
 	})
 }
 
-func TestSynchronousWriteSyncsOnlyItsOwnPages(t *testing.T) {
+func TestSynchronousWriteSyncsOnlyItsOwnPages(t *testing.T) { inBothPlaces(t, testSynchronousWrite) }
+
+func testSynchronousWrite(t *testing.T, place placer) {
 	const far = 1 << 16
-	passes(t, 20, func(c *cluster) {
-		lost := sometimes(c, "the other page is lost")
+	passes(t, 20, place(func(c *cluster) {
+		reportLoss := sometimesReported(c, "the other page is lost")
 		write := func() {
 			plain := must(os.Create("f"))
 			plain.Write(make([]byte, far+1))
@@ -274,12 +296,18 @@ func TestSynchronousWriteSyncsOnlyItsOwnPages(t *testing.T) {
 		acrossCrash(c, write, func() {
 			data := must(os.ReadFile("f"))
 			require.EqualValues(t, 1, data[0])
-			lost.Store(data[far] == 0)
+			if data[far] == 0 {
+				reportLoss()
+			}
 		}, at(time.Second, sim.Crash{}))
-	})
+	}))
 }
 
 func TestAFailedSyncExcusesNoRuntimeErrorAndNoClient(t *testing.T) {
+	inBothPlaces(t, testFailuresAfterAFailedSync)
+}
+
+func testFailuresAfterAFailedSync(t *testing.T, place placer) {
 	failSync := func() error {
 		time.Sleep(time.Second)
 		f := must(os.Create("f"))
@@ -288,19 +316,19 @@ func TestAFailedSyncExcusesNoRuntimeErrorAndNoClient(t *testing.T) {
 	}
 	faults := schedule(at(time.Millisecond, clustertest.FailSync{}))
 	t.Run("runtime error", func(t *testing.T) {
-		fails(t, 1, func(c *cluster) {
+		fails(t, 1, place(func(c *cluster) {
 			c.Node("db", does(func() {
 				if err := failSync(); err != nil {
 					_ = err.(*os.LinkError)
 				}
 			}))
 			c.Faults = faults
-		}, "panic: interface conversion")
+		}), "panic: interface conversion")
 	})
 	t.Run("client", func(t *testing.T) {
-		fails(t, 1, func(c *cluster) {
+		fails(t, 1, place(func(c *cluster) {
 			c.Client("client", failSync)
 			c.Faults = faults
-		}, "main returned an error")
+		}), "main returned an error")
 	})
 }

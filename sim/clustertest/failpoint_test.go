@@ -65,22 +65,24 @@ func compacting(careless bool) func(*cluster) {
 	}
 }
 
-func TestHuntCutsThePowerBetweenTwoRareCalls(t *testing.T) {
+func TestHuntCutsThePowerBetweenTwoRareCalls(t *testing.T) { inBothPlaces(t, testRareWindow) }
+
+func testRareWindow(t *testing.T, place placer) {
 	t.Run("careless", func(t *testing.T) {
 		seeds := 500 // about one in a hundred fails
 		if tier.IsFull() {
 			seeds = 1500
 		}
-		report := hunt(t, seeds, compacting(true)).errors
+		report := hunt(t, seeds, place(compacting(true))).errors
 		require.Regexp(t, `db: (power failure|kill) after Remove at failpoint_test.go:\d+, before Rename at failpoint_test.go:\d+`, report)
 		require.NotContains(t, report, sim.Nondeterminism.String())
 	})
-	t.Run("correct", func(t *testing.T) { require.Empty(t, hunt(t, 60, compacting(false)).errors) })
+	t.Run("correct", func(t *testing.T) { require.Empty(t, hunt(t, 60, place(compacting(false))).errors) })
 }
 
 // busyPair has a server that keeps writing a file and a connection, and that reports what it notices. It is armed 25
 // times in the first 50 seconds.
-func busyPair(how string, ownProcess bool, notice func(what string)) func(*cluster) {
+func busyPair(how string, notice func(what string)) func(*cluster) {
 	return func(c *cluster) {
 		server := c.Node("server", func() error {
 			if clustertest.Now() > 0 {
@@ -107,9 +109,6 @@ func busyPair(how string, ownProcess bool, notice func(what string)) func(*clust
 				}
 			}
 		})
-		if ownProcess {
-			c.OwnProcess(server)
-		}
 		c.Node("sink", serving(func(conn net.Conn) {
 			for b := make([]byte, 1000); ; {
 				before := time.Now()
@@ -134,7 +133,9 @@ func armedInOddSeconds(node sim.NodeID, how string) (armings sim.Schedule) {
 	return armings
 }
 
-func TestEveryFailpointHasItsEffect(t *testing.T) {
+func TestEveryFailpointHasItsEffect(t *testing.T) { inBothPlaces(t, testEffectsOfFailpoints) }
+
+func testEffectsOfFailpoints(t *testing.T, place placer) {
 	for how, want := range map[string]struct{ noticed, reported string }{
 		sim.FailpointCrash: {"restart", "power failure after"},
 		sim.FailpointKill:  {"restart", "kill after"},
@@ -144,28 +145,25 @@ func TestEveryFailpointHasItsEffect(t *testing.T) {
 		sim.FailpointReset: {"reset", "reset of the connection to sink"},
 		sim.FailpointStall: {"silence", "stall of the connection to sink"},
 	} {
-		for _, ownProcess := range []bool{false, true} {
-			if ownProcess && how != sim.FailpointCrash && how != sim.FailpointPause {
-				continue // the others take no other path between the processes
-			}
-			t.Run(fmt.Sprint(how, " ", ownProcess), func(t *testing.T) {
-				notice := func(what string) { clustertest.Fail(what, "noticed") }
-				fails(t, 2, busyPair(how, ownProcess, notice),
-					`"`+want.noticed+`" violated`, `server: `+want.reported+`.* at failpoint_test.go:\d+`)
-			})
-		}
+		t.Run(how, func(t *testing.T) {
+			notice := func(what string) { clustertest.Fail(what, "noticed") }
+			fails(t, 2, place(busyPair(how, notice)),
+				`"`+want.noticed+`" violated`, `server: `+want.reported+`.* at failpoint_test.go:\d+`)
+		})
 	}
 }
 
-func TestEffectsEndWithTheFailpoints(t *testing.T) {
+func TestEffectsEndWithTheFailpoints(t *testing.T) { inBothPlaces(t, testEndOfEffects) }
+
+func testEndOfEffects(t *testing.T, place placer) {
 	for _, how := range sim.FailpointEffects() {
 		t.Run(how, func(t *testing.T) {
-			passes(t, 2, busyPair(how, false, func(what string) {
+			passes(t, 2, place(busyPair(how, func(what string) {
 				// The server is armed in the odd seconds. TCP needs its backoff after a stall.
 				if now := time.Duration(clustertest.Now()); now%(2*time.Second) > 50*time.Millisecond && now/time.Second%2 == 0 && what != "silence" {
 					clustertest.Fail(what, "noticed at %v", now)
 				}
-			}))
+			})))
 		})
 	}
 }
@@ -202,7 +200,9 @@ func halfUpdated(how string, saves bool, restarted func(saved []byte)) func(*clu
 	}
 }
 
-func TestLateCrashKeepsAHalfUpdatedState(t *testing.T) {
+func TestLateCrashKeepsAHalfUpdatedState(t *testing.T) { inBothPlaces(t, testLateCrash) }
+
+func testLateCrash(t *testing.T, place placer) {
 	check := func(saved []byte) {
 		if len(saved) == 2 && saved[0] == saved[1]+1 {
 			clustertest.Fail("the index matches the data", "%v", saved)
@@ -210,30 +210,31 @@ func TestLateCrashKeepsAHalfUpdatedState(t *testing.T) {
 	}
 	for how, text := range map[string]string{sim.FailpointLateCrash: "power failure", sim.FailpointLateKill: "kill"} {
 		t.Run(how, func(t *testing.T) {
-			fails(t, 20, halfUpdated(how, true, check), `db: `+text+` during the delay before Add at failpoint_test.go:\d+`)
+			fails(t, 20, place(halfUpdated(how, true, check)), `db: `+text+` during the delay before Add at failpoint_test.go:\d+`)
 		})
 	}
 	t.Run("a crash at a system call misses it", func(t *testing.T) {
-		passes(t, 20, halfUpdated(sim.FailpointCrash, true, check))
+		passes(t, 20, place(halfUpdated(sim.FailpointCrash, true, check)))
 	})
 }
 
 func TestLateCrashIsLeftOutIfNoFileChanges(t *testing.T) {
-	passes(t, 10, halfUpdated(sim.FailpointLateCrash, false, func([]byte) { clustertest.Fail("no restart", "restarted") }))
+	inBothPlaces(t, testLateCrashWithoutChanges)
+}
+
+func testLateCrashWithoutChanges(t *testing.T, place placer) {
+	passes(t, 10, place(halfUpdated(sim.FailpointLateCrash, false, func([]byte) { clustertest.Fail("no restart", "restarted") })))
 }
 
 // acknowledging has a server that saves a count ten times a second, and sends to a peer during each sync. If early is set,
 // that counts as an acknowledgment. It is armed 25 times.
 func acknowledging(early bool) func(*cluster) {
 	return func(c *cluster) {
-		var acknowledged atomic.Int64
 		db := c.Node("db", func() error {
 			f := must(os.OpenFile("log", os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644))
 			syncDir()
 			saved := must(f.Stat()).Size()
-			if saved < acknowledged.Load() {
-				clustertest.Fail("acknowledged writes survive", "%d of %d", saved, acknowledged.Load())
-			}
+			reportRecovered(saved)
 			conn := must(net.Dial("udp", "peer:80"))
 			for range time.Tick(100 * time.Millisecond) {
 				must(f.Write([]byte("x")))
@@ -243,13 +244,14 @@ func acknowledging(early bool) func(*cluster) {
 				time.Sleep(time.Nanosecond) // the sync has begun
 				conn.Write([]byte("x"))
 				if early {
-					acknowledged.Store(saved)
+					reportAcknowledged(saved)
 				}
 				must(0, <-synced)
-				acknowledged.Store(saved)
+				reportAcknowledged(saved)
 			}
 			return nil
 		})
+		checkDurability(c, "acknowledged writes survive", db)
 		c.Node("peer", does(func() {}))
 		c.Duration = 52 * time.Second
 		c.Faults = []sim.Fault{armedInOddSeconds(db, sim.FailpointCrashInSync)}
@@ -257,9 +259,17 @@ func acknowledging(early bool) func(*cluster) {
 }
 
 func TestCrashInSyncLosesAnEarlyAcknowledgment(t *testing.T) {
-	fails(t, 1, acknowledging(true), "acknowledged writes survive", `db: power failure during a sync, after Write at failpoint_test.go:\d+`)
+	inBothPlaces(t, testEarlyAcknowledgment)
+}
+
+func testEarlyAcknowledgment(t *testing.T, place placer) {
+	fails(t, 1, place(acknowledging(true)), "acknowledged writes survive", `db: power failure during a sync, after Write at failpoint_test.go:\d+`)
 }
 
 func TestCrashInSyncLosesNothingThatWasSynced(t *testing.T) {
-	passes(t, 3, acknowledging(false))
+	inBothPlaces(t, testAcknowledgmentAfterSync)
+}
+
+func testAcknowledgmentAfterSync(t *testing.T, place placer) {
+	passes(t, 3, place(acknowledging(false)))
 }

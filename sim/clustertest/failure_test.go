@@ -126,6 +126,18 @@ func TestFailures(t *testing.T) {
 				return nil
 			})
 		}, []string{`invariant "small" violated: n is 3`, "virtual time 3s"}},
+		"invariant of the world": {func(c *cluster) {
+			server := c.Node("server", does(func() {
+				time.Sleep(3 * time.Second)
+				clustertest.SetRole("leader", "")
+			}))
+			c.Property(sim.Property{Name: "follows", Check: func(v sim.View) error {
+				if slices.Contains(v.Holders("leader"), server) {
+					return errors.New("it leads")
+				}
+				return nil
+			}})
+		}, []string{`invariant "follows" violated: it leads`, "virtual time 3s"}},
 		"final check": {func(c *cluster) {
 			c.Node("server", does(func() {}))
 			c.Finally("done", func() error { return errors.New("not done") })
@@ -346,12 +358,10 @@ func testUseAfterClose(t *testing.T, place placer) {
 
 // forgetful fails if its node has restarted.
 func forgetful(c *cluster) {
-	started := false
 	c.Node("db", func() error {
-		if started {
+		if hasRestarted() {
 			return errors.New("restarted")
 		}
-		started = true
 		return nil
 	})
 	c.Node("other", does(func() {}))
@@ -378,10 +388,12 @@ func capture(t *testing.T, text, pattern string) string {
 	return regexp.MustCompile(pattern).FindStringSubmatch(text)[1]
 }
 
-func TestMinimizeAndReplay(t *testing.T) {
+func TestMinimizeAndReplay(t *testing.T) { inBothPlaces(t, testMinimizeAndReplay) }
+
+func testMinimizeAndReplay(t *testing.T, place placer) {
 	long.Only(t, "builds the simulated runtime")
 	r := &recorder{TB: t}
-	clustertest.RunN(r, 10, forgetful)
+	clustertest.RunN(r, 10, place(forgetful))
 	report := r.errors
 	capture(t, report, `(Minimized: .*1.*)\n +\S+ crash db; \S+ recover db\n`)
 	digest := capture(t, report, `digest (\w+)`)
@@ -390,20 +402,22 @@ func TestMinimizeAndReplay(t *testing.T) {
 		require.FileExists(t, name+".log")
 	}
 
-	setFlag(t, "sim.seed", capture(t, report, `replay: go test (?:-race )?-run "\^TestMinimizeAndReplay\$" ./sim/clustertest --sim.seed=(\d+)`))
+	setFlag(t, "sim.seed", capture(t, report, `replay: go test (?:-race )?-run "\^TestMinimizeAndReplay\$/\^\w+\$" ./sim/clustertest --sim.seed=(\d+)`))
 	if strings.Contains(report, "-sim.faults") {
 		setFlag(t, "sim.faults", capture(t, report, `-sim.faults=(\S+)`))
 	}
 	setFlag(t, "sim.v", "true")
 	r.errors = ""
-	clustertest.Run(r, forgetful)
+	clustertest.Run(r, place(forgetful))
 	require.Contains(t, r.errors, digest)
 	require.Contains(t, r.logs, "db crashes")
 }
 
-func TestSurveyDoesNotMinimize(t *testing.T) {
+func TestSurveyDoesNotMinimize(t *testing.T) { inBothPlaces(t, testSurvey) }
+
+func testSurvey(t *testing.T, place placer) {
 	setFlag(t, "sim.survey", "true")
-	require.NotContains(t, fails(t, 10, forgetful, "crash db", `\d+ of 10 seeds failed`), "Minimized")
+	require.NotContains(t, fails(t, 10, place(forgetful), "crash db", `\d+ of 10 seeds failed`), "Minimized")
 }
 
 // fixed has the nodes of forgetful, without its bug.
@@ -432,50 +446,59 @@ func printed(t *testing.T, f func()) string {
 	return string(must(os.ReadFile(file.Name())))
 }
 
-func TestReproThatPassesSaysThatItsRunHasChanged(t *testing.T) {
+func TestReproThatPassesSaysThatItsRunHasChanged(t *testing.T) { inBothPlaces(t, testChangedRun) }
+
+func testChangedRun(t *testing.T, place placer) {
 	file := filepath.Join(t.TempDir(), "repro.json")
 	repro := harness.Kept{Test: t.Name(), Symptom: "main returned an error", Digest: "0", Kernel: kernel.Version}
 	require.NoError(t, repro.Write(file))
 	setFlag(t, "sim.repro", file)
-	output := printed(t, func() { passes(t, 1, fixed) })
+	output := printed(t, func() { passes(t, 1, place(fixed)) })
 	require.Regexp(t, `undecided: .*does not record(.*\n)+ +the run differs from the saved one.*\n`+searchAgain, output)
 }
 
 func TestPackageVariablesAreASuspectOnlyAfterARestart(t *testing.T) {
 	const suspect = "package variables survive a crash"
 	t.Run("restart", func(t *testing.T) { fails(t, 10, forgetful, suspect) })
+	t.Run("restart in a process of its own", func(t *testing.T) {
+		require.NotContains(t, fails(t, 10, inOwnProcesses(forgetful)), suspect)
+	})
 	t.Run("no restart", func(t *testing.T) {
 		require.NotContains(t, fails(t, 1, alone(func() { panic("at once") })), suspect)
 	})
 }
 
-func TestKeptCase(t *testing.T) {
+func TestKeptCase(t *testing.T) { inBothPlaces(t, testKeptCase) }
+
+func testKeptCase(t *testing.T, place placer) {
 	long.Only(t, "builds the simulated runtime")
 	r := &recorder{TB: t}
 	setFlag(t, "sim.keep", "true")
-	clustertest.RunN(r, 10, forgetful)
+	clustertest.RunN(r, 10, place(forgetful))
 	if file := capture(t, r.errors, `kept: (\S+)`); file != "" {
 		defer os.Remove(filepath.Dir(file))
 		defer os.Remove(file)
 	}
-	require.NotContains(t, printed(t, func() { clustertest.RunN(r, 1, fixed) }), "its run has changed")
+	require.NotContains(t, printed(t, func() { clustertest.RunN(r, 1, place(fixed)) }), "its run has changed")
 	r.errors = ""
-	clustertest.RunN(r, 1, func(c *cluster) {
+	clustertest.RunN(r, 1, place(func(c *cluster) {
 		forgetful(c)
 		c.Faults = nil
-	})
-	require.Regexp(t, `^kept case testdata/kept/TestKeptCase-seed-\d+.json: seed \d+: violation\n.*restarted`, r.errors)
+	}))
+	require.Regexp(t, `^kept case testdata/kept/TestKeptCase\S+-seed-\d+.json: seed \d+: violation\n.*restarted`, r.errors)
 }
 
-func TestPollingTheClockTakesVirtualTime(t *testing.T) {
-	passes(t, 2, alone(func() {
+func TestPollingTheClockTakesVirtualTime(t *testing.T) { inBothPlaces(t, testPollingTheClock) }
+
+func testPollingTheClock(t *testing.T, place placer) {
+	passes(t, 2, place(alone(func() {
 		start := time.Now()
 		for time.Since(start) < time.Second {
 		}
 		if waited := time.Since(start); waited > time.Second+2*time.Millisecond {
 			clustertest.Fail("the wait is about as long as asked for", "%v", waited)
 		}
-	}))
+	})))
 }
 
 func TestManyReadingsOfTheClockTakeLittleVirtualTime(t *testing.T) {

@@ -121,21 +121,26 @@ func testEffectsOfFaults(t *testing.T, place placer) {
 }
 
 func TestAnUnsupportedFaultOnARoleIsRefused(t *testing.T) {
-	fails(t, 1, func(c *cluster) {
-		c.Faults = schedule(at(0, fault.ByRole{Text: "fail requests of leader with 1"}))
-		c.Node("a", does(func() { clustertest.SetRole("leader", "") }))
-	}, "is not supported")
+	inBothPlaces(t, testUnsupportedFaultOnARole)
 }
 
-func TestChaosWorksOnOneServer(t *testing.T) {
-	passes(t, 5, func(c *cluster) {
-		starts := 0
-		restarted := sometimes(c, "restarted")
+func testUnsupportedFaultOnARole(t *testing.T, place placer) {
+	fails(t, 1, place(func(c *cluster) {
+		c.Faults = schedule(at(0, fault.ByRole{Text: "fail requests of leader with 1"}))
+		c.Node("a", does(func() { clustertest.SetRole("leader", "") }))
+	}), "is not supported")
+}
+
+func TestChaosWorksOnOneServer(t *testing.T) { inBothPlaces(t, testChaosOnOneServer) }
+
+func testChaosOnOneServer(t *testing.T, place placer) {
+	passes(t, 5, place(func(c *cluster) {
+		reportRestart := sometimesReported(c, "restarted")
 		c.Node("a", does(func() {
-			if starts++; starts > 1 {
-				restarted.Store(true)
+			if hasRestarted() {
+				reportRestart()
 			}
 		}))
 		c.Faults = []sim.Fault{fault.Chaos(time.Second, c.Servers())}
-	})
+	}))
 }

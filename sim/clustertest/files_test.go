@@ -71,25 +71,31 @@ func TestNodesHaveTheirOwnFiles(t *testing.T) {
 	})
 }
 
-func TestCrashLosesOrTearsUnsyncedData(t *testing.T) {
+func TestCrashLosesOrTearsUnsyncedData(t *testing.T) { inBothPlaces(t, testUnsyncedData) }
+
+func testUnsyncedData(t *testing.T, place placer) {
 	unsynced := strings.Repeat("unsynced", 100)
-	passes(t, 40, func(c *cluster) {
-		lost, torn, kept := sometimes(c, "lost"), sometimes(c, "torn"), sometimes(c, "kept")
+	passes(t, 40, place(func(c *cluster) {
+		reportOfLength := map[int]func(){
+			7:                 sometimesReported(c, "lost"),
+			512:               sometimesReported(c, "torn"),
+			7 + len(unsynced): sometimesReported(c, "kept"),
+		}
 		acrossCrash(c, func() {
 			writeSynced("log", "synced ")
 			must(must(os.OpenFile("log", os.O_APPEND|os.O_WRONLY, 0)).WriteString(unsynced))
 		}, func() {
 			got := string(must(os.ReadFile("log")))
 			require.Equal(t, ("synced " + unsynced)[:max(len(got), 7)], got)
-			lost.Store(len(got) == 7)
-			torn.Store(len(got) == 512)
-			kept.Store(len(got) == 7+len(unsynced))
-			require.True(t, lost.Load() || torn.Load() || kept.Load(), "a sector was torn")
+			require.Contains(t, reportOfLength, len(got), "a sector was torn")
+			reportOfLength[len(got)]()
 		})
-	})
+	}))
 }
 
-func TestRenameNeedsADirectorySync(t *testing.T) {
+func TestRenameNeedsADirectorySync(t *testing.T) { inBothPlaces(t, testRename) }
+
+func testRename(t *testing.T, place placer) {
 	replace := func(then func()) func(*cluster) {
 		return func(c *cluster) {
 			acrossCrash(c, func() {
@@ -104,8 +110,8 @@ func TestRenameNeedsADirectorySync(t *testing.T) {
 			})
 		}
 	}
-	t.Run("without", func(t *testing.T) { fails(t, 20, replace(func() {}), `found "old"`) })
-	t.Run("with", func(t *testing.T) { passes(t, 20, replace(syncDir)) })
+	t.Run("without", func(t *testing.T) { fails(t, 20, place(replace(func() {})), `found "old"`) })
+	t.Run("with", func(t *testing.T) { passes(t, 20, place(replace(syncDir))) })
 }
 
 func TestSlowAndFullDisk(t *testing.T) {
@@ -129,7 +135,9 @@ func TestSlowAndFullDisk(t *testing.T) {
 	})
 }
 
-func TestDiskFaults(t *testing.T) {
+func TestDiskFaults(t *testing.T) { inBothPlaces(t, testDiskFaults) }
+
+func testDiskFaults(t *testing.T, place placer) {
 	const ms = time.Millisecond
 	for name, test := range map[string]struct {
 		faults []sim.At
@@ -141,8 +149,8 @@ func TestDiskFaults(t *testing.T) {
 		"bit rot":     {[]sim.At{at(900*ms, sim.Rot{Undetected: true}), at(1000*ms, sim.Crash{})}, `(?s)^(.ew|n.w|ne.)$`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			passes(t, 10, func(c *cluster) {
-				damaged := sometimes(c, "damaged")
+			passes(t, 10, place(func(c *cluster) {
+				reportDamage := sometimesReported(c, "damaged")
 				acrossCrash(c, func() {
 					writeSynced("f", "old")
 					time.Sleep(200 * ms)
@@ -150,9 +158,11 @@ func TestDiskFaults(t *testing.T) {
 				}, func() {
 					got, _ := os.ReadFile("f")
 					require.Regexp(t, test.want, string(got))
-					damaged.Store(string(got) != "new")
+					if string(got) != "new" {
+						reportDamage()
+					}
 				}, test.faults...)
-			})
+			}))
 		})
 	}
 }

@@ -5,6 +5,7 @@ package clustertest_test
 import (
 	"errors"
 	"fmt"
+	"strconv"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -61,17 +62,20 @@ func inBothPlaces(t *testing.T, test func(t *testing.T, place placer)) {
 	t.Run("shared", func(t *testing.T) {
 		test(t, func(setup func(*cluster)) func(*cluster) { return setup })
 	})
-	t.Run("own", func(t *testing.T) {
-		test(t, func(setup func(*cluster)) func(*cluster) {
-			return func(c *cluster) {
-				setup(c)
-				clustertest.OwnProcesses(c)
-			}
-		})
-	})
+	t.Run("own", func(t *testing.T) { test(t, inOwnProcesses) })
+}
+
+func inOwnProcesses(setup func(*cluster)) func(*cluster) {
+	return func(c *cluster) {
+		setup(c)
+		clustertest.OwnProcesses(c)
+	}
 }
 
 type placer func(setup func(*cluster)) func(*cluster)
+
+// hasRestarted reports whether the calling node starts after the run has begun.
+func hasRestarted() bool { return clustertest.Now() > 0 }
 
 // alone returns the setup of a cluster with one client.
 func alone(main func()) func(*cluster) {
@@ -100,6 +104,40 @@ func sometimes(c *cluster, name string) *atomic.Bool {
 	}})
 	return seen
 }
+
+// sometimesReported is like sometimes, for a node that may have a process of its own. The node calls the result.
+func sometimesReported(c *cluster, name string) (report func()) {
+	c.Property(sim.Property{Name: name, Mode: sim.Sometimes, Check: func(v sim.View) error {
+		if len(v.Holders(name)) == 0 {
+			return errors.New("not yet")
+		}
+		return nil
+	}})
+	return func() { clustertest.SetRole(name, "") }
+}
+
+// checkDurability requires that a node recovers every write that it has acknowledged. The node reports both counts as its
+// status, so the check also works if it has a process of its own.
+func checkDurability(c *cluster, name string, node sim.NodeID) {
+	acknowledged := 0
+	c.Property(sim.Property{Name: name, Check: func(v sim.View) error {
+		if !v.Up(node) {
+			return nil
+		}
+		role, status := v.Process(node).(sim.StatusReporter).Badge()
+		count, _ := strconv.Atoi(status)
+		if role == "recovered" && count < acknowledged {
+			return fmt.Errorf("%d of %d writes are left", count, acknowledged)
+		}
+		if role == "acknowledged" {
+			acknowledged = count
+		}
+		return nil
+	}})
+}
+
+func reportRecovered(writes int64)    { clustertest.SetRole("recovered", fmt.Sprint(writes)) }
+func reportAcknowledged(writes int64) { clustertest.SetRole("acknowledged", fmt.Sprint(writes)) }
 
 func must[T any](v T, err error) T {
 	if err != nil {

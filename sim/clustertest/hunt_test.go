@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"sync"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -39,13 +38,11 @@ func hunt(t *testing.T, runs int, setup func(*cluster)) *recorder {
 // If early is set, the server acknowledges a byte just before it syncs it.
 func oneOutage(early bool) func(*cluster) {
 	return func(c *cluster) {
-		var acknowledged atomic.Int64
 		db := c.Node("db", func() error {
 			f := must(os.OpenFile("log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644))
 			syncDir()
-			if must(f.Stat()).Size() < acknowledged.Load() {
-				clustertest.Fail("durability", "an acknowledged byte is gone")
-			}
+			saved := must(f.Stat()).Size()
+			reportRecovered(saved)
 			conn := must(net.ListenPacket("udp", ":7"))
 			for b := make([]byte, 1); ; {
 				_, from, _ := conn.ReadFrom(b)
@@ -53,11 +50,13 @@ func oneOutage(early bool) func(*cluster) {
 				if !early {
 					must(0, f.Sync())
 				}
-				acknowledged.Add(1)
+				saved++
+				reportAcknowledged(saved)
 				conn.WriteTo(b, from)
 				must(0, f.Sync())
 			}
 		})
+		checkDurability(c, "durability", db)
 		c.Client("client", does(func() {
 			conn := must(net.Dial("udp", "db:7"))
 			for range 20 {
@@ -69,17 +68,23 @@ func oneOutage(early bool) func(*cluster) {
 	}
 }
 
-func TestHuntAimsCrashesAtNarrowWindows(t *testing.T) {
-	t.Run("the crash as written misses", func(t *testing.T) { passes(t, 40, oneOutage(true)) })
+func TestHuntAimsCrashesAtNarrowWindows(t *testing.T) { inBothPlaces(t, testNarrowWindows) }
+
+func testNarrowWindows(t *testing.T, place placer) {
+	t.Run("the crash as written misses", func(t *testing.T) { passes(t, 40, place(oneOutage(true))) })
 	t.Run("a hunt hits", func(t *testing.T) {
-		report := hunt(t, 40, oneOutage(true)).errors
+		report := hunt(t, 40, place(oneOutage(true))).errors
 		require.Regexp(t, `"durability".*(\n.*)+Minimized: .*\n +\S+ crash db: lost 1 unsynced byte`, report)
 		require.Contains(t, report, "ritical event")
 	})
 }
 
 func TestHuntRaisesNoFalseAlarmAndKeepsToTheClustersOutages(t *testing.T) {
-	r := hunt(t, 40, func(c *cluster) {
+	inBothPlaces(t, testHuntOfACorrectServer)
+}
+
+func testHuntOfACorrectServer(t *testing.T, place placer) {
+	r := hunt(t, 40, place(func(c *cluster) {
 		oneOutage(false)(c)
 		c.Property(sim.Property{Name: "up outside the outage", Check: func(v sim.View) error {
 			if now := time.Duration(v.Now()); !v.Up(0) && (now < 2500*time.Millisecond || now > 15*time.Second) {
@@ -87,7 +92,7 @@ func TestHuntRaisesNoFalseAlarmAndKeepsToTheClustersOutages(t *testing.T) {
 			}
 			return nil
 		}})
-	})
+	}))
 	require.Empty(t, r.errors)
 	require.Contains(t, r.logs, "40 seeds passed")
 }
@@ -187,63 +192,75 @@ func overdraft(c *cluster) {
 }
 
 func TestHuntShrinksSchedulingChoicesToAPreemption(t *testing.T) {
-	report := hunt(t, 40, overdraft).errors
+	inBothPlaces(t, testShrinkingToAPreemption)
+}
+
+func testShrinkingToAPreemption(t *testing.T, place placer) {
+	report := hunt(t, 40, place(overdraft)).errors
 	require.Regexp(t, `Minimized: no faults, \d+ scheduling choices? (→ [12]|\(none removed\)),`, report)
 	require.Regexp(t, `a goroutine on bank is preempted at hunt_test.go:\d+`, report)
 
 	setFlag(t, "sim.repro", capture(t, report, `-sim.repro=(\S+)`))
 	digest := "digest " + capture(t, report, `digest (\w+)`)
-	require.Contains(t, record(t, 1, overdraft).errors, digest)
-	require.Contains(t, hunt(t, 1, overdraft).errors, "Minimized", "the repro can be minimized again")
+	require.Contains(t, record(t, 1, place(overdraft)).errors, digest)
+	require.Contains(t, hunt(t, 1, place(overdraft)).errors, "Minimized", "the repro can be minimized again")
 }
 
-func TestHuntDoesNotDependOnTheNumberOfCores(t *testing.T) {
+func TestHuntDoesNotDependOnTheNumberOfCores(t *testing.T) { inBothPlaces(t, testNumberOfCores) }
+
+func testNumberOfCores(t *testing.T, place placer) {
 	var reports []string
 	for _, cores := range []int{1, 5} {
 		before := runtime.GOMAXPROCS(0)
 		if !clustertest.InWorker() {
 			runtime.GOMAXPROCS(cores)
 		}
-		reports = append(reports, hunt(t, 40, oneOutage(true)).errors)
+		reports = append(reports, hunt(t, 40, place(oneOutage(true))).errors)
 		runtime.GOMAXPROCS(before)
 	}
 	require.Contains(t, reports[0], "Minimized")
 	require.Equal(t, reports[0], reports[1])
 }
 
-func TestReproOfAHuntReplays(t *testing.T) {
-	found := hunt(t, 40, oneOutage(true)).errors
+func TestReproOfAHuntReplays(t *testing.T) { inBothPlaces(t, testReproOfAHunt) }
+
+func testReproOfAHunt(t *testing.T, place placer) {
+	found := hunt(t, 40, place(oneOutage(true))).errors
 	setFlag(t, "sim.repro", capture(t, found, `-sim.repro=(\S+)`))
-	replayed := record(t, 1, oneOutage(true)).errors
+	replayed := record(t, 1, place(oneOutage(true))).errors
 	require.Contains(t, replayed, "digest "+capture(t, found, `digest (\w+)`))
 	require.NotContains(t, replayed, "differs from the saved one")
 }
 
-func TestHuntGroupsFailuresBySymptom(t *testing.T) {
-	report := hunt(t, 9, func(c *cluster) {
+func TestHuntGroupsFailuresBySymptom(t *testing.T) { inBothPlaces(t, testGroupsOfFailures) }
+
+func testGroupsOfFailures(t *testing.T, place placer) {
+	report := hunt(t, 9, place(func(c *cluster) {
 		alone(func() {
 			if name := []string{"", "first", "second"}[c.Seed%3]; name != "" {
 				clustertest.Fail(name, "broken")
 			}
 		})(c)
-	}).errors
+	})).errors
 	require.Regexp(t, `^6 failures in 2 groups:\n 1\. .*"first".*\n.*broken\n +3 seeds: 1 4 7; needs no fault; repro: \S+seed-1.json\n 2\. `, report)
 	require.Regexp(t, `(?s)\nseed 1: .*"first".*\nseed 2: .*"second".*6 of 9 seeds failed: 1 2 4 5 7 8`, report)
 }
 
 // An interrupted hunt and its continuation must add up to the hunt that was not interrupted.
-func TestInterruptedHuntResumes(t *testing.T) {
+func TestInterruptedHuntResumes(t *testing.T) { inBothPlaces(t, testInterruptedHunt) }
+
+func testInterruptedHunt(t *testing.T, place placer) {
 	marker := filepath.Join(t.TempDir(), "interrupt")
 	clustertest.SetWorkerEnvironment(t, "INTERRUPT_ONCE="+marker)
 	defer clustertest.ForgetInterrupt()
 	attempt := func() *recorder {
 		clustertest.ForgetInterrupt()
-		return hunt(t, 200, func(c *cluster) {
+		return hunt(t, 200, place(func(c *cluster) {
 			if c.Seed == 50 && os.Remove(os.Getenv("INTERRUPT_ONCE")) == nil {
 				syscall.Kill(os.Getppid(), syscall.SIGINT)
 			}
 			oneOutage(false)(c)
-		})
+		}))
 	}
 	whole := attempt()
 	require.NoError(t, os.WriteFile(marker, nil, 0o644))
@@ -262,10 +279,13 @@ func TestKeptCaseOfVersion03(t *testing.T) {
 
 // Without its crash, the run fails in the same way, but only after more events than minimizing allows a candidate.
 func TestMinimizingGivesUpOnACandidateWithTooManyEvents(t *testing.T) {
-	fails(t, 1, func(c *cluster) {
-		var starts atomic.Int64
+	inBothPlaces(t, testCandidateWithTooManyEvents)
+}
+
+func testCandidateWithTooManyEvents(t *testing.T, place placer) {
+	fails(t, 1, place(func(c *cluster) {
 		db := c.Node("db", does(func() {
-			if starts.Add(1) > 1 {
+			if hasRestarted() {
 				clustertest.Fail("works", "db restarted")
 			}
 		}))
@@ -276,7 +296,7 @@ func TestMinimizingGivesUpOnACandidateWithTooManyEvents(t *testing.T) {
 			clustertest.Fail("works", "the flood is over")
 		}))
 		c.Faults = schedule(at(time.Millisecond, sim.Crash{Node: db}), at(2*time.Millisecond, sim.Recover{Node: db}))
-	}, "db restarted", "crash db")
+	}), "db restarted", "crash db")
 }
 
 func TestHuntRestartsAServerThatHasSeenADiskError(t *testing.T) {

@@ -13,7 +13,11 @@ import (
 )
 
 func TestPollingForAGoroutineAtAFailpointIsNoSpinLoop(t *testing.T) {
-	passes(t, 2, func(c *cluster) {
+	inBothPlaces(t, testPollingAtAFailpoint)
+}
+
+func testPollingAtAFailpoint(t *testing.T, place placer) {
+	passes(t, 2, place(func(c *cluster) {
 		c.SpinLimit = time.Second
 		solo := c.Client("solo", does(func() {
 			for range 200 {
@@ -33,5 +37,5 @@ func TestPollingForAGoroutineAtAFailpointIsNoSpinLoop(t *testing.T) {
 			armings = append(armings, at(start, armed), at(start+900*time.Millisecond, sim.Undo(armed)))
 		}
 		c.Faults = []sim.Fault{armings}
-	})
+	}))
 }

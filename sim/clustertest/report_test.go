@@ -26,10 +26,8 @@ func file(t *testing.T, report, suffix string) string {
 // restarts returns a cluster whose node runs first, is crashed and restarted, and then fails unless intact holds.
 func restarts(crash sim.Action, first func(), intact func() bool) func(*cluster) {
 	return func(c *cluster) {
-		started := false
 		c.Node("db", does(func() {
-			if !started {
-				started = true
+			if !hasRestarted() {
 				first()
 			} else if !intact() {
 				clustertest.Fail("durability", "the data is gone")
@@ -39,7 +37,9 @@ func restarts(crash sim.Action, first func(), intact func() bool) func(*cluster)
 	}
 }
 
-func TestCrashesSayWhatTheyLost(t *testing.T) {
+func TestCrashesSayWhatTheyLost(t *testing.T) { inBothPlaces(t, testLossesOfCrashes) }
+
+func testLossesOfCrashes(t *testing.T, place placer) {
 	appendUnsynced := func() {
 		f := must(os.Create("wal"))
 		f.Sync()
@@ -48,37 +48,39 @@ func TestCrashesSayWhatTheyLost(t *testing.T) {
 	notEmpty := func() bool { return must(os.Stat("wal")).Size() > 0 }
 	t.Run("write", func(t *testing.T) {
 		const lost = "crash db: lost 48 unsynced bytes of /data/wal"
-		report := fails(t, 10, restarts(sim.Crash{}, appendUnsynced, notEmpty), `\n +1s `+lost+`; 2s recover db\n`)
+		report := fails(t, 10, place(restarts(sim.Crash{}, appendUnsynced, notEmpty)), `\n +1s `+lost+`; 2s recover db\n`)
 		require.Equal(t, "   1.000000s db | "+lost+"\n", file(t, report, ".log"))
 		require.Contains(t, file(t, report, ".svg"), lost)
 	})
 	t.Run("rename", func(t *testing.T) {
-		fails(t, 10, restarts(sim.Crash{}, func() {
+		fails(t, 10, place(restarts(sim.Crash{}, func() {
 			must(os.Create("new")).Sync()
 			os.Rename("new", "state")
-		}, func() bool { return os.Remove("state") == nil }), `1s crash db: undid the rename of /data/new to /data/state; 2s recover`)
+		}, func() bool { return os.Remove("state") == nil })), `1s crash db: undid the rename of /data/new to /data/state; 2s recover`)
 	})
 	t.Run("many files", func(t *testing.T) {
-		report := fails(t, 10, restarts(sim.Crash{}, func() {
+		report := fails(t, 10, place(restarts(sim.Crash{}, func() {
 			for _, name := range strings.Fields("a b c d e") {
 				must(os.Create(name))
 			}
-		}, func() bool { return os.Remove("a") == nil }), `1s crash db: undid the creation of /data/a; .*/data/c; and 2 more in the log; 2s recover`)
+		}, func() bool { return os.Remove("a") == nil })), `1s crash db: undid the creation of /data/a; .*/data/c; and 2 more in the log; 2s recover`)
 		require.Contains(t, file(t, report, ".log"), "undid the creation of /data/e\n")
 	})
 	t.Run("delayed crash", func(t *testing.T) {
-		fails(t, 10, restarts(sim.CrashDuring{}, func() {
+		fails(t, 10, place(restarts(sim.CrashDuring{}, func() {
 			appendUnsynced()
 			time.Sleep(1500 * time.Millisecond)
 			clustertest.Note("an effect")
-		}, notEmpty), `\n {6}1s crash db .*\n {6}1.5\d*s crash db: lost 48 unsynced bytes of /data/wal\n`)
+		}, notEmpty)), `\n {6}1s crash db .*\n {6}1.5\d*s crash db: lost 48 unsynced bytes of /data/wal\n`)
 	})
 }
 
 // The fault is thousands of events before the failure, and has healed by then.
-func TestDiagramShowsFaultAndFailure(t *testing.T) {
+func TestDiagramShowsFaultAndFailure(t *testing.T) { inBothPlaces(t, testDiagramOfAFailure) }
+
+func testDiagramOfAFailure(t *testing.T, place placer) {
 	setFlag(t, "sim.v", "true")
-	r := record(t, 10, func(c *cluster) {
+	r := record(t, 10, place(func(c *cluster) {
 		c.Node("queue", serving(func(conn net.Conn) { defer conn.Close(); waitForever() }))
 		c.Client("alice", does(func() {
 			time.Sleep(time.Millisecond)
@@ -95,7 +97,7 @@ func TestDiagramShowsFaultAndFailure(t *testing.T) {
 			clustertest.Fail("connected", "it was reset")
 		}))
 		c.Faults = schedule(at(time.Second, sim.Crash{}), at(2*time.Second, sim.Recover{}))
-	})
+	}))
 	svg := file(t, r.errors, ".svg")
 	for _, want := range []string{"crash queue", "it was reset", "connection reset by queue", "messages omitted", `width="1400"`} {
 		require.Contains(t, svg, want)
@@ -108,7 +110,11 @@ func TestDiagramShowsFaultAndFailure(t *testing.T) {
 }
 
 func TestDiagramMarksAFaultThatWaitsForARole(t *testing.T) {
-	report := fails(t, 1, func(c *cluster) {
+	inBothPlaces(t, testDiagramOfAWaitingFault)
+}
+
+func testDiagramOfAWaitingFault(t *testing.T, place placer) {
+	report := fails(t, 1, place(func(c *cluster) {
 		c.Client("solo", does(func() {
 			time.Sleep(2 * time.Second)
 			clustertest.SetRole("leader", "")
@@ -116,12 +122,14 @@ func TestDiagramMarksAFaultThatWaitsForARole(t *testing.T) {
 		}))
 		c.Node("other", does(func() { time.Sleep(5 * time.Second); clustertest.Note("alone") }))
 		c.Faults = schedule(at(time.Second, fault.ByRole{Text: "pause leader"}))
-	}, "a fault stopped it for good")
+	}), "a fault stopped it for good")
 	require.Contains(t, file(t, report, ".html"), `"caption":"pause leader"`)
 }
 
-func TestIdleGoroutinesAreCounted(t *testing.T) {
-	report := fails(t, 1, func(c *cluster) {
+func TestIdleGoroutinesAreCounted(t *testing.T) { inBothPlaces(t, testIdleGoroutines) }
+
+func testIdleGoroutines(t *testing.T, place placer) {
+	report := fails(t, 1, place(func(c *cluster) {
 		c.Node("server", func() error {
 			return http.ListenAndServe(":80", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 				if r.URL.Path == "/stuck" {
@@ -136,7 +144,7 @@ func TestIdleGoroutinesAreCounted(t *testing.T) {
 			go http.Get("http://server/stuck")
 			clustertest.Within(time.Minute, "Get", func() { http.Get("http://server/stuck") })
 		}))
-	}, `(?s)goroutine on client \[select\]:\n +net/http.Get.*2 goroutines on server \[chan receive\]:\n[^\n]*waitForever.*not shown: \d+ idle goroutines`)
+	}), `(?s)goroutine on client \[select\]:\n +net/http.Get.*2 goroutines on server \[chan receive\]:\n[^\n]*waitForever.*not shown: \d+ idle goroutines`)
 	require.NotRegexp(t, `ListenAndServe|Accept|readLoop`, report)
 }
 

@@ -55,15 +55,17 @@ func TestReproThatNoTestReplaysFails(t *testing.T) {
 	})
 }
 
-func TestReproOfASubtestReplaysAfterOtherCalls(t *testing.T) {
+func TestReproOfASubtestReplaysAfterOtherCalls(t *testing.T) { inBothPlaces(t, testReproOfASubtest) }
+
+func testReproOfASubtest(t *testing.T, place placer) {
 	long.Only(t, "builds the simulated runtime")
 	replayAs(t, t.Name()+"/owner", 0)
 	replayed := clustertest.InWorker()
 	defer func() { require.True(t, replayed) }()
-	passes(t, 1, broken)
-	t.Run("other", func(t *testing.T) { passes(t, 1, broken) })
+	passes(t, 1, place(broken))
+	t.Run("other", func(t *testing.T) { passes(t, 1, place(broken)) })
 	t.Run("owner", func(t *testing.T) {
-		fails(t, 1, broken, `"works"`)
+		fails(t, 1, place(broken), `"works"`)
 		replayed = true
 	})
 }

@@ -180,19 +180,24 @@ func testFailureOfMinimizing(t *testing.T, place placer) {
 }
 
 func TestVerdictSaysThatAFailureNeedsMoreFaults(t *testing.T) {
-	run := edited(t, func(c *cluster, version string) {
-		starts := 0
-		c.Node("db", does(func() {
-			if starts++; starts > 1 && version == "buggy" || starts > 3 {
-				clustertest.Fail("restart", "it fails")
+	inBothPlaces(t, testFailureThatNeedsMoreFaults)
+}
+
+func testFailureThatNeedsMoreFaults(t *testing.T, place placer) {
+	run := edited(t, place.versions(func(c *cluster, version string) {
+		db := c.Node("db", does(func() {}))
+		c.Property(sim.Property{Name: "restart", Check: func(v sim.View) error {
+			if restarts := v.Incarnation(db); restarts > 0 && version == "buggy" || restarts > 2 {
+				return errors.New("it fails")
 			}
-		}))
+			return nil
+		}})
 		var crashes sim.Schedule
 		for i := range time.Duration(3) {
 			crashes = append(crashes, at((2*i+1)*time.Second, sim.Crash{}), at((2*i+2)*time.Second, sim.Recover{}))
 		}
 		c.Faults = []sim.Fault{crashes}
-	})
+	}))
 	report, _ := run("buggy", 2)
 	setFlag(t, "sim.repro", capture(t, report, `repro: (\S+)`))
 	setFlag(t, "sim.runs", "3")

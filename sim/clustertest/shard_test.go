@@ -34,7 +34,9 @@ func mergedVerdict(t *testing.T, setup func(*cluster)) sim.Verdict {
 	return result.Verdict
 }
 
-func TestMergeGivesTheCommandItsVerdict(t *testing.T) {
+func TestMergeGivesTheCommandItsVerdict(t *testing.T) { inBothPlaces(t, testMergedVerdicts) }
+
+func testMergedVerdicts(t *testing.T, place placer) {
 	for want, setup := range map[sim.Verdict]func(*cluster){
 		sim.Pass:      alone(func() {}),
 		sim.Violation: broken,
@@ -44,6 +46,6 @@ func TestMergeGivesTheCommandItsVerdict(t *testing.T) {
 			alone(func() { clustertest.Fail(strconv.Itoa(process), "differs in each run") })(c)
 		},
 	} {
-		t.Run(want.String(), func(t *testing.T) { require.Equal(t, want, mergedVerdict(t, setup)) })
+		t.Run(want.String(), func(t *testing.T) { require.Equal(t, want, mergedVerdict(t, place(setup))) })
 	}
 }

@@ -38,18 +38,22 @@ func (place placer) versions(setup func(*cluster, string)) func(*cluster, string
 
 // coin fails in half of its runs. The version "shifted" fails in the other half, and "idle" no longer tosses the coin.
 func coin(c *cluster, version string) {
-	tossed := sometimes(c, "the coin is tossed")
+	reportToss := sometimesReported(c, "the coin is tossed")
 	c.Client("solo", does(func() {
 		time.Sleep(time.Second)
-		tossed.Store(version != "idle")
+		if version != "idle" {
+			reportToss()
+		}
 		if heads := rand.N(2) == 0; heads && version == "buggy" || !heads && version == "shifted" {
 			clustertest.Fail("lucky", "the toss is lost")
 		}
 	}))
 }
 
-func TestReproConfirmsOnlyAFix(t *testing.T) {
-	run := edited(t, coin)
+func TestReproConfirmsOnlyAFix(t *testing.T) { inBothPlaces(t, testConfirmingAFix) }
+
+func testConfirmingAFix(t *testing.T, place placer) {
+	run := edited(t, place.versions(coin))
 	report, _ := run("buggy", 20)
 	repro := capture(t, report, `repro: (\S+)`)
 	setFlag(t, "sim.repro", repro)
@@ -72,8 +76,12 @@ func TestReproConfirmsOnlyAFix(t *testing.T) {
 }
 
 func TestKeptCaseFindsABugThatItsExactRunMisses(t *testing.T) {
+	inBothPlaces(t, testKeptCaseOfAShiftedBug)
+}
+
+func testKeptCaseOfAShiftedBug(t *testing.T, place placer) {
 	harness.MovePackage(t, t.TempDir())
-	run := edited(t, coin)
+	run := edited(t, place.versions(coin))
 	setFlag(t, "sim.keep", "true")
 	run("buggy", 10)
 	report, _ := run("fixed", 1)
