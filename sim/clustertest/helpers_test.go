@@ -74,7 +74,7 @@ func inOwnProcesses(setup func(*cluster)) func(*cluster) {
 
 type placer func(setup func(*cluster)) func(*cluster)
 
-// hasRestarted reports whether the calling node starts after the run has begun.
+// hasRestarted reports whether a node has restarted. Its main function must ask before it lets any time pass.
 func hasRestarted() bool { return clustertest.Now() > 0 }
 
 // alone returns the setup of a cluster with one client.

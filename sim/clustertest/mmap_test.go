@@ -5,7 +5,6 @@ package clustertest_test
 import (
 	"bytes"
 	"os"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -24,10 +23,10 @@ const mappedPages = 4
 // passes the first byte of each page to restarted.
 func storeAndStop(c *cluster, stop sim.Action, restarted func(found []byte)) {
 	page := os.Getpagesize()
-	var stored atomic.Bool
 	db := c.Node("db", does(func() {
+		isRestart := hasRestarted()
 		f := must(os.OpenFile("pages", os.O_RDWR|os.O_CREATE, 0o644))
-		if !stored.Load() {
+		if !isRestart {
 			f.Write(make([]byte, mappedPages*page))
 			f.Sync()
 		}
@@ -37,7 +36,7 @@ func storeAndStop(c *cluster, stop sim.Action, restarted func(found []byte)) {
 			found = append(found, m[i*page])
 			m[i*page] = 1
 		}
-		if stored.Swap(true) {
+		if isRestart {
 			restarted(found)
 		}
 		unix.Msync(m[page:2*page], unix.MS_SYNC)
@@ -47,29 +46,39 @@ func storeAndStop(c *cluster, stop sim.Action, restarted func(found []byte)) {
 }
 
 func TestPowerFailureLosesMappedPagesIndependentlyUnlessSynced(t *testing.T) {
-	passes(t, 60, func(c *cluster) {
-		allLost := sometimes(c, "all unsynced pages are lost")
-		reordered := sometimes(c, "a later page is kept and an earlier one lost")
+	inBothPlaces(t, testLossOfMappedPages)
+}
+
+func testLossOfMappedPages(t *testing.T, place placer) {
+	passes(t, 60, place(func(c *cluster) {
+		reportAllLost := sometimesReported(c, "all unsynced pages are lost")
+		reportReordered := sometimesReported(c, "a later page is kept and an earlier one lost")
 		storeAndStop(c, sim.Crash{Node: 0}, func(found []byte) {
 			if found[1] != 1 {
 				clustertest.Fail("the synced page survives", "found %v", found)
 			}
-			allLost.Store(bytes.Equal(found, []byte{0, 1, 0, 0}))
-			reordered.Store(found[0] < found[3])
+			if bytes.Equal(found, []byte{0, 1, 0, 0}) {
+				reportAllLost()
+			}
+			if found[0] < found[3] {
+				reportReordered()
+			}
 		})
-	})
+	}))
 }
 
-func TestKillKeepsStoresToAMapping(t *testing.T) {
-	passes(t, 5, func(c *cluster) {
-		intact := sometimes(c, "the node restarts")
+func TestKillKeepsStoresToAMapping(t *testing.T) { inBothPlaces(t, testMappingAfterAKill) }
+
+func testMappingAfterAKill(t *testing.T, place placer) {
+	passes(t, 5, place(func(c *cluster) {
+		reportRestart := sometimesReported(c, "the node restarts")
 		storeAndStop(c, clustertest.Kill{Node: 0}, func(found []byte) {
 			if bytes.Contains(found, []byte{0}) {
 				clustertest.Fail("the page cache survives", "found %v", found)
 			}
-			intact.Store(true)
+			reportRestart()
 		})
-	})
+	}))
 }
 
 func TestMsyncOfTwoMappingsWaitsForBothAndWakesItsCallerOnce(t *testing.T) {

@@ -177,9 +177,12 @@ func TestPartitionStallsTCP(t *testing.T) {
 	}
 }
 
-func TestCrashedPeerResetsOrGoesSilent(t *testing.T) {
-	passes(t, 12, func(c *cluster) {
-		reset, silent := sometimes(c, "reset"), sometimes(c, "silent")
+func TestCrashedPeerResetsOrGoesSilent(t *testing.T) { inBothPlaces(t, testCrashedPeer) }
+
+func testCrashedPeer(t *testing.T, place placer) {
+	passes(t, 12, place(func(c *cluster) {
+		reportReset := sometimesReported(c, "reset")
+		reportSilence := sometimesReported(c, "silent")
 		c.Faults = schedule(at(time.Second, sim.Crash{}), at(5*time.Second, sim.Recover{}))
 		c.Node("server", serving(echo))
 		c.Client("client", does(func() {
@@ -190,13 +193,13 @@ func TestCrashedPeerResetsOrGoesSilent(t *testing.T) {
 			require.ErrorIs(t, err, syscall.ECONNRESET)
 			if now := time.Duration(clustertest.Now()); errors.Is(dialErr, syscall.ECONNREFUSED) {
 				require.Less(t, now, 3*time.Second)
-				reset.Store(true)
+				reportReset()
 			} else {
 				require.InDelta(t, 15, now.Seconds(), 0.1, "Go's first keepalive probe finds the restarted peer")
-				silent.Store(true)
+				reportSilence()
 			}
 		}))
-	})
+	}))
 }
 
 func TestUDP(t *testing.T) {

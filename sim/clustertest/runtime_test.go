@@ -238,24 +238,26 @@ func TestCrashAndPause(t *testing.T) {
 	})
 }
 
-func TestRestartAfterExit(t *testing.T) {
-	passes(t, 3, func(c *cluster) {
-		var starts []sim.Time
+func TestRestartAfterExit(t *testing.T) { inBothPlaces(t, testRestartAfterExit) }
+
+func testRestartAfterExit(t *testing.T, place placer) {
+	passes(t, 3, place(func(c *cluster) {
 		c.Restart, c.Duration = time.Second, 5*time.Second
+		reportThirdStart := sometimesReported(c, "it starts a third time")
 		c.Node("server", func() error {
-			starts = append(starts, clustertest.Now())
-			if len(starts) == 1 {
+			if !hasRestarted() {
 				must(0, os.WriteFile("unsynced", []byte("kept"), 0o644))
 				os.Exit(3)
 			}
 			require.Equal(t, "kept", string(must(os.ReadFile("unsynced"))), "an exit loses no data")
-			if len(starts) == 2 {
+			if clustertest.Now() == sim.Time(time.Second) {
 				return os.ErrInvalid
 			}
+			require.Equal(t, sim.Time(2*time.Second), clustertest.Now(), "a server that returns nil is not restarted")
+			reportThirdStart()
 			return nil
 		})
-		c.Finally("starts", does(func() { require.Equal(t, []sim.Time{0, 1e9, 2e9}, starts) }))
-	})
+	}))
 }
 
 func TestNodesMayShareChannelsAndLocks(t *testing.T) { passes(t, 5, sharedChannels) }
