@@ -133,20 +133,26 @@ func TestReproWithAnInvalidStrategyIsRefused(t *testing.T) {
 		"both strategy and switch-every", `run.strategy.order is "fifo"`, "run.strategy.longest-delay is -1")
 }
 
-func TestHuntDelaysAGoroutineByAtMostTenMilliseconds(t *testing.T) {
-	r := hunt(t, 40, alone(func() {
+func TestHuntDelaysAGoroutineByAtMostTenMilliseconds(t *testing.T) { inBothPlaces(t, testLongestDelay) }
+
+func testLongestDelay(t *testing.T, place placer) {
+	r := hunt(t, 40, place(alone(func() {
 		for range 2000 {
 			start := time.Now()
 			if took := time.Since(start); took > 10*time.Millisecond {
 				clustertest.Fail("short delays", "one took %v", took)
 			}
 		}
-	}))
+	})))
 	require.Empty(t, r.errors)
 }
 
 func TestEveryStrategyOfAHuntKeepsTheClustersStall(t *testing.T) {
-	r := hunt(t, 20, func(c *cluster) {
+	inBothPlaces(t, testStallOfTheCluster)
+}
+
+func testStallOfTheCluster(t *testing.T, place placer) {
+	r := hunt(t, 20, place(func(c *cluster) {
 		c.Stall = time.Second
 		c.Duration = 24 * time.Hour
 		c.Client("solo", does(func() {
@@ -160,7 +166,7 @@ func TestEveryStrategyOfAHuntKeepsTheClustersStall(t *testing.T) {
 			}
 			clustertest.Fail("long stalls", "")
 		}))
-	})
+	}))
 	require.Empty(t, r.errors)
 }
 

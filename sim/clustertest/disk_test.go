@@ -10,6 +10,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -27,21 +28,57 @@ var models = []clustertest.FileSystem{clustertest.Ext4, clustertest.Ordered, clu
 
 const outagePeriod = 50 * time.Millisecond
 
+// promptNetwork keeps the order of packets, and takes far less time than a disk.
+type promptNetwork struct{}
+
+func (promptNetwork) Route(dst []sim.Copy, _ *sim.Packet, _ *sim.Rand) []sim.Copy {
+	return append(dst, sim.Copy{Delay: time.Microsecond})
+}
+
+// keepLedger remembers the last number that it was sent, and answers a question mark with it. A variable would not
+// survive the crash of a node that has its own process.
+func keepLedger() {
+	socket := must(net.ListenPacket("udp", ":1"))
+	last := "0"
+	for buffer := make([]byte, 16); ; {
+		n, from, _ := socket.ReadFrom(buffer)
+		if text := string(buffer[:n]); text == "?" {
+			socket.WriteTo([]byte(last), from)
+		} else {
+			last = text
+		}
+	}
+}
+
+func askLedger(ledger net.Conn) int {
+	buffer := make([]byte, 16)
+	for {
+		fmt.Fprint(ledger, "?")
+		if n, err := ledger.Read(buffer); err == nil { // at the start, it may not be listening yet
+			return must(strconv.Atoi(string(buffer[:n])))
+		}
+	}
+}
+
 // crashing returns a cluster that runs a store through outages. If the store's check fails, it calls broken.
 func crashing(s store, outages int, with hardship, broken func(error)) func(*cluster) {
 	return func(c *cluster) {
-		acknowledged := 0
 		db := c.Node("db", func() error {
+			ledger := must(net.Dial("udp", "ledger:1"))
+			acknowledged := askLedger(ledger)
 			if err := s.recover(acknowledged); err != nil && !errors.Is(err, syscall.EIO) && !errors.Is(err, syscall.ENOSPC) {
 				broken(err)
 			}
 			for {
 				if s.save(acknowledged+1) == nil {
 					acknowledged++
+					fmt.Fprint(ledger, acknowledged)
 				}
 				time.Sleep(rand.N(time.Millisecond))
 			}
 		})
+		c.Node("ledger", does(keepLedger))
+		c.Network = promptNetwork{}
 		var plan sim.Schedule
 		for i := range outages {
 			start := time.Duration(i) * outagePeriod
@@ -67,30 +104,39 @@ func failRecovery(err error) { clustertest.Fail("recovers", "%v", err) }
 // catches sets up a cluster that must expose a store's bug in some run, which then ends. That is a property to reach
 // instead of a failure, which saves the time to minimize it.
 func catches(c *cluster, s store, outages int, with hardship) {
-	caught := sometimes(c, "the bug is caught")
-	crashing(s, outages, with, func(error) { caught.Store(true) })(c)
+	reportCatch := sometimesReported(c, "the bug is caught")
+	crashing(s, outages, with, func(error) {
+		reportCatch()
+		fmt.Fprint(must(net.Dial("udp", "observer:1")), "caught")
+	})(c)
 	c.Client("observer", does(func() {
-		for i := 0; i < outages && !caught.Load(); i++ {
-			time.Sleep(outagePeriod)
-		}
+		socket := must(net.ListenPacket("udp", ":1"))
+		socket.SetDeadline(time.Now().Add(time.Duration(outages) * outagePeriod))
+		socket.ReadFrom(make([]byte, 16))
 	}))
 }
 
 // survives sets up a cluster in which a store must recover from every outage, and must also make progress.
 func survives(c *cluster, s store, outages int, with hardship) {
-	busy := sometimes(c, "it stores a number for each outage")
+	reportProgress := sometimesReported(c, "it stores a number for each outage")
 	save := s.save
 	s.save = func(n int) error {
-		busy.Store(n > outages)
+		if n > outages {
+			reportProgress()
+		}
 		return save(n)
 	}
 	crashing(s, outages, with, failRecovery)(c)
 }
 
 func TestStoresBreakUnderExactlyTheModelsThatAllowTheirBugs(t *testing.T) {
+	inBothPlaces(t, testStores)
+}
+
+func testStores(t *testing.T, place placer) {
 	try := func(t *testing.T, s store, model clustertest.FileSystem, with hardship, breaks bool) {
 		t.Run(fmt.Sprint(s.name, "/", model, "/", with), func(t *testing.T) {
-			passes(t, tier.Size(1, 1, 10), func(c *cluster) {
+			passes(t, tier.Size(1, 1, 10), place(func(c *cluster) {
 				if breaks {
 					catches(c, s, 1000, with)
 				} else {
@@ -98,7 +144,7 @@ func TestStoresBreakUnderExactlyTheModelsThatAllowTheirBugs(t *testing.T) {
 				}
 				c.FileSystem = model
 				c.IOErrors = with == ioErrors
-			})
+			}))
 		})
 	}
 	for _, s := range stores {
@@ -142,10 +188,12 @@ func testModelsOfAFailure(t *testing.T, place placer) {
 		`ext4 0 of 50, ordered 3 of \d+`)
 }
 
-func TestHuntTriesKillsAndSyncErrors(t *testing.T) {
+func TestHuntTriesKillsAndSyncErrors(t *testing.T) { inBothPlaces(t, testHuntOfKillsAndSyncErrors) }
+
+func testHuntOfKillsAndSyncErrors(t *testing.T, place placer) {
 	for _, name := range []string{"trusts the cache after a kill", "ignores a sync error"} {
 		t.Run(name, func(t *testing.T) {
-			r := hunt(t, 60, func(c *cluster) { catches(c, storeNamed(name), 10, "") })
+			r := hunt(t, 60, place(func(c *cluster) { catches(c, storeNamed(name), 10, "") }))
 			require.Empty(t, r.errors)
 		})
 	}
@@ -165,11 +213,13 @@ func testHuntOfWeakerModels(t *testing.T, place placer) {
 	require.Contains(t, string(must(os.ReadFile(repro))), `"file-system": "writeback"`)
 }
 
-func TestHuntKeepsAChosenModel(t *testing.T) {
-	r := hunt(t, 20, func(c *cluster) {
+func TestHuntKeepsAChosenModel(t *testing.T) { inBothPlaces(t, testHuntOfAChosenModel) }
+
+func testHuntOfAChosenModel(t *testing.T, place placer) {
+	r := hunt(t, 20, place(func(c *cluster) {
 		crashing(storeNamed("create without directory sync"), 4, "", failRecovery)(c)
 		c.FileSystem = clustertest.Ordered
-	})
+	}))
 	require.Empty(t, r.errors)
 }
 

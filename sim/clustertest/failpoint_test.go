@@ -135,6 +135,10 @@ func armedInOddSeconds(node sim.NodeID, how string) (armings sim.Schedule) {
 
 func TestEveryFailpointHasItsEffect(t *testing.T) { inBothPlaces(t, testEffectsOfFailpoints) }
 
+func TestEveryFailpointHasItsEffectOnAPeerInTheSharedProcess(t *testing.T) {
+	testEffectsOfFailpoints(t, firstInOwnProcess)
+}
+
 func testEffectsOfFailpoints(t *testing.T, place placer) {
 	for how, want := range map[string]struct{ noticed, reported string }{
 		sim.FailpointCrash: {"restart", "power failure after"},

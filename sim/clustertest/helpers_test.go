@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -72,6 +73,13 @@ func inOwnProcesses(setup func(*cluster)) func(*cluster) {
 	}
 }
 
+func firstInOwnProcess(setup func(*cluster)) func(*cluster) {
+	return func(c *cluster) {
+		setup(c)
+		c.OwnProcess(0)
+	}
+}
+
 type placer func(setup func(*cluster)) func(*cluster)
 
 // hasRestarted reports whether a node has restarted. Its main function must ask before it lets any time pass.
@@ -124,20 +132,22 @@ func checkDurability(c *cluster, name string, node sim.NodeID) {
 		if !v.Up(node) {
 			return nil
 		}
-		role, status := v.Process(node).(sim.StatusReporter).Badge()
-		count, _ := strconv.Atoi(status)
-		if role == "recovered" && count < acknowledged {
+		_, status := v.Process(node).(sim.StatusReporter).Badge()
+		verb, number, _ := strings.Cut(status, " ")
+		count, _ := strconv.Atoi(number)
+		if verb == "recovered" && count < acknowledged {
 			return fmt.Errorf("%d of %d writes are left", count, acknowledged)
 		}
-		if role == "acknowledged" {
+		if verb == "acknowledged" {
 			acknowledged = count
 		}
 		return nil
 	}})
 }
 
-func reportRecovered(writes int64)    { clustertest.SetRole("recovered", fmt.Sprint(writes)) }
-func reportAcknowledged(writes int64) { clustertest.SetRole("acknowledged", fmt.Sprint(writes)) }
+// The role never changes, since a hunt would aim its crashes at that moment.
+func reportRecovered(writes int64)    { clustertest.SetRole("", fmt.Sprint("recovered ", writes)) }
+func reportAcknowledged(writes int64) { clustertest.SetRole("", fmt.Sprint("acknowledged ", writes)) }
 
 func must[T any](v T, err error) T {
 	if err != nil {

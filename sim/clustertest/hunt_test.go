@@ -97,8 +97,10 @@ func testHuntOfACorrectServer(t *testing.T, place placer) {
 	require.Contains(t, r.logs, "40 seeds passed")
 }
 
-func TestHuntEndsAPauseWhoseCrashItLeavesOut(t *testing.T) {
-	r := hunt(t, 40, func(c *cluster) {
+func TestHuntEndsAPauseWhoseCrashItLeavesOut(t *testing.T) { inBothPlaces(t, testPauseWithoutItsCrash) }
+
+func testPauseWithoutItsCrash(t *testing.T, place placer) {
+	r := hunt(t, 40, place(func(c *cluster) {
 		db := c.Node("db", does(func() {}))
 		c.Client("client", does(func() {
 			for range 12 {
@@ -120,11 +122,15 @@ func TestHuntEndsAPauseWhoseCrashItLeavesOut(t *testing.T) {
 			}
 			return nil
 		}})
-	})
+	}))
 	require.Empty(t, r.errors)
 }
 
 func TestHuntRaisesTheRateOfRandomFaultsWithinTheirBudget(t *testing.T) {
+	inBothPlaces(t, testRateOfRandomFaults)
+}
+
+func testRateOfRandomFaults(t *testing.T, place placer) {
 	const until = 100 * time.Second
 	chaotic := func(limit func(v sim.View, outages int) error) func(*cluster) {
 		return func(c *cluster) {
@@ -147,21 +153,21 @@ func TestHuntRaisesTheRateOfRandomFaultsWithinTheirBudget(t *testing.T) {
 	}
 	// The model itself starts 10 faults on average, and 30 with a probability below one in a million.
 	t.Run("rate", func(t *testing.T) {
-		require.Contains(t, hunt(t, 30, chaotic(func(_ sim.View, outages int) error {
+		require.Contains(t, hunt(t, 30, place(chaotic(func(_ sim.View, outages int) error {
 			if outages >= 30 {
 				return errors.New("many outages")
 			}
 			return nil
-		})).errors, "many outages")
+		}))).errors, "many outages")
 	})
 	t.Run("budget", func(t *testing.T) {
-		require.Empty(t, hunt(t, 30, chaotic(func(v sim.View, _ int) error {
+		require.Empty(t, hunt(t, 30, place(chaotic(func(v sim.View, _ int) error {
 			late := v.Now() > sim.Time(until)
 			if v.DiskFull(0) && v.DiskFull(1) || late && (v.DiskFull(0) || v.DiskFull(1)) {
 				return errors.New("beyond the budget")
 			}
 			return nil
-		})).errors)
+		}))).errors)
 	})
 }
 
@@ -204,6 +210,22 @@ func testShrinkingToAPreemption(t *testing.T, place placer) {
 	digest := "digest " + capture(t, report, `digest (\w+)`)
 	require.Contains(t, record(t, 1, place(overdraft)).errors, digest)
 	require.Contains(t, hunt(t, 1, place(overdraft)).errors, "Minimized", "the repro can be minimized again")
+}
+
+// With these seeds, only a script of the scheduler's decisions removes the last choices.
+func TestOwnProcessChangesNoMinimizedSchedule(t *testing.T) {
+	amongOthers := func(c *cluster) {
+		c.Node("a", does(func() {}))
+		c.Node("b", does(func() {}))
+		overdraft(c)
+	}
+	const minimized = `(\d+ scheduling choices → 1,.*\n.*)`
+	shared := capture(t, hunt(t, 20, amongOthers).errors, minimized)
+	mixed := hunt(t, 20, func(c *cluster) {
+		amongOthers(c)
+		c.OwnProcess(2)
+	})
+	require.Contains(t, mixed.errors, shared)
 }
 
 func TestHuntDoesNotDependOnTheNumberOfCores(t *testing.T) { inBothPlaces(t, testNumberOfCores) }
@@ -300,12 +322,16 @@ func testCandidateWithTooManyEvents(t *testing.T, place placer) {
 }
 
 func TestHuntRestartsAServerThatHasSeenADiskError(t *testing.T) {
-	r := hunt(t, 80, func(c *cluster) {
-		failed := sometimes(c, "a write fails")
+	inBothPlaces(t, testRestartAfterADiskError)
+}
+
+func testRestartAfterADiskError(t *testing.T, place placer) {
+	r := hunt(t, 80, place(func(c *cluster) {
+		reportFailure := sometimesReported(c, "a write fails")
 		db := c.Node("db", func() error {
 			for range time.Tick(100 * time.Millisecond) {
 				if errors.Is(os.WriteFile("file", []byte("x"), 0o644), syscall.EIO) {
-					failed.Store(true)
+					reportFailure()
 					time.Sleep(1500 * time.Millisecond) // longer than an outage
 					clustertest.Fail("a server that has given up is restarted", "it is still running")
 				}
@@ -319,6 +345,6 @@ func TestHuntRestartsAServerThatHasSeenADiskError(t *testing.T) {
 		}
 		c.Duration = 122 * time.Second
 		c.Faults = []sim.Fault{outages}
-	})
+	}))
 	require.Empty(t, r.errors)
 }

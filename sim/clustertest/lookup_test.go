@@ -16,9 +16,9 @@ import (
 
 // follower has a server that connects to its leader in the middle of an outage. It retries the connection. Unless
 // retriesLookup is set, it resolves the leader's name only once, and gives up if that fails.
-func follower(retriesLookup, ownProcess bool) func(*cluster) {
+func follower(retriesLookup bool) func(*cluster) {
 	return func(c *cluster) {
-		id := c.Node("follower", func() error {
+		c.Node("follower", func() error {
 			time.Sleep(2 * time.Second)
 			address, err := net.ResolveTCPAddr("tcp", "leader:80")
 			for err != nil && retriesLookup {
@@ -33,9 +33,6 @@ func follower(retriesLookup, ownProcess bool) func(*cluster) {
 			}
 			return nil
 		})
-		if ownProcess {
-			c.OwnProcess(id)
-		}
 		c.Client("leader", func() error {
 			listener := must(net.ListenTCP("tcp", &net.TCPAddr{Port: 80}))
 			listener.SetDeadline(time.Now().Add(time.Minute))
@@ -52,12 +49,10 @@ var failingLookups = sim.Failpoints{Name: "dns", Node: 0, How: sim.FailpointDNS}
 
 const lookupHit = `follower: DNS failure \(.*\) for leader, lasting .*, in ResolveTCPAddr at lookup_test.go:\d+`
 
-func TestFailedLookupCatchesAServerThatResolvesOnce(t *testing.T) {
-	for _, ownProcess := range []bool{false, true} {
-		t.Run(fmt.Sprint(ownProcess), func(t *testing.T) {
-			fails(t, 30, follower(false, ownProcess), `"the follower connects" violated`, lookupHit)
-		})
-	}
+func TestFailedLookupCatchesAServerThatResolvesOnce(t *testing.T) { inBothPlaces(t, testResolvingOnce) }
+
+func testResolvingOnce(t *testing.T, place placer) {
+	fails(t, 30, place(follower(false)), `"the follower connects" violated`, lookupHit)
 }
 
 func TestLookupOfAProgramFails(t *testing.T) {
@@ -68,8 +63,10 @@ func TestLookupOfAProgramFails(t *testing.T) {
 	}, `follower: DNS failure .* in ResolveTCPAddr at main.go:\d+`, `lookup leader: `)
 }
 
-func TestServerThatRetriesSurvivesFailedLookups(t *testing.T) {
-	passes(t, 30, follower(true, false))
+func TestServerThatRetriesSurvivesFailedLookups(t *testing.T) { inBothPlaces(t, testRetriedLookups) }
+
+func testRetriedLookups(t *testing.T, place placer) {
+	passes(t, 30, place(follower(true)))
 }
 
 // lookups has a node that is armed in the odd seconds, and passes the error of each lookup of a name to check.
@@ -99,34 +96,42 @@ func lookups(name string, timeout time.Duration, check func(started time.Duratio
 	}
 }
 
-func TestLookupsFailInEveryWay(t *testing.T) {
+func TestLookupsFailInEveryWay(t *testing.T) { inBothPlaces(t, testWaysOfLookupsToFail) }
+
+func testWaysOfLookupsToFail(t *testing.T, place placer) {
 	for way, is := range map[string]func(*net.DNSError) bool{
 		"no such host":      func(e *net.DNSError) bool { return e.IsNotFound && !e.Temporary() },
 		"temporary failure": func(e *net.DNSError) bool { return e.Temporary() && !e.Timeout() },
 		"timeout":           (*net.DNSError).Timeout,
 	} {
 		t.Run(way, func(t *testing.T) {
-			fails(t, 4, lookups("peer", time.Minute, func(_ time.Duration, err *net.DNSError) {
+			fails(t, 4, place(lookups("peer", time.Minute, func(_ time.Duration, err *net.DNSError) {
 				if is(err) {
 					clustertest.Fail("lookups succeed", "%v", err)
 				}
-			}), `DNS failure \(`+way+`\) for peer`)
+			})), `DNS failure \(`+way+`\) for peer`)
 		})
 	}
 }
 
 func TestLookupsFailOnlyWhileArmedAndKeepTheirDeadline(t *testing.T) {
+	inBothPlaces(t, testLookupsWhileArmed)
+}
+
+func testLookupsWhileArmed(t *testing.T, place placer) {
 	const timeout = 200 * time.Millisecond
-	passes(t, 4, lookups("peer", timeout, func(started time.Duration, err *net.DNSError) {
+	passes(t, 4, place(lookups("peer", timeout, func(started time.Duration, err *net.DNSError) {
 		armed := (started-1)/time.Second%2 == 1 || started/time.Second%2 == 1
 		if !armed || time.Duration(clustertest.Now()) > started+timeout {
 			clustertest.Fail("lookups succeed", "one from %v: %v", started, err)
 		}
-	}))
+	})))
 }
 
-func TestLookupOfTheOwnNameNeverFails(t *testing.T) {
-	passes(t, 4, lookups("client", time.Minute, func(_ time.Duration, err *net.DNSError) {
+func TestLookupOfTheOwnNameNeverFails(t *testing.T) { inBothPlaces(t, testLookupOfTheOwnName) }
+
+func testLookupOfTheOwnName(t *testing.T, place placer) {
+	passes(t, 4, place(lookups("client", time.Minute, func(_ time.Duration, err *net.DNSError) {
 		clustertest.Fail("lookups succeed", "%v", err)
-	}))
+	})))
 }

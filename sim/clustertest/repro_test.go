@@ -49,7 +49,7 @@ func TestReproThatNoTestReplaysFails(t *testing.T) {
 		failsUnskipped(t, "call 3 of Run in .*, and no test")
 	})
 	t.Run("test that is left out", func(t *testing.T) {
-		replayAs(t, "TestReproOfAHuntReplays", 0)
+		replayAs(t, "TestReproOfAHuntReplays/shared", 0)
 		setFlag(t, "test.skip", "OfAHunt")
 		failsUnskipped(t, "which -run or -skip leaves out")
 	})

@@ -7,6 +7,7 @@ import (
 	crand "crypto/rand"
 	"crypto/subtle"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"hash/maphash"
 	"io"
@@ -97,12 +98,14 @@ var digestOf = regexp.MustCompile(`digest (\w+)`)
 
 // TestDeterminism compares the digests of three seeds under different settings of the real runtime. make
 // subjects-portability compares them across architectures, with the race detector and without optimizations.
-func TestDeterminism(t *testing.T) {
+func TestDeterminism(t *testing.T) { inBothPlaces(t, testDeterminism) }
+
+func testDeterminism(t *testing.T, place placer) {
 	digests := map[string]bool{}
 	for _, setting := range []string{"GOMAXPROCS=1", "GOMAXPROCS=4", "GOGC=5", "GOGC=off", "GODEBUG=asyncpreemptoff=1"} {
 		t.Run(setting, func(t *testing.T) {
 			clustertest.SetWorkerEnvironment(t, setting)
-			r := record(t, 3, alone(everySource))
+			r := record(t, 3, place(alone(everySource)))
 			require.Empty(t, r.errors)
 			t.Log(r.logs)
 			digests[digestOf.FindString(r.logs)] = true
@@ -111,17 +114,19 @@ func TestDeterminism(t *testing.T) {
 	require.LessOrEqual(t, len(digests), 1)
 }
 
-func TestSeedsExploreSchedules(t *testing.T) {
-	passes(t, 20, func(c *cluster) {
-		seen := []*atomic.Bool{sometimes(c, "0 first"), sometimes(c, "1 first"), sometimes(c, "2 first")}
+func TestSeedsExploreSchedules(t *testing.T) { inBothPlaces(t, testSchedulesOfSeeds) }
+
+func testSchedulesOfSeeds(t *testing.T, place placer) {
+	passes(t, 20, place(func(c *cluster) {
+		reports := []func(){sometimesReported(c, "0 first"), sometimesReported(c, "1 first"), sometimesReported(c, "2 first")}
 		c.Client("solo", does(func() {
 			first := make(chan int, 3)
 			for i := range 3 {
 				go func() { first <- i }()
 			}
-			seen[<-first].Store(true)
+			reports[<-first]()
 		}))
-	})
+	}))
 }
 
 // Each of these loses an update only if goroutines switch at an operation that does not block.
@@ -186,13 +191,15 @@ func TestStall(t *testing.T) {
 	}
 }
 
-func TestSpinningOnAnAtomicLetsOthersRun(t *testing.T) {
-	passes(t, 8, alone(func() {
+func TestSpinningOnAnAtomicLetsOthersRun(t *testing.T) { inBothPlaces(t, testSpinningOnAnAtomic) }
+
+func testSpinningOnAnAtomic(t *testing.T, place placer) {
+	passes(t, 8, place(alone(func() {
 		var done atomic.Bool
 		go done.Store(true)
 		for !done.Load() {
 		}
-	}))
+	})))
 }
 
 func TestClocks(t *testing.T) {
@@ -243,8 +250,7 @@ func TestRestartAfterExit(t *testing.T) { inBothPlaces(t, testRestartAfterExit) 
 func testRestartAfterExit(t *testing.T, place placer) {
 	passes(t, 3, place(func(c *cluster) {
 		c.Restart, c.Duration = time.Second, 5*time.Second
-		reportThirdStart := sometimesReported(c, "it starts a third time")
-		c.Node("server", func() error {
+		server := c.Node("server", func() error {
 			if !hasRestarted() {
 				must(0, os.WriteFile("unsynced", []byte("kept"), 0o644))
 				os.Exit(3)
@@ -254,9 +260,14 @@ func testRestartAfterExit(t *testing.T, place placer) {
 				return os.ErrInvalid
 			}
 			require.Equal(t, sim.Time(2*time.Second), clustertest.Now(), "a server that returns nil is not restarted")
-			reportThirdStart()
 			return nil
 		})
+		c.Property(sim.Property{Name: "it starts a third time", Mode: sim.Sometimes, Check: func(v sim.View) error {
+			if v.Incarnation(server) < 2 {
+				return errors.New("not yet")
+			}
+			return nil
+		}})
 	}))
 }
 

@@ -25,7 +25,9 @@ import (
 	"lightcone/sim/clustertest"
 )
 
-func TestUnlockedWritesMixFrames(t *testing.T) {
+func TestUnlockedWritesMixFrames(t *testing.T) { inBothPlaces(t, testMixedFrames) }
+
+func testMixedFrames(t *testing.T, place placer) {
 	frames := func(locked bool) func(*cluster) {
 		return alone(func() {
 			listener := must(net.Listen("tcp", ":80"))
@@ -51,12 +53,14 @@ func TestUnlockedWritesMixFrames(t *testing.T) {
 			}
 		})
 	}
-	t.Run("unlocked", func(t *testing.T) { fails(t, 20, frames(false), `"whole frames" violated`) })
-	t.Run("locked", func(t *testing.T) { passes(t, 20, frames(true)) })
+	t.Run("unlocked", func(t *testing.T) { fails(t, 20, place(frames(false)), `"whole frames" violated`) })
+	t.Run("locked", func(t *testing.T) { passes(t, 20, place(frames(true))) })
 }
 
-func TestCheckingForAFileRacesWithCreatingIt(t *testing.T) {
-	fails(t, 20, alone(func() {
+func TestCheckingForAFileRacesWithCreatingIt(t *testing.T) { inBothPlaces(t, testRaceForAFile) }
+
+func testRaceForAFile(t *testing.T, place placer) {
+	fails(t, 20, place(alone(func() {
 		created := make(chan bool, 4)
 		for range cap(created) {
 			go func() {
@@ -69,11 +73,13 @@ func TestCheckingForAFileRacesWithCreatingIt(t *testing.T) {
 				clustertest.Fail("one creator", "")
 			}
 		}
-	}), `"one creator" violated`)
+	})), `"one creator" violated`)
 }
 
-func TestGoroutineIsDelayedWhileItHoldsALock(t *testing.T) {
-	fails(t, 10, func(c *cluster) {
+func TestGoroutineIsDelayedWhileItHoldsALock(t *testing.T) { inBothPlaces(t, testDelayUnderALock) }
+
+func testDelayUnderALock(t *testing.T, place placer) {
+	fails(t, 10, place(func(c *cluster) {
 		c.Stall = time.Millisecond
 		c.Client("solo", does(func() {
 			var mu sync.Mutex
@@ -87,7 +93,7 @@ func TestGoroutineIsDelayedWhileItHoldsALock(t *testing.T) {
 				mu.Unlock()
 			}
 		}))
-	}, "critical sections take no time")
+	}), "critical sections take no time")
 }
 
 // registry stands for a library's package variable. Its two counts are equal except during an update.
@@ -219,12 +225,14 @@ func observeCollector() {
 	}
 }
 
-func TestGarbageCollectorCannotChangeARun(t *testing.T) {
+func TestGarbageCollectorCannotChangeARun(t *testing.T) { inBothPlaces(t, testGarbageCollector) }
+
+func testGarbageCollector(t *testing.T, place placer) {
 	digests := map[string]bool{}
 	for _, setting := range []string{"GOGC=5", "GOGC=400", "GOGC=off"} {
 		t.Run(setting, func(t *testing.T) {
 			clustertest.SetWorkerEnvironment(t, setting)
-			r := record(t, 1, alone(observeCollector))
+			r := record(t, 1, place(alone(observeCollector)))
 			require.Empty(t, r.errors)
 			digests[digestOf.FindString(r.logs)] = true
 		})
@@ -232,8 +240,10 @@ func TestGarbageCollectorCannotChangeARun(t *testing.T) {
 	require.LessOrEqual(t, len(digests), 1)
 }
 
-func TestLoggedPointerIsNotBlamed(t *testing.T) {
-	report := fails(t, 1, func(c *cluster) {
+func TestLoggedPointerIsNotBlamed(t *testing.T) { inBothPlaces(t, testLoggedPointer) }
+
+func testLoggedPointer(t *testing.T, place placer) {
+	report := fails(t, 1, place(func(c *cluster) {
 		leak := fmt.Sprint(os.Getpid()) // the real one, since this is not a node
 		c.Client("solo", does(func() {
 			log.Printf("object %p, worker %s", new(int), leak)
@@ -241,6 +251,6 @@ func TestLoggedPointerIsNotBlamed(t *testing.T) {
 			io.WriteString(must(net.Dial("udp", "other:9")), leak)
 		}))
 		c.Node("other", does(func() {}))
-	}, "two runs of this seed differ", `one run: +1\.000000s solo sends`)
+	}), "two runs of this seed differ", `one run: +1\.000000s solo sends`)
 	require.NotContains(t, report, "object 0x")
 }

@@ -185,13 +185,14 @@ func TestVerdictSaysThatAFailureNeedsMoreFaults(t *testing.T) {
 
 func testFailureThatNeedsMoreFaults(t *testing.T, place placer) {
 	run := edited(t, place.versions(func(c *cluster, version string) {
-		db := c.Node("db", does(func() {}))
-		c.Property(sim.Property{Name: "restart", Check: func(v sim.View) error {
-			if restarts := v.Incarnation(db); restarts > 0 && version == "buggy" || restarts > 2 {
-				return errors.New("it fails")
+		c.Node("db", does(func() {
+			earlier, _ := os.ReadFile("starts")
+			writeSynced("starts", string(earlier)+"x")
+			syncDir()
+			if restarts := len(earlier); restarts > 0 && version == "buggy" || restarts > 2 {
+				clustertest.Fail("restart", "it fails")
 			}
-			return nil
-		}})
+		}))
 		var crashes sim.Schedule
 		for i := range time.Duration(3) {
 			crashes = append(crashes, at((2*i+1)*time.Second, sim.Crash{}), at((2*i+2)*time.Second, sim.Recover{}))

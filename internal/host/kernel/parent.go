@@ -382,7 +382,8 @@ func (up *parent) chose(c Choice) {
 	up.reply.Choices = append(up.reply.Choices, c)
 }
 
-// reportDecisions adds the scheduler's new decisions to the reply. They are final once no goroutine is ready.
+// reportDecisions adds the scheduler's new decisions to the reply. A decision is final once its goroutine has run,
+// which happens in the same event unless Direction.WakeTime is set.
 func (up *parent) reportDecisions() {
 	if up.p.scheduler == nil {
 		return
