@@ -34,6 +34,9 @@ func fromClassic(files map[string]string, module, name string) (bug string, err 
 	files[scenario.Declared] += stormLimit
 	sources, err := fs.Glob(papers.Sources(), c.Folder+"/*.go")
 	for _, file := range sources {
+		if strings.HasSuffix(file, "_test.go") { // our own tests need modules that the copy does not require
+			continue
+		}
 		text, bad := fs.ReadFile(papers.Sources(), file)
 		files[file], err = string(text), errors.Join(err, bad)
 	}
