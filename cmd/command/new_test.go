@@ -141,7 +141,7 @@ func TestCopiesOfClassicsImportNoInternalPackage(t *testing.T) {
 	}
 }
 
-func TestNewFromEachClassicPassesItsTests(t *testing.T) {
+func TestNewFromEachClassicWorks(t *testing.T) {
 	longer(t)
 	for _, c := range classics.All() {
 		t.Run(c.Name, func(t *testing.T) {
@@ -149,6 +149,10 @@ func TestNewFromEachClassicPassesItsTests(t *testing.T) {
 			code, _, errs := lightcone(t, "new", dir, "--from", c.Name)
 			require.Equal(t, exitPass, code, errs)
 			succeeds(t, dir, "go test ./...")
+			for _, line := range [][]string{{"run", "picture.yaml"}, {"sweep", "counts.yaml"}} {
+				code, out, errs := lightcone(t, line[0], filepath.Join(dir, line[1]), "--out", t.TempDir())
+				require.Equal(t, exitPass, code, out+errs)
+			}
 		})
 	}
 }

@@ -3,7 +3,7 @@ protocol: chain-replication
 nodes: 4
 duration: 1s
 clients: {count: 1, timeout: 1s, workload: {operations: 1, mix: {put: 1}}}
-seeds: 1
+seeds: 5 # fewer runs could agree by chance
 vary: {nodes: [2, 4, 7, 16]}
 expect:
   - {metric: messages, value: nodes - 1}

@@ -9,7 +9,7 @@ params:
   load: {script: [{node: 0, at: 0s, do: "63"}]}
 nodes: 4
 duration: 1s
-seeds: 1
+seeds: 5 # fewer runs could agree by chance
 vary: {nodes: [4, 8, 16]}
 expect:
   - {metric: messages, value: 2*log2(nodes)}

@@ -3,7 +3,7 @@ protocol: crdt-counter
 params: {load: {script: [{node: 1}]}}
 nodes: 3
 duration: 100ms
-seeds: 1
+seeds: 5 # fewer runs could agree by chance
 vary: {nodes: [2, 3, 7, 16]}
 expect:
   - {metric: messages, value: nodes - 1}

@@ -4,7 +4,7 @@ params: {rounds: 1}
 nodes: 3
 duration: 45ms # before the second client asks
 checks: [no update is lost, one valid lease]
-seeds: 1
+seeds: 5 # fewer runs could agree by chance
 vary: {nodes: [3, 4, 7]}
 expect:
   - {metric: messages, value: 3}

@@ -3,7 +3,7 @@ protocol: multi-paxos
 params: {alpha: 1, heartbeat: 1s}
 nodes: 3
 duration: 500ms
-seeds: 1
+seeds: 5 # fewer runs could agree by chance
 vary:
   params.commands: [10, 1]
   nodes: [3, 5, 7]

@@ -2,7 +2,7 @@ about: Message counts for a request with its replies, between checkpoints
 protocol: pbft
 params: {replicas: 4}
 nodes: 5
-seeds: 1
+seeds: 5 # fewer runs could agree by chance
 vary:
   replicas:
     cases:

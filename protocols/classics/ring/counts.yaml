@@ -1,7 +1,7 @@
 about: Message counts for an election in which every process is a candidate, excluding the announcement
 protocol: ring-election
 nodes: 4
-seeds: 1
+seeds: 5 # fewer runs could agree by chance
 vary:
   params.order: [rising, falling]
   nodes: [3, 4, 7, 16]

@@ -2,7 +2,7 @@ about: Message counts for one probe
 protocol: termination-detection
 params: {jobs: 0}
 nodes: 3
-seeds: 1
+seeds: 5 # fewer runs could agree by chance
 vary: {nodes: [2, 3, 7, 16]}
 expect:
   - {metric: messages, value: nodes}

@@ -2,7 +2,7 @@ about: Message counts for one lap of the token, in which every station can enter
 protocol: token-ring
 params: {laps: 1, hold: 0s}
 nodes: 3
-seeds: 1
+seeds: 5 # fewer runs could agree by chance
 vary: {nodes: [2, 3, 7, 16]}
 expect:
   - {metric: messages, value: nodes}

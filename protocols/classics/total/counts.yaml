@@ -2,7 +2,7 @@ about: Message counts for one broadcast and its sequencing, until the last relay
 protocol: total-order-broadcast
 params: {load: {script: [{node: 1}]}}
 nodes: 3
-seeds: 1
+seeds: 5 # fewer runs could agree by chance
 vary: {nodes: [2, 3, 7, 16]}
 expect:
   - {metric: messages, value: 2*nodes*(nodes - 1)}
