@@ -28,13 +28,6 @@ var models = []clustertest.FileSystem{clustertest.Ext4, clustertest.Ordered, clu
 
 const outagePeriod = 50 * time.Millisecond
 
-// promptNetwork keeps the order of packets, and takes far less time than a disk.
-type promptNetwork struct{}
-
-func (promptNetwork) Route(dst []sim.Copy, _ *sim.Packet, _ *sim.Rand) []sim.Copy {
-	return append(dst, sim.Copy{Delay: time.Microsecond})
-}
-
 // keepLedger remembers the last number that it was sent, and answers a question mark with it. A variable would not
 // survive the crash of a node that has its own process.
 func keepLedger() {
@@ -78,7 +71,7 @@ func crashing(s store, outages int, with hardship, broken func(error)) func(*clu
 			}
 		})
 		c.Node("ledger", does(keepLedger))
-		c.Network = promptNetwork{}
+		c.Network = sim.ConstantDelay(time.Microsecond) // keeps the order, and takes far less time than a disk
 		var plan sim.Schedule
 		for i := range outages {
 			start := time.Duration(i) * outagePeriod
