@@ -7,7 +7,6 @@ import (
 	crand "crypto/rand"
 	"crypto/subtle"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"hash/maphash"
 	"io"
@@ -262,12 +261,12 @@ func testRestartAfterExit(t *testing.T, place placer) {
 			require.Equal(t, sim.Time(2*time.Second), clustertest.Now(), "a server that returns nil is not restarted")
 			return nil
 		})
-		c.Property(sim.Property{Name: "it starts a third time", Mode: sim.Sometimes, Check: func(v sim.View) error {
-			if v.Incarnation(server) < 2 {
-				return errors.New("not yet")
-			}
+		restarts := 0
+		c.Property(sim.Property{Name: "counts restarts", Check: func(v sim.View) error {
+			restarts = v.Incarnation(server)
 			return nil
 		}})
+		c.Finally("starts", does(func() { require.Equal(t, 2, restarts) }))
 	}))
 }
 
