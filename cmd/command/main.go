@@ -71,7 +71,7 @@ func (c *command) execute(args []string) int {
 		args = settings.KeysAsFlags(c.Env, cmd, args)
 	}
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return cli.Usage(cmd, c.flagError(cmd, err)) })
-	root.SetArgs(args)
+	root.SetArgs(append([]string{}, args...)) // cobra would read os.Args in place of nil
 	cmd, err := root.ExecuteC()
 	if dir := c.EarlierRepros; dir != "" { // only now, since a later save may replace a repro that an earlier one has kept
 		c.Note("%s had the repros of other failures, which are now in %s", dir, filepath.Join(dir, "earlier-N.json"))

@@ -53,6 +53,14 @@ func inEmptyDir(t *testing.T) {
 	require.NoError(t, os.WriteFile("small.yaml", []byte(small), 0o644))
 }
 
+func TestRunWithoutArgumentsIgnoresThoseOfTheProcess(t *testing.T) {
+	own := os.Args
+	t.Cleanup(func() { os.Args = own })
+	os.Args = []string{own[0], "version"}
+	_, out, _ := lightcone(t)
+	require.Contains(t, out, "lightcone run")
+}
+
 func TestRun(t *testing.T) {
 	inEmptyDir(t)
 	code, out, errs := lightcone(t, "run", "small.yaml", "--seed", "7", "--verbose")
