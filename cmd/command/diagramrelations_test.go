@@ -371,7 +371,7 @@ func TestRelationsOfDiagrams(t *testing.T) {
 	const twoOfThree = "kofn(2, 3 * n(mttf=1000h, mttr=10h))"
 	three := enumerated{timedParts("n", 3, 1000, 10), atLeastDown(2, 0b111)}
 	runDiagramCases(t, []diagramCase{
-		{diagram: twoOfThree, oracle: three, mission: hoursPerYear, target: 0.999},
+		{diagram: twoOfThree, oracle: three, mission: hoursPerYear},
 		{diagram: "parallel(2 * d(mttf=25000h))", mission: hoursPerYear,
 			oracle: enumerated{timedParts("d", 2, 25000, never), failsByCuts(0b11)}},
 	})
@@ -393,6 +393,7 @@ func TestRelationsOfDiagrams(t *testing.T) {
 		{diagram: "parallel(series(a(mttf=500h, mttr=5h), b(mttf=800h, mttr=20h)), series(a, c(mttf=300h, mttr=2h)))", mission: 100,
 			oracle: enumerated{[]oraclePart{{"a", 500, 5, 0}, {"b", 800, 20, 0}, {"c", 300, 2, 0}}, failsByCuts(1, 0b110)}},
 		{diagram: twoOfThree, oracle: three, mission: 5},
+		{diagram: twoOfThree, oracle: three, mission: hoursPerYear, target: 0.999},
 		{diagram: twoOfThree, oracle: three, crews: 1, target: 0.999},
 		{diagram: "series(" + twoOfThree + ", db(mttf=5000h, mttr=2h))", mission: 720, target: 0.999, crews: 2,
 			oracle: enumerated{append(timedParts("n", 3, 1000, 10), oraclePart{"db", 5000, 2, 0}), anyFails(three.fails, failsByCuts(0b1000))}},

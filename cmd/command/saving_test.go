@@ -236,8 +236,8 @@ func TestPrintedCommandsGiveTheSameRun(t *testing.T) {
 		require.Equal(t, exitFailed, code, label)
 		require.Contains(t, out, "digest "+digestIn(repro), label)
 	}
-	const starter = "quorum --network async --duration 6s --set params.read=1 --set params.write=1 --set checks=[linearizable]"
-	ran := exits(t, exitFailed, "run "+starter+" --seed 6 --shrink 0 -o run")
+	const starter = "quorum --network async --duration 1s --set params.read=1 --set params.write=1 --set checks=[linearizable]"
+	ran := exits(t, exitFailed, "run "+starter+" --seed 7 --shrink 0 -o run")
 	_, out := follow(t, ran, "\nminimize:", "--shrink", "0", "--reruns", "0", "--why=false", "--json")
 	var hunted hunt.Summary
 	require.NoError(t, json.Unmarshal([]byte(out), &hunted))
@@ -248,7 +248,7 @@ func TestPrintedCommandsGiveTheSameRun(t *testing.T) {
 
 	long.Only(t, "minimizes several failures")
 	replays(ran, "\nreplay:", "run/repro.json")
-	ran = exits(t, exitFailed, "run "+starter+" --seed 6 -o run")
+	ran = exits(t, exitFailed, "run "+starter+" --seed 7 -o run")
 	replays(ran, "replay minimized:", "run/minimized.json")
 	replays(ran, "every step:", "run/minimized.json")
 

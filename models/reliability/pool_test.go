@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"gonum.org/v1/gonum/stat/distuv"
+
+	"lightcone/sim/simtest/long"
 )
 
 func TestPoolsAgreeWithTheFullDecisionDiagram(t *testing.T) {
@@ -52,6 +54,7 @@ func TestTenThousandEqualComponents(t *testing.T) {
 		require.InEpsilon(t, 0.99*distuv.Binomial{N: 10000, P: 0.1}.CDF(float64(10000-k)), s.Evaluate().Availability, 1e-8)
 	}
 
+	long.Only(t, "integrates over a mission of 10,000 components")
 	// Without repair, the system fails exactly once, at the 1,001st failure.
 	d, err := Parse("kofn(9000, 10000 * n(mttf=100h))")
 	require.NoError(t, err)
