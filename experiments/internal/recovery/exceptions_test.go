@@ -126,6 +126,13 @@ func exceptions() []exception {
 		{"a slow backup that the mode lets lag is needed after a crash", func(s setting, a anomaly) bool {
 			return s.protocol == "primary-backup" && s.gray.target == onFollower && a.rule == debtRule && s.has("replication")
 		}},
+		{"each retry is a write, and a serial disk syncs the backlog one write at a time", func(s setting, a anomaly) bool {
+			// The retries take most of the disk, so the backlog drains slowly. It must be gone when the measured period ends.
+			writesEachRetry := s.protocol == "kv" || s.protocol == "primary-backup"
+			heldUpTheDisk := s.gray.kind != slowLink && s.sync == "serial"
+			isAfterGray := a.rule == recoveryRule && a.run.traffic.period == afterGray
+			return writesEachRetry && heldUpTheDisk && isAfterGray && a.figure != backlogFigure
+		}},
 		{"each message of a large window waits for a sync of its own", func(s setting, a anomaly) bool {
 			window, _ := s.mode["window"].(int)
 			return s.protocol == "raft" && a.rule == debtRule && time.Duration(window)*mildStep > allowedDebt

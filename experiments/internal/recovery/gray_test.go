@@ -56,15 +56,6 @@ func drawGray(r *sim.Rand) grayFailure {
 	}
 }
 
-// syncModes returns the values of disk.sync with which the failure ends on time. A write keeps the latency that the disk
-// had when it was issued, so a serial disk would stay slow for its whole queue.
-func (g grayFailure) syncModes() []string {
-	if g.kind == slowDisk || g.kind == slowProcessor {
-		return []string{"parallel", "group"}
-	}
-	return []string{"parallel", "group", "serial"}
-}
-
 // hardware returns the keys that a scenario needs for the fault to have an effect.
 func (g grayFailure) hardware(sync string) keys {
 	hardware := keys{"disk": keys{"latency": diskWrite.String(), "sync": sync}}

@@ -80,7 +80,7 @@ func draw(protocol string, modes []keys, i int) setting {
 	}
 	s.regions = s.roundTrip == 150*ms && r.Bool(0.5)
 	s.gray = drawGray(&r)
-	s.sync = pick(&r, s.gray.syncModes()...)
+	s.sync = pick(&r, "parallel", "group", "serial")
 	return s
 }
 
