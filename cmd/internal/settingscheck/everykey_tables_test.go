@@ -21,6 +21,7 @@ var exemptions = []exemption{
 	{"* params.blocking-sync", "needs a slow disk"},
 	{"* params.follower-reads", "needs a read at a follower"},
 	{"* params.strict", "needs too few backups"},
+	{"kafka params.min.insync.replicas", "it sets strict, which needs too few backups"},
 	{"* params.promote-stale", "needs the loss of every current server"},
 	{"* params.drift-bound", "needs a lease that runs out"},
 	{"* params.bug", "a planted bug needs a hunt"},
