@@ -560,7 +560,7 @@ checks:
     steps: [{test: ./cmd/command, tier: full, run: GoTest}]
   - name: rare-window
     about: a bug that needs a power failure between two system calls of a rare compaction
-    protects: docs/evidence.md#finding-bugs
+    protects: experiments/harnesses/README.md#real-code
     changes:
       - failpoints, or what a hunt of real code varies (if the change affects this check)
     level: soak

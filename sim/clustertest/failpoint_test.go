@@ -74,7 +74,10 @@ func testRareWindow(t *testing.T, place placer) {
 			seeds = 1500
 		}
 		report := hunt(t, seeds, place(compacting(true))).errors
-		require.Regexp(t, `db: (power failure|kill) after Remove at failpoint_test.go:\d+, before Rename at failpoint_test.go:\d+`, report)
+		const beforeRename = `(power failure|kill) after Remove at failpoint_test.go:\d+, before Rename at failpoint_test.go:\d+`
+		// A power failure can also keep the removal and undo the rename.
+		const beforeSync = `power failure after Rename at failpoint_test.go:\d+, before Sync at files_test.go:\d+`
+		require.Regexp(t, "db: ("+beforeRename+"|"+beforeSync+")", report)
 		require.NotContains(t, report, sim.Nondeterminism.String())
 	})
 	t.Run("correct", func(t *testing.T) { require.Empty(t, hunt(t, 60, place(compacting(false))).errors) })
