@@ -47,7 +47,8 @@ func Find(name string) (Check, bool) {
 var implied = map[string][]string{
 	"linearizable": {"sequential", "causal", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"},
 	"sequential":   {"causal", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"},
-	"causal":       {"read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"},
+	// A causal client may change its mind about the order of concurrent writes, which can break the other session guarantees.
+	"causal": {"read-your-writes"},
 }
 
 // Strongest returns the names that no other check in names implies.

@@ -2,19 +2,24 @@ package check
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
 
-// weaker lists the checks that each check implies.
+// weaker lists further checks that each check implies, besides those that Strongest relies on.
 var weaker = map[string][]string{
-	"linearizable":       {"sequential", "quorum-rule"},
+	"linearizable":       {"quorum-rule"},
 	"sequential":         {"causal-convergence", "causal-memory"},
-	"causal-convergence": {"causal"},
-	"causal-memory":      {"causal"},
-	"causal":             {"read-your-writes", "monotonic-reads"},
-	"causal-memory ":     {"monotonic-writes", "writes-follow-reads"},
+	"causal-convergence": {"causal", "monotonic-reads"},
+	"causal-memory":      {"causal", "monotonic-reads", "monotonic-writes", "writes-follow-reads"},
+}
+
+func TestStrongestKeepsWhatCausalConsistencyAllowsToFail(t *testing.T) {
+	promised := []string{"causal", "read-your-writes", "monotonic-reads"}
+	require.Equal(t, []string{"causal", "monotonic-reads"}, Strongest(promised))
+	require.Equal(t, []string{"sequential"}, Strongest(append(promised, "sequential")))
 }
 
 // If a check holds, so do the weaker checks. The checks share little code, so this tests them against each other.
@@ -37,7 +42,7 @@ func TestStrongerImpliesWeaker(t *testing.T) {
 			if verdict[c.Name].Verdict != Holds {
 				continue
 			}
-			for _, w := range append(weaker[c.Name], weaker[c.Name+" "]...) {
+			for _, w := range slices.Concat(implied[c.Name], weaker[c.Name]) {
 				require.NotEqual(t, Violated, verdict[w].Verdict, "history %d: %v, but %v\n%s", n, verdict[c.Name], verdict[w], show(h))
 			}
 		}

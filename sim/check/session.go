@@ -11,7 +11,7 @@ import (
 // This file checks the session guarantees of Terry et al., "Session guarantees for weakly consistent replicated data",
 // PDIS 1994. Each client is a session. The guarantees are defined by the writes that a server has and their order, but
 // a history shows only the values read. The checks therefore compare versions, ordered by Options.Versions, or else by
-// causality and, with Options.RealTime, by real time. Unordered versions never cause a violation, but
+// causality and, with Options.RealTime, by real time. Unordered versions alone cause no violation, but
 // the verdict is undecided if no order of them explains the reads, or if a version that was read is not listed. Where a reader misses what
 // must precede a write to another key, the verdict is undecided too. A read of a value
 // that was never written violates all four guarantees.
@@ -24,7 +24,8 @@ func ReadYourWrites(h History, o Options) Report {
 	})
 }
 
-// MonotonicReads checks that no read returns a version older than one that its session read earlier.
+// MonotonicReads checks that no read returns a version older than one that its session read earlier. A session that
+// returns to a version after reading another violates it, whichever of the two is newer.
 func MonotonicReads(h History, o Options) Report {
 	return session("monotonic-reads", h, o, func(s *sessionChecker) *violation { return cmp.Or(s.readsOlder(s.isRead), s.returnsToAVersion()) })
 }
