@@ -127,11 +127,13 @@ func exceptions() []exception {
 			return s.protocol == "primary-backup" && s.gray.target == onFollower && a.rule == debtRule && s.has("replication")
 		}},
 		{"each retry is a write, and a serial disk syncs the backlog one write at a time", func(s setting, a anomaly) bool {
-			// The retries take most of the disk, so the backlog drains slowly. It must be gone when the measured period ends.
+			// The retries take most of the disk, so the backlog drains slowly. When the measured period ends, it must be gone,
+			// and the replicas must have caught up.
 			writesEachRetry := s.protocol == "kv" || s.protocol == "primary-backup"
-			heldUpTheDisk := s.gray.kind != slowLink && s.sync == "serial"
 			isAfterGray := a.rule == recoveryRule && a.run.traffic.period == afterGray
-			return writesEachRetry && heldUpTheDisk && isAfterGray && a.figure != backlogFigure
+			isAtTheEnd := a.figure == backlogFigure || a.figure == behindFigure
+			const longQueue = 10
+			return writesEachRetry && s.sync == "serial" && isAfterGray && !isAtTheEnd && a.run.inherited.longest > longQueue
 		}},
 		{"each message of a large window waits for a sync of its own", func(s setting, a anomaly) bool {
 			window, _ := s.mode["window"].(int)

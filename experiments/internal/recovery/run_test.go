@@ -23,13 +23,14 @@ var catalog = sync.OnceValues(func() (*scenario.Catalog, error) { return classic
 // A run is a scenario that has been simulated.
 type run struct {
 	*scenario.Outcome
-	scenario keys
-	traffic  *traffic
-	replicas *replicas
-	terms    *terms
-	etcd     *etcdTraffic
-	members  *members
-	backlog  *backlog
+	scenario  keys
+	traffic   *traffic
+	replicas  *replicas
+	terms     *terms
+	etcd      *etcdTraffic
+	members   *members
+	backlog   *backlog // at the end of the measured period
+	inherited *backlog // at its start
 }
 
 // period is a part of a run, from its start up to, but excluding, its end.
@@ -48,19 +49,21 @@ func simulate(t *testing.T, s keys, seed uint64, measured period) *run {
 	require.NoError(t, err, "%s", text(s))
 
 	r := &run{
-		scenario: s,
-		traffic:  &traffic{period: measured, servers: sim.NodeID(read.NodeCount()), linkBytes: map[link]float64{}},
-		replicas: &replicas{at: sim.Time(measured.end), servers: sim.NodeID(read.NodeCount())},
-		terms:    &terms{},
-		etcd:     newEtcdTraffic(measured),
-		members:  newMembers(read.NodeCount(), faultStart),
-		backlog:  &backlog{at: sim.Time(measured.end), servers: sim.NodeID(read.NodeCount())},
+		scenario:  s,
+		traffic:   &traffic{period: measured, servers: sim.NodeID(read.NodeCount()), linkBytes: map[link]float64{}},
+		replicas:  &replicas{at: sim.Time(measured.end), servers: sim.NodeID(read.NodeCount())},
+		terms:     &terms{},
+		etcd:      newEtcdTraffic(measured),
+		members:   newMembers(read.NodeCount(), faultStart),
+		backlog:   &backlog{at: sim.Time(measured.end), servers: sim.NodeID(read.NodeCount())},
+		inherited: &backlog{at: sim.Time(measured.start), servers: sim.NodeID(read.NodeCount())},
 	}
 	plan.Config.Observers = append(plan.Config.Observers, r.traffic, r.etcd, r.members)
 	plan.Config.Properties = append(plan.Config.Properties,
 		sim.Property{Name: "replicas", Check: r.replicas.look},
 		sim.Property{Name: "terms", Check: r.terms.look},
 		sim.Property{Name: "backlog", Check: r.backlog.look},
+		sim.Property{Name: "inherited backlog", Check: r.inherited.look},
 	)
 	needsOutages := s["availability"] != nil
 	r.Outcome, err = plan.Execute(scenario.Execution{Quick: !needsOutages, Lean: needsOutages})
