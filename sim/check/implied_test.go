@@ -12,8 +12,8 @@ import (
 var weaker = map[string][]string{
 	"linearizable":       {"quorum-rule"},
 	"sequential":         {"causal-convergence", "causal-memory"},
-	"causal-convergence": {"causal", "monotonic-reads"},
-	"causal-memory":      {"causal", "monotonic-reads", "monotonic-writes", "writes-follow-reads"},
+	"causal-convergence": {"causal", "monotonic-reads", "monotonic-writes", "writes-follow-reads"},
+	"causal-memory":      {"causal", "monotonic-reads"}, // each reader may see the writes in another order
 }
 
 func TestStrongestKeepsWhatCausalConsistencyAllowsToFail(t *testing.T) {

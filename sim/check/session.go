@@ -11,10 +11,10 @@ import (
 // This file checks the session guarantees of Terry et al., "Session guarantees for weakly consistent replicated data",
 // PDIS 1994. Each client is a session. The guarantees are defined by the writes that a server has and their order, but
 // a history shows only the values read. The checks therefore compare versions, ordered by Options.Versions, or else by
-// causality and, with Options.RealTime, by real time. Unordered versions alone cause no violation, but
-// the verdict is undecided if no order of them explains the reads, or if a version that was read is not listed. Where a reader misses what
-// must precede a write to another key, the verdict is undecided too. A read of a value
-// that was never written violates all four guarantees.
+// causality and, with Options.RealTime, by real time. Unordered versions cause a violation only if a session returns to
+// one that it has left. Otherwise, the verdict is undecided if no order of them explains the reads, or if a version that
+// was read is not listed. Where a reader misses what must precede a write to another key, the verdict is undecided too.
+// A read of a value that was never written violates all four guarantees.
 
 // ReadYourWrites checks that no read returns a version older than one that its session wrote earlier.
 func ReadYourWrites(h History, o Options) Report {
