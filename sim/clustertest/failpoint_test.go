@@ -70,14 +70,14 @@ func TestHuntCutsThePowerBetweenTwoRareCalls(t *testing.T) { inBothPlaces(t, tes
 func testRareWindow(t *testing.T, place placer) {
 	t.Run("careless", func(t *testing.T) {
 		seeds := 500 // about one in a hundred fails
+		windows := `(power failure|kill) after Remove at failpoint_test.go:\d+, before Rename at failpoint_test.go:\d+`
 		if tier.IsFull() {
 			seeds = 1500
+			// Few seeds fail, and the reported one may have kept the removal and undone the rename.
+			windows += `|power failure after Rename at failpoint_test.go:\d+, before Sync at files_test.go:\d+`
 		}
 		report := hunt(t, seeds, place(compacting(true))).errors
-		const beforeRename = `(power failure|kill) after Remove at failpoint_test.go:\d+, before Rename at failpoint_test.go:\d+`
-		// A power failure can also keep the removal and undo the rename.
-		const beforeSync = `power failure after Rename at failpoint_test.go:\d+, before Sync at files_test.go:\d+`
-		require.Regexp(t, "db: ("+beforeRename+"|"+beforeSync+")", report)
+		require.Regexp(t, "db: ("+windows+")", report)
 		require.NotContains(t, report, sim.Nondeterminism.String())
 	})
 	t.Run("correct", func(t *testing.T) { require.Empty(t, hunt(t, 60, place(compacting(false))).errors) })
