@@ -14,6 +14,17 @@ type Steering struct{ w *World }
 // Steer returns a [Steering] for the world.
 func (w *World) Steer() Steering { return Steering{w} }
 
+// OrderSends makes a message wait for its sender's disk while an earlier one on its link does, as [Config.FIFO] would. The
+// order of arrivals is left to the caller. Call it before the nodes start.
+func (s Steering) OrderSends() {
+	s.w.net.fifo = newLinkOrder(&Config{Nodes: s.w.cfg.Nodes, FIFO: true})
+	s.w.net.fifo.isSteered = true
+}
+
+// behindItsLink is the barrier, in a steered world, of a message that waits only for an earlier one on its link. Writes take
+// no fixed time there, so the time of the earlier message would not tell which write it waits for.
+const behindItsLink = Never - 1
+
 // Pending is an event that has not happened yet. Link and Copy identify it.
 type Pending struct {
 	Kind  Kind   // Deliver, Timeout or Durable
@@ -131,7 +142,7 @@ func (w *World) isAlive(id NodeID, incarnation uint32) bool {
 }
 
 // diskQueue returns the queue entries of a node's writes in flight and of the messages that wait for them, in issue
-// order. It skips the entries that a crash has made obsolete.
+// order, except for the messages that are behindItsLink. It skips the entries that a crash has made obsolete.
 func (w *World) diskQueue(id NodeID) (keys []key) {
 	for k := range w.queued {
 		switch s := &w.pending.slots[k.slot()]; s.kind {
@@ -147,5 +158,30 @@ func (w *World) diskQueue(id NodeID) (keys []key) {
 	}
 	// Ranks count up as events are scheduled.
 	slices.SortStableFunc(keys, func(a, b key) int { return cmp.Compare(a.rank, b.rank) })
+	if w.net.fifo != nil && w.net.fifo.isSteered {
+		w.advanceFollowers(keys)
+	}
 	return keys
+}
+
+// advanceFollowers moves each message that is behindItsLink ahead of the writes that its predecessor does not wait for.
+// Otherwise the message would wait for those too, which would hide a missing Env.Barrier.
+func (w *World) advanceFollowers(queue []key) {
+	for i, k := range queue {
+		if Time(k.time) != behindItsLink {
+			continue
+		}
+		to := w.pending.slots[k.slot()].to
+		place := i
+		for j, earlier := range slices.Backward(queue[:i]) {
+			s := &w.pending.slots[earlier.slot()]
+			if s.kind == slotWriteDone {
+				place = j
+			} else if s.to == to {
+				break
+			}
+		}
+		copy(queue[place+1:], queue[place:i])
+		queue[place] = k
+	}
 }

@@ -38,7 +38,7 @@ func (c *Control) Request(a Ask) {
 	m := p.Request(a.Operation, a.With)
 	switch {
 	case m == nil:
-	case c.w.cfg.FIFO: // the request comes from outside, so it does not wait behind the messages that wait for the disk
+	case c.w.keepsOwnOrder(a.Node): // the request comes from outside, so it does not wait behind the messages that wait for the disk
 		i := c.w.allocSlot()
 		c.w.pending.slots[i] = slot{kind: slotMessage, value: m}
 		c.w.transmit(i, a.Node, a.Node)

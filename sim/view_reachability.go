@@ -84,12 +84,15 @@ func (v View) Accessible(server NodeID, servers int) bool {
 }
 
 // HeldByDisk reports whether a FIFO link is blocked by a message that waits for the sender's full disk. Later messages
-// on the link wait too, even those that need no write. It is always false without [Config.FIFO].
+// on the link wait too, even those that need no write. It is always false on other links.
 func (v View) HeldByDisk(from, to NodeID) bool {
 	if v.w.net.fifo == nil || !v.DiskFull(from) || !v.Up(from) {
 		return false
 	}
 	link := v.w.net.fifo.peek(from, to)
+	if link.mayReorder {
+		return false
+	}
 	return link.incarnation == v.w.nodes[from].incarnation && link.unsent > 0 && link.barrier == untilDiskHasSpace
 }
 

@@ -159,7 +159,7 @@ func (d *driver) start() error {
 	d.close()
 	d.left, d.drifts, d.liars = d.Budget, d.drifts[:0], 0
 	d.memories = nil
-	d.world, _ = sim.New(d.config()) // cannot fail: newModel has validated the configuration
+	d.world = d.newWorld(d.config())
 	for _, id := range d.Frail {
 		if d.spend(&d.left.Liars) {
 			d.liars |= 1 << id

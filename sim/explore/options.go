@@ -33,7 +33,7 @@ type Options struct {
 	Unreduced bool
 
 	Delay func(from, to sim.NodeID) Window // message delays; nil means the Config's sim.ConstantDelay if it has one, and otherwise any delay
-	FIFO  bool                             // no message overtakes one that left its sender earlier; Config.FIFO sets it too
+	FIFO  bool                             // links keep their order, as with Config.FIFO; that field and network.FIFO set it too
 	Write *Window                          // write latency; nil means that of the Config's sim.LatentDisk, or any latency for another Disk
 	Fates []sim.WriteFate                  // what a crash can do to a write in flight; nil means lost or kept, and torn if the sim.LatentDisk tears
 	Drift []int                            // the possible drifts in ppm, each constant for a run; nil means the mean rate of Config.Clock

@@ -31,7 +31,7 @@ func (m *model) newPlayer(observers ...sim.Observer) *player {
 	if m.Write.Max > 0 {
 		cfg.Disk = p
 	}
-	p.world, _ = sim.New(cfg) // cannot fail: newModel has validated the configuration
+	p.world = m.newWorld(cfg)
 	return p
 }
 

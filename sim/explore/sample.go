@@ -96,6 +96,7 @@ func (s sampler) runTimed(seed uint64) (steps int) {
 	if s.FIFO {
 		cfg.Network = nil
 		cfg.Shuffle = false
+		cfg.FIFO = s.ordersSends
 	}
 	if s.Write.Max == 0 {
 		cfg.Disk = nil

@@ -88,6 +88,8 @@ func newLossOnDemand(rest sim.Network) *lossOnDemand {
 	return &lossOnDemand{rest: rest}
 }
 
+func (l *lossOnDemand) OrdersLink(from, to sim.NodeID) bool { return sim.OrdersLink(l.rest, from, to) }
+
 func (l *lossOnDemand) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
 	if slices.Contains(l.names, p.Name()) {
 		return append(dst, sim.Copy{Cause: sim.Edited})

@@ -14,6 +14,10 @@ type Model struct {
 	FIFO   bool
 	Losses int // with FIFO
 
+	// OrdersSends makes a message wait for its sender's disk while an earlier one on its link does; see
+	// sim.Steering.OrderSends.
+	OrdersSends bool
+
 	// Fates lists what a crash can do to a write in flight. If it is empty, writes are durable at once.
 	Fates []sim.WriteFate
 

@@ -127,12 +127,34 @@ func (t *table) affected(l *local, in *input, effects []effect) (local, outcome)
 		case e.write != nil, e.send != nil && awaitsWrite:
 			next.flight = append(next.flight, e)
 			awaitsWrite = true
+		case e.send != nil && t.OrdersSends && slices.ContainsFunc(next.flight, e.sharesLink):
+			next.flight = behindItsLink(next.flight, e)
 		case e.send != nil:
 			release(e.send, &next, &o)
 		}
 	}
 	t.deferSends(&next, &o)
 	return next, o
+}
+
+// sharesLink reports whether two effects of one node are messages to the same receiver.
+func (e effect) sharesLink(other effect) bool {
+	return e.send != nil && other.send != nil && e.send.node == other.send.node
+}
+
+// behindItsLink returns a copy of flight with a message that waits for the same write as the last one on its link. The
+// message must not wait for later writes, since that would hide a missing Env.Barrier.
+func behindItsLink(flight []effect, message effect) []effect {
+	place := len(flight)
+	for i, earlier := range slices.Backward(flight) {
+		if message.sharesLink(earlier) {
+			break
+		}
+		if earlier.write != nil {
+			place = i
+		}
+	}
+	return slices.Insert(slices.Clone(flight), place, message)
 }
 
 // release lets a message leave the handler or the disk of the node l.
