@@ -29,6 +29,7 @@ releases:
   - commit: a46ebd12
   - commit: 7505cc3a
   - commit: aeda26d8
+  - commit: 9d654718
 
 # These are accepted for every release.
 accepted:
@@ -38,11 +39,4 @@ accepted:
 
 # A package whose comment says that most programs need not import it may gain only the exports listed here, since the latest
 # release. Each is permanent, so prefer a package under internal.
-added:
-  - experiments/availability.Target.MissedHigh
-  - experiments/availability.Target.MissedLow
-  - experiments/availability.Target.Periods
-  - experiments/scenario.Scenario.Decides
-  - experiments/sweep.Sweep.DefaultDuration
-  - models/sheet.Table.UnknownUnit
-  - protocols/classics/kit.Phase
+added: []

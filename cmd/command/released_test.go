@@ -79,7 +79,7 @@ func inRelease(t *testing.T, version string) {
 }
 
 func TestReleasedExploreReproReplays(t *testing.T) {
-	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"} {
+	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"} {
 		t.Run(version, func(t *testing.T) {
 			inRelease(t, version)
 			code, out, errs := lightcone(t, "replay", "explored.json")
@@ -91,7 +91,7 @@ func TestReleasedExploreReproReplays(t *testing.T) {
 }
 
 func TestReleasedUntimedReproReplays(t *testing.T) {
-	for _, version := range []string{"0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"} {
+	for _, version := range []string{"0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"} {
 		t.Run(version, func(t *testing.T) {
 			inRelease(t, version)
 			code, out, errs := lightcone(t, "replay", "untimed.json")
@@ -309,6 +309,7 @@ func TestReleasedReprosKeepTheirDefaults(t *testing.T) {
 	})
 	t.Run("0.10.0", func(t *testing.T) { replaysWithItsDefaults(t, "0.10.0", "defaults/nested-crash.json") })
 	t.Run("0.11.0", func(t *testing.T) { replaysWithItsDefaults(t, "0.11.0", "defaults/fifo-duplicates.json") })
+	t.Run("0.12.0", func(t *testing.T) { replaysWithItsDefaults(t, "0.12.0", "defaults/fifo-with-disk.json") })
 }
 
 // replaysWithItsDefaults replays the repros in a release's folder defaults. The quick tier takes only the sample.
