@@ -36,7 +36,7 @@ type Client struct {
 	State  State
 	Calls  int           // writes attempted
 	Waited time.Duration // total time spent backing off
-	Ended  sim.Local     // when the client learned that its write was accepted
+	Ended  sim.Local     // how long after the start the client learned that its write was accepted
 
 	policy kv.Retrier
 	bug    Bug
@@ -100,7 +100,7 @@ func (c *Client) onWritten(env *sim.Env, m Written) {
 		return // the client has already started another attempt
 	}
 	if m.Accepted {
-		c.State, c.Ended = Done, env.Now()
+		c.State, c.Ended = Done, sim.Local(env.Elapsed())
 		return
 	}
 	c.State = Waiting

@@ -146,11 +146,5 @@ func New(c Config) func(sim.NodeID) sim.Process {
 	return func(sim.NodeID) sim.Process { return &Process{cfg: &c} }
 }
 
-// roundOf returns the number of the aligned round that contains clock reading l, counting from 1. A clock that
-// is behind reads less than 0 at first, and its rounds then have the numbers 0, -1 and so on.
-func (c *Config) roundOf(l sim.Local) int {
-	if l < 0 {
-		return int((l + 1) / sim.Local(c.Round))
-	}
-	return int(l/sim.Local(c.Round)) + 1
-}
+// roundOf returns the number of the aligned round that contains a time since the start, counting from 1.
+func (c *Config) roundOf(elapsed time.Duration) int { return int(elapsed/c.Round) + 1 }

@@ -10,12 +10,12 @@ import (
 // Process is one node. It takes only 32 bytes, so a million of them fit in little memory.
 type Process struct {
 	cfg       *Config
-	heard     sim.Local  // when the node heard the rumor, on its own clock; -1 for a source
-	teller    sim.NodeID // the node that it heard the rumor from; itself for a source
-	told      uint32     // number of times that it sent the rumor
-	count     uint16     // for the stop rule: rounds since it heard, or consecutive rounds in which it informed nobody
-	redundant uint8      // for FeedbackCounter: nodes told since the last round that already knew
-	hops      uint8      // hops that brought the rumor here, at most maxHops
+	heard     time.Duration // when the node heard the rumor, by Env.Elapsed; -1 for a source
+	teller    sim.NodeID    // the node that it heard the rumor from; itself for a source
+	told      uint32        // number of times that it sent the rumor
+	count     uint16        // for the stop rule: rounds since it heard, or consecutive rounds in which it informed nobody
+	redundant uint8         // for FeedbackCounter: nodes told since the last round that already knew
+	hops      uint8         // hops that brought the rumor here, at most maxHops
 	state     uint8
 }
 
@@ -45,7 +45,7 @@ func (p *Process) Round() int {
 	if p.state&isSource != 0 {
 		return 0
 	}
-	return max(p.cfg.roundOf(p.heard), 1)
+	return p.cfg.roundOf(p.heard)
 }
 
 // Heard returns how long after the start the node heard the rumor, in rounds. It is 0 at a source.
@@ -68,10 +68,10 @@ func (p *Process) Init(env *sim.Env) {
 		p.state, p.heard = knows|isSource, -1
 	} else if v, ok := env.Recall(storageKey); ok {
 		if k, ok := v.(Kept); ok { // otherwise the write was torn
-			p.state, p.hops, p.teller, p.heard = knows, k.Hops, k.Teller, env.Now()
+			p.state, p.hops, p.teller, p.heard = knows, k.Hops, k.Teller, env.Elapsed()
 		}
 	}
-	if p.cfg.Timing == Aligned && time.Duration(env.Now())%p.cfg.Round == 0 {
+	if p.cfg.Timing == Aligned && env.Elapsed()%p.cfg.Round == 0 {
 		p.round(env)
 	}
 	p.tick(env, true)
@@ -102,8 +102,8 @@ func (p *Process) gap(env *sim.Env, first bool) time.Duration {
 	case p.cfg.Timing == Staggered && first:
 		return env.Rand().Duration(0, p.cfg.Round-1)
 	case p.cfg.Timing == Aligned:
-		end := time.Duration(p.cfg.roundOf(env.Now())) * p.cfg.Round
-		return end - time.Duration(env.Now())
+		end := time.Duration(p.cfg.roundOf(env.Elapsed())) * p.cfg.Round
+		return end - env.Elapsed()
 	}
 	return p.cfg.Round
 }
@@ -235,7 +235,7 @@ func (p *Process) onRumour(env *sim.Env, from sim.NodeID, m Rumour) {
 // learn records the rumor.
 func (p *Process) learn(env *sim.Env, teller sim.NodeID, hops uint8) {
 	p.state |= knows
-	p.heard, p.teller, p.hops = env.Now(), teller, hops
+	p.heard, p.teller, p.hops = env.Elapsed(), teller, hops
 	if p.cfg.Durable {
 		env.Persist(storageKey, Kept{hops, teller})
 	}
@@ -254,7 +254,7 @@ func (p *Process) onAsk(env *sim.Env, from sim.NodeID) {
 // settled reports whether a node that knows the rumor already counts as informed to other nodes. With aligned rounds,
 // the node must have known the rumor when the round began.
 func (p *Process) settled(env *sim.Env) bool {
-	return p.cfg.Timing != Aligned || p.state&isSource != 0 || p.cfg.roundOf(p.heard) < p.cfg.roundOf(env.Now())
+	return p.cfg.Timing != Aligned || p.state&isSource != 0 || p.cfg.roundOf(p.heard) < p.cfg.roundOf(env.Elapsed())
 }
 
 func (p *Process) onKnew(env *sim.Env) {

@@ -15,7 +15,7 @@ func (c *Client) scheduleFirstSession(env *sim.Env) {
 	if !c.cfg.Preregister || !c.cfg.Tokens || !c.more {
 		return
 	}
-	wait := sim.Local(c.cfg.Start / 2).Sub(env.Now())
+	wait := c.cfg.Start/2 - env.Elapsed()
 	env.After(max(wait, 0), newAlarm(firstSessionDue, 0))
 }
 
@@ -60,7 +60,7 @@ func (c *Client) overlap(roundTrip time.Duration) int {
 		}
 		wait := ask.Wait
 		if c.cfg.Curve != nil {
-			wait = c.cfg.Curve.Stretch(time.Duration(c.due)+elapsed, wait)
+			wait = c.cfg.Curve.Stretch(c.due+elapsed, wait)
 		}
 		elapsed += min(wait, farOff)
 		if elapsed > roundTrips*roundTrip {
