@@ -48,21 +48,28 @@ func (c *call) searchSeeds(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p, err := c.scenario.Plan(seeds.First)
-	if err != nil {
-		return err
-	}
-	var missed []string
-	for _, property := range p.Config.Properties {
-		if property.Mode == sim.Sometimes && slices.Contains(found.Unseen(), property.Name) {
-			missed = append(missed, property.Name)
-		}
-	}
-	if err := c.request.RequireReached(missed, uint64(found.Total())); err != nil {
+	if err := c.requireReached(found, seeds, func(sim.Property) bool { return false }); err != nil {
 		return err
 	}
 	c.logPass(found)
 	return nil
+}
+
+// requireReached returns an error for each Sometimes property that no run has reached, unless it is exempt or the parameters
+// rule it out.
+func (c *call) requireReached(found *hunt.Hunted, seeds search.Seeds, isExempt func(sim.Property) bool) error {
+	plan, err := c.scenario.Plan(seeds.First)
+	if err != nil {
+		return err
+	}
+	var missed []string
+	for _, p := range plan.Config.Properties {
+		isRuledOut := declare.IsOutside(p.Name) || slices.Contains(plan.Instance.Unreachable, p.Name)
+		if p.Mode == sim.Sometimes && !isRuledOut && !isExempt(p) && slices.Contains(found.Unseen(), p.Name) {
+			missed = append(missed, p.Name)
+		}
+	}
+	return c.request.RequireReached(missed, uint64(found.Total()))
 }
 
 // logEvents runs the seeds, and logs every event.

@@ -8,11 +8,12 @@ import (
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/harness/supervise"
 	"lightcone/protocols/declare"
+	"lightcone/sim"
 )
 
 // Swarm is the equivalent of `lightcone hunt --swarm --runs N`. It executes the given number of runs, most with
 // random settings, and fails the test with a summary of the first failure, minimized. The repro and the diagrams are
-// saved in a directory that outlives the test.
+// saved in a directory that outlives the test. As in simtest.Hunt, a Sometimes property that no run reaches fails the test too.
 //
 // Swarm first replays the scenario's repros in testdata/repros, which must pass. The flags -sim.runs and -sim.hunt
 // override runs.
@@ -31,10 +32,15 @@ func Swarm(t testing.TB, file string, runs int, protocols ...declare.Protocol) {
 		t.Helper()
 		seeds := c.request.Seeds(runs)
 		found, err := c.hunt(ctx, &hunt.Hunt{Scenario: s, First: seeds.First, Last: seeds.Last, Swarm: true})
-		if err == nil {
-			c.logPass(found)
+		if err != nil {
+			return err
 		}
-		return err
+		isCutShort := (c.request.Short || c.request.Runs > 0) && found.Total() < runs
+		if err := c.requireReached(found, seeds, func(p sim.Property) bool { return p.Ends || isCutShort }); err != nil {
+			return err
+		}
+		c.logPass(found)
+		return nil
 	}
 	run(t, c.request, harness.Front{Replay: c.replayRepro, Kept: []harness.Cases{c.keptRepros()}, Search: search})
 }

@@ -14,4 +14,8 @@ const (
 	Duplicates
 	Reordering
 	TooManyFaulty
+	WallSteps
+	SlowWrites
+	ClientCrashes
+	Reboots
 )

@@ -129,6 +129,8 @@ func (a *Assumptions) Observe(e *sim.Event) {
 	default:
 		if a.isServer(e.Node) {
 			a.onNode(e)
+		} else if e.Kind == sim.Crashed && a.excludes(declare.ClientCrashes) {
+			a.breach("no client crashes", e.Time, "%v crashed", e.Node)
 		}
 	}
 }
@@ -275,6 +277,8 @@ func (a *Assumptions) Caveats(r Run) []caveats.Note {
 			a.breach("disks keep durable data", f.Time, "the fault %q was injected", f.Action)
 		case a.excludes(declare.ClockFaults) && a.isServer(a.distortedClock(f.Action)):
 			a.breach(a.driftBound(), f.Time, "the fault %q was injected", f.Action)
+		case a.excludedAction(f.Action) != "":
+			a.breach(a.excludedAction(f.Action), f.Time, "the fault %q was injected", f.Action)
 		}
 	}
 	// A late message can cause a violation, which ends the run before the message arrives.
@@ -302,6 +306,22 @@ func (a *Assumptions) checkOutages(r Run) {
 			a.breach(assumption, span.From, "%v became faulty for %v", span.Node, brief.Time(length))
 		}
 	}
+}
+
+// excludedAction returns the assumption that rules out a fault of a server by its type alone, or "".
+func (a *Assumptions) excludedAction(action sim.Action) string {
+	var failure declare.Failures
+	var assumption string
+	switch action.(type) {
+	case sim.StepWall:
+		failure, assumption = declare.WallSteps, "no wall clock steps"
+	case sim.SlowDisk, sim.FullDisk:
+		failure, assumption = declare.SlowWrites, "writes take their usual time"
+	}
+	if id, _ := sim.Subject(action); !a.excludes(failure) || !a.isServer(id) {
+		return ""
+	}
+	return assumption
 }
 
 // damagedDisk returns the node whose durable data a fault destroys, or sim.Nobody.

@@ -11,7 +11,7 @@ import (
 )
 
 // Model returns a model in which no run breaks the assumptions. It requests the faults that a declaration can exclude, unless
-// this one does. A declaration says nothing of wall clocks, writes in flight or lasting faults.
+// this one does. A declaration says nothing of torn writes or lasting faults.
 func Model(a declare.Assumptions) *adversary.Model {
 	m := &adversary.Model{NeverCrash: slices.Clone(a.StayUp), MaxDelay: a.MaxDelay}
 	for _, k := range kinds.All() {
@@ -35,13 +35,13 @@ func Model(a declare.Assumptions) *adversary.Model {
 		m.CrashesAreFaulty = true
 		if a.MaxFaulty == 0 {
 			m.NoCrashes = true
-			m.Also &= adversary.Pauses
+			m.Also &= adversary.Pauses | adversary.WallSteps | adversary.SlowWrites
 		}
 	}
 	if a.MaxOutage > 0 { // the guard cannot bound an outage, so there are none
 		m.NoCrashes = true
 		m.ReliableLinks = true
-		m.Also = 0
+		m.Also &= adversary.WallSteps | adversary.SlowWrites
 	}
 	return m
 }

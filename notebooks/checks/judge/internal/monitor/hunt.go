@@ -54,11 +54,16 @@ func (h *Hunt) run(t testing.TB, invariants []string) {
 	cfg.Properties = append(properties, cfg.Properties...)
 	cfg.Observers = append(cfg.Observers, hunted.FixedOptions{})
 	simtest.Hunt(t, cfg, simtest.HuntOptions{
-		Also:          simtest.LastingFaults,
-		NoCrashes:     !h.Crashes,
-		BoundedClocks: true,
-		Settle:        10 * time.Second,
-		Events:        h.Events,
+		Also:            simtest.LastingFaults,
+		NoCrashes:       !h.Crashes,
+		NoReboots:       true,
+		NoClientCrashes: true,
+		NoPauses:        true,
+		NoSlowWrites:    true,
+		NoWallSteps:     true,
+		BoundedClocks:   true,
+		Settle:          10 * time.Second,
+		Events:          h.Events,
 	})
 }
 
