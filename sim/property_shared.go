@@ -1,8 +1,8 @@
 package sim
 
 import (
-	"reflect"
 	"slices"
+	"unsafe" //det:ok closureOf's addresses are only compared with each other
 )
 
 // shared is a value that the property checks of one world share.
@@ -46,7 +46,7 @@ func Jointly(fresh func() func(View) bool, properties ...Property) []Property {
 	joined := slices.Clone(properties)
 	// The pointer to fresh identifies the group. The address of Fresh lets Property.shortcut detect a replacement.
 	for i := range joined {
-		joined[i].joint = joint{&fresh, reflect.ValueOf(joined[i].Fresh).Pointer()}
+		joined[i].joint = joint{&fresh, closureOf(joined[i].Fresh)}
 	}
 	return joined
 }
@@ -54,13 +54,19 @@ func Jointly(fresh func() func(View) bool, properties ...Property) []Property {
 // joint links a property to the combined fast check of its group (see Jointly).
 type joint struct {
 	shortcut *func() func(View) bool
-	code     uintptr // the address of the Fresh function that the shortcut covers
+	covered  unsafe.Pointer // the closure of the Fresh function that the shortcut covers
+}
+
+// closureOf returns the identity of a function value. Package reflect gives only the address of the code, which all
+// closures of one function literal share.
+func closureOf(f func() func(View) error) unsafe.Pointer {
+	return *(*unsafe.Pointer)(unsafe.Pointer(&f))
 }
 
 // shortcut returns the constructor of the fast check that Jointly gave the property, or nil if that check does not apply.
-// A caller may have replaced Fresh since then, which a different code address reveals.
+// A caller may have replaced Fresh since then, which a different closure reveals.
 func (p *Property) shortcut() *func() func(View) bool {
-	if p.Mode != Always || !p.OnChange || p.Fresh == nil || reflect.ValueOf(p.Fresh).Pointer() != p.joint.code {
+	if p.Mode != Always || !p.OnChange || p.Fresh == nil || closureOf(p.Fresh) != p.joint.covered {
 		return nil
 	}
 	return p.joint.shortcut

@@ -59,3 +59,19 @@ func TestJointly(t *testing.T) {
 	require.NoError(t, f.Act(sim.Backup{}))
 	require.Equal(t, "?ab!d", asked)
 }
+
+// returning makes closures that all have the same code.
+//
+//go:noinline
+func returning(err error) func() func(sim.View) error {
+	return func() func(sim.View) error {
+		return func(sim.View) error { return err }
+	}
+}
+
+func TestJointlyNoticesAnotherClosureOfTheSameFunction(t *testing.T) {
+	allHold := func() func(sim.View) bool { return func(sim.View) bool { return true } }
+	ps := sim.Jointly(allHold, sim.Property{Name: "p", OnChange: true, Fresh: returning(nil)})
+	ps[0].Fresh = returning(errPlanted)
+	require.ErrorIs(t, inertWorld(t, ps...).Act(sim.Backup{}), errPlanted)
+}
