@@ -19,8 +19,10 @@ func (a Reseed) Apply(c *Control) {
 	w.net.randKey = NewRand(a.Seed, forNetwork).key
 	for i := range w.nodes {
 		w.nodes[i].rand = NewRand(a.Seed, forNode, uint64(i))
-		if p, ok := c.Process(NodeID(i)).(Reseeder); ok {
-			p.Reseed(&w.nodes[i].rand)
+		for layer := range withInner(w.nodes[i].proc) {
+			if p, ok := layer.(Reseeder); ok {
+				p.Reseed(&w.nodes[i].rand)
+			}
 		}
 	}
 	for i := range w.faults.runs {

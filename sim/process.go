@@ -1,5 +1,7 @@
 package sim
 
+import "iter"
+
 // Process is the code of one node, written as a deterministic state machine. The world calls one handler at a time and
 // runs it to completion. A handler interacts with the world only through its [Env], which it must not keep.
 type Process interface {
@@ -19,6 +21,19 @@ type Cloner interface{ Clone() Process }
 // Wrapper is a process that adds behavior to an inner process, such as clock synchronization, and delegates the rest.
 // View.Process returns the inner process.
 type Wrapper interface{ Inner() Process }
+
+// withInner yields p and then each process that p wraps, or nothing if p is nil.
+func withInner(p Process) iter.Seq[Process] {
+	return func(yield func(Process) bool) {
+		for p != nil && yield(p) {
+			wrapper, ok := p.(Wrapper)
+			if !ok {
+				return
+			}
+			p = wrapper.Inner()
+		}
+	}
+}
 
 // Layered is a process that is built on a process of a library, such as a state machine on a raft.Server. It passes the lower
 // layer the messages and timers that it does not know. Unlike with a [Wrapper], View.Process returns the upper layer.
