@@ -40,7 +40,8 @@
 //     [Memory]. The web page: [Inspector], [InspectOnly], [State], [Field], [Log] and [LogEntry].
 //   - A test that injects faults of its own choice. A [Schedule] lists an [Action] for each time, in an [At]. Nodes:
 //     [Crash], [CrashDuring], [Recover], [Pause], [Resume], [Slow], [Lie], [Ask] and [FailRequests]. The network: [Cut],
-//     [Disturb], [Block], [Hold], [OmitSends], [OmitReceives] and [Heal]. Clocks: [Drift], [StepClock] and [StepWall].
+//     [Disturb], [Block], [Hold], [OmitSends], [OmitReceives] and [Heal]. Clocks: [Drift], [StepClock], [ResetClock] and
+//     [StepWall].
 //     Disks: [SlowDisk], [FullDisk], [LoseWrites], [TearWrites], [LoseDisk], [Backup], [OldDisk] and [Rot]. Real code:
 //     [Kill], [Terminate], [Upgrade] and [Failpoints]. [Reseed] changes the random choices.
 //   - Code that configures a run and reads its outcome: [Limits], [FailStop], [Naming], [MessageName], [Result],

@@ -202,6 +202,7 @@ func flipBit(b []byte, r *Rand) []byte {
 // fakesWrite reports whether LoseWrites or TearWrites makes the disk acknowledge the write wr without storing it. If so,
 // it adds wr to the node's cache, where the process can read it until the next crash.
 func (w *World) fakesWrite(id NodeID, wr *write) bool {
+	keys := make(streamKeys, 0, fewConditions)
 	for i := range w.faults.conditions {
 		cond := &w.faults.conditions[i]
 		var p float64
@@ -217,7 +218,11 @@ func (w *World) fakesWrite(id NodeID, wr *write) bool {
 				torn = true
 			}
 		}
-		if p > 0 && cond.fires(p, w.writeFaultRand(id, wr, cond.randKey)) {
+		if p == 0 || cond.isUsedUp() {
+			continue
+		}
+		keys = keys.with(cond)
+		if cond.fires(p, w.writeFaultRand(id, wr, keys.last())) {
 			entry := *wr
 			entry.torn = torn
 			store := &w.extras[id].store
@@ -230,9 +235,15 @@ func (w *World) fakesWrite(id NodeID, wr *write) bool {
 
 // tearsWrite reports whether an active TearWrites fault tears the write wr, which is in flight when its node crashes.
 func (w *World) tearsWrite(id NodeID, wr *write) bool {
+	keys := make(streamKeys, 0, fewConditions)
 	for i := range w.faults.conditions {
 		cond := &w.faults.conditions[i]
-		if a, ok := cond.action.(TearWrites); ok && a.Node == id && cond.fires(a.P, w.writeFaultRand(id, wr, cond.randKey)) {
+		a, ok := cond.action.(TearWrites)
+		if !ok || a.Node != id || cond.isUsedUp() {
+			continue
+		}
+		keys = keys.with(cond)
+		if cond.fires(a.P, w.writeFaultRand(id, wr, keys.last())) {
 			return true
 		}
 	}

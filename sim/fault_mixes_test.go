@@ -359,25 +359,6 @@ func TestHandlerWithoutAWriteIsNotSyncingOnAProcessor(t *testing.T) {
 
 // The remaining tests pin behavior that is surprising, and that the doc comments state.
 
-func TestConditionsOfOneNameShareTheirRandomChoices(t *testing.T) {
-	cfg := sim.Config{New: cast(ticking(unit, 100, sendTick))}
-	storm := after(0, sim.Disturb{Name: "storm", Loss: 0.5})
-	once := deliveredTicks(underFaults(t, cfg, storm))
-	require.Equal(t, once, deliveredTicks(underFaults(t, cfg, storm, storm)))
-	require.Less(t, len(deliveredTicks(underFaults(t, cfg, storm, after(0, sim.Disturb{Name: "other", Loss: 0.5})))), len(once))
-}
-
-func TestLiarsChoicesDependOnTheNumberOfEarlierLies(t *testing.T) {
-	delaying := teller(func(p *sim.Packet, r *sim.Rand) []sim.Told {
-		return []sim.Told{{Message: p.Message, After: r.Duration(0, time.Second)}}
-	})
-	cfg := sim.Config{New: cast(ticking(unit, 3, sendTick)), Liars: map[string]sim.Liar{"delay": delaying}}
-	arrivals := func(faults ...sim.At) []sim.Time { return times(underFaults(t, cfg, faults...).of(sim.Deliver)) }
-	own, other := after(0, sim.Lie{Name: "a", How: "delay"}), after(0, sim.Lie{Name: "b", Node: 1, How: "delay"})
-	require.Equal(t, arrivals(own), arrivals(own, other))
-	require.NotEqual(t, arrivals(own), arrivals(other, own))
-}
-
 func TestTimersThatAClockStepPassesAreSimultaneous(t *testing.T) {
 	p := acts{init: func(env *sim.Env) {
 		env.After(time.Second, nil)

@@ -57,12 +57,14 @@ type disturbed struct{ w *World }
 func (n disturbed) Route(dst []Copy, p *Packet, r *Rand) []Copy {
 	first := len(dst)
 	dst = n.w.net.undisturbed.Route(dst, p, r)
+	keys := make(streamKeys, 0, fewConditions)
 	for i := range n.w.faults.conditions {
 		cond := &n.w.faults.conditions[i]
 		if a, ok := cond.action.(Disturb); ok && cond.coversLink(p.From, p.To, a.OneWay) {
+			keys = keys.with(cond)
 			for k := first; k < len(dst); k++ {
 				numberAndCopy := p.K<<8 | uint64(k-first)&255
-				r := NewRand(n.w.cfg.Seed, forCondition, cond.randKey, disturbing, uint64(p.From), uint64(p.To), numberAndCopy)
+				r := NewRand(n.w.cfg.Seed, forCondition, keys.last(), disturbing, uint64(p.From), uint64(p.To), numberAndCopy)
 				a.disturb(&dst[k], r)
 			}
 		}

@@ -58,6 +58,7 @@ func (w *World) filtersSends() bool {
 // omits reports whether an active omission fault drops the message in s. side is sending for OmitSends, or receiving for
 // OmitReceives. A node that omits a message is marked as faulty for View.Omitted.
 func (w *World) omits(side uint64, s *slot) bool {
+	keys := make(streamKeys, 0, fewConditions)
 	for i := range w.faults.conditions {
 		cond := &w.faults.conditions[i]
 		var p float64
@@ -71,7 +72,11 @@ func (w *World) omits(side uint64, s *slot) bool {
 				p = a.P
 			}
 		}
-		if p > 0 && cond.fires(p, w.messageFaultRand(s, cond.randKey, side)) {
+		if p == 0 || cond.isUsedUp() {
+			continue
+		}
+		keys = keys.with(cond)
+		if cond.fires(p, w.messageFaultRand(s, keys.last(), side)) {
 			w.extrasOf(cond.action.subject()).omitted = true
 			return true
 		}

@@ -13,13 +13,13 @@ import (
 
 // The documented behavior that limits the relations of the engine.
 const (
-	liarsShareChoices   relation.Exemption = "sim.Lie: a liar's random choices depend on the lies that began before it"
 	stepShufflesTimers  relation.Exemption = "sim.StepClock: Config.Shuffle reorders the timers that expire together"
 	clockRequeuesTimers relation.Exemption = "sim.StepClock: the timers that a Resume releases just as the clock changes are simultaneous events"
 	pauseHoldsSends     relation.Exemption = "sim.Pause: only a node with a processor keeps the messages that waited for a write"
 	holdIsOvertaken     relation.Exemption = "sim.Hold: after For, new messages overtake those that are held"
-	oneHoldAtATime      relation.Exemption = "sim.Hold: another Hold or a Block catches a held message only at its release"
+	oneHoldAtATime      relation.Exemption = "sim.Hold: another Hold catches a held message only at its release"
 	askNeedsNodeUp      relation.Exemption = "sim.Ask: it has no effect if the node is down"
+	resetNeedsNodeDown  relation.Exemption = "sim.ResetClock: it has no effect if the node is up"
 	askIsAnEvent        relation.Exemption = "sim.Config.Shuffle: simultaneous events, such as a request and a timer, run in the order of scheduling"
 	diskIsReplaced      relation.Exemption = "sim.Backup, sim.LoseDisk, sim.OldDisk and sim.Rot: each acts on what is stored at that moment"
 	tearsWhileActive    relation.Exemption = "sim.TearWrites: it tears the writes that a crash interrupts while it is active"
@@ -43,13 +43,6 @@ func anyPair(pieces []piece, holds func(a, b piece) bool) bool {
 		}
 	}
 	return false
-}
-
-// hasOverlappingLies reports whether two lies are active at once.
-func hasOverlappingLies(pieces []piece) bool {
-	return anyPair(pieces, func(a, b piece) bool {
-		return a.kind == "Lie" && b.kind == "Lie" && a.from <= b.from && b.from < a.to
-	})
 }
 
 // changesClockAtRelease reports whether a node's clock changes just as its waiting timers are released.
@@ -77,7 +70,7 @@ func whyOrderMatters(a, b piece) error {
 	is := func(p piece, kinds ...string) bool { return slices.Contains(kinds, p.kind) }
 	_, crashes := sim.Undo(b.action(baseTick)).(sim.Recover)
 	switch {
-	case is(a, "Hold") && is(b, "Hold", "Block"):
+	case is(a, "Hold") && is(b, "Hold"):
 		return oneHoldAtATime
 	case is(a, "Reseed") && (crashes || is(b, "Ask", "StepClock")): // Config.Shuffle places the events of those two at random
 		return reseedIsForFuture
@@ -87,6 +80,8 @@ func whyOrderMatters(a, b piece) error {
 		return tearsWhileActive
 	case is(a, "CrashDuring") && is(b, "CrashDuring"):
 		return oneCrashIsArmed
+	case is(a, "ResetClock") && crashes:
+		return resetNeedsNodeDown
 	case is(a, "Ask") && crashes:
 		return askNeedsNodeUp
 	case is(a, "Ask") && is(b, "StepClock"):
@@ -101,9 +96,6 @@ func whyOrderMatters(a, b piece) error {
 
 func TestRelationSimultaneousFaultsCommute(t *testing.T) {
 	check := func(seed uint64, pieces []piece) error {
-		if hasOverlappingLies(pieces) {
-			return liarsShareChoices
-		}
 		if hasKind(pieces, "Ask") && changesClockAtRelease(pieces) {
 			return clockRequeuesTimers
 		}
@@ -194,9 +186,6 @@ func extraFault(r *sim.Rand, kinds ...string) piece {
 
 // compareWithoutExtra compares a case with the same case without its extra fault.
 func compareWithoutExtra(seed uint64, pieces []piece) error {
-	if hasOverlappingLies(pieces) {
-		return liarsShareChoices
-	}
 	without := slices.DeleteFunc(slices.Clone(pieces), func(p piece) bool { return p.name == extraName })
 	return compareTraces(traceOf(seed, without, variant{}), traceOf(seed, pieces, variant{}))
 }

@@ -78,6 +78,8 @@ func (p piece) action(tick time.Duration) sim.Action {
 		return sim.Drift{Name: p.name, Node: p.node, PPM: either(p, 110_000, -130_000)}
 	case "StepClock":
 		return sim.StepClock{Node: p.node, By: either(p, 9*tick, 2*tick)}
+	case "ResetClock":
+		return sim.ResetClock{Node: p.node}
 	case "StepWall":
 		return sim.StepWall{Node: p.node, By: either(p, 7*tick, -7*tick)}
 	case "Cut":
