@@ -13,8 +13,8 @@ import (
 
 const generationBits = 40 // the bits of a Timer, above the slot, that hold the timer's number
 
-// generation returns the number of the timer in s, which tells it apart from earlier timers in the same slot. The slot has
-// no room for another field, so the number's 40 bits are spread over the fields copy and number.
+// generation returns the number of the timer in s, which tells it apart from its node's earlier timers in the same slot. The
+// slot has no room for another field, so the number's 40 bits are spread over the fields copy and number.
 func (s *slot) generation() uint64 { return uint64(s.copy)<<32 | uint64(s.number) }
 
 // storeGeneration sets what generation returns, to the low 40 bits of n.
@@ -100,7 +100,13 @@ func (w *World) setTimer(id NodeID, d time.Duration, tag any) Timer {
 	s.to = id
 	s.storeSetterIncarnation(n.incarnation)
 	s.value = tag
-	s.storeGeneration(w.pending.timersSet)
+	generation := w.pending.timersSet
+	if w.cfg.Shuffle { // the generation keys the timer's rank, which the timers of other nodes must not change
+		extras := w.extrasOf(id)
+		extras.timersSet++
+		generation = extras.timersSet
+	}
+	s.storeGeneration(generation)
 	if fastPath { // armTimer, without shuffling and observers
 		w.totals.lastEventID++
 		s.storeDeadline(key{uint64(due), w.nextRank(i)})
@@ -113,7 +119,7 @@ func (w *World) setTimer(id NodeID, d time.Duration, tag any) Timer {
 		s.storeQueuedAt(uint64(due))
 		w.pending.queue.push(key{uint64(due), s.deadline().rank})
 	}
-	generation := w.pending.timersSet & (1<<generationBits - 1)
+	generation &= 1<<generationBits - 1
 	return Timer(generation<<slotBits | uint64(i))
 }
 
