@@ -26,6 +26,7 @@ func (w *World) awaitWrites(e *Env) {
 // queues the message later.
 func (w *World) delaySend(i uint32, from, to NodeID, until Time) {
 	w.markUnsent(i, from, to)
+	w.extras[from].store.unsent++
 	if until == untilDiskHasSpace {
 		w.stallSend(i, from)
 		return
@@ -65,9 +66,9 @@ func (w *World) sendAfterWrite(i uint32) {
 	// The sender may have crashed and restarted by now, and the crash may have lost the write. The message must not leave
 	// in that case either (TestMessagesWaitingForAWriteDieWithTheirSender).
 	if !w.isAlive(m.from, m.senderIncarnation()) {
-		w.totals.stats.Unsent++
 		return
 	}
+	w.extras[m.from].store.unsent--
 	if w.net.fifo != nil {
 		w.net.fifo.link(m.from, m.to).unsent--
 	}

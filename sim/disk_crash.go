@@ -1,7 +1,7 @@
 package sim
 
 // settleWrites decides what a crash leaves on a node's disk. Each write in flight is kept, torn or lost. A write that a
-// faulty disk had acknowledged, but only cached, is torn or lost. Messages that waited for a full disk are discarded.
+// faulty disk had acknowledged, but only cached, is torn or lost. Messages that waited for the disk are never sent.
 func (w *World) settleWrites(id NodeID) {
 	store := &w.extras[id].store
 	inFlight, cached := store.inFlight, store.onlyCached
@@ -10,6 +10,8 @@ func (w *World) settleWrites(id NodeID) {
 	// The next incarnation's writes must not queue behind writes that no longer exist
 	// (TestWritesAfterACrashAreApartFromThoseBefore).
 	store.lastDurableAt = w.now
+	w.totals.stats.Unsent += store.unsent
+	store.unsent = 0
 	w.dropStalled(store)
 	// The process was told that these writes were durable, so the node has lost data.
 	for _, wr := range cached {

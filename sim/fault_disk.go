@@ -343,7 +343,6 @@ func (w *World) setDiskFull(id NodeID, full bool) {
 func (w *World) dropStalled(store *storage) {
 	for _, item := range store.stalled {
 		if item.isMessage() {
-			w.totals.stats.Unsent++
 			w.freeSlot(item.slot)
 		}
 	}

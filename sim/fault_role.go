@@ -7,7 +7,7 @@ import (
 
 // RoleSeeker is a [Fault], or an [Action] in a [Schedule], that targets nodes by the roles that they report (see
 // [StatusReporter]). If any fault seeks roles, the world tracks every role change from the start, at the cost of one
-// call to Badge per handler.
+// call to Badge per handler. The world asks a fault once, after the first call of its Next method.
 type RoleSeeker interface{ SeeksRoles() bool }
 
 // roleState tracks each node's role and the order in which roles were taken.
@@ -38,11 +38,19 @@ func seeksRoles(faultOrAction any) bool {
 
 // trackRoles makes the world record each node's role after every handler, from now on.
 func (w *World) trackRoles() {
-	if !w.faults.roles.tracked {
-		w.faults.roles.tracked = true
-		w.faults.roles.byNode = make([]heldRole, len(w.nodes))
-		w.updateSlowPaths()
+	roles := &w.faults.roles
+	if roles.tracked {
+		return
 	}
+	roles.tracked = true
+	roles.byNode = make([]heldRole, len(w.nodes))
+	// A role that a node already has must not count as a change at its next step.
+	for id := range w.nodes {
+		if reporter, ok := w.nodes[id].proc.(StatusReporter); ok {
+			roles.byNode[id].role, _ = reporter.Badge()
+		}
+	}
+	w.updateSlowPaths()
 }
 
 // updateRole records a node's role, such as leader, after one of its steps. If the role has changed, it schedules the

@@ -165,7 +165,6 @@ func TestForkCarriesPropertiesAndLeavesObservers(t *testing.T) {
 	require.Equal(t, sim.Pass, late.Run().Verdict, "it held before the fork")
 	require.Equal(t, at(2), late.Result().Properties[0].Time)
 	require.Equal(t, before, seen, "observers are not copied")
-	require.NoError(t, early.Act(sim.Crash{}), "which does nothing before the start")
 	require.Equal(t, sim.Pass, early.Run().Verdict)
 
 	var rec recording

@@ -42,6 +42,7 @@ func TestEveryKindOfFaultIsScreened(t *testing.T) {
 		}
 		screen := &dropAll{}
 		w := newWorld(t, sim.Config{Nodes: 2, New: cast(), Faults: []sim.Fault{screen}})
+		require.NoError(t, w.RunUntil(0))
 		before := w.Digest()
 		require.NoError(t, w.Act(kind.Zero))
 		require.Equal(t, []sim.Action{kind.Zero}, screen.seen)

@@ -115,7 +115,7 @@ func TestCrashDuringInit(t *testing.T) {
 func TestRecoverBeforeTheStartDoesNothing(t *testing.T) {
 	starts := 0
 	w := newWorld(t, sim.Config{Nodes: 2, New: each(acts{init: func(*sim.Env) { starts++ }})})
-	require.NoError(t, w.Act(sim.Recover{Node: 1}))
+	sim.Recover{Node: 1}.Apply(&sim.Control{View: w.View()}) // Act would start the nodes first
 	w.Run()
 	require.Equal(t, 2, starts)
 	require.Equal(t, 0, w.View().Incarnation(1))

@@ -10,6 +10,7 @@ type jobQueue struct {
 	handlerTime  time.Duration // the time per handler that Slow adds; 0 if the node is not slow
 	queue        []job
 	busy         bool
+	handlerDue   bool          // a handler is due at this instant; no job may start before it (see startJobIfIdle)
 	due          Time          // if busy, when the first job finishes
 	remaining    time.Duration // if paused while busy, the remaining work
 	generation   uint64        // only the slotJobDone event with this number counts
@@ -50,12 +51,11 @@ func (w *World) enqueueJob(id NodeID, j job) {
 	w.startJobIfIdle(id)
 }
 
-// startJobIfIdle starts a node's next job, unless the node is busy, is paused, or has a processor and is about to run the
-// handler of its last job.
+// startJobIfIdle starts a node's next job, unless the node is busy, is paused, or is about to run the handler of its last
+// job. That handler may cancel a queued timer, and on a processor its sends come first.
 func (w *World) startJobIfIdle(id NodeID) {
-	extras := w.extras[id]
-	handling := extras.processor != nil && extras.processor.handlerDue
-	if !extras.jobs.busy && !handling && w.nodes[id].status&statusPaused == 0 {
+	jobs := &w.extras[id].jobs
+	if !jobs.busy && !jobs.handlerDue && w.nodes[id].status&statusPaused == 0 {
 		w.startNextJob(id)
 	}
 }
@@ -101,12 +101,10 @@ func (w *World) finishJob(id NodeID, generation uint64) {
 	p := w.extras[id].processor
 	switch {
 	case generation != jobs.generation:
-		// A pause, a change of speed or a later job has superseded this event. It stays in the event queue, and must not
-		// end a job (TestAPauseSuspendsABroadcastAndACrashEndsIt).
-	case !jobs.busy: // after a handler (see scheduleHandler), the resume of an idle processor, a crash or a heal
-		if p != nil {
-			p.handlerDue = false
-		}
+		// A pause, a crash, a change of speed or a later job has superseded this event. It stays in the event queue, and
+		// must not end a job (TestAPauseSuspendsABroadcastAndACrashEndsIt).
+	case !jobs.busy: // after a handler (see scheduleHandler), or the resume of an idle processor
+		jobs.handlerDue = false
 		w.startJobIfIdle(id)
 	case p != nil && p.workingOnOutbox: // the job was a send or a charge, which has no handler
 		w.finishOutgoing(id)
@@ -128,6 +126,7 @@ func (w *World) scheduleHandler(id NodeID) {
 		p.finishIncoming(j, w.now)
 	}
 	jobs.busy = false
+	jobs.handlerDue = true
 	jobs.due = w.now // for scheduleJobEnd below
 
 	k := key{uint64(w.now), w.nextRank(j.slot)}
@@ -138,6 +137,7 @@ func (w *World) scheduleHandler(id NodeID) {
 		s.storeQueuedAt(k.time)
 	} else {
 		s.changeStage(slotMessage, slotWorkedOn)
+		s.storeReceiverIncarnation(w.nodes[id].incarnation)
 		w.keepAheadOfNewArrivals(id)
 	}
 	w.pending.queue.push(k)
@@ -168,15 +168,24 @@ func (w *World) pauseWork(id NodeID) {
 	}
 }
 
-// returnToFront makes the message in slot i the first that a paused node without a processor handles. The pause came between
-// the end of the work on the message and its handler, so all that wait at the node arrived later.
+// returnToFront makes the message or timer in slot i the first that a paused node without a processor handles. The pause came
+// between the end of the work on that event and its handler, so all that wait at the node arrived later.
 func (w *World) returnToFront(i uint32, id NodeID) {
 	extras := w.extras[id]
-	if extras.jobs.handlerTime > 0 {
-		extras.jobs.queue = slices.Insert(extras.jobs.queue, 0, job{slot: i})
-	} else { // endSlowdown has moved the queue to the backlog
+	s := &w.pending.slots[i]
+	if extras.jobs.handlerTime == 0 { // endSlowdown has moved the queue to the backlog
+		if s.isTimer() {
+			s.kind = slotDeadTimer // the kind of an expired timer in a backlog
+		}
 		extras.backlog = slices.Insert(extras.backlog, 0, i)
+		return
 	}
+	j := job{slot: i}
+	if s.isTimer() {
+		s.moveToJobQueue()
+		j.timerSetID = s.causeID
+	}
+	extras.jobs.queue = slices.Insert(extras.jobs.queue, 0, j)
 }
 
 // resumeWork resumes a slow node after a pause. The events that arrived during the pause move from its backlog to its
@@ -201,7 +210,7 @@ func (w *World) resumeWork(id NodeID) {
 		w.scheduleJobEnd(id)
 		return
 	}
-	w.startNextJob(id)
+	w.startJobIfIdle(id)
 }
 
 // dropJobs clears a node's job queue in a crash, and returns the slots of the lost messages and timers. The timers get
@@ -217,7 +226,7 @@ func (w *World) dropJobs(id NodeID) (lost []uint32) {
 		}
 		lost = append(lost, j.slot)
 	}
-	// Slow outlasts the crash. The generation keeps counting, so that an old end event cannot match a later job.
-	*jobs = jobQueue{handlerTime: jobs.handlerTime, generation: jobs.generation}
+	// Slow outlasts the crash. The next generation cancels the scheduled end of the current job.
+	*jobs = jobQueue{handlerTime: jobs.handlerTime, generation: jobs.generation + 1}
 	return lost
 }

@@ -16,7 +16,6 @@ type processor struct {
 
 	outbox          []job // sends and charges, which go before the jobQueue
 	workingOnOutbox bool  // the current job is the first of the outbox, not of the queue
-	handlerDue      bool  // a handler is due at this instant; no job may start before it, since its sends come first
 
 	factor       float64       // the slowdown that the current job's remaining work includes; at least 1
 	slowWork     time.Duration // the Slow.Work in the current job, before the factor
@@ -200,7 +199,6 @@ func (p *processor) finishIncoming(j job, now Time) {
 	p.finish(j, kind, now)
 	p.usage.Handled++
 	p.usage.Waited += float64(p.finished.waited)
-	p.handlerDue = true // no job may start before the handler, whose sends come first
 }
 
 // finishOutgoing ends the work on the first job of a processor's outbox. A send transmits its message, and a charge
@@ -268,7 +266,7 @@ func (w *World) resumeProcessor(id NodeID) {
 	}
 	extras.processor.workingSince = w.now
 	// Without a job to continue, the next job must wait for any handler that scheduleBacklog has just queued.
-	extras.processor.handlerDue = !jobs.busy
+	jobs.handlerDue = !jobs.busy
 	w.scheduleJobEnd(id)
 }
 
@@ -286,6 +284,5 @@ func (w *World) crashProcessor(id NodeID) {
 		}
 	}
 	p.outbox = nil
-	p.handlerDue = false
 	p.usage.Queued = 0
 }

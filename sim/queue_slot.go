@@ -27,7 +27,7 @@ type slot struct {
 	to        NodeID
 	from      NodeID // for a timer, the incarnation that set it
 	number    uint32 // for a message, MessageName.K; for other uses, see slotKind and generation
-	queueRefs uint16 // for a timer: its entries in the event queue, plus one if it waits at its node
+	queueRefs uint16 // for a timer: its entries in the event queue, plus one if it waits at its node; see also isForIncarnation
 	kind      slotKind
 	copy      uint8
 }
@@ -67,6 +67,13 @@ func (s *slot) senderIncarnation() uint32 { return s.number }
 
 // storeSenderIncarnation sets what senderIncarnation returns. An unsent message has no number yet, so that field is free.
 func (s *slot) storeSenderIncarnation(incarnation uint32) { s.number = incarnation }
+
+// isForIncarnation reports whether a message that has waited at its receiver had reached the given incarnation. The low 16
+// bits are enough, since the message stays in the event queue for only an instant.
+func (s *slot) isForIncarnation(incarnation uint32) bool { return s.queueRefs == uint16(incarnation) }
+
+// storeReceiverIncarnation sets what isForIncarnation compares with. Only timers count references, so that field is free.
+func (s *slot) storeReceiverIncarnation(incarnation uint32) { s.queueRefs = uint16(incarnation) }
 
 // writeNumber returns the number of the write that a slotWriteDone completes.
 func (s *slot) writeNumber() uint64 { return s.words.A }

@@ -54,11 +54,11 @@ func (e *refEnv) Send(to sim.NodeID, m sim.Message) {
 		return
 	}
 	incarnation := e.n.incarnation
+	e.n.unsent++
 	e.r.at(e.barrier, func() {
 		if e.n.up && e.n.incarnation == incarnation {
+			e.n.unsent--
 			e.r.launch(e.n.id, to, m)
-		} else {
-			e.r.stats.Unsent++
 		}
 	})
 }

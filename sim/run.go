@@ -46,10 +46,13 @@ func (w *World) Run() *Result {
 }
 
 // RunUntil executes all events up to and including time t, and then advances the time to t. The time does not advance
-// if the run ends earlier or if t is Never-1.
+// if the run ends earlier or if t is Never-1. It returns an error if the run has failed, or if the world was closed while it
+// could still go on.
 func (w *World) RunUntil(t Time) error {
+	if w.status.closed && !w.status.ended {
+		return w.endedError()
+	}
 	if w.status.canContinue() && t >= w.now {
-		const noEventLimit = ^uint64(0)
 		w.loop(t, noEventLimit)
 	}
 	if w.status.err != nil {
@@ -83,8 +86,14 @@ func (w *World) NextTime() Time {
 	return min(Time(next.time&uint64(Never)), Never) // the mask turns the key of an empty queue into Never
 }
 
-// Act applies an action now, as a fault would. It is for tests and scripts that drive a world manually.
+// Act applies an action now, as a fault would. It is for tests and scripts that drive a world manually. Like a fault at time
+// 0, the action comes after the first Init of every node, so Act runs those that are still due.
 func (w *World) Act(a Action) error {
+	// A node that has not started would ignore a crash or a pause. The actions of a planner wait in the queue anyway.
+	_, onlyPlans := a.(planner)
+	if unstarted := len(w.nodes) - w.bootedNodes; unstarted > 0 && !onlyPlans {
+		w.Steps(uint64(unstarted))
+	}
 	return w.betweenEvents(Nobody, func() {
 		w.totals.handlers++
 		a.Apply(&Control{View{w}})
@@ -108,8 +117,9 @@ func (w *World) Inject(from, to NodeID, m Message) error {
 	})
 }
 
-// betweenEvents runs f outside the event loop, as if it were an event of the given node: a panic in f becomes the run's
-// error. It returns that error, or an error without calling f if the world cannot continue.
+// betweenEvents runs f outside the event loop, as if it were an event of the given node: the triggers that f fires are
+// queued, and a panic in f becomes the run's error. It returns that error, or an error without calling f if the world
+// cannot continue.
 func (w *World) betweenEvents(node NodeID, f func()) error {
 	if !w.status.canContinue() {
 		return w.endedError()
@@ -119,6 +129,9 @@ func (w *World) betweenEvents(node NodeID, f func()) error {
 		defer w.leaveLoop()
 		w.attributeErrorsTo(node)
 		f()
+		if w.faults.triggerFired {
+			w.queueTriggered()
+		}
 	}()
 	return w.Err()
 }

@@ -301,6 +301,11 @@ func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
 		w.enqueueTimer(i, s)
 		return false
 	}
+	if n.status&statusPaused != 0 && !n.hasProcessor() && workDone {
+		w.popKeepingSlot(i)
+		w.returnToFront(i, s.to)
+		return false
+	}
 	if n.status&statusPaused != 0 {
 		s.kind = slotDeadTimer // the node's backlog now holds a reference to the slot, and queue entries for it are ignored
 		w.addToBacklog(i, s.to)

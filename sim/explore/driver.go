@@ -163,7 +163,8 @@ func (d *driver) start() error {
 	for _, id := range d.Frail {
 		if d.spend(&d.left.Liars) {
 			d.liars |= 1 << id
-			d.world.Act(sim.Lie{Node: id, How: byChoice})
+			// The lie must cover the node's Init, which World.Act would run first.
+			sim.Lie{Node: id, How: byChoice}.Apply(&sim.Control{View: d.world.View()})
 		}
 	}
 	d.world.Steps(uint64(d.cfg.Nodes))

@@ -27,6 +27,9 @@ type release struct {
 	delay time.Duration
 }
 
+// OnlyPlans keeps World.Act from starting the nodes first. A node that is released before its Init runs its program in that Init.
+func (release) OnlyPlans() {}
+
 func (a release) Apply(c *sim.Control) {
 	if a.delay > 0 {
 		c.Later(c.Now().Add(a.delay), release{m: a.m, n: a.n})
