@@ -207,3 +207,50 @@ func TestPauseOfAPausedRoleSaysWhyItMissed(t *testing.T) {
 		"no node had the role witness from 3s on",
 	}, reasons)
 }
+
+func TestBackToBackFaultsFitABudgetInEitherOrder(t *testing.T) {
+	planOf := func(faults ...fault.Spec) fault.Plan {
+		return planOfAgenda(t, &fault.Agenda{Nodes: 3, Budget: fault.Budget{F: 1}, Faults: faults})
+	}
+	outage := func(kind string, node sim.NodeID, from int, length time.Duration) fault.Spec {
+		return fault.Spec{Kind: kind, Nodes: []sim.NodeID{node}, At: new(ms(from)), For: new(length)}
+	}
+	second := outage("crash", 1, 2000, time.Second)
+	for _, kind := range []string{"crash", "pause", "isolate"} {
+		first := outage(kind, 0, 1000, time.Second)
+		require.Equal(t, time.Second, planOf(first, second).Down(1, ms(10_000)), kind)
+		require.Equal(t, time.Second, planOf(second, first).Down(1, ms(10_000)), kind)
+	}
+
+	first := outage("crash", 0, 1000, time.Second)
+	require.Zero(t, planOf(outage("crash", 1, 1500, time.Second), first).Down(1, ms(10_000)), "an overlap exceeds the budget")
+	require.Zero(t, planOf(outage("crash", 1, 2000, 0), first).Down(1, ms(10_000)), "a crash must not follow its own repair")
+	require.Zero(t, planOf(second, outage("crash", 2, 2000, time.Second), first).Down(2, ms(10_000)), "the list orders the starts")
+}
+
+func TestRecurringFaultWithAClientAmongItsPeersHitsOnlyServers(t *testing.T) {
+	second := dist.Constant{Value: 1e9}
+	omission := fault.Spec{Kind: "omit-receive", Degree: fault.Degree{P: 1, Peers: []sim.NodeID{0, 3}}, Up: second, Down: second}
+	hit := map[sim.NodeID]bool{}
+	for _, e := range planOfAgenda(t, &fault.Agenda{Nodes: 3, Clients: 2, Faults: []fault.Spec{omission}}) {
+		if a, ok := e.Action.(sim.OmitReceives); ok {
+			hit[a.Node] = true
+		}
+	}
+	require.Equal(t, map[sim.NodeID]bool{0: true, 1: true, 2: true}, hit)
+}
+
+func TestNestedCastHitsTheLatestHolder(t *testing.T) {
+	second := dist.Constant{Value: 1e9}
+	crashes := fault.Renewal{Nodes: []sim.NodeID{fault.RoleNode(0)}, Up: second, Down: second}
+	periodic := fault.Every{Period: time.Minute, Law: fault.Cast{Roles: []string{"leader"}, Law: crashes}}
+	w, err := sim.New(sim.Config{
+		Nodes:  2,
+		New:    func(sim.NodeID) sim.Process { return &claimant{} },
+		Faults: []sim.Fault{fault.Model{From: ms(1000), Until: ms(5000), Laws: []fault.Law{periodic}}},
+	})
+	require.NoError(t, err)
+	require.NoError(t, w.RunUntil(ms(1500)))
+	require.True(t, w.View().Up(0))
+	require.False(t, w.View().Up(1))
+}

@@ -72,12 +72,12 @@ func (w Window) faultName(node sim.NodeID, k int) string {
 	return fmt.Sprintf("%s.%v.%d", w.Label, node, k)
 }
 
-// targets returns the listed nodes, or all nodes if the list is nil.
+// targets returns the listed nodes, or all servers if the list is nil. A fault hits only the clients that it lists.
 func (w Window) targets(listed []sim.NodeID) []sim.NodeID {
 	if listed != nil {
 		return listed
 	}
-	return allBut(w.Nodes)
+	return allBut(w.Nodes - w.clients)
 }
 
 // population returns the number of nodes from which isolating the given node cuts it off. Clients still reach an isolated
