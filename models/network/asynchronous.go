@@ -64,6 +64,8 @@ func (n *Asynchronous) wait(p *sim.Packet, r *sim.Rand) time.Duration {
 	a, first := n.links.at(p.From, p.To)
 	if first {
 		a.onOff.begin(distribution, p)
+	}
+	if first || a.onOff.followReseed(distribution, p) {
 		a.windows = a.onOff.r.Uint64()
 	}
 	var wait time.Duration

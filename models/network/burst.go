@@ -52,6 +52,7 @@ func (n *GilbertElliott) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim
 	if fresh {
 		s.begin(distribution, p)
 	}
+	s.followReseed(distribution, p)
 	s.advance(p.Now, distribution)
 	for i := first; i < len(dst); i++ {
 		if n.loses(s, r) && dst[i].Cause == sim.Delivered {

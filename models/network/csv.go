@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
@@ -27,7 +28,8 @@ const (
 //	madrid,12.5,0.2
 //
 // Times are in milliseconds, are rounded to the nanosecond, and must be positive and at most an hour. The table must be
-// square and symmetric, with its rows in the same order as its columns. The diagonal holds the time within each region.
+// square, with its rows in the same order as its columns. A row holds the times as measured from its region, and the diagonal
+// the time within each region.
 // The error lists the first 20 problems, each with its line and byte column, counted from 1.
 func ReadMatrix(r io.Reader) (*Matrix, error) {
 	limited := &io.LimitedReader{R: r, N: maxMatrixBytes + 1}
@@ -42,7 +44,7 @@ func ReadMatrix(r io.Reader) (*Matrix, error) {
 	if len(t.errs) > 0 {
 		return nil, errors.Join(t.errs...)
 	}
-	return NewMatrix(t.regions, t.rtt)
+	return &Matrix{regions: t.regions, rtt: slices.Concat(t.rtt...)}, nil
 }
 
 // WriteCSV writes the matrix in the format that [ReadMatrix] reads.
@@ -146,9 +148,6 @@ func (t *table) row(row []string) {
 	times := make([]time.Duration, len(t.regions))
 	for b := range min(len(row)-1, len(times)) {
 		times[b] = t.time(b+1, row[b+1])
-		if b < a && times[b] > 0 && t.rtt[b][a] > 0 && times[b] != t.rtt[b][a] {
-			t.bad(b+1, "the time", row[b+1], fmt.Sprintf("%v as in the other direction", float64(t.rtt[b][a])/1e6))
-		}
 	}
 	t.rtt = append(t.rtt, times)
 }

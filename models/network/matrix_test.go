@@ -137,8 +137,6 @@ network: matrix: line 1, column 13: the region is "#c", want a unique name that 
 network: matrix: line 2, column 5: the time is "-2", want milliseconds, above 0 and at most an hour
 network: matrix: line 3, column 1: the row is "a", want "b", in the order of the columns
 network: matrix: line 3, column 3: the number of times in this row is 1, want 2`},
-		{"asymmetric", "region,a,b\na,1,2\nb,3,1\n", "network: matrix: line 3, column 3: the time is 3, want 2 as in the other direction"},
-		{"asymmetric the other way", "region,a,b\na,1,3\nb,2,1\n", "network: matrix: line 3, column 3: the time is 2, want 3 as in the other direction"},
 		{"no number", "region,a\na,12ms\n", `network: matrix: line 2, column 3: the time is "12ms", want milliseconds, above 0 and at most an hour`},
 		{"not a number", "region,a\na,NaN\n", `network: matrix: line 2, column 3: the time is "NaN", want milliseconds, above 0 and at most an hour`},
 		{"zero", "region,a\na,0\n", `network: matrix: line 2, column 3: the time is "0", want milliseconds, above 0 and at most an hour`},
@@ -187,8 +185,7 @@ func FuzzReadMatrix(f *testing.F) {
 		for _, a := range m.Regions() {
 			for _, b := range m.Regions() {
 				d, err := m.RTT(a, b)
-				back, _ := m.RTT(b, a)
-				holds(t, err == nil && d > 0 && d == back, a, b, d, back)
+				holds(t, err == nil && d > 0, a, b, d)
 			}
 		}
 	})

@@ -13,6 +13,7 @@ import (
 // timeline does not depend on the link's traffic.
 type onOff struct {
 	r     sim.Rand
+	seed  uint64 // the run's seed when r was keyed
 	bad   bool
 	until sim.Time // the time of the next transition
 }
@@ -29,8 +30,23 @@ const forOnOff = sim.ForStudy + 1
 
 // begin starts the process of p's link at time 0, in its stationary state.
 func (s *onOff) begin(distribution onOffParams, p *sim.Packet) {
-	s.r = sim.NewRand(p.Seed, forOnOff, uint64(p.From), uint64(p.To), math.Float64bits(distribution.share), uint64(distribution.mean))
+	s.keyStream(distribution, p)
 	s.restart(0, distribution)
+}
+
+// followReseed switches to the stream of p's seed, and reports whether a sim.Reseed has changed that seed. The current state
+// lasts as planned.
+func (s *onOff) followReseed(distribution onOffParams, p *sim.Packet) bool {
+	if s.seed == p.Seed {
+		return false
+	}
+	s.keyStream(distribution, p)
+	return true
+}
+
+func (s *onOff) keyStream(distribution onOffParams, p *sim.Packet) {
+	s.seed = p.Seed
+	s.r = sim.NewRand(p.Seed, forOnOff, uint64(p.From), uint64(p.To), math.Float64bits(distribution.share), uint64(distribution.mean))
 }
 
 func (s *onOff) restart(now sim.Time, distribution onOffParams) {
