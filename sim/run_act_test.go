@@ -106,3 +106,20 @@ func TestCrashCountsUnsentMessagesAtOnce(t *testing.T) {
 	require.EqualValues(t, 1, w.Result().Stats.Unsent)
 	require.EqualValues(t, 1, w.Run().Stats.Unsent)
 }
+
+func TestInjectFromACrashedNodeDoesNotWaitForItsLostMessages(t *testing.T) {
+	sender := acts{init: func(env *sim.Env) {
+		persistTick(env, 1)
+		sendTick(env, 1)
+	}}
+	var rec recording
+	w := newWorld(t, sim.Config{
+		Nodes: 2, New: cast(sender), FIFO: true, Disk: sim.LatentDisk{Min: 10 * unit},
+		Faults:    []sim.Fault{sim.Schedule{after(5, sim.Crash{})}},
+		Observers: []sim.Observer{&rec},
+	})
+	require.NoError(t, w.RunUntil(at(100)))
+	require.NoError(t, w.Inject(0, 1, 2))
+	w.Run()
+	require.Equal(t, []sim.Time{at(101)}, times(rec.of(sim.Deliver)))
+}
