@@ -11,7 +11,13 @@ import (
 
 // Properties returns the invariants for a run whose nodes 0 to servers-1 each implement Node. It also requires that
 // some entry is committed, since otherwise the run tested nothing. With several groups, that applies to each.
+// If servers is less than 1, the run fails, since the invariants would check nothing.
 func Properties(servers int) []sim.Property {
+	if servers < 1 {
+		return []sim.Property{{Name: "there are servers", Check: func(sim.View) error {
+			return fmt.Errorf("consensus: Properties got %d servers, want at least 1", servers)
+		}}}
+	}
 	return sim.Jointly(func() func(sim.View) bool { return (&panel{servers: servers}).agrees },
 		invariant("election safety", servers, itsTermState, func() history {
 			return &electionSafety{leaders: map[Term]elected{}}

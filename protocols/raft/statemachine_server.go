@@ -40,10 +40,7 @@ type Server struct {
 //
 // All commands go through the log, so NewServer refuses the settings of the key-value store's reads and sessions.
 func NewServer(cfg Config, m StateMachine) (*Server, error) {
-	members := slices.Concat(cfg.Voters, cfg.Learners)
-	if cfg.Servers == 0 && len(cfg.Voters) > 0 {
-		cfg.Servers = int(slices.Max(members)) + 1
-	}
+	cfg.Servers = cfg.serverCount()
 	errs := cfg.ignoredSettings()
 	if m == nil {
 		errs = append(errs, errors.New("raft: NewServer got no state machine, want the process that embeds the server"))
@@ -52,6 +49,15 @@ func NewServer(cfg Config, m StateMachine) (*Server, error) {
 		return nil, err
 	}
 	return &Server{process: &Process{cfg: cfg.withDefaults(), leader: sim.Nobody, machine: m}}, nil
+}
+
+// serverCount returns Servers or, if that is 0, the number of nodes up to the last voter or learner.
+func (c Config) serverCount() int {
+	if c.Servers != 0 || len(c.Voters) == 0 {
+		return c.Servers
+	}
+	members := slices.Concat(c.Voters, c.Learners)
+	return int(slices.Max(members)) + 1
 }
 
 // storeBugs are the planted bugs that lie in the reads or the sessions of the key-value store.

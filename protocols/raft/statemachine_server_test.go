@@ -291,3 +291,35 @@ func TestAppliedAndOverwrittenProposalsAreNoted(t *testing.T) {
 	require.Contains(t, notes.String(), "applies "+command)
 	require.Contains(t, notes.String(), "loses the proposal "+command)
 }
+
+// stateless is a state machine that ignores its commands.
+type stateless struct{ *raft.Server }
+
+func (*stateless) Apply(*sim.Env, any) {}
+func (*stateless) Snapshot() []byte    { return nil }
+func (*stateless) Restore([]byte)      {}
+
+func TestPropertiesCountTheServersAsNewServerDoes(t *testing.T) {
+	run := func(cfg raft.Config, properties []sim.Property) *sim.Result {
+		process := func(sim.NodeID) sim.Process {
+			m := &stateless{}
+			var err error
+			m.Server, err = raft.NewServer(cfg, m)
+			require.NoError(t, err)
+			return m
+		}
+		w, err := sim.New(sim.Config{Seed: 1, Nodes: 3, New: process, Properties: properties, Until: sim.Time(2 * time.Second)})
+		require.NoError(t, err)
+		return w.Run()
+	}
+	cfg := raft.Config{Voters: []sim.NodeID{0, 1, 2}}
+	require.Equal(t, sim.Pass, run(cfg, raft.Properties(cfg)).Verdict)
+	require.ErrorContains(t, run(cfg, raft.Properties(raft.Config{})).Err, "0 servers")
+
+	cfg.Bug = raft.QuorumOffByOne
+	cfg.ElectionMax = 151 * time.Millisecond
+	got := run(cfg, raft.Properties(cfg))
+	require.Equal(t, sim.Violation, got.Verdict)
+	cfg.Servers = 3
+	require.EqualError(t, got.Err, run(cfg, raft.Properties(cfg)).Err.Error())
+}
