@@ -6,8 +6,8 @@
 // acknowledgment comes back. The master removes a failed server. Then its successor becomes head, or its predecessor
 // becomes tail, or its predecessor resends the updates that it kept.
 //
-// Assumptions: servers are fail-stop, and the master does not fail. Links are reliable and FIFO. The master relies on
-// heartbeats, so servers must not pause, and a message must take less than half the heartbeat interval.
+// Assumptions: servers are fail-stop, and the master and at least one server stay up. Links are reliable and FIFO. The
+// master relies on heartbeats, so servers must not pause, and a message must take less than half the heartbeat interval.
 //
 // Guarantees: the client history is linearizable as long as one server is left. The paper's Update Propagation
 // Invariant and Inprocess Requests Invariant are checked at every step. With t servers, an update takes t messages from
