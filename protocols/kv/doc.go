@@ -36,7 +36,7 @@
 // To test a store of your own, declare it as a declare.Store, and call kvtest.Hunt. Without a declaration, [WithClients] adds
 // the clients and the checks to a Config that has only the servers:
 //
-//	simtest.Hunt(t, kv.WithClients(cfg, kv.Clients{Progress: true}), simtest.HuntOptions{Also: simtest.Everyday, NoDuplicates: true})
+//	simtest.Hunt(t, kv.WithClients(cfg, kv.Clients{Progress: true}), simtest.HuntOptions{NoDuplicates: true})
 //
 // # Store
 //

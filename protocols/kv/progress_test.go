@@ -57,6 +57,7 @@ func (s *stalling) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 		s.saved.Values[q.Op.Key] = q.Op.Value
 		env.Persist("data", s.saved)
 	}
+	env.Barrier() // a get must not show a put that a crash can still undo
 	env.Send(from, reply)
 }
 

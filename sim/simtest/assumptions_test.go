@@ -96,15 +96,15 @@ func TestOwnCrashesRespectTheAssumptions(t *testing.T) {
 	oneServerUp := func(v sim.View) bool { return v.Now() == 0 || v.Up(0) || v.Up(1) }
 	byRole := sim.Schedule{atMillis(50, fault.ByRole{Text: "crash leader", For: 50 * time.Millisecond})}
 	cfg := streamers(sim.Config{Faults: []sim.Fault{byRole}}, oneServerUp)
-	report, log := huntWith(cfg, HuntOptions{MaxDown: 1}, harness.Request{Runs: 100})
+	report, log := huntWith(cfg, HuntOptions{MaxDown: 1, NoPauses: true, NoClientCrashes: true}, harness.Request{Runs: 100})
 	require.Empty(t, report)
 	require.Regexp(t, `MaxDown dropped "crash n0" of Config.Faults in \d\d? of 100 runs`, log)
 
 	clientUp := func(v sim.View) bool { return v.Now() == 0 || v.Up(2) }
 	cfg = streamers(sim.Config{Faults: []sim.Fault{fault.Chaos(time.Second, nil)}}, clientUp)
-	report, log = huntWith(cfg, HuntOptions{}, harness.Request{Runs: 100})
+	report, log = huntWith(cfg, HuntOptions{NoClientCrashes: true}, harness.Request{Runs: 100})
 	require.Empty(t, report)
-	require.Contains(t, log, "(clients never crash) dropped")
+	require.Contains(t, log, "NoClientCrashes dropped")
 }
 
 func TestFailingHuntLogsADroppedAction(t *testing.T) {

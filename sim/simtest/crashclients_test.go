@@ -38,22 +38,32 @@ func probeEcho() sim.Config {
 	return cfg
 }
 
-func TestCrashClientsFindsTheBugOfAClient(t *testing.T) {
-	require.Contains(t, probeFinds(t, probeEcho(), HuntOptions{CrashClients: true}, 50), "n1 crashes")
+func TestHuntFindsTheBugOfAClient(t *testing.T) {
+	report := probeFinds(t, probeEcho(), HuntOptions{}, 100)
+	require.Contains(t, report, "n1 crashes")
+	require.Contains(t, report, "NoClientCrashes")
+	require.True(t, someSeedFails(t, 50, probeEcho(), HuntOptions{CrashClients: true}))
 }
 
-func TestPassSaysThatNoClientCrashed(t *testing.T) {
-	const text = `not tested: .*no client crashed \(set HuntOptions.CrashClients\)`
-	report, log := probeRuns(probeEcho(), HuntOptions{}, 50)
-	require.Empty(t, report)
-	require.Regexp(t, text, log)
-
-	client := []sim.NodeID{1}
-	for _, o := range []HuntOptions{{NoCrashes: true}, {NeverCrash: client}, {NeverCrash: client, CrashClients: true}} {
-		report, log = probeRuns(probeEcho(), o, 50)
+func TestPassNamesTheNodesThatNeverCrashed(t *testing.T) {
+	for _, c := range []struct {
+		options HuntOptions
+		want    string
+	}{
+		{HuntOptions{NoClientCrashes: true}, "n1 never crashed"},
+		{HuntOptions{NoRestarts: true}, "n1 never crashed"},
+		{HuntOptions{NeverCrash: []sim.NodeID{1}, CrashClients: true}, "n1 never crashed"},
+		{HuntOptions{NoCrashes: true}, "no node crashed"},
+	} {
+		report, log := probeRuns(probeEcho(), c.options, 30)
 		require.Empty(t, report)
-		require.NotContains(t, log, "no client crashed")
+		require.Regexp(t, "(?m)^not tested: "+c.want+"$", log)
 	}
+
+	cfg := probeEcho()
+	cfg.Properties = nil
+	_, log := probeRuns(cfg, HuntOptions{CrashClients: true}, 30)
+	require.NotContains(t, log, "crashed")
 }
 
 func TestClientsCrashInTheirFirstInitBeyondMaxDown(t *testing.T) {

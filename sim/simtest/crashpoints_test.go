@@ -94,7 +94,7 @@ func TestCrashInterruptsTheInitOfARestart(t *testing.T) {
 		probeTick(p, env)
 	}}, probeSound())
 	cfg.Until = sim.Time(100 * time.Millisecond)
-	require.Contains(t, probeFinds(t, cfg, HuntOptions{}, 200), "crashes in Init, right after it writes a, and restarts")
+	require.Contains(t, probeFinds(t, cfg, HuntOptions{NoSlowWrites: true}, 200), "crashes in Init, right after it writes a, and restarts")
 }
 
 func TestCrashComesAfterTheFifthEffect(t *testing.T) {
@@ -152,29 +152,24 @@ func TestToleratesLearnsWhatOperationsWrite(t *testing.T) {
 	require.Equal(t, cellFails, probeRow(t, table, "torn writes").Safety.Verdict)
 }
 
-func TestPassNamesTheHandlersOfOwnMessages(t *testing.T) {
-	const text = "the handlers of a node's messages to itself were not interrupted"
-	logOf := func(hasEffect bool, o HuntOptions) string {
-		cfg := probeConfig(2, probeNode{
-			init: func(_ *probeNode, env *sim.Env) {
-				if env.ID() == 1 {
-					env.Send(1, probePing{})
-				}
-			},
-			receive: func(_ *probeNode, env *sim.Env, _ sim.NodeID, _ sim.Message) {
-				if hasEffect {
-					env.Persist("key", 1)
-				}
-			},
-		})
-		report, log := probeRuns(cfg, o, 3)
-		require.Empty(t, report)
-		return log
-	}
-	require.Regexp(t, "not tested: .*"+text, logOf(true, HuntOptions{NeverCrash: []sim.NodeID{0}}))
-	require.NotContains(t, logOf(false, HuntOptions{}), text)
-	require.NotContains(t, logOf(true, HuntOptions{NoCrashes: true}), text)
-	require.NotContains(t, logOf(true, HuntOptions{NeverCrash: []sim.NodeID{1}}), text)
+// n0 tells itself to broadcast. The property fails only if a crash cuts that broadcast short.
+func TestCrashInterruptsTheHandlerOfAnOwnMessage(t *testing.T) {
+	cfg := probeConfig(3, probeNode{
+		init: func(p *probeNode, env *sim.Env) {
+			if env.ID() == 0 {
+				probeTick(p, env)
+			}
+		},
+		timeout: func(_ *probeNode, env *sim.Env, _ any) { env.Send(0, probeRequest{}) },
+		receive: func(_ *probeNode, env *sim.Env, _ sim.NodeID, _ sim.Message) {
+			if env.ID() == 0 {
+				env.Broadcast(probePing{})
+			}
+		},
+	}, invariant(func(v sim.View) bool { return v.Stats().Sent != 2 }))
+	o := HuntOptions{NoRestarts: true, NoDuplicates: true, NeverCrash: []sim.NodeID{1, 2}}
+	require.True(t, someSeedFails(t, 5*seedsToFail, cfg, o))
+	require.False(t, someSeedFails(t, seedsToPass(), cfg, HuntOptions{NoCrashes: true, NoDuplicates: true}))
 }
 
 func TestPassNamesATimerThatNeverFiresAlone(t *testing.T) {

@@ -187,18 +187,10 @@ type disguisedBug struct {
 // isRare reports whether the default budget can miss the bug even without a disguise.
 func (b disguisedBug) isRare() bool { return b.name == "vr-recovery" || b.name == "kafka-7128" }
 
-// toleratedBy returns the everyday faults that a fixed protocol tolerates. The model of Kafka does not wait for its writes.
-func toleratedBy(b published.Bug) FaultSet {
-	if slices.Contains([]string{"kip-101", "kip-279", "kafka-7128"}, b.Name) {
-		return Everyday &^ SlowWrites
-	}
-	return Everyday
-}
-
 func disguisedBugs() []disguisedBug {
 	var all []disguisedBug
 	for _, b := range published.Bugs() {
-		all = append(all, disguisedBug{b.Name, b.Broken, b.Fixed, HuntOptions{Also: toleratedBy(b)}})
+		all = append(all, disguisedBug{b.Name, b.Broken, b.Fixed, assumedBy(b)})
 	}
 	for _, b := range faultBugs() {
 		all = append(all, disguisedBug{b.name, b.config(false), b.config(true), b.options()})

@@ -9,7 +9,7 @@
 //			Nodes:      5,
 //			New:        func(sim.NodeID) sim.Process { return &Process{} },
 //			Properties: Properties(),
-//		}, simtest.HuntOptions{Also: simtest.Everyday, BoundedClocks: true})
+//		}, simtest.HuntOptions{BoundedClocks: true})
 //	}
 //
 // [Hunt] chooses the faults itself, within what [HuntOptions] says that the protocol assumes. [Run] instead runs seeds 1

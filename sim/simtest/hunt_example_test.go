@@ -31,7 +31,7 @@ func ExampleHunt() {
 		Nodes:      2,
 		New:        func(sim.NodeID) sim.Process { return &pingpong.Process{Rounds: 10, Retry: 50 * time.Millisecond} },
 		Properties: pingpong.Properties(),
-	}, simtest.HuntOptions{Also: simtest.Everyday})
+	}, simtest.HuntOptions{})
 }
 
 // A failed assertion is a violation, so the hunt minimizes its run.
@@ -50,7 +50,7 @@ func ExampleAssertions() {
 func ExampleFaultSet() {
 	var t *testing.T // that of the test
 
-	simtest.Hunt(t, pingPongConfig(), simtest.HuntOptions{Also: simtest.Everyday | simtest.TornWrites})
+	simtest.Hunt(t, pingPongConfig(), simtest.HuntOptions{Also: simtest.TornWrites})
 }
 
 // In a partially synchronous network, a property can require something of the time after stabilization.

@@ -90,7 +90,17 @@ const seedsToFail = 1000
 
 func seedsToPass() uint64 { return long.Size[uint64](39, 1000) }
 
-func TestHuntInjectsEachFaultOnlyOnRequest(t *testing.T) {
+// only returns the options that allow some faults of FaultSet, and no others.
+func only(faults FaultSet) HuntOptions {
+	return HuntOptions{
+		Also:         faults &^ Everyday,
+		NoPauses:     faults&Pauses == 0,
+		NoWallSteps:  faults&WallSteps == 0,
+		NoSlowWrites: faults&SlowWrites == 0,
+	}
+}
+
+func TestHuntInjectsEachFaultOnlyIfAllowed(t *testing.T) {
 	for _, c := range []struct {
 		fault, similar FaultSet // similar faults have the same symptom
 		symptom        func(sim.View, sim.NodeID, *sensor) bool
@@ -105,10 +115,10 @@ func TestHuntInjectsEachFaultOnlyOnRequest(t *testing.T) {
 	} {
 		t.Run(c.fault.String(), func(t *testing.T) {
 			cfg := sensors(3, noSensor(c.symptom))
-			require.True(t, someSeedFails(t, seedsToFail, cfg, HuntOptions{Also: c.fault}))
-			require.False(t, someSeedFails(t, seedsToPass(), cfg, HuntOptions{Also: allFaults &^ c.fault &^ c.similar}))
+			require.True(t, someSeedFails(t, seedsToFail, cfg, only(c.fault)))
+			require.False(t, someSeedFails(t, seedsToPass(), cfg, only(allFaults&^c.fault&^c.similar)))
 			if long.Size(false, true) {
-				o := HuntOptions{Also: c.fault}
+				o := only(c.fault)
 				replayed, _ := huntWith(cfg, o, reproOf(t, quickHunt(cfg, o)))
 				require.Regexp(t, "^still failing", replayed)
 			}
@@ -117,7 +127,7 @@ func TestHuntInjectsEachFaultOnlyOnRequest(t *testing.T) {
 }
 
 func TestWallStepsLeaveBoundedClocksAlone(t *testing.T) {
-	o := HuntOptions{Also: WallSteps, BoundedClocks: true}
+	o := HuntOptions{BoundedClocks: true, NoReboots: true}
 	wentBack := noSensor(func(_ sim.View, _ sim.NodeID, s *sensor) bool { return s.wentBack })
 	jumped := noSensor(func(v sim.View, id sim.NodeID, _ *sensor) bool { return v.Local(id) != sim.Local(v.Now()) })
 	require.True(t, someSeedFails(t, seedsToFail, sensors(3, wentBack), o))
@@ -228,17 +238,19 @@ func TestPassNamesWhatItLeftOut(t *testing.T) {
 	}
 	cfg := sensors(3, hearsQuorum(2))
 	log := logOf(cfg, HuntOptions{})
-	require.Contains(t, log, "reads the wall clock, which never stepped back; writes were instant")
-	require.Contains(t, log, "Also: Everyday | TornWrites | Lies | LastingFaults")
+	require.Contains(t, log, "Also: TornWrites | Lies | LastingFaults")
 	require.Contains(t, log, "no disk was lost")
 	log = logOf(cfg, HuntOptions{Also: allFaults})
 	require.Regexp(t, `(?m)^not tested: no wall clock stepped by more than \S+$`, log)
 	require.NotContains(t, log, "no effect")
 	require.Contains(t, logOf(cfg, HuntOptions{Also: LostDisks, NoCrashes: true}), "LostDisks had no effect")
-	require.Regexp(t, "(?m)Also: Pauses$", logOf(counters(), HuntOptions{}), "it has no disk, wall clock or goal")
+	require.NotContains(t, logOf(counters(), HuntOptions{}), "not tested", "it has no disk, wall clock or goal")
 
+	bounded := HuntOptions{MaxDelay: time.Millisecond}
+	require.Contains(t, logOf(sensors(3), bounded), "sets timers, but no node was paused; writes were instant")
+	cfg = sensors(3)
 	cfg.Disk = sim.LatentDisk{Min: time.Millisecond}
-	require.NotContains(t, logOf(cfg, HuntOptions{}), "instant")
+	require.NotContains(t, logOf(cfg, bounded), "instant")
 }
 
 func TestRequestedFaultsRepeatAsAFixedList(t *testing.T) {

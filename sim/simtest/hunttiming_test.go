@@ -74,8 +74,8 @@ func TestHuntDriftsToItsBound(t *testing.T) {
 		cfg.Faults = []sim.Fault{sim.Schedule{{Time: 1e6, Action: sim.Drift{Name: "own", PPM: 6000}}}}
 		return cfg
 	}
-	require.False(t, someSeedFails(t, seedsToPass(), within(10_000), HuntOptions{MaxDrift: 10_000}))
-	require.True(t, someSeedFails(t, seedsToFail, within(9_900), HuntOptions{MaxDrift: 10_000}))
+	require.False(t, someSeedFails(t, seedsToPass(), within(10_000), HuntOptions{MaxDrift: 10_000, NoReboots: true}))
+	require.True(t, someSeedFails(t, seedsToFail, within(9_900), HuntOptions{MaxDrift: 10_000, NoReboots: true}))
 }
 
 func TestDetectorNeedsItsSafeTimeout(t *testing.T) {

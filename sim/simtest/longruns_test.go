@@ -89,7 +89,7 @@ func TestHuntPassesIfOnlyLongRunsAreCut(t *testing.T) {
 	})
 }
 
-func TestGoalOfLongRunsIsOnlyANoteIfTheyAreCut(t *testing.T) {
+func TestGoalOfLongRunsStaysUndecidedIfTheyAreCut(t *testing.T) {
 	long.Only(t, "long runs")
 	late := sim.Property{Name: "late", Fresh: func() func(sim.View) error {
 		var goal *hunted.Goal
@@ -107,12 +107,11 @@ func TestGoalOfLongRunsIsOnlyANoteIfTheyAreCut(t *testing.T) {
 		require.NoError(t, err)
 		require.ErrorContains(t, h.pass(tally, false), "undecided: no run was long")
 
-		h, f := slowingHunt(t, late, HuntOptions{}, harness.Request{Runs: calmSeed})
+		h, _ = slowingHunt(t, late, HuntOptions{}, harness.Request{Runs: calmSeed})
 		h.longTime = newAllowance(time.Second, false)
 		tally, _, err = h.runSeeds(t.Context(), 1)
 		require.NoError(t, err)
-		require.NoError(t, h.pass(tally, false))
-		require.Contains(t, f.logs[0], "without those long runs, no run was long")
+		require.Regexp(t, `(?s)^undecided: no run was long.*no time for 1 long run; add -timeout 0`, h.pass(tally, false))
 	})
 }
 

@@ -72,7 +72,8 @@ func TestMinimizingKeepsARequestThatLivenessNeeds(t *testing.T) {
 func TestMinimizingKeepsARequestThatAnInvariantNeeds(t *testing.T) {
 	cfg := handovers(false, invariant(func(v sim.View) bool { return !v.Paused(0) || isHandedOver(v) }))
 	cfg.Faults = append(cfg.Faults, sim.Schedule{atMillis(900, sim.Pause{Node: 0})})
-	report := quickHunt(cfg, HuntOptions{NoCrashes: true})
+	// Under NoPauses, the test's own pause would be dropped too. A bound on delays leaves out only those of the hunt.
+	report := quickHunt(cfg, HuntOptions{NoCrashes: true, MaxDelay: time.Second})
 	require.Contains(t, report, "an operator sends n0")
 	require.Equal(t, 3, remaining(t, report), report)
 }

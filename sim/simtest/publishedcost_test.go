@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"gonum.org/v1/gonum/stat"
 
 	"lightcone/internal/search/harness"
 	"lightcone/internal/testkit/published"
@@ -51,20 +50,13 @@ func untilFailure(t *testing.T, cfg sim.Config, o HuntOptions, limit time.Durati
 
 func TestPublishedCost(t *testing.T) {
 	needsFullTier(t)
-	var ratios []float64
 	for _, b := range published.Bugs() {
-		t.Run(b.Name, func(t *testing.T) {
-			usual := meanCost(t, b.Broken, HuntOptions{})
-			ratios = append(ratios, meanCost(t, b.Broken, HuntOptions{Also: toleratedBy(b)})/usual)
-		})
+		t.Run(b.Name, func(t *testing.T) { logCost(t, b.Broken, assumedBy(b)) })
 	}
-	ratio := stat.GeometricMean(ratios, nil)
-	t.Logf("with Everyday, the bugs cost %.2f times as much, in the geometric mean", ratio)
-	require.LessOrEqual(t, ratio, 1.5)
 }
 
-// meanCost returns the CPU seconds until the first failure, as the mean over several ranges of seeds.
-func meanCost(t *testing.T, cfg sim.Config, o HuntOptions) float64 {
+// logCost requires a failure in each of several ranges of seeds, and logs the mean cost of the first.
+func logCost(t *testing.T, cfg sim.Config, o HuntOptions) {
 	const starts = 10
 	var total, worst time.Duration
 	allRuns := 0
@@ -77,8 +69,7 @@ func meanCost(t *testing.T, cfg sim.Config, o HuntOptions) float64 {
 		worst = max(worst, cost)
 	}
 	mean := total.Seconds() / starts
-	t.Logf("Also %v: mean %.2f CPU s and %d runs, worst %.2f s", o.Also, mean, allRuns/starts, worst.Seconds())
-	return mean
+	t.Logf("mean %.2f CPU s and %d runs, worst %.2f s", mean, allRuns/starts, worst.Seconds())
 }
 
 // The two bugs that the default budget may miss get as many runs as take about a CPU minute.
@@ -89,11 +80,11 @@ func TestPublishedRareBugs(t *testing.T) {
 			continue
 		}
 		t.Run(b.Name, func(t *testing.T) {
-			report, _ := huntWith(b.Broken, HuntOptions{}, harness.Request{Runs: 150_000})
+			report, _ := huntWith(b.Broken, assumedBy(b), harness.Request{Runs: 150_000})
 			t.Log(report)
 			requireShort(t, report)
 			require.Regexp(t, keySteps[b.Name], report)
-			requireConfirmsOnlyTheFix(t, b, HuntOptions{}, report)
+			requireConfirmsOnlyTheFix(t, b, assumedBy(b), report)
 		})
 	}
 }
@@ -106,7 +97,7 @@ func TestPublishedFixesRaiseNoAlarm(t *testing.T) {
 			continue
 		}
 		t.Run(b.Name, func(t *testing.T) {
-			failure, runs, _ := untilFailure(t, b.Fixed, HuntOptions{}, 5*time.Minute)
+			failure, runs, _ := untilFailure(t, b.Fixed, assumedBy(b), 5*time.Minute)
 			require.Empty(t, failure)
 			t.Logf("no failure in %d runs", runs)
 		})
@@ -117,7 +108,7 @@ func TestPublishedFaultBugsCost(t *testing.T) {
 	needsFullTier(t)
 	for _, b := range faultBugs() {
 		t.Run(b.name, func(t *testing.T) {
-			meanCost(t, b.config(false), b.options())
+			logCost(t, b.config(false), b.options())
 			report, _ := huntWith(b.config(false), b.options(), harness.Request{})
 			t.Log(report)
 			requireShort(t, report)

@@ -147,7 +147,7 @@ func TestSummaryNamesTypedMessages(t *testing.T) {
 			}
 			return nil
 		}}},
-	}, HuntOptions{NoCrashes: true, ReliableLinks: true, BoundedClocks: true}, harness.Request{})
+	}, HuntOptions{NoCrashes: true, NoPauses: true, ReliableLinks: true, BoundedClocks: true}, harness.Request{})
 	t.Log(report)
 	require.NotContains(t, report, "envelope messages")
 	require.Regexp(t, `Beat, Data, Gossip(,| and) Status messages`, report)

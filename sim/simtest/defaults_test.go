@@ -1,0 +1,141 @@
+package simtest
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/models/network"
+	"lightcone/sim"
+	"lightcone/sim/property"
+	"lightcone/sim/simtest/long"
+)
+
+// These tests are about bugs that a hunt finds without any option, and about their correct counterparts.
+
+func TestHuntFindsAMissingBarrierWithoutADisk(t *testing.T) {
+	long.Only(t, "takes thousands of runs")
+	withoutDisk := func(barrier bool) sim.Config {
+		cfg := repeatedSave(barrier)
+		cfg.Disk = nil
+		return cfg
+	}
+	require.True(t, someSeedFails(t, 50*seedsToFail, withoutDisk(false), HuntOptions{}))
+	require.False(t, someSeedFails(t, seedsToPass(), withoutDisk(false), HuntOptions{NoSlowWrites: true}))
+	require.False(t, someSeedFails(t, 10*seedsToPass(), withoutDisk(true), HuntOptions{}))
+}
+
+// Each node stores when its lease ends, and trusts that reading after a restart.
+func TestHuntFindsALeaseThatIsStoredAcrossAReboot(t *testing.T) {
+	const term = 20 * time.Millisecond
+	cfg := probeConfig(1, probeNode{
+		init: func(p *probeNode, env *sim.Env) {
+			if end, ok := env.Recall("end"); ok {
+				p.bad = end.(sim.Local).Sub(env.Now()) > term
+			}
+			probeTick(p, env)
+		},
+		timeout: func(p *probeNode, env *sim.Env, _ any) {
+			env.Persist("end", env.Now()+sim.Local(term))
+			probeTick(p, env)
+		},
+	}, probeSound())
+	require.True(t, someSeedFails(t, seedsToFail, cfg, HuntOptions{BoundedClocks: true}))
+	require.False(t, someSeedFails(t, seedsToPass(), cfg, HuntOptions{BoundedClocks: true, NoReboots: true}))
+}
+
+// ranked is hierarchical consensus, in which node i decides in round i (Cachin, Guerraoui and Rodrigues, Introduction to
+// Reliable and Secure Distributed Programming, chapter 5). It is uniform only if a node tells the others before it decides.
+type ranked struct {
+	isUniform bool
+	value     int
+	from      sim.NodeID
+	isDecided bool
+}
+
+func (n *ranked) decision() (int, bool) { return n.value, n.isDecided }
+
+func (n *ranked) Init(env *sim.Env) {
+	n.value = 100 + int(env.ID())
+	n.from = sim.Nobody
+	env.After(time.Duration(env.ID()+1)*100*time.Millisecond, nil)
+}
+
+func (n *ranked) Timeout(env *sim.Env, _ any) {
+	n.isDecided = !n.isUniform
+	env.Broadcast(n.value)
+	n.isDecided = true
+}
+
+func (n *ranked) Receive(_ *sim.Env, from sim.NodeID, m sim.Message) {
+	if !n.isDecided && from > n.from {
+		n.value = m.(int)
+		n.from = from
+	}
+}
+
+func TestDecisionBeforeACrashCounts(t *testing.T) {
+	consensus := func(isUniform bool) sim.Config {
+		return sim.Config{
+			Nodes:      3,
+			New:        func(sim.NodeID) sim.Process { return &ranked{isUniform: isUniform} },
+			Properties: []sim.Property{property.DecisionsAgree((*ranked).decision)},
+		}
+	}
+	synchronous := HuntOptions{ReliableLinks: true, NoRestarts: true, BoundedClocks: true, MaxDelay: 10 * time.Millisecond}
+	require.True(t, someSeedFails(t, 5*seedsToFail, consensus(false), synchronous))
+	require.False(t, someSeedFails(t, seedsToFail, consensus(true), synchronous))
+}
+
+// A handler goes on after its crash point, and counts a round that it has not written.
+func TestRoundOfAnInterruptedHandlerDoesNotCount(t *testing.T) {
+	cfg := probeConfig(2, probeNode{
+		init: func(p *probeNode, env *sim.Env) {
+			if round, ok := env.Recall("round"); ok {
+				p.count = round.(int)
+			}
+			probeTick(p, env)
+		},
+		timeout: func(p *probeNode, env *sim.Env, tag any) {
+			p.count++
+			env.Persist("round", p.count)
+			probeBeat(p, env, tag)
+		},
+	}, property.PromisesKept(func(p *probeNode) (uint64, int) { return uint64(p.count), 0 }))
+	require.False(t, someSeedFails(t, seedsToPass(), cfg, HuntOptions{}))
+}
+
+// n0 sends two types of messages in turn, so holding one type would reorder them.
+func TestHuntKeepsTheOrderOfAConfiguration(t *testing.T) {
+	cfg := probeConfig(2, probeNode{
+		init: probeTick,
+		timeout: func(p *probeNode, env *sim.Env, _ any) {
+			if env.ID() == 0 {
+				p.count += 2
+				env.Persist("count", p.count)
+				env.Send(1, p.count-1)
+				env.Send(1, uint(p.count))
+				probeTick(p, env)
+			}
+		},
+		receive: func(p *probeNode, _ *sim.Env, _ sim.NodeID, m sim.Message) {
+			number, isOdd := m.(int)
+			if !isOdd {
+				number = int(m.(uint))
+			}
+			p.bad = number < p.count
+			p.count = number
+		},
+	}, probeSound())
+	o := HuntOptions{NoCrashes: true, NoDuplicates: true}
+	require.True(t, someSeedFails(t, seedsToFail, cfg, o))
+
+	byField := cfg
+	byField.FIFO = true
+	require.False(t, someSeedFails(t, seedsToPass(), byField, o))
+
+	byNetwork := cfg
+	byNetwork.Network = &network.FIFO{Inner: network.LAN()}
+	require.False(t, someSeedFails(t, seedsToPass(), byNetwork, o))
+}
