@@ -80,8 +80,6 @@ func (p piece) action(tick time.Duration) sim.Action {
 		return sim.StepClock{Node: p.node, By: either(p, 9*tick, 2*tick)}
 	case "ResetClock":
 		return sim.ResetClock{Node: p.node}
-	case "ResetClock":
-		return sim.ResetClock{Node: p.node}
 	case "StepWall":
 		return sim.StepWall{Node: p.node, By: either(p, 7*tick, -7*tick)}
 	case "Cut":

@@ -109,6 +109,9 @@ func hunt(t *testing.T, o simtest.HuntOptions) {
 	cfg := config(network.Latency{Law: millis(5, 60)}, ownItem, 0)
 	cfg.Until = sim.Time(10 * time.Second)
 	o.BoundedClocks = true
+	o.NoWallSteps = true
+	o.NoReboots = true
+	o.NoClientCrashes = true
 	// The network becomes timely within 20 times the time scale, so no message is more than ten seconds late.
 	o.Stabilizes = true
 	o.MaxDelay = 60 * time.Millisecond

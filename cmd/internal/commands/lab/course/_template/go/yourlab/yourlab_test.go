@@ -24,7 +24,15 @@ func TestLoss(t *testing.T) {
 	run(t, network.Loss{Inner: sim.ConstantDelay(10 * time.Millisecond), P: 0.5})
 	if !t.Failed() {
 		// A hunt finds the mistakes that you have not foreseen. Its options must match the failure model in the README.
-		simtest.Hunt(t, config(42), simtest.HuntOptions{NoCrashes: true, NoDuplicates: true, BoundedClocks: true, Events: 200_000})
+		simtest.Hunt(t, config(42), simtest.HuntOptions{
+			NoCrashes:     true,
+			NoPauses:      true,
+			NoSlowWrites:  true,
+			NoDuplicates:  true,
+			BoundedClocks: true,
+			NoWallSteps:   true,
+			Events:        200_000,
+		})
 	}
 }
 
