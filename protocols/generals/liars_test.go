@@ -139,7 +139,7 @@ func TestContract(t *testing.T) {
 }
 
 func TestGolden(t *testing.T) {
-	for signed, want := range map[bool]uint64{false: 0x10e9f35edcbe953a, true: 0xf15483ff70fb4e35} {
+	for signed, want := range map[bool]uint64{false: 0xde9d3f7dc3a3049f, true: 0xbacc4b81619e741e} {
 		_, cfg := config(7, 2, signed, generals.Attack)
 		cfg.Seed = 1
 		_, r := run(t, withLiars(cfg, "random", 0, 3))
