@@ -26,6 +26,11 @@ func (c *call) replayRepro(ctx context.Context, file string) error {
 	if !document.SameSettings([]byte(r.Source), []byte(c.scenario.Source())) {
 		harness.Notify(c.t, "-sim.repro: the scenario has changed, but the runs use the repro's own copy")
 	}
+	if c.request.Keep {
+		if err := c.keepRepro(file, r); err != nil {
+			return err
+		}
+	}
 	d, saved, err := c.recheck(ctx, r, search.Effort{Time: c.request.Hunt, Runs: c.request.Runs})
 	if err != nil {
 		return fmt.Errorf("-sim.repro: %s: %w", file, err)

@@ -11,5 +11,8 @@
 // fix, and -sim.keep saves the repro in testdata/repros. [Swarm] has them too, except -sim.seed, and takes -sim.v only with a
 // repro. Each function names the flags that it does not use. A test that would exceed go test -timeout fails as undecided.
 //
+// If no test runs the scenario of a repro in testdata/repros, the last test of the package fails. This check needs a go test
+// without -run, -skip and -short.
+//
 // The command uses the same seeds and the same search, so a failure here is minimized to the same result by `lightcone hunt`.
 package hunttest

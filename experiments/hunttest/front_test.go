@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"sync/atomic"
@@ -318,4 +319,29 @@ func TestInterruptEndsTheRunInProgress(t *testing.T) {
 	_, err := runWithin(ctx, &hunt.Hunt{Scenario: s, First: 1, Last: 1})
 	require.ErrorIs(t, err, context.Canceled)
 	require.Less(t, ticks, int(time.Hour/time.Millisecond)/10)
+}
+
+func TestReproCanBeKept(t *testing.T) {
+	for _, entry := range []harness.Entry{harness.SimtestHunt, harness.HunttestRun, harness.HunttestSwarm} {
+		u := newUserTest(t)
+		repro := u.run(entry, even).repro()
+		for range 2 {
+			require.NotContains(t, u.run(entry, even, repro, "keep=true").printed, "does not use", entry)
+			files, err := filepath.Glob("testdata/*/*.json")
+			require.NoError(t, err)
+			require.Len(t, files, 1, entry)
+		}
+		require.Regexp(t, `^(kept case )?testdata/`, u.run(entry, even).errors, entry)
+		require.Empty(t, u.run(entry, never).errors, entry)
+	}
+}
+
+func TestScenarioIsNamedWithoutItsProtocol(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.Mkdir("lock", 0o755))
+	require.NoError(t, os.WriteFile("lock/scenario.yaml", []byte("protocol: lock"), 0o644))
+	require.NoError(t, os.WriteFile("a.yaml", []byte("name: store"), 0o644))
+	for path, want := range map[string]string{"lock": "lock", "lock/scenario.yaml": "lock", "a.yaml": "store", "My Store.yaml": "my-store"} {
+		require.Equal(t, want, nameOf(path), path)
+	}
 }

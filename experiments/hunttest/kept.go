@@ -1,6 +1,7 @@
 package hunttest
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"lightcone/experiments/document"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
@@ -23,6 +25,24 @@ import (
 // kept is the directory for a package's regression repros.
 const kept = "testdata/repros"
 
+func init() { harness.WatchRepros(kept, nameOf) }
+
+// nameOf returns the name that the scenario in a file or a folder would have. Opening it would take its protocol.
+func nameOf(path string) string {
+	if filepath.Base(path) == "scenario.yaml" {
+		path = filepath.Dir(path)
+	}
+	file := path
+	if extension := filepath.Ext(path); extension != ".yaml" && extension != ".yml" {
+		file = filepath.Join(path, "scenario.yaml")
+	}
+	text, _ := os.ReadFile(file) // without it, the path gives the name
+	if root, _ := document.Parse(file, text); root != nil && root.Get("name") != nil {
+		return root.Get("name").Raw
+	}
+	return scenario.NameOf(path)
+}
+
 // keptRepros returns the package's regression repros.
 func (c *call) keptRepros() harness.Cases {
 	return harness.Cases{Files: harness.SavedFiles(kept, "*.json"), Check: c.checkKeptRepro}
@@ -36,6 +56,33 @@ func (c *call) readRepro(file string) (*scenario.Repro, error) {
 	return c.scenario.Catalog().ReadRepro(file, data)
 }
 
+// keepRepro copies a repro to the regression cases, unless it is one of them, and says so.
+func (c *call) keepRepro(file string, r *scenario.Repro) error {
+	if !harness.IsIn(kept, file) {
+		var err error
+		if file, err = keep(r.Scenario, r); err != nil {
+			return fmt.Errorf("-sim.keep: %w", err)
+		}
+	}
+	harness.Notify(c.t, "kept: "+file)
+	return nil
+}
+
+// keep saves a regression case under a name that starts with a prefix, and returns the file. It never replaces another case.
+func keep(prefix string, r *scenario.Repro) (string, error) {
+	dir := harness.PackageFolder(kept)
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return "", err
+	}
+	data := r.JSON()
+	isFree := func(path string) bool {
+		other, err := os.ReadFile(path + ".json")
+		return err != nil || bytes.Equal(other, data)
+	}
+	file := driver.FreePath(filepath.Join(dir, fmt.Sprintf("%s-seed-%d", prefix, r.Seed)), isFree) + ".json"
+	return file, result.SaveFile(file, data)
+}
+
 // keptRuns is the number of runs in each step that looks for the failure of a regression case.
 const keptRuns = 40
 
@@ -45,6 +92,7 @@ func (c *call) checkKeptRepro(ctx context.Context, file string) error {
 	if err != nil || r.Scenario != c.scenario.Name {
 		return err
 	}
+	harness.MarkRun(file)
 	d, saved, err := c.recheck(ctx, r, search.Effort{Runs: keptRuns})
 	if err != nil {
 		return fmt.Errorf("no longer applies: %w", err)
@@ -112,9 +160,10 @@ func outputDir(t testing.TB, name string) string {
 // a run, so the driver could neither vary it nor match it with a known failure.
 func (c *call) checkKeptFaults(ctx context.Context, file string) error {
 	k, faults, err := harness.ReadKept(file, fault.ByRole{})
-	if err != nil || k.Test != c.t.Name() {
+	if err != nil {
 		return err
 	}
+	harness.MarkRun(file)
 	if err := harness.Applies(faults, c.scenario.Population()); err != nil {
 		return err
 	}

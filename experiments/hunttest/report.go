@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -92,15 +91,14 @@ func (r *reporter) tell(ctx context.Context, f *driver.Finding) error {
 	summary.Next = append(summary.Next, "open: "+filepath.Join(r.dir, "trace.html"))
 	switch {
 	case r.swarm && !r.request.Keep:
-		summary.Next = append(summary.Next, fmt.Sprintf("to keep this failure as a regression test, copy %s into %s", repro, kept))
+		summary.Next = append(summary.Next, "keep: "+reproFlags(r.t, repro)+" --sim.keep")
 	case r.request.Keep:
 		name := r.found.Scenario.Name
 		if r.swarm { // Run may keep another failure with the same seed
 			name += "-swarm"
 		}
-		file := filepath.Join(harness.PackageFolder(kept), fmt.Sprintf("%s-seed-%d.json", name, f.Seed))
-		must(r.t, os.MkdirAll(filepath.Dir(file), 0o755))
-		must(r.t, result.SaveFile(file, shrunk.Outcome.Repro().JSON()))
+		file, err := keep(name, shrunk.Outcome.Repro())
+		must(r.t, err)
 		summary.Next = append(summary.Next, "kept: "+file)
 	default:
 		summary.Next = append(summary.Next, "keep: "+replay+" --sim.keep")

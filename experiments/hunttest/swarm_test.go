@@ -34,11 +34,11 @@ func TestSwarmTellsAndKeeps(t *testing.T) {
 	}
 	require.Empty(t, swarm(""))
 	told := swarm("no-dedup")
-	says := regexp.MustCompile(`(?s)from client c\d to n0 is duplicated.*\nopen: (\S+)\nto keep this failure as a regression test, copy (\S+) into (\S+)`).FindStringSubmatch(told)
+	says := regexp.MustCompile(`(?s)from client c\d to n0 is duplicated.*\nopen: (\S+)\nkeep: go test .* "?--sim.repro=([^\s"]+)"? --sim.keep`).FindStringSubmatch(told)
 	require.NotNil(t, says, told)
 	require.FileExists(t, says[1])
-	require.NoError(t, os.MkdirAll(says[3], 0o755))
-	require.NoError(t, os.Rename(says[2], filepath.Join(says[3], "twice.json")))
+	require.NoError(t, os.MkdirAll(kept, 0o755))
+	require.NoError(t, os.Rename(says[2], filepath.Join(kept, "twice.json")))
 	require.Contains(t, swarm("no-dedup"), "twice.json: violation")
 }
 

@@ -126,6 +126,6 @@ func (l launcher) guardTestCache(worker *build.Inputs) {
 		return p.inputs.Touched() || slices.ContainsFunc(p.inputs.Watched(), outsideModule)
 	}
 	if worker.Touched() || slices.ContainsFunc(l.programs.list(), unchecked) {
-		os.Remove(log.Value.String()) // without the list of the files that a test has used, go test caches nothing
+		harness.PreventCaching()
 	}
 }

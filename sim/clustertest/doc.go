@@ -25,7 +25,7 @@
 //	-sim.seed=N     run seed N only
 //	-sim.runs=N     run seeds 1 to N
 //	-sim.v          log every event, and the nodes' logs
-//	-sim.keep       save the failure in testdata/kept as a regression test
+//	-sim.keep       save the failure or the repro in testdata/kept as a regression test
 //	-sim.hunt=D     search for this long with varied faults and scheduling, and explain one failure of each kind
 //	-sim.repro=F    replay the run in a file or, if it no longer fails, confirm the fix
 //	-sim.known=F    fail only on the failures that a file does not list; -sim.write-known=F writes it

@@ -402,7 +402,7 @@ func testMinimizeAndReplay(t *testing.T, place placer) {
 		require.FileExists(t, name+".log")
 	}
 
-	setFlag(t, "sim.seed", capture(t, report, `replay: go test (?:-race )?-run "\^TestMinimizeAndReplay\$/\^\w+\$" ./sim/clustertest --sim.seed=(\d+)`))
+	setFlag(t, "sim.seed", capture(t, report, `replay: go test (?:-race )?-run "\^TestMinimizeAndReplay\$/\^\w+\$" lightcone/sim/clustertest --sim.seed=(\d+)`))
 	if strings.Contains(report, "-sim.faults") {
 		setFlag(t, "sim.faults", capture(t, report, `-sim.faults=(\S+)`))
 	}

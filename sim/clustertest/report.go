@@ -324,7 +324,7 @@ func (s *suite) reproOf(f *finding) harness.Kept {
 		j.Faults = storedFaults(scheduleOf(f.outcome))
 		j.Only = nil
 	}
-	k := harness.Kept{Test: s.name, Call: s.call, Symptom: f.outcome.symptom(), Seed: j.Seed, Faults: j.Faults}
+	k := harness.Kept{Test: s.name, Caller: s.origin.Caller(), Symptom: f.outcome.symptom(), Seed: j.Seed, Faults: j.Faults}
 	k.Recurrence = f.Recurrence
 	k.Hunt = f.hunt
 	k.Kernel = kernel.Version
@@ -340,15 +340,20 @@ func keep(repro harness.Kept, o *outcome) string {
 	if why := o.whyNotStorable(); why != "" {
 		return "no: " + why
 	}
-	repro.Digest = "" // the run changes once the bug is fixed
-	if string(repro.Run) == "{}" {
-		repro.Run = nil
-	}
-	name, err := repro.Keep()
+	name, err := asKept(repro).Keep()
 	if err != nil {
 		return fmt.Sprint("no: ", err)
 	}
 	return name
+}
+
+// asKept returns a repro in the form of a regression case.
+func asKept(repro harness.Kept) harness.Kept {
+	repro.Digest = "" // the run changes once the bug is fixed
+	if string(repro.Run) == "{}" {
+		repro.Run = nil
+	}
+	return repro
 }
 
 // indent starts each line of a text on a new, indented line.

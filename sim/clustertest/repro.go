@@ -69,13 +69,11 @@ func (v *variation) validate() error {
 // replayKept runs the test's regression cases and returns their failures.
 func (s *suite) replayKept() error {
 	s.t.Helper()
-	harness.LogOrphans(s.t)
-	files, err := harness.KeptFiles(s.name)
-	errs := []error{err}
-	for _, file := range files {
+	var errs []error
+	for _, file := range harness.KeptFiles(s.name) {
 		j, k, err := readJob(file)
-		// A case with only a seed and faults applies to every call of its test.
-		if err == nil && k.Test == s.name && (k.Run == nil && k.Call == 0 || k.Call == s.call) {
+		isForEveryCall := k.Caller == nil && k.Run == nil && k.Call == 0 // an old case with only a seed and faults
+		if err == nil && (s.origin.Matches(k) || isForEveryCall) {
 			err = s.replayCase(j, k)
 		}
 		if err != nil {
@@ -93,13 +91,17 @@ func (s *suite) replayCase(j job, k harness.Kept) error {
 	if err != nil {
 		return err
 	}
+	if s.leavesToOthers(k, outcomeOf(run.Outcome)) {
+		return nil
+	}
+	harness.MarkRun(j.File)
 	f := savedFinding(j, k, outcomeOf(run.Outcome))
 	var changed string
 	if k.Kernel != kernel.Version && !run.Outcome.Shows(k.Symptom) {
 		changed = otherKernel(k) + "\n" + s.searchAgain(k) + "\nand then delete the old file"
 	}
 	saved := s.caseOf(f, run, usualEffort())
-	if k.Recurrence != nil && k.Call == s.call {
+	if k.Recurrence != nil && s.origin.Matches(k) {
 		// Stretched faults may exceed what correct code tolerates, and would then fail every go test.
 		saved.Fresh = s.freshSteps(f, search.Rigid)
 	}
@@ -110,6 +112,11 @@ func (s *suite) replayCase(j job, k harness.Kept) error {
 		s.notice(fmt.Sprintf("kept case %s passes, but %s", j.File, changed))
 	}
 	return nil
+}
+
+// leavesToOthers reports whether a case cannot run on this cluster, and may be that of another round of a loop.
+func (s *suite) leavesToOthers(k harness.Kept, o *outcome) bool {
+	return k.Caller != nil && !s.origin.IsOnlyMatch(k) && o.Failure != nil && o.Failure.Fatal && !o.has(search.Identity(k.Symptom))
 }
 
 func (s *suite) runJob(ctx context.Context, j job) (search.Run, error) {
@@ -166,7 +173,7 @@ func (s *suite) notice(text string) {
 // probes remembers, for each call to Run, whether its test reaches it. The values have the type func() bool.
 var probes sync.Map
 
-// checkOwner returns an error unless this process will reach the call to Run that a repro belongs to. Package testing has
+// checkOwner returns an error unless this process will reach a call to Run in the test of a repro. Package testing has
 // no hook after the last test, so every other call must know this before it passes.
 func (s *suite) checkOwner(k harness.Kept) error {
 	owner := launcher{binary: s.binary, name: k.Test, call: k.Call, programs: &programs{}}
@@ -174,8 +181,8 @@ func (s *suite) checkOwner(k harness.Kept) error {
 		return owner.launch(context.Background(), job{Probe: true}).Probed
 	}))
 	if !reached.(func() bool)() {
-		return fmt.Errorf("the repro belongs to call %d of Run in %s, and no test of this package makes that call; "+
-			`run it in its own package or, if the test has changed, edit "test" and "call" in the file`, k.Call, k.Test)
+		return fmt.Errorf("the repro belongs to a call of Run in %s, and no test of this package makes that call; "+
+			`run it in its own package or, if the test was renamed, change the field "test" in the file`, k.Test)
 	}
 	if !harness.Selected(k.Test) {
 		return fmt.Errorf("the repro belongs to %s, which -run or -skip leaves out; use -run %s", k.Test, quote.Shell(quote.RunPattern(k.Test)))
@@ -187,7 +194,8 @@ func (s *suite) checkOwner(k harness.Kept) error {
 func (s *suite) replayRepro(file string) error {
 	s.t.Helper()
 	j, k, err := readJob(file)
-	if err == nil && (k.Test != s.name || k.Call != s.call) {
+	isOwn := s.origin.Matches(k)
+	if err == nil && !isOwn {
 		err = s.checkOwner(k)
 	}
 	switch {
@@ -199,15 +207,22 @@ func (s *suite) replayRepro(file string) error {
 	case k.Test != s.name:
 		s.progress("not run, since the repro belongs to %s", k.Test)
 		s.t.SkipNow()
-	case k.Call != s.call:
-		s.progress("call %d of Run is not run, since the repro belongs to call %d", s.call, k.Call)
+	case !isOwn:
+		s.leaveRepro(file)
 		return nil
 	}
 	j.Verbose = s.request.Verbose
 	if *debugFlag {
+		harness.MarkRun(file)
 		return s.debugCommand(j)
 	}
 	return s.replay(j, k)
+}
+
+// leaveRepro says that a repro belongs to another call in this test.
+func (s *suite) leaveRepro(file string) {
+	s.progress("call %d of Run is not run, since the repro belongs to another call", s.call)
+	harness.AwaitOwner(s.t, file)
 }
 
 // replay reports the failure of a repro. If the run no longer has it, replay tries to confirm the fix.
@@ -223,6 +238,16 @@ func (s *suite) replay(j job, k harness.Kept) error {
 		return err
 	}
 	o := outcomeOf(run.Outcome)
+	if s.leavesToOthers(k, o) {
+		s.leaveRepro(j.File)
+		return nil
+	}
+	harness.MarkRun(j.File)
+	if s.request.Keep {
+		if err := s.origin.KeepRepro(s.t, j.File, asKept(k)); err != nil {
+			return err
+		}
+	}
 	s.logTrace(o)
 	f := savedFinding(j, k, o)
 	changed := s.difference(k, o)

@@ -38,7 +38,7 @@ func failsUnskipped(t *testing.T, pattern string) {
 func TestReproThatNoTestReplaysFails(t *testing.T) {
 	t.Run("unknown test", func(t *testing.T) {
 		replayAs(t, "TestThatWasRenamed", 0)
-		failsUnskipped(t, "call 0 of Run in TestThatWasRenamed, and no test")
+		failsUnskipped(t, "a call of Run in TestThatWasRenamed, and no test")
 	})
 	t.Run("unknown subtest", func(t *testing.T) {
 		replayAs(t, t.Name()+"/gone", 0)
@@ -46,7 +46,7 @@ func TestReproThatNoTestReplaysFails(t *testing.T) {
 	})
 	t.Run("unknown call", func(t *testing.T) {
 		replayAs(t, t.Name(), 3)
-		failsUnskipped(t, "call 3 of Run in .*, and no test")
+		failsUnskipped(t, "a call of Run in .*, and no test")
 	})
 	t.Run("test that is left out", func(t *testing.T) {
 		replayAs(t, "TestReproOfAHuntReplays/shared", 0)

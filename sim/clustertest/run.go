@@ -66,6 +66,7 @@ func RunN(t testing.TB, n int, setup func(*Cluster)) {
 type suite struct {
 	launcher
 	t       testing.TB
+	origin  *harness.Call // finds the saved cases; a worker finds the call by its number
 	request harness.Request
 	only    []int              // from -sim.faults
 	shard   *huntshard.Request // may be nil
@@ -106,6 +107,7 @@ func newSuite(t testing.TB, setup func(*Cluster)) (*suite, error) {
 		return nil, nil
 	}
 	s := &suite{t: t, launcher: launcher{name: t.Name(), call: call, programs: &programs{}}}
+	s.origin = harness.NewCall(t, call, 0)
 	var flagErr, faultsErr, shardErr error
 	s.request, flagErr = harness.ReadFlags()
 	s.only, faultsErr = parseFaults(*faultsFlag)
@@ -190,6 +192,7 @@ func (s *suite) test(runs int) error {
 	defer s.driver.Progress.Start()()
 	switch {
 	case s.shard != nil:
+		harness.SkipKept()
 		return s.runShard(s.shard)
 	case *reproFlag != "":
 		return s.replayRepro(*reproFlag)

@@ -102,8 +102,8 @@ func (a *attempt) diagramOptions(t *trace.Trace) trace.Options {
 
 // outputName returns the path of a failure's files, without an extension.
 func (s *swarm) outputName(name string) string {
-	if s.call > 0 {
-		name += fmt.Sprint("-call-", s.call)
+	if s.call.Number > 0 {
+		name += fmt.Sprint("-call-", s.call.Number)
 	}
 	return filepath.Join(harness.OutputDir(s.t), name)
 }

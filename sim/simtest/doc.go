@@ -30,7 +30,8 @@
 //     runs to rule it out. With -sim.v, it logs every step.
 //   - replay with -sim.keep saves the minimized run in testdata/kept as a regression test. Until the file is deleted, the test replays
 //     that exact run before any seed, even if the seed would now generate different faults. If it passes, the test looks
-//     for the same failure in about 50 similar runs, since any edit may make the exact run miss the bug.
+//     for the same failure in about 50 similar runs, since any edit may make the exact run miss the bug. A kept case that no
+//     test runs fails the package. To tell whether a subtest was skipped or renamed, the test runs it again in a new process.
 //
 // Before it reports a failure, a test repeats the seed. It also repeats a sample of the seeds that pass. If two runs of a
 // seed differ, the test fails with the verdict nondeterminism, the first differing event and the likely causes.
@@ -44,7 +45,7 @@
 //	-sim.runs=N         run seeds 1 to N                    LIGHTCONE_RUNS
 //	-sim.range=N        use other seeds for each N          LIGHTCONE_RANGE
 //	-sim.hunt=D         let Hunt search for this long       LIGHTCONE_HUNT
-//	-sim.keep           keep the first failure              LIGHTCONE_KEEP
+//	-sim.keep           keep the first failure or the repro LIGHTCONE_KEEP
 //	-sim.known=F        do not fail on the failures in F    LIGHTCONE_KNOWN
 //	-sim.write-known=F  add the failures to F               LIGHTCONE_WRITE_KNOWN
 //	-sim.v              log every event or step             LIGHTCONE_V
@@ -68,7 +69,7 @@
 // A function that ignores a flag or a variable that you have set prints a notice.
 //
 //   - -sim.seed overrides -sim.runs and -sim.hunt.
-//   - -sim.repro overrides -sim.seed, -sim.keep and -sim.write-known. The test fails if the file is missing, or if it
+//   - -sim.repro overrides -sim.seed and -sim.write-known. The test fails if the file is missing, or if it
 //     belongs to a test that no longer exists. Only the test that saved the file replays it. Other hunts are skipped, but
 //     functions that ignore the flag, such as Run, run as usual.
 //   - With -sim.hunt and without -sim.runs, package hunttest runs at least its default number of seeds, even if that takes

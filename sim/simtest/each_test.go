@@ -24,7 +24,7 @@ func TestEachReportsTheFirstFailure(t *testing.T) {
 	if want := []uint64{1, 2, 3, 4, 5}; !slices.Equal(ran, want) {
 		t.Errorf("ran seeds %v, want %v", ran, want)
 	}
-	for _, want := range []string{"seed 2 is even", "-run \"^TestByHand$\" ./sim/simtest --sim.seed=2", "2 of 5 seeds failed: 2 4"} {
+	for _, want := range []string{"seed 2 is even", "-run \"^TestByHand$\" lightcone/sim/simtest --sim.seed=2", "2 of 5 seeds failed: 2 4"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("the failure is %q, want it to contain %q", got, want)
 		}

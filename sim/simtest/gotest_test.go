@@ -33,7 +33,7 @@ func neededFaults(t *testing.T, report string) []string {
 
 func TestRenamedTestIsNamed(t *testing.T) {
 	require.Contains(t, goTest(t, "renamed-test", "--sim.repro=testdata/kept/TestOld-seed-125.json"), "written for TestOld")
-	require.Contains(t, goTest(t, "renamed-test", "-v"), "the package has no TestOld")
+	require.Contains(t, goTest(t, "renamed-test"), "the package has no TestOld")
 }
 
 func TestPrintedCommandPrintsOneRun(t *testing.T) {

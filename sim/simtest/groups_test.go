@@ -223,7 +223,9 @@ func TestReproKeepsTheGroups(t *testing.T) {
 	once := func(groups string) string {
 		edited := regexp.MustCompile(`"groups": \[[^]]*\]`).ReplaceAll(data, []byte(`"groups": `+groups))
 		require.NoError(t, os.WriteFile(repro.Repro, edited, 0o644))
-		return runOnce(&fakeT{name: "TestHunt"}, cfg, o, repro).Error()
+		repro.Once = true
+		report, _ := huntWith(cfg, o, repro)
+		return report
 	}
 	require.Regexp(t, `"groups":\s*\[\s*0,\s*0,\s*0,\s*1,\s*1,\s*1\s*\]`, string(data))
 	require.Contains(t, once("[0,0,0,1,1,1]"), "each group lacks a server")

@@ -55,6 +55,7 @@ func identifyCall(t testing.TB) (callID, *replayJob) {
 	if json.Unmarshal([]byte(os.Getenv(replayVariable)), &job) != nil {
 		return id, nil
 	}
+	harness.SkipKept()
 	return id, &job
 }
 

@@ -25,9 +25,9 @@ func (s *settling) validate() error {
 
 // runOnce makes the run of a repro and no other, and returns its failure. It has no supervisor, which would take a breakpoint for a
 // handler that hangs.
-func runOnce(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) error {
+func runOnce(t testing.TB, call *harness.Call, cfg sim.Config, o HuntOptions, r harness.Request) error {
 	t.Helper()
-	shared := settings{actions: o.Actions, call: nextCall(t)}
+	shared := settings{actions: o.Actions, call: call}
 	if err := o.validate(cfg.Nodes); err != nil {
 		return err
 	}
@@ -37,6 +37,11 @@ func runOnce(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) err
 	c, err := h.readRepro(r.Repro)
 	if c == nil {
 		return err
+	}
+	if r.Keep {
+		if err := h.call.KeepRepro(t, r.Repro, c.Kept); err != nil {
+			return err
+		}
 	}
 	switch saved := c.run.Hunt.Settling; {
 	case saved != nil:

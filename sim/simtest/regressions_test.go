@@ -75,6 +75,10 @@ func keptCaseFails(t *testing.T, cfg sim.Config, o HuntOptions, edit func(*sim.C
 	require.NoError(t, err)
 	files := h.keptCases()[0].Files
 	require.Len(t, files, 1)
+	k, err := harness.ReadKeptHeader(files[0])
+	require.NoError(t, err)
+	k.Caller = h.call.Caller() // another helper has kept the case
+	require.NoError(t, k.Write(files[0]))
 	if err = h.replayKept(t.Context(), files[0]); err != nil {
 		require.Regexp(t, "violat|panic", err.Error())
 	}
@@ -138,7 +142,7 @@ func TestOnlyItsSavedMessagesKeepACaseArmed(t *testing.T) {
 
 	text, err := os.ReadFile(file)
 	require.NoError(t, err)
-	require.Contains(t, string(text), "lightcone kept 3")
+	require.Contains(t, string(text), "lightcone kept 5")
 	require.NoError(t, os.WriteFile(file, regexp.MustCompile(`,\s*"messages": \[[^]]*]`).ReplaceAll(text, nil), 0o600))
 	require.False(t, keptCaseFails(t, cfg, o, withIgnoredMessage))
 }

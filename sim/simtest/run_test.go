@@ -111,7 +111,7 @@ func TestRunReportsTheFirstFailure(t *testing.T) {
 	for _, want := range []string{
 		fmt.Sprintf("seed %d (%d of 20 seeds failed", bad[0], len(bad)),
 		`invariant "none high" violated: it does not`,
-		fmt.Sprintf("replay: go test -run \"^TestDice$\" ./sim/simtest --sim.seed=%d", bad[0]),
+		fmt.Sprintf("replay: go test -run \"^TestDice$\" lightcone/sim/simtest --sim.seed=%d", bad[0]),
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got:\n%s\nwant it to contain %q", got, want)

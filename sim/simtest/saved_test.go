@@ -1,8 +1,6 @@
 package simtest
 
 import (
-	"bytes"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -39,47 +37,45 @@ func TestKeptCaseOfRunBelongsToOneCall(t *testing.T) {
 		require.Regexp(t, "^kept case", test(true, harness.Request{}))
 
 		// An earlier format does not say which call has written the case, so each call runs it.
-		data, err := os.ReadFile(file)
-		require.NoError(t, err)
-		require.Contains(t, string(data), "lightcone kept 4")
-		require.NoError(t, os.WriteFile(file, bytes.Replace(data, []byte("kept 4"), []byte("kept 2"), 1), 0o644))
+		rewriteAsOld(t, file, 2, 0)
 		require.Equal(t, 2, strings.Count(test(true, harness.Request{}), "kept case "+file))
 	}
 }
 
-func TestKeptCaseOfARemovedCallIsNamed(t *testing.T) {
-	harness.MovePackage(t, t.TempDir())
-	calls := func(r harness.Request, bugs ...bool) (report, notices string) {
-		notices = standardErrorOf(t, func() {
-			report, _ = invocation(func(t testing.TB) {
-				for _, hasBug := range bugs {
-					runSwarm(t, restartingLast(3, hasBug), Options{}, r)
-				}
-			})
-		})
-		return report, notices
-	}
-	report, _ := calls(harness.Request{Keep: true}, false, true)
-	file := capture(t, report, `kept: (\S+)`)
-
-	_, notices := calls(harness.Request{}, false, false)
-	require.NotContains(t, notices, "was not run")
-	_, notices = calls(harness.Request{}, false)
-	require.Contains(t, notices, "kept case "+file+" was not run")
+// rewriteAsOld turns a kept case into one of a format that has no caller.
+func rewriteAsOld(t *testing.T, file string, format, call int) {
+	k, err := harness.ReadKeptHeader(file)
+	require.NoError(t, err)
+	require.Equal(t, 5, k.FormatNumber)
+	k.Caller = nil
+	k.Call = call
+	k.FormatNumber = format
+	require.NoError(t, k.Write(file))
 }
 
-// standardErrorOf returns what a function prints to standard error.
-func standardErrorOf(t *testing.T, f func()) string {
-	file, err := os.CreateTemp(t.TempDir(), "stderr")
-	require.NoError(t, err)
-	defer file.Close()
-	original := os.Stderr
-	defer func() { os.Stderr = original }()
-	os.Stderr = file
-	f()
-	printed, err := os.ReadFile(file.Name())
-	require.NoError(t, err)
-	return string(printed)
+func TestKeptCaseFollowsItsCall(t *testing.T) {
+	harness.MovePackage(t, t.TempDir())
+	withoutProperty := restartingLast(3, true)
+	withoutProperty.Properties = nil
+	configs := map[rune]sim.Config{'b': restartingLast(3, true), '5': restartingLast(5, true), 'p': withoutProperty}
+	// failingCases returns how often a kept case fails in a test that has some of those calls.
+	failingCases := func(calls string, r harness.Request) int {
+		report, _ := invocation(func(t testing.TB) {
+			for _, call := range calls {
+				runSwarm(t, configs[call], Options{}, r)
+			}
+		})
+		return strings.Count(report, "kept case ")
+	}
+	failingCases("pb", harness.Request{Keep: true})
+	for calls, want := range map[string]int{"b": 1, "bp": 1, "p5b": 1, "5p": 0} {
+		require.Equal(t, want, failingCases(calls, harness.Request{}), calls)
+	}
+
+	rewriteAsOld(t, harness.KeptFiles("TestToys")[0], 4, 1)
+	for calls, want := range map[string]int{"pb": 1, "bb": 1, "bp": 0} {
+		require.Equal(t, want, failingCases(calls, harness.Request{}), calls)
+	}
 }
 
 func knownList(t *testing.T, text string) *known.List {

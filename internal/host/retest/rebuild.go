@@ -56,7 +56,7 @@ func follow(r *build.Request, command process) error {
 
 // debuggerError says how to debug the patched binary. A debugger loses its breakpoints when the process is replaced.
 func debuggerError(binary string) error {
-	command := append([]string{"dlv", "exec", binary, "--wd", harness.PackageDir, "--"}, arguments...)
+	command := append([]string{"dlv", "exec", binary, "--wd", harness.PackageDir, "--"}, harness.ArgumentsWith()...)
 	for i, word := range command {
 		command[i] = harness.ShellWord(word)
 	}

@@ -7,20 +7,14 @@ import (
 	"flag"
 	"os"
 	"os/exec"
-	"slices"
-	"strings"
 	"time"
 
 	"lightcone/internal/host/build"
 	"lightcone/internal/search/harness"
-	"lightcone/internal/text/quote"
 )
 
-// These are saved before a test can change them.
-var (
-	arguments   = slices.Clone(os.Args[1:])
-	environment = os.Environ()
-)
+// environment is saved before a test can change it.
+var environment = os.Environ()
 
 // WithPatch replaces this process with a patched build of the test. It returns nil if there is no need to. The flags must
 // have been parsed.
@@ -51,7 +45,7 @@ func WithPatch() error {
 		// Go's test cache ignores files outside the module, so a cached pass would hide stale pins. It needs this log.
 		flags = append(flags, "-test.testlogfile=")
 	}
-	return replaceProcess(binary.Path, argumentsWith(flags...))
+	return replaceProcess(binary.Path, harness.ArgumentsWith(flags...))
 }
 
 // timeoutAfter returns the timeout that a build leaves. The go command kills a test a minute after its timeout, counted from
@@ -64,31 +58,14 @@ func timeoutAfter(building, timeout time.Duration) time.Duration {
 	return max(timeout+grace-building, time.Second)
 }
 
-// argumentsWith returns this process's arguments with more flags, which override the others.
-func argumentsWith(flags ...string) []string {
-	end := max(len(arguments)-flag.NArg(), 0)
-	if end > 0 && arguments[end-1] == "--" {
-		end--
-	}
-	return slices.Concat(arguments[:end], flags, arguments[end:])
-}
-
 func testFlag(name string) string { return flag.Lookup("test." + name).Value.String() }
 
 // Command returns a command that runs one test of this binary once, with the same flags.
 func Command(ctx context.Context, test string) (*exec.Cmd, error) {
-	self, err := os.Executable()
+	cmd, err := harness.Command(ctx, test)
 	if err != nil {
 		return nil, err
 	}
-	overrides := []string{"-test.run=" + quote.RunPattern(test), "-test.count=1", "-test.artifacts=false"}
-	// The new process must run nothing else, and must not overwrite this one's files.
-	for _, name := range strings.Fields("bench fuzz cpu testlogfile gocoverdir coverprofile cpuprofile memprofile blockprofile mutexprofile trace") {
-		overrides = append(overrides, "-test."+name+"=")
-	}
-	cmd := exec.CommandContext(ctx, self, argumentsWith(overrides...)...)
-	cmd.Dir = harness.PackageDir
-	cmd.Env = slices.Clone(environment)
 	build.Supervise(cmd)
 	return cmd, nil
 }

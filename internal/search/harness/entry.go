@@ -56,7 +56,6 @@ func (e Entry) Read(t testing.TB) Request {
 	for _, text := range e.unused(r) {
 		Notify(t, text)
 	}
-	LogOrphans(t)
 	return r
 }
 
@@ -97,7 +96,7 @@ func (e Entry) unused(r Request) (texts []string) {
 		case name == "v" && r.Repro != "": // it logs the steps of the repro
 		case !e.obeys(name):
 			texts = append(texts, fmt.Sprintf("%s does not use %s", e, given))
-		case r.Repro != "" && slices.Contains([]string{"seed", "keep", "write-known"}, name):
+		case r.Repro != "" && slices.Contains([]string{"seed", "write-known"}, name):
 			texts = append(texts, fmt.Sprintf("%s does not use %s with a repro", e, given))
 		case r.OneSeed && (name == "runs" || name == "range" || name == "hunt"):
 			texts = append(texts, fmt.Sprintf("%s does not use %s with a single seed", e, given))

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"time"
 
 	"lightcone/internal/search"
@@ -25,7 +26,7 @@ var (
 	runsFlag    = flag.String("sim.runs", "", "run seeds 1 to N (LIGHTCONE_RUNS)")
 	rangeFlag   = flag.String("sim.range", "", "use other seeds, from N<<32 + 1 on (LIGHTCONE_RANGE)")
 	verboseFlag = bare("sim.v", "log every event of each seed, and every step of a minimized run or a repro (LIGHTCONE_V)")
-	keepFlag    = bare("sim.keep", "save the first failure in testdata/kept as a regression test (LIGHTCONE_KEEP)")
+	keepFlag    = bare("sim.keep", "save the first failure, or the repro, in testdata/kept as a regression test (LIGHTCONE_KEEP)")
 
 	knownFlag      = flag.String("sim.known", "", "count the failures that this `file` lists, but do not fail on them (LIGHTCONE_KNOWN)")
 	writeKnownFlag = flag.String("sim.write-known", "", "add the failures to this `file`, for -sim.known (LIGHTCONE_WRITE_KNOWN)")
@@ -128,6 +129,9 @@ func ReadFlags() (Request, error) {
 	if file := cmp.Or(*writeKnownFlag, os.Getenv("LIGHTCONE_WRITE_KNOWN")); file != "" {
 		r.WriteKnown = inPackage(file)
 	}
+	if knownFile != "" || r.WriteKnown != "" { // go test would miss an edit outside the module, or one while the test runs
+		PreventCaching()
+	}
 	list, knownErr := known.Open(knownFile, r.WriteKnown)
 	r.Known = list
 	skipped, rangeErr := parseRange(cmp.Or(*rangeFlag, os.Getenv("LIGHTCONE_RANGE"), "0"))
@@ -154,11 +158,19 @@ func inPackage(file string) string {
 	return filepath.Join(PackageDir, file)
 }
 
+// parseSeed reads a decimal or hexadecimal seed. Unlike in Go, a leading zero does not make it octal.
+func parseSeed(text string) (uint64, error) {
+	if digits, isHex := strings.CutPrefix(strings.ToLower(text), "0x"); isHex {
+		return strconv.ParseUint(digits, 16, 64)
+	}
+	return strconv.ParseUint(text, 10, 64)
+}
+
 func parseRequest(seed, runs, verbose, keep string) (r Request, err error) {
 	var errs []error
 	if seed != "" {
 		r.OneSeed = true
-		r.Seed, err = strconv.ParseUint(seed, 0, 64)
+		r.Seed, err = parseSeed(seed)
 		if err != nil {
 			errs = append(errs, fmt.Errorf("the seed (-sim.seed, LIGHTCONE_SEED) is %q, want an integer from 0 to 2^64-1", seed))
 		}

@@ -30,13 +30,12 @@ type Front struct {
 type Cases struct {
 	Files  []string
 	Prefix string                                       // precedes the name of a file in a report
-	Check  func(ctx context.Context, file string) error // returns nil for the case of another test
+	Check  func(ctx context.Context, file string) error // returns nil for the case of another call, and calls MarkRun for its own
 }
 
 // KeptCases returns a test's cases in testdata/kept.
 func KeptCases(t testing.TB, check func(ctx context.Context, file string) error) Cases {
-	files, _ := KeptFiles(t.Name()) // a missing folder has no cases
-	return Cases{Files: files, Prefix: "kept case ", Check: check}
+	return Cases{Files: KeptFiles(t.Name()), Prefix: "kept case ", Check: check}
 }
 
 // Run returns the report of a failure, or nil if the test passes.

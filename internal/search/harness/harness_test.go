@@ -1,10 +1,13 @@
 package harness
 
 import (
+	"flag"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/text/quote"
 )
@@ -26,6 +29,43 @@ func TestParseRequest(t *testing.T) {
 			t.Errorf("%s runs are accepted", runs)
 		}
 	}
+}
+
+func TestSeedIsNeverOctal(t *testing.T) {
+	for text, want := range map[string]uint64{"045": 45, "09": 9, "0": 0, "0X1f": 31} {
+		if r, err := parseRequest(text, "", "", ""); err != nil || r.Seed != want {
+			t.Errorf("the seed %s is %d, %v; want %d", text, r.Seed, err, want)
+		}
+	}
+}
+
+func TestBenchmarkIsReplayedAsABenchmark(t *testing.T) {
+	const want = `-run "^$" -bench "^BenchmarkX$/^a$" -benchtime 1x`
+	if got := selection("BenchmarkX/a"); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestListOfKnownFailuresPreventsCaching(t *testing.T) {
+	log := filepath.Join(t.TempDir(), "log")
+	setFlag(t, "test.testlogfile", log)
+	require.NoError(t, os.WriteFile(log, nil, 0o644))
+	_, err := ReadFlags()
+	require.NoError(t, err)
+	require.FileExists(t, log)
+
+	list := filepath.Join(t.TempDir(), "known.txt")
+	require.NoError(t, os.WriteFile(list, nil, 0o644))
+	t.Setenv("LIGHTCONE_KNOWN", list)
+	_, err = ReadFlags()
+	require.NoError(t, err)
+	require.NoFileExists(t, log)
+}
+
+func setFlag(t *testing.T, name, value string) {
+	before := testFlag(name)
+	require.NoError(t, flag.Set(name, value))
+	t.Cleanup(func() { require.NoError(t, flag.Set(name, before)) })
 }
 
 // An explicit -sim.v=false overrides LIGHTCONE_V.
@@ -52,7 +92,7 @@ func TestReplayLineNamesTheTest(t *testing.T) {
 			t.Errorf("pattern of %s is %s, want %s", name, got, want)
 		}
 	}
-	if got := packagePath(); got != "./internal/search/harness" {
+	if got := packagePath(); got != "lightcone/internal/search/harness" {
 		t.Errorf("package is %q", got)
 	}
 }

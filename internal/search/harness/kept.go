@@ -11,6 +11,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"testing"
 	"unicode/utf8"
 
 	"lightcone/internal/files/jsonfile"
@@ -28,7 +29,12 @@ const (
 	MessagesFormat = 3
 	// CallsFormat adds Fault.KeyBytes, and the fields early and split to Run. In it, Call also counts the calls to simtest.Run.
 	CallsFormat = 4
+
+	callerFormat = 5 // has Caller instead of Call
 )
+
+// keptFolder is where a package has its kept cases.
+var keptFolder = filepath.Join("testdata", "kept")
 
 func formatName(number int) string { return fmt.Sprint("lightcone kept ", number) }
 
@@ -41,7 +47,9 @@ type Kept struct {
 	Seed    uint64  `json:"seed"`
 	Faults  []Fault `json:"faults"` // nil means those of the seed
 
-	Call   int             `json:"call,omitzero"`   // which of the test's calls to Run, counting from 0
+	Caller *Caller `json:"caller,omitzero"` // nil before format 5
+	Call   int     `json:"call,omitzero"`   // without a Caller: which of the test's calls, counting from 0
+
 	Digest string          `json:"digest,omitzero"` // of the run that was saved
 	Run    json.RawMessage `json:"run,omitzero"`    // what else clustertest changed in the run
 	Kernel int             `json:"kernel,omitzero"` // the version of clustertest's kernel; 0 means the first
@@ -190,14 +198,11 @@ func (k Kept) Keep() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	dir := PackageFolder(filepath.Join("testdata", "kept"))
+	dir := PackageFolder(keptFolder)
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", err
 	}
 	stem := filepath.Join(dir, fmt.Sprintf("%s-seed-%d", quote.FileName(k.Test), k.Seed))
-	if k.Call > 0 {
-		stem += fmt.Sprint("-call-", k.Call)
-	}
 	name := stem + ".json"
 	for number := 2; ; number++ {
 		if err := createFile(name, data); !errors.Is(err, os.ErrExist) {
@@ -210,12 +215,29 @@ func (k Kept) Keep() (string, error) {
 	}
 }
 
+// KeepRepro saves a repro as a kept case of a call, and says so. A file that is a kept case already stays as it is.
+func (c *Call) KeepRepro(t testing.TB, file string, k Kept) error {
+	if !IsIn(keptFolder, file) {
+		k.Caller = c.Caller()
+		k.Call = 0
+		var err error
+		if file, err = k.Keep(); err != nil {
+			return fmt.Errorf("-sim.keep: %w", err)
+		}
+	}
+	Notify(t, "kept: "+file)
+	return nil
+}
+
 // sameCase reports whether two cases differ at most in the code and the search that they were found with.
 func (k Kept) sameCase(other Kept) bool {
 	other.Version = k.Version
 	other.Code = k.Code
 	other.Recurrence = k.Recurrence
 	other.Hunt = k.Hunt
+	if k.Caller != nil && other.Caller != nil && k.Caller.Only != "" && k.Caller.Only == other.Caller.Only {
+		other.Caller = k.Caller // the same call has been edited
+	}
 	a, _ := k.encode() // each has been encoded or decoded before
 	b, _ := other.encode()
 	return bytes.Equal(a, b)
@@ -237,6 +259,8 @@ func createFile(name string, data []byte) error {
 // neededFormat returns the earliest format that can hold the case.
 func (k Kept) neededFormat() int {
 	switch {
+	case k.Caller != nil:
+		return callerFormat
 	case slices.ContainsFunc(k.Faults, func(f Fault) bool { return f.KeyBytes != nil }):
 		return CallsFormat
 	case k.Call != 0 || k.Digest != "" || k.Run != nil || k.Kernel != 0 || k.Recurrence != nil:
@@ -260,9 +284,15 @@ func (k Kept) Write(name string) error {
 	return errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(name, data, 0o644))
 }
 
-// KeptFiles returns the files that may hold a test's kept cases. Kept.Test tells which of them do.
-func KeptFiles(test string) ([]string, error) {
-	return SavedFiles(filepath.Join("testdata", "kept"), quote.FileName(test)+"-seed-*.json"), nil
+// KeptFiles returns the files of a test's kept cases.
+func KeptFiles(test string) (files []string) {
+	for _, c := range keptFiles() {
+		isNamedAfter := strings.HasPrefix(filepath.Base(c.name), quote.FileName(test)+"-seed-")
+		if c.test == test || c.test == "" && isNamedAfter { // the test then reports the damage
+			files = append(files, c.name)
+		}
+	}
+	return files
 }
 
 // Applies returns an error if the faults of a kept case do not fit a world with the given number of nodes.
@@ -284,13 +314,13 @@ func ReadKeptHeader(name string) (k Kept, err error) {
 	if err := jsonfile.Decode(data, &k); err != nil {
 		return k, err
 	}
-	for number := firstFormat; number <= CallsFormat; number++ {
+	for number := firstFormat; number <= callerFormat; number++ {
 		if k.Format == formatName(number) {
 			k.FormatNumber = number
 		}
 	}
 	if k.FormatNumber == 0 {
-		return k, fmt.Errorf("format is %q, want %q to %q", k.Format, formatName(firstFormat), formatName(CallsFormat))
+		return k, fmt.Errorf("format is %q, want %q to %q", k.Format, formatName(firstFormat), formatName(callerFormat))
 	}
 	if k.FormatNumber == firstFormat && k.Faults == nil {
 		k.Faults = []Fault{}

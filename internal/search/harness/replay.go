@@ -4,7 +4,9 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
+	"regexp"
 	"runtime/debug"
 	"strings"
 	"testing"
@@ -13,7 +15,7 @@ import (
 	"lightcone/internal/text/quote"
 )
 
-// ReplayLine returns the command that reruns one seed of this test from the module root. The package must come before
+// ReplayLine returns the command that reruns one seed of this test. The package must come before
 // -sim.seed, because go test stops looking for packages at the first unknown flag.
 func ReplayLine(t testing.TB, seed uint64) string {
 	return ReplayFlags(t, fmt.Sprint("--sim.seed=", seed))
@@ -40,7 +42,17 @@ func ReplayFlags(t testing.TB, flags string) string {
 	if tags := buildTags(); tags != "" { // without them, the package may lack the test
 		flags += " " + ShellWord("-tags="+tags)
 	}
-	return fmt.Sprintf("go test -run %s %s %s", quote.Shell(quote.RunPattern(t.Name())), ShellWord(packagePath()), flags)
+	return fmt.Sprintf("go test %s %s %s", selection(t.Name()), ShellWord(packagePath()), flags)
+}
+
+// selection returns the flags that make go test run only one test or benchmark. The name tells them apart even if the test
+// has been wrapped.
+func selection(test string) string {
+	pattern := quote.Shell(quote.RunPattern(test))
+	if strings.HasPrefix(test, "Benchmark") {
+		return "-run " + quote.Shell("^$") + " -bench " + pattern + " -benchtime 1x"
+	}
+	return "-run " + pattern
 }
 
 // One of these starts the build tags of a binary that package build has built. That package is in a higher layer.
@@ -75,13 +87,26 @@ func allTags() string {
 // ShellWord quotes a word for a shell, if it needs that.
 func ShellWord(w string) string { return quote.ShellUnlessPlain(w, "_@%+=:,./-") }
 
-// packagePath returns the path of the package under test, relative to its module root.
+// packagePath returns the import path of the package under test. A test cannot know where go test was started, and only that
+// path works from every folder of a module or a workspace.
 func packagePath() string {
-	relative, err := filepath.Rel(ModuleDir(PackageDir), PackageDir)
-	if err != nil || relative == "." {
+	module := ModuleDir(PackageDir)
+	relative, err := filepath.Rel(module, PackageDir)
+	if err != nil {
 		return "."
 	}
-	return "./" + filepath.ToSlash(relative)
+	return path.Join(modulePath(module), filepath.ToSlash(relative))
+}
+
+var moduleDirective = regexp.MustCompile(`(?m)^\s*module[\s("]+([^\s"]+)`)
+
+// modulePath returns the path of the module in a directory, or "" if it has none.
+func modulePath(dir string) string {
+	text, _ := os.ReadFile(filepath.Join(dir, "go.mod")) // a missing file has no directive
+	if match := moduleDirective.FindSubmatch(text); match != nil {
+		return string(match[1])
+	}
+	return ""
 }
 
 // ModuleDir returns the root of the module that holds a directory, or that directory if no module does.

@@ -32,6 +32,9 @@ func SavedFiles(folder, pattern string) []string {
 	return files
 }
 
+// IsIn reports whether a file is in a folder of the package under test.
+func IsIn(folder, file string) bool { return filepath.Dir(inPackage(file)) == inPackage(folder) }
+
 // MovePackage makes a directory both the working directory and the package under test, until the test ends. It is for
 // the tests of the harnesses, which must not save cases in their own source.
 func MovePackage(t testing.TB, dir string) {
