@@ -1,35 +1,62 @@
 package tests
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/tier"
 	"lightcone/sim/simtest/long"
 )
+
+// exampleModule returns a new module that can import lightcone.
+func exampleModule(t *testing.T) (dir string) {
+	t.Helper()
+	long.Only(t, "builds a module")
+	t.Setenv("TMPDIR", t.TempDir())
+	t.Setenv("LIGHTCONE_RANGE", "") // the page shows the default seeds
+	dir = t.TempDir()
+	run(t, dir, "go", "mod", "init", "example.org/mine")
+	run(t, dir, "go", "work", "init", ".", absolute(t, repository))
+	return dir
+}
 
 // failingExample saves one of the page's Go blocks in a module of its own, and checks that it fails as a text block shows.
 func failingExample(t *testing.T, pkg string, goBlock, textBlock int) (dir string, file block, blocks []block) {
 	t.Helper()
-	long.Only(t, "builds a module")
-	const page = "docs/protocols.md"
-	t.Setenv("TMPDIR", t.TempDir())
-	t.Setenv("LIGHTCONE_RANGE", "") // the page shows the default seeds
-	text, blocks := readme(t, page)
-	dir = t.TempDir()
-	run(t, dir, "go", "mod", "init", "example.org/mine")
-	run(t, dir, "go", "work", "init", ".", absolute(t, repository))
+	dir = exampleModule(t)
+	text, blocks := readme(t, protocols)
 	file = find(t, blocks, "go", goBlock)
 	saveFile(t, dir, file)
 
 	summary := summaryIn(t, runWith(t, 1, dir, "go", "test", pkg))
 	if shown := find(t, blocks, "text", textBlock); *update {
-		rewrite(t, page, text, shown, summary)
+		rewrite(t, protocols, text, shown, summary)
 	} else {
 		require.Equal(t, shown.text, summary, "run make figures")
 	}
 	return dir, file, blocks
+}
+
+// replaceOnce replaces a piece of an example, which must occur exactly once.
+func replaceOnce(t *testing.T, file block, old, replacement string) block {
+	t.Helper()
+	require.Equal(t, 1, strings.Count(file.text, old), old)
+	file.text = strings.Replace(file.text, old, replacement, 1)
+	return file
+}
+
+// fixedLock returns the page's lock service with the fix that the page gives. Below the full tier, its hunt is shorter.
+func fixedLock(t *testing.T, file block) block {
+	t.Helper()
+	text, _ := readme(t, protocols)
+	require.Contains(t, text, "Move `l.State.Token++` before `if l.Leader() {`")
+	file = replaceOnce(t, file, "if l.Leader() {\n\t\t\tl.State.Token++", "l.State.Token++\n\t\tif l.Leader() {")
+	const defaultBudget = 0
+	events := tier.Size(2_000_000, 2_000_000, defaultBudget)
+	return replaceOnce(t, file, "HuntOptions{}", fmt.Sprintf("HuntOptions{Events: %d}", events))
 }
 
 // TestDocumentedLockService runs the page's lock service in a module of its own, first with its bug and then with its fix.
@@ -37,20 +64,39 @@ func TestDocumentedLockService(t *testing.T) {
 	dir, file, blocks := failingExample(t, "./lock", 5, 0)
 
 	// The fixed service also gets the property of the section on several groups.
-	text, _ := readme(t, protocols)
-	require.Contains(t, text, "Move `l.State.Token++` before `if l.Leader() {`")
-	file.text = strings.Replace(file.text, "if l.Leader() {\n\t\t\tl.State.Token++", "l.State.Token++\n\t\tif l.Leader() {", 1)
-	file.text = strings.Replace(file.text, "tokensDiffer}}", "tokensDiffer}, "+strings.TrimSpace(find(t, blocks, "go", 6).text)+"}", 1)
-	file.text = strings.Replace(file.text, `"lightcone/sim"`, `"lightcone/sim"; "lightcone/sim/property"`, 1)
+	file = fixedLock(t, file)
+	file = replaceOnce(t, file, "tokensDiffer},", "tokensDiffer}, "+strings.TrimSpace(find(t, blocks, "go", 6).text)+",")
+	file = replaceOnce(t, file, `"lightcone/sim"`, `"lightcone/sim"; "lightcone/sim/property"`)
 	saveFile(t, dir, file)
 	run(t, dir, "go", "test", "./lock")
+}
+
+// Readers copy the lock service with its properties, so those must catch a mistake in any of its rules.
+func TestDocumentedLockServiceCatchesMistakes(t *testing.T) {
+	dir := exampleModule(t)
+	_, blocks := readme(t, protocols)
+	fixed := fixedLock(t, find(t, blocks, "go", 5))
+	for _, mistake := range []struct{ name, old, replacement, want string }{
+		{"no new token", "l.State.Token++", "", `"tokens differ" violated`},
+		{"no response", "env.Send(c.Client, Granted{c, l.State.Token})", "", `"both are served" violated`},
+		{"no proposal", "l.Propose(env, m)", "", `"both are served" violated`},
+		{"never released", "l.State.Held = false", "", `"both are served" violated`},
+		{"granted while held", "if l.State.Held {\n\t\t\treturn\n\t\t}", "", `"one holder" violated`},
+		{"never held", "l.State.Held = true", "", `"one holder" violated`},
+		{"old expiry releases", "c.Token >= l.State.Token", "true", `"one holder" violated`},
+		{"snapshot ignored", "json.Unmarshal(data, &l.State)", "", "Restore"},
+	} {
+		t.Run(mistake.name, func(t *testing.T) {
+			saveFile(t, dir, replaceOnce(t, fixed, mistake.old, mistake.replacement))
+			require.Contains(t, runWith(t, 1, dir, "go", "test", "./lock"), mistake.want)
+		})
+	}
 }
 
 // TestDocumentedTransactions runs the page's example of txn.Isolated, first with its bug and then with its fix.
 func TestDocumentedTransactions(t *testing.T) {
 	dir, file, _ := failingExample(t, "./store", 7, 1)
 
-	file.text = strings.Replace(file.text, "true { // should be: m.Old == s.V", "m.Old == s.V {", 1)
-	saveFile(t, dir, file)
+	saveFile(t, dir, replaceOnce(t, file, "true { // should be: m.Old == s.V", "m.Old == s.V {"))
 	run(t, dir, "go", "test", "./store")
 }
