@@ -310,6 +310,14 @@ checks:
     minutes: 15
     seeded: true
     steps: [{test: ./experiments/tests, tier: full, run: NoFalseAlarm}]
+  - name: default-hunts
+    about: each protocol passes the whole budget of simtest.Hunt under its declared assumptions
+    protects: code
+    changes:
+      - a protocol's assumptions, or the default faults of simtest.Hunt
+    level: soak
+    minutes: 10
+    steps: [{test: ./experiments/tests, tier: full, run: PassADefaultHunt}]
   - name: role-alarms
     about: 2,000 hunted runs of each Raft with learners, a witness and a placed leader raise no false alarm
     protects: code

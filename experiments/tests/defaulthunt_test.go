@@ -20,7 +20,7 @@ import (
 func TestProtocolsPassADefaultHunt(t *testing.T) {
 	tier.OnlyFull(t, "hunts each protocol for ten CPU seconds or more")
 	for _, p := range experiments.Catalog().Protocols() {
-		if _, isSystem := p.Params().(scenario.System); isSystem {
+		if _, isSystem := p.Params().(scenario.System); isSystem || p.Name == "idle" { // idle has no handler to test
 			continue
 		}
 		t.Run(p.Name, func(t *testing.T) {

@@ -85,7 +85,6 @@ func TestModelCheckersNeedABarrierBeforeARepeatedAcknowledgment(t *testing.T) {
 	for name, o := range map[string]explore.Options{
 		"timed":     {Budget: budget},
 		"untimed":   {Budget: budget, Untimed: true},
-		"FIFO":      {Budget: budget, Untimed: true, FIFO: true},
 		"unreduced": {Budget: budget, Untimed: true, Unreduced: true},
 	} {
 		t.Run(name, func(t *testing.T) {

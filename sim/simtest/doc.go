@@ -16,7 +16,7 @@
 // to 20 with exactly the network and the faults of the Config, and also fails if a Sometimes property held in none of
 // them. [Tolerates] hunts with each kind of fault in turn, and tabulates which ones safety and liveness survive.
 //
-// Most tests need only [Hunt], [HuntOptions] and [Everyday], and perhaps [Assertions], [Run] and [Main].
+// Most tests need only [Hunt] and [HuntOptions], and perhaps [Assertions], [Run] and [Main].
 //
 // A failure summary first says what was violated. Under "needs", it lists the faults that minimizing has left. Under
 // "steps", it follows the cause backward from the violation, and shows those handlers in order, with the variables that
@@ -87,9 +87,8 @@
 //
 // The long runs of a hunt may use at most half of the time that remains before -timeout, or less if the short runs need
 // that time. Once one hunt has run out of time, the package's later hunts give their long runs only a tenth, so that the
-// last hunts can still finish. A hunt without time for its long runs passes with a note if a property had nothing to check,
-// since either the test or the lack of time could be to blame. A run that has taken far longer than any other probably has
-// a message or a state that grows without end, so the verdict at a timeout is then undecided even with -sim.hunt.
+// last hunts can still finish. A run that has taken far longer than any other probably has a message or a state that grows
+// without end, so the verdict at a timeout is then undecided even with -sim.hunt.
 //
 // After its first failure, Hunt measures how often the failure occurs, so that a fix can be confirmed. That takes up to a
 // quarter of the budget, or twice as many events as it took to find the failure. With -sim.hunt or -sim.runs, it takes all
