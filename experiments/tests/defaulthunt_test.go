@@ -31,7 +31,11 @@ func TestProtocolsPassADefaultHunt(t *testing.T) {
 			in, nodes := instanceForHunt(t, p)
 			isUnreachable := func(p sim.Property) bool { return slices.Contains(in.Unreachable, p.Name) }
 			cfg := sim.Config{Nodes: nodes, New: in.New, Properties: slices.DeleteFunc(in.Properties, isUnreachable)}
-			simtest.Hunt(t, cfg, optionsOf(t, in.Assumes, nodes))
+			options := optionsOf(t, in.Assumes, nodes)
+			if p.Name == "chord" { // a declaration cannot say that r+1 principal members remain, but a stable base ensures it
+				options.NeverCrash = []sim.NodeID{0, 1, 2}
+			}
+			simtest.Hunt(t, cfg, options)
 		})
 	}
 }
