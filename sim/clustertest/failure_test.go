@@ -474,18 +474,25 @@ func testKeptCase(t *testing.T, place placer) {
 	long.Only(t, "builds the simulated runtime")
 	r := &recorder{TB: t}
 	setFlag(t, "sim.keep", "true")
-	clustertest.RunN(r, 10, place(forgetful))
+	run := func(seeds int, setup func(*cluster)) { clustertest.RunN(r, seeds, place(setup)) } // the call that owns the case
+	run(10, forgetful)
 	if file := capture(t, r.errors, `kept: (\S+)`); file != "" {
 		defer os.Remove(filepath.Dir(file))
 		defer os.Remove(file)
 	}
-	require.NotContains(t, printed(t, func() { clustertest.RunN(r, 1, place(fixed)) }), "its run has changed")
+	require.NotContains(t, printed(t, func() { run(1, fixed) }), "its run has changed")
 	r.errors = ""
-	clustertest.RunN(r, 1, place(func(c *cluster) {
+	run(1, func(c *cluster) {
 		forgetful(c)
 		c.Faults = nil
-	}))
-	require.Regexp(t, `^kept case testdata/kept/TestKeptCase\S+-seed-\d+.json: seed \d+: violation\n.*restarted`, r.errors)
+	})
+	ownReport := r.errors
+
+	r.errors = ""
+	setFlag(t, "sim.keep", "false")
+	clustertest.RunN(r, 10, place(forgetful))
+	require.Regexp(t, `^kept case testdata/kept/TestKeptCase\S+-seed-\d+.json: seed \d+: violation\n.*restarted`, ownReport)
+	require.NotContains(t, r.errors, "kept case", "another call has run the case")
 }
 
 func TestPollingTheClockTakesVirtualTime(t *testing.T) { inBothPlaces(t, testPollingTheClock) }

@@ -90,6 +90,18 @@ func testKeptCaseOfAShiftedBug(t *testing.T, place placer) {
 	require.Regexp(t, `^kept case .*: still failing`, report)
 }
 
+func TestReproCanBeKept(t *testing.T) {
+	harness.MovePackage(t, t.TempDir())
+	run := edited(t, coin)
+	report, _ := run("buggy", 10)
+	setFlag(t, "sim.repro", capture(t, report, `repro: (\S+)`))
+	setFlag(t, "sim.keep", "true")
+	run("buggy", 1)
+	setFlag(t, "sim.repro", "")
+	report, _ = run("buggy", 1)
+	require.Regexp(t, `^kept case `, report)
+}
+
 // twoBugs loses an unsynced file in a crash. The version "both" also forgets to write it in every third seed.
 func twoBugs(c *cluster, version string) {
 	c.Node("db", does(func() {
