@@ -145,7 +145,7 @@ func hostLayer(pkg string) int {
 }
 
 // leaves are the packages that any protocol may import.
-var leaves = []string{"declare", "kv", "traffic", "consensus", "internal/unread"}
+var leaves = []string{"declare", "kv", "traffic", "consensus", "internal/unread", "internal/uptime"}
 
 // parts are the protocols that another protocol is built from.
 var parts = map[string][]string{"abd": {"quorum"}, "clocks": {"hlc", "lamport", "vector"}, "mutex": {"lamport"}}

@@ -49,5 +49,19 @@ func (l Once) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
+// Scheduled returns the faults of the model that have a fixed time, which are those of its [Once] generators. simtest.Run
+// checks that they act.
+func (m Model) Scheduled() sim.Schedule {
+	var fixed Plan
+	for _, l := range m.Laws {
+		if once, ok := l.(Once); ok {
+			for o := range once.Outages(Window{Until: sim.Never}) {
+				fixed = Merge(fixed, o.entries())
+			}
+		}
+	}
+	return fixed.Schedule()
+}
+
 // label returns the generator's name.
 func (l Once) label() string { return "once" }

@@ -146,5 +146,11 @@ func New(c Config) func(sim.NodeID) sim.Process {
 	return func(sim.NodeID) sim.Process { return &Process{cfg: &c} }
 }
 
-// roundOf returns the number of the aligned round that contains a time since the start, counting from 1.
-func (c *Config) roundOf(elapsed time.Duration) int { return int(elapsed/c.Round) + 1 }
+// roundOf returns the number of the aligned round that contains a clock reading, counting from 1. A clock that
+// is behind reads less than 0 at first, and its rounds then have the numbers 0, -1 and so on.
+func (c *Config) roundOf(reading time.Duration) int {
+	if reading < 0 {
+		return int((reading + 1) / c.Round)
+	}
+	return int(reading/c.Round) + 1
+}

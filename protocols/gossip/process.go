@@ -4,13 +4,14 @@ import (
 	"fmt"
 	"time"
 
+	"lightcone/protocols/internal/uptime"
 	"lightcone/sim"
 )
 
 // Process is one node. It takes only 32 bytes, so a million of them fit in little memory.
 type Process struct {
 	cfg       *Config
-	heard     time.Duration // when the node heard the rumor, by Env.Elapsed; -1 for a source
+	heard     time.Duration // when the node heard the rumor, on its own clock; -1 for a source
 	teller    sim.NodeID    // the node that it heard the rumor from; itself for a source
 	told      uint32        // number of times that it sent the rumor
 	count     uint16        // for the stop rule: rounds since it heard, or consecutive rounds in which it informed nobody
@@ -45,7 +46,7 @@ func (p *Process) Round() int {
 	if p.state&isSource != 0 {
 		return 0
 	}
-	return p.cfg.roundOf(p.heard)
+	return max(p.cfg.roundOf(p.heard), 1)
 }
 
 // Heard returns how long after the start the node heard the rumor, in rounds. It is 0 at a source.
@@ -68,10 +69,10 @@ func (p *Process) Init(env *sim.Env) {
 		p.state, p.heard = knows|isSource, -1
 	} else if v, ok := env.Recall(storageKey); ok {
 		if k, ok := v.(Kept); ok { // otherwise the write was torn
-			p.state, p.hops, p.teller, p.heard = knows, k.Hops, k.Teller, env.Elapsed()
+			p.state, p.hops, p.teller, p.heard = knows, k.Hops, k.Teller, uptime.Of(env)
 		}
 	}
-	if p.cfg.Timing == Aligned && env.Elapsed()%p.cfg.Round == 0 {
+	if p.cfg.Timing == Aligned && uptime.Of(env)%p.cfg.Round == 0 {
 		p.round(env)
 	}
 	p.tick(env, true)
@@ -102,8 +103,8 @@ func (p *Process) gap(env *sim.Env, first bool) time.Duration {
 	case p.cfg.Timing == Staggered && first:
 		return env.Rand().Duration(0, p.cfg.Round-1)
 	case p.cfg.Timing == Aligned:
-		end := time.Duration(p.cfg.roundOf(env.Elapsed())) * p.cfg.Round
-		return end - env.Elapsed()
+		end := time.Duration(p.cfg.roundOf(uptime.Of(env))) * p.cfg.Round
+		return end - uptime.Of(env)
 	}
 	return p.cfg.Round
 }
@@ -235,7 +236,7 @@ func (p *Process) onRumour(env *sim.Env, from sim.NodeID, m Rumour) {
 // learn records the rumor.
 func (p *Process) learn(env *sim.Env, teller sim.NodeID, hops uint8) {
 	p.state |= knows
-	p.heard, p.teller, p.hops = env.Elapsed(), teller, hops
+	p.heard, p.teller, p.hops = uptime.Of(env), teller, hops
 	if p.cfg.Durable {
 		env.Persist(storageKey, Kept{hops, teller})
 	}
@@ -254,7 +255,7 @@ func (p *Process) onAsk(env *sim.Env, from sim.NodeID) {
 // settled reports whether a node that knows the rumor already counts as informed to other nodes. With aligned rounds,
 // the node must have known the rumor when the round began.
 func (p *Process) settled(env *sim.Env) bool {
-	return p.cfg.Timing != Aligned || p.state&isSource != 0 || p.cfg.roundOf(p.heard) < p.cfg.roundOf(env.Elapsed())
+	return p.cfg.Timing != Aligned || p.state&isSource != 0 || p.cfg.roundOf(p.heard) < p.cfg.roundOf(uptime.Of(env))
 }
 
 func (p *Process) onKnew(env *sim.Env) {

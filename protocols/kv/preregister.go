@@ -3,6 +3,7 @@ package kv
 import (
 	"time"
 
+	"lightcone/protocols/internal/uptime"
 	"lightcone/sim"
 )
 
@@ -15,7 +16,7 @@ func (c *Client) scheduleFirstSession(env *sim.Env) {
 	if !c.cfg.Preregister || !c.cfg.Tokens || !c.more {
 		return
 	}
-	wait := c.cfg.Start/2 - env.Elapsed()
+	wait := c.cfg.Start/2 - uptime.Of(env)
 	env.After(max(wait, 0), newAlarm(firstSessionDue, 0))
 }
 

@@ -4,13 +4,14 @@ import (
 	"strconv"
 	"time"
 
+	"lightcone/protocols/internal/uptime"
 	"lightcone/sim"
 )
 
 // Scripted is an operation that a client issues at a fixed time, in addition to its workload. A client that is down at
 // that time does not issue it.
 type Scripted struct {
-	At time.Duration // by the client's Env.Elapsed
+	At time.Duration // on the client's clock
 	To sim.NodeID    // the server for the first attempt; redirects and retries work as usual
 	Op Op            // the client generates a Value that is empty, and fills an empty Expect with what it last saw
 }
@@ -23,7 +24,7 @@ func (t ScriptTimer) String() string { return "request " + strconv.Itoa(int(t)+1
 // scheduleScript sets a timer for each scripted operation that is still to come.
 func (c *Client) scheduleScript(env *sim.Env) {
 	for i, s := range c.cfg.Script {
-		if wait := s.At - env.Elapsed(); wait >= 0 || c.life == 0 {
+		if wait := s.At - uptime.Of(env); wait >= 0 || c.life == 0 {
 			env.After(max(wait, 0), ScriptTimer(i))
 		}
 	}

@@ -139,3 +139,30 @@ func TestHuntKeepsTheOrderOfAConfiguration(t *testing.T) {
 	byNetwork.Network = &network.FIFO{Inner: network.LAN()}
 	require.False(t, someSeedFails(t, seedsToPass(), byNetwork, o))
 }
+
+// The node waits until its wall clock has caught up, which takes for ever after the test's own step.
+func TestOwnStepOfAWallClockOutlastsTheFaults(t *testing.T) {
+	cfg := probeConfig(1, probeNode{init: probeTick, timeout: func(p *probeNode, env *sim.Env, _ any) {
+		p.done = env.Wall() > sim.Local(time.Second)
+		probeTick(p, env)
+	}}, probeDone())
+	o := HuntOptions{NoCrashes: true, Settle: 3 * time.Second}
+	require.False(t, someSeedFails(t, 10, cfg, o))
+	cfg.Faults = []sim.Fault{sim.Schedule{atMillis(50, sim.StepWall{Node: 0, By: -1000 * time.Hour})}}
+	require.True(t, someSeedFails(t, 10, cfg, o))
+}
+
+func TestToleratesCrashesClientsAndReordersAnyConfiguration(t *testing.T) {
+	o := HuntOptions{MaxDelay: 20 * time.Millisecond, Events: 20_000}
+	verdictOf := func(cfg sim.Config, row string) string {
+		table, err := Tolerates(cfg, o, nil)
+		require.NoError(t, err)
+		return probeRow(t, table, row).Safety.Verdict
+	}
+	long.Only(t, "makes two tables")
+	require.Equal(t, cellFails, verdictOf(probeEcho(), "crash-recovery"))
+
+	ordered := counters(inOrder())
+	ordered.FIFO = true
+	require.Equal(t, cellFails, verdictOf(ordered, "reordered messages"))
+}

@@ -10,70 +10,82 @@ import (
 
 // This file finds the faults of Run that have a fixed time, and never act.
 
-// faultWatch follows the faults of one run.
-type faultWatch struct {
-	effects actions.Effects
-	plans   []sim.Schedule // for each of Config.Faults: all its actions, or else those that it has returned so far
-	isWhole []bool         // whether that plan has all actions
-	hasDisk bool
-}
-
-// watchFaults makes a configuration report to a new faultWatch.
-func watchFaults(cfg *sim.Config) *faultWatch {
-	w := &faultWatch{
-		plans:   make([]sim.Schedule, len(cfg.Faults)),
-		isWhole: make([]bool, len(cfg.Faults)),
-		hasDisk: cfg.Disk != nil,
-	}
-	cfg.Faults = slices.Clone(cfg.Faults)
-	for i, f := range cfg.Faults {
-		w.plans[i], w.isWhole[i] = f.(sim.Schedule)
-		if !w.isWhole[i] && f != nil { // sim.New reports a nil fault
-			cfg.Faults[i] = tap{f, &w.plans[i]}
+// fixedPlans returns the actions with fixed times of each fault that has any: a sim.Schedule, or a fault.Model with a Once.
+func fixedPlans(faults []sim.Fault) (plans []sim.Schedule) {
+	for _, f := range faults {
+		switch f := f.(type) {
+		case sim.Schedule:
+			plans = append(plans, f)
+		case interface{ Scheduled() sim.Schedule }:
+			plans = append(plans, f.Scheduled())
 		}
 	}
-	cfg.Observers = append(slices.Clip(cfg.Observers), &w.effects)
-	return w
+	return plans
 }
 
-// missed returns the faults that have not acted in the finished run.
-func (w *faultWatch) missed(r *sim.Result) (missed []actions.Miss) {
-	usage := actions.Usage{Stats: r.Stats, WritesTakeTime: w.hasDisk}
-	for i, plan := range w.plans {
-		if last := len(plan) - 1; !w.isWhole[i] && last > 0 && plan[last].Time > r.Now {
-			plan = plan[:last] // a recurring fault always has a next occurrence
-		}
-		missed = append(missed, w.effects.Missed(plan, r.Now)...)
+// fixedFaults is what has become of the faults with fixed times in some runs.
+type fixedFaults struct {
+	missed   []actions.Miss  // in each of the runs; the node may differ, as when Options.Vary takes it from the seed
+	examples []actions.Miss  // one that was missed in some run, for each kind
+	hasActed map[string]bool // by kind: whether some fault of that kind has acted in some run
+}
+
+func kindOf(a sim.Action) string {
+	name, _ := sim.Classify(a)
+	return name
+}
+
+// fixedFaultsOf examines a finished run, which effects has observed.
+func fixedFaultsOf(cfg *sim.Config, effects *actions.Effects, r *sim.Result) fixedFaults {
+	f := fixedFaults{hasActed: map[string]bool{}}
+	usage := actions.Usage{Stats: r.Stats, WritesTakeTime: cfg.Disk != nil}
+	acted := map[string]int{}
+	for _, plan := range fixedPlans(cfg.Faults) {
+		f.missed = append(f.missed, effects.Missed(plan, r.Now)...)
 		for _, e := range plan {
+			acted[kindOf(e.Action)]++
 			if why := usage.Lacks(e.Action); why != "" && e.Time <= r.Now {
-				missed = append(missed, actions.Miss{At: e, Why: why})
+				f.missed = append(f.missed, actions.Miss{At: e, Why: why})
 			}
 		}
 	}
-	return missed
-}
-
-// addMissed keeps the faults that every run so far has missed. That leaves out the faults at random times, which may miss by
-// chance. The node may differ, as when Options.Vary takes it from the seed.
-func (c *coverage) addMissed(inRun []actions.Miss) {
-	if c.runs == 1 {
-		c.missed = inRun
-		return
+	for _, m := range f.missed {
+		acted[kindOf(m.Action)]--
 	}
-	c.missed = slices.DeleteFunc(c.missed, func(before actions.Miss) bool {
-		kind, _ := sim.Classify(before.Action)
-		return !slices.ContainsFunc(inRun, func(m actions.Miss) bool {
-			other, _ := sim.Classify(m.Action)
-			return m.Time == before.Time && other == kind
-		})
-	})
+	for kind, count := range acted {
+		f.hasActed[kind] = count > 0
+	}
+	return f
 }
 
-// missedFaults returns a line for the first fault that has acted in no run, or nil.
-func (c *coverage) missedFaults() []string {
-	if len(c.missed) == 0 {
+// add adds one run. The first run must have isFirst set.
+func (f *fixedFaults) add(run fixedFaults, isFirst bool) {
+	if isFirst {
+		f.missed = slices.Clone(run.missed)
+		f.hasActed = map[string]bool{}
+	}
+	f.missed = slices.DeleteFunc(f.missed, func(before actions.Miss) bool {
+		isSame := func(m actions.Miss) bool { return m.Time == before.Time && kindOf(m.Action) == kindOf(before.Action) }
+		return !slices.ContainsFunc(run.missed, isSame)
+	})
+	for _, m := range run.missed {
+		if _, isKnown := f.hasActed[kindOf(m.Action)]; !isKnown {
+			f.examples = append(f.examples, m)
+			f.hasActed[kindOf(m.Action)] = false
+		}
+	}
+	for kind, hasActed := range run.hasActed {
+		f.hasActed[kind] = f.hasActed[kind] || hasActed
+	}
+}
+
+// doubts returns a line for the first fault that has acted in no run, or nil. If Options.Vary chooses the times, a fault may
+// miss by chance, so it is enough that some fault of its kind has acted.
+func (f *fixedFaults) doubts() []string {
+	varied := slices.DeleteFunc(slices.Clone(f.examples), func(m actions.Miss) bool { return f.hasActed[kindOf(m.Action)] })
+	never := slices.Concat(f.missed, varied)
+	if len(never) == 0 {
 		return nil
 	}
-	first := c.missed[0]
-	return []string{fmt.Sprintf("the fault %q at %v had no effect in any run: %s", first.Action, first.Time, first.Why)}
+	return []string{fmt.Sprintf("the fault %q at %v had no effect in any run: %s", never[0].Action, never[0].Time, never[0].Why)}
 }

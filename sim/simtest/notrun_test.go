@@ -59,11 +59,12 @@ func TestFixedFaultThatNeverActsLeavesRunUndecided(t *testing.T) {
 		fault sim.Fault
 		why   string // empty if the test passes
 	}{
-		"in time":              {sim.Schedule{atMillis(20, crash), atMillis(30, restart)}, ""},
-		"late repair":          {sim.Schedule{atMillis(20, crash), atMillis(500, restart)}, ""},
-		"after the end":        {sim.Schedule{atMillis(500, crash)}, "before it was due"},
-		"after a late repair":  {sim.Schedule{atMillis(20, crash), atMillis(400, restart), atMillis(500, crash)}, "before it was due"},
-		"in a model":           {fault.Model{Until: sim.Time(time.Second), Laws: []fault.Law{fault.Once{At: sim.Time(500 * time.Millisecond), Action: crash}}}, "before it was due"},
+		"in time":             {sim.Schedule{atMillis(20, crash), atMillis(30, restart)}, ""},
+		"late repair":         {sim.Schedule{atMillis(20, crash), atMillis(500, restart)}, ""},
+		"after the end":       {sim.Schedule{atMillis(500, crash)}, "before it was due"},
+		"after a late repair": {sim.Schedule{atMillis(20, crash), atMillis(400, restart), atMillis(500, crash)}, "before it was due"},
+		"in a model": {fault.Model{Until: sim.Time(time.Second), Laws: []fault.Law{fault.Once{At: 1e6, For: time.Millisecond, Action: crash},
+			fault.Once{At: sim.Time(500 * time.Millisecond), Action: crash}}}, "before it was due"},
 		"in a handler":         {sim.Schedule{atMillis(5, armed), atMillis(15, restart)}, ""},
 		"between two handlers": {sim.Schedule{atMillis(2, armed), atMillis(8, restart), atMillis(50, crash)}, "waited for a handler of n0"},
 		"role that nobody has": {sim.Schedule{atMillis(20, fault.ByRole{Text: "crash leader"})}, "found no node"},
@@ -75,7 +76,7 @@ func TestFixedFaultThatNeverActsLeavesRunUndecided(t *testing.T) {
 			cfg := probeConfig(2, probeNode{init: probeTick, timeout: probeBeat})
 			cfg.Until = sim.Time(100 * time.Millisecond)
 			cfg.Faults = []sim.Fault{c.fault}
-			report := swarmFailures(cfg, Options{Runs: 3}, harness.Request{})
+			report := swarmFailures(cfg, Options{Runs: 1}, harness.Request{})
 			if c.why == "" {
 				require.Empty(t, report)
 			} else {
@@ -95,4 +96,18 @@ func TestFaultThatActsInSomeRunsIsEnough(t *testing.T) {
 	}
 	require.Empty(t, swarmFailures(cfg, endingAt(20*time.Millisecond), harness.Request{}))
 	require.Contains(t, swarmFailures(cfg, endingAt(10*time.Millisecond), harness.Request{}), "before it was due")
+}
+
+func TestVariedFaultMustActInSomeRun(t *testing.T) {
+	cfg := probeConfig(2, probeNode{init: probeTick, timeout: probeBeat})
+	cfg.Until = sim.Time(100 * time.Millisecond)
+	inOddSeeds := func(a sim.Action) Options {
+		return Options{Runs: 5, Vary: func(seed uint64, cfg *sim.Config) {
+			if seed%2 == 1 { // the last of these is too late
+				cfg.Faults = []sim.Fault{sim.Schedule{atMillis(30*int(seed), a)}}
+			}
+		}}
+	}
+	require.Empty(t, swarmFailures(cfg, inOddSeeds(sim.Crash{Node: 0}), harness.Request{}))
+	require.Contains(t, swarmFailures(cfg, inOddSeeds(fault.ByRole{Text: "crash leader"}), harness.Request{}), "found no node")
 }

@@ -105,6 +105,7 @@ func limitsOf(a declare.Assumptions) simtest.HuntOptions {
 	m := declared.Model(a)
 	o := simtest.HuntOptions{NeverCrash: m.NeverCrash, MaxFaulty: m.MaxFaulty, MaxDrift: m.MaxDrift}
 	o.Also = simtest.LastingFaults
+	o.NoClientCrashes = a.Excludes&declare.ClientCrashes != 0
 	o.NoReboots = a.Excludes&declare.Reboots != 0
 	unclaimed := declared.Excluded(a)
 	if m.MaxFaulty > 0 && !unclaimed.Has(kinds.Lies) { // a liar may omit messages even if links must be reliable
