@@ -15,7 +15,7 @@ import (
 func missesOf(t *testing.T, text string, sets ...string) (misses []string) {
 	t.Helper()
 	for _, note := range notedRun(t, text, sets...).Notes() {
-		if strings.HasPrefix(note, "a fault ") || strings.HasPrefix(note, "the run ends before") {
+		if strings.HasPrefix(note, "a fault ") {
 			misses = append(misses, note)
 		}
 	}
@@ -39,9 +39,23 @@ func TestFaultThatMissesIsNamed(t *testing.T) {
 		require.Len(t, misses, 1, c.faults)
 		require.Contains(t, misses[0], c.want)
 	}
-	misses := missesOf(t, shortRaft+"until: a leader is elected\nfaults: [{crash: 0, at: 2s}]")
-	require.Len(t, misses, 1)
-	require.Contains(t, misses[0], "faults[0] is due at 2s")
+}
+
+func TestFixedFaultThatNeverActsLeavesARunUndecided(t *testing.T) {
+	const commit = "protocol: two-phase-commit\nnodes: 3\nduration: 2s\nnetwork: {latency: 10ms}\n"
+	for text, want := range map[string]sim.Verdict{
+		shortRaft + "until: a leader is elected\nfaults: [{crash: 0, at: 2s}]":        sim.Undecided,
+		commit + "faults: [{kind: crash, node: 0, at: 500ms, for: 100ms, effect: 1}]": sim.Undecided,
+		commit + "faults: [{kind: crash, node: 0, at: 5ms, for: 100ms, effect: 1}]":   sim.Pass,
+	} {
+		verdict := sim.Pass
+		for _, v := range notedRun(t, text).Verdicts {
+			if v.Name == scenario.CheckFaults {
+				verdict = v.Verdict
+			}
+		}
+		require.Equal(t, want, verdict, text)
+	}
 }
 
 func TestFaultThatIsMeantIsNotNamed(t *testing.T) {
