@@ -97,7 +97,9 @@ func (w *World) Act(a Action) error {
 	return w.betweenEvents(Nobody, func() {
 		w.totals.handlers++
 		a.Apply(&Control{View{w}})
-		w.checkProperties(Nobody)
+		if w.bootedNodes > 0 { // a goal of every running node would hold if none ran
+			w.checkProperties(Nobody)
+		}
 	})
 }
 

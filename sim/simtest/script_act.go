@@ -14,11 +14,16 @@ func (s *script) act(a sim.Action) error {
 	if err := s.possible(a); err != nil {
 		return err
 	}
-	if err := s.world.Act(a); err != nil {
+	if err := s.world.Act(inPlace{a}); err != nil {
 		return err
 	}
 	return s.world.Err()
 }
+
+// inPlace is an action for which World.Act starts no node, so that a script can set the scene before its first run.
+type inPlace struct{ sim.Action }
+
+func (inPlace) OnlyPlans() {}
 
 // possible rejects an action that the world would silently ignore or panic on. In a script, a command with no effect is
 // a mistake.

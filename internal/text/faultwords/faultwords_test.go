@@ -37,6 +37,7 @@ func TestEveryKindOfFaultHasASentence(t *testing.T) {
 		"cut {n2 n0} | {n1}":                     "a partition separated n1 from n0 and n2",
 		"cut {n2 n0} -/> {n1}":                   "a partition blocked messages from n0 and n2 to n1",
 		"step clock of n1 by 1.234567s":          "n1's clock jumped forward by 1.235s",
+		"reset clock of n1":                      "n1's monotonic clock started again at 0, as after a reboot",
 		"step wall clock of n1 by -40ms":         "n1's wall clock stepped by -40ms",
 		"lie n1 by [$Node]":                      "n1 began to lie in its messages ([$Node])",
 		"omit sends of n1 with 1":                "n1 began to lose its messages",
