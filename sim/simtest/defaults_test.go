@@ -88,6 +88,22 @@ func TestDecisionBeforeACrashCounts(t *testing.T) {
 	require.False(t, someSeedFails(t, seedsToFail, consensus(true), synchronous))
 }
 
+// Each node decides its own ID, but returns to 0 before its handler ends. Only a crash point shows the conflict.
+func TestSummaryFollowsAPropertyThatFailsAtACrashPoint(t *testing.T) {
+	cfg := probeConfig(2, probeNode{
+		init: func(_ *probeNode, env *sim.Env) { env.After(time.Duration(env.ID()+1)*time.Millisecond, nil) },
+		timeout: func(p *probeNode, env *sim.Env, _ any) {
+			p.count = int(env.ID())
+			p.bad = true
+			env.Broadcast(1)
+			env.Broadcast(2)
+			p.count = 0
+		},
+		receive: func(*probeNode, *sim.Env, sim.NodeID, sim.Message) {},
+	}, property.DecisionsAgree(func(p *probeNode) (int, bool) { return p.count, p.bad }))
+	require.Contains(t, quickHunt(cfg, HuntOptions{}), "bad false→true")
+}
+
 // A handler goes on after its crash point, and counts a round that it has not written.
 func TestRoundOfAnInterruptedHandlerDoesNotCount(t *testing.T) {
 	cfg := probeConfig(2, probeNode{
