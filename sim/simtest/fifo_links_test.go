@@ -45,3 +45,14 @@ func TestHuntKeepsTheOrderOfOwnMessages(t *testing.T) {
 	o.FIFOLinks = true
 	require.False(t, someSeedFails(t, seedsToPass(), cfg, o))
 }
+
+func TestHuntKeepsTheOrderOfOneLink(t *testing.T) {
+	fails := func(seeds uint64, receiver sim.NodeID) bool {
+		cfg := numbersTo(receiver)
+		ordered := network.Link{From: 0, To: 1, Network: &network.FIFO{Inner: sim.ConstantDelay(1000)}}
+		cfg.Network = &network.PerLink{Default: sim.ConstantDelay(1000), Links: []network.Link{ordered}}
+		return someSeedFails(t, seeds, cfg, HuntOptions{NoCrashes: true, NoDuplicates: true, BoundedClocks: true})
+	}
+	require.False(t, fails(seedsToPass(), 1))
+	require.True(t, fails(seedsToFail, 2))
+}
