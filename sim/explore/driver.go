@@ -191,7 +191,13 @@ func (d *driver) config() sim.Config {
 		cfg.Disk = d
 	}
 	for i, p := range d.cfg.Properties {
-		cfg.Properties[i] = sim.Property{Name: p.Name, Mode: p.Mode, OnChange: p.OnChange, Check: d.watched(i, p)}
+		p.Check = d.watched(i, p)
+		p.Fresh = nil
+		// The search itself ends a run, and decides which nodes must reach a goal.
+		p.Ends = false
+		p.EachNode = nil
+		p.CatchUp = 0
+		cfg.Properties[i] = p
 	}
 	return cfg
 }
