@@ -11,6 +11,7 @@ type Solo struct {
 	checksums []checksum // of the values in handled.Effects
 	hasher    hasher
 	nodeHash  nodeHash
+	onEffect  func() // may be nil
 }
 
 // Handled describes what one handler did. Its slices are valid until the next handler.
@@ -72,6 +73,9 @@ func (o soloObserver) Observe(e *Event) {
 		o.handled.Timers = append(o.handled.Timers, time.Duration(e.At))
 		return
 	}
+	if o.onEffect != nil && e.Kind != Durable {
+		o.onEffect()
+	}
 	o.handled.Effects = append(o.handled.Effects, Effect{Kind: e.Kind, To: e.To, Key: e.Text, Value: e.Value})
 	var sum checksum
 	if e.Kind == Send || e.Kind == Persist {
@@ -95,6 +99,10 @@ func (s *Solo) Quiet(quiet bool) {
 		s.w.observers.wanted = s.w.observers.all[0].wants
 	}
 }
+
+// OnEffect sets a function to call at each effect that [CrashDuring] counts, unless the Solo is quiet. The process is then as
+// a crash before that effect would find it. Nil removes the function.
+func (s *Solo) OnEffect(f func()) { s.onEffect = f }
 
 // Start replaces the process with a new one, on a disk with the given contents, and runs its Init. The earlier process
 // is not changed, and may be kept.

@@ -24,6 +24,7 @@
 //	determinism.go          running handlers again, to see that they do the same
 //	ties.go                 what can overtake a node's message to itself
 //	outcome.go              what a handler or a crash does to a node
+//	crashpoint.go           what a property sees of a handler that a crash interrupts
 //	monitor.go, trail.go    properties with a memory that can be compared, and those without
 //	reads.go                what a property reads that is not in a state
 //	search.go, state.go     the levels of cost, and the stored states

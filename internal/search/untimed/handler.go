@@ -42,6 +42,8 @@ type run struct {
 	changed bool // the process has a new sim.Versioned.Version
 	failed  bool // the handler panicked
 
+	prints []sim.ProcessPrint // see executeWithPrints
+
 	chosen sim.Chosen
 	timers []time.Duration
 }
@@ -54,6 +56,9 @@ func (r *run) key() uint64 {
 	h := r.to.hash
 	for _, e := range r.effects {
 		h = hash(h, e.hash())
+	}
+	for _, print := range r.prints {
+		h = hash(h, print.Hash)
 	}
 	return h
 }
@@ -78,10 +83,11 @@ func (t *table) run(l *local, in *input, c sim.Choices) *run {
 	if in.do != Start {
 		step.before = l.history
 	}
-	handled := t.execute(step)
+	handled, prints := t.executeWithPrints(step)
 	t.work += handlerWork
 
 	r := &run{choices: c, chosen: handled.Chosen, timers: slices.Clone(handled.Timers), failed: handled.Err != nil}
+	r.prints = prints
 	if r.chosen.Large+r.chosen.Raw == 0 { // the salt had no effect
 		r.choices.Salt = 0
 	}

@@ -109,6 +109,9 @@ func (c *checker) key(m *monitor, nodes []*local, o *outcome) uint64 {
 	if o.changed {
 		h++
 	}
+	if o.point != nil {
+		h = hash(h, o.point.node.hash)
+	}
 	for _, n := range o.notes {
 		h = hash(h, n.hash)
 	}
@@ -156,13 +159,15 @@ func (c *checker) bytes() int64 { return 24 * int64(len(c.results.cells)+len(c.a
 
 // check shows the nodes to the properties, after a step with the outcome o.
 func (c *checker) check(m *monitor, nodes []*local, o *outcome) (result checked) {
-	for _, l := range nodes {
-		c.place(l)
-	}
-	c.stage.Forget()
-	view := c.stage.View(o.touched())
-
 	memories := m.memories
+	if o.point != nil {
+		memories = c.checkCrashPoint(&result, memories, nodes, o.point)
+		if result.fails {
+			return result
+		}
+	}
+
+	view := c.viewOf(nodes, o.touched())
 	for i := range c.properties {
 		p := &c.properties[i]
 		hasMemory := m.memories[i] != nil
@@ -175,7 +180,7 @@ func (c *checker) check(m *monitor, nodes []*local, o *outcome) (result checked)
 			}
 			continue
 		}
-		if next := c.advance(&result, i, m.memories[i], nodes, view, o.touched()); next != m.memories[i] {
+		if next := c.advance(&result, i, memories[i], nodes, view, o.touched()); next != memories[i] {
 			if &memories[0] == &m.memories[0] {
 				memories = slices.Clone(memories)
 			}
@@ -197,6 +202,15 @@ func (c *checker) check(m *monitor, nodes []*local, o *outcome) (result checked)
 	}
 	result.monitor = c.monitorOf(memories, notes).id
 	return result
+}
+
+// viewOf puts the nodes on the stage, for a round of checks that knows nothing of earlier rounds.
+func (c *checker) viewOf(nodes []*local, touched sim.NodeID) sim.View {
+	for _, l := range nodes {
+		c.place(l)
+	}
+	c.stage.Forget()
+	return c.stage.View(touched)
 }
 
 func (c *checker) place(l *local) {

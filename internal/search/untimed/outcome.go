@@ -16,6 +16,7 @@ type outcome struct {
 	crashAfter int             // the number of the handler's effects before a crash, or one of the constants below
 	fates      []sim.WriteFate // of the writes in flight at the crash
 	isComplete bool            // the crash comes after all effects, but before the properties see the process
+	point      *crashPoint     // nil unless a property sees the process at the crash
 	changed    bool            // the properties with OnChange must be checked
 
 	wasReached bool       // by the search in any order
@@ -197,8 +198,8 @@ func (t *table) handled(l *local, in *input) (outcomes []*outcome, flags entryFl
 // isInertAt reports whether nothing can tell that the run has happened, not even a crash inside it.
 func (r *run) isInertAt(l *local) bool {
 	writes := 0
-	for _, e := range r.effects {
-		if e.send != nil || e.note != nil {
+	for i, e := range r.effects {
+		if e.send != nil || e.note != nil || r.showsChange(l, i) {
 			return false
 		}
 		if e.write != nil {
@@ -211,18 +212,21 @@ func (r *run) isInertAt(l *local) bool {
 // interruptions returns the outcomes in which the node crashes inside a run.
 //
 // A crash before the first effect is a crash between handlers, except in Init, which counts as an incarnation. A crash
-// before a send is a crash after it, with the message lost, unless FIFO links rule that out.
+// before a send is a crash after it, with the message lost, unless FIFO links rule that out. Neither holds if a
+// property sees a new state of the process at the crash point, and the other crash would hide that state.
 func (t *table) interruptions(l *local, in *input, r *run) (outcomes []*outcome) {
 	for done := range len(r.effects) + 1 {
 		isComplete := done == len(r.effects)
 		switch {
-		case done == 0 && (in.do != Start || isComplete):
+		case len(r.effects) == 0, done == 0 && in.do != Start && !r.showsChange(l, 0):
 			continue
-		case done == 0, isComplete, r.effects[done].isLasting(), t.FIFO && r.effects[done].send != nil:
+		case done == 0 && in.do == Start, isComplete, r.showsChange(l, done) && r.changesAfter(done),
+			r.effects[done].isLasting(), t.FIFO && r.effects[done].send != nil:
 			interrupted, o := t.affected(l, in, r.effects[:done])
 			o.choices = r.choices
 			o.crashAfter = done
 			o.isComplete = isComplete
+			o.point = t.crashPointOf(l, in, r, done, &interrupted)
 			outcomes = append(outcomes, t.crashes(&interrupted, o)...)
 		}
 	}

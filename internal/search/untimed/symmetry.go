@@ -306,6 +306,8 @@ func (y *symmetry) hint(in *input) string {
 	switch {
 	case y.table.FIFO && y.table.Crashes > 0:
 		return "; with FIFO links, a crash inside a broadcast shows the order of its messages"
+	case y.table.showsCrashPoints(in.node):
+		return "; if the process changes between two sends, a property with AtCrashPoint sees their order"
 	case in.do == Timeout && in.value != nil:
 		return "; if the tag names a peer, its type must be sim.NodeID"
 	}

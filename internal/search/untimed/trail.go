@@ -60,8 +60,20 @@ func (t *trail) check(c *checker, last uint32) (result checked) {
 	for k, i := range t.properties {
 		checks[k] = c.properties[i].Fresh()
 	}
+	checkCrashPoint := func(crashing *local) {
+		c.place(crashing)
+		view := c.stage.View(crashing.node)
+		for k, i := range t.properties {
+			if seesCrashPoints(c.properties[i]) {
+				c.record(&result, i, checks[k], view)
+			}
+		}
+	}
 
 	for _, o := range slices.Backward(run) {
+		if o.point != nil {
+			c.table.show(o.point, checkCrashPoint)
+		}
 		c.place(o.to)
 		view := c.stage.View(o.touched())
 		for k, i := range t.properties {
