@@ -159,3 +159,31 @@ func TestReplayCommandOfABenchmarkWorksInItsFolder(t *testing.T) {
 	require.NotNil(t, command, report)
 	require.Contains(t, m.test(false, strings.Fields(strings.ReplaceAll(command[1], `"`, ""))...), `"intact" violated`)
 }
+
+func TestOrdinaryProgramKeepsItsOwnVariableTests(t *testing.T) {
+	m := newModule(t)
+	m.write("main.go", `package main
+
+import (
+	"runtime"
+	"weak"
+
+	_ "lightcone/sim/simtest"
+)
+
+var tests any
+
+func main() {
+	tests = new([64]int)
+	pointer := weak.Make(tests.(*[64]int))
+	runtime.GC()
+	if pointer.Value() == nil {
+		panic("freed while reachable")
+	}
+}
+`)
+	cmd := exec.Command("go", "run", "-mod=mod", ".")
+	cmd.Dir = m.dir
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", out)
+}

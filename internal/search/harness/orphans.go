@@ -175,7 +175,7 @@ func (s testSource) lacks(test string) bool {
 func (s testSource) hasOtherTests() bool {
 	for name := range s.functions {
 		isTest := strings.HasPrefix(name, "Test") && name != "TestMain" || strings.HasPrefix(name, "Benchmark") || strings.HasPrefix(name, "Fuzz")
-		if isTest && !slices.ContainsFunc(compiledTests, func(test testing.InternalTest) bool { return test.Name == name }) {
+		if isTest && !slices.ContainsFunc(compiledTests(), func(test testing.InternalTest) bool { return test.Name == name }) {
 			return true
 		}
 	}

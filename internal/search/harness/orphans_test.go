@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"unsafe"
 
 	"github.com/stretchr/testify/require"
 )
@@ -91,8 +92,9 @@ func TestReproOfAScenarioIsAnOrphanUnlessASkippedTestMayRunIt(t *testing.T) {
 // The go command does not promise the name of its list, so a new release of Go could silence every check.
 func TestCompiledTestsAreFound(t *testing.T) {
 	var names []string
-	for _, test := range compiledTests {
+	for _, test := range compiledTests() {
 		names = append(names, test.Name)
 	}
 	require.Contains(t, names, t.Name())
+	require.Zero(t, unsafe.Sizeof(mainTests), "it would replace a smaller variable of an ordinary program")
 }

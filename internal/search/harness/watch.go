@@ -8,29 +8,41 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	_ "unsafe" // for go:linkname
+	"unsafe"
 )
 
 // This file makes a package fail if it has a kept case that no test runs. The entry points cannot do that, since the test
 // that has lost its call may call none of them, and package testing has no hook without a TestMain.
 
-// compiledTests is the list of tests in the main package that go test generates. It is empty in any other binary.
+// mainTests has the address of the variable tests in package main. An ordinary program may have its own variable of that name.
+// The linker keeps the larger of the two, with its pointer map, so this one must have no size.
 //
-//go:linkname compiledTests main.tests
-var compiledTests []testing.InternalTest
+//go:linkname mainTests main.tests
+var mainTests struct{}
+
+// compiledTests returns the list of tests in the main package that go test generates. It is empty in any other binary.
+func compiledTests() []testing.InternalTest {
+	if !testing.Testing() {
+		return nil
+	}
+	return *testList()
+}
+
+// testList is valid only in a test binary.
+func testList() *[]testing.InternalTest { return (*[]testing.InternalTest)(unsafe.Pointer(&mainTests)) }
 
 // probeVariable is set in a process that only shows whether a subtest is skipped.
 const probeVariable = "LIGHTCONE_KEPT_PROBE"
 
 func init() {
 	if isWatched() {
-		compiledTests = watchKept(compiledTests)
+		*testList() = watchKept(compiledTests())
 	}
 }
 
 // isWatched is false in a worker of clustertest, which makes a single run.
 func isWatched() bool {
-	return testing.Testing() && len(compiledTests) > 0 && !HasKernel() && os.Getenv(probeVariable) == ""
+	return len(compiledTests()) > 0 && !HasKernel() && os.Getenv(probeVariable) == ""
 }
 
 // watchKept returns the tests with a check at the end of each one that has kept cases. A case whose test does not exist gets a
@@ -167,7 +179,7 @@ func WatchRepros(folder string, nameOf func(file string) string) {
 		}
 		// A test that -run or -skip leaves out never ends, and there is then no check.
 		_, isRepeated := ended.LoadOrStore(t.Name(), true)
-		isLast := !isRepeated && count.Add(1) == int64(len(compiledTests))
+		isLast := !isRepeated && count.Add(1) == int64(len(compiledTests()))
 		selectsSubtests := strings.Contains(testFlag("test.run")+testFlag("test.skip"), "/")
 		if !isLast || selectsSubtests || hasFailed.Load() || !expectsAllCases() {
 			return
@@ -176,7 +188,7 @@ func WatchRepros(folder string, nameOf func(file string) string) {
 			t.Error(problem)
 		}
 	}
-	for i, test := range compiledTests {
-		compiledTests[i] = withCleanup(test, last)
+	for i, test := range compiledTests() {
+		compiledTests()[i] = withCleanup(test, last)
 	}
 }
