@@ -24,6 +24,10 @@ func TestCaseFindsItsCallAfterAnEdit(t *testing.T) {
 		alone  = "Run(t, a) // here"
 		first  = "Run(t, a) // here\nRun(t, b)"
 		inLoop = "for range n {\nRun(t, a) // here\n}"
+
+		firstCopy  = "Run(t, a) // here\nRun(t, a)"
+		secondCopy = "Run(t, a)\nRun(t, a) // here"
+		twoRows    = "rows := []int{1, 2}\nfor range rows {\nRun(t, a) // here\n}"
 	)
 	long := "Run(t, " + strings.Repeat("a+", 50)
 	for _, c := range []struct {
@@ -40,6 +44,12 @@ func TestCaseFindsItsCallAfterAnEdit(t *testing.T) {
 		{"the call is removed", first, "Run(t, b) // here", 3, false},
 		{"the layout changes", first, "Run( // here\nt, /* why */\na,\n)\nRun(t, b)", 3, true},
 		{"the end of a long call differs", long + "a) // here\nRun(t, b)", long + "b) // here\nRun(t, b)", 3, false},
+		{"the same copy", secondCopy, "Run(t, b)\n" + secondCopy, 3, true},
+		{"the other copy", secondCopy, firstCopy, 3, false},
+		{"a copy is removed", firstCopy, alone, 3, false},
+		{"a copy is added", firstCopy, firstCopy + "\nRun(t, a)", 3, false},
+		{"a row is edited", twoRows, strings.Replace(twoRows, "1, 2", "1, 4", 1), 3, true},
+		{"a row is removed", twoRows, strings.Replace(twoRows, "1, 2", "2", 1), 3, false},
 		{"the same round", inLoop, inLoop, 3, true},
 		{"another round", inLoop, inLoop, 5, false},
 		{"a subtest in a loop", "for range n {\nt.Run(name, func() { Run(t, a) }) // here\n}", "Run(t, edited) // here", 5, true},
@@ -55,6 +65,17 @@ func TestCallerIncludesTheHelpers(t *testing.T) {
 	got := describe(t, 3)
 	want := Caller{Code: "describe(t, 3) > NewCall(t, 0, nodes)", Only: "describe > NewCall", Nodes: 3}
 	require.Equal(t, want, got)
+}
+
+func TestRoundsOverATableHavePositions(t *testing.T) {
+	var got []string
+	for _, nodes := range []int{3, 5, 3} {
+		got = append(got, describe(t, nodes).Position)
+	}
+	require.Equal(t, []string{"round 1 of 3", "round 1 of 3", "round 2 of 3"}, got)
+	for range map[int]int{1: 1, 2: 2} {
+		require.Empty(t, describe(t, 3).Position)
+	}
 }
 
 func TestWithoutSourceTheNodesDecide(t *testing.T) {
