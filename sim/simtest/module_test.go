@@ -130,13 +130,13 @@ func TestKeptCaseOfASubtestIsWatched(t *testing.T) {
 	m.test(true, "-count=2", "-shuffle=on")
 
 	subtest("one node", "t.Skip()")
-	m.test(true)
+	require.Contains(t, m.test(true), "unless TestRare/one_node was skipped")
 
 	subtest("one node", "")
-	require.Contains(t, m.test(false), "TestRare/one_node no longer makes its call")
+	require.Contains(t, m.test(false), "TestRare/one_node did not run or made no call")
 
 	subtest("renamed", "run(t, broken, options)")
-	require.Contains(t, m.test(false, "-json"), "the package has no TestRare/one_node")
+	require.Contains(t, m.test(false, "-json"), "TestRare/one_node did not run")
 	m.test(true, "-run=TestRare/renamed")
 }
 

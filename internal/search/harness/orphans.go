@@ -3,14 +3,8 @@ package harness
 import (
 	"encoding/json"
 	"fmt"
-	"go/ast"
-	"go/parser"
-	"go/token"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -109,6 +103,16 @@ func (c keptFile) lacksTest() error {
 		name, c.test)
 }
 
+func (c keptFile) lacksSubtest() error {
+	return fmt.Errorf(`kept case %s is not run, since %s did not run or made no call; put the test's new name into the field "test", or delete the file`+
+		"\nto leave a subtest out at times, start it and call t.Skip", filepath.ToSlash(c.name), c.test)
+}
+
+// notRunNotice is for a case whose test may have been skipped.
+func notRunNotice(file, test string) string {
+	return fmt.Sprintf("kept case %s is not run; unless %s was skipped, correct or delete the file", filepath.ToSlash(file), test)
+}
+
 func (c keptFile) lacksCall() error {
 	return fmt.Errorf("kept case %s is not run, since %s", filepath.ToSlash(c.name), missingCall(c.test))
 }
@@ -132,56 +136,6 @@ func AwaitOwner(t testing.TB, file string) {
 	})
 }
 
-// testSource is what the test files of a package contain, whatever their build tags are.
-type testSource struct {
-	functions map[string]bool // nil if the source is not there, as with a binary from go test -c
-	literals  []string        // the values of all strings
-	maySkip   bool
-}
-
-func readTestSource() testSource {
-	var s testSource
-	for _, name := range SavedFiles(".", "*_test.go") {
-		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
-		if err != nil { // the go command has left the file out
-			continue
-		}
-		if s.functions == nil {
-			s.functions = map[string]bool{}
-		}
-		for n := range ast.Preorder(file) {
-			switch n := n.(type) {
-			case *ast.FuncDecl:
-				s.functions[n.Name.Name] = true
-			case *ast.BasicLit:
-				if text, err := strconv.Unquote(n.Value); err == nil {
-					s.literals = append(s.literals, text)
-				}
-			case *ast.SelectorExpr:
-				s.maySkip = s.maySkip || strings.HasPrefix(n.Sel.Name, "Skip")
-			}
-		}
-	}
-	return s
-}
-
-// lacks reports whether the top-level test of a name is known not to exist.
-func (s testSource) lacks(test string) bool {
-	topLevel, _, _ := strings.Cut(test, "/")
-	return s.functions != nil && !s.functions[topLevel]
-}
-
-// hasOtherTests reports whether the source has a test or a benchmark that is not among the compiled tests.
-func (s testSource) hasOtherTests() bool {
-	for name := range s.functions {
-		isTest := strings.HasPrefix(name, "Test") && name != "TestMain" || strings.HasPrefix(name, "Benchmark") || strings.HasPrefix(name, "Fuzz")
-		if isTest && !slices.ContainsFunc(compiledTests(), func(test testing.InternalTest) bool { return test.Name == name }) {
-			return true
-		}
-	}
-	return false
-}
-
 // RequireOwner returns an error if the package lacks the test for which a repro was written.
 func RequireOwner(running, owner string) error {
 	source := readTestSource()
@@ -191,22 +145,35 @@ func RequireOwner(running, owner string) error {
 	return fmt.Errorf("the repro was written for %s, which this package does not have; if the test was renamed, change the field \"test\" in the file", owner)
 }
 
-// orphanedRepros returns an error for each repro of a scenario that no test has run. Any test that was left out could be the
-// owner of a repro, as long as the package still has its scenario.
-func orphanedRepros(folder string, nameOf func(string) string, hasSkipped bool) (problems []error) {
+// requireReprosRun fails a test for each repro of a scenario that no test has run, unless a test that was left out names the
+// scenario.
+func requireReprosRun(t testing.TB, folder string, nameOf func(string) string, skipped []string) {
 	files := slices.DeleteFunc(SavedFiles(folder, "*.json"), wasRun)
 	if len(files) == 0 {
-		return nil
+		return
 	}
 	source := readTestSource()
-	namesFolder := func(text string) bool { return strings.Contains(text, folder) }
-	if source.functions == nil || slices.ContainsFunc(source.literals, namesFolder) { // the tests may replay the files themselves
-		return nil
+	if source == nil {
+		return
 	}
 	var excused []string
-	if hasSkipped || source.maySkip || source.hasOtherTests() {
-		for _, file := range append(scenarioFiles(), source.literals...) {
-			excused = append(excused, nameOf(inPackage(file)))
+	inSubtests := map[string]string{} // by scenario: a test that names it, and may have skipped a subtest
+	for name := range source {
+		if !isTestName(name) {
+			continue
+		}
+		test := source.outline(name)
+		if slices.ContainsFunc(test.literals, func(text string) bool { return strings.Contains(text, folder) }) {
+			return // the test may replay the files itself
+		}
+		isCompiled := slices.ContainsFunc(compiledTests(), func(c testing.InternalTest) bool { return c.Name == name })
+		switch {
+		case slices.Contains(skipped, name), !isCompiled && name != "TestMain":
+			excused = append(excused, test.scenarios(nameOf)...)
+		case test.callsSkip && test.hasSubtests():
+			for _, scenario := range test.scenarios(nameOf) {
+				inSubtests[scenario] = name
+			}
 		}
 	}
 	for _, file := range files {
@@ -215,23 +182,14 @@ func orphanedRepros(folder string, nameOf func(string) string, hasSkipped bool) 
 		if err != nil || json.Unmarshal(data, &header) != nil || header.Scenario == "" { // any call reports such a file
 			continue
 		}
-		if slices.Contains(excused, header.Scenario) {
-			continue
+		switch {
+		case slices.Contains(excused, header.Scenario):
+		case inSubtests[header.Scenario] != "":
+			Notify(t, notRunNotice(file, "a subtest of "+inSubtests[header.Scenario]))
+		default:
+			t.Error(fmt.Errorf(
+				`kept case %s is not run, since no test runs the scenario %s; put the scenario's new name into the field "scenario", or delete the file`,
+				filepath.ToSlash(file), header.Scenario))
 		}
-		problems = append(problems, fmt.Errorf(
-			`kept case %s is not run, since no test runs the scenario %s; put the scenario's new name into the field "scenario", or delete the file`,
-			filepath.ToSlash(file), header.Scenario))
 	}
-	return problems
-}
-
-// scenarioFiles returns the YAML files of the package and its subfolders.
-func scenarioFiles() (files []string) {
-	_ = fs.WalkDir(os.DirFS(PackageDir), ".", func(file string, _ fs.DirEntry, _ error) error { // it skips what it cannot read
-		if extension := filepath.Ext(file); extension == ".yaml" || extension == ".yml" {
-			files = append(files, file)
-		}
-		return nil
-	})
-	return files
 }

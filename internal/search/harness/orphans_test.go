@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -51,42 +52,88 @@ func TestCaseWithoutATestGetsOneThatFails(t *testing.T) {
 	require.Equal(t, []string{"TestNew", damagedOwner}, watched())
 }
 
+// recorder is a test that collects its errors.
+type recorder struct {
+	testing.TB
+	errors []string
+}
+
+func (*recorder) Name() string        { return "TestA" }
+func (r *recorder) Error(args ...any) { r.errors = append(r.errors, fmt.Sprint(args...)) }
+
 func TestOnlyACaseThatShouldHaveRunIsAnOrphan(t *testing.T) {
 	MovePackage(t, t.TempDir())
 	setFlag(t, "test.run", "")
 	setFlag(t, "test.skip", "TestA/left_out")
-	files := keepFor(t, "TestA/run", "TestA/left_out", "TestA/skipped/inner", "TestA/no_call", "TestA/old")
+	files := keepFor(t, "TestA/run", "TestA/left_out", "TestA/slow_one", "TestA/other_call")
 	MarkRun(files[0])
-	const output = `--- PASS: TestA (0.00s)
-    --- PASS: TestA/no_call (0.00s)
-    --- PASS: TestA/older (0.00s)
-    --- SKIP: TestA/skipped (0.00s)`
+	offer("TestA/other_call", Caller{Code: "Run(t, b)"})
 	_, cases := keptByTest()
-	problems := orphanedCases(cases["TestA"], func(test string) fate { return fateIn(output, test) })
-	require.Len(t, problems, 2)
-	require.ErrorContains(t, problems[0], "TestA/no_call no longer makes its call")
-	require.ErrorContains(t, problems[1], "the package has no TestA/old")
-	require.Equal(t, excused, fateIn("exec format error", "TestA/old"))
+	for body, isExcused := range map[string]bool{
+		`t.Run("slow one", func(t *testing.T) { t.Skip() })`:        true,
+		`t.Run("slow one", nightly)`:                                true,
+		`t.Run(row.name, nightly)`:                                  true,
+		`t.Run("slow one", func(t *testing.T) {})`:                  false,
+		`t.Run(row.name, func(t *testing.T) {})`:                    false,
+		`t.Run("renamed", nightly); clustertest.Run(t, "slow one")`: false,
+	} {
+		write(t, "a_test.go", "package a\nfunc nightly(t *testing.T) { t.Skip() }\nfunc TestA(t *testing.T) {"+body+"}")
+		r := &recorder{TB: t}
+		requireRun(r, cases["TestA"], false)
+		require.Contains(t, r.errors[0], "TestA/other_call no longer makes its call", body)
+		if isExcused {
+			require.Len(t, r.errors, 1, body)
+		} else {
+			require.Len(t, r.errors, 2, body)
+			require.Regexp(t, `(?s)TestA/slow_one did not run.*t\.Skip`, r.errors[1], body)
+		}
+	}
 }
 
-func TestReproOfAScenarioIsAnOrphanUnlessASkippedTestMayRunIt(t *testing.T) {
+func TestCheckFollowsEveryTestThatMayOwnACase(t *testing.T) {
+	setFlag(t, "test.short", "false")
+	for owner, first := range map[string]string{"TestStore": "TestStore", "Store survives": "TestOther"} {
+		MovePackage(t, t.TempDir())
+		write(t, "a_test.go", "package a")
+		setFlag(t, "test.run", "")
+		file := keepFor(t, owner)[0]
+		tests := watchKept([]testing.InternalTest{
+			{Name: first, F: func(*testing.T) {}},
+			{Name: "TestStore", F: func(*testing.T) { MarkRun(file) }},
+		})
+		require.Len(t, tests, 2)
+		for _, test := range tests {
+			t.Run(test.Name, test.F)
+		}
+	}
+}
+
+func TestReproOfAScenarioIsAnOrphanUnlessATestThatWasLeftOutNamesIt(t *testing.T) {
 	MovePackage(t, t.TempDir())
 	const folder = "testdata/repros"
-	for _, name := range []string{"run", "present", "named", "gone"} {
-		write(t, folder+"/"+name+".json", `{"scenario": "`+name+`"}`)
-	}
-	MarkRun(filepath.Join(folder, "run.json"))
-	write(t, "testdata/present.yaml", "")
-	write(t, "a_test.go", `package a; const file = "../named.yaml"`)
+	write(t, folder+"/one.json", `{"scenario": "one"}`)
+	write(t, "scenarios/one.yaml", "")
 	nameOf := func(file string) string { return strings.TrimSuffix(filepath.Base(file), ".yaml") }
-	require.Len(t, orphanedRepros(folder, nameOf, false), 3)
+	for source, isExcused := range map[string]bool{
+		`func BenchmarkX() {}`:                                                             false,
+		`func TestTagged() { t.Skip("", "other") }`:                                        false,
+		`func TestRan() { t.Skip(); run("scenarios/one.yaml") }`:                           false,
+		`func TestRan() { print("scenarios") }; func TestTagged() {}`:                      false,
+		`func TestRan(t T) { t.Run("a", func() { t.Skip(); run("scenarios/one.yaml") }) }`: true,
+		`func TestRan() { replay("testdata/repros/*.json") }`:                              true,
+		`func TestTagged() { run(file) }; const file = "../one.yaml"`:                      true,
+		`func TestTagged() { runAll("scenarios") }`:                                        true,
+		`func TestTagged() { runAll("scenarios/*.yaml") }`:                                 true,
+	} {
+		// Only this test is among the compiled ones.
+		write(t, "a_test.go", "package a; "+strings.ReplaceAll(source, "TestRan", t.Name()))
+		r := &recorder{TB: t}
+		requireReprosRun(r, folder, nameOf, nil)
+		require.Equal(t, isExcused, len(r.errors) == 0, source)
+	}
 
-	problems := orphanedRepros(folder, nameOf, true)
-	require.Len(t, problems, 1)
-	require.ErrorContains(t, problems[0], "gone.json")
-
-	write(t, "b_test.go", `package a; const own = "testdata/repros/*.json"`)
-	require.Empty(t, orphanedRepros(folder, nameOf, false), "the tests read the folder themselves")
+	write(t, "a_test.go", "package a; func "+t.Name()+`() { run("scenarios/one.yaml") }`)
+	requireReprosRun(t, folder, nameOf, []string{t.Name()})
 }
 
 // The go command does not promise the name of its list, so a new release of Go could silence every check.

@@ -1,7 +1,7 @@
 package harness
 
 import (
-	"context"
+	"go/token"
 	"os"
 	"slices"
 	"strings"
@@ -31,9 +31,6 @@ func compiledTests() []testing.InternalTest {
 // testList is valid only in a test binary.
 func testList() *[]testing.InternalTest { return (*[]testing.InternalTest)(unsafe.Pointer(&mainTests)) }
 
-// probeVariable is set in a process that only shows whether a subtest is skipped.
-const probeVariable = "LIGHTCONE_KEPT_PROBE"
-
 func init() {
 	if isWatched() {
 		*testList() = watchKept(compiledTests())
@@ -42,7 +39,7 @@ func init() {
 
 // isWatched is false in a worker of clustertest, which makes a single run.
 func isWatched() bool {
-	return len(compiledTests()) > 0 && !HasKernel() && os.Getenv(probeVariable) == ""
+	return len(compiledTests()) > 0 && !HasKernel()
 }
 
 // watchKept returns the tests with a check at the end of each one that has kept cases. A case whose test does not exist gets a
@@ -51,13 +48,18 @@ func watchKept(tests []testing.InternalTest) []testing.InternalTest {
 	tests = slices.Clone(tests)
 	owners, cases := keptByTest()
 	for _, owner := range owners {
-		i := slices.IndexFunc(tests, func(test testing.InternalTest) bool { return test.Name == owner })
-		if i >= 0 {
-			tests[i] = withCleanup(tests[i], func(t *testing.T) { requireRun(t, cases[owner]) })
-			continue
+		isOwner := func(test testing.InternalTest) bool { return test.Name == owner }
+		check := func(t *testing.T, skipped []string) {
+			if !slices.Contains(skipped, owner) {
+				requireRun(t, cases[owner], len(skipped) > 0)
+			}
 		}
-		// The source may have the test under another build tag, or as a benchmark or a fuzz test.
-		if source := readTestSource(); source.lacks(owner) {
+		switch {
+		case slices.ContainsFunc(tests, isOwner): // the package and its external test package may each have one
+			afterAll(tests, isOwner, check)
+		case !isTestName(owner): // a wrapper of testing.TB has its own Name, so any test may be the owner
+			afterPackage(tests, check)
+		case readTestSource().lacks(owner): // the source also has benchmarks, and the tests of other build tags
 			fail := func(t *testing.T) {
 				for _, c := range cases[owner] {
 					t.Error(c.lacksTest())
@@ -69,40 +71,70 @@ func watchKept(tests []testing.InternalTest) []testing.InternalTest {
 	return tests
 }
 
-// withCleanup returns a test that calls a function after its subtests and all its other cleanups.
-func withCleanup(test testing.InternalTest, last func(*testing.T)) testing.InternalTest {
-	body := test.F
-	test.F = func(t *testing.T) {
-		t.Cleanup(func() { last(t) })
-		body(t)
-	}
-	return test
+// isTestName reports whether go test could run a function with a name.
+func isTestName(name string) bool {
+	hasPrefix := func(prefix string) bool { return strings.HasPrefix(name, prefix) }
+	return token.IsIdentifier(name) && slices.ContainsFunc([]string{"Test", "Benchmark", "Fuzz"}, hasPrefix)
 }
 
-// requireRun fails a test that has passed without running one of its kept cases.
-func requireRun(t *testing.T, cases []keptFile) {
-	if t.Failed() || t.Skipped() || !expectsAllCases() {
-		return
+// afterAll makes the last of the chosen tests call check, after its subtests and cleanups, with the names of the skipped ones.
+// There is no check if one has failed, or if -run or -skip leaves one out.
+func afterAll(tests []testing.InternalTest, isChosen func(testing.InternalTest) bool, check func(t *testing.T, skipped []string)) {
+	var mu sync.Mutex
+	var pending int
+	var skipped []string
+	var hasFailed bool
+	end := func(t *testing.T) {
+		mu.Lock()
+		defer mu.Unlock()
+		if t.Skipped() {
+			skipped = append(skipped, t.Name())
+		}
+		hasFailed = hasFailed || t.Failed()
+		pending--
+		if pending == 0 && !hasFailed && expectsAllCases() {
+			check(t, skipped)
+		}
 	}
-	for _, problem := range orphanedCases(cases, func(test string) fate { return fateOf(t, test) }) {
-		t.Error(problem)
+	for i, test := range tests {
+		if !isChosen(test) {
+			continue
+		}
+		pending++
+		var first sync.Once // with -count, a test must not stand in for one that is left out
+		tests[i].F = func(t *testing.T) {
+			first.Do(func() { t.Cleanup(func() { end(t) }) })
+			test.F(t)
+		}
 	}
 }
 
-// orphanedCases returns an error for each case that should have run, and has not.
-func orphanedCases(cases []keptFile, fateOf func(test string) fate) (problems []error) {
+// afterPackage is afterAll for all tests, provided that -run and -skip leave out no subtest either.
+func afterPackage(tests []testing.InternalTest, check func(t *testing.T, skipped []string)) {
+	all := func(testing.InternalTest) bool { return true }
+	afterAll(tests, all, func(t *testing.T, skipped []string) {
+		if !strings.Contains(testFlag("test.run")+testFlag("test.skip"), "/") {
+			check(t, skipped)
+		}
+	})
+}
+
+// requireRun fails a test that has passed without running one of its kept cases. hasSkipped says that another test, which
+// could be the owner, was skipped.
+func requireRun(t testing.TB, cases []keptFile, hasSkipped bool) {
 	for _, c := range cases {
 		if wasRun(c.name) || !Selected(c.test) {
 			continue
 		}
-		switch fateOf(c.test) {
-		case ran:
-			problems = append(problems, c.lacksCall())
-		case missing:
-			problems = append(problems, c.lacksTest())
+		switch {
+		case c.test == t.Name() || offered(c.test) != "": // the test or subtest has run
+			t.Error(c.lacksCall())
+		case hasSkipped || readTestSource().maySkip(c.test): // a test cannot see what has become of its subtests
+			Notify(t, notRunNotice(c.name, c.test))
+		default:
+			t.Error(c.lacksSubtest())
 		}
 	}
-	return problems
 }
 
 // skipsKept is set by SkipKept.
@@ -118,77 +150,11 @@ func expectsAllCases() bool {
 	return !hasOneRun && !skipsKept.Load() && testFlag("test.short") != "true"
 }
 
-// fate says what has become of a test.
-type fate int
-
-const (
-	ran fate = iota
-	missing
-	excused // it was skipped, or its fate is unknown
-)
-
-// fateOf returns the fate of a test that has passed, or of one of its subtests. A test cannot see its subtests, so fateOf runs
-// that one again in a new process.
-func fateOf(t *testing.T, test string) fate {
-	if test == t.Name() {
-		return ran
-	}
-	cmd, err := Command(context.Background(), test, "-test.v=true") // the context of the test has ended
-	if err != nil {
-		return excused
-	}
-	cmd.Env = append(cmd.Env, probeVariable+"=1")
-	output, _ := cmd.Output() // its lines also tell whether the process has started
-	return fateIn(string(output), test)
-}
-
-// fateIn finds the fate of a subtest in the output of go test -v.
-func fateIn(output, subtest string) fate {
-	has := func(result, test string) bool { return strings.Contains(output, "--- "+result+": "+test+" (") }
-	hasEnded := func(test string) bool { return has("PASS", test) || has("FAIL", test) }
-	levels := strings.Split(subtest, "/")
-	for i := range levels {
-		if has("SKIP", strings.Join(levels[:i+1], "/")) {
-			return excused
-		}
-	}
-	switch {
-	case hasEnded(subtest):
-		return ran
-	case hasEnded(levels[0]):
-		return missing
-	}
-	return excused
-}
-
 // WatchRepros makes the package fail if no test runs one of the repros of scenarios in a folder. Such a repro names no test, so
 // the check follows the last one. nameOf returns the name of the scenario in a file. Call WatchRepros during initialization.
 func WatchRepros(folder string, nameOf func(file string) string) {
 	if !isWatched() || len(SavedFiles(folder, "*.json")) == 0 {
 		return
 	}
-	var ended sync.Map // has each name once, whatever -count is
-	var count atomic.Int64
-	var hasSkipped, hasFailed atomic.Bool
-	last := func(t *testing.T) {
-		if t.Skipped() {
-			hasSkipped.Store(true)
-		}
-		if t.Failed() {
-			hasFailed.Store(true)
-		}
-		// A test that -run or -skip leaves out never ends, and there is then no check.
-		_, isRepeated := ended.LoadOrStore(t.Name(), true)
-		isLast := !isRepeated && count.Add(1) == int64(len(compiledTests()))
-		selectsSubtests := strings.Contains(testFlag("test.run")+testFlag("test.skip"), "/")
-		if !isLast || selectsSubtests || hasFailed.Load() || !expectsAllCases() {
-			return
-		}
-		for _, problem := range orphanedRepros(folder, nameOf, hasSkipped.Load()) {
-			t.Error(problem)
-		}
-	}
-	for i, test := range compiledTests() {
-		compiledTests()[i] = withCleanup(test, last)
-	}
+	afterPackage(compiledTests(), func(t *testing.T, skipped []string) { requireReprosRun(t, folder, nameOf, skipped) })
 }
