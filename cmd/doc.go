@@ -6,7 +6,6 @@
 //	command    its flags and output, as a library for a command with your own protocols
 //	engines    the simulator as WebAssembly, for the web page
 //	detvet     a vet tool that checks code for nondeterminism
-//	moved      checks that programs written against a released version still build
 //	internal   parts of the command, and the tools that check and release this module
 //	tests      the tests of the whole repository: its layers, its manual and its installation
 package cmd

@@ -7,6 +7,4 @@
 //	s, study, err := experiments.Catalog().Open("raft-wan", "network.loss=0.1")
 //
 // README.md has a map of the studies, and of the libraries that they are built from.
-//
-// Names that were released in this package remain as aliases.
 package experiments

@@ -8,6 +8,3 @@ import (
 )
 
 func etcd() declare.Protocol { return etcdraft.Protocol() }
-
-// Deprecated: Use etcdraft.Params instead.
-type EtcdRaftParams = etcdraft.Params

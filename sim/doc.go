@@ -57,8 +57,6 @@
 //   - A model checker, or a test of one handler: [Solo], [Handled], [Effect], [Choices], [Chosen], [Stage], [Reads],
 //     [Steering], [Pending], [Fingerprinter] and [ProcessPrint].
 //
-// [Badger] and [Waller] are former names.
-//
 // # A minimal example
 //
 // One node sends a greeting and the other replies:

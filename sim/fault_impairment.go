@@ -1,7 +1,5 @@
 package sim
 
-import "strings"
-
 // Impairment describes a fault that lasts until it is healed: a [Condition] or a [Lie]. The [Custom] events that start
 // and end such a fault carry one. Observers should use it and not Event.Text, whose wording may change.
 type Impairment struct {
@@ -50,45 +48,4 @@ func (w *World) endImpairment(node NodeID, a Action, name string) {
 		m := &Impairment{Type: kindOf(a).Impairs, Name: name, Healed: true}
 		w.notify(Event{Kind: Custom, Node: node, Text: "heal " + name, Impairment: m, Injected: new(Action(Heal{name}))})
 	}
-}
-
-// ImpairmentFromText reconstructs the Impairment of a [Custom] event from its text, which is all that version 0.2.0 and
-// earlier recorded. It returns nil if the event neither starts nor ends an impairment. For a healed impairment, the
-// Type is unknown and left empty.
-func ImpairmentFromText(text string) *Impairment {
-	if name, ok := strings.CutPrefix(text, "heal "); ok {
-		return &Impairment{Name: name, Healed: true}
-	}
-	for _, old := range [...]struct {
-		prefix string
-		is     ImpairmentType
-	}{
-		{"omit ", Omitting}, {"slow disk ", DiskFault}, {"slow ", Slowed}, {"drift ", Drifting}, {"fill ", DiskFault},
-		{"lose writes ", DiskFault}, {"tear writes ", DiskFault}, {"disturb ", Disturbed}, {"lie ", Lying},
-		{"fail requests ", Failing}, {"arm ", Armed},
-	} {
-		// "slow leader by 2: slow n1 by 2" only says which node had the role. The fault itself has its own event.
-		if strings.HasPrefix(text, old.prefix) && !strings.Contains(text, ": "+old.prefix) {
-			_, name, _ := strings.Cut(text, " as ")
-			return &Impairment{Type: old.is, Name: name}
-		}
-	}
-	return nil
-}
-
-// Lasts reports whether a [Custom] event with this text starts a [Condition] or a [Lie].
-//
-// Deprecated: Use Event.Impairment, which does not depend on wording.
-func Lasts(text string) bool { return ImpairmentFromText(text).Starts() }
-
-// Heals reports whether one [Custom] event ends the fault that another started on the same node. healed is the text of
-// the later event, and began is the text of the earlier one.
-//
-// Deprecated: Compare the names in Event.Impairment, which do not depend on wording.
-func Heals(healed, began string) bool {
-	name, ok := strings.CutPrefix(healed, "heal ")
-	if name == "" {
-		return ok && !strings.Contains(began, " as ")
-	}
-	return ok && strings.HasSuffix(began, " as "+name)
 }

@@ -11,9 +11,8 @@ import (
 // silent is a Liar that drops every message.
 var silent = teller(func(*sim.Packet, *sim.Rand) []sim.Told { return nil })
 
-// The events of each condition and of a lie carry an Impairment, which matches the one parsed from the text of older
-// traces.
-func TestWhatLastsAndHeals(t *testing.T) {
+// The events of each condition and of a lie carry an Impairment.
+func TestEventsCarryTheirImpairment(t *testing.T) {
 	for _, name := range []string{"", "x"} {
 		for _, a := range []sim.Action{
 			sim.OmitSends{Name: name, Node: 1, P: 0.5}, sim.OmitReceives{Name: name, Node: 1, P: 0.5}, sim.Slow{Name: name, Node: 1, Factor: 2},
@@ -24,21 +23,11 @@ func TestWhatLastsAndHeals(t *testing.T) {
 			rec := &recording{}
 			run(t, sim.Config{Nodes: 2, New: func(sim.NodeID) sim.Process { return &pulse{} }, Until: at(9), Liars: map[string]sim.Liar{"l": silent},
 				Faults: []sim.Fault{sim.Schedule{{Time: at(1), Action: a}, {Time: at(2), Action: sim.Heal{Name: name}}}}, Observers: []sim.Observer{rec}})
-			var texts []string
-			for _, e := range rec.of(sim.Custom) {
-				texts = append(texts, e.Text)
-			}
-			require.Len(t, texts, 2, a)
+			require.Len(t, rec.of(sim.Custom), 2, a)
 			start, end := rec.of(sim.Custom)[0].Impairment, rec.of(sim.Custom)[1].Impairment
-			require.Equal(t, sim.ImpairmentFromText(texts[0]), start)
+			require.Equal(t, name, start.Name)
 			require.Equal(t, &sim.Impairment{Type: start.Type, Name: name, Healed: true}, end)
 			require.True(t, start.Starts() && end.Ends())
-			require.True(t, sim.Lasts(texts[0]), texts[0])
-			require.False(t, sim.Lasts(texts[1]), texts[1])
-			require.True(t, sim.Heals(texts[1], texts[0]), texts)
-			require.False(t, sim.Heals("heal y", texts[0]))
 		}
 	}
-	require.False(t, sim.Lasts("slow leader by 2 as x: slow n1 by 2 as x"))
-	require.False(t, sim.Lasts("step clock of n1 by 1s"))
 }

@@ -60,11 +60,6 @@ type Observable interface {
 // Diagrams label the node with its status, and faults can target a node by its role.
 type StatusReporter interface{ Badge() (role, text string) }
 
-// Badger is the former name of [StatusReporter].
-//
-// Deprecated: Use StatusReporter.
-type Badger interface{ Badge() (role, text string) }
-
 // WordReceiver is a process that receives [Words] unboxed. Other processes get them boxed, through Receive.
 type WordReceiver interface {
 	ReceiveWords(env *Env, from NodeID, w Words)

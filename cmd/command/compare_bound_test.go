@@ -20,12 +20,12 @@ faults: [{kind: crash, node: 0, at: 0s}]
 `), 0o644))
 	lightcone(t, "run", "dead.yaml", "--out", "first")
 	lightcone(t, "run", "dead.yaml", "--seed", "2", "--out", "second")
-	_, out, _ := lightcone(t, "compare", "first", "second", "--measure", "latency, median")
+	_, out, _ := lightcone(t, "compare", "first", "second", "--metric", "latency, median")
 	require.Regexp(t, `latency, median +> 300 ms +> 300 ms +both are lower bounds\n`, out, "that are equal, which says nothing of the values")
 	lightcone(t, "run", "dead.yaml", "--set", "faults=[]", "--out", "well")
-	_, out, _ = lightcone(t, "compare", "first", "well", "--measure", "latency, median")
+	_, out, _ = lightcone(t, "compare", "first", "well", "--metric", "latency, median")
 	require.Regexp(t, `latency, median +> 300 ms +2 ms +< -298 +no confidence interval\n`, out)
-	_, out, _ = lightcone(t, "compare", "well", "first", "--measure", "latency, median")
+	_, out, _ = lightcone(t, "compare", "well", "first", "--metric", "latency, median")
 	require.Regexp(t, `latency, median +2 ms +> 300 ms +> \+298 +no confidence interval\n`, out)
 }
 

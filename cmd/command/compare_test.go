@@ -48,7 +48,7 @@ func TestCompareIsOfTheMeansInBothSummaries(t *testing.T) {
 	inEmptyDir(t)
 	sweptIn(t, "a")
 	sweptIn(t, "b", "--set", "params.retry=80ms")
-	_, out, errs := lightcone(t, "compare", "a", "b", "--json", "--measure", "pings per round")
+	_, out, errs := lightcone(t, "compare", "a", "b", "--json", "--metric", "pings per round")
 	require.Empty(t, errs)
 	var got comparison.ComparedSummary
 	require.NoError(t, json.Unmarshal([]byte(out), &got))
@@ -179,7 +179,7 @@ func TestCompareRefuses(t *testing.T) {
 			}
 		})
 	}
-	code, _, errs = lightcone(t, "compare", "a", "a", "--measure", "pings per ruond")
+	code, _, errs = lightcone(t, "compare", "a", "a", "--metric", "pings per ruond")
 	require.Equal(t, exitUsage, code)
 	require.Contains(t, errs, "nearest is pings per round")
 	code, _, errs = lightcone(t, "compare", "a")

@@ -84,7 +84,7 @@ func (c *command) compareProtocols(cmd *cobra.Command, names []string, f compari
 
 // refuseSweepFlags returns an error if a comparison of folders has a flag that only a comparison of protocols takes.
 func refuseSweepFlags(cmd *cobra.Command) error {
-	if givenBesides(cmd, "metric", formerFlags["metric"], "only-differences", "verbose", "json") != "" {
+	if givenBesides(cmd, "metric", "only-differences", "verbose", "json") != "" {
 		return cli.Usage(cmd, errors.New("lightcone: the folders have been run already, so only --metric, --only-differences, --verbose and --json apply"))
 	}
 	return nil

@@ -48,7 +48,7 @@ func TestExploreProtocolsOfOnesOwn(t *testing.T) {
 
 func TestExploreSaysWhatBoundedIt(t *testing.T) {
 	for bound, value := range map[string]string{"depth": "2", "states": "1e2", "memory": "1", "time": "1ns"} {
-		code, out, _ := lightcone(t, strings.Fields(exploreGenerals+"--liars 1 --set nodes=4 --json --"+bound+" "+value)...)
+		code, out, _ := lightcone(t, strings.Fields(exploreGenerals+"--byzantine 1 --set nodes=4 --json --"+bound+" "+value)...)
 		require.Equal(t, exitUndecided, code)
 		var s explore.Summary
 		require.NoError(t, json.Unmarshal([]byte(out), &s))

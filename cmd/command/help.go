@@ -170,33 +170,3 @@ var examples = map[string]string{
 	"bugs": `  lightcone bugs raft
   lightcone bugs contention --bug no-check --swarm --out out/bugs`,
 }
-
-// formerFlags maps the flags that were renamed to their former names, which stay valid but are hidden from help.
-var formerFlags = map[string]string{"metric": "measure", "byzantine": "liars", "unguided": "blind"}
-
-// acceptFormerFlags lets the commands of root accept the former names of their flags.
-func acceptFormerFlags(root *cobra.Command) {
-	for _, cmd := range root.Commands() {
-		for name, former := range formerFlags {
-			if f := cmd.Flags().Lookup(name); f != nil {
-				alias := *f
-				alias.Name, alias.Hidden = former, true
-				cmd.Flags().AddFlag(&alias)
-			}
-		}
-	}
-}
-
-// settleFormerFlags marks a flag as given if its former name was. Using both names is an error.
-func settleFormerFlags(cmd *cobra.Command) error {
-	for name, former := range formerFlags {
-		if !cmd.Flags().Changed(former) {
-			continue
-		}
-		if cmd.Flags().Changed(name) {
-			return cli.Usage(cmd, fmt.Errorf("lightcone: got both --%s and its former name --%s, want only --%[1]s", name, former))
-		}
-		cmd.Flags().Lookup(name).Changed = true
-	}
-	return nil
-}

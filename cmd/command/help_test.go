@@ -207,7 +207,7 @@ plot: [{name: p, y: utilization}]`)
 		require.Equal(t, string(old), string(current), file)
 	}
 	require.FileExists(t, "new/p.svg")
-	require.Equal(t, succeed("compare", "old", "new", "--measure", "error rate"), succeed("compare", "old", "new", "--metric", "error_rate"))
+	require.Equal(t, succeed("compare", "old", "new", "--metric", "error rate"), succeed("compare", "old", "new", "--metric", "error_rate"))
 	succeed("plot", "old", "--y", "latency_p99")
 	require.Regexp(t, `\n  operations pending at the end .* operations_pending\n`, succeed("run", "new.yaml", "--verbose"))
 	require.Contains(t, succeed("run", "new.yaml", "--json"), `"id": "error_rate"`)
@@ -219,9 +219,8 @@ plot: [{name: p, y: utilization}]`)
 
 	write("both.yaml", small+"metrics: [rounds]\nmeasure: [rounds]\n")
 	for want, args := range map[string][]string{
-		"both metrics and its former name measure":    {"run", "both.yaml"},
-		"both --metric and its former name --measure": {"sweep", "new.yaml", "--metric", "operations", "--measure", "operations"},
-		"nearest is latency_p99":                      {"sweep", "new.yaml", "--metric", "latncy_p99"},
+		"both metrics and its former name measure": {"run", "both.yaml"},
+		"nearest is latency_p99":                   {"sweep", "new.yaml", "--metric", "latncy_p99"},
 	} {
 		code, _, errs := lightcone(t, args...)
 		require.Equal(t, exitUsage, code)

@@ -106,13 +106,11 @@ func (c *command) root() *cobra.Command {
   lightcone compare primary-backup quorum raft --crash leader
   lightcone sweep raft --vary nodes=3,5,7
   lightcone show raft > raft.yaml`,
-		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
-			return errors.Join(settleFormerFlags(cmd), c.wrongCommand(cmd, args))
-		},
-		Version:       scenario.Version,
-		SilenceErrors: true,
-		SilenceUsage:  true,
-		Args:          cobra.ArbitraryArgs,
+		PersistentPreRunE: c.wrongCommand,
+		Version:           scenario.Version,
+		SilenceErrors:     true,
+		SilenceUsage:      true,
+		Args:              cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
 				return cli.Usage(cmd, c.unknownCommand(cmd, args))
@@ -161,7 +159,6 @@ func (c *command) root() *cobra.Command {
 	root.SetCompletionCommandGroupID("view")
 	settings.AddFlags(c.Env, root)
 	cli.TakeTyped(root)
-	acceptFormerFlags(root)
 	c.RenameInHelp(root)
 	return root
 }

@@ -284,7 +284,7 @@ func TestSweepRefuses(t *testing.T) {
 		{"no such value", []string{"sweep", "swept.yaml", "--vary", "network.loss=0,7"}, "got 7, want a probability from 0 to 1"},
 		{"no seeds", []string{"sweep", "swept.yaml", "--seeds", "0"}, "--seeds 0"},
 		{"seeds backwards", []string{"sweep", "swept.yaml", "--seeds", "9..1"}, "--seeds 9..1"},
-		{"no such measure", []string{"sweep", "swept.yaml", "--measure", "pints per round"}, "pints per round"},
+		{"no such measure", []string{"sweep", "swept.yaml", "--metric", "pints per round"}, "pints per round"},
 		{"no full section", []string{"sweep", "swept.yaml", "--full"}, "no full section"},
 		{"fewer workers than none", []string{"sweep", "swept.yaml", "--workers", "-1"}, "--workers is -1, want 0 or more"},
 		{"too many runs", []string{"sweep", "swept.yaml", "--seeds", "1000000"}, "lightcone: swept is 6 points x 1000000 seeds = 6000000 runs, estimated at "},

@@ -17,7 +17,7 @@ import (
 
 func runDeployment(t *testing.T, text string, sets ...string) *scenario.Outcome {
 	t.Helper()
-	s, err := experiments.Read("deployment.yaml", []byte(text), sets...)
+	s, err := experiments.Catalog().Read("deployment.yaml", []byte(text), sets...)
 	require.NoError(t, err)
 	p, err := s.Plan(1)
 	require.NoError(t, err)
@@ -115,9 +115,9 @@ func TestLatenciesBySiteAreMetrics(t *testing.T) {
 
 func TestFailuresExpandToRandomCrashes(t *testing.T) {
 	const layout = "{protocol: raft, sites: {a: 2, b: 1}, rtt: 10ms, duration: 1h"
-	short, err := experiments.Read("short.yaml", []byte(layout+", failures: {server: 1s/1m, site: {mttr: 2s, mtbf: 5m}}}"))
+	short, err := experiments.Catalog().Read("short.yaml", []byte(layout+", failures: {server: 1s/1m, site: {mttr: 2s, mtbf: 5m}}}"))
 	require.NoError(t, err)
-	full, err := experiments.Read("full.yaml", []byte(`
+	full, err := experiments.Catalog().Read("full.yaml", []byte(`
 protocol: raft
 nodes: 3
 duration: 1h
@@ -135,7 +135,7 @@ faults: [{kind: crash, mtbf: 1m, mttr: 1s}]
 	require.Equal(t, want, got)
 	require.Len(t, short.Failures().Components, 3+2)
 
-	_, err = experiments.Read("bad.yaml", []byte("{protocol: raft, nodes: 3, clients: 3, failures: {server: 90d/1h, site: 1h/1y, zone: 5, rack: 1h/1y}}"))
+	_, err = experiments.Catalog().Read("bad.yaml", []byte("{protocol: raft, nodes: 3, clients: 3, failures: {server: 90d/1h, site: 1h/1y, zone: 5, rack: 1h/1y}}"))
 	for _, want := range []string{"the repair comes first", "a site without sites", "as in 1h/90d or", `the key "rack"`} {
 		require.ErrorContains(t, err, want)
 	}

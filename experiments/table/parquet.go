@@ -19,14 +19,14 @@ func init() { runs.WritesParquet(writeParquet) }
 
 // WriteParquet writes a table in the format that [runs.Table.WriteParquet] describes. Unlike that method, it does not
 // depend on which packages the program imports.
-func WriteParquet(t *Table, w io.Writer) error {
+func WriteParquet(t *runs.Table, w io.Writer) error {
 	if err := t.Check(); err != nil {
 		return err
 	}
 	return writeParquet(t, w)
 }
 
-func writeParquet(t *Table, w io.Writer) error {
+func writeParquet(t *runs.Table, w io.Writer) error {
 	columns := t.TypedColumns()
 	p := parquet.NewWriter(w, schema(columns), parquet.CreatedBy("lightcone", "1", ""), parquet.MaxRowsPerRowGroup(rowGroup))
 	row := make(parquet.Row, len(columns))

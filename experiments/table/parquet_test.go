@@ -9,24 +9,26 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 	"github.com/stretchr/testify/require"
+
+	"lightcone/experiments/runs"
 )
 
 // example returns a sweep with three factors: a duration in seconds, named cases and a plain number. It has missing
 // values and a ratio metric.
-func example(seeds int) *Table {
+func example(seeds int) *runs.Table {
 	nan := math.NaN()
-	t := &Table{
-		Factors: []Factor{
-			{Name: "params.retry", Unit: "s", Numeric: true, Levels: []Level{{Label: "10ms", Value: 0.01}, {Label: "150ms", Value: 0.15}}},
-			{Name: "policy", Levels: []Level{{Label: "none", Value: nan}, {Label: "full", Value: nan}}},
-			{Name: "network.loss", Numeric: true, Levels: []Level{{Label: "0"}, {Label: "0.1", Value: 0.1}}},
+	t := &runs.Table{
+		Factors: []runs.Factor{
+			{Name: "params.retry", Unit: "s", Numeric: true, Levels: []runs.Level{{Label: "10ms", Value: 0.01}, {Label: "150ms", Value: 0.15}}},
+			{Name: "policy", Levels: []runs.Level{{Label: "none", Value: nan}, {Label: "full", Value: nan}}},
+			{Name: "network.loss", Numeric: true, Levels: []runs.Level{{Label: "0"}, {Label: "0.1", Value: 0.1}}},
 		},
 		Points:   [][]int{{0, 0, 0}, {1, 1, 1}},
-		Measures: []Measure{{Name: "pings per round"}, {Name: "latency, p99", Unit: "ms"}},
+		Measures: []runs.Measure{{Name: "pings per round"}, {Name: "latency, p99", Unit: "ms"}},
 	}
 	for p := range t.Points {
 		for s := range seeds {
-			r := Row{Point: p, Seed: uint64(s + 1), Verdict: "pass", Digest: fmt.Sprintf("%016x", p*seeds+s), Events: uint64(100 * s), VirtualTime: float64(s) / 7,
+			r := runs.Row{Point: p, Seed: uint64(s + 1), Verdict: "pass", Digest: fmt.Sprintf("%016x", p*seeds+s), Events: uint64(100 * s), VirtualTime: float64(s) / 7,
 				Values: []float64{float64(s) / 2, nan}, Parts: []float64{float64(s), nan}, Wholes: []float64{2, nan}}
 			if s == 2 {
 				r.Verdict, r.Failed, r.Values[1] = "violation", "agreement", math.Inf(1)

@@ -70,10 +70,6 @@ func TestEveryFormFromASpecToTheDiagram(t *testing.T) {
 			ends := slices.Contains(f.Takes, "for")
 			require.Equal(t, ends || f.Name == "stop", Undo(plan[0].Action) != nil)
 			require.Len(t, plan, map[bool]int{false: 1, true: 2}[ends])
-			if _, cut := plan[0].Action.(sim.Cut); ends && !cut && plan[1].Action.String()[:4] == "heal" {
-				require.True(t, sim.Lasts(plan[0].Action.String()))
-				require.True(t, sim.Heals(plan[1].Action.String(), plan[0].Action.String()))
-			}
 			if f.noEffect == "" {
 				require.NotEqual(t, calm, diagramOf(t, plan))
 			}

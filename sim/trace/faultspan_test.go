@@ -14,7 +14,7 @@ import (
 func impaired() *traceBuilder {
 	s := newTraceBuilder("Ailing", "", "", "")
 	begin := func(at time.Duration, node sim.NodeID, text string) {
-		s.add(at, Event{Kind: sim.Custom, Node: node, Text: text, Impairment: sim.ImpairmentFromText(text)})
+		s.add(at, Event{Kind: sim.Custom, Node: node, Text: text, Impairment: impairmentFromText(text)})
 	}
 	begin(10*ms, 0, "slow n0 by 10 as a")
 	begin(20*ms, 1, "lie n1 by corrupt")

@@ -81,7 +81,7 @@ func (d *reader) fillImpairment(e *Event, k impairmentKeys) {
 	case k.fault != "" || k.name != "":
 		d.reportField(fPhase, cmp.Or(k.phase, "missing"), "start or end in an event with a fault or a name")
 	case e.Kind == sim.Custom && k.phase == "":
-		e.Impairment = sim.ImpairmentFromText(e.Text)
+		e.Impairment = impairmentFromText(e.Text)
 	}
 }
 
@@ -209,4 +209,28 @@ func (d *reader) nodes() (ids []sim.NodeID, bad *mismatch) {
 		return bad
 	})
 	return ids, bad
+}
+
+// impairmentFromText reconstructs the Impairment of a sim.Custom event from its text, which is all that version 0.2.0 and
+// earlier recorded. It returns nil if the event neither starts nor ends an impairment. For a healed impairment, the
+// Type is unknown and left empty.
+func impairmentFromText(text string) *sim.Impairment {
+	if name, ok := strings.CutPrefix(text, "heal "); ok {
+		return &sim.Impairment{Name: name, Healed: true}
+	}
+	for _, old := range [...]struct {
+		prefix string
+		is     sim.ImpairmentType
+	}{
+		{"omit ", sim.Omitting}, {"slow disk ", sim.DiskFault}, {"slow ", sim.Slowed}, {"drift ", sim.Drifting}, {"fill ", sim.DiskFault},
+		{"lose writes ", sim.DiskFault}, {"tear writes ", sim.DiskFault}, {"disturb ", sim.Disturbed}, {"lie ", sim.Lying},
+		{"fail requests ", sim.Failing}, {"arm ", sim.Armed},
+	} {
+		// "slow leader by 2: slow n1 by 2" only says which node had the role. The fault itself has its own event.
+		if strings.HasPrefix(text, old.prefix) && !strings.Contains(text, ": "+old.prefix) {
+			_, name, _ := strings.Cut(text, " as ")
+			return &sim.Impairment{Type: old.is, Name: name}
+		}
+	}
+	return nil
 }
