@@ -42,7 +42,7 @@ $(CHECKS):
 
 figures: ## regenerate the committed tables, plots, command output and reference pages
 	go test -count=1 -run 'Figures|SchemaIsCurrent' ./experiments/tests -update
-	go test -count=1 -run 'Pictures|Sweeps|Page' ./experiments/exam -update
+	go test -count=1 -run 'Pictures|Sweeps|Page' ./internal/studies/classics/validation -update
 	go test -count=1 -run 'Gallery' ./experiments/tests -update
 	LIGHTCONE_LONG=full go test -count=1 -timeout 30m -run 'Documented|README(Diagram|Questions)|ExerciseDiagram|TestingTutorial' ./cmd/tests -update
 

@@ -6,13 +6,13 @@
 
 releases:
   - commit: 8c0da1c
-    moved: [experiments, experiments/figure, experiments/table, models/fault, protocols]
+    moved: [experiments, internal/draw/figure, internal/sweep/parquet, models/fault, protocols]
     accepted:
       - '^\./cmd/lightcone\.Main: removed$' # nobody can import a command
       - '^\./experiments\.Max(Plan|Repro)Size: value changed from ' # these limits have grown
     programs: [cmd/lightcone]
   - commit: 665d89b
-    moved: [experiments, experiments/availability-raft, experiments/detectors, models/fault, protocols/services]
+    moved: [experiments, experiments/availability-raft, experiments/detectors, models/fault, internal/systems/services/model]
     programs: [cmd/command]
   - commit: c2029b7b
     moved: [experiments, experiments/availability-raft, experiments/detectors, models/fault]

@@ -83,7 +83,7 @@ checks:
     steps:
       - sh: files=$(gofmt -l . || true); [ -z "$files" ] || { echo "run gofmt on $files"; exit 1; }
       - sh: .ci/vet .
-      - {test: ./experiments/site, tier: full, run: EnginesPassVet}
+      - {test: ./internal/web/site, tier: full, run: EnginesPassVet}
       - sh: go build -o bin/detvet ./cmd/detvet && go vet -vettool=bin/detvet ./sim ./internal/search/untimed ./models/... ./protocols/...
           ./sim/{abstract,amount,brief,check,explore,measure,notation,property,rerun,shrink,spell,trace}
   - name: lint
@@ -128,7 +128,7 @@ checks:
     needs: [chromium, npm]
     steps:
       - &axe {sh: npm install --silent --no-audit --no-fund --prefix bin/axe axe-core@4}
-      - test: ./sim/trace ./experiments/report ./experiments/site
+      - test: ./sim/trace ./internal/draw/report ./internal/web/site
         run: Browser
         flags: -p 1 -tags browser
         env: &withAxe LIGHTCONE_AXE="$ROOT/bin/axe/node_modules/axe-core/axe.min.js"
@@ -163,12 +163,12 @@ checks:
     needs: [gcc]
     steps:
       - test: ./internal/search ./internal/search/{driver,harness,known,pool,triage}/... ./internal/text/progress
-          ./sim/simtest ./sim/explore ./experiments/batch ./experiments/hunttest
+          ./sim/simtest ./sim/explore ./internal/sweep/batch ./experiments/hunttest
         flags: -race -short
         env: CGO_ENABLED=1
       - {test: ./sim/simtest/testdata/libraries, run: Probe, flags: -race, env: CGO_ENABLED=1}
       # Plots are drawn in parallel too.
-      - {test: ./experiments/sweep ./experiments/availability, run: AnyNumberOfCores ^TestAvailabilityFiles$, flags: -race, env: CGO_ENABLED=1}
+      - {test: ./internal/sweep ./internal/availability, run: AnyNumberOfCores ^TestAvailabilityFiles$, flags: -race, env: CGO_ENABLED=1}
   - name: portability
     about: the pinned digests on arm64, on wasm and without FMA
     level: release
@@ -195,7 +195,7 @@ checks:
       - test: ./experiments/tests
         tier: long
         run: ^TestDigests$
-      - test: ./experiments/internal/recovery
+      - test: ./experiments/tests/recovery
         tier: long
         run: ^TestRecovery$
       - test: ./cmd/tests
@@ -222,13 +222,13 @@ checks:
           ^TestNetworkModelRunsOnTheHost$ ^TestOwnProcessHasFreshPackageVariables$
           ^TestBytesCrossProcessesIntactOnABadNetwork$ ^TestCrashLosesOrTearsUnsyncedData$ ^TestEveryFailpointHasItsEffect$
           ^TestGarbageCollectorCannotChangeARun$
-      - test: ./experiments/programs
+      - test: ./internal/systems/programs
         tier: long
         run: ^TestCorrectServerPassesAHunt$ ^TestPlantedBugsAreFoundAndMinimized$
-      - test: ./experiments/maelstrom/internal/lockstep
+      - test: ./internal/systems/maelstrom/internal/lockstep
         tier: long
         run: ^TestGoIsDeterministic$ ^TestPythonSeeds$ ^TestJavaScriptSeeds$
-      - test: ./experiments/maelstrom
+      - test: ./internal/systems/maelstrom
         tier: long
         run: ^TestALostBroadcastShrinks$
   - name: sample/harnesses
@@ -244,7 +244,7 @@ checks:
     steps:
       - *axe
       - {test: ./sim/trace, run: Browser$/^keys Browser$/^hostile Browser$/^every_mapping, flags: -short -tags browser, env: *withAxe}
-      - test: ./experiments/site
+      - test: ./internal/web/site
         run: Browser$/^size Browser$/^a_crash Browser$/^links_and Browser$/^a_tour
         flags: -short -tags browser
         env: *withAxe
@@ -270,7 +270,7 @@ checks:
     level: soak
     minutes: 8
     seeded: true
-    steps: [{test: ./experiments/internal/calibration, tier: full, flags: -skip Goal}]
+    steps: [{test: ./experiments/tests/calibration, tier: full, flags: -skip Goal}]
   - name: goals
     about: how often a sweep calls a goal met that the truth misses by a fifth, or meets by a factor of two; 300 random questions keep seven relations between verdicts, sound setups meet their goals, 300 met goals are recomputed from the histories, and 100 verdicts ignore the order of sites and the other points
     protects: docs/goals.md#meeting-a-goal
@@ -280,7 +280,7 @@ checks:
     minutes: 12
     seeded: true
     steps:
-      - {test: ./experiments/internal/calibration, tier: full, run: Goal}
+      - {test: ./experiments/tests/calibration, tier: full, run: Goal}
       - {test: ./cmd/command, tier: full, run: ^TestGoalRelations$ ^TestGoalsOfSoundSetups ^TestMetGoalsHoldInTheHistory ^TestVerdictsIgnoreOrderAndNeighbors}
   - name: sharded-store
     about: the example of a store on several groups of Raft passes its hunts, and five of its planted bugs are found
@@ -300,7 +300,7 @@ checks:
     level: soak
     minutes: 15
     seeded: true
-    steps: [{test: ./experiments/internal/recovery, tier: full, run: Recovery Starter}]
+    steps: [{test: ./experiments/tests/recovery, tier: full, run: Recovery Starter}]
   - name: alarms
     about: 10,000 random scenarios of each protocol raise no false alarm
     protects: docs/evidence.md#finding-bugs
@@ -326,7 +326,7 @@ checks:
     level: soak
     minutes: 4
     seeded: true
-    steps: [{test: ./experiments/hunt, tier: full, run: RolesRaiseNoFalseAlarm}]
+    steps: [{test: ./internal/hunt, tier: full, run: RolesRaiseNoFalseAlarm}]
   - name: layouts
     about: in 200 random deployments, stress agrees with the count of a quorum and with the sums of the round trips; in 100 with random timers, it agrees with longer runs
     protects: code
@@ -375,7 +375,7 @@ checks:
     level: soak
     minutes: 6
     seeded: true
-    steps: [{test: ./experiments/services, tier: full, run: RandomGraphs}]
+    steps: [{test: ./internal/systems/services, tier: full, run: RandomGraphs}]
   - name: swarm
     about: every planted bug is found without hints, and 10,000 runs of each correct protocol pass
     protects: docs/evidence.md#finding-bugs
@@ -429,7 +429,7 @@ checks:
     level: soak
     minutes: 1
     seeded: true
-    steps: [{test: ./experiments/internal/storeoracle, tier: full, run: ^TestRelationLostWrites}]
+    steps: [{test: ./experiments/tests/storeoracle, tier: full, run: ^TestRelationLostWrites}]
   - name: relations/availability
     about: in 500 random settings and faults for each store, real reads and writes succeed exactly where the store claims to serve
     protects: code
@@ -438,7 +438,7 @@ checks:
     level: soak
     minutes: 2
     seeded: true
-    steps: [{test: ./experiments/internal/storeoracle, tier: full, run: ^TestRelationAvailability}]
+    steps: [{test: ./experiments/tests/storeoracle, tier: full, run: ^TestRelationAvailability}]
   - name: settings
     about: in 1,300 random command lines, each setting reaches every run, and each saved or printed copy gives the same runs; every key acts, or says that it cannot; other spellings of 250 scenarios give the same digests
     protects: code
@@ -475,7 +475,7 @@ checks:
     level: soak
     minutes: 8
     steps:
-      - {test: ./experiments/exam, tier: full, run: ^TestExam$ ^TestChord}
+      - {test: ./internal/studies/classics/validation, tier: full, run: ^TestExam$ ^TestChord}
       - {test: ./experiments/tests, tier: full, run: ^TestVeryWrong$}
   - name: large-samples/models
     about: the models and the checkers against their formulas and oracles
@@ -494,7 +494,7 @@ checks:
     protects: docs/statistics.md#confidence-intervals
     level: soak
     minutes: 6
-    steps: [{test: ./experiments/insight ./experiments/result, tier: full}]
+    steps: [{test: ./internal/systems/services/findings ./experiments/result, tier: full}]
   - name: large-samples/studies
     about: every planted bug in its own scenario, and a copy of every study
     protects: docs/evidence.md#finding-bugs
@@ -550,13 +550,13 @@ checks:
     steps: [{test: ./notebooks/solutions/..., tier: full, run: Mutants OtherDesigns PlausibleMistakes}]
   - name: maelstrom
     about: Maelstrom nodes in Go, Python and JavaScript, with 100 seeds
-    protects: experiments/maelstrom/lockstep.md
+    protects: experiments/examples/maelstrom/lockstep.md
     changes:
       - Maelstrom's workloads, a lockstep shim, the runtime patch or the transaction checker
     level: soak
     needs: [python3, node]
     minutes: 12
-    steps: [{test: ./experiments/maelstrom ./experiments/maelstrom/internal/lockstep, tier: full}]
+    steps: [{test: ./internal/systems/maelstrom ./internal/systems/maelstrom/internal/lockstep, tier: full}]
   - name: corpus
     about: lightcone test on twenty correct tests and twenty planted bugs, with thousands of seeds and with -race
     protects: docs/evidence.md#finding-bugs
@@ -604,7 +604,7 @@ checks:
     level: soak
     minutes: 30
     steps:
-      - {test: &simulations ./sim/... ./models/... ./protocols/... ./experiments/explore, tier: long, env: GOAMD64=v3}
+      - {test: &simulations ./sim/... ./models/... ./protocols/... ./internal/hunt/explore, tier: long, env: GOAMD64=v3}
       - {test: *simulations, tier: long, env: GODEBUG=cpu.fma=off}
       - {test: ./experiments/tests, tier: long, run: Digests, env: GOAMD64=v3}
       - {test: ./experiments/tests, tier: long, run: Digests, env: GODEBUG=cpu.fma=off}
@@ -656,10 +656,10 @@ checks:
     steps:
       - *build
       - {test: ./internal/host/patch, env: &nextGo GOTOOLCHAIN=go1.27.0}
-      - {test: ./sim/clustertest/conformance, tier: long, env: *nextGo}
-      - {test: ./experiments/maelstrom/internal/lockstep, tier: long, run: ^TestGo, env: *nextGo}
+      - {test: ./internal/host/conformance, tier: long, env: *nextGo}
+      - {test: ./internal/systems/maelstrom/internal/lockstep, tier: long, run: ^TestGo, env: *nextGo}
       - {test: ./sim/simtest, tier: long, run: ^TestMain, env: *nextGo}
-      - {sh: bin/lightcone hunt experiments/programs/testdata/kv --runs 5 --out out/next-go, env: *nextGo}
+      - {sh: bin/lightcone hunt internal/systems/programs/testdata/kv --runs 5 --out out/next-go, env: *nextGo}
       - sh: |
           "$ROOT/bin/lightcone" test ./process ./correct --runs 5
           "$ROOT/bin/lightcone" test ./planted -run LastItem || [ $? = 1 ]
@@ -705,7 +705,7 @@ checks:
       - {test: ./portability, dir: *subjects, tier: full}
       - *build
       - sh: |
-          digest() { env "$@" bin/lightcone run experiments/programs/testdata/kv --out out/portability | grep '^digest'; }
+          digest() { env "$@" bin/lightcone run internal/systems/programs/testdata/kv --out out/portability | grep '^digest'; }
           here=$(digest)
           there=$(digest GOARCH=arm64 LIGHTCONE_EXEC=qemu-aarch64)
           echo "$here; on arm64: $there"
@@ -906,8 +906,8 @@ checks:
     needs: [patroni, redis]
     minutes: 13
     steps:
-      - sh: /usr/bin/python3 experiments/internal/realsystems/measure/measure.py bin/real-systems
-      - test: ./experiments/internal/realsystems
+      - sh: /usr/bin/python3 internal/studies/realsystems/measure/measure.py bin/real-systems
+      - test: ./internal/studies/realsystems
         tier: full
         run: TestScenariosAgreeWithRealServers
         env: LIGHTCONE_TRIALS="$ROOT/bin/real-systems"
@@ -947,12 +947,12 @@ checks:
     about: how whole programs scale, and the cost of a Go node in lockstep
     steps:
       - {test: ./internal/host/program, tier: full}
-      - {sh: go test -run '^$' -bench 'Go$' ./experiments/maelstrom/internal/lockstep, prints: ^Benchmark}
+      - {sh: go test -run '^$' -bench 'Go$' ./internal/systems/maelstrom/internal/lockstep, prints: ^Benchmark}
   - name: bench-simpy
     about: the speed of service models, compared with SimPy, which PYTHON (python3) must have
     steps:
       - env: PYTHON="${PYTHON:-python3}"
-        sh: $PYTHON -c 'import simpy' && go test -run '^$' -bench SimPy -benchtime 3x -timeout 30m ./experiments/services
+        sh: $PYTHON -c 'import simpy' && go test -run '^$' -bench SimPy -benchtime 3x -timeout 30m ./internal/systems/services
         prints: ^Benchmark
   - name: rediscover
     about: hunt old releases for the known bugs that match BUGS, and check that their fixes pass (CPU hours)

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/studies"
+	"lightcone/internal/studies"
 )
 
 func TestCopiesKeepTheirStudy(t *testing.T) {

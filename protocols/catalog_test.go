@@ -8,9 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/declaretest"
 	"lightcone/protocols"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/declare/declaretest"
 	"lightcone/protocols/mutex"
 	"lightcone/protocols/pingpong"
 	"lightcone/protocols/traffic"

@@ -7,12 +7,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/testkit/declaretest"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/declare/declaretest"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // metered returns a world that runs a protocol with its defaults and is measured from the start. It has clients if the

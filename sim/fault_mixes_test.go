@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // ticking returns a process that calls f once per period, n times, with the number of the call.

@@ -12,7 +12,7 @@ import (
 
 	"lightcone/cmd/internal/scenarios/aliases"
 	"lightcone/experiments"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // inOwnWords runs a command line, and returns its exit code and all its output with single spaces.

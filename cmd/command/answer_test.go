@@ -14,9 +14,9 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // sweepAnswer sweeps a file of testdata/answers into the folder "a" of an empty directory, and returns the output.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/availability"
+	"lightcone/internal/availability"
 )
 
 // The examples from the course give the results printed there.

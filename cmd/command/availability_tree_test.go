@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // pumps is a fault tree whose top event occurs if both pumps fail or their shared dependency does. Its probability is

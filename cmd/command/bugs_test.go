@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/hunt"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/hunt"
+	"lightcone/internal/testkit/long"
 )
 
 func TestBugs(t *testing.T) {

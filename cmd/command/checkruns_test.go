@@ -11,11 +11,11 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/simtest/long"
 )
 
 // served is a run of a protocol that serves clients, on a network that loses messages.

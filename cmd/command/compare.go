@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/comparison"
-	"lightcone/experiments/document"
 	"lightcone/experiments/result"
-	tables "lightcone/experiments/runs"
+	"lightcone/internal/input/document"
+	"lightcone/internal/sweep/comparison"
+	tables "lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/comparison"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/comparison"
 )
 
 // sweptIn runs a sweep of small.yaml and saves it in a directory.

@@ -14,8 +14,8 @@ import (
 
 	"lightcone/cmd/internal/commands/tolerates/tolerance"
 	"lightcone/internal/search/adversary/kinds"
+	"lightcone/internal/testkit/long"
 	"lightcone/models/reliability"
-	"lightcone/sim/simtest/long"
 )
 
 func textOfFile(t *testing.T, path ...string) string {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/sweep"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/sweep"
+	"lightcone/internal/testkit/long"
 )
 
 // meansOf returns the mean of a metric at each point of a sweep.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 func TestMissionBoundsBelongToTheFigureBesideThem(t *testing.T) {
@@ -83,7 +83,7 @@ func TestTargetIsRefusedWithoutRepair(t *testing.T) {
 // after an hour, and 4 % on average. Only the end is simulated, and that must not count against a goal of 90 %.
 func TestSimulatedEndOfMissionOnlyBoundsTheAverage(t *testing.T) {
 	long.Only(t, "builds a decision diagram of a million nodes")
-	text, err := os.ReadFile("../../experiments/availability/testdata/too-big-to-simulate.rbd")
+	text, err := os.ReadFile("../../internal/availability/testdata/too-big-to-simulate.rbd")
 	require.NoError(t, err)
 	diagram := strings.ReplaceAll(string(text), "=0.9", "(mttf=10h)")
 	j := runDiagramJSON(t, diagram, "--mission", "1h", "--simulate", "--goal", "availability>80%", "--goal", "availability>90%")

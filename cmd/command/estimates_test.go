@@ -11,11 +11,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/batch"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
-	"lightcone/experiments/sweep"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
+	"lightcone/internal/sweep/runs"
+	"lightcone/internal/testkit/long"
 )
 
 // estimated sweeps a scenario of testdata/estimates, or a built-in one.

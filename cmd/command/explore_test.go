@@ -16,12 +16,12 @@ import (
 	"lightcone/cmd/command/testdata/own/store"
 	"lightcone/cmd/internal/commands/scaffold/_new/lock"
 	"lightcone/experiments"
-	"lightcone/experiments/explore"
+	"lightcone/internal/hunt/explore"
 )
 
 const (
-	exploreGenerals = "explore ../../experiments/explore/generals.yaml "
-	exploreNaive    = "explore ../../experiments/explore/naive.yaml --one primary "
+	exploreGenerals = "explore ../../experiments/examples/generals.yaml "
+	exploreNaive    = "explore ../../internal/hunt/explore/naive.yaml --one primary "
 )
 
 // None of these protocols has a Clone method or any other code for explore.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // runAnswer runs a file of testdata/answers into the folder "a" of an empty directory, and returns the output.

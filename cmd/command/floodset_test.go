@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // With f rounds, the minimized failure has one crash in each round, and each passes on the smallest value.

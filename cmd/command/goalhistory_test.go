@@ -15,8 +15,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
-	"lightcone/sim/simtest/long"
 )
 
 // This test recomputes the quantity of a goal from history.jsonl. It shares no code with the metrics.

@@ -16,8 +16,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
-	"lightcone/sim/simtest/long"
 )
 
 // These tests look for goals that are met wrongly, without any expected values. Each relation compares a random question with

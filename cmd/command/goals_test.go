@@ -13,9 +13,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/sweep"
 	"lightcone/internal/analysis/goal"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/sweep"
+	"lightcone/internal/testkit/long"
 )
 
 // goalSweep runs a command with --json, and returns its exit code and its summary.

@@ -20,9 +20,9 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/gotest"
 	"lightcone/experiments"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 const corpus = "../../internal/gotest/testdata/corpus"

@@ -13,12 +13,12 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/topics"
+	"lightcone/internal/studies/topics"
+	"lightcone/internal/sweep/runs"
+	"lightcone/internal/testkit/long"
 	"lightcone/models/dist"
 	"lightcone/models/fault"
-	"lightcone/sim/simtest/long"
 )
 
 func TestEveryCommandHasAGroupAndExamples(t *testing.T) {

@@ -14,13 +14,13 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/scenarios/huntplan"
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/resultdir"
+	"lightcone/internal/hunt"
+	"lightcone/internal/input/amount"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 	"lightcone/internal/search/known"
-	"lightcone/sim/amount"
 )
 
 // hunting holds the flags of hunt.

@@ -11,10 +11,10 @@ import (
 	"strconv"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/resultdir"
+	"lightcone/internal/hunt"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 )

@@ -3,9 +3,9 @@ package command
 import (
 	"slices"
 
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt"
 )
 
 // groups is what a hunt prints and saves about its groups of failures. It is a copy, so an interrupt can use it while the

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // interruptHunt interrupts a hunt that would not end. The hunt prints nothing while it runs, so interruptHunt tries longer

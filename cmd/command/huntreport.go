@@ -9,14 +9,14 @@ import (
 	"time"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/hunt"
-	"lightcone/experiments/programs"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
+	"lightcone/internal/hunt"
 	"lightcone/internal/search"
+	"lightcone/internal/sweep/runs"
+	"lightcone/internal/systems/programs"
 	"lightcone/internal/text/prose"
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // hunted prints the result of a hunt: the verdicts, the groups of failures, the first failure if it was minimized, and the checks.

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/hunttest"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/kv"
-	"lightcone/sim/simtest/long"
 )
 
 // failingTest records the errors of a test that is expected to fail.

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 func TestStarterHuntHasTheDeclaredFaults(t *testing.T) {

@@ -13,14 +13,14 @@ import (
 
 	"lightcone/cmd/internal/scenarios/starterhunt"
 	"lightcone/experiments"
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt"
 	"lightcone/internal/search/adversary/kinds"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/models/dist"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // faultsSeen holds the nodes that each kind of fault has hit. A fault of the network has the node sim.Nobody.

@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/services"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/systems/services"
+	"lightcone/internal/testkit/long"
 )
 
 // writeZipkin writes traces in which web calls each of the named services in turn, at an endpoint of the same name or

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/commands/stress/services"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // withTraces moves to an empty directory, and returns a function that runs a command line. That function returns the

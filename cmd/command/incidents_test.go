@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/commands/stress/deployment"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // amongIncidents changes to a directory with the scenarios that follow public incidents.

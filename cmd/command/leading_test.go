@@ -12,11 +12,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/document"
-	"lightcone/experiments/grid"
-	"lightcone/experiments/runs"
-	"lightcone/experiments/sweep"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/input/document"
+	"lightcone/internal/input/grid"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/runs"
+	"lightcone/internal/testkit/long"
 )
 
 // summaryOfSweep runs a sweep or a comparison in the folder "out", and returns its summary.

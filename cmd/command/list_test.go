@@ -8,8 +8,8 @@ import (
 	"lightcone/cmd/internal/commands/list/describe"
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 func TestListDescribesAProtocol(t *testing.T) {

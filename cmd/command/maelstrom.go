@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/document"
-	"lightcone/experiments/maelstrom"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/resultdir"
+	"lightcone/internal/input/document"
+	"lightcone/internal/systems/maelstrom"
 )
 
 func (c *command) maelstrom() *cobra.Command {

@@ -17,8 +17,8 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/topics"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/studies/topics"
+	"lightcone/internal/testkit/long"
 )
 
 const small = `name: small

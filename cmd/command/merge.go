@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/batch"
-	"lightcone/experiments/sweep"
 	"lightcone/internal/files/resultdir"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
 )
 
 // mergeFlags holds the flags of merge.

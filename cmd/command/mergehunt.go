@@ -14,9 +14,9 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/scenarios/huntplan"
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/resultdir"
+	"lightcone/internal/hunt"
 	"lightcone/internal/search"
 )
 

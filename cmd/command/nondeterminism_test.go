@@ -15,10 +15,10 @@ import (
 
 	"lightcone/experiments/hunttest"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 // careless performs one action when node 0 starts. Node 1 remembers the first message.

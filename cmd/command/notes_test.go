@@ -13,7 +13,7 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/result"
 	"lightcone/internal/analysis/caveats"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // withNoteInputs changes to a copy of the scenarios in testdata/notes.

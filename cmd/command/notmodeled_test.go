@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/commands/stress/deployment"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 const gapReason = "The real one differs"

@@ -15,7 +15,7 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // offerOf returns the line that the error of a refused line offers, or nil.

@@ -15,9 +15,9 @@ import (
 	"lightcone/cmd/internal/commands/tolerates/tolerance"
 	"lightcone/experiments"
 	"lightcone/internal/search/timeline/testdata/hermes"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // withStores runs a command line with further protocols, and returns its output with each run of spaces as one.

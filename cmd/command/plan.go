@@ -13,11 +13,11 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/scenarios/huntplan"
-	"lightcone/experiments/batch"
-	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/input/document"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
 )
 
 // planFile is the file that plan writes, and that run --shard and merge read.

@@ -16,8 +16,8 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/scenarios/huntplan"
+	"lightcone/internal/input/amount"
 	"lightcone/internal/text/prose"
-	"lightcone/sim/amount"
 )
 
 // huntPlanFlags holds the flags with which plan describes a hunt.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/hunt"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/hunt"
+	"lightcone/internal/testkit/long"
 )
 
 // lossy fails in the runs that lose too many messages to finish in time.

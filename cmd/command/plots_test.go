@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/chart"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/draw/chart"
+	"lightcone/internal/testkit/long"
 )
 
 func TestTheLoadOfSixProcessorsIsPlotted(t *testing.T) {

@@ -12,9 +12,9 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/quorum"
-	"lightcone/sim/simtest/long"
 )
 
 const casesWithFaults = `{protocol: raft, nodes: 3, duration: 3s, timers: auto, clients: 3, seeds: 1, vary: {setup: {cases: {

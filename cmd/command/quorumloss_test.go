@@ -10,10 +10,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/batch"
-	"lightcone/experiments/sweep"
 	"lightcone/internal/analysis/goal"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
+	"lightcone/internal/testkit/long"
 )
 
 const onlyFailovers = "covers only failovers"

@@ -13,8 +13,8 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/experiments"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/pingpong"
-	"lightcone/sim/simtest/long"
 )
 
 var realSystems = []string{"etcd", "patroni", "redis-sentinel", "kafka", "cassandra", "cockroachdb"}

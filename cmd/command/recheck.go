@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt"
 	"lightcone/internal/release"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"

@@ -9,8 +9,8 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/commands/stress/deployment"
-	"lightcone/experiments/sweep"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/sweep"
 )
 
 // refusal returns the error of a command line as far as that shows without a run, or nil.

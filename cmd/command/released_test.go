@@ -14,7 +14,7 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/internal/files/resultdir"
 	"lightcone/internal/release"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim/trace"
 )
 

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/input/document"
 	"lightcone/sim/trace"
 )
 

@@ -12,10 +12,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/programs"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/resultdir"
+	"lightcone/internal/systems/programs"
 	"lightcone/sim/trace"
 )
 

@@ -11,9 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/commands/stress/deployment"
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
-	"lightcone/protocols/meter"
-	"lightcone/sim/simtest/long"
 )
 
 func TestRunLeadsWithReadsFromBackups(t *testing.T) {

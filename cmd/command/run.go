@@ -11,9 +11,9 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/studies"
-	"lightcone/experiments/sweep"
 	"lightcone/internal/files/resultdir"
+	"lightcone/internal/studies"
+	"lightcone/internal/sweep"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )

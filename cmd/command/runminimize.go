@@ -7,11 +7,11 @@ import (
 	"slices"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
 	"lightcone/internal/draw/fallback"
+	"lightcone/internal/hunt"
+	"lightcone/internal/sweep"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )

@@ -9,9 +9,9 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 func TestRunKeepsAFailureThatCannotBeMinimized(t *testing.T) {

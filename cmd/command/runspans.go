@@ -8,8 +8,8 @@ import (
 
 	"lightcone/cmd/internal/commands/importing/spans"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/services"
 	"lightcone/internal/files/atomicfile"
+	"lightcone/internal/systems/services"
 )
 
 // spanFile receives the spans of a run. They go to a temporary file until the run has ended.

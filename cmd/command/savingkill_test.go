@@ -17,10 +17,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/hunt"
 	"lightcone/internal/files/resultdir"
+	"lightcone/internal/hunt"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
-	"lightcone/sim/simtest/long"
 )
 
 // withFileLimit runs the command with a limit on the size of files, in blocks of 512 bytes. That stands for a full disk.

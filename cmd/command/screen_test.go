@@ -11,7 +11,7 @@ import (
 
 	"lightcone/cmd/internal/commands/list/describe"
 	"lightcone/experiments"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // screenLines is the height of a terminal.

@@ -9,7 +9,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 func TestSetupLinesNameWhatIsSet(t *testing.T) {

@@ -14,11 +14,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // ledger has independent bugs, each of which a restart triggers with some chance. Two of them violate the same invariant.

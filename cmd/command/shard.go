@@ -14,8 +14,8 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/scenarios/huntplan"
-	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/sweep/batch"
 	"lightcone/internal/text/prose"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/commands/stress/deployment"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // stressOutput runs stress, and returns its exit code and its output without line breaks.

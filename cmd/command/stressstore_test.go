@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/commands/stress/deployment"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 func TestStressOfAStore(t *testing.T) {

@@ -18,11 +18,11 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments"
-	"lightcone/experiments/batch"
-	tables "lightcone/experiments/runs"
-	"lightcone/experiments/sweep"
 	"lightcone/internal/files/resultdir"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
+	tables "lightcone/internal/sweep/runs"
+	"lightcone/internal/testkit/long"
 )
 
 const swept = `name: swept

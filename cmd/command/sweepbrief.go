@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/document"
-	tables "lightcone/experiments/runs"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/input/document"
+	"lightcone/internal/sweep"
+	tables "lightcone/internal/sweep/runs"
 )
 
 // briefTable prints the leading statistics: as a grid if several factors vary, and otherwise with a row for each point. It

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
 	"lightcone/internal/text/prose"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/runs"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/sweep/runs"
+	"lightcone/internal/testkit/long"
 )
 
 func TestASweepMeasuresHeadroomOnRequest(t *testing.T) {

@@ -10,10 +10,10 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
-	tables "lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/sweep"
+	tables "lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
 	"lightcone/internal/text/readable"
 	"lightcone/sim"

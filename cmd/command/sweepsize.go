@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/batch"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
 	"lightcone/internal/text/prose"
 )
 

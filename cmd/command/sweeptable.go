@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/document"
-	"lightcone/experiments/grid"
-	tables "lightcone/experiments/runs"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/input/document"
+	"lightcone/internal/input/grid"
+	"lightcone/internal/sweep"
+	tables "lightcone/internal/sweep/runs"
 )
 
 // statistic identifies one printed table: the mean of a metric, or another statistic that has an expected value.

@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/commands/tolerates/tolerance"
-	"lightcone/experiments/report"
+	"lightcone/internal/draw/report"
 	"lightcone/internal/search/adversary/kinds"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 func toleranceOf(t *testing.T, args string) *tolerance.Results {

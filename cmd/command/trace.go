@@ -13,10 +13,10 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/exercise/given"
 	"lightcone/internal/exercise/given/answer"
+	"lightcone/internal/sweep/runs"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )

@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/explore"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt/explore"
+	"lightcone/internal/input/document"
 )
 
 // tracedRun is the run that trace draws.

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/internal/text/nearest"
 	"lightcone/internal/text/prose"
 )

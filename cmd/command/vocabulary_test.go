@@ -12,9 +12,9 @@ import (
 
 	"lightcone/internal/analysis/goal"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/raft"
-	"lightcone/sim/simtest/long"
 )
 
 // answerTo runs a command line with goals, and returns their answer.

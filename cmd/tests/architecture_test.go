@@ -56,7 +56,7 @@ func forbidden(from, to string) bool {
 	case in(from, "sim"), in(from, "internal"):
 		return !in(to, "sim") && !in(to, "internal")
 	case in(from, "models/reliability"):
-		return to != "lightcone/sim/amount" // pure mathematics, with only the table of units
+		return to != "lightcone/internal/input/amount" // pure mathematics, with only the table of units
 	case in(from, "models"):
 		return !in(to, "models") && !in(to, "sim")
 	case from == "lightcone/protocols":
@@ -268,18 +268,18 @@ func TestTheForbiddenEdgesAreForbidden(t *testing.T) {
 		{"lightcone/sim/trace", "lightcone/internal/analysis/caveats"},
 		{"lightcone/cmd/internal/commands/stress", "lightcone/cmd/internal/commands/list"},
 		{"lightcone/experiments", "lightcone/cmd/command"},
-		{"lightcone/experiments/scenario", "lightcone/experiments/sweep"},
-		{"lightcone/experiments/hunt", "lightcone/experiments/sweep"},
-		{"lightcone/experiments/document", "lightcone/experiments"},
-		{"lightcone/experiments/scenario", "lightcone/experiments/internal/studies/raft-cost"},
+		{"lightcone/experiments/scenario", "lightcone/internal/sweep"},
+		{"lightcone/internal/hunt", "lightcone/internal/sweep"},
+		{"lightcone/internal/input/document", "lightcone/experiments"},
+		{"lightcone/experiments/scenario", "lightcone/internal/studies/raft-cost"},
 	} {
 		require.True(t, forbidden(e[0], e[1]), "%s -> %s", e[0], e[1])
 	}
 	require.False(t, forbidden("lightcone/protocols/lamport", "lightcone/protocols/traffic"))
 	require.False(t, forbidden("lightcone/protocols/clocks", "lightcone/protocols/vector"))
 	require.False(t, forbidden("lightcone/experiments", "lightcone/protocols/lamport"))
-	require.False(t, forbidden("lightcone/experiments/sweep", "lightcone/experiments/scenario"))
-	require.False(t, forbidden("lightcone/experiments/internal/studies/detector-rows", "lightcone/experiments/internal/studies/detectors"))
+	require.False(t, forbidden("lightcone/internal/sweep", "lightcone/experiments/scenario"))
+	require.False(t, forbidden("lightcone/internal/studies/detector-rows", "lightcone/internal/studies/detectors"))
 }
 
 // A program whose catalog names only one protocol links no other protocol.

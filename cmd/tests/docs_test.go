@@ -14,8 +14,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
-	"lightcone/sim/simtest/long"
 )
 
 var update = flag.Bool("update", false, "rewrite the command output, the code and the reference pages in the documentation")

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/hunt"
+	"lightcone/internal/hunt"
 )
 
 func TestReplayTellsAFixFromOtherEdits(t *testing.T) {

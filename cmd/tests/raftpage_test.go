@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
-	"lightcone/sim/simtest/long"
 )
 
 // exampleModule returns a new module that can import lightcone.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/hunt"
+	"lightcone/internal/hunt"
 )
 
 // groups hunts without stopping at the first failure, and returns the groups by their identities and in their order.

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	scenarios "lightcone/experiments/scenario"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 func TestKubernetesNamesTheCurrentVersion(t *testing.T) {

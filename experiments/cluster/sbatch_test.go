@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // sbatch --parsable prints a job ID, or id;cluster if there are several clusters. The merge must wait for that job on

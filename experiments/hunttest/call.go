@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt"
 	"lightcone/internal/search/harness"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"

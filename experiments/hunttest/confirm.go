@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/internal/search"
 	"lightcone/internal/search/harness"
 )

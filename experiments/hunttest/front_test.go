@@ -15,7 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/hunt"
+	"lightcone/internal/hunt"
 	"lightcone/internal/search/harness"
 	"lightcone/protocols/declare"
 	"lightcone/sim"

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt"
 	"lightcone/internal/search"
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/harness/supervise"

@@ -10,14 +10,14 @@ import (
 	"strings"
 	"testing"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt"
+	"lightcone/internal/input/document"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 	"lightcone/internal/search/harness"
+	"lightcone/internal/sweep/runs"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 	"lightcone/internal/search/harness"

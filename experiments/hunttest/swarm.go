@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"lightcone/experiments/hunt"
+	"lightcone/internal/hunt"
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/harness/supervise"
 	"lightcone/protocols/declare"

@@ -3,9 +3,9 @@ package result
 import (
 	"math"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/report"
-	"lightcone/experiments/runs"
+	"lightcone/internal/draw/report"
+	"lightcone/internal/input/document"
+	"lightcone/internal/sweep/runs"
 )
 
 // Cells formats the value, the interval and the expected value of a run's metric for a table, in the metric's own unit

@@ -8,12 +8,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"lightcone/experiments/runs"
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/sweep/runs"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/meter"
 	"lightcone/sim/measure"
-	"lightcone/sim/simtest/long"
 )
 
 // coverage counts the reported confidence intervals, and how many of them contain the true value.

@@ -3,7 +3,7 @@ package result
 import (
 	"fmt"
 
-	"lightcone/experiments/chart"
+	"lightcone/internal/draw/chart"
 )
 
 // FigureFiles renders a figure as name.svg and name.png. It returns no files in a program that does not import package

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/chart"
-	"lightcone/experiments/document"
 	"lightcone/internal/analysis/outage"
+	"lightcone/internal/draw/chart"
 	"lightcone/internal/draw/zoom"
+	"lightcone/internal/input/document"
 	"lightcone/internal/text/readable"
 	"lightcone/models/fault"
 	"lightcone/sim"

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"lightcone/experiments/runs"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/sweep/runs"
 )
 
 // The names of the availability metrics.

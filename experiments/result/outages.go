@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/chart"
+	"lightcone/internal/draw/chart"
 	"lightcone/internal/text/readable"
 	"lightcone/sim/measure"
 )

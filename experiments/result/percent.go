@@ -1,8 +1,8 @@
 package result
 
 import (
-	"lightcone/experiments/document"
-	"lightcone/experiments/runs"
+	"lightcone/internal/input/document"
+	"lightcone/internal/sweep/runs"
 )
 
 // InPercent converts a metric to percent for display, if it is a share.

@@ -4,8 +4,8 @@ import (
 	"math"
 	"time"
 
+	"lightcone/internal/analysis/meter"
 	"lightcone/models/reliability"
-	"lightcone/protocols/meter"
 	"lightcone/sim/measure"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/report"
+	"lightcone/internal/draw/report"
 	"lightcone/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"math"
 
-	"lightcone/experiments/runs"
+	"lightcone/internal/sweep/runs"
 	"lightcone/models/reliability"
 	"lightcone/protocols/declare"
 	"lightcone/sim"

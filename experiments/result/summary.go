@@ -6,8 +6,8 @@ import (
 	"encoding/json"
 	"math"
 
-	"lightcone/experiments/runs"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/sweep/runs"
 )
 
 // Summary is the JSON form of the results of a run. Its keys are stable.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 )
 
 // Tallied counts caveats over many runs.

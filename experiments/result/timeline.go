@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/experiments/chart"
+	"lightcone/internal/draw/chart"
 	"lightcone/internal/text/readable"
 	"lightcone/models/fault"
 	"lightcone/sim"

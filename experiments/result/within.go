@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/experiments/runs"
+	"lightcone/internal/sweep/runs"
 	"lightcone/models/reliability"
 	"lightcone/sim/measure"
 )

@@ -7,9 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
 	"lightcone/sim/measure"
-	"lightcone/sim/simtest/long"
 )
 
 // queueWaits returns the response times of successive customers at a single server, starting in the steady state, by

@@ -7,9 +7,9 @@ import (
 
 	"github.com/invopop/jsonschema"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/advice"
 	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/input/document"
 	"lightcone/internal/text/prose"
 	"lightcone/internal/text/slip"
 	"lightcone/protocols/declare"

@@ -5,8 +5,8 @@ import (
 	"math"
 	"time"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/uptime"
+	"lightcone/internal/input/document"
 	"lightcone/models/workload"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"

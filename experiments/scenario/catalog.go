@@ -11,10 +11,10 @@ import (
 
 	"github.com/invopop/jsonschema"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/internal/defaults"
 	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/input/document"
 	"lightcone/internal/release"
+	"lightcone/internal/setup/defaults"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 	"lightcone/sim"

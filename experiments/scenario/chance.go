@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/models/dist"
 	"lightcone/sim"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/internal/text/slip"
 	"lightcone/sim"
 )

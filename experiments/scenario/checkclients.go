@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/models/workload"
 )
 

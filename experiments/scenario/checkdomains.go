@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 )
 
 // domains checks the tree of failure domains, and that every node has a place in it.

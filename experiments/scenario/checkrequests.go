@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/datafile"
+	"lightcone/internal/input/document"
 	"lightcone/models/workload"
 	"lightcone/protocols/kv"
 	"lightcone/sim"

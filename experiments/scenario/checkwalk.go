@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/internal/release"
 	"lightcone/models/clock"
 	"lightcone/models/dist"

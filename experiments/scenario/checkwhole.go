@@ -8,15 +8,15 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/grid"
-	"lightcone/experiments/internal/level"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario/internal/skew"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/input/document"
+	"lightcone/internal/input/grid"
+	"lightcone/internal/input/grid/level"
+	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/mismatch"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/meter"
 	"lightcone/sim/check"
 )
 

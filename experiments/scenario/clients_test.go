@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/result"
+	"lightcone/internal/analysis/meter"
 	"lightcone/models/fault"
 	"lightcone/protocols/kv"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )

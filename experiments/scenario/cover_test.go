@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario/internal/render"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 	"lightcone/sim/trace"
 )
 

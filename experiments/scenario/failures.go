@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/internal/setup/failures"
 	"lightcone/models/dist"
 	"lightcone/protocols/declare"

@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/internal/files/repopath"
+	"lightcone/internal/input/document"
 	"lightcone/models/fault"
 	"lightcone/models/network"
 	"lightcone/sim"

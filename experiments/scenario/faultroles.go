@@ -3,8 +3,8 @@ package scenario
 import (
 	"slices"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/input/document"
 	"lightcone/protocols/declare"
 )
 

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario/internal/render"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/exercise/given"
-	"lightcone/protocols/meter"
+	"lightcone/internal/sweep/runs"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )

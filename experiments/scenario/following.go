@@ -3,13 +3,13 @@ package scenario
 import (
 	"slices"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/uptime"
 	"lightcone/internal/analysis/followup"
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/input/document"
 	"lightcone/models/fault"
 	"lightcone/protocols/kv"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/measure"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/input/document"
+	"lightcone/internal/input/grid"
 	"lightcone/internal/setup/precedence"
 	"lightcone/internal/text/prose"
 )

@@ -9,8 +9,8 @@ import (
 
 	"github.com/invopop/jsonschema"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/placement"
+	"lightcone/internal/input/document"
 	"lightcone/internal/setup/layout"
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"

@@ -9,11 +9,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/measure"
-	"lightcone/sim/simtest/long"
 )
 
 const threeSites = `

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/sweep/runs"
 )
 
 // maxLeading is the number of metrics in a run's overview.

@@ -4,10 +4,10 @@ import (
 	"math"
 	"slices"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/input/document"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"

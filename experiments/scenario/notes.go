@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/outage"
+	"lightcone/internal/input/document"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/check"

@@ -1,11 +1,11 @@
 package scenario
 
 import (
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/runlog"
 	"lightcone/internal/analysis/unmodeled"
+	"lightcone/internal/input/document"
 )
 
 func (c *checker) notModeled() {

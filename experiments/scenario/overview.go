@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"lightcone/experiments/result"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/text/prose"
 	"lightcone/internal/text/readable"
 	"lightcone/models/fault"
 	"lightcone/protocols/kv"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 	"lightcone/sim/check"

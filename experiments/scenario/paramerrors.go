@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 )
 
 var (

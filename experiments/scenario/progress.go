@@ -1,6 +1,6 @@
 package scenario
 
-import "lightcone/protocols/meter"
+import "lightcone/internal/analysis/meter"
 
 // CheckProgress names the liveness check that the service makes progress when enough servers are healthy, and
 // ProgressAbout describes it.

@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/result"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // From 5 s on, only n4 can reach a majority. With Pre-Vote alone, it keeps hearing from the old leader, which can

@@ -8,12 +8,12 @@ import (
 	"strings"
 	"sync"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/grid"
-	"lightcone/experiments/internal/defaults"
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/input/document"
+	"lightcone/internal/input/grid"
+	"lightcone/internal/setup/defaults"
 	"lightcone/internal/setup/precedence"
 )
 

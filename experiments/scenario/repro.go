@@ -7,10 +7,10 @@ import (
 	"slices"
 	"sync"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/internal/origin"
 	"lightcone/experiments/result"
+	"lightcone/internal/input/document"
 	"lightcone/internal/release"
+	"lightcone/internal/release/origin"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )

@@ -8,8 +8,8 @@ import (
 	"github.com/invopop/jsonschema"
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/schematest"
+	"lightcone/internal/input/document"
+	"lightcone/internal/testkit/schematest"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )

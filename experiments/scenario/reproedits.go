@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"strings"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 	"lightcone/internal/search"
 	"lightcone/models/fault"
 	"lightcone/sim"
-	"lightcone/sim/amount"
 )
 
 // SavedEdits is the form in which a repro stores Edits.

@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"time"
 
-	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/render"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/draw/report"
 	"lightcone/internal/exercise/given"
 	"lightcone/sim"
 )

@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/render"
+	"lightcone/internal/draw/report"
 	"lightcone/sim"
 )
 

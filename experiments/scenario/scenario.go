@@ -3,13 +3,13 @@ package scenario
 import (
 	"github.com/invopop/jsonschema"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/grid"
-	"lightcone/experiments/report"
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/short"
 	"lightcone/internal/analysis/unmodeled"
+	"lightcone/internal/draw/report"
+	"lightcone/internal/input/document"
+	"lightcone/internal/input/grid"
 	"lightcone/internal/search"
 	"lightcone/models/network"
 	"lightcone/protocols/kv"
@@ -90,7 +90,7 @@ type Scenario struct {
 
 // System is implemented by the Params of a protocol that has its own scenario section, named after the protocol, which
 // replaces the keys protocol and nodes. A System has its own clients, which keep no history. Package
-// experiments/services implements it.
+// internal/systems/services implements it.
 type System interface {
 	// Describe adds the section to the scenario schema.
 	Describe(root *jsonschema.Schema)
@@ -111,7 +111,7 @@ type System interface {
 }
 
 // External is a System whose nodes are programs outside the simulator. Its runs are slow, and go on after the scenario's
-// duration so that the clients can finish. Package experiments/maelstrom implements it.
+// duration so that the clients can finish. Package internal/systems/maelstrom implements it.
 type External interface {
 	System
 	// Unrepeatable says why two runs of one seed may differ. It returns "" if they do not.
@@ -119,7 +119,7 @@ type External interface {
 }
 
 // Hosted is an External system whose nodes have host names and report a history. Its Lanes are those names, and its Books
-// are a [Driver]. Its Compose resolves the targets of faults. Package experiments/programs implements it.
+// are a [Driver]. Its Compose resolves the targets of faults. Package internal/systems/programs implements it.
 type Hosted interface {
 	External
 	// Roles returns the roles that its nodes can have.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/schematest"
+	"lightcone/internal/input/document"
+	"lightcone/internal/testkit/schematest"
 )
 
 // An independent validator agrees with ours on the schema, whichever value is substituted at each position.

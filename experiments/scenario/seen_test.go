@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/protocols/meter"
+	"lightcone/internal/analysis/meter"
 )
 
 // A paused client sends its requests late. Their latency counts from when they were due, and the client also sends the

@@ -11,12 +11,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	_ "lightcone/experiments/formula" // evaluates the closed forms
 	"lightcone/experiments/result"
+	_ "lightcone/internal/input/formula" // evaluates the closed forms
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/measure"
-	"lightcone/sim/simtest/long"
 )
 
 // runServed runs a scenario and returns its outcome.

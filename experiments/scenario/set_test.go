@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 )
 
 const plainScenario = "protocol: pingpong\nnodes: 2\nnetwork: {loss: 0.5, fifo: true}\nfaults:\n- {kind: crash, node: 0, at: 1s}\n"

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/analysis/meter"
 	"lightcone/models/clock"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )

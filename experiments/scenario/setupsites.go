@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/internal/setup/layout"
 	"lightcone/internal/text/prose"
 	"lightcone/internal/text/readable"

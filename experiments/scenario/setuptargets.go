@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/document"
-	"lightcone/internal/actions"
+	"lightcone/internal/input/actions"
+	"lightcone/internal/input/document"
 	"lightcone/internal/text/prose"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"

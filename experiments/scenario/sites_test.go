@@ -10,12 +10,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/input/document"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/mutants"
 	"lightcone/models/network"
 	"lightcone/protocols"
-	"lightcone/sim/simtest/long"
 )
 
 var stores = sync.OnceValue(func() *scenario.Catalog {

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/input/document"
 	"lightcone/protocols/declare"
 )
 

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 	"lightcone/internal/setup/precedence"
-	"lightcone/sim/amount"
 )
 
 // This file fits the scenario that a protocol's name stands for to the network and the size that the overrides give it.

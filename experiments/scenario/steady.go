@@ -6,8 +6,8 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/meter"
 	"lightcone/protocols/kv"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
 )
 

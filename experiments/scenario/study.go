@@ -12,10 +12,10 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/internal/accepted"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/datafile"
+	"lightcone/internal/input/document"
+	"lightcone/internal/studies/accepted"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )

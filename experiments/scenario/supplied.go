@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/input/document"
 )
 
 // completedByVary reads an invalid scenario again, with the first level of each varied key that it needs. It returns that

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/input/document"
 	"lightcone/sim"
 )
 

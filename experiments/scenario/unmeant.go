@@ -3,8 +3,8 @@ package scenario
 import (
 	"slices"
 
-	"lightcone/experiments/document"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/input/document"
 	"lightcone/internal/setup/precedence"
 )
 

@@ -14,12 +14,12 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols"
 	"lightcone/protocols/classics/chord"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // tried is a random scenario and the result of running it.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"lightcone/experiments"
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/protocols/declare"
 )
 

@@ -9,10 +9,10 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/scenariotest"
+	"lightcone/internal/testkit/long"
+	"lightcone/internal/testkit/scenariotest"
 	"lightcone/models/clock"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 const (

@@ -7,13 +7,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // Every planted bug is caught by one of its expected checks, and no check fails without the bug.

@@ -12,8 +12,8 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/result"
-	"lightcone/protocols/meter"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/testkit/long"
 )
 
 // A write takes a round trip to the leader, one to a follower, and that follower's write.

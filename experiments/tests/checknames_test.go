@@ -8,10 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/scenariotest"
-	"lightcone/protocols/meter"
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/sweep/runs"
+	"lightcone/internal/testkit/scenariotest"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )

@@ -13,8 +13,8 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/sweep/runs"
 	"lightcone/sim"
 )
 

@@ -9,10 +9,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/grid"
-	"lightcone/experiments/runs"
-	"lightcone/experiments/sweep"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/input/grid"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/runs"
+	"lightcone/internal/testkit/long"
 )
 
 // comparisonInput sweeps a scenario of testdata/comparisons. These sweeps once denied what their tables showed.

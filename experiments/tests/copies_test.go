@@ -11,12 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/batch"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/studies"
-	"lightcone/experiments/sweep"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/studies"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
+	"lightcone/internal/testkit/long"
 )
 
 // slowCopies lists the studies whose copies take seconds each to measure.

@@ -10,9 +10,9 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/studies"
-	"lightcone/experiments/sweep"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/studies"
+	"lightcone/internal/sweep"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )

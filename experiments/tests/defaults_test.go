@@ -11,7 +11,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
 	"lightcone/protocols/quorum"
 	"lightcone/sim"
 )

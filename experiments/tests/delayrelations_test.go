@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/sim/check"
-	"lightcone/sim/simtest/long"
 )
 
 // messagePath is the number of message delays from a request to its response, for one configuration of a store.

@@ -11,7 +11,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 const digestsFile = "testdata/digests.txt"

@@ -11,11 +11,11 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/scenariotest"
-	"lightcone/protocols/meter"
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/testkit/long"
+	"lightcone/internal/testkit/scenariotest"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/simtest/long"
 )
 
 func metricValue(t *testing.T, o *scenario.Outcome, name string) float64 {

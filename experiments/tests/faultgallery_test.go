@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/scenariotest"
-	"lightcone/experiments/studies"
+	"lightcone/internal/studies"
+	"lightcone/internal/testkit/scenariotest"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/trace"

@@ -11,10 +11,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/models/fault"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // The oracle of these tests is superposition: each fault holds during its own period, whatever other faults do. A node is down

@@ -12,9 +12,9 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/long"
 	"lightcone/models/fault"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // faultCases has a case for every kind of fault: its keys, and the other faults that it needs in order to show.

@@ -14,14 +14,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/insight"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
+	"lightcone/internal/systems/services/findings"
+	"lightcone/internal/testkit/long"
+	"lightcone/internal/testkit/svgtest"
 	"lightcone/internal/testkit/tier"
-	"lightcone/sim/simtest/long"
 	"lightcone/sim/trace"
-	"lightcone/sim/trace/svgtest"
 )
 
 // The long tier draws every study. The quick tier draws a sweep and two runs. With -short, for the race detector, the

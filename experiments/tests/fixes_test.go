@@ -7,12 +7,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt"
 	"lightcone/internal/search"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/declare"
-	"lightcone/sim/simtest/long"
 )
 
 // edit stands for a change to a protocol's code. It changes the parameters after a scenario or a swarm has set them.

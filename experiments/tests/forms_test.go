@@ -18,8 +18,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/availability"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/availability"
 	"lightcone/sim/check"
 )
 

@@ -7,11 +7,11 @@ import (
 	"unicode/utf8"
 
 	"lightcone/experiments"
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/scenariotest"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/input/document"
+	"lightcone/internal/sweep"
 	"lightcone/internal/testkit/mutants"
+	"lightcone/internal/testkit/scenariotest"
 )
 
 // FuzzScenario checks that Read never panics. It must return either problems with positions, or a scenario that matches

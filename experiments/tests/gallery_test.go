@@ -16,10 +16,10 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/studies"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/studies"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/runs"
 	"lightcone/sim"
 )
 

@@ -6,8 +6,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/grid"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/input/grid"
+	"lightcone/internal/sweep"
 )
 
 // The study expects the number of rounds that the Markov chain predicts, as long as the chain models the scenario.

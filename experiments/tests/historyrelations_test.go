@@ -15,10 +15,10 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 const historyDuration = 30 * time.Second

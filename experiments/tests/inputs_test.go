@@ -8,14 +8,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/batch"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/scenariotest"
-	"lightcone/experiments/sweep"
-	"lightcone/protocols/meter"
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
+	"lightcone/internal/testkit/long"
+	"lightcone/internal/testkit/scenariotest"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // input runs a scenario from testdata/inputs. These are realistic inputs that were once rejected or gave wrong results.

@@ -9,9 +9,9 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/result"
-	"lightcone/experiments/scenariotest"
-	"lightcone/experiments/sweep"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/sweep"
+	"lightcone/internal/testkit/long"
+	"lightcone/internal/testkit/scenariotest"
 )
 
 // wantMetric is the range in which a metric must lie, worked out from the times of the faults.

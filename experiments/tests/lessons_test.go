@@ -12,9 +12,9 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim/check"
-	"lightcone/sim/simtest/long"
 )
 
 // sweptLesson returns a finished sweep and its answer.

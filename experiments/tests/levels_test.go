@@ -14,11 +14,11 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/hunttest"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/quorum"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/simtest/long"
 )
 
 // twoSites has three replicas in each of two sites, and one client in dc2.

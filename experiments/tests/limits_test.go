@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
-	"lightcone/sim/simtest/long"
 )
 
 // TestHostile checks that hostile inputs are rejected without exhausting the stack or memory.

@@ -6,9 +6,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/runs"
-	"lightcone/experiments/sweep"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/runs"
+	"lightcone/internal/testkit/long"
 )
 
 // The scenarios in testdata/load put the built-in protocols under an ordinary load. Most state their own expectation.

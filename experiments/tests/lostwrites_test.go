@@ -13,11 +13,11 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/simtest/long"
 )
 
 func runOfStore(t *testing.T, store string, seed uint64, sets ...string) *scenario.Outcome {

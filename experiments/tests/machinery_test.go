@@ -9,10 +9,10 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
-	"lightcone/protocols/meter"
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/simtest/long"
 )
 
 // A strict primary without backups refuses writes, and so opens no session, but it still reads from its store.

@@ -12,9 +12,9 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/protocols/meter"
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/sweep/runs"
 	"lightcone/protocols/quorum"
 	"lightcone/sim"
 	"lightcone/sim/check"

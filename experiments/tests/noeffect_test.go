@@ -11,10 +11,10 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // planOf returns the first run of a starter, a staged example or a real system.

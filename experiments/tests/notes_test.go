@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/input/document"
 	"lightcone/sim"
 )
 

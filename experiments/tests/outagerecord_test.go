@@ -13,11 +13,11 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/outage"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/measure"
-	"lightcone/sim/simtest/long"
 )
 
 // storeRun is availabilityRun for a built-in store.

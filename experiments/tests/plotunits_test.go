@@ -7,7 +7,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // executeInline runs seed 1 of a scenario that is given as text.

@@ -7,11 +7,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/explore"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/scenariotest"
+	"lightcone/internal/hunt/explore"
+	"lightcone/internal/testkit/long"
+	"lightcone/internal/testkit/scenariotest"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // busyRaft has enough clients to saturate its leader, and sends each entry in a message of its own.

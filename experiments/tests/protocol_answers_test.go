@@ -10,17 +10,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/classics"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/scenariotest"
+	"lightcone/internal/studies/classics"
+	"lightcone/internal/testkit/declaretest"
+	"lightcone/internal/testkit/long"
+	"lightcone/internal/testkit/scenariotest"
 	"lightcone/protocols"
 	"lightcone/protocols/classics/kit"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/declare/declaretest"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/simtest/long"
 )
 
 // runProtocol runs seed 1 of a scenario, given as a file in testdata/protocols or as text.

@@ -13,9 +13,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/grid"
-	"lightcone/experiments/runs"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/input/grid"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/runs"
 )
 
 const (

@@ -10,11 +10,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/grid"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
+	"lightcone/internal/input/grid"
+	"lightcone/internal/sweep/runs"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim/measure"
-	"lightcone/sim/simtest/long"
 )
 
 // Two of 737 reads are stale, in different runs. The Poisson limits of that count are 0.033 and 0.98 %, and 1,600 seeds

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/document"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/input/document"
+	"lightcone/internal/sweep"
 )
 
 var update = flag.Bool("update", false, "write the expected files of testdata anew")

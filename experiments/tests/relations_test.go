@@ -13,11 +13,11 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/simtest/long"
 )
 
 // TestMetricRelations checks relations between runs that need no expected value. It finds the duration metrics by their

@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/swarm"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/hunt/swarm"
+	"lightcone/internal/sweep"
 	"lightcone/sim"
 )
 

@@ -11,9 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/input/document"
+	"lightcone/internal/sweep"
 )
 
 const (

@@ -7,11 +7,11 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/scenariotest"
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/testkit/long"
+	"lightcone/internal/testkit/scenariotest"
 	"lightcone/protocols/etcdraft"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // The service waits for the timeout of 200 ms, two ticks of 50 ms and the next write. That is within the clients'

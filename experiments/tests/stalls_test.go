@@ -11,13 +11,13 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/measure"
-	"lightcone/sim/simtest/long"
 )
 
 var stallingStores = []string{"raft", "etcdraft", "primary-backup", "quorum", "abd", "chain-replication"}

@@ -10,11 +10,11 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/simtest/long"
 )
 
 func runStarter(t *testing.T, protocol string, seed uint64, sets ...string) *scenario.Outcome {

@@ -11,13 +11,13 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/scenariotest"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/runs"
+	"lightcone/internal/testkit/long"
+	"lightcone/internal/testkit/scenariotest"
 	"lightcone/internal/testkit/tier"
-	"lightcone/protocols/meter"
-	"lightcone/sim/simtest/long"
 )
 
 // statisticsRun runs a scenario of testdata/statistics.

@@ -9,10 +9,10 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/kv"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // starterPlan plans the starter of a protocol.

@@ -6,9 +6,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/hunt"
+	"lightcone/internal/testkit/long"
 )
 
 // A study rejects unsupported changes to its scenario before running anything.

@@ -9,15 +9,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/grid"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/scenariotest"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/input/grid"
+	"lightcone/internal/sweep"
+	"lightcone/internal/testkit/long"
+	"lightcone/internal/testkit/scenariotest"
 	"lightcone/models/fault"
 	"lightcone/protocols"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // unexpected runs a study's sweep with the given settings, and returns the metrics that differ from their expected

@@ -12,10 +12,10 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/scenariotest"
-	"lightcone/experiments/studies"
-	"lightcone/experiments/sweep"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/studies"
+	"lightcone/internal/sweep"
+	"lightcone/internal/testkit/long"
+	"lightcone/internal/testkit/scenariotest"
 )
 
 func runOfSystem(t *testing.T, name string, sets ...string) *scenario.Outcome {

@@ -8,7 +8,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/scenariotest"
+	"lightcone/internal/testkit/scenariotest"
 	"lightcone/sim"
 )
 

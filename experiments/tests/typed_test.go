@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/document"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/input/document"
+	"lightcone/internal/sweep"
 )
 
 // spellings pairs scenarios as people type them with their canonical forms.

@@ -12,8 +12,8 @@ import (
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/search"
 	"lightcone/internal/text/prose"
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // This file draws a schedule. Time runs downward, and each goroutine that is involved has a lane.

@@ -16,7 +16,7 @@ import (
 	"lightcone/internal/host/guest"
 	"lightcone/internal/search"
 	"lightcone/internal/text/quote"
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // The real time that each step of explaining one failure may take on an idle machine. A replay of one seed gets

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"lightcone/internal/search"
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // This file turns the bugs into which package search groups a test's failures into what the report explains.

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"lightcone/internal/search"
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // This file reports the failures that no seed of the survey had, but that turn up while another is shrunk or measured.

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/host/build"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // repository is a Git repository with a module. Its parent folder is temporary too.

@@ -12,7 +12,7 @@ import (
 	"sync"
 
 	"lightcone/internal/search"
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // This file names a line of a program by its source text, which outlasts the edits that shift its number.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"lightcone/internal/text/prose"
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // BugsText lists groups of failures, a few lines for each. repro returns the file or the command that reproduces a bug, or "".

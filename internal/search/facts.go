@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // Fact is something that is true of a run, in words that other runs can share.

@@ -7,8 +7,8 @@ import (
 	"sort"
 	"strings"
 
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // Symptom is one way in which a run has failed. A run can have several, such as a lost write and a server that never recovers.

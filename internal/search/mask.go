@@ -6,7 +6,7 @@ import (
 	"sync"
 	"unicode"
 
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // Mask removes from a text what differs between runs and between edits. Numbers, durations, dates, addresses, random IDs and

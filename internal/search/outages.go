@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"lightcone/internal/search/shrink"
 	"lightcone/sim"
-	"lightcone/sim/shrink"
 )
 
 // Outages splits faults into outages, ordered by their start. An outage is a fault together with its repair.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/search/rerun"
 	"lightcone/sim"
-	"lightcone/sim/rerun"
 )
 
 // fake is a system whose outcomes come from a function.

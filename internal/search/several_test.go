@@ -15,8 +15,8 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/known"
 	"lightcone/internal/search/triage"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // plantedBug is a bug that a crash triggers with some chance.

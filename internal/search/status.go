@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // Status tracks the seeds of a search, so that another goroutine can report them, even while a run is stuck. The zero

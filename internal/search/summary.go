@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"lightcone/internal/text/readable"
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // Summary is a failure summary. Its fields are printed in this order, and any of them may be empty.

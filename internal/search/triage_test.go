@@ -13,9 +13,9 @@ import (
 
 	"lightcone/internal/search"
 	"lightcone/internal/search/known"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/mutants"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // store is a toy system with planted bugs. Any change to the faults changes all of its random choices, as in a real run.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // argument is a number as written, and its value.

@@ -5,8 +5,8 @@ import (
 	"math/big"
 	"testing"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // TestElementaryAgainstArbitraryPrecision checks every elementary function against its documented error bound.

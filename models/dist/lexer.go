@@ -6,8 +6,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"lightcone/sim/amount"
-	"lightcone/sim/spell"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/text/spell"
 )
 
 // token is one word of the text form.

@@ -3,7 +3,7 @@ package dist
 import (
 	"strings"
 
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // oneOf lists names for an error message, and suggests the one closest to got if any is close.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // ParseError is one error in the text of a distribution.

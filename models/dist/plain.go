@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/sim/amount"
+	"lightcone/internal/input/amount"
 )
 
 // Plain rewrites the numbers in a distribution's text as [Format] spells them: 10m for 10 minutes, 0.05 for 5%.

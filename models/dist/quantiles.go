@@ -9,8 +9,8 @@ import (
 	"sort"
 	"strconv"
 
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // Quantiles is a distribution defined by measured percentiles, such as those that a dashboard shows for a service or a

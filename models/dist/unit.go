@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/sim/amount"
+	"lightcone/internal/input/amount"
 )
 
 // Unit is the unit of the values in a distribution's text form.

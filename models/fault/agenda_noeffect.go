@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/internal/actions"
+	"lightcone/internal/input/actions"
 	"lightcone/sim"
 )
 

@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/models/sheet"
+	"lightcone/internal/input/sheet"
+	"lightcone/internal/search/shrink"
 	"lightcone/sim"
-	"lightcone/sim/shrink"
 )
 
 func planOfSpecs(t *testing.T, specs ...Spec) Plan {

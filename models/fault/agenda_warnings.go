@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/input/amount"
 	"lightcone/models/dist"
 	"lightcone/sim"
-	"lightcone/sim/amount"
 )
 
 // Notes returns warnings about faults that probably do not do what was intended: several nodes fail at the same

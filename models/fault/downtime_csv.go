@@ -9,10 +9,10 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/internal/actions"
-	"lightcone/models/sheet"
+	"lightcone/internal/input/actions"
+	"lightcone/internal/input/sheet"
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // TraceError describes an error in an outage trace: its position, the text found and the text expected.

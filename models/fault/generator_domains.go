@@ -6,8 +6,8 @@ import (
 	"iter"
 	"strings"
 
-	"lightcone/internal/actions"
-	"lightcone/internal/fnv1a"
+	"lightcone/internal/input/actions"
+	"lightcone/internal/stats/fnv1a"
 	"lightcone/models/dist"
 	"lightcone/sim"
 )

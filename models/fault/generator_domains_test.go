@@ -5,9 +5,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/models/dist"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // share returns up and down distributions for a fault that is active for a fraction q of the time and lasts mean

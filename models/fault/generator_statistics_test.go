@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // size returns the number of samples that a test should take.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/input/sheet"
 	"lightcone/internal/testkit/mutants"
 	"lightcone/models/dist"
-	"lightcone/models/sheet"
 	"lightcone/protocols/idle"
 	"lightcone/sim"
 )

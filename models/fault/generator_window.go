@@ -6,7 +6,7 @@ import (
 	"math"
 	"time"
 
-	"lightcone/internal/fnv1a"
+	"lightcone/internal/stats/fnv1a"
 	"lightcone/models/dist"
 	"lightcone/sim"
 )

@@ -7,10 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/models/dist"
 	"lightcone/protocols/idle"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // status is the state in which a plan leaves one node, under the engine's rules.

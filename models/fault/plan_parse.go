@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/internal/actions"
+	"lightcone/internal/input/actions"
 	"lightcone/sim"
 )
 

@@ -7,10 +7,10 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/models/dist"
 	"lightcone/models/network"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // sized is a message whose value is its size in bytes.

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"time"
 
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // The limits on a matrix file.

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/input/sheet"
 	"lightcone/internal/text/mismatch"
-	"lightcone/models/sheet"
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // withinRegion is the default round-trip time between two nodes in the same region.

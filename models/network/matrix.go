@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"time"
 
+	"lightcone/internal/text/spell"
 	"lightcone/models/dist"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // Matrix holds measured round-trip times between regions. It is immutable. The times are never computed from distances,

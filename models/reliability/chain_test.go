@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"gonum.org/v1/gonum/mat"
 
+	"lightcone/internal/testkit/long"
 	rel "lightcone/models/reliability"
-	"lightcone/sim/simtest/long"
 )
 
 // Two machines share one repair crew. The states are both up, one up and none up.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/models/reliability"
-	"lightcone/sim/simtest/long"
 )
 
 // randomDiagram returns the text of a random tree of blocks over n shared components. Every component has an MTTF and

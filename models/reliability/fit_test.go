@@ -8,9 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	rel "lightcone/models/reliability"
-	"lightcone/sim/simtest/long"
 )
 
 // draw samples n lifetimes from a distribution, censoring those that last beyond end.

@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"gonum.org/v1/gonum/stat/distuv"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/models/reliability"
-	"lightcone/sim/simtest/long"
 )
 
 const level = .95

@@ -17,8 +17,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	rel "lightcone/models/reliability"
-	"lightcone/sim/simtest/long"
 )
 
 // magnitudes returns numbers from a millionth to a million.

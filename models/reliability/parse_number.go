@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/sim/amount"
+	"lightcone/internal/input/amount"
 )
 
 // unitOf returns the length of a unit in hours.

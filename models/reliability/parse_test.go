@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/input/amount"
 	"lightcone/models/reliability"
-	"lightcone/sim/amount"
 )
 
 func TestParseReportsEverythingThatIsWrong(t *testing.T) {

@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/mutants"
 	"lightcone/models/reliability"
-	"lightcone/sim/simtest/long"
 )
 
 func parseTree(text string, o reliability.TreeOptions) (*reliability.FaultTree, error) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/models/sheet"
+	"lightcone/internal/input/sheet"
 )
 
 // Reading says how a table should be read.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode"
 
-	"lightcone/models/sheet"
-	"lightcone/sim/spell"
+	"lightcone/internal/input/sheet"
+	"lightcone/internal/text/spell"
 )
 
 const wantRequestRows = "one row for each request, or a load curve with only the columns time and rps (or set clients.column)"

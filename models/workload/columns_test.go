@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/models/sheet"
+	"lightcone/internal/input/sheet"
 	"lightcone/models/workload"
 )
 

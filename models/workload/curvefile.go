@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/models/sheet"
+	"lightcone/internal/input/sheet"
 )
 
 // MaxSteps is the maximum number of rows in a load curve.

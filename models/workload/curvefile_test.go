@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/input/sheet"
 	"lightcone/internal/testkit/mutants"
-	"lightcone/models/sheet"
 )
 
 // exports all describe 100, 0 and 1500 requests per second, for a minute each.

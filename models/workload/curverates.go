@@ -8,8 +8,8 @@ import (
 	"time"
 	"unicode"
 
-	"lightcone/models/sheet"
-	"lightcone/sim/amount"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/sheet"
 )
 
 // countWords name a number of requests, without saying in how much time.

@@ -7,11 +7,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/models/dist"
 	"lightcone/models/workload"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // queue is a station with several servers and one FIFO queue. It generates its own customers from a workload. The

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/models/sheet"
+	"lightcone/internal/input/sheet"
 	"lightcone/sim"
 )
 

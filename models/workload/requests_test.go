@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/input/sheet"
 	"lightcone/internal/testkit/mutants"
-	"lightcone/models/sheet"
 	"lightcone/models/workload"
 	"lightcone/sim"
 )

@@ -9,12 +9,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/etcdraft"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 const ms = time.Millisecond

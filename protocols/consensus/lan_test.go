@@ -6,10 +6,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // shortLogs is a LAN that drops all entries sent to n3 and higher, so those servers hear the leader but can never be

@@ -1,8 +1,8 @@
 package consensus
 
 import (
+	"lightcone/internal/search/abstract"
 	"lightcone/sim"
-	"lightcone/sim/abstract"
 )
 
 // State abstracts the state of a replicated log for guided hunts (declare.Instance.State). There are few distinct

@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/declaretest"
 	"lightcone/protocols/contention"
-	"lightcone/protocols/declare/declaretest"
 	"lightcone/sim"
 )
 

@@ -7,10 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/declaretest"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/declare/declaretest"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // queue is an M/M/1 queue at half load, computed by Lindley's recursion a hundred customers at a time. The unit of time

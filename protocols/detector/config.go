@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/internal/fnv1a"
 	"lightcone/internal/setup/periodic"
+	"lightcone/internal/stats/fnv1a"
 	"lightcone/sim"
 )
 

@@ -9,13 +9,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/models/clock"
 	"lightcone/models/dist"
 	"lightcone/models/network"
 	"lightcone/protocols/detector"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 const sampled = 1500

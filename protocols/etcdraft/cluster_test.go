@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/models/dist"
 	"lightcone/models/fault"
 	"lightcone/protocols/consensus"
@@ -19,7 +20,6 @@ import (
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 const ms = time.Millisecond

@@ -3,10 +3,10 @@ package etcdraft_test
 import (
 	"testing"
 
-	"lightcone/protocols/consensus/consensustest"
+	"lightcone/internal/testkit/consensustest"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/etcdraft"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // TestCourse runs the tests familiar from university Raft labs, as package raft does.

@@ -4,7 +4,7 @@ import (
 	etcd "go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
-	"lightcone/internal/fnv1a"
+	"lightcone/internal/stats/fnv1a"
 	"lightcone/protocols/consensus"
 )
 

@@ -7,10 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/generals"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 var orders = []generals.Order{generals.Retreat, generals.Attack}

@@ -7,10 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/gossip"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // A run takes little memory per node, even with its properties checked to the end. The test measures the live heap at

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/protocols/declare/declaretest"
+	"lightcone/internal/testkit/declaretest"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 )

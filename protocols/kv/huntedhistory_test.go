@@ -6,11 +6,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/property"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 // flawed is one server in memory.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 // stalling is a store on one node. After a restart with enough writes on its disk, it ignores some requests for ever.

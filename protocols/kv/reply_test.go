@@ -8,9 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // echo is a server that answers every request at once.

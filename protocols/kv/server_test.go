@@ -10,11 +10,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 // unreliable loses one message in ten, delays one in ten by up to 400 ms, and duplicates a share.

@@ -9,13 +9,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/models/network"
 	"lightcone/protocols/kv"
 	pb "lightcone/protocols/primarybackup"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 // The defaults of Config.

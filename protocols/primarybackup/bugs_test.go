@@ -8,11 +8,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/kv"
 	pb "lightcone/protocols/primarybackup"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/simtest/long"
 )
 
 // faultPlan generates the faults for a seed and a number of servers.

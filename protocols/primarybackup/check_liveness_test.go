@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/protocols/declare/declaretest"
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/testkit/declaretest"
 	"lightcone/protocols/kv"
-	"lightcone/protocols/meter"
 	pb "lightcone/protocols/primarybackup"
 	"lightcone/sim"
 )

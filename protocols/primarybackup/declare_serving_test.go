@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/protocols/declare/declaretest"
+	"lightcone/internal/testkit/declaretest"
 	pb "lightcone/protocols/primarybackup"
 	"lightcone/sim"
 )

@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/declaretest"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/declare/declaretest"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/primarybackup"
 	"lightcone/sim"

@@ -6,12 +6,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/models/dist"
 	"lightcone/models/fault"
 	"lightcone/models/network"
 	pb "lightcone/protocols/primarybackup"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // After a naive takeover, a backup's snapshot can extend beyond the new primary's log. The backup must adopt the

@@ -8,10 +8,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/kv"
 	pb "lightcone/protocols/primarybackup"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // answered watches the network for appends that get an OK response.

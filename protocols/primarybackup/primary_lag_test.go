@@ -8,9 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	pb "lightcone/protocols/primarybackup"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // A crash loses the writes that arrived during the last lag. For Poisson arrivals their number is Poisson, with mean

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/models/clock"
 	"lightcone/models/network"
 	"lightcone/protocols/kv"
@@ -15,7 +16,6 @@ import (
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 // runs is the number of seeds that a swarm tries.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	pb "lightcone/protocols/primarybackup"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // witnessed has three replicas and several witnesses.

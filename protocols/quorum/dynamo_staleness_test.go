@@ -10,12 +10,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/models/dist"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/quorum"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // trials is the number of write-read pairs in the comparisons with WARS. More trials make the comparisons more precise.

@@ -6,11 +6,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/quorum"
 	"lightcone/sim"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 const (

@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/protocols/consensus/consensustest"
+	"lightcone/internal/testkit/consensustest"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/raft"
-	"lightcone/sim/simtest/long"
 )
 
 // planted lists Raft's bugs with the cases that must find them, which shows that those cases can fail.

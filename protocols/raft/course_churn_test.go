@@ -3,11 +3,11 @@ package raft_test
 import (
 	"testing"
 
+	"lightcone/internal/testkit/consensustest"
+	"lightcone/internal/testkit/long"
 	"lightcone/models/clock"
-	"lightcone/protocols/consensus/consensustest"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // changing is a case in which clients keep working while servers crash, are cut off, are added and removed, and

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"lightcone/protocols/consensus/consensustest"
+	"lightcone/internal/testkit/consensustest"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
 )

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"lightcone/protocols/consensus/consensustest"
+	"lightcone/internal/testkit/consensustest"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/raft"
 	"lightcone/sim"

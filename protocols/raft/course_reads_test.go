@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"lightcone/internal/testkit/consensustest"
 	"lightcone/models/clock"
-	"lightcone/protocols/consensus/consensustest"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/raft"
 	"lightcone/sim"

@@ -3,10 +3,10 @@ package raft_test
 import (
 	"testing"
 
-	"lightcone/protocols/consensus/consensustest"
+	"lightcone/internal/testkit/consensustest"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // system adapts Raft to consensustest.System.

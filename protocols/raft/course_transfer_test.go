@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"lightcone/protocols/consensus/consensustest"
+	"lightcone/internal/testkit/consensustest"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/raft"
 )

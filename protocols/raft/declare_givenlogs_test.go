@@ -10,11 +10,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/exercise/given/raftlogs"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/mutants"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 func withLogs(logs []string, terms []int) *raft.Params {

@@ -7,10 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/analysis/meter"
+	"lightcone/internal/testkit/declaretest"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/declare/declaretest"
 	"lightcone/protocols/kv"
-	"lightcone/protocols/meter"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
 )

@@ -11,12 +11,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
 	"lightcone/sim/property"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 // tally is a replicated state machine whose leader proposes from a timer, and from Apply.

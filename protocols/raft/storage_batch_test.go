@@ -7,12 +7,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 // queuedDisk does one sync at a time.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/models/clock"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/kv"
@@ -15,7 +16,6 @@ import (
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 // settings lists the cluster configurations that the swarm tries.

@@ -9,8 +9,8 @@ import (
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // largeQueue returns a history of n queue operations from clients that send requests continuously. About 1% of the

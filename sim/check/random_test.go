@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strconv"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // trials returns the number of random histories that a test should try.

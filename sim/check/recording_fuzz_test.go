@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/mutants"
 	"lightcone/sim/check"
-	"lightcone/sim/simtest/long"
 )
 
 // A reader's total allocation is limited to an amount per input byte plus a fixed overhead.

@@ -9,7 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"lightcone/sim/notation"
+	"lightcone/internal/input/notation"
 )
 
 // asUTF8 converts the rows of a table from Windows-1252 if they are not UTF-8. Any other text stays as it is, since keys

@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/sim/check"
-	"lightcone/sim/simtest/long"
 )
 
 // This test compares the session checks with their definitions, applied pair by pair to small histories. The store's

@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/sim/clustertest"
-	"lightcone/sim/simtest/long"
 )
 
 // hurried is a test that has a fixed time left whenever it is asked.

@@ -7,9 +7,9 @@ import (
 
 	"lightcone/internal/host/program"
 	"lightcone/internal/search"
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/spell"
 )
 
 // This file describes a run, so that failing runs can be compared with passing ones.

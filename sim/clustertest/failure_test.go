@@ -27,12 +27,12 @@ import (
 
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/clustertest"
 	"lightcone/sim/clustertest/testdata/cgo"
-	"lightcone/sim/simtest/long"
 )
 
 func lockBoth(a, b *sync.Mutex) {

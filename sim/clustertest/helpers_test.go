@@ -13,9 +13,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
 	"lightcone/sim/clustertest"
-	"lightcone/sim/simtest/long"
 )
 
 type cluster = clustertest.Cluster

@@ -20,10 +20,10 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 	"lightcone/internal/search/harness"
+	"lightcone/internal/search/rerun"
 	"lightcone/internal/search/triage"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
-	"lightcone/sim/rerun"
 )
 
 // saveEvery is the real time between two saves of a hunt's state.

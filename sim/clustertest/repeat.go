@@ -11,8 +11,8 @@ import (
 	"lightcone/internal/files/outdir"
 	"lightcone/internal/host"
 	"lightcone/internal/search"
+	"lightcone/internal/search/rerun"
 	"lightcone/sim"
-	"lightcone/sim/rerun"
 )
 
 // This file checks that two runs of one job are the same, and reports those that are not.

@@ -16,9 +16,9 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 	"lightcone/internal/search/harness"
+	"lightcone/internal/search/shrink"
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/shrink"
-	"lightcone/sim/spell"
 )
 
 // effort says how much work a report puts into a failure.

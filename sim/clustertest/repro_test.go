@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim/clustertest"
-	"lightcone/sim/simtest/long"
 )
 
 // replayAs sets -sim.repro to a repro that belongs to a call of Run.

@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
 	"lightcone/sim/clustertest"
-	"lightcone/sim/simtest/long"
 )
 
 // edited returns a function that runs a version of a cluster, as if its code had been edited. A worker always executes the

@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/untimed"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
 	"lightcone/sim/explore"
-	"lightcone/sim/simtest/long"
 )
 
 // automaton is a random protocol for three nodes. Nodes 1 and 2 follow the same rules. A message only causes messages of

@@ -10,9 +10,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
 	"lightcone/sim/explore"
-	"lightcone/sim/simtest/long"
 )
 
 // juggler runs a random protocol for two nodes that shares, copies and overwrites slices and maps. Each incarnation has one

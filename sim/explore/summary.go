@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 	"lightcone/sim/trace"
 )
 

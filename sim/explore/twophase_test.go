@@ -18,9 +18,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
 	"lightcone/sim/explore"
-	"lightcone/sim/simtest/long"
 )
 
 // site is two-phase commit with the actions of TwoPhase (Gray and Lamport, Consensus on Transaction Commit, 2006). Node 0

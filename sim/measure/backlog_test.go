@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // queueFlow simulates a single server with mean service time 1 and returns its flow. The arrival rate may change during

@@ -8,12 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
 	"lightcone/sim/property"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 type stamped struct{ Stamp, Value int }

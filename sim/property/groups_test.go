@@ -7,12 +7,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
 	"lightcone/sim/property"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 // shardReplica is in a group of three. The group's first node counts, and sends the count to the others.

@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/models/fault"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // n0 streams numbered messages to n1, and writes to its disk before every third.

@@ -21,8 +21,8 @@ var searchFolders = []string{
 	"internal/text/progress",
 	"internal/search",
 	"sim/property",
-	"sim/rerun",
-	"sim/shrink",
+	"internal/search/rerun",
+	"internal/search/shrink",
 	"sim/simtest",
 }
 

@@ -10,8 +10,8 @@ import (
 
 	"lightcone/internal/search"
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // probeFinds returns the report of a hunt that must fail. The run of its repro must fail too.

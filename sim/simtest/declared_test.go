@@ -8,12 +8,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/adversary/declared"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols"
 	"lightcone/protocols/classics"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // smallCluster builds a protocol with its default parameters, and adds clients if it serves them.

@@ -6,10 +6,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/models/network"
 	"lightcone/sim"
 	"lightcone/sim/property"
-	"lightcone/sim/simtest/long"
 )
 
 // These tests are about bugs that a hunt finds without any option, and about their correct counterparts.

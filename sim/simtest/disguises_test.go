@@ -10,11 +10,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/published"
 	"lightcone/internal/testkit/tier"
 	"lightcone/models/network"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // A disguise changes a test in a way that cannot affect its bug, so it must not change the verdict of a hunt.

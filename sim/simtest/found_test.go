@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // TestMain redirects the diagrams of deliberately failing tests to a temporary directory, and removes it afterward.

@@ -14,11 +14,11 @@ import (
 	"lightcone/internal/search/adversary"
 	"lightcone/internal/search/adversary/kinds"
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
 	"lightcone/sim/property"
-	"lightcone/sim/simtest/long"
 )
 
 // groupMember serves while it hears from enough members of its group, including itself.

@@ -16,10 +16,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/text/quote"
 	"lightcone/sim"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 // inChild runs body as the whole test in another process, with four workers, and returns the output.

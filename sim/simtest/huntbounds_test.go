@@ -9,8 +9,8 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/adversary"
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // probeHeartbeats counts the heartbeats that arrive, and also has a timer that does nothing.

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // Beat is the message of a sensor.

@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // logWriter is a client on n0 that writes an entry every 100 ms, and replicas that exchange heartbeats. A replica compacts

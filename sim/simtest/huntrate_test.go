@@ -11,8 +11,8 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // failingAt returns a protocol that fails with one seed only, so that measuring its rate takes all the work that it may.

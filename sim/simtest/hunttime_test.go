@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/published"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // failover counts ticks, as libraries with a Tick method do. Node 0 leads and sends heartbeats. Node 1 promotes itself after

@@ -8,10 +8,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/models/network"
 	"lightcone/protocols/detector"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 func TestCertifierConfirmsTheBoundOnDelay(t *testing.T) {

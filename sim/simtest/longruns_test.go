@@ -11,8 +11,8 @@ import (
 
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/hunted"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // The tests of this file pass time on the fake clock of package synctest.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // testLibraries runs go test on testdata/libraries, and returns its output.

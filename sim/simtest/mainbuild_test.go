@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/host/build"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // userModule is the directory of a module whose packages a and b call Main, and fail if a dependency is broken.

@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"lightcone/internal/host/retest"
+	"lightcone/internal/search/rerun"
 	"lightcone/sim"
-	"lightcone/sim/rerun"
 )
 
 const adviceWithoutMain = `

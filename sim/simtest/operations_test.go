@@ -12,11 +12,11 @@ import (
 
 	"lightcone/internal/search/adversary"
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
 	"lightcone/sim/property"
-	"lightcone/sim/simtest/long"
 )
 
 // appender has a log that grows by itself. Its bug is that a compaction with a batch size of 1 stops the log for good.

@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/models/network"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // servedToys are done once n0 has had its request. With the bug, a restart violates the invariant.

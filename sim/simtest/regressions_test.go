@@ -14,10 +14,10 @@ import (
 
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/hunted"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/published"
 	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 func TestOnceMakesOnlyTheMinimizedRun(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/known"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // depositor sends one deposit, and applies those that it receives. The files in testdata/released depend on its runs.

@@ -9,8 +9,8 @@ import (
 
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/known"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // restartingLast restarts the last of some toys.

@@ -7,9 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // leakyStore is a store that loses its data after a dozen writes.

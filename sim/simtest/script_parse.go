@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/internal/actions"
+	"lightcone/internal/input/actions"
+	"lightcone/internal/input/amount"
 	"lightcone/sim"
-	"lightcone/sim/amount"
 )
 
 // parseAction parses a command that injects an action.

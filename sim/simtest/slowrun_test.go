@@ -11,12 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/text/progress"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
 	"lightcone/sim/property"
-	"lightcone/sim/simtest/long"
 )
 
 // The tests of this file pass time on the fake clock of package synctest.

@@ -10,11 +10,11 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/adversary"
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // tickingEcho sends a message at each tick, and may answer every message.

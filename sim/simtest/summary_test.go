@@ -13,10 +13,10 @@ import (
 
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/timeline"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // claimer has no Badge, notes or writes, like a freshly wrapped library. Its bug is that it grants every claim.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 type errorLog struct {

@@ -10,9 +10,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // numberStream sends some numbers from n0 to n1, which notes what the network has done to them.

@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/adversary/kinds"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // A needyNode serves only while it hears from enough nodes, including itself.

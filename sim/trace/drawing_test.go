@@ -11,8 +11,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"lightcone/internal/testkit/svgtest"
 	"lightcone/sim"
-	"lightcone/sim/trace/svgtest"
 )
 
 func draw(t testing.TB, tr *Trace, format string, o Options) string {

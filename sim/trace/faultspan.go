@@ -3,7 +3,7 @@ package trace
 import (
 	"strings"
 
-	"lightcone/internal/actions"
+	"lightcone/internal/input/actions"
 	"lightcone/sim"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // Limits on the diagram of a failure.

@@ -17,8 +17,8 @@ import (
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/browsertest"
 	"lightcone/sim"
-	"lightcone/sim/trace/browsertest"
 )
 
 func openBrowser(t *testing.T) context.Context { return browsertest.Start(t, 1440) }

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/internal/actions"
+	"lightcone/internal/input/actions"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"unicode"
 
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // weight says how much an event tells the reader of a diagram.

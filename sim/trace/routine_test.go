@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/svgtest"
 	"lightcone/sim"
-	"lightcone/sim/trace/svgtest"
 )
 
 // beating is a process of a small cluster. Every 10 ms, n0 sends n1 a numbered heartbeat, which n1 acknowledges. The

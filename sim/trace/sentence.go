@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"lightcone/internal/text/prose"
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // Sentence describes event i without its time, for example "n2 receives ping 4 from n1, sent 10.1ms earlier".

@@ -6,8 +6,8 @@ import (
 	"unicode/utf8"
 
 	"lightcone/internal/text/prose"
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // siteStyle is added when a diagram groups its lanes by site.

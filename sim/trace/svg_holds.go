@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"lightcone/internal/text/prose"
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // holdStyle is added when a diagram shows holds, blocks or held messages.

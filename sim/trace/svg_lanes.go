@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // drawBands draws each partition with its duration, darker on the lanes of the smaller side.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strconv"
 
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // legendItem is a symbol and its meaning.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // drawMarks draws the highlights of marked events, beneath everything else.

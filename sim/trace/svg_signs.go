@@ -5,7 +5,7 @@ import (
 
 	"lightcone/sim"
 
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // The width and height of a fault's symbol, and the distance between stacked symbols, in pixels.

@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 
 	"lightcone/internal/text/prose"
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // textLimit is the default number of events in a text diagram.

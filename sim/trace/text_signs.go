@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // The symbols of the text diagram, each one column wide.

@@ -4,7 +4,7 @@
 package main
 
 import (
-	"lightcone/experiments/page"
+	"lightcone/internal/web/engine"
 	"lightcone/protocols/etcdraft"
 )
 

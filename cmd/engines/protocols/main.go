@@ -6,8 +6,8 @@ package main
 import (
 	"slices"
 
-	"lightcone/experiments/page"
-	"lightcone/experiments/services"
+	"lightcone/internal/systems/services"
+	"lightcone/internal/web/engine"
 	"lightcone/protocols"
 	"lightcone/protocols/classics"
 	"lightcone/protocols/declare"

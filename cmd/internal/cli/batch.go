@@ -15,8 +15,8 @@ import (
 	"github.com/vbauerster/mpb/v8"
 	"github.com/vbauerster/mpb/v8/decor"
 
-	"lightcone/experiments/batch"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
 )
 
 // BatchJob describes a sweep or shard to execute.

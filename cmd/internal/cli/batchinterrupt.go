@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/batch"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
 	"lightcone/internal/text/prose"
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // Limits on the output of an interrupted sweep.

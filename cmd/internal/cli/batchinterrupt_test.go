@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/batch"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
 )
 
 // The seeds are printed without waiting for the runs in flight, since one of them may never end.

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
 	"lightcone/internal/text/quote"
 )
 

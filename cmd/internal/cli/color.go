@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/result"
-	tables "lightcone/experiments/runs"
+	tables "lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )

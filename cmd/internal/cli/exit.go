@@ -3,8 +3,8 @@ package cli
 import (
 	"os"
 
-	"lightcone/experiments/maelstrom"
-	"lightcone/experiments/programs"
+	"lightcone/internal/systems/maelstrom"
+	"lightcone/internal/systems/programs"
 	"lightcone/sim"
 )
 

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"lightcone/experiments/hunt"
+	"lightcone/internal/hunt"
 	"lightcone/internal/text/progress"
 )
 

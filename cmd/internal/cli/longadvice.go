@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/input/amount"
 	"lightcone/internal/setup/precedence"
-	"lightcone/sim/amount"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/runs"
 )
 
 // A Question is a run or a sweep as the user asked for it. Its methods suggest quicker commands, and open each one first, so

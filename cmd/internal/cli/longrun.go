@@ -5,8 +5,8 @@ import (
 	"io"
 	"time"
 
-	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/sweep/batch"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )

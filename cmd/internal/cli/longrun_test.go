@@ -11,11 +11,11 @@ import (
 
 	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/experiments"
-	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // pacedMonitor is a monitor whose output is a pipe, and whose clock the test moves.

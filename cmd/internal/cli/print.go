@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"strings"
 
-	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/draw/report"
 	"lightcone/internal/text/prose"
 )
 

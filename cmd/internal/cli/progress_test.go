@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/sweep/batch"
 	"lightcone/sim"
 )
 

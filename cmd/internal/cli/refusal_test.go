@@ -13,8 +13,8 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/internal/analysis/toolarge"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 func TestAllowanceIsTheTightestLimit(t *testing.T) {

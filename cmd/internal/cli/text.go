@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"time"
 
-	"lightcone/experiments/report"
 	"lightcone/experiments/result"
+	"lightcone/internal/draw/report"
 )
 
 // Number formats a value with up to five significant digits. It returns "" for NaN.

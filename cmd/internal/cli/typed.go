@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"lightcone/sim/amount"
+	"lightcone/internal/input/amount"
 )
 
 // typed is a flag value that accepts the ways people write numbers and durations: 1_000, 1e3, 010 for ten, 10min.

@@ -16,9 +16,9 @@ import (
 
 	"lightcone/cmd/command"
 	"lightcone/experiments"
-	"lightcone/experiments/chart"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/draw/chart"
+	"lightcone/internal/sweep/runs"
 	"lightcone/sim"
 )
 

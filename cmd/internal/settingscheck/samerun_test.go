@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
 	"lightcone/internal/testkit/tier"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // writtenFiles holds the scenarios and the data files of the tests in this file.
@@ -166,7 +166,7 @@ func TestShownFileKeepsItsShortFormsAndItsRun(t *testing.T) {
 }
 
 func TestShowPrintsAScenarioOfPrograms(t *testing.T) {
-	o := invoke("show", "../../../experiments/programs/testdata/assertions", "--duration", "2s")
+	o := invoke("show", "../../../internal/systems/programs/testdata/assertions", "--duration", "2s")
 	require.Zero(t, o.code, o.stderr)
 	assert.Contains(t, o.stdout, "duration: 2s")
 }

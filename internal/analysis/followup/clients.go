@@ -3,8 +3,8 @@ package followup
 import (
 	"maps"
 
+	"lightcone/internal/analysis/meter"
 	"lightcone/protocols/kv"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/input/amount"
 	"lightcone/internal/text/mismatch"
-	"lightcone/sim/amount"
 )
 
 // Goal is a bound on a metric, as the user wrote it.

@@ -3,8 +3,8 @@ package metrics
 import (
 	"slices"
 
+	"lightcone/internal/analysis/meter"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/meter"
 )
 
 // Kind is the sort of question that a goal on a metric asks. The model of a real system lists the kinds that it decides.

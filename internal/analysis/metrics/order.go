@@ -5,10 +5,10 @@ import (
 	"slices"
 	"sort"
 
-	"lightcone/experiments/runs"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/setup/precedence"
+	"lightcone/internal/sweep/runs"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/meter"
 )
 
 // Question is what a scenario asks. It refers to metrics by their ids, names or labels.

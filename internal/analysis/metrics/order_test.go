@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/protocols/meter"
+	"lightcone/internal/analysis/meter"
 )
 
 // means has each metric's mean at each point. A negative mean stands for a lower bound.

@@ -18,8 +18,8 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/analysis/meter"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/meter"
 )
 
 // The names that packages result and insight export.

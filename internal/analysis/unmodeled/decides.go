@@ -7,8 +7,8 @@ import (
 
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/input/amount"
 	"lightcone/internal/text/prose"
-	"lightcone/sim/amount"
 )
 
 // Decides is the key decides, with which the model of a real system limits the goals on which it gives a verdict.

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/input/amount"
 	"lightcone/internal/setup/layout"
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/amount"
 )
 
 // Gap is one entry of the key not-modeled.

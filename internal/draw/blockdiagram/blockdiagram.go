@@ -8,7 +8,7 @@ import (
 
 	"lightcone/internal/draw/svg"
 	"lightcone/internal/text/prose"
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // Block has the fields of reliability.Block, which this layer may not import.

@@ -3,8 +3,8 @@ package program
 import (
 	"slices"
 
-	"lightcone/internal/actions"
 	"lightcone/internal/host/kernel"
+	"lightcone/internal/input/actions"
 	"lightcone/sim"
 )
 

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // looseReport matches the start of a report that is not JSON, as when a map is printed with package fmt.

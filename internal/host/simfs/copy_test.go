@@ -5,8 +5,8 @@ package simfs
 import (
 	"testing"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // One file system gets random calls directly. Another gets them through copies, which are replaced from time to time, as

@@ -9,8 +9,8 @@ import (
 	"syscall"
 	"testing"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 func newWith(m Model, dirs ...string) *FS {

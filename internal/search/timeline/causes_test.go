@@ -12,7 +12,7 @@ import (
 	"lightcone/internal/search/timeline/testdata/isr"
 	"lightcone/internal/search/timeline/testdata/migrate"
 	"lightcone/internal/search/timeline/testdata/tso"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // errorLog collects the errors of a hunt that is meant to fail.

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"testing"
 
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // IsFull reports whether the full tier is selected.

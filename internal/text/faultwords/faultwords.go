@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
 // Teller describes faults and repairs in clauses, without a capital or a period. The zero value uses the present tense

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"testing"
 
-	"lightcone/internal/actions"
+	"lightcone/internal/input/actions"
 	"lightcone/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // Name returns the likeliest name with the smallest Damerau-Levenshtein distance from got. It returns "" if that

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"lightcone/internal/text/prose"
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // The time between two updates.

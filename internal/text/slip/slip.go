@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"lightcone/internal/text/nearest"
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // Edit replaces one word of the input. The zero value means that no correction is known.

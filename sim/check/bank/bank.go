@@ -6,11 +6,11 @@ import (
 	"math/big"
 	"slices"
 
+	"lightcone/internal/text/spell"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 	"lightcone/sim/check"
 	"lightcone/sim/check/jepsen"
-	"lightcone/sim/spell"
 )
 
 // Options configures a check.

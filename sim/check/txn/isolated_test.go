@@ -10,11 +10,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/testkit/long"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/explore"
 	"lightcone/sim/simtest"
-	"lightcone/sim/simtest/long"
 )
 
 type (

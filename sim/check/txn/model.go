@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // Model is a consistency model, under the name that Elle gives it. [Models] lists them all.

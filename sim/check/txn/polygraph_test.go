@@ -7,11 +7,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/sim/check"
 	"lightcone/sim/check/jepsen"
 	"lightcone/sim/check/txn"
-	"lightcone/sim/simtest/long"
 )
 
 // parallelSnapshot reports whether a commit order of a blind history can be completed under parallel snapshot isolation

@@ -6,9 +6,9 @@ import (
 	"sort"
 	"strings"
 
+	"lightcone/internal/text/spell"
 	"lightcone/sim/check"
 	"lightcone/sim/check/jepsen"
-	"lightcone/sim/spell"
 )
 
 // The names of the anomalies, other than those that nameOf gives to cycles.

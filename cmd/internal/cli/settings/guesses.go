@@ -14,9 +14,9 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/scenarios/aliases"
-	"lightcone/experiments/document"
-	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/input/document"
+	"lightcone/internal/input/grid"
 	"lightcone/internal/setup/precedence"
 )
 

@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/input/document"
 	"lightcone/internal/setup/precedence"
 	"lightcone/internal/text/prose"
 )

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/internal/testkit/mutants"
 )
 

@@ -13,12 +13,12 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/availability/blocks"
-	"lightcone/experiments/availability"
 	"lightcone/experiments/result"
+	"lightcone/internal/availability"
 	"lightcone/internal/files/resultdir"
+	"lightcone/internal/input/amount"
 	"lightcone/models/reliability"
 	"lightcone/sim"
-	"lightcone/sim/amount"
 )
 
 // Command returns the command availability.

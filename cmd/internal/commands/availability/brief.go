@@ -6,10 +6,10 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/availability/blocks"
-	"lightcone/experiments/availability"
+	"lightcone/internal/availability"
 	"lightcone/internal/text/readable"
+	"lightcone/internal/text/spell"
 	"lightcone/models/reliability"
-	"lightcone/sim/spell"
 )
 
 // reportBriefly prints the answer for a solved system, and the tables that the flags ask for. By default, that is the table of the

@@ -10,12 +10,12 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/availability/blocks"
-	"lightcone/experiments/availability"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
+	"lightcone/internal/availability"
+	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/readable"
+	"lightcone/internal/text/spell"
 	"lightcone/models/reliability"
-	"lightcone/sim/spell"
 )
 
 // maxPartsShown is the maximum number of components that are printed. --json and --out have all of them.

@@ -10,10 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt"
+	"lightcone/internal/sweep/runs"
 	"lightcone/sim"
 )
 

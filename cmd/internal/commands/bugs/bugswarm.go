@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/hunt"
+	"lightcone/internal/hunt"
 	"lightcone/internal/stats"
 )
 

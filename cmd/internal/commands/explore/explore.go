@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/explore"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/resultdir"
+	"lightcone/internal/hunt/explore"
+	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
 	search "lightcone/sim/explore"
 )

@@ -4,10 +4,10 @@ import (
 	"fmt"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/explore"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt/explore"
+	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
 	search "lightcone/sim/explore"
 )

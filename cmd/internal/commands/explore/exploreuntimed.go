@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/explore"
-	"lightcone/experiments/runs"
+	"lightcone/internal/hunt/explore"
+	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	search "lightcone/sim/explore"

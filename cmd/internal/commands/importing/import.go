@@ -13,8 +13,8 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/importing/infer"
 	"lightcone/cmd/internal/commands/importing/spans"
-	"lightcone/experiments/document"
 	"lightcone/experiments/result"
+	"lightcone/internal/input/document"
 )
 
 // Command returns the command import.

@@ -11,8 +11,8 @@ import (
 
 	"lightcone/cmd/internal/commands/importing/infer"
 	"lightcone/experiments/scenario"
-	"lightcone/protocols/services"
-	"lightcone/sim/amount"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/systems/services/model"
 )
 
 // importFlags holds the flags of the import command.

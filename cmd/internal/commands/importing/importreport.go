@@ -9,8 +9,8 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/importing/infer"
 	"lightcone/cmd/internal/commands/importing/spans"
-	"lightcone/experiments/document"
 	"lightcone/experiments/result"
+	"lightcone/internal/input/document"
 	"lightcone/internal/text/readable"
 )
 

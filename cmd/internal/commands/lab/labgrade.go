@@ -20,7 +20,7 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/lab/course"
-	"lightcone/sim/amount"
+	"lightcone/internal/input/amount"
 )
 
 // gradeOptions is the argument of the Python grader, notebooks/grading/batch.py.

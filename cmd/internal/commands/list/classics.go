@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/classics"
-	"lightcone/experiments/exam"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
+	"lightcone/internal/studies/classics"
+	"lightcone/internal/studies/classics/validation"
+	"lightcone/internal/sweep/runs"
 )
 
 // ClassicsCommand returns the command classics.

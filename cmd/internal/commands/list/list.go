@@ -10,10 +10,10 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/list/describe"
-	"lightcone/experiments/document"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
-	"lightcone/experiments/topics"
+	"lightcone/internal/input/document"
+	"lightcone/internal/studies/topics"
+	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 )

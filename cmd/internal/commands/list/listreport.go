@@ -9,7 +9,7 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/list/describe"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/topics"
+	"lightcone/internal/studies/topics"
 	"lightcone/internal/text/prose"
 )
 

@@ -16,8 +16,8 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/result"
-	"lightcone/experiments/site"
 	"lightcone/internal/files/resultdir"
+	"lightcone/internal/web/site"
 )
 
 // paging holds the flags of page and serve.

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/experiments/comparison"
-	"lightcone/experiments/grid"
+	"lightcone/internal/input/grid"
+	"lightcone/internal/sweep/comparison"
 )
 
 // plotting holds the flags of plot.

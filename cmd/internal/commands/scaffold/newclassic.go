@@ -7,8 +7,8 @@ import (
 	"path"
 	"strings"
 
-	"lightcone/experiments/classics"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/studies/classics"
 	papers "lightcone/protocols/classics"
 )
 

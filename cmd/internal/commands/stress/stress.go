@@ -15,13 +15,13 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/cmd/internal/commands/stress/services"
-	"lightcone/experiments/batch"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
 	"lightcone/internal/files/resultdir"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
 	"lightcone/internal/text/prose"
-	"lightcone/sim/amount"
 )
 
 // stressFlags holds the flags of stress.

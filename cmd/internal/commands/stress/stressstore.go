@@ -10,15 +10,15 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/stress/deployment"
-	"lightcone/experiments/batch"
-	"lightcone/experiments/document"
-	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/draw/report"
 	"lightcone/internal/files/resultdir"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 	"lightcone/internal/setup/precedence"
-	"lightcone/sim/amount"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
 )
 
 // stressStore finds what the deployments of a store survive. arg names the scenario s on the command line.

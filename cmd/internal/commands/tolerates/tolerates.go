@@ -17,8 +17,8 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/resultdir"
 	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/rerun"
 	"lightcone/sim"
-	"lightcone/sim/rerun"
 )
 
 // toleratesFlags holds the flags of tolerates.

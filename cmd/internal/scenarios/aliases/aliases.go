@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/input/document"
 )
 
 // Alias is a name that a scenario accepts.

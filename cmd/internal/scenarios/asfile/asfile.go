@@ -12,11 +12,11 @@ import (
 	"strings"
 	"testing/fstest"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/input/document"
+	"lightcone/internal/input/grid"
 	"lightcone/internal/setup/precedence"
+	"lightcone/internal/sweep"
 )
 
 // Text returns the text of a scenario with its overrides written in. With expanded, short forms are written in full. It is

@@ -10,10 +10,10 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/batch"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/release"
+	"lightcone/internal/sweep/batch"
 )
 
 // Format is the value of the format field in the plan of a hunt.

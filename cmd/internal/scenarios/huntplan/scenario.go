@@ -8,9 +8,9 @@ import (
 	"math"
 	"slices"
 
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt"
 	"lightcone/internal/search/known"
 	"lightcone/sim"
 )

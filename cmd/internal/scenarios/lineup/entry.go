@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"lightcone/cmd/internal/scenarios/aliases"
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 	"lightcone/internal/setup/precedence"
+	"lightcone/internal/sweep"
 	"lightcone/protocols/declare"
-	"lightcone/sim/amount"
 )
 
 // An entry is one column of a comparison: the starter of a protocol, or a scenario.

@@ -13,15 +13,15 @@ import (
 
 	"lightcone/cmd/internal/scenarios/aliases"
 	"lightcone/cmd/internal/scenarios/asfile"
-	"lightcone/experiments/document"
-	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
+	"lightcone/internal/input/grid"
 	"lightcone/internal/setup/precedence"
+	"lightcone/internal/sweep"
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
-	"lightcone/sim/amount"
 )
 
 // Request says what to compare.

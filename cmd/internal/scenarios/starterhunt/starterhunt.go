@@ -8,8 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 	"lightcone/internal/search/adversary"
 	"lightcone/internal/search/adversary/declared"
 	"lightcone/internal/search/adversary/kinds"
@@ -17,7 +18,6 @@ import (
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/amount"
 )
 
 // onRequest has the faults that a hunt leaves out by default. A protocol that declares nothing would allow them, and few

@@ -8,7 +8,7 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
-	"lightcone/experiments/figure"
+	"lightcone/internal/draw/figure"
 	"lightcone/internal/stats"
 )
 

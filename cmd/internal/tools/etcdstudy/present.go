@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"lightcone/experiments/figure"
+	"lightcone/internal/draw/figure"
 	"lightcone/models/reliability"
 )
 

@@ -13,7 +13,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"lightcone/experiments/hunt"
+	"lightcone/internal/hunt"
 	"lightcone/internal/search"
 	"lightcone/internal/search/pool"
 	"lightcone/models/reliability"

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"lightcone/experiments"
-	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt"
 )
 
 // programs is a scenario of whole programs, which is hunted as by lightcone hunt --keep-going.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/internal/text/prose"
 	"lightcone/internal/text/slip"
 )

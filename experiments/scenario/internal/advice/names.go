@@ -10,8 +10,8 @@ import (
 
 	"github.com/invopop/jsonschema"
 
-	"lightcone/experiments/document"
-	"lightcone/sim/spell"
+	"lightcone/internal/input/document"
+	"lightcone/internal/text/spell"
 )
 
 // Named is something that users name, with its description.

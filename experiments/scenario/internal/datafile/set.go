@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/models/sheet"
+	"lightcone/internal/input/sheet"
 )
 
 // MaxBytes is the maximum total size of the files in a Set.

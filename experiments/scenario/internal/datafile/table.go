@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
+	"lightcone/internal/input/sheet"
 	"lightcone/internal/text/mismatch"
 	"lightcone/models/fault"
-	"lightcone/models/sheet"
 	"lightcone/sim"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"lightcone/experiments/chart"
 	"lightcone/experiments/result"
+	"lightcone/internal/draw/chart"
 	"lightcone/internal/draw/fallback"
 	"lightcone/internal/stats"
 	"lightcone/internal/text/readable"

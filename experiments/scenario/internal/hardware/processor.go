@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/models/dist"
 	"lightcone/models/network"
 	"lightcone/protocols/kv"

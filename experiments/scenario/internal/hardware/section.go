@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/protocols/kv"
 )
 

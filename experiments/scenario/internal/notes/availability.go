@@ -7,8 +7,8 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/text/prose"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/measure"
 )

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/internal/actions"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/input/actions"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 	"lightcone/sim/check"

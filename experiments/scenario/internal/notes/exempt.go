@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/experiments/runs"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )

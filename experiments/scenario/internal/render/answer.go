@@ -1,8 +1,8 @@
 package render
 
 import (
-	"lightcone/experiments/report"
 	"lightcone/experiments/result"
+	"lightcone/internal/draw/report"
 	"lightcone/internal/exercise/given/answer"
 	"lightcone/internal/exercise/given/raftlogs"
 	"lightcone/sim"

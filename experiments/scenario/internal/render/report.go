@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/report"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
+	"lightcone/internal/draw/report"
+	"lightcone/internal/sweep/runs"
 )
 
 // Metrics returns the table of metrics, without empty columns. covered adds the period of a metric to its unit.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/invopop/jsonschema"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 	"lightcone/protocols/declare"
-	"lightcone/sim/amount"
 )
 
 // This file has the key aliases, with which a scenario accepts the names that a real system uses.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
-	"lightcone/sim/amount"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 )
 
 // This file has the rules with which an alias keeps its real meaning: as, means, follows and limits.

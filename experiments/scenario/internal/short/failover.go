@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/grid"
+	"lightcone/internal/input/document"
+	"lightcone/internal/input/grid"
 	"lightcone/internal/release"
 	"lightcone/protocols/declare"
 )

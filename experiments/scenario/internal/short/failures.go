@@ -9,8 +9,8 @@ import (
 
 	"github.com/invopop/jsonschema"
 
-	"lightcone/experiments/document"
-	"lightcone/sim/amount"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 )
 
 // failureLevels are the keys of failures. The first two are the levels of the domains that sites expands to.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/internal/text/slip"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/invopop/jsonschema"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 )
 
 // mainKeys lists the mappings that one value can stand for. The first row that matches the value applies.

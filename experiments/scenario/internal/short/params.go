@@ -10,10 +10,10 @@ import (
 
 	"github.com/invopop/jsonschema"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 	"lightcone/internal/release"
 	"lightcone/protocols/declare"
-	"lightcone/sim/amount"
 )
 
 // electionTimeout is the parameter that stands for all of Raft's timers.

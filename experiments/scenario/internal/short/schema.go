@@ -3,7 +3,7 @@ package short
 import (
 	"github.com/invopop/jsonschema"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 )
 
 // Allow makes the schema of a scenario accept the short forms, for editors. The scenario's own validation sees only their

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/internal/text/slip"
 	"lightcone/protocols/declare"
 )

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/grid"
+	"lightcone/internal/input/document"
+	"lightcone/internal/input/grid"
 	"lightcone/internal/release"
 )
 

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 	"lightcone/internal/release"
 	"lightcone/internal/setup/precedence"
 	"lightcone/protocols/declare"
-	"lightcone/sim/amount"
 )
 
 // timingPreset is the expansion of sync, partial or async. An override inside the network expands a preset at once, but some

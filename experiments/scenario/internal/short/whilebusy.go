@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 	"lightcone/internal/release"
-	"lightcone/sim/amount"
 )
 
 // A Step is a send or a delivery, by a node that then has a role.

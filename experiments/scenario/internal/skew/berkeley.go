@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"lightcone/experiments/result"
+	"lightcone/internal/input/amount"
 	"lightcone/internal/text/prose"
 	"lightcone/models/clock"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/amount"
 	"lightcone/sim/brief"
 )
 

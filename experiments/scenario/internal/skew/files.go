@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"lightcone/experiments/chart"
 	"lightcone/experiments/result"
+	"lightcone/internal/draw/chart"
 	"lightcone/internal/draw/fallback"
 	"lightcone/internal/text/readable"
 	"lightcone/sim"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
+	"lightcone/internal/sweep/runs"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/measure"

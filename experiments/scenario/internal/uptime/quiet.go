@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"lightcone/experiments/result"
-	"lightcone/models/rare"
+	"lightcone/internal/availability/rare"
 	"lightcone/sim"
 	"lightcone/sim/measure"
 )

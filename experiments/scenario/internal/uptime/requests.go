@@ -1,7 +1,7 @@
 package uptime
 
 import (
-	"lightcone/protocols/meter"
+	"lightcone/internal/analysis/meter"
 	"lightcone/sim/check"
 	"lightcone/sim/measure"
 )

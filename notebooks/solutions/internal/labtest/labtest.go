@@ -12,8 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/notebooks/checks/judge"
-	"lightcone/sim/simtest/long"
 )
 
 // Handout returns a file of the folder that students get. Tests run in the folder of the lab's solution.

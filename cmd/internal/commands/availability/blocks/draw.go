@@ -1,9 +1,9 @@
 package blocks
 
 import (
-	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/internal/draw/blockdiagram"
+	"lightcone/internal/input/document"
 )
 
 // drawing returns the block diagram of the chosen point as SVG.

@@ -6,14 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/availability"
-	"lightcone/experiments/document"
 	"lightcone/internal/analysis/goal"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/availability"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 	"lightcone/internal/text/readable"
+	"lightcone/internal/text/spell"
 	"lightcone/models/reliability"
-	"lightcone/sim/amount"
-	"lightcone/sim/spell"
 )
 
 // figures has the quantities that do not follow from the unavailability. A function returns nil if its figure is unknown.

@@ -7,14 +7,14 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/experiments/availability"
-	"lightcone/experiments/chart"
-	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/goal"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/availability"
+	"lightcone/internal/draw/chart"
 	"lightcone/internal/draw/fallback"
+	"lightcone/internal/draw/report"
 	"lightcone/models/reliability"
 )
 

@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/experiments/availability"
+	"lightcone/internal/availability"
+	"lightcone/internal/input/amount"
 	"lightcone/internal/text/prose"
-	"lightcone/sim/amount"
 )
 
 // Point is a diagram with one level of each factor.

@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
-	"lightcone/experiments/assumed"
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
+	"lightcone/internal/systems/services/assumed"
 	"lightcone/internal/text/quote"
 )
 

@@ -12,10 +12,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/commands/importing/spans"
-	"lightcone/experiments/assumed"
-	"lightcone/experiments/services"
+	"lightcone/internal/systems/services"
+	"lightcone/internal/systems/services/assumed"
+	"lightcone/internal/testkit/long"
 	"lightcone/models/dist"
-	"lightcone/sim/simtest/long"
 )
 
 // marks lists the marks of calls and services that stress would find.

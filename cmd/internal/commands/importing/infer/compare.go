@@ -5,9 +5,9 @@ import (
 	"math"
 	"time"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/services"
+	"lightcone/internal/input/document"
+	"lightcone/internal/systems/services"
 	"lightcone/sim"
 	"lightcone/sim/measure"
 )

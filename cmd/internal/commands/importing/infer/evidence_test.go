@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/commands/importing/spans"
-	"lightcone/experiments/assumed"
+	"lightcone/internal/systems/services/assumed"
 )
 
 var timings = regexp.MustCompile(`, merge: [^,}]+|\{to: |\}`)

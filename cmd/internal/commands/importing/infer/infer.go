@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"lightcone/cmd/internal/commands/importing/spans"
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 )
 
 // Infer builds a model from spans. It reorders and modifies the spans of the set.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"lightcone/cmd/internal/commands/importing/spans"
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 	"lightcone/internal/text/prose"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/protocols/services"
-	"lightcone/sim/spell"
+	"lightcone/internal/systems/services/model"
+	"lightcone/internal/text/spell"
 )
 
 // nameAll sorts services and endpoints, and gives them valid and unique names. Names that are valid already go first,

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
 )
 
 // minArrivals is the number of traces from which a rate is estimated.

@@ -13,9 +13,9 @@ import (
 	"lightcone/cmd/internal/commands/importing/spans"
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/services"
-	model "lightcone/protocols/services"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/systems/services"
+	model "lightcone/internal/systems/services/model"
+	"lightcone/internal/testkit/long"
 )
 
 // export runs a built-in system without its faults, and returns its spans and its record.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"lightcone/cmd/internal/commands/importing/spans"
-	"lightcone/protocols/services"
+	"lightcone/internal/systems/services/model"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"lightcone/experiments/assumed"
-	"lightcone/protocols/services"
+	"lightcone/internal/systems/services/assumed"
+	"lightcone/internal/systems/services/model"
 )
 
 // builder holds the state of Infer.

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/commands/importing/spans"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 var exportFolder = flag.String("traces", "", "a folder of real exports; each file with a single trace must reproduce its latency")

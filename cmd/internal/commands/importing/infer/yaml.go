@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/assumed"
-	"lightcone/experiments/document"
-	"lightcone/protocols/services"
+	"lightcone/internal/input/document"
+	"lightcone/internal/systems/services/assumed"
+	"lightcone/internal/systems/services/model"
 )
 
 // YAML returns the model as a commented scenario.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"lightcone/protocols/services"
+	"lightcone/internal/systems/services/model"
 )
 
 const (

@@ -17,8 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
 
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/mutants"
-	"lightcone/sim/simtest/long"
 )
 
 // Each export holds the same two spans: web serves GET /users/{id} for 9 ms, and calls PostgreSQL, which fails.

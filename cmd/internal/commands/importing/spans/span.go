@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/internal/fnv1a"
+	"lightcone/internal/stats/fnv1a"
 )
 
 // Span is one timed operation of a trace, reduced to what a model of the system needs. It has no pointers, so that

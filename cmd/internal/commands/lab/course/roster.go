@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"lightcone/models/sheet"
+	"lightcone/internal/input/sheet"
 )
 
 // MaxRosterBytes is the size limit of a class list.

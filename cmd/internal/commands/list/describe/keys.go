@@ -9,8 +9,8 @@ import (
 
 	"github.com/invopop/jsonschema"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/input/document"
 )
 
 // Key is a key of a scenario, or a parameter of a protocol.

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/topics"
+	"lightcone/internal/studies/topics"
+	"lightcone/internal/sweep/runs"
 	"lightcone/protocols/declare"
 )
 

@@ -2,9 +2,9 @@ package describe
 
 import (
 	"lightcone/cmd/internal/scenarios/aliases"
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/topics"
+	"lightcone/internal/input/document"
+	"lightcone/internal/studies/topics"
 )
 
 // System is the model of a real system.

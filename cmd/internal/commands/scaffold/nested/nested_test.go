@@ -12,7 +12,7 @@ import (
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/zip"
 
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/testkit/long"
 )
 
 // fixture is a directory with a host, a stand-in for lightcone, and a module proxy. The host requires v1.0.0 of a

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/report"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/draw/report"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )

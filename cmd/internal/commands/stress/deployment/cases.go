@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/input/amount"
 	"lightcone/internal/setup/layout"
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/amount"
 )
 
 // Kind is what happens in a case.

@@ -9,13 +9,13 @@ import (
 
 	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/experiments"
-	"lightcone/experiments/report"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/goal"
+	"lightcone/internal/draw/report"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
 
 // The tests in this file compare the answers of stress with what its clients get.

@@ -7,10 +7,10 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/models/reliability"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
 )
 

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"sort"
 
-	"lightcone/experiments/batch"
 	"lightcone/internal/setup/failures"
+	"lightcone/internal/sweep/batch"
 	"lightcone/models/reliability"
 )
 

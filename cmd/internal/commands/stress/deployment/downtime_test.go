@@ -11,12 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/setup/failures"
+	"lightcone/internal/sweep/batch"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/models/reliability"
-	"lightcone/sim/simtest/long"
 )
 
 const usualRates = "failures={server: 1h/90d, zone: 4h/2y, site: 8h/5y}"

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/experiments/availability"
-	"lightcone/experiments/report"
+	"lightcone/internal/availability"
+	"lightcone/internal/draw/report"
+	"lightcone/internal/input/amount"
 	"lightcone/internal/text/prose"
 	"lightcone/internal/text/readable"
-	"lightcone/sim/amount"
 )
 
 // lasting returns seconds in a unit that suits them.

@@ -3,7 +3,7 @@ package deployment
 import (
 	"cmp"
 
-	"lightcone/experiments/report"
+	"lightcone/internal/draw/report"
 	"lightcone/internal/draw/svg"
 )
 

@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/experiments/report"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/draw/report"
+	"lightcone/internal/sweep/runs"
 )
 
 // The names of the files.

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
-	"lightcone/sim/amount"
 )
 
 // This file defines the cases beyond clean, permanent losses: those of further.yaml, and the user's own.

@@ -8,10 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/batch"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/text/prose"
-	"lightcone/sim/simtest/long"
 )
 
 // harmlessCases also shows that a new case takes only YAML.

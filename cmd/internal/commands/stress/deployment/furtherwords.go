@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/goal"
+	"lightcone/internal/draw/report"
 	"lightcone/internal/text/prose"
 	"lightcone/internal/text/readable"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strconv"
 
-	"lightcone/experiments/document"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/unmodeled"
+	"lightcone/internal/input/document"
 	"lightcone/internal/text/prose"
 )
 

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/runs"
 	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/input/document"
+	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
-	"lightcone/protocols/meter"
 )
 
 // A criterion is a goal, ready to be judged at a point.

@@ -4,8 +4,8 @@ import (
 	"math"
 	"slices"
 
+	"lightcone/internal/analysis/meter"
 	"lightcone/models/reliability"
-	"lightcone/protocols/meter"
 )
 
 // Latency describes the reads or the writes of a site. The times are in ms, and are 0 if no operation succeeds. An operation

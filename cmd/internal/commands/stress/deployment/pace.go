@@ -4,10 +4,10 @@ import (
 	"math"
 	"time"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 	"lightcone/protocols/declare"
-	"lightcone/sim/amount"
 )
 
 // pace holds the times of a point's runs, which follow from the timeouts of the protocol and of the clients.

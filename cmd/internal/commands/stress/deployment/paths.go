@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/input/amount"
 	"lightcone/internal/setup/failures"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/amount"
 	"lightcone/sim/measure"
 )
 

@@ -9,12 +9,12 @@ import (
 
 	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/experiments"
-	"lightcone/experiments/batch"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/raft"
-	"lightcone/sim/simtest/long"
 )
 
 // The questions are public ones, and their answers are those of their sources. A round trip within a site takes 1 ms.

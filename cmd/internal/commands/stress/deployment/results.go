@@ -7,17 +7,17 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/batch"
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/goal"
+	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 	"lightcone/internal/setup/precedence"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
 	"lightcone/internal/text/prose"
 	"lightcone/models/reliability"
 	"lightcone/protocols/declare"
-	"lightcone/sim/amount"
 )
 
 // Results is the outcome of a test. It is also the JSON form.

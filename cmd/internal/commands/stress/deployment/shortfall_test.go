@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/input/document"
 )
 
 // drawnTrials returns runs in which each of fifty writes succeeds with some probability.

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/experiments/report"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/draw/report"
 	"lightcone/internal/text/prose"
 	"lightcone/internal/text/readable"
 )

@@ -13,10 +13,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/simtest/long"
 )
 
 // TestRandomLayoutsWithRandomTimers compares each verdict with the history of a much longer run, and the downtime per year with

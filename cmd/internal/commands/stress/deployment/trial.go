@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/experiments/batch"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/sweep/batch"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/measure"

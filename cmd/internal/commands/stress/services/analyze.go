@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"lightcone/experiments/batch"
 	"lightcone/experiments/result"
+	"lightcone/internal/sweep/batch"
 )
 
 // Results analyzes the records of the test's Task. run is the command that runs the baseline scenario.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/assumed"
 	"lightcone/experiments/scenario"
-	model "lightcone/protocols/services"
+	"lightcone/internal/systems/services/assumed"
+	model "lightcone/internal/systems/services/model"
 )
 
 // assumption is one open question about a system. The calls of one service to another are one question, even if

@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/assumed"
-	"lightcone/sim/simtest/long"
+	"lightcone/internal/systems/services/assumed"
+	"lightcone/internal/testkit/long"
 )
 
 const imported = `

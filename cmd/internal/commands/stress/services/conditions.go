@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/assumed"
-	"lightcone/experiments/document"
+	"lightcone/internal/input/document"
+	"lightcone/internal/systems/services/assumed"
 	"lightcone/internal/text/prose"
 )
 

@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"lightcone/experiments/runs"
+	"lightcone/internal/sweep/runs"
 	"lightcone/models/reliability"
 )
 

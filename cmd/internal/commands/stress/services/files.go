@@ -6,11 +6,11 @@ import (
 	"strconv"
 	"strings"
 
-	"lightcone/experiments/report"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/draw/fallback"
+	"lightcone/internal/draw/report"
+	"lightcone/internal/sweep/runs"
 )
 
 // ResultFiles returns the table, the plot, the report, and the baseline scenario with its data files.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/assumed"
+	"lightcone/internal/systems/services/assumed"
 )
 
 // findings returns the summary, the most telling sentences first.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/services"
+	"lightcone/internal/systems/services"
 )
 
 // New plans the stress test of a scenario. It runs the scenario a few times to do so.

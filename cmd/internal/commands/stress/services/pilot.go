@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/insight"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/services"
-	model "lightcone/protocols/services"
+	"lightcone/internal/input/document"
+	"lightcone/internal/systems/services"
+	"lightcone/internal/systems/services/findings"
+	model "lightcone/internal/systems/services/model"
 	"lightcone/sim"
 )
 

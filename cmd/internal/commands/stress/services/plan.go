@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
-	model "lightcone/protocols/services"
+	"lightcone/internal/input/document"
+	model "lightcone/internal/systems/services/model"
 )
 
 // during returns a case whose fault starts after the warm-up.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/experiments/chart"
+	"lightcone/internal/draw/chart"
 )
 
 // Limits that keep the plot readable.

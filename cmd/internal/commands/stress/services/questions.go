@@ -6,8 +6,8 @@ import (
 	"math"
 	"slices"
 
-	"lightcone/experiments/assumed"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
+	"lightcone/internal/systems/services/assumed"
 	"lightcone/internal/text/prose"
 )
 

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/runs"
-	"lightcone/experiments/sweep"
+	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/runs"
+	model "lightcone/internal/systems/services/model"
 	"lightcone/internal/text/quote"
-	model "lightcone/protocols/services"
 )
 
 // Results is the outcome of a stress test. Shares are between 0 and 1, and times are in seconds.

@@ -10,7 +10,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/services"
+	"lightcone/internal/systems/services"
 	"lightcone/models/workload"
 )
 

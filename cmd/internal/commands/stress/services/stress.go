@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	model "lightcone/protocols/services"
+	"lightcone/internal/input/document"
+	model "lightcone/internal/systems/services/model"
 )
 
 // Defaults of Options.

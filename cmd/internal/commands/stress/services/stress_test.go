@@ -12,12 +12,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/batch"
-	"lightcone/experiments/chart"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/services"
+	"lightcone/internal/draw/chart"
+	"lightcone/internal/sweep/batch"
+	"lightcone/internal/systems/services"
+	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"
-	"lightcone/sim/simtest/long"
 )
 
 var catalog, _ = scenario.NewCatalog([]declare.Protocol{services.Protocol()}, nil)

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/report"
 	"lightcone/experiments/result"
+	"lightcone/internal/draw/report"
 )
 
 // Method says what was measured, in one paragraph.

@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"lightcone/experiments/batch"
-	"lightcone/experiments/insight"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/services"
-	model "lightcone/protocols/services"
+	"lightcone/internal/sweep/batch"
+	"lightcone/internal/systems/services"
+	"lightcone/internal/systems/services/findings"
+	model "lightcone/internal/systems/services/model"
 	"lightcone/sim"
 )
 

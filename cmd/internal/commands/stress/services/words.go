@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/result"
+	"lightcone/internal/input/document"
 	"lightcone/internal/text/prose"
-	"lightcone/sim/spell"
+	"lightcone/internal/text/spell"
 )
 
 // oneLine makes a user's name safe to print on a terminal.

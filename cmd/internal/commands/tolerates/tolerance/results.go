@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/draw/report"
 	"lightcone/internal/text/prose"
 	"lightcone/sim/simtest"
 )

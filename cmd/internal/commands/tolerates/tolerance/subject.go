@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/input/document"
 	"lightcone/internal/search/adversary/declared"
 	"lightcone/internal/search/adversary/kinds"
+	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/sim"

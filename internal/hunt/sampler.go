@@ -1,0 +1,105 @@
+package hunt
+
+import (
+	"fmt"
+
+	"lightcone/internal/hunt/swarm"
+	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
+	"lightcone/sim"
+)
+
+// sampler makes the trials of a swarm. It is safe for concurrent use. All that it knows comes from runs with fixed seeds, so
+// that the shards of a hunt agree.
+type sampler struct {
+	space      *swarm.Space
+	profile    func() (*adversary.Profile, error)
+	maxEvents  uint64  // of each run
+	plainShare float64 // of the seeds
+}
+
+// plainShare returns the share of seeds that must run the scenario as written, which has the given number of events, for
+// those runs to be a good quarter of the work. A bug then costs a swarm at most about four times what it costs a plain hunt.
+func plainShare(events uint64) float64 {
+	// These are rough costs, in events.
+	const (
+		setup     = 500  // of any run
+		overrides = 3000 // to apply sampled settings
+		shorter   = 3    // a sampled run has this many times fewer events
+	)
+	plain := setup + events
+	sampled := setup + overrides + events/shorter
+	const plainWork, sampledWork = 2, 5
+	return float64(plainWork*sampled) / float64(plainWork*sampled+sampledWork*plain)
+}
+
+// isPlain reports whether a seed runs the scenario as written.
+func (s *sampler) isPlain(seed uint64) bool {
+	r := sim.NewRand(seed, sim.ForStudy, forLeads, 2)
+	return r.Bool(s.plainShare)
+}
+
+// plain returns the trial of a seed with the scenario as written. It lists no faults, since the run samples them anyway, and
+// sampling them twice would slow a short run down.
+func (s *sampler) plain(seed uint64) search.Trial {
+	with := s.space.Plain(seed)
+	return search.Trial{
+		Seed:      seed,
+		Settings:  settings{Settings: with, plain: true},
+		Until:     sim.Time(with.Scenario.Duration),
+		MaxEvents: s.maxEvents,
+	}
+}
+
+// trial returns the trial of some settings and a seed. style matters only if the settings call for the adversary.
+func (s *sampler) trial(with swarm.Settings, seed, style uint64) (t search.Trial, err error) {
+	if with.Attacked() {
+		var profile *adversary.Profile
+		if profile, err = s.profile(); err != nil {
+			return t, err
+		}
+		t, err = attacked(with, seed, &attack{profile, style})
+	} else {
+		t, err = aimed(with, seed)
+	}
+	t.MaxEvents = s.maxEvents
+	if err != nil {
+		err = fmt.Errorf("with %q: %w", with.Set(), err)
+	}
+	return t, err
+}
+
+// independent returns the trial of a seed that does not continue an earlier run.
+func (s *sampler) independent(seed uint64) (search.Trial, error) {
+	if s.isPlain(seed) {
+		return s.plain(seed), nil
+	}
+	return s.trial(s.space.Draw(seed), seed, seed)
+}
+
+// following returns a variation of an earlier run that reached a rare state. It either has settings close to that run's, or
+// continues from that state.
+func (s *sampler) following(l *lead, seed uint64) (t search.Trial, err error) {
+	r := sim.NewRand(seed, sim.ForStudy, forLeads, 1)
+	earlier := settingsOf(l.trial)
+	diverges := sim.Time(1)
+	if r.Bool(0.5) {
+		similar := earlier.Near(&r)
+		if r.IntN(3) > 0 { // the earlier seed keeps the clocks and most of the faults
+			seed = l.trial.Seed
+		}
+		t, err = s.trial(similar, seed, seed)
+	} else if t, err = near(l.trial, l.visit, &r); err != nil {
+		err = fmt.Errorf("with %q: %w", earlier.Set(), err)
+	} else {
+		diverges = l.visit.Time + 1
+	}
+	if err != nil {
+		return t, err
+	}
+	own := settingsOf(t)
+	own.diverges = diverges
+	t.Settings = own
+	t.MaxEvents = s.maxEvents
+	return t, nil
+}

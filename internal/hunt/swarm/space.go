@@ -1,0 +1,305 @@
+package swarm
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"lightcone/experiments/scenario"
+	"lightcone/internal/input/document"
+	"lightcone/internal/search/adversary"
+	"lightcone/protocols/declare"
+	"lightcone/sim"
+)
+
+// Space is the set of scenario variations that a swarm hunt samples from. It is safe for concurrent use.
+type Space struct {
+	scenario written
+	choices  []choice
+	promises []string // the protocol's guarantees in the unmodified scenario
+	notes    []string
+}
+
+// Settings is one variation of a scenario, sampled from a Space.
+type Settings struct {
+	Scenario *scenario.Scenario // the scenario with the settings applied
+
+	space  *Space
+	picks  []int    // the option picked for each choice
+	more   []string // see With
+	strain Strain   // of more; see Restore
+
+	attacked bool
+}
+
+// length is the index of the run length in Space.choices.
+const length = 1
+
+// New returns the space of a scenario. The error reports problems in the swarm section or in the protocol's features.
+func New(s *scenario.Scenario) (*Space, error) {
+	in, err := s.Declaration().Build(s.Params, s.NodeCount())
+	if err != nil {
+		return nil, err
+	}
+	w := writtenOf(s)
+	x := &Space{scenario: w, promises: in.Promises}
+	x.choices = slices.Concat([]choice{w.nodes(), w.length(in.Progress)}, w.environment(), w.clients(), w.faults(), w.programFaults(), w.features(), w.section(), w.machines())
+	x.choices = append(x.choices, w.attacks())
+	for _, c := range x.choices {
+		for i := range c.options {
+			if wrong := c.options[i].read(); len(wrong) > 0 && c.source == featured {
+				return nil, fmt.Errorf("swarm: a feature of %s:\n%w", s.Protocol, wrong.Sorted())
+			} else if len(wrong) > 0 {
+				c.options[i] = mild(1)
+			}
+		}
+	}
+	x.pin()
+	return x, x.sift()
+}
+
+// pin removes the options that would change a key fixed by a --set override. It also removes built-in and protocol
+// options that would change a key listed in the swarm section.
+func (x *Space) pin() {
+	for i := range x.choices {
+		c, pinned := &x.choices[i], x.scenario.held
+		if c.source == stated {
+			pinned = x.scenario.set
+		}
+		c.options = slices.DeleteFunc(c.options, func(o option) bool { return o.touches(x.scenario.Document(), pinned) })
+	}
+}
+
+// sift removes the options that the scenario rejects. A rejected option causes an error if it comes from the swarm
+// section, and a note if it comes from a feature.
+func (x *Space) sift() error {
+	var errs []error
+	for i := range x.choices {
+		var kept []option
+		for k, o := range x.choices[i].options {
+			err := x.refuses(i, k)
+			problems, _ := errors.AsType[document.Problems](err)
+			switch source := x.choices[i].source; {
+			case err == nil:
+				kept = append(kept, o)
+			case source == stated:
+				errs = append(errs, err)
+			case source == featured && len(problems) > 0:
+				x.notes = append(x.notes, fmt.Sprintf("no run has %s: %s: got %s, want %s", o.sets[0], problems[0].Path, problems[0].Got, problems[0].Want))
+			}
+		}
+		x.choices[i].options = kept
+	}
+	return document.Distinct(errs...)
+}
+
+// tries is the number of attempts to sample a valid combination of settings.
+const tries = 30
+
+// refuses returns the reason why the k-th option of the i-th choice is invalid, or nil. A declared option is valid if
+// it works either alone or in some sampled combination.
+func (x *Space) refuses(i, k int) error {
+	picks := x.AsWritten().picks
+	picks[i] = k
+	_, err := x.at(picks)
+	for n := uint64(0); err != nil && x.choices[i].source != derived && n < tries; n++ {
+		picks = x.picks(0, n, Mild)
+		picks[i] = k
+		if _, beside := x.at(picks); beside == nil {
+			return nil
+		}
+	}
+	return err
+}
+
+// Notes lists the protocol's features that no run uses, with the reasons.
+func (x *Space) Notes() []string { return x.notes }
+
+// AsWritten returns the settings of the unmodified scenario.
+func (x *Space) AsWritten() Settings {
+	return Settings{Scenario: x.scenario.Scenario, space: x, picks: slices.Repeat([]int{asWritten}, len(x.choices))}
+}
+
+// forSettings identifies the random stream for settings.
+const forSettings = 0x5a
+
+// strainOf returns how harsh a seed's settings may be. Out of every 32 seeds, one is limited to Mild and two to Harsh.
+// With handlers, only half as many are: those runs are the longest, and a hunt's plain runs check liveness too.
+func (x *Space) strainOf(seed uint64) Strain {
+	if seed%64 >= 32 && !x.scenario.IsExternal() {
+		return Stalling
+	}
+	switch seed % 32 {
+	case 2:
+		return Mild
+	case 8, 24:
+		return Harsh
+	}
+	return Stalling
+}
+
+// Draw samples the settings for a seed.
+func (x *Space) Draw(seed uint64) Settings {
+	strain := x.strainOf(seed)
+	for n := range uint64(tries) {
+		picks := x.picks(seed, n, strain)
+		if strain == Stalling {
+			x.scenario.narrowToFocus(x.choices, picks, seed)
+		}
+		if s, err := x.at(picks); err == nil {
+			return s
+		}
+	}
+	return x.AsWritten()
+}
+
+// DrawAttacked is like Draw, but prefers settings that call for the adversary.
+func (x *Space) DrawAttacked(seed uint64) Settings {
+	for n := range uint64(tries) {
+		if picks := x.picks(seed, n, Stalling); x.attacks(picks) {
+			if s, err := x.at(picks); err == nil {
+				return s
+			}
+		}
+	}
+	return x.Plain(seed)
+}
+
+// Plain returns the settings of the unmodified scenario. Only its swarm section is sampled, since that section may hold a
+// setting on which the protocol relies.
+func (x *Space) Plain(seed uint64) Settings {
+	if len(x.scenario.Swarm) == 0 {
+		return x.AsWritten()
+	}
+	for n := range uint64(tries) {
+		picks := x.picks(seed, n, Mild)
+		for i := range picks {
+			if x.choices[i].source != stated {
+				picks[i] = asWritten
+			}
+		}
+		if s, err := x.at(picks); err == nil {
+			return s
+		}
+	}
+	return x.Draw(seed)
+}
+
+// attacks reports whether one of the picked options calls for the adversary.
+func (x *Space) attacks(picks []int) bool {
+	for i, k := range picks {
+		if k != asWritten && x.choices[i].options[k].attack {
+			return true
+		}
+	}
+	return false
+}
+
+// picks samples an option for each choice. n is the number of the attempt.
+func (x *Space) picks(seed, n uint64, most Strain) []int {
+	picks, all := make([]int, len(x.choices)), sim.NewRand(seed, sim.ForStudy, forSettings)
+	// A run of programs costs too much to spend on few faults, and each added kind is often absent anyway.
+	quiet := all.Bool(0.5) && x.scenario.Hosts() == nil
+	// A restart discards connections, caches and subscriptions, and so hides the bugs that need those to become stale.
+	// With five kinds of restart, a run without any would be rare by chance.
+	keepsRunning := all.Bool(0.3)
+	for i := range picks {
+		if keepsRunning && x.choices[i].restarts {
+			picks[i] = asWritten
+			continue
+		}
+		attempt := n
+		if x.choices[i].source == stated && x.scenario.Hosts() != nil && n < tries/2 {
+			attempt = 0 // an added fault gives way to the user's settings, which would otherwise become rare
+		}
+		r := sim.NewRand(seed, sim.ForStudy, forSettings, attempt, uint64(i))
+		picks[i] = x.choices[i].draw(&r, most, quiet)
+	}
+	return picks
+}
+
+// at builds the settings that result from applying option picks[i] of each choice i. It returns an error if the
+// protocol would then no longer promise a guarantee that the scenario checks.
+func (x *Space) at(picks []int) (Settings, error) {
+	picks = slices.Clone(picks)
+	var overrides document.Overrides
+	sets := x.firstSets()
+	for _, set := range sets {
+		o, _ := document.ParseOverride(set) // the scenario has these values
+		overrides = append(overrides, o)
+	}
+	attacked := x.attacks(picks)
+	for i, k := range picks {
+		if attacked && x.choices[i].replaced {
+			picks[i] = asWritten
+		} else if k != asWritten {
+			o := &x.choices[i].options[k]
+			overrides, sets = append(overrides, o.overrides...), append(sets, o.sets...)
+		}
+	}
+	s, err := x.scenario.Overridden(overrides, sets)
+	if err == nil && s.Hosts() != nil {
+		_, err = s.DrawFaults(0) // the swarm section may leave too few nodes for an added partition
+	}
+	if err != nil || s.Checks == nil {
+		return Settings{Scenario: s, space: x, picks: picks, attacked: attacked}, err
+	}
+	in, err := s.Declaration().Build(s.Params, s.NodeCount())
+	for _, promise := range x.promises {
+		if err == nil && slices.Contains(s.Checks, promise) && !slices.Contains(in.Promises, promise) {
+			err = fmt.Errorf("swarm: with %q %s does not guarantee %s, which the scenario checks", sets, s.Protocol, promise)
+		}
+	}
+	return Settings{Scenario: s, space: x, picks: picks, attacked: attacked}, err
+}
+
+// firstSets returns the overrides that must precede the sampled ones.
+func (x *Space) firstSets() []string {
+	if x.scenario.gap { // otherwise later overrides would index the list as it was before the removal
+		return []string{"faults=" + x.scenario.Document().Get("faults").Flow()}
+	}
+	return nil
+}
+
+// Restore returns settings that were sampled earlier, given their Set and their Strain. The space may have changed since.
+func (x *Space) Restore(sets []string, strain Strain) (s Settings, err error) {
+	s = x.AsWritten()
+	s.more = sets
+	s.strain = strain
+	if len(sets) > 0 {
+		s.Scenario, err = s.Scenario.With(append(x.firstSets(), sets...)...)
+	}
+	return s, err
+}
+
+// Attacked reports whether the settings leave crashes, partitions and clock steps to the adversary.
+func (s Settings) Attacked() bool { return s.attacked }
+
+// WithAttack returns the settings with Attacked set. It completes [Space.Restore].
+func (s Settings) WithAttack() Settings {
+	s.attacked = true
+	return s
+}
+
+// Model returns what the adversary may do under the settings, to a protocol with the given assumptions. It returns nil if the
+// adversary may do nothing.
+func (s Settings) Model(assumes declare.Assumptions) *adversary.Model {
+	if s.Scenario.Duration == 0 || (written{Scenario: s.Scenario}).anyRigid() { // the swarm section may have done this
+		return nil
+	}
+	return s.space.scenario.model(assumes, s.Scenario)
+}
+
+// Unattacked returns the faults of a seed that the adversary does not replace, such as pauses and operator requests.
+func (s Settings) Unattacked(seed uint64) (sim.Schedule, error) {
+	rest := *s.Scenario
+	rest.Faults = slices.DeleteFunc(slices.Clone(rest.Faults), func(f scenario.Fault) bool {
+		// The adversary takes the whole budget, since it does not know of the other faults.
+		return isReplaced(f) || limitsFaulty(&rest) && f.Kind != "ask"
+	})
+	if limitsFaulty(&rest) {
+		rest.Domains = nil
+	}
+	plan, err := rest.DrawFaults(seed)
+	return plan.Schedule(), err
+}

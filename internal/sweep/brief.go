@@ -1,0 +1,143 @@
+package sweep
+
+import (
+	"slices"
+	"strings"
+
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/studies/accepted"
+	"lightcone/internal/sweep/effect"
+)
+
+// Brief is what a reader needs next to the table of a sweep's leading metrics.
+type Brief struct {
+	Choices []string `json:"choices,omitempty"` // see [scenario.Scenario.Choices]
+	Answer  string   `json:"answer,omitempty"`  // the main conclusion; "" if no one sentence has it
+	Caveats []string `json:"caveats,omitempty"` // the findings that change how the table must be read
+}
+
+// brief selects from the findings. comparison is nil unless the sweep is one.
+func (w *Swept) brief(comparison *Comparison) *Brief {
+	b := &Brief{Choices: w.Sweep.ofFirstPoints((*scenario.Scenario).Choices)}
+	if comparison != nil {
+		for i, choice := range b.Choices {
+			b.Choices[i] += w.Sweep.columnsWith(choice)
+		}
+	}
+	showsOutages := false
+	strongest := -1
+	for _, metric := range w.tabulated() {
+		showsOutages = showsOutages || noOutageIn[w.Table.Measures[metric].Name] != nil
+		t := w.telling(metric)
+		if len(t.points) == 0 {
+			continue
+		}
+		effects := effect.Of(w.Table, metric)
+		if strength := t.strength(effects); strength > strongest {
+			b.Answer = t.conclusion(effects)
+			strongest = strength
+		}
+		for _, text := range t.caveats(effects) {
+			if !slices.Contains(b.Caveats, text) {
+				b.Caveats = append(b.Caveats, text)
+			}
+		}
+	}
+	if comparison != nil {
+		b.Answer = comparison.answer
+		b.Caveats = append(b.Caveats, comparison.caveats...)
+	}
+	if answer := w.studyAnswer(); answer != "" {
+		b.Answer = answer
+	}
+	if key := w.Sweep.keyOutsideStudy(); key != "" {
+		b.Answer = strings.TrimSpace(b.Answer + " " + accepted.LeftOut(w.Sweep.Study.Name(), key))
+	}
+	if showsOutages {
+		b.Caveats = slices.Concat(b.Caveats, w.quorumGaps(), w.noOutage(false))
+	}
+	b.Caveats = slices.Concat(b.Caveats, w.untried(), w.missedPrecision(), w.unrecovered())
+	return b
+}
+
+// answeringStudy is a study that words the answer to its own question.
+type answeringStudy interface {
+	// Answer returns "" if the results do not support the study's wording, as can happen after overrides.
+	Answer(w *Swept) string
+}
+
+// studyAnswer returns the study's own answer, or "".
+func (w *Swept) studyAnswer() string {
+	if study, ok := w.Sweep.Study.(answeringStudy); ok && w.Sweep.keyOutsideStudy() == "" {
+		return study.Answer(w)
+	}
+	return ""
+}
+
+// tabulated returns the metrics in the sweep's default table: all if there are few, and otherwise those that lead.
+func (w *Swept) tabulated() []int {
+	if len(w.Table.Measures) <= mostImportant {
+		return w.order()
+	}
+	return w.leading()
+}
+
+// strength says how much there is to conclude about a metric: 2 if the runs show an effect, 1 if the means differ, and else 0.
+func (t *telling) strength(effects []effect.Effect) int {
+	switch {
+	case slices.ContainsFunc(effects, showsSomething):
+		return 2
+	case len(t.where(func(p int) bool { return t.means[p].Value != t.means[t.points[0]].Value })) > 0:
+		return 1
+	}
+	return 0
+}
+
+// conclusion returns the sentence on the metric's main factor. It returns "" if there is nothing to compare, or if each series
+// of a grid needs its own sentence.
+func (t *telling) conclusion(effects []effect.Effect) string {
+	if len(effects) == 0 || slices.ContainsFunc(effects, func(e effect.Effect) bool { return e.Crossing != nil }) {
+		return ""
+	}
+	sentences := t.variation(effects)
+	used := slices.DeleteFunc(slices.Clone(effects), func(e effect.Effect) bool { return e.Unused() })
+	if len(sentences) > 1 && len(used) > 0 && separately(used[0], true) != nil {
+		return ""
+	}
+	return result.Sentences(sentences)[0]
+}
+
+// caveats returns the sentences on what the metric's means hide.
+func (t *telling) caveats(effects []effect.Effect) []string {
+	var sentences []string
+	if collapses := effect.Collapses(t.w.Table, t.metric, effects); len(collapses) > 0 {
+		sentences = append(sentences, t.name+" "+t.collapse(collapses))
+	}
+	if lucky := t.where(func(p int) bool { return t.means[p].Value == 0 && t.w.rulesOutZero(t.metric, p) }); len(lucky) > 0 {
+		sentences = append(sentences, "these runs have no mistakes"+t.w.where(lucky)+", but "+noSafeTimeout)
+	}
+	sentences = result.Sentences(sentences)
+	if tails := t.w.tails(t.metric, t.means); tails != nil {
+		sentences = append(sentences, t.name+": "+strings.Join(tails, " "))
+	}
+	return sentences
+}
+
+// withoutIdleWarnings removes a warning about the tail of the latency if the sweep does not measure the tail, and makes it
+// routine if the tail is not in its table.
+func (w *Swept) withoutIdleWarnings(notes []caveats.Note) []caveats.Note {
+	i := slices.IndexFunc(notes, func(n caveats.Note) bool { return n.Topic == caveats.LatencyTail })
+	if i < 0 {
+		return notes
+	}
+	tails := w.find([]string{"latency_p99", "latency_p999", "latency_max"})
+	if len(tails) == 0 {
+		return slices.Delete(notes, i, i+1)
+	}
+	if !slices.ContainsFunc(w.tabulated(), func(metric int) bool { return slices.Contains(tails, metric) }) {
+		notes[i].Class = caveats.Routine
+	}
+	return notes
+}

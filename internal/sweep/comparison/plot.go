@@ -1,0 +1,72 @@
+package comparison
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"lightcone/internal/draw/figure"
+	"lightcone/internal/input/grid"
+	"lightcone/internal/sweep"
+)
+
+// Plot draws a plot of a sweep's results, including the expected values.
+func (r *Results) Plot(p grid.PlotSpec) (*figure.Figure, error) {
+	if r.Sweep == nil {
+		return nil, fmt.Errorf("experiments: %s holds one run, want the results of a sweep", r.Dir)
+	}
+	expected, err := r.expectations()
+	if err != nil {
+		return nil, err
+	}
+	return p.Figure(r.Sweep, expected)
+}
+
+// expectations reads the expectations from summary.json. It sets only the fields that a plot needs: Point, Measure,
+// Statistic, Bound, Expected and Source.
+func (r *Results) expectations() ([]grid.Expectation, error) {
+	name := filepath.Join(r.Dir, "summary.json")
+	data, err := os.ReadFile(name)
+	var sum sweep.Summary
+	if err == nil {
+		err = json.Unmarshal(data, &sum)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("experiments: %s is not a sweep's summary: %w", name, err)
+	}
+	points := map[string]int{}
+	for i, levels := range r.Sweep.Points {
+		var labels []string // as in grid.Point.Label
+		for f, level := range levels {
+			labels = append(labels, r.Sweep.Factors[f].Name+"="+r.Sweep.Factors[f].Levels[level].Label)
+		}
+		points[strings.Join(labels, ", ")] = i
+	}
+	var list []grid.Expectation
+	for _, e := range sum.Expectations {
+		point, ok := points[e.Point]
+		if !ok {
+			return nil, fmt.Errorf("experiments: %s: an expectation refers to the point %q, want a point in runs.csv", name, e.Point)
+		}
+		bound, err := parseBound(e.Bound)
+		if err != nil {
+			return nil, fmt.Errorf("experiments: %s: %w", name, err)
+		}
+		if e.Expected != nil {
+			list = append(list, grid.Expectation{Point: point, Measure: e.Measure, Statistic: e.Statistic, Bound: bound, Expected: *e.Expected, Source: e.Source})
+		}
+	}
+	return list, nil
+}
+
+// parseBound is the inverse of grid.Bound.String.
+func parseBound(s string) (grid.Bound, error) {
+	for _, b := range []grid.Bound{grid.Exactly, grid.AtMost, grid.AtLeast} {
+		if s == b.String() {
+			return b, nil
+		}
+	}
+	return 0, fmt.Errorf("bound is %q, want %q, %q or nothing", s, grid.AtMost.String(), grid.AtLeast.String())
+}

@@ -1,0 +1,121 @@
+package page
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"path"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"lightcone/experiments/scenario"
+	"lightcone/internal/input/document"
+	"lightcone/internal/input/sheet"
+)
+
+// Opened is the run that a set of files describes.
+type Opened struct {
+	Question
+	Version, Digest string // set for a repro
+}
+
+// downloaded matches the first line of a scenario that was downloaded from the page.
+var downloaded = regexp.MustCompile(`^# .* --seed (\d+)\s*\n`)
+
+// open reads files as the command does: one scenario or repro, and data files (CSV tables and Prometheus metrics). If
+// there are only data files, they are attached to the request's scenario.
+func (e Engine) open(q *Question) (*Opened, error) {
+	var main File
+	var errs []error
+	o := &Opened{Question: Question{Name: q.Name, Source: q.Source, Seed: q.Seed, Changes: q.Changes}}
+	for _, f := range q.Chosen {
+		decode := sheet.Decode
+		if isData(f.Name, "") {
+			decode = sheet.DecodeTable
+		}
+		switch text, err := decode(f.Data); {
+		case err != nil:
+			errs = append(errs, fmt.Errorf("%s: got %w", f.Name, err))
+		case isData(f.Name, text):
+			o.Files = append(o.Files, scenario.Attachment{Name: f.Name, Text: text})
+		case main.Name != "":
+			errs = append(errs, fmt.Errorf("%s: got this file as well as %s, want one scenario and its data files", f.Name, main.Name))
+		default:
+			main = File{f.Name, document.Decoded(f.Data)}
+		}
+	}
+	switch {
+	case errs != nil:
+		return nil, errors.Join(errs...)
+	case main.Name == "":
+		o.Files = besides(o.Files, q.Files)
+	case bytes.Contains(main.Data, []byte(`"lightcone repro `)):
+		return e.openRepro(main)
+	default:
+		o.Name, o.Source, o.Seed, o.Changes = scenario.NameOf(main.Name), string(main.Data), 1, nil
+		if m := downloaded.FindStringSubmatch(o.Source); m != nil {
+			if seed, err := strconv.ParseUint(m[1], 10, 64); err == nil {
+				o.Seed = seed
+			}
+		}
+	}
+	return o, nil
+}
+
+// metricsLine matches a line of Prometheus metrics that a scenario does not have.
+var metricsLine = regexp.MustCompile(`(?m)^(# TYPE \S|[^\s#]*_bucket[{"])`)
+
+// isData reports whether a file is a table or Prometheus metrics. A .txt file may also be a scenario.
+func isData(name, text string) bool {
+	ext := path.Ext(name)
+	return strings.EqualFold(ext, ".csv") || document.IsMetricsFile(name) && (ext != ".txt" || metricsLine.MatchString(text))
+}
+
+// besides returns the new files, plus the old files that they do not replace.
+func besides(files, old []scenario.Attachment) []scenario.Attachment {
+	for _, f := range old {
+		if !slices.ContainsFunc(files, func(g scenario.Attachment) bool { return g.Name == f.Name }) {
+			files = append(files, f)
+		}
+	}
+	return files
+}
+
+func (e Engine) openRepro(f File) (*Opened, error) {
+	r, err := e.Catalog.ReadRepro(f.Name, f.Data)
+	if err != nil {
+		return nil, err
+	}
+	var changes *Changes
+	if r.Edits != nil || len(r.Without) > 0 {
+		changes = &Changes{r.Edits, r.Without}
+	}
+	for _, m := range r.Drop {
+		r.Set = append(r.Set, fmt.Sprintf("network.drop[]=%q", m))
+	}
+	if len(r.Set) > 0 { // overrides survive later edits if they are written into the text
+		r.Source, err = e.sourceOfRun(r)
+	}
+	return &Opened{Question{Name: r.Scenario, Source: r.Source, Files: r.Files, Seed: r.Seed, Changes: changes}, r.Version, r.Digest}, err
+}
+
+// sourceOfRun returns the source of a repro with its overrides written in. It leaves out a sweep whose defaults would give
+// another run.
+func (e Engine) sourceOfRun(r *scenario.Repro) (string, error) {
+	rewritten := func(source string, sets ...string) (string, error) {
+		return e.Catalog.Rewritten(folderOf(r.Files), r.Scenario+".yaml", source, sets, false)
+	}
+	text, err := rewritten(r.Source, r.Set...)
+	saved, _ := e.Catalog.ReadSaved(r.Scenario, r.Source, r.Files, r.Set) // the run reports any problem
+	if err != nil || saved == nil || len(saved.Vary) == 0 {
+		return text, err
+	}
+	again, err := e.Catalog.ReadSaved(r.Scenario, text, r.Files, nil)
+	if err == nil && reflect.DeepEqual(again.Document().Plain(), saved.Document().Plain()) {
+		return text, nil
+	}
+	return rewritten(r.Source, append(slices.Clip(r.Set), "vary=null")...)
+}
