@@ -346,7 +346,7 @@ func briefTime(t sim.Time) time.Duration {
 func mainFinding(o *scenario.Outcome) string {
 	a := &o.Account
 	if record := services.RecordOf(o); record != nil {
-		if why := insight.Stuck(record); slices.Contains(a.Findings, why) {
+		if why := findings.Stuck(record); slices.Contains(a.Findings, why) {
 			return why
 		}
 	}

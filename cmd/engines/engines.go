@@ -4,9 +4,9 @@
 package engines
 
 import (
-	page "lightcone/internal/web/engine"
+	"lightcone/internal/web/engine"
 	"lightcone/protocols/declare"
 )
 
 // Main takes the place of command.Main in a browser.
-func Main(protocols ...declare.Protocol) { page.Main(protocols...) }
+func Main(protocols ...declare.Protocol) { engine.Main(protocols...) }

@@ -112,7 +112,7 @@ func requireCalm(t *testing.T, o *scenario.Outcome) {
 // abridge cuts the results of a services run down to fit a page. It keeps the metrics that the scenario names, the
 // graph and, if anything happens to the system, the timeline.
 func abridge(o *scenario.Outcome, files []result.File) []result.File {
-	eventful := o.Has(insight.RecoveredName)
+	eventful := o.Has(findings.RecoveredName)
 	o.Measures = slices.DeleteFunc(o.Measures, func(m result.Measure) bool {
 		return math.IsNaN(m.Expected) && !slices.Contains(o.Plan.Scenario.Measure, m.Name)
 	})

@@ -22,8 +22,8 @@ import (
 	"lightcone/models/reliability"
 )
 
-// findings returns the findings for a sweep's expectations, in report order.
-func findings(w *Swept) (list []grid.Finding) {
+// expectedFindings returns the findings for a sweep's expectations, in report order.
+func expectedFindings(w *Swept) (list []grid.Finding) {
 	for _, e := range w.Expectations {
 		list = append(list, e.Finding())
 	}
@@ -60,7 +60,7 @@ func TestExpectations(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			w, err := sweepOf(t, lossy+"expect: [{measure: pings per round, "+c.expect+"}]\n", o).Results(records)
 			require.NoError(t, err)
-			require.Equal(t, c.want, findings(w))
+			require.Equal(t, c.want, expectedFindings(w))
 		})
 	}
 }
@@ -96,7 +96,7 @@ func TestRunsWithoutChance(t *testing.T) {
 	for expect, want := range map[string]grid.Finding{"value: 1": grid.Agreed, "value: 1.01": grid.Contrary, "at-least: 1.01": grid.Contrary} {
 		s := sweepOf(t, certain+"expect: [{measure: pings per round, "+expect+"}]\n", Options{})
 		w := worked(t, s, 0)
-		require.Equal(t, []grid.Finding{want}, findings(w), expect)
+		require.Equal(t, []grid.Finding{want}, expectedFindings(w), expect)
 	}
 }
 
@@ -264,6 +264,6 @@ func TestEqualDurationsRefuteOnlyWhatTheyCan(t *testing.T) {
 func TestFormulaThatOnePointConfirmsMayAgreeAtAnother(t *testing.T) {
 	const text = `{protocol: kv, nodes: 1, duration: 3s, clients: 1, seeds: 3, vary: {network.latency: [%s"exponential(10ms)"]},
 expect: [{metric: latency_mean, value: 20ms, within: 5%%}]}`
-	require.Equal(t, []grid.Finding{grid.Undecidable}, findings(swept(t, fmt.Sprintf(text, ""), Options{})))
-	require.Equal(t, []grid.Finding{grid.Agreed, grid.Agreed}, findings(swept(t, fmt.Sprintf(text, `"uniform(9999us, 10001us)", `), Options{})))
+	require.Equal(t, []grid.Finding{grid.Undecidable}, expectedFindings(swept(t, fmt.Sprintf(text, ""), Options{})))
+	require.Equal(t, []grid.Finding{grid.Agreed, grid.Agreed}, expectedFindings(swept(t, fmt.Sprintf(text, `"uniform(9999us, 10001us)", `), Options{})))
 }

@@ -41,7 +41,7 @@ expect:
   - {measure: mean time to failure, value: 3600}
   - {measure: mean time to repair, value: 60}
 `, Options{})
-	require.Equal(t, []grid.Finding{grid.Agreed, grid.Agreed}, findings(w))
+	require.Equal(t, []grid.Finding{grid.Agreed, grid.Agreed}, expectedFindings(w))
 	e := w.Expectations[0].Value
 	require.Equal(t, 1500, e.N, "runs without a failure count for their time")
 	require.True(t, e.Low < 3600 && 3600 < e.High, "%+v", e)

@@ -12,7 +12,7 @@ import (
 // whyStuck explains why a system of services has not recovered after its faults ended. It returns "" for any other run.
 func whyStuck(o *scenario.Outcome) string {
 	if r := services.RecordOf(o); r != nil && faultsOver(r) && !stillRecurring(o.Plan.Scenario, r) {
-		return insight.Stuck(r)
+		return findings.Stuck(r)
 	}
 	return ""
 }

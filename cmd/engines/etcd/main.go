@@ -8,4 +8,4 @@ import (
 	"lightcone/protocols/etcdraft"
 )
 
-func main() { page.Main(etcdraft.Protocol()) }
+func main() { engine.Main(etcdraft.Protocol()) }

@@ -18,5 +18,5 @@ func main() {
 	for _, family := range classics.Families() {
 		all = append(all, family.Protocols...)
 	}
-	page.Main(services.Beside(all)...)
+	engine.Main(services.Beside(all)...)
 }

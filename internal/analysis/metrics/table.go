@@ -22,7 +22,7 @@ import (
 	"lightcone/protocols/declare"
 )
 
-// The names that packages result and insight export.
+// The names that packages result and findings export.
 const (
 	ByTime         = "availability by time"
 	ByProbes       = "availability by probes"

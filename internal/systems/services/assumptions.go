@@ -22,8 +22,8 @@ func marksOf(s *scenario.Scenario) marks {
 }
 
 // guessLimits reports whether a capacity follows from a number of workers that is only the importer's placeholder.
-func (list marks) guessLimits(c *insight.Capacity, system *model.System) bool {
-	if c.Rate == 0 || c.Limit == insight.RateLimited || c.Limit == insight.BulkheadFull {
+func (list marks) guessLimits(c *findings.Capacity, system *model.System) bool {
+	if c.Rate == 0 || c.Limit == findings.RateLimited || c.Limit == findings.BulkheadFull {
 		return false
 	}
 	bottleneck := system.Services[c.Service].Name

@@ -19,7 +19,7 @@ import (
 // namesCapacity reports whether a sweep uses any metric of the load test. A load test takes far longer than a short
 // run.
 func namesCapacity(s *scenario.Scenario, system *model.System) bool {
-	return slices.ContainsFunc(new(insight.Capacity).Measures(system), func(m result.Measure) bool {
+	return slices.ContainsFunc(new(findings.Capacity).Measures(system), func(m result.Measure) bool {
 		return runs.AnyRefersTo(s.Measure, m.Name) || s.Seeds != nil && runs.RefersTo(s.Seeds.Of, m.Name) ||
 			slices.ContainsFunc(s.Expect, func(e grid.Expect) bool { return runs.RefersTo(e.Measure, m.Name) }) ||
 			slices.ContainsFunc(s.Plot, func(p grid.PlotSpec) bool { return runs.AnyRefersTo(p.Metrics(), m.Name) })
@@ -28,15 +28,15 @@ func namesCapacity(s *scenario.Scenario, system *model.System) bool {
 
 // capacityOf runs the load test for a run that has clients. It returns the zero Capacity if there is no reliable
 // result.
-func capacityOf(o *scenario.Outcome, r *model.Record) insight.Capacity {
+func capacityOf(o *scenario.Outcome, r *model.Record) findings.Capacity {
 	clients := o.Plan.Scenario.Clients
 	w, err := clients.Workload.Model()
 	if err != nil || scenario.Failed(o.Verdict()) {
-		return insight.Capacity{}
+		return findings.Capacity{}
 	}
 	p := peakOf(clients, w, r)
 	if p.rate == 0 {
-		return insight.Capacity{}
+		return findings.Capacity{}
 	}
 	worst, overloaded := p.overloaded(r)
 	overloaded = overloaded && r.Faults == 0
@@ -46,20 +46,20 @@ func capacityOf(o *scenario.Outcome, r *model.Record) insight.Capacity {
 	c := t.capacity(readingOf(r, r.Faults > 0), r.Faults == 0 && len(r.System.Users.Surges) == 0 && r.System.Users.Curve == nil)
 	// Whether requests from several periodic clients collide at a mostly idle service depends on their phases.
 	if _, periodic := w.Arrivals.(workload.Constant); periodic && clients.Count > 1 && c.Rate > 0 && t.sustained.use[c.Service].taken < 0.5 {
-		return insight.Capacity{}
+		return findings.Capacity{}
 	}
 	c.Peak, c.Instances = p.rate, sizes
 	if len(b.faults) > 0 {
-		c.Faults = insight.LastingFaults
+		c.Faults = findings.LastingFaults
 	} else if r.Faults > 0 {
-		c.Faults = insight.WithoutFaults
+		c.Faults = findings.WithoutFaults
 	}
 	// Cross-check the load test against the run. If they differ by more than noise, as after a cold start, the test
 	// does not describe the run.
 	const noise = 1.12
 	switch h, closed := c.Headroom(), w.Arrivals == nil && clients.Requests() == nil; {
 	case overloaded && h > noise, closed && !overloaded && r.Faults == 0 && h < 1/noise:
-		return insight.Capacity{}
+		return findings.Capacity{}
 	case overloaded && h >= 1:
 		c.Rate = 0.99 * c.Peak
 	}

@@ -232,21 +232,21 @@ func (g *reading) collapsed() bool {
 }
 
 // capacity runs the load test. The caller fills in the peak load and the conditions of the test.
-func (t *loadTest) capacity(first *reading, steady bool) (c insight.Capacity) {
+func (t *loadTest) capacity(first *reading, steady bool) (c findings.Capacity) {
 	rate, above := t.search(first, steady)
 	if above == nil {
 		return c
 	}
 	c.Limit, c.Service = above.limit(t.idle)
 	switch sharp := c.Service >= 0 && t.confirm(rate); {
-	case !sharp && c.Limit == insight.TimesOut && !slices.ContainsFunc(first.Edges, shedsWhenLate):
+	case !sharp && c.Limit == findings.TimesOut && !slices.ContainsFunc(first.Edges, shedsWhenLate):
 		// Timeouts increase too gradually to mark a capacity limit, so look for the load at which a resource saturates.
 		again := loadTest{run: t.run, longest: t.longest, shortest: t.shortest, spent: t.spent, idle: slices.Repeat([]float64{1}, len(t.idle))}
 		c = again.capacity(first, steady)
 		c.EarlyTimeouts, t.sustained = true, again.sustained
 		return c
 	case !sharp || t.coldStart(above, c.Service):
-		return insight.Capacity{}
+		return findings.Capacity{}
 	}
 	c.Rate = rate
 	above.describe(&c)

@@ -139,7 +139,7 @@ func (b *runStats) Close(o *scenario.Outcome) error {
 	}
 	warnIfDead(o, r)
 	b.follow()
-	analysis := insight.Analyze(r)
+	analysis := findings.Analyze(r)
 	measures := analysis.Measures
 	if s := o.Plan.Scenario; len(s.Faults) > 0 || s.Domains != nil {
 		measures = analysis.MeasuresUnderFaults
@@ -152,11 +152,11 @@ func (b *runStats) Close(o *scenario.Outcome) error {
 	}
 	assumptions := marksOf(o.Plan.Scenario)
 	o.Account.Assumed = assumptions.note()
-	var capacity insight.Capacity
+	var capacity findings.Capacity
 	if s := o.Plan.Scenario; s.Clients != nil && !b.how.Preview && (!b.how.Lean || namesCapacity(cmp.Or(b.how.Sweep, s), r.System)) {
 		capacity = capacityOf(o, r)
 		if assumptions.guessLimits(&capacity, r.System) {
-			capacity = insight.Capacity{}
+			capacity = findings.Capacity{}
 		}
 		o.Measures = append(o.Measures, capacity.Measures(r.System)...)
 	}
@@ -172,7 +172,7 @@ func (b *runStats) Close(o *scenario.Outcome) error {
 		o.Account.Bottleneck = text
 	}
 	for _, m := range o.Measures {
-		o.Account.Tabled[m.Name] = ofService(m) && !insight.OfEntry(m.Name)
+		o.Account.Tabled[m.Name] = ofService(m) && !findings.OfEntry(m.Name)
 	}
 	if !b.Paths {
 		return nil

@@ -147,12 +147,12 @@ func (g *reading) excess(e int, idle []float64) (lost, allowed float64) {
 
 // limit returns how the system is saturated, and the bottleneck service. The limit is empty if the system is not
 // saturated, and the service is -1 if no service is the cause.
-func (g *reading) limit(idle []float64) (insight.Limit, int) {
+func (g *reading) limit(idle []float64) (findings.Limit, int) {
 	if s, demand := g.busiest(); demand >= fullyUsed {
 		if c := &g.total.Services[s]; c.Ended[model.Full]+c.Ended[model.Shed]+c.Ended[model.Late] > c.Arrived/100 {
-			return insight.Sheds, g.behind(s)
+			return findings.Sheds, g.behind(s)
 		}
-		return insight.QueueGrows, g.behind(s)
+		return findings.QueueGrows, g.behind(s)
 	}
 	// Errors propagate upstream with their root cause, so the edge to blame is the one furthest downstream.
 	worst := -1
@@ -162,35 +162,35 @@ func (g *reading) limit(idle []float64) (insight.Limit, int) {
 		}
 	}
 	if s, share := g.expired(); worst < 0 && share > tolerated {
-		return insight.Sheds, g.behind(s)
+		return findings.Sheds, g.behind(s)
 	}
 	if worst < 0 {
 		if users := &g.total.Users; significant(float64(users.Asked-users.Ended.All()), users.Asked) {
-			return insight.QueueGrows, -1 // at a network link, for example
+			return findings.QueueGrows, -1 // at a network link, for example
 		}
 		return "", -1
 	}
 	switch l, to := lossOf(&g.total.Edges[worst]), g.Edges[worst].To; {
 	case l.bulkhead >= l.shed && (l.bulkhead >= l.late || idle != nil && idle[worst] == 1):
-		return insight.BulkheadFull, g.behind(to)
+		return findings.BulkheadFull, g.behind(to)
 	case l.shed >= l.late || idle != nil && idle[worst] == 1:
 		refused := func(s int) float64 {
 			return float64(g.total.Services[s].Ended[model.Full] + g.total.Services[s].Ended[model.Shed])
 		}
 		s := g.most(to, refused)
 		if float64(2*g.total.Services[s].Limited) > refused(s) {
-			return insight.RateLimited, s
+			return findings.RateLimited, s
 		}
-		return insight.Sheds, g.behind(s)
+		return findings.Sheds, g.behind(s)
 	default:
 		if slices.ContainsFunc(g.Edges, func(e model.Edge) bool { return e.Call.Propagate }) && g.total.Edges[worst].Ended[model.Late] > 0 {
 			to = g.entryOf(to) // the time may have been spent upstream
 		}
 		s := g.most(to, g.wait)
 		if g.use[s].taken < 0.2 {
-			return insight.TimesOut, -1
+			return findings.TimesOut, -1
 		}
-		return insight.TimesOut, g.behind(s)
+		return findings.TimesOut, g.behind(s)
 	}
 }
 
@@ -279,7 +279,7 @@ func (g *reading) behind(s int) int {
 
 // describe fills in c.Hold and c.Waits, which say how long a request holds a worker at the bottleneck and why. g must
 // have been measured near the capacity limit.
-func (g *reading) describe(c *insight.Capacity) {
+func (g *reading) describe(c *findings.Capacity) {
 	counts, reserved := &g.total.Services[c.Service], 0.0
 	for _, l := range g.Loads[c.Service] {
 		reserved += l.Reserved

@@ -57,7 +57,7 @@ func TestPartsTogether(t *testing.T) {
 		"new instances have":                    {"a: {}, b: {own: 100ms, time: 1ms, " + grows + "}", "", "b: arrivals", 40},
 		"work is split among new instances":     {"a: {calls: [{to: b, each: true}]}, b: {split: true, time: 20ms, " + grows + "}", "", "b: working", 5},
 		"a caller that is back knows them":      {"a: {calls: [{to: b, each: true}]}, b: {time: 1ms, " + grows + "}", "{kind: crash, node: a, at: 950ms, for: 10ms}", "b: arrivals", 80},
-		"refusals are no good answers":          {"a: {queue: 0, time: 220ms}", "", insight.GoodMedianName, 222},
+		"refusals are no good answers":          {"a: {queue: 0, time: 220ms}", "", findings.GoodMedianName, 222},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.InDelta(t, c.want, valueOf(together(t, c.list, "warm-up=1001ms", "faults=["+c.fault+"]"), c.measure), 0.02*c.want)

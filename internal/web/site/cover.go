@@ -26,7 +26,7 @@ func newCover(catalog *scenario.Catalog) *cover {
 		partition = "faults[]={kind: partition, from: [0], to: [1, 2, 3, 4], at: 1s}"
 		end       = 1700 * time.Millisecond // after the second election
 	)
-	run, err := runOnPage(catalog, page.Question{
+	run, err := runOnPage(catalog, engine.Question{
 		Name:   welcomeName,
 		Source: string(welcome),
 		Seed:   seed,

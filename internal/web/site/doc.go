@@ -3,6 +3,6 @@
 // Most programs need not import this package.
 //
 // The page is the web directory, which needs no build step, plus the viewer from package trace. It runs scenarios in
-// engines (package page) that are compiled to WebAssembly, so building the page needs Go and the source. The user's own
+// engines (package engine) that are compiled to WebAssembly, so building the page needs Go and the source. The user's own
 // protocols and etcd's Raft have separate engines, and a browser fetches only the engines that it needs.
 package site

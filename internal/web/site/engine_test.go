@@ -14,7 +14,7 @@ import (
 )
 
 // answerOf returns an engine's answer to a request that must succeed.
-func answerOf[T any](t *testing.T, e page.Engine, q page.Question) (answer T) {
+func answerOf[T any](t *testing.T, e engine.Engine, q engine.Question) (answer T) {
 	t.Helper()
 	question, _ := json.Marshal(q)
 	text := e.Answer(question)
@@ -41,8 +41,8 @@ func TestDivergence(t *testing.T) {
 		"network.latency=4ms":                      {commit, 4e6, "in the first, that happens 6ms later."},
 		"faults[]={kind: crash, node: 1, at: 50s}": {string(welcome), 50e9, "In the second run, n1 crashes;"}, // beyond the short search
 	} {
-		q := page.Question{Verb: "diverge", Source: c.source, Seed: 1, Set: []string{"duration=60s"}, Other: other}
-		d := answerOf[page.Divergence](t, page.Engine{Catalog: builtIn()}, q)
+		q := engine.Question{Verb: "diverge", Source: c.source, Seed: 1, Set: []string{"duration=60s"}, Other: other}
+		d := answerOf[engine.Divergence](t, engine.Engine{Catalog: builtIn()}, q)
 		require.Equal(t, []any{c.at > 0, c.at}, []any{d.Found, d.At}, d.Says)
 		require.Contains(t, d.Says, c.says)
 	}
@@ -50,9 +50,9 @@ func TestDivergence(t *testing.T) {
 
 func TestOfferedBugs(t *testing.T) {
 	hunt := sourceOf(t, "raft-hunt")
-	offer := func(source string, sets ...string) (page.BugOffer, map[string]declare.Bug) {
-		q := page.Question{Verb: "bugs", Source: source, Set: sets, Hunts: map[string]string{"raft-hunt": hunt}}
-		o, byName := answerOf[page.BugOffer](t, page.Engine{Catalog: builtIn()}, q), map[string]declare.Bug{}
+	offer := func(source string, sets ...string) (engine.BugOffer, map[string]declare.Bug) {
+		q := engine.Question{Verb: "bugs", Source: source, Set: sets, Hunts: map[string]string{"raft-hunt": hunt}}
+		o, byName := answerOf[engine.BugOffer](t, engine.Engine{Catalog: builtIn()}, q), map[string]declare.Bug{}
 		for _, b := range o.Bugs {
 			byName[b.Name] = b
 		}
@@ -76,10 +76,10 @@ func TestOfferedBugs(t *testing.T) {
 // shrinkLog records the progress of shrinking.
 type shrinkLog struct {
 	runs      int
-	summaries []*page.Story
+	summaries []*engine.Story
 }
 
-func (l *shrinkLog) Shrinking(runs int, best *page.Story) {
+func (l *shrinkLog) Shrinking(runs int, best *engine.Story) {
 	if l.runs = runs; best != nil {
 		l.summaries = append(l.summaries, best)
 	}
@@ -89,25 +89,25 @@ func (l *shrinkLog) Shrinking(runs int, best *page.Story) {
 func TestEveryReproOfAHuntOpens(t *testing.T) {
 	for bug, changed := range map[string]string{"uncertain-aborts": `"edits"`, "asks-once": `"without": [` + "\n"} {
 		log := &shrinkLog{}
-		e := page.Engine{Catalog: builtIn(), Shrinking: log}
-		q := page.Question{Verb: "try", Name: "hunt", Source: sourceOf(t, "two-phase-commit-hunt"), Set: []string{"params.bug=" + bug}}
-		for q.Seed = 1; !answerOf[page.Trial](t, e, q).Fails; q.Seed++ {
+		e := engine.Engine{Catalog: builtIn(), Shrinking: log}
+		q := engine.Question{Verb: "try", Name: "hunt", Source: sourceOf(t, "two-phase-commit-hunt"), Set: []string{"params.bug=" + bug}}
+		for q.Seed = 1; !answerOf[engine.Trial](t, e, q).Fails; q.Seed++ {
 			require.Less(t, q.Seed, uint64(1000))
 		}
 		q.Verb = "shrink"
-		final := answerOf[page.Story](t, e, q)
+		final := answerOf[engine.Story](t, e, q)
 		require.Contains(t, final.Repro, changed)
 		require.Greater(t, len(log.summaries), 1)
 		require.Positive(t, log.runs)
 		require.Equal(t, final.Size, log.summaries[len(log.summaries)-1].Size)
-		require.Equal(t, final, answerOf[page.Story](t, page.Engine{Catalog: builtIn()}, q), "watching changes nothing")
+		require.Equal(t, final, answerOf[engine.Story](t, engine.Engine{Catalog: builtIn()}, q), "watching changes nothing")
 
 		for _, summary := range append(log.summaries, &final) {
 			var repro scenario.Repro
 			require.NoError(t, json.Unmarshal([]byte(summary.Repro), &repro))
-			opened := answerOf[page.Opened](t, e, page.Question{Verb: "open", Chosen: []page.File{{Name: "repro.json", Data: []byte(summary.Repro)}}})
+			opened := answerOf[engine.Opened](t, e, engine.Question{Verb: "open", Chosen: []engine.File{{Name: "repro.json", Data: []byte(summary.Repro)}}})
 			opened.Verb = "run"
-			run := answerOf[page.Run](t, e, opened.Question)
+			run := answerOf[engine.Run](t, e, opened.Question)
 			require.Equal(t, repro.Digest, run.Digest)
 			require.NotEqual(t, "pass", run.Verdict)
 		}
@@ -116,13 +116,13 @@ func TestEveryReproOfAHuntOpens(t *testing.T) {
 
 func TestOpenTellsMetricsFromScenarios(t *testing.T) {
 	const source = "services:\n  api:\n    time:\n      prometheus: |\n        x_seconds_bucket{le=\"1\"} 1\n"
-	chosen := []page.File{{Name: "mine.txt", Data: []byte(source)}}
+	chosen := []engine.File{{Name: "mine.txt", Data: []byte(source)}}
 	for name, text := range map[string]string{
 		"plain.txt": `x_seconds_bucket{le="1"} 1`, "quoted.txt": `{"x.seconds_bucket",le="1"} 1`, "summary.txt": "# TYPE x summary\n", "a.prom": "up 1", "a.om": "# EOF",
 	} {
-		chosen = append(chosen, page.File{Name: name, Data: []byte(text)})
+		chosen = append(chosen, engine.File{Name: name, Data: []byte(text)})
 	}
-	opened := answerOf[page.Opened](t, page.Engine{Catalog: builtIn()}, page.Question{Verb: "open", Chosen: chosen})
+	opened := answerOf[engine.Opened](t, engine.Engine{Catalog: builtIn()}, engine.Question{Verb: "open", Chosen: chosen})
 	require.Equal(t, source, opened.Source)
 	require.Len(t, opened.Files, 5)
 }
@@ -167,7 +167,7 @@ func TestOlderLinkKeepsItsRun(t *testing.T) {
 		Reading struct{ Source string }
 	}
 	open := func(source, version string) answer {
-		return answerOf[answer](t, page.Engine{Catalog: builtIn()}, page.Question{Verb: "run", Source: source, Seed: 2, SavedBy: version})
+		return answerOf[answer](t, engine.Engine{Catalog: builtIn()}, engine.Question{Verb: "run", Source: source, Seed: 2, SavedBy: version})
 	}
 	older := open(source, "0.9.0")
 	require.Equal(t, released, older.Digest)

@@ -109,7 +109,7 @@ func goIn(dir string, args ...string) (string, error) {
 	return strings.TrimSpace(string(out)), nil
 }
 
-// asEngine writes a build overlay that makes a program call page.Main instead of command.Main, and returns the
+// asEngine writes a build overlay that makes a program call engines.Main instead of command.Main, and returns the
 // overlay's file name. The program then links its own protocols but not the command.
 func asEngine(program, temp string) (string, error) {
 	listed, err := goIn(".", "list", "-f", "{{range .GoFiles}}{{$.Dir}}/{{.}}\n{{end}}", program)
@@ -129,7 +129,7 @@ func asEngine(program, temp string) (string, error) {
 	return overlay, os.WriteFile(overlay, data, 0o644)
 }
 
-// withPage returns the source of a Go file with package command replaced by package page.
+// withPage returns the source of a Go file with package command replaced by package engines.
 func withPage(name string) ([]byte, error) {
 	text, err := os.ReadFile(name)
 	if err != nil {

@@ -27,12 +27,12 @@ func TestFaultsAreToldInSentences(t *testing.T) {
 		"disk-lost, node: 1":                          "n1 lost everything on its disk",
 		"crash, node: leader":                         "crashed",
 	} {
-		question, _ := json.Marshal(page.Question{Verb: "run", Source: fmt.Sprintf(cluster, fault), Seed: 1})
+		question, _ := json.Marshal(engine.Question{Verb: "run", Source: fmt.Sprintf(cluster, fault), Seed: 1})
 		var run struct {
 			shownRun
 			Stage struct{ Strings []string }
 		}
-		require.NoError(t, json.Unmarshal(page.Engine{Catalog: builtIn()}.Answer(question), &run))
+		require.NoError(t, json.Unmarshal(engine.Engine{Catalog: builtIn()}.Answer(question), &run))
 		require.Empty(t, run.Error)
 		require.Contains(t, run.wholeNarration(), want)
 		require.NotRegexp(t, `“|omit |crash leader|slow n1|step clock|losing its disk`, fmt.Sprint(run.wholeNarration(), run.Stage.Strings), "in the narration or the diagram")
@@ -51,7 +51,7 @@ func TestRolesKeepTheirColorsAcrossRuns(t *testing.T) {
 						Shade int
 					}
 				}
-			}](t, page.Engine{Catalog: builtIn()}, page.Question{Verb: "run", Source: source, Seed: 1})
+			}](t, engine.Engine{Catalog: builtIn()}, engine.Question{Verb: "run", Source: source, Seed: 1})
 			for _, look := range run.Stage.Looks {
 				require.Contains(t, []string{"", look.Role}, roles[look.Shade])
 				roles[look.Shade] = look.Role
@@ -81,7 +81,7 @@ func TestFirstRunOfRaftWANIsOneSimulation(t *testing.T) {
 	require.NoError(t, err)
 	for _, seed := range []uint64{1, 7} {
 		simulations = 0
-		run := answerOf[shownRun](t, page.Engine{Catalog: catalog}, page.Question{Verb: "run", Source: sourceOf(t, "raft-wan"), Seed: seed})
+		run := answerOf[shownRun](t, engine.Engine{Catalog: catalog}, engine.Question{Verb: "run", Source: sourceOf(t, "raft-wan"), Seed: seed})
 		require.Equal(t, 1, simulations, "seed %d", seed)
 		require.Contains(t, run.narration(), "became leader")
 	}
@@ -97,13 +97,13 @@ func TestFirstRunOfServicesIsOneSimulation(t *testing.T) {
 	}
 	catalog, err := scenario.NewCatalog([]declare.Protocol{counted}, nil)
 	require.NoError(t, err)
-	count := func(q page.Question) int {
+	count := func(q engine.Question) int {
 		builds = 0
 		q.Source, q.Seed = sourceOf(t, "dead-or-slow"), 1
-		answerOf[struct{}](t, page.Engine{Catalog: catalog}, q)
+		answerOf[struct{}](t, engine.Engine{Catalog: catalog}, q)
 		return builds
 	}
-	one := count(page.Question{Verb: "try"})
-	require.Equal(t, one, count(page.Question{Verb: "run"}))
-	require.Greater(t, count(page.Question{Verb: "run", LoadTest: true}), one)
+	one := count(engine.Question{Verb: "try"})
+	require.Equal(t, one, count(engine.Question{Verb: "run"}))
+	require.Greater(t, count(engine.Question{Verb: "run", LoadTest: true}), one)
 }

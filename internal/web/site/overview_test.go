@@ -15,10 +15,10 @@ import (
 	"lightcone/sim/measure"
 )
 
-func ownRun(t *testing.T, source string, sets ...string) page.Run {
+func ownRun(t *testing.T, source string, sets ...string) engine.Run {
 	t.Helper()
-	q := page.Question{Verb: "run", Name: "mine", Source: source, Set: sets, Seed: 1}
-	return answerOf[page.Run](t, page.Engine{Catalog: builtIn()}, q)
+	q := engine.Question{Verb: "run", Name: "mine", Source: source, Set: sets, Seed: 1}
+	return answerOf[engine.Run](t, engine.Engine{Catalog: builtIn()}, q)
 }
 
 func TestBlockDiagramsAndTheirFormulas(t *testing.T) {
@@ -62,14 +62,14 @@ func TestCrashOutlastsRandomRepairs(t *testing.T) {
 		crash  = sim.Time(54 * 24 * time.Hour)
 		middle = end / 2
 	)
-	q := page.Question{
+	q := engine.Question{
 		Verb:   "run",
 		Source: sourceOf(t, "series-parallel"),
 		Set:    []string{fmt.Sprintf("faults[]={kind: crash, nodes: [3], at: %v}", crash)},
 		Seed:   1,
 		At:     new(middle),
 	}
-	view := answerOf[page.Run](t, page.Engine{Catalog: builtIn()}, q).Overview.Availability
+	view := answerOf[engine.Run](t, engine.Engine{Catalog: builtIn()}, q).Overview.Availability
 
 	n3 := view.Components[3]
 	require.Equal(t, "n3", n3.Name)

@@ -20,8 +20,8 @@ import (
 // shownRun is the part of the engine's answer that the state view and the narration use.
 type shownRun struct {
 	Error, Headline, Digest string
-	Reading                 page.Reading
-	Moment                  page.Moment
+	Reading                 engine.Reading
+	Moment                  engine.Moment
 	Scene                   struct {
 		Lines []struct {
 			At   sim.Time
@@ -39,13 +39,13 @@ type shownRun struct {
 	}
 }
 
-func show(t *testing.T, q page.Question) (r shownRun) {
+func show(t *testing.T, q engine.Question) (r shownRun) {
 	t.Helper()
 	catalog, err := scenario.NewCatalog([]declare.Protocol{raft.Protocol(), quorum.Protocol(), multipaxos.Protocol(), careless()}, nil)
 	require.NoError(t, err)
 	q.Verb, q.Seed = "run", 1
 	question, _ := json.Marshal(q)
-	require.NoError(t, json.Unmarshal(page.Engine{Catalog: catalog}.Answer(question), &r))
+	require.NoError(t, json.Unmarshal(engine.Engine{Catalog: catalog}.Answer(question), &r))
 	require.Empty(t, r.Error)
 	return r
 }
@@ -65,11 +65,11 @@ func (r shownRun) then(t *testing.T, format string, args ...any) shownRun {
 	t.Helper()
 	at := r.Moment.At + 1000
 	set := strings.Replace(fmt.Sprintf(format, args...), "NOW", at.String(), 1)
-	return show(t, page.Question{Source: r.Reading.Source, Set: []string{set}, At: &at, Acted: true, Request: strings.HasPrefix(set, "clients.requests")})
+	return show(t, engine.Question{Source: r.Reading.Source, Set: []string{set}, At: &at, Acted: true, Request: strings.HasPrefix(set, "clients.requests")})
 }
 
 func TestNarrationOfAnOverwrittenEntry(t *testing.T) {
-	r := show(t, page.Question{Source: string(welcome) + "clients: {count: 1, timeout: 1s, workload: {loop: none}}\n"})
+	r := show(t, engine.Question{Source: string(welcome) + "clients: {count: 1, timeout: 1s, workload: {loop: none}}\n"})
 	require.Contains(t, r.Headline, "No client sends a request")
 	var old int
 	_, err := fmt.Sscanf(r.narration()[strings.Index(r.narration(), ", n"):], ", n%d became leader", &old)
@@ -97,8 +97,8 @@ func TestNarrationOfAnOverwrittenEntry(t *testing.T) {
 
 func TestNarrationWithoutAMajority(t *testing.T) {
 	const source = "protocol: raft\nnodes: 3\nduration: 3s\nfaults: [{kind: crash, nodes: [0, 1], at: 1ms, for: 2s}]\n"
-	require.Contains(t, show(t, page.Question{Source: source, At: new(sim.Time(1e9))}).narration(), "no majority")
-	r := show(t, page.Question{Source: source, At: new(sim.Time(2.9e9))})
+	require.Contains(t, show(t, engine.Question{Source: source, At: new(sim.Time(1e9))}).narration(), "no majority")
+	r := show(t, engine.Question{Source: source, At: new(sim.Time(2.9e9))})
 	require.NotContains(t, r.narration(), "no majority")
 	running := 0
 	for _, timer := range r.Scene.States.Timers {
@@ -117,7 +117,7 @@ func TestNarrationNamesAllSimultaneousFaults(t *testing.T) {
 		"[{kind: crash, nodes: [0, 1, 3], at: 500ms, for: 699ms}]":               "At 1.199s, n0, n1 and n3 restarted.",
 		"[{kind: pause, nodes: [0, 1], at: 1s}, {kind: crash, node: 3, at: 1s}]": "n0 and n1 were paused, and n3 crashed.",
 	} {
-		r := show(t, page.Question{Source: cluster + faults, At: new(sim.Time(1.2e9))})
+		r := show(t, engine.Question{Source: cluster + faults, At: new(sim.Time(1.2e9))})
 		require.Contains(t, r.narration(), want)
 		require.Contains(t, r.Moment.Says, want)
 	}
@@ -139,10 +139,10 @@ clients:
     - {at: 200ms, to: 0, operation: put, key: x, value: B}
     - {at: 400ms, to: 2, operation: get, key: x}
 `
-	r := show(t, page.Question{Source: fmt.Sprintf(source, 1)})
+	r := show(t, engine.Question{Source: fmt.Sprintf(source, 1)})
 	require.Contains(t, r.narration(), "the read of x returned A, which is stale: the write x=B had already succeeded")
 	require.Contains(t, r.Headline, "3 of 3 client operations succeeded; 1 returned stale data.")
-	require.NotContains(t, show(t, page.Question{Source: fmt.Sprintf(source, 2)}).Headline, "stale")
+	require.NotContains(t, show(t, engine.Question{Source: fmt.Sprintf(source, 2)}).Headline, "stale")
 }
 
 // wholeNarration returns all lines of the narration.
@@ -178,7 +178,7 @@ func TestNarrationMakesNoFalseClaims(t *testing.T) {
 			"each believe they are leader", "split brain"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			narration := show(t, page.Question{Source: c.source}).wholeNarration()
+			narration := show(t, engine.Question{Source: c.source}).wholeNarration()
 			require.Contains(t, narration, c.want)
 			require.NotContains(t, narration, c.wrong)
 		})
@@ -207,13 +207,13 @@ func careless() declare.Protocol {
 }
 
 func TestAPanicInInspectIsShown(t *testing.T) {
-	narration := show(t, page.Question{Source: "protocol: careless\nnodes: 2\nduration: 1s\n"}).wholeNarration()
+	narration := show(t, engine.Question{Source: "protocol: careless\nnodes: 2\nduration: 1s\n"}).wholeNarration()
 	require.Contains(t, narration, "n0 cannot be shown, because Inspect panicked: oops.")
 	require.Contains(t, narration, "n1 waited.")
 }
 
 func TestHeadlineOfAClusterThatNeverRecovers(t *testing.T) {
-	r := show(t, page.Question{Source: `protocol: raft
+	r := show(t, engine.Question{Source: `protocol: raft
 nodes: 3
 duration: 5s
 clients: {count: 1, timeout: 100ms, workload: {think: 10ms}}
@@ -225,10 +225,10 @@ faults: [{kind: crash, nodes: [0, 1, 2], at: 2s}]
 // A control changes one key of a short form, and the others keep their values.
 func TestControlsWorkOnShortForms(t *testing.T) {
 	const source = "protocol: raft\nnodes: 3\nduration: 2s\nnetwork: lan\nclients: 2\n"
-	plain := show(t, page.Question{Source: source})
+	plain := show(t, engine.Question{Source: source})
 	require.Equal(t, "250ms", plain.Reading.Values["clients.timeout"])
 
-	lossy := show(t, page.Question{Source: source, Set: []string{"network.loss=0.1"}})
+	lossy := show(t, engine.Question{Source: source, Set: []string{"network.loss=0.1"}})
 	require.NotEqual(t, plain.Digest, lossy.Digest)
 	require.Equal(t, plain.Reading.Values["network.latency"], lossy.Reading.Values["network.latency"])
 	require.Contains(t, lossy.Reading.Source, "clients: 2")

@@ -230,7 +230,7 @@ func (t *Tour) overrideProblems(step int, s *tourScenario, sets []string, err er
 // settingProblems reports the settings of a step that its scenario does not give, since the page would have no value to show.
 func (t *Tour) settingProblems(step int, s *tourScenario, settings []string) (problems document.Problems) {
 	root, _ := document.Parse(s.name, []byte(s.source)) // the scenario has been read
-	values := page.Values(root)
+	values := engine.Values(root)
 	for i, path := range settings {
 		if _, given := values[path]; !given {
 			want := "a key that the scenario has at this step, with list items by index as in faults[0].at; correct it, or add it with set"

@@ -100,7 +100,7 @@ func (t *Tour) check(catalog *scenario.Catalog) (problems document.Problems) {
 
 // show returns the headline and the narration of a step, and the time at which the page shows it.
 func (t *Tour) show(catalog *scenario.Catalog, step Step) (text string, at sim.Time, err error) {
-	run, err := runOnPage(catalog, page.Question{Name: t.Name, Source: step.Source, Files: t.Files, Seed: t.Seed, At: step.At, Violation: t.Violation})
+	run, err := runOnPage(catalog, engine.Question{Name: t.Name, Source: step.Source, Files: t.Files, Seed: t.Seed, At: step.At, Violation: t.Violation})
 	if err != nil {
 		return "", 0, err
 	}
@@ -109,17 +109,17 @@ func (t *Tour) show(catalog *scenario.Catalog, step Step) (text string, at sim.T
 
 // pageRun is a run as the page receives it.
 type pageRun struct {
-	page.Run
-	page.Refusal
+	engine.Run
+	engine.Refusal
 	Stage json.RawMessage // the data of the diagram
 }
 
 // runOnPage runs a scenario with the page's engine.
-func runOnPage(catalog *scenario.Catalog, q page.Question) (*pageRun, error) {
+func runOnPage(catalog *scenario.Catalog, q engine.Question) (*pageRun, error) {
 	q.Verb = "run"
 	question, _ := json.Marshal(q) // plain data
 	var run pageRun
-	if err := json.Unmarshal(page.Engine{Catalog: catalog}.Answer(question), &run); err != nil {
+	if err := json.Unmarshal(engine.Engine{Catalog: catalog}.Answer(question), &run); err != nil {
 		return nil, err
 	}
 	if run.Error != "" {

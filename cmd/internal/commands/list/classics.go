@@ -56,7 +56,7 @@ Exit codes: 0 if there is no false alarm, every bug violates its expected proper
 	return cmd
 }
 
-func (c *command) examine(names []string, seeds int) (results []*exam.Result, err error) {
+func (c *command) examine(names []string, seeds int) (results []*validation.Result, err error) {
 	chosen, err := classics.Named(names...)
 	if err != nil {
 		return nil, err
@@ -73,7 +73,7 @@ func (c *command) examine(names []string, seeds int) (results []*exam.Result, er
 	defer tell("")
 	for _, classic := range chosen {
 		tell(classic.Name)
-		r, err := exam.Of(catalog, classic, seeds)
+		r, err := validation.Of(catalog, classic, seeds)
 		if err != nil {
 			return nil, err
 		}
@@ -85,12 +85,12 @@ func (c *command) examine(names []string, seeds int) (results []*exam.Result, er
 	return results, nil
 }
 
-func (c *command) examined(results []*exam.Result) {
+func (c *command) examined(results []*validation.Result) {
 	paint, t := cli.Painter(cli.UsesColor(c.Out)), cli.Table{}
 	var notes []string
 	t.Row("classic", "runs", "false alarms", "counts match", "bug", "seeds", "violates")
 	for _, r := range results {
-		unequal := slices.DeleteFunc(slices.Clone(r.Counts), exam.Count.Equal)
+		unequal := slices.DeleteFunc(slices.Clone(r.Counts), validation.Count.Equal)
 		head := []string{r.Protocol, strconv.Itoa(r.Runs), strconv.Itoa(len(r.Alarms)), fmt.Sprintf("%d of %d", len(r.Counts)-len(unequal), len(r.Counts))}
 		for _, m := range r.Mistakes {
 			failed := runs.CheckLabel(m.Fell)
@@ -113,7 +113,7 @@ func (c *command) examined(results []*exam.Result) {
 	}
 }
 
-func (c *command) counted(results []*exam.Result) {
+func (c *command) counted(results []*validation.Result) {
 	for _, r := range results {
 		t := cli.Table{}
 		t.Row(r.Protocol, "metric", "formula", "computed", "counted")

@@ -1,4 +1,4 @@
-package exam
+package validation
 
 import (
 	"slices"

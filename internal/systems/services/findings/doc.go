@@ -1,8 +1,8 @@
-// Package insight turns the [services.Record] of a run of services into metrics, findings and figures.
+// Package findings turns the [services.Record] of a run of services into metrics, findings and figures.
 //
 // Most programs need not import this package.
 //
-//	run := insight.Analyze(books.Record())
+//	run := findings.Analyze(books.Record())
 //	measures := run.Measures()
 //	sentences := run.Findings()
 //	files, err := run.Files(run.Figures("shop, seed 1"))
@@ -46,4 +46,4 @@
 // Distribution of the Ratio of the Mean Square Successive Difference to the Variance, Ann. Math. Statist. 12, 1941. K.
 // Sugiyama, S. Tagawa, M. Toda, Methods for Visual Understanding of Hierarchical System Structures, IEEE Trans. SMC 11,
 // 1981.
-package insight
+package findings

@@ -1,4 +1,4 @@
-package insight_test
+package findings_test
 
 import (
 	"bytes"
@@ -22,13 +22,13 @@ func TestEverySystemHasSoundFilesAndWords(t *testing.T) {
 	for name, tr := range gallery() {
 		t.Run(name, func(t *testing.T) {
 			r := tr.run()
-			files, err := insight.Files(r, insight.Figures(r, name+", seed 1"))
+			files, err := findings.Files(r, findings.Figures(r, name+", seed 1"))
 			require.NoError(t, err)
-			require.Len(t, insight.Table(r).Rows, len(tr.Services))
-			require.NotEmpty(t, insight.MeasuresUnderFaults(r))
-			text := strings.Join(insight.Findings(r), "\n")
+			require.Len(t, findings.Table(r).Rows, len(tr.Services))
+			require.NotEmpty(t, findings.MeasuresUnderFaults(r))
+			text := strings.Join(findings.Findings(r), "\n")
 			t.Log(text)
-			text += fmt.Sprint(insight.Table(r))
+			text += fmt.Sprint(findings.Table(r))
 			for _, f := range files {
 				if text += string(f.Data); filepath.Ext(f.Name) == ".svg" {
 					require.NotEmpty(t, described(t, f.Data), f.Name)
@@ -62,7 +62,7 @@ func cells(t *testing.T, data []byte) [][]string {
 
 func TestNamesStayText(t *testing.T) {
 	r := circles().run()
-	files, err := insight.Files(r, insight.Figures(r, "<b>\x00"))
+	files, err := findings.Files(r, findings.Figures(r, "<b>\x00"))
 	require.NoError(t, err)
 	data := map[string][]byte{}
 	for _, f := range files {
@@ -76,5 +76,5 @@ func TestNamesStayText(t *testing.T) {
 }
 
 func TestOneRunHasOneSetOfPictures(t *testing.T) {
-	require.Equal(t, insight.Figures(twenty(3).run(), ""), insight.Figures(twenty(3).run(), ""))
+	require.Equal(t, findings.Figures(twenty(3).run(), ""), findings.Figures(twenty(3).run(), ""))
 }

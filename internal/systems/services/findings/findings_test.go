@@ -1,4 +1,4 @@
-package insight_test
+package findings_test
 
 import (
 	"fmt"
@@ -38,7 +38,7 @@ func TestFindingsNameWhatWasPlanted(t *testing.T) {
 		"leaf":      {`working at leaf/3`, `runs out`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			text := strings.Join(insight.Findings(all[name].run()), " ")
+			text := strings.Join(findings.Findings(all[name].run()), " ")
 			require.Regexp(t, c.says, text)
 			require.NotRegexp(t, c.not, text)
 		})
@@ -47,14 +47,14 @@ func TestFindingsNameWhatWasPlanted(t *testing.T) {
 
 func TestHeadlineExpectsRecoveryOnlyAfterTheFault(t *testing.T) {
 	all := gallery()
-	require.Regexp(t, `s; a fault or surge is still active\.$`, insight.Headline(all["dead"].run()))
-	require.Regexp(t, `s; not recovered\.$`, insight.Headline(all["storm"].run()))
+	require.Regexp(t, `s; a fault or surge is still active\.$`, findings.Headline(all["dead"].run()))
+	require.Regexp(t, `s; not recovered\.$`, findings.Headline(all["storm"].run()))
 }
 
 // A request arrives every 10 ms at a server that takes 4 ms.
 func ExampleFindings() {
 	tr := system(constant(10*ms), services.Service{Name: "db", Time: constant(4 * ms)})
-	for _, sentence := range insight.Findings(tr.run()) {
+	for _, sentence := range findings.Findings(tr.run()) {
 		fmt.Println(sentence)
 	}
 	// Output:

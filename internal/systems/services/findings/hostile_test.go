@@ -1,4 +1,4 @@
-package insight_test
+package findings_test
 
 import (
 	"testing"
@@ -17,7 +17,7 @@ func TestDiagramKeepsHostileNamesAsText(t *testing.T) {
 	for i := range record.Marks {
 		record.Marks[i].Text = hostile.Name
 	}
-	figures := insight.Figures(record, hostile.Name)
+	figures := findings.Figures(record, hostile.Name)
 	require.NotEmpty(t, figures)
 	for _, f := range figures {
 		require.NoError(t, hostile.Check(f.SVG), f.Name)

@@ -1,4 +1,4 @@
-package insight_test
+package findings_test
 
 import (
 	"slices"
@@ -15,7 +15,7 @@ import (
 
 func filesOf(t *testing.T, tr trial) map[string][]byte {
 	r, data := tr.run(), map[string][]byte{}
-	files, err := insight.Files(r, insight.Figures(r, ""))
+	files, err := findings.Files(r, findings.Figures(r, ""))
 	require.NoError(t, err)
 	for _, f := range files {
 		data[f.Name] = f.Data
@@ -42,7 +42,7 @@ func total(t *testing.T, data []byte, heading string) (sum int) {
 	return sum
 }
 
-func findingsOf(tr trial) string { return strings.Join(insight.Findings(tr.run()), " ") }
+func findingsOf(tr trial) string { return strings.Join(findings.Findings(tr.run()), " ") }
 
 // The database has a queue, but every failure is a rejection by the rate limit in front of it.
 func TestARateLimitIsNamedAsTheCause(t *testing.T) {

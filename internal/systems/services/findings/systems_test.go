@@ -1,4 +1,4 @@
-package insight_test
+package findings_test
 
 import (
 	"fmt"

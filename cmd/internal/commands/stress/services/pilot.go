@@ -185,9 +185,9 @@ func (p *pilot) capacity(baseline *scenario.Scenario, watch scenario.Watch) (*Ca
 	if err != nil {
 		return nil, err
 	}
-	c, service := &Capacity{Rate: metric(o, insight.CapacityName)}, 0
+	c, service := &Capacity{Rate: metric(o, findings.CapacityName)}, 0
 	for _, m := range o.Measures {
-		if strings.HasSuffix(m.Name, ": "+insight.BottleneckName) {
+		if strings.HasSuffix(m.Name, ": "+findings.BottleneckName) {
 			if m.Value == 1 {
 				c.Bottleneck = p.System.Services[service].Name
 			}

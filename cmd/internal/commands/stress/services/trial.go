@@ -103,11 +103,11 @@ func (t *Test) run(s *scenario.Scenario, c *Case, seed uint64) (*trial, error) {
 	record := services.RecordOf(o)
 	r.Digest, r.Events, r.Stopped = scenario.Hex(o.Result.Digest), o.Result.Events, o.Result.Verdict == sim.LimitReached
 	r.damage(record, c)
-	if recovered := metric(o, insight.RecoveredName); !math.IsNaN(recovered) && !r.Stopped {
+	if recovered := metric(o, findings.RecoveredName); !math.IsNaN(recovered) && !r.Stopped {
 		if r.Recovers = new(recovered == 1); *r.Recovers {
-			r.Recovery = metric(o, insight.RecoveryName)
+			r.Recovery = metric(o, findings.RecoveryName)
 		} else {
-			r.Stuck = insight.Stuck(record)
+			r.Stuck = findings.Stuck(record)
 		}
 	}
 	for _, v := range slices.Backward(o.Verdicts) {
