@@ -36,11 +36,6 @@ var OfOutages = metrics.With(metrics.Spotless)
 // OfAvailability lists the metrics for which a run must follow its service's outages.
 var OfAvailability = metrics.With(metrics.Tracked)
 
-// Tallies lists the general metrics that count a run's activity, and say nothing about its outcome.
-//
-// Deprecated: A protocol names the metrics that matter in declare.Protocol.Leading.
-var Tallies = metrics.With(metrics.Tally)
-
 // ClientsSee lists the metrics that describe the clients' experience, the most important first.
 var ClientsSee = metrics.With(metrics.OfClients)
 

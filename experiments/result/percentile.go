@@ -62,9 +62,3 @@ func LatencyWithin(m Measure, l *meter.Latencies, series measure.Dependence) Mea
 	}
 	return PercentileWithin(m, l.Quantile, series, residuals)
 }
-
-// MedianWithin adds a 95 % confidence interval to the median client latency of one run.
-func MedianWithin(m Measure, l *meter.Latencies) Measure {
-	m.Quantile = 0.5
-	return LatencyWithin(m, l, l.Dependence())
-}

@@ -30,14 +30,6 @@ func WithSums(m Measure, part, whole float64) Measure {
 	return m
 }
 
-// SettledShare is the fraction of a run, from its start, in which an outage must begin to count toward the pooled mean
-// time to repair.
-const SettledShare = measure.EarlyShare
-
-// LateWeight is the weight, in the mean time to repair, of outages that begin after the first SettledShare of a run. It
-// is so small that they matter only if there are no others.
-const LateWeight = measure.LateWeight
-
 // Ended returns how many of the given number of outages have ended. The parameter open is true if the last one is still
 // in progress.
 func Ended(outages int, open bool) int {

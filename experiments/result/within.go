@@ -47,7 +47,6 @@ func isShare(m Measure) bool {
 // HeadingWithin is the former heading of a run's confidence intervals; see HeadingConfidence. HeadingErrors is the
 // heading of the intervals from a study's own runs.
 const (
-	HeadingWithin = "95 % within this run"
 	HeadingErrors = "4 standard errors"
 )
 

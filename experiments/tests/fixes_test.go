@@ -61,8 +61,12 @@ func (e edit) recheck(t *testing.T, found *scenario.Outcome) search.Answer {
 	if tier.IsFull() {
 		effort.Runs = 0
 	}
-	rechecked, err := hunt.Recheck{Repro: r, Run: o, Effort: effort}.Execute(t.Context())
+	d, saved, err := hunt.Recheck{Repro: r, Run: o, Effort: effort}.Driver(t.Context(), nil, scenario.Execution{Quick: true})
 	require.NoError(t, err)
+	saved.NeedsMore = nil // minimizing is costly, and does not change the answer
+	confirmed, err := d.Confirm(t.Context(), saved)
+	require.NoError(t, err)
+	rechecked := confirmed.Rechecked
 	t.Logf("%s: %v", e.name, rechecked)
 	return rechecked.Answer
 }

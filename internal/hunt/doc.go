@@ -4,7 +4,7 @@
 //
 // A [Hunt] runs a scenario with many seeds on all cores. It combines the runs in seed order, so its result, [Hunted],
 // does not depend on the machine. With Swarm set, it also samples settings and continues from rarely reached states. A
-// [Shrinker] minimizes a failure and finds its critical event. The function [Shrink] removes only faults.
+// [Shrinker] minimizes a failure and finds its critical event.
 //
 // A [Triage] groups the failures of a hunt, and a [Recheck] looks for one of them again after an edit.
 //

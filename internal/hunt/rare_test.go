@@ -1,12 +1,16 @@
 package hunt
 
 import (
+	"context"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
+	"lightcone/internal/search/known"
+	"lightcone/internal/search/triage"
 	"lightcone/sim"
 )
 
@@ -78,4 +82,18 @@ func TestFixOfRareFailureIsConfirmed(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, search.NotFoundAgain, rechecked.Answer, rechecked)
 	require.Regexp(t, `minimized faults +0 of 60 +skipped`, rechecked.String())
+}
+
+// Execute runs the steps of the recheck. If the context is canceled, the result is that of the runs so far.
+func (r Recheck) Execute(ctx context.Context) (*search.Rechecked, error) {
+	c, err := r.savedCase(ctx)
+	if err != nil {
+		return nil, err
+	}
+	d := &driver.Driver{Triage: triage.New(c.Search, nil, &known.Matches{}, triage.Limits{})}
+	confirmed, err := d.Confirm(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	return confirmed.Rechecked, nil
 }

@@ -38,20 +38,6 @@ func (r Recheck) FailsAgain() bool {
 	return slices.ContainsFunc(r.Run.Verdicts, func(v result.Verdict) bool { return v.Name == r.Repro.Property && scenario.Failed(v.Verdict) })
 }
 
-// Execute runs the steps of the recheck. If the context is canceled, the result is that of the runs so far.
-func (r Recheck) Execute(ctx context.Context) (*search.Rechecked, error) {
-	c, err := r.savedCase(ctx)
-	if err != nil {
-		return nil, err
-	}
-	d := &driver.Driver{Triage: triage.New(c.Search, nil, &known.Matches{}, triage.Limits{})}
-	confirmed, err := d.Confirm(ctx, c)
-	if err != nil {
-		return nil, err
-	}
-	return confirmed.Rechecked, nil
-}
-
 func (r Recheck) savedCase(ctx context.Context) (c driver.Case, err error) {
 	o := r.origin()
 	if err := o.Recurrence.Validate(); err != nil {
@@ -162,29 +148,11 @@ func (r Recheck) Rerun(run search.Tried, x scenario.Execution) (*scenario.Outcom
 	return p.Execute(x)
 }
 
-// Inherit gives a new run of the same failure the repro's hunt, so that its own repro can confirm a fix too.
-func (r Recheck) Inherit(o *scenario.Outcome, rechecked *search.Rechecked) {
-	r.inherit(o, r.Repro.Property, rechecked.Successor(r.origin().Recurrence))
-}
-
-// InheritOther gives the run of a different failure the repro's hunt, so that its own repro names that failure.
-func (r Recheck) InheritOther(o *scenario.Outcome, other search.OtherFailure) {
-	r.inherit(o, verdictWith(o.Verdicts, other.Symptom).Name, &search.Recurrence{Failure: other.Identity})
-}
-
 func (r Recheck) inherit(o *scenario.Outcome, check string, recurrence *search.Recurrence) {
 	if r.Repro.Hunt != nil {
 		o.Hunt = new(*r.Repro.Hunt)
 		o.Hunt.Check = check
 		o.Hunt.Recurrence = recurrence
-	}
-}
-
-// CompareNeeds minimizes the run with which a failure was found again, and sets rechecked.NeedsMore if that run still needs much
-// more than the repro's. An edit that only makes a bug harder to trigger then shows as such.
-func (r Recheck) CompareNeeds(ctx context.Context, rechecked *search.Rechecked) {
-	if rechecked.Found != nil {
-		rechecked.NeedsMore = r.needsMore(ctx, rechecked.Found.Run, rechecked.FoundSymptom)
 	}
 }
 

@@ -119,7 +119,7 @@ func TestShrinkerLeavesWhatIsNeeded(t *testing.T) {
 	d := hunted(t, Hunt{Scenario: toyScenario(t, "pair", pair), Last: 20})
 	s, err := Shrinker{}.Shrink(d)
 	require.NoError(t, err)
-	require.Greater(t, s.Before.Lines(), 10)
+	require.Greater(t, s.Before.Faults+s.Before.Mishaps, 10)
 	require.Regexp(t, `^toy, seed 1: violation: stands.*\n  with nodes=3\n  needs:\n +\S+ +n1 crashes, and restarts at \S+\n +\S+ +Local n0->n1#\d+ arrives after 1ms, and again after 1ms\n$`, s.Story())
 	require.Less(t, s.After.Seconds, s.Before.Seconds)
 

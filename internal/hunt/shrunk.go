@@ -70,9 +70,6 @@ type Size struct {
 	Seconds    float64 `json:"seconds"`
 }
 
-// Lines returns the length of the failure summary: one line for each fault and each message fault.
-func (s Size) Lines() int { return s.Faults + s.Mishaps }
-
 // newShrunk returns the result of minimizing a failure. o is the outcome of the smallest run.
 func newShrunk(o *scenario.Outcome, m *search.Minimized, f Failure, faultsOnly bool) *Shrunk {
 	r := m.Reduction()

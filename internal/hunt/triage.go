@@ -10,7 +10,6 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/release/origin"
 	"lightcone/internal/search"
-	"lightcone/internal/search/known"
 	"lightcone/sim"
 )
 
@@ -73,17 +72,6 @@ func (t *Triage) Others() (others []*search.Bug) {
 	return others
 }
 
-// Knowable returns the groups that a list of known failures can cover.
-func (t *Triage) Knowable() []*search.Bug {
-	return slices.DeleteFunc(slices.Clone(t.Bugs), func(b *search.Bug) bool { return !known.CanCover(b.Example().Symptom) })
-}
-
-// WriteKnown adds the groups to a file of known failures, and returns the number of entries that it has added or changed. test
-// is the Go test that has hunted, or "".
-func (t *Triage) WriteKnown(file, test string) (changed int, err error) {
-	return t.hunted.failures.WriteKnown(file, test, t.Bugs, t.hunted.Total())
-}
-
 // isFirst reports whether the hunt's first failure stands for a group.
 func (t *Triage) isFirst(b *search.Bug) bool { return t.isFirstFailure(b.Example()) }
 
@@ -118,12 +106,6 @@ func (t *Triage) unminimized(b *search.Bug, f Failure) *scenario.Repro {
 	return &repro
 }
 
-// ShrinkOther replaces the repro of one of [Triage.Others] with a minimized one, and adds its failure summary.
-func (t *Triage) ShrinkOther(h Shrinker, b *search.Bug) error {
-	_, err := t.examine(h, t.otherFinding(b))
-	return err
-}
-
 func (t *Triage) fileName(b *search.Bug) string {
 	return fmt.Sprint("group-", slices.Index(t.Bugs, b)+1)
 }
@@ -142,11 +124,6 @@ func (t *Triage) originOf(b *search.Bug, f Failure) *origin.Hunt {
 	}
 	return &o
 }
-
-// PartOf says that a hunt only repeats a part of a larger one, which a replay of its repro is to repeat.
-//
-// Deprecated: Use [Hunt.Merged].
-func (d *Hunted) PartOf(whole *Hunted) { d.origin.First = whole.First }
 
 // measure records in a minimized run how often its failure recurs. If the hunt has no evidence on the bug, as with a single
 // failure, those runs provide it.

@@ -1,10 +1,5 @@
 package studies
 
-import "lightcone/internal/stats"
-
-// Choose returns the binomial coefficient.
-func Choose(n, k int) float64 { return stats.Choose(n, k) }
-
 // Majority reports whether more than half of the nodes are up.
 func Majority(up []bool) bool {
 	n := 0

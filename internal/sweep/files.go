@@ -52,7 +52,7 @@ func (w *Swept) ResultFiles() ([]result.File, error) {
 		{"runs.csv", w.Table.WriteCSV},
 		{"summary.csv", w.Table.WriteSummaryCSV},
 		{"tidy.csv", w.Table.WriteTidyCSV},
-		{"runs.parquet", func(out io.Writer) error { return parquet.WriteParquet(w.Table, out) }},
+		{"runs.parquet", func(out io.Writer) error { return parquet.Write(w.Table, out) }},
 		{runs.HistogramsFile, w.Table.WriteHistograms},
 	} {
 		var b bytes.Buffer

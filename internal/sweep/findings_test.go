@@ -65,7 +65,7 @@ var (
 
 func told(t *testing.T, w *Swept, pattern string) {
 	t.Helper()
-	list := w.expectedFindings()
+	list := w.findings()
 	require.Len(t, list, 1)
 	require.Regexp(t, "^"+pattern+"$", list[0])
 }
@@ -154,7 +154,7 @@ func TestFindingsSayWhatTheyLeaveOut(t *testing.T) {
 func TestRunsWithoutArrivalsAreNoCollapse(t *testing.T) {
 	w := swept(t, "protocol: kv\nnodes: 1\nduration: 1s\nclients: {count: 1, timeout: 1s, workload: {loop: open, rate: 1/s}}\nseeds: 20\nmetrics: [throughput]\n", Options{})
 	require.Zero(t, slices.Min(w.Table.Values(0, 0)))
-	require.NotContains(t, w.expectedFindings()[0], "collapse")
+	require.NotContains(t, w.findings()[0], "collapse")
 }
 
 func TestOnlyTheScreenLimitsTheFindingsOfAGrid(t *testing.T) {
@@ -204,8 +204,8 @@ func TestFindingsOfLowerBounds(t *testing.T) {
 // Every metric that a scenario names gets a finding.
 func TestFindingsOfWhatIsMeasured(t *testing.T) {
 	const text = "protocol: kv\nnodes: 1\nduration: 2s\nclients: {count: 1, timeout: 100ms}\nseeds: 2\n"
-	require.Len(t, swept(t, text+"measure: [error rate, availability, commands, attempts per operation]\n", Options{}).expectedFindings(), 4)
-	require.Regexp(t, "Read availability.* Write availability.* Latency .median.", swept(t, text, Options{}).expectedFindings())
+	require.Len(t, swept(t, text+"measure: [error rate, availability, commands, attempts per operation]\n", Options{}).findings(), 4)
+	require.Regexp(t, "Read availability.* Write availability.* Latency .median.", swept(t, text, Options{}).findings())
 }
 
 // Findings compare the other levels with the baseline.
@@ -225,7 +225,7 @@ func TestFindingsOfNothing(t *testing.T) {
 		for j := range w.Table.Rows {
 			w.Table.Rows[j].Values[0] = 10 + r.NormFloat64()
 		}
-		if change.MatchString(w.expectedFindings()[0]) {
+		if change.MatchString(w.findings()[0]) {
 			wrong++
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"io"
 	"os"
 	"regexp"
 	"slices"
@@ -18,15 +17,13 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/draw/chart"
-	"lightcone/internal/sweep/runs"
 	"lightcone/sim"
 )
 
 func TestMain(m *testing.M) {
-	// A sweep's plots and its Parquet file cost far more than its runs.
+	// A sweep's plots cost far more than its runs.
 	blank := func(*chart.Figure) ([]byte, error) { return []byte("<svg></svg>"), nil }
 	chart.Draw(chart.Pen{SVG: blank, PNG: blank, PDF: blank, Alt: func(*chart.Figure) string { return "" }})
-	runs.WritesParquet(func(*runs.Table, io.Writer) error { return nil })
 	os.Exit(m.Run())
 }
 

@@ -4,10 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"math"
 	"time"
 
-	"lightcone/models/dist"
 	"lightcone/models/fault"
 	"lightcone/models/reliability"
 	"lightcone/sim"
@@ -30,8 +28,6 @@ type Sampled struct {
 	Cycles int
 	Events uint64 // events executed
 	Quiet  Quiet
-
-	weighted []float64 // each cycle's weighted downtime, in hours
 }
 
 // Unavailability returns the fraction of time that the service is down: the mean weighted downtime per cycle divided by
@@ -89,29 +85,6 @@ func (r Run) Sample(cycles iter.Seq[Cycle], n int) (*Sampled, error) {
 	return nil, fmt.Errorf("rare: Sample has %d cycles, want %d", s.Cycles, n)
 }
 
-// CheckSample is like [Run.Sample], but also checks that the window is long enough. It runs the same cycles with the
-// given window and with one twice as long, so cycles must yield the same sequence each time it is iterated. The mean
-// difference in weighted downtime must be within four standard errors of zero. If the window is too short, the error
-// explains why.
-func (r Run) CheckSample(cycles iter.Seq[Cycle], n int) (*Sampled, error) {
-	twice := r
-	twice.Window *= 2
-	a, err1 := r.Sample(cycles, n)
-	b, err2 := twice.Sample(cycles, n)
-	if err := errors.Join(err1, err2); err != nil {
-		return nil, err
-	}
-	var difference reliability.Tally
-	for i := range a.weighted {
-		difference.Add(a.weighted[i] - b.weighted[i])
-	}
-	if mean, bound := difference.Mean(), float64(4*difference.StandardError()); math.Abs(mean) > bound {
-		return nil, fmt.Errorf("rare: windows of %v and of %v differ by %.3g h of weighted downtime per cycle, more than four standard errors (%.3g h): want longer windows",
-			r.Window, twice.Window, mean, bound)
-	}
-	return a, a.Quiet.Err()
-}
-
 // sampleWorld simulates the given failure-and-repair cycles one after another in a single world.
 func (r Run) sampleWorld(cycles []Cycle, s *Sampled) error {
 	var starts []sim.Time
@@ -167,7 +140,6 @@ func (s *Sampled) count(cycles []Cycle, starts []sim.Time, r *measure.Report) in
 			}
 		}
 		s.Down.Add(c.LogWeight, down.Hours())
-		s.weighted = append(s.weighted, float64(dist.Exp(c.LogWeight)*down.Hours()))
 		for t := range s.Terms {
 			s.Terms[t].Add(c.LogWeight, terms[t].Hours())
 		}

@@ -111,7 +111,6 @@ func TestTheSeedDecides(t *testing.T) {
 // starter is a process that becomes ready nine seconds after a restart, counting with one-second timers.
 type starter struct {
 	seconds int
-	late    bool // keep counting after nine seconds
 }
 
 func (s *starter) Init(env *sim.Env) {
@@ -122,7 +121,7 @@ func (s *starter) Init(env *sim.Env) {
 }
 func (*starter) Receive(*sim.Env, sim.NodeID, sim.Message) { panic("nothing is sent") }
 func (s *starter) Timeout(env *sim.Env, _ any) {
-	if s.seconds++; s.seconds < 9 || s.late {
+	if s.seconds++; s.seconds < 9 {
 		env.After(time.Second, "tick")
 	}
 }
@@ -145,19 +144,12 @@ func TestDoublingFindsWhatComesLate(t *testing.T) {
 	m := rare.Markov{Nodes: 1, Need: 1, MTTF: time.Hour, MTTR: time.Minute}
 	cycles, err := m.Cycles(1)
 	require.NoError(t, err)
-	_, err = r.CheckSample(cycles, 500)
+	_, err = r.Sample(cycles, 500)
 	require.NoError(t, err)
 	r.Window = 7 * time.Second
 	r.Config.New = func(sim.NodeID) sim.Process { return &starter{} }
-	_, err = r.CheckSample(cycles, 500)
+	_, err = r.Sample(cycles, 500)
 	require.ErrorContains(t, err, "the service is still down when cycle 1 of a world begins")
-	r.Config.New = func(sim.NodeID) sim.Process { return &starter{late: true} }
-	r.Serving = func(v sim.View) bool {
-		p, ok := v.Process(0).(*starter)
-		return ok && p.seconds != 9
-	}
-	_, err = r.CheckSample(cycles, 500)
-	require.ErrorContains(t, err, "windows of 7s and of 14s differ by")
 
 	r.Serving = func(sim.View) bool { return false }
 	_, err = r.Check()

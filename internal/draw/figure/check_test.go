@@ -4,6 +4,8 @@ import (
 	"math"
 	"testing"
 
+	"lightcone/internal/draw/chart"
+
 	"github.com/stretchr/testify/require"
 )
 
@@ -37,26 +39,26 @@ func TestRefused(t *testing.T) {
 		"no label of y":          {&Figure{Title: "t", X: Axis{Label: "x"}, Layers: []Layer{Points{Name: "p", Data: one}}}, "the vertical axis has no label"},
 		"both":                   {&Figure{Title: "t", Layers: []Layer{Points{Name: "p", Data: one}}, Panels: []Panel{{}}}, "both 1 layers and 1 panels, want only layers or only panels"},
 		"points without data":    {fine(Points{Name: "p", Data: nil}), `points "p": it has no data`},
-		"line without data":      {fine(Line{Name: "p", Data: nil}), `line "p": it has no data`},
+		"line without data":      {fine(chart.Line{Name: "p", Data: nil}), `line "p": it has no data`},
 		"curve without data":     {fine(Curve{Form: "p"}), `curve "p": it has no data`},
 		"steps without data":     {fine(Steps{Name: "p", Data: nil}), `steps "p": it has no data`},
-		"dots without data":      {fine(Dots{Name: "p", Data: nil}), `dots "p": it has no data`},
-		"rug without data":       {fine(Rug{Name: "p", At: nil}), `rug "p": it has no data`},
+		"dots without data":      {fine(chart.Dots{Name: "p", Data: nil}), `dots "p": it has no data`},
+		"rug without data":       {fine(chart.Rug{Name: "p", At: nil}), `rug "p": it has no data`},
 		"cdf without data":       {fine(CDF{Name: "p"}), `distribution "p": it has no data`},
-		"histogram without data": {fine(Histogram{Name: "p"}), `histogram "p": it has no data`},
-		"box without data":       {fine(Box{Name: "p", Data: nil}), `box "p": it has no data`},
-		"empty sample":           {fine(Violin{Name: "p", Data: []Sample{{X: 1, Values: nil}}}), "the sample at 1 has no data"},
+		"histogram without data": {fine(chart.Histogram{Name: "p"}), `histogram "p": it has no data`},
+		"box without data":       {fine(chart.Box{Name: "p", Data: nil}), `box "p": it has no data`},
+		"empty sample":           {fine(chart.Violin{Name: "p", Data: []Sample{{X: 1, Values: nil}}}), "the sample at 1 has no data"},
 		"bars without data":      {named(Bars{Name: "p", Data: nil}), `bars "p": it has no data`},
 		"heat without data":      {fine(Heat{Name: "p"}), `heat map "p": an axis has no categories`},
-		"lanes without names":    {fine(Lanes{}), "the vertical axis has no categories"},
+		"lanes without names":    {fine(chart.Lanes{}), "the vertical axis has no categories"},
 		"x is NaN":               {fine(Points{Name: "p", Data: []Estimate{{X: nan, Y: 1, Low: nan, High: nan}}}), "x of point 0 is NaN, want a number"},
-		"y is NaN":               {fine(Line{Name: "p", Data: []Estimate{{X: 1, Y: nan, Low: nan, High: nan}}}), "y of point 0 is NaN, want a number"},
+		"y is NaN":               {fine(chart.Line{Name: "p", Data: []Estimate{{X: 1, Y: nan, Low: nan, High: nan}}}), "y of point 0 is NaN, want a number"},
 		"y is infinite":          {fine(Curve{Form: "p", Data: []XY{{X: 1, Y: inf}}}), "y of point 0 is +Inf, want a number"},
 		"value is NaN":           {fine(CDF{Name: "p", Values: []float64{1, nan}}), "value 1 is NaN, want a number"},
 		"field is NaN":           {&Figure{Title: "t", X: Axis{Categories: []string{"a"}}, Y: Axis{Categories: []string{"b"}}, Layers: []Layer{Heat{Cells: []Cell{{Value: nan}}}}}, "value of field 0 is NaN"},
 		"field is elsewhere":     {&Figure{Title: "t", X: Axis{Categories: []string{"a"}}, Y: Axis{Categories: []string{"b"}}, Layers: []Layer{Heat{Cells: []Cell{{X: 1}}}}}, "x of field 0 is category 1, want one of 0 to 0"},
 		"zero on a log axis":     {logarithmic(Points{Name: "p", Data: []Estimate{{X: 1, Y: 0, Low: nan, High: nan}}}), "y of point 0 is 0, want more than 0 on a logarithmic axis"},
-		"less on a log axis":     {logarithmic(Dots{Name: "p", Data: []XY{{X: -1, Y: 1}}}), "x of point 0 is -1, want more than 0"},
+		"less on a log axis":     {logarithmic(chart.Dots{Name: "p", Data: []XY{{X: -1, Y: 1}}}), "x of point 0 is -1, want more than 0"},
 		"values on a log axis":   {logarithmic(CDF{Name: "p", Values: []float64{0}}), "value 0 is 0, want more than 0"},
 		"rule on a log axis":     {logarithmic(Points{Name: "p", Data: one}, Rule{Form: "r", At: 0}), `rule "r": it is 0, want more than 0`},
 		"interval":               {fine(Points{Name: "p", Data: []Estimate{{X: 1, Y: 1, Low: 2, High: 3}}}), "the interval of point 0 is [2, 3], want one that holds 1"},
@@ -64,10 +66,10 @@ func TestRefused(t *testing.T) {
 		"no such category":       {named(Bars{Name: "p", Data: []Estimate{{X: 2, Y: 1, Low: 1, High: 1}}}), "x of point 0 is category 2, want one of 0 to 1"},
 		"between categories":     {named(Points{Name: "p", Data: []Estimate{{X: 0.5, Y: 1, Low: 1, High: 1}}}), "x of point 0 is category 0.5"},
 		"bars of numbers":        {fine(Bars{Name: "p", Data: one}), "want them on one"},
-		"line of categories":     {named(Line{Name: "p", Data: []Estimate{{X: 0, Y: 1, Low: 1, High: 1}}}), "the horizontal axis has categories, want numbers"},
+		"line of categories":     {named(chart.Line{Name: "p", Data: []Estimate{{X: 0, Y: 1, Low: 1, High: 1}}}), "the horizontal axis has categories, want numbers"},
 		"not from left to right": {fine(Steps{Name: "p", Data: []XY{{X: 2, Y: 1}, {X: 1, Y: 1}}}), "x of point 1 is 1, want at least 2"},
-		"span":                   {&Figure{Title: "t", X: Axis{Label: "x"}, Y: Axis{Categories: []string{"n0"}}, Layers: []Layer{Lanes{Spans: []Span{{Lane: 0, From: 2, To: 1, State: Up}}}}}, "span 0 is from 2 to 1"},
-		"lane":                   {&Figure{Title: "t", X: Axis{Label: "x"}, Y: Axis{Categories: []string{"n0"}}, Layers: []Layer{Lanes{Spans: []Span{{Lane: 1, From: 1, To: 2, State: Up}}}}}, "lane of span 0 is category 1"},
+		"span":                   {&Figure{Title: "t", X: Axis{Label: "x"}, Y: Axis{Categories: []string{"n0"}}, Layers: []Layer{chart.Lanes{Spans: []Span{{Lane: 0, From: 2, To: 1, State: Up}}}}}, "span 0 is from 2 to 1"},
+		"lane":                   {&Figure{Title: "t", X: Axis{Label: "x"}, Y: Axis{Categories: []string{"n0"}}, Layers: []Layer{chart.Lanes{Spans: []Span{{Lane: 1, From: 1, To: 2, State: Up}}}}}, "lane of span 0 is category 1"},
 		"band":                   {fine(Bands{Name: "b", Spans: []Band{{From: 2, To: 1, Label: ""}}}), "band 0 is from 2 to 1"},
 		"range":                  {&Figure{Title: "t", X: Axis{Label: "x", Min: 2, Max: 1}, Y: Axis{Label: "y"}, Layers: []Layer{Points{Name: "p", Data: one}}}, "the horizontal axis is from 2 to 1, want a range"},
 		"range of a log axis":    {&Figure{Title: "t", X: Axis{Label: "x", Log: true, Max: 1}, Y: Axis{Label: "y"}, Layers: []Layer{Points{Name: "p", Data: one}}}, "is logarithmic and begins at 0"},
@@ -91,7 +93,7 @@ func TestRefusedAtOnce(t *testing.T) {
 	for i := range bad {
 		bad[i] = Estimate{X: float64(i), Y: math.NaN(), Low: 0, High: 0}
 	}
-	_, err := (&Figure{Layers: []Layer{Points{Name: "many", Data: bad}, Rug{Name: "none", At: nil}}}).SVG()
+	_, err := (&Figure{Layers: []Layer{Points{Name: "many", Data: bad}, chart.Rug{Name: "none", At: nil}}}).SVG()
 	for _, want := range []string{"horizontal axis", "vertical axis", "y of point 2 is NaN", "and 997 more like these", `rug "none"`} {
 		require.ErrorContains(t, err, want)
 	}
@@ -114,6 +116,6 @@ func TestMoreSeriesThanCanBeToldApart(t *testing.T) {
 func TestOpenIntervals(t *testing.T) {
 	_, err := fine(Points{Name: "p", Data: []Estimate{{X: 1, Y: 1, Low: math.Inf(-1), High: math.Inf(1)}, {X: 2, Y: 3, Low: 2, High: 4}}}).SVG()
 	require.NoError(t, err)
-	_, err = logarithmic(Line{Name: "p", Data: []Estimate{{X: 1, Y: 1, Low: 0, High: 2}, {X: 2, Y: 3, Low: -1, High: math.Inf(1)}}}).SVG()
+	_, err = logarithmic(chart.Line{Name: "p", Data: []Estimate{{X: 1, Y: 1, Low: 0, High: 2}, {X: 2, Y: 3, Low: -1, High: math.Inf(1)}}}).SVG()
 	require.NoError(t, err)
 }

@@ -4,6 +4,8 @@ import (
 	"math"
 	"testing"
 
+	"lightcone/internal/draw/chart"
+
 	"github.com/stretchr/testify/require"
 	"gonum.org/v1/plot/vg"
 )
@@ -60,7 +62,7 @@ func TestDenseLayersMakeSmallFiles(t *testing.T) {
 		values = append(values, at)
 		estimates = append(estimates, Estimate{X: at.X, Y: at.Y, Low: at.Y - 5, High: at.Y + 5})
 	}
-	for _, layer := range []Layer{Line{Name: "a", Data: estimates}, Steps{Name: "a", Data: values}, Curve{Form: "a", Data: values}} {
+	for _, layer := range []Layer{chart.Line{Name: "a", Data: estimates}, Steps{Name: "a", Data: values}, Curve{Form: "a", Data: values}} {
 		svg, err := drawSVG(&Figure{Title: "Noise", X: Axis{Label: "x"}, Y: Axis{Label: "y"}, Layers: []Layer{layer}})
 		require.NoError(t, err)
 		require.Less(t, len(svg), 40_000, "%T", layer)

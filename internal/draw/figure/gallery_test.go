@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+
+	"lightcone/internal/draw/chart"
 )
 
 // sample returns n samples from a distribution, always the same ones.
@@ -66,7 +68,7 @@ func manyLines() *Figure {
 			y := 40 + 12*float64(s) + 9*float64(x)*(1-0.12*float64(s))
 			data = append(data, around(float64(x), y, 3+float64(s)))
 		}
-		f.Layers = append(f.Layers, Line{Name: fmt.Sprintf("leader in region %d", s+1), Data: data})
+		f.Layers = append(f.Layers, chart.Line{Name: fmt.Sprintf("leader in region %d", s+1), Data: data})
 	}
 	return f
 }
@@ -135,7 +137,7 @@ func boxes() *Figure {
 		for c := range 3 {
 			data = append(data, Sample{X: float64(c), Values: sample(uint64(10*s+c), 200, exponential(float64(60*(3-c)+40*s)))})
 		}
-		f.Layers = append(f.Layers, Box{Name: name, Data: data})
+		f.Layers = append(f.Layers, chart.Box{Name: name, Data: data})
 	}
 	return f
 }
@@ -144,14 +146,14 @@ func violins() *Figure {
 	f := boxes()
 	f.Title, f.Caption = "Time of the first election", "200 elections each; stroke: median, bar: quartiles"
 	for i, l := range f.Layers {
-		f.Layers[i] = Violin(l.(Box))
+		f.Layers[i] = chart.Violin(l.(chart.Box))
 	}
 	return f
 }
 
 func histograms() *Figure {
 	return &Figure{Title: "Rounds until everybody knows", Caption: "1000 runs each", X: Axis{Label: "rounds"}, Y: Axis{Label: "share of runs"},
-		Layers: []Layer{Histogram{Name: "push", Values: sample(5, 1000, normal(20, 2)), Bins: 24}, Histogram{Name: "push-pull", Values: sample(6, 1000, normal(14, 1.5)), Bins: 24}}}
+		Layers: []Layer{chart.Histogram{Name: "push", Values: sample(5, 1000, normal(20, 2)), Bins: 24}, chart.Histogram{Name: "push-pull", Values: sample(6, 1000, normal(14, 1.5)), Bins: 24}}}
 }
 
 func timeline() *Figure {
@@ -174,9 +176,9 @@ func timeline() *Figure {
 	service := []Span{{Lane: 0, From: 0, To: 4, State: Serving}, {Lane: 0, From: 4, To: 5, State: Outage}, {Lane: 0, From: 5, To: 15, State: Serving}}
 	named := []Band{{From: 4, To: 8, Label: "partition of asia"}}
 	return &Figure{Title: "Operations on a Raft in five regions", Caption: "seed 1; each point is an operation, at the time at which it was asked for", Panels: []Panel{
-		{X: Axis{Min: 0, Max: 15}, Y: Axis{Label: "latency (ms)", Log: true}, Layers: []Layer{Bands{Name: "partition", Spans: cuts}, Dots{Name: "clients in europe", Data: fast}, Dots{Name: "clients in asia", Data: slow}, Rug{Name: "no answer", At: none}}},
-		{X: Axis{Label: "time (s)", Min: 0, Max: 15}, Y: Axis{Categories: []string{"n0 eu-west-1", "n1 us-east-1", "n2", "n3"}}, Layers: []Layer{Bands{Name: "partition", Spans: named}, Lanes{Spans: spans}}},
-		{X: Axis{Label: "time (s)", Min: 0, Max: 15}, Y: Axis{Categories: []string{"service"}}, Layers: []Layer{Lanes{Spans: service}, Notes{Marks: []Note{{At: 4, Text: "n0 cut off from n1 (1 s)"}, {At: 4.4, Text: "and another that overlaps it"}, {At: 14, Text: "late, so that it moves left"}}}}},
+		{X: Axis{Min: 0, Max: 15}, Y: Axis{Label: "latency (ms)", Log: true}, Layers: []Layer{Bands{Name: "partition", Spans: cuts}, chart.Dots{Name: "clients in europe", Data: fast}, chart.Dots{Name: "clients in asia", Data: slow}, chart.Rug{Name: "no answer", At: none}}},
+		{X: Axis{Label: "time (s)", Min: 0, Max: 15}, Y: Axis{Categories: []string{"n0 eu-west-1", "n1 us-east-1", "n2", "n3"}}, Layers: []Layer{Bands{Name: "partition", Spans: named}, chart.Lanes{Spans: spans}}},
+		{X: Axis{Label: "time (s)", Min: 0, Max: 15}, Y: Axis{Categories: []string{"service"}}, Layers: []Layer{chart.Lanes{Spans: service}, chart.Notes{Marks: []Note{{At: 4, Text: "n0 cut off from n1 (1 s)"}, {At: 4.4, Text: "and another that overlaps it"}, {At: 14, Text: "late, so that it moves left"}}}}},
 	}}
 }
 
@@ -193,7 +195,7 @@ func facets() *Figure {
 			push = append(push, around(n, math.Log2(n)*(1+0.3*float64(i)), 0.6))
 			pull = append(pull, around(n, math.Log2(n)*0.6*(1+0.3*float64(i)), 0.6))
 		}
-		f.Panels = append(f.Panels, Panel{Title: "network.loss = " + loss, X: Axis{Label: "nodes", Log: true}, Y: Axis{Label: "rounds"}, Layers: []Layer{Line{Name: "push", Data: push}, Line{Name: "push-pull", Data: pull}}})
+		f.Panels = append(f.Panels, Panel{Title: "network.loss = " + loss, X: Axis{Label: "nodes", Log: true}, Y: Axis{Label: "rounds"}, Layers: []Layer{chart.Line{Name: "push", Data: push}, chart.Line{Name: "push-pull", Data: pull}}})
 	}
 	return f
 }

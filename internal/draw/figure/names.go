@@ -14,27 +14,17 @@ type (
 	EstimateXY = chart.EstimateXY
 	Sample     = chart.Sample
 	Points     = chart.Points
-	Line       = chart.Line
-	Path       = chart.Path
-	Caveats    = chart.Caveats
 	Curve      = chart.Curve
 	Rule       = chart.Rule
-	Dots       = chart.Dots
-	Rug        = chart.Rug
 	Steps      = chart.Steps
 	CDF        = chart.CDF
-	Histogram  = chart.Histogram
 	Bars       = chart.Bars
-	Box        = chart.Box
-	Violin     = chart.Violin
 	Heat       = chart.Heat
 	Cell       = chart.Cell
-	Lanes      = chart.Lanes
 	Span       = chart.Span
 	State      = chart.State
 	Bands      = chart.Bands
 	Band       = chart.Band
-	Notes      = chart.Notes
 	Note       = chart.Note
 )
 

@@ -4,6 +4,8 @@ import (
 	"math"
 	"testing"
 
+	"lightcone/internal/draw/chart"
+
 	"github.com/stretchr/testify/require"
 	"gonum.org/v1/gonum/integrate/quad"
 	"gonum.org/v1/gonum/stat"
@@ -152,9 +154,9 @@ func TestAlt(t *testing.T) {
 	require.Contains(t, alt, "simulated: from 1 at 0 to ")
 	require.Contains(t, alt, "simulated, closed form 1/(1-p)²: from 1 at 0 to 4 at 0.5")
 	require.Contains(t, alt, "1000 rounds a point; bars: 95 % intervals.")
-	turn := fine(Line{Name: "hill", Data: []Estimate{{X: 0, Y: 1, Low: 1, High: 1}, {X: 1, Y: 3, Low: 3, High: 3}, {X: 2, Y: 9, Low: 9, High: 9}, {X: 3, Y: 4, Low: 4, High: 4}, {X: 4, Y: 2, Low: 2, High: 2}}}).Alt()
+	turn := fine(chart.Line{Name: "hill", Data: []Estimate{{X: 0, Y: 1, Low: 1, High: 1}, {X: 1, Y: 3, Low: 3, High: 3}, {X: 2, Y: 9, Low: 9, High: 9}, {X: 3, Y: 4, Low: 4, High: 4}, {X: 4, Y: 2, Low: 2, High: 2}}}).Alt()
 	require.Contains(t, turn, "hill: from 1 at 0 to 2 at 4, highest 9 at 2")
-	require.Contains(t, fine(Line{Name: "", Data: []Estimate{{X: 0, Y: 1, Low: 1, High: 1}, {X: 1, Y: 3, Low: 3, High: 3}}}).Alt(), ". 1 at 0, 3 at 1")
+	require.Contains(t, fine(chart.Line{Name: "", Data: []Estimate{{X: 0, Y: 1, Low: 1, High: 1}, {X: 1, Y: 3, Low: 3, High: 3}}}).Alt(), ". 1 at 0, 3 at 1")
 	require.Contains(t, timeline().Alt(), "leader 2 times, down 2 times")
 	require.Contains(t, groupedBars().Alt(), "full jitter: 20 330, 50 1320, 100 2970")
 }

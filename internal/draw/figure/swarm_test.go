@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/draw/chart"
 	"lightcone/internal/testkit/long"
 )
 
@@ -44,10 +45,10 @@ func layer(r *rand.Rand) Layer {
 		samples, spans = append(samples, Sample{X: x, Values: values(r)}), append(spans, Span{Lane: r.IntN(3), From: x, To: x + 1, State: State(r.IntN(7))})
 	}
 	name := []string{"a", "b", "", "a long name that takes much of the width of a figure, and more than that if it goes on and on as this one does"}[r.IntN(4)]
-	layers := []Layer{Points{Name: name, Data: estimates}, Line{Name: name, Data: estimates}, Curve{Name: name, Form: "form", Data: points, Bold: r.IntN(2) == 0}, Rule{Form: "rule", At: value(r), Vertical: r.IntN(2) == 0}, Steps{Name: name, Data: points},
-		CDF{Name: name, Values: values(r), Complement: r.IntN(2) == 0, Band: true}, Histogram{Name: name, Values: values(r), Bins: r.IntN(4)}, Bars{Name: name, Data: estimates}, Box{Name: name, Data: samples}, Violin{Name: name, Data: samples},
-		Heat{Name: name, Cells: []Cell{{X: r.IntN(3), Y: r.IntN(2), Value: value(r), Text: nil}}, Log: r.IntN(2) == 0}, Dots{Name: name, Data: points}, Rug{Name: name, At: values(r)}, Lanes{Spans: spans},
-		Bands{Name: name, Spans: []Band{{From: value(r), To: value(r), Label: "band"}}}, Notes{Marks: []Note{{At: value(r), Text: "note"}, {At: value(r), Text: name}}}}
+	layers := []Layer{Points{Name: name, Data: estimates}, chart.Line{Name: name, Data: estimates}, Curve{Name: name, Form: "form", Data: points, Bold: r.IntN(2) == 0}, Rule{Form: "rule", At: value(r), Vertical: r.IntN(2) == 0}, Steps{Name: name, Data: points},
+		CDF{Name: name, Values: values(r), Complement: r.IntN(2) == 0, Band: true}, chart.Histogram{Name: name, Values: values(r), Bins: r.IntN(4)}, Bars{Name: name, Data: estimates}, chart.Box{Name: name, Data: samples}, chart.Violin{Name: name, Data: samples},
+		Heat{Name: name, Cells: []Cell{{X: r.IntN(3), Y: r.IntN(2), Value: value(r), Text: nil}}, Log: r.IntN(2) == 0}, chart.Dots{Name: name, Data: points}, chart.Rug{Name: name, At: values(r)}, chart.Lanes{Spans: spans},
+		Bands{Name: name, Spans: []Band{{From: value(r), To: value(r), Label: "band"}}}, chart.Notes{Marks: []Note{{At: value(r), Text: "note"}, {At: value(r), Text: name}}}}
 	return layers[r.IntN(len(layers))]
 }
 

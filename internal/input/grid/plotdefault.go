@@ -11,14 +11,12 @@ import (
 // maxPlots is the maximum number of default plots.
 const maxPlots = 3
 
-// DefaultPlots returns plots for a sweep that declares none. It picks the most important metrics that vary between
-// runs. The x axis is the numeric factor with the most levels, or else the first factor. The next factor gives the
-// series, further ones give panels if there are few, and the rest are held at their first level. Without factors, a
-// plot is a histogram of the runs' values if the table shows their average, and otherwise shows the table's estimate.
-func DefaultPlots(t *runs.Table) []PlotSpec { return PlotsFor(t, nil, nil) }
-
-// PlotsFor is like DefaultPlots, but begins with the statistics that have expected values, and then the listed metrics.
-// It plots other metrics only if none is listed.
+// PlotsFor returns plots for a sweep that declares none. It begins with the statistics that have expected values, and
+// then the listed metrics. If none is listed, it picks the most important metrics that vary between runs.
+//
+// The x axis is the numeric factor with the most levels, or else the first factor. The next factor gives the series,
+// further ones give panels if there are few, and the rest are held at their first level. Without factors, a plot is a
+// histogram of the runs' values if the table shows their average, and otherwise shows the table's estimate.
 func PlotsFor(t *runs.Table, expected []Expectation, listed []string) []PlotSpec {
 	var list []PlotSpec
 	x, by, where := defaultAxes(t.Factors)

@@ -84,7 +84,7 @@ func TestOnePointPlotsTheEstimateOfItsTable(t *testing.T) {
 		rows = append(rows, runs.Row{Values: []float64{uptime / failures}, Parts: []float64{uptime}, Wholes: []float64{failures}})
 	}
 	table := onePoint(runs.Measure{Name: "mean time to failure", Unit: "s"}, rows...)
-	f := drawPlot(t, DefaultPlots(table)[0], table)
+	f := drawPlot(t, PlotsFor(table, nil, nil)[0], table)
 	require.Equal(t, "mean time to failure (min)", f.Y.Label)
 	point := f.Layers[0].(chart.Points).Data[0]
 	require.InDelta(t, 60/2.5, point.Y, 1e-9)

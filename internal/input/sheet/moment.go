@@ -71,12 +71,9 @@ type Zero struct {
 	Known bool
 }
 
-// Time parses a cell as a time since the start of the run. The cell may be a duration or a number of seconds. If zero
-// is known, it may also be a date or a Unix time. A Unix time is in seconds unless that would be centuries ahead, in
-// which case it is in milliseconds, microseconds or nanoseconds.
-func (t *Table) Time(c Cell, zero Zero) (time.Duration, *Problem) { return t.time(c, zero, 0) }
-
-// When is like Time for the cell at a row and column. If the column's heading has a unit, numbers are in that unit.
+// When parses the cell at a row and column as a time since the start of the run. The cell may be a duration, or a number
+// in the unit of the column's heading, by default seconds. If zero is known, it may also be a date or a Unix time. A Unix
+// time is in seconds unless that would be centuries ahead, in which case it is in milliseconds, microseconds or nanoseconds.
 func (t *Table) When(r Row, column int, zero Zero) (time.Duration, *Problem) {
 	if p := t.UnknownUnit(column); p != nil {
 		if _, notNumber := t.Number(r.Cells[column]); notNumber == nil {

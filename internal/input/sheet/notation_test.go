@@ -67,7 +67,7 @@ func TestTheColumnDecidesWhatAMarkMeans(t *testing.T) {
 func TestTheColumnDecidesTheOrderOfDayAndMonth(t *testing.T) {
 	start, _ := sheet.ParseMoment("2026-01-01")
 	date := func(t *sheet.Table, c sheet.Cell) (string, *sheet.Problem) {
-		d, p := t.Time(c, sheet.Zero{At: start, Known: true})
+		d, p := t.When(sheet.Row{Cells: []sheet.Cell{c}}, 0, sheet.Zero{At: start, Known: true})
 		return start.Add(d).Format("2006-01-02 15:04"), p
 	}
 	for text, want := range map[string]string{

@@ -173,9 +173,9 @@ func FuzzRead(f *testing.F) {
 		}
 		for _, r := range s.Rows {
 			require.Len(t, r.Cells, len(columns))
-			for _, c := range r.Cells {
+			for column, c := range r.Cells {
 				s.Number(c)
-				s.Time(c, sheet.Zero{})
+				s.When(r, column, sheet.Zero{})
 			}
 		}
 	})

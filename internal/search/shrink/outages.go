@@ -1,3 +1,4 @@
+// Package shrink groups the faults that a minimizer must remove together.
 package shrink
 
 import "lightcone/sim"

@@ -5,7 +5,6 @@
 //	MMC               c servers with exponential service times and a finite or infinite queue: wait, loss, quantiles
 //	MG1               one server with any service time distribution: wait, quantiles
 //	Choices           joining the shortest of d queues among many
-//	Jackson           servers that forward requests to each other
 //	TTLHits, LRUHits  cache hit ratios
 //
 // Arrivals are Poisson, service times are independent, and queues are FIFO. Rates and times may use any unit, as long

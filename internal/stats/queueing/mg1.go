@@ -21,9 +21,6 @@ func (q MG1) Wait() float64 {
 	return float64(q.Rate*(variance+float64(mean*mean))) / 2 / max(0, q.idle())
 }
 
-// Stay returns the mean time in the system.
-func (q MG1) Stay() float64 { return q.Wait() + dist.Mean(q.Time) }
-
 // Quantile returns the p-quantile of the time in the system, for 0 < p < 1, to about three digits. It returns NaN
 // beyond 16,000 mean service times.
 func (q MG1) Quantile(p float64) float64 {

@@ -120,20 +120,6 @@ func TestChoicesBesideTheirEquations(t *testing.T) {
 	}
 }
 
-func TestJackson(t *testing.T) {
-	queues, err := Jackson([]Station{{Outside: 1, Next: []float64{0.25, 0.5}}, {Outside: 2, Time: 0.1, Servers: 2, Next: []float64{0.5}}})
-	require.NoError(t, err)
-	a, b := queues[0].Rate, queues[1].Rate
-	require.InEpsilonSlice(t, []float64{1 + a/4 + b/2, 2 + a/2}, []float64{a, b}, 1e-12)
-	require.Equal(t, MMC{b, 0.1, 2, 0}, queues[1])
-	_, err = Jackson([]Station{{Next: []float64{0, 1}}, {Next: []float64{1}}})
-	require.ErrorContains(t, err, "requests never leave")
-	for _, next := range [][]float64{{1.1}, {-0.1}, {0, 0.5}} {
-		_, err = Jackson([]Station{{Next: next}})
-		require.ErrorContains(t, err, "Next of station 0")
-	}
-}
-
 func TestHitRatiosBesideCaches(t *testing.T) {
 	const reads, keys, size, rate, ttl = 100_000, 200, 30, 10.0, 5
 	distribution, err := dist.NewZipf(keys, 0.9)

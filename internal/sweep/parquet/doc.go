@@ -1,5 +1,3 @@
-// Package parquet adds Parquet output to package runs. Call [WriteParquet]. Importing the package also enables
-// (*Table).WriteParquet.
-//
-// Most programs need not import this package.
+// Package parquet writes the runs of a sweep as a Parquet file. It is apart from package runs, which must stay small
+// enough for a browser.
 package parquet

@@ -14,19 +14,13 @@ import (
 // rowGroup is the number of runs per row group, which a reader loads into memory at once.
 const rowGroup = 1 << 16
 
-// The method Table.WriteParquet belongs to package runs, which must not link the Parquet library.
-func init() { runs.WritesParquet(writeParquet) }
-
-// WriteParquet writes a table in the format that [runs.Table.WriteParquet] describes. Unlike that method, it does not
-// depend on which packages the program imports.
-func WriteParquet(t *runs.Table, w io.Writer) error {
+// Write writes the same columns as runs.Table.WriteCSV, with types: labels and verdicts are strings, numbers are doubles,
+// and seeds and event counts are unsigned integers. The failed check and the metric values are null when absent. The
+// file is uncompressed, so the same table gives the same bytes on every platform.
+func Write(t *runs.Table, w io.Writer) error {
 	if err := t.Check(); err != nil {
 		return err
 	}
-	return writeParquet(t, w)
-}
-
-func writeParquet(t *runs.Table, w io.Writer) error {
 	columns := t.TypedColumns()
 	p := parquet.NewWriter(w, schema(columns), parquet.CreatedBy("lightcone", "1", ""), parquet.MaxRowsPerRowGroup(rowGroup))
 	row := make(parquet.Row, len(columns))

@@ -43,7 +43,7 @@ func example(seeds int) *runs.Table {
 func TestParquetHasTheColumnsOfCSV(t *testing.T) {
 	table := example(3)
 	var b bytes.Buffer
-	require.NoError(t, table.WriteParquet(&b))
+	require.NoError(t, Write(table, &b))
 	f, err := parquet.OpenFile(bytes.NewReader(b.Bytes()), int64(b.Len()))
 	require.NoError(t, err)
 	var names []string
@@ -89,8 +89,8 @@ func TestParquetHasTheColumnsOfCSV(t *testing.T) {
 
 func TestParquetIsTheSameBytes(t *testing.T) {
 	var a, b bytes.Buffer
-	require.NoError(t, example(3).WriteParquet(&a))
-	require.NoError(t, example(3).WriteParquet(&b))
+	require.NoError(t, Write(example(3), &a))
+	require.NoError(t, Write(example(3), &b))
 	require.Equal(t, a.Bytes(), b.Bytes())
 }
 
@@ -98,7 +98,7 @@ func BenchmarkWriteParquet(b *testing.B) {
 	t := example(10_000)
 	b.ReportAllocs()
 	for b.Loop() {
-		require.NoError(b, t.WriteParquet(io.Discard))
+		require.NoError(b, Write(t, io.Discard))
 	}
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/float64(len(t.Rows)), "ns/run")
 }

@@ -227,7 +227,6 @@ func TestWhatCannotBeReadIsNotWritten(t *testing.T) {
 			table := example()
 			test.change(table)
 			require.ErrorContains(t, table.WriteCSV(&bytes.Buffer{}), test.want)
-			require.ErrorContains(t, table.WriteParquet(&bytes.Buffer{}), test.want)
 			require.Error(t, table.WriteSummaryCSV(&bytes.Buffer{}))
 		})
 	}

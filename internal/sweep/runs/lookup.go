@@ -28,22 +28,6 @@ func (t *Table) Measure(name string) (int, error) {
 	return i, nil
 }
 
-// Column identifies a factor or a metric by its index. The other field is -1.
-type Column struct{ Factor, Measure int }
-
-// Column returns the factor or metric with the given name. If both exist, the factor wins.
-func (t *Table) Column(name string) (Column, error) {
-	factors := factorNames(t.Factors)
-	i, err := lookup("column", name, append(factors, measureNames(t.Measures)...))
-	if err != nil {
-		return Column{}, fmt.Errorf("table: %w", err)
-	}
-	if i < len(factors) {
-		return Column{i, -1}, nil
-	}
-	return Column{-1, i - len(factors)}, nil
-}
-
 // names lists the names of one column, starting with the full name.
 type names []string
 

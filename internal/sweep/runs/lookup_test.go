@@ -10,19 +10,18 @@ import (
 func TestColumnsAreFoundByWhatPeopleCallThem(t *testing.T) {
 	table := example()
 	table.Factors = append(table.Factors, Factor{Name: "clients.retry"}, Factor{Name: "lost"})
-	for name, want := range map[string]Column{
-		"params.retry": {0, -1}, "policy": {1, -1}, "network.loss": {2, -1}, "loss": {2, -1}, "Policy": {1, -1},
-		"pings per round": {-1, 0}, "latency, p99": {-1, 1}, "latency, p99 (ms)": {-1, 1}, "Latency, P99": {-1, 1}, "lost": {4, -1},
-	} {
-		got, err := table.Column(name)
+	for name, want := range map[string]int{"params.retry": 0, "policy": 1, "network.loss": 2, "loss": 2, "Policy": 1, "lost": 4} {
+		got, err := table.Factor(name)
 		require.NoError(t, err)
 		require.Equal(t, want, got, name)
 	}
-	m, err := table.Measure("lost")
-	require.NoError(t, err)
-	require.Equal(t, 3, m)
+	for name, want := range map[string]int{"pings per round": 0, "latency, p99": 1, "latency, p99 (ms)": 1, "Latency, P99": 1, "lost": 3} {
+		got, err := table.Measure(name)
+		require.NoError(t, err)
+		require.Equal(t, want, got, name)
+	}
 
-	_, err = table.Factor("retry")
+	_, err := table.Factor("retry")
 	require.ErrorContains(t, err, `factor is "retry", want one of params.retry; clients.retry, since they all have that name`)
 	_, err = table.Factor("polcy")
 	require.ErrorContains(t, err, `factor is "polcy", want one of params.retry; policy; network.loss; clients.retry; lost; nearest is policy`)
@@ -66,10 +65,6 @@ func TestSharesHaveIntervalsOfShares(t *testing.T) {
 	require.Equal(t, "Clopper-Pearson, conservative", e.Method)
 	require.InDelta(t, 1-math.Pow(0.025, 0.1), e.High, 1e-9, "none of ten by a chance of 1 in 40")
 	require.Equal(t, Nonzero, table.Suited(0, 0, Mean))
-	agrees, known := table.Suited(0, 0, Mean).Agrees(table.Values(0, 0), 0.05, 0)
-	require.True(t, agrees && known, "none of ten says nothing against one in twenty")
-	agrees, _ = table.Suited(0, 0, Mean).Agrees(table.Values(0, 0), 0.9, 0)
-	require.False(t, agrees)
 	require.Equal(t, "all the same", table.Estimate(0, 1, Mean, Confidence).Method, "a count is no share")
 	require.Equal(t, "order statistics, conservative", table.Estimate(0, 0, Median, Confidence).Method)
 

@@ -71,25 +71,6 @@ func TestTrueExpectationsAreSeldomRefuted(t *testing.T) {
 	require.LessOrEqual(t, float64(wrong), float64(all)*chance+4*math.Sqrt(float64(all)*chance))
 }
 
-// A bound of four standard errors fails about one true sweep in ten if runs are few and skewed. This shows that the
-// test catches the former bound.
-func TestTheFormerBoundFailsTrueSweeps(t *testing.T) {
-	long.Only(t, "many synthetic sweeps")
-	r := rand.New(rand.NewPCG(23, 24))
-	wrong := 0
-	for range 300 {
-		failed := false
-		for range 288 {
-			agrees, _ := Mean.Agrees(draws(r, 40, (*rand.Rand).ExpFloat64), 1, 0)
-			failed = failed || !agrees
-		}
-		if failed {
-			wrong++
-		}
-	}
-	require.Greater(t, wrong, 10)
-}
-
 func TestFalseExpectationsAreRefuted(t *testing.T) {
 	const chance = 0.001 / 288
 	r := rand.New(rand.NewPCG(25, 26))

@@ -180,30 +180,6 @@ func Share(k, n int, level float64) Estimate {
 	return e
 }
 
-// Agrees reports whether a sample's statistic agrees with an expected value, and whether the sample is large enough to
-// tell. standardError is the uncertainty of the expected value, or 0 if it is exact. A mean must be within 4 standard
-// errors, or the equivalent Student quantile for few runs. A quantile must be within the order-statistics interval with
-// the same coverage, widened by 4 times standardError.
-func (s Statistic) Agrees(values []float64, expected, standardError float64) (agrees, known bool) {
-	e := s.Of(values, FourErrors)
-	if s == Mean {
-		errors := 4.0
-		if e.Error > 0 {
-			student := reliability.Student(present(values), FourErrors)
-			errors = (student.High - student.Value) / e.Error
-		}
-		half := errors * math.Hypot(e.Error, standardError)
-		e.Low, e.High = e.Value-half, e.Value+half
-	} else {
-		e.Low, e.High = e.Low-4*standardError, e.High+4*standardError
-	}
-	if math.IsNaN(e.Low) || math.IsNaN(e.High) || math.IsNaN(expected) {
-		return false, false
-	}
-	slack := 1e-12 * math.Abs(expected) // allows for rounding when there is no sampling error
-	return e.Low-slack <= expected && expected <= e.High+slack, true
-}
-
 // estimate converts a reliability.Estimate.
 func estimate(e reliability.Estimate) Estimate {
 	return Estimate{Value: e.Value, Low: e.Low, High: e.High, Level: e.Level, Error: math.NaN(), N: e.N, Method: e.Method}

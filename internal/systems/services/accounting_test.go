@@ -104,6 +104,6 @@ clients: {timeout: 1s, workload: {loop: open, rate: 100/s}}
 duration: 14s`
 	for _, slow := range []string{"db", "auth", "web"} {
 		o := run(t, read(t, system, "faults=[{kind: slow, service: "+slow+", factor: 50, at: 3s, for: 6s}]"), scenario.Execution{Lean: true})
-		require.Regexp(t, `The \d+ failures \(timed out\) originated at `+slow, strings.Join(findings.Findings(services.RecordOf(o)), " "))
+		require.Regexp(t, `The \d+ failures \(timed out\) originated at `+slow, strings.Join(findings.Analyze(services.RecordOf(o)).Findings(), " "))
 	}
 }

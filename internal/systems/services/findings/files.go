@@ -3,17 +3,11 @@ package findings
 import (
 	"lightcone/experiments/result"
 	"lightcone/internal/draw/report"
-	"lightcone/internal/systems/services/model"
 )
 
 // Files returns a run's figures as SVG files, and its tables: users.csv and services.csv by period, calls.csv for the
 // time after the warm-up, marks.csv and slowest.csv. In a column of service names, an empty cell means the users. Empty
 // tables are omitted.
-func Files(record *services.Record, figures []report.Figure) ([]result.File, error) {
-	return Analyze(record).Files(figures)
-}
-
-// Files is like the function [Files].
 func (a Analysis) Files(figures []report.Figure) ([]result.File, error) {
 	var files []result.File
 	for _, f := range figures {
@@ -25,11 +19,6 @@ func (a Analysis) Files(figures []report.Figure) ([]result.File, error) {
 // Figures returns a run's figures, each with the caption under its title. They are named system (the call graph at its
 // worst moment), course (the timeline), latency (each service's time by activity) and, if the record has critical
 // paths, slowest.
-func Figures(record *services.Record, caption string) []report.Figure {
-	return Analyze(record).Figures(caption)
-}
-
-// Figures is like the function [Figures].
 func (a Analysis) Figures(caption string) []report.Figure {
 	c := a.c
 	figures := []report.Figure{c.drawSystem(caption), c.drawCourse(caption), c.drawLatency(caption)}

@@ -22,13 +22,13 @@ func TestEverySystemHasSoundFilesAndWords(t *testing.T) {
 	for name, tr := range gallery() {
 		t.Run(name, func(t *testing.T) {
 			r := tr.run()
-			files, err := findings.Files(r, findings.Figures(r, name+", seed 1"))
+			files, err := findings.Analyze(r).Files(findings.Analyze(r).Figures(name + ", seed 1"))
 			require.NoError(t, err)
-			require.Len(t, findings.Table(r).Rows, len(tr.Services))
-			require.NotEmpty(t, findings.MeasuresUnderFaults(r))
-			text := strings.Join(findings.Findings(r), "\n")
+			require.Len(t, findings.Analyze(r).Table().Rows, len(tr.Services))
+			require.NotEmpty(t, findings.Analyze(r).MeasuresUnderFaults())
+			text := strings.Join(findings.Analyze(r).Findings(), "\n")
 			t.Log(text)
-			text += fmt.Sprint(findings.Table(r))
+			text += fmt.Sprint(findings.Analyze(r).Table())
 			for _, f := range files {
 				if text += string(f.Data); filepath.Ext(f.Name) == ".svg" {
 					require.NotEmpty(t, described(t, f.Data), f.Name)
@@ -62,7 +62,7 @@ func cells(t *testing.T, data []byte) [][]string {
 
 func TestNamesStayText(t *testing.T) {
 	r := circles().run()
-	files, err := findings.Files(r, findings.Figures(r, "<b>\x00"))
+	files, err := findings.Analyze(r).Files(findings.Analyze(r).Figures("<b>\x00"))
 	require.NoError(t, err)
 	data := map[string][]byte{}
 	for _, f := range files {
@@ -76,5 +76,5 @@ func TestNamesStayText(t *testing.T) {
 }
 
 func TestOneRunHasOneSetOfPictures(t *testing.T) {
-	require.Equal(t, findings.Figures(twenty(3).run(), ""), findings.Figures(twenty(3).run(), ""))
+	require.Equal(t, findings.Analyze(twenty(3).run()).Figures(""), findings.Analyze(twenty(3).run()).Figures(""))
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/systems/services/model"
+	services "lightcone/internal/systems/services/model"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
@@ -15,9 +15,6 @@ import (
 // failures, the order of events, whether the system recovered or why not, misbehaving breakers and health checks, hung
 // calls, lost messages, and where the slowest operations spent their time. Finding the bottleneck requires a load test:
 // see [Capacity].
-func Findings(record *services.Record) []string { return Analyze(record).Findings() }
-
-// Findings is like the function [Findings].
 func (a Analysis) Findings() []string {
 	c := a.c
 	ending := c.ending()
@@ -52,9 +49,6 @@ func (r *run) uncalled() string {
 }
 
 // Headline returns what users saw, in one line.
-func Headline(record *services.Record) string { return Analyze(record).Headline() }
-
-// Headline is like the function [Headline].
 func (a Analysis) Headline() string {
 	c := a.c
 	ended, due := &c.outcomes(&c.total).Ended, c.due(&c.total)

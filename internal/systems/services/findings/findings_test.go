@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/systems/services/findings"
-	"lightcone/internal/systems/services/model"
+	services "lightcone/internal/systems/services/model"
 )
 
 func TestFindingsNameWhatWasPlanted(t *testing.T) {
@@ -38,7 +38,7 @@ func TestFindingsNameWhatWasPlanted(t *testing.T) {
 		"leaf":      {`working at leaf/3`, `runs out`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			text := strings.Join(findings.Findings(all[name].run()), " ")
+			text := strings.Join(findings.Analyze(all[name].run()).Findings(), " ")
 			require.Regexp(t, c.says, text)
 			require.NotRegexp(t, c.not, text)
 		})
@@ -47,14 +47,14 @@ func TestFindingsNameWhatWasPlanted(t *testing.T) {
 
 func TestHeadlineExpectsRecoveryOnlyAfterTheFault(t *testing.T) {
 	all := gallery()
-	require.Regexp(t, `s; a fault or surge is still active\.$`, findings.Headline(all["dead"].run()))
-	require.Regexp(t, `s; not recovered\.$`, findings.Headline(all["storm"].run()))
+	require.Regexp(t, `s; a fault or surge is still active\.$`, findings.Analyze(all["dead"].run()).Headline())
+	require.Regexp(t, `s; not recovered\.$`, findings.Analyze(all["storm"].run()).Headline())
 }
 
 // A request arrives every 10 ms at a server that takes 4 ms.
 func ExampleFindings() {
 	tr := system(constant(10*ms), services.Service{Name: "db", Time: constant(4 * ms)})
-	for _, sentence := range findings.Findings(tr.run()) {
+	for _, sentence := range findings.Analyze(tr.run()).Findings() {
 		fmt.Println(sentence)
 	}
 	// Output:

@@ -17,7 +17,7 @@ func TestDiagramKeepsHostileNamesAsText(t *testing.T) {
 	for i := range record.Marks {
 		record.Marks[i].Text = hostile.Name
 	}
-	figures := findings.Figures(record, hostile.Name)
+	figures := findings.Analyze(record).Figures(hostile.Name)
 	require.NotEmpty(t, figures)
 	for _, f := range figures {
 		require.NoError(t, hostile.Check(f.SVG), f.Name)

@@ -10,7 +10,7 @@ import (
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/stats/queueing"
 	"lightcone/internal/systems/services/findings"
-	"lightcone/internal/systems/services/model"
+	services "lightcone/internal/systems/services/model"
 	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/models/dist"
@@ -41,7 +41,7 @@ func TestIntervalsCoverTheClosedForms(t *testing.T) {
 			inside, width, n := map[string]float64{}, map[string]float64{}, float64(seedCount())
 			first := uint64(tier.Offset() + 1)
 			for tr.seed = first; tr.seed < first+seedCount(); tr.seed++ {
-				list := findings.Measures(tr.run())
+				list := findings.Analyze(tr.run()).Measures()
 				for name, want := range c.want {
 					if m := named(t, list, name); m.Low <= want && want <= m.High {
 						inside[name]++
@@ -59,9 +59,9 @@ func TestIntervalsCoverTheClosedForms(t *testing.T) {
 }
 
 func TestOnlyAStationaryRunHasIntervals(t *testing.T) {
-	require.False(t, math.IsNaN(named(t, findings.Measures(tiers().run()), "db: waiting").Low))
+	require.False(t, math.IsNaN(named(t, findings.Analyze(tiers().run()).Measures(), "db: waiting").Low))
 	for _, name := range []string{"slow", "burst", "overload", "idle"} {
-		for _, m := range findings.Measures(gallery()[name].run()) {
+		for _, m := range findings.Analyze(gallery()[name].run()).Measures() {
 			require.True(t, math.IsNaN(m.Low) && m.Batches == 0, "%s: %s", name, m.Name)
 		}
 	}
@@ -71,7 +71,7 @@ func TestOnlyAStationaryRunHasIntervals(t *testing.T) {
 func TestAShortRunNearSaturationHasNoIntervals(t *testing.T) {
 	tr := system(exponential(ms), services.Service{Name: "q", Time: exponential(9 * ms / 10)})
 	tr.until, tr.quick = 10*second, true
-	list := findings.Measures(tr.run())
+	list := findings.Analyze(tr.run()).Measures()
 	for _, name := range []string{meter.MeanName, meter.TailName, "q: waiting", "q: queue length"} {
 		m := named(t, list, name)
 		require.True(t, m.TooShort && math.IsNaN(m.Low), name)

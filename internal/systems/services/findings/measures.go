@@ -7,27 +7,19 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
-	"lightcone/internal/systems/services/model"
+	services "lightcone/internal/systems/services/model"
 	"lightcone/protocols/declare"
 	"lightcone/sim/measure"
 )
 
 // Measures returns the users' metrics after the warm-up, the recovery metrics if there was a fault or a surge, and then
 // each service's metrics, named like "NAME: utilisation". Confidence intervals are 95%.
-func Measures(record *services.Record) []result.Measure { return Analyze(record).Measures() }
-
-// Measures is like the function [Measures].
 func (a Analysis) Measures() []result.Measure {
 	return a.c.measures(len(a.c.faults)+len(a.c.System.Users.Surges) > 0)
 }
 
 // MeasuresUnderFaults is like Measures for a run in which faults were possible. It includes the recovery metrics for
 // every seed, with no value if no fault occurred.
-func MeasuresUnderFaults(record *services.Record) []result.Measure {
-	return Analyze(record).MeasuresUnderFaults()
-}
-
-// MeasuresUnderFaults is like the function [MeasuresUnderFaults].
 func (a Analysis) MeasuresUnderFaults() []result.Measure { return a.c.measures(true) }
 
 func (c *analysis) measures(faults bool) []result.Measure {

@@ -10,7 +10,6 @@ const (
 	ThroughputName    = metrics.Throughput
 	DegradedName      = "degraded answers"
 	GoodMedianName    = meter.OKMedianName
-	GoodTailName      = meter.OKTailName
 	RecoveredName     = "recovered"
 	RecoveryName      = metrics.Recovery
 	AmplificationName = "load amplification"

@@ -9,13 +9,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/systems/services/findings"
-	"lightcone/internal/systems/services/model"
+	services "lightcone/internal/systems/services/model"
 	"lightcone/sim"
 )
 
 func filesOf(t *testing.T, tr trial) map[string][]byte {
 	r, data := tr.run(), map[string][]byte{}
-	files, err := findings.Files(r, findings.Figures(r, ""))
+	files, err := findings.Analyze(r).Files(findings.Analyze(r).Figures(""))
 	require.NoError(t, err)
 	for _, f := range files {
 		data[f.Name] = f.Data
@@ -42,7 +42,7 @@ func total(t *testing.T, data []byte, heading string) (sum int) {
 	return sum
 }
 
-func findingsOf(tr trial) string { return strings.Join(findings.Findings(tr.run()), " ") }
+func findingsOf(tr trial) string { return strings.Join(findings.Analyze(tr.run()).Findings(), " ") }
 
 // The database has a queue, but every failure is a rejection by the rate limit in front of it.
 func TestARateLimitIsNamedAsTheCause(t *testing.T) {

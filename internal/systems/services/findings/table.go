@@ -4,13 +4,9 @@ import (
 	"strconv"
 
 	"lightcone/internal/draw/report"
-	"lightcone/internal/systems/services/model"
 )
 
 // Table returns one row per service, with its statistics after the warm-up.
-func Table(record *services.Record) *report.Grid { return Analyze(record).Table() }
-
-// Table is like the function [Table].
 func (a Analysis) Table() *report.Grid {
 	r := a.c.run
 	g := &report.Grid{Caption: "Per service: the mean time that a request spends queued, being worked on, and in calls to other services"}
