@@ -46,9 +46,8 @@ checks:
     about: the quick tier of the core, as the map in CONTRIBUTING.md defines it
     cached: true
     steps:
-      - test: $(go list ./sim/... | grep -v /clustertest) ./models/... $(go list ./protocols/... | grep -v /services)
-          ./internal/{analysis,search,setup,text,draw,files,actions,release,stats,fnv1a,testkit}/...
-          ./experiments/{scenario,internal/studies}/... ./experiments/{studies,sweep,hunt,runs,figure}
+      - test: $(go list ./sim/... | grep -v /clustertest) ./models/... ./protocols/... ./experiments/scenario/...
+          ./internal/{input,setup,sweep,hunt,availability,studies,search,analysis,draw,files,release,stats,testkit,text}/...
           ./cmd/command ./cmd/internal/{cli,scenarios}/... $(go list ./cmd/internal/commands/... | grep -vE '/(services|spans|infer|course)$')
 
   # The release level. The long tier has a sample of each statistical check of the soak level.
@@ -62,11 +61,11 @@ checks:
     about: the long tier of scenarios, sweeps, hunts and studies
     level: release
     needs: [python3, node]
-    steps: [{test: ./experiments/..., tier: long}]
+    steps: [{test: "./experiments/... ./internal/{input,sweep,hunt,availability,systems,studies,draw,web}/...", tier: long}]
   - name: long/sim
     about: the long tier of the engine, the search and real code
     level: release
-    steps: [{test: ./sim/... ./internal/..., tier: long}]
+    steps: [{test: "./sim/... $(go list ./internal/... | grep -vE 'internal/(input|sweep|hunt|availability|systems|studies|draw|web)(/|$)')", tier: long}]
   - name: long/protocols
     about: the long tier of the protocols and the models
     level: release
@@ -84,23 +83,25 @@ checks:
       - sh: files=$(gofmt -l . || true); [ -z "$files" ] || { echo "run gofmt on $files"; exit 1; }
       - sh: .ci/vet .
       - {test: ./internal/web/site, tier: full, run: EnginesPassVet}
-      - sh: go build -o bin/detvet ./cmd/detvet && go vet -vettool=bin/detvet ./sim ./internal/search/untimed ./models/... ./protocols/...
-          ./sim/{abstract,amount,brief,check,explore,measure,notation,property,rerun,shrink,spell,trace}
+      - sh: go build -o bin/detvet ./cmd/detvet && go vet -vettool=bin/detvet ./sim ./models/... ./protocols/...
+          ./sim/{brief,check,explore,measure,property,trace} ./internal/search/{abstract,rerun,shrink,untimed}
+          ./internal/input/{amount,notation,sheet} ./internal/availability/{rare,renewal} ./internal/stats/queueing
+          ./internal/analysis/meter ./internal/systems/services/model ./internal/text/spell
   - name: lint
     about: the linters for Python and JavaScript
     level: release
     needs: [git, flake8, mypy, npm]
     steps: [{sh: .ci/lint}]
-  - name: api/latest
-    about: the Go API against the latest release in .ci/api.yaml, including new exports
+  - name: api/baseline
+    about: the importable packages against the baseline in .ci/api.yaml
     level: release
     needs: [git]
     steps: [{sh: go run ./cmd/internal/tools/apicheck}]
-  - name: api/earlier
-    about: the Go API against the other releases
+  - name: api/programs
+    about: the manual's programs and the starters of the latest release, against the working tree
     level: release
     needs: [git]
-    steps: [{sh: go run ./cmd/internal/tools/apicheck -earlier}]
+    steps: [{sh: go run ./cmd/internal/tools/apicheck -programs}]
   - name: api/systems
     about: the types of all packages on macOS and Windows, and the API there
     level: release
@@ -174,7 +175,7 @@ checks:
     level: release
     needs: [qemu-aarch64, node]
     steps:
-      - test: &digests $(grep -rlE --include='*_test.go' '^func Test\w*(Golden|Digest|Bits)' ./sim ./models ./protocols |
+      - test: &digests $(grep -rlE --include='*_test.go' '^func Test\w*(Golden|Digest|Bits)' ./sim ./models ./protocols ./internal/availability/r* ./internal/systems/services/model |
           grep -vE 'clustertest|testdata' | xargs -n 1 dirname | sort -u)
         run: &pinned Golden Digest Bits
         env: GODEBUG=cpu.fma=off
@@ -186,7 +187,7 @@ checks:
         env: &wasm PATH="$PATH:$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFLAGS="$(go env GOFLAGS) -trimpath"
       - {test: ./cmd/tests, tier: full, run: AProgramForAPage}
 
-  # The samples that .ci/run adds to test, check, lint and api/latest.
+  # The samples that .ci/run adds to test, check, lint, api/baseline and api/programs.
 
   - name: sample/long
     about: the studies' digests, the manual's commands, and a few long tests of each way to run code
@@ -482,13 +483,13 @@ checks:
     protects: docs/evidence.md#models-and-checkers
     level: soak
     minutes: 4
-    steps: [{test: ./models/... ./sim/check ./internal/host/simfs, tier: full}]
+    steps: [{test: "./models/... ./internal/availability/{rare,renewal} ./internal/stats/queueing ./sim/check ./internal/host/simfs", tier: full}]
   - name: large-samples/protocols
     about: the protocols against their formulas and papers
     protects: docs/evidence.md#models-and-checkers
     level: soak
     minutes: 8
-    steps: [{test: ./protocols/..., tier: full}]
+    steps: [{test: ./protocols/... ./internal/analysis/meter ./internal/systems/services/model, tier: full}]
   - name: large-samples/intervals
     about: the coverage of the confidence intervals of latencies, at every load and length of a run
     protects: docs/statistics.md#confidence-intervals
@@ -604,7 +605,7 @@ checks:
     level: soak
     minutes: 30
     steps:
-      - {test: &simulations ./sim/... ./models/... ./protocols/... ./internal/hunt/explore, tier: long, env: GOAMD64=v3}
+      - {test: &simulations ./sim/... ./models/... ./protocols/... ./internal/systems/services/model ./internal/hunt/explore, tier: long, env: GOAMD64=v3}
       - {test: *simulations, tier: long, env: GODEBUG=cpu.fma=off}
       - {test: ./experiments/tests, tier: long, run: Digests, env: GOAMD64=v3}
       - {test: ./experiments/tests, tier: long, run: Digests, env: GODEBUG=cpu.fma=off}

@@ -1,10 +1,8 @@
 // Package experiments is the catalog of built-in protocols and studies.
 //
-// Most programs need not import this package.
-//
 // Catalog holds all studies and all protocols, and opens each by name:
 //
 //	s, study, err := experiments.Catalog().Open("raft-wan", "network.loss=0.1")
 //
-// README.md has a map of the studies, and of the libraries that they are built from.
+// README.md has a map of the studies.
 package experiments

@@ -1,8 +1,6 @@
 // Package protocols lists the built-in protocols that a scenario can name. Each protocol and its declaration are in a
 // subdirectory.
 //
-// Most programs need not import this package.
-//
 //	for _, p := range protocols.Catalog() {
 //		fmt.Println(p.Name, p.About)
 //	}

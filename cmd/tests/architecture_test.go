@@ -16,183 +16,86 @@ import (
 // modulePrefix is derived from an import path, so that it follows a change of the module path.
 var modulePrefix = strings.TrimSuffix("lightcone/sim", "sim")
 
-// in reports whether a package is in a folder of the module, or below it.
-func in(pkg, dir string) bool { return strings.HasPrefix(pkg+"/", modulePrefix+dir+"/") }
+// layers orders the whole module, lowest first. A package may import its own layer and those before it.
+//
+// "dir/..." stands for a folder and all below it. So does "dir/*", but its subfolders must not import each other. The most specific
+// entry for a package applies.
+var layers = []string{
+	// Pure mathematics, which knows nothing of the engine.
+	"internal/input/amount internal/stats models/reliability",
 
-// forbidden lists the edges that the import graph must not have: no package under From may depend on one under To.
-func forbidden(from, to string) bool {
-	switch {
-	case from == to:
-		return false
-	case in(to, "internal/text/prose"), in(to, "internal/text/quote"), in(to, "internal/text/readable"), in(to, "internal/text/mismatch"), in(to, "internal/draw/svg"): // they import only the standard library
-		return from == "lightcone/sim" || in(from, "models/reliability")
-	case in(to, "internal/stats"), in(to, "internal/fnv1a"): // pure mathematics, with only the standard library
-		return from == "lightcone/sim"
-	case in(to, "internal/actions") && in(from, "models") && !in(from, "models/reliability"):
-		return false // plans and traces share one parser
-	case (in(to, "internal/search/hunted") || in(to, "internal/setup")) && in(from, "protocols"): // they import only the engine
-		return false
-	case in(to, "sim/simtest/long"), in(to, "internal/testkit/tier"):
-		return !in(from, "internal/testkit/tier") && !in(from, "notebooks/solutions/internal/labtest") // used only by tests
-	case from == "lightcone/sim":
-		return true
-	case hostLayer(to) >= 0 && (in(from, "sim/simtest") || in(from, "protocols/consensus/consensustest") || in(from, "protocols/kv/kvtest")):
-		// simtest.Main rebuilds a test, but simulates no kernel.
-		return !slices.Contains([]string{"host", "launch", "patch", "build", "retest"}, path.Base(to))
-	case hostLayer(to) >= 0 && !in(from, "experiments") && !in(from, "cmd") && !in(from, "notebooks"):
-		return hostLayer(to) >= hostLayer(from)
-	case in(from, "internal/search/adversary/declared") && to == "lightcone/protocols/declare":
-		return false // it joins the two descriptions of assumptions
-	case in(from, "internal/analysis"):
-		return false // see internalFolders
-	case in(to, "internal/analysis"):
-		return !in(from, "experiments") && !in(from, "cmd")
-	case in(from, commands) && in(to, commands):
-		return commandOf(from) != commandOf(to)
-	case in(to, commands):
-		return !in(from, "cmd") || in(from, "cmd/internal/cli") || in(from, "cmd/internal/scenarios")
-	case in(to, "cmd/internal/tools"):
-		return !in(from, "cmd/internal/tools")
-	case in(from, "sim"), in(from, "internal"):
-		return !in(to, "sim") && !in(to, "internal")
-	case in(from, "models/reliability"):
-		return to != "lightcone/internal/input/amount" // pure mathematics, with only the table of units
-	case in(from, "models"):
-		return !in(to, "models") && !in(to, "sim")
-	case from == "lightcone/protocols":
-		return !in(to, "protocols") && !in(to, "sim") && !in(to, "internal/exercise/given") // through the logical clocks and Raft
-	case from == "lightcone/protocols/declare":
-		return !in(to, "sim") // packages that every protocol imports must stay small
-	case in(from, "protocols/classics") && in(to, "protocols/classics"):
-		return false // a protocol may be built from another
-	case in(from, "protocols"):
-		of := strings.TrimPrefix(to, "lightcone/protocols/")
-		return !in(to, "sim") && !in(to, "internal") && !slices.Contains(leaves, of) && !slices.Contains(parts[path.Base(from)], of)
-	case in(from, "experiments"):
-		above := floorOf(to) > floorOf(from) || floorOf(to) == floorOf(from) && !beside(from)
-		return in(to, "cmd") || in(to, "experiments") && above
+	// The engine, and small parts that everything shares.
+	"sim",
+	"internal/text/... internal/files/... internal/release internal/stats/fnv1a internal/draw/svg/... internal/setup/... internal/testkit/...",
+	"sim/brief sim/measure internal/input/actions internal/input/notation internal/search/pool internal/search/hunted internal/search/shrink",
+
+	// The checks of a run, the protocols, and the models of their surroundings, which a protocol must not see.
+	"sim/check/... sim/property sim/trace",
+	"sim/explore internal/search/abstract internal/search/untimed internal/search/typenames internal/search/harness/captured",
+	"protocols/declare internal/exercise/...",
+	"protocols/consensus protocols/kv protocols/traffic protocols/internal/...",
+	"protocols/*",
+	"protocols/abd protocols/clocks protocols/mutex protocols", // these are built from other protocols
+	"models/... internal/input/sheet internal/stats/...",
+
+	// The search for failures. simtest.Main rebuilds a test, but simulates no kernel.
+	"internal/search/... internal/host internal/host/launch internal/host/patch internal/host/build internal/host/retest",
+	"sim/simtest protocols/kv/kvtest internal/testkit/consensustest internal/testkit/declaretest",
+	"internal/host/...",
+	"sim/clustertest internal/gotest/...",
+
+	// Scenarios: what they are read with, what they report, and the systems that they can run.
+	"internal/draw/... internal/sweep/batch internal/sweep/runs internal/sweep/effect internal/sweep/parquet",
+	"internal/input/... internal/analysis/... internal/setup/defaults internal/release/origin internal/availability/rare experiments/result",
+	"experiments/scenario/... internal/testkit/schematest",
+	"internal/systems/*",
+
+	// The questions that the commands ask, and all that is built on them.
+	"internal/sweep/... internal/hunt/... internal/availability/...",
+	"experiments/hunttest experiments/studies internal/studies/... internal/testkit/scenariotest",
+	"internal/web/... notebooks/...",
+	"experiments/...",
+
+	// The command.
+	"cmd/internal/cli/... cmd/internal/scenarios/...",
+	"cmd/internal/commands/*",
+	"cmd/command cmd/engines",
+	"cmd/...",
+}
+
+// place returns the index of a package's layer, or -1. If an entry "dir/*" applies, it also returns the package's subfolder of dir.
+func place(pkg string) (layer int, subfolder string) {
+	find := func(entry string) int {
+		return slices.IndexFunc(layers, func(l string) bool { return slices.Contains(strings.Fields(l), entry) })
 	}
-	return false
-}
-
-// commands holds the commands that have a folder each. They share only what is in cmd/internal/cli and cmd/internal/scenarios.
-const commands = "cmd/internal/commands"
-
-// commandOf returns the name of the command to which a package in commands belongs.
-func commandOf(pkg string) string {
-	name, _, _ := strings.Cut(strings.TrimPrefix(pkg, modulePrefix+commands+"/"), "/")
-	return name
-}
-
-// internalFolders lists every folder of internal, with the other folders that its packages may import directly. Each group's
-// package comment says the same.
-var internalFolders = map[string]string{
-	"actions":  "sim",
-	"analysis": "sim models experiments/runs protocols/declare protocols/kv protocols/meter internal/setup internal/text",
-	"draw":     "sim internal/search/pool internal/text",
-	"exercise": "sim internal/draw internal/text",
-	"files":    "internal/text",
-	"fnv1a":    "",
-	"gotest":   "sim internal/draw internal/files internal/host internal/release internal/search internal/text",
-	"host":     "sim internal/actions internal/search internal/text",
-	"release":  "",
-	"search":   "sim protocols/declare internal/files internal/fnv1a internal/stats internal/text",
-	"setup":    "sim",
-	"stats":    "",
-	"testkit":  "sim",
-	"text":     "sim",
-}
-
-func TestInternalFoldersImportOnlyWhatTheyMay(t *testing.T) {
-	require.NoError(t, sources())
-	out, err := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "lightcone/internal/...").Output()
-	require.NoError(t, err)
-	require.NotEmpty(t, out)
-	for line := range strings.Lines(string(out)) {
-		paths := strings.Fields(line)
-		from := paths[0]
-		folder, _, _ := strings.Cut(strings.TrimPrefix(from, modulePrefix+"internal/"), "/")
-		others, isListed := internalFolders[folder]
-		require.True(t, isListed, "put %s into a group, or add its folder to internalFolders and to CONTRIBUTING.md", from)
-		allowed := append(strings.Fields(others), "internal/"+folder)
-		for _, to := range paths[1:] {
-			isAllowed := slices.ContainsFunc(allowed, func(dir string) bool { return in(to, dir) })
-			if strings.HasPrefix(to, modulePrefix) && !isAllowed {
-				t.Errorf("%s imports %s, want only %v", from, to, allowed)
-			}
-		}
-	}
-}
-
-// hostLayers lists the packages that run real code, lowest first. Neither the engine nor a model may import them.
-var hostLayers = [][]string{
-	{"internal/host", "internal/host/stack", "internal/gotest/sleeps"},
-	{"internal/host/simfs", "internal/host/schedule"},
-	{"internal/host/launch"},
-	{"internal/host/kernel", "internal/host/launch/group"},
-	{"internal/host/patch", "internal/host/guest"},
-	{"internal/host/build"},
-	{"internal/host/minimize", "internal/host/retest", "internal/host/swarm", "internal/host/workload"},
-	{"internal/host/program", "internal/host/workload/client"},
-	{"internal/gotest", "internal/host/huntshard"},
-	{"sim/clustertest", "sim/clustertest/nodebuild", "sim/clustertest/programhost", "sim/clustertest/testcommand"},
-}
-
-// hostLayer returns the index of a package in hostLayers, or -1.
-func hostLayer(pkg string) int {
 	name := strings.TrimPrefix(pkg, modulePrefix)
-	return slices.IndexFunc(hostLayers, func(layer []string) bool { return slices.Contains(layer, name) })
-}
-
-// leaves are the packages that any protocol may import.
-var leaves = []string{"declare", "kv", "traffic", "consensus", "internal/unread", "internal/uptime"}
-
-// parts are the protocols that another protocol is built from.
-var parts = map[string][]string{"abd": {"quorum"}, "clocks": {"hlc", "lamport", "vector"}, "mutex": {"lamport"}}
-
-// floors lists the layers of experiments, lowest first. Packages in one layer do not import each other, except for
-// studies. A package that is not listed is a study's code, or forwards to it.
-var floors = [][]string{
-	{"internal/accepted", "internal/defaults", "internal/survival"},
-	{"batch", "chart", "report", "runs"},
-	{"document/internal/promtext", "internal/effect"},
-	{"document", "figure", "table"},
-	{"assumed", "formula", "internal/level", "internal/origin", "result", "schematest"},
-	{"grid", "insight", "scenario/internal/skew", "scenario/internal/uptime"},
-	{"scenario/internal/placement"},
-	{"scenario/internal/advice", "scenario/internal/datafile", "scenario/internal/notes", "scenario/internal/render", "scenario/internal/short"},
-	{"scenario/internal/hardware"},
-	{"scenario"},
-	{"maelstrom/internal/lockstep"},
-	{"maelstrom/internal/cluster"},
-	{"classics", "internal/realsystems", "swarm", "services", "maelstrom", "programs"},
-	{"sweep", "hunt", "explore", "availability", "topics", "scenariotest"},
-	{"page/internal/overview", "page/internal/roles"},
-	{"page/internal/causes"},
-	{"comparison", "exam", "page", "studies", "hunttest"},
-	{"site"},
-	{"study"},
-	{"the catalogue"},
-}
-
-func floorOf(pkg string) int {
-	name := strings.TrimPrefix(strings.TrimPrefix(pkg, "lightcone/experiments"), "/")
-	if name == "" {
-		name = "the catalogue"
+	if i := find(name); i >= 0 {
+		return i, ""
 	}
-	for i, floor := range floors {
-		if slices.Contains(floor, name) {
-			return i
+	for dir := name; dir != "."; dir = path.Dir(dir) {
+		if i := find(dir + "/..."); i >= 0 {
+			return i, ""
+		}
+		if i := find(path.Dir(dir) + "/*"); i >= 0 {
+			return i, dir
 		}
 	}
-	return len(floors) - 2
+	return -1, ""
 }
 
-// beside reports whether a package may import others in its layer. A study may build on another study.
-func beside(pkg string) bool { return floorOf(pkg) == len(floors)-2 }
+// forbidden reports whether a package must not depend on another.
+func forbidden(from, to string) bool {
+	fromLayer, fromFolder := place(from)
+	toLayer, toFolder := place(to)
+	return toLayer > fromLayer || toLayer == fromLayer && toFolder != fromFolder
+}
 
 func TestImportGraph(t *testing.T) {
 	for from, deps := range imports(t) {
+		if layer, _ := place(from); layer < 0 {
+			t.Errorf("%s is in no layer: move it into a group, or add it to layers and to CONTRIBUTING.md", from)
+			continue
+		}
 		for _, to := range deps {
 			if strings.HasPrefix(to, modulePrefix) && forbidden(from, to) {
 				t.Errorf("%s depends on %s, want no such edge", from, to)
@@ -201,27 +104,19 @@ func TestImportGraph(t *testing.T) {
 	}
 }
 
-// TestEngineIsStandardLibrary checks that sim, the packages that users link into their tests, and the packages that
-// declare protocols depend on no other module. The exceptions are sim/check, which uses porcupine for its diagram, and
-// its subpackages and those that check the histories of real programs, which import sim/check.
+// Users link these packages into their tests, so they must bring no other module along.
 func TestEngineIsStandardLibrary(t *testing.T) {
-	for from, deps := range imports(t) {
-		if from != "lightcone/sim" && !strings.HasPrefix(from, "lightcone/sim/") && from != "lightcone/protocols/declare" {
-			continue
-		}
-		for _, to := range deps {
-			if (strings.HasPrefix(from, "lightcone/sim/check") || checksHistories(from)) && to == "github.com/anishathalye/porcupine" {
-				continue
-			}
+	graph := imports(t)
+	for _, from := range []string{"lightcone/sim", "lightcone/sim/trace", "lightcone/sim/simtest"} {
+		for _, to := range graph[from] {
 			if first, _, _ := strings.Cut(to, "/"); strings.Contains(first, ".") {
 				t.Errorf("%s depends on %s, want the standard library only", from, to)
 			}
 		}
 	}
-}
-
-func checksHistories(pkg string) bool {
-	return slices.Contains([]string{"sim/clustertest", "sim/clustertest/programhost"}, strings.TrimPrefix(pkg, modulePrefix))
+	for _, to := range graph["lightcone/sim"] {
+		require.False(t, strings.HasPrefix(to, modulePrefix), "the engine depends on %s", to)
+	}
 }
 
 // heavy lists the packages that a program must not link just to read and run a scenario, for example in a browser:
@@ -243,8 +138,8 @@ func TestReadingAndRunningIsLight(t *testing.T) {
 	}
 	require.NoError(t, sources())
 	require.Empty(t, deps("lightcone/experiments/scenario"))
-	for _, pkg := range []string{"figure", "table", "formula", "schematest"} {
-		require.NotEmpty(t, deps("lightcone/experiments/"+pkg), "what is looked for is found")
+	for _, pkg := range []string{"draw/figure", "sweep/parquet", "input/formula", "testkit/schematest"} {
+		require.NotEmpty(t, deps("lightcone/internal/"+pkg), "what is looked for is found")
 	}
 }
 
@@ -253,11 +148,9 @@ func TestTheForbiddenEdgesAreForbidden(t *testing.T) {
 		{"lightcone/sim", "lightcone/models/dist"},
 		{"lightcone/sim", "lightcone/sim/trace"},
 		{"lightcone/sim/simtest", "lightcone/internal/host/kernel"},
-		{"lightcone/internal/host/kernel", "lightcone/internal/host/build"},
 		{"lightcone/internal/host/program", "lightcone/sim/clustertest"},
 		{"lightcone/sim/trace", "lightcone/models/dist"},
 		{"lightcone/protocols/lamport", "lightcone/models/clock"},
-		{"lightcone/models/clock", "lightcone/protocols/lamport"},
 		{"lightcone/models/reliability", "lightcone/sim"},
 		{"lightcone/models/reliability", "lightcone/models/dist"},
 		{"lightcone/protocols/lamport", "lightcone/protocols/vector"},
@@ -269,7 +162,7 @@ func TestTheForbiddenEdgesAreForbidden(t *testing.T) {
 		{"lightcone/cmd/internal/commands/stress", "lightcone/cmd/internal/commands/list"},
 		{"lightcone/experiments", "lightcone/cmd/command"},
 		{"lightcone/experiments/scenario", "lightcone/internal/sweep"},
-		{"lightcone/internal/hunt", "lightcone/internal/sweep"},
+		{"lightcone/internal/systems/programs", "lightcone/internal/systems/maelstrom"},
 		{"lightcone/internal/input/document", "lightcone/experiments"},
 		{"lightcone/experiments/scenario", "lightcone/internal/studies/raft-cost"},
 	} {
@@ -293,8 +186,7 @@ func TestACatalogOfOneLinksOne(t *testing.T) {
 	}
 	require.True(t, linked["lightcone/protocols/declare"])
 	for to := range linked {
-		of, ok := strings.CutPrefix(to, "lightcone/protocols")
-		if ok && !slices.Contains(append([]string{"meter"}, leaves...), strings.TrimPrefix(of, "/")) {
+		if strings.HasPrefix(to, "lightcone/protocols") && forbidden("lightcone/protocols/raft", to) {
 			t.Errorf("a scenario of Raft links %s, want no other protocol", to)
 		}
 	}

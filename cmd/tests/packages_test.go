@@ -14,36 +14,16 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// needNotImport starts the second paragraph of the comment of a package that is importable, but not meant for users.
-const needNotImport = "Most programs need not import this package."
-
-// forUsers lists the packages that users import, other than protocols. Add to it sparingly: once a package is released,
-// its path and its exported names must stay.
+// forUsers lists the importable packages other than protocols. Each is shown by the manual, or imported by a generated module.
 var forUsers = expand(map[string]string{
-	"cmd":         "command",
-	"experiments": "hunttest scenario",
+	"cmd":         "command engines",
+	"experiments": ". hunttest result scenario studies",
 	"models":      "clock dist fault network reliability workload",
-	"protocols":   "classics declare kv/kvtest",
 	"sim":         ". brief check check/bank check/jepsen check/txn clustertest explore measure property simtest trace",
+	// A copy of a classic imports the parts that it is built from.
+	"protocols": ". classics classics/broadcast classics/commit classics/crdt classics/kit classics/synod consensus declare kv/kvtest traffic",
 	// The labs are copied into students' modules.
 	"notebooks": ". checks/judge checks/judge/raftlog checks/judge/wire solutions/election solutions/once solutions/replication solutions/threads",
-})
-
-// releasedOnly lists the packages that are importable only because they were released that way. Do not add to it.
-var releasedOnly = expand(map[string]string{
-	"cmd": ".",
-	"experiments": `. assumed availability batch chart classics cluster comparison document exam explore figure formula
-		grid hunt insight maelstrom page programs report result runs scenariotest schematest services site studies swarm
-		sweep table topics
-
-		availability-raft backoff-contention byzantine-thresholds cap checkpoint-interval clocks-wan detector-rows
-		detectors durability failover gossip-rounds quorum-staleness raft-cost raft-elections raft-wan replicas-and-zones
-		retry-storm series-parallel thousand-machines trace-replay`,
-	"models": "queueing rare renewal sheet",
-	"protocols": `. classics/broadcast classics/commit classics/crdt classics/kit classics/synod consensus
-		consensus/consensustest declare/declaretest meter services traffic`,
-	"sim": `abstract amount clustertest/conformance clustertest/nodebuild clustertest/programhost clustertest/testcommand
-		notation rerun shrink simtest/long spell trace/browsertest trace/svgtest`,
 })
 
 // expand joins each folder with each of its words.
@@ -59,22 +39,12 @@ func expand(folders map[string]string) (paths []string) {
 func TestImportablePackagesAreListed(t *testing.T) {
 	found := importable(t)
 	for _, pkg := range found {
-		_, rest, _ := strings.Cut(packageComment(t, pkg), "\n\n")
-		marked := strings.HasPrefix(rest, needNotImport)
-		switch {
-		case slices.Contains(releasedOnly, pkg):
-			if !marked {
-				t.Errorf("%s: want %q at the start of the package comment's second paragraph", pkg, needNotImport)
-			}
-		case slices.Contains(forUsers, pkg), isProtocol(pkg):
-			if marked {
-				t.Errorf("%s is for users, but its comment says %q", pkg, needNotImport)
-			}
-		default:
-			t.Errorf("%s is a new importable package: move it under an internal folder or, if users need it, add it to forUsers", pkg)
+		require.NotEmpty(t, packageComment(t, pkg))
+		if !slices.Contains(forUsers, pkg) && !isProtocol(pkg) {
+			t.Errorf("%s is a new importable package: move it under internal or, if the manual shows it, add it to forUsers", pkg)
 		}
 	}
-	require.Subset(t, found, slices.Concat(forUsers, releasedOnly), "a listed package is gone")
+	require.Subset(t, found, forUsers, "a listed package is gone")
 }
 
 // importable returns the folders of the packages that another module can import.

@@ -17,7 +17,7 @@ import (
 // smaller holds the build flags for browser programs. Code outside the engine, the protocols and the standard library
 // runs only once, so it is compiled without inlining to save space. Paths are trimmed so that the size does not depend
 // on the directory.
-var smaller = []string{"-trimpath", "-ldflags=-s -w", "-gcflags=lightcone/experiments/...=-l", "-gcflags=lightcone/models/...=-l", "-gcflags=github.com/...=-l"}
+var smaller = []string{"-trimpath", "-ldflags=-s -w", "-gcflags=lightcone/experiments/...=-l", "-gcflags=lightcone/internal/...=-l", "-gcflags=lightcone/models/...=-l", "-gcflags=github.com/...=-l"}
 
 // A program that reads and runs a scenario is small enough for a web page, and prints the same output as WebAssembly
 // and natively.

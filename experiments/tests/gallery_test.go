@@ -17,7 +17,6 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/studies"
 	"lightcone/internal/sweep"
 	"lightcone/internal/sweep/runs"
 	"lightcone/sim"
@@ -121,13 +120,7 @@ func TestMapNamesEveryFolder(t *testing.T) {
 		if !entry.IsDir() || name == "out" {
 			continue
 		}
-		if !slices.Contains(studies.Names(), name) {
-			require.Contains(t, overview, "`"+name+"`", "the map in %s lacks a folder", galleryPage)
-			continue
-		}
-		files, err := filepath.Glob(filepath.Join("..", name, "*"))
-		require.NoError(t, err)
-		require.Equal(t, []string{filepath.Join("..", name, "released.go")}, files, "a folder with a study's name only forwards")
+		require.Contains(t, overview, "`"+name+"`", "the map in %s lacks a folder", galleryPage)
 	}
 }
 

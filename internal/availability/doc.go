@@ -1,7 +1,5 @@
 // Package availability evaluates a block diagram or a fault tree, and writes a report.
 //
-// Most programs need not import this package.
-//
 // Read the system with OpenDiagram, or with OpenTree for an Open-PSA fault tree, and evaluate it with a Query. The
 // Report has the availability, the failures per year, the cut sets and the importance of each component. These are
 // exact; Query.Simulate adds simulated values for comparison.

@@ -1,5 +1,3 @@
 // Package exercise groups the packages for exam questions, in which a scenario spells out an execution or some logs and lightcone
 // computes the answer. Labs and their grading belong in notebooks and cmd/internal/commands/lab/course.
-//
-// They may import sim, and the groups draw and text.
 package exercise

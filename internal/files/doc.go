@@ -1,5 +1,3 @@
 // Package files groups the packages that name, read and write files, whatever those contain. A file format belongs with the code
 // that owns its contents.
-//
-// They may import only the group text.
 package files

@@ -1,7 +1,5 @@
 // Package hunt searches seeds for a failing run, minimizes the run, and explains the failure.
 //
-// Most programs need not import this package.
-//
 // A [Hunt] runs a scenario with many seeds on all cores. It combines the runs in seed order, so its result, [Hunted],
 // does not depend on the machine. With Swarm set, it also samples settings and continues from rarely reached states. A
 // [Shrinker] minimizes a failure and finds its critical event.

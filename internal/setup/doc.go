@@ -1,5 +1,3 @@
 // Package setup groups the packages that describe how a run is set up: where its nodes are, which of them vote, what fails at
 // random, when timers start, and which of two settings wins. Reading a scenario's YAML belongs in experiments/scenario.
-//
-// They may import only sim, so that protocols can use them too.
 package setup

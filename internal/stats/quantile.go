@@ -1,6 +1,7 @@
 // Package stats computes sample quantiles and binomial terms, and samples the exponential distribution.
 //
-// It imports only the standard library, so any package may use it, including those that may not import gonum.
+// It imports only the standard library, so any package may use it. Other mathematics that knows nothing of a run belongs in
+// its subpackages, such as queueing theory and survival analysis.
 package stats
 
 import "math"

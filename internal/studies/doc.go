@@ -1,10 +1,8 @@
 // Package studies holds the built-in studies, the types from which a study is built, and helpers that several studies
 // share.
 //
-// Most programs need not import this package.
-//
-// A study is a directory TOPIC/NAME here, with a scenario.yaml and a README. If YAML is not enough, the study has Go code
-// in internal/studies/NAME, with a function New that extends the declared study. Package experiments lists
+// A study is a directory TOPIC/NAME in experiments/studies, with a scenario.yaml and a README. If YAML is not enough, the
+// study has Go code in the folder NAME here, with a function New that extends the declared study. Package experiments lists
 // every study. A study is one of three types:
 //
 //	Declared  the scenario declares everything: factors, metrics, expected values and plots

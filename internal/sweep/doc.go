@@ -1,7 +1,5 @@
 // Package sweep runs a scenario over a grid of settings and many seeds, and summarizes the results.
 //
-// Most programs need not import this package.
-//
 // A scenario declares a sweep with its vary section, which a single run ignores. The grid has every combination of the
 // factors' levels, and the first factor varies slowest. A factor is either a key with a list or range of values, or a
 // name with cases, each of which has any number of overrides.

@@ -1,5 +1,3 @@
 // Package testkit groups the packages that only our own tests use: the tiers of tests, seeded fuzzing, metamorphic relations,
-// and models of published bugs. Helpers for users' tests belong in sim/simtest.
-//
-// They may import only sim.
+// models of published bugs, and shared assertions. Helpers for users' tests belong in sim/simtest.
 package testkit

@@ -1,8 +1,6 @@
 // Package consensus checks, from outside the nodes, the invariants of protocols that replicate a log through elected
 // leaders. Packages raft and etcdraft both use it.
 //
-// Most programs need not import this package.
-//
 // A process exposes its term, vote, log and configuration as a [Node]. [Properties] returns the properties for
 // sim.Config:
 //

@@ -1,8 +1,6 @@
 // Package traffic generates random traffic among a world's nodes and stamps each event with a clock of any kind. The
 // clocks of protocols/lamport, protocols/vector and protocols/hlc are run and compared on it.
 //
-// Most programs need not import this package.
-//
 // Each process waits a random time on its own clock, then either has a local event or sends a message to a uniformly
 // random peer. This repeats until the run ends at Config.Until. The process's Clock stamps every local, send and
 // receive event, and each message carries the stamp of its send. Observers receive the stamps as notes.

@@ -21,8 +21,6 @@ var searchFolders = []string{
 	"internal/text/progress",
 	"internal/search",
 	"sim/property",
-	"internal/search/rerun",
-	"internal/search/shrink",
 	"sim/simtest",
 }
 

@@ -1,7 +1,5 @@
 // Package meter measures and checks one run of a protocol, using the protocol's declaration and the clients' history.
 //
-// Most programs need not import this package.
-//
 //	w, err := sim.New(cfg)  // cfg.New makes the instance's processes
 //	m := meter.New(in, w)   // before the world starts
 //	w.Run()

@@ -2,8 +2,6 @@
 // real protocol only around failures and repairs, and uses importance sampling with exact weights to make rare failures
 // frequent.
 //
-// Most programs need not import this package.
-//
 // # Windows
 //
 // In a fault schedule that spans years, nothing but heartbeats happens most of the time. [Compress] shortens every gap

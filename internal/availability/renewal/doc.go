@@ -1,8 +1,6 @@
 // Package renewal simulates systems of components that fail and are repaired. It tracks only which components are up,
 // so ten million transitions take a second or less.
 //
-// Most programs need not import this package.
-//
 //	system := renewal.System{
 //		Parts: []renewal.Part{ // in hours
 //			{Name: "a", Up: dist.Exponential{Mean: 1000}, Down: dist.LogNormal{Median: 1, Sigma: 1.4}},

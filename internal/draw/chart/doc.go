@@ -1,7 +1,5 @@
 // Package chart describes plots as data: figures, axes and layers.
 //
-// Most programs need not import this package.
-//
 //	f := &chart.Figure{
 //		Title:  "Attempts per response",
 //		X:      chart.Axis{Label: "probability that a message is lost"},

@@ -19,7 +19,7 @@ func Draw(by Pen) { pen = by }
 // Drawn reports whether this program can draw figures.
 func Drawn() bool { return pen.SVG != nil }
 
-var errUndrawn = errors.New("chart: this program cannot draw figures; import lightcone/internal/draw/figure")
+var errUndrawn = errors.New("chart: this program cannot draw figures; import lightcone/experiments")
 
 // SVG returns the figure as SVG, with the text of Alt as its accessible description.
 func (f *Figure) SVG() ([]byte, error) {

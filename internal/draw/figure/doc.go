@@ -1,7 +1,5 @@
 // Package figure renders the figures of package chart as SVG, PNG and PDF, in one style, using gonum/plot.
 //
-// Most programs need not import this package.
-//
 //	f := &figure.Figure{
 //	    Title:   "Attempts until an answer",
 //	    Caption: "1000 rounds per point; error bars: 95% confidence intervals",

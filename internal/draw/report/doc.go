@@ -1,7 +1,5 @@
 // Package report writes a document of sections, tables and figures as a self-contained HTML page or as Markdown.
 //
-// Most programs need not import this package.
-//
 //	d := report.Document{Title: "raft-wan", Lead: "What do clients see?", Sections: []report.Section{
 //	    {Heading: "Metrics", Table: &report.Grid{Columns: columns, Rows: rows}},
 //	    {Heading: "Figures", Figures: []report.Figure{{Name: "latency", Caption: "...", Alt: "...", SVG: svg}}},

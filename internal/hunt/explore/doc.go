@@ -1,8 +1,6 @@
 // Package explore model-checks a small scenario with package lightcone/sim/explore. The scenario's distributions become
 // ranges of values, its random faults become a fault budget, and the client history is checked after every response.
 //
-// Most programs need not import this package.
-//
 //	w, err := explore.New(s, explore.SettingsOf(s))
 //	if err != nil {
 //		return err

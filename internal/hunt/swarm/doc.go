@@ -1,7 +1,5 @@
 // Package swarm samples the settings of each run in a hunt from the ranges that a scenario and its protocol allow.
 //
-// Most programs need not import this package.
-//
 // Rare bugs often need common faults to be absent. Each sample therefore turns some kinds of faults off entirely, and
 // makes others much more frequent than the scenario does (Groce, Zhang, Eide, Chen and Regehr, Swarm Testing, ISSTA
 // 2012).

@@ -1,8 +1,6 @@
 // Package amount parses numbers, fractions and durations as people write them, such as 1_000, 1e3, 5%, 10min and 1.5
 // hours.
 //
-// Most programs need not import this package.
-//
 //	d, err := amount.Duration("1.5 hours") // 1h30m0s
 //	n, err := amount.Whole("1_000")        // 1000
 //	p, err := amount.Share("5%")           // 0.05

@@ -1,7 +1,5 @@
 // Package document parses YAML and JSON written by people, and reports problems with their positions.
 //
-// Most programs need not import this package.
-//
 // [Parse] builds a tree of [Value] nodes, each with its position. [Apply] sets values in the tree by path, as --set
 // does. A [Schema] checks the tree's structure, and a [Decoder] fills Go structs from it. Struct fields may have types
 // with a readable text form, such as [Duration], [Law] (a distribution), [Probability], [Size] and [Formula].

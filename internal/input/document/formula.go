@@ -187,7 +187,7 @@ func (f Formula) Evaluate(names map[string]any) (float64, error) {
 		return q.Value, nil
 	}
 	if language.Compute == nil {
-		return 0, errors.New("this program cannot evaluate formulas, want it to import lightcone/internal/input/formula")
+		return 0, errors.New("this program cannot evaluate formulas, want it to import lightcone/experiments")
 	}
 	for _, name := range f.names {
 		if _, ok := names[name]; !ok && !isBuiltin(name) {

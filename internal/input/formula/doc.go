@@ -1,7 +1,5 @@
 // Package formula evaluates the formulas in scenarios, using expr-lang.
 //
-// Most programs need not import this package.
-//
 // It must be linked, if only for its side effects, for document.Formula.Evaluate to work and for formulas to be
 // validated when they are read.
 //

@@ -1,7 +1,5 @@
 // Package grid defines the sections vary, seeds, plot and expect of a scenario, which declare a sweep.
 //
-// Most programs need not import this package.
-//
 // [Vary] holds the factors and their levels, whose combinations form the grid; [Vary.Point] returns one combination.
 // [Seeds] says how often each point is run, a [PlotSpec] describes a plot, and an [Expect] gives a metric's expected
 // value. Package scenario reads these from YAML.

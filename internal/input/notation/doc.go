@@ -1,8 +1,6 @@
 // Package notation works out how a spreadsheet has written a table's text, numbers and dates. Package internal/input/sheet and
 // the reader of histories use it, so that all tables follow the same rules.
 //
-// Most programs need not import this package.
-//
 //	var column notation.Column
 //	for _, cell := range cells {
 //		column.Add(cell)

@@ -1,8 +1,6 @@
 // Package sheet reads CSV-like tables as people, spreadsheets and measuring tools save them, such as failure logs and
 // latency tables.
 //
-// Most programs need not import this package.
-//
 //	t, err := sheet.Read(text, sheet.Column{Name: "node"}, sheet.Column{Name: "from", Also: []string{"down"}}, sheet.Column{Name: "to", Also: []string{"up"}, Optional: true})
 //	for _, row := range t.Rows {
 //		seconds, problem := t.Number(row.Cells[1])

@@ -1,8 +1,6 @@
 // Package abstract maps a world's state to a coarse abstract state, so that a search can tell when a run has reached
 // something new.
 //
-// Most programs need not import this package.
-//
 //	trail := abstract.NewTrail(servers, nil)
 //	cfg.Properties = append(cfg.Properties, trail.Property())
 //	// after the run: trail.Visits

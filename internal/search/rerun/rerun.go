@@ -1,7 +1,5 @@
 // Package rerun detects nondeterminism by running a seed again and comparing the runs.
 //
-// Most programs need not import this package.
-//
 // A harness asks [Sample] how often to repeat a run that passed and [Confirm] how often to repeat a failure, and calls
 // [Check]. Packages simtest and hunt do this by default.
 //

@@ -1,7 +1,5 @@
 // Package queueing computes steady-state results from queueing theory for servers, load balancers, networks and caches.
 //
-// Most programs need not import this package.
-//
 //	MMC               c servers with exponential service times and a finite or infinite queue: wait, loss, quantiles
 //	MG1               one server with any service time distribution: wait, quantiles
 //	Choices           joining the shortest of d queues among many

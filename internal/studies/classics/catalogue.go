@@ -1,6 +1,4 @@
 // Package classics adds the algorithms of package protocols/classics, and their scenarios, to a catalog.
-//
-// Most programs need not import this package.
 package classics
 
 import (

@@ -1,8 +1,6 @@
 // Package topics describes the protocols, models, studies, checks, planted bugs, faults, distributions and metrics that
 // scenarios can refer to.
 //
-// Most programs need not import this package.
-//
 //	for _, t := range topics.Of(experiments.Catalog()) {
 //		fmt.Println(t.Name, len(t.Items))
 //	}

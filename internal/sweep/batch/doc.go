@@ -1,8 +1,6 @@
 // Package batch executes the runs of a sweep on all cores or on several machines, and keeps finished runs across
 // interruptions.
 //
-// Most programs need not import this package.
-//
 // A Task is a grid of points with replications. Records are ordered by point and replication, so the result does not
 // depend on cores, shards or interruptions.
 //

@@ -1,7 +1,5 @@
 // Package comparison reads results directories and finds their significant differences.
 //
-// Most programs need not import this package.
-//
 // [ReadResults] reads what a run or a sweep wrote, and verifies every file against the manifest. [Compare] then lists
 // the settings, metrics and verdicts that differ. Both results must be from single runs, or both from sweeps.
 //

@@ -1,8 +1,6 @@
 // Package runs holds and analyzes the results of sweeps. It reads and writes tidy files with one row per run, computes
 // statistics with confidence intervals, and compares two points or two sweeps.
 //
-// Most programs need not import this package.
-//
 //	t, err := runs.ReadCSV("runs.csv", file)
 //	m, err := t.Measure("latency, p99")
 //	c := t.Cell(0, m)                    // at the first point: n, missing, mean, median, quantiles, min, max

@@ -1,8 +1,6 @@
 // Package maelstrom runs scenarios with a maelstrom section, which test a program written for Jepsen's Maelstrom
 // (https://github.com/jepsen-io/maelstrom) in virtual time. docs/maelstrom.md is the manual.
 //
-// Most programs need not import this package.
-//
 //	nodes: 5
 //	duration: 20s
 //	maelstrom: {bin: ./node.py, workload: broadcast, rate: 10}

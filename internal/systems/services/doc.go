@@ -1,8 +1,6 @@
 // Package services reads a scenario's services section, which describes a system of services in YAML instead of a
 // protocol and its nodes.
 //
-// Most programs need not import this package.
-//
 //	services:
 //	  web: {workers: 8, time: 5ms, calls: [{to: db, timeout: 100ms}]}
 //	  db: {time: exponential(mean=4ms)}

@@ -1,8 +1,6 @@
 //go:build browser
 
 // Package browsertest opens pages in Chromium, for tests with the browser build tag.
-//
-// Most programs need not import this package.
 package browsertest
 
 import (

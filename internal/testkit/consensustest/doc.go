@@ -1,8 +1,6 @@
 // Package consensustest tests leader-based log replication protocols, in the way that testing/fstest tests file
 // systems. It provides the tests familiar from university Raft labs and the cluster that they drive.
 //
-// Most programs need not import this package.
-//
 // A test is a [Case]. It names the section of the paper that it exercises and the property under test, and has
 // straight-line code that pauses a [Cluster] to inspect its servers and inject faults:
 //

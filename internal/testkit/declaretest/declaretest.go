@@ -1,7 +1,5 @@
 // Package declaretest runs protocols from their declarations, for tests.
 //
-// Most programs need not import this package.
-//
 //	in := declaretest.Build(t, raft.Protocol(), 5, func(p *raft.Params) { p.MaxBatch = 1 })
 package declaretest
 

@@ -2,8 +2,6 @@
 // long, adds large samples, exhaustive searches, all studies, and tests that run the go command. LIGHTCONE_LONG=full also
 // selects the largest samples.
 //
-// Most programs need not import this package.
-//
 // Setting any flag that the tests define, such as -update, also selects the long tier, so that the
 // request is carried out in full. The -sim flags, such as -sim.seed, do not: a replay must check the same properties as
 // the run that failed. The replay command of a failure in the long tier includes -lightcone.long. The -short flag is

@@ -1,6 +1,4 @@
 // Package svgtest checks the labels of a space-time diagram in SVG, for tests.
-//
-// Most programs need not import this package.
 package svgtest
 
 import (

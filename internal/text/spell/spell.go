@@ -1,7 +1,5 @@
 // Package spell computes edit distances for "did you mean" suggestions, shortens text, and joins numbers into ranges.
 //
-// Most programs need not import this package.
-//
 //	spell.Distance("lfet", "left")          // 1: two adjacent letters are swapped
 //	spell.Shorten("a long title", 9, "...") // "a long..."
 package spell

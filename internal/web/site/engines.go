@@ -63,14 +63,14 @@ func engines(source, program string, progress func(done, all int)) ([]result.Fil
 
 // rare lists the packages in which a run spends little time. They are compiled without inlining to keep a visit
 // below 8 MB.
-var rare = []string{"compress", "crypto", "encoding/csv", "encoding/json", "net", "regexp", "github.com/goccy", "github.com/invopop", "google.golang.org/protobuf",
-	"lightcone/experiments", "lightcone/models/fault", "lightcone/models/reliability", "lightcone/internal/input/sheet",
-	"lightcone/internal/analysis", "lightcone/internal/text", "lightcone/internal/search", "lightcone/internal/input/actions", "lightcone/internal/draw",
-	"lightcone/internal/setup", "lightcone/internal/files", "lightcone/internal/exercise",
-	"lightcone/sim/brief", "lightcone/internal/input/notation", "lightcone/internal/search/rerun", "lightcone/internal/search/shrink", "lightcone/sim/trace",
-	"lightcone/internal/input/amount", "lightcone/internal/text/spell", "lightcone/internal/stats", "math/big", "html", "text",
-	"lightcone/protocols/classics", "lightcone/protocols/generals", "lightcone/protocols/declare", "lightcone/internal/availability/renewal",
-	"go", "go.yaml.in", "github.com/pb33f", "github.com/buger", "encoding/xml", "log", "os", "gonum.org/v1/gonum"}
+var rare = []string{
+	"compress", "crypto", "encoding/csv", "encoding/json", "encoding/xml", "go", "html", "log", "math/big", "net", "os", "regexp", "text",
+	"github.com/buger", "github.com/goccy", "github.com/invopop", "github.com/pb33f", "go.yaml.in", "golang.org/x/text",
+	"gonum.org/v1/gonum", "google.golang.org/protobuf",
+	"lightcone/experiments", "lightcone/models/fault", "lightcone/models/reliability", "lightcone/sim/brief", "lightcone/sim/trace",
+	"lightcone/protocols/classics", "lightcone/protocols/declare", "lightcone/protocols/generals",
+	"lightcone/internal",
+}
 
 // compilerFlags returns the flags of the go command with which every engine is compiled.
 func compilerFlags() []string {

@@ -2,8 +2,6 @@
 // Hadzilacos and S. Toueg, A modular approach to fault-tolerant broadcasts and related problems, Cornell TR 94-1425,
 // 1994.
 //
-// Most programs need not import this package.
-//
 // Each protocol is a [Layer] on top of the previous one: reliable, fifo, causal, total. The properties look only at
 // what the application broadcast and delivered, not at the layers' sequence numbers and vectors.
 package broadcast

@@ -2,7 +2,5 @@
 // the properties of those logs. Names follow P. Bernstein, V. Hadzilacos and N. Goodman, Concurrency Control and
 // Recovery in Database Systems, 1987, chapter 7.
 //
-// Most programs need not import this package.
-//
 // A run is one transaction, coordinated by n0. A site has decided once its decision record is durable.
 package commit

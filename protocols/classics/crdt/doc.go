@@ -1,8 +1,6 @@
 // Package crdt implements state-based replication for the replicated data types, as described by M. Shapiro, N.
 // Preguiça, C. Baquero and M. Zawirski in Conflict-free replicated data types, SSS 2011.
 //
-// Most programs need not import this package.
-//
 // Model: a replica updates its own [Payload] without coordination. It sends the payload to all other replicas after
 // each update and periodically, and merges the payloads that it receives. The causal history travels with the payload,
 // for the properties only.

@@ -1,7 +1,5 @@
 // Package kit helps the classics to inspect processes from outside and to count the messages and message delays that a
 // decision takes.
-//
-// Most programs need not import this package.
 package kit
 
 import (

@@ -11,17 +11,8 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// needNotImport marks the comment of a package that is importable only because it was released that way.
-const needNotImport = "Most programs need not import this package."
-
-// api is the importable packages of a source tree.
-type api struct {
-	apidiff.Module
-	closed []string // the folders of the packages with needNotImport
-}
-
-// load checks the types of a tree from its source, which takes a tenth as long as compiling it.
-func load(dir string) (*api, error) {
+// load returns the importable packages of a tree. It checks the types from the source, which takes a tenth as long as compiling.
+func load(dir string) (*apidiff.Module, error) {
 	loaded, err := packages.Load(&packages.Config{Dir: dir, Mode: packages.LoadAllSyntax&^packages.NeedTypesInfo | packages.NeedModule}, "./...")
 	if err != nil {
 		return nil, err
@@ -29,55 +20,24 @@ func load(dir string) (*api, error) {
 	if packages.PrintErrors(loaded) > 0 || len(loaded) == 0 {
 		return nil, fmt.Errorf("the packages in %s do not build", dir)
 	}
-	a := &api{Module: apidiff.Module{Path: loaded[0].Module.Path}}
+	m := &apidiff.Module{Path: loaded[0].Module.Path}
 	for _, p := range loaded {
-		folder := strings.TrimPrefix(p.PkgPath, a.Path+"/")
-		if slices.Contains(strings.Split(folder, "/"), "internal") {
-			continue
-		}
-		a.Packages = append(a.Packages, p.Types)
-		for _, file := range p.Syntax {
-			if strings.Contains(file.Doc.Text(), needNotImport) {
-				a.closed = append(a.closed, folder)
-			}
+		if !slices.Contains(strings.Split(p.PkgPath, "/"), "internal") {
+			m.Packages = append(m.Packages, p.Types)
 		}
 	}
-	return a, nil
+	return m, nil
 }
 
-// difference is what has changed since a release.
-type difference struct {
-	incompatible []string // the reports of apidiff
-	added        []string // names such as "sim.Config.Seed"
-}
-
-func compare(released, current *api) (d difference) {
-	for _, change := range apidiff.ModuleChanges(&released.Module, &current.Module).Changes {
-		if !change.Compatible {
-			d.incompatible = append(d.incompatible, change.Message)
-		} else if name, isAdded := strings.CutSuffix(change.Message, ": added"); isAdded {
-			d.added = append(d.added, strings.NewReplacer("./", "", "(*", "", ")", "").Replace(name))
-		}
-	}
-	// A type with an alias in another package is reported for both.
-	slices.Sort(d.added)
-	d.added = slices.Compact(d.added)
-	return d
-}
-
-// breaks reports the incompatible changes that no rule accepts.
-func (r rules) breaks(old release, d difference) error {
-	patterns := slices.Concat([]string{"^$"}, r.Accepted, old.Accepted)
-	for _, folder := range old.Moved {
-		patterns = append(patterns, `^\./`+folder+`\.[^:]+: changed from `)
-	}
-	accepted, err := regexp.Compile(strings.Join(patterns, "|"))
+// breaks reports the incompatible changes that match none of the patterns.
+func breaks(baseline, current *apidiff.Module, patterns []string) error {
+	accepted, err := regexp.Compile(strings.Join(append([]string{"^$"}, patterns...), "|"))
 	if err != nil {
 		return fmt.Errorf("%s: %w", rulesFile, err)
 	}
-	for _, report := range d.incompatible {
-		if !accepted.MatchString(report) && !isInternalMove(report) {
-			err = errors.Join(err, errors.New(report))
+	for _, change := range apidiff.ModuleChanges(baseline, current).Changes {
+		if !change.Compatible && !accepted.MatchString(change.Message) && !isInternalMove(change.Message) {
+			err = errors.Join(err, errors.New(change.Message))
 		}
 	}
 	return err
@@ -93,20 +53,4 @@ func isInternalMove(report string) bool {
 	_, change, _ := strings.Cut(withoutFolders, ": changed from ")
 	before, after, isChange := strings.Cut(change, " to ")
 	return isChange && before == after && withoutFolders != report
-}
-
-// unlisted reports the new exports of closed packages that the rules do not list, and the entries that are not new.
-func (r rules) unlisted(d difference, current *api) (err error) {
-	for _, name := range d.added {
-		folder, _, _ := strings.Cut(name, ".")
-		if slices.Contains(current.closed, folder) && !slices.Contains(r.Added, name) {
-			err = errors.Join(err, fmt.Errorf("%s is a new export that users do not need; move it under internal, or list it in %s", name, rulesFile))
-		}
-	}
-	for _, name := range r.Added {
-		if !slices.Contains(d.added, name) {
-			err = errors.Join(err, fmt.Errorf("%s is not a new export; remove it from %s", name, rulesFile))
-		}
-	}
-	return err
 }

@@ -10,35 +10,33 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// tree returns the API of a module with the same declarations in an open, a closed and an internal package.
-func tree(t *testing.T, declarations string) *api {
+// tree returns the folder of a module with the same declarations in an importable and an internal package.
+func tree(t *testing.T, declarations string) string {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, fstest.MapFS{
-		"go.mod":          {Data: []byte("module m")},
-		"open/p.go":       {Data: []byte("package p; " + declarations)},
-		"closed/p.go":     {Data: []byte("// " + needNotImport + "\npackage p; " + declarations)},
+		"go.mod":          {Data: []byte("module m\ngo 1.26\n")},
+		"go.sum":          {},
+		"sim/p.go":        {Data: []byte("package sim; " + declarations)},
 		"internal/p/p.go": {Data: []byte("package p; " + declarations)},
+		"README.md":       {Data: []byte("```go\npackage mine\nimport \"m/sim\"\nvar _ = sim.Old\n```")},
 	}))
-	a, err := load(dir)
-	require.NoError(t, err)
-	return a
+	return dir
 }
 
-func TestOnlyListedChangesPass(t *testing.T) {
-	current := tree(t, "type T struct{ Field int }; func (*T) Method() {}; func New() {}")
-	d := compare(tree(t, "type T struct{}; func Old() {}"), current)
+func TestOnlyAcceptedChangesPass(t *testing.T) {
+	baseline, err := load(tree(t, "type T struct{}; func Old() {}"))
+	require.NoError(t, err)
+	current, err := load(tree(t, "type T struct{ Field int }; func New() {}"))
+	require.NoError(t, err)
 
-	err := rules{}.breaks(release{Moved: []string{"open"}}, d)
-	require.ErrorContains(t, err, "./open.Old: removed")
-	require.NotContains(t, err.Error(), "internal")
-	require.NoError(t, rules{Accepted: []string{"Old: removed"}}.breaks(release{}, d))
+	require.EqualError(t, breaks(baseline, current, nil), "./sim.Old: removed")
+	require.NoError(t, breaks(baseline, current, []string{"Old: removed"}))
+}
 
-	added := []string{"closed.New", "closed.T.Field", "closed.T.Method"}
-	for _, name := range added {
-		require.ErrorContains(t, rules{}.unlisted(d, current), name+" is a new export")
-	}
-	require.NoError(t, rules{Added: added}.unlisted(d, current))
-	require.ErrorContains(t, rules{Added: append(added, "closed.T")}.unlisted(d, current), "closed.T is not a new export")
+func TestProgramOfTheManualMustBuild(t *testing.T) {
+	released := tree(t, "func Old() {}")
+	require.NoError(t, checkPrograms(released, tree(t, "func Old() {}; func New() {}")))
+	require.Error(t, checkPrograms(released, tree(t, "func New() {}")))
 }
 
 func TestOnlyInternalPackagesMayMove(t *testing.T) {

@@ -1,7 +1,5 @@
 // Package validation validates the classic algorithms. It runs each one under the faults that it tolerates, hunts its planted
 // bugs, and compares its message counts with the formulas in its paper.
-//
-// Most programs need not import this package.
 package validation
 
 import (

@@ -1,8 +1,6 @@
 // Package assumed defines the comments by which an imported scenario marks what its traces did not show, and finds them
 // again.
 //
-// Most programs need not import this package.
-//
 //	workers: 100 # assumed: enough that no request waits
 //	calls:
 //	  - ads # assumed: no fallback, no retries, no timeout

@@ -1,7 +1,5 @@
 // Package findings turns the [services.Record] of a run of services into metrics, findings and figures.
 //
-// Most programs need not import this package.
-//
 //	run := findings.Analyze(books.Record())
 //	measures := run.Measures()
 //	sentences := run.Findings()

@@ -1,8 +1,6 @@
 // Package services simulates a system of services that call each other. It models queues and workers, timeouts,
 // retries, circuit breakers, load balancers, caches, message queues, shards and jobs.
 //
-// Most programs need not import this package.
-//
 // A [System] describes the services, a [Model] creates worlds from it, and [Books] collects the [Record] of a run. The
 // package example uses all four.
 //
