@@ -36,7 +36,7 @@ func (w *World) startImpairment(node NodeID, a Action, name string) {
 	w.recordDigest(Custom, node, noDetail)
 	// A random search for bugs starts many impairments, and formatting one costs as much as several handlers.
 	if w.hasSubscriber(Custom) {
-		m := &Impairment{Type: kindOf(a).Impairs, Name: name}
+		m := &Impairment{Type: KindOf(a).Impairs, Name: name}
 		w.notify(Event{Kind: Custom, Node: node, Text: a.String(), Impairment: m, Injected: new(a)})
 	}
 }
@@ -45,7 +45,7 @@ func (w *World) startImpairment(node NodeID, a Action, name string) {
 func (w *World) endImpairment(node NodeID, a Action, name string) {
 	w.recordDigest(Custom, node, noDetail)
 	if w.hasSubscriber(Custom) {
-		m := &Impairment{Type: kindOf(a).Impairs, Name: name, Healed: true}
+		m := &Impairment{Type: KindOf(a).Impairs, Name: name, Healed: true}
 		w.notify(Event{Kind: Custom, Node: node, Text: "heal " + name, Impairment: m, Injected: new(Action(Heal{name}))})
 	}
 }

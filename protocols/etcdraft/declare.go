@@ -8,6 +8,7 @@ import (
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
+	"lightcone/sim/check"
 	"lightcone/sim/measure"
 )
 
@@ -99,7 +100,7 @@ func promises(p Params) []string {
 	if p.Reads == string(ReadStale) || p.Reads == string(ReadLease) {
 		return nil
 	}
-	return []string{"linearizable", "sequential", "causal", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"}
+	return check.WithImplied("linearizable")
 }
 
 // counted holds the servers' counters.

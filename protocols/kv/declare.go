@@ -6,6 +6,7 @@ import (
 
 	"lightcone/protocols/declare"
 	"lightcone/sim"
+	"lightcone/sim/check"
 )
 
 // Params are the parameters of "kv".
@@ -60,7 +61,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		ServesAt:   ServesAtFirst,
 		Helpers:    Referrers(nodes),
 		Progress:   firstSteady(),
-		Promises:   []string{"linearizable", "sequential", "causal", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads", "effects-once"},
+		Promises:   append(check.WithImplied("linearizable"), "effects-once"),
 		Assumes:    declare.Benign(),
 	}), errors.Join(cfg.Validate(), declare.AtLeast("kv", 1, nodes))
 }

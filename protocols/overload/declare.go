@@ -9,6 +9,7 @@ import (
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
+	"lightcone/sim/check"
 	"lightcone/sim/measure"
 )
 
@@ -81,7 +82,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Serving:    func(v sim.View) bool { return v.CanWrite(0) },
 		ServesAt:   kv.ServesAtFirst,
 		Helpers:    kv.Referrers(nodes),
-		Promises:   []string{"linearizable", "sequential", "causal", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads", "effects-once"},
+		Promises:   append(check.WithImplied("linearizable"), "effects-once"),
 		Assumes:    declare.Benign(),
 	}), errors.Join(p.validate(), declare.AtLeast("overload", 1, nodes))
 }

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"lightcone/sim/check"
 )
 
 // ABDConfig configures a store of atomic registers.
@@ -84,7 +86,7 @@ func (c ABDConfig) ring() ring {
 func (c ABDConfig) Promises() []string {
 	switch {
 	case c.WriteBack:
-		return []string{"linearizable", "sequential", "causal", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads", "quorum-rule"}
+		return append(check.WithImplied("linearizable"), "quorum-rule")
 	case c.SingleWriter:
 		return []string{"quorum-rule", "read-your-writes"}
 	}

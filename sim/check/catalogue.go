@@ -51,6 +51,9 @@ var implied = map[string][]string{
 	"causal": {"read-your-writes"},
 }
 
+// WithImplied returns the name of a check, followed by those of the weaker checks that it implies.
+func WithImplied(name string) []string { return append([]string{name}, implied[name]...) }
+
 // Strongest returns the names that no other check in names implies.
 func Strongest(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {

@@ -1,7 +1,6 @@
 package unmodeled
 
 import (
-	"reflect"
 	"slices"
 	"time"
 
@@ -133,8 +132,9 @@ func (w *Watch) Observe(e *sim.Event) {
 	case sim.WallStepped:
 		w.begin(fault{kind: wallStep, servers: []sim.NodeID{e.Node}})
 	case sim.Custom:
+		kind := sim.KindOf(e.Action())
 		for _, row := range byAction {
-			if reflect.TypeOf(row.action) == reflect.TypeOf(e.Action()) {
+			if sim.KindOf(row.action) == kind {
 				w.begin(fault{kind: row.kind, servers: []sim.NodeID{e.Node}})
 			}
 		}

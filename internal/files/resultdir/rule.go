@@ -80,7 +80,7 @@ func (r Rule) Check(dir string) (Contents, error) {
 	if err != nil {
 		return Contents{}, err
 	}
-	defer lock(filepath.Dir(target))()
+	defer lockFolder(filepath.Dir(target))()
 	there, err := r.decide(dir, target)
 	if err != nil {
 		return there, err

@@ -45,7 +45,7 @@ func Save[F ~File](dir string, files []F, r Rule) (hasKept bool, err error) {
 	_, r.Kind = readManifest(fresh)
 
 	// Without the lock, another process could save between the decision and the renames, and lose its results.
-	defer lock(parent)()
+	defer lockFolder(parent)()
 	there, err := r.decide(dir, target)
 	if err != nil {
 		return false, err

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"lightcone/internal/files/lock"
 )
 
 // The cache is a folder of entries, each of which is a folder. A process that uses an entry holds a shared lock on the file
@@ -48,7 +50,7 @@ func withCache(f func(cache string) error) error {
 		return err
 	}
 	defer file.Close()
-	lock(file, exclusive) // on a file system without locks, nothing is ever removed
+	_ = lock.Exclusive(file) // on a file system without locks, nothing is ever removed
 	return f(cache)
 }
 
@@ -58,7 +60,7 @@ func use(entry string) error {
 	if err != nil {
 		return err
 	}
-	lock(file, shared)
+	_ = lock.Shared(file)
 	release(entry)
 	inUse[entry] = file
 	now := time.Now()
@@ -172,7 +174,7 @@ func removeUnlessUsed(entry string) {
 	if err != nil {
 		return
 	}
-	unused := lock(file, exclusiveIfFree)
+	unused := lock.TryExclusive(file) == nil
 	file.Close()
 	// The rename keeps an interrupted removal from leaving half of an entry under its name.
 	doomed := filepath.Join(filepath.Dir(entry), stagePrefix+shortHash(entry))

@@ -105,11 +105,9 @@ func (v *Value) prune(path []string) {
 // Given returns the value at a dotted path such as network.loss. It returns nil if the value is absent or zero, such as
 // false, 0s or an empty list.
 func (v *Value) Given(path string) *Value {
-	for _, name := range strings.Split(path, ".") {
-		v = v.Get(name)
-		if v == nil {
-			return nil
-		}
+	v = v.At(path)
+	if v == nil {
+		return nil
 	}
 	empty := v.Shape == Null
 	switch v.Shape {
@@ -121,6 +119,16 @@ func (v *Value) Given(path string) *Value {
 	}
 	if empty {
 		return nil
+	}
+	return v
+}
+
+// At returns the value at a dotted path, also if it is zero. It returns nil if v is nil or lacks the key.
+func (v *Value) At(path string) *Value {
+	for key := range strings.SplitSeq(path, ".") {
+		if v != nil {
+			v = v.Get(key)
+		}
 	}
 	return v
 }

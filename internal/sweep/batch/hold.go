@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"lightcone/internal/files/lock"
 	"lightcone/internal/files/resultdir"
 )
 
@@ -35,10 +36,10 @@ func hold(dir string) (*holding, error) {
 	if err != nil {
 		return nil, fileError(dir, "written", err)
 	}
-	if err := lockFile(f); err != nil {
+	if err := lock.TryExclusive(f); err != nil && err != lock.ErrUnsupported {
 		holder, _ := io.ReadAll(io.LimitReader(f, 200))
 		_ = f.Close()
-		if errors.Is(err, errHeld) {
+		if err == lock.ErrHeld {
 			return nil, fmt.Errorf("%s is being worked on by another process (%s); wait for it to finish", dir, holder)
 		}
 		return nil, fileError(dir, "locked", err)

@@ -49,7 +49,7 @@ func runChild(t *testing.T, variable, flags string) (isLong, replayFlags string)
 	out, err := child.CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	lines := strings.Split(string(out), "\n")
-	_, replayFlags, found := strings.Cut(lines[1], " ./internal/testkit/long ")
+	_, replayFlags, found := strings.Cut(lines[1], "/long ")
 	require.True(t, found, "no replay command in %s", out)
 	return lines[0], replayFlags
 }

@@ -76,10 +76,8 @@ var kinds = sim.ActionKinds()
 
 // kindOf returns the row of an action, or an empty row if it has none.
 func kindOf(a sim.Action) sim.ActionKind {
-	for _, kind := range kinds {
-		if reflect.TypeOf(kind.Zero) == reflect.TypeOf(a) {
-			return kind
-		}
+	if kind := sim.KindOf(a); kind != nil {
+		return *kind
 	}
 	return sim.ActionKind{}
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"reflect"
 	"slices"
 	"time"
 
@@ -326,20 +325,12 @@ func (a *Assumptions) excludedAction(action sim.Action) string {
 
 // damagedDisk returns the node whose durable data a fault destroys, or sim.Nobody.
 func damagedDisk(action sim.Action) sim.NodeID {
-	if !losesData[reflect.TypeOf(action)] {
+	if kind := sim.KindOf(action); kind == nil || !kind.LosesData {
 		return sim.Nobody
 	}
 	id, _ := sim.Subject(action)
 	return id
 }
-
-var losesData = func() map[reflect.Type]bool {
-	byType := map[reflect.Type]bool{}
-	for _, kind := range sim.ActionKinds() {
-		byType[reflect.TypeOf(kind.Zero)] = kind.LosesData
-	}
-	return byType
-}()
 
 // distortedClock returns the node whose monotonic clock a fault takes beyond the drift bound, or sim.Nobody.
 func (a *Assumptions) distortedClock(action sim.Action) sim.NodeID {

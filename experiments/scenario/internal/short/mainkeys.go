@@ -34,12 +34,7 @@ func (x *expander) mainKeys(at *document.Value, path string) {
 	for _, row := range mainKeys {
 		var v *document.Value
 		if rest, isInside := strings.CutPrefix(row.path, path+"."); isInside || path == "" {
-			v = at
-			for name := range strings.SplitSeq(rest, ".") { // Given would take 0s for an absent value
-				if v != nil {
-					v = v.Get(name)
-				}
-			}
+			v = at.At(rest) // Given would take 0s for an absent value
 		}
 		if path == row.path {
 			v = at

@@ -3,7 +3,6 @@
 package causes
 
 import (
-	"reflect"
 	"slices"
 	"time"
 
@@ -155,9 +154,8 @@ func (w *Watch) recordFault(action sim.Action) {
 }
 
 func losesData(a sim.Action) bool {
-	return slices.ContainsFunc(sim.ActionKinds(), func(k sim.ActionKind) bool {
-		return k.LosesData && reflect.TypeOf(k.Zero) == reflect.TypeOf(a)
-	})
+	kind := sim.KindOf(a)
+	return kind != nil && kind.LosesData
 }
 
 // downServers returns the servers that are down.
