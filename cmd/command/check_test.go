@@ -124,3 +124,14 @@ func TestCheckSpeaksPlainly(t *testing.T) {
 		require.Contains(t, out, c.says)
 	}
 }
+
+func TestCheckDecodesAHistory(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const stale = "client,op,key,value,result,invoke,return\n0,write,é,1,,1,2\n1,read,é,,,3,4\n"
+	for name, text := range map[string]string{"wide.csv": wide(stale), "latin.csv": latin1(stale)} {
+		require.NoError(t, os.WriteFile(name, []byte(text), 0o644))
+		code, out, errs := lightcone(t, "check", name)
+		require.Equal(t, exitFailed, code, errs)
+		require.Contains(t, out, "é", name)
+	}
+}

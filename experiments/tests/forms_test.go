@@ -113,7 +113,7 @@ func saved(text string) map[string][]byte {
 	}
 	return map[string][]byte{
 		"as it is": []byte(text), "byte-order mark": []byte("\ufeff" + text), "UTF-16": wide(binary.LittleEndian, "\ufeff"+text), "UTF-16, big-endian": wide(binary.BigEndian, "\ufeff"+text),
-		"UTF-16 without a mark": wide(binary.LittleEndian, text), "Windows": []byte(strings.ReplaceAll(text, "\n", "\r\n")), "old Mac": []byte(strings.ReplaceAll(text, "\n", "\r")),
+		"Windows": []byte(strings.ReplaceAll(text, "\n", "\r\n")), "old Mac": []byte(strings.ReplaceAll(text, "\n", "\r")),
 		"no last line end": []byte(strings.TrimSuffix(text, "\n")), "empty lines": []byte(text + "\n\n"),
 	}
 }

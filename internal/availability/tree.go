@@ -8,14 +8,13 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/files/textfile"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/sheet"
 	"lightcone/models/reliability"
 )
 
@@ -48,7 +47,7 @@ func OpenTree(args []string, stdin io.Reader) (*TreeText, io.Reader, error) {
 			if len(data) > MaxTree {
 				return nil, nil, document.Problems{{File: name, Got: fmt.Sprintf("more than %d bytes", MaxTree), Want: "at most that"}}
 			}
-			t.Files = append(t.Files, reliability.TreeFile{Name: name, Text: treeText(data)})
+			t.Files = append(t.Files, reliability.TreeFile{Name: name, Text: string(document.Decoded(data))})
 			continue
 		}
 		if !startsAsXML(arg) {
@@ -62,7 +61,7 @@ func OpenTree(args []string, stdin io.Reader) (*TreeText, io.Reader, error) {
 		if i == 0 {
 			t.Name = scenario.NameOf(arg)
 		}
-		t.Files = append(t.Files, reliability.TreeFile{Name: arg, Text: treeText(data)})
+		t.Files = append(t.Files, reliability.TreeFile{Name: arg, Text: string(data)})
 	}
 	switch {
 	case len(plain) == 0:
@@ -104,43 +103,18 @@ func streamName(arg string) string {
 
 // startsAsXML reports whether an argument is the name of an XML file.
 func startsAsXML(name string) bool {
-	if info, err := os.Stat(name); err != nil || info.IsDir() {
-		return false
-	}
 	f, err := os.Open(name)
 	if err != nil {
 		return false
 	}
 	defer f.Close()
-	start := make([]byte, 1<<12)
-	n, _ := io.ReadFull(f, start)
-	return isXML(start[:n])
+	start, _ := io.ReadAll(io.LimitReader(textfile.Reader(f), 1<<12)) // a folder has no text
+	return isXML(start)
 }
 
-// isXML reports whether a text begins with a tag, in UTF-8 or UTF-16.
-func isXML(start []byte) bool {
-	start = bytes.ReplaceAll(start, []byte{0}, nil)
-	for _, mark := range []string{"\xef\xbb\xbf", "\xff\xfe", "\xfe\xff"} {
-		start = bytes.TrimPrefix(start, []byte(mark))
-	}
-	return bytes.HasPrefix(bytes.TrimSpace(start), []byte("<"))
-}
-
-var latin = regexp.MustCompile(`(?i)^\s*<\?xml[^>]*encoding\s*=\s*["'](iso-8859-1|latin-?1|us-ascii|windows-1252)["']`)
-
-// treeText converts a file's content to UTF-8.
-func treeText(data []byte) string {
-	if text, err := sheet.Decode(data); err == nil {
-		return text
-	}
-	if !latin.Match(data[:min(len(data), 200)]) {
-		return string(data)
-	}
-	text := make([]byte, 0, len(data)+len(data)/8)
-	for _, b := range data {
-		text = utf8.AppendRune(text, rune(b))
-	}
-	return string(text)
+// isXML reports whether a file begins with a tag.
+func isXML(data []byte) bool {
+	return bytes.HasPrefix(bytes.TrimSpace(document.Decoded(data)), []byte("<"))
 }
 
 // Parse parses the fault tree. If the errors have positions, the error is a document.Problems.
@@ -187,7 +161,7 @@ func (l *localFiles) Include(from, href string) (reliability.TreeFile, error) {
 	if err != nil {
 		return reliability.TreeFile{}, err
 	}
-	f := reliability.TreeFile{Name: name, Text: treeText(data)}
+	f := reliability.TreeFile{Name: name, Text: string(data)}
 	l.read = append(l.read, f)
 	return f, nil
 }

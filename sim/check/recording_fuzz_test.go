@@ -68,7 +68,7 @@ func FuzzRecordingJSON(f *testing.F) {
 }
 
 func FuzzRecordingCSV(f *testing.F) {
-	fuzzRecording(f, written(f, check.WriteCSV), stale["table of others"], stale["table by tabs"], stale["table with dates"], utf16le(stale["table"]),
+	fuzzRecording(f, written(f, check.WriteCSV), stale["table of others"], stale["table by tabs"], stale["table with dates"],
 		"client,op,value,result,start,end\n1,enqueue,a,,1,2\n2,dequeue,,a,1s,2.5\n3,drain,,[],2026-01-05 10:00:00,\n",
 		"client,op,value,start_s,latency_ms,status\n1,add,5.0,1,2.5,ok\n2,add,'a',2,3,503\n2,read,\"['5', 'a']\",3,4,\n")
 }

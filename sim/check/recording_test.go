@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"unicode/utf16"
 
 	"github.com/stretchr/testify/require"
 
@@ -112,10 +111,9 @@ var stale = map[string]string{
 func TestFormsOfOneHistory(t *testing.T) {
 	for name, text := range stale {
 		for coding, code := range map[string]func(string) string{
-			"plain":  func(s string) string { return s },
-			"mark":   func(s string) string { return "\uFEFF" + s },
-			"crlf":   func(s string) string { return strings.ReplaceAll(s, "\n", "\r\n") },
-			"utf-16": utf16le,
+			"plain": func(s string) string { return s },
+			"mark":  func(s string) string { return "\uFEFF" + s },
+			"crlf":  func(s string) string { return strings.ReplaceAll(s, "\n", "\r\n") },
 		} {
 			t.Run(name+", "+coding, func(t *testing.T) {
 				r, j := checkText(t, code(text), check.Question{})
@@ -127,14 +125,6 @@ func TestFormsOfOneHistory(t *testing.T) {
 			})
 		}
 	}
-}
-
-func utf16le(s string) string {
-	b := []byte{0xFF, 0xFE}
-	for _, u := range utf16.Encode([]rune(s)) {
-		b = append(b, byte(u), byte(u>>8))
-	}
-	return string(b)
 }
 
 // A parse error gives the line, the text found and the text expected.

@@ -24,7 +24,7 @@ func (t *rowTable) rowsOfTable(text string) {
 func (t *rowTable) tableIn(text string) bool {
 	for _, comma := range [...]rune{',', ';', '\t'} {
 		if head, from, skipped := t.header(text, comma); head != nil {
-			t.table(asUTF8(text[from:]), comma, head, skipped)
+			t.table(text[from:], comma, head, skipped)
 			t.normalizeTimes(comma)
 			return true
 		}

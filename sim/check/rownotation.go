@@ -7,22 +7,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"lightcone/internal/input/notation"
 )
-
-// asUTF8 converts the rows of a table from Windows-1252 if they are not UTF-8. Any other text stays as it is, since keys
-// and values are only compared with each other.
-func asUTF8(text string) string {
-	if utf8.ValidString(text) {
-		return text
-	}
-	if converted, err := notation.FromWindows1252([]byte(text)); err == nil {
-		return converted
-	}
-	return text
-}
 
 // timeCell is a cell of a table that holds a time or a duration.
 type timeCell struct {

@@ -12,7 +12,7 @@ import (
 
 // readTimes reads a table of two operations on the key café, given the times of their invocations and responses.
 func readTimes(separator, times string) (*check.Recording, error) {
-	text := "client;operation;key;value;invoke (s);return (s)\n0;write;caf\xe9;1;@;@\n1;read;caf\xe9;1;@;@\n"
+	text := "client;operation;key;value;invoke (s);return (s)\n0;write;café;1;@;@\n1;read;café;1;@;@\n"
 	text = strings.ReplaceAll(text, ";", separator)
 	for at := range strings.SplitSeq(times, "|") {
 		text = strings.Replace(text, "@", `"`+at+`"`, 1)

@@ -6,6 +6,8 @@ import (
 	"os"
 	"strings"
 
+	"github.com/vbauerster/cupwriter"
+
 	"lightcone/experiments/result"
 	tables "lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
@@ -101,11 +103,4 @@ func UsesColor(w io.Writer) bool {
 }
 
 // IsTerminal reports whether w is a terminal.
-func IsTerminal(w io.Writer) bool {
-	f, ok := w.(*os.File)
-	if !ok {
-		return false
-	}
-	info, err := f.Stat()
-	return err == nil && info.Mode()&os.ModeCharDevice != 0
-}
+func IsTerminal(w io.Writer) bool { return cupwriter.New(w, false).IsTerminal() }

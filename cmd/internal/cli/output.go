@@ -6,15 +6,13 @@ import (
 	"io"
 	"sync/atomic"
 	"syscall"
-
-	"github.com/vbauerster/cupwriter"
 )
 
 // WatchOutput returns a function that reports whether any output has been lost since, as on a full disk. Text is printed in
 // many places, which ignore errors. A terminal is not watched, since colors depend on the type of Out.
 func (c *Env) WatchOutput() (lost func() error) {
 	w := &watchedOutput{out: c.Out}
-	if !cupwriter.New(c.Out, false).IsTerminal() {
+	if !IsTerminal(c.Out) {
 		c.Out = w
 	}
 	return func() error {

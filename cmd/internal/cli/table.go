@@ -4,7 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/mattn/go-runewidth"
 )
 
 // Table lays out text in columns. If a cell has several lines, the rest are printed below its row as they are.
@@ -218,12 +219,15 @@ func (t Table) lines(widths []int) (all []string) {
 
 const colorStart = "\x1b["
 
+// terminal measures text. Unlike the library's default, it ignores the locale, so that output is the same on every machine.
+var terminal = &runewidth.Condition{StrictEmojiNeutral: true}
+
 // Width returns the printed width of a cell's first line, ignoring color codes.
 func Width(cell string) (width int) {
 	cell, _, _ = strings.Cut(cell, "\n")
 	for cell != "" {
 		text, code, _ := strings.Cut(cell, colorStart)
-		width += utf8.RuneCountInString(text)
+		width += terminal.StringWidth(text)
 		_, cell, _ = strings.Cut(code, "m")
 	}
 	return width

@@ -48,3 +48,10 @@ func TestWidthFollowsColumns(t *testing.T) {
 		require.Equal(t, want, (&Env{Out: &strings.Builder{}}).Width(), columns)
 	}
 }
+
+func TestWideCharactersTakeTwoColumns(t *testing.T) {
+	var table Table
+	table.Row("site", "lisbon")
+	table.Row("東京都", "1 µs")
+	require.Equal(t, []string{"  site    lisbon", "  東京都  1 µs"}, table.Fitted(80))
+}

@@ -6,10 +6,10 @@ import (
 	"os"
 	"strings"
 
-	"lightcone/internal/input/sheet"
+	"lightcone/internal/files/textfile"
 )
 
-// ReadFile reads a text file of at most the given size. It removes a byte order mark and converts UTF-16 to UTF-8. A
+// ReadFile reads a text file of at most the given size. It converts the text to UTF-8, without a byte order mark. A
 // larger file is an error, and is not read in full.
 func ReadFile(name string, most int64) ([]byte, error) {
 	if strings.ContainsRune(name, 0) {
@@ -38,7 +38,7 @@ func ReadFile(name string, most int64) ([]byte, error) {
 
 // Decoded converts text as [ReadFile] does.
 func Decoded(data []byte) []byte {
-	text, err := sheet.Decode(data)
+	text, err := textfile.Decode(data)
 	if err != nil {
 		return data // the parser reports the position of the invalid bytes
 	}

@@ -1,4 +1,4 @@
-// Package notation works out how a spreadsheet has written a table's text, numbers and dates. Package internal/input/sheet and
+// Package notation works out how a spreadsheet has written a table's numbers and dates. Package internal/input/sheet and
 // the reader of histories use it, so that all tables follow the same rules.
 //
 //	var column notation.Column

@@ -12,7 +12,7 @@
 // are empty rows, rows with only separators, and comments after #.
 //
 // Numbers may have a decimal point or comma, grouped digits and an exponent. Dates are accepted if the caller says
-// which moment is time 0. [DecodeTable] converts UTF-16 and Windows-1252, and removes byte-order marks.
+// which moment is time 0.
 //
 // # Rejected input
 //

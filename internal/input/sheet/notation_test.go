@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"golang.org/x/text/encoding/charmap"
 
 	"lightcone/internal/input/sheet"
 )
@@ -94,29 +93,5 @@ func TestTheColumnDecidesTheOrderOfDayAndMonth(t *testing.T) {
 	} {
 		_, err := lastColumn(text, date)
 		require.ErrorContains(t, err, want, text)
-	}
-}
-
-func TestWindows1252AgreesWithPackageCharmap(t *testing.T) {
-	for b := 0x80; b <= 0xff; b++ {
-		got, err := sheet.DecodeTable([]byte{'a', byte(b), 'z'})
-		if want := charmap.Windows1252.DecodeByte(byte(b)); want == '\ufffd' {
-			require.Error(t, err, "%#x", b)
-		} else {
-			require.Equal(t, "a"+string(want)+"z", got, "%#x", b)
-		}
-	}
-}
-
-func TestOtherEncodingsAreNotTakenForWindows1252(t *testing.T) {
-	russian, err := charmap.Windows1251.NewEncoder().String("region\nМосква\n")
-	require.NoError(t, err)
-	for text, want := range map[string]string{
-		russian:                  "line 2 that is not UTF-8, UTF-16 or Windows-1252: save it as UTF-8",
-		"Zoë\nZo\xeb\n":          "UTF-8 mixed with another encoding",
-		"PK\x03\x04\x14\x00\xff": "save the sheet as CSV",
-	} {
-		_, err := sheet.DecodeTable([]byte(text))
-		require.ErrorContains(t, err, want)
 	}
 }

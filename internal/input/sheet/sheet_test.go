@@ -1,12 +1,10 @@
 package sheet_test
 
 import (
-	"encoding/binary"
 	"runtime"
 	"strings"
 	"testing"
 	"time"
-	"unicode/utf16"
 
 	"github.com/stretchr/testify/require"
 
@@ -115,26 +113,6 @@ func TestProblems(t *testing.T) {
 	got, err = read("node;down;up\nn0;1,234;1,000.5\n", sheet.Zero{})
 	require.NoError(t, err)
 	require.Equal(t, "n0 20m34s 16m40.5s\n", got)
-}
-
-func TestDecode(t *testing.T) {
-	const text = "node,down\nn0,1\n€"
-	for _, order := range []binary.AppendByteOrder{binary.LittleEndian, binary.BigEndian} {
-		for _, mark := range []string{"\ufeff", ""} {
-			var b []byte
-			for _, u := range utf16.Encode([]rune(mark + text)) {
-				b = order.AppendUint16(b, u)
-			}
-			got, err := sheet.Decode(b)
-			require.NoError(t, err)
-			require.Equal(t, text, got)
-		}
-	}
-	got, err := sheet.Decode([]byte("\ufeff" + text))
-	require.NoError(t, err)
-	require.Equal(t, text, got)
-	_, err = sheet.Decode([]byte("caf\xe9"))
-	require.ErrorContains(t, err, "save it as UTF-8")
 }
 
 func TestParseDuration(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/result"
+	"lightcone/internal/input/document"
 	"lightcone/internal/sweep"
 	"lightcone/internal/sweep/runs"
 	"lightcone/sim/measure"
@@ -110,7 +111,7 @@ func (r *Results) readHistograms(files []result.ManifestFile) error {
 	if err != nil {
 		return fmt.Errorf("experiments: the histograms of a sweep cannot be read: %w", err)
 	}
-	return r.Sweep.ReadHistograms(name, data)
+	return r.Sweep.ReadHistograms(name, document.Decoded(data))
 }
 
 func readManifest(dir string) (m resultsManifest, err error) {

@@ -120,7 +120,7 @@ func (t *Table) WriteHistograms(w io.Writer) error {
 func (t *Table) ReadHistograms(name string, data []byte) error {
 	var errs []error
 	number := 0
-	for text := range bytes.Lines(bytes.TrimPrefix(data, []byte("\uFEFF"))) {
+	for text := range bytes.Lines(data) {
 		number++
 		if len(bytes.TrimSpace(text)) == 0 {
 			continue

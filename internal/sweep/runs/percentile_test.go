@@ -123,7 +123,7 @@ func TestHistogramsFile(t *testing.T) {
 		return only
 	}
 	read := bare()
-	require.NoError(t, read.ReadHistograms("h", append([]byte("\uFEFF"), bytes.ReplaceAll(file.Bytes(), []byte("\n"), []byte("\r\n\r\n"))...)))
+	require.NoError(t, read.ReadHistograms("h", bytes.ReplaceAll(file.Bytes(), []byte("\n"), []byte("\r\n\r\n"))))
 	require.Equal(t, table, read)
 
 	err := bare().ReadHistograms("h", []byte(`{"row":3,"seed":3}

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/files/textfile"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/sheet"
 )
 
 // Opened is the run that a set of files describes.
@@ -32,11 +32,7 @@ func (e Engine) open(q *Question) (*Opened, error) {
 	var errs []error
 	o := &Opened{Question: Question{Name: q.Name, Source: q.Source, Seed: q.Seed, Changes: q.Changes}}
 	for _, f := range q.Chosen {
-		decode := sheet.Decode
-		if isData(f.Name, "") {
-			decode = sheet.DecodeTable
-		}
-		switch text, err := decode(f.Data); {
+		switch text, err := textfile.Decode(f.Data); {
 		case err != nil:
 			errs = append(errs, fmt.Errorf("%s: got %w", f.Name, err))
 		case isData(f.Name, text):

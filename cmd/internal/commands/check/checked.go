@@ -12,6 +12,7 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/files/textfile"
 	"lightcone/internal/text/quote"
 	"lightcone/sim/check"
 )
@@ -182,11 +183,22 @@ func counterexampleOpOf(r *check.Recording, w *check.Witness, i int) counterexam
 	return t
 }
 
-func readHistory(in io.Reader, name string) ([]byte, error) {
+// readHistory returns the text of a file, or of standard input for "-". Package check reads only UTF-8, since users link it
+// into their own modules, which should need no library of encodings.
+func readHistory(in io.Reader, name string) (data []byte, err error) {
 	if name == "-" {
-		return io.ReadAll(in)
+		data, err = io.ReadAll(in)
+	} else {
+		data, err = os.ReadFile(name)
 	}
-	return os.ReadFile(name)
+	if err != nil {
+		return nil, err
+	}
+	text, err := textfile.Decode(data)
+	if err != nil {
+		return nil, fmt.Errorf("%s: got %w", name, err)
+	}
+	return []byte(text), nil
 }
 
 // printCheckedFile prints the result for a file, or its read error on standard error.

@@ -12,6 +12,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/input/document"
 	"lightcone/internal/release"
 	"lightcone/internal/sweep/batch"
 )
@@ -83,9 +84,6 @@ func shortHash(data []byte) string {
 // JSON returns the contents of the plan file.
 func (p *Plan) JSON() []byte { return result.Indented(p) }
 
-// byteOrderMark is added by some editors.
-const byteOrderMark = "\ufeff"
-
 // Is reports whether a file claims to be the plan of a hunt, even if the rest of it is damaged.
 func Is(data []byte) bool {
 	head := data[:min(len(data), 100)]
@@ -100,7 +98,7 @@ func Is(data []byte) bool {
 func Read(name string, data []byte) (*Plan, error) {
 	const fix = "want a file as written by lightcone plan"
 	p := &Plan{}
-	d := json.NewDecoder(bytes.NewReader(bytes.TrimPrefix(data, []byte(byteOrderMark))))
+	d := json.NewDecoder(bytes.NewReader(document.Decoded(data)))
 	d.DisallowUnknownFields()
 	err := d.Decode(p)
 	switch {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/input/sheet"
+	"lightcone/internal/files/textfile"
 )
 
 // MaxBytes is the maximum total size of the files in a Set.
@@ -73,7 +73,7 @@ func (s *Set) text(name string) (string, error) {
 	if total > MaxBytes {
 		return "", fmt.Errorf("files of more than %d bytes together", MaxBytes)
 	}
-	text, err := sheet.DecodeTable(data)
+	text, err := textfile.Decode(data)
 	if err != nil {
 		return "", err
 	}

@@ -12,8 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+	"lightcone/internal/files/textfile"
 )
 
 // maxErrors is the number of bad files after which Load gives up.
@@ -119,24 +118,12 @@ func decode(in io.Reader) (*bufio.Reader, error) {
 		}
 		b = bufio.NewReaderSize(z, 1<<16)
 	}
+	b = bufio.NewReaderSize(textfile.Reader(b), 1<<16)
 	head, _ := b.Peek(512) // the next read repeats any error
-	switch text := string(head); {
-	case strings.HasPrefix(text, "\xef\xbb\xbf"):
-		_, err := b.Discard(3)
-		return b, err
-	case strings.HasPrefix(text, "\xff\xfe"), strings.HasPrefix(text, "{\x00"), strings.HasPrefix(text, "[\x00"):
-		return fromUTF16(b, unicode.LittleEndian), nil
-	case strings.HasPrefix(text, "\xfe\xff"), strings.HasPrefix(text, "\x00{\x00"), strings.HasPrefix(text, "\x00[\x00"):
-		return fromUTF16(b, unicode.BigEndian), nil
-	}
 	if what := otherFormat(head); what != "" {
 		return nil, fmt.Errorf("the file is %s, %w", what, errNoSpans)
 	}
 	return b, nil
-}
-
-func fromUTF16(in io.Reader, order unicode.Endianness) *bufio.Reader {
-	return bufio.NewReaderSize(transform.NewReader(in, unicode.UTF16(order, unicode.UseBOM).NewDecoder()), 1<<16)
 }
 
 // otherFormat says what a file is if its first bytes show a known format other than JSON.

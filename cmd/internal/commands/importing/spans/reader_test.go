@@ -104,7 +104,7 @@ func TestEveryFormatAndEncodingGivesTheSameSpans(t *testing.T) {
 		for encoding, encode := range map[string]func(string) string{
 			"plain": func(s string) string { return s }, "gzip": gzipped,
 			"BOM and CRLF": func(s string) string { return "\ufeff" + strings.ReplaceAll(s, "\n", "\r\n") + "\r\n" },
-			"UTF-16LE":     utf16(unicode.LittleEndian, unicode.UseBOM), "UTF-16BE": utf16(unicode.BigEndian, unicode.IgnoreBOM),
+			"UTF-16LE":     utf16(unicode.LittleEndian, unicode.UseBOM), "UTF-16BE": utf16(unicode.BigEndian, unicode.UseBOM),
 		} {
 			t.Run(format+"/"+encoding, func(t *testing.T) {
 				var s Set

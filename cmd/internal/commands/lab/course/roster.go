@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"lightcone/internal/files/textfile"
 	"lightcone/internal/input/sheet"
 )
 
@@ -202,7 +203,7 @@ func readRows(data []byte) ([]row, error) {
 	if len(data) > MaxRosterBytes {
 		return nil, fmt.Errorf("the file is larger than %d MB, want a class list", MaxRosterBytes>>20)
 	}
-	text, err := sheet.DecodeTable(data)
+	text, err := textfile.Decode(data)
 	if err != nil {
 		return nil, err
 	}
