@@ -46,7 +46,8 @@ var layers = []string{
 
 	// Scenarios: what they are read with, what they report, and the systems that they can run.
 	"internal/draw/... internal/sweep/batch internal/sweep/runs internal/sweep/effect internal/sweep/parquet",
-	"internal/input/... internal/analysis/... internal/setup/defaults internal/release/origin internal/availability/rare experiments/result",
+	"internal/input/... internal/analysis/... internal/setup/defaults internal/release/origin internal/availability/rare",
+	"experiments/result internal/input/grid internal/draw/runreport",
 	"experiments/scenario/... internal/testkit/schematest",
 	"internal/systems/*",
 

@@ -4,6 +4,5 @@
 // compares the two. A [Verdict] is the result of one check. [Save] writes a directory of files atomically, with a
 // [Manifest] that lists them and a [Summary] for other programs.
 //
-// [Timeline] and [Lanes] plot what happened during a run. Metric names that several packages use are constants, such as
-// [ByTimeName].
+// Metric names that several packages use are constants, such as [ByTimeName].
 package result

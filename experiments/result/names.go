@@ -1,9 +1,6 @@
 package result
 
 import (
-	"cmp"
-	"slices"
-
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/sweep/runs"
 )
@@ -39,9 +36,6 @@ var OfAvailability = metrics.With(metrics.Tracked)
 // ClientsSee lists the metrics that describe the clients' experience, the most important first.
 var ClientsSee = metrics.With(metrics.OfClients)
 
-// Leading returns the metrics that come first in a table whose scenario is unknown.
-func Leading(*runs.Table) []string { return ClientsSee }
-
 // MetricIDs returns the unique id of each metric of a run, by name.
 func MetricIDs(metrics []Measure) map[string]string {
 	names := make([]string, len(metrics))
@@ -49,25 +43,4 @@ func MetricIDs(metrics []Measure) map[string]string {
 		names[i] = m.Name
 	}
 	return runs.MetricIDs(names)
-}
-
-// InOrder returns the indexes of a table's metrics: those named in first, in that order, and then the rest in table
-// order.
-func InOrder(t *runs.Table, first []string) []int {
-	list := make([]int, len(t.Measures))
-	for m := range list {
-		list[m] = m
-	}
-	slices.SortStableFunc(list, func(a, b int) int {
-		return cmp.Compare(Rank(first, t.Measures[a].Name), Rank(first, t.Measures[b].Name))
-	})
-	return list
-}
-
-// Rank returns the index of name in first, or len(first) if it is not there.
-func Rank(first []string, name string) int {
-	if i := slices.Index(first, name); i >= 0 {
-		return i
-	}
-	return len(first)
 }

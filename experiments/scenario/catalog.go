@@ -291,3 +291,6 @@ func allowFormerKey(s *jsonschema.Schema, name, former string) {
 		s.AnyOf = []*jsonschema.Schema{{Required: []string{name}}, {Required: []string{former}}}
 	}
 }
+
+// Problems is the error for a scenario with mistakes. Each has its place in the file, the text found and the text expected.
+type Problems = document.Problems

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments/result"
 	"lightcone/internal/analysis/meter"
+	"lightcone/internal/draw/runreport"
 	"lightcone/models/fault"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
@@ -122,7 +122,7 @@ func TestWorkloadIsAsked(t *testing.T) {
 	require.InDelta(t, 3000, gets, 4*sqrt(4000*.75*.25))
 	require.InDelta(t, 3200, hot, 4*sqrt(4000*.8*.2))
 	last := o.History[len(o.History)-1].Invoke
-	require.InDelta(t, 20, result.Seconds(last), 4*sqrt(1000)/50+1, "1000 operations at 50 a second")
+	require.InDelta(t, 20, runreport.Seconds(last), 4*sqrt(1000)/50+1, "1000 operations at 50 a second")
 }
 
 func TestClientMeasures(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/text/prose"
 	"lightcone/internal/text/readable"
 	"lightcone/models/fault"
@@ -93,7 +94,7 @@ func (o *Outcome) undeclaredWait() string {
 	if wait == 0 {
 		return ""
 	}
-	return "writes waited up to " + result.Brief(wait)
+	return "writes waited up to " + runreport.Brief(wait)
 }
 
 func outagesText(r *measure.Report) string {
@@ -101,14 +102,14 @@ func outagesText(r *measure.Report) string {
 		return "no outage"
 	}
 	longest := r.Intervals().Longest()
-	length := result.Brief(longest.Duration)
+	length := runreport.Brief(longest.Duration)
 	if longest.AtLeast {
 		length = "at least " + length
 	}
 	if len(r.Outages) > 1 {
 		return fmt.Sprintf("%s, the longest %s", prose.Count(len(r.Outages), "outage"), length)
 	}
-	return fmt.Sprintf("1 outage of %s, from %s", length, result.Brief(time.Duration(r.Outages[0].From)))
+	return fmt.Sprintf("1 outage of %s, from %s", length, runreport.Brief(time.Duration(r.Outages[0].From)))
 }
 
 // duringFaults returns the share of the reads or writes that succeeded, of those that began and ended while a fault was

@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/scenario/internal/render"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/draw/report"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/exercise/given"
 	"lightcone/sim"
 )
@@ -48,14 +49,14 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 	solution := o.ExerciseAnswer()
 	add(render.Answer(solution), len(solution.Sentences) > 0)
 	setup := SetupLines(s.setupOf(o.Plan))
-	add(report.Section{Heading: "Setup", Text: result.Sentences(setup)}, len(setup) > 0)
-	add(report.Section{Heading: "Notes", Text: result.Sentences(caveats.Texts(notes.Others))}, len(notes.Others) > 0)
+	add(report.Section{Heading: "Setup", Text: runreport.Sentences(setup)}, len(setup) > 0)
+	add(report.Section{Heading: "Notes", Text: runreport.Sentences(caveats.Texts(notes.Others))}, len(notes.Others) > 0)
 	add(report.Section{Heading: "Services", Text: o.Account.Findings, Table: o.Account.Table}, o.Account.Table != nil)
 	add(report.Section{Heading: "Plots and diagrams", Figures: figures}, len(figures) > 0)
-	fold(report.Section{Heading: "Verdicts", Table: result.VerdictGrid(o.ShownVerdicts())}, len(o.ShownVerdicts()) > 0)
-	fold(report.Section{Heading: "Metrics", Text: result.MeasuresText(o.Listed()), Table: render.Metrics(o.Listed(), o.Covered)}, len(o.Measures) > 0)
+	fold(report.Section{Heading: "Verdicts", Table: runreport.VerdictGrid(o.ShownVerdicts())}, len(o.ShownVerdicts()) > 0)
+	fold(report.Section{Heading: "Metrics", Text: runreport.MeasuresText(o.Listed()), Table: render.Metrics(o.Listed(), o.Covered)}, len(o.Measures) > 0)
 	fold(render.Faults(o.Plan.hits.Text(o.Plan.Faults), o.Account.Losses, o.Plan.Named), len(o.Plan.Faults) > 0)
-	fold(report.Section{Heading: "Scenario", Text: slices.Concat(result.OverridesText(s.Set()), result.Sentences(s.Derived())), Code: s.Source()}, true)
+	fold(report.Section{Heading: "Scenario", Text: slices.Concat(runreport.OverridesText(s.Set()), runreport.Sentences(s.Derived())), Code: s.Source()}, true)
 	fold(o.runSection(), true)
 	return d
 }
@@ -100,13 +101,13 @@ func (o *Outcome) hasEmptyDiagram() bool {
 func (o *Outcome) opening(notes caveats.Sorted) report.Section {
 	v := o.Overview()
 	section := report.Section{Beside: true}
-	section.Text = result.Sentences(slices.Concat(notes.Opening(), caveats.Labeled("note", notes.Explanations)))
+	section.Text = runreport.Sentences(slices.Concat(notes.Opening(), caveats.Labeled("note", notes.Explanations)))
 	if o.Plan.Scenario.system == nil { // the findings are a study's answer; those of a system have their own section
 		section.Text = slices.Concat(o.Account.Findings, section.Text)
 	}
 	failed := slices.DeleteFunc(slices.Clone(o.Verdicts), func(v result.Verdict) bool { return !Failed(v.Verdict) })
 	if len(failed) > 0 {
-		section.More = append(section.More, result.VerdictGrid(failed))
+		section.More = append(section.More, runreport.VerdictGrid(failed))
 	}
 	if v.Requests != nil {
 		section.More = append(section.More, render.Texts(v.Requests))
@@ -119,7 +120,7 @@ func (o *Outcome) opening(notes caveats.Sorted) report.Section {
 
 // figures returns the pictures among the files, starting with the one that best shows the answer.
 func (o *Outcome) figures(files []result.File) []report.Figure {
-	figures := slices.Concat(o.Account.Figures, slices.DeleteFunc(result.RunFigures(files), func(f report.Figure) bool {
+	figures := slices.Concat(o.Account.Figures, slices.DeleteFunc(runreport.RunFigures(files), func(f report.Figure) bool {
 		return slices.ContainsFunc(o.Account.Figures, func(own report.Figure) bool { return own.Name == f.Name })
 	}))
 	// Any other picture is a study's or a system's own, and comes before these.

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/render"
 	"lightcone/internal/draw/report"
+	"lightcone/internal/draw/runreport"
 	"lightcone/sim"
 )
 
@@ -64,12 +65,12 @@ func TestMarksSayHowAMeasureFares(t *testing.T) {
 	require.Equal(t, []report.Cell{{Text: ""}, {Text: "1"}, {Text: ""}, {}}, g.Rows[2][3:])
 	for v, want := range map[sim.Verdict]report.Mark{sim.Pass: report.Good, sim.Unseen: report.Doubt, sim.Undecided: report.Doubt, sim.LimitReached: report.Doubt,
 		sim.Violation: report.Bad, sim.Liveness: report.Bad, sim.Panicked: report.Bad, sim.Nondeterminism: report.Bad} {
-		require.Equal(t, want, result.VerdictMark(v), v)
+		require.Equal(t, want, runreport.VerdictMark(v), v)
 	}
 }
 
 func TestLargePicturesAreNotInTheReport(t *testing.T) {
-	figures := result.RunFigures([]result.File{{Name: "trace.svg", Data: []byte("<svg/>")}, {Name: "a.svg", Data: []byte("<svg/>")}, {Name: "big.svg", Data: make([]byte, result.LargestPicture+1)}, {Name: "a.png", Data: nil}})
+	figures := runreport.RunFigures([]result.File{{Name: "trace.svg", Data: []byte("<svg/>")}, {Name: "a.svg", Data: []byte("<svg/>")}, {Name: "big.svg", Data: make([]byte, runreport.LargestPicture+1)}, {Name: "a.png", Data: nil}})
 	require.Len(t, figures, 2)
 	require.Equal(t, "a", figures[0].Name)
 	require.Equal(t, "trace", figures[1].Name, "the space-time diagram comes last")

@@ -14,6 +14,7 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/sweep/runs"
 	"lightcone/sim"
 )
@@ -90,7 +91,7 @@ func TestSkewMatchesClosedForms(t *testing.T) {
 			require.InDelta(t, 1000*c.mean, metricByRef(t, o, "mean_clock_skew").Value, tolerance)
 			require.InDelta(t, 1000*c.maxError, metricByRef(t, o, "max_clock_error").Value, tolerance)
 			reached := metricByRef(t, o, "time_to_skew_limit")
-			require.InDelta(t, min(c.reached, result.Seconds(o.Result.Now)), reached.Value, 1e-9)
+			require.InDelta(t, min(c.reached, runreport.Seconds(o.Result.Now)), reached.Value, 1e-9)
 			require.Equal(t, c.reached == never, reached.Above)
 			require.Equal(t, o.Plan.Scenario.WarmUp > 0, reached.WholeRun)
 		})

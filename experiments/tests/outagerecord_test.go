@@ -13,6 +13,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/outage"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
@@ -204,7 +205,7 @@ func TestUndeclaredStoreShowsItsLongestWait(t *testing.T) {
 	const crash = "faults[]={crash: leader, at: 3s}"
 	o := availabilityRun(t, undeclaredCatalog(t), "mine", 1, crash)
 	wait := o.Outages().LongestWait(0, nil)
-	require.Equal(t, "writes waited up to "+result.Brief(wait), o.Overview().Details[result.ByTimeName])
+	require.Equal(t, "writes waited up to "+runreport.Brief(wait), o.Overview().Details[result.ByTimeName])
 	require.InDelta(t, storeRun(t, "raft", 1, crash).Served.Down().Seconds(), wait.Seconds(), 0.3, "the failover and one retry")
 
 	o = availabilityRun(t, undeclaredCatalog(t), "mine", 1, "faults[]={crash: follower, at: 3s}")

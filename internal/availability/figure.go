@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/draw/fallback"
 	"lightcone/internal/draw/figure"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/input/document"
 	"lightcone/internal/sweep/runs"
 	"lightcone/models/reliability"
@@ -119,7 +120,7 @@ func (r *Report) ladderFigure() ([]result.File, error) {
 	if len(f.Layers) == 0 {
 		return nil, nil // nothing ever fails, so the nines are infinite
 	}
-	return result.FigureFiles(f, "nines")
+	return runreport.FigureFiles(f, "nines")
 }
 
 // ninesTicks returns a tick for each number of nines, labeled with its downtime per year.
@@ -149,7 +150,7 @@ func (r *Report) importanceFigure() ([]result.File, error) {
 	}
 	f.Layers = []figure.Layer{figure.Bars{Name: "is in a failed minimal cut set (Fussell-Vesely)", Data: cuts},
 		figure.Bars{Name: "repairing it alone restores the system (criticality)", Data: critical}}
-	return result.FigureFiles(f, "importance")
+	return runreport.FigureFiles(f, "importance")
 }
 
 // convergenceFigure plots how the simulated unavailability and its confidence interval approach the exact value.
@@ -171,7 +172,7 @@ func (r *Report) convergenceFigure() ([]result.File, error) {
 	if len(points) == 0 {
 		return nil, nil
 	}
-	return result.FigureFiles(&figure.Figure{
+	return runreport.FigureFiles(&figure.Figure{
 		Title:   "Convergence of the simulated unavailability",
 		Caption: fmt.Sprintf("%s; %s; bars: ±4 standard errors", r.Name, s.method),
 		X:       figure.Axis{Label: s.unit, Log: true},
@@ -205,5 +206,5 @@ func (r *Report) againstFigure() ([]result.File, error) {
 	}
 	f.Y.Min, f.Y.Max = max(0, 1-1.2*spread), 1+1.2*spread
 	f.Layers = []figure.Layer{figure.Rule{Form: "exact", At: 1}, figure.Points{Name: "simulated", Data: points}}
-	return result.FigureFiles(f, "simulated")
+	return runreport.FigureFiles(f, "simulated")
 }

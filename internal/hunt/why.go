@@ -5,6 +5,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/internal/draw/fallback"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/search"
 	"lightcone/internal/search/timeline"
 	"lightcone/sim"
@@ -63,7 +64,7 @@ func (h Shrinker) Why(s *Shrunk) (*Why, error) {
 		return w, nil
 	}
 	plot := fallback.Or("likely", func() ([]result.File, error) {
-		return result.FigureFiles(oddsFigure(s.Check, w.Odds, curve.Step, w.Event), "likely")
+		return runreport.FigureFiles(oddsFigure(s.Check, w.Odds, curve.Step, w.Event), "likely")
 	})
 	o.Files = append(o.Files, plot...)
 	return w, nil

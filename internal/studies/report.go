@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/draw/fallback"
 	"lightcone/internal/draw/figure"
+	"lightcone/internal/draw/runreport"
 	"lightcone/sim"
 	"lightcone/sim/measure"
 	"lightcone/sim/trace"
@@ -73,7 +74,7 @@ func (r *Report) Add(files []result.File, err error) {
 // Figure renders a figure and adds its files. A figure that cannot be drawn does not fail the study: a file says why.
 func (r *Report) Figure(name string, f *figure.Figure) {
 	if !r.MetricsOnly {
-		r.Add(fallback.Or(name, func() ([]result.File, error) { return result.FigureFiles(f, name) }), nil)
+		r.Add(fallback.Or(name, func() ([]result.File, error) { return runreport.FigureFiles(f, name) }), nil)
 	}
 }
 

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/studies/accepted"
 	"lightcone/internal/sweep/effect"
 )
@@ -106,7 +106,7 @@ func (t *telling) conclusion(effects []effect.Effect) string {
 	if len(sentences) > 1 && len(used) > 0 && separately(used[0], true) != nil {
 		return ""
 	}
-	return result.Sentences(sentences)[0]
+	return runreport.Sentences(sentences)[0]
 }
 
 // caveats returns the sentences on what the metric's means hide.
@@ -118,7 +118,7 @@ func (t *telling) caveats(effects []effect.Effect) []string {
 	if lucky := t.where(func(p int) bool { return t.means[p].Value == 0 && t.w.rulesOutZero(t.metric, p) }); len(lucky) > 0 {
 		sentences = append(sentences, "these runs have no mistakes"+t.w.where(lucky)+", but "+noSafeTimeout)
 	}
-	sentences = result.Sentences(sentences)
+	sentences = runreport.Sentences(sentences)
 	if tails := t.w.tails(t.metric, t.means); tails != nil {
 		sentences = append(sentences, t.name+": "+strings.Join(tails, " "))
 	}

@@ -9,6 +9,7 @@ import (
 	"lightcone/internal/draw/fallback"
 	"lightcone/internal/draw/figure"
 	"lightcone/internal/draw/report"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/input/document"
 	"lightcone/internal/input/grid"
 	"lightcone/internal/search/pool"
@@ -84,7 +85,7 @@ func (a attempt) rendered() attempt {
 
 // illustrated renders a figure. The caption is part of the image.
 func illustrated(f Figure) (illustration, error) {
-	files, err := result.FigureFiles(f.Figure, f.Name)
+	files, err := runreport.FigureFiles(f.Figure, f.Name)
 	if err != nil {
 		return illustration{}, err
 	}

@@ -12,12 +12,12 @@ import (
 
 // order returns the metrics in display order: those that answer the sweep's question, then the client metrics, then the
 // protocol's own.
-func (w *Swept) order() []int { return result.InOrder(w.Table, w.first()) }
+func (w *Swept) order() []int { return runs.InOrder(w.Table, w.first()) }
 
 // first returns the names of the metrics to show first.
 func (w *Swept) first() []string {
 	all := metrics.Order(w.question(), w.values()).All()
-	return slices.Concat(w.names(w.leading()), all, result.Leading(w.Table))
+	return slices.Concat(w.names(w.leading()), all, result.ClientsSee)
 }
 
 // The numbers of metrics that a report describes in sentences.
@@ -166,11 +166,11 @@ func (w *Swept) arrange(s *Summary) {
 	first := w.first()
 	for i := range s.Points {
 		slices.SortStableFunc(s.Points[i].Measures, func(a, b runs.SummaryMeasure) int {
-			return cmp.Compare(result.Rank(first, a.Name), result.Rank(first, b.Name))
+			return cmp.Compare(runs.Rank(first, a.Name), runs.Rank(first, b.Name))
 		})
 	}
 	slices.SortStableFunc(s.Differences, func(a, b SummaryDifference) int {
-		return cmp.Compare(result.Rank(first, a.Measure), result.Rank(first, b.Measure))
+		return cmp.Compare(runs.Rank(first, a.Measure), runs.Rank(first, b.Measure))
 	})
 }
 

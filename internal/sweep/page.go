@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/result"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/draw/report"
+	"lightcone/internal/draw/runreport"
 )
 
 // document returns the sweep's report. It opens with the answer and the first plot. The tables of the metrics, the
@@ -50,7 +50,7 @@ func (w *Swept) document(figures []illustration, notes []caveats.Note) *report.D
 			setup = append(setup, "faults: "+faults)
 		}
 	}
-	add(report.Section{Heading: "Setup", Text: result.Sentences(setup)}, len(setup) > 0)
+	add(report.Section{Heading: "Setup", Text: runreport.Sentences(setup)}, len(setup) > 0)
 	dead := w.deadSection()
 	add(dead, dead.Table != nil)
 	failures := w.failureSection()
@@ -62,7 +62,7 @@ func (w *Swept) document(figures []illustration, notes []caveats.Note) *report.D
 		fold(report.Section{Heading: "Findings", Text: w.findings()})
 	}
 	fold(w.measureSections()...)
-	fold(report.Section{Heading: "Scenario", Text: slices.Concat(result.OverridesText(s.Set()), result.Sentences(w.Sweep.Derived())), Code: s.Source()})
+	fold(report.Section{Heading: "Scenario", Text: slices.Concat(runreport.OverridesText(s.Set()), runreport.Sentences(w.Sweep.Derived())), Code: s.Source()})
 	fold(w.againSection())
 	return d
 }

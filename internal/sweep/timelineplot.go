@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/result"
 	"lightcone/internal/draw/chart"
 	"lightcone/internal/draw/figure"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/draw/zoom"
 	"lightcone/internal/text/prose"
 	"lightcone/internal/text/readable"
@@ -81,7 +81,7 @@ func (w *Swept) timelineCaption(windows []zoom.Span) string {
 		}
 	}
 	caption := fmt.Sprintf("Seed %d of each", w.Sweep.Seeds().First)
-	switch length := result.Brief(time.Duration(end)); {
+	switch length := runreport.Brief(time.Duration(end)); {
 	case drawn < all:
 		caption += fmt.Sprintf("; %d of the %d outages in %s", drawn, all, length)
 	case windows[0].Length() < end:
@@ -170,7 +170,7 @@ func (t *timeline) spans(lane int, window zoom.Span, scale float64) []chart.Span
 
 // briefSeconds formats a length with a space before its unit, as in "159 ms".
 func briefSeconds(length float64) string {
-	text := result.Brief(time.Duration(timeAt(length)))
+	text := runreport.Brief(time.Duration(timeAt(length)))
 	unit := strings.TrimLeft(text, "0123456789.e+")
 	return strings.TrimSuffix(text, unit) + " " + unit
 }

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/input/amount"
 	"lightcone/internal/text/prose"
 )
@@ -33,7 +34,7 @@ func (w *Swept) leadWithOutages(c *Comparison, shown []int) {
 		return
 	}
 	outages, hasOutage := t.outages()
-	c.outages = result.Sentences([]string{w.faultsInBrief(faults) + ": " + outages})[0]
+	c.outages = runreport.Sentences([]string{w.faultsInBrief(faults) + ": " + outages})[0]
 	c.Conclusions = slices.Insert(c.Conclusions, 0, c.outages)
 	isRepeated := func(f scenario.Fault) bool { return f.Every != nil || f.Up != nil }
 	if hasOutage && !slices.ContainsFunc(faults, isRepeated) {

@@ -70,13 +70,13 @@ func ParseIntervals(text string, nodes int) (Intervals, error) {
 
 // ParseLog is like [ParseIntervals] for a log whose times may be dates or Unix seconds. zero is the date and time at
 // which the run starts. Outages that ended before then are ignored.
-func ParseLog(text string, nodes int, zero sheet.Zero) (Intervals, error) {
+func ParseLog(text string, nodes int, zero Zero) (Intervals, error) {
 	return ParseHostLog(text, nodes, nil, zero)
 }
 
 // ParseHostLog parses a table of node outages like [ParseLog], but the table may also give a node by its host name.
 // hosts has the names by node ID, and zero is the date and time at which the run starts.
-func ParseHostLog(text string, nodes int, hosts []string, zero sheet.Zero) (Intervals, error) {
+func ParseHostLog(text string, nodes int, hosts []string, zero Zero) (Intervals, error) {
 	r := traceReader{nodes: nodes, hosts: hosts, zero: zero}
 	table, err := sheet.Read(text, traceColumns...)
 	var wrong *sheet.Problem
@@ -222,3 +222,6 @@ func mergeOverlaps(v Intervals) Intervals {
 	}
 	return all
 }
+
+// Zero says which moment of a log is the start of the run.
+type Zero = sheet.Zero

@@ -10,20 +10,6 @@ import (
 // maxGroup limits the size of a group whose common causes can hit any subset, since there are 2^n - 1 subsets.
 const maxGroup = 10
 
-// MultipleGreek returns the probabilities Q1 to Qm of the multiple Greek letter model (Fleming 1986; NUREG/CR-4780,
-// section 3.5.2). Qk is the probability of the common cause that takes down one specific set of k of the m components.
-// q is each component's total probability of being down.
-//
-// letters are beta, gamma, delta and so on. Omitted letters are 1, so beta alone gives the beta-factor model, in which
-// a cause that hits two components hits all.
-func MultipleGreek(q float64, m int, letters ...float64) []float64 {
-	shares := greekShares(m, letters)
-	for k := range shares {
-		shares[k] = float64(shares[k] * q)
-	}
-	return shares
-}
-
 // greekShares applies the multiple Greek letter model to a group of m components. For k = 1..m, it returns the fraction
 // of a component's failures that are due to one specific event that hits k components.
 func greekShares(m int, letters []float64) []float64 {
@@ -110,9 +96,12 @@ func subsets(m, k int, visit func([]int)) {
 	pick(0, nil)
 }
 
-// CommonCause returns diagrams for m copies of component p with common causes, given by letters as in [MultipleGreek].
-// Each diagram is the component's independent failure in series with the events that hit it. An event is named after p
-// and the numbers of the components that it hits.
+// CommonCause returns diagrams for m copies of component p with common causes, by the multiple Greek letter model (Fleming
+// 1986; NUREG/CR-4780, section 3.5.2). Each diagram is the component's independent failure in series with the events that hit
+// it. An event is named after p and the numbers of the components that it hits.
+//
+// letters are beta, gamma, delta and so on. Omitted letters are 1, so beta alone gives the beta-factor model, in which a cause
+// that hits two components hits all.
 func CommonCause(m int, p Part, letters ...float64) ([]*Diagram, error) {
 	if err := checkCommonCause(m, p, letters); err != nil {
 		return nil, err

@@ -6,12 +6,6 @@ import (
 	"slices"
 )
 
-// MarshallOlkinMTTF returns the mean time to failure, without repair, of two parallel components that fail individually
-// at rates l1 and l2 and together at rate l12 (Marshall and Olkin 1967).
-func MarshallOlkinMTTF(l1, l2, l12 float64) float64 {
-	return 1/(l1+l12) + 1/(l2+l12) - 1/(l1+l2+l12)
-}
-
 // Lifetime returns the mean time to system failure without repair, in hours. All components start up and have
 // exponential lifetimes with their MTTF. The result has about 12 correct digits. It returns an error if a relevant
 // component has no MTTF or the system is too large.

@@ -348,7 +348,6 @@ func TestCommonCauseOfNothingIsIndependence(t *testing.T) {
 			blocks, err := reliability.CommonCause(n, reliability.Part{Name: "x", Q: 0.03}, 0)
 			require.NoError(t, err)
 			require.InEpsilon(t, reliability.UnavailabilityAlike(k, n, 0.03), q(reliability.KofN(k, blocks...)), 1e-13)
-			require.InEpsilon(t, reliability.UnavailabilityAlike(k, n, 0.03), reliability.BetaBinomialKofN(k, n, 0.03, 0), 1e-13)
 			all, err := reliability.CommonCause(n, reliability.Part{Name: "x", Q: 0.03}, 1)
 			require.NoError(t, err)
 			require.InEpsilon(t, 0.03, q(reliability.KofN(k, all...)), 1e-13, "all failures are common: one part")

@@ -148,34 +148,23 @@ func TestPlacement(t *testing.T) {
 	require.Len(t, reliability.Majority(tree.Blocks()...).Parts(), 6)
 }
 
-func TestHierarchyIsNestedQuorums(t *testing.T) {
-	parts := reliability.Copies(9, reliability.Part{Name: "x", Q: 0.1})
-	d := reliability.Hierarchy([]reliability.Level{{Need: 2, Of: 3}, {Need: 2, Of: 3}}, parts...)
-	require.InEpsilon(t, q(diagram("majority(3 * majority(3 * 0.9))")), q(d), 1e-14)
-	paths, err := d.PathSets(0)
-	require.NoError(t, err)
-	require.Equal(t, 27., paths.Count, "3 pairs of groups with 3 by 3 pairs in them")
-	require.Len(t, paths.Orders, 5)
-}
-
 // TestConstructorsReportWhatIsWrong checks that an invalid block makes the enclosing diagram invalid.
 func TestConstructorsReportWhatIsWrong(t *testing.T) {
 	a := reliability.Available("a", 0.9)
 	for want, d := range map[string]*reliability.Diagram{
-		"reliability: Series: no blocks, want at least 1":                                                                                            reliability.Series(),
-		"reliability: Series: block 1 is nil, want a diagram":                                                                                        reliability.Series(nil, a),
-		"reliability: KofN: k is 3, want 1 to 1":                                                                                                     reliability.KofN(3, a),
-		"reliability: Vote: 2 weights, want 1, one for each block":                                                                                   reliability.Vote(1, []int{1, 1}, a),
-		"reliability: Vote: weight 1 is 0, want 1 to 1048576":                                                                                        reliability.Vote(1, []int{0, 1}, a, a),
-		"reliability: Vote: threshold is 4, want 1 to 3, the sum of the weights":                                                                     reliability.Vote(4, []int{2, 1}, a, a),
-		"reliability: Grid: 2 rows and 2 columns for 1 blocks, want rows times columns to equal the number of blocks":                                reliability.Grid(2, 2, a),
-		`reliability: Part "x": Q is 2, want a probability from 0 to 1`:                                                                              reliability.Unavailable("x", 2),
-		`reliability: Part "x": MTTF is 0, want hours, more than 0`:                                                                                  reliability.Repaired("x", 0, 1),
-		`reliability: Part "x": Q is 0.5, want 0.25, the value implied by MTTF and MTTR`:                                                             reliability.Leaf(reliability.Part{Name: "x", Q: 0.5, MTTF: 3, MTTR: 1}),
-		`reliability: two components or blocks are named "a", want unique names`:                                                                     reliability.Series(a, reliability.Available("a", 0.9)),
-		`reliability: Network: both ends are "s", want two`:                                                                                          reliability.Network("s", "s", reliability.Link{From: "s", To: "t", Up: a}),
-		`reliability: Network: no link has the end "t", want one`:                                                                                    reliability.Network("s", "t", reliability.Link{From: "s", To: "u", Up: a}),
-		`reliability: Hierarchy: levels [{3 2}] for 1 blocks, want 1 <= Need <= Of on each, and the product of all Of equal to the number of blocks`: reliability.Hierarchy([]reliability.Level{{Need: 3, Of: 2}}, a),
+		"reliability: Series: no blocks, want at least 1":                                                             reliability.Series(),
+		"reliability: Series: block 1 is nil, want a diagram":                                                         reliability.Series(nil, a),
+		"reliability: KofN: k is 3, want 1 to 1":                                                                      reliability.KofN(3, a),
+		"reliability: Vote: 2 weights, want 1, one for each block":                                                    reliability.Vote(1, []int{1, 1}, a),
+		"reliability: Vote: weight 1 is 0, want 1 to 1048576":                                                         reliability.Vote(1, []int{0, 1}, a, a),
+		"reliability: Vote: threshold is 4, want 1 to 3, the sum of the weights":                                      reliability.Vote(4, []int{2, 1}, a, a),
+		"reliability: Grid: 2 rows and 2 columns for 1 blocks, want rows times columns to equal the number of blocks": reliability.Grid(2, 2, a),
+		`reliability: Part "x": Q is 2, want a probability from 0 to 1`:                                               reliability.Unavailable("x", 2),
+		`reliability: Part "x": MTTF is 0, want hours, more than 0`:                                                   reliability.Repaired("x", 0, 1),
+		`reliability: Part "x": Q is 0.5, want 0.25, the value implied by MTTF and MTTR`:                              reliability.Leaf(reliability.Part{Name: "x", Q: 0.5, MTTF: 3, MTTR: 1}),
+		`reliability: two components or blocks are named "a", want unique names`:                                      reliability.Series(a, reliability.Available("a", 0.9)),
+		`reliability: Network: both ends are "s", want two`:                                                           reliability.Network("s", "s", reliability.Link{From: "s", To: "t", Up: a}),
+		`reliability: Network: no link has the end "t", want one`:                                                     reliability.Network("s", "t", reliability.Link{From: "s", To: "u", Up: a}),
 	} {
 		require.ErrorContains(t, d.Validate(), want)
 		around := reliability.Parallel(reliability.Available("b", 0.5), d)

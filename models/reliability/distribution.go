@@ -2,8 +2,8 @@ package reliability
 
 import "math"
 
-// Law is the distribution of a time to failure or to repair. The distributions in models/dist implement it, and [Gonum]
-// adapts those of gonum. Any consistent unit of time works.
+// Law is the distribution of a time to failure or to repair. The distributions in models/dist implement it.
+// Any consistent unit of time works.
 type Law interface {
 	// CDF returns the probability that the time is at most x.
 	CDF(x float64) float64
@@ -109,20 +109,3 @@ func excess(l Law, x float64) float64 {
 	}
 	return integrateFrom(func(y float64) float64 { return Survival(l, y) }, x, Mean(l))
 }
-
-// Gonum adapts a distribution from gonum's distuv.
-func Gonum(d GonumLaw) Law { return gonumDistribution{d} }
-
-// GonumLaw is implemented by the continuous distributions in gonum's distuv.
-type GonumLaw interface {
-	CDF(x float64) float64
-	Survival(x float64) float64
-	Prob(x float64) float64
-	Quantile(p float64) float64
-	Mean() float64
-	Variance() float64
-}
-
-type gonumDistribution struct{ GonumLaw }
-
-func (g gonumDistribution) Moments() (mean, variance float64) { return g.Mean(), g.Variance() }

@@ -5,21 +5,6 @@ import (
 	"math"
 )
 
-// ErlangRenewals returns m(t), the mean number of renewals by time t, when each takes shape exponential stages with
-// mean stage. Every shape-th event of a Poisson process is then a renewal.
-func ErlangRenewals(shape int, stage, t float64) float64 {
-	// The transient part falls faster than exp(-2 t/stage/shape²).
-	if k := float64(shape); t/stage > 100*k*k {
-		return t/stage/k - (k-1)/(2*k)
-	}
-	first, weights := poisson(t/stage, 100)
-	sum := 0.
-	for i, w := range weights {
-		sum += float64(w * float64((first+i)/shape))
-	}
-	return sum
-}
-
 // Renewals returns m(t) for any distribution. It solves the renewal equation m(t) = F(t) + integral of m(t - x) dF(x)
 // on a grid with the given number of steps (Xie 1989, the midpoint rule for Riemann-Stieltjes integrals). For a smooth
 // distribution the error is O(1/steps^2), and the running time is O(steps^2).

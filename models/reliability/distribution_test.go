@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"gonum.org/v1/gonum/integrate/quad"
-	"gonum.org/v1/gonum/stat/distuv"
 
 	"lightcone/models/dist"
 	rel "lightcone/models/reliability"
@@ -18,7 +17,7 @@ var distributions = []rel.Law{
 	rel.Gamma{Shape: .5, Scale: 2}, rel.Gamma{Shape: 4, Scale: .5}, rel.Lomax{Scale: 2, Shape: 3.5}, rel.Pareto{Least: 1, Shape: 3.5},
 	rel.Hyperexponential([]float64{.9, .1}, []float64{1, 10}),
 	rel.First{Laws: []rel.Law{rel.Weibull{Shape: .5, Scale: 5}, rel.Exponential{MTTF: 4}}},
-	rel.Gonum(distuv.Weibull{K: 2, Lambda: 3}), dist.Weibull{Shape: 1.5, Scale: 2},
+	dist.Weibull{Shape: 1.5, Scale: 2},
 }
 
 // Burn-in pays off: with a decreasing hazard rate, a node that has run for weeks has a longer residual life than a new
@@ -128,7 +127,6 @@ func TestAlternating(t *testing.T) {
 	require.InEpsilon(t, one.Unavailability(), one.Point(1e4), 1e-12)
 	require.InEpsilon(t, 1e-9/1000, one.Point(1e-9), 1e-9, "it has had no time but to fail")
 	require.InEpsilon(t, one.Interval(.1/.101*.9999), one.Interval(.1/.101*1.0001), 3e-4, "the series meets the formula")
-	require.InEpsilon(t, 2*.001*.1/math.Pow(.101, 3), rel.UptimeVariance(rel.Exponential{MTTF: 1000}, rel.Exponential{MTTF: 10}), 1e-13)
 	require.Error(t, rel.Alternating{MTTF: 1}.Validate())
 }
 

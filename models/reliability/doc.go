@@ -36,5 +36,5 @@
 // (importance). Bryant 1986, Rudell 1993 (decision diagrams), Rauzy 1993 (minimal sets), Dutuit and Rauzy 1996
 // (modules), Minato 1993, Sekine and Imai 1995 (networks). NUREG/CR-4780 (common causes). Grassmann, Taksar and Heyman
 // 1985 (steady states). Takacs 1957 (downtime in an interval). Kaplan and Meier 1958. Clopper and Pearson 1934, Wilson
-// 1927, Efron 1987 (BCa). Daly 2006 (checkpoints).
+// 1927. Daly 2006 (checkpoints).
 package reliability

@@ -8,7 +8,6 @@ import "math"
 func exp(x float64) float64    { return math.Exp(x) }    //det:ok shown, never drawn from
 func expm1(x float64) float64  { return math.Expm1(x) }  //det:ok shown, never drawn from
 func log(x float64) float64    { return math.Log(x) }    //det:ok shown, never drawn from
-func erfc(x float64) float64   { return math.Erfc(x) }   //det:ok shown, never drawn from
 func log1p(x float64) float64  { return math.Log1p(x) }  //det:ok shown, never drawn from
 func pow(x, y float64) float64 { return math.Pow(x, y) } //det:ok shown, never drawn from
 func lgamma(x float64) float64 { //det:ok shown, never drawn from

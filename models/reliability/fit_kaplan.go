@@ -94,24 +94,3 @@ func (c Curve) Greenwood(t, level float64) Estimate {
 	half := float64(normalQuantile(level) * e.Value * math.Sqrt(c.variance[c.at(t)]))
 	return Estimate{Value: e.Value, Low: max(e.Value-half, 0), High: min(e.Value+half, 1), Level: level, N: e.N, Method: "Kaplan-Meier, Greenwood"}
 }
-
-// KolmogorovSmirnov returns the largest distance between the empirical distribution of times and l, and its p-value. If
-// l was fitted to the same times, the p-value is too large.
-func KolmogorovSmirnov(times []float64, l Law) (distance, p float64) {
-	n := float64(len(times))
-	for i, x := range slices.Sorted(slices.Values(times)) {
-		f := l.CDF(x)
-		distance = max(distance, f-float64(i)/n, float64(i+1)/n-f)
-	}
-	// Apply Stephens's (1970) finite-n correction to the limiting distribution, 2 sum (-1)^(k-1) exp(-2 k^2 x^2).
-	x := float64(distance * (math.Sqrt(n) + .12 + .11/math.Sqrt(n)))
-	if x < .2 {
-		return distance, 1
-	}
-	sign := 1.
-	for k := 1.; k <= 100; k++ {
-		p += float64(2 * sign * exp(float64(-2*k*k*x*x)))
-		sign = -sign
-	}
-	return distance, min(max(p, 0), 1)
-}

@@ -169,16 +169,3 @@ func TestKaplanMeierCoverage(t *testing.T) {
 	require.InDelta(t, .95, float64(loglog)/float64(runs), max(.015, slack))
 	require.InDelta(t, .95, float64(greenwood)/float64(runs), .03+slack)
 }
-
-func TestKolmogorovSmirnov(t *testing.T) {
-	r, distribution, small := rand.New(rand.NewPCG(10, 10)), rel.Weibull{Shape: .7, Scale: 100}, 0
-	const runs = 400
-	for range runs {
-		if _, p := rel.KolmogorovSmirnov(draw(r, distribution, 50, math.Inf(1)).Failed, distribution); p < .1 {
-			small++
-		}
-	}
-	require.InDelta(t, .1, float64(small)/runs, .06)
-	d, p := rel.KolmogorovSmirnov(draw(r, distribution, 1000, math.Inf(1)).Failed, rel.Exponential{MTTF: rel.Mean(distribution)})
-	require.Less(t, p, .001, "distance %v", d)
-}

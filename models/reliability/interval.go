@@ -17,7 +17,7 @@ import (
 //
 // The trials must be independent. Requests to one service are not, because all requests during an outage fail together.
 // The interval is then too narrow by a factor of the square root of the number of requests per outage. Use Ratio on
-// outage cycles or BatchMeans instead.
+// outage cycles instead.
 func Wilson(k, n int, level float64) Estimate {
 	checkCount("Wilson", k, n)
 	checkLevel("Wilson", level)

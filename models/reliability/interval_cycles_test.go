@@ -148,19 +148,6 @@ func ar1(r *rand.Rand, n int, phi float64) []float64 {
 	return xs
 }
 
-func TestCoverageOfBatchMeans(t *testing.T) {
-	testCoverage(t, []covering{
-		{name: "batches", make: func(r *rand.Rand) reliability.Estimate { return reliability.BatchMeans(ar1(r, 1000, .8), 20, level) }},
-		{name: "as if independent", low: .4, high: .55, make: func(r *rand.Rand) reliability.Estimate { return reliability.Student(ar1(r, 1000, .8), level) }},
-		{name: "batches that are too short", low: .6, high: .75, make: func(r *rand.Rand) reliability.Estimate { return reliability.BatchMeans(ar1(r, 1000, .8), 333, level) }},
-	})
-	r := rand.New(rand.NewPCG(1, 1))
-	xs := ar1(r, 20_000, .8)
-	require.InDelta(t, .8, reliability.Lag1(xs), .02)
-	require.Less(t, math.Abs(reliability.Lag1(reliability.BatchesOf(xs, 20))), 2/math.Sqrt(20))
-	require.Greater(t, reliability.Lag1(reliability.BatchesOf(xs, 5000)), 8/math.Sqrt(5000), "batches of four are not independent, and it shows")
-}
-
 // Request failures are correlated. For the same record of outages, the binomial confidence interval over requests is
 // therefore far narrower than the interval over cycles, and overstates the precision.
 func TestBinomialIntervalOnRequestsUndercovers(t *testing.T) {

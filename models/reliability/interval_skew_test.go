@@ -2,7 +2,6 @@ package reliability_test
 
 import (
 	"math"
-	"math/rand/v2"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -53,24 +52,4 @@ func TestRatiosWithoutAnInterval(t *testing.T) {
 	}
 	same := reliability.Sums{Part: []float64{1, 2}, Whole: []float64{10, 20}}.Estimate(0.95)
 	require.Equal(t, []float64{0.1, 0.1, 0.1}, []float64{same.Value, same.Low, same.High})
-}
-
-// One design is down twice as long as the other under the same faults, so the confidence interval of their ratio should
-// cover 2.
-func TestRatioOfSumsCovers(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 9))
-	hits := 0
-	const trials = 2000
-	for range trials {
-		var a, b reliability.Sums
-		for range 30 {
-			fault := r.ExpFloat64()
-			a.Part, a.Whole = append(a.Part, 2*fault*r.ExpFloat64()), append(a.Whole, 100)
-			b.Part, b.Whole = append(b.Part, fault*r.ExpFloat64()), append(b.Whole, 100)
-		}
-		if reliability.RatioOfSums(a, b, 0.95).Covers(2) {
-			hits++
-		}
-	}
-	require.InDelta(t, 0.95, float64(hits)/trials, 0.02)
 }

@@ -178,17 +178,3 @@ func (s Sums) StandardError() float64 {
 	}
 	return t.StandardError()
 }
-
-// RatioOfSums estimates ratio a divided by ratio b, for runs paired under the same faults, with a jackknife interval on
-// the log scale.
-func RatioOfSums(a, b Sums, level float64) Estimate {
-	checkPairs("RatioOfSums", a.Part, b.Part)
-	checkLevel("RatioOfSums", level)
-	value, n := a.Value()/b.Value(), len(a.Part)
-	x, y := a.pseudo(log), b.pseudo(log)
-	if n < 2 || x == nil || y == nil || a.Nines || b.Nines {
-		return none(value, level, n, fewEvents)
-	}
-	e := Paired(x, y, level)
-	return aboutLog(value, (e.High-e.Low)/2, level, n, "ratio of "+sumsMethod)
-}

@@ -214,7 +214,6 @@ func TestIntervalsWithoutEvidence(t *testing.T) {
 	for _, e := range []reliability.Estimate{
 		reliability.Student(nil, level), reliability.Student([]float64{1}, level), reliability.OrderStatistics(nil, .5, level),
 		reliability.Ratio(nil, nil, level), reliability.Ratio([]float64{1}, []float64{1}, level), reliability.Paired([]float64{1}, []float64{2}, level),
-		reliability.Unpaired([]float64{1}, []float64{2}, level), reliability.RatioOfMeans([]float64{1}, []float64{2}, level),
 	} {
 		require.True(t, math.IsNaN(e.Low) && math.IsNaN(e.High), e)
 		require.False(t, e.Covers(1), e)
@@ -224,10 +223,8 @@ func TestIntervalsWithoutEvidence(t *testing.T) {
 		"ClopperPearson: level is 95":                  func() { reliability.ClopperPearson(1, 3, 95) },
 		"Rate: -1 events":                              func() { reliability.Rate(-1, 1, level) },
 		"OrderStatistics: p is 1":                      func() { reliability.OrderStatistics(nil, 1, level) },
-		"BatchMeans: batches is 3":                     func() { reliability.BatchMeans([]float64{1, 2}, 3, level) },
 		"Paired: 1 and 2 numbers":                      func() { reliability.Paired(make([]float64, 1), make([]float64, 2), level) },
 		"Cycles has 1 times up and 2 down":             func() { reliability.Ratio(make([]float64, 1), make([]float64, 2), level) },
-		"Percentile: resamples is 0":                   func() { reliability.Percentile(nil, mean, 0, level, nil) },
 		"Weights.Add: logarithm is NaN":                func() { new(reliability.Weights).Add(math.NaN()) },
 		"Weighted.Add: observation is -1":              func() { new(reliability.Weighted).Add(0, -1) },
 		"Cycles.Down[1] is -1":                         func() { reliability.Ratio([]float64{1, 1}, []float64{1, -1}, level) },

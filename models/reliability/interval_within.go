@@ -1,10 +1,5 @@
 package reliability
 
-import (
-	"cmp"
-	"math"
-)
-
 // ByBatches returns Student's interval for a mean whose standard error was estimated from batches of dependent
 // observations. There is no interval with fewer than two batches. A positive mean uses the log scale, because waiting
 // times are skewed and a linear interval would end too low.
@@ -42,27 +37,4 @@ func Widening(from, to float64, batches int) float64 {
 		return normalQuantile(to) / normalQuantile(from)
 	}
 	return studentQuantile(to, batches-1) / studentQuantile(from, batches-1)
-}
-
-// MedianRanks returns the indices, in sorted order, of the values that bound a confidence interval for the median of a
-// series. The series may be autocorrelated: the error is estimated from how the fraction of values up to the median
-// varies between batches. ok is false if there are too few values.
-func MedianRanks[T cmp.Ordered](series []T, median T, batches int, level float64) (low, high int, ok bool) {
-	n := len(series)
-	if n < 4*batches {
-		return 0, 0, false
-	}
-	shares := make([]float64, batches)
-	for i := range shares {
-		part := series[i*n/batches : (i+1)*n/batches]
-		for _, x := range part {
-			if x <= median {
-				shares[i] += 1 / float64(len(part))
-			}
-		}
-	}
-	e := Student(shares, level)
-	half := (e.High - e.Low) / 2
-	low, high = int(float64(n)*(0.5-half)), int(math.Ceil(float64(float64(n)*(0.5+half))))
-	return low, high, low >= 0 && high < n
 }

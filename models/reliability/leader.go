@@ -126,7 +126,3 @@ func (l Leader) Composite() float64 {
 
 // FirstOrder returns MajorityFormula + Failover/MTTF, the rule of thumb for nodes that are mostly up.
 func (l Leader) FirstOrder() float64 { return l.MajorityFormula() + l.Failover/l.MTTF }
-
-// ElectionWait returns a/(n+1). If n election timeouts are uniform between a and 2a, this is the mean time by which the
-// earliest exceeds a.
-func ElectionWait(n int, a float64) float64 { return a / float64(n+1) }

@@ -53,7 +53,7 @@ func signaturesWithNumbers(t *testing.T) (list []signature) {
 				s.receiver = strings.TrimPrefix(types.ExprString(f.Recv.List[0].Type), "*")
 			}
 			for _, field := range f.Type.Params.List {
-				takesNumbers = takesNumbers || !slices.Contains([]string{"string", "*Diagram", "...*Diagram", "...Link", "GonumLaw"}, types.ExprString(field.Type))
+				takesNumbers = takesNumbers || !slices.Contains([]string{"string", "*Diagram", "...*Diagram", "...Link"}, types.ExprString(field.Type))
 				for _, n := range field.Names {
 					s.parameters = append(s.parameters, n.Name)
 				}
@@ -70,28 +70,28 @@ func signaturesWithNumbers(t *testing.T) (list []signature) {
 }
 
 var functions = map[string]any{
-	"Amdahl": rel.Amdahl, "Attempts": rel.Attempts, "Available": rel.Available, "BatchMeans": rel.BatchMeans, "BatchesOf": rel.BatchesOf,
-	"BCa": rel.BCa[float64], "BetaBinomialKofN": rel.BetaBinomialKofN, "ByBatches": rel.ByBatches, "CacheFallback": rel.CacheFallback,
+	"Amdahl": rel.Amdahl, "Attempts": rel.Attempts, "Available": rel.Available,
+	"ByBatches":    rel.ByBatches,
 	"CautiousMean": rel.CautiousMean, "CautiousReach": rel.CautiousReach, "ClopperPearson": rel.ClopperPearson, "CommonCause": rel.CommonCause,
 	"Conditional": rel.Conditional, "Copies": rel.Copies, "CumulativeHazard": rel.CumulativeHazard, "CyclesNeeded": rel.CyclesNeeded,
 	"Dispersion": func(l rel.Law, t, _ float64) float64 { return rel.Dispersion(l, t, rel.Mean(l)) }, "Downtime": rel.Downtime,
-	"DowntimeWithin": rel.DowntimeWithin, "DurabilityNines": rel.DurabilityNines, "ElectionWait": rel.ElectionWait,
-	"ErlangRenewals": rel.ErlangRenewals, "FanOut": rel.FanOut, "FanOutQuantile": rel.FanOutQuantile, "FitExponential": rel.FitExponential,
-	"FitGamma": rel.FitGamma, "FitLogNormal": rel.FitLogNormal, "FitWeibull": rel.FitWeibull, "Grid": rel.Grid, "GridNetwork": rel.GridNetwork,
-	"Hazard": rel.Hazard, "Hierarchy": rel.Hierarchy, "Hyperexponential": rel.Hyperexponential, "KaplanMeier": rel.KaplanMeier, "KofN": rel.KofN,
-	"KolmogorovSmirnov": rel.KolmogorovSmirnov, "Lag1": rel.Lag1, "Leaf": rel.Leaf, "LumpStates": rel.LumpStates,
-	"MarshallOlkinMTTF": rel.MarshallOlkinMTTF, "Mean": rel.Mean, "MedianRanks": rel.MedianRanks[float64], "MultipleGreek": rel.MultipleGreek,
-	"NewChain": rel.NewChain, "Nines": rel.Nines, "NoFailure": rel.NoFailure, "OrderStatistic": rel.OrderStatistic,
-	"OrderStatistics": rel.OrderStatistics, "Paired": rel.Paired, "Percentile": rel.Percentile[float64], "Placement": rel.Placement,
+	"DurabilityNines": rel.DurabilityNines,
+	"FanOut":          rel.FanOut, "FanOutQuantile": rel.FanOutQuantile, "FitExponential": rel.FitExponential,
+	"FitGamma": rel.FitGamma, "FitLogNormal": rel.FitLogNormal, "FitWeibull": rel.FitWeibull, "Grid": rel.Grid,
+	"Hazard": rel.Hazard, "Hyperexponential": rel.Hyperexponential, "KaplanMeier": rel.KaplanMeier, "KofN": rel.KofN,
+	"Leaf": rel.Leaf, "LumpStates": rel.LumpStates,
+	"Mean":     rel.Mean,
+	"NewChain": rel.NewChain, "Nines": rel.Nines,
+	"OrderStatistics": rel.OrderStatistics, "Paired": rel.Paired, "Placement": rel.Placement,
 	"PoissonBinomial": rel.PoissonBinomial, "RAID5": rel.RAID5, "RAID6": rel.RAID6, "Rate": rel.Rate, "Ratio": rel.Ratio,
-	"RatioOfMeans": rel.RatioOfMeans, "RatioOfSums": rel.RatioOfSums, "ReedSolomon": rel.ReedSolomon, "Renewals": rel.Renewals,
-	"Repaired": rel.Repaired, "ReplicasNeeded": rel.ReplicasNeeded, "Replication": rel.Replication, "RequestWeighted": rel.RequestWeighted,
+	"ReedSolomon": rel.ReedSolomon, "Renewals": rel.Renewals,
+	"Repaired": rel.Repaired, "Replication": rel.Replication,
 	"ResidualLife": rel.ResidualLife, "RetryInOutage": rel.RetryInOutage, "RetryIndependent": rel.RetryIndependent, "RetryLoad": rel.RetryLoad,
-	"ShareByBatches": rel.ShareByBatches, "SharedCrews": rel.SharedCrews, "SkewedMean": rel.SkewedMean, "SomeFailure": rel.SomeFailure,
-	"Student": rel.Student, "Studentised": rel.Studentised, "Survival": rel.Survival, "TimeWeighted": rel.TimeWeighted,
+	"ShareByBatches": rel.ShareByBatches, "SharedCrews": rel.SharedCrews, "SkewedMean": rel.SkewedMean,
+	"Student": rel.Student, "Survival": rel.Survival,
 	"UnavailabilityAlike": rel.UnavailabilityAlike, "UnavailabilityKofN": rel.UnavailabilityKofN,
-	"UnavailabilityMajority": rel.UnavailabilityMajority, "Unavailable": rel.Unavailable, "Unpaired": rel.Unpaired,
-	"UptimeHalfWidth": rel.UptimeHalfWidth, "UptimeVariance": rel.UptimeVariance, "Vote": rel.Vote, "Widening": rel.Widening, "Wilson": rel.Wilson,
+	"Unavailable": rel.Unavailable,
+	"Vote":        rel.Vote, "Widening": rel.Widening, "Wilson": rel.Wilson,
 	"Woodruff": rel.Woodruff,
 	"Explore": func(rate, _ float64) (*rel.Chain, []int, error) {
 		return rel.Explore(0, func(from int, move func(int, float64)) { move(1-from, rate) })
@@ -139,11 +139,11 @@ func (m magnitudePair) receivers() []any {
 	fit := sure(rel.FitWeibull(rel.Sample{Failed: spread(a)}))
 	list := []any{
 		rel.Alternating{MTTF: a, MTTR: b}, rel.Budget{Unavailability: probability(a), Window: b}, sure(system.Chain()),
-		rel.Checkpoint{Cost: b, Restart: b, MTTF: a}, rel.Covered{Repairable: system, Uncovered: 0.1, Restart: b},
+		rel.Checkpoint{Cost: b, Restart: b, MTTF: a},
 		sure(rel.KaplanMeier(rel.Sample{Failed: spread(a), Censored: spread(b)})), cycles.Tally(), cycles, diagram, sure(diagram.Solve()),
 		rel.Domain{MTTF: a, MTTR: b, Parts: []rel.Part{{Q: 0.1}}}, rel.Wilson(3, 40, 0.95), fit, fit.Parameters[0], rel.Fixed{Value: a},
 		rel.Leader{Nodes: 3, MTTF: a, MTTR: b, Failover: b / 100}, rel.Part{MTTF: a, MTTR: b}, rel.RelativeStop{Width: probability(a)}, system,
-		rel.Replicated{Nodes: 1000, Replicas: 3}, rel.Sample{Failed: spread(a)}, rel.Scalability{Contention: probability(a), Coherence: b},
+		rel.Replicated{Nodes: 1000, Replicas: 3}, rel.Sample{Failed: spread(a)},
 		rel.Standby{Spares: 2, MTTF: a, MTTR: b, Dormant: 0.1, Missed: 0.1, Manual: b}, rel.RAID6(8, a, b),
 		rel.Sums{Part: spread(b), Whole: slices.Repeat([]float64{a}, 40)}, tally, weighted, weights,
 	}
@@ -183,8 +183,8 @@ func (m magnitudePair) argument(s signature, name string, of reflect.Type, law r
 	}
 	part := rel.Part{MTTF: m.a, MTTR: m.b}
 	for _, v := range append(m.receivers(),
-		"", true, []int{1, 1, 1, 1, 1, 1}, []bool{true, false, true}, []rel.Part{part, part}, rel.Copies(4, part), []rel.Level{{Need: 2, Of: 4}},
-		[]rel.Period{{Hours: m.a, RequestsPerHour: m.b, Failing: 0.1}}, rand.New(rand.NewPCG(1, 2)), law.Quantile,
+		"", true, []int{1, 1, 1, 1, 1, 1}, []bool{true, false, true}, []rel.Part{part, part}, rel.Copies(4, part),
+		rand.New(rand.NewPCG(1, 2)), law.Quantile,
 		func(state int) bool { return state%6 > 2 }, func(up []bool) bool { return up[0] }, func(int, int, float64) {}, slices.Max[[]float64],
 	) {
 		if reflect.TypeOf(v) == of {
@@ -296,7 +296,6 @@ func TestExponentialClosedForms(t *testing.T) {
 				near("Conditional"+name, math.Exp(-1), rel.Conditional(l, mean, x), 1e-3) // x may have 12 more digits than mean
 				near("ResidualLife"+name, mean, rel.ResidualLife(l, x), 1e-7)
 				near("FanOutQuantile"+name, -mean*math.Log1p(-math.Pow(0.5, 0.1)), rel.FanOutQuantile(l, 10, 0.5), 1e-9)
-				near("UptimeVariance"+name, 2*mean*mean*x*x/math.Pow(mean+x, 3), rel.UptimeVariance(l, rel.Exponential{MTTF: x}), 1e-9)
 			}
 			l := rel.Exponential{MTTF: mean}
 			near("Dispersion", 1, rel.Dispersion(l, x, mean), 1e-4)
@@ -304,8 +303,6 @@ func TestExponentialClosedForms(t *testing.T) {
 			if m, err := rel.Renewals(l, x, 500); err == nil {
 				near("Renewals", x/mean, m, 1e-9+math.Pow(x/mean/500, 2))
 			}
-			near("NoFailure", math.Exp(-3*x/mean), rel.NoFailure(3, mean, x), 1e-11)
-			near("SomeFailure", -math.Expm1(-3*x/mean), rel.SomeFailure(3, mean, x), 1e-12)
 			near("FitExponential", mean*sum(spread(1))/40, rel.Mean(sure(rel.FitExponential(rel.Sample{Failed: spread(mean)})).Law), 1e-12)
 
 			// Two components in parallel, which x repairs.

@@ -18,37 +18,6 @@ func Network(from, to string, links ...Link) *Diagram {
 	return composeGraph(opNetwork, "Network", from, to, links)
 }
 
-// Separated returns a block that works unless a path of failed links connects two vertices. It is the dual of Network,
-// for failures that conduct, such as shorts or leaks.
-func Separated(from, to string, links ...Link) *Diagram {
-	return composeGraph(opSeparated, "Separated", from, to, links)
-}
-
-// GridNetwork returns a network that connects opposite corners of a rows-by-cols grid of vertices. Each link is a copy
-// of component p.
-func GridNetwork(rows, cols int, p Part) *Diagram {
-	at := func(r, c int) string { return fmt.Sprintf("r%dc%d", r+1, c+1) }
-	var links []Link
-	add := func(from, to string) {
-		c := p
-		if p.Name != "" {
-			c.Name = fmt.Sprintf("%s.%d", p.Name, len(links)+1)
-		}
-		links = append(links, Link{From: from, To: to, Up: Leaf(c)})
-	}
-	for r := range rows {
-		for c := range cols {
-			if c+1 < cols {
-				add(at(r, c), at(r, c+1))
-			}
-			if r+1 < rows {
-				add(at(r, c), at(r+1, c))
-			}
-		}
-	}
-	return Network(at(0, 0), at(rows-1, cols-1), links...)
-}
-
 // Bridge returns the smallest network that is not series-parallel. a, b and c, d are two paths of two links each, and e
 // joins their midpoints.
 func Bridge(a, b, c, d, e *Diagram) *Diagram {

@@ -2,7 +2,6 @@ package reliability
 
 import (
 	"errors"
-	"math"
 )
 
 // Alternating is a single component that is up at time 0, and fails and is repaired at constant rates.
@@ -36,22 +35,4 @@ func (a Alternating) Interval(t float64) float64 {
 		term = -term * x / k
 	}
 	return float64(a.Unavailability() * sum)
-}
-
-// UptimeVariance returns v, in hours, such that the fraction of a long period t that a component is up has variance
-// v/t. For any up and down distributions, v = (var(up) E[down]^2 + var(down) E[up]^2) / (E[up] + E[down])^3 (Takacs
-// 1957).
-func UptimeVariance(up, down Law) float64 {
-	u, vu := up.Moments()
-	d, vd := down.Moments()
-	cycle := u + d
-	a, b := d/cycle, u/cycle
-	return float64(float64(float64(vu*a)*a)+float64(float64(vd*b)*b)) / cycle
-}
-
-// UptimeHalfWidth returns the half-width of the normal confidence interval for the fraction of time up, after observing
-// for a time t.
-func UptimeHalfWidth(up, down Law, t, level float64) float64 {
-	checkLevel("UptimeHalfWidth", level)
-	return float64(normalQuantile(level) * math.Sqrt(UptimeVariance(up, down)/t))
 }

@@ -5,40 +5,6 @@ import (
 	"fmt"
 )
 
-// Covered is a repairable system with imperfect coverage. An uncovered component failure, one that is undetected or
-// mishandled, takes the whole system down until it is restarted, even if enough components remain.
-type Covered struct {
-	Repairable Repairable // the system with perfect coverage
-	Uncovered  float64    // probability that a failure is uncovered
-	Restart    float64    // mean time to restart after an uncovered failure, in hours; affects only the steady state
-}
-
-// Validate reports all invalid fields.
-func (s Covered) Validate() error {
-	errs := []error{s.Repairable.Validate()}
-	if !(s.Uncovered >= 0 && s.Uncovered <= 1) {
-		errs = append(errs, fmt.Errorf("reliability: Covered.Uncovered is %v, want 0 to 1", s.Uncovered))
-	}
-	if !isTime(s.Restart) {
-		errs = append(errs, fmt.Errorf("reliability: Covered.Restart is %v, want %s", s.Restart, wantHours))
-	}
-	return errors.Join(errs...)
-}
-
-// Chain returns the Markov chain. In state j, j components are down. In state Parts+1+j, the system is also restarting.
-func (s Covered) Chain() (*Chain, error) {
-	if err := s.Validate(); err != nil {
-		return nil, err
-	}
-	r := s.Repairable
-	return r.interrupted(interruption{
-		name:     "restarting",
-		mean:     s.Restart,
-		harmless: func(down int) float64 { return float64((1 - s.Uncovered) * r.failing(down)) },
-		harmful:  func(down int) float64 { return float64(s.Uncovered * r.failing(down)) },
-	}), nil
-}
-
 // An interruption stops a system for an exponential time, although enough components are up.
 type interruption struct {
 	name        string // of its states
@@ -83,15 +49,6 @@ func (r Repairable) interrupted(x interruption) *Chain {
 	}
 	return c
 }
-
-// Works reports whether the system works in a state of Chain.
-func (s Covered) Works(state int) bool { return state <= s.Repairable.spare() }
-
-// Evaluate returns the system's steady-state metrics.
-func (s Covered) Evaluate() (Result, error) { return steadyMetrics(s.Chain, s.Works) }
-
-// FirstFailure returns the mean time to the first system failure, starting with all components up.
-func (s Covered) FirstFailure() (float64, error) { return firstFailure(s.Chain, s.Works) }
 
 // Standby is a system with one active component and spares. Spares do not fail (cold standby) or fail more slowly (warm
 // standby). When the active component fails, a spare takes over. If the switchover fails, the system is down until it

@@ -206,34 +206,6 @@ func TestNodesDoNotHelpBelowTheFailoverFloor(t *testing.T) {
 	require.Less(t, cluster(9).MajorityFormula(), 1e-3*cluster(5).MajorityFormula())
 }
 
-func TestCoverage(t *testing.T) {
-	for _, c := range []float64{0, .5, .9, .99, 1} {
-		s := rel.Covered{Repairable: parts(2, 1, 0), Uncovered: 1 - c, Restart: .1}
-		lambda, mu := .001, .1
-		require.InEpsilon(t, (lambda*(1+2*c)+mu)/(2*lambda*(lambda+mu*(1-c))), sure(s.FirstFailure()), 1e-12)
-	}
-	s := rel.Covered{Repairable: parts(5, 3, 2), Restart: .1}
-	require.InEpsilon(t, s.Repairable.Unavailability(), sure(s.Evaluate()).Unavailability, 1e-13)
-	require.InEpsilon(t, s.Repairable.FirstFailure(), sure(s.FirstFailure()), 1e-13)
-	s.Uncovered = .01
-	r := sure(s.Evaluate())
-	require.InEpsilon(t, 5*.001*.01*.1, r.Unavailability-s.Repairable.Unavailability(), .1)
-}
-
-// A system restart does not change the timing of the components, so the number of failed components has the same
-// distribution as without restarts.
-func TestCoverageLeavesThePartsAlone(t *testing.T) {
-	s := rel.Covered{Repairable: parts(4, 2, 1), Uncovered: .3, Restart: 200}
-	p := sure(sure(s.Chain()).Steady())
-	for j, want := range s.Repairable.Distribution() {
-		got := p[j]
-		if j <= 2 {
-			got += p[5+j]
-		}
-		require.InEpsilon(t, want, got, 1e-12, "%d down", j)
-	}
-}
-
 func TestStandby(t *testing.T) {
 	cold := rel.Standby{Spares: 3, MTTF: 1000}
 	require.InEpsilon(t, 4000, sure(cold.FirstFailure()), 1e-14)

@@ -2,7 +2,6 @@ package reliability
 
 import (
 	"fmt"
-	"math"
 )
 
 // RetryIndependent returns u^tries, the probability that all attempts of a request fail if they fail independently.
@@ -35,42 +34,6 @@ func FanOut(n int, p float64) float64 { return -expm1(float64(float64(n) * log1p
 // FanOutQuantile returns the p-quantile of the slowest of n calls whose latencies follow l.
 func FanOutQuantile(l Law, n int, p float64) float64 { return l.Quantile(exp(log(p) / float64(n))) }
 
-// OrderStatistic returns the mean of the k-th smallest of n exponential times: mean (1/n + 1/(n-1) + ... ), with k
-// terms. k = n gives the slowest call, and a smaller k gives a quorum.
-func OrderStatistic(k, n int, mean float64) float64 {
-	checkCount("OrderStatistic", k, n)
-	sum := 0.
-	for i := n; i > n-k; i-- {
-		sum += 1 / float64(i)
-	}
-	return float64(mean * sum)
-}
-
-// Period is a span of time with its load and the fraction of requests that fail in it.
-type Period struct{ Hours, RequestsPerHour, Failing float64 }
-
-// TimeWeighted returns the time-based unavailability: the failing fraction averaged over time.
-func TimeWeighted(periods []Period) float64 {
-	down, all := 0., 0.
-	for _, p := range periods {
-		down += float64(p.Hours * p.Failing)
-		all += p.Hours
-	}
-	return down / all
-}
-
-// RequestWeighted returns the unavailability that clients see: the fraction of requests that fail. It exceeds
-// TimeWeighted if outages fall in busy hours.
-func RequestWeighted(periods []Period) float64 {
-	failed, all := 0., 0.
-	for _, p := range periods {
-		n := float64(p.Hours * p.RequestsPerHour)
-		failed += float64(n * p.Failing)
-		all += n
-	}
-	return failed / all
-}
-
 // Budget is an error budget: the unavailability that an objective allows over a window.
 type Budget struct {
 	Unavailability float64 // 0.001 for an objective of 99.9%
@@ -89,24 +52,8 @@ func (b Budget) Spent(burn, hours float64) float64 { return burn * hours / b.Win
 // Exhausted returns the hours until a burn rate uses up the budget.
 func (b Budget) Exhausted(burn float64) float64 { return b.Window / burn }
 
-// CacheFallback returns the unavailability seen through a cache with hit ratio hit, in front of a service with
-// unavailability u.
-func CacheFallback(u, hit float64) float64 { return float64(u * (1 - hit)) }
-
 // Amdahl returns the speedup on n processors if a fraction f of the work is parallel.
 func Amdahl(f float64, n int) float64 { return 1 / (1 - f + f/float64(n)) }
-
-// Scalability is Gunther's universal scalability law. Contention is the cost of serialized work, and Coherence the cost
-// of pairwise coordination.
-type Scalability struct{ Contention, Coherence float64 }
-
-// Throughput returns the throughput of n processors relative to one.
-func (s Scalability) Throughput(n float64) float64 {
-	return n / (1 + float64(s.Contention*(n-1)) + float64(s.Coherence*float64(n*(n-1))))
-}
-
-// Peak returns the number of processors at which throughput peaks. It is infinite if Coherence is 0.
-func (s Scalability) Peak() float64 { return math.Sqrt((1 - s.Contention) / s.Coherence) }
 
 // Replicated describes replicated chunks of data placed on nodes.
 type Replicated struct{ Nodes, Replicas int }

@@ -26,29 +26,12 @@ func TestBudget(t *testing.T) {
 	require.InEpsilon(t, 50, b.Exhausted(14.4), 1e-14)
 }
 
-func TestWeighting(t *testing.T) {
-	day := []rel.Period{{Hours: 16, RequestsPerHour: 1000, Failing: 0}, {Hours: 7, RequestsPerHour: 100}, {Hours: 1, RequestsPerHour: 1000, Failing: 1}}
-	require.InEpsilon(t, 1./24, rel.TimeWeighted(day), 1e-14)
-	require.InEpsilon(t, 1000./17700, rel.RequestWeighted(day), 1e-14)
-	for i := range day {
-		day[i].RequestsPerHour = 7
-	}
-	require.InEpsilon(t, rel.TimeWeighted(day), rel.RequestWeighted(day), 1e-14)
-}
-
 func TestFanOutQuantile(t *testing.T) {
 	l := rel.Exponential{MTTF: 2}
 	x := rel.FanOutQuantile(l, 100, .99)
 	require.InEpsilon(t, .99, math.Pow(l.CDF(x), 100), 1e-12)
 	require.InEpsilon(t, 1, rel.Attempts(0, 5), 1e-15)
 	require.Equal(t, 5., rel.Attempts(1, 5))
-}
-
-func TestScalability(t *testing.T) {
-	require.InEpsilon(t, rel.Amdahl(.95, 64), rel.Scalability{Contention: .05}.Throughput(64), 1e-12, "without coherence it is Amdahl's law")
-	s := rel.Scalability{Contention: .05, Coherence: .0005}
-	require.Greater(t, s.Throughput(s.Peak()), s.Throughput(s.Peak()+1))
-	require.Greater(t, s.Throughput(s.Peak()), s.Throughput(s.Peak()-1))
 }
 
 // This test compares random placement with copysets on a cluster small enough to simulate.

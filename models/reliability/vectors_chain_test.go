@@ -1,8 +1,6 @@
 package reliability_test
 
 import (
-	"math"
-
 	rel "lightcone/models/reliability"
 )
 
@@ -10,15 +8,7 @@ import (
 var chainVectors = map[string]func() vector{
 	"B1":    func() vector { return down(one.Unavailability()) },
 	"B3_t5": func() vector { return down(one.Interval(5)) },
-	"B4":    func() vector { return is(rel.UptimeVariance(rel.Exponential{MTTF: 1000}, rel.Exponential{MTTF: 10})) },
-	"B6": func() vector {
-		up := rel.Weibull{Shape: .7, Scale: 1000 / math.Gamma(1+1/.7)}
-		return is(rel.UptimeVariance(up, rel.LogNormal{Median: 10 * math.Exp(-1.2*1.2/2), Sigma: 1.2}))
-	},
-	"B7": func() vector {
-		return is(rel.UptimeHalfWidth(rel.Exponential{MTTF: 1000}, rel.Exponential{MTTF: 10}, 1e6, .95))
-	},
-	"B8": func() vector { return is(rel.Alternating{MTTF: 720, MTTR: .5}.DowntimeWithin(.72, 720)) },
+	"B8":    func() vector { return is(rel.Alternating{MTTF: 720, MTTR: .5}.DowntimeWithin(.72, 720)) },
 
 	"C1_3of5_c2": func() vector { return is(parts(5, 3, 2).Unavailability()) },
 	"C1_3of5_c5": func() vector { return is(parts(5, 3, 5).Unavailability()) },
@@ -39,9 +29,6 @@ var chainVectors = map[string]func() vector{
 	"C7":  func() vector { return is(rel.Replication(3, 1e6, 24).MTTDL()) },
 	"C7c": func() vector { return is(rel.DurabilityNines(rel.Replication(3, 1e6, 24).MTTDL(), 8760)) },
 	"C8":  func() vector { return is(rel.ReedSolomon(6, 3, 1e6, 24).MTTDL()) },
-	"C9": func() vector {
-		return is(sure(rel.Covered{Repairable: parts(2, 1, 0), Uncovered: .01, Restart: 1}.FirstFailure()))
-	},
 	"C10": func() vector {
 		return is(sure(rel.Standby{Spares: 1, MTTF: 1000, Missed: .02, Manual: 1}.FirstFailure()))
 	},
@@ -60,7 +47,6 @@ var chainVectors = map[string]func() vector{
 	"F8a_5": func() vector { return is(cluster(5).FirstOrder()) },
 	"F9":    func() vector { return is(restarting.Unavailability()) },
 	"F9n":   func() vector { return is(restarting.MajorityFormula()) },
-	"F10":   func() vector { return is(150 + rel.ElectionWait(4, 150)) },
 
 	"G1": func() vector { return is(rel.Mean(node)) },
 	"G4": func() vector { return is(rel.Hazard(node, 500)) },
@@ -94,15 +80,10 @@ var chainVectors = map[string]func() vector{
 	"H12":  func() vector { return is(rel.RetryInOutage(1e-3, 5, 10)) },
 	"H12b": func() vector { return is(rel.RetryIndependent(1e-3, 3)) },
 	"H14":  func() vector { return is(rel.Amdahl(.95, 64)) },
-	"H16": func() vector {
-		s := rel.Scalability{Contention: .05, Coherence: .0005}
-		return is(s.Throughput(32), s.Peak())
-	},
 	"H17": func() vector {
 		b := rel.Budget{Unavailability: .001, Window: 720}
 		return is(b.Downtime()*60, b.Spent(14.4, 1))
 	},
-	"H18": func() vector { return down(rel.CacheFallback(.01, .9)) },
 	"H19": func() vector { return is(rel.Replicated{Nodes: 5000, Replicas: 3}.ChunkLoss(50)) },
 	"H19c": func() vector { // the formula rounds the copysets down, so one is taken away
 		p := rel.Replicated{Nodes: 5000, Replicas: 3}

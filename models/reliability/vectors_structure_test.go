@@ -6,28 +6,21 @@ import (
 
 // structureVectors computes the vectors for system structure: block diagrams, common causes, domains and quorums.
 var structureVectors = map[string]func() vector{
-	"A1":  func() vector { return downOf("series(4 * 0.99)") },
-	"A2":  func() vector { return downOf("series(5 * 0.99)") },
-	"A3":  func() vector { return downOf("series(0.95, 0.95)") },
-	"A4":  func() vector { return downOf("parallel(0.95, 0.95, 0.95)") },
-	"A5":  func() vector { return downOf("parallel(2 * 0.95)") },
-	"A6":  func() vector { return downOf("kofn(2, 0.99, 0.99, 0.99)") },
-	"A7":  func() vector { return downOf("kofn(3, 5 * 0.99)") },
-	"A9":  func() vector { return downOf("kofn(2, 0.9, 0.95, 0.99, 0.8)") },
-	"A10": func() vector { return downOf("series(parallel(3 * 0.95), parallel(2 * 0.99), kofn(2, 3 * 0.9))") },
-	"A11": func() vector { return downOf("series(30 * 0.9999)") },
-	"A12": func() vector {
-		n, err := reliability.ReplicasNeeded(0.05, 1e-5)
-		must(err)
-		return is(float64(n))
-	},
+	"A1":          func() vector { return downOf("series(4 * 0.99)") },
+	"A2":          func() vector { return downOf("series(5 * 0.99)") },
+	"A3":          func() vector { return downOf("series(0.95, 0.95)") },
+	"A4":          func() vector { return downOf("parallel(0.95, 0.95, 0.95)") },
+	"A5":          func() vector { return downOf("parallel(2 * 0.95)") },
+	"A6":          func() vector { return downOf("kofn(2, 0.99, 0.99, 0.99)") },
+	"A7":          func() vector { return downOf("kofn(3, 5 * 0.99)") },
+	"A9":          func() vector { return downOf("kofn(2, 0.9, 0.95, 0.99, 0.8)") },
+	"A10":         func() vector { return downOf("series(parallel(3 * 0.95), parallel(2 * 0.99), kofn(2, 3 * 0.9))") },
+	"A11":         func() vector { return downOf("series(30 * 0.9999)") },
 	"A13_.9":      func() vector { return downtimes("0.9") },
 	"A13_.999":    func() vector { return downtimes("0.999") },
 	"A13_.9999":   func() vector { return downtimes("0.9999") },
 	"A13_.99999":  func() vector { return downtimes("0.99999") },
 	"A13_.999999": func() vector { return downtimes("0.999999") },
-	"A15":         func() vector { return is(reliability.NoFailure(1000, 365, 1)) },
-	"A16":         func() vector { return is(reliability.SomeFailure(1000, 365*24, 1)) },
 
 	"D1":   func() vector { return downOf("bridge(5 * 0.9)") },
 	"D3_0": func() vector { return bridgePart("a") },
@@ -59,15 +52,14 @@ var structureVectors = map[string]func() vector{
 	"E4_5":         func() vector { return is(placed(5)) },
 	"E4_1-1-1-1-1": func() vector { return is(placed(1, 1, 1, 1, 1)) },
 	"E4_3-2":       func() vector { return is(placed(3, 2)) },
-	"E5_.01":       func() vector { return is(reliability.BetaBinomialKofN(2, 3, 0.01, 0.01)) },
 	"E6": func() vector {
 		life, err := diagram("both(mttf=20000h, mttr=1h); parallel(in(both, a(mttf=1000h, mttr=1h), b(mttf=800h, mttr=1h)))").Lifetime()
 		must(err)
 		return is(life)
 	},
 
-	"F1_5": func() vector { return down(reliability.UnavailabilityMajority(5, 0.05)) },
-	"F1_9": func() vector { return down(reliability.UnavailabilityMajority(9, 0.05)) },
+	"F1_5": func() vector { return down(reliability.UnavailabilityAlike(3, 5, 0.05)) },
+	"F1_9": func() vector { return down(reliability.UnavailabilityAlike(5, 9, 0.05)) },
 	"F2":   func() vector { return down(q(diagram("series(3 * 0.95)")), q(diagram("parallel(3 * 0.95)"))) },
 	"F3":   func() vector { return downOf("kofn(3, 4 * 0.99)") },
 	"F3b":  func() vector { return downOf("kofn(5, 7 * 0.99)") },
@@ -75,7 +67,7 @@ var structureVectors = map[string]func() vector{
 	"F5":   func() vector { return downOf("majority(3 * majority(3 * 0.9))") },
 	"F6":   func() vector { return downOf("vote(3, 2: 0.99, 1: 0.9, 1: 0.9, 1: 0.9)") },
 	"F7": func() vector {
-		return down(reliability.UnavailabilityMajority(3, 0.6), reliability.UnavailabilityMajority(5, 0.6))
+		return down(reliability.UnavailabilityAlike(2, 3, 0.6), reliability.UnavailabilityAlike(3, 5, 0.6))
 	},
 }
 

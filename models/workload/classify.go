@@ -21,7 +21,7 @@ type Reading struct {
 //
 // A table of times and numbers under the heading "value" is a request log whenever it can be one. It is a curve if the
 // numbers have the unit of a rate, or if it looks like an exported time series and its times are not valid in a log.
-func Classify(text string, zero sheet.Zero) Reading {
+func Classify(text string, zero Zero) Reading {
 	const sample = 1 << 16
 	if len(text) > sample {
 		text = text[:strings.LastIndexAny(text[:sample], "\r\n")+1]

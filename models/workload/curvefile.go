@@ -26,7 +26,7 @@ var curveTime = sheet.Column{Name: "time", Also: slices.Concat(timeNames, []stri
 // heading or the cell gives another unit, as in rpm or "1.2K req/min". A row whose rate is missing or NaN is skipped.
 //
 // The error joins a *sheet.Problem for each invalid row, up to twenty.
-func ReadCurve(text, column string, zero sheet.Zero) ([]Step, error) {
+func ReadCurve(text, column string, zero Zero) ([]Step, error) {
 	if strings.Count(text, "\n") > MaxSteps+100 { // allows for a header and comments
 		return nil, &sheet.Problem{Line: MaxSteps, Column: 1, Got: fmt.Sprintf("more than %d rows", MaxSteps), Want: "at most that many: export the curve with a longer step"}
 	}

@@ -56,7 +56,7 @@ var requestColumns = []sheet.Column{
 // Each row is one request, so a load curve, whose rows hold a rate or a count, is rejected (see [Classify]).
 // Unknown columns are rejected too, unless the table is clearly a request log, such as a web server log with status and
 // bytes columns.
-func ReadRequests(text string, zero sheet.Zero) ([]Request, error) {
+func ReadRequests(text string, zero Zero) ([]Request, error) {
 	t, err := sheet.Read(text, requestColumns...)
 	if err != nil {
 		return nil, err
@@ -145,3 +145,6 @@ func (p Replay) From(at time.Duration) (n uint64, before time.Duration) {
 
 // Validate reports every problem with Keys and Mix.
 func (p Replay) Validate() error { return Workload{Keys: p.Keys, Mix: p.Mix}.Validate() }
+
+// Zero says which moment of a log is the start of the run.
+type Zero = sheet.Zero

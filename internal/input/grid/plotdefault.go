@@ -43,7 +43,7 @@ func PlotsFor(t *runs.Table, expected []Expectation, listed []string) []PlotSpec
 			add(name, "")
 		}
 	}
-	for _, m := range result.InOrder(t, result.Leading(t)) {
+	for _, m := range runs.InOrder(t, result.ClientsSee) {
 		if len(listed) == 0 && varies(t, m) {
 			add(t.Measures[m].Name, "")
 		}

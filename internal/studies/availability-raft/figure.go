@@ -6,6 +6,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/internal/draw/figure"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/studies"
 )
 
@@ -15,7 +16,7 @@ func unavailabilityFigure(all []*Comparison) *figure.Figure {
 	f := &figure.Figure{
 		Title: "Failover time sets a floor that more servers cannot lower",
 		Caption: fmt.Sprintf("Raft; a server fails every %s and is repaired in %s; bars: ±4 standard errors",
-			result.Brief(time.Duration(c.MTTF*3600e9)), result.Brief(time.Duration(c.MTTR*3600e9))),
+			runreport.Brief(time.Duration(c.MTTF*3600e9)), runreport.Brief(time.Duration(c.MTTR*3600e9))),
 		X: figure.Axis{Label: "servers", Min: 2.5, Max: 7.5, Ticks: []figure.Tick{{At: 3, Label: "3"}, {At: 5, Label: "5"}, {At: 7, Label: "7"}}},
 		Y: figure.Axis{Label: "unavailability", Log: true},
 	}

@@ -12,6 +12,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/draw/fallback"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/studies"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/declare"
@@ -171,7 +172,7 @@ func (d *division) report(r *studies.Report, others []store) {
 		r.Add(scenario.WitnessFiles("available-witness", w))
 	}
 	for i, s := range stores {
-		l := &result.Timeline{
+		l := &runreport.Timeline{
 			Title:   []string{"A consistent store (Raft) in a partition", "An available store (R=W=1, last write wins) in a partition"}[i],
 			Caption: fmt.Sprintf("seed %d; each point is an operation, at the time when it was invoked", r.Plan.Seed),
 			End:     r.Plan.Config.Until, History: s.history, Groups: []string{"majority side", "minority side"}, Group: d.side, Faults: r.Plan.Faults,

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/draw/figure"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/studies"
 	"lightcone/models/reliability"
 	"lightcone/protocols/checkpoint"
@@ -82,7 +83,7 @@ func (i *interval) try(p *scenario.Plan, m model) error {
 		}
 		i.times = append(i.times, times...)
 	}
-	i.mean = result.SampleMean(fmt.Sprintf("completion, %s between checkpoints", result.Brief(i.every)), "h", i.times)
+	i.mean = result.SampleMean(fmt.Sprintf("completion, %s between checkpoints", runreport.Brief(i.every)), "h", i.times)
 	i.mean.Expected = m.Completion(m.work, i.hours())
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/draw/figure"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/studies"
 	"lightcone/models/dist"
 	"lightcone/protocols/detector"
@@ -261,7 +262,7 @@ func (b *Bench) figure(p *scenario.Plan, points []point) *figure.Figure {
 			series = append(series, figure.Points{Name: pt.algorithm})
 		}
 		last := &series[len(series)-1]
-		last.Data = append(last.Data, result.PointOf(pt.is[detection].Value, pt.rate))
+		last.Data = append(last.Data, runreport.PointOf(pt.is[detection].Value, pt.rate))
 	}
 	for _, s := range series {
 		f.Layers = append(f.Layers, s)

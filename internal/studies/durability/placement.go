@@ -7,6 +7,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/draw/figure"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/studies"
 	"lightcone/models/reliability"
 	"lightcone/sim"
@@ -177,7 +178,7 @@ func placementFigure(points []placedPoint) *figure.Figure {
 	for i, used := range []func(chunks float64) float64{func(chunks float64) float64 { return chunks }, usedSets} {
 		var measured []figure.Estimate
 		for k := i; k < len(points); k += 2 {
-			measured = append(measured, studies.AtLeast(placedLeast, result.PointOf(float64(points[k].chunks), points[k].loss)))
+			measured = append(measured, studies.AtLeast(placedLeast, runreport.PointOf(float64(points[k].chunks), points[k].loss)))
 		}
 		form := studies.Decades(3, 6, 120, func(chunks float64) float64 {
 			return -math.Expm1(used(chunks) * math.Log1p(-placement.ChunkLoss(placedFailing)))

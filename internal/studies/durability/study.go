@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/draw/figure"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/studies"
 	"lightcone/models/dist"
 	"lightcone/models/fault"
@@ -167,7 +168,7 @@ func (d disks) figure(schemes []scheme) *figure.Figure {
 		Layers: []figure.Layer{
 			figure.Curve{Form: "Markov chain", Data: studies.Each(schemes, func(i int, x scheme) figure.XY { return figure.XY{X: float64(i), Y: x.lost.Expected} })},
 			figure.Points{Name: "simulated", Data: studies.Each(schemes, func(i int, x scheme) figure.Estimate {
-				return studies.AtLeast(least, result.PointOf(float64(i), x.lost))
+				return studies.AtLeast(least, runreport.PointOf(float64(i), x.lost))
 			})},
 		},
 	}

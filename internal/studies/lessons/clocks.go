@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/input/amount"
 	"lightcone/internal/studies"
 	"lightcone/internal/text/readable"
@@ -70,7 +71,7 @@ func staleBySkew(all points) string {
 	wait := time.Duration(skew * 1e6 / ordinaryPPM)
 	text += ". A newer write loses to an older one if its server's clock is behind."
 	return text + fmt.Sprintf(" Ordinary clocks, whose rates differ by %d ppm, reach a skew of %s after %s without synchronization.",
-		ordinaryPPM, least.text[meanSkew], result.Brief(wait))
+		ordinaryPPM, least.text[meanSkew], runreport.Brief(wait))
 }
 
 // onlySkewMisorders reports whether R + W > N would rule out stale reads if the clocks agreed.

@@ -3,8 +3,8 @@ package quorumstaleness
 import (
 	"fmt"
 
-	"lightcone/experiments/result"
 	"lightcone/internal/draw/figure"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/studies"
 	"lightcone/protocols/quorum"
 )
@@ -21,7 +21,7 @@ func draw(m quorum.WARS, r *studies.Report, points []quorums) {
 			kind := []string{"reads", "writes"}[i]
 			f.Layers = append(f.Layers, figure.Curve{Name: kind, Form: "expected", Data: studies.Each(points, func(i int, q quorums) figure.XY {
 				return figure.XY{X: float64(i), Y: q.is[what].Expected}
-			})}, figure.Points{Name: kind, Data: studies.Each(points, func(i int, q quorums) figure.Estimate { return result.PointOf(float64(i), q.is[what]) })})
+			})}, figure.Points{Name: kind, Data: studies.Each(points, func(i int, q quorums) figure.Estimate { return runreport.PointOf(float64(i), q.is[what]) })})
 		}
 		r.Figure(name, f)
 	}

@@ -14,6 +14,7 @@ import (
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/draw/fallback"
 	"lightcone/internal/draw/figure"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/stats"
 	"lightcone/internal/studies"
 	"lightcone/protocols/consensus"
@@ -84,7 +85,7 @@ func draw(r *studies.Report, reigns []measure.Reign) {
 	r.Picture = electionUnderPartition(p, reigns)
 	timelineTable(r, reigns)
 	sides, side := continents(p)
-	diagram := &result.Timeline{
+	diagram := &runreport.Timeline{
 		Title: "Raft operations in five regions", Caption: fmt.Sprintf("seed %d; each point is an operation, plotted at the time of its call", p.Seed),
 		End: o.Result.Now, History: o.History, Groups: sides, Group: side, Servers: p.Lanes[:p.Scenario.NodeCount()], Role: "leader", Reigns: reigns, Faults: p.Happened(),
 	}
@@ -144,10 +145,10 @@ func electionUnderPartition(p *scenario.Plan, reigns []measure.Reign) trace.Opti
 	if len(reigns) == 0 {
 		return trace.Options{To: sim.Time(2 * time.Second)}
 	}
-	l := &result.Timeline{End: p.Config.Until, Faults: p.Happened()}
+	l := &runreport.Timeline{End: p.Config.Until, Faults: p.Happened()}
 	at := reigns[len(reigns)-1].From
 	for _, r := range reigns {
-		t := result.Seconds(r.From)
+		t := runreport.Seconds(r.From)
 		if slices.ContainsFunc(l.Bands(), func(b figure.Band) bool { return b.From < t && t < b.To }) {
 			at = r.From
 			break

@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/draw/fallback"
 	"lightcone/internal/draw/figure"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/input/grid"
 	"lightcone/internal/studies"
 	"lightcone/internal/sweep"
@@ -40,7 +41,7 @@ func load(p *scenario.Plan) (*scenario.Analysis, error) {
 		l := &loadCurve{capacity: capacityOf(params)}
 		l.add(watch, v.Now())
 		f := &figure.Figure{Title: "Load and goodput", Caption: "one run, second by second", Panels: []figure.Panel{l.panel()}}
-		files := fallback.Or("run", func() ([]result.File, error) { return result.FigureFiles(f, "run") })
+		files := fallback.Or("run", func() ([]result.File, error) { return runreport.FigureFiles(f, "run") })
 		return &scenario.Report{Files: files, Picture: l.diagramOptions()}, nil
 	}
 	return &scenario.Analysis{Observers: []sim.Observer{watch}, Finish: finish}, nil

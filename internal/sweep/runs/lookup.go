@@ -1,6 +1,7 @@
 package runs
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -100,4 +101,25 @@ const maxListedNames = 24
 func list(columns []names, which []int) string {
 	labels := prose.Strings(which, func(i int) string { return MetricLabel(columns[i][0]) })
 	return strings.Join(prose.Truncated(labels, maxListedNames), "; ")
+}
+
+// InOrder returns the indexes of a table's metrics: those named in first, in that order, and then the rest in table
+// order.
+func InOrder(t *Table, first []string) []int {
+	list := make([]int, len(t.Measures))
+	for m := range list {
+		list[m] = m
+	}
+	slices.SortStableFunc(list, func(a, b int) int {
+		return cmp.Compare(Rank(first, t.Measures[a].Name), Rank(first, t.Measures[b].Name))
+	})
+	return list
+}
+
+// Rank returns the index of name in first, or len(first) if it is not there.
+func Rank(first []string, name string) int {
+	if i := slices.Index(first, name); i >= 0 {
+		return i
+	}
+	return len(first)
 }

@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/internal/draw/chart"
 	"lightcone/internal/draw/fallback"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/stats"
 	"lightcone/internal/text/readable"
 	"lightcone/protocols/kv"
@@ -110,7 +111,7 @@ func (c *Course) Table() result.File {
 	}
 	text = append(text, '\n')
 	for _, p := range c.periods {
-		row := []float64{result.Seconds(p.from), result.Seconds(p.to), p.throughput(), p.median, p.p99, busiest(p.loads).share()}
+		row := []float64{runreport.Seconds(p.from), runreport.Seconds(p.to), p.throughput(), p.median, p.p99, busiest(p.loads).share()}
 		for _, id := range nodes {
 			row = append(row, p.loads[id].share())
 		}
@@ -142,7 +143,7 @@ func (c *Course) plot() ([]result.File, error) {
 		f.Panels = append(f.Panels, c.panel(axis, median, p99))
 	}
 	f.Panels = append(f.Panels, c.panel(chart.Axis{Label: "utilization (%)", Max: 105}, c.utilizationLines()...))
-	return result.FigureFiles(f, fileName)
+	return runreport.FigureFiles(f, fileName)
 }
 
 // latencyAxis is logarithmic if a spike, such as an election's, would flatten the usual latency. The scale converts
@@ -169,11 +170,11 @@ func (c *Course) latencyAxis() (axis chart.Axis, scale float64) {
 func (c *Course) end() sim.Time { return c.periods[len(c.periods)-1].to }
 
 func (c *Course) timeUnit() readable.AxisUnit {
-	return readable.AxisUnitFor("s", result.Seconds(c.end()))
+	return readable.AxisUnitFor("s", runreport.Seconds(c.end()))
 }
 
 // at returns the position of a time on the horizontal axis.
-func (c *Course) at(t sim.Time) float64 { return c.timeUnit().Scale * result.Seconds(t) }
+func (c *Course) at(t sim.Time) float64 { return c.timeUnit().Scale * runreport.Seconds(t) }
 
 func (c *Course) utilizationLines() (lines []chart.Layer) {
 	if len(c.nodes) > maxLines {

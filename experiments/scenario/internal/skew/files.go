@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/internal/draw/chart"
 	"lightcone/internal/draw/fallback"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/text/readable"
 	"lightcone/sim"
 )
@@ -58,19 +59,19 @@ func (w *Watch) plot() ([]result.File, error) {
 		skew := milliseconds(largestSkew(skipped))
 		unit := readable.AxisUnitFor("ms", skew)
 		f.Caption += fmt.Sprintf("; not shown: a skew of up to %.4g %s in the first %v, until all clocks were corrected",
-			unit.Scale*skew, unit.Name, result.Brief(w.synced.Sub(0)))
+			unit.Scale*skew, unit.Name, runreport.Brief(w.synced.Sub(0)))
 	}
 	if w.series.thinned {
 		f.Caption += "; thinned to the extremes of the skew"
 	}
-	return result.FigureFiles(f, fileName)
+	return runreport.FigureFiles(f, fileName)
 }
 
 // plotUnits holds the units of the plot's axes. They convert from seconds for time, and otherwise from milliseconds.
 type plotUnits struct{ time, skew, error readable.AxisUnit }
 
 // at returns the position of a time on the horizontal axis.
-func (u plotUnits) at(t sim.Time) float64 { return u.time.Scale * result.Seconds(t) }
+func (u plotUnits) at(t sim.Time) float64 { return u.time.Scale * runreport.Seconds(t) }
 
 func (w *Watch) plotUnits() plotUnits {
 	rows := w.series.rows[w.firstPlotted():]
@@ -83,7 +84,7 @@ func (w *Watch) plotUnits() plotUnits {
 		largestError = max(largestError, -r.lowest, r.highest)
 	}
 	return plotUnits{
-		time:  readable.AxisUnitFor("s", result.Seconds(w.at)),
+		time:  readable.AxisUnitFor("s", runreport.Seconds(w.at)),
 		skew:  readable.AxisUnitFor("ms", milliseconds(skew)),
 		error: readable.AxisUnitFor("ms", milliseconds(largestError)),
 	}
@@ -138,7 +139,7 @@ func (w *Watch) skewLayers(u plotUnits) (layers []chart.Layer) {
 		layers = append(layers, chart.Rule{Form: "skew limit", At: u.skew.Scale * milliseconds(w.totals.limit)})
 	}
 	if w.totals.reached != sim.Never {
-		seconds := result.Seconds(w.totals.reached)
+		seconds := runreport.Seconds(w.totals.reached)
 		own := readable.AxisUnitFor("s", seconds) // the limit may be reached within hours of a month
 		text := fmt.Sprintf("%v apart at %.4g %s", w.cfg.Limit, own.Scale*seconds, own.Name)
 		note := chart.Note{At: u.at(w.totals.reached), Text: text}

@@ -6,6 +6,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/internal/draw/fallback"
+	"lightcone/internal/draw/runreport"
 	"lightcone/models/fault"
 )
 
@@ -24,10 +25,10 @@ func (p *Run) Figures(caption string, faults fault.Plan, nodeNames, sites []stri
 	type plot = fallback.Picture[result.File]
 	var plots []plot
 	if len(p.Report.Outages) > 0 {
-		draw := func() ([]result.File, error) { return result.OutageFigure(p.Report, caption) }
+		draw := func() ([]result.File, error) { return runreport.OutageFigure(p.Report, caption) }
 		plots = append(plots, plot{Name: "outages", Draw: draw})
 	}
-	l := &result.Lanes{Title: "When the service was available", Caption: caption, Report: p.Report, Faults: faults, Names: nodeNames}
+	l := &runreport.Lanes{Title: "When the service was available", Caption: caption, Report: p.Report, Faults: faults, Names: nodeNames}
 	if sites != nil {
 		groupBySite(l, sites)
 	}
@@ -36,7 +37,7 @@ func (p *Run) Figures(caption string, faults fault.Plan, nodeNames, sites []stri
 }
 
 // groupBySite reorders the lanes of the nodes, so that those of a site are together.
-func groupBySite(l *result.Lanes, sites []string) {
+func groupBySite(l *runreport.Lanes, sites []string) {
 	order := make([]int, len(l.Names))
 	for node := range order {
 		order[node] = node

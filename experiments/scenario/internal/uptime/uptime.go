@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lightcone/experiments/result"
+	"lightcone/internal/draw/runreport"
 	"lightcone/models/dist"
 	"lightcone/models/fault"
 	"lightcone/models/reliability"
@@ -135,7 +136,7 @@ func (p *Run) RequestsTable() []byte {
 	for i, n := range measure.RequestsBy(p.Requests, span, time.Duration(width)) {
 		from := span.From + sim.Time(i)*width
 		piece := measure.Span{From: from, To: min(from+width, span.To)}
-		rows = append(rows, []string{result.Nanoseconds(piece.From.Sub(0)), result.Nanoseconds(piece.To.Sub(0)), strconv.Itoa(n.OK), strconv.Itoa(n.Failed), strconv.Itoa(n.Unknown),
+		rows = append(rows, []string{runreport.Nanoseconds(piece.From.Sub(0)), runreport.Nanoseconds(piece.To.Sub(0)), strconv.Itoa(n.OK), strconv.Itoa(n.Failed), strconv.Itoa(n.Unknown),
 			result.Decimals(n.Availability()), result.Decimals(1 - result.Ratio(r.DownIn(piece), piece.Length()))})
 	}
 	return result.CSV(rows...)
@@ -147,8 +148,8 @@ func (p *Run) OutagesTable() []byte {
 	rows := [][]string{{"from_s", "to_s", "length_s", "begun_before", "open", "blame", "after", "terms", "excused_s"}}
 	for i := range r.Outages {
 		o := &r.Outages[i]
-		rows = append(rows, []string{result.Nanoseconds(o.From.Sub(0)), result.Nanoseconds(o.To.Sub(0)), result.Nanoseconds(o.Length()), strconv.FormatBool(o.Begun), strconv.FormatBool(o.Open),
-			result.BlameText(o), o.After, result.TermsText(o), result.Nanoseconds(result.ExcusedOf(o.Span, p.Excused))})
+		rows = append(rows, []string{runreport.Nanoseconds(o.From.Sub(0)), runreport.Nanoseconds(o.To.Sub(0)), runreport.Nanoseconds(o.Length()), strconv.FormatBool(o.Begun), strconv.FormatBool(o.Open),
+			runreport.BlameText(o), o.After, runreport.TermsText(o), runreport.Nanoseconds(result.ExcusedOf(o.Span, p.Excused))})
 	}
 	return result.CSV(rows...)
 }

@@ -15,6 +15,7 @@ import (
 	"lightcone/internal/draw/chart"
 	"lightcone/internal/draw/fallback"
 	"lightcone/internal/draw/report"
+	"lightcone/internal/draw/runreport"
 	"lightcone/models/reliability"
 )
 
@@ -265,7 +266,7 @@ func (s *Study) plot() ([]result.File, error) {
 			f.Layers = append(f.Layers, chart.Rule{Form: "goal: " + g.String(), At: g.bound.Limit * scale})
 		}
 	}
-	return result.FigureFiles(f, "points")
+	return runreport.FigureFiles(f, "points")
 }
 
 // document returns the report, with those of its pictures that are among the files.

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/draw/report"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/sweep/runs"
 )
 
@@ -65,7 +66,7 @@ func (r *Results) report() *report.Document {
 		p := r.Points[0]
 		d.Sections = []report.Section{
 			{Heading: "Layout and cases", Figures: p.figures(r.suffix(0)), SideBySide: true},
-			{Heading: "Cases", Text: slices.Concat(p.Setup, result.Sentences(p.Reasons())), Table: p.Table()},
+			{Heading: "Cases", Text: slices.Concat(p.Setup, runreport.Sentences(p.Reasons())), Table: p.Table()},
 			{Heading: "Further cases", Table: p.furtherDetails()},
 		}
 		d.Sections = append(d.Sections, p.downtimeSections("Downtime per year", false)...)
@@ -93,7 +94,7 @@ func (r *Results) report() *report.Document {
 		}
 	}
 	d.Sections = append(d.Sections,
-		report.Section{Heading: "Method", Text: slices.Concat(r.Method(), result.Sentences(r.Notes))},
+		report.Section{Heading: "Method", Text: slices.Concat(r.Method(), runreport.Sentences(r.Notes))},
 		report.Section{Heading: "Repeat a run", Code: commands.String(), Folded: true},
 	)
 	return d

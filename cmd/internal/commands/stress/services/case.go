@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"lightcone/experiments/result"
+	"lightcone/internal/draw/runreport"
 )
 
 // Kind is what a Case does to the system.
@@ -39,7 +39,7 @@ func (c *Case) String() string {
 	case c.Kind == OneDead:
 		return fmt.Sprintf("%s 1 of %d dead", name, c.Instances)
 	case c.Kind == Slow && c.delay > 0:
-		return name + " " + result.Brief(c.delay) + " slower"
+		return name + " " + runreport.Brief(c.delay) + " slower"
 	case c.Kind == Slow:
 		return name + " " + digits(c.Factor, 6) + "x slower"
 	case c.Kind == Load:

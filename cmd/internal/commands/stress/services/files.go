@@ -10,13 +10,14 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/draw/fallback"
 	"lightcone/internal/draw/report"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/sweep/runs"
 )
 
 // ResultFiles returns the table, the plot, the report, and the baseline scenario with its data files.
 func (r *Results) ResultFiles() ([]result.File, error) {
 	plot := r.plot()
-	files := fallback.Or(plotName, func() ([]result.File, error) { return result.FigureFiles(plot, plotName) })
+	files := fallback.Or(plotName, func() ([]result.File, error) { return runreport.FigureFiles(plot, plotName) })
 	var figures []report.Figure
 	if len(files) > 0 && files[0].Name == plotName+".svg" {
 		figures = append(figures, report.Figure{Name: plotName, Caption: plot.Title, Alt: plot.Alt(), SVG: files[0].Data})

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/systems/services"
 	"lightcone/models/workload"
 )
@@ -86,7 +86,7 @@ func laterPeak(s *scenario.Scenario, peak float64) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("The curve rises to %s/s at %s, but the scenario ends at %s. Set a longer duration to test at that rate.",
-		digits(highest.Rate, 3), result.Brief(highest.At), result.Brief(end))}
+		digits(highest.Rate, 3), runreport.Brief(highest.At), runreport.Brief(end))}
 }
 
 // peakRate returns the highest rate that recorded requests sustain. Among windows of several sizes it takes the one

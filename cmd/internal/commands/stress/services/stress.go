@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/input/document"
 	model "lightcone/internal/systems/services/model"
 )
@@ -67,11 +67,11 @@ func (t *Test) schedule(warmUp time.Duration) {
 	}
 	if reaction := t.pilot.reaction(); t.For < reaction {
 		t.Notes = append(t.Notes, fmt.Sprintf("The faults last %s, but the system takes up to %s to react to one. Use --for to make them longer.",
-			result.Brief(t.For), result.Brief(reaction)))
+			runreport.Brief(t.For), runreport.Brief(reaction)))
 	}
 	t.warmUp = max(t.For/2, min(warmUp, roundUp(t.affordable(maxEvents))))
 	if t.warmUp < warmUp {
-		t.Notes = append(t.Notes, fmt.Sprintf("The warm-up is shortened from %s to %s.", result.Brief(warmUp), result.Brief(t.warmUp)))
+		t.Notes = append(t.Notes, fmt.Sprintf("The warm-up is shortened from %s to %s.", runreport.Brief(warmUp), runreport.Brief(t.warmUp)))
 	}
 }
 

@@ -6,15 +6,15 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/result"
 	"lightcone/internal/draw/report"
+	"lightcone/internal/draw/runreport"
 )
 
 // Method says what was measured, in one paragraph.
 func (r *Results) Method() string {
 	t := r.test
-	objective := result.Brief(slices.Min(t.Objectives))
-	if most := result.Brief(slices.Max(t.Objectives)); most != objective {
+	objective := runreport.Brief(slices.Min(t.Objectives))
+	if most := runreport.Brief(slices.Max(t.Objectives)); most != objective {
 		objective += " to " + most + ", depending on the entry point"
 	}
 	if t.SLO == 0 {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"lightcone/experiments/result"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/input/document"
 	"lightcone/internal/text/prose"
 	"lightcone/internal/text/spell"
@@ -35,7 +35,7 @@ func barePercent(share float64) string {
 	}
 }
 
-func seconds(s float64) string { return result.Brief(time.Duration(s * 1e9)) }
+func seconds(s float64) string { return runreport.Brief(time.Duration(s * 1e9)) }
 
 // maxListed limits the items that a sentence lists.
 const maxListed = 5

@@ -1,10 +1,11 @@
-package result
+package runreport
 
 import (
 	"math"
 	"slices"
 	"strings"
 
+	"lightcone/experiments/result"
 	"lightcone/internal/draw/report"
 	"lightcone/sim"
 )
@@ -26,28 +27,28 @@ const (
 )
 
 // MeasuresText explains those columns that a report's table of metrics has.
-func MeasuresText(measures []Measure) []string {
+func MeasuresText(measures []result.Measure) []string {
 	var list []string
-	if slices.ContainsFunc(measures, func(m Measure) bool { return m.Low < m.High }) {
+	if slices.ContainsFunc(measures, func(m result.Measure) bool { return m.Low < m.High }) {
 		list = append(list, intervalsAbout)
 	}
-	if slices.ContainsFunc(measures, func(m Measure) bool { return !math.IsNaN(m.Expected) }) {
+	if slices.ContainsFunc(measures, func(m result.Measure) bool { return !math.IsNaN(m.Expected) }) {
 		list = append(list, agreementAbout)
 	}
-	if text := Bounded(measures); text != "" {
+	if text := result.Bounded(measures); text != "" {
 		list = append(list, text+".")
 	}
-	if text := Withheld(measures); text != "" {
+	if text := result.Withheld(measures); text != "" {
 		list = append(list, text)
 	}
 	return list
 }
 
 // VerdictGrid returns a report's table of verdicts.
-func VerdictGrid(verdicts []Verdict) *report.Grid {
+func VerdictGrid(verdicts []result.Verdict) *report.Grid {
 	g := &report.Grid{Columns: []report.Column{{Name: "check"}, {Name: "verdict"}, {Name: "detail"}}}
 	for _, v := range verdicts {
-		g.Rows = append(g.Rows, []report.Cell{{Text: v.Label()}, {Text: VerdictLabel(v.Verdict), Mark: VerdictMark(v.Verdict)}, {Text: v.Detail}})
+		g.Rows = append(g.Rows, []report.Cell{{Text: v.Label()}, {Text: result.VerdictLabel(v.Verdict), Mark: VerdictMark(v.Verdict)}, {Text: v.Detail}})
 	}
 	return g
 }
@@ -67,7 +68,7 @@ func VerdictMark(v sim.Verdict) report.Mark {
 const LargestPicture = 2 << 20
 
 // RunFigures returns the SVG files as figures for a report, with the space-time diagram last.
-func RunFigures(files []File) []report.Figure {
+func RunFigures(files []result.File) []report.Figure {
 	var figures, last []report.Figure
 	for _, f := range files {
 		name, ok := strings.CutSuffix(f.Name, ".svg")
@@ -76,7 +77,7 @@ func RunFigures(files []File) []report.Figure {
 		}
 		if name == "trace" {
 			diagram := report.Figure{Name: name, Caption: "The space-time diagram.", SVG: f.Data}
-			if slices.Contains(Names(files), "trace.html") {
+			if slices.Contains(result.Names(files), "trace.html") {
 				diagram.Caption += " Step through the recorded trace:"
 				diagram.Link = "trace.html"
 			}

@@ -1,10 +1,11 @@
-package result
+package runreport
 
 import (
 	"math"
 	"slices"
 	"time"
 
+	"lightcone/experiments/result"
 	"lightcone/internal/draw/chart"
 	"lightcone/internal/text/readable"
 	"lightcone/models/fault"
@@ -27,7 +28,7 @@ type Timeline struct {
 }
 
 // Files renders the figure as name.svg and name.png.
-func (l *Timeline) Files(name string) ([]File, error) {
+func (l *Timeline) Files(name string) ([]result.File, error) {
 	axis := chart.Axis{Max: l.at(l.End)}
 	below := axis
 	below.Label = l.timeUnit().Label("time")

@@ -1,4 +1,4 @@
-package result
+package runreport
 
 import (
 	"cmp"
@@ -7,13 +7,14 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/experiments/result"
 	"lightcone/internal/draw/chart"
 	"lightcone/internal/text/readable"
 	"lightcone/sim/measure"
 )
 
 // OutageFigure plots the share of outages that last longer than a given time, grouped by their main cause.
-func OutageFigure(r *measure.Report, caption string) ([]File, error) {
+func OutageFigure(r *measure.Report, caption string) ([]result.File, error) {
 	var seconds []float64
 	for i := range r.Outages {
 		seconds = append(seconds, r.Outages[i].Length().Seconds())

@@ -1,4 +1,4 @@
-package result
+package runreport
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/experiments/result"
 	"lightcone/internal/analysis/outage"
 	"lightcone/internal/draw/chart"
 	"lightcone/internal/draw/zoom"
@@ -64,7 +65,7 @@ func (l *Lanes) shown(s measure.Span) []int {
 }
 
 // Files renders the figure as name.svg and name.png.
-func (l *Lanes) Files(name string) ([]File, error) {
+func (l *Lanes) Files(name string) ([]result.File, error) {
 	s := l.span()
 	unit := readable.AxisUnitFor("s", Seconds(s.To))
 	in := func(t sim.Time) float64 { return unit.Scale * Seconds(t) }
