@@ -19,14 +19,14 @@ type Choices struct {
 // Chosen counts the random choices that a handler has made under [Choices].
 type Chosen struct {
 	Ways  int // the product of the small choices' numbers of values
-	Large int // at most MaxLargeChoices
+	Large int // at most 127
 	Raw   int // calls of Uint64 and Float64, and any further large choices
 }
 
 // Limits on the choices of one handler. A choice that would exceed MaxWays is a large one.
 const (
 	MaxWays         = 1 << 12
-	MaxLargeChoices = 1<<7 - 1
+	maxLargeChoices = 1<<7 - 1
 )
 
 // A Rand has no room for a pointer to its Choices, and no time to test one in Uint64. So a dictated stream keeps them in
@@ -117,7 +117,7 @@ func (r *Rand) largeChoice(n uint64) uint64 {
 	arbitrary := own.Uint64()
 	r.n += golden                    // count one draw, as Uint64 does
 	number := r.get(largeBits()) + 1 // of this large choice in the handler, from 1
-	if number > MaxLargeChoices {    // the counter is full, so this choice cannot be probed
+	if number > maxLargeChoices {    // the counter is full, so this choice cannot be probed
 		return arbitrary % n
 	}
 	r.put(largeBits(), number)

@@ -109,3 +109,5 @@ func Seal(w *World, v any) (print uint64, broken func() bool) {
 	s := w.checksum(v)
 	return s.hash, func() bool { return w.isModified(s) }
 }
+
+const DefaultSize = defaultSize

@@ -15,19 +15,19 @@ type Message any
 // Env.SendWords and [WordReceiver].
 type Words struct{ A, B, C uint64 }
 
-// Sizer is a message that reports its size in bytes, for networks with limited bandwidth. Other messages have size
-// [DefaultSize].
+// Sizer is a message that reports its size in bytes, for networks with limited bandwidth. Other messages have 100
+// bytes.
 type Sizer interface{ Size() int }
 
-// DefaultSize is the size in bytes of a message that does not implement Sizer.
-const DefaultSize = 100
+// defaultSize is the size in bytes of a message that does not implement Sizer.
+const defaultSize = 100
 
 // SizeOf returns the size of m in bytes.
 func SizeOf(m Message) int {
 	if s, ok := m.(Sizer); ok {
 		return s.Size()
 	}
-	return DefaultSize
+	return defaultSize
 }
 
 // MessageName identifies one message of a run: the K-th message, counting from 1, that From sent to To. The name is not

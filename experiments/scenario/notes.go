@@ -19,8 +19,8 @@ import (
 // NoAnswer is the note for a run in which no client got a response.
 const NoAnswer = notes.NoAnswer
 
-// NoOperation is the note for a run in which no client did anything.
-const NoOperation = notes.NoOperation
+// noOperation is the note for a run in which no client did anything.
+const noOperation = notes.NoOperation
 
 // clients returns what the notes on the run's clients are based on.
 func (o *Outcome) clients() notes.Clients {

@@ -3,10 +3,10 @@ package scenario
 import "lightcone/internal/analysis/meter"
 
 // CheckProgress names the liveness check that the service makes progress when enough servers are healthy, and
-// ProgressAbout describes it.
+// progressAbout describes it.
 const (
 	CheckProgress = "progress"
-	ProgressAbout = "the service works again once enough nodes have worked and reached each other for a stated time"
+	progressAbout = "the service works again once enough nodes have worked and reached each other for a stated time"
 )
 
 // progress returns the progress checker, or nil if the protocol promises no progress or the scenario does not enable

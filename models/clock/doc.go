@@ -42,7 +42,7 @@
 //   - If neither clock drifts during an exchange, its error is exactly (there - back) / 2. See [AsymmetryError].
 //   - That error is at most half the round trip minus the minimum delay, and a client cannot do better. See
 //     [CristianBound].
-//   - With independent delays, the error has standard deviation sqrt(Var(there) + Var(back)) / 2. See [AsymmetrySD].
+//   - With independent delays, the error has standard deviation sqrt(Var(there) + Var(back)) / 2.
 //   - Clocks that drift by at most rho, and are brought within eps of each other once per period, never differ by more
 //     than eps + 2 rho period. See [SkewBound].
 //   - A round of Berkeley takes 3 (n - 1) messages. Without drift, it leaves two clocks at most the sum of their

@@ -6,7 +6,6 @@ import (
 	"math/bits"
 	"time"
 
-	"lightcone/models/dist"
 	"lightcone/sim"
 )
 
@@ -51,13 +50,6 @@ func (s Sample) Delay() time.Duration { return time.Duration((s.T4 - s.T1) - (s.
 // AsymmetryError returns the error of an exchange whose query and reply have the delays there and back: (there - back)
 // / 2, rounded down.
 func AsymmetryError(there, back time.Duration) time.Duration { return (there - back) >> 1 }
-
-// AsymmetrySD returns the standard deviation of an exchange's error when the two delays are independent with the given
-// distributions: sqrt(Var(there) + Var(back)) / 2, in the same unit. If both are uniform on [5 ms, 15 ms], it is 2.0412
-// ms.
-func AsymmetrySD(there, back dist.Dist) float64 {
-	return math.Sqrt(dist.Var(there)+dist.Var(back)) / 2
-}
 
 // CristianBound returns the largest absolute error of a clock set by one exchange with round-trip time rtt, when the
 // minimum message delay is least. The bound is rtt/2 - least, rounded up (Cristian 1989, section 3, for clocks that do

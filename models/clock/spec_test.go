@@ -76,9 +76,3 @@ func TestSpecValidateReportsAllProblems(t *testing.T) {
 	}
 	require.NoError(t, Spec{}.Validate())
 }
-
-func TestAsymmetrySD(t *testing.T) {
-	u := dist.Uniform{Lo: 5, Hi: 15}
-	require.InDelta(t, 2.0412, AsymmetrySD(u, u), 5e-5)
-	require.InDelta(t, math.Sqrt(100.0/12)/2, AsymmetrySD(u, dist.Constant{Value: 3}), 1e-12)
-}

@@ -163,9 +163,9 @@ func validateProbability(liar string, x float64) error {
 	return fmt.Errorf("fault: %s.P is %v, want a probability in [0, 1]", liar, x)
 }
 
-// ValidateLiar validates a liar and any liars that it contains. A liar without a Validate method is assumed to be
+// validateLiar validates a liar and any liars that it contains. A liar without a Validate method is assumed to be
 // valid.
-func ValidateLiar(l sim.Liar) error {
+func validateLiar(l sim.Liar) error {
 	if l == nil {
 		return errors.New("fault: a liar is nil, want one")
 	}

@@ -80,7 +80,7 @@ func (a AnyOf) Validate() error {
 func validateLiars(list []sim.Liar) error {
 	var errs []error
 	for _, l := range list {
-		errs = append(errs, ValidateLiar(l))
+		errs = append(errs, validateLiar(l))
 	}
 	return errors.Join(errs...)
 }

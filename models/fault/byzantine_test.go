@@ -249,7 +249,7 @@ func TestFalsify(t *testing.T) {
 
 func TestLiarsValidate(t *testing.T) {
 	for _, l := range Liars() {
-		require.NoError(t, ValidateLiar(l))
+		require.NoError(t, validateLiar(l))
 	}
 	for want, l := range map[string]sim.Liar{
 		"fault: Corrupting.P is 2, want a probability in [0, 1]":         Chain{Corrupting{P: 2}},
@@ -259,6 +259,6 @@ func TestLiarsValidate(t *testing.T) {
 		"fault: Delaying.By is nil, want a distribution":                 Delaying{},
 		"fault: a liar is nil, want one":                                 Chain{nil},
 	} {
-		require.EqualError(t, ValidateLiar(l), want)
+		require.EqualError(t, validateLiar(l), want)
 	}
 }

@@ -16,8 +16,8 @@ type Span = measure.Span
 // spans in their results.
 type Spans []Span
 
-// SpansOf returns the union of the spans, which may be unsorted and may overlap.
-func SpansOf(spans ...Span) Spans {
+// spansOf returns the union of the spans, which may be unsorted and may overlap.
+func spansOf(spans ...Span) Spans {
 	sorted := slices.DeleteFunc(slices.Clone(spans), func(s Span) bool { return s.To <= s.From })
 	slices.SortStableFunc(sorted, func(a, b Span) int { return cmp.Compare(a.From, b.From) })
 	var joined Spans
@@ -37,7 +37,7 @@ func (s Spans) append(next Span) Spans {
 }
 
 // Union returns the union of s and t.
-func (s Spans) Union(t Spans) Spans { return SpansOf(slices.Concat(s, t)...) }
+func (s Spans) Union(t Spans) Spans { return spansOf(slices.Concat(s, t)...) }
 
 // Intersect returns the intersection of s and t.
 func (s Spans) Intersect(t Spans) Spans {

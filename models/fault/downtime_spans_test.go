@@ -16,7 +16,7 @@ func someSpans(r *sim.Rand) Spans {
 		from := sim.Time(r.IntN(50))
 		list = append(list, Span{From: from, To: from + sim.Time(r.IntN(12))})
 	}
-	return SpansOf(list...)
+	return spansOf(list...)
 }
 
 // The operations on Spans match those on sets of nanoseconds, and their results are sorted.

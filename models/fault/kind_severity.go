@@ -19,13 +19,13 @@ type Degree struct {
 	PPM    int           // the clock's rate error, in parts per million; negative means slow
 	How    string        // the name of a liar in sim.Config.Liars
 
-	Grace   time.Duration // the time from SIGTERM to SIGKILL; in a Spec, 0 means DefaultGrace
+	Grace   time.Duration // the time from SIGTERM to SIGKILL; in a Spec, 0 means 10 s
 	Version string        // the name of the version that an upgrade starts
 	Action  string        // what happens at a failpoint; one of sim.FailpointEffects
 }
 
-// DefaultGrace is how long a program has to exit after SIGTERM, as in Docker.
-const DefaultGrace = 10 * time.Second
+// defaultGrace is how long a program has to exit after SIGTERM, as in Docker.
+const defaultGrace = 10 * time.Second
 
 // degree validates the severity settings d for a kind of fault. Fields that the kind does not use must be zero. The
 // others are checked by building a sample action from them, and validating that.

@@ -227,12 +227,6 @@ func TestJitterKeepsItsMeans(t *testing.T) {
 	requireMean(t, float64(base+3*ms), sum/n, math.Sqrt(variance/n))
 }
 
-func TestPresetsHalveTheRoundTrip(t *testing.T) {
-	equal(t, 10_012_500*time.Nanosecond, over(network.HomeToCampus()).one(t, 0).Delay)
-	equal(t, 124_648*time.Microsecond, over(network.HomeToUSEast1()).one(t, 0).Delay)
-	equal(t, 331*time.Microsecond, over(network.WithinEC2()).one(t, 0).Delay)
-}
-
 // The mean one-way delays of LAN and WAN are half the published round trips, and no message is faster than the floor.
 func TestLANAndWANHaveTheStatedMeans(t *testing.T) {
 	const n = 50_000

@@ -7,23 +7,6 @@ import (
 	"lightcone/sim"
 )
 
-// The round-trip times from the introductory course on distributed systems, each the mean of a series of pings. A
-// one-way message takes half as long.
-const (
-	HomeToCampusRTT  = 20_025 * time.Microsecond  // 20.025 ms
-	HomeToUSEast1RTT = 249_296 * time.Microsecond // 249.296 ms
-	WithinEC2RTT     = 662 * time.Microsecond     // 0.662 ms
-)
-
-// HomeToCampus delays every message by half of HomeToCampusRTT.
-func HomeToCampus() sim.Network { return RoundTrip(HomeToCampusRTT) }
-
-// HomeToUSEast1 delays every message by half of HomeToUSEast1RTT.
-func HomeToUSEast1() sim.Network { return RoundTrip(HomeToUSEast1RTT) }
-
-// WithinEC2 delays every message by half of WithinEC2RTT.
-func WithinEC2() sim.Network { return RoundTrip(WithinEC2RTT) }
-
 // RoundTrip returns a network in which every message takes half of rtt.
 func RoundTrip(rtt time.Duration) sim.Network { return sim.ConstantDelay(rtt / 2) }
 

@@ -5,9 +5,9 @@ import (
 	"math"
 )
 
-// PoissonBinomial returns the probabilities that exactly 0, 1, ... n of n independent components are down, given each
+// poissonBinomial returns the probabilities that exactly 0, 1, ... n of n independent components are down, given each
 // component's unavailability. All terms are positive, so each result has full relative accuracy.
-func PoissonBinomial(q ...float64) []float64 {
+func poissonBinomial(q ...float64) []float64 {
 	pmf := make([]float64, len(q)+1)
 	pmf[0] = 1
 	for i, q := range q {
@@ -19,12 +19,12 @@ func PoissonBinomial(q ...float64) []float64 {
 	return pmf
 }
 
-// UnavailabilityKofN returns the probability that fewer than k components are up, given their unavailabilities.
-func UnavailabilityKofN(k int, q ...float64) float64 {
+// unavailabilityKofN returns the probability that fewer than k components are up, given their unavailabilities.
+func unavailabilityKofN(k int, q ...float64) float64 {
 	if k < 1 || k > len(q) {
 		panic(fmt.Sprintf("reliability: UnavailabilityKofN: k is %d, want 1 to %d", k, len(q)))
 	}
-	pmf := PoissonBinomial(q...)
+	pmf := poissonBinomial(q...)
 	sum := 0.
 	for down := len(q); down > len(q)-k; down-- { // add the small terms first
 		sum += pmf[down]
@@ -38,7 +38,7 @@ func UnavailabilityAlike(k, n int, q float64) float64 {
 	for i := range list {
 		list[i] = q
 	}
-	return UnavailabilityKofN(k, list...)
+	return unavailabilityKofN(k, list...)
 }
 
 // Nines converts an unavailability to a number of nines: 3 for 0.001, +Inf for 0.

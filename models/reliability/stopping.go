@@ -34,15 +34,15 @@ func (s RelativeStop) Validate() error {
 func (s RelativeStop) Done(e Estimate) bool {
 	least := s.MinCycles
 	if least == 0 {
-		least = max(50, CyclesNeeded(s.Width, e.Level, 1, 0))
+		least = max(50, cyclesNeeded(s.Width, e.Level, 1, 0))
 	}
 	return e.N >= least && e.RelativeHalfWidth() <= s.Width
 }
 
-// CyclesNeeded returns the number of outage cycles needed to estimate a small unavailability to a relative error of
+// cyclesNeeded returns the number of outage cycles needed to estimate a small unavailability to a relative error of
 // ±width: (z/width)^2 (cvUp^2 + cvDown^2). cvUp and cvDown are the coefficients of variation of the up and down times.
 // The number does not depend on the unavailability: rare outages need more simulated time, but not more outages.
-func CyclesNeeded(width, level, cvUp, cvDown float64) int {
+func cyclesNeeded(width, level, cvUp, cvDown float64) int {
 	checkLevel("CyclesNeeded", level)
 	z := normalQuantile(level) / width
 	return int(math.Ceil(float64(float64(z*z) * (float64(cvUp*cvUp) + float64(cvDown*cvDown)))))

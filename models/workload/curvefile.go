@@ -11,8 +11,8 @@ import (
 	"lightcone/internal/input/sheet"
 )
 
-// MaxSteps is the maximum number of rows in a load curve.
-const MaxSteps = 1 << 20
+// maxSteps is the maximum number of rows in a load curve.
+const maxSteps = 1 << 20
 
 // curveTime is the time column of a load curve. A heading such as "hour" also gives the unit.
 var curveTime = sheet.Column{Name: "time", Also: slices.Concat(timeNames, []string{"_time", "t", "elapsed", "offset", "epoch", "unix time",
@@ -27,8 +27,8 @@ var curveTime = sheet.Column{Name: "time", Also: slices.Concat(timeNames, []stri
 //
 // The error joins a *sheet.Problem for each invalid row, up to twenty.
 func ReadCurve(text, column string, zero Zero) ([]Step, error) {
-	if strings.Count(text, "\n") > MaxSteps+100 { // allows for a header and comments
-		return nil, &sheet.Problem{Line: MaxSteps, Column: 1, Got: fmt.Sprintf("more than %d rows", MaxSteps), Want: "at most that many: export the curve with a longer step"}
+	if strings.Count(text, "\n") > maxSteps+100 { // allows for a header and comments
+		return nil, &sheet.Problem{Line: maxSteps, Column: 1, Got: fmt.Sprintf("more than %d rows", maxSteps), Want: "at most that many: export the curve with a longer step"}
 	}
 	t, heading, err := curveTable(text, column)
 	if err != nil {

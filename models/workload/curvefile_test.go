@@ -108,7 +108,7 @@ func TestReadCurveSaysWhatIsWrong(t *testing.T) {
 		"time,http_requests_total{}\n0,100\n": `export a counter with rate`,
 		"time,rate(x[1m]) * 60\n0,100\n":      `unit is unclear`,
 		"time,a rps,b rps\n0,1,2\n":           `several columns.*clients.column with one of "a rps", "b rps"`,
-		strings.Repeat("\n", MaxSteps+1000):   `more than 1048576 rows`,
+		strings.Repeat("\n", maxSteps+1000):   `more than 1048576 rows`,
 	} {
 		_, err := ReadCurve(text, "", sheet.Zero{})
 		require.Error(t, err, "%.80s", text)

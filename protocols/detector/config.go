@@ -53,8 +53,8 @@ const (
 	Star Pairs = "star" // only node 0 monitors, and it monitors all others
 )
 
-// DefaultWindow is the default number of heartbeats that NFDE and Phi remember.
-const DefaultWindow = 100
+// defaultWindow is the default number of heartbeats that NFDE and Phi remember.
+const defaultWindow = 100
 
 // Config configures a failure detector. It must be the same on all nodes.
 type Config struct {
@@ -66,7 +66,7 @@ type Config struct {
 	Step     time.Duration // for Growing: how much each mistake adds to the timeout
 	Delta    time.Duration // for NFDS: time from the sending of a heartbeat to its freshness point
 	Alpha    time.Duration // for NFDE: time from the expected arrival of a heartbeat to its freshness point; may be negative
-	Window   int           // for NFDE, Phi and PhiExponential: number of heartbeats remembered; default DefaultWindow
+	Window   int           // for NFDE, Phi and PhiExponential: number of heartbeats remembered; default 100
 	// Threshold is the suspicion level at which Phi and PhiExponential suspect a node. If the distribution fits, 1
 	// means one mistake in 10 intervals, and 8 means one in 100,000,000.
 	Threshold float64
@@ -122,7 +122,7 @@ func (c Config) Validate() error {
 		bad("Algorithm is %q, want %s", c.Algorithm, list(Algorithms()))
 	}
 	if slices.Contains([]Algorithm{NFDE, Phi, PhiExponential}, c.Algorithm) && (c.Window < 0 || c.Window > maxWindow) {
-		bad("Window is %d, want 1 to %d, or 0 for %d", c.Window, maxWindow, DefaultWindow)
+		bad("Window is %d, want 1 to %d, or 0 for %d", c.Window, maxWindow, defaultWindow)
 	}
 	return errors.Join(errs...)
 }
@@ -159,7 +159,7 @@ func (c Config) algorithm() Algorithm {
 
 func (c Config) window() int {
 	if c.Window == 0 {
-		return DefaultWindow
+		return defaultWindow
 	}
 	return c.Window
 }

@@ -101,7 +101,7 @@ const swimName = "swim"
 // Protocol declares "detector" for use in scenarios.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Algorithm: "timeout", Pairs: "all", Interval: 100 * time.Millisecond, Timeout: 300 * time.Millisecond,
-		Step: 50 * time.Millisecond, Delta: 200 * time.Millisecond, Alpha: 200 * time.Millisecond, Threshold: 3, Window: DefaultWindow,
+		Step: 50 * time.Millisecond, Delta: 200 * time.Millisecond, Alpha: 200 * time.Millisecond, Threshold: 3, Window: defaultWindow,
 		MinSD: 10 * time.Millisecond, Helpers: 1}, build, declare.Protocol{
 		Name:     "detector",
 		Leading:  []string{"detection time", "overall query accuracy", "mistakes", "crashes not detected", "mistake recurrence", "mistake duration"},

@@ -16,7 +16,7 @@ type qualityWatch struct {
 }
 
 func newQualityWatch(c Config, nodes int) *qualityWatch {
-	return &qualityWatch{NewWatch(c, nodes), NewTrust(c, nodes)}
+	return &qualityWatch{NewWatch(c, nodes), newTrust(c, nodes)}
 }
 
 // Wants selects the events that either observer needs.

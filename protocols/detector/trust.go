@@ -37,9 +37,9 @@ type opinion struct {
 	incorrect measure.Stopwatch // runs while the monitor suspects a node that is up, or trusts one that is down
 }
 
-// NewTrust returns an observer for sim.Config.Observers, for a detector with the given configuration and number of
+// newTrust returns an observer for sim.Config.Observers, for a detector with the given configuration and number of
 // nodes.
-func NewTrust(c Config, nodes int) *Trust {
+func newTrust(c Config, nodes int) *Trust {
 	t := &Trust{cfg: c, up: make([]bool, nodes)}
 	for p := range sim.NodeID(nodes) {
 		for _, q := range c.monitored(p, nodes) {
@@ -55,7 +55,7 @@ func (t *Trust) Wants(k sim.Kind) bool { return k == sim.Init || k == sim.Note |
 // Observe records an event.
 func (t *Trust) Observe(e *sim.Event) {
 	if e.ID <= t.last { // a new run has started
-		*t = *NewTrust(t.cfg, len(t.up))
+		*t = *newTrust(t.cfg, len(t.up))
 	}
 	t.last = e.ID
 	switch e.Kind {

@@ -18,8 +18,8 @@ type Config struct {
 	Round    time.Duration // length of a round, on each general's clock; must be longer than any message delay
 }
 
-// MaxMessages limits OM(m). A Config whose runs would send more messages is rejected.
-const MaxMessages = 1_000_000
+// maxMessages limits OM(m). A Config whose runs would send more messages is rejected.
+const maxMessages = 1_000_000
 
 // Validate reports every problem with the configuration.
 func (c Config) Validate() error {
@@ -30,8 +30,8 @@ func (c Config) Validate() error {
 	}
 	if c.M < 0 || c.M > max(0, c.Generals-2) {
 		bad("M is %d, want 0 to %d, the number of generals minus two", c.M, max(0, c.Generals-2))
-	} else if n := OralMessages(c.Generals, c.M); !c.Signed && n > MaxMessages {
-		bad("M is %d with %d generals, which takes %d messages or more, want a smaller M that takes at most %d", c.M, c.Generals, n, MaxMessages)
+	} else if n := OralMessages(c.Generals, c.M); !c.Signed && n > maxMessages {
+		bad("M is %d with %d generals, which takes %d messages or more, want a smaller M that takes at most %d", c.M, c.Generals, n, maxMessages)
 	}
 	if c.Order > Attack {
 		bad("Order is %v, want retreat or attack", c.Order)

@@ -1,10 +1,10 @@
 package generals
 
 // OralMessages returns how many messages OM(m) takes with n generals, all of them loyal:
-// (n-1) + (n-1)(n-2) + ... + (n-1)...(n-1-m). It stops counting soon after MaxMessages.
+// (n-1) + (n-1)(n-2) + ... + (n-1)...(n-1-m). It stops counting soon after maxMessages.
 func OralMessages(n, m int) int {
 	sum, round := 0, 1
-	for k := 0; k <= m && sum <= MaxMessages; k++ {
+	for k := 0; k <= m && sum <= maxMessages; k++ {
 		round *= n - 1 - k
 		sum += round
 	}
@@ -19,7 +19,7 @@ func OralMessagesOf(n, m int, commander bool) int {
 		return n - 1
 	}
 	sum, paths := 0, 1
-	for k := 1; k <= m && sum <= MaxMessages; k++ {
+	for k := 1; k <= m && sum <= maxMessages; k++ {
 		sum += paths * (n - 1 - k)
 		paths *= n - 1 - k
 	}

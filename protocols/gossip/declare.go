@@ -53,7 +53,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	return counting(c).Of(declare.Instance{
 		New:        New(c),
 		Properties: c.Properties(),
-		Moments:    []sim.Property{HalfKnow()},
+		Moments:    []sim.Property{halfKnow()},
 		Assumes:    declare.Benign(),
 		Warnings:   declare.IgnoredIf(p.Stop == string(Never), "with stop: never", "k"),
 		Watch:      func() declare.Watcher { return newRoundWatch(c) },

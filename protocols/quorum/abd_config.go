@@ -53,7 +53,7 @@ func (c ABDConfig) validateQuorums() error {
 	if !canDecideIntersection(q) {
 		return nil
 	}
-	readWrite, writeWrite := Intersects(q)
+	readWrite, writeWrite := intersects(q)
 	if !readWrite || !writeWrite && !c.SingleWriter {
 		return fmt.Errorf("quorum: ABDConfig.Quorums is %v, want a system in which any two quorums intersect", q)
 	}

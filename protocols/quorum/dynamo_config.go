@@ -148,7 +148,7 @@ func (c Config) readsMeetWrites() bool {
 	case !canDecideIntersection(c.Quorums):
 		return false
 	}
-	intersects, _ := Intersects(c.Quorums)
+	intersects, _ := intersects(c.Quorums)
 	return intersects
 }
 

@@ -35,7 +35,7 @@ func TestFreshnessBySiteAgreesWithEnumeration(t *testing.T) {
 			for reader := range sim.NodeID(servers) {
 				for writer := range sim.NodeID(servers) {
 					pair := &siteSystem{size: replicas, read: c.bySite.at(span, reader).read, write: c.bySite.at(span, writer).write}
-					meet, _ := Intersects(pair)
+					meet, _ := intersects(pair)
 					want = want && meet
 				}
 			}

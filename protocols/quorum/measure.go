@@ -38,8 +38,8 @@ func (c *Counts) Add(d Counts) {
 	c.Collected += d.Collected
 }
 
-// CountedBy returns a server's counters since it started. ok is false if p is not a server.
-func CountedBy(p sim.Process) (c Counts, ok bool) {
+// countedBy returns a server's counters since it started. ok is false if p is not a server.
+func countedBy(p sim.Process) (c Counts, ok bool) {
 	if s, ok := p.(server); ok {
 		return s.core().Counts, true
 	}
@@ -61,7 +61,7 @@ func CountsOf(v sim.View) Counts {
 // metrics.
 func Counting(measures func(*declare.Period[Counts]) []declare.Measure) declare.Counting[Counts] {
 	return declare.Counting[Counts]{Measures: measures, Add: func(sum *Counts, l declare.Life) {
-		if c, ok := CountedBy(l.Process); ok {
+		if c, ok := countedBy(l.Process); ok {
 			sum.Add(c)
 		}
 	}}

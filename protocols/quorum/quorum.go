@@ -200,10 +200,10 @@ func (g Grid) Validate() error {
 	return nil
 }
 
-// Intersects reports whether every read quorum intersects every write quorum, and whether every two write quorums
+// intersects reports whether every read quorum intersects every write quorum, and whether every two write quorums
 // intersect. A Threshold, a valid Weighted and a valid Grid may have any size. Any other system must have at most 20
-// replicas, because Intersects tries all sets.
-func Intersects(q System) (readWrite, writeWrite bool) {
+// replicas, because intersects tries all sets.
+func intersects(q System) (readWrite, writeWrite bool) {
 	if readWrite, writeWrite, ok := intersectsByFormula(q); ok {
 		return readWrite, writeWrite
 	}
@@ -213,13 +213,13 @@ func Intersects(q System) (readWrite, writeWrite bool) {
 // maxEnumeratedSize is the largest system whose quorums are enumerated.
 const maxEnumeratedSize = 20
 
-// canDecideIntersection reports whether Intersects accepts a system. No guarantee is claimed for any other.
+// canDecideIntersection reports whether intersects accepts a system. No guarantee is claimed for any other.
 func canDecideIntersection(q System) bool {
 	_, _, hasFormula := intersectsByFormula(q)
 	return hasFormula || q.Size() <= maxEnumeratedSize
 }
 
-// intersectsByFormula is Intersects for the systems of this package. ok is false for any other.
+// intersectsByFormula is intersects for the systems of this package. ok is false for any other.
 func intersectsByFormula(q System) (readWrite, writeWrite, ok bool) {
 	switch q := q.(type) {
 	case Threshold:

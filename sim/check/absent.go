@@ -21,7 +21,7 @@ func (r *Recording) absence() absence {
 	if r.usesMissing() {
 		return absence{missing: r.missingText()}
 	}
-	if r.Format == "csv" || r.Format == "jsonl" || r.literal && len(r.concatenated()) == 0 || len(r.calls) == 0 || r.calls[0].client == Beginning {
+	if r.Format == "csv" || r.Format == "jsonl" || r.literal && len(r.concatenated()) == 0 || len(r.calls) == 0 || r.calls[0].client == initialClient {
 		return absence{}
 	}
 	var appends, deletes, tellsAbsent, readsEmpty, writesEmpty, writesOther bool
@@ -82,11 +82,11 @@ func (a absence) textOf(c *recorded, v edn.Value) string {
 func (a absence) start(h History) History {
 	switch {
 	case a.initial != nil:
-		return Initially(h, *a.initial)
+		return withInitial(h, *a.initial)
 	case a.missing == nil:
 		return h
 	}
-	all := Initially(h, "")
+	all := withInitial(h, "")
 	for i := range len(all) - len(h) {
 		all[i].Op.Value = a.missing(all[i].Op.Key)
 	}
@@ -171,10 +171,10 @@ func (r *Recording) withTombstones(h History, a absence) History {
 			o.Result = Result{Value: marker, Found: true}
 		}
 	}
-	if h[0].Client == Beginning {
+	if h[0].Client == initialClient {
 		return h
 	}
-	return Initially(h, marker)
+	return withInitial(h, marker)
 }
 
 // unusedValue appends apostrophes to base until it differs from every value in the history.

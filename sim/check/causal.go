@@ -133,15 +133,15 @@ func (c *causality) replaced(past [][]int32, of func(int32) bool) (badRead, bool
 // is found, the verdict is Undecided. So it is if a swap failed, unless the history is linearizable.
 func Causal(h History, o Options) Report { return causal("causal", h, o, nil) }
 
-// CausalConvergence checks causal convergence (CCv): the history is causally consistent, and all clients see concurrent
+// causalConvergence checks causal convergence (CCv): the history is causally consistent, and all clients see concurrent
 // writes to a key in the same order (pattern CyclicCF in Bouajjani et al. 2017, theorem 5).
-func CausalConvergence(h History, o Options) Report {
+func causalConvergence(h History, o Options) Report {
 	return causal("causal-convergence", h, o, (*causality).conflicts)
 }
 
-// CausalMemory checks causal memory (CM): the history is causally consistent, and each client sees concurrent writes in
+// causalMemory checks causal memory (CM): the history is causally consistent, and each client sees concurrent writes in
 // a fixed order (Ahamad et al. 1995; patterns WriteHBInitRead and CyclicHB in Bouajjani et al. 2017, theorem 6).
-func CausalMemory(h History, o Options) Report {
+func causalMemory(h History, o Options) Report {
 	return causal("causal-memory", h, o, (*causality).forgets)
 }
 

@@ -17,7 +17,7 @@ func TestCausalWitnessesReadWhatIsThere(t *testing.T) {
 		if newDataflow(h).thin() != noOp {
 			continue
 		}
-		for _, check := range []func(History, Options) Report{Causal, CausalConvergence, CausalMemory} {
+		for _, check := range []func(History, Options) Report{Causal, causalConvergence, causalMemory} {
 			if v := check(h, Options{}); v.Verdict == Violated {
 				violated++
 				require.Equal(t, int32(noOp), newDataflow(v.Witness.Ops).thin(), "history %d: %v\n%s\nof\n%s", n, v, show(v.Witness.Ops), show(h))

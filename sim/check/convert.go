@@ -13,7 +13,7 @@ import (
 // format would make two values indistinguishable, state what the recording leaves open, or change the verdict, Convert returns
 // an error and writes nothing.
 func (r *Recording) Convert(out io.Writer, format string) error {
-	write := map[string]func(io.Writer, History) error{"edn": WriteEDN, "jsonl": WriteJSONL, "csv": WriteCSV}[format]
+	write := map[string]func(io.Writer, History) error{"edn": writeJepsen, "jsonl": WriteJSONL, "csv": writeCSV}[format]
 	if write == nil {
 		return fmt.Errorf("check: the format is %q, want edn, jsonl or csv", format)
 	}

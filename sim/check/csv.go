@@ -10,10 +10,10 @@ import (
 
 var ownHeader = []string{"client", "operation", "key", "value", "expect", "result", "found", "swapped", "outcome", "invoke", "return"}
 
-// WriteCSV writes a history as a table with one row per operation, in a form that [ReadRecording] reads. Times are in
+// writeCSV writes a history as a table with one row per operation, in a form that [ReadRecording] reads. Times are in
 // ns, and an operation without a reply has an empty return column. A key or value is prefixed with an apostrophe if a
 // spreadsheet would treat it as a formula or pandas would treat it as missing.
-func WriteCSV(out io.Writer, h History) error {
+func writeCSV(out io.Writer, h History) error {
 	w := csv.NewWriter(out)
 	rows := [][]string{ownHeader}
 	for i := range h {

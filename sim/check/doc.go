@@ -8,16 +8,16 @@
 //
 // # Overview
 //
-//   - [All] lists the checks, strongest first: [Linearizable]; [Sequential]; [Causal], [CausalConvergence] and
-//     [CausalMemory]; the session guarantees [ReadYourWrites], [MonotonicReads], [MonotonicWrites] and
-//     [WritesFollowReads]; [QuorumRule]; [EffectsOnce]; [Convergence].
+//   - [All] lists the checks, strongest first, and [Find] finds one by name. Besides [Linearizable], [Sequential], [Causal]
+//     and [Convergence], there are causal convergence and causal memory, the four session guarantees, the quorum rule, and
+//     effects-once.
 //   - [ReadRecording] parses a history file from another tool into a [Recording], and [Record] builds one from Go
 //     values.
 //     [Recording.Judge] checks registers, maps, queues, locks, sets and counters ([Models]), with any initial contents.
 //   - [LinearizableTo] checks linearizability against your own sequential specification.
 //   - [MeasureStaleness] measures how stale each read was, in versions and in time.
-//   - [WriteJSONL], [ReadJSONL], [WriteEDN], [ReadEDN] and [WriteCSV] read and write history files, including Jepsen's.
-//   - [Ordered] sorts operations into a history, and [Initially] gives keys an initial value.
+//   - [WriteJSONL], [ReadJSONL] and [ReadEDN] write and read history files, including Jepsen's.
+//   - [Ordered] sorts operations into a history.
 //   - [Witness] is the smallest counterexample found. It can be written as text with a timeline, as SVG, or as a
 //     porcupine HTML page.
 //
@@ -28,7 +28,7 @@
 // not time, so the verdict is the same on every machine.
 //
 // All checks except Linearizable, Sequential and Convergence must match reads to writes, so each value may be written
-// to a key only once. Apart from EffectsOnce, they cannot follow values through appends and deletes. They skip such
+// to a key only once. Apart from effects-once, they cannot follow values through appends and deletes. They skip such
 // keys, and return Undecided if the other keys have no violation. Holds means that nothing was left out.
 //
 // A counterexample proves that the whole history is a violation: an operation is removed only if removing it cannot
@@ -37,12 +37,12 @@
 // # Assumptions
 //
 //   - Times are true times. Operations of different clients whose intervals touch are concurrent. A request sent at the
-//     instant of the same client's response comes after that response. LinearizableTo, QuorumRule and EffectsOnce use
+//     instant of the same client's response comes after that response. LinearizableTo, quorum-rule and effects-once use
 //     times alone, and treat those as concurrent too.
 //   - A client is a session. Two of its operations are ordered if one returned before the other was invoked.
 //   - An operation without a reply may take effect at any time after its invocation, or never. A failed operation never
 //     takes effect. No operation takes effect more than once.
-//   - Keys start without values, unless Initially or Question.Initial says otherwise.
+//   - Keys start without values, unless Question.Initial says otherwise.
 //   - A lock is released by the client that holds it. A queue is first in, first out.
 //   - Replicas have had time to synchronize, unless Options.Unsettled is set. In that case a lagging replica is a
 //     violation only if it lacks something older than what it has.

@@ -11,7 +11,7 @@ import (
 	"lightcone/sim/check/internal/edn"
 )
 
-// WriteEDN writes a history in Jepsen's format (jepsen.history): one map per line for each invocation and completion,
+// writeJepsen writes a history in Jepsen's format (jepsen.history): one map per line for each invocation and completion,
 // ordered by true time. Keys use the tuples of jepsen.independent.
 //
 //	{:index 0, :time 1200, :process 5, :type :invoke, :f :write, :value ["x" "c5.1"]}
@@ -19,7 +19,7 @@ import (
 //
 // An unknown outcome is written as :info at the end. A Jepsen process has one operation in flight at a time, so a
 // client's additional concurrent operations get new process numbers, above those of all clients.
-func WriteEDN(out io.Writer, h History) error {
+func writeJepsen(out io.Writer, h History) error {
 	return writeEDN(out, h, ednWriter{literal: edn.Quote, saysFound: func(*Operation) bool { return true }})
 }
 
@@ -126,7 +126,7 @@ func (e *ednWriter) event(process int, o *Operation, at sim.Time, kind, more str
 
 // ReadEDN reads a Jepsen history of a register or a map, using the same parser as [ReadRecording]. The key of a single
 // register is "". Keys and values become strings as [Recording.History] describes. If any operation writes or expects
-// nil, the returned history starts with a write of nil by the client [Beginning].
+// nil, the returned history starts with a write of nil by an extra client.
 //
 // Operations keep their recorded times if the times agree with the order of the lines; otherwise times are moved
 // forward to match that order. If any entries are invalid, ReadEDN reports them by line number and returns no history.

@@ -9,7 +9,7 @@ import (
 	"lightcone/sim"
 )
 
-// EffectsOnce checks that no append took effect twice and that no acknowledged append was lost. It uses the results of
+// effectsOnce checks that no append took effect twice and that no acknowledged append was lost. It uses the results of
 // reads and the final states in Options.Replicas.
 //
 // The values appended to a key must be distinct and separable once concatenated: all must start, or all end, with a
@@ -18,7 +18,7 @@ import (
 //
 // If replicas may lag (Options.Unsettled), an append that a replica lacks counts as lost only if the replica has a
 // later append, invoked after the missing one was acknowledged. If no replica has the append, the verdict is undecided.
-func EffectsOnce(h History, o Options) Report {
+func effectsOnce(h History, o Options) Report {
 	r := Report{Name: "effects-once"}
 	if err := h.Validate(); err != nil {
 		r.Detail = "invalid history: " + oneLine(err)

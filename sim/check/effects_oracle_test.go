@@ -17,7 +17,7 @@ func TestLinearizableEffectsAreOnce(t *testing.T) {
 	for n := range trials(2000) {
 		r := rand.New(rand.NewPCG(uint64(n), 4))
 		h := shape{ops: 2 + r.IntN(40), clients: 1 + r.IntN(5), keys: 1 + r.IntN(2), kinds: mixes[2+n%4], unknown: 4 + r.IntN(8), mutations: r.IntN(3)}.random(r)
-		once := EffectsOnce(h, Options{})
+		once := effectsOnce(h, Options{})
 		if once.Verdict == Violated {
 			violated++
 			require.Equal(t, Violated, Linearizable(h, Options{}).Verdict, "history %d: %v\n%s", n, once, show(h))
@@ -44,7 +44,7 @@ func TestReadIsNotComparedWithOverwrittenAppends(t *testing.T) {
 	for read := int32(2); int(read) < len(h); read += 3 {
 		require.Equal(t, []int32{read - 1}, a.uncovered(read, h[read].Invoke))
 	}
-	require.Equal(t, Holds, EffectsOnce(h, Options{}).Verdict)
+	require.Equal(t, Holds, effectsOnce(h, Options{}).Verdict)
 	h[152].Result.Value = "p50;"
-	require.Contains(t, EffectsOnce(h, Options{}).Detail, `without "a50;"`)
+	require.Contains(t, effectsOnce(h, Options{}).Detail, `without "a50;"`)
 }

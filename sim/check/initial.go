@@ -7,11 +7,11 @@ import (
 	"lightcone/sim"
 )
 
-// Beginning is the pseudo-client that writes initial values before all other operations. See [Initially].
-const Beginning = math.MinInt32
+// initialClient is the pseudo-client that writes initial values before all other operations.
+const initialClient = math.MinInt32
 
-// Initially returns h with a write of value to each key before all other operations.
-func Initially(h History, value string) History {
+// withInitial returns h with a write of value to each key before all other operations.
+func withInitial(h History, value string) History {
 	if len(h) == 0 {
 		return h
 	}
@@ -26,7 +26,7 @@ func Initially(h History, value string) History {
 	at := h[0].Invoke - 1
 	all := make(History, 0, len(keys)+len(h))
 	for _, k := range keys {
-		all = append(all, Operation{ID: -1, Client: Beginning, Op: Op{Kind: Put, Key: k, Value: value}, Outcome: OK, Invoke: at, Return: at})
+		all = append(all, Operation{ID: -1, Client: initialClient, Op: Op{Kind: Put, Key: k, Value: value}, Outcome: OK, Invoke: at, Return: at})
 	}
 	return append(all, h...)
 }
@@ -34,7 +34,7 @@ func Initially(h History, value string) History {
 // asked returns the number of operations in h, not counting the synthetic writes of initial values.
 func (h History) asked() int {
 	n := 0
-	for n < len(h) && h[n].Client == Beginning {
+	for n < len(h) && h[n].Client == initialClient {
 		n++
 	}
 	return len(h) - n
@@ -48,17 +48,17 @@ const maxInitialValues = 5
 // not depend on the initial value, it returns the report for that violation, which is more useful.
 func hintAtInitial(h History, r Report, run func(History, Options) Report, o Options) (better Report, value string, holds bool) {
 	for _, v := range early(h) {
-		if r.Witness != nil && run(Initially(r.Witness.Ops, v), o).Verdict == Violated {
+		if r.Witness != nil && run(withInitial(r.Witness.Ops, v), o).Verdict == Violated {
 			continue
 		}
-		with := run(Initially(h, v), o)
+		with := run(withInitial(h, v), o)
 		if with.Verdict == Holds {
 			return r, v, true
 		}
 		if with.Witness == nil {
 			continue
 		}
-		few := slices.DeleteFunc(slices.Clone(with.Witness.Ops), func(o Operation) bool { return o.Client == Beginning })
+		few := slices.DeleteFunc(slices.Clone(with.Witness.Ops), func(o Operation) bool { return o.Client == initialClient })
 		if other := run(few, o); other.Verdict == Violated {
 			other.Steps = r.Steps
 			return other, "", false

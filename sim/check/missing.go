@@ -18,7 +18,7 @@ func nothing(text string) bool {
 
 // readMissingCells decides which cells of a table stand for a missing value. A word such as null is an ordinary string if an
 // operation writes it, and the reads have another way to say that nothing was there. So is an empty cell. A table of
-// [WriteCSV] has only strings, since a History cannot write or expect a missing value.
+// writeCSV has only strings, since a History cannot write or expect a missing value.
 func (r *Recording) readMissingCells(isOwnTable bool) {
 	written, spellings := r.spellingsOfNothing()
 	isString := func(text string) bool {
@@ -112,7 +112,7 @@ func (r *Recording) meansMissing(initial string) bool {
 	for i := range r.calls {
 		r.calls[i].eachValue(func(v edn.Value) { isWritten = isWritten || isString(v) && v.Any == initial })
 	}
-	isConverted := len(r.calls) > 0 && r.calls[0].client == Beginning // it has a text for the missing value
+	isConverted := len(r.calls) > 0 && r.calls[0].client == initialClient // it has a text for the missing value
 	isBlank := nothing(initial) || initial == "" && r.Format == "csv"
 	return isBlank && (!isWritten || initial == "nil" && (r.literal || isConverted))
 }

@@ -36,7 +36,7 @@ func started(model string, objectOps []objectOp, start []string) []objectOp {
 	var all []objectOp
 	for i, v := range start {
 		at := objectOps[0].invoke - sim.Time(2*(len(start)-i))
-		d := objectOp{id: -1, client: Beginning, does: does, outcome: OK, invoke: at, ret: at}
+		d := objectOp{id: -1, client: initialClient, does: does, outcome: OK, invoke: at, ret: at}
 		if model == "counter" {
 			d.n, _ = strconv.ParseInt(v, 10, 64)
 		} else {

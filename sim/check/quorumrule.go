@@ -7,10 +7,10 @@ import (
 	"lightcone/sim"
 )
 
-// QuorumRule checks that no read returns a version older than one whose write returned before the read was invoked.
+// quorumRule checks that no read returns a version older than one whose write returned before the read was invoked.
 // This is the guarantee of R+W>N. It is weaker than linearizability: of two reads during a write, the first may return
 // the new value and the second the old one. See [MeasureStaleness].
-func QuorumRule(h History, o Options) Report {
+func quorumRule(h History, o Options) Report {
 	r := Report{Name: "quorum-rule"}
 	if err := h.Validate(); err != nil {
 		r.Detail = "invalid history: " + oneLine(err)
@@ -68,7 +68,7 @@ func unlisted(h History, o Options) (key, value string, ok bool) {
 
 // isVersion reports whether an operation is a client's acknowledged put, which a store's order of versions must have.
 func (o *Operation) isVersion() bool {
-	return o.Op.Kind == Put && o.Outcome == OK && o.Client != Beginning
+	return o.Op.Kind == Put && o.Outcome == OK && o.Client != initialClient
 }
 
 // describeStale describes a stale read, with the write that it returned and the first acknowledged newer write.

@@ -11,9 +11,9 @@ import (
 func BenchmarkReadRecording(b *testing.B) {
 	h := busy(100_000, 10, 1)
 	var edn, jsonl, table bytes.Buffer
-	require.NoError(b, WriteEDN(&edn, h))
+	require.NoError(b, writeJepsen(&edn, h))
 	require.NoError(b, WriteJSONL(&jsonl, h))
-	require.NoError(b, WriteCSV(&table, h))
+	require.NoError(b, writeCSV(&table, h))
 	for name, text := range map[string][]byte{"edn": edn.Bytes(), "jsonl": jsonl.Bytes(), "csv": table.Bytes()} {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()

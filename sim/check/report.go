@@ -52,7 +52,7 @@ type Options struct {
 	// true if one log or leader orders the writes, but not if wall clocks do. Without RealTime or Versions, only
 	// causality orders versions.
 	RealTime bool
-	// Replicas are the final states of the replicas, for Convergence and EffectsOnce.
+	// Replicas are the final states of the replicas, for Convergence and the check effects-once.
 	Replicas []Replica
 	// Unsettled is a short reason why replicas may still lag behind, such as "clients still wrote". If it is empty, the
 	// replicas have had time to synchronize and must be up to date.

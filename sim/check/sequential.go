@@ -26,7 +26,7 @@ func Sequential(h History, o Options) Report {
 		r.Detail = l.Detail
 		return r
 	}
-	for _, weaker := range []func(History, Options) Report{CausalConvergence, CausalMemory} {
+	for _, weaker := range []func(History, Options) Report{causalConvergence, causalMemory} {
 		if w := weaker(h, o); w.Verdict == Violated {
 			r.Verdict, r.Witness = Violated, w.Witness
 			r.Detail = "not even " + w.Name + ": " + w.Detail

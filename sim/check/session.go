@@ -16,33 +16,33 @@ import (
 // was read is not listed. Where a reader misses what must precede a write to another key, the verdict is undecided too.
 // A read of a value that was never written violates all four guarantees.
 
-// ReadYourWrites checks that no read returns a version older than one that its session wrote earlier.
-func ReadYourWrites(h History, o Options) Report {
+// readYourWrites checks that no read returns a version older than one that its session wrote earlier.
+func readYourWrites(h History, o Options) Report {
 	return session("read-your-writes", h, o, func(s *sessionChecker) *violation {
 		s.ranksWrites = true
 		return s.readsOlder(s.isWrite)
 	})
 }
 
-// MonotonicReads checks that no read returns a version older than one that its session read earlier. A session that
+// monotonicReads checks that no read returns a version older than one that its session read earlier. A session that
 // returns to a version after reading another violates it, whichever of the two is newer.
-func MonotonicReads(h History, o Options) Report {
+func monotonicReads(h History, o Options) Report {
 	return session("monotonic-reads", h, o, func(s *sessionChecker) *violation { return cmp.Or(s.readsOlder(s.isRead), s.returnsToAVersion()) })
 }
 
-// MonotonicWrites checks that the version order respects the order of each session's writes. The version order comes
+// monotonicWrites checks that the version order respects the order of each session's writes. The version order comes
 // from Options.Versions, or else from the order in which readers saw the versions. The latter assumes monotonic reads:
 // if a reader sees two writes out of order, the history cannot show whether the writes or the reads were at fault.
-func MonotonicWrites(h History, o Options) Report {
+func monotonicWrites(h History, o Options) Report {
 	return session("monotonic-writes", h, o, func(s *sessionChecker) *violation {
 		s.ranksWrites = true
 		return s.outOfOrder(s.isWrite)
 	})
 }
 
-// WritesFollowReads checks that each session's writes are newer than the versions that it read earlier. The version
-// order is determined as for [MonotonicWrites].
-func WritesFollowReads(h History, o Options) Report {
+// writesFollowReads checks that each session's writes are newer than the versions that it read earlier. The version
+// order is determined as for monotonicWrites.
+func writesFollowReads(h History, o Options) Report {
 	return session("writes-follow-reads", h, o, func(s *sessionChecker) *violation { return s.outOfOrder(s.isRead) })
 }
 

@@ -16,7 +16,7 @@ type sessions struct {
 	client  []int32   // the client of each operation; noOp if it is in no session
 	chain   []int32   // the chain of each operation
 	place   []int32   // each operation's index in its chain
-	first   int32     // the last operation of Beginning, which precedes all others; noOp if none
+	first   int32     // the last operation of initialClient, which precedes all others; noOp if none
 }
 
 // newSessions orders the operations for which in is true.
@@ -36,7 +36,7 @@ func newSessions(h History, in []bool) *sessions {
 		}
 		s.client[i] = c
 		s.append(c, int32(i))
-		if h[i].Client == Beginning {
+		if h[i].Client == initialClient {
 			s.first = int32(i)
 		}
 	}
@@ -79,7 +79,7 @@ func (s *sessions) before(i int32, dst []int32) []int32 {
 			dst = append(dst, ops[n-1])
 		}
 	}
-	if s.first != noOp && s.place[i] == 0 && s.h[i].Client != Beginning {
+	if s.first != noOp && s.place[i] == 0 && s.h[i].Client != initialClient {
 		dst = append(dst, s.first)
 	}
 	return dst

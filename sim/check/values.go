@@ -29,7 +29,7 @@ func (r *Recording) checkValues(j Judgement, q Question) (Judgement, error) {
 		}
 	}
 	if q.Initial != nil { // it replaces the initial values that a conversion has written
-		h = slices.DeleteFunc(h, func(o Operation) bool { return o.Client == Beginning })
+		h = slices.DeleteFunc(h, func(o Operation) bool { return o.Client == initialClient })
 	}
 	h = a.start(h)
 	lenient := r.withTombstones(h, a)

@@ -109,7 +109,7 @@ func (w *Witness) WriteText(out io.Writer) error {
 }
 
 func clientName(c int) string {
-	if c == Beginning {
+	if c == initialClient {
 		return "start"
 	}
 	return "c" + strconv.Itoa(c)

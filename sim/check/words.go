@@ -28,7 +28,7 @@ func (o *Operation) sentence() string { return o.sentenceAbout(clientName(o.Clie
 
 // sentenceAbout is like sentence, with a name for the client.
 func (o *Operation) sentenceAbout(client string) string {
-	if o.Client == Beginning {
+	if o.Client == initialClient {
 		return fmt.Sprintf("%s was %q at the beginning", word(o.Op.Key), o.Op.Value)
 	}
 	s := client + " " + o.verb()

@@ -87,7 +87,7 @@ const (
 	DefaultUntimedMemory = 1_000_000_000
 
 	MaxNodes   = 64
-	MaxPending = 128 // messages, timers and writes pending at once
+	maxPending = 128 // messages, timers and writes pending at once
 )
 
 // Window is a range of durations from Min to Max, inclusive.

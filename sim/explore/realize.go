@@ -89,7 +89,7 @@ func (m *model) follow(moves []untimed.Move, planned []sentMessage) *follower {
 }
 
 func (f *follower) handleOwnMessages(id sim.NodeID) {
-	for range MaxPending {
+	for range maxPending {
 		if !f.try(untimed.Move{Do: untimed.Own, Node: id, CrashAfter: untimed.NoCrash}) {
 			return
 		}

@@ -43,7 +43,7 @@ const (
 	StatesBound  Bound = "states"
 	MemoryBound  Bound = "memory"
 	TimeBound    Bound = "time"           // Options.More
-	PendingBound Bound = "pending events" // MaxPending
+	PendingBound Bound = "pending events" // 128 messages, timers and writes
 	ChoicesBound Bound = "choices"        // one state has thousands of successors
 )
 

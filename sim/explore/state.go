@@ -108,7 +108,7 @@ func (d *driver) reached(from *state, mv move) *state {
 		s.past = hash(s.past, s.visible(), uint64(mv.Node), instant)
 	}
 	s.events = d.events(&s, mv.Step)
-	if len(s.events) > MaxPending {
+	if len(s.events) > maxPending {
 		return nil
 	}
 	d.arrange(s.events)
@@ -179,7 +179,7 @@ func (d *driver) events(s *state, step Step) []event {
 	}
 	list := make([]event, 0, len(pending))
 	var closures uint64 // among the new events
-	for _, p := range pending[:min(len(pending), MaxPending+1)] {
+	for _, p := range pending[:min(len(pending), maxPending+1)] {
 		i := slices.IndexFunc(s.events, func(e event) bool { return e.link == p.Link && e.copy == p.Copy && e.kind == p.Kind })
 		if i < 0 {
 			content := hash(uint64(p.Kind), uint64(p.Node), uint64(p.From), fingerprint(p.Value))

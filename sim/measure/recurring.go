@@ -3,10 +3,10 @@ package measure
 import "time"
 
 const (
-	// EarlyShare is the part of the measured period in which an interval must begin to count fully in a [Sample].
-	EarlyShare = 0.75
-	// LateWeight is the weight of the later intervals. It is so small that they matter only if no run has others.
-	LateWeight = 1e-9
+	// earlyShare is the part of the measured period in which an interval must begin to count fully in a [Sample].
+	earlyShare = 0.75
+	// lateWeight is the weight of the later intervals. It is so small that they matter only if no run has others.
+	lateWeight = 1e-9
 )
 
 // Sample holds the sums that runs with recurring faults pool, to estimate the mean length of an interval as Seconds/Ended.
@@ -20,7 +20,7 @@ type Sample struct {
 // estimate converges for any lengths of up to a quarter of the run, and for exponential lengths of any mean. Counting all
 // complete intervals would miss the long ones, and dividing the whole time by their number would overestimate the mean.
 func (list Intervals) Sample(measured Span) Sample {
-	cutoff := measured.From.Add(time.Duration(EarlyShare * float64(measured.Length())))
+	cutoff := measured.From.Add(time.Duration(earlyShare * float64(measured.Length())))
 	var s Sample
 	for _, i := range list {
 		late := i.From > cutoff
@@ -30,7 +30,7 @@ func (list Intervals) Sample(measured Span) Sample {
 		}
 		weight := 1.0
 		if late {
-			weight = LateWeight
+			weight = lateWeight
 		}
 		s.Seconds += float64(weight * i.Length().Seconds())
 		if !i.Open {

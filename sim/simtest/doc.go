@@ -52,7 +52,7 @@
 //	-sim.repro=F        let Hunt replay or confirm a repro
 //	-sim.once           let Hunt make only the run of the repro
 //	-sim.stall=D        fail if one call of a handler or a property takes this long (10s)
-//	-update             rewrite the transcripts of Scripts; see [Updating]
+//	-update             rewrite the transcripts of Scripts
 //
 // A flag overrides its environment variable, and must come after the package: go test ./raft -sim.seed=7. Packages
 // whose tests do not import simtest reject these flags, so use the variables to test several packages:

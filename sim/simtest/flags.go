@@ -33,9 +33,9 @@ func (u update) Set(s string) error {
 // IsBoolFlag reports that the flag needs no value.
 func (u update) IsBoolFlag() bool { return true }
 
-// Updating reports whether the test should rewrite its expected files, because it was started with -update. It works
+// updating reports whether the test should rewrite its expected files, because it was started with -update. It works
 // whichever package defined the flag.
-func Updating() bool {
+func updating() bool {
 	f := flag.Lookup("update")
 	return f != nil && f.Value.String() == "true"
 }

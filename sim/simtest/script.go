@@ -56,7 +56,7 @@ func Scripts(t *testing.T, dir string, setup Setup) {
 	}
 	for _, f := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(f), ".txt"), func(t *testing.T) {
-			runFile(t, f, setup, Updating())
+			runFile(t, f, setup, updating())
 		})
 	}
 }

@@ -178,7 +178,7 @@ func TestReadErrors(t *testing.T) {
 func TestReadReportsAllErrors(t *testing.T) {
 	file := `{"lightcone":1,"seed":1,"nodes":2,"level":"full"}` + "\n" +
 		strings.Repeat(`{"id":0,"t":-1,"kind":"what"}`+"\n", 5) + strings.Repeat("?\n", 100)
-	_, err := ReadWithin(strings.NewReader(file), ReadLimits{Errors: 8})
+	_, err := readWithin(strings.NewReader(file), readLimits{Errors: 8})
 	if err == nil {
 		t.Fatal("no error")
 	}
@@ -204,15 +204,15 @@ func (e *endless) Read(b []byte) (int, error) {
 
 func TestReadLimits(t *testing.T) {
 	e := &endless{}
-	_, err := ReadWithin(e, ReadLimits{Line: 1 << 20})
+	_, err := readWithin(e, readLimits{Line: 1 << 20})
 	if err == nil || !strings.Contains(err.Error(), "want a line of at most 1048576 bytes") || e.read > 2<<20 {
 		t.Errorf("after %d bytes: %v", e.read, err)
 	}
 	file := encode(t, randomTrace(1, 3, 50))
-	if _, err := ReadWithin(bytes.NewReader(file), ReadLimits{Events: 49}); err == nil || !strings.Contains(err.Error(), "at most 49 events") {
+	if _, err := readWithin(bytes.NewReader(file), readLimits{Events: 49}); err == nil || !strings.Contains(err.Error(), "at most 49 events") {
 		t.Errorf("50 events in a limit of 49: %v", err)
 	}
-	if _, err := ReadWithin(bytes.NewReader(file), ReadLimits{Events: 50}); err != nil {
+	if _, err := readWithin(bytes.NewReader(file), readLimits{Events: 50}); err != nil {
 		t.Errorf("50 events in a limit of 50: %v", err)
 	}
 }
@@ -223,7 +223,7 @@ func FuzzRead(f *testing.F) {
 	mutants.Add(f, encode(f, randomTrace(3, 3, 25)))
 	mutants.Add(f, []byte(`{"lightcone":1,"seed":1,"nodes":2,"level":"faults"}`+"\n"+`{"id":7,"t":6,"kind":"drop","from":0,"to":1,"k":2,"link":4,"cause":"loss","at":9}`+"\n"+`{"end":9,"events":1}`+"\n"))
 	f.Fuzz(func(t *testing.T, file []byte) {
-		tr, err := ReadWithin(bytes.NewReader(file), ReadLimits{Line: 1 << 16, Events: 1000})
+		tr, err := readWithin(bytes.NewReader(file), readLimits{Line: 1 << 16, Events: 1000})
 		if err != nil {
 			return
 		}

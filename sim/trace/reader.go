@@ -11,14 +11,14 @@ import (
 	"lightcone/sim"
 )
 
-// ReadLimits bounds the input that a reader accepts. A zero field means the documented default.
-type ReadLimits struct {
+// readLimits bounds the input that a reader accepts. A zero field means the documented default.
+type readLimits struct {
 	Line   int // bytes per line; default 16 MiB
 	Events int // events; default 5,000,000
 	Errors int // errors reported before the reader gives up; default 20
 }
 
-func (l ReadLimits) withDefaults() ReadLimits {
+func (l readLimits) withDefaults() readLimits {
 	if l.Line <= 0 {
 		l.Line = 16 << 20
 	}
@@ -53,12 +53,12 @@ func (e *Error) Error() string {
 var errTooMany = errors.New("too many errors")
 
 // Read reads a JSONL trace with the default limits.
-func Read(r io.Reader) (*Trace, error) { return ReadWithin(r, ReadLimits{}) }
+func Read(r io.Reader) (*Trace, error) { return readWithin(r, readLimits{}) }
 
-// ReadWithin reads a JSONL trace as a [Writer] writes it: a header line, one line per event, and a closing line. It is
+// readWithin reads a JSONL trace as a [Writer] writes it: a header line, one line per event, and a closing line. It is
 // strict, and rejects unknown keys, links to missing events, decreasing times and anything else that no real run could
 // produce. It joins one *[Error] per problem, up to the limit, and returns no trace if there is an error.
-func ReadWithin(r io.Reader, l ReadLimits) (*Trace, error) {
+func readWithin(r io.Reader, l readLimits) (*Trace, error) {
 	d := &reader{
 		in:     bufio.NewReaderSize(r, bufferSize),
 		limits: l.withDefaults(),
@@ -86,7 +86,7 @@ func ReadWithin(r io.Reader, l ReadLimits) (*Trace, error) {
 // reader is the state of reading one file.
 type reader struct {
 	in        *bufio.Reader
-	limits    ReadLimits
+	limits    readLimits
 	trace     *Trace
 	inspector inspector
 	texts     textPool
@@ -225,7 +225,7 @@ func (d *reader) headerField(name string) (bad *mismatch) {
 		h.Seed, bad = s.natural(0, math.MaxUint64)
 	case "nodes":
 		var n uint64
-		n, bad = s.natural(1, MaxNodes)
+		n, bad = s.natural(1, maxNodes)
 		h.Nodes = int(n)
 	case "lanes":
 		bad = s.list(func() *mismatch {

@@ -170,7 +170,7 @@ func oneOf[T any](s *scanner, parse func(string) (T, bool), want string) (T, *mi
 }
 
 func (d *reader) nodeID() (sim.NodeID, *mismatch) {
-	n, bad := d.scanner.natural(0, MaxNodes-1)
+	n, bad := d.scanner.natural(0, maxNodes-1)
 	return sim.NodeID(n), bad
 }
 

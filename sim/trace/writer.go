@@ -8,15 +8,15 @@ import (
 	"lightcone/sim"
 )
 
-// MaxNodes is the maximum number of nodes in a recorded run.
-const MaxNodes = 1 << 22
+// maxNodes is the maximum number of nodes in a recorded run.
+const maxNodes = 1 << 22
 
 // validate checks the header fields that are set before the run.
 func (h *Header) validate() error {
 	var errs []error
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("trace: Header."+format, args...)) }
-	if h.Nodes < 1 || h.Nodes > MaxNodes {
-		bad("Nodes is %d, want 1 to %d", h.Nodes, MaxNodes)
+	if h.Nodes < 1 || h.Nodes > maxNodes {
+		bad("Nodes is %d, want 1 to %d", h.Nodes, maxNodes)
 	}
 	if len(h.Lanes) != 0 && len(h.Lanes) != h.Nodes {
 		bad("Lanes has %d names, want none, or one for each of %d nodes", len(h.Lanes), h.Nodes)

@@ -8,8 +8,8 @@ import (
 	"lightcone/sim"
 )
 
-// Unsure is the paper's question mark: a proposal for neither 0 nor 1.
-const Unsure = 2
+// unsure is the paper's question mark: a proposal for neither 0 nor 1.
+const unsure = 2
 
 // Step is phase 1 or 2 of a round. Rounds count from 1.
 type Step struct{ Round, Phase int }
@@ -78,7 +78,7 @@ func (p *Process) step(env *sim.Env, n, t int) {
 	case p.Phase == 1 && (of[v] > n/2 || p.Bug == "majority-of-heard"):
 		p.vote(env, Step{p.Round, 2}, v)
 	case p.Phase == 1:
-		p.vote(env, Step{p.Round, 2}, Unsure)
+		p.vote(env, Step{p.Round, 2}, unsure)
 	case of[v] > t, of[v] > 0 && p.Bug == "decides-on-one":
 		p.decide(env, v)
 	default:

@@ -100,7 +100,7 @@ const (
 	Messages = "messages"
 	Delays   = "message delays"
 
-	AllMessages = "all messages" // reported if Messages counts only some types
+	allMessages = "all messages" // reported if Messages counts only some types
 )
 
 // Cost returns a declare.Instance.Watch that counts the messages between nodes, and the longest chain of messages in
@@ -159,11 +159,11 @@ func (c *cost) Observe(e *sim.Event) {
 func (c *cost) Measures(sim.View) []declare.Measure {
 	messages := declare.Count(Messages, "messages", c.sent)
 	if c.which != "" && c.sent == 0 && c.all > 0 {
-		messages.Note = fmt.Sprintf("%q counts only %s, and there were none; see %q", Messages, c.which, AllMessages)
+		messages.Note = fmt.Sprintf("%q counts only %s, and there were none; see %q", Messages, c.which, allMessages)
 	}
 	list := []declare.Measure{messages, declare.Count(Delays, "delays", c.longest)}
 	if c.counted != nil {
-		list = append(list, declare.Count(AllMessages, "messages", c.all))
+		list = append(list, declare.Count(allMessages, "messages", c.all))
 	}
 	return list
 }

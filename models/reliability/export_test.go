@@ -1,0 +1,7 @@
+package reliability
+
+var (
+	CyclesNeeded       = cyclesNeeded
+	PoissonBinomial    = poissonBinomial
+	UnavailabilityKofN = unavailabilityKofN
+)

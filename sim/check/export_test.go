@@ -1,0 +1,8 @@
+package check
+
+var (
+	EffectsOnce = effectsOnce
+	Initially   = withInitial
+	WriteCSV    = writeCSV
+	WriteEDN    = writeJepsen
+)
