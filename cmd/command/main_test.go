@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -315,21 +316,27 @@ func TestListAndSchema(t *testing.T) {
 	require.True(t, json.Valid([]byte(out)))
 }
 
-// Color requires a terminal, and NO_COLOR disables it. The null device stands in for a terminal, since both are
-// character devices.
+// Color requires a terminal, and NO_COLOR disables it.
 func TestColours(t *testing.T) {
 	t.Setenv("TERM", "xterm")
 	t.Setenv("NO_COLOR", "")
 	null, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	require.NoError(t, err)
 	defer null.Close()
-	require.True(t, cli.UsesColor(null))
+	require.False(t, cli.UsesColor(null), "a character device need not be a terminal")
 	require.False(t, cli.UsesColor(&bytes.Buffer{}))
+
+	terminal, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
+	if err != nil || runtime.GOOS != "linux" {
+		t.Skip("needs a pseudoterminal of Linux")
+	}
+	defer terminal.Close()
+	require.True(t, cli.UsesColor(terminal))
 	t.Setenv("NO_COLOR", "1")
-	require.False(t, cli.UsesColor(null))
+	require.False(t, cli.UsesColor(terminal))
 	t.Setenv("NO_COLOR", "")
 	t.Setenv("TERM", "dumb")
-	require.False(t, cli.UsesColor(null))
+	require.False(t, cli.UsesColor(terminal))
 
 	require.Equal(t, "\x1b[32mpass\x1b[0m", cli.Painter(true).Verdict(0))
 	require.Equal(t, "pass", cli.Painter(false).Verdict(0))

@@ -28,6 +28,7 @@ var layers = []string{
 	"sim",
 	"internal/text/... internal/files/... internal/release internal/stats/fnv1a internal/draw/svg/... internal/setup/... internal/testkit/...",
 	"sim/brief sim/measure internal/input/actions internal/input/notation internal/search/pool internal/search/hunted internal/search/shrink",
+	"internal/exercise/given",
 
 	// The checks of a run, the protocols, and the models of their surroundings, which a protocol must not see.
 	"sim/check/... sim/property sim/trace",
@@ -46,10 +47,11 @@ var layers = []string{
 
 	// Scenarios: what they are read with, what they report, and the systems that they can run.
 	"internal/draw/... internal/sweep/batch internal/sweep/runs internal/sweep/effect internal/sweep/parquet",
-	"internal/input/... internal/analysis/... internal/setup/defaults internal/release/origin internal/availability/rare",
+	"internal/input/... internal/analysis/... internal/setup/defaults internal/release/origin internal/studies/accepted",
+	"internal/availability/rare internal/availability/renewal",
 	"experiments/result internal/input/grid internal/draw/runreport",
 	"experiments/scenario/... internal/testkit/schematest",
-	"internal/systems/*",
+	"internal/systems internal/systems/*",
 
 	// The questions that the commands ask, and all that is built on them.
 	"internal/sweep/... internal/hunt/... internal/availability/...",

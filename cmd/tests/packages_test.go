@@ -16,7 +16,7 @@ import (
 
 // forUsers lists the importable packages other than protocols. Each is shown by the manual, or imported by a generated module.
 var forUsers = expand(map[string]string{
-	"cmd":         "command engines",
+	"cmd":         "command", // and engines, which builds only for a browser
 	"experiments": ". hunttest result scenario studies",
 	"models":      "clock dist fault network reliability workload",
 	"sim":         ". brief check check/bank check/jepsen check/txn clustertest explore measure property simtest trace",

@@ -1,7 +1,6 @@
 package tests
 
 import (
-	"bytes"
 	"encoding/binary"
 	"fmt"
 	"maps"
@@ -20,6 +19,7 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/availability"
+	"lightcone/internal/files/textfile"
 	"lightcone/sim/check"
 )
 
@@ -158,7 +158,8 @@ func sampleInputs() map[string]sample {
 		}},
 		"history": {table: rows{{"client", "operation", "key", "value", "invoke", "return"}, {"1", "write", "x", "7", "0.5", "0.75"}, {"2", "read", "x", "7", "1.25", "1.5"}},
 			read: func(_ *testing.T, data []byte) (any, error) {
-				r, err := check.ReadRecording(bytes.NewReader(data))
+				text, _ := textfile.Decode(data) // as the command does
+				r, err := check.ReadRecording(strings.NewReader(text))
 				if err != nil {
 					return nil, err
 				}

@@ -50,8 +50,8 @@ func (c *Env) wrapped(text, indent string) string {
 // unbroken matches what must stay on one line: a short parenthesis, or a sign with the word before it.
 var unbroken = regexp.MustCompile(`\([^()]{1,12}\)| %| \.\.\.`)
 
-// glue stands for a space at which no line may end.
-const glue = "\x00"
+// glue stands for a space at which no line may end. It is a character for private use, and one column wide.
+const glue = "\ue000"
 
 func glued(text string) string {
 	return unbroken.ReplaceAllStringFunc(text, func(phrase string) string { return strings.ReplaceAll(phrase, " ", glue) })

@@ -16,7 +16,7 @@ func Example() {
 		fmt.Println(err)
 		return
 	}
-	s, _, err := catalog.Open("generals.yaml")
+	s, _, err := catalog.Open("../../../experiments/examples/generals.yaml")
 	if err != nil {
 		fmt.Println(err)
 		return

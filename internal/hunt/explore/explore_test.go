@@ -43,17 +43,17 @@ func explored(t *testing.T, s *scenario.Scenario, b explore.Budget, one ...strin
 // page covers four generals.
 func TestGenerals(t *testing.T) {
 	liar := explore.Budget{Liars: 1}
-	three := explored(t, open(t, "generals.yaml"), liar)
+	three := explored(t, open(t, "../../../experiments/examples/generals.yaml"), liar)
 	require.ErrorContains(t, three.Err(), "IC2")
 	require.Len(t, three.Run.Steps, 1+7, "the order, its two arrivals, two ends of round 1, the loyal relay, a decision")
-	require.NoError(t, explored(t, open(t, "generals.yaml", "params.signatures=true"), liar).Err())
+	require.NoError(t, explored(t, open(t, "../../../experiments/examples/generals.yaml", "params.signatures=true"), liar).Err())
 }
 
 // A slow general's relay reaches a fast general too late if 40ms/(1-rho) + 14ms >= 70ms/(1+rho), that is, for rho >=
 // 0.1483.
 func TestRoundsNeedClocks(t *testing.T) {
-	require.NoError(t, explored(t, open(t, "generals.yaml", "clocks.drift=uniform(-148000ppm, 148000ppm)"), explore.Budget{}).Err())
-	require.Equal(t, sim.Violation, explored(t, open(t, "generals.yaml", "clocks.drift=uniform(-149000ppm, 149000ppm)"), explore.Budget{}).Verdict)
+	require.NoError(t, explored(t, open(t, "../../../experiments/examples/generals.yaml", "clocks.drift=uniform(-148000ppm, 148000ppm)"), explore.Budget{}).Err())
+	require.Equal(t, sim.Violation, explored(t, open(t, "../../../experiments/examples/generals.yaml", "clocks.drift=uniform(-149000ppm, 149000ppm)"), explore.Budget{}).Verdict)
 }
 
 func TestNaiveFailover(t *testing.T) {
@@ -83,7 +83,7 @@ func TestFaultThatIsLeftOutPreventsAPass(t *testing.T) {
 }
 
 func TestLivenessThatTheDurationCutsShortIsUndecided(t *testing.T) {
-	e := explored(t, open(t, "generals.yaml", "duration=20ms"), explore.Budget{})
+	e := explored(t, open(t, "../../../experiments/examples/generals.yaml", "duration=20ms"), explore.Budget{})
 	require.Equal(t, sim.Undecided, e.Verdict)
 	require.ErrorContains(t, e.Err(), "all loyal generals decide: some run reaches its end")
 }
@@ -109,7 +109,7 @@ func TestLivenessThatHoldsAtTheEndOfEveryRunPasses(t *testing.T) {
 
 // Three generals cannot tolerate a liar, so a search that stops early must not pass.
 func TestCutBoundsNeverPassAnInvalidScenario(t *testing.T) {
-	w, err := explore.New(open(t, "generals.yaml"), explore.Settings{Seed: 1, Budget: explore.Budget{Liars: 1}})
+	w, err := explore.New(open(t, "../../../experiments/examples/generals.yaml"), explore.Settings{Seed: 1, Budget: explore.Budget{Liars: 1}})
 	require.NoError(t, err)
 	cut := map[string]bool{}
 	for seed := range long.Size(16, 200) {
