@@ -52,7 +52,7 @@ func TestHeadlineExpectsRecoveryOnlyAfterTheFault(t *testing.T) {
 }
 
 // A request arrives every 10 ms at a server that takes 4 ms.
-func ExampleFindings() {
+func Example() {
 	tr := system(constant(10*ms), services.Service{Name: "db", Time: constant(4 * ms)})
 	for _, sentence := range findings.Analyze(tr.run()).Findings() {
 		fmt.Println(sentence)
