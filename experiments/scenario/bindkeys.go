@@ -3,7 +3,6 @@ package scenario
 import (
 	"slices"
 
-	"lightcone/internal/release"
 	"lightcone/models/workload"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -24,7 +23,7 @@ func (s *Scenario) keys(in *declare.Instance) (keys workload.Keys, bound int, er
 func (s *Scenario) evenKeys(in *declare.Instance) listedKeys {
 	given := &s.Clients.Workload.Keys
 	isDefault := given.Count == 0 && (given.Law == "" || given.Law == uniformKeys)
-	if !isDefault || in.KeyRange == nil || !release.EvenKeys.AppliesTo(s.Defaults) {
+	if !isDefault || in.KeyRange == nil {
 		return nil
 	}
 	_, ranges := in.KeyRange(workload.KeyName(0))

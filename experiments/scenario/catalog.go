@@ -13,7 +13,6 @@ import (
 
 	"lightcone/experiments/scenario/internal/short"
 	"lightcone/internal/input/document"
-	"lightcone/internal/release"
 	"lightcone/internal/setup/defaults"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
@@ -206,10 +205,7 @@ func (c *Catalog) Describe() *jsonschema.Schema {
 	for _, f := range fault.Forms() {
 		kinds.Enum = append(kinds.Enum, f.Name)
 	}
-	defaults, _ := s.Properties.Get("defaults")
-	for _, version := range release.Versions() {
-		defaults.Enum = append(defaults.Enum, version)
-	}
+	short.DescribeFormerDefaults(s)
 	protocol, _ := s.Properties.Get("protocol")
 	for _, e := range c.protocols {
 		protocol.Enum = append(protocol.Enum, e.Name)
@@ -226,7 +222,7 @@ func paramsOf(e declare.Protocol, defs jsonschema.Definitions) *jsonschema.Schem
 	params := document.Reflector().Reflect(e.Params())
 	params.Version = ""
 	if _, isSection := e.Params().(System); !isSection {
-		document.SetDefaults(params, defaults.Params(e, Version))
+		document.SetDefaults(params, defaults.Params(e))
 	}
 	for name, def := range params.Definitions {
 		defs[name] = def

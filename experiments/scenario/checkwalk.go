@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"lightcone/internal/input/document"
-	"lightcone/internal/release"
 	"lightcone/models/clock"
 	"lightcone/models/dist"
 )
@@ -14,10 +13,10 @@ import (
 // maxWalkSteps is the number of steps after which a clock.RandomWalk keeps its rate.
 const maxWalkSteps = 1 << 20
 
-// walk refuses the settings that a clock.RandomWalk would silently alter.
+// walk refuses the settings that a clock.RandomWalk would silently alter. A saved run may be older than that rule.
 func (c *checker) walk() {
 	w := c.Clocks.Walk
-	if w == nil || w.Every <= 0 || w.Step.Dist == nil || c.isInvalid("$.clocks") || !release.CheckedWalks.AppliesTo(c.Defaults) {
+	if w == nil || w.Every <= 0 || w.Step.Dist == nil || c.isInvalid("$.clocks") || c.Saved() {
 		return
 	}
 	if drift := largestDrift(c.Clocks.Drift); drift > clock.FromPPM(float64(w.Max)) {

@@ -3,7 +3,6 @@ package scenario
 import (
 	"slices"
 
-	"lightcone/internal/release"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -18,22 +17,11 @@ func (s *Scenario) replacesDisks() bool {
 	return slices.ContainsFunc(s.Faults, func(f Fault) bool { return replaces(f.Kind) })
 }
 
-// raftLeaseInvariant names the property that release.CheckedLeases has added (TestDigestsOfRepros).
-const raftLeaseInvariant = "leases are exclusive within the drift bound"
-
 // checkableProperties leaves out the properties that a replaced disk violates by itself, unless the scenario chooses its checks.
-// They would end the run before it shows what the clients lose. Earlier defaults also lack Raft's invariant on leases, which
-// would end a saved run before its recorded failure.
+// They would end the run before it shows what the clients lose.
 func (s *Scenario) checkableProperties(in declare.Instance) []sim.Property {
-	var omitted []string
-	if s.replacesDisks() && release.RunsPastLostDisks.AppliesTo(s.Defaults) {
-		omitted = slices.Clone(in.NeedDisks)
-	}
-	if !release.CheckedLeases.AppliesTo(s.Defaults) {
-		omitted = append(omitted, raftLeaseInvariant)
-	}
-	if s.Checks != nil || omitted == nil {
+	if s.Checks != nil || !s.replacesDisks() {
 		return in.Properties
 	}
-	return slices.DeleteFunc(slices.Clone(in.Properties), func(p sim.Property) bool { return slices.Contains(omitted, p.Name) })
+	return slices.DeleteFunc(slices.Clone(in.Properties), func(p sim.Property) bool { return slices.Contains(in.NeedDisks, p.Name) })
 }

@@ -124,7 +124,7 @@ func (s *Scenario) fill(root *document.Value) (ofValues, ofWhole document.Proble
 	}
 	entry, known := s.entry()
 	if known {
-		s.Params = defaults.Params(entry, s.Defaults)
+		s.Params = defaults.Params(entry)
 		if v := root.Get("params"); v != nil {
 			d.Into(v, s.Params, "$.params")
 		}

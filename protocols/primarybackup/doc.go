@@ -68,7 +68,7 @@
 // The primary resends only the gap. For a server that lacks more than Batch entries, it goes back in the log and sends
 // one batch for each confirmation and one more on each tick, so the number of batches in flight grows steadily.
 //
-// With Params.SteadyStreaming, which scenarios turn on, the stream to a server stops only when that server has been silent
+// With Params.SteadyStreaming, the default, the stream to a server stops only when that server has been silent
 // for Timeout. Otherwise it also pauses at a tick that finds entries unconfirmed and no progress since the last tick.
 //
 // A server that needs compacted entries gets a snapshot, one chunk per round trip. While a server responds, the primary

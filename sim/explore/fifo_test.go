@@ -66,11 +66,6 @@ func (e errBadOrder) Error() string { return "n1 got " + string(e) }
 
 func isUnsorted(_ sim.View, got string) bool { return !slices.IsSorted([]byte(got)) }
 
-// formerFIFO stands for the network of a scenario with the defaults of 0.11.0.
-type formerFIFO struct{ sim.Network }
-
-func (n formerFIFO) RoutedFIFO() sim.Network { return n.Network }
-
 func TestMessageWaitsBehindOneThatWaitsForAWrite(t *testing.T) {
 	for name, c := range map[string]struct {
 		set  func(*sim.Config, *explore.Options)
@@ -80,10 +75,6 @@ func TestMessageWaitsBehindOneThatWaitsForAWrite(t *testing.T) {
 		"Config.FIFO":  {func(c *sim.Config, _ *explore.Options) { c.FIFO = true }, sim.Pass},
 		"Options.FIFO": {func(_ *sim.Config, o *explore.Options) { o.FIFO = true }, sim.Pass},
 		"network.FIFO": {func(c *sim.Config, _ *explore.Options) { c.Network = network.Loss{Inner: &network.FIFO{}} }, sim.Pass},
-		"former defaults": {func(c *sim.Config, o *explore.Options) {
-			c.Network = formerFIFO{network.LAN()}
-			o.FIFO = true
-		}, sim.Violation},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBothSearches(t, func(t *testing.T, o explore.Options) {

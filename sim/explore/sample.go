@@ -96,7 +96,7 @@ func (s sampler) runTimed(seed uint64) (steps int) {
 	if s.FIFO {
 		cfg.Network = nil
 		cfg.Shuffle = false
-		cfg.FIFO = s.ordersSends
+		cfg.FIFO = s.FIFO
 	}
 	if s.Write.Max == 0 {
 		cfg.Disk = nil

@@ -273,7 +273,7 @@ func (m *model) queued(a, b *event) bool {
 	case a.kind == sim.Durable:
 		return true
 	case a.from == a.to:
-		return !m.cfg.Shuffle || m.ordersSends
+		return !m.cfg.Shuffle || m.FIFO
 	}
 	return m.FIFO
 }

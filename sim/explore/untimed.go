@@ -114,7 +114,6 @@ func (m *model) untimedModel() untimed.Model {
 		Duplicates:      m.Budget.Duplicates,
 		Frail:           m.Frail,
 		FIFO:            m.FIFO,
-		OrdersSends:     m.ordersSends,
 		Losses:          m.Budget.Losses,
 		Timers:          m.Timers,
 		Noted:           m.Noted,

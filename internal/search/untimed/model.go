@@ -10,13 +10,10 @@ type Model struct {
 	Duplicates int
 	Frail      []sim.NodeID // the nodes that can crash
 
-	// Without FIFO, any number of messages may be lost, since a message need never arrive.
+	// Without FIFO, any number of messages may be lost, since a message need never arrive. With it, a message also waits
+	// for its sender's disk while an earlier one on its link does.
 	FIFO   bool
 	Losses int // with FIFO
-
-	// OrdersSends makes a message wait for its sender's disk while an earlier one on its link does; see
-	// sim.Steering.OrderSends.
-	OrdersSends bool
 
 	// Fates lists what a crash can do to a write in flight. If it is empty, writes are durable at once.
 	Fates []sim.WriteFate

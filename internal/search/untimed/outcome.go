@@ -128,7 +128,7 @@ func (t *table) affected(l *local, in *input, effects []effect) (local, outcome)
 		case e.write != nil, e.send != nil && awaitsWrite:
 			next.flight = append(next.flight, e)
 			awaitsWrite = true
-		case e.send != nil && t.OrdersSends && slices.ContainsFunc(next.flight, e.sharesLink):
+		case e.send != nil && t.FIFO && slices.ContainsFunc(next.flight, e.sharesLink):
 			next.flight = behindItsLink(next.flight, e)
 		case e.send != nil:
 			release(e.send, &next, &o)

@@ -59,7 +59,7 @@ func readingOf(s *scenario.Scenario, source string) *Reading {
 			r.Faults = append(r.Faults, f.Typable())
 		}
 	}
-	params := reflect.ValueOf(defaults.Params(s.Declaration(), s.Defaults)).Elem()
+	params := reflect.ValueOf(defaults.Params(s.Declaration())).Elem()
 	for i := range params.NumField() {
 		unset := params.Field(i).Kind() == reflect.Pointer && params.Field(i).IsNil()
 		if name, _, _ := strings.Cut(params.Type().Field(i).Tag.Get("yaml"), ","); name != "" && !unset {

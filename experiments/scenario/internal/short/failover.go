@@ -8,7 +8,6 @@ import (
 
 	"lightcone/internal/input/document"
 	"lightcone/internal/input/grid"
-	"lightcone/internal/release"
 	"lightcone/protocols/declare"
 )
 
@@ -83,7 +82,7 @@ func (x *expander) durationForFailover(usual time.Duration) time.Duration {
 
 // slowestTimers returns the protocol's timers, or the longest ones in the document's sweep.
 func (x *expander) slowestTimers() leaderTimers {
-	if !x.has(release.RoomForFailover) {
+	if !x.has(roomForFailover) {
 		return leaderTimers{}
 	}
 	if x.leaderTimers != nil {

@@ -12,7 +12,6 @@ import (
 
 	"lightcone/internal/input/amount"
 	"lightcone/internal/input/document"
-	"lightcone/internal/release"
 	"lightcone/protocols/declare"
 )
 
@@ -105,7 +104,7 @@ func (x *expander) emptyProbes() {
 	const name = "empty-probes"
 	p, _ := x.Protocol(x.root)
 	cost := cmp.Or(x.root.Given("processor"), x.root.Given("network.bandwidth"))
-	if p.Name != "primary-backup" || cost == nil || !x.has(release.EmptyProbes) || !x.hasParam(p.Name, name) {
+	if p.Name != "primary-backup" || cost == nil || !x.has(silentProbes) || !x.hasParam(p.Name, name) {
 		return
 	}
 	params := cmp.Or(x.root.Get("params"), generated("{}", cost))

@@ -6,7 +6,6 @@ import (
 
 	"lightcone/internal/input/document"
 	"lightcone/internal/input/grid"
-	"lightcone/internal/release"
 )
 
 // Slowest holds the longest times at any point of a sweep. Each is nil until it is computed.
@@ -17,7 +16,7 @@ type Slowest struct {
 }
 
 // followsSweep reports whether the defaults must suit all points of the document's sweep.
-func (x *expander) followsSweep() bool { return x.InSweep || !x.has(release.RunIgnoresVary) }
+func (x *expander) followsSweep() bool { return x.InSweep || !x.has(runIgnoresVary) }
 
 // shared returns the factors whose points must have the same defaults.
 func (x *expander) shared(factors grid.Vary) grid.Vary {
@@ -30,7 +29,7 @@ func (x *expander) shared(factors grid.Vary) grid.Vary {
 // hasOwnTimers reports whether each case of a factor is a scenario of its own, as in a comparison of files. Nobody would tune
 // one of them for the network of another.
 func (x *expander) hasOwnTimers(f grid.Variable) bool {
-	return x.has(release.OwnTimers) && selectsProtocol(f) && x.changesDelay(f)
+	return x.has(ownTimers) && selectsProtocol(f) && x.changesDelay(f)
 }
 
 // listOfSweep fills OfSweep.
@@ -82,7 +81,7 @@ func (x *expander) slowestPoint(common []Override, factors grid.Vary, timeAt fun
 	common = slices.DeleteFunc(slices.Clone(common), func(o Override) bool { return o.Steps[0].Name == "vary" })
 
 	var longest time.Duration
-	if f := slices.IndexFunc(factors, selectsProtocol); f >= 0 && x.has(release.RoomForFailover) {
+	if f := slices.IndexFunc(factors, selectsProtocol); f >= 0 && x.has(roomForFailover) {
 		// A parameter may slow down the protocol that is otherwise the fastest, so each protocol gets its own search.
 		others := slices.Delete(slices.Clone(factors), f, f+1)
 		for _, l := range factors[f].Levels {

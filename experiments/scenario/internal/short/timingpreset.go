@@ -8,7 +8,6 @@ import (
 
 	"lightcone/internal/input/amount"
 	"lightcone/internal/input/document"
-	"lightcone/internal/release"
 	"lightcone/internal/setup/precedence"
 	"lightcone/protocols/declare"
 )
@@ -28,7 +27,7 @@ func (p *timingPreset) isOurs(path string) bool {
 
 // recordPreset notes that a network is the expansion of a preset with the given arguments.
 func (x *expander) recordPreset(network *document.Value, arguments string) {
-	if network.Get("timing") == nil || !x.has(release.OneAdversary) {
+	if network.Get("timing") == nil || !x.has(oneAdversary) {
 		return
 	}
 	x.preset = &timingPreset{}
@@ -92,7 +91,7 @@ func (x *expander) defaultGST(usual time.Duration) time.Duration {
 		return usual
 	}
 	var from time.Duration
-	hasShortClients := x.shortClients() != nil || !x.has(release.GSTOfOwnClients)
+	hasShortClients := x.shortClients() != nil || !x.has(gstOfOwnClients)
 	if p, _ := x.Protocol(x.root); p.Serves && hasShortClients && x.clientsStart() >= min(usual, duration/3) {
 		from = x.clientsStart()
 	}

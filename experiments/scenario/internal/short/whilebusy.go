@@ -7,7 +7,6 @@ import (
 
 	"lightcone/internal/input/amount"
 	"lightcone/internal/input/document"
-	"lightcone/internal/release"
 )
 
 // A Step is a send or a delivery, by a node that then has a role.
@@ -27,7 +26,7 @@ func HasUntimedFault(v *document.Value) (has bool) {
 // before the usual time. All seeds get the same time. Clients keep a store busy, so it needs no trial.
 func (x *expander) whileBusy() {
 	p, ok := x.Protocol(x.root)
-	if len(x.untimed) == 0 || !ok || p.Serves || len(x.Problems) > 0 || !x.has(release.FaultsWhileBusy) {
+	if len(x.untimed) == 0 || !ok || p.Serves || len(x.Problems) > 0 || !x.has(faultsWhileBusy) {
 		return
 	}
 	faults := x.root.Get("faults").Items

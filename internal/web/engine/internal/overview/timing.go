@@ -45,8 +45,6 @@ func claimOf(n sim.Network) (network.Claim, bool) {
 	switch n := n.(type) {
 	case *network.FIFO:
 		return claimOf(n.Inner)
-	case interface{ RoutedFIFO() sim.Network }:
-		return claimOf(n.RoutedFIFO())
 	case network.TimingModel:
 		return n.Claim(), true
 	}
