@@ -938,6 +938,9 @@ checks:
   - name: bench
     about: the benchmarks; those of the engine include a minimal reference loop
     steps: [{sh: go test -run '^$' -bench . ./sim ./models/... ./protocols/... ./experiments/tests, prints: ^Benchmark}]
+  - name: bench-growth
+    about: how the time of a command grows with the size of its input
+    steps: [{sh: go test -run '^$' -bench Growth ./cmd/command, prints: ^Benchmark}]
   - name: bench-hunt
     about: the virtual time that one core simulates per second in a hunt
     steps: [{sh: go test -run '^$' -bench Hunt ./experiments/tests, prints: ^Benchmark}]

@@ -82,7 +82,7 @@ func TestEveryBuiltInAliasWorks(t *testing.T) {
 		systems++
 		s, _, err := catalog.Open(study.Name())
 		require.NoError(t, err)
-		for _, a := range aliases.Of(s) {
+		for _, a := range aliases.Of(s.Written()) {
 			if a.IsRole {
 				_, err := s.With("faults=[{crash: " + a.Name + "}]")
 				assert.NoError(t, err, a.Name)

@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/scenarios/starterhunt"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/setup/precedence"
@@ -25,7 +24,7 @@ func (c *command) getsFaults(arg string, s *scenario.Scenario) bool {
 	info, err := os.Stat(arg)
 	isFile := cli.HasScenario(arg) || err == nil && info.Mode().IsRegular()
 	isName := arg == s.Name && (!isFile || c.Protocol != "")
-	return isName && settings.IsStarter(s) && starterhunt.Applies(s)
+	return isName && s.IsStarter() && starterhunt.Applies(s)
 }
 
 // openHunt returns the scenario to hunt, and whether the hunt is a swarm. cmd must have the flag --swarm.

@@ -44,14 +44,14 @@ func Main(own ...declare.Protocol) {
 		os.Exit(cli.ExitUsage)
 	}
 	cli.SetGCPercent(cli.GarbageOfMany)
-	c := &command{&cli.Env{Catalog: catalog.For(name), Name: name, Invocation: again, Own: own, Out: os.Stdout, Err: os.Stderr}}
+	c := &command{&cli.Env{Catalog: catalog.For(name).OpeningOnce(), Name: name, Invocation: again, Own: own, Out: os.Stdout, Err: os.Stderr}}
 	go c.GuardMemory()
 	cli.Exit(c.execute(os.Args[1:]))
 }
 
 // Run executes a command line with the protocols and studies of a catalog, and returns the exit code.
 func Run(catalog *scenario.Catalog, args []string, stdout, stderr io.Writer) int {
-	c := &command{&cli.Env{Catalog: catalog, Name: catalog.Program(), Invocation: catalog.Program(), Out: stdout, Err: stderr}}
+	c := &command{&cli.Env{Catalog: catalog.OpeningOnce(), Name: catalog.Program(), Invocation: catalog.Program(), Out: stdout, Err: stderr}}
 	return c.execute(args)
 }
 

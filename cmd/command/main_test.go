@@ -32,7 +32,7 @@ faults: [{kind: pause, node: 1, at: 100ms, for: 30ms}]
 `
 
 // lightcone runs the command in an empty directory that holds small.yaml.
-func lightcone(t *testing.T, args ...string) (code int, stdout, stderr string) {
+func lightcone(t testing.TB, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
 	var out, err bytes.Buffer
 	code = Run(experiments.Catalog(), args, &out, &err)

@@ -53,7 +53,7 @@ func (s *Scenario) accepts(key string, v *document.Value, known document.Problem
 		return false
 	}
 	trial := &Scenario{Name: s.Name, files: s.files.Clone(), catalog: s.catalog}
-	problems := trial.expand(s.document, []short.Override{{Override: o}}, short.Slowest{})
+	problems := trial.expand(s.document, []short.Override{{Override: o}}, short.Expansion{})
 	ofValues, ofWhole := trial.fill(trial.document)
 	problems = slices.Concat(problems, ofValues, ofWhole)
 	isNew := func(p document.Problem) bool {
@@ -68,11 +68,30 @@ func (s *Scenario) accepts(key string, v *document.Value, known document.Problem
 
 // keysFor returns the paths of the keys that a scenario of a protocol can have outside of lists, shallow ones first.
 func (c *Catalog) keysFor(protocol string) []string {
+	return advice.Paths(c.schemaWithShortForms(), protocol)
+}
+
+func (c *Catalog) schemaWithShortForms() *jsonschema.Schema {
 	c = c.or()
 	if c.withShortForms == nil { // a zero Catalog has no cache
-		return advice.Paths(c.describeWithShortForms(), protocol)
+		return c.describeWithShortForms()
 	}
-	return advice.Paths(c.withShortForms(), protocol)
+	return c.withShortForms()
+}
+
+// HasKey reports whether a word is a top-level key of a scenario.
+func (c *Catalog) HasKey(word string) bool {
+	return c.schemaWithShortForms().Properties.Value(word) != nil || short.IsKey(word) || slices.Contains(document.Sections(), word)
+}
+
+// ProtocolOf returns the protocol of a scenario's parsed file, or the zero value if that is unknown.
+func (c *Catalog) ProtocolOf(root *document.Value) declare.Protocol {
+	name := c.described(root)
+	if v := root.Get("protocol"); v != nil {
+		name = v.Raw
+	}
+	p, _ := c.protocol(name)
+	return p
 }
 
 // describeWithShortForms returns the schema of a Scenario, with the keys that only short forms have.

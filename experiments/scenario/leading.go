@@ -41,7 +41,7 @@ func (s *Scenario) Question() metrics.Question {
 	note(metrics.HasDiagram, s.availability().Works != "")
 	note(metrics.LimitedSpeed, s.hasLimitedSpeed())
 	note(metrics.BackupReads, s.readsFromBackups())
-	note(metrics.OurDuration, s.starter != "" || s.written == nil || s.isBuiltIn() || s.written.Get("duration") == nil)
+	note(metrics.OurDuration, s.starter != nil || s.written == nil || s.isBuiltIn() || s.written.Get("duration") == nil)
 	return q
 }
 

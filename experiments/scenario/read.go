@@ -36,19 +36,18 @@ func (c *Catalog) ReadSaved(name, source string, files []Attachment, sets []stri
 }
 
 func (c *Catalog) read(files *datafile.Set, name string, data []byte, sets []string) (*Scenario, error) {
-	return c.readAs(false, files, name, data, sets)
+	return c.resolve(newInput(name, data, files), sets)
 }
 
-// readAs reads a single run or, with inSweep, a point whose levels are among the overrides.
-func (c *Catalog) readAs(inSweep bool, files *datafile.Set, name string, data []byte, sets []string) (*Scenario, error) {
-	root, problems := document.Parse(name, data)
-	if root == nil {
-		return nil, problems.Sorted()
+// resolve applies overrides to an input, and expands and validates the result.
+func (c *Catalog) resolve(in *Input, sets []string) (*Scenario, error) {
+	if in.Root == nil {
+		return nil, in.problems.Sorted()
 	}
 	overrides, wrong := parseOverrides(sets)
-	s := &Scenario{Name: NameOf(name), source: string(data), set: append([]string(nil), sets...), files: files, catalog: c.or()}
-	s.inSweep = inSweep
-	invalid := s.build(root, overrides)
+	s := &Scenario{Name: NameOf(in.file), source: in.text, set: append([]string(nil), sets...), files: in.files.Clone(), catalog: c.or()}
+	s.inSweep = in.inSweep
+	invalid := s.build(in.Root, overrides)
 	// The levels of a sweep must keep their spelling, so this comes before any of them enters the document.
 	var plain spelling
 	plain.source, plain.set = canonicalSpelling(s.document, s.source, s.set)
@@ -56,7 +55,7 @@ func (c *Catalog) readAs(inSweep bool, files *datafile.Set, name string, data []
 		s = completed
 		invalid = remaining
 	}
-	if err := slices.Concat(problems, wrong, invalid).Sorted(); err != nil {
+	if err := slices.Concat(in.problems, wrong, invalid).Sorted(); err != nil {
 		return nil, err
 	}
 	s.plain = plain
@@ -66,7 +65,8 @@ func (c *Catalog) readAs(inSweep bool, files *datafile.Set, name string, data []
 	s.plain.set = s.withoutAliases(s.plain.set)
 	s.slowest = sync.OnceValue(func() short.Slowest {
 		sweep := &Scenario{files: s.files.Clone(), catalog: s.catalog, inSweep: true}
-		sweep.expand(s.written, slices.Concat(s.overrides, s.supplied), short.Slowest{}) // each point reports its problems
+		known := short.Expansion{Factors: s.expansion.Factors}
+		sweep.expand(s.written, slices.Concat(s.overrides, s.supplied), known) // each point reports its problems
 		return sweep.expansion.Slowest
 	})
 	return s, nil
@@ -74,13 +74,18 @@ func (c *Catalog) readAs(inSweep bool, files *datafile.Set, name string, data []
 
 // build expands a parsed file with its overrides, and fills s from the result.
 func (s *Scenario) build(written *document.Value, overrides []short.Override) document.Problems {
-	problems := s.expand(written, overrides, short.Slowest{})
+	problems := s.expand(written, overrides, short.Expansion{})
 	return append(problems, s.interpret(s.document)...)
 }
 
 // With returns a copy of the scenario with further overrides.
 func (s *Scenario) With(sets ...string) (*Scenario, error) {
-	return s.catalog.readAs(s.inSweep, s.files.Clone(), s.Name+".yaml", []byte(s.source), slices.Concat(s.set, sets))
+	return s.catalog.resolve(s.input(), slices.Concat(s.set, sets))
+}
+
+// input returns what the scenario was resolved from, without its overrides.
+func (s *Scenario) input() *Input {
+	return &Input{Root: s.written, file: s.Name + ".yaml", text: s.source, files: s.files, inSweep: s.inSweep}
 }
 
 // Anew returns the scenario as its file defines it, with only the given overrides.
@@ -89,12 +94,12 @@ func (s *Scenario) Anew(sets ...string) (*Scenario, error) {
 		return s, nil
 	}
 	if s.example != nil {
-		return s.catalog.openExample(s.example, sets)
+		return s.catalog.readExample(s.example, sets)
 	}
-	if s.starter != "" {
-		return s.catalog.readStarter(s.Name, s.starter, sets)
+	if s.starter != nil {
+		return s.catalog.readStarter(s.starter, sets)
 	}
-	return s.catalog.readAs(s.inSweep, s.files.Clone(), s.Name+".yaml", []byte(s.source), sets)
+	return s.catalog.resolve(s.input(), sets)
 }
 
 // interpret fills s from a document and validates it. Before suggesting a replacement for an unknown key, it tries the
@@ -199,9 +204,9 @@ func (s *Scenario) grafted(all []short.Override, added []string, isPoint bool) (
 	at.replacesExample = s.replacesExample
 	at.plain = spelling{s.plain.source, slices.Concat(s.plain.set, added)}
 	at.inSweep = s.inSweep || isPoint
-	var known short.Slowest
+	known := short.Expansion{Factors: s.expansion.Factors}
 	if isPoint && len(s.Vary) > 0 && s.slowest != nil {
-		known = s.slowest()
+		known.Slowest = s.slowest()
 	}
 	// What a short form stands for can depend on the new values, so it is expanded again.
 	problems := at.expand(cmp.Or(s.written, s.document), all, known)

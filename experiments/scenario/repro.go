@@ -3,7 +3,6 @@ package scenario
 import (
 	"fmt"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"sync"
 
@@ -15,9 +14,9 @@ import (
 	"lightcone/sim/trace"
 )
 
-// MaxReproSize is the maximum size of a repro file in bytes. The file holds a scenario, its data files and periodic
-// samples of the run's digest.
-const MaxReproSize = 2*document.MaxSize + 2*MaxFiles
+// MaxReproSize is the maximum size of a repro file in bytes. The file holds a scenario, its resolved settings, its data
+// files and periodic samples of the run's digest.
+const MaxReproSize = 8*document.MaxSize + 2*MaxFiles
 
 // ReproFormat is the value of a repro's format field.
 const ReproFormat = "lightcone repro 1"
@@ -32,6 +31,7 @@ type Repro struct {
 	Files    []Attachment `yaml:"files" json:"files,omitempty" jsonschema_description:"data files that the scenario reads"`
 	Code     []Code       `yaml:"code" json:"code,omitempty" jsonschema_description:"the programs that ran"`
 	Set      []string     `yaml:"set" json:"set" jsonschema_description:"overrides of the scenario, key=value"`
+	Resolved *Resolved    `yaml:"resolved" json:"resolved,omitempty" jsonschema_description:"the settings that the run is repeated from"`
 	Seed     uint64       `yaml:"seed" json:"seed" jsonschema:"required,minimum=0" jsonschema_description:"the seed"`
 	Drop     []string     `yaml:"drop" json:"drop" jsonschema_description:"additional messages that the network drops, such as n0->n1#3"`
 	Without  []string     `yaml:"without" json:"without" jsonschema_description:"planned faults that are skipped, such as 1.5s crash n2"`
@@ -53,10 +53,11 @@ func (o *Outcome) Repro() *Repro {
 	p := o.Plan
 	r := &Repro{
 		catalog: p.Scenario.catalog,
-		Format:  ReproFormat, Version: Version, Scenario: p.Scenario.Name, Source: p.Scenario.Source(), Files: p.Scenario.Files(), Set: append(p.Scenario.SavedSet(), p.Scenario.expansion.Measured...),
+		Format:  ReproFormat, Version: Version, Scenario: p.Scenario.Name, Source: p.Scenario.Source(), Files: p.Scenario.Files(), Set: p.Scenario.SavedSet(),
 		Seed: p.Seed, Drop: []string{}, Without: append([]string{}, p.without...), Digest: Hex(o.Result.Digest),
 		Records: o.Trail.Records, Every: o.Trail.Every, Trail: o.Trail.Text(), Edits: p.edits.saved(),
 	}
+	r.Resolved = p.Scenario.Resolved(r.Set)
 	r.Code, _ = p.Scenario.Code() // the programs have run, so they have been built
 	if program := r.catalog.Program(); program != Lightcone {
 		r.Command = program
@@ -75,52 +76,7 @@ func (o *Outcome) Repro() *Repro {
 }
 
 // SavedSet returns the scenario's overrides as a repro stores them, with paths that also hold in another clone.
-// For a point of a sweep, they include the defaults that other points have decided, since a repro is a single run.
-func (s *Scenario) SavedSet() []string {
-	sets := s.Set()
-	if s.inSweep && s.readsBack(sets) != nil {
-		sets = slices.Clone(sets)
-		for _, o := range s.expansion.OfSweep {
-			sets = append(sets, o.Path+"="+o.Value.Typable())
-		}
-	}
-	return overridden(sets, s.located...)
-}
-
-// readsBack returns an error unless the scenario's source and some overrides give its settings, when read as a saved run.
-func (s *Scenario) readsBack(sets []string) error {
-	files := s.files.Clone()
-	files.Saved = true
-	again, err := s.catalog.read(files, s.Name+".yaml", []byte(s.Source()), sets)
-	if err != nil {
-		return err
-	}
-	for _, k := range slices.Concat(s.document.Keys, again.document.Keys) {
-		want, got := s.document.Get(k.Name), again.document.Get(k.Name)
-		isSame := want == got || want != nil && got != nil && reflect.DeepEqual(want.Plain(), got.Plain())
-		if !isSame && !slices.Contains(document.Sections(), k.Name) {
-			return fmt.Errorf("its key %s differs", k.Name)
-		}
-	}
-	return nil
-}
-
-// reproFile returns the run's repro.json, after checking that it can be read and gives the settings of the run.
-func (o *Outcome) reproFile() (result.File, error) {
-	s := o.Plan.Scenario
-	file := result.File{Name: "repro.json", Data: o.Repro().JSON()}
-	r, err := s.catalog.ReadRepro(file.Name, file.Data)
-	// A scenario that was built in code has no text, and a repro names programs by other paths on purpose.
-	_, isCompiled := s.system.(Compiled)
-	_, isExternal := s.system.(External)
-	if err == nil && s.written != nil && !isCompiled && !isExternal {
-		err = s.readsBack(r.Set)
-	}
-	if err != nil {
-		return file, fmt.Errorf("experiments: the repro of seed %d would not repeat the run, which is a bug in lightcone: %w", o.Plan.Seed, err)
-	}
-	return file, nil
-}
+func (s *Scenario) SavedSet() []string { return overridden(s.Set(), s.located...) }
 
 // JSON returns the contents of the repro file.
 func (r *Repro) JSON() []byte { return result.Indented(r) }
@@ -142,7 +98,11 @@ func (c *Catalog) ReadRepro(name string, data []byte) (*Repro, error) {
 	if len(problems) > 0 {
 		return nil, problems.Sorted()
 	}
+	isResolved := r.Resolved.isOf(r.Source, r.Set)
 	r.Set = origin.WithDefaults(r.Version, r.Source, r.Set)
+	if isResolved { // the added key only says which defaults the settings have
+		r.Resolved.Of = hashOfInput(r.Source, r.Set)
+	}
 	if r.Hunt != nil {
 		r.Hunt.Set = origin.WithDefaults(r.Version, r.Source, r.Hunt.Set)
 	}
@@ -172,11 +132,16 @@ func (r *Repro) trail() trace.Trail {
 	return trace.Trail{Every: r.Every, Records: r.Records, Steps: steps}
 }
 
-// Plan returns the run that the repro describes.
-func (r *Repro) Plan() (*Plan, error) {
+// Settings returns the scenario of the repro's run.
+func (r *Repro) Settings() (*Scenario, error) {
 	files := attached(r.Files)
 	files.Near = r.dir
-	s, err := r.catalog.read(files, r.Scenario+".yaml", []byte(r.Source), r.Set)
+	return r.catalog.readResolved(r.Scenario, r.Source, files, r.Set, r.Resolved)
+}
+
+// Plan returns the run that the repro describes.
+func (r *Repro) Plan() (*Plan, error) {
+	s, err := r.Settings()
 	if err == nil {
 		s, err = s.AsSaved(r.Code)
 	}
@@ -211,7 +176,7 @@ func (r *Repro) Study() Study {
 	if !ok || !document.SameSettings(builtIn.Scenario(), []byte(r.Source)) {
 		builtIn = nil
 	}
-	s, err := r.catalog.ReadSaved(r.Scenario, r.Source, r.Files, r.Set)
+	s, err := r.Settings()
 	if err != nil { // Plan reports the error
 		return nil
 	}

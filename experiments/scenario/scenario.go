@@ -70,8 +70,8 @@ type Scenario struct {
 	plain    spelling        // source and set in canonical spelling
 	document *document.Value // the parsed file, with positions; its overrides are applied and its short forms expanded
 
-	starter         string // the text of the starter that the scenario was opened as, with its usual duration; otherwise ""
-	example         Study  // the staged example that the name stands for, even if the starter has replaced it; or nil
+	starter         *Input // the starter that the scenario was opened as, with its usual duration; otherwise nil
+	example         *Input // the staged example that the name stands for, even if the starter has replaced it; or nil
 	replacesExample bool
 
 	expansion short.Expansion
@@ -333,6 +333,9 @@ func (s *Scenario) Source() string { return s.plain.source }
 
 // Document returns the parsed scenario with its overrides applied and its short forms expanded. Every value has its position.
 func (s *Scenario) Document() *document.Value { return s.document }
+
+// Written returns the parsed source, which the caller must not change.
+func (s *Scenario) Written() *document.Value { return s.written }
 
 // Set returns the overrides that apply to the source, as key=value.
 func (s *Scenario) Set() []string { return s.plain.set }

@@ -63,8 +63,11 @@ func (c *Catalog) StartersFirst() *Catalog {
 	return &own
 }
 
-// openStarter reads the starter of a protocol.
-func (c *Catalog) openStarter(p declare.Protocol, sets []string) (*Scenario, error) {
+// IsStarter reports whether the scenario was opened as the starter of its protocol, perhaps with overrides.
+func (s *Scenario) IsStarter() bool { return s.starter != nil }
+
+// starterInput returns the starter of a protocol.
+func (c *Catalog) starterInput(p declare.Protocol) (*Input, error) {
 	text, err := c.Starter(p.Name)
 	if err != nil {
 		return nil, err
@@ -72,17 +75,18 @@ func (c *Catalog) openStarter(p declare.Protocol, sets []string) (*Scenario, err
 	if p.Starter.Needs != "" {
 		return nil, fmt.Errorf("experiments: %s needs %s. Put its path into a file such as this, and run that file:\n\n%s", p.Name, p.Starter.Needs, text)
 	}
-	return c.readStarter(p.Name, text, sets)
+	in := newInput(p.Name+".yaml", []byte(text), &datafile.Set{Dir: folderOf(".")})
+	in.kind = starterInput
+	return in, nil
 }
 
-// readStarter reads the text of a starter. Nobody has chosen its duration or its faults, so they follow the overrides.
-func (c *Catalog) readStarter(name, starter string, sets []string) (*Scenario, error) {
-	file := name + ".yaml"
-	edits := c.fittingEdits(file, starter, sets)
-	s, err := c.readEdited(file, starter, edits, sets)
-	if refusesOwnDelays(err, file) && setsAny(sets, "params") {
+// readStarter resolves a starter. Nobody has chosen its duration or its faults, so they follow the overrides.
+func (c *Catalog) readStarter(starter *Input, sets []string) (*Scenario, error) {
+	edits := c.fittingEdits(starter, sets)
+	s, err := c.readEdited(starter, edits, sets)
+	if refusesOwnDelays(err, starter.file) && setsAny(sets, "params") {
 		// A given execution fixes every delay, and ends by itself.
-		s, err = c.readEdited(file, starter, append(edits, "network=null", "duration=null"), sets)
+		s, err = c.readEdited(starter, append(edits, "network=null", "duration=null"), sets)
 	}
 	if err != nil {
 		return nil, err
@@ -91,15 +95,16 @@ func (c *Catalog) readStarter(name, starter string, sets []string) (*Scenario, e
 	return s, nil
 }
 
-// readEdited writes edits into a text, and reads the result with the overrides in sets.
-func (c *Catalog) readEdited(file, text string, edits, sets []string) (s *Scenario, err error) {
-	if edits != nil {
-		text, err = c.Rewritten(nil, file, text, edits, false)
-		if err != nil {
-			return nil, err
-		}
+// readEdited writes edits into the text of an input, and resolves the result with the overrides in sets.
+func (c *Catalog) readEdited(in *Input, edits, sets []string) (*Scenario, error) {
+	if edits == nil {
+		return c.resolve(in, sets)
 	}
-	return c.ReadIn(folderOf("."), file, []byte(text), sets...)
+	text, err := c.Rewritten(nil, in.file, in.text, edits, false)
+	if err != nil {
+		return nil, err
+	}
+	return c.read(in.files, in.file, []byte(text), sets)
 }
 
 // refusesOwnDelays reports whether an error is about the latency in a file, and not about one in an override.
@@ -109,12 +114,11 @@ func refusesOwnDelays(err error, file string) bool {
 }
 
 // longerDuration returns the duration that a starter needs for a failover, or 0 if its own is enough or is overridden.
-func (c *Catalog) longerDuration(file, starter string, sets []string) time.Duration {
-	// Reading the starter reports any problems.
-	root, _ := document.Parse(file, []byte(starter))
+func (c *Catalog) longerDuration(starter *Input, sets []string) time.Duration {
+	// Resolving the starter reports any problems.
 	overrides, _ := parseOverrides(append([]string{"duration=null"}, sets...))
-	s := &Scenario{files: &datafile.Set{Dir: folderOf(".")}, catalog: c.or(), inSweep: true} // only flags give a starter factors
-	s.expand(root, overrides, short.Slowest{})
+	s := &Scenario{files: starter.files.Clone(), catalog: c.or(), inSweep: true} // only flags give a starter factors
+	s.expand(starter.Root, overrides, short.Expansion{})
 	return s.expansion.LongerDuration
 }
 

@@ -30,26 +30,24 @@ func withoutHarm(sets []string) []string {
 	return slices.DeleteFunc(slices.Clone(sets), func(set string) bool { return setsAny([]string{set}, "faults", "failures", "params.bug") })
 }
 
-// openExample reads the built-in example that has the name of a protocol. It stages one execution, so overrides that would
+// readExample resolves the built-in example that has the name of a protocol. It stages one execution, so overrides that would
 // spoil that get the protocol's starter instead.
-func (c *Catalog) openExample(example Study, sets []string) (s *Scenario, err error) {
-	name := example.Name()
-	p, _ := c.protocol(name)
-	s, err = c.read(filesOf(example), name+".yaml", example.Scenario(), sets)
+func (c *Catalog) readExample(example *Input, sets []string) (*Scenario, error) {
+	s, err := c.resolve(example, sets)
 	refusesFault := err != nil && slices.ContainsFunc(sets, func(set string) bool { return strings.HasPrefix(set, "faults[]=") })
 	if refusesFault || c.spoils(example, sets) {
-		s, err = c.openStarter(p, sets)
+		s, _, err = c.StartersFirst().Open(example.study.Name(), sets...)
 	}
 	if err != nil {
 		return nil, err
 	}
 	s.example = example
-	s.replacesExample = s.starter != ""
+	s.replacesExample = s.starter != nil
 	return s, nil
 }
 
 // spoils reports whether overrides add a fault without a time to an example, or give it a network or a size that it cannot take.
-func (c *Catalog) spoils(example Study, sets []string) bool {
+func (c *Catalog) spoils(example *Input, sets []string) bool {
 	overrides, _ := parseOverrides(sets) // reading reports any problems
 	if slices.ContainsFunc(overrides, func(o short.Override) bool { return short.HasUntimedFault(o.Value) }) {
 		return true
@@ -57,7 +55,7 @@ func (c *Catalog) spoils(example Study, sets []string) bool {
 	if !setsAny(sets, stageKeys...) {
 		return false
 	}
-	s, err := c.read(filesOf(example), example.Name()+".yaml", example.Scenario(), withoutHarm(sets))
+	s, err := c.resolve(example, withoutHarm(sets))
 	if err != nil {
 		return true
 	}
@@ -73,15 +71,18 @@ func (c *Catalog) spoils(example Study, sets []string) bool {
 }
 
 // fittingEdits returns the changes that the text of a starter needs for the overrides.
-func (c *Catalog) fittingEdits(file, starter string, sets []string) (edits []string) {
-	if duration := c.longerDuration(file, starter, sets); duration > 0 {
+func (c *Catalog) fittingEdits(starter *Input, sets []string) (edits []string) {
+	if duration := c.longerDuration(starter, sets); duration > 0 {
 		return []string{"duration=" + amount.Short(duration)}
 	}
 	if !setsAny(sets, stageKeys...) && !setsAny(sets, "faults") {
 		return nil
 	}
-	plain, err := c.ReadIn(folderOf("."), file, []byte(starter))
-	if err != nil || plain.system != nil || plain.Declaration().Serves { // clients never finish
+	if p, ok := c.handlersOf(starter.Root); !ok || p.Serves { // clients never finish
+		return nil
+	}
+	plain, err := c.resolve(starter, nil)
+	if err != nil {
 		return nil
 	}
 	calm, err := plain.With(append(withoutHarm(sets), "faults=null")...)

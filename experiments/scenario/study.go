@@ -1,19 +1,13 @@
 package scenario
 
 import (
-	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
-	"io/fs"
 	"math"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"lightcone/experiments/result"
-	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/internal/input/document"
 	"lightcone/internal/studies/accepted"
 	"lightcone/sim"
@@ -123,62 +117,6 @@ func Refuse(s *Scenario, why string, paths ...string) (errs []error) {
 	return errs
 }
 
-// Declared is the name of the scenario file in a folder.
-const Declared = "scenario.yaml"
-
-// Open reads a scenario by the path of a file or of a folder with a scenario.yaml, or else by the name of a built-in study.
-// Failing those, it reads the starter of the protocol with that name. The starter also replaces a built-in example
-// of the same name, if the overrides would spoil the execution that the example stages.
-// The Study is the one that the key study names. Without that key, it is nil unless the scenario is built in.
-func (c *Catalog) Open(arg string, sets ...string) (*Scenario, Study, error) {
-	study, isStudy := c.Study(arg)
-	if p, ok := c.protocol(arg); ok && (c.or().startersFirst || !isStudy && !isOnDisk(arg)) {
-		s, err := c.openStarter(p, sets)
-		if err != nil {
-			return nil, nil, err
-		}
-		study, err = s.study(nil)
-		return s, study, err
-	}
-	if _, isProtocol := c.protocol(arg); isProtocol && c.isUnlisted(arg) && !isOnDisk(arg) {
-		s, err := c.openExample(study, sets)
-		if err != nil {
-			return nil, study, err
-		}
-		study, err = s.study(study)
-		return s, study, err
-	}
-	if isStudy && !isOnDisk(arg) {
-		s, err := c.read(filesOf(study), arg+".yaml", study.Scenario(), sets)
-		if err != nil {
-			return nil, study, err
-		}
-		study, err = s.study(study)
-		return s, study, err
-	}
-	if info, err := os.Stat(arg); err == nil && info.IsDir() {
-		return c.openIn(arg, sets)
-	}
-	data, err := document.ReadFile(arg, document.MaxSize)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil, c.unknownScenario(arg)
-	}
-	if err != nil {
-		return nil, nil, err
-	}
-	if bytes.HasPrefix(bytes.TrimLeft(data, "{ \t\r\n"), []byte(`"format": "lightcone `)) {
-		return nil, nil, fmt.Errorf("experiments: %s is a repro, want a scenario; use the replay command to run a repro", arg)
-	}
-	s, err := c.ReadIn(folderOf(filepath.Dir(arg)), arg, data, sets...)
-	if err != nil {
-		return nil, nil, err
-	}
-	study, err = s.study(nil)
-	return s, study, err
-}
-
-func folderOf(path string) folder { return folder{os.DirFS(path).(fs.StatFS), path} }
-
 // study returns the study that the scenario names. Otherwise it returns builtIn, the study that the scenario came from,
 // unless an override removed the key. Reading a scenario does not check the key, since the web page has no studies.
 func (s *Scenario) study(builtIn Study) (Study, error) {
@@ -197,42 +135,3 @@ func (s *Scenario) study(builtIn Study) (Study, error) {
 }
 
 func setsStudy(override string) bool { return strings.HasPrefix(override, "study=") }
-
-func (c *Catalog) isUnlisted(name string) bool {
-	return slices.ContainsFunc(c.or().unlisted, func(s Study) bool { return s.Name() == name })
-}
-
-// isOnDisk reports whether a name is that of a file that may be a scenario, or of a folder with one.
-func isOnDisk(name string) bool {
-	info, err := os.Stat(name)
-	if err == nil && info.IsDir() {
-		_, err = os.Stat(filepath.Join(name, Declared))
-		return err == nil
-	}
-	// A user's command is often named after its protocol, and is far too large for a scenario.
-	return err == nil && info.Size() <= document.MaxSize
-}
-
-// openIn reads the scenario in a folder. A scenario without a name gets the folder's.
-func (c *Catalog) openIn(folder string, sets []string) (*Scenario, Study, error) {
-	file := filepath.Join(folder, Declared)
-	if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
-		return nil, nil, fmt.Errorf("experiments: %s is a directory, want a file, or a %s in it", folder, Declared)
-	}
-	s, study, err := c.Open(file, sets...)
-	if err != nil {
-		return nil, nil, err
-	}
-	if whole, err := filepath.Abs(folder); err == nil && s.document.Get("name") == nil {
-		s.Name = NameOf(whole)
-	}
-	return s, study, nil
-}
-
-// filesOf returns the data files of a study.
-func filesOf(s Study) *datafile.Set {
-	if a, ok := s.(Attached); ok {
-		return &datafile.Set{Dir: a.Files()}
-	}
-	return &datafile.Set{}
-}

@@ -17,7 +17,7 @@ import (
 // only for the first.
 func (s *Sweep) points() document.Problems {
 	g := gathering{index: map[document.Problem]int{}}
-	check := func(i int) document.Problems { return s.point(s.Point(i)) }
+	check := func(i int) document.Problems { return s.point(i) }
 	for problems := range pool.InOrder(0, pool.UpTo(s.Scenario.Vary.Size()), check) {
 		g.add(problems)
 	}
@@ -28,7 +28,7 @@ func (s *Sweep) points() document.Problems {
 func (s *Sweep) levels() document.Problems {
 	g := gathering{index: map[document.Problem]int{}}
 	for _, point := range s.levelPoints() {
-		g.add(s.point(s.Point(point)))
+		g.add(s.point(point))
 	}
 	return g.all()
 }
@@ -46,8 +46,9 @@ func (s *Sweep) levelPoints() []int {
 }
 
 // point returns the problems with the scenario and the expectations at one point.
-func (s *Sweep) point(p grid.Point) document.Problems {
-	at, err := s.Scenario.At(p)
+func (s *Sweep) point(index int) document.Problems {
+	p := s.Point(index)
+	at, err := s.cache.get(s, index)
 	if problems, ok := err.(document.Problems); ok {
 		return problems
 	}

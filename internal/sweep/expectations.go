@@ -21,8 +21,7 @@ import (
 func (w *Swept) checkExpectations() error {
 	s := w.Sweep
 	for i := range w.Table.Points {
-		p := s.Point(i)
-		expected, err := s.expected(p)
+		expected, err := s.expected(i)
 		if err != nil {
 			return err
 		}
@@ -89,8 +88,9 @@ func (w *Swept) fits(e grid.Expectation) bool {
 func (w *Swept) chanceOfEach() float64 { return grid.FalseAlarm / float64(len(w.Expectations)) }
 
 // expected returns the expectations at a point, for the metrics that are kept.
-func (s *Sweep) expected(p grid.Point) (list []grid.Expectation, err error) {
-	at, err := s.Scenario.At(p)
+func (s *Sweep) expected(point int) (list []grid.Expectation, err error) {
+	p := s.Point(point)
+	at, err := s.cache.get(s, point)
 	if err != nil {
 		return nil, err
 	}

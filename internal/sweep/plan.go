@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/document"
 	"lightcone/internal/release"
+	"lightcone/internal/release/origin"
 )
 
 // MaxPlanSize is the maximum size of a plan file, in bytes.
@@ -66,8 +67,6 @@ func ReadPlan(c *scenario.Catalog, name string, data []byte) (*Sweep, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	s.programs.fromPlan = true
-	s.programs.planned = p.Code
 	if key := s.Key(); key != p.Key {
 		return nil, fmt.Errorf("experiments: %s has key %s, want %s: the file was edited, or written by another program", name, p.Key, key)
 	}
@@ -89,16 +88,24 @@ func isPlan(name string, root *document.Value) error {
 	return nil
 }
 
-// sweep returns the sweep that the plan describes.
+// sweep returns the sweep that the plan describes, with the defaults of its version. Unlike a repro, a plan does not list the
+// resolved settings, since it may have a million points.
 func (p *Plan) sweep(c *scenario.Catalog) (*Sweep, error) {
 	study, ok := c.Study(p.Study)
 	if p.Study != "" && !ok {
 		return nil, fmt.Errorf("experiments: study is %q, want %s", p.Study, c.OneStudy(p.Study))
 	}
-	s, err := c.ReadSaved(p.Scenario, p.Source, p.Files, p.Set)
+	s, err := c.ReadSaved(p.Scenario, p.Source, p.Files, origin.WithDefaults(p.Version, p.Source, p.Set))
 	if err != nil {
 		return nil, err
 	}
 	s.Name = p.Scenario
-	return Of(s, study)
+	w, err := Of(s, study)
+	if err != nil {
+		return nil, err
+	}
+	w.plannedSet = p.Set
+	w.programs.fromPlan = true
+	w.programs.planned = p.Code
+	return w, nil
 }

@@ -199,7 +199,10 @@ func (w *Swept) fail(point int, rec record) {
 		Set: append([]string{}, precedence.Sets(slices.Concat(s.Set(), w.Sweep.Point(point).Set))...), Seed: rec.Seed, Drop: []string{}, Without: []string{},
 		Property: rec.Failed, Digest: rec.Digest, Every: 1}
 	if at, err := w.Sweep.cache.get(w.Sweep, point); err == nil { // the point has run
-		r.Set = append([]string{}, at.SavedSet()...)
+		r.Set = at.SavedSet()
+		if rec.Revision == recordRevision { // an older record ran with other defaults
+			r.Resolved = at.Resolved(r.Set)
+		}
 	}
 	if t := rec.Trail; t != nil {
 		r.Records, r.Every, r.Trail = t.Records, t.Every, t.Steps

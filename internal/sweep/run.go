@@ -58,11 +58,15 @@ func (s *Sweep) inputs() []input {
 	for _, a := range s.dataFiles() {
 		files = append(files, a.Name+" "+shortHash(a.Text))
 	}
+	sets := s.Scenario.Set()
+	if s.programs.fromPlan && len(sets) > len(s.plannedSet) {
+		sets = append([]string(nil), s.plannedSet...)
+	}
 	all := []input{
 		{"version " + scenario.Version, []any{scenario.Keyed}},
 		{"scenario " + name, []any{study, s.Scenario.Name}},
 		{"its text " + shortHash(s.Scenario.Source()), []any{s.Scenario.Source()}},
-		{"settings " + orNone(strings.Join(s.Scenario.Set(), " ")), []any{s.Scenario.Set()}},
+		{"settings " + orNone(strings.Join(sets, " ")), []any{sets}},
 		{"files " + orNone(strings.Join(files, ", ")), []any{s.dataFiles()}},
 	}
 	for _, c := range s.code() {
@@ -122,7 +126,7 @@ func (s *Sweep) firstRun() ([]byte, error) {
 	if err := s.Build(); err != nil {
 		return nil, err
 	}
-	if _, err := s.expected(s.Point(0)); err != nil { // fail now, not after all runs
+	if _, err := s.expected(0); err != nil { // fail now, not after all runs
 		return nil, err
 	}
 	o, err := s.outcome(0, s.Seeds().First, true)

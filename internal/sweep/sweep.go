@@ -39,6 +39,8 @@ type Sweep struct {
 	options  Options
 	programs programs
 
+	plannedSet []string // the overrides as a plan lists them, without the version of its defaults
+
 	filesOnce sync.Once
 	files     []scenario.Attachment // see dataFiles
 }
@@ -185,7 +187,7 @@ func (c *scenarioCache) get(s *Sweep, point int) (*scenario.Scenario, error) {
 		c.order = append(c.order, point)
 	}
 	c.kept[point] = at
-	if len(c.order) > cachedScenarios {
+	if len(c.order) > cachedScenarios || len(c.order) > cachedWithFiles && at.Files() != nil {
 		delete(c.kept, c.order[0])
 		c.order = c.order[1:]
 	}
@@ -233,8 +235,11 @@ type Failure struct {
 	Repro  string // the name of its repro file
 }
 
-// cachedScenarios is the capacity of a scenarioCache.
-const cachedScenarios = 256
+// The capacity of a scenarioCache. A scenario with data files holds their parsed contents, which can be large.
+const (
+	cachedScenarios = 4096
+	cachedWithFiles = 256
+)
 
 // stuckPoint is a point with runs that do not recover.
 type stuckPoint struct {

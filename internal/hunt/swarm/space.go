@@ -37,6 +37,28 @@ const length = 1
 
 // New returns the space of a scenario. The error reports problems in the swarm section or in the protocol's features.
 func New(s *scenario.Scenario) (*Space, error) {
+	x, err := unchecked(s)
+	if err != nil {
+		return nil, err
+	}
+	x.pin()
+	return x, x.sift()
+}
+
+// AsWritten is like New followed by [Space.AsWritten], for a run that varies no setting. It saves validating every option.
+func AsWritten(s *scenario.Scenario) (Settings, error) {
+	x, err := unchecked(s)
+	if err != nil {
+		return Settings{}, err
+	}
+	for i := range x.choices {
+		x.choices[i].options = nil
+	}
+	return x.AsWritten(), nil
+}
+
+// unchecked returns a space that may have options which the scenario pins or rejects.
+func unchecked(s *scenario.Scenario) (*Space, error) {
 	in, err := s.Declaration().Build(s.Params, s.NodeCount())
 	if err != nil {
 		return nil, err
@@ -54,8 +76,7 @@ func New(s *scenario.Scenario) (*Space, error) {
 			}
 		}
 	}
-	x.pin()
-	return x, x.sift()
+	return x, nil
 }
 
 // pin removes the options that would change a key fixed by a --set override. It also removes built-in and protocol

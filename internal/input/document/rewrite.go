@@ -19,6 +19,19 @@ func Rewritten(name, text string, sets []string) (string, error) {
 		return "", problems.Sorted()
 	}
 	root.Prune()
+	return replaced(name, old, root), nil
+}
+
+// Replaced is like [Rewritten], but takes the new document in place of the overrides.
+func Replaced(name, text string, root *Value) (string, error) {
+	old, problems := Parse(name, []byte(text))
+	if old == nil || len(problems) > 0 {
+		return "", problems.Sorted()
+	}
+	return replaced(name, old, root), nil
+}
+
+func replaced(name string, old, root *Value) string {
 	head, typed := typedKeys(old)
 	kept, anew := head, ""
 	for _, k := range root.Keys {
@@ -31,9 +44,9 @@ func Rewritten(name, text string, sets []string) (string, error) {
 		}
 	}
 	if again, problems := Parse(name, []byte(kept)); len(problems) == 0 && again.Flow() == root.Flow() {
-		return kept, nil
+		return kept
 	}
-	return anew, nil // the text was JSON, or one key referred to another
+	return anew // the text was JSON, or one key referred to another
 }
 
 // typedKeys splits the text of a mapping into the lines before its first key and the lines of each key.

@@ -66,9 +66,8 @@ func ReadResults(dir string) (*Results, error) {
 	if m.Rewritten { // a further fault would otherwise count twice
 		r.Set = nil
 	}
-	source := sweep.StudyFile
 	if m.Format == result.ManifestFormat {
-		r.Seeds, source = fmt.Sprint(m.Seed), "scenario.yaml"
+		r.Seeds = fmt.Sprint(m.Seed)
 		data, err := os.ReadFile(filepath.Join(dir, "summary.json"))
 		if err == nil {
 			err = json.Unmarshal(data, &r.Run)
@@ -93,11 +92,9 @@ func ReadResults(dir string) (*Results, error) {
 			return nil, err
 		}
 	}
-	data, err := os.ReadFile(filepath.Join(dir, source))
-	if err != nil {
+	if r.Source, err = readSource(dir, r.Run != nil); err != nil {
 		return nil, fmt.Errorf("experiments: the saved scenario cannot be read: %w", err)
 	}
-	r.Source = string(data)
 	return r, nil
 }
 
@@ -149,7 +146,7 @@ func noResults(dir string) error {
 }
 
 // needed lists the files from which results are read.
-var needed = []string{"scenario.yaml", sweep.StudyFile, "summary.json", "runs.csv", runs.HistogramsFile}
+var needed = []string{"repro.json", sweep.StudyFile, "summary.json", "runs.csv", runs.HistogramsFile}
 
 // intact reports every needed file that does not match its manifest entry.
 func intact(dir string, files []result.ManifestFile) error {
@@ -187,4 +184,18 @@ func hashFile(name string) (size int64, sum string, err error) {
 	h := sha256.New()
 	size, err = io.Copy(h, f)
 	return size, hex.EncodeToString(h.Sum(nil)), err
+}
+
+// readSource returns the scenario to which the overrides of some results apply. The scenario.yaml of a run already has them.
+func readSource(dir string, isRun bool) (string, error) {
+	if !isRun {
+		data, err := os.ReadFile(filepath.Join(dir, sweep.StudyFile))
+		return string(data), err
+	}
+	var repro struct{ Source string }
+	data, err := os.ReadFile(filepath.Join(dir, "repro.json"))
+	if err == nil {
+		err = json.Unmarshal(data, &repro)
+	}
+	return repro.Source, err
 }

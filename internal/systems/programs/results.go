@@ -122,7 +122,8 @@ func (r *run) Close(o *scenario.Outcome) error {
 	if keepsFiles(r.how) {
 		o.Files = append(o.Files, result.File{Name: TimelineFile, Data: r.result.Timeline.Text()})
 		o.Picture.Logs = r.result.Timeline.ForDiagram()
-		a.Source = r.portable(r.plan.Scenario.Source())
+		text, _ := r.plan.TextOfRun() // saving the files reports the error
+		a.Source = r.portable(text)
 	}
 	o.Picture.Mapping = trace.Compressed // programs are idle most of the time
 	a.Choices = r.result.Choices.Ranges()

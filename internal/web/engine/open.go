@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"path"
-	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -89,29 +88,31 @@ func (e Engine) openRepro(f File) (*Opened, error) {
 	if r.Edits != nil || len(r.Without) > 0 {
 		changes = &Changes{r.Edits, r.Without}
 	}
-	for _, m := range r.Drop {
-		r.Set = append(r.Set, fmt.Sprintf("network.drop[]=%q", m))
-	}
-	if len(r.Set) > 0 { // overrides survive later edits if they are written into the text
+	if len(r.Set) > 0 || r.Resolved != nil { // overrides survive later edits if they are written into the text
 		r.Source, err = e.sourceOfRun(r)
+	}
+	for _, m := range r.Drop {
+		if err == nil {
+			r.Source, err = e.Catalog.Rewritten(folderOf(r.Files), r.Scenario+".yaml", r.Source, []string{fmt.Sprintf("network.drop[]=%q", m)}, false)
+		}
 	}
 	return &Opened{Question{Name: r.Scenario, Source: r.Source, Files: r.Files, Seed: r.Seed, Changes: changes}, r.Version, r.Digest}, err
 }
 
-// sourceOfRun returns the source of a repro with its overrides written in. It leaves out a sweep whose defaults would give
+// sourceOfRun returns the source of a repro with its overrides written in. The short forms stay, unless they would now give
 // another run.
 func (e Engine) sourceOfRun(r *scenario.Repro) (string, error) {
-	rewritten := func(source string, sets ...string) (string, error) {
-		return e.Catalog.Rewritten(folderOf(r.Files), r.Scenario+".yaml", source, sets, false)
-	}
-	text, err := rewritten(r.Source, r.Set...)
-	saved, _ := e.Catalog.ReadSaved(r.Scenario, r.Source, r.Files, r.Set) // the run reports any problem
-	if err != nil || saved == nil || len(saved.Vary) == 0 {
+	text, err := e.Catalog.Rewritten(folderOf(r.Files), r.Scenario+".yaml", r.Source, r.Set, false)
+	saved, _ := r.Settings() // the run reports any problem
+	if err != nil || saved == nil {
 		return text, err
 	}
 	again, err := e.Catalog.ReadSaved(r.Scenario, text, r.Files, nil)
-	if err == nil && reflect.DeepEqual(again.Document().Plain(), saved.Document().Plain()) {
+	if err == nil && scenario.HaveSameSettings(again, saved) {
 		return text, nil
 	}
-	return rewritten(r.Source, append(slices.Clip(r.Set), "vary=null")...)
+	if text, err = saved.ResolvedText(); err != nil {
+		return "", err
+	}
+	return document.Rewritten(r.Scenario+".yaml", text, []string{"vary=null"})
 }

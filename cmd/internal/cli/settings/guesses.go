@@ -16,7 +16,6 @@ import (
 	"lightcone/cmd/internal/scenarios/aliases"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
 	"lightcone/internal/setup/precedence"
 )
 
@@ -194,74 +193,68 @@ func (c *command) pathsOf(word string, args []string) (paths []string) {
 	case len(args) == 0:
 		args = []string{cli.ScenarioArg(args)}
 	}
-	if isAlias(catalog, word, args) && isTakenByProtocol(catalog, word, args) {
+	var files []*document.Value
+	for _, arg := range args {
+		in, err := catalog.Input(arg)
+		if err != nil || in.Root == nil { // the command reports that
+			return nil
+		}
+		files = append(files, in.Root)
+	}
+	if isAlias(word, files) && isTakenByProtocol(catalog, word, files) {
 		return []string{word}
 	}
-	if isAlias(catalog, word, args) {
+	if isAlias(word, files) {
 		return []string{"params." + word}
 	}
-	if !plainWord.MatchString(word) {
+	if !plainWord.MatchString(word) || catalog.HasKey(word) {
 		return nil
 	}
-	for _, arg := range args {
-		s, _, err := catalog.Open(arg)
-		if err != nil || !isUnknownKey(s, word) {
+	for _, file := range files {
+		if hasFactor(file, word) {
 			return nil
 		}
 		if key := keyOfFlag(word); key != "" {
 			return []string{key}
 		}
-		for _, path := range catalog.KeysLike(word, s.Protocol) {
+		protocol := catalog.ProtocolOf(file)
+		for _, path := range catalog.KeysLike(word, protocol.Name) {
 			isExact := strings.HasSuffix(path, "."+strings.ToLower(word))
 			section, _, _ := strings.Cut(path, ".")
-			applies := s.Document().Get(section) != nil || slices.Contains([]string{"params", "network", "clocks", "disk"}, section)
 			isDeeper := len(paths) > 0 && strings.Count(path, ".") > strings.Count(paths[0], ".")
-			if isExact && applies && !isDeeper && !slices.Contains(paths, path) {
+			if isExact && hasSection(file, section) && !isDeeper && !slices.Contains(paths, path) {
 				paths = append(paths, path)
 			}
 		}
 		// A protocol with timers has a timeout of its own, whatever it calls that.
-		if slices.Equal(paths, []string{"clients.timeout"}) && len(s.Declaration().Starter.Timers) > 0 {
+		if slices.Equal(paths, []string{"clients.timeout"}) && len(protocol.Starter.Timers) > 0 {
 			return nil
 		}
 	}
 	return paths
 }
 
-// isAlias reports whether a word is an alias of a setting in one of the scenarios, and not the name of a factor.
-func isAlias(catalog *scenario.Catalog, word string, scenarios []string) bool {
-	section, _, _ := strings.Cut(word, ".")
-	if strings.Contains(word, "[") || slices.Contains([]string{"params", "network", "clients", "services", "programs"}, section) {
-		return false // most overrides end here, which saves reading the scenario for each
-	}
-	return slices.ContainsFunc(scenarios, func(arg string) bool {
-		s, _, err := catalog.Open(arg)
-		return err == nil && aliases.HasSetting(s, word) && !hasFactor(s, word)
-	})
+// hasSection reports whether a scenario's file has a section, or does by default.
+func hasSection(file *document.Value, section string) bool {
+	comesWithSites := section == "clients" && file.Get("sites") != nil
+	return file.Get(section) != nil || comesWithSites || slices.Contains([]string{"params", "network", "clocks", "disk"}, section)
+}
+
+// isAlias reports whether a word is an alias of a setting in one of the files, and not the name of a factor.
+func isAlias(word string, files []*document.Value) bool {
+	return slices.ContainsFunc(files, func(file *document.Value) bool { return aliases.HasSetting(file, word) && !hasFactor(file, word) })
 }
 
 // isTakenByProtocol reports whether an alias has another meaning under params, as Kafka's acks does.
-func isTakenByProtocol(catalog *scenario.Catalog, word string, scenarios []string) bool {
-	return slices.ContainsFunc(scenarios, func(arg string) bool {
-		s, _, err := catalog.Open(arg)
-		return err == nil && aliases.IsTranslated(s, word) && slices.Contains(catalog.KeysLike(word, s.Protocol), "params."+word)
+func isTakenByProtocol(catalog *scenario.Catalog, word string, files []*document.Value) bool {
+	return slices.ContainsFunc(files, func(file *document.Value) bool {
+		return aliases.IsTranslated(file, word) && slices.Contains(catalog.KeysLike(word, catalog.ProtocolOf(file).Name), "params."+word)
 	})
 }
 
-func hasFactor(s *scenario.Scenario, name string) bool {
-	return slices.ContainsFunc(s.Vary, func(f grid.Variable) bool { return f.Name == name })
-}
-
-// isUnknownKey reports whether a word is neither a top-level key of a scenario nor the name of one of its factors.
-func isUnknownKey(s *scenario.Scenario, word string) bool {
-	if hasFactor(s, word) {
-		return false
-	}
-	_, err := s.With(word + "=1")
-	var problems document.Problems
-	return errors.As(err, &problems) && slices.ContainsFunc(problems, func(p document.Problem) bool {
-		return p.UnknownKey == word
-	})
+func hasFactor(file *document.Value, name string) bool {
+	vary := file.Get("vary")
+	return vary != nil && vary.Key(name) != nil
 }
 
 var plainCount = regexp.MustCompile(`(^|,)\d+\b`)
@@ -272,12 +265,11 @@ func (c *command) spellReplicas(cmd *cobra.Command, args []string) {
 		return
 	}
 	countsReplicas := func() bool {
-		s, _, err := c.Catalog.Open(cli.ScenarioArg(args))
-		if err != nil || c.Protocol != "" {
+		in, err := c.Catalog.Input(cli.ScenarioArg(args))
+		if err != nil || in.Root == nil || c.Protocol != "" {
 			return false
 		}
-		written, _ := document.Parse("", []byte(s.Source()))
-		return written.Given("params.witnesses") != nil && strings.Contains(written.Follow("$.nodes").Raw, "replica")
+		return in.Root.Given("params.witnesses") != nil && strings.Contains(in.Root.Follow("$.nodes").Raw, "replica")
 	}
 	for flag, prefix := range map[string]string{"nodes": "", "set": "nodes=", "vary": "nodes="} {
 		list := listOf(cmd, flag)

@@ -259,12 +259,3 @@ func DerivedLines(c *cli.Env, derived []string) string {
 	}
 	return c.Wrapped("derived: "+strings.Join(derived, "; ")) + "\n"
 }
-
-// IsStarter reports whether a scenario is the starter of its protocol, perhaps with overrides.
-func IsStarter(s *scenario.Scenario) bool {
-	if _, err := s.Catalog().Starter(s.Name); err != nil {
-		return false
-	}
-	starter, _, err := s.Catalog().StartersFirst().Open(s.Name, s.Set()...) // reading respells values such as 10%, and may raise the duration
-	return err == nil && starter.Source() == s.Source()
-}

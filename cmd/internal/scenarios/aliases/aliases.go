@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/scenario"
 	"lightcone/internal/input/document"
 )
 
@@ -18,9 +17,8 @@ type Alias struct {
 	isTranslated bool
 }
 
-// Of returns the aliases of a scenario, in the order of its file.
-func Of(s *scenario.Scenario) (list []Alias) {
-	root, _ := document.Parse("", []byte(s.Source()))
+// Of returns the aliases in a scenario's parsed file, in their order.
+func Of(root *document.Value) (list []Alias) {
 	if root == nil || root.Get("aliases") == nil {
 		return nil
 	}
@@ -70,8 +68,8 @@ func translations(means *document.Value) string {
 }
 
 // HasSetting reports whether a scenario has an alias that can stand under params.
-func HasSetting(s *scenario.Scenario, name string) bool {
-	for _, a := range Of(s) {
+func HasSetting(root *document.Value, name string) bool {
+	for _, a := range Of(root) {
 		if a.Name == name && !a.IsRole {
 			return true
 		}
@@ -80,6 +78,6 @@ func HasSetting(s *scenario.Scenario, name string) bool {
 }
 
 // IsTranslated reports whether a scenario has an alias whose values stand for overrides of other keys.
-func IsTranslated(s *scenario.Scenario, name string) bool {
-	return slices.ContainsFunc(Of(s), func(a Alias) bool { return a.Name == name && a.isTranslated })
+func IsTranslated(root *document.Value, name string) bool {
+	return slices.ContainsFunc(Of(root), func(a Alias) bool { return a.Name == name && a.isTranslated })
 }

@@ -7,7 +7,6 @@ package asfile
 import (
 	"fmt"
 	"io/fs"
-	"reflect"
 	"slices"
 	"strings"
 	"testing/fstest"
@@ -60,7 +59,7 @@ func withCaveat(s *scenario.Scenario, dir fs.FS, text string) string {
 	if len(s.Vary) == 0 {
 		return text
 	}
-	if copied, err := s.Catalog().ReadIn(dir, s.Name+".yaml", []byte(text)); err == nil && haveSameSettings(s, copied) {
+	if copied, err := s.Catalog().ReadIn(dir, s.Name+".yaml", []byte(text)); err == nil && scenario.HaveSameSettings(s, copied) {
 		return text
 	}
 	return "# These defaults suit the whole sweep. A single run of the original scenario has others.\n" + text
@@ -105,7 +104,7 @@ const maxCompared = 1000
 // differs.
 func compare(s *scenario.Scenario, dir fs.FS, text string) (point string, isSame bool) {
 	copied, err := s.Catalog().ReadIn(dir, s.Name+".yaml", []byte(text))
-	if err != nil || len(s.Vary) == 0 && !haveSameSettings(s, copied) {
+	if err != nil || len(s.Vary) == 0 && !scenario.HaveSameSettings(s, copied) {
 		return s.Vary.Point(0).Label, false
 	}
 	for _, i := range somePoints(s.Vary) {
@@ -115,7 +114,7 @@ func compare(s *scenario.Scenario, dir fs.FS, text string) (point string, isSame
 		if refusal != nil && err != nil {
 			continue // the sweep refuses the point either way
 		}
-		if refusal != nil || err != nil || !haveSameSettings(want, got) {
+		if refusal != nil || err != nil || !scenario.HaveSameSettings(want, got) {
 			return p.Label, false
 		}
 	}
@@ -141,22 +140,6 @@ func somePoints(vary grid.Vary) (points []int) {
 		step *= len(f.Levels)
 	}
 	return points
-}
-
-func haveSameSettings(a, b *scenario.Scenario) bool {
-	return reflect.DeepEqual(settings(a), settings(b))
-}
-
-// settings returns the keys of an expanded scenario that decide its runs.
-func settings(s *scenario.Scenario) map[string]any {
-	all := map[string]any{}
-	for _, k := range s.Document().Keys {
-		isEmpty := k.Value.Raw == "" && len(k.Value.Keys)+len(k.Value.Items) == 0
-		if !isEmpty && !slices.Contains(document.Sections(), k.Name) {
-			all[k.Name] = k.Value.Plain()
-		}
-	}
-	return all
 }
 
 // levelEdits returns the overrides that write the scenario's overrides into each level that would replace them. The levels
@@ -211,7 +194,7 @@ func isReplaced(o document.Override, level document.Overrides) bool {
 // shortForms returns the values of top-level keys without the overrides inside them. It leaves out the keys that have no
 // such override, and those that a factor sets.
 func shortForms(s *scenario.Scenario, overrides document.Overrides, keys []string) (forms document.Overrides) {
-	root, _ := document.Parse("", []byte(s.Source())) // the scenario has been read
+	root := s.Written()
 	for _, key := range keys {
 		value := root.Get(key)
 		for _, o := range overrides {

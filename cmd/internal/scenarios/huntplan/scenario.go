@@ -40,6 +40,8 @@ type Scenario struct {
 	Set    []string              `json:"set,omitempty"`
 	Code   []scenario.Code       `json:"code,omitempty"`
 	Search
+
+	Resolved *scenario.Resolved `json:"resolved,omitempty"`
 }
 
 // OfScenario plans the hunt of a scenario.
@@ -49,6 +51,7 @@ func OfScenario(s *scenario.Scenario, search Search, seeds Seeds) (*Plan, error)
 		return nil, err
 	}
 	p := &Plan{Scenario: &Scenario{Name: s.Name, Source: s.Source(), Files: s.Files(), Set: s.Set(), Code: code, Search: search}}
+	p.Scenario.Resolved = s.Resolved(s.Set())
 	if search.guided() {
 		return p.complete(seeds, longBlock), nil
 	}
@@ -84,7 +87,7 @@ type ScenarioHunt struct {
 // OpenScenario reads the plan's scenario. watch monitors its runs, and may be nil.
 func (p *Plan) OpenScenario(c *scenario.Catalog, watch scenario.Watch) (*ScenarioHunt, error) {
 	saved := p.Scenario
-	s, err := c.ReadSaved(saved.Name, saved.Source, saved.Files, saved.Set)
+	s, err := c.ReadResolved(saved.Name, saved.Source, saved.Files, saved.Set, saved.Resolved)
 	if err == nil {
 		s, err = s.AsSaved(saved.Code)
 	}

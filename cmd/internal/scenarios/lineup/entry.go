@@ -32,7 +32,7 @@ func (e entry) hasOwnDuration() bool {
 
 // translates reports whether an override has one of the entry's aliases that stand outside params, as Kafka's acks does.
 func (e entry) translates(set string) bool {
-	return e.isScenario() && aliases.IsTranslated(e.scenario, precedence.Path(set))
+	return e.isScenario() && aliases.IsTranslated(e.scenario.Written(), precedence.Path(set))
 }
 
 func (e entry) name() string {

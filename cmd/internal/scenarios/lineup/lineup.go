@@ -295,7 +295,7 @@ func applicable(c *scenario.Catalog, sets []string, e entry, all []entry) []stri
 		}
 		key, _, _ := strings.Cut(set, "=")
 		has := func(e entry) bool {
-			isAlias := e.isScenario() && aliases.HasSetting(e.scenario, strings.TrimPrefix(key, "params."))
+			isAlias := e.isScenario() && aliases.HasSetting(e.scenario.Written(), strings.TrimPrefix(key, "params."))
 			return isAlias || slices.Contains(c.KeysLike(key, e.protocol.Name), key)
 		}
 		return topKey(set) == "params" && !has(e) && slices.ContainsFunc(all, has)

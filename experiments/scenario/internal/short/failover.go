@@ -3,11 +3,9 @@ package short
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
 	"lightcone/protocols/declare"
 )
 
@@ -35,33 +33,14 @@ func (x *expander) firstElection() time.Duration {
 
 // chosenTimes returns the times after 0s at which the user has put a fault or GST, at any point of a sweep.
 func (x *expander) chosenTimes() (times []time.Duration) {
-	addTime := func(v *document.Value) {
-		if d := durationOf(v); d > 0 {
-			times = append(times, d)
-		}
-	}
-	addFault := func(fault *document.Value) { addTime(fault.Get("at")) }
-
 	const gst = "network.timing.gst"
 	times = x.variedDurations(gst)
 	if x.preset == nil || !x.preset.isOurs(gst) {
-		addTime(x.root.Given(gst))
+		times = appendPositive(times, x.root.Given(gst))
 	}
-	if faults := x.root.Get("faults"); faults != nil {
-		faults.Each(addFault)
-	}
-	for _, f := range x.shared(factorsThatMaySet(x.root, "faults")) {
-		for _, l := range f.Levels {
-			for _, o := range l.Overrides {
-				switch {
-				case o.Steps[0].Name != "faults":
-				case strings.HasSuffix(o.Path, ".at"):
-					addTime(o.Value)
-				default:
-					o.Value.Each(addFault)
-				}
-			}
-		}
+	times = append(times, faultTimes(x.root.Get("faults"))...)
+	for _, f := range x.shared() {
+		times = append(times, f.faultTimes...)
 	}
 	return times
 }
@@ -89,7 +68,7 @@ func (x *expander) slowestTimers() leaderTimers {
 		return *x.leaderTimers
 	}
 	own := x.timersAt(x)
-	factors := x.shared(timerFactors(x.root))
+	factors := slices.DeleteFunc(x.shared(), func(f *factor) bool { return !f.changesTimers })
 	electionAt := func(point *expander) time.Duration { return x.timersAt(point).election }
 	failoverAt := func(point *expander) time.Duration { return x.timersAt(point).failover }
 	x.leaderTimers = &leaderTimers{
@@ -97,15 +76,6 @@ func (x *expander) slowestTimers() leaderTimers {
 		failover: x.overSweep(own.failover, factors, &x.Slowest.failover, failoverAt),
 	}
 	return *x.leaderTimers
-}
-
-// timerFactors returns the factors of a document's sweep that can change the protocol's timers.
-func timerFactors(root *document.Value) grid.Vary {
-	changesTimers := func(o document.Override) bool {
-		return slices.Contains([]string{"protocol", "params", "timers"}, o.Steps[0].Name)
-	}
-	all := factorsThatMaySet(root, "params")
-	return slices.DeleteFunc(all, func(f grid.Variable) bool { return !slices.ContainsFunc(f.Paths(), changesTimers) })
 }
 
 // timersAt returns the timers of one point of x's sweep, or of x itself. It leaves the point unchanged.

@@ -48,7 +48,7 @@ func (x *expander) whileBusy() {
 		add(faults[i], "at", generated(at, faults[i]))
 		x.Derived = slices.DeleteFunc(x.Derived, func(s string) bool { return s == timeSentence(path, amount.Short(usual)) })
 		x.Derived = append(x.Derived, timeSentence(path, at))
-		x.Measured = append(x.Measured, x.timePath(i)+"="+at)
+		x.IsMeasured = true
 	}
 	if x.root.Get("vary") == nil { // each point of a sweep has its own time
 		x.open("faults")

@@ -63,7 +63,7 @@ func SystemOf(c *scenario.Catalog, name string) (System, error) {
 	for _, key := range written.Get("params").Keys {
 		d.Settings = append(d.Settings, Setting{"params." + key.Name, key.Value.Typable()})
 	}
-	for _, alias := range aliases.Of(s) {
+	for _, alias := range aliases.Of(s.Written()) {
 		d.Aliases = append(d.Aliases, Alias{alias.Name, alias.Meaning})
 	}
 	for _, gap := range s.NotModeled {
