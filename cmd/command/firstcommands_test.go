@@ -80,7 +80,7 @@ func TestChosenTimeOfAFaultIsSaved(t *testing.T) {
 	at := regexp.MustCompile(`crash of n0 at (\S+)`).FindStringSubmatch(outputOf(t, "run paxos --crash 0 --seed 2 --out out"))
 	require.NotNil(t, at)
 	require.Contains(t, outputOf(t, "show paxos --crash 0"), "at: "+at[1])
-	require.Contains(t, textOfFile(t, "out/repro.json"), "faults[0].at="+at[1])
+	require.Contains(t, textOfFile(t, "out/repro.json"), "at: "+at[1])
 	require.Contains(t, outputOf(t, "replay out/repro.json"), "the digest matches")
 }
 

@@ -307,10 +307,15 @@ func TestReleasedReprosKeepTheirDefaults(t *testing.T) {
 	t.Run("0.9.0", func(t *testing.T) {
 		replaysWithItsDefaults(t, "0.9.0", "defaults/async.json", "defaults/detector.json", "defaults/default-rtt.json")
 	})
-	t.Run("0.10.0", func(t *testing.T) { replaysWithItsDefaults(t, "0.10.0", "defaults/nested-crash.json") })
+	t.Run("0.10.0", func(t *testing.T) {
+		replaysWithItsDefaults(t, "0.10.0", "defaults/nested-crash.json", "defaults/streaming.json")
+	})
 	t.Run("0.11.0", func(t *testing.T) { replaysWithItsDefaults(t, "0.11.0", "defaults/fifo-duplicates.json") })
 	t.Run("0.12.0", func(t *testing.T) { replaysWithItsDefaults(t, "0.12.0", "defaults/fifo-with-disk.json") })
 }
+
+// These repros depend on a wrong behavior: one repair ended another fault, or a FIFO link reordered messages.
+var changedByAFix = []string{"crash-in-pause", "leader-and-failures", "nested-crash", "fifo-duplicates"}
 
 // replaysWithItsDefaults replays the repros in a release's folder defaults. The quick tier takes only the sample.
 func replaysWithItsDefaults(t *testing.T, version string, sample ...string) {
@@ -321,6 +326,12 @@ func replaysWithItsDefaults(t *testing.T, version string, sample ...string) {
 	for _, repro := range long.Size(sample, repros) {
 		name := strings.TrimSuffix(filepath.Base(repro), ".json")
 		t.Run(name, func(t *testing.T) {
+			if slices.Contains(changedByAFix, name) {
+				code, out, errs := lightcone(t, "replay", repro, "--out", name)
+				require.Equal(t, exitUndecided, code, "%s%s", out, errs)
+				require.Contains(t, out, "the simulator has changed from version "+version)
+				return
+			}
 			want := exitPass
 			if name == "reads-without-session" { // with the old default, no operation gets a response
 				want = exitUndecided

@@ -53,7 +53,7 @@ func TestReproErrors(t *testing.T) {
 	_, err := known.ReadRepro("repro.json", good)
 	require.NoError(t, err)
 	for _, c := range []struct{ name, old, new, want string }{
-		{"digest", `"digest": "`, `"digest": "x`, "repro.json:13:13: $.digest: got \"x"},
+		{"digest", `"digest": "`, `"digest": "x`, "repro.json:22:13: $.digest: got \"x"},
 		{"unknown key", `"seed"`, `"sed"`, "$.sed: got the unknown key sed, want one of build, code, command, digest, drop"},
 		{"missing key", `"seed"`, `"sed"`, "$.seed: got nothing, want the key seed: the seed"},
 		{"seed", `"seed": 1`, `"seed": -1`, "$.seed: got -1, want"},

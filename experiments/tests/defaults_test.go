@@ -107,7 +107,7 @@ func TestEveryPointHasTheStartAndDurationOfTheSlowest(t *testing.T) {
 	for i := range 2 {
 		at, err := w.Scenario.At(w.Point(i))
 		require.NoError(t, err)
-		saved, err := experiments.Catalog().ReadSaved(at.Name, at.Source(), nil, at.SavedSet())
+		saved, err := experiments.Catalog().ReadResolved(at.Name, at.Source(), nil, at.SavedSet(), at.Resolved(at.SavedSet()))
 		require.NoError(t, err)
 		for _, s := range []*scenario.Scenario{at, saved} {
 			require.EqualValues(t, 3*20*time.Second, s.Clients.Start)

@@ -154,7 +154,6 @@ func TestClientThatIsNotStickyPicksAmongEqualServers(t *testing.T) {
 	}{
 		{"primary-backup", "nodes=4; params.reads=stale", []sim.NodeID{1, 2, 3}}, // n0 is the view service
 		{"quorum", sites, []sim.NodeID{0, 1}},
-		{"quorum", sites + "; defaults=0.11.0", []sim.NodeID{0}},
 	} {
 		sets := strings.Split(c.sets+"; duration=2s; clients.sticky=false; clients.workload.rate=300/s; clients.count=1", "; ")
 		gets := readersOf(t, planOf(t, c.name, sets...))

@@ -148,7 +148,7 @@ func TestDerivedTimeoutsAreTheSameAtAllPointsOfASweep(t *testing.T) {
 		require.NoError(t, err)
 		require.EqualValues(t, factor*250*time.Millisecond, at.Clients.Timeout, point.Label)
 
-		replayed, err := s.Anew(at.SavedSet()...) // as the point's repro reads it
+		replayed, err := s.Catalog().ReadResolved(at.Name, at.Source(), nil, at.SavedSet(), at.Resolved(at.SavedSet()))
 		require.NoError(t, err)
 		require.Equal(t, at.Params, replayed.Params, point.Label)
 		require.Equal(t, at.Clients.Timeout, replayed.Clients.Timeout, point.Label)

@@ -98,7 +98,11 @@ func replaysByItsBug(t *testing.T, name string, data []byte, mends ...string) {
 		return o
 	}
 	with := run()
-	require.Equal(t, r.Digest, scenario.Hex(with.Result.Digest), name)
+	// Since 0.12.0, a run of Raft ends as soon as two leases overlap, which is before the failure that older repros record.
+	endsEarlier := scenario.FirstFailed(with.Verdicts, sim.Violation).Name == "leases are exclusive within the drift bound"
+	if !endsEarlier || r.Version != "0.8.0" {
+		require.Equal(t, r.Digest, scenario.Hex(with.Result.Digest), name)
+	}
 	require.GreaterOrEqual(t, with.Verdict(), sim.Liveness, name)
 	r.Set = slices.DeleteFunc(r.Set, func(set string) bool { return strings.HasPrefix(set, "params.bug=") })
 	r.Set = append(r.Set, mends...)

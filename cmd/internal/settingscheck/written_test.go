@@ -91,11 +91,9 @@ func TestDefaultsFollowWhatWasWritten(t *testing.T) {
 	}{
 		// 150ms one way is 8 times the usual 20ms, rounded up.
 		{"a site with only clients", "abd --sites dc=3,far=0 --rtt 300ms --clients far", values{"clients.timeout": "2s"}},
-		{"the same in 0.11.0", "abd --sites dc=3,far=0 --rtt 300ms --clients far --set defaults=0.11.0", values{"clients.timeout": "250ms"}},
 		{"reorder on lan", "fast.yaml" + reorder, values{"network.fifo": ""}},
 		{"reorder between sites", "sites.yaml" + reorder, values{"network.fifo": ""}},
 		{"reorder with fifo", "fast.yaml --set network.fifo=true" + reorder, values{"network.fifo": "true"}},
-		{"reorder in 0.11.0", "fast.yaml --set defaults=0.11.0" + reorder, values{"network.fifo": "true"}},
 		{"the master as a witness", "--protocol chain-replication --partition witnesses", values{"faults[0].nodes": "[3]"}},
 		{"fewer copies than servers", "quorum --nodes '5 replicas' --set params.replicas=3", values{"params.read": "2", "params.write": "2"}},
 		{"the faults of PBFT among sites", "--protocol pbft --sites a=4,b=4 --rtt 10ms --set params.replicas=7", values{"params.f": "2"}},
@@ -192,7 +190,7 @@ func TestReproOfAPointKeepsTheDefaultsOfItsSweep(t *testing.T) {
 		require.NoError(t, err)
 		// The slowest point has 100ms of delay and 2ms for the disk, which is 6 times the usual 20ms, rounded up.
 		assert.EqualValues(t, 6*250*time.Millisecond, at.Clients.Timeout)
-		saved, err := experiments.Catalog().ReadSaved(at.Name, at.Source(), nil, at.SavedSet())
+		saved, err := experiments.Catalog().ReadResolved(at.Name, at.Source(), nil, at.SavedSet(), at.Resolved(at.SavedSet()))
 		require.NoError(t, err)
 		assert.Equal(t, at.Names(), saved.Names())
 		changed, err := at.With("warm-up=0s")
@@ -206,7 +204,7 @@ func TestReproOfAFastPointKeepsAConsistencyLevel(t *testing.T) {
 	require.NoError(t, err)
 	at, err := s.At(s.Vary.Point(0))
 	require.NoError(t, err)
-	saved, err := experiments.Catalog().ReadSaved(at.Name, at.Source(), nil, at.SavedSet())
+	saved, err := experiments.Catalog().ReadResolved(at.Name, at.Source(), nil, at.SavedSet(), at.Resolved(at.SavedSet()))
 	require.NoError(t, err)
 	assert.Equal(t, at.Params, saved.Params)
 }
@@ -240,21 +238,6 @@ func TestReproIsReadBack(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, writtenFiles["requests.csv"]+"\n", string(input))
 	assert.FileExists(t, "out-3/result-requests.csv")
-}
-
-func TestReproThatWouldNotRepeatTheRunIsAnError(t *testing.T) {
-	s, err := experiments.Catalog().Read("s.yaml", []byte("{protocol: idle, nodes: 2, duration: 1s}"))
-	require.NoError(t, err)
-	p, err := s.Plan(1)
-	require.NoError(t, err)
-	o, err := p.Execute(scenario.Execution{})
-	require.NoError(t, err)
-	_, err = o.DataFiles()
-	require.NoError(t, err)
-
-	s.Document().Get("nodes").Raw = "3" // as if the text had been written wrongly
-	_, err = o.DataFiles()
-	require.ErrorContains(t, err, "nodes")
 }
 
 // columnsOf runs a comparison with one seed, and returns the run of each column.

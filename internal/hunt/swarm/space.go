@@ -45,15 +45,18 @@ func New(s *scenario.Scenario) (*Space, error) {
 	return x, x.sift()
 }
 
-// AsWritten is like New followed by [Space.AsWritten], for a run that varies no setting. It saves validating every option.
+// AsWritten is like New followed by [Space.AsWritten], for a run that varies no setting. Minimizing such a run only
+// tries fewer nodes, so this saves validating all other options.
 func AsWritten(s *scenario.Scenario) (Settings, error) {
 	x, err := unchecked(s)
 	if err != nil {
 		return Settings{}, err
 	}
 	for i := range x.choices {
-		x.choices[i].options = nil
+		c := &x.choices[i]
+		c.options = slices.DeleteFunc(c.options, func(o option) bool { return !o.setsNodes() })
 	}
+	x.pin()
 	return x.AsWritten(), nil
 }
 
