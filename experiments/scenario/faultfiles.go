@@ -59,9 +59,6 @@ func (c *checker) table(value, path, want string) (t datafile.Table, ok bool) {
 
 const wantTrace = "the name of a CSV file next to the scenario such as nodes.csv, or inline CSV with the columns node,from,to"
 
-// plainLetters lists the characters that have no special meaning to a file system or a shell.
-const plainLetters = datafile.PlainLetters
-
 // trace reads the intervals that a fault replays.
 func (c *checker) trace(f *Fault, path string) {
 	table, ok := c.table(f.Trace, path, wantTrace)

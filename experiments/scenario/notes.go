@@ -19,9 +19,6 @@ import (
 // NoAnswer is the note for a run in which no client got a response.
 const NoAnswer = notes.NoAnswer
 
-// noOperation is the note for a run in which no client did anything.
-const noOperation = notes.NoOperation
-
 // clients returns what the notes on the run's clients are based on.
 func (o *Outcome) clients() notes.Clients {
 	c := notes.Clients{History: o.History, Waits: o.waits, From: sim.Time(o.Plan.Scenario.WarmUp), End: o.Result.Now}

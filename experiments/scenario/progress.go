@@ -2,12 +2,8 @@ package scenario
 
 import "lightcone/internal/analysis/meter"
 
-// CheckProgress names the liveness check that the service makes progress when enough servers are healthy, and
-// progressAbout describes it.
-const (
-	CheckProgress = "progress"
-	progressAbout = "the service works again once enough nodes have worked and reached each other for a stated time"
-)
+// CheckProgress names the liveness check that the service makes progress when enough servers are healthy.
+const CheckProgress = "progress"
 
 // progress returns the progress checker, or nil if the protocol promises no progress or the scenario does not enable
 // the check.
