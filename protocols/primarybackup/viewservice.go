@@ -117,7 +117,7 @@ func (s *Service) Timeout(env *sim.Env, tag any) {
 	case again: // the periodic retry of a view change
 		s.retryViewChange(env, tag.n)
 	case lapse: // the old primary's lease has expired
-		s.maybeInstallView(env)
+		s.onLeaseLapsed(env)
 	default:
 		panic(fmt.Sprintf("primarybackup: unknown timer %T", tag))
 	}

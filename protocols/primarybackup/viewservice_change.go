@@ -196,10 +196,22 @@ func (s *Service) maybeInstallView(env *sim.Env) {
 	}
 	// Wait out the old primary's lease, or two primaries would serve at once (the planted bug NoLeaseWait).
 	if wait := s.leaseRemaining(env); wait > 0 {
-		env.After(wait, lapse{}) // the timer calls this function again
+		env.After(wait, lapse{}) // onLeaseLapsed calls this function again
 		return
 	}
 	s.installView(env, s.change.view)
+}
+
+// onLeaseLapsed installs the view that has waited for the old primary's lease. The chosen primary may have failed during that
+// wait. Its view could then never be replaced, since it may be the only member (TestDeadSuccessorIsNotInstalled).
+func (s *Service) onLeaseLapsed(env *sim.Env) {
+	c := &s.change
+	isWritingView := s.next.Number != 0
+	if c.ready && !isWritingView && env.Now().Sub(c.answerFrom(c.view.Primary).heard) > s.cfg.Timeout {
+		s.startViewChange(env)
+		return
+	}
+	s.maybeInstallView(env)
 }
 
 // retryViewChange runs once per Ping during the change to view n. It resends messages that may have been lost, and

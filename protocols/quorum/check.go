@@ -193,7 +193,7 @@ type query struct {
 // noReadIsStale returns the invariant that a query finds every write that was acknowledged before the query began, or a
 // later version. If the store collects tombstones, a deleted key may also be missing.
 func noReadIsStale(collects bool) sim.Property {
-	return journalInvariant(noStaleReadName, func() *journalReader {
+	p := journalInvariant(noStaleReadName, func() *journalReader {
 		acked := map[string][]Version{}       // by key: all acknowledged writes, merged
 		ackedAtStart := map[query][]Version{} // for each query in flight: the writes acknowledged when it began
 		mayVanish := map[string]bool{}        // the keys that have had a tombstone which may be collected
@@ -218,6 +218,8 @@ func noReadIsStale(collects bool) sim.Property {
 			return nil
 		}}
 	})
+	p.AtCrashPoint = collects // a crash discards the journal, but the tombstone of a delete may have been sent
+	return p
 }
 
 // writesAreOrdered checks that a write has a later timestamp than all writes acknowledged before it began. This makes

@@ -44,6 +44,7 @@ func (p *Process) Request(operation string, with []sim.NodeID) sim.Message {
 		learners |= joining
 	case ReplaceServer:
 		voters = (voters | nonVoters) &^ leaving
+		learners &^= leaving
 	}
 	learners &^= voters // a promoted learner is a learner no more
 	if voters == current.voters && learners == setOf(current.config.Learners) {

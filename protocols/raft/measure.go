@@ -15,6 +15,7 @@ type Stats struct {
 	Messages    int // messages sent to other servers
 	Replication int // messages that carried entries or acknowledged them
 	Proposals   int // entries appended as leader
+	Rejections  int // messages of the leader that did not fit a follower's log
 
 	Commits        int           // commands committed as leader
 	Latency        time.Duration // total time from proposal to commit over all Commits, on the server's clock
@@ -28,6 +29,7 @@ func (s Stats) Add(t Stats) Stats {
 	s.Messages += t.Messages
 	s.Replication += t.Replication
 	s.Proposals += t.Proposals
+	s.Rejections += t.Rejections
 	s.Commits += t.Commits
 	s.Latency += t.Latency
 	s.LatencySquared += t.LatencySquared
@@ -99,12 +101,12 @@ func measures(c *declare.Period[counters], p Params, servers int) []declare.Meas
 	})
 	stats := c.Stats()
 	// Theory predicts one AppendEntries and one reply per follower for each entry. That holds only without batching,
-	// with fixed members, and if nothing is resent: no lost or duplicated messages, no crashes and a single term.
+	// with fixed members, and if nothing is resent: no lost, duplicated or rejected messages, no crashes and a single term.
 	noCrashes := true
 	for id := range sim.NodeID(servers) {
 		noCrashes = noCrashes && c.Up(id) && c.Incarnation(id) == 0
 	}
-	nothingResent := stats.Lost() == 0 && stats.Duplicated == 0 && noCrashes && c.End.term == 1
+	nothingResent := stats.Lost() == 0 && stats.Duplicated == 0 && c.End.Rejections == 0 && noCrashes && c.End.term == 1
 	allCommitted := c.End.withUncommitted == 0 // otherwise some of the messages may be still to come
 	if nothingResent && allCommitted && c.End.reconfigured == 0 && p.MaxBatch == 1 {
 		perEntry.Expected = float64(2 * (servers - 1))
@@ -126,7 +128,7 @@ func measures(c *declare.Period[counters], p Params, servers int) []declare.Meas
 // Failover returns the mean time, in seconds, from a leader crash at a random moment between two heartbeats until the
 // next leader is elected. The shortest of the followers' timeouts, each uniform between ElectionMin and ElectionMax,
 // starts when the last heartbeat arrives. On average that heartbeat was sent half an interval before the crash, and it
-// took one delay. The votes then take a round trip. Split votes are ignored. servers includes the learners,
+// took one delay. The votes then take a round trip, or two with Pre-Vote. Split votes are ignored. servers includes the learners,
 // which start no election.
 func (p Params) Failover(servers int, delay time.Duration) float64 {
 	voters := servers
@@ -137,6 +139,9 @@ func (p Params) Failover(servers int, delay time.Duration) float64 {
 	low, high := timers.ElectionMin.Seconds(), timers.ElectionMax.Seconds()
 	// The least of n uniform samples is on average 1/(n+1) of the way through the range, and n is voters-1.
 	firstTimeout := low + (high-low)/float64(voters)
-	threeDelays := float64(3 * delay.Seconds()) // the heartbeat, the RequestVote and its reply
-	return firstTimeout - timers.Heartbeat.Seconds()/2 + threeDelays
+	messages := 3.0 // the heartbeat, the RequestVote and its reply
+	if p.PreVote {
+		messages += 2
+	}
+	return firstTimeout - timers.Heartbeat.Seconds()/2 + float64(messages*delay.Seconds())
 }
