@@ -37,4 +37,6 @@ func (s Starter) Nodes() int {
 type Helper struct {
 	Node int
 	Name string // a noun without an article
+
+	GetsNoRequests bool // it neither serves nor redirects clients, so they leave it out
 }
