@@ -78,6 +78,31 @@ func (p *perfetto) place() {
 			lane = lane[n:]
 		}
 	}
+	p.delayUntilSent()
+}
+
+// delayUntilSent moves a delivery that takes no time behind its send, together with the events that follow on its lane.
+// Perfetto discards an arrow that runs backward.
+func (p *perfetto) delayUntilSent() {
+	earliest := map[sim.NodeID]sim.Time{} // the end of the lane's latest slice that was moved
+	moved := map[sim.NodeID]sim.Time{}    // how far the lane's latest slice was moved
+	for i, e := range p.trace.Events {
+		if !p.isSlice(i) {
+			if e.Time < earliest[e.Node] {
+				p.start[i] += moved[e.Node]
+			}
+			continue
+		}
+		start := max(p.start[i], earliest[e.Node])
+		if send := p.order.Sent(i); send >= 0 {
+			start = max(start, p.start[send])
+		}
+		moved[e.Node] = start - p.start[i]
+		if start > p.start[i] {
+			earliest[e.Node] = start + sim.Time(p.length[i])
+		}
+		p.start[i] = start
+	}
 }
 
 // share positions the simultaneous events of one lane. An event that is not a slice goes at the start of the previous
