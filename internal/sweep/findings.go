@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/input/document"
 	"lightcone/internal/sweep/effect"
 	"lightcone/internal/sweep/runs"
@@ -81,6 +82,9 @@ func (w *Swept) telling(metric int) *telling {
 	} else {
 		t.name = document.Subject(name) + where
 		t.plural = document.Plural(name)
+	}
+	if m.Name == meter.MaximumName { // beside a pooled percentile, which can be higher
+		t.name = "the mean of the runs' maximum latencies"
 	}
 	for p := range w.Table.Points {
 		t.means = append(t.means, w.Table.Estimate(p, metric, runs.Mean, runs.Confidence))

@@ -7,6 +7,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/analysis/outage"
 	"lightcone/internal/analysis/unmodeled"
@@ -177,6 +178,12 @@ func (w *Swept) blindSpots(g sweptGoal, c goal.Claim, point int, e runs.Estimate
 	if b.Upper && b.Limit == 0 && e.Value == 0 && w.rulesOutZero(g.metric, point) {
 		notes = append(notes, caveats.New(caveats.Untested, noSafeTimeout).Unless("ask for a rate, such as mistakes<1/hour"))
 	}
+	// A store that promises linearizability has no stale read, whatever the faults.
+	needsFault := isLoss(name) || name == meter.StaleName && !w.isLinearizableAt(point)
+	hasFaults := w.Sweep.factsAt(point)&metrics.HasFaults != 0
+	if b.Upper && needsFault && hasFaults && w.runsWith(point, func(e evidence) bool { return !e.Faultless }) == 0 {
+		notes = append(notes, caveats.New(caveats.Untested, "no fault happened in any run").Unless("raise the duration, or add --crash leader"))
+	}
 	if b.Upper && isLoss(name) {
 		notes = append(notes, w.blindSpotsOfLoss(point, e)...)
 	}
@@ -187,10 +194,6 @@ func (w *Swept) blindSpotsOfLoss(point int, e runs.Estimate) (notes []caveats.No
 	clocksAgree := w.runsWith(point, func(e evidence) bool { return e.ClocksDiffer }) == 0
 	if e.Value == 0 && !w.isLinearizableAt(point) && w.isCalm(point) && clocksAgree {
 		notes = append(notes, caveats.New(caveats.Untested, "only a fault can lose a write here").Unless("add one, such as --crash leader"))
-	}
-	hasFaults := w.Sweep.factsAt(point)&metrics.HasFaults != 0
-	if hasFaults && w.runsWith(point, func(e evidence) bool { return !e.Faultless }) == 0 {
-		notes = append(notes, caveats.New(caveats.Untested, "no fault happened in any run").Unless("raise the duration, or add --crash leader"))
 	}
 	if w.isDueToSetup(point, func(e evidence) bool { return e.BeforeLag }) {
 		notes = append(notes, caveats.New(caveats.Untested, "the clients write for less than the replication lag before the fault").

@@ -3,6 +3,7 @@ package sweep
 import (
 	"slices"
 
+	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/goal"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/setup/precedence"
@@ -28,6 +29,9 @@ func (w *Swept) ourChoice(g sweptGoal, point int, proposed goal.Judgment) string
 	isOurs := isDefault && !slices.ContainsFunc(at.Set(), setsDuration)
 	hasFixedFaults := facts&metrics.HasFaults != 0 && facts&metrics.FaultsRecur == 0
 	staysMissed := proposed == goal.Missed && w.endsDown(point) // a longer run only adds to the outage
+	if isOurs && proposed == goal.Met && w.natureOf(g).IsMedian() && hasLatePermanentFault(at) {
+		return "most operations come before a permanent fault; give --duration, or an earlier time"
+	}
 	if !isOurs || !hasFixedFaults || staysMissed || !w.dependsOnDuration(g, point) {
 		return ""
 	}
@@ -35,6 +39,14 @@ func (w *Swept) ourChoice(g sweptGoal, point int, proposed goal.Judgment) string
 		return "the default duration decides that share; give --duration"
 	}
 	return "the default duration decides that figure; give --duration, or bound the outage with rto"
+}
+
+// hasLatePermanentFault reports whether a fault without an end comes in the second half of a run, where a median misses it.
+func hasLatePermanentFault(s *scenario.Scenario) bool {
+	return slices.ContainsFunc(s.Faults, func(f scenario.Fault) bool {
+		isRepair := slices.Contains([]string{"recover", "resume", "heal"}, f.Kind)
+		return f.At != nil && f.For == nil && !isRepair && *f.At >= s.Duration/2
+	})
 }
 
 // isStarterAmongFaults reports whether a point is the starter of a protocol, in a comparison in which a file has faults.

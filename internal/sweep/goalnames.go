@@ -33,9 +33,11 @@ func (s *Sweep) goals(have []string) (list []namedGoal) {
 			written.Metric = metrics.ByTimeID
 		}
 		g := namedGoal{Goal: written, ref: written.Metric}
-		// The runs' own metrics come first, so that a new word in the vocabulary changes the meaning of no goal.
+		// The runs' own metrics come first, so that a new word in the vocabulary changes the meaning of no goal. If faults recur,
+		// however, the downtime is that of a year, as in the other commands.
 		isOwn := slices.ContainsFunc(have, func(name string) bool { return runs.RefersTo(g.ref, name) })
-		if q, site, ok := metrics.Resolve(g.ref); ok && !isOwn {
+		q, site, ok := metrics.Resolve(g.ref)
+		if isYearly := ok && q.ID == metrics.YearlyDowntimeID && s.faultsRecur(); ok && !isOwn || isYearly {
 			g.quantity = q
 			g.site = site
 			g.ref = q.MetricAt(site)
@@ -72,14 +74,19 @@ func (s *Sweep) factsAt(point int) metrics.Facts {
 // refusal returns what the sweep wants in place of a goal of the vocabulary that it cannot judge, or else "".
 func (s *Sweep) refusal(g namedGoal) string {
 	// The share of a run that a single fault takes depends on the duration, and says nothing about a year.
-	lacksRates := func(point int) bool { return s.factsAt(point)&metrics.FaultsRecur == 0 }
 	switch {
 	case g.quantity.ID != "" && !g.quantity.IsIn(metrics.InSweep):
 		return g.quantity.Elsewhere()
-	case g.isYearly() && slices.ContainsFunc(s.levelPoints(), lacksRates):
+	case g.isYearly() && !s.faultsRecur():
 		return "only faults that recur, as in --failures server=1h/90d, which lightcone stress also takes; for one failure, bound rto"
 	}
 	return ""
+}
+
+// faultsRecur reports whether the faults of every point recur.
+func (s *Sweep) faultsRecur() bool {
+	lacksRates := func(point int) bool { return s.factsAt(point)&metrics.FaultsRecur == 0 }
+	return !slices.ContainsFunc(s.levelPoints(), lacksRates)
 }
 
 // subject returns the words for the quantity of a goal at a point.

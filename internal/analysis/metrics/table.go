@@ -82,6 +82,7 @@ const (
 	FaultsRecur                    // so its outages are a sample
 	HasDiagram                     // a block diagram says when the service works
 	LimitedSpeed                   // of a processor, a disk or a link; otherwise the throughput only repeats the load
+	ClosedLoop                     // its clients wait for each response, so the latency decides the throughput
 	Compared                       // it is a comparison of protocols or of a few cases
 	BackupReads                    // its clients read from backups
 	OurDuration                    // its text has no duration that the user wrote
@@ -135,7 +136,7 @@ var table = []row{
 	{name: declare.WritesLost, is: Nature{Kind: Damage}, leads: HasFaults, answers: faults, roles: essential | optional},
 	{name: meter.StaleName, is: Nature{Kind: Damage, Form: BadShare}, leads: Store, answers: clocks | quorums, roles: OfClients | essential | optional},
 	{name: meter.OwnWritesName, is: Nature{Kind: Damage, Form: BadShare}, leads: BackupReads, roles: OfClients | essential | optional | detail},
-	{name: Throughput, is: capacity, leads: LimitedSpeed | System, answers: load},
+	{name: Throughput, is: capacity, leads: LimitedSpeed | ClosedLoop | System, answers: load},
 	{name: meter.MedianName, is: median, leads: Any, answers: load | delay | quorums, roles: OfClients | essential,
 		successes: meter.OKMedianName, reads: ReadMedian, writes: WriteMedian},
 	{name: meter.TailName, is: percentile(0.99), leads: Any, answers: delay | loss, roles: OfClients,

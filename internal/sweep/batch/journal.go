@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"lightcone/internal/files/atomicfile"
+	"lightcone/internal/release"
 )
 
 // journal is a file to which runs are appended as they finish.
@@ -26,13 +27,19 @@ type journal struct {
 	lost    chan error // receives the error of a failed sync
 }
 
+// thisBuild is a variable for the tests.
+var thisBuild = release.Build
+
 // openJournal opens or creates the journal of a work directory, and returns its runs. It truncates a torn last line. If
 // earlier lines are unreadable, it rewrites the journal without them.
 func openJournal(dir string, t Task, s Shard) (*journal, runs, error) {
 	name := filepath.Join(dir, journalFile)
 	info, err := os.Stat(name)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && info.Size() == 0 {
-		if err := writeRuns(name, filepath.Join(dir, freshFile), t.header(s), nil, false); err != nil {
+		h := t.header(s)
+		h.Version = release.Version
+		h.Build = thisBuild()
+		if err := writeRuns(name, filepath.Join(dir, freshFile), h, nil, false); err != nil {
 			return nil, runs{}, err
 		}
 	}
@@ -42,6 +49,11 @@ func openJournal(dir string, t Task, s Shard) (*journal, runs, error) {
 	}
 	if err := kept.header.check(name, t, s); err != nil {
 		return nil, runs{}, err
+	}
+	// A protocol is compiled into the program, so the key misses an edit of its code. The runs of an earlier version must still
+	// open, and their results say that they are older.
+	if h := kept.header; h.Version == release.Version && h.Build != thisBuild() {
+		return nil, runs{}, &MismatchError{name, []Difference{{"the program's build " + h.Build, "the program's build " + thisBuild()}}}
 	}
 	if kept.unreadable > 0 {
 		if kept, err = cleaned(name, filepath.Join(dir, freshFile), kept); err != nil {

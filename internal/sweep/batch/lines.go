@@ -29,9 +29,15 @@ type header struct {
 	Key    string   `json:"key"`
 	About  []string `json:"about"`
 	Shard  Shard    `json:"shard"`
+
+	// Only a journal has these. A finished shard has the same bytes on every machine.
+	Version string `json:"version,omitempty"`
+	Build   string `json:"build,omitempty"`
 }
 
-func (t Task) header(s Shard) header { return header{format, t.Key, t.About, s} }
+func (t Task) header(s Shard) header {
+	return header{Format: format, Key: t.Key, About: t.About, Shard: s}
+}
 
 // check returns an error unless the header belongs to shard s of the task.
 func (h header) check(name string, t Task, s Shard) error {
