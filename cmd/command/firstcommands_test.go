@@ -18,7 +18,7 @@ func TestFirstCommands(t *testing.T) {
 		code    int
 		want    string
 	}{
-		{"hunt pingpong --seeds 1000", exitPass, "runs only that one seed; --runs 1000"},
+		{"hunt pingpong --seeds 7", exitPass, "7 runs"},
 		{"hunt pingpong --seed 7 --runs 2", exitPass, `seeds 7\.\.8 `},
 		{"sweep raft --nodes 3,5 --runs 2" + quick, exitPass, "2 points x 2 seeds"},
 		{"sweep raft --vary loss=0,5% --seed 7" + quick, exitPass, `(?s)x 1 seed.*network\.loss`},

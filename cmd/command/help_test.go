@@ -176,7 +176,7 @@ func TestFailureReadsTopDown(t *testing.T) {
 		}
 	}
 	_, out, _ := lightcone(t, "run", "lease-lock-unfenced", "--shrink", "0")
-	require.Contains(t, out, "\nminimize: lightcone hunt lease-lock-unfenced --seeds 1\n")
+	require.Contains(t, out, "\nminimize: lightcone hunt lease-lock-unfenced --seed 1\n")
 }
 
 func TestMetricIDsAndRenamedKeys(t *testing.T) {

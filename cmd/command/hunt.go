@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -87,11 +86,11 @@ The exit code is that of the worst run, and 0 if none failed. Known failures do 
 	f.StringVar(&h.known, "known", "", "file of known failures, which are counted but neither fail nor stop the hunt")
 	f.StringVar(&h.writeKnown, "write-known", "", "add the failures to this file of known failures; implies --keep-going")
 	f.BoolVar(&h.why, "why", true, "find the causal past of a failure and its critical event")
-	f.StringVar(&h.seeds, "seeds", "", "range of seeds to run instead of --runs, such as 1..1000")
+	f.StringVar(&h.seeds, "seeds", "", "number or range of seeds to run instead of --runs, such as 1000 or 5..20")
 	f.DurationVar(&h.budget, "budget", 0, "real time for the whole hunt, including minimizing but not building, instead of --runs (the only setting that depends on the machine)")
 	f.IntVar(&h.workers, "workers", 0, "number of concurrent runs (default: the number of cores)")
 	f.BoolVar(&h.keepGoing, "keep-going", false, "run all seeds, even after a failure")
-	f.BoolVar(&h.strict, "strict", false, "check that processes follow the simulator's rules, in one seed in eight (all, if at most 20) and in every failure")
+	f.BoolVar(&h.strict, "strict", true, "check that processes follow the simulator's rules, in one seed in eight (all, if at most 20) and in every failure")
 	f.StringVarP(&h.out, "out", "o", "", "directory for a failing run (default out/SCENARIO-SEED)")
 	f.BoolVarP(&h.verbose, "verbose", "v", false, "also print every check, the sampled settings and all files")
 	f.BoolVar(&h.json, "json", false, "print the result as JSON")
@@ -106,9 +105,6 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	first, last, err := f.window(cmd)
 	if err != nil {
 		return err
-	}
-	if f.seeds != "" && !strings.Contains(f.seeds, "..") && first > 1 { // in a sweep, that is a count
-		fmt.Fprintf(c.Err, "warning: --seeds %d runs only that one seed; --runs %[1]d runs as many seeds\n", first)
 	}
 	s, isSwarm, err := c.openHunt(cmd, arg, f.set, f.also)
 	if err != nil {
@@ -306,13 +302,24 @@ func (f *hunting) window(cmd *cobra.Command) (first, last uint64, err error) {
 	case f.budget > 0:
 		return 1, 1<<64 - 1, nil
 	case f.seeds != "":
-		first, last, err = amount.Range(f.seeds)
-		if err != nil {
-			return 0, 0, cli.Usage(cmd, fmt.Errorf("lightcone: --seeds is %q, want a range such as 1..1000", f.seeds))
+		if first, last, err = seedRange(f.seeds); err != nil {
+			return 0, 0, cli.Usage(cmd, err)
 		}
 		return first, last, nil
 	case f.runs < 1:
 		return 0, 0, cli.Usage(cmd, fmt.Errorf("lightcone: --runs is %d, want at least 1", f.runs))
 	}
 	return 1, uint64(f.runs), nil
+}
+
+// seedRange parses the value of --seeds, which is a count or a range.
+func seedRange(text string) (first, last uint64, err error) {
+	first = 1
+	if last, err = amount.Natural(text); err != nil {
+		first, last, err = amount.Range(text)
+	}
+	if err != nil || last < first {
+		return 0, 0, fmt.Errorf("lightcone: --seeds is %q, want a count, or a range such as 1..1000", text)
+	}
+	return first, last, nil
 }

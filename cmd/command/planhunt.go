@@ -16,7 +16,6 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/scenarios/huntplan"
-	"lightcone/internal/input/amount"
 	"lightcone/internal/text/prose"
 )
 
@@ -34,7 +33,7 @@ func (h *huntPlanFlags) flags(cmd *cobra.Command) {
 	f.Uint64Var(&h.runs, "runs", 0, "with --hunt: number of seeds to run, starting at 1")
 	f.BoolVar(&h.search.Swarm, "swarm", false, "with --hunt: also sample each run's settings (default for a starter, or if the scenario has a swarm section)")
 	f.BoolVar(&h.search.Unguided, "unguided", false, "with --swarm: do not use earlier runs for guidance, so that every seed is independent")
-	f.BoolVar(&h.search.Strict, "strict", false, "with --hunt: check that processes follow the simulator's rules")
+	f.BoolVar(&h.search.Strict, "strict", true, "with --hunt: check that processes follow the simulator's rules")
 	f.StringVar(&h.test.Run, "run", "", "with --hunt: hunt the tests of a Go package that match this pattern, as in go test -run")
 	f.StringVar(&h.test.Tags, "tags", "", "with --run: build tags, separated by commas")
 	f.BoolVar(&h.test.Race, "race", false, "with --run: build with the race detector")
@@ -81,11 +80,8 @@ func (h *huntPlanFlags) seeds(cmd *cobra.Command, text string) (huntplan.Seeds, 
 	}
 	if given("seeds") {
 		var err error
-		if seeds.Last, err = amount.Natural(text); err != nil {
-			seeds.First, seeds.Last, err = amount.Range(text)
-		}
-		if err != nil {
-			return seeds, fmt.Errorf("lightcone: --seeds is %q, want a count, or a range such as 1..1000", text)
+		if seeds.First, seeds.Last, err = seedRange(text); err != nil {
+			return seeds, err
 		}
 	}
 	switch {

@@ -77,7 +77,7 @@ occurs or the change has brought a new safety failure, and 4 if the runs cannot 
 	flags.BoolVar(&f.json, "json", false, "print the result as JSON")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print every check and every metric, with its id")
 	flags.BoolVar(&f.steps, "steps", false, "first print every fault and every step of a protocol's run, with its variables and messages")
-	flags.BoolVar(&f.strict, "strict", false, "check that processes follow the simulator's rules (slower, same digest)")
+	flags.BoolVar(&f.strict, "strict", true, "check that processes follow the simulator's rules (slower, same digest)")
 	f.flags(cmd)
 	return cmd
 }

@@ -28,7 +28,7 @@ type choice struct {
 func (ch *choice) flags(cmd *cobra.Command) {
 	cmd.Flags().Uint64Var(&ch.seed, "seed", 1, "seed that determines every random choice in the run")
 	cmd.Flags().StringArrayVar(&ch.set, "set", nil, "override a scenario value: --set network.loss=0.1 (repeatable)")
-	cmd.Flags().BoolVar(&ch.strict, "strict", false, "check that processes follow the simulator's rules (slower, same digest)")
+	cmd.Flags().BoolVar(&ch.strict, "strict", true, "check that processes follow the simulator's rules (slower, same digest)")
 }
 
 // plan opens the scenario and binds it to the seed.

@@ -134,7 +134,7 @@ func (c *command) huntLine(arg string, ch choice, o *scenario.Outcome) string {
 	if !minimizable(o) {
 		return ""
 	}
-	line := fmt.Sprintf("%s --seeds %d", c.CommandOn("hunt", arg), ch.seed)
+	line := fmt.Sprintf("%s --seed %d", c.CommandOn("hunt", arg), ch.seed)
 	for _, set := range ch.set {
 		line += " --set " + sweep.ShellQuoted(set)
 	}
