@@ -17,7 +17,9 @@ shift 3
 lightcone=$(command -v "${LIGHTCONE:-lightcone}") || { echo "slurm.sh: no ${LIGHTCONE:-lightcone}: put it on PATH, or set LIGHTCONE" >&2; exit 2; }
 [[ $parts =~ ^[1-9][0-9]*$ ]] || { echo "slurm.sh: number of parts is $parts, want 1 or more" >&2; exit 2; }
 
-part=$(printf '%q run %q --workers "${SLURM_CPUS_PER_TASK:-1}" --shard "$SLURM_ARRAY_TASK_ID/%d"' "$lightcone" "$plan" "$parts")
+# sbatch runs these lines with sh, which may not know the form $'...' that printf %q writes.
+quoted() { printf "'%s'" "${1//\'/\'\\\'\'}"; }
+part=$(printf '%s run %s --workers "${SLURM_CPUS_PER_TASK:-1}" --shard "$SLURM_ARRAY_TASK_ID/%d"' "$(quoted "$lightcone")" "$(quoted "$plan")" "$parts")
 array=$(sbatch --parsable --job-name=lightcone --array="0-$((parts - 1))" --output="$plan/part-%a.log" "$@" --wrap "$part")
 cluster=() # sbatch answers id;cluster where there are several: the merge has to wait on the same one
 [[ $array != *';'* ]] || cluster=(--clusters="${array#*;}")
@@ -32,6 +34,6 @@ while (($#)); do
 	esac
 	shift
 done
-merge=$(printf '%q merge %q --out %q' "$lightcone" "$plan" "$out")
+merge="$(quoted "$lightcone") merge $(quoted "$plan") --out $(quoted "$out")"
 merging=$(sbatch --parsable --job-name=lightcone-merge --output="$plan/merge.log" "${options[@]}" "${cluster[@]}" --dependency="afterok:$array" --kill-on-invalid-dep=yes --wrap "$merge")
 echo "merge: job ${merging%%;*}"

@@ -78,6 +78,8 @@ func (c *checker) network() {
 			c.bad("$.network."+key, key+" with params.execution", "no such key: the events fix each delay, and can have times, as in a@5ms")
 		}
 	}
+	c.delay(n.Latency, "$.network.latency")
+	c.delay(c.Disk.Latency, "$.disk.latency")
 	if n.Jitter != nil && n.Matrix == "" {
 		c.bad("$.network.jitter", "jitter without a matrix", "a matrix, or a latency distribution instead")
 	}
@@ -237,3 +239,15 @@ const (
 	builtInMatrix = "aws"
 	wantMatrix    = "aws, the name of a CSV file next to the scenario such as rtt.csv, or inline CSV with the columns from,to,ms"
 )
+
+// delay refuses a distribution whose samples are often negative. Those count as 0, which would raise its mean.
+func (c *checker) delay(l *document.Law, path string) {
+	const often = 0.05
+	if l != nil && l.Dist != nil && !c.isOld() && l.Dist.Quantile(often) < 0 {
+		c.bad(path, fmt.Sprintf("a delay that is negative in %.0f %% of its samples", 100*l.Dist.CDF(0)),
+			"a smaller sd, or a distribution without negative values, such as lognormal")
+	}
+}
+
+// isOld reports whether the scenario is that of a saved run, a link or a course, which a new rule must not refuse.
+func (c *checker) isOld() bool { return c.Saved() || c.Defaults != "" }

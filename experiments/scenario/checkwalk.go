@@ -13,10 +13,10 @@ import (
 // maxWalkSteps is the number of steps after which a clock.RandomWalk keeps its rate.
 const maxWalkSteps = 1 << 20
 
-// walk refuses the settings that a clock.RandomWalk would silently alter. A saved run may be older than that rule.
+// walk refuses the settings that a clock.RandomWalk would silently alter.
 func (c *checker) walk() {
 	w := c.Clocks.Walk
-	if w == nil || w.Every <= 0 || w.Step.Dist == nil || c.isInvalid("$.clocks") || c.Saved() {
+	if w == nil || w.Every <= 0 || w.Step.Dist == nil || c.isInvalid("$.clocks") || c.isOld() {
 		return
 	}
 	if drift := largestDrift(c.Clocks.Drift); drift > clock.FromPPM(float64(w.Max)) {

@@ -40,6 +40,7 @@ func (s *Scenario) Question() metrics.Question {
 	note(metrics.FaultsRecur, s.faultsRecur())
 	note(metrics.HasDiagram, s.availability().Works != "")
 	note(metrics.LimitedSpeed, s.hasLimitedSpeed())
+	note(metrics.ClosedLoop, s.Clients != nil && s.Clients.Workload.Loop != "open" && s.Clients.Workload.Loop != noLoop)
 	note(metrics.BackupReads, s.readsFromBackups())
 	note(metrics.OurDuration, s.starter != nil || s.written == nil || s.isBuiltIn() || s.written.Get("duration") == nil)
 	return q

@@ -176,8 +176,9 @@ func (r *traceReader) parseNode(cell sheet.Cell) sim.NodeID {
 	if i := slices.Index(r.hosts, cell.Text); i >= 0 {
 		return sim.NodeID(i)
 	}
-	const idBits = 31 // so that the number fits a sim.NodeID
-	id, err := strconv.ParseUint(strings.TrimPrefix(cell.Text, "n"), 10, idBits)
+	const idBits = 31                                                      // so that the number fits a sim.NodeID
+	number := strings.TrimSuffix(strings.TrimPrefix(cell.Text, "n"), ".0") // pandas writes whole numbers that way
+	id, err := strconv.ParseUint(number, 10, idBits)
 	isTooHigh := r.nodes > 0 && id >= uint64(r.nodes) // with r.nodes 0, any node is accepted
 	if err != nil || isTooHigh {
 		want := "a node, such as n0"

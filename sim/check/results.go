@@ -96,10 +96,11 @@ func (e *row) outcome() (o Outcome, isStated bool, err error) {
 	return OK, false, nil
 }
 
-// isNoTime reports whether the end or the duration of an operation says that no reply came.
+// isNoTime reports whether the end or the duration of an operation says that no reply came. Recorders that have no
+// infinity write the largest integer.
 func isNoTime(v edn.Value) bool {
 	text := strings.ToLower(strings.TrimSpace(v.Text()))
-	return v.Any == nil || slices.Contains([]string{"-1", "inf", "+inf", "infinity", "##inf", "∞"}, text)
+	return v.Any == nil || slices.Contains([]string{"-1", "inf", "+inf", "infinity", "##inf", "∞", "9223372036854775807"}, text)
 }
 
 // erred reports whether an entry has an error.

@@ -1,6 +1,7 @@
 package amount
 
 import (
+	"errors"
 	"math"
 	"strconv"
 	"strings"
@@ -133,4 +134,10 @@ func Short(d time.Duration) string {
 		s = strings.TrimSuffix(s, "0m")
 	}
 	return s
+}
+
+// IsTooLong reports whether an error of [Duration] is for a valid time that a time.Duration cannot hold.
+func IsTooLong(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && e.Want == wantShorter
 }

@@ -36,7 +36,7 @@ const WantFormula = "a number or a formula over the factors, such as 1/(1-loss)^
 
 // JSONSchema returns a schema that accepts a number or a formula string.
 func (Formula) JSONSchema() *jsonschema.Schema {
-	return &jsonschema.Schema{OneOf: []*jsonschema.Schema{{Type: "number"}, {Type: "string"}}, Description: WantFormula, Examples: []any{"1/(1-loss)^2", 0.5}}
+	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{{Type: "number"}, {Type: "string"}}, Description: WantFormula, Examples: []any{"1/(1-loss)^2", 0.5}}
 }
 
 // Language is the implementation of formulas.

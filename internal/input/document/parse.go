@@ -9,6 +9,7 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/parser"
+	"github.com/goccy/go-yaml/token"
 )
 
 // MaxSize is the maximum size of a document in bytes. A scenario is a page or two, so a larger file is a mistake or an
@@ -90,9 +91,18 @@ func bodiesOf(f *ast.File) (bodies []ast.Node) {
 func syntax(src *Source, err error) Problem {
 	var e *yaml.SyntaxError
 	if errors.As(err, &e) && e.Token != nil && e.Token.Position != nil {
-		return src.invalid(e.Token.Position.Line, e.Token.Position.Column, e.Message)
+		problem := src.invalid(e.Token.Position.Line, e.Token.Position.Column, e.Message)
+		if before := e.Token.Prev; before != nil && isWrapped(before, e.Token) {
+			// The library does not join the lines of a plain value inside braces.
+			problem.Got, problem.Want = "a value that continues on the next line", "the value on one line, or in quotes"
+		}
+		return problem
 	}
 	return src.invalid(1, 1, Shorten(err.Error(), 200))
+}
+
+func isWrapped(first, next *token.Token) bool {
+	return first.Type == token.StringType && next.Type == token.StringType && first.Position.Line < next.Position.Line
 }
 
 // About returns the value of a scenario's about key, or "" if it has none or cannot be parsed.

@@ -148,6 +148,9 @@ func known(s *jsonschema.Schema, name string) string {
 	if kind := property(s, "kind"); kind != nil && slices.Contains(kind.Enum, any(name)) {
 		return fmt.Sprintf("kind: %s, followed by the keys of that kind", name)
 	}
+	if name == "true" && property(s, "on") != nil {
+		return `the key "on", in quotes: tools for YAML 1.1 turn it into true`
+	}
 	return OneOf(name, keysOf(s))
 }
 

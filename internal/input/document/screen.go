@@ -53,6 +53,9 @@ func (s *screening) token(t *token.Token) bool {
 	if t.Position.Line != s.line {
 		s.line, s.dashes = t.Position.Line, 0
 	}
+	if isEmptyItemBeforeKey(t) { // the library would put the following keys into the item
+		s.bad(t, "an empty item", "a value after the dash, or no dash")
+	}
 	switch t.Type {
 	case token.InvalidType:
 		s.problems = append(s.problems, s.src.invalid(t.Position.Line, t.Position.Column, t.Error))
@@ -135,4 +138,16 @@ var copied = []struct{ is, got, want string }{
 	{"\u00a0", "a non-breaking space (U+00A0), probably copied from a web page", "a plain space"},
 	{"```", "a Markdown code fence", "only the YAML"},
 	{"\u200b", "a zero-width space (U+200B)", "none"},
+}
+
+// isEmptyItemBeforeKey reports whether a token is a dash without a value, and a key in the dash's column follows.
+func isEmptyItemBeforeKey(t *token.Token) bool {
+	next := t.Next
+	for next != nil && next.Type == token.CommentType {
+		next = next.Next
+	}
+	if t.Type != token.SequenceEntryType || next == nil || next.NextType() != token.MappingValueType {
+		return false
+	}
+	return next.Position.Line > t.Position.Line && next.Position.Column == t.Position.Column
 }

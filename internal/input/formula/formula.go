@@ -10,6 +10,7 @@ import (
 	"github.com/expr-lang/expr/ast"
 	"github.com/expr-lang/expr/file"
 	"github.com/expr-lang/expr/parser"
+	"github.com/expr-lang/expr/vm/runtime"
 
 	"lightcone/internal/input/document"
 	"lightcone/models/reliability"
@@ -33,7 +34,7 @@ func parse(text string) (names []string, members [][]string, at int, err error) 
 }
 
 func compute(text string, names map[string]any) (any, error) {
-	program, err := expr.Compile(text, expr.Env(names), expr.DisableBuiltin("now"))
+	program, err := expr.Compile(text, expr.Env(names), expr.DisableBuiltin("now"), expr.Function(multiplyName, multiply), expr.Patch(checkedProducts{}))
 	if err != nil {
 		_, err = placed(err)
 		return nil, err
@@ -43,6 +44,27 @@ func compute(text string, names map[string]any) (any, error) {
 		_, err = placed(err)
 	}
 	return got, err
+}
+
+// multiplyName is no identifier, so it hides no name of a scenario.
+const multiplyName = "*"
+
+// checkedProducts makes a formula multiply with [multiply].
+type checkedProducts struct{}
+
+func (checkedProducts) Visit(node *ast.Node) {
+	if product, ok := (*node).(*ast.BinaryNode); ok && product.Operator == "*" {
+		ast.Patch(node, &ast.CallNode{Callee: &ast.IdentifierNode{Value: multiplyName}, Arguments: []ast.Node{product.Left, product.Right}})
+	}
+}
+
+// multiply keeps a product of integers whole, since an index needs that, unless it could overflow.
+func multiply(factors ...any) (any, error) {
+	a, b := factors[0], factors[1]
+	if exact := runtime.ToFloat64(a) * runtime.ToFloat64(b); math.Abs(exact) >= 1<<53 {
+		return exact, nil
+	}
+	return runtime.Multiply(a, b), nil
 }
 
 func available(diagram string) float64 {

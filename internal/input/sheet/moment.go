@@ -109,6 +109,9 @@ func (t *Table) time(c Cell, zero Zero, unit time.Duration) (time.Duration, *Pro
 	for i, unit := range units {
 		d, ok := times(text, unit)
 		switch {
+		case ok && len(units) > 1 && zero.isNearSerialDate(d):
+			return 0, c.Wrong(quoted(c.Text)+", which looks like a spreadsheet's serial date",
+				"a date such as 2026-01-05 10:00:00: format the column as dates; for seconds, add (s) to its heading")
 		case ok && (i == 0 || zero.Known):
 			return since(d, zero), nil
 		case ok && d > clocked:
@@ -116,6 +119,17 @@ func (t *Table) time(c Cell, zero Zero, unit time.Duration) (time.Duration, *Pro
 		}
 	}
 	return 0, c.Wrong(quoted(c.Text), want)
+}
+
+// isNearSerialDate reports whether a number of seconds would be a date around the start, if it counted days as spreadsheets do.
+func (z Zero) isNearSerialDate(d time.Duration) bool {
+	const day = 24 * 60 * 60
+	const unixEpoch = 25_569 // as a serial date
+	if !z.Known || z.At.Unix() == 0 {
+		return false
+	}
+	daysAfterStart := d.Seconds() - unixEpoch - float64(z.At.Unix())/day
+	return -366 < daysAfterStart && daysAfterStart < 10*366
 }
 
 // unanchored returns the error for an absolute time when the start of the run is unknown.

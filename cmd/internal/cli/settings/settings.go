@@ -40,7 +40,7 @@ var Flags = []Flag{
 	{Name: "loss", usage: "`share` of messages that are lost, such as 1%", Override: setsKey("network.loss")},
 	{Name: "drift", usage: "`drift` of the clocks in ppm, % or ms/s: a range such as -50ppm..50ppm, or one for each node, such as 50ppm,-50ppm", Override: setsDrift},
 	{Name: "crash", usage: "crash `NODES[@AT[+FOR]]`, such as leader, a site, 2@10s or 0,1@10s+5s; by default while the protocol is at work, and for good", repeatable: true, Override: addsFault("crash")},
-	{Name: "partition", usage: "cut off `NODES[@AT[+FOR]]`, as for --crash; 0,1/2,3,4 or east/west names both sides", repeatable: true, Override: addsFault("partition")},
+	{Name: "partition", usage: "cut off `NODES[@AT[+FOR]]`, as for --crash; 0,1/2,3,4 or east/west names the sides", repeatable: true, Override: addsFault("partition")},
 }
 
 func setsKey(key string) func(string) (string, error) {
@@ -54,8 +54,8 @@ func setsDrift(value string) (string, error) {
 	return "clocks.drift=" + value, nil
 }
 
-// faultFlag matches NODES[@AT[+FOR]], where NODES may have two sides.
-var faultFlag = regexp.MustCompile(`^([\w.-]+(?:,[\w.-]+)*)(?:/([\w.-]+(?:,[\w.-]+)*))?(?:@([\w.µ ]+)(?:\+([\w.µ ]+))?)?$`)
+// faultFlag matches NODES[@AT[+FOR]], where NODES may have several sides.
+var faultFlag = regexp.MustCompile(`^([\w.-]+(?:,[\w.-]+)*)(?:/([\w.-]+(?:[,/][\w.-]+)*))?(?:@([\w.µ ]+)(?:\+([\w.µ ]+))?)?$`)
 
 func addsFault(kind string) func(string) (string, error) {
 	return func(value string) (string, error) {
@@ -63,10 +63,10 @@ func addsFault(kind string) func(string) (string, error) {
 		if parts == nil || parts[2] != "" && kind != "partition" || strings.Contains(parts[1], "..") || value[0] == '-' {
 			return "", fmt.Errorf("a role, a site or node numbers, and perhaps a time and a length, as in --%[1]s leader or --%[1]s 0,1@10s+5s", kind)
 		}
-		nodes, otherSide, at, length := parts[1], parts[2], parts[3], parts[4]
+		nodes, otherSides, at, length := parts[1], parts[2], parts[3], parts[4]
 		switch {
-		case otherSide != "":
-			nodes = fmt.Sprintf("[[%s], [%s]]", nodes, otherSide)
+		case otherSides != "":
+			nodes = fmt.Sprintf("[[%s], [%s]]", nodes, strings.ReplaceAll(otherSides, "/", "], ["))
 		case strings.Contains(nodes, ","):
 			nodes = "[" + nodes + "]"
 		}

@@ -130,7 +130,7 @@ func ownKeysOf(c *scenario.Catalog, entries []entry) []string {
 // size returns the overrides that give the entry the size that a request asks for.
 func (e entry) size(r Request) []string {
 	switch {
-	case e.isScenario() && r.Replicas > 0:
+	case (e.isScenario() || choosesCopies(r)) && r.Replicas > 0:
 		return []string{fmt.Sprintf("nodes=%d replicas", r.Replicas)}
 	case e.isScenario():
 		return nil
@@ -167,4 +167,10 @@ func sharedPart(text string, duration time.Duration) (string, error) {
 		edits = append(edits, "duration="+amount.Short(duration))
 	}
 	return document.Rewritten("", openingComment.ReplaceAllString(text, ""), edits)
+}
+
+// choosesCopies reports whether a request says how many of the servers store a key. The default quorums must then follow that
+// number, as they do for the short form "N replicas".
+func choosesCopies(r Request) bool {
+	return slices.ContainsFunc(slices.Concat(r.Options.Set, r.Options.Vary), func(set string) bool { return precedence.Path(set) == "params.replicas" })
 }

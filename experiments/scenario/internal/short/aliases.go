@@ -106,9 +106,9 @@ func (x *expander) valueOf(a alias, v *document.Value) *document.Value {
 }
 
 // unaliasParams replaces the aliases among the keys of params, which may be nil.
-func (x *expander) unaliasParams(params *document.Value) {
+func (x *expander) unaliasParams(params *document.Value) (renamed []*document.Key) {
 	if params == nil {
-		return
+		return nil
 	}
 	for _, k := range slices.Clone(params.Keys) {
 		a := x.aliases[k.Name]
@@ -127,7 +127,9 @@ func (x *expander) unaliasParams(params *document.Value) {
 			continue
 		}
 		k.Name = a.Param
+		renamed = append(renamed, k)
 	}
+	return renamed
 }
 
 // unaliased returns overrides with parameters in place of their aliases.

@@ -137,7 +137,7 @@ func (x *expander) follow(o Override) {
 			}
 			old := params.Get(param)
 			isSame := old != nil && (old.Raw == value || isDuration && durationOf(old) == d)
-			if !isDuration && !isBoolean(value) || isSame || x.overridesParam(param) {
+			if !isDuration && !isBoolean(value) || isSame || x.overridesParam(param) || x.hasAliasFor(param) {
 				continue
 			}
 			x.Used = true
@@ -166,4 +166,17 @@ func (x *expander) checkLimits() {
 			}
 		}
 	}
+}
+
+// followAliases lets the parameters follow those that the file has named by an alias, as if overrides had set them.
+func (x *expander) followAliases() {
+	for _, k := range x.aliased {
+		if x.has(aliasesInFiles) {
+			x.follow(Override{Override: document.Override{Path: "params." + k.Name, Value: k.Value}})
+		}
+	}
+}
+
+func (x *expander) hasAliasFor(param string) bool {
+	return x.has(aliasesInFiles) && slices.ContainsFunc(x.aliased, func(k *document.Key) bool { return k.Name == param })
 }
