@@ -57,6 +57,7 @@ func (o *Outcome) Repro() *Repro {
 		Seed: p.Seed, Drop: []string{}, Without: append([]string{}, p.without...), Digest: Hex(o.Result.Digest),
 		Records: o.Trail.Records, Every: o.Trail.Every, Trail: o.Trail.Text(), Edits: p.edits.saved(),
 	}
+	r.Set = append(r.Set, p.Scenario.expansion.Measured...) // a replay with another setting must not move these faults
 	r.Resolved = p.Scenario.Resolved(r.Set)
 	r.Code, _ = p.Scenario.Code() // the programs have run, so they have been built
 	if program := r.catalog.Program(); program != Lightcone {

@@ -72,13 +72,27 @@ func (c *Catalog) readResolved(name, source string, files *datafile.Set, sets []
 	if err := append(problems, s.interpret(root)...).Sorted(); err != nil {
 		return nil, err
 	}
+	// Some notes are about what the user wrote, which only the input tells. The run does not depend on them.
+	if anew, err := c.resolve(in, sets); err == nil && HaveSameSettings(anew, s) {
+		s.expansion = anew.expansion
+	}
 	return s, nil
 }
 
 // ResolvedText returns the scenario's text with its overrides written in, and its short forms in full. The other keys keep their
-// form and their comments.
+// form and their comments. It describes one run, so it has no sweep, whose levels may need the short forms.
 func (s *Scenario) ResolvedText() (string, error) {
-	return document.Replaced(s.Name+".yaml", s.Source(), s.document)
+	root := s.document.Clone()
+	if root.Get("vary") != nil {
+		namesFactors := func(k *document.Key) bool {
+			return slices.Contains([]string{"vary", "baseline", "expect", "plot", "full"}, k.Name)
+		}
+		root.Keys = slices.DeleteFunc(root.Keys, namesFactors)
+	}
+	if aliases := s.written.Key("aliases"); aliases != nil && len(s.expansion.OtherParams) > 0 { // further overrides may use them
+		root.Keys = append(root.Keys, aliases)
+	}
+	return document.Replaced(s.Name+".yaml", s.Source(), root)
 }
 
 // seedLine matches the line with which a saved scenario names its seed. The web page reads it too.

@@ -93,3 +93,39 @@ func TestCommandReadsItsFileOnce(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, 3, s.NodeCount())
 }
+
+func TestReplayKeepsTheWarningsOfItsRun(t *testing.T) {
+	notesOf := func(plan func() (*scenario.Plan, error)) ([]string, *scenario.Outcome) {
+		p, err := plan()
+		require.NoError(t, err)
+		o, err := p.Execute(scenario.Execution{Lean: true})
+		require.NoError(t, err)
+		return o.Summary(nil).Notes, o
+	}
+	notes, o := notesOf(seeded(scenariotest.ScenarioOf(t, onAWAN, "faults=[{crash: 3}]"), 1))
+	require.Contains(t, strings.Join(notes, "\n"), "hits a client")
+
+	r, err := scenariotest.Protocols.ReadRepro("repro.json", o.Repro().JSON())
+	require.NoError(t, err)
+	again, _ := notesOf(r.Plan)
+	require.Equal(t, notes, again)
+}
+
+func TestReplayWithAnotherSettingKeepsTheTimeThatATrialRunChose(t *testing.T) {
+	o := runOf(t, seeded(scenariotest.ScenarioOf(t, "protocol: two-phase-commit\nnodes: 3\nduration: 5s\nnetwork: lan\nfaults: [{crash: 0}]\n"), 1))
+	r := o.Repro()
+	r.Set = append(r.Set, "network.latency=10ms")
+	p, err := r.Plan()
+	require.NoError(t, err)
+	require.Equal(t, o.Plan.Faults[0].Time, p.Faults[0].Time)
+}
+
+func TestSavedScenarioOfARunHasNoSweep(t *testing.T) {
+	const layouts = "protocol: raft\nrtt: 10ms\nvary: {sites: [{east: 2, west: 1}, {a: 1, b: 1, c: 1}]}\n"
+	o := runOf(t, seeded(scenariotest.ScenarioOf(t, layouts, "duration=1s"), 1))
+	text, err := o.Plan.TextOfRun()
+	require.NoError(t, err)
+	again := scenariotest.ScenarioOf(t, text)
+	require.Empty(t, again.Vary)
+	require.Equal(t, o.Result.Digest, runOf(t, seeded(again, 1)).Result.Digest)
+}

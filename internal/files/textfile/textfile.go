@@ -30,5 +30,5 @@ func Decode(data []byte) (string, error) {
 	return text, err
 }
 
-// Reader is like Decode for a stream that is too large to hold. Without a byte order mark, the bytes stay as they are.
+// Reader is like Decode for a stream or a log. Without a byte order mark, the bytes stay as they are.
 func Reader(r io.Reader) io.Reader { return transform.NewReader(r, unicode.BOMOverride(transform.Nop)) }

@@ -111,8 +111,5 @@ func (e Engine) sourceOfRun(r *scenario.Repro) (string, error) {
 	if err == nil && scenario.HaveSameSettings(again, saved) {
 		return text, nil
 	}
-	if text, err = saved.ResolvedText(); err != nil {
-		return "", err
-	}
-	return document.Rewritten(r.Scenario+".yaml", text, []string{"vary=null"})
+	return saved.ResolvedText()
 }

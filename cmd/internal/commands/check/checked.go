@@ -194,11 +194,8 @@ func readHistory(in io.Reader, name string) (data []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	text, err := textfile.Decode(data)
-	if err != nil {
-		return nil, fmt.Errorf("%s: got %w", name, err)
-	}
-	return []byte(text), nil
+	// A log may have stray bytes in lines that are no operations, so nothing is refused here.
+	return io.ReadAll(textfile.Reader(bytes.NewReader(data)))
 }
 
 // printCheckedFile prints the result for a file, or its read error on standard error.

@@ -41,14 +41,19 @@ func (x *expander) whileBusy() {
 	if len(steps) == 0 {
 		return
 	}
+	times := map[int]string{} // by written index
 	for _, i := range x.untimed {
 		path := document.Element("faults", i)
-		at := amount.Short(middleOf(timesOfTargets(steps, faults[i])))
+		written := x.writtenIndexes[i]
+		if times[written] == "" {
+			times[written] = amount.Short(middleOf(timesOfTargets(steps, faults[i])))
+			x.Measured = append(x.Measured, document.Element("faults", written)+".at="+times[written])
+		}
+		at := times[written]
 		remove(faults[i], "at")
 		add(faults[i], "at", generated(at, faults[i]))
 		x.Derived = slices.DeleteFunc(x.Derived, func(s string) bool { return s == timeSentence(path, amount.Short(usual)) })
 		x.Derived = append(x.Derived, timeSentence(path, at))
-		x.IsMeasured = true
 	}
 	if x.root.Get("vary") == nil { // each point of a sweep has its own time
 		x.open("faults")
