@@ -94,7 +94,7 @@ func TestKeptCasesOfPublishedBugsSurviveEdits(t *testing.T) {
 	}
 	var bugs []bug
 	for _, b := range published.Bugs() {
-		bugs = append(bugs, bug{b.Name, b.Broken, b.Fixed, HuntOptions{}})
+		bugs = append(bugs, bug{b.Name, b.Broken, b.Fixed, assumedBy(b)})
 	}
 	for _, b := range faultBugs() {
 		b.assumes.Also = b.needs
