@@ -273,7 +273,7 @@ checks:
     seeded: true
     steps: [{test: ./experiments/tests/calibration, tier: full, flags: -skip Goal}]
   - name: goals
-    about: how often a sweep calls a goal met that the truth misses by a fifth, or meets by a factor of two; 300 random questions keep seven relations between verdicts, sound setups meet their goals, 300 met goals are recomputed from the histories, and 100 verdicts ignore the order of sites and the other points
+    about: how often a sweep calls a goal met that the truth misses by a fifth, or meets by a factor of two; 300 random questions keep seven relations between verdicts, sound setups meet their goals, 300 met goals are recomputed from the histories, and 300 verdicts ignore the order of sites and the other points
     protects: docs/goals.md#meeting-a-goal
     changes:
       - how a sweep or stress judges a goal, or a note that can block one
@@ -282,7 +282,7 @@ checks:
     seeded: true
     steps:
       - {test: ./experiments/tests/calibration, tier: full, run: Goal}
-      - {test: ./cmd/command, tier: full, run: ^TestGoalRelations$ ^TestGoalsOfSoundSetups ^TestMetGoalsHoldInTheHistory ^TestVerdictsIgnoreOrderAndNeighbors}
+      - {test: ./cmd/command, tier: full, run: ^TestGoalRelations$ ^TestGoalsOfSoundSetups ^TestMetGoalsHoldInTheHistory ^TestVerdictsIgnoreOrderAndNeighbors ^TestOrderOfSites}
   - name: sharded-store
     about: the example of a store on several groups of Raft passes its hunts, and five of its planted bugs are found
     protects: code
@@ -338,14 +338,16 @@ checks:
     seeded: true
     steps: [{test: ./cmd/internal/commands/stress/deployment, tier: full, run: RandomLayouts}]
   - name: downtime
-    about: the downtime per year agrees with the exact diagram for 100 random layouts and rates, and with plain runs of each store
+    about: the downtime per year agrees with the exact diagram for 100 random layouts and rates, and with plain runs of each store; sweep and stress agree for 200 deployments
     protects: docs/deployments.md#downtime-per-year
     changes:
       - sites, round trips, or stress for a store
     level: soak
     minutes: 6
     seeded: true
-    steps: [{test: ./cmd/internal/commands/stress/deployment, tier: full, run: RandomRates PlainRuns}]
+    steps:
+      - {test: ./cmd/internal/commands/stress/deployment, tier: full, run: RandomRates PlainRuns}
+      - {test: ./cmd/command, tier: full, run: ^TestSweepAndStressAgree}
   - name: alarms-by-site
     about: 2,000 random scenarios and 2,000 runs of a hunt with quorums by site raise no false alarm
     protects: code

@@ -18,7 +18,7 @@ func TestFirstCommands(t *testing.T) {
 		code    int
 		want    string
 	}{
-		{"hunt pingpong --seeds 7", exitPass, "7 runs"},
+		{"hunt pingpong --seeds 7", exitPass, `seeds 1\.\.7 `},
 		{"hunt pingpong --seed 7 --runs 2", exitPass, `seeds 7\.\.8 `},
 		{"sweep raft --nodes 3,5 --runs 2" + quick, exitPass, "2 points x 2 seeds"},
 		{"sweep raft --vary loss=0,5% --seed 7" + quick, exitPass, `(?s)x 1 seed.*network\.loss`},
@@ -61,7 +61,7 @@ func TestFirstCommands(t *testing.T) {
 		{"stress raft --nodes 5 --set params.replicas=3", exitUsage, "only quorum has fewer replicas"},
 		{"stress raft --failures server=99.9%,site=99.99%", exitUsage, "how often.*server=1h/1000h"},
 		{"stress raft --sites sea.a=2,sea.b=2,sfo=1 --rtt 3ms --clients sea.a", exitUsage, "use --clients sea\n"},
-		{"availability m(mttf=30d,mttr=1h) --vary m.mttr=1h..24h", exitUsage, "m.mttr=24h,16h,8h,4h,2h,1h"},
+		{"availability m(mttf=30d,mttr=1h) --vary m.mttr=1h..24h", exitUsage, "a range needs a goal"},
 		{"run idle --latency 4.65ms,15.125ms", exitUsage, "both directions.*disturb"},
 	} {
 		t.Run(c.command, func(t *testing.T) {

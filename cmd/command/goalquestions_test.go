@@ -98,6 +98,17 @@ func TestVerdictsIgnoreOrderAndNeighbors(t *testing.T) {
 	}
 }
 
+func TestOrderOfSitesChangesNoVerdict(t *testing.T) {
+	long.Only(t, "each draw asks twice")
+	for draw := range tier.Size(0, 2, 200) {
+		t.Run(strconv.Itoa(draw), func(t *testing.T) {
+			t.Parallel()
+			first, second := withReorderedSites(rand.New(rand.NewPCG(uint64(draw+tier.Offset()), 4)))
+			assert.Equal(t, firstVerdict(t, first), firstVerdict(t, second), "%q\n%q", first, second)
+		})
+	}
+}
+
 func withReorderedSites(r *rand.Rand) (first, second []string) {
 	store := oneOf(r, "raft", "etcd", "primary-backup")
 	sites := oneOf(r, []string{"a=1", "b=1", "c=1"}, []string{"a=2", "b=2", "c=1"}, []string{"a=2", "b=1"})
@@ -110,6 +121,10 @@ func withReorderedSites(r *rand.Rand) (first, second []string) {
 	}
 	goal := oneOf(r, "put<20ms", "put<20ms", "a.get<600ms", "survives=site", "survives=given", "survives=given", "rto<1m", "lost_writes<=0")
 	rest := []string{"--rtt", rtt, "--clients", oneOf(r, "a", "a,b"), "--crash", oneOf(r, "a", "b"), "--goal", goal, "--seeds", "3"}
+	if risky := map[string]string{"raft": "params.reads=local", "primary-backup": "params.replication=async"}[store]; risky != "" && r.IntN(2) == 0 {
+		goal = oneOf(r, "stale_reads<=0", "stale_reads<0.5%", "rpo<2s", "survives=site-returns", "survives=server")
+		rest = []string{"--rtt", rtt, "--clients", oneOf(r, "a", "b", "a,b"), "--set", risky, "--goal", goal, "--seeds", "3"}
+	}
 	first = slices.Concat([]string{"stress", store, "--sites", strings.Join(sites, ",")}, rest)
 	turn := 1 + r.IntN(len(sites)-1)
 	second = slices.Concat([]string{"stress", store, "--sites", strings.Join(slices.Concat(sites[turn:], sites[:turn]), ",")}, rest)

@@ -202,14 +202,3 @@ func TestGoalsOfADiagram(t *testing.T) {
 		require.Equal(t, c.code, code, out)
 	}
 }
-
-// The loss of a majority alone adds 8.6e-7, but no run sees it. The failovers that the runs do see stay below the bound.
-func TestFigureOfOnlyFailoversMeetsNoGoal(t *testing.T) {
-	long.Only(t, "it simulates 30 years")
-	file, err := filepath.Abs("testdata/goals/window-too-sure.yaml")
-	require.NoError(t, err)
-	inEmptyDir(t)
-	code, s := goalSweep(t, "sweep", file, "--goal", "unavailability<5e-7")
-	require.Equal(t, exitUndecided, code, s.Goal.Line)
-	require.Contains(t, s.Goal.Line, "covers only failovers")
-}

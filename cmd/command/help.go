@@ -111,7 +111,7 @@ var examples = map[string]string{
   lightcone hunt raft-hunt --swarm --budget 1m
   lightcone hunt scenario.yaml --seeds 1..500 --keep-going`,
 	"replay": `  lightcone replay out/raft-hunt-7/repro.json
-  lightcone replay out/raft-hunt-7/repro.json --strict --verbose`,
+  lightcone replay out/raft-hunt-7/repro.json --verbose`,
 	"explore": `  lightcone explore two-phase-commit --crashes 1
   lightcone explore scenario.yaml --set nodes=3 --losses 2 --time 1m`,
 	"check": `  lightcone check out/kv-hunt-1/history.jsonl

@@ -112,7 +112,7 @@ func TestReleasedReproOfAChangedRunStillFails(t *testing.T) {
 	for _, repro := range repros {
 		code, out, errs := lightcone(t, "replay", repro)
 		require.Equal(t, exitFailed, code, "%s%s", out, errs)
-		require.Contains(t, out, "still failing")
+		require.Regexp(t, "still failing|a new safety failure", out) // overlapping leases now fail before a client notices
 	}
 }
 
@@ -356,8 +356,9 @@ func TestReleasedPlanWithSitesAndAGoalRunsAndMerges(t *testing.T) {
 
 	require.NoError(t, os.Remove("goals/part-0-of-2"))
 	passes(t, "run goals --shard 0/2")
-	out = passes(t, "merge goals --out mixed")
-	require.Contains(t, out, "The first setting that meets latency_mean<25ms is leader=east")
+	code, out, errs = lightcone(t, "merge", "goals", "--out", "mixed")
+	require.Equal(t, exitUndecided, code, errs) // the new runs have the plan's defaults, and so the same value
+	require.Contains(t, out, "The closest is leader=east, which is undecided: latency_mean is 2 ms")
 	require.Contains(t, out, "An earlier version made 3 of 6 runs")
 }
 

@@ -138,8 +138,8 @@ func (c *command) huntLine(arg string, ch choice, o *scenario.Outcome) string {
 	for _, set := range ch.set {
 		line += " --set " + sweep.ShellQuoted(set)
 	}
-	if ch.strict {
-		line += " --strict"
+	if !ch.strict {
+		line += " --strict=false"
 	}
 	if o.Plan.Scenario.Swarm != nil || c.getsFaults(arg, o.Plan.Scenario) {
 		line += " --swarm=false"

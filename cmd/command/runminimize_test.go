@@ -9,21 +9,19 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
 
-func TestRunKeepsAFailureThatCannotBeMinimized(t *testing.T) {
-	long.Only(t, "rejecting the swarm section takes seconds")
+func TestRunMinimizesWithoutReadingTheSwarmSection(t *testing.T) {
 	inEmptyDir(t)
-	// The shrinker rejects this swarm section, whose crash is after the end. run does not use the section.
+	// A hunt would reject this swarm section, whose crash is after the end.
 	const source = "{protocol: pingpong, nodes: 2, network: {loss: 1}, duration: 3s, swarm: {faults: [[{kind: crash, nodes: [1], at: 4s}], []]}}"
 	require.NoError(t, os.WriteFile("lost.yaml", []byte(source), 0o644))
 	code, _, errs := lightcone(t, "run", "lost.yaml")
 	require.Equal(t, cli.ExitCode(sim.Liveness), code)
-	require.Contains(t, errs, "the failure was not minimized")
-	require.FileExists(t, "out/lost-1/repro.json")
+	require.NotContains(t, errs, "not minimized")
+	require.FileExists(t, "out/lost-1/minimized.json")
 }
 
 func TestRunReportsAFailureThatDoesNotRepeat(t *testing.T) {

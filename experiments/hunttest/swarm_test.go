@@ -34,7 +34,7 @@ func TestSwarmTellsAndKeeps(t *testing.T) {
 	}
 	require.Empty(t, swarm(""))
 	told := swarm("no-dedup")
-	says := regexp.MustCompile(`(?s)from client c\d to n0 is duplicated.*\nopen: (\S+)\nkeep: go test .* "?--sim.repro=([^\s"]+)"? --sim.keep`).FindStringSubmatch(told)
+	says := regexp.MustCompile(`(?s)from client c\d to n0 is duplicated.*\nopen: (\S+)\nkeep: go test .* "?--sim.repro=([^\s"]+)"? .*--sim.keep`).FindStringSubmatch(told)
 	require.NotNil(t, says, told)
 	require.FileExists(t, says[1])
 	require.NoError(t, os.MkdirAll(kept, 0o755))

@@ -24,6 +24,7 @@ import (
 // catalog lists.
 type Catalog struct {
 	protocols      []declare.Protocol
+	learnedRoles   map[string]func() []string // by name, for the stores that declare no roles
 	studies        []Study
 	unlisted       []Study
 	schema         func() *document.Schema
@@ -78,6 +79,12 @@ func NewCatalog(protocols []declare.Protocol, studies []Study) (*Catalog, error)
 		return nil, errors.Join(errs...)
 	}
 	c := &Catalog{protocols: slices.Clone(protocols), studies: slices.Clone(studies)}
+	c.learnedRoles = map[string]func() []string{}
+	for _, p := range protocols {
+		if _, isSystem := p.Params().(System); p.Serves && p.Roles == nil && !isSystem {
+			c.learnedRoles[p.Name] = sync.OnceValue(func() []string { return learnRoles(p) })
+		}
+	}
 	c.schema = sync.OnceValue(func() *document.Schema { return document.Compile(c.Describe()) })
 	c.withShortForms = sync.OnceValue(c.describeWithShortForms) // a hunt asks for it once for every setting that it cannot use
 	return c, nil
@@ -150,9 +157,14 @@ func (c *Catalog) Unlisted() []Study { return slices.Clone(c.or().unlisted) }
 func (c *Catalog) protocol(name string) (declare.Protocol, bool) {
 	c = c.or()
 	for i := range c.protocols {
-		if c.protocols[i].Name == name {
-			return c.protocols[i], true
+		if c.protocols[i].Name != name {
+			continue
 		}
+		p := c.protocols[i]
+		if learn := c.learnedRoles[name]; learn != nil {
+			p.Roles = learn()
+		}
+		return p, true
 	}
 	return declare.Protocol{}, false
 }

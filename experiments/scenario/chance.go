@@ -18,6 +18,10 @@ func (s *Scenario) FailsByChance() bool {
 	if s.Domains.MayFail() || slices.ContainsFunc(s.Faults, byChance) {
 		return true
 	}
+	return s.networkFailsByChance()
+}
+
+func (s *Scenario) networkFailsByChance() bool {
 	n := s.Network
 	return uncertain(n.Loss) || uncertain(n.Duplicate) || n.Bursts != nil || n.Reorder != nil || n.Corrupt != nil
 }

@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"lightcone/internal/input/document"
@@ -53,6 +54,21 @@ func largestDrift(drift *document.DriftLaw) clock.PPB {
 		largest = max(largest, clock.FromPPM(math.Abs(ppm)))
 	}
 	return largest
+}
+
+// clocksDiverge reports whether the wall clocks run at different rates, and nothing corrects them.
+func (s *Scenario) clocksDiverge() bool {
+	c := s.Clocks
+	if c.Sync != nil || c.Walk == nil && c.Drift == nil {
+		return false
+	}
+	if c.Walk != nil {
+		return true
+	}
+	if rates := c.Drift.ByNode(); rates != nil {
+		return slices.Min(rates) < slices.Max(rates)
+	}
+	return c.Drift.Dist.Quantile(0) < c.Drift.Dist.Quantile(1)
 }
 
 // isDistortedByRounding reports whether rounding to whole ppb changes the mean size of a step by more than 5 %.

@@ -77,7 +77,7 @@ func (o *Outcome) leadingMetrics() (list []result.Measure) {
 	named := o.Plan.Scenario.NamedMetrics()
 	byName := map[string]result.Measure{}
 	values := metrics.Values{Points: 1}
-	for _, m := range o.Measures {
+	for _, m := range o.reported() {
 		if math.IsNaN(m.Value) {
 			continue
 		}

@@ -37,7 +37,7 @@ func (p *Plan) measuredInstance() declare.Instance {
 	return in
 }
 
-// goneServers returns the servers that are down at the end of a run, and that a longer run would not restart either.
+// goneServers returns the servers that are down at the end of a run, and cannot return with their data.
 func (p *Plan) goneServers(end sim.View) (gone []sim.NodeID) {
 	// The error is nil, since these faults are among those that the run has drawn.
 	permanent, _ := p.Scenario.permanentFaults().Draw(p.Seed)
@@ -49,13 +49,13 @@ func (p *Plan) goneServers(end sim.View) (gone []sim.NodeID) {
 	return gone
 }
 
-// permanentFaults returns the faults that have no end of their own. That includes the faults of the kind recover.
+// permanentFaults returns the faults that take a server's data for good. A crash keeps the disk, even if the run has no repair.
 func (s *Scenario) permanentFaults() *fault.Agenda {
 	agenda := s.agenda()
 	agenda.Laws = nil // failed domains are repaired
 	faults := slices.Clone(s.Faults)
 	for i, f := range faults {
-		if f.For != nil || f.Down != nil || f.Trace != "" {
+		if f.Kind != "stop" && f.Kind != "disk-lost" {
 			// A heal restarts no server. It holds the fault's place, so that the others keep their random streams.
 			faults[i] = Fault{Kind: "heal", At: new(document.Duration)}
 		}

@@ -39,6 +39,9 @@ func (o *Outcome) Overview() Overview {
 	if o.Served != nil {
 		v.Details[result.ByTimeName] = cmp.Or(o.undeclaredWait(), outagesText(o.Served))
 	}
+	if o.risk.IsExact {
+		v.Details[result.ByTimeName] = "in the long run; this run had " + outagesText(o.Served)
+	}
 	v.Details[meter.ReadsName] = o.duringFaults(false)
 	v.Details[meter.WritesName] = o.duringFaults(true)
 	if c := o.Plan.Scenario.Clients; c != nil && c.Workload.Loop == "none" { // statistics say less than the few results
@@ -64,7 +67,7 @@ func (o *Outcome) showAsDowntime(v *Overview) {
 	if up < 0 || complement < 0 || !slices.ContainsFunc(v.Metrics, func(m result.Measure) bool { return m.Unit == down }) {
 		return
 	}
-	m := o.Measures[complement]
+	m := o.reported()[complement]
 	m.Unit = down
 	m.Expected = 1 - v.Metrics[up].Expected
 	v.Details[m.Name] = v.Details[result.ByTimeName]

@@ -6,16 +6,20 @@ import (
 	"time"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/analysis/caveats"
-	"lightcone/internal/analysis/quorumloss"
 	"lightcone/internal/setup/failures"
+	"lightcone/internal/stats/quorumloss"
+	"lightcone/models/dist"
 	"lightcone/models/reliability"
+	"lightcone/protocols/declare"
 )
 
 // maxDiagramServers keeps the block diagram of a quorum quick to solve.
 const maxDiagramServers = 64
 
 // QuorumRisk returns how much the scenario's random crashes lose a quorum in the long run, for lightcone's own packages.
+//
+// A protocol without a block diagram, such as primary-backup, has a risk only if every server can crash. If some server never
+// crashes, the service might never have to wait for a repair.
 func (s *Scenario) QuorumRisk() quorumloss.Risk {
 	switch {
 	case s.system != nil, s.NodeCount() > maxDiagramServers, !s.FailsByChance():
@@ -26,12 +30,13 @@ func (s *Scenario) QuorumRisk() quorumloss.Risk {
 		return quorumloss.Risk{}
 	}
 	model := s.Failures()
-	if len(model.Components) == 0 {
+	in, err := s.Declaration().Build(s.Params, s.NodeCount())
+	if len(model.Components) == 0 || err != nil {
 		return quorumloss.Risk{}
 	}
 	text := s.FailureDiagram()
-	isExact := text != ""
-	if !isExact {
+	hasQuorum := text != ""
+	if !hasQuorum {
 		text = pessimisticDiagram(model, s.NodeCount())
 	}
 	diagram, err := reliability.Parse(text)
@@ -39,15 +44,69 @@ func (s *Scenario) QuorumRisk() quorumloss.Risk {
 		return quorumloss.Risk{}
 	}
 	exact, err := diagram.Evaluate()
-	if err != nil {
+	if err != nil || exact.Unavailability == 0 {
 		return quorumloss.Risk{}
 	}
-	return quorumloss.Risk{
+	r := quorumloss.Risk{
 		Unavailability: exact.Unavailability,
-		Apart:          time.Hour.Seconds() / exact.Frequency,
-		IsExact:        isExact,
-		HasOtherFaults: slices.ContainsFunc(s.Faults, func(f Fault) bool { return !f.isIndependentCrash() }),
+		Frequency:      exact.Frequency / time.Hour.Seconds(),
+		HasQuorum:      hasQuorum,
+		IsExact:        hasQuorum && s.onlyCrashesTakeQuorums(model) && s.needsAQuorum(&in),
+		Longest:        s.longestOtherOutage(&in).Seconds(),
 	}
+	if in.Progress != nil && len(model.LeftOut) == 0 && !s.networkFailsByChance() && s.Network.Timing == nil && !s.strainsService() {
+		for _, c := range model.Components {
+			r.Changes += 2 / (c.MTTF + c.MTTR).Seconds()
+		}
+	}
+	return r
+}
+
+// sparesQuorums lists the kinds of fault that leave every server running and able to write.
+var sparesQuorums = []string{"partition", "isolate", "mute", "deafen", "disturb", "omit-send", "omit-receive", "slow", "disk-slow",
+	"drift", "clock-step", "wall-step"}
+
+// onlyCrashesTakeQuorums reports whether all faults recur, and only those of a model stop a server.
+func (s *Scenario) onlyCrashesTakeQuorums(model failures.Model) bool {
+	others := 0
+	for i := range s.Faults {
+		switch f := &s.Faults[i]; {
+		case f.isIndependentCrash():
+		case slices.Contains(sparesQuorums, f.Kind) && (f.Up != nil || f.Every != nil):
+			others++
+		default:
+			return false
+		}
+	}
+	return len(model.LeftOut) == others // the rest would be failure domains
+}
+
+// needsAQuorum reports whether the service is down for all clients without a quorum, and for none of them with one.
+func (s *Scenario) needsAQuorum(in *declare.Instance) bool {
+	if in.Assumes.Excludes&declare.Restarts != 0 || s.Clients != nil && s.Clients.Near {
+		return false
+	}
+	if in.Covers == nil || s.Clients == nil {
+		return true
+	}
+	demand, _ := s.demand(in) // the plan reports the error
+	reads := func(d declare.Demand) bool { return d.Operation == "get" }
+	writes := func(d declare.Demand) bool { return d.Operation != "get" }
+	return slices.ContainsFunc(demand, reads) && slices.ContainsFunc(demand, writes) // one of them may need fewer servers
+}
+
+// longestOtherOutage returns the time that a failover may take, or the mean length of a fault that is no crash if that is longer.
+func (s *Scenario) longestOtherOutage(in *declare.Instance) time.Duration {
+	longest := time.Second
+	if in.Progress != nil {
+		longest = max(longest, in.Progress.Failover)
+	}
+	for i := range s.Faults {
+		if f := &s.Faults[i]; !f.isIndependentCrash() && hasMeans(f.Up, f.Down) {
+			longest = max(longest, time.Duration(dist.Mean(f.Down.Dist)))
+		}
+	}
+	return longest
 }
 
 // pessimisticDiagram is for a protocol without a quorum. It is down if two servers are, since runs soon show what the crash
@@ -65,26 +124,41 @@ func pessimisticDiagram(model failures.Model, nodes int) string {
 	return model.Diagram(servers, max(1, nodes-1))
 }
 
-// noteQuorumGap qualifies the availability of a run that saw too little of the loss of a quorum.
-func (o *Outcome) noteQuorumGap() {
+// allowForQuorumLoss gives a single run the risk that its reports must allow for.
+func (o *Outcome) allowForQuorumLoss(isStudy bool) {
 	if o.Served == nil {
 		return
 	}
-	gap := o.Plan.Scenario.QuorumRisk().Gap(quorumloss.SampleOf(o.Served))
-	if gap == nil {
-		return
+	o.risk = o.Plan.Scenario.QuorumRisk()
+	if isStudy { // it compares the simulation with theory, so its figures must be measured
+		o.risk.IsExact = false
 	}
-	o.quorumGap = []caveats.Note{gap.Note("the run", "").Detail("; %s", gap.Size())}
-	for i := range o.Measures {
-		m := &o.Measures[i]
-		if !quorumloss.Affects(m.Name) || slices.Contains(o.studied, m.Name) { // a study has methods of its own for rare events
-			continue
-		}
-		agreement := result.Agree(*m)
-		failsAlready := agreement == result.Differs && quorumloss.IsWorse(m.Name, m.Value, m.Expected)
-		if agreement != result.Unknown && !failsAlready {
-			m.Low = math.NaN() // an expected value is judged by the interval
+}
+
+// reported returns the metrics as reports show them. Under random crashes, the availability is that of the long run.
+func (o *Outcome) reported() []result.Measure {
+	if o.risk == (quorumloss.Risk{}) {
+		return o.Measures
+	}
+	seen := quorumloss.SampleOf(o.Served)
+	gap := o.risk.Gap(seen)
+	list := slices.Clone(o.Measures)
+	for i := range list {
+		m := &list[i]
+		e, isExact := o.risk.Estimate(m.Name, []quorumloss.Sample{seen}, result.WithinLevel)
+		switch {
+		case slices.Contains(o.studied, m.Name), math.IsNaN(m.Value) && m.Whole == 0: // the study's own, or withheld
+		case isExact:
+			m.Value = e.Value
+			m.Low = e.Low
+			m.High = e.High
+			m.Level = e.Level
+		case gap != nil && quorumloss.IsLength(m.Name):
+			m.Low = math.NaN()
 			m.High = math.NaN()
+		case gap != nil:
+			m.Low, m.High = gap.Widen(m.Name, m.Low, m.High)
 		}
 	}
+	return list
 }

@@ -152,7 +152,7 @@ func (o *Outcome) ClassifiedKinds() (kinds []caveats.Note) {
 func (o *Outcome) Reservations() []string { return caveats.Texts(o.allReservations()) }
 
 func (o *Outcome) allReservations() []caveats.Note {
-	return slices.Concat(o.quorumGap, o.reservations(), o.clients().PendingFromWarmUp(), o.Plan.Scenario.ClassifiedReservations())
+	return slices.Concat(o.reservations(), o.clients().PendingFromWarmUp(), o.Plan.Scenario.ClassifiedReservations())
 }
 
 // Notes returns caveats and advice on the verdicts, for example that the situation under test never arose, or that the

@@ -112,8 +112,9 @@ func TestReplayKeepsTheWarningsOfItsRun(t *testing.T) {
 }
 
 func TestReplayWithAnotherSettingKeepsTheTimeThatATrialRunChose(t *testing.T) {
-	o := runOf(t, seeded(scenariotest.ScenarioOf(t, "protocol: two-phase-commit\nnodes: 3\nduration: 5s\nnetwork: lan\nfaults: [{crash: 0}]\n"), 1))
+	o := runOf(t, seeded(scenariotest.ScenarioOf(t, "protocol: pingpong\nnodes: 2\nduration: 1m\nnetwork: lan\nfaults: [{crash: 0}]\n"), 1))
 	r := o.Repro()
+	require.NotEmpty(t, r.Set, "no trial run has chosen the time")
 	r.Set = append(r.Set, "network.latency=10ms")
 	p, err := r.Plan()
 	require.NoError(t, err)

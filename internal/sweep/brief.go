@@ -56,7 +56,7 @@ func (w *Swept) brief(comparison *Comparison) *Brief {
 		b.Answer = strings.TrimSpace(b.Answer + " " + accepted.LeftOut(w.Sweep.Study.Name(), key))
 	}
 	if showsOutages {
-		b.Caveats = slices.Concat(b.Caveats, w.quorumGaps(), w.noOutage(false))
+		b.Caveats = slices.Concat(b.Caveats, w.noOutage(false))
 	}
 	b.Caveats = slices.Concat(b.Caveats, w.untried(), w.missedPrecision(), w.unrecovered())
 	return b

@@ -178,7 +178,6 @@ func (w *Swept) compare(e *grid.Expectation, chance float64) error {
 	e.Expected *= scale
 	e.Value = w.Table.Estimate(e.Point, m, statistic, runs.Confidence)
 	e.Agrees = grid.AgreementOf(w.Table, m, statistic, *e, chance)
-	w.withholdAgreement(e, m)
 	return nil
 }
 

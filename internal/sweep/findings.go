@@ -31,7 +31,7 @@ func (w *Swept) findingsOn(metrics []int) []string {
 			list = append(list, text)
 		}
 	}
-	return slices.Concat(list, w.quorumGaps(), w.noOutage(true), w.untried(), w.missedPrecision(), w.unrecovered())
+	return slices.Concat(list, w.noOutage(true), w.untried(), w.missedPrecision(), w.unrecovered())
 }
 
 // telling builds the paragraph that describes how one metric varies.

@@ -122,7 +122,7 @@ func (w *Swept) basis(g sweptGoal, point int, e runs.Estimate) string {
 	switch {
 	case w.isMean(g) || math.IsNaN(e.Value):
 		return ""
-	case g.isYearly() || w.isPerFailure(g):
+	case g.isYearly() || w.isPerFailure(g) || w.Table.IsLongRun(point, g.metric):
 		return goal.OnAverage
 	case w.Table.Ratio(point, g.metric) || w.Table.Pooled(point, g.metric):
 		return goal.Pooled

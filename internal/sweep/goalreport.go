@@ -67,7 +67,7 @@ func yearlyText(e runs.Estimate, b goal.Bound) string {
 		return strconv.FormatFloat(readable.Round(share*scale, digits), 'f', -1, 64)
 	}
 	text := number(e.Value) + " " + unit + " a year"
-	if e.Known() && e.Low < e.High {
+	if e.Known() && number(e.Low) != number(e.High) {
 		text += " (" + number(e.Low) + " to " + number(e.High) + ")"
 	}
 	return text
@@ -80,9 +80,10 @@ func (w *Swept) whyUndecided(g sweptGoal, point int, e runs.Estimate) string {
 	seeds := float64(len(t.At(point)))
 	allowed := w.allowedEvents(g, point, e)
 	isRare := e.Rare || e.Reason == runs.ReasonFewEvents || t.Eventless(point, g.metric) || t.Untried(point)
+	if why := w.whyGapDecidesNothing(g, point, e); why != "" {
+		return why
+	}
 	switch {
-	case w.coversOnlyFailovers(point, g.metric):
-		return onlyFailovers + "; " + w.gaps[point].Size()
 	case w.asksForPerfection(g.metric, b, e):
 		return "no run saw an exception, but runs cannot prove that there is none; ask for a bound such as 99.9% or 0.1%"
 	case e.N == 0 || e.Partial:

@@ -109,6 +109,9 @@ func (w *Swept) resolve(named namedGoal) (g sweptGoal, err error) {
 // secondsPerRun returns the mean time over which a run of a point measures a metric.
 func (w *Swept) secondsPerRun(point, metric int) float64 {
 	rows := w.Table.At(point)
+	if exposure, ok := w.exposure[[2]int{point, metric}]; ok {
+		return exposure / float64(len(rows))
+	}
 	total := 0.0
 	for _, r := range rows {
 		total += r.VirtualTime

@@ -6,6 +6,7 @@ import (
 
 	"lightcone/internal/input/document"
 	"lightcone/internal/input/grid"
+	"lightcone/internal/stats/quorumloss"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/readable"
 	"lightcone/sim/measure"
@@ -21,20 +22,20 @@ import (
 // least 30 seeds, coverage is 93 to 95 % for normal and exponential values at precisions of 5 to 30 %.
 //
 // The interval is the one that the results show. Runs without the metric count as seeds, but not toward its mean.
-func (s *Sweep) need(_ int, records [][]byte) int {
+func (s *Sweep) need(point int, records [][]byte) int {
 	seeds, n := s.Seeds(), len(records)
 	least, most := seeds.Bounds()
 	switch {
 	case n < least:
 		return least
-	case n >= most || enough(seeds, records):
+	case n >= most || enough(seeds, records, s.riskAt(point)):
 		return n
 	}
 	return min(most, n+(n+1)/2)
 }
 
 // enough reports whether the records of a point give the requested precision.
-func enough(seeds *grid.Seeds, texts [][]byte) bool {
+func enough(seeds *grid.Seeds, texts [][]byte, risk quorumloss.Risk) bool {
 	var records []record
 	for _, text := range texts {
 		r, err := parseRecord(text)
@@ -47,8 +48,16 @@ func enough(seeds *grid.Seeds, texts [][]byte) bool {
 		return wasPrecise(seeds, records)
 	}
 	t := tableOf(seeds.Of, records)
+	for i := range records {
+		if records[i].Revision >= longRunRevision { // an earlier version has chosen the number of the other runs
+			t.Rows[i].Crashes = records[i].crashes(risk)
+		}
+	}
 	return len(t.Measures) > 0 && shortfall(seeds, t, 0, 0) == ""
 }
+
+// longRunRevision is the first revision of records whose sweeps allow for the loss of a quorum.
+const longRunRevision = 11
 
 // tableOf returns the runs of one point as a table with only the metric that ref refers to. The table has no metric if
 // no run has that one.

@@ -2,68 +2,64 @@ package sweep
 
 import (
 	"fmt"
-	"slices"
 
-	"lightcone/experiments/result"
-	"lightcone/internal/analysis/quorumloss"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/stats/quorumloss"
+	"lightcone/internal/sweep/runs"
 )
 
-// onlyFailovers is why a metric with a gap decides nothing.
-const onlyFailovers = "the runs saw too little of the loss of a quorum, so the figure covers only failovers"
+// riskAt returns what the random crashes of a point do in the long run. It is the zero value for an invalid point, whose runs
+// report the error.
+func (s *Sweep) riskAt(point int) quorumloss.Risk {
+	at, err := s.cache.get(s, point)
+	if err != nil {
+		return quorumloss.Risk{}
+	}
+	risk := at.QuorumRisk()
+	if s.Study != nil { // it compares the simulation with theory, so its figures must be measured
+		risk.IsExact = false
+	}
+	return risk
+}
 
-// findQuorumGaps marks the points whose runs saw too little of the loss of a quorum, given what each point saw.
-func (w *Swept) findQuorumGaps(seen []quorumloss.Sample) error {
-	if !slices.ContainsFunc(w.measureNames(), quorumloss.Affects) {
+// crashes returns the run's part in the estimate of the long run, or nil.
+func (r *record) crashes(risk quorumloss.Risk) *runs.Crashes {
+	if r.Outages == nil || risk == (quorumloss.Risk{}) {
 		return nil
 	}
-	w.gaps = map[int]*quorumloss.Gap{}
-	for point, sample := range seen {
-		if sample.Measured == 0 {
-			continue
+	return &runs.Crashes{Risk: risk, Seen: *r.Outages}
+}
+
+// isLongRun reports whether the availability of a point rests on a block diagram.
+func (w *Swept) isLongRun(point int) bool {
+	for metric := range w.Table.Measures {
+		if w.Table.IsLongRun(point, metric) {
+			return true
 		}
-		at, err := w.Sweep.cache.get(w.Sweep, point)
-		if err != nil {
-			return err
-		}
-		if gap := at.QuorumRisk().Gap(sample); gap != nil {
+	}
+	return false
+}
+
+// gaps returns the points whose runs saw too little of the loss of a quorum, and have no exact diagram to make up for that.
+func (w *Swept) gaps() (gaps []*quorumloss.Gap) {
+	for point := range w.Table.Points {
+		if gap := w.Table.Gap(point); gap != nil && !w.isLongRun(point) {
 			gap.Point = w.Sweep.Point(point).Label
-			w.gaps[point] = gap
+			gaps = append(gaps, gap)
 		}
 	}
-	return nil
+	return gaps
 }
 
-// coversOnlyFailovers reports whether a metric at a point leaves out the loss of a quorum.
-func (w *Swept) coversOnlyFailovers(point, metric int) bool {
-	return w.gaps[point] != nil && quorumloss.Affects(w.Table.Measures[metric].Name)
-}
-
-// withholdAgreement makes an expectation undecided if the losses that the runs missed could change its result.
-func (w *Swept) withholdAgreement(e *grid.Expectation, metric int) {
-	failsAlready := e.Agrees == result.Differs && quorumloss.IsWorse(e.Measure, e.Value.Value, e.Expected)
-	if w.coversOnlyFailovers(e.Point, metric) && !failsAlready {
-		e.Agrees = result.Unknown
+// whyGapDecidesNothing says why the losses that the runs have missed leave a goal undecided, or returns "".
+func (w *Swept) whyGapDecidesNothing(g sweptGoal, point int, e runs.Estimate) string {
+	gap := w.Table.Gap(point)
+	name := w.Table.Measures[g.metric].Name
+	if gap == nil || w.Table.IsLongRun(point, g.metric) {
+		return ""
 	}
-}
-
-func (w *Swept) pointsWithGaps() []int {
-	return w.pointsWhere(func(p int) bool { return w.gaps[p] != nil })
-}
-
-// quorumGaps returns a paragraph on the points that have a gap, with the figures of the first.
-func (w *Swept) quorumGaps() []string {
-	points := w.pointsWithGaps()
-	if len(points) == 0 {
-		return nil
+	low, high := gap.Widen(name, e.Value, e.Value)
+	if limit := g.bounds[point].Limit; !quorumloss.IsLength(name) && !(low < limit && limit < high) {
+		return ""
 	}
-	first := w.gaps[points[0]]
-	note := first.Note("the runs"+w.atFirst(points), w.where(points)).Detail("; %s", first.Size())
-	text := note.Sentence().Text + " The same holds for unavailability, nines and the other metrics of outages, so they confirm no bound."
-
-	seeds := w.Sweep.Seeds()
-	if metric, err := w.Table.Measure(seeds.Of); seeds.Count == 0 && err == nil && w.coversOnlyFailovers(points[0], metric) {
-		text += fmt.Sprintf(" The precision of %s that was asked for is undecided too.", seeds.Precision)
-	}
-	return []string{text + " For a store, lightcone stress computes the downtime from both causes."}
+	return fmt.Sprintf("the runs had only %d of the rare outages that last until a repair; use longer runs, or lightcone stress", gap.Losses)
 }

@@ -178,7 +178,7 @@ func (w *Swept) hadNoOutage(point int) bool {
 			}
 		}
 	}
-	return shown && w.Table.Random(point)
+	return shown && w.Table.Random(point) && !w.isLongRun(point)
 }
 
 // noOutageIn has a test for each metric that tells whether a run had an outage.
@@ -194,7 +194,7 @@ var noOutageIn = map[string]func(r *runs.Row, metric int) bool{
 
 // untried returns a sentence on the points at which random faults hardly struck, unless noOutage covers them.
 func (w *Swept) untried() []string {
-	points := w.pointsWhere(func(p int) bool { return w.Table.Untried(p) && !w.hadNoOutage(p) })
+	points := w.pointsWhere(func(p int) bool { return w.Table.Untried(p) && !w.hadNoOutage(p) && !w.isLongRun(p) })
 	if len(points) == 0 {
 		return nil
 	}

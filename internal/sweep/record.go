@@ -7,9 +7,9 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/internal/analysis/caveats"
-	"lightcone/internal/analysis/quorumloss"
 	"lightcone/internal/input/document"
 	"lightcone/internal/release"
+	"lightcone/internal/stats/quorumloss"
 	"lightcone/internal/sweep/runs"
 	"lightcone/sim/measure"
 )
@@ -108,12 +108,17 @@ type recordValue struct {
 
 	Predicted bool `json:"predicted,omitempty"` // the sweep's study has an expected value for it
 	WholeRun  bool `json:"whole_run,omitempty"` // it includes the warm-up
+
+	Exposure *float64 `json:"exposure,omitempty"` // in seconds; see declare.Measure
 }
 
 func recorded(m result.Measure) recordValue {
 	v := recordValue{Name: m.Name, Unit: m.Unit, Value: result.Known(m.Value), Above: m.Above}
 	v.Kind = m.Kind
 	v.WholeRun = m.WholeRun
+	if m.Exposure != nil {
+		v.Exposure = new(m.Exposure.Seconds())
+	}
 	v.Unbiased = m.Above && m.Unbiased
 	if m.Part != 0 || m.Whole != 0 || m.Unbiased && v.Value != nil {
 		v.Part, v.Whole = result.Known(m.Part), result.Known(m.Whole)

@@ -5,13 +5,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/meter"
-	"lightcone/internal/analysis/quorumloss"
 	"lightcone/internal/setup/precedence"
+	"lightcone/internal/stats/quorumloss"
 	"lightcone/internal/sweep/batch"
 	"lightcone/internal/sweep/runs"
 	"lightcone/sim/measure"
@@ -29,15 +30,16 @@ func (s *Sweep) Results(r batch.Records) (*Swept, error) {
 		return nil, fmt.Errorf("experiments: got records for %d points, want %d", len(r), s.Scenario.Vary.Size())
 	}
 	w := &Swept{Sweep: s, Table: &runs.Table{Factors: s.Factors}, startups: map[int][]*startup{}}
+	w.exposure = map[[2]int]float64{}
 	w.evidence = make([][]evidence, len(r))
 	columns := map[string]int{}
-	var histograms [][]runs.Histogram            // by row
-	var lengths []map[string]*measure.Lengths    // by row
-	poolable := true                             // the first records had no histograms
-	outages := make([]quorumloss.Sample, len(r)) // by point
+	var histograms [][]runs.Histogram         // by row
+	var lengths []map[string]*measure.Lengths // by row
+	poolable := true                          // the first records had no histograms
 	for point, records := range r {
 		w.Table.Points = append(w.Table.Points, s.Point(point).Levels)
 		of := 0
+		risk := sync.OnceValue(func() quorumloss.Risk { return s.riskAt(point) })
 		for _, text := range records {
 			rec, err := parseRecord(text)
 			if err != nil {
@@ -47,7 +49,7 @@ func (s *Sweep) Results(r batch.Records) (*Swept, error) {
 			histograms = append(histograms, rec.Histograms)
 			lengths = append(lengths, rec.Lengths)
 			if rec.Outages != nil {
-				outages[point].Add(*rec.Outages)
+				w.Table.Rows[len(w.Table.Rows)-1].Crashes = rec.crashes(risk())
 			}
 			if rec.Startup != nil {
 				w.startups[point] = append(w.startups[point], rec.Startup)
@@ -102,9 +104,6 @@ func (s *Sweep) Results(r batch.Records) (*Swept, error) {
 	if err := w.Table.Check(); err != nil {
 		return nil, err
 	}
-	if err := w.findQuorumGaps(outages); err != nil {
-		return nil, err
-	}
 	if err := w.checkExpectations(); err != nil {
 		return w, err
 	}
@@ -127,6 +126,9 @@ func (w *Swept) row(point int, rec record, columns map[string]int) {
 		}
 		if v.WholeRun && !slices.Contains(w.wholeRun, c) {
 			w.wholeRun = append(w.wholeRun, c)
+		}
+		if v.Exposure != nil {
+			w.exposure[[2]int{point, c}] += *v.Exposure
 		}
 		t.Kinds[c] = cmp.Or(t.Kinds[c], v.Kind)
 		if v.Above {

@@ -23,9 +23,7 @@ func (w *Swept) Summary(files []string) *Summary {
 	sum.Comparison = w.comparison()
 	sum.Brief = w.brief(sum.Comparison)
 	sum.Goal = w.answer
-	for _, point := range w.pointsWithGaps() {
-		sum.OnlyFailovers = append(sum.OnlyFailovers, w.gaps[point])
-	}
+	sum.OnlyFailovers = w.gaps()
 	sum.Derived = s.Derived()
 	leading := w.leading()
 	sum.Leading = w.names(leading)

@@ -9,7 +9,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/goal"
-	"lightcone/internal/analysis/quorumloss"
+	"lightcone/internal/stats/quorumloss"
 	"lightcone/internal/sweep/runs"
 )
 
@@ -53,7 +53,7 @@ type Summary struct {
 
 	Goal *goal.Answer `json:"goal,omitempty"` // set if the sweep has goals
 
-	OnlyFailovers []*quorumloss.Gap `json:"only_failovers,omitempty"` // the points whose availability leaves out the loss of a quorum
+	OnlyFailovers []*quorumloss.Gap `json:"only_failovers,omitempty"` // the points whose confidence intervals allow for missed losses of a quorum
 
 	ClassifiedNotes []caveats.Note `json:"classified_notes,omitempty"` // Notes with their classes; versions up to 0.8.0 wrote none
 }

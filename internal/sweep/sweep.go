@@ -10,7 +10,6 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/goal"
-	"lightcone/internal/analysis/quorumloss"
 	"lightcone/internal/draw/figure"
 	"lightcone/internal/input/grid"
 	"lightcone/internal/sweep/runs"
@@ -207,8 +206,6 @@ type Swept struct {
 
 	evidence [][]evidence // by point and run
 
-	gaps map[int]*quorumloss.Gap // by point; nil at a point whose runs saw enough
-
 	ended  []int // the rows of runs without overdue operations; see copyEnded
 	silent int   // runs in which clients sent requests and got no response
 
@@ -216,6 +213,7 @@ type Swept struct {
 	unchecked   []string           // the history checks that had nothing to check in any run
 	predicted   []string           // the metrics for which the study has an expected value
 	wholeRun    []int              // the metrics that include the warm-up
+	exposure    map[[2]int]float64 // by point and metric: the seconds in which its events could happen, if the runs say
 	older       int                // runs that an earlier version made
 	startups    map[int][]*startup // by point
 	stuck       []stuckPoint

@@ -69,7 +69,7 @@ func (w *Swept) comparison() *Comparison {
 	}
 	w.addConclusions(c, metrics)
 	w.leadWithOutages(c, metrics)
-	c.Conclusions = slices.Concat(c.Conclusions, w.promises(), w.quorumGaps(), w.noOutage(true), w.untried(), w.missedPrecision())
+	c.Conclusions = slices.Concat(c.Conclusions, w.promises(), w.noOutage(true), w.untried(), w.missedPrecision())
 	return c
 }
 
@@ -264,12 +264,12 @@ func (w *Swept) addConclusions(c *Comparison, metrics []int) {
 	for _, m := range metrics {
 		t := w.telling(m)
 		name := w.Table.Measures[m].Name
-		if name == result.ByTimeName || name == result.LongestName { // a store that reports fewer of its outages would win
+		if name == result.ByTimeName || name == result.LongestName { // the outages of the stores would not be measured alike
 			t.points = t.where(func(p int) bool { return !slices.Contains(onlyStalls, p) })
 		}
 		if name == result.ByTimeName && len(onlyStalls) > 0 {
 			c.qualify(fmt.Sprintf("Availability by time is not compared for %s: without ServesAt in a declaration, "+
-				"it leaves out the outages that clients wait out.", prose.And(prose.Strings(onlyStalls, w.caseName))))
+				"its outages include the clients' timeouts.", prose.And(prose.Strings(onlyStalls, w.caseName))))
 		}
 		lowest, highest := t.ends()
 		if len(t.where(func(p int) bool { return t.means[p].Value != t.means[t.points[0]].Value })) == 0 {

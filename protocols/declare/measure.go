@@ -2,6 +2,7 @@ package declare
 
 import (
 	"math"
+	"time"
 
 	"lightcone/sim/measure"
 )
@@ -27,6 +28,8 @@ type Measure struct {
 	// Unbiased indicates that Part and Whole already allow for unfinished intervals, as the uptime and the number of
 	// random failures do. The pooled ratio is then an estimate, even if Above is set for this run.
 	Unbiased bool
+	// Exposure is the time in which the events of a count could happen, if that is not the whole run. A rate is divided by it.
+	Exposure *time.Duration
 	// Lengths is set for a mean duration. A sweep pools the lengths of its runs; see [Measure.Sampled].
 	Lengths measure.Lengths
 

@@ -39,10 +39,12 @@ func (w *qualityWatch) Measures(end sim.View) []declare.Measure {
 	r := w.reportAt(now)
 	right, all := w.trust.Right(now)
 	rightOverall, watched := w.trust.overall(now)
+	mistakes := declare.Count("mistakes", "mistakes", r.Mistakes)
+	mistakes.Exposure = new(w.trust.exposure(now))
 	return []declare.Measure{
 		declare.MeanDuration("detection time", "s", w.detections(now), measure.Span{From: w.since, To: now}),
 		declare.Count("crashes not detected", "pairs", r.Undetected),
-		declare.Count("mistakes", "mistakes", r.Mistakes),
+		mistakes,
 		withError(w.perMistake("mistake recurrence", all, now), r.Cycles, Cycle.Recurrence),
 		withError(w.mistakeDuration(now), r.Cycles, func(c Cycle) time.Duration { return c.Mistake }),
 		withError(w.perMistake("good period", right, now), r.Cycles, func(c Cycle) time.Duration { return c.Good }),

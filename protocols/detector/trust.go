@@ -189,6 +189,12 @@ func (t *Trust) Right(now sim.Time) (right, all time.Duration) {
 	return all - wrong.Total().Duration, all
 }
 
+// exposure returns the time in which some running node watched another, and so could make a mistake.
+func (t *Trust) exposure(now sim.Time) time.Duration {
+	counted, _, _ := t.intervals(now)
+	return counted.Union().Total().Duration
+}
+
 // intervals returns the intervals of all pairs' stopwatches.
 func (t *Trust) intervals(now sim.Time) (counted, wrong, mistakes measure.Intervals) {
 	measured := measure.Span{From: t.from, To: now}

@@ -203,7 +203,7 @@ func (s *Service) maybeInstallView(env *sim.Env) {
 }
 
 // onLeaseLapsed installs the view that has waited for the old primary's lease. The chosen primary may have failed during that
-// wait. Its view could then never be replaced, since it may be the only member (TestDeadSuccessorIsNotInstalled).
+// wait. Its view could then never be replaced, since it may be the only member.
 func (s *Service) onLeaseLapsed(env *sim.Env) {
 	c := &s.change
 	isWritingView := s.next.Number != 0

@@ -1,7 +1,6 @@
 package settingscheck
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -41,7 +40,7 @@ const (
 	shown         = "show"
 	shownExpanded = "show --expand"
 	shownInFolder = "show -o"
-	savedScenario = "scenario.yaml with the manifest's overrides"
+	savedScenario = "the saved scenario.yaml"
 	savedStudy    = "a comparison's study.yaml"
 	replayedRepro = "replay of a repro"
 	tracedRepro   = "trace of a repro"
@@ -139,18 +138,11 @@ func (o *original) checkPlan(kind, command string) {
 	}
 }
 
-// checkSavedScenario checks a run's scenario.yaml. The manual says that the file lacks the flags, and that the manifest has them.
+// checkSavedScenario checks a run's scenario.yaml, which includes the flags.
 func (o *original) checkSavedScenario() {
-	if !o.wants(savedScenario) {
-		return
+	if o.wants(savedScenario) {
+		o.same(savedScenario, invoke(o.onFile(filepath.Join(results, "scenario.yaml"), "from-scenario")...))
 	}
-	var manifest struct{ Set []string }
-	require.NoError(o.t, json.Unmarshal([]byte(o.read("manifest.json")), &manifest))
-	args := o.onFile(filepath.Join(results, "scenario.yaml"), "from-scenario")
-	for _, set := range manifest.Set {
-		args = append(args, "--set", set)
-	}
-	o.same(savedScenario, invoke(args...))
 }
 
 // checkSavedStudy checks study.yaml. The manual says that a comparison's file is the whole sweep. That of another sweep lacks

@@ -163,8 +163,8 @@ func (s *server) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 }
 
 func (s *server) onRequest(env *sim.Env, from sim.NodeID, m kv.Request) {
-	if m.Register { // a session needs only a unique number
-		env.Send(from, kv.Reply{ID: m.ID, Session: uint64(from)<<32 | m.ID})
+	if m.Register { // a session needs only a unique number; an ID counts the client's restarts from bit 32 on
+		env.Send(from, kv.Reply{ID: m.ID, Session: uint64(from)<<48 | m.ID})
 		return
 	}
 	switch {

@@ -33,12 +33,12 @@ var narrowedClasses = map[Class]Aspect{
 // narrowedTopics has the notes that block only some goals, whatever their class.
 var narrowedTopics = map[Topic]Aspect{
 	HiddenRisk:     Data,
+	GrowingDamage:  Data,
 	LatencyTail:    Tail,
 	SomeFail:       Service,
 	OnlyWorse:      Harm,
 	RepeatedWrites: Harm,
 	AllFailed:      0,
-	OnlyFailovers:  0, // the estimate allows for it, since only all runs together show whether they saw enough
 
 	LongerFailover: 0, // the commands add its margin to the outages and the latencies
 	Unsynced:       Data,

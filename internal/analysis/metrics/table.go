@@ -19,21 +19,22 @@ import (
 	"strings"
 
 	"lightcone/internal/analysis/meter"
+	"lightcone/internal/stats/quorumloss"
 	"lightcone/protocols/declare"
 )
 
 // The names that packages result and findings export.
 const (
-	ByTime         = "availability by time"
-	ByProbes       = "availability by probes"
-	ByRequest      = "availability by requests"
-	ByOperation    = "availability by key and operation"
-	Unavailability = "unavailability"
-	Nines          = "nines"
-	Outages        = "outages"
-	Longest        = "longest outage"
-	MTTF           = "mean time to failure"
-	MTTR           = "mean time to repair"
+	ByTime         = quorumloss.ByTime
+	ByProbes       = quorumloss.ByProbes
+	ByRequest      = quorumloss.ByRequest
+	ByOperation    = quorumloss.ByOperation
+	Unavailability = quorumloss.Unavailability
+	Nines          = quorumloss.Nines
+	Outages        = quorumloss.Outages
+	Longest        = quorumloss.Longest
+	MTTF           = quorumloss.MTTF
+	MTTR           = quorumloss.MTTR
 	Excused        = "excused downtime"
 	NodesDown      = "mean nodes down"
 	Bottleneck     = "bottleneck utilization"

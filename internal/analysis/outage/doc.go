@@ -8,6 +8,8 @@
 //	rule                  a silence counts if                                 shown as                        file
 //	stall                 clients try for longer than their patience, and     an outage, and the note         stall.go
 //	                      more reads or writes fail than chance explains      "the service stalled"
+//	failover              the store declares no service, a fault begins it,   an outage                       failover.go
+//	                      and an attempt fails in it
 //	false recovery        it spans two outages, and clients try between them  one outage in place of two      interlude.go
 //	unserved site         it is a stall of just one site's clients            "the clients in b get nothing"  site.go
 //	Record.DownFor        it is a stall of just the selected clients          the outage of a case in stress  record.go

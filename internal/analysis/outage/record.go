@@ -41,6 +41,9 @@ func (r *Record) AddStalls(w *Watch) {
 	r.watch = w
 	r.Stalls = r.Clients.find(w, r.Report, nil)
 	w.addTo(r.Report, r.Stalls, r.Clients.patience())
+	if !r.IsDeclared {
+		w.addTo(r.Report, r.Clients.failovers(w, r.Report), r.Clients.patience())
+	}
 	w.addTo(r.Report, r.Clients.falseRecoveries(w, r.Report), r.Clients.patience())
 }
 

@@ -128,7 +128,7 @@ func (s *Service) busyDisk() Cause {
 
 // OnlyStalls returns the note for a store that does not say when it can serve.
 func OnlyStalls(protocol string) caveats.Note {
-	return caveats.New(caveats.Ordinary, "availability by time misses outages that clients wait out").
+	return caveats.New(caveats.Routine, "availability by time has the outages that the clients saw").
 		More(", since " + protocol + " declares no ServesAt").
 		About(caveats.OnlyStalls)
 }

@@ -16,7 +16,7 @@ type Decides struct {
 	Kinds  []string      `yaml:"kinds" jsonschema:"required,uniqueItems=true,enum=survival,enum=outage-time,enum=damage,enum=latency,enum=capacity" jsonschema_description:"the kinds of goal that get a verdict"`
 	Margin time.Duration `yaml:"margin" jsonschema_description:"how much longer a real outage may take. A goal on outages or latencies must leave room for this time"`
 
-	SyncsWrites bool `yaml:"syncs-writes" jsonschema_description:"the real system syncs each write before it acknowledges it. Otherwise no goal on damage is met if all replicas are down at once"`
+	SyncsWrites bool `yaml:"syncs-writes" jsonschema_description:"the real system syncs each write before it acknowledges it. Otherwise disk.latency has no effect, and damage is unknown if all replicas are down at once"`
 	Replicas    int  `yaml:"replicas" jsonschema:"minimum=1" jsonschema_description:"the real system keeps this many replicas, however many servers it has. With more servers in several sites, it decides no latency; default: every server has one"`
 }
 
@@ -57,7 +57,7 @@ func (d *Decides) marginNote() caveats.Note {
 }
 
 func unsyncedNote() caveats.Note {
-	return caveats.New(caveats.Routine, "all replicas were down at once, and only the model syncs each write").
+	return caveats.New(caveats.Setup, "all replicas were down at once, and only the model syncs each write").
 		About(caveats.Unsynced).Unless(AskGenericModel)
 }
 

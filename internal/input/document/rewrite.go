@@ -1,6 +1,7 @@
 package document
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -32,32 +33,56 @@ func Replaced(name, text string, root *Value) (string, error) {
 }
 
 func replaced(name string, old, root *Value) string {
-	head, typed := typedKeys(old)
-	kept, anew := head, ""
+	head, typed := "", map[string]string{}
+	if len(old.Keys) > 0 {
+		head, typed = typedKeys(old, strings.TrimRight(strings.Join(old.Src.Lines, "\n"), "\n")+"\n", 1)
+	}
+	nested, kept, anew := head, head, ""
 	for _, k := range root.Keys {
-		was := old.Get(k.Name)
+		was := old.Key(k.Name)
 		anew += k.block()
-		if was != nil && was.Flow() == k.Value.Flow() {
+		if was != nil && was.Value.Flow() == k.Value.Flow() {
 			kept += typed[k.Name]
 		} else {
 			kept += k.block()
 		}
+		nested += cmp.Or(k.retyped(was, typed[k.Name]), k.block())
 	}
-	if again, problems := Parse(name, []byte(kept)); len(problems) == 0 && again.Flow() == root.Flow() {
-		return kept
+	for _, text := range []string{nested, kept} {
+		if again, problems := Parse(name, []byte(text)); len(problems) == 0 && again.Flow() == root.Flow() {
+			return text
+		}
 	}
 	return anew // the text was JSON, or one key referred to another
 }
 
-// typedKeys splits the text of a mapping into the lines before its first key and the lines of each key.
-func typedKeys(v *Value) (head string, typed map[string]string) {
-	typed = map[string]string{}
-	if len(v.Keys) == 0 {
-		return "", typed
+// retyped returns the lines of a key, with the comments of all parts that are as they were. Those of an imported scenario say what
+// is assumed. It returns "" if the key is new, or if it has changed and is no mapping in block style.
+func (k *Key) retyped(was *Key, lines string) string {
+	switch {
+	case was == nil:
+		return ""
+	case was.Value.Flow() == k.Value.Flow():
+		return lines
+	case len(was.Value.Keys) == 0 || len(k.Value.Keys) == 0 || was.Value.Keys[0].Line <= was.Line || !strings.Contains(lines, "#"):
+		return ""
 	}
-	lines := slices.Collect(strings.Lines(strings.TrimRight(strings.Join(v.Src.Lines, "\n"), "\n") + "\n"))
+	text, typed := typedKeys(was.Value, lines, was.Line)
+	indent := strings.Repeat(" ", max(was.Value.Keys[0].Column-1, 0))
+	for _, part := range k.Value.Keys {
+		anew := indent + part.spelled() + ": " + part.Value.Typable() + "\n"
+		text += cmp.Or(part.retyped(was.Value.Key(part.Name), typed[part.Name]), anew)
+	}
+	return text
+}
+
+// typedKeys splits the text of a mapping, which begins at a given line, into the lines before its first key and the lines of
+// each key.
+func typedKeys(v *Value, text string, firstLine int) (head string, typed map[string]string) {
+	typed = map[string]string{}
+	lines := slices.Collect(strings.Lines(text))
 	for _, k := range slices.Backward(v.Keys) {
-		first := min(max(k.Line-1, 0), len(lines))
+		first := min(max(k.Line-firstLine, 0), len(lines))
 		lines, typed[k.Name] = lines[:first], strings.Join(lines[first:], "")
 	}
 	return strings.Join(lines, ""), typed

@@ -110,8 +110,8 @@ func (t *Table) time(c Cell, zero Zero, unit time.Duration) (time.Duration, *Pro
 		d, ok := times(text, unit)
 		switch {
 		case ok && len(units) > 1 && zero.isNearSerialDate(d):
-			return 0, c.Wrong(quoted(c.Text)+", which looks like a spreadsheet's serial date",
-				"a date such as 2026-01-05 10:00:00: format the column as dates; for seconds, add (s) to its heading")
+			return 0, c.Wrong(quoted(c.Text),
+				"a date such as 2026-01-05 10:00:00, and no serial date: format the column as dates; for seconds, add (s) to its heading")
 		case ok && (i == 0 || zero.Known):
 			return since(d, zero), nil
 		case ok && d > clocked:

@@ -25,7 +25,7 @@ func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 	share := t.Kind(metric).IsShare() || s == Nonzero
 	isMean := s == Mean || s == Nonzero
 	ofEvents := isMean && (share || t.isCount(metric)) && !expected.Never(share)
-	if t.Untried(point) && !ofEvents { // a fault could change such a value by any amount
+	if t.Untried(point) && !ofEvents && !(s == Mean && t.IsLongRun(point, metric)) { // a fault could change such a value by any amount
 		return false
 	}
 	if s == Min || s == Max || t.Certain(point) { // such a value is no estimate

@@ -87,6 +87,7 @@ type histogramLine struct {
 
 	Lengths map[string]*measure.Lengths `json:"lengths,omitempty"` // by metric name
 	Random  bool                        `json:"random,omitempty"`
+	Crashes *Crashes                    `json:"crashes,omitempty"`
 }
 
 // WriteHistograms writes one line of JSON for each run that has samples, lengths or random faults.
@@ -95,6 +96,7 @@ func (t *Table) WriteHistograms(w io.Writer) error {
 	for i := range t.Rows {
 		r := &t.Rows[i]
 		line := histogramLine{Row: i, Seed: r.Seed, Histograms: []Histogram{}, Lengths: map[string]*measure.Lengths{}, Random: r.Random}
+		line.Crashes = r.Crashes
 		for m, lengths := range r.Lengths {
 			if lengths != nil {
 				line.Lengths[t.Measures[m].Name] = lengths
@@ -141,5 +143,6 @@ func (t *Table) readHistogramLine(text []byte) error {
 		return fmt.Errorf("row %d with seed %d is not among the runs", line.Row, line.Seed)
 	}
 	t.Rows[line.Row].Random = line.Random
+	t.Rows[line.Row].Crashes = line.Crashes
 	return errors.Join(t.SetHistograms(line.Row, line.Histograms), t.SetLengths(line.Row, line.Lengths))
 }

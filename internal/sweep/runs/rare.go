@@ -37,7 +37,7 @@ func (t *Table) eventRuns(point, metric int) (events, all int) {
 // Eventless reports whether a metric is 0 in every run of a point, or is a share that is 1 in every run, although other
 // runs could differ.
 func (t *Table) Eventless(point, metric int) bool {
-	if t.sampled(point, metric) || t.Pooled(point, metric) || t.Certain(point) {
+	if t.sampled(point, metric) || t.Pooled(point, metric) || t.Certain(point) || t.IsLongRun(point, metric) {
 		return false
 	}
 	events, all := t.eventRuns(point, metric)

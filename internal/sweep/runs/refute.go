@@ -61,6 +61,9 @@ func (t *Table) Judge(point, measure int, s Statistic, expected Range, chance fl
 
 // check is like Judge, but takes the estimate now as exact.
 func (t *Table) check(point, measure int, s Statistic, now Estimate, expected Range, chance float64) Judgement {
+	if e, ok := t.longRun(point, measure, 1-chance); ok && s == Mean {
+		return expected.about(e.Value, e.Low, e.High, -mathext.NormalQuantile(chance/2))
+	}
 	xs := t.valuesFor(point, measure, s)
 	s = t.Suited(point, measure, s)
 	if s.kind == "min" || s.kind == "max" {
@@ -144,6 +147,9 @@ func (r Range) check(low, high float64) Judgement {
 func (t *Table) bounds(point, measure int, s Statistic, level float64) (low, high float64) {
 	shown := t.Estimate(point, measure, s, level)
 	low, high = t.cautiousInterval(point, measure, s, shown, level)
+	if gap := t.Gap(point); gap != nil && s == Mean {
+		low, high = gap.Widen(t.Measures[measure].Name, low, high)
+	}
 	if !shown.restsOnFewEvents() {
 		return low, high
 	}

@@ -37,7 +37,20 @@ type Cell struct {
 // Fewer than FewEqual runs with the same value give no interval, because the next run may well differ, unless they are
 // Certain. Values that differ by less than a millionth count as the same. If a metric is never negative in the table,
 // the interval of its mean does not extend below 0. An estimate that is a lower bound, or is Partial, has no interval.
+//
+// Under random crashes, a mean of availability is that of the long run. See package quorumloss.
 func (t *Table) Estimate(point, measure int, s Statistic, level float64) Estimate {
+	if s != Mean {
+		return t.measured(point, measure, s, level)
+	}
+	if e, ok := t.longRun(point, measure, level); ok {
+		return e
+	}
+	return t.allowForGap(t.measured(point, measure, s, level), point, measure)
+}
+
+// measured is like Estimate, but uses only the values of the runs.
+func (t *Table) measured(point, measure int, s Statistic, level float64) Estimate {
 	if s == Mean && t.sampled(point, measure) {
 		e, _ := t.meanLength(point, measure, level, reliability.SkewedMean)
 		return e

@@ -78,6 +78,8 @@ type Row struct {
 	Random bool
 	// Spared indicates that the scenario has random faults, and none struck in this run.
 	Spared bool
+	// Crashes is set if random crashes can take a quorum.
+	Crashes *Crashes
 	// Silent indicates that clients got no response, so that the run is undecided whatever its checks say.
 	Silent bool
 }

@@ -15,7 +15,7 @@ type form uint8
 const (
 	byValue    form = iota // a term for each run; the terms average to the mean
 	byRate                 // likewise for the reciprocal of a time per event, which is defined even without events
-	byInterval             // the two confidence intervals, since survival analysis has no such terms
+	byInterval             // the two confidence intervals, since survival analysis and block diagrams have no such terms
 )
 
 // sample is a metric at one point, or its average over several, in the form in which it is compared.
@@ -45,7 +45,7 @@ type observation struct {
 func (t *Table) formOf(point, metric int) form {
 	rows := t.At(point)
 	ages := func(r Row) bool { return !r.Lengths[metric].Memoryless }
-	if t.sampled(point, metric) && slices.ContainsFunc(rows, ages) {
+	if t.sampled(point, metric) && slices.ContainsFunc(rows, ages) || t.IsLongRun(point, metric) {
 		return byInterval
 	}
 	lacksSums := func(r Row) bool { return !r.hasSums(metric) && !math.IsNaN(r.Values[metric]) }
@@ -70,8 +70,12 @@ func (t *Table) sampleOf(point, metric int, f form) sample {
 	s := sample{kind: t.Kind(metric), form: f, certain: t.Certain(point)}
 	s.mean = t.Estimate(point, metric, Mean, Confidence)
 	terms := t.terms(point, metric, f)
+	isLongRun := t.IsLongRun(point, metric)
 	for i, r := range t.At(point) {
 		o := observation{seed: r.Seed, value: r.Values[metric], bound: r.isBound(metric), term: terms[i]}
+		if isLongRun { // the run's own value says little about the mean
+			o.value = math.NaN()
+		}
 		part, whole := o.value, 1.0
 		if r.hasSums(metric) {
 			part, whole = r.Parts[metric], r.Wholes[metric]

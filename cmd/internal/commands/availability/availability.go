@@ -14,6 +14,7 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/availability/blocks"
 	"lightcone/experiments/result"
+	"lightcone/internal/analysis/goal"
 	"lightcone/internal/availability"
 	"lightcone/internal/files/resultdir"
 	"lightcone/internal/input/amount"
@@ -174,10 +175,6 @@ func (c *command) evaluate(source availability.DiagramText, f diagramFlags) erro
 	if err != nil {
 		return err
 	}
-	points, err := blocks.Vary(source, f.vary)
-	if err != nil {
-		return err
-	}
 	if f.target != "" && (len(f.vary) > 0 || lacksMeanTimes(d)) { // only the long run can be compared with the target
 		g, err := blocks.ParseGoal("availability>=" + f.target)
 		if err != nil {
@@ -188,19 +185,42 @@ func (c *command) evaluate(source availability.DiagramText, f diagramFlags) erro
 		fmt.Fprintln(c.Err, c.Wrapped("note: --target is taken as --goal '"+g.String()+"'. The probability of meeting it in a month "+
 			"needs one diagram, with mttf= and mttr= for every component."))
 	}
-	for i := range points {
-		p := &points[i]
-		if d, err = p.Source.Parse(); err == nil {
-			p.Report, err = f.query.Evaluate(source.Name, d)
+	if len(f.vary) == 1 && len(f.goals) > 0 && !f.query.Simulate {
+		meets := func(factor string) (bool, error) {
+			points, err := evaluateAt(source, []string{factor}, f.query)
+			return err == nil && blocks.Judge(points, f.goals).Goal.Judgment == goal.Met, err
 		}
-		if err != nil && p.Levels != nil {
-			return fmt.Errorf("%w\nlightcone: this is at --vary %s", err, p.Label())
-		}
-		if err != nil {
+		if f.vary[0], err = blocks.Solve(f.vary[0], meets); err != nil {
 			return err
 		}
 	}
+	points, err := evaluateAt(source, f.vary, f.query)
+	if err != nil {
+		return err
+	}
 	return c.answer(points, f)
+}
+
+// evaluateAt evaluates a block diagram at every combination of some factors.
+func evaluateAt(source availability.DiagramText, factors []string, q availability.Query) ([]blocks.Point, error) {
+	points, err := blocks.Vary(source, factors)
+	if err != nil {
+		return nil, err
+	}
+	for i := range points {
+		p := &points[i]
+		d, err := p.Source.Parse()
+		if err == nil {
+			p.Report, err = q.Evaluate(source.Name, d)
+		}
+		if err != nil && p.Levels != nil {
+			return nil, fmt.Errorf("%w\nlightcone: this is at --vary %s", err, p.Label())
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return points, nil
 }
 
 // lacksMeanTimes reports whether a diagram can fail, and has a component that gives only an availability.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -194,8 +195,14 @@ func readHistory(in io.Reader, name string) (data []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	// A log may have stray bytes in lines that are no operations, so nothing is refused here.
-	return io.ReadAll(textfile.Reader(bytes.NewReader(data)))
+	if !strings.EqualFold(filepath.Ext(name), ".csv") { // a log may have stray bytes in lines that are no operations
+		return io.ReadAll(textfile.Reader(bytes.NewReader(data)))
+	}
+	text, err := textfile.Decode(data)
+	if err != nil {
+		return nil, fmt.Errorf("got %w", err)
+	}
+	return []byte(text), nil
 }
 
 // printCheckedFile prints the result for a file, or its read error on standard error.

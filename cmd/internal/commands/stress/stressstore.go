@@ -74,6 +74,8 @@ func (c *command) stressStore(arg string, s *scenario.Scenario, f stressFlags) e
 			answer.ExitCode = cli.ExitFailed
 		case r.Goal != nil:
 			answer.ExitCode = r.Goal.ExitCode
+		case r.IsUndecided():
+			answer.ExitCode = cli.ExitUndecided
 		}
 		answer.Print = func([]result.File) {
 			c.printDeployments(r, f.verbose)

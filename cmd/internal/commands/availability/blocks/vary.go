@@ -6,11 +6,9 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"lightcone/internal/availability"
-	"lightcone/internal/input/amount"
 	"lightcone/internal/text/prose"
 )
 
@@ -43,8 +41,8 @@ func Vary(source availability.DiagramText, factors []string) ([]Point, error) {
 		case key == "" || slices.Contains(values, "") || strings.ContainsAny(list, "()=;*#\"\n"):
 			return nil, fmt.Errorf("lightcone: --vary is %q, want KEY=A,B,C, such as count=1,2,3 or db.mttr=1h,4h", factor)
 		case strings.Contains(list, ".."):
-			return nil, fmt.Errorf("lightcone: --vary is %q, want a list; a goal names the first value that meets it, "+
-				"so begin with the one that you prefer, as in --vary %s=%s", factor, key, valuesOfRange(key, list))
+			return nil, fmt.Errorf("lightcone: --vary is %q, want a list of values; a range needs a goal, "+
+				"ends in one unit, and neither --simulate nor a second --vary", factor)
 		case slices.Contains(keys, key):
 			return nil, fmt.Errorf("lightcone: got --vary %s twice, want all its values in one list", key)
 		case len(points)*len(values) > maxPoints:
@@ -69,23 +67,6 @@ func Vary(source availability.DiagramText, factors []string) ([]Point, error) {
 		points = next
 	}
 	return points, nil
-}
-
-// valuesOfRange returns a list for a range such as 1h..24h. It begins with the end that is easier to provide: the longest repair
-// time, and otherwise the smallest value.
-func valuesOfRange(key, text string) string {
-	from, to, _ := strings.Cut(text, "..")
-	values := []string{from}
-	low, _ := amount.Duration(from) // 0 if it is no duration
-	high, _ := amount.Duration(to)
-	for d := low; 0 < d && d < high/2; d *= 2 {
-		values = append(values, strconv.FormatFloat(2*d.Hours(), 'g', 4, 64)+"h")
-	}
-	values = append(values, to)
-	if strings.HasSuffix(key, "mttr") {
-		slices.Reverse(values)
-	}
-	return strings.Join(values, ",")
 }
 
 // sameSlot returns the first of some keys that replaces the same text as a key, or "".

@@ -14,7 +14,7 @@ const fewRequests = 30
 
 // occupancy describes how busy a service was in the traces.
 type occupancy struct {
-	instances int // distinct ids; 0 if the spans have none
+	instances int // that are active at one time; 0 if the spans have no ids
 	peak      int // the most requests in flight at one instance
 	// slowdown is how much longer requests took when they arrived among many others than when they arrived among few.
 	// It is 0 unless the difference is large and significant.
@@ -47,6 +47,7 @@ func occupancyOf(l *log, s *Service) (o occupancy) {
 	slices.SortStableFunc(list, func(a, b arrival) int {
 		return cmp.Or(cmp.Compare(a.instance, b.instance), cmp.Compare(a.start, b.start))
 	})
+	var lives []life
 	others, times := make([]int, len(list)), make([]float64, len(list))
 	for from, to := 0, 0; from < len(list); from = to {
 		var ends []int64
@@ -62,9 +63,10 @@ func occupancyOf(l *log, s *Service) (o occupancy) {
 			o.peak = max(o.peak, others[i]+1)
 		}
 		if list[from].instance != 0 {
-			o.instances++
+			lives = append(lives, life{from: list[from].start, to: slices.Max(ends), requests: to - from})
 		}
 	}
+	o.instances = activeAtOnce(lives)
 	o.slowdown = slowdown(others, times)
 	return o
 }

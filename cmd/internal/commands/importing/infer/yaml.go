@@ -10,7 +10,7 @@ import (
 
 	"lightcone/internal/input/document"
 	"lightcone/internal/systems/services/assumed"
-	"lightcone/internal/systems/services/model"
+	services "lightcone/internal/systems/services/model"
 )
 
 // YAML returns the model as a commented scenario.
@@ -98,7 +98,7 @@ func (w *yamlWriter) service(s *Service) {
 func (w *yamlWriter) instances(s *Service) {
 	var about string
 	if s.instancesCounted {
-		about = "distinct hosts or instance ids"
+		about = "hosts or instance ids at one time"
 	}
 	if s.Instances > 1 || len(s.assumed) > 0 {
 		w.line(2, fmt.Sprint("instances: ", s.Instances), withMarks(about, s.assumed))

@@ -48,6 +48,8 @@ type Case struct {
 	Servers []int  `json:"servers,omitempty"` // those that the fault takes; none if it takes whichever server leads
 	// Leader is the server that leads when the fault strikes, if that is not the point's usual one.
 	Leader *int `json:"leader,omitempty"`
+
+	isRepeat bool // a goal has added it, for another site of the leader
 }
 
 func newCase(kind Kind, scope Scope, target string, servers []int) Case {
@@ -157,6 +159,32 @@ func (p *point) tryEachLeader() {
 	for i, node := range p.possibleLeaders()[1:] {
 		name := p.calm.Declaration().LeadingRole() + " in " + p.layout.SiteOf(int(node))
 		p.cases = slices.Insert(p.cases, 1+i, Case{Name: name, Kind: NoFault, Leader: new(int(node))})
+	}
+}
+
+// repeatForEachLeader repeats every single fault with the leader in each other site, so that the order of the sites decides no
+// goal. With onlyLosses, it leaves out the cuts.
+func (p *point) repeatForEachLeader(onlyLosses bool) {
+	role := p.calm.Declaration().LeadingRole()
+	for _, leader := range p.possibleLeaders()[1:] {
+		elsewhere := *p
+		elsewhere.firstLeader = leader
+		for _, c := range elsewhere.listCases() {
+			if c.Kind == NoFault || c.Scope == Several || c.Leader != nil || onlyLosses && c.Kind != Lost {
+				continue
+			}
+			c.Leader = new(int(leader))
+			c.isRepeat = true
+			if slices.Contains(c.Servers, int(leader)) {
+				c.Name += " with the " + role
+			} else {
+				c.Name += " with the " + role + " in " + p.layout.SiteOf(int(leader))
+			}
+			isSame := func(other Case) bool { return other.Name == c.Name }
+			if !slices.ContainsFunc(p.cases, isSame) {
+				p.cases = append(p.cases, c)
+			}
+		}
 	}
 }
 

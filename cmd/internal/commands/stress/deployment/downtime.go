@@ -9,6 +9,7 @@ import (
 	"sort"
 
 	"lightcone/internal/setup/failures"
+	"lightcone/internal/stats/quorumloss"
 	"lightcone/internal/sweep/batch"
 	"lightcone/models/reliability"
 )
@@ -22,6 +23,7 @@ type Downtime struct {
 	TooFewServers Estimate `json:"too_few_servers"`
 	Failovers     Estimate `json:"failovers"`
 	// NotRun is the time in which three or more components are down. The service may be down for any part of it.
+	// It is 0 if an exact diagram covers that time.
 	NotRun float64 `json:"not_run"`
 	// NotModeled is the most time that the keys not-modeled and decides add.
 	NotModeled float64 `json:"not_modeled,omitempty"`
@@ -157,11 +159,15 @@ func (e *enumeration) estimate(w walks, factor float64) *Downtime {
 			d.Causes = append(d.Causes, Contribution{name, seconds})
 		}
 	}
+	d.sortCauses()
+	return d
+}
+
+func (d *Downtime) sortCauses() {
 	sort.Slice(d.Causes, func(i, j int) bool {
 		a, b := d.Causes[i], d.Causes[j]
 		return a.Seconds > b.Seconds || a.Seconds == b.Seconds && a.Name < b.Name
 	})
-	return d
 }
 
 // downtime returns the result from the records of the paths. sweepCommand sweeps the scenario, without overrides.
@@ -177,6 +183,7 @@ func (e *enumeration) downtime(records batch.Records, cases []*Row, sweepCommand
 		return nil, err
 	}
 	d := e.estimate(w, 1)
+	d.useDiagram(e.given.QuorumRisk())
 	d.addMargin(cases)
 	if unmodeledLoss(cases, true) != nil {
 		d.allowForPairs(newChain(e.model.Components, 1))
@@ -205,6 +212,40 @@ func (e *enumeration) downtime(records batch.Records, cases []*Row, sweepCommand
 		d.Sweep = e.plainSweep(sweepCommand)
 	}
 	return d, nil
+}
+
+// useDiagram takes the time with too few servers from an exact block diagram, as a sweep does. That covers any number of failures
+// at once. It does nothing if the runs contradict the diagram.
+func (d *Downtime) useDiagram(risk quorumloss.Risk) {
+	const tolerance = 1e-6
+	exact := risk.Unavailability * secondsPerYear
+	agrees := d.TooFewServers.Mean <= exact*(1+tolerance) && exact <= (d.TooFewServers.Mean+d.NotRun)*(1+tolerance)
+	if !risk.IsExact || !agrees {
+		return
+	}
+	if rest := exact - d.TooFewServers.Mean; rest > exact*tolerance {
+		d.Causes = append(d.Causes, Contribution{"three or more failures together", rest})
+		d.sortCauses()
+	}
+	f := d.Failovers
+	total := risk.With(reliability.Estimate{Value: f.Mean / secondsPerYear, Low: f.Low / secondsPerYear, High: f.High / secondsPerYear})
+	d.Total = Estimate{Mean: total.Value * secondsPerYear, Low: total.Low * secondsPerYear, High: total.High * secondsPerYear}
+	d.Availability = 1 - total.Value
+	d.TooFewServers = Estimate{Mean: exact, Low: exact, High: exact}
+	d.NotRun = 0
+}
+
+// MarshalJSON writes null for the figures of a result that has none.
+func (d Downtime) MarshalJSON() ([]byte, error) {
+	type plain Downtime
+	if !d.isVoid {
+		return json.Marshal(plain(d))
+	}
+	fields := map[string]any{"doubt": d.Doubt}
+	for _, name := range []string{"total", "availability", "too_few_servers", "failovers", "not_run", "formula", "long_outages", "causes", "doubled"} {
+		fields[name] = nil
+	}
+	return json.Marshal(fields)
 }
 
 // addMargin widens the total by the part of the failovers that is not modeled.

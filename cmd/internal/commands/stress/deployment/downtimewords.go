@@ -95,13 +95,15 @@ func (d *Downtime) Table() *report.Grid {
 	rows := [][]string{
 		{"too few servers", d.TooFewServers.text()},
 		{failoversName, d.Failovers.text()},
-		{"3 or more failures, not run", "at most " + lasting(d.NotRun)},
 	}
 	if d.Formula != nil {
 		g.Columns = append(g.Columns, report.Column{Name: "formula"})
 		rows[0] = append(rows[0], lasting(*d.Formula))
 		rows[1] = append(rows[1], "-")
-		rows[2] = append(rows[2], "included above")
+	}
+	if d.NotRun > 0 {
+		added := []string{"3 or more failures, not run", "at most " + lasting(d.NotRun), "included above"}
+		rows = append(rows, added[:len(g.Columns)])
 	}
 	if d.NotModeled > 0 {
 		added := []string{"not modeled", "at most " + lasting(d.NotModeled), "-"}
@@ -171,7 +173,7 @@ func (d *Downtime) largestCauses() string {
 func (p *Point) omissions() string {
 	omitted := []string{"partitions", "stalls", "lost disks", "catching up on data", "the clients' own timeouts"}
 	if !p.point.declaresService() {
-		omitted[len(omitted)-1] = "failovers that are shorter than the clients' deadline"
+		omitted[len(omitted)-1] = "failovers that no client waits for"
 	}
 	return "The downtime assumes independent crashes, and leaves out " + prose.And(slices.Concat(p.Downtime.LeftOut, omitted)) + "."
 }

@@ -154,7 +154,7 @@ type variant struct {
 // takes each such site in turn.
 func (p *point) variantsOf(c furtherCase) (variants []variant) {
 	leaders := p.possibleLeaders()
-	if !c.isAsked || c.name != givenCase {
+	if !c.isAsked {
 		leaders = leaders[:1]
 	}
 	otherSites := 1

@@ -120,11 +120,14 @@ func (t *Test) criterionOf(g goal.Goal) (criterion, error) {
 		case !slices.Contains(goalScopes, g.Value):
 			for _, p := range t.points {
 				p.ask(g.Value)
-				if g.Value == givenCase { // whether it is slow depends on the usual latency with that leader
-					p.tryEachLeader()
-				}
+				p.tryEachLeader() // whether it is slow depends on the usual latency with that leader
 			}
 			return func(p *Point) goal.Proposal { return p.proposeFurther(g.Value) }, nil
+		}
+		for _, p := range t.points {
+			if p.instance.Majority == 0 { // a majority survives wherever the leader is
+				p.repeatForEachLeader(true)
+			}
 		}
 		return func(p *Point) goal.Proposal { return p.proposeScope(scope) }, nil
 	}
@@ -139,6 +142,10 @@ func (t *Test) criterionOf(g goal.Goal) (criterion, error) {
 			p.tryEachLeader()
 		case !q.FollowsFromUnavailability():
 			p.ask(givenCase)
+			p.repeatForEachLeader(false)
+			if q.Kind == metrics.Damage { // a store can do damage without a fault
+				p.tryEachLeader()
+			}
 		}
 	}
 	return func(p *Point) goal.Proposal { return p.proposeBound(g, q, site, bound) }, nil

@@ -52,9 +52,13 @@ func (p *point) mayChangeLeader(c Case) bool {
 	return c.Kind == CutOff || c.Kind != NoFault && !p.keepsLeader(c)
 }
 
-// keepsLeader reports whether a case is known to spare the first leader.
+// keepsLeader reports whether a case is known to spare its leader.
 func (p *point) keepsLeader(c Case) bool {
-	return p.firstLeader >= 0 && c.Scope != Leader && c.Leader == nil && !slices.Contains(c.Servers, int(p.firstLeader))
+	leader := int(p.firstLeader)
+	if c.Leader != nil {
+		leader = *c.Leader
+	}
+	return leader >= 0 && c.Scope != Leader && !slices.Contains(c.Servers, leader)
 }
 
 // mayDoDamage reports whether a case can lose writes or serve stale reads. Their numbers depend on the rate of writes, so such a

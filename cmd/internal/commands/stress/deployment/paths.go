@@ -217,6 +217,7 @@ func (r pathRunner) runWith(replication int, length time.Duration) ([]step, erro
 	}
 	plan.Config.Faults = append(plan.Config.Faults, faults.Schedule())
 	plan.Config.Until = at
+	track := r.trackSites(plan)
 
 	o, err := plan.Execute(scenario.Execution{Lean: true, Watch: r.watch})
 	if err != nil {
@@ -225,12 +226,39 @@ func (r pathRunner) runWith(replication int, length time.Duration) ([]step, erro
 	if o.Result.Now < at {
 		return nil, fmt.Errorf("lightcone: a run for the downtime of %s ended early: %w", r.given.Name, o.Result.Err)
 	}
+	served := o.Served
+	if track != nil {
+		served = track.Report(at)
+	}
 	steps := make([]step, len(sets))
 	for i, period := range periods {
-		steps[i] = r.stepIn(o.Served, period)
+		steps[i] = r.stepIn(served, period)
 		steps[i].needsRepair = needsRepair[i]
 	}
 	return steps, nil
+}
+
+// trackSites measures when the clients of every site have a server that serves. It returns nil unless they use only their own
+// site's servers, and no leader can take their requests from there.
+func (r pathRunner) trackSites(plan *scenario.Plan) *measure.Track {
+	in := plan.Instance
+	if !r.calm.Clients.Near || in.ServesAt == nil || r.calm.Declaration().LeadingRole() != "" {
+		return nil
+	}
+	var contacts [][]int // by site
+	for _, site := range r.clientSites() {
+		if servers := r.layout.ServersIn(site); len(servers) > 0 { // other clients use all servers
+			contacts = append(contacts, servers)
+		}
+	}
+	track := &measure.Track{Servers: len(r.layout.Servers)}
+	track.Serving = func(v sim.View) bool {
+		serves := func(node int) bool { return in.ServesAt(v, sim.NodeID(node)) }
+		isUnserved := func(servers []int) bool { return !slices.ContainsFunc(servers, serves) }
+		return in.Available(v, track.Servers) && !slices.ContainsFunc(contacts, isUnserved)
+	}
+	attach(track, plan, "at every site")
+	return track
 }
 
 // diagnosis is the action that asks the protocol whether its service needs a repair.

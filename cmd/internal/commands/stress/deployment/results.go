@@ -202,6 +202,14 @@ func (r *Results) Violated() bool {
 	return slices.ContainsFunc(r.Points, func(p *Point) bool { return p.violation() != nil })
 }
 
+// IsUndecided reports whether the test has no answer to a question of the user: the user's own case, or the downtime.
+func (r *Results) IsUndecided() bool {
+	return slices.ContainsFunc(r.Points, func(p *Point) bool {
+		own := p.furtherNamed(givenCase)
+		return own != nil && own.Harm == Skipped || p.Downtime != nil && p.Downtime.Doubt != ""
+	})
+}
+
 // violation returns the first case that violates a check within the protocol's assumptions, or nil.
 func (p *Point) violation() *Row {
 	if i := slices.IndexFunc(p.Cases, func(row *Row) bool { return row.Violated != "" && !row.isExcluded }); i >= 0 {

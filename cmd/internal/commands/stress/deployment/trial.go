@@ -60,7 +60,7 @@ type operations struct {
 const maxLatencies = 100
 
 // revision changes when a record gains evidence or changes its meaning, so that an interrupted test does not resume with older ones.
-const revision = 2
+const revision = 3
 
 // Task returns the runs of the test: for each deployment, a point for each case, each further case, and each path of its failures.
 func (t *Test) Task() batch.Task {
@@ -271,11 +271,16 @@ func (r *runner) trackOutside(plan *scenario.Plan) *measure.Track {
 		}
 		return false
 	}
+	attach(track, plan, "outside the cut")
+	return track
+}
+
+// attach adds a track to a plan. The run has a track of its own, so this one needs some words for its name.
+func attach(track *measure.Track, plan *scenario.Plan, words string) {
 	property := track.Property()
-	property.Name += " outside the cut" // the run has a track of its own
+	property.Name += " " + words
 	plan.Config.Properties = append(plan.Config.Properties, property)
 	plan.Config.Observers = append(plan.Config.Observers, track)
-	return track
 }
 
 // addOutage records the downtime after the fault, for the clients that must be served, and the state at the end.

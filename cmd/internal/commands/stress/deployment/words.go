@@ -27,11 +27,25 @@ func (row *Row) phrase() string {
 	return "with " + row.Name
 }
 
-// shown returns the cases without those that lose more servers than the first fatal number.
+// shown returns the cases without those that lose more servers than the first fatal number, and the repeats that show nothing new.
 func (p *Point) shown() []*Row {
 	return p.rows(func(row *Row) bool {
+		if row.isRepeat {
+			return p.isNews(row)
+		}
 		return row.Scope != Several || len(row.Servers) <= p.AtOnce+1 || row.Violated != ""
 	})
+}
+
+// isNews reports whether a repeat does harm that no earlier case of its kind has shown.
+func (p *Point) isNews(repeat *Row) bool {
+	for _, row := range p.Cases[:slices.Index(p.Cases, repeat)] {
+		isAlike := row.Kind == repeat.Kind && row.Scope != Several && (row.Target == repeat.Target || repeat.Scope == Server)
+		if isAlike && row.Survives == repeat.Survives && row.Violated == repeat.Violated && row.damage.isSeen() == repeat.damage.isSeen() {
+			return false
+		}
+	}
+	return repeat.fails() || repeat.damage.isSeen()
 }
 
 // target returns what a case takes, as a sentence has it.

@@ -11,7 +11,7 @@ import (
 )
 
 func TestGapNeedsLossesThatMatterAndWereMissed(t *testing.T) {
-	exact := Risk{Unavailability: 1e-3, IsExact: true} // 1000 s of the measured time
+	exact := Risk{Unavailability: 1e-3, HasQuorum: true} // 1000 s of the measured time
 	bound := Risk{Unavailability: 1e-3}
 	for name, c := range map[string]struct {
 		risk   Risk
@@ -49,5 +49,5 @@ func TestOutageUntilARepairIsALoss(t *testing.T) {
 			{Span: span(50, 71)},
 		},
 	}
-	require.Equal(t, Sample{Measured: 100, Down: 24, Outages: 3, Losses: 1, Lost: 21}, SampleOf(r))
+	require.Equal(t, Sample{Measured: 100, Down: 24, Outages: 3, Losses: 1, Lost: 21, Squares: 5}, SampleOf(r))
 }
