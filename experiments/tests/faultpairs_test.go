@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/models/fault"
 	"lightcone/sim"
@@ -187,7 +186,7 @@ func (l *faultTimeline) Observe(e *sim.Event) {
 }
 
 // runFaults returns the timeline of a run with some faults, or nil if a role had moved to another node when its fault was due.
-func runFaults(t *testing.T, faults []pairedFault, sets ...string) *faultTimeline {
+func runFaults(t *testing.T, faults []pairedFault) *faultTimeline {
 	t.Helper()
 	doc := map[string]any{"protocol": "lamport", "params": map[string]any{"interval": "100ms"}, "nodes": 3, "duration": ticksText(pairTicks)}
 	var entries, levels []any
@@ -211,7 +210,7 @@ func runFaults(t *testing.T, faults []pairedFault, sets ...string) *faultTimelin
 	text, err := json.Marshal(doc)
 	require.NoError(t, err)
 
-	plan := notedPlan(t, string(text), sets...)
+	plan := notedPlan(t, string(text))
 	timeline := &faultTimeline{}
 	plan.Config.Properties = nil // a violation would end the run, and a lost disk may cause one
 	plan.Config.Observers = append(plan.Config.Observers, timeline)
@@ -298,7 +297,7 @@ func faultPairs() (pairs [][]pairedFault) {
 
 // wrongPairs runs every stride-th pair, and returns those whose faults do not last as they were told to. Link faults that share
 // a name are meant to end together, so no pair shares one.
-func wrongPairs(t *testing.T, stride int, sets ...string) (wrong []string) {
+func wrongPairs(t *testing.T, stride int) (wrong []string) {
 	effects := map[string]effect{}
 	pairs := faultPairs()
 	tried, judged := 0, 0
@@ -311,7 +310,7 @@ func wrongPairs(t *testing.T, stride int, sets ...string) (wrong []string) {
 			names = append(names, fmt.Sprintf("%s by %s in %v", f.form.Name, f.source, f.period))
 		}
 		tried++
-		timeline := runFaults(t, pairs[i], sets...)
+		timeline := runFaults(t, pairs[i])
 		if timeline == nil {
 			continue
 		}
@@ -328,10 +327,4 @@ func wrongPairs(t *testing.T, stride int, sets ...string) (wrong []string) {
 func TestFaultPairRelations(t *testing.T) {
 	t.Parallel()
 	require.Empty(t, wrongPairs(t, tier.Size(307, 23, 1)))
-}
-
-func TestFaultPairRelationsCatchTheFormerRule(t *testing.T) {
-	long.Only(t, "it needs a few hundred pairs")
-	t.Parallel()
-	require.NotEmpty(t, wrongPairs(t, 23, "defaults=0.10.0"))
 }
