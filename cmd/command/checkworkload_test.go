@@ -45,7 +45,7 @@ func TestCheckWorkloads(t *testing.T) {
 		{"--model bank", stale, exitUsage, "want only transfer, read"},
 		{"", []string{"txn|[[:w 1 1]]", "txn|[[:r 1 nil]]|[[:r 1 1]]"}, exitPass, "rw-register workload"},
 		{"", []string{"txn|[[:w 1 1]]", "txn|[[:w 1 1]]"}, exitUndecided, "want unique values"},
-		{"", preset, exitPass, "started with key 1 = 2"},
+		{"--initial 2", preset, exitPass, "started with key 1 = 2"},
 		{"--starts-empty", preset, exitFailed, "no transaction wrote 2"},
 		{"--starts-empty --allow-foreign-writes", preset, exitUsage, "remove one of them"},
 		{"--consistency-models serializable", crossed, exitFailed, "no-version-order"},

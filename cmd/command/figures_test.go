@@ -93,7 +93,7 @@ func TestFiguresOfRuns(t *testing.T) {
 		{"run kafka --crash 3,4,5@20s+5s --duration 90s", "writes_lost", withheld, withheld},
 		{"run kafka --crash 3@20s+5s --duration 90s", "writes_lost", 0, 0},
 		{"run cockroachdb --nodes 5 --crash 0,1", "availability_by_time", withheld, withheld},
-		{"run raft --nodes 5 --partition 0,1/2,3/4@5s --duration 10s", "availability_by_time", 0.45, 0.5}, // no side has a majority
+		{"run raft --nodes 5 --partition 0,1/2,3/4@5s --duration 10s", "availability_by_time", 0.44, 0.45}, // up from the warm-up at 1 s until 5 s
 	} {
 		t.Run(c.line, func(t *testing.T) {
 			t.Parallel()

@@ -1,8 +1,11 @@
 package command
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"sync/atomic"
@@ -46,6 +49,8 @@ type hunting struct {
 	brief   bool             // explain only the first failure; see also hunt.Shrinker.Brief
 	merged  *huntplan.Merged // nil unless the seeds have run in shards
 	discard string           // see resultdir.Rule; set by merge --fresh
+
+	hasSavedEarly bool // the folder of the failure holds only what this hunt has saved
 }
 
 func (c *command) hunt() *cobra.Command {
@@ -125,10 +130,9 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	case f.swarm && !given("runs") && !given("seeds") && !given("budget"):
 		last = swarmRuns
 	}
-	if f.out != "" {
-		if err := cli.CanSave(f.out, resultdir.Run); err != nil {
-			return err
-		}
+	usual, _ := f.rule().Beside(filepath.Join("out", s.Name)) // the seed that fails completes the name
+	if err := cli.CanSave(cmp.Or(f.out, usual), resultdir.Run); err != nil {
+		return err
 	}
 	h := &hunt.Hunt{Scenario: s, First: first, Last: last, Strict: f.strict, Swarm: f.swarm, Blind: f.blind}
 	h.KeepGoing = f.keepGoing || f.writeKnown != ""
@@ -195,6 +199,7 @@ func (c *command) concludeSeeds(ctx context.Context, found *hunt.Hunted, f hunti
 		return c.concludePass(found, f)
 	}
 	c.IfInterrupted(func() error { return c.concludeSearch(found, f) })
+	f.hasSavedEarly = saveUnminimized(found, f)
 	e, err := c.explain(ctx, found, f, "repro.json", func(soFar explained) error { return c.concludeHunt(found, f, soFar) })
 	if err != nil { // the failures stand, and decide the exit code
 		c.Note("the failure was not minimized: %v", err)
@@ -244,25 +249,24 @@ func (c *command) concludeHunt(found *hunt.Hunted, f hunting, e explained) error
 	return c.reportHunt(found, f, e)
 }
 
-// reportHunt prints the failures of a hunt, and saves their files.
-func (c *command) reportHunt(found *hunt.Hunted, f hunting, e explained) error {
-	if e.known != "" {
-		fmt.Fprintln(c.Err, e.known)
-	}
+// reportHunt saves the files of a hunt's failures, and then prints them. If saving fails, the failures are still printed.
+func (c *command) reportHunt(found *hunt.Hunted, f hunting, e explained) (err error) {
 	e.dir = c.Beside(f.wantedDir(found), f.rule())
 	e.replay = c.replayCommand(e.dir, "repro.json")
 	e.alsoFound = found.AlsoFound(e.dir)
 	e.groups.files = slices.Concat(e.groups.files, e.alsoFound.Files)
-	var filesErr error
-	e.files, filesErr = hunt.ResultFiles(e.shrunk, e.groups.first, e.groups.files)
-	save := func() error {
-		if e.files == nil || filesErr != nil {
-			return filesErr
-		}
-		_, err := c.SaveBy(f.rule(), e.dir, e.files)
-		return err
+	e.files, err = hunt.ResultFiles(e.shrunk, e.groups.first, e.groups.files)
+	if e.files != nil && err == nil {
+		_, err = c.SaveBy(f.rule(), e.dir, e.files)
 	}
-	return printThenSave(func() error { return c.printHunt(found, e, f) }, save)
+	if err != nil {
+		e.files = nil
+		e.isUnsaved = true
+	}
+	if e.known != "" {
+		fmt.Fprintln(c.Err, e.known)
+	}
+	return errors.Join(c.printHunt(found, e, f), err)
 }
 
 // printHunt prints the result of a hunt, and sets the exit code.

@@ -32,6 +32,7 @@ type explained struct {
 	known   string // see driver.Explained.Known
 
 	alsoFound hunt.AlsoFound
+	isUnsaved bool // the files could not be written
 }
 
 // explain groups and explains the failures of a hunt. repro is the file name under which the caller will save the first. An
@@ -50,7 +51,7 @@ func (c *command) explain(ctx context.Context, found *hunt.Hunted, f hunting, re
 	h.Progress = cli.OnBest(func(best *hunt.Shrunk) { keep(explained{shrunk: best, groups: e.groups, known: e.known}) })
 	t := found.Ungrouped()
 	d, s := t.Driver(h, c.ProgressLine(), func(ctx context.Context, first *driver.Finding) error {
-		saveBeforeSummary(first, e.dir)
+		saveBeforeSummary(first, e.dir, f.hasSavedEarly)
 		return e.setFirst(first, h.WithContext(ctx), f)
 	})
 	s.WriteKnown = f.writeKnown
@@ -79,14 +80,26 @@ func (c *command) explain(ctx context.Context, found *hunt.Hunted, f hunting, re
 	return e, result.Findings[0].Err
 }
 
+// saveUnminimized saves the repro of a hunt's first failure, in case the process is killed while it minimizes. It leaves earlier
+// results alone, and reports whether it has saved. The final save reports any error.
+func saveUnminimized(found *hunt.Hunted, f hunting) bool {
+	dir := f.dir(found)
+	_, differs := found.Nondeterministic()
+	if _, err := os.Stat(dir); differs || !errors.Is(err, fs.ErrNotExist) {
+		return false
+	}
+	files, err := hunt.ResultFiles(nil, unminimized(found, f).groups.first, nil)
+	return err == nil && files != nil && cli.Uninterrupted(func() error { return result.Save(dir, files) }) == nil
+}
+
 // saveBeforeSummary saves the minimized run of a protocol. Its summary runs handlers in states that never occurred, which may end
-// the process. A directory that exists is left alone, since these files are incomplete. The final save reports any error.
-func saveBeforeSummary(first *driver.Finding, dir string) {
+// the process. Earlier results are left alone, since these files are incomplete. The final save reports any error.
+func saveBeforeSummary(first *driver.Finding, dir string, isOwnDir bool) {
 	shrunk, isMinimized := first.Detail.(*hunt.Shrunk)
 	if !isMinimized || shrunk.Outcome.Plan.Scenario.System() != nil {
 		return
 	}
-	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) && !isOwnDir {
 		return
 	}
 	if files, err := shrunk.Outcome.DataFiles(); err == nil {

@@ -80,6 +80,9 @@ func (c *command) firstFailure(d *hunt.Hunted, s *hunt.Summary, e explained) {
 		timeline := filepath.Join(e.dir, programs.TimelineFile)
 		summary.Next = append(summary.Next, "merged log: "+timeline+" (replay --at LINE shows the stacks and files at a line)")
 	}
+	if e.isUnsaved {
+		summary.Next = nil
+	}
 	fmt.Fprint(c.Out, summary, e.alsoFound.Text)
 }
 

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 
 	"lightcone/cmd/internal/commands/importing/spans"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/atomicfile"
+	"lightcone/internal/files/outfile"
 	"lightcone/internal/systems/services"
 )
 
@@ -34,6 +36,9 @@ func openSpans(name, results string, p *scenario.Plan, x *scenario.Execution) (*
 	if inside(results, name) {
 		return nil, fmt.Errorf("lightcone: --spans is in %s, which the results replace, want a file elsewhere", results)
 	}
+	if err := outfile.Check("lightcone: --spans", name, ownSpans); err != nil {
+		return nil, err
+	}
 	name = atomicfile.Target(name)
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return nil, fmt.Errorf("lightcone: %s cannot be written: %w", name, err)
@@ -46,6 +51,8 @@ func openSpans(name, results string, p *scenario.Plan, x *scenario.Execution) (*
 	services.ReportSpans(x, f.Add)
 	return f, nil
 }
+
+var ownSpans = regexp.MustCompile(`^\{"resourceSpans":.*"scope":\{"name":"lightcone"\}`)
 
 // inside reports whether a path is a directory or lies in it.
 func inside(dir, path string) bool {

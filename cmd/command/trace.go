@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/exercise/given"
 	"lightcone/internal/exercise/given/answer"
+	"lightcone/internal/files/outfile"
 	"lightcone/internal/sweep/runs"
 	"lightcone/sim"
 	"lightcone/sim/trace"
@@ -51,6 +53,9 @@ func (c *command) trace() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if err := outfile.Check("lightcone: --out", d.out, ownTrace, cli.ScenarioArg(args)); err != nil {
+				return err
+			}
 			return c.traceRun(run, ch.strict, d)
 		},
 	}
@@ -68,6 +73,16 @@ func (c *command) trace() *cobra.Command {
 	cmd.Flags().BoolVar(&d.noStamps, "no-stamps", false, "leave out the timestamps of a given execution, for an exam")
 	return cmd
 }
+
+// ownTrace matches a trace in any format.
+var ownTrace = regexp.MustCompile(strings.Join([]string{
+	`^(.*\n|[^#\n]*, )?seed \d+, \d+ nodes?\b`,            // text and transcript
+	`^<svg [^>]*class="lightcone"`,                        // svg
+	`^<!doctype html>(?s:.*)<style>/\* The palette\.`,     // html
+	`^\{"lightcone":\d`,                                   // jsonl
+	`^\(\?<event>`,                                        // shiviz
+	`^\{"displayTimeUnit":"ns","otherData":\{"scenario":`, // perfetto
+}, "|"))
 
 func (c *command) traceRun(run tracedRun, strict bool, d drawing) error {
 	p := run.plan

@@ -8,6 +8,7 @@ import (
 
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/sweep/runs"
+	"lightcone/internal/text/prose"
 )
 
 // Summary is the JSON form of the results of a run. Its keys are stable.
@@ -74,10 +75,14 @@ func Known(f float64) *float64 {
 // JSON returns the summary as an indented document.
 func (s *Summary) JSON() []byte { return Indented(s) }
 
-// CSV returns the text of a CSV file with the given rows.
+// CSV returns the text of a CSV file with the given rows. A cell that a spreadsheet or pandas would misread gets an apostrophe.
 func CSV(rows ...[]string) []byte {
 	var b bytes.Buffer
-	_ = csv.NewWriter(&b).WriteAll(rows) // writing to memory cannot fail
+	w := csv.NewWriter(&b)
+	for _, row := range rows {
+		_ = w.Write(prose.Strings(row, runs.AsText)) // writing to memory cannot fail
+	}
+	w.Flush()
 	return b.Bytes()
 }
 

@@ -76,7 +76,7 @@ func (o *Outcome) Repro() *Repro {
 	return r
 }
 
-// SavedSet returns the scenario's overrides as a repro stores them, with paths that also hold in another clone.
+// SavedSet returns the scenario's overrides as files store them. Their paths also hold in another clone, and lack the user's name.
 func (s *Scenario) SavedSet() []string { return overridden(s.Set(), s.located...) }
 
 // JSON returns the contents of the repro file.

@@ -56,7 +56,7 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 	fold(report.Section{Heading: "Verdicts", Table: runreport.VerdictGrid(o.ShownVerdicts())}, len(o.ShownVerdicts()) > 0)
 	fold(report.Section{Heading: "Metrics", Text: runreport.MeasuresText(o.Listed()), Table: render.Metrics(o.Listed(), o.Covered)}, len(o.Measures) > 0)
 	fold(render.Faults(o.Plan.hits.Text(o.Plan.Faults), o.Account.Losses, o.Plan.Named), len(o.Plan.Faults) > 0)
-	fold(report.Section{Heading: "Scenario", Text: slices.Concat(runreport.OverridesText(s.Set()), runreport.Sentences(s.Derived())), Code: s.Source()}, true)
+	fold(report.Section{Heading: "Scenario", Text: slices.Concat(runreport.OverridesText(s.SavedSet()), runreport.Sentences(s.Derived())), Code: s.Source()}, true)
 	fold(o.runSection(), true)
 	return d
 }

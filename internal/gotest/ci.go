@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"lightcone/internal/files/atomicfile"
+	"lightcone/internal/files/outfile"
 	"lightcone/sim"
 )
 
@@ -44,6 +45,8 @@ type junitProblem struct {
 	Details string `xml:",chardata"`
 }
 
+var ownReport = regexp.MustCompile(`^<\?xml.*\n<testsuites\b`)
+
 // checkJUnit fails if the file of --junit cannot be written, before any time is spent.
 func (o *Options) checkJUnit() error {
 	if o.JUnit == "" {
@@ -51,6 +54,9 @@ func (o *Options) checkJUnit() error {
 	}
 	if info, err := os.Stat(o.JUnit); err == nil && info.IsDir() {
 		return fmt.Errorf("--junit: %s is a folder, want the name of a file", o.JUnit)
+	}
+	if err := outfile.Check("--junit", o.JUnit, ownReport); err != nil {
+		return err
 	}
 	if err := os.MkdirAll(filepath.Dir(o.JUnit), 0o755); err != nil {
 		return fmt.Errorf("--junit: %w", err)

@@ -93,7 +93,7 @@ func (s *Shrunk) summary() *ShrunkSummary {
 // Summary returns the JSON form of the result. shrunk may be nil, and files lists the files that were written.
 func (d *Hunted) Summary(shrunk *Shrunk, files []string) *Summary {
 	s := &Summary{
-		Scenario: d.Scenario.Name, Version: scenario.Version, Set: append([]string{}, d.Scenario.Set()...), First: d.First, Last: d.Last, Runs: d.Total() + len(d.unfinished), Distinct: d.Distinct,
+		Scenario: d.Scenario.Name, Version: scenario.Version, Set: append([]string{}, d.Scenario.SavedSet()...), First: d.First, Last: d.Last, Runs: d.Total() + len(d.unfinished), Distinct: d.Distinct,
 		Verdicts: byName(d.verdicts()), Checks: []Check{}, Failures: []FailureSummary{}, Events: d.Events,
 		VirtualTime: float64(d.VirtualTime)/1e9 + d.moreSeconds, Files: append([]string{}, files...), Notes: d.Notes(),
 		Worth: d.Worth(), Novelty: d.Novelty, Drawn: d.drawn, Shrunk: shrunk.summary(),

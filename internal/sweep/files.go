@@ -79,7 +79,7 @@ func (w *Swept) ResultFiles() ([]result.File, error) {
 
 func (w *Swept) manifest(files []result.File) Manifest {
 	s := w.Sweep
-	m := Manifest{Format: result.SweepFormat, Version: scenario.Version, Scenario: s.Scenario.Name, Set: append([]string{}, s.Scenario.Set()...), Vary: []string{},
+	m := Manifest{Format: result.SweepFormat, Version: scenario.Version, Scenario: s.Scenario.Name, Set: append([]string{}, s.Scenario.SavedSet()...), Vary: []string{},
 		Seeds: s.Seeds().String(), Key: s.Key(), About: s.about(), Digest: w.Digest()}
 	for _, f := range s.Factors {
 		text := f.Name + ":"

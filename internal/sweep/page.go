@@ -62,7 +62,7 @@ func (w *Swept) document(figures []illustration, notes []caveats.Note) *report.D
 		fold(report.Section{Heading: "Findings", Text: w.findings()})
 	}
 	fold(w.measureSections()...)
-	fold(report.Section{Heading: "Scenario", Text: slices.Concat(runreport.OverridesText(s.Set()), runreport.Sentences(w.Sweep.Derived())), Code: s.Source()})
+	fold(report.Section{Heading: "Scenario", Text: slices.Concat(runreport.OverridesText(s.SavedSet()), runreport.Sentences(w.Sweep.Derived())), Code: s.Source()})
 	fold(w.againSection())
 	return d
 }

@@ -160,7 +160,7 @@ func (s *Sweep) Command() string {
 	if s.Study != nil && string(s.Study.Scenario()) == s.Scenario.Source() {
 		words[2] = s.Study.Name()
 	}
-	for _, set := range s.Scenario.Set() {
+	for _, set := range s.Scenario.SavedSet() {
 		words = append(words, "--set", ShellQuoted(set))
 	}
 	return strings.Join(words, " ")

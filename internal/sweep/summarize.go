@@ -13,7 +13,7 @@ import (
 // Summary returns the JSON form of the results. files lists the files that were written.
 func (w *Swept) Summary(files []string) *Summary {
 	s := w.Sweep
-	sum := &Summary{Scenario: s.Scenario.Name, Question: s.Scenario.About, Version: scenario.Version, Key: s.Key(), Set: append([]string{}, s.Scenario.Set()...),
+	sum := &Summary{Scenario: s.Scenario.Name, Question: s.Scenario.About, Version: scenario.Version, Key: s.Key(), Set: append([]string{}, s.Scenario.SavedSet()...),
 		Seeds: s.Seeds().String(), Digest: w.Digest(), Verdicts: w.verdicts(), Baseline: s.Scenario.Baseline.String(), Expectations: []SummaryExpectation{}, Differences: []SummaryDifference{},
 		Failures: []SummaryFailure{}, Summary: w.Table.Summary(), Files: append([]string{}, files...), Findings: w.findings()}
 	sum.ClassifiedNotes = slices.Concat(w.deadWarnings(), w.notes)

@@ -129,9 +129,12 @@ def _claimed(out: pathlib.Path, slugs: set[str]) -> Iterator[None]:
             fcntl.flock(mark, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             raise Invalid(f"another grader is writing to {out}; wait for it, or choose another folder with --out") from None
+        if edited := outputs.edited(out):
+            raise Invalid(f"{out / edited[0]} has been edited, or is from an earlier version; "
+                          "move it, or choose another folder with --out")
         for name in ("results", "feedback"):
             (out / name).mkdir(exist_ok=True)
-        for name in outputs.SUMMARIES:  # an interrupted run must not leave an outdated gradebook
+        for name in (*outputs.SUMMARIES, outputs.CHECKSUMS):  # an interrupted run must not leave an outdated gradebook
             (out / name).unlink(missing_ok=True)
         yield
 
@@ -212,6 +215,10 @@ def grade(options: argparse.Namespace) -> int:
             results = _in_parallel(Batch(out, lab, identities, settings), students, options.workers)
             for student, result in zip(students, results):
                 result["login"] = printable(identity.login(taught, identities, student))
+                if len(student.authors) > 1:
+                    result["partners"] = [(printable(author.name), printable((author.ids or [""])[-1])) for author in student.authors]
+                if not students[student] and (links := roster.links(options.path, student)):
+                    result["notes"] = [f"held for the teacher: {printable(links[0].name)} is a symbolic link; replace it with the file"]
             for partial in out.glob("**/.*.partial"):  # left by an interrupted run
                 partial.unlink()
             names = outputs.summaries(out, results, options.assignment or outputs.title(lab.lab))

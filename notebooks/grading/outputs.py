@@ -1,8 +1,10 @@
 """Writes gradebooks and feedback pages from results, which are plain data. Every file appears whole or not at all."""
 
 import csv
+import hashlib
 import html
 import io
+import json
 import os
 import pathlib
 import re
@@ -14,6 +16,7 @@ from labkit import feedback as shown
 
 Result = dict[str, Any]
 SUMMARIES = ("gradebook.csv", "moodle-worksheet.csv", "scores.csv", "written.html")
+CHECKSUMS = ".lightcone-checksums.json"  # of the files that a teacher may edit, as the grader wrote them
 
 STYLE = """body { font: 16px/1.5 system-ui, sans-serif; max-width: 50rem; margin: 2rem auto; padding: 0 1rem; overflow-wrap: anywhere }
 pre, blockquote { white-space: pre-wrap; background: #f3f3f3; padding: .5rem; margin: .5rem 0 } .failed { color: #a30000 }"""
@@ -46,9 +49,10 @@ def gradebook(results: list[Result], assignment: str) -> str:
     rows = [["Student", "ID", "SIS User ID", "SIS Login ID", "Section", assignment], ["Points Possible", "", "", "", "", results[0]["of"]]]
     for result in results:
         student = result["student"]
-        name = student["name"].replace("Points Possible", "points possible")  # Canvas would read that row as the maximum
         canvas = student["id"] if student["system"] == "canvas" else ""
-        rows.append([name, canvas, "", result["login"], "", result["points"]])
+        for name, login in result.get("partners") or [(student["name"], result["login"])]:
+            name = name.replace("Points Possible", "points possible")  # Canvas would read that row as the maximum
+            rows.append([name, canvas, "", login, "", result["points"]])
     return _table(rows)
 
 
@@ -91,9 +95,23 @@ def summaries(out: pathlib.Path, results: list[Result], assignment: str) -> list
     moodle = [result for result in totals if result["student"]["system"] == "moodle"]
     texts = [gradebook(totals, assignment), worksheet(moodle) if moodle else "", scores(results), written(results)]
     files = {name: text for name, text in zip(SUMMARIES, texts) if text}
+    checksums = {name: _checksum(text.encode("utf-8", "replace")) for name, text in files.items()}
+    checksums |= {result["feedback"]: _checksum((out / result["feedback"]).read_bytes()) for result in results}
+    write(out / CHECKSUMS, json.dumps(checksums, indent=1) + "\n")
     for name, text in files.items():
         write(out / name, text)
     return list(files)
+
+
+def _checksum(data: bytes) -> str:
+    return hashlib.sha256(data).hexdigest()
+
+
+def edited(out: pathlib.Path) -> list[str]:
+    """Return the files that grading again would replace, and that may not be as the grader wrote them."""
+    checksums: dict[str, str] = json.loads((out / CHECKSUMS).read_bytes()) if (out / CHECKSUMS).exists() else {}
+    existing = [name for name in dict.fromkeys([*SUMMARIES, *checksums]) if (out / name).is_file()]
+    return [name for name in existing if checksums.get(name) != _checksum((out / name).read_bytes())]
 
 
 def _tag(name: str, text: Any) -> str:

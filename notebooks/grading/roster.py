@@ -97,14 +97,14 @@ def find(path: pathlib.Path) -> dict[Student, list[pathlib.Path]]:
         return {identify(path.absolute().name, True): files(path)}
     students: dict[tuple[str, str], tuple[Student, list[pathlib.Path]]] = {}
     exported = _exported(path)
-    for entry in _entries(path):
+    for entry in sorted(_entries(path) + _links(path)):
         student = exported.get(entry.name) or identify(entry.name, entry.is_dir())
         if entry.name != METADATA:
             first, own = students.setdefault((student.system, student.id), (student, []))
             if first != student:
                 raise Ambiguous(f"{entry} reads as a download from {student.system.title()} with the id {student.id}, which {first.name} "
                                 "has too; rename each hand-in to its student's login")
-            own.extend(files(entry))
+            own.extend([] if entry.is_symlink() else files(entry))
     names = [student.name for student, _ in students.values() if student.system == "moodle"]
     hidden = len(names) > 2 and len(set(names)) == 1  # an anonymous download in another language
     return {dataclasses.replace(student, hidden=student.hidden or hidden and student.system == "moodle"):
@@ -118,6 +118,15 @@ def _upload(file: pathlib.Path) -> int:
 
 def _entries(folder: pathlib.Path) -> list[pathlib.Path]:
     return [e for e in sorted(folder.iterdir()) if not (IGNORED.match(e.name) or e.is_symlink() or os.path.exists(e / MARK))]
+
+
+def _links(folder: pathlib.Path) -> list[pathlib.Path]:
+    return [e for e in sorted(folder.iterdir()) if e.is_symlink() and not IGNORED.match(e.name)]
+
+
+def links(folder: pathlib.Path, student: Student) -> list[pathlib.Path]:
+    """Return the symbolic links in a folder of hand-ins that have a student's name."""
+    return [link for link in _links(folder) if identify(link.name, link.is_dir()).id == student.id] if folder.is_dir() else []
 
 
 def files(path: pathlib.Path) -> list[pathlib.Path]:

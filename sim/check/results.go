@@ -141,15 +141,22 @@ type resultNumbers struct {
 	hasSuccess bool              // there is a status such as 200
 	hasOthers  bool              // there is a number that is no status, and no yes or no
 	areValues  map[function]bool // the operation has returned a number that is no yes or no
+	onlyBits   bool              // every value that was written is 0 or 1
 }
 
 // usualStatuses lists the HTTP statuses with which a store answers.
 var usualStatuses = []int64{200, 201, 202, 204, 400, 401, 403, 404, 408, 409, 412, 429, 499, 500, 502, 503, 504}
 
 func (r *Recording) numbersInResults() resultNumbers {
-	numbers := resultNumbers{areValues: map[function]bool{}}
+	numbers := resultNumbers{areValues: map[function]bool{}, onlyBits: true}
+	isBit := func(v edn.Value) bool { return v.Text() == "0" || v.Text() == "1" }
 	for i := range r.calls {
 		c := &r.calls[i]
+		if _, next, err := c.swap(); c.does == doSwap && err == nil {
+			numbers.onlyBits = numbers.onlyBits && isBit(next)
+		} else if c.does.takesValue() {
+			numbers.onlyBits = numbers.onlyBits && isBit(c.in)
+		}
 		if !c.hasResult || c.returnsValue() || !isNumber(c.out) || replyOf(c.out) != saysNothing || c.out.Text() == c.in.Text() {
 			continue
 		}
@@ -252,6 +259,8 @@ func (c *recorded) readReply(isWritten func(edn.Value) bool, numbers resultNumbe
 	switch {
 	case c.says == saysNo && c.does == doWrite && c.hasResult && !isValue:
 		return fmt.Errorf("a write returned %s, want a cas for a write with a condition, or the outcome failed", c.out.Text())
+	case c.does == doSwap && c.hasResult && numbers.onlyBits && isNumber(c.out) && isWritten(c.out):
+		return fmt.Errorf("the result of a cas is %s, which may be the old value; want true or false, or a column swapped", c.out.Text())
 	case c.says != saysNothing:
 	case c.does == doContains:
 		return fmt.Errorf("a contains returned %v, want true or false", c.out)

@@ -84,6 +84,11 @@ func TestDiscardCoversOnlyWhatWasThere(t *testing.T) {
 
 	rule.Discard = DiscardIf(true, dir)
 	_, err = Save(dir, sweep("c"), rule)
+	require.ErrorAs(t, err, new(*Refusal), "nothing replaces an edited file")
+
+	require.NoError(t, os.Remove(filepath.Join(dir, "runs.csv")))
+	rule.Discard = DiscardIf(true, dir)
+	_, err = Save(dir, sweep("c"), rule)
 	require.NoError(t, err)
 	require.Equal(t, "c", text(t, dir, "runs.csv"))
 }

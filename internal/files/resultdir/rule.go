@@ -15,8 +15,8 @@ type Rule struct {
 	Kind Kind   // of the new results; "" matches any kind
 	Key  string // unless it is "", a sweep replaces only a sweep with this key
 
-	// Discard is the fingerprint of results that the user has given up with --fresh, whatever their kind, key or edits. It does
-	// not cover results that arrive in the folder later.
+	// Discard is the fingerprint of results that the user has given up with --fresh, whatever their kind or key. It does
+	// not cover edited results, or those that arrive in the folder later.
 	Discard string
 }
 
@@ -29,7 +29,8 @@ type Refusal struct {
 	Why    string // such as "is a file"
 	Wanted Kind   // of the new results
 
-	IsResults bool // the folder holds only results, so Rule.Discard would lift the refusal
+	IsResults bool // the folder holds only results
+	IsEdited  bool // one of them has been edited; otherwise Rule.Discard would lift the refusal
 	want      string
 }
 
@@ -59,14 +60,15 @@ func (r Rule) decide(dir, target string) (Contents, error) {
 		refusal.Why = fmt.Sprintf("holds another file (%s)", there.unlisted)
 		refusal.want = "only the files of earlier results, as listed in their " + ManifestName
 		refusal.IsResults = false
+	case there.edited != "":
+		refusal.Why = fmt.Sprintf("holds a file that has been edited (%s)", there.edited)
+		refusal.IsEdited = true
 	case there.Kind == "" || there.fingerprint == r.Discard:
 		return there, nil
 	case r.Kind != "" && r.Kind != there.Kind:
 		refusal.Why = "holds the results of " + string(there.Kind)
 	case r.Key != "" && r.Key != there.Key:
 		refusal.Why = "holds the results of another sweep"
-	case there.edited != "":
-		refusal.Why = fmt.Sprintf("holds a file that has been edited (%s)", there.edited)
 	default:
 		return there, nil
 	}

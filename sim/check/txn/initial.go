@@ -15,7 +15,7 @@ import (
 // A key's candidate is the only value that was read from it and never written, provided that no read returned null. A
 // corrupt read looks the same, so a candidate is trusted only if it was read, from this key or from another, before any
 // write to that key had completed.
-func (a *analysis) inferInitialValues() {
+func (a *analysis) inferInitialValues(given *string) {
 	candidates := a.initialCandidates()
 	trusted := a.readBeforeWritten(candidates)
 	// If reads must be fresh, a late read cannot have returned the initial value, and is reported as garbage.
@@ -35,6 +35,12 @@ func (a *analysis) inferInitialValues() {
 			}
 			a.doubts("%s after a write to that key had completed, and no transaction wrote %s, "+
 				"so the read is either corrupt or a stale read of an initial value", a.read(t, m), show(value))
+		}
+		if given != nil && !a.foreignWrites && !slices.Contains([]string{"0", "", *given}, fmt.Sprint(value)) {
+			if a.doubt == "" {
+				a.doubtsInitial = true
+			}
+			a.doubts("%s, which no transaction wrote, so the read is either corrupt or of an initial value", a.read(t, m))
 		}
 		if k := &a.keys[m.key]; k.initial == nil {
 			k.initial = value

@@ -20,6 +20,10 @@ type Options struct {
 	// empty.
 	StartsEmpty bool
 
+	// Initial, unless it is nil, limits such initial values to itself, 0 and the empty string. A read of any other value that no
+	// transaction wrote leaves the verdict at best undecided.
+	Initial *string
+
 	// ForeignWrites declares that the history lacks some writes, so a read may return a value that no transaction in it
 	// wrote. Such a read is only partly checked: it may be stale, for example. Elle assumes this for registers.
 	ForeignWrites bool
@@ -60,7 +64,7 @@ func (q question) analyze(d definition) jepsen.Report {
 	}
 	a.graph.out = make([][]edge, len(a.txns), 2*len(a.txns))
 	if !a.lists() && !o.StartsEmpty && !a.malformed {
-		a.inferInitialValues()
+		a.inferInitialValues(o.Initial)
 	}
 	a.checkReads()
 	a.markStaleReads()

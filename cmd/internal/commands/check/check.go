@@ -1,6 +1,7 @@
 package check
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/result"
+	"lightcone/internal/files/outfile"
 	"lightcone/internal/files/resultdir"
 	"lightcone/sim/check"
 	"lightcone/sim/check/txn"
@@ -160,7 +162,21 @@ func (c *command) checkFiles(in io.Reader, names []string, q checkFlags) error {
 			return err
 		}
 	}
+	if err := outfile.Check("lightcone: --convert", q.convert, ownHistory, names...); err != nil {
+		return err
+	}
 	cli.SetGCPercent(cli.GarbageUsual) // a history is a large live heap
+
+	// A reader that goes away ends the process, so the files are saved before anything is printed.
+	screen := c.Out
+	var held bytes.Buffer
+	if q.out != "" || q.convert != "" {
+		c.Out = &held
+	}
+	defer func() {
+		c.Out = screen
+		_, _ = held.WriteTo(screen) // as with all other output
+	}()
 	all := make([]checked, 0, len(names))
 	for _, name := range names {
 		f := checkFile(in, name, &q)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"lightcone/cmd/internal/cli"
@@ -28,3 +29,8 @@ func (f *checked) convert(name string) error {
 	}
 	return cli.SaveFile(name, b.Bytes())
 }
+
+// ownHistory matches the files of --convert. Jepsen orders the keys of its events differently.
+var ownHistory = regexp.MustCompile(`^\{"format":"lightcone history|` +
+	`^client,operation,key,value,expect,result,found,swapped,outcome,invoke,return\r?\n|` +
+	`^\{:index 0, :time -?\d+, :process \d+, :type :invoke, :f `)

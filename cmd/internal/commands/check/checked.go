@@ -184,16 +184,26 @@ func counterexampleOpOf(r *check.Recording, w *check.Witness, i int) counterexam
 	return t
 }
 
+// maxHistory is the size of the largest history in bytes. Checking takes several times as much memory.
+const maxHistory int64 = 2 << 30
+
 // readHistory returns the text of a file, or of standard input for "-". Package check reads only UTF-8, since users link it
 // into their own modules, which should need no library of encodings.
 func readHistory(in io.Reader, name string) (data []byte, err error) {
+	errTooLarge := fmt.Errorf("got more than %d GB, want a shorter history: check each key by itself", maxHistory>>30)
+	if info, err := os.Stat(name); err == nil && name != "-" && info.Size() > maxHistory {
+		return nil, errTooLarge
+	}
 	if name == "-" {
-		data, err = io.ReadAll(in)
+		data, err = io.ReadAll(io.LimitReader(in, maxHistory+1))
 	} else {
 		data, err = os.ReadFile(name)
 	}
 	if err != nil {
 		return nil, err
+	}
+	if int64(len(data)) > maxHistory {
+		return nil, errTooLarge
 	}
 	if !strings.EqualFold(filepath.Ext(name), ".csv") { // a log may have stray bytes in lines that are no operations
 		return io.ReadAll(textfile.Reader(bytes.NewReader(data)))
@@ -261,7 +271,7 @@ func (c *command) printCheckedFile(f *checked) {
 		fmt.Fprintln(c.Out, "  to decide this, give the total with --total-amount")
 	}
 	if f.Model == "rw-register" && initialUnknown {
-		fmt.Fprintln(c.Out, "  --starts-empty makes such a read a violation, and --allow-foreign-writes accepts it")
+		fmt.Fprintln(c.Out, "  --initial gives the initial value, --starts-empty makes such a read a violation, and --allow-foreign-writes accepts it")
 	}
 	if f.Initial != nil {
 		fmt.Fprintf(c.Out, "  the check passes if the initial state was %q: --initial %s\n", *f.Initial, quoted(*f.Initial))

@@ -53,7 +53,8 @@ func recordedWorkloads() []recordedWorkload {
 
 func (q *checkFlags) txnOptions() txn.Options {
 	o := txn.Options{Models: q.isolation, WritesFollowReads: q.model == "txn-rw-register", StartsEmpty: q.empty, ForeignWrites: q.foreign}
-	if q.model == "txn-rw-register" && !q.foreign { // as in Maelstrom, whose name this is
+	o.Initial = &q.initial
+	if q.model == "txn-rw-register" && !q.foreign && !q.given("initial") { // as in Maelstrom, whose name this is
 		o.StartsEmpty = true
 	}
 	if q.given("budget") { // the checker's own default grows with the history
@@ -189,7 +190,8 @@ func (q *checkFlags) unused(model string) error {
 			}
 		}
 	}
-	only(w == nil, "objects such as a register", "checks", "initial", "convert")
+	only(w == nil, "objects such as a register", "checks", "convert")
+	only(w == nil || model == "rw-register", "objects and rw-register", "initial")
 	only(model == "list-append" || model == "rw-register", "transactions", "consistency-models", "allow-foreign-writes", "starts-empty")
 	only(model == "bank", "bank", "total-amount", "allow-negative-balances")
 	return errors.Join(errs...)

@@ -6,8 +6,7 @@ import (
 	"time"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/sweep/runs"
-	"lightcone/internal/systems/services/model"
+	services "lightcone/internal/systems/services/model"
 	"lightcone/sim"
 )
 
@@ -25,7 +24,7 @@ func (s *sheet) add(cells ...any) {
 	for _, cell := range cells {
 		switch v := cell.(type) {
 		case string:
-			row = append(row, runs.AsText(v))
+			row = append(row, v)
 		case float64:
 			row = append(row, result.Decimals(v))
 		case sim.Time:

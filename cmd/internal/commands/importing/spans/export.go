@@ -9,7 +9,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"lightcone/internal/systems/services/model"
+	services "lightcone/internal/systems/services/model"
 )
 
 const (

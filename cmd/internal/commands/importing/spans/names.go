@@ -1,6 +1,16 @@
 package spans
 
-import "strings"
+import (
+	"regexp"
+	"strings"
+)
+
+var (
+	// sqlString matches a literal, and the character before it. The name may have been cut short inside it.
+	sqlString = regexp.MustCompile(`([\s=(,<>])'(?:[^']|'')*(?:'|$)`)
+	// login matches a name such as bob.smith after a word for people. Elsewhere, it may be a file or a method.
+	login = regexp.MustCompile(`(?i)(/(?:u|users?|accounts?|customers?|members?|profiles?|people|authors?|employees?)/)[\pL-]+(?:\.[\pL\d-]+)+(/|$)`)
+)
 
 // splitURL returns the host and the path of a URL, either of which may be missing.
 func splitURL(url string) (host, path string) {
@@ -19,6 +29,12 @@ func splitURL(url string) (host, path string) {
 func withoutIDs(name string) string {
 	if query := strings.IndexByte(name, '?'); query > 0 && strings.Contains(name[:query], "/") && name[query-1] != ' ' {
 		name = name[:query]
+	}
+	if strings.Contains(name, "'") {
+		name = sqlString.ReplaceAllString(name, "$1{id}")
+	}
+	if strings.Contains(name, ".") && strings.Contains(name, "/") {
+		name = login.ReplaceAllString(name, "$1{id}$2")
 	}
 	if !strings.ContainsAny(name, "0123456789@") {
 		return name
@@ -62,7 +78,7 @@ func isID(word string, inPath bool) bool {
 		}
 	}
 	switch {
-	case inPath && strings.Index(word, "@") > 0:
+	case strings.Index(word, "@") > 0 && (inPath || strings.Contains(word, ".")):
 		return true
 	case digits == 0 || other > 0:
 		return false

@@ -255,16 +255,20 @@ func TestLoad(t *testing.T) {
 
 func TestIDsInNames(t *testing.T) {
 	for name, want := range map[string]string{
-		"GET /orders/7/items/12?page=2":                  "GET /orders/{id}/items/{id}",
-		"/carts/3fa85f64-5717-4562-b3fc-2c963f66afa6":    "/carts/{id}",
-		"/products/OLJCESPC7Z":                           "/products/{id}",
-		"/users/ann@example.com/profile":                 "/users/{id}/profile",
-		"job 81723":                                      "job {id}",
-		"/api/v2/oauth2/s3":                              "/api/v2/oauth2/s3",
-		"S3.GetObject":                                   "S3.GetObject",
-		"grpc.health.v1.Health/Check":                    "grpc.health.v1.Health/Check",
-		"SELECT 1":                                       "SELECT 1",
-		"productpage.default.svc.cluster.local:9080/api": "productpage.default.svc.cluster.local:9080/api",
+		"GET /orders/7/items/12?page=2":                   "GET /orders/{id}/items/{id}",
+		"/carts/3fa85f64-5717-4562-b3fc-2c963f66afa6":     "/carts/{id}",
+		"/products/OLJCESPC7Z":                            "/products/{id}",
+		"/users/ann@example.com/profile":                  "/users/{id}/profile",
+		"GET /users/bob.smith/orders":                     "GET /users/{id}/orders",
+		"POST /api/chat.delete":                           "POST /api/chat.delete",
+		"SELECT a FROM t WHERE b='it''s' OR c = 'eve@exa": "SELECT a FROM t WHERE b={id} OR c = {id}",
+		"invite eve@example.org":                          "invite {id}",
+		"job 81723":                                       "job {id}",
+		"/api/v2/oauth2/s3":                               "/api/v2/oauth2/s3",
+		"S3.GetObject":                                    "S3.GetObject",
+		"grpc.health.v1.Health/Check":                     "grpc.health.v1.Health/Check",
+		"SELECT 1":                                        "SELECT 1",
+		"productpage.default.svc.cluster.local:9080/api":  "productpage.default.svc.cluster.local:9080/api",
 	} {
 		require.Equal(t, want, withoutIDs(name))
 	}

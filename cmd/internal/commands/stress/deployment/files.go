@@ -10,7 +10,6 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/draw/report"
 	"lightcone/internal/draw/runreport"
-	"lightcone/internal/sweep/runs"
 )
 
 // The names of the files.
@@ -129,13 +128,13 @@ func (r *Results) csv() []byte {
 			if e := row.Outage; e != nil {
 				outage = []string{number(e.Mean), number(e.Low), number(e.High)}
 			}
-			ofCase := []string{text(p.Label), text(row.Name), string(row.Kind), string(row.Scope), strconv.Itoa(row.Left), string(row.Survives), strconv.Itoa(row.Survived)}
-			ending := []string{number(row.LostWrites), number(row.StaleReads), text(row.Violated), text(row.Why), text(row.Command)}
+			ofCase := []string{p.Label, row.Name, string(row.Kind), string(row.Scope), strconv.Itoa(row.Left), string(row.Survives), strconv.Itoa(row.Survived)}
+			ending := []string{number(row.LostWrites), number(row.StaleReads), row.Violated, row.Why, row.Command}
 			if row.Survives == NotModeled {
 				clear(ending[:2]) // the damage is unknown, and not 0
 			}
 			for _, site := range row.Sites {
-				lines = append(lines, slices.Concat(ofCase, outage, []string{text(site.Site)}, site.Get.fields(), site.Put.fields(), ending))
+				lines = append(lines, slices.Concat(ofCase, outage, []string{site.Site}, site.Get.fields(), site.Put.fields(), ending))
 			}
 		}
 	}
@@ -154,11 +153,3 @@ func (l *Latency) fields() []string {
 }
 
 func number(x float64) string { return strconv.FormatFloat(x, 'g', 6, 64) }
-
-// text keeps a spreadsheet from taking a user's name for a formula.
-func text(s string) string {
-	if s == "" {
-		return ""
-	}
-	return runs.AsText(s)
-}

@@ -206,8 +206,8 @@ func (r *Results) furtherCSV() []byte {
 			if row.Outage != nil {
 				figures[0] = number(row.Outage.Mean)
 			}
-			verdict := []string{text(p.Label), row.Name, string(row.Harm), text(row.Detail), strconv.Itoa(row.Runs), strconv.Itoa(row.Harmed)}
-			lines = append(lines, slices.Concat(verdict, figures, []string{text(row.Why), text(row.Command)}))
+			verdict := []string{p.Label, row.Name, string(row.Harm), row.Detail, strconv.Itoa(row.Runs), strconv.Itoa(row.Harmed)}
+			lines = append(lines, slices.Concat(verdict, figures, []string{row.Why, row.Command}))
 		}
 	}
 	return result.CSV(lines...)

@@ -11,7 +11,6 @@ import (
 	"lightcone/internal/draw/fallback"
 	"lightcone/internal/draw/report"
 	"lightcone/internal/draw/runreport"
-	"lightcone/internal/sweep/runs"
 )
 
 // ResultFiles returns the table, the plot, the report, and the baseline scenario with its data files.
@@ -78,12 +77,6 @@ func (r *Results) csv() []byte {
 func (row *Row) fields() [][2]string {
 	number := func(x float64) string { return strconv.FormatFloat(x, 'g', 6, 64) }
 	given := func(x float64) string { return strings.TrimPrefix(number(x), "0") }
-	text := func(s string) string {
-		if s == "" {
-			return ""
-		}
-		return runs.AsText(s)
-	}
 	recovery, hit := "", []string{}
 	if row.Recovery != nil {
 		recovery = number(*row.Recovery)
@@ -92,15 +85,15 @@ func (row *Row) fields() [][2]string {
 		hit = append(hit, h.Entry)
 	}
 	return [][2]string{
-		{"rank", given(float64(row.Rank))}, {"kind", string(row.Kind)}, {"service", text(row.Service)}, {"instances", given(float64(row.Instances))},
+		{"rank", given(float64(row.Rank))}, {"kind", string(row.Kind)}, {"service", row.Service}, {"instances", given(float64(row.Instances))},
 		{"factor", given(row.Factor)}, {"for_s", number(row.For)}, {"operations", fmt.Sprintf("%.0f", row.Operations)},
 		{"bad", number(row.Bad.Value)}, {"bad_low", number(row.Bad.Low)}, {"bad_high", number(row.Bad.High)},
 		{"failed", number(row.Failed)}, {"unfinished", number(row.Unfinished)}, {"degraded", number(row.Degraded)}, {"slow", number(row.Slow)},
 		{"excess", number(row.Excess.Value)}, {"excess_low", number(row.Excess.Low)}, {"excess_high", number(row.Excess.High)},
-		{"entries_hit", text(strings.Join(hit, "; "))},
+		{"entries_hit", strings.Join(hit, "; ")},
 		{"recovered", strconv.Itoa(row.Recovered)}, {"unrecovered", strconv.Itoa(row.Unrecovered)}, {"time_to_recover_s", recovery},
-		{"backlog", number(row.Backlog)}, {"backlog_at", text(row.BacklogAt)}, {"lost", number(row.Lost)}, {"stale_reads", number(row.Stale)},
-		{"stopped", strconv.Itoa(row.Stopped)}, {"violated", row.Violated}, {"command", text(row.Command)},
-		{"condition", text(row.Condition)},
+		{"backlog", number(row.Backlog)}, {"backlog_at", row.BacklogAt}, {"lost", number(row.Lost)}, {"stale_reads", number(row.Stale)},
+		{"stopped", strconv.Itoa(row.Stopped)}, {"violated", row.Violated}, {"command", row.Command},
+		{"condition", row.Condition},
 	}
 }
