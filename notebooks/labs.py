@@ -259,7 +259,8 @@ def _checker(lab, student):
     if not student.strip():
         print("These are practice parameters. To earn points, put your student id between the quotes and run this cell again.")
     elif taught.students and taught.place(student) is None:
-        print(f"{student!r} is not in the class list. Check the spelling, or ask your teacher: answers for another id earn few points.")
+        print(f"{student!r} is not in the class list. Check the spelling, try your login, email address or student number,")
+        print("or ask your teacher: answers for another id earn few points.")
     if importlib.util.find_spec("checks"):
         return Checker(lab, taught.variant(lab, student))
     return importlib.import_module("labkit.remote").Checker(lab, taught.variant(lab, student))

@@ -258,6 +258,20 @@ class Commands(unittest.TestCase):
         self.assertEqual((len(pages), sum("<blockquote>&lt;script&gt;No.</blockquote>" in page for page in pages)), (7, 2))
         self.assertFalse([page for page in pages if "<script" in page or "<img src=x" in page])
 
+    def test_everybody_has_a_row_and_edits_stay(self) -> None:
+        self.hand_in("submission_1/lab.ipynb", code(PAIR))
+        self.hand_in(roster.METADATA, "submission_1:\n  :submitters:\n  - :name: Ada\n    :sid: ada\n  - :name: Bob\n    :sid: bob\n")
+        (self.dir / "in" / "cy.ipynb").symlink_to("submission_1/lab.ipynb")
+        self.execute(self.command, 0)
+        self.assertEqual([(row[3], row[5]) for row in self.table("gradebook.csv")[2:]], [("cy", ""), ("ada", "3"), ("bob", "3")])
+        self.execute(self.command, 0)
+        for file in [self.dir / "grades" / "gradebook.csv", next((self.dir / "grades" / "feedback").iterdir())]:
+            original = file.read_bytes()
+            file.write_text("mine")
+            self.assertIn("has been edited", self.execute(self.command, 2).stderr)
+            self.assertEqual(file.read_text(), "mine")
+            file.write_bytes(original)
+
     @unittest.skipUnless(sys.platform == "linux", "needs /proc")
     def test_kill_and_resume(self) -> None:
         pid = self.dir / "pid"

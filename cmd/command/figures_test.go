@@ -161,6 +161,8 @@ func TestGoalSolvesForTheLimit(t *testing.T) {
 	require.InDelta(t, math.Pow(0.95, 1./5), limitOf("series(5 * c=0.99)", "c=0.98..0.999", "availability>=95%"), 2e-5)
 	require.InEpsilon(t, 1000/0.999-1000, limitOf("db(mttf=1000h, mttr=2h)", "db.mttr=1min..24h", "availability>=99.9%"), 0.001)
 	require.Equal(t, 5.0, limitOf("parallel(2 * 90%)", "count=1..20", "availability>=99.995%"))
+	// A majority of three at 99 % has 99.97 %, and one of four has 99.94 %.
+	require.Equal(t, 3.0, limitOf("majority(3 * 99%)", "count=1..7", "availability>=99.95%"))
 }
 
 // undeclaredRaft is Raft as a user's store with only the required fields.

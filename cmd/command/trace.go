@@ -76,7 +76,8 @@ func (c *command) trace() *cobra.Command {
 
 // ownTrace matches a trace in any format.
 var ownTrace = regexp.MustCompile(strings.Join([]string{
-	`^(.*\n|[^#\n]*, )?seed \d+, \d+ nodes?\b`,            // text and transcript
+	`^.*\nseed \d+, \d+ nodes?, time axis: `,              // text
+	`^[^#\n]*, seed \d+, \d+ nodes?\n`,                    // transcript
 	`^<svg [^>]*class="lightcone"`,                        // svg
 	`^<!doctype html>(?s:.*)<style>/\* The palette\.`,     // html
 	`^\{"lightcone":\d`,                                   // jsonl

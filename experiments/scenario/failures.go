@@ -9,6 +9,7 @@ import (
 
 	"lightcone/internal/input/document"
 	"lightcone/internal/setup/failures"
+	"lightcone/internal/stats/quorumloss"
 	"lightcone/models/dist"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -35,7 +36,7 @@ func (s *Scenario) Failures() failures.Model {
 		isCrash := level.Kind == "" || level.Kind == "crash"
 		switch {
 		case level.Up == nil:
-		case isCrash && (level.Hit == nil || *level.Hit == 1) && hasMeans(level.Up, level.Down):
+		case isCrash && (level.Hit == nil || *level.Hit == 1) && hasMean(level.Up) && hasMean(level.Down):
 			for _, name := range places.DomainsAt(depth) {
 				m.Components = append(m.Components, component(level.Name, name, places.ServersInDomain(name), level.Up, level.Down))
 			}
@@ -48,15 +49,12 @@ func (s *Scenario) Failures() failures.Model {
 
 // isIndependentCrash reports whether a fault crashes given servers at random, each with a repair of its own.
 func (f *Fault) isIndependentCrash() bool {
-	return f.Kind == "crash" && hasMeans(f.Up, f.Down) && f.Crews == 0 && f.Effect == nil && len(f.roles) == 0
+	return f.Kind == "crash" && hasMean(f.Up) && hasMean(f.Down) && f.Crews == 0 && f.Effect == nil && len(f.roles) == 0
 }
 
-// hasMeans reports whether the times to failure and to repair are given, and have means that a Duration can hold.
-func hasMeans(up, down *document.Law) bool {
-	fits := func(l *document.Law) bool {
-		return l != nil && dist.Mean(l.Dist) >= 1 && dist.Mean(l.Dist) < math.MaxInt64
-	}
-	return fits(up) && fits(down)
+// hasMean reports whether a time to failure or to repair is given, and has a mean that a Duration can hold.
+func hasMean(l *document.Law) bool {
+	return l != nil && dist.Mean(l.Dist) >= 1 && dist.Mean(l.Dist) < math.MaxInt64
 }
 
 func (s *Scenario) componentsOf(f *Fault) (components []failures.Component) {
@@ -92,24 +90,29 @@ func component(level, name string, servers []int, up, down *document.Law) failur
 // FailureDiagram returns the block diagram of [Scenario.Failures] in which the service needs a quorum of its servers. It
 // returns "" if the protocol has no quorum that a count of servers describes.
 func (s *Scenario) FailureDiagram() string {
-	if s.system != nil {
+	q := s.quorum()
+	if q.Needed == 0 {
 		return ""
+	}
+	return s.Failures().Diagram(q.Voters, q.Needed)
+}
+
+// quorum returns the zero value if the protocol has no quorum that a count of servers describes.
+func (s *Scenario) quorum() (q quorumloss.Quorum) {
+	if s.system != nil {
+		return q
 	}
 	in, err := s.Declaration().Build(s.Params, s.NodeCount())
 	if err != nil {
-		return ""
+		return q
 	}
-	needed := s.quorumSize(in)
-	if needed == 0 {
-		return ""
-	}
-	var voters []int
+	q.Needed = s.quorumSize(in)
 	for node := range s.NodeCount() {
-		if nonVoter(in, node) == "" {
-			voters = append(voters, node)
+		if q.Needed > 0 && nonVoter(in, node) == "" {
+			q.Voters = append(q.Voters, node)
 		}
 	}
-	return s.Failures().Diagram(voters, needed)
+	return q
 }
 
 // quorumSize returns how many voters the service needs for both reads and writes, or 0 if it takes more than a number.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"lightcone/experiments/result"
+	"lightcone/internal/analysis/unmodeled"
 	"lightcone/internal/setup/failures"
 	"lightcone/internal/stats/quorumloss"
 	"lightcone/models/dist"
@@ -19,8 +20,8 @@ const maxDiagramServers = 64
 // QuorumRisk returns how much the scenario's random crashes lose a quorum in the long run, for lightcone's own packages.
 //
 // A protocol without a block diagram, such as primary-backup, has a risk only if every server can crash. If some server never
-// crashes, the service might never have to wait for a repair.
-func (s *Scenario) QuorumRisk() quorumloss.Risk {
+// crashes, the service might never have to wait for a repair. study is the study that the scenario belongs to, or nil.
+func (s *Scenario) QuorumRisk(study Study) quorumloss.Risk {
 	switch {
 	case s.system != nil, s.NodeCount() > maxDiagramServers, !s.FailsByChance():
 		return quorumloss.Risk{}
@@ -51,8 +52,11 @@ func (s *Scenario) QuorumRisk() quorumloss.Risk {
 		Unavailability: exact.Unavailability,
 		Frequency:      exact.Frequency / time.Hour.Seconds(),
 		HasQuorum:      hasQuorum,
-		IsExact:        hasQuorum && s.onlyCrashesTakeQuorums(model) && s.needsAQuorum(&in),
+		IsExact:        hasQuorum && s.onlyCrashesTakeQuorums(model) && s.needsAQuorum(&in) && s.modelsCrashes(&in),
 		Longest:        s.longestOtherOutage(&in).Seconds(),
+	}
+	if s.Study != "" || study != nil && s.Expect != nil { // a study compares the simulation with theory, so it must measure
+		r.IsExact = false
 	}
 	if in.Progress != nil && len(model.LeftOut) == 0 && !s.networkFailsByChance() && s.Network.Timing == nil && !s.strainsService() {
 		for _, c := range model.Components {
@@ -66,19 +70,36 @@ func (s *Scenario) QuorumRisk() quorumloss.Risk {
 var sparesQuorums = []string{"partition", "isolate", "mute", "deafen", "disturb", "omit-send", "omit-receive", "slow", "disk-slow",
 	"drift", "clock-step", "wall-step"}
 
-// onlyCrashesTakeQuorums reports whether all faults recur, and only those of a model stop a server.
+// onlyCrashesTakeQuorums reports whether all faults recur within a run, and only those of a model stop a server.
 func (s *Scenario) onlyCrashesTakeQuorums(model failures.Model) bool {
 	others := 0
 	for i := range s.Faults {
 		switch f := &s.Faults[i]; {
 		case f.isIndependentCrash():
-		case slices.Contains(sparesQuorums, f.Kind) && (f.Up != nil || f.Every != nil):
+		case slices.Contains(sparesQuorums, f.Kind) && f.recursWithin(time.Duration(s.Duration)):
 			others++
 		default:
 			return false
 		}
 	}
 	return len(model.LeftOut) == others // the rest would be failure domains
+}
+
+// recursWithin reports whether a run has the fault often enough to measure what it costs in the long run.
+func (f *Fault) recursWithin(run time.Duration) bool {
+	const times = 3
+	if f.Every != nil {
+		return time.Duration(*f.Every) <= run/times
+	}
+	return f.Up != nil && dist.Mean(f.Up.Dist) <= float64(run/times)
+}
+
+// modelsCrashes reports whether the real system that the scenario stands for, if any, is down when its model is.
+func (s *Scenario) modelsCrashes(in *declare.Instance) bool {
+	setup := unmodeled.NewSetup(s.Declaration(), s.Params, *in, s.Layout())
+	return !slices.ContainsFunc(setup.In(s.NotModeled), func(g unmodeled.Gap) bool {
+		return g.FailoverAdds == 0 && slices.Contains(g.Faults, "crash")
+	})
 }
 
 // needsAQuorum reports whether the service is down for all clients without a quorum, and for none of them with one.
@@ -101,9 +122,16 @@ func (s *Scenario) longestOtherOutage(in *declare.Instance) time.Duration {
 	if in.Progress != nil {
 		longest = max(longest, in.Progress.Failover)
 	}
+	if s.Decides != nil {
+		longest += s.Decides.Margin
+	}
 	for i := range s.Faults {
-		if f := &s.Faults[i]; !f.isIndependentCrash() && hasMeans(f.Up, f.Down) {
+		switch f := &s.Faults[i]; {
+		case f.isIndependentCrash():
+		case hasMean(f.Down):
 			longest = max(longest, time.Duration(dist.Mean(f.Down.Dist)))
+		case f.For != nil:
+			longest = max(longest, time.Duration(*f.For))
 		}
 	}
 	return longest
@@ -124,15 +152,9 @@ func pessimisticDiagram(model failures.Model, nodes int) string {
 	return model.Diagram(servers, max(1, nodes-1))
 }
 
-// allowForQuorumLoss gives a single run the risk that its reports must allow for.
-func (o *Outcome) allowForQuorumLoss(isStudy bool) {
-	if o.Served == nil {
-		return
-	}
-	o.risk = o.Plan.Scenario.QuorumRisk()
-	if isStudy { // it compares the simulation with theory, so its figures must be measured
-		o.risk.IsExact = false
-	}
+// OutagesSeen returns what a run with a report of its availability saw of the loss of a quorum, for lightcone's own packages.
+func (o *Outcome) OutagesSeen() quorumloss.Sample {
+	return quorumloss.SampleOf(o.Served, o.Plan.Scenario.quorum())
 }
 
 // reported returns the metrics as reports show them. Under random crashes, the availability is that of the long run.
@@ -140,7 +162,7 @@ func (o *Outcome) reported() []result.Measure {
 	if o.risk == (quorumloss.Risk{}) {
 		return o.Measures
 	}
-	seen := quorumloss.SampleOf(o.Served)
+	seen := o.OutagesSeen()
 	gap := o.risk.Gap(seen)
 	list := slices.Clone(o.Measures)
 	for i := range list {

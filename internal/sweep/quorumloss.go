@@ -14,17 +14,19 @@ func (s *Sweep) riskAt(point int) quorumloss.Risk {
 	if err != nil {
 		return quorumloss.Risk{}
 	}
-	risk := at.QuorumRisk()
-	if s.Study != nil { // it compares the simulation with theory, so its figures must be measured
-		risk.IsExact = false
-	}
-	return risk
+	return at.QuorumRisk(s.Study)
 }
+
+// countedQuorumRevision is the first recordRevision whose runs count the servers that are up in an outage without a cause.
+const countedQuorumRevision = 11
 
 // crashes returns the run's part in the estimate of the long run, or nil.
 func (r *record) crashes(risk quorumloss.Risk) *runs.Crashes {
 	if r.Outages == nil || risk == (quorumloss.Risk{}) {
 		return nil
+	}
+	if r.Revision < countedQuorumRevision {
+		risk.IsExact = false
 	}
 	return &runs.Crashes{Risk: risk, Seen: *r.Outages}
 }

@@ -15,7 +15,6 @@ import (
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/input/document"
-	"lightcone/internal/stats/quorumloss"
 	"lightcone/internal/sweep/batch"
 	"lightcone/internal/sweep/runs"
 	"lightcone/sim/measure"
@@ -334,7 +333,7 @@ func (s *Sweep) record(point int, o *scenario.Outcome) ([]byte, error) {
 	r.Unrepeatable = o.Plan.Scenario.Unrepeatable() != ""
 	r.Spared = o.Spared()
 	if r.Random && o.Served != nil {
-		r.Outages = new(quorumloss.SampleOf(o.Served))
+		r.Outages = new(o.OutagesSeen())
 	}
 	r.Lengths = map[string]*measure.Lengths{}
 	wanted := s.wanted()

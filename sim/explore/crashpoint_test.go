@@ -77,6 +77,7 @@ func TestUntimedSearchChecksCrashPoints(t *testing.T) {
 			cfg := decidesOnTimeout(c.decide)
 			o := withCrashes(2)
 			o.Frail = []sim.NodeID{0}
+			o.Write = &explore.Window{} // otherwise a crash could also undo a decision after its write
 			r := search(t, cfg, o)
 			require.Equal(t, c.want, r.Verdict, r.Err())
 			require.Equal(t, c.want == sim.Pass, r.Exhaustive)

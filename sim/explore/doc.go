@@ -13,7 +13,7 @@
 //		err = r.Err() // a summary of the violation, or why the search is undecided
 //	}
 //
-// Before that search passes, the engine makes a sample of strict random runs, and none may fail within the bounds.
+// Before that search passes, the engine makes a sample of strict random runs, and none may fail.
 // [Result.Untimed] says what that search did not reach or could not explore. docs/exploring.md explains how to read it.
 //
 // The timed search, which is the default, is for leases and timing models. At each step, it tries every message, timer and
@@ -26,6 +26,9 @@
 // enumerate instants. Instead, each visit to a state carries bounds on the differences between the times of all pending
 // events, as a difference-bound matrix (the state classes of time Petri nets). An event can be next if those bounds
 // allow it, so the search tries exactly the orders that the windows allow.
+//
+// If nodes can crash, a write is in flight even without a disk. It takes any time if messages do, and otherwise no time, so
+// that only events of the same instant come before it. An explicit zero [Options.Write] makes it durable at once.
 //
 // Simultaneous events may happen in any order, except for a node's writes and its messages to itself. The reported
 // counterexample uses the earliest feasible times.
@@ -49,8 +52,8 @@
 // # Properties
 //
 // An Always property is checked after every step. An Eventually property must have held by the time a run becomes
-// quiescent. It is undecided if a run can reach Config.Until while it does not hold, if it needs a crashed node to restart, or if no
-// run ends. It is not checked for runs that go on forever. A property that may keep its history in sim.View.Shared is undecided.
+// quiescent. It is undecided if a run can reach Config.Until or repeat its steps forever while it does not hold, if it needs a crashed
+// node to restart, or if no run ends. A Sometimes property must hold in some state. A property that may keep its history in sim.View.Shared is undecided.
 // The counters of a sim.View (Stats, Events) are not part of a state, and [Result.Fixed] says if an invariant reads them.
 //
 // The memory of a property from sim.Remembering is a part of the state. That of any other stateful property
@@ -61,6 +64,7 @@
 //
 // # Not explored
 //
-// The timed search does not vary the random choices of processes (the seed fixes them), crashes inside a handler, clocks that
+// The seed fixes the random choices of processes and clocks, so a search that meets one is undecided unless it finds a violation.
+// The timed search does not vary crashes inside a handler, clocks that
 // change rate, slow nodes, or disks that lose acknowledged writes. There is no symmetry or partial-order reduction.
 package explore

@@ -187,7 +187,7 @@ func (d *driver) config() sim.Config {
 	cfg.Liars = map[string]sim.Liar{byChoice: d}
 	cfg.Observers = append([]sim.Observer{d}, d.observers...)
 	cfg.Properties = make([]sim.Property, len(d.cfg.Properties))
-	if d.Write.Max > 0 {
+	if d.writesWait {
 		cfg.Disk = d
 	}
 	for i, p := range d.cfg.Properties {

@@ -14,6 +14,7 @@ type visit struct {
 	zone   zone
 	left   Budget
 	state  *state // nil once it is expanded, or covered by another visit at the same depth
+	vertex int    // in search.waiting, or notWaiting
 }
 
 // path returns the steps that lead to the visit.

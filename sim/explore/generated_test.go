@@ -385,6 +385,7 @@ func TestReductionsAgreeOnGeneratedProtocols(t *testing.T) {
 		a := generate(seed)
 		o := explore.Options{Untimed: true, Bounds: explore.Bounds{Timeouts: bound}, Frail: []sim.NodeID{0, 1, 2}}
 		o.Budget.Crashes = int(seed % 2)
+		o.Write = &explore.Window{}
 		switch seed / 2 % 5 {
 		case 0:
 			o.Budget.Duplicates = 1
@@ -422,7 +423,7 @@ func TestReductionsAgreeOnGeneratedProtocols(t *testing.T) {
 		want, err := cost(func(*untimed.Model) {})
 		require.NoError(t, err)
 		byCost[want]++
-		if !o.FIFO && o.Write == nil {
+		if !o.FIFO && o.Write.Max == 0 {
 			require.Equal(t, minCost(a, o.Budget, bound), want, "seed %d", seed)
 		}
 		got, err := cost(func(m *untimed.Model) { m.KeepMessages = false })
@@ -458,6 +459,10 @@ func TestReductionsAgreeOnGeneratedProtocols(t *testing.T) {
 			continue
 		}
 		require.Contains(t, []sim.Verdict{sim.Pass, sim.Violation}, r.Verdict, "seed %d: %v", seed, r.Err())
+		if r.Untimed.BeyondBounds != "" {
+			require.Greater(t, want, bound, "seed %d", seed)
+			continue
+		}
 		if r.Untimed.FoundIn == inSample { // only a tie that the search says it has not tried is an excuse
 			require.Contains(t, r.Fixed[0], "messages to itself", "seed %d: the search missed %v", seed, r.Err())
 			continue

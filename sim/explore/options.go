@@ -34,7 +34,7 @@ type Options struct {
 
 	Delay func(from, to sim.NodeID) Window // message delays; nil means the Config's sim.ConstantDelay if it has one, and otherwise any delay
 	FIFO  bool                             // links keep their order, as with Config.FIFO; that field and network.FIFO set it too
-	Write *Window                          // write latency; nil means that of the Config's sim.LatentDisk, or any latency for another Disk
+	Write *Window                          // write latency; nil means that of the Config's sim.LatentDisk, or any latency for another Disk; see the package comment for crashes
 	Fates []sim.WriteFate                  // what a crash can do to a write in flight; nil means lost or kept, and torn if the sim.LatentDisk tears
 	Drift []int                            // the possible drifts in ppm, each constant for a run; nil means the mean rate of Config.Clock
 	Frail []sim.NodeID                     // the nodes that can crash, pause, be isolated or lie; nil means all

@@ -28,7 +28,7 @@ func (m *model) newPlayer(observers ...sim.Observer) *player {
 	cfg.Properties = m.safetyProperties()
 	cfg.Network = p
 	cfg.Observers = append([]sim.Observer{p}, observers...)
-	if m.Write.Max > 0 {
+	if m.writesWait {
 		cfg.Disk = p
 	}
 	p.world = m.newWorld(cfg)

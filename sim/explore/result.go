@@ -12,7 +12,7 @@ import (
 // Result is the outcome of a search.
 type Result struct {
 	Counts
-	Verdict    sim.Verdict // sim.Pass only if the search was exhaustive or completed Bounds.Timeouts, and no claim is undecided
+	Verdict    sim.Verdict // sim.Pass only if the search was exhaustive or completed Bounds.Timeouts, and every claim passes
 	Exhaustive bool        // everything was tried, except for what Fixed lists
 	Bound      Bound       // the bound that stopped the search, or ""
 	Pasts      *Counts     // the counts of the second search, for stateful properties; nil if there was none
@@ -55,6 +55,7 @@ type Claim struct {
 }
 
 func (c Claim) undecided() bool { return c.Verdict == sim.Undecided }
+func (c Claim) unseen() bool    { return c.Verdict == sim.Unseen }
 
 // Failure is a violated property or judge. For a panic or nondeterminism, its Name is "run".
 type Failure Claim
@@ -89,6 +90,9 @@ func (r *Result) err() error {
 		return fmt.Errorf("%w: no violation, but %s", ErrUndecided, strings.Join(r.Untimed.BlindSpots, "; "))
 	case r.Bound != "":
 		return fmt.Errorf("explore: no violation in %d states, but the bound on %s was reached", r.States, r.Bound)
+	case r.Verdict == sim.Unseen:
+		name := r.Claims[slices.IndexFunc(r.Claims, Claim.unseen)].Name
+		return fmt.Errorf("explore: the search never reached %q; raise its bounds, or fix the protocol", name)
 	case r.Verdict != sim.Pass:
 		if i := slices.IndexFunc(r.Claims, Claim.undecided); i >= 0 {
 			return fmt.Errorf("%w: %s: %s", ErrUndecided, r.Claims[i].Name, r.Claims[i].Detail)
@@ -100,8 +104,7 @@ func (r *Result) err() error {
 
 // conclude builds the result from the first search and the last one, which may be the same.
 func conclude(first, last *search) *Result {
-	r := &Result{Counts: first.Counts, Exhaustive: last.exhaustive() && first.sharing == 0, Bound: last.bound, Forked: first.traits&replayed == 0,
-		Fixed: first.fixed(), Failure: last.failure}
+	r := &Result{Counts: first.Counts, Bound: last.bound, Forked: first.traits&replayed == 0, Fixed: first.fixed(), Failure: last.failure}
 	if last != first {
 		r.Pasts = &last.Counts
 	}
@@ -124,6 +127,8 @@ func conclude(first, last *search) *Result {
 			r.add(Claim{sim.Undecided, p.Name, "some run reaches its end before this holds, with events still pending"})
 		case s.needsRestart.has(i):
 			r.add(Claim{sim.Undecided, p.Name, "in some run, this does not hold unless a crashed node restarts"})
+		case s.endless.has(i):
+			r.add(Claim{sim.Undecided, p.Name, "some run can repeat its steps forever before this holds"})
 		case s.unsettled.has(i):
 			r.add(Claim{sim.Undecided, p.Name, "its check could not decide at the end of some run"})
 		case s.sharing.has(i):
@@ -139,6 +144,10 @@ func conclude(first, last *search) *Result {
 			r.add(first.claim(j.Name, sim.Always, false))
 		}
 	}
+	if r.Failure == nil && (first.traits&draws != 0 || first.hasRandomClocks(first.traits&readsClocks != 0)) {
+		r.add(Claim{sim.Undecided, "random choices", fmt.Sprintf("only those of seed %d were tried", first.cfg.Seed)})
+	}
+	r.Exhaustive = last.exhaustive() && !slices.ContainsFunc(r.Claims, Claim.undecided)
 	switch {
 	case r.Failure != nil:
 		r.Verdict = r.Failure.Verdict
@@ -146,6 +155,8 @@ func conclude(first, last *search) *Result {
 		r.Verdict = sim.LimitReached
 	case slices.ContainsFunc(r.Claims, Claim.undecided):
 		r.Verdict = sim.Undecided
+	case slices.ContainsFunc(r.Claims, Claim.unseen):
+		r.Verdict = sim.Unseen
 	}
 	return r
 }
@@ -200,11 +211,9 @@ func (s *search) fixed() (list []string) {
 		end = endOfTime
 	}
 	say(s.traits&goesOn != 0, "runs end at %v", end)
-	say(s.traits&draws != 0, "processes make the random choices of seed %d", s.cfg.Seed)
 	say(s.traits&readsClocks != 0, "a step that reads a clock happens at its earliest or latest possible time")
 	say(len(s.Drift) > 0, "each clock has a constant drift, one of %v ppm", s.Drift)
 	say(s.cfg.Clock != nil && len(s.Drift) == 0, "each clock keeps its initial rate")
-	say(s.cfg.Clock != nil, "clock offsets are those of seed %d", s.cfg.Seed)
 	say(s.cfg.Processor != nil, withoutProcessor)
 	say(len(s.stated) > 0, "scheduled faults happen at their scheduled times")
 	say(s.Budget.Crashes > 0, "nodes crash between handlers, not inside them")

@@ -30,7 +30,7 @@ type sampler struct {
 	result *Result
 }
 
-// sample adds the first failure of a random run within the bounds to a result, and mentions the first one beyond them.
+// sample adds the first failure of a random run to a result, even if the run lies beyond the bounds.
 func (m *model) sample(found *untimed.Result, r *Result) {
 	s := sampler{model: m.strict(), given: m, result: r}
 	if found.Orders[0].Exhausted {
@@ -45,26 +45,22 @@ func (m *model) sample(found *untimed.Result, r *Result) {
 	}
 	if r.Failure != nil {
 		r.Untimed.FoundIn = inSample
-		r.Untimed.BeyondBounds = ""
 	}
 }
 
 // runUntimed makes random moves of the kinds that the search makes.
 func (s sampler) runUntimed(seed uint64) (steps int) {
 	// Runs beyond the bounds are much longer, so a few of them take a fair share of the steps.
-	goesBeyond := seed%8 == 7 && s.result.Untimed.BeyondBounds == ""
+	goesBeyond := seed%8 == 7
 	f := s.walk(seed, goesBeyond)
 	if f.failure == nil || f.failure.Verdict == sim.LimitReached {
 		return len(f.moves)
 	}
 	short := s.withoutNeedlessChoices(s.minimize(f.moves))
-	if short.failure != nil && !short.spent.isWithin(&s.Options) {
-		if !f.spent.isWithin(&s.Options) {
-			s.mention(short.failure, short.spent)
-			return len(f.moves)
-		}
+	if short.failure != nil && !short.spent.isWithin(&s.Options) && f.spent.isWithin(&s.Options) {
 		short = f // without a crash, a loss that was free may count
 	}
+	s.noteBounds(short.spent)
 	run, err := s.given.replayUntimed(short.steps)
 	s.result.confirm(run, err, fmt.Sprintf("a random run failed (%v)", f.failure))
 	return len(f.moves)
@@ -114,19 +110,17 @@ func (s sampler) runTimed(seed uint64) (steps int) {
 			failure = notes.check(noted)
 		}
 	}
-	switch {
-	case failure == nil, failure.Verdict == sim.LimitReached:
-	case spent.isWithin(&s.Options):
+	if failure != nil && failure.Verdict != sim.LimitReached {
 		failure.Detail += fmt.Sprintf(" (in a strict run of the engine with seed %d, which the search did not cover)", seed)
 		s.result.Failure = failure
-	default:
-		s.mention(failure, spent)
+		s.noteBounds(spent)
 	}
 	return steps
 }
 
-func (s sampler) mention(f *Failure, spent spending) {
-	if u := s.result.Untimed; u.BeyondBounds == "" {
-		u.BeyondBounds = fmt.Sprintf("a random run with %v fails: %v", spent, f)
+// noteBounds says how much a failing run has spent, if the bounds do not allow it.
+func (s sampler) noteBounds(spent spending) {
+	if !spent.isWithin(&s.Options) {
+		s.result.Untimed.BeyondBounds = fmt.Sprintf("a random run with %v found this", spent)
 	}
 }

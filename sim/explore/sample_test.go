@@ -78,14 +78,15 @@ func TestSampleUsesOtherSeeds(t *testing.T) {
 	require.ErrorContains(t, r.Err(), "engine with seed 3")
 }
 
-func TestFailureBeyondTheBoundsIsMentioned(t *testing.T) {
+func TestFailureBeyondTheBoundsIsAViolation(t *testing.T) {
 	for _, o := range []explore.Options{
 		{Untimed: true, Unreduced: true, Bounds: explore.Bounds{Timeouts: 4}},
 		{Untimed: true, Timers: map[string]int{"heartbeat": 4}},
 	} {
 		r := search(t, heartbeats(-1, 5), o)
-		require.NoError(t, r.Err())
-		require.Contains(t, r.Untimed.BeyondBounds, "5 timeouts fails: whole")
+		require.Equal(t, sim.Violation, r.Verdict)
+		require.NotNil(t, r.Run)
+		require.Contains(t, r.Untimed.BeyondBounds, "5 timeouts")
 	}
 }
 

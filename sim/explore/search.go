@@ -51,6 +51,8 @@ type search struct {
 	held      set // the properties that held in some state
 	undecided set // the judges that could not decide
 	reservations
+	waiting waiting
+	endless set // the liveness properties that some run awaits forever
 
 	bound   Bound
 	failure *Failure
@@ -62,7 +64,7 @@ type search struct {
 const batch = 32
 
 func run(m model) *search {
-	s := &search{model: m, seen: map[uint64][]*visit{}, queue: []*visit{{state: m.before()}}}
+	s := &search{model: m, seen: map[uint64][]*visit{}, queue: []*visit{{state: m.before(), vertex: notWaiting}}}
 	for len(s.queue) > 0 && s.exhaustive() {
 		visits := s.dequeue()
 		expansions := make([]expansion, len(visits))
@@ -78,6 +80,8 @@ func run(m model) *search {
 			s.bound = TimeBound
 		}
 	}
+	s.endless = s.waiting.awaitedForever()
+	s.waiting = waiting{}
 	s.seen, s.queue = nil, nil
 	return s
 }
@@ -105,7 +109,8 @@ func (s *search) merge(v *visit, x *expansion) {
 	s.reservations.add(x.reservations)
 	s.held |= x.heldAtEnd
 	s.Depth = max(s.Depth, v.state.depth)
-	deepest := v.state.depth == s.Bounds.Depth
+	from := v.state
+	deepest := from.depth == s.Bounds.Depth
 	s.retire(v)
 	if x.err != nil {
 		s.failure = &Failure{sim.Nondeterminism, runItself, x.err.Error()}
@@ -114,13 +119,16 @@ func (s *search) merge(v *visit, x *expansion) {
 		o := &x.outcomes[i]
 		s.Steps++
 		s.undecided |= o.undecided
+		var covering *visit
 		if o.state != nil {
 			s.held |= o.state.held
+			covering = s.covering(o.state)
 		}
 		switch {
 		case o.failure == nil && o.state == nil:
 			s.bound = PendingBound
-		case o.failure == nil && s.covered(o.state):
+		case o.failure == nil && covering != nil:
+			s.linkWaiting(v, covering, from, o.state)
 		case deepest:
 			s.bound = DepthBound
 		case o.failure != nil:
@@ -130,7 +138,9 @@ func (s *search) merge(v *visit, x *expansion) {
 		case s.bytes > s.Bounds.Memory:
 			s.bound = MemoryBound
 		default:
-			s.enqueue(&visit{v, o.step, o.state.zone, o.state.left, o.state})
+			next := &visit{v, o.step, o.state.zone, o.state.left, o.state, s.addWaiting(o.state)}
+			s.linkWaiting(v, next, from, o.state)
+			s.enqueue(next)
 		}
 	}
 	if x.bytes > maxExpansion && s.exhaustive() {
@@ -153,8 +163,14 @@ func (s *search) covers(v *visit, z zone, left Budget) bool {
 	return v.left.covers(left) && v.zone.covers(z, first)
 }
 
-func (s *search) covered(st *state) bool {
-	return slices.ContainsFunc(s.seen[s.key(st)], func(v *visit) bool { return s.covers(v, st.zone, st.left) })
+// covering returns a visit that subsumes a state, or nil.
+func (s *search) covering(st *state) *visit {
+	for _, v := range s.seen[s.key(st)] {
+		if s.covers(v, st.zone, st.left) {
+			return v
+		}
+	}
+	return nil
 }
 
 // enqueue adds v to the search queue. A shallower visit that v subsumes is still expanded, because a shortest run may
@@ -164,6 +180,7 @@ func (s *search) enqueue(v *visit) {
 	others := slices.DeleteFunc(s.seen[key], func(o *visit) bool {
 		covered := s.covers(v, o.zone, o.left)
 		if covered && o.state != nil && o.state.depth == v.state.depth {
+			s.linkWaiting(o, v, o.state, o.state) // v takes the steps in its place
 			s.retire(o)
 		}
 		return covered

@@ -49,7 +49,8 @@ func TestTicksExplore(t *testing.T) {
 		return r
 	}
 
-	r := search(10, 0, nil)
+	const beyondEveryRun = 1000
+	r := search(beyondEveryRun, 0, nil)
 	require.Equal(t, sim.Undecided, r.Verdict)
 	require.ErrorContains(t, r.Err(), `the bound went to ticks: timer "tick" fired 3 times in a row`)
 
@@ -57,7 +58,7 @@ func TestTicksExplore(t *testing.T) {
 	require.Equal(t, sim.Violation, search(2, 0, nil).Verdict)
 	require.Equal(t, sim.Violation, search(10, 0, map[string]int{"tick": 10}).Verdict)
 
-	r = search(3, 1, nil)
+	r = search(3, beyondEveryRun, nil)
 	require.NoError(t, r.Err(), "the timeout has expired within the bound")
 	require.Contains(t, r.Fixed, `each tick of timer "tick" costs a timeout, even if it only counts`)
 }

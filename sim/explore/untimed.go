@@ -20,10 +20,10 @@ type Untimed struct {
 	// BlindSpots names what the search met and could not explore, such as a handler that reads a clock. With any, the
 	// verdict is at best undecided.
 	BlindSpots []string `json:"blind_spots"`
-	// BeyondBounds describes a failure of a random run that needed more timeouts or faults than the bounds allow. It does not
-	// prevent a pass, but a search with higher bounds would not pass.
+	// BeyondBounds gives the timeouts and faults of the failing run, if a random run has found it beyond the bounds.
 	BeyondBounds string `json:"beyond_bounds,omitempty"`
-	// NotChecked names the liveness properties. No run has to deliver a message, so none of them would hold.
+	// NotChecked names the liveness properties. No run has to deliver a message, so none of them would hold, and the
+	// verdict is at best undecided.
 	NotChecked []string `json:"not_checked"`
 
 	// These list what longer runs reach, or Options.Roles names, but the search in any order did not reach.
@@ -93,7 +93,7 @@ func (m *model) searchUntimed() (*Result, error) {
 		if mayPass := r.Bound == "" && len(r.Untimed.BlindSpots) == 0; mayPass || found.ChangesValues {
 			m.sample(found, r)
 		}
-		r.Exhaustive = r.Exhaustive && r.Failure == nil && len(untriedTies(found)) == 0
+		r.Exhaustive = r.Exhaustive && r.Failure == nil && len(untriedTies(found)) == 0 && len(r.Untimed.NotChecked) == 0
 	}
 	r.noteTicks(found)
 	m.addClaims(found, r)
@@ -103,6 +103,8 @@ func (m *model) searchUntimed() (*Result, error) {
 		r.Verdict = r.Failure.Verdict
 	case r.Bound != "", len(r.Untimed.BlindSpots) > 0, slices.ContainsFunc(r.Claims, Claim.undecided):
 		r.Verdict = sim.Undecided
+	case slices.ContainsFunc(r.Claims, Claim.unseen):
+		r.Verdict = sim.Unseen
 	}
 	return r, nil
 }
@@ -124,7 +126,7 @@ func (m *model) untimedModel() untimed.Model {
 	}
 	u.Config.Properties = m.safetyProperties()
 	u.Config.Disk = nil
-	if m.Write.Max > 0 {
+	if m.writesWait {
 		u.Config.Disk = sim.LatentDisk{Min: 1} // the handlers need only know that a write takes time
 		u.Fates = m.Fates
 	}
@@ -173,15 +175,10 @@ func (m *model) describe(found *untimed.Result) *Untimed {
 		}
 		u.Orders = append(u.Orders, Order{Name: string(o.Order), Completed: o.Completed, Exhausted: o.Exhausted, States: o.States})
 	}
-	hasInvariant := len(m.Judges) > 0
 	for _, p := range m.cfg.Properties {
 		if p.Mode == sim.Eventually {
 			u.NotChecked = append(u.NotChecked, p.Name)
 		}
-		hasInvariant = hasInvariant || p.Mode == sim.Always
-	}
-	if len(u.NotChecked) > 0 && !hasInvariant {
-		u.BlindSpots = append(u.BlindSpots, "there is no invariant, and liveness properties need the timed search")
 	}
 	return u
 }
@@ -263,6 +260,9 @@ func (m *model) addClaims(found *untimed.Result, r *Result) {
 			r.add(invariant(p.Name))
 		}
 	}
+	for _, name := range r.Untimed.NotChecked {
+		r.add(Claim{sim.Undecided, name, "a liveness property needs the timed search; leave it out to check only safety"})
+	}
 	for i, j := range m.Judges {
 		if set(found.Undecided).has(i) {
 			r.add(Claim{sim.Undecided, j.Name, "the checker could not decide in some run"})
@@ -278,7 +278,7 @@ func (m *model) fixedWithoutTime(found *untimed.Result) []string {
 	if m.cfg.Processor != nil {
 		list = append(list, withoutProcessor)
 	}
-	if m.Write.Max == 0 {
+	if !m.writesWait && m.mayCrash() {
 		list = append(list, "a write is durable at once")
 	}
 	if found.SamplesTimers {

@@ -161,17 +161,20 @@ func writesTwice(inInit bool, only string) sim.Config {
 
 func TestCrashFallsBetweenWrites(t *testing.T) {
 	for _, inInit := range []bool{false, true} {
-		r := search(t, writesTwice(inInit, "first"), withCrashes(1))
+		o := withCrashes(1)
+		o.Write = &explore.Window{}
+		r := search(t, writesTwice(inInit, "first"), o)
 		require.ErrorContains(t, r.Err(), "n0 crashes inside this handler, after writing first")
 		require.NoError(t, search(t, writesTwice(inInit, "first"), withCrashes(0)).Err())
 	}
 }
 
-func TestCrashKeepsALaterWriteOnlyWithLatency(t *testing.T) {
+func TestCrashKeepsALaterWriteOnlyIfWritesAreInFlight(t *testing.T) {
 	cfg := writesTwice(false, "second")
-	require.NoError(t, search(t, cfg, withCrashes(1)).Err())
-	cfg.Disk = sim.LatentDisk{Min: time.Millisecond}
-	require.Equal(t, sim.Violation, search(t, cfg, withCrashes(1)).Verdict)
+	o := withCrashes(1)
+	require.Equal(t, sim.Violation, search(t, cfg, o).Verdict)
+	o.Write = &explore.Window{}
+	require.NoError(t, search(t, cfg, o).Err())
 }
 
 func TestCrashFallsBetweenASendAndAWrite(t *testing.T) {
@@ -230,27 +233,31 @@ func heartbeats(alarmAt, breakAt int) sim.Config {
 	})
 }
 
+func failsWithinBounds(r *explore.Result) bool {
+	return r.Verdict == sim.Violation && r.Untimed.BeyondBounds == ""
+}
+
 func TestHeartbeatsDoNotUseUpTheBound(t *testing.T) {
 	o := explore.Options{Untimed: true, Bounds: explore.Bounds{Timeouts: 1}}
-	require.Equal(t, sim.Violation, search(t, heartbeats(-1, 12), o).Verdict)
+	require.True(t, failsWithinBounds(search(t, heartbeats(-1, 12), o)))
 	o.Unreduced = true
-	require.Equal(t, sim.Pass, search(t, heartbeats(-1, 12), o).Verdict)
+	require.False(t, failsWithinBounds(search(t, heartbeats(-1, 12), o)))
 }
 
 func TestTimersHaveTheirOwnLimits(t *testing.T) {
 	o := explore.Options{Untimed: true, Bounds: explore.Bounds{Timeouts: 1}, Timers: map[string]int{"heartbeat": 40}}
-	require.Equal(t, sim.Violation, search(t, heartbeats(-1, 40), o).Verdict)
-	require.Equal(t, sim.Pass, search(t, heartbeats(-1, 41), o).Verdict)
+	require.True(t, failsWithinBounds(search(t, heartbeats(-1, 40), o)))
+	require.False(t, failsWithinBounds(search(t, heartbeats(-1, 41), o)))
 }
 
-func TestPassListsWhatItDidNotReach(t *testing.T) {
+func TestSearchListsWhatItDidNotReach(t *testing.T) {
 	cfg := heartbeats(5, -1)
 	cfg.Properties = append(cfg.Properties,
 		sim.Property{Name: "never", Mode: sim.Sometimes, Check: func(sim.View) error { return errors.New("no") }},
 		sim.Property{Name: "live", Mode: sim.Eventually, Check: func(sim.View) error { return errors.New("no") }})
 	o := explore.Options{Untimed: true, Timers: map[string]int{"heartbeat": 4}, Roles: []string{"declared"}}
 	r := search(t, cfg, o)
-	require.NoError(t, r.Err())
+	require.Nil(t, r.Failure)
 	require.Equal(t, []string{"declared", "alarmed"}, r.Untimed.UnreachedRoles)
 	require.Equal(t, []string{"explore_test.alarm"}, r.Untimed.UnreachedMessages)
 	require.Equal(t, []string{"live"}, r.Untimed.NotChecked)
@@ -290,7 +297,7 @@ func TestFreshPropertyCanFailButCannotPass(t *testing.T) {
 	cfg.Properties = []sim.Property{{Name: "fresh", Fresh: func() func(sim.View) error { return isWhole }}}
 	o := explore.Options{Untimed: true, Timers: map[string]int{"heartbeat": 3}}
 	require.Equal(t, sim.Violation, search(t, cfg, o).Verdict)
-	o.Timers["heartbeat"] = 2
+	cfg.New = heartbeats(-1, -1).New
 	r := search(t, cfg, o)
 	require.Equal(t, sim.Undecided, r.Verdict)
 	require.ErrorContains(t, r.Err(), "sim.Remembering")

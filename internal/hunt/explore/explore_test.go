@@ -77,7 +77,7 @@ func TestWhatBecomesOfAScenario(t *testing.T) {
 
 func TestFaultThatIsLeftOutPreventsAPass(t *testing.T) {
 	e := explored(t, open(t, "naive.yaml", "faults=[{kind: rot, at: 5ms, node: 0}]"), explore.Budget{}, "primary")
-	require.True(t, e.Exhaustive)
+	require.False(t, e.Exhaustive)
 	require.Equal(t, sim.Undecided, e.Verdict)
 	require.ErrorContains(t, e.Err(), `does not model the fault "rot n0"`)
 }

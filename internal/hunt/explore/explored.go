@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -33,8 +34,16 @@ func (w *World) Explore(b Bounds, more func(visits, depth int) bool) (*Explored,
 	if err != nil {
 		return nil, err
 	}
-	if r.Verdict == sim.Pass && len(w.gaps) > 0 {
+	// A protocol declares its coverage goals for all of its scenarios, so they bind only one that names them.
+	isMissed := func(c search.Claim) bool {
+		return c.Verdict == sim.Unseen && slices.Contains(w.Scenario.Checks, c.Name)
+	}
+	if r.Verdict == sim.Unseen && !slices.ContainsFunc(r.Claims, isMissed) {
+		r.Verdict = sim.Pass
+	}
+	if r.Verdict <= sim.Unseen && len(w.gaps) > 0 {
 		r.Verdict = sim.Undecided
+		r.Exhaustive = false
 		r.Claims = append(r.Claims, search.Claim{Verdict: sim.Undecided, Name: "scenario",
 			Detail: "the search does not model " + strings.Join(w.gaps, "; ") + "; remove that from the scenario, or use hunt"})
 	}

@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/release"
 	"lightcone/internal/release/origin"
 	"lightcone/sim"
 	search "lightcone/sim/explore"
@@ -72,6 +73,9 @@ func (r *Repro) Replay(c *scenario.Catalog) (*search.Run, result.Verdict, error)
 	w, err := New(s, r.Settings)
 	if err != nil {
 		return nil, v, err
+	}
+	if s.Disk.Latency == nil && release.IsBefore(r.Version, "0.13.0") { // its writes were durable at once
+		w.Options.Write = &search.Window{}
 	}
 	run, err := search.Replay(w.Config, w.Options, r.Steps)
 	switch {

@@ -98,11 +98,14 @@ func New(s *scenario.Scenario, set Settings) (*World, error) {
 	if err != nil {
 		return nil, err
 	}
-	write := window(s.Disk.Latency)
 	w := &World{Scenario: s, Settings: set, Config: p.Config, Options: search.Options{
 		Budget: set.Budget, Delay: func(from, to sim.NodeID) search.Window { return delay[from][to] }, FIFO: s.Network.FIFO,
-		Write: &write, Fates: fates(&s.Disk), Drift: drifts(&s.Clocks), Noted: ofClients,
+		Drift: drifts(&s.Clocks), Noted: ofClients,
 	}}
+	if s.Disk.Latency != nil {
+		w.Options.Write = new(window(s.Disk.Latency))
+		w.Options.Fates = fates(&s.Disk)
+	}
 	w.Config.Strict = set.Strict
 	w.Options.Untimed = set.Untimed
 	w.Options.Timers = set.Timers
@@ -226,7 +229,7 @@ func (w *World) Varied() (list []string) {
 		}
 		list = append(list, fmt.Sprintf("messages take %v", all))
 	}
-	if w.Options.Write.Max > 0 {
+	if w.Options.Write != nil && w.Options.Write.Max > 0 {
 		list = append(list, fmt.Sprintf("writes take %v", w.Options.Write))
 	}
 	return append(list, budgetWords(w.Settings.Budget)...)
@@ -284,7 +287,7 @@ func (w *World) variedWithoutTime() []string {
 		counted.Losses = b.Losses
 		list[0] = "any link delivers next"
 	}
-	if w.Options.Write.Max > 0 {
+	if w.Options.Write == nil && b.Crashes > 0 || w.Options.Write != nil && w.Options.Write.Max > 0 {
 		list = append(list, "writes take any time")
 	}
 	return append(list, budgetWords(counted)...)

@@ -7,9 +7,12 @@
 package quorumloss
 
 import (
+	"cmp"
+	"slices"
 	"sort"
 	"time"
 
+	"lightcone/sim"
 	"lightcone/sim/measure"
 )
 
@@ -25,11 +28,26 @@ type Sample struct {
 	Squares float64 `json:"squares,omitempty"`
 }
 
+// Quorum says how many of which servers a service needs. The zero value is for a service that no such count describes.
+type Quorum struct {
+	Voters []int
+	Needed int
+}
+
 // SampleOf returns what a run saw.
-func SampleOf(r *measure.Report) Sample {
+func SampleOf(r *measure.Report, q Quorum) Sample {
+	lacking := q.lacking(r)
 	s := Sample{Measured: r.Length().Seconds(), Down: r.Down().Seconds(), Outages: len(r.Outages)}
 	for i := range r.Outages {
-		lost := timeLost(r, &r.Outages[i])
+		var lost time.Duration
+		switch o := &r.Outages[i]; {
+		case o.Parts != nil && o.Parts[0].Term != measure.Unaccounted: // the causes follow changes of the membership
+			lost = timeByCause(o)
+		case q.Needed > 0:
+			lost = overlap(o.Span, lacking)
+		case lastsUntilRepair(r, o.Span):
+			lost = o.Length()
+		}
 		if lost > 0 {
 			s.Losses++
 			s.Lost += lost.Seconds()
@@ -40,19 +58,49 @@ func SampleOf(r *measure.Report) Sample {
 	return s
 }
 
-// timeLost returns the part of an outage in which too few servers were up.
-func timeLost(r *measure.Report, o *measure.Outage) (lost time.Duration) {
-	parts := o.Parts
-	if parts == nil { // only the outages of a protocol with a majority have causes
-		parts = []measure.Part{{Span: o.Span, Term: measure.Unaccounted}}
-	}
-	for _, part := range parts {
-		isLoss := part.Term == measure.Quorum || part.Term == measure.Correlation
-		if isLoss || part.Term == measure.Unaccounted && lastsUntilRepair(r, part.Span) {
+// timeByCause returns the part of an outage whose cause is that too few servers were up.
+func timeByCause(o *measure.Outage) (lost time.Duration) {
+	for _, part := range o.Parts {
+		if part.Term == measure.Quorum || part.Term == measure.Correlation {
 			lost += part.Length()
 		}
 	}
 	return lost
+}
+
+// lacking returns the periods in which too few voters were up, in order.
+func (q Quorum) lacking(r *measure.Report) (periods []measure.Span) {
+	type change struct {
+		at sim.Time
+		by int
+	}
+	var changes []change
+	for _, voter := range q.Voters {
+		for _, down := range r.Nodes[voter].Down {
+			changes = append(changes, change{down.From, -1}, change{down.To, +1})
+		}
+	}
+	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.at, b.at) })
+	up := len(q.Voters)
+	for i, c := range changes {
+		up += c.by
+		if up < q.Needed { // a repair follows, at the latest at the end of the measurement
+			periods = append(periods, measure.Span{From: c.at, To: changes[i+1].at})
+		}
+	}
+	return periods
+}
+
+// overlap returns how much of an outage lies within some periods, which are in order.
+func overlap(outage measure.Span, periods []measure.Span) (length time.Duration) {
+	first := sort.Search(len(periods), func(i int) bool { return periods[i].To > outage.From })
+	for _, p := range periods[first:] {
+		if p.From >= outage.To {
+			break
+		}
+		length += measure.Span{From: max(p.From, outage.From), To: min(p.To, outage.To)}.Length()
+	}
+	return length
 }
 
 func lastsUntilRepair(r *measure.Report, outage measure.Span) bool {

@@ -37,9 +37,6 @@ func TestGapNeedsLossesThatMatterAndWereMissed(t *testing.T) {
 }
 
 func TestOutageUntilARepairIsALoss(t *testing.T) {
-	span := func(from, to sim.Time) measure.Span {
-		return measure.Span{From: from * sim.Time(time.Second), To: to * sim.Time(time.Second)}
-	}
 	r := &measure.Report{
 		Span:  span(0, 100),
 		Nodes: []measure.Node{{Down: []measure.Span{span(10, 20), span(50, 70)}}},
@@ -49,5 +46,24 @@ func TestOutageUntilARepairIsALoss(t *testing.T) {
 			{Span: span(50, 71)},
 		},
 	}
-	require.Equal(t, Sample{Measured: 100, Down: 24, Outages: 3, Losses: 1, Lost: 21, Squares: 5}, SampleOf(r))
+	require.Equal(t, Sample{Measured: 100, Down: 24, Outages: 3, Losses: 1, Lost: 21, Squares: 5}, SampleOf(r, Quorum{}))
+}
+
+// A partition causes the first outage, and the one server that crashes during it takes no quorum.
+func TestOnlyTheTimeWithoutAQuorumIsLost(t *testing.T) {
+	r := &measure.Report{
+		Span: span(0, 100),
+		Nodes: []measure.Node{
+			{Down: []measure.Span{span(12, 15), span(50, 70)}},
+			{Down: []measure.Span{span(60, 80)}},
+			{},
+		},
+		Outages: []measure.Outage{{Span: span(10, 20)}, {Span: span(60, 72)}},
+	}
+	got := SampleOf(r, Quorum{Voters: []int{0, 1, 2}, Needed: 2})
+	require.Equal(t, Sample{Measured: 100, Down: 22, Outages: 2, Losses: 1, Lost: 10, Squares: 10*10 + 2*2}, got)
+}
+
+func span(from, to sim.Time) measure.Span {
+	return measure.Span{From: from * sim.Time(time.Second), To: to * sim.Time(time.Second)}
 }

@@ -18,6 +18,7 @@ import (
 	"lightcone/internal/hunt/explore"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
+	"lightcone/sim"
 	search "lightcone/sim/explore"
 )
 
@@ -148,6 +149,9 @@ func (c *command) exploreScenario(cmd *cobra.Command, arg string, x exploring) e
 		return err
 	}
 	c.Code = cli.ExitCode(found.Verdict)
+	if found.Verdict == sim.Unseen { // the invariants may hold only because the protocol never did its work
+		c.Code = cli.ExitUndecided
+	}
 	var files []result.File
 	if found.Run != nil || x.out != "" {
 		if files, err = found.ResultFiles(); err != nil {

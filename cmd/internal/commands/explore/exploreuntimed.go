@@ -14,7 +14,6 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/internal/hunt/explore"
-	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	search "lightcone/sim/explore"
@@ -84,7 +83,7 @@ func howUntimedEnded(e *explore.Explored) string {
 		return "in an untimed run of " + prose.Count(e.Run.Length(), "step")
 	case e.Failure != nil:
 		return "in the untimed search"
-	case e.Verdict == sim.Pass:
+	case e.Verdict <= sim.Unseen:
 		return "in " + e.Untimed.Orders[0].Runs()
 	}
 	found := "no violation in " + e.Untimed.Orders[0].Runs()
@@ -128,17 +127,14 @@ func (c *command) printUnchecked(e *explore.Explored) {
 	for _, what := range prose.Truncated(u.BlindSpots, limit) {
 		fmt.Fprintf(c.Out, "blind spot: %s\n", what)
 	}
-	if e.Failure != nil {
-		return
-	}
 	if u.BeyondBounds != "" {
 		fmt.Fprintf(c.Out, "beyond the bounds: %s\n", u.BeyondBounds)
 	}
+	if e.Failure != nil {
+		return
+	}
 	for _, process := range u.Opaque {
 		c.Note("%s holds a function, so its states cannot be compared; if the function has no variables, tag its field `explore:\"-\"`", process)
-	}
-	for _, name := range u.NotChecked {
-		fmt.Fprintf(c.Out, "not checked: the liveness property %q\n", runs.CheckLabel(name))
 	}
 	if len(u.UnreachedRoles) > 0 {
 		fmt.Fprintf(c.Out, "roles not reached: %s\n", strings.Join(u.UnreachedRoles, ", "))

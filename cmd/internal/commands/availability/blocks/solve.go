@@ -40,11 +40,27 @@ func Solve(factor string, meets func(factor string) (bool, error)) (string, erro
 		missed, met = met, missed
 		from, to = to, from
 	}
-	limit, err := s.bisect(missed, met, func(text string) (bool, error) { return meets(key + "=" + text) })
+	search := s.bisect
+	if s.isWhole {
+		search = scan
+	}
+	limit, err := search(missed, met, func(text string) (bool, error) { return meets(key + "=" + text) })
 	if limit == "" {
 		return key + "=" + from + "," + to, err
 	}
 	return fmt.Sprintf("%s=%s,%s,%s", key, from, limit, to), err
+}
+
+// scan is bisect for a count. It tries each one, since a majority of four is less available than a majority of three.
+func scan(missed, met float64, meets func(value string) (bool, error)) (limit string, err error) {
+	step := math.Copysign(1, met-missed)
+	for count := missed + step; (met-count)*step > 0; count += step {
+		text := strconv.Itoa(int(count))
+		if isMet, err := meets(text); isMet || err != nil {
+			return text, err
+		}
+	}
+	return "", nil
 }
 
 // bisect returns the value that just meets the goals, with about four digits that matter. It returns "" if that is met itself.
@@ -55,7 +71,7 @@ func (s scale) bisect(missed, met float64, meets func(value string) (bool, error
 		middle, _ := strconv.ParseFloat(text, 64)
 		if !(min(missed, met) < middle && middle < max(missed, met)) { // no value with so few digits lies between them
 			size := min(met, math.Abs(s.top-met))
-			if s.isWhole || math.Abs(met-missed) <= size/1000 {
+			if math.Abs(met-missed) <= size/1000 {
 				break
 			}
 			places++

@@ -138,12 +138,17 @@ func (r row) student(heading []string) Student {
 	s := Student{IDs: cells[studentID], Names: names(cells)}
 	aliases := slices.Concat(s.Names, cells[participant])
 	for _, id := range s.IDs {
-		login, _, _ := strings.Cut(id, "@")
-		aliases = append(aliases, login, ungrouped(id))
+		aliases = append(aliases, shortForms(id)...)
 	}
 	aliases = slices.DeleteFunc(aliases, func(id string) bool { return id == "" || slices.Contains(s.IDs, id) })
 	s.aliases = slices.Compact(slices.Sorted(slices.Values(aliases)))
 	return s
+}
+
+// shortForms returns the other ways to type an id. One may be empty, or the id itself.
+func shortForms(id string) []string {
+	login, _, _ := strings.Cut(id, "@")
+	return []string{login, ungrouped(id)}
 }
 
 // names returns the full names in the cells of a row.

@@ -137,3 +137,24 @@ func TestAnEnrolledIDNeverMoves(t *testing.T) {
 		})
 	}
 }
+
+func TestStudentsFileLinksNoNameToANumber(t *testing.T) {
+	students, err := ReadRoster("class.csv", []byte(`name,student id,email
+Ada Example,4711586,ada.example@example.edu
+Bob Example,4711587,s4711587@example.edu
+`))
+	require.NoError(t, err)
+	c := New("secret")
+	require.NoError(t, c.Enroll(students))
+	public := Course{Key: c.Key, Students: c.publicPlaces()}
+	for typed, isPublic := range map[string]bool{
+		"ada example": true, "ada.example": true, "ada.example@example.edu": true, "4711586": false,
+		"bob example": false, "s4711587": true, "s4711587@example.edu": true, "4711587": true,
+	} {
+		want, isListed := c.place(typed)
+		require.True(t, isListed, typed)
+		got, isFound := public.place(typed)
+		require.Equal(t, isPublic, isFound, typed)
+		require.True(t, !isFound || got == want, typed)
+	}
+}

@@ -7,6 +7,8 @@ import (
 	"encoding/json"
 	"errors"
 	"path"
+	"regexp"
+	"slices"
 )
 
 // forStudents returns the content of the students' course.json.
@@ -29,8 +31,34 @@ func (c Course) forStudents() ([]byte, error) {
 		Students map[string]int `json:"students"`
 		Own      Labs           `json:"own_labs,omitempty"`
 		Defaults string         `json:"defaults"`
-	}{studentFormat, inner + outer, c.Labs, c.Students, own, c.Defaults}, "", " ")
+	}{studentFormat, inner + outer, c.Labs, c.publicPlaces(), own, c.Defaults}, "", " ")
 }
+
+// publicPlaces returns the part of Students that the students' file has. Anybody can try names and numbers against that file, and
+// two that give one place would be linked. It therefore knows each student either by name or by number, and never by both.
+func (c Course) publicPlaces() map[string]int {
+	public := map[string]int{}
+	for hash, place := range c.Students {
+		if place >= len(c.Class) || len(c.Class[place].IDs) == 0 { // see Class
+			public[hash] = place
+		}
+	}
+	for place, student := range c.Class {
+		goesByNumber := !slices.ContainsFunc(student.IDs, func(id string) bool { return !studentNumber.MatchString(id) })
+		for _, text := range slices.Concat(student.IDs, student.Names) {
+			for _, spelling := range append(shortForms(text), text) {
+				listed, isListed := c.place(spelling)
+				if isListed && listed == place && studentNumber.MatchString(spelling) == goesByNumber {
+					public[c.hash("student "+spelling)] = place
+				}
+			}
+		}
+	}
+	return public
+}
+
+// studentNumber matches an id that does not show a name, such as 4711587 or s4711587@example.edu.
+var studentNumber = regexp.MustCompile(`^\pL{0,3}[-_]?\d[-\d.,'’\pZ]*\pL?(@.*)?$`)
 
 // stateAfter returns the eight words of SHA-256's state, in hexadecimal, after one block of the key combined with pad.
 func stateAfter(key string, pad byte) (string, error) {

@@ -183,7 +183,7 @@ func (e *enumeration) downtime(records batch.Records, cases []*Row, sweepCommand
 		return nil, err
 	}
 	d := e.estimate(w, 1)
-	d.useDiagram(e.given.QuorumRisk())
+	d.useDiagram(e.given.QuorumRisk(nil))
 	d.addMargin(cases)
 	if unmodeledLoss(cases, true) != nil {
 		d.allowForPairs(newChain(e.model.Components, 1))
