@@ -39,7 +39,7 @@ func inCorpus(t *testing.T) func(code int, args ...string) string {
 	return func(code int, args ...string) string {
 		t.Helper()
 		var stdout, stderr bytes.Buffer
-		got := Run(experiments.Catalog(), append([]string{"test", "--out", out}, args...), &stdout, &stderr)
+		got := Run(experiments.Catalog(), append([]string{"test", "--race=false", "--out", out}, args...), &stdout, &stderr)
 		require.Equal(t, code, got, "%s%s", &stderr, &stdout)
 		return stdout.String()
 	}

@@ -178,7 +178,7 @@ func (c *checker) coversNodes(path string, byNode []float64) {
 
 func (c *checker) disk() {
 	c.coversNodes("$.disk.latency", c.Disk.Latency.ByNode())
-	for _, key := range []string{"disk.file-system", "start", "scheduler", "assertions"} {
+	for _, key := range []string{"disk.file-system", "start", "scheduler", "assertions", "kernel"} {
 		if c.Document().Given(key) != nil && c.Hosts() == nil {
 			c.bad("$."+key, strings.TrimPrefix(key, "disk.")+" without programs", "this key only with a programs section")
 		}

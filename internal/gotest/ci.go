@@ -69,12 +69,7 @@ func (s *session) writeJUnit() error {
 	if s.JUnit == "" {
 		return nil
 	}
-	var report junitReport
-	for _, p := range s.packages {
-		if p.hasTests() {
-			report.Suites = append(report.Suites, s.junitSuite(p))
-		}
-	}
+	report := junitReport{Suites: slices.Concat(s.earlierSuites, s.junitSuites())}
 	if !slices.ContainsFunc(report.Suites, func(suite junitSuite) bool { return suite.Tests > 0 }) {
 		// Jenkins fails a build whose reports have no case.
 		none := junitCase{Package: noPackage, Name: "no tests", Seconds: "0", Skipped: &junitProblem{Message: s.whyNoTests()}}
@@ -89,6 +84,15 @@ func (s *session) writeJUnit() error {
 		return os.WriteFile(s.JUnit, data, 0o644) // a device or a pipe must not be replaced
 	}
 	return atomicfile.Write(realPath(s.JUnit), data, 0o644)
+}
+
+func (s *session) junitSuites() (suites []junitSuite) {
+	for _, p := range s.packages {
+		if p.hasTests() {
+			suites = append(suites, s.junitSuite(p))
+		}
+	}
+	return suites
 }
 
 // isLinkToFile reports whether a symbolic link leads to a regular file. /dev/stdout does not count, since others have its

@@ -55,6 +55,8 @@ type Options struct {
 
 	NoOrders bool // no seed runs all of a package's tests in one process; a single seed never does
 
+	NoRaceSeeds bool // without Race, no seed runs with the race detector
+
 	Known, WriteKnown string // files with known failures; may be empty
 	// Repro, if not empty, is the file to replay instead of a survey. It sets the packages and the flags of go test. Hunt
 	// then limits the time after the build, and Runs limits each step of confirming a fix.
@@ -93,6 +95,10 @@ type session struct {
 
 	known   *known.List   // may be nil
 	matched known.Matches // runs
+
+	// These are set for the seeds with the race detector; see checkRaces.
+	only          testsByPackage
+	earlierSuites []junitSuite
 }
 
 // Run tests the packages, writes the report, and returns the worst verdict. If the context is canceled, it reports what it
@@ -174,6 +180,16 @@ func run(ctx context.Context, o Options) (sim.Verdict, error) {
 	if saved != nil {
 		return s.replay(ctx, saved)
 	}
+	verdict, err := s.runSeeds(ctx, outer)
+	if err != nil && !errors.Is(err, ErrBuild) || s.FailFast && verdict != sim.Pass {
+		return verdict, err
+	}
+	ofRaces, raceErr := s.checkRaces(ctx)
+	return max(verdict, ofRaces), cmp.Or(raceErr, err)
+}
+
+// runSeeds runs the seeds and reports them. Unlike ctx, outer does not end with the budget.
+func (s *session) runSeeds(ctx, outer context.Context) (sim.Verdict, error) {
 	if err := s.survey(ctx); err != nil {
 		return sim.Undecided, fmt.Errorf("cannot run a test: %w", err)
 	}

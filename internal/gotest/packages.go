@@ -119,6 +119,9 @@ func (s *session) prepare(ctx context.Context) (err error) {
 			return err
 		}
 	}
+	if s.only != nil {
+		s.packages = slices.DeleteFunc(s.packages, func(p *pkg) bool { return s.only[p.importPath] == nil })
+	}
 	todo := slices.DeleteFunc(slices.Clone(s.packages), func(p *pkg) bool { return !p.hasTests() })
 	if len(todo) == 0 {
 		return nil
@@ -135,6 +138,10 @@ func (s *session) prepare(ctx context.Context) (err error) {
 		}
 		p.binary = binary.Path
 		p.code = binary.Code
+		if s.only != nil {
+			p.tests = s.only[p.importPath]
+			return nil
+		}
 		if err := s.listTests(ctx, p); err != nil {
 			return err
 		}

@@ -66,7 +66,7 @@ func (s *session) plan(p *pkg) {
 		return
 	}
 	for _, name := range p.tests {
-		if p.changes.affected[name] {
+		if p.changes.affected[name] && s.only == nil {
 			add(alone, []string{name}, changedWeight, changedWeight)
 		} else {
 			add(alone, []string{name}, 1, 1)

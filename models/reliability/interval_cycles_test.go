@@ -137,17 +137,6 @@ func TestMergeCycles(t *testing.T) {
 	}
 }
 
-// ar1 returns an AR(1) series with mean 0 and coefficient phi.
-func ar1(r *rand.Rand, n int, phi float64) []float64 {
-	xs := make([]float64, n)
-	x := r.NormFloat64() / math.Sqrt(1-phi*phi)
-	for i := range xs {
-		xs[i] = x
-		x = phi*x + r.NormFloat64()
-	}
-	return xs
-}
-
 // Request failures are correlated. For the same record of outages, the binomial confidence interval over requests is
 // therefore far narrower than the interval over cycles, and overstates the precision.
 func TestBinomialIntervalOnRequestsUndercovers(t *testing.T) {

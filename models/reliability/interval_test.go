@@ -250,11 +250,3 @@ func asError(x any) error {
 type text struct{ s string }
 
 func (t *text) Error() string { return t.s }
-
-func mean(xs []float64) float64 {
-	sum := 0.0
-	for _, x := range xs {
-		sum += x
-	}
-	return sum / float64(len(xs))
-}

@@ -46,6 +46,10 @@ type Cluster struct {
 	// Zero means 10 seconds, or 30 with the race detector.
 	SpinLimit time.Duration
 
+	// SharedMemory states that the servers share variables with each other, the clients or the checks. Otherwise a few
+	// seeds with a restart run once more, with each server in [Cluster.OwnProcess], so that a crash erases its variables.
+	SharedMemory bool
+
 	// Actions lists one value of each action type outside package sim that a kept case may contain, such as
 	// fault.ByRole{}.
 	Actions []sim.Action

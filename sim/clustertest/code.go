@@ -11,6 +11,7 @@ import (
 
 	"lightcone/internal/host/build"
 	"lightcone/internal/host/huntshard"
+	"lightcone/internal/host/retest"
 	"lightcone/internal/search/harness"
 )
 
@@ -20,20 +21,21 @@ var packageDir = harness.PackageDir
 
 // workerBinary and debugBinary return the test binary, built against the patched runtime.
 var (
-	workerBinary = sync.OnceValues(func() (*build.Binary, error) { return buildWorker(false) })
-	debugBinary  = sync.OnceValues(func() (*build.Binary, error) { return buildWorker(true) })
+	workerBinary = sync.OnceValues(func() (*build.Binary, error) { return buildWorker(build.Request{}) })
+	debugBinary  = sync.OnceValues(func() (*build.Binary, error) { return buildWorker(build.Request{Debug: true}) })
 )
 
 // buildWorker builds the running test again, with the same settings.
-func buildWorker(forDebugger bool) (*build.Binary, error) {
-	return build.RunningTest(context.Background(), build.Request{
-		Kind:  build.Worker,
-		Dir:   packageDir,
-		Debug: forDebugger,
-		Slow: func() {
-			fmt.Fprintln(os.Stderr, "clustertest: building this test with the simulated runtime; the first build takes a minute or two, and later ones are cached")
-		},
-	})
+func buildWorker(r build.Request) (*build.Binary, error) {
+	r.Kind = build.Worker
+	r.Dir = packageDir
+	r.Slow = func() {
+		fmt.Fprintln(os.Stderr, "clustertest: building this test with the simulated runtime; the first build takes a minute or two, and later ones are cached")
+	}
+	if err := retest.Follow(&r); err != nil {
+		return nil, err
+	}
+	return build.RunningTest(context.Background(), r)
 }
 
 // builtProgram is a program that has been built. Its source is relative to packageDir.

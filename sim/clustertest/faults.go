@@ -82,6 +82,7 @@ func (t *tap) Next(now sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim.Action,
 	at, action, ok := t.fault.Next(now, v, r)
 	a := tapped{Action: action, tap: t, number: t.next, until: sim.Never}
 	t.next += t.step
+	t.s.hasFaults = t.s.hasFaults || ok && !program.IsRepair(action)
 	if ok && t.s.mix != nil && sim.Undo(action) != nil {
 		a.until = t.repairTime(sim.At{Time: at, Action: action}, v, *r)
 	}
@@ -176,6 +177,7 @@ func (s *simulation) repair(c *sim.Control, action sim.Action) {
 func (s *simulation) inject(c *sim.Control, action sim.Action, number int) {
 	e := sim.At{Time: c.Now(), Action: action}
 	s.applied = append(s.applied, e)
+	s.faultActed = s.faultActed || program.ActsAtOnce(action)
 	stored, err := harness.Encode(e)
 	f := &injected{Number: number, Line: s.named(stored.Says), Stored: stored, Text: action.String()}
 	f.Name, f.Class = sim.Classify(action)

@@ -89,6 +89,7 @@ func (w *faultWatcher) reportLosses() {
 
 // reportHit adds what has happened at a failpoint to the line of its fault.
 func (s *simulation) reportHit(h kernel.Hit) {
+	s.faultActed = true
 	s.effects = append(s.effects, effect{h.At, h.Failpoints.Node, h.Text})
 	index := len(s.applied) - 1 // failpoints that were aimed at a role have another action
 	for i, e := range s.applied {

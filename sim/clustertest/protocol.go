@@ -66,6 +66,10 @@ type variation struct {
 	LocalOnly bool `json:"local-only,omitzero"`
 	// LogsSwitch is set for the repros of lightcone 0.4. It turns kernel.Config.NeutralLogs off.
 	LogsSwitch bool `json:"logs-switch,omitzero"`
+	// AsKernel2 is set for the repros of lightcone 0.12 and earlier. See kernel.Config.AsVersion2.
+	AsKernel2 bool `json:"as-kernel-2,omitzero"`
+	// OwnProcesses gives every server a process of its own.
+	OwnProcesses bool `json:"own-processes,omitzero"`
 	// SwitchEvery is in the repros that hunts wrote before they had strategies. See kernel.Config.
 	SwitchEvery *int `json:"switch-every,omitzero"`
 
@@ -90,7 +94,7 @@ type branch struct {
 
 // plain reports whether -sim.seed and -sim.faults can describe the job.
 func (j *job) plain() bool {
-	return j.Faults == nil && !j.Swarm && j.Strategy == nil && j.Branches == nil && j.diskVariation == diskVariation{}
+	return j.Faults == nil && !j.Swarm && j.Strategy == nil && j.Branches == nil && !j.OwnProcesses && j.diskVariation == diskVariation{}
 }
 
 // mixes reports whether the run varies the cluster's faults. With a list of faults, Swarm varies only the disk.
@@ -147,6 +151,11 @@ type outcome struct {
 	FailedAt  sim.Time // when the failure was evident
 	Restarted bool     // a node that shares the worker's process had restarted by the end of the run
 	CutShort  bool     // the failure ended the run
+
+	SharesMemory bool // see Cluster.SharedMemory
+	WasIsolated  bool // job.OwnProcesses has moved a server out of the worker's process
+	HasFaults    bool // the cluster's faults have an action, which may be due after the end
+	FaultActed   bool
 
 	Disk        diskVariation // as the run had it
 	PowerFailed bool          // a node restarted without its page cache

@@ -21,6 +21,7 @@ func readJob(file string) (job, harness.Kept, error) {
 	k, err := harness.ReadKeptHeader(file)
 	j := job{Seed: k.Seed, Faults: k.Faults, File: file, Focus: search.Identity(k.Symptom)}
 	j.LogsSwitch = k.Version == ""
+	j.AsKernel2 = k.Kernel <= 2
 	if err != nil || k.Run == nil {
 		return j, k, err
 	}
@@ -97,7 +98,7 @@ func (s *suite) replayCase(j job, k harness.Kept) error {
 	harness.MarkRun(j.File)
 	f := savedFinding(j, k, outcomeOf(run.Outcome))
 	var changed string
-	if k.Kernel != kernel.Version && !run.Outcome.Shows(k.Symptom) {
+	if isOtherKernel(k) && !run.Outcome.Shows(k.Symptom) {
 		changed = otherKernel(k) + "\n" + s.searchAgain(k) + "\nand then delete the old file"
 	}
 	saved := s.caseOf(f, run, usualEffort())
@@ -125,6 +126,9 @@ func (s *suite) runJob(ctx context.Context, j job) (search.Run, error) {
 	return search.Run{Trial: t, Outcome: o}, err
 }
 
+// isOtherKernel reports whether a case was saved by a kernel whose runs this one cannot repeat.
+func isOtherKernel(k harness.Kept) bool { return k.Kernel < 2 || k.Kernel > kernel.Version }
+
 // otherKernel explains that another version of the kernel saved a case.
 func otherKernel(k harness.Kept) string {
 	return fmt.Sprintf("its run has changed: it was saved with version %d of the simulated kernel, and this is version %d",
@@ -140,7 +144,7 @@ func (s *suite) difference(k harness.Kept, o *outcome) string {
 	switch {
 	case k.Digest == fmt.Sprintf("%016x", digest), k.Digest == "" && o.Failure != nil:
 		return ""
-	case k.Kernel != kernel.Version:
+	case isOtherKernel(k):
 		return otherKernel(k)
 	}
 	return "the run differs from the saved one: " + s.whatChanged(k)

@@ -19,10 +19,12 @@ import (
 
 	"lightcone/internal/host/huntshard"
 	"lightcone/internal/host/kernel"
+	"lightcone/internal/host/program"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/triage"
+	"lightcone/sim"
 )
 
 var (
@@ -37,8 +39,9 @@ var (
 // which describes the cluster.
 //
 // Each run has a process of its own, which executes the test from its start up to this call. Variables that setup or the
-// nodes change are therefore fresh in every run, and the code after Run does not see the changes: put assertions in the
-// nodes or in [Cluster.Finally].
+// nodes change are therefore fresh in every run. The code after Run runs in each of those processes, up to the next call of
+// Run, and must pass there. It also runs in the test's own process, which sees none of the changes, so an assertion that
+// needs them belongs in the nodes or in [Cluster.Finally].
 func Run(t testing.TB, setup func(*Cluster)) {
 	t.Helper()
 	RunN(t, harness.DefaultRuns, setup)
@@ -100,6 +103,9 @@ func newSuite(t testing.TB, setup func(*Cluster)) (*suite, error) {
 		j, err := ownJob()
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w; run the test with go test", jobVariable, err)
+		}
+		if current != nil { // the job is done
+			t.SkipNow()
 		}
 		if j.Call == call && j.Test == t.Name() {
 			work(t, j, setup)
@@ -207,37 +213,81 @@ func (s *suite) test(runs int) error {
 	if *huntFlag > 0 {
 		return s.hunt(*huntFlag)
 	}
-	return s.runSeeds(s.request.Seeds(runs))
+	seeds := s.request.Seeds(runs)
+	return errors.Join(s.runSeeds(seeds), s.measureCoverage(seeds))
 }
 
 func (s *suite) job(seed uint64) job {
 	return job{Seed: seed, variation: variation{Only: s.only}, Verbose: s.request.Verbose}
 }
 
-// runSeeds runs the cluster as written. It minimizes a failure of the earliest group.
+// isolatedSeeds is the number of seeds with a restart that run once more, with a process for each server.
+const isolatedSeeds = 2
+
+// runSeeds runs the cluster as written.
 func (s *suite) runSeeds(seeds search.Seeds) error {
 	s.t.Helper()
+	all, err := s.runJobs(seeds, s.job)
+	if err != nil {
+		return err
+	}
+	if restarted := all.restarted[:min(len(all.restarted), isolatedSeeds)]; len(restarted) > 0 {
+		seeds.Omit = func(seed uint64) bool { return !slices.Contains(restarted, seed) }
+		seeds.First = restarted[0] - 1 // the first seed of a range would be repeated
+		seeds.Last = slices.Max(restarted)
+		isolated, err := s.runJobs(seeds, func(seed uint64) job {
+			j := s.job(seed)
+			j.OwnProcesses = true
+			return j
+		})
+		if err != nil {
+			return err
+		}
+		all.cpu += isolated.cpu
+	}
+	s.showKnown()
+	if all.hasFaults && !all.faultActed && s.only == nil && !s.request.OneSeed {
+		return fmt.Errorf("%v: %s", sim.Undecided, program.NoFaultActed)
+	}
+	return s.passed(&all.tally, fmt.Sprintf(" in %v of CPU time", all.cpu.Round(time.Millisecond)))
+}
+
+// ran sums up some runs without a new failure.
+type ran struct {
+	tally      search.Tally
+	cpu        time.Duration
+	restarted  []uint64 // the seeds in which a server kept its package variables through a crash
+	hasFaults  bool
+	faultActed bool
+}
+
+// runJobs runs a job for each seed. If some fail, it minimizes a failure of the earliest group, and returns its report.
+func (s *suite) runJobs(seeds search.Seeds, jobOf func(seed uint64) job) (all ran, _ error) {
+	s.t.Helper()
 	ctx := context.Background()
-	seeds.Trial = func(seed uint64) (search.Trial, error) { return trialOf(s.job(seed)), nil }
-	var tally search.Tally
-	var cpu time.Duration
+	seeds.Trial = func(seed uint64) (search.Trial, error) { return trialOf(jobOf(seed)), nil }
 	var fatal *outcome
 	failed := map[uint64]*outcome{}
 	s.driver.Step("running seeds")
 	for tried := range s.search.Seeds(ctx, seeds) {
 		if tried.Err != nil {
-			return tried.Err
+			return all, tried.Err
 		}
 		o := outcomeOf(tried.Outcome)
 		s.logTrace(o)
 		if tried.Mismatch != nil {
-			return nondeterministic(tried.Mismatch)
+			return all, nondeterministic(tried.Mismatch)
 		}
-		tally.Add(tried.Seed, tried.Outcome, o.Reached)
-		cpu += o.cpu
+		all.tally.Add(tried.Seed, tried.Outcome, o.Reached)
+		all.cpu += o.cpu
+		all.hasFaults = all.hasFaults || o.HasFaults
+		all.faultActed = all.faultActed || o.FaultActed
+		if o.Restarted && !o.SharesMemory && o.Failure == nil && o.Seed > 0 {
+			all.restarted = append(all.restarted, o.Seed)
+		}
 		fresh, err := s.driver.Triage.Add(ctx, triage.RunOf(tried.Run))
 		if err != nil {
-			return err
+			return all, err
 		}
 		if len(fresh) == 0 {
 			continue
@@ -255,16 +305,16 @@ func (s *suite) runSeeds(seeds search.Seeds) error {
 			break
 		}
 	}
-	s.showKnown()
 	if len(failed) == 0 {
-		return s.passed(&tally, fmt.Sprintf(" in %v of CPU time", cpu.Round(time.Millisecond)))
+		return all, nil
 	}
+	s.showKnown()
 	ctx, cancel := harness.WithinTimeout(ctx, s.t, harness.ReportShare)
 	defer cancel()
-	return harness.Failure(s.explain(ctx, s.driving(usualEffort(), false), tally.Runs, func(bugs []*search.Bug) (chosen []*driver.Finding) {
+	return all, harness.Failure(s.explain(ctx, s.driving(usualEffort(), false), all.tally.Runs, func(bugs []*search.Bug) (chosen []*driver.Finding) {
 		for _, b := range s.toExplain(bugs, fatal) {
 			o := cmp.Or(fatal, failed[b.Simplest().Seed])
-			chosen = append(chosen, findingOf(&driver.Finding{Bug: b}, s.job(o.Seed), o, b.Identity).Finding)
+			chosen = append(chosen, findingOf(&driver.Finding{Bug: b}, jobOf(o.Seed), o, b.Identity).Finding)
 		}
 		return chosen
 	}))

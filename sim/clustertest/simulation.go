@@ -52,6 +52,10 @@ type simulation struct {
 	complete  bool            // all checks have had their chance
 	peers     search.Peers
 
+	isolated   bool // see outcome.WasIsolated
+	hasFaults  bool // see outcome.HasFaults
+	faultActed bool
+
 	failures  []*host.Failure // in the order in which they were detected
 	witnesses map[*host.Failure]*check.Witness
 	failure   *host.Failure  // the one to explain, once the run is over
@@ -68,6 +72,12 @@ func (s *simulation) prepare(setup func(*Cluster)) error {
 	setup(c)
 	if err := c.validate(); err != nil {
 		return err
+	}
+	if s.job.OwnProcesses && !c.SharedMemory {
+		for _, id := range c.Servers() {
+			s.isolated = s.isolated || !c.nodes[id].isChild()
+			c.OwnProcess(id)
+		}
 	}
 	s.names = c.names()
 	s.peers = c.peers()
@@ -90,6 +100,7 @@ func (s *simulation) prepare(setup func(*Cluster)) error {
 	}}
 	cfg.Direction = s.direction()
 	cfg.NeutralLogs = !s.job.LogsSwitch
+	cfg.AsVersion2 = s.job.AsKernel2
 	s.disk = s.chooseDisk()
 	cfg.Disk = s.diskConfig()
 	cfg.Inherited = startEnvironment
@@ -273,6 +284,10 @@ func (s *simulation) outcome() *outcome {
 	for id, n := range s.cluster.nodes {
 		o.Restarted = o.Restarted || !n.isChild() && s.machine.World.View().Incarnation(sim.NodeID(id)) > 0
 	}
+	o.SharesMemory = s.cluster.SharedMemory
+	o.WasIsolated = s.isolated
+	o.HasFaults = s.hasFaults
+	o.FaultActed = s.faultActed
 	o.Facts = s.facts()
 	o.Untested = s.untested()
 	o.CutShort = s.cutShort

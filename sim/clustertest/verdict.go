@@ -168,8 +168,12 @@ func (s *simulation) checkHistory() {
 	}
 }
 
-// suspect returns a remark on a cause of the failure that real processes would not have, or "".
+// suspect returns a remark on how the nodes' processes may have caused the failure, or "".
 func (o *outcome) suspect() string {
+	if o.WasIsolated {
+		return "in this run, each server had a process of its own, so a crash erased its package variables" +
+			indent("if the servers are meant to share variables with other nodes or with checks, set Cluster.SharedMemory")
+	}
 	if !o.Restarted || o.Failure.Verdict == sim.Undecided {
 		return ""
 	}

@@ -25,7 +25,8 @@ import (
 	"lightcone/sim"
 )
 
-// work runs one job in a worker process, and ends the test.
+// work runs one job in a worker process. After a run that has passed, the test goes on, since only this process has the
+// variables that the nodes have changed. Otherwise work ends the test.
 func work(t testing.TB, j job, setup func(*Cluster)) {
 	s := &simulation{t: t, job: j, send: sender(j)}
 	if j.Probe {
@@ -74,7 +75,10 @@ func work(t testing.TB, j job, setup func(*Cluster)) {
 	}()
 	s.run()
 	returned = true
-	t.SkipNow() // the rest of the test belongs to the test process
+	// A test that wraps its testing.T may expect some seed to fail, and only the test process knows whether one did.
+	if _, isPlain := t.(*testing.T); !isPlain || !s.complete || len(s.failures) > 0 || s.isolated {
+		t.SkipNow()
+	}
 }
 
 // sender returns the function with which a worker reports to the test process, or to the person who started it.

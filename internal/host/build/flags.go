@@ -83,7 +83,10 @@ func (b *builder) selection() []string {
 	if b.sdkTag != "" {
 		tags = append(tags, b.sdkTag)
 	}
-	list := append(slices.Clone(b.Flags), "-tags="+strings.Join(tags, ","), "-buildvcs=false", "-cover=false")
+	list := append(slices.Clone(b.Flags), "-tags="+strings.Join(tags, ","), "-buildvcs=false")
+	if !slices.ContainsFunc(b.Flags, func(flag string) bool { return strings.HasPrefix(flag, "-covermode=") }) {
+		list = append(list, "-cover=false")
+	}
 	if !b.Kind.isTest() {
 		list = append(list, "-race=false")
 	}

@@ -110,6 +110,28 @@ func (p *process) mount(env *sim.Env) {
 	}
 }
 
+// storedImage returns what is on a node's disk, or nil.
+func (m *Machine) storedImage(n *node) *simfs.Image {
+	stored, _ := m.World.View().Durable(n.id, diskKey)
+	image, _ := stored.(*simfs.Image)
+	return image
+}
+
+// passOnRot lets a node read the bit that has just flipped on its disk, as if the page had been evicted from the cache. before
+// is what the disk held until then.
+func (m *Machine) passOnRot(n *node, before *simfs.Image) {
+	image := m.storedImage(n)
+	if image == nil || image == before || n.fs == nil {
+		return
+	}
+	p := n.process
+	if p == nil || p.child == nil || p.child.ended {
+		n.fs.Rot(image.Flip)
+		return
+	}
+	m.interrupt(p, "bit rot", func() { p.child.next.Flip = image.Flip }) // the child has the copy that the program reads
+}
+
 // Lost describes what a node found missing from its files when it last started, such as "lost 48 unsynced bytes of
 // /data/wal".
 func (m *Machine) Lost(id sim.NodeID) []string {

@@ -42,6 +42,7 @@ type event struct {
 	// These are causes of the event.
 	Synced    int // the number of syncs that have completed
 	Terminate bool
+	Flip      simfs.Flip // the zero value flips nothing
 }
 
 // task says what a child is to do.
@@ -66,6 +67,7 @@ type start struct {
 	Files       *simfs.Snapshot
 
 	NeutralLogs bool
+	AsVersion2  bool
 	SwitchEvery int
 	Stall       time.Duration
 	SpinLimit   time.Duration

@@ -17,7 +17,7 @@ import (
 
 // Version changes with every release in which the same program, seed and faults can give another run. Saved failures
 // record it.
-const Version = 2
+const Version = 3
 
 // Program is the code of one node.
 type Program struct {
@@ -68,6 +68,8 @@ type Config struct {
 	// NeutralLogs keeps a new log line from changing the run: logging has no switch points, and failpoints ignore line
 	// numbers. The runs of lightcone 0.4 lack it.
 	NeutralLogs bool
+	// AsVersion2 is for the runs that versions 1 and 2 of the kernel have saved. Only a wait changes the time or the order of a map.
+	AsVersion2 bool
 
 	// The remaining fields may be nil.
 
@@ -234,6 +236,7 @@ func Prepare(cfg Config) *Machine {
 	if Patched != nil {
 		m.direct()
 		Patched.NeutralLogs(cfg.NeutralLogs)
+		Patched.AsVersion2(cfg.AsVersion2)
 		Patched.ServeInline(m.serveInline)
 		Patched.BeforeLockWait(func() { m.FinishCriticalSections() })
 	}
@@ -450,6 +453,10 @@ func (o observer) Observe(e *sim.Event) {
 		case sim.LoseDisk, sim.OldDisk:
 			o.m.nodes[e.Node].loss = lostDisk
 			o.m.nodes[e.Node].awaitsRestart = nil
+		case sim.Rot:
+			n := o.m.nodes[e.Node]
+			before := o.m.storedImage(n)
+			o.m.after = append(o.m.after, func() { o.m.passOnRot(n, before) }) // the world has not flipped the bit yet
 		case sim.Upgrade:
 			if command, ok := o.m.nodes[e.Node].program.Versions[a.Version]; ok {
 				o.m.nodes[e.Node].command = command

@@ -105,6 +105,7 @@ func (up *parent) start(child Child) {
 		SwitchEvery: &s.SwitchEvery,
 		Disk:        s.Disk,
 		NeutralLogs: s.NeutralLogs,
+		AsVersion2:  s.AsVersion2,
 		Inherited:   child.Inherited,
 		Environment: slices.Concat(child.Environment, s.Env),
 		Signal:      child.Signal,
@@ -238,6 +239,7 @@ func (up *parent) ownerAt(n *node, state streamState) *process {
 func (up *parent) applyCauses() {
 	p, q := up.p, &up.request
 	p.failNextSync = p.failNextSync || q.FailSync
+	p.node.fs.Rot(q.Flip)
 	for _, id := range q.Resets {
 		if s := up.streams[id]; s != nil {
 			s.abort(syscall.ECONNRESET)

@@ -14,6 +14,8 @@ type Runtime interface {
 	Stop()
 	// NeutralLogs sets whether logging leaves the schedule and the order of maps alone, before any node exists.
 	NeutralLogs(on bool)
+	// AsVersion2 sets Config.AsVersion2, before any node exists.
+	AsVersion2(on bool)
 	// SetTime sets the host's clock, in nanoseconds since the start of the run.
 	SetTime(now int64)
 

@@ -41,6 +41,7 @@ var (
 	sharedPatch = Patch{edits: sharedEdits, added: sharedFiles}
 	kernelPatch = sharedPatch.with("kernel", clusterEdits, map[string]string{
 		"internal/poll/sim.go":    "poll.go.txt",
+		"log/sim.go":              "log.go.txt",
 		"net/sim.go":              "net.go.txt",
 		"runtime/sim_child.go":    "runtime_child.go.txt",
 		"runtime/sim_guest.go":    "runtime_guest.go.txt",
@@ -249,6 +250,10 @@ var clusterEdits = []edit{
 	first("log/slog/logger.go", "Logger.log", logs),
 	first("log/slog/logger.go", "Logger.logAttrs", logs),
 
+	// The host learns of a handler's panic from the line that net/http logs, so no logger may swallow that line.
+	first("log/log.go", "Logger.Printf", "l = l.simShowing(format)"),
+	first("log/log.go", "Printf", "std := std.simShowing(format)"),
+
 	// A check on the host may need a lock that a delayed goroutine holds.
 	first("runtime/sema.go", "semacquire1", "if getg() == sim.host && reason.isMutexWait() { sim.beforeLockWait() }"),
 
@@ -341,6 +346,8 @@ var lockstepEdits = []edit{
 
 // neighborEdits lists the changes that only a process with several nodes needs.
 var neighborEdits = []edit{
+	declare("log/log.go", "const simHasCluster = true"),
+
 	// Nodes that share an http.Transport, such as the default one, do not share its connections.
 	field("net/http/transport.go", "connectMethodKey", "node int"),
 	replace("net/http/transport.go", "connectMethod.key", "return connectMethodKey{", "$0 node: runtime.SimNode(),"),
@@ -348,6 +355,8 @@ var neighborEdits = []edit{
 
 // processEdits lists the changes for a node that has its process to itself. They apply after clusterEdits.
 var processEdits = []edit{
+	declare("log/log.go", "const simHasCluster = false"),
+
 	// The diagram of a deadlock shows who holds each lock.
 	replace("sync/mutex.go", "Mutex.Lock", "m.mu.Lock()", "runtime.SimAwaitLock(m); $0; runtime.SimHoldLock(m, false)"),
 	replace("sync/mutex.go", "Mutex.TryLock", "return true", "runtime.SimHoldLock(m, false); $0"),

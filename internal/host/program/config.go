@@ -69,6 +69,7 @@ type Config struct {
 	Choices         []search.Choices // the scheduling choices that stand; nil means all
 	ListChoices     bool
 	SchedulerOf04   bool // turns kernel.Config.NeutralLogs off
+	AsKernel2       bool // see kernel.Config.AsVersion2
 }
 
 var fileSystems = map[string]simfs.Model{

@@ -94,3 +94,15 @@ func (a reseed) Apply(c *sim.Control) {
 	a.Reseed.Apply(c)
 	s.machine.Reseed(a.Seed)
 }
+
+// NoFaultActed is the reason why runs without any of their faults are undecided.
+const NoFaultActed = "no fault came before the end, and no failpoint triggered; run longer, or inject faults more often"
+
+// ActsAtOnce reports whether an action is a fault that needs no failpoint to trigger.
+func ActsAtOnce(a sim.Action) bool {
+	if aimed, ok := a.(interface{ Sample() sim.Action }); ok { // such as fault.ByRole
+		a = aimed.Sample()
+	}
+	_, onlyArms := a.(sim.Failpoints)
+	return !onlyArms && !IsRepair(a)
+}

@@ -90,6 +90,7 @@ func (r *Run) Configure(world *sim.Config) {
 
 func (r *Run) configureScheduler(cfg *kernel.Config) {
 	cfg.NeutralLogs = !r.cfg.SchedulerOf04
+	cfg.AsVersion2 = r.cfg.AsKernel2
 	if r.cfg.VariedScheduler {
 		strategy, longest := swarm.Scheduler(cfg.World.Seed)
 		cfg.Direction = &kernel.Direction{Strategy: strategy.Limited(longest), PerEvent: true}

@@ -18,8 +18,8 @@ import (
 // noTests is a pattern for -test.run with which the unpatched binary runs as it is.
 const noTests = "^lightcone: no tests$"
 
-// coverFlags returns the coverage flags of the running test, which its build information lacks.
-func coverFlags() ([]string, error) {
+// CoverFlags returns the coverage flags of the running test, which its build information lacks.
+func CoverFlags() ([]string, error) {
 	if testing.CoverMode() == "" {
 		return []string{"-cover=false"}, nil
 	}

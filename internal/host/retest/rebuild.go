@@ -17,7 +17,7 @@ func rebuild(ctx context.Context) (*build.Binary, error) {
 		return nil, err
 	}
 	r := build.Request{Kind: build.Handlers, Dir: harness.PackageDir, Slow: announceBuild}
-	if r.Flags, err = coverFlags(); err != nil {
+	if r.Flags, err = CoverFlags(); err != nil {
 		return nil, err
 	}
 	if command, isFresh := goTest(self); isFresh {
@@ -36,6 +36,18 @@ func rebuild(ctx context.Context) (*build.Binary, error) {
 
 func announceBuild() {
 	fmt.Fprintln(os.Stderr, "simtest: building this test with a seeded runtime; the first build takes about a minute, and later ones are cached")
+}
+
+// Follow gives a request the flags that change the code, if a go test command has just built the running test.
+func Follow(r *build.Request) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	if command, isFresh := goTest(self); isFresh {
+		return follow(r, command)
+	}
+	return nil
 }
 
 // follow gives a request the flags of a go test command that change the code, and that the build information lacks.

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -175,17 +176,23 @@ func (r *results) metrics() []result.Measure {
 	}
 	slices.SortFunc(latencies, cmp.Compare)
 	ops := float64(len(r.History))
+	perOperation := func(name string, messages int) result.Measure {
+		if r.WasSlowed {
+			return declare.Ratio(name, "messages", math.NaN(), ops)
+		}
+		return declare.Ratio(name, "messages", float64(messages), ops)
+	}
 	list := []result.Measure{
 		declare.Count("operations", "operations", len(r.History)),
 		declare.Share("availability", "of operations", float64(len(latencies)), ops),
-		declare.Ratio("server messages per operation", "messages", float64(r.ServerMessages), ops),
+		perOperation("server messages per operation", r.ServerMessages),
 	}
 	if r.Workload.Set {
 		stable := jepsen.StableLatencies(r.History)
 		list = append(list, quantile("stable latency, median", stable, 0.5), quantile("stable latency, maximum", stable, 1))
 		list = append(list, quantile("stable latency, 95th percentile", stable, 0.95), quantile("stable latency, 99th percentile", stable, 0.99))
 	}
-	return append(list, declare.Ratio("all messages per operation", "messages", float64(r.Messages), ops),
+	return append(list, perOperation("all messages per operation", r.Messages),
 		quantile("response time, median", latencies, 0.5), quantile("response time, maximum", latencies, 1))
 }
 

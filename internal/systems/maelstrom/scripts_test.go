@@ -1,12 +1,15 @@
 package maelstrom_test
 
 import (
+	"os"
 	"os/exec"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
 )
@@ -40,6 +43,50 @@ func TestScriptNodes(t *testing.T) {
 				test.Args = []string{bug}
 				require.Regexp(t, "^"+c.workload+": .*"+c.reason, firstFailure(t, test, 10), bug)
 			}
+		})
+	}
+}
+
+// Each node behaves in lockstep as it does on a real pipe and a real clock.
+func TestScriptsMeetWhatMaelstromDoes(t *testing.T) {
+	const python = `import json, sys, threading, time
+def reply(m, **body):
+    body.update(type=m["body"]["type"] + "_ok", in_reply_to=m["body"]["msg_id"])
+    if body["type"] == "init_ok": body = {"type": "init_ok", "in_reply_to": body["in_reply_to"]}
+    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
+def unique(m): return [m["src"], m["body"]["msg_id"]]
+lock = threading.Lock()
+def locked(m):
+    with lock: reply(m, id=unique(m))
+for m in map(json.loads, sys.stdin):
+`
+	const javascript = `const handle = (line) => {
+  const m = JSON.parse(line), body = {type: m.body.type + '_ok', in_reply_to: m.body.msg_id};
+  if (m.body.type !== 'init') body.id = m.dest + process.hrtime.bigint();
+  console.log(JSON.stringify({src: m.dest, dest: m.src, body}));
+};
+`
+	for _, c := range []struct{ name, file, source, failure string }{
+		{"chunk as a line", "n.js", javascript + "process.stdin.on('data', handle);", "exited"},
+		{"lines", "n.js", javascript + "require('readline').createInterface(process.stdin).on('line', handle);", ""},
+		{"threads", "n.py", python + " threading.Thread(target=reply, args=(m,), kwargs={'id': unique(m)}).start()", "is not JSON"},
+		{"threads with a lock", "n.py", python + " threading.Thread(target=locked, args=(m,)).start()", ""},
+		{"extra key", "n.py", python + " reply(m, id=unique(m), debug=1)", "extra key"},
+		{"time as an id", "n.py", python + " reply(m, id=[m['dest'], time.time()])", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			long.Only(t, "it starts interpreters")
+			if _, err := exec.LookPath(map[string]string{"n.js": "node", "n.py": "python3"}[c.file]); err != nil {
+				t.Skip(err)
+			}
+			test := ofGoNode("unique-ids")
+			test.Bin = filepath.Join(t.TempDir(), c.file)
+			require.NoError(t, os.WriteFile(test.Bin, []byte(c.source), 0o644))
+			test.NodeCount, test.TimeLimit, test.Rate, test.Concurrency = 3, 3, 300, "9"
+			test.Nemesis, test.NemesisInterval = []string{"pause"}, 1
+			failure := firstFailure(t, test, 2)
+			require.Equal(t, c.failure == "", failure == "", failure)
+			require.Contains(t, failure, c.failure)
 		})
 	}
 }

@@ -1,12 +1,15 @@
 package maelstrom_test
 
 import (
+	"math"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/hunt"
 	"lightcone/internal/sweep/runs"
@@ -170,6 +173,8 @@ func TestEndlessMessages(t *testing.T) {
 	o := outcomeOf(t, scenarioOf(t, ofGoNode("broadcast", "broadcast", "bounce")), 1)
 	require.Equal(t, sim.Pass, o.Overall())
 	require.Contains(t, strings.Join(o.Account.Findings, ""), "keep responding to each other's responses (broadcast_ok)")
+	i := slices.IndexFunc(o.Measures, func(m result.Measure) bool { return m.Name == "server messages per operation" })
+	require.True(t, i < 0 || math.IsNaN(o.Measures[i].Value), "the count is withheld")
 }
 
 func TestALostBroadcastShrinks(t *testing.T) {

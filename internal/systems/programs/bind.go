@@ -64,6 +64,7 @@ func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.
 		Peers:           x.peers(),
 		VariedScheduler: x.options.Scheduler == "varied",
 		SchedulerOf04:   x.options.Scheduler == "v0.4",
+		AsKernel2:       x.options.Kernel == 2 || x.options.Scheduler == "v0.4",
 	}
 	if edits != nil {
 		cfg.Choices = edits.Choices

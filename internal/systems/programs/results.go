@@ -158,6 +158,7 @@ func (r *run) Close(o *scenario.Outcome) error {
 			e.checkClients()
 		}
 		r.checkFaultTimes(o)
+		r.checkSomeFaultActed(o)
 	}
 	e.checkAssertions(r.sdks)
 	e.noteUncheckedWaits()
@@ -251,5 +252,18 @@ func (r *run) checkFaultTimes(o *scenario.Outcome) {
 		}
 		o.Verdicts = append(o.Verdicts, result.Verdict{Name: scenario.CheckFaults, Verdict: sim.Undecided, Detail: detail})
 		return
+	}
+}
+
+// checkSomeFaultActed makes a single run undecided if it had none of the scenario's faults. A sweep or a hunt expects such runs.
+func (r *run) checkSomeFaultActed(o *scenario.Outcome) {
+	isReported := slices.ContainsFunc(o.Verdicts, func(v result.Verdict) bool { return v.Name == scenario.CheckFaults })
+	if r.edited || r.how.Quick || r.how.Sweep != nil || isReported || len(r.plan.Scenario.Faults) == 0 {
+		return
+	}
+	hasHit := slices.ContainsFunc(r.result.Losses, func(l hosted.Loss) bool { return l.AtFailpoint })
+	acted := func(e sim.At) bool { return e.Time <= o.Result.Now && hosted.ActsAtOnce(e.Action) }
+	if !hasHit && !slices.ContainsFunc(r.plan.Happened(), acted) {
+		o.Verdicts = append(o.Verdicts, result.Verdict{Name: scenario.CheckFaults, Verdict: sim.Undecided, Detail: hosted.NoFaultActed})
 	}
 }

@@ -12,6 +12,7 @@ type options struct {
 	Start      start      `yaml:"start" jsonschema_description:"with programs: how the cluster starts"`
 	Assertions assertions `yaml:"assertions" jsonschema_description:"with programs: which of their own checks count"`
 	Scheduler  string     `yaml:"scheduler" jsonschema:"enum=default,enum=varied,enum=v0.4" jsonschema_description:"with programs: the order of goroutines; varied: each seed has another strategy, and may delay goroutines by up to 10ms; a swarm hunt tries both unless this key is set; v0.4: the default of that version, in which a new log line can change the run"`
+	Kernel     int        `yaml:"kernel" jsonschema:"enum=2" jsonschema_extras:"deprecated=true" jsonschema_description:"with programs: the simulated kernel of a run that an earlier version has saved"`
 }
 
 type start struct {

@@ -72,7 +72,7 @@ With --repro after a change: 0 the failure is not found again; 1 it is still the
 	f.StringVarP(&o.Out, "out", "o", "", "directory for logs and diagrams (default lightcone-tests-UID in the temporary directory)")
 	f.StringVar(&o.Run, "run", "", "run only the tests that match this regular expression")
 	f.StringVar(&o.Skip, "skip", "", "skip the tests that match this regular expression")
-	f.BoolVar(&o.Race, "race", false, "detect data races")
+	f.BoolVar(&o.Race, "race", false, "detect data races in every seed; by default only a few seeds do, and with --race=false none")
 	f.StringVar(&o.Tags, "tags", "", "build tags, separated by commas")
 	f.BoolVar(&o.Short, "short", false, "tell long tests to shorten their run time")
 	f.DurationVar(&o.Timeout, "timeout", gotest.DefaultTimeout, "virtual time after which a test hangs; 0 means a day")
@@ -110,6 +110,7 @@ func settleTestFlags(o *gotest.Options, f *pflag.FlagSet, count uint64) error {
 	case f.Changed("seed"):
 		o.Runs = 1
 	}
+	o.NoRaceSeeds = f.Changed("race")
 	for name, limit := range map[string]time.Duration{"hunt": o.Hunt, "budget": o.Budget} {
 		if f.Changed(name) && limit <= 0 {
 			bad("--%s is %v, want a positive duration such as 10m", name, limit)

@@ -95,7 +95,8 @@ func (c *client) receive(from sim.NodeID, m *Message) {
 	}
 	for _, key := range slices.Sorted(maps.Keys(reply)) {
 		if c.expected[key].is == nil && key != "type" && key != "msg_id" && key != "in_reply_to" {
-			c.host.note("%v's %s has the extra key %.40q, which Maelstrom itself would reject.", from, reply["type"], key)
+			c.malformed(from, m, fmt.Sprintf("Maelstrom rejects a response with the extra key %.40q.", key))
+			return
 		}
 	}
 	c.request = nil

@@ -36,6 +36,7 @@ type Cluster struct {
 func New(cfg Config, w *Workload, seed uint64) *Cluster {
 	c := &Cluster{State{Config: cfg, seed: seed, timeout: usualTimeout, running: make([]lockstep.Node, cfg.Nodes), ready: make([]bool, cfg.Nodes)},
 		w, make([][]byte, cfg.Nodes), make([]string, cfg.Nodes)}
+	c.resumed = map[sim.NodeID]sim.Time{}
 	for id := range sim.NodeID(cfg.Nodes) {
 		c.names = append(c.names, id.String())
 	}
@@ -135,6 +136,9 @@ func (w watcher) Observe(e *sim.Event) {
 	case e.Kind == sim.Crashed:
 		w.stop(e.Node)
 	case w.running[e.Node] != nil:
+		if e.Kind == sim.Resumed {
+			w.resumed[e.Node] = e.Time
+		}
 		if s, ok := w.running[e.Node].(lockstep.Suspender); ok {
 			s.Suspend(e.Kind == sim.Paused)
 		}

@@ -39,6 +39,7 @@ type node struct {
 	setup    []body     // the requests that initialize it; the first is awaiting its response
 	deadline sim.Timer  // for that response
 	held     []*Message // the clients' requests that arrived before init_ok
+	waiting  []*Message // those that arrived during a pause, which the program reads in one step
 
 	second      sim.Local // the start of the second that these count
 	sent, steps int
@@ -48,16 +49,18 @@ type node struct {
 type (
 	wakeUp       struct{}
 	setupTimeout struct{}
+	readWaiting  struct{}
 )
 
 func (wakeUp) String() string       { return "timer" }
+func (readWaiting) String() string  { return "read input" }
 func (setupTimeout) String() string { return "init timeout" }
 
 func (n *node) Init(env *sim.Env) {
 	dir, err := n.workingDir(n.id)
 	if err == nil {
 		r := sim.NewRand(n.seed, sim.ForStudy, forNodes, uint64(n.id), uint64(env.Incarnation()))
-		n.program, err = n.Program.Start(lockstep.Options{Seed: r.Uint64(), Dir: dir, Timeout: n.Patience})
+		n.program, err = n.Program.Start(lockstep.Options{Seed: r.Uint64(), Dir: dir, Timeout: n.Patience, AsKernel2: n.AsKernel2})
 	}
 	if err != nil {
 		n.fail(n.id, "", "cannot be started: %v", err)
@@ -83,10 +86,22 @@ func (n *node) Receive(env *sim.Env, _ sim.NodeID, m sim.Message) {
 		n.held = append(n.held, m.(*Message))
 		return
 	}
+	if at, hasPaused := n.resumed[n.id]; hasPaused && at == n.view.Now() && !n.AsKernel2 {
+		if len(n.waiting) == 0 {
+			env.After(0, readWaiting{}) // it fires after the other messages that have waited
+		}
+		n.waiting = append(n.waiting, m.(*Message))
+		return
+	}
 	n.step(env, m.(*Message))
 }
 
 func (n *node) Timeout(env *sim.Env, tag any) {
+	if tag == (readWaiting{}) {
+		n.step(env, n.waiting...)
+		n.waiting = nil
+		return
+	}
 	if tag == (setupTimeout{}) {
 		cause := fmt.Sprintf(`Reply to %s with {"type": "%s_ok", "in_reply_to": %d}.`, setupClient, n.setup[0]["type"], n.setup[0]["msg_id"])
 		if line := n.program.Unfinished(); len(line) > 0 {
@@ -102,22 +117,27 @@ func (n *node) Timeout(env *sim.Env, tag any) {
 		return
 	}
 	n.armed = false
-	n.step(env, nil)
+	n.step(env)
 }
 
-// step runs the program with a message, or without one at a timer, and sends what it writes.
-func (n *node) step(env *sim.Env, m *Message) {
+// step runs the program with some messages, or without any at a timer, and sends what it writes.
+func (n *node) step(env *sim.Env, messages ...*Message) {
 	if n.Failure != nil {
 		return
 	}
 	in := lockstep.Input{Now: env.Now().Sub(n.start), Wall: epoch + int64(env.Wall()) + int64(n.wallOffset())}
-	if m != nil {
+	for _, m := range messages {
 		m.landed()
-		in.Lines, n.read = [][]byte{m.Line(n.read)}, n.read+1
+		in.Lines = append(in.Lines, m.Line(n.read))
+		n.read++
+	}
+	var cause *Message // of the output, if only one message can be
+	if len(messages) == 1 {
+		cause = messages[0]
 	}
 	if n.Program.Runtime() == lockstep.RealTime {
 		n.pace.Wait(time.Duration(n.view.Now()))
-		if m == nil && !n.ready[n.id] {
+		if len(messages) == 0 && !n.ready[n.id] {
 			n.awaitStart()
 		}
 	}
@@ -125,13 +145,16 @@ func (n *node) step(env *sim.Env, m *Message) {
 	n.countStep()
 	advanced := false
 	for _, line := range out.Lines {
-		advanced = n.output(env, line, m) || advanced
+		advanced = n.output(env, line, cause) || advanced
 	}
 	if f, ok := errors.AsType[*host.Failure](err); ok && n.Failure == nil {
 		n.Failure = new(*f).On(n.id, 0)
-		if m != nil {
+		if len(messages) > 0 {
 			n.Failure.Stem = f.Symptom
 			n.Failure.Symptom += ", after it read " + quoted(in.Lines[0])
+		}
+		if len(messages) > 1 {
+			n.Failure.Symptom += " and further lines that had waited during a pause"
 		}
 	}
 	n.checkFlood(env, out.Lines)
@@ -177,7 +200,8 @@ func (n *node) output(env *sim.Env, line []byte, cause *Message) bool {
 	}
 	if m.bounced(cause) {
 		if m.bounces = cause.bounces + 1; m.bounces == maxBounces {
-			n.note("%s and %s keep responding to each other's responses (%s). The network slowed this exchange down, so the messages per operation are too low.",
+			n.WasSlowed = true
+			n.note("%s and %s keep responding to each other's responses (%s). The network slowed this exchange down, so the number of messages is unknown.",
 				m.Src, m.Dest, quoted([]byte(m.String())))
 		}
 	}

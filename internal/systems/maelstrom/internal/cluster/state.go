@@ -34,6 +34,8 @@ type Config struct {
 	Steps    int           // the most reads and writes in a transaction
 	Models   []txn.Model
 	Only     []uint64 // the only operations to start, by number; nil means all
+
+	AsKernel2 bool // see lockstep.Options; a node also reads only one message in each step
 }
 
 // The times of a test, as in Maelstrom.
@@ -60,6 +62,7 @@ type State struct {
 	Started        []uint64        // the numbers of the operations that were started
 	Messages       int             // all that were sent
 	ServerMessages int             // those that involve no client
+	WasSlowed      bool            // the network has delayed an endless exchange, so both counts are too low
 	Failure        *host.Failure   // the first way in which a node misbehaved
 	Stale          []StaleResponse // the services' latest stale responses
 	Notes          []string        // sentences about oddities that do not fail the test, at most one of each kind
@@ -70,6 +73,7 @@ type State struct {
 	timeout   time.Duration                // of a request
 	running   []lockstep.Node              // by id; nil while a node is down
 	ready     []bool                       // the node has been initialized at least once
+	resumed   map[sim.NodeID]sim.Time      // when each node's last pause ended
 	dir       string                       // holds the nodes' working directories
 	meanwhile func(sim.Time, uint64) error // sim.Config.Meanwhile; may be nil
 	allSteps  uint64                       // of all programs

@@ -24,6 +24,9 @@ func (c command) Runtime() Runtime { return c.runtime }
 
 func (c command) Start(o Options) (Node, error) {
 	env := append(slices.Clip(c.env), "LIGHTCONE_LOCKSTEP=1", fmt.Sprint("LIGHTCONE_NODE_SEED=", o.Seed))
+	if o.AsKernel2 {
+		env = append(env, "LIGHTCONE_KERNEL=2")
+	}
 	child, err := startChild(c.argv, env, o.Dir)
 	if err != nil {
 		return nil, err

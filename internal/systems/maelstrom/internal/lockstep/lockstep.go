@@ -37,6 +37,10 @@ type Options struct {
 	Seed    uint64        // determines all of its random choices
 	Dir     string        // its working directory
 	Timeout time.Duration // 0 means StepTimeout
+
+	// AsKernel2 is for the runs that lightcone 0.12 and earlier have saved. The readings of a clock in one step are equal, and
+	// threads do not switch inside print.
+	AsKernel2 bool
 }
 
 // Node is a running program.

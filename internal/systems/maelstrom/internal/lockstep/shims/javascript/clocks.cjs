@@ -5,10 +5,14 @@ const host = require('./host.cjs');
 
 const UPTIME = 1_000_000_000_000n; // programs assume that an hrtime of 0 is long ago
 const start = host.now;
+const TICK = process.env.LIGHTCONE_KERNEL === '2' ? 0n : 1n; // no two readings are equal
+let lastReading = -1n;
 
 function elapsed() {
   host.charge();
-  return host.now - start;
+  const reading = host.now - start;
+  lastReading = reading > lastReading ? reading : lastReading + TICK;
+  return lastReading;
 }
 
 function now() {

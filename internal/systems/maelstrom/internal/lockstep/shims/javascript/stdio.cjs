@@ -27,11 +27,12 @@ for (const [name, stream] of Object.entries({ stdin, stdout: output(1), stderr: 
   Object.defineProperty(process, name, { configurable: true, enumerable: true, get: () => stream });
 }
 
-// take copies at most one line into a buffer, given the arguments of fs.readSync. Timers cannot fire while it waits.
+// take copies the waiting input into a buffer, given the arguments of fs.readSync. Timers cannot fire while it waits.
 function take(buffer, offset, length) {
   if (typeof offset === 'object') ({ offset, length } = offset ?? {});
   offset ??= 0;
   while (!input.length) host.endStep(-1);
+  if (input.length > 1) input.push(Buffer.concat(input.splice(0)));
   const count = input[0].copy(new Uint8Array(buffer.buffer, buffer.byteOffset + offset, length ?? buffer.byteLength - offset));
   if (count < input[0].length) input[0] = input[0].subarray(count);
   else input.shift();
@@ -62,12 +63,12 @@ fs.createReadStream = (path, options) => {
   return encoding ? stdin.setEncoding(encoding) : stdin;
 };
 
-function pushLine() {
+function pushWaiting() {
   wanted = false;
-  stdin.push(input.shift());
+  stdin.push(Buffer.concat(input.splice(0))); // a pipe returns all that is waiting
 }
 
 module.exports = {
   keepAlive: () => reads.length > 0 || (referenced && !stdin.destroyed && (stdin.readableFlowing || stdin.listenerCount('readable') > 0)),
-  takeInput: () => (input.length ? reads.shift() ?? (wanted ? pushLine : undefined) : undefined),
+  takeInput: () => (input.length ? reads.shift() ?? (wanted ? pushWaiting : undefined) : undefined),
 };

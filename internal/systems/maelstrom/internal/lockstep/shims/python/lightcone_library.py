@@ -12,7 +12,7 @@ import time
 
 import lightcone_stdin as stdin
 import lightcone_threads
-from lightcone_scheduler import SEED, scheduler
+from lightcone_scheduler import AS_KERNEL_2, SEED, scheduler
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -31,15 +31,13 @@ def replace(module: object, **functions: Callable[..., Any]) -> None:
 
 
 def time_ns() -> int:
-    scheduler.preempt()
-    scheduler.current.read_clock = True
-    return scheduler.wall
+    scheduler.read_clock()
+    return scheduler.wall + scheduler.lead
 
 
 def monotonic_ns() -> int:
-    scheduler.preempt()
-    scheduler.current.read_clock = True
-    return UPTIME_NS + scheduler.now
+    scheduler.read_clock()
+    return UPTIME_NS + scheduler.now + scheduler.lead
 
 
 def sleep(seconds: float) -> None:
@@ -50,6 +48,20 @@ def sleep(seconds: float) -> None:
 
 def urandom(size: int) -> bytes:
     return entropy.getrandbits(8 * size).to_bytes(size, "little")
+
+
+def patch_print() -> None:
+    """The built-in print writes its text and the end of the line separately, and another thread may write in between."""
+    real_print = builtins.print
+
+    def print_in_two_writes(*values: object, **options: Any) -> None:
+        if not scheduler.ready or options.get("file") not in (None, sys.stdout):
+            return real_print(*values, **options)
+        real_print(*values, sep=options.pop("sep", None), end="")
+        scheduler.give_way()
+        real_print(**options)
+
+    replace(builtins, print=print_in_two_writes)
 
 
 def patch_time() -> None:
@@ -205,6 +217,8 @@ def patch_pid() -> None:
 def install() -> None:
     patch_pid()
     patch_time()
+    if not AS_KERNEL_2:
+        patch_print()
     replace(os, urandom=urandom, getrandom=lambda size, flags=0: urandom(size),
             cpu_count=lambda: 8, process_cpu_count=lambda: 8,  # they size thread pools
             read=stdin.read, set_blocking=stdin.set_blocking)

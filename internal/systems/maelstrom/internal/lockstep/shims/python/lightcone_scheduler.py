@@ -22,7 +22,11 @@ REPEATED_POLL_COST = 50  # once the delay has reached its maximum
 LONGEST_WORK = 500_000
 MIN_DELAY_NS = 10_000
 MAX_DELAY_NS = 10_000_000
+# Without preemption, a loop that polls could hold a lock at the end of every step, and starve the thread that it waits for.
+POLLING_PREEMPTION = 0.1
+TICK_NS = 250  # what a reading of a clock takes; time.time returns a float, which has steps of 238 ns
 
+AS_KERNEL_2 = os.environ.get("LIGHTCONE_KERNEL") == "2"
 SEED = int(os.environ["LIGHTCONE_NODE_SEED"])
 real_write = os.write
 imports_in_progress = sys.modules["_frozen_importlib"]._module_locks
@@ -45,6 +49,7 @@ class Thread:
 class Scheduler:
     def __init__(self) -> None:
         self.now = self.wall = self.last_input = 0
+        self.lead = 0  # how far readings have taken the clocks beyond the time of the step
         self.input: deque[bytes] = deque()
         self.main = self.current = Thread(1)
         self.threads = 1
@@ -64,6 +69,7 @@ class Scheduler:
         header = self.steps.readline().split()
         if not header:
             os._exit(0)
+        self.lead = max(0, self.now + self.lead - int(header[1]))
         self.now, self.wall, count = int(header[1]), int(header[2]), int(header[3])
         for _ in range(count):
             self.input.append(self.steps.readline())
@@ -112,7 +118,7 @@ class Scheduler:
         thread.work = 0
         self.waits += 1
         if timeout is not None and timeout < 1e9:
-            heappush(self.timers, (self.now + max(1, round(timeout * 1e9)), self.waits, thread))
+            heappush(self.timers, (self.now + self.lead + max(1, round(timeout * 1e9)), self.waits, thread))
         thread.wait, thread.timed_out = self.waits, False
         if waiters is not None:
             waiters.append(thread)
@@ -164,8 +170,21 @@ class Scheduler:
         """Counts an operation, and may let another thread run."""
         self.budget -= 1
         self.current.work += 1
-        if self.budget > 0 and not (self.ready and self.random() < self.preemption):
-            return
+        preemption = self.preemption
+        if self.delay and not preemption and not AS_KERNEL_2:
+            preemption = POLLING_PREEMPTION
+        if self.budget <= 0 or self.ready and self.random() < preemption:
+            self.give_way()
+
+    def read_clock(self) -> None:
+        """Lets a reading take some time, so that no two are equal."""
+        self.preempt()
+        self.current.read_clock = True
+        if not AS_KERNEL_2:
+            self.lead += TICK_NS
+
+    def give_way(self) -> None:
+        """Lets any ready thread run next, if that is safe now."""
         if self.switching or sys.is_finalizing():
             return
         if imports_in_progress and self.budget > 0:  # another thread could block on the module's lock, which is real

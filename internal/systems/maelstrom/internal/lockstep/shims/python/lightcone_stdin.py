@@ -91,6 +91,8 @@ def read(fd: int, size: int) -> bytes:
     data = take(size)
     if data is None:
         raise BlockingIOError(errno.EAGAIN, os.strerror(errno.EAGAIN))
+    while scheduler.input and len(data) + len(scheduler.input[0]) <= size:  # a pipe returns all that is waiting
+        data += scheduler.input.popleft()
     return data
 
 
