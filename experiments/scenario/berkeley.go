@@ -49,6 +49,6 @@ func (p *Plan) boundsRounds() bool {
 		}
 		return true
 	}
-	hasSteadyClocks := s.Clocks.Walk == nil && len(s.Clocks.Steps) == 0
+	hasSteadyClocks := s.Clocks.Walk == nil && len(s.Clocks.Steps) == 0 && !s.Clocks.Sync.slews() && !s.Clocks.Sync.CorrectRate.IsAnyOn()
 	return hasSteadyClocks && s.Network.Corrupt == nil && !slices.ContainsFunc(p.Happened(), mayAlterReadings)
 }

@@ -157,6 +157,7 @@ func (c *checker) clocks() {
 	c.walk()
 	if s := c.Clocks.Sync; s != nil {
 		c.node(int(s.Server), "$.clocks.sync.server")
+		c.slew(s.Slew)
 		if s.Every == 0 && c.has("clocks", "sync", "every") {
 			c.bad("$.clocks.sync.every", "", "more than 0s")
 		}

@@ -255,10 +255,10 @@ type Corrupt struct {
 // Clocks is the model of the nodes' clocks.
 type Clocks struct {
 	Offset *document.SignedLaw `yaml:"offset" jsonschema_description:"initial error of the wall clock, sampled for each node; a list gives each node its own"`
-	Drift  *document.DriftLaw  `yaml:"drift" jsonschema_description:"clock rate error in ppm, % or ms/s, sampled for each node; a list gives each node its own"`
+	Drift  *document.DriftLaw  `yaml:"drift" jsonschema_description:"clock rate error in ppm, % or a time per s, min, h or d, such as 1s/d, sampled for each node; a list gives each node its own"`
 	Walk   *Walk               `yaml:"walk" jsonschema_description:"vary the rate error over time, as a bounded random walk"`
 	Steps  []ClockStep         `yaml:"steps" jsonschema_description:"jumps of wall clocks at given times"`
-	Sync   *Sync               `yaml:"sync" jsonschema_description:"synchronize wall clocks by exchanging messages over the network, with the method cristian, ntp or berkeley; all methods correct the offset and never the rate, unlike real NTP"`
+	Sync   *Sync               `yaml:"sync" jsonschema_description:"synchronize wall clocks by exchanging messages over the network, with the method cristian, ntp or berkeley"`
 
 	SkewLimit document.Duration `yaml:"skew-limit" jsonschema_description:"report when two wall clocks are first this far apart, as the metric time_to_skew_limit; it does not change the run"`
 }
@@ -284,6 +284,9 @@ type Sync struct {
 	Every  document.Duration `yaml:"every" jsonschema:"required" jsonschema_description:"time between exchanges, on the node's own clock"`
 
 	Timeout document.Duration `yaml:"timeout" jsonschema_description:"how long a node waits for a reply, at most 'every'; default: 1s or a third of 'every', whichever is less, or two round trips if the network is slower than that"`
+
+	Slew        *document.DriftLaw `yaml:"slew" jsonschema_description:"greatest rate of a gradual correction, such as 500ppm; the wall clock then never goes backward; a list gives each node its own; default: each correction is a step"`
+	CorrectRate document.Switches  `yaml:"correct-rate" jsonschema_description:"each node estimates its drift from its last 32 exchanges, and makes up for it on its wall clock; a list gives each node its own"`
 
 	Tolerance document.Duration `yaml:"tolerance" jsonschema_description:"berkeley averages the largest set of clocks that are at most this far apart, and the other clocks are outliers; default: 1h"`
 }

@@ -150,7 +150,7 @@ func (s *Synced) endRound(env *sim.Env) {
 			env.Send(r.Node, Adjustment{Seq: reply.Seq, T3: reply.T3, By: round.Average - r.Offset})
 		}
 	}
-	s.correct(env, Correction{By: round.Average})
+	s.follow(env, measureOf(env, round.Average, 0))
 }
 
 // averaged marks the outliers and computes the fault-tolerant average: the mean of the largest set of clocks that differ
@@ -195,6 +195,7 @@ func (s *Synced) onMasterQuery(env *sim.Env, from sim.NodeID, m Query) {
 	s.seq = m.Seq
 	s.open = true
 	s.reported = env.Wall()
+	s.readAt = env.Now()
 	env.Send(from, Reply{Seq: m.Seq, T1: m.T1, T2: s.reported, T3: s.reported})
 }
 
@@ -206,5 +207,9 @@ func (s *Synced) onAdjustment(env *sim.Env, m Adjustment) {
 		return
 	}
 	s.open = false
-	s.correct(env, Correction{By: m.By})
+	if s.opt.isDisciplined() { // the wall clock has moved on since the master read it
+		s.follow(env, measure{lead: s.reported.Sub(s.readAt) + m.By, at: s.readAt})
+	} else {
+		s.follow(env, measureOf(env, m.By, 0))
+	}
 }

@@ -30,7 +30,7 @@
 // network, so it is subject to that network's delays, losses and asymmetry. [Cristian] reads the server's clock and
 // adds half the round trip. [NTP] exchanges four timestamps and filters the last eight samples, so it may go eight
 // polls without accepting one. With [Berkeley], a master moves all clocks to their average instead. The clock is either
-// stepped or slewed in small steps.
+// stepped or slewed, and a node can also correct its rate.
 //
 //	sync := clock.Sync{Method: clock.NTP, Server: 0, Every: 16 * time.Second}
 //	config.New = func(id sim.NodeID) sim.Process { return sync.Process(newReplica(id)) }
@@ -51,11 +51,12 @@
 // # Assumptions
 //
 // Handlers take no time, so a server's T2 and T3 are equal. There is one server, and it reports its own clock honestly.
-// Slewing backward takes small backward steps, whereas an operating system would slow the clock down.
+// A correction changes the wall clock, and never the monotonic clock or a timer.
 //
-// The following are not modeled: NTP's frequency discipline (clocks are corrected but keep drifting), selection among
-// several servers, the election of a new Berkeley master, authentication, temperature, leap seconds other than as
-// steps, and resolutions coarser than a nanosecond.
+// The following are not modeled: NTP's phase-locked loop, for which a least-squares fit stands in; its rules that ignore an
+// offset above 128 ms until it has lasted 900 s, and give up above 1,000 s (RFC 5905, section 11.3); a poll interval that
+// adapts; selection among several servers; a rate that is saved across restarts; the election of a new Berkeley master;
+// authentication; temperature; leap seconds other than as steps; and resolutions coarser than a nanosecond.
 //
 // # References
 //
@@ -63,7 +64,6 @@
 //   - R. Gusella, S. Zatti, The accuracy of the clock synchronization achieved by TEMPO in Berkeley UNIX 4.3BSD, IEEE
 //     Transactions on Software Engineering 15(7), 1989.
 //   - D. Mills, J. Martin, J. Burbank, W. Kasch, RFC 5905, Network Time Protocol Version 4, 2010.
-//   - D. Mills, RFC 1305, Network Time Protocol (Version 3), 1992.
 //   - L. Lamport, Time, clocks, and the ordering of events in a distributed system, CACM 21(7), 1978 (physical clocks
 //     and the bound on their skew).
 package clock

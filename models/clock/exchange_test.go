@@ -83,9 +83,11 @@ func TestSkewBoundIsReached(t *testing.T) {
 func TestFilterBelievesTheLeastDelay(t *testing.T) {
 	var f filter
 	add := func(at, delay time.Duration) (time.Duration, bool) {
-		f.add(measure{offset: at, delay: delay, at: sim.Local(at)})
-		best, ok := f.pick(sim.Local(at))
-		return best.offset, ok
+		f.add(measure{lead: at, delay: delay, at: sim.Local(at)})
+		if best, isNew := f.pick(sim.Local(at), 0); isNew {
+			return best.lead, true
+		}
+		return 0, false
 	}
 	believed := []struct {
 		at, delay time.Duration
@@ -117,18 +119,7 @@ func TestFilterAgesSamples(t *testing.T) {
 		var f filter
 		f.add(measure{delay: 10 * ms, at: 0})
 		f.add(measure{delay: c.delay, at: sim.Local(1000 * time.Second)})
-		best, _ := f.pick(sim.Local(1000 * time.Second))
+		best, _ := f.pick(sim.Local(1000*time.Second), phi)
 		require.Equal(t, c.want, best.at != 0, "delay %v", c.delay)
 	}
-}
-
-func TestFilterKeepsOffsetsRelativeToTheClock(t *testing.T) {
-	var f filter
-	f.add(measure{offset: 50 * ms, delay: ms, at: 1})
-	f.shift(20 * ms)
-	best, ok := f.pick(1)
-	require.True(t, ok)
-	require.Equal(t, 30*ms, best.offset)
-	_, ok = (&filter{}).pick(1)
-	require.False(t, ok, "an empty filter")
 }

@@ -31,7 +31,31 @@ func (s Spec) Validate() error {
 	if s.Walk != nil {
 		errs = append(errs, s.Walk.validate("Spec.Walk"))
 	}
-	return errors.Join(errs...)
+	if err := errors.Join(errs...); err != nil || s.Walk == nil {
+		return err
+	}
+	if drift := LargestDrift(s.Drift); drift > s.Walk.Max {
+		return fmt.Errorf("clock: Spec.Walk.Max is %v, want at least %v, or a smaller Drift: the walk starts at that drift", s.Walk.Max, drift)
+	}
+	return nil
+}
+
+// LargestDrift returns the largest drift of a distribution in ppm, which may be nil, in either direction. It ignores the far
+// tails of an unbounded distribution, since no limit could contain those.
+func LargestDrift(d dist.Dist) PPB {
+	if d == nil {
+		return 0
+	}
+	const tail = 0.001
+	low := d.Quantile(0)
+	if math.IsInf(low, 0) {
+		low = d.Quantile(tail)
+	}
+	high := d.Quantile(1)
+	if math.IsInf(high, 0) {
+		high = d.Quantile(1 - tail)
+	}
+	return FromPPM(max(math.Abs(low), math.Abs(high)))
 }
 
 // Clock samples a node's clock, and can be used as sim.Config.Clock. The spec must be valid. Offset, drift and walk use
@@ -47,6 +71,8 @@ func (s Spec) Clock(_ sim.NodeID, r *sim.Rand) sim.Clock {
 
 func (s Spec) monotonic(offset time.Duration, drift PPB, r sim.Rand) sim.Clock {
 	switch {
+	case s.Walk != nil && s.Walk.Max == 0: // the clock would silently be perfect
+		panic(s.Walk.validate("Spec.Walk"))
 	case s.Walk != nil:
 		return newWalk(offset, drift, *s.Walk, r)
 	case drift != 0:

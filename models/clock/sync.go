@@ -17,7 +17,7 @@ const (
 	// 1989).
 	Cristian Method = iota
 	// NTP passes the four timestamps of each exchange through the clock filter. The filter trusts the lowest-delay
-	// sample among the last eight, with a penalty for age (RFC 5905, sections 8 and 10; RFC 1305, section 4.1).
+	// sample among the last eight, with a penalty for the drift since (RFC 5905, sections 8 and 10).
 	NTP
 	// Berkeley needs no accurate clock. The server is a master, which reads all clocks as Cristian's algorithm does,
 	// averages them without the outliers (see Sync.Tolerance), and sends each node its adjustment (Gusella and Zatti 1989).
@@ -70,11 +70,13 @@ type Sync struct {
 	// The time that a message waits in a processor's queue still counts as network delay.
 	TimedWork bool
 
-	// Slew is the maximum rate of gradual correction, applied in small steps every SlewEvery. If it is 0, the clock is
+	// Slew is the rate of a gradual correction, under which the wall clock never goes backward. If it is 0, the clock is
 	// stepped immediately. Offsets above StepAbove are always stepped.
 	Slew      PPB
-	SlewEvery time.Duration // 0 means 100 ms
 	StepAbove time.Duration // 0 means 128 ms (STEPT in RFC 5905, appendix A.5.5.6)
+
+	// CorrectRate makes a node estimate its drift from its last 32 readings, and make up for it on its wall clock.
+	CorrectRate bool
 }
 
 // Validate reports every problem with s, for a world with the given number of nodes.
@@ -90,7 +92,7 @@ func (s Sync) Validate(nodes int) error {
 	for _, d := range []struct {
 		name  string
 		value time.Duration
-	}{{"Every", s.Every}, {"Timeout", s.Timeout}, {"Least", s.Least}, {"MaxError", s.MaxError}, {"SlewEvery", s.SlewEvery}, {"StepAbove", s.StepAbove},
+	}{{"Every", s.Every}, {"Timeout", s.Timeout}, {"Least", s.Least}, {"MaxError", s.MaxError}, {"StepAbove", s.StepAbove},
 		{"Tolerance", s.Tolerance}} {
 		if d.value < 0 {
 			bad("%s is %v, want 0 or more", d.name, d.value)
@@ -99,8 +101,8 @@ func (s Sync) Validate(nodes int) error {
 	if s.Tries < 0 {
 		bad("Tries is %d, want 1 or more, or 0 for the default", s.Tries)
 	}
-	if s.Slew < 0 || s.Slew > MaxDrift {
-		bad("Slew is %v, want 0ppm to %v", s.Slew, MaxDrift)
+	if s.Slew < 0 || s.Slew > maxCorrection {
+		bad("Slew is %v, want 0ppm to %v", s.Slew, maxCorrection)
 	}
 	if s.Method == NTP && s.MaxError != 0 {
 		bad("MaxError is %v, want 0 with NTP, which uses its filter instead", s.MaxError)
@@ -117,19 +119,13 @@ func (s Sync) Validate(nodes int) error {
 	return s.withDefaults().fits()
 }
 
-// fits checks that all retries of a time request fit between two polls, and that each slew step is large enough to move
-// the clock.
+// fits checks that all retries of a time request fit between two polls.
 func (s Sync) fits() error {
-	var errs []error
 	if s.Timeout == 0 || s.Timeout > s.Every/time.Duration(s.Tries) {
-		errs = append(errs, fmt.Errorf("clock: Sync.Timeout is %v, want 1ns to %v: %d tries must fit in Every, %v",
-			s.Timeout, s.Every/time.Duration(s.Tries), s.Tries, s.Every))
+		return fmt.Errorf("clock: Sync.Timeout is %v, want 1ns to %v: %d tries must fit in Every, %v",
+			s.Timeout, s.Every/time.Duration(s.Tries), s.Tries, s.Every)
 	}
-	if s.Slew > 0 && s.slewStep() == 0 {
-		errs = append(errs, fmt.Errorf("clock: Sync.SlewEvery is %v, want at least %v for a Slew of %v: a shorter interval would not move the clock",
-			s.SlewEvery, time.Duration(reach(1, uint64(s.Slew), 0)), s.Slew))
-	}
-	return errors.Join(errs...)
+	return nil
 }
 
 // ReplyTimeout returns Timeout or its default.
@@ -148,17 +144,8 @@ func (s Sync) withDefaults() Sync {
 	if s.Tolerance == 0 {
 		s.Tolerance = time.Hour
 	}
-	if s.SlewEvery == 0 {
-		s.SlewEvery = 100 * time.Millisecond
-	}
 	if s.StepAbove == 0 {
-		s.StepAbove = 128 * time.Millisecond
+		s.StepAbove = jump
 	}
 	return s
-}
-
-// slewStep returns the maximum size of one slew step.
-func (s Sync) slewStep() time.Duration {
-	d, _ := advance(uint64(s.SlewEvery), uint64(s.Slew), 0)
-	return time.Duration(d)
 }

@@ -288,29 +288,6 @@ func TestMaxErrorRejectsSlowExchanges(t *testing.T) {
 	}
 }
 
-// A slew moves the clock in steps of Slew * SlewEvery, and ends exactly where a single step would have.
-func TestSlewIsGradualAndComplete(t *testing.T) {
-	_, x := run(t, sim.Config{
-		Nodes: 2, New: synced(Sync{Every: 60 * time.Second, Slew: 500 * PPM, SlewEvery: 100 * ms}, 0), Network: ways(ms, ms),
-		Clock: clockOf(Offset(-1020 * time.Microsecond)), Until: sim.Time(50 * time.Second),
-	})
-	require.Equal(t, []Correction{{By: 1020 * time.Microsecond, Delay: 2 * ms, Slewed: true}}, x.notes)
-	require.Len(t, x.errors, 21, "1020 us in steps of 50 us")
-	for i, e := range x.errors {
-		require.Equal(t, min(time.Duration(i+1)*50*time.Microsecond-1020*time.Microsecond, 0), e)
-	}
-}
-
-// A slew never exceeds its rate, however often a new correction arrives.
-func TestSlewKeepsItsRate(t *testing.T) {
-	_, x := run(t, sim.Config{
-		Nodes: 2, New: synced(Sync{Every: 100 * ms, Slew: 500 * PPM, SlewEvery: 10 * ms}, 0), Network: ways(ms, ms),
-		Clock: clockOf(Offset(-100 * ms)), Until: sim.Time(10*time.Second + 5*ms),
-	})
-	require.Len(t, x.errors, 1000)
-	require.Equal(t, -95*ms, x.errors[999])
-}
-
 // A step replaces the remainder of an earlier slew.
 func TestAStepEndsASlew(t *testing.T) {
 	_, x := run(t, sim.Config{

@@ -23,6 +23,7 @@ type Synced struct {
 	late   sim.Timer // the timeout of the last exchange
 	tries  int       // exchanges in this poll
 	filter filter    // for NTP
+	trend  trend     // for NTP, and with CorrectRate
 
 	// With Berkeley, the master's exchange is with all other nodes at once. At those, seq is that of the last query, and
 	// open means that they await its adjustment.
@@ -31,9 +32,7 @@ type Synced struct {
 	ended    sim.Local     // at the master: when the last round ended, on the monotonic clock
 	slowest  time.Duration // at the master: the longest round trip so far, since a node that is silent now may be far away
 	reported sim.Local     // at the other nodes: the wall time in the last reply
-
-	left    time.Duration // the correction still to be slewed
-	slewing bool          // a slew step is scheduled
+	readAt   sim.Local     // at the other nodes: the monotonic time of that reply
 }
 
 // Process wraps inner so that its wall clock is synchronized. Use it for the server and for every node that
@@ -51,6 +50,7 @@ type Correction struct {
 	By     time.Duration // the estimated amount by which the clock was behind
 	Delay  time.Duration // the round-trip time of the exchange; 0 with Berkeley, whose Round has it
 	Slewed bool          // the correction is applied gradually instead of immediately
+	Rate   PPB           // with Sync.CorrectRate, what the wall clock gains on the monotonic clock from now on
 	Sample Sample        // with NTP, the timestamps of the exchange
 }
 
@@ -75,12 +75,11 @@ type tag uint8
 const (
 	pollDue tag = iota
 	replyLate
-	slewDue
 	roundDue
 )
 
 func (t tag) String() string {
-	return [...]string{"time poll", "time reply late", "slew", "time round"}[t]
+	return [...]string{"time poll", "time reply late", "time round"}[t]
 }
 
 // Inner returns the wrapped process.
@@ -153,8 +152,6 @@ func (s *Synced) Timeout(env *sim.Env, t any) {
 		s.retry(env)
 	case roundDue:
 		s.startRound(env)
-	case slewDue:
-		s.slew(env)
 	default:
 		if !s.finishWork(env, t) {
 			s.inner.Timeout(env, t)
@@ -251,7 +248,7 @@ func (s *Synced) takeReading(env *sim.Env, server sim.Local) {
 		s.retry(env)
 		return
 	}
-	s.correct(env, Correction{By: server.Sub(env.Wall()) + rtt/2, Delay: rtt})
+	s.follow(env, measureOf(env, server.Sub(env.Wall())+rtt/2, rtt))
 }
 
 // takeSample corrects the clock by NTP's algorithm. A negative delay means that a clock was stepped during the
@@ -261,46 +258,12 @@ func (s *Synced) takeSample(env *sim.Env, x Sample) {
 		s.retry(env)
 		return
 	}
-	now := env.Now()
-	s.filter.add(measure{offset: x.Offset(), delay: x.Delay(), at: now, sample: x})
-	if best, ok := s.filter.pick(now); ok {
-		s.correct(env, Correction{By: best.offset, Delay: best.delay, Sample: best.sample})
-	}
-}
-
-// correct moves the wall clock by c.By, immediately or gradually. That replaces the remainder of any earlier slew.
-func (s *Synced) correct(env *sim.Env, c Correction) {
-	c.Slewed = s.opt.Slew > 0 && c.By.Abs() <= s.opt.StepAbove
-	env.Note(c)
-	if !c.Slewed {
-		s.left = 0
-		s.move(env, c.By)
-		return
-	}
-	s.left = c.By
-	s.keepSlewing(env)
-}
-
-// slew moves the clock by one step.
-func (s *Synced) slew(env *sim.Env) {
-	s.slewing = false
-	most := s.opt.slewStep()
-	d := max(-most, min(s.left, most))
-	s.left -= d
-	s.move(env, d)
-	s.keepSlewing(env)
-}
-
-func (s *Synced) keepSlewing(env *sim.Env) {
-	if s.left != 0 && !s.slewing {
-		s.slewing = true
-		env.After(s.opt.SlewEvery, slewDue)
-	}
-}
-
-func (s *Synced) move(env *sim.Env, d time.Duration) {
-	if d != 0 {
-		env.StepWall(d)
-		s.filter.shift(d)
+	m := measureOf(env, x.Offset(), x.Delay())
+	m.sample = x
+	s.filter.add(m)
+	s.trend.add(m)
+	// With a corrected rate, an old sample gives a new correction, since the estimate of the rate has changed.
+	if best, isNew := s.filter.pick(m.at, s.trend.aging(s.opt.CorrectRate)); isNew || s.opt.CorrectRate {
+		s.correct(env, best)
 	}
 }

@@ -118,14 +118,12 @@ func TestSyncValidateReportsAllProblems(t *testing.T) {
 		"clock: Sync.Every is -1ns, want 0 or more\n"+
 		"clock: Sync.Timeout is -2ns, want 0 or more\n"+
 		"clock: Sync.Tries is -3, want 1 or more, or 0 for the default\n"+
-		"clock: Sync.Slew is -0.004ppm, want 0ppm to 999999.999ppm")
+		"clock: Sync.Slew is -0.004ppm, want 0ppm to 499999.999ppm")
 	require.EqualError(t, Sync{Every: time.Second, Timeout: 400 * ms}.Validate(5),
 		"clock: Sync.Timeout is 400ms, want 1ns to 333.333333ms: 3 tries must fit in Every, 1s")
-	require.EqualError(t, Sync{Slew: 1, SlewEvery: ms}.Validate(5),
-		"clock: Sync.SlewEvery is 1ms, want at least 1s for a Slew of 0.001ppm: a shorter interval would not move the clock")
 	require.Error(t, Sync{Method: NTP, MaxError: ms}.Validate(5))
 	require.Error(t, Sync{Every: 2, Tries: 3}.Validate(5))
-	require.NoError(t, Sync{Slew: 1, SlewEvery: time.Second}.Validate(1))
+	require.NoError(t, Sync{Slew: 1}.Validate(1))
 	require.Panics(t, func() { Sync{Server: -1}.Process(&idle{}) })
 }
 

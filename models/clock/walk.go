@@ -3,6 +3,7 @@ package clock
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"sort"
 	"time"
@@ -16,7 +17,7 @@ import (
 type Walk struct {
 	Every time.Duration // more than 0
 	Step  dist.Dist     // in ppm
-	Max   PPB           // 0 to MaxDrift
+	Max   PPB           // more than 0, up to MaxDrift
 }
 
 // Validate reports every problem with the walk.
@@ -27,15 +28,15 @@ func (w Walk) validate(what string) error {
 	if w.Every <= 0 {
 		errs = append(errs, fmt.Errorf("clock: %s.Every is %v, want more than 0", what, w.Every))
 	}
-	if w.Max < 0 || w.Max > MaxDrift {
-		errs = append(errs, fmt.Errorf("clock: %s.Max is %v, want 0ppm to %v", what, w.Max, MaxDrift))
+	if w.Max <= 0 || w.Max > MaxDrift {
+		errs = append(errs, fmt.Errorf("clock: %s.Max is %v, want 0.001ppm to %v", what, w.Max, MaxDrift))
 	}
 	return errors.Join(append(errs, validDist(what+".Step", w.Step))...)
 }
 
 // RandomWalk is a clock whose drift follows a random walk. Its reading is a continuous, piecewise linear function of
 // true time, with no rounding between pieces. It depends only on its random stream, not on when or whether it is read.
-// The walk ends after 2^20 steps, and the drift then stays constant.
+// Read panics beyond [MaxWalkSteps].
 type RandomWalk struct {
 	offset       sim.Local
 	distribution Walk
@@ -43,12 +44,14 @@ type RandomWalk struct {
 	marks        []piece // checkpoints: pieces 0, stride, 2*stride, ..., computed on demand
 	at           piece   // the piece last read
 	stream       sim.Rand
+	hasFineSteps bool // see isDistortedByRounding
 }
 
-const (
-	maxPieces = 1 << 20
-	stride    = 64 // pieces between two marks
-)
+// MaxWalkSteps is the number of steps for which a [RandomWalk] can be read. It bounds the cost of a distant timer.
+const MaxWalkSteps = 1 << 22
+
+// stride is the number of pieces between two marks.
+const stride = 64
 
 // piece is the k-th period of constant drift, which starts at true time k*Every.
 type piece struct {
@@ -56,14 +59,18 @@ type piece struct {
 	shown uint64 // how far the clock has advanced by the start of the piece, in whole ns
 	carry uint64 // the remainder, in units of 10^-9 ns
 	drift PPB
+	rest  float64  // with fine steps: the part of the drift that is left after rounding, in ppb
 	r     sim.Rand // the stream, before the step to the next piece
 }
 
 // NewRandomWalk returns a clock with the given initial offset and drift, whose drift then follows the walk using the
-// stream r. The initial drift is clamped to the walk's Max.
+// stream r. The initial drift must be within the walk's Max.
 func NewRandomWalk(offset time.Duration, drift PPB, distribution Walk, r sim.Rand) (*RandomWalk, error) {
 	if err := distribution.validate("Walk"); err != nil {
 		return nil, err
+	}
+	if drift.clamp(distribution.Max) != drift {
+		return nil, fmt.Errorf("clock: NewRandomWalk: drift is %v, want at most Walk.Max, %v, in either direction", drift, distribution.Max)
 	}
 	return newWalk(offset, drift, distribution, r), nil
 }
@@ -73,15 +80,19 @@ func newWalk(offset time.Duration, drift PPB, distribution Walk, r sim.Rand) *Ra
 	return &RandomWalk{
 		offset:       sim.Local(offset),
 		distribution: distribution,
-		last:         min(maxPieces, uint64(sim.Never)/uint64(distribution.Every)),
+		last:         min(MaxWalkSteps, uint64(sim.Never)/uint64(distribution.Every)),
 		marks:        []piece{first},
 		at:           first,
+		hasFineSteps: isDistortedByRounding(distribution.Step),
 	}
 }
 
 // Read returns the clock's reading at t.
 func (w *RandomWalk) Read(t sim.Time) sim.Local {
 	now := uint64(max(t, 0))
+	if now/uint64(w.distribution.Every) > MaxWalkSteps {
+		panic(fmt.Errorf("clock: a walk is read at %v, after more than %d steps; want a longer Walk.Every than %v", t, MaxWalkSteps, w.distribution.Every))
+	}
 	w.at = w.piece(min(now/uint64(w.distribution.Every), w.last))
 	shown, _ := advance(now-w.start(w.at), w.at.drift.rate(), w.at.carry)
 	return after(w.offset, w.at.shown+shown)
@@ -122,9 +133,31 @@ func (w *RandomWalk) next(p piece) piece {
 	p.shown += shown
 	p.carry = rest
 	w.stream = p.r // using a field keeps p from escaping to the heap
-	p.drift = (p.drift + FromPPM(w.distribution.Step.Sample(&w.stream))).clamp(w.distribution.Max)
+	ppm := w.distribution.Step.Sample(&w.stream)
+	step := FromPPM(ppm)
+	if w.hasFineSteps {
+		exact := p.rest + float64(ppm*float64(PPM))
+		step = PPB(math.Round(exact))
+		p.rest = exact - float64(step)
+	}
+	p.drift = (p.drift + step).clamp(w.distribution.Max)
 	p.r = w.stream
 	return p
+}
+
+// isDistortedByRounding reports whether rounding to whole ppb changes the mean size of a step by more than 1 %. The walk then
+// carries the remainders over.
+func isDistortedByRounding(step dist.Dist) bool {
+	const quantiles = 200
+	const tolerance = 0.01
+	var size, change float64 // in ppb
+	for i := range quantiles {
+		ppm := step.Quantile((float64(i) + 0.5) / quantiles)
+		ppb := math.Abs(float64(ppm * float64(PPM)))
+		size += ppb
+		change += math.Round(ppb) - ppb
+	}
+	return math.Abs(change) > tolerance*size
 }
 
 // piece returns the k-th period of constant drift. It walks forward from the period last read if that is close, and

@@ -71,22 +71,30 @@ func TestRandomWalkReadAndWhenAreInverse(t *testing.T) {
 	}
 }
 
-// The walk ends after maxPieces steps and keeps its last drift, so reading distant times costs nothing extra.
-func TestRandomWalkEnds(t *testing.T) {
-	w := walk(t, 0, 0, wild, 5)
-	end := sim.Time(maxPieces * wild.Every)
-	for _, at := range []sim.Time{end - 1, end, end + 1, 2 * end, sim.Never / 2} {
-		checkInverse(t, w, at)
+func TestWalkIsSimulatedAsStatedOrRefused(t *testing.T) {
+	hundred := dist.Constant{Value: 100}
+	require.ErrorContains(t, Spec{Drift: hundred, Walk: &Walk{Every: time.Second, Step: dist.Normal{SD: 0.1}}}.Validate(), "Walk.Max is 0ppm")
+	require.ErrorContains(t, Spec{Drift: hundred, Walk: &Walk{Every: time.Second, Step: hundred, Max: PPM}}.Validate(), "at least 100ppm")
+
+	// A drift that grows by 1 ppm in each second gives an error of 1e-6 t²/2.
+	steady := walk(t, 0, 0, Walk{Every: ms, Step: dist.Constant{Value: 0.001}, Max: 10_000 * PPM}, 1)
+	require.InEpsilon(t, 1e-6*3600*3600/2, (steady.Read(sim.Time(time.Hour)).Sub(0) - time.Hour).Seconds(), 1e-4)
+	require.Panics(t, func() { steady.Read(sim.Time(2 * time.Hour)) })
+
+	// Steps with the standard deviation s give an error with the standard deviation s √(n³/3).
+	const steps, walks = 5000, 200
+	var squares float64
+	for seed := range uint64(walks) {
+		w := walk(t, 0, 0, Walk{Every: time.Second, Step: dist.Normal{SD: 0.0001}, Max: 100 * PPM}, seed)
+		off := (w.Read(sim.Time(steps*time.Second)).Sub(0) - steps*time.Second).Seconds()
+		squares += off * off
 	}
-	require.Equal(t, w.Drift(end), w.Drift(sim.Never))
-	require.Len(t, w.marks, maxPieces/stride+1)
-	checkFirst(t, w, math.MaxInt64)
+	require.InEpsilon(t, 1e-10*math.Sqrt(steps*steps*steps/3.0), math.Sqrt(squares/walks), 4/math.Sqrt(2*walks))
 }
 
 func TestRandomWalkStaysInBounds(t *testing.T) {
 	distribution := Walk{Every: time.Second, Step: dist.Normal{SD: 10}, Max: 25 * PPM}
-	w := walk(t, 0, 1000*PPM, distribution, 6)
-	require.Equal(t, distribution.Max, w.Drift(0), "the first drift is held within the bounds too")
+	w := walk(t, 0, distribution.Max, distribution, 6)
 	var low, high, inside int
 	for k := range sim.Time(5000) {
 		switch d := w.Drift(k * sim.Time(time.Second)); {
@@ -169,7 +177,7 @@ func TestRandomWalkClonesAreIndependent(t *testing.T) {
 
 func TestWalkValidateReportsAllProblems(t *testing.T) {
 	require.EqualError(t, Walk{Every: -1, Max: -5}.Validate(), "clock: Walk.Every is -1ns, want more than 0\n"+
-		"clock: Walk.Max is -0.005ppm, want 0ppm to 999999.999ppm\n"+
+		"clock: Walk.Max is -0.005ppm, want 0.001ppm to 999999.999ppm\n"+
 		"clock: Walk.Step is nil, want a distribution")
 	require.ErrorContains(t, Walk{Every: 1, Step: dist.Normal{SD: -1}}.Validate(), "clock: Walk.Step: dist: Normal.SD is -1")
 	_, err := NewRandomWalk(0, 0, Walk{}, sim.NewRand(1))

@@ -1,6 +1,7 @@
 package classics
 
 import (
+	"lightcone/protocols/classics/commitwait"
 	"lightcone/protocols/classics/threephase"
 	"lightcone/protocols/classics/transactions"
 	"lightcone/protocols/classics/twophase"
@@ -8,5 +9,5 @@ import (
 )
 
 func commitment() []declare.Protocol {
-	return []declare.Protocol{twophase.Protocol(), threephase.Protocol(), transactions.Protocol()}
+	return []declare.Protocol{twophase.Protocol(), threephase.Protocol(), transactions.Protocol(), commitwait.Protocol()}
 }

@@ -153,6 +153,7 @@ var table = []row{
 	{name: Outages, is: Nature{Kind: Survival}, leads: System, roles: OfClients | Tracked | Spotless},
 	{name: meter.AskedName, leads: System, roles: OfClients | Tally | detail},
 
+	{name: "time to synchronize the clocks", leads: Any, answers: clocks, roles: ofClocks},
 	{name: "time to skew limit", leads: Any, answers: clocks, roles: ofClocks},
 	{name: "messages that the wall clock inverts", leads: Any, answers: clocks, roles: ofClocks},
 	{name: SyncedSkew, is: maximum, leads: Any, answers: clocks, roles: ofClocks},

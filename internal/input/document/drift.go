@@ -1,6 +1,8 @@
 package document
 
 import (
+	"cmp"
+	"math"
 	"regexp"
 	"strconv"
 
@@ -9,12 +11,15 @@ import (
 
 // otherDrift matches a drift in a unit other than ppm. Its first group is what precedes the number, which keeps it from
 // matching the end of a longer number such as 1e2%.
-var otherDrift = regexp.MustCompile(`((?:^|[(=:,]|\.\.) *)([-+]?[0-9]*\.?[0-9]+) ?(%|ms/s|us/s|µs/s|μs/s)`)
+var otherDrift = regexp.MustCompile(`((?:^|[(=:,]|\.\.) *)([-+]?[0-9]*\.?[0-9]+) ?(%|[muµμ]?s|min)(?:/(s|min|h|day|d))?`)
 
-// ppmExponent gives the power of ten that converts each unit of otherDrift to ppm.
-var ppmExponent = map[string]string{"%": "e4", "ms/s": "e3", "us/s": "e0", "µs/s": "e0", "μs/s": "e0"}
+// ppmExponent gives the power of ten that converts a percentage, or a time per second, to ppm.
+var ppmExponent = map[string]string{"%": "e4", "min": "e6", "s": "e6", "ms": "e3", "us": "e0", "µs": "e0", "μs": "e0"}
 
-// respellInPPM rewrites the drifts in a text from % or ms/s to ppm, if that makes the text a valid drift.
+// secondsIn gives the lengths of the periods that a drift can refer to.
+var secondsIn = map[string]float64{"s": 1, "min": 60, "h": 3600, "d": 86_400, "day": 86_400}
+
+// respellInPPM rewrites the drifts in a text from %, ms/s or s/h to ppm, if that makes the text a valid drift.
 func respellInPPM(v *Value) {
 	// In a valid text, a percentage is a weight.
 	if v.Shape != Text || isDrift(v.Raw) {
@@ -31,9 +36,14 @@ func inPPM(match string) string {
 	before := groups[1]
 	number := groups[2]
 	unit := groups[3]
+	period := groups[4]
 	ppm, err := strconv.ParseFloat(number+ppmExponent[unit], 64)
-	if err != nil {
+	if err != nil || (unit == "%") != (period == "") {
 		return match
+	}
+	if factor := cmp.Or(secondsIn[unit], 1) / cmp.Or(secondsIn[period], 1); factor != 1 {
+		const ppbPerPPM = 1000 // a clock has no finer rate
+		ppm = math.Round(ppm*factor*ppbPerPPM) / ppbPerPPM
 	}
 	return before + strconv.FormatFloat(ppm, 'f', -1, 64) + "ppm"
 }

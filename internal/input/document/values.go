@@ -287,7 +287,7 @@ const wantDrift = "a rate error in ppm, % or ms/s, such as 50ppm"
 
 // JSONSchema returns the schema of the type's text form.
 func (Drift) JSONSchema() *jsonschema.Schema {
-	return &jsonschema.Schema{Type: "string", Pattern: `^ *` + FigurePattern + ` *(ppm|%|[muµ]s/s) *$`, Description: "a rate error in ppm, % or ms/s: 50ppm", Examples: []any{"50ppm"}}
+	return &jsonschema.Schema{Type: "string", Pattern: `^ *` + FigurePattern + ` *(ppm|%|([muµ]?s|min)/(s|min|h|d|day)) *$`, Description: "a rate error in ppm, % or ms/s: 50ppm", Examples: []any{"50ppm"}}
 }
 
 // Set reads a rate error.

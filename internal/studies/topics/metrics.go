@@ -82,6 +82,7 @@ var metricGroups = []struct {
 		{"max clock skew after a round", "ms", "Largest skew among the clocks of one round of the Berkeley algorithm, once all of them have been adjusted."},
 		{"bound on clock skew after a round", "ms", "Largest bound on that skew: the Cristian bounds of the round's two worst readings, plus the drift during the round."},
 		{"clock messages per round", "messages", "Queries, replies and adjustments in a round of the Berkeley algorithm: 3(n - 1) for n nodes if none is lost."},
+		{"time to synchronize the clocks", "s", "With clocks.sync.slew: time at which every clock had completed a correction."},
 		{"time to skew limit", "s", "Time at which the skew first reached clocks.skew-limit."},
 		{"messages that the wall clock inverts", "of messages", "Share of delivered messages that, by wall clocks, arrived before they were sent."},
 	}},

@@ -314,6 +314,10 @@ func (w *writer) addCrashes(crashing string) {
 }
 
 func (w *writer) addClockFaults() {
+	if most := w.model.MaxOffset; most > 0 { // any clock fault could exceed the bound
+		w.addKey(kinds.WallSteps, "clocks.offset", fmt.Sprintf("-%[1]s..%[1]s", amount.Short(most)))
+		return
+	}
 	ppm := 100 // a poor quartz
 	if w.model.BoundedClocks {
 		ppm = min(ppm, w.model.MaxDrift)

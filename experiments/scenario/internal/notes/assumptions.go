@@ -97,6 +97,9 @@ func (a *Assumptions) breach(assumption string, at sim.Time, format string, args
 
 // Wants selects frequent events only if an assumption needs them, since observing them slows a run.
 func (a *Assumptions) Wants(k sim.Kind) bool {
+	if a.MaxOffset > 0 && (k == sim.Timeout || k == sim.Deliver) { // the handlers that can read a wall clock
+		return true
+	}
 	switch k {
 	case sim.Crashed, sim.Recovered, sim.Paused, sim.Custom:
 		return true
@@ -114,6 +117,10 @@ func (a *Assumptions) Wants(k sim.Kind) bool {
 
 // Observe checks an event against the assumptions.
 func (a *Assumptions) Observe(e *sim.Event) {
+	if offset := e.Wall.Sub(sim.Local(e.Time)); a.MaxOffset > 0 && a.isServer(e.Node) && offset.Abs() > a.MaxOffset {
+		assumption := fmt.Sprintf("wall clocks are off by at most %v", a.MaxOffset)
+		a.breach(assumption, e.Time, "the clock of %v was off by %v", e.Node, brief.Time(offset))
+	}
 	switch e.Kind {
 	case sim.Timeout:
 		a.late[e.Node] = e.Waited

@@ -15,6 +15,7 @@ import (
 
 const (
 	limitName       = "time to skew limit"
+	slewName        = "time to synchronize the clocks"
 	maxSkewName     = "max clock skew"
 	meanSkewName    = "mean clock skew"
 	finalSkewName   = "final clock skew"
@@ -30,7 +31,7 @@ func AnyNamed(refs []string) bool {
 	if !slices.ContainsFunc(refs, plausible) {
 		return false
 	}
-	names := []string{limitName, maxSkewName, result.SyncedSkewName, meanSkewName, finalSkewName, maxErrorName, syncedErrorName, misorderedName}
+	names := []string{limitName, slewName, maxSkewName, result.SyncedSkewName, meanSkewName, finalSkewName, maxErrorName, syncedErrorName, misorderedName}
 	return slices.ContainsFunc(names, func(name string) bool { return runs.AnyRefersTo(refs, name) })
 }
 
@@ -38,6 +39,11 @@ func AnyNamed(refs []string) bool {
 func (w *Watch) Metrics() (list []declare.Measure) {
 	if w.cfg.Limit > 0 {
 		m := declare.Duration(limitName, "s", measure.Between(0, w.totals.reached, w.at).Observed())
+		m.WholeRun = w.cfg.WarmUp > 0
+		list = append(list, m)
+	}
+	if w.cfg.Slews {
+		m := declare.Duration(slewName, "s", measure.Between(0, w.synced, w.at).Observed())
 		m.WholeRun = w.cfg.WarmUp > 0
 		list = append(list, m)
 	}

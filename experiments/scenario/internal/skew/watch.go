@@ -21,6 +21,7 @@ type Config struct {
 
 	Synchronized  bool // all clocks but one follow a time server
 	AdjustsServer bool // that one is corrected too, as the master of the Berkeley algorithm
+	Slews         bool // corrections are gradual
 
 	// LeastDelays has each node's least delay to or from the time server. It is nil unless the method is Cristian's.
 	LeastDelays []time.Duration
@@ -36,9 +37,6 @@ const (
 	// Worlds with more than maxGridNodes nodes do without them.
 	gridRows     = 100
 	maxGridNodes = 10_000
-
-	// walkSteps is the number of steps after which a clock.RandomWalk keeps its rate.
-	walkSteps = 1 << 20
 )
 
 // Watch is an observer that follows the wall clocks of one run.
@@ -55,7 +53,8 @@ type Watch struct {
 	sampled bool // some changes were not examined
 
 	corrected map[sim.NodeID]bool // the clocks that synchronization has corrected
-	synced    sim.Time            // when the last clock got its first correction; sim.Never until then
+	synced    sim.Time            // when the last clock completed its first correction; sim.Never until then
+	slewEnds  []sim.Time          // by node, with Config.Slews: when its latest correction is complete, or 0
 
 	cristian cristian
 	totals   totals
@@ -83,6 +82,9 @@ func (w *Watch) Start(v sim.View) {
 	}
 	w.errors = make([]float64, v.Nodes())
 	w.spare = make([]float64, v.Nodes())
+	if w.cfg.Slews {
+		w.slewEnds = make([]sim.Time, v.Nodes())
+	}
 	w.read(w.errors, 0)
 }
 
@@ -115,18 +117,28 @@ func (w *Watch) onNote(e *sim.Event) {
 	if w.cfg.LeastDelays != nil {
 		w.cristian.add(correction.Delay, w.cfg.LeastDelays[e.Node], e.Time < w.cfg.WarmUp)
 	}
-	if w.corrected[e.Node] {
-		return
+	if correction.Slewed || correction.Rate != 0 { // the rate changes without an event of its own
+		w.changed = append(w.changed, e.Node)
 	}
-	w.corrected[e.Node] = true
+	if !correction.Slewed && w.markCorrected(e.Node, e.Time) {
+		w.changed = append(w.changed, e.Node) // a segment must end here, even if the correction is zero
+	}
+}
+
+// markCorrected notes that a clock has completed a correction, and reports whether it was the last to complete its first.
+func (w *Watch) markCorrected(id sim.NodeID, at sim.Time) (isLast bool) {
+	if w.corrected[id] {
+		return false
+	}
+	w.corrected[id] = true
 	followers := len(w.clocks) - 1
 	if w.cfg.AdjustsServer {
 		followers++
 	}
 	if len(w.corrected) == followers {
-		w.synced = e.Time
-		w.changed = append(w.changed, e.Node) // a segment must end here, even if the correction is zero
+		w.synced = at
 	}
+	return w.synced == at
 }
 
 // Stepped follows the old clocks up to now, and then replaces those that the step changed.
@@ -150,8 +162,20 @@ func (w *Watch) Stepped(v sim.View) {
 		if w.at == now {
 			w.errors[id] = errorAt(w.clocks[id], now)
 		}
+		if w.cfg.Slews {
+			w.noteSlew(id, now)
+		}
 	}
 	w.changed = w.changed[:0]
+}
+
+// noteSlew schedules a reading for the end of a clock's slew.
+func (w *Watch) noteSlew(id sim.NodeID, now sim.Time) {
+	end := w.clocks[id].(interface{ SlewEnd() sim.Time }).SlewEnd()
+	w.slewEnds[id] = end
+	if 0 < end && end <= now { // there was nothing to correct
+		w.markCorrected(id, now)
+	}
 }
 
 // Finish follows the clocks to the end of the run.
@@ -167,6 +191,11 @@ func (w *Watch) Finish(end sim.View) {
 func (w *Watch) followSchedule(until sim.Time) {
 	for next := w.nextReading(); next <= until; next = w.nextReading() {
 		w.follow(next)
+		for id, end := range w.slewEnds {
+			if end == next {
+				w.markCorrected(sim.NodeID(id), end)
+			}
+		}
 	}
 }
 
@@ -179,7 +208,12 @@ func (w *Watch) nextReading() sim.Time {
 	if i, _ := slices.BinarySearch(w.cfg.Steps, w.at+1); i < len(w.cfg.Steps) {
 		next = min(next, w.cfg.Steps[i])
 	}
-	if every := w.cfg.Walk; every > 0 && w.at/sim.Time(every) < walkSteps {
+	for _, end := range w.slewEnds {
+		if end > w.at {
+			next = min(next, end)
+		}
+	}
+	if every := w.cfg.Walk; every > 0 {
 		next = min(next, nextMultiple(w.at, every))
 	}
 	if every := w.cfg.Duration / gridRows; every > 0 && len(w.clocks) <= maxGridNodes && w.at < sim.Time(w.cfg.Duration) {

@@ -13,7 +13,7 @@ import (
 // Model returns a model in which no run breaks the assumptions. It requests the faults that a declaration can exclude, unless
 // this one does. A declaration says nothing of torn writes or lasting faults.
 func Model(a declare.Assumptions) *adversary.Model {
-	m := &adversary.Model{NeverCrash: slices.Clone(a.StayUp), MaxDelay: a.MaxDelay}
+	m := &adversary.Model{NeverCrash: slices.Clone(a.StayUp), MaxDelay: a.MaxDelay, MaxOffset: a.MaxOffset}
 	for _, k := range kinds.All() {
 		switch row := k.Row(); {
 		case row.Assumption != nil:

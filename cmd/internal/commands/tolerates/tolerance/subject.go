@@ -103,7 +103,7 @@ func notHandlers(arg, section string) error {
 // limitsOf returns the bounds of a declaration. The table tries every kind of fault, even if the declaration excludes it.
 func limitsOf(a declare.Assumptions) simtest.HuntOptions {
 	m := declared.Model(a)
-	o := simtest.HuntOptions{NeverCrash: m.NeverCrash, MaxFaulty: m.MaxFaulty, MaxDrift: m.MaxDrift}
+	o := simtest.HuntOptions{NeverCrash: m.NeverCrash, MaxFaulty: m.MaxFaulty, MaxDrift: m.MaxDrift, MaxOffset: m.MaxOffset}
 	o.Also = simtest.LastingFaults
 	o.NoClientCrashes = a.Excludes&declare.ClientCrashes != 0
 	o.NoReboots = a.Excludes&declare.Reboots != 0
