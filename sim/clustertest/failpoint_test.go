@@ -164,6 +164,9 @@ func TestEffectsEndWithTheFailpoints(t *testing.T) { inBothPlaces(t, testEndOfEf
 
 func testEndOfEffects(t *testing.T, place placer) {
 	for _, how := range sim.FailpointEffects() {
+		if how == sim.FailpointDNS || how == sim.FailpointCrashInSync { // the pair neither looks up a name nor syncs
+			continue
+		}
 		t.Run(how, func(t *testing.T) {
 			passes(t, 2, place(busyPair(how, func(what string) {
 				// The server is armed in the odd seconds. TCP needs its backoff after a stall.

@@ -84,9 +84,11 @@ func TestBitRotReachesARunningProgram(t *testing.T) {
 	}
 	rot := at(2*time.Second, sim.Rot{Undetected: true})
 	inBothPlaces(t, func(t *testing.T, place placer) {
-		fails(t, 1, place(store(rot)), "corrupt data")
-		fails(t, 1, place(store(at(time.Second, clustertest.Kill{}), rot, at(3*time.Second, sim.Recover{}))), "corrupt data")
-		passes(t, 1, place(store()))
+		t.Run("running", func(t *testing.T) { fails(t, 1, place(store(rot)), "corrupt data") })
+		t.Run("killed", func(t *testing.T) {
+			fails(t, 1, place(store(at(time.Second, clustertest.Kill{}), rot, at(3*time.Second, sim.Recover{}))), "corrupt data")
+		})
+		t.Run("no rot", func(t *testing.T) { passes(t, 1, place(store())) })
 	})
 }
 
@@ -98,8 +100,8 @@ func TestRunsWithoutAnyOfTheirFaultsAreUndecided(t *testing.T) {
 			c.Faults = schedule(at(when, sim.Crash{}))
 		}
 	}
-	fails(t, 2, withCrashAt(3*time.Second), "undecided: no fault came")
-	passes(t, 2, withCrashAt(time.Second))
+	t.Run("too late", func(t *testing.T) { fails(t, 2, withCrashAt(3*time.Second), "undecided: no fault came") })
+	t.Run("in time", func(t *testing.T) { passes(t, 2, withCrashAt(time.Second)) })
 }
 
 // serverStarts counts the starts of a server in a package variable, which a crash must erase.
@@ -118,8 +120,10 @@ func TestCrashErasesPackageVariablesInSomeSeeds(t *testing.T) {
 			})
 		}
 	}
-	fails(t, 3, forgetful(false), "the data is gone", "process of its own", "Cluster.SharedMemory", "sim.repro")
-	passes(t, 3, forgetful(true))
+	t.Run("by default", func(t *testing.T) {
+		fails(t, 3, forgetful(false), "the data is gone", "process of its own", "Cluster.SharedMemory", "sim.repro")
+	})
+	t.Run("shared memory", func(t *testing.T) { passes(t, 3, forgetful(true)) })
 }
 
 func TestCheckAfterRunSeesTheNodesWork(t *testing.T) {

@@ -169,6 +169,7 @@ func testDiskFaults(t *testing.T, place placer) {
 
 func TestDeviceNumberIdentifiesANodeUntilItsPowerFails(t *testing.T) {
 	passes(t, 1, func(c *cluster) {
+		c.SharedMemory = true
 		var devices [2][]uint64
 		for i := range devices {
 			c.Node(fmt.Sprint("db", i), does(func() {

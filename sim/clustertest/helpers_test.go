@@ -85,6 +85,9 @@ type placer func(setup func(*cluster)) func(*cluster)
 // hasRestarted reports whether a node has restarted. Its main function must ask before it lets any time pass.
 func hasRestarted() bool { return clustertest.Now() > 0 }
 
+// since is time.Since without the nanoseconds that readings of the clock take.
+func since(start time.Time) time.Duration { return time.Since(start).Truncate(time.Microsecond) }
+
 // alone returns the setup of a cluster with one client.
 func alone(main func()) func(*cluster) {
 	return func(c *cluster) { c.Client("solo", does(main)) }

@@ -57,20 +57,21 @@ func TestEveryClockIsTheNodes(t *testing.T) {
 
 		now := time.Now()
 		sec, nsec, mono := timeNow()
-		require.Equal(t, now.UnixNano(), sec*1e9+int64(nsec))
-		require.Equal(t, nanotime(), mono)
+		const readings = 20 // nanoseconds; each takes one
+		require.InDelta(t, 0, sec*1e9+int64(nsec)-now.UnixNano(), readings)
+		require.InDelta(t, 0, nanotime()-mono, readings)
 		var tv syscall.Timeval
 		require.NoError(t, syscall.Gettimeofday(&tv))
-		require.Equal(t, now.UnixNano(), tv.Nano())
+		require.Equal(t, now.UnixMicro()*1000, tv.Nano())
 		var unixTV unix.Timeval
 		require.NoError(t, unix.Gettimeofday(&unixTV))
-		require.Equal(t, now.UnixNano(), unixTV.Nano())
+		require.Equal(t, now.UnixMicro()*1000, unixTV.Nano())
 		require.EqualValues(t, now.Unix(), must(syscall.Time(nil)))
 		var ts unix.Timespec
 		require.NoError(t, unix.ClockGettime(unix.CLOCK_REALTIME, &ts))
-		require.Equal(t, now.UnixNano(), ts.Nano())
+		require.InDelta(t, 0, ts.Nano()-now.UnixNano(), readings)
 		require.NoError(t, unix.ClockGettime(unix.CLOCK_MONOTONIC, &ts))
-		require.Equal(t, nanotime(), ts.Nano())
+		require.InDelta(t, 0, nanotime()-ts.Nano(), readings)
 		require.Equal(t, unix.EINVAL, unix.ClockGettime(99, &ts))
 	}))
 }
@@ -242,6 +243,7 @@ func measureUsage(t *testing.T, attempt int, main func(), more []func(*cluster))
 			file := filepath.Join(t.TempDir(), "usage")
 			clustertest.SetWorkerEnvironment(t, "USAGE_FILE="+file)
 			passes(t, 1, func(c *cluster) {
+				c.SharedMemory = true
 				starts := 0
 				c.Node("server", does(func() {
 					starts++
@@ -276,6 +278,7 @@ func writeUsage(file string) error {
 
 func TestCrashedGoroutinesLeaveSharedQueues(t *testing.T) {
 	passes(t, 4, func(c *cluster) {
+		c.SharedMemory = true
 		var mu sync.Mutex
 		values := make(chan int)
 		var received int

@@ -122,7 +122,7 @@ func testLookupsWhileArmed(t *testing.T, place placer) {
 	const timeout = 200 * time.Millisecond
 	passes(t, 4, place(lookups("peer", timeout, func(started time.Duration, err *net.DNSError) {
 		armed := (started-1)/time.Second%2 == 1 || started/time.Second%2 == 1
-		if !armed || time.Duration(clustertest.Now()) > started+timeout {
+		if !armed || time.Duration(clustertest.Now()) > started+timeout+time.Microsecond {
 			clustertest.Fail("lookups succeed", "one from %v: %v", started, err)
 		}
 	})))
@@ -131,7 +131,7 @@ func testLookupsWhileArmed(t *testing.T, place placer) {
 func TestLookupOfTheOwnNameNeverFails(t *testing.T) { inBothPlaces(t, testLookupOfTheOwnName) }
 
 func testLookupOfTheOwnName(t *testing.T, place placer) {
-	passes(t, 4, place(lookups("client", time.Minute, func(_ time.Duration, err *net.DNSError) {
+	fails(t, 4, place(lookups("client", time.Minute, func(_ time.Duration, err *net.DNSError) {
 		clustertest.Fail("lookups succeed", "%v", err)
-	})))
+	})), "^undecided: .* no failpoint triggered")
 }

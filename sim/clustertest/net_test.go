@@ -133,7 +133,7 @@ func TestTCPBackpressureAndDeadlines(t *testing.T) {
 			conn.SetDeadline(start.Add(time.Second))
 			n, err := conn.Write(big)
 			require.ErrorIs(t, err, os.ErrDeadlineExceeded)
-			require.Equal(t, time.Second, time.Since(start))
+			require.Equal(t, time.Second, since(start))
 			require.True(t, n > 0 && n < len(big))
 
 			conn.SetDeadline(time.Time{})

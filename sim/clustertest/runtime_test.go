@@ -180,7 +180,7 @@ func TestStall(t *testing.T) {
 					for range 1000 {
 						n.Add(1)
 					}
-					if time.Since(start) > 0 {
+					if since(start) > 0 {
 						clustertest.Fail("computation takes no time", "")
 					}
 				}))
@@ -210,12 +210,12 @@ func TestClocks(t *testing.T) {
 		c.Duration = time.Hour
 		c.Client("solo", does(func() {
 			start := time.Now()
-			require.Equal(t, time.Date(2025, 12, 31, 23, 0, 0, 0, time.UTC), start.UTC())
+			require.Equal(t, time.Date(2025, 12, 31, 23, 0, 0, 0, time.UTC), start.UTC().Truncate(time.Microsecond))
 			time.Sleep(11 * time.Second)
-			require.Equal(t, sim.Time(10*time.Second), clustertest.Now(), "the clock is 10% fast")
+			require.Equal(t, 10*time.Second, time.Duration(clustertest.Now()).Truncate(time.Microsecond), "the clock is 10% fast")
 			<-time.Tick(11 * time.Second)
-			require.Equal(t, 22*time.Second, time.Since(start), "a wall clock step does not affect monotonic time")
-			require.Equal(t, 22*time.Second-time.Minute, time.Now().Round(0).Sub(start))
+			require.Equal(t, 22*time.Second, since(start), "a wall clock step does not affect monotonic time")
+			require.Equal(t, 22*time.Second-time.Minute, time.Now().Round(0).Sub(start).Round(time.Microsecond))
 			ctx, cancel := context.WithTimeout(context.Background(), 30*time.Minute)
 			defer cancel()
 			<-ctx.Done()
@@ -226,6 +226,7 @@ func TestClocks(t *testing.T) {
 
 func TestCrashAndPause(t *testing.T) {
 	passes(t, 3, func(c *cluster) {
+		c.SharedMemory = true
 		var mu sync.Mutex
 		var ticks []time.Duration
 		c.Node("server", does(func() {

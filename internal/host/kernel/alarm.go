@@ -24,6 +24,15 @@ func (p *process) after(d time.Duration, ring func()) *alarm {
 	return a
 }
 
+// sinceEvent converts a timeout that the program starts now into one that starts with the event. It would otherwise expire
+// early by the program's clock.
+func (p *process) sinceEvent(timeout time.Duration) time.Duration {
+	if timeout <= 0 {
+		return timeout
+	}
+	return min(timeout, 1<<62) + time.Duration(Patched.Lead(p.id))
+}
+
 func (a *alarm) pending() bool { return a != nil && a.index >= 0 }
 
 // stop cancels an alarm, which may be nil.

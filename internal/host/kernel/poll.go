@@ -57,7 +57,7 @@ func (p *process) poll(g uintptr, trap string) bool {
 			p.release(d, pollClosing)
 		case "poll deadline":
 			timeout := time.Duration(args[3])
-			d.limited, d.deadline = timeout != 0, p.env.Now()+sim.Local(min(timeout, 1<<62))
+			d.limited, d.deadline = timeout != 0, p.env.Now()+sim.Local(p.sinceEvent(timeout))
 			p.armDeadline(d)
 		case "poll reset":
 			d.ready, result = false, p.pollError(d)

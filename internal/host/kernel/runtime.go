@@ -34,6 +34,8 @@ type Runtime interface {
 	Enter(node int, mono, wall int64) (unixNano int64)
 	// Clocks returns a node's monotonic and Unix time as its program sees them, in nanoseconds.
 	Clocks(node int) (mono, unixNano int64)
+	// Lead returns how far the readings of a node's clocks have taken them beyond the time of the event, in nanoseconds.
+	Lead(node int) int64
 	// RunTimers fires a node's expired timers, and returns the monotonic time of the next one.
 	RunTimers(node int) (next int64, ok bool)
 

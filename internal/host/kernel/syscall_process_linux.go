@@ -164,7 +164,7 @@ func (p *process) sleep(c *call, addr uintptr, elapsed int64) error {
 	if d := time.Duration(t.Nano() - elapsed); d > 0 {
 		g := c.g
 		c.blocked = true
-		p.after(d, func() { Patched.Ready(g) })
+		p.after(p.sinceEvent(d), func() { Patched.Ready(g) })
 	}
 	return nil
 }

@@ -74,7 +74,7 @@ func (p *process) block(c socketCall, timeout time.Duration) {
 		}
 	}
 	if timeout > 0 {
-		expiry = p.after(timeout, func() {
+		expiry = p.after(p.sinceEvent(timeout), func() {
 			c.expired = true
 			blocked.try()
 		})

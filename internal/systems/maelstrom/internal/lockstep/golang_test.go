@@ -61,9 +61,9 @@ func TestGoClocks(t *testing.T) {
 	n := startProbe(t, Options{})
 	_, err := n.Step(Input{Now: time.Second, Wall: goEpoch})
 	require.NoError(t, err)
-	out, err := n.Step(Input{Now: 4 * time.Second, Wall: goEpoch - 1, Lines: [][]byte{[]byte("clocks")}})
+	out, err := n.Step(Input{Now: 4 * time.Second, Wall: goEpoch - 1e9, Lines: [][]byte{[]byte("clocks")}})
 	require.NoError(t, err)
-	require.Equal(t, Output{Lines: [][]byte{[]byte("1700000000000000000 3s 1699999999999999999")}, Next: NoTimer}, out)
+	require.Equal(t, Output{Lines: [][]byte{[]byte("1700000000000 3s 1699999999000")}, Next: NoTimer}, out)
 	require.Equal(t, "tick 1s\nfunc 1.5s\ntick 2s\ndone 2.5s", probeGo(t, 1, "timers"))
 }
 

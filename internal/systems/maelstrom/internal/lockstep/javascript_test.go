@@ -9,7 +9,7 @@ func TestJavaScriptInput(t *testing.T) {
 		{"data", "process.stdin.setEncoding('utf8').on('data', d => process.stdout.write(d))", echoed},
 		{"pipe", "fs.createReadStream('/dev/stdin').pipe(process.stdout)", echoed},
 		{"readSync", "for (const b = Buffer.alloc(1); fs.readSync(0, b); ) fs.writeSync(1, b)", echoed},
-		{"files", "process.stdin.once('data', d => fs.writeFile('f', d, async () => fs.writeSync(1, await fs.promises.readFile('f'))))", "a@1.0"},
+		{"files", "process.stdin.once('data', d => fs.writeFile('f', d, async () => fs.writeSync(1, await fs.promises.readFile('f'))))", "a@1.0 b@1.0"},
 		{"error", "setTimeout(() => { throw Error('broken') }, 500)", "exited with status 1 .*Error: broken.*"},
 		{"rejection", "process.stdin.on('data', async () => { throw Error('broken') })", "exited with status 1 .*Error: broken.*"},
 	})

@@ -12,7 +12,7 @@ func pythonPrelude(t *testing.T) string {
 	t.Setenv("PYTHONUNBUFFERED", "")
 	return "#!/usr/bin/env " + *pythonCommandName + `
 import os, select, sys, threading, time
-def say(x): print((x.decode() if isinstance(x, bytes) else str(x)).strip(), flush=True)
+def say(x): print((x.decode() if isinstance(x, bytes) else str(x)).strip() + "\n", end="", flush=True)
 def go(f, *args, **options):
     thread = threading.Thread(target=f, args=args, **options)
     thread.start()
@@ -99,7 +99,7 @@ start = Clock().now(), time.perf_counter_ns()
 time.sleep(2.5)
 say((Clock().now() - start[0], time.perf_counter_ns() - start[1], time.time_ns()))
 say(f"{datetime.now()} {datetime.now(timezone.utc):%S} {date.today()} {time.strftime('%X')}")`,
-			`\(2.5, 2500000000, 1700000002500000000\)@2.5 2023-11-14 22:13:22.500000 22 2023-11-14 22:13:22@2.5` + exits},
+			`\(2.50000\d+, 250000\d{4}, 170000000250000\d{4}\)@2.5 2023-11-14 22:13:22.50000\d 22 2023-11-14 22:13:22@2.5` + exits},
 		{"long work", "lock = threading.Lock()\nfor _ in range(100_000):\n with lock: pass\nsay('done')", "done@0.0" + exits},
 	})
 }
