@@ -16,6 +16,7 @@ type Adjustment struct {
 	Seq uint64    // copied from the Reply that the master used
 	T3  sim.Local // copied from that Reply
 	By  time.Duration
+	At  sim.Local // the master's monotonic time when the node read T3, as the master estimates it
 }
 
 // Size returns the same size as that of a [Reply].
@@ -146,11 +147,11 @@ func (s *Synced) endRound(env *sim.Env) {
 	env.Note(round)
 	for _, r := range readings {
 		if r.Node != master {
-			reply := s.polled.nodes[r.Node].reply
-			env.Send(r.Node, Adjustment{Seq: reply.Seq, T3: reply.T3, By: round.Average - r.Offset})
+			p := s.polled.nodes[r.Node]
+			env.Send(r.Node, Adjustment{Seq: p.reply.Seq, T3: p.reply.T3, By: round.Average - r.Offset, At: p.reply.T3 - sim.Local(p.lead)})
 		}
 	}
-	s.follow(env, measureOf(env, round.Average, 0))
+	s.correct(env, measureOf(env, round.Average, 0))
 }
 
 // averaged marks the outliers and computes the fault-tolerant average: the mean of the largest set of clocks that differ
@@ -207,9 +208,12 @@ func (s *Synced) onAdjustment(env *sim.Env, m Adjustment) {
 		return
 	}
 	s.open = false
+	if s.opt.CorrectRate { // the average is no guide to the rate, since the corrections themselves move it
+		s.trend.add(measure{lead: m.At.Sub(s.readAt), at: s.readAt})
+	}
 	if s.opt.isDisciplined() { // the wall clock has moved on since the master read it
-		s.follow(env, measure{lead: s.reported.Sub(s.readAt) + m.By, at: s.readAt})
+		s.correct(env, measure{lead: s.reported.Sub(s.readAt) + m.By, at: s.readAt})
 	} else {
-		s.follow(env, measureOf(env, m.By, 0))
+		s.correct(env, measureOf(env, m.By, 0))
 	}
 }

@@ -19,14 +19,6 @@ func measureOf(env *sim.Env, behind, delay time.Duration) measure {
 	return measure{lead: env.Wall().Sub(now) + behind, delay: delay, at: now}
 }
 
-// follow corrects the wall clock by a reading that needs no filter.
-func (s *Synced) follow(env *sim.Env, m measure) {
-	if s.opt.CorrectRate {
-		s.trend.add(m)
-	}
-	s.correct(env, m)
-}
-
 // correct moves the wall clock to where a reading puts it, at once or gradually. That replaces the rest of any earlier slew.
 func (s *Synced) correct(env *sim.Env, m measure) {
 	c := Correction{Delay: m.delay, Sample: m.sample}

@@ -153,3 +153,27 @@ func TestFilterAgesSamplesAsTheClockDrifts(t *testing.T) {
 	require.InEpsilon(t, ofBest, skewAt(NTP, 0), 0.15)
 	require.InEpsilon(t, skewAt(Cristian, 50*PPM), skewAt(NTP, 50*PPM), 0.01)
 }
+
+func TestFilterForgetsSamplesFromBeforeAJump(t *testing.T) {
+	for _, correctsRate := range []bool{false, true} {
+		for seed := range uint64(10) {
+			cfg := sim.Config{Seed: seed, New: synced(Sync{Method: NTP, CorrectRate: correctsRate}, 0), Network: uniform(ms, 20*ms)}
+			cfg.Faults = []sim.Fault{sim.Schedule{{Time: sim.Time(1000 * time.Second), Action: sim.StepWall{By: 10 * time.Second}}}}
+			for i, skew := range sampleSkew(t, cfg, 10*time.Second, 200)[103:] { // the next poll is at 1,024 s
+				require.Less(t, skew.Abs(), 50*ms, "corrected rate %v, seed %d, sample %d", correctsRate, seed, i)
+			}
+		}
+	}
+}
+
+// Two clocks slew forward and one back, which moves their average. That must not be taken for a drift.
+func TestBerkeleyTakesNoSlewForARate(t *testing.T) {
+	sync := Sync{Method: Berkeley, Slew: 500 * PPM, StepAbove: time.Hour, CorrectRate: true}
+	w, err := sim.New(sim.Config{Nodes: 3, New: synced(sync, 0), Network: ways(ms, ms), Clock: clockOf(Perfect{}, Offset(time.Minute))})
+	require.NoError(t, err)
+	const end = sim.Time(48 * time.Hour)
+	require.NoError(t, w.RunUntil(end))
+	for id := range sim.NodeID(3) {
+		require.InDelta(t, 30, w.View().Wall(id).Sub(sim.Local(end)).Seconds(), 0.1, "the clocks meet halfway")
+	}
+}

@@ -75,7 +75,8 @@ type Sync struct {
 	Slew      PPB
 	StepAbove time.Duration // 0 means 128 ms (STEPT in RFC 5905, appendix A.5.5.6)
 
-	// CorrectRate makes a node estimate its drift from its last 32 readings, and make up for it on its wall clock.
+	// CorrectRate makes a node estimate its drift from its last 32 readings, and make up for it on its wall clock. With
+	// Berkeley, the node takes on the rate of the master's monotonic clock.
 	CorrectRate bool
 }
 

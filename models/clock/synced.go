@@ -248,7 +248,11 @@ func (s *Synced) takeReading(env *sim.Env, server sim.Local) {
 		s.retry(env)
 		return
 	}
-	s.follow(env, measureOf(env, server.Sub(env.Wall())+rtt/2, rtt))
+	m := measureOf(env, server.Sub(env.Wall())+rtt/2, rtt)
+	if s.opt.CorrectRate {
+		s.trend.add(m)
+	}
+	s.correct(env, m)
 }
 
 // takeSample corrects the clock by NTP's algorithm. A negative delay means that a clock was stepped during the
@@ -260,8 +264,10 @@ func (s *Synced) takeSample(env *sim.Env, x Sample) {
 	}
 	m := measureOf(env, x.Offset(), x.Delay())
 	m.sample = x
+	if hasJumped := s.trend.add(m); hasJumped {
+		s.filter = filter{}
+	}
 	s.filter.add(m)
-	s.trend.add(m)
 	// With a corrected rate, an old sample gives a new correction, since the estimate of the rate has changed.
 	if best, isNew := s.filter.pick(m.at, s.trend.aging(s.opt.CorrectRate)); isNew || s.opt.CorrectRate {
 		s.correct(env, best)

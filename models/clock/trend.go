@@ -23,17 +23,20 @@ type trend struct {
 	uncertainty float64 // its standard error, once there are three readings
 }
 
-func (t *trend) add(m measure) {
+// add reports whether a clock has jumped since the last reading, which makes all earlier ones useless.
+func (t *trend) add(m measure) (hasJumped bool) {
 	if t.n >= 2 {
 		last := t.ring[(t.n-1)%trendReadings]
 		surprise := m.lead - last.leadAt(m.at, t.rate)
-		if surprise.Abs() > jump+m.delay+last.delay { // the reference was stepped, which says nothing about the rate
-			t.n = 0
-		}
+		hasJumped = surprise.Abs() > jump+m.delay+last.delay
+	}
+	if hasJumped {
+		t.n = 0
 	}
 	t.ring[t.n%trendReadings] = m
 	t.n++
 	t.fit(m)
+	return hasJumped
 }
 
 // fit measures from the newest reading, since a float64 cannot hold large times exactly.
