@@ -3,6 +3,7 @@ package gotest
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"lightcone/internal/search"
 	"lightcone/internal/search/known"
@@ -48,18 +49,29 @@ func (s *session) settleKnown(r *record) {
 	}
 }
 
-// knownText lists the known failures with their counts. It leaves out the entries of tests that -run or -skip has excluded.
+// knownText lists the known failures with their counts. It leaves out the entries that the session has not looked for.
 func (s *session) knownText() string {
-	if s.known == nil || s.Run == "" && s.Skip == "" {
-		return s.matched.Report(s.known)
+	if s.known == nil {
+		return ""
 	}
 	tried := &known.List{File: s.known.File}
 	for _, e := range s.known.Entries {
-		if e.Test == "" || slices.ContainsFunc(s.packages, func(p *pkg) bool { return p.records[e.Test] != nil }) {
+		if s.matched.Runs(e) > 0 || s.looksFor(e) {
 			tried.Entries = append(tried.Entries, e)
 		}
 	}
 	return s.matched.Report(tried)
+}
+
+// looksFor reports whether the session's runs could show an entry's failure. A data race needs the detector, and the seeds of
+// checkRaces are too few for any other failure.
+func (s *session) looksFor(e *known.Entry) bool {
+	isRace := strings.HasPrefix(e.Failure, raceSymptom)
+	if isRace && !s.Race || !isRace && s.only != nil {
+		return false
+	}
+	hasAllTests := s.Run == "" && s.Skip == "" && s.only == nil
+	return hasAllTests || e.Test == "" || slices.ContainsFunc(s.packages, func(p *pkg) bool { return p.records[e.Test] != nil })
 }
 
 // writeKnown obeys --write-known, and returns the line that says so.
