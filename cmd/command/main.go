@@ -23,6 +23,7 @@ import (
 	"lightcone/cmd/internal/commands/importing"
 	"lightcone/cmd/internal/commands/lab"
 	"lightcone/cmd/internal/commands/list"
+	"lightcone/cmd/internal/commands/mutate"
 	"lightcone/cmd/internal/commands/page"
 	"lightcone/cmd/internal/commands/plot"
 	"lightcone/cmd/internal/commands/scaffold"
@@ -125,6 +126,7 @@ func (c *command) root() *cobra.Command {
 		c.run(),
 		c.hunt(),
 		tolerates.Command(c.Env),
+		mutate.Command(c.Env),
 		c.replay(),
 		scaffold.Command(c.Env),
 		explore.Command(c.Env),

@@ -43,7 +43,7 @@ var layers = []string{
 	"internal/search/... internal/host internal/host/launch internal/host/patch internal/host/build internal/host/retest",
 	"sim/simtest protocols/kv/kvtest internal/testkit/consensustest internal/testkit/declaretest",
 	"internal/host/...",
-	"sim/clustertest internal/gotest/...",
+	"sim/clustertest internal/gotest/... internal/mutate",
 
 	// Scenarios: what they are read with, what they report, and the systems that they can run.
 	"internal/draw/... internal/sweep/batch internal/sweep/runs internal/sweep/effect internal/sweep/parquet",

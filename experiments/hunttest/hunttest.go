@@ -32,7 +32,7 @@ func Run(t testing.TB, file string, protocols ...declare.Protocol) {
 	superviseRuns(supervisor, s.Catalog(), s)
 	c := &call{t: t, request: harness.HunttestRun.Read(t), scenario: s, strict: true}
 	cases := []harness.Cases{c.keptRepros(), harness.KeptCases(t, c.checkKeptFaults)}
-	run(t, c.request, harness.Front{Replay: c.replayRepro, Kept: cases, Search: c.searchSeeds})
+	run(t, c.request, c.underMutate(harness.Front{Replay: c.replayRepro, Kept: cases, Search: c.searchSeeds}, false))
 }
 
 // searchSeeds runs the scenario as it is written, and returns the report of a failure.
@@ -64,8 +64,7 @@ func (c *call) requireReached(found *hunt.Hunted, seeds search.Seeds, isExempt f
 	}
 	var missed []string
 	for _, p := range plan.Config.Properties {
-		isRuledOut := declare.IsOutside(p.Name) || slices.Contains(plan.Instance.Unreachable, p.Name)
-		if p.Mode == sim.Sometimes && !isRuledOut && !isExempt(p) && slices.Contains(found.Unseen(), p.Name) {
+		if isGoal(plan, p) && !isExempt(p) && slices.Contains(found.Unseen(), p.Name) {
 			missed = append(missed, p.Name)
 		}
 	}

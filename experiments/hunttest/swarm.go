@@ -42,5 +42,6 @@ func Swarm(t testing.TB, file string, runs int, protocols ...declare.Protocol) {
 		c.logPass(found)
 		return nil
 	}
-	run(t, c.request, harness.Front{Replay: c.replayRepro, Kept: []harness.Cases{c.keptRepros()}, Search: search})
+	front := harness.Front{Replay: c.replayRepro, Kept: []harness.Cases{c.keptRepros()}, Search: search}
+	run(t, c.request, c.underMutate(front, true))
 }

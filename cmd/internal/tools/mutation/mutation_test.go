@@ -45,7 +45,7 @@ func TestSurvivorsAreTheHoleAndTheHarmlessMutant(t *testing.T) {
 		require.NoError(t, os.WriteFile(name, []byte(text), 0o666))
 	}
 	module := target{dir: ".", safety: regexp.MustCompile("clamp")}
-	all, err := module.draw(1, 100)
+	_, all, err := module.draw(1, 100)
 	require.NoError(t, err)
 	require.Len(t, all, 6, "two of the condition, two of its operands, one of the comparison and one of the assignment")
 

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 
+	"lightcone/internal/mutate"
 	"lightcone/sim"
 )
 
@@ -30,21 +31,24 @@ const safetyPercent = 80
 // notAlgorithm matches the files that plant bugs, or that configure, describe, measure or check the algorithm.
 var notAlgorithm = regexp.MustCompile(`^(bugs|declare|format|inspect|measure|check|doc|config)|_(config|format)\.go$`)
 
-// draw returns n different mutants, or fewer if the package has no more, in the order of their places.
-func (t target) draw(seed uint64, n int) ([]mutant, error) {
+// draw returns n different mutants, or fewer if the package has no more, in the order of their places. It also returns the
+// files that it has drawn from.
+func (t target) draw(seed uint64, n int) (sources []*mutate.Source, drawn []*mutate.Mutant, _ error) {
 	pkg, err := build.ImportDir(t.dir, 0)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	var ofSafety, others []mutant
+	var ofSafety, others []*mutate.Mutant
 	for _, name := range pkg.GoFiles {
 		if notAlgorithm.MatchString(name) {
 			continue
 		}
-		all, err := mutantsOf(filepath.Join(t.dir, name))
+		source, err := mutate.Parse(filepath.Join(t.dir, name))
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
+		sources = append(sources, source)
+		all := source.Mutants()
 		if t.safety.MatchString(name) {
 			ofSafety = append(ofSafety, all...)
 		} else {
@@ -52,14 +56,16 @@ func (t target) draw(seed uint64, n int) ([]mutant, error) {
 		}
 	}
 	r := sim.NewRand(seed, sim.ForStudy)
-	drawn := sample(&r, ofSafety, n*safetyPercent/100)
+	drawn = sample(&r, ofSafety, n*safetyPercent/100)
 	drawn = append(drawn, sample(&r, others, n-len(drawn))...)
-	slices.SortStableFunc(drawn, func(a, b mutant) int { return cmp.Or(cmp.Compare(a.file, b.file), cmp.Compare(a.start, b.start)) })
-	return drawn, nil
+	slices.SortStableFunc(drawn, func(a, b *mutate.Mutant) int {
+		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Offset, b.Offset))
+	})
+	return sources, drawn, nil
 }
 
 // sample returns n of the mutants, or all if there are fewer.
-func sample(r *sim.Rand, all []mutant, n int) (drawn []mutant) {
+func sample(r *sim.Rand, all []*mutate.Mutant, n int) (drawn []*mutate.Mutant) {
 	for _, i := range r.Perm(len(all))[:min(n, len(all))] {
 		drawn = append(drawn, all[i])
 	}
