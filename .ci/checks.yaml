@@ -134,7 +134,7 @@ checks:
         flags: -p 1 -tags browser
         env: &withAxe LIGHTCONE_AXE="$ROOT/bin/axe/node_modules/axe-core/axe.min.js"
   - name: tutorial
-    about: the pages that build Go modules, and lightcone new
+    about: the pages that build Go modules, lightcone new and lightcone mutate
     changes:
       - the files that new --library writes (copy them to experiments/harnesses/etcd-library first)
       - new, page, serve or the archives
@@ -142,7 +142,7 @@ checks:
     needs: [git, jupyter]
     steps:
       - {test: ./cmd/tests, tier: full, run: TestingTutorial LibraryPage EtcdReproduction GradingCommand}
-      - {test: ./cmd/command, tier: full, run: ^TestNew FailingTestIsTheAnswer OnesOwn NoBuildCache}
+      - {test: ./cmd/command, tier: full, run: ^TestNew ^TestMutate FailingTestIsTheAnswer OnesOwn NoBuildCache}
   - name: saving
     about: earlier results stay whole if a sweep, a hunt or a run is killed, or meets a full disk
     changes:

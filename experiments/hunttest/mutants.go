@@ -90,7 +90,11 @@ func (c *call) runSwarm(ctx context.Context, seeds search.Seeds) (mutant.Catcher
 	if err != nil || len(found.Failures) == 0 {
 		return mutant.Catcher{}, err
 	}
-	return mutant.Catcher{Property: found.Failures[0].First.Name}, nil
+	first := found.Failures[0].First
+	if first.Verdict != sim.Violation && first.Verdict != sim.Liveness {
+		return mutant.Catcher{Other: first.Verdict.String()}, nil
+	}
+	return mutant.Catcher{Property: first.Name}, nil
 }
 
 // goalsOf returns the Sometimes properties that some run must reach.

@@ -7,6 +7,7 @@ package mutate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/files/outdir"
 	"lightcone/internal/search/mutant"
 	"lightcone/internal/search/pool"
 	"lightcone/internal/text/progress"
@@ -234,7 +236,7 @@ func (a *auditor) try(ctx context.Context, r *Result, marks byte) error {
 		if err != nil {
 			return err
 		}
-		if isOver, err := r.read(e); isOver || err != nil {
+		if isOver, err := a.read(r, e); isOver || err != nil {
 			return err
 		}
 		if len(e.reports) < a.hunts { // a handler may have called t.Fatal, or the test may check that its hunt was whole
@@ -271,15 +273,14 @@ func (r *Result) catch(by mutant.Catcher) {
 }
 
 // read takes in the reports of a job, and reports whether a hunt has failed.
-func (r *Result) read(e *exit) (hasFailed bool, err error) {
+func (a *auditor) read(r *Result, e *exit) (hasFailed bool, err error) {
 	for _, report := range e.reports {
 		switch {
 		case report.Bug != nil:
 			r.Verdict = MetBug
 			r.Bug = report.Bug
 			r.BugTest = report.Test
-			r.Bug.Repro, err = keepRepro(r.Bug.Repro)
-			return true, err
+			return true, a.keepRepro(r)
 		case report.CaughtBy != mutant.Catcher{}:
 			r.catch(report.CaughtBy)
 			return true, nil
@@ -290,17 +291,15 @@ func (r *Result) read(e *exit) (hasFailed bool, err error) {
 	return false, nil
 }
 
-// keepRepro moves a file, if there is one, out of the scratch folder.
-func keepRepro(file string) (string, error) {
-	if file == "" {
-		return "", nil
+// keepRepro moves the repro of a bug, if there is one, out of the scratch folder.
+func (a *auditor) keepRepro(r *Result) error {
+	scratch := r.Bug.Repro
+	if scratch == "" {
+		return nil
 	}
-	dir, err := os.MkdirTemp("", "lightcone-repro-")
-	kept := filepath.Join(dir, filepath.Base(file))
-	if err != nil {
-		return "", err
-	}
-	return kept, os.Rename(file, kept)
+	dir := filepath.Join(outdir.For(a.dir), "mutate")
+	r.Bug.Repro = filepath.Join(dir, fmt.Sprintf("mutant-%d.json", r.number))
+	return errors.Join(os.MkdirAll(dir, 0o700), os.Rename(scratch, r.Bug.Repro))
 }
 
 // confirm runs the whole hunts with a mutant.
@@ -310,7 +309,7 @@ func (a *auditor) confirm(ctx context.Context, r *Result) error {
 	if err != nil {
 		return err
 	}
-	if hasFailed, err := r.read(e); hasFailed || err != nil {
+	if hasFailed, err := a.read(r, e); hasFailed || err != nil {
 		return err
 	}
 	if e.failed {

@@ -101,7 +101,8 @@ func (c *comparison) firstDifference(original, mutant *probe) *Effect {
 		neverWrites := len(wasSent) == 0 && !slices.ContainsFunc(is[i:], isRewrite)
 		switch {
 		case a.kind == sim.Persist && (goesOn || neverWrites):
-			consider(&Effect{Rank: LostWrite, Kind: "no write of " + a.key, Text: fmt.Sprintf("%v does not write %q", a.node, a.key)})
+			text := fmt.Sprintf("%v does not write %q", a.node, a.key)
+			consider(&Effect{Rank: LostWrite, Kind: "no write of " + a.key, Text: text, Strength: 1}) // it explains an early message too
 		case a.kind == sim.Send: // the network could have lost it
 			consider(&Effect{Rank: Internal, Text: fmt.Sprintf("%v does not send %v to %v", a.node, a, a.to)})
 		}

@@ -24,8 +24,8 @@ type Hunt struct {
 	IsUndecided func() bool
 	// CheckRest makes the checks that need no seed, such as the kept cases. It returns the zero value if they pass.
 	CheckRest func() Catcher
-	// Examine, if not nil, shrinks the failure of a seed, and ends the job.
-	Examine func(seed uint64)
+	// Examine, if not nil, ends the job if the failure of a seed may be the original's. It is costly for a rare failure.
+	Examine func(seed uint64, isRare bool)
 
 	// Harsher names further faults, such as "simtest.LastingFaults". It is "" if none would help.
 	Harsher string
@@ -48,6 +48,8 @@ var (
 	Undecided = Catcher{Other: "undecided hunt"}
 	KeptCase  = Catcher{Other: "kept case"}
 )
+
+var panicked = Catcher{Other: sim.Panicked.String()}
 
 // CatcherOf returns what has ended a run that has failed.
 func CatcherOf(r *sim.Result) Catcher {

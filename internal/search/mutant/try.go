@@ -80,7 +80,7 @@ func (t *trial) search() error {
 	return nil
 }
 
-// A failure within this share of a hunt is far too frequent to be one that the original's whole hunt has missed.
+// A failure within this share of a hunt is too frequent for the original's whole hunt to have missed it by chance.
 const frequentShare = 200
 
 func (t *trial) run(position int) error {
@@ -95,8 +95,8 @@ func (t *trial) run(position int) error {
 		return err
 	}
 	if run.failed() {
-		if t.hunt.Examine != nil && t.work > t.budget/frequentShare && run.CaughtBy.Property != "" {
-			t.hunt.Examine(seed)
+		if t.hunt.Examine != nil && (run.CaughtBy.Property != "" || run.CaughtBy == panicked) {
+			t.hunt.Examine(seed, t.work > t.budget/frequentShare)
 		}
 		t.End(Report{CaughtBy: run.CaughtBy})
 	}

@@ -21,7 +21,7 @@ func fromClassic(files map[string]string, module, name string) (bug string, err 
 	}
 	c := named[0]
 	renamed := strings.NewReplacer("package lock", "package "+c.Folder, "TestLock", "TestProtocol", `/lock"`, "/"+c.Folder+`"`, "lock.Protocol", c.Folder+".Protocol")
-	test := renamed.Replace(files["lock/lock_test.go"])
+	test := renamed.Replace(files["lock/lock_test.go"]) + swarmTest
 	for file := range files {
 		if path.Dir(file) == "lock" {
 			delete(files, file)
@@ -44,12 +44,18 @@ func fromClassic(files map[string]string, module, name string) (bug string, err 
 	return c.Bugs[0].Name, err
 }
 
+// swarmTest gives a copy more faults than its scenario has.
+const swarmTest = `
+// TestSwarm varies the scenario's network and faults, within the declared assumptions.
+func TestSwarm(t *testing.T) { hunttest.Swarm(t, "..", 200, Protocol()) }
+`
+
 // stormLimit keeps the tests of a copy short when a change makes messages multiply.
 const stormLimit = "limits: {events: 200000} # stops a message storm; raise it for a larger cluster\n"
 
 const classicPage = "# %[1]s\n\nThis is a copy of %[2]s for you to change. `%[3]s/doc.go` lists its assumptions and guarantees, `%[3]s/%[3]s.go` is the process, " +
 	"`%[3]s/declare.go` has its parameters and properties, and `%[4]s` sets the network and the faults.\n\n```sh" + `
-go test ./...               # 20 seeds pass, and every planted bug is caught
+go test ./...               # the hunts pass, and every planted bug is caught
 go run . run picture.yaml   # one run, with its space-time diagram
 go run . sweep counts.yaml  # message counts and delays, compared with the paper's
 go run . hunt --swarm       # after a change, search for a failing seed
