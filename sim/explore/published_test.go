@@ -54,6 +54,7 @@ func searchWithin(t *testing.T, cfg sim.Config, o explore.Options, limit time.Du
 	defer debug.SetGCPercent(debug.SetGCPercent(200))
 	began := cpuTime()
 	o.Untimed = true
+	o.Write = &explore.Window{} // none of these bugs needs a write in flight
 	o.More = func(int, int) bool { return cpuTime()-began < limit }
 	r, cpu, bytes := measured(t, cfg, o)
 	t.Logf("%v in %.1f CPU s; %d states, %.0f a second, %d bytes each; %+v",
