@@ -14,6 +14,7 @@
 
 programs:
   chromium: {debian: chromium}
+  etcd: {debian: etcd-server}
   flake8: {debian: flake8, probe: "PATH=/usr/bin command -v flake8"}
   gcc: {debian: gcc libc6-dev}
   git: {debian: git}
@@ -143,6 +144,14 @@ checks:
     steps:
       - {test: ./cmd/tests, tier: full, run: TestingTutorial LibraryPage EtcdReproduction GradingCommand}
       - {test: ./cmd/command, tier: full, run: ^TestNew ^TestMutate FailingTestIsTheAnswer OnesOwn NoBuildCache}
+  - name: live
+    about: real Raft processes survive kills and suspensions, and sim/live passes a hunt that catches three planted mistakes
+    changes:
+      - sim/live, or what raft sends or stores
+    level: release
+    steps:
+      - {test: ./experiments/examples/livekv, tier: full, run: Kills Erased Front}
+      - {test: ./sim/live, tier: full, run: PlantedMistakes}
   - name: saving
     about: earlier results stay whole if a sweep, a hunt or a run is killed, or meets a full disk
     changes:
@@ -164,7 +173,7 @@ checks:
     needs: [gcc]
     steps:
       - test: ./internal/search ./internal/search/{driver,harness,known,pool,triage}/... ./internal/text/progress
-          ./sim/simtest ./sim/explore ./internal/sweep/batch ./experiments/hunttest
+          ./sim/simtest ./sim/explore ./sim/live ./internal/sweep/batch ./experiments/hunttest
         flags: -race -short
         env: CGO_ENABLED=1
       - {test: ./sim/simtest/testdata/libraries, run: Probe, flags: -race, env: CGO_ENABLED=1}
@@ -943,6 +952,10 @@ checks:
   - name: bench-growth
     about: how the time of a command grows with the size of its input
     steps: [{sh: go test -run '^$' -bench Growth ./cmd/command, prints: ^Benchmark}]
+  - name: bench-live
+    about: the throughput and latency of Raft as real processes, compared with etcd
+    needs: [etcd]
+    steps: [{sh: go test -run '^$' -bench Etcd -benchtime 10x ./experiments/examples/livekv, prints: ^Benchmark}]
   - name: bench-hunt
     about: the virtual time that one core simulates per second in a hunt
     steps: [{sh: go test -run '^$' -bench Hunt ./experiments/tests, prints: ^Benchmark}]

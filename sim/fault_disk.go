@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 )
@@ -307,16 +308,41 @@ func (w *World) stallSend(i uint32, id NodeID) {
 	store.stalled = append(store.stalled, stalled{slot: i})
 }
 
-// setDiskFull marks a node's disk as full or not full. When space returns, it goes through the blocked writes and
-// messages in order: each write begins, and each message is scheduled to leave once the writes before it are durable.
+// setDiskFull marks a node's disk as full or not full.
 func (w *World) setDiskFull(id NodeID, full bool) {
 	store := &w.extras[id].store
 	store.full = full
-	if full {
-		return
+	if !full {
+		waiting := store.stalled
+		store.stalled = nil
+		w.releaseStalled(id, waiting)
 	}
-	waiting := store.stalled
-	store.stalled = nil
+}
+
+// ReleaseWrites lets the n oldest writes through that a [FullDisk] holds back at a node, with the messages that wait only for
+// them. The disk stays full for all later writes. A program that stores the writes itself, such as package live, thus decides
+// when each is durable. Call it between steps.
+func (w *World) ReleaseWrites(id NodeID, n int) error {
+	if !w.hasNode(id) || !w.View().DiskFull(id) {
+		return fmt.Errorf("sim: ReleaseWrites of %v, want a node with a full disk", id)
+	}
+	return w.betweenEvents(id, func() {
+		store := &w.extras[id].store
+		end := 0
+		for ; end < len(store.stalled) && (n > 0 || store.stalled[end].isMessage()); end++ {
+			if !store.stalled[end].isMessage() {
+				n--
+			}
+		}
+		w.releaseStalled(id, store.stalled[:end])
+		store.stalled = slices.Delete(store.stalled, 0, end)
+	})
+}
+
+// releaseStalled goes through the oldest blocked writes and messages in order: each write begins, and each message is
+// scheduled to leave once the writes before it are durable.
+func (w *World) releaseStalled(id NodeID, waiting []stalled) {
+	store := &w.extras[id].store
 	next := 0 // an index into inFlight
 	for _, item := range waiting {
 		if item.isMessage() {

@@ -20,7 +20,7 @@ import (
 
 // This version opens every file that a released version wrote. testdata/released has samples from each version.
 func TestReleasedFilesOpen(t *testing.T) {
-	versions, err := filepath.Glob("testdata/released/*")
+	versions, err := filepath.Glob("testdata/released/[0-9]*")
 	require.NoError(t, err)
 	require.NotEmpty(t, versions)
 	slices.SortFunc(versions, func(a, b string) int { // as text, 0.10.0 would come before 0.2.0

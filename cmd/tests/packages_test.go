@@ -19,7 +19,7 @@ var forUsers = expand(map[string]string{
 	"cmd":         "command", // and engines, which builds only for a browser
 	"experiments": ". hunttest result scenario studies",
 	"models":      "clock dist fault network reliability workload",
-	"sim":         ". brief check check/bank check/jepsen check/txn clustertest explore measure property simtest trace",
+	"sim":         ". brief check check/bank check/jepsen check/txn clustertest explore live measure property simtest trace",
 	// A copy of a classic imports the parts that it is built from.
 	"protocols": ". classics classics/broadcast classics/commit classics/crdt classics/kit classics/synod consensus declare kv/kvtest traffic",
 	// The labs are copied into students' modules.

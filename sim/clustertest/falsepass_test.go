@@ -38,6 +38,23 @@ func TestHandlerPanicFailsWhateverIsLogged(t *testing.T) {
 	})
 }
 
+// etcd's handler for Raft's messages does that while it shuts down.
+func TestHandlerMayPanicToDropItsConnection(t *testing.T) {
+	passes(t, 1, func(c *cluster) {
+		c.Node("a", func() error {
+			return http.ListenAndServe(":80", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				http.Error(w, "stopped", http.StatusInternalServerError)
+				w.(http.Flusher).Flush()
+				panic(errors.New("stopped"))
+			}))
+		})
+		c.Client("client", does(func() {
+			time.Sleep(time.Second)
+			must(http.Get("http://a/"))
+		}))
+	})
+}
+
 func TestEachLoopOverAMapHasItsOwnOrder(t *testing.T) {
 	fails(t, 5, alone(func() {
 		m := map[int]bool{1: true, 2: true, 3: true, 4: true, 5: true, 6: true, 7: true, 8: true}

@@ -254,6 +254,14 @@ var clusterEdits = []edit{
 	first("log/log.go", "Logger.Printf", "l = l.simShowing(format)"),
 	first("log/log.go", "Printf", "std := std.simShowing(format)"),
 
+	// A handler that has sent a server error, and then panics with an error of its own, only means to drop the connection.
+	replace("net/http/server.go", "conn.serve", "err != ErrAbortHandler", "$0 && !simOnlyAborts(inFlightResponse, err)"),
+	declare("net/http/server.go", `func simOnlyAborts(w *response, value any) bool {
+		_, isError := value.(error)
+		_, isBug := value.(runtime.Error)
+		return isError && !isBug && w != nil && w.status >= StatusInternalServerError && w.cw.wroteHeader
+	}`),
+
 	// A check on the host may need a lock that a delayed goroutine holds.
 	first("runtime/sema.go", "semacquire1", "if getg() == sim.host && reason.isMutexWait() { sim.beforeLockWait() }"),
 
