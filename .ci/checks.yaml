@@ -152,6 +152,7 @@ checks:
     steps:
       - {test: ./experiments/examples/livekv, tier: full, run: Kills Erased Front}
       - {test: ./sim/live, tier: full, run: PlantedMistakes}
+      - {test: ./cmd/tests, tier: full, run: LivePage}
   - name: saving
     about: earlier results stay whole if a sweep, a hunt or a run is killed, or meets a full disk
     changes:

@@ -40,6 +40,7 @@ var consoleBlocks = map[string][]consoleUse{
 	teachingTutorial:      {{test: "TestInstallationFromAnArchive"}},
 	etcdReport:            {{test: "TestEtcdReproduction"}},
 	"docs/flaky-tests.md": {{test: "TestTestingTutorial"}, {reason: "it needs a student's solution"}, {reason: "it needs Docker, and downloads an image"}},
+	livePage:              {{test: "TestLivePage"}},
 	maelstromPage:         {{test: "TestMaelstromPage"}},
 	libraryPage:           {{test: "TestLibraryPage"}, {test: "TestLibraryPage"}},
 	coursePage: {
