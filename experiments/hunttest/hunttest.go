@@ -13,6 +13,7 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/harness/supervise"
+	"lightcone/internal/search/timeline"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/simtest"
@@ -80,9 +81,7 @@ func (c *call) logEvents(ctx context.Context, seeds search.Seeds) error {
 		if err != nil {
 			return err
 		}
-		p.Config.Observers = append(p.Config.Observers, sim.ObserverFunc(func(e *sim.Event) {
-			c.t.Logf("seed %d  %6d  %12v  %s", p.Seed, e.ID, e.Time, simtest.Describe(e))
-		}))
+		p.Config.Observers = append(p.Config.Observers, &timeline.StepLog{Seed: p.Seed, Describe: simtest.Describe, Logf: c.t.Logf})
 		if _, err := execute(ctx, p, false); err != nil {
 			return err
 		}

@@ -6,6 +6,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/uptime"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/draw/runreport"
 	"lightcone/models/fault"
 )
 
@@ -87,7 +88,12 @@ func (o *Outcome) report(t *tracker, stats Books, x Execution) error {
 	}
 	p := o.Plan
 	draw := func() []result.File {
-		return run.Figures(fmt.Sprintf("%s, seed %d", p.Scenario.Name, p.Seed), p.RealFaults(), p.nodeNames(), p.Scenario.drawnSites())
+		lanes := &runreport.Lanes{Caption: fmt.Sprintf("%s, seed %d", p.Scenario.Name, p.Seed), Faults: p.RealFaults(), Names: p.nodeNames()}
+		if a := p.Scenario.Availability; a == nil || a.Window == 0 { // otherwise the roles have other times than the picture
+			lanes.Role = p.Scenario.Declaration().LeadingRole()
+			lanes.Leads = o.leads
+		}
+		return run.Figures(lanes, p.Scenario.drawnSites())
 	}
 	if p.Scenario.Availability == nil { // only the report needs plots that the scenario did not ask for
 		o.plots = append(o.plots, draw)

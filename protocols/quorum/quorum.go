@@ -4,10 +4,21 @@ import (
 	"errors"
 	"fmt"
 	"math/bits"
+	"strconv"
+	"strings"
 )
 
 // Set is a bit set of replica positions. Position 0 is the lowest bit.
 type Set uint64
+
+// String lists the members, as in {0 2}.
+func (s Set) String() string {
+	var members []string
+	for rest := uint64(s); rest != 0; rest &= rest - 1 {
+		members = append(members, strconv.Itoa(bits.TrailingZeros64(rest)))
+	}
+	return "{" + strings.Join(members, " ") + "}"
+}
 
 // Has reports whether position i is in the set.
 func (s Set) Has(i int) bool { return s>>i&1 != 0 }

@@ -78,7 +78,7 @@ func (m InstallSnapshotReply) String() string {
 }
 
 func (m TimeoutNow) String() string { return fmt.Sprintf("TimeoutNow{term %d}", m.Term) }
-func (written) String() string      { return "written" }
+func (written) String() string      { return "notice of a finished write" }
 
 // formatEntries formats log entries, each with a leading space.
 func formatEntries(list []Entry) string {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	"lightcone/sim"
@@ -12,8 +13,11 @@ import (
 var timerType = reflect.TypeFor[sim.Timer]()
 
 // Show formats a value for people to read. It uses the String or Error method if there is one. Otherwise it uses
-// Go-like syntax, without package names and with pointers dereferenced. The result is the same in every run.
+// Go-like syntax, without package names, with pointers dereferenced, and with quotes around the strings inside it. The result is the same in every run.
 func Show(v any) string {
+	if text, ok := v.(string); ok {
+		return text
+	}
 	var p printer
 	return p.show(reflect.ValueOf(v))
 }
@@ -44,7 +48,7 @@ func (p *printer) show(v reflect.Value) string {
 	case reflect.Map:
 		return p.entries(v)
 	case reflect.String:
-		return v.String()
+		return strconv.Quote(v.String())
 	}
 	return scalar(v)
 }

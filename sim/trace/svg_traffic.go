@@ -34,12 +34,12 @@ func stampsOf(t *Trace) (notes []int) {
 	return notes
 }
 
-// withStamps returns a copy of a trace in which some notes are the events of a given execution. They have names if there are enough.
+// withStamps returns a copy of a trace in which some notes are the events of a given execution. The first ones have names.
 func withStamps(t *Trace, notes []int) *Trace {
 	events := slices.Clone(t.Events)
 	for n, i := range notes {
 		text := bareStamp(&events[i])
-		if len(notes) <= len(eventNames) {
+		if n < len(eventNames) {
 			text = given.Stamped{Label: eventNames[n : n+1], Stamp: text}.String()
 		}
 		events[i].Value = Value{Type: given.StampedType, Text: text}
@@ -63,10 +63,11 @@ func withStamps(t *Trace, notes []int) *Trace {
 }
 
 // forStage lets the web page draw every stamp of a short run of random traffic. It returns any other trace unchanged.
+// The events are named in the order of time, so that a fault renames none that comes before it.
 func forStage(t *Trace) *Trace {
 	const maxStamps = 200
 	if notes := stampsOf(t); notes != nil && len(notes) <= maxStamps {
-		return withStamps(t, notes)
+		return withStamps(t, slices.Sorted(slices.Values(notes)))
 	}
 	return t
 }

@@ -45,6 +45,15 @@ func (l *Log) LastChange() Change { return l.change }
 // names a leader that has crashed, so that an observer of the crash can tell whom it hit.
 func (l *Log) Leader() sim.NodeID { return l.leader }
 
+// Leading returns for each of some nodes the periods in which it has claimed the leading role.
+func (l *Log) Leading(nodes int) [][]measure.Span {
+	periods := make([][]measure.Span, nodes)
+	for _, r := range l.reigns {
+		periods[r.node] = append(periods[r.node], r.Span)
+	}
+	return periods
+}
+
 // LastElected returns the node that had taken the leading role last by a time, or sim.Nobody. A former leader that is cut off may
 // still claim the role then.
 func (l *Log) LastElected(by sim.Time) sim.NodeID {

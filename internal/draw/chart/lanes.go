@@ -37,6 +37,7 @@ type Bands struct {
 type Band struct {
 	From, To float64
 	Label    string // drawn above the band; may be empty
+	IsOpen   bool   // it has not ended at To
 }
 
 // Notes are short texts above the data, each with a thin line down to its position.

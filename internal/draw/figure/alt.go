@@ -215,7 +215,11 @@ func (l lanes) words(p *Panel) string {
 func (l bands) words(p *Panel) string {
 	var list []string
 	for _, b := range l.Spans {
-		list = append(list, fmt.Sprintf("%s from %s to %s", strings.Trim(l.Name+" "+b.Label, " "), valueOn(p.X, b.From), valueOn(p.X, b.To)))
+		end := "to " + valueOn(p.X, b.To)
+		if b.IsOpen {
+			end = "on"
+		}
+		list = append(list, fmt.Sprintf("%s from %s %s", strings.Trim(l.Name+" "+b.Label, " "), valueOn(p.X, b.From), end))
 	}
 	return strings.Join(list, ", ")
 }

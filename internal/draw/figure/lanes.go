@@ -157,22 +157,28 @@ func (l bands) keys(*Panel) []key {
 		return nil
 	}
 	return []key{{text: l.Name, thumb: func(c *draw.Canvas, r vg.Rectangle, _ style) {
-		drawBand(c, inset(r))
+		drawBand(c, inset(r), true, true)
 	}}}
 }
 
-func drawBand(c *draw.Canvas, r vg.Rectangle) {
+// drawBand draws an edge only where the band really begins or ends.
+func drawBand(c *draw.Canvas, r vg.Rectangle, begins, ends bool) {
 	c.SetColor(banded)
 	c.Fill(r.Path())
 	line := draw.LineStyle{Color: orange, Width: vg.Points(0.7), Dashes: dash(2, 2)}
-	c.StrokeLine2(line, r.Min.X, r.Min.Y, r.Min.X, r.Max.Y)
-	c.StrokeLine2(line, r.Max.X, r.Min.Y, r.Max.X, r.Max.Y)
+	if begins {
+		c.StrokeLine2(line, r.Min.X, r.Min.Y, r.Min.X, r.Max.Y)
+	}
+	if ends {
+		c.StrokeLine2(line, r.Max.X, r.Min.Y, r.Max.X, r.Max.Y)
+	}
 }
 
 func (l bands) draw(p *pane) {
 	for _, b := range l.Spans {
 		if b.To > p.x.min && b.From < p.x.max {
-			drawBand(&p.Canvas, p.box(vg.Point{X: p.x.at(b.From), Y: p.Min.Y}, vg.Point{X: p.x.at(b.To), Y: p.Max.Y}))
+			box := p.box(vg.Point{X: p.x.at(b.From), Y: p.Min.Y}, vg.Point{X: p.x.at(b.To), Y: p.Max.Y})
+			drawBand(&p.Canvas, box, p.x.within(b.From), p.x.within(b.To) && !b.IsOpen)
 		}
 	}
 	l.notes().draw(p)

@@ -37,11 +37,31 @@ func (l *look) add(series, form string) {
 func (l *look) style(series, form string) style {
 	switch {
 	case series != "":
-		return seriesStyle(slices.Index(l.series, series))
+		return seriesStyle(l.numberOf(series))
 	case form != "":
 		return neutral(slices.Index(l.forms, form))
 	}
 	return seriesStyle(0)
+}
+
+// stores lists the protocols that are often compared. Each has the style of its index in every plot.
+var stores = []string{"primary-backup", "quorum", "raft", "abd", "etcdraft", "kv"}
+
+// numberOf returns the style of a series. A series that is no store takes the first style that is free.
+func (l *look) numberOf(series string) int {
+	if i := slices.Index(stores, series); i >= 0 {
+		return i
+	}
+	number := -1
+	for _, other := range l.series[:slices.Index(l.series, series)+1] {
+		if slices.Contains(stores, other) {
+			continue
+		}
+		for number++; number < len(stores) && slices.Contains(l.series, stores[number]); {
+			number++
+		}
+	}
+	return number
 }
 
 // at returns the position of a point on the canvas.

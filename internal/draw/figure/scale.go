@@ -2,6 +2,7 @@ package figure
 
 import (
 	"math"
+	"strings"
 
 	"gonum.org/v1/plot/vg"
 )
@@ -98,7 +99,12 @@ func fittedScale(a Axis, s span, w wish) scale {
 	}
 	if high-low <= 1e-9*max(math.Abs(low), math.Abs(high)) { // all values are equal up to rounding
 		half := max(math.Abs(low)/10, 0.5)
-		if low > 0 { // a small duration or share must not get a negative axis
+		switch {
+		case low == 0: // a count or a share is never negative, and the margin only keeps the points off the axis
+			return scale{min: -0.05, max: 1}
+		case isPercentage(a) && high <= 100 && high+half > 100:
+			return scale{min: low - half, max: 100 + 0.05*half}
+		case low > 0: // a small duration or share must not get a negative axis
 			half = min(half, low)
 		}
 		return scale{min: low - half, max: high + half}
@@ -113,6 +119,8 @@ func fittedScale(a Axis, s span, w wish) scale {
 	}
 	return out
 }
+
+func isPercentage(a Axis) bool { return strings.Contains(a.Label, "(%") }
 
 func logScale(s span, flush bool) scale {
 	low, high := math.Log10(s.min), math.Log10(s.max)

@@ -6,12 +6,14 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"lightcone/experiments/result"
 	"lightcone/internal/analysis/outage"
 	"lightcone/internal/draw/chart"
 	"lightcone/internal/draw/zoom"
 	"lightcone/internal/input/document"
+	"lightcone/internal/text/faultwords"
 	"lightcone/internal/text/readable"
 	"lightcone/models/fault"
 	"lightcone/sim"
@@ -25,6 +27,8 @@ type Lanes struct {
 	Report         *measure.Report
 	Faults         fault.Plan
 	Names          []string
+	Role           string           // the name of the leading role; "" if there is none
+	Leads          [][]measure.Span // like Report.Nodes: when each has had that role; nil if that is not known
 }
 
 // shownOutages is the number of outages that fit in a plot with their labels.
@@ -76,11 +80,15 @@ func (l *Lanes) Files(name string) ([]result.File, error) {
 	case s != l.Report.Span:
 		caption += "; no other outage in " + Brief(l.Report.To.Sub(0))
 	}
+	bands := l.bands(s, in)
+	if i := slices.IndexFunc(bands.Spans, func(b chart.Band) bool { return b.To > in(s.To) }); i >= 0 {
+		caption += fmt.Sprintf("; the %s goes on until %s", bands.Name, Brief(time.Duration(bands.Spans[i].To/unit.Scale*float64(time.Second))))
+	}
 	x := chart.Axis{Label: unit.Label("time"), Min: in(s.From), Max: in(s.To)}
 	if x.Max <= x.Min {
 		x.Max = x.Min + 1
 	}
-	all := chart.Lanes{Spans: l.service(s, in)}
+	all := chart.Lanes{Spans: l.service(s, in), Role: l.Role}
 	names := []string{"service"}
 	for _, i := range l.shown(s) {
 		all.Spans = append(all.Spans, l.node(i, len(names), s, in)...)
@@ -89,7 +97,7 @@ func (l *Lanes) Files(name string) ([]result.File, error) {
 	if len(l.Names) > shownNodes {
 		caption += fmt.Sprintf("; the %d of %d nodes that were down or paused longest", shownNodes, len(l.Names))
 	}
-	layers := []chart.Layer{l.bands(s, in), all}
+	layers := []chart.Layer{bands, all}
 	if notes := l.causes(s, in); len(notes.Marks) > 0 {
 		layers = append(layers, notes)
 	}
@@ -99,7 +107,9 @@ func (l *Lanes) Files(name string) ([]result.File, error) {
 // bands shades the faults that the lanes of the nodes do not show.
 func (l *Lanes) bands(s measure.Span, in func(sim.Time) float64) chart.Bands {
 	bands := chart.Bands{Name: "partition", Spans: divisions(l.Faults, s.From, s.To, in)}
-	slowdowns := outage.Slowdowns(l.Faults, s)
+	slowdowns := slices.DeleteFunc(outage.Slowdowns(l.Faults, l.Report.Span), func(slow outage.Slowdown) bool {
+		return slow.To <= s.From || slow.From >= s.To
+	})
 	if len(slowdowns) == 0 {
 		return bands
 	}
@@ -132,15 +142,18 @@ func (l *Lanes) service(s measure.Span, in func(sim.Time) float64) (spans []char
 	return spans
 }
 
-// node returns the spans in which a node was up, down or paused.
+// node returns the spans in which a node was up, leading, down or paused.
 func (l *Lanes) node(i, lane int, s measure.Span, in func(sim.Time) float64) []chart.Span {
 	spans := []chart.Span{{Lane: lane, From: in(s.From), To: in(s.To), State: chart.Up}}
 	add := func(list []measure.Span, state chart.State) {
 		for _, d := range list {
 			if d.From < s.To && d.To >= s.From {
-				spans = append(spans, chart.Span{Lane: lane, From: in(d.From), To: in(min(d.To, s.To)), State: state})
+				spans = append(spans, chart.Span{Lane: lane, From: in(max(d.From, s.From)), To: in(min(d.To, s.To)), State: state})
 			}
 		}
+	}
+	if i < len(l.Leads) {
+		add(l.Leads[i], chart.Leading)
 	}
 	add(l.Report.Nodes[i].Down, chart.Down)
 	add(l.Report.Nodes[i].Paused, chart.Paused)
@@ -150,6 +163,25 @@ func (l *Lanes) node(i, lane int, s measure.Span, in func(sim.Time) float64) []c
 // faultName matches the name by which a plan heals a fault.
 var faultName = regexp.MustCompile(` as [^ ;]+`)
 
+// cutName matches a partition or its end, with the name that the plan has given it.
+var cutName = regexp.MustCompile(`\b(cut|heal) ([^ ;]+)`)
+
+// inWords replaces the plan's own names in a list of the faults up to some time.
+func (l *Lanes) inWords(faults string, until sim.Time) string {
+	return cutName.ReplaceAllStringFunc(faultName.ReplaceAllString(faults, ""), func(text string) string {
+		verb, name, _ := strings.Cut(text, " ")
+		if verb == "heal" {
+			return "a repair"
+		}
+		for _, e := range slices.Backward(l.Faults) {
+			if cut, ok := e.Action.(sim.Cut); ok && cut.Name == name && e.Time <= until {
+				return "partition of " + faultwords.Teller{}.Nodes(cut.From) + " from " + faultwords.Teller{}.Nodes(cut.To)
+			}
+		}
+		return "partition"
+	})
+}
+
 // causes labels each outage with its faults.
 func (l *Lanes) causes(s measure.Span, in func(sim.Time) float64) (notes chart.Notes) {
 	for i := range l.Report.Outages {
@@ -157,10 +189,10 @@ func (l *Lanes) causes(s measure.Span, in func(sim.Time) float64) (notes chart.N
 		if o.From >= s.To {
 			break
 		}
-		label := document.Shorten(faultName.ReplaceAllString(BlameText(o), ""), 48)
+		label := document.Shorten(l.inWords(BlameText(o), o.From), 60)
 		switch {
 		case label == "" && o.After != "":
-			label = "after " + o.After
+			label = "after " + l.inWords(o.After, o.From)
 		case label == "":
 			label = "no fault"
 		}

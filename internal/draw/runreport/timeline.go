@@ -136,30 +136,30 @@ func (l *Timeline) outages(id sim.NodeID) []measure.Reign {
 // Bands returns the periods in which the network is partitioned, in seconds.
 func (l *Timeline) Bands() []chart.Band { return divisions(l.Faults, 0, l.End, Seconds) }
 
-// divisions returns the periods within the given time range in which a plan partitions the network. The parameter in
-// converts the times.
+// divisions returns the periods in which a plan partitions the network, if they overlap a time range. One that never ends is
+// open at the end of that range. The parameter in converts the times.
 func divisions(faults fault.Plan, from, to sim.Time, in func(sim.Time) float64) []chart.Band {
 	type open struct {
 		chart.Band
 		name string
-		over bool
 	}
 	var all []open
 	for _, e := range faults {
 		switch a := e.Action.(type) {
 		case sim.Cut:
-			all = append(all, open{Band: chart.Band{From: in(max(e.Time, from)), To: in(to)}, name: a.Name})
+			all = append(all, open{chart.Band{From: in(e.Time), To: in(to), IsOpen: true}, a.Name})
 		case sim.Heal:
 			for i := range all {
-				if !all[i].over && (a.Name == "" || a.Name == all[i].name) {
-					all[i].To, all[i].over = in(min(e.Time, to)), true
+				if all[i].IsOpen && (a.Name == "" || a.Name == all[i].name) {
+					all[i].To = in(e.Time)
+					all[i].IsOpen = false
 				}
 			}
 		}
 	}
 	var bands []chart.Band
 	for _, b := range all {
-		if b.From < b.To && !slices.Contains(bands, b.Band) {
+		if max(b.From, in(from)) < min(b.To, in(to)) && !slices.Contains(bands, b.Band) {
 			bands = append(bands, b.Band)
 		}
 	}

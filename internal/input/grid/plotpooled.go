@@ -157,6 +157,6 @@ func (r *plotting) pooledCaption() string {
 
 // wideRange reports whether the values are all positive, and far enough apart for a logarithmic axis.
 func wideRange(values []float64) bool {
-	const factor = 50
+	const factor = 30
 	return len(values) > 0 && slices.Min(values) > 0 && slices.Max(values) >= factor*slices.Min(values)
 }

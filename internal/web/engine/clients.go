@@ -13,7 +13,7 @@ import (
 )
 
 // experience summarizes the client history, or returns "" if it is empty.
-func experience(o *scenario.Outcome, stale int) string {
+func (f findings) experience(o *scenario.Outcome) string {
 	if len(o.History) == 0 {
 		return ""
 	}
@@ -24,7 +24,7 @@ func experience(o *scenario.Outcome, stale int) string {
 			succeeded++
 		case op.Outcome == check.Failed:
 			failed++
-		case op.Invoke < o.Result.Now-sim.Time(o.Plan.Scenario.Clients.Timeout):
+		case f.watch.HasEnded(i):
 			unanswered++
 		default:
 			pending++
@@ -34,7 +34,13 @@ func experience(o *scenario.Outcome, stale int) string {
 	for _, p := range []struct {
 		n    int
 		text string
-	}{{failed, "%d failed"}, {unanswered, "%d got no response"}, {pending, "%d had not finished when the run ended"}, {stale, "%d returned stale data"}} {
+	}{
+		{failed, "%d failed"},
+		{unanswered, "%d timed out"},
+		{pending, "%d had not finished when the run ended"},
+		{len(f.stale), "%d returned stale data"},
+		{len(f.forged), "%d returned a value that nobody wrote"},
+	} {
 		if p.n > 0 {
 			parts = append(parts, fmt.Sprintf(p.text, p.n))
 		}
@@ -53,6 +59,24 @@ func longestGap(h check.History) string {
 		length = "at least " + length
 	}
 	return fmt.Sprintf(" None succeeded for %s, starting at %s.", length, roughly(gap.From))
+}
+
+// forgedReads finds the reads of a value that nobody wrote, by their index. It leaves out the keys that are appended to.
+func forgedReads(h check.History) map[int]bool {
+	type written struct{ key, value string }
+	values, isAppended := map[written]bool{}, map[string]bool{}
+	for _, op := range h {
+		values[written{op.Op.Key, op.Op.Value}] = true
+		isAppended[op.Op.Key] = isAppended[op.Op.Key] || op.Op.Kind == check.Append
+	}
+	forged := map[int]bool{}
+	for i, op := range h {
+		isRead := op.Op.Kind == check.Get && op.Outcome == check.OK && !isAppended[op.Op.Key]
+		if isRead && op.Result.Value != "" && !values[written{op.Op.Key, op.Result.Value}] {
+			forged[i] = true
+		}
+	}
+	return forged
 }
 
 // staleReads finds the reads that missed a write: the write finished before the read began, and began after the write that

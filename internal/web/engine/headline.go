@@ -21,6 +21,7 @@ import (
 // findings holds what the page has found out about a finished run.
 type findings struct {
 	stale  map[int]int          // see staleReads
+	forged map[int]bool         // see forgedReads
 	causes map[int]causes.Cause // of the stale reads
 	views  *overview.Overview
 	watch  *causes.Watch
@@ -33,6 +34,9 @@ type findings struct {
 
 func findingsOf(o *scenario.Outcome, views *overview.Overview, watch *causes.Watch, isMinimized bool) findings {
 	f := findings{stale: staleReads(o.History), causes: map[int]causes.Cause{}, views: views, watch: watch}
+	if watch.MayForgeValues() { // otherwise such a value is one that the store has started with
+		f.forged = forgedReads(o.History)
+	}
 	for read, write := range f.stale {
 		f.causes[read] = watch.OfStaleRead(o, read, write, operationName)
 	}
@@ -107,7 +111,7 @@ func (f findings) headline(o *scenario.Outcome) string {
 	if elections == "" && f.views.Timing != nil {
 		elections = f.watch.OfSteadyLeader()
 	}
-	saw := cmp.Or(o.Account.Headline, experience(o, len(f.stale)))
+	saw := cmp.Or(o.Account.Headline, f.experience(o))
 	if saw == "" && elections == "" && o.Plan.Scenario.Declaration().Serves {
 		saw = "No client sends a request."
 	}
@@ -116,6 +120,8 @@ func (f findings) headline(o *scenario.Outcome) string {
 	switch {
 	case failure(o) != "" && causeOfFailure == "":
 		checks = failure(o) + brokenAssumption(o)
+	case causeOfFailure == "" && len(f.forged) > 0:
+		checks = "No check of this scenario forbids that." + brokenAssumption(o)
 	case causeOfFailure == "" && brokenAssumption(o) != "":
 		checks = f.luck(o)
 	case cause != "": // it says more than the checks would
@@ -195,6 +201,9 @@ func failure(o *scenario.Outcome) string {
 
 // passed says that no check failed and, if named is set, gives the first check as an example.
 func passed(o *scenario.Outcome, named bool) string {
+	if v := scenario.FirstFailed(o.Verdicts, sim.Undecided); v.Name != "" { // see failedCheck
+		return "The run is undecided: " + document.Shorten(v.Detail, detailRunes) + "."
+	}
 	for _, v := range o.ShownVerdicts() {
 		switch {
 		case v.Verdict != sim.Pass || v.Name == scenario.CheckRecord:

@@ -74,6 +74,7 @@ type narrator struct {
 	leads             string
 	history           check.History
 	stale             map[int]int          // see staleReads
+	forged            map[int]bool         // see forgedReads
 	causes            map[int]causes.Cause // of the stale reads
 	needless          sentence             // the first needless election, as a clause; its text is "" if there is none
 	script            []scenario.Request
@@ -263,6 +264,9 @@ func (n *narrator) ended(e *sim.Event, note kv.Returned) {
 		result = "returned " + readValue(note.Result) + afterStaleValue(n.causes[p.index].Kind)
 		i = surprising
 		why = fmt.Sprintf(": the %s had already succeeded at %s", operationName(n.history[missed].Op), roughly(n.history[missed].Return))
+	case n.forged[p.index]:
+		result = "returned a value that nobody wrote"
+		i = surprising
 	case op.Op.Kind == check.Get:
 		result = "returned " + readValue(note.Result)
 	}

@@ -46,9 +46,19 @@ func (e Engine) open(q *Question) (*Opened, error) {
 	case errs != nil:
 		return nil, errors.Join(errs...)
 	case main.Name == "":
+		isNamed := func(f scenario.Attachment) bool { return strings.Contains(q.Source, f.Name) }
+		if len(o.Files) > 0 && !slices.ContainsFunc(o.Files, isNamed) {
+			return nil, fmt.Errorf("%s: got a data file that the scenario does not name; open it together with its scenario", o.Files[0].Name)
+		}
 		o.Files = besides(o.Files, q.Files)
 	case bytes.Contains(main.Data, []byte(`"lightcone repro `)):
 		return e.openRepro(main)
+	case len(bytes.TrimSpace(main.Data)) == 0:
+		return nil, fmt.Errorf("%s: got an empty file, want a scenario or a repro.json", main.Name)
+	case resultField.Match(main.Data):
+		return nil, fmt.Errorf("%s: got a result of a run; open the repro.json beside it", main.Name)
+	case !scenarioKey.Match(main.Data):
+		return nil, fmt.Errorf("%s: got a file without the key protocol, want a scenario or a repro.json", main.Name)
 	default:
 		o.Name, o.Source, o.Seed, o.Changes = scenario.NameOf(main.Name), string(main.Data), 1, nil
 		if m := downloaded.FindStringSubmatch(o.Source); m != nil {
@@ -59,6 +69,12 @@ func (e Engine) open(q *Question) (*Opened, error) {
 	}
 	return o, nil
 }
+
+// resultField matches a field of the JSON files that a run or a sweep saves.
+var resultField = regexp.MustCompile(`^\s*\{[\s\S]*"(digest|invoke)":`)
+
+// scenarioKey matches any of the keys that show that a file is meant as a scenario.
+var scenarioKey = regexp.MustCompile(`\b(protocol|nodes|services|system|faults|params)"?\s*:`)
 
 // metricsLine matches a line of Prometheus metrics that a scenario does not have.
 var metricsLine = regexp.MustCompile(`(?m)^(# TYPE \S|[^\s#]*_bucket[{"])`)

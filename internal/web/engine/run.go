@@ -126,6 +126,9 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 		a.Clip(r.Scene.From, r.Scene.To)
 	}
 	markMisordered(o, r.Overview.Clocks)
+	if failed := failedCheck(o); failed.Verdict == sim.Violation && len(o.Picture.Marks) > 0 { // the headline has the details
+		o.Picture.Marks[0].Caption = "violates “" + failed.Label() + "”"
+	}
 	if q.Violation != "" {
 		r.rewordFailure(o, q.Violation, found.causeOfFailure(o))
 	}

@@ -3,6 +3,7 @@ package engine
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/web/engine/internal/causes"
@@ -248,6 +249,7 @@ func (r *sceneRecorder) sceneOf(o *scenario.Outcome, found findings) *Scene {
 	n.majority = r.majority
 	n.history = o.History
 	n.stale = found.stale
+	n.forged = found.forged
 	n.causes = found.causes
 	if at, clause, ok := found.watch.FirstElection(); ok {
 		n.needless = sentence{at: at, text: clause}
@@ -354,11 +356,14 @@ func (s *Scene) highlight() (from, to sim.Time, best interest) {
 	return from, to, best
 }
 
-// until returns the last time at which the narration is the same as at the given time.
+// beforeAction leaves room for an action, which happens at the microsecond after the cursor.
+const beforeAction = sim.Time(2 * time.Microsecond)
+
+// until returns the last time at which the narration is the same as at the given time, and stays so until an action.
 func (s *Scene) until(at sim.Time) sim.Time {
 	for _, l := range s.Lines {
 		if l.At > at {
-			return l.At - 1
+			return l.At - beforeAction
 		}
 	}
 	return max(at, s.To-1)

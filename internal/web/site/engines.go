@@ -69,7 +69,7 @@ var rare = []string{
 	"gonum.org/v1/gonum", "google.golang.org/protobuf",
 	"lightcone/experiments", "lightcone/models/fault", "lightcone/models/reliability", "lightcone/sim/brief", "lightcone/sim/trace",
 	"lightcone/protocols/classics", "lightcone/protocols/declare", "lightcone/protocols/generals",
-	"lightcone/internal",
+	"lightcone/internal", "lightcone/models/clock", "lightcone/models/workload", "lightcone/sim/check", "lightcone/sim/measure",
 }
 
 // compilerFlags returns the flags of the go command with which every engine is compiled.

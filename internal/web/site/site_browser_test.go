@@ -39,6 +39,7 @@ func TestBrowser(t *testing.T) {
 	t.Run("the first view", s.firstView)
 	t.Run("generals", s.generals)
 	t.Run("truth", s.truth)
+	t.Run("agreement", s.agreement)
 	t.Run("another protocol", s.otherProtocol)
 	t.Run("a violation in the words of its tour", s.tourViolation)
 	t.Run("the keyboard alone", s.keyboard)
@@ -203,6 +204,7 @@ func (s served) files(t *testing.T) {
 	p.choose("repro.json", string(repro))
 	require.Contains(t, string(repro), p.digest(), p.text("notice"))
 	p.choose("repro.json", strings.Replace(string(repro), "protocol:", "protokol:", 1))
+	ask[bool](p, `$('notice').querySelector('button').click(), true`) // it opens the file's text
 	p.paste(strings.Replace(p.value("source"), "protokol:", "protocol:", 1))
 	p.idle()
 	require.Empty(t, p.text("notice"))

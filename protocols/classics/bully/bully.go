@@ -15,7 +15,7 @@ const (
 	AreYouThere    Call = "there?"
 	Yes            Call = "yes"
 	Halt           Call = "halt"
-	NewCoordinator Call = "I lead"
+	NewCoordinator Call = "coordinator"
 	AreYouNormal   Call = "normal?"
 	No             Call = "no"
 )

@@ -3,6 +3,7 @@ package kit
 import (
 	"fmt"
 	"math/bits"
+	"strings"
 
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -10,6 +11,17 @@ import (
 
 // Voters is a set of nodes 0 to 63, so a node that votes twice counts once.
 type Voters uint64
+
+// String lists the nodes, as in {n0 n2}.
+func (s Voters) String() string {
+	var names []string
+	for id := range sim.NodeID(64) {
+		if s.Has(id) {
+			names = append(names, id.String())
+		}
+	}
+	return "{" + strings.Join(names, " ") + "}"
+}
 
 // With returns the set with one more node.
 func (s Voters) With(id sim.NodeID) Voters { return s | 1<<id }

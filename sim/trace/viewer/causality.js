@@ -23,7 +23,7 @@ function paintPast(r, scene, e, information, cls) {
     if (i !== e && !(lane >= 0 && i <= reach[lane])) continue;
     cls[i] = PAST;
     if (r.link[i] !== NONE) raise(r, reach, r.link[i]);
-    if (information && r.kind[i] === RECOVERED) reach[lane] = scene.durable.get(i);
+    if (information && r.kind[i] === RECOVERED) reach[lane] = lastKept(r, scene, i);
   }
 }
 
@@ -44,10 +44,17 @@ function paintFuture(r, scene, e, information, cls) {
       if (caused) cls[i] = FUTURE;
       continue;
     }
-    if (information && r.kind[i] === RECOVERED && !remembers(scene.durable.get(i), e, cls)) since[lane] = Infinity;
+    if (information && r.kind[i] === RECOVERED && !remembers(lastKept(r, scene, i), e, cls)) since[lane] = Infinity;
     if (caused && since[lane] === Infinity) since[lane] = i;
     if (i >= since[lane]) cls[i] = FUTURE;
   }
+}
+
+// lastKept returns the last event that a recovery finds on the disk. The timestamp of a dot is written before the dot is noted.
+function lastKept(r, scene, recovery) {
+  const write = scene.durable.get(recovery);
+  if (!r.given || write === NONE) return write;
+  return Math.max(write, scene.effects(scene.handler[write]).find((i) => isGiven(r, i)) ?? NONE);
 }
 
 // remembers reports whether a write is, or comes after, event e.

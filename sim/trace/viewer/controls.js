@@ -127,7 +127,7 @@ function fillToolbar(v) {
   }
   dom.mapping.append(clocks);
   dom.as.append(nodes);
-  dom.informationLabel.hidden = !v.scene.gaps.length;
+  dom.informationLabel.hidden = !v.scene.gaps.length || v.r.given;
 }
 
 function wireToolbar(v) {

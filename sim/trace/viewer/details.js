@@ -33,6 +33,7 @@ function messageFacts(v, i, fact) {
   }
   if (kind === DROP) fact('Died', `${exactDuration(r.at[i])}, as ${lossReason(r, i)}`);
   if (kind === TIMER_SET) fact('Due', exactDuration(r.at[i]));
+  if (isGiven(r, i)) return; // the heading has its name and its timestamp
   const what = isMessage(kind) ? 'Says' : kind === TIMEOUT || kind === TIMER_SET || kind === TIMER_STOPPED ? 'Tag' : 'Value';
   fact(what, valueText(r, i), valueType(r, i) ? element('span', { class: 'type' }, valueType(r, i)) : '');
   if (valueJSON(r, i)) fact('Fields', element('code', {}, valueJSON(r, i)));
@@ -61,7 +62,7 @@ function jump(v, i) {
 
 function coneFacts(v) {
   const counts = [0, 0, 0, 0];
-  for (let j = 0; j < v.r.n; j++) if (v.shown[j]) counts[v.cls[j]]++;
+  for (let j = 0; j < v.r.n; j++) if (v.shown[j] && (!v.r.given || isGiven(v.r, j))) counts[v.cls[j]]++;
   const box = element('div', { class: 'cone', role: 'group', 'aria-label': 'Causality' });
   const entry = (cls, n, words) => {
     const e = element('div', { class: 'count ' + cls });
@@ -71,6 +72,10 @@ function coneFacts(v) {
   entry('past', counts[PAST], 'may have caused it');
   entry('future', counts[FUTURE], 'it may have caused');
   entry('concurrent', counts[CONCURRENT], 'neither');
+  if (v.r.given) { // the run has timestamps of its own
+    const stamp = isGiven(v.r, v.sel) && valueText(v.r, v.sel).match(/^(?:[^:]*: |(?=[[\d]))(.*)$/)?.[1];
+    return stamp ? [box, element('p', { class: 'vector' }, `Timestamp ${stamp}`)] : [box];
+  }
   if (v.r.nodes > 24 || v.r.node[v.sel] === NOBODY) return [box];
   const clock = vectorClock(v.r, v.cls);
   return [box, element('p', { class: 'vector' }, `Vector clock ⟨${clock.join(' ')}⟩`)];

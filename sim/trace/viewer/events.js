@@ -115,7 +115,8 @@ function paintMarks(v) {
     }
     const middle = points.reduce((sum, p) => sum + p[0], 0) / points.length;
     const top = Math.min(...points.map((p) => p[1])), bottom = Math.max(...points.map((p) => p[1]));
-    const places = [bottom + 30, top - 30, (top + bottom) / 2, bottom + 54].map((y) => [middle, y]);
+    const beside = Math.min(30, v.gap / 2); // between two lanes
+    const places = [bottom + beside, top - beside, (top + bottom) / 2, bottom + 54].map((y) => [middle, y]);
     v.labels.add(...places[0], shortTimes(mark.caption), { priority: 10, weight: 600, box: t.mark, about: (top + bottom) / 2, clamp: true, or: [...places.slice(1), ...[-54, 78, -78].map((dy) => [middle, top + dy]), [middle, 26]] });
   }
 }

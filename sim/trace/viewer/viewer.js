@@ -233,7 +233,7 @@ class Viewer {
   // light computes the cone of the selected event.
   light() {
     const { r, scene, sel } = this;
-    this.cls = sel === NONE ? null : cone(r, scene, sel, this.information);
+    this.cls = sel === NONE ? null : cone(r, scene, sel, this.information || r.given);
     this.coneSpans = this.cls ? coneSpans(this) : [];
   }
 

@@ -3,6 +3,7 @@ package availability
 import (
 	"errors"
 	"fmt"
+	"io"
 	"math"
 	"path/filepath"
 	"regexp"
@@ -255,6 +256,7 @@ func (c *command) answer(points []blocks.Point, f diagramFlags) (err error) {
 	s := blocks.Judge(points, f.goals)
 	var files []result.File
 	if f.out != "" {
+		s.Details = c.details(s.Report, f)
 		if files, err = s.ResultFiles(); err != nil {
 			return err
 		}
@@ -308,6 +310,14 @@ func (c *command) answer(points []blocks.Point, f diagramFlags) (err error) {
 		fmt.Fprintln(c.Out, "\n--out DIR writes the plot, and a report with the block diagram")
 	}
 	return nil
+}
+
+// details returns what --verbose prints about one diagram, so that the report has every result of the terminal.
+func (c *command) details(r *availability.Report, f diagramFlags) string {
+	var text strings.Builder
+	page := &command{&cli.Env{Catalog: c.Catalog, Name: c.Name, Invocation: c.Invocation, Out: &text, Err: io.Discard}}
+	page.reportAvailability(r, blocks.Limits(f.goals))
+	return text.String()
 }
 
 // firstWithVerdict returns the first point at which a simulated value has some verdict, or -1.

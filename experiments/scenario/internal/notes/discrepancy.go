@@ -93,7 +93,7 @@ func (d Discrepancy) missingRetries() []caveats.Note {
 	case failed == early: // no retry helps before the service first comes up
 	case !d.Retries:
 		return []caveats.Note{
-			neverRetry.More(", so operations failed even while the service could serve; set clients.retry, or write clients: 3")}
+			neverRetry.More(", so operations failed or timed out even while the service could serve; set clients.retry, or write clients: 3")}
 	case d.Outlasted:
 		return []caveats.Note{neverRetry.More(", since clients.deadline is no longer than clients.timeout")}
 	case 2*early <= failed && !d.RetriesWrites && 10*writes >= 9*failed:

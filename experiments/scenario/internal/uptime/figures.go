@@ -7,7 +7,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/internal/draw/fallback"
 	"lightcone/internal/draw/runreport"
-	"lightcone/models/fault"
+	"lightcone/sim/measure"
 )
 
 // Tables returns outages.csv and, if the run has clients, requests.csv.
@@ -20,15 +20,16 @@ func (p *Run) Tables() []result.File {
 }
 
 // Figures plots the distribution of outage lengths, and a timeline of the outages and their causes. sites is nil, or
-// has the site of each node.
-func (p *Run) Figures(caption string, faults fault.Plan, nodeNames, sites []string) []result.File {
+// has the site of each node. The timeline needs no title and no report.
+func (p *Run) Figures(l *runreport.Lanes, sites []string) []result.File {
 	type plot = fallback.Picture[result.File]
 	var plots []plot
 	if len(p.Report.Outages) > 0 {
-		draw := func() ([]result.File, error) { return runreport.OutageFigure(p.Report, caption) }
+		draw := func() ([]result.File, error) { return runreport.OutageFigure(p.Report, l.Caption) }
 		plots = append(plots, plot{Name: "outages", Draw: draw})
 	}
-	l := &runreport.Lanes{Title: "When the service was available", Caption: caption, Report: p.Report, Faults: faults, Names: nodeNames}
+	l.Title = "When the service was available"
+	l.Report = p.Report
 	if sites != nil {
 		groupBySite(l, sites)
 	}
@@ -48,10 +49,15 @@ func groupBySite(l *runreport.Lanes, sites []string) {
 	report := *l.Report // the run's own report stays in the order of the nodes
 	report.Nodes = nil
 	var names []string
+	var leads [][]measure.Span
 	for _, node := range order {
 		report.Nodes = append(report.Nodes, l.Report.Nodes[node])
 		names = append(names, l.Names[node])
+		if l.Leads != nil {
+			leads = append(leads, l.Leads[node])
+		}
 	}
 	l.Report = &report
 	l.Names = names
+	l.Leads = leads
 }

@@ -12,7 +12,7 @@ scenario:
 steps:
   - at: 40ms
     caption: Each node keeps a counter, its Lamport clock, and adds 1 for each event. A message carries the time of its send. n2 sends at g, with time 1, so n1's receive d gets time 2.
-    try: Step forward with › and work out each new time.
+    try: Step forward with ›, and check each time against that rule.
     show: [diagram, nodes]
     expect: [n1 received a message with Lamport time 1 from n2, to 2]
   - at: 70ms

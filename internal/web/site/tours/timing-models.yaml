@@ -11,7 +11,7 @@ scenario:
     timing: {model: synchronous, delta: 100ms}
 steps:
   - at: 3s
-    from: 1500ms
+    from: 2400ms
     caption: n1 sends a heartbeat every 100 ms. A synchronous network delivers each message within a known bound Δ, here 100 ms. So heartbeats arrive at most 200 ms apart, and n0's timeout of 210 ms is never wrong.
     try: Set the timeout to 150ms. Now n0 suspects n1, although n1 is running.
     show: [overview, diagram]
@@ -24,8 +24,8 @@ steps:
     try: Move GST to 8s. The false suspicions go on for longer, but they still stop.
     settings: [network.timing.gst]
     expect: [falsely suspected, last at 5.0]
-  - at: 9s
-    from: 6s
+  - at: 5500ms
+    from: 3s
     set: ["network.timing={model: asynchronous, starved: {share: 0.3, for: 700ms}}"]
     caption: An asynchronous network delivers every message eventually, with no bound. Here it sometimes holds all messages for a while. To n0, that silence looks exactly like a crash, so no timeout is always right.
     try: Set the timeout to 500ms. False suspicions become rarer, but they remain.

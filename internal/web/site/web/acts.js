@@ -4,6 +4,7 @@ import { $, element, span } from './dom.js';
 import { player } from './player.js';
 import { change, session, undo } from './session.js';
 import { bySite } from './sites.js';
+import { starterOf } from './starters.js';
 import { nodesNow, showState } from './state.js';
 import { stepMentions } from './tourview.js';
 
@@ -79,12 +80,17 @@ function fault(says, kind, keys = {}) {
 const toChosen = (verb, kind, keys) => chosen.length ? fault(`you ${verb} ${names(chosen)}`, kind, { nodes: list(chosen), ...keys }) : CHOOSE;
 
 // crashInBroadcast crashes the selected node inside the handler whose messages are in flight, or returns null if there is no such handler.
+// A store's heartbeats are nearly always in flight, and another run has other handlers, so there a crash is a plain one.
 function crashInBroadcast() {
-  const cut = chosen.length === 1 && !session.runs[0].Reading.Values.budget && player.stages[0].broadcast(chosen[0]); // a budget may refuse a fault
+  const { Values, Serves } = session.runs[0].Reading;
+  const isPlain = Serves || session.state.other || Values.budget; // a budget may refuse a fault
+  const cut = chosen.length === 1 && !isPlain && player.stages[0].broadcast(chosen[0]);
   if (!cut) return null;
   const whom = cut.reached.map((j) => 'n' + j).join(', ');
   const says = `At ${player.stages[0].clock(cut.sent)} you crash ${names(chosen)} in the middle of its broadcast, which reaches only ${whom}.`;
-  return { At: cut.sent || 1, says, Set: [`faults[]={kind: crash, node: ${chosen[0]}, effect: ${cut.effects}, at: ${written(Math.max(cut.sent - 1, 0))}}`] };
+  const inHandler = `faults[]={kind: crash, node: ${chosen[0]}, effect: ${cut.effects}, at: ${written(Math.max(cut.sent - 1, 0))}}`;
+  const atTheLatest = `faults[]={kind: crash, node: ${chosen[0]}, at: ${written(cut.sent + 1)}}`; // another setting may move the handler
+  return { At: cut.sent || 1, says, Set: [inHandler, atTheLatest] };
 }
 
 const liesOfChosen = () => (session.runs[0].Reading.Liars ?? []).filter((l) => chosen.includes(l.Node));
@@ -132,6 +138,7 @@ const ACTS = {
   lie: () => chosenAreLiars() ? stopLying() : lie(),
   move() {
     const by = $('by').value.trim(), back = by.startsWith('-'); // the clock that timers run on never goes back
+    if (!/^[-+]?(\d*\.?\d+ ?[a-zµ]+)+$/.test(by)) return 'Write the step next to the button, as a number with a unit, such as 50ms or -2s.';
     return toChosen(back ? 'set back the wall clock of' : 'move forward the clock of', back ? 'wall-step' : 'clock-step', { by: JSON.stringify(by) });
   },
   lose() {
@@ -184,7 +191,14 @@ $('delay-by').oninput = () => showNodes();
 
 export function forgetChoice(how) { if (how.At === undefined || how.origin !== undefined) chosen = []; }
 
-export function showNodes(pointed) {
+const IN_FIRST_RUN = 'Select a node in the first run. In the second, the action goes to the node that has the same role.';
+
+export function showNodes(pointed, side = 0) {
+  if (side > 0 && pointed !== undefined && starterOf(session.state.other)) { // its nodes have other numbers
+    $('sentence').textContent = IN_FIRST_RUN;
+    chosen = [];
+    pointed = undefined;
+  }
   const [stage] = player.stages, row = $('nodes');
   nodes = nodesNow();
   chosen = (pointed === undefined ? chosen : [pointed]).filter((j) => j < nodes.length);

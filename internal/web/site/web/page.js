@@ -10,7 +10,7 @@ import { base64, fragmentOf, isSeed, readFragment } from './link.js';
 import { forgetOverview, showOverview } from './overview.js';
 import { player, restingTime, showRuns } from './player.js';
 import { showQuorums } from './quorums.js';
-import { showResults, showSections } from './results.js';
+import { headline, showResults, showSections } from './results.js';
 import { change, session, settled } from './session.js';
 import { showSettings } from './settings.js';
 import { leaveStartPage, onStartPage, showStartPage, wantsStartPage } from './start.js';
@@ -23,6 +23,7 @@ import { showUsableControls } from './usable.js';
 
 const MOST = 4 << 20; // bytes of the files that are opened
 
+let refused; // the state of the last file that could not be run; the table that it lacks may be opened next
 let opened; // the fragment that the page has opened or written
 
 const fileName = () => (session.state.Name.replace(/[^\w.-]/g, '-').replace(/^[.-]+/, '') || 'scenario') + '.yaml';
@@ -46,13 +47,14 @@ async function showScenario(how) {
   $('scenario').value = tourQuestion() ? '-' : optionOf(state);
   $('seed').value = state.Seed;
   $('about').textContent = tourQuestion() || run.Reading.About || titleOf(state.Name, run.Reading.Protocol);
-  $('headline').textContent = run.Headline;
-  $('headline').className = run.Fails ? 'bad' : '';
+  $('headline').textContent = headline();
+  $('headline').className = session.runs.some((r) => r.Fails) ? 'bad' : '';
   $('sentence').textContent = [how.says, (how.Retimed || how.Acted && !how.Request && !how.fromStart) && run.Scene && run.Moment.Says].filter(Boolean).join(' ');
   $('source').value = state.Source;
   $('command').textContent = contents.Program + (run.Repro ? ' replay repro.json' : ` run ${fileName()} --seed ${state.Seed}`);
   if (run.Repro) $('sentence').append(' This run has a hunt’s changes, which its YAML does not show.');
   session.draft = null;
+  refused = null;
   showResults();
   showBugs();
   await Promise.all([showSettings(), writeLink()]);
@@ -64,6 +66,9 @@ async function writeLink() {
   if (location.hash === before && opened === before) history.replaceState(null, '', withTour(link)); // unless the reader has moved on
   if (opened === before) opened = location.hash;
 }
+
+// keepInHistory lets Back return to what is shown. The link of the next run replaces the new entry.
+function keepInHistory() { history.pushState(null, '', location.href); }
 
 function choose({ Name, Source, Files }) { return change({ Name, Source, Files, Seed: '1', other: null, Changes: null }); }
 
@@ -100,7 +105,7 @@ async function openLink() {
 // reopen shows the run of a link or a file, and says so if another was made from it before.
 async function reopen(what, link) {
   const origin = link.version && link.version !== contents.Version ? `This ${what} is from lightcone ${link.version}, and this page is ${contents.Version}. ` : '';
-  if (!await change(link.state, { Set: link.Set, SavedBy: link.version, At: link.At, times: link.times, playsFrom: link.playsFrom, playsWindow: link.playsWindow, origin })) return;
+  if (!await change(link.state, { Set: link.Set, SavedBy: link.version, At: link.At, times: link.times, playsFrom: link.playsFrom, playsWindow: link.playsWindow, origin, isFile: what === 'file' })) return;
   if (link.digest && link.digest !== session.runs[0].Digest) {
     notify(`${origin}The scenario and seed are those of the ${what}, but they run differently here. To see the original run, give the YAML to the program that made the ${what}.`,
       { 'Download the YAML': $('download').onclick, 'Look for a seed that fails'() { $('hunt-box').open = true; $('hunt-go').focus(); } });
@@ -115,6 +120,7 @@ firstGroup.after(element('optgroup', { label: 'A protocol by its name' }, ...con
 
 $('scenario').onchange = ({ target }) => {
   const first = onStartPage() && !session.state;
+  keepInHistory();
   leaveStartPage();
   leaveTour();
   if (first && !target.value) $('headline').textContent = 'Paste a scenario below, and press Run.';
@@ -169,10 +175,9 @@ $('open').onchange = async ({ target }) => {
   const reader = new Engine();
   try {
     const Chosen = await Promise.all(chosen.map(async (f) => ({ Name: f.name, Data: base64(await f.arrayBuffer()) })));
-    const { Name, Source, Files, Seed, Changes, Version, Digest } = await reader.ask({ ...typed(), Verb: 'open', Chosen });
+    const { Name, Source, Files, Seed, Changes, Version, Digest } = await reader.ask({ ...typed(), ...!session.draft && refused, Verb: 'open', Chosen });
     const state = { Name, Source, Files, Seed, Changes, other: null };
-    leaveTour();
-    [session.draft, $('source').value] = [state, Source]; // if a table is missing, it can be opened next
+    refused = state;
     await reopen('file', { state, version: Version, digest: Digest });
   } catch (e) {
     notify('This cannot be opened.', {}, verbatim(e.message));
@@ -181,7 +186,14 @@ $('open').onchange = async ({ target }) => {
   scrollTo(0, 0);
 };
 
-session.shown.push(revealRun, forgetChoice, forgetOverview, showSystem, showUsableControls, showConditions, showQuorums, showRuns, showOverview, redrawPictures, showDivergence, showTourChange, showOfferedSettings, showScenario);
+// acceptFile lets a file replace the tour, once its run has come.
+function acceptFile(how) {
+  if (!how.isFile) return;
+  keepInHistory();
+  leaveTour();
+}
+
+session.shown.push(acceptFile, revealRun, forgetChoice, forgetOverview, showSystem, showUsableControls, showConditions, showQuorums, showRuns, showOverview, redrawPictures, showDivergence, showTourChange, showOfferedSettings, showScenario);
 player.moved.push(showNodes, showTourMove);
 addEventListener('hashchange', openLink);
 await openLink();

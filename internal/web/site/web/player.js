@@ -5,7 +5,7 @@ import { change, session, settled } from './session.js';
 
 export const player = {
   stages: [],
-  moved: [], // called when the cursor moves, with the node that was clicked, if any
+  moved: [], // called when the cursor moves, with the node that was clicked, if any, and the number of its run
   looked: [], // called when the diagram's window moves
 };
 
@@ -28,7 +28,7 @@ const end = () => Math.max(...visible().map((s) => s.r.head.end));
 const host = {
   pointed(stage, time, node) {
     play(false);
-    seek(time, node);
+    seek(time, node, stages.indexOf(stage));
     const touring = document.body.classList.contains('touring'); // the details would displace the step's pictures
     if (stage.words() && stage.w > 1100 && !asked && !touring) showMore(true);
   },
@@ -101,12 +101,12 @@ export function showMore(on) {
   for (const side of [0, 1]) $('stage-' + side).contentDocument.body.classList.toggle('plain', !on);
 }
 
-function seek(time, node) {
+function seek(time, node, side) {
   const now = session.now = Math.round(Math.min(Math.max(time, 0), end()));
   for (const stage of visible()) stage.seek(now);
   $('time').value = now / end() * $('time').max;
   $('clock').textContent = $('time').ariaValueText = stages[0].clock(now);
-  for (const tell of player.moved) tell(node);
+  for (const tell of player.moved) tell(node, side);
   clearTimeout(refill);
   if (lacking()) refill = setTimeout(record, 150);
 }

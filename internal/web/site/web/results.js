@@ -38,10 +38,25 @@ export function showResults() {
   $('differences').replaceChildren(...session.runs.length > 1 ? differences() : []);
 }
 
-function differences() {
-  const { runs, state } = session;
+// compared returns the setting in which two runs differ, and its two values.
+function compared() {
+  const { state } = session;
   const override = starterOf(state.other) ? 'protocol=' + state.other : state.other;
-  const [, key, other] = override.match(/^([^=]*)=?(.*)$/s), values = [valueOf(key), other === 'null' ? 'none' : other];
+  const [, key, other] = override.match(/^([^=]*)=?(.*)$/s);
+  return { key, values: [valueOf(key), other === 'null' ? 'none' : other] };
+}
+
+// headline covers every run that is shown.
+export function headline() {
+  const [first, second] = session.runs.map((run) => run.Headline);
+  if (second === undefined) return first;
+  if (first === second) return first && `In both runs: ${first}`;
+  const { key, values } = compared();
+  return [first, second].map((text, side) => text && `With ${key === 'protocol' ? '' : key + ' = '}${values[side]}: ${text}`).join(' ');
+}
+
+function differences() {
+  const { runs } = session, { key, values } = compared();
   runs.forEach((run, side) => { $('caption-' + side).textContent = `${key} = ${values[side]}: ${run.Verdict}`; });
   const [a, b] = runs.map((run) => new Map(texts(run.Sections?.find((s) => s.Heading === 'Metrics')?.Table).map((row) => [row[0], row])));
   const omitted = runs.flatMap((run) => run.Compared.Omitted ?? []);

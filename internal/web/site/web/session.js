@@ -51,7 +51,7 @@ async function make({ changes, how }) {
   quiet();
   try {
     if (engines[1].pending) engines[1].stop();
-    const ask = (side, more) => engines[side].ask({ Verb: 'run', LoadTest: $('results-box').open || Boolean(state.other), Violation: session.violation, SavedBy: how.SavedBy, ...state, ...more }, watcher(state, how));
+    const ask = (side, more) => engines[side].ask({ Verb: 'run', LoadTest: $('results-box').open || Boolean(state.other), Violation: how.isFile ? '' : session.violation, SavedBy: how.SavedBy, ...state, ...more }, watcher(state, how));
     const canDiverge = !starterOf(state.other); // two protocols differ from their first message on
     const diverge = (more) => canDiverge && ask(1, { Verb: 'diverge', Other: state.other, ...more }).catch((e) => { if (!(e instanceof Refusal)) throw e; });
     if (engines[0].pending) engines[0].stop();

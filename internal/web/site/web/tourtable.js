@@ -6,7 +6,17 @@ import { change, session } from './session.js';
 const HOLDS = 'holds';
 const FAILS = 'fails';
 
-const answers = new Map(); // by a cell's scenario: what the reader predicted, and the outcome once the cell has run
+const STORED = 'lightcone predictions';
+
+function storedAnswers() {
+  try { return new Map(JSON.parse(sessionStorage.getItem(STORED))); } catch { return new Map(); } // a browser may refuse storage
+}
+
+function storeAnswers() {
+  try { sessionStorage.setItem(STORED, JSON.stringify([...answers])); } catch { /* they then last until a reload */ }
+}
+
+const answers = storedAnswers(); // by a cell's scenario: what the reader predicted, and the outcome once the cell has run
 let shown = null; // the table, and the state of its step's run
 
 const sourcesOf = (table) => table.Rows.flatMap((row) => row.Sources);
@@ -25,6 +35,7 @@ function outcomeOf({ Verdict }) {
 async function runCell(Source, predicted, td) {
   if (!await change({ ...shown.state, Source })) return;
   if (!answers.has(Source)) answers.set(Source, { predicted, outcome: outcomeOf(session.runs[0]) });
+  storeAnswers();
   fill(td, Source);
   td.querySelector('button').focus({ preventScroll: true });
 }

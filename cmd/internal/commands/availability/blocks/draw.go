@@ -13,6 +13,9 @@ func (s *Study) drawing() ([]result.File, error) {
 		return nil, err
 	}
 	d := blockdiagram.Diagram{Shares: map[string]string{}, Weakest: weakest(s.Report)}
+	if len(s.Parts) > 1 && areAllAlike(s.Parts[:2]) { // neither is the weakest
+		d.Weakest = ""
+	}
 	for _, b := range parsed.Blocks() {
 		d.Blocks = append(d.Blocks, blockdiagram.Block(b))
 	}

@@ -16,6 +16,7 @@ import (
 	"lightcone/internal/draw/fallback"
 	"lightcone/internal/draw/report"
 	"lightcone/internal/draw/runreport"
+	"lightcone/internal/input/document"
 	"lightcone/models/reliability"
 )
 
@@ -25,9 +26,10 @@ type Study struct {
 	Goal   *goal.Answer `json:"goal,omitempty"`
 	Varied []variant    `json:"points,omitempty"`
 
-	Chosen Point `json:"-"` // the point that the answer names, or without goals the first
-	points []Point
-	goals  []Goal
+	Chosen  Point  `json:"-"` // the point that the answer names, or without goals the first
+	Details string `json:"-"` // all results of that point, as text
+	points  []Point
+	goals   []Goal
 }
 
 // variant has the main figures of a point.
@@ -304,7 +306,10 @@ func (s *Study) document(files []result.File) *report.Document {
 	if s.Unrepaired {
 		diagram.Text = append(diagram.Text, "The percentages are the probabilities of being up at the end of the mission.")
 	}
-	d := &report.Document{Title: s.Name, Sections: []report.Section{answer, diagram}}
+	d := &report.Document{Title: s.Name, Sections: []report.Section{answer, diagram, {Heading: "All results", Code: s.Details}}}
+	if s.Name == "diagram" { // it was typed, and has no name
+		d.Title = "Availability of " + document.Shorten(strings.Join(strings.Fields(s.Chosen.Source.Text), " "), 80)
+	}
 	if figures := plots("nines", "importance", "convergence", "simulated"); figures != nil {
 		d.Sections = append(d.Sections, report.Section{Heading: "Plots", Figures: figures, SideBySide: true})
 	}

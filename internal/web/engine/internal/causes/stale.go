@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/runlog"
 	"lightcone/internal/input/document"
+	"lightcone/internal/web/engine/internal/overview"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/quorum"
 	"lightcone/sim"
@@ -74,8 +75,8 @@ func (s staleRead) inQuorumStore(p *quorum.Params) Cause {
 	replicas := cmp.Or(p.Replicas, s.servers)
 	hasCounts := p.Votes == nil && p.ReadLevel == "" && p.WriteLevel == "" && p.Read > 0 && p.Write > 0
 	if wouldWin && hasCounts && p.Read+p.Write <= replicas {
-		return Cause{DisjointQuorums, fmt.Sprintf("the read asked only replicas that did not have the %s yet, since the quorums need not overlap: R + W = %d ≤ N = %d",
-			s.name(s.write.Op), p.Read+p.Write, replicas)}
+		return Cause{DisjointQuorums, fmt.Sprintf("the read at %s heard only from replicas that did not have the %s yet, since the quorums need not overlap: R + W = %d ≤ N = %d",
+			overview.Roughly(s.read.Invoke), s.name(s.write.Op), p.Read+p.Write, replicas)}
 	}
 	return Cause{}
 }

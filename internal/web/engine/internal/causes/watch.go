@@ -44,7 +44,17 @@ type operationID struct {
 type response struct {
 	server sim.NodeID
 	role   string
+
+	hasEnded bool // also if the client has given up
 }
+
+// HasEnded reports whether the client of an operation of the history is done with it.
+func (w *Watch) HasEnded(operation int) bool {
+	return operation < len(w.responses) && w.responses[operation].hasEnded
+}
+
+// MayForgeValues reports whether a node has lied, or a fault has damaged a disk.
+func (w *Watch) MayForgeValues() bool { return w.liars != nil || w.losesData }
 
 type written struct{ key, value string }
 
@@ -130,8 +140,12 @@ func (w *Watch) recordOperation(e *sim.Event) {
 	case kv.Returned:
 		id := operationID{e.Node, note.ID}
 		// A successful operation returns in the handler of its response.
-		if i, ok := w.indexes[id]; ok && w.isServer(w.lastSender) {
-			w.responses[i] = response{w.lastSender, w.log.Role(w.lastSender)}
+		i, ok := w.indexes[id]
+		if ok && w.isServer(w.lastSender) {
+			w.responses[i] = response{server: w.lastSender, role: w.log.Role(w.lastSender)}
+		}
+		if ok {
+			w.responses[i].hasEnded = true
 		}
 		delete(w.indexes, id)
 	}
