@@ -73,7 +73,8 @@ func (w *Swept) ResultFiles() ([]result.File, error) {
 	}
 	files = append(files, w.Repros...)
 	files = append(files, result.File{Name: "summary.json", Data: nil})
-	files[len(files)-1].Data = w.Summary(result.Names(append(files, result.File{Name: result.ManifestName}))).JSON()
+	w.Saved = w.Summary(result.Names(append(files, result.File{Name: result.ManifestName})))
+	files[len(files)-1].Data = w.Saved.JSON()
 	return append(files, result.File{Name: result.ManifestName, Data: result.Indented(w.manifest(files))}), result.Unique(files)
 }
 

@@ -200,6 +200,7 @@ type Swept struct {
 	Expectations []grid.Expectation
 	Failures     []Failure     // the first few failed runs at each point
 	Repros       []result.File // one for each of Failures
+	Saved        *Summary      // the contents of summary.json; nil until ResultFiles is called
 
 	goals  []sweptGoal
 	answer *goal.Answer // nil without goals

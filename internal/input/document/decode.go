@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // Decoder fills Go values from a document. It is used together with a JSON Schema generated from their types, and
@@ -108,9 +109,8 @@ func (d *Decoder) scalar(v *Value, s scalar, path string) {
 }
 
 func (d *Decoder) mapping(v *Value, dst reflect.Value, path string) {
-	for i := range dst.NumField() {
-		name, _, _ := strings.Cut(dst.Type().Field(i).Tag.Get("yaml"), ",")
-		if name == "" || name == "-" || dst.Field(i).Kind() == reflect.Interface {
+	for i, name := range keysOfFields(dst.Type()) {
+		if name == "" {
 			continue
 		}
 		switch child := v.Get(name); {
@@ -123,6 +123,25 @@ func (d *Decoder) mapping(v *Value, dst reflect.Value, path string) {
 			d.decode(child, dst.Field(i), Member(path, name))
 		}
 	}
+}
+
+// fieldKeys caches the results of keysOfFields, by type.
+var fieldKeys sync.Map
+
+// keysOfFields returns the key from which each field of a struct is decoded, or "" if it has none.
+func keysOfFields(t reflect.Type) []string {
+	if keys, ok := fieldKeys.Load(t); ok {
+		return keys.([]string)
+	}
+	keys := make([]string, t.NumField())
+	for i := range keys {
+		name, _, _ := strings.Cut(t.Field(i).Tag.Get("yaml"), ",")
+		if name != "-" && t.Field(i).Type.Kind() != reflect.Interface {
+			keys[i] = name
+		}
+	}
+	fieldKeys.Store(t, keys)
+	return keys
 }
 
 // entries decodes a mapping with arbitrary keys into a map from strings.

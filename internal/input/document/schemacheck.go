@@ -37,9 +37,29 @@ func (c *schemaCheck) beyond(v *Value, path, keyword string) {
 
 // allows reports whether a value satisfies a schema.
 func (c *schemaCheck) allows(s *jsonschema.Schema, v *Value) bool {
+	if contradictsConstant(s, v) {
+		return false
+	}
 	try := &schemaCheck{schema: c.schema}
 	try.check(s, v, "$")
 	return len(try.problems) == 0
+}
+
+// contradictsConstant reports whether a mapping has a key with another value than the constant that a schema gives it. That
+// is how nearly every condition fails, such as that on a protocol, and it needs no message.
+func contradictsConstant(s *jsonschema.Schema, v *Value) bool {
+	if s == nil || s.Properties == nil || v.Shape != Mapping {
+		return false
+	}
+	for p := s.Properties.Oldest(); p != nil; p = p.Next() {
+		if p.Value == nil || p.Value.Const == nil {
+			continue
+		}
+		if k := v.Key(p.Key); k != nil && !k.Value.is(p.Value.Const) {
+			return true
+		}
+	}
+	return false
 }
 
 func (c *schemaCheck) check(s *jsonschema.Schema, v *Value, path string) {
@@ -207,6 +227,9 @@ func (c *schemaCheck) number(s *jsonschema.Schema, v *Value, path string) {
 		{string(s.ExclusiveMinimum), func(o int) bool { return o > 0 }, "more than "},
 		{string(s.ExclusiveMaximum), func(o int) bool { return o < 0 }, "less than "},
 	} {
+		if limit.at == "" { // parsing it would allocate an error
+			continue
+		}
 		if at, err := strconv.ParseFloat(limit.at, 64); err == nil && !limit.allowed(cmp.Compare(f, at)) {
 			c.bad(v, path, v.String(), limit.words+strconv.FormatFloat(at, 'f', -1, 64))
 		}
