@@ -58,8 +58,8 @@ func (c *Config) validate() error {
 	if c.TLS != nil && (c.TLS.RootCAs == nil || c.TLS.InsecureSkipVerify) {
 		bad("TLS would trust nodes of other clusters, want RootCAs with the cluster's own authority, and no InsecureSkipVerify")
 	}
-	if c.TLS != nil && len(c.TLS.Certificates) == 0 && c.TLS.GetCertificate == nil {
-		bad("TLS has no certificate, want one for the name %v", c.ID)
+	if c.TLS != nil && len(c.TLS.Certificates) == 0 && (c.TLS.GetCertificate == nil || c.TLS.GetClientCertificate == nil) {
+		bad("TLS has no certificate, want one for the name %v in Certificates, or from both GetCertificate and GetClientCertificate", c.ID)
 	}
 	return errors.Join(errs...)
 }

@@ -74,12 +74,16 @@ func same(a, b reflect.Value) (path string, ok bool) {
 		}
 		return same(a.Elem(), b.Elem())
 	case reflect.Struct:
-		if encodesItself(a.Type()) {
-			return "", true
-		}
+		// A type that encodes itself may rebuild its private fields in another way. It may also have only inherited the method,
+		// as from an embedded time.Time, and then loses all its other fields.
+		isOpaque := encodesItself(a.Type())
 		for i := range a.NumField() {
-			if path, ok := same(a.Field(i), b.Field(i)); !ok && !mayBeLost(a.Type().Field(i)) {
-				return "." + a.Type().Field(i).Name + path, false
+			field := a.Type().Field(i)
+			if mayBeLost(field) || isOpaque && !field.IsExported() {
+				continue
+			}
+			if path, ok := same(a.Field(i), b.Field(i)); !ok {
+				return "." + field.Name + path, false
 			}
 		}
 		return "", true

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -22,10 +23,14 @@ type (
 		hash int `live:"-"`
 	}
 	box[T any] struct{ Content T }
+	lease      struct {
+		time.Time
+		Owner int
+	}
 )
 
 func TestEncodableNamesWhatWouldBeLost(t *testing.T) {
-	Register(optional{}, wrapper{}, cached{}, box[Put]{})
+	Register(optional{}, wrapper{}, cached{}, box[Put]{}, lease{})
 	problem := func(value any, persists bool) string {
 		w, err := sim.New(sim.Config{Nodes: 2, Observers: []sim.Observer{Encodable{}}, New: func(sim.NodeID) sim.Process {
 			return handlers{receive: func(*sim.Env, sim.NodeID, sim.Message) {}, init: func(env *sim.Env) {
@@ -44,6 +49,8 @@ func TestEncodableNamesWhatWouldBeLost(t *testing.T) {
 		require.Contains(t, problem(optional{new(0)}, persists), "optional.Count would change")
 		require.Contains(t, problem(wrapper{hidden{}}, persists), "not registered for interface: live.hidden")
 		require.Contains(t, problem(&Put{}, persists), "would change")
+		require.Contains(t, problem(lease{time.Now(), 1}, persists), "lease.Owner would change")
+		require.Equal(t, "<nil>", problem(lease{Time: time.Now()}, persists))
 		for _, fine := range []any{cached{1, 2}, optional{new(1)}, box[Put]{}, wrapper{Get{}}, "text", sim.Words{}} {
 			require.Equal(t, "<nil>", problem(fine, persists))
 		}

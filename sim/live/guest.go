@@ -15,6 +15,9 @@ type guest struct {
 	stored map[string]any
 }
 
+// Inner lets the world end the coroutine of a sim.Script.
+func (g *guest) Inner() sim.Process { return g.Process }
+
 type start struct{}
 
 func (g *guest) Init(env *sim.Env) {

@@ -2,6 +2,7 @@ package live
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -101,4 +102,28 @@ func TestMistakesOfTheProcessStopTheNode(t *testing.T) {
 		cfg, _ := onLoopback(t, 2)
 		require.ErrorContains(t, runOnce(cfg, init), want)
 	}
+}
+
+func TestRunEndsAScript(t *testing.T) {
+	cfg, _ := onLoopback(t, 1)
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	hasEnded := false
+	require.NoError(t, Run(ctx, cfg, sim.Script(func(l *sim.Line) {
+		defer func() { hasEnded = true }()
+		stop()
+		l.Receive()
+	})))
+	require.True(t, hasEnded)
+}
+
+func TestANodeNeedsACertificateAsAClientToo(t *testing.T) {
+	cfg, _ := onLoopback(t, 1)
+	cfg.TLS = certified(1, "n0")
+	own := &cfg.TLS.Certificates[0]
+	cfg.TLS.Certificates = nil
+	cfg.TLS.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return own, nil }
+	require.ErrorContains(t, cfg.validate(), "GetClientCertificate")
+	cfg.TLS.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return own, nil }
+	require.NoError(t, cfg.validate())
 }
