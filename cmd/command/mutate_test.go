@@ -127,6 +127,27 @@ func TestMutateReportsABugOfTheOriginalFirst(t *testing.T) {
 	require.Empty(t, a.Mutants)
 }
 
+func TestMutateCountsKeptCasesAndSubtests(t *testing.T) {
+	inMutateModule(t)
+	const file = "samples/elsewhere/elsewhere_test.go"
+	edit(t, file, "Paid++", "Paid--")
+	fails(t, ".", "go test ./samples/elsewhere --sim.hunt=1m --sim.keep")
+	edit(t, file, "Paid--", "Paid++")
+
+	module, err := os.Getwd()
+	require.NoError(t, err)
+	if link := filepath.Join(t.TempDir(), "link"); os.Symlink(module, link) == nil {
+		t.Chdir(link) // the overlay must match under this name too
+	}
+	a, _ := mutated(t, exitPass, "./samples/elsewhere")
+	caught := map[string]string{}
+	for _, m := range a.Mutants {
+		caught[m.Change] = m.CaughtBy
+	}
+	require.Equal(t, "kept case", caught["skip n.Paid++"])
+	require.Equal(t, "TestNode", caught["skip n.received++"])
+}
+
 func TestMutateRefusesOtherInput(t *testing.T) {
 	refuses := func(want string, args ...string) {
 		t.Helper()

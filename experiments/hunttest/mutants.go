@@ -24,6 +24,7 @@ func (c *call) underMutate(front harness.Front, isSwarm bool) harness.Front {
 	ordinary := front
 	front.Search = func(ctx context.Context) error {
 		h, err := c.forMutants(ctx, isSwarm)
+		h.CheckKept = func() mutant.Catcher { return mutant.CheckKept(c.t, c.request, ordinary.Kept) }
 		switch {
 		case err != nil:
 			return err
@@ -36,7 +37,6 @@ func (c *call) underMutate(front harness.Front, isSwarm bool) harness.Front {
 		case !m.HasRecord():
 			return ordinary.Search(ctx)
 		}
-		h.CheckRest = func() mutant.Catcher { return mutant.CheckKept(c.t, c.request, ordinary.Kept) }
 		return m.Try(h, 0)
 	}
 	return front

@@ -78,6 +78,7 @@ type auditor struct {
 	hunts      int    // the calls that have a record
 	huntTests  string // a pattern for their tests
 	otherTests string // a pattern for the tests that do more; "" if there are none
+	skipped    string // a pattern for the tests that only hunt, which may be subtests of those
 	limit      time.Duration
 }
 
@@ -160,31 +161,43 @@ func (a *auditor) record(ctx context.Context) ([]byte, error) {
 				a.Properties = append(a.Properties, name)
 			}
 		}
-		test, _, _ := strings.Cut(r.Test, "/")
-		hunting = append(hunting, test)
+		hunting = append(hunting, r.Test)
 		if r.IsPartial {
-			partial = append(partial, test)
+			partial = append(partial, r.Test)
 		}
 		a.binary = r.Executable
 	}
 	a.hunts = len(e.reports)
 	a.huntTests = a.pattern(hunting)
-	others := slices.DeleteFunc(e.tests("PASS"), func(name string) bool { return slices.Contains(hunting, name) })
+	others := slices.DeleteFunc(e.tests("PASS"), func(name string) bool {
+		return slices.ContainsFunc(hunting, func(hunt string) bool { return isWithin(hunt, name) || isWithin(name, hunt) })
+	})
 	a.otherTests = a.pattern(append(others, partial...))
+	var skipped []string
+	for _, hunt := range hunting {
+		if !slices.ContainsFunc(partial, func(name string) bool { return isWithin(name, hunt) }) {
+			skipped = append(skipped, "^"+strings.ReplaceAll(regexp.QuoteMeta(hunt), "/", "$/^")+"$")
+		}
+	}
+	a.skipped = strings.Join(skipped, "|")
 	a.limit = 20*e.took + time.Minute // generous, since a mutant must not count as caught on a busy machine
 	return marks, nil
 }
 
-// pattern returns the value of -test.run for some top-level tests, or "" if there are none.
+// isWithin reports whether a test is another one, or one of its subtests.
+func isWithin(test, other string) bool { return strings.HasPrefix(test+"/", other+"/") }
+
+// pattern returns the value of -test.run for the top-level tests of some tests, or "" if there are none.
 func (a *auditor) pattern(tests []string) string {
 	if len(tests) == 0 {
 		return ""
 	}
 	quoted := make([]string, len(tests))
 	for i, name := range tests {
-		quoted[i] = regexp.QuoteMeta(name)
+		topLevel, _, _ := strings.Cut(name, "/")
+		quoted[i] = regexp.QuoteMeta(topLevel)
 	}
-	pattern := "^(" + strings.Join(quoted, "|") + ")$"
+	pattern := "^(" + strings.Join(slices.Compact(quoted), "|") + ")$"
 	if _, subtests, ok := strings.Cut(a.Options.Run, "/"); ok {
 		pattern += "/" + subtests
 	}
@@ -246,7 +259,7 @@ func (a *auditor) try(ctx context.Context, r *Result, marks byte) error {
 		}
 	}
 	if a.otherTests != "" {
-		e, err := a.start(ctx, process{active: r.number, run: a.otherTests, limit: a.limit})
+		e, err := a.start(ctx, process{active: r.number, run: a.otherTests, skip: a.skipped, limit: a.limit})
 		if err != nil {
 			return err
 		}

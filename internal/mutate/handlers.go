@@ -15,7 +15,7 @@ func displays(f *ast.FuncDecl) bool {
 
 // These match lists of parameters, under any name of package sim.
 var (
-	takesEnv  = regexp.MustCompile(`\*(\w+\.)?Env\b`)
+	takesEnv  = regexp.MustCompile(`\*(\w+\.)?Env\b|\*\w+\.Line\b`)
 	takesView = regexp.MustCompile(`\b\w+\.View\b|\*\w+\.Event\b|\btesting\.`)
 )
 
@@ -50,8 +50,9 @@ func (g callGraph) reach(code ast.Node, set map[*ast.FuncDecl]bool) {
 	})
 }
 
-// handlerMutants returns the mutants of the code that runs in handlers: the functions that take a *sim.Env, and what they
-// call. A method that nothing in the package calls, such as the Snapshot of a state machine, may belong to that code too.
+// handlerMutants returns the mutants of the code that runs in handlers: the functions that take a *sim.Env or a *sim.Line,
+// and what they call. A method that nothing in the package calls, such as the Snapshot of a state machine, may belong to that
+// code too.
 func handlerMutants(sources []*Source) (all []*Mutant) {
 	var functions []function
 	graph := callGraph{}
@@ -96,7 +97,7 @@ func handlerMutants(sources []*Source) (all []*Mutant) {
 	return all
 }
 
-// handlersIn returns the outermost function literals that take a *sim.Env.
+// handlersIn returns the outermost function literals that take a *sim.Env or a *sim.Line.
 func (s *Source) handlersIn(body *ast.BlockStmt) (found []*ast.FuncLit) {
 	ast.Inspect(body, func(n ast.Node) bool {
 		literal, ok := n.(*ast.FuncLit)

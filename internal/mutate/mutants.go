@@ -157,7 +157,25 @@ func (l *lister) condition(e ast.Expr) {
 }
 
 func (l *lister) assume(e ast.Expr, value bool) {
-	l.add(e, fmt.Sprintf("assume %v:", value), fmt.Sprintf("_assume(#, %v, ", value), ")")
+	after := ")"
+	if isUntyped(e) {
+		after = untypedEnd
+	}
+	l.add(e, fmt.Sprintf("assume %v:", value), fmt.Sprintf("_assume(#, %v, ", value), after)
+}
+
+// untypedEnd closes a call that replaces an untyped boolean value, so that the result still fits a type such as "type Vote bool".
+const untypedEnd = ") == true"
+
+// isUntyped reports whether a condition consists only of comparisons.
+func isUntyped(condition ast.Expr) bool {
+	switch e := ast.Unparen(condition).(type) {
+	case *ast.UnaryExpr:
+		return e.Op == token.NOT && isUntyped(e.X)
+	case *ast.BinaryExpr:
+		return e.Op != token.LAND && e.Op != token.LOR || isUntyped(e.X) && isUntyped(e.Y)
+	}
+	return false
 }
 
 // boundaries has for each comparison its function in the selector, and the one that differs only if the operands are equal.
@@ -170,7 +188,7 @@ var boundaries = map[token.Token]struct{ function, other string }{
 
 func (l *lister) visitOperator(n *ast.BinaryExpr) {
 	if b, isComparison := boundaries[n.Op]; isComparison {
-		l.add(n, "use "+b.other+" in", b.function+"(#, ", ")").operator = l.file.Offset(n.OpPos)
+		l.add(n, "use "+b.other+" in", b.function+"(#, ", untypedEnd).operator = l.file.Offset(n.OpPos)
 		return
 	}
 	_, isLeftKnown := withoutBugs(n.X)
@@ -186,7 +204,9 @@ func (l *lister) visitOperator(n *ast.BinaryExpr) {
 }
 
 // reporter matches the functions that only tell a person something. A panic may also end a function that has a result.
-var reporter = regexp.MustCompile(`^(panic|println|fmt\.Print\w*|log\.\w+|slog\.\w+|simtest\.Logf?|\w+\.Notef|t\.\w+|(assert|require)\.\w+)$`)
+// A protocol may have its own variables named t and log.
+var reporter = regexp.MustCompile(`^(panic|println|fmt\.Print\w*|log\.(Print|Fatal|Panic|Debug|Info|Warn|Error)\w*|slog\.\w+|` +
+	`simtest\.Logf?|\w+\.Notef|t\.((Log|Error|Fatal|Skip)f?|Fail|FailNow|SkipNow|Helper)|(assert|require)\.\w+)$`)
 
 func (l *lister) onlyReports(call *ast.CallExpr) bool {
 	return reporter.MatchString(l.textOf(call.Fun))

@@ -1,8 +1,10 @@
 package mutate
 
 import (
+	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"os"
 	"path/filepath"
 	"strings"
@@ -48,9 +50,9 @@ func TestP(t *testing.T) {
 }
 `
 
-func parsed(t *testing.T) *Source {
+func parsed(t *testing.T, text string) *Source {
 	name := filepath.Join(t.TempDir(), "p_test.go")
-	require.NoError(t, os.WriteFile(name, []byte(protocol), 0o666))
+	require.NoError(t, os.WriteFile(name, []byte(text), 0o666))
 	s, err := Parse(name)
 	require.NoError(t, err)
 	return s
@@ -58,7 +60,7 @@ func parsed(t *testing.T) *Source {
 
 func TestOnlyHandlersAreMutated(t *testing.T) {
 	var changes, guessed []string
-	for _, m := range handlerMutants([]*Source{parsed(t)}) {
+	for _, m := range handlerMutants([]*Source{parsed(t, protocol)}) {
 		if m.isGuessed {
 			guessed = append(guessed, m.Change)
 		} else {
@@ -73,10 +75,57 @@ func TestOnlyHandlersAreMutated(t *testing.T) {
 }
 
 func TestMutantsNestAndKeepTheirLines(t *testing.T) {
-	s := parsed(t)
+	s := parsed(t, protocol)
 	text := s.mutated(handlerMutants([]*Source{s}))
 	_, err := parser.ParseFile(token.NewFileSet(), "", text, 0)
 	require.NoError(t, err, text)
 	require.Equal(t, strings.Count(protocol, "\n"), strings.Count(text, "\n"))
-	require.Regexp(t, `_assume\(\d+, true, _less\(\d+, n.term , 3\)\)`, text)
+	require.Regexp(t, `_assume\(\d+, true, _less\(\d+, n.term , 3\) == true\)`, text)
+}
+
+func TestScriptsAndVariablesNamedLikeLoggersAreMutated(t *testing.T) {
+	s := parsed(t, `package p
+
+func (t *Txn) Timeout(env *sim.Env, _ any) {
+	t.abort(env)
+	log.truncate()
+	log.Printf("aborted")
+}
+
+func client(l *sim.Line) { l.Send(0, "named") }
+
+func TestP(t *testing.T) {
+	sim.Script(client)
+	sim.Script(func(l *sim.Line) { l.Send(0, "literal"); t.Errorf("wrong") })
+}
+`)
+	var changes []string
+	for _, m := range handlerMutants([]*Source{s}) {
+		changes = append(changes, m.Change)
+	}
+	require.Equal(t, []string{"skip t.abort(env)", "skip log.truncate()", `skip l.Send(0, "named")`, `skip l.Send(0, "literal")`}, changes)
+}
+
+func TestMutantsOfNamedBooleansCompile(t *testing.T) {
+	s := parsed(t, `package p
+
+type Vote bool
+
+func votes(yes Vote, a, b int) []Vote {
+	both := yes && !yes
+	return []Vote{both, a < b, yes && a == b, a != b || !(a > 0 && b > 0), yes == (a <= b), a < b == yes}
+}
+`)
+	const helpers = `
+func _step()
+func _assume[B ~bool](_ int, _ bool, b B) B { return b }
+func _less(int, int, int) bool
+var _atMost, _greater = _less, _less
+`
+	text := s.mutated(s.Mutants()) + helpers
+	files := token.NewFileSet()
+	tree, err := parser.ParseFile(files, "", text, 0)
+	require.NoError(t, err, text)
+	_, err = new(types.Config).Check("p", files, []*ast.File{tree}, nil)
+	require.NoError(t, err, text)
 }

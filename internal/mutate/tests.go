@@ -83,7 +83,7 @@ func compile(ctx context.Context, dir string, sources []*Source, mutants []*Muta
 	goTest := func(env ...string) error {
 		cmd := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-o", t.binary)
 		cmd.Dir = dir
-		cmd.Env = append(os.Environ(), env...)
+		cmd.Env = append(cmd.Environ(), env...) // it sets PWD, so that the overlay matches a path with a symbolic link
 		_, err := build.Output(cmd)
 		return err
 	}
@@ -101,7 +101,7 @@ func compile(ctx context.Context, dir string, sources []*Source, mutants []*Muta
 type process struct {
 	job        *mutant.Job // nil for ordinary tests
 	active     int         // the mutant that is active from the start
-	run        string
+	run, skip  string
 	limit      time.Duration // of real time, for code that hangs outside a hunt; 0 means none
 	allCores   bool
 	keepsFiles bool // the repro and diagrams of a failure are for the user
@@ -123,10 +123,11 @@ func (t *tests) start(ctx context.Context, p process) (*exit, error) {
 	}
 	limited, cancel := context.WithTimeout(ctx, cmp.Or(p.limit, math.MaxInt64))
 	defer cancel()
-	cmd := exec.CommandContext(limited, t.binary, "-test.v", "-test.run="+p.run, "-test.parallel=1", "-test.timeout=0")
+	cmd := exec.CommandContext(limited, t.binary, "-test.v", "-test.run="+p.run, "-test.skip="+p.skip,
+		"-test.parallel=1", "-test.timeout=0")
 	build.Supervise(cmd)
 	cmd.Dir = t.dir
-	cmd.Env = append(os.Environ(), t.goFlags, mutant.ActiveVariable+"="+strconv.Itoa(p.active))
+	cmd.Env = append(cmd.Environ(), t.goFlags, mutant.ActiveVariable+"="+strconv.Itoa(p.active))
 	if p.active != mutant.None {
 		cmd.Args = append(cmd.Args, "-test.failfast")
 	}
@@ -163,9 +164,9 @@ func (t *tests) start(ctx context.Context, p process) (*exit, error) {
 	return e, nil
 }
 
-var testResult = regexp.MustCompile(`(?m)^--- (PASS|FAIL): (\S+)`)
+var testResult = regexp.MustCompile(`(?m)^ *--- (PASS|FAIL): (\S+)`)
 
-// tests returns the top-level tests that have some result.
+// tests returns the tests that have some result, each before its subtests.
 func (e *exit) tests(result string) (names []string) {
 	for _, match := range testResult.FindAllStringSubmatch(e.output, -1) {
 		if match[1] == result {

@@ -22,8 +22,10 @@ type Hunt struct {
 	Run func(seed uint64, probe sim.Observer) (Run, error)
 	// IsUndecided reports whether the runs so far show too little for a pass.
 	IsUndecided func() bool
-	// CheckRest makes the checks that need no seed, such as the kept cases. It returns the zero value if they pass.
-	CheckRest func() Catcher
+	// HasDoubts, if not nil, is a last and stricter IsUndecided.
+	HasDoubts func() bool
+	// CheckKept returns the zero value if the kept cases pass.
+	CheckKept func() Catcher
 	// Examine, if not nil, ends the job if the failure of a seed may be the original's. It is costly for a rare failure.
 	Examine func(seed uint64, isRare bool)
 

@@ -31,8 +31,11 @@ func (c *Call) Record(h Hunt) (passed bool, err error) {
 	mutants := c.Mutants
 	report := Report{Executable: executable, Properties: h.Properties, IsPartial: h.IsPartial, Marks: make([]byte, mutants)}
 	rec := record{Endings: endings{}}
-	c.control.Marks = make([]byte, mutants)
 	defer func() { c.control.Marks = nil }()
+
+	c.control.Marks = report.Marks
+	h.CheckKept() // the cases have passed, but they may reach code that no seed does
+	c.control.Marks = make([]byte, mutants)
 
 	for work := uint64(0); !h.IsDone(report.Runs, work); {
 		seed := h.FirstSeed + uint64(report.Runs)

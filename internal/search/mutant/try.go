@@ -52,10 +52,18 @@ type trial struct {
 
 // search ends the job if the hunt catches the mutant.
 func (t *trial) search() error {
-	acting := t.original.seedsOf(t.Mutant)
-	if acting == nil {
-		return nil
+	if acting := t.original.seedsOf(t.Mutant); acting != nil {
+		if err := t.runSeeds(acting); err != nil {
+			return err
+		}
 	}
+	if by := t.hunt.CheckKept(); by != (Catcher{}) {
+		t.End(Report{CaughtBy: by})
+	}
+	return nil
+}
+
+func (t *trial) runSeeds(acting []int) error {
 	for _, position := range acting {
 		if t.work >= TryEvents {
 			break
@@ -74,8 +82,8 @@ func (t *trial) search() error {
 			return err
 		}
 	}
-	if by := t.hunt.CheckRest(); by != (Catcher{}) {
-		t.End(Report{CaughtBy: by})
+	if t.hunt.HasDoubts != nil && t.hunt.HasDoubts() {
+		t.End(Report{CaughtBy: Undecided})
 	}
 	return nil
 }
