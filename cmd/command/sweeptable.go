@@ -21,16 +21,21 @@ type statistic struct {
 }
 
 // statisticOf returns a statistic of a metric, in the unit that document.UnitIn gives the sweep's sentences and plots.
-func statisticOf(s *sweep.Summary, metric tables.Measure, name string) statistic {
-	var means []float64
+func statisticOf(metric tables.Measure, name string, means []float64) statistic {
+	return statistic{metric, name, document.UnitFor(metric, means...).ForStatistic(name)}
+}
+
+// meansOf returns each metric's means at the points of a sweep, by its name.
+func meansOf(s *sweep.Summary) map[string][]float64 {
+	means := map[string][]float64{}
 	for _, p := range s.Points {
 		for _, m := range p.Measures {
-			if m.Name == metric.Name && m.Mean.Value != nil {
-				means = append(means, *m.Mean.Value)
+			if m.Mean.Value != nil {
+				means[m.Name] = append(means[m.Name], *m.Mean.Value)
 			}
 		}
 	}
-	return statistic{metric, name, document.UnitFor(metric, means...).ForStatistic(name)}
+	return means
 }
 
 // has reports whether an expectation is about the statistic.
@@ -70,12 +75,13 @@ func (s statistic) heading(sum *sweep.Summary) string {
 // statisticsOf lists the statistics of a sweep, in the order of its metrics: for each, the mean and then any other
 // statistic that has expected values.
 func statisticsOf(s *sweep.Summary) (list []statistic) {
+	means := meansOf(s)
 	for _, m := range s.Points[0].Measures {
 		metric := tables.Measure{Name: m.Name, Unit: m.Unit}
-		list = append(list, statisticOf(s, metric, mean))
+		list = append(list, statisticOf(metric, mean, means[m.Name]))
 		for _, e := range s.Expectations {
 			if e.Measure == m.Name && !slices.ContainsFunc(list, func(st statistic) bool { return st.has(e) }) {
-				list = append(list, statisticOf(s, metric, e.Statistic))
+				list = append(list, statisticOf(metric, e.Statistic, means[m.Name]))
 			}
 		}
 	}

@@ -1,10 +1,12 @@
 package scenario
 
 import (
+	"runtime"
 	"slices"
 	"time"
 
 	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/input/document"
 	"lightcone/sim"
 )
@@ -36,6 +38,31 @@ func (s *Scenario) trial(seed uint64, observers ...sim.Observer) *sim.Result {
 		return nil
 	}
 	return new(measuring).run(w, cfg.Until)
+}
+
+// StartCopy starts the nodes of a copy of the run that has fewer of them, and calls look while they exist. It does nothing
+// if the scenario is invalid with that many nodes, or runs real code.
+func (p *Plan) StartCopy(nodes int, look func()) {
+	if p.Scenario.IsExternal() || p.open != nil {
+		return
+	}
+	fewer := *p.Scenario
+	fewer.Nodes = nodes
+	copied, err := fewer.Plan(p.Seed)
+	if err != nil {
+		return
+	}
+	cfg := copied.Config
+	cfg.Properties = nil // many look at every node after each event
+	w, err := sim.New(cfg)
+	if err != nil {
+		return
+	}
+	defer w.Close()
+	m := meter.New(copied.measuredInstance(), w)
+	w.Steps(uint64(nodes))
+	look()
+	runtime.KeepAlive(m)
 }
 
 // finishes reports whether the runs with the first seeds do their work, or end early with a violation.

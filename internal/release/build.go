@@ -1,8 +1,8 @@
 package release
 
 import (
-	"crypto/sha256"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"os"
 	"sync"
@@ -18,11 +18,12 @@ var build = sync.OnceValue(func() string {
 		return ""
 	}
 	defer f.Close()
-	hash := sha256.New()
-	if _, err := io.Copy(hash, f); err != nil {
+	// Every sweep pays for this, and processors compute these two checksums ten times as fast as SHA-256.
+	first, second := crc32.NewIEEE(), crc32.New(crc32.MakeTable(crc32.Castagnoli))
+	if _, err := io.Copy(io.MultiWriter(first, second), f); err != nil {
 		return ""
 	}
-	return fmt.Sprintf("%x", hash.Sum(nil)[:8])
+	return fmt.Sprintf("%08x%08x", first.Sum32(), second.Sum32())
 })
 
 func openExecutable() (*os.File, error) {

@@ -40,6 +40,7 @@ type Manifest struct {
 // histograms.jsonl if the runs keep samples, report.html, report.md, the plots, repros of failed runs, summary.json and,
 // last, the manifest. The same inputs give the same bytes.
 func (w *Swept) ResultFiles() ([]result.File, error) {
+	defer w.Table.Index()()
 	s := w.Sweep.Scenario
 	files := []result.File{{Name: StudyFile, Data: []byte(cmp.Or(w.Sweep.Rewritten, s.Source()))}}
 	for _, a := range w.Sweep.dataFiles() {

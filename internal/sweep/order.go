@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
@@ -145,8 +144,10 @@ func (w *Swept) maxLeading() int {
 // find returns the metrics that the ids or names refer to, each once. It skips those that the runs do not have.
 func (w *Swept) find(refs []string) []int {
 	var found []int
+	isFound := map[int]bool{}
 	for _, ref := range refs {
-		if m, err := w.Table.Measure(ref); err == nil && !slices.Contains(found, m) {
+		if m, err := w.Table.Measure(ref); err == nil && !isFound[m] {
+			isFound[m] = true
 			found = append(found, m)
 		}
 	}
@@ -163,15 +164,11 @@ func (w *Swept) names(list []int) []string {
 
 // arrange sorts the metrics of each point, and the differences, into display order.
 func (w *Swept) arrange(s *Summary) {
-	first := w.first()
+	compare := runs.ByRank(w.first())
 	for i := range s.Points {
-		slices.SortStableFunc(s.Points[i].Measures, func(a, b runs.SummaryMeasure) int {
-			return cmp.Compare(runs.Rank(first, a.Name), runs.Rank(first, b.Name))
-		})
+		slices.SortStableFunc(s.Points[i].Measures, func(a, b runs.SummaryMeasure) int { return compare(a.Name, b.Name) })
 	}
-	slices.SortStableFunc(s.Differences, func(a, b SummaryDifference) int {
-		return cmp.Compare(runs.Rank(first, a.Measure), runs.Rank(first, b.Measure))
-	})
+	slices.SortStableFunc(s.Differences, func(a, b SummaryDifference) int { return compare(a.Measure, b.Measure) })
 }
 
 // measured returns the metrics of exactly the given names that have a value in some run.

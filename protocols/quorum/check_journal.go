@@ -69,7 +69,10 @@ type server interface {
 
 // replicaOn returns the server on a node, or nil if the node is down or not a server.
 func replicaOn(v sim.View, id sim.NodeID) *replica {
-	if s, ok := v.Process(id).(server); ok {
+	switch s := v.Process(id).(type) {
+	case *Dynamo: // much faster than the case of an interface, and several checks ask after every step
+		return s.core()
+	case server:
 		return s.core()
 	}
 	return nil

@@ -50,6 +50,9 @@ var freeMemory = func() allowance {
 	return allowanceIn(os.DirFS("/"), chosen, runtimeBytes("/memory/classes/total:bytes"))
 }
 
+// FreeBytes returns the memory that the process may use, or 0 if it is unknown.
+func FreeBytes() uint64 { return freeMemory().bytes }
+
 // allowanceIn returns the tightest limit that Linux reports under root. chosen is GOMEMLIMIT, or 0. It replaces the
 // machine's free memory, which is an estimate, but it cannot lift a limit that the kernel enforces. mapped is the memory
 // that the Go runtime has already mapped, which it can use again.

@@ -33,6 +33,8 @@ type RunMonitor struct {
 	warned        time.Duration // the elapsed time at the last warning about a slow run
 	growth        growth
 	trends        trends
+	admission     sync.Once
+	refusal       error // the result of the admission
 
 	Question  *Question // the source of advice; may be nil
 	told      bool      // the warning about the length of the work has been printed

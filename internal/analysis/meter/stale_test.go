@@ -79,6 +79,6 @@ func TestMissedOwnWritesIgnoreOtherClients(t *testing.T) {
 		read := check.Operation{Client: c.reader, Op: check.Op{Kind: check.Get}, Outcome: check.OK, Invoke: 6, Return: 7}
 		read.Result = check.Result{Value: c.value, Found: true}
 		h := check.History{put(1, "a", 0), put(2, "b", 2), put(3, "c", 4), read}
-		require.Equal(t, c.missed, meter.MissedOwnWrites(h, 0).Value, "%+v", c)
+		require.Equal(t, c.missed, meter.ReadsOf(h).MissedOwnWrites(0).Value, "%+v", c)
 	}
 }

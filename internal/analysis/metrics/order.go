@@ -55,7 +55,8 @@ type entry struct {
 // Order returns the metrics that lead: those that the user has named, those that answer what is varied, the general ones that
 // apply, and those of the protocol.
 func Order(q Question, v Values) List {
-	o := ordering{Question: q, Values: v}
+	o := ordering{Question: q, Values: v, isListed: map[string]bool{}, isMeasured: setOf(v.Names), isPartial: setOf(v.Partial)}
+	o.bySite = o.mediansBySite()
 	o.addNamed()
 	candidates := o.candidates()
 	if q.Varied != nil {
@@ -75,12 +76,26 @@ type ordering struct {
 	Question
 	Values
 	list List
+
+	// A system of services has thousands of metrics.
+	isListed, isMeasured, isPartial map[string]bool
+	bySite                          []string // see mediansBySite
+}
+
+func setOf(names []string) map[string]bool {
+	set := make(map[string]bool, len(names))
+	for _, name := range names {
+		set[name] = true
+	}
+	return set
 }
 
 // add appends an entry, without the metrics that the list already has.
 func (o *ordering) add(e entry) {
-	listed := o.list.All()
-	e.names = slices.DeleteFunc(slices.Clone(e.names), func(name string) bool { return slices.Contains(listed, name) })
+	e.names = slices.DeleteFunc(slices.Clone(e.names), func(name string) bool { return o.isListed[name] })
+	for _, name := range e.names {
+		o.isListed[name] = true
+	}
 	if len(e.names) > 0 {
 		o.list = append(o.list, e)
 	}
@@ -113,7 +128,7 @@ func (o *ordering) addNamed() {
 // resolve returns the names of the metrics with a value that some references mean.
 func (o *ordering) resolve(refs ...string) (names []string) {
 	for _, ref := range refs {
-		if slices.Contains(o.Names, ref) {
+		if o.isMeasured[ref] {
 			names = append(names, ref)
 		} else if i := slices.IndexFunc(o.Names, func(name string) bool { return runs.RefersTo(ref, name) }); i >= 0 {
 			names = append(names, o.Names[i])
@@ -126,10 +141,10 @@ func (o *ordering) resolve(refs ...string) (names []string) {
 func (o *ordering) has(name string) bool {
 	r, isGeneral := rowOf(name)
 	dependsOnProtocol := !isGeneral || r.roles&optional != 0
-	if o.Facts&Compared != 0 && dependsOnProtocol && slices.Contains(o.Partial, name) {
+	if o.Facts&Compared != 0 && dependsOnProtocol && o.isPartial[name] {
 		return false
 	}
-	return slices.Contains(o.Names, name)
+	return o.isMeasured[name]
 }
 
 // candidates returns the metrics that lead in a single run, in order.
@@ -226,9 +241,9 @@ func topicOf(path string) topics {
 func (o *ordering) entryOf(r row) entry {
 	e := entry{names: []string{r.name}, isEssential: o.isEssential(r)}
 	kinds := slices.DeleteFunc([]string{r.reads, r.writes}, func(name string) bool { return !o.has(name) })
-	switch bySite := o.mediansBySite(); {
-	case r.name == meter.MedianName && bySite != nil:
-		e.names = bySite
+	switch {
+	case r.name == meter.MedianName && o.bySite != nil:
+		e.names = o.bySite
 	case o.hasQuickFailures(r):
 		e.names = []string{r.successes}
 	case o.separates(r, kinds):

@@ -114,8 +114,14 @@ func (f Formula) Scale(unit string) (float64, error) {
 	return 0, fmt.Errorf("got %w", mismatch.Got("%s for a metric in %s", f.Text, unit).Want("a number in that unit"))
 }
 
+// maxFormula is the length of the longest formula in bytes. It bounds the depth of the parser's recursion.
+const maxFormula = 10_000
+
 // parse records the variables that a text uses.
 func (f *Formula) parse(text string) (at int, err error) {
+	if len(text) > maxFormula {
+		return -1, fmt.Errorf("it is longer than %d bytes", maxFormula)
+	}
 	if language.Parse == nil {
 		return 0, nil
 	}

@@ -22,7 +22,8 @@ func Write(t *runs.Table, w io.Writer) error {
 		return err
 	}
 	columns := t.TypedColumns()
-	p := parquet.NewWriter(w, schema(columns), parquet.CreatedBy("lightcone", "1", ""), parquet.MaxRowsPerRowGroup(rowGroup))
+	pageSize := min(parquet.DefaultPageBufferSize, max(1024, 16*len(t.Rows))) // each of thousands of columns has a buffer
+	p := parquet.NewWriter(w, schema(columns), parquet.CreatedBy("lightcone", "1", ""), parquet.MaxRowsPerRowGroup(rowGroup), parquet.PageBufferSize(pageSize))
 	row := make(parquet.Row, len(columns))
 	for i := range t.Rows {
 		for c := range columns {

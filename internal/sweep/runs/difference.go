@@ -95,6 +95,7 @@ func samplesOf(a, b side) (first, second sample) {
 func (s side) edited(keep func(*Row) bool) side {
 	t := *s.table
 	t.Rows = nil
+	t.index = nil
 	t.Kinds = make([]measure.Kind, len(t.Measures))
 	t.Kinds[s.metric] = s.table.Kind(s.metric)
 	for _, r := range s.table.At(s.point) {

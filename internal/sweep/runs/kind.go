@@ -11,6 +11,9 @@ import (
 // Kind returns the kind of a metric, on which every estimator switches. Unless Table.Kinds declares it, the kind is
 // inferred from the metric's name, unit and values.
 func (t *Table) Kind(metric int) measure.Kind {
+	if t.index != nil {
+		return t.index.kinds[metric]
+	}
 	if metric < len(t.Kinds) && t.Kinds[metric].Declared() {
 		return t.Kinds[metric]
 	}

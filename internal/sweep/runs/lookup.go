@@ -22,6 +22,11 @@ func (t *Table) Factor(name string) (int, error) {
 
 // Measure returns the index of a metric. name may include the unit in parentheses.
 func (t *Table) Measure(name string) (int, error) {
+	if t.index != nil {
+		if i, ok := t.index.byName[name]; ok {
+			return i, nil
+		}
+	}
 	i, err := lookup("measure", name, measureNames(t.Measures))
 	if err != nil {
 		return 0, fmt.Errorf("table: %w", err)
@@ -110,16 +115,16 @@ func InOrder(t *Table, first []string) []int {
 	for m := range list {
 		list[m] = m
 	}
-	slices.SortStableFunc(list, func(a, b int) int {
-		return cmp.Compare(Rank(first, t.Measures[a].Name), Rank(first, t.Measures[b].Name))
-	})
+	compare := ByRank(first)
+	slices.SortStableFunc(list, func(a, b int) int { return compare(t.Measures[a].Name, t.Measures[b].Name) })
 	return list
 }
 
-// Rank returns the index of name in first, or len(first) if it is not there.
-func Rank(first []string, name string) int {
-	if i := slices.Index(first, name); i >= 0 {
-		return i
+// ByRank returns a comparison of names that puts some first, in their order.
+func ByRank(first []string) func(a, b string) int {
+	ranks := make(map[string]int, len(first)) // they are negative, so that all other names come last
+	for i, name := range slices.Backward(first) {
+		ranks[name] = i - len(first)
 	}
-	return len(first)
+	return func(a, b string) int { return cmp.Compare(ranks[a], ranks[b]) }
 }

@@ -175,7 +175,7 @@ func (t *Table) cautiousInterval(point, measure int, s Statistic, shown Estimate
 	case shown.Rare:
 		return t.rareBounds(point, measure, shown.Value, level)
 	case s == Mean && t.Pooled(point, measure):
-		e := t.poolOf(point, measure).estimate(level)
+		e := t.pooledPercentile(point, measure, level)
 		if e.Above {
 			return t.poolOf(point, measure).woodruff(level).Low, math.Inf(1)
 		}

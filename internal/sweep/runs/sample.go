@@ -15,6 +15,9 @@ const negligible = 1e-6
 // randomness. The digest alone does not show that, since it leaves out the clocks. Runs in which no random fault happened
 // to strike are all alike too, but are not certain.
 func (t *Table) Certain(point int) bool {
+	if t.index != nil {
+		return t.index.certain[point]
+	}
 	rows := t.At(point)
 	if len(rows) < 2 || rows[0].Digest == "" || t.Random(point) {
 		return false
@@ -61,6 +64,9 @@ func (t *Table) valuesFor(point, metric int, s Statistic) []float64 {
 
 // positive reports whether a metric is never negative.
 func (t *Table) positive(measure int) bool {
+	if t.index != nil {
+		return t.index.positive[measure]
+	}
 	return !slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Values[measure] < 0 })
 }
 
@@ -75,6 +81,9 @@ func (t *Table) Suited(point, measure int, s Statistic) Statistic {
 
 // coin reports whether every value of a metric is 0 or 1.
 func (t *Table) coin(measure int) bool {
+	if t.index != nil {
+		return t.index.coin[measure]
+	}
 	return !slices.ContainsFunc(t.Rows, func(r Row) bool { return !math.IsNaN(r.Values[measure]) && !zeroOrOne(r.Values[measure]) })
 }
 

@@ -102,7 +102,7 @@ func (t *Table) hasNoWidth(e Estimate, point, metric int) bool {
 
 func (t *Table) estimate(point, measure int, s Statistic, level float64) Estimate {
 	if s == Mean && t.Pooled(point, measure) {
-		return t.poolOf(point, measure).estimate(level)
+		return t.pooledPercentile(point, measure, level)
 	}
 	if s == Mean && t.Ratio(point, measure) {
 		return t.pooled(point, measure, level)
@@ -150,22 +150,13 @@ func (t *Table) Failed(point int) Estimate {
 // Verdicts returns the number of runs with each verdict at a point, ordered by the verdicts' first occurrence in the
 // table.
 func (t *Table) Verdicts(point int) []Count {
-	var counts []Count
-	place := map[string]int{}
-	add := func(verdict string, n int) {
-		i, ok := place[verdict]
-		if !ok {
-			i = len(counts)
-			place[verdict] = i
-			counts = append(counts, Count{Name: verdict})
-		}
-		counts[i].N += n
-	}
-	for i := range t.Rows {
-		add(t.Rows[i].Verdict, 0)
+	verdicts := t.allVerdicts()
+	counts := make([]Count, len(verdicts))
+	for i, verdict := range verdicts {
+		counts[i].Name = verdict
 	}
 	for _, r := range t.At(point) {
-		add(r.Verdict, 1)
+		counts[slices.Index(verdicts, r.Verdict)].N++
 	}
 	return slices.DeleteFunc(counts, func(c Count) bool { return c.N == 0 })
 }

@@ -18,6 +18,8 @@ type Table struct {
 
 	// Kinds holds the declared kind of each metric. It may be nil; see [Table.Kind].
 	Kinds []measure.Kind
+
+	index *index // nil unless Index has been called
 }
 
 // Factor is a setting that the sweep varies. The first factor varies slowest.

@@ -202,6 +202,9 @@ func failure(o *scenario.Outcome) string {
 // passed says that no check failed and, if named is set, gives the first check as an example.
 func passed(o *scenario.Outcome, named bool) string {
 	if v := scenario.FirstFailed(o.Verdicts, sim.Undecided); v.Name != "" { // see failedCheck
+		if o.Outages().OnlyIdleCuts { // the details are about the scenario's file, which the reader has not seen
+			return "The run is undecided, since the partition has blocked no message so far."
+		}
 		return "The run is undecided: " + document.Shorten(v.Detail, detailRunes) + "."
 	}
 	for _, v := range o.ShownVerdicts() {

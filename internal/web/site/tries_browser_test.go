@@ -80,7 +80,7 @@ var tries = map[string][]experiment{
 		{"Now crash n3 too", func(r reader) {
 			r.act("crash", 1, 2).act("write", 4).sees("requests", "x=C, sent to n4: succeeded")
 			r.act("crash", 3).act("write", 4).sees("requests", "x=D, sent to n4: timed out")
-			r.sees("headline", "^3 of 5 client operations succeeded; 2 got no response").sees("results", `availability60\D`)
+			r.sees("headline", "^3 of 5 client operations succeeded; 2 timed out").sees("results", `availability60\D`)
 		}},
 	},
 	"paxos": {

@@ -184,25 +184,38 @@ func counterexampleOpOf(r *check.Recording, w *check.Witness, i int) counterexam
 	return t
 }
 
-// maxHistory is the size of the largest history in bytes. Checking takes several times as much memory.
-const maxHistory int64 = 2 << 30
+// historyLimit returns the size of the largest history in bytes, and the error for a larger one. free is the free memory,
+// or 0 if it is unknown.
+func historyLimit(free uint64) (limit int64, tooLarge error) {
+	const (
+		maxHistory = 2 << 30
+		copies     = 4 // the bytes, their text and its operations are in memory at once
+		advice     = "want a shorter history: check each key by itself"
+	)
+	if free == 0 || free/copies >= maxHistory {
+		return maxHistory, fmt.Errorf("got more than %d GB, %s", maxHistory>>30, advice)
+	}
+	limit = int64(free / copies)
+	return limit, fmt.Errorf("got more than %s, which does not fit in the %s of memory that is free, %s",
+		cli.RoughSize(float64(limit)), cli.RoughSize(float64(free)), advice)
+}
 
 // readHistory returns the text of a file, or of standard input for "-". Package check reads only UTF-8, since users link it
 // into their own modules, which should need no library of encodings.
 func readHistory(in io.Reader, name string) (data []byte, err error) {
-	errTooLarge := fmt.Errorf("got more than %d GB, want a shorter history: check each key by itself", maxHistory>>30)
-	if info, err := os.Stat(name); err == nil && name != "-" && info.Size() > maxHistory {
+	limit, errTooLarge := historyLimit(cli.FreeBytes())
+	if info, err := os.Stat(name); err == nil && name != "-" && info.Size() > limit {
 		return nil, errTooLarge
 	}
 	if name == "-" {
-		data, err = io.ReadAll(io.LimitReader(in, maxHistory+1))
+		data, err = io.ReadAll(io.LimitReader(in, limit+1))
 	} else {
 		data, err = os.ReadFile(name)
 	}
 	if err != nil {
 		return nil, err
 	}
-	if int64(len(data)) > maxHistory {
+	if int64(len(data)) > limit {
 		return nil, errTooLarge
 	}
 	if !strings.EqualFold(filepath.Ext(name), ".csv") { // a log may have stray bytes in lines that are no operations
