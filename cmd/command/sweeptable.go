@@ -25,8 +25,8 @@ func statisticOf(metric tables.Measure, name string, means []float64) statistic 
 	return statistic{metric, name, document.UnitFor(metric, means...).ForStatistic(name)}
 }
 
-// meansOf returns each metric's means at the points of a sweep, by its name.
-func meansOf(s *sweep.Summary) map[string][]float64 {
+// meansByName returns each metric's means at the points of a sweep, by its name.
+func meansByName(s *sweep.Summary) map[string][]float64 {
 	means := map[string][]float64{}
 	for _, p := range s.Points {
 		for _, m := range p.Measures {
@@ -75,7 +75,7 @@ func (s statistic) heading(sum *sweep.Summary) string {
 // statisticsOf lists the statistics of a sweep, in the order of its metrics: for each, the mean and then any other
 // statistic that has expected values.
 func statisticsOf(s *sweep.Summary) (list []statistic) {
-	means := meansOf(s)
+	means := meansByName(s)
 	for _, m := range s.Points[0].Measures {
 		metric := tables.Measure{Name: m.Name, Unit: m.Unit}
 		list = append(list, statisticOf(metric, mean, means[m.Name]))

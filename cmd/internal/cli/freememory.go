@@ -41,8 +41,8 @@ func (a allowance) tighter(b allowance) allowance {
 	return a
 }
 
-// freeMemory returns the memory that the process may use. Tests replace it.
-var freeMemory = func() allowance {
+// freeMemory returns the memory that the process may use.
+func freeMemory() allowance {
 	var chosen uint64
 	if limit := debug.SetMemoryLimit(-1); os.Getenv("GOMEMLIMIT") != "" && limit < math.MaxInt64 {
 		chosen = uint64(limit)

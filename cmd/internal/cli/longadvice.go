@@ -28,9 +28,9 @@ type Question struct {
 	CanStress func(*sweep.Sweep) bool // reports whether the command stress takes a sweep as a store
 }
 
-// forRareFaults returns the commands that skip the time between faults, if that is most of a run. eventRate is the number
+// ForRareFaults returns the commands that skip the time between faults, if that is most of a run. eventRate is the number
 // of events in a virtual second, or 0 if it is unknown.
-func (q *Question) forRareFaults(p *scenario.Plan, eventRate float64) string {
+func (q *Question) ForRareFaults(p *scenario.Plan, eventRate float64) string {
 	const minGain = 10
 	s := p.Scenario
 	window := windowFor(p)
@@ -96,7 +96,7 @@ func (q *Question) ForLongSweep(share float64) string {
 	if err != nil {
 		return ""
 	}
-	if advice := q.forRareFaults(p, 0); advice != "" {
+	if advice := q.ForRareFaults(p, 0); advice != "" {
 		return advice
 	}
 	const fewestSeeds = 2 // for a confidence interval

@@ -75,7 +75,7 @@ func (o *RunMonitor) warnIfLong(p *scenario.Plan, first, now milestone) {
 		text += fmt.Sprintf(", but it cannot finish: limits.events (%s) stops it after %.2g %% of its duration", eventCount(p.Config.Limits.Events), 100*reached)
 		share = min(share, reached/2)
 	}
-	advice := o.Question.forRareFaults(p, eventRate)
+	advice := o.Question.ForRareFaults(p, eventRate)
 	if advice == "" {
 		advice = o.Question.shortened(p, share)
 	}
@@ -114,7 +114,7 @@ func (o *RunMonitor) ExplainLimit(p *scenario.Plan, r *sim.Result) {
 	if o.told || r.Verdict != sim.LimitReached || r.Events < p.Config.Limits.Events {
 		return
 	}
-	if advice := o.Question.forRareFaults(p, eventRate(r.Now, r.Events)); advice != "" {
+	if advice := o.Question.ForRareFaults(p, eventRate(r.Now, r.Events)); advice != "" {
 		o.tell(p.Scenario.Name, "limits.events has stopped the run"+advice)
 	}
 }

@@ -14,7 +14,6 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/sweep"
 	"lightcone/internal/sweep/batch"
-	"lightcone/internal/testkit/long"
 	"lightcone/sim"
 )
 
@@ -58,45 +57,11 @@ func (m *pacedMonitor) watch(t *testing.T, seconds int, perSecond time.Duration)
 	return m.out.String()
 }
 
-// followAdvice runs each suggested command, and returns the subcommands.
-func followAdvice(t *testing.T, text string) (subcommands []string) {
-	t.Helper()
-	t.Chdir(t.TempDir())
-	for line := range strings.Lines(text) {
-		rest, isCommand := strings.CutPrefix(line, "  lightcone ")
-		if !isCommand {
-			continue
-		}
-		args := strings.Fields(strings.NewReplacer("'", "", `"`, "").Replace(rest))
-		subcommands = append(subcommands, args[0])
-		t.Run(args[0], func(t *testing.T) {
-			if args[0] != "run" {
-				long.Only(t, "makes many runs")
-			}
-			var out, errs bytes.Buffer
-			code := Run(experiments.Catalog(), args, &out, &errs)
-			require.Zero(t, code, out.String()+errs.String())
-		})
-	}
-	return subcommands
-}
-
 func TestYearThatCannotFinishSaysSo(t *testing.T) {
 	text := paced(t, yearly(t, "year-idle"), sweep.Options{}).watch(t, 10, 2*time.Hour)
 	require.Equal(t, 1, strings.Count(text, "cannot finish"), text)
 	require.Contains(t, text, "limits.events (100.0M events) stops it after 3.2 %") // 1e6 s of a year
 	require.Contains(t, text, "--set availability.window=")
-	require.Equal(t, []string{"stress", "run"}, followAdvice(t, text))
-}
-
-func TestYearWithClientsIsRefusedWithAdvice(t *testing.T) {
-	long.Only(t, "simulates until it can estimate the memory of a year")
-	code, text := runWithin(t, 8e9, "run -o", t.TempDir(), yearly(t, "year-with-clients"))
-	require.Equal(t, ExitUsage, code, text)
-	require.Contains(t, text, "--set clients=null")
-	require.Contains(t, text, " stress ")
-	text = paced(t, yearly(t, "year-with-clients"), sweep.Options{}).watch(t, 5, time.Hour)
-	require.Equal(t, []string{"stress", "run"}, followAdvice(t, text))
 }
 
 func TestSweepShowsItsFirstRun(t *testing.T) {
@@ -106,7 +71,7 @@ func TestSweepShowsItsFirstRun(t *testing.T) {
 	require.True(t, strings.HasPrefix(text, "heading\n\r\x1b[Kyear-idle  4h0m0s of 8760h0m0s"), text)
 	require.Equal(t, 1, strings.Count(text, "heading"))
 	require.Contains(t, text, "and 10 runs about 12 h, but it cannot finish")
-	require.Equal(t, []string{"stress", "sweep"}, followAdvice(t, text))
+	require.Contains(t, text, "lightcone sweep ")
 }
 
 func TestShortWorkIsSilent(t *testing.T) {

@@ -83,7 +83,7 @@ func (o *RunMonitor) Look(p *scenario.Plan, now sim.Time, events uint64) error {
 	}
 	if need, news := o.growth.until(p.Config.Until, now, held); news && o.free > 0 && need > float64(o.room()) {
 		full := o.growth.reaches(o.room())
-		advice := smaller(p, full) + o.Question.forRareFaults(p, eventRate(now, events))
+		advice := smaller(p, full) + o.Question.ForRareFaults(p, eventRate(now, events))
 		o.tell(p.Scenario.Name, fmt.Sprintf("the run will need about %s of memory, but %s, so it will stop at about %v; %s",
 			RoughSize(need), o.available(), full, advice))
 	}

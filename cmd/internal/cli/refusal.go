@@ -69,7 +69,7 @@ func (o *RunMonitor) refuse(p *scenario.Plan, t *trend, now point, events uint64
 			fix += ", or --workers 1"
 		}
 	}
-	fix += o.Question.forRareFaults(p, eventRate(now.at, events))
+	fix += o.Question.ForRareFaults(p, eventRate(now.at, events))
 	return &toolarge.Error{Reason: fmt.Sprintf("%s would need about %s of memory, but %s; %s", subject, RoughSize(need), o.available(), fix)}
 }
 

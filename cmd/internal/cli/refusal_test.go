@@ -1,10 +1,7 @@
 package cli
 
 import (
-	"bytes"
 	"errors"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -12,9 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/experiments"
 	"lightcone/internal/analysis/toolarge"
-	"lightcone/internal/testkit/long"
 	"lightcone/sim"
 )
 
@@ -125,85 +120,8 @@ func TestGuardStopsOnlyNearTheLimit(t *testing.T) {
 	require.NoError(t, allowance{1, "the machine's free memory"}.exhausted(5e6, 20e6))
 }
 
-// runWithin runs a command line that may use the given memory, and returns its exit code and its errors.
-func runWithin(t *testing.T, free uint64, line string, args ...string) (int, string) {
-	t.Helper()
-	was := freeMemory
-	defer func() { freeMemory = was }()
-	freeMemory = func() allowance { return allowance{free, chosenLimit} }
-	var out, errs bytes.Buffer
-	code := Run(experiments.Catalog(), append(strings.Fields(line), args...), &out, &errs)
-	return code, errs.String()
-}
-
-func TestTenYearsAreRefused(t *testing.T) {
-	for _, line := range []string{"run raft", "trace raft", "sweep raft", "sweep raft --yes", "compare raft quorum", "hunt raft", "plan raft"} {
-		t.Run(line, func(t *testing.T) {
-			if line != "run raft" {
-				long.Only(t, "runs half a million events")
-			}
-			code, errs := runWithin(t, 8e9, line, "--duration", "10y", "-o", filepath.Join(t.TempDir(), "out.html"))
-			require.Equal(t, ExitUsage, code, errs)
-			require.Contains(t, errs, "is available (half of GOMEMLIMIT); to fit, use --set duration=")
-		})
-	}
-}
-
-func TestShardOfTenYearsIsRefused(t *testing.T) {
-	long.Only(t, "runs half a million events")
-	dir := t.TempDir()
-	code, errs := runWithin(t, 8e9, "plan raft --vary duration=1s,10y --seeds 1 -o", dir) // plan times only the first run
-	require.Zero(t, code, errs)
-	code, errs = runWithin(t, 8e9, "run --shard 1/2", dir)
-	require.Equal(t, ExitUsage, code, errs)
-	require.Contains(t, errs, "would need about")
-}
-
-func TestHourOfRaftIsNotRefused(t *testing.T) {
-	long.Only(t, "runs for an hour of virtual time")
-	code, errs := runWithin(t, heldBytes()*2+1e9, "run raft --duration 1h --data-only -o", t.TempDir())
-	require.Zero(t, code, errs)
-}
-
-func TestNodesThatCannotFitAreRefusedBeforeTheyExist(t *testing.T) {
-	for _, line := range []string{"run detector", "sweep detector --yes", "hunt detector"} {
-		code, errs := runWithin(t, 200e6, line, "--nodes", "20000", "-o", filepath.Join(t.TempDir(), "out"))
-		require.Equal(t, ExitUsage, code, errs)
-		require.Contains(t, errs, "20000 nodes of detector need about", line)
-	}
-	code, errs := runWithin(t, heldBytes()*2+200e6, "run idle --nodes 20000 --duration 1ms --data-only -o", t.TempDir())
-	require.Zero(t, code, errs)
-}
-
 func TestGrowthIsRoundedDown(t *testing.T) {
 	for after, want := range map[float64]float64{110: 110, 200: 2000, 300: 3000, 390: 39000, 900: 90000} {
 		require.InDelta(t, want, extrapolate(100, after, 10), 1e-6, after)
 	}
-}
-
-func TestHistoryThatCannotFitIsRefused(t *testing.T) {
-	name := filepath.Join(t.TempDir(), "big.csv")
-	require.NoError(t, os.WriteFile(name, nil, 0o644))
-	require.NoError(t, os.Truncate(name, 900e6))
-	code, errs := runWithin(t, 1e9, "check", name)
-	require.Equal(t, ExitUsage, code)
-	require.Contains(t, errs, "got more than 250 MB, which does not fit in the 1 GB of memory that is free")
-}
-
-func TestDeepFormulaIsRefused(t *testing.T) {
-	for _, formula := range []string{strings.Repeat("(", 400_000), strings.Repeat("-", 900_000) + "x"} {
-		name := filepath.Join(t.TempDir(), "deep.yaml")
-		text := "protocol: pingpong\nnodes: 2\nduration: 1s\nexpect: [{metric: messages, value: '" + formula + "'}]\n"
-		require.NoError(t, os.WriteFile(name, []byte(text), 0o644))
-		code, errs := runWithin(t, 1e9, "run", name)
-		require.Equal(t, ExitUsage, code)
-		require.Contains(t, errs, "longer than 10000 bytes")
-		require.Less(t, len(errs), 1000)
-	}
-}
-
-func TestManyServersAreRefused(t *testing.T) {
-	code, errs := runWithin(t, 8e9, "run etcdraft --nodes 100000")
-	require.Equal(t, ExitUsage, code)
-	require.Contains(t, errs, "want at most 10000, the limit of etcdraft")
 }

@@ -93,8 +93,12 @@ func (s served) faultTimes(t *testing.T) {
 	r := s.openStill(t, "#watch=raft")
 	for _, first := range stores[:len(stores)-1] {
 		r.visit("#watch=" + first)
-		r.act("write", 0).act("crash", 0).act("crash", 0).act("pause", 0).act("pause", 0).act("move", 0)
-		r.act("cut", 0).act("heal").act("link", 0, 1)
+		n := 0
+		if first == "primary-backup" { // n0 is its view service, which the other stores lack
+			n = 1
+		}
+		r.act("write", n).act("crash", n).act("crash", n).act("pause", n).act("pause", n).act("move", n)
+		r.act("cut", n).act("heal").act("link", n, n+1)
 		for _, second := range stores {
 			if second == first {
 				continue

@@ -65,12 +65,10 @@ func engines(source, program string, progress func(done, all int)) ([]result.Fil
 // below 8 MB.
 var rare = []string{
 	"compress", "crypto", "encoding/csv", "encoding/json", "encoding/xml", "go", "html", "log", "math/big", "net", "os", "regexp", "text",
-	"bufio", "context", "embed", "io", "path", "syscall", "testing", "vendor",
 	"github.com/buger", "github.com/goccy", "github.com/invopop", "github.com/pb33f", "go.yaml.in", "golang.org/x/text",
 	"gonum.org/v1/gonum", "google.golang.org/protobuf",
 	"lightcone/experiments", "lightcone/models/fault", "lightcone/models/reliability", "lightcone/sim/brief", "lightcone/sim/trace",
 	"lightcone/protocols/classics", "lightcone/protocols/declare", "lightcone/protocols/generals",
-	"lightcone/protocols/checkpoint", "lightcone/protocols/contention", "lightcone/protocols/overload",
 	"lightcone/internal", "lightcone/models/clock", "lightcone/models/workload", "lightcone/sim/check", "lightcone/sim/measure",
 }
 
@@ -92,9 +90,14 @@ func compile(dir, out string, args []string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	return compressed(code)
+}
+
+// compressed returns the contents of a .gz file, which the page decompresses.
+func compressed(data []byte) ([]byte, error) {
 	var small bytes.Buffer
 	w, _ := gzip.NewWriterLevel(&small, 8) // the level is valid; the best level takes four times as long and saves 1%
-	_, err = w.Write(code)
+	_, err := w.Write(data)
 	err = errors.Join(err, w.Close())
 	return small.Bytes(), err
 }

@@ -72,7 +72,9 @@ func (s *Site) Files() ([]result.File, error) {
 		files, err = append(files, result.File{Name: f.Name(), Data: data}), errors.Join(err, bad)
 	}
 	err = errors.Join(err, trace.WriteStage(&stage), json.Compact(&schema, s.Catalog.Schema()), json.NewEncoder(&listing).Encode(c))
-	files = append(files, result.File{Name: "stage.html", Data: stage.Bytes()}, result.File{Name: "schema.json", Data: schema.Bytes()},
+	smallSchema, bad := compressed(schema.Bytes())
+	err = errors.Join(err, bad)
+	files = append(files, result.File{Name: "stage.html", Data: stage.Bytes()}, result.File{Name: "schema.json.gz", Data: smallSchema},
 		result.File{Name: "contents.json", Data: listing.Bytes()})
 	m := result.Manifest{Format: result.ManifestFormat, Version: scenario.Version, Scenario: c.Scenarios[0].Name, Set: []string{}, Files: result.Listing(files)}
 	return append(files, result.File{Name: result.ManifestName, Data: result.Indented(m)}), err

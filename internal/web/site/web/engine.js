@@ -10,11 +10,20 @@ export const contents = await (await fetched('contents.json')).json();
 
 const modules = {};
 
-async function compile(name) {
-  const blob = await (await fetched(name + '.wasm.gz')).blob(), [first] = new Uint8Array(await blob.slice(0, 1).arrayBuffer());
-  const code = first === 0 ? blob.stream() : blob.stream().pipeThrough(new DecompressionStream('gzip')); // some servers have it unpacked on the way
-  return WebAssembly.compileStreaming(new Response(code, { headers: { 'Content-Type': 'application/wasm' } }));
+/**
+ * unpacked returns the contents of a .gz file.
+ * @param {string} name
+ * @param {string} type the media type of the contents
+ * @returns {Promise<Response>}
+ */
+export async function unpacked(name, type) {
+  const gzipMark = 0x1f;
+  const blob = await (await fetched(name)).blob(), [first] = new Uint8Array(await blob.slice(0, 1).arrayBuffer());
+  const body = first === gzipMark ? blob.stream().pipeThrough(new DecompressionStream('gzip')) : blob.stream(); // some servers have it unpacked on the way
+  return new Response(body, { headers: { 'Content-Type': type } });
 }
+
+function compile(name) { return WebAssembly.compileStreaming(unpacked(name + '.wasm.gz', 'application/wasm')); }
 
 // engineOf guesses which engine knows a scenario. One that does not says so.
 function engineOf({ Source, Set }) {

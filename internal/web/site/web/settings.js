@@ -2,11 +2,11 @@
 
 import { chooseModel } from './conditions.js';
 import { $, button, element, option } from './dom.js';
-import { fetched } from './engine.js';
+import { unpacked } from './engine.js';
 import { change, session } from './session.js';
 import { alternativesTo } from './starters.js';
 
-const loaded = fetched('schema.json').then((r) => r.json());
+const loaded = unpacked('schema.json.gz', 'application/json').then((r) => r.json());
 let schema, fields = [], shape;
 
 const longForm = (s) => s.anyOf?.[0].$ref ? s.anyOf[0] : s; // a section that also has a short form
