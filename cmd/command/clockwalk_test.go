@@ -17,8 +17,8 @@ func TestWalkThatClocksCannotFollowIsRefused(t *testing.T) {
 		{"[5ppm, -11ppm]", "1s", "1ppm", "clocks.walk.max"},
 		{"-100ppm..100ppm", "1s", "1ppm", "clocks.walk.max"},
 		{"normal(0ppm, 10ppm)", "1s", "1ppm", "clocks.walk.max"},
-		{"0ppm", "1s", "normal(0ppm, 0.0001ppm)", "clocks.walk.step"},
-		{"0ppm", "1s", "0.0014ppm", "clocks.walk.step"},
+		{"0ppm", "1s", "normal(0ppm, 0.0001ppm)", ""},
+		{"0ppm", "1s", "0.0014ppm", ""},
 		{"0ppm", "9us", "1ppm", "clocks.walk.every"}, // 1.1 million steps
 	} {
 		const format = "protocol: idle\nnodes: 2\nduration: 10s\nclocks:\n  drift: %s\n  walk: {every: %s, step: %q, max: 10ppm}\n"

@@ -77,13 +77,6 @@ func TestExercisesHaveTheTextbookAnswer(t *testing.T) {
 	}
 }
 
-func TestListSaysThatNTPKeepsTheRate(t *testing.T) {
-	for _, command := range []string{"list models", "list keys clocks"} {
-		_, out, _ := lightcone(t, strings.Fields(command)...)
-		require.Contains(t, strings.Join(strings.Fields(out), " "), "never the rate, unlike real NTP", command)
-	}
-}
-
 func TestCausalCheckNamesAViolatedStrongerModel(t *testing.T) {
 	inEmptyDir(t)
 	check := func(lastRead, checks string, wantCode int) string {

@@ -99,7 +99,7 @@ func TestExploredReprosThatWereChanged(t *testing.T) {
 	}
 }
 
-func TestUntimedExploreFindsReplaysAndPasses(t *testing.T) {
+func TestUntimedExploreFindsAndReplays(t *testing.T) {
 	inEmptyDir(t)
 	require.NoError(t, os.WriteFile("paxos.yaml", []byte("protocol: paxos\nnodes: 3\nduration: 1s\n"), 0o644))
 	code, out, errs := lightcone(t, "explore", "paxos.yaml", "--untimed", "--crashes", "1", "--set", "params.bug=ledger-forgotten", "--out", "found")
@@ -110,7 +110,7 @@ func TestUntimedExploreFindsReplaysAndPasses(t *testing.T) {
 	require.Contains(t, out, "the digest matches the recorded one")
 
 	code, out, errs = lightcone(t, "explore", "paxos.yaml", "--untimed", "--timeouts", "1", "--json")
-	require.Equal(t, exitPass, code, errs)
+	require.Equal(t, exitUndecided, code, errs) // the liveness property is not checked
 	var s explore.Summary
 	require.NoError(t, json.Unmarshal([]byte(out), &s))
 	require.False(t, s.Exhaustive)

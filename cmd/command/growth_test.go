@@ -3,11 +3,16 @@ package command
 import (
 	"fmt"
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/protocols/pingpong"
+	"lightcone/sim"
+	"lightcone/sim/simtest"
 )
 
 // repeated joins n lines that a function returns.
@@ -19,46 +24,141 @@ func repeated(n int, line func(i int) string) string {
 	return text.String()
 }
 
-// growingInputs holds commands on a scenario of any size, each with its large size.
-var growingInputs = []struct {
-	name, command string
-	size          int
-	scenario      func(n int) string
-}{
-	{"listed values", "sweep", 1000, func(n int) string {
-		return "protocol: idle\nnodes: 2\nduration: 20ms\nseeds: 2\nvary:\n  network.latency:\n" +
-			repeated(n, func(i int) string { return fmt.Sprintf("    - %dus", i+1) })
-	}},
-	{"cases", "sweep", 500, func(n int) string {
-		return "protocol: pingpong\nnodes: 2\nduration: 20ms\nseeds: 3\nvary:\n  c:\n    cases:\n" +
-			repeated(n, func(i int) string { return fmt.Sprintf("      case%d: {network.loss: %.4f}", i, 0.0002*float64(i)) })
-	}},
-	{"faults", "hunt", 300, func(n int) string {
-		return "protocol: quorum\nnodes: 3\nparams: {read: 1, write: 1}\nchecks: [linearizable]\nduration: 3s\nnetwork: 1ms..20ms\n" +
-			"clients: {count: 3, timeout: 200ms, workload: {think: 20ms, keys: {count: 2}}}\nfaults:\n" +
-			repeated(n, func(i int) string {
-				return fmt.Sprintf("  - {kind: pause, node: %d, at: %dms, for: 3ms}", i%3, 10+i*2900/n)
-			})
-	}},
+// growingJob is a command on an input of any size.
+type growingJob struct {
+	name    string
+	size    int                // the large one
+	command string             // {n} stands for the size
+	setup   string             // a command that is not timed
+	file    string             // the input's name
+	text    func(n int) string // its contents
 }
 
-// BenchmarkGrowth reports how many times longer a command takes for a large scenario than for a tenth of it.
+var growingJobs = []growingJob{
+	{name: "run/duration", size: 600, command: "run raft --crash leader --duration {n}s"},
+	{name: "run/nodes", size: 20000, command: "run idle --duration 1s --nodes {n}"},
+	{name: "run/clients", size: 1000, command: "run raft --duration 3s --clients {n}"},
+	{name: "run/ntp", size: 50000, command: "run idle --nodes 10 --drift 50ppm --set clocks.sync=ntp --duration {n}s"},
+	{name: "run/commit-wait", size: 3000, command: "run commit-wait --set params.transactions={n} --duration 1h"},
+	{name: "run/faults", size: 3000, command: "run a.yaml", file: "a.yaml", text: manyFaults},
+	{name: "replay", size: 600, setup: "run raft --duration {n}s -o made", command: "replay made/repro.json"},
+	{name: "trace", size: 100, command: "trace raft --duration {n}s -o a.html"},
+	{name: "compare", size: 100, command: "compare quorum raft --duration 10s --seeds {n} --workers 1"},
+	{name: "sweep/seeds", size: 20000, command: "sweep pingpong --seeds {n} --workers 1"},
+	{name: "sweep/values", size: 1000, command: "sweep a.yaml --workers 1", file: "a.yaml", text: manyValues},
+	{name: "sweep/cases", size: 500, command: "sweep a.yaml --workers 1", file: "a.yaml", text: manyCases},
+	{name: "sweep/services", size: 500, command: "sweep a.yaml --workers 1", file: "a.yaml", text: manyServices},
+	{name: "plan", size: 5000, command: "plan a.yaml -o made", file: "a.yaml", text: manyValues},
+	{name: "plot", size: 1000, setup: "sweep a.yaml -o made", command: "plot made --y nodes_started --out a.svg", file: "a.yaml", text: manyValues},
+	{name: "show", size: 10000, command: "show a.yaml", file: "a.yaml", text: manyFaults},
+	{name: "stress/runs", size: 30, command: "stress etcd --seeds {n} --workers 1"},
+	{name: "stress/services", size: 50, command: "stress a.yaml --workers 1", file: "a.yaml", text: fanOfServices},
+	{name: "hunt/runs", size: 500, command: "hunt raft --runs {n} --workers 1"},
+	{name: "hunt/faults", size: 300, command: "hunt a.yaml --workers 1", file: "a.yaml", text: manyFaults},
+	{name: "tolerates", size: 2_000_000, command: "tolerates two-phase-commit --events {n}"},
+	{name: "explore", size: 200_000, command: "explore paxos --crashes 1 --losses 2 --states {n}"},
+	{name: "check", size: 300_000, command: "check a.csv", file: "a.csv", text: longHistory},
+	{name: "import", size: 20000, command: "import a.jsonl -o a.yaml", file: "a.jsonl", text: manyTraces},
+	{name: "availability/parts", size: 10000, command: "availability majority({n}*node(mttf=1000h,mttr=1h))"},
+	{name: "availability/diagram", size: 2000, command: "availability a.txt", file: "a.txt", text: longSeries},
+}
+
+func manyValues(n int) string {
+	return "protocol: idle\nnodes: 2\nduration: 20ms\nseeds: 2\nvary:\n  network.latency:\n" +
+		repeated(n, func(i int) string { return fmt.Sprintf("    - %dus", i+1) })
+}
+
+func manyCases(n int) string {
+	return "protocol: pingpong\nnodes: 2\nduration: 20ms\nseeds: 3\nvary:\n  c:\n    cases:\n" +
+		repeated(n, func(i int) string { return fmt.Sprintf("      case%d: {network.loss: %.4f}", i, 0.0002*float64(i)) })
+}
+
+func manyFaults(n int) string {
+	return "protocol: quorum\nnodes: 3\nparams: {read: 1, write: 1}\nchecks: [linearizable]\nduration: 3s\nnetwork: 1ms..20ms\n" +
+		"clients: {count: 3, timeout: 200ms, workload: {think: 20ms, keys: {count: 2}}}\nfaults:\n" +
+		repeated(n, func(i int) string {
+			return fmt.Sprintf("  - {kind: pause, node: %d, at: %dus, for: 300us}", i%3, 10_000+i*2_900_000/n)
+		})
+}
+
+func fanOfServices(n int) string {
+	return "clients: {workload: {loop: open, rate: 200/s}}\nduration: 2s\n" +
+		"services:\n  front:\n    workers: 100\n    time: 1ms\n    calls:\n" +
+		repeated(n, func(i int) string { return fmt.Sprintf("      - {to: s%d, probability: %g}", i, 1/float64(n)) }) +
+		repeated(n, func(i int) string { return fmt.Sprintf("  s%d: {time: exponential(mean=2ms)}", i) })
+}
+
+func manyServices(n int) string {
+	return fanOfServices(n) + "seeds: 3\nvary: {services.front.time: [1ms, 2ms]}\n"
+}
+
+// longHistory returns a linearizable history in which each read overlaps a write.
+func longHistory(n int) string {
+	return "client,operation,key,value,invoke,return\n" + repeated(n/2, func(i int) string {
+		return fmt.Sprintf("a,write,k%[1]d,%[2]d,%[3]d,%[4]d\nb,read,k%[1]d,%[2]d,%[3]d,%[4]d", i%5, i, 10*i, 10*i+5)
+	})
+}
+
+// manyTraces returns OTLP traces of one span each.
+func manyTraces(n int) string {
+	const trace = `{"resourceSpans":[{"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"web"}}]},` +
+		`"scopeSpans":[{"spans":[{"traceId":"%032x","spanId":"%016x","name":"GET /","kind":2,` +
+		`"startTimeUnixNano":"%d","endTimeUnixNano":"%d"}]}]}]}`
+	return repeated(n, func(i int) string {
+		start := 1_700_000_000_000_000_000 + int64(i)*10_000_000
+		return fmt.Sprintf(trace, i+1, i+1, start, start+int64(1+i%7)*1_000_000)
+	})
+}
+
+func longSeries(n int) string {
+	return "series(0.9999" + repeated(n, func(i int) string { return fmt.Sprintf(", parallel(a%[1]d=0.999, b%[1]d=0.99)", i) }) + ")"
+}
+
+// elapsed runs the job at one size in a new directory.
+func (j growingJob) elapsed(b *testing.B, n int) time.Duration {
+	b.Chdir(b.TempDir())
+	run := func(line string) {
+		code, out, errs := lightcone(b, strings.Fields(strings.ReplaceAll(line, "{n}", strconv.Itoa(n)))...)
+		require.Contains(b, []int{exitPass, exitFailed, exitUndecided}, code, out+errs)
+	}
+	if j.text != nil {
+		require.NoError(b, os.WriteFile(j.file, []byte(j.text(n)), 0o644))
+	}
+	if j.setup != "" {
+		run(j.setup)
+	}
+	start := time.Now()
+	run(j.command)
+	return time.Since(start)
+}
+
+// elapsedInSimtest runs a test of a protocol that has n rounds.
+func elapsedInSimtest(b *testing.B, n int) time.Duration {
+	cfg := sim.Config{
+		Nodes:      2,
+		New:        func(sim.NodeID) sim.Process { return &pingpong.Process{Rounds: n, Retry: 50 * time.Millisecond} },
+		Properties: pingpong.Properties(),
+	}
+	start := time.Now()
+	simtest.Run(b, cfg, simtest.Options{Runs: 20})
+	return time.Since(start)
+}
+
+// BenchmarkGrowth reports how many times longer each job takes for a large input than for a tenth of it.
 func BenchmarkGrowth(b *testing.B) {
-	for _, in := range growingInputs {
-		b.Run(in.name, func(b *testing.B) {
-			var elapsed [2]time.Duration
+	compare := func(name string, size int, elapsed func(*testing.B, int) time.Duration) {
+		b.Run(name, func(b *testing.B) {
+			var small, large time.Duration
 			for b.Loop() {
-				for i, n := range []int{in.size / 10, in.size} {
-					b.Chdir(b.TempDir())
-					require.NoError(b, os.WriteFile("a.yaml", []byte(in.scenario(n)), 0o644))
-					start := time.Now()
-					code, _, errs := lightcone(b, in.command, "a.yaml", "--workers", "1")
-					elapsed[i] += time.Since(start)
-					require.Contains(b, []int{exitPass, exitFailed}, code, errs)
-				}
+				small += elapsed(b, size/10)
+				large += elapsed(b, size)
 			}
-			b.ReportMetric(elapsed[1].Seconds()/float64(b.N), "s/large")
-			b.ReportMetric(float64(elapsed[1])/float64(elapsed[0]), "large/tenth")
+			b.ReportMetric(large.Seconds()/float64(b.N), "s/large")
+			b.ReportMetric(float64(large)/float64(small), "large/tenth")
 		})
 	}
+	for _, j := range growingJobs {
+		compare(j.name, j.size, j.elapsed)
+	}
+	compare("simtest", 20000, elapsedInSimtest)
 }

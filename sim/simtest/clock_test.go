@@ -35,6 +35,7 @@ var clockReaders = map[string]string{
 	"internal/text/progress/progress.go":              "prints progress at intervals",
 	"internal/search/driver/driver.go":                "divides the time until -timeout between minimizing and measuring",
 	"internal/search/driver/explain.go":               "divides the time until -timeout among the failures",
+	"internal/search/mutant/try.go":                   "stops a mutant whose memory grows without bound",
 	"internal/search/recheck.go":                      "ends a confirmation with -sim.hunt",
 	"internal/search/recurrence.go":                   "divides the time until -timeout among the steps that measure a rate",
 	"internal/search/status.go":                       "names a seed that is slow",

@@ -13,7 +13,8 @@ import (
 var timerType = reflect.TypeFor[sim.Timer]()
 
 // Show formats a value for people to read. It uses the String or Error method if there is one. Otherwise it uses
-// Go-like syntax, without package names, with pointers dereferenced, and with quotes around the strings inside it. The result is the same in every run.
+// Go-like syntax, without package names, with pointers dereferenced, and with quotes around the strings inside it.
+// The result is the same in every run.
 func Show(v any) string {
 	if text, ok := v.(string); ok {
 		return text

@@ -29,9 +29,9 @@ func TestShow(t *testing.T) {
 		{nil, "nil"},
 		{3, "3"},
 		{"text", "text"},
-		{[]any{1, "a", nil}, "[1 a nil]"},
+		{[]any{1, "a", nil}, `[1 "a" nil]`},
 		{cycle, nothing},
-		{v, "inner{Wait:1s node:n2 deep:map[a:[] b:[1]] timer:timer env:nil next:" + nothing + " any:text}"},
+		{v, `inner{Wait:1s node:n2 deep:map["a":[] "b":[1]] timer:timer env:nil next:` + nothing + ` any:"text"}`},
 		{secret{5}, "secret"},
 		{(*secret)(nil), "nil"},
 	} {
@@ -59,7 +59,7 @@ func TestDiffersNamesTheFirstDifference(t *testing.T) {
 		want   string
 	}{
 		{func(*inner) {}, ""},
-		{func(v *inner) { v.deep["a"][1] = 3 }, ".deep[a][1] was 2, became 3"},
+		{func(v *inner) { v.deep["a"][1] = 3 }, `.deep["a"][1] was 2, became 3`},
 		{func(v *inner) { v.deep["b"] = nil }, ".deep was 1 entries, became 2 entries"},
 		{func(v *inner) { v.next.node = 1 }, ".next.node was 0, became 1"},
 		{func(v *inner) { v.next = nil }, ".next.Wait = 0 became .next = nil"},

@@ -184,7 +184,9 @@ func checkAvailability(store declare.Protocol, seed uint64, parts []relation.Par
 	plan, err := s.Plan(seed)
 	must(err)
 	b := &testbed{in: plan.Instance, servers: s.NodeCount()}
+	claims := &versionedClaims{in: b.in, servers: b.servers}
 	b.World, err = sim.New(sim.Config{
+		Observers: []sim.Observer{claims}, Properties: []sim.Property{{Name: "serving version", Check: claims.check}},
 		Seed: seed, Nodes: b.servers + proberCount, Servers: b.servers, FIFO: seed%2 == 0, Faults: []sim.Fault{scheduleOf(faults)},
 		New: func(id sim.NodeID) sim.Process {
 			if int(id) < b.servers {
@@ -213,6 +215,38 @@ func checkAvailability(store declare.Protocol, seed uint64, parts []relation.Par
 		return errors.New("the store's claims keep changing, although no link is cut")
 	}
 	return relation.Exemption("elections never end, since servers keep deposing each other across a partial or one-way partition")
+}
+
+// versionedClaims checks the promise of ServingVersion: between two faults, a store's claims change only with the version
+// of a server.
+type versionedClaims struct {
+	in       declare.Instance
+	servers  int
+	versions []uint64 // by server, at the last step; nil if a fault has happened since
+	claims   []bool   // Serving, and then ServesAt of each server
+}
+
+func (c *versionedClaims) Observe(e *sim.Event) {
+	if e.Kind >= sim.Crashed || e.Kind == sim.Init {
+		c.versions = nil
+	}
+}
+
+func (c *versionedClaims) check(v sim.View) error {
+	if c.in.ServingVersion == nil {
+		return nil
+	}
+	versions := make([]uint64, c.servers)
+	claims := []bool{c.in.Serving(v)}
+	for id := range sim.NodeID(c.servers) {
+		versions[id], _ = c.in.ServingVersion(v.Process(id))
+		claims = append(claims, c.in.ServesAt(v, id))
+	}
+	if slices.Equal(versions, c.versions) && !slices.Equal(claims, c.claims) {
+		return fmt.Errorf("the claims have changed from %v to %v, and no version has", c.claims, claims)
+	}
+	c.versions, c.claims = versions, claims
+	return nil
 }
 
 func scheduleOf(faults []timedFault) (s sim.Schedule) {

@@ -20,6 +20,7 @@ func TestDriftInOtherUnits(t *testing.T) {
 		"1%":                              "10000ppm",
 		"0.07 %":                          "700ppm",
 		"2ms/s":                           "2000ppm",
+		"36ms/h":                          "10ppm",
 		"-30µs/s":                         "-30ppm",
 		"-1%..1%":                         "-10000ppm..10000ppm",
 		"-50ppm...5ms/s":                  "-50ppm..500ppm",
@@ -34,7 +35,7 @@ func TestDriftInOtherUnits(t *testing.T) {
 		require.Nil(t, complaint, inPPM)
 		require.Equal(t, want, got, text)
 	}
-	for _, text := range []string{"1e0%", "1,5%", "1..2%", "2ms", "2ms/h", "2ms/ss", "1%%", "1 000%"} {
+	for _, text := range []string{"1e0%", "1,5%", "1..2%", "2ms", "2ms/ss", "1%%", "1 000%"} {
 		_, complaint := parsedDrift(t, text)
 		require.NotNil(t, complaint, text)
 	}

@@ -29,15 +29,15 @@ func (s *server) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	if env.ID() == 1 {
 		return
 	}
+	if s.mistake == "early answer" {
+		env.Send(from, answer{1})
+	}
 	if s.mistake != "no write" {
 		env.Persist("key", 1)
 	}
-	if s.mistake != "no barrier" {
-		env.Barrier()
-	}
 	s.Result = "done"
 	switch s.mistake {
-	case "silent":
+	case "silent", "early answer":
 	case "other value":
 		env.Send(from, answer{2})
 	case "other result":
@@ -75,13 +75,14 @@ func TestEffectsAreDescribed(t *testing.T) {
 		"other value":  "a client gets answer{Value:2} instead of answer{Value:1}",
 		"other result": "n0 ends with undone in server.Result instead of done",
 		"no write":     `n0 does not write "key"`,
-		"no barrier":   "n0 sends answer{Value:1} to n1 before its write is durable",
+		"early answer": "n0 sends answer{Value:1} to n1 before its write is durable",
 		"silent":       "clients never get answer: 0 times in 20 runs, instead of 20",
 	} {
 		c := newComparison(1)
 		for range 20 {
 			c.add(1, probed(t, ""), probed(t, mistake))
 		}
+		require.NotNil(t, c.effect(), mistake)
 		require.Equal(t, want, c.effect().Text, mistake)
 	}
 	c := newComparison(1)

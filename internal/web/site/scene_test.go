@@ -92,7 +92,7 @@ func TestNarrationOfAnOverwrittenEntry(t *testing.T) {
 	require.Len(t, r.Scene.States.Replaced, 1)
 	r = r.then(t, "clients.requests[]={at: NOW, to: %d, operation: get, key: x}", old)
 	require.Contains(t, r.narration(), "the read of x returned A")
-	require.Contains(t, r.Headline, "2 of 3 client operations succeeded; 1 got no response.")
+	require.Contains(t, r.Headline, "2 of 3 client operations succeeded; 1 timed out.")
 }
 
 func TestNarrationWithoutAMajority(t *testing.T) {

@@ -26,7 +26,11 @@ func inEveryOrder(t *testing.T, p declare.Protocol, nodes int, o explore.Options
 	}
 	r := search("")
 	require.Nil(t, r.Failure)
-	require.True(t, r.Exhaustive)
+	for _, c := range r.Claims {
+		if c.Verdict == sim.Undecided {
+			require.Equal(t, "random choices", c.Name) // the search varies the order alone
+		}
+	}
 	t.Logf("%s: %+v", p.Name, r.Counts)
 	r = search(mistake)
 	require.NotNil(t, r.Failure, mistake)

@@ -154,7 +154,7 @@ func TestChordSearchThatLeavesTheModelIsUndecided(t *testing.T) {
 		require.NoError(t, err)
 		return e
 	}
-	require.NoError(t, search(0).Err())
+	require.EqualError(t, search(0).Err(), "explore: undecided: random choices: only those of seed 1 were tried")
 	e := search(1)
 	require.Equal(t, sim.Undecided, e.Verdict)
 	require.False(t, e.Exhaustive)
