@@ -89,3 +89,22 @@ func TestMostSharedFirst(t *testing.T) {
 	}
 	require.Equal(t, "bus a b cool c d e", strings.Join(names, " "))
 }
+
+func TestSinglePointsOfFormulasWithNegation(t *testing.T) {
+	found := 0
+	for seed := range uint64(200) {
+		d := randomFormula(rand.New(rand.NewPCG(seed, 7)), 9, 10, 5, "series", "parallel", "kofn", "not", "xor")
+		up := slices.Repeat([]bool{true}, len(d.parts))
+		var want []int
+		for i := range up {
+			without := slices.Clone(up)
+			without[i] = false
+			if d.Works(up) && !d.Works(without) {
+				want = append(want, i)
+			}
+		}
+		require.Equal(t, want, d.SinglePoints(), seed)
+		found += len(want)
+	}
+	require.Positive(t, found)
+}

@@ -96,20 +96,15 @@ func (d *Diagram) SinglePoints() []int {
 	if d.err != nil {
 		return nil
 	}
-	up := make([]bool, len(d.parts))
-	for i := range up {
-		up[i] = true
-	}
-	if !d.Works(up) {
+	s := newSoleFailures(d)
+	if !s.systemWorks() {
 		return nil
 	}
 	var list []int
-	isSingle := make([]bool, len(up))
-	for i, first := range firstMembers(d.pools(), len(up)) {
+	isSingle := make([]bool, len(d.parts))
+	for i, first := range firstMembers(d.pools(), len(d.parts)) {
 		if first == i {
-			up[i] = false
-			isSingle[i] = !d.Works(up)
-			up[i] = true
+			isSingle[i] = s.stopsSystem(i)
 		}
 		if isSingle[first] {
 			list = append(list, i)

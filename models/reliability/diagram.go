@@ -311,19 +311,25 @@ func (d *Diagram) Works(up []bool) bool {
 	}
 	part := 0
 	for i, n := range d.blocks {
-		switch n.op {
-		case opPart:
+		if n.op == opPart {
 			works[i] = up[part]
 			part++
-		case opSeries:
-			works[i] = !anyIs(false, works, d.kids[i])
-		case opParallel:
-			works[i] = anyIs(true, works, d.kids[i])
-		default:
-			works[i] = n.works(func(kid int) bool { return works[d.kids[i][kid]] })
+		} else {
+			works[i] = d.blockWorks(i, works)
 		}
 	}
 	return works[len(d.blocks)-1]
+}
+
+// blockWorks reports whether a block with children works, given the state of each block.
+func (d *Diagram) blockWorks(i int, works []bool) bool {
+	switch d.blocks[i].op {
+	case opSeries:
+		return !anyIs(false, works, d.kids[i])
+	case opParallel:
+		return anyIs(true, works, d.kids[i])
+	}
+	return d.blocks[i].works(func(kid int) bool { return works[d.kids[i][kid]] })
 }
 
 // anyIs reports whether some child is in the given state.

@@ -144,7 +144,11 @@ func (r *run) finalWindow() *period {
 	if len(r.faults) > 0 {
 		left -= r.lastFault()
 	}
-	return new(r.since(r.end() - max(left/2, 1)))
+	if r.final == nil || r.finalOf != left { // each service asks for it
+		r.final = new(r.since(r.end() - max(left/2, 1)))
+		r.finalOf = left
+	}
+	return r.final
 }
 
 // lastMark returns the start or end of a fault from which recovery is timed.

@@ -33,6 +33,9 @@ type run struct {
 
 	latencies *measure.Dependence // set by dependence
 
+	final   *period  // the cached result of finalWindow
+	finalOf sim.Time // the time after the last fault for which it was computed
+
 	open map[[2]sim.Time][]float64 // cached results of awaited, by interval
 }
 
