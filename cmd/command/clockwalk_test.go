@@ -19,7 +19,7 @@ func TestWalkThatClocksCannotFollowIsRefused(t *testing.T) {
 		{"normal(0ppm, 10ppm)", "1s", "1ppm", "clocks.walk.max"},
 		{"0ppm", "1s", "normal(0ppm, 0.0001ppm)", ""},
 		{"0ppm", "1s", "0.0014ppm", ""},
-		{"0ppm", "9us", "1ppm", "clocks.walk.every"}, // 1.1 million steps
+		{"0ppm", "2us", "1ppm", "clocks.walk.every"}, // 5 million steps
 	} {
 		const format = "protocol: idle\nnodes: 2\nduration: 10s\nclocks:\n  drift: %s\n  walk: {every: %s, step: %q, max: 10ppm}\n"
 		text := fmt.Sprintf(format, c.drift, c.every, c.step)

@@ -29,6 +29,7 @@ func TestPlot(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, string(first), string(again))
 
+	drawPixels(t)
 	code, out, errs = lightcone(t, "plot", "a", "--y", "pings per round", "--kind", "ccdf", "--where", "loss=0.2", "--by", "retry", "--title", "The tail",
 		"--x-label", "Pings sent", "--legend", "short, 50 ms", "--legend", "long", "-o", "tail.png")
 	require.Equal(t, exitPass, code, errs)

@@ -18,6 +18,8 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments"
+	"lightcone/internal/draw/chart"
+	"lightcone/internal/draw/figure"
 	"lightcone/internal/files/resultdir"
 	"lightcone/internal/sweep"
 	"lightcone/internal/sweep/batch"
@@ -538,7 +540,21 @@ func TestMain(m *testing.M) {
 		Main()
 	}
 	os.Setenv("COLUMNS", "1000") // so that a test of words does not depend on where lines break; see requireFits
+	leaveOutPixels()
 	os.Exit(m.Run())
+}
+
+// leaveOutPixels makes each PNG file a bare signature. Drawing them takes a fifth of the time of these tests.
+func leaveOutPixels() {
+	pen := figure.Pen()
+	pen.PNG = func(*chart.Figure) ([]byte, error) { return []byte("\x89PNG\r\n\x1a\n"), nil }
+	chart.Draw(pen)
+}
+
+// drawPixels is for a test that looks at PNG files.
+func drawPixels(t *testing.T) {
+	chart.Draw(figure.Pen())
+	t.Cleanup(leaveOutPixels)
 }
 
 func TestHealthySweepPasses(t *testing.T) {

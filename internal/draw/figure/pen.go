@@ -54,4 +54,7 @@ func drawPNG(f *Figure) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-func init() { chart.Draw(chart.Pen{SVG: drawSVG, PNG: drawPNG, PDF: drawPDF, Alt: alt}) }
+// Pen returns the functions that this package installs.
+func Pen() chart.Pen { return chart.Pen{SVG: drawSVG, PNG: drawPNG, PDF: drawPDF, Alt: alt} }
+
+func init() { chart.Draw(Pen()) }
