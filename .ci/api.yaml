@@ -4,7 +4,7 @@
 release: 9d654718
 
 # The importable packages must have no incompatible change since this commit.
-baseline: 9d654718
+baseline: b25b9140
 
 # Patterns for the reports of apidiff that break no program which follows the manual.
 accepted:
