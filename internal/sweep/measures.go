@@ -194,8 +194,9 @@ func (w *Swept) measuredGrid(m int, unit document.Unit) *report.Grid {
 			row = append(row, report.Cell{Text: fmt.Sprint(c.Mean.Bounds)})
 		}
 		texts := []string{marked(c.Mean, unit), unit.Interval(c.Mean.JSON())}
-		for _, s := range []runs.Statistic{runs.SD, runs.Median, runs.Min, runs.Max} {
-			texts = append(texts, marked(t.Estimate(p, m, s, runs.Confidence), unit))
+		texts = append(texts, marked(t.Estimate(p, m, runs.SD, runs.Confidence), unit))
+		for _, s := range []runs.Statistic{runs.Median, runs.Min, runs.Max} {
+			texts = append(texts, markedBeside(t.Estimate(p, m, s, runs.Confidence), c.Mean, unit))
 		}
 		g.Rows = append(g.Rows, append(row, textCells(texts...)...))
 	}
@@ -252,6 +253,20 @@ func marked(e runs.Estimate, unit document.Unit) string {
 		return report.Number(e.Value)
 	}
 	return unit.Value(e.JSON())
+}
+
+// markedBeside is like marked, but gives at least the decimals of the mean. A maximum could otherwise look smaller than that.
+func markedBeside(e, mean runs.Estimate, unit document.Unit) string {
+	own := marked(e, unit)
+	if !mean.Known() {
+		return own
+	}
+	e.Low = e.Value - (mean.Value - mean.Low)
+	e.High = e.Value + (mean.High - mean.Value)
+	if likeMean := marked(e, unit); len(likeMean) > len(own) {
+		return likeMean
+	}
+	return own
 }
 
 func probability(p float64) string {

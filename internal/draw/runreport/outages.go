@@ -9,6 +9,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/internal/draw/chart"
+	"lightcone/internal/text/prose"
 	"lightcone/internal/text/readable"
 	"lightcone/sim/measure"
 )
@@ -31,7 +32,7 @@ func OutageFigure(r *measure.Report, caption string) ([]result.File, error) {
 	}
 	f := &chart.Figure{
 		Title:   "Distribution of outage durations",
-		Caption: fmt.Sprintf("%s; %d outages in %s", caption, len(r.Outages), roundly(r.Length())),
+		Caption: fmt.Sprintf("%s; %s in %s", caption, prose.Count(len(r.Outages), "outage"), roundly(r.Length())),
 		X:       chart.Axis{Label: "outage duration (" + unitName + ")", Log: true},
 		Y:       chart.Axis{Label: "share of outages that last longer", Log: true},
 	}
