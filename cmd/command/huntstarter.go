@@ -62,10 +62,8 @@ func (c *command) openHunt(cmd *cobra.Command, arg string, sets, also []string) 
 			again += " --set " + cli.PathArgument(set)
 		}
 	}
-	if plan, err := s.Plan(1); err == nil { // otherwise the hunt reports the error
-		if err := cli.MonitorMany(1).Admit(plan); err != nil { // Acting makes runs
-			return nil, false, err
-		}
+	if err := cli.AdmitScenario(s); err != nil { // Acting makes runs
+		return nil, false, err
 	}
 	faults, warnings := starterhunt.Acting(s, added)
 	fmt.Fprintln(c.Err, c.Wrapped(fmt.Sprintf("%s: a swarm hunt that adds %s", arg, cmp.Or(faults.String(), "no faults"))))

@@ -56,13 +56,19 @@ func TestHourOfRaftIsNotRefused(t *testing.T) {
 }
 
 func TestNodesThatCannotFitAreRefusedBeforeTheyExist(t *testing.T) {
-	for _, line := range []string{"run detector", "sweep detector --yes", "hunt detector"} {
-		code, errs := runWithin(t, 1e9, line, "--nodes", "20000", "-o", filepath.Join(t.TempDir(), "out"))
+	for _, line := range []string{
+		"run detector --nodes 20000", "hunt detector --nodes 20000", "sweep detector --yes --vary nodes=3,20000", "run vector --nodes 20000",
+	} {
+		code, errs := runWithin(t, 1e9, line, "-o", filepath.Join(t.TempDir(), "out"))
 		require.Equal(t, exitUsage, code, errs)
-		require.Contains(t, errs, "20000 nodes of detector need about", line)
+		require.Regexp(t, `20000 nodes of \S+ need about`, errs, line)
 	}
-	code, errs := runWithin(t, 1e9, "run idle --nodes 20000 --duration 1ms --data-only -o", t.TempDir())
-	require.Zero(t, code, errs)
+}
+
+func TestNodesThatFitAreNotRefused(t *testing.T) {
+	const fault = "faults=[{kind: partition, nodes: [2000, 2001], at: 1ms, for: 1ms}]"
+	code, errs := runWithin(t, 1e9, "run idle --nodes 30000 --duration 5ms --data-only", "--set", fault, "-o", t.TempDir())
+	require.NotEqual(t, exitUsage, code, errs)
 }
 
 func TestHistoryThatCannotFitIsRefused(t *testing.T) {
@@ -71,7 +77,7 @@ func TestHistoryThatCannotFitIsRefused(t *testing.T) {
 	require.NoError(t, os.Truncate(name, 900e6))
 	code, errs := runWithin(t, 1e9, "check", name)
 	require.Equal(t, exitUsage, code)
-	require.Contains(t, errs, "got more than 250 MB, which does not fit in the 1 GB of memory that is free")
+	require.Contains(t, errs, "got more than 250 MB, whose check takes 4 times as much memory, but only 1 GB is free")
 }
 
 func TestDeepFormulaIsRefused(t *testing.T) {

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"fmt"
 	"runtime"
 	"slices"
 	"time"
@@ -46,14 +47,17 @@ func (p *Plan) StartCopy(nodes int, look func()) {
 	if p.Scenario.IsExternal() || p.open != nil {
 		return
 	}
-	fewer := *p.Scenario
-	fewer.Nodes = nodes
+	fewer, err := p.Scenario.With(fmt.Sprint("nodes=", nodes), "faults=null") // a fault may name any node
+	if err != nil {
+		return
+	}
 	copied, err := fewer.Plan(p.Seed)
 	if err != nil {
 		return
 	}
 	cfg := copied.Config
-	cfg.Properties = nil // many look at every node after each event
+	cfg.Naming = p.Config.Naming // the default for few nodes has a table of all pairs
+	cfg.Properties = nil         // many look at every node after each event
 	w, err := sim.New(cfg)
 	if err != nil {
 		return

@@ -11,9 +11,9 @@ import (
 
 // The memory of many nodes is predicted from smaller copies of the scenario, each with twice the nodes of the last.
 const (
-	firstCopy   = 128
-	minPredict  = 16 * firstCopy // fewer nodes take little memory
-	maxCopySize = 16 << 20       // bytes; a copy of this size shows the growth well enough
+	firstCopy   = 256
+	minPredict  = 8 * firstCopy // fewer nodes take little memory
+	maxCopySize = 16 << 20      // bytes; a copy of this size shows the growth well enough
 )
 
 // Admit refuses a command whose first run has more nodes than can fit. The other checks may come too late: a single
@@ -30,6 +30,18 @@ func (o *RunMonitor) Admit(p *scenario.Plan) error {
 		}
 	})
 	return o.refusal
+}
+
+// AdmitScenario is like Admit, for a scenario whose runs are not the first of a command, or have no monitor.
+func AdmitScenario(s *scenario.Scenario) error {
+	if s.NodeCount() < minPredict {
+		return nil
+	}
+	p, err := s.Plan(1)
+	if err != nil {
+		return nil // the run reports it
+	}
+	return MonitorMany(1).Admit(p)
 }
 
 // predictStart returns the bytes that the nodes hold once they have started, or 0 if that is unknown.

@@ -196,8 +196,8 @@ func historyLimit(free uint64) (limit int64, tooLarge error) {
 		return maxHistory, fmt.Errorf("got more than %d GB, %s", maxHistory>>30, advice)
 	}
 	limit = int64(free / copies)
-	return limit, fmt.Errorf("got more than %s, which does not fit in the %s of memory that is free, %s",
-		cli.RoughSize(float64(limit)), cli.RoughSize(float64(free)), advice)
+	return limit, fmt.Errorf("got more than %s, whose check takes %d times as much memory, but only %s is free; %s",
+		cli.RoughSize(float64(limit)), copies, cli.RoughSize(float64(free)), advice)
 }
 
 // readHistory returns the text of a file, or of standard input for "-". Package check reads only UTF-8, since users link it
