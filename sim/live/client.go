@@ -2,6 +2,7 @@ package live
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"slices"
@@ -55,8 +56,11 @@ func (c *Client) dispatch(arrivals []arrival) {
 // ctx a deadline. After an error, the request may have taken effect, or may still do so. A response may also come late or
 // twice, so give each request an ID that is unique even across restarts of the program. isResponse must not block.
 func (c *Client) Call(ctx context.Context, to sim.NodeID, request sim.Message, isResponse func(sim.Message) bool) (sim.Message, error) {
-	if !c.peers.has(to) || to == c.peers.ID || request == nil || isResponse == nil {
-		return nil, fmt.Errorf("live: Call of %v with %v, want another node of Config.Addrs, a message and a function", to, request)
+	if !c.peers.has(to) || to == c.peers.ID {
+		return nil, fmt.Errorf("live: Call of %v, want another node of Config.Addrs", to)
+	}
+	if request == nil || isResponse == nil {
+		return nil, errors.New("live: Call with a nil request or a nil isResponse, want both")
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, err

@@ -87,7 +87,7 @@ func (s *store) load(cfg Config) (err error) {
 	case first.Owner != s.owner:
 		return fmt.Errorf("%s belongs to %s, want the directory of %s", cfg.Dir, first.Owner, s.owner)
 	case cfg.FirstStart:
-		return fmt.Errorf("%s has the state of an earlier start, want Config.FirstStart only for the first", cfg.Dir)
+		return fmt.Errorf("%s has the state of an earlier start; restart the node without Config.FirstStart", cfg.Dir)
 	}
 	s.incarnation = first.Incarnation + 1
 	return nil

@@ -182,7 +182,7 @@ var metricGroups = []struct {
 		{"committed entries", "entries", "Log entries committed."},
 		{"entries committed per second", "1/s", "Commit rate (etcdraft only)."},
 		{"messages per entry", "messages", "Messages per log entry. For lamport-mutex, messages per entry into the critical section."},
-		{"commit latency", "ms", "Mean time from the proposal of a command until the same leader commits it (raft only)."},
+		{"commit latency", "ms", "Mean time from the proposal of a command until the same leader commits it (raft). For commit-wait, the mean time that a transaction takes."},
 	}},
 	{"primary-backup", []metric{
 		{"views", "views", "Highest view number reached."},

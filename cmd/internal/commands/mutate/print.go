@@ -165,7 +165,7 @@ func adviceFor(f *mutate.Finding) string {
 	if faults := f.Example.Effect.Faults; faults != "" {
 		return "A fault seems to be missing: " + faults + " catches it."
 	}
-	return "A property seems to be missing."
+	return "A property seems to be missing, or the hunts are too short."
 }
 
 func verdictOf(r *mutate.Result) string {
