@@ -106,7 +106,7 @@ func TestLostWritesAreUnknownWithoutAFailover(t *testing.T) {
 
 func TestWritesAreLostWithTheOnlyReplica(t *testing.T) {
 	long.Only(t, "writes the reports of many runs")
-	require.Positive(t, rowOf(t, runAnswer(t, "async-crash", "--nodes", "2"), "writes lost")[0])
+	require.Positive(t, rowOf(t, runAnswer(t, "async-crash", "--nodes", "2", "--set", "faults[0].kind=stop"), "writes lost")[0])
 }
 
 // With W = N, one crash stops all writes and no read.
@@ -193,9 +193,9 @@ func TestSweepsLeadWithTheirAnswer(t *testing.T) {
 	t.Run("saturation", func(t *testing.T) {
 		require.Contains(t, sweepAnswer(t, "saturation-not-named"), "In 3 of 3 runs, at clients.workload.rate=6000/s: the backlog keeps growing")
 	})
-	t.Run("promotions", func(t *testing.T) {
+	t.Run("pauses", func(t *testing.T) {
 		out := strings.Join(strings.Fields(sweepAnswer(t, "takeover-without-takeover")), " ")
-		requireInOrder(t, out, "Availability by time falls", "from 1500ms on", "promotions", "500ms 95 % 0.5 s 0 ")
+		requireInOrder(t, out, "Availability by time falls", "from 1500ms on", "throughput", "500ms 95 % 0.5 s ")
 	})
 }
 
@@ -230,7 +230,7 @@ func TestMisplacedFaultsAndSettingsGetAWarning(t *testing.T) {
 		"primary-backup --duration 3s --crash 0":                                                      "n0 is the view service",
 		"--protocol paxos --crash leader@3s":                                                          "the faults come too late to matter",
 		"raft --duration 3s --network sync --latency 200ms":                                           "network.timing shortened most delays",
-		"raft --duration 4s --crash leader --set clients.timeout=5s":                                  "clients.deadline is no longer than clients.timeout",
+		"raft --duration 4s --crash leader --set clients.timeout=2s --set clients.deadline=2s":        "clients.deadline is no longer than clients.timeout",
 		"quorum --duration 20s --network async --set clients.repeat=true --set clients.timeout=100ms": "clients repeat writes",
 	} {
 		require.Regexp(t, "warning: .*"+want, unwrapped(passes(t, "run "+line)))

@@ -84,7 +84,7 @@ func TestGoalsOfSweeps(t *testing.T) {
 		{"by time", "compare raft primary-backup --crash leader --duration 6s --seeds 6 --goal availability>80%",
 			exitPass, "availability_by_time>80% is protocol=raft"},
 		{"faults that never came", "sweep raft --duration 2s --seeds 6 --goal availability>99.99% " +
-			`--set faults=[{"kind":"crash","up":"exponential(mean=1000h)","down":"1h"}]`, exitUndecided, "a quorum is lost once in"},
+			`--set faults=[{"kind":"crash","up":"exponential(mean=1000h)","down":"1h"}]`, exitPass, "is 99.9997"},
 		{"violation", "sweep contention --seeds 6 --vary params.bug=no-check,null --goal calls<1e6",
 			exitFailed, "A check is violated at params.bug=no-check"},
 	} {

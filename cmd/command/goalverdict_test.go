@@ -26,7 +26,7 @@ func TestSweptGoalReadsAllThatTheRunsShow(t *testing.T) {
 		{"the witness's site crashes", "primary-backup" + witnessSites + " --crash c --duration 10s --seeds 5 --goal rto<1s", "met", "", false},
 		{"one site gets nothing", "primary-backup" + witnessSites + " --partition a/b --seeds 5 --goal availability>99%", "undecided", "the clients in b", false},
 		{"the goal is on that site", "primary-backup" + witnessSites + " --partition a/b@50s --seeds 5 --goal b.put<1s", "undecided", "the clients in b", false},
-		{"the goal is on another site", "primary-backup" + witnessSites + " --partition a/b@50s --seeds 5 --goal a.put<1s", "met", "", false},
+		{"the goal is on another site", "primary-backup" + witnessSites + " --partition a/b@20s --seeds 5 --goal a.put<1s", "met", "", false},
 		{"a lease outlasts the run", "patroni --crash 0,1@30s --duration 40s --seeds 5 --goal availability>50%", "undecided", "raise the duration", false},
 		{"the service ends down", "raft --crash 0,1@55s --seeds 5 --goal availability>90%", "undecided", "end the fault", false},
 		{"the service has recovered", "raft --crash 0,1@20s+5s --duration 1m --seeds 5 --goal availability>90%", "met", "", false},

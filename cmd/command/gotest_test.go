@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -39,7 +40,11 @@ func inCorpus(t *testing.T) func(code int, args ...string) string {
 	return func(code int, args ...string) string {
 		t.Helper()
 		var stdout, stderr bytes.Buffer
-		got := Run(experiments.Catalog(), append([]string{"test", "--race=false", "--out", out}, args...), &stdout, &stderr)
+		line := []string{"test", "--out", out}
+		if !slices.Contains(args, "--repro") { // a repro has its own setting
+			line = append(line, "--race=false")
+		}
+		got := Run(experiments.Catalog(), append(line, args...), &stdout, &stderr)
 		require.Equal(t, code, got, "%s%s", &stderr, &stdout)
 		return stdout.String()
 	}

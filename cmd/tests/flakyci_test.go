@@ -84,10 +84,12 @@ func TestFlakyEventsAreAllThatIsPrinted(t *testing.T) {
 func TestFlakyJUnitHasWhatJenkinsRequires(t *testing.T) {
 	p := newProject(t, "ci-readers")
 	p.write(".gitignore", "*.xml")
-	p.run(0, firstCommit+" && echo old >old.xml && ln old.xml junit.xml && ln -s junit.xml link.xml")
+	const old = "<?xml version=\"1.0\"?>\n<testsuites></testsuites>\n"
+	p.write("old.xml", old)
+	p.run(0, firstCommit+" && ln old.xml junit.xml && ln -s junit.xml link.xml")
 	p.run(1, "lightcone test --runs 1 --junit link.xml")
 	require.Contains(t, p.read("junit.xml"), `tests="2" failures="1" errors="0"`)
-	require.Equal(t, "old\n", p.read("old.xml"), "a file that is written in place can be cut off")
+	require.Equal(t, old, p.read("old.xml"), "a file that is written in place can be cut off")
 	require.Contains(t, p.run(0, "lightcone test -run OK --junit /dev/stdout"), "<testsuites>")
 
 	p.run(0, "lightcone test --since HEAD --junit junit.xml")

@@ -37,10 +37,12 @@ func (p *Plan) measuredInstance() declare.Instance {
 	return in
 }
 
-// goneServers returns the servers that are down at the end of a run, and cannot return with their data.
+// goneServers returns the servers that are down at the end of a run, and whose data the clients will never see. A crash keeps
+// the disk, so a crash without a repair counts only if the store goes on without that server.
 func (p *Plan) goneServers(end sim.View) (gone []sim.NodeID) {
+	goesOn := p.Instance.Serving != nil && p.Instance.Serving(end)
 	// The error is nil, since these faults are among those that the run has drawn.
-	permanent, _ := p.Scenario.permanentFaults().Draw(p.Seed)
+	permanent, _ := p.Scenario.permanentFaults(goesOn).Draw(p.Seed)
 	for _, down := range p.hits.Plan(permanent).Intervals(p.Scenario.NodeCount(), sim.Never) {
 		if down.To == sim.Never && !end.Up(down.Node) {
 			gone = append(gone, down.Node)
@@ -49,13 +51,16 @@ func (p *Plan) goneServers(end sim.View) (gone []sim.NodeID) {
 	return gone
 }
 
-// permanentFaults returns the faults that take a server's data for good. A crash keeps the disk, even if the run has no repair.
-func (s *Scenario) permanentFaults() *fault.Agenda {
+// permanentFaults returns the faults that take a server's data for good. withCrashes adds all others that have no end of their
+// own, which includes the faults of the kind recover.
+func (s *Scenario) permanentFaults(withCrashes bool) *fault.Agenda {
 	agenda := s.agenda()
 	agenda.Laws = nil // failed domains are repaired
 	faults := slices.Clone(s.Faults)
 	for i, f := range faults {
-		if f.Kind != "stop" && f.Kind != "disk-lost" {
+		takesData := f.Kind == "stop" || f.Kind == "disk-lost"
+		isEndless := f.For == nil && f.Down == nil && f.Trace == ""
+		if !takesData && !(withCrashes && isEndless) {
 			// A heal restarts no server. It holds the fault's place, so that the others keep their random streams.
 			faults[i] = Fault{Kind: "heal", At: new(document.Duration)}
 		}

@@ -11,6 +11,7 @@ import (
 	"lightcone/internal/analysis/runlog"
 	"lightcone/internal/analysis/unmodeled"
 	"lightcone/internal/input/document"
+	"lightcone/protocols/declare"
 )
 
 func (c *checker) notModeled() {
@@ -56,7 +57,10 @@ func (o *Outcome) withholdUnmodeled() {
 	mayHaveLost := caveats.Has(o.caveats, caveats.Unsynced)
 	for i, m := range o.Measures {
 		kind := metrics.NatureOf(m.Name).Kind
-		if leftModel && kind != "" || mayHaveLost && kind == metrics.Damage {
+		switch {
+		case mayHaveLost && !leftModel && m.Name == declare.WritesLost && m.Value > 0: // the real system loses these too
+			o.Measures[i].Above = true
+		case leftModel && kind != "", mayHaveLost && kind == metrics.Damage:
 			nan := math.NaN()
 			o.Measures[i] = result.Measure{Name: m.Name, Unit: m.Unit, Kind: m.Kind, Value: nan, Low: nan, High: nan, Expected: nan}
 		}

@@ -200,13 +200,12 @@ func TestUnknownLossDeniesNoEarlierTakeover(t *testing.T) {
 	require.Equal(t, "no backup", o.Outages().End.Cause.Name)
 }
 
-func TestUndeclaredStoreShowsItsLongestWait(t *testing.T) {
+func TestUndeclaredStoreShowsTheOutageThatItsClientsSaw(t *testing.T) {
 	long.Only(t, "it compares three runs")
 	const crash = "faults[]={crash: leader, at: 3s}"
 	o := availabilityRun(t, undeclaredCatalog(t), "mine", 1, crash)
-	wait := o.Outages().LongestWait(0, nil)
-	require.Equal(t, "writes waited up to "+runreport.Brief(wait), o.Overview().Details[result.ByTimeName])
-	require.InDelta(t, storeRun(t, "raft", 1, crash).Served.Down().Seconds(), wait.Seconds(), 0.3, "the failover and one retry")
+	require.Contains(t, o.Overview().Details[result.ByTimeName], "1 outage of "+runreport.Brief(o.Served.Down()))
+	require.InDelta(t, storeRun(t, "raft", 1, crash).Served.Down().Seconds(), o.Served.Down().Seconds(), 0.3, "the failover and one retry")
 
 	o = availabilityRun(t, undeclaredCatalog(t), "mine", 1, "faults[]={crash: follower, at: 3s}")
 	require.Equal(t, "no outage", o.Overview().Details[result.ByTimeName])

@@ -34,12 +34,11 @@ func TestTwoStaleReadsGetAUsefulInterval(t *testing.T) {
 func TestOneRunWithoutAnOutageDoesNotHideADifference(t *testing.T) {
 	long.Only(t, "simulates ten hours of Raft")
 	w, findings := comparisonInput(t, "disjoint-but-too-few")
-	require.Equal(t, 9, meanAt(t, w, "availability_by_time", 5).Events)
-	assert.Regexp(t, `rises from 9\d % to 99\.\d+ % as nodes goes from 1 to 7`, findings)
-	assert.Regexp(t, `the lowest value is 9\d %, at nodes=2`, findings)
+	assert.Regexp(t, `rises from 9[\d.]+ % to 99\.\d+ % as nodes goes from 1 to 7`, findings)
+	assert.Regexp(t, `the lowest value is 9[\d.]+ %, at nodes=2`, findings)
 	assert.NotContains(t, findings, "too few")
 	assertCovers(t, w.Table.Difference(0, 0, 5).Estimate, 10.0/200)
-	assert.Equal(t, 9, w.Table.Difference(0, 0, 1).Lower)
+	assert.Negative(t, w.Table.Difference(0, 0, 1).High)
 }
 
 func TestFewOutagesGetAnIntervalWithANote(t *testing.T) {

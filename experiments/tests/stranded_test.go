@@ -27,7 +27,7 @@ func TestWritesAreLostWithTheOnlyServerThatHasThem(t *testing.T) {
 		want float64
 	}{
 		{"a stop", []string{cut, stop}, 2},
-		{"a crash without an end", []string{cut, "faults[]={kind: crash, node: 0, at: 2s}"}, 0}, // it keeps the disk
+		{"a crash without an end", []string{cut, "faults[]={kind: crash, node: 0, at: 2s}"}, 2},
 		{"a lost disk", []string{cut, "faults[]={kind: disk-lost, node: 0, at: 2s}"}, 2},
 		{"another server returns", []string{cut, stop, "faults[]={kind: crash, node: 2, at: 2s, for: 1h}"}, 2},
 		{"a crash that outlasts the run", []string{cut, "faults[]={kind: crash, node: 0, at: 2s, for: 1h}"}, 0},

@@ -315,7 +315,9 @@ func (w *writer) addCrashes(crashing string) {
 
 func (w *writer) addClockFaults() {
 	if most := w.model.MaxOffset; most > 0 { // any clock fault could exceed the bound
-		w.addKey(kinds.WallSteps, "clocks.offset", fmt.Sprintf("-%[1]s..%[1]s", amount.Short(most)))
+		if w.starter.Document().Given("clocks.offset") == nil {
+			w.set("clocks.offset=-%[1]s..%[1]s", amount.Short(most))
+		}
 		return
 	}
 	ppm := 100 // a poor quartz

@@ -41,7 +41,7 @@ func TestGolden(t *testing.T) {
 
 func TestSurvivorsAreTheHoleAndTheHarmlessMutant(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for name, text := range map[string]string{"go.mod": "module clamp\n", "clamp.go": clamp, "clamp_test.go": clampTest} {
+	for name, text := range map[string]string{"go.mod": "module clamp\n\ngo 1.26\n", "clamp.go": clamp, "clamp_test.go": clampTest} {
 		require.NoError(t, os.WriteFile(name, []byte(text), 0o666))
 	}
 	module := target{dir: ".", safety: regexp.MustCompile("clamp")}

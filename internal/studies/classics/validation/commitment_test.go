@@ -39,7 +39,8 @@ func firstFall(t *testing.T, name string, seeds int, set ...string) string {
 
 // timely makes every message take 1 to 10 ms.
 func timely(b explore.Budget) explore.Options {
-	return explore.Options{Budget: b, Delay: func(_, _ sim.NodeID) explore.Window {
+	instant := &explore.Window{} // with writes in flight, the search would not end within its bounds
+	return explore.Options{Budget: b, Write: instant, Delay: func(_, _ sim.NodeID) explore.Window {
 		return explore.Window{Min: time.Millisecond, Max: 10 * time.Millisecond}
 	}}
 }

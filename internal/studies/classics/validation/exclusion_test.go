@@ -28,7 +28,7 @@ func inEveryOrder(t *testing.T, p declare.Protocol, nodes int, o explore.Options
 	require.Nil(t, r.Failure)
 	for _, c := range r.Claims {
 		if c.Verdict == sim.Undecided {
-			require.Equal(t, "random choices", c.Name) // the search varies the order alone
+			require.Equal(t, "random choices", c.Name, c.Detail) // the search varies the order alone
 		}
 	}
 	t.Logf("%s: %+v", p.Name, r.Counts)
