@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -199,8 +200,12 @@ func (c *command) concludeSeeds(ctx context.Context, found *hunt.Hunted, f hunti
 		return c.concludePass(found, f)
 	}
 	c.IfInterrupted(func() error { return c.concludeSearch(found, f) })
+	dir := f.dir(found)
 	f.hasSavedEarly = saveUnminimized(found, f)
 	e, err := c.explain(ctx, found, f, "repro.json", func(soFar explained) error { return c.concludeHunt(found, f, soFar) })
+	if _, differs := found.Nondeterministic(); differs && f.hasSavedEarly { // the saved repro would not replay
+		err = errors.Join(err, os.RemoveAll(dir))
+	}
 	if err != nil { // the failures stand, and decide the exit code
 		c.Note("the failure was not minimized: %v", err)
 	}

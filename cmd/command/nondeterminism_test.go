@@ -134,7 +134,8 @@ var harnesses = map[string]func(*testing.T, func(*sim.Env)) string{
 		var out strings.Builder
 		code := Run(c, []string{"hunt", "careless.yaml"}, &out, &out)
 		require.Equal(t, strings.Contains(out.String(), "nondeterminism"), code == exitNondeterminism, out.String())
-		require.NoDirExists(t, "out", "a repro would not replay")
+		saved, _ := os.ReadDir("out") // it may not exist
+		require.Empty(t, saved, "a repro would not replay")
 		return out.String()
 	},
 }

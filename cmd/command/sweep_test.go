@@ -5,6 +5,8 @@ import (
 	"encoding/csv"
 	"encoding/json"
 	"errors"
+	"image"
+	"image/png"
 	"math"
 	"os"
 	"os/exec"
@@ -544,10 +546,14 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// leaveOutPixels makes each PNG file a bare signature. Drawing them takes a fifth of the time of these tests.
+// leaveOutPixels gives each PNG file a single pixel. Drawing them takes a fifth of the time of these tests.
 func leaveOutPixels() {
 	pen := figure.Pen()
-	pen.PNG = func(*chart.Figure) ([]byte, error) { return []byte("\x89PNG\r\n\x1a\n"), nil }
+	pen.PNG = func(*chart.Figure) ([]byte, error) {
+		var file bytes.Buffer
+		err := png.Encode(&file, image.NewGray(image.Rect(0, 0, 1, 1)))
+		return file.Bytes(), err
+	}
 	chart.Draw(pen)
 }
 

@@ -300,7 +300,7 @@ func probeGaps(t *testing.T, nodes int, r harness.Request) map[probeHandler]map[
 		Nodes:      nodes,
 		New:        func(sim.NodeID) sim.Process { return &probeWorker{} },
 		Properties: []sim.Property{{Name: "collect the gaps", Fresh: collect}},
-	}, HuntOptions{}, r)
+	}, HuntOptions{NoSlowWrites: true}, r) // the property reads the durable writes
 	require.Empty(t, report)
 	return gaps
 }

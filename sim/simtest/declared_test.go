@@ -56,6 +56,8 @@ func TestProtocolsPassHuntUnderTheirAssumptions(t *testing.T) {
 				require.Regexp(t, `^$|^undecided: .* outside the model`, report)
 			case "idle":
 				require.Regexp(t, `^undecided: no message or timer`, report)
+			case "primary-backup", "pbft": // a small budget need not reach their rarest goals
+				require.Regexp(t, `^$|^undecided: sometimes property`, report)
 			default:
 				require.Empty(t, report)
 			}

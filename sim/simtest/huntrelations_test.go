@@ -115,7 +115,7 @@ func (m *probeMonitor) Observe(e *sim.Event) {
 	case sim.Crashed:
 		m.expect(!o.NoCrashes, "NoCrashes")
 		m.expect(!slices.Contains(o.NeverCrash, e.Node), "NeverCrash")
-		m.expect(e.Node < probeServers || o.CrashClients, "CrashClients")
+		m.expect(e.Node < probeServers || !o.NoClientCrashes, "NoClientCrashes")
 	case sim.Recovered:
 		m.expect(!o.NoRestarts, "NoRestarts")
 	case sim.Drop:

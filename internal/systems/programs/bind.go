@@ -71,7 +71,6 @@ func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.
 	}
 	var host *hosted.Run
 	p.Complete = func(world *sim.Config) {
-		world.Strict = false // its rules are for handlers, and a process cannot break them
 		cfg.ListChoices = p.ListChoices
 		host = hosted.New(cfg)
 		host.Configure(world)
