@@ -208,8 +208,8 @@ func TestProbeSearchesNameTheirLimits(t *testing.T) {
 		if r, err = explore.Search(cfg, explore.Options{}); err != nil {
 			t.Fatal(err)
 		}
-		if r.Err() != nil || strings.Contains(fmt.Sprint(r.Fixed), "random choices") != (want != "") {
-			t.Errorf("%q: the timed search gives %v, with %q", name, r.Err(), r.Fixed)
+		if (r.Verdict == sim.Pass) != (want == "") || strings.Contains(fmt.Sprint(r.Err()), "random choices") != (want != "") {
+			t.Errorf("%q: the timed search gives %v", name, r.Err())
 		}
 	}
 }
