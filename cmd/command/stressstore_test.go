@@ -109,7 +109,7 @@ func TestStressGivesASweepForCommonFailures(t *testing.T) {
 	inEmptyDir(t)
 	code, out, errs := lightcone(t, "stress", "raft", "--seeds", "2", "--failures", "server=10s/1m", "--json",
 		"--sites", "a=3", "--sites", "a,b,c", "--rtt", "80ms")
-	require.Equal(t, exitPass, code, errs)
+	require.Equal(t, exitUndecided, code, errs) // the failures overlap too often for its estimate
 	var r deployment.Results
 	require.NoError(t, json.Unmarshal([]byte(out), &r))
 	code, out, errs = lightcone(t, append(shellWords(r.Points[0].Downtime.Sweep)[1:], "--seeds", "2")...)

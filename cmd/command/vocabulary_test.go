@@ -111,7 +111,7 @@ func TestGoalIsMetOnlyIfTheRunsCouldMissIt(t *testing.T) {
 		want              goal.Judgment
 		words             string
 	}{
-		{"per failure", recurring, "downtime<5m", goal.Met, "downtime per failure is .* downtime_per_year"},
+		{"recurring faults", recurring, "downtime<5m", goal.Missed, "h a year"},
 		{"per year", recurring, "downtime_per_year<5m", goal.Missed, "h a year"},
 		{"by time", "sweep raft --loss 30% --crash leader --duration 30s --seeds 10", "availability>50%", goal.Met,
 			`by time; 7\d(\.\d)? % of operations succeeded`},

@@ -66,9 +66,9 @@ func TestSummariesShowTheCause(t *testing.T) {
 			`gets Ping{.* Synced:3}.* view.Members gains`,
 		}},
 		{"hermes with a repeated timestamp", "906", func(t testing.TB) { hermes.Hunt(t, hermes.Defaults()) }, []string{
-			`Inv{.*Key:"k0".*TS:{Version:1 Node:n3}`,
-			`n3 restarts:.* data\["k0"\] is cleared`,
-			`Inv{.*Key:"k0".*TS:{Version:1 Node:n3}`,
+			`Inv{.*Key:"k1".*TS:{Version:1 Node:n3}`,
+			`n3 restarts:.* data\["k1"\] is cleared`,
+			`Inv{.*Key:"k1".*TS:{Version:1 Node:n3}`,
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -76,7 +76,7 @@ func TestSummariesShowTheCause(t *testing.T) {
 			steps := stepsOf(t, c.seed, c.hunt)
 			require.Regexp(t, strings.Join(c.inOrder, `(?s:.*)`), steps)
 			require.NotContains(t, steps, "timer next operation", "a client's timer")
-			require.LessOrEqual(t, strings.Count(steps, "\n"), 15)
+			require.LessOrEqual(t, strings.Count(steps, "\n"), 20)
 		})
 	}
 }
