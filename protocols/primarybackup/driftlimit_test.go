@@ -20,7 +20,7 @@ type report struct {
 	text string
 }
 
-func (r *report) Error(args ...any) { r.text += fmt.Sprint(args...) }
+func (r *report) Errorf(format string, args ...any) { r.text += fmt.Sprintf(format, args...) }
 
 func TestHuntFindsTheLimitOfDriftOfALease(t *testing.T) {
 	long.Only(t, "two default hunts")
