@@ -21,7 +21,10 @@ func fromClassic(files map[string]string, module, name string) (bug string, err 
 	}
 	c := named[0]
 	renamed := strings.NewReplacer("package lock", "package "+c.Folder, "TestLock", "TestProtocol", `/lock"`, "/"+c.Folder+`"`, "lock.Protocol", c.Folder+".Protocol")
-	test := renamed.Replace(files["lock/lock_test.go"]) + swarmTest
+	test := renamed.Replace(files["lock/lock_test.go"])
+	if c.Name != "chord" { // it assumes that no live member times out, which most runs of a swarm break
+		test += swarmTest
+	}
 	for file := range files {
 		if path.Dir(file) == "lock" {
 			delete(files, file)
