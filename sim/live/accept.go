@@ -23,14 +23,12 @@ func (t *transport) accept(listener net.Listener) error {
 	t.workers.Go(func() {
 		defer t.senders.remove(conn)
 		defer context.AfterFunc(t.ctx, func() { conn.Close() })()
-		if err := t.receive(conn); err != nil {
-			t.report(fmt.Errorf("connection from %v: %w", conn.RemoteAddr(), err))
-		}
+		t.report(fmt.Errorf("connection from %v: %w", conn.RemoteAddr(), t.receive(conn)))
 	})
 	return nil
 }
 
-// receive passes a connection's messages to the inbox. A full inbox stops it, so that the sender's queue overflows.
+// receive passes a connection's messages to the inbox until it fails. A full inbox stops it, so that the sender's queue overflows.
 func (t *transport) receive(socket net.Conn) error {
 	conn := socket
 	if t.TLS != nil {

@@ -99,7 +99,7 @@ func (c *cluster) start(id int, isFirst bool) {
 	cfg.FirstStart = isFirst
 	text, err := json.Marshal(struct {
 		live.Config
-		Note any // hides the function
+		Note, TLS any // these hide the fields that have functions
 	}{Config: cfg})
 	require.NoError(c.t, err)
 	cmd := exec.Command(os.Args[0])
