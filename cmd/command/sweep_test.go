@@ -537,12 +537,12 @@ func start(t *testing.T, args ...string) (cmd *exec.Cmd, stdout, stderr *strings
 }
 
 func TestMain(m *testing.M) {
+	leaveOutPixels()
 	if os.Getenv("LIGHTCONE_COMMAND") != "" {
 		os.Args[0] = "lightcone"
 		Main()
 	}
 	os.Setenv("COLUMNS", "1000") // so that a test of words does not depend on where lines break; see requireFits
-	leaveOutPixels()
 	os.Exit(m.Run())
 }
 
