@@ -49,7 +49,7 @@ var growingJobs = []growingJob{
 	{name: "sweep/cases", size: 500, command: "sweep a.yaml --workers 1", file: "a.yaml", text: manyCases},
 	{name: "sweep/services", size: 500, command: "sweep a.yaml --workers 1", file: "a.yaml", text: manyServices},
 	{name: "plan", size: 5000, command: "plan a.yaml -o made", file: "a.yaml", text: manyValues},
-	{name: "plot", size: 1000, setup: "sweep a.yaml -o made", command: "plot made --y nodes_started --out a.svg", file: "a.yaml", text: manyValues},
+	{name: "plot", size: 1000, setup: "sweep pingpong --seeds {n} --vary network.loss=0,1% -o made", command: "plot made --y rounds --out a.svg"},
 	{name: "show", size: 10000, command: "show a.yaml", file: "a.yaml", text: manyFaults},
 	{name: "stress/runs", size: 30, command: "stress etcd --seeds {n} --workers 1"},
 	{name: "stress/services", size: 30, command: "stress a.yaml --workers 1", file: "a.yaml", text: fanOfServices},
