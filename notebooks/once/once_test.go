@@ -109,6 +109,8 @@ func hunt(t *testing.T, o simtest.HuntOptions) {
 	cfg := config(network.Latency{Law: millis(5, 60)}, ownItem, 0)
 	cfg.Until = sim.Time(10 * time.Second)
 	o.BoundedClocks = true
+	o.NoPauses = true
+	o.NoSlowWrites = true
 	o.NoWallSteps = true
 	o.NoReboots = true
 	o.NoClientCrashes = true

@@ -24,6 +24,10 @@ func TestHuntFindsAMissingBarrierWithoutADisk(t *testing.T) {
 	require.True(t, someSeedFails(t, 50*seedsToFail, withoutDisk(false), HuntOptions{}))
 	require.False(t, someSeedFails(t, seedsToPass(), withoutDisk(false), HuntOptions{NoSlowWrites: true}))
 	require.False(t, someSeedFails(t, 10*seedsToPass(), withoutDisk(true), HuntOptions{}))
+
+	partialSynchrony := HuntOptions{MaxDelay: time.Millisecond, Stabilizes: true}
+	require.True(t, someSeedFails(t, 50*seedsToFail, withoutDisk(false), partialSynchrony))
+	require.False(t, someSeedFails(t, 10*seedsToPass(), withoutDisk(true), partialSynchrony))
 }
 
 // Each node stores when its lease ends, and trusts that reading after a restart.

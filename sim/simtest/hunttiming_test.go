@@ -118,3 +118,20 @@ func TestPropertyCanReadTheStabilizationTime(t *testing.T) {
 	require.False(t, someSeedFails(t, seedsToPass(), connectedFrom(StabilizationTime), o))
 	require.True(t, someSeedFails(t, seedsToFail, connectedFrom(func(v sim.View) sim.Time { return StabilizationTime(v) / 2 }), o))
 }
+
+func TestPausesEndAtTheStabilizationTime(t *testing.T) {
+	runningFrom := func(start func(sim.View) sim.Time) sim.Config {
+		return sensors(2, sim.Property{Name: "running", Check: func(v sim.View) error {
+			if v.Now() >= start(v) && (v.Paused(0) || v.Paused(1)) {
+				return errors.New("a node is paused")
+			}
+			return nil
+		}})
+	}
+	atOnce := func(sim.View) sim.Time { return 0 }
+	o := HuntOptions{MaxDelay: time.Millisecond, Stabilizes: true}
+	require.True(t, someSeedFails(t, seedsToFail, runningFrom(atOnce), o))
+	require.False(t, someSeedFails(t, seedsToPass(), runningFrom(StabilizationTime), o))
+	o.Also = Pauses
+	require.True(t, someSeedFails(t, seedsToFail, runningFrom(StabilizationTime), o))
+}

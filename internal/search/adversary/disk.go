@@ -29,7 +29,7 @@ func (d faultyDisk) Latency(now sim.Time, node sim.NodeID, key string, value any
 		latency = d.base.Latency(now, node, key, value, r)
 	}
 	if latency >= 0 && d.faults.Latency > 0 && !d.guard.ended { // the world reports a negative latency
-		latency += d.faults.sample(r)
+		latency += d.guard.limitWrite(now, d.faults.sample(r))
 		d.guard.lastDelayed = max(d.guard.lastDelayed, now.Add(latency))
 	}
 	if latency > 0 {
