@@ -17,12 +17,14 @@ func (c *call) replayRepro(ctx context.Context, file string) error {
 	}
 	r, err := c.readRepro(file)
 	if err != nil {
+		harness.MarkRun(file) // this error says why no test can run it
 		return fmt.Errorf("-sim.repro: %w", err)
 	}
 	if protocol := protocolOf(r.Source); r.Scenario != c.scenario.Name || protocol != protocolOf(c.scenario.Source()) {
 		harness.LeaveRepro(c.t, fmt.Sprintf("the scenario %s of %s", r.Scenario, protocol))
 		return nil
 	}
+	harness.MarkRun(file)
 	if !document.SameSettings([]byte(r.Source), []byte(c.scenario.Source())) {
 		harness.Notify(c.t, "-sim.repro: the scenario has changed, but the runs use the repro's own copy")
 	}

@@ -446,15 +446,14 @@ func printed(t *testing.T, f func()) string {
 	return string(must(os.ReadFile(file.Name())))
 }
 
-func TestReproThatPassesSaysThatItsRunHasChanged(t *testing.T) { inBothPlaces(t, testChangedRun) }
+func TestReproWithoutARateConfirmsNoFix(t *testing.T) { inBothPlaces(t, testChangedRun) }
 
 func testChangedRun(t *testing.T, place placer) {
 	file := filepath.Join(t.TempDir(), "repro.json")
 	repro := harness.Kept{Test: t.Name(), Symptom: "main returned an error", Digest: "0", Kernel: kernel.Version}
 	require.NoError(t, repro.Write(file))
 	setFlag(t, "sim.repro", file)
-	output := printed(t, func() { passes(t, 1, place(fixed)) })
-	require.Regexp(t, `undecided: .*does not record(.*\n)+ +the run differs from the saved one.*\n`+searchAgain, output)
+	fails(t, 1, place(fixed), `undecided: .*does not record(.*\n)+ *the run differs from the saved one.*\n`+searchAgain)
 }
 
 func TestPackageVariablesAreASuspectOnlyAfterARestart(t *testing.T) {

@@ -172,8 +172,8 @@ func (s *suite) confirmFix(ctx context.Context, f *finding, exact search.Run, k 
 		return fmt.Errorf("%s\n%w", text, harness.ErrCutShort)
 	case c.Lead != nil:
 		return errors.New(text)
-	case k.Recurrence == nil: // no number of runs could decide, and such a repro has always passed
-		text += "\n" + s.searchAgain(k)
+	case k.Recurrence == nil: // without the old rate, no number of runs could decide
+		return errors.New(text + "\n" + s.searchAgain(k))
 	case c.Answer == search.Inconclusive && (c.OutOfTime || s.request.Runs > 0):
 		return errors.New(text + "\nto allow more runs, add -timeout 0, and leave out -sim.runs and -sim.hunt")
 	case c.Answer == search.Inconclusive:

@@ -68,7 +68,7 @@ func slowingHunt(t *testing.T, p sim.Property, o HuntOptions, r harness.Request)
 
 func alwaysHolds() sim.Property { return invariant(func(sim.View) bool { return true }) }
 
-func TestHuntPassesIfOnlyLongRunsAreCut(t *testing.T) {
+func TestHuntIsUndecidedIfLongRunsAreCut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, f := slowingHunt(t, alwaysHolds(), HuntOptions{Events: 80_000}, harness.Request{})
 		whole, _, err := h.runSeeds(t.Context(), 1)
@@ -76,7 +76,7 @@ func TestHuntPassesIfOnlyLongRunsAreCut(t *testing.T) {
 		require.NoError(t, h.pass(whole, false))
 		require.NotContains(t, f.logs[0], "-timeout")
 
-		h, f = slowingHunt(t, alwaysHolds(), HuntOptions{Events: 80_000}, harness.Request{})
+		h, _ = slowingHunt(t, alwaysHolds(), HuntOptions{Events: 80_000}, harness.Request{})
 		h.longTime = newAllowance(2*time.Second, false)
 		start := time.Now()
 		tally, _, err := h.runSeeds(t.Context(), 1)
@@ -84,8 +84,7 @@ func TestHuntPassesIfOnlyLongRunsAreCut(t *testing.T) {
 		require.InDelta(t, 1, time.Since(start).Seconds(), 0.01)
 		require.EqualValues(t, calmSeed, h.coverage.cut[0])
 		require.InDelta(t, whole.Runs, int(tally.Runs)+len(h.coverage.cut), 2, "it does not go on to other seeds")
-		require.NoError(t, h.pass(tally, false))
-		require.Regexp(t, `^no failure .* go test -timeout left no time for \d+ long runs`, f.logs[0])
+		require.Regexp(t, `^undecided: no failure .* left no time for \d+ long runs; add -timeout 0`, h.pass(tally, false))
 	})
 }
 

@@ -145,6 +145,24 @@ func RequireOwner(running, owner string) error {
 	return fmt.Errorf("the repro was written for %s, which this package does not have; if the test was renamed, change the field \"test\" in the file", owner)
 }
 
+// requireReplayed fails a test if the file of -sim.repro is the repro of a scenario, and no test has run it.
+func requireReplayed(t testing.TB, file string) {
+	if scenario := scenarioOf(file); scenario != "" && !wasRun(file) {
+		t.Errorf(`-sim.repro: %s is not run, since no selected test runs the scenario %s; if it was renamed, change the field "scenario" in the file`,
+			file, scenario)
+	}
+}
+
+// scenarioOf returns the scenario that a repro names, or "" for any other file. The calls that read a damaged file report it.
+func scenarioOf(file string) string {
+	var header struct{ Scenario string }
+	data, err := jsonfile.Read(file)
+	if err != nil || json.Unmarshal(data, &header) != nil {
+		return ""
+	}
+	return header.Scenario
+}
+
 // requireReprosRun fails a test for each repro of a scenario that no test has run, unless a test that was left out names the
 // scenario.
 func requireReprosRun(t testing.TB, folder string, nameOf func(string) string, skipped []string) {
@@ -177,19 +195,15 @@ func requireReprosRun(t testing.TB, folder string, nameOf func(string) string, s
 		}
 	}
 	for _, file := range files {
-		var header struct{ Scenario string }
-		data, err := jsonfile.Read(file)
-		if err != nil || json.Unmarshal(data, &header) != nil || header.Scenario == "" { // any call reports such a file
-			continue
-		}
+		scenario := scenarioOf(file)
 		switch {
-		case slices.Contains(excused, header.Scenario):
-		case inSubtests[header.Scenario] != "":
-			Notify(t, notRunNotice(file, "a subtest of "+inSubtests[header.Scenario]))
+		case scenario == "", slices.Contains(excused, scenario):
+		case inSubtests[scenario] != "":
+			Notify(t, notRunNotice(file, "a subtest of "+inSubtests[scenario]))
 		default:
 			t.Error(fmt.Errorf(
 				`kept case %s is not run, since no test runs the scenario %s; put the scenario's new name into the field "scenario", or delete the file`,
-				filepath.ToSlash(file), header.Scenario))
+				filepath.ToSlash(file), scenario))
 		}
 	}
 }

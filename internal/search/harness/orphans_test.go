@@ -58,8 +58,9 @@ type recorder struct {
 	errors []string
 }
 
-func (*recorder) Name() string        { return "TestA" }
-func (r *recorder) Error(args ...any) { r.errors = append(r.errors, fmt.Sprint(args...)) }
+func (*recorder) Name() string                        { return "TestA" }
+func (r *recorder) Error(args ...any)                 { r.errors = append(r.errors, fmt.Sprint(args...)) }
+func (r *recorder) Errorf(format string, args ...any) { r.Error(fmt.Sprintf(format, args...)) }
 
 func TestOnlyACaseThatShouldHaveRunIsAnOrphan(t *testing.T) {
 	MovePackage(t, t.TempDir())
@@ -134,6 +135,28 @@ func TestReproOfAScenarioIsAnOrphanUnlessATestThatWasLeftOutNamesIt(t *testing.T
 
 	write(t, "a_test.go", "package a; func "+t.Name()+`() { run("scenarios/one.yaml") }`)
 	requireReprosRun(t, folder, nameOf, []string{t.Name()})
+}
+
+func TestReproOfTheFlagMustBeRunByASelectedTest(t *testing.T) {
+	MovePackage(t, t.TempDir())
+	write(t, "repro.json", `{"scenario": "renamed"}`)
+	*ReproFlag = "repro.json"
+	defer func() { *ReproFlag = "" }()
+	for _, isOwned := range []bool{false, true} {
+		r := &recorder{TB: t}
+		owner := func(*testing.T) {
+			if isOwned {
+				MarkRun("repro.json")
+			}
+		}
+		// -run selects these names whenever it selects this test.
+		tests := []testing.InternalTest{{Name: t.Name() + "/first", F: func(*testing.T) {}}, {Name: t.Name() + "/last", F: owner}}
+		afterReplay(tests, func(_ testing.TB, file string) { requireReplayed(r, file) })
+		for _, test := range tests {
+			t.Run("", test.F)
+		}
+		require.Equal(t, isOwned, len(r.errors) == 0)
+	}
 }
 
 // The go command does not promise the name of its list, so a new release of Go could silence every check.

@@ -150,11 +150,38 @@ func expectsAllCases() bool {
 	return !hasOneRun && !skipsKept.Load() && testFlag("test.short") != "true"
 }
 
-// WatchRepros makes the package fail if no test runs one of the repros of scenarios in a folder. Such a repro names no test, so
-// the check follows the last one. nameOf returns the name of the scenario in a file. Call WatchRepros during initialization.
+// WatchRepros makes the package fail if no test runs the repro of a scenario that is in a folder, or that -sim.repro names.
+// Such a repro names no test, so the check follows the last one. nameOf returns the name of the scenario in a file. Call
+// WatchRepros during initialization.
 func WatchRepros(folder string, nameOf func(file string) string) {
-	if !isWatched() || len(SavedFiles(folder, "*.json")) == 0 {
+	if !isWatched() {
 		return
 	}
-	afterPackage(compiledTests(), func(t *testing.T, skipped []string) { requireReprosRun(t, folder, nameOf, skipped) })
+	afterReplay(compiledTests(), requireReplayed)
+	if len(SavedFiles(folder, "*.json")) > 0 {
+		afterPackage(compiledTests(), func(t *testing.T, skipped []string) { requireReprosRun(t, folder, nameOf, skipped) })
+	}
+}
+
+// afterReplay makes the last selected test call check with the file of -sim.repro, if that flag is set. Unlike afterAll, it
+// waits only for the tests that -run selects, since the command that confirms a fix has that flag.
+func afterReplay(tests []testing.InternalTest, check func(t testing.TB, file string)) {
+	var mu sync.Mutex
+	ended := map[string]bool{}
+	isPending := func(test testing.InternalTest) bool { return Selected(test.Name) && !ended[test.Name] }
+	for i, test := range tests {
+		tests[i].F = func(t *testing.T) {
+			if file := *ReproFlag; file != "" {
+				t.Cleanup(func() {
+					mu.Lock()
+					defer mu.Unlock()
+					ended[test.Name] = true
+					if !slices.ContainsFunc(tests, isPending) {
+						check(t, file)
+					}
+				})
+			}
+			test.F(t)
+		}
+	}
 }
