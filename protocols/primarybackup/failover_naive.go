@@ -41,7 +41,7 @@ func (p *Replica) promoteSelf(env *sim.Env) {
 			v.Backups = append(v.Backups, id)
 		}
 	}
-	p.becomeCandidate(env, v)
+	p.becomeCandidate(env, v, p.view.Primary)
 	p.promise(env, v.Number)
 	env.Send(env.ID(), decided{v.Number}) // arrives when the promise is durable
 }

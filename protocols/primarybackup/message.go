@@ -34,7 +34,12 @@ type (
 		Last        Position
 	}
 	// Lead asks a server to prepare to be a view's primary by bringing the backups up to date.
-	Lead struct{ View View }
+	Lead struct {
+		View View
+
+		// previous is the primary of the view in effect. The server itself may know only a later view that never took effect.
+		previous sim.NodeID
+	}
 	// Ready says that the server has prepared.
 	Ready struct{ Number Number }
 	// Propose asks for a different set of backups, without failed ones and with those that have caught up.

@@ -175,7 +175,7 @@ func (p *Replica) onLead(env *sim.Env, m Lead) {
 		return
 	}
 	p.stepDown(env)
-	p.becomeCandidate(env, v)
+	p.becomeCandidate(env, v, m.previous)
 	if v.Number > p.promised {
 		p.promise(env, v.Number)
 	}

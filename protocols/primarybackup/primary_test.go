@@ -133,7 +133,7 @@ func TestSwitchoverEndsWhenThePrimaryStepsDown(t *testing.T) {
 	require.NotEmpty(t, sentTo[Handover](d.Receive(d.client, TransferRequest{To: 2}), 0))
 	d.Receive(0, Seal{Number: 2})
 	v := View{Number: 3, Primary: 1, Backups: []sim.NodeID{2}}
-	d.Receive(0, Lead{v})
+	d.Receive(0, Lead{View: v})
 	require.Empty(t, sentTo[Handover](d.Receive(0, Pong{View: v}), 0))
 	require.True(t, p.Serving(0))
 }

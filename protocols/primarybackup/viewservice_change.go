@@ -156,7 +156,7 @@ func (s *Service) maybeChoosePrimary(env *sim.Env) {
 			c.view.Backups = append(c.view.Backups, id)
 		}
 	}
-	env.Send(best.from, Lead{c.view})
+	env.Send(best.from, Lead{View: c.view, previous: s.view.Primary})
 }
 
 // mostUpToDate returns the response to the Seal whose log ends at the highest position. A tie goes to the first server
@@ -236,7 +236,7 @@ func (s *Service) retryViewChange(env *sim.Env, n Number) {
 		c.stalls++ // doubles the time limit of the next attempt
 		s.startViewChange(env)
 	default:
-		env.Send(c.view.Primary, Lead{c.view})
+		env.Send(c.view.Primary, Lead{View: c.view, previous: s.view.Primary})
 	}
 }
 

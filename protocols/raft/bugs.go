@@ -141,6 +141,22 @@ func Bugs() []Bug {
 		VoteBeforeDurable, LeaderSkipsSync, OwnVoteWrittenLate, SuffixCutLate, SnapshotDataWrittenLate, TailCopiedLate}
 }
 
+// readModes returns the only modes in which b can act, or nil if it does not depend on the mode.
+func (b Bug) readModes() []ReadMode {
+	switch b {
+	case LeaseWithoutMargin, VoteDuringLease, IndexLeasedEarly, LeaseAfterTransfer:
+		return []ReadMode{ReadLease}
+	case ReadBeforeCommit, ReadWithoutConfirmation:
+		return []ReadMode{ReadIndex, ReadLease}
+	}
+	return nil
+}
+
+// needsSnapshots reports whether b can act only after a snapshot.
+func (b Bug) needsSnapshots() bool {
+	return slices.Contains([]Bug{SessionsNotInSnapshot, OldSnapshotInstalled, StaleSuffixKept, SnapshotDataWrittenLate, TailCopiedLate}, b)
+}
+
 // validate checks that b is empty or a known bug.
 func (b Bug) validate() error {
 	if b == "" || slices.Contains(Bugs(), b) {
