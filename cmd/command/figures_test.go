@@ -80,6 +80,8 @@ func TestAimedGoalsGetTheirVerdicts(t *testing.T) {
 func TestFiguresOfRuns(t *testing.T) {
 	long.Only(t, "it makes a dozen runs")
 	withheld := math.NaN()
+	const localQuorums = "quorum --sites a=3,b=3,c=1 --rtt 20ms --set params.read=local-quorum --set params.write=local-quorum " +
+		"--set clients.near=true --duration 10s --set warm-up=1s"
 	for _, c := range []struct {
 		line, metric string
 		least, most  float64
@@ -88,7 +90,11 @@ func TestFiguresOfRuns(t *testing.T) {
 		{"run hour.yaml", "operations", 1100, 1300},                            // ten seconds each at 10, 100 and 10 a second
 		{"run float-nodes.yaml", "mean_nodes_down", 0.333, 0.334},              // twice 10 s of 60 s
 		{"run shrink-to-one.yaml", "read_availability", 0.99, 1},
-		{"run pb-dead-candidate.yaml", "availability_by_time", 0.8, 0.95},               // down from 1 s until the lease of 3 s has lapsed
+		{"run pb-dead-candidate.yaml", "availability_by_time", 0.8, 0.95},                    // down from 1 s until the lease of 3 s has lapsed
+		{"run pb-promotion.yaml", "promotions", 0, 0},                                        // only n1 ever serves
+		{"run " + localQuorums + " --crash 0,1@4s+2s", "availability_by_time", 0.777, 0.778}, // site a is down for 2 s of the 9 s after the warm-up
+		{"run " + localQuorums + " --crash 0,3@4s+2s", "availability_by_time", 1, 1},
+		{"run " + localQuorums + " --set params.write=quorum --partition c@4s+2s", "availability_by_time", 1, 1},
 		{"run kafka --set disk.latency=20ms --duration 20s", "write_latency_p50", 2, 6}, // four messages of at most 1.5 ms
 		{"run kafka --crash 3,4,5@20s+5s --duration 90s", "writes_lost", withheld, withheld},
 		{"run kafka --crash 3@20s+5s --duration 90s", "writes_lost", 0, 0},
@@ -134,6 +140,19 @@ func TestInputsAreReadRightlyOrRefused(t *testing.T) {
 			require.Equal(t, c.code, code, out+errs)
 			require.Contains(t, out+errs, c.want)
 		})
+	}
+}
+
+func TestHuntSaysThatAParameterHasNoEffect(t *testing.T) {
+	for settings, isIgnored := range map[string]bool{
+		"params.bug=lease-without-margin": true,
+		"params.bug=lease-without-margin --set params.reads=lease --set params.check-quorum=true": false,
+		"params.session-expiry=1s --set clients.tokens=false":                                     true,
+		"params.session-expiry=1s": false,
+	} {
+		_, out, errs := lightcone(t, inputLine(t, "hunt raft-hunt --runs 1 --duration 2s --set faults=[] --set budget=null --set "+settings)...)
+		require.Contains(t, out, "1 pass", errs)
+		require.Equal(t, isIgnored, strings.Contains(out, "has no effect"), "%s\n%s", settings, out)
 	}
 }
 
