@@ -78,3 +78,11 @@ func TestPlotMistakes(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, len(before), len(after))
 }
+
+func TestPlotOfDamageRepeatsTheWarningOfAHiddenRisk(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const warning = "the setup hides a risk"
+	passes(t, "sweep quorum --vary params.read=1,2 --metric stale_reads --metric latency_p50 --seeds 2 --duration 2s --out swept")
+	require.Contains(t, passes(t, "plot swept --y stale_reads"), warning)
+	require.NotContains(t, passes(t, "plot swept --y latency_p50"), warning)
+}

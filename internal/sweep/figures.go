@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"lightcone/experiments/result"
+	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/draw/fallback"
 	"lightcone/internal/draw/figure"
 	"lightcone/internal/draw/report"
@@ -13,6 +15,7 @@ import (
 	"lightcone/internal/input/document"
 	"lightcone/internal/input/grid"
 	"lightcone/internal/search/pool"
+	"lightcone/internal/sweep/runs"
 )
 
 // illustration is a rendered plot: its entry in the report, and its files.
@@ -54,7 +57,7 @@ func (w *Swept) figures() (drawn []illustration, missing []string) {
 		add(f.Name, func() (*figure.Figure, error) { return f.Figure, nil })
 	}
 	for _, p := range plots {
-		add(p.FileName(), func() (*figure.Figure, error) { return p.Figure(w.Table, w.Expectations) })
+		add(p.FileName(), func() (*figure.Figure, error) { return Plot(p, w.Table, w.Expectations, w.plotNotes()) })
 	}
 	for _, f := range own {
 		add(f.Name, func() (*figure.Figure, error) { return f.Figure, nil })
@@ -67,6 +70,30 @@ func (w *Swept) figures() (drawn []illustration, missing []string) {
 		drawn = append(drawn, a.illustration)
 	}
 	return drawn, missing
+}
+
+// Plot draws a plot of a sweep with the given notes. A plot of damage repeats the warning that the setup hides a risk, since its
+// zeros would otherwise be taken for safety once it is pasted alone.
+func Plot(p grid.PlotSpec, t *runs.Table, expected []grid.Expectation, notes []caveats.Note) (*figure.Figure, error) {
+	f, err := p.Figure(t, expected)
+	if err != nil || p.NoCaption {
+		return f, err
+	}
+	metric, _ := t.Measure(p.Y) // the plot could be drawn
+	name := t.Measures[metric].Name
+	isWarning := func(n caveats.Note) bool { return n.Topic == caveats.HiddenRisk }
+	if i := slices.IndexFunc(notes, isWarning); i >= 0 && (isLoss(name) || name == meter.StaleName) {
+		f.Caption += ". " + notes[i].Text
+	}
+	return f, nil
+}
+
+// plotNotes returns the runs' caveats in the form in which the summary stores them.
+func (w *Swept) plotNotes() (notes []caveats.Note) {
+	for _, n := range w.caveatNotes() {
+		notes = append(notes, n.Sentence())
+	}
+	return notes
 }
 
 // attempt is a plot on its way into the report. It stops at its first error.

@@ -249,7 +249,7 @@ func (w *Swept) goalFigure(p grid.PlotSpec) (*figure.Figure, error) {
 	if slices.ContainsFunc(rules, func(r figure.Rule) bool { return r.At <= 0 }) {
 		p.Log = "none"
 	}
-	f, err := p.Figure(w.Table, slices.Concat(curves, w.Expectations))
+	f, err := Plot(p, w.Table, slices.Concat(curves, w.Expectations), w.plotNotes())
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,8 @@ type Points struct {
 }
 
 // Line draws measured points joined by a line, with their confidence intervals as a band. Where a line oscillates faster
-// than the pixels can show, it becomes a band from its troughs to its peaks. So do a Curve and Steps.
+// than the pixels can show, it becomes a band from its troughs to its peaks. So do a Curve and Steps. On a
+// categorical axis, the intervals are error bars.
 type Line struct {
 	Name string
 	Data []Estimate // sorted by X

@@ -27,6 +27,7 @@ func (c *cell) draw(whole draw.Canvas, height vg.Length, p *pane) {
 	for _, layer := range layersOf(p.panel) {
 		layer.draw(p)
 	}
+	p.writeValues()
 	c.frame(p)
 	if c.showX {
 		c.drawX(p)

@@ -66,7 +66,7 @@ func TestRefused(t *testing.T) {
 		"no such category":       {named(Bars{Name: "p", Data: []Estimate{{X: 2, Y: 1, Low: 1, High: 1}}}), "x of point 0 is category 2, want one of 0 to 1"},
 		"between categories":     {named(Points{Name: "p", Data: []Estimate{{X: 0.5, Y: 1, Low: 1, High: 1}}}), "x of point 0 is category 0.5"},
 		"bars of numbers":        {fine(Bars{Name: "p", Data: one}), "want them on one"},
-		"line of categories":     {named(chart.Line{Name: "p", Data: []Estimate{{X: 0, Y: 1, Low: 1, High: 1}}}), "the horizontal axis has categories, want numbers"},
+		"path of categories":     {named(chart.Path{Name: "p", Data: []chart.EstimateXY{{}}}), "the horizontal axis has categories, want numbers"},
 		"not from left to right": {fine(Steps{Name: "p", Data: []XY{{X: 2, Y: 1}, {X: 1, Y: 1}}}), "x of point 1 is 1, want at least 2"},
 		"span":                   {&Figure{Title: "t", X: Axis{Label: "x"}, Y: Axis{Categories: []string{"n0"}}, Layers: []Layer{chart.Lanes{Spans: []Span{{Lane: 0, From: 2, To: 1, State: Up}}}}}, "span 0 is from 2 to 1"},
 		"lane":                   {&Figure{Title: "t", X: Axis{Label: "x"}, Y: Axis{Categories: []string{"n0"}}, Layers: []Layer{chart.Lanes{Spans: []Span{{Lane: 1, From: 1, To: 2, State: Up}}}}}, "lane of span 0 is category 1"},

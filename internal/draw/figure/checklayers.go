@@ -125,9 +125,6 @@ func (l points) check(p *Panel) []error { return about("points", l.Name).estimat
 func (l line) check(p *Panel) []error {
 	c := about("line", l.Name)
 	c.ascending(func(i int) float64 { return l.Data[i].X }, len(l.Data))
-	if len(p.X.Categories) > 0 {
-		c.add("the horizontal axis has categories, want numbers")
-	}
 	return c.estimates(l.Data, p.X, p.Y)
 }
 

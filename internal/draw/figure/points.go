@@ -35,6 +35,8 @@ func (l points) draw(p *pane) {
 	}
 }
 
+func (l line) slotName() string { return l.Name }
+
 func (l line) extent(r *extents) { extentOf(l.Data, r) }
 
 func (l line) keys(*Panel) []key {
@@ -63,7 +65,22 @@ func (p *pane) markEvenly(s style, line []vg.Point) {
 	}
 }
 
+// drawCategories draws error bars instead of a band, since there are no values between two categories.
+func (l line) drawCategories(p *pane) {
+	s := p.look.style(l.Name, "")
+	var joined []vg.Point
+	for _, e := range l.Data {
+		joined = append(joined, p.at(p.place(l.Name, e.X), e.Y))
+	}
+	p.stroke(draw.LineStyle{Color: s.color, Width: vg.Points(1.6), Dashes: s.dashes}, joined)
+	points(l).draw(p)
+}
+
 func (l line) draw(p *pane) {
+	if p.x.category {
+		l.drawCategories(p)
+		return
+	}
 	s := p.look.style(l.Name, "")
 	var line, edge, back []vg.Point
 	for _, e := range l.Data {

@@ -171,7 +171,6 @@ func TestPlotRefuses(t *testing.T) {
 		"statistic": {PlotSpec{X: "loss", Y: "latency", Statistic: "p101"}, []string{`statistic is "p101"`}},
 		"log":       {PlotSpec{X: "loss", Y: "latency", Log: "z"}, []string{`log is "z", want none, x, y or xy`}},
 		"no x":      {PlotSpec{Y: "latency", By: NameList{"policy"}}, []string{"x is missing, want one of network.loss, params.retry"}},
-		"lines":     {PlotSpec{X: "policy", Y: "latency", Kind: "lines"}, []string{"the levels of policy are not numbers, want bars or points"}},
 		"log names": {PlotSpec{X: "policy", Y: "latency", Log: "x"}, []string{"x has categories"}},
 		"x of cdf":  {PlotSpec{X: "loss", Y: "latency", Kind: "cdf"}, []string{"a cdf has the metric on that axis"}},
 		"heat":      {PlotSpec{X: "loss", Y: "latency", Kind: "heat"}, []string{"by has 0 factors, want one"}},
@@ -300,4 +299,27 @@ func TestHighAvailabilityIsDrawnAsPoints(t *testing.T) {
 	}
 	f := drawPlot(t, PlotSpec{X: "policy", Y: "availability", By: NameList{"loss"}, Where: LevelSet{{"retry", "1s"}}}, tab)
 	require.IsType(t, chart.Points{}, f.Layers[0])
+}
+
+func TestLinesJoinCategoriesInTheirOrder(t *testing.T) {
+	f := drawPlot(t, PlotSpec{X: "policy", Y: "latency", Kind: "lines", Where: LevelSet{{"loss", "0.1"}, {"retry", "1s"}}}, plotted())
+	require.Equal(t, []string{"none", "full"}, f.X.Categories)
+	data := f.Layers[0].(chart.Line).Data
+	require.Equal(t, []float64{0, 1}, []float64{data[0].X, data[1].X})
+	require.InEpsilon(t, 2, data[1].Y/data[0].Y, 0.1)
+	require.Contains(t, f.Caption, "bars: 95 %")
+}
+
+func TestFewPointsOnALogarithmicAxisHaveTheirValues(t *testing.T) {
+	tab := plotted()
+	for _, row := range tab.Rows {
+		row.Values[1] = []float64{0.0123, 45.6}[tab.Points[row.Point][1]]
+	}
+	for log, want := range map[string]bool{"y": true, "none": false} {
+		f := drawPlot(t, PlotSpec{X: "policy", Y: "answered", Kind: "points", Log: log, Where: LevelSet{{"loss", "0.1"}, {"retry", "1s"}}}, tab)
+		svg, err := f.SVG()
+		require.NoError(t, err)
+		require.Equal(t, want, strings.Contains(string(svg), ">0.0123<"), log)
+		require.Equal(t, want, strings.Contains(string(svg), ">45.6<"), log)
+	}
 }

@@ -244,8 +244,6 @@ func (r *plotting) matchKind(say func(error)) {
 		r.kind = "lines"
 	case r.kind == "":
 		r.kind = "bars"
-	case r.kind == "lines" && !numeric:
-		say(mismatch.Got("kind is lines but the levels of %s are not numbers", r.t.Factors[r.x].Name).Want("bars or points"))
 	case r.kind == "heat" && len(r.by) != 1:
 		say(mismatch.Got("by has %d factors", len(r.by)).Want("one: the rows of the heat map"))
 	}

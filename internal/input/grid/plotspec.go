@@ -19,7 +19,7 @@ type PlotSpec struct {
 	By        NameList `yaml:"by" jsonschema_description:"factor, or list of factors, with one series per level; in a heat map, one row per level"`
 	Kind      string   `yaml:"kind" jsonschema:"enum=lines,enum=points,enum=bars,enum=cdf,enum=ccdf,enum=heat,enum=box,enum=violin,enum=histogram" jsonschema_description:"kind of plot; default: lines if x is numeric, else bars, or points for shares near 100 %"`
 	Statistic string   `yaml:"statistic" jsonschema_description:"statistic of the metric over the seeds: mean, median, a percentile such as p5 or p99.9, sd, min, max or share, which is the fraction of runs in which the metric is not 0; default: mean"`
-	Log       string   `yaml:"log" jsonschema:"enum=none,enum=x,enum=y,enum=xy" jsonschema_description:"logarithmic axes; default: x if its levels grow geometrically and the data is not linear, and y for a ccdf or for values that differ by a factor of 50"`
+	Log       string   `yaml:"log" jsonschema:"enum=none,enum=x,enum=y,enum=xy" jsonschema_description:"logarithmic axes; default: x if its levels grow geometrically and the data is not linear, and y for a ccdf or for values that differ by a factor of 30"`
 	Where     LevelSet `yaml:"where" jsonschema_description:"factors to hold at one value, such as {policy: none}; any factor not named in 'x', 'by' or 'where' gets one panel per level"`
 
 	XLabel string   `yaml:"x-label" jsonschema_description:"label of the horizontal axis, printed as written; default: the factor in words, with its unit"`

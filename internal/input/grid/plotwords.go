@@ -211,7 +211,7 @@ func (r *plotting) intervals() string {
 		return "no confidence intervals"
 	}
 	around := map[string]string{"lines": "bands: ", "bars": "whiskers: "}[r.kind]
-	if around == "" {
+	if around == "" || r.kind == "lines" && r.categories() {
 		around = "bars: "
 	}
 	return fmt.Sprintf("%s%g %% confidence intervals", around, 100*runs.Confidence)

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/draw/figure"
 	"lightcone/internal/input/grid"
 	"lightcone/internal/sweep"
@@ -17,16 +18,6 @@ func (r *Results) Plot(p grid.PlotSpec) (*figure.Figure, error) {
 	if r.Sweep == nil {
 		return nil, fmt.Errorf("experiments: %s holds one run, want the results of a sweep", r.Dir)
 	}
-	expected, err := r.expectations()
-	if err != nil {
-		return nil, err
-	}
-	return p.Figure(r.Sweep, expected)
-}
-
-// expectations reads the expectations from summary.json. It sets only the fields that a plot needs: Point, Measure,
-// Statistic, Bound, Expected and Source.
-func (r *Results) expectations() ([]grid.Expectation, error) {
 	name := filepath.Join(r.Dir, "summary.json")
 	data, err := os.ReadFile(name)
 	var sum sweep.Summary
@@ -36,6 +27,16 @@ func (r *Results) expectations() ([]grid.Expectation, error) {
 	if err != nil {
 		return nil, fmt.Errorf("experiments: %s is not a sweep's summary: %w", name, err)
 	}
+	expected, err := r.expectations(&sum)
+	if err != nil {
+		return nil, fmt.Errorf("experiments: %s: %w", name, err)
+	}
+	return sweep.Plot(p, r.Sweep, expected, caveats.Stored(sum.ClassifiedNotes, sum.Notes))
+}
+
+// expectations returns the expectations of a summary. It sets only the fields that a plot needs: Point, Measure,
+// Statistic, Bound, Expected and Source.
+func (r *Results) expectations(sum *sweep.Summary) ([]grid.Expectation, error) {
 	points := map[string]int{}
 	for i, levels := range r.Sweep.Points {
 		var labels []string // as in grid.Point.Label
@@ -48,11 +49,11 @@ func (r *Results) expectations() ([]grid.Expectation, error) {
 	for _, e := range sum.Expectations {
 		point, ok := points[e.Point]
 		if !ok {
-			return nil, fmt.Errorf("experiments: %s: an expectation refers to the point %q, want a point in runs.csv", name, e.Point)
+			return nil, fmt.Errorf("an expectation refers to the point %q, want a point in runs.csv", e.Point)
 		}
 		bound, err := parseBound(e.Bound)
 		if err != nil {
-			return nil, fmt.Errorf("experiments: %s: %w", name, err)
+			return nil, err
 		}
 		if e.Expected != nil {
 			list = append(list, grid.Expectation{Point: point, Measure: e.Measure, Statistic: e.Statistic, Bound: bound, Expected: *e.Expected, Source: e.Source})

@@ -63,7 +63,7 @@ one panel per level. You can shorten a factor's name if it stays unambiguous: lo
 	flags.StringVar(&f.spec.Kind, "kind", "", "lines, points, bars, cdf, ccdf, heat, box, violin or histogram (default: lines if x is numeric, else bars, or points for shares near 100 %)")
 	flags.BoolVar(&f.spec.Pooled, "pooled", false, "plot the distribution of the samples behind the metric in all runs, as a ccdf or cdf")
 	flags.StringVar(&f.spec.Statistic, "statistic", "", "mean, median, share (of runs in which the metric is not 0) or a percentile such as p99 (default mean)")
-	flags.StringVar(&f.spec.Log, "log", "", "logarithmic axes: none, x, y or xy (default: x if its levels grow geometrically and the data is not linear; y if the values differ by a factor of 50)")
+	flags.StringVar(&f.spec.Log, "log", "", "logarithmic axes: none, x, y or xy (default: x if its levels grow geometrically and the data is not linear; y if the values differ by a factor of 30)")
 	flags.StringArrayVar(&f.where, "where", nil, "hold a factor at a level: --where policy=none (repeatable)")
 	flags.StringVar(&f.spec.Title, "title", "", "title of the plot (default: the metric and the factors)")
 	flags.StringVar(&f.spec.XLabel, "x-label", "", "label of the horizontal axis (default: the factor in words, with its unit)")
