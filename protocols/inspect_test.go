@@ -147,7 +147,7 @@ duration: 3s
 network: {latency: 5ms}
 clients: {count: 1, timeout: 200ms, workload: {think: 100ms}}
 faults: [{kind: partition, from: [0], to: [1], at: 1s}]`,
-			map[sim.NodeID]string{0: "^still serves as primary of view 1", 1: "^made itself primary.*n0's heartbeats stopped"}},
+			map[sim.NodeID]string{0: "^still serves as primary of view 1", 1: "^promoted itself.*n0's heartbeats stopped"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w, end := worldOf(t, c.yaml+"\n")

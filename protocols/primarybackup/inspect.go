@@ -90,11 +90,11 @@ func (p *Replica) successorSummary(silent []sim.NodeID) string {
 	var text string
 	switch {
 	case p.cfg.Failover != Naive:
-		text = fmt.Sprintf("became primary in view %d, appointed by the view service", h.began)
+		text = fmt.Sprintf("was appointed by the view service in view %d", h.began)
 	case h.replaced == p.id:
-		text = fmt.Sprintf("made itself primary of view %d because it heard from no other primary", h.began)
+		text = fmt.Sprintf("promoted itself in view %d because it heard from no other primary", h.began)
 	default:
-		text = fmt.Sprintf("made itself primary of view %d because %v's heartbeats stopped arriving", h.began, h.replaced)
+		text = fmt.Sprintf("promoted itself in view %d because %v's heartbeats stopped arriving", h.began, h.replaced)
 	}
 	if len(p.view.Backups) == 0 {
 		text += ", and acknowledges writes alone"

@@ -21,6 +21,10 @@ func (s served) agreement(t *testing.T) {
 	t.Run("a write that timed out", s.timedOutWrite)
 	t.Run("a refused file changes nothing", s.refusedFile)
 	t.Run("Back returns to the last run", s.backToLastRun)
+	t.Run("a step starts where it says", s.startOfAStep)
+	t.Run("no verdict before a prediction", s.verdictAfterPrediction)
+	t.Run("a hunt folds its clocks away", s.clocksOfAHunt)
+	t.Run("a promotion is told once", s.promotionOnce)
 }
 
 // dot is an event with a timestamp, and what the details say when it is selected.
@@ -166,4 +170,40 @@ func (s served) backToLastRun(t *testing.T) {
 	r.await(fmt.Sprintf(`document.body.dataset.digest !== %q`, changed))
 	ask[bool](r.tab, `history.back(), true`)
 	r.await(fmt.Sprintf(`document.body.dataset.digest === %q`, changed))
+}
+
+// The last event of this step comes well before its moment.
+func (s served) startOfAStep(t *testing.T) {
+	r := s.openStill(t, "#tour=quorum-reads&step=1")
+	window := ask[[]float64](r.tab, stage+`.times()`)
+	require.InDelta(t, 0, window[0], 1e3)
+	require.Greater(t, window[1], 70e6)
+}
+
+func (s served) verdictAfterPrediction(t *testing.T) {
+	r := s.openStill(t, "#tour=failure-models&step=7")
+	isShown := func() bool { return ask[bool](r.tab, `$('headline').checkVisibility({ visibilityProperty: true })`) }
+	// A teacher's step may open with the run of a cell.
+	ask[bool](r.tab, `await (await import('./session.js')).change({
+		Source: (await import('./engine.js')).contents.Tours.find((t) => t.Name === 'failure-models').Steps[6].Table.Rows[0].Sources[0] })`)
+	r.idle()
+	require.True(t, r.headlineIsRed())
+	require.False(t, isShown())
+
+	r.press("#tour-table tbody button")
+	require.True(t, r.headlineIsRed())
+	require.True(t, isShown())
+}
+
+func (s served) clocksOfAHunt(t *testing.T) {
+	r := s.openStill(t, "#name=quorum-hunt&set=duration=2s")
+	require.NotNil(t, ask[any](r.tab, `session.runs[0].Overview.Clocks.Worst`), "some message seems to go back in time")
+	require.Zero(t, ask[int](r.tab, `$('overview').children.length`))
+	require.Equal(t, 1, ask[int](r.tab, `$('clock-errors').children.length`))
+}
+
+func (s served) promotionOnce(t *testing.T) {
+	r := s.openStill(t, "#watch=primary-backup&set=faults=[{kind: crash, node: 1, at: 500ms}]")
+	r.sees("narration", "appointed by the view service")
+	require.Equal(t, 1, strings.Count(r.text("narration"), "became primary"))
 }

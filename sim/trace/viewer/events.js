@@ -98,6 +98,7 @@ const MAX_CAPTIONS = 3;
 // paintMarks rings what the maker of the page points out, joins it, and writes the caption.
 function paintMarks(v) {
   const c = v.c, t = v.theme;
+  if (document.body.classList.contains('predicting')) return; // the mark of a violation would give the answer away
   const marks = v.r.show.marks, numbered = [];
   for (const [n, mark] of marks.entries()) {
     const points = mark.events.filter((i) => v.shown[i]).map((i) => eventPoint(v, i));

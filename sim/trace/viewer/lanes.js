@@ -55,7 +55,7 @@ function paintLanes(v) {
 // A lane begins where the record does, and is dashed where only faults and roles are recorded.
 const laneStart = (v) => v.r.head.leftBefore ? Math.max(v.gutter - 8, xOf(v, v.scale.lo)) : v.gutter - 8;
 const thinFrom = (v, lane) => v.r.head.until > v.r.head.to ? xOf(v, v.scale.place(lane, v.r.head.to)) : Infinity;
-const laneEnd = (v) => Math.min(v.w, xOf(v, v.scale.hi) + 8);
+const laneEnd = (v) => Math.min(v.w, xOf(v, v.scale.end) + 8);
 
 function spanEnds(v, span) {
   const a = xOf(v, v.scale.u[span.start]), b = span.end === NONE || !v.shown[span.end] ? laneEnd(v) : xOf(v, v.scale.u[span.end]);

@@ -2,6 +2,7 @@
 //   u      of each event, its place;
 //   place  (lane, t), the place of true time t on a lane;
 //   lo, hi the range of it all;
+//   end    where the record ends, which may be long after its last event;
 //   title, tick (u) what the axis says.
 
 const MAPPINGS = [
@@ -21,7 +22,9 @@ function makeScale(r, scene, mapping) {
   if (!scale.steps) hi = Math.max(hi, Math.min(scale.place(0, r.head.until), hi + (hi - lo) / 50));
   // Nodes that only idle have no events to end the axis with.
   if (!scale.steps && scene.messages.length === 0) hi = Math.max(hi, scale.place(0, r.head.until));
-  return Object.assign(scale, { mapping, lo, hi: hi > lo ? hi : lo + 1 });
+  if (hi <= lo) hi = lo + 1;
+  const end = scale.steps ? hi : Math.max(hi, scale.place(0, r.head.until));
+  return Object.assign(scale, { mapping, lo, hi, end });
 }
 
 function buildScale(r, scene, mapping) {

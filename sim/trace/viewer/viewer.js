@@ -106,9 +106,9 @@ class Viewer {
 
   // look shows the window from u0 to u1, kept within reason.
   look(u0, u1) {
-    const whole = this.scale.hi - this.scale.lo, least = this.scale.steps ? 4 : Math.min(100, whole), centre = (u0 + u1) / 2;
+    const whole = this.scale.end - this.scale.lo, least = this.scale.steps ? 4 : Math.min(100, whole), centre = (u0 + u1) / 2;
     const span = Math.min(Math.max(u1 - u0, least), whole * 1.2);
-    const middle = Math.min(Math.max(centre, this.scale.lo), this.scale.hi);
+    const middle = Math.min(Math.max(centre, this.scale.lo), this.scale.end);
     this.u0 = middle - span / 2;
     this.u1 = middle + span / 2;
     this.writeHash();

@@ -6,7 +6,7 @@ import { isSeed } from './link.js';
 import { restingTime } from './player.js';
 import { session } from './session.js';
 import { offerSettings } from './toursettings.js';
-import { offerTable, showsCell } from './tourtable.js';
+import { concealVerdict, offerTable, showsCell } from './tourtable.js';
 import { presentStep } from './tourview.js';
 
 let current = null; // the tour and the index of its step
@@ -76,6 +76,7 @@ export function showTourChange() {
   const changed = Boolean(current) && !unchanged();
   $('tour-changed').hidden = !changed || showsCell();
   document.body.classList.toggle('changed', changed || showsCell());
+  concealVerdict();
 }
 
 // showTourMove brings in the narration once the cursor has left the moment that the caption describes.

@@ -1,6 +1,7 @@
 // The table of a tour's step. The reader predicts the verdict of a cell, and the page then shows the cell's run and its verdict.
 
 import { $, button, element } from './dom.js';
+import { player } from './player.js';
 import { change, session } from './session.js';
 
 const HOLDS = 'holds';
@@ -27,6 +28,13 @@ export function showsCell() {
   return Boolean(shown) && sourcesOf(shown.table).includes(state.Source) && state.Seed === shown.state.Seed && !state.Changes;
 }
 
+// concealVerdict hides the verdict of a cell's run until the reader has predicted it. A step's own run may be one of its cells.
+export function concealVerdict() {
+  const isOpen = showsCell() && !answers.has(session.state.Source);
+  for (const { body } of [document, $('stage-0').contentDocument]) body?.classList.toggle('predicting', isOpen);
+  player.stages[0]?.ask();
+}
+
 function outcomeOf({ Verdict }) {
   if (Verdict === 'pass') return HOLDS;
   return Verdict === 'violation' || Verdict === 'liveness' ? FAILS : Verdict;
@@ -36,6 +44,7 @@ async function runCell(Source, predicted, td) {
   if (!await change({ ...shown.state, Source })) return;
   if (!answers.has(Source)) answers.set(Source, { predicted, outcome: outcomeOf(session.runs[0]) });
   storeAnswers();
+  concealVerdict();
   fill(td, Source);
   td.querySelector('button').focus({ preventScroll: true });
 }

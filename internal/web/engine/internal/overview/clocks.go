@@ -53,6 +53,8 @@ func isAboutClocks(p *scenario.Plan, misorders bool) bool {
 		return true
 	case s.Declaration().LeadingRole() != "": // the leader orders events, whatever the wall clocks say
 		return false
+	case len(s.Faults) > 0 && s.Faults[0].Up != nil: // random faults are the subject, as in a hunt
+		return isClockFault(s.Faults[0])
 	case misorders && p.Config.Clock != nil:
 		return true
 	case s.Clients != nil:
