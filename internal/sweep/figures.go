@@ -83,7 +83,7 @@ func Plot(p grid.PlotSpec, t *runs.Table, expected []grid.Expectation, notes []c
 	name := t.Measures[metric].Name
 	isWarning := func(n caveats.Note) bool { return n.Topic == caveats.HiddenRisk }
 	if i := slices.IndexFunc(notes, isWarning); i >= 0 && (isLoss(name) || name == meter.StaleName) {
-		f.Caption += ". " + notes[i].Text
+		f.Caption += ". " + strings.TrimSuffix(notes[i].Text, ".")
 	}
 	return f, nil
 }

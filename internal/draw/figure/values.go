@@ -55,6 +55,7 @@ func (p *pane) writeValues() {
 			style.YAlign = text.YBottom
 			if next.Y > e.Y {
 				style.YAlign = text.YTop
+				at.Y = max(at.Y, p.Min.Y+leading(style))
 			}
 		}
 		p.FillText(style, at, moreThan(p.panel, series, XY{X: e.X, Y: e.Y})+valueIn(p.panel.Y.Label, e.Y))
