@@ -85,10 +85,8 @@
 // A hunt's budget counts events, so that results do not depend on the machine. Only -sim.hunt, -sim.stall and the -timeout
 // of go test use real time.
 //
-// The long runs of a hunt may use at most half of the time that remains before -timeout, or less if the short runs need
-// that time. Once one hunt has run out of time, the package's later hunts give their long runs only a tenth, so that the
-// last hunts can still finish. A run that has taken far longer than any other probably has a message or a state that grows
-// without end, so the verdict at a timeout is then undecided even with -sim.hunt.
+// A run that has taken far longer than any other probably has a message or a state that grows without end, so the
+// verdict at a timeout is then undecided even with -sim.hunt.
 //
 // After its first failure, Hunt measures how often the failure occurs, so that a fix can be confirmed. That takes up to a
 // quarter of the budget, or twice as many events as it took to find the failure. With -sim.hunt or -sim.runs, it takes all

@@ -17,7 +17,7 @@ func (h *hunt) tried(ctx context.Context) iter.Seq[search.Tried] {
 	return func(yield func(search.Tried) bool) {
 		s := h.search()
 		s.Status = &h.status
-		if h.longTime != nil {
+		if h.request.Hunt > 0 && !h.request.OneSeed { // without its run, a single seed would show nothing
 			s.System = h.newTimed()
 		}
 		seeds := h.seeds()
@@ -49,41 +49,27 @@ func (h *hunter) isLong(t search.Trial) bool {
 	return t.Settings.(*styled).ExpectedEvents() > h.longRun()
 }
 
-// timed is a system whose long runs end with the time of -sim.hunt, or once they have used their share of go test -timeout. Any
-// other run may be slow because of a bug, and so must reach its verdict.
+// timed is a system whose long runs end with the time of -sim.hunt. Any other run may be slow because of a bug, and so must
+// reach its verdict.
 type timed struct {
 	*hunt
-	end time.Time // zero without -sim.hunt
+	end time.Time
 }
 
 func (h *hunt) newTimed() timed {
 	const grace = time.Second
-	s := timed{hunt: h}
-	if h.request.Hunt > 0 {
-		s.end = time.Now().Add(h.request.Hunt + grace)
-	}
-	return s
+	return timed{hunt: h, end: time.Now().Add(h.request.Hunt + grace)}
 }
 
-// The reasons why a long run has no verdict.
-var (
-	errOutOfTime = errors.New("the time of the hunt has ended")
-	errShareUsed = errors.New("the long runs have used their share of the timeout")
-)
+// errOutOfTime is the reason why a long run has no verdict.
+var errOutOfTime = errors.New("the time of the hunt has ended")
 
 // Run implements search.System.
 func (s timed) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
 	if !s.hunter.isLong(t) {
 		return s.swarm.Run(ctx, t)
 	}
-	deadline := s.longTime.begin()
-	defer s.longTime.end()
-	cause := errShareUsed
-	if !s.end.IsZero() && s.end.Before(deadline) {
-		deadline = s.end
-		cause = errOutOfTime
-	}
-	limited, cancel := context.WithDeadlineCause(ctx, deadline, cause)
+	limited, cancel := context.WithDeadlineCause(ctx, s.end, errOutOfTime)
 	defer cancel()
 	o, err := s.runWith(t, watch{ctx: ctx, untilFailure: limited})
 	if err != nil && errors.Is(err, limited.Err()) {

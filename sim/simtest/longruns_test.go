@@ -17,33 +17,6 @@ import (
 
 // The tests of this file pass time on the fake clock of package synctest.
 
-func TestAllowancePassesOnlyWhileItIsUsed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		a := newAllowance(20*time.Second, false)
-		time.Sleep(time.Hour)
-		first := a.begin()
-		require.Equal(t, 10*time.Second, time.Until(first))
-		time.Sleep(time.Second)
-		require.Equal(t, first, a.begin(), "runs at the same time share it")
-		a.end()
-		time.Sleep(2 * time.Second)
-		a.end()
-		time.Sleep(time.Hour)
-		require.Equal(t, 7*time.Second, time.Until(a.begin()))
-	})
-}
-
-// The short runs of a hunt take about 15 s, and longer on a busy machine.
-func TestFiveSlowHuntsFitInTheDefaultTimeout(t *testing.T) {
-	const shortRuns = 40 * time.Second
-	left := 10 * time.Minute
-	for i := range 5 {
-		took := newAllowance(left, i > 0).total + shortRuns
-		require.Less(t, took, left/10*harness.SearchShare, "hunt %d", i)
-		left -= took
-	}
-}
-
 // slowFrom is a number of events that no short run of rereaders reaches.
 const slowFrom = 5000
 
@@ -68,27 +41,23 @@ func slowingHunt(t *testing.T, p sim.Property, o HuntOptions, r harness.Request)
 
 func alwaysHolds() sim.Property { return invariant(func(sim.View) bool { return true }) }
 
-func TestHuntIsUndecidedIfLongRunsAreCut(t *testing.T) {
+func TestHuntPassesOnlyIfItsLongRunsFitInTheTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h, f := slowingHunt(t, alwaysHolds(), HuntOptions{Events: 80_000}, harness.Request{})
-		whole, _, err := h.runSeeds(t.Context(), 1)
-		require.NoError(t, err)
-		require.NoError(t, h.pass(whole, false))
-		require.NotContains(t, f.logs[0], "-timeout")
-
-		h, _ = slowingHunt(t, alwaysHolds(), HuntOptions{Events: 80_000}, harness.Request{})
-		h.longTime = newAllowance(2*time.Second, false)
+		searchFor := func(limit time.Duration) error {
+			h, _ := slowingHunt(t, alwaysHolds(), HuntOptions{}, harness.Request{Runs: calmSeed})
+			ctx, cancel := context.WithTimeout(t.Context(), limit)
+			defer cancel()
+			return h.searchSeeds(ctx)
+		}
 		start := time.Now()
-		tally, _, err := h.runSeeds(t.Context(), 1)
-		require.NoError(t, err)
-		require.InDelta(t, 1, time.Since(start).Seconds(), 0.01)
-		require.EqualValues(t, calmSeed, h.coverage.cut[0])
-		require.InDelta(t, whole.Runs, int(tally.Runs)+len(h.coverage.cut), 2, "it does not go on to other seeds")
-		require.Regexp(t, `^undecided: no failure .* left no time for \d+ long runs; add -timeout 0`, h.pass(tally, false))
+		require.NoError(t, searchFor(24*time.Hour))
+		needed := time.Since(start) // only the long run takes time
+		require.NoError(t, searchFor(needed*11/10))
+		require.ErrorContains(t, searchFor(needed*9/10), "undecided")
 	})
 }
 
-func TestGoalOfLongRunsStaysUndecidedIfTheyAreCut(t *testing.T) {
+func TestGoalOfLongRunsIsUndecidedWithoutThem(t *testing.T) {
 	long.Only(t, "long runs")
 	late := sim.Property{Name: "late", Fresh: func() func(sim.View) error {
 		var goal *hunted.Goal
@@ -102,48 +71,16 @@ func TestGoalOfLongRunsStaysUndecidedIfTheyAreCut(t *testing.T) {
 	}}
 	synctest.Test(t, func(t *testing.T) {
 		h, _ := slowingHunt(t, late, HuntOptions{}, harness.Request{Runs: calmSeed - 1})
-		tally, _, err := h.runSeeds(t.Context(), 1)
-		require.NoError(t, err)
-		require.ErrorContains(t, h.pass(tally, false), "undecided: no run was long")
-
-		h, _ = slowingHunt(t, late, HuntOptions{}, harness.Request{Runs: calmSeed})
-		h.longTime = newAllowance(time.Second, false)
-		tally, _, err = h.runSeeds(t.Context(), 1)
-		require.NoError(t, err)
-		require.Regexp(t, `(?s)^undecided: no run was long.*no time for 1 long run; add -timeout 0`, h.pass(tally, false))
+		require.ErrorContains(t, h.searchSeeds(t.Context()), "undecided: no run was long")
 	})
 }
 
-func TestLongRunsLeaveTimeForTheShortOnes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		const (
-			timeout = 10 * time.Second
-			runs    = 100
-		)
-		var seed uint64
-		p := invariant(func(v sim.View) bool { // the short runs take over half of the timeout
-			if v.Seed() != seed {
-				seed = v.Seed()
-				time.Sleep(timeout * 55 / 100 / runs)
-			}
-			return true
-		})
-		h, _ := slowingHunt(t, p, HuntOptions{}, harness.Request{Runs: runs})
-		h.longTime = newAllowance(timeout, false)
-		start := time.Now()
-		_, _, err := h.runSeeds(t.Context(), 1)
-		require.NoError(t, err)
-		require.NotEmpty(t, h.coverage.cut)
-		require.Less(t, time.Since(start), timeout/10*harness.SearchShare)
-	})
-}
-
-func TestFailureOfALongRunOutlastsItsAllowance(t *testing.T) {
+func TestFailureOfALongRunOutlastsTheTimeOfTheHunt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const failsAt = slowFrom + 1000 // after a second
 		p := invariant(func(v sim.View) bool { return v.Events() < failsAt })
-		h, _ := slowingHunt(t, p, HuntOptions{}, harness.Request{Runs: calmSeed})
-		h.longTime = newAllowance(3*time.Second, false) // half of that is too little for the rerun in strict mode
+		// The time and its grace of a second are too little for the rerun in strict mode.
+		h, _ := slowingHunt(t, p, HuntOptions{}, harness.Request{Runs: calmSeed, Hunt: 500 * time.Millisecond})
 		_, _, err := h.runSeeds(t.Context(), 1)
 		require.NoError(t, err)
 		require.Equal(t, 1, h.driver.Triage.Failed())
@@ -179,7 +116,6 @@ func TestSlowHuntNamesItsProperty(t *testing.T) {
 		})
 	})
 	t.Run("undecided", func(t *testing.T) {
-		defer shortOfTime.Store(shortOfTime.Load())
 		synctest.Test(t, func(t *testing.T) {
 			h, f := slowingHunt(t, alwaysHolds(), HuntOptions{}, harness.Request{OneSeed: true, Seed: calmSeed})
 			ctx, cancel := context.WithTimeout(t.Context(), time.Second)

@@ -148,7 +148,8 @@ func RequireOwner(running, owner string) error {
 // requireReplayed fails a test if the file of -sim.repro is the repro of a scenario, and no test has run it.
 func requireReplayed(t testing.TB, file string) {
 	if scenario := scenarioOf(file); scenario != "" && !wasRun(file) {
-		t.Errorf(`-sim.repro: %s is not run, since no selected test runs the scenario %s; if it was renamed, change the field "scenario" in the file`,
+		t.Errorf(`-sim.repro: %s is not run, since no selected test runs the scenario %s with that protocol; `+
+			`run it in its own package or, if the scenario was renamed, change the field "scenario" in the file`,
 			file, scenario)
 	}
 }
