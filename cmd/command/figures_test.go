@@ -95,6 +95,8 @@ func TestFiguresOfRuns(t *testing.T) {
 		{"run " + localQuorums + " --crash 0,1@4s+2s", "availability_by_time", 0.777, 0.778}, // site a is down for 2 s of the 9 s after the warm-up
 		{"run " + localQuorums + " --crash 0,3@4s+2s", "availability_by_time", 1, 1},
 		{"run " + localQuorums + " --set params.write=quorum --partition c@4s+2s", "availability_by_time", 1, 1},
+		{"run " + localQuorums + " --crash 7@4s+2s", "availability_by_time", 1, 1}, // a client restarts
+		{"run kv --sites a=1,b=1 --rtt 20ms --set clients.near=true --duration 4s --crash 1@2s+1ms", "availability_by_time", 1, 1},
 		{"run kafka --set disk.latency=20ms --duration 20s", "write_latency_p50", 2, 6}, // four messages of at most 1.5 ms
 		{"run kafka --crash 3,4,5@20s+5s --duration 90s", "writes_lost", withheld, withheld},
 		{"run kafka --crash 3@20s+5s --duration 90s", "writes_lost", 0, 0},
@@ -141,6 +143,17 @@ func TestInputsAreReadRightlyOrRefused(t *testing.T) {
 			require.Contains(t, out+errs, c.want)
 		})
 	}
+}
+
+func TestSiteWithoutServiceIsDowntimeAndIsNamed(t *testing.T) {
+	const line = "run quorum --sites a=3,b=3 --rtt 20ms --set params.read=local-quorum --set params.write=local-quorum " +
+		"--set clients.near=true --duration 6s --set warm-up=1s --crash a@2s --data-only"
+	_, out, errs := lightcone(t, inputLine(t, line)...)
+	var s result.Summary
+	require.NoError(t, json.Unmarshal([]byte(out), &s), errs)
+	i := slices.IndexFunc(s.Measures, func(m result.SummaryMeasure) bool { return m.ID == "availability_by_time" })
+	require.InDelta(t, 0.2, *s.Measures[i].Value, 1e-9) // up for one second of five
+	require.Contains(t, out, "the clients in a get nothing at the end")
 }
 
 func TestHuntSaysThatAParameterHasNoEffect(t *testing.T) {

@@ -59,6 +59,15 @@ func (o *Outcome) report(t *tracker, stats Books, x Execution) error {
 	if t.stalls != nil && len(o.Plan.Faults) > 0 { // it takes a fault to keep one site from a service that works
 		o.outages.AddSites(o.Plan.Scenario.Layout())
 	}
+	// The figures count the downtime of one site. The record does not, since its notes say which site was down, and why.
+	if t.bySite != nil {
+		o.Served = t.bySite.conclude(o.Plan, o.Result.Now)
+		if t.stalls != nil {
+			bySite := o.outages
+			bySite.Report = o.Served
+			bySite.AddStalls(t.stalls)
+		}
+	}
 	if d, ok := stats.(Driver); ok && o.Plan.Scenario.availability().Works == "" {
 		d.Outages(o.Served)
 	}

@@ -129,6 +129,11 @@ func (l Layout) SiteOf(node int) string {
 	return l.Clients[node-len(l.Servers)]
 }
 
+// SiteOfClient returns the site of a client in a history, whose number grows by the number of nodes with each restart.
+func (l Layout) SiteOfClient(client int) string {
+	return l.SiteOf(client % (len(l.Servers) + len(l.Clients)))
+}
+
 // SitesOf returns the sites of some nodes, each once.
 func (l Layout) SitesOf(nodes []int) []string {
 	var sites []string

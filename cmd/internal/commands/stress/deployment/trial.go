@@ -233,7 +233,7 @@ func (p *point) servedIn(history check.History, period measure.Span) []served {
 		if op.Invoke < period.From || op.Invoke >= period.To {
 			continue
 		}
-		site := &all[slices.Index(sites, p.layout.SiteOf(op.Client))]
+		site := &all[slices.Index(sites, p.layout.SiteOfClient(op.Client))]
 		kind := &site.Gets
 		if op.Op.Kind.Writes() {
 			kind = &site.Puts
