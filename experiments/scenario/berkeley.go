@@ -33,7 +33,7 @@ func (r *running) reportRounds(o *Outcome) {
 		o.Verdicts = append(o.Verdicts, r.rounds.Verdict()...)
 	}
 	if !r.Quick {
-		o.Measures = append(o.Measures, r.rounds.Metrics()...)
+		o.Measures = append(o.Measures, r.rounds.Metrics(r.plan.boundsRounds())...)
 		o.firstRound = r.rounds.FirstRound()
 	}
 }

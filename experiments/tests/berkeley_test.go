@@ -1,6 +1,7 @@
 package tests
 
 import (
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -45,6 +46,11 @@ func TestBerkeleyMetricsFollowTheFormulas(t *testing.T) {
 	o = notedRun(t, berkeley, "faults=[{kind: disturb, from: [0], to: [1], one-way: true, at: 0s, delay: 20ms}]", "warm-up=1s")
 	require.InDelta(t, 10, metricOf(o, "max clock skew after a round").Value, 1e-6)
 	require.InDelta(t, 10, metricOf(o, "bound on clock skew after a round").Value, 1e-6)
+
+	// A slew of 500 ppm takes weeks to remove these offsets.
+	o = notedRun(t, berkeley, "clocks.sync.slew=500ppm")
+	require.Greater(t, metricOf(o, "max clock skew after a round").Value, 1000.0)
+	require.True(t, math.IsNaN(metricOf(o, "bound on clock skew after a round").Value))
 
 	require.Zero(t, metricOf(notedRun(t, berkeley), "max clock skew once synchronized").Value, "it waits for all three clocks")
 }

@@ -147,17 +147,22 @@ func (r *Rounds) Verdict() []result.Verdict {
 	return []result.Verdict{result.VerdictOf(AgreementCheck, r.breach)}
 }
 
-// Metrics returns the metrics of the finished run.
-func (r *Rounds) Metrics() []declare.Measure {
+// Metrics returns the metrics of the finished run. If the assumptions of the bound do not hold, as with clocks that slew, the
+// bound has no value unless every round has kept it anyway.
+func (r *Rounds) Metrics(assumptionsHold bool) []declare.Measure {
 	largest := func(name string, d time.Duration) declare.Measure {
 		if r.measured == 0 {
 			return declare.Plain(name, "ms", math.NaN(), 0)
 		}
 		return declare.Plain(name, "ms", milliseconds(float64(d)), 1)
 	}
+	bound := largest(roundBoundName, r.maxBound)
+	if !assumptionsHold && r.breach != nil {
+		bound = declare.Plain(roundBoundName, "ms", math.NaN(), 0)
+	}
 	return []declare.Measure{
 		largest(roundSkewName, r.maxSkew),
-		largest(roundBoundName, r.maxBound),
+		bound,
 		declare.Ratio(roundMessagesName, "messages", float64(r.messages), float64(r.rounds)),
 	}
 }
