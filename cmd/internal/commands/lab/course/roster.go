@@ -184,12 +184,7 @@ func ungrouped(id string) string {
 	if !groupedNumber.MatchString(id) {
 		return ""
 	}
-	return strings.Map(func(r rune) rune {
-		if unicode.IsDigit(r) {
-			return r
-		}
-		return -1
-	}, id)
+	return digitsOf(id)
 }
 
 var groupedNumber = regexp.MustCompile(`^[1-9]\d{0,2}([.,'’\pZ]\d{3})+$`)

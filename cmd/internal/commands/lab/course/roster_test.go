@@ -142,6 +142,7 @@ func TestStudentsFileLinksNoNameToANumber(t *testing.T) {
 	students, err := ReadRoster("class.csv", []byte(`name,student id,email
 Ada Example,4711586,ada.example@example.edu
 Bob Example,4711587,s4711587@example.edu
+Kim Lee,4711588,lee2@example.edu
 `))
 	require.NoError(t, err)
 	c := New("secret")
@@ -150,6 +151,7 @@ Bob Example,4711587,s4711587@example.edu
 	for typed, isPublic := range map[string]bool{
 		"ada example": true, "ada.example": true, "ada.example@example.edu": true, "4711586": false,
 		"bob example": false, "s4711587": true, "s4711587@example.edu": true, "4711587": true,
+		"kim lee": false, "lee2": true, "lee2@example.edu": true, "4711588": false,
 	} {
 		want, isListed := c.place(typed)
 		require.True(t, isListed, typed)

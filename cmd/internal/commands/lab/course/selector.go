@@ -9,6 +9,8 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strings"
+	"unicode"
 )
 
 // forStudents returns the content of the students' course.json.
@@ -44,17 +46,38 @@ func (c Course) publicPlaces() map[string]int {
 		}
 	}
 	for place, student := range c.Class {
-		goesByNumber := !slices.ContainsFunc(student.IDs, func(id string) bool { return !studentNumber.MatchString(id) })
 		for _, text := range slices.Concat(student.IDs, student.Names) {
 			for _, spelling := range append(shortForms(text), text) {
 				listed, isListed := c.place(spelling)
-				if isListed && listed == place && studentNumber.MatchString(spelling) == goesByNumber {
+				if isListed && listed == place && student.isPublic(spelling) {
 					public[c.hash("student "+spelling)] = place
 				}
 			}
 		}
 	}
 	return public
+}
+
+// isPublic reports whether the students' file may know a student by a spelling of a name or an id.
+func (s Student) isPublic(spelling string) bool {
+	showsName := func(id string) bool { return !studentNumber.MatchString(id) }
+	if len(s.IDs) == 0 || slices.ContainsFunc(s.IDs, showsName) {
+		return showsName(spelling)
+	}
+	// A login such as lee2 looks like a number too, so only one of the numbers is public. The shortest is likely the login.
+	shortest := slices.MinFunc(s.IDs, func(a, b string) int { return len(digitsOf(a)) - len(digitsOf(b)) })
+	return !showsName(spelling) && digitsOf(spelling) == digitsOf(shortest)
+}
+
+// digitsOf returns the digits of an id, without those in the domain of an email address.
+func digitsOf(id string) string {
+	login, _, _ := strings.Cut(id, "@")
+	return strings.Map(func(r rune) rune {
+		if unicode.IsDigit(r) {
+			return r
+		}
+		return -1
+	}, login)
 }
 
 // studentNumber matches an id that does not show a name, such as 4711587 or s4711587@example.edu.
