@@ -78,6 +78,9 @@ type Runtime interface {
 	LastLock(g uintptr) uintptr
 	// HeldLocks visits each holder of each lock. point is the switch point at which the task took the lock, or 0.
 	HeldLocks(visit func(address uintptr, task, point uint64, shared bool))
+	// StuckOnLock returns the ID of a goroutine that has waited for a lock since a time of SetTime, if every goroutine that
+	// holds a lock waits for one too. Otherwise it returns 0. It works without WatchLocks.
+	StuckOnLock(since int64) (id uint64)
 
 	// WatchSites makes the first visit to each switch point in a node's program trap with "site" and its return address.
 	// The answer is the number of further visits until the next trap there.
