@@ -56,15 +56,18 @@ var textbook = map[string]string{
 	"lease-lock --crash 0":      needsRepair,
 	"lease-lock --crash leader": needsRepair,
 	"lease-lock --partition 0":  needsRepair,
-	// A node that stays cut off cannot play, learn or pass on a token.
-	"pingpong --partition 0":   needsRepair,
-	"paxos --partition 0":      needsRepair,
-	"token-ring --partition 0": needsRepair,
+	// A node that stays cut off cannot play, learn, commit or pass on a token.
+	"commit-wait --partition 0": needsRepair,
+	"pingpong --partition 0":    needsRepair,
+	"paxos --partition 0":       needsRepair,
+	"token-ring --partition 0":  needsRepair,
 	// Zave's model has a perfect failure detector.
 	"chord --partition 0":     falseSuspicion,
 	"chord --loss 10%":        falseSuspicion,
 	"chord --network partial": falseSuspicion,
 	"chord --network async":   falseSuspicion,
+	// The example's crash has a fixed time, and on a faster network every command is chosen by then.
+	"multi-paxos --network sync": "before it was due",
 }
 
 const (
