@@ -146,7 +146,7 @@ func (s served) comparisonByRole(t *testing.T) {
 		r.keys("#compare-protocol-go", kb.Enter)
 		const hitsLeaders = `session.runs.map(({ Cast: { Actions: [cut] } }) => cut.Leader === cut.Targets.find((t) => t.Key === 'from').Nodes[0])`
 		require.Equal(t, []bool{true, true}, ask[[]bool](r.tab, hitsLeaders), c)
-		assert.Regexp(t, "partition separated.*became (leader|primary)", ask[string](r.tab, `session.runs[1].Scene.Lines.map((l) => l.Text).join()`))
+		assert.Regexp(t, "partition separated.*(became leader|was appointed)", ask[string](r.tab, `session.runs[1].Scene.Lines.map((l) => l.Text).join()`))
 		r.screenshot("compare-" + c[1])
 
 		const second = `session.runs[1].Digest`
