@@ -2,6 +2,8 @@ package build
 
 import (
 	"context"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -134,9 +136,22 @@ func (b *builder) arguments(ctx context.Context, binary, overlay string) ([]stri
 
 // listStandard returns the import paths of the standard library, with those that an overlay adds to it.
 func (b *builder) listStandard(ctx context.Context, overlay string) ([]string, error) {
-	args := slices.Concat([]string{"list", "-e", "-find"}, b.selection(), []string{"-overlay=" + overlay, "std"})
-	out, err := Output(b.tools.Go(ctx, args...))
-	return strings.Fields(string(out)), err
+	// With an overlay the go command opens every file of the library, so the cache keeps the list.
+	const name = "packages"
+	key := shortHash(b.Kind.patch().Hash(), b.tools.Root, b.tools.settings, b.selection(), b.flags.overlay)
+	folder, err := Folder("standard-"+key, func(dir string) error {
+		args := slices.Concat([]string{"list", "-e", "-find"}, b.selection(), []string{"-overlay=" + overlay, "std"})
+		out, err := Output(b.tools.Go(ctx, args...))
+		if err != nil {
+			return err
+		}
+		return os.WriteFile(filepath.Join(dir, name), out, 0o644)
+	})
+	if err != nil {
+		return nil, err
+	}
+	list, err := os.ReadFile(filepath.Join(folder, name))
+	return strings.Fields(string(list)), err
 }
 
 // TestSelection returns the flags that make go list select the files that a [Test] with the given flags is built from.
