@@ -55,6 +55,7 @@ func pick[T any](choices ...T) T { return choices[rand.N(len(choices))] }
 // setup picks a cluster, a configuration and faults at random.
 func setup(c *clustertest.Cluster) {
 	k := &cluster{config: randomConfig(), encrypted: pick(false, true), restless: pick(false, true)}
+	c.SharedMemory = true
 	for i := range pick(2, 2, 3, 3, 4, 5) {
 		h := &host{name: fmt.Sprint("member-", i+1)}
 		h.problem.Store(new("it has not finished its workload"))

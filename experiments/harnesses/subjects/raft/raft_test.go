@@ -49,6 +49,7 @@ func TestRaft(t *testing.T) {
 		r := &run{settings: randomSettings(), operations: randomOperations()}
 		r.servers = r.voters + r.nonvoters + r.spares
 		r.ledger.init()
+		c.SharedMemory = true
 		for id := range r.servers {
 			c.Node(name(id), func() error { return r.serve(id) })
 		}

@@ -114,6 +114,7 @@ func (r *run) addTo(c *clustertest.Cluster) {
 	for i := range clients {
 		c.Client(fmt.Sprint("client-", i+1), r.work)
 	}
+	c.SharedMemory = true
 	c.Restart = 100 * time.Millisecond
 	c.CheckHistory(check.Linearizable)
 }

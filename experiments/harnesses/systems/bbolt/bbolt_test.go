@@ -41,6 +41,7 @@ func (r *recorder) Error(args ...any) { r.report += fmt.Sprint(args...) }
 func cluster(options *bbolt.Options) func(*clustertest.Cluster) {
 	return func(c *clustertest.Cluster) {
 		var committed atomic.Int64 // survives crashes, as a client's memory would
+		c.SharedMemory = true
 		node := c.Node("db", func() error {
 			db, err := open(options)
 			if err != nil {

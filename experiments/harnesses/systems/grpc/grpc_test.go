@@ -40,6 +40,7 @@ type cluster struct {
 
 func setup(c *clustertest.Cluster) {
 	k := &cluster{settings: randomSettings()}
+	c.SharedMemory = true
 	for i := range pick(1, 2, 3) {
 		name := fmt.Sprint("s", i+1)
 		k.servers = append(k.servers, name)

@@ -50,6 +50,7 @@ func (h *host) tags() map[string]string {
 
 func setup(c *clustertest.Cluster) {
 	k := &cluster{settings: randomSettings()}
+	c.SharedMemory = true
 	for i := range pick(2, 3, 4, 5) {
 		// Two nodes stay, because a node without peers keeps its broadcasts.
 		h := &host{name: fmt.Sprint("serf-", i+1), retires: i >= 2 && pick(false, true)}
