@@ -277,6 +277,9 @@ func TestRelationTimersFireInOrderAndNeverEarly(t *testing.T) {
 		}
 		latest := map[sim.NodeID]sim.Local{} // the latest deadline that has fired
 		return firstViolation(seed, pieces, func(e *sim.Event) error {
+			if e.Kind == sim.Crashed { // the clock may start again at 0
+				delete(latest, e.Node)
+			}
 			if e.Kind != sim.Timeout {
 				return nil
 			}

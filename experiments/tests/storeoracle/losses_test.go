@@ -262,11 +262,10 @@ func lossReadBack(plan *scenario.Plan, settings []setting, history check.History
 	return w.missing, nil
 }
 
-// lossIsForGood reports whether a server has a crash or a stop without an end.
+// lossIsForGood reports whether a server has been stopped. After a crash, it can come back with its disk.
 func lossIsForGood(settings []setting, id sim.NodeID) bool {
 	return slices.ContainsFunc(settings, func(s setting) bool {
-		isCrash := s.Kind() == "stop" || s.Kind() == "crash"
-		return isCrash && strings.Contains(string(s), fmt.Sprintf("nodes: [%d]", id)) && !strings.Contains(string(s), "for:")
+		return s.Kind() == "stop" && strings.Contains(string(s), fmt.Sprintf("nodes: [%d]", id))
 	})
 }
 
