@@ -104,6 +104,12 @@ func TestOrderOfSitesChangesNoVerdict(t *testing.T) {
 		t.Run(strconv.Itoa(draw), func(t *testing.T) {
 			t.Parallel()
 			first, second := withReorderedSites(rand.New(rand.NewPCG(uint64(draw+tier.Offset()), 4)))
+			if firstVerdict(t, first) == firstVerdict(t, second) {
+				return
+			}
+			// Another order is also another sample, and three seeds may miss a rare event. More seeds tell the two apart.
+			more := []string{"--seeds", "100"}
+			first, second = append(first, more...), append(second, more...)
 			assert.Equal(t, firstVerdict(t, first), firstVerdict(t, second), "%q\n%q", first, second)
 		})
 	}
