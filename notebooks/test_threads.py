@@ -112,8 +112,8 @@ class Threads(unittest.TestCase):
             self.assertTrue(pathlib.Path(re.search("diagram: (.*)", report)[1]).exists())
 
         (self.root / lab / "threads.go").write_text(edit(UNSOLVED, SWAPPED))
-        self.shell(commands[2], 0, lab)
-        self.assertIn("data race", self.shell(commands[2].partition("#")[0] + "--race", 1, lab))
+        self.assertRegex(self.shell(commands[2], 1, lab), "(?s)100 seeds: 1 pass.*With the race detector.*data race")
+        self.shell(commands[2].partition("#")[0] + "--race=false", 0, lab)
 
         (self.root / lab / "threads.go").write_text(SOLVED)
         for command in commands:
