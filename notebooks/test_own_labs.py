@@ -197,6 +197,16 @@ class GoLabs(Instructor):
             self.shell(f"lightcone lab grade in --course course/teacher/course.json --out grades --seeds {seeds}")
             self.assertEqual(self.scores("grades"), {"a": "40"})
 
+    def test_a_released_course_keeps_its_grades(self):
+        """Version 0.12.0 packed this course and gave these grades. The solution would not survive slow writes."""
+        for name in "solution", "handin":
+            self.write(f"in/{name}.go", (HERE / f"testdata/hunt-in-own-lab/{name}.go.txt").read_text())
+        self.write("released.json", (HERE / "testdata/0.12.0/course.json").read_text())
+        self.shell("lightcone lab pack again --course released.json --lab ids --no-gradescope")
+        for course in "released.json", "again/teacher/course.json":
+            self.shell(f"lightcone lab grade in --course {course} --out grades")
+            self.assertEqual(self.scores("grades"), {"solution": "100", "handin": "40"})
+
     def test_a_test_without_points(self):
         self.edit("flood/flood/flood_test.go", "// TestLoss is", "// TestLost is")
         self.refused("flood", ["flood/flood/flood_test.go: TestLoss needs its points", "flood/flood/flood_test.go: .* TestLost, but"])

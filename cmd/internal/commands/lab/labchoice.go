@@ -35,7 +35,7 @@ func chooseLabs(values []string, packed course.Labs) (labChoice, error) {
 	}
 	inFolders, err := course.Combine(builtIn, choice.folders)
 	problems = append(problems, packed.Disturbed(inFolders))
-	choice.own = packed.With(inFolders)
+	choice.own = packed.With(inFolders).KeepingHunts()
 	choice.names = slices.DeleteFunc(choice.all().Names(), func(lab string) bool { return !slices.Contains(choice.names, lab) })
 	return choice, errors.Join(append(problems, err)...)
 }
