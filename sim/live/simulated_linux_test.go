@@ -86,7 +86,7 @@ func TestNoAcknowledgedWriteIsLost(t *testing.T) {
 func TestTheHuntCatchesPlantedMistakes(t *testing.T) {
 	tier.OnlyFull(t, "builds the package four times")
 	hunt := func(t *testing.T, flags ...string) (string, error) {
-		args := slices.Concat([]string{"test"}, flags, []string{"-run=^TestNoAcknowledgedWriteIsLost$", ".", "-sim.hunt=5m", "-sim.runs=200", "-sim.survey"})
+		args := slices.Concat([]string{"test"}, flags, []string{"-run=^TestNoAcknowledgedWriteIsLost$", ".", "-sim.hunt=5m", "-sim.runs=200"})
 		cmd := exec.Command("go", args...)
 		cmd.Env = append(os.Environ(), "LIGHTCONE_LONG=1")
 		out, err := cmd.CombinedOutput()
