@@ -413,7 +413,7 @@ func TestFewerRunsWanted(t *testing.T) {
 	require.ErrorContains(t, err, "found replication 3 of point 0, but that point needs only 3 replications")
 }
 
-// A run that returns an error ends the batch. If several do, the first by name is reported. Finished runs are kept.
+// A run that returns an error ends the batch. If several do, the one that began first is reported. Finished runs are kept.
 func TestRunThatCannotBeMade(t *testing.T) {
 	dir, task := workDir(t), fixed()
 	task.Run = func(j Job) ([]byte, error) {

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -65,7 +66,10 @@ func (w *work) begin() { w.options.Progress(w.progress) }
 func (w *work) outcome(ctx context.Context) error {
 	var first error
 	if len(w.broken) > 0 {
-		first = slices.MinFunc(w.broken, func(a, b result) int { return a.compare(b.Job) }).err
+		// Which later runs have begun depends on timing, so the error is that of the run that began first.
+		first = slices.MinFunc(w.broken, func(a, b result) int {
+			return cmp.Or(cmp.Compare(a.Replication, b.Replication), cmp.Compare(a.Point, b.Point))
+		}).err
 	}
 	switch err := errors.Join(first, w.lost); {
 	case err != nil:
