@@ -124,6 +124,7 @@ func (s *server) handleReady(env *sim.Env) {
 			s.role = ready.RaftState
 		}
 		s.persist(env, ready)
+		env.Barrier() // the library requires that every earlier write is durable before a message leaves
 		for _, m := range ready.Messages {
 			m.Entries = slices.Clone(m.Entries)
 			env.Send(sim.NodeID(m.To-1), message{m})
