@@ -14,6 +14,7 @@ type totals struct {
 // observerState is what the world keeps for its observers.
 type observerState struct {
 	all           []subscriber
+	byKind        [][]Observer     // those that want each kind; each list is made when first needed
 	stepObservers []StepObserver   // those that inspect each step
 	wanted        kinds            // the kinds of events that any observer or trigger wants
 	event         Event            // reused for every call of Observe
@@ -27,9 +28,26 @@ type observerState struct {
 // add registers an observer. The caller must then call updateSlowPaths.
 func (s *observerState) add(o Observer) {
 	s.all = append(s.all, newSubscriber(o))
+	s.byKind = nil
 	if stepper, ok := o.(StepObserver); ok {
 		s.stepObservers = append(s.stepObservers, stepper)
 	}
+}
+
+// of returns the observers that want a kind of event.
+func (s *observerState) of(k Kind) []Observer {
+	if s.byKind == nil {
+		s.byKind = make([][]Observer, lastKind+1)
+	}
+	if s.byKind[k] == nil {
+		s.byKind[k] = make([]Observer, 0, len(s.all))
+		for _, o := range s.all {
+			if o.wants.has(k) {
+				s.byKind[k] = append(s.byKind[k], o.Observer)
+			}
+		}
+	}
+	return s.byKind[k]
 }
 
 // subscribe recomputes which kinds of events any observer or trigger wants. It runs whenever a lasting fault begins or
@@ -51,7 +69,8 @@ func (w *World) note(id NodeID, v any) {
 	}
 	w.recordDigest(Note, id, noDetail)
 	if w.hasSubscriber(Note) {
-		w.notify(Event{Kind: Note, Node: id, Value: v})
+		w.newEvent(Note, id, v)
+		w.publishEvent()
 	}
 }
 
@@ -87,6 +106,17 @@ func (w *World) notify(record Event) {
 	w.publishEvent()
 }
 
+// newEvent begins the event that publishEvent passes on. Frequent events use it instead of notify, since filling in the
+// reused Event is faster than copying another one into it.
+func (w *World) newEvent(k Kind, id NodeID, value any) *Event {
+	e := &w.observers.event
+	*e = Event{}
+	e.Kind = k
+	e.Node = id
+	e.Value = value
+	return e
+}
+
 // publishEvent completes the event in w.observers.event, and passes it to the observers and triggers that want it. It is
 // separate so that notify is inlined, which saves a copy of the event.
 func (w *World) publishEvent() {
@@ -111,10 +141,8 @@ func (w *World) publishEvent() {
 	}
 	// An observer that calls time.Now or math/rand must not use up the simulated node's random numbers.
 	w.step.runtimeHooks.suspend()
-	for _, o := range w.observers.all {
-		if o.wants.has(e.Kind) {
-			o.Observe(e)
-		}
+	for _, o := range w.observers.of(e.Kind) {
+		o.Observe(e)
 	}
 	w.step.runtimeHooks.resume()
 	if len(w.faults.triggers) > 0 {
@@ -154,21 +182,40 @@ func kindsOf(x any) (wanted kinds) {
 // reportedStatus is the status that a StatusReporter last reported.
 type reportedStatus struct{ role, text string }
 
-// publishStatus emits a BadgeSet event if a process's role or status text, which diagrams show on its node, has changed.
-// The process reports both through its Badge method.
-func (w *World) publishStatus(id NodeID) {
+// readStatus asks a process for its role and status text after one of its steps, if an observer or a fault wants them.
+func (w *World) readStatus(id NodeID) {
+	isWanted := w.hasSubscriber(BadgeSet)
+	if !isWanted && !w.faults.roles.tracked {
+		return
+	}
 	reporter, ok := w.nodes[id].proc.(StatusReporter)
 	if !ok {
 		return
 	}
 	role, text := reporter.Badge()
+	if isWanted {
+		w.publishStatus(id, role, text)
+	}
+	if w.faults.roles.tracked {
+		w.updateRole(id, role)
+	}
+}
+
+// publishStatus emits a BadgeSet event if a process's role or status text, which diagrams show on its node, has changed.
+func (w *World) publishStatus(id NodeID, role, text string) {
 	if w.observers.statuses == nil {
 		w.observers.statuses = make([]reportedStatus, len(w.nodes))
 	}
-	if status := (reportedStatus{role, text}); w.observers.statuses[id] != status {
-		w.observers.statuses[id] = status
-		w.notify(Event{Kind: BadgeSet, Node: id, Role: role, Text: text})
+	last := &w.observers.statuses[id]
+	if last.role == role && last.text == text {
+		return
 	}
+	last.role = role
+	last.text = text
+	e := w.newEvent(BadgeSet, id, nil)
+	e.Role = role
+	e.Text = text
+	w.publishEvent()
 }
 
 // digest is a running hash of the run. Each record is mixed in with a 64-by-64-bit multiplication, and both halves of

@@ -55,17 +55,7 @@ func (w *World) trackRoles() {
 
 // updateRole records a node's role, such as leader, after one of its steps. If the role has changed, it schedules the
 // actions that wait for a change of roles (see Control.Await).
-func (w *World) updateRole(id NodeID) {
-	reporter, ok := w.nodes[id].proc.(StatusReporter)
-	if !ok {
-		return
-	}
-	var role string
-	if w.hasSubscriber(BadgeSet) {
-		role = w.observers.statuses[id].role // publishStatus has just updated it
-	} else {
-		role, _ = reporter.Badge()
-	}
+func (w *World) updateRole(id NodeID, role string) {
 	if h := &w.faults.roles.byNode[id]; h.role != role {
 		w.faults.roles.changes++
 		*h = heldRole{role, w.faults.roles.changes}

@@ -42,16 +42,20 @@ func (w Workload) Next(n uint64, r *sim.Rand) (ask Ask, ok bool) {
 		return Ask{}, false
 	}
 	name := r.Uint64()
-	waits, kinds, keys := sim.NewRand(name, forWait), sim.NewRand(name, forKind), sim.NewRand(name, forKey)
-	return Ask{
-		Wait: w.wait(n, &waits),
-		Open: w.Arrivals != nil,
-		Kind: w.Mix.draw(&kinds),
-		Key:  KeyName(w.Keys.Draw(&keys)),
-	}, true
+	// The streams borrow the memory of r, since each would otherwise be allocated.
+	callers := *r
+	*r = sim.NewRand(name, forWait)
+	ask.Wait = w.wait(n, r)
+	*r = sim.NewRand(name, forKind)
+	ask.Kind = w.Mix.draw(r)
+	*r = sim.NewRand(name, forKey)
+	ask.Key = KeyName(w.Keys.Draw(r))
+	*r = callers
+	ask.Open = w.Arrivals != nil
+	return ask, true
 }
 
-func (w Workload) wait(n uint64, r *sim.Rand) time.Duration {
+func (w *Workload) wait(n uint64, r *sim.Rand) time.Duration {
 	switch {
 	case w.Arrivals != nil && n == 0:
 		return w.Arrivals.First(r)
