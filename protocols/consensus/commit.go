@@ -19,7 +19,7 @@ type leaderCompleteness struct {
 	acked   []ack
 }
 
-func (h *leaderCompleteness) checker(servers int) func(change) error {
+func (h *leaderCompleteness) checker(servers int) func(*change) error {
 	return (&completeness{leaderCompleteness: h, led: make([]Term, servers)}).see
 }
 
@@ -37,7 +37,7 @@ type ack struct {
 	upto Index
 }
 
-func (j *completeness) see(c change) error {
+func (j *completeness) see(c *change) error {
 	j.nodes = c.all
 	if c.node == nil {
 		j.led[c.id] = 0
@@ -133,10 +133,10 @@ func (j *completeness) complete(id sim.NodeID, from Index) error {
 // itself after a restart. A server must also apply only entries that it knows to be committed.
 type stateMachineSafety struct{ applied decided }
 
-func (h *stateMachineSafety) checker(servers int) func(change) error {
+func (h *stateMachineSafety) checker(servers int) func(*change) error {
 	applied := &h.applied
 	last := make([]Index, servers)
-	return func(c change) error {
+	return func(c *change) error {
 		if c.node == nil || c.started {
 			last[c.id] = 0
 		}
@@ -167,7 +167,7 @@ type quorumsHold struct {
 	conf    *Configuration // that leader's last known configuration
 }
 
-func (h *quorumsHold) checker(servers int) func(change) error {
+func (h *quorumsHold) checker(servers int) func(*change) error {
 	return (&prefix{quorumsHold: h, held: make([]Index, servers)}).see
 }
 
@@ -178,7 +178,7 @@ type prefix struct {
 	held  []Index
 }
 
-func (j *prefix) see(c change) error {
+func (j *prefix) see(c *change) error {
 	j.nodes = c.all
 	if c.node == nil {
 		return nil

@@ -98,7 +98,7 @@ type configurationsIntersect struct {
 	known   []*Configuration // all configurations seen so far
 }
 
-func (h *configurationsIntersect) checker(servers int) func(change) error {
+func (h *configurationsIntersect) checker(servers int) func(*change) error {
 	return (&configurations{configurationsIntersect: h, servers: make([]configured, servers)}).see
 }
 
@@ -116,7 +116,7 @@ type configured struct {
 	held  Index
 }
 
-func (j *configurations) see(c change) error {
+func (j *configurations) see(c *change) error {
 	s := &j.servers[c.id]
 	s.node = c.node
 	if c.node == nil {

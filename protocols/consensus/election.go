@@ -15,9 +15,9 @@ type elected struct {
 	incarnation int
 }
 
-func (h *electionSafety) checker(int) func(change) error { return h.see }
+func (h *electionSafety) checker(int) func(*change) error { return h.see }
 
-func (h *electionSafety) see(c change) error {
+func (h *electionSafety) see(c *change) error {
 	if c.node == nil || !c.node.leader {
 		return nil
 	}
@@ -43,9 +43,9 @@ type voteIn struct {
 	term  Term
 }
 
-func (h *oneVote) checker(int) func(change) error { return h.see }
+func (h *oneVote) checker(int) func(*change) error { return h.see }
 
-func (h *oneVote) see(c change) error {
+func (h *oneVote) see(c *change) error {
 	if c.node == nil || !c.node.voted {
 		return nil
 	}
@@ -68,9 +68,9 @@ type knowledge struct {
 	committed, applied Index
 }
 
-func (h *noGoingBack) checker(int) func(change) error { return h.see }
+func (h *noGoingBack) checker(int) func(*change) error { return h.see }
 
-func (h *noGoingBack) see(c change) error {
+func (h *noGoingBack) see(c *change) error {
 	if c.node == nil {
 		h.servers[c.id] = knowledge{}
 		return nil

@@ -56,9 +56,9 @@ type logEnd struct {
 	entry Entry // zero if it was only in a snapshot
 }
 
-func (h *leaderAppendOnly) checker(int) func(change) error { return h.see }
+func (h *leaderAppendOnly) checker(int) func(*change) error { return h.see }
 
-func (h *leaderAppendOnly) see(c change) error {
+func (h *leaderAppendOnly) see(c *change) error {
 	n := c.node
 	was := h.ends[c.id]
 	h.ends[c.id] = logEnd{}
@@ -91,9 +91,9 @@ func (h *leaderAppendOnly) see(c change) error {
 // mean the same entry and the same preceding term. Logs that have since been lost are included.
 type logMatching struct{ seen places }
 
-func (h *logMatching) checker(int) func(change) error { return h.see }
+func (h *logMatching) checker(int) func(*change) error { return h.see }
 
-func (h *logMatching) see(c change) error {
+func (h *logMatching) see(c *change) error {
 	seen := &h.seen
 	n := c.node
 	if n == nil {
@@ -139,6 +139,9 @@ type places struct {
 
 // reach grows the table to include index last.
 func (p *places) reach(last Index) {
+	if int(last) >= cap(p.first) {
+		p.first = slices.Grow(p.first, int(last)+1) // append would grow a long table by only a quarter
+	}
 	if int(last) >= len(p.first) {
 		p.first = append(p.first, make([]occupant, int(last)+1-len(p.first))...)
 	}

@@ -109,17 +109,17 @@ func hasCommittedInTerm(n Node) bool {
 func Coverage(servers int) []sim.Property {
 	return []sim.Property{
 		reachable("a second leader commits", sim.Sometimes, someGroup, servers, secondCommits),
-		reachable("two lead at once", sim.Sometimes, someGroup, servers, func() func(change) bool { return twoLead(servers) }),
-		reachable("entries are overwritten", sim.Sometimes, someGroup, servers, func() func(change) bool { return overwritten }),
-		reachable("a snapshot is installed", sim.Sometimes, someGroup, servers, func() func(change) bool { return installed(servers) }),
+		reachable("two lead at once", sim.Sometimes, someGroup, servers, func() func(*change) bool { return twoLead(servers) }),
+		reachable("entries are overwritten", sim.Sometimes, someGroup, servers, func() func(*change) bool { return overwritten }),
+		reachable("a snapshot is installed", sim.Sometimes, someGroup, servers, func() func(*change) bool { return installed(servers) }),
 	}
 }
 
 // Moments returns the events that a scenario can wait for. With several groups, an event must happen in each.
 func Moments(servers int) []sim.Property {
 	return []sim.Property{
-		reachable("a leader is elected", sim.Sometimes, everyGroup, servers, func() func(change) bool {
-			return func(c change) bool { return c.node != nil && c.node.leader }
+		reachable("a leader is elected", sim.Sometimes, everyGroup, servers, func() func(*change) bool {
+			return func(c *change) bool { return c.node != nil && c.node.leader }
 		}),
 	}
 }
@@ -127,9 +127,9 @@ func Moments(servers int) []sim.Property {
 // Recovers returns the property that a leader commits a new entry between after and after+within. It is for runs whose
 // last fault has ended by then and whose clients keep sending requests. With several groups, a leader of each must commit.
 func Recovers(servers int, after sim.Time, within time.Duration) sim.Property {
-	return reachable(fmt.Sprintf("a leader commits within %v of %v", within, after), sim.Eventually, everyGroup, servers, func() func(change) bool {
+	return reachable(fmt.Sprintf("a leader commits within %v of %v", within, after), sim.Eventually, everyGroup, servers, func() func(*change) bool {
 		var before Index
-		return func(c change) bool {
+		return func(c *change) bool {
 			if c.node == nil {
 				return false
 			}
@@ -148,9 +148,9 @@ func commits(n *server) bool {
 	return n != nil && n.leader && hasCommittedInTerm(n.node)
 }
 
-func secondCommits() func(change) bool {
+func secondCommits() func(*change) bool {
 	var first Term
-	return func(c change) bool {
+	return func(c *change) bool {
 		if !commits(c.node) {
 			return false
 		}
@@ -161,9 +161,9 @@ func secondCommits() func(change) bool {
 	}
 }
 
-func twoLead(servers int) func(change) bool {
+func twoLead(servers int) func(*change) bool {
 	leads := make([]bool, servers)
-	return func(c change) bool {
+	return func(c *change) bool {
 		leads[c.id] = c.node != nil && c.node.leader
 		n := 0
 		for _, l := range leads {
@@ -175,11 +175,11 @@ func twoLead(servers int) func(change) bool {
 	}
 }
 
-func overwritten(c change) bool { return c.node != nil && c.node.cut < c.node.end }
+func overwritten(c *change) bool { return c.node != nil && c.node.cut < c.node.end }
 
-func installed(servers int) func(change) bool {
+func installed(servers int) func(*change) bool {
 	last := make([]Index, servers)
-	return func(c change) bool {
+	return func(c *change) bool {
 		if c.node == nil || c.started {
 			last[c.id] = 0
 		}

@@ -58,12 +58,16 @@ type Tally[C any] struct {
 	found    []bool        // Life.Found by node; nil means false for all
 	over     C             // counts of the incarnations that have crashed
 	period   Period[C]     // only the fields that describe the start of the period are set
+	hasClone bool          // C is a cloner; asking for every sum would allocate
 }
+
+type cloner[C any] interface{ Clone() C }
 
 // Tally creates a Tally for a world. Call it before the world starts if possible, since it misses incarnations that
 // have already crashed.
 func (c Counting[C]) Tally(v sim.View) *Tally[C] {
 	t := &Tally[C]{counting: c, view: v, up: make([]sim.Process, v.Nodes())}
+	_, t.hasClone = any(t.over).(cloner[C])
 	if v.Records() == 0 {
 		return t
 	}
@@ -107,8 +111,8 @@ func (t *Tally[C]) read(sum *C, id sim.NodeID) {
 // Sum returns the total counts so far.
 func (t *Tally[C]) Sum() C {
 	sum := t.over
-	if c, ok := any(sum).(interface{ Clone() C }); ok {
-		sum = c.Clone()
+	if t.hasClone {
+		sum = any(sum).(cloner[C]).Clone()
 	}
 	for id, p := range t.up {
 		if p != nil {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"time"
 
+	"lightcone/internal/search/abstract"
 	"lightcone/internal/setup/voting"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/declare"
@@ -84,13 +85,15 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		State:      func(v sim.View) uint64 { return consensus.State(v, nodes) },
 		Majority:   voting.Majority(nodes - len(learners)),
 		Learners:   learners,
-		Voters:     func(v sim.View) [][]sim.NodeID { return consensus.Voters(v, nodes) },
-		Successor:  consensus.Successor,
-		Leadership: func(v sim.View) (uint64, bool) { return consensus.Leadership(v, nodes) },
-		Progress:   consensus.Progress(nodes, electionMin, 2*electionMin),
-		Promises:   promises(p),
-		Stale:      p.Reads == string(ReadStale),
-		Assumes:    p.assumptions(),
+
+		ServingVersion: servingVersion,
+		Voters:         func(v sim.View) [][]sim.NodeID { return consensus.Voters(v, nodes) },
+		Successor:      consensus.Successor,
+		Leadership:     func(v sim.View) (uint64, bool) { return consensus.Leadership(v, nodes) },
+		Progress:       consensus.Progress(nodes, electionMin, 2*electionMin),
+		Promises:       promises(p),
+		Stale:          p.Reads == string(ReadStale),
+		Assumes:        p.assumptions(),
 	}), nil
 }
 
@@ -128,6 +131,16 @@ func measures(p *declare.Period[counted]) []declare.Measure {
 		committed,
 		declare.Ratio("entries committed per second", "1/s", committed.Value, p.Length()).As(measure.KindThroughput),
 	}
+}
+
+// servingVersion covers what servesAt reads of a server: its term, and whether it leads or hands over. The configuration
+// never changes.
+func servingVersion(process sim.Process) (version uint64, ok bool) {
+	p, ok := process.(*Process)
+	if !ok {
+		return 0, false
+	}
+	return p.term<<2 + abstract.Bits(p.Leader(), p.HandsOver()), true
 }
 
 // serving is consensus.Serving, unless the leader fails the further condition of servesAt.

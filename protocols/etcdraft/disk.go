@@ -95,7 +95,7 @@ func (p *Process) enqueue(env *sim.Env, m *pb.Message) {
 	p.log.append(m.GetEntries())
 	// the commit index alone is not worth a write, since it can be relearned
 	if r.Snapshot != nil || len(r.Entries) > 0 || r.Hard.Term != was.Term || r.Hard.Vote != was.Vote {
-		w.record = &r
+		w.record = new(r) // a copy, so that r is allocated only if it is written
 	}
 	if len(r.Entries) > 0 {
 		first := r.Entries[0].Index
@@ -133,7 +133,7 @@ func (p *Process) settle(env *sim.Env) bool {
 // finish completes the oldest write and sends its responses.
 func (p *Process) finish(env *sim.Env) {
 	w := p.disk.queue[0]
-	p.disk.queue = p.disk.queue[1:]
+	p.disk.queue = slices.Delete(p.disk.queue, 0, 1) // the queue is short, and keeps its memory
 	if r := w.record; r != nil {
 		p.disk.hard = r.Hard
 		if r.Snapshot != nil {

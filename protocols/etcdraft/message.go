@@ -126,10 +126,27 @@ func plainEntries(es []*pb.Entry) []Entry {
 
 // raft converts a Message to a raft message.
 func (m *Message) raft(from, to uint64, cluster members) *pb.Message {
-	r := &pb.Message{
-		Type: &m.Type, From: &from, To: &to, Term: &m.Term, LogTerm: &m.LogTerm, Index: &m.Index, Commit: &m.Commit,
-		Entries: raftEntries(m.Entries), Reject: &m.Reject, RejectHint: &m.RejectHint,
+	// The fields of a raft message are pointers. It shares one allocation with their values.
+	v := &struct {
+		message                                            pb.Message
+		from, to, term, logTerm, index, commit, rejectHint uint64
+		kind                                               pb.MessageType
+		reject                                             bool
+	}{
+		from: from, to: to, term: m.Term, logTerm: m.LogTerm, index: m.Index, commit: m.Commit, rejectHint: m.RejectHint,
+		kind: m.Type, reject: m.Reject,
 	}
+	r := &v.message
+	r.Type = &v.kind
+	r.From = &v.from
+	r.To = &v.to
+	r.Term = &v.term
+	r.LogTerm = &v.logTerm
+	r.Index = &v.index
+	r.Commit = &v.commit
+	r.Reject = &v.reject
+	r.RejectHint = &v.rejectHint
+	r.Entries = raftEntries(m.Entries)
 	if m.Context != "" {
 		r.Context = []byte(m.Context)
 	}
@@ -151,7 +168,17 @@ func raftEntries(es []Entry) []*pb.Entry {
 }
 
 func (e Entry) raft() *pb.Entry {
-	return &pb.Entry{Type: pb.EntryNormal.Enum(), Term: &e.Term, Index: &e.Index, Data: e.Data}
+	v := &struct { // one allocation, as for a message
+		entry       pb.Entry
+		term, index uint64
+		kind        pb.EntryType
+	}{term: e.Term, index: e.Index, kind: pb.EntryNormal}
+	r := &v.entry
+	r.Type = &v.kind
+	r.Term = &v.term
+	r.Index = &v.index
+	r.Data = e.Data
+	return r
 }
 
 func (s *Snapshot) raft(cluster members) *pb.Snapshot {

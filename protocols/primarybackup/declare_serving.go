@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"lightcone/internal/search/abstract"
 	"lightcone/sim"
 )
 
@@ -24,6 +25,31 @@ func (c Config) Serving(v sim.View) bool {
 func servesAt(v sim.View, id sim.NodeID) bool {
 	p, ok := v.Process(id).(*Replica)
 	return ok && v.CanWrite(id) && p.Serving(v.Local(id)) && p.cfg.hasEnoughBackups(v, p)
+}
+
+// servingVersion is a hash of what servesAt and a Watch read of a process. With a lease they also depend on the time, so no
+// version can stand for them.
+func servingVersion(process sim.Process) (version uint64, ok bool) {
+	switch p := process.(type) {
+	case *Service, *witness:
+		return 0, true
+	case *Replica:
+		flags := abstract.Bits(p.serving, p.draining.active, p.awaitsTarget(), p.isPrimaryOf(p.view))
+		version = mix(uint64(p.view.Number)<<32+uint64(p.promised), uint64(p.role)<<8+flags)
+		if p.role == Primary {
+			version = mixNodes(mixNodes(version, p.view.Backups), p.target)
+		}
+		return version, p.cfg.Lease == 0
+	}
+	return 0, false
+}
+
+// mixNodes adds a list of nodes to a running hash.
+func mixNodes(h uint64, nodes []sim.NodeID) uint64 {
+	for _, id := range nodes {
+		h = mix(h, uint64(id))
+	}
+	return mix(h, uint64(len(nodes)))
 }
 
 // hasEnoughBackups reports whether primary p can get the confirmations that a write needs: from the backups of its view,

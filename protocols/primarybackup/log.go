@@ -96,6 +96,9 @@ func (l *log) slice(i uint64, n int) []Entry {
 // append adds an entry. It extends the running hash of the log (sums), and the log's index ranges by view (spans).
 func (l *log) append(e Entry) {
 	sum := mix(mix(l.sum(l.last()), uint64(e.View)), e.Command.Hash())
+	if len(l.entries) == cap(l.entries) { // append would grow a long log by a quarter, and copy it five times over
+		l.entries = slices.Grow(l.entries, len(l.entries))
+	}
 	l.entries = append(l.entries, e)
 	l.sums = append(l.sums, sum)
 	if n := len(l.spans); n > 0 && l.spans[n-1].View == e.View {

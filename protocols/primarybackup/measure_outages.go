@@ -19,10 +19,10 @@ type outages struct {
 	sawWrites     bool // clients have issued writes
 
 	awaitsAck  map[sim.NodeID]bool // the running clients that have issued a write since the last acknowledgment
-	pendingOps map[operation]bool  // the operations of any kind that running clients are waiting for
+	pendingOps map[operation]bool  // the operations of any kind that running clients are waiting for; true if delayed
 
-	delayedOps     map[operation]bool // the pending operations that an outage can hold up: writes, and reads from before its end
-	lastDelayedEnd sim.Time           // when one of those last ended
+	delayedOps     int      // the number of pending operations that an outage can hold up: writes, and reads from before its end
+	lastDelayedEnd sim.Time // when one of those last ended
 }
 
 // operation identifies a client's operation.
@@ -39,7 +39,7 @@ const idleShare = 0.1
 // It returns when the clients stopped waiting, and whether they have been idle since for more than idleShare of the
 // downtime. The next write would then measure the clients' think time, and not the recovery.
 func (o *outages) idleSince(now sim.Time) (since sim.Time, idle bool) {
-	if !o.downtime.Running() || o.takeover.Running() || len(o.delayedOps) > 0 {
+	if !o.downtime.Running() || o.takeover.Running() || o.delayedOps > 0 {
 		return 0, false
 	}
 	since = max(o.restoredAt, o.lastDelayedEnd)
@@ -58,11 +58,11 @@ func (o *outages) endDowntimeIfIdle(now sim.Time) {
 
 // endOperation records the end of an operation.
 func (o *outages) endOperation(now sim.Time, op operation) {
-	delete(o.pendingOps, op)
-	if o.delayedOps[op] {
-		delete(o.delayedOps, op)
+	if o.pendingOps[op] {
+		o.delayedOps--
 		o.lastDelayedEnd = now
 	}
+	delete(o.pendingOps, op)
 }
 
 // endOperationsOf ends the operations of a client that has crashed.
@@ -120,14 +120,15 @@ func (o *outages) observe(e *sim.Event) {
 // beginOperation records that a client has invoked an operation. The takeover stopwatch runs while no primary can
 // acknowledge a write, and the downtime stopwatch runs on until a primary has done so.
 func (o *outages) beginOperation(now sim.Time, op operation, kind kv.Kind) {
-	o.pendingOps[op] = true
 	isWrite := kind != kv.Get
 	awaitsFirstWrite := o.downtime.Running() && !o.takeover.Running()
-	if isWrite || !awaitsFirstWrite { // the outage does not delay a read that starts after the takeover
+	isDelayed := isWrite || !awaitsFirstWrite // the outage does not delay a read that starts after the takeover
+	o.pendingOps[op] = isDelayed
+	if isDelayed {
 		// If the clients were idle until now, that pause was no downtime. This is the last chance to see the pause, since
 		// the new operation ends it.
 		o.endDowntimeIfIdle(now)
-		o.delayedOps[op] = true
+		o.delayedOps++
 	}
 	if isWrite {
 		o.sawWrites = true

@@ -35,7 +35,10 @@ func slotKey(name string, count, size uint64) string {
 const logPrefix = "log "
 
 // logKey returns the disk key of the log entry at index i.
-func logKey(i uint64) string { return logPrefix + strconv.FormatUint(i, 10) }
+func logKey(i uint64) string {
+	key := append(make([]byte, 0, 32), logPrefix...) // on the stack, so only the result is allocated
+	return string(strconv.AppendUint(key, i, 10))
+}
 
 // deleteRecord removes the log entry at index i from the disk.
 func deleteRecord(env *sim.Env, i uint64) { env.Persist(logKey(i), nil) }

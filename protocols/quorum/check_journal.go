@@ -2,7 +2,6 @@ package quorum
 
 import (
 	"errors"
-	"slices"
 
 	"lightcone/sim"
 )
@@ -59,6 +58,16 @@ func (j *journal) record(ev event) {
 func (j *journal) since(n uint64) []event {
 	fresh := min(j.events-n, uint64(len(j.recent)))
 	return j.recent[uint64(len(j.recent))-fresh:]
+}
+
+// hasRecent reports whether one of the recent events is of the given kind.
+func (j *journal) hasRecent(kind what) bool {
+	for i := range j.recent { // by index, since events are large
+		if j.recent[i].what == kind {
+			return true
+		}
+	}
+	return false
 }
 
 // server is a Dynamo or an ABD.
@@ -150,7 +159,7 @@ var errNotReached = errors.New("it never happened")
 func sometimes(name string, kind what) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Sometimes, Check: func(v sim.View) error {
 		if id := v.Touched(); id != sim.Nobody {
-			if r := replicaOn(v, id); r != nil && slices.ContainsFunc(r.recent, func(ev event) bool { return ev.what == kind }) {
+			if r := replicaOn(v, id); r != nil && r.hasRecent(kind) {
 				return nil
 			}
 		}

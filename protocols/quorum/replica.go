@@ -1,9 +1,10 @@
 package quorum
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
+	"sort"
+	"strings"
 
 	"lightcone/sim"
 )
@@ -62,7 +63,7 @@ func (p *page) find(k string) *Entry {
 
 // index returns the position of a key's entry, or where to insert it, and whether it exists.
 func (p *page) index(key string) (int, bool) {
-	return slices.BinarySearchFunc(p.entries, key, func(e Entry, k string) int { return cmp.Compare(e.Key, k) })
+	return sort.Find(len(p.entries), func(i int) int { return strings.Compare(key, p.entries[i].Key) }) // copies no entry
 }
 
 // issuePage is the pseudo page number of the coordinator's durable record of the writes that it started.
