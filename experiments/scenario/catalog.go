@@ -33,7 +33,7 @@ type Catalog struct {
 	intercept      func(*Plan, func(sim.Observer)) // see Intercept; may be nil
 
 	startersFirst bool
-	inputs        *sync.Map // see OpeningOnce; may be nil
+	inputs        *openedInputs // see OpeningOnce; may be nil
 }
 
 // NewCatalog returns a catalog of protocols and studies, which it lists in the given order. The error reports every

@@ -78,7 +78,7 @@ func (c *Catalog) Open(arg string, sets ...string) (s *Scenario, study Study, er
 // does not notice an edit.
 func (c *Catalog) OpeningOnce() *Catalog {
 	own := *c.or()
-	own.inputs = &sync.Map{}
+	own.inputs = &openedInputs{finders: map[inputKey]func() (*Input, error){}}
 	return &own
 }
 
@@ -87,10 +87,31 @@ func (c *Catalog) Input(arg string) (*Input, error) {
 	c = c.or()
 	find := sync.OnceValues(func() (*Input, error) { return c.findInput(arg) })
 	if c.inputs != nil {
-		first, _ := c.inputs.LoadOrStore([...]any{arg, c.startersFirst}, find)
-		find = first.(func() (*Input, error))
+		find = c.inputs.first(inputKey{arg, c.startersFirst}, find)
 	}
 	return find()
+}
+
+// openedInputs remembers how each argument was resolved. It has no sync.Map, whose generic code would be compiled again
+// in every package that uses a Catalog.
+type openedInputs struct {
+	mu      sync.Mutex
+	finders map[inputKey]func() (*Input, error)
+}
+
+type inputKey struct {
+	arg           string
+	startersFirst bool
+}
+
+// first returns the first function that was given for a key.
+func (o *openedInputs) first(key inputKey, find func() (*Input, error)) func() (*Input, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.finders[key] == nil {
+		o.finders[key] = find
+	}
+	return o.finders[key]
 }
 
 func (c *Catalog) findInput(arg string) (*Input, error) {

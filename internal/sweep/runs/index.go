@@ -14,7 +14,9 @@ type index struct {
 	kinds          []measure.Kind
 	byName         map[string]int
 	verdicts       []string
-	pools          sync.Map // of Estimate, by pooledCell
+
+	mu    sync.Mutex // guards pools
+	pools map[pooledCell]Estimate
 }
 
 type pooledCell struct {
@@ -24,7 +26,7 @@ type pooledCell struct {
 
 // Index speeds up the questions about a table, which must not change until the caller calls drop.
 func (t *Table) Index() (drop func()) {
-	x := &index{byName: map[string]int{}, verdicts: t.allVerdicts()}
+	x := &index{byName: map[string]int{}, verdicts: t.allVerdicts(), pools: map[pooledCell]Estimate{}}
 	for m := range t.Measures {
 		x.positive = append(x.positive, t.positive(m))
 		x.coin = append(x.coin, t.coin(m))
@@ -60,10 +62,14 @@ func (t *Table) pooledPercentile(point, metric int, level float64) Estimate {
 		return t.poolOf(point, metric).estimate(level)
 	}
 	cell := pooledCell{point, metric, level}
-	e, isKnown := t.index.pools.Load(cell)
+	t.index.mu.Lock()
+	e, isKnown := t.index.pools[cell]
+	t.index.mu.Unlock()
 	if !isKnown {
 		e = t.poolOf(point, metric).estimate(level)
-		t.index.pools.Store(cell, e)
+		t.index.mu.Lock()
+		t.index.pools[cell] = e
+		t.index.mu.Unlock()
 	}
-	return e.(Estimate)
+	return e
 }

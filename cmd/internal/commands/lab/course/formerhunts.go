@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"go/types"
 	"maps"
 	"path"
 	"slices"
@@ -59,7 +58,7 @@ func (l Labs) KeepingHunts() Labs {
 		}
 		if pkg := path.Join(path.Dir(name), file.Name.Name); len(options) > 0 && !hasFunction[pkg] {
 			hasFunction[pkg] = true
-			text += strings.ReplaceAll(formerOptionsSource, "simtest.", simtest+".")
+			text += strings.ReplaceAll(formerOptionsSource, "simtest.", qualifier(simtest))
 		}
 		kept[name] = text
 	}
@@ -84,9 +83,29 @@ func nameOfSimtest(file *ast.File) string {
 // huntOptionsIn returns the last argument of each call of simtest.Hunt, in the order of the text.
 func huntOptionsIn(file *ast.File, simtest string) (options []ast.Expr) {
 	for node := range ast.Preorder(file) {
-		if call, ok := node.(*ast.CallExpr); ok && len(call.Args) == 3 && types.ExprString(call.Fun) == simtest+".Hunt" {
+		if call, ok := node.(*ast.CallExpr); ok && len(call.Args) == 3 && namesHunt(call.Fun, simtest) {
 			options = append(options, call.Args[2])
 		}
 	}
 	return options
+}
+
+// namesHunt reports whether an expression is simtest.Hunt, in a file that knows the package by the given name.
+func namesHunt(function ast.Expr, simtest string) bool {
+	switch e := function.(type) {
+	case *ast.Ident:
+		return simtest == "." && e.Name == "Hunt"
+	case *ast.SelectorExpr:
+		pkg, ok := e.X.(*ast.Ident)
+		return ok && pkg.Name == simtest && e.Sel.Name == "Hunt"
+	}
+	return false
+}
+
+// qualifier returns what stands before the names of a package that is imported by the given name.
+func qualifier(name string) string {
+	if name == "." {
+		return ""
+	}
+	return name + "."
 }

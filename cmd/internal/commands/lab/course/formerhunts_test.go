@@ -20,6 +20,7 @@ import st "lightcone/sim/simtest"
 func TestA(t *T) { st.Hunt(t, config(), st.HuntOptions{}); st.Run(t, config(), o); st.Hunt(t, config(), o) }
 `,
 		"ids/b_test.go":        "package ids_test\n\nimport \"lightcone/sim/simtest\"\n\nfunc TestB(t *T) { simtest.Hunt(t, c, o) }\n",
+		"dot/a_test.go":        "package dot_test\n\nimport . \"lightcone/sim/simtest\"\n\nfunc TestA(t *T) { Hunt(t, c, o) }\n",
 		"ids/ids.go":           "package ids\n\nfunc f() { other.Hunt(1, 2, 3) }\n",
 		"solutions/ids/ids.go": "package ids\n",
 	}
@@ -36,6 +37,8 @@ func TestA(t *T) { st.Hunt(t, config(), st.HuntOptions{}); st.Run(t, config(), o
 			"st.Hunt(t, config(), withFormerDefaults(st.HuntOptions{})); st.Run(t, config(), o); st.Hunt(t, config(), withFormerDefaults(o))")
 		require.Contains(t, kept["ids/a_test.go"], "func withFormerDefaults(o st.HuntOptions)")
 		require.Equal(t, strings.Replace(lab["ids/b_test.go"], "c, o", "c, withFormerDefaults(o)", 1), kept["ids/b_test.go"])
+		require.Contains(t, kept["dot/a_test.go"], "Hunt(t, c, withFormerDefaults(o))")
+		require.Contains(t, kept["dot/a_test.go"], "func withFormerDefaults(o HuntOptions) HuntOptions")
 		require.Equal(t, lab["ids/ids.go"], kept["ids/ids.go"])
 		require.Equal(t, kept, kept.KeepingHunts(), "a course may be packed again")
 	}
