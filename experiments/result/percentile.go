@@ -53,12 +53,15 @@ func LatencyWithin(m Measure, l *meter.Latencies, series measure.Dependence) Mea
 			within++
 		}
 	}
+	share := within / float64(n)
+	ifAbove := -share / float64(n)
+	ifWithin := (1 - share) / float64(n)
 	for i, d := range l.InOrder {
-		off := -within / float64(n)
+		residual := ifAbove
 		if d <= at {
-			off++
+			residual = ifWithin
 		}
-		residuals[i*measure.Slices/n] += off / float64(n)
+		residuals[i*measure.Slices/n] += residual
 	}
 	return PercentileWithin(m, l.Quantile, series, residuals)
 }

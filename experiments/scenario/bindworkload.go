@@ -30,7 +30,7 @@ func (c *Clients) script() []kv.Scripted {
 }
 
 // asks adapts a generated workload to kv.Workload.
-type asks struct{ workload.Workload }
+type asks struct{ *workload.Workload }
 
 // Next implements kv.Workload.
 func (a asks) Next(n uint64, r *sim.Rand) (kv.Ask, bool) { return inKV(a.Workload.Next(n, r)) }
@@ -54,7 +54,7 @@ func (c *Clients) asks(client int, keys workload.Keys) (kv.Workload, error) {
 	if c.requests == nil {
 		model, err := c.Workload.Model()
 		model.Keys = keys
-		return asks{model}, err
+		return asks{&model}, err
 	}
 	p := workload.Replay{Requests: c.requests[client], Keys: keys, Mix: c.Workload.Mix.shares()}
 	return requestTrace{p}, p.Validate()

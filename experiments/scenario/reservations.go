@@ -157,9 +157,10 @@ func (o *Outcome) allReservations() []caveats.Note {
 
 // Notes returns caveats and advice on the verdicts, for example that the situation under test never arose, or that the
 // scenario probably does not do what its author meant. Each is a sentence without a final period. Most runs have none.
-func (o *Outcome) Notes() []string { return caveats.Texts(o.notes()) }
+func (o *Outcome) Notes() []string { return caveats.Texts(o.ClassifiedNotes()) }
 
-func (o *Outcome) notes() []caveats.Note {
+// ClassifiedNotes is like [Outcome.Notes], with the class of each note.
+func (o *Outcome) ClassifiedNotes() []caveats.Note {
 	all := slices.Concat(
 		o.allReservations(),
 		caveats.All(caveats.Advice, o.Account.Unrepeatable, o.Account.Assumed, o.Account.BusyLoop),

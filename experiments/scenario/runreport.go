@@ -20,7 +20,7 @@ import (
 // passed, the other metrics, the scenario and how to replay the run are folded.
 func (o *Outcome) Report(files []result.File) *report.Document {
 	s := o.Plan.Scenario
-	notes := caveats.Sort(o.notes())
+	notes := caveats.Sort(o.ClassifiedNotes())
 	verdict := o.Headline(result.VerdictLabel) + notes.Suffix(o.Overall() == sim.Pass)
 	d := &report.Document{Title: fmt.Sprintf("%s, seed %d: %s", s.Name, o.Plan.Seed, verdict), Lead: s.lead()}
 	add := func(section report.Section, there bool) {

@@ -1,10 +1,11 @@
 package release
 
 import (
+	"crypto/sha256"
 	"fmt"
-	"hash/crc32"
 	"io"
 	"os"
+	"regexp"
 	"sync"
 )
 
@@ -18,13 +19,35 @@ var build = sync.OnceValue(func() string {
 		return ""
 	}
 	defer f.Close()
-	// Every sweep pays for this, and processors compute these two checksums ten times as fast as SHA-256.
-	first, second := crc32.NewIEEE(), crc32.New(crc32.MakeTable(crc32.Castagnoli))
-	if _, err := io.Copy(io.MultiWriter(first, second), f); err != nil {
+	id, err := identify(f)
+	if err != nil {
 		return ""
 	}
-	return fmt.Sprintf("%08x%08x", first.Sum32(), second.Sum32())
+	return id
 })
+
+// headBytes is the size of the part of an executable in which Go's linker puts the build ID.
+const headBytes = 32 << 10
+
+// goBuildID matches the four hashes of a build ID. They cover everything that the executable was built from.
+const goBuildID = `[\w-]{20}/[\w-]{20}/[\w-]{20}/[\w-]{20}`
+
+// identify hashes an executable. Every sweep pays for this, so it stops after the build ID, unless the linker was told to
+// leave that out.
+func identify(executable io.Reader) (string, error) {
+	head, err := io.ReadAll(io.LimitReader(executable, headBytes))
+	if err != nil {
+		return "", err
+	}
+	hash := sha256.New()
+	hash.Write(head)
+	if !regexp.MustCompile(goBuildID).Match(head) {
+		if _, err := io.Copy(hash, executable); err != nil {
+			return "", err
+		}
+	}
+	return fmt.Sprintf("%.8x", hash.Sum(nil)), nil
+}
 
 func openExecutable() (*os.File, error) {
 	// On Linux, this is the running file even if a rebuild has replaced it during a long hunt.

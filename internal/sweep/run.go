@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -104,6 +105,9 @@ func orNone(s string) string {
 
 // Failed reports whether a record from Task belongs to a failed run.
 func (s *Sweep) Failed(text []byte) bool {
+	if !bytes.Contains(text, []byte(`"failed":`)) { // most runs pass, and parsing is slow
+		return false
+	}
 	r, err := parseRecord(text)
 	return err != nil || r.Failed != ""
 }

@@ -125,7 +125,10 @@ func (k *kind) attempts() (failed []attempt) {
 }
 
 func (k *kind) has(op *check.Operation) bool {
-	return isWrite(op) == k.isWrite && k.clients.has(k.nodeOf(op)) && !slices.Contains(k.Refused, op.Op.Kind.String())
+	if isWrite(op) != k.isWrite || len(k.Refused) > 0 && slices.Contains(k.Refused, op.Op.Kind.String()) {
+		return false
+	}
+	return k.clients.has(k.nodeOf(op))
 }
 
 // failedAttempts returns the attempts of an operation that ended without success. A history has no attempts, so they follow
@@ -244,7 +247,7 @@ func usualFailures(gaps []gap) float64 {
 // longestIdle returns the longest time without an attempt in which the clients still count as trying. Random arrivals are
 // twenty times their median distance apart only once in a million.
 func (k *kind) longestIdle() time.Duration {
-	var invoked []sim.Time
+	invoked := make([]sim.Time, 0, len(k.Operations))
 	for i := range k.Operations {
 		if op := &k.Operations[i]; k.has(op) {
 			invoked = append(invoked, op.Invoke)

@@ -57,7 +57,10 @@ func (l *Log) Leading(nodes int) [][]measure.Span {
 // LastElected returns the node that had taken the leading role last by a time, or sim.Nobody. A former leader that is cut off may
 // still claim the role then.
 func (l *Log) LastElected(by sim.Time) sim.NodeID {
-	later := sort.Search(len(l.reigns), func(i int) bool { return l.reigns[i].From > by })
+	later := len(l.reigns)
+	if later > 0 && l.reigns[later-1].From > by { // every change of a status asks about the present
+		later = sort.Search(len(l.reigns), func(i int) bool { return l.reigns[i].From > by })
+	}
 	if later == 0 {
 		return sim.Nobody
 	}

@@ -1,6 +1,8 @@
 package uptime
 
 import (
+	"slices"
+
 	"lightcone/internal/analysis/meter"
 	"lightcone/sim/check"
 	"lightcone/sim/measure"
@@ -9,7 +11,7 @@ import (
 // Requests returns the clients' requests and their outcomes, without those that are merely in progress. seen must
 // summarize the same history.
 func Requests(history check.History, seen *meter.Seen) []measure.Request {
-	var list []measure.Request
+	list := slices.Grow([]measure.Request(nil), len(history))
 	for i := range history {
 		if seen.InFlight(i) {
 			continue

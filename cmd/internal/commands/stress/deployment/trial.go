@@ -199,7 +199,7 @@ func (t *trial) addNotes(o *scenario.Outcome, isCalm bool) {
 	onPurpose := o.Plan.MissedTargets() // the cases hit helpers too, and point.missedTargets covers the user's faults
 	// The requests of clients that a fault leaves without service pile up, however light the load is.
 	hasStrandedClients := !isCalm && minShare(t.Clients) < mostSucceed
-	for _, note := range o.Summary(nil).ClassifiedNotes {
+	for _, note := range o.ClassifiedNotes() {
 		isTheirBacklog := hasStrandedClients && note.Class == caveats.Overload && note.Topic != caveats.Saturated
 		if !slices.Contains(onPurpose, note) && !isTheirBacklog {
 			t.Notes = append(t.Notes, note.Generic())
