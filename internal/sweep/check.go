@@ -47,6 +47,9 @@ func (s *Sweep) levelPoints() []int {
 
 // point returns the problems with the scenario and the expectations at one point.
 func (s *Sweep) point(index int) document.Problems {
+	if s.cache.isPlain(index) {
+		return nil
+	}
 	p := s.Point(index)
 	at, err := s.cache.get(s, index)
 	if problems, ok := err.(document.Problems); ok {
@@ -67,6 +70,9 @@ func (s *Sweep) point(index int) document.Problems {
 				problems = append(problems, problem)
 			}
 		}
+	}
+	if err == nil && len(problems) == 0 && len(at.Files()) == 0 {
+		s.cache.setPlain(index)
 	}
 	return problems
 }

@@ -58,6 +58,9 @@ func (s *Sweep) dataFiles() []scenario.Attachment {
 			points = slices.Collect(pool.UpTo(n))
 		}
 		for _, point := range points {
+			if s.cache.isPlain(point) {
+				continue
+			}
 			at, err := s.cache.get(s, point)
 			if err != nil { // the point's first run reports it
 				continue

@@ -164,6 +164,22 @@ type scenarioCache struct {
 	lock  sync.Mutex
 	kept  map[int]*scenario.Scenario
 	order []int
+	plain map[int]bool // the points that are valid and read no file, which no check needs to build again
+}
+
+func (c *scenarioCache) isPlain(point int) bool {
+	c.lock.Lock()
+	defer c.lock.Unlock()
+	return c.plain[point]
+}
+
+func (c *scenarioCache) setPlain(point int) {
+	c.lock.Lock()
+	defer c.lock.Unlock()
+	if c.plain == nil {
+		c.plain = map[int]bool{}
+	}
+	c.plain[point] = true
 }
 
 func (c *scenarioCache) get(s *Sweep, point int) (*scenario.Scenario, error) {
