@@ -761,7 +761,7 @@ checks:
       - test: .
         dir: experiments/harnesses/systems/grpc
         env: CGO_ENABLED=0
-        flags: -skip 'WithoutFaults|Speed' -sim.runs=100
+        flags: -skip 'WithoutFaults|Speed' -sim.runs=100 -sim.known=known.txt
   - name: systems/serf
     about: serf, unmodified, with 100 seeds
     protects: experiments/harnesses/systems/README.md#in-a-go-test

@@ -148,10 +148,15 @@ func (c *call) stream(ctx context.Context, client pb.TestServiceClient) error {
 	}
 	var sender sync.WaitGroup
 	defer sender.Wait()
+	ended := make(chan struct{})
+	defer close(ended)
 	sender.Go(func() {
 		for i := range c.requests {
 			if stream.Send(&pb.StreamingOutputCallRequest{Payload: c.payload(c.requests, i)}) != nil {
-				return // Recv reports the status
+				// The stream is over, so Recv reports its status after the responses that have already arrived.
+				draining := time.Duration(len(c.responses)+1) * c.readDelay
+				clustertest.Within(draining+slack, "a stream whose Send has failed", func() { <-ended })
+				return
 			}
 		}
 		stream.CloseSend()
