@@ -18,16 +18,43 @@ const widerHuntsVersion = "0.13.0"
 
 const formerOptions = "withFormerDefaults"
 
-// formerOptionsSource declares the function formerOptions.
+// formerImports is added to the package clause, so that no line moves. MODULE is the path of lightcone.
+const formerImports = `; import (formersim "MODULE/sim"; formersimtest "MODULE/sim/simtest")`
+
+// formerOptionsSource declares the function formerOptions. An option such as NoPauses would also drop the lab's own faults of
+// that kind, so it is not set if the lab may have any.
 const formerOptionsSource = `
 // withFormerDefaults keeps the hunts of this course as they were when it was first packed.
-func withFormerDefaults(o simtest.HuntOptions) simtest.HuntOptions {
-	o.NoPauses = o.Also&simtest.Pauses == 0
-	o.NoSlowWrites = o.Also&simtest.SlowWrites == 0
-	o.NoWallSteps = o.Also&simtest.WallSteps == 0
+func withFormerDefaults[T any](t T, cfg formersim.Config, o formersimtest.HuntOptions) (T, formersim.Config, formersimtest.HuntOptions) {
+	o.NoPauses = o.Also&formersimtest.Pauses == 0
+	o.NoSlowWrites = o.Also&formersimtest.SlowWrites == 0
+	o.NoWallSteps = o.Also&formersimtest.WallSteps == 0
 	o.NoClientCrashes = !o.CrashClients
 	o.NoReboots = true
-	return o
+	for _, fault := range cfg.Faults {
+		schedule, isSchedule := fault.(formersim.Schedule)
+		if !isSchedule {
+			o.NoPauses, o.NoSlowWrites, o.NoWallSteps = false, false, false
+		}
+		for _, at := range schedule {
+			switch at.Action.(type) {
+			case formersim.Pause:
+				o.NoPauses = false
+			case formersim.SlowDisk, formersim.FullDisk:
+				o.NoSlowWrites = false
+			case formersim.StepWall:
+				o.NoWallSteps = false
+			}
+		}
+	}
+	var required []formersim.Property
+	for _, p := range cfg.Properties {
+		if p.Mode != formersim.Sometimes || p.Ends { // a hunt did not have to reach the others
+			required = append(required, p)
+		}
+	}
+	cfg.Properties = required
+	return t, cfg, o
 }
 `
 
@@ -48,46 +75,48 @@ func (l Labs) KeepingHunts() Labs {
 		if err != nil { // the build reports it
 			continue
 		}
-		simtest := nameOfSimtest(file)
-		options := huntOptionsIn(file, simtest)
+		simtest, module := importOfSimtest(file)
+		hunts := huntsIn(file, simtest)
 		text := l[name]
-		for _, o := range slices.Backward(options) {
-			start := o.Pos() - file.FileStart
-			end := o.End() - file.FileStart
-			text = text[:start] + formerOptions + "(" + text[start:end] + ")" + text[end:]
+		for _, call := range slices.Backward(hunts) {
+			start := call.Lparen - file.FileStart
+			end := call.Rparen - file.FileStart
+			text = text[:start] + "(" + formerOptions + text[start:end] + ")" + text[end:]
 		}
-		if pkg := path.Join(path.Dir(name), file.Name.Name); len(options) > 0 && !hasFunction[pkg] {
+		if pkg := path.Join(path.Dir(name), file.Name.Name); len(hunts) > 0 && !hasFunction[pkg] {
 			hasFunction[pkg] = true
-			text += strings.ReplaceAll(formerOptionsSource, "simtest.", qualifier(simtest))
+			clauseEnd := file.Name.End() - file.FileStart
+			text = text[:clauseEnd] + strings.ReplaceAll(formerImports, "MODULE", module) + text[clauseEnd:] + formerOptionsSource
 		}
 		kept[name] = text
 	}
 	return kept
 }
 
-// nameOfSimtest returns the name by which a file knows package simtest, or "" if it does not import it.
-func nameOfSimtest(file *ast.File) string {
+// importOfSimtest returns the name by which a file knows package simtest, and the path of its module. Both are "" if the file
+// does not import it.
+func importOfSimtest(file *ast.File) (name, module string) {
 	for _, spec := range file.Imports {
 		imported, _ := strconv.Unquote(spec.Path.Value)
-		switch {
-		case !strings.HasSuffix(imported, "/sim/simtest"):
+		switch module, isSimtest := strings.CutSuffix(imported, "/sim/simtest"); {
+		case !isSimtest:
 		case spec.Name != nil:
-			return spec.Name.Name
+			return spec.Name.Name, module
 		default:
-			return "simtest"
+			return "simtest", module
 		}
 	}
-	return ""
+	return "", ""
 }
 
-// huntOptionsIn returns the last argument of each call of simtest.Hunt, in the order of the text.
-func huntOptionsIn(file *ast.File, simtest string) (options []ast.Expr) {
+// huntsIn returns the calls of simtest.Hunt, in the order of the text.
+func huntsIn(file *ast.File, simtest string) (calls []*ast.CallExpr) {
 	for node := range ast.Preorder(file) {
 		if call, ok := node.(*ast.CallExpr); ok && len(call.Args) == 3 && namesHunt(call.Fun, simtest) {
-			options = append(options, call.Args[2])
+			calls = append(calls, call)
 		}
 	}
-	return options
+	return calls
 }
 
 // namesHunt reports whether an expression is simtest.Hunt, in a file that knows the package by the given name.
@@ -100,12 +129,4 @@ func namesHunt(function ast.Expr, simtest string) bool {
 		return ok && pkg.Name == simtest && e.Sel.Name == "Hunt"
 	}
 	return false
-}
-
-// qualifier returns what stands before the names of a package that is imported by the given name.
-func qualifier(name string) string {
-	if name == "." {
-		return ""
-	}
-	return name + "."
 }

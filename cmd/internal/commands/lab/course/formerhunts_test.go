@@ -34,11 +34,11 @@ func TestA(t *T) { st.Hunt(t, config(), st.HuntOptions{}); st.Run(t, config(), o
 		kept := earlier.KeepingHunts()
 		require.Equal(t, before, earlier)
 		require.Contains(t, kept["ids/a_test.go"],
-			"st.Hunt(t, config(), withFormerDefaults(st.HuntOptions{})); st.Run(t, config(), o); st.Hunt(t, config(), withFormerDefaults(o))")
-		require.Contains(t, kept["ids/a_test.go"], "func withFormerDefaults(o st.HuntOptions)")
-		require.Equal(t, strings.Replace(lab["ids/b_test.go"], "c, o", "c, withFormerDefaults(o)", 1), kept["ids/b_test.go"])
-		require.Contains(t, kept["dot/a_test.go"], "Hunt(t, c, withFormerDefaults(o))")
-		require.Contains(t, kept["dot/a_test.go"], "func withFormerDefaults(o HuntOptions) HuntOptions")
+			"st.Hunt(withFormerDefaults(t, config(), st.HuntOptions{})); st.Run(t, config(), o); st.Hunt(withFormerDefaults(t, config(), o))")
+		require.Contains(t, kept["ids/a_test.go"], "func withFormerDefaults[")
+		require.Equal(t, strings.Replace(lab["ids/b_test.go"], "t, c, o", "withFormerDefaults(t, c, o)", 1), kept["ids/b_test.go"])
+		require.Contains(t, kept["dot/a_test.go"], "Hunt(withFormerDefaults(t, c, o))")
+		require.Contains(t, kept["dot/a_test.go"], `package dot_test; import (formersim "lightcone/sim";`)
 		require.Equal(t, lab["ids/ids.go"], kept["ids/ids.go"])
 		require.Equal(t, kept, kept.KeepingHunts(), "a course may be packed again")
 	}
