@@ -124,21 +124,39 @@ func plainEntries(es []*pb.Entry) []Entry {
 	return p
 }
 
+// raftMemory holds a raft message and the values of its fields, which are pointers.
+type raftMemory struct {
+	message                                      pb.Message
+	to, term, logTerm, index, commit, rejectHint uint64
+	kind                                         pb.MessageType
+	reject                                       bool
+}
+
+// isTransient reports whether raft is done with a message when Step returns, apart from its sender, its entries and its
+// context. It keeps or forwards other types.
+func (m *Message) isTransient() bool {
+	return m.Type == pb.MsgApp || m.Type == pb.MsgAppResp || m.Type == pb.MsgHeartbeat || m.Type == pb.MsgHeartbeatResp
+}
+
 // raft converts a Message to a raft message.
 func (m *Message) raft(from, to uint64, cluster members) *pb.Message {
-	// The fields of a raft message are pointers. It shares one allocation with their values.
-	v := &struct {
-		message                                            pb.Message
-		from, to, term, logTerm, index, commit, rejectHint uint64
-		kind                                               pb.MessageType
-		reject                                             bool
-	}{
-		from: from, to: to, term: m.Term, logTerm: m.LogTerm, index: m.Index, commit: m.Commit, rejectHint: m.RejectHint,
-		kind: m.Type, reject: m.Reject,
-	}
+	return m.raftIn(new(raftMemory), from, to, cluster)
+}
+
+// raftIn is like raft, but uses the given memory, which must be zero.
+func (m *Message) raftIn(v *raftMemory, from, to uint64, cluster members) *pb.Message {
+	v.kind = m.Type
+	v.to = to
+	v.term = m.Term
+	v.logTerm = m.LogTerm
+	v.index = m.Index
+	v.commit = m.Commit
+	v.reject = m.Reject
+	v.rejectHint = m.RejectHint
+
 	r := &v.message
 	r.Type = &v.kind
-	r.From = &v.from
+	r.From = new(from)
 	r.To = &v.to
 	r.Term = &v.term
 	r.LogTerm = &v.logTerm

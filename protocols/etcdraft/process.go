@@ -43,6 +43,8 @@ type Process struct {
 	handover handover
 	backlog  backlog
 
+	transient raftMemory // of the message that raft is handling; zero between messages
+
 	shown shown // the state exposed to the invariant checks
 }
 
@@ -159,7 +161,12 @@ func (p *Process) onMessage(env *sim.Env, from sim.NodeID, m Message) {
 	if m.Snapshot != nil {
 		p.arrived = m.Snapshot
 	}
-	p.step(m.raft(number(from), number(p.id), p.log.members))
+	if !m.isTransient() {
+		p.step(m.raft(number(from), number(p.id), p.log.members))
+		return
+	}
+	p.step(m.raftIn(&p.transient, number(from), number(p.id), p.log.members))
+	p.transient = raftMemory{} // a version of raft that kept the message would now fail every test
 }
 
 // step passes a message to raft. Errors can be ignored, because proposals do not go through here.

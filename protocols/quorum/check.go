@@ -78,10 +78,14 @@ func (c ABDConfig) Properties() []sim.Property {
 func twoWriters() sim.Property {
 	return sim.Property{Name: "two writes of a key at once", Mode: sim.Sometimes, Check: func(v sim.View) error {
 		id := v.Touched()
-		if id == sim.Nobody || replicaOn(v, id) == nil {
+		if id == sim.Nobody {
 			return errNotReached
 		}
-		for _, ev := range replicaOn(v, id).recent {
+		r := replicaOn(v, id)
+		if r == nil || !r.hasRecent(writeBegan) {
+			return errNotReached
+		}
+		for _, ev := range r.recent {
 			if ev.what == writeBegan && writersOf(v, ev.key) > 1 {
 				return nil
 			}

@@ -3,6 +3,7 @@ package quorum
 import (
 	"errors"
 
+	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
 
@@ -97,6 +98,7 @@ type journalReader struct {
 
 // journalCursor records how far a server's journal has been read.
 type journalCursor struct {
+	isClient    bool // the node has no journal
 	started     bool
 	incarnation int
 	eventsRead  uint64
@@ -106,6 +108,9 @@ type journalCursor struct {
 // the node that the step changed (Touched), or at all after a fault, which can change any.
 func (j *journalReader) check(v sim.View) error {
 	if id := v.Touched(); id != sim.Nobody && j.cursors != nil {
+		if j.cursors[id].isClient {
+			return nil
+		}
 		return j.readJournal(v, id)
 	}
 	if j.cursors == nil {
@@ -123,10 +128,11 @@ func (j *journalReader) check(v sim.View) error {
 // onStart instead.
 func (j *journalReader) readJournal(v sim.View, id sim.NodeID) error {
 	r := replicaOn(v, id)
+	cursor := &j.cursors[id]
 	if r == nil {
+		_, cursor.isClient = v.Process(id).(*kv.Client)
 		return nil
 	}
-	cursor := &j.cursors[id]
 	if incarnation := v.Incarnation(id); !cursor.started || cursor.incarnation != incarnation {
 		*cursor = journalCursor{started: true, incarnation: incarnation, eventsRead: r.events}
 		if j.onStart != nil {

@@ -8,10 +8,15 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// draw draws the whole figure.
+// draw draws the whole figure, with its background.
 func (l *layout) draw(c draw.Canvas) {
 	c.SetColor(color.White)
 	c.Fill(c.Rectangle.Path())
+	l.drawOnWhite(c)
+}
+
+// drawOnWhite draws the figure on a canvas that is already white.
+func (l *layout) drawOnWhite(c draw.Canvas) {
 	y := l.height - margin
 	y = lines(c, aligned(bold(titleSize), text.XLeft, text.YTop), margin, y, l.title)
 	l.legend.draw(c, margin, y-2)

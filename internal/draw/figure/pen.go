@@ -46,7 +46,7 @@ func drawPNG(f *Figure) ([]byte, error) {
 		return nil, err
 	}
 	c := vgimg.NewWith(vgimg.UseWH(l.width, l.height), vgimg.UseDPI(dotsPerInch))
-	l.draw(draw.New(c))
+	l.drawOnWhite(draw.New(c))
 	var b bytes.Buffer
 	if err := png.Encode(&b, paletted(c.Image())); err != nil {
 		return nil, errorIn(f, err)
