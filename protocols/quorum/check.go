@@ -176,22 +176,21 @@ func (r *replica) hintOnDisk(v sim.View, owner sim.NodeID, ev *event) bool {
 
 // onDisk reports whether page n on the disk of node id has the versions of event ev, or later ones.
 func (r *replica) onDisk(v sim.View, id sim.NodeID, n int, ev *event) bool {
-	var latest saved
+	var latest page
 	for i := range uint64(keysPerPage) {
 		value, _ := v.Durable(id, pageName(n, i))
-		if s, ok := value.(saved); ok && s.Sequence > latest.Sequence {
-			latest = s
+		if s, ok := value.(saved); ok && s.Sequence > latest.sequence {
+			latest.sequence = s.Sequence
+			latest.entries = s.Entries
 		}
 	}
-	p := page{entries: latest.Entries}
-	e := p.find(ev.key)
+	e := latest.find(ev.key)
 	return e != nil && r.subsumes(e.Versions, ev.versions)
 }
 
 // query identifies a coordinator's call.
 type query struct {
-	id   sim.NodeID
-	call uint64
+	id, call uint64 // without padding, as in a request
 }
 
 // noReadIsStale returns the invariant that a query finds every write that was acknowledged before the query began, or a
@@ -202,7 +201,7 @@ func noReadIsStale(collects bool) sim.Property {
 		ackedAtStart := map[query][]Version{} // for each query in flight: the writes acknowledged when it began
 		mayVanish := map[string]bool{}        // the keys that have had a tombstone which may be collected
 		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, ev *event) error {
-			q := query{id, ev.call}
+			q := query{uint64(id), ev.call}
 			switch ev.what {
 			case acknowledged:
 				acked[ev.key] = rule{vector: r.vector}.merge(acked[ev.key], ev.versions) // the conflict rule without any planted bug
@@ -234,7 +233,7 @@ func writesAreOrdered() sim.Property {
 		ackedAtStart := map[query][]Version{} // for each write in flight: the latest one acknowledged when it began
 		return &journalReader{onEvent: func(_ sim.View, id sim.NodeID, r *replica, ev *event) error {
 			var lastWriteWins rule // without any planted bug
-			q := query{id, ev.call}
+			q := query{uint64(id), ev.call}
 			switch ev.what {
 			case writeBegan:
 				ackedAtStart[q] = acked[ev.key]
@@ -370,10 +369,13 @@ func versionsAdvance(collects bool) sim.Property {
 				return history.checkRestart(id, r)
 			},
 			onEvent: func(_ sim.View, id sim.NodeID, r *replica, ev *event) error {
-				history := histories[id]
-				switch {
-				case ev.what == writeBegan && collects:
+				if ev.what == writeBegan && collects {
 					order.add(ev.key, ev.versions[0])
+				}
+				if ev.what != pageChanged && ev.what != pageDurable {
+					return nil
+				}
+				switch history := histories[id]; {
 				case ev.page >= len(history.current): // a page of hints, which are deleted on delivery
 				case ev.what == pageChanged:
 					return history.checkPage(id, r, ev.page, history.current, false)
@@ -417,7 +419,7 @@ func (p *replicaHistory) checkPage(id sim.NodeID, r *replica, i int, before [][]
 		}
 	}
 	for _, e := range after.entries {
-		if p.isResurrected(r, e) {
+		if len(p.collected) > 0 && p.isResurrected(r, e) {
 			return fmt.Errorf("%v has %v for key %s, which was deleted by %v", id, e.Versions, e.Key, p.collected[e.Key])
 		}
 	}

@@ -110,7 +110,7 @@ func (r *replica) flush(env *sim.Env) {
 	for _, w := range r.waiting {
 		env.Send(w.to, w.m)
 	}
-	r.waiting = nil
+	r.waiting = slices.Delete(r.waiting, 0, len(r.waiting)) // keeps the memory
 }
 
 // persistPage starts to write page i to disk.
