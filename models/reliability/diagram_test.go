@@ -2,6 +2,7 @@ package reliability_test
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"testing"
 
@@ -210,4 +211,19 @@ func TestLargeTreesAreEasy(t *testing.T) {
 		want *= 1 - inner*inner*inner*inner*inner
 	}
 	require.InEpsilon(t, 1-want, q(d), 1e-12)
+}
+
+// TestImportanceInLongDiagrams has too many components for a walk of the whole decision diagram for each.
+func TestImportanceInLongDiagrams(t *testing.T) {
+	const pairs = 1500
+	const bothDown = 0.01 * 0.01
+	rowDown := -math.Expm1(pairs * math.Log1p(-bothDown))
+	row := fmt.Sprintf("series(%d * parallel(2 * 0.99))", pairs)
+	for _, text := range []string{row, "parallel(2 * " + row + ")"} {
+		list, err := diagram(text).Importance()
+		require.NoError(t, err)
+		for _, got := range list { // a cut set has one pair of each row, and the other row cancels out
+			require.InEpsilon(t, bothDown/rowDown, got.FussellVesely, 1e-9, "%s: component %d", text, got.Part)
+		}
+	}
 }

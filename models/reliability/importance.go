@@ -1,9 +1,6 @@
 package reliability
 
-import (
-	"math"
-	"slices"
-)
+import "slices"
 
 // Importance holds the importance measures of one component. Measures relative to the system's unavailability are NaN
 // if that is 0.
@@ -78,102 +75,4 @@ func (c *decisions) without(i int, down []float64, birnbaum float64) float64 {
 	}
 	down, _ = without.probabilities()
 	return down[c.root]
-}
-
-// fussellVesely computes, for each component, the probability that a minimal cut set containing it is down. That is the
-// case if some subset of the failed components takes the system down with the component but not without it. These
-// states are the closure, under further failures, of the states in which the component is critical.
-func (c *decisions) fussellVesely(list []Importance, first []int, system float64) {
-	if !c.monotone {
-		for i := range list {
-			list[i].FussellVesely = math.NaN()
-		}
-		return
-	}
-	nodes, limit := len(c.nodes), c.limit
-	c.limit, c.steps = min(maxNodes, 1<<18+8*nodes), 0
-	defer func() { c.limit, c.full = limit, false }()
-	cl := closure{c.bdd, map[[2]int32]int32{}}
-	events, scratch := make([]int32, len(list)), make([]int32, c.root+1)
-	for i := range list {
-		c.full = c.full || c.steps > maxClosures
-		if c.full {
-			break
-		}
-		if first[i] != i {
-			continue
-		}
-		c.steps += len(scratch) / 4
-		events[i] = cl.ofPart(c.level[i], scratch)
-	}
-	_, up := c.probabilities()
-	for i, e := range events {
-		list[i].FussellVesely = math.NaN()
-		if !c.full {
-			list[i].FussellVesely = c.q[c.level[i]] * up[e] / system
-		}
-	}
-	for _, pool := range c.pools { // a member is in a cut set only if enough others are down too
-		fewer, exactly, _ := c.others(pool)
-		first := &list[pool.members[0]]
-		first.FussellVesely = float64(first.FussellVesely * (fewer + exactly))
-	}
-	c.truncate(nodes)
-}
-
-// maxClosures limits the total number of steps spent computing Fussell-Vesely importance.
-const maxClosures = 1 << 22
-
-// truncate discards all but the first n nodes.
-func (c *decisions) truncate(n int) {
-	c.nodes = c.nodes[:n]
-	slots := 1 << 8
-	for slots < 2*n {
-		slots *= 2
-	}
-	c.rehash(slots)
-	c.cache = make([]iteEntry, slots)
-}
-
-// ofPart returns the set of states in which the component at the given level is critical, or becomes critical once some
-// other components are repaired. The slice to is scratch space, with one entry per node up to the root.
-func (c closure) ofPart(level int32, to []int32) int32 {
-	for i := range to {
-		switch n := c.nodes[i]; {
-		case n.level > level:
-			to[i] = isDown
-		case n.level == level:
-			to[i] = c.of(n.down, n.up)
-		default:
-			to[i] = c.node(n.level, c.or(to[n.down], to[n.up]), to[n.up])
-		}
-	}
-	return to[len(to)-1]
-}
-
-// closure operates on two BDDs, the first of which implies the second. It computes the component states from which some
-// set of repairs leaves the first down and the second up.
-type closure struct {
-	*bdd
-	memo map[[2]int32]int32
-}
-
-func (c closure) of(a, b int32) int32 {
-	switch {
-	case a == b || c.full:
-		return isDown
-	case a == isDown:
-		return isUp // b is up if all components are
-	case b == isUp:
-		return c.not(a)
-	}
-	key := [2]int32{a, b}
-	r, ok := c.memo[key]
-	if !ok {
-		top := min(c.nodes[a].level, c.nodes[b].level)
-		up := c.of(c.below(a, top, true), c.below(b, top, true))
-		r = c.node(top, c.or(c.of(c.below(a, top, false), c.below(b, top, false)), up), up)
-		c.memo[key] = r
-	}
-	return r
 }
