@@ -952,6 +952,7 @@ checks:
     steps: [{sh: go test -run '^$' -bench . ./sim ./models/... ./protocols/... ./experiments/tests, prints: ^Benchmark}]
   - name: bench-growth
     about: how the time of a command grows with the size of its input
+    needs: [python3]
     steps: [{sh: go test -run '^$' -bench Growth ./cmd/command, prints: ^Benchmark}]
   - name: bench-live
     about: the throughput and latency of Raft as real processes, compared with etcd

@@ -1,8 +1,12 @@
 package command
 
 import (
+	"context"
 	"fmt"
+	"log/slog"
+	"net"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -12,6 +16,7 @@ import (
 
 	"lightcone/protocols/pingpong"
 	"lightcone/sim"
+	"lightcone/sim/live"
 	"lightcone/sim/simtest"
 )
 
@@ -27,11 +32,12 @@ func repeated(n int, line func(i int) string) string {
 // growingJob is a command on an input of any size.
 type growingJob struct {
 	name    string
-	size    int                // the large one
-	command string             // {n} stands for the size
-	setup   string             // a command that is not timed
-	file    string             // the input's name
-	text    func(n int) string // its contents
+	size    int                       // the large one
+	command string                    // {n} stands for the size
+	setup   string                    // commands that are not timed, separated by semicolons
+	dir     func(b *testing.B) string // returns the directory to run in, if that must not be empty
+	file    string                    // the input's name
+	text    func(n int) string        // its contents
 }
 
 var growingJobs = []growingJob{
@@ -49,12 +55,18 @@ var growingJobs = []growingJob{
 	{name: "sweep/cases", size: 500, command: "sweep a.yaml --workers 1", file: "a.yaml", text: manyCases},
 	{name: "sweep/services", size: 500, command: "sweep a.yaml --workers 1", file: "a.yaml", text: manyServices},
 	{name: "plan", size: 5000, command: "plan a.yaml -o made", file: "a.yaml", text: manyValues},
+	{name: "merge", size: 20000, setup: "plan pingpong --seeds {n} -o made; run made --shard 0/1", command: "merge made"},
 	{name: "plot", size: 1000, setup: "sweep pingpong --seeds {n} --vary network.loss=0,1% -o made", command: "plot made --y rounds --out a.svg"},
 	{name: "show", size: 10000, command: "show a.yaml", file: "a.yaml", text: manyFaults},
 	{name: "stress/runs", size: 30, command: "stress etcd --seeds {n} --workers 1"},
 	{name: "stress/services", size: 30, command: "stress a.yaml --workers 1", file: "a.yaml", text: fanOfServices},
 	{name: "hunt/runs", size: 500, command: "hunt raft --runs {n} --workers 1"},
 	{name: "hunt/faults", size: 300, command: "hunt a.yaml --workers 1", file: "a.yaml", text: manyFaults},
+	{name: "mutate", size: 20, dir: module, setup: "mutate ./lock --mutants 1", command: "mutate ./lock --mutants {n}"},
+	{name: "test", size: 2000, file: "a_test.go", dir: plainModule, text: sleepingTest, setup: "test . --runs 2 -o made",
+		command: "test . --runs {n} -o made"},
+	{name: "maelstrom", size: 200, file: "echo.py", text: echoNode,
+		command: "maelstrom test -w echo --bin ./echo.py --rate 50 --time-limit {n}"},
 	{name: "tolerates", size: 300_000, command: "tolerates two-phase-commit --events {n}"},
 	{name: "explore", size: 50_000, command: "explore paxos --crashes 1 --losses 2 --states {n}"},
 	{name: "check", size: 300_000, command: "check a.csv", file: "a.csv", text: longHistory},
@@ -114,9 +126,45 @@ func longSeries(n int) string {
 	return "series(0.9999" + repeated(n, func(i int) string { return fmt.Sprintf(", parallel(a%[1]d=0.999, b%[1]d=0.99)", i) }) + ")"
 }
 
+func module(b *testing.B) string { return newModule(b) }
+
+func plainModule(b *testing.B) string {
+	dir := b.TempDir()
+	require.NoError(b, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module a\n\ngo 1.26\n"), 0o644))
+	return dir
+}
+
+func sleepingTest(int) string {
+	return `package a
+
+import (
+	"testing"
+	"time"
+)
+
+func TestSleep(*testing.T) { time.Sleep(time.Second) }
+`
+}
+
+func echoNode(int) string {
+	return `import json, sys
+for line in sys.stdin:
+    m = json.loads(line)
+    body = {**m["body"], "type": m["body"]["type"] + "_ok", "in_reply_to": m["body"]["msg_id"]}
+    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
+`
+}
+
 // elapsed runs the job at one size in a new directory.
 func (j growingJob) elapsed(b *testing.B, n int) time.Duration {
-	b.Chdir(b.TempDir())
+	source, err := os.Getwd()
+	require.NoError(b, err)
+	defer b.Chdir(source) // newModule starts from there
+	dir := b.TempDir()
+	if j.dir != nil {
+		dir = j.dir(b)
+	}
+	b.Chdir(dir)
 	run := func(line string) {
 		code, out, errs := lightcone(b, strings.Fields(strings.ReplaceAll(line, "{n}", strconv.Itoa(n)))...)
 		require.Contains(b, []int{exitPass, exitFailed, exitUndecided}, code, out+errs)
@@ -124,8 +172,8 @@ func (j growingJob) elapsed(b *testing.B, n int) time.Duration {
 	if j.text != nil {
 		require.NoError(b, os.WriteFile(j.file, []byte(j.text(n)), 0o644))
 	}
-	if j.setup != "" {
-		run(j.setup)
+	for line := range strings.FieldsFuncSeq(j.setup, func(r rune) bool { return r == ';' }) {
+		run(line)
 	}
 	start := time.Now()
 	run(j.command)
@@ -141,6 +189,56 @@ func elapsedInSimtest(b *testing.B, n int) time.Duration {
 	}
 	start := time.Now()
 	simtest.Run(b, cfg, simtest.Options{Runs: 20})
+	return time.Since(start)
+}
+
+// scribe stores each message under many new keys, so that the disk's syncs do not hide the other work. It then sends the
+// message back.
+type scribe struct{}
+
+func (scribe) Init(*sim.Env)         {}
+func (scribe) Timeout(*sim.Env, any) {}
+
+func (scribe) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
+	for i := range 200 {
+		env.Persist(fmt.Sprint(m, i), m)
+	}
+	env.Send(from, m)
+}
+
+// elapsedLive makes n calls of a scribe that runs for real.
+func elapsedLive(b *testing.B, n int) time.Duration {
+	cfg := live.Config{Cluster: "growth", Servers: 1, Dir: b.TempDir(), FirstStart: true, Log: slog.New(slog.DiscardHandler)}
+	for range 2 {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		require.NoError(b, err)
+		cfg.Addrs = append(cfg.Addrs, l.Addr().String())
+		require.NoError(b, l.Close())
+	}
+	ctx, stop := context.WithCancel(b.Context())
+	ended := make(chan error)
+	go func(cfg live.Config) { ended <- live.Run(ctx, cfg, scribe{}) }(cfg)
+	defer func() {
+		stop()
+		require.NoError(b, <-ended)
+	}()
+	cfg.ID = 1
+	client, err := live.Dial(cfg)
+	require.NoError(b, err)
+	defer client.Close()
+	call := func(i int) error {
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		defer cancel()
+		_, err := client.Call(ctx, 0, i, func(m sim.Message) bool { return m == i })
+		return err
+	}
+	if call(-1) != nil { // the node may not be listening yet
+		require.NoError(b, call(-1))
+	}
+	start := time.Now()
+	for i := range n {
+		require.NoError(b, call(i))
+	}
 	return time.Since(start)
 }
 
@@ -161,4 +259,5 @@ func BenchmarkGrowth(b *testing.B) {
 		compare(j.name, j.size, j.elapsed)
 	}
 	compare("simtest", 20000, elapsedInSimtest)
+	compare("live", 1000, elapsedLive)
 }
