@@ -247,21 +247,30 @@ func usualFailures(gaps []gap) float64 {
 // longestIdle returns the longest time without an attempt in which the clients still count as trying. Random arrivals are
 // twenty times their median distance apart only once in a million.
 func (k *kind) longestIdle() time.Duration {
-	invoked := make([]sim.Time, 0, len(k.Operations))
+	const factor = 20
+	var long []time.Duration // the distances that would exceed the patience; usually too few to include the median
+	short := 0
+	previous := sim.Never
 	for i := range k.Operations {
-		if op := &k.Operations[i]; k.has(op) {
-			invoked = append(invoked, op.Invoke)
+		op := &k.Operations[i]
+		if !k.has(op) {
+			continue
 		}
+		switch distance := op.Invoke.Sub(previous); {
+		case previous == sim.Never:
+		case distance > k.patience()/factor:
+			long = append(long, distance)
+		default:
+			short++
+		}
+		previous = op.Invoke
 	}
-	if len(invoked) < 2 {
+	median := (short + len(long)) / 2
+	if median < short || len(long) == 0 {
 		return k.patience()
 	}
-	distances := make([]time.Duration, len(invoked)-1)
-	for i := range distances {
-		distances[i] = invoked[i+1].Sub(invoked[i])
-	}
-	slices.Sort(distances)
-	return max(k.patience(), 20*distances[len(distances)/2])
+	slices.Sort(long)
+	return factor * long[median-short]
 }
 
 // periodsOfTrying divides the attempts that began in a gap at the times when the clients were idle.
