@@ -166,7 +166,7 @@ func (p *Process) onMessage(env *sim.Env, from sim.NodeID, m Message) {
 		return
 	}
 	p.step(m.raftIn(&p.transient, number(from), number(p.id), p.log.members))
-	p.transient = raftMemory{} // a version of raft that kept the message would now fail every test
+	p.transient = raftMemory{} // so that a version of raft that keeps the message finds it empty at once
 }
 
 // step passes a message to raft. Errors can be ignored, because proposals do not go through here.

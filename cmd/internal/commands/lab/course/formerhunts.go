@@ -34,7 +34,9 @@ func withFormerDefaults[T any](t T, cfg formersim.Config, o formersimtest.HuntOp
 	for _, fault := range cfg.Faults {
 		schedule, isSchedule := fault.(formersim.Schedule)
 		if !isSchedule {
-			o.NoPauses, o.NoSlowWrites, o.NoWallSteps = false, false, false
+			o.NoPauses = false
+			o.NoSlowWrites = false
+			o.NoWallSteps = false
 		}
 		for _, at := range schedule {
 			switch at.Action.(type) {
