@@ -5,10 +5,14 @@ package reliability
 type dominators struct {
 	ofNode  []int32 // the nearest other node that dominates a node
 	ofLevel []int32 // the nearest node that dominates all nodes of a level, which may be one of them
+	root    int32
+	steps   int // past maxDominatorSteps, the root stands in for any nearer dominator
 }
 
-func (c *decisions) dominators() dominators {
-	d := dominators{ofNode: make([]int32, len(c.nodes)), ofLevel: make([]int32, len(c.parts))}
+const maxDominatorSteps = 1 << 22
+
+func (c *decisions) dominators() *dominators {
+	d := &dominators{ofNode: make([]int32, len(c.nodes)), ofLevel: make([]int32, len(c.parts)), root: c.root}
 	lastParent := make([]int32, len(d.ofNode))
 	lastOfLevel := make([]int32, len(d.ofLevel))
 	for i := c.root; i > isUp; i-- {
@@ -28,12 +32,16 @@ func (c *decisions) dominators() dominators {
 
 // include adds a node to a set of nodes, and updates the set's common dominator. It compares the node with the one that
 // was added last, which is usually near, whereas the common dominator may be a whole series of components away.
-func (d dominators) include(node int32, common, last *int32) {
+func (d *dominators) include(node int32, common, last *int32) {
 	a, b := node, *last
 	for b != 0 && a != b {
-		if a < b {
+		d.steps++
+		switch {
+		case d.steps > maxDominatorSteps:
+			a, b = d.root, d.root
+		case a < b:
 			a = d.ofNode[a]
-		} else {
+		default:
 			b = d.ofNode[b]
 		}
 	}

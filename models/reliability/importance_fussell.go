@@ -67,7 +67,7 @@ func (c *decisions) truncate(n int) {
 // closures builds BDDs for the states in which something holds, or holds once some components are repaired.
 type closures struct {
 	*decisions
-	dominators dominators
+	dominators *dominators
 	arrivals   []int32 // by node: the closure of the paths to it from its dominator, or 0 if that was not needed
 	memo       map[[2]int32]int32
 	visited    []visit // by node
