@@ -36,6 +36,7 @@ type growingJob struct {
 	command string                    // {n} stands for the size
 	setup   string                    // commands that are not timed, separated by semicolons
 	dir     func(b *testing.B) string // returns the directory to run in, if that must not be empty
+	exit    int                       // the exit code, if the job is not meant to pass
 	file    string                    // the input's name
 	text    func(n int) string        // its contents
 }
@@ -52,7 +53,7 @@ var growingJobs = []growingJob{
 	{name: "compare", size: 100, command: "compare quorum raft --duration 10s --seeds {n} --workers 1"},
 	{name: "sweep/seeds", size: 20000, command: "sweep pingpong --seeds {n} --workers 1"},
 	{name: "sweep/values", size: 1000, command: "sweep a.yaml --workers 1", file: "a.yaml", text: manyValues},
-	{name: "sweep/cases", size: 500, command: "sweep a.yaml --workers 1", file: "a.yaml", text: manyCases},
+	{name: "sweep/cases", size: 500, command: "sweep a.yaml --workers 1", file: "a.yaml", text: manyCases, exit: exitFailed},
 	{name: "sweep/services", size: 500, command: "sweep a.yaml --workers 1", file: "a.yaml", text: manyServices},
 	{name: "plan", size: 5000, command: "plan a.yaml -o made", file: "a.yaml", text: manyValues},
 	{name: "merge", size: 20000, setup: "plan pingpong --seeds {n} -o made; run made --shard 0/1", command: "merge made"},
@@ -61,14 +62,14 @@ var growingJobs = []growingJob{
 	{name: "stress/runs", size: 30, command: "stress etcd --seeds {n} --workers 1"},
 	{name: "stress/services", size: 30, command: "stress a.yaml --workers 1", file: "a.yaml", text: fanOfServices},
 	{name: "hunt/runs", size: 500, command: "hunt raft --runs {n} --workers 1"},
-	{name: "hunt/faults", size: 300, command: "hunt a.yaml --workers 1", file: "a.yaml", text: manyFaults},
+	{name: "hunt/faults", size: 300, command: "hunt a.yaml --workers 1", file: "a.yaml", text: manyFaults, exit: exitFailed},
 	{name: "mutate", size: 20, dir: module, setup: "mutate ./lock --mutants 1", command: "mutate ./lock --mutants {n}"},
 	{name: "test", size: 2000, file: "a_test.go", dir: plainModule, text: sleepingTest, setup: "test . --runs 2 -o made",
 		command: "test . --runs {n} -o made"},
 	{name: "maelstrom", size: 200, file: "echo.py", text: echoNode,
 		command: "maelstrom test -w echo --bin ./echo.py --rate 50 --time-limit {n}"},
 	{name: "tolerates", size: 300_000, command: "tolerates two-phase-commit --events {n}"},
-	{name: "explore", size: 50_000, command: "explore paxos --crashes 1 --losses 2 --states {n}"},
+	{name: "explore", size: 50_000, command: "explore paxos --crashes 1 --losses 2 --states {n}", exit: exitUndecided},
 	{name: "check", size: 300_000, command: "check a.csv", file: "a.csv", text: longHistory},
 	{name: "import", size: 20000, command: "import a.jsonl -o a.yaml", file: "a.jsonl", text: manyTraces},
 	{name: "availability/parts", size: 10000, command: "availability majority({n}*node(mttf=1000h,mttr=1h))"},
@@ -167,7 +168,7 @@ func (j growingJob) elapsed(b *testing.B, n int) time.Duration {
 	b.Chdir(dir)
 	run := func(line string) {
 		code, out, errs := lightcone(b, strings.Fields(strings.ReplaceAll(line, "{n}", strconv.Itoa(n)))...)
-		require.Contains(b, []int{exitPass, exitFailed, exitUndecided}, code, out+errs)
+		require.Contains(b, []int{exitPass, j.exit}, code, out+errs)
 	}
 	if j.text != nil {
 		require.NoError(b, os.WriteFile(j.file, []byte(j.text(n)), 0o644))
@@ -200,7 +201,7 @@ func (scribe) Init(*sim.Env)         {}
 func (scribe) Timeout(*sim.Env, any) {}
 
 func (scribe) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
-	for i := range 200 {
+	for i := range 1000 {
 		env.Persist(fmt.Sprint(m, i), m)
 	}
 	env.Send(from, m)
@@ -226,18 +227,18 @@ func elapsedLive(b *testing.B, n int) time.Duration {
 	client, err := live.Dial(cfg)
 	require.NoError(b, err)
 	defer client.Close()
-	call := func(i int) error {
-		ctx, cancel := context.WithTimeout(ctx, time.Second)
+	call := func(i int, timeout time.Duration) error {
+		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
 		_, err := client.Call(ctx, 0, i, func(m sim.Message) bool { return m == i })
 		return err
 	}
-	if call(-1) != nil { // the node may not be listening yet
-		require.NoError(b, call(-1))
+	if call(-1, time.Second) != nil { // the node may not be listening yet
+		require.NoError(b, call(-1, time.Minute))
 	}
 	start := time.Now()
 	for i := range n {
-		require.NoError(b, call(i))
+		require.NoError(b, call(i, time.Minute))
 	}
 	return time.Since(start)
 }
@@ -259,5 +260,5 @@ func BenchmarkGrowth(b *testing.B) {
 		compare(j.name, j.size, j.elapsed)
 	}
 	compare("simtest", 20000, elapsedInSimtest)
-	compare("live", 1000, elapsedLive)
+	compare("live", 200, elapsedLive)
 }
