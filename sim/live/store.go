@@ -4,10 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 )
 
 // store is a node's durable state, in one file. The file has a line with its format, a frame with all values, a frame for
@@ -148,8 +146,9 @@ func (s *store) append(writes []write) (err error) {
 // compact replaces the file with one that has only the current values.
 func (s *store) compact() error {
 	all := commit{Owner: s.owner, Incarnation: s.incarnation}
-	for _, key := range slices.Sorted(maps.Keys(s.values)) {
-		all.Writes = append(all.Writes, write{key, s.values[key]})
+	all.Writes = make([]write, 0, len(s.values))
+	for key, value := range s.values { // the keys are distinct, so their order does not matter
+		all.Writes = append(all.Writes, write{key, value})
 	}
 	s.out = newEncoder(maxState)
 	first, err := s.out.append([]byte(formatLine), all)
