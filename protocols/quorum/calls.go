@@ -42,6 +42,12 @@ func (c *calls[C]) add(x C) { c.open = append(c.open, x) }
 
 // index returns the position in open of the call with the given number, and whether it is there.
 func (c *calls[C]) index(number uint64) (int, bool) {
+	if len(c.open) == 0 { // nearly always, there is at most one call
+		return 0, false
+	}
+	if c.open[0].number() == number {
+		return 0, true
+	}
 	return slices.BinarySearchFunc(c.open, number, func(x C, n uint64) int { return cmp.Compare(x.number(), n) })
 }
 

@@ -190,7 +190,7 @@ func (r *replica) onDisk(v sim.View, id sim.NodeID, n int, ev *event) bool {
 
 // query identifies a coordinator's call.
 type query struct {
-	id, call uint64 // without padding, as in a request
+	id, call uint64 // without padding, a map hashes the key in one step
 }
 
 // noReadIsStale returns the invariant that a query finds every write that was acknowledged before the query began, or a
@@ -306,13 +306,20 @@ func oneWins() sim.Property {
 // findTie looks in a page for a key of which this replica and its peer have different versions, and neither version
 // wins. It is for last write wins, under which a key has at most one version.
 func (r *replica) findTie(peer *replica, page int) (mine, theirs Entry, ok bool) {
-	for _, e := range r.pages[page].entries {
-		f := peer.pages[page].find(e.Key)
+	entries, others := r.pages[page].entries, peer.pages[page].entries
+	for i := range entries {
+		e := &entries[i]
+		var f *Entry
+		if i < len(others) && others[i].Key == e.Key { // nearly always, since replicas soon have the same keys
+			f = &others[i]
+		} else {
+			f = peer.pages[page].find(e.Key)
+		}
 		if f == nil || len(e.Versions) == 0 || len(f.Versions) == 0 || equal(e.Versions, f.Versions) {
 			continue
 		}
 		if !r.wins(e.Versions[0], f.Versions[0]) && !r.wins(f.Versions[0], e.Versions[0]) {
-			return e, *f, true
+			return *e, *f, true
 		}
 	}
 	return Entry{}, Entry{}, false

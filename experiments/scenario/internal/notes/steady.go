@@ -32,6 +32,9 @@ func (c *Coordinators) Wants(k sim.Kind) bool { return k == sim.Send }
 
 // Observe records the sender of a successful response.
 func (c *Coordinators) Observe(e *sim.Event) {
+	if c.several { // there will be no warning
+		return
+	}
 	reply, ok := e.Value.(kv.Reply)
 	if !ok || reply.Status != kv.OK || e.Time < c.From {
 		return
