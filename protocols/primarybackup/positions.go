@@ -1,5 +1,7 @@
 package primarybackup
 
+import "slices"
+
 // byPosition maps log positions to values. Nearly every index only ever has an entry of one view, and indexes come in order,
 // so a slice holds most values. The zero byPosition is empty.
 type byPosition[V any] struct {
@@ -30,6 +32,9 @@ func (m *byPosition[V]) get(at Position) (value V, ok bool) {
 // set sets the value at a position.
 func (m *byPosition[V]) set(at Position, value V) {
 	if at.Index < uint64(len(m.first))+maxIndexGap {
+		if at.Index >= uint64(cap(m.first)) {
+			m.first = slices.Grow(m.first, int(at.Index)+1) // append would grow a long slice by only a quarter
+		}
 		for uint64(len(m.first)) <= at.Index {
 			m.first = append(m.first, positioned[V]{})
 		}

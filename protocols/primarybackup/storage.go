@@ -3,6 +3,7 @@ package primarybackup
 import (
 	"strconv"
 
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 
@@ -34,8 +35,10 @@ func slotKey(name string, count, size uint64) string {
 
 const logPrefix = "log "
 
-// logKey returns the disk key of the log entry at index i.
-func logKey(i uint64) string {
+// logKey returns the disk key of the log entry at index i. Every replica of every run needs the first keys.
+var logKey = prose.TabulatedBelow(4096, formatLogKey)
+
+func formatLogKey(i uint64) string {
 	key := append(make([]byte, 0, 32), logPrefix...) // on the stack, so only the result is allocated
 	return string(strconv.AppendUint(key, i, 10))
 }
