@@ -13,7 +13,7 @@ import (
 // garbage. Simulations with very many nodes have a large live heap and make little.
 const (
 	GarbageOfHunts = 1200 // many small runs whose results are discarded
-	GarbageOfMany  = 400  // many small runs
+	GarbageOfMany  = 500  // many small runs
 	GarbageUsual   = 100  // long runs, or sweeps that keep the records of many runs
 	GarbageOfBig   = 25   // large simulations, one per core
 	SmallWorld     = 100
