@@ -36,7 +36,7 @@ func BenchmarkHunt(b *testing.B) {
 }
 
 func benchmarkHunt(b *testing.B, s *scenario.Scenario) {
-	defer debug.SetGCPercent(debug.SetGCPercent(400)) // as the command does
+	defer debug.SetGCPercent(debug.SetGCPercent(500)) // as the command does
 	b.ReportAllocs()
 	virtual, events, seed := time.Duration(0), uint64(0), uint64(0)
 	for b.Loop() {
@@ -72,7 +72,7 @@ func BenchmarkSweep(b *testing.B) {
 }
 
 func benchmarkSweep(b *testing.B, s *scenario.Scenario) {
-	defer debug.SetGCPercent(debug.SetGCPercent(400)) // as the command does
+	defer debug.SetGCPercent(debug.SetGCPercent(500)) // as the command does
 	var floor, measured time.Duration
 	var events, seed uint64
 	for b.Loop() {

@@ -33,7 +33,7 @@ func (tierFlag) IsBoolFlag() bool { return true }
 func init() {
 	flag.Var(tierFlag{}, "lightcone.long", "select the long tier, as "+variable+"=1 does")
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(400)
+		debug.SetGCPercent(500)
 	}
 }
 
