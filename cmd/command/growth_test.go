@@ -193,22 +193,28 @@ func elapsedInSimtest(b *testing.B, n int) time.Duration {
 	return time.Since(start)
 }
 
-// scribe stores each message under many new keys, so that the disk's syncs do not hide the other work. It then sends the
+// scribe stores each message under many keys, so that the disk's syncs do not hide the other work. It then sends the
 // message back.
-type scribe struct{}
+type scribe struct {
+	addsKeys bool // each message has its own keys, so the state grows too
+}
 
 func (scribe) Init(*sim.Env)         {}
 func (scribe) Timeout(*sim.Env, any) {}
 
-func (scribe) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
+func (s scribe) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
+	var prefix any = 0
+	if s.addsKeys {
+		prefix = m
+	}
 	for i := range 1000 {
-		env.Persist(fmt.Sprint(m, i), m)
+		env.Persist(fmt.Sprint(prefix, i), m)
 	}
 	env.Send(from, m)
 }
 
-// elapsedLive makes n calls of a scribe that runs for real.
-func elapsedLive(b *testing.B, n int) time.Duration {
+// elapsed makes n calls of the scribe, which runs for real.
+func (s scribe) elapsed(b *testing.B, n int) time.Duration {
 	cfg := live.Config{Cluster: "growth", Servers: 1, Dir: b.TempDir(), FirstStart: true, Log: slog.New(slog.DiscardHandler)}
 	for range 2 {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -218,7 +224,7 @@ func elapsedLive(b *testing.B, n int) time.Duration {
 	}
 	ctx, stop := context.WithCancel(b.Context())
 	ended := make(chan error)
-	go func(cfg live.Config) { ended <- live.Run(ctx, cfg, scribe{}) }(cfg)
+	go func(cfg live.Config) { ended <- live.Run(ctx, cfg, s) }(cfg)
 	defer func() {
 		stop()
 		require.NoError(b, <-ended)
@@ -260,5 +266,6 @@ func BenchmarkGrowth(b *testing.B) {
 		compare(j.name, j.size, j.elapsed)
 	}
 	compare("simtest", 20000, elapsedInSimtest)
-	compare("live", 200, elapsedLive)
+	compare("live/writes", 200, scribe{}.elapsed)
+	compare("live/keys", 200, scribe{addsKeys: true}.elapsed)
 }
