@@ -108,7 +108,7 @@ func (c *closures) reaching(up []float64) []float64 {
 	reach := make([]float64, len(c.arrivals))
 	reach[c.root] = 1
 	for node := c.root - 1; node > isUp; node-- {
-		reach[node] = reach[c.dominators.ofNode[node]] * up[c.arrivals[node]]
+		reach[node] = float64(reach[c.dominators.ofNode[node]] * up[c.arrivals[node]])
 	}
 	return reach
 }
