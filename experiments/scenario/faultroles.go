@@ -37,6 +37,9 @@ func (c *checker) casts(f *Fault, path string) {
 		return
 	}
 	f.roles = nil
+	if c.castClients(f, path) {
+		return
+	}
 	if f.Node != nil {
 		c.cast(f, f.Node, document.Member(path, "node"))
 	}
@@ -50,7 +53,46 @@ func (c *checker) casts(f *Fault, path string) {
 	}
 }
 
+// castClients aims a crash at a random client if its only target is "clients", and reports whether it is. A role of that name
+// wins.
+func (c *checker) castClients(f *Fault, path string) bool {
+	var targetPath string
+	switch {
+	case f.Node != nil && f.Nodes == nil:
+		targetPath = document.Member(path, "node")
+	case f.Node == nil && len(f.Nodes) == 1:
+		targetPath = document.Element(document.Member(path, "nodes"), 0)
+	default:
+		return false
+	}
+	entry, _ := c.entry()
+	if c.document.Follow(targetPath).Raw != short.AnyClient || slices.Contains(entry.Roles, short.AnyClient) {
+		return false
+	}
+
+	f.Node = nil
+	f.Nodes = []document.NodeRef{0} // after an error, one is enough
+	switch {
+	case f.Kind != "crash":
+		c.bad(targetPath, "clients with kind "+f.Kind, "the numbers of the clients; only a crash can hit a random client")
+	case c.Population() > MaxNodes || c.isInvalid("$.clients.count"): // that has been reported
+	case c.Population() == c.nodes:
+		c.bad(targetPath, "clients in a scenario that has none", "a server, or a clients section")
+	default:
+		f.anyClient = true
+		f.Nodes = nil
+		for id := c.nodes; id < c.Population(); id++ {
+			f.Nodes = append(f.Nodes, document.NodeRef(id))
+		}
+	}
+	return true
+}
+
 func (c *checker) unknownRole(path, name string, protocol declare.Protocol) {
+	if name == short.AnyClient {
+		c.bad(path, "clients among other nodes", "the numbers of the clients, or a crash whose only target is clients")
+		return
+	}
 	if len(protocol.Roles) == 0 {
 		c.bad(path, "", "the number of a node, from 0: "+protocol.Name+" has no roles")
 		return

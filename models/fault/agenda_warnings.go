@@ -102,7 +102,7 @@ func (a *Agenda) simultaneousNote(s *Spec) string {
 		return ""
 	}
 	// Repair crews stagger the nodes after the first failure, and a fault on links is one fault for all of them.
-	if len(nodes) < 2 || s.Crews > 0 || s.form().isOnLinks() {
+	if len(nodes) < 2 || s.OneOf || s.Crews > 0 || s.form().isOnLinks() {
 		return ""
 	}
 	period := time.Duration(up.Value) // the period to suggest: up plus the mean of down

@@ -135,6 +135,8 @@ const (
 	forDown
 	forDetails
 	forSwarm
+	forReboots
+	forTargets
 )
 
 // allNodes takes the place of a node ID in the key of a random stream that is not tied to any one node.

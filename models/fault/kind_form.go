@@ -37,13 +37,13 @@ type arguments struct {
 
 // forms defines every kind of fault, in display order. Entries that have a Kind follow the order of the Kind constants.
 var forms = [...]Form{
-	{Name: "crash", kind: Crash, Takes: lastingKeys("effect stagger"), verb: "crash",
+	{Name: "crash", kind: Crash, Takes: lastingKeys("effect reboot stagger"), verb: "crash",
 		action: func(d *arguments) sim.Action { return sim.Crash{Node: d.node} }},
 	{Name: "recover", kind: noKind, Takes: words("at node nodes"), effectEvent: sim.Recovered, noEffect: "the node was not down",
 		action: func(d *arguments) sim.Action { return sim.Recover{Node: d.node} }},
 	{Name: "stop", kind: Stop, Takes: words("at node nodes up"), verb: "stop",
 		action: func(d *arguments) sim.Action { return sim.Crash{Node: d.node} }},
-	{Name: "midway", kind: Midway, Takes: lastingKeys("effect"), // written in a Spec as a crash with an effect
+	{Name: "midway", kind: Midway, Takes: lastingKeys("effect reboot"), // written in a Spec as a crash with an effect
 		action: func(d *arguments) sim.Action { return sim.CrashDuring{Node: d.node, After: d.effects} }},
 	{Name: "pause", kind: Pause, Takes: lastingKeys(""), verb: "pause",
 		action: func(d *arguments) sim.Action { return sim.Pause{Node: d.node} }},

@@ -63,6 +63,7 @@ const maxReported = 10
 //	9s ask n0 to transfer with {n2}
 //
 //	9s crash leader for 10s
+//	9s crash leader for 10s rebooting
 //	9s cut c1 {leader n0} | {n1 n2} until 1m
 //	9s aim crash at {n0 n1 n2} in role-change for 3ms
 //

@@ -21,6 +21,9 @@ type ByRole struct {
 	Text  string        // an action in ParsePlan syntax, with roles in place of nodes: "crash leader"
 	For   time.Duration // how long the fault lasts once it hits; 0 means forever
 	Until sim.Time      // the deadline: the fault ends by then and cannot start afterward; 0 means none
+
+	// Reboots makes a crash reset the monotonic clock of its node shortly before the crash ends, or at once if it has no end.
+	Reboots bool `json:",omitzero"`
 }
 
 // RoleNode returns a placeholder NodeID for the i-th role in a list. See [Named] and [Cast].
@@ -66,6 +69,9 @@ func (a ByRole) String() string {
 	}
 	if a.Until > 0 {
 		text += " until " + a.Until.String()
+	}
+	if a.Reboots {
+		text += " rebooting"
 	}
 	return text
 }
@@ -257,6 +263,9 @@ func (p *problems) byRole(field string, a ByRole, nodes int) {
 	if a.For < 0 || a.Until < 0 {
 		p.add("%s lasts for %v until %v, want times of 0 or more", field, a.For, a.Until)
 	}
+	if _, restarts := Undo(act).(sim.Recover); a.Reboots && !restarts {
+		p.add("%s.Reboots is set for %q, want it only for a crash", field, a.Text)
+	}
 	p.action(field, act, population)
 }
 
@@ -264,7 +273,7 @@ func (p *problems) byRole(field string, a ByRole, nodes int) {
 // start with a hyphen or form a keyword.
 func IsRoleName(word string) bool { return actions.IsRoleName(word) }
 
-// parseByRole parses the optional "for" and "until" clauses after an action that names a role, such as "crash leader". text
+// parseByRole parses the optional "for", "until" and "rebooting" clauses after an action that names a role, such as "crash leader". text
 // is that action.
 func parseByRole(p *actions.Parser, text string) sim.Action {
 	// Normalize the spacing, unless the text has a quoted string, whose spaces matter.
@@ -282,5 +291,6 @@ func parseByRole(p *actions.Parser, text string) sim.Action {
 	if p.Clause("until") {
 		a.Until = parseTime(p)
 	}
+	a.Reboots = p.Clause("rebooting")
 	return a
 }

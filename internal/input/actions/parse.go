@@ -109,11 +109,11 @@ func (p *Parser) fits() int {
 	return fits + byte*p.read
 }
 
-// over reports whether an action can end here: at the end of the line or, if the action names a role, before a "for" or
-// "until" clause.
+// over reports whether an action can end here: at the end of the line or, if the action names a role, before a "for",
+// "until" or "rebooting" clause.
 func (p *Parser) over() bool {
 	next := p.Peek()
-	return next == "" || len(p.Roles) > 0 && (next == "for" || next == "until")
+	return next == "" || len(p.Roles) > 0 && (next == "for" || next == "until" || next == "rebooting")
 }
 
 // follow reads an action of one kind.

@@ -2,7 +2,7 @@ package topics
 
 // faultItems describes every kind of fault, in the order of fault.Forms. Each example is an entry of a scenario's faults list.
 var faultItems = []entry{
-	{"crash", "Crash a node. It loses its memory, keeps its disk, and restarts when the fault ends. With the key 'effect', it crashes in the middle of a handler. With 'stagger', the nodes take turns (a rolling restart).", "{kind: crash, node: 0, at: 1s, for: 2s}"},
+	{"crash", "Crash a node. It loses its memory, keeps its disk, and restarts when the fault ends. With the key 'effect', it crashes in the middle of a handler. With 'reboot', the restart also resets its monotonic clock. With 'stagger', the nodes take turns (a rolling restart). The target 'clients' means a random client.", "{kind: crash, node: 0, at: 1s, for: 2s}"},
 	{"recover", "Restart a crashed node.", "{kind: recover, node: 0, at: 3s}"},
 	{"stop", "Crash a node permanently (crash-stop).", "{kind: stop, node: 0, at: 1s}"},
 	{"pause", "Freeze a node, as a long garbage collection does. It keeps its state and resumes when the fault ends.", "{kind: pause, node: 0, at: 1s, for: 500ms}"},

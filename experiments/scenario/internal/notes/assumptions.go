@@ -155,6 +155,11 @@ func (a *Assumptions) onNode(e *sim.Event) {
 		a.breach("a crashed node stays down", e.Time, "%v restarted", e.Node)
 	case e.Kind == sim.Paused && a.excludes(declare.Pauses):
 		a.breach("no node pauses", e.Time, "%v was paused", e.Node)
+	case e.Kind == sim.Custom && e.Action() == sim.ResetClock{Node: e.Node}:
+		delete(a.clocks, e.Node) // the reset would count as drift
+		if a.excludes(declare.Reboots) {
+			a.breach("a restart does not reset the monotonic clock", e.Time, "%v rebooted", e.Node)
+		}
 	case e.Impairment.Starts() && e.Impairment.Type == sim.Lying:
 		if a.excludes(declare.Lies) {
 			a.breach("no node is Byzantine", e.Time, "%v began to lie", e.Node)

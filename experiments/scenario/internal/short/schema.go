@@ -31,6 +31,7 @@ func Allow(root *jsonschema.Schema) {
 	place := &jsonschema.Schema{Type: "string", Description: "a site, or a zone such as sea.a"}
 	root.Definitions["NodeRef"].AnyOf = append(root.Definitions["NodeRef"].AnyOf, place)
 	fault := root.Definitions["Fault"]
+	orElse(fault, "nodes", &jsonschema.Schema{Type: "string", Enum: []any{AnyClient}})
 	node := &jsonschema.Schema{Ref: "#/$defs/NodeRef"}
 	list := &jsonschema.Schema{Type: "array", Items: node}
 	alternatives := []*jsonschema.Schema{{Required: fault.Required}}
