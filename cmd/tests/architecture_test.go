@@ -38,6 +38,7 @@ var layers = []string{
 	"protocols/*",
 	"protocols/abd protocols/clocks protocols/mutex protocols", // these are built from other protocols
 	"models/... internal/input/sheet internal/stats/...",
+	"internal/setup/faultkind",
 
 	// The search for failures. simtest.Main rebuilds a test, but simulates no kernel.
 	"internal/search/... internal/host internal/host/launch internal/host/patch internal/host/build internal/host/retest",

@@ -161,6 +161,9 @@ func FormOf(name string) (Form, bool) {
 	return *f, true
 }
 
+// Sample returns the action of this kind of fault with no target and no settings, so that its type can be inspected.
+func (f *Form) Sample() sim.Action { return f.action(&arguments{}) }
+
 // Signals reports whether the fault sends a signal to a program. Only a sim.Supervised process can tell such a fault from a
 // crash.
 func (f *Form) Signals() bool { return f.kind == Kill || f.kind == Terminate || f.kind == Upgrade }

@@ -6,6 +6,7 @@ import (
 
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/runlog"
+	faults "lightcone/models/fault"
 	"lightcone/sim"
 )
 
@@ -32,32 +33,21 @@ const (
 )
 
 // byAction lists the kinds of fault that a run records as an action.
-var byAction = []struct {
-	kind   string
-	action sim.Action
-}{
-	{"disk-slow", sim.SlowDisk{}},
-	{"disk-full", sim.FullDisk{}},
-	{"disk-lost", sim.LoseDisk{}},
-	{"disk-old", sim.OldDisk{}},
-	{"lose-writes", sim.LoseWrites{}},
-	{"tear-writes", sim.TearWrites{}},
-	{"rot", sim.Rot{}},
-	{"omit-send", sim.OmitSends{}},
-	{"omit-receive", sim.OmitReceives{}},
-	{"disturb", sim.Disturb{}},
-	{"slow", sim.Slow{}},
-	{"drift", sim.Drift{}},
-	{"clock-step", sim.StepClock{}},
-	{"lie", sim.Lie{}},
-	{"ask", sim.Ask{}},
-}
+var byAction = slices.DeleteFunc(faults.Forms(), func(form faults.Form) bool {
+	switch form.Sample().(type) {
+	case sim.Crash, sim.Pause, sim.Cut, sim.StepWall: // these have events of their own
+		return true
+	case sim.Recover, sim.Resume, sim.Heal, sim.Backup: // these do no harm
+		return true
+	}
+	return form.NeedsProgram() // only a model has gaps
+})
 
 // Kinds returns the kinds of fault that a gap can name.
 func Kinds() []string {
 	kinds := []string{crash, pause, partition, mute, deafen, wallStep}
-	for _, row := range byAction {
-		kinds = append(kinds, row.kind)
+	for _, form := range byAction {
+		kinds = append(kinds, form.Name)
 	}
 	return kinds
 }
@@ -133,9 +123,9 @@ func (w *Watch) Observe(e *sim.Event) {
 		w.begin(fault{kind: wallStep, servers: []sim.NodeID{e.Node}})
 	case sim.Custom:
 		kind := sim.KindOf(e.Action())
-		for _, row := range byAction {
-			if sim.KindOf(row.action) == kind {
-				w.begin(fault{kind: row.kind, servers: []sim.NodeID{e.Node}})
+		for _, form := range byAction {
+			if sim.KindOf(form.Sample()) == kind {
+				w.begin(fault{kind: form.Name, servers: []sim.NodeID{e.Node}})
 			}
 		}
 	}

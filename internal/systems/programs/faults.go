@@ -9,6 +9,7 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/document"
+	"lightcone/internal/setup/faultkind"
 	"lightcone/models/fault"
 )
 
@@ -33,7 +34,7 @@ func (c *composer) checkFault(f *scenario.Fault, path string) {
 			c.bad(path+"."+key, key+" with programs", "node or nodes, with the name of a node or a program")
 		}
 	}
-	restarts := slices.Contains([]string{"crash", "stop", "kill", "terminate", "upgrade", "failpoint", "disk-lost", "disk-old"}, f.Kind)
+	restarts := faultkind.TakesDown(f.Kind) || f.Kind == fault.Failpoint.String() // a failpoint may crash the node
 	if restarts && f.Nodes != nil && slices.ContainsFunc(c.candidates(f), func(n *node) bool { return n.program.builtIn != nil }) {
 		c.bad(path+".kind", f.Kind+" of the built-in client, which would lose its place", "a server as the target, or a fault such as pause")
 	}

@@ -11,6 +11,7 @@ import (
 
 	"lightcone/internal/input/amount"
 	"lightcone/internal/input/document"
+	"lightcone/internal/setup/faultkind"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
@@ -140,8 +141,13 @@ func (c furtherCase) has(prefix string) bool {
 
 // losesServers reports whether a case crashes a server for good, or takes its data.
 func (c furtherCase) losesServers() bool {
-	crashesForGood := func(f timedFault) bool { return strings.HasPrefix(f.kind, "crash") && f.length == 0 }
-	return slices.ContainsFunc(c.faults, crashesForGood) || c.has("disk-lost") || c.has("disk-old")
+	crashesForGood := func(f timedFault) bool { return faultkind.TakesDown(f.kind) && f.length == 0 }
+	return slices.ContainsFunc(c.faults, crashesForGood) || c.replacesDisks()
+}
+
+// replacesDisks reports whether a case restarts a server with an empty disk or with a backup.
+func (c furtherCase) replacesDisks() bool {
+	return slices.ContainsFunc(c.faults, func(f timedFault) bool { return faultkind.ReplacesDisk(f.kind) })
 }
 
 // A variant is one way to run a case.
