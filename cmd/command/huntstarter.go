@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -19,13 +18,8 @@ func addAlsoFlag(cmd *cobra.Command, also *[]string) {
 	cmd.Flags().StringSliceVar(also, "also", nil, "in the hunt of a protocol's starter, add these `faults`: "+strings.Join(starterhunt.Requests(), ", "))
 }
 
-// getsFaults reports whether a hunt chooses the faults for an argument. A file never gets any, even if it is a copy of a starter.
-func (c *command) getsFaults(arg string, s *scenario.Scenario) bool {
-	info, err := os.Stat(arg)
-	isFile := cli.HasScenario(arg) || err == nil && info.Mode().IsRegular()
-	isName := arg == s.Name && (!isFile || c.Protocol != "")
-	return isName && s.IsStarter() && starterhunt.Applies(s)
-}
+// getsFaults reports whether a hunt chooses the faults for a scenario. A file never gets any, even if it is a copy of a starter.
+func getsFaults(s *scenario.Scenario) bool { return s.IsStarter() && starterhunt.Applies(s) }
 
 // openHunt returns the scenario to hunt, and whether the hunt is a swarm. cmd must have the flag --swarm.
 func (c *command) openHunt(cmd *cobra.Command, arg string, sets, also []string) (s *scenario.Scenario, isSwarm bool, err error) {
@@ -33,14 +27,13 @@ func (c *command) openHunt(cmd *cobra.Command, arg string, sets, also []string) 
 	if err != nil {
 		return nil, false, err
 	}
-	getsFaults := c.getsFaults(arg, s)
-	isSwarm = s.Swarm != nil || getsFaults
+	isSwarm = s.Swarm != nil || getsFaults(s)
 	if cmd.Flags().Changed("swarm") {
 		isSwarm, _ = cmd.Flags().GetBool("swarm")
 	}
-	if !getsFaults || !isSwarm {
+	if !getsFaults(s) || !isSwarm {
 		if also != nil {
-			return nil, false, cli.Usage(cmd, errors.New("lightcone: --also needs the swarm hunt of a starter without faults of your own; use --protocol NAME, or add to the key faults"))
+			return nil, false, cli.Usage(cmd, errors.New("lightcone: --also needs the swarm hunt of a starter without faults of your own; name a protocol, or add to the key faults"))
 		}
 		return s, isSwarm, nil
 	}

@@ -141,7 +141,7 @@ func (c *command) runPlan(p *scenario.Plan, study scenario.Study, arg string, ch
 		return nil, err
 	}
 	watch.ExplainLimit(p, o.Result)
-	r := runReport{Outcome: o, verbose: f.verbose, dir: out, replay: replay, hunt: c.huntLine(arg, ch, o)}
+	r := runReport{Outcome: o, verbose: f.verbose, dir: out, replay: replay, hunt: c.huntLine(arg, out, ch, o)}
 	draw := o.ResultFiles
 	if f.dataOnly {
 		draw = o.DataFiles

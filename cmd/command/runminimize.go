@@ -129,10 +129,15 @@ func (c *command) concludeRun(r runReport, f runFlags, best *hunt.Shrunk) error 
 	return c.printRun(r, f)
 }
 
-// huntLine returns the command that minimizes a failed run, or "" if a hunt cannot reproduce the failure.
-func (c *command) huntLine(arg string, ch choice, o *scenario.Outcome) string {
+// huntLine returns the command that minimizes a failed run, or "" if a hunt cannot reproduce the failure. out is the
+// run's folder.
+func (c *command) huntLine(arg, out string, ch choice, o *scenario.Outcome) string {
 	if !minimizable(o) {
 		return ""
+	}
+	if _, err := c.Catalog.Starter(arg); err == nil && !o.Plan.Scenario.IsStarter() { // in a hunt, the name would mean the starter
+		arg = filepath.Join(out, scenario.Declared)
+		ch.set = nil // the saved scenario has them
 	}
 	line := fmt.Sprintf("%s --seed %d", c.CommandOn("hunt", arg), ch.seed)
 	for _, set := range ch.set {
@@ -141,7 +146,7 @@ func (c *command) huntLine(arg string, ch choice, o *scenario.Outcome) string {
 	if !ch.strict {
 		line += " --strict=false"
 	}
-	if o.Plan.Scenario.Swarm != nil || c.getsFaults(arg, o.Plan.Scenario) {
+	if o.Plan.Scenario.Swarm != nil || getsFaults(o.Plan.Scenario) {
 		line += " --swarm=false"
 	}
 	return line

@@ -87,8 +87,8 @@ func (c *command) shown(name string, f showing) (text string, data []scenario.At
 		return text, asfile.Files(s), err
 	}
 	if isHunt {
-		if !c.getsFaults(name, s) {
-			return "", nil, fmt.Errorf("lightcone: a hunt adds no faults to %s, want a starter without faults of your own; use --protocol NAME, or omit --hunt", name)
+		if !getsFaults(s) {
+			return "", nil, fmt.Errorf("lightcone: a hunt adds no faults to %s, want a starter without faults of your own; name a protocol, or omit --hunt", name)
 		}
 		if s, _, err = starterhunt.Of(s, f.also); err != nil {
 			return "", nil, err

@@ -42,7 +42,7 @@ var layers = []string{
 
 	// The search for failures. simtest.Main rebuilds a test, but simulates no kernel.
 	"internal/search/... internal/host internal/host/launch internal/host/patch internal/host/build internal/host/retest",
-	"sim/simtest protocols/kv/kvtest internal/testkit/consensustest internal/testkit/declaretest",
+	"sim/simtest internal/search/huntoptions protocols/kv/kvtest internal/testkit/consensustest internal/testkit/declaretest",
 	"internal/host/...",
 	"sim/clustertest internal/gotest/... internal/mutate",
 

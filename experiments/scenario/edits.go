@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"lightcone/experiments/scenario/internal/recovery"
 	"lightcone/internal/search"
 	"lightcone/models/fault"
 	"lightcone/models/network"
@@ -21,10 +22,15 @@ type Edits struct {
 	Mishaps    []sim.MessageName // the only messages that the network may lose, corrupt, duplicate or delay; nil means all
 	Rough      sim.Time          // when the Mishaps restriction ends and any message may be faulty again; 0 means never
 	Operations [][]uint64        // for each client, the only operations that it starts (see kv.Some); nil means all
+
+	// Early lets a crash inside a handler hit an Init: the first if it is due at time 0, or that of the restart if its node is down.
+	Early bool
+	// Recovers says that the liveness properties must hold after the last fault. The run ends once they do.
+	Recovers bool
 }
 
-// Edited returns the plan for a seed with edits applied. Liveness properties are not checked, since the edited run may
-// be too short to satisfy them. The error lists the edits that the scenario does not support.
+// Edited returns the plan for a seed with edits applied. Without Recovers, liveness properties are not checked, since the edited
+// run may be too short to satisfy them. The error lists the edits that the scenario does not support.
 func (s *Scenario) Edited(seed uint64, e Edits) (*Plan, error) {
 	var errs []error
 	if !s.Editable() {
@@ -44,11 +50,15 @@ func (s *Scenario) Edited(seed uint64, e Edits) (*Plan, error) {
 		return nil, err
 	}
 	p.Config.Until = cmp.Or(e.Until, p.Config.Until)
-	p.Config.Properties = slices.DeleteFunc(p.Config.Properties, func(q sim.Property) bool { return q.Mode == sim.Eventually && !q.Ends })
 	for i, q := range p.Config.Properties {
 		if q.Ends {
 			p.Config.Properties[i].Mode = sim.Sometimes
 		}
+	}
+	if e.Recovers {
+		p.Config.Properties = recovery.Properties(p.Config.Properties, p.faultsEnd())
+	} else {
+		p.Config.Properties = slices.DeleteFunc(p.Config.Properties, func(q sim.Property) bool { return q.Mode == sim.Eventually })
 	}
 	if e.Mishaps != nil {
 		n := p.spared()

@@ -21,6 +21,8 @@ type SavedEdits struct {
 	Rough      string     `yaml:"rough" json:"rough,omitzero" jsonschema_description:"time from which the network may again lose, duplicate or delay any message"`
 	Operations [][]uint64 `yaml:"operations" json:"operations,omitzero" jsonschema_description:"for each client, the only operations that it starts, numbered from 0"`
 	Choices    [][]uint64 `yaml:"choices" json:"choices,omitzero" jsonschema_description:"the only scheduling choices of programs that stand, as ranges of a first and a last number"`
+	Early      bool       `yaml:"early" json:"early,omitzero" jsonschema_description:"a crash inside a handler may hit an Init: the first if it is due at 0s, or that of the restart if its node is down"`
+	Recovers   bool       `yaml:"recovers" json:"recovers,omitzero" jsonschema_description:"the liveness properties must hold after the last fault, and the run ends once they do"`
 }
 
 // PlanSaved returns the plan for a seed with the changes that a repro stores: its edits, which may be nil, and the faults that
@@ -43,7 +45,7 @@ func (e *Edits) saved() *SavedEdits {
 	if e == nil {
 		return nil
 	}
-	s := &SavedEdits{Faults: []string{}, Choices: search.ChoicePairs(e.Choices)}
+	s := &SavedEdits{Faults: []string{}, Choices: search.ChoicePairs(e.Choices), Early: e.Early, Recovers: e.Recovers}
 	for _, at := range e.Faults {
 		s.Faults = append(s.Faults, fault.Line(at))
 	}
@@ -81,6 +83,8 @@ func (s *SavedEdits) read(bad func(path, want string)) *Edits {
 		return sim.Time(d)
 	}
 	e := &Edits{Until: moment("$.edits.until", s.Until), Rough: moment("$.edits.rough", s.Rough), Operations: s.Operations}
+	e.Early = s.Early
+	e.Recovers = s.Recovers
 	for i, line := range s.Faults {
 		at, err := fault.ParseLine(line)
 		if syntax, ok := errors.AsType[*fault.SyntaxError](err); ok {

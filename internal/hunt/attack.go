@@ -1,83 +1,167 @@
 package hunt
 
 import (
+	"slices"
 	"sync"
+	"time"
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/hunt/swarm"
 	"lightcone/internal/search"
 	"lightcone/internal/search/adversary"
+	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
+
+// attack is the adversary of a trial that has not run yet. The adversary reacts to the run, so its faults are known only
+// afterward. Any trial that is kept lists those faults, and has no attack.
+type attack struct {
+	profile *adversary.Profile
+	model   *adversary.Model
+	style   adversary.Style
+
+	// recovery is how long the liveness properties get after the faults, or 0 if the run does not check them.
+	recovery time.Duration
+}
+
+// pilotVariations is the number of sampled settings from which the adversary learns.
+const pilotVariations = 8
 
 // learner returns a function that learns the profile of a space's protocol when it is first called. The pilot runs have
 // fixed seeds, so all shards of a hunt learn the same.
 func learner(space *swarm.Space) func() (*adversary.Profile, error) {
 	return sync.OnceValues(func() (*adversary.Profile, error) {
-		return adversary.LearnScoped(func(run uint64) (sim.Config, *adversary.Model, error) {
-			s := space.DrawAttacked(run) // some message types exist only with a feature of the protocol
-			p, err := s.Scenario.Edited(run, scenario.Edits{})
+		plain := space.Plain(0)
+		cfg, in, err := pilotOf(plain)
+		if err != nil {
+			return nil, err
+		}
+		variations := []sim.Config{cfg}
+		for seed := uint64(1); seed < pilotVariations; seed++ {
+			other, _, err := pilotOf(space.DrawAttacked(seed))
 			if err != nil {
-				return sim.Config{}, nil, err
+				return nil, err
 			}
-			return p.Config, modelOf(s, p), nil
-		})
+			if other.Nodes == cfg.Nodes && other.Servers == cfg.Servers {
+				variations = append(variations, other)
+			}
+		}
+		return adversary.LearnScenario(cfg, pilotModel(plain, in), variations)
 	})
 }
 
-// modelOf returns what the adversary may do in a run.
-func modelOf(s swarm.Settings, p *scenario.Plan) *adversary.Model {
-	if m := s.Model(p.Instance.Assumes); m != nil {
-		return m
+// pilotOf returns the configuration of a run that studies the protocol. The adversary supplies its network, faults and length.
+func pilotOf(s swarm.Settings) (sim.Config, declare.Instance, error) {
+	p, err := s.Scenario.Plan(0)
+	if err != nil {
+		return sim.Config{}, declare.Instance{}, err
 	}
-	return &adversary.Model{NoCrashes: true, BoundedClocks: true, Scope: &adversary.Scope{}}
+	cfg := p.Config
+	cfg.Network = nil
+	cfg.Faults = nil
+	cfg.Until = 0
+	return cfg, p.Instance, nil
 }
 
-// attacked returns a trial with an attack, and with those of the seed's faults that the adversary does not replace.
-func attacked(s swarm.Settings, seed uint64, a *attack) (search.Trial, error) {
-	faults, err := s.Unattacked(seed)
+// pilotModel returns the model of the runs that study the protocol. They are not repeated, so they need no scope.
+func pilotModel(s swarm.Settings, in declare.Instance) *adversary.Model {
+	allowed, ok := s.Attack(in.Assumes)
+	if !ok {
+		return &adversary.Model{Servers: s.Scenario.NodeCount()}
+	}
+	m := *allowed.Model
+	m.Scope = nil
+	return &m
+}
+
+// attacked returns a trial with an attack, and with those of the seed's faults that the adversary does not replace. style is the
+// seed of the adversary's style.
+func attacked(s swarm.Settings, seed, style uint64, profile *adversary.Profile) (search.Trial, error) {
+	sc := s.Scenario
+	in, err := sc.Declaration().Build(sc.Params, sc.NodeCount())
+	if err != nil {
+		return search.Trial{}, err
+	}
+	allowed, ok := s.Attack(in.Assumes)
+	if !ok { // a sampled feature or the swarm section rules the adversary out
+		return drawn(s.WithoutAttack(), seed)
+	}
+	a := &attack{profile: profile, model: allowed.Model}
+	var length time.Duration
+	a.style, length = profile.ScopedStyle(a.model, style)
+	until := min(sim.Time(sc.Duration), a.model.Scope.From.Add(length))
+	if b := sc.Budget; b != nil && b.Healed != nil {
+		until = min(until, sim.Time(*b.Healed)-1) // the repairs come a nanosecond after the run
+		a.recovery = recoveryTime(s, in, until)
+	}
+	until = max(until, 1)
+
+	faults, err := s.Unattacked(allowed, seed)
+	others := search.Outages(faults)
 	return search.Trial{
 		Seed:     seed,
-		Settings: settings{Settings: s, attack: a, style: a.style},
+		Settings: settings{Settings: s, attack: a, style: style},
 		Edited:   true,
-		Faults:   faults,
-		Until:    sim.Time(s.Scenario.Duration),
+		Faults:   search.Merge(others[:search.Begun(others, until+1)]...),
+		Until:    until,
 	}, err
 }
 
-// attackRun is an attack in one run.
-type attackRun struct {
-	trial search.Trial
-	guard *adversary.Guard
-	until sim.Time
-}
-
-// startAttack adds the attack of a trial to the trial's plan, and shortens the run to the length of the attack.
-func startAttack(t search.Trial, p *scenario.Plan) *attackRun {
-	s := settingsOf(t)
-	model := modelOf(s.Settings, p)
-	profile := s.attack.profile.Within(model, s.Scenario.NodeCount())
-	style, length := profile.ScopedStyle(s.attack.style)
-
-	a := &attackRun{trial: t, guard: adversary.NewGuard(model)}
-	a.until = min(t.Until, model.Scope.From.Add(length))
-	if b := s.Scenario.Budget; b != nil && b.Healed != nil { // the repairs come a nanosecond after the run
-		a.until = max(min(a.until, sim.Time(*b.Healed)-1), 1)
+// recoveryTime returns how long the liveness properties get after an attack of some length, or 0 if they need not hold. The
+// scenario must heal its faults.
+func recoveryTime(s swarm.Settings, in declare.Instance, faulty sim.Time) time.Duration {
+	sc := s.Scenario
+	isChecked := func(p sim.Property) bool { return p.Mode == sim.Eventually && sc.Enables(p.Name) && p.Name != sc.Until }
+	stated := time.Duration(sc.Duration - *sc.Budget.Healed)
+	if s.Strain() == swarm.Stalling || stated <= 0 || !slices.ContainsFunc(in.Properties, isChecked) {
+		return 0
 	}
-	p.Config.Until = a.until
-	p.Config.Faults = append(p.Config.Faults, profile.Attack(&style, t.Seed, a.guard))
-	return a
+	const backoff = 10 // as in simtest.Hunt, a protocol may wait several times as long as the faults have lasted
+	return stated + backoff*time.Duration(min(faulty, adversary.MaxFaultyTime))
 }
 
-// record returns the trial that repeats the finished run without the adversary.
-func (a *attackRun) record() search.Trial {
-	t := a.trial
+// startAttack adds the attack of a trial to the trial's plan. Once the run is over, the result returns the trial that repeats it
+// without the adversary.
+func startAttack(t search.Trial, p *scenario.Plan) (record func() search.Trial) {
 	s := settingsOf(t)
-	s.attack = nil
-	t.Settings = s
-	t.Until = a.until
-	others := search.Outages(t.Faults)
-	others = others[:search.Begun(others, a.until+1)]
-	t.Faults = search.Merge(append(others, a.guard.Injected, a.guard.Repairs(a.until+1))...)
-	return t
+	a := s.attack
+	guard := adversary.Scoped(a.model, &a.style)
+	p.Config.Faults = append(p.Config.Faults, a.profile.Attack(&a.style, t.Seed, guard))
+	return func() search.Trial {
+		s.attack = nil
+		t.Settings = s
+		t.Faults = search.Merge(guard.Injected, t.Faults, guard.Repairs(t.Until+1))
+		return t
+	}
+}
+
+// withRecovery returns the record of an attack, continued until its liveness properties hold or the time is up.
+func withRecovery(record search.Trial, recovery time.Duration) search.Trial {
+	s := settingsOf(record)
+	s.recovers = true
+	record.Settings = s
+	if n := len(record.Faults); n > 0 {
+		record.Until = max(record.Until, record.Faults[n-1].Time)
+	}
+	record.Until = record.Until.Add(recovery)
+	return record
+}
+
+// recorded returns a trial without an attack. If t has one, it takes a run to find out the faults. An attack that the protocol
+// has survived is followed by its recovery.
+func (r runner) recorded(t search.Trial) (search.Trial, error) {
+	a := settingsOf(t).attack
+	if a == nil {
+		return t, nil
+	}
+	p, err := planOf(t)
+	if err != nil {
+		return t, err
+	}
+	record := startAttack(t, p)
+	o, err := r.withStrict(false).execute(p)
+	if err != nil || a.recovery == 0 || scenario.FirstFailed(o.Verdicts, sim.LimitReached).Name != "" {
+		return record(), err
+	}
+	return withRecovery(record(), a.recovery), nil
 }

@@ -80,10 +80,7 @@ func (fs *failures) variableTrial(r ran, v result.Verdict) (t search.Trial, ok b
 	if err != nil { // minimizing reports it
 		return t, false
 	}
-	own := settingsOf(t)
-	own.liveness = needsWholeRun(t, v)
-	t.Settings = own
-	return t, true
+	return variable(t, v), true
 }
 
 // trialOf returns the sampled trial if there is one, and otherwise that of a seed with the scenario's own settings.

@@ -6,14 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"slices"
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/hunt/swarm"
 	"lightcone/internal/release/origin"
 	"lightcone/internal/search"
 	"lightcone/internal/search/abstract"
-	groups "lightcone/internal/search/hunted"
 	"lightcone/internal/search/known"
 	"lightcone/internal/search/rerun"
 	"lightcone/internal/search/triage"
@@ -37,8 +35,8 @@ type Hunt struct {
 	Progress    func(*Hunted)  // called after each run, in seed order, with the results so far; may be nil
 	Status      *Status        // tracks which seeds have finished and which are running; may be nil
 
-	// Swarm samples the settings of each run (see package swarm), but keeps a share of plain runs. Half of the others are
-	// variations of earlier runs that reached new states. A run that is undecided or reaches a limit is then counted, but is not a failure.
+	// Swarm samples the settings of each run (see package swarm), but keeps a share of plain runs. The adversary of simtest.Hunt
+	// drives most runs. Half of the others are variations of earlier runs that reached new states. A run that is undecided or reaches a limit is then counted, but is not a failure.
 	Swarm bool
 	// Blind turns off the guidance of a Swarm, so that all runs are independent.
 	Blind bool
@@ -133,20 +131,7 @@ func (h *Hunt) begin() (*Hunted, error) {
 		found.notes = space.Notes()
 		found.drawn = map[uint64][]string{}
 	}
-	if h.declaresGroups() {
-		const note = "the faults are chosen without regard to replicated groups, which only simtest.Hunt knows"
-		found.notes = append(slices.Clip(found.notes), note)
-	}
 	return found, nil
-}
-
-// declaresGroups reports whether the first server declares a group. A plan that is invalid fails in the first run instead.
-func (h *Hunt) declaresGroups() bool {
-	if h.Scenario.System() != nil || h.Scenario.IsExternal() {
-		return false
-	}
-	p, err := h.Scenario.Edited(h.First, scenario.Edits{})
-	return err == nil && groups.DeclaresGroup(p.Config.New(0))
 }
 
 func (h *Hunt) variations() varying {
@@ -190,6 +175,12 @@ func (h *Hunt) isStrict(seed uint64) bool {
 
 // Run implements search.System. A trial without settings runs the scenario as written.
 func (h hunting) Run(_ context.Context, t search.Trial) (*search.Outcome, error) {
+	if own, _ := t.Settings.(settings); own.attack != nil && own.attack.recovery > 0 {
+		var err error
+		if t, err = h.recorded(t); err != nil { // the check of liveness must know when the faults end
+			return nil, err
+		}
+	}
 	strict := h.isStrict(t.Seed)
 	isDescribed := t.Seed-h.First < describedRuns || h.Scenario.IsExternal() && t.Seed-h.First < search.CensusRuns
 	o, err := h.run(t, strict, isDescribed)
@@ -231,15 +222,15 @@ func (h hunting) run(t search.Trial, strict, describe bool) (*search.Outcome, er
 		d.log = rerun.NewLog() // state leaked between runs may make only the very first run differ
 		p.Config.Observers = append(p.Config.Observers, comparing(p, d.log))
 	}
-	var attack *attackRun
+	var record func() search.Trial
 	if own.attack != nil {
-		attack = startAttack(t, p)
+		record = startAttack(t, p)
 	}
 	if d.Outcome, err = h.withStrict(strict).execute(p); err != nil {
 		return nil, err
 	}
-	if attack != nil {
-		t = attack.record()
+	if record != nil {
+		t = record()
 		p.Faults = fault.Plan(t.Faults)
 	}
 	if own.plain {
@@ -255,7 +246,7 @@ func (h hunting) run(t search.Trial, strict, describe bool) (*search.Outcome, er
 	if o.Symptom != "" || describe {
 		o.Facts = d.facts(t)
 	}
-	if attack != nil { // reruns use the record, and so verify it
+	if record != nil { // reruns use the record, and so verify it
 		d.Plan, err = planOf(t)
 	}
 	return o, err
@@ -321,8 +312,8 @@ func (h *Hunt) runs(ctx context.Context, seeds search.Seeds) iter.Seq2[ran, erro
 // that earlier batches reached.
 const generation = 64
 
-// swarm yields runs with randomly sampled settings. After the first batch, each odd seed that is not a plain run is a
-// variation of an earlier run that reached a rare state.
+// swarm yields runs with randomly sampled settings. After the first batch, each odd seed that is neither plain nor
+// attacked is a variation of an earlier run that reached a rare state.
 func (h *Hunt) swarm(ctx context.Context, s *sampler, seen *Novelty, status *Status) iter.Seq2[ran, error] {
 	return func(yield func(ran, error) bool) {
 		g, r := &guide{reached: map[uint64]int{}}, sim.NewRand(h.First, sim.ForStudy, forLeads)
@@ -331,7 +322,7 @@ func (h *Hunt) swarm(ctx context.Context, s *sampler, seen *Novelty, status *Sta
 		for first, made := h.First, generation; made == generation && first >= h.First && first <= h.Last; first += generation {
 			var leads [generation]*lead
 			for i := range uint64(generation) {
-				if (first+i)%2 == 1 && guided && !s.isPlain(first+i) {
+				if (first+i)%2 == 1 && guided && !s.isPlain(first+i) && !s.isAttacked(first+i) {
 					leads[i] = g.follow(&r)
 				}
 			}
@@ -378,6 +369,7 @@ func (h *Hunt) newSampler(space *swarm.Space) *sampler {
 		return s
 	}
 	events := o.Result.Events
+	s.opening = openingSeeds(events)
 	if stated == 0 && events < usualLimit {
 		s.maxEvents = search.Room(events)
 	}

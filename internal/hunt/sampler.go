@@ -15,20 +15,22 @@ type sampler struct {
 	space      *swarm.Space
 	profile    func() (*adversary.Profile, error)
 	maxEvents  uint64  // of each run
-	plainShare float64 // of the seeds
+	plainShare float64 // of the seeds that are not attacked
+	opening    uint64  // the seeds up to this one are not attacked
 }
+
+// These are rough costs, in events.
+const (
+	setupCost     = 500  // of any run
+	overridesCost = 3000 // to apply sampled settings
+)
 
 // plainShare returns the share of seeds that must run the scenario as written, which has the given number of events, for
 // those runs to be a good quarter of the work. A bug then costs a swarm at most about four times what it costs a plain hunt.
 func plainShare(events uint64) float64 {
-	// These are rough costs, in events.
-	const (
-		setup     = 500  // of any run
-		overrides = 3000 // to apply sampled settings
-		shorter   = 3    // a sampled run has this many times fewer events
-	)
-	plain := setup + events
-	sampled := setup + overrides + events/shorter
+	const shorter = 3 // a sampled run has this many times fewer events
+	plain := setupCost + events
+	sampled := setupCost + overridesCost + events/shorter
 	const plainWork, sampledWork = 2, 5
 	return float64(plainWork*sampled) / float64(plainWork*sampled+sampledWork*plain)
 }
@@ -36,7 +38,23 @@ func plainShare(events uint64) float64 {
 // isPlain reports whether a seed runs the scenario as written.
 func (s *sampler) isPlain(seed uint64) bool {
 	r := sim.NewRand(seed, sim.ForStudy, forLeads, 2)
-	return r.Bool(s.plainShare)
+	return !s.isAttacked(seed) && r.Bool(s.plainShare)
+}
+
+// attackedShare is the share of the seeds whose faults the adversary chooses. Its runs are much shorter than the others.
+const attackedShare = 0.6
+
+// isAttacked reports whether the adversary drives the run of a seed.
+func (s *sampler) isAttacked(seed uint64) bool {
+	r := sim.NewRand(seed, sim.ForStudy, forLeads, 3)
+	return s.space.CanAttack() && seed > s.opening && !s.space.IsGentle(seed) && r.Bool(attackedShare)
+}
+
+// openingSeeds returns how many seeds cost about as much as the adversary's study of the protocol, given the events of the
+// scenario as written. A shallow bug fails in these first.
+func openingSeeds(events uint64) uint64 {
+	const learning = 60_000 // in events
+	return max(learning/(overridesCost+events), 2)
 }
 
 // plain returns the trial of a seed with the scenario as written. It lists no faults, since the run samples them anyway, and
@@ -58,7 +76,7 @@ func (s *sampler) trial(with swarm.Settings, seed, style uint64) (t search.Trial
 		if profile, err = s.profile(); err != nil {
 			return t, err
 		}
-		t, err = attacked(with, seed, &attack{profile, style})
+		t, err = attacked(with, seed, style, profile)
 	} else {
 		t, err = aimed(with, seed)
 	}
@@ -71,7 +89,10 @@ func (s *sampler) trial(with swarm.Settings, seed, style uint64) (t search.Trial
 
 // independent returns the trial of a seed that does not continue an earlier run.
 func (s *sampler) independent(seed uint64) (search.Trial, error) {
-	if s.isPlain(seed) {
+	switch {
+	case s.isAttacked(seed):
+		return s.trial(s.space.DrawAttacked(seed), seed, seed)
+	case s.isPlain(seed):
 		return s.plain(seed), nil
 	}
 	return s.trial(s.space.Draw(seed), seed, seed)

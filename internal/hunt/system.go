@@ -265,8 +265,7 @@ func (e editing) Run(_ context.Context, t search.Trial) (*search.Outcome, error)
 	return o, nil
 }
 
-// skipping is the system that only leaves faults out of a seed's run. Unlike an edited run, such a run keeps its liveness
-// properties.
+// skipping is the system that only leaves faults out of a run, which therefore keeps its liveness properties.
 type skipping struct {
 	runner
 	scenario *scenario.Scenario
@@ -288,7 +287,7 @@ func (s skipping) Run(_ context.Context, t search.Trial) (*search.Outcome, error
 	if d.Outcome, err = s.execute(p); err != nil {
 		return nil, err
 	}
-	o := outcomeOf(d, d.Verdicts, sim.Undecided)
+	o := outcomeOf(d, applicable(d.Verdicts, settingsOf(t)), sim.Undecided)
 	o.Faults = t.Faults
 	o.Facts = d.facts(t)
 	return o, nil
@@ -296,6 +295,9 @@ func (s skipping) Run(_ context.Context, t search.Trial) (*search.Outcome, error
 
 // plan returns the run of the trial's seed with only the trial's faults.
 func (s skipping) plan(t search.Trial) (*scenario.Plan, error) {
+	if settingsOf(t).recovers {
+		return planOf(t)
+	}
 	p, err := s.scenario.Plan(t.Seed)
 	if err != nil {
 		return nil, err
@@ -320,7 +322,7 @@ func applicable(verdicts []result.Verdict, s settings) []result.Verdict {
 	return slices.DeleteFunc(slices.Clone(verdicts), func(v result.Verdict) bool {
 		return v.Name == abstract.TrailName ||
 			v.Name == scenario.CheckFaults && s.changesFaults() ||
-			v.Name == scenario.CheckProgress && s.Strain() == swarm.Stalling ||
+			v.Name == scenario.CheckProgress && (s.Strain() == swarm.Stalling || s.Attacked()) ||
 			s.Attacked() && comparesReplicas(v.Name)
 	})
 }

@@ -9,7 +9,6 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/hunt/swarm"
 	"lightcone/internal/search"
-	"lightcone/internal/search/adversary"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )
@@ -24,8 +23,9 @@ type settings struct {
 
 	plain bool // it is one of a swarm's runs of the scenario as written
 
-	attack *attack // nil unless the adversary has yet to choose faults
-	style  uint64  // of the adversary, if the settings call for it
+	attack   *attack // nil unless the adversary has yet to choose faults
+	style    uint64  // of the adversary, if the settings call for it
+	recovers bool    // see scenario.Edits.Recovers
 }
 
 func settingsOf(t search.Trial) settings { return t.Settings.(settings) }
@@ -126,6 +126,8 @@ func editsOf(t search.Trial) scenario.Edits {
 		Choices:  t.Choices,
 		Mishaps:  t.MessageFaults,
 		Rough:    t.AllMessageFaultsFrom,
+		Early:    settingsOf(t).Attacked(),
+		Recovers: settingsOf(t).recovers,
 	}
 	if !settingsOf(t).Scenario.Network.Forgetful() { // its message faults cannot be removed
 		e.Mishaps = nil
@@ -149,6 +151,8 @@ func trialOfPlan(p *scenario.Plan, s settings) search.Trial {
 	if e == nil {
 		return t
 	}
+	s.recovers = e.Recovers
+	t.Settings = s
 	t.Edited = true
 	t.Faults = e.Faults.Schedule()
 	t.Until = e.Until
@@ -235,10 +239,3 @@ func withShortNames(t search.Trial) (search.Trial, bool) {
 
 // forLeads identifies the random stream of a swarm's guidance. Package search uses the next two.
 const forLeads uint64 = 0x60
-
-// attack is the adversary of a trial that has not run yet. The adversary reacts to the run, so its faults are known only
-// afterward. Any trial that is kept lists those faults, and has no attack.
-type attack struct {
-	profile *adversary.Profile
-	style   uint64 // the seed of its style
-}

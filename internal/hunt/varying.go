@@ -55,8 +55,20 @@ func (v varying) plan(t search.Trial) (*scenario.Plan, error) {
 	return planOf(t)
 }
 
-// needsWholeRun reports whether a failure shows only in a run that is not edited, as that of a liveness property does.
+// checksLiveness reports whether the run of a trial has its liveness properties.
+func checksLiveness(t search.Trial) bool { return !t.Edited || settingsOf(t).recovers }
+
+// needsWholeRun reports whether a failure shows only in a run that keeps its length, as that of a liveness property does.
 func needsWholeRun(t search.Trial, v result.Verdict) bool {
 	invariant := v.Verdict >= sim.Violation || v.Name == scenario.CheckProgress
-	return !t.Edited && !(invariant && settingsOf(t).Scenario.Editable())
+	return checksLiveness(t) && !(invariant && settingsOf(t).Scenario.Editable())
+}
+
+// variable returns the trial from which to vary a run with some failure.
+func variable(t search.Trial, v result.Verdict) search.Trial {
+	s := settingsOf(t)
+	s.liveness = needsWholeRun(t, v)
+	s.recovers = s.recovers && s.liveness // a shorter run would fail its liveness properties too
+	t.Settings = s
+	return t
 }

@@ -91,19 +91,22 @@ func (w *widening) trialOfHunt(seed uint64) (search.Trial, error) {
 	if w.sampler().isPlain(seed) {
 		return w.trialWith(w.space.Plain(seed), seed)
 	}
-	return w.finished(w.sampler().trial(w.space.Draw(seed), seed, seed))
+	return w.finished(w.sampler().independent(seed))
 }
 
 // finished completes a trial, unless making it has failed. The search tells failures apart by removing their faults, so the
 // trial must list those of the adversary.
 func (w *widening) finished(t search.Trial, err error) (search.Trial, error) {
+	if err == nil {
+		t, err = w.hunt.executor().recorded(t)
+	}
 	if err != nil {
 		return t, err
 	}
 	s := settingsOf(t)
-	s.liveness = w.origin.Liveness && !t.Edited
+	s.liveness = w.origin.Liveness && checksLiveness(t)
 	t.Settings = s
-	return w.hunt.executor().recorded(t)
+	return t, nil
 }
 
 // guidedRuns yields the first runs of a guided swarm.
@@ -120,20 +123,6 @@ func (w *widening) guidedRuns(ctx context.Context, n int) iter.Seq[search.Tried]
 			}
 		}
 	}
-}
-
-// recorded returns a trial without an attack. If t has one, it takes a run to find out the faults.
-func (r runner) recorded(t search.Trial) (search.Trial, error) {
-	if settingsOf(t).attack == nil {
-		return t, nil
-	}
-	p, err := planOf(t)
-	if err != nil {
-		return t, err
-	}
-	a := startAttack(t, p)
-	_, err = r.withStrict(false).execute(p)
-	return a.record(), err
 }
 
 // observedIn repeats the run of a protocol that was executed without [detail.observe], and returns what that adds.

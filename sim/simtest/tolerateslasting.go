@@ -101,7 +101,7 @@ type inversion struct {
 
 // inversions yields the inversions of the table, the weakest first. The caller may remove them on the way.
 func (s *survey) inversions(yield func(inversion) bool) {
-	for _, stronger := range kinds.All() {
+	for _, stronger := range kinds.Tolerated() {
 		for weaker := stronger.Row().Includes; weaker != kinds.None; weaker = weaker.Row().Includes {
 			for c := range columnCount {
 				if v := (inversion{weaker, stronger, c}); s.isInverted(v) && !yield(v) {

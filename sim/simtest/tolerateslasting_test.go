@@ -78,7 +78,7 @@ func afterCrashStop(t *testing.T, cfg sim.Config, maxDown int) *survey {
 	s, err := newSurvey(cfg, HuntOptions{Also: LastingFaults, Events: 5000, MaxDown: maxDown})
 	require.NoError(t, err)
 	ok := ToleranceCell{Verdict: cellOK}
-	for range kinds.All() {
+	for range kinds.Tolerated() {
 		s.table.Rows = append(s.table.Rows, ToleranceRow{Safety: ok, Liveness: ok, Lasting: ok})
 	}
 	s.table.Rows[kinds.CrashStop], err = s.tryAlone(kinds.CrashStop)

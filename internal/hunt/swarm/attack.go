@@ -2,134 +2,98 @@ package swarm
 
 import (
 	"slices"
-	"time"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/search/adversary"
-	"lightcone/internal/search/adversary/declared"
-	"lightcone/models/dist"
+	"lightcone/internal/hunt/faults"
+	"lightcone/internal/input/document"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
 
-// attacks returns the choice between the scenario's random faults and those of the adversary.
-func (s written) attacks() choice {
+// attackOn returns what the adversary may do in the runs of a sampled scenario. It returns false if that is nothing.
+func (s written) attackOn(sampled *scenario.Scenario, assumes declare.Assumptions) (faults.Attack, bool) {
 	// A protocol may rely on a fault's fixed time or length, and the adversary would overlap or shorten that fault.
-	if s.System() != nil || s.Duration == 0 || s.anyRigid() || s.model(declare.Assumptions{}, s.Scenario) == nil {
-		return oneOf()
+	if sampled.System() != nil || sampled.Duration == 0 || s.anyRigid() || (written{Scenario: sampled}).anyRigid() {
+		return faults.Attack{}, false
 	}
-	return choice{planned: true, options: []option{mild(2).inFailovers(1).inContests(1), {weight: 1, strain: Stalling, attack: true}}}
-}
-
-// isReplaced reports whether the adversary takes the place of a fault.
-func isReplaced(f scenario.Fault) bool {
-	return isRandomCrash(f) || isRandomPartition(f) || isRandomClockStep(f)
-}
-
-func isRandomCrash(f scenario.Fault) bool {
-	return f.Kind == "crash" && f.Up != nil && f.Down != nil && !slices.ContainsFunc(targetsOf(f), isRole)
-}
-
-func isRandomPartition(f scenario.Fault) bool {
-	return f.Kind == "partition" && f.Up != nil && f.Down != nil && !namesNodes(f)
-}
-
-func isRandomClockStep(f scenario.Fault) bool {
-	return f.Kind == "clock-step" && f.Up != nil && f.By != nil && !namesNodes(f)
-}
-
-// targetsOf returns the nodes and roles that a fault names. A fault that names none may hit any server.
-func targetsOf(f scenario.Fault) (ids []sim.NodeID) {
-	for _, ref := range f.Nodes {
-		ids = append(ids, sim.NodeID(ref))
-	}
-	if f.Node != nil {
-		ids = append(ids, sim.NodeID(*f.Node))
-	}
-	return ids
-}
-
-func isRole(id sim.NodeID) bool { return id < 0 }
-
-func limitsFaulty(s *scenario.Scenario) bool { return s.Budget != nil && s.Budget.F > 0 }
-
-// model returns what the adversary may do in a run of a sampled scenario, or nil.
-func (s written) model(assumes declare.Assumptions, sampled *scenario.Scenario) *adversary.Model {
-	m := &adversary.Model{Scope: &adversary.Scope{}}
-	assumed := declared.Model(assumes)
-	allowCrashes(m, assumed, sampled)
-	s.allowNetworkFaults(m.Scope, assumed, sampled)
-	for _, f := range sampled.Faults {
-		if isRandomClockStep(f) && !assumed.BoundedClocks {
-			m.Scope.LongestJump = max(m.Scope.LongestJump, longest(f.By.Dist))
-		}
-	}
-	m.BoundedClocks = m.Scope.LongestJump == 0
-	if b := sampled.Budget; b != nil {
-		m.MaxDown = b.F
-		m.Scope.Settle = time.Duration(b.Settle)
-		m.Scope.From = sim.Time(b.From)
-	}
-	if m.NoCrashes && m.BoundedClocks && !m.Scope.Blocks && m.Scope.LongestHold == 0 {
-		return nil
-	}
-	return m
-}
-
-// stopping lists the kinds of faults that take a node down. The adversary's restarts would end such a fault early.
-var stopping = []string{"crash", "stop", "kill", "terminate", "upgrade", "disk-lost", "disk-old"}
-
-// allowCrashes lets the adversary crash the servers that the scenario crashes and restarts at random.
-func allowCrashes(m, assumed *adversary.Model, s *scenario.Scenario) {
-	for id := range sim.NodeID(s.NodeCount()) {
-		hits := func(f scenario.Fault) bool { return targetsOf(f) == nil || slices.Contains(targetsOf(f), id) }
-		crashes := slices.ContainsFunc(s.Faults, func(f scenario.Fault) bool { return isRandomCrash(f) && hits(f) })
-		if !crashes || slices.Contains(assumed.NeverCrash, id) {
-			m.NeverCrash = append(m.NeverCrash, id)
-		}
-	}
-	stopsOtherwise := slices.ContainsFunc(s.Faults, func(f scenario.Fault) bool {
-		return slices.Contains(stopping, f.Kind) && !isRandomCrash(f)
-	})
-	excluded := assumed.NoCrashes || assumed.NoRestarts || assumed.CrashesAreFaulty
-	m.NoCrashes = excluded || stopsOtherwise || s.Domains.MayFail() || len(m.NeverCrash) == s.NodeCount()
-}
-
-// allowNetworkFaults lets the adversary lose and hold messages as far as the scenario does.
-func (s written) allowNetworkFaults(scope *adversary.Scope, assumed *adversary.Model, sampled *scenario.Scenario) {
-	timely := sampled.Network.Timing != nil || assumed.MaxDelay > 0
-	if timely || sampled.NodeCount() < 2 {
-		return
-	}
-	// A variation that turns random losses or delays off does not forbid them, but the swarm section may.
 	network := &s.Network
-	if len(s.Swarm) > 0 {
+	if s.samplesNetwork() { // unlike a variation, the swarm section may forbid losses or delays
 		network = &sampled.Network
 	}
-	loses := network.Loss != nil && *network.Loss > 0
-	partitions := slices.ContainsFunc(sampled.Faults, isRandomPartition)
-	// The adversary's partitions may cut off any number of nodes.
-	countsPartitions := limitsFaulty(sampled) && sampled.Budget.Of != "stopped"
-	if !assumed.ReliableLinks {
-		scope.Cuts = partitions && !countsPartitions
-		scope.Blocks = scope.Cuts || loses
+	a := faults.Allowed(sampled, network, assumes)
+	if s.requestsOperations() {
+		a.Model.Operations = s.Declaration().Operations
 	}
-	// If every message is delivered, the protocol may rely on the longest delay, to which a hold would add.
-	ordered := sampled.Network.FIFO || assumed.FIFOLinks
-	if late := network.Reorder; late != nil && late.Share > 0 && !ordered && scope.Blocks {
-		scope.LongestHold = longest(late.By.Dist)
-	}
+	return a, a.CanAct()
 }
 
-// forLongest identifies the random stream of longest.
-const forLongest = 0x5c
+// samplesNetwork reports whether the swarm section chooses a key of the network.
+func (s written) samplesNetwork() bool {
+	return slices.ContainsFunc(s.held[len(s.set):], func(path []document.Step) bool { return path[0].Name == "network" })
+}
 
-// longest returns a long value of a distribution, which may have no maximum.
-func longest(d dist.Dist) time.Duration {
-	r := sim.NewRand(0, sim.ForStudy, forLongest)
-	var most time.Duration
-	for range 32 {
-		most = max(most, dist.Duration(d, &r))
+// CanAttack reports whether the scenario allows the adversary any fault.
+func (x *Space) CanAttack() bool { return x.scenario.replaces != nil }
+
+// DrawAttacked is like [Space.Draw], but leaves to the adversary the faults that it can inject. The settings are not Attacked if
+// none that were tried allow it any.
+func (x *Space) DrawAttacked(seed uint64) Settings {
+	most := Stalling
+	if r := sim.NewRand(seed, sim.ForStudy, forRecovery); x.scenario.heals() && r.Bool(0.5) {
+		most = Harsh // so that the run can check liveness
 	}
-	return most
+	for n := range uint64(tries) {
+		picks := x.picks(seed, n, most)
+		if most == Stalling {
+			x.scenario.narrowToFocus(x.choices, picks, seed)
+		}
+		if s, err := x.at(picks, true); err == nil {
+			return s
+		}
+	}
+	return x.Draw(seed)
+}
+
+// forRecovery identifies the random stream of DrawAttacked.
+const forRecovery = 0x5c
+
+// heals reports whether the scenario ends its faults before the end of the run.
+func (s written) heals() bool { return s.Budget != nil && s.Budget.Healed != nil }
+
+// Attacked reports whether the settings leave faults to the adversary.
+func (s Settings) Attacked() bool { return s.attacked }
+
+// WithAttack returns the settings with Attacked set. It completes [Space.Restore].
+func (s Settings) WithAttack() Settings {
+	s.attacked = true
+	return s
+}
+
+// WithoutAttack returns the settings with the scenario's own faults.
+func (s Settings) WithoutAttack() Settings {
+	s.attacked = false
+	return s
+}
+
+// Attack returns what the adversary may do under the settings, to a protocol with the given assumptions. It returns false if that
+// is nothing.
+func (s Settings) Attack(assumes declare.Assumptions) (faults.Attack, bool) {
+	return s.space.scenario.attackOn(s.Scenario, assumes)
+}
+
+// Unattacked returns the faults of a seed that an attack does not replace.
+func (s Settings) Unattacked(a faults.Attack, seed uint64) (sim.Schedule, error) {
+	rest := *s.Scenario
+	rest.Faults = nil
+	isBudgeted := faults.LimitsFaulty(&rest) // the adversary takes the whole budget, since it does not know of the other faults
+	for i, f := range s.Scenario.Faults {
+		if !a.Replaces[i] && (!isBudgeted || f.Kind == "ask") {
+			rest.Faults = append(rest.Faults, f)
+		}
+	}
+	if isBudgeted {
+		rest.Domains = nil
+	}
+	plan, err := rest.DrawFaults(seed)
+	return plan.Schedule(), err
 }

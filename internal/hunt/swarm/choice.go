@@ -15,6 +15,7 @@ type choice struct {
 
 	restarts bool // the options add a fault that restarts programs
 	replaced bool // in a run with the adversary, the adversary makes this choice
+	isAlike  bool // the options differ only in their rates and targets, so the scenario accepts all or none
 	onRole   bool // the options add a fault that hits the protocol's first role
 }
 
@@ -33,9 +34,9 @@ type option struct {
 	overrides document.Overrides // sets, parsed
 	weight    int
 	strain    Strain
-	absent    bool // it turns off a kind of fault
-	long      bool // it makes the run long enough for the liveness checks
-	attack    bool // it leaves faults to the adversary
+	absent    bool  // it turns off a kind of fault
+	long      bool  // it makes the run long enough for the liveness checks
+	voided    []int // the indexes of the scenario's faults that a feature turns off
 
 	// focusWeights replaces weight in a run with that focus, if any option of the choice has a weight for it.
 	focusWeights [focuses]int

@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/amount"
 	"lightcone/internal/input/document"
+	"lightcone/internal/search/adversary/declared"
 	"lightcone/protocols/declare"
 )
 
@@ -18,10 +19,13 @@ type written struct {
 	*scenario.Scenario
 	set, held [][]document.Step // set has the paths that overrides set; held adds the paths that the swarm section samples
 	gap       bool              // an override has removed a fault
+
+	isTimely bool   // the protocol assumes a bound on the delay of messages
+	replaces []bool // for each fault: the adversary can take its place; nil if the adversary can do nothing
 }
 
-func writtenOf(s *scenario.Scenario) written {
-	w := written{Scenario: s}
+func writtenOf(s *scenario.Scenario, assumes declare.Assumptions) written {
+	w := written{Scenario: s, isTimely: declared.Model(assumes).MaxDelay > 0}
 	paths := func(o document.Override) [][]document.Step {
 		steps, _ := document.Settled(s.Document(), o.Steps)
 		all := [][]document.Step{steps}
@@ -48,6 +52,9 @@ func writtenOf(s *scenario.Scenario) written {
 			}
 		}
 	}
+	if attack, ok := w.attackOn(s, assumes); ok {
+		w.replaces = attack.Replaces
+	}
 	return w
 }
 
@@ -63,7 +70,8 @@ func (s written) holds(key string) bool {
 // untimely reports whether the scenario lets a message be delayed indefinitely. If every message is delivered, the
 // protocol may rely on a bound on the delay.
 func (s written) untimely() bool {
-	return s.Network.Timing == nil && (s.Document().Given("network.loss") != nil || s.hasFault("partition") || s.hasFault("pause"))
+	losesOrPauses := s.Document().Given("network.loss") != nil || s.hasFault("partition") || s.hasFault("pause")
+	return s.Network.Timing == nil && !s.isTimely && losesOrPauses
 }
 
 // fewestNodes is the smallest cluster in which a majority survives one failure.
@@ -222,23 +230,38 @@ func (s written) hasFault(kind string) bool {
 	return slices.ContainsFunc(s.Faults, func(f scenario.Fault) bool { return f.Kind == kind })
 }
 
-// features returns the options to sample for each optional feature that the protocol declares. It omits options that
-// are declared unsafe with this scenario's faults or settings.
+// features returns the options to sample for each optional feature that the protocol declares.
 func (s written) features() (all []choice) {
 	for _, f := range s.Declaration().Features {
 		c := choice{source: featured}
 		for _, k := range f.Cases {
-			if !slices.ContainsFunc(k.Unless, func(what string) bool { return s.hasFault(what) || s.Document().Given(what) != nil }) {
-				o := mild(1, k.Set...)
-				if k.Stalls {
-					o.strain = Stalling
-				}
+			if o, ok := s.featureOption(k); ok {
 				c.options = append(c.options, o)
 			}
 		}
 		all = append(all, c)
 	}
 	return all
+}
+
+// featureOption returns the option for a case of a feature. It turns off the random steps of clocks that void the case. It
+// returns false if a setting or another fault does, since other variations may add such a fault again.
+func (s written) featureOption(k declare.Case) (option, bool) {
+	o := mild(1, slices.Clone(k.Set)...)
+	if k.Stalls {
+		o.strain = Stalling
+	}
+	for i, f := range s.Faults {
+		if !slices.Contains(k.Unless, f.Kind) {
+			continue
+		}
+		if isRandomStep := f.Up != nil && f.By != nil; !isRandomStep {
+			return o, false
+		}
+		o.sets = append(o.sets, fmt.Sprintf("faults[%d]=null", i))
+		o.voided = append(o.voided, i)
+	}
+	return o, !slices.ContainsFunc(k.Unless, func(key string) bool { return s.Document().Given(key) != nil })
 }
 
 // section returns the variations that the user listed in the scenario's swarm section.

@@ -12,8 +12,8 @@
 //   - The protocol's Features and Operations (see package declare).
 //   - The scenario's swarm section.
 //
-// Some samples leave crashes, partitions and clock steps to the adversary of simtest.Hunt, within what the scenario and
-// the protocol's assumptions allow (see [Settings.Attacked]).
+// [Space.DrawAttacked] leaves the faults to the adversary of simtest.Hunt, within what the scenario and the protocol's
+// assumptions allow.
 //
 // A key that an override sets (--set) is not sampled.
 package swarm

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt/faults"
 	"lightcone/internal/input/document"
 )
 
@@ -15,11 +16,11 @@ var faultScales = [...]struct{ up, down float64 }{{0.25, 1}, {0.25, 0.4}, {0.1, 
 // quickRestart is the largest of those factors with which a server is usually back before the others suspect it.
 const quickRestart = 0.04
 
-// faults returns the variations that decide which random faults happen, how often, and to which nodes.
-func (s written) faults() (all []choice) {
+// randomFaults returns the variations that decide which random faults happen, how often, and to which nodes.
+func (s written) randomFaults() (all []choice) {
 	for i := range s.Faults {
 		rates := s.rates(i)
-		rates.replaced = isReplaced(s.Faults[i])
+		rates.replaced = s.replaces != nil && s.replaces[i]
 		aimed := s.aimed(i)
 		aimed.replaced = true
 		aimed.onRole = true
@@ -28,9 +29,12 @@ func (s written) faults() (all []choice) {
 	late := s.lateLinks()
 	late.replaced = true
 	late.onRole = len(s.Declaration().Roles) > 0
-	all = append(all, late, s.operations())
+	operations := s.operations()
+	operations.replaced = true
+	all = append(all, late, operations)
 	for i := range all {
 		all[i].planned = true
+		all[i].isAlike = true
 	}
 	return all
 }
@@ -72,7 +76,7 @@ func (s written) rates(i int) choice {
 // leader.
 func (s written) aimed(i int) choice {
 	f, roles := &s.Faults[i], s.Declaration().Roles
-	if len(roles) == 0 || f.Up == nil || f.Down == nil || namesNodes(*f) || s.rigid(i) || s.holds(fmt.Sprintf("faults[%d].up", i)) {
+	if len(roles) == 0 || f.Up == nil || f.Down == nil || faults.NamesNodes(f) || s.rigid(i) || s.holds(fmt.Sprintf("faults[%d].up", i)) {
 		return oneOf()
 	}
 	var kinds []string
@@ -137,10 +141,10 @@ func (s written) lateLinks() choice {
 // operations returns variations that decide which of the protocol's operator requests, such as a leadership transfer,
 // are issued: none, one, all but one, or all.
 func (s written) operations() choice {
-	p := s.Declaration()
-	if len(p.Operations) == 0 || p.OperationsOnRequest || s.Duration == 0 {
+	if !s.requestsOperations() {
 		return oneOf()
 	}
+	p := s.Declaration()
 	whom := ""
 	if len(p.Roles) > 0 {
 		whom = "node: " + p.Roles[0] + ", "
@@ -163,6 +167,12 @@ func (s written) operations() choice {
 	}
 	c.options = append(c.options, absent(len(c.options)).inFailovers(2*len(p.Operations)).inContests(1))
 	return c
+}
+
+// requestsOperations reports whether the swarm adds the protocol's operator requests to the scenario's faults.
+func (s written) requestsOperations() bool {
+	p := s.Declaration()
+	return len(p.Operations) > 0 && !p.OperationsOnRequest && s.Duration > 0 && !s.holds("faults[]")
 }
 
 // failoverWeightOf returns how often a kind of fault causes the failover. Only isolation both elects a successor and keeps

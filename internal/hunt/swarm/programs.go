@@ -6,6 +6,7 @@ import (
 
 	hostswarm "lightcone/internal/host/swarm"
 	"lightcone/internal/search"
+	"lightcone/internal/setup/faultkind"
 	"lightcone/sim"
 )
 
@@ -36,7 +37,7 @@ func (s written) programFaults() (all []choice) {
 		}
 		c := oneOf(absent(3))
 		c.planned = true
-		c.restarts = k.kind == "crash" || k.kind == "kill" || k.kind == "terminate"
+		c.restarts = faultkind.TakesDown(k.kind)
 		rates := []struct{ up, down time.Duration }{{span / 2, span / 20}, {span / 5, span / 50}, {span / 10, span / 500}}
 		switch k.kind {
 		case "crash", "kill":

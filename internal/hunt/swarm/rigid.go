@@ -23,11 +23,6 @@ func (s written) anyRigid() bool {
 	return s.pinned()
 }
 
-// namesNodes reports whether a fault targets specific nodes.
-func namesNodes(f scenario.Fault) bool {
-	return f.Node != nil || f.Nodes != nil || f.From != nil || f.To != nil || f.Peers != nil || f.Trace != ""
-}
-
 // pinned reports whether some fault has a fixed start time.
 func (s written) pinned() bool {
 	return slices.ContainsFunc(s.Faults, func(f scenario.Fault) bool { return f.At != nil || f.Trace != "" })

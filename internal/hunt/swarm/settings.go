@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt/faults"
 	"lightcone/sim"
 )
 
@@ -53,7 +55,11 @@ func (s Settings) Strain() Strain {
 
 // Alike reports whether the nodes are interchangeable as targets of faults.
 func (s Settings) Alike() bool {
-	return s.Scenario.Domains == nil && s.Scenario.Hosts() == nil && !slices.ContainsFunc(s.space.scenario.Faults, namesNodes)
+	own := s.space.scenario
+	namesServers := func(f scenario.Fault) bool {
+		return faults.NamesNodes(&f) && !(f.Kind == "crash" && faults.HitsClients(own.Scenario, &f))
+	}
+	return s.Scenario.Domains == nil && s.Scenario.Hosts() == nil && !slices.ContainsFunc(own.Faults, namesServers)
 }
 
 // Rigid reports whether the scenario fixes the duration or start time of some fault. Shrinking must then keep the
@@ -71,7 +77,7 @@ func (s Settings) Near(r *sim.Rand) Settings {
 			picks[i] = s.space.choices[i].draw(r, Stalling, false)
 		}
 	}
-	if near, err := s.space.at(picks); err == nil {
+	if near, err := s.space.at(picks, s.attacked); err == nil {
 		return near
 	}
 	return s
@@ -93,9 +99,12 @@ func (s Settings) Simpler(i int) (all []Settings) {
 		if !plainer && (k == asWritten || !c.options[k].setsNodes()) {
 			continue
 		}
+		if k != asWritten && c.options[k].voided != nil && (now == asWritten || !slices.Equal(c.options[k].voided, c.options[now].voided)) {
+			continue // the run may have the faults that this option rules out
+		}
 		picks := slices.Clone(s.picks)
 		picks[i] = k
-		other, err := s.space.at(picks)
+		other, err := s.space.at(picks, s.attacked)
 		if err != nil || other.Strain() > max(s.Strain(), Harsh) {
 			continue
 		}

@@ -7,8 +7,6 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/document"
-	"lightcone/internal/search/adversary"
-	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
 
@@ -66,10 +64,9 @@ func unchecked(s *scenario.Scenario) (*Space, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := writtenOf(s)
+	w := writtenOf(s, in.Assumes)
 	x := &Space{scenario: w, promises: in.Promises}
-	x.choices = slices.Concat([]choice{w.nodes(), w.length(in.Progress)}, w.environment(), w.clients(), w.faults(), w.programFaults(), w.features(), w.section(), w.machines())
-	x.choices = append(x.choices, w.attacks())
+	x.choices = slices.Concat([]choice{w.nodes(), w.length(in.Progress)}, w.environment(), w.clients(), w.randomFaults(), w.programFaults(), w.features(), w.section(), w.machines())
 	for _, c := range x.choices {
 		for i := range c.options {
 			if wrong := c.options[i].read(); len(wrong) > 0 && c.source == featured {
@@ -99,6 +96,9 @@ func (x *Space) pin() {
 func (x *Space) sift() error {
 	var errs []error
 	for i := range x.choices {
+		if x.choices[i].isAlike && x.acceptsLast(i) { // reading a scenario for each option would delay the first run
+			continue
+		}
 		var kept []option
 		for k, o := range x.choices[i].options {
 			err := x.refuses(i, k)
@@ -117,19 +117,32 @@ func (x *Space) sift() error {
 	return document.Distinct(errs...)
 }
 
+// acceptsLast reports whether the scenario accepts the last option of the i-th choice that changes it.
+func (x *Space) acceptsLast(i int) bool {
+	for k, o := range slices.Backward(x.choices[i].options) {
+		if len(o.sets) > 0 {
+			return x.refuses(i, k) == nil
+		}
+	}
+	return true
+}
+
 // tries is the number of attempts to sample a valid combination of settings.
 const tries = 30
 
 // refuses returns the reason why the k-th option of the i-th choice is invalid, or nil. A declared option is valid if
 // it works either alone or in some sampled combination.
 func (x *Space) refuses(i, k int) error {
+	if len(x.choices[i].options[k].sets) == 0 {
+		return nil
+	}
 	picks := x.AsWritten().picks
 	picks[i] = k
-	_, err := x.at(picks)
+	_, err := x.at(picks, false)
 	for n := uint64(0); err != nil && x.choices[i].source != derived && n < tries; n++ {
 		picks = x.picks(0, n, Mild)
 		picks[i] = k
-		if _, beside := x.at(picks); beside == nil {
+		if _, beside := x.at(picks, false); beside == nil {
 			return nil
 		}
 	}
@@ -162,6 +175,9 @@ func (x *Space) strainOf(seed uint64) Strain {
 	return Stalling
 }
 
+// IsGentle reports whether a seed is one of the few whose settings from [Space.Draw] let the service make progress.
+func (x *Space) IsGentle(seed uint64) bool { return x.strainOf(seed) < Stalling }
+
 // Draw samples the settings for a seed.
 func (x *Space) Draw(seed uint64) Settings {
 	strain := x.strainOf(seed)
@@ -170,23 +186,11 @@ func (x *Space) Draw(seed uint64) Settings {
 		if strain == Stalling {
 			x.scenario.narrowToFocus(x.choices, picks, seed)
 		}
-		if s, err := x.at(picks); err == nil {
+		if s, err := x.at(picks, false); err == nil {
 			return s
 		}
 	}
 	return x.AsWritten()
-}
-
-// DrawAttacked is like Draw, but prefers settings that call for the adversary.
-func (x *Space) DrawAttacked(seed uint64) Settings {
-	for n := range uint64(tries) {
-		if picks := x.picks(seed, n, Stalling); x.attacks(picks) {
-			if s, err := x.at(picks); err == nil {
-				return s
-			}
-		}
-	}
-	return x.Plain(seed)
 }
 
 // Plain returns the settings of the unmodified scenario. Only its swarm section is sampled, since that section may hold a
@@ -202,21 +206,11 @@ func (x *Space) Plain(seed uint64) Settings {
 				picks[i] = asWritten
 			}
 		}
-		if s, err := x.at(picks); err == nil {
+		if s, err := x.at(picks, false); err == nil {
 			return s
 		}
 	}
 	return x.Draw(seed)
-}
-
-// attacks reports whether one of the picked options calls for the adversary.
-func (x *Space) attacks(picks []int) bool {
-	for i, k := range picks {
-		if k != asWritten && x.choices[i].options[k].attack {
-			return true
-		}
-	}
-	return false
 }
 
 // picks samples an option for each choice. n is the number of the attempt.
@@ -242,9 +236,9 @@ func (x *Space) picks(seed, n uint64, most Strain) []int {
 	return picks
 }
 
-// at builds the settings that result from applying option picks[i] of each choice i. It returns an error if the
-// protocol would then no longer promise a guarantee that the scenario checks.
-func (x *Space) at(picks []int) (Settings, error) {
+// at builds the settings that result from applying option picks[i] of each choice i, except for those that an attack replaces. It
+// returns an error if the protocol would then no longer promise a guarantee that the scenario checks.
+func (x *Space) at(picks []int, attacked bool) (Settings, error) {
 	picks = slices.Clone(picks)
 	var overrides document.Overrides
 	sets := x.firstSets()
@@ -252,7 +246,6 @@ func (x *Space) at(picks []int) (Settings, error) {
 		o, _ := document.ParseOverride(set) // the scenario has these values
 		overrides = append(overrides, o)
 	}
-	attacked := x.attacks(picks)
 	for i, k := range picks {
 		if attacked && x.choices[i].replaced {
 			picks[i] = asWritten
@@ -294,36 +287,4 @@ func (x *Space) Restore(sets []string, strain Strain) (s Settings, err error) {
 		s.Scenario, err = s.Scenario.With(append(x.firstSets(), sets...)...)
 	}
 	return s, err
-}
-
-// Attacked reports whether the settings leave crashes, partitions and clock steps to the adversary.
-func (s Settings) Attacked() bool { return s.attacked }
-
-// WithAttack returns the settings with Attacked set. It completes [Space.Restore].
-func (s Settings) WithAttack() Settings {
-	s.attacked = true
-	return s
-}
-
-// Model returns what the adversary may do under the settings, to a protocol with the given assumptions. It returns nil if the
-// adversary may do nothing.
-func (s Settings) Model(assumes declare.Assumptions) *adversary.Model {
-	if s.Scenario.Duration == 0 || (written{Scenario: s.Scenario}).anyRigid() { // the swarm section may have done this
-		return nil
-	}
-	return s.space.scenario.model(assumes, s.Scenario)
-}
-
-// Unattacked returns the faults of a seed that the adversary does not replace, such as pauses and operator requests.
-func (s Settings) Unattacked(seed uint64) (sim.Schedule, error) {
-	rest := *s.Scenario
-	rest.Faults = slices.DeleteFunc(slices.Clone(rest.Faults), func(f scenario.Fault) bool {
-		// The adversary takes the whole budget, since it does not know of the other faults.
-		return isReplaced(f) || limitsFaulty(&rest) && f.Kind != "ask"
-	})
-	if limitsFaulty(&rest) {
-		rest.Domains = nil
-	}
-	plan, err := rest.DrawFaults(seed)
-	return plan.Schedule(), err
 }

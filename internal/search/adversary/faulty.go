@@ -44,6 +44,9 @@ func fits(list []sim.NodeID, id sim.NodeID, most int) bool {
 // faultyTarget returns the server to make faulty: the target of a move if the model allows that, and otherwise another.
 func (a *attack) faultyTarget(target sim.NodeID) sim.NodeID {
 	candidates := a.servers
+	if scope := a.model.Scope; scope != nil {
+		candidates = scope.Faulty
+	}
 	if a.style.Minority != nil { // the majority must stay healthy
 		candidates = a.style.Minority
 	}

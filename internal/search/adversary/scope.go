@@ -1,61 +1,83 @@
 package adversary
 
 import (
+	"math"
 	"slices"
 	"time"
 
+	"lightcone/internal/search/shrink"
 	"lightcone/sim"
 )
 
 // Scope narrows a Model to the faults that a scenario allows. The zero Scope allows no fault of the network.
 //
-// Within a scope, the adversary leaves clients alone, and the scenario's network decides the fate of single messages.
+// Within a scope, the scenario's network decides the fate of single messages, and its disk how long a write takes.
 type Scope struct {
-	Cuts   bool // there may be partitions
-	Blocks bool // any messages between servers may be lost
+	Cuts        bool // there may be partitions
+	Blocks      bool // any messages between servers may be lost
+	ClientLinks bool // the faults of the network may hit the messages of clients too
 
 	LongestHold time.Duration // how long a message may be held; 0 means not at all
 	LongestJump time.Duration // how far a clock may jump, unless Model.BoundedClocks is set
+
+	Clients int          // how many of the first clients the adversary knows of
+	Faulty  []sim.NodeID // the servers that may lie or lose their disks
+
+	Latency time.Duration // of a usual message
+	Write   time.Duration // how long a usual write takes
 
 	Settle time.Duration // how long a node still counts toward Model.MaxDown after its restart
 	From   sim.Time      // when the attack begins
 }
 
+// Unbounded is the length of a fault that a [Scope] does not limit.
+const Unbounded = time.Duration(math.MaxInt64)
+
 // withinScope returns the action to apply in place of a, or nil.
 func (g *Guard) withinScope(a sim.Action) sim.Action {
 	scope := g.model.Scope
+	mayHit := func(from, to []sim.NodeID) bool {
+		return scope.ClientLinks || !slices.ContainsFunc(slices.Concat(from, to), g.model.isClient)
+	}
 	switch a := a.(type) {
 	case sim.Cut:
 		if !scope.Cuts {
 			return g.withinScope(sim.Block{Name: a.Name, From: a.From, To: a.To, OneWay: a.OneWay})
 		}
+		return onlyIf(mayHit(a.From, a.To), a)
 	case sim.Block:
-		return onlyIf(scope.Blocks, a)
+		return onlyIf(scope.Blocks && mayHit(a.From, a.To), a)
 	case sim.Hold:
 		if scope.LongestHold == 0 {
 			return g.withinScope(sim.Block{Name: a.Name, Type: a.Type, From: a.From, To: a.To, OneWay: a.OneWay})
 		}
+		return onlyIf(mayHit(a.From, a.To), a)
 	case sim.Heal:
 		return onlyIf(slices.Contains(g.active, a.Name), a)
 	case sim.StepClock:
 		a.By = min(a.By, scope.LongestJump)
-		return a
+		return onlyIf(!g.model.isClient(a.Node), a)
+	case sim.Pause, sim.Resume, sim.StepWall: // a scenario's random faults hit only servers
+		id, _ := sim.Subject(a)
+		return onlyIf(!g.model.isClient(id), a)
 	}
 	return a
 }
 
 // track keeps the state that a scope needs up to date with an action that is being applied.
 func (g *Guard) track(c *sim.Control, a sim.Action) {
+	if heal, ok := sim.Undo(a).(sim.Heal); ok {
+		g.active = append(g.active, heal.Name)
+	}
+	scope := g.model.Scope
 	switch a := a.(type) {
-	case sim.Cut:
-		g.active = append(g.active, a.Name)
-	case sim.Block:
-		g.active = append(g.active, a.Name)
 	case sim.Hold:
-		g.active = append(g.active, a.Name)
+		if scope.LongestHold == Unbounded {
+			return
+		}
 		// One hold may catch what another releases, so all holds that overlap share a deadline.
 		if c.Now() > g.release {
-			g.release = c.Now().Add(g.model.Scope.LongestHold)
+			g.release = c.Now().Add(scope.LongestHold)
 		}
 		c.Later(g.release, guarded{sim.Heal{Name: a.Name}, g})
 	case sim.Heal:
@@ -64,118 +86,87 @@ func (g *Guard) track(c *sim.Control, a sim.Action) {
 		if g.settled == nil {
 			g.settled = map[sim.NodeID]sim.Time{}
 		}
-		g.settled[a.Node] = c.Now().Add(g.model.Scope.Settle)
+		g.settled[a.Node] = c.Now().Add(scope.Settle)
 	}
 }
 
-// Repairs returns the actions that end, at a given time, the faults that are still active. With them, the record of a run
-// stays within its scope if the run is made longer. The guard's model must have a scope.
+// Repairs returns the actions that end, at a given time, the faults that are still active, as [Guard.End] would. With them, the
+// record of a run stays within its scope if the run is made longer.
 func (g *Guard) Repairs(at sim.Time) sim.Schedule {
 	var repairs sim.Schedule
-	for _, name := range g.active {
-		repairs = append(repairs, sim.At{Time: at, Action: sim.Heal{Name: name}})
-	}
-	// The last action on a node tells whether the node is down.
-	var seen []sim.NodeID
-	for _, e := range slices.Backward(g.Injected) {
-		id, ok := sim.Subject(e.Action)
-		if _, jumps := e.Action.(sim.StepClock); !ok || jumps || slices.Contains(seen, id) {
+	add := func(a sim.Action) { repairs = append(repairs, sim.At{Time: at, Action: a}) }
+	for _, outage := range shrink.Outages(g.Injected) {
+		fault := g.Injected[outage[0]].Action
+		repair := sim.Undo(fault)
+		if len(outage) > 1 || repair == nil {
 			continue
 		}
-		seen = append(seen, id)
-		if _, waits := e.Action.(sim.CrashDuring); waits { // the crash must not come after the restart
-			repairs = append(repairs, sim.At{Time: at, Action: sim.Crash{Node: id}})
+		if during, waits := fault.(sim.CrashDuring); waits { // the crash must not come later
+			add(sim.Crash{Node: during.Node})
 		}
-		if _, restarted := e.Action.(sim.Recover); !restarted {
-			repairs = append(repairs, sim.At{Time: at, Action: sim.Recover{Node: id}})
+		if _, restarts := repair.(sim.Recover); !restarts || !g.model.NoRestarts {
+			add(repair)
+		}
+	}
+	for id := range sim.NodeID(g.model.Servers) {
+		if sum := g.wallSteps[id]; sum != 0 {
+			add(sim.StepWall{Node: id, By: -sum})
 		}
 	}
 	return repairs
 }
 
-// Within returns the profile for a run with a model that has a scope, and with some number of servers.
-func (p *Profile) Within(m *Model, servers int) *Profile {
-	within := *p
-	within.model = m
-	within.nodes = make([]sim.NodeID, servers)
-	for id := range within.nodes {
-		within.nodes[id] = sim.NodeID(id)
-	}
-	within.servers = within.nodes
-	return &within
-}
-
-// ScopedStyle returns the style of a seed for a run within a scope, and how long its faults last. Such a run cannot use the
-// style's noise, so the message types that would be late are held.
-func (p *Profile) ScopedStyle(seed uint64) (Style, time.Duration) {
-	s := p.BasicStyle(seed)
+// ScopedStyle returns the style of a seed for a run whose model has a scope, and how long its faults last. The model may differ
+// from the one under which the profile was learned, even in the number of servers.
+//
+// The style is that of [Profile.Style]. The run cannot use its noise, so the message types that would be late are held.
+func (p *Profile) ScopedStyle(m *Model, seed uint64) (Style, time.Duration) {
+	r := sim.NewRand(seed, sim.ForStudy, forScope)
+	// A deposed leader shows its bugs only to clients that still reach it, so half of the runs leave the clients alone.
+	hitsClients := r.Bool(0.5) || m.Servers == 1
+	within := p.forSeed(seed).within(m, hitsClients)
+	s := within.Style(seed)
 	for _, name := range s.Noise.LateTypes {
 		s.picked = append(s.picked, pickedType{name: name, hold: true})
 		s.linger = 0.5
 	}
-	return s, time.Duration(s.Events) * p.eventGap
-}
-
-// The work of LearnScoped. A hunt of a scenario may have only a few runs, and learning should not cost more than those.
-const (
-	scopedCalmRuns  = 4
-	scopedPilotRuns = 12
-)
-
-// longestScopedRun is in events. Clients make a scenario busy, and longer runs would crowd out the other runs of a swarm.
-const longestScopedRun = 3000
-
-// LearnScoped is like [Learn] for a scenario, whose settings may differ from run to run. setup returns the configuration of a
-// run, and its model, which must have a scope. The profile is to be used through [Profile.Within].
-func LearnScoped(setup func(run uint64) (sim.Config, *Model, error)) (*Profile, error) {
-	calm := newCensus()
-	faulty := newCensus()
-	p := &Profile{usualRoles: calm.roles, longest: usualRun}
-	var events uint64
-	var elapsed sim.Time
-	for run := range uint64(scopedCalmRuns + scopedPilotRuns) {
-		cfg, m, err := setup(run)
-		if err != nil {
-			return nil, err
-		}
-		cfg.Properties = nil
-		cfg.Faults = nil
-		seen := calm
-		if run >= scopedCalmRuns {
-			seen = faulty
-			within := p.Within(m, cfg.Servers)
-			style, _ := within.ScopedStyle(run)
-			cfg.Faults = []sim.Fault{within.Attack(&style, run, NewGuard(m))}
-		}
-		cfg.Observers = []sim.Observer{ofServers{seen, sim.NodeID(cfg.Servers)}}
-		r, err := runFor(cfg, nil, 0, pilotEvents)
-		if err != nil {
-			return nil, err
-		}
-		events += r.Events
-		elapsed = elapsed.Add(time.Duration(r.Now))
-		if run%scopedCalmRuns == scopedCalmRuns-1 {
-			p.describe(calm, faulty, scopedCalmRuns)
-		}
+	s.Noise.Latency = max(m.Scope.Latency, shortestTimer)
+	s.Disk = Disk{Latency: m.Scope.Write}
+	if m.Scope.Write == 0 {
+		s.crashOnWrite = 0
 	}
-	p.longest = min(longestRun(events, elapsed, p.Long), longestScopedRun)
-	p.eventGap = max(time.Duration(elapsed)/time.Duration(max(events, 1)), 1)
-	return p, nil
+	length := float64(s.ExpectedEvents()) * float64(p.eventGap)
+	return s, time.Duration(min(length, float64(MaxFaultyTime)))
 }
 
-// ofServers is a census that ignores the timers of clients, and the messages from and to clients.
-type ofServers struct {
-	*census
-	servers sim.NodeID
-}
-
-func (c ofServers) Observe(e *sim.Event) {
-	switch {
-	case e.Kind == sim.TimerSet && e.Node >= c.servers:
-	case e.Kind == sim.Send && max(e.From, e.To) >= c.servers:
-		c.handler.effects++
-		c.exposed = true
-	default:
-		c.census.Observe(e)
+// within returns the profile for a run with a model that has a scope.
+func (p *Profile) within(m *Model, hitsClients bool) *Profile {
+	within := *p
+	within.model = m
+	within.servers = firstNodes(m.Servers)
+	within.nodes = within.servers
+	if hitsClients {
+		within.nodes = firstNodes(m.Servers + m.Scope.Clients)
 	}
+	if len(p.groups) != m.Servers {
+		within.groups = nil
+	}
+	return &within
+}
+
+// WithEarlyFaults returns a fault for the record of an attack. As under Conditions.Early, a crash inside a handler or a lie that
+// is due at time 0 precedes the first Init, and such a crash of a node that is down interrupts the Init of its restart.
+func WithEarlyFaults(record sim.Schedule) sim.Fault {
+	g := NewGuard(&Model{Reboots: true}) // it refuses nothing that would have an effect
+	g.ListsOnlyRequests = true
+	g.conditions.Early = true
+	return g.Fault(record)
+}
+
+// Scoped returns the guard for a run that carries out a style from [Profile.ScopedStyle]. The run must have a fault from
+// [WithEarlyFaults] too, which lets the attack interrupt an Init just as its record will.
+func Scoped(m *Model, s *Style) *Guard {
+	g := NewGuard(m)
+	g.conditions.Early = s.Early
+	return g
 }

@@ -39,6 +39,7 @@ func Protocol() declare.Protocol {
 		About:    "A probe follows the wait-for edges, and returns to its initiator only if there is a cycle",
 		MaxNodes: 50_000, // each node keeps state for every other
 		Terms:    declare.Terms{Source: "Chandy and Misra 1982", Guarantees: "every deadlock is found, with no phantoms", Timing: "asynchronous; FIFO links", Failures: "none"},
+		Starter:  declare.Starter{Set: []string{"nodes=5"}}, // a probe can take two paths only among four or more
 		Roles:    []string{"waiting", "deadlocked", "active"},
 		Bugs: []declare.Bug{
 			{Name: "twice-is-a-cycle", Property: sound, About: "a probe that arrives by two paths is mistaken for a cycle"},

@@ -30,7 +30,7 @@ func Protocol() declare.Protocol {
 		About:    "A lock is granted for a limited term, and the storage rejects the fencing tokens of earlier holders",
 		MaxNodes: 1_000_000,
 		Terms:    declare.Terms{Source: "Gray and Cheriton 1989; Burrows 2006", Guarantees: "a former holder cannot overwrite a later holder's writes", Timing: "asynchronous; leases need bounded drift", Failures: "crash-recovery, pauses, lost messages"},
-		Starter:  declare.Starter{Timers: []string{"term"}},
+		Starter:  declare.Starter{Set: []string{"nodes=5"}, Timers: []string{"term"}}, // three clients contend
 		Roles:    []string{"holder", "client", "lock", "storage"},
 		Bugs: []declare.Bug{
 			{Name: "no-fencing", Property: noLoss, About: "the storage assumes that any writer still holds the lock"},

@@ -45,6 +45,7 @@ func Protocol() declare.Protocol {
 		About:    "Strict two-phase locking across two shards, with a deadlock detector",
 		MaxNodes: 50_000, // the wait-for graph has an edge for each pair of conflicting clients
 		Terms:    declare.Terms{Source: "Eswaran, Gray, Lorie and Traiger 1976", Guarantees: "serializable; every deadlock is broken", Timing: "asynchronous", Failures: "none; messages may be duplicated"},
+		Starter:  declare.Starter{Set: []string{"nodes=5"}}, // three clients contend
 		Roles:    []string{"running", "shard", "committed", "queue"},
 		Bugs: []declare.Bug{
 			{Name: "short-read-locks", Property: serializable, About: "a read releases its lock immediately (read committed), which allows lost updates"},

@@ -224,6 +224,9 @@ func AddFlags(env *cli.Env, root *cobra.Command) {
 		}
 		if cmd.Flags().Lookup("set") != nil {
 			cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
+				if isHunt(cmd) { // an example with a protocol's name stages one run, which leaves nothing to hunt
+					c.Catalog = c.Catalog.StartersFirst()
+				}
 				err := c.spellLists(cmd)
 				if takesSeeds {
 					err = errors.Join(err, spellSeeds(cmd))
@@ -240,6 +243,12 @@ func AddFlags(env *cli.Env, root *cobra.Command) {
 			c.addProtocolFlag(cmd)
 		}
 	}
+}
+
+// isHunt reports whether a command runs, plans or shows a hunt.
+func isHunt(cmd *cobra.Command) bool {
+	hasFlag, _ := cmd.Flags().GetBool("hunt") // false for a command without it
+	return cmd.Name() == "hunt" || hasFlag || cmd.Flags().Changed("also")
 }
 
 // WarnOfSetup prints the warnings that a scenario has before any run. It is for commands that write a file and run nothing.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt/faults"
 	"lightcone/internal/search/adversary/kinds"
 	"lightcone/models/fault"
 	"lightcone/models/network"
@@ -33,7 +34,7 @@ type pilot struct {
 // pilotOf runs fixed seeds, so that the list of faults does not depend on the seeds of the hunt.
 func pilotOf(hunt *scenario.Scenario) (p pilot) {
 	const setup = 300 // the cost of a run without events, in events
-	budget := uint64(30_000 + 100*hunt.Population())
+	budget := uint64(5_000 + 100*hunt.Population())
 	for seed, spent := uint64(1), uint64(0); spent < budget; seed++ {
 		plan, err := hunt.Plan(seed)
 		if err != nil {
@@ -73,19 +74,9 @@ func (p *pilot) observer(servers int) sim.ObserverFunc {
 	}
 }
 
-// keys has the keys of a scenario that a kind of fault needs. The user's overrides apply last, and can turn them off.
-var keys = map[kinds.Kind][]string{
-	kinds.Late:       {"network.reorder.share"},
-	kinds.Lost:       {"network.loss"},
-	kinds.Duplicated: {"network.duplicate"},
-	kinds.Drift:      {"clocks.drift"},
-	kinds.SlowWrites: {"disk.latency"},
-	kinds.TornWrites: {"disk.latency", "disk.torn"},
-}
-
 // obstacle returns why a kind of fault cannot act, or "".
 func (p pilot) obstacle(k kinds.Kind, hunt *scenario.Scenario, added kinds.List) string {
-	for _, key := range keys[k] {
+	for _, key := range faults.Needs(k) {
 		if hunt.Document().Given(key) == nil {
 			return key + " is 0"
 		}

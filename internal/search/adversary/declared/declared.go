@@ -1,4 +1,5 @@
-// Package declared converts the assumptions that a protocol declares to the adversary's model.
+// Package declared converts the assumptions that a protocol declares to the adversary's model. No other part of a hunt reads
+// declare.Assumptions.
 package declared
 
 import (
@@ -10,9 +11,16 @@ import (
 	"lightcone/sim"
 )
 
-// Model returns a model in which no run breaks the assumptions. It requests the faults that a declaration can exclude, unless
-// this one does. A declaration says nothing of torn writes or lasting faults.
+// Model returns the model of a hunt in which the user has requested no further faults. No run breaks the assumptions. A
+// declaration says nothing of torn writes or lasting faults.
 func Model(a declare.Assumptions) *adversary.Model {
+	m := widest(a)
+	m.Also &= Hunted(a).Also()
+	return m
+}
+
+// widest returns the model with all faults that a declaration can exclude, unless this one does.
+func widest(a declare.Assumptions) *adversary.Model {
 	m := &adversary.Model{NeverCrash: slices.Clone(a.StayUp), MaxDelay: a.MaxDelay, MaxOffset: a.MaxOffset}
 	for _, k := range kinds.All() {
 		switch row := k.Row(); {
@@ -43,6 +51,9 @@ func Model(a declare.Assumptions) *adversary.Model {
 		m.ReliableLinks = true
 		m.Also &= adversary.WallSteps | adversary.SlowWrites
 	}
+	m.Reboots = !Names(a, kinds.Reboots)
+	m.CrashClients = !Names(a, kinds.ClientCrashes) && !m.NoRestarts // the workload would end with the last client
+	m.SparesClients = true
 	return m
 }
 
@@ -51,7 +62,7 @@ func Names(a declare.Assumptions, k kinds.Kind) bool { return uint(a.Excludes)&k
 
 // Excluded returns the kinds of faults that can break the assumptions, even if they keep to StayUp, MaxFaulty and MaxDrift.
 func Excluded(a declare.Assumptions) kinds.List {
-	m := Model(a)
+	m := widest(a)
 	return kinds.All().Where(func(k kinds.Kind) bool {
 		switch row := k.Row(); {
 		case k == kinds.Late:
@@ -60,10 +71,25 @@ func Excluded(a declare.Assumptions) kinds.List {
 			return Names(a, k) && m.MaxDrift == 0
 		case Names(a, k), k == kinds.CrashRecovery && m.NoCrashes:
 			return true
+		case k == kinds.Reboots, k == kinds.ClientCrashes:
+			return m.NoCrashes || m.NoRestarts
 		case row.Assumption != nil:
 			return *row.Assumption.In(m)
 		default:
 			return row.ExcludedBy != 0 && !m.Also.Has(row.Also)
 		}
+	})
+}
+
+// Hunted returns the kinds of faults that a hunt injects unless the user requests more.
+func Hunted(a declare.Assumptions) kinds.List {
+	m := widest(a)
+	excluded := Excluded(a).Without(kinds.Late) // a message can be late within MaxDelay
+	if m.Stabilizes && !m.ReliableLinks {       // a partition can end before the network is stable
+		excluded = excluded.Without(kinds.Partitions)
+	}
+	boundsLiars := m.CrashesAreFaulty
+	return kinds.All().Without(excluded...).Where(func(k kinds.Kind) bool {
+		return k.Row().WhyNotByDefault == "" || k == kinds.Lies && boundsLiars
 	})
 }

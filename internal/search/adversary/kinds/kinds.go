@@ -1,5 +1,5 @@
 // Package kinds has the table that relates each kind of fault to its name, its option of simtest.Hunt, and the declaration that
-// excludes it.
+// excludes it. Package internal/hunt/faults relates each kind to the keys of a scenario.
 package kinds
 
 import (
@@ -10,7 +10,7 @@ import (
 	"lightcone/internal/text/prose"
 )
 
-// Kind is a kind of fault, and the index of its row in the result of simtest.Tolerates.
+// Kind is a kind of fault. One of [Tolerated] is also the index of its row in the result of simtest.Tolerates.
 type Kind int
 
 // The more common faults come first. If two do not pass together, the options of simtest.Tolerates keep the earlier one.
@@ -33,6 +33,11 @@ const (
 	LostDisks
 	CorruptDisks
 	Lies
+
+	// These are forms of crash-recovery, and have no row of their own in simtest.Tolerates.
+
+	Reboots
+	ClientCrashes
 	count
 )
 
@@ -45,6 +50,9 @@ type Row struct {
 	Assumption *Assumption
 	Request    string           // the name of the constant for HuntOptions.Also
 	Also       adversary.Faults // its value, or the exception to Model.ReliableLinks
+
+	// WhyNotByDefault is the reason why a hunt may lack the fault although no assumption excludes it, or "".
+	WhyNotByDefault string
 
 	Includes Kind // the next weaker failure model of a faulty node (Hadzilacos and Toueg 1994), or None
 	CanLast  bool // a minority can have the fault for good
@@ -60,17 +68,25 @@ var table = [count]Row{
 	CrashStop:     {Name: "crash-stop", ExcludedBy: hunted.Crashes, Assumption: noCrashes, CanLast: true},
 	CrashRecovery: {Name: "crash-recovery", ExcludedBy: hunted.Restarts, Assumption: noRestarts},
 	Omissions: {Name: "omissions", ExcludedBy: hunted.Loss, Assumption: reliableLinks, Also: adversary.Omissions,
-		Includes: CrashStop, CanLast: true},
-	Pauses:       {Name: "pauses", ExcludedBy: hunted.Pauses, Request: "Pauses", Also: adversary.Pauses},
-	Drift:        {Name: "clock drift", ExcludedBy: hunted.ClockFaults | hunted.Drift},
-	Jumps:        {Name: "clock jumps", ExcludedBy: hunted.ClockFaults | hunted.Drift, Assumption: boundedClocks},
-	WallSteps:    {Name: "wall-clock steps", ExcludedBy: hunted.WallSteps, Request: "WallSteps", Also: adversary.WallSteps},
-	SlowWrites:   {Name: "slow writes", ExcludedBy: hunted.SlowWrites, Request: "SlowWrites", Also: adversary.SlowWrites},
-	TornWrites:   {Name: "torn writes", Request: "TornWrites", Also: adversary.TornWrites},
-	LostDisks:    {Name: "lost disks", ExcludedBy: hunted.DiskDamage, Request: "LostDisks", Also: adversary.LostDisks},
-	CorruptDisks: {Name: "corrupt disks", ExcludedBy: hunted.DiskDamage, Request: "CorruptDisks", Also: adversary.CorruptDisks},
-	Lies:         {Name: "lies", ExcludedBy: hunted.Lies, Request: "Lies", Also: adversary.Lies, Includes: Omissions, CanLast: true},
+		Includes: CrashStop, CanLast: true, WhyNotByDefault: "lost messages and partitions already omit any message"},
+	Pauses:     {Name: "pauses", ExcludedBy: hunted.Pauses, Request: "Pauses", Also: adversary.Pauses},
+	Drift:      {Name: "clock drift", ExcludedBy: hunted.ClockFaults | hunted.Drift},
+	Jumps:      {Name: "clock jumps", ExcludedBy: hunted.ClockFaults | hunted.Drift, Assumption: boundedClocks},
+	WallSteps:  {Name: "wall-clock steps", ExcludedBy: hunted.WallSteps, Request: "WallSteps", Also: adversary.WallSteps},
+	SlowWrites: {Name: "slow writes", ExcludedBy: hunted.SlowWrites, Request: "SlowWrites", Also: adversary.SlowWrites},
+	TornWrites: {Name: "torn writes", Request: "TornWrites", Also: adversary.TornWrites,
+		WhyNotByDefault: "few protocols survive them, and a declaration cannot exclude them"},
+	LostDisks: {Name: "lost disks", ExcludedBy: hunted.DiskDamage, Request: "LostDisks", Also: adversary.LostDisks,
+		WhyNotByDefault: fewSurvive},
+	CorruptDisks: {Name: "corrupt disks", ExcludedBy: hunted.DiskDamage, Request: "CorruptDisks", Also: adversary.CorruptDisks,
+		WhyNotByDefault: fewSurvive},
+	Lies: {Name: "lies", ExcludedBy: hunted.Lies, Request: "Lies", Also: adversary.Lies, Includes: Omissions, CanLast: true,
+		WhyNotByDefault: "no protocol survives any number of liars, so a hunt has them only if the declaration bounds them"},
+	Reboots:       {Name: "reboots", ExcludedBy: hunted.Reboots},
+	ClientCrashes: {Name: "crashes of clients", ExcludedBy: hunted.ClientCrashes},
 }
+
+const fewSurvive = "few protocols survive them, and a protocol that declares nothing would allow them"
 
 // An Assumption is a Boolean field of simtest.HuntOptions that rules out a fault.
 type Assumption struct {
@@ -102,6 +118,9 @@ func All() (all List) {
 	}
 	return all
 }
+
+// Tolerated returns the kinds that have a row in the result of simtest.Tolerates, beginning with None.
+func Tolerated() List { return All().Without(Reboots, ClientCrashes) }
 
 // Has reports whether the list has a kind.
 func (l List) Has(k Kind) bool { return slices.Contains(l, k) }

@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/document"
 	"lightcone/internal/search/adversary/declared"
-	"lightcone/internal/search/adversary/kinds"
+	"lightcone/internal/search/huntoptions"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
@@ -54,7 +54,7 @@ func Open(c *scenario.Catalog, arg string, sets []string) (*Subject, error) {
 		Name:   s.Name,
 		Setup:  fmt.Sprintf("%s runs on %s.", s.Protocol, prose.Count(s.NodeCount(), "node")),
 		Config: sim.Config{Nodes: s.NodeCount(), New: plan.Instance.New},
-		Limits: limitsOf(plan.Instance.Assumes),
+		Limits: huntoptions.ForTolerates(plan.Instance.Assumes),
 	}
 	if learners := len(plan.Instance.Learners); learners > 0 {
 		subject.Limits.Learners = learners
@@ -98,24 +98,6 @@ func (s *Subject) Tabulate(progress func(step string)) (err error) {
 
 func notHandlers(arg, section string) error {
 	return fmt.Errorf("lightcone: %s runs %s, want a protocol of event handlers; use the command hunt or, for services, stress", arg, section)
-}
-
-// limitsOf returns the bounds of a declaration. The table tries every kind of fault, even if the declaration excludes it.
-func limitsOf(a declare.Assumptions) simtest.HuntOptions {
-	m := declared.Model(a)
-	o := simtest.HuntOptions{NeverCrash: m.NeverCrash, MaxFaulty: m.MaxFaulty, MaxDrift: m.MaxDrift, MaxOffset: m.MaxOffset}
-	o.Also = simtest.LastingFaults
-	o.NoClientCrashes = a.Excludes&declare.ClientCrashes != 0
-	o.NoReboots = a.Excludes&declare.Reboots != 0
-	unclaimed := declared.Excluded(a)
-	if m.MaxFaulty > 0 && !unclaimed.Has(kinds.Lies) { // a liar may omit messages even if links must be reliable
-		unclaimed = unclaimed.Without(kinds.Omissions)
-	}
-	o.Unclaimed = unclaimed.Names()
-	if declared.Names(a, kinds.Lost) { // otherwise the bound is the lifetime of a message, which may exceed all timeouts
-		o.MaxDelay = m.MaxDelay
-	}
-	return o
 }
 
 // scenarioOf returns a scenario that has clients if its protocol serves them.
