@@ -25,7 +25,8 @@ type Edits struct {
 
 	// Early lets a crash inside a handler hit an Init: the first if it is due at time 0, or that of the restart if its node is down.
 	Early bool
-	// Recovers says that the liveness properties must hold after the last fault. The run ends once they do.
+	// Recovers says that the liveness properties must hold after the last fault, and that the service must make progress. The run
+	// ends once both are seen.
 	Recovers bool
 }
 
@@ -56,7 +57,7 @@ func (s *Scenario) Edited(seed uint64, e Edits) (*Plan, error) {
 		}
 	}
 	if e.Recovers {
-		p.Config.Properties = recovery.Properties(p.Config.Properties, p.faultsEnd())
+		p.Config.Properties = recovery.Properties(p.Config.Properties, p.faultsEnd(), p.recoveringService())
 	} else {
 		p.Config.Properties = slices.DeleteFunc(p.Config.Properties, func(q sim.Property) bool { return q.Mode == sim.Eventually })
 	}

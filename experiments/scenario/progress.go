@@ -1,6 +1,9 @@
 package scenario
 
-import "lightcone/internal/analysis/meter"
+import (
+	"lightcone/experiments/scenario/internal/recovery"
+	"lightcone/internal/analysis/meter"
+)
 
 // CheckProgress names the liveness check that the service makes progress when enough servers are healthy.
 const CheckProgress = "progress"
@@ -12,8 +15,20 @@ func (p *Plan) progress() *meter.Progress {
 		return nil
 	}
 	progress := meter.NewProgress(p.Instance, p.Scenario.NodeCount())
-	if progress != nil {
-		progress.GoesOn = true
+	if progress == nil {
+		return nil
+	}
+	progress.GoesOn = true
+	if p.edits != nil && p.edits.Recovers {
+		progress.From = p.faultsEnd()
 	}
 	return progress
+}
+
+// recoveringService returns the service whose recovery a run waits for, or nil if the run does not check progress.
+func (p *Plan) recoveringService() *recovery.Service {
+	if p.progress() == nil {
+		return nil
+	}
+	return &recovery.Service{Servers: p.Scenario.NodeCount(), Serving: p.Instance.Serving}
 }

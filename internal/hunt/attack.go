@@ -20,7 +20,7 @@ type attack struct {
 	model   *adversary.Model
 	style   adversary.Style
 
-	// recovery is how long the liveness properties get after the faults, or 0 if the run does not check them.
+	// recovery is how long the protocol gets to recover from the faults, or 0 if the run does not check that.
 	recovery time.Duration
 }
 
@@ -92,9 +92,9 @@ func attacked(s swarm.Settings, seed, style uint64, profile *adversary.Profile) 
 	until := min(sim.Time(sc.Duration), a.model.Scope.From.Add(length))
 	if b := sc.Budget; b != nil && b.Healed != nil {
 		until = min(until, sim.Time(*b.Healed)-1) // the repairs come a nanosecond after the run
-		a.recovery = recoveryTime(s, in, until)
 	}
 	until = max(until, 1)
+	a.recovery = recoveryTime(s, in, until)
 
 	faults, err := s.Unattacked(allowed, seed)
 	others := search.Outages(faults)
@@ -107,17 +107,24 @@ func attacked(s swarm.Settings, seed, style uint64, profile *adversary.Profile) 
 	}, err
 }
 
-// recoveryTime returns how long the liveness properties get after an attack of some length, or 0 if they need not hold. The
-// scenario must heal its faults.
-func recoveryTime(s swarm.Settings, in declare.Instance, faulty sim.Time) time.Duration {
+// recoveryTime returns how long the protocol gets to recover from an attack of some length, or 0 if the run does not check that.
+func recoveryTime(s swarm.Settings, in declare.Instance, faulty sim.Time) (recovery time.Duration) {
 	sc := s.Scenario
-	isChecked := func(p sim.Property) bool { return p.Mode == sim.Eventually && sc.Enables(p.Name) && p.Name != sc.Until }
-	stated := time.Duration(sc.Duration - *sc.Budget.Healed)
-	if s.Strain() == swarm.Stalling || stated <= 0 || !slices.ContainsFunc(in.Properties, isChecked) {
+	if s.Strain() == swarm.Stalling {
 		return 0
 	}
-	const backoff = 10 // as in simtest.Hunt, a protocol may wait several times as long as the faults have lasted
-	return stated + backoff*time.Duration(min(faulty, adversary.MaxFaultyTime))
+	isChecked := func(p sim.Property) bool { return p.Mode == sim.Eventually && sc.Enables(p.Name) && p.Name != sc.Until }
+	if slices.ContainsFunc(in.Properties, isChecked) {
+		if sc.Budget == nil || sc.Budget.Healed == nil || *sc.Budget.Healed >= sc.Duration { // nothing says how long they may take
+			return 0
+		}
+		const backoff = 10 // as in simtest.Hunt, a protocol may wait several times as long as the faults have lasted
+		recovery = time.Duration(sc.Duration-*sc.Budget.Healed) + backoff*time.Duration(min(faulty, adversary.MaxFaultyTime))
+	}
+	if in.Progress != nil && in.Serving != nil && sc.Enables(scenario.CheckProgress) {
+		recovery = max(recovery, swarm.TimeForProgress(in.Progress))
+	}
+	return recovery
 }
 
 // startAttack adds the attack of a trial to the trial's plan. Once the run is over, the result returns the trial that repeats it
@@ -135,7 +142,7 @@ func startAttack(t search.Trial, p *scenario.Plan) (record func() search.Trial) 
 	}
 }
 
-// withRecovery returns the record of an attack, continued until its liveness properties hold or the time is up.
+// withRecovery returns the record of an attack, continued until the protocol has recovered or the time is up.
 func withRecovery(record search.Trial, recovery time.Duration) search.Trial {
 	s := settingsOf(record)
 	s.recovers = true
@@ -160,7 +167,7 @@ func (r runner) recorded(t search.Trial) (search.Trial, error) {
 	}
 	record := startAttack(t, p)
 	o, err := r.withStrict(false).execute(p)
-	if err != nil || a.recovery == 0 || scenario.FirstFailed(o.Verdicts, sim.LimitReached).Name != "" {
+	if err != nil || a.recovery == 0 || scenario.FirstFailed(applicable(o.Verdicts, settingsOf(t)), sim.LimitReached).Name != "" {
 		return record(), err
 	}
 	return withRecovery(record(), a.recovery), nil

@@ -322,7 +322,7 @@ func applicable(verdicts []result.Verdict, s settings) []result.Verdict {
 	return slices.DeleteFunc(slices.Clone(verdicts), func(v result.Verdict) bool {
 		return v.Name == abstract.TrailName ||
 			v.Name == scenario.CheckFaults && s.changesFaults() ||
-			v.Name == scenario.CheckProgress && (s.Strain() == swarm.Stalling || s.Attacked()) ||
+			v.Name == scenario.CheckProgress && (s.Strain() == swarm.Stalling || s.Attacked() && !s.recovers) ||
 			s.Attacked() && comparesReplicas(v.Name)
 	})
 }

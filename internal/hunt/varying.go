@@ -60,7 +60,7 @@ func checksLiveness(t search.Trial) bool { return !t.Edited || settingsOf(t).rec
 
 // needsWholeRun reports whether a failure shows only in a run that keeps its length, as that of a liveness property does.
 func needsWholeRun(t search.Trial, v result.Verdict) bool {
-	invariant := v.Verdict >= sim.Violation || v.Name == scenario.CheckProgress
+	invariant := v.Verdict >= sim.Violation || v.Name == scenario.CheckProgress && !settingsOf(t).recovers
 	return checksLiveness(t) && !(invariant && settingsOf(t).Scenario.Editable())
 }
 

@@ -26,6 +26,8 @@ import (
 type Progress struct {
 	// GoesOn keeps the run going after a violation, so that Verdict can report when the service recovered.
 	GoesOn bool
+	// From is the end of faults that the check may not recognize, such as blocked types of messages.
+	From sim.Time
 
 	in      declare.Instance
 	servers int
@@ -148,7 +150,8 @@ func (p *Progress) checkStall(v sim.View, answered, serves bool) error {
 	if answered || serves {
 		p.lastWorked = now
 	}
-	if !p.in.Progress.Enough(v, func(a, b sim.NodeID) bool { return p.steady.For(a, b, now, settles) }) {
+	isTooSoon := p.From > 0 && now < p.From.Add(settles)
+	if isTooSoon || !p.in.Progress.Enough(v, func(a, b sim.NodeID) bool { return p.steady.For(a, b, now, settles) }) {
 		p.lastWorked = now
 		p.excuse(now)
 		return nil

@@ -39,7 +39,7 @@ func (x *Space) CanAttack() bool { return x.scenario.replaces != nil }
 // none that were tried allow it any.
 func (x *Space) DrawAttacked(seed uint64) Settings {
 	most := Stalling
-	if r := sim.NewRand(seed, sim.ForStudy, forRecovery); x.scenario.heals() && r.Bool(0.5) {
+	if r := sim.NewRand(seed, sim.ForStudy, forRecovery); r.Bool(x.recoveringShare) {
 		most = Harsh // so that the run can check liveness
 	}
 	for n := range uint64(tries) {
@@ -57,8 +57,17 @@ func (x *Space) DrawAttacked(seed uint64) Settings {
 // forRecovery identifies the random stream of DrawAttacked.
 const forRecovery = 0x5c
 
-// heals reports whether the scenario ends its faults before the end of the run.
-func (s written) heals() bool { return s.Budget != nil && s.Budget.Healed != nil }
+// recoveringShare returns the share of the adversary's runs whose settings must let the protocol recover. Such settings leave out
+// the busy clients and short timeouts that most bugs of a store need.
+func (s written) recoveringShare(in declare.Instance) float64 {
+	switch {
+	case s.Budget != nil && s.Budget.Healed != nil:
+		return 0.5
+	case in.Progress != nil:
+		return 0.1
+	}
+	return 0
+}
 
 // Attacked reports whether the settings leave faults to the adversary.
 func (s Settings) Attacked() bool { return s.attacked }

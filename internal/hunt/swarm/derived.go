@@ -103,12 +103,16 @@ func (s written) length(progress *declare.Progress) choice {
 	c.options = append(c.options, stalling(2, fmt.Sprint("duration=", d/10)).inFailovers(1), stalling(1, fmt.Sprint("duration=", d/5)).inContests(1))
 	if progress != nil && s.Budget == nil {
 		budget := fmt.Sprintf("budget={f: %d, healed: %v}", min(s.NodeCount(), fewestNodes), d/5)
-		calm := harsh(4, fmt.Sprint("duration=", d/5+progress.Settles*9/4), budget)
+		calm := harsh(4, fmt.Sprint("duration=", d/5+TimeForProgress(progress)), budget)
 		calm.long = true
 		c.options = append(c.options, calm)
 	}
 	return c
 }
+
+// TimeForProgress returns how long a run must go on without faults to show a stall. The servers must first be healthy for
+// Settles, and the service must then fail for as long.
+func TimeForProgress(p *declare.Progress) time.Duration { return p.Settles * 9 / 4 }
 
 // environment returns the random variations of the network, clock and disk settings.
 func (s written) environment() (all []choice) {

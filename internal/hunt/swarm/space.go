@@ -16,6 +16,8 @@ type Space struct {
 	choices  []choice
 	promises []string // the protocol's guarantees in the unmodified scenario
 	notes    []string
+
+	recoveringShare float64
 }
 
 // Settings is one variation of a scenario, sampled from a Space.
@@ -65,7 +67,7 @@ func unchecked(s *scenario.Scenario) (*Space, error) {
 		return nil, err
 	}
 	w := writtenOf(s, in.Assumes)
-	x := &Space{scenario: w, promises: in.Promises}
+	x := &Space{scenario: w, promises: in.Promises, recoveringShare: w.recoveringShare(in)}
 	x.choices = slices.Concat([]choice{w.nodes(), w.length(in.Progress)}, w.environment(), w.clients(), w.randomFaults(), w.programFaults(), w.features(), w.section(), w.machines())
 	for _, c := range x.choices {
 		for i := range c.options {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
 
@@ -14,11 +15,11 @@ const PropertyName = "the run has recovered"
 
 var (
 	errFaultsGoOn = errors.New("the faults have not ended")
-	errWaits      = errors.New("a liveness property has yet to hold")
+	errWaits      = errors.New("the protocol has yet to recover")
 )
 
 // Properties returns the properties for one run. The run must have the fault from [Begin] too.
-func Properties(properties []sim.Property, faultsEnd sim.Time) []sim.Property {
+func Properties(properties []sim.Property, faultsEnd sim.Time, service *Service) []sim.Property {
 	properties = slices.Clone(properties)
 	var goals []*goal
 	for i := range properties {
@@ -27,6 +28,9 @@ func Properties(properties []sim.Property, faultsEnd sim.Time) []sim.Property {
 		}
 	}
 	hasRecovered := func(v sim.View) error {
+		if v.Now() < faultsEnd || !service.works(v) {
+			return errWaits
+		}
 		for _, g := range goals {
 			if !g.isReached(v) {
 				return errWaits
@@ -73,6 +77,32 @@ func (g *goal) isReached(v sim.View) bool {
 		}
 	}
 	return true
+}
+
+// Service tells when a service has resumed its work. It serves one run. A nil Service always works.
+type Service struct {
+	Servers int
+	Serving func(sim.View) bool // see declare.Instance
+
+	isCounting bool
+	enough     int // the successful operations that show progress
+	hasResumed bool
+}
+
+// works must first be called when the faults end.
+func (s *Service) works(v sim.View) bool {
+	if s == nil || s.hasResumed {
+		return true
+	}
+	clients := v.Nodes() - s.Servers
+	if !s.isCounting {
+		s.isCounting = true
+		s.enough = kv.CountsOf(v).OK + 2*clients // one response for each client may already be in flight
+	}
+	isClientStep := int(v.Touched()) >= s.Servers
+	hasAnswered := clients == 0 || isClientStep && kv.CountsOf(v).OK >= s.enough
+	s.hasResumed = hasAnswered && s.Serving(v)
+	return s.hasResumed
 }
 
 // Begin returns the fault that makes the world check its properties when the faults have ended. No handler may run after that.
