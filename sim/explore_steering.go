@@ -62,7 +62,7 @@ func (s Steering) Dictate(id NodeID, c Choices) { s.w.nodes[id].rand = c.stream(
 // Interrupt is like [CrashDuring], but also applies to the Init of a node that is down.
 func (s Steering) Interrupt(id NodeID, effects int) {
 	s.w.nodes[id].status |= statusCrashPlanned
-	s.w.extrasOf(id).effectsBeforeCrash = effects
+	s.w.extrasOf(id).plannedCrash = CrashDuring{Node: id, After: effects}
 }
 
 // Take executes a pending event now, and returns the run's error if the run fails. A node's writes must be taken in

@@ -83,6 +83,9 @@ func (p *problems) action(field string, a sim.Action, nodes int) {
 		if a.After < 0 {
 			p.add("%s.After is %d, want 0 or more", field, a.After)
 		}
+		if a.Skip < 0 {
+			p.add("%s.Skip is %d, want 0 or more", field, a.Skip)
+		}
 	case sim.Lie:
 		p.faultName(field, a.Name)
 		p.plainWord(field+".How", a.How, "a liar's")

@@ -189,7 +189,7 @@ func (p *Parser) value(kind *sim.ActionKind, field string) any {
 		return p.Clause("own")
 	case "P", "Loss":
 		return p.share()
-	case "Max", "After":
+	case "Max", "After", "Skip":
 		return p.Count()
 	case "Factor":
 		return p.number()
