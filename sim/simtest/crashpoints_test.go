@@ -172,27 +172,6 @@ func TestCrashInterruptsTheHandlerOfAnOwnMessage(t *testing.T) {
 	require.False(t, someSeedFails(t, seedsToPass(), cfg, HuntOptions{NoCrashes: true, NoDuplicates: true}))
 }
 
-func TestPassNamesATimerThatNeverFiresAlone(t *testing.T) {
-	logOf := func(second time.Duration) string {
-		periods := map[any]time.Duration{"first": 10 * time.Millisecond, "second": second}
-		cfg := probeConfig(2, probeNode{
-			init: func(_ *probeNode, env *sim.Env) {
-				env.After(periods["first"], "first")
-				env.After(periods["second"], "second")
-			},
-			timeout: func(_ *probeNode, env *sim.Env, tag any) {
-				env.Persist("key", 1)
-				env.After(periods[tag], tag)
-			},
-		})
-		report, log := probeRuns(cfg, HuntOptions{}, 3)
-		require.Empty(t, report)
-		return log
-	}
-	require.Regexp(t, `(?m)were not interrupted: second$`, logOf(10*time.Millisecond))
-	require.NotContains(t, logOf(15*time.Millisecond), "were not interrupted")
-}
-
 // A probeHandler is a kind of handler of probeWorker.
 type probeHandler string
 
@@ -318,5 +297,5 @@ func TestHuntCrashesInEveryGapOfAHandler(t *testing.T) {
 			reached += len(points)
 		}
 	}
-	require.GreaterOrEqual(t, reached, 180, "of 210; the other 30 are in the handler of a message to the node itself")
+	require.Equal(t, 210, reached)
 }

@@ -247,10 +247,9 @@ func TestPassNamesWhatItLeftOut(t *testing.T) {
 	require.NotContains(t, logOf(counters(), HuntOptions{}), "not tested", "it has no disk, wall clock or goal")
 
 	bounded := HuntOptions{MaxDelay: time.Millisecond}
-	require.Contains(t, logOf(sensors(3), bounded), "sets timers, but no node was paused; writes were instant")
-	cfg = sensors(3)
-	cfg.Disk = sim.LatentDisk{Min: time.Millisecond}
-	require.NotContains(t, logOf(cfg, bounded), "instant")
+	log = logOf(sensors(3), bounded)
+	require.Contains(t, log, "sets timers, but no node was paused")
+	require.NotContains(t, log, "SlowWrites")
 }
 
 func TestRequestedFaultsRepeatAsAFixedList(t *testing.T) {

@@ -28,13 +28,22 @@ func (d faultyDisk) Latency(now sim.Time, node sim.NodeID, key string, value any
 	if d.base != nil {
 		latency = d.base.Latency(now, node, key, value, r)
 	}
-	if latency >= 0 && d.faults.Latency > 0 && !d.guard.ended { // the world reports a negative latency
-		latency += d.guard.limitWrite(now, d.faults.sample(r))
-		d.guard.lastDelayed = max(d.guard.lastDelayed, now.Add(latency))
+	if latency >= 0 && !d.guard.ended { // the world reports a negative latency
+		latency = d.delayed(now, node, latency, r)
 	}
 	if latency > 0 {
 		d.guard.Seen |= SlowWrites
 	}
+	return latency
+}
+
+// delayed returns the latency of a write while the faults last.
+func (d faultyDisk) delayed(now sim.Time, node sim.NodeID, usual time.Duration, r *sim.Rand) time.Duration {
+	if d.faults.Latency == 0 {
+		return d.guard.writeLatency(now, node, usual, 0)
+	}
+	latency := d.guard.writeLatency(now, node, usual, d.faults.sample(r))
+	d.guard.lastDelayed = max(d.guard.lastDelayed, now.Add(latency))
 	return latency
 }
 
