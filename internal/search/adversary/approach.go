@@ -26,7 +26,7 @@ func (a approach) compare(other approach) int {
 func approachesTo(h handler, runs ...*census) []approach {
 	var all []approach
 	for _, c := range runs {
-		all = slices.AppendSeq(all, maps.Keys(c.approaches[h]))
+		all = slices.AppendSeq(all, maps.Keys(c.approaches[h])) //det:ok they are sorted below
 	}
 	slices.SortFunc(all, approach.compare) //det:ok approaches that compare as equal are identical
 	return slices.Compact(all)
