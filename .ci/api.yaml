@@ -1,7 +1,7 @@
 # Programs that follow the manual of the latest release must keep working. make api checks that in two ways.
 
 # The manual's programs and the starters of this commit must build with the working tree.
-release: 9d654718
+release: 31e2bf69
 
 # The importable packages must have no incompatible change since this commit.
 baseline: b25b9140

@@ -79,7 +79,7 @@ func inRelease(t *testing.T, version string) {
 }
 
 func TestReleasedExploreReproReplays(t *testing.T) {
-	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"} {
+	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0"} {
 		t.Run(version, func(t *testing.T) {
 			inRelease(t, version)
 			code, out, errs := lightcone(t, "replay", "explored.json")
@@ -91,7 +91,7 @@ func TestReleasedExploreReproReplays(t *testing.T) {
 }
 
 func TestReleasedUntimedReproReplays(t *testing.T) {
-	for _, version := range []string{"0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"} {
+	for _, version := range []string{"0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0", "0.13.0"} {
 		t.Run(version, func(t *testing.T) {
 			inRelease(t, version)
 			code, out, errs := lightcone(t, "replay", "untimed.json")
@@ -370,6 +370,26 @@ func TestReleasedHuntOfAStarterRunsAndMerges(t *testing.T) {
 	require.NoError(t, os.Remove("hunt/part-0-of-2"))
 	passes(t, "run hunt --shard 0/2")
 	require.Contains(t, passes(t, "merge hunt --out mixed"), "seeds 1..4  4 pass")
+}
+
+// The plan has resolved settings, and the swarm of that version chose the faults of its runs.
+func TestReleasedSwarmHuntRunsAndMerges(t *testing.T) {
+	long.Only(t, "repeats the runs of a hunt")
+	inRelease(t, "0.13.0")
+	require.Contains(t, passes(t, "merge hunt --out old"), "seeds 1..4  4 pass")
+
+	require.NoError(t, os.Remove("hunt/part-0-of-2"))
+	passes(t, "run hunt --shard 0/2")
+	require.Contains(t, passes(t, "merge hunt --out mixed"), "seeds 1..4  4 pass")
+}
+
+// A swarm hunt of a starter wrote the repro. It has the settings that the swarm chose, and the minimized faults.
+func TestReleasedReproOfASwarmHuntReplays(t *testing.T) {
+	inRelease(t, "0.13.0")
+	code, out, errs := lightcone(t, "replay", "swarm/repro.json")
+	require.Equal(t, exitFailed, code, "%s%s", out, errs)
+	require.Contains(t, out, "[n1] committed and [n0] aborted")
+	require.Contains(t, out, "the digest matches the recorded one")
 }
 
 // The repro sets a parameter and crashes a role by their aliases. Its scenario says that this crash is not modeled.

@@ -23,7 +23,7 @@ spec:
   terminationGracePeriodSeconds: 1
   containers:
     - name: files
-      image: lightcone:0.13.0
+      image: lightcone:0.14.0
       command: [sleep, infinity]
       volumeMounts:
         - {name: data, mountPath: /data}
@@ -55,7 +55,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: part
-          image: lightcone:0.13.0
+          image: lightcone:0.14.0
           command: [lightcone]
           args: [run, /data/plan, --shard, $(JOB_COMPLETION_INDEX)/$(PARTS), --workers, "2"]
           env:
@@ -85,7 +85,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: merge
-          image: lightcone:0.13.0
+          image: lightcone:0.14.0
           command: [lightcone]
           args: [merge, /data/plan, --out, /data/results]
           volumeMounts:

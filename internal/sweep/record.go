@@ -15,7 +15,7 @@ import (
 )
 
 // recordRevision changes when a release corrects a metric or a verdict. Records of 0.1.0 and 0.2.0 have none.
-const recordRevision = 11
+const recordRevision = 12
 
 // versionOf returns a version whose defaults give the run of a record. A record names only its revision.
 func versionOf(revision int) string {
@@ -30,6 +30,8 @@ func versionOf(revision int) string {
 		return "0.11.0"
 	case revision == 10:
 		return "0.12.0"
+	case revision == 11:
+		return "0.13.0"
 	}
 	return release.Version
 }
