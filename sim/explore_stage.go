@@ -30,6 +30,7 @@ func (s Stage) Place(id NodeID, p Process, incarnation int, disk []Stored) {
 func (s Stage) View(touched NodeID) View {
 	s.w.checks.touched = touched
 	s.w.checks.rounds++
+	s.w.checks.interruption.finished = nil
 	return View(s)
 }
 

@@ -111,3 +111,8 @@ func Seal(w *World, v any) (print uint64, broken func() bool) {
 }
 
 const DefaultSize = defaultSize
+
+// AuditCost returns the number of pieces of memory that strict mode watches, and the work of its audits so far.
+func (w *World) AuditCost() (pieces int, work uint64) {
+	return len(w.strict.delivered.pieces), w.strict.delivered.spent
+}

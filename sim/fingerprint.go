@@ -46,6 +46,9 @@ type hasher struct {
 
 	listsMutableParts bool         // collect the mutable parts in mutableParts
 	mutableParts      *mutablePart // see checksum
+
+	isShallow  bool            // hash a reference by its address, and add it to unfollowed
+	unfollowed []reflect.Value // see memoryScanner
 }
 
 // Marks are words that cannot be mistaken for a kind, a length or the start of a type's name.

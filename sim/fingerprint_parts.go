@@ -65,6 +65,10 @@ func (f *hasher) foldReference(h uint64, v reflect.Value) uint64 {
 		}
 	}
 	f.mutable = true
+	if f.isShallow {
+		f.unfollowed = append(f.unfollowed, v)
+		return fold(fold(h, uint64(at.pointer)), uint64(at.length))
+	}
 	if depth, ok := f.parts.onPath(at); ok {
 		f.parts.cycles++
 		return fold(fold(h, markCycle), uint64(depth))

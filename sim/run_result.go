@@ -85,6 +85,7 @@ func (e *Error) Unwrap() error { return e.Cause }
 
 // Result returns the outcome of the run so far. Eventually properties that have not held yet count as failed.
 func (w *World) Result() *Result {
+	w.auditAtEnd()
 	w.makeLastChecks()
 	r := &Result{
 		Seed:    w.seed,

@@ -2,10 +2,13 @@ package sim
 
 import "reflect"
 
-// strictState is the working memory of strict mode. It holds no state of the run, and a fork starts with its own.
+// strictState is the working memory of strict mode. A fork starts with its own, and takes over only the delivered memory.
 type strictState struct {
-	hasher hasher
-	envs   []Env // allocated, and not yet given to a handler
+	hasher  hasher
+	scanner *memoryScanner // nil until it is needed
+	envs    []Env          // allocated, and not yet given to a handler
+
+	delivered deliveredMemory
 }
 
 // envBatch is how many Envs strict mode allocates at once.

@@ -12,6 +12,8 @@ type crashPoint struct {
 	node    local    // not in the table; its process is nil if the handler changes it later
 	step    *history // the handler
 	effects int      // before the crash
+
+	finished sim.Process // as the handler leaves it; nil if that is the node's process
 }
 
 // seesCrashPoints reports whether the engine checks a property at a crash point.
@@ -62,8 +64,10 @@ func (t *table) crashPointOf(l *local, in *input, r *run, effects int, interrupt
 		p.node.process = r.to.process
 		p.node.identity = r.to.identity
 	case r.prints[effects].Whole:
-		p.node.identity = r.prints[effects].Hash
+		p.finished = r.to.process
+		p.node.identity = hash(r.prints[effects].Hash, r.to.identity) // a property may read both processes
 	default: // only the same inputs are sure to give the same state
+		p.finished = r.to.process
 		p.node.identity = hash(r.to.identity, uint64(effects))
 	}
 	p.node.hash = hash(uint64(l.node), uint64(p.node.incarnation), p.node.identity, p.node.disk.hash)
@@ -72,11 +76,11 @@ func (t *table) crashPointOf(l *local, in *input, r *run, effects int, interrupt
 	return p
 }
 
-// show calls a function with the node at a crash point. Not every process can be copied, so show runs the handler again if
-// necessary, and makes the call from inside it.
-func (t *table) show(p *crashPoint, see func(*local)) {
+// show calls a function with the node at a crash point, and with crashPoint.finished. Not every process can be copied, so show
+// runs the handler again if necessary, and makes the call from inside it.
+func (t *table) show(p *crashPoint, see func(crashing *local, finished sim.Process)) {
 	if p.node.process != nil {
-		see(&p.node)
+		see(&p.node, nil)
 		return
 	}
 	n := &t.nodes[p.node.node]
@@ -87,7 +91,7 @@ func (t *table) show(p *crashPoint, see func(*local)) {
 		if effects == p.effects {
 			node := p.node
 			node.process = n.solo.Process()
-			see(&node)
+			see(&node, p.finished)
 		}
 		effects++
 	})
@@ -100,9 +104,10 @@ func (t *table) show(p *crashPoint, see func(*local)) {
 func (c *checker) checkCrashPoint(result *checked, memories []*memory, nodes []*local, p *crashPoint) []*memory {
 	memories = slices.Clone(memories)
 	nodes = slices.Clone(nodes)
-	c.table.show(p, func(crashing *local) {
+	c.table.show(p, func(crashing *local, finished sim.Process) {
 		nodes[crashing.node] = crashing
 		view := c.viewOf(nodes, crashing.node)
+		c.stage.Interrupt(finished)
 		for i, property := range c.properties {
 			switch {
 			case !seesCrashPoints(property):

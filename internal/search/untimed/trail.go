@@ -60,9 +60,10 @@ func (t *trail) check(c *checker, last uint32) (result checked) {
 	for k, i := range t.properties {
 		checks[k] = c.properties[i].Fresh()
 	}
-	checkCrashPoint := func(crashing *local) {
+	checkCrashPoint := func(crashing *local, finished sim.Process) {
 		c.place(crashing)
 		view := c.stage.View(crashing.node)
+		c.stage.Interrupt(finished)
 		for k, i := range t.properties {
 			if seesCrashPoints(c.properties[i]) {
 				c.record(&result, i, checks[k], view)
