@@ -10,7 +10,8 @@ import (
 // Bug is a group of failures that have one symptom and need one class of faults. It is a good guess at one bug.
 type Bug struct {
 	Identity string
-	// Needs is the class of faults without which each of the runs passes, or NoFault. It is empty if no single class is.
+	// Needs is the class of faults without which each of the runs passes, and not just by luck. It is NoFault if the failure
+	// happens without any fault, and empty if no single class is needed.
 	Needs Class
 	Distinction
 	// Rank is the bug's position among those with its identity. The runs of a later one still fail without the faults that

@@ -23,23 +23,36 @@ func (s *Search) split(ctx context.Context, failures []Failure) ([]*Bug, error) 
 	}
 	var bugs []*Bug
 	var removed []Class
+	var needless []Class // the runs pass without each of these, but only by luck
 	for len(remaining) > 0 {
-		class, err := s.mostNeeded(ctx, remaining, removed)
+		class, err := s.mostNeeded(ctx, remaining, removed, needless)
 		if err != nil {
 			return nil, err
 		}
 		if class == "" {
-			if bugs, err = s.addRest(ctx, bugs, remaining); err != nil {
+			if bugs, err = s.addRest(ctx, bugs, remaining, removed, needless != nil); err != nil {
 				return nil, err
 			}
 			break
 		}
-		b := &Bug{Needs: class}
-		removed = append(removed, class)
-		if b.Failures, remaining, err = s.divide(ctx, remaining, removed); err != nil {
+		without := append(slices.Clip(removed), class)
+		pass, fail, err := s.divide(ctx, remaining, without)
+		if err != nil {
 			return nil, err
 		}
-		bugs = append(bugs, b)
+		if fail == nil { // otherwise the runs that still fail lead to the true cause
+			isLuck, err := s.passByLuck(ctx, pass, removed, without)
+			if err != nil {
+				return nil, err
+			}
+			if isLuck {
+				needless = append(needless, class)
+				continue
+			}
+		}
+		bugs = append(bugs, &Bug{Needs: class, Failures: pass})
+		removed = without
+		remaining = fail
 	}
 	bugs = slices.DeleteFunc(bugs, func(b *Bug) bool { return b.Failures == nil }) // only if the system is nondeterministic
 	bugs[0].Failures = append(bugs[0].Failures, undescribed...)
@@ -74,13 +87,14 @@ func (s *Search) divide(ctx context.Context, failures []Failure, without []Class
 }
 
 // mostNeeded estimates from a sample which further class of faults most of the failures need. It returns "" if they need
-// none.
-func (s *Search) mostNeeded(ctx context.Context, failures []Failure, removed []Class) (Class, error) {
+// none, or only needless ones.
+func (s *Search) mostNeeded(ctx context.Context, failures []Failure, removed, needless []Class) (Class, error) {
 	var best []Class // several if they are tied
 	most := 0.0
 	for _, class := range Classes() {
 		having := slices.DeleteFunc(slices.Clone(failures), func(f Failure) bool { return !f.Facts.HasClass(class) })
-		if len(having) == 0 || float64(len(having)) < most || slices.Contains(removed, class) {
+		isRuledOut := slices.Contains(removed, class) || slices.Contains(needless, class)
+		if len(having) == 0 || float64(len(having)) < most || isRuledOut {
 			continue
 		}
 		without := append(slices.Clip(removed), class)
@@ -113,9 +127,8 @@ const sampledFailures = 6
 // breakTie returns the class without which fresh seeds fail least often. A run often passes after any change, so a few
 // failures seem to need every fault that they have.
 func (s *Search) breakTie(ctx context.Context, failures []Failure, removed, tied []Class) (Class, error) {
-	const maxRuns, fewestUseful, eventsPerClass = 40, 9, 500_000
-	cost := 1 + failures[0].Events + s.System.Traits(failures[0].Trial).Startup
-	runs := int(min(maxRuns, eventsPerClass/cost))
+	const maxRuns, fewestUseful = 40, 9
+	runs := s.affordableRuns(failures[0], maxRuns)
 	best := tied[0]
 	if len(tied) == 1 || runs < fewestUseful {
 		return best, nil
@@ -135,6 +148,34 @@ func (s *Search) breakTie(ctx context.Context, failures []Failure, removed, tied
 		}
 	}
 	return best, nil
+}
+
+// affordableRuns returns how many of the wanted runs, each like a failure's, may be spent on one class of faults.
+func (s *Search) affordableRuns(f Failure, wanted uint64) int {
+	const eventsPerClass = 500_000
+	cost := 1 + f.Events + s.System.Traits(f.Trial).Startup
+	return int(min(wanted, eventsPerClass/cost))
+}
+
+// passByLuck reports whether failures that pass without some classes of faults do not need them. A run without a fault samples other
+// random numbers, and so usually misses a rare bug of any cause. That was luck if fresh seeds fail without those classes too, and
+// not significantly less often than when only the removed classes are left out.
+func (s *Search) passByLuck(ctx context.Context, failures []Failure, removed, without []Class) (bool, error) {
+	const fewestRuns, maxRuns = 20, 1000
+	const expectedFailures = 5 // of a bug that needs none of the classes; it then shows in 99 % of the samples
+	const minimum = 1.3        // a p-value of 5 %
+
+	// Seeds count up, so the last one bounds the number of runs that it took to find these failures.
+	runsPerFailure := slices.Max(SeedsOf(failures)) / uint64(len(failures))
+	wanted := expectedFailures * min(runsPerFailure, maxRuns/expectedFailures)
+	runs := s.affordableRuns(failures[0], max(wanted, fewestRuns))
+
+	failedWithout, err := s.freshFailures(ctx, failures, without, runs)
+	if err != nil || failedWithout == 0 {
+		return false, err
+	}
+	failedWith, err := s.freshFailures(ctx, failures, removed, runs)
+	return surprise(failedWith, runs, failedWithout, runs) < minimum, err
 }
 
 // freshFailures runs fresh seeds with the faults of each failure in turn, without some classes. It returns how many fail in
@@ -157,14 +198,24 @@ func (s *Search) freshFailures(ctx context.Context, failures []Failure, without 
 	return failed, ctx.Err()
 }
 
-// addRest adds a bug for the failures that need no single class of faults.
-func (s *Search) addRest(ctx context.Context, bugs []*Bug, rest []Failure) ([]*Bug, error) {
+// addRest adds a bug for the failures that need no single class of faults. hasHadLuck says that they have passed without some class by
+// luck.
+func (s *Search) addRest(ctx context.Context, bugs []*Bug, rest []Failure, removed []Class, hasHadLuck bool) ([]*Bug, error) {
 	pass, fail, err := s.divide(ctx, rest, Classes())
 	if err != nil {
 		return nil, err
 	}
 	if len(fail) > 0 {
 		return s.absorb(ctx, &Bug{Needs: NoFault, Failures: slices.Concat(fail, pass), example: &fail[0]}, bugs)
+	}
+	if hasHadLuck {
+		needsNoFault, err := s.passByLuck(ctx, pass, removed, Classes())
+		if err != nil {
+			return nil, err
+		}
+		if needsNoFault {
+			return s.absorb(ctx, &Bug{Needs: NoFault, Failures: pass}, bugs)
+		}
 	}
 	// Any of several classes will do, so the classes do not tell these failures apart.
 	for _, b := range bugs {
