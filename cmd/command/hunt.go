@@ -76,7 +76,8 @@ Every failing seed and a sample of the others are run twice. If the two runs dif
 An interrupted hunt prints which seeds finished and which were running. If none has failed, the exit code is 4. Otherwise the
 hunt reports its failures, and saves the first, minimized as far as it got.
 
-The exit code is that of the worst run, and 0 if none failed. Known failures do not count.`,
+The exit code is that of the worst run. Known failures do not count. If no run failed, the exit code is 0, or 4 if the runs show
+too little for a pass, as when nothing checked them or a coverage property was never reached. The output then says why.`,
 		Args: cli.OneScenario,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return c.Interruptible(func() error { return c.huntScenario(cmd, cli.ScenarioArg(args), h) })
@@ -84,7 +85,7 @@ The exit code is that of the worst run, and 0 if none failed. Known failures do 
 	}
 	f := cmd.Flags()
 	f.StringArrayVar(&h.set, "set", nil, "override a scenario value: --set network.loss=0.1 (repeatable)")
-	f.IntVar(&h.runs, "runs", 100, "number of seeds to run, starting at 1; with --swarm the default is "+strconv.Itoa(swarmRuns))
+	f.IntVar(&h.runs, "runs", hunt.PlainRuns, "number of seeds to run, starting at 1; with --swarm the default is "+strconv.Itoa(hunt.SwarmRuns))
 	f.BoolVar(&h.swarm, "swarm", false, "also sample each run's settings, guided by earlier runs (default for a starter, or if the scenario has a swarm section)")
 	f.BoolVar(&h.blind, "unguided", false, "with --swarm: do not use earlier runs for guidance, so that every seed is independent")
 	f.IntVar(&h.shrink, "shrink", hunt.ShrinkRuns, "maximum number of runs to spend on minimizing; a long run counts as several")
@@ -103,9 +104,6 @@ The exit code is that of the worst run, and 0 if none failed. Known failures do 
 	addAlsoFlag(cmd, &h.also)
 	return cmd
 }
-
-// swarmRuns is the default number of runs of a swarm hunt. Most of them are short.
-const swarmRuns = 2000
 
 func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error {
 	first, last, err := f.window(cmd)
@@ -129,7 +127,7 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	case f.blind && !f.swarm:
 		return cli.Usage(cmd, fmt.Errorf("lightcone: --unguided needs --swarm"))
 	case f.swarm && !given("runs") && !given("seeds") && !given("budget"):
-		last = swarmRuns
+		last = hunt.SwarmRuns
 	}
 	usual, _ := f.rule().Beside(filepath.Join("out", s.Name)) // the seed that fails completes the name
 	if err := cli.CanSave(cmp.Or(f.out, usual), resultdir.Run); err != nil {

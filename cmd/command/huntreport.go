@@ -63,6 +63,9 @@ func (c *command) firstFailure(d *hunt.Hunted, s *hunt.Summary, e explained) {
 		counts = strings.TrimPrefix(fmt.Sprintf("%s, %d known", counts, d.Known), ", ")
 	}
 	fmt.Fprintf(c.Out, "%s  seeds %d..%d  %s%s\n", s.Scenario, s.First, s.Last, counts, cli.NoteSuffix(s.Notes))
+	for _, why := range s.Undecided {
+		c.Say("%s: %s", paint.Verdict(sim.Undecided), why)
+	}
 	if e.groups.text != "" && (len(d.Failures) > 1 || len(e.groups.summary) > 1 || e.shrunk == nil) {
 		fmt.Fprint(c.Out, "\n", e.groups.text)
 	}

@@ -3,6 +3,7 @@ package hunttest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math"
 	"testing"
 	"time"
@@ -55,7 +56,7 @@ func runWithin(ctx context.Context, h *hunt.Hunt) (*hunt.Hunted, error) {
 }
 
 // hunt runs a hunt with the time and the known failures that the flags give. It returns an error unless the hunt has passed.
-func (c *call) hunt(ctx context.Context, h *hunt.Hunt) (*hunt.Hunted, error) {
+func (c *call) hunt(ctx context.Context, h *hunt.Hunt, test hunt.Test) error {
 	c.t.Helper()
 	line := harness.NewProgress(c.t)
 	defer line.Start()()
@@ -69,15 +70,24 @@ func (c *call) hunt(ctx context.Context, h *hunt.Hunt) (*hunt.Hunted, error) {
 	defer cancel()
 	found, err := runWithin(searching, h)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if text := found.KnownFailures(); text != "" {
 		c.t.Logf("%s", text)
 	}
 	if len(found.Failures) > 0 {
-		return nil, c.newReporter(h, found).explain(ctx, line)
+		return c.newReporter(h, found).explain(ctx, line)
 	}
-	return found, requireChecked(found)
+	found.Test = test
+	found.Test.IsReplay = c.request.OneSeed
+	if err := found.Doubts().Err(); err != nil {
+		return err
+	}
+	if worst := found.Verdict(); scenario.Failed(worst) { // a swarm goes on after a run that is undecided
+		return fmt.Errorf("%s: %v, want runs that can be checked: %q", found.Scenario.Name, worst, found.Notes())
+	}
+	c.logPass(found)
+	return nil
 }
 
 // enoughFailures gives the rate of a failure to within about a half.

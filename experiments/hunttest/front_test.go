@@ -99,7 +99,7 @@ var userTests atomic.Int64
 func newUserTest(t *testing.T) userTest {
 	harness.MovePackage(t, t.TempDir())
 	t.Setenv("TMPDIR", t.TempDir())
-	require.NoError(t, os.WriteFile("greet.yaml", []byte("{protocol: greeter, nodes: 2, duration: 1s}"), 0o644))
+	require.NoError(t, os.WriteFile("greet.yaml", []byte("{protocol: greeter, nodes: 2, duration: 1s, network: {latency: 'uniform(1ms, 9ms)'}}"), 0o644))
 	return userTest{listening: listening{TB: t}, name: fmt.Sprint("TestUser", userTests.Add(1))}
 }
 
@@ -259,7 +259,7 @@ func TestReproOfAnotherTestIsNoError(t *testing.T) {
 func TestReplayDrawsTheRunAndNotesAnEditedScenario(t *testing.T) {
 	u := newUserTest(t)
 	repro := u.run(harness.HunttestRun, even).repro()
-	require.NoError(t, os.WriteFile("greet.yaml", []byte("{protocol: greeter, nodes: 2, duration: 2s}"), 0o644))
+	require.NoError(t, os.WriteFile("greet.yaml", []byte("{protocol: greeter, nodes: 2, duration: 2s, network: {latency: 'uniform(1ms, 9ms)'}}"), 0o644))
 	after := u.run(harness.HunttestRun, even, repro)
 	require.Contains(t, after.printed, "the scenario has changed")
 	_, diagram, _ := strings.Cut(after.errors, "open: ")

@@ -14,14 +14,17 @@ import (
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/harness/supervise"
 	"lightcone/internal/search/timeline"
+	"lightcone/internal/search/verdict"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/simtest"
 )
 
-// Run runs a scenario with several seeds on all cores, in strict mode (see hunt.Hunt.Strict). It fails the test if any check fails, or if a
-// Sometimes property held in no run. file is a scenario file or a folder with a scenario.yaml. The scenario can use only
-// the given protocols.
+// Run runs a scenario with several seeds on all cores, in strict mode (see hunt.Hunt.Strict), and fails the test if any check
+// fails. file is a scenario file or a folder with a scenario.yaml. The scenario can use only the given protocols.
+//
+// As with `lightcone hunt`, runs that show too little are undecided, which fails the test too: for example, nothing checked
+// them, all seeds gave the same run, or a Sometimes property held in no run.
 //
 // Run first replays the scenario's regression cases, which must pass.
 func Run(t testing.TB, file string, protocols ...declare.Protocol) {
@@ -45,31 +48,8 @@ func (c *call) searchSeeds(ctx context.Context) error {
 			return err
 		}
 	}
-	found, err := c.hunt(ctx, &hunt.Hunt{Scenario: c.scenario, First: seeds.First, Last: seeds.Last, Strict: true, KeepGoing: true})
-	if err != nil {
-		return err
-	}
-	if err := c.requireReached(found, seeds, func(sim.Property) bool { return false }); err != nil {
-		return err
-	}
-	c.logPass(found)
-	return nil
-}
-
-// requireReached returns an error for each Sometimes property that no run has reached, unless it is exempt or the parameters
-// rule it out.
-func (c *call) requireReached(found *hunt.Hunted, seeds search.Seeds, isExempt func(sim.Property) bool) error {
-	plan, err := c.scenario.Plan(seeds.First)
-	if err != nil {
-		return err
-	}
-	var missed []string
-	for _, p := range plan.Config.Properties {
-		if isGoal(plan, p) && !isExempt(p) && slices.Contains(found.Unseen(), p.Name) {
-			missed = append(missed, p.Name)
-		}
-	}
-	return c.request.RequireReached(missed, uint64(found.Total()))
+	h := &hunt.Hunt{Scenario: c.scenario, First: seeds.First, Last: seeds.Last, Strict: true, KeepGoing: true}
+	return c.hunt(ctx, h, hunt.Test{Search: verdict.AsWritten})
 }
 
 // logEvents runs the seeds, and logs every event.

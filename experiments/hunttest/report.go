@@ -107,11 +107,3 @@ func (r *reporter) tell(ctx context.Context, f *driver.Finding) error {
 	f.Summary = strings.TrimSpace(summary.String())
 	return nil
 }
-
-// requireChecked returns an error if a hunt without a failure has still not passed.
-func requireChecked(found *hunt.Hunted) error {
-	if scenario.Failed(found.Verdict()) {
-		return fmt.Errorf("%s: %v, want runs that can be checked: %q", found.Scenario.Name, found.Verdict(), found.Notes())
-	}
-	return nil
-}

@@ -8,7 +8,6 @@ import (
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/harness/supervise"
 	"lightcone/protocols/declare"
-	"lightcone/sim"
 )
 
 // Swarm is the equivalent of `lightcone hunt --swarm --runs N`. It executes the given number of runs, most with
@@ -31,16 +30,8 @@ func Swarm(t testing.TB, file string, runs int, protocols ...declare.Protocol) {
 	search := func(ctx context.Context) error {
 		t.Helper()
 		seeds := c.request.Seeds(runs)
-		found, err := c.hunt(ctx, &hunt.Hunt{Scenario: s, First: seeds.First, Last: seeds.Last, Swarm: true})
-		if err != nil {
-			return err
-		}
-		isCutShort := (c.request.Short || c.request.Runs > 0) && found.Total() < runs
-		if err := c.requireReached(found, seeds, func(p sim.Property) bool { return p.Ends || isCutShort }); err != nil {
-			return err
-		}
-		c.logPass(found)
-		return nil
+		h := &hunt.Hunt{Scenario: s, First: seeds.First, Last: seeds.Last, Swarm: true}
+		return c.hunt(ctx, h, hunt.Test{UsualRuns: runs})
 	}
 	front := harness.Front{Replay: c.replayRepro, Kept: []harness.Cases{c.keptRepros()}, Search: search}
 	run(t, c.request, c.underMutate(front, true))

@@ -30,6 +30,10 @@ type ran struct {
 	silent   bool
 	reserved []string // the kinds of its caveats
 
+	idle      bool // it handled no message and no timer
+	faultless bool // no fault was injected
+	steady    bool // a limit has stopped it after its traffic had stopped growing
+
 	tried search.Tried
 
 	trial  *search.Trial    // set if settings were sampled

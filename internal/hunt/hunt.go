@@ -249,6 +249,7 @@ func (h hunting) run(t search.Trial, strict, describe bool) (*search.Outcome, er
 	if record != nil { // reruns use the record, and so verify it
 		d.Plan, err = planOf(t)
 	}
+	d.ran.steady = err == nil && h.mayDrop(d.Outcome)
 	return o, err
 }
 
@@ -274,6 +275,9 @@ func summaryOf(o *scenario.Outcome) *ran {
 		now:      end.Now,
 		quiet:    (len(faults) == 0 || faults[0].Time > end.Now) && end.Stats.Lost() == 0,
 		silent:   o.Silent(),
+
+		idle:      end.Stats.Timeouts == 0 && end.Stats.Delivered == 0 && !o.Plan.Scenario.IsExternal(),
+		faultless: len(faults) == 0 || faults[0].Time > end.Now,
 	}
 }
 

@@ -32,6 +32,10 @@ type Hunted struct {
 	Known       int                 // runs with only known failures, which are in neither Runs nor Failures
 	Distinct    int                 // runs with different digests
 	Novelty     *Novelty            // nil unless settings were sampled
+	Shortfalls
+
+	// Test describes a hunt under go test. The zero value stands for the command.
+	Test Test
 
 	reserved result.Tallied
 	notes    []string
@@ -89,6 +93,7 @@ func (d *Hunted) add(r ran, matched *triage.Run) {
 	if r.silent {
 		d.Silent++
 	}
+	d.Shortfalls.count(r)
 	d.reserved.Add(r.reserved)
 	for i, v := range r.verdicts {
 		if isFurtherFailure := i > 0 && v.Cause != "" && v.Name == r.verdicts[i-1].Name; !isFurtherFailure {
@@ -215,41 +220,19 @@ func (d *Hunted) Notes() []string {
 		}
 		notes = append(notes, note+": "+strings.TrimSuffix(d.whyUnfinished, "."))
 	}
-	switch total := d.Total(); {
-	case total > 1 && d.Distinct == 1:
-		notes = append(notes, fmt.Sprintf("all %d seeds give the same run, so only one run was tested: make something random, such as network.latency or the times of faults", total))
-	case 10*d.Distinct < 9*total:
+	if total := d.Total(); d.Distinct > 1 && 10*d.Distinct < 9*total {
 		notes = append(notes, fmt.Sprintf("only %d of the %d runs are distinct: the others have the digest of an earlier run", d.Distinct, total))
 	}
 	if d.Silent > 0 && d.Novelty != nil && d.Scenario.IsExternal() { // without a swarm, the runs have their own notes
 		notes = append(notes, fmt.Sprintf("%d of the runs had no successful operation, and do not count toward the bound", d.Silent))
 	}
-	if len(d.Failures) == 0 && d.Quiet == d.Total() {
+	if len(d.Failures) == 0 && d.Quiet == d.Total() && !d.missedAllFaults() {
 		notes = append(notes, "no fault was injected and no message was lost in any run, so only the fault-free case was tested (set faults or network.loss)")
 	}
 	if n := d.Runs[sim.LimitReached]; n > 0 && d.Novelty != nil {
 		notes = append(notes, fmt.Sprintf("%d of the runs reached a limit and were checked only up to there, because of a message storm or a large simulation (limits.events). The first is %s", n, d.limited))
 	}
 	return slices.Concat(notes, d.notes, d.reserved.Notes(d.Total()), d.Scenario.Reservations())
-}
-
-// Verdict returns the worst verdict of any run. It is Undecided if no client got a response in any run, or if a seed
-// did not finish.
-//
-// A swarm hunt sets an event limit of its own, unless the scenario has one, to discard sampled settings that cause a
-// message storm. The runs that reach this limit count only if they are more than a tenth of all runs.
-func (d *Hunted) Verdict() sim.Verdict {
-	worst := sim.Pass
-	if d.Silent > 0 && d.Silent == d.Total() {
-		worst = sim.Undecided
-	}
-	ownLimit := d.Novelty != nil && d.Scenario.Limits.Events == 0
-	for v, n := range d.verdicts() {
-		if discarded := v == sim.LimitReached && ownLimit && 10*n <= d.Total(); !discarded {
-			worst = max(worst, v)
-		}
-	}
-	return worst
 }
 
 // Unseen returns the checks that no run reached. The hunt has not tested the situations that they describe.
@@ -277,9 +260,9 @@ func (d *Hunted) Drawn(f Failure) []string { return d.drawn[f.Seed] }
 
 // Worth states the upper bound on the failure rate that a hunt without a failure supports, by the rule of three (Hanley and
 // Lippman-Hand, 1983). It counts only independently sampled runs that passed; runs with the same digest count as one.
-// It returns "" if there are too few for a bound.
+// It returns "" if there are too few for a bound, or if the hunt is undecided.
 func (d *Hunted) Worth() string {
-	if d.clean <= 3 || len(d.Failures) > 0 || d.Known > 0 || len(d.unfinished) > 0 {
+	if d.clean <= 3 || len(d.Failures) > 0 || d.Known > 0 || len(d.unfinished) > 0 || !d.Doubts().Passed() {
 		return ""
 	}
 	worth := fmt.Sprintf("no failure in %d distinct, independent runs: at most %.3g %% of such runs fail (95 %% confidence)", d.clean, 300/float64(d.clean))

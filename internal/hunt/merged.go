@@ -77,6 +77,7 @@ func (d *Hunted) adopt(total *Hunted) {
 	d.Quiet = total.Quiet
 	d.Silent = total.Silent
 	d.Distinct = total.Distinct
+	d.Shortfalls = total.Shortfalls
 }
 
 // repeats reports whether a run has ended as its shard has recorded. The shards of older versions have only one failure of a

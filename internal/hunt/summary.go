@@ -24,12 +24,13 @@ type Summary struct {
 	VirtualTime float64             `json:"virtual_time"` // seconds
 	Shrunk      *ShrunkSummary      `json:"shrunk"`       // the first failure, minimized; null if there is none
 	Files       []string            `json:"files"`
-	Notes       []string            `json:"notes,omitempty"`   // caveats on the verdicts
-	Worth       string              `json:"worth,omitempty"`   // the bound on the failure rate, if nothing failed
-	Novelty     *Novelty            `json:"novelty,omitempty"` // set if settings were sampled
-	Drawn       map[uint64][]string `json:"drawn,omitempty"`   // the sampled settings of each failure, by seed
-	Why         *Why                `json:"why,omitempty"`     // for the caller to fill in
-	Groups      []GroupSummary      `json:"groups,omitempty"`  // for the caller to fill in
+	Undecided   []string            `json:"undecided,omitempty"` // why a hunt without a failure has not passed
+	Notes       []string            `json:"notes,omitempty"`     // caveats on the verdicts
+	Worth       string              `json:"worth,omitempty"`     // the bound on the failure rate, if nothing failed
+	Novelty     *Novelty            `json:"novelty,omitempty"`   // set if settings were sampled
+	Drawn       map[uint64][]string `json:"drawn,omitempty"`     // the sampled settings of each failure, by seed
+	Why         *Why                `json:"why,omitempty"`       // for the caller to fill in
+	Groups      []GroupSummary      `json:"groups,omitempty"`    // for the caller to fill in
 	Known       []KnownSummary      `json:"known,omitempty"`
 
 	Further   []FailureSummary `json:"further_failures,omitempty"` // of the runs in Failures, which has only the leading one of each
@@ -98,6 +99,7 @@ func (d *Hunted) Summary(shrunk *Shrunk, files []string) *Summary {
 		VirtualTime: float64(d.VirtualTime)/1e9 + d.moreSeconds, Files: append([]string{}, files...), Notes: d.Notes(),
 		Worth: d.Worth(), Novelty: d.Novelty, Drawn: d.drawn, Shrunk: shrunk.summary(),
 	}
+	s.Undecided = d.Doubts().Lines()
 	for _, t := range d.Checks {
 		s.Checks = append(s.Checks, Check{t.Name, byName(t.Runs)})
 	}

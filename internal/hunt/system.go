@@ -53,12 +53,17 @@ func (r runner) execute(p *scenario.Plan) (*scenario.Outcome, error) {
 }
 
 // Repeat implements search.Repeater.
-func (r runner) Repeat(_ context.Context, _ search.Trial, first *search.Outcome, times int) error {
+func (r runner) Repeat(_ context.Context, t search.Trial, first *search.Outcome, times int) error {
 	d := detailOf(first)
 	comparable := func(o *scenario.Outcome) rerun.Run {
 		return rerun.Run{Result: o.Result, Failure: symptomOf(scenario.FirstFailed(o.Verdicts, sim.Undecided)).String()}
 	}
 	if d.Account.Aborted {
+		return nil
+	}
+	// The adversary's own steps count as events, and the record of a run lacks them. A rerun would therefore reach the
+	// trial's limit at another step.
+	if d.Result.Verdict == sim.LimitReached && t.MaxEvents > 0 {
 		return nil
 	}
 	var different *scenario.Outcome

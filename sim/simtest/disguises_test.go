@@ -249,6 +249,6 @@ func TestDisguisedFixesPass(t *testing.T) {
 		}
 		h, _ := huntForOne(t, b.fixed, b.options)
 		require.Empty(t, h.driver.Triage.Failures())
-		require.Empty(t, h.doubts())
+		require.Empty(t, h.decide(true))
 	})
 }

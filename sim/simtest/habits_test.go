@@ -19,6 +19,7 @@ import (
 	"lightcone/internal/testkit/long"
 	"lightcone/internal/text/quote"
 	"lightcone/sim"
+	"lightcone/sim/property"
 	"lightcone/sim/simtest"
 )
 
@@ -51,7 +52,12 @@ func (p ticker) Timeout(env *sim.Env, _ any) {
 }
 
 func inHandler(act func()) sim.Config {
-	return sim.Config{Nodes: 2, Until: sim.Time(time.Second), New: func(sim.NodeID) sim.Process { return ticker{act} }}
+	return sim.Config{
+		Nodes:      2,
+		Until:      sim.Time(time.Second),
+		New:        func(sim.NodeID) sim.Process { return ticker{act} },
+		Properties: []sim.Property{property.NoPanics()},
+	}
 }
 
 // inPropertyOfSeed7 returns a configuration whose property calls a function at every step of that seed.

@@ -54,7 +54,7 @@ func (s *sensor) Receive(_ *sim.Env, from sim.NodeID, m sim.Message) {
 }
 
 func sensors(nodes int, properties ...sim.Property) sim.Config {
-	return sim.Config{Nodes: nodes, New: func(sim.NodeID) sim.Process { return &sensor{} }, Properties: properties}
+	return sim.Config{Nodes: nodes, New: func(sim.NodeID) sim.Process { return &sensor{} }, Properties: orNoPanics(properties)}
 }
 
 // noSensor returns the invariant that no node that is up has a symptom.

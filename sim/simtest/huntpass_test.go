@@ -13,6 +13,7 @@ import (
 	"lightcone/protocols/classics/chord"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
+	"lightcone/sim/property"
 )
 
 // usurper makes itself leader when its timer fires.
@@ -83,7 +84,7 @@ func TestHuntOutsideTheModelIsUndecided(t *testing.T) {
 }
 
 func TestHuntPassesIfOnlySomeRunsLeaveTheModel(t *testing.T) {
-	cfg := counters(declare.Outside("n0 restarts", func(v sim.View) bool { return v.Incarnation(0) > 0 }))
+	cfg := counters(declare.Outside("n0 restarts", func(v sim.View) bool { return v.Incarnation(0) > 0 }), property.NoPanics())
 	report, log := huntWith(cfg, HuntOptions{}, harness.Request{Runs: 100})
 	require.Empty(t, report)
 	require.Contains(t, log, "of 100 runs ended outside the model (n0 restarts)")
@@ -101,7 +102,7 @@ func TestHuntPassGivesTheLongestRun(t *testing.T) {
 	require.Contains(t, log, fmt.Sprintf("longest run: %d events", most))
 }
 
-// Every node broadcasts at once, so thousands of messages are in flight. The hunt has no properties either.
+// Every node broadcasts at once, so thousands of messages are in flight.
 func TestBurstIsNoStorm(t *testing.T) {
 	long.Only(t, "hunts sixty nodes")
 	cfg := counters()

@@ -12,6 +12,7 @@ import (
 	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/published"
 	"lightcone/sim"
+	"lightcone/sim/property"
 )
 
 // failover counts ticks, as libraries with a Tick method do. Node 0 leads and sends heartbeats. Node 1 promotes itself after
@@ -147,7 +148,7 @@ func TestTimeScaleRevealsAnInvisibleTimeout(t *testing.T) {
 	require.Zero(t, failingSeeds(t, p.config(onlyOneLeads()), HuntOptions{}, 10))
 	require.Positive(t, failingSeeds(t, p.config(onlyOneLeads()), HuntOptions{TimeScale: time.Second}, 10))
 
-	cfg := failoverWith(10).config()
+	cfg := failoverWith(10).config(property.NoPanics())
 	_, log := huntWith(cfg, HuntOptions{TimeScale: time.Second}, harness.Request{Runs: 1})
 	require.Contains(t, log, "time scale: 1s, from HuntOptions.TimeScale")
 	for _, bad := range []time.Duration{-time.Second, 10, 1 << 62} {

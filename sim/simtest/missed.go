@@ -5,10 +5,12 @@ import (
 	"slices"
 
 	"lightcone/internal/input/actions"
+	"lightcone/internal/search"
+	"lightcone/models/fault"
 	"lightcone/sim"
 )
 
-// This file finds the faults of Run that have a fixed time, and never act.
+// This file finds the faults of Config.Faults that never act.
 
 // fixedPlans returns the actions with fixed times of each fault that has any: a sim.Schedule, or a fault.Model with a Once.
 func fixedPlans(faults []sim.Fault) (plans []sim.Schedule) {
@@ -79,13 +81,100 @@ func (f *fixedFaults) add(run fixedFaults, isFirst bool) {
 	}
 }
 
-// doubts returns a line for the first fault that has acted in no run, or nil. If Options.Vary chooses the times, a fault may
-// miss by chance, so it is enough that some fault of its kind has acted.
-func (f *fixedFaults) doubts() []string {
+// neverActed returns a line for the first fault that has acted in no run, or nil. If Options.Vary chooses the times, a fault
+// may miss by chance, so it is enough that some fault of its kind has acted.
+func (f *fixedFaults) neverActed() []string {
 	varied := slices.DeleteFunc(slices.Clone(f.examples), func(m actions.Miss) bool { return f.hasActed[kindOf(m.Action)] })
 	never := slices.Concat(f.missed, varied)
 	if len(never) == 0 {
 		return nil
 	}
 	return []string{fmt.Sprintf("the fault %q at %v had no effect in any run: %s", never[0].Action, never[0].Time, never[0].Why)}
+}
+
+// isRandom reports whether a fault may have actions without a fixed time.
+func isRandom(f sim.Fault) bool {
+	switch f := f.(type) {
+	case sim.Schedule:
+		return false
+	case fault.Model:
+		return slices.ContainsFunc(f.Laws, isRandomLaw)
+	case *fault.Model:
+		return isRandom(*f)
+	}
+	return true
+}
+
+func isRandomLaw(l fault.Law) bool {
+	_, isOnce := l.(fault.Once)
+	return !isOnce
+}
+
+// withoutScheduled returns the actions of some faults that come at other times than the faults' fixed ones.
+func withoutScheduled(all sim.Schedule, faults ...sim.Fault) sim.Schedule {
+	if len(all) == 0 || !slices.ContainsFunc(faults, isRandom) {
+		return nil
+	}
+	isFixed := map[sim.Time]bool{}
+	for _, e := range slices.Concat(fixedPlans(faults)...) {
+		isFixed[e.Time] = true
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(e sim.At) bool { return isFixed[e.Time] })
+}
+
+// randomFault is an element of Config.Faults with random actions, in one run of Run.
+type randomFault struct {
+	index int // in Config.Faults
+	fault sim.Fault
+	drawn sim.Schedule
+}
+
+// tapRandomFaults makes the random faults of a configuration record their actions.
+func tapRandomFaults(cfg *sim.Config) (all []*randomFault) {
+	cfg.Faults = slices.Clone(cfg.Faults)
+	for i, f := range cfg.Faults {
+		if f != nil && isRandom(f) { // sim.New reports a nil fault
+			r := &randomFault{index: i, fault: f}
+			cfg.Faults[i] = tap{f, &r.drawn}
+			all = append(all, r)
+		}
+	}
+	return all
+}
+
+// hasActed reports whether one of the fault's random actions has taken effect in a finished run, which effects has observed.
+func (r *randomFault) hasActed(effects *actions.Effects, end sim.Time) bool {
+	due := withoutScheduled(search.Before(r.drawn, end+1), r.fault)
+	return len(due) > len(effects.Missed(due, end))
+}
+
+// randomFaults counts what has become of the random faults in the runs of Run, by their index in Config.Faults.
+type randomFaults struct {
+	given map[int]int // the runs that had such a fault
+	acted map[int]bool
+}
+
+// add adds one run.
+func (f *randomFaults) add(hasActed map[int]bool) {
+	if f.given == nil {
+		f.given = map[int]int{}
+		f.acted = map[int]bool{}
+	}
+	for index, acted := range hasActed { //det:ok each index has its own entries
+		f.given[index]++
+		if acted {
+			f.acted[index] = true
+		}
+	}
+}
+
+// someNeverActed reports whether a random fault has acted in none of the runs. If Options.Vary gives a fault to only some
+// seeds, the fault may miss by chance, so it is enough that another has acted.
+func (f *randomFaults) someNeverActed(runs int) bool {
+	for index, given := range f.given { //det:ok the result does not depend on the order
+		if !f.acted[index] && (given == runs || len(f.acted) == 0) {
+			return true
+		}
+	}
+	return false
 }

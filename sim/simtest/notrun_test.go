@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search/harness"
-	"lightcone/models/dist"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )
@@ -69,8 +68,6 @@ func TestFixedFaultThatNeverActsLeavesRunUndecided(t *testing.T) {
 		"between two handlers": {sim.Schedule{atMillis(2, armed), atMillis(8, restart), atMillis(50, crash)}, "waited for a handler of n0"},
 		"role that nobody has": {sim.Schedule{atMillis(20, fault.ByRole{Text: "crash leader"})}, "found no node"},
 		"disk without writes":  {sim.Schedule{atMillis(20, sim.FullDisk{Name: "full", Node: 0})}, "no node wrote"},
-		"random": {fault.Model{Until: sim.Time(time.Hour), Laws: []fault.Law{
-			fault.Renewal{Up: dist.Exponential{Mean: float64(time.Minute)}, Down: dist.Constant{Value: 1e6}}}}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg := probeConfig(2, probeNode{init: probeTick, timeout: probeBeat})

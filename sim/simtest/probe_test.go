@@ -47,7 +47,7 @@ type (
 )
 
 func probeConfig(nodes int, p probeNode, properties ...sim.Property) sim.Config {
-	return sim.Config{Nodes: nodes, New: func(sim.NodeID) sim.Process { return new(p) }, Properties: properties}
+	return sim.Config{Nodes: nodes, New: func(sim.NodeID) sim.Process { return new(p) }, Properties: orNoPanics(properties)}
 }
 
 // probeAll requires something of each node that is up and not excused.

@@ -21,6 +21,7 @@ type dice struct {
 func (d *dice) Init(env *sim.Env) {
 	d.eyes = env.Rand().IntN(6)
 	env.Note(d.eyes)
+	env.After(time.Millisecond, nil) // a run in which no message or timer is handled is undecided
 	if d.eyes == d.panics {
 		panic(fmt.Sprintf("%d eyes", d.eyes))
 	}
@@ -44,7 +45,7 @@ func throws(n int) (eyes []int) {
 }
 
 func diceConfig(panics int, ps ...sim.Property) sim.Config {
-	return sim.Config{Nodes: 1, New: func(sim.NodeID) sim.Process { return &dice{panics: panics} }, Properties: ps}
+	return sim.Config{Nodes: 1, New: func(sim.NodeID) sim.Process { return &dice{panics: panics} }, Properties: orNoPanics(ps)}
 }
 
 // eyes returns a property about the number thrown.
@@ -105,7 +106,7 @@ func TestRunReportsTheFirstFailure(t *testing.T) {
 		t.Fatalf("%d of %d seeds throw high: this test wants some and not all", len(bad), runs)
 	}
 	got := swarmFailures(diceConfig(-1, eyes(sim.Always, "none high", func(n int) bool { return !high(n) })), Options{Runs: runs}, harness.Request{})
-	if text := particulars(t, got); !strings.Contains(text, "event 2, virtual time 0s, digest ") {
+	if text := particulars(t, got); !strings.Contains(text, "event 3, virtual time 0s, digest ") {
 		t.Errorf("got %q beside the diagram, want the end of the run", text)
 	}
 	for _, want := range []string{

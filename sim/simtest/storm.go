@@ -3,13 +3,12 @@ package simtest
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 	"lightcone/internal/search/harness"
+	"lightcone/internal/search/verdict"
 	"lightcone/sim"
-	"lightcone/sim/brief"
 )
 
 var errStorm = &sim.Error{What: "the messages do not stop", Node: sim.Nobody}
@@ -19,13 +18,16 @@ func (h *hunter) overran(a *attempt) bool {
 	return h.cfg.Limits.Events == 0 && a.res.Verdict == sim.LimitReached && (a.res.Events >= maxHuntEvents || errors.Is(a.res.Err, errStorm))
 }
 
+// overrunVerdict returns the verdict on a hunt that has ended at a run which has overrun.
+func overrunVerdict(kind verdict.Search, res *sim.Result) verdict.Verdict {
+	run := &verdict.Overrun{Seed: res.Seed, Events: res.Events, Now: res.Now}
+	return verdict.Decide(verdict.Facts{Search: kind, Overrun: run})
+}
+
 // reportStorm explains a run that has overrun.
 func (h *hunt) reportStorm(ctx context.Context, tried search.Tried) error {
 	res := attemptOf(tried.Outcome).res
-	summary := search.Summary{
-		Failure: fmt.Sprintf("undecided: seed %d has executed %d events by virtual time %v, and has not finished", res.Seed, res.Events, brief.Time(res.Now)),
-		Details: "if the protocol is that busy, set a higher Config.Limits.Events; otherwise these messages multiply or go in circles",
-	}
+	summary := search.Summary{Failure: overrunVerdict(verdict.Hunt, res).Err().Error()}
 	d := *h.driver
 	d.Minimize = step(h.minimizeStorm)
 	d.Measure = nil

@@ -111,7 +111,7 @@ func resenders() sim.Config {
 
 func TestEndlessExchangeIsReportedWithItsMessages(t *testing.T) {
 	report, _ := huntWith(resenders(), spareTheSender, harness.Request{})
-	require.Regexp(t, `(?s)^undecided: seed \d+ .*gets refusal from n1: sends backlog.*go in circles.*replay: `, report)
+	require.Regexp(t, `(?s)^undecided: seed \d+ .*go in circles.*gets refusal from n1: sends backlog.*replay: `, report)
 }
 
 // An earlier version waited to the end, and found a violation of liveness. Its cases keep that verdict, as do tests with a limit.

@@ -13,6 +13,7 @@ import (
 	"lightcone/internal/search/driver"
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/timeline"
+	"lightcone/internal/search/verdict"
 	"lightcone/internal/text/faultwords"
 	"lightcone/sim"
 	"lightcone/sim/brief"
@@ -92,7 +93,8 @@ func (r *rowHunt) search(cfg sim.Config, o HuntOptions) error {
 	case err != nil:
 		return err
 	case storm != nil:
-		r.giveUp(&r.Liveness, tally.Runs+1, fmt.Sprintf("the messages of seed %d do not stop", storm.Seed))
+		doubts := overrunVerdict(verdict.Row, attemptOf(storm.Outcome).res)
+		r.giveUp(&r.Liveness, tally.Runs+1, doubts[0].Text)
 	case h.driver.Triage.Failed() > 0:
 		return r.recordFailure(h, tally.Runs)
 	default:
@@ -115,18 +117,16 @@ func (r *rowHunt) giveUp(cell *ToleranceCell, runs uint64, why string) {
 }
 
 func (r *rowHunt) cellWithoutFailure(h *hunt, tally *search.Tally) ToleranceCell {
-	cell := ToleranceCell{Verdict: cellUndecided, Runs: tally.Runs}
-	switch doubts := h.doubts(); {
-	case h.coverage.outside > 0: // those may be the very runs in which the fault mattered
-		cell.Reason = h.coverage.outsideText()
-	case doubts != nil:
-		cell.Reason = doubts[0]
-	case r.required != 0 && !h.coverage.seen.Has(r.required):
-		cell.Reason = "no run had this fault"
-	default:
-		cell.Verdict = cellOK
+	facts := h.facts()
+	facts.Search = verdict.Row
+	facts.IsOneRun = facts.IsOneRun && r.kind != kinds.None // without faults, a protocol may have only one run
+	if r.required != 0 && !h.coverage.seen.Has(r.required) {
+		facts.MissedFaults = append(facts.MissedFaults, "no run had this fault")
 	}
-	return cell
+	if v := verdict.Decide(facts); !v.Passed() {
+		return ToleranceCell{Verdict: cellUndecided, Runs: tally.Runs, Reason: v[0].Text}
+	}
+	return ToleranceCell{Verdict: cellOK, Runs: tally.Runs}
 }
 
 // isConclusive reports whether a run with some verdict makes an open cell fail. Only those cells have properties, but

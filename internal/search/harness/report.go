@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/internal/search"
+	"lightcone/internal/search/verdict"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -44,17 +45,5 @@ func PropertyFailure(p sim.PropertyResult) string {
 
 // NotReached returns the error for a Sometimes property that held in no run.
 func NotReached(name string, runs uint64) error {
-	return fmt.Errorf("sometimes property %q was not reached in any of %d runs, so the test does not cover it", name, runs)
-}
-
-// RequireReached returns an error for each of the Sometimes properties that held in no run. A single seed need reach none.
-func (r Request) RequireReached(missed []string, runs uint64) error {
-	if r.OneSeed {
-		return nil
-	}
-	var errs []error
-	for _, name := range missed {
-		errs = append(errs, NotReached(name, runs))
-	}
-	return errors.Join(errs...)
+	return errors.New(verdict.NotReachedText(name, int(runs)))
 }

@@ -132,6 +132,7 @@ type record struct {
 	Silent      int
 	Distinct    int
 	Notes       []string `json:",omitempty"` // only in the first block
+	hunt.Shortfalls
 }
 
 // Record is the [Recorder] of the hunt.
@@ -156,6 +157,7 @@ func (h *ScenarioHunt) Record(ctx context.Context, seeds Seeds) ([]byte, error) 
 		Quiet:       found.Quiet,
 		Silent:      found.Silent,
 		Distinct:    found.Distinct,
+		Shortfalls:  found.Shortfalls,
 	}
 	for _, f := range found.Failures {
 		if all := found.AllOf(f); len(all) > 1 {
@@ -203,6 +205,9 @@ func (h *ScenarioHunt) Merge(records [][]byte) (*Merged, error) {
 			m.Notes = append(m.Notes, fmt.Sprintf("in seeds %v, %s", h.plan.block(i), note))
 		}
 	}
+	if total.Distinct == len(records) { // the seed changes the run in no block, so all blocks have the same run
+		total.Distinct = 1
+	}
 	return m, nil
 }
 
@@ -219,6 +224,7 @@ func (m *Merged) add(r record) {
 	total.Quiet += r.Quiet
 	total.Silent += r.Silent
 	total.Distinct += r.Distinct
+	total.Shortfalls.Add(r.Shortfalls)
 	for verdict, n := range r.Runs {
 		total.Runs[verdict] += n
 	}

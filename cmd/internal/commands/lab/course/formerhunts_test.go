@@ -34,11 +34,12 @@ func TestA(t *T) { st.Hunt(t, config(), st.HuntOptions{}); st.Run(t, config(), o
 		kept := earlier.KeepingHunts()
 		require.Equal(t, before, earlier)
 		require.Contains(t, kept["ids/a_test.go"],
-			"st.Hunt(withFormerDefaults(t, config(), st.HuntOptions{})); st.Run(t, config(), o); st.Hunt(withFormerDefaults(t, config(), o))")
+			"st.Hunt(withFormerVerdicts(withFormerDefaults(t, config(), st.HuntOptions{}))); st.Run(withFormerVerdicts(t, config(), o)); "+
+				"st.Hunt(withFormerVerdicts(withFormerDefaults(t, config(), o)))")
 		require.Contains(t, kept["ids/a_test.go"], "func withFormerDefaults[")
-		require.Equal(t, strings.Replace(lab["ids/b_test.go"], "t, c, o", "withFormerDefaults(t, c, o)", 1), kept["ids/b_test.go"])
-		require.Contains(t, kept["dot/a_test.go"], "Hunt(withFormerDefaults(t, c, o))")
-		require.Contains(t, kept["dot/a_test.go"], `package dot_test; import (formersim "lightcone/sim";`)
+		require.Equal(t, strings.Replace(lab["ids/b_test.go"], "t, c, o", "withFormerVerdicts(withFormerDefaults(t, c, o))", 1), kept["ids/b_test.go"])
+		require.Contains(t, kept["dot/a_test.go"], "Hunt(withFormerVerdicts(withFormerDefaults(t, c, o)))")
+		require.Contains(t, kept["dot/a_test.go"], `package dot_test; import verdictsim "lightcone/sim"; import (formersim "lightcone/sim";`)
 		require.Equal(t, lab["ids/ids.go"], kept["ids/ids.go"])
 		require.Equal(t, kept, kept.KeepingHunts(), "a course may be packed again")
 	}

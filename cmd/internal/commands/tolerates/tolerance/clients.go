@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/search/stores"
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
@@ -21,6 +22,7 @@ const (
 	operationsEach = 60
 
 	linearizable = "linearizable"
+	convergence  = "convergence"
 )
 
 // defaultClients returns the value of a scenario's key clients.
@@ -33,10 +35,8 @@ func defaultClients(p declare.Protocol) string {
 func (s *Subject) addClients(plan *scenario.Plan) {
 	written := plan.Scenario.Clients
 	models := prose.Strings(plan.HistoryChecks(), func(c check.Check) string { return c.Name })
-	if i := slices.Index(models, "convergence"); i >= 0 {
-		models = slices.Delete(models, i, i+1)
-		s.Setup += " Convergence is not checked."
-	}
+	converges := slices.Contains(models, convergence)
+	models = slices.DeleteFunc(models, func(name string) bool { return name == convergence })
 	load := workload{Plain: kv.Plain{Keys: 2, Think: time.Duration(written.Timeout) / 2, Gets: 1}, write: kv.Put}
 	if slices.Contains(models, linearizable) { // it implies the others
 		models = []string{linearizable}
@@ -59,9 +59,15 @@ func (s *Subject) addClients(plan *scenario.Plan) {
 	clients.Model = cmp.Or(strings.Join(models, ","), "none")
 	clients.Progress = plan.Scenario.Enables(scenario.CheckProgress)
 	s.Config = kv.WithClients(s.Config, clients)
+	if !slices.Contains(models, linearizable) { // a weaker model need not notice a value that a liar has made up
+		s.Config = stores.WithWrittenReads(s.Config)
+	}
+	if converges {
+		s.Config = stores.WithConvergence(s.Config, &plan.Instance)
+	}
 	s.Setup += fmt.Sprintf(" Two keys are read and written by %s, ", prose.Count(written.Count, "client"))
 	if len(models) == 0 {
-		s.Setup += "whose history is not checked."
+		s.Setup += "whose reads must return written values."
 	} else {
 		s.Setup += fmt.Sprintf("whose history is checked: %s.", prose.And(models))
 	}

@@ -1,0 +1,196 @@
+package hunt
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"lightcone/experiments/scenario"
+	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/verdict"
+	"lightcone/internal/sweep/runs"
+	"lightcone/protocols/declare"
+	"lightcone/sim"
+)
+
+// The default numbers of runs. Most runs of a swarm are short.
+const (
+	PlainRuns = 100
+	SwarmRuns = 2000
+)
+
+// Test holds the facts of a hunt that only its caller under go test knows.
+type Test struct {
+	Search    verdict.Search
+	IsReplay  bool // see verdict.Facts
+	UsualRuns int  // the number of runs unless a flag changes it; 0 means PlainRuns or SwarmRuns
+}
+
+// Shortfalls counts the runs of a hunt that have tested less than they should. The shards of a hunt store it. Those of older
+// versions lack it, so a zero must be safe.
+type Shortfalls struct {
+	Idle      int              `json:",omitempty"` // runs that handled no message and no timer
+	Faultless int              `json:",omitempty"` // runs in which no fault was injected
+	Dropped   int              `json:",omitempty"` // runs that a swarm has stopped after their traffic had stopped growing
+	Overrun   *verdict.Overrun `json:",omitempty"` // the first other run that reached a limit
+}
+
+// Add adds the counts of later seeds.
+func (s *Shortfalls) Add(later Shortfalls) {
+	s.Idle += later.Idle
+	s.Faultless += later.Faultless
+	s.Dropped += later.Dropped
+	s.Overrun = cmp.Or(s.Overrun, later.Overrun)
+}
+
+func (s *Shortfalls) count(r ran) {
+	worst := r.worst()
+	if r.idle && worst <= sim.Undecided {
+		s.Idle++
+	}
+	if r.faultless {
+		s.Faultless++
+	}
+	switch {
+	case worst != sim.LimitReached:
+	case r.steady:
+		s.Dropped++
+	case s.Overrun == nil:
+		s.Overrun = &verdict.Overrun{Seed: r.seed, Events: r.events, Now: r.now}
+	}
+}
+
+// mayDrop reports whether a run has reached a swarm's own limit after its traffic had stopped growing. Sampled settings, such as
+// a short heartbeat, then have only made it long. mayDrop repeats such a run, since watching all runs would slow the hunt down.
+func (h hunting) mayDrop(o *scenario.Outcome) bool {
+	hasOwnLimit := h.Swarm && h.Scenario.Limits.Events == 0
+	if !hasOwnLimit || o.Result.Verdict != sim.LimitReached {
+		return false
+	}
+	if o.Account.Aborted { // the real machine has stopped it, and would stop a rerun at another step
+		return true
+	}
+	p, err := o.Plan.Again()
+	if err != nil {
+		return false
+	}
+	growth := &adversary.Growth{}
+	p.Config.Observers = append(p.Config.Observers, growth)
+	_, err = h.withStrict(false).execute(p)
+	return err == nil && !growth.Continues()
+}
+
+// Verdict returns the worst verdict of any run, except for the runs that a swarm has dropped. It is at least Undecided if a
+// seed did not finish, or if the hunt has [Hunted.Doubts].
+func (d *Hunted) Verdict() sim.Verdict {
+	worst := sim.Pass
+	if !d.Doubts().Passed() {
+		worst = sim.Undecided
+	}
+	for v, n := range d.verdicts() {
+		if areDropped := v == sim.LimitReached && n <= d.Dropped; !areDropped {
+			worst = max(worst, v)
+		}
+	}
+	return worst
+}
+
+// Doubts returns the reasons why the runs show too little for a pass. A hunt with a failure has none.
+func (d *Hunted) Doubts() verdict.Verdict {
+	if len(d.Failures) > 0 {
+		return nil
+	}
+	return verdict.Decide(d.facts())
+}
+
+func (d *Hunted) facts() verdict.Facts {
+	f := verdict.Facts{
+		Search:             d.Test.Search,
+		IsScenario:         true,
+		IsReplay:           d.Test.IsReplay,
+		IsCutShort:         d.Total() < d.usualRuns(),
+		HasCheck:           d.hasCheck(),
+		Runs:               d.Total(),
+		Idle:               d.Idle,
+		Unanswered:         d.Silent,
+		Dropped:            d.Dropped,
+		IsOneRun:           d.Distinct == 1,
+		MissedRandomFaults: d.missedAllFaults(),
+	}
+	if d.Runs[sim.LimitReached] > d.Dropped {
+		f.Overrun = cmp.Or(d.Overrun, &verdict.Overrun{}) // an older shard has only the count
+	}
+	d.addUnseen(&f)
+	return f
+}
+
+func (d *Hunted) usualRuns() int {
+	if d.Novelty != nil {
+		return cmp.Or(d.Test.UsualRuns, SwarmRuns)
+	}
+	return cmp.Or(d.Test.UsualRuns, PlainRuns)
+}
+
+// missedAllFaults reports whether the scenario has faults, and none was injected in any run.
+func (d *Hunted) missedAllFaults() bool {
+	hasFaults := len(d.Scenario.Faults) > 0 || d.Scenario.Domains.MayFail()
+	return hasFaults && d.Faultless == d.Total()
+}
+
+// hasCheck reports whether anything has checked the protocol, and not only the simulator.
+func (d *Hunted) hasCheck() bool {
+	if d.Scenario.System() != nil { // it checks its own programs or services, and has no place for a property
+		return true
+	}
+	ofSimulator := []string{scenario.CheckTiming, scenario.CheckRecord, scenario.CheckFaults, checkRun}
+	return slices.ContainsFunc(d.Checks, func(t Tally) bool {
+		isNamed := slices.Contains(d.Scenario.Checks, t.Name)
+		return isNamed || !slices.Contains(ofSimulator, t.Name) && !declare.IsOutside(t.Name)
+	})
+}
+
+// checkRun is the name of the verdict on a run that ends in a panic or at a limit.
+const checkRun = "run"
+
+// addUnseen adds the checks that no run has reached to the facts.
+func (d *Hunted) addUnseen(f *verdict.Facts) {
+	unseen := d.Unseen()
+	if len(unseen) == 0 {
+		return
+	}
+	plan, err := d.Scenario.Plan(d.First)
+	if err != nil { // the runs had plans; without one, no check is exempt
+		plan = &scenario.Plan{}
+	}
+	for _, name := range unseen {
+		i := slices.IndexFunc(plan.Config.Properties, func(p sim.Property) bool { return p.Name == name })
+		switch {
+		case i >= 0 && plan.Config.Properties[i].Mode == sim.Eventually:
+			f.Preempted = append(f.Preempted, name)
+		case i < 0 && name == scenario.CheckProgress: // it applies only in the runs whose faults leave enough servers
+			missing := unexaminedText(name, "let the runs go on for longer without a fault")
+			f.Unreached = append(f.Unreached, verdict.Goal{Name: name, Missing: missing})
+		case i < 0 && slices.Contains(d.Unjudged(), name):
+			if !d.isImplied(name) {
+				f.Unexamined = append(f.Unexamined, unexaminedText(name, "add the operations that it needs to clients.workload.mix"))
+			}
+		default:
+			f.Unreached = append(f.Unreached, verdict.Goal{
+				Name:          name,
+				Ends:          i >= 0 && plan.Config.Properties[i].Ends,
+				IsUnreachable: slices.Contains(plan.Instance.Unreachable, name),
+			})
+		}
+	}
+}
+
+// isImplied reports whether a promise follows from linearizability, which some run has checked. Most stores promise both that
+// and effects-once, and most workloads have no append. A check that the scenario names must be examined itself.
+func (d *Hunted) isImplied(name string) bool {
+	isLinearizable := func(t Tally) bool { return t.Name == "linearizable" && t.Runs[sim.Pass] > 0 }
+	return name == "effects-once" && !slices.Contains(d.Scenario.Checks, name) && slices.ContainsFunc(d.Checks, isLinearizable)
+}
+
+func unexaminedText(check, fix string) string {
+	return fmt.Sprintf("%q had nothing to check in any run; %s, or leave it out with the key checks", runs.CheckLabel(check), fix)
+}

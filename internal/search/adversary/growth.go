@@ -1,0 +1,40 @@
+package adversary
+
+import (
+	"slices"
+
+	"lightcone/sim"
+)
+
+// Growth is an observer that tells whether the traffic of a run still grew when the run ended. It applies all [StormRules].
+// Use a new one for each run.
+type Growth struct {
+	gauges  []*stormGauge
+	isStorm []bool // the result of each gauge's latest window
+}
+
+// Wants implements sim.Chooser.
+func (*Growth) Wants(sim.Kind) bool { return false }
+
+// Observe implements sim.Observer.
+func (*Growth) Observe(*sim.Event) {}
+
+// Stepped implements sim.StepObserver.
+func (g *Growth) Stepped(v sim.View) {
+	if g.gauges == nil {
+		// Without ticks, a flood that would end by itself may pass for a storm. That is no error here, since the run has not
+		// seen such a flood end.
+		g.gauges = StormRules{ByTicks: true, ByGrowth: true}.gauges(v)
+		g.isStorm = make([]bool, len(g.gauges))
+	}
+	for i, gauge := range g.gauges {
+		endsWindow := v.Events() >= gauge.end
+		isStorm := gauge.isStorm()
+		if endsWindow {
+			g.isStorm[i] = isStorm
+		}
+	}
+}
+
+// Continues reports whether the traffic was growing at the latest step.
+func (g *Growth) Continues() bool { return slices.Contains(g.isStorm, true) }
