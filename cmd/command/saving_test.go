@@ -181,11 +181,11 @@ func TestRunsWithoutAResponseAreUndecided(t *testing.T) {
 func TestHuntSumsCenturies(t *testing.T) {
 	inEmptyDir(t)
 	putFile(t, "long.yaml", `{protocol: idle, nodes: 1, duration: 100y, faults: [{kind: crash, up: "exponential(mean=10y)", down: 1d}]}`)
-	const want = 4 * 100 * 365 * 24 * 3600.0
-	require.Equal(t, want, jsonOf[hunt.Summary](t, exitPass, "hunt long.yaml --runs 4").VirtualTime)
+	const want = 4 * 100 * 365 * 24 * 3600.0 // idle has no handler, so its hunt is undecided
+	require.Equal(t, want, jsonOf[hunt.Summary](t, exitUndecided, "hunt long.yaml --runs 4").VirtualTime)
 	exits(t, exitPass, "plan long.yaml --hunt --seeds 1..4 -o p")
 	exits(t, exitPass, "run p --shard 0/1")
-	require.Equal(t, want, jsonOf[hunt.Summary](t, exitPass, "merge p").VirtualTime)
+	require.Equal(t, want, jsonOf[hunt.Summary](t, exitUndecided, "merge p").VirtualTime)
 }
 
 func TestSummaryHasNoTwoColumnsOfOneName(t *testing.T) {

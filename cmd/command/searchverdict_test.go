@@ -1,0 +1,316 @@
+package command
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/experiments/hunttest"
+	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt"
+	"lightcone/internal/testkit/long"
+	"lightcone/models/dist"
+	"lightcone/models/fault"
+	"lightcone/protocols/declare"
+	"lightcone/sim"
+	"lightcone/sim/property"
+	"lightcone/sim/simtest"
+)
+
+// These tests give one system to every way of searching it, and compare the verdicts.
+
+// rally passes a ball back and forth. Each node returns every ball Copies times, until it has returned Hits balls.
+type rally struct{ Copies, Hits int }
+
+func (r *rally) Init(env *sim.Env) {
+	if env.ID() == 0 && r.Hits > 0 {
+		env.Send(1, "ball")
+	}
+}
+
+func (r *rally) Timeout(*sim.Env, any) {}
+
+func (r *rally) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
+	if r.Hits == 0 {
+		return
+	}
+	r.Hits--
+	for range r.Copies {
+		env.Send(from, m)
+	}
+}
+
+// searched is a system of two nodes.
+type searched struct {
+	process     sim.Process // nil means a short rally
+	properties  []sim.Property
+	unreachable []string
+	crashEvery  time.Duration // the mean time between crashes, or 0
+	isConstant  bool          // all messages take the same time
+}
+
+func (s searched) newProcess(sim.NodeID) sim.Process {
+	switch p := s.process.(type) {
+	case nil:
+		return &rally{Copies: 1, Hits: 3}
+	case *rally:
+		return new(*p)
+	}
+	return s.process
+}
+
+func (s searched) config() sim.Config {
+	cfg := sim.Config{Nodes: 2, New: s.newProcess, Properties: s.properties, Until: sim.Time(time.Second)}
+	if s.isConstant {
+		cfg.Network = sim.ConstantDelay(time.Millisecond)
+	}
+	if s.crashEvery > 0 {
+		crashes := fault.Renewal{Up: dist.Exponential{Mean: float64(s.crashEvery)}, Down: dist.Constant{Value: 1e6}}
+		cfg.Faults = []sim.Fault{fault.Model{Until: cfg.Until, Laws: []fault.Law{crashes}}}
+	}
+	return cfg
+}
+
+// declared writes the scenario rally.yaml, and returns its protocol.
+func (s searched) declared(t *testing.T) declare.Protocol {
+	text := "protocol: rally\nnodes: 2\nduration: 1s\n"
+	if !s.isConstant {
+		text += "network: {latency: 'uniform(1ms, 9ms)'}\n"
+	}
+	if s.crashEvery > 0 {
+		text += fmt.Sprintf("faults: [{kind: crash, up: 'exponential(mean=%v)', down: 1ms}]\n", s.crashEvery)
+	}
+	putFile(t, "rally.yaml", text)
+	build := func(struct{}, int) (declare.Instance, error) {
+		return declare.Instance{New: s.newProcess, Properties: s.properties, Unreachable: s.unreachable}, nil
+	}
+	return declare.Of(struct{}{}, build, declare.Protocol{Name: "rally"})
+}
+
+// commandsFor returns a function that runs a command line with the system's protocol.
+func (s searched) commandsFor(t *testing.T) func(line string) (code int, stdout string) {
+	catalog, err := scenario.NewCatalog([]declare.Protocol{s.declared(t)}, nil)
+	require.NoError(t, err)
+	return func(line string) (int, string) {
+		var out, errs bytes.Buffer
+		code := Run(catalog, strings.Fields(line), &out, &errs)
+		require.NotEqual(t, exitUsage, code, errs.String())
+		return code, out.String()
+	}
+}
+
+// huntSummary runs some command lines, of which the last ends a hunt.
+func (s searched) huntSummary(t *testing.T, lines ...string) (code int, summary hunt.Summary) {
+	run := s.commandsFor(t)
+	var out string
+	for _, line := range lines {
+		code, out = run(line)
+	}
+	require.NoError(t, json.Unmarshal([]byte(out), &summary), out)
+	return code, summary
+}
+
+func (s searched) doubtsOfCommand(t *testing.T, lines ...string) string {
+	code, summary := s.huntSummary(t, lines...)
+	if len(summary.Undecided) == 0 {
+		require.Equal(t, exitPass, code)
+		return ""
+	}
+	require.Equal(t, exitUndecided, code)
+	require.Empty(t, summary.Worth)
+	return strings.Join(summary.Undecided, "\n")
+}
+
+// doubtingT records the error of a test.
+type doubtingT struct {
+	testing.TB
+	report string
+}
+
+func (d *doubtingT) Errorf(format string, args ...any) { d.report += fmt.Sprintf(format, args...) }
+
+func doubtsOfTest(t *testing.T, test func(testing.TB)) string {
+	d := &doubtingT{TB: t}
+	test(d)
+	doubts, isUndecided := strings.CutPrefix(d.report, "undecided: ")
+	require.Equal(t, d.report != "", isUndecided, d.report)
+	return doubts
+}
+
+// searches return the reasons why a system is undecided, or "" for a pass.
+var searches = map[string]func(*testing.T, searched) string{
+	"simtest.Run": func(t *testing.T, s searched) string {
+		return doubtsOfTest(t, func(t testing.TB) { simtest.Run(t, s.config(), simtest.Options{}) })
+	},
+	"simtest.Hunt": func(t *testing.T, s searched) string {
+		o := simtest.HuntOptions{Events: 2000, NoDuplicates: true}
+		if s.isConstant {
+			o = simtest.HuntOptions{Events: 2000, NoDuplicates: true, ReliableLinks: true, FIFOLinks: true, NoCrashes: true,
+				NoPauses: true, NoSlowWrites: true, NoWallSteps: true, BoundedClocks: true, MaxDelay: time.Millisecond}
+		}
+		return doubtsOfTest(t, func(t testing.TB) { simtest.Hunt(t, s.config(), o) })
+	},
+	"hunttest.Run": func(t *testing.T, s searched) string {
+		p := s.declared(t)
+		return doubtsOfTest(t, func(t testing.TB) { hunttest.Run(t, "rally.yaml", p) })
+	},
+	"hunttest.Swarm": func(t *testing.T, s searched) string {
+		p := s.declared(t)
+		return doubtsOfTest(t, func(t testing.TB) { hunttest.Swarm(t, "rally.yaml", 8, p) })
+	},
+	"hunt": func(t *testing.T, s searched) string { return s.doubtsOfCommand(t, "hunt rally.yaml --json") },
+	"merge": func(t *testing.T, s searched) string {
+		return s.doubtsOfCommand(t, "plan rally.yaml --hunt --seeds 1..110 -o p", "run p --shard 0/1", "merge p --json")
+	},
+}
+
+func TestEverySearchPassesByTheSameRules(t *testing.T) {
+	noPanics := property.NoPanics()
+	miracle := sim.Property{Name: "a miracle", Mode: sim.Sometimes, Check: func(sim.View) error { return errors.New("no") }}
+	reached := sim.Property{Name: "a start", Mode: sim.Sometimes, Check: noPanics.Check}
+	assumption := declare.Outside("a miracle", func(sim.View) bool { return false })
+	only := func(p ...sim.Property) []sim.Property { return p }
+	for name, c := range map[string]struct {
+		searched
+		doubt  string // a pattern; "" for a pass
+		except string // the searches that the case does not fit
+	}{
+		"no property":        {searched: searched{}, doubt: "^no property"},
+		"only an assumption": {searched: searched{properties: only(assumption)}, doubt: "^no property"},
+		"only panics":        {searched: searched{properties: only(noPanics)}},
+		"idle":               {searched: searched{properties: only(noPanics), process: &rally{}}, doubt: "^no message or timer"},
+		"frequent crashes":   {searched: searched{properties: only(noPanics), crashEvery: 20 * time.Millisecond}},
+		"rare crashes": {
+			searched: searched{properties: only(noPanics), crashEvery: 10_000 * time.Hour},
+			doubt:    "^(a random fault|no fault was injected)",
+			except:   "hunttest.Swarm", // it raises the rate
+		},
+		"one run": {
+			searched: searched{properties: only(noPanics), isConstant: true},
+			doubt:    `^all \d+ seeds give the same run`,
+			except:   "simtest.Run hunttest.Swarm",
+		},
+		"goal reached":     {searched: searched{properties: only(reached)}},
+		"goal not reached": {searched: searched{properties: only(noPanics, miracle)}, doubt: `^sometimes property "a miracle"`},
+		"goal ruled out": {
+			searched: searched{properties: only(noPanics, miracle), unreachable: []string{miracle.Name}},
+			except:   "simtest.Run simtest.Hunt", // they have no declaration
+		},
+	} {
+		for searchName, search := range searches {
+			if slices.Contains(strings.Fields(c.except), searchName) {
+				continue
+			}
+			t.Run(name+"/"+searchName, func(t *testing.T) {
+				if name != "idle" && searchName == "merge" || c.crashEvery > 0 && c.doubt == "" {
+					long.Only(t, "these cases take most of the time")
+				}
+				t.Chdir(t.TempDir())
+				if doubts := search(t, c.searched); c.doubt == "" {
+					require.Empty(t, doubts)
+				} else {
+					require.Regexp(t, c.doubt, doubts)
+				}
+			})
+		}
+	}
+}
+
+func TestRunMayRepeatOneRun(t *testing.T) {
+	require.Empty(t, searches["simtest.Run"](t, searched{properties: []sim.Property{property.NoPanics()}, isConstant: true}))
+}
+
+func TestHuntNeedsItsGoalsUnlessItsBudgetIsCut(t *testing.T) {
+	t.Chdir(t.TempDir())
+	miracle := sim.Property{Name: "a miracle", Mode: sim.Sometimes, Check: func(sim.View) error { return errors.New("no") }}
+	run := searched{properties: []sim.Property{property.NoPanics(), miracle}}.commandsFor(t)
+	putFile(t, "chosen.yaml", "{protocol: rally, nodes: 2, duration: 1s, network: {loss: 0.2}, checks: [no handler panics]}")
+	for args, want := range map[string]int{
+		"rally.yaml --runs 99":        exitPass,
+		"rally.yaml --seeds 500..520": exitPass,
+		"rally.yaml --swarm --runs 8": exitPass,
+		"rally.yaml --runs 101":       exitUndecided,
+		"chosen.yaml":                 exitPass,
+	} {
+		code, out := run("hunt " + args)
+		require.Equal(t, want, code, out)
+	}
+}
+
+func TestHuntNeedsToExamineEachPromise(t *testing.T) {
+	inEmptyDir(t)
+	putFile(t, "store.yaml", "{protocol: kv, nodes: 1, duration: 300ms, network: {latency: 'uniform(1ms, 9ms)'}, clients: {count: 2, timeout: 50ms}}")
+	for _, c := range []struct {
+		mix, checks string
+		want        int
+	}{
+		{"{get: 1, put: 1}", "null", exitPass}, // linearizability covers effects-once
+		{"{put: 1}", "null", exitUndecided},
+		{"{get: 1, put: 1}", "[effects-once]", exitUndecided},
+		{"{append: 1}", "[effects-once]", exitPass},
+	} {
+		code, out, errs := lightcone(t, "hunt", "store.yaml", "--runs", "3", "--set", "clients.workload.mix="+c.mix, "--set", "checks="+c.checks)
+		require.Equal(t, c.want, code, "%v\n%s%s", c, out, errs)
+	}
+}
+
+// spinner starts an endless chain of messages to itself after one timer in a hundred. Each message causes some more.
+type spinner struct{ copies int }
+
+func (s spinner) Init(env *sim.Env) { env.After(100*time.Millisecond, nil) }
+
+func (s spinner) Timeout(env *sim.Env, _ any) {
+	if env.Rand().IntN(100) == 0 {
+		env.Send(env.ID(), "again")
+	}
+	s.Init(env)
+}
+
+func (s spinner) Receive(env *sim.Env, _ sim.NodeID, m sim.Message) {
+	for range s.copies {
+		env.Send(env.ID(), m)
+	}
+}
+
+func TestSwarmDropsAStoppedRunOnlyIfItsTrafficIsSteady(t *testing.T) {
+	long.Only(t, "each stopped run has 200,000 events")
+	for name, c := range map[string]struct {
+		copies int
+		lines  []string
+		want   int
+	}{
+		"growing":           {2, []string{"hunt rally.yaml --swarm --runs 30 --json"}, exitUndecided},
+		"growing faster":    {5, []string{"hunt rally.yaml --swarm --runs 30 --json"}, exitUndecided},
+		"growing shards":    {2, swarmInShards, exitUndecided},
+		"steady":            {1, []string{"hunt rally.yaml --swarm --runs 30 --json"}, exitPass},
+		"steady shards":     {1, swarmInShards, exitPass},
+		"limit of the user": {1, []string{"hunt rally.yaml --swarm --runs 30 --set limits.events=5000 --json"}, exitUndecided},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			code, summary := searched{process: spinner{c.copies}, properties: []sim.Property{property.NoPanics()}}.huntSummary(t, c.lines...)
+			require.Positive(t, summary.Verdicts["limit reached"])
+			require.Positive(t, summary.Verdicts["pass"])
+			require.Equal(t, c.want, code)
+		})
+	}
+}
+
+var swarmInShards = []string{"plan rally.yaml --hunt --swarm --seeds 1..30 -o p", "run p --shard 0/1", "merge p --json"}
+
+// The adversary has chosen the faults of some of these runs, and a rerun has only their record.
+func TestRunThatReachesItsLimitIsNotNondeterministic(t *testing.T) {
+	t.Chdir(t.TempDir())
+	s := searched{process: &rally{Copies: 2, Hits: 1000}, properties: []sim.Property{property.NoPanics()}, crashEvery: time.Second}
+	code, summary := s.huntSummary(t, "hunt rally.yaml --swarm --runs 30 --set limits.events=60 --json")
+	require.Empty(t, summary.Failures)
+	require.Positive(t, summary.Verdicts["limit reached"])
+	require.Equal(t, exitUndecided, code)
+}
