@@ -55,6 +55,9 @@ func TestEntriesAreComplete(t *testing.T) {
 // Every protocol passes its own properties on five nodes with its default parameters.
 func TestDefaultsRun(t *testing.T) {
 	for _, e := range protocols.Catalog() {
+		if e.Name == "idle" { // it has no handler to test
+			continue
+		}
 		t.Run(e.Name, func(t *testing.T) {
 			in, err := e.Build(e.Params(), 5)
 			require.NoError(t, err)

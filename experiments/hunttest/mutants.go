@@ -9,6 +9,7 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/mutant"
+	"lightcone/internal/search/verdict"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
@@ -51,17 +52,21 @@ func (c *call) forMutants(ctx context.Context, isSwarm bool) (mutant.Hunt, error
 	if err != nil {
 		return mutant.Hunt{}, err
 	}
-	var unreached []string
+	var unreached []verdict.Goal
 	if !isSwarm {
 		unreached = goalsOf(first)
 	}
 	h := mutant.Hunt{
-		Servers:     first.Config.Servers,
-		Properties:  mutant.Names(first.Config.Properties),
-		FirstSeed:   seeds.First,
-		IsPartial:   isSwarm,
-		IsDone:      func(runs int, _ uint64) bool { return uint64(runs) > seeds.Last-seeds.First },
-		IsUndecided: func() bool { return len(unreached) > 0 },
+		Servers:    first.Config.Servers,
+		Properties: mutant.Names(first.Config.Properties),
+		FirstSeed:  seeds.First,
+		IsPartial:  isSwarm,
+		IsDone:     func(runs int, _ uint64) bool { return uint64(runs) > seeds.Last-seeds.First },
+		IsUndecided: func() bool {
+			// These runs record only their goals.
+			facts := verdict.Facts{Search: verdict.AsWritten, Runs: 1, HasCheck: true, Unreached: unreached}
+			return !verdict.Decide(facts).Passed()
+		},
 	}
 	h.Run = func(seed uint64, probe sim.Observer) (mutant.Run, error) {
 		p, err := c.scenario.Plan(seed)
@@ -74,7 +79,7 @@ func (c *call) forMutants(ctx context.Context, isSwarm bool) (mutant.Hunt, error
 			return mutant.Run{}, err
 		}
 		for _, r := range o.Result.Properties {
-			unreached = slices.DeleteFunc(unreached, func(name string) bool { return name == r.Name && r.Verdict == sim.Pass })
+			unreached = slices.DeleteFunc(unreached, func(g verdict.Goal) bool { return g.Name == r.Name && r.Verdict == sim.Pass })
 		}
 		return mutant.Run{Work: o.Result.Events, Digest: o.Result.Digest, CaughtBy: catcherOf(o)}, nil
 	}
@@ -97,18 +102,14 @@ func (c *call) runSwarm(ctx context.Context, seeds search.Seeds) (mutant.Catcher
 	return mutant.Catcher{Property: first.Name}, nil
 }
 
-// goalsOf returns the Sometimes properties that some run must reach.
-func goalsOf(plan *scenario.Plan) (names []string) {
+// goalsOf returns the coverage properties of a plan.
+func goalsOf(plan *scenario.Plan) (goals []verdict.Goal) {
 	for _, p := range plan.Config.Properties {
-		if isGoal(plan, p) {
-			names = append(names, p.Name)
+		if p.Mode == sim.Sometimes && !declare.IsOutside(p.Name) {
+			goals = append(goals, verdict.Goal{Name: p.Name, IsUnreachable: slices.Contains(plan.Instance.Unreachable, p.Name)})
 		}
 	}
-	return names
-}
-
-func isGoal(plan *scenario.Plan, p sim.Property) bool {
-	return p.Mode == sim.Sometimes && !declare.IsOutside(p.Name) && !slices.Contains(plan.Instance.Unreachable, p.Name)
+	return goals
 }
 
 // catcherOf returns the zero value for a run that has passed.

@@ -13,6 +13,7 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/hunt"
+	"lightcone/internal/search/verdict"
 	"lightcone/internal/testkit/long"
 	"lightcone/sim"
 )
@@ -67,7 +68,8 @@ func TestAllSeedsAlike(t *testing.T) {
 	d, err := (&hunt.Hunt{Scenario: s, First: 1, Last: 300}).Run()
 	require.NoError(t, err)
 	require.Empty(t, d.Worth())
-	require.Contains(t, d.Notes()[0], "all 300 seeds give the same run")
+	require.Equal(t, sim.Undecided, d.Verdict())
+	require.Equal(t, verdict.SameRun, d.Doubts()[0].Reason)
 }
 
 // Repros from past hunts replay on every platform. They include the bugs that take minutes to find.

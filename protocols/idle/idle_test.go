@@ -35,7 +35,6 @@ func Example() {
 
 func TestContract(t *testing.T)      { simtest.TestProcess(t, config()) }
 func TestDeterministic(t *testing.T) { simtest.Determinism(t, config()) }
-func TestRun(t *testing.T)           { simtest.Run(t, config(), simtest.Options{Runs: 2}) }
 
 // The property detects a node that is down.
 func TestOneIsDown(t *testing.T) {

@@ -145,7 +145,16 @@ func tapRandomFaults(cfg *sim.Config) (all []*randomFault) {
 // hasActed reports whether one of the fault's random actions has taken effect in a finished run, which effects has observed.
 func (r *randomFault) hasActed(effects *actions.Effects, end sim.Time) bool {
 	due := withoutScheduled(search.Before(r.drawn, end+1), r.fault)
-	return len(due) > len(effects.Missed(due, end))
+	missed := len(effects.Missed(due, end))
+	if missed == 0 {
+		return len(due) > 0
+	}
+	return len(slices.DeleteFunc(due, isRepair)) > missed // the repair of a fault that has missed does nothing
+}
+
+func isRepair(e sim.At) bool {
+	_, class := sim.Classify(e.Action)
+	return class == ""
 }
 
 // randomFaults counts what has become of the random faults in the runs of Run, by their index in Config.Faults.

@@ -23,6 +23,18 @@ func crashesEvery(mean time.Duration, others ...fault.Law) fault.Model {
 	return fault.Model{Until: sim.Time(time.Second), Laws: append(others, crashes)}
 }
 
+// unscheduled is a fault whose times Run cannot know in advance.
+type unscheduled struct{ schedule sim.Schedule }
+
+func (u unscheduled) Next(now sim.Time, _ sim.View, _ *sim.Rand) (sim.Time, sim.Action, bool) {
+	for _, e := range u.schedule {
+		if e.Time > now {
+			return e.Time, e.Action, true
+		}
+	}
+	return 0, nil, false
+}
+
 func TestRandomFaultMustActInSomeRun(t *testing.T) {
 	const rarely, often = 10_000 * time.Hour, 300 * time.Millisecond
 	scheduled := sim.Schedule{atMillis(20, sim.Crash{Node: 0}), atMillis(30, sim.Recover{Node: 0})}
@@ -40,6 +52,8 @@ func TestRandomFaultMustActInSomeRun(t *testing.T) {
 		"next to a fixed outage":  {faults: []sim.Fault{crashesEvery(rarely, once)}},
 		"next to a frequent one":  {faults: []sim.Fault{crashesEvery(often), crashesEvery(rarely)}},
 		"varied and rare":         {faults: []sim.Fault{crashesEvery(rarely)}, inOneRun: true},
+		"without a target":        {faults: []sim.Fault{unscheduled{sim.Schedule{atMillis(20, fault.ByRole{Text: "crash leader"}), scheduled[1]}}}},
+		"with a target":           {faults: []sim.Fault{unscheduled{scheduled}}, passes: true},
 		"in some runs":            {faults: []sim.Fault{crashesEvery(often)}, passes: true},
 		"frequent with an outage": {faults: []sim.Fault{crashesEvery(often, once)}, passes: true},
 		"only a fixed outage":     {faults: []sim.Fault{fault.Model{Until: sim.Time(time.Second), Laws: []fault.Law{once}}}, passes: true},

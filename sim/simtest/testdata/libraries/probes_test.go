@@ -13,6 +13,7 @@ import (
 
 	"lightcone/sim"
 	"lightcone/sim/explore"
+	"lightcone/sim/property"
 	"lightcone/sim/simtest"
 )
 
@@ -23,8 +24,10 @@ func (handler) Init(env *sim.Env)                         { env.After(time.Secon
 func (handler) Receive(*sim.Env, sim.NodeID, sim.Message) {}
 func (h handler) Timeout(env *sim.Env, _ any)             { h(env) }
 
+var noPanics = []sim.Property{property.NoPanics()}
+
 func twoNodes(h handler) sim.Config {
-	return sim.Config{Nodes: 2, New: func(sim.NodeID) sim.Process { return h }}
+	return sim.Config{Nodes: 2, New: func(sim.NodeID) sim.Process { return h }, Properties: noPanics}
 }
 
 func run(cfg sim.Config, seed uint64) {

@@ -47,7 +47,7 @@ func mustSeemEncoded(times [2]time.Time) {
 }
 
 func TestProbeTimesOfOtherProcessesAreEncoded(t *testing.T) {
-	cfg := sim.Config{Nodes: 2, New: func(sim.NodeID) sim.Process { return &stamper{} }}
+	cfg := sim.Config{Nodes: 2, New: func(sim.NodeID) sim.Process { return &stamper{} }, Properties: noPanics}
 	simtest.Hunt(t, cfg, simtest.HuntOptions{Also: simtest.Everyday, Events: 20_000})
 }
 

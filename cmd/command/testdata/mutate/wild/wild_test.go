@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"lightcone/sim"
+	"lightcone/sim/property"
 	"lightcone/sim/simtest"
 )
 
@@ -43,5 +44,7 @@ func (n *Node) Receive(env *sim.Env, _ sim.NodeID, m sim.Message) {
 }
 
 func TestWild(t *testing.T) {
-	simtest.Hunt(t, sim.Config{Nodes: 3, New: func(sim.NodeID) sim.Process { return &Node{} }}, simtest.HuntOptions{Events: 20_000})
+	cfg := sim.Config{Nodes: 3, New: func(sim.NodeID) sim.Process { return &Node{} }}
+	cfg.Properties = []sim.Property{property.NoPanics()}
+	simtest.Hunt(t, cfg, simtest.HuntOptions{Events: 20_000})
 }
