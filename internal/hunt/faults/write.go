@@ -71,7 +71,7 @@ func (w *writer) late() {
 		return
 	}
 	// The rest of the bound is for the usual latency, and for the writes that a message waits for.
-	room := w.model.MaxDelay*97/100 - w.MessageDelay()*105/100
+	room := w.model.MaxDelay - w.model.MaxDelay/200 - w.MessageDelay()*105/100
 	if room < time.Microsecond {
 		return
 	}
@@ -197,13 +197,8 @@ func (w *writer) slowWrites() {
 		w.addKey("disk.latency", "200us..4ms")
 		return
 	}
-	w.addKey("disk.latency", w.briefWrite())
-}
-
-// briefWrite returns a latency of the disk that makes no message late. A message waits for the writes before it.
-func (w *writer) briefWrite() string {
-	most := max(min(w.model.MaxDelay/100, 4*time.Millisecond), 20)
-	return fmt.Sprintf("%v..%v", most/20, most)
+	most := max(w.model.BriefWrite(), time.Microsecond)
+	w.addKey("disk.latency", fmt.Sprintf("%v..%v", most/20, most))
 }
 
 func (w *writer) tornWrites() {

@@ -44,8 +44,8 @@ func delayOf(a sim.Action) Faults {
 	return 0
 }
 
-// briefWrite returns the length of a write that a crash can interrupt, but that does not make a message late.
-func (m *Model) briefWrite() time.Duration { return m.MaxDelay / 1000 }
+// BriefWrite returns the length of a write that a crash can interrupt, but that does not make a message late.
+func (m *Model) BriefWrite() time.Duration { return m.MaxDelay / 1000 }
 
 // writeLatency returns the latency of a write that begins now, given its usual latency and the time that the adversary would
 // add. It keeps a slow write from outlasting the stabilization time.
@@ -53,7 +53,7 @@ func (g *Guard) writeLatency(now sim.Time, id sim.NodeID, usual, added time.Dura
 	if !g.model.endsWhenStable(SlowWrites) {
 		return usual + added
 	}
-	longest := usual + max(g.conditions.Stable.Sub(now), g.model.briefWrite())
+	longest := usual + max(g.conditions.Stable.Sub(now), g.model.BriefWrite())
 	if factor := g.slowdownOf(id); factor > 1 { // the world multiplies the result by it
 		longest = max(time.Duration(float64(longest)/factor), 1)
 	}
@@ -93,7 +93,7 @@ func (p *Profile) addBriefWrites(s Style, seed uint64) Style {
 	}
 	if s.Disk.Latency == 0 { // otherwise TornWrites has made the writes brief
 		const longestPerMean = 12 // see about
-		s.Disk = Disk{Latency: max(p.model.briefWrite()/longestPerMean, 1), Slow: 1}
+		s.Disk = Disk{Latency: max(p.model.BriefWrite()/longestPerMean, 1), Slow: 1}
 	}
 	if r.Bool(0.5) {
 		s.Noise.Grid = p.model.MaxDelay / 2

@@ -27,9 +27,7 @@ func ForHunt(a declare.Assumptions, servers int) simtest.HuntOptions {
 	o.BoundedClocks = m.BoundedClocks
 	o.MaxDelay = m.MaxDelay
 	o.Stabilizes = m.Stabilizes
-	if m.MaxDelay > 0 && !o.NoPauses { // unlike the option, the declared bound does not rule out pauses
-		o.Also |= simtest.Pauses
-	}
+	o.Also = simtest.FaultSet(m.Untimely)
 
 	// The declared bound is on all faulty nodes of a whole run. The options bound the liars and the nodes that are down at once,
 	// each by itself.

@@ -16,6 +16,9 @@ import (
 func Model(a declare.Assumptions) *adversary.Model {
 	m := widest(a)
 	m.Also &= Hunted(a).Also()
+	if m.MaxDelay > 0 { // the declared bound is on messages alone, and does not rule out pauses
+		m.Untimely = m.Also & adversary.Pauses
+	}
 	return m
 }
 
