@@ -207,6 +207,9 @@ func TestBoundOnDelaysLeavesWritesInFlight(t *testing.T) {
 		"any model":   {2, HuntOptions{assumed: &adversary.Model{MaxDelay: bound, Also: adversary.Pauses | adversary.SlowWrites}}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "duplicate" {
+				long.Only(t, "varies the first case")
+			}
 			t.Log(firstFailingSeeds(t, acker{}.config(c.nodes), c.o, 1000))
 			require.False(t, someSeedFails(t, seedsToPass(), acker{hasBarrier: true}.config(c.nodes), c.o))
 		})
@@ -266,6 +269,7 @@ func TestBriefWritesMakeNoMessageLate(t *testing.T) {
 	o := HuntOptions{MaxDelay: bound, BoundedClocks: true, NoReboots: true}
 	require.False(t, someSeedFails(t, seedsToPass(), cfg, o))
 
+	long.Only(t, "makes three more hunts")
 	declared := &adversary.Model{MaxDelay: bound, BoundedClocks: true, Also: adversary.Pauses | adversary.SlowWrites}
 	require.False(t, someSeedFails(t, seedsToPass(), cfg, HuntOptions{assumed: declared}))
 
@@ -280,20 +284,25 @@ func TestScheduledSlowdownEndsWhenTheRunIsStable(t *testing.T) {
 		bound = 10 * time.Millisecond
 		write = time.Millisecond
 	)
-	for _, c := range []struct {
+	slowdowns := []struct {
 		action sim.Action
 		like   FaultSet
 	}{
 		{sim.SlowDisk{Name: "s", Factor: 100}, SlowWrites},
 		{sim.FullDisk{Name: "s"}, SlowWrites},
 		{sim.Slow{Name: "s", Factor: 100}, Pauses},
-	} {
-		for _, at := range []sim.Time{1, sim.Time(100 * time.Millisecond)} {
+	}
+	starts := []sim.Time{1, sim.Time(100 * time.Millisecond)}
+	for _, c := range long.Size(slowdowns[:1], slowdowns) {
+		for _, at := range long.Size(starts[:1], starts) {
 			cfg := timedWriter{writes: 1}.config(bound + 3*write) // a write may wait for one that was in flight
 			cfg.Disk = sim.LatentDisk{Min: write, Max: write}
 			cfg.Faults = []sim.Fault{sim.Schedule{{Time: at, Action: c.action}, {Time: sim.Time(time.Second), Action: sim.Heal{Name: "s"}}}}
 			o := HuntOptions{MaxDelay: bound, Stabilizes: true, NoCrashes: true, BoundedClocks: true}
 			require.False(t, someSeedFails(t, long.Size[uint64](5, 500), cfg, o), "%v at %v", c.action, at)
+			if !long.On() {
+				return
+			}
 
 			o.Also = c.like
 			require.True(t, someSeedFails(t, seedsToFail, cfg, o), "%v at %v", c.action, at)
