@@ -63,6 +63,9 @@ func TestStarterHuntsStayWithinTheAssumptions(t *testing.T) {
 		if p.Name == "chord" { // no declaration can state its assumptions, so properties end the runs that break them
 			want = exitUndecided
 		}
+		if p.Name == "idle" { // it has no handler to test
+			want = exitUndecided
+		}
 		code, out, errs := lightcone(t, "hunt", "--protocol", p.Name, "--runs", "40")
 		require.Equal(t, want, code, out+errs)
 		require.NotContains(t, out, "outside the assumptions")

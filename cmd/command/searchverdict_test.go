@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/cmd/internal/commands/tolerates/tolerance"
 	"lightcone/experiments/hunttest"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/hunt"
@@ -313,4 +314,26 @@ func TestRunThatReachesItsLimitIsNotNondeterministic(t *testing.T) {
 	require.Empty(t, summary.Failures)
 	require.Positive(t, summary.Verdicts["limit reached"])
 	require.Equal(t, exitUndecided, code)
+}
+
+// These starters have a single client, so no run can reach their coverage properties.
+func TestStarterPassesWithoutAGoalThatItRulesOut(t *testing.T) {
+	long.Only(t, "needs the whole budget")
+	inEmptyDir(t)
+	for _, protocol := range []string{"transactions", "lease-lock"} {
+		code, out, _ := lightcone(t, "hunt", "--protocol", protocol)
+		require.Equal(t, exitPass, code, out)
+	}
+}
+
+func TestToleratesChecksTheResponsesOfALiar(t *testing.T) {
+	long.Only(t, "makes a whole table")
+	inEmptyDir(t)
+	_, out, errs := lightcone(t, "tolerates", "quorum", "--events", "2000", "--json")
+	var results tolerance.Results
+	require.NoError(t, json.Unmarshal([]byte(out), &results), errs)
+	for _, row := range results.Subjects[0].Rows {
+		madeUp := row.Safety.Property == "reads return written values"
+		require.Equal(t, row.Fault == "lies", madeUp, row.Fault)
+	}
 }

@@ -174,9 +174,12 @@ func (d *Hunted) addUnseen(f *verdict.Facts) {
 			if !d.isImplied(name) {
 				f.Unexamined = append(f.Unexamined, unexaminedText(name, "add the operations that it needs to clients.workload.mix"))
 			}
+		case d.Scenario.Hosts() != nil: // the goal is an assertion in a program
+			missing := verdict.NotReachedText(name, d.Total()) + "; add faults that reach it, or list it under assertions.ignore"
+			f.Unreached = append(f.Unreached, verdict.Goal{Name: name, Missing: missing})
 		default:
 			f.Unreached = append(f.Unreached, verdict.Goal{
-				Name:          name,
+				Name:          runs.CheckLabel(name),
 				Ends:          i >= 0 && plan.Config.Properties[i].Ends,
 				IsUnreachable: slices.Contains(plan.Instance.Unreachable, name),
 			})

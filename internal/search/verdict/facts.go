@@ -56,7 +56,7 @@ type Overrun struct {
 // Goal is a coverage property, or a promise that applies only in some runs.
 type Goal struct {
 	Name          string
-	Missing       string // for a promise: says that it never applied, with the fix
+	Missing       string // if not "", it replaces the usual words on the goal and its fix
 	Ends          bool   // see sim.Property.Ends
 	IsUnreachable bool   // see declare.Instance.Unreachable
 }

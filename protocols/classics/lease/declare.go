@@ -49,6 +49,11 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	finished := kit.Eventually("all updates are made", "never finished updating", func(c *Client) bool { return c.Done == c.Rounds })
 	// A restarted client waits for its turn, and then makes all its updates again.
 	finished.CatchUp = time.Duration(nodes+kit.Retries+p.Rounds) * p.Term
+	const fencedOff = "a former holder is refused"
+	var unreachable []string
+	if nodes == 3 { // a single client has no successor
+		unreachable = []string{fencedOff}
+	}
 	return declare.Instance{
 		New: func(id sim.NodeID) sim.Process {
 			switch id {
@@ -63,8 +68,9 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			kit.OfEach(noLoss, addsUp),
 			{Name: oneLease, Check: exclusive},
 			finished,
-			kit.Somebody("a former holder is refused", func(c *Client) bool { return c.Refused }),
+			kit.Somebody(fencedOff, func(c *Client) bool { return c.Refused }),
 		},
+		Unreachable: unreachable,
 		Watch: kit.CostOf("requests, grants and releases of the lock", func(m sim.Message) bool {
 			switch m.(type) {
 			case Acquire, Grant, Release:

@@ -67,6 +67,11 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			errs = append(errs, fmt.Errorf("protocols: a program has %q, want one of %v", word, words()))
 		}
 	}
+	const deadlock = "a deadlock is broken"
+	var unreachable []string
+	if nodes == shards+1 { // a deadlock takes two clients
+		unreachable = []string{deadlock}
+	}
 	return declare.Instance{
 		New: func(id sim.NodeID) sim.Process {
 			if id < shards {
@@ -77,10 +82,11 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Properties: []sim.Property{
 			{Name: serializable, Fresh: serializability},
 			declare.Liveness{Unmet: "never finished committing", Blocked: unfinished}.Property(allCommit),
-			kit.Somebody("a deadlock is broken", func(c *Client) bool { return c.Txn.Attempt > 0 }),
+			kit.Somebody(deadlock, func(c *Client) bool { return c.Txn.Attempt > 0 }),
 		},
-		Watch:    kit.Cost(nil),
-		Assumes:  declare.Benign(declare.Crashes, declare.Loss),
-		Warnings: declare.IgnoredIf(len(p.Programs) > 0, "with params.programs", "operations"),
+		Unreachable: unreachable,
+		Watch:       kit.Cost(nil),
+		Assumes:     declare.Benign(declare.Crashes, declare.Loss),
+		Warnings:    declare.IgnoredIf(len(p.Programs) > 0, "with params.programs", "operations"),
 	}, errors.Join(errs...)
 }
