@@ -159,7 +159,7 @@ func (s *Search) affordableRuns(f Failure, wanted uint64) int {
 
 // passByLuck reports whether failures that pass without some classes of faults do not need them. A run without a fault samples other
 // random numbers, and so usually misses a rare bug of any cause. That was luck if fresh seeds fail without those classes too, and
-// not significantly less often than when only the removed classes are left out.
+// not significantly less often than with them. The removed classes are left out of both samples.
 func (s *Search) passByLuck(ctx context.Context, failures []Failure, removed, without []Class) (bool, error) {
 	const fewestRuns, maxRuns = 20, 1000
 	const expectedFailures = 5 // of a bug that needs none of the classes; it then shows in 99 % of the samples
@@ -169,13 +169,41 @@ func (s *Search) passByLuck(ctx context.Context, failures []Failure, removed, wi
 	runsPerFailure := slices.Max(SeedsOf(failures)) / uint64(len(failures))
 	wanted := expectedFailures * min(runsPerFailure, maxRuns/expectedFailures)
 	runs := s.affordableRuns(failures[0], max(wanted, fewestRuns))
+	if runs == 0 {
+		return false, nil
+	}
 
-	failedWithout, err := s.freshFailures(ctx, failures, without, runs)
+	// The faults that these failures do not need could cause another bug with the same symptom.
+	baseline, err := s.withDispensable(ctx, failures, removed, without)
+	if err != nil {
+		return false, err
+	}
+	failedWithout, err := s.freshFailures(ctx, failures, slices.Concat(baseline, without), runs)
 	if err != nil || failedWithout == 0 {
 		return false, err
 	}
-	failedWith, err := s.freshFailures(ctx, failures, removed, runs)
+	failedWith, err := s.freshFailures(ctx, failures, baseline, runs)
 	return surprise(failedWith, runs, failedWithout, runs) < minimum, err
+}
+
+// withDispensable returns the removed classes, and all others without which a sample of the failures still fails. It tries none of
+// the suspected classes.
+func (s *Search) withDispensable(ctx context.Context, failures []Failure, removed, suspected []Class) ([]Class, error) {
+	sample := failures[:min(len(failures), sampledFailures)]
+	for _, class := range Classes() {
+		if slices.Contains(suspected, class) {
+			continue
+		}
+		without := append(slices.Clip(removed), class)
+		pass, _, err := s.divide(ctx, sample, without)
+		if err != nil {
+			return nil, err
+		}
+		if pass == nil {
+			removed = without
+		}
+	}
+	return removed, nil
 }
 
 // freshFailures runs fresh seeds with the faults of each failure in turn, without some classes. It returns how many fail in
