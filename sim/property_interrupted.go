@@ -18,10 +18,13 @@ func (v View) Interrupted() bool {
 	return v.w.step.crashPlanned || v.w.checks.interruption.finished != nil
 }
 
-// AfterInterrupted lets a check tell a change that is complete from one that is not. It may be called if [View.Interrupted], and
+// AfterInterrupted lets a check tell a change that is complete from one that is not. It panics unless [View.Interrupted], and
 // the check must return its result. An interrupted handler runs to its end, without further effects. confirm is then called with
 // the process, as View.Process would return it, and its result counts as that of the check.
 func (v View) AfterInterrupted(confirm func(finished Process) error) error {
+	if !v.Interrupted() {
+		panic(misuse{"View.AfterInterrupted was called outside an interrupted handler; check View.Interrupted first"})
+	}
 	state := &v.w.checks.interruption
 	if state.finished != nil {
 		return confirm(state.finished)

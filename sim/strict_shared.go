@@ -20,13 +20,13 @@ import (
 // affect the outcome.
 type deliveredMemory struct {
 	pieces map[address]*piece // by their type and start, without a length
-	kept   int                // the number of pieces that the last pruning has left
 
 	hasRun bool   // a handler has run since the last audit
 	runner NodeID // the node of all those handlers, or Nobody if there were several
 
 	recorded uint64 // the work of recording the pieces, which adds to the budget
 	spent    uint64 // the work of all audits
+	pruneAt  uint64 // the value of recorded at which the pieces are pruned again
 }
 
 // A piece is what one pointer, slice or map of a delivered message refers to, without the further memory that it leads to.
@@ -40,16 +40,26 @@ type piece struct {
 	delivery    uint64 // counts the deliveries of the run
 }
 
-// Work is counted in the units of memoryScanner.count. Each event earns one.
+// Work is counted in the units of memoryScanner.count, and an event counts as one unit.
 const (
 	initialBudget = 1024
-	overdraft     = 16 // how many times the budget an audit may use if the evidence is about to be lost
+	budgetDivisor = 4  // audits may add a quarter to the work of the events and deliveries
+	overdraft     = 32 // how many times the budget an audit may use if the evidence is about to be lost
 	fewPieces     = 32 // up to this number, hashing the pieces is cheaper than pruning them
+
+	// garbageRatio is how many times the size of all nodes' memory may be recorded between two prunings. Pruning reads all of that
+	// memory, and would otherwise double the cost of strict mode for Raft.
+	garbageRatio = 4
 )
 
 // auditBudget returns how much work the audits may have done by now.
 func (w *World) auditBudget() uint64 {
-	return initialBudget + w.totals.handlers + w.strict.delivered.recorded
+	return initialBudget + (w.totals.handlers+w.strict.delivered.recorded)/budgetDivisor
+}
+
+// needsPruning reports whether many of the pieces may be garbage. Their recording has then paid for an audit.
+func (d *deliveredMemory) needsPruning() bool {
+	return len(d.pieces) > fewPieces && d.recorded >= d.pruneAt
 }
 
 // watchDelivered records the memory of a message that is about to be handled.
@@ -99,7 +109,8 @@ func (w *World) auditAfterHandler(id NodeID) {
 		d.runner = Nobody
 	}
 	d.hasRun = true
-	if w.status.err == nil && d.spent <= w.auditBudget() {
+	isDue := d.spent <= w.auditBudget() || d.needsPruning()
+	if isDue && w.status.err == nil {
 		w.failOn(w.audit())
 	}
 }
@@ -167,11 +178,19 @@ func (w *World) audit() *sharedChange {
 			changed = append(changed, p)
 		}
 	}
-	if changed == nil && len(d.pieces) < max(fewPieces, 2*d.kept) {
+	if changed == nil && !d.needsPruning() {
 		return nil
 	}
+	return w.auditHolders(changed)
+}
 
+// auditHolders is the part of an audit that searches the memory of all nodes. changed lists the pieces that are not intact.
+func (w *World) auditHolders(changed []*piece) *sharedChange {
+	d := &w.strict.delivered
+	s := w.strict.memoryScanner()
+	workBefore := s.work
 	held := w.findHoldings()
+	size := s.work - workBefore
 	var shared []*sharedChange
 	for _, p := range changed {
 		if change := w.sharedChangeOf(p, held); change != nil {
@@ -187,6 +206,10 @@ func (w *World) audit() *sharedChange {
 		d.pieces[startOf(p.reference)] = &renewed
 	}
 	d.prune(held)
+	for _, p := range d.pieces { //det:ok a sum does not depend on the order
+		size += uint64(len(p.hashes)) // the search has skipped the elements that are scalars
+	}
+	d.pruneAt = d.recorded + garbageRatio*size
 	return nil
 }
 
@@ -226,7 +249,6 @@ func (d *deliveredMemory) wasDeliveredAgain(p *piece, element span) bool {
 // prune forgets the pieces that fewer than two nodes hold. Only a further delivery could share them again.
 func (d *deliveredMemory) prune(held holdings) {
 	maps.DeleteFunc(d.pieces, func(_ address, p *piece) bool { return len(held.holdersOf(spanOf(p.reference))) < 2 })
-	d.kept = len(d.pieces)
 }
 
 // unshareDelivered gives a fork its own list of pieces, once its processes are cloned. The list leaves out the memory that

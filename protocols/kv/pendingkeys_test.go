@@ -19,6 +19,7 @@ func TestPostponedCheckCoversEveryKey(t *testing.T) {
 		id := len(h.history)
 		at := sim.Time(2 * id)
 		op := Op{Kind: Get, Key: key}
+		h.byKey[key] = append(h.byKey[key], id)
 		h.history = append(h.history, check.Operation{ID: id, Op: op, Outcome: check.OK, Result: result, Invoke: at, Return: at + 1})
 		return h.checkWhenDue(key, nodes)
 	}

@@ -120,6 +120,8 @@ func callView(v sim.View, method reflect.Method) string {
 	switch method.Name {
 	case "Process": // observe calls it
 		return ""
+	case "AfterInterrupted": // only a check at a crash point may call it
+		return ""
 	case "Shared":
 		longest := v.Shared("longest", func() any { return new(int) }).(*int)
 		if j, up := v.Process(0).(*juggler); up {
