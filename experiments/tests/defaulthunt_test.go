@@ -9,6 +9,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/search/huntoptions"
 	"lightcone/internal/testkit/tier"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv/kvtest"
@@ -31,11 +32,7 @@ func TestProtocolsPassADefaultHunt(t *testing.T) {
 			in, nodes := instanceForHunt(t, p)
 			isUnreachable := func(p sim.Property) bool { return slices.Contains(in.Unreachable, p.Name) }
 			cfg := sim.Config{Nodes: nodes, New: in.New, Properties: slices.DeleteFunc(in.Properties, isUnreachable)}
-			options := optionsOf(t, in.Assumes, nodes)
-			if p.Name == "chord" { // a declaration cannot say that r+1 principal members remain, but a stable base ensures it
-				options.NeverCrash = []sim.NodeID{0, 1, 2}
-			}
-			simtest.Hunt(t, cfg, options)
+			simtest.Hunt(t, cfg, huntoptions.ForHunt(in.Assumes, nodes))
 		})
 	}
 }
@@ -59,16 +56,4 @@ func instanceForHunt(t *testing.T, p declare.Protocol) (in declare.Instance, nod
 	}
 	require.FailNow(t, "no number of nodes fits")
 	return in, 0
-}
-
-// optionsOf returns the options that kvtest derives from some assumptions.
-func optionsOf(t *testing.T, assumes declare.Assumptions, nodes int) simtest.HuntOptions {
-	store := declare.Store[struct{}]{
-		Name:    "assumptions",
-		New:     func(struct{}, sim.NodeID) sim.Process { return nil },
-		Assumes: assumes,
-		Offers:  []string{"tokens"}, // so that it assumes nothing more
-	}
-	_, options := kvtest.Setup(t, store.Protocol(), nodes)
-	return options
 }

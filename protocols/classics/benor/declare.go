@@ -51,7 +51,11 @@ func Protocol() declare.Protocol {
 			{Name: "decides-on-one", Property: agreement, About: "a process decides after a single proposal of a value"},
 			{Name: "always-tosses", Property: agreement, About: "a process that cannot decide tosses its coin even if it has heard a proposal"},
 		},
-		Features: []declare.Feature{declare.OneOf("params.inputs", "split", "zeros", "ones")},
+		Features: []declare.Feature{
+			declare.OneOf("params.inputs", "split", "zeros", "ones"),
+			// Only an even number can split evenly. A scenario's crashes may be too many for it, which harms only liveness.
+			{Name: "size", Cases: []declare.Case{{}, declare.Stalling("nodes=4")}},
+		},
 	})
 }
 
