@@ -28,7 +28,10 @@ import (
 // These tests give one system to every way of searching it, and compare the verdicts.
 
 // rally passes a ball back and forth. Each node returns every ball Copies times, until it has returned Hits balls.
-type rally struct{ Copies, Hits int }
+type rally struct {
+	Copies, Hits int
+	Spins        bool // the ball carries a random number
+}
 
 func (r *rally) Init(env *sim.Env) {
 	if env.ID() == 0 && r.Hits > 0 {
@@ -43,6 +46,9 @@ func (r *rally) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 		return
 	}
 	r.Hits--
+	if r.Spins {
+		m = env.Rand().IntN(100)
+	}
 	for range r.Copies {
 		env.Send(from, m)
 	}
@@ -198,8 +204,9 @@ func TestEverySearchPassesByTheSameRules(t *testing.T) {
 			doubt:    `^all \d+ seeds give the same run`,
 			except:   "simtest.Run hunttest.Swarm",
 		},
-		"goal reached":     {searched: searched{properties: only(reached)}},
-		"goal not reached": {searched: searched{properties: only(noPanics, miracle)}, doubt: `^sometimes property "a miracle"`},
+		"one run with random contents": {searched: searched{properties: only(noPanics), isConstant: true, process: &rally{Copies: 1, Hits: 3, Spins: true}}},
+		"goal reached":                 {searched: searched{properties: only(reached)}},
+		"goal not reached":             {searched: searched{properties: only(noPanics, miracle)}, doubt: `^sometimes property "a miracle"`},
 		"goal ruled out": {
 			searched: searched{properties: only(noPanics, miracle), unreachable: []string{miracle.Name}},
 			except:   "simtest.Run simtest.Hunt", // they have no declaration

@@ -220,7 +220,7 @@ func (d *Hunted) Notes() []string {
 		}
 		notes = append(notes, note+": "+strings.TrimSuffix(d.whyUnfinished, "."))
 	}
-	if total := d.Total(); d.Distinct > 1 && 10*d.Distinct < 9*total {
+	if total := d.Total(); 10*d.Distinct < 9*total && !d.repeatsOneRun() {
 		notes = append(notes, fmt.Sprintf("only %d of the %d runs are distinct: the others have the digest of an earlier run", d.Distinct, total))
 	}
 	if d.Silent > 0 && d.Novelty != nil && d.Scenario.IsExternal() { // without a swarm, the runs have their own notes

@@ -120,8 +120,32 @@ func (d *Hunted) facts() verdict.Facts {
 	if d.Runs[sim.LimitReached] > d.Dropped {
 		f.Overrun = cmp.Or(d.Overrun, &verdict.Overrun{}) // an older shard has only the count
 	}
+	f.HasDrawn = f.IsOneRun && f.Runs > 1 && d.hasDrawn() // it costs a run
 	d.addUnseen(&f)
 	return f
+}
+
+// hasDrawn repeats the first seed, and reports whether a process draws a random number in it.
+func (d *Hunted) hasDrawn() bool {
+	if d.Scenario.System() != nil { // only Plan.Execute can run it, and that does not show the world
+		return false
+	}
+	p, err := d.Scenario.Plan(d.First)
+	if err != nil {
+		return false
+	}
+	p.Config.Limits.Events = d.Events/uint64(d.Total()) + 1 // a swarm may have given the scenario its end
+	w, err := sim.New(p.Config)
+	if err != nil {
+		return false
+	}
+	w.Run()
+	return verdict.HasDrawn(w)
+}
+
+// repeatsOneRun reports whether the hunt is undecided because all its seeds gave the same run.
+func (d *Hunted) repeatsOneRun() bool {
+	return slices.ContainsFunc(d.Doubts(), func(doubt verdict.Doubt) bool { return doubt.Reason == verdict.SameRun })
 }
 
 func (d *Hunted) usualRuns() int {

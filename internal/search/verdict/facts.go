@@ -34,6 +34,7 @@ type Facts struct {
 	Exits    []string // the ways in which runs left the model
 	TooShort sim.Time // Config.Until, if the protocol does something only after that time
 	IsOneRun bool     // the search is meant to vary its runs, but all have one digest
+	HasDrawn bool     // a process drew a random number in that run; see [HasDrawn]
 
 	Overrun            *Overrun    // a run that a limit has stopped, and that is not in Dropped
 	StormWithoutFaults *sim.Result // a run without faults whose messages keep multiplying
@@ -59,4 +60,14 @@ type Goal struct {
 	Missing       string // if not "", it replaces the usual words on the goal and its fix
 	Ends          bool   // see sim.Property.Ends
 	IsUnreachable bool   // see declare.Instance.Unreachable
+}
+
+// HasDrawn reports whether some process of a world has drawn a random number.
+func HasDrawn(w *sim.World) bool {
+	for id := range sim.NodeID(w.View().Nodes()) {
+		if w.Steer().Drew(id) {
+			return true
+		}
+	}
+	return false
 }

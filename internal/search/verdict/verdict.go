@@ -141,7 +141,8 @@ func (f *Facts) leftUntested() (v Verdict) {
 	if !f.HasCheck {
 		v.add(Unchecked, f.fix().unchecked)
 	}
-	if f.IsOneRun && f.Runs > 1 {
+	// A digest covers the events of a run but not their contents, which random numbers may have changed.
+	if f.IsOneRun && !f.HasDrawn && f.Runs > 1 {
 		v.add(SameRun, fmt.Sprintf("all %d seeds give the same run, so only one run was tested; %s", f.Runs, f.fix().sameRun))
 	}
 	return v
