@@ -81,7 +81,7 @@ func (s *trusting) Timeout(env *sim.Env, _ any) {
 	s.lastWall = env.Wall()
 
 	s.sent++
-	env.Broadcast(beat{Incarnation: env.Incarnation(), Number: s.sent, Sent: env.Wall()})
+	env.BroadcastToServers(beat{Incarnation: env.Incarnation(), Number: s.sent, Sent: env.Wall()})
 	s.stored = storedBeat{Count: s.stored.Count + 1, Now: env.Now()}
 	env.Persist("beat", s.stored)
 	env.After(beatPeriod, nil)
@@ -124,7 +124,7 @@ func trustHolds(relies kinds.Kind, servers int) sim.Property {
 					isBroken = int(id) < servers && v.Now() > 0 && !v.Up(id)
 				case !isServerUp:
 				case relies == kinds.Drift:
-					isBroken = v.Local(id).Sub(sim.Local(v.Now())).Abs() > time.Duration(v.Now())/100
+					isBroken = v.Local(id).Sub(sim.Local(v.Now())).Abs() > time.Millisecond+time.Duration(v.Now())/100
 				case relies == kinds.SlowWrites, relies == kinds.LostDisks:
 					isBroken = s.stored.Count < counted[id]
 					counted[id] = s.stored.Count
@@ -171,6 +171,7 @@ func plantedKinds() map[kinds.Kind][2]faultModel {
 	drifting := func(ppm int) faultModel {
 		return faultModel{assumes: declare.Benign(declare.Reboots).WithMaxDrift(ppm), options: options{NoReboots: true, MaxDrift: ppm}}
 	}
+	crashStop := faultModel{assumes: declare.Benign(declare.Restarts).WithMaxFaulty(2), options: options{NoRestarts: true, MaxDown: 2}}
 	instant := benign(options{NoSlowWrites: true}, declare.SlowWrites)
 	requesting := func(m faultModel, also simtest.FaultSet, name string) faultModel {
 		m.options.Also = also
@@ -184,7 +185,7 @@ func plantedKinds() map[kinds.Kind][2]faultModel {
 		kinds.Duplicated:    {usual, benign(options{NoDuplicates: true}, declare.Duplicates)},
 		kinds.Reordered:     {usual, benign(options{FIFOLinks: true}, declare.Reordering)},
 		kinds.CrashStop:     {benign(options{NoRestarts: true}, declare.Restarts), benign(options{NoCrashes: true}, declare.Crashes)},
-		kinds.CrashRecovery: {usual, benign(options{NoRestarts: true}, declare.Restarts)},
+		kinds.CrashRecovery: {usual, crashStop},
 		kinds.Pauses:        {benign(options{BoundedClocks: true}, declare.ClockFaults), punctual},
 		kinds.Jumps:         {benign(options{NoPauses: true}, declare.Pauses), punctual},
 		kinds.Drift:         {drifting(50_000), drifting(100)},

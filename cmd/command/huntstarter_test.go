@@ -15,7 +15,7 @@ import (
 func TestStarterHuntHasTheDeclaredFaults(t *testing.T) {
 	inEmptyDir(t)
 	for args, want := range map[string]struct{ has, lacks string }{
-		"raft":                                 {`(?s)loss.*partition.*pause.*crash`, `kind: lie|disk-lost|kind: rot|torn|clock-step`},
+		"raft":                                 {`(?s)loss.*partition.*crash.*reboot.*pause.*clock-step.*\[clients\]`, `kind: lie|disk-lost|kind: rot|torn`},
 		"raft --also lies,lost-disks":          {`(?s)disk-lost.*kind: lie`, `kind: rot|torn`},
 		"raft --network wan --loss 1%":         {`(?s)100ms.*loss: (1%|0.01)`, `loss: 0.04`},
 		"raft --network sync(delta=10ms)":      {`crash`, `loss|partition`},
@@ -23,8 +23,8 @@ func TestStarterHuntHasTheDeclaredFaults(t *testing.T) {
 		"lamport-mutex":                        {`fifo: true`, `loss|duplicate|partition|crash|stop`},
 		"lamport":                              {`duration: 1.981s`, `fifo: true`}, // 100 times the 99th percentile of 1ms..20ms
 		"lamport --duration 80ms":              {`duration: 80ms`, `fifo: true`},
-		"generals":                             {`crash.*nodes: \[0\]`, `kind: lie|pause|reorder`},
-		"--protocol total-order-broadcast":     {`kind: stop.*nodes: \[1, 2\]`, `crash|loss`},
+		"generals":                             {`(?s)crash.*nodes: \[0\].*kind: lie`, `pause|loss`},
+		"total-order-broadcast":                {`kind: stop.*nodes: \[1, 2\]`, `crash|loss`},
 	} {
 		text := passes(t, "show --hunt "+args)
 		require.Regexp(t, want.has, text, args)
@@ -60,9 +60,6 @@ func TestStarterHuntsStayWithinTheAssumptions(t *testing.T) {
 			continue
 		}
 		want := exitPass
-		if p.Name == "chord" { // no declaration can state its assumptions, so properties end the runs that break them
-			want = exitUndecided
-		}
 		if p.Name == "idle" { // it has no handler to test
 			want = exitUndecided
 		}

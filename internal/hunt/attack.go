@@ -127,19 +127,43 @@ func recoveryTime(s swarm.Settings, in declare.Instance, faulty sim.Time) (recov
 	return recovery
 }
 
-// startAttack adds the attack of a trial to the trial's plan. Once the run is over, the result returns the trial that repeats it
-// without the adversary.
-func startAttack(t search.Trial, p *scenario.Plan) (record func() search.Trial) {
+// attackRun is an attack in one run.
+type attackRun struct {
+	trial search.Trial
+	guard *adversary.Guard
+
+	// maxEvents ends a run that is far busier than the pilot runs, from which its length in time was estimated. Faults that
+	// react to messages can feed on each other.
+	maxEvents uint64
+}
+
+// startAttack adds the attack of a trial to the trial's plan.
+func startAttack(t search.Trial, p *scenario.Plan) *attackRun {
+	a := settingsOf(t).attack
+	run := &attackRun{trial: t, guard: adversary.Scoped(a.model, &a.style)}
+	run.maxEvents = 3*a.style.ExpectedEvents() + 10*uint64(p.Config.Nodes)
+	p.Config.Limits.Events = min(p.Config.Limits.Events, run.maxEvents)
+	p.Config.Faults = append(p.Config.Faults, a.profile.Attack(&a.style, t.Seed, run.guard))
+	return run
+}
+
+// wasCut reports whether a run has ended at maxEvents. Only the run of its record then has a verdict.
+func (a *attackRun) wasCut(end *sim.Result) bool {
+	return end.Verdict == sim.LimitReached && end.Events >= a.maxEvents
+}
+
+// record returns the trial that repeats the finished run without the adversary.
+func (a *attackRun) record(end *sim.Result) search.Trial {
+	t := a.trial
 	s := settingsOf(t)
-	a := s.attack
-	guard := adversary.Scoped(a.model, &a.style)
-	p.Config.Faults = append(p.Config.Faults, a.profile.Attack(&a.style, t.Seed, guard))
-	return func() search.Trial {
-		s.attack = nil
-		t.Settings = s
-		t.Faults = search.Merge(guard.Injected, t.Faults, guard.Repairs(t.Until+1))
-		return t
+	model := s.attack.model
+	s.attack = nil
+	t.Settings = s
+	if a.wasCut(end) {
+		t.Until = max(end.Now, 1)
 	}
+	t.Faults = search.Merge(a.guard.Injected, t.Faults, model.Repairs(a.guard.Injected, t.Until+1))
+	return t
 }
 
 // withRecovery returns the record of an attack, continued until the protocol has recovered or the time is up.
@@ -165,10 +189,14 @@ func (r runner) recorded(t search.Trial) (search.Trial, error) {
 	if err != nil {
 		return t, err
 	}
-	record := startAttack(t, p)
+	run := startAttack(t, p)
 	o, err := r.withStrict(false).execute(p)
-	if err != nil || a.recovery == 0 || scenario.FirstFailed(applicable(o.Verdicts, settingsOf(t)), sim.LimitReached).Name != "" {
-		return record(), err
+	if err != nil {
+		return t, err
 	}
-	return withRecovery(record(), a.recovery), nil
+	hasFailed := scenario.FirstFailed(applicable(o.Verdicts, settingsOf(t)), sim.Liveness).Name != ""
+	if a.recovery == 0 || hasFailed {
+		return run.record(o.Result), nil
+	}
+	return withRecovery(run.record(o.Result), a.recovery), nil
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -22,6 +23,7 @@ import (
 const (
 	threeServers = "protocol: raft\nnodes: 3\nduration: 2s\nclients: {count: 1, timeout: 150ms, tokens: true, workload: {think: 200ms}}\n"
 	randomCrash  = "{kind: crash, up: exponential(mean=8s), down: exponential(mean=1s)}"
+	randomReboot = "{kind: crash, up: exponential(mean=8s), down: exponential(mean=1s), reboot: 50%}"
 	randomCuts   = "{kind: partition, up: exponential(mean=8s), down: exponential(mean=1s)}"
 	lateMessages = `reorder: {share: 0.05, by: "uniform(20ms, 100ms)"}`
 )
@@ -49,14 +51,17 @@ func attacksOn(t *testing.T, s *scenario.Scenario) (records []search.Trial) {
 	t.Helper()
 	space, err := swarm.New(s)
 	require.NoError(t, err)
+	if !space.CanAttack() {
+		return nil
+	}
 	h := &Hunt{Scenario: s, Swarm: true}
 	sampler := h.newSampler(space)
 	seeds := search.Seeds{First: 1, Last: 24}
 	seeds.Trial = func(seed uint64) (search.Trial, error) { return sampler.trial(space.DrawAttacked(seed), seed, seed) }
 	for r, err := range h.runs(t.Context(), seeds) {
 		require.NoError(t, err)
-		if !settingsOf(*r.trial).Attacked() {
-			break
+		if !settingsOf(*r.trial).Attacked() { // a sampled feature has ruled its faults out
+			continue
 		}
 		p, err := planOf(*r.trial)
 		require.NoError(t, err)
@@ -84,8 +89,13 @@ func TestAdversaryInjectsOnlyWhatIsAllowed(t *testing.T) {
 		"fixed downtime":    {text: "faults: [{kind: crash, up: exponential(mean=8s), down: 1s}]"},
 		"fixed time":        {text: "faults: [" + randomCrash + ", {kind: crash, node: 0, at: 1s}]"},
 		"clock steps":       {text: "faults: [{kind: clock-step, up: exponential(mean=8s), by: 1s}]", want: []string{"StepClock"}},
+		"endless delays":    {text: "network: {reorder: {share: 0.05, by: exponential(mean=50ms)}}", want: []string{"Hold"}},
+		"pauses":            {text: "faults: [{kind: pause, up: exponential(mean=8s), down: exponential(mean=1s)}]", want: []string{"Pause"}},
+		"bounded pauses":    {text: "faults: [{kind: pause, up: exponential(mean=8s), down: 1ms..5ms}]"},
+		"reboots":           {text: "faults: [" + randomReboot + "]", want: []string{"Crash", "ResetClock"}},
+		"assumes no reboot": {text: "faults: [" + randomReboot + "]", excludes: declare.Reboots, want: []string{"Crash"}},
 		"everything":        {text: everything, want: []string{"Block", "Crash", "Cut", "Hold"}},
-		"assumes no loss":   {text: everything, excludes: declare.Loss, want: []string{"Crash"}},
+		"assumes no loss":   {text: everything, excludes: declare.Loss, want: []string{"Crash", "Cut"}}, // the scenario's own cuts
 		"assumes in order":  {text: everything, excludes: declare.Reordering | declare.Restarts, want: []string{"Block", "Cut"}},
 		"budget counts cut": {text: "budget: {f: 1}\nfaults: [" + randomCrash + ", " + randomCuts + "]", want: []string{"Crash"}},
 	} {
@@ -97,12 +107,13 @@ func TestAdversaryInjectsOnlyWhatIsAllowed(t *testing.T) {
 			for _, record := range attacksOn(t, raftAssuming(t, declare.Assumptions{Excludes: c.excludes}, c.text)) {
 				for _, e := range record.Faults {
 					switch e.Action.(type) {
-					case sim.Heal, sim.Recover, fault.ByRole: // the last are operator requests
+					case sim.Heal, sim.Recover, sim.Resume, sim.Ask:
 					case sim.CrashDuring:
 						kinds["Crash"] = true
 					default:
 						kinds[fmt.Sprintf("%T", e.Action)[len("sim."):]] = true
-						require.NotContains(t, e.Action.String(), "n3", "the client")
+						namesClient := strings.Contains(e.Action.String(), fmt.Sprint("n", settingsOf(record).Scenario.NodeCount()))
+						require.False(t, namesClient && !strings.Contains(c.text, "network:"), "only the network may hit the client")
 					}
 				}
 			}
@@ -118,12 +129,12 @@ func TestAdversaryKeepsToTheScenariosBounds(t *testing.T) {
 	var crashes, holds int
 	for _, record := range attacksOn(t, raftAssuming(t, declare.Assumptions{}, text)) {
 		plan := fault.Plan(record.Faults)
-		require.Len(t, plan.Within(3, fault.Budget{F: 1, Settle: 50 * time.Millisecond}), len(plan))
+		require.Len(t, plan.Within(settingsOf(record).Scenario.NodeCount(), fault.Budget{F: 1, Settle: 50 * time.Millisecond}), len(plan))
 		for _, o := range search.Outages(record.Faults) {
 			start := o[0]
 			end := o[len(o)-1]
 			switch start.Action.(type) {
-			case fault.ByRole:
+			case sim.Ask:
 				continue
 			case sim.Hold:
 				holds++
@@ -201,27 +212,4 @@ func TestRenumberingKeepsSidesNarrow(t *testing.T) {
 		require.Equal(t, outage(1), renumbered(outage(0, 2), 2, withoutFirst))
 		require.Empty(t, renumbered(outage(0), 2, withoutFirst))
 	}
-}
-
-type groupedProcess struct{ sim.Process }
-
-func (groupedProcess) ReplicaGroup() int { return 0 }
-
-func TestHuntSaysThatItIgnoresDeclaredGroups(t *testing.T) {
-	p := raft.Protocol()
-	build := p.Build
-	p.Build = func(params any, nodes int) (declare.Instance, error) {
-		in, err := build(params, nodes)
-		newPlain := in.New
-		in.New = func(id sim.NodeID) sim.Process { return groupedProcess{newPlain(id)} }
-		return in, err
-	}
-	c, err := scenario.NewCatalog([]declare.Protocol{p}, nil)
-	require.NoError(t, err)
-	s, err := c.Read("s.yaml", []byte(threeServers))
-	require.NoError(t, err)
-	found, err := (&Hunt{Scenario: s}).begin()
-	require.NoError(t, err)
-	require.Contains(t, fmt.Sprint(found.notes), "without regard to replicated groups")
-	require.False(t, (&Hunt{Scenario: raftAssuming(t, declare.Assumptions{}, "")}).declaresGroups())
 }

@@ -57,7 +57,7 @@ func (fs *failures) describe(r ran) *triage.Run {
 	if r.tried.Outcome != nil && r.worst() == sim.Pass {
 		described.Facts = r.tried.Outcome.Facts
 	}
-	for _, symptom := range symptomsOf(r.verdicts, fs.failing) {
+	for _, symptom := range symptomsOf(withoutExits(r.verdicts), fs.failing) {
 		f := search.Failure{Seed: r.seed, Symptom: symptom, Events: r.events}
 		if t, ok := fs.variableTrial(r, verdictWith(r.verdicts, symptom)); ok {
 			f.Trial = t

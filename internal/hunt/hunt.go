@@ -222,15 +222,18 @@ func (h hunting) run(t search.Trial, strict, describe bool) (*search.Outcome, er
 		d.log = rerun.NewLog() // state leaked between runs may make only the very first run differ
 		p.Config.Observers = append(p.Config.Observers, comparing(p, d.log))
 	}
-	var record func() search.Trial
+	var attack *attackRun
 	if own.attack != nil {
-		record = startAttack(t, p)
+		attack = startAttack(t, p)
 	}
 	if d.Outcome, err = h.withStrict(strict).execute(p); err != nil {
 		return nil, err
 	}
-	if record != nil {
-		t = record()
+	if attack != nil {
+		t = attack.record(d.Result)
+		if attack.wasCut(d.Result) {
+			return h.run(t, strict, describe)
+		}
 		p.Faults = fault.Plan(t.Faults)
 	}
 	if own.plain {
@@ -242,11 +245,12 @@ func (h hunting) run(t search.Trial, strict, describe bool) (*search.Outcome, er
 	} else {
 		d.ran.reserved = d.ReservationKinds() // for a swarm, they would be advice on a scenario that the user did not write
 	}
-	o := outcomeOf(d, d.ran.verdicts, h.failing())
+	o := outcomeOf(d, withoutExits(d.ran.verdicts), h.failing())
+	o.Untested = o.Untested || d.ran.worst() == sim.Undecided
 	if o.Symptom != "" || describe {
 		o.Facts = d.facts(t)
 	}
-	if record != nil { // reruns use the record, and so verify it
+	if attack != nil { // reruns use the record, and so verify it
 		d.Plan, err = planOf(t)
 	}
 	d.ran.steady = err == nil && h.mayDrop(d.Outcome)

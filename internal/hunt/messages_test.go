@@ -3,6 +3,7 @@ package hunt
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -194,7 +195,12 @@ func TestSwarmAimsCrashesAtNarrowWindows(t *testing.T) {
 
 	s, err := s.With("faults[0].up=exponential(mean=9s)") // so that the swarm adds no crashes inside handlers
 	require.NoError(t, err)
-	small := shrunkOf(t, Hunt{Scenario: s, Last: 200, Swarm: true})
+	found := hunted(t, Hunt{Scenario: s, Last: 200, Swarm: true, KeepGoing: true})
+	found.Failures = slices.DeleteFunc(found.Failures, func(f Failure) bool { // the adversary can also cut the handler
+		return settingsOf(*found.failures.runs[f.Seed].trial).Attacked()
+	})
+	small, err := Shrinker{}.Shrink(found)
+	require.NoError(t, err)
 	require.Equal(t, 1, small.Left)
 	require.Regexp(t, `^1(\.00000\d+)?s crash n0$`, small.Faults()[0], "the first window, as a plain crash")
 

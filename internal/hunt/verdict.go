@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
+	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/search/adversary"
 	"lightcone/internal/search/verdict"
@@ -32,6 +34,7 @@ type Shortfalls struct {
 	Idle      int              `json:",omitempty"` // runs that handled no message and no timer
 	Faultless int              `json:",omitempty"` // runs in which no fault was injected
 	Dropped   int              `json:",omitempty"` // runs that a swarm has stopped after their traffic had stopped growing
+	Outside   int              `json:",omitempty"` // runs that are undecided only because they left the protocol's model
 	Overrun   *verdict.Overrun `json:",omitempty"` // the first other run that reached a limit
 }
 
@@ -40,6 +43,7 @@ func (s *Shortfalls) Add(later Shortfalls) {
 	s.Idle += later.Idle
 	s.Faultless += later.Faultless
 	s.Dropped += later.Dropped
+	s.Outside += later.Outside
 	s.Overrun = cmp.Or(s.Overrun, later.Overrun)
 }
 
@@ -47,6 +51,9 @@ func (s *Shortfalls) count(r ran) {
 	worst := r.worst()
 	if r.idle && worst <= sim.Undecided {
 		s.Idle++
+	}
+	if within := (ran{verdicts: withoutExits(r.verdicts)}); worst == sim.Undecided && within.worst() < sim.Undecided {
+		s.Outside++
 	}
 	if r.faultless {
 		s.Faultless++
@@ -80,15 +87,17 @@ func (h hunting) mayDrop(o *scenario.Outcome) bool {
 	return err == nil && !growth.Continues()
 }
 
-// Verdict returns the worst verdict of any run, except for the runs that a swarm has dropped. It is at least Undecided if a
-// seed did not finish, or if the hunt has [Hunted.Doubts].
+// Verdict returns the worst verdict of any run, except for the runs that a swarm has dropped, and those that left the model.
+// It is at least Undecided if a seed did not finish, or if the hunt has [Hunted.Doubts].
 func (d *Hunted) Verdict() sim.Verdict {
 	worst := sim.Pass
 	if !d.Doubts().Passed() {
 		worst = sim.Undecided
 	}
 	for v, n := range d.verdicts() {
-		if areDropped := v == sim.LimitReached && n <= d.Dropped; !areDropped {
+		areDropped := v == sim.LimitReached && n <= d.Dropped
+		areOutside := v == sim.Undecided && n <= d.Outside
+		if !areDropped && !areOutside {
 			worst = max(worst, v)
 		}
 	}
@@ -114,6 +123,8 @@ func (d *Hunted) facts() verdict.Facts {
 		Idle:               d.Idle,
 		Unanswered:         d.Silent,
 		Dropped:            d.Dropped,
+		Outside:            d.Outside,
+		Exits:              d.exits(),
 		IsOneRun:           d.Distinct == 1,
 		MissedRandomFaults: d.missedAllFaults(),
 	}
@@ -123,6 +134,26 @@ func (d *Hunted) facts() verdict.Facts {
 	f.HasDrawn = f.IsOneRun && f.Runs > 1 && d.hasDrawn() // it costs a run
 	d.addUnseen(&f)
 	return f
+}
+
+// withoutExits returns a run's verdicts without those on leaving the model. Such a run is no failure, and ends no hunt.
+func withoutExits(verdicts []result.Verdict) []result.Verdict {
+	isExit := func(v result.Verdict) bool { return declare.IsOutside(v.Name) }
+	if !slices.ContainsFunc(verdicts, isExit) {
+		return verdicts
+	}
+	return slices.DeleteFunc(slices.Clone(verdicts), isExit)
+}
+
+// exits returns the ways in which runs have left the protocol's model.
+func (d *Hunted) exits() (ways []string) {
+	for _, t := range d.Checks {
+		if declare.IsOutside(t.Name) {
+			_, way, _ := strings.Cut(t.Name, ": ")
+			ways = append(ways, way)
+		}
+	}
+	return ways
 }
 
 // hasDrawn repeats the first seed, and reports whether a process draws a random number in it.

@@ -119,7 +119,9 @@ func (s written) environment() (all []choice) {
 	messageFault := func(key, share string, p document.Probability, most float64, inContests int) {
 		if p > 0 {
 			more := fmt.Sprintf("network.%s%s=%.3g", key, share, max(float64(p), min(6*float64(p), most)))
-			all = append(all, oneOf(absent(3, "network."+key+"=null").inFailovers(1), mild(2), stalling(2, more).inContests(inContests)))
+			c := oneOf(absent(3, "network."+key+"=null").inFailovers(1), mild(2), stalling(2, more).inContests(inContests))
+			c.isAlike = true
+			all = append(all, c)
 		}
 	}
 	n := &s.Network
@@ -189,6 +191,7 @@ func (s written) clientBehavior() choice {
 // reads. With few writes, a server that was away is not behind, and so can win an election at once.
 func (s written) mixes() choice {
 	c := oneOf(mild(2))
+	c.isAlike = true
 	if mix := s.Document().Given("clients.workload.mix"); mix != nil && len(mix.Keys) > 1 {
 		for _, k := range mix.Keys {
 			if q, ok := document.QuantityOf(k.Value); ok && q.Value > 0 {
@@ -206,6 +209,7 @@ func (s written) mixes() choice {
 // one of the factors.
 func (s written) paces(key string, factors ...float64) choice {
 	c := oneOf(mild(len(factors)).inFailovers(1))
+	c.isAlike = true
 	if v := s.Document().Given(key); v != nil {
 		text := cmp.Or(v.Raw, v.Typable()) // a list has no Raw
 		for _, f := range factors {

@@ -90,13 +90,17 @@ func (g *Guard) track(c *sim.Control, a sim.Action) {
 	}
 }
 
-// Repairs returns the actions that end, at a given time, the faults that are still active, as [Guard.End] would. With them, the
-// record of a run stays within its scope if the run is made longer.
-func (g *Guard) Repairs(at sim.Time) sim.Schedule {
+// Repairs returns the actions that end, at a given time, the faults of a record that are still active, as [Guard.End] would. With
+// them, the record stays within its scope if the run is made longer.
+func (m *Model) Repairs(record sim.Schedule, at sim.Time) sim.Schedule {
 	var repairs sim.Schedule
 	add := func(a sim.Action) { repairs = append(repairs, sim.At{Time: at, Action: a}) }
-	for _, outage := range shrink.Outages(g.Injected) {
-		fault := g.Injected[outage[0]].Action
+	wallErrors := make([]time.Duration, m.Servers)
+	for _, outage := range shrink.Outages(record) {
+		fault := record[outage[0]].Action
+		if step, ok := fault.(sim.StepWall); ok {
+			wallErrors[step.Node] += step.By
+		}
 		repair := sim.Undo(fault)
 		if len(outage) > 1 || repair == nil {
 			continue
@@ -104,13 +108,13 @@ func (g *Guard) Repairs(at sim.Time) sim.Schedule {
 		if during, waits := fault.(sim.CrashDuring); waits { // the crash must not come later
 			add(sim.Crash{Node: during.Node})
 		}
-		if _, restarts := repair.(sim.Recover); !restarts || !g.model.NoRestarts {
+		if _, restarts := repair.(sim.Recover); !restarts || !m.NoRestarts {
 			add(repair)
 		}
 	}
-	for id := range sim.NodeID(g.model.Servers) {
-		if sum := g.wallSteps[id]; sum != 0 {
-			add(sim.StepWall{Node: id, By: -sum})
+	for id, sum := range wallErrors {
+		if sum != 0 {
+			add(sim.StepWall{Node: sim.NodeID(id), By: -sum})
 		}
 	}
 	return repairs

@@ -2,13 +2,14 @@ package verdict
 
 // fixes holds the texts that differ between a test in Go and a scenario.
 type fixes struct {
-	noRuns, stopped, randomFaults, preempted, unchecked, sameRun, notReached string
+	noRuns, outside, stopped, randomFaults, preempted, unchecked, sameRun, notReached string
 }
 
 func (f *Facts) fix() fixes {
 	if f.IsScenario {
 		return fixes{
 			noRuns:       "no seed has finished; allow more time",
+			outside:      "declare the assumption, or give the scenario faults that keep to it",
 			stopped:      "if the protocol is that busy, set a higher limits.events; otherwise its messages multiply or go in circles",
 			randomFaults: "no fault was injected in any run; raise duration, or inject faults more often",
 			preempted:    "until stopped every run first; remove that key",
@@ -19,6 +20,7 @@ func (f *Facts) fix() fixes {
 	}
 	return fixes{
 		noRuns:       "the time ended before the first run; raise -sim.hunt",
+		outside:      "state the assumption in HuntOptions, or choose the faults yourself with simtest.Run",
 		stopped:      "if the protocol is that busy, set a higher Config.Limits.Events; otherwise its messages multiply or go in circles",
 		randomFaults: "a random fault in Config.Faults acted in no run; inject it more often, or make the runs longer",
 		preempted:    "a property with Ends stopped every run first; remove Ends",

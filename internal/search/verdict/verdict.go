@@ -112,7 +112,7 @@ func (f *Facts) testedNothing() (v Verdict) {
 	case f.Search == Row && f.Outside > 0: // those may be the very runs in which the row's fault mattered
 		v.add(OutsideModel, f.OutsideText())
 	case f.isNearlyAll(f.Outside) && f.Search == Hunt:
-		v.add(OutsideModel, f.OutsideText()+"; state the assumption in HuntOptions, or choose the faults yourself with simtest.Run")
+		v.add(OutsideModel, f.OutsideText()+"; "+f.fix().outside)
 	case f.isNearlyAll(f.Outside):
 		v.add(OutsideModel, f.OutsideText())
 	case f.isNearlyAll(f.Idle):
