@@ -66,11 +66,11 @@ failure summary, a space-time diagram, the causal past of the failure, and the c
 With --keep-going, each failure of each run is grouped by its symptom, the faults that it needs, and its clues. Each group gets a
 repro, and is compared with the passing runs. After an edit, lightcone replay says whether a repro's failure is fixed.
 
-With --swarm, each seed also samples its settings from the ranges that the scenario and the protocol declare, and half of the
-runs continue from rarely reached states. Values given with --set are not sampled.
+With --swarm, each seed also samples its settings from the ranges that the scenario and the protocol declare. The adversary
+of simtest.Hunt chooses the faults of most runs, and others continue from rarely reached states. Values given with --set are not sampled.
 
-For a protocol's starter, the hunt is a swarm with the faults that the protocol's declaration allows, unless you give faults
-of your own. --also adds lies or damaged disks. lightcone show PROTOCOL --hunt prints that scenario.
+A protocol's name means its starter. That hunt is a swarm with the faults that the protocol's declaration allows, unless you give
+faults of your own. --also adds lies or damaged disks. lightcone show PROTOCOL --hunt prints that scenario.
 
 Every failing seed and a sample of the others are run twice. If the two runs differ, the verdict is nondeterminism (exit code 3).
 An interrupted hunt prints which seeds finished and which were running. If none has failed, the exit code is 4. Otherwise the

@@ -52,6 +52,10 @@ func (s faultsSeen) observer(p *scenario.Plan) sim.ObserverFunc {
 				s.add(k, id)
 			}
 		}
+		if int(e.Node) >= p.Scenario.NodeCount() && e.Kind != sim.Deliver && e.Kind != sim.Drop && e.Kind != sim.Send {
+			see(kinds.ClientCrashes, sim.Nobody, e.Kind == sim.Crashed)
+			return
+		}
 		switch e.Kind {
 		case sim.Send, sim.Persist:
 			began[e.ID] = e.Time
@@ -83,6 +87,8 @@ func (s faultsSeen) observer(p *scenario.Plan) sim.ObserverFunc {
 		switch e.Action().(type) {
 		case sim.StepClock:
 			s.add(kinds.Jumps, e.Node)
+		case sim.ResetClock:
+			s.add(kinds.Reboots, e.Node)
 		case sim.LoseDisk:
 			s.add(kinds.LostDisks, e.Node)
 		case sim.Rot:
@@ -147,7 +153,7 @@ func checkStarterHunt(t *testing.T, protocol string, runs uint64, also []string,
 		switch k {
 		case kinds.Pauses, kinds.Drift, kinds.Jumps, kinds.WallSteps:
 			want = servers
-		case kinds.CrashStop, kinds.CrashRecovery, kinds.LostDisks, kinds.CorruptDisks, kinds.Lies:
+		case kinds.CrashStop, kinds.CrashRecovery, kinds.Reboots, kinds.LostDisks, kinds.CorruptDisks, kinds.Lies:
 			want = mayFail
 		}
 		require.Equal(t, want, seen.nodes(k), k.String())
@@ -159,7 +165,7 @@ func checkStarterHunt(t *testing.T, protocol string, runs uint64, also []string,
 
 func TestStarterHuntInjectsTheFaultsThatItNames(t *testing.T) {
 	checkStarterHunt(t, "fifo-broadcast", 40, nil)
-	checkStarterHunt(t, "generals", 60, []string{"lies"})
+	checkStarterHunt(t, "generals", 120, nil)
 
 	long.Only(t, "hunts every protocol twice")
 	for _, p := range experiments.Catalog().Protocols() {
@@ -219,12 +225,12 @@ func TestStarterHuntNamesOnlyFaultsThatCanAct(t *testing.T) {
 		warnings   int
 	}{
 		{"raft --duration 5s --loss 0 --drift 0ppm --set disk.latency=0s",
-			"late messages, duplicated messages, reordered messages, partitions, crash-recovery and pauses", 0},
+			"late messages, duplicated messages, reordered messages, partitions, crash-recovery, pauses, clock jumps, reboots and crashes of clients", 0},
 		{"--protocol two-phase-commit --also lies", "late messages, lost messages, duplicated messages, reordered messages, " +
-			"partitions, crash-recovery, pauses, clock drift, clock jumps and slow writes", 1},
-		{"idle --also lies,torn-writes,lost-disks,corrupt-disks", "crash-recovery, pauses and clock jumps", 4},
-		// In synchronous rounds with a constant latency, no message can overtake another.
-		{"generals --also lies --latency 1ms --set network.duplicate=0", "crash-recovery, clock drift and lies", 0},
+			"partitions, crash-recovery, pauses, clock drift, clock jumps, slow writes and reboots", 1},
+		{"idle --also lies,torn-writes,lost-disks,corrupt-disks", "crash-recovery, pauses, clock jumps and reboots", 4},
+		// With a constant latency, no message can overtake another.
+		{"generals --latency 1ms --set network.duplicate=0 --set network.reorder=null", "crash-recovery, clock drift, lies and reboots", 0},
 	} {
 		_, _, errs := lightcone(t, strings.Fields("hunt --runs 1 --shrink 0 --reruns 0 --why=false "+c.args)...)
 		got := list.FindStringSubmatch(strings.Join(strings.Fields(errs), " "))

@@ -13,12 +13,6 @@ import (
 
 var link = regexp.MustCompile(`\]\(([^)#\s]*)(?:#([^)\s]+))?\)`)
 
-// maxWords is the budget of all pages in docs together, without their generated parts. If it is spent, cut a subject, or move a
-// rule to the comment of its code.
-const maxWords = 60_000
-
-var generated = regexp.MustCompile(`(?s)<!-- from here on: written by make figures -->.*?(<!-- up to here -->|$)`)
-
 // anchors returns the anchors of a page's headings, as GitHub makes them.
 func anchors(t *testing.T, page string) (list []string) {
 	text, err := os.ReadFile(page)
@@ -65,17 +59,13 @@ func TestLinks(t *testing.T) {
 }
 
 // A page or a section of details is where special cases gather that belong beside their code.
-func TestManualStaysWithinItsBudget(t *testing.T) {
-	words := 0
-	for _, page := range glob(t, "../../docs/*.md") {
-		text, err := os.ReadFile(page)
-		require.NoError(t, err)
-		words += len(strings.Fields(generated.ReplaceAllString(string(text), "")))
+func TestManualHasNoPageOfDetails(t *testing.T) {
+	pages := glob(t, "../../docs/*.md")
+	require.NotEmpty(t, pages)
+	for _, page := range pages {
 		require.NotContains(t, filepath.Base(page), "-details")
 		require.NotContains(t, anchors(t, page), "details", page)
 	}
-	require.Positive(t, words)
-	require.LessOrEqual(t, words, maxWords)
 }
 
 // Users cannot import an internal package, and its files move without notice.

@@ -120,6 +120,7 @@ func recoveryTime(s swarm.Settings, in declare.Instance, faulty sim.Time) (recov
 		}
 		const backoff = 10 // as in simtest.Hunt, a protocol may wait several times as long as the faults have lasted
 		recovery = time.Duration(sc.Duration-*sc.Budget.Healed) + backoff*time.Duration(min(faulty, adversary.MaxFaultyTime))
+		recovery = max(recovery, sim.Time(sc.Duration).Sub(faulty)) // the workload may last as long as the scenario
 	}
 	if in.Progress != nil && in.Serving != nil && sc.Enables(scenario.CheckProgress) {
 		recovery = max(recovery, swarm.TimeForProgress(in.Progress))

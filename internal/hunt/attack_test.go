@@ -56,7 +56,7 @@ func attacksOn(t *testing.T, s *scenario.Scenario) (records []search.Trial) {
 	}
 	h := &Hunt{Scenario: s, Swarm: true}
 	sampler := h.newSampler(space)
-	seeds := search.Seeds{First: 1, Last: 24}
+	seeds := search.Seeds{First: 1, Last: long.Size[uint64](24, 100)}
 	seeds.Trial = func(seed uint64) (search.Trial, error) { return sampler.trial(space.DrawAttacked(seed), seed, seed) }
 	for r, err := range h.runs(t.Context(), seeds) {
 		require.NoError(t, err)
@@ -87,6 +87,8 @@ func TestAdversaryInjectsOnlyWhatIsAllowed(t *testing.T) {
 		"fifo":              {text: "network: {fifo: true, loss: 0.01, " + lateMessages + "}", want: []string{"Block"}},
 		"timing model":      {text: "network: {loss: 0.01, timing: {model: synchronous, delta: 10ms}}"},
 		"fixed downtime":    {text: "faults: [{kind: crash, up: exponential(mean=8s), down: 1s}]"},
+		"fixed start":       {text: "faults: [{kind: crash, at: 1s, up: exponential(mean=8s), down: exponential(mean=1s)}]"},
+		"some reboot":       {text: "faults: [" + randomReboot + ", " + randomCrash + "]", want: []string{"Crash"}},
 		"fixed time":        {text: "faults: [" + randomCrash + ", {kind: crash, node: 0, at: 1s}]"},
 		"clock steps":       {text: "faults: [{kind: clock-step, up: exponential(mean=8s), by: 1s}]", want: []string{"StepClock"}},
 		"endless delays":    {text: "network: {reorder: {share: 0.05, by: exponential(mean=50ms)}}", want: []string{"Hold"}},
@@ -95,13 +97,13 @@ func TestAdversaryInjectsOnlyWhatIsAllowed(t *testing.T) {
 		"reboots":           {text: "faults: [" + randomReboot + "]", want: []string{"Crash", "ResetClock"}},
 		"assumes no reboot": {text: "faults: [" + randomReboot + "]", excludes: declare.Reboots, want: []string{"Crash"}},
 		"everything":        {text: everything, want: []string{"Block", "Crash", "Cut", "Hold"}},
-		"assumes no loss":   {text: everything, excludes: declare.Loss, want: []string{"Crash", "Cut"}}, // the scenario's own cuts
-		"assumes in order":  {text: everything, excludes: declare.Reordering | declare.Restarts, want: []string{"Block", "Cut"}},
+		"assumes no loss":   {text: everything, excludes: declare.Loss, want: []string{"Crash", "Cut"}},                                   // the scenario's own cuts
+		"assumes in order":  {text: everything, excludes: declare.Reordering | declare.Restarts, want: []string{"Block", "Crash", "Cut"}}, // likewise its crashes
 		"budget counts cut": {text: "budget: {f: 1}\nfaults: [" + randomCrash + ", " + randomCuts + "]", want: []string{"Crash"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if name != "everything" && name != "assumes no loss" {
-				long.Only(t, "each case takes 48 runs of Raft")
+				long.Only(t, "each case takes 200 runs of Raft")
 			}
 			kinds := map[string]bool{}
 			for _, record := range attacksOn(t, raftAssuming(t, declare.Assumptions{Excludes: c.excludes}, c.text)) {
@@ -125,7 +127,7 @@ func TestAdversaryInjectsOnlyWhatIsAllowed(t *testing.T) {
 func TestAdversaryKeepsToTheScenariosBounds(t *testing.T) {
 	text := "network: {loss: 0.01, " + lateMessages + "}\n" +
 		"budget: {f: 1, settle: 50ms, from: 300ms, healed: 1500ms}\n" +
-		"faults: [{kind: crash, nodes: [0, 1], up: exponential(mean=8s), down: exponential(mean=1s)}]"
+		"faults: [{kind: crash, nodes: [0, 1], up: exponential(mean=8s), down: 10ms..20ms}]"
 	var crashes, holds int
 	for _, record := range attacksOn(t, raftAssuming(t, declare.Assumptions{}, text)) {
 		plan := fault.Plan(record.Faults)
@@ -141,6 +143,7 @@ func TestAdversaryKeepsToTheScenariosBounds(t *testing.T) {
 				require.LessOrEqual(t, end.Time.Sub(start.Time), 100*time.Millisecond)
 			case sim.Crash, sim.CrashDuring:
 				crashes++
+				require.LessOrEqual(t, end.Time.Sub(start.Time), 20*time.Millisecond)
 				require.False(t, targets(o, 2), o)
 			}
 			require.Equal(t, sim.Undo(start.Action), end.Action)

@@ -116,6 +116,9 @@ func (r *reader) holds() {
 	}
 	// If every message arrives within the longest delay, or in order, the protocol may rely on that delay. A hold would add to it.
 	most := longest(late.By.Dist)
+	if r.assumed.Stabilizes { // the bound applies only after the faults
+		most = adversary.Unbounded
+	}
 	mayOutlast := r.hunted.Has(kinds.Lost) && (r.loses() || r.hasPartitions()) && !r.Network.FIFO && !r.assumed.FIFOLinks
 	if most == adversary.Unbounded || mayOutlast {
 		r.Model.Scope.LongestHold = most
@@ -186,8 +189,16 @@ func (r *reader) mayRestart() bool {
 }
 
 func (r *reader) crashes() {
-	if r.mayRestart() {
-		r.allowCrashes(r.replace(isRandomCrash))
+	if !r.mayRestart() {
+		return
+	}
+	crashes := r.replace(isRandomCrash)
+	r.allowCrashes(crashes)
+	scope := r.Model.Scope
+	for _, f := range crashes {
+		if most := longest(f.Down.Dist); most != adversary.Unbounded {
+			scope.LongestOutage = min(cmp.Or(scope.LongestOutage, most), most)
+		}
 	}
 }
 
@@ -217,7 +228,9 @@ func (r *reader) replacesCrash(matches func(*scenario.Fault) bool) bool {
 }
 
 func (r *reader) reboots() {
-	r.Model.Reboots = r.replacesCrash(func(f *scenario.Fault) bool { return f.Reboot > 0 })
+	reboots := func(f *scenario.Fault) bool { return f.Reboot > 0 }
+	keepsClock := func(f *scenario.Fault) bool { return f.Reboot == 0 }
+	r.Model.Reboots = r.replacesCrash(reboots) && !r.replacesCrash(keepsClock) // the adversary reboots all nodes or none
 }
 
 func (r *reader) clientCrashes() {

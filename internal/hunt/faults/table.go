@@ -17,6 +17,10 @@ type row struct {
 }
 
 // table has a row for each kind except kinds.None. The rows apply in the order of the kinds.
+//
+// The rows of drift, jumps and wall-clock steps write nothing if the model has MaxOffset. In a scenario, each of those faults moves
+// the wall clock, and nothing would keep their sum within the bound. No row pauses a client or changes its clock, since a
+// scenario's clients are not the user's code.
 var table = map[kinds.Kind]row{
 	kinds.Late:          {write: (*writer).late, allow: (*reader).holds, needs: []string{"network.reorder.share"}},
 	kinds.Lost:          {write: (*writer).lost, allow: (*reader).losses, needs: []string{"network.loss"}},

@@ -181,8 +181,7 @@ func (w *writer) wallSteps() {
 	}
 }
 
-// hasBoundedOffsets reports whether the model has MaxOffset. The hunt then has no fault of a clock, since in a scenario each
-// moves the wall clock too, and nothing would keep their sum within the bound.
+// hasBoundedOffsets reports whether the model has MaxOffset, which rules out the faults of clocks; see table.
 func (w *writer) hasBoundedOffsets() bool { return w.model.MaxOffset > 0 }
 
 // boundOffsets puts the wall clocks at the ends of MaxOffset.

@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/amount"
 	"lightcone/internal/input/document"
+	"lightcone/internal/search/adversary"
 	"lightcone/internal/search/adversary/declared"
 	"lightcone/protocols/declare"
 )
@@ -20,12 +21,12 @@ type written struct {
 	set, held [][]document.Step // set has the paths that overrides set; held adds the paths that the swarm section samples
 	gap       bool              // an override has removed a fault
 
-	isTimely bool   // the protocol assumes a bound on the delay of messages
-	replaces []bool // for each fault: the adversary can take its place; nil if the adversary can do nothing
+	assumed  *adversary.Model // of the protocol as written
+	replaces []bool           // for each fault: the adversary can take its place; nil if the adversary can do nothing
 }
 
 func writtenOf(s *scenario.Scenario, assumes declare.Assumptions) written {
-	w := written{Scenario: s, isTimely: declared.Model(assumes).MaxDelay > 0}
+	w := written{Scenario: s, assumed: declared.Model(assumes)}
 	paths := func(o document.Override) [][]document.Step {
 		steps, _ := document.Settled(s.Document(), o.Steps)
 		all := [][]document.Step{steps}
@@ -71,7 +72,7 @@ func (s written) holds(key string) bool {
 // protocol may rely on a bound on the delay.
 func (s written) untimely() bool {
 	losesOrPauses := s.Document().Given("network.loss") != nil || s.hasFault("partition") || s.hasFault("pause")
-	return s.Network.Timing == nil && !s.isTimely && losesOrPauses
+	return s.Network.Timing == nil && s.assumed.MaxDelay == 0 && losesOrPauses
 }
 
 // fewestNodes is the smallest cluster in which a majority survives one failure.
@@ -79,10 +80,10 @@ const fewestNodes = 3
 
 // nodes returns the cluster sizes to sample from. None is larger than the scenario's, since a quorum size in the
 // parameters would be too small for a larger cluster. The size is fixed if the scenario has a fault budget, failure
-// domains or Byzantine nodes.
+// domains or Byzantine nodes, or if the protocol bounds its faulty nodes, since a smaller cluster may tolerate fewer.
 func (s written) nodes() choice {
 	c := oneOf()
-	if s.Budget == nil && s.Domains == nil && !s.hasFault("lie") {
+	if s.Budget == nil && s.Domains == nil && !s.hasFault("lie") && !s.assumed.CrashesAreFaulty {
 		for n := fewestNodes; n < min(s.NodeCount(), 6); n++ {
 			c.options = append(c.options, harsh(2+n%2, fmt.Sprint("nodes=", n)))
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/input/document"
 )
 
 // rigid reports whether the i-th fault has a fixed duration, which a protocol may rely on.
@@ -25,5 +26,9 @@ func (s written) anyRigid() bool {
 
 // pinned reports whether some fault has a fixed start time.
 func (s written) pinned() bool {
+	hasTime := func(f *document.Value) bool { return f.Get("at") != nil } // Fault.At is nil for a fault that recurs from then on
+	if list := s.Document().Get("faults"); list != nil && slices.ContainsFunc(list.Items, hasTime) {
+		return true
+	}
 	return slices.ContainsFunc(s.Faults, func(f scenario.Fault) bool { return f.At != nil || f.Trace != "" })
 }

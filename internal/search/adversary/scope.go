@@ -17,8 +17,9 @@ type Scope struct {
 	Blocks      bool // any messages between servers may be lost
 	ClientLinks bool // the faults of the network may hit the messages of clients too
 
-	LongestHold time.Duration // how long a message may be held; 0 means not at all
-	LongestJump time.Duration // how far a clock may jump, unless Model.BoundedClocks is set
+	LongestHold   time.Duration // how long a message may be held; 0 means not at all
+	LongestOutage time.Duration // how long a node may be down before its restart; 0 means no limit
+	LongestJump   time.Duration // how far a clock may jump, unless Model.BoundedClocks is set
 
 	Clients int          // how many of the first clients the adversary knows of
 	Faulty  []sim.NodeID // the servers that may lie or lose their disks
@@ -133,6 +134,13 @@ func (p *Profile) ScopedStyle(m *Model, seed uint64) (Style, time.Duration) {
 	for _, name := range s.Noise.LateTypes {
 		s.picked = append(s.picked, pickedType{name: name, hold: true})
 		s.linger = 0.5
+	}
+	if m.Scope.From > 0 { // the crash points are armed before the first Init
+		s.Early = false
+		s.interrupted = handler{}
+	}
+	if m.Scope.LongestOutage > 0 {
+		s.outageAt = 0
 	}
 	s.Noise.Latency = max(m.Scope.Latency, shortestTimer)
 	s.Disk = Disk{Latency: m.Scope.Write}
