@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"sync/atomic"
 	"time"
 
@@ -85,7 +84,7 @@ too little for a pass, as when nothing checked them or a coverage property was n
 	}
 	f := cmd.Flags()
 	f.StringArrayVar(&h.set, "set", nil, "override a scenario value: --set network.loss=0.1 (repeatable)")
-	f.IntVar(&h.runs, "runs", hunt.PlainRuns, "number of seeds to run, starting at 1; with --swarm the default is "+strconv.Itoa(hunt.SwarmRuns))
+	f.IntVar(&h.runs, "runs", hunt.PlainRuns, fmt.Sprintf("number of seeds to run, starting at 1; with --swarm the default is %d, or up to %d if the runs are short", hunt.SwarmRuns, hunt.MostSwarmRuns))
 	f.BoolVar(&h.swarm, "swarm", false, "also sample each run's settings, guided by earlier runs (default for a starter, or if the scenario has a swarm section)")
 	f.BoolVar(&h.blind, "unguided", false, "with --swarm: do not use earlier runs for guidance, so that every seed is independent")
 	f.IntVar(&h.shrink, "shrink", hunt.ShrinkRuns, "maximum number of runs to spend on minimizing; a long run counts as several")
@@ -126,7 +125,9 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 		return cli.Usage(cmd, fmt.Errorf("lightcone: --workers is %d, want 1 or more", f.workers))
 	case f.blind && !f.swarm:
 		return cli.Usage(cmd, fmt.Errorf("lightcone: --unguided needs --swarm"))
-	case f.swarm && !given("runs") && !given("seeds") && !given("budget"):
+	}
+	isDefault := !given("runs") && !given("seeds") && !given("budget")
+	if f.swarm && isDefault {
 		last = hunt.SwarmRuns
 	}
 	usual, _ := f.rule().Beside(filepath.Join("out", s.Name)) // the seed that fails completes the name
@@ -135,6 +136,7 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	}
 	h := &hunt.Hunt{Scenario: s, First: first, Last: last, Strict: f.strict, Swarm: f.swarm, Blind: f.blind}
 	h.KeepGoing = f.keepGoing || f.writeKnown != ""
+	h.IsDefault = isDefault
 	h.Workers = f.workers
 	h.Watch = f.watch()
 	if h.Known, err = f.knownFailures(); err != nil {

@@ -40,6 +40,8 @@ type Hunt struct {
 	Swarm bool
 	// Blind turns off the guidance of a Swarm, so that all runs are independent.
 	Blind bool
+	// IsDefault says that the user has not chosen the seeds of a Swarm. If its runs are short, it then goes beyond Last.
+	IsDefault bool
 
 	// Known lists failures that are only counted, and do not stop the hunt. It may be nil.
 	Known *known.List
@@ -57,7 +59,11 @@ func (h *Hunt) Run() (*Hunted, error) {
 	runs := h.runs(ctx, search.Seeds{First: h.First, Last: h.Last})
 	if h.Swarm {
 		space, _ := found.failures.space() // begin has checked it
-		runs = h.swarm(ctx, h.newSampler(space), found.Novelty, status)
+		sampler := h.newSampler(space)
+		if h.IsDefault {
+			h.Last = max(h.Last, sampler.affordable)
+		}
+		runs = h.swarm(ctx, sampler, found.Novelty, status)
 	}
 	err = status.update(func() {
 		status.found = found
@@ -384,6 +390,7 @@ func (h *Hunt) newSampler(space *swarm.Space) *sampler {
 	// A scenario without a duration may end only because the swarm gives it one.
 	if endless := h.Scenario.Duration == 0 && events >= usualLimit; !endless && !h.Scenario.IsExternal() {
 		s.plainShare = plainShare(events)
+		s.affordable = affordableRuns(events)
 	}
 	return s
 }

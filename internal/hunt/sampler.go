@@ -17,6 +17,7 @@ type sampler struct {
 	maxEvents  uint64  // of each run
 	plainShare float64 // of the seeds that are not attacked
 	opening    uint64  // the seeds up to this one are not attacked
+	affordable uint64  // see affordableRuns
 }
 
 // These are rough costs, in events.
@@ -33,6 +34,15 @@ func plainShare(events uint64) float64 {
 	sampled := setupCost + overridesCost + events/shorter
 	const plainWork, sampledWork = 2, 5
 	return float64(plainWork*sampled) / float64(plainWork*sampled+sampledWork*plain)
+}
+
+// MostSwarmRuns is the default number of runs of a swarm whose runs are very short.
+const MostSwarmRuns = 8000
+
+// affordableRuns returns how many runs of a scenario with the given number of events cost about as much as simtest.Hunt.
+func affordableRuns(events uint64) uint64 {
+	const budget = 30_000_000 // in events
+	return min(budget/(setupCost+overridesCost+events), MostSwarmRuns) / 1000 * 1000
 }
 
 // isPlain reports whether a seed runs the scenario as written.
