@@ -2,6 +2,7 @@ package property_test
 
 import (
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -168,4 +169,48 @@ func TestLogsAgreeIgnoresACompactionAfterTheCrashPoint(t *testing.T) {
 		c.first += 10
 	}
 	require.NoError(t, interrupting(twoLogs(compacts, applies(entries...)), 90).Err)
+}
+
+// locking holds a lock during its handler. Its state is the lock or leads to it.
+type locking[S any] struct {
+	state S
+	lock  func(*S) *sync.Mutex
+	log   []int
+}
+
+func (l *locking[S]) Init(env *sim.Env)                         { env.After(time.Millisecond, nil) }
+func (l *locking[S]) Receive(*sim.Env, sim.NodeID, sim.Message) {}
+
+func (l *locking[S]) Timeout(env *sim.Env, _ any) {
+	l.lock(&l.state).Lock()
+	defer l.lock(&l.state).Unlock()
+	l.log = append(l.log, 1)
+	env.Broadcast("applied")
+}
+
+func requireNoDeadlock[S any](t *testing.T, newState func() S, lock func(*S) *sync.Mutex) {
+	applied := func(l *locking[S]) (uint64, []int) {
+		if !lock(&l.state).TryLock() {
+			t.Error("applied would wait for the handler's lock")
+			return 0, nil
+		}
+		defer lock(&l.state).Unlock()
+		return 0, l.log
+	}
+	cfg := sim.Config{
+		Nodes:      3,
+		New:        func(sim.NodeID) sim.Process { return &locking[S]{state: newState(), lock: lock} },
+		Properties: []sim.Property{property.LogsAgree(applied)},
+	}
+	r := interrupting(cfg, 0)
+	require.NoError(t, r.Err)
+	require.EqualValues(t, 1, r.Stats.Crashes)
+}
+
+func TestLogsAgreeDoesNotWaitForTheLockOfAnInterruptedHandler(t *testing.T) {
+	type store struct{ mu sync.Mutex }
+	common := &store{}
+	requireNoDeadlock(t, func() store { return store{} }, func(s *store) *sync.Mutex { return &s.mu })
+	requireNoDeadlock(t, func() *store { return common }, func(s **store) *sync.Mutex { return &(*s).mu })
+	requireNoDeadlock(t, func() any { return &store{} }, func(s *any) *sync.Mutex { return &(*s).(*store).mu })
 }
