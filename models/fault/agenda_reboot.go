@@ -88,6 +88,7 @@ func (a *Agenda) withReboots(marked Plan) Plan {
 			if stops && !isPause(act) && exists(id) && !nodes[id].isDown {
 				nodes[id].isDown = true
 				nodes[id].crashedAt = e.Time
+				nodes[id].isMidway = isMidway(act)
 			}
 		}
 		plan = append(plan, e)
@@ -99,6 +100,7 @@ func (a *Agenda) withReboots(marked Plan) Plan {
 type downtime struct {
 	isDown    bool
 	crashedAt sim.Time // of the first crash
+	isMidway  bool     // that crash waits for a handler, so the node may still be up
 	isMarked  bool
 	markedAt  sim.Time // of the latest rebootMark
 }
@@ -109,17 +111,20 @@ func (d downtime) reset(node sim.NodeID, restart sim.Time) Plan {
 	if !d.isMarked || wasSkipped {
 		return nil
 	}
-	return Plan{{Time: bootTime(d.markedAt, restart), Action: sim.ResetClock{Node: node}}}
+	longestBoot := restart.Sub(d.markedAt) / bootDivisor
+	if d.isMidway { // a reset has no effect before the handler has come, so it waits as long as it can
+		longestBoot = min(longestBoot, time.Microsecond)
+	}
+	return Plan{{Time: bootTime(restart, longestBoot), Action: sim.ResetClock{Node: node}}}
 }
 
-// bootTime returns when the clock of a node that reboots starts again at 0. That is shortly before the restart, by an amount
-// that differs from one restart to the next. Otherwise each incarnation would repeat the readings of the last one exactly,
-// which no real machine does. If the time of the restart is unknown (sim.Never), the clock starts at the crash.
-func bootTime(crash, restart sim.Time) sim.Time {
-	if restart == sim.Never {
-		return crash
-	}
-	longest := restart.Sub(crash) / 16
+// bootDivisor limits the time for which a node boots to a sixteenth of its outage.
+const bootDivisor = 16
+
+// bootTime returns when the clock of a node that reboots starts again at 0. That is at most longest before the restart, by an
+// amount that differs from one restart to the next. Otherwise each incarnation would repeat the readings of the last one
+// exactly, which no real machine does.
+func bootTime(restart sim.Time, longest time.Duration) sim.Time {
 	if longest == 0 {
 		return restart
 	}

@@ -22,7 +22,7 @@ type ByRole struct {
 	For   time.Duration // how long the fault lasts once it hits; 0 means forever
 	Until sim.Time      // the deadline: the fault ends by then and cannot start afterward; 0 means none
 
-	// Reboots makes a crash reset the monotonic clock of its node shortly before the crash ends, or at once if it has no end.
+	// Reboots makes a crash reset the monotonic clock of its node at once, and again shortly before the crash ends.
 	Reboots bool `json:",omitzero"`
 }
 
