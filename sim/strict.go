@@ -1,15 +1,23 @@
 package sim
 
-import "reflect"
+import (
+	"reflect"
+	"time"
+)
 
-// strictState is the working memory of strict mode. A fork starts with its own, and takes over only the delivered memory.
+// strictState is the working memory of strict mode. A fork starts with its own, and takes over only the budget for audits.
 type strictState struct {
 	hasher  hasher
 	scanner *memoryScanner // nil until it is needed
 	envs    []Env          // allocated, and not yet given to a handler
 
 	delivered deliveredMemory
+	crashed   map[NodeID]Process // the process that each node had at its last crash; see holder
 }
+
+// loadLocalZone makes package time fill in time.Local, which it otherwise does when a local time is first printed. A time.Time
+// points to that zone, so a message with a time would then seem to have changed.
+func loadLocalZone() { _ = time.Local.String() }
 
 // envBatch is how many Envs strict mode allocates at once.
 const envBatch = 64

@@ -13,29 +13,47 @@ type span struct{ start, end uintptr }
 func (a span) overlaps(b span) bool { return a.start < b.end && b.start < a.end }
 
 // spanOf returns the memory that a pointer, slice or map refers to. The spare capacity of a slice is not part of it, so a
-// sender may append to a log of which it has sent a slice.
+// sender may append to a log of which it has sent a slice. A map has only the address that identifies it.
 func spanOf(reference reflect.Value) span {
-	first := spanOfElement(reference, 0)
-	last := spanOfElement(reference, elementsOf(reference)-1)
-	return span{first.start, last.end}
-}
-
-// spanOfElement returns the memory of the i-th element that a reference refers to. A map has only the address that identifies it.
-func spanOfElement(reference reflect.Value, i int) span {
 	size := uintptr(1)
-	if reference.Kind() != reflect.Map {
+	switch reference.Kind() {
+	case reflect.Pointer:
 		size = reference.Type().Elem().Size()
+	case reflect.Slice:
+		size = reference.Type().Elem().Size() * uintptr(reference.Len())
 	}
-	start := reference.Pointer() + uintptr(i)*size
-	return span{start, start + size}
+	return span{reference.Pointer(), reference.Pointer() + size}
 }
 
-// elementsOf returns the length of a slice, and 1 for a pointer or a map.
+// spanOfElement returns the memory of the i-th element that a reference refers to. See elementsOf.
+func spanOfElement(reference reflect.Value, i int) span {
+	switch {
+	case reference.Kind() == reflect.Slice:
+		size := reference.Type().Elem().Size()
+		start := reference.Pointer() + uintptr(i)*size
+		return span{start, start + size}
+	case pointsToStruct(reference):
+		field := reference.Type().Elem().Field(i)
+		start := reference.Pointer() + field.Offset
+		return span{start, start + field.Type.Size()}
+	}
+	return spanOf(reference)
+}
+
+// elementsOf returns how many parts of a reference's memory can be held separately: the elements of a slice, or the fields of
+// a struct. Any other memory is one element.
 func elementsOf(reference reflect.Value) int {
-	if reference.Kind() == reflect.Slice {
+	switch {
+	case reference.Kind() == reflect.Slice:
 		return reference.Len()
+	case pointsToStruct(reference):
+		return reference.Elem().NumField()
 	}
 	return 1
+}
+
+func pointsToStruct(reference reflect.Value) bool {
+	return reference.Kind() == reflect.Pointer && reference.Elem().Kind() == reflect.Struct
 }
 
 // startOf returns what a reference has in common with its prefixes.
@@ -46,7 +64,9 @@ func startOf(reference reflect.Value) address {
 // addressOf identifies the memory that a reference refers to.
 func addressOf(reference reflect.Value) address {
 	at := startOf(reference)
-	at.length = elementsOf(reference)
+	if reference.Kind() == reflect.Slice {
+		at.length = reference.Len()
+	}
 	return at
 }
 
@@ -104,77 +124,5 @@ func (h holdings) holdersOf(s span) (nodes []NodeID) {
 	return nodes
 }
 
-// A root is a value that a node holds directly.
-type root struct {
-	node  NodeID
-	value any
-}
-
-// roots returns the processes, the stored values and the tags of the pending timers.
-func (w *World) roots() (roots []root) {
-	for id := range NodeID(len(w.nodes)) {
-		roots = append(roots, root{id, w.nodes[id].proc})
-		if w.extras[id] == nil {
-			continue
-		}
-		store := &w.extras[id].store
-		for _, item := range store.data.items {
-			roots = append(roots, root{id, item.Value})
-		}
-		for _, pending := range slices.Concat(store.inFlight, store.onlyCached) {
-			roots = append(roots, root{id, pending.value})
-		}
-	}
-	for i := range w.pending.slots {
-		if s := &w.pending.slots[i]; s.kind == slotTimer && s.value != nil && w.isAlive(s.to, s.setterIncarnation()) {
-			roots = append(roots, root{s.to, s.value})
-		}
-	}
-	return roots
-}
-
-// findHoldings returns the memory that each node can reach. Reflection cannot see the variables of a closure or a Script.
-//
-// Processes may have an object in common that no message has brought, such as a recorder that their factory gives them. What
-// a node reaches only through that object is not its own.
-func (w *World) findHoldings() holdings {
-	roots := w.roots()
-	w.strict.delivered.spent += uint64(len(w.pending.slots))
-	list, common := w.followRoots(roots, nil)
-	if len(common) > 0 {
-		list, _ = w.followRoots(roots, common)
-	}
-	return newHoldings(list)
-}
-
-// followRoots lists the memory that can be reached from the roots without the skipped objects. It also returns the objects
-// that the nodes have in common. It lists a reference for at most two nodes, so that its work does not grow with their number.
-func (w *World) followRoots(roots []root, skipped map[address]bool) (list []holding, common map[address]bool) {
-	const twoNodes = Nobody
-	s := w.strict.memoryScanner()
-	common = map[address]bool{}
-	visitor := map[address]NodeID{}
-	for _, r := range roots {
-		s.begin(r.value)
-		for reference, ok := s.next(); ok; reference, ok = s.next() {
-			at := addressOf(reference)
-			earlier, isVisited := visitor[at]
-			switch {
-			case skipped[at]:
-				continue
-			case !isVisited:
-				visitor[at] = r.node
-			case earlier == r.node || earlier == twoNodes:
-				continue
-			case reference.Kind() != reflect.Slice && w.strict.delivered.pieces[startOf(reference)] == nil:
-				common[at] = true
-				continue
-			default:
-				visitor[at] = twoNodes
-			}
-			list = append(list, holding{span: spanOf(reference), node: r.node})
-			s.follow(reference)
-		}
-	}
-	return list, common
-}
+// isHeld reports whether any node holds a part of a span.
+func (h holdings) isHeld(s span) bool { return len(h.holdersOf(s)) > 0 }

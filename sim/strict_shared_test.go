@@ -2,6 +2,8 @@ package sim_test
 
 import (
 	"maps"
+	"os"
+	"os/exec"
 	"slices"
 	"sync"
 	"testing"
@@ -95,6 +97,21 @@ func sendsLog(h *keeper, env *sim.Env) {
 	env.Send(1, h.Held)
 }
 
+func appends(entry int) func(*keeper, *sim.Env) {
+	return func(h *keeper, _ *sim.Env) { h.Held = append(h.Held.([]int), entry) }
+}
+
+type attempt struct {
+	sum   [4]byte
+	tries int
+}
+
+func sendsAttemptAndKeepsSum(h *keeper, env *sim.Env) {
+	m := &attempt{}
+	h.Held = m.sum[:]
+	env.Send(1, m)
+}
+
 type blob struct{ data []byte }
 
 // inSmallAndLargeRuns runs a test with an audit after every step, and with a budget that allows almost none.
@@ -116,6 +133,17 @@ func TestStrictModeFailsAChangeToSharedMemory(t *testing.T) {
 			want: "message n0->n1#2 (map[string]int) was changed after it was sent, while n0 and n1 shared",
 		},
 		"the receiver changes a slice": {plot: plot{send: sendsLog, act: actsOf{1: changesFirst}}, want: "n0 and n1"},
+		"both append":                  {plot: plot{send: sendsLog, act: actsOf{0: appends(5), 1: appends(6)}}, want: "n0 and n1"},
+		"both append the same entry":   {plot: plot{send: sendsLog, act: actsOf{0: appends(5), 1: appends(5)}}, want: "n0 and n1"},
+		"the receiver changes the field that the sender keeps": {want: "n0 and n1", plot: plot{
+			send: sendsAttemptAndKeepsSum,
+			act:  actsOf{1: func(h *keeper, _ *sim.Env) { h.Held.(*attempt).sum[0]++ }},
+		}},
+		"the receiver keeps it in a map": {want: "n0 and n1", plot: plot{
+			send:    sendsLog,
+			receive: func(h *keeper, _ *sim.Env, m sim.Message) { h.Held = map[string]any{"log": m} },
+			act:     actsOf{0: changesFirst},
+		}},
 		"one of two receivers changes it": {
 			plot: plot{send: func(_ *keeper, env *sim.Env) { env.Broadcast([]int{1}) }, act: actsOf{2: changesFirst}},
 			want: "n1 and n2",
@@ -202,7 +230,24 @@ func TestStrictModePassesAChangeThatNoOtherNodeSees(t *testing.T) {
 			receive: func(h *keeper, _ *sim.Env, m sim.Message) { h.Held = maps.Clone(m.(map[string]int)) },
 			act:     actsOf{0: changesTable, 1: changesTable},
 		}},
-		"the sender appends": {plot: plot{send: sendsLog, act: actsOf{0: func(h *keeper, _ *sim.Env) { h.Held = append(h.Held.([]int), 5) }}}},
+		"the sender appends":   {plot: plot{send: sendsLog, act: actsOf{0: func(h *keeper, _ *sim.Env) { h.Held = append(h.Held.([]int), 5) }}}},
+		"the receiver appends": {plot: plot{send: sendsLog, act: actsOf{1: appends(5)}}},
+		"the sender appends and sends the log": {plot: plot{send: sendsLog, act: actsOf{0: func(h *keeper, env *sim.Env) {
+			appends(5)(h, env)
+			env.Send(1, h.Held)
+		}}}},
+		"the sender appends and sends the entry": {plot: plot{
+			send:    sendsLog,
+			receive: func(h *keeper, _ *sim.Env, m sim.Message) { h.Held = []any{h.Held, m} },
+			act: actsOf{0: func(h *keeper, env *sim.Env) {
+				appends(5)(h, env)
+				env.Send(1, h.Held.([]int)[4:])
+			}},
+		}},
+		"the sender keeps another field": {plot: plot{
+			send: sendsAttemptAndKeepsSum,
+			act:  actsOf{1: func(h *keeper, _ *sim.Env) { h.Held.(*attempt).tries++ }},
+		}},
 		"the receiver keeps other elements": {plot: plot{
 			send:    sendsLog,
 			receive: func(h *keeper, _ *sim.Env, m sim.Message) { h.Held = m.([]int)[1:] },
@@ -255,25 +300,129 @@ func TestStrictModePassesAChangeThatNoOtherNodeSees(t *testing.T) {
 	}
 }
 
-func TestForkWatchesTheMemoryThatItsNodesShare(t *testing.T) {
-	verdicts := func(clone func(any) any) (fork, original sim.Verdict) {
-		w := newWorld(t, plot{send: sendsTable, act: actsOf{0: changesTable}, clone: clone}.config())
-		require.NoError(t, w.RunUntil(at(5)))
-		f, err := w.Fork()
-		require.NoError(t, err)
-		original = w.Run().Verdict
-		return f.Run().Verdict, original
-	}
-	fork, original := verdicts(func(held any) any { return held })
-	require.Equal(t, sim.Panicked, fork)
-	require.Equal(t, sim.Panicked, original)
-
-	fork, original = verdicts(func(held any) any {
+func TestForkIgnoresTheMemoryOfTheOriginal(t *testing.T) {
+	clone := func(held any) any {
 		table, _ := held.(map[string]int)
 		return maps.Clone(table)
-	})
-	require.Equal(t, sim.Pass, fork, "its nodes have their own copies")
-	require.Equal(t, sim.Panicked, original)
+	}
+	w := newWorld(t, plot{send: sendsTable, act: actsOf{0: changesTable}, clone: clone}.config())
+	require.NoError(t, w.RunUntil(at(5)))
+	fork, err := w.Fork()
+	require.NoError(t, err)
+	require.Equal(t, sim.Panicked, w.Run().Verdict)
+	require.Equal(t, sim.Pass, fork.Run().Verdict, "its nodes have their own copies")
+}
+
+// lockedKeeper is a keeper with a lock and further state.
+type lockedKeeper struct {
+	sync.Mutex
+	keeper
+	state any
+}
+
+// keeperWrapper points to its inner process.
+type keeperWrapper struct{ sim.Process }
+
+func (w *keeperWrapper) Inner() sim.Process { return w.Process }
+
+func TestStrictModeEntersEachNodesOwnProcess(t *testing.T) {
+	var all []*lockedKeeper
+	for name, newProcess := range map[string]func(*plot) sim.Process{
+		"a lock":    func(p *plot) sim.Process { return &lockedKeeper{keeper: keeper{plot: p}} },
+		"a wrapper": func(p *plot) sim.Process { return &keeperWrapper{&lockedKeeper{keeper: keeper{plot: p}}} },
+		"a list of all nodes": func(p *plot) sim.Process {
+			all = append(all, &lockedKeeper{keeper: keeper{plot: p}, state: &all})
+			return all[len(all)-1]
+		},
+	} {
+		verdict := func(p plot) sim.Verdict {
+			cfg := p.config()
+			cfg.New = func(sim.NodeID) sim.Process { return newProcess(&p) }
+			return run(t, cfg).Verdict
+		}
+		require.Equal(t, sim.Panicked, verdict(plot{send: sendsTable, act: actsOf{0: changesTable}}), name)
+		require.Equal(t, sim.Pass, verdict(plot{send: givesTableAway, act: actsOf{1: changesTable}}), name)
+	}
+}
+
+func TestStrictModeDoesNotFollowAPointerToAnotherNode(t *testing.T) {
+	verdict := func(p plot) sim.Verdict {
+		keepers := []*keeper{{plot: &p}, {plot: &p}, {plot: &p}}
+		keepers[2].Held = keepers[1]
+		cfg := p.config()
+		cfg.New = func(id sim.NodeID) sim.Process { return keepers[id] }
+		return run(t, cfg).Verdict
+	}
+	require.Equal(t, sim.Panicked, verdict(plot{send: sendsTable, act: actsOf{0: changesTable}}))
+	require.Equal(t, sim.Pass, verdict(plot{send: givesTableAway, act: actsOf{1: changesTable}}))
+}
+
+// A parallel run may write to a map that no message has brought. The audits count every entry that they read, so their work shows
+// whether they have iterated that map.
+func TestAuditsDoNotReadAMapThatRunsMayShare(t *testing.T) {
+	const entries = 5000
+	counts := map[int]int{}
+	lists := map[int][]int{}
+	for i := range entries {
+		counts[i] = i
+		lists[i] = nil
+	}
+	type guarded struct {
+		mu    *sync.Mutex
+		lists map[int][]int
+	}
+	recorder := &struct{ lists any }{lists}
+	crashes := sim.Schedule{{Time: at(5), Action: sim.Crash{Node: 0}}, {Time: at(5), Action: sim.Crash{Node: 2}}}
+	changes := actsOf{1: changesTable}
+	for name, c := range map[string]struct {
+		states [3]any // by node
+		act    actsOf
+		faults sim.Schedule
+	}{
+		"nothing changes":            {states: [3]any{1: lists}},
+		"it has no references":       {states: [3]any{1: counts}, act: changes},
+		"it is next to a lock":       {states: [3]any{1: guarded{&sync.Mutex{}, lists}}, act: changes},
+		"all nodes reach it":         {states: [3]any{lists, lists, lists}, act: changes},
+		"one node has a longer path": {states: [3]any{recorder, []any{[]any{[]any{recorder}}}}, act: changes},
+		"the other nodes are down":   {states: [3]any{lists, lists, lists}, act: changes, faults: crashes},
+	} {
+		p := plot{send: givesTableAway, act: c.act}
+		cfg := p.config(c.faults...)
+		cfg.New = func(id sim.NodeID) sim.Process { return &lockedKeeper{keeper: keeper{plot: &p}, state: c.states[id]} }
+		w := newWorld(t, cfg)
+		require.NoError(t, w.Run().Err, name)
+		_, work := w.AuditCost()
+		require.Less(t, work, uint64(entries), name)
+	}
+}
+
+func TestStrictModeDoesNotBlameAHandlerForAPropertysChange(t *testing.T) {
+	cfg := plot{send: func(_ *keeper, env *sim.Env) { env.Send(1, []int{3, 2, 1}) }}.config()
+	cfg.Properties = []sim.Property{{Name: "sorts", Check: func(v sim.View) error {
+		if h, isUp := v.Process(1).(*keeper); isUp {
+			list, _ := h.Held.([]int)
+			slices.Sort(list)
+		}
+		return nil
+	}}}
+	require.NoError(t, run(t, cfg).Err)
+}
+
+func TestPrintingALocalTimeDoesNotChangeIt(t *testing.T) {
+	const isChild = "LIGHTCONE_TEST_FRESH_ZONE"
+	if os.Getenv(isChild) == "" { // a program loads its zone once, and an earlier test may have done so
+		child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		child.Env = append(os.Environ(), isChild+"=1")
+		output, err := child.CombinedOutput()
+		require.NoError(t, err, "%s", output)
+		return
+	}
+	sendsTime := func(h *keeper, env *sim.Env) {
+		h.Held = time.Unix(1000, 0)
+		env.Send(1, h.Held)
+	}
+	prints := func(h *keeper, _ *sim.Env) { _ = h.Held.(time.Time).String() }
+	require.NoError(t, run(t, plot{send: sendsTime, act: actsOf{1: prints}}.config()).Err)
 }
 
 // streamer sends n1 one row in each unit of time. Both nodes keep all rows, or none.
@@ -329,8 +478,8 @@ func TestAuditsOfALongRunTakeLinearTimeAndMemory(t *testing.T) {
 	_, long := cost(streamer{keeps: true}, 4*rows)
 	require.Less(t, long, 6*short, "quadratic work would grow 16 times")
 
-	pieces, _ := cost(streamer{}, rows)
-	require.Less(t, pieces, 100, "no node holds the old rows")
+	pieces, _ := cost(streamer{}, 12*rows)
+	require.Less(t, pieces, 4*rows, "the old rows are forgotten")
 
 	require.ErrorContains(t, streaming(t, streamer{keeps: true, spoilAt: rows}, rows).Run().Err, "message n0->n1#1 ([]int)")
 }
