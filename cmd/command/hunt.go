@@ -276,6 +276,7 @@ func (c *command) reportHunt(found *hunt.Hunted, f hunting, e explained) (err er
 
 // printHunt prints the result of a hunt, and sets the exit code.
 func (c *command) printHunt(found *hunt.Hunted, e explained, f hunting) error {
+	found.IsTimed = f.budget > 0
 	c.Code = cli.ExitCode(max(found.Verdict(), e.alsoFound.Worst))
 	summary := found.Summary(e.shrunk, cli.Paths(e.dir, e.files))
 	summary.Why = e.why

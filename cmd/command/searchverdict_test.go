@@ -60,6 +60,7 @@ type searched struct {
 	properties  []sim.Property
 	unreachable []string
 	crashEvery  time.Duration // the mean time between crashes, or 0
+	rarePause   bool          // besides the crashes, there are pauses that never come
 	isConstant  bool          // all messages take the same time
 }
 
@@ -82,6 +83,10 @@ func (s searched) config() sim.Config {
 		crashes := fault.Renewal{Up: dist.Exponential{Mean: float64(s.crashEvery)}, Down: dist.Constant{Value: 1e6}}
 		cfg.Faults = []sim.Fault{fault.Model{Until: cfg.Until, Laws: []fault.Law{crashes}}}
 	}
+	if s.rarePause {
+		pauses := fault.Renewal{Kind: fault.Pause, Up: dist.Exponential{Mean: float64(10_000 * time.Hour)}, Down: dist.Constant{Value: 1e6}}
+		cfg.Faults = append(cfg.Faults, fault.Model{Until: cfg.Until, Laws: []fault.Law{pauses}})
+	}
 	return cfg
 }
 
@@ -92,7 +97,10 @@ func (s searched) declared(t *testing.T) declare.Protocol {
 		text += "network: {latency: 'uniform(1ms, 9ms)'}\n"
 	}
 	if s.crashEvery > 0 {
-		text += fmt.Sprintf("faults: [{kind: crash, up: 'exponential(mean=%v)', down: 1ms}]\n", s.crashEvery)
+		text += fmt.Sprintf("faults:\n- {kind: crash, up: 'exponential(mean=%v)', down: 1ms}\n", s.crashEvery)
+	}
+	if s.rarePause {
+		text += "- {kind: pause, up: 'exponential(mean=10000h)', down: 1ms}\n"
 	}
 	putFile(t, "rally.yaml", text)
 	build := func(struct{}, int) (declare.Instance, error) {
@@ -183,6 +191,10 @@ func TestEverySearchPassesByTheSameRules(t *testing.T) {
 	miracle := sim.Property{Name: "a miracle", Mode: sim.Sometimes, Check: func(sim.View) error { return errors.New("no") }}
 	reached := sim.Property{Name: "a start", Mode: sim.Sometimes, Check: noPanics.Check}
 	assumption := declare.Outside("a miracle", func(sim.View) bool { return false })
+	decides := func(hasDecided bool) sim.Property {
+		return property.DecisionsAgree(func(r *rally) (int, bool) { return 1, hasDecided && r.Hits < 3 })
+	}
+	converges := property.Converges(func(r *rally) bool { return r.Hits < 3 })
 	only := func(p ...sim.Property) []sim.Property { return p }
 	for name, c := range map[string]struct {
 		searched
@@ -199,13 +211,25 @@ func TestEverySearchPassesByTheSameRules(t *testing.T) {
 			doubt:    "^(a random fault|no fault was injected)",
 			except:   "hunttest.Swarm", // it raises the rate
 		},
+		"one of two random faults": {
+			searched: searched{properties: only(noPanics), crashEvery: 500 * time.Millisecond, rarePause: true},
+			doubt:    `^(a random fault|faults\[1\] \(pause\) acted in no run)`,
+			except:   "hunttest.Swarm", // it chooses its own faults
+		},
+		"no decision": {searched: searched{properties: only(decides(false))}, doubt: "checked nothing"},
+		"decisions":   {searched: searched{properties: only(decides(true))}},
+		"convergence": {
+			searched: searched{properties: only(converges)},
+			except:   "simtest.Hunt hunttest.Swarm", // they lose the ball
+		},
+		"only a goal": {searched: searched{properties: only(reached)}, doubt: "^no property"},
 		"one run": {
 			searched: searched{properties: only(noPanics), isConstant: true},
 			doubt:    `^all \d+ seeds give the same run`,
-			except:   "simtest.Run hunttest.Swarm",
+			except:   "simtest.Run hunttest.Run hunttest.Swarm",
 		},
 		"one run with random contents": {searched: searched{properties: only(noPanics), isConstant: true, process: &rally{Copies: 1, Hits: 3, Spins: true}}},
-		"goal reached":                 {searched: searched{properties: only(reached)}},
+		"goal reached":                 {searched: searched{properties: only(noPanics, reached)}},
 		"goal not reached":             {searched: searched{properties: only(noPanics, miracle)}, doubt: `^sometimes property "a miracle"`},
 		"goal ruled out": {
 			searched: searched{properties: only(noPanics, miracle), unreachable: []string{miracle.Name}},
@@ -232,7 +256,55 @@ func TestEverySearchPassesByTheSameRules(t *testing.T) {
 }
 
 func TestRunMayRepeatOneRun(t *testing.T) {
-	require.Empty(t, searches["simtest.Run"](t, searched{properties: []sim.Property{property.NoPanics()}, isConstant: true}))
+	t.Chdir(t.TempDir())
+	script := searched{properties: []sim.Property{property.NoPanics()}, isConstant: true}
+	require.Empty(t, searches["simtest.Run"](t, script))
+	require.Empty(t, searches["hunttest.Run"](t, script))
+}
+
+func TestHuntNeedsItsScheduledFaultToAct(t *testing.T) {
+	hunt := func(action sim.Action, o simtest.HuntOptions) string {
+		cfg := searched{properties: []sim.Property{property.NoPanics()}}.config()
+		cfg.Faults = []sim.Fault{sim.Schedule{{Time: sim.Time(time.Millisecond), Action: action}}}
+		o.Events = 2000
+		return doubtsOfTest(t, func(t testing.TB) { simtest.Hunt(t, cfg, o) })
+	}
+	require.Contains(t, hunt(fault.ByRole{Text: "crash leader"}, simtest.HuntOptions{}), "it found no node to hit")
+	require.Empty(t, hunt(sim.Crash{Node: 1}, simtest.HuntOptions{}))
+	require.Empty(t, hunt(sim.CrashDuring{Node: 1}, simtest.HuntOptions{NoCrashes: true}), "the assumption drops it")
+}
+
+func TestCheckThatWasNeverExaminedIsNoCheck(t *testing.T) {
+	inEmptyDir(t)
+	putFile(t, "short.yaml", "{protocol: raft, nodes: 3, duration: 200ms, network: {latency: 'uniform(1ms, 5ms)'}, clients: {count: 1}, checks: [progress]}")
+	code, out, errs := lightcone(t, "hunt", "short.yaml", "--runs", "2")
+	require.Equal(t, exitUndecided, code, out+errs)
+	require.Contains(t, out, `undecided: "progress" had nothing to check`)
+
+	code, out, errs = lightcone(t, "hunt", "short.yaml", "--runs", "2", "--set", "duration=5s")
+	require.Equal(t, exitPass, code, out+errs)
+}
+
+func TestTimeBudgetWaivesNoGoal(t *testing.T) {
+	t.Chdir(t.TempDir())
+	slow := sim.Property{Name: "a miracle", Mode: sim.Sometimes, Fresh: func() func(sim.View) error {
+		time.Sleep(10 * time.Millisecond) // so fewer runs than usual fit into the budget
+		return func(sim.View) error { return errors.New("no") }
+	}}
+	code, out := searched{properties: []sim.Property{property.NoPanics(), slow}}.commandsFor(t)("hunt rally.yaml --budget 50ms --workers 1")
+	require.Equal(t, exitUndecided, code, out)
+}
+
+func TestEmptyReplicasShowNoConvergence(t *testing.T) {
+	inEmptyDir(t)
+	putFile(t, "store.yaml", `{protocol: quorum, nodes: 3, duration: 2s, network: {latency: 'uniform(1ms, 9ms)'}, checks: [convergence],
+  clients: {count: 1, workload: {operations: 3}}}`)
+	code, out, errs := lightcone(t, "hunt", "store.yaml", "--runs", "2", "--set", "clients.workload.mix={get: 1}")
+	require.Equal(t, exitUndecided, code, out+errs)
+	require.Contains(t, out, "all replicas were empty")
+
+	code, out, errs = lightcone(t, "hunt", "store.yaml", "--runs", "2", "--set", "clients.workload.mix={put: 1}")
+	require.Equal(t, exitPass, code, out+errs)
 }
 
 func TestHuntNeedsItsGoalsUnlessItsBudgetIsCut(t *testing.T) {
@@ -287,19 +359,19 @@ func (s spinner) Receive(env *sim.Env, _ sim.NodeID, m sim.Message) {
 	}
 }
 
-func TestSwarmDropsAStoppedRunOnlyIfItsTrafficIsSteady(t *testing.T) {
+func TestSwarmKeepsAStoppedRunWhoseMessagesNeverEnd(t *testing.T) {
 	long.Only(t, "each stopped run has 200,000 events")
 	for name, c := range map[string]struct {
 		copies int
 		lines  []string
 		want   int
 	}{
-		"growing":           {2, []string{"hunt rally.yaml --swarm --runs 30 --json"}, exitUndecided},
-		"growing faster":    {5, []string{"hunt rally.yaml --swarm --runs 30 --json"}, exitUndecided},
-		"growing shards":    {2, swarmInShards, exitUndecided},
-		"steady":            {1, []string{"hunt rally.yaml --swarm --runs 30 --json"}, exitPass},
-		"steady shards":     {1, swarmInShards, exitPass},
-		"limit of the user": {1, []string{"hunt rally.yaml --swarm --runs 30 --set limits.events=5000 --json"}, exitUndecided},
+		"growing":               {2, []string{"hunt rally.yaml --swarm --runs 30 --json"}, exitUndecided},
+		"growing faster":        {5, []string{"hunt rally.yaml --swarm --runs 30 --json"}, exitUndecided},
+		"growing shards":        {2, swarmInShards, exitUndecided},
+		"at one instant":        {1, []string{"hunt rally.yaml --swarm --runs 30 --json"}, exitUndecided},
+		"shards at one instant": {1, swarmInShards, exitUndecided},
+		"limit of the user":     {1, []string{"hunt rally.yaml --swarm --runs 30 --set limits.events=5000 --json"}, exitUndecided},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
@@ -307,6 +379,47 @@ func TestSwarmDropsAStoppedRunOnlyIfItsTrafficIsSteady(t *testing.T) {
 			require.Positive(t, summary.Verdicts["limit reached"])
 			require.Positive(t, summary.Verdicts["pass"])
 			require.Equal(t, c.want, code)
+		})
+	}
+}
+
+// livelock repeats a timer for ever, after one of its first timers in OneIn.
+type livelock struct {
+	OneIn int
+	Every time.Duration
+}
+
+func (l livelock) Init(env *sim.Env) {
+	if env.ID() == 0 {
+		env.After(time.Millisecond, "first")
+	}
+}
+
+func (l livelock) Timeout(env *sim.Env, tag any) {
+	if tag != "first" || env.Rand().IntN(l.OneIn) == 0 {
+		env.After(l.Every, "again")
+	}
+}
+
+func (livelock) Receive(*sim.Env, sim.NodeID, sim.Message) {}
+
+func TestSwarmDropsOnlyAFewRunsWhoseTimeAdvances(t *testing.T) {
+	long.Only(t, "each stopped run has 200,000 events")
+	for name, c := range map[string]struct {
+		process livelock
+		doubt   string
+	}{
+		"a few long runs": {livelock{OneIn: 20, Every: 100}, "^$"},
+		"many long runs":  {livelock{OneIn: 3, Every: 100}, "runs reached a limit"},
+		"time stops":      {livelock{OneIn: 20}, "has not finished"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			s := searched{process: c.process, properties: []sim.Property{property.NoPanics()}}
+			_, summary := s.huntSummary(t, "hunt rally.yaml --swarm --runs 30 --json")
+			require.Positive(t, summary.Verdicts["limit reached"])
+			require.Regexp(t, c.doubt, strings.Join(summary.Undecided, "\n"))
+			require.Regexp(t, c.doubt, s.doubtsOfCommand(t, swarmInShards...))
 		})
 	}
 }

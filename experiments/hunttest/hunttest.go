@@ -24,7 +24,7 @@ import (
 // fails. file is a scenario file or a folder with a scenario.yaml. The scenario can use only the given protocols.
 //
 // As with `lightcone hunt`, runs that show too little are undecided, which fails the test too: for example, nothing checked
-// them, all seeds gave the same run, or a Sometimes property held in no run.
+// them, or a Sometimes property held in no run. As in simtest.Run, all seeds may give the same run.
 //
 // Run first replays the scenario's regression cases, which must pass.
 func Run(t testing.TB, file string, protocols ...declare.Protocol) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"lightcone/internal/analysis/meter"
+	"lightcone/internal/search/hunted"
 	"lightcone/models/clock"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
@@ -63,6 +64,10 @@ func (o *Outcome) unsettled(v sim.View) string {
 // checkWith runs a history check. A check that inspects the replicas reports missing data only if they had time to
 // receive it.
 func (o *Outcome) checkWith(c check.Check, options check.Options, v sim.View) check.Report {
+	if c.ComparesReplicas() && o.Plan.Scenario.System() == nil {
+		const missing = `"convergence" checked nothing, since all replicas were empty in every run; check that writes reach them`
+		hunted.Of(v).Goal(missing).Reached = o.hasData(options.Replicas, v)
+	}
 	if r := o.Plan.Instance.Replication; c.ComparesReplicas() && r != nil {
 		return meter.Convergence(r, v, o.Plan.rerunWith)
 	}
@@ -83,6 +88,17 @@ func (o *Outcome) checkWith(c check.Check, options check.Options, v sim.View) ch
 		return behind
 	}
 	return r
+}
+
+// hasData reports whether some replica holds a key. stored are the replicas of a protocol without Instance.Replication.
+func (o *Outcome) hasData(stored []check.Replica, v sim.View) bool {
+	r := o.Plan.Instance.Replication
+	if r == nil {
+		return slices.ContainsFunc(stored, func(replica check.Replica) bool { return len(replica.State) > 0 })
+	}
+	return slices.ContainsFunc(r.Sets(v), func(set declare.ReplicaSet) bool {
+		return slices.ContainsFunc(set.Nodes, func(id sim.NodeID) bool { return v.Up(id) && len(set.State(id)) > 0 })
+	})
 }
 
 // faultyServer describes a server that is faulty at the end of the run, or returns "" if there is none.

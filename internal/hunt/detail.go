@@ -7,6 +7,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/search"
 	"lightcone/internal/search/abstract"
+	"lightcone/internal/search/hunted"
 	"lightcone/internal/search/rerun"
 	"lightcone/sim"
 )
@@ -32,7 +33,10 @@ type ran struct {
 
 	idle      bool // it handled no message and no timer
 	faultless bool // no fault was injected
-	steady    bool // a limit has stopped it after its traffic had stopped growing
+	steady    bool // a limit has stopped it, and it was only long; see mayDrop
+
+	goals        hunted.Goals // what its ready-made properties have had to check
+	randomFaults hunted.Goals // see randomFaultsOf; nil in a swarm
 
 	tried search.Tried
 

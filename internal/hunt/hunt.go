@@ -250,6 +250,7 @@ func (h hunting) run(t search.Trial, strict, describe bool) (*search.Outcome, er
 		d.ran.sampled(t, trail)
 	} else {
 		d.ran.reserved = d.ReservationKinds() // for a swarm, they would be advice on a scenario that the user did not write
+		d.ran.randomFaults = randomFaultsOf(d.Outcome)
 	}
 	o := outcomeOf(d, withoutExits(d.ran.verdicts), h.failing())
 	o.Untested = o.Untested || d.ran.worst() == sim.Undecided
@@ -285,6 +286,7 @@ func summaryOf(o *scenario.Outcome) *ran {
 		now:      end.Now,
 		quiet:    (len(faults) == 0 || faults[0].Time > end.Now) && end.Stats.Lost() == 0,
 		silent:   o.Silent(),
+		goals:    o.Examined,
 
 		idle:      end.Stats.Timeouts == 0 && end.Stats.Delivered == 0 && !o.Plan.Scenario.IsExternal(),
 		faultless: len(faults) == 0 || faults[0].Time > end.Now,

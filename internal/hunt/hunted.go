@@ -36,6 +36,8 @@ type Hunted struct {
 
 	// Test describes a hunt under go test. The zero value stands for the command.
 	Test Test
+	// IsTimed says that a time has ended the hunt, and not a number of runs.
+	IsTimed bool
 
 	reserved result.Tallied
 	notes    []string

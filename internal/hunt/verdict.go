@@ -9,8 +9,10 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/hunted"
 	"lightcone/internal/search/verdict"
 	"lightcone/internal/sweep/runs"
+	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
@@ -31,11 +33,13 @@ type Test struct {
 // Shortfalls counts the runs of a hunt that have tested less than they should. The shards of a hunt store it. Those of older
 // versions lack it, so a zero must be safe.
 type Shortfalls struct {
-	Idle      int              `json:",omitempty"` // runs that handled no message and no timer
-	Faultless int              `json:",omitempty"` // runs in which no fault was injected
-	Dropped   int              `json:",omitempty"` // runs that a swarm has stopped after their traffic had stopped growing
-	Outside   int              `json:",omitempty"` // runs that are undecided only because they left the protocol's model
-	Overrun   *verdict.Overrun `json:",omitempty"` // the first other run that reached a limit
+	Idle         int              `json:",omitempty"` // runs that handled no message and no timer
+	Faultless    int              `json:",omitempty"` // runs in which no fault was injected
+	Dropped      int              `json:",omitempty"` // runs that a swarm has stopped after their traffic had stopped growing
+	Outside      int              `json:",omitempty"` // runs that are undecided only because they left the protocol's model
+	Overrun      *verdict.Overrun `json:",omitempty"` // the first other run that reached a limit
+	Goals        hunted.Goals     `json:",omitempty"` // of the ready-made properties
+	RandomFaults hunted.Goals     `json:",omitempty"` // see randomFaultsOf
 }
 
 // Add adds the counts of later seeds.
@@ -45,9 +49,13 @@ func (s *Shortfalls) Add(later Shortfalls) {
 	s.Dropped += later.Dropped
 	s.Outside += later.Outside
 	s.Overrun = cmp.Or(s.Overrun, later.Overrun)
+	s.Goals.Add(later.Goals)
+	s.RandomFaults.Add(later.RandomFaults)
 }
 
 func (s *Shortfalls) count(r ran) {
+	s.Goals.Add(r.goals)
+	s.RandomFaults.Add(r.randomFaults)
 	worst := r.worst()
 	if r.idle && worst <= sim.Undecided {
 		s.Idle++
@@ -67,8 +75,9 @@ func (s *Shortfalls) count(r ran) {
 	}
 }
 
-// mayDrop reports whether a run has reached a swarm's own limit after its traffic had stopped growing. Sampled settings, such as
-// a short heartbeat, then have only made it long. mayDrop repeats such a run, since watching all runs would slow the hunt down.
+// mayDrop reports whether a run has reached a swarm's own limit after its traffic had stopped growing, and while virtual time
+// still advanced. Sampled settings, such as a short heartbeat, then have only made it long. mayDrop repeats such a run, since
+// watching all runs would slow the hunt down.
 func (h hunting) mayDrop(o *scenario.Outcome) bool {
 	hasOwnLimit := h.Swarm && h.Scenario.Limits.Events == 0
 	if !hasOwnLimit || o.Result.Verdict != sim.LimitReached {
@@ -84,7 +93,7 @@ func (h hunting) mayDrop(o *scenario.Outcome) bool {
 	growth := &adversary.Growth{}
 	p.Config.Observers = append(p.Config.Observers, growth)
 	_, err = h.withStrict(false).execute(p)
-	return err == nil && !growth.Continues()
+	return err == nil && !growth.Continues() && !growth.HasTimeStopped()
 }
 
 // Verdict returns the worst verdict of any run, except for the runs that a swarm has dropped, and those that left the model.
@@ -113,12 +122,16 @@ func (d *Hunted) Doubts() verdict.Verdict {
 }
 
 func (d *Hunted) facts() verdict.Facts {
+	plan, err := d.Scenario.Plan(d.First)
+	if err != nil { // the runs had plans; without one, no check is exempt
+		plan = &scenario.Plan{}
+	}
 	f := verdict.Facts{
 		Search:             d.Test.Search,
 		IsScenario:         true,
 		IsReplay:           d.Test.IsReplay,
-		IsCutShort:         d.Total() < d.usualRuns(),
-		HasCheck:           d.hasCheck(),
+		IsCutShort:         d.Total() < d.usualRuns() && !d.IsTimed,
+		HasCheck:           d.hasCheck(plan),
 		Runs:               d.Total(),
 		Idle:               d.Idle,
 		Unanswered:         d.Silent,
@@ -127,12 +140,16 @@ func (d *Hunted) facts() verdict.Facts {
 		Exits:              d.exits(),
 		IsOneRun:           d.Distinct == 1,
 		MissedRandomFaults: d.missedAllFaults(),
+		Unexamined:         d.Goals.Unreached(),
+	}
+	if !f.MissedRandomFaults { // otherwise one doubt covers all faults
+		f.MissedFaults = d.RandomFaults.Unreached()
 	}
 	if d.Runs[sim.LimitReached] > d.Dropped {
 		f.Overrun = cmp.Or(d.Overrun, &verdict.Overrun{}) // an older shard has only the count
 	}
 	f.HasDrawn = f.IsOneRun && f.Runs > 1 && d.hasDrawn() // it costs a run
-	d.addUnseen(&f)
+	d.addUnseen(&f, plan)
 	return f
 }
 
@@ -192,13 +209,45 @@ func (d *Hunted) missedAllFaults() bool {
 	return hasFaults && d.Faultless == d.Total()
 }
 
+// randomFaultsOf says of each random fault of a scenario whether it has acted in a run. A plan does not record where its actions
+// come from, so any action of the fault's class counts. The check faults covers the faults with fixed times.
+func randomFaultsOf(o *scenario.Outcome) hunted.Goals {
+	s := o.Plan.Scenario
+	if len(s.Faults) == 0 || s.System() != nil { // a system may turn a fault into other actions
+		return nil
+	}
+	happened := o.Plan.Happened()
+	acted := hunted.Goals{}
+	for i, f := range s.Faults {
+		form, isKnown := fault.FormOf(f.Kind)
+		if f.At != nil || !isKnown {
+			continue
+		}
+		class := classOf(form.Sample())
+		isOfClass := func(e sim.At) bool { return e.Time <= o.Result.Now && classOf(e.Action) == class }
+		missing := fmt.Sprintf("faults[%d] (%s) acted in no run; raise duration, or inject it more often", i, f.Kind)
+		acted[missing] = slices.ContainsFunc(happened, isOfClass)
+	}
+	return acted
+}
+
+func classOf(a sim.Action) sim.FaultClass {
+	_, class := sim.Classify(a)
+	return class
+}
+
 // hasCheck reports whether anything has checked the protocol, and not only the simulator.
-func (d *Hunted) hasCheck() bool {
+func (d *Hunted) hasCheck(plan *scenario.Plan) bool {
 	if d.Scenario.System() != nil { // it checks its own programs or services, and has no place for a property
 		return true
 	}
 	ofSimulator := []string{scenario.CheckTiming, scenario.CheckRecord, scenario.CheckFaults, checkRun}
 	return slices.ContainsFunc(d.Checks, func(t Tally) bool {
+		isCoverage := func(p sim.Property) bool { return p.Name == t.Name && !verdict.IsCheck(p) }
+		wasExamined := t.Runs[sim.Unseen] < t.Total()
+		if !wasExamined || slices.ContainsFunc(plan.Config.Properties, isCoverage) {
+			return false
+		}
 		isNamed := slices.Contains(d.Scenario.Checks, t.Name)
 		return isNamed || !slices.Contains(ofSimulator, t.Name) && !declare.IsOutside(t.Name)
 	})
@@ -208,16 +257,8 @@ func (d *Hunted) hasCheck() bool {
 const checkRun = "run"
 
 // addUnseen adds the checks that no run has reached to the facts.
-func (d *Hunted) addUnseen(f *verdict.Facts) {
-	unseen := d.Unseen()
-	if len(unseen) == 0 {
-		return
-	}
-	plan, err := d.Scenario.Plan(d.First)
-	if err != nil { // the runs had plans; without one, no check is exempt
-		plan = &scenario.Plan{}
-	}
-	for _, name := range unseen {
+func (d *Hunted) addUnseen(f *verdict.Facts, plan *scenario.Plan) {
+	for _, name := range d.Unseen() {
 		i := slices.IndexFunc(plan.Config.Properties, func(p sim.Property) bool { return p.Name == name })
 		switch {
 		case i >= 0 && plan.Config.Properties[i].Mode == sim.Eventually:

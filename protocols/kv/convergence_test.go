@@ -119,6 +119,35 @@ func TestPromiseOfConvergenceIsChecked(t *testing.T) {
 	}
 }
 
+// wrappedServer hides a server from a type assertion.
+type wrappedServer struct{ sim.Process }
+
+func (w wrappedServer) Inner() sim.Process { return w.Process }
+
+// runGossipers gives a store of wrapped servers that promises only convergence to simtest.Run, and returns its report.
+func runGossipers(t *testing.T, server gossiper) string {
+	t.Setenv("TMPDIR", t.TempDir())
+	store := declared(func(sim.NodeID) sim.Process { return wrappedServer{&storedGossiper{server}} })
+	store.Extend = func(in *declare.Instance, _ struct{}, _ int) error {
+		in.Promises = []string{"convergence"}
+		return nil
+	}
+	cfg, _ := kvtest.Setup(t, store.Protocol(), 2)
+	cfg.Until = sim.Time(510 * time.Millisecond) // soon after a round of gossip
+	recorder := &recordingT{T: t}
+	simtest.Run(recorder, cfg, simtest.Options{Runs: 10})
+	return recorder.failure
+}
+
+func TestWriteInFlightDoesNotViolateConvergence(t *testing.T) {
+	require.Empty(t, runGossipers(t, gossiper{gossips: true}))
+	require.Regexp(t, "^undecided: the replicas differed", runGossipers(t, gossiper{}))
+}
+
+func TestStoreWithoutAModelMustReturnWrittenValues(t *testing.T) {
+	require.Contains(t, runGossipers(t, gossiper{gossips: true, suffix: "?"}), `"reads return written values"`)
+}
+
 func TestReadsMustReturnWrittenValues(t *testing.T) {
 	hunt := func(suffix string) string {
 		cfg := sim.Config{Nodes: 1, New: func(sim.NodeID) sim.Process { return &gossiper{suffix: suffix} }}

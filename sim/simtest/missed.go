@@ -12,6 +12,40 @@ import (
 
 // This file finds the faults of Config.Faults that never act.
 
+// ownFaults watches the faults of Config.Faults in one run.
+type ownFaults struct {
+	given   []sim.Fault
+	tapped  []sim.Fault     // the run must use these instead
+	effects actions.Effects // it must observe the run
+	random  []*randomFault
+}
+
+// watchFaults makes the random faults record their actions.
+func watchFaults(given []sim.Fault) *ownFaults {
+	own := &ownFaults{given: given, tapped: slices.Clone(given)}
+	for i, f := range given {
+		if f != nil && isRandom(f) { // sim.New reports a nil fault
+			r := &randomFault{index: i, fault: f}
+			own.tapped[i] = tap{f, &r.drawn}
+			own.random = append(own.random, r)
+		}
+	}
+	return own
+}
+
+// record notes in a finished attempt which faults have acted by the time at which faults end.
+func (own *ownFaults) record(a *attempt, cfg *sim.Config, end sim.Time) {
+	// A hunt goes on after that time. A fault may then still pick its target, but no longer hits it.
+	own.effects.Picks = slices.DeleteFunc(own.effects.Picks, func(p actions.Pick) bool { return p.Time > end })
+	if !a.res.Failed() {
+		a.fixed = own.fixed(actions.Usage{Stats: a.res.Stats, WritesTakeTime: cfg.Disk != nil}, end)
+	}
+	a.random = map[int]bool{}
+	for _, r := range own.random {
+		a.random[r.index] = r.hasActed(&own.effects, end)
+	}
+}
+
 // fixedPlans returns the actions with fixed times of each fault that has any: a sim.Schedule, or a fault.Model with a Once.
 func fixedPlans(faults []sim.Fault) (plans []sim.Schedule) {
 	for _, f := range faults {
@@ -37,16 +71,15 @@ func kindOf(a sim.Action) string {
 	return name
 }
 
-// fixedFaultsOf examines a finished run, which effects has observed.
-func fixedFaultsOf(cfg *sim.Config, effects *actions.Effects, r *sim.Result) fixedFaults {
+// fixed returns what has become of the faults with fixed times in a finished run.
+func (own *ownFaults) fixed(usage actions.Usage, end sim.Time) fixedFaults {
 	f := fixedFaults{hasActed: map[string]bool{}}
-	usage := actions.Usage{Stats: r.Stats, WritesTakeTime: cfg.Disk != nil}
 	acted := map[string]int{}
-	for _, plan := range fixedPlans(cfg.Faults) {
-		f.missed = append(f.missed, effects.Missed(plan, r.Now)...)
+	for _, plan := range fixedPlans(own.given) {
+		f.missed = append(f.missed, own.effects.Missed(plan, end)...)
 		for _, e := range plan {
 			acted[kindOf(e.Action)]++
-			if why := usage.Lacks(e.Action); why != "" && e.Time <= r.Now {
+			if why := usage.Lacks(e.Action); why != "" && e.Time <= end {
 				f.missed = append(f.missed, actions.Miss{At: e, Why: why})
 			}
 		}
@@ -122,24 +155,11 @@ func withoutScheduled(all sim.Schedule, faults ...sim.Fault) sim.Schedule {
 	return slices.DeleteFunc(slices.Clone(all), func(e sim.At) bool { return isFixed[e.Time] })
 }
 
-// randomFault is an element of Config.Faults with random actions, in one run of Run.
+// randomFault is an element of Config.Faults with random actions, in one run.
 type randomFault struct {
 	index int // in Config.Faults
 	fault sim.Fault
 	drawn sim.Schedule
-}
-
-// tapRandomFaults makes the random faults of a configuration record their actions.
-func tapRandomFaults(cfg *sim.Config) (all []*randomFault) {
-	cfg.Faults = slices.Clone(cfg.Faults)
-	for i, f := range cfg.Faults {
-		if f != nil && isRandom(f) { // sim.New reports a nil fault
-			r := &randomFault{index: i, fault: f}
-			cfg.Faults[i] = tap{f, &r.drawn}
-			all = append(all, r)
-		}
-	}
-	return all
 }
 
 // hasActed reports whether one of the fault's random actions has taken effect in a finished run, which effects has observed.
@@ -157,7 +177,7 @@ func isRepair(e sim.At) bool {
 	return class == ""
 }
 
-// randomFaults counts what has become of the random faults in the runs of Run, by their index in Config.Faults.
+// randomFaults counts what has become of the random faults in some runs, by their index in Config.Faults.
 type randomFaults struct {
 	given map[int]int // the runs that had such a fault
 	acted map[int]bool

@@ -9,6 +9,7 @@ import (
 	"lightcone/internal/search/harness"
 	"lightcone/models/fault"
 	"lightcone/sim"
+	"lightcone/sim/property"
 )
 
 // These tests are about checks and faults that did not run.
@@ -36,7 +37,7 @@ func TestUnreachedGoalLeavesAHuntUndecided(t *testing.T) {
 		"reached":               {restart, harness.Request{}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			cfg := probeConfig(1, probeNode{init: probeTick}, c.goal)
+			cfg := probeConfig(1, probeNode{init: probeTick}, c.goal, property.NoPanics())
 			report, log := huntWith(cfg, HuntOptions{Events: 10_000}, c.request)
 			if c.isUndecided {
 				require.Regexp(t, `^undecided: sometimes property "a miracle" was not reached`, report)

@@ -10,6 +10,7 @@ import (
 
 	"lightcone/internal/search/harness"
 	"lightcone/sim"
+	"lightcone/sim/property"
 )
 
 // dice is a process that notes a random number from 0 to 5, and can be set to panic on one of them.
@@ -144,7 +145,7 @@ func TestRunReportsPanicsAndChecks(t *testing.T) {
 func TestRunWantsSometimesPropertiesSeen(t *testing.T) {
 	never := eyes(sim.Sometimes, "seven", func(n int) bool { return n == 6 })
 	often := eyes(sim.Sometimes, "odd", func(n int) bool { return n%2 == 0 })
-	got := swarmFailures(diceConfig(-1, never, often), Options{}, harness.Request{})
+	got := swarmFailures(diceConfig(-1, never, often, property.NoPanics()), Options{}, harness.Request{})
 	if want := `sometimes property "seven" was not reached in any of 20 runs`; !strings.Contains(got, want) {
 		t.Errorf("got %q, want it to contain %q", got, want)
 	}

@@ -28,9 +28,9 @@ func WithConvergence(cfg sim.Config, in *declare.Instance) sim.Config {
 	switch {
 	case in.Replication != nil:
 		p.CatchUp = in.Replication.Repair
-		p.Fresh = func() func(sim.View) error { return (&replicaSets{Replication: in.Replication}).check }
+		p.Fresh = afterClientsStop(func() func(sim.View) error { return (&replicaSets{Replication: in.Replication}).check })
 	case hasStoredServer(cfg):
-		p.Fresh = stored.Fresh
+		p.Fresh = afterClientsStop(stored.Fresh)
 	default:
 		p.Fresh = requireOwnProperty
 	}
@@ -40,11 +40,44 @@ func WithConvergence(cfg sim.Config, in *declare.Instance) sim.Config {
 
 func hasStoredServer(cfg sim.Config) bool {
 	for id := range sim.NodeID(cfg.Servers) {
-		if _, ok := cfg.New(id).(kv.Stored); ok {
+		if _, ok := innermost(cfg.New(id)).(kv.Stored); ok {
 			return true
 		}
 	}
 	return false
+}
+
+// innermost returns a process as sim.View.Process shows it.
+func innermost(p sim.Process) sim.Process {
+	if wrapper, ok := p.(sim.Wrapper); ok {
+		return innermost(wrapper.Inner())
+	}
+	return p
+}
+
+// afterClientsStop lets a check of convergence fail only in a hunt. Nothing else stops the clients, so a write may be in flight
+// at the end of any run. simtest.Run is then undecided unless the replicas agree at the end of some run.
+func afterClientsStop(fresh func() func(sim.View) error) func() func(sim.View) error {
+	return func() func(sim.View) error {
+		check := fresh()
+		var run *hunted.Run
+		var agreed *hunted.Goal
+		return func(v sim.View) error {
+			if run == nil {
+				run = hunted.Of(v)
+			}
+			err := check(v)
+			if run.Phase != hunted.NoHunt {
+				return err
+			}
+			if agreed == nil {
+				agreed = run.Goal("the replicas differed at the end of every run, while the clients still wrote; " +
+					"check convergence with simtest.Hunt, which stops the clients")
+			}
+			agreed.Reached = err == nil || err == sim.ErrHoldsForNow
+			return sim.ErrHoldsForNow
+		}
+	}
 }
 
 func dataOf(server kv.Stored) map[string]string {

@@ -12,8 +12,8 @@ import (
 )
 
 // WithWrittenReads returns cfg with the invariant that a get returns only what clients have written to its key. Even a store
-// without a consistency model promises that. The invariant needs a hunt, and clients from kv.WithClients that do not mark
-// their values.
+// without a consistency model promises that. The invariant needs a hunt or simtest.Run, and clients from kv.WithClients that
+// do not mark their values.
 func WithWrittenReads(cfg sim.Config) sim.Config {
 	fresh := func() sim.Observer { return &writtenValues{keyOf: map[string]string{}, gets: map[request]string{}} }
 	cfg.Observers = append(slices.Clip(cfg.Observers), hunted.FreshObserver(fresh))

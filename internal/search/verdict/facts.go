@@ -1,6 +1,11 @@
 package verdict
 
-import "lightcone/sim"
+import (
+	"strings"
+
+	"lightcone/internal/search/hunted"
+	"lightcone/sim"
+)
 
 // Search says who has chosen the faults of a search, and so which coverage its user can expect.
 type Search uint8
@@ -17,8 +22,8 @@ type Facts struct {
 	Search     Search
 	IsScenario bool // the fixes name the keys of a scenario, and not the fields of sim.Config
 	IsReplay   bool // the user has asked to repeat one seed
-	IsCutShort bool // the user has asked for less than the usual budget
-	HasCheck   bool // some run had a property, an observer or a check
+	IsCutShort bool // the user has asked for fewer runs than usual; a time does not count, since the machine decides how many fit
+	HasCheck   bool // some run had an observer, or a check that could have failed; see [IsCheck]
 
 	// IsFormerCourse says that the test belongs to a course that version 0.13 or earlier has packed. Later rules do not apply
 	// to it, since its hand-ins must keep their grades.
@@ -33,14 +38,14 @@ type Facts struct {
 
 	Exits    []string // the ways in which runs left the model
 	TooShort sim.Time // Config.Until, if the protocol does something only after that time
-	IsOneRun bool     // the search is meant to vary its runs, but all have one digest
+	IsOneRun bool     // all runs have one digest
 	HasDrawn bool     // a process drew a random number in that run; see [HasDrawn]
 
 	Overrun            *Overrun    // a run that a limit has stopped, and that is not in Dropped
 	StormWithoutFaults *sim.Result // a run without faults whose messages keep multiplying
 
 	MissedFaults       []string // describe the faults that were due, and acted in no run
-	MissedRandomFaults bool     // the user's random faults were due in no run
+	MissedRandomFaults bool     // one of the user's random faults acted in no run
 
 	Unexamined []string // describe the promises that had nothing to check in any run, each with its fix
 	Preempted  []string // the liveness properties that never held, because another property ended every run first
@@ -60,6 +65,11 @@ type Goal struct {
 	Missing       string // if not "", it replaces the usual words on the goal and its fix
 	Ends          bool   // see sim.Property.Ends
 	IsUnreachable bool   // see declare.Instance.Unreachable
+}
+
+// IsCheck reports whether a run can violate a property. No run violates a coverage property, or one that states an assumption.
+func IsCheck(p sim.Property) bool {
+	return p.Mode != sim.Sometimes && !strings.HasPrefix(p.Name, hunted.OutsidePrefix)
 }
 
 // HasDrawn reports whether some process of a world has drawn a random number.

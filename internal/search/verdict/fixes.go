@@ -13,7 +13,7 @@ func (f *Facts) fix() fixes {
 			stopped:      "if the protocol is that busy, set a higher limits.events; otherwise its messages multiply or go in circles",
 			randomFaults: "no fault was injected in any run; raise duration, or inject faults more often",
 			preempted:    "until stopped every run first; remove that key",
-			unchecked:    "no property or check looked at the runs; declare a property, or property.NoPanics() to look only for panics",
+			unchecked:    "no property or check could fail a run; declare an invariant or a liveness property, or property.NoPanics() to look only for panics",
 			sameRun:      "make something random, such as network.latency or the times of faults",
 			notReached:   "add faults that reach it, or leave it out with the key checks or with Instance.Unreachable",
 		}
@@ -24,7 +24,7 @@ func (f *Facts) fix() fixes {
 		stopped:      "if the protocol is that busy, set a higher Config.Limits.Events; otherwise its messages multiply or go in circles",
 		randomFaults: "a random fault in Config.Faults acted in no run; inject it more often, or make the runs longer",
 		preempted:    "a property with Ends stopped every run first; remove Ends",
-		unchecked:    "no property or observer looked at the runs; add one to Config.Properties, or property.NoPanics() to look only for panics",
+		unchecked:    "no property or observer could fail a run; add an invariant or a liveness property, or property.NoPanics() to look only for panics",
 		sameRun:      "allow some faults, or leave out Config.Network",
 		notReached:   "if no run can reach it, leave it out of Config.Properties",
 	}

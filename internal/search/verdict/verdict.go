@@ -26,7 +26,7 @@ const (
 	NoFault      Reason = "no fault"          // a fault that the user asked for never acted
 	Unexamined   Reason = "unexamined"        // a promise had nothing to check
 	Storm        Reason = "storm"             // messages multiply without any fault
-	Unchecked    Reason = "unchecked"         // there was no property, observer or check
+	Unchecked    Reason = "unchecked"         // no property, observer or check could have failed a run
 	SameRun      Reason = "same run"          // all seeds gave one run
 	NotReached   Reason = "not reached"       // a coverage property never held
 )
@@ -96,6 +96,8 @@ func (f *Facts) forgetLaterRules() {
 	f.MissedRandomFaults = false
 	if f.Search == AsWritten {
 		f.Idle = 0
+	} else {
+		f.MissedFaults = nil
 	}
 }
 
@@ -117,7 +119,7 @@ func (f *Facts) testedNothing() (v Verdict) {
 		v.add(OutsideModel, f.OutsideText())
 	case f.isNearlyAll(f.Idle):
 		v.add(Idle, fmt.Sprintf("no message or timer was handled in %s; %s", f.share(f.Idle), f.idleFix()))
-	case f.isNearlyAll(f.Dropped):
+	case 10*f.Dropped > f.Runs: // so many long runs are no accident of the sampled settings
 		v.add(Stopped, fmt.Sprintf("%s reached a limit; %s", f.share(f.Dropped), f.fix().stopped))
 	}
 	return v
@@ -138,14 +140,32 @@ func (f *Facts) leftUntested() (v Verdict) {
 		v.add(Storm, fmt.Sprintf("messages multiply even without faults: %d are in flight after %d events, at virtual time %v; "+
 			"look for a handler that answers each message with several", storm.Stats.InFlight, storm.Events, brief.Time(storm.Now)))
 	}
-	if !f.HasCheck {
-		v.add(Unchecked, f.fix().unchecked)
+	if isExplained := len(f.Unexamined) > 0 || len(f.Preempted) > 0; !f.HasCheck && !isExplained {
+		v.add(Unchecked, f.uncheckedText())
 	}
-	// A digest covers the events of a run but not their contents, which random numbers may have changed.
-	if f.IsOneRun && !f.HasDrawn && f.Runs > 1 {
+	if f.repeatsOneRun() {
 		v.add(SameRun, fmt.Sprintf("all %d seeds give the same run, so only one run was tested; %s", f.Runs, f.fix().sameRun))
 	}
 	return v
+}
+
+// uncheckedText says why nothing could have failed a run.
+func (f *Facts) uncheckedText() string {
+	for _, goal := range f.Unreached {
+		if goal.Missing != "" { // the search had a promise to check, which never applied
+			return goal.Missing
+		}
+	}
+	return f.fix().unchecked
+}
+
+// repeatsOneRun reports whether a search was meant to vary its runs, but has not.
+func (f *Facts) repeatsOneRun() bool {
+	if f.Search == AsWritten { // a script may have only one run
+		return false
+	}
+	// A digest covers the events of a run but not their contents, which random numbers may have changed.
+	return f.IsOneRun && !f.HasDrawn && f.Runs > 1
 }
 
 // missedGoals returns a doubt for each coverage property that the runs should have reached.
