@@ -281,7 +281,7 @@ func TestCheckThatWasNeverExaminedIsNoCheck(t *testing.T) {
 	require.Equal(t, exitUndecided, code, out+errs)
 	require.Contains(t, out, `undecided: "progress" had nothing to check`)
 
-	code, out, errs = lightcone(t, "hunt", "short.yaml", "--runs", "2", "--set", "duration=5s")
+	code, out, errs = lightcone(t, "hunt", "short.yaml", "--runs", "2", "--set", "duration=30s")
 	require.Equal(t, exitPass, code, out+errs)
 }
 

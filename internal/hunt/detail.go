@@ -7,7 +7,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/search"
 	"lightcone/internal/search/abstract"
-	"lightcone/internal/search/hunted"
+	examined "lightcone/internal/search/hunted"
 	"lightcone/internal/search/rerun"
 	"lightcone/sim"
 )
@@ -35,8 +35,8 @@ type ran struct {
 	faultless bool // no fault was injected
 	steady    bool // a limit has stopped it, and it was only long; see mayDrop
 
-	goals        hunted.Goals // what its ready-made properties have had to check
-	randomFaults hunted.Goals // see randomFaultsOf; nil in a swarm
+	goals        examined.Goals // what its ready-made properties have had to check
+	randomFaults examined.Goals // see randomFaultsOf; nil in a swarm
 
 	tried search.Tried
 

@@ -9,7 +9,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/search/adversary"
-	"lightcone/internal/search/hunted"
+	examined "lightcone/internal/search/hunted"
 	"lightcone/internal/search/verdict"
 	"lightcone/internal/sweep/runs"
 	"lightcone/models/fault"
@@ -38,8 +38,8 @@ type Shortfalls struct {
 	Dropped      int              `json:",omitempty"` // runs that a swarm has stopped after their traffic had stopped growing
 	Outside      int              `json:",omitempty"` // runs that are undecided only because they left the protocol's model
 	Overrun      *verdict.Overrun `json:",omitempty"` // the first other run that reached a limit
-	Goals        hunted.Goals     `json:",omitempty"` // of the ready-made properties
-	RandomFaults hunted.Goals     `json:",omitempty"` // see randomFaultsOf
+	Goals        examined.Goals   `json:",omitempty"` // of the ready-made properties
+	RandomFaults examined.Goals   `json:",omitempty"` // see randomFaultsOf
 }
 
 // Add adds the counts of later seeds.
@@ -211,13 +211,13 @@ func (d *Hunted) missedAllFaults() bool {
 
 // randomFaultsOf says of each random fault of a scenario whether it has acted in a run. A plan does not record where its actions
 // come from, so any action of the fault's class counts. The check faults covers the faults with fixed times.
-func randomFaultsOf(o *scenario.Outcome) hunted.Goals {
+func randomFaultsOf(o *scenario.Outcome) examined.Goals {
 	s := o.Plan.Scenario
 	if len(s.Faults) == 0 || s.System() != nil { // a system may turn a fault into other actions
 		return nil
 	}
 	happened := o.Plan.Happened()
-	acted := hunted.Goals{}
+	acted := examined.Goals{}
 	for i, f := range s.Faults {
 		form, isKnown := fault.FormOf(f.Kind)
 		if f.At != nil || !isKnown {
