@@ -276,7 +276,7 @@ func TestHuntNeedsItsScheduledFaultToAct(t *testing.T) {
 
 func TestCheckThatWasNeverExaminedIsNoCheck(t *testing.T) {
 	inEmptyDir(t)
-	putFile(t, "short.yaml", "{protocol: raft, nodes: 3, duration: 200ms, network: {latency: 'uniform(1ms, 5ms)'}, clients: {count: 1}, checks: [progress]}")
+	putFile(t, "short.yaml", "{protocol: raft, nodes: 3, duration: 1s, network: {latency: 'uniform(1ms, 5ms)'}, clients: {count: 1}, checks: [progress]}")
 	code, out, errs := lightcone(t, "hunt", "short.yaml", "--runs", "2")
 	require.Equal(t, exitUndecided, code, out+errs)
 	require.Contains(t, out, `undecided: "progress" had nothing to check`)
