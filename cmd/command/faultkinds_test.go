@@ -274,7 +274,7 @@ func TestEveryHuntInjectsEveryKindOfFault(t *testing.T) {
 			t.Setenv("TMPDIR", t.TempDir())
 			allowed, ruledOut := planted[k][0], planted[k][1]
 			for entry, report := range huntsOf(t, k, allowed) {
-				require.Regexp(t, `violation: the trust holds|"the trust holds" violated`, report, entry)
+				require.Regexp(t, `violation(:| of) the trust holds|"the trust holds" violated`, report, entry)
 			}
 			for entry, report := range huntsOf(t, k, ruledOut) {
 				require.Empty(t, report, entry)
