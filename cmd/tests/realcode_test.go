@@ -134,7 +134,7 @@ func TestFilesOfRealCodeFromVersion04Open(t *testing.T) {
 	p.apply("_broken")
 	p.apply("_released")
 	require.Contains(t, p.run(1, "lightcone replay -v repro.json"), "the digest matches")
-	p.run(0, "lightcone run hunt --shard 1/2 && lightcone merge hunt")
+	require.Contains(t, p.run(4, "lightcone run hunt --shard 1/2 && lightcone merge hunt"), "102 pass") // nothing in it is random
 	require.Regexp(t, `(?s)kept case testdata/kept/.*the value is lost`, p.run(1, goTest))
 	out := p.run(1, goTest+"-sim.repro=test-repro.json")
 	require.Contains(t, out, "the value is lost")

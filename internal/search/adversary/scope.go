@@ -166,17 +166,8 @@ func (p *Profile) within(m *Model, hitsClients bool) *Profile {
 	return &within
 }
 
-// WithEarlyFaults returns a fault for the record of an attack. As under Conditions.Early, a crash inside a handler or a lie that
-// is due at time 0 precedes the first Init, and such a crash of a node that is down interrupts the Init of its restart.
-func WithEarlyFaults(record sim.Schedule) sim.Fault {
-	g := NewGuard(&Model{Reboots: true}) // it refuses nothing that would have an effect
-	g.ListsOnlyRequests = true
-	g.conditions.Early = true
-	return g.Fault(record)
-}
-
-// Scoped returns the guard for a run that carries out a style from [Profile.ScopedStyle]. The run must have a fault from
-// [WithEarlyFaults] too, which lets the attack interrupt an Init just as its record will.
+// Scoped returns the guard for a run that carries out a style from [Profile.ScopedStyle]. The guard is no screener of the world,
+// so the run must allow crashes inside an Init by itself, as its record will (scenario.Edits.Early).
 func Scoped(m *Model, s *Style) *Guard {
 	g := NewGuard(m)
 	g.conditions.Early = s.Early

@@ -69,6 +69,8 @@ var rare = []string{
 	"gonum.org/v1/gonum", "google.golang.org/protobuf",
 	"lightcone/experiments", "lightcone/models/fault", "lightcone/models/reliability", "lightcone/sim/brief", "lightcone/sim/trace",
 	"lightcone/protocols/classics", "lightcone/protocols/declare", "lightcone/protocols/generals",
+	"lightcone/protocols/checkpoint", "lightcone/protocols/contention", "lightcone/protocols/detector", "lightcone/protocols/gossip",
+	"lightcone/protocols/overload", "lightcone/protocols/primarybackup",
 	"lightcone/internal", "lightcone/models/clock", "lightcone/models/workload", "lightcone/sim/check", "lightcone/sim/measure",
 }
 

@@ -33,8 +33,7 @@ var (
 	goBlock       = regexp.MustCompile("(?s)```go\n(.*?)```")
 	packageClause = regexp.MustCompile(`(?m)^package (\w+)$`)
 
-	// An example may leave a function or a type to the reader. A name of ours would have a package before it.
-	leftToReader = regexp.MustCompile(`^undefined: \w+$`)
+	undefinedName = regexp.MustCompile(`^undefined: (?:(\w+)\.)?\w+$`)
 )
 
 // checkPrograms puts the programs of a released tree into a user's module, and checks their types against the current tree.
@@ -62,12 +61,23 @@ func checkPrograms(released, current string) error {
 	for p := range packages.Postorder(loaded) {
 		for _, problem := range p.Errors {
 			isExample := strings.HasPrefix(p.PkgPath, userModule+"/docs/")
-			if !isExample || !leftToReader.MatchString(problem.Msg) {
+			if !isExample || !isLeftToReader(p, problem) {
 				err = errors.Join(err, problem)
 			}
 		}
 	}
 	return err
+}
+
+// isLeftToReader reports whether an error of an example is about a name that the reader defines, in the example's package or in
+// another of the reader's own.
+func isLeftToReader(p *packages.Package, problem packages.Error) bool {
+	match := undefinedName.FindStringSubmatch(problem.Msg)
+	if match == nil {
+		return false
+	}
+	qualifier := match[1]
+	return qualifier == "" || p.Imports[userModule+"/"+qualifier] != nil
 }
 
 func addCopies(files fstest.MapFS, tree fs.FS) error {
