@@ -272,7 +272,7 @@ func TestLevelsRaiseNoAlarmInAHunt(t *testing.T) {
 			require.NoError(t, err)
 			file := filepath.Join(t.TempDir(), "scenario.yaml")
 			require.NoError(t, os.WriteFile(file, []byte(text), 0o644))
-			hunttest.Swarm(t, file, tier.Size(0, 20, 1000), quorum.Protocol())
+			hunttest.Swarm(t, file, tier.Size(0, 100, 1000), quorum.Protocol())
 		})
 	}
 }
