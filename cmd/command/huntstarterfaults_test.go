@@ -156,7 +156,9 @@ func checkStarterHunt(t *testing.T, protocol string, runs uint64, also []string,
 		case kinds.CrashStop, kinds.CrashRecovery, kinds.Reboots, kinds.LostDisks, kinds.CorruptDisks, kinds.Lies:
 			want = mayFail
 		}
-		require.Equal(t, want, seen.nodes(k), k.String())
+		// The swarm also tries clusters that are larger than the starter's, but too seldom to hit every added node.
+		hit := slices.DeleteFunc(seen.nodes(k), func(id sim.NodeID) bool { return int(id) >= s.NodeCount() })
+		require.Equal(t, want, hit, k.String())
 	}
 	if in.Assumes.Excludes&declare.Reordering != 0 {
 		require.Empty(t, seen[kinds.Reordered])

@@ -102,8 +102,8 @@ func TestStaleSettingsRaiseNoAlarm(t *testing.T) {
 		reads     = " --set params.reads=stale"
 		witnesses = " --set params.witnesses=3 --set nodes=6 --set params.lease=150ms --set params.replication=async --set params.lag=30ms"
 		// The check of progress needs seconds without a new fault.
-		longCrashes = " --set duration=30s --set faults[0].up=exponential(mean=10s) --set faults[0].down=exponential(mean=15s)" +
-			" --set faults[1].up=1000h --set faults[2].up=1000h --set clients.count=1"
+		longCrashes = " --set duration=30s --set clients.count=1" +
+			` --set faults=[{"kind":"crash","up":"exponential(mean=10s)","down":"exponential(mean=15s)"}]`
 	)
 	hunt := fmt.Sprintf("hunt failover-hunt --set duration=10s --runs %d", tier.Size(5, 50, 2000))
 	for _, settings := range []string{promotion, reads, promotion + reads, promotion + reads + witnesses, promotion + longCrashes} {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lightcone/sim"
+	"lightcone/sim/property"
 	"lightcone/sim/simtest"
 )
 
@@ -160,5 +161,5 @@ func Hunt(t testing.TB, fixed bool) {
 			return &tidb{}
 		}
 		return &pd{fixed: fixed}
-	}}, simtest.HuntOptions{Also: simtest.Everyday, BoundedClocks: true, NoDuplicates: true, FIFOLinks: true, NeverCrash: []sim.NodeID{0, client}})
+	}, Properties: []sim.Property{property.NoPanics()}}, simtest.HuntOptions{Also: simtest.Everyday, BoundedClocks: true, NoDuplicates: true, FIFOLinks: true, NeverCrash: []sim.NodeID{0, client}})
 }
