@@ -74,8 +74,9 @@ Exit codes: 0 if every bug was caught and nothing else failed; 3 if two runs of 
 // send-before-log of two-phase-commit. A hunt stops at its first failure, so the other bugs cost no more.
 const defaultTries = 500
 
-// swarmTries is the default number of seeds for each bug with --swarm.
-const swarmTries = 20_000
+// swarmTries is the default number of seeds for each bug with --swarm. Some bugs of Raft need rare settings, and the
+// slowest, vote-during-lease, takes more than 20,000 seeds.
+const swarmTries = 50_000
 
 func (c *command) huntBugs(h *hunt.BugHunt, out string, asJSON bool) error {
 	if out != "" {
