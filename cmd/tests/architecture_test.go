@@ -36,7 +36,7 @@ var layers = []string{
 	"protocols/declare internal/exercise/...",
 	"protocols/consensus protocols/kv protocols/traffic protocols/internal/...",
 	"protocols/*",
-	"protocols/abd protocols/clocks protocols/mutex protocols", // these are built from other protocols
+	"protocols/abd protocols/clocks protocols/mutex protocols internal/testkit/epaxos", // these are built from other protocols
 	"models/... internal/input/sheet internal/stats/...",
 	"internal/setup/faultkind",
 
