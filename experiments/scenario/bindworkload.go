@@ -35,6 +35,9 @@ type asks struct{ *workload.Workload }
 // Next implements kv.Workload.
 func (a asks) Next(n uint64, r *sim.Rand) (kv.Ask, bool) { return inKV(a.Workload.Next(n, r)) }
 
+// IsRandom implements hunted.RandomWorkload.
+func (asks) IsRandom() {}
+
 // requestTrace adapts a recorded request trace to kv.Workload.
 type requestTrace struct{ workload.Replay }
 

@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/scenario/internal/recovery"
 	"lightcone/internal/search"
+	"lightcone/internal/search/hunted"
 	"lightcone/models/fault"
 	"lightcone/models/network"
 	"lightcone/sim"
@@ -28,6 +29,8 @@ type Edits struct {
 	// Recovers says that the liveness properties must hold after the last fault, and that the service must make progress. The run
 	// ends once both are seen.
 	Recovers bool
+	// Burst interrupts the workload with simultaneous writes to one key, a silence, and reads of that key.
+	Burst hunted.Burst
 }
 
 // Edited returns the plan for a seed with edits applied. Without Recovers, liveness properties are not checked, since the edited
@@ -51,6 +54,7 @@ func (s *Scenario) Edited(seed uint64, e Edits) (*Plan, error) {
 		return nil, err
 	}
 	p.Config.Until = cmp.Or(e.Until, p.Config.Until)
+	e.Burst.Apply(&p.Config)
 	for i, q := range p.Config.Properties {
 		if q.Ends {
 			p.Config.Properties[i].Mode = sim.Sometimes

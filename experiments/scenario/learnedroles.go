@@ -15,6 +15,8 @@ func learnRoles(p declare.Protocol) (roles []string) {
 	nodes := usualNodes
 	if given := p.Starter.Nodes(); given > 0 {
 		nodes = given
+	} else if len(p.Sizes) > 0 {
+		nodes = p.Sizes[0]
 	}
 	in, err := p.Build(p.Params(), nodes)
 	if err != nil || in.New == nil { // a scenario reports that

@@ -23,6 +23,15 @@ type SavedEdits struct {
 	Choices    [][]uint64 `yaml:"choices" json:"choices,omitzero" jsonschema_description:"the only scheduling choices of programs that stand, as ranges of a first and a last number"`
 	Early      bool       `yaml:"early" json:"early,omitzero" jsonschema_description:"a crash inside a handler may hit an Init: the first if it is due at 0s, or that of the restart if its node is down"`
 	Recovers   bool       `yaml:"recovers" json:"recovers,omitzero" jsonschema_description:"the liveness properties must hold after the last fault, and the run ends once they do"`
+
+	Burst *savedBurst `yaml:"burst" json:"burst,omitzero" jsonschema_description:"all clients write one key at the same moment, fall silent, and then read that key"`
+}
+
+// savedBurst is the form in which a repro stores Edits.Burst.
+type savedBurst struct {
+	Writes int    `yaml:"writes" json:"writes" jsonschema:"required" jsonschema_description:"how often each client writes"`
+	At     string `yaml:"at" json:"at" jsonschema_description:"when the writes begin"`
+	Until  string `yaml:"until" json:"until" jsonschema:"required" jsonschema_description:"when the silence ends"`
 }
 
 // PlanSaved returns the plan for a seed with the changes that a repro stores: its edits, which may be nil, and the faults that
@@ -55,6 +64,9 @@ func (e *Edits) saved() *SavedEdits {
 	if e.Until > 0 {
 		s.Until = e.Until.String()
 	}
+	if b := e.Burst; b.Writes > 0 {
+		s.Burst = &savedBurst{Writes: b.Writes, At: b.At.String(), Until: b.Until.String()}
+	}
 	if e.Rough > 0 {
 		s.Rough = e.Rough.String()
 	}
@@ -85,6 +97,14 @@ func (s *SavedEdits) read(bad func(path, want string)) *Edits {
 	e := &Edits{Until: moment("$.edits.until", s.Until), Rough: moment("$.edits.rough", s.Rough), Operations: s.Operations}
 	e.Early = s.Early
 	e.Recovers = s.Recovers
+	if b := s.Burst; b != nil {
+		e.Burst.Writes = b.Writes
+		e.Burst.At = moment("$.edits.burst.at", b.At)
+		e.Burst.Until = moment("$.edits.burst.until", b.Until)
+		if b.Writes < 1 || e.Burst.Until < e.Burst.At {
+			bad("$.edits.burst", "at least 1 write, and an end that is not before the start")
+		}
+	}
 	for i, line := range s.Faults {
 		at, err := fault.ParseLine(line)
 		if syntax, ok := errors.AsType[*fault.SyntaxError](err); ok {

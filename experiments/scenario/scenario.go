@@ -184,19 +184,20 @@ func (a *Account) LastLosses() []string {
 
 // Network is the network model. Omitted fields have no effect.
 type Network struct {
-	Timing    *Timing               `yaml:"timing" jsonschema_description:"timing model that the network obeys; its guarantees override the other keys"`
-	Latency   *document.Law         `yaml:"latency" jsonschema_description:"one-way delay, sampled independently for each message (lightcone list distributions)"`
-	Matrix    string                `yaml:"matrix" jsonschema_description:"round-trip times between regions: aws, a CSV file next to the scenario, or inline CSV. The table has either the columns from, to and ms, or a row and a column per region. The one-way delay is half the round-trip time"`
-	Jitter    *document.Law         `yaml:"jitter" jsonschema_description:"delay added to the matrix's one-way delay, sampled independently for each message"`
-	Loss      *document.Probability `yaml:"loss" jsonschema_description:"probability that a message is lost, independently of others"`
-	Drop      *[]string             `yaml:"drop" jsonschema_description:"individual messages to drop: n0->n1#3 is the third message that node 0 sends to node 1"`
-	Bursts    *Bursts               `yaml:"bursts" jsonschema_description:"burst loss on each link (the Gilbert-Elliott model)"`
-	Duplicate *document.Probability `yaml:"duplicate" jsonschema_description:"probability that a message arrives twice"`
-	Reorder   *Reorder              `yaml:"reorder" jsonschema_description:"delay some messages, so that later ones overtake them"`
-	FIFO      bool                  `yaml:"fifo" jsonschema_description:"deliver the messages on each link in order, whatever delays them"`
-	Corrupt   *Corrupt              `yaml:"corrupt" jsonschema_description:"corrupt some messages in transit"`
-	Bandwidth *document.Rate        `yaml:"bandwidth" jsonschema_description:"bandwidth of each link; messages queue behind earlier ones"`
-	Queue     *document.Size        `yaml:"queue" jsonschema_description:"buffer size of each link, if 'bandwidth' is set; messages that do not fit are lost; default: no limit"`
+	Timing         *Timing               `yaml:"timing" jsonschema_description:"timing model that the network obeys; its guarantees override the other keys"`
+	Latency        *document.Law         `yaml:"latency" jsonschema_description:"one-way delay, sampled independently for each message (lightcone list distributions)"`
+	Matrix         string                `yaml:"matrix" jsonschema_description:"round-trip times between regions: aws, a CSV file next to the scenario, or inline CSV. The table has either the columns from, to and ms, or a row and a column per region. The one-way delay is half the round-trip time"`
+	Jitter         *document.Law         `yaml:"jitter" jsonschema_description:"delay added to the matrix's one-way delay, sampled independently for each message"`
+	Loss           *document.Probability `yaml:"loss" jsonschema_description:"probability that a message is lost, independently of others"`
+	Drop           *[]string             `yaml:"drop" jsonschema_description:"individual messages to drop: n0->n1#3 is the third message that node 0 sends to node 1"`
+	Bursts         *Bursts               `yaml:"bursts" jsonschema_description:"burst loss on each link (the Gilbert-Elliott model)"`
+	Duplicate      *document.Probability `yaml:"duplicate" jsonschema_description:"probability that a message arrives twice"`
+	DuplicateTypes *[]string             `yaml:"duplicate-types" jsonschema_description:"the only types of messages that 'duplicate' applies to, such as [AcceptOK]; default: all"`
+	Reorder        *Reorder              `yaml:"reorder" jsonschema_description:"delay some messages, so that later ones overtake them"`
+	FIFO           bool                  `yaml:"fifo" jsonschema_description:"deliver the messages on each link in order, whatever delays them"`
+	Corrupt        *Corrupt              `yaml:"corrupt" jsonschema_description:"corrupt some messages in transit"`
+	Bandwidth      *document.Rate        `yaml:"bandwidth" jsonschema_description:"bandwidth of each link; messages queue behind earlier ones"`
+	Queue          *document.Size        `yaml:"queue" jsonschema_description:"buffer size of each link, if 'bandwidth' is set; messages that do not fit are lost; default: no limit"`
 }
 
 // LosesMessages reports whether Loss or Bursts loses messages at random. A timing model may deliver them after all.

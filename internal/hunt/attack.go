@@ -6,9 +6,11 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/hunt/faults"
 	"lightcone/internal/hunt/swarm"
 	"lightcone/internal/search"
 	"lightcone/internal/search/adversary"
+	examined "lightcone/internal/search/hunted"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
@@ -24,6 +26,9 @@ type attack struct {
 	recovery time.Duration
 }
 
+// goesOn reports whether the run continues after the faults: for its recovery, or for the reads that follow a burst.
+func (a *attack) goesOn() bool { return a.recovery > 0 || a.style.Burst.Writes > 0 }
+
 // pilotVariations is the number of sampled settings from which the adversary learns.
 const pilotVariations = 8
 
@@ -32,13 +37,13 @@ const pilotVariations = 8
 func learner(space *swarm.Space) func() (*adversary.Profile, error) {
 	return sync.OnceValues(func() (*adversary.Profile, error) {
 		plain := space.Plain(0)
-		cfg, in, err := pilotOf(plain)
+		cfg, in, err := faults.Pilot(plain.Scenario)
 		if err != nil {
 			return nil, err
 		}
 		variations := []sim.Config{cfg}
 		for seed := uint64(1); seed < pilotVariations; seed++ {
-			other, _, err := pilotOf(space.DrawAttacked(seed))
+			other, _, err := faults.Pilot(space.DrawAttacked(seed).Scenario)
 			if err != nil {
 				return nil, err
 			}
@@ -48,19 +53,6 @@ func learner(space *swarm.Space) func() (*adversary.Profile, error) {
 		}
 		return adversary.LearnScenario(cfg, pilotModel(plain, in), variations)
 	})
-}
-
-// pilotOf returns the configuration of a run that studies the protocol. The adversary supplies its network, faults and length.
-func pilotOf(s swarm.Settings) (sim.Config, declare.Instance, error) {
-	p, err := s.Scenario.Plan(0)
-	if err != nil {
-		return sim.Config{}, declare.Instance{}, err
-	}
-	cfg := p.Config
-	cfg.Network = nil
-	cfg.Faults = nil
-	cfg.Until = 0
-	return cfg, p.Instance, nil
 }
 
 // pilotModel returns the model of the runs that study the protocol. They are not repeated, so they need no scope.
@@ -95,12 +87,17 @@ func attacked(s swarm.Settings, seed, style uint64, profile *adversary.Profile) 
 	}
 	until = max(until, 1)
 	a.recovery = recoveryTime(s, in, until)
+	burst := &a.style.Burst
+	burst.Until = min(burst.Until, until)
+	if burst.Until <= burst.At { // the scenario's faults end before the burst is due
+		*burst = examined.Burst{}
+	}
 
-	faults, err := s.Unattacked(allowed, seed)
-	others := search.Outages(faults)
+	own, err := s.Unattacked(allowed, seed)
+	others := search.Outages(own)
 	return search.Trial{
 		Seed:     seed,
-		Settings: settings{Settings: s, attack: a, style: style},
+		Settings: settings{Settings: s, attack: a, style: style, burst: *burst},
 		Edited:   true,
 		Faults:   search.Merge(others[:search.Begun(others, until+1)]...),
 		Until:    until,
@@ -167,15 +164,16 @@ func (a *attackRun) record(end *sim.Result) search.Trial {
 	return t
 }
 
-// withRecovery returns the record of an attack, continued until the protocol has recovered or the time is up.
-func withRecovery(record search.Trial, recovery time.Duration) search.Trial {
+// continued returns the record of an attack that goes on. The run lasts until the protocol has recovered or the time is up. If it
+// does not check that, the reads after its burst get as long as the silence has lasted.
+func (a *attack) continued(record search.Trial) search.Trial {
 	s := settingsOf(record)
-	s.recovers = true
+	s.recovers = a.recovery > 0
 	record.Settings = s
 	if n := len(record.Faults); n > 0 {
 		record.Until = max(record.Until, record.Faults[n-1].Time)
 	}
-	record.Until = record.Until.Add(recovery)
+	record.Until = record.Until.Add(max(a.recovery, s.burst.Until.Sub(s.burst.At)))
 	return record
 }
 
@@ -196,8 +194,8 @@ func (r runner) recorded(t search.Trial) (search.Trial, error) {
 		return t, err
 	}
 	hasFailed := scenario.FirstFailed(applicable(o.Verdicts, settingsOf(t)), sim.Liveness).Name != ""
-	if a.recovery == 0 || hasFailed {
+	if !a.goesOn() || hasFailed {
 		return run.record(o.Result), nil
 	}
-	return withRecovery(run.record(o.Result), a.recovery), nil
+	return a.continued(run.record(o.Result)), nil
 }

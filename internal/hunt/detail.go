@@ -37,6 +37,7 @@ type ran struct {
 
 	goals        examined.Goals // what its ready-made properties have had to check
 	randomFaults examined.Goals // see randomFaultsOf; nil in a swarm
+	variety      examined.Variety
 
 	tried search.Tried
 

@@ -181,9 +181,9 @@ func (h *Hunt) isStrict(seed uint64) bool {
 
 // Run implements search.System. A trial without settings runs the scenario as written.
 func (h hunting) Run(_ context.Context, t search.Trial) (*search.Outcome, error) {
-	if own, _ := t.Settings.(settings); own.attack != nil && own.attack.recovery > 0 {
+	if own, _ := t.Settings.(settings); own.attack != nil && own.attack.goesOn() {
 		var err error
-		if t, err = h.recorded(t); err != nil { // the check of liveness must know when the faults end
+		if t, err = h.recorded(t); err != nil { // the repairs are known only once the faults have ended
 			return nil, err
 		}
 	}
@@ -287,6 +287,7 @@ func summaryOf(o *scenario.Outcome) *ran {
 		quiet:    (len(faults) == 0 || faults[0].Time > end.Now) && end.Stats.Lost() == 0,
 		silent:   o.Silent(),
 		goals:    o.Examined,
+		variety:  o.Variety,
 
 		idle:      end.Stats.Timeouts == 0 && end.Stats.Delivered == 0 && !o.Plan.Scenario.IsExternal(),
 		faultless: len(faults) == 0 || faults[0].Time > end.Now,

@@ -231,6 +231,9 @@ func (d *Hunted) Notes() []string {
 	if len(d.Failures) == 0 && d.Quiet == d.Total() && !d.missedAllFaults() {
 		notes = append(notes, "no fault was injected and no message was lost in any run, so only the fault-free case was tested (set faults or network.loss)")
 	}
+	if omitted := d.omissions(); len(d.Failures) == 0 && omitted != nil {
+		notes = append(notes, "not tested: "+strings.Join(omitted, "; "))
+	}
 	if n := d.Runs[sim.LimitReached]; n > 0 && d.Novelty != nil {
 		notes = append(notes, fmt.Sprintf("%d of the runs reached a limit and were checked only up to there, because of a message storm or a large simulation (limits.events). The first is %s", n, d.limited))
 	}

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/hunt/swarm"
 	"lightcone/internal/search"
+	examined "lightcone/internal/search/hunted"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )
@@ -26,6 +27,13 @@ type settings struct {
 	attack   *attack // nil unless the adversary has yet to choose faults
 	style    uint64  // of the adversary, if the settings call for it
 	recovers bool    // see scenario.Edits.Recovers
+
+	burst examined.Burst
+}
+
+// replaced returns the settings of a simpler trial with other values for the scenario. The clients keep their burst.
+func (s settings) replaced(other swarm.Settings) settings {
+	return settings{Settings: other, burst: s.burst}
 }
 
 func settingsOf(t search.Trial) settings { return t.Settings.(settings) }
@@ -64,7 +72,7 @@ func withSettings(t search.Trial, other swarm.Settings) (all []search.Trial) {
 	const limit = 5
 	was := sim.NodeID(settingsOf(t).Scenario.NodeCount())
 	is := sim.NodeID(other.Scenario.NodeCount())
-	t.Settings = settings{Settings: other}
+	t.Settings = settingsOf(t).replaced(other)
 	if is == was {
 		return []search.Trial{t}
 	}
@@ -128,6 +136,7 @@ func editsOf(t search.Trial) scenario.Edits {
 		Rough:    t.AllMessageFaultsFrom,
 		Early:    settingsOf(t).Attacked(),
 		Recovers: settingsOf(t).recovers,
+		Burst:    settingsOf(t).burst,
 	}
 	if !settingsOf(t).Scenario.Network.Forgetful() { // its message faults cannot be removed
 		e.Mishaps = nil
@@ -152,6 +161,7 @@ func trialOfPlan(p *scenario.Plan, s settings) search.Trial {
 		return t
 	}
 	s.recovers = e.Recovers
+	s.burst = e.Burst
 	t.Settings = s
 	t.Edited = true
 	t.Faults = e.Faults.Schedule()
@@ -223,7 +233,7 @@ func withoutIdleClients(t search.Trial) (search.Trial, bool) {
 		return t, false
 	}
 	fewer, err := settingsOf(t).With(fmt.Sprint("clients.count=", needed))
-	t.Settings = settings{Settings: fewer}
+	t.Settings = settingsOf(t).replaced(fewer)
 	return t, err == nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/search/adversary"
+	"lightcone/internal/search/adversary/declared"
 	examined "lightcone/internal/search/hunted"
 	"lightcone/internal/search/verdict"
 	"lightcone/internal/sweep/runs"
@@ -40,6 +41,7 @@ type Shortfalls struct {
 	Overrun      *verdict.Overrun `json:",omitempty"` // the first other run that reached a limit
 	Goals        examined.Goals   `json:",omitempty"` // of the ready-made properties
 	RandomFaults examined.Goals   `json:",omitempty"` // see randomFaultsOf
+	Variety      examined.Variety `json:",omitzero"`
 }
 
 // Add adds the counts of later seeds.
@@ -51,11 +53,13 @@ func (s *Shortfalls) Add(later Shortfalls) {
 	s.Overrun = cmp.Or(s.Overrun, later.Overrun)
 	s.Goals.Add(later.Goals)
 	s.RandomFaults.Add(later.RandomFaults)
+	s.Variety.Add(later.Variety)
 }
 
 func (s *Shortfalls) count(r ran) {
 	s.Goals.Add(r.goals)
 	s.RandomFaults.Add(r.randomFaults)
+	s.Variety.Add(r.variety)
 	worst := r.worst()
 	if r.idle && worst <= sim.Undecided {
 		s.Idle++
@@ -151,6 +155,20 @@ func (d *Hunted) facts() verdict.Facts {
 	f.HasDrawn = f.IsOneRun && f.Runs > 1 && d.hasDrawn() // it costs a run
 	d.addUnseen(&f, plan)
 	return f
+}
+
+// omissions returns a clause for each thing that a swarm of a protocol has left out. A plain hunt varies nothing of that.
+func (d *Hunted) omissions() []string {
+	s := d.Scenario
+	if d.Novelty == nil || s.System() != nil {
+		return nil
+	}
+	in, err := s.Declaration().Build(s.Params, s.NodeCount())
+	if err != nil { // the runs had an instance
+		return nil
+	}
+	onlyReplies := s.Network.DuplicateTypes != nil && declared.Model(in.Assumes).NoDuplicatesOf != nil
+	return d.Variety.Omissions(onlyReplies, declared.Helpers(&in))
 }
 
 // withoutExits returns a run's verdicts without those on leaving the model. Such a run is no failure, and ends no hunt.

@@ -69,6 +69,7 @@ func Protocol() declare.Protocol {
 		Features: []declare.Feature{declare.OneOf("params.writers", "multi", "single"), declare.OneOf("params.quorums", "majority", "read-one-write-all")},
 		Roles:    []string{"replica", "reader", "writer"},
 		Serves:   true,
+		Sizes:    []int{3, 5, 4},
 		Refuses:  []string{"tokens", "append", "cas", "delete", "propagate"},
 		Lies:     true,
 		Bugs:     bugs(),

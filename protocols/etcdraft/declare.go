@@ -60,6 +60,7 @@ func Protocol() declare.Protocol {
 		Features: features(),
 		Roles:    []string{"leader", "follower", "candidate", "precandidate"},
 		Serves:   true,
+		Sizes:    []int{3, 5, 4},
 		Refuses:  []string{"propagate"}, // a server drops no expired request
 		Bugs:     bugs(),
 

@@ -30,6 +30,7 @@ func Protocol() declare.Protocol {
 		Features: []declare.Feature{declare.OneOf("params.snapshot", "0", "20", "3")},
 		Roles:    []string{"server", "referrer"},
 		Serves:   true,
+		Sizes:    []int{1},
 		Refuses:  []string{"propagate"}, // a server drops no expired request
 		Lies:     true,
 		Bugs: []declare.Bug{

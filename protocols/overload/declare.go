@@ -56,6 +56,7 @@ func Protocol() declare.Protocol {
 		},
 		Roles:  []string{"server", "referrer"},
 		Serves: true,
+		Sizes:  []int{1},
 		Lies:   true,
 		Bugs: []declare.Bug{
 			{Name: string(NoBound), Property: "the queue keeps its bound", Scenario: "retry-storm", Set: []string{"params.queue=30"},

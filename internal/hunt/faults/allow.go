@@ -44,6 +44,19 @@ func (a Attack) CanAct() bool {
 	return !m.NoCrashes || !m.BoundedClocks || m.Also != 0 || m.Scope.Blocks || m.Scope.LongestHold > 0
 }
 
+// Pilot returns the configuration of a run that studies a scenario's protocol. The adversary supplies its network, faults and length.
+func Pilot(s *scenario.Scenario) (sim.Config, declare.Instance, error) {
+	p, err := s.Plan(0)
+	if err != nil {
+		return sim.Config{}, declare.Instance{}, err
+	}
+	cfg := p.Config
+	cfg.Network = nil
+	cfg.Faults = nil
+	cfg.Until = 0
+	return cfg, p.Instance, nil
+}
+
 // LimitsFaulty reports whether a scenario's budget limits the nodes that are faulty at once.
 func LimitsFaulty(s *scenario.Scenario) bool { return s.Budget != nil && s.Budget.F > 0 }
 

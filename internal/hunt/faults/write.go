@@ -3,6 +3,7 @@ package faults
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"lightcone/internal/search/adversary"
 	"lightcone/internal/search/adversary/declared"
 	"lightcone/internal/search/adversary/kinds"
+	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
@@ -39,6 +41,7 @@ func Keys(s Starter) (sets []string, added kinds.List) {
 			write(w)
 		}
 	}
+	w.duplicateReplies()
 	w.boundOffsets()
 	w.varyFaulty()
 	w.endFaults()
@@ -96,6 +99,26 @@ func (w *writer) duplicated() {
 	if w.Network.Timing == nil && !executesBoth {
 		w.addKey("network.duplicate", "4%")
 	}
+}
+
+// duplicateReplies duplicates the messages of a store without sessions that cannot repeat a request. Trial runs show their types.
+func (w *writer) duplicateReplies() {
+	if w.model.NoDuplicatesOf == nil || w.Network.Timing != nil || w.Document().Given("network.duplicate") != nil {
+		return
+	}
+	cfg, _, err := Pilot(w.Scenario)
+	if err != nil { // the hunt reports it
+		return
+	}
+	model := *w.model
+	model.Servers = w.NodeCount()
+	profile, err := adversary.LearnScenario(cfg, &model, []sim.Config{cfg})
+	if err != nil || len(profile.Replies()) == 0 {
+		return
+	}
+	w.kind = kinds.Duplicated
+	w.addKey("network.duplicate", "20%") // a vote may have to count twice at several servers, and the other messages are spared
+	w.set("network.duplicate-types=[%s]", strings.Join(prose.Strings(profile.Replies(), strconv.Quote), ", "))
 }
 
 func (w *writer) reordered() {

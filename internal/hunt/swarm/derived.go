@@ -75,24 +75,6 @@ func (s written) untimely() bool {
 	return s.Network.Timing == nil && s.assumed.MaxDelay == 0 && losesOrPauses
 }
 
-// fewestNodes is the smallest cluster in which a majority survives one failure.
-const fewestNodes = 3
-
-// nodes returns the cluster sizes to sample from. None is larger than the scenario's, since a quorum size in the
-// parameters would be too small for a larger cluster. The size is fixed if the scenario has a fault budget, failure
-// domains or Byzantine nodes, or if the protocol bounds its faulty nodes, since a smaller cluster may tolerate fewer.
-func (s written) nodes() choice {
-	c := oneOf()
-	if s.Budget == nil && s.Domains == nil && !s.hasFault("lie") && !s.assumed.CrashesAreFaulty {
-		for n := fewestNodes; n < min(s.NodeCount(), 6); n++ {
-			c.options = append(c.options, harsh(2+n%2, fmt.Sprint("nodes=", n)))
-		}
-	}
-	c.options = append(c.options, mild(2))
-	c.options[0] = c.options[0].inContests(1)
-	return c
-}
-
 // length returns the run lengths to sample from. Most runs are short. Some end with a fault-free period that is long
 // enough to detect a service that makes no progress.
 func (s written) length(progress *declare.Progress) choice {

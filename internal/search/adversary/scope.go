@@ -138,6 +138,7 @@ func (p *Profile) ScopedStyle(m *Model, seed uint64) (Style, time.Duration) {
 	if m.Scope.From > 0 { // the crash points are armed before the first Init
 		s.Early = false
 		s.interrupted = handler{}
+		s.approach = approach{}
 	}
 	if m.Scope.LongestOutage > 0 {
 		s.outageAt = 0
@@ -146,6 +147,9 @@ func (p *Profile) ScopedStyle(m *Model, seed uint64) (Style, time.Duration) {
 	s.Disk = Disk{Latency: m.Scope.Write}
 	if m.Scope.Write == 0 {
 		s.crashOnWrite = 0
+	}
+	if s.Burst.Writes > 0 {
+		return s, s.Burst.Until.Sub(m.Scope.From)
 	}
 	length := float64(s.ExpectedEvents()) * float64(p.eventGap)
 	return s, time.Duration(min(length, float64(MaxFaultyTime)))

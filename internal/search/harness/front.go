@@ -153,10 +153,15 @@ func ReportConfirmation(t testing.TB, result *driver.Confirmation, advice string
 // LogPass logs the result of a search that has passed, and then each caveat that is not empty.
 func LogPass(t testing.TB, result string, caveats []string) {
 	t.Helper()
+	t.Logf("%s", PassText(result, caveats))
+}
+
+// PassText returns what [LogPass] logs.
+func PassText(result string, caveats []string) string {
 	for _, caveat := range caveats {
 		if caveat != "" {
 			result += "\n" + caveat
 		}
 	}
-	t.Logf("%s", result)
+	return result
 }

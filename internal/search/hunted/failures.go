@@ -11,11 +11,15 @@ const (
 	ClockFaults
 	Drift
 	Loss
-	Duplicates
+	otherDuplicates
 	Reordering
 	TooManyFaulty
 	WallSteps
 	SlowWrites
 	ClientCrashes
 	Reboots
+
+	// DuplicateRequests is the part of Duplicates that a store without sessions excludes by itself.
+	DuplicateRequests
+	Duplicates = DuplicateRequests | otherDuplicates
 )

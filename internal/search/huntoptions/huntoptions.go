@@ -19,6 +19,7 @@ func ForHunt(a declare.Assumptions, servers int) simtest.HuntOptions {
 	o.ReliableLinks = m.ReliableLinks
 	o.FIFOLinks = m.FIFOLinks
 	o.NoDuplicates = m.NoDuplicates
+	o.NoDuplicatesOf = m.NoDuplicatesOf
 	o.NoCrashes = m.NoCrashes
 	o.NoRestarts = m.NoRestarts
 	o.NoPauses = !m.Also.Has(adversary.Pauses)

@@ -41,6 +41,7 @@ func Protocol() declare.Protocol {
 		Roles:   []string{"head", "inner", "tail", "master", "out"},
 		Leader:  "head",
 		Serves:  true,
+		Sizes:   []int{4, 6, 3},
 		Refuses: []string{"propagate"}, // a server drops no expired request
 		Bugs: []declare.Bug{
 			{Name: "read-anywhere", Property: linearizable, About: "any server answers queries, even with data that the tail does not have yet"},

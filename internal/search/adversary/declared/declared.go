@@ -7,6 +7,7 @@ import (
 
 	"lightcone/internal/search/adversary"
 	"lightcone/internal/search/adversary/kinds"
+	"lightcone/internal/search/hunted"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
@@ -32,6 +33,10 @@ func widest(a declare.Assumptions) *adversary.Model {
 		case row.ExcludedBy != 0 && !Names(a, k):
 			m.Also |= row.Also
 		}
+	}
+	if a.Excludes&declare.Duplicates == hunted.DuplicateRequests {
+		m.NoDuplicates = false
+		m.NoDuplicatesOf = []string{"Request"}
 	}
 	if m.BoundedClocks {
 		m.MaxDrift = min(a.MaxDrift, sim.MaxDrift)

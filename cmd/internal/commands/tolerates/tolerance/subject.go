@@ -171,7 +171,7 @@ func defaultCluster(c *scenario.Catalog, p declare.Protocol) string {
 		}
 		return keysOf(hunt, "params", "nodes")
 	}
-	sizes := []int{3, 4, 5, 6, 7, 2, 1}
+	sizes := slices.Concat(p.Sizes, []int{3, 4, 5, 6, 7, 2, 1})
 	i := slices.IndexFunc(sizes, func(nodes int) bool {
 		in, err := p.Build(p.Params(), nodes)
 		m := declared.Model(in.Assumes)
