@@ -7,8 +7,8 @@ import (
 )
 
 // Steering executes a world's events in an order that the caller chooses, as package explore does. A steered world must
-// not be run or stepped after its nodes have started. It must have no Config.Faults, no Config.Processor, no active
-// Condition, and a Limits.Pending of at most 65,536.
+// have no Config.Faults, no Config.Processor, no active Condition, and a Limits.Pending of at most 65,536. If it is run or
+// stepped later, its overdue events happen first, at the current time. That is not allowed after OrderSends.
 type Steering struct{ w *World }
 
 // Steer returns a [Steering] for the world.
@@ -76,6 +76,17 @@ func (s Steering) Take(link uint64, copy uint8, arrived bool) error {
 		}
 	}
 	return fmt.Errorf("sim: Take: record %d has no pending event", link)
+}
+
+// Drop makes the network lose a message in flight now, with the cause [Edited].
+func (s Steering) Drop(link uint64, copy uint8) error {
+	w := s.w
+	for k := range w.queued {
+		if p, ok := w.pendingAt(k); ok && p.Kind == Deliver && p.Link == link && p.Copy == copy {
+			return w.betweenEvents(p.Node, func() { w.dropArriving(k.slot(), Edited) })
+		}
+	}
+	return fmt.Errorf("sim: Drop: record %d has no message in flight", link)
 }
 
 // steerTo executes the pending event p, which is in slot i, out of turn. arrived is set for a message that has already
