@@ -62,7 +62,8 @@
 //   - [Record] gives one process one input and returns its effects, for unit tests of handlers.
 //   - [TestProcess] checks the contract that every Process must follow, as testing/fstest.TestFS does for file systems.
 //   - [Determinism] runs a configuration twice and reports the first event that differs.
-//   - [Scripts] runs scripted scenarios from testdata and compares their output with the expected transcripts.
+//   - [Scripts] runs scripted scenarios from testdata and compares their output with the expected transcripts. A script can
+//     also follow a schedule from a paper, message by message.
 //
 // # Combinations of flags
 //

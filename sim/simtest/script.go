@@ -44,7 +44,31 @@ type Setup func(nodes int, args []string) (sim.Config, error)
 //	show [n0...]              prints the state of nodes
 //	verdict                   prints each property's verdict so far
 //
-// A command that fails prints "error: ..." and the script continues.
+// A command that fails prints "error: ..." and the script continues. If the block does not expect that error, the test's
+// failure names the command's line.
+//
+// # Schedules
+//
+// Further commands follow a schedule line by line, such as a counterexample from a paper. All other messages and timers
+// wait meanwhile, and the properties are checked after every event.
+//
+//	deliver TYPE n0->n1...    delivers the oldest waiting message of this type on each link, in turn
+//	drop TYPE n0->n1...       makes the network lose that message
+//	fire n0 [TAG]             fires the node's earliest timer with this tag, or without a tag
+//	restart n0 [with writes | without writes]
+//	                          crashes and recovers the node, which keeps or loses its unfinished writes
+//
+// TYPE is the name of a message's Go type, without its package. TAG is a timer's tag as the transcript prints it. If nothing
+// matches, the error lists the messages or timers that are waiting.
+//
+// Nothing happens before it is due, so these commands move the time forward. The commands step and run, and deliver without a
+// type, end the wait: the overdue events then happen first. A node's messages to itself never wait, and a message cannot
+// overtake another on a FIFO link.
+//
+// With a Config.Disk, a write stays unfinished until the script delivers or drops a message that waits for it.
+//
+// To give a server a request, let Setup add a client that sends its requests in Init. Each request then waits until the
+// script delivers it, as in "deliver Request n3->n0".
 func Scripts(t *testing.T, dir string, setup Setup) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "*.txt"))
@@ -77,6 +101,7 @@ func runFile(t testing.TB, file string, setup Setup, update bool) {
 		b := &blocks[i]
 		got := s.run(b.commands)
 		if got != b.want && !update {
+			b.reportErrors(t, file, s.failed)
 			t.Errorf("%s:%d: got\n%s\nwant\n%s\n(-update rewrites it)", file, b.line, got, b.want)
 		}
 		b.want = got
@@ -93,6 +118,16 @@ type block struct {
 	line     int      // the block's first line in the file, counting from 1
 	commands []string // verbatim, including comments and blank lines
 	want     string   // newline-terminated lines
+}
+
+// reportErrors names the line of each command whose error the block does not expect.
+func (b *block) reportErrors(t testing.TB, file string, failed []failedCommand) {
+	t.Helper()
+	for _, f := range failed {
+		if !strings.Contains(b.want, f.err.Error()) {
+			t.Errorf("%s:%d: %s: %v", file, b.line+f.index, strings.TrimSpace(b.commands[f.index]), f.err)
+		}
+	}
 }
 
 const separator = "----"

@@ -47,6 +47,15 @@ func (s *script) possible(a sim.Action) error {
 	return nil
 }
 
+// node parses the name of a node that the world has.
+func (s *script) node(word string) (sim.NodeID, error) {
+	id, err := nodeID(word)
+	if err != nil {
+		return id, err
+	}
+	return id, s.exists(id)
+}
+
 func (s *script) exists(id sim.NodeID) error {
 	if n := s.world.View().Nodes(); int(id) >= n {
 		return fmt.Errorf("node is %v, want n0 to n%d", id, n-1)
@@ -62,15 +71,18 @@ func (s *script) exist(ids []sim.NodeID) error {
 	return errors.Join(errs...)
 }
 
-// drop makes the network lose messages that have not been sent yet.
+// drop makes the network lose messages that have not been sent yet, or waiting ones if they are named by type.
 func (s *script) drop(args []string) error {
+	if namesAType(args) {
+		return s.eachMessage("drop", args, s.dropMessage)
+	}
 	for _, a := range args {
 		name, err := sim.ParseMessageName(a)
 		if err != nil {
 			return err
 		}
 		if slices.Contains(s.sent, name) {
-			return fmt.Errorf("drop %v: the message has already been sent", name)
+			return fmt.Errorf("drop %v: the message has already been sent; if it is still waiting, use drop TYPE %v", name, link{name.From, name.To})
 		}
 		s.lost.names = append(s.lost.names, name)
 	}

@@ -68,6 +68,16 @@ func parseStepWall(args []string) (sim.Action, error) {
 	return sim.StepWall{Node: id, By: by}, errors.Join(err, err2)
 }
 
+// parseLink parses n0->n1.
+func parseLink(word string) (link, error) {
+	before, after, _ := strings.Cut(word, "->")
+	ids, err := nodeIDs([]string{before, after})
+	if err != nil {
+		return link{}, fmt.Errorf("link is %q, want a sender and a receiver such as n0->n1", word)
+	}
+	return link{ids[0], ids[1]}, nil
+}
+
 func nodeIDs(words []string) ([]sim.NodeID, error) {
 	ids := make([]sim.NodeID, len(words))
 	var errs []error

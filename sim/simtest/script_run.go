@@ -20,6 +20,18 @@ type script struct {
 	hidden []sim.Kind
 	last   sim.Event // the last Deliver
 	out    strings.Builder
+	failed []failedCommand // of the current block
+
+	disk          *fateOnDemand
+	started       int  // the nodes that have had their first Init
+	fifo          bool // Config.FIFO
+	hasProcessors bool // Config.Processor is set
+}
+
+// failedCommand is a command that has printed an error.
+type failedCommand struct {
+	index int // among the lines of its block
+	err   error
 }
 
 // scriptEvents is the event limit of a script's run, which might otherwise never end.
@@ -34,13 +46,15 @@ func (s *script) close() {
 // run executes a block's commands and returns their output.
 func (s *script) run(commands []string) string {
 	s.out.Reset()
-	for _, line := range commands {
+	s.failed = nil
+	for i, line := range commands {
 		words := strings.Fields(line)
 		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
 			continue
 		}
 		if err := s.do(words[0], words[1:]); err != nil {
 			fmt.Fprintf(&s.out, "error: %v\n", err)
+			s.failed = append(s.failed, failedCommand{i, err})
 		}
 	}
 	return s.out.String()
@@ -67,6 +81,10 @@ func (s *script) do(command string, args []string) error {
 		return s.deliver(args)
 	case "drop":
 		return s.drop(args)
+	case "fire":
+		return s.fire(args)
+	case "restart":
+		return s.restart(args)
 	case "show":
 		return s.show(args)
 	case "verdict":
@@ -110,6 +128,12 @@ func (s *script) nodes(args []string) error {
 	s.until = cfg.Until
 	s.lost = newLossOnDemand(cfg.Network)
 	cfg.Network = s.lost
+	s.disk = newFateOnDemand(cfg.Disk)
+	if cfg.Disk != nil {
+		cfg.Disk = s.disk
+	}
+	s.fifo = cfg.FIFO
+	s.hasProcessors = cfg.Processor != nil
 	cfg.Observers = append(slices.Clone(cfg.Observers), sim.ObserverFunc(s.observe))
 	s.world, err = sim.New(cfg)
 	return err
@@ -117,6 +141,8 @@ func (s *script) nodes(args []string) error {
 
 func (s *script) observe(e *sim.Event) {
 	switch e.Kind {
+	case sim.Init:
+		s.started = max(s.started, int(e.Node)+1)
 	case sim.Send:
 		s.sent = append(s.sent, e.Name())
 	case sim.Deliver:
@@ -176,8 +202,11 @@ func (s *script) runOn(args []string) error {
 	return s.world.RunUntil(t)
 }
 
-// deliver steps until a message is received.
+// deliver steps until a message is received. A message that is named by its type is received at once.
 func (s *script) deliver(args []string) error {
+	if namesAType(args) {
+		return s.eachMessage("deliver", args, s.deliverMessage)
+	}
 	var name sim.MessageName
 	if len(args) > 0 {
 		var err error
