@@ -532,6 +532,14 @@ checks:
     level: soak
     minutes: 40
     steps: [{test: ./sim/simtest, tier: full, run: Published}]
+  - name: deep-bugs
+    about: the default hunt of a store on ten published bugs of EPaxos in five ranges of seeds, and on the correct protocol
+    protects: docs/evidence.md#finding-bugs
+    changes:
+      - internal/search/adversary, or kvtest
+    level: soak
+    minutes: 12
+    steps: [{test: ./sim/simtest, tier: full, run: DeepBugs}]
   - name: disguises
     about: the published protocols with unrelated timers, and other changes that must not affect the verdict
     protects: docs/evidence.md#finding-bugs

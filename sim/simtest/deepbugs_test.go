@@ -13,6 +13,7 @@ import (
 	"lightcone/internal/search/hunted"
 	"lightcone/internal/testkit/epaxos"
 	"lightcone/internal/testkit/tier"
+	"lightcone/protocols/declare"
 	"lightcone/protocols/kv/kvtest"
 	"lightcone/sim"
 	"lightcone/sim/simtest"
@@ -73,4 +74,15 @@ func TestDeepBugsWithKeysAgree(t *testing.T) {
 			require.Empty(t, missedBugs(t, seedRange, epaxos.Properties()))
 		})
 	}
+}
+
+// TestDeepBugsRaiseNoAlarm gives the correct protocol the whole default hunt.
+func TestDeepBugsRaiseNoAlarm(t *testing.T) {
+	tier.OnlyFull(t, "hunts for minutes")
+	store := epaxos.Store
+	store.Extend = func(in *declare.Instance, p epaxos.Params, nodes int) error {
+		in.Properties = epaxos.Properties()
+		return epaxos.Store.Extend(in, p, nodes)
+	}
+	kvtest.Hunt(t, store.Protocol())
 }
