@@ -23,6 +23,7 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 	"lightcone/internal/search/known"
+	"lightcone/internal/search/slow"
 )
 
 // hunting holds the flags of hunt.
@@ -175,6 +176,7 @@ func (c *command) runSeeds(h *hunt.Hunt, f hunting) (*hunt.Hunted, error) {
 		d.Announce(c.ProgressLine())
 	}
 	h.Status = &hunt.Status{}
+	h.Slow = &slow.Watch{Name: name, Limit: slow.DefaultLimit, Progress: c.ProgressLine()}
 	c.IfInterrupted(func() error {
 		interrupted.Store(true)
 		if !c.Interruption.Expired {

@@ -11,6 +11,8 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/hunt"
 	"lightcone/internal/search/harness"
+	"lightcone/internal/search/harness/supervise"
+	"lightcone/internal/search/slow"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
@@ -63,6 +65,7 @@ func (c *call) hunt(ctx context.Context, h *hunt.Hunt, test hunt.Test) error {
 	h.Known = c.request.Known.For(c.t.Name())
 	h.KeepGoing = h.KeepGoing || c.request.WriteKnown != ""
 	h.Progress = func(d *hunt.Hunted) { d.Announce(line) }
+	h.Slow = &slow.Watch{Name: c.t.Name(), Limit: supervise.SlowRunLimit(), Progress: line}
 	if c.request.Hunt > 0 && !c.request.OneSeed {
 		c.limitByTime(h)
 	}

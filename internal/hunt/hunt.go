@@ -14,6 +14,7 @@ import (
 	"lightcone/internal/search/abstract"
 	"lightcone/internal/search/known"
 	"lightcone/internal/search/rerun"
+	"lightcone/internal/search/slow"
 	"lightcone/internal/search/triage"
 	"lightcone/models/fault"
 	"lightcone/sim"
@@ -34,6 +35,7 @@ type Hunt struct {
 	More        func() bool    // called before each run to ask whether to continue, for a time budget; may be nil
 	Progress    func(*Hunted)  // called after each run, in seed order, with the results so far; may be nil
 	Status      *Status        // tracks which seeds have finished and which are running; may be nil
+	Slow        *slow.Watch    // abandons a slow run, whose seed is then undecided; may be nil
 
 	// Swarm samples the settings of each run (see package swarm), but keeps a share of plain runs. The adversary of simtest.Hunt
 	// drives most runs. Half of the others are variations of earlier runs that reached new states. A run that is undecided or reaches a limit is then counted, but is not a failure.
@@ -81,6 +83,11 @@ func (h *Hunt) Run() (*Hunted, error) {
 		}
 		var enough bool
 		err = status.update(func() {
+			if errors.Is(err, slow.ErrAbandoned) {
+				report, _ := h.Slow.Report(r.seed)
+				found.addUnfinished(r.seed, report.Why())
+				return
+			}
 			if err != nil {
 				firstErr = cmp.Or(firstErr, fmt.Errorf("experiments: seed %d: %w", r.seed, err))
 				found.addUnfinished(r.seed, err.Error())
@@ -161,7 +168,9 @@ type hunting struct {
 	*Hunt
 }
 
-func (h *Hunt) executor() runner { return runner{scenario.Execution{Strict: h.Strict, Watch: h.Watch}} }
+func (h *Hunt) executor() runner {
+	return runner{x: scenario.Execution{Strict: h.Strict, Watch: h.Watch}}
+}
 
 // Traits implements search.System.
 func (h hunting) Traits(search.Trial) search.Traits { return scenarioTraits(h.Scenario) }
@@ -180,16 +189,18 @@ func (h *Hunt) isStrict(seed uint64) bool {
 }
 
 // Run implements search.System. A trial without settings runs the scenario as written.
-func (h hunting) Run(_ context.Context, t search.Trial) (*search.Outcome, error) {
+func (h hunting) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
+	watched := h // a run that has failed is never abandoned, however slow its rerun is
+	watched.pace = slow.ProbeIn(ctx)
 	if own, _ := t.Settings.(settings); own.attack != nil && own.attack.goesOn() {
 		var err error
-		if t, err = h.recorded(t); err != nil { // the repairs are known only once the faults have ended
+		if t, err = watched.recorded(t); err != nil { // the repairs are known only once the faults have ended
 			return nil, err
 		}
 	}
 	strict := h.isStrict(t.Seed)
 	isDescribed := t.Seed-h.First < describedRuns || h.Scenario.IsExternal() && t.Seed-h.First < search.CensusRuns
-	o, err := h.run(t, strict, isDescribed)
+	o, err := watched.run(t, strict, isDescribed)
 	if err != nil || o.Symptom == "" || strict == h.Strict && (isDescribed || h.Scenario.IsExternal()) {
 		return o, err
 	}
@@ -311,7 +322,7 @@ func (r *ran) sampled(t search.Trial, trail *abstract.Trail) {
 
 // runs yields the runs of some seeds, in order.
 func (h *Hunt) runs(ctx context.Context, seeds search.Seeds) iter.Seq2[ran, error] {
-	s := &search.Search{System: hunting{h.executor(), h}, Workers: h.Workers}
+	s := &search.Search{System: hunting{h.executor(), h}, Workers: h.Workers, Slow: h.Slow}
 	if h.Status != nil {
 		s.Status = &h.Status.seeds
 	}

@@ -49,7 +49,7 @@ type Hunted struct {
 	drawn    map[uint64][]string // the sampled settings of each failure, by seed
 
 	moreSeconds   float64  // the virtual time of the runs that do not fit into VirtualTime
-	unfinished    []uint64 // the seeds that had an error or were stuck, which are not in Runs
+	unfinished    []uint64 // the seeds that had an error, or were stuck or abandoned, which are not in Runs
 	whyUnfinished string   // of the first such seed
 
 	firstVerdict sim.Verdict // the worst verdict of the first failing run

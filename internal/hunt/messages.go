@@ -18,7 +18,7 @@ func nameMessages(s *Shrunk, x scenario.Execution) error {
 	if s.Outcome.Result.Events > search.MostBranched || s.Most <= 1 || s.Outcome.Plan.Scenario.IsExternal() {
 		return nil
 	}
-	order := orderSearch{Shrunk: s, runner: runner{x}, past: pastOfFailure(s.Outcome)}
+	order := orderSearch{Shrunk: s, runner: runner{x: x}, past: pastOfFailure(s.Outcome)}
 	s.rest.overtakings = order.overtakings()
 	return order.err
 }

@@ -160,7 +160,7 @@ func (r Recheck) needsMore(ctx context.Context, found search.Run, symptom search
 	if r.Repro.Hunt == nil || r.Repro.Hunt.Liveness || r.Repro.Edits == nil || r.FailsAgain() {
 		return ""
 	}
-	s := &search.Search{System: editing{runner{scenario.Execution{Watch: r.Watch}}}, Workers: r.Workers}
+	s := &search.Search{System: editing{runner{x: scenario.Execution{Watch: r.Watch}}}, Workers: r.Workers}
 	m, err := s.Minimize(ctx, found.Trial, symptom.String(), search.Limits{Keep: r.Repro.Hunt.Recurrence})
 	if err != nil || ctx.Err() != nil { // an unfinished search would overstate what the failure needs
 		return ""

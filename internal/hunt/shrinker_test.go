@@ -182,7 +182,7 @@ func TestAnOperatorChangesTheMembers(t *testing.T) {
 	answered := func(text string) bool {
 		p, err := scenariotest.ScenarioOf(t, text).Plan(1)
 		require.NoError(t, err)
-		o, err := runner{scenario.Execution{Strict: true}}.execute(p)
+		o, err := runner{x: scenario.Execution{Strict: true}}.execute(p)
 		require.NoError(t, err)
 		require.False(t, scenario.Failed(o.Verdict()))
 		return slices.ContainsFunc(o.History, func(op check.Operation) bool { return op.Invoke > 5e9 && op.Outcome == check.OK })

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,7 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/abstract"
 	"lightcone/internal/search/rerun"
+	"lightcone/internal/search/slow"
 	"lightcone/internal/sweep/runs"
 	"lightcone/models/fault"
 	"lightcone/sim"
@@ -36,7 +38,10 @@ func determinism(err error) (result.Verdict, bool) {
 }
 
 // runner has what all systems of this package share.
-type runner struct{ x scenario.Execution }
+type runner struct {
+	x    scenario.Execution
+	pace *slow.Probe // stops the run of a seed if it is slow; may be nil
+}
 
 func (r runner) withStrict(strict bool) runner {
 	r.x.Strict = strict
@@ -45,8 +50,11 @@ func (r runner) withStrict(strict bool) runner {
 
 // execute runs a plan and computes only its verdicts, skipping metrics.
 func (r runner) execute(p *scenario.Plan) (*scenario.Outcome, error) {
+	if !p.Scenario.IsExternal() { // programs have limits of their own, and no handlers to name
+		r.pace.Attach(&p.Config)
+	}
 	o, err := p.Execute(scenario.Execution{Strict: r.x.Strict, Quick: true, Watch: r.x.Watch})
-	if err != nil {
+	if err := cmp.Or(r.pace.Err(), err); err != nil {
 		return nil, err
 	}
 	return o, o.Stopped()

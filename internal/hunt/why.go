@@ -33,7 +33,7 @@ func (h Shrinker) Why(s *Shrunk) (*Why, error) {
 	if culprit(o) >= 0 {
 		o.Files = append(o.Files, pastFiles(o)...)
 	}
-	system := editing{runner{h.Execution}}
+	system := editing{runner{x: h.Execution}}
 	if s.rest == nil || s.rest.edited == nil || !system.Traits(s.rest.edited.Trial).Reseed {
 		return w, nil
 	}

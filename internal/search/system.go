@@ -3,6 +3,7 @@ package search
 import (
 	"context"
 
+	"lightcone/internal/search/slow"
 	"lightcone/internal/text/progress"
 	"lightcone/sim"
 )
@@ -154,6 +155,8 @@ type Search struct {
 	Workers int     // the number of concurrent runs; 0 means one per core
 	Status  *Status // tracks the runs of Seeds; may be nil
 
+	// Slow lets Seeds abandon a slow run, if the system attaches the slow.Probe of the run's context. It may be nil.
+	Slow *slow.Watch
 	// Progress counts the runs. It may be nil.
 	Progress *progress.Line
 	// Notice gets the failing runs of minimizing and measuring, since such a run may have a failure that no seed has shown. The

@@ -25,7 +25,7 @@ var searchFolders = []string{
 }
 
 // clockReaders lists the files of the search that may read the real clock, each with its reason. Real time may only give advice,
-// stop a call that hangs, and obey -sim.hunt and -timeout. Any other use lets one seed have two verdicts.
+// stop a call that hangs, abandon a slow run, and obey -sim.hunt and -timeout. Any other use lets one seed have two verdicts.
 var clockReaders = map[string]string{
 	"internal/search/harness/deadline.go":             "finds the time until -timeout",
 	"internal/search/harness/driver.go":               "makes the contexts that end before -timeout",
@@ -38,6 +38,8 @@ var clockReaders = map[string]string{
 	"internal/search/mutant/try.go":                   "stops a mutant whose memory grows without bound",
 	"internal/search/recheck.go":                      "ends a confirmation with -sim.hunt",
 	"internal/search/recurrence.go":                   "divides the time until -timeout among the steps that measure a rate",
+	"internal/search/slow/probe.go":                   "looks at a run once a second",
+	"internal/search/slow/watch.go":                   "times a slow run, and abandons it without a verdict",
 	"internal/search/status.go":                       "names a seed that is slow",
 	"internal/search/run.go":                          "finds a share of the time until a deadline",
 	"internal/search/timeline/hang.go":                "stops a call that hangs in a state that never occurred",
@@ -47,7 +49,6 @@ var clockReaders = map[string]string{
 	"sim/simtest/longruns.go":                         "ends long runs with -sim.hunt",
 	"sim/simtest/newprocess.go":                       "ends the replay in a new process before -timeout",
 	"sim/simtest/diagram.go":                          "ends the recording of a diagram before -timeout",
-	"sim/simtest/slowchecks.go":                       "times the properties, only for advice",
 	"sim/simtest/storm.go":                            "ends the report of a storm before -timeout",
 	"sim/simtest/summary.go":                          "ends the reruns for advice before -timeout",
 	"sim/simtest/supervised.go":                       "ends the pilot runs before -timeout",
@@ -60,7 +61,6 @@ var clockFunctions = map[string][]string{
 	"syscall":                           {"Gettimeofday", "Getrusage", "Time", "Times"},
 	"lightcone/internal/search/harness": {"TimeLeft", "WithinTimeout"},
 	"lightcone/internal/search":         {"Share"},
-	"lightcone/sim/simtest":             {"realTime"},
 }
 
 func TestOnlyListedFilesReadTheClock(t *testing.T) {

@@ -17,6 +17,7 @@ func (h *hunt) tried(ctx context.Context) iter.Seq[search.Tried] {
 	return func(yield func(search.Tried) bool) {
 		s := h.search()
 		s.Status = &h.status
+		s.Slow = h.slow
 		if h.request.Hunt > 0 && !h.request.OneSeed { // without its run, a single seed would show nothing
 			s.System = h.newTimed()
 		}

@@ -34,8 +34,8 @@ func slowingHunt(t *testing.T, p sim.Property, o HuntOptions, r harness.Request)
 	f := &fakeT{name: "TestHunt"}
 	h, err := newHunt(f, rereaders(p, slowing), o, r)
 	require.NoError(t, err)
-	start := time.Now()
-	h.hunter.checkTimes.clock = func() time.Duration { return time.Since(start) }
+	watchWithFakeClock(h)
+	h.slow.Limit = 0
 	return h, f
 }
 
@@ -88,13 +88,13 @@ func TestFailureOfALongRunOutlastsTheTimeOfTheHunt(t *testing.T) {
 }
 
 func TestSlowHuntNamesItsProperty(t *testing.T) {
-	const advice = `^property "slowing" gets slower as a run goes on, .* set its field Sampled$`
+	const advice = `^seed 40 is slow, .*: property "slowing" took 100 % of the time, in \d+ calls; .* set its field Sampled$`
 	t.Run("pass", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h, f := slowingHunt(t, alwaysHolds(), HuntOptions{}, harness.Request{Runs: calmSeed - 1})
 			require.NoError(t, h.searchSeeds(t.Context()))
 			h.logSlowdowns()
-			require.NotContains(t, strings.Join(f.logs, "\n"), "slower", "short runs are not slow")
+			require.NotContains(t, strings.Join(f.logs, "\n"), "is slow", "short runs are not slow")
 
 			h, f = slowingHunt(t, alwaysHolds(), HuntOptions{}, harness.Request{Runs: calmSeed})
 			require.NoError(t, h.searchSeeds(t.Context()))
@@ -109,21 +109,21 @@ func TestSlowHuntNamesItsProperty(t *testing.T) {
 			sampled.Sampled = true
 			h, f := slowingHunt(t, sampled, HuntOptions{}, harness.Request{Runs: calmSeed})
 			require.NoError(t, h.searchSeeds(t.Context()))
-			h.lackedTime = true // the few checks take less than five seconds
 			h.logSlowdowns()
 			require.Len(t, f.logs, 2)
-			require.Regexp(t, `^property "slowing" gets slower as a run goes on, .*; let it read only what is new$`, f.logs[1])
+			require.Regexp(t, `: property "slowing" took .*; let it read only what is new$`, f.logs[1])
 		})
 	})
 	t.Run("undecided", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h, f := slowingHunt(t, alwaysHolds(), HuntOptions{}, harness.Request{OneSeed: true, Seed: calmSeed})
-			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 			defer cancel()
-			require.ErrorContains(t, h.searchSeeds(ctx), "undecided")
+			err := h.searchSeeds(ctx)
+			require.ErrorContains(t, err, "undecided")
+			require.ErrorContains(t, err, `seed 40 had been running for 3s: property "slowing" took 100 % of the time`)
 			h.logSlowdowns()
-			require.Len(t, f.logs, 1)
-			require.Regexp(t, advice, f.logs[0])
+			require.Empty(t, f.logs, "the verdict has said it")
 		})
 	})
 }

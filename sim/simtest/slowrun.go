@@ -29,14 +29,17 @@ func (h *hunt) slowRun() slowRun {
 		// A stuck run has taken so many times as long as any that has finished.
 		stuckFactor = 4
 	)
-	run, ok := h.status.Interrupted()
-	if !ok || run.Took < min(search.SlowRun, run.SearchTook/4) {
+	run, ok := h.heldUpBy()
+	if !ok {
 		return slowRun{}
 	}
 	isPlannedLong := h.hunter.isLong(h.trialOf(run.Seed))
 	slow := slowRun{isStuck: !isPlannedLong && run.Took > stuckFactor*run.LongestOther}
 	slow.lines = newLine + fmt.Sprintf("seed %d had been running for %v", run.Seed, run.Took.Round(100*time.Millisecond))
+	report, isTimed := h.slow.Report(run.Seed)
 	switch {
+	case isTimed:
+		slow.lines += ": " + report.Cause
 	case slow.isStuck && h.coverage.runs == 0:
 		slow.lines += "; " + unknownPace
 	case slow.isStuck:
@@ -53,6 +56,12 @@ func (h *hunt) slowRun() slowRun {
 		}
 	}
 	return slow
+}
+
+// heldUpBy returns the seed that a timeout or an interrupt has ended, if it had taken long enough to be named.
+func (h *hunt) heldUpBy() (search.SlowSeed, bool) {
+	run, ok := h.status.Interrupted()
+	return run, ok && run.Took >= min(search.SlowRun, run.SearchTook/4)
 }
 
 // slowPilots returns the verdict of a hunt whose time has ended in the pilot runs, which have taken some time.

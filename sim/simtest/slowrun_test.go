@@ -105,6 +105,78 @@ func TestStuckRunLeavesATimedHuntUndecided(t *testing.T) {
 	})
 }
 
+// watchWithFakeClock lets a hunt watch for slow runs, with the clock of package synctest.
+func watchWithFakeClock(h *hunt) {
+	h.watchSlowRuns()
+	start := time.Now()
+	h.slow.Clock = func() time.Duration { return time.Since(start) }
+}
+
+// sleeper is a counter whose Timeout may take some time.
+type sleeper struct {
+	counter
+	stepTime time.Duration
+}
+
+func (s *sleeper) Timeout(env *sim.Env, tag any) {
+	time.Sleep(s.stepTime)
+	s.counter.Timeout(env, tag)
+}
+
+// sleeperHunt makes a hunt of eight seeds, and returns its log, what it has printed meanwhile, and its verdict.
+func sleeperHunt(t *testing.T, o HuntOptions, slowSeed uint64) (log, printed string, verdict error) {
+	cfg := counters(invariant(func(v sim.View) bool {
+		for id := range sim.NodeID(v.Nodes()) {
+			if s, isUp := v.Process(id).(*sleeper); isUp && v.Seed() == slowSeed {
+				s.stepTime = 3 * time.Second // a process cannot read the seed
+			}
+		}
+		return true
+	}))
+	cfg.New = func(sim.NodeID) sim.Process {
+		return &sleeper{counter: counter{tick: 10 * time.Millisecond, last: lastNumber}}
+	}
+	f := &fakeT{name: "TestHunt"}
+	h, err := newHunt(f, cfg, o, harness.Request{Runs: 8})
+	require.NoError(t, err)
+	watchWithFakeClock(h)
+	out := &screen{}
+	h.slow.Progress = &progress.Line{Out: out}
+	verdict = h.searchSeeds(t.Context())
+	h.logSlowdowns()
+	return strings.Join(f.logs, "\n"), out.String(), verdict
+}
+
+func TestSlowRunIsAbandonedAndLeavesTheHuntUndecided(t *testing.T) {
+	for _, isSerial := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			log, printed, verdict := sleeperHunt(t, HuntOptions{Serial: isSerial}, 3)
+			require.ErrorContains(t, verdict, "undecided: seed 3 was too slow to finish, and was not checked\n    no failure in 7 runs")
+			require.Regexp(t, `^TestHunt: seed 3 is slow, .*: Timeout of .* took 100 % of the time`, printed)
+			require.Regexp(t, `^seed 3 was abandoned after 30s: Timeout of .* took 100 % of the time, in \d+ calls\n`, log)
+			require.Contains(t, log, "--sim.seed=3")
+		})
+	}
+}
+
+func TestBugAfterASlowSeedIsFound(t *testing.T) {
+	for _, slowSeed := range []uint64{1, 3} {
+		synctest.Test(t, func(t *testing.T) {
+			h, _ := watchedHunt(t, func(v sim.View) bool {
+				if v.Seed() == slowSeed {
+					time.Sleep(time.Second)
+				}
+				return v.Seed() != 5
+			}, harness.Request{Runs: 8})
+			watchWithFakeClock(h)
+			_, _, err := h.runSeeds(t.Context(), 1)
+			require.NoError(t, err)
+			require.Equal(t, []uint64{slowSeed}, h.abandoned)
+			require.Equal(t, uint64(5), h.driver.Triage.Failures()[0].Seed)
+		})
+	}
+}
+
 func TestViolationIsPrintedBeforeASlowReport(t *testing.T) {
 	var reports []string
 	for _, isSlow := range []bool{false, true} {

@@ -103,5 +103,6 @@ func newSupervisedHunt(supervisor *supervise.Supervisor, t testing.TB, cfg sim.C
 		return nil, slowPilots(time.Since(start))
 	}
 	h.supervise(supervisor, cfg.Properties)
+	h.watchSlowRuns()
 	return h, nil
 }

@@ -41,6 +41,8 @@ type Facts struct {
 	IsOneRun bool     // all runs have one digest
 	HasDrawn bool     // a process drew a random number in that run; see [HasDrawn]
 
+	Abandoned []uint64 // the seeds whose runs were too slow to finish; they are not in Runs
+
 	Overrun            *Overrun    // a run that a limit has stopped, and that is not in Dropped
 	StormWithoutFaults *sim.Result // a run without faults whose messages keep multiplying
 

@@ -21,6 +21,7 @@ type Reason string
 const (
 	NoRuns       Reason = "no runs"
 	Stopped      Reason = "stopped"           // a limit has ended a run, and the rest of that run matters
+	Abandoned    Reason = "abandoned"         // a run was too slow to finish
 	OutsideModel Reason = "outside the model" // the runs broke the protocol's assumptions
 	Idle         Reason = "idle"              // no handler ran, or no client got a response
 	NoFault      Reason = "no fault"          // a fault that the user asked for never acted
@@ -73,6 +74,8 @@ func Decide(f Facts) Verdict {
 	switch {
 	case f.Overrun != nil:
 		return Verdict{{Stopped, f.overrunText()}}
+	case len(f.Abandoned) > 0:
+		return Verdict{{Abandoned, f.abandonedText()}}
 	case f.Runs == 0:
 		return Verdict{{NoRuns, f.fix().noRuns}}
 	case f.Unanswered == f.Runs:
@@ -202,6 +205,18 @@ func NotReachedText(name string, runs int) string {
 // OutsideText says how many runs have left the protocol's model, and how.
 func (f *Facts) OutsideText() string {
 	return fmt.Sprintf("%s ended outside the model (%s)", f.share(f.Outside), strings.Join(f.Exits, "; "))
+}
+
+func (f *Facts) abandonedText() string {
+	const mostNamed = 10
+	var seeds []string
+	for _, seed := range f.Abandoned {
+		seeds = append(seeds, fmt.Sprint(seed))
+	}
+	if len(seeds) == 1 {
+		return fmt.Sprintf("seed %s was too slow to finish, and was not checked", seeds[0])
+	}
+	return fmt.Sprintf("seeds %s were too slow to finish, and were not checked", prose.First(seeds, mostNamed))
 }
 
 func (f *Facts) overrunText() string {

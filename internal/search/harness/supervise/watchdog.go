@@ -5,9 +5,16 @@ import (
 	"time"
 
 	"lightcone/internal/search/harness"
+	"lightcone/internal/search/slow"
 )
 
-var stallFlag = flag.Duration("sim.stall", 10*time.Second, "fail if one call of a handler or a property takes this long; 0 means no limit")
+var stallFlag = flag.Duration("sim.stall", defaultStall,
+	"fail if one call of a handler or a property takes this long, and abandon a hunt's slow run after three times as long; 0 means no limit")
+
+const defaultStall = 10 * time.Second
+
+// SlowRunLimit returns the value of slow.Watch.Limit for a test. It grows with -sim.stall, so that one flag allows for slow code.
+func SlowRunLimit() time.Duration { return *stallFlag * (slow.DefaultLimit / defaultStall) }
 
 const (
 	tick = 100 * time.Millisecond
