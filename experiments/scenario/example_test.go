@@ -64,7 +64,7 @@ network: {los: 0.1}
 	// hello.yaml:3:11: $.duration: got 10, a number without a unit, want a duration with a unit (ns, us, ms, s, min, h or d), such as 150ms
 	//     duration: 10
 	//               ^
-	// hello.yaml:4:11: $.network.los: got the unknown key los, want one of bandwidth, bursts, corrupt, drop, duplicate, fifo, jitter, latency, loss, matrix, queue, reorder, timing; nearest is loss
+	// hello.yaml:4:11: $.network.los: got the unknown key los, want one of bandwidth, bursts, corrupt, drop, duplicate, duplicate-types, fifo, jitter, latency, loss, matrix, queue, reorder, timing; nearest is loss
 	//     network: {los: 0.1}
 	//               ^
 }
