@@ -139,7 +139,7 @@ var testProgress = regexp.MustCompile(`(?m)^(building |seed \d+ of |shrinking |r
 var programProgress = regexp.MustCompile(`(?m)^building \S+ from .*\n`)
 
 // stageProgress matches what any hunt, run or replay prints on standard error while it works.
-var stageProgress = regexp.MustCompile(`(?m)^\S+: (running seeds|seed \d+ failed|grouping|minimizing|measuring|explaining|comparing|trying|repeating)\b.*\n`)
+var stageProgress = regexp.MustCompile(`(?m)^\S+: (running seeds|a failure was found|seed \d+ failed|grouping|minimizing|measuring|explaining|comparing|trying|repeating)\b.*\n`)
 
 // rowProgress matches the lines in which tolerates names the row that it is working on, which only a slow machine prints.
 var rowProgress = regexp.MustCompile(`(?m)^\S+: .* \(\d+ of \d+\)\n`)

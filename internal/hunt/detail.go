@@ -67,4 +67,9 @@ type detail struct {
 	observed      search.Facts   // what only an observer can tell; see observe
 }
 
+// exceeds reports whether the trial's own limit has ended the run.
+func (d *detail) exceeds(t search.Trial) bool {
+	return d.Result.Verdict == sim.LimitReached && t.MaxEvents > 0 && d.Result.Events >= t.MaxEvents
+}
+
 func detailOf(o *search.Outcome) *detail { return o.Detail.(*detail) }

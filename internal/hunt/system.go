@@ -219,6 +219,7 @@ func (editing) Traits(t search.Trial) search.Traits {
 	s := settingsOf(t)
 	traits := scenarioTraits(s.Scenario)
 	traits.Shorten = true
+	traits.Shortest = max(traits.Shortest, s.burst.Until)
 	traits.LastFault = traits.Longest
 	if budget := s.Scenario.Budget; budget != nil && budget.Healed != nil {
 		traits.LastFault = sim.Time(*budget.Healed)
@@ -256,7 +257,7 @@ func (e editing) Run(_ context.Context, t search.Trial) (*search.Outcome, error)
 	if d.Outcome, err = e.execute(p); err != nil {
 		return nil, err
 	}
-	if stormy := d.Result.Verdict == sim.LimitReached && t.MaxEvents > 0 && d.Result.Events >= t.MaxEvents; stormy {
+	if d.exceeds(t) {
 		return outcomeOf(d, nil, sim.Undecided), nil
 	}
 	o := outcomeOf(d, applicable(d.Verdicts, settingsOf(t)), sim.Undecided)

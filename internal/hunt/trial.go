@@ -42,11 +42,20 @@ func settingsOf(t search.Trial) settings { return t.Settings.(settings) }
 // would crowd out the rare states from which the hardest bugs are found.
 func (s settings) guides() bool { return !s.plain && !s.Attacked() }
 
-// Count implements search.Settings.
-func (s settings) Count() int { return s.Choices() }
+// Count implements search.Settings. The last setting is the burst.
+func (s settings) Count() int { return s.Choices() + 1 }
 
-// Simpler implements search.Settings. It reduces the number of nodes, or restores one of the scenario's own settings.
+// Simpler implements search.Settings. It reduces the number of nodes, or restores one of the scenario's own settings, or
+// removes the burst.
 func (s settings) Simpler(t search.Trial, i int) (all []search.Trial) {
+	if i == s.Choices() {
+		if s.burst.Writes == 0 {
+			return nil
+		}
+		s.burst = examined.Burst{}
+		t.Settings = s
+		return []search.Trial{t}
+	}
 	for _, simpler := range s.Settings.Simpler(i) {
 		all = append(all, withSettings(t, simpler)...)
 	}

@@ -44,7 +44,19 @@ type Trial struct {
 
 	AllMessageFaultsFrom sim.Time // when the restriction by MessageFaults ends; 0 means never
 	MaxEvents            uint64   // a trial that needs more events passes; 0 means no limit
+
+	// Director, if not nil, adds faults as the run goes on. Only the screen of package restage gets such a trial.
+	Director Director
 }
+
+// A Director is an action that is applied at the start of a run, and may end that run before Trial.Until.
+type Director interface {
+	sim.Action
+	IsOver() bool
+}
+
+// Directing returns the fault that starts a director.
+func Directing(d Director) sim.Fault { return sim.Schedule{{Action: d}} }
 
 // Settings is what a system varies besides the fields of a Trial, such as the number of nodes.
 type Settings interface {

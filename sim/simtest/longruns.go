@@ -35,6 +35,9 @@ func (h *hunt) tried(ctx context.Context) iter.Seq[search.Tried] {
 		if failed == nil {
 			return
 		}
+		if h.afterFirstFailure != nil {
+			h.afterFirstFailure()
+		}
 		longest := max(h.hunter.longRun(), 2*h.hunter.styleOf(failed.Seed).ExpectedEvents())
 		seeds.Skip = failed.Seed - seeds.First + 1
 		seeds.Omit = func(seed uint64) bool { return h.hunter.styleOf(seed).ExpectedEvents() > longest }

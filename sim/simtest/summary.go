@@ -23,27 +23,52 @@ func (s *swarm) explain(ctx context.Context, f *finding, summary search.Summary)
 			return err
 		}
 	}
-	best := attemptOf(f.Best.Outcome)
 	summary.Failure = cmp.Or(summary.Failure, s.heading(f))
 	summary.Evidence = timeline.Wrap(summary.Evidence)
 	summary.Details = timeline.Wrap(summary.Details)
 	summary.Next = slices.Concat(s.saveLog(f.Best), summary.Next)
-	run := s.timeline(f, timeline.NewWatcher)
 	if s.request.Verbose {
 		summary.Minimized = f.particulars()
-		s.logAtOnce(strings.Join(s.transcript(f, run), "\n"))
 	}
-	// Choosing the steps runs handlers in states that never occurred. That may change package variables or end the process,
-	// so it comes after all runs, and after a line from which the user can go on.
-	if run.Repeats() {
-		s.warnOfRepeating(f)
+	wasShown := f.WithdrawPreview() && f.story.outcome == f.Best.Outcome
+	story := s.storyOf(f)
+	run := story.run
+	if wasShown {
+		summary.Failure += "\n(its summary is above)"
+	} else {
+		summary.Failure += story.text
 	}
-	summary.Failure += settingsLine(best) + "\n" + strings.Join(run.Lines(), "\n")
 	if err := s.redraw(f, run); err != nil {
 		summary.Next = append(summary.Next, fmt.Sprintf("diagram: the steps are not drawn: %v", err))
 	}
 	f.Summary = harness.Report(summary)
 	return nil
+}
+
+// A story is the part of a summary that depends only on the minimized run.
+type story struct {
+	outcome *search.Outcome
+	run     *timeline.Run
+	text    string // has a leading newline
+}
+
+// storyOf returns the story of a finding's best run. It tells each run only once.
+func (s *swarm) storyOf(f *finding) *story {
+	if f.story != nil && f.story.outcome == f.Best.Outcome {
+		return f.story
+	}
+	run := s.timeline(f, timeline.NewWatcher)
+	if s.request.Verbose {
+		s.logAtOnce(strings.Join(s.transcript(f, run), "\n"))
+	}
+	// Choosing the steps runs handlers in states that never occurred. That may end the process, so it comes after a line from
+	// which the user can go on.
+	if run.Repeats() {
+		s.warnOfRepeating(f)
+	}
+	text := settingsLine(attemptOf(f.Best.Outcome)) + "\n" + strings.Join(run.Lines(), "\n")
+	f.story = &story{outcome: f.Best.Outcome, run: run, text: text}
+	return f.story
 }
 
 // logAtOnce prints a text where it survives an exit of the process, which the log of a test does not.

@@ -38,6 +38,12 @@ func Allowed(s *scenario.Scenario, network *scenario.Network, assumes declare.As
 	return r.Attack
 }
 
+// None returns the model that allows no fault in the runs of a scenario.
+func None(s *scenario.Scenario) *adversary.Model {
+	r := &reader{Scenario: s, assumed: &adversary.Model{}}
+	return r.withoutFaults()
+}
+
 // CanAct reports whether the adversary may inject any fault.
 func (a Attack) CanAct() bool {
 	m := a.Model
@@ -88,6 +94,9 @@ func (r *reader) withoutFaults() *adversary.Model {
 		m.MaxDown = b.F
 		scope.Settle = time.Duration(b.Settle)
 		scope.From = sim.Time(b.From)
+		if b.Healed != nil {
+			scope.Until = sim.Time(*b.Healed)
+		}
 	}
 	return m
 }

@@ -29,6 +29,7 @@ type Scope struct {
 
 	Settle time.Duration // how long a node still counts toward Model.MaxDown after its restart
 	From   sim.Time      // when the attack begins
+	Until  sim.Time      // by when all faults have ended; 0 means never
 }
 
 // Unbounded is the length of a fault that a [Scope] does not limit.
@@ -38,7 +39,8 @@ const Unbounded = time.Duration(math.MaxInt64)
 func (g *Guard) withinScope(a sim.Action) sim.Action {
 	scope := g.model.Scope
 	mayHit := func(from, to []sim.NodeID) bool {
-		return scope.ClientLinks || !slices.ContainsFunc(slices.Concat(from, to), g.model.isClient)
+		hasAllNodes := len(from) == 0 || len(to) == 0
+		return scope.ClientLinks || !(hasAllNodes && scope.Clients > 0) && !slices.ContainsFunc(slices.Concat(from, to), g.model.isClient)
 	}
 	switch a := a.(type) {
 	case sim.Cut:

@@ -10,6 +10,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"lightcone/internal/search"
@@ -58,7 +59,12 @@ type Finding struct {
 
 	Err      error // why there is no summary
 	CutShort bool  // minimizing or measuring has run out of time
+
+	withdraw func() (wasShown bool) // see Driver.Preview; may be nil
 }
+
+// WithdrawPreview keeps the preview of a finding from being shown later, and reports whether it has been shown.
+func (f *Finding) WithdrawPreview() (wasShown bool) { return f.withdraw != nil && f.withdraw() }
 
 // findingOf returns the finding for one failure of a run.
 func findingOf(run search.Run, s search.Symptom, name string) *Finding {
@@ -103,6 +109,21 @@ func (d *Driver) Announce(fresh ...search.Failure) {
 	}
 }
 
+// previewWait is how long a summary waits for the rest of its report.
+const previewWait = time.Second
+
+// Preview minimizes a finding, and prints its summary while the caller measures its rate. If the report follows at once, it
+// withdraws the preview, and stands alone.
+func (d *Driver) Preview(ctx context.Context, f *Finding, summary func(context.Context) string) {
+	minimizing, cancel := search.Share(ctx, minimizingShare)
+	defer cancel()
+	d.try(minimizing, f, minimizingStep, d.Minimize)
+	if f.Err == nil && d.Progress != nil {
+		text := strings.ReplaceAll(summary(ctx), "\n", "\n    ")
+		f.withdraw = d.Progress.PrintLater(previewWait, d.Name+": "+text)
+	}
+}
+
 // Step names the work that begins, for the line of progress.
 func (d *Driver) Step(format string, args ...any) {
 	d.Progress.Set("%s: %s", d.Name, fmt.Sprintf(format, args...))
@@ -120,9 +141,15 @@ func (d *Driver) Examine(ctx context.Context, f *Finding) {
 func (d *Driver) reduce(ctx context.Context, f *Finding) {
 	minimizing, cancel := search.Share(ctx, minimizingShare)
 	defer cancel()
-	d.try(minimizing, f, "minimizing", d.Minimize)
-	d.try(ctx, f, "measuring", d.Measure)
+	d.try(minimizing, f, minimizingStep, d.Minimize)
+	d.try(ctx, f, measuringStep, d.Measure)
 }
+
+// The names of the steps say that a failure has been found, since they may last long.
+const (
+	minimizingStep = "minimizing the failure of"
+	measuringStep  = "measuring the rate of the failure of"
+)
 
 // try takes a step that a report can do without, so running out of time is no error.
 func (d *Driver) try(ctx context.Context, f *Finding, name string, step func(context.Context, *Finding) error) {
@@ -138,7 +165,7 @@ func (d *Driver) try(ctx context.Context, f *Finding, name string, step func(con
 
 func (d *Driver) report(ctx context.Context, f *Finding) {
 	if f.Err == nil && d.Report != nil {
-		d.Step("explaining seed %d", f.Seed)
+		d.Step("explaining the failure of seed %d", f.Seed)
 		f.Err = d.Report(ctx, f)
 	}
 	d.Progress.Set("")

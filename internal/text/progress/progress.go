@@ -109,11 +109,26 @@ func (l *Line) PrintOnce(topic, text string) (hasPrinted bool) {
 	return hasPrinted
 }
 
-// PrintLater prints a line after some time, unless the Line has stopped by then.
-func (l *Line) PrintLater(after time.Duration, text string) {
+// PrintLater prints a line after some time, unless the Line has stopped by then, or withdraw has been called.
+func (l *Line) PrintLater(after time.Duration, text string) (withdraw func() (wasPrinted bool)) {
+	var isWithdrawn, isPrinted bool
+	show := func() {
+		if !isWithdrawn {
+			l.erase()
+			fmt.Fprintln(l.Out, text)
+			isPrinted = true
+		}
+	}
 	l.locked(func() {
-		l.timers = append(l.timers, time.AfterFunc(after, func() { l.Print(l.Out, text+"\n") }))
+		l.timers = append(l.timers, time.AfterFunc(after, func() { l.locked(show) }))
 	})
+	return func() (wasPrinted bool) {
+		l.locked(func() {
+			isWithdrawn = true
+			wasPrinted = isPrinted
+		})
+		return wasPrinted
+	}
 }
 
 // HasPrinted reports whether PrintOnce has printed a line about a topic.

@@ -1,0 +1,167 @@
+package restage
+
+import (
+	"context"
+	"slices"
+
+	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
+)
+
+// Stage is a system of handlers whose failures can be restaged. Its runs must obey Trial.Director.
+type Stage struct {
+	// Search makes runs with everything that a report needs, such as strict mode and the list of faults. Its system must be
+	// a search.Repeater.
+	*search.Search
+	// Screen makes a run as cheaply as it can. Its outcomes need only their symptoms and their events.
+	Screen search.System
+	// Model returns the faults that the settings of a trial allow, with the number of servers.
+	Model func(search.Trial) *adversary.Model
+	// Setup is the cost of starting a run, in events.
+	Setup uint64
+	// IsBrief turns restaging off, for a caller that has little time.
+	IsBrief bool
+}
+
+// The work, in events.
+const (
+	longRun     = 5_000     // such a failure is restaged first, since search.Minimize could afford only a few of its runs
+	earlyEvents = 2_500_000 // for that
+	mostEvents  = 2_500_000 // for restaging a minimized run
+	lastEvents  = 400_000   // for minimizing a small result again
+)
+
+// Numbers of faults and message faults.
+const (
+	// FewFaults is as many as a textbook's figure has.
+	FewFaults  = 4
+	someFaults = 6 // such a run is easy for search.Minimize
+	manyFaults = 20
+)
+
+// Minimize is like search.Minimize, but screens its runs, and restages a violation of safety. A rough result is not restaged.
+func (s Stage) Minimize(ctx context.Context, t search.Trial, symptom string, l search.Limits) (*search.Minimized, error) {
+	t.Edited = true
+	screened, err := s.Screen.Run(ctx, t)
+	if err != nil || !screened.Shows(symptom) { // the failure needs strict mode
+		return s.Search.Minimize(ctx, t, symptom, l)
+	}
+	o, err := s.System.Run(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	screening := *s.Search
+	screening.System = screenedSystem{System: s.System, screen: s.Screen}
+	s.Search = &screening
+	if !s.canRestage(search.Run{Trial: t, Outcome: o}, symptom, l) {
+		return s.Search.Minimize(ctx, t, symptom, l)
+	}
+	first := search.Run{Trial: t, Outcome: o}
+	r := &restager{Stage: s, ctx: ctx, symptom: symptom, limits: l, first: first, best: first}
+	return r.minimize()
+}
+
+// canRestage reports whether a failure means the same in any other run, and whether its faults may move.
+func (s Stage) canRestage(run search.Run, symptom string, l search.Limits) bool {
+	isSafety := slices.ContainsFunc(run.Outcome.Symptoms(), func(f search.Symptom) bool {
+		return (f.String() == symptom || f.Text == symptom) && f.IsSafety() && !f.StandsForLiveness
+	})
+	traits := s.System.Traits(run.Trial)
+	isFree := traits.Reseed && traits.Shorten && traits.Timing == search.Free
+	return isSafety && isFree && !s.IsBrief && !l.IsRough
+}
+
+// minimize alternates restaging with search.Minimize, which is better at all that needs no new run. If the context ends, it
+// returns the best run so far.
+func (r *restager) minimize() (*search.Minimized, error) {
+	if r.best.Outcome.Events > longRun {
+		r.search(earlyEvents, func() bool { return faultsOf(r.best) <= someFaults && r.best.Outcome.Events <= longRun })
+	}
+	limits := r.limits
+	limits.IsRough = true
+	if r.best.Outcome != r.first.Outcome { // the guess is a variant of the first run, and may be larger by now
+		limits.Guess = nil
+	}
+	rough := r.shrink(limits)
+
+	r.search(mostEvents, func() bool { return false })
+	var last *search.Minimized
+	switch {
+	case r.err != nil:
+	case r.best.Outcome == rough.Best.Outcome:
+		if last, r.err = rough.Finish(); r.err == nil {
+			r.take(last, rough.Runs, rough.Events)
+		}
+	default:
+		limits.IsRough = false
+		limits.Guess = nil
+		limits.Events = lastEvents
+		last = r.shrink(limits)
+	}
+
+	m := r.result()
+	switch {
+	case r.ctx.Err() != nil:
+	case r.err != nil:
+		return nil, r.err
+	default:
+		m.Budget = max(last.Budget, m.Runs)
+		m.IsFinished = last.IsFinished
+	}
+	return m, nil
+}
+
+// shrink passes the best run to search.Minimize, and takes the result. It returns nil after an error.
+func (r *restager) shrink(l search.Limits) (m *search.Minimized) {
+	if r.err != nil {
+		return nil
+	}
+	if report := l.Progress; report != nil {
+		earlier := r.runs
+		l.Progress = func(runs int, best *search.Minimized) {
+			if best != nil {
+				best.First = r.first
+			}
+			report(earlier+runs, best)
+		}
+	}
+	if m, r.err = r.Search.Minimize(r.ctx, r.best.Trial, r.symptom, l); r.err == nil {
+		r.take(m, 0, 0)
+		r.err = r.ctx.Err()
+	}
+	return m
+}
+
+// take takes the best run of a result, and adds its work beyond that which has been counted before.
+func (r *restager) take(m *search.Minimized, countedRuns int, countedEvents uint64) {
+	r.best = m.Best
+	r.runs += m.Runs - countedRuns
+	r.events += m.Events - countedEvents
+}
+
+func (r *restager) result() *search.Minimized {
+	return &search.Minimized{First: r.first, Best: r.best, Runs: r.runs, Budget: r.runs, Events: r.events}
+}
+
+// screenedSystem first makes each run as cheaply as it can, since nearly all runs of minimizing pass.
+type screenedSystem struct {
+	search.System
+	screen search.System
+}
+
+// Run implements search.System.
+func (s screenedSystem) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
+	o, err := s.screen.Run(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	if o.Symptom == "" {
+		return &search.Outcome{Events: o.Events}, nil
+	}
+	return s.System.Run(ctx, t)
+}
+
+// Repeat implements search.Repeater.
+func (s screenedSystem) Repeat(ctx context.Context, t search.Trial, first *search.Outcome, times int) error {
+	return s.System.(search.Repeater).Repeat(ctx, t, first, times)
+}

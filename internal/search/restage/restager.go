@@ -1,0 +1,229 @@
+package restage
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+
+	"lightcone/internal/search"
+	"lightcone/internal/search/pool"
+	"lightcone/sim"
+)
+
+// restager holds the state of minimizing one failure.
+type restager struct {
+	Stage
+	ctx     context.Context
+	symptom string
+	limits  search.Limits
+
+	first, best search.Run
+	moves       []sim.Action // the faults that new scripts use; they outlast the runs that had them
+	winner      *script      // the last script whose run has become the best, or nil
+	candidates  int          // so far; each has its own random stream
+
+	runs   int
+	events uint64
+	err    error // once set, no further run starts
+}
+
+// forRestage identifies the random streams of the candidates.
+const forRestage = 0x68
+
+// A candidate is a run that may replace the best.
+type candidate struct {
+	trial     search.Trial // after the run of a script, it has the faults that the script has applied
+	script    *script      // nil for an edit
+	isSimpler bool         // its settings are simpler than those of the best run
+
+	fails  bool
+	events uint64
+	err    error
+}
+
+func faultsOf(r search.Run) int {
+	s := search.SizeOf(r.Outcome)
+	return s.Faults + s.MessageFaults
+}
+
+// patience returns for how many events the search goes on without progress. Each further fault makes it likelier that a smaller
+// run exists, and a short run with a fault or two is as good as any.
+func (r *restager) patience() uint64 {
+	const (
+		shortRun     = 150 // events
+		forLength    = 100_000
+		forThree     = 200_000
+		mostDoubling = 8
+	)
+	switch faults := faultsOf(r.best); {
+	case faults >= 3:
+		return forThree << min(faults-3, mostDoubling)
+	case faults > 0 && r.best.Outcome.Events > shortRun:
+		return forLength
+	}
+	return 0
+}
+
+// search tries candidates until the best run is small enough, until some events are spent, or until it has long found nothing
+// better.
+func (r *restager) search(events uint64, isSmallEnough func() bool) {
+	last := r.events + events
+	improved := r.events
+	isDone := func() bool {
+		return r.err != nil || r.events >= last || r.events-improved >= r.patience() || isSmallEnough()
+	}
+	progress := r.best // small gains add up
+	for !isDone() {
+		ref := r.watch(r.best)
+		if ref == nil {
+			return
+		}
+		start := r.candidates
+		try := func(i int) candidate { return r.try(ref, start+i) }
+		for c := range pool.InOrder(r.Workers, pool.UpTo(math.MaxInt32), try) {
+			r.candidates++
+			r.count(c.events)
+			r.err = c.err
+			isTaken := c.fails && r.consider(c)
+			if isTaken && (c.isSimpler || isMuchSmaller(r.best, progress)) {
+				progress = r.best
+				improved = r.events
+			}
+			if isTaken || isDone() {
+				break
+			}
+		}
+	}
+}
+
+func isMuchSmaller(run, other search.Run) bool {
+	return faultsOf(run) < faultsOf(other) || run.Outcome.Events < other.Outcome.Events*3/4
+}
+
+func (r *restager) count(events uint64) {
+	r.runs++
+	r.events += events + r.Setup
+	r.Progress.CountRun()
+}
+
+// try makes the run of the i-th candidate. It is called on a worker.
+func (r *restager) try(ref *reference, i int) candidate {
+	if err := r.ctx.Err(); err != nil {
+		return candidate{err: err}
+	}
+	rand := sim.NewRand(ref.Trial.Seed, sim.ForStudy, forRestage, uint64(i))
+	c := ref.candidate(&rand)
+	if ref.longest > 0 {
+		c.trial.Until = min(c.trial.Until, ref.longest)
+	}
+	t := c.trial
+	t.MaxEvents = ref.room()
+	var played *performance
+	if c.script != nil {
+		played = newPerformance(c.script, ref.model)
+		t.Director = played
+	}
+	o, err := r.Screen.Run(r.ctx, t)
+	if err != nil {
+		return candidate{err: err}
+	}
+	if played != nil {
+		c.trial.Faults = played.applied
+		c.trial.Until = cmp.Or(played.ended, t.Until)
+	}
+	c.fails = o.Shows(r.symptom)
+	c.events = o.Events
+	return c
+}
+
+// consider takes a candidate that has failed, if it is smaller than the best run once it has lost its idle faults.
+func (r *restager) consider(c candidate) bool {
+	run, ok := r.confirm(c.trial)
+	if !ok {
+		return false
+	}
+	run = r.preferCuts(r.prune(run))
+	events := r.best.Outcome.Events
+	switch {
+	case c.isSimpler:
+		events += events / 8
+	case faultsOf(run) > FewFaults: // another run of the same size may have more slack
+		events += events / 5
+	}
+	isNew := run.Outcome.Digest != r.best.Outcome.Digest
+	isSmaller := faultsOf(run) < faultsOf(r.best) || faultsOf(run) == faultsOf(r.best) && run.Outcome.Events < events
+	if !isNew && !c.isSimpler || !isSmaller || !r.isKept(run) {
+		return false
+	}
+	r.best = run
+	r.winner = cmp.Or(c.script, r.winner)
+	if r.limits.Progress != nil {
+		r.limits.Progress(r.runs, r.result())
+	}
+	return true
+}
+
+// confirm runs a trial in the usual way, and reports whether it fails and is legal. The result lacks what follows the failure.
+func (r *restager) confirm(t search.Trial) (search.Run, bool) {
+	if r.err != nil {
+		return search.Run{}, false
+	}
+	t.MaxEvents = search.Room(r.best.Outcome.Events)
+	var o *search.Outcome
+	if o, r.err = r.System.Run(r.ctx, t); r.err != nil {
+		return search.Run{}, false
+	}
+	r.count(o.Events)
+	t.MaxEvents = 0
+	if o.CutShort {
+		t.Until = o.End + 1
+		t.Faults = search.Before(t.Faults, t.Until)
+		t.Branches = search.Before(t.Branches, t.Until)
+	}
+	run := search.Run{Trial: t, Outcome: o}
+	return run, o.Shows(r.symptom) && (r.limits.Admits == nil || r.limits.Admits(run))
+}
+
+// prune removes each outage without which a run still fails.
+func (r *restager) prune(run search.Run) search.Run {
+	for i := len(search.Outages(run.Trial.Faults)) - 1; i >= 0; i-- {
+		outages := search.Outages(run.Trial.Faults)
+		if i >= len(outages) { // the last removal has made the run fail sooner
+			continue
+		}
+		t := run.Trial
+		t.Faults = search.Merge(slices.Delete(outages, i, i+1)...)
+		if smaller, ok := r.confirm(t); ok && faultsOf(smaller) <= faultsOf(run) {
+			run = smaller
+		}
+	}
+	return run
+}
+
+// preferCuts replaces each Block of all messages between two sets of servers with a Cut, which a summary tells more plainly.
+func (r *restager) preferCuts(run search.Run) search.Run {
+	model := r.Model(run.Trial)
+	for i := 0; i < len(run.Trial.Faults); i++ {
+		cut, isCut := asCut(run.Trial.Faults[i].Action)
+		if !isCut || !model.MayInject(cut) {
+			continue
+		}
+		t := run.Trial
+		t.Faults = slices.Clone(t.Faults)
+		t.Faults[i].Action = cut
+		if plainer, ok := r.confirm(t); ok && faultsOf(plainer) <= faultsOf(run) {
+			run = plainer
+		}
+	}
+	return run
+}
+
+// isKept reports whether a run has the failure that Limits.Keep describes.
+func (r *restager) isKept(run search.Run) (ok bool) {
+	if r.limits.Keep == nil || r.err != nil {
+		return r.err == nil
+	}
+	ok, r.err = r.Recurs(r.ctx, r.limits.Keep, run)
+	return ok && r.err == nil
+}
