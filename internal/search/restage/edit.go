@@ -157,6 +157,10 @@ func absorbing(o, other sim.Schedule, r *sim.Rand) sim.Schedule {
 		return o
 	}
 	o[0].Time = min(o[0].Time, other[0].Time)
+	if hold, ok := o[0].Action.(sim.Hold); ok { // it must also catch the later messages
+		hold.For = 0
+		o[0].Action = hold
+	}
 	if neverEnds := len(other) == 1 && sim.Undo(other[0].Action) != nil; neverEnds {
 		o = o[:1]
 	} else if len(o) == 2 {

@@ -1,6 +1,7 @@
 package restage
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -25,8 +26,10 @@ type Stage struct {
 
 // The work, in events.
 const (
-	longRun     = 5_000     // such a failure is restaged first, since search.Minimize could afford only a few of its runs
-	earlyEvents = 2_500_000 // for that
+	longRun     = 1_200     // such a failure is restaged first, since search.Minimize needs thousands of runs
+	earlyRuns   = 300       // that may cost as much as so many runs of the failure
+	earlyEvents = 2_500_000 // but no more than this
+	roughEvents = 3_000_000 // for search.Minimize, unless the caller has a limit
 	mostEvents  = 2_500_000 // for restaging a minimized run
 	lastEvents  = 400_000   // for minimizing a small result again
 )
@@ -75,10 +78,12 @@ func (s Stage) canRestage(run search.Run, symptom string, l search.Limits) bool 
 // returns the best run so far.
 func (r *restager) minimize() (*search.Minimized, error) {
 	if r.best.Outcome.Events > longRun {
-		r.search(earlyEvents, func() bool { return faultsOf(r.best) <= someFaults && r.best.Outcome.Events <= longRun })
+		r.search(min(earlyRuns*r.best.Outcome.Events, earlyEvents), func() bool { return faultsOf(r.best) <= someFaults && r.best.Outcome.Events <= longRun })
 	}
 	limits := r.limits
 	limits.IsRough = true
+	limits.IsFrugal = true
+	limits.Events = cmp.Or(limits.Events, roughEvents)
 	if r.best.Outcome != r.first.Outcome { // the guess is a variant of the first run, and may be larger by now
 		limits.Guess = nil
 	}

@@ -91,7 +91,7 @@ func percentile(all []time.Duration, percent int, fallback time.Duration) time.D
 
 // room returns the most events of a candidate. One with fewer faults may be longer.
 func (ref *reference) room() uint64 {
-	return min(3*ref.Outcome.Events+2000, ref.Outcome.Events+longRun)
+	return min(3*ref.Outcome.Events+2000, ref.Outcome.Events+5000)
 }
 
 func (ref *reference) setItems(w *watcher) {

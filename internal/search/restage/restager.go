@@ -19,6 +19,10 @@ type restager struct {
 	limits  search.Limits
 
 	first, best search.Run
+	// current is the run that candidates start from. It has as many faults as the best, but may be a little longer, since another
+	// run of the same size may have more slack.
+	current search.Run
+
 	moves       []sim.Action // the faults that new scripts use; they outlast the runs that had them
 	winner      *script      // the last script whose run has become the best, or nil
 	candidates  int          // so far; each has its own random stream
@@ -53,7 +57,7 @@ func (r *restager) patience() uint64 {
 	const (
 		shortRun     = 150 // events
 		forLength    = 100_000
-		forThree     = 200_000
+		forThree     = 400_000
 		mostDoubling = 8
 	)
 	switch faults := faultsOf(r.best); {
@@ -74,8 +78,9 @@ func (r *restager) search(events uint64, isSmallEnough func() bool) {
 		return r.err != nil || r.events >= last || r.events-improved >= r.patience() || isSmallEnough()
 	}
 	progress := r.best // small gains add up
+	r.current = r.best
 	for !isDone() {
-		ref := r.watch(r.best)
+		ref := r.watch(r.current)
 		if ref == nil {
 			return
 		}
@@ -86,7 +91,7 @@ func (r *restager) search(events uint64, isSmallEnough func() bool) {
 			r.count(c.events)
 			r.err = c.err
 			isTaken := c.fails && r.consider(c)
-			if isTaken && (c.isSimpler || isMuchSmaller(r.best, progress)) {
+			if isTaken && (c.isSimpler || isWithin(r.best, progress, progress.Outcome.Events*3/4)) {
 				progress = r.best
 				improved = r.events
 			}
@@ -95,10 +100,6 @@ func (r *restager) search(events uint64, isSmallEnough func() bool) {
 			}
 		}
 	}
-}
-
-func isMuchSmaller(run, other search.Run) bool {
-	return faultsOf(run) < faultsOf(other) || run.Outcome.Events < other.Outcome.Events*3/4
 }
 
 func (r *restager) count(events uint64) {
@@ -137,7 +138,7 @@ func (r *restager) try(ref *reference, i int) candidate {
 	return c
 }
 
-// consider takes a candidate that has failed, if it is smaller than the best run once it has lost its idle faults.
+// consider takes a candidate that has failed, if it is no larger than the best run once it has lost its idle faults.
 func (r *restager) consider(c candidate) bool {
 	run, ok := r.confirm(c.trial)
 	if !ok {
@@ -145,23 +146,24 @@ func (r *restager) consider(c candidate) bool {
 	}
 	run = r.preferCuts(r.prune(run))
 	events := r.best.Outcome.Events
-	switch {
-	case c.isSimpler:
-		events += events / 8
-	case faultsOf(run) > FewFaults: // another run of the same size may have more slack
-		events += events / 5
-	}
-	isNew := run.Outcome.Digest != r.best.Outcome.Digest
-	isSmaller := faultsOf(run) < faultsOf(r.best) || faultsOf(run) == faultsOf(r.best) && run.Outcome.Events < events
-	if !isNew && !c.isSimpler || !isSmaller || !r.isKept(run) {
+	isNew := c.isSimpler || run.Outcome.Digest != r.current.Outcome.Digest
+	if !isNew || !isWithin(run, r.best, events+events/4) || !r.isKept(run) {
 		return false
 	}
-	r.best = run
+	r.current = run
 	r.winner = cmp.Or(c.script, r.winner)
-	if r.limits.Progress != nil {
-		r.limits.Progress(r.runs, r.result())
+	if c.isSimpler || isWithin(run, r.best, events-1) {
+		r.best = run
+		if r.limits.Progress != nil {
+			r.limits.Progress(r.runs, r.result())
+		}
 	}
 	return true
+}
+
+// isWithin reports whether a run has fewer faults than another, or else as many and at most some events.
+func isWithin(run, other search.Run, events uint64) bool {
+	return faultsOf(run) < faultsOf(other) || faultsOf(run) == faultsOf(other) && run.Outcome.Events <= events
 }
 
 // confirm runs a trial in the usual way, and reports whether it fails and is legal. The result lacks what follows the failure.
@@ -185,8 +187,15 @@ func (r *restager) confirm(t search.Trial) (search.Run, bool) {
 	return run, o.Shows(r.symptom) && (r.limits.Admits == nil || r.limits.Admits(run))
 }
 
-// prune removes each outage without which a run still fails.
+// prune removes each outage and message fault without which a run still fails.
 func (r *restager) prune(run search.Run) search.Run {
+	for _, f := range slices.Backward(run.Outcome.MessageFaults) {
+		t := run.Trial
+		t.MessageFaults = slices.DeleteFunc(slices.Clone(t.MessageFaults), func(name sim.MessageName) bool { return name == f.Name })
+		if smaller, ok := r.confirm(t); ok && faultsOf(smaller) < faultsOf(run) {
+			run = smaller
+		}
+	}
 	for i := len(search.Outages(run.Trial.Faults)) - 1; i >= 0; i-- {
 		outages := search.Outages(run.Trial.Faults)
 		if i >= len(outages) { // the last removal has made the run fail sooner
