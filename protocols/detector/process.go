@@ -16,8 +16,8 @@ type Process struct {
 	next     int64     // the next sequence number
 	watchers []sim.NodeID
 	watched  []watched
-	version  uint64
-	counts   Counts
+	version  uint64 `summary:"-"`
+	counts   Counts `summary:"-"`
 }
 
 // Counts holds a node's counters since it last started.

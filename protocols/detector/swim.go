@@ -86,7 +86,7 @@ type Swim struct {
 	order   []sim.NodeID
 	place   int
 	suspect []bool
-	counts  SwimCounts
+	counts  SwimCounts `summary:"-"`
 }
 
 // SwimCounts holds a node's counters since it last started.

@@ -47,20 +47,20 @@ func checkpointKey(n uint64) string { return "checkpoint " + strconv.FormatUint(
 
 // disk is a server's view of its disk.
 type disk struct {
-	next    uint64  // the number of the next record
+	next    uint64  `summary:"-"` // the number of the next record
 	queue   []write // raft's unfinished writes, in order
 	durable uint64  // the log on disk is correct up to this index, counting only finished writes
 	hard    hard    // the durable hard state
 
 	// replaced holds the first index of each write in the queue, unless a later write has a lower one. So it is sorted, and
 	// stable need not search a queue that grows while the disk hangs.
-	replaced []uint64
+	replaced []uint64 `summary:"-"`
 
-	syncs []uint64 // the number of the last record of each sync in flight, in order
+	syncs []uint64 `summary:"-"` // the number of the last record of each sync in flight, in order
 
-	checkpoints uint64 // checkpoints started so far
+	checkpoints uint64 `summary:"-"` // checkpoints started so far
 	saving      bool   // the last checkpoint is not durable yet
-	trimmed     uint64 // records before this one have been deleted
+	trimmed     uint64 `summary:"-"` // records before this one have been deleted
 }
 
 // write is data that raft needs on disk before its responses are sent. Some writes only wait for earlier ones.

@@ -38,7 +38,7 @@ type storage struct {
 	baseTerm uint64
 	entries  []*pb.Entry       // from base+1; never modified
 	shown    []consensus.Entry // the same entries, for the invariant checks
-	cuts     uint64            // number of times that entries were overwritten
+	cuts     uint64            `summary:"-"` // number of times that entries were overwritten
 }
 
 func (s *storage) last() uint64 { return s.base + uint64(len(s.entries)) }

@@ -15,8 +15,8 @@ import (
 
 // Process is a server: raft's state machine (RawNode) with a clock, a disk, a network and a key-value store.
 type Process struct {
-	Campaigns int // elections started in this incarnation
-	Elections int // elections won in this incarnation
+	Campaigns int `summary:"-"` // elections started in this incarnation
+	Elections int `summary:"-"` // elections won in this incarnation
 
 	cfg     Config
 	id      sim.NodeID
@@ -33,19 +33,19 @@ type Process struct {
 	store   *kv.Store
 	arrived *Snapshot // the last snapshot received; raft returns its metadata when it should be installed
 
-	transfers []int // by follower: the number of snapshots sent to it, which identifies the latest transfer
+	transfers []int `summary:"-"` // by follower: the number of snapshots sent to it, which identifies the latest transfer
 
 	checkpointed uint64 // index of the snapshot in the latest checkpoint
 	reads        []read
 	nextReadAt   uint64 // no read can be served before this index is applied
-	asked        uint64 // read indexes requested in this incarnation
+	asked        uint64 `summary:"-"` // read indexes requested in this incarnation
 
 	handover handover
 	backlog  backlog
 
 	transient raftMemory // of the message that raft is handling; zero between messages
 
-	shown shown // the state exposed to the invariant checks
+	shown shown `summary:"-"` // the state exposed to the invariant checks
 }
 
 // Elected is the note that a server records when it wins an election.

@@ -59,15 +59,15 @@ func (c ServerConfig) Validate() error {
 // record is durable, so no client sees a result that a crash could undo. After a crash it replays the log from the last
 // snapshot.
 type Server struct {
-	Executed uint64 // commands executed in this incarnation, including replayed ones
-	Replayed uint64 // commands replayed from the log, which an earlier incarnation had executed
+	Executed uint64 `summary:"-"` // commands executed in this incarnation, including replayed ones
+	Replayed uint64 `summary:"-"` // commands replayed from the log, which an earlier incarnation had executed
 
 	cfg       ServerConfig
 	store     *Store
 	life      int    // the node's incarnation
 	last      uint64 // the last record
-	trimmed   uint64 // records up to this one have been deleted
-	snapshots uint64 // snapshots written so far; they alternate between two keys
+	trimmed   uint64 `summary:"-"` // records up to this one have been deleted
+	snapshots uint64 `summary:"-"` // snapshots written so far; they alternate between two keys
 	saved     uint64 // the last record that the latest snapshot covers
 	saving    bool   // the latest snapshot is not durable yet
 }

@@ -16,8 +16,8 @@ type session struct {
 	request uint64     // the ID of the registration request
 	serial  uint64     // serial number of the last operation; 0 before the first
 	result  Result     // result of the last operation
-	used    sim.Local  // when the session was last used
-	print   uint64     // hash of the fields above
+	used    sim.Local  `summary:"-"` // when the session was last used
+	print   uint64     `summary:"-"` // hash of the fields above
 }
 
 // register opens a session. A duplicate registration returns the session that the first one opened.

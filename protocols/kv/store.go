@@ -17,17 +17,17 @@ type Store struct {
 	data     map[string]cell
 	sessions []session // sorted by number, which is the order of registration
 	expiry   time.Duration
-	now      sim.Local // the latest Command.Time
-	applied  uint64    // commands applied; a session's number is this count at its registration
-	sum      uint64    // sum of the hashes of all cells and sessions
-	lazy     bool      // Hash has not been called yet, so the hashes and sum are invalid; see HashLazily
+	now      sim.Local `summary:"-"` // the latest Command.Time
+	applied  uint64    `summary:"-"` // commands applied; a session's number is this count at its registration
+	sum      uint64    `summary:"-"` // sum of the hashes of all cells and sessions
+	lazy     bool      `summary:"-"` // Hash has not been called yet, so the hashes and sum are invalid; see HashLazily
 	forgot   bool      // the store lost its sessions and treats an unknown session as new
 }
 
 // cell is the value of a key.
 type cell struct {
 	value string
-	print uint64 // hash of the key and the value
+	print uint64 `summary:"-"` // hash of the key and the value
 }
 
 // NewStore returns an empty store. A session expires when the timestamps of commands have advanced by more than expiry

@@ -11,7 +11,7 @@ import (
 
 // Server is a kv.Server behind a queue.
 type Server struct {
-	Counts Counts
+	Counts Counts `summary:"-"`
 
 	cfg     Config
 	inner   *kv.Server

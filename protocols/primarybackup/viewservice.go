@@ -16,12 +16,12 @@ type Service struct {
 	view    View     // in effect, and durable
 	next    View     // the view being written; Number is 0 for none
 	issued  Number   // durable: the highest view number issued; if above view's, a change is in progress
-	writes  uint64
+	writes  uint64   `summary:"-"`
 	change  change
 	granted bool      // leases may be outstanding
 	until   sim.Local // when those leases expire
 	silence sim.Timer // fires when the primary counts as failed
-	changes int       // views installed in this incarnation
+	changes int       `summary:"-"` // views installed in this incarnation
 
 	replacing replacing
 	pinged    []sim.Local // by node: when its last ping arrived; nil unless stale servers may be promoted

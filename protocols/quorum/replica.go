@@ -21,13 +21,13 @@ type replica struct {
 
 	collects bool // tombstones are collected; for the convergence checks
 
-	changed  []int    // pages whose latest state is not yet being written
+	changed  []int    `summary:"-"` // pages whose latest state is not yet being written
 	flushing bool     // a batch of writes is in flight, and the next must wait for it
-	batch    uint64   // the current batch number
+	batch    uint64   `summary:"-"` // the current batch number
 	waiting  []parcel // messages that wait for a page
 
-	journal
-	Counts
+	journal `summary:"-"`
+	Counts  `summary:"-"`
 	history responses
 }
 
@@ -35,10 +35,10 @@ type replica struct {
 // slice. A page alternates between two disk keys, so a torn write leaves the previous state.
 type page struct {
 	entries       []Entry
-	written       []Entry // the entries when the page was last written
+	written       []Entry `summary:"-"` // the entries when the page was last written
 	begun         begun   // for Dynamo: the writes of these keys that this server has coordinated
-	sequence      uint64
-	dirty, flying bool // dirty: changed since the last write; flying: a write is not yet durable
+	sequence      uint64  `summary:"-"`
+	dirty, flying bool    // dirty: changed since the last write; flying: a write is not yet durable
 }
 
 // saved is a page on disk.

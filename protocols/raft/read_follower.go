@@ -11,7 +11,7 @@ import (
 
 // followerReads holds a follower's pending reads.
 type followerReads struct {
-	counter uint32
+	counter uint32 `summary:"-"`
 	list    []followerRead
 }
 

@@ -31,20 +31,20 @@ type progress struct {
 	flow  flow
 	waits bool // when probing: a message is in flight
 
-	inflight []Index // when replicating: the last index of each non-empty AppendEntries in flight
-	resent   uint64  // the round in which the leader last stopped replicating to go back in the log; 0 if it never did
+	inflight []Index `summary:"-"` // when replicating: the last index of each non-empty AppendEntries in flight
+	resent   uint64  `summary:"-"` // the round in which the leader last stopped replicating to go back in the log; 0 if it never did
 
-	round uint64    // the latest round that the server answered; 0 if none in this term
+	round uint64    `summary:"-"` // the latest round that the server answered; 0 if none in this term
 	sent  sim.Local // the leader's clock when it sent the latest answered message
 
-	advanced sim.Local // when catching up as a new voter: the leader's clock when the server last gained anything
+	advanced sim.Local `summary:"-"` // when catching up as a new voter: the leader's clock when the server last gained anything
 
 	transfer outgoing // when snapshotting: the snapshot being sent
 	// holdsLog is the number of further heartbeats for which the leader keeps the entries that the server lacks. It is 0
 	// unless the server has been sent a snapshot, and has kept responding since.
-	holdsLog int
+	holdsLog int `summary:"-"`
 	// wastedSnapshots counts the snapshots that the server acknowledged after the entries that follow them were discarded.
-	wastedSnapshots int
+	wastedSnapshots int `summary:"-"`
 }
 
 // probe restarts the search for the point where the logs agree, at nextIndex next. It never goes back over entries that

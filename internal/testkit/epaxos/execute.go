@@ -19,7 +19,7 @@ type executor struct {
 	counts   map[string]int `summary:"-"` // of the commands executed on each key
 	unsaved  int            `summary:"-"` // executions since the checkpoint
 	complete Deps           // each row is committed up to here
-	wanted   Deps           // each row is watched up to here
+	wanted   Deps           `summary:"-"` // each row is watched up to here
 	commits  []ID           `summary:"-"` // in the order of commit, for the properties
 	executed []ID           // in the order of execution, since the start
 	places   []place        `summary:"-"` // of each of those

@@ -19,7 +19,7 @@ type Replica struct {
 	heard   map[ID]int       // the highest ballot for which a peer has refused it
 	callers map[ID]caller    // the clients that wait for a reply
 	executor
-	fast, slow int // commits of own instances, for the metrics
+	fast, slow int `summary:"-"` // commits of own instances, for the metrics
 }
 
 type caller struct {

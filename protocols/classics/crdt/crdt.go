@@ -96,7 +96,7 @@ type Replica struct {
 
 	id      sim.NodeID
 	left    int  // updates still to make
-	changed bool // the last step changed the state
+	changed bool `summary:"-"` // the last step changed the state
 }
 
 // Init reads the disk and schedules the updates.

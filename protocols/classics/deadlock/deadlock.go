@@ -29,7 +29,7 @@ func (m Probe) String() string { return fmt.Sprint("probe of ", m.Initiator) }
 type Process struct {
 	Params
 	WaitsFor, Owes []sim.NodeID // outgoing edges, and incoming black edges
-	Asked, Replied []int        // counts by peer, for the properties
+	Asked, Replied []int        `summary:"-"` // counts by peer, for the properties
 	Latest         []int        // by initiator: the latest computation that this process took part in
 	Probed         bool         // has sent probes during the current wait
 	Deadlocked     bool
