@@ -135,10 +135,20 @@ func describeConflict(ops History, a, b *cluster) string {
 	if r.Op.Kind == Get {
 		said = fmt.Sprintf("%s read %s = %s at %s", clientName(r.Client), word(r.Op.Key), r.Result.read(), when(r))
 	}
-	if a.write == noOp {
-		return said + fmt.Sprintf(", but %s", ops.known(b.ender))
+	said += ", but " + ops.known(b.ender)
+	if a.write != noOp {
+		said += ". " + ops.older(a, b)
 	}
-	return said + fmt.Sprintf(", but %s. %s", ops.known(b.ender), ops.older(a, b))
+	// The text has named the newer write, unless it has only cited reads of its value.
+	if isNamed := b.ender == b.write || a.write != noOp && b.beginner == b.write; !isNamed && r.Op.Kind == Get {
+		said += missed(r, &ops[b.write])
+	}
+	return said
+}
+
+// missed returns a sentence that names the write which a stale read has missed.
+func missed(read, write *Operation) string {
+	return fmt.Sprintf(". %s missed %s's write of %q, begun at %v", clientName(read.Client), clientName(write.Client), write.Op.Value, write.Invoke)
 }
 
 // beginner returns the latest invocation time among the operations in c, a write and the reads of its value.
