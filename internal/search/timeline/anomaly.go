@@ -201,12 +201,12 @@ func (r *Run) exchangeOf(h *handler) string {
 func (r *Run) clientText(h *handler) string {
 	const maxRequests = 3
 	parts := h.said()
-	describe := content
+	describe := r.content
 	if parts != nil && !h.marked { // the requests would only repeat the reads and writes
 		describe = r.typeOf
 	}
 	if h.sends != nil {
 		parts = append(parts, "sends "+prose.First(distinct(prose.Strings(h.sends, describe)), maxRequests))
 	}
-	return r.rename(strings.TrimSuffix(h.trigger()+": "+strings.Join(parts, "; "), ": "))
+	return r.rename(strings.TrimSuffix(r.opening(h)+": "+strings.Join(parts, "; "), ": "))
 }

@@ -36,7 +36,7 @@ func (r *Run) barrierAdvice() []string {
 		}
 		if sent := r.neededMessage(r.sentDespite(write)); sent != nil {
 			text := fmt.Sprintf("%v sent %s at %v before an earlier handler's write of %q was durable; to wait for it, call env.Barrier() first",
-				sent.Node, content(sent), search.Briefly(sent.Time), write.Text)
+				sent.Node, r.content(sent), search.Briefly(sent.Time), write.Text)
 			return prose.Wrap(r.rename(text), "  ", prose.AtMost(Width))
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 // rehearsal is what a world offers to its Watcher. sim/hooks_rehearsal.go describes the methods.
 type rehearsal interface {
-	Cue(*sim.Event) func(sim.Process, []sim.Stored) sim.Handled
+	Cue(*sim.Event) func(p sim.Process, disk []sim.Stored, input any) sim.Handled
 	Called(*sim.Event) uint64
 	Withhold()
 	Keep(*sim.Event)
@@ -25,7 +25,7 @@ type rehearsal interface {
 
 // cue has all that is needed to repeat one handler.
 type cue struct {
-	repeat  func(sim.Process, []sim.Stored) sim.Handled
+	repeat  func(p sim.Process, disk []sim.Stored, input any) sim.Handled
 	process sim.Process  // a copy from before the handler, with its wrappers; nil if the process cannot be copied
 	disk    []sim.Stored // from before the handler
 	input   any          // the message, or the tag of the timer

@@ -87,11 +87,13 @@ func TestLieNamesTheFalseMessage(t *testing.T) {
 
 func TestLongLieShowsWhereItDiffers(t *testing.T) {
 	order := func(value string) *trace.Event {
-		return &trace.Event{Value: trace.Value{Type: "bft.Order", Text: "Order{Proof:[" + strings.Repeat("7 ", 100) + "] Value:" + value + "}"}}
+		return &trace.Event{Value: trace.Value{Type: "bft.Order", Text: "Order{Signer:" + strings.Repeat("7", 40) + " Value:" + value + "}"}}
 	}
-	told, truth := contrast(order("a"), order("b"))
-	require.Equal(t, "Order ... Value:a}", told)
-	require.Equal(t, "Order ... Value:b}", truth)
+	a := strings.Repeat("a", 45)
+	b := strings.Repeat("b", 45)
+	told, truth := (&Run{Watcher: NewWatcher(0, 0)}).contrast(order(a), order(b))
+	require.Equal(t, "Order ... Value:"+a+"}", told)
+	require.Equal(t, "Order ... Value:"+b+"}", truth)
 }
 
 func TestLateMessageToADownNodeIsNotLost(t *testing.T) {

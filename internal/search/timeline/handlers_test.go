@@ -83,12 +83,12 @@ type ballot struct{ round, node int }
 
 func (b ballot) String() string { return fmt.Sprint(b.round, ".", b.node) }
 
-func TestBytesThatBecomePrintableKeepTheirLength(t *testing.T) {
+func TestBytesThatBecomePrintableShowBothValues(t *testing.T) {
 	type node struct{ data []byte }
 	binary := snapshotOf(node{[]byte{0, 1}})
 	text := snapshotOf(node{[]byte("hi")})
 	require.Equal(t, `[data="hi"]`, fmt.Sprint(text.changesFrom(binary)))
-	require.Equal(t, `[data=[len 2]]`, fmt.Sprint(binary.changesFrom(text)))
+	require.Equal(t, `[data=[0 1]]`, fmt.Sprint(binary.changesFrom(text)))
 }
 
 func TestValuesHaveTheirOwnText(t *testing.T) {

@@ -58,7 +58,7 @@ func (r *Run) lies() []*lie {
 
 // lieLines returns lines for the last few lies of each node in each type of message, so that false heartbeats do not hide
 // a false vote.
-func lieLines(all []*lie) []search.Line {
+func (r *Run) lieLines(all []*lie) []search.Line {
 	const maxAlike = 2
 	type kind struct {
 		from        sim.NodeID
@@ -72,7 +72,7 @@ func lieLines(all []*lie) []search.Line {
 		if shown[k] > maxAlike {
 			continue
 		}
-		told, truth := contrast(l.told, l.truth)
+		told, truth := r.contrast(l.told, l.truth)
 		text := fmt.Sprintf("%v lies to %s: sends %s instead of %s", k.from, teller.Nodes(distinct(l.to)), told, truth)
 		lines = append(lines, search.Line{At: l.truth.Time, Text: text})
 	}
@@ -80,11 +80,11 @@ func lieLines(all []*lie) []search.Line {
 	return lines
 }
 
-// contrast returns the contents of two different messages. If they are too long to differ once they are cut, it leaves out
+// contrast returns the contents of two different messages. If they are too long to differ once they are shortened, it leaves out
 // the fields with which both begin.
-func contrast(a, b *trace.Event) (string, string) {
-	if content(a) != content(b) {
-		return content(a), content(b)
+func (r *Run) contrast(a, b *trace.Event) (string, string) {
+	if r.content(a) != r.content(b) {
+		return r.content(a), r.content(b)
 	}
 	fieldsA := strings.Fields(a.Value.Text)
 	fieldsB := strings.Fields(b.Value.Text)
@@ -92,9 +92,8 @@ func contrast(a, b *trace.Event) (string, string) {
 	for same < min(len(fieldsA), len(fieldsB)) && fieldsA[same] == fieldsB[same] {
 		same++
 	}
-	rest := func(e trace.Event, fields []string) string {
-		e.Value.Text = typeName(&e) + " ... " + strings.Join(fields[same:], " ")
-		return content(&e)
+	rest := func(e *trace.Event, fields []string) string {
+		return abridged(typeName(e)+" ... "+strings.Join(fields[same:], " "), shortMessage)
 	}
-	return rest(*a, fieldsA), rest(*b, fieldsB)
+	return rest(a, fieldsA), rest(b, fieldsB)
 }

@@ -52,10 +52,7 @@ func (r *Run) wholeStepText(h *handler) string {
 		parts = append(parts, strings.Join(prose.Strings(changes, change.String), ", "))
 	}
 	parts = append(parts, sendTexts(h.sends)...)
-	trigger := h.trigger()
-	if h.Kind == sim.Deliver {
-		trigger = strings.Replace(trigger, content(h.Event), wholeContent(h.Event), 1)
-	}
+	trigger := h.trigger(wholeContent(h.Event))
 	return strings.TrimSuffix(trigger+": "+strings.Join(parts, "; "), ": ")
 }
 
