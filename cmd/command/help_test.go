@@ -164,7 +164,7 @@ func TestFailureReadsTopDown(t *testing.T) {
 	for _, command := range []string{"run", "hunt"} {
 		code, out, errs := lightcone(t, command, "lease-lock-unfenced", "--out", command)
 		require.Equal(t, exitFailed, code, errs)
-		require.Regexp(t, `(?s)violation: .*\n  needs:\n[^\n]*\n  steps:\n.*\n  > .*\nreplay: .*\nopen: `, out)
+		require.Regexp(t, `(?s)violation: .*\n  needs:\n[^\n]*\n  state at the failure:\n.*\n  steps:\n.*\n  > .*\nreplay: .*\nopen: `, out)
 		require.NotRegexp(t, "undecided:|Minimized:|No critical event", out)
 		_, verbose, _ := lightcone(t, command, "lease-lock-unfenced", "--out", command, "-v")
 		require.Regexp(t, `(?s)\nMinimized: 1 fault \(none removed\), .*ritical event`, verbose)

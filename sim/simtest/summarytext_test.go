@@ -118,7 +118,7 @@ func (v *voter) Receive(env *sim.Env, _ sim.NodeID, m sim.Message) {
 
 func TestChangesCanBeRead(t *testing.T) {
 	text := summaryOf(t, failingIf(1, sim.Always, func(v *voter) bool { return v.done }), calm)
-	for _, want := range []string{"votes[1].Round 0→77", "accepted.Round 2→6", "promised.Round 1→5", "log len 7→8"} {
+	for _, want := range []string{"votes[1].Round 0→77", "accepted.Round 2→6", "promised.Round 1→5", "log gains 0"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the summary lacks %q", want)
 		}

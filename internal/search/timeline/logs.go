@@ -164,7 +164,8 @@ func (r *Run) tableLines() []string {
 		}
 		table = append(table, cells)
 	}
-	return append([]string{tableHeading(rows, ids, letters, from)}, aligned(table)...)
+	heading := prose.Wrap(tableHeading(rows, ids, letters, from), "    ", prose.AtMost(Width))
+	return append(heading, aligned(table)...)
 }
 
 // shownLeaders counts the steps of the summary in which a node begins to lead.
@@ -195,7 +196,7 @@ func firstIndexToShow(rows []logRow, ids []sim.NodeID) uint64 {
 	return max(slices.Min(commits), 1)
 }
 
-// roleLetters abbreviates each role of a table by its initial. Roles that share an initial keep their names.
+// roleLetters abbreviates each role of a table by its first letters.
 func roleLetters(rows []logRow, ids []sim.NodeID) map[string]string {
 	var roles []string
 	for _, row := range rows {
@@ -205,31 +206,34 @@ func roleLetters(rows []logRow, ids []sim.NodeID) map[string]string {
 			}
 		}
 	}
-	initial := func(role string) string { return strings.ToUpper(string([]rune(role)[:1])) }
 	roles = distinct(roles)
 	letters := map[string]string{}
 	for _, role := range roles {
-		letters[role] = initial(role)
-		if slices.ContainsFunc(roles, func(other string) bool { return other != role && initial(other) == initial(role) }) {
-			letters[role] = role
-		}
+		letters[role] = abbreviation(role, roles)
 	}
 	return letters
+}
+
+// abbreviation returns the shortest start of a role that no other role shares, with a capital.
+func abbreviation(role string, roles []string) string {
+	runes := []rune(role)
+	length := 1
+	isAmbiguous := func(other string) bool { return other != role && strings.HasPrefix(other, string(runes[:length])) }
+	for length < len(runes) && slices.ContainsFunc(roles, isAmbiguous) {
+		length++
+	}
+	return string(unicode.ToUpper(runes[0])) + string(runes[1:length])
 }
 
 // tableHeading names what the table has, and explains its cells.
 func tableHeading(rows []logRow, ids []sim.NodeID, letters map[string]string, from uint64) string {
 	var legend []string
 	for _, role := range slices.Sorted(maps.Keys(letters)) {
-		if letters[role] != role {
-			legend = append(legend, letters[role]+" "+role)
-		}
+		legend = append(legend, letters[role]+" "+role)
 	}
 	var subjects, notes []string
-	if len(letters) > 0 {
-		subjects = append(subjects, "roles")
-	}
 	if legend != nil {
+		subjects = append(subjects, "roles")
 		notes = append(notes, strings.Join(legend, ", "))
 	}
 	last := rows[len(rows)-1]
@@ -237,9 +241,6 @@ func tableHeading(rows []logRow, ids []sim.NodeID, letters map[string]string, fr
 		subjects = append(subjects, "logs")
 		termName := last.nodes[ids[i]].log.termName
 		notes = append(notes, fmt.Sprintf("the %s of each entry from index %d on; [committed]", termName, from))
-	}
-	if notes == nil {
-		return prose.And(subjects) + ":"
 	}
 	return fmt.Sprintf("%s (%s):", prose.And(subjects), strings.Join(notes, "; "))
 }

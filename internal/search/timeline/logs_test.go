@@ -125,3 +125,10 @@ func TestLongLogKeepsItsEnd(t *testing.T) {
 	require.Equal(t, "[1 2 3 4 5] _ 7", log.text(1, 15))
 	require.Equal(t, "(to 4) [5] _ 7", log.text(1, 14))
 }
+
+func TestRolesWithOneInitialStayApart(t *testing.T) {
+	roles := []string{"follower", "leader", "looking"}
+	require.Equal(t, "F", abbreviation("follower", roles))
+	require.Equal(t, "Le", abbreviation("leader", roles))
+	require.Equal(t, "Lo", abbreviation("looking", roles))
+}
