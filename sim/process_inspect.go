@@ -1,13 +1,13 @@
 package sim
 
-// Inspector is a process that shows its state in the web page's state view:
+// Inspector is a process that shows its state in the web page's state view, and in failure summaries:
 //
 //	func (p *Process) Inspect() sim.State {
 //		return sim.State{Fields: []sim.Field{{Name: "term", Value: p.term}, {Name: "voted for", Value: p.vote}}}
 //	}
 //
-// The page calls Inspect between handlers, and uses the result before the next handler runs. Inspect must not change the
-// process. Other runs never call it.
+// The page calls Inspect between handlers, and uses the result before the next handler runs. So does the run that is repeated
+// for a failure summary. Inspect must not change the process. Other runs never call it.
 type Inspector interface{ Inspect() State }
 
 // State is what an [Inspector] shows of itself, in addition to its role (see [StatusReporter]).
