@@ -14,6 +14,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"lightcone/internal/files/atomicfile"
 	"lightcone/internal/files/jsonfile"
 	"lightcone/internal/search"
 	"lightcone/internal/text/quote"
@@ -275,13 +276,16 @@ func (k Kept) encode() ([]byte, error) {
 	return append(data, '\n'), err
 }
 
-// Write saves the case under a name, and creates the folder.
+// Write saves the case under a name, whole or not at all, and creates the folder.
 func (k Kept) Write(name string) error {
 	data, err := k.encode()
 	if err != nil {
 		return err
 	}
-	return errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(name, data, 0o644))
+	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+		return err
+	}
+	return atomicfile.Write(name, data, 0o644)
 }
 
 // KeptFiles returns the files of a test's kept cases.

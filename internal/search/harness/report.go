@@ -1,11 +1,12 @@
 package harness
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 
+	"lightcone/internal/files/atomicfile"
 	"lightcone/internal/search"
 	"lightcone/internal/search/verdict"
 	"lightcone/sim"
@@ -17,16 +18,19 @@ const DiagramEvents = 2000
 
 // WriteDiagram draws a trace to name.html and name.svg.
 func WriteDiagram(name string, t *trace.Trace, o trace.Options) error {
-	for _, format := range []string{"html", "svg"} {
-		file, err := os.Create(name + "." + format)
-		if err != nil {
-			return err
-		}
-		if err := errors.Join(trace.Write(file, t, format, o), file.Close()); err != nil {
-			return err
-		}
+	if err := WriteTrace(name, "html", t, o); err != nil {
+		return err
 	}
-	return nil
+	return WriteTrace(name, "svg", t, o)
+}
+
+// WriteTrace writes a trace to name.format, whole or not at all.
+func WriteTrace(name, format string, t *trace.Trace, o trace.Options) error {
+	var b bytes.Buffer
+	if err := trace.Write(&b, t, format, o); err != nil {
+		return err
+	}
+	return atomicfile.Write(name+"."+format, b.Bytes(), 0o644)
 }
 
 // Report formats a failure summary for a test's log.
