@@ -2,7 +2,9 @@ package check
 
 import (
 	"io"
+	"math"
 	"strings"
+	"unicode/utf8"
 
 	"lightcone/internal/draw/svg"
 	"lightcone/internal/text/prose"
@@ -21,15 +23,18 @@ const svgStyle = `.lightcone text{font-family:system-ui,-apple-system,"Segoe UI"
 
 const (
 	svgLeft = 70.0  // the least x of the first instant
-	svgStep = 120.0 // distance between instants
+	svgStep = 120.0 // the least distance between instants
 	svgLane = 44.0  // distance between lanes
 	svgBar  = 22.0  // height of an operation
 	svgFont = 6.2   // approximate width of a character
 	svgBold = 9.0   // upper bound on the average width of a heading character
+
+	svgLabel = 120 // the most characters for which a bar is widened
 )
 
 // WriteSVG draws one lane per client and a bar from invocation to response for each operation. Writes have a thick
-// border, and an operation without a response is open on the right. Instants are evenly spaced.
+// border, and an operation without a response is open on the right. Instants are evenly spaced, unless a label needs
+// more room.
 func (w *Witness) WriteSVG(out io.Writer) error {
 	d := &drawing{w: w, times: moments(w.Ops)}
 	d.lanes()
@@ -51,7 +56,8 @@ type drawing struct {
 	clients []int // the client of each lane
 	lane    []int // the lane of each operation
 	heading []string
-	left    float64 // x of the first instant
+	left    float64   // x of the start of the lanes
+	xs      []float64 // of each instant
 	top     float64
 	width   float64
 }
@@ -79,11 +85,42 @@ func (d *drawing) lanes() {
 		const perLetter, margins = 8, 20
 		d.left = max(d.left, float64(len(d.w.client(c))*perLetter+margins))
 	}
-	d.width = max(d.left+float64(float64(len(d.times))*svgStep)+60, 480)
+	d.space()
 	if len(d.w.Story) > 0 {
 		d.heading = prose.Wrap(brief(d.w.Story[0]), "", prose.AtMost(int((d.width-32)/svgBold)))
 	}
 	d.top = 40 + float64(18*float64(len(d.heading)))
+}
+
+// space places the instants, and sets the width, so that each bar has room for its label.
+func (d *drawing) space() {
+	d.width = 480
+	d.xs = make([]float64, len(d.times))
+	next := d.left + 0.3*svgStep
+	for k, t := range d.times {
+		d.xs[k] = max(d.xs[k], next)
+		next = d.xs[k] + svgStep
+		d.width = max(d.width, d.xs[k]+0.7*svgStep+60)
+		for i := range d.w.Ops {
+			o := &d.w.Ops[i]
+			if o.Invoke != t {
+				continue
+			}
+			end := d.xs[k] + d.labelWidth(i)
+			d.width = max(d.width, end+32)
+			if o.Return != sim.Never && o.Return > t {
+				returned := d.times.rank(o.Return)
+				d.xs[returned] = max(d.xs[returned], end)
+			}
+		}
+	}
+}
+
+// labelWidth returns the width of a bar that has room for the label of an operation.
+func (d *drawing) labelWidth(i int) float64 {
+	const margins = 10
+	letters := min(utf8.RuneCountInString(d.w.Label(i)), svgLabel)
+	return math.Ceil(float64(letters)*svgFont) + margins
 }
 
 func (d *drawing) begin() {
@@ -97,9 +134,7 @@ func (d *drawing) begin() {
 
 func (d *drawing) y(lane int) float64 { return d.top + float64(float64(lane)*svgLane) }
 
-func (d *drawing) x(t sim.Time) float64 {
-	return d.left + float64((float64(d.times.rank(t))+0.3)*svgStep)
-}
+func (d *drawing) x(t sim.Time) float64 { return d.xs[d.times.rank(t)] }
 
 // grid draws the time grid and the lanes.
 func (d *drawing) grid() {
