@@ -77,23 +77,42 @@ func RunFigures(files []result.File) []report.Figure {
 		}
 		if name == "trace" {
 			diagram := report.Figure{Name: name, Caption: "The space-time diagram.", SVG: f.Data}
-			if slices.Contains(result.Names(files), "trace.html") {
+			if slices.Contains(result.Names(files), PageFile) {
 				diagram.Caption += " Step through the recorded trace:"
-				diagram.Link = "trace.html"
+				diagram.Link = PageFile
 			}
 			last = append(last, diagram)
 			continue
 		}
-		caption := "From the file " + f.Name + "."
-		switch name {
-		case "logs":
-			caption = "The logs from which the run starts. logs-question.svg has them without the answer."
-		case "logs-question":
-			continue
+		if name != "logs-question" {
+			figures = append(figures, report.Figure{Name: name, Caption: captionOf(name), SVG: f.Data})
 		}
-		figures = append(figures, report.Figure{Name: name, Caption: caption, SVG: f.Data})
 	}
 	return append(figures, last...)
+}
+
+// captionOf says what the picture NAME.svg shows.
+func captionOf(name string) string {
+	if check, ok := strings.CutPrefix(name, "witness-"); ok {
+		return `The operations that violate "` + check + `".`
+	}
+	switch name {
+	case "logs":
+		return "The logs from which the run starts. logs-question.svg has them without the answer."
+	case "past":
+		return "The last events that could have influenced the failure."
+	case "likely":
+		return "How often the failure recurs in reruns that branch off at each moment."
+	case "lanes":
+		return "The state of the nodes and of the service over time."
+	case "outages":
+		return "The lengths of the outages."
+	case "clock-skew":
+		return "How far the nodes' clocks are apart over time."
+	case "load":
+		return "Throughput, latency and utilization over time."
+	}
+	return "From the file " + name + ".svg."
 }
 
 // OverridesText returns a report's sentence that lists the overrides, or nil if there are none.
