@@ -130,7 +130,7 @@ checks:
     needs: [chromium, npm]
     steps:
       - &axe {sh: npm install --silent --no-audit --no-fund --prefix bin/axe axe-core@4}
-      - test: ./sim/trace ./internal/draw/report ./internal/web/site
+      - test: ./sim/trace ./internal/search/failurepage ./internal/draw/report ./internal/web/site
         run: Browser
         flags: -p 1 -tags browser
         env: &withAxe LIGHTCONE_AXE="$ROOT/bin/axe/node_modules/axe-core/axe.min.js"

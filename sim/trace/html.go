@@ -12,7 +12,7 @@ import (
 )
 
 // viewerScripts lists the viewer's scripts in concatenation order. Each may depend on the earlier ones.
-const viewerScripts = "record time scene causality words theme place glyphs textbook bands lanes holds jobs messages events labels slanted paint pick minimap legend table details controls viewer stage start"
+const viewerScripts = "record time scene causality words theme place glyphs textbook bands lanes holds jobs messages events labels slanted paint pick minimap legend table details controls summary viewer stage start"
 
 // writeHTML writes the trace as a self-contained page. Style, code and data are inline, and the content security policy
 // forbids loading anything else.

@@ -13,7 +13,8 @@ import (
 // shownStep is a step of the summary.
 type shownStep struct {
 	*handler
-	text string
+	text  string
+	lines []string
 }
 
 // Diagram is the part of a run that its summary tells.
@@ -38,7 +39,7 @@ func (r *Run) Diagram(events int) *Diagram {
 	trace.At(r.End, last, r.Failure).Show(r.Trace, &d.Options) // ends the window, and marks the failure
 	d.Options.Marks = append(r.markSteps(), d.Options.Marks...)
 
-	isNeeded := r.eventsOfSteps()
+	isNeeded := r.eventsOfSteps(r.shown)
 	isNeeded[last] = true
 	first := slices.IndexFunc(r.Trace.Events, func(e trace.Event) bool { return isNeeded[e.ID] })
 	if len(r.shown) > 1 { // a single step would leave the window empty
@@ -80,10 +81,13 @@ func (h *handler) anchor() uint64 {
 }
 
 // eventsOfSteps returns the IDs of the steps' events, with both ends of their messages.
-func (r *Run) eventsOfSteps() map[uint64]bool {
+func (r *Run) eventsOfSteps(steps []shownStep) map[uint64]bool {
 	isNeeded := map[uint64]bool{}
+	if len(steps) == 0 {
+		return isNeeded
+	}
 	isSent := map[uint64]bool{}
-	for _, s := range r.shown {
+	for _, s := range steps {
 		isNeeded[s.anchor()] = true
 		if s.Kind == sim.Deliver && s.anchor() == s.ID {
 			isNeeded[s.Link] = true
@@ -97,7 +101,7 @@ func (r *Run) eventsOfSteps() map[uint64]bool {
 	}
 	isDisturbed := r.disturbedMessages()
 	for _, e := range r.Trace.Events {
-		if e.Message() && (isSent[e.ID] || isSent[e.Link] || isDisturbed[e.Name()] && e.Time >= r.shown[0].Time) {
+		if e.Message() && (isSent[e.ID] || isSent[e.Link] || isDisturbed[e.Name()] && e.Time >= steps[0].Time) {
 			isNeeded[e.ID] = true
 		}
 	}

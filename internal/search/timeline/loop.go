@@ -123,7 +123,9 @@ func (r *Run) loopLines(l loop, usual habits) []string {
 		if count := alike[h.pattern]; count > 1 {
 			text += fmt.Sprintf(" (×%d)", count)
 		}
-		lines = append(lines, format(search.Line{At: h.Time, Text: text}, false)...)
+		own := format(search.Line{At: h.Time, Text: text}, false)
+		r.shownTurn = append(r.shownTurn, shownStep{h, text, own})
+		lines = append(lines, own...)
 	}
 	if len(kinds) > maxKinds {
 		lines = append(lines, fmt.Sprintf("  (the turn has %d kinds of steps in all)", len(kinds)))

@@ -1,5 +1,5 @@
 // Bands: routine messages, folded into one strip for each lane and period. routine.go decides which events are routine.
-/* global NONE, SEND, NOTE, PERSIST, DROP, DELIVER, AXIS, xOf, laneY, eachVisible, nodeName, isTextbook, inTextbook */
+/* global NONE, SEND, NOTE, PERSIST, DROP, DELIVER, AXIS, xOf, laneY, eachVisible, nodeName, isTextbook, inTextbook, isInSummary */
 // The other scripts of the viewer share this scope, and call these functions.
 /* eslint no-unused-vars: ["error", { "varsIgnorePattern": "^(readRoutine|foldEvents|isDrawn|bandSentence|paintBands|bandAt)$" }] */
 
@@ -22,7 +22,7 @@ function foldEvents(v) {
     if (counted && r.weight[i] === STEADY && scale.u[i] >= v.u0 && scale.u[i] <= v.u1) count++;
   });
   const from = count > r.limits.busy * Math.min(1, v.w / 1000) ? STEADY : REPEATED;
-  if (isTextbook(v) || (!v.full && v.isCloseUp?.())) v.fold = NO_BANDS;
+  if (isTextbook(v) || (!v.full && (scale.told || v.isCloseUp?.()))) v.fold = NO_BANDS;
   else v.fold = v.full ? null : v.folds[from] ??= makeFold(v, from);
 }
 
@@ -56,6 +56,7 @@ function bandOf(v, i) {
 function isDrawn(v, i) {
   const { r, fold } = v;
   if (isTextbook(v)) return inTextbook(v, i) || i === v.sel;
+  if (v.scale.told && !v.full) return isInSummary(r, i) || i === v.sel || Boolean(v.matches?.[i]);
   if (!fold || r.weight[i] === NEWS || r.weight[i] < fold.from || i === v.sel || v.matches?.[i]) return true;
   if (r.kind[i] !== SEND && r.kind[i] !== DELIVER && r.kind[i] !== DROP) return false;
   const band = bandOf(v, i), internal = r.period[r.kind[i] === SEND ? i : r.link[i]] === 0;

@@ -117,6 +117,7 @@ function fillToolbar(v) {
   const { dom } = v;
   dom.mapping.replaceChildren();
   dom.as.replaceChildren();
+  if (hasSteps) dom.mapping.append(element('option', { value: 'steps' }, 'Steps of the summary'));
   for (const [value, words] of MAPPINGS) dom.mapping.append(element('option', { value }, words));
   const clocks = element('optgroup', { label: 'All events on one node’s clock' });
   dom.as.append(element('option', { value: String(NONE) }, 'Everything'));

@@ -103,9 +103,9 @@ function storyOf(v) {
 // overview is what the panel says while nothing is selected.
 function overview(v) {
   const { r } = v, parts = [element('h2', {}, 'Select an event')];
-  parts.push(element('p', {}, 'Click an event, or press the period key, to highlight its causal past and future.'));
+  parts.push(element('p', {}, (hasSteps ? 'Click a step of the summary or an event' : 'Click an event') + ', or press the period key, to highlight its causal past and future.'));
   const marks = r.show.marks.filter((m) => m.events.length);
-  if (marks.length) {
+  if (marks.length && !hasSteps) {
     parts.push(element('h3', {}, 'Highlighted events'));
     for (const m of marks) {
       const number = r.show.marks.length > MAX_CAPTIONS ? `${r.show.marks.indexOf(m) + 1}. ` : '';

@@ -110,7 +110,7 @@ function paintMarks(v) {
     points.forEach(([x, y], i) => i ? c.lineTo(x, y) : c.moveTo(x, y));
     c.stroke();
     c.setLineDash([]);
-    if (marks.length > MAX_CAPTIONS) {
+    if (marks.length > MAX_CAPTIONS || hasSteps) {
       paintMarkNumber(v, points[0], n + 1, numbered);
       continue;
     }
@@ -129,6 +129,7 @@ function paintMarkNumber(v, [x, ringY], number, taken) {
   let y = ringY + 20;
   while (isTaken(y)) y += 2 * radius;
   taken.push([x, y]);
+  v.labels.reserve(x, y, radius);
   c.save();
   c.fillStyle = v.theme.ink;
   c.beginPath();

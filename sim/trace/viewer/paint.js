@@ -25,6 +25,7 @@ function paint(v) {
   const top = v.maxTop > 0 ? STRIP - 4 : 0;
   c.rect(v.gutter - 8, top, v.w - v.gutter + 8, v.h - AXIS - top);
   c.clip();
+  paintFolds(v);
   paintCuts(v);
   paintCone(v);
   paintJobs(v);
@@ -65,7 +66,7 @@ function paintAxis(v) {
     c.strokeStyle = t.grid;
     c.beginPath(); c.moveTo(x, STRIP - 4); c.lineTo(x, y); c.stroke();
     c.fillStyle = t.muted;
-    const text = tickWords(v, u, apart);
+    const text = v.scale.told ? duration(tickTime(v, u)) : tickWords(v, u, apart);
     const half = c.measureText(text).width / 2;
     c.fillText(text, Math.max(v.gutter - 6 + half, Math.min(x, v.w - half - 4)), y + 15);
   }

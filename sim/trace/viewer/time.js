@@ -10,7 +10,7 @@ const MAPPINGS = [
   ['own', 'Each node’s monotonic clock'], ['wall', 'Each node’s wall clock'],
 ];
 
-// makeScale returns the scale of a mapping: one of MAPPINGS, or "clock-2" for the monotonic clock of one node.
+// makeScale returns the scale of a mapping: one of MAPPINGS, "steps" for those of a summary, or "clock-2" for the monotonic clock of one node.
 function makeScale(r, scene, mapping) {
   const scale = buildScale(r, scene, mapping);
   let lo = Infinity, hi = -Infinity;
@@ -29,6 +29,7 @@ function makeScale(r, scene, mapping) {
 
 function buildScale(r, scene, mapping) {
   switch (mapping) {
+    case 'steps': return summaryScale(r);
     case 'rank': return stepScale(r, 'order of events', () => 1);
     case 'compressed': return stepScale(r, 'time, compressed', compression(r));
     case 'own': return laneScale(r, scene, 'each node’s monotonic clock', r.local);

@@ -36,6 +36,7 @@ class Viewer {
     wireControls(this);
     wireMinimap(this);
     wireTable(this);
+    wireSummary(this);
     this.present();
     this.watch();
   }
@@ -50,8 +51,9 @@ class Viewer {
     this.legendKey = '';
     this.w = 0; // the names of the lanes may need another width
     this.resize();
-    this.applyScale(this.r.show.mapping);
+    this.applyScale(hasSteps ? 'steps' : this.r.show.mapping);
     this.fit(true);
+    if (hasSteps) lookAtSteps(this);
     if (this.r.show.to > 0 || this.r.show.from > 0) this.lookAtTimes(this.r.show.from, this.r.show.to || this.r.head.end);
     this.setAs(this.r.show.as);
     const marked = this.r.show.marks[0]?.events.at(-1);
@@ -244,6 +246,7 @@ class Viewer {
     dataset.past = this.cls ? this.cls.reduce((n, x) => n + (x === PAST), 0) : '';
     dataset.future = this.cls ? this.cls.reduce((n, x) => n + (x === FUTURE), 0) : '';
     paintDetails(this);
+    showSelectedStep(this);
     if (scrollTable) showRow(this); else paintRows(this);
     this.writeHash();
     this.ask();
@@ -317,14 +320,15 @@ class Viewer {
     const old = this.scale, whole = !old || this.u1 - this.u0 >= (old.hi - old.lo) * 0.98;
     const times = old && [old.tick(this.u0), old.tick(this.u1)];
     this.applyScale(mapping);
-    if (whole) this.fit(true); else this.lookAtTimes(...times);
+    if (this.scale.told) lookAtSteps(this);
+    else if (whole) this.fit(true); else this.lookAtTimes(...times);
     if (this.sel !== NONE) this.reveal(this.sel);
     this.say('Time: ' + this.scale.title + '.');
   }
 
   applyScale(mapping) {
     const known = MAPPINGS.some(([name]) => name === mapping) || (/^clock-\d+$/.test(mapping) && Number(mapping.slice(6)) < this.r.nodes);
-    this.scale = makeScale(this.r, this.scene, known ? mapping : 'true');
+    this.scale = makeScale(this.r, this.scene, known || (hasSteps && mapping === 'steps') ? mapping : 'true');
     this.dom.mapping.value = this.scale.mapping;
     const { scale, scene, r } = this, u = scale.u;
     this.eventBlocks = blocks(r.n, (i) => u[i], (i) => u[i]);
@@ -369,7 +373,7 @@ class Viewer {
     if (!this.ready) return;
     const p = new URLSearchParams();
     if (this.sel !== NONE) p.set('at', String(this.sel));
-    if (this.scale.mapping !== 'true') p.set('time', this.scale.mapping);
+    if (this.scale.mapping !== 'true' || hasSteps) p.set('time', this.scale.mapping);
     if (this.as !== NONE) p.set('as', String(this.as));
     if (this.information) p.set('information', '1');
     if (this.full !== this.r.show.full) p.set('all', String(Number(this.full)));
@@ -422,6 +426,7 @@ function publish(v, started) {
       const b = v.dom.stage.getBoundingClientRect(), { left, right, top } = bandBox(v, band);
       return { text: bandWords(countBand(v, band))[0], x: b.left + (left + right) / 2, y: b.top + top + BAND_HEIGHT / 2 };
     }),
+    folds: () => (v.scale.folds ?? []).map(({ from, to }) => v.r.time[to] - v.r.time[from]),
     arrows: () => v.visibleMessages.count,
     lanes: () => v.lanes.length,
     fit: () => v.fit(true),
