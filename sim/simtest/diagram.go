@@ -7,7 +7,9 @@ import (
 	"path/filepath"
 	"strings"
 
+	"lightcone/internal/files/atomicfile"
 	"lightcone/internal/search"
+	"lightcone/internal/search/failurepage"
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/timeline"
 	"lightcone/sim/trace"
@@ -71,24 +73,47 @@ func (s *swarm) draw(f *finding) (string, error) {
 	if err := harness.WriteDiagram(name, t, a.diagramOptions(t)); err != nil {
 		return "", err
 	}
-	return name + ".html", os.WriteFile(name+".txt", []byte(plan.String()), 0o644)
+	return name + ".html", atomicfile.Write(name+".txt", []byte(plan.String()), 0o644)
 }
 
-// redraw replaces the diagram of a failure with one of its summary's steps. It cannot be the first diagram, because choosing the
-// steps may end the process. If it leaves events out, the first page stays under another name.
-func (s *swarm) redraw(f *finding, run *timeline.Run) error {
-	name := s.outputName(fmt.Sprint("seed-", attemptOf(f.Best.Outcome).res.Seed))
+// pageEvents is the number of events before a failure that its page has in full. They take about a megabyte.
+const pageEvents = 20_000
+
+// redraw replaces the first diagrams of a failure with its page, and with an SVG of the summary's steps. Those cannot come
+// first, because choosing the steps may end the process.
+func (s *swarm) redraw(f *finding, run *timeline.Run, summary search.Summary) error {
+	a := attemptOf(f.Best.Outcome)
+	name := s.outputName(fmt.Sprint("seed-", a.res.Seed))
+	if _, err := os.Stat(name + ".html"); err != nil || run.Trace.Events == nil { // the line about the diagram has that error
+		return nil
+	}
+
+	summary.Next = nil // the commands belong to the terminal
+	page := failurepage.Page{Title: run.Trace.Header.Title, Summary: summary.String(), Run: run}
+	if !f.IsSaved && f.Reduction().Before != (search.Size{}) {
+		page.Title += " (minimized run)"
+	}
+	var isShortened bool
+	if page.Trace, isShortened = run.Shortened(pageEvents); isShortened {
+		page.Summary += fmt.Sprintf("Before its last %d events, the diagram has only the steps, faults and roles.\n", pageEvents)
+	}
+	page.Options = a.diagramOptions(page.Trace)
+	data, err := page.HTML()
+	if err != nil {
+		return err
+	}
+	if err := atomicfile.Write(name+".html", data, 0o644); err != nil {
+		return err
+	}
+
 	d := run.Diagram(harness.DiagramEvents)
-	if _, err := os.Stat(name + ".html"); d == nil || err != nil { // the line about the diagram has that error
+	if d == nil {
 		return nil
 	}
 	if d.Omits != "" {
-		if err := os.Rename(name+".html", name+"-end.html"); err != nil {
-			return err
-		}
-		d.Trace.Header.Title += fmt.Sprintf(" (without %s; %s-end.html has the last events in full)", d.Omits, filepath.Base(name))
+		d.Trace.Header.Title += fmt.Sprintf(" (without %s)", d.Omits)
 	}
-	return harness.WriteDiagram(name, d.Trace, d.Options)
+	return harness.WriteTrace(name, "svg", d.Trace, d.Options)
 }
 
 // diagramOptions returns the options that show the failure in a trace of the run.

@@ -234,10 +234,14 @@ func TestReportWrapsTheViolationAndDrawsItsSteps(t *testing.T) {
 	}
 
 	name := regexp.MustCompile(`diagram: (.*)\.html`).FindStringSubmatch(report)[1]
-	for suffix, isFolded := range map[string]bool{".svg": true, ".html": true, "-end.html": false} {
+	for suffix, hasLowerLayer := range map[string]bool{".svg": false, ".html": true} {
 		data, err := os.ReadFile(name + suffix)
 		require.NoError(t, err)
-		require.Equal(t, isFolded, strings.Contains(string(data), "n0 applies raise; isRaised false→true"), suffix)
-		require.Equal(t, !isFolded, strings.Contains(string(data), "AppendEntries{"), suffix)
+		require.Contains(t, string(data), "n0 applies raise; isRaised false→true", suffix)
+		require.Equal(t, hasLowerLayer, strings.Contains(string(data), "AppendEntries{"), suffix)
 	}
+	page, err := os.ReadFile(name + ".html")
+	require.NoError(t, err)
+	require.Contains(t, string(page), message, "the page has the violation in one piece")
+	require.Regexp(t, `data-event="\d+">.*n0 applies raise`, string(page))
 }
