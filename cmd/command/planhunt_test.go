@@ -73,8 +73,8 @@ func requireSameAsHunt(t *testing.T, args ...string) {
 	require.Equal(t, want.Shrunk, got.Shrunk)
 
 	// A merge repeats only the first failure. It lacks the repros of the others, so two files do not list them, and its summary
-	// takes the evidence from fresh seeds.
-	differs := regexp.MustCompile(`^(seed-|group-|manifest.json|summary.json|story.txt)`)
+	// takes the evidence from fresh seeds. The page and the report have that summary.
+	differs := regexp.MustCompile(`^(seed-|group-|manifest.json|summary.json|story.txt|trace.html|report\.)`)
 	for _, files := range []map[string]string{wantFiles, gotFiles} {
 		maps.DeleteFunc(files, func(name, _ string) bool { return differs.MatchString(filepath.Base(name)) })
 	}

@@ -140,6 +140,10 @@ func (c *command) replayFile(name string, f replayFlags) error {
 		r.Hunt.Check = r.Property
 		o.Hunt = r.Hunt
 	}
+	report := runReport{Outcome: o, verbose: f.verbose}
+	if f.out != "" && isAboutSteps(o) {
+		report.told = hunt.AddPage(o, hasSteps(o))
+	}
 	saved, err := c.saveReplayed(f.inspectFlags, o) // before the comparison, whose verdict is not about this run
 	if err != nil {
 		return err
@@ -154,7 +158,7 @@ func (c *command) replayFile(name string, f replayFlags) error {
 		_, err = c.Out.Write(o.Summary(saved).JSON())
 		return err
 	}
-	c.report(runReport{Outcome: o, verbose: f.verbose})
+	c.report(report)
 	c.printSaved(f.inspectFlags, o, name)
 	return nil
 }

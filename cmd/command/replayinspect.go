@@ -14,6 +14,7 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/draw/runreport"
 	"lightcone/internal/files/resultdir"
 	"lightcone/internal/systems/programs"
 	"lightcone/sim/trace"
@@ -87,7 +88,11 @@ func (c *command) printSaved(f inspectFlags, o *scenario.Outcome, repro string) 
 	if f.out == "" {
 		return
 	}
-	fmt.Fprintf(c.Out, "open: %s\n", filepath.Join(f.out, "report.html"))
+	page := "report.html"
+	if slices.Contains(result.Names(o.Files), runreport.PageFile) {
+		page = runreport.PageFile
+	}
+	fmt.Fprintf(c.Out, "open: %s\n", filepath.Join(f.out, page))
 	fmt.Fprintf(c.Out, "merged log: %s\n", filepath.Join(f.out, programs.TimelineFile))
 	if o.Plan.Scenario.Protocol == programs.Name {
 		fmt.Fprintf(c.Out, "stacks and files at one of its lines: %s --at LINE\n", c.CommandOn("replay", repro))

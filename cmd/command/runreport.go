@@ -34,6 +34,7 @@ const briefFaults = 4
 type runReport struct {
 	*scenario.Outcome
 	verbose bool
+	told    []string // the faults and steps of a failure, if its page has needed them
 
 	// Only the run command sets these.
 	dir          string
@@ -158,9 +159,8 @@ func minimizedClaim(r runReport) string {
 // steps tells a failed run that was not minimized. That takes another run, so a long or interrupted one gets only its faults.
 // So does the failure of a study's own check, which is about no step.
 func (c *command) steps(r runReport) {
-	var lines []string
-	hasSteps := minimizable(r.Outcome) || r.Result.Verdict == sim.Panicked
-	if hasSteps && r.Result.Events <= maxMinimizedEvents && !r.undrawn {
+	lines := r.told
+	if lines == nil && hasSteps(r.Outcome) && !r.undrawn {
 		lines = hunt.Timeline(r.Outcome)
 	}
 	for _, line := range lines {
@@ -169,6 +169,16 @@ func (c *command) steps(r runReport) {
 	if len(lines) == 0 {
 		c.faults(r.Outcome)
 	}
+}
+
+// isAboutSteps reports whether a run has failed, and not merely a study's own check.
+func isAboutSteps(o *scenario.Outcome) bool {
+	return minimizable(o) || o.Result.Verdict == sim.Panicked
+}
+
+// hasSteps reports whether a run's failure has steps, and the run is short enough to be repeated for them.
+func hasSteps(o *scenario.Outcome) bool {
+	return isAboutSteps(o) && o.Result.Events <= maxMinimizedEvents
 }
 
 // faults prints the last few fault events of a run.

@@ -144,7 +144,9 @@ func (c *call) saveRun(f *driver.Finding) error {
 	if !f.IsSaved {
 		f.Summary += "\nnew repro: " + filepath.Join(dir, "repro.json")
 	}
-	files, err := f.Detail.(*scenario.Outcome).ResultFiles()
+	o := *f.Detail.(*scenario.Outcome)
+	hunt.AddPage(&o, true)
+	files, err := o.ResultFiles()
 	return errors.Join(err, result.Save(dir, files))
 }
 

@@ -23,6 +23,9 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 	notes := caveats.Sort(o.ClassifiedNotes())
 	verdict := o.Headline(result.VerdictLabel) + notes.Suffix(o.Overall() == sim.Pass)
 	d := &report.Document{Title: fmt.Sprintf("%s, seed %d: %s", s.Name, o.Plan.Seed, verdict), Lead: s.lead()}
+	if o.isMinimized() {
+		d.Title += " (minimized run)"
+	}
 	add := func(section report.Section, there bool) {
 		if there {
 			d.Sections = append(d.Sections, section)
@@ -46,9 +49,11 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 	}
 	add(opening, true)
 	add(rest, len(rest.More) > 0)
+	summary := o.failureSummary()
+	add(report.Section{Heading: "Failure summary", Code: summary}, summary != "")
 	solution := o.ExerciseAnswer()
 	add(render.Answer(solution), len(solution.Sentences) > 0)
-	setup := SetupLines(s.setupOf(o.Plan))
+	setup := o.setupLines()
 	add(report.Section{Heading: "Setup", Text: runreport.Sentences(setup)}, len(setup) > 0)
 	add(report.Section{Heading: "Notes", Text: runreport.Sentences(caveats.Texts(notes.Others))}, len(notes.Others) > 0)
 	add(report.Section{Heading: "Services", Text: o.Account.Findings, Table: o.Account.Table}, o.Account.Table != nil)
@@ -56,7 +61,7 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 	fold(report.Section{Heading: "Verdicts", Table: runreport.VerdictGrid(o.ShownVerdicts())}, len(o.ShownVerdicts()) > 0)
 	fold(report.Section{Heading: "Metrics", Text: runreport.MeasuresText(o.Listed()), Table: render.Metrics(o.Listed(), o.Covered)}, len(o.Measures) > 0)
 	fold(render.Faults(o.Plan.hits.Text(o.Plan.Faults), o.Account.Losses, o.Plan.Named), len(o.Plan.Faults) > 0)
-	fold(report.Section{Heading: "Scenario", Text: slices.Concat(runreport.OverridesText(s.SavedSet()), runreport.Sentences(s.Derived())), Code: s.Source()}, true)
+	fold(o.scenarioSection(), true)
 	fold(o.runSection(), true)
 	return d
 }
@@ -151,6 +156,16 @@ func (o *Outcome) figures(files []result.File) []report.Figure {
 	best := slices.MinFunc(figures, func(a, b report.Figure) int { return rank(a) - rank(b) })
 	others := slices.DeleteFunc(figures, func(f report.Figure) bool { return f.Name == best.Name })
 	return append([]report.Figure{best}, others...)
+}
+
+// scenarioSection returns the report section with the scenario as it was written.
+func (o *Outcome) scenarioSection() report.Section {
+	s := o.Plan.Scenario
+	text := slices.Concat(runreport.OverridesText(s.SavedSet()), runreport.Sentences(s.Derived()))
+	if o.Plan.isEdited() {
+		text = append(text, "The run was derived from this scenario, but has its own faults. Only repro.json repeats it.")
+	}
+	return report.Section{Heading: "Scenario", Text: text, Code: s.Source()}
 }
 
 // runSection returns the report section that identifies the run and says how to replay it.

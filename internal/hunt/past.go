@@ -62,6 +62,7 @@ const (
 func pastFiles(o *scenario.Outcome) []result.File {
 	causes := pastOfFailure(o)
 	t, order, event := o.Trace, causes.order, causes.last
+	names := pictureOf(o).Names
 	var past []int
 	all := 0
 	for i := range event + 1 {
@@ -82,7 +83,7 @@ func pastFiles(o *scenario.Outcome) []result.File {
 			events = events[more:]
 		}
 		for _, i := range events {
-			fmt.Fprintf(&text, "  %14v  %s\n", t.Events[i].Time, t.NamedSentence(i, o.Picture.Names))
+			fmt.Fprintf(&text, "  %14v  %s\n", t.Events[i].Time, t.NamedSentence(i, names))
 		}
 	}
 	fmt.Fprintln(&text, o.Picture.Marks[0].Caption)
@@ -91,13 +92,13 @@ func pastFiles(o *scenario.Outcome) []result.File {
 
 	last := &t.Events[event]
 	viewer := last.Node.String()
-	if int(last.Node) < len(o.Picture.Names) {
-		viewer = o.Picture.Names[last.Node]
+	if int(last.Node) < len(names) && names[last.Node] != "" {
+		viewer = names[last.Node]
 	}
 	options := trace.Options{
 		Title: fmt.Sprintf("The causal past of the failure: what %v can know", viewer), View: trace.AsNode, As: last.Node, Mapping: trace.Compressed,
 		From: t.Events[past[max(0, len(past)-maxDrawn)]].Time, To: max(last.Time, 1), Marks: o.Picture.Marks[:1],
-		Names: o.Picture.Names, Logs: o.Picture.Logs, Roles: o.Picture.Roles, Sites: o.Picture.Sites,
+		Names: names, Logs: o.Picture.Logs, Roles: o.Picture.Roles, Sites: o.Picture.Sites,
 	}
 	diagram := fallback.Or("past", func() ([]result.File, error) {
 		var svg bytes.Buffer

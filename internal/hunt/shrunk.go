@@ -57,7 +57,7 @@ type rest struct {
 	overtakings []overtaking   // the reorderings that the failure depends on
 	critical    string         // the line about a critical event that explains something; see Shrinker.Why
 
-	timeline func() []string // repeats the run at its first call
+	told func() told // repeats the run at its first call
 }
 
 // Size measures the size of a run.
@@ -75,7 +75,7 @@ func newShrunk(o *scenario.Outcome, m *search.Minimized, f Failure, faultsOnly b
 	r := m.Reduction()
 	s := &Shrunk{Outcome: o, Check: f.First.Name, Of: r.Before.Faults, Left: r.After.Faults, Runs: m.Runs, Most: m.Budget}
 	s.rest = &rest{seed: f.Seed, verdict: f.First, isFinished: m.IsFinished}
-	s.rest.timeline = sync.OnceValue(s.timeline)
+	s.rest.told = sync.OnceValue(s.tell)
 	if faultsOnly {
 		if m.Best.Trial.Settings != nil {
 			s.rest.settings = settingsOf(m.Best.Trial).Set()
@@ -175,7 +175,7 @@ func (s *Shrunk) Lines() []string {
 	case s.Outcome.Plan.Scenario.System() != nil:
 		return append(s.systemLines(), s.unlisted()...)
 	}
-	return append([]string{}, s.rest.timeline()...)
+	return append([]string{}, s.rest.told().lines...)
 }
 
 // systemLines tells a run of programs or services. Its faults are in the syntax of a plan.
@@ -292,14 +292,8 @@ func (s *Shrunk) reduction() search.Reduction {
 	return r
 }
 
-// ResultFiles returns the files of the minimized run, including the failure summary in story.txt.
-func (s *Shrunk) ResultFiles() ([]result.File, error) {
-	s.Outcome.Files = append(s.Outcome.Files, result.File{Name: "story.txt", Data: []byte(s.Story())})
-	return s.Outcome.ResultFiles()
-}
-
-// timeline tells the minimized run of a protocol.
-func (s *Shrunk) timeline() []string {
+// tell tells the minimized run of a protocol.
+func (s *Shrunk) tell() told {
 	run := timelineOf(s.Outcome, s.Check)
 	run.Minimized = s.rest.isFinished
 	run.More = s.overtakingLines()
@@ -311,7 +305,7 @@ func (s *Shrunk) timeline() []string {
 			run.More = append(run.More, m.line())
 		}
 	}
-	return slices.Concat(stackLines(s.Outcome), run.Lines())
+	return told{run, slices.Concat(stackLines(s.Outcome), run.Lines())}
 }
 
 // Rarity returns a line that says how seldom the failure has recurred, if that is too seldom to confirm a fix soon.

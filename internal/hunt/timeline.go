@@ -14,16 +14,24 @@ import (
 
 // Timeline tells the failed run of a protocol as a failure summary does: its faults, and the steps that lead to the failure.
 // It executes the run once more. It returns nil for programs and services, and if the run has not failed or has no trace.
-func Timeline(o *scenario.Outcome) []string {
+func Timeline(o *scenario.Outcome) []string { return tell(o).lines }
+
+// told is a run with the lines of its summary.
+type told struct {
+	run   *timeline.Run
+	lines []string
+}
+
+func tell(o *scenario.Outcome) told {
 	failed := scenario.FirstFailed(o.Verdicts, sim.Liveness)
 	if o.Trace == nil || o.Plan.Scenario.System() != nil || failed.Verdict < sim.Liveness || failed.Verdict == sim.Nondeterminism {
-		return nil
+		return told{}
 	}
 	run := timelineOf(o, failed.Name)
 	if edits := o.Plan.Edits(); edits != nil {
 		run.MessageFaults = edits.Mishaps
 	}
-	return append(stackLines(o), run.Lines()...)
+	return told{run, append(stackLines(o), run.Lines()...)}
 }
 
 // Transcript is like [Timeline], but returns every fault and every step, with its changes and messages. It also takes a

@@ -22,6 +22,9 @@ type Hunt struct {
 
 	// Check is the check that has the failure, which need not be the run's leading one. A repro stores it as its property.
 	Check string `yaml:"-" json:"-"`
+
+	// IsMinimized makes the report of the run say so. A repro does not store it.
+	IsMinimized bool `yaml:"-" json:"-"`
 }
 
 // CheckOr returns Check, or else the given name. h may be nil.
