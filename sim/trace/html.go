@@ -12,7 +12,10 @@ import (
 )
 
 // viewerScripts lists the viewer's scripts in concatenation order. Each may depend on the earlier ones.
-const viewerScripts = "record time scene causality words theme place glyphs textbook bands lanes holds jobs messages events labels slanted paint pick minimap legend table details controls summary viewer stage start"
+const viewerScripts = "record time scene causality words theme place glyphs textbook bands lanes holds jobs messages events labels slanted paint pick minimap legend table details controls viewer stage start"
+
+// viewerParts names the style sheets and the scripts of a page.
+type viewerParts struct{ styles, scripts string }
 
 // writeHTML writes the trace as a self-contained page. Style, code and data are inline, and the content security policy
 // forbids loading anything else.
@@ -25,12 +28,15 @@ func writeHTML(w io.Writer, t *Trace, o Options) error {
 	if err != nil {
 		return err
 	}
-	return writeViewer(w, titleOf(t, o), data)
+	return writeViewer(w, titleOf(t, o), data, viewerParts{"viewer summary", "summary " + viewerScripts})
 }
 
 // WriteStage writes the viewer without a trace, for use in a frame of another page with the same origin. That page
 // passes it traces as [StageData] and controls the playback position (see viewer/stage.js).
-func WriteStage(w io.Writer) error { return writeViewer(w, "The run", []byte("null")) }
+func WriteStage(w io.Writer) error {
+	// A stage shows no failure summary, and its size counts toward that of the web page.
+	return writeViewer(w, "The run", []byte("null"), viewerParts{"viewer", viewerScripts})
+}
 
 // StageData returns a trace in the JSON format that this version's viewer reads.
 func StageData(t *Trace, o Options) ([]byte, error) { return viewerData(forStage(t), o) }
@@ -43,19 +49,20 @@ func viewerData(t *Trace, o Options) ([]byte, error) {
 	return data, nil
 }
 
-func writeViewer(w io.Writer, title string, data []byte) error {
+func writeViewer(w io.Writer, title string, data []byte, parts viewerParts) error {
 	page, err := viewerFile("viewer.html")
 	if err != nil {
 		return err
 	}
-	style, err := viewerFile("viewer.css")
+	style, err := joinedFiles(parts.styles, ".css")
 	if err != nil {
 		return err
 	}
-	script, err := viewerScript()
+	script, err := joinedFiles(parts.scripts, ".js")
 	if err != nil {
 		return err
 	}
+	script = "(() => {\n'use strict';\n" + script + "})();\n" // the scripts share a private scope
 	return fillPage(w, page, map[string][]byte{
 		"policy": []byte(contentPolicy(style, script)),
 		"title":  []byte(html.EscapeString(title)),
@@ -99,17 +106,15 @@ func viewerFile(name string) (string, error) {
 	return string(b), err
 }
 
-// viewerScript returns the viewer's scripts wrapped in one function, so that they share a private scope.
-func viewerScript() (string, error) {
+// joinedFiles returns the contents of the viewer's files with the given names and an extension.
+func joinedFiles(names, extension string) (string, error) {
 	var b strings.Builder
-	b.WriteString("(() => {\n'use strict';\n")
-	for _, name := range strings.Fields(viewerScripts) {
-		part, err := viewerFile(name + ".js")
+	for _, name := range strings.Fields(names) {
+		part, err := viewerFile(name + extension)
 		if err != nil {
 			return "", err
 		}
 		b.WriteString(part)
 	}
-	b.WriteString("})();\n")
 	return b.String(), nil
 }

@@ -34,7 +34,9 @@ func (p Page) HTML() ([]byte, error) {
 	options := p.Options
 	options.Title = p.Title
 	var events []uint64
-	if marks := marksOf(links); marks != nil {
+	if marks := marksOf(links); marks == nil {
+		links = nil // the page then opens as a plain diagram does
+	} else {
 		events = p.Run.Events()
 		options.Marks = marks
 		options.From = 0

@@ -25,7 +25,7 @@ function paint(v) {
   const top = v.maxTop > 0 ? STRIP - 4 : 0;
   c.rect(v.gutter - 8, top, v.w - v.gutter + 8, v.h - AXIS - top);
   c.clip();
-  paintFolds(v);
+  if (v.scale.folds) paintFolds(v);
   paintCuts(v);
   paintCone(v);
   paintJobs(v);

@@ -78,6 +78,10 @@ const valueJSON = (r, i) => r.strings[r.values[r.value[i]][2]];
 const textOf = (r, i) => r.strings[r.text[i]];
 const roleOf = (r, i) => r.strings[r.role[i]];
 
+// summaryEvents holds the IDs of the events in the page's failure summary. The stage has none, and lacks summary.js.
+const summaryEvents = new Set(document.getElementById('summary')?.dataset.events.match(/\d+/g)?.map(Number));
+const hasSteps = summaryEvents.size > 0;
+
 // givenNames holds the names that replace n0, n1 and so on in the record that was read last. A page shows one record.
 let givenNames = [];
 const nodeName = (j) => givenNames[j] || 'n' + j;

@@ -1,11 +1,7 @@
 // The failure summary, which package failurepage adds to a page, and the mapping that shows only its steps.
-/* global NONE, DELIVER, STRIP, AXIS, isFault, isMessage, placeOf, through, xOf, duration, stacked */
-// The other scripts of the viewer share this scope, and use these names.
-/* eslint no-unused-vars: ["error", { "varsIgnorePattern": "^(hasSteps|summaryScale|isInSummary|lookAtSteps|wireSummary|showSelectedStep|paintFolds)$" }] */
-
-const summary = document.getElementById('summary');
-const summaryEvents = new Set(summary?.dataset.events.match(/\d+/g)?.map(Number));
-const hasSteps = summaryEvents.size > 0;
+/* global NONE, DELIVER, STRIP, AXIS, isFault, isMessage, placeOf, through, xOf, duration, stacked, summaryEvents */
+// The other scripts of the viewer share this scope, and call these functions.
+/* eslint no-unused-vars: ["error", { "varsIgnorePattern": "^(summaryScale|isInSummary|lookAtSteps|wireSummary|showSelectedStep|paintFolds)$" }] */
 
 // The distances between two events of the summary, in units of the scale.
 const SAME_HANDLER = 0.2;
@@ -85,7 +81,7 @@ function showSelectedStep(v) {
 // paintFolds shades each long gap, and writes its length, so that even spacing does not pass for even time.
 function paintFolds(v) {
   const { c, r } = v;
-  const { u, folds = [] } = v.scale;
+  const { u, folds } = v.scale;
   const bottom = v.h - AXIS;
   for (const { from, to } of folds) {
     const x = xOf(v, (u[from] + u[to]) / 2);

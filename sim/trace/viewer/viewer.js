@@ -36,7 +36,7 @@ class Viewer {
     wireControls(this);
     wireMinimap(this);
     wireTable(this);
-    wireSummary(this);
+    if (hasSteps) wireSummary(this);
     this.present();
     this.watch();
   }
@@ -246,7 +246,7 @@ class Viewer {
     dataset.past = this.cls ? this.cls.reduce((n, x) => n + (x === PAST), 0) : '';
     dataset.future = this.cls ? this.cls.reduce((n, x) => n + (x === FUTURE), 0) : '';
     paintDetails(this);
-    showSelectedStep(this);
+    if (hasSteps) showSelectedStep(this);
     if (scrollTable) showRow(this); else paintRows(this);
     this.writeHash();
     this.ask();
