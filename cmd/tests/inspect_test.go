@@ -96,7 +96,9 @@ func TestLookingInsideAFailure(t *testing.T) {
 		require.NotRegexp(t, `\bn-?\d\b|event \d`, out)
 	})
 	subtest("saved scenario", func(t *testing.T, p *project) {
-		p.run(1, "cd found && lightcone run --out ../again --shrink 0 --seed "+group(t, `"seed": (\d+)`, p.read("found/repro.json")))
+		seed := group(t, `"seed": (\d+)`, p.read("found/repro.json"))
+		p.run(1, "lightcone run scenario.yaml --out saved --shrink 0 --seed "+seed)
+		p.run(1, "cd saved && lightcone run --out ../again --shrink 0 --seed "+seed)
 		require.Contains(t, p.read("again/db.log"), "saving")
 	})
 	subtest("changed code", func(t *testing.T, p *project) {
