@@ -10,14 +10,20 @@ import (
 
 // The probabilities in this package are rough.
 
-// playing returns the candidate that plays a script with the settings of a trial, and with new random choices.
-func (ref *reference) playing(t search.Trial, s *script, r *sim.Rand) candidate {
+// afresh returns a trial without its faults, and with new random choices.
+func (ref *reference) afresh(t search.Trial, r *sim.Rand) search.Trial {
 	t = t.Branched(0, r.Uint64()>>32)
 	t.Faults = sim.Schedule{}
 	t.MessageFaults = []sim.MessageName{}
 	if r.Bool(0.7) { // the operations that remain suit only the times of the best run
 		t.Operations = nil
 	}
+	return t
+}
+
+// playing returns the candidate that plays a script with the settings of a trial.
+func (ref *reference) playing(t search.Trial, s *script, r *sim.Rand) candidate {
+	t = ref.afresh(t, r)
 	t.Until = ref.shortest.Add(time.Duration(len(s.lines)+1) * 4 * ref.timeout)
 	if scope := ref.model.Scope; scope != nil {
 		t.Until += scope.From

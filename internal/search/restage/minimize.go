@@ -1,7 +1,6 @@
 package restage
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -28,9 +27,8 @@ type Stage struct {
 const (
 	longRun     = 1_200     // such a failure is restaged first, since search.Minimize needs thousands of runs
 	earlyRuns   = 300       // that may cost as much as so many runs of the failure
-	earlyEvents = 2_500_000 // but no more than this
-	roughEvents = 3_000_000 // for search.Minimize, unless the caller has a limit
-	mostEvents  = 2_500_000 // for restaging a minimized run
+	earlyEvents = 1_200_000 // but no more than this
+	mostEvents  = 2_500_000 // for all restaging
 	lastEvents  = 400_000   // for minimizing a small result again
 )
 
@@ -80,16 +78,15 @@ func (r *restager) minimize() (*search.Minimized, error) {
 	if r.best.Outcome.Events > longRun {
 		r.search(min(earlyRuns*r.best.Outcome.Events, earlyEvents), func() bool { return faultsOf(r.best) <= someFaults && r.best.Outcome.Events <= longRun })
 	}
+	left := mostEvents - min(r.events, mostEvents)
 	limits := r.limits
 	limits.IsRough = true
-	limits.IsFrugal = true
-	limits.Events = cmp.Or(limits.Events, roughEvents)
 	if r.best.Outcome != r.first.Outcome { // the guess is a variant of the first run, and may be larger by now
 		limits.Guess = nil
 	}
 	rough := r.shrink(limits)
 
-	r.search(mostEvents, func() bool { return false })
+	r.search(left, func() bool { return false })
 	var last *search.Minimized
 	switch {
 	case r.err != nil:

@@ -229,6 +229,8 @@ func (ref *reference) candidate(r *sim.Rand) candidate {
 		shareOfNew = 0.5
 	}
 	switch {
+	case len(ref.items) == 0:
+		return candidate{trial: ref.afresh(ref.Trial, r)}
 	case ref.winner != nil && r.Bool(0.5):
 		return ref.vary(r)
 	case len(ref.moves) > 0 && r.Bool(shareOfNew):

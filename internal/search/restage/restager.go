@@ -51,22 +51,19 @@ func faultsOf(r search.Run) int {
 	return s.Faults + s.MessageFaults
 }
 
-// patience returns for how many events the search goes on without progress. Each further fault makes it likelier that a smaller
-// run exists, and a short run with a fault or two is as good as any.
+// patience returns for how many events the search goes on without progress. Each further fault makes it likelier that a run with
+// fewer exists. With a fault or two, it only looks briefly for a shorter run.
 func (r *restager) patience() uint64 {
 	const (
-		shortRun     = 150 // events
-		forLength    = 100_000
-		forThree     = 400_000
-		mostDoubling = 8
+		runsForLength = 200
+		forLength     = 100_000
+		forThree      = 400_000
+		mostDoublings = 8
 	)
-	switch faults := faultsOf(r.best); {
-	case faults >= 3:
-		return forThree << min(faults-3, mostDoubling)
-	case faults > 0 && r.best.Outcome.Events > shortRun:
-		return forLength
+	if faults := faultsOf(r.best); faults >= 3 {
+		return forThree << min(faults-3, mostDoublings)
 	}
-	return 0
+	return min(runsForLength*(r.best.Outcome.Events+r.Setup), forLength)
 }
 
 // search tries candidates until the best run is small enough, until some events are spent, or until it has long found nothing
