@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -50,6 +51,9 @@ type hunting struct {
 	brief   bool             // explain only the first failure; see also hunt.Shrinker.Brief
 	merged  *huntplan.Merged // nil unless the seeds have run in shards
 	discard string           // see resultdir.Rule; set by merge --fresh
+
+	// story lets the start of the report be printed before the rate is measured, and then no more. It may be nil.
+	story *sync.Once
 
 	hasSavedEarly bool // the folder of the failure holds only what this hunt has saved
 }
@@ -204,6 +208,9 @@ func (c *command) concludeSeeds(ctx context.Context, found *hunt.Hunted, f hunti
 	c.IfInterrupted(func() error { return c.concludeSearch(found, f) })
 	dir := f.dir(found)
 	f.hasSavedEarly = saveUnminimized(found, f)
+	if len(found.Failures) == 1 && !f.json && f.merged == nil { // a table of groups would come first, and needs their repros
+		f.story = new(sync.Once)
+	}
 	e, err := c.explain(ctx, found, f, "repro.json", func(soFar explained) error { return c.concludeHunt(found, f, soFar) })
 	if _, differs := found.Nondeterministic(); differs && f.hasSavedEarly { // the saved repro would not replay
 		err = errors.Join(err, os.RemoveAll(dir))
@@ -291,7 +298,7 @@ func (c *command) printHunt(found *hunt.Hunted, e explained, f hunting) error {
 		summary.VirtualTime += f.merged.MoreSeconds
 	}
 	if !f.json {
-		c.hunted(found, summary, e, f.verbose)
+		c.hunted(found, summary, e, f)
 		return nil
 	}
 	_, err := c.Out.Write(summary.JSON())

@@ -50,10 +50,28 @@ func (c *command) explain(ctx context.Context, found *hunt.Hunted, f hunting, re
 	h.Execution = scenario.Execution{Strict: f.strict, Watch: f.watch(), Record: true, Replay: e.replay}
 	h.Progress = cli.OnBest(func(best *hunt.Shrunk) { keep(explained{shrunk: best, groups: e.groups, known: e.known}) })
 	t := found.Ungrouped()
-	d, s := t.Driver(h, c.ProgressLine(), func(ctx context.Context, first *driver.Finding) error {
-		saveBeforeSummary(first, e.dir, f.hasSavedEarly)
-		return e.setFirst(first, h.WithContext(ctx), f)
+	d, s := t.Driver(h, c.ProgressLine(), func(_ context.Context, first *driver.Finding) error {
+		if e.shrunk != nil {
+			e.rarity = f.rarity(e.shrunk, first.CutShort)
+		}
+		return nil
 	})
+	d.Summarize = func(ctx context.Context, finding *driver.Finding) error {
+		if !hunt.IsFirst(finding) {
+			return nil
+		}
+		saveBeforeSummary(finding, e.dir, f.hasSavedEarly)
+		if err := e.setFirst(finding, h.WithContext(ctx), f); err != nil || e.shrunk == nil {
+			return err
+		}
+		keep(e)
+		if f.story != nil && len(e.groups.summary) <= 1 {
+			c.Stage("")
+			found.IsTimed = f.budget > 0
+			f.story.Do(func() { c.firstFailure(found, found.Summary(e.shrunk, nil), e) })
+		}
+		return nil
+	}
 	s.WriteKnown = f.writeKnown
 	s.Checkpoint = func(soFar *driver.Explained) {
 		e.known = soFar.Known
@@ -115,7 +133,6 @@ func (e *explained) setFirst(first *driver.Finding, h hunt.Shrinker, f hunting) 
 	}
 	e.shrunk = shrunk
 	e.diagram = filepath.Join(e.dir, "trace.html")
-	e.rarity = f.rarity(shrunk, first.CutShort)
 	if f.why {
 		e.why, err = h.Why(shrunk)
 	}

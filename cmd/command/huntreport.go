@@ -1,11 +1,13 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"lightcone/cmd/internal/cli"
@@ -20,9 +22,11 @@ import (
 )
 
 // hunted prints the result of a hunt: the verdicts, the groups of failures, the first failure if it was minimized, and the checks.
-func (c *command) hunted(d *hunt.Hunted, s *hunt.Summary, e explained, verbose bool) {
+func (c *command) hunted(d *hunt.Hunted, s *hunt.Summary, e explained, f hunting) {
+	verbose := f.verbose
 	paint := cli.Painter(cli.UsesColor(c.Out))
-	c.firstFailure(d, s, e)
+	cmp.Or(f.story, new(sync.Once)).Do(func() { c.firstFailure(d, s, e) })
+	c.nextSteps(d, e)
 	c.failureDetails(d, e, verbose)
 	c.tallies(d, paint, verbose)
 	c.PrintNotes(s.Notes)
@@ -69,10 +73,16 @@ func (c *command) firstFailure(d *hunt.Hunted, s *hunt.Summary, e explained) {
 	if e.groups.text != "" && (len(d.Failures) > 1 || len(e.groups.summary) > 1 || e.shrunk == nil) {
 		fmt.Fprint(c.Out, "\n", e.groups.text)
 	}
+	if e.shrunk != nil {
+		fmt.Fprint(c.Out, "\n", search.Summary{Failure: e.shrunk.Story()})
+	}
+}
+
+// nextSteps prints how to replay and open the first failure, and the further failures that explaining it has found.
+func (c *command) nextSteps(d *hunt.Hunted, e explained) {
 	var summary search.Summary
 	if e.shrunk != nil {
-		fmt.Fprintln(c.Out)
-		summary = search.Summary{Failure: e.shrunk.Story(), Next: []string{e.rarity, "replay: " + e.replay, everyStep(d.Scenario, e.replay)}}
+		summary.Next = []string{e.rarity, "replay: " + e.replay, everyStep(d.Scenario, e.replay)}
 	} else if e.groups.first != nil {
 		summary.Next = []string{"replay, not minimized: " + e.replay}
 	}

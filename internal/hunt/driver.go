@@ -58,6 +58,9 @@ func (t *Triage) Driver(h Shrinker, line *progress.Line, report func(context.Con
 // firstName is the name of the repro of a hunt's first failure.
 const firstName = "repro"
 
+// IsFirst reports whether a finding of [Triage.Driver] is the hunt's first failure.
+func IsFirst(f *driver.Finding) bool { return f.Name == firstName }
+
 func (t *Triage) firstFinding() *driver.Finding {
 	return &driver.Finding{Bug: t.firstBug(), Seed: t.hunted.Failures[0].Seed, Name: firstName}
 }

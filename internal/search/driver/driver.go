@@ -35,6 +35,8 @@ type Driver struct {
 	// context ends, they keep what they have so far. Either may be nil.
 	Minimize func(context.Context, *Finding) error
 	Measure  func(context.Context, *Finding) error
+	// Summarize is called between those two steps, so that a summary need not wait for the rate. It may be nil.
+	Summarize func(context.Context, *Finding) error
 	// Report tells the story of a finding, and writes its files. It is called even if the context has ended.
 	Report func(context.Context, *Finding) error
 	// Save writes the repro of a finding as it is, without any run. It may be nil if the caller does that.
@@ -142,12 +144,14 @@ func (d *Driver) reduce(ctx context.Context, f *Finding) {
 	minimizing, cancel := search.Share(ctx, minimizingShare)
 	defer cancel()
 	d.try(minimizing, f, minimizingStep, d.Minimize)
+	d.try(ctx, f, explainingStep, d.Summarize)
 	d.try(ctx, f, measuringStep, d.Measure)
 }
 
 // The names of the steps say that a failure has been found, since they may last long.
 const (
 	minimizingStep = "minimizing the failure of"
+	explainingStep = "explaining the failure of"
 	measuringStep  = "measuring the rate of the failure of"
 )
 
@@ -165,7 +169,7 @@ func (d *Driver) try(ctx context.Context, f *Finding, name string, step func(con
 
 func (d *Driver) report(ctx context.Context, f *Finding) {
 	if f.Err == nil && d.Report != nil {
-		d.Step("explaining the failure of seed %d", f.Seed)
+		d.Step("%s seed %d", explainingStep, f.Seed)
 		f.Err = d.Report(ctx, f)
 	}
 	d.Progress.Set("")

@@ -46,6 +46,18 @@ func asCut(a sim.Action) (cut sim.Cut, ok bool) {
 	return sim.Cut{Name: b.Name, From: b.From, To: b.To, OneWay: b.OneWay}, true
 }
 
+// withoutClients returns a fault of links that hits only servers. It returns false if that changes nothing, or leaves nothing.
+func withoutClients(a sim.Action, servers int) (sim.Action, bool) {
+	b, ok := links(a)
+	isClient := func(id sim.NodeID) bool { return int(id) >= servers }
+	if !ok || !slices.ContainsFunc(slices.Concat(b.From, b.To), isClient) {
+		return nil, false
+	}
+	b.From = slices.DeleteFunc(slices.Clone(b.From), isClient)
+	b.To = slices.DeleteFunc(slices.Clone(b.To), isClient)
+	return withLinks(a, b), len(b.From) > 0 && len(b.To) > 0
+}
+
 // joined returns links that include those of two faults.
 func joined(b, other sim.Block) sim.Block {
 	if b.Type != other.Type {

@@ -97,6 +97,12 @@ func (r *restager) search(events uint64, isSmallEnough func() bool) {
 			}
 		}
 	}
+	if faultsOf(r.best) > someFaults {
+		return
+	}
+	if tidier := r.tidy(r.best); tidier.Outcome != r.best.Outcome && r.isKept(tidier) {
+		r.best = tidier
+	}
 }
 
 func (r *restager) count(events uint64) {
@@ -141,7 +147,7 @@ func (r *restager) consider(c candidate) bool {
 	if !ok {
 		return false
 	}
-	run = r.preferCuts(r.prune(run))
+	run = r.prune(run)
 	events := r.best.Outcome.Events
 	isNew := c.isSimpler || run.Outcome.Digest != r.current.Outcome.Digest
 	if !isNew || !isWithin(run, r.best, events+events/4) || !r.isKept(run) {
@@ -207,19 +213,23 @@ func (r *restager) prune(run search.Run) search.Run {
 	return run
 }
 
-// preferCuts replaces each Block of all messages between two sets of servers with a Cut, which a summary tells more plainly.
-func (r *restager) preferCuts(run search.Run) search.Run {
+// tidy replaces each fault of links with one that a summary tells more plainly, if the run then still fails.
+func (r *restager) tidy(run search.Run) search.Run {
 	model := r.Model(run.Trial)
-	for i := 0; i < len(run.Trial.Faults); i++ {
-		cut, isCut := asCut(run.Trial.Faults[i].Action)
-		if !isCut || !model.MayInject(cut) {
-			continue
-		}
-		t := run.Trial
-		t.Faults = slices.Clone(t.Faults)
-		t.Faults[i].Action = cut
-		if plainer, ok := r.confirm(t); ok && faultsOf(plainer) <= faultsOf(run) {
-			run = plainer
+	amongServers := func(a sim.Action) (sim.Action, bool) { return withoutClients(a, model.Servers) }
+	partition := func(a sim.Action) (sim.Action, bool) { return asCut(a) }
+	for _, plainer := range []func(sim.Action) (sim.Action, bool){amongServers, partition} {
+		for i := 0; i < len(run.Trial.Faults); i++ {
+			fault, ok := plainer(run.Trial.Faults[i].Action)
+			if !ok || !model.MayInject(fault) {
+				continue
+			}
+			t := run.Trial
+			t.Faults = slices.Clone(t.Faults)
+			t.Faults[i].Action = fault
+			if tidier, ok := r.confirm(t); ok && isWithin(tidier, run, run.Outcome.Events*9/8) {
+				run = tidier
+			}
 		}
 	}
 	return run
