@@ -77,6 +77,10 @@ func (s Stage) canRestage(run search.Run, symptom string, l search.Limits) bool 
 func (r *restager) minimize() (*search.Minimized, error) {
 	if r.best.Outcome.Events > longRun {
 		r.search(min(earlyRuns*r.best.Outcome.Events, earlyEvents), func() bool { return faultsOf(r.best) <= someFaults && r.best.Outcome.Events <= longRun })
+		// A long run with few faults is a dead end: without the others, search.Minimize has no earlier place at which to fail.
+		if r.best.Outcome.Events > r.first.Outcome.Events/2 {
+			r.best = r.first
+		}
 	}
 	left := mostEvents - min(r.events, mostEvents)
 	limits := r.limits
