@@ -13,6 +13,7 @@ import (
 	examined "lightcone/internal/search/hunted"
 	"lightcone/internal/search/verdict"
 	"lightcone/internal/sweep/runs"
+	"lightcone/internal/text/prose"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -167,8 +168,11 @@ func (d *Hunted) omissions() []string {
 	if err != nil { // the runs had an instance
 		return nil
 	}
-	onlyReplies := s.Network.DuplicateTypes != nil && declared.Model(in.Assumes).NoDuplicatesOf != nil
-	return d.Variety.Omissions(onlyReplies, declared.Helpers(&in))
+	var duplicable string
+	if types := s.Network.DuplicateTypes; types != nil {
+		duplicable = prose.And(*types) + " messages"
+	}
+	return d.Variety.Omissions(duplicable, declared.Helpers(&in))
 }
 
 // withoutExits returns a run's verdicts without those on leaving the model. Such a run is no failure, and ends no hunt.

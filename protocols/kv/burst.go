@@ -9,7 +9,7 @@ import (
 
 // burst is a client's part in a hunted.Burst. It replaces a few operations of the workload.
 type burst struct {
-	at, until     time.Duration // on the client's clock
+	at, until     time.Duration // as sim.Env.Elapsed tells them
 	write         Ask           // the same for all clients with the same workload
 	writes, reads int           // those that are still to come
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"lightcone/internal/search/hunted"
-	"lightcone/protocols/internal/uptime"
 	"lightcone/sim"
 )
 
@@ -43,7 +42,7 @@ func (h huntedClient) WasAnswered(server sim.NodeID) bool {
 
 // skipPastWrites keeps a client that restarts during the silence from writing again.
 func (c *Client) skipPastWrites(env *sim.Env) {
-	if c.burst != nil && c.life > 0 && uptime.Of(env) > c.burst.at {
+	if c.burst != nil && c.life > 0 && env.Elapsed() > c.burst.at {
 		c.burst.writes = 0
 	}
 }

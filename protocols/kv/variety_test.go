@@ -12,6 +12,7 @@ import (
 
 	"lightcone/internal/search/hunted"
 	"lightcone/internal/testkit/long"
+	"lightcone/models/clock"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/kv/kvtest"
@@ -272,6 +273,7 @@ func operationsUnder(t *testing.T, b hunted.Burst, w kv.Workload, faults ...sim.
 			times = append(times, e.Time)
 		}
 	})}
+	cfg.Clock = func(id sim.NodeID, _ *sim.Rand) sim.Clock { return clock.Offset(time.Duration(id) * time.Hour) }
 	b.Apply(&cfg)
 	world, err := sim.New(cfg)
 	require.NoError(t, err)

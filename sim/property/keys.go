@@ -12,7 +12,8 @@ import (
 //
 // decided returns the keys that a process has decided, in the order of the decisions, and a function that looks up the value
 // of one of them. The list may start over after a restart, and may drop its oldest keys. Only its new keys are looked up, so
-// a step costs the same however long the list is. A process that decides a key again must therefore list it again.
+// a step costs the same however long the list is. A process that decides a key again must therefore list it again. The lookup
+// must work for every key in the list.
 //
 // Keys are compared with ==. Values are compared by their contents, so they may hold slices, maps and pointers, whose contents
 // must never change.
@@ -130,11 +131,11 @@ func (d *decisions[K, V]) follow(incarnation, inFlight int) {
 	d.inFlight = inFlight
 }
 
-// unread returns the keys that are new since the previous call. It returns all keys if the list has not merely grown.
+// unread returns the keys that are new since the previous call. It returns all keys if the list has started over.
 func (d *decisions[K, V]) unread(keys []K) []K {
-	start := 0
-	if 0 < d.read && d.read <= len(keys) && keys[d.read-1] == d.lastKey {
-		start = d.read
+	start := min(d.read, len(keys))
+	for start > 0 && keys[start-1] != d.lastKey { // the list has dropped its oldest keys
+		start--
 	}
 	d.read = len(keys)
 	if d.read > 0 {

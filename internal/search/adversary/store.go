@@ -25,7 +25,7 @@ func (p *Profile) learnStore(calm sim.Config, pilots []sim.Config, length uint64
 	if !p.HasClients && len(p.model.NoDuplicatesOf) == 0 {
 		return nil
 	}
-	seen := newTraffic(len(p.servers))
+	seen := newTraffic(len(p.servers), p.model.NoDuplicatesOf)
 	leaderless := 0
 	for seed := range uint64(calmRuns) {
 		cfg := seeded(calm, seed)
@@ -54,7 +54,7 @@ func (p *Profile) learnStore(calm sim.Config, pilots []sim.Config, length uint64
 	}
 	p.store.notices = seen.notices()
 	if len(p.model.NoDuplicatesOf) > 0 {
-		p.store.replies = seen.replies(p.model.NoDuplicatesOf)
+		p.store.replies = seen.replies()
 	}
 	return nil
 }

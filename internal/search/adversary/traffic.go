@@ -12,6 +12,7 @@ import (
 // needs runs in which no message waits for a write or a processor, since such a message leaves after later handlers.
 type traffic struct {
 	servers int
+	spared  []string // see Model.NoDuplicatesOf
 
 	// These describe the current handler.
 	handled string     // the type of its message; "" if that is not from another server
@@ -23,7 +24,7 @@ type traffic struct {
 
 // messageUse is how the servers use one type of message.
 type messageUse struct {
-	goType      reflect.Type
+	isSpared    bool            // it has one of the types of traffic.spared, or holds a value of one
 	isContinued bool            // its handler has sent something to a server
 	isUnasked   bool            // it has gone to another server than the sender of the handled message, or without one
 	answers     map[string]bool // the types in whose handlers it has gone back to their sender
@@ -35,8 +36,8 @@ type flow struct {
 	from, to    sim.NodeID
 }
 
-func newTraffic(servers int) *traffic {
-	return &traffic{servers: servers, types: map[string]*messageUse{}, sent: map[flow]int{}}
+func newTraffic(servers int, spared []string) *traffic {
+	return &traffic{servers: servers, spared: spared, types: map[string]*messageUse{}, sent: map[flow]int{}}
 }
 
 func (t *traffic) Wants(k sim.Kind) bool {
@@ -69,11 +70,12 @@ func (t *traffic) addSend(e *sim.Event) {
 	t.sent[flow{name, e.From, e.To}]++
 	use := t.types[name]
 	if use == nil {
-		use = &messageUse{goType: reflect.TypeOf(e.Value), answers: map[string]bool{}}
+		use = &messageUse{isSpared: slices.Contains(t.spared, name), answers: map[string]bool{}}
 		t.types[name] = use
 	}
 	if t.handled != "" && e.To == t.sender {
 		use.answers[t.handled] = true
+		use.isSpared = use.isSpared || t.spared != nil && holds(reflect.ValueOf(e.Value), t.spared, maxNesting)
 	} else {
 		use.isUnasked = true
 	}
@@ -90,39 +92,49 @@ func (t *traffic) notices() []string {
 	return t.typesWhere(func(use *messageUse) bool { return !use.isContinued })
 }
 
-// replies returns the message types that only ever answer another server's question, and that contain none of some types. Any
+// replies returns the message types that only ever answer another server's question, and that are not spared. Any
 // other message may pass a client's request on, perhaps in a batch that a timer sends much later.
-func (t *traffic) replies(without []string) []string {
+func (t *traffic) replies() []string {
 	return t.typesWhere(func(use *messageUse) bool {
 		for question := range use.answers { //det:ok the order does not change the result
 			if asked := t.types[question]; asked == nil || !asked.isUnasked { // the answer to a reply is the next step of its round
 				return false
 			}
 		}
-		return !use.isUnasked && !containsType(use.goType, without, map[reflect.Type]bool{})
+		return !use.isUnasked && !use.isSpared
 	})
 }
 
-// containsType reports whether a value of a type may hold one of the named types.
-func containsType(t reflect.Type, names []string, seen map[reflect.Type]bool) bool {
-	if t == nil || seen[t] {
+// maxNesting is how deep holds looks into a message, which may be cyclic.
+const maxNesting = 8
+
+// holds reports whether a value is or contains one of the named Go types. An empty list counts if its elements would.
+func holds(v reflect.Value, names []string, depth int) bool {
+	if !v.IsValid() || depth == 0 {
 		return false
 	}
-	seen[t] = true
-	if slices.Contains(names, t.Name()) {
+	if slices.Contains(names, v.Type().Name()) {
 		return true
 	}
-	switch t.Kind() {
-	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
-		return containsType(t.Elem(), names, seen)
+	var parts []reflect.Value
+	switch v.Kind() {
+	case reflect.Interface:
+		parts = append(parts, v.Elem())
+	case reflect.Pointer:
+		parts = append(parts, v.Elem(), reflect.Zero(v.Type().Elem()))
+	case reflect.Map:
+		parts = append(parts, reflect.Zero(v.Type().Elem()))
+	case reflect.Slice, reflect.Array:
+		parts = append(parts, reflect.Zero(v.Type().Elem()))
+		if v.Len() > 0 {
+			parts = append(parts, v.Index(0))
+		}
 	case reflect.Struct:
-		for field := range t.Fields() {
-			if containsType(field.Type, names, seen) {
-				return true
-			}
+		for i := range v.NumField() {
+			parts = append(parts, v.Field(i))
 		}
 	}
-	return false
+	return slices.ContainsFunc(parts, func(part reflect.Value) bool { return holds(part, names, depth-1) })
 }
 
 // isLeaderless reports whether several servers have done the same work in the current run: each frequent type of message has at

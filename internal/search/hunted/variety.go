@@ -55,9 +55,9 @@ func union[T ~int | ~int32](set, items []T) []T {
 	return set
 }
 
-// Omissions returns a clause for each thing that no run has had. onlyReplies says that the hunt may duplicate nothing but the
-// replies between servers. Helpers are the servers that are not meant to answer clients.
-func (v *Variety) Omissions(onlyReplies bool, helpers []sim.NodeID) (clauses []string) {
+// Omissions returns a clause for each thing that no run has had. duplicable names the only messages that the hunt may
+// duplicate, or is "". Helpers are the servers that are not meant to answer clients.
+func (v *Variety) Omissions(duplicable string, helpers []sim.NodeID) (clauses []string) {
 	if v.Sizes != nil {
 		sizes := prose.Strings(v.Sizes, strconv.Itoa)
 		clauses = append(clauses, "any number of servers but "+prose.And(sizes))
@@ -65,8 +65,8 @@ func (v *Variety) Omissions(onlyReplies bool, helpers []sim.NodeID) (clauses []s
 	switch {
 	case v.Sent && !v.Duplicated:
 		clauses = append(clauses, "no message was duplicated")
-	case v.Duplicated && onlyReplies:
-		clauses = append(clauses, "only replies between servers were duplicated")
+	case v.Duplicated && duplicable != "":
+		clauses = append(clauses, "only "+duplicable+" were duplicated")
 	}
 	if silent := v.silentServers(helpers); silent != nil {
 		clauses = append(clauses, prose.And(silent)+" answered no request")

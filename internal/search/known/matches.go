@@ -74,10 +74,16 @@ func (m *Matches) beforeOutgrown(e *Entry) (excused int, was bool) {
 
 // Report lists the entries with the numbers of runs that they have matched, and then those that matched nothing.
 func (m *Matches) Report(l *List) string {
+	matched, unused := m.Lines(l)
+	return matched + strings.Join(unused, "")
+}
+
+// Lines returns the two parts of Report: the lines of the entries that have matched, and a line for each other entry.
+func (m *Matches) Lines(l *List) (text string, unused []string) {
 	if l == nil {
-		return ""
+		return "", nil
 	}
-	var matched, unused strings.Builder
+	var matched strings.Builder
 	for _, e := range l.Entries {
 		switch now, isOutgrown := m.outgrown[e]; {
 		case isOutgrown:
@@ -87,8 +93,8 @@ func (m *Matches) Report(l *List) string {
 		case m.runs[e] > 0:
 			fmt.Fprintf(&matched, "known, in %s: %v (%s)\n", prose.Count(m.runs[e], "run"), m.shown(e), e.Reason)
 		default:
-			fmt.Fprintf(&unused, "%s:%d: matched nothing: %v\n", l.File, e.Line, m.shown(e))
+			unused = append(unused, fmt.Sprintf("%s:%d: matched nothing: %v\n", l.File, e.Line, m.shown(e)))
 		}
 	}
-	return matched.String() + unused.String()
+	return matched.String(), unused
 }

@@ -23,9 +23,9 @@ type restager struct {
 	// run of the same size may have more slack.
 	current search.Run
 
-	moves       []sim.Action // the faults that new scripts use; they outlast the runs that had them
-	winner      *script      // the last script whose run has become the best, or nil
-	candidates  int          // so far; each has its own random stream
+	moves      []sim.Action // the faults that new scripts use; they outlast the runs that had them
+	winner     *script      // the last script whose run has become the best, or nil
+	candidates int          // so far; each has its own random stream
 
 	runs   int
 	events uint64

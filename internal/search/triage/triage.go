@@ -195,6 +195,9 @@ func (t *Triage) Recurrence(b *search.Bug, all []*search.Bug, runs uint64) *sear
 // KnownText lists the known failures with their counts, and the entries that matched nothing. It may be "".
 func (t *Triage) KnownText() string { return t.matches.Report(t.known) }
 
+// KnownLines returns the two parts of KnownText. See known.Matches.Lines.
+func (t *Triage) KnownLines() (matched string, unused []string) { return t.matches.Lines(t.known) }
+
 // WriteKnown adds bugs to a list of known failures. See known.Matches.Append.
 func (t *Triage) WriteKnown(file, test string, bugs []*search.Bug, runs int) (changed int, err error) {
 	return t.matches.Append(file, test, bugs, runs)
